@@ -136,7 +136,7 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		d, err := ceremony.DraftAfter(held, p, a.protocolTime())
+		d, err := ceremony.DraftNextDirectory(held, p, a.protocolTime())
 		if err != nil {
 			return err
 		}

@@ -30,10 +30,10 @@ func (s *session) writeInExportFormat(ctx context.Context, v *desk.ShowView, st 
 		fmt.Fprintf(s.err, "hotline: %s retracted this in %s: import this version to end the detection\n",
 			v.Item.From, r.ID.Short())
 	}
-	for _, text := range indicators.WithUnrecognisedType(slices.Concat(report.Indicators, report.Networks)) {
+	for _, text := range indicators.FilterUnrecognised(slices.Concat(report.Indicators, report.Networks)) {
 		fmt.Fprintf(s.err, "hotline: tools will see only text, and detect nothing, for %q\n", text)
 	}
-	for _, text := range report.Withheld() {
+	for _, text := range report.IndicatorsCoveringVictims() {
 		fmt.Fprintf(s.err, "hotline: %q covers an observed target, so tools will see only text\n", text)
 	}
 	data, err := indicators.Write(format, report)

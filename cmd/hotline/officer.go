@@ -87,7 +87,7 @@ func (a *app) newOfficerInToken(dir, name, place string, alg keys.Algorithm, exi
 	if err != nil {
 		return err
 	}
-	if err := setup.WriteTokenAddress(dir, name, place); err != nil {
+	if err := setup.WritePKCS11URI(dir, name, place); err != nil {
 		return err
 	}
 	return a.showNewKey(k, "Hand %s to the keeper of the directory, and read the fingerprint to each other.\nIn %s of this officer write\n\n  key = \"%s\"\n",

@@ -127,7 +127,7 @@ func checkConfig(ctx context.Context, out io.Writer, path string) error {
 	if err := node.CheckKeys(cfg, docs, pass); err != nil {
 		return err
 	}
-	channels, err := page.OpenFor(cfg.Pages, cfg.Officers)
+	channels, err := page.OpenWithOfficers(cfg.Pages, cfg.Officers)
 	if err != nil {
 		return err
 	}

@@ -55,7 +55,7 @@ func fetchReadiness(ctx context.Context, path string) (*ready.Report, error) {
 	}
 	f := ready.NotRunning.Finding(fmt.Sprintf("%s cannot be asked: %v", cfg.Node, err))
 	f.About = []string{cfg.Node}
-	if r, _ := recovery.ReadFromDataDir(cfg.Data); r.Unfinished() {
+	if r, _ := recovery.ReadFromDataDir(cfg.Data); r.InProgress() {
 		// The error of recovery.ReadFromDataDir is ignored: the node reports an unreadable record
 		// when it starts.
 		f = ready.Recovering.Finding(r.DescribeProgress())

@@ -106,7 +106,7 @@ func (j *recoverJob) acceptDefaultLadder(out io.Writer) error {
 	switch {
 	case err != nil:
 		return err
-	case r == nil || r.Unfinished() || r.Backup != nil:
+	case r == nil || r.InProgress() || r.Backup != nil:
 		return errors.New("--no-ladder follows a finished recovery without a backup, and this node has none")
 	}
 	fmt.Fprintln(out, "the default ladder stays in force")
@@ -121,7 +121,7 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 	}
 	running := askRunningNode(ctx, j.cfg.Data, http.MethodGet, "/ready", nil, new(ready.Report)) == nil
 	switch {
-	case r.Record != nil && !r.Record.Unfinished() && !j.order.Join:
+	case r.Record != nil && !r.Record.InProgress() && !j.order.Join:
 		fmt.Fprintf(progress, "This recovery is finished. To begin another, move %s away first.\n", j.cfg.Data)
 	case running:
 		return nil, fmt.Errorf("node %s runs: if the party has lost all disks, stop it first: %s",
@@ -230,7 +230,7 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 	case recovery.Waiting:
 		wait := step{"Call the parties that have not answered. If their nodes run, the documents here may be old: " +
 			"add --documents with our newest public folder, and with theirs. Ask again:", again}
-		if r.Record.Last() == nil {
+		if r.Record.LargestHead() == nil {
 			return []step{wait}
 		}
 		sign[0].Text = "Only if they cannot answer in time, carry " + r.File +

@@ -75,7 +75,7 @@ func listTestPages(cfg *config.Config, channels *page.Pager, names []string) (li
 }
 
 func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names []string) error {
-	channels, err := page.OpenFor(cfg.Pages, cfg.Officers)
+	channels, err := page.OpenWithOfficers(cfg.Pages, cfg.Officers)
 	if err != nil {
 		return err
 	}

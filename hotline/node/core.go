@@ -101,7 +101,7 @@ func OpenDocuments(cfg *config.Config) (*ceremony.Documents, error) {
 	if err != nil {
 		return nil, err
 	}
-	return docs.WithAcceptedDocuments(filepath.Join(cfg.Data, documents.CacheDir)), nil
+	return docs.MergedWithNodeCache(filepath.Join(cfg.Data, documents.CacheDir)), nil
 }
 
 // CheckKeys opens the node's keys and compares them with its directory. It starts no node.

@@ -98,7 +98,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	}
 	lags := errorText(n.store.Complete())
 	switch err := n.heads.MaySign(); {
-	case n.heads.Recovery.Unfinished():
+	case n.heads.Recovery.InProgress():
 		add(ready.Recovering, n.heads.Recovery.DescribeProgress())
 	case hotline.CodeOf(err) == hotline.CodeBusy: // the node is only temporarily unable to sign
 		lags = cmp.Or(lags, "this node is still reading its group's log")

@@ -58,7 +58,7 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 	switch {
 	case o.Join:
 		return recovery.Joining, r.prepareNodeToJoin(o.Documents)
-	case r.record != nil && !r.record.Unfinished():
+	case r.record != nil && !r.record.InProgress():
 		return recovery.Opened, nil
 	case r.record == nil && o.Backup == "" && !o.NoBackup:
 		return "", errors.New("no recovery has begun on this node: name the newest backup with --from DIR, or say --no-backup")
@@ -81,13 +81,13 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 		return "", fmt.Errorf("a party holds a head of generation %d, but the documents here end at generation %d: "+
 			"bring the public folder of %s, and name it with --documents", r.record.Generation, g, r.cfg.Party)
 	}
-	if r.record.Superseded(&r.ownDirectory().Directory) {
+	if r.record.SupersededBy(&r.ownDirectory().Directory) {
 		r.record.Generation = r.ownDirectory().Generation
 		if err := r.saveRecoveryRecord(); err != nil {
 			return "", err
 		}
 	}
-	stage := r.record.Next(&r.ownDirectory().Directory)
+	stage := r.record.NextStage(&r.ownDirectory().Directory)
 	switch stage {
 	case recovery.Resumed:
 		// The node stays marked as restored, so at its next start it asks its peers again which

@@ -65,7 +65,7 @@ func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 			a.lose(t)
 			waiting := w.warn("XB", "XA")
 
-			last := a.recover(t, order, recovery.NeedsRoot).Last()
+			last := a.recover(t, order, recovery.NeedsRoot).LargestHead()
 			w.startAll(a)
 			a.untilAlarmed(t, "are lost; the root key must close")
 			a.untilBehind(t, true)
@@ -118,7 +118,7 @@ func TestLateReceiptOfALostLogEndsNoDelivery(t *testing.T) {
 	open.Store(1 << 16)
 
 	order, page := recovery.Order{NoBackup: true}, *a.page
-	last := a.recover(t, order, recovery.NeedsRoot).Last()
+	last := a.recover(t, order, recovery.NeedsRoot).LargestHead()
 	page.Number, page.Generation = 2, 2
 	page.Closed = &hotline.ClosedLog{Size: last.Size, Root: hotline.ID(last.Root)}
 	w.write("directory-XA-2.cbor", a.SignDirectory(&page))

@@ -70,7 +70,7 @@ func (d *Deck) plainTextOutageCard(p hotline.Party) Card {
 		fmt.Sprintf("2. CALL %s, in this order, at these numbers only. If they call you: hang up", p),
 		"   and call back here. Never a number that the caller gives.")
 	lines = append(lines, d.phoneNumberLines(p)...)
-	lines = append(lines, d.officerLines(p)...)
+	lines = append(lines, d.formatAuthorizedOfficers(p)...)
 	lines = append(lines,
 		"",
 		"3. SAY: who you are by office, ACTUAL or EXERCISE, and then the fields in order:",
@@ -91,12 +91,12 @@ func (d *Deck) plainTextOutageCard(p hotline.Party) Card {
 }
 
 // formatTimeLimits formats a time limit for each precedence.
-func formatTimeLimits(label string, by hotline.Durations) string {
-	if by[0] == by[1] && by[1] == by[2] && by[2] == by[3] {
-		return fmt.Sprintf("%s %s.", label, formatDuration(by[0]))
+func formatTimeLimits(label string, byPrecedence hotline.Durations) string {
+	if byPrecedence[0] == byPrecedence[1] && byPrecedence[1] == byPrecedence[2] && byPrecedence[2] == byPrecedence[3] {
+		return fmt.Sprintf("%s %s.", label, formatDuration(byPrecedence[0]))
 	}
 	var parts []string
-	for i, ms := range by {
+	for i, ms := range byPrecedence {
 		parts = append(parts, hotline.Precedence(i+1).String()+" "+formatDuration(ms))
 	}
 	return label + " " + strings.Join(parts, ", ") + "."
@@ -122,7 +122,7 @@ func (d *Deck) phoneNumberLines(p hotline.Party) []string {
 			continue
 		}
 		list = append(list, wrapLine("   [ ] "+c.Line(), "       ")...)
-		if mark := d.staleNumberWarning(c); mark != "" {
+		if mark := d.untriedPhoneWarning(c); mark != "" {
 			list = append(list, "       "+mark)
 		}
 	}
@@ -132,17 +132,18 @@ func (d *Deck) phoneNumberLines(p hotline.Party) []string {
 	return list
 }
 
-// isNumberStale reports whether a number has gone untested for longer than the convention allows.
-func (d *Deck) isNumberStale(c Contact) bool {
+// isPhoneTestOverdue reports whether a number has gone untested for longer than the convention
+// allows.
+func (d *Deck) isPhoneTestOverdue(c Contact) bool {
 	term := d.terms().Contacts
 	return term != 0 && c.Tried.UnixMilli()+term <= int64(d.Now)
 }
 
-func (d *Deck) staleNumberWarning(c Contact) string {
+func (d *Deck) untriedPhoneWarning(c Contact) string {
 	if c.Tried.IsZero() {
 		return "NEVER TRIED: try it today."
 	}
-	if d.isNumberStale(c) {
+	if d.isPhoneTestOverdue(c) {
 		return fmt.Sprintf("LAST TRIED %s: try it today.", c.Tried.Format(time.DateOnly))
 	}
 	return ""
@@ -182,8 +183,8 @@ func (d *Deck) officersSpeakingFor(p hotline.Party, seatLabel func(hotline.Seats
 	return list
 }
 
-// officerLines returns the card lines that list who may speak for a party.
-func (d *Deck) officerLines(p hotline.Party) []string {
+// formatAuthorizedOfficers returns the card lines that list who may speak for a party.
+func (d *Deck) formatAuthorizedOfficers(p hotline.Party) (textLines []string) {
 	directory := d.Docs.Directory(p)
 	list := []string{fmt.Sprintf("   Who may speak for %s, by its directory %d (contacts confirmed %s):",
 		p, directory.Number, view.Clock(directory.Confirmed))}

@@ -16,12 +16,12 @@ import (
 //go:embed sheets.html
 var page string
 
-// printedCard is the template data for one card on an A4 page: steps on one half, contacts on the
+// cardLayout is the template data for one card on an A4 page: steps on one half, contacts on the
 // other.
-type printedCard struct {
+type cardLayout struct {
 	Title, Headline string
 	Steps           []step
-	Terms           []term // the convention's time limits; an outage sheet has none
+	Terms           []timeLimitRow // the convention's time limits; an outage sheet has none
 	People          []partyContacts
 	Voices          []roleOfficers
 	Voice           string // heading of the list of voice contacts
@@ -35,8 +35,9 @@ type step struct {
 	Commands []string
 }
 
-// term holds the time limits of one duty, by precedence.
-type term struct {
+// timeLimitRow is a row of the card's table of time limits: one duty, with a limit for each
+// precedence.
+type timeLimitRow struct {
 	Duty   string
 	Limits []string
 }
@@ -63,7 +64,7 @@ func (d *Deck) WriteSheets(w io.Writer, cards []Card, b *codebook.Book) error {
 		Language    codebook.Language
 		Direction   string
 		Precedences []string
-		Sheets      []*printedCard
+		Sheets      []*cardLayout
 		Notice      []string
 	}{Language: b.Language(), Direction: b.Language().Direction(), Notice: b.Notice()}
 	for p := hotline.Flash; p <= hotline.Routine; p++ {
@@ -71,9 +72,9 @@ func (d *Deck) WriteSheets(w io.Writer, cards []Card, b *codebook.Book) error {
 	}
 	for _, c := range cards {
 		if c.about == "" {
-			view.Sheets = append(view.Sheets, d.printedDutyCard(b))
+			view.Sheets = append(view.Sheets, d.dutyOfficerCard(b))
 		} else {
-			view.Sheets = append(view.Sheets, d.printedOutageCard(b, c.about))
+			view.Sheets = append(view.Sheets, d.lineOutageCard(b, c.about))
 		}
 	}
 	t, err := template.New("sheets").Funcs(template.FuncMap{"say": newTranslator(b)}).Parse(page)
@@ -86,16 +87,16 @@ func (d *Deck) WriteSheets(w io.Writer, cards []Card, b *codebook.Book) error {
 	return nil
 }
 
-func (d *Deck) printedDutyCard(b *codebook.Book) *printedCard {
+func (d *Deck) dutyOfficerCard(b *codebook.Book) *cardLayout {
 	t, say := d.terms(), newTranslator(b)
-	limits := func(duty hotline.Duty, by hotline.Durations) term {
-		row := term{Duty: b.Duty(duty)}
+	limits := func(duty hotline.Duty, by hotline.Durations) timeLimitRow {
+		row := timeLimitRow{Duty: b.Duty(duty)}
 		for _, ms := range by {
 			row.Limits = append(row.Limits, b.Length(time.Duration(ms)*time.Millisecond))
 		}
 		return row
 	}
-	return &printedCard{
+	return &cardLayout{
 		Title: say("duty", "party", string(d.Self)), Headline: say("rings"), Never: say("never"),
 		Printed: d.formatDateAndVersions(b),
 		Steps: []step{
@@ -106,7 +107,7 @@ func (d *Deck) printedDutyCard(b *codebook.Book) *printedCard {
 			{say("warn"), []string{"hotline release"}},
 			{say("silent"), []string{"hotline retry", "hotline status"}},
 		},
-		Terms: []term{
+		Terms: []timeLimitRow{
 			limits(hotline.DutyAcknowledge, t.Acknowledge),
 			limits(hotline.DutyAssess, hotline.Durations{t.Assess, t.Assess, t.Assess, t.Assess}),
 			limits(hotline.DutyAlert, t.Alert),
@@ -115,13 +116,13 @@ func (d *Deck) printedDutyCard(b *codebook.Book) *printedCard {
 	}
 }
 
-func (d *Deck) printedOutageCard(b *codebook.Book, p hotline.Party) *printedCard {
+func (d *Deck) lineOutageCard(b *codebook.Book, p hotline.Party) *cardLayout {
 	say, party := newTranslator(b), string(p)
 	var fields []string
 	for _, name := range []string{"nature", "category", "relation", "sectors", "networks", "state"} {
 		fields = append(fields, b.Label(name))
 	}
-	s := &printedCard{
+	s := &cardLayout{
 		Title: say("outage", "party", party), Headline: say("dead"), Printed: d.formatDateAndVersions(b),
 		Voice: say("voices", "party", party),
 		Steps: []step{
@@ -145,8 +146,9 @@ func (d *Deck) printedOutageCard(b *codebook.Book, p hotline.Party) *printedCard
 	return s
 }
 
-// Full reports whether the card has so many telephone numbers that they need a smaller font.
-func (s *printedCard) Full() bool {
+// NeedsSmallFont reports whether the card has so many telephone numbers that they need a smaller
+// font.
+func (s *cardLayout) NeedsSmallFont() bool {
 	n := 0
 	for _, p := range s.People {
 		n += len(p.Contacts)
@@ -165,7 +167,7 @@ func (d *Deck) formatDateAndVersions(b *codebook.Book) string {
 		strconv.FormatUint(d.conventionInForce().Version, 10))
 }
 
-// contactsOf returns the numbers of a party in the order of the file.
+// contactsOf returns the telephone numbers of party p, in the order of d.Contacts.
 func (d *Deck) contactsOf(b *codebook.Book, p hotline.Party) partyContacts {
 	say := newTranslator(b)
 	list := partyContacts{Title: say("call", "party", string(p))}
@@ -180,7 +182,7 @@ func (d *Deck) contactsOf(b *codebook.Book, p hotline.Party) partyContacts {
 		switch {
 		case c.Tried.IsZero():
 			n.Mark = say("untried")
-		case d.isNumberStale(c):
+		case d.isPhoneTestOverdue(c):
 			n.Mark = say("tried", "date", formatDate(c.Tried))
 		}
 		list.Contacts = append(list.Contacts, n)

@@ -9,15 +9,14 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// WithAcceptedDocuments returns d merged with the documents in dir, where a node stores those that
-// its group has accepted. They are verified like any others. If both have a document with the same
-// number, the accepted one wins and the other is listed in Refused.
-//
-// The files in dir are only a cache of the ledger's documents, so a missing or damaged one is not
-// an error: the node writes it again.
-func (d *Documents) WithAcceptedDocuments(dir string) *Documents {
+// MergedWithNodeCache returns d merged with the documents in nodeCacheDir, where a node stores
+// those that its group has accepted. They are verified like any others. If both have a document
+// with the same number, the accepted one wins and the other is listed in Refused.  The files in
+// nodeCacheDir are only a cache of the ledger's documents, so a missing or damaged one is not an
+// error: the node writes it again.
+func (d *Documents) MergedWithNodeCache(nodeCacheDir string) *Documents {
 	id := d.Conventions[0].ID
-	found, _, _ := readDocuments(dir)
+	found, _, _ := readDocuments(nodeCacheDir)
 	if len(found) == 0 {
 		return d
 	}
@@ -49,7 +48,7 @@ func (d *Documents) WithAcceptedDocuments(dir string) *Documents {
 		return d
 	}
 	all.Refused = append(refused, slices.DeleteFunc(all.Refused, func(err error) bool {
-		return strings.HasPrefix(err.Error(), dir)
+		return strings.HasPrefix(err.Error(), nodeCacheDir)
 	})...)
 	return all
 }

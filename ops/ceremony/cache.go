@@ -159,9 +159,9 @@ func (u *lazyDirectories) directoriesOf(p hotline.Party,
 	return list
 }
 
-// verifyCachedDocuments fully verifies documents that were loaded from the cache, because a new
+// runSkippedVerification fully verifies documents that were loaded from the cache, because a new
 // document must be checked against all others.
-func (d *Documents) verifyCachedDocuments() error {
+func (d *Documents) runSkippedVerification() error {
 	if d.unread == nil {
 		return nil
 	}

@@ -434,7 +434,7 @@ func emptyIfNil(list []string) []string {
 // unknown key is refused, and so is a fingerprint that does not fit its key. Check verifies the
 // signatures.
 func ParseConventionDraft(text []byte) (*ConventionDraft, error) {
-	t := conventionText{Overlap: missing, Terms: blankTermsText()}
+	t := conventionText{Overlap: missing, Terms: termsWithUnsetDurations()}
 	if _, err := strict.Read(text, MaxDraft, &t); err != nil {
 		return nil, hotline.Refuse(hotline.CodeDocument, "draft of a convention: %v", err)
 	}

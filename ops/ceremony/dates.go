@@ -11,18 +11,18 @@ import (
 // clockGrace is how far the clock of a ceremony machine, which has no network, may be ahead.
 const clockGrace = 7 * 24 * time.Hour
 
-// DraftAfter is like DraftDirectory for the successor of held, which is nil for a first directory.
-//
-// Dates that the draft omits do not simply follow this machine's clock. A key that held lists keeps
-// its dates. A new key is valid from a week ago, or from held's issue time if that is earlier. It
-// cannot sign before a directory lists it, so an early date is harmless, while a late one locks its
-// officer out.
-func DraftAfter(held *hotline.SignedDirectory, p *Page, now hotline.Time) (*hotline.Directory, error) {
-	page := *p
-	page.Officers = slices.Clone(p.Officers)
+// DraftNextDirectory is like DraftDirectory for the successor of previous, which is nil for a first
+// directory.  Dates that the draft omits do not simply follow this machine's clock. A key that
+// previous lists keeps its dates. A new key is valid from a week ago, or from previous's issue time
+// if that is earlier. It cannot sign before a directory lists it, so an early date is harmless,
+// while a late one locks its officer out.
+func DraftNextDirectory(previous *hotline.SignedDirectory, partyFile *Page,
+	now hotline.Time) (*hotline.Directory, error) {
+	page := *partyFile
+	page.Officers = slices.Clone(partyFile.Officers)
 	early := max(1, now-hotline.Time(clockGrace.Milliseconds()))
-	if held != nil {
-		early = min(early, held.Issued)
+	if previous != nil {
+		early = min(early, previous.Issued)
 	}
 	for i := range page.Officers {
 		o := &page.Officers[i]
@@ -31,8 +31,8 @@ func DraftAfter(held *hotline.SignedDirectory, p *Page, now hotline.Time) (*hotl
 			return nil, err
 		}
 		from, until := early, max(now, fromStdTime(o.From))+hotline.Time(officerTerm.Milliseconds())
-		if held != nil {
-			if was := held.Officer(k.Signing.ID()); was != nil {
+		if previous != nil {
+			if was := previous.Officer(k.Signing.ID()); was != nil {
 				from, until = was.From, was.Until
 			}
 		}

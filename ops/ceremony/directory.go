@@ -15,7 +15,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// MaxPage limits the size of party.toml in bytes.
+// MaxPage is the largest size in bytes of party.toml, the file from which a party's directory is
+// drafted.
 const MaxPage = 256 << 10
 
 // Page is the hand-written description (party.toml) of a party's next directory. Keys are given as
@@ -126,8 +127,8 @@ func parseClosedLogHead(d *hotline.Directory, text string) error {
 	return nil
 }
 
-// parseNetworkHashes parses the salted hashes of network prefixes into d.Prefixes.
-func parseNetworkHashes(d *hotline.Directory, hexHashes []string) error {
+// parseIPPrefixHashes parses the salted hashes of network prefixes into d.Prefixes.
+func parseIPPrefixHashes(d *hotline.Directory, hexHashes []string) error {
 	for _, text := range hexHashes {
 		id, err := ParseID(text)
 		if err != nil {
@@ -151,8 +152,8 @@ func DraftDirectory(partyFile *Page, now hotline.Time) (*hotline.Directory, erro
 	if partyFile.Post != "" {
 		d.Post, d.Generation = partyFile.Post, partyFile.Generation
 	}
-	proved := possessionByKey{}
-	if err := proved.loadGroupKeys(d, partyFile.Group); err != nil {
+	proved := possessionProofs{}
+	if err := proved.addGroupKeysTo(d, partyFile.Group); err != nil {
 		return nil, err
 	}
 	for _, file := range partyFile.Nodes {
@@ -164,14 +165,14 @@ func DraftDirectory(partyFile *Page, now hotline.Time) (*hotline.Directory, erro
 		d.Nodes = append(d.Nodes, hotline.Node{Name: k.Name, Addr: k.Address, Key: k.Signing})
 	}
 	for _, o := range partyFile.Officers {
-		officer, proof, err := o.loadOfficer(now)
+		officer, proof, err := o.toDirectoryOfficer(now)
 		if err != nil {
 			return nil, err
 		}
 		proved[officer.Key] = proof
 		d.Officers = append(d.Officers, officer)
 	}
-	if err := parseNetworkHashes(d, partyFile.Prefixes); err != nil {
+	if err := parseIPPrefixHashes(d, partyFile.Prefixes); err != nil {
 		return nil, err
 	}
 	slices.SortFunc(d.Nodes, func(a, b hotline.Node) int { return cmp.Compare(a.Name, b.Name) })
@@ -180,18 +181,18 @@ func DraftDirectory(partyFile *Page, now hotline.Time) (*hotline.Directory, erro
 	return d, d.Validate()
 }
 
-// possessionByKey maps each public key to its proof of possession (SPEC §5.3).
-type possessionByKey map[keys.Public][]byte
+// possessionProofs maps each public key to its proof of possession (SPEC §5.3).
+type possessionProofs map[keys.Public][]byte
 
-// loadGroupKeys loads the group's public keys from dir into d. For a party without a log, only the
-// sealing key is listed.
-func (p possessionByKey) loadGroupKeys(d *hotline.Directory, dir string) error {
-	group, err := LoadGroup(dir)
+// addGroupKeysTo loads the group's public keys from keysDir into d. For a party without a log, only
+// the sealing key is listed.
+func (p possessionProofs) addGroupKeysTo(d *hotline.Directory, keysDir string) error {
+	group, err := LoadGroup(keysDir)
 	if err != nil {
 		return err
 	}
 	if owner := group[keys.PurposeLog].Name; owner != string(d.Party) {
-		return hotline.Refuse(hotline.CodeDocument, "%s holds the keys of %s, not of %s", dir, owner, d.Party)
+		return hotline.Refuse(hotline.CodeDocument, "%s holds the keys of %s, not of %s", keysDir, owner, d.Party)
 	}
 	if d.KeepsLog() {
 		d.Log, d.Service = group[keys.PurposeLog].Signing, group[keys.PurposeService].Signing
@@ -204,16 +205,17 @@ func (p possessionByKey) loadGroupKeys(d *hotline.Directory, dir string) error {
 	return nil
 }
 
-// appendProofsToDirectory appends the proofs to d, in the order of d's keys.
-func (p possessionByKey) appendProofsToDirectory(d *hotline.Directory) {
+// appendProofsToDirectory appends to d the proof of possession of each key that d lists, in that
+// order.
+func (p possessionProofs) appendProofsToDirectory(d *hotline.Directory) {
 	for _, k := range d.ListedKeys() {
 		d.Possession = append(d.Possession, p[k.Key])
 	}
 }
 
 // indexPossessionProofs returns the proofs of possession in d.
-func indexPossessionProofs(d *hotline.Directory) possessionByKey {
-	p := possessionByKey{}
+func indexPossessionProofs(d *hotline.Directory) possessionProofs {
+	p := possessionProofs{}
 	for i, k := range d.ListedKeys() {
 		if i < len(d.Possession) {
 			p[k.Key] = d.Possession[i]
@@ -238,15 +240,15 @@ func ListedIn(d *hotline.Directory, name string) *PublicKey {
 
 // draftFieldsForKey returns the TOML fields that describe a key in a draft, including its proof of
 // possession.
-func (p possessionByKey) draftFieldsForKey(k PublicKey) (keyLines, error) {
+func (p possessionProofs) draftFieldsForKey(k PublicKey) (keyLines, error) {
 	text, err := k.hexKey()
 	return keyLines{Fingerprint: k.Fingerprint(), Key: text, Possession: hex.EncodeToString(p[k.Signing])}, err
 }
 
 // parseKey parses a signing key from its TOML fields in a draft, and records its proof of
 // possession in p.
-func (p possessionByKey) parseKey(place string, l keyLines) (keys.Public, error) {
-	k, err := parseHexKey(place, l.Key, l.Fingerprint)
+func (p possessionProofs) parseKey(errorLabel string, l keyLines) (keys.Public, error) {
+	k, err := parseHexKey(errorLabel, l.Key, l.Fingerprint)
 	if err == nil {
 		p[k], err = parseHexSignature(l.Possession)
 	}
@@ -262,7 +264,8 @@ func (o *PageOfficer) SetValidity(from, until string) error {
 	return setOptionalTime(&o.Until, until)
 }
 
-func (o *PageOfficer) loadOfficer(now hotline.Time) (officer hotline.Officer, proof []byte, err error) {
+func (o *PageOfficer) toDirectoryOfficer(now hotline.Time) (officer hotline.Officer, possessionProof []byte,
+	err error) {
 	k, err := LoadPublicKey(o.Key, keys.PurposeOfficer)
 	if err != nil {
 		return officer, nil, err
@@ -431,7 +434,7 @@ func decodeUnverifiedDocument[B hotline.Body](raw []byte, kind string) (st *hotl
 	return st, b, nil
 }
 
-func encodeDirectory(head string, d *hotline.Directory, proved possessionByKey) ([]byte, error) {
+func encodeDirectory(head string, d *hotline.Directory, proved possessionProofs) ([]byte, error) {
 	t := directoryText{Party: string(d.Party), Number: d.Number, Issued: toStdTime(d.Issued),
 		Generation: d.Generation, Post: d.Post,
 		UTCOffset: millis(d.UTCOffset), Prefixes: []string{}}
@@ -506,7 +509,7 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 	if err := parseClosedLogHead(d, t.Closed); err != nil {
 		return nil, err
 	}
-	proved := possessionByKey{}
+	proved := possessionProofs{}
 	if err := t.parseGroupKeys(d, proved); err != nil {
 		return nil, err
 	}
@@ -524,14 +527,14 @@ func ParseDirectoryDraft(text []byte) (*hotline.Directory, error) {
 		}
 		d.Officers = append(d.Officers, officer)
 	}
-	if err := parseNetworkHashes(d, t.Prefixes); err != nil {
+	if err := parseIPPrefixHashes(d, t.Prefixes); err != nil {
 		return nil, err
 	}
 	proved.appendProofsToDirectory(d)
 	return d, d.Validate()
 }
 
-func (t *directoryText) parseGroupKeys(d *hotline.Directory, proved possessionByKey) error {
+func (t *directoryText) parseGroupKeys(d *hotline.Directory, proved possessionProofs) error {
 	targets := map[string]*keys.Public{keys.PurposeLog: &d.Log, keys.PurposeService: &d.Service,
 		keys.PurposeWitness: &d.Witness, keys.PurposeWitnessPQ: &d.WitnessPQ}
 	for _, k := range t.Group {
@@ -560,7 +563,7 @@ func (t *directoryText) parseGroupKeys(d *hotline.Directory, proved possessionBy
 	return nil
 }
 
-func (o *officerText) toOfficer(proved possessionByKey) (hotline.Officer, error) {
+func (o *officerText) toOfficer(proved possessionProofs) (hotline.Officer, error) {
 	officer := hotline.Officer{Name: o.Name, Seat: o.Seat, From: fromStdTime(o.From), Until: fromStdTime(o.Until)}
 	if o.Revoked != nil {
 		officer.Revoked = fromStdTime(*o.Revoked)

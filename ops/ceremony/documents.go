@@ -189,7 +189,7 @@ func (d *Documents) Add(raw []byte) error {
 }
 
 func (d *Documents) addParsedDocument(st *hotline.Statement) error {
-	if err := d.verifyCachedDocuments(); err != nil {
+	if err := d.runSkippedVerification(); err != nil {
 		return err
 	}
 	if st.Header.Kind == hotline.KindConvention {
@@ -274,12 +274,12 @@ func (d *Documents) addDirectory(next *hotline.SignedDirectory, version uint64) 
 }
 
 // With is like Add, but adds the document to a copy of d and returns the copy.
-func (d *Documents) With(raw []byte) (*Documents, error) {
-	if err := d.verifyCachedDocuments(); err != nil {
+func (d *Documents) With(addedDocument []byte) (*Documents, error) {
+	if err := d.runSkippedVerification(); err != nil {
 		return nil, err
 	}
 	next := d.clone()
-	return next, next.Add(raw)
+	return next, next.Add(addedDocument)
 }
 
 // clone copies the parts that Add changes.

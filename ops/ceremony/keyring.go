@@ -195,10 +195,10 @@ func (r *Keyring) sealingKey(id keys.ID) (*keys.SealingPrivate, error) {
 }
 
 // OpenSealed is [hotline.Statement.OpenSealed] with whichever key the body is sealed to.
-func (r *Keyring) OpenSealed(st *hotline.Statement) (blind [32]byte, body []byte, err error) {
+func (r *Keyring) OpenSealed(st *hotline.Statement) (commitmentSalt [32]byte, body []byte, err error) {
 	readers, err := seal.Recipients(st.Payload)
 	if err != nil {
-		return blind, nil, hotline.Refuse(hotline.CodeUnreadable, "%v: %v", seal.ErrUnreadable, err)
+		return commitmentSalt, nil, hotline.Refuse(hotline.CodeUnreadable, "%v: %v", seal.ErrUnreadable, err)
 	}
 	failure := hotline.Refuse(hotline.CodeUnreadable, "%v", seal.ErrNotAddressee)
 	for again := range 2 {
@@ -214,7 +214,7 @@ func (r *Keyring) OpenSealed(st *hotline.Statement) (blind [32]byte, body []byte
 			}
 		}
 	}
-	return blind, nil, failure
+	return commitmentSalt, nil, failure
 }
 
 // Unseal calls open with each sealing key, the likely one first, for content that does not name its

@@ -62,9 +62,10 @@ func InitParty(dir string, party hotline.Party, rootPass, groupPass []byte,
 	return root, group, err
 }
 
-// NewGroup makes another set of a group's keys (GroupPurposes) in dir, each with its public file.
-func NewGroup(dir string, party hotline.Party, passphrase []byte, cost keys.Cost) error {
-	_, err := writeNewGroupKeys(dir, party, nil, passphrase, cost)
+// GenerateGroupKeys makes another set of a group's keys (GroupPurposes) in keysDir, each with its
+// public file.
+func GenerateGroupKeys(keysDir string, party hotline.Party, passphrase []byte, kdfCost keys.Cost) error {
+	_, err := writeNewGroupKeys(keysDir, party, nil, passphrase, kdfCost)
 	return err
 }
 

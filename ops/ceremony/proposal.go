@@ -18,9 +18,11 @@ type Proposal struct {
 	Parties   []PartyRoot
 	Remove    []hotline.Party
 	Observers []hotline.Party // new or existing members that become observers
-	// Speakers lists observers in the previous version that become full members.
+	// Speakers lists the observers of the previous convention version that this proposal promotes
+	// to full members.
 	Speakers []hotline.Party
-	// Secretariat names new members that exchange TEST and EXERCISE statements alone.
+	// Secretariat lists the new members that join as a secretariat: they may exchange only TEST and
+	// EXERCISE statements.
 	Secretariat []hotline.Party
 	Technical   []hotline.Party // new members that only exchange information
 	Advisers    []hotline.Party // new members that advise on cases to which a party admits them
@@ -56,7 +58,7 @@ type Reservation struct {
 	What  string
 }
 
-// Values of version 1 that the proposal may leave out.
+// Defaults for the first version of a convention, used where the proposal sets no value.
 const (
 	defaultOverlap   = 24 * 3600 * 1000 // one day, in milliseconds
 	defaultWitnesses = 7

@@ -108,13 +108,13 @@ func (k *PublicKey) hexKey() (string, error) {
 
 // parseHexKey parses a signing key from a draft and checks it against the fingerprint, ignoring
 // spaces in the latter.
-func parseHexKey(place, text, fingerprint string) (keys.Public, error) {
+func parseHexKey(errorLabel, hexKey, fingerprint string) (keys.Public, error) {
 	var key keys.Public
-	if err := key.UnmarshalText([]byte(text)); err != nil {
-		return key, fmt.Errorf("%s: %w", place, err)
+	if err := key.UnmarshalText([]byte(hexKey)); err != nil {
+		return key, fmt.Errorf("%s: %w", errorLabel, err)
 	}
 	if strings.Join(strings.Fields(fingerprint), " ") != fingerprintOnOneLine(key.Fingerprint()) {
-		return key, hotline.Refuse(hotline.CodeDocument, "%s: the fingerprint does not fit the key", place)
+		return key, hotline.Refuse(hotline.CodeDocument, "%s: the fingerprint does not fit the key", errorLabel)
 	}
 	return key, nil
 }

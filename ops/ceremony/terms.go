@@ -43,8 +43,8 @@ func ParseDuration(text string) (int64, error) {
 	return d.Milliseconds(), nil
 }
 
-// lanes holds one term for each of the four precedences.
-type lanes struct {
+// limitsByPrecedence holds one time limit for each of the four precedences.
+type limitsByPrecedence struct {
 	Flash     millis `toml:"FLASH"`
 	Immediate millis `toml:"IMMEDIATE"`
 	Priority  millis `toml:"PRIORITY"`
@@ -53,29 +53,29 @@ type lanes struct {
 
 // termsText is the table of a convention's terms in a TOML draft.
 type termsText struct {
-	Profile      string  `toml:"profile" comment:"The shipped profile from which these terms were made; only a name."`
-	Assess       millis  `toml:"assess" comment:"Detection to assessment."`
-	Alert        lanes   `toml:"alert,inline" comment:"Assessment to alert, by precedence."`
-	AlertCap     millis  `toml:"alert_cap" comment:"An alert is never later than this after detection."`
-	FirstAttempt lanes   `toml:"first_attempt,inline" comment:"Committed to first attempt of delivery."`
-	NextPath     lanes   `toml:"next_path,inline" comment:"No receipt: another path is tried."`
-	NonDelivery  lanes   `toml:"non_delivery,inline" comment:"No receipt: non-delivery is recorded and the operator told to use the other channel."`
-	Acknowledge  lanes   `toml:"acknowledge,inline" comment:"Received to acknowledged by a person."`
-	Ratify       millis  `toml:"ratify" comment:"A FLASH released by one officer to its ratification."`
-	LineTest     millis  `toml:"line_test" comment:"Interval of line tests for each pair; 0s: none."`
-	LineReply    millis  `toml:"line_reply" comment:"Line test to reply."`
-	OneOfficer   *bool   `toml:"one_officer_flash" comment:"One releaser alone may send an ACTUAL FLASH alert."`
-	Automatic    *bool   `toml:"automatic_alert" comment:"The group itself sends an alert when a case was signed NOTIFIABLE and no officer released the alert in time."`
-	Supplement   millis  `toml:"supplement" comment:"Alert to supplement; here and below 0s: no such clock."`
-	Progress     lanes   `toml:"progress,inline" comment:"Alert or report to the next progress report, by precedence of the alert."`
-	Final        millis  `toml:"final" comment:"Alert to final report."`
-	Reply        lanes   `toml:"reply,inline" comment:"Inquiry, or interim reply, to reply."`
-	Assist       lanes   `toml:"assist,inline" comment:"Assistance request, or PENDING, to response."`
-	Consult      millis  `toml:"consult" comment:"Consult, or interim reply, to reply."`
-	Threshold    *uint64 `toml:"threshold" comment:"So many answers of yes make a case notifiable; 0: the answers decide nothing."`
-	LineAlarm    *uint64 `toml:"line_alarm" comment:"So many line tests in a row that fail wake the desk on either side; 0: none."`
-	WatchTest    millis  `toml:"watch_test" comment:"Interval in which a person of each party answers a test by name; 0s: none."`
-	Contacts     millis  `toml:"contacts" comment:"Contact data confirmed to confirmed again; 0s: no such clock."`
+	Profile      string             `toml:"profile" comment:"The shipped profile from which these terms were made; only a name."`
+	Assess       millis             `toml:"assess" comment:"Detection to assessment."`
+	Alert        limitsByPrecedence `toml:"alert,inline" comment:"Assessment to alert, by precedence."`
+	AlertCap     millis             `toml:"alert_cap" comment:"An alert is never later than this after detection."`
+	FirstAttempt limitsByPrecedence `toml:"first_attempt,inline" comment:"Committed to first attempt of delivery."`
+	NextPath     limitsByPrecedence `toml:"next_path,inline" comment:"No receipt: another path is tried."`
+	NonDelivery  limitsByPrecedence `toml:"non_delivery,inline" comment:"No receipt: non-delivery is recorded and the operator told to use the other channel."`
+	Acknowledge  limitsByPrecedence `toml:"acknowledge,inline" comment:"Received to acknowledged by a person."`
+	Ratify       millis             `toml:"ratify" comment:"A FLASH released by one officer to its ratification."`
+	LineTest     millis             `toml:"line_test" comment:"Interval of line tests for each pair; 0s: none."`
+	LineReply    millis             `toml:"line_reply" comment:"Line test to reply."`
+	OneOfficer   *bool              `toml:"one_officer_flash" comment:"One releaser alone may send an ACTUAL FLASH alert."`
+	Automatic    *bool              `toml:"automatic_alert" comment:"The group itself sends an alert when a case was signed NOTIFIABLE and no officer released the alert in time."`
+	Supplement   millis             `toml:"supplement" comment:"Alert to supplement; here and below 0s: no such clock."`
+	Progress     limitsByPrecedence `toml:"progress,inline" comment:"Alert or report to the next progress report, by precedence of the alert."`
+	Final        millis             `toml:"final" comment:"Alert to final report."`
+	Reply        limitsByPrecedence `toml:"reply,inline" comment:"Inquiry, or interim reply, to reply."`
+	Assist       limitsByPrecedence `toml:"assist,inline" comment:"Assistance request, or PENDING, to response."`
+	Consult      millis             `toml:"consult" comment:"Consult, or interim reply, to reply."`
+	Threshold    *uint64            `toml:"threshold" comment:"So many answers of yes make a case notifiable; 0: the answers decide nothing."`
+	LineAlarm    *uint64            `toml:"line_alarm" comment:"So many line tests in a row that fail wake the desk on either side; 0: none."`
+	WatchTest    millis             `toml:"watch_test" comment:"Interval in which a person of each party answers a test by name; 0s: none."`
+	Contacts     millis             `toml:"contacts" comment:"Contact data confirmed to confirmed again; 0s: no such clock."`
 }
 
 func termsToDraftForm(t hotline.Terms) termsText {
@@ -89,8 +89,9 @@ func termsToDraftForm(t hotline.Terms) termsText {
 	return text
 }
 
-// blankTermsText returns the terms before a text is read, with every duration missing.
-func blankTermsText() (text termsText) {
+// termsWithUnsetDurations returns terms to decode TOML into. Every duration is marked as missing,
+// so that one which the TOML omits can be detected.
+func termsWithUnsetDurations() (text termsText) {
 	for _, c := range linkTimeLimitFields(&text, new(hotline.Terms)) {
 		for _, m := range c.text {
 			*m = missing
@@ -137,7 +138,7 @@ func linkTimeLimitFields(text *termsText, t *hotline.Terms) (list []timeLimit) {
 		case *millis:
 			list = append(list, timeLimit{name, []*int64{terms.FieldByName(field.Name).Addr().Interface().(*int64)},
 				[]*millis{m}})
-		case *lanes:
+		case *limitsByPrecedence:
 			d := terms.FieldByName(field.Name).Addr().Interface().(*hotline.Durations)
 			list = append(list, timeLimit{name, []*int64{&d[0], &d[1], &d[2], &d[3]},
 				[]*millis{&m.Flash, &m.Immediate, &m.Priority, &m.Routine}})

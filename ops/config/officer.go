@@ -32,12 +32,12 @@ func (o *Officer) normalize() {
 
 var roleName = regexp.MustCompile(`^[A-Z0-9-]{3,32}$`)
 
-func checkOfficers(c *Config) string {
+func checkOfficers(c *Config) (errText string) {
 	return checkNamedTOMLTables("officer", hotline.MaxOfficers, c.Officers,
-		func(o *Officer) (name, fault string) { return o.Name, o.check(c) })
+		func(o *Officer) (name, errText string) { return o.Name, o.check(c) })
 }
 
-func (o *Officer) check(c *Config) string {
+func (o *Officer) check(c *Config) (errText string) {
 	if !roleName.MatchString(o.Name) {
 		return fmt.Sprintf("name: write the officer's role name as in the directory, like %s-O1", c.Party)
 	}
@@ -49,31 +49,31 @@ func (o *Officer) check(c *Config) string {
 		if i < 0 {
 			return fmt.Sprintf("addresses: no [[page]] has the name %q: correct the name, or add the channel", channel)
 		}
-		if _, err := c.Pages[i].Address(o.Addresses[channel]); err != nil {
+		if _, err := c.Pages[i].NormalizeAddress(o.Addresses[channel]); err != nil {
 			return fmt.Sprintf("addresses.%s: %v", channel, err)
 		}
 	}
 	return ""
 }
 
-// Address validates an officer's address for this page channel, and returns it normalised.
-func (p *Page) Address(text string) (string, error) {
+// NormalizeAddress validates an officer's address for this page channel, and returns it normalised.
+func (p *Page) NormalizeAddress(officerAddress string) (normalized string, err error) {
 	switch p.Kind {
 	case "smtp":
-		a, err := mail.ParseAddress(strict.Bare(text))
+		a, err := mail.ParseAddress(strict.Bare(officerAddress))
 		if err != nil {
-			return "", fmt.Errorf("%q is not one mail address: write it like duty@example.org", text)
+			return "", fmt.Errorf("%q is not one mail address: write it like duty@example.org", officerAddress)
 		}
 		return MailAddress(a.Address)
 	case "webhook", "command":
-		return request.AddressForm{}.Normalize(text)
+		return request.AddressForm{}.Normalize(officerAddress)
 	case "http":
 		t, err := p.requestTemplate()
 		if err != nil {
 			return "", fmt.Errorf("correct the channel %s first", p.Name)
 		}
 		if t.Uses("address") {
-			return t.Address.Normalize(text)
+			return t.Address.Normalize(officerAddress)
 		}
 	}
 	return "", fmt.Errorf("the channel %s sends to no address: remove it", p.Name)

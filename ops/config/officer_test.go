@@ -27,7 +27,7 @@ func TestOfficerIsReadAsTyped(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := c.Officers[0]
-	if number, err := c.Pages[0].Address(o.Addresses["sms"]); o.Name != "XA-O1" || o.Language != "fr" || number != "+9995550101" {
+	if number, err := c.Pages[0].NormalizeAddress(o.Addresses["sms"]); o.Name != "XA-O1" || o.Language != "fr" || number != "+9995550101" {
 		t.Errorf("%+v, %q, %v", o, number, err)
 	}
 }

@@ -39,25 +39,26 @@ const (
 
 var pageName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)
 
-func checkPages(c *Config) string {
+func checkPages(c *Config) (errText string) {
 	return checkNamedTOMLTables("channel", MaxPages, c.Pages,
-		func(p *Page) (name, fault string) { return p.Name, p.check(c.hasOfficerAddress(p.Name)) })
+		func(p *Page) (name, errText string) { return p.Name, p.check(c.hasOfficerAddress(p.Name)) })
 }
 
 // checkNamedTOMLTables returns the first error in an array of TOML tables, or "". Their names must
 // be unique.
-func checkNamedTOMLTables[T any](sort string, most int, list []T, check func(*T) (name, fault string)) string {
-	if len(list) > most {
-		return fmt.Sprintf("%d %ss: configure at most %d", len(list), sort, most)
+func checkNamedTOMLTables[T any](tableKind string, maxTables int, list []T,
+	check func(*T) (name, errText string)) (errText string) {
+	if len(list) > maxTables {
+		return fmt.Sprintf("%d %ss: configure at most %d", len(list), tableKind, maxTables)
 	}
 	seen := map[string]bool{}
 	for i := range list {
 		name, text := check(&list[i])
 		if text == "" && seen[name] {
-			text = "name: stands twice: give each " + sort + " its own"
+			text = "name: stands twice: give each " + tableKind + " its own"
 		}
 		if text != "" {
-			return fmt.Sprintf("%s %d (%q): %s", sort, i+1, name, text)
+			return fmt.Sprintf("%s %d (%q): %s", tableKind, i+1, name, text)
 		}
 		seen[name] = true
 	}
@@ -129,7 +130,7 @@ func isFileOrCredentialRef(s string) bool {
 	return (kind == "file" && rest != "") || (kind == "credential" && rest != "" && !strings.ContainsAny(rest, `/\`) && rest != "." && rest != "..")
 }
 
-func (p *Page) checkRecipientCount(hasOfficerAddresses bool) string {
+func (p *Page) checkRecipientCount(hasOfficerAddresses bool) (errText string) {
 	if len(p.To) == 0 && !hasOfficerAddresses || len(p.To) > MaxPageTo {
 		return fmt.Sprintf("to: %d addresses: write 1 to %d, or give each [[officer]] an address on this channel",
 			len(p.To), MaxPageTo)
@@ -142,7 +143,7 @@ func (p *Page) requestTemplate() (*request.Template, error) {
 		request.Template{Method: p.Method, URL: p.URL, Headers: p.Headers, Body: p.Body, Expect: p.Expect})
 }
 
-func (p *Page) checkHTTP(hasOfficerAddresses bool) string {
+func (p *Page) checkHTTP(hasOfficerAddresses bool) (errText string) {
 	t, err := p.requestTemplate()
 	if err != nil {
 		return err.Error()
@@ -160,14 +161,14 @@ func (p *Page) checkHTTP(hasOfficerAddresses bool) string {
 		return "user, secret: both would authenticate the request: remove one"
 	}
 	for i, address := range p.To {
-		if _, err := p.Address(address); err != nil {
+		if _, err := p.NormalizeAddress(address); err != nil {
 			return fmt.Sprintf("to: address %d: %v", i+1, err)
 		}
 	}
 	return p.checkRecipientCount(hasOfficerAddresses || !t.Uses("address"))
 }
 
-func (p *Page) checkMail() string {
+func (p *Page) checkMail() (errText string) {
 	for _, a := range append([]string{p.From}, p.To...) {
 		if got, err := mail.ParseAddress(a); err != nil || got.Address != a {
 			return fmt.Sprintf("from, to: %q is no plain mail address: write it like duty@example.org", a)
@@ -199,7 +200,7 @@ func MailAddress(a string) (string, error) {
 	return a[:at+1] + domain, nil
 }
 
-func (p *Page) checkServerAndTLS(ways ...string) string {
+func (p *Page) checkServerAndTLS(ways ...string) (errText string) {
 	host, port, err := net.SplitHostPort(p.Server)
 	if n, bad := strconv.ParseUint(port, 10, 16); err != nil || host == "" || bad != nil || n == 0 {
 		return fmt.Sprintf("server: %q is no host with a port: write it like mail.example.org:587", p.Server)
@@ -219,7 +220,7 @@ func isLoopback(host string) bool {
 	return err == nil && a.IsLoopback()
 }
 
-func (p *Page) checkURL() string {
+func (p *Page) checkURL() (errText string) {
 	u, err := url.Parse(p.URL)
 	switch {
 	case err != nil || u.Host == "" || u.User != nil || u.Fragment != "" || (u.Scheme != "https" && u.Scheme != "http"):
@@ -230,7 +231,7 @@ func (p *Page) checkURL() string {
 	return ""
 }
 
-func (p *Page) checkArgv() string {
+func (p *Page) checkArgv() (errText string) {
 	if len(p.Argv) == 0 || len(p.Argv) > MaxPageArgv || !filepath.IsAbs(p.Argv[0]) {
 		return fmt.Sprintf("argv: write the program as an absolute path, and at most %d arguments", MaxPageArgv-1)
 	}

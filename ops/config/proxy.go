@@ -24,7 +24,7 @@ type Proxy struct {
 
 // check returns the first error in the proxy settings, or "". It never quotes a value, because
 // people put passwords into the URL and the user name too.
-func (p Proxy) check() string {
+func (p Proxy) check() (errText string) {
 	if p == (Proxy{}) {
 		return ""
 	}
@@ -44,7 +44,7 @@ func (p Proxy) check() string {
 
 // hostPort returns the proxy's address, or else what is wrong with its URL. The scheme may be left
 // out, as it often is in http_proxy.
-func (p Proxy) hostPort() (addr, fault string) {
+func (p Proxy) hostPort() (addr, errText string) {
 	const form = "write it like http://192.0.2.8:3128"
 	text := strings.TrimSpace(p.URL)
 	if !strings.Contains(text, "://") {

@@ -84,7 +84,7 @@ func (s *Sensor) check() (problem string) {
 
 func checkSensors(c *Config) (problem string) {
 	return checkNamedTOMLTables("sensor", MaxSensors, c.Sensors,
-		func(s *Sensor) (name, fault string) { return s.Name, s.check() })
+		func(s *Sensor) (name, errText string) { return s.Name, s.check() })
 }
 
 func checkTerritoryPrefixes(c *Config) (problem string) {

@@ -155,7 +155,7 @@ func (c *Config) Validate() error {
 	return errors.Join(all...)
 }
 
-func checkNodeName(c *Config) string {
+func checkNodeName(c *Config) (errText string) {
 	rest, ok := strings.CutPrefix(c.Node, c.Party+"-")
 	if !ok || c.Party == "" || len(c.Node) > hotline.MaxRoleName || strings.Trim(rest, "-") == "" ||
 		strings.Trim(rest, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-") != "" {
@@ -166,20 +166,20 @@ func checkNodeName(c *Config) string {
 }
 
 // checkAddress returns the fault of an address in the form IP:port, "" for none.
-func checkAddress(text, like string) string {
+func checkAddress(text, example string) (errText string) {
 	addr, err := netip.ParseAddrPort(text)
 	switch {
 	case err != nil:
-		return fmt.Sprintf("%q is not an IP address with a port: write it like %s", text, like)
+		return fmt.Sprintf("%q is not an IP address with a port: write it like %s", text, example)
 	case addr.Port() == 0:
-		return fmt.Sprintf("%q leaves the port open: others must know it, write it like %s", text, like)
+		return fmt.Sprintf("%q leaves the port open: others must know it, write it like %s", text, example)
 	case addr.Addr().Is4In6():
 		return fmt.Sprintf("%q is an IPv4 address in IPv6 clothes: write it in IPv4", text)
 	}
 	return ""
 }
 
-func checkListenTCP(c *Config) string {
+func checkListenTCP(c *Config) (errText string) {
 	if c.ListenTCP == "" {
 		return ""
 	}
@@ -199,7 +199,7 @@ func checkListenTCP(c *Config) string {
 	return ""
 }
 
-func checkPassphraseSource(c *Config) string {
+func checkPassphraseSource(c *Config) (errText string) {
 	if c.Keys.Passphrase == "prompt" || isFileOrCredentialRef(c.Keys.Passphrase) {
 		return ""
 	}
@@ -207,7 +207,7 @@ func checkPassphraseSource(c *Config) string {
 	return "is no source of a passphrase: write prompt, file:PATH or credential:NAME"
 }
 
-func checkMetrics(c *Config) string {
+func checkMetrics(c *Config) (errText string) {
 	if c.Metrics.Listen == "" {
 		return ""
 	}
@@ -221,24 +221,24 @@ func checkMetrics(c *Config) string {
 	return ""
 }
 
-func checkRequired(value, what string) string {
+func checkRequired(value, description string) (errText string) {
 	if value == "" {
-		return "missing: name " + what
+		return "missing: name " + description
 	}
 	if strings.ContainsRune(value, 0) {
-		return "holds a zero byte: name " + what
+		return "holds a zero byte: name " + description
 	}
 	return ""
 }
 
-func checkOneOf(value string, allowed ...string) string {
+func checkOneOf(value string, allowed ...string) (errText string) {
 	if slices.Contains(allowed, value) {
 		return ""
 	}
 	return fmt.Sprintf("%q is not known: write %s", value, strings.Join(allowed, ", "))
 }
 
-func checkRange[T int | uint64 | time.Duration](value, low, high T) string {
+func checkRange[T int | uint64 | time.Duration](value, low, high T) (errText string) {
 	if value < low || value > high {
 		return fmt.Sprintf("%v is out of bounds: choose %v to %v", value, low, high)
 	}

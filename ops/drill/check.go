@@ -17,29 +17,29 @@ type scriptReader struct {
 	out *Script
 }
 
-// parseDuration parses a duration in a script. An empty text yields the default value missing, or
-// an error if that default is negative.
-func (r *scriptReader) parseDuration(path, text string, missing Millis) Millis {
-	if text == "" && missing >= 0 {
-		return missing
+// parseDuration parses a duration in a script. An empty text yields defaultValue, or an error if
+// that default is negative.
+func (r *scriptReader) parseDuration(tomlKey, text string, defaultValue Millis) Millis {
+	if text == "" && defaultValue >= 0 {
+		return defaultValue
 	}
 	d, err := strict.Duration(text)
 	if err != nil || d < 0 || Millis(d.Milliseconds()) > maxLength {
-		r.Fault(path, "%q is no time like 90s, 15m or 1h30m, at most %s", text, maxLength)
+		r.Fault(tomlKey, "%q is no time like 90s, 15m or 1h30m, at most %s", text, maxLength)
 		return 0
 	}
 	return Millis(d.Milliseconds())
 }
 
-func (r *scriptReader) parsePrecedence(path, text string, missing hotline.Precedence) hotline.Precedence {
+func (r *scriptReader) parsePrecedence(tomlKey, text string, defaultValue hotline.Precedence) hotline.Precedence {
 	if text == "" {
-		return missing
+		return defaultValue
 	}
 	if p := hotline.PrecedenceByName(strings.ToUpper(strict.Bare(text))); p != 0 {
 		return p
 	}
-	r.Fault(path, "%q is none of FLASH, IMMEDIATE, PRIORITY, ROUTINE", text)
-	return missing
+	r.Fault(tomlKey, "%q is none of FLASH, IMMEDIATE, PRIORITY, ROUTINE", text)
+	return defaultValue
 }
 
 func (r *scriptReader) parseHeader() {
@@ -183,7 +183,7 @@ func (r *scriptReader) checkStepReference(path string, x *Step) {
 		r.Fault(path+".of", "%s is not sent to %s", of.ID, x.Party)
 	case allowed == nil && of.Do.Kind() != 0 && !of.Do.Kind().Rules().Delivered, of.Do == Silence:
 		r.Fault(path+".of", "%s of step %s, which sends nothing to another party", x.Do, of.ID)
-	case (x.Do == Acknowledge || x.Do == Silence) && (of.Party == x.Party || !of.Do.needsAck()):
+	case (x.Do == Acknowledge || x.Do == Silence) && (of.Party == x.Party || !of.Do.mustBeAcknowledged()):
 		r.Fault(path+".of", "%s owes no acknowledgement of %s", x.Party, of.ID)
 	}
 }
@@ -215,7 +215,7 @@ func (r *scriptReader) checkExpectation(path string, x *Expectation) {
 		r.Fault(path+".from", "%s is the statement of %s", of.ID, of.Party)
 	case x.Is != Tendered && !slices.Contains(r.out.To(of), x.From):
 		r.Fault(path+".from", "%s is not sent to %q", of.ID, x.From)
-	case (x.Is == Acknowledged || x.Is == Escalated) && !of.Do.needsAck(), x.Is == Replied && of.Do != Inquiry:
+	case (x.Is == Acknowledged || x.Is == Escalated) && !of.Do.mustBeAcknowledged(), x.Is == Replied && of.Do != Inquiry:
 		r.Fault(path+".is", "no party owes that for %s", of.Do)
 	case (x.Is == Tendered || x.Is == Escalated) && x.Within == 0:
 		r.Fault(path, "say within which time it is to be %s", x.Is)

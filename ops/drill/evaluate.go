@@ -51,7 +51,8 @@ const (
 	Unseen Outcome = "unseen"
 )
 
-// Result is one expectation with its outcome.
+// Result says whether one event that the exercise expects, such as an acknowledgement, happened in
+// time.
 type Result struct {
 	Expectation
 	Statement hotline.ID   `json:"statement,omitzero"`
@@ -63,7 +64,8 @@ type Result struct {
 	Why    string `json:"why,omitempty"`
 }
 
-// Way is the delivery timeline of one statement to one addressee.
+// Way holds the times at which one statement was tendered to one addressee, received and
+// acknowledged.
 type Way struct {
 	Step       string             `json:"step,omitempty"`
 	ID         hotline.ID         `json:"id"`
@@ -112,7 +114,7 @@ func Evaluate(s *Script, r *Record, terms *hotline.Terms) *Evaluation {
 	} else {
 		v.Name, v.Script, pass = s.Name, s.Short(), s.Pass
 		for _, x := range s.Expect {
-			v.Results = append(v.Results, r.judgeStep(s, x, terms))
+			v.Results = append(v.Results, r.judgeScriptExpectation(s, x, terms))
 		}
 	}
 	for i := range v.Results {
@@ -158,8 +160,8 @@ func evaluateWithoutScript(r *Record, terms *hotline.Terms) []Result {
 	return list
 }
 
-// judgeStep judges an expectation of a script.
-func (r *Record) judgeStep(s *Script, x Expectation, terms *hotline.Terms) Result {
+// judgeScriptExpectation judges an expectation of a script.
+func (r *Record) judgeScriptExpectation(s *Script, x Expectation, terms *hotline.Terms) Result {
 	of := s.Step(x.Of)
 	if r.Party != of.Party && r.Party != x.From {
 		return Result{Expectation: x, Outcome: Unseen, Why: "neither side is " + string(r.Party)}

@@ -75,8 +75,8 @@ var actions = map[Action]struct {
 // Kind returns the kind of the action's statement; 0 for silence.
 func (a Action) Kind() hotline.Kind { return actions[a].kind }
 
-// needsAck reports whether the action's statement must be acknowledged.
-func (a Action) needsAck() bool {
+// mustBeAcknowledged reports whether the action's statement must be acknowledged.
+func (a Action) mustBeAcknowledged() bool {
 	r := a.Kind().Rules()
 	return r != nil && r.OpensAck
 }
@@ -96,7 +96,8 @@ type Step struct {
 // Event names a step in the life of a statement that an expectation of the script waits for.
 type Event string
 
-// The events, each with the time from which it is measured.
+// The milestones of a statement that a script can expect. Each comment says when the clock for that
+// milestone starts.
 const (
 	Tendered Event = "tendered" // the statement is tendered; timed from T0
 	Received Event = "received" // the statement is received; timed from its tender
@@ -272,7 +273,8 @@ func ReadMark(text string) (script, step string, ok bool) {
 // announced is the label that precedes the script's digest in the announcement of an exercise.
 const announced = "Script, SHA-256: "
 
-// Announce returns the text of the announcement.
+// Announce returns the text that announces the exercise to the other parties: its name, lead and
+// scenario, and the script's digest.
 func (s *Script) Announce() string {
 	return "Exercise " + s.Name + ", led by " + string(s.Lead) +
 		". Every statement of it bears the status EXERCISE.\n\n" +

@@ -32,7 +32,7 @@ const (
 	maxFaults = 32
 )
 
-// Content is what a file holds.
+// Content is the result of searching a file for envelopes.
 type Content struct {
 	// Envelopes holds each complete envelope once, in the order of the file.
 	Envelopes [][]byte
@@ -74,7 +74,7 @@ func findEnvelopes(raw []byte) Content {
 	return s.Content
 }
 
-// envelopeFinder collects the content of one file.
+// envelopeFinder searches one file, with its attachments and archives, for envelopes.
 type envelopeFinder struct {
 	Content
 	results int      // envelopes and faults so far, including repeated ones

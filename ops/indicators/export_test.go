@@ -103,7 +103,7 @@ func TestIndicatorsAreTyped(t *testing.T) {
 		if strings.Join(got, ", ") != want || len(x.Objects) != 3+len(got) {
 			t.Errorf("%q: %q and %d STIX objects, want %q", text, got, len(x.Objects), want)
 		}
-		if untyped := WithUnrecognisedType(r.Indicators); (len(untyped) == 1) != (want == "") {
+		if untyped := FilterUnrecognised(r.Indicators); (len(untyped) == 1) != (want == "") {
 			t.Errorf("%q: untyped: %q", text, untyped)
 		}
 	}

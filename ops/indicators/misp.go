@@ -74,18 +74,18 @@ func (r *Report) encodeMISP() ([]byte, error) {
 	return marshalIndented(mispDocument{r.mispEvent(at, "text of the alert")})
 }
 
-// mispEvent builds the report's MISP event with the timestamp at. The first tag is the TLP label.
-// source becomes the comment on the attribute that holds the author's text.
-func (r *Report) mispEvent(at, source string) mispEvent {
-	e := mispEvent{UUID: r.partUUID("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"),
-		Timestamp: at, ThreatLevel: cmp.Or(mispThreatLevels[r.valueOfLabel("severity")], mispUndefined),
+// mispEvent builds the report's MISP event with the timestamp unixSeconds. The first tag is the TLP
+// label. textComment becomes the comment on the attribute that holds the author's text.
+func (r *Report) mispEvent(unixSeconds, textComment string) mispEvent {
+	e := mispEvent{UUID: r.objectUUID("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"),
+		Timestamp: unixSeconds, ThreatLevel: cmp.Or(mispThreatLevels[r.valueOfLabel("severity")], mispUndefined),
 		Analysis: mispOngoing, Distribution: mispOwnTeam, Author: mispTeamForParty(r.Party),
 		Attributes: []mispAttribute{}, Tags: []mispTag{{mispTLPTag(r.TLP)}}}
 	for _, l := range r.Labels {
 		name, word, _ := strings.Cut(l, ":")
 		e.Tags = append(e.Tags, mispTag{"hotline:" + name + `="` + word + `"`})
 	}
-	if tag := r.rsitTag(); tag != "" {
+	if tag := r.incidentTaxonomyTag(); tag != "" {
 		e.Tags = append(e.Tags, mispTag{tag})
 	}
 	// The tags go on each attribute too, because tools often fetch attributes without their event.
@@ -103,15 +103,15 @@ func (r *Report) mispEvent(at, source string) mispEvent {
 			remark: "ticket number of " + r.Party})
 	}
 	if text := r.description(); text != "" {
-		list = append(list, observable{value: text, kind: "comment", category: "Other", remark: source})
+		list = append(list, observable{value: text, kind: "comment", category: "Other", remark: textComment})
 	}
 	for _, o := range list {
-		e.Attributes = append(e.Attributes, mispAttribute{UUID: r.partUUID(o.kind + ":" + o.value), Type: o.kind,
+		e.Attributes = append(e.Attributes, mispAttribute{UUID: r.objectUUID(o.kind + ":" + o.value), Type: o.kind,
 			Category: o.category, ToIDS: o.pattern != "" && marks == nil, Distribution: mispInherit,
-			Timestamp: at, Comment: o.remark, Value: o.value, Tags: marks})
+			Timestamp: unixSeconds, Comment: o.remark, Value: o.value, Tags: marks})
 	}
 	for _, row := range r.distinctRows() {
-		e.Objects = append(e.Objects, r.trafficRowToMISP(row, at, marks))
+		e.Objects = append(e.Objects, r.trafficRowToMISP(row, unixSeconds, marks))
 	}
 	return e
 }

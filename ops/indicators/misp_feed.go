@@ -17,7 +17,7 @@ type FeedEvent struct {
 }
 
 // CaseUUID returns the UUID of a case's event in a MISP feed. id is the case's full name.
-func CaseUUID(id string) string { return (&Report{ID: id}).partUUID("event") }
+func CaseUUID(id string) string { return (&Report{ID: id}).objectUUID("event") }
 
 // MergeCase returns one MISP event with all reports of a case, which are in log order and must not
 // be empty. The event has the strictest of their labels. A value that several reports name appears
@@ -33,7 +33,8 @@ func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, err
 	// current is the newest report that has facts, preferring reports that are not retracted.
 	var current *Report
 	at := strconv.FormatInt(modified.Unix(), 10)
-	// Retracted reports come first, so that the others replace their values.
+	// Retracted reports come first: where a valid report has the same indicator, its attribute then
+	// replaces the retracted one.
 	for _, retracted := range []bool{true, false} {
 		for _, r := range reports {
 			if r.Retracted.IsZero() == retracted {
@@ -67,14 +68,14 @@ func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, err
 var precedenceWords = []string{"routine", "priority", "immediate", "flash"}
 
 // mergeLabels combines the labels of a case's reports. It uses the reports that are not retracted
-// if fromUnretracted is set, and the retracted ones otherwise.
-func mergeLabels(reports []Report, fromUnretracted bool) (labels []string) {
+// if useUnretracted is set, and the retracted ones otherwise.
+func mergeLabels(reports []Report, useUnretracted bool) (labels []string) {
 	var names []string
 	byName, highest := map[string][]string{}, -1
 	for _, ofFirstParty := range []bool{false, true} {
 		for i := range reports {
 			r := &reports[i]
-			if r.Retracted.IsZero() != fromUnretracted || (r.Party == reports[0].Party) != ofFirstParty {
+			if r.Retracted.IsZero() != useUnretracted || (r.Party == reports[0].Party) != ofFirstParty {
 				continue
 			}
 			highest = max(highest, slices.Index(precedenceWords, r.valueOfLabel("precedence")))

@@ -20,7 +20,7 @@ import (
 // 198.51.100.77:51877 -> 203.0.113.60:443", bare addresses, or a table with a header. Addresses may
 // be defanged.
 type Paste struct {
-	// At is the time of a row that has none.
+	// At is the default time, given to each pasted row that has no time of its own.
 	At time.Time
 	// Now is the current time. A pasted time without a day or a year means the latest such time
 	// that is not after Now.
@@ -29,7 +29,7 @@ type Paste struct {
 	// all such addresses are targets.
 	IsSource func(netip.Addr) bool
 
-	// Traffic and the fields below collect the results of Read.
+	// Traffic holds the rows that Read has parsed so far. Read also fills the fields below.
 	Traffic hotline.Traffic
 	Undated int // Undated counts the rows that had no time and were given At.
 	Unzoned int // Unzoned counts the times without an offset, which were read as UTC.
@@ -116,12 +116,13 @@ func (p *Paste) readLine(line string) *PasteError {
 		return newPasteError(line)
 	}
 	rest = forward.ReplaceAllString(backward.ReplaceAllString(rest, " "+arrow+" "), " "+arrow+" ")
-	ends, arrowAt, wrong := parseTrafficWords(&row, rest)
+	ends, arrowAt, wrong := parseTrafficTokens(&row, rest)
 	if wrong != nil {
 		return wrong
 	}
 	if row.Source+row.Target != "" {
-		// Labelled fields gave the addresses, so the line must not hold any others.
+		// The row's addresses came from name=value fields, so a further, unnamed address would be
+		// ambiguous.
 		if len(ends) > 0 {
 			return newPasteError(line)
 		}
@@ -130,10 +131,11 @@ func (p *Paste) readLine(line string) *PasteError {
 	return p.addRowsForAddresses(row, ends, arrowAt, reversed, line)
 }
 
-// parseTrafficWords sets the protocol and the count of a row. It returns the addresses, and how
+// parseTrafficTokens sets the protocol and the count of a row. It returns the addresses, and how
 // many of them come before the arrow, or -1 if there is no arrow.
-func parseTrafficWords(row *hotline.TrafficRow, text string) (ends []netip.AddrPort, arrowAt int, wrong *PasteError) {
-	arrowAt = -1
+func parseTrafficTokens(row *hotline.TrafficRow,
+	text string) (addrs []netip.AddrPort, addrsBeforeArrow int, wrong *PasteError) {
+	addrsBeforeArrow = -1
 	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \t,;|\"'`(){}", r) })
 	for _, word := range words {
 		if rest, protocol, ok := strings.Cut(word, "/"); ok && isProtocol(protocol) {
@@ -142,27 +144,27 @@ func parseTrafficWords(row *hotline.TrafficRow, text string) (ends []netip.AddrP
 		}
 		end, isEnd := parseEndpoint(word)
 		n, notNumber := strconv.ParseUint(word, 10, 53)
-		last := len(ends) - 1
+		last := len(addrs) - 1
 		switch count := countWord.FindStringSubmatch(word); {
 		case isEnd:
-			ends = append(ends, end)
-		case word == arrow && arrowAt < 0:
-			arrowAt = len(ends)
+			addrs = append(addrs, end)
+		case word == arrow && addrsBeforeArrow < 0:
+			addrsBeforeArrow = len(addrs)
 		case isProtocol(word) && row.Protocol == "":
 			row.Protocol = strings.ToUpper(word)
 		case count != nil && row.Count == 0:
 			if row.Count, notNumber = strconv.ParseUint(count[1]+count[2], 10, 53); notNumber != nil {
 				return nil, 0, newPasteError(word)
 			}
-		case notNumber == nil && last >= 0 && arrowAt != len(ends) && ends[last].Port() == 0 && n <= 0xffff:
-			ends[last] = netip.AddrPortFrom(ends[last].Addr(), uint16(n))
-		case notNumber == nil && last == 1 && ends[0].Port() != 0 && ends[1].Port() != 0 && row.Count == 0:
+		case notNumber == nil && last >= 0 && addrsBeforeArrow != len(addrs) && addrs[last].Port() == 0 && n <= 0xffff:
+			addrs[last] = netip.AddrPortFrom(addrs[last].Addr(), uint16(n))
+		case notNumber == nil && last == 1 && addrs[0].Port() != 0 && addrs[1].Port() != 0 && row.Count == 0:
 			row.Count = n
 		case !slices.Contains(fillers, strings.ToLower(word)):
 			return nil, 0, newPasteError(strings.ReplaceAll(word, arrow, "->"))
 		}
 	}
-	return ends, arrowAt, nil
+	return addrs, addrsBeforeArrow, nil
 }
 
 func isProtocol(word string) bool { return slices.Contains(protocols, strings.ToUpper(word)) }

@@ -32,7 +32,7 @@ var (
 
 // extractTimes sets a row's first and last time from up to two times in text, and returns the text
 // without them.
-func (p *Paste) extractTimes(row *hotline.TrafficRow, text string) (string, *PasteError) {
+func (p *Paste) extractTimes(row *hotline.TrafficRow, text string) (remainingText string, _ *PasteError) {
 	text = clockRange.ReplaceAllString(text, "$1 - $2")
 	for row.Last == 0 {
 		var at time.Time

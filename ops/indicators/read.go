@@ -62,8 +62,9 @@ type Content struct {
 // A formatReader collects the JSON values of a file before it interprets them, because a later
 // value can revoke or mark an earlier one.
 type formatReader interface {
-	// collectFromJSON stores raw, and reports whether it is in the reader's format.
-	collectFromJSON(raw json.RawMessage, depth int) bool
+	// collectFromJSON decodes raw and keeps its objects for buildTrafficRecords. It returns false
+	// if raw is not in this format (MISP or STIX).
+	collectFromJSON(raw json.RawMessage, depth int) (formatMatches bool)
 	buildTrafficRecords()
 }
 
@@ -74,8 +75,8 @@ func Read(format string, in io.Reader) (*Content, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := new(recordCollector)
-	var r formatReader = &stixReader{recordCollector: c}
+	c := new(trafficCollector)
+	var r formatReader = &stixReader{trafficCollector: c}
 	errNone := errors.New("the file holds no STIX bundle")
 	if format == MISP {
 		r, errNone = newMISPReader(c), errors.New("the file holds no MISP event")
@@ -87,14 +88,14 @@ func Read(format string, in io.Reader) (*Content, error) {
 			if f.name != "" {
 				err = fmt.Errorf("%q: %w", f.name, err)
 			}
-			c.addProblem("%v", err)
+			c.noteUnreadablePart("%v", err)
 			cause = errors.Join(cause, err)
 		}
 		for i, raw := range values {
 			if r.collectFromJSON(raw, 0) {
 				some = true
 			} else {
-				c.addProblem("%s is no report of this format",
+				c.noteUnreadablePart("%s is no report of this format",
 					strings.TrimSpace(fmt.Sprintf("%s JSON value %d", f.name, i+1)))
 			}
 		}
@@ -204,7 +205,7 @@ func firstValidTime(texts ...looseString) time.Time {
 
 // collectListElements calls accept on every element of a JSON list and reports whether it accepted
 // any. If so, each rejected element is recorded as a problem.
-func (c *recordCollector) collectListElements(list []json.RawMessage, elementNameForError string,
+func (c *trafficCollector) collectListElements(list []json.RawMessage, elementNameForError string,
 	accept func(json.RawMessage) bool) (anyAccepted bool) {
 	var refused []int
 	for i, raw := range list {
@@ -216,8 +217,8 @@ func (c *recordCollector) collectListElements(list []json.RawMessage, elementNam
 		return false
 	}
 	for _, i := range refused {
-		c.addProblem("element %d of a list is no %s%s", i+1, elementNameForError,
-			mentionedAddressesSuffix(string(list[i])))
+		c.noteUnreadablePart("element %d of a list is no %s%s", i+1, elementNameForError,
+			formatMentionedAddresses(string(list[i])))
 	}
 	return true
 }

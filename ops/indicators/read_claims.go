@@ -35,12 +35,12 @@ const (
 	whyMentioned  = "only mentioned in a text or a rule"
 )
 
-// role is the part that an address plays in a traffic record.
-type role int
+// trafficRole is the part that an address plays in a traffic record.
+type trafficRole int
 
 const (
-	roleListed role = iota // the address is called malicious, without a direction
-	roleSource             // the address sends the traffic
+	roleListed trafficRole = iota // the address is called malicious, without a direction
+	roleSource                    // the address sends the traffic
 	// A destination is the target if the traffic record has a source, and otherwise an attacker's
 	// server.
 	roleDestination
@@ -53,7 +53,7 @@ const (
 type endpoint struct {
 	net  netip.Prefix // net is the invalid prefix if the host is known only by name.
 	port uint16       // the port written with the address; 0 if none
-	role role
+	role trafficRole
 	tlp  hotline.TLP
 	// unmarked is set if the address is not flagged for detection. It can then be a target, but not
 	// a source.
@@ -73,15 +73,15 @@ type reportMetadata struct {
 	void string // void is the reason to ignore all addresses of the part, or "".
 }
 
-// setSeenTime sets the time of the activity, unless at is zero.
-func (o *reportMetadata) setSeenTime(at time.Time) {
+// setActivityTime sets the time of the activity, unless at is zero.
+func (o *reportMetadata) setActivityTime(at time.Time) {
 	if !at.IsZero() {
 		o.at, o.seen = at, true
 	}
 }
 
-// setEditedTime sets the time of the last edit, unless a time of the activity is known.
-func (o *reportMetadata) setEditedTime(at time.Time) {
+// setLastModifiedTime sets the time of the last edit, unless a time of the activity is known.
+func (o *reportMetadata) setLastModifiedTime(at time.Time) {
 	if !at.IsZero() && !o.seen {
 		o.at = at
 	}
@@ -103,8 +103,8 @@ type reportAddress struct {
 	net    netip.Prefix
 }
 
-// recordCollector turns the traffic records of a file into its Content.
-type recordCollector struct {
+// trafficCollector turns the traffic records of a file into its Content.
+type trafficCollector struct {
 	Content
 	records  []trafficRecord
 	size     int // total number of endpoints in all traffic records
@@ -113,11 +113,11 @@ type recordCollector struct {
 	overflow bool
 }
 
-func (c *recordCollector) addProblem(format string, args ...any) {
+func (c *trafficCollector) noteUnreadablePart(format string, args ...any) {
 	c.Problems = append(c.Problems, fmt.Sprintf(format, args...))
 }
 
-func (c *recordCollector) addTrafficRecord(k trafficRecord) {
+func (c *trafficCollector) addTrafficRecord(k trafficRecord) {
 	c.size += len(k.ends)
 	switch {
 	case c.size > maxFindings:
@@ -131,15 +131,15 @@ func (c *recordCollector) addTrafficRecord(k trafficRecord) {
 
 // parseAddressOrNetwork parses a value that must be an address or a network, and records a problem
 // otherwise.
-func (c *recordCollector) parseAddressOrNetwork(text string) (netip.Prefix, bool) {
+func (c *trafficCollector) parseAddressOrNetwork(text string) (netip.Prefix, bool) {
 	net, _ := parseAddress(text)
 	if !net.IsValid() {
-		c.addProblem("%.80q is not an address", text)
+		c.noteUnreadablePart("%.80q is not an address", text)
 	}
 	return net, net.IsValid()
 }
 
-func (c *recordCollector) buildFindingsAndOmissions() (*Content, error) {
+func (c *trafficCollector) buildFindingsAndOmissions() (*Content, error) {
 	c.victims, c.labels = map[reportAddress]bool{}, map[netip.Prefix]hotline.TLP{}
 	named := map[netip.Prefix]bool{}
 	for i := range c.records {
@@ -159,19 +159,19 @@ func (c *recordCollector) buildFindingsAndOmissions() (*Content, error) {
 		if k := &c.records[i]; k.weak && named[k.ends[0].net] {
 			c.Other++
 		} else {
-			c.classifyRecordAddresses(k)
+			c.addFindingsAndOmissions(k)
 		}
 	}
 	if c.overflow {
 		return nil, fmt.Errorf("the report names more than %d addresses or pairs: split it", maxFindings)
 	}
-	c.dedupeSkippedAddresses()
+	c.dropRedundantOmissions()
 	return &c.Content, nil
 }
 
-// dedupeSkippedAddresses keeps one omission per address, and none for an address that another
+// dropRedundantOmissions keeps one omission per address, and none for an address that another
 // traffic record made the source of a finding.
-func (c *recordCollector) dedupeSkippedAddresses() {
+func (c *trafficCollector) dropRedundantOmissions() {
 	told, targets := map[netip.Prefix]bool{}, map[netip.Addr]bool{}
 	for i := range c.Findings {
 		told[singleAddressPrefix(c.Findings[i].From)], targets[c.Findings[i].To] = true, true
@@ -197,8 +197,8 @@ func (c *recordCollector) dedupeSkippedAddresses() {
 	c.Omitted = slices.DeleteFunc(c.Omitted, func(o Omission) bool { return o.Reason == "" })
 }
 
-// classifyRecordAddresses makes a finding or an omission of every address in a traffic record.
-func (c *recordCollector) classifyRecordAddresses(k *trafficRecord) {
+// addFindingsAndOmissions makes a finding or an omission of every address in a traffic record.
+func (c *trafficCollector) addFindingsAndOmissions(k *trafficRecord) {
 	var sources, targets, alone []endpoint
 	// attacked is set if the traffic record names a source address, even one that yields no
 	// finding.
@@ -256,8 +256,9 @@ func (c *recordCollector) classifyRecordAddresses(k *trafficRecord) {
 	}
 }
 
-// addFindingPerTarget adds a Finding for each target and port of one source.
-func (c *recordCollector) addFindingPerTarget(k *trafficRecord, source endpoint, targets []endpoint) {
+// addFindingPerTarget records that source attacked the targets: it adds one Finding for each target
+// and port.
+func (c *trafficCollector) addFindingPerTarget(k *trafficRecord, source endpoint, targets []endpoint) {
 	if !source.net.IsSingleIP() {
 		c.skipAddress(k, source, whyNetwork)
 		return
@@ -290,7 +291,7 @@ func (c *recordCollector) addFindingPerTarget(k *trafficRecord, source endpoint,
 	}
 }
 
-func (c *recordCollector) skipAddress(k *trafficRecord, e endpoint, why string) {
+func (c *trafficCollector) skipAddress(k *trafficRecord, e endpoint, why string) {
 	if e.net.IsValid() {
 		label := formatTLP(stricterTLP(c.labels[e.net], stricterTLP(k.tlp, e.tlp)))
 		c.Omitted = append(c.Omitted, Omission{e.net, why, k.title, label})
@@ -322,19 +323,20 @@ func parseAddress(text string) (net netip.Prefix, port uint16) {
 	return p.Masked(), 0
 }
 
-// parseHostAddress returns the IP address used as the host in a host name or URL.
-func parseHostAddress(text string) netip.Prefix {
-	if net, _ := parseAddress(text); net.IsValid() {
+// parseHostAddress returns the IP address or network that a host name or URL spells out, or the
+// zero prefix.
+func parseHostAddress(hostOrURL string) netip.Prefix {
+	if net, _ := parseAddress(hostOrURL); net.IsValid() {
 		return net
 	}
-	text = Refang(strings.TrimSpace(text))
-	if _, rest, ok := strings.Cut(text, "://"); ok {
-		text = rest
+	hostOrURL = Refang(strings.TrimSpace(hostOrURL))
+	if _, rest, ok := strings.Cut(hostOrURL, "://"); ok {
+		hostOrURL = rest
 	}
-	if i := strings.IndexAny(text, "/?#"); i >= 0 {
-		text = text[:i]
+	if i := strings.IndexAny(hostOrURL, "/?#"); i >= 0 {
+		hostOrURL = hostOrURL[:i]
 	}
-	u, err := url.Parse("//" + text)
+	u, err := url.Parse("//" + hostOrURL)
 	if err != nil {
 		return netip.Prefix{}
 	}
@@ -343,7 +345,7 @@ func parseHostAddress(text string) netip.Prefix {
 }
 
 // addressesInText returns the addresses in free text.
-func addressesInText(text string) (ends []endpoint) {
+func addressesInText(text string) (addrs []endpoint) {
 	separates := func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("./:", r)
 	}
@@ -352,10 +354,10 @@ func addressesInText(text string) (ends []endpoint) {
 			continue
 		}
 		if net := parseHostAddress(strings.TrimRight(word, ".")); net.Addr().IsGlobalUnicast() {
-			ends = append(ends, endpoint{net: net, void: whyMentioned})
+			addrs = append(addrs, endpoint{net: net, void: whyMentioned})
 		}
 	}
-	return ends
+	return addrs
 }
 
 // addPort adds a port to the traffic record. A text that is no port number adds nothing.
@@ -379,7 +381,8 @@ var transports = map[string]string{
 	"6": "TCP", "17": "UDP", "1": "ICMP", "132": "SCTP",
 }
 
-// addProtocol keeps the first transport among the protocols of a traffic record.
+// addProtocol sets the record's transport protocol, such as TCP, from name. It does nothing if one
+// is set already or name is not a transport protocol.
 func (k *trafficRecord) addProtocol(name string) {
 	k.protocol = cmp.Or(k.protocol, transports[strings.ToLower(name)])
 }
@@ -450,9 +453,9 @@ var (
 	harmedBy = []string{"targeted-by", "attacked-by", "exploited-by", "impacted-by", "victim-of"}
 )
 
-// mentionedAddressesSuffix lists the addresses in an unreadable part, for use in the message that
+// formatMentionedAddresses lists the addresses in an unreadable part, for use in the message that
 // reports it.
-func mentionedAddressesSuffix(text string) string {
+func formatMentionedAddresses(text string) string {
 	const most = 3
 	ends, list := addressesInText(text), []string(nil)
 	for _, e := range ends[:min(most, len(ends))] {

@@ -35,10 +35,10 @@ func tagTexts(lists ...oneOrMany[inputTag]) (texts []string) {
 	return texts
 }
 
-// mispPart is an event, an object, an attribute, or a wrapper around some of them. One type serves
-// all, because the answers of a server nest them in any order: an event holds its attributes, and
-// an attribute that a search found holds its event.
-type mispPart struct {
+// mispElement is an event, an object, an attribute, or a wrapper around some of them. One type
+// serves all, because the answers of a server nest them in any order: an event holds its
+// attributes, and an attribute that a search found holds its event.
+type mispElement struct {
 	ID        looseString `json:"id"`
 	UUID      looseString `json:"uuid"`
 	Timestamp looseString `json:"timestamp"`
@@ -78,44 +78,44 @@ type mispPart struct {
 	ToIDS    looseString `json:"to_ids"`
 }
 
-func (p *mispPart) tags() []string { return tagTexts(p.Tags, p.EventTags, p.AttributeTags) }
+func (p *mispElement) tags() []string { return tagTexts(p.Tags, p.EventTags, p.AttributeTags) }
 
-// reasonToIgnore returns the reason to ignore the part, or "".
-func (p *mispPart) reasonToIgnore() string {
+// reasonToIgnore returns the reason to ignore the element, or "".
+func (p *mispElement) reasonToIgnore() string {
 	if p.Deleted.isTrue() {
 		return whyWithdrawn
 	}
 	return exclusionReasonFromTags(p.tags())
 }
 
-// mispGroup is an object with its attributes, or an attribute that belongs to no object.
-type mispGroup struct {
+// mispAttributeSet is an object with its attributes, or an attribute that belongs to no object.
+type mispAttributeSet struct {
 	reportMetadata
 	// event is the enclosing MISP event, or nil unless the file holds the whole event.
-	event      *mispPart
-	object     *mispPart // the enclosing MISP object; nil for a standalone attribute
-	attributes []*mispPart
+	event      *mispElement
+	object     *mispElement // the enclosing MISP object; nil for a standalone attribute
+	attributes []*mispElement
 }
 
 type mispReader struct {
-	*recordCollector
-	groups []*mispGroup
+	*trafficCollector
+	groups []*mispAttributeSet
 	// found holds the objects rebuilt from attributes in a search result, keyed by event and object
 	// ID.
-	found  map[[2]looseString]*mispGroup
+	found  map[[2]looseString]*mispAttributeSet
 	newest map[looseString]time.Time // last edit of each event, by UUID
 	// attacked marks the objects and attributes that are victims, by UUID.
 	attacked map[looseString]bool
 }
 
-func newMISPReader(c *recordCollector) *mispReader {
+func newMISPReader(c *trafficCollector) *mispReader {
 	return &mispReader{
-		recordCollector: c, found: map[[2]looseString]*mispGroup{}, newest: map[looseString]time.Time{},
+		trafficCollector: c, found: map[[2]looseString]*mispAttributeSet{}, newest: map[looseString]time.Time{},
 		attacked: map[looseString]bool{},
 	}
 }
 
-func (r *mispReader) collectFromJSON(raw json.RawMessage, depth int) bool {
+func (r *mispReader) collectFromJSON(raw json.RawMessage, depth int) (formatMatches bool) {
 	if depth > maxNesting {
 		return false
 	}
@@ -123,7 +123,7 @@ func (r *mispReader) collectFromJSON(raw json.RawMessage, depth int) bool {
 	if raw[0] == '[' && json.Unmarshal(raw, &list) == nil {
 		return r.collectFromJSONList(list, depth)
 	}
-	p := new(mispPart)
+	p := new(mispElement)
 	switch {
 	case raw[0] != '{' || json.Unmarshal(raw, p) != nil:
 		return false
@@ -141,7 +141,7 @@ func (r *mispReader) collectFromJSON(raw json.RawMessage, depth int) bool {
 		if p.Info == "" {
 			return false
 		}
-		r.addProblem("the event %.80q is listed without attributes: export the whole event", p.Info)
+		r.noteUnreadablePart("the event %.80q is listed without attributes: export the whole event", p.Info)
 	case p.Info == "" && p.UUID == "" && p.Date == "" && p.Author == "" && p.tags() == nil:
 		list = slices.Concat(p.Attributes, p.Objects)
 		return r.collectFromJSONList(list, depth) || len(list) == 0
@@ -159,11 +159,11 @@ func (r *mispReader) collectFromJSONList(list []json.RawMessage, depth int) (fou
 	})
 }
 
-func (c *recordCollector) decodeMISPParts(what string, list []json.RawMessage) (parts []*mispPart) {
+func (c *trafficCollector) decodeMISPElements(what string, list []json.RawMessage) (parts []*mispElement) {
 	for _, raw := range list {
-		p := new(mispPart)
+		p := new(mispElement)
 		if err := json.Unmarshal(raw, p); err != nil {
-			c.addProblem("%s cannot be read%s: %v", what, mentionedAddressesSuffix(string(raw)), err)
+			c.noteUnreadablePart("%s cannot be read%s: %v", what, formatMentionedAddresses(string(raw)), err)
 			continue
 		}
 		parts = append(parts, p)
@@ -171,7 +171,7 @@ func (c *recordCollector) decodeMISPParts(what string, list []json.RawMessage) (
 	return parts
 }
 
-func eventMetadata(e *mispPart) reportMetadata {
+func eventMetadata(e *mispElement) reportMetadata {
 	return reportMetadata{
 		report: fmt.Sprintf("%.200s", cmp.Or(e.UUID, e.ID, e.Info)),
 		title:  string(e.Info), author: string(e.Author),
@@ -180,35 +180,36 @@ func eventMetadata(e *mispPart) reportMetadata {
 	}
 }
 
-// inheritedMetadata returns the metadata of an object or attribute that a search found.
-func (r *mispReader) inheritedMetadata(p *mispPart) reportMetadata {
-	for _, e := range r.decodeMISPParts("an event", p.Events) {
+// inheritedMetadata returns the metadata of the MISP event to which p belongs. In the results of a
+// MISP search, an object or attribute holds its event, or only the event's ID.
+func (r *mispReader) inheritedMetadata(p *mispElement) reportMetadata {
+	for _, e := range r.decodeMISPElements("an event", p.Events) {
 		return eventMetadata(e)
 	}
 	return reportMetadata{report: string(p.EventID)}
 }
 
-func (r *mispReader) addEvent(e *mispPart) {
+func (r *mispReader) addEvent(e *mispElement) {
 	if at := firstValidTime(e.Timestamp); e.UUID != "" && at.After(r.newest[e.UUID]) {
 		r.newest[e.UUID] = at
 	}
 	o := eventMetadata(e)
 	proposals := e.Proposals
-	for _, a := range r.decodeMISPParts("an attribute", e.Attributes) {
+	for _, a := range r.decodeMISPElements("an attribute", e.Attributes) {
 		r.addAttribute(o, e, a)
 		proposals = append(proposals, a.Proposals...)
 	}
-	for _, object := range r.decodeMISPParts("an object", e.Objects) {
+	for _, object := range r.decodeMISPElements("an object", e.Objects) {
 		r.addObject(o, e, object)
 	}
 	o.void = whyProposed
-	for _, a := range r.decodeMISPParts("a proposal", proposals) {
+	for _, a := range r.decodeMISPElements("a proposal", proposals) {
 		r.addAttribute(o, e, a)
 	}
 }
 
-func (r *mispReader) addObject(o reportMetadata, event, p *mispPart) {
-	r.groups = append(r.groups, &mispGroup{o, event, p, r.decodeMISPParts("an attribute", p.Attributes)})
+func (r *mispReader) addObject(o reportMetadata, event, p *mispElement) {
+	r.groups = append(r.groups, &mispAttributeSet{o, event, p, r.decodeMISPElements("an attribute", p.Attributes)})
 	for _, ref := range p.References {
 		if slices.Contains(harms, ref.Type.lower()) {
 			r.attacked[ref.To] = true
@@ -220,8 +221,8 @@ func (r *mispReader) addObject(o reportMetadata, event, p *mispPart) {
 
 // addAttribute adds an attribute outside an object. A search lists the attributes of an object one
 // by one; they are put together again, or the target of a connection would look like an attacker.
-func (r *mispReader) addAttribute(o reportMetadata, event, a *mispPart) {
-	g := &mispGroup{reportMetadata: o, event: event}
+func (r *mispReader) addAttribute(o reportMetadata, event, a *mispElement) {
+	g := &mispAttributeSet{reportMetadata: o, event: event}
 	if a.ObjectID != "" && a.ObjectID != "0" && o.void != whyProposed {
 		key := [2]looseString{looseString(o.report), a.ObjectID}
 		if known := r.found[key]; known != nil && known.event == event {
@@ -229,12 +230,12 @@ func (r *mispReader) addAttribute(o reportMetadata, event, a *mispPart) {
 			known.tlp, known.void = stricterTLP(known.tlp, o.tlp), cmp.Or(known.void, o.void)
 			return
 		}
-		r.found[key], g.object = g, new(mispPart)
-		for _, object := range r.decodeMISPParts("an object", a.Objects) {
+		r.found[key], g.object = g, new(mispElement)
+		for _, object := range r.decodeMISPElements("an object", a.Objects) {
 			g.object = object
 		}
 	}
-	g.attributes = []*mispPart{a}
+	g.attributes = []*mispElement{a}
 	r.groups = append(r.groups, g)
 }
 
@@ -244,23 +245,24 @@ func (r *mispReader) buildTrafficRecords() {
 		if e := g.event; e != nil && firstValidTime(e.Timestamp).Before(r.newest[e.UUID]) {
 			g.void = whySuperseded
 		}
-		r.addTrafficRecord(g.toTrafficRecord(r.recordCollector, r.attacked))
+		r.addTrafficRecord(g.toTrafficRecord(r.trafficCollector, r.attacked))
 	}
 }
 
-// toTrafficRecord interprets the attributes of a group by their relations.
-func (g *mispGroup) toTrafficRecord(c *recordCollector, victims map[looseString]bool) trafficRecord {
-	k, object := trafficRecord{reportMetadata: g.reportMetadata}, cmp.Or(g.object, new(mispPart))
+// toTrafficRecord converts the attributes of a MISP object to a traffic record. Each attribute's
+// object_relation, such as "src_ip", says what its value means.
+func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[looseString]bool) trafficRecord {
+	k, object := trafficRecord{reportMetadata: g.reportMetadata}, cmp.Or(g.object, new(mispElement))
 	k.tlp, k.void = stricterTLP(k.tlp, strictestTLP(append(object.tags(), string(object.Comment))...)),
 		cmp.Or(k.void, object.reasonToIgnore())
-	k.setEditedTime(firstValidTime(object.Timestamp))
-	k.setSeenTime(firstValidTime(object.FirstSeen))
+	k.setLastModifiedTime(firstValidTime(object.Timestamp))
+	k.setActivityTime(firstValidTime(object.FirstSeen))
 	var began, other time.Time
 	for _, a := range g.attributes {
 		relation := splitWords(a.Relation)
 		ends := a.parseEndpoints(c, &k, g.addressRole(a, relation, victims))
 		if len(ends) > 0 && (len(k.ends) == 0 || ends[0].role == roleSource) {
-			k.setEditedTime(firstValidTime(a.Timestamp))
+			k.setLastModifiedTime(firstValidTime(a.Timestamp))
 			began = earlierTime(began, firstValidTime(a.FirstSeen))
 		}
 		k.ends = append(k.ends, ends...)
@@ -269,23 +271,23 @@ func (g *mispGroup) toTrafficRecord(c *recordCollector, victims map[looseString]
 		}
 		k.tlp = stricterTLP(k.tlp, strictestTLP(append(a.tags(), string(a.Comment), string(a.Value))...))
 		switch {
-		case relation.containsAny("port") && !relation.containsAny(sourceWords...):
+		case relation.hasAnyWord("port") && !relation.hasAnyWord(sourceWords...):
 			k.addPort(string(a.Value))
-		case relation.containsAny("port"):
+		case relation.hasAnyWord("port"):
 			k.sourcePort = parsePortOrZero(string(a.Value))
-		case relation.containsAny("protocol", "proto", "transport"):
+		case relation.hasAnyWord("protocol", "proto", "transport"):
 			k.addProtocol(string(a.Value))
-		case relation.containsAny("first", "start") && (a.Type.lower() == "datetime" || relation.containsAny("seen")),
+		case relation.hasAnyWord("first", "start") && (a.Type.lower() == "datetime" || relation.hasAnyWord("seen")),
 			a.Relation == "time.source":
 			began = earlierTime(began, firstValidTime(a.Value))
-		case relation.containsAny("time", "timestamp", "seen") && a.Type.lower() == "datetime":
+		case relation.hasAnyWord("time", "timestamp", "seen") && a.Type.lower() == "datetime":
 			other = earlierTime(other, firstValidTime(a.Value))
 		}
 	}
 	if !k.seen {
-		k.setSeenTime(other)
+		k.setActivityTime(other)
 	}
-	k.setSeenTime(began)
+	k.setActivityTime(began)
 	k.traffic = slices.ContainsFunc(k.ends, func(e endpoint) bool {
 		return e.role >= roleDestination && e.void == "" && e.net.IsValid()
 	})
@@ -303,14 +305,14 @@ func earlierTime(a, b time.Time) time.Time {
 	return a
 }
 
-// nameWords are the parts of a name such as "src_ip" or "destination.ip".
-type nameWords []string
+// fieldNameWords are the parts of a name such as "src_ip" or "destination.ip".
+type fieldNameWords []string
 
-func splitWords(name looseString) nameWords {
+func splitWords(name looseString) fieldNameWords {
 	return strings.FieldsFunc(name.lower(), func(r rune) bool { return !unicode.IsLetter(r) })
 }
 
-func (w nameWords) containsAny(wanted ...string) bool {
+func (w fieldNameWords) hasAnyWord(wanted ...string) bool {
 	return slices.ContainsFunc(w, func(word string) bool { return slices.Contains(wanted, word) })
 }
 
@@ -318,21 +320,23 @@ var (
 	sourceWords      = []string{"src", "source", "attacker"}
 	destinationWords = []string{"dst", "dest", "destination"}
 	victimWords      = []string{"victim", "victims", "target", "targets", "targeted"}
-	// attackTemplates describe an attack, so their destination is never an attacker's server.
+	// attackTemplates are the types of MISP object that describe an attack. A destination address
+	// in one of them is a target, never an attacker's server.
 	attackTemplates = []string{"ddos", "cowrie", "fail2ban", "scan-result"}
 )
 
 // addressRole returns the role of the address in a MISP attribute. The attribute's relation takes
 // priority over its type, because templates such as network-traffic give both ends the type ip-dst.
-func (g *mispGroup) addressRole(a *mispPart, relation nameWords, victims map[looseString]bool) role {
-	object, kind := cmp.Or(g.object, new(mispPart)), a.Type.lower()
+func (g *mispAttributeSet) addressRole(a *mispElement, relation fieldNameWords,
+	victims map[looseString]bool) trafficRole {
+	object, kind := cmp.Or(g.object, new(mispElement)), a.Type.lower()
 	name := splitWords(object.Name)
-	attack := slices.Contains(attackTemplates, object.Name.lower()) || name.containsAny("ddos", "attack")
+	attack := slices.Contains(attackTemplates, object.Name.lower()) || name.hasAnyWord("ddos", "attack")
 	switch {
-	case relation.containsAny("attacker"):
+	case relation.hasAnyWord("attacker"):
 		return roleSource
-	case name.containsAny(victimWords...), relation.containsAny(victimWords...),
-		relation.containsAny("sensor", "honeypot"),
+	case name.hasAnyWord(victimWords...), relation.hasAnyWord(victimWords...),
+		relation.hasAnyWord("sensor", "honeypot"),
 		strings.HasPrefix(kind, "target-"), a.Category.lower() == "targeting data",
 		victims[a.UUID], victims[object.UUID],
 		hasVictimTag(append(a.tags(), string(a.Comment))...),
@@ -340,16 +344,16 @@ func (g *mispGroup) addressRole(a *mispPart, relation nameWords, victims map[loo
 		// template.
 		object.Name == "" && a.Relation == "ip-address":
 		return roleVictim
-	case relation.containsAny(sourceWords...):
+	case relation.hasAnyWord(sourceWords...):
 		return roleSource
-	case !relation.containsAny(destinationWords...) && strings.HasPrefix(kind, "ip-src"):
+	case !relation.hasAnyWord(destinationWords...) && strings.HasPrefix(kind, "ip-src"):
 		if hasVictimTag(string(object.Comment)) {
 			return roleVictim
 		}
 		return roleSource
 	case attack, hasVictimTag(string(object.Comment)):
 		return roleVictim
-	case relation.containsAny(destinationWords...), strings.HasPrefix(kind, "ip-dst"),
+	case relation.hasAnyWord(destinationWords...), strings.HasPrefix(kind, "ip-dst"),
 		object.Name.lower() == "http-request":
 		return roleDestination
 	}
@@ -358,7 +362,7 @@ func (g *mispGroup) addressRole(a *mispPart, relation nameWords, victims map[loo
 
 // parseEndpoints returns the addresses in a MISP attribute. If the attribute names a target with a
 // port, it adds the port to the traffic record.
-func (a *mispPart) parseEndpoints(c *recordCollector, k *trafficRecord, part role) []endpoint {
+func (a *mispElement) parseEndpoints(c *trafficCollector, k *trafficRecord, role trafficRole) []endpoint {
 	value := string(a.Value)
 	first, second, _ := strings.Cut(value, "|")
 	var net netip.Prefix
@@ -368,17 +372,17 @@ func (a *mispPart) parseEndpoints(c *recordCollector, k *trafficRecord, part rol
 		if net, port = parseAddress(first); !net.IsValid() {
 			c.parseAddressOrNetwork(value)
 		}
-		if part >= roleDestination && !a.Deleted.isTrue() {
+		if role >= roleDestination && !a.Deleted.isTrue() {
 			k.addPort(cmp.Or(second, strconv.Itoa(int(port))))
 		}
 	case "domain|ip":
 		net, _ = c.parseAddressOrNetwork(cmp.Or(second, first))
 	case "domain", "hostname", "hostname|port", "url", "uri":
-		if net = parseHostAddress(first); !net.IsValid() && part != roleSource {
+		if net = parseHostAddress(first); !net.IsValid() && role != roleSource {
 			return nil
 		}
 	default:
-		if net, _ = parseAddress(value); !net.IsValid() || part == roleListed {
+		if net, _ = parseAddress(value); !net.IsValid() || role == roleListed {
 			ends, tlp := addressesInText(value), strictestTLP(a.tags()...)
 			for i := range ends {
 				ends[i].tlp = tlp
@@ -393,7 +397,7 @@ func (a *mispPart) parseEndpoints(c *recordCollector, k *trafficRecord, part rol
 	// An absent to_ids flag counts as set, which is MISP's default for address, domain and URL
 	// attributes.
 	return []endpoint{{
-		net: net, port: port, role: part, tlp: strictestTLP(append(a.tags(), string(a.Comment))...),
+		net: net, port: port, role: role, tlp: strictestTLP(append(a.tags(), string(a.Comment))...),
 		void:     a.reasonToIgnore(),
 		unmarked: a.ToIDS != "" && !a.ToIDS.isTrue(),
 	}}

@@ -23,7 +23,7 @@ func (r *stixReader) addIndicator(o *inputObject) {
 		terms, err = x.expandToConjunctions(tree)
 	}
 	if err != nil {
-		r.addProblem("a pattern cannot be read%s: %v, in %.60q", mentionedAddressesSuffix(text), err, o.ID)
+		r.noteUnreadablePart("a pattern cannot be read%s: %v, in %.60q", formatMentionedAddresses(text), err, o.ID)
 		return
 	}
 	// listed keeps a pattern such as "source is A or destination is A" from naming A twice.
@@ -49,22 +49,23 @@ func (r *stixReader) addIndicator(o *inputObject) {
 	}
 }
 
-// property is the meaning of an object path.
-type property int
+// trafficField says what the object path in a STIX comparison refers to, such as the traffic's
+// source or port.
+type trafficField int
 
 const (
-	propertyOther       property = iota
-	propertyAddress              // the property's value must be an IP address
-	propertyHost                 // the property's value is a host name, a URL or an address
-	propertySource               // the traffic's source: a host name, a URL or an address
-	propertyDestination          // the traffic's destination: a host name, a URL or an address
+	propertyOther       trafficField = iota
+	propertyAddress                  // the property's value must be an IP address
+	propertyHost                     // the property's value is a host name, a URL or an address
+	propertySource                   // the traffic's source: a host name, a URL or an address
+	propertyDestination              // the traffic's destination: a host name, a URL or an address
 	propertyPort
 	propertyProtocol
 	propertyStart
 	propertyMention // any other property with an address in its value
 )
 
-func comparedProperty(c *stixpattern.Comparison) property {
+func comparedTrafficField(c *stixpattern.Comparison) trafficField {
 	object, path, _ := strings.Cut(c.Path, ":")
 	value := path == "value" || strings.HasSuffix(path, ".value")
 	switch {
@@ -93,14 +94,14 @@ func comparedProperty(c *stixpattern.Comparison) property {
 // condition is a comparison in a STIX pattern that concerns addresses.
 type condition struct {
 	*stixpattern.Comparison
-	property property
+	property trafficField
 }
 
 // conjunction is one way in which a STIX pattern can match: a list of conditions that must all
 // hold.
 type conjunction []condition
 
-func (t conjunction) hasProperty(p property) bool {
+func (t conjunction) hasProperty(p trafficField) bool {
 	return slices.ContainsFunc(t, func(c condition) bool { return c.property == p })
 }
 
@@ -112,7 +113,7 @@ var errTooManyTerms = errors.New("it has too many combinations")
 
 func (x *patternExpander) expandToConjunctions(n *stixpattern.Node) ([]conjunction, error) {
 	if n.Op == stixpattern.Compare {
-		if p := comparedProperty(&n.Comparison); p != propertyOther {
+		if p := comparedTrafficField(&n.Comparison); p != propertyOther {
 			return []conjunction{{{&n.Comparison, p}}}, nil
 		}
 		return []conjunction{nil}, nil
@@ -139,7 +140,7 @@ func (x *patternExpander) expandToConjunctions(n *stixpattern.Node) ([]conjuncti
 // areSourceAndDestination reports whether one observation names only sources and the other only
 // destinations. Producers split one connection in this way.
 func areSourceAndDestination(a, b []conjunction) bool {
-	only := func(terms []conjunction, with, without property) bool {
+	only := func(terms []conjunction, with, without trafficField) bool {
 		return !slices.ContainsFunc(terms, func(t conjunction) bool {
 			return !t.hasProperty(with) || t.hasProperty(without)
 		})
@@ -167,7 +168,7 @@ func (x *patternExpander) crossProduct(left, right []conjunction) (all []conjunc
 
 func (r *stixReader) recordFromConjunction(t conjunction, from reportMetadata) trafficRecord {
 	k := trafficRecord{reportMetadata: from}
-	roles := map[property]role{propertyAddress: roleListed, propertyHost: roleListed,
+	roles := map[trafficField]trafficRole{propertyAddress: roleListed, propertyHost: roleListed,
 		propertySource: roleSource, propertyDestination: roleDestination}
 	if t.hasProperty(propertyDestination) && !t.hasProperty(propertySource) {
 		roles[propertyAddress] = roleSource
@@ -187,16 +188,17 @@ func (r *stixReader) recordFromConjunction(t conjunction, from reportMetadata) t
 			case c.property == propertyProtocol:
 				k.addProtocol(value)
 			case c.property == propertyStart:
-				k.setSeenTime(firstValidTime(looseString(value)))
+				k.setActivityTime(firstValidTime(looseString(value)))
 			}
 		}
 	}
 	return k
 }
 
-// endpointOfCondition returns the endpoint that a condition compares with.
-func (r *stixReader) endpointOfCondition(c condition, value string, part role) endpoint {
-	e := endpoint{role: part}
+// endpointOfCondition returns the IP address or network that a comparison in a STIX pattern tests
+// for.
+func (r *stixReader) endpointOfCondition(c condition, value string, role trafficRole) endpoint {
+	e := endpoint{role: role}
 	if c.Negated {
 		e.void = whyExcluded
 	}

@@ -92,7 +92,7 @@ var knownMarkings = map[looseString]hotline.TLP{
 
 // stixReader holds all objects of a file, from any number of bundles.
 type stixReader struct {
-	*recordCollector
+	*trafficCollector
 	objects []*inputObject
 	// current holds the newest version of each object by ID, several times if the file repeats it.
 	current  map[looseString][]*inputObject
@@ -102,7 +102,7 @@ type stixReader struct {
 	edited time.Time
 }
 
-func (r *stixReader) collectFromJSON(raw json.RawMessage, depth int) bool {
+func (r *stixReader) collectFromJSON(raw json.RawMessage, depth int) (formatMatches bool) {
 	if depth > maxNesting {
 		return false
 	}
@@ -178,14 +178,14 @@ func decodeSTIXObject(raw json.RawMessage) *inputObject {
 func (r *stixReader) addEmbeddedObjects(parent *inputObject) {
 	var inner map[looseString]json.RawMessage
 	if err := json.Unmarshal(parent.Objects, &inner); err != nil {
-		r.addProblem("observed data cannot be read%s: %v", mentionedAddressesSuffix(string(parent.Objects)), err)
+		r.noteUnreadablePart("observed data cannot be read%s: %v", formatMentionedAddresses(string(parent.Objects)), err)
 		return
 	}
 	scope := looseString(fmt.Sprintf("embedded %d ", len(r.objects)))
 	for _, key := range slices.Sorted(maps.Keys(inner)) {
 		o := decodeSTIXObject(inner[key])
 		if o == nil {
-			r.addProblem("an observed object cannot be read%s", mentionedAddressesSuffix(string(inner[key])))
+			r.noteUnreadablePart("an observed object cannot be read%s", formatMentionedAddresses(string(inner[key])))
 			continue
 		}
 		for _, ref := range []*looseString{&o.From, &o.To} {
@@ -214,7 +214,7 @@ func (r *stixReader) buildTrafficRecords() {
 			k.ends[0].unmarked = o.lacksIDSFlag(false)
 			r.addTrafficRecord(k)
 		case "x-misp-object", "x-misp-attribute", "misp-object", "misp-attribute":
-			r.addWrappedMISP(o)
+			r.readEmbeddedMISP(o)
 		case "identity", "marking-definition", "extension-definition":
 		default:
 			r.Other++
@@ -364,8 +364,8 @@ func (r *stixReader) inheritedMetadata(o *inputObject, depth int) reportMetadata
 		from.author = string(author.Name)
 		break
 	}
-	from.setEditedTime(firstValidTime(o.ValidFrom, o.Created))
-	from.setSeenTime(firstValidTime(o.Start, o.FirstObserved))
+	from.setLastModifiedTime(firstValidTime(o.ValidFrom, o.Created))
+	from.setActivityTime(firstValidTime(o.Start, o.FirstObserved))
 	from.until = firstValidTime(o.ValidUntil)
 	switch {
 	case r.revoked[o.ID]:
@@ -401,13 +401,13 @@ func (o *inputObject) lacksIDSFlag(isTrafficBetweenHosts bool) bool {
 
 // endpointOfObservable returns the address and role of a STIX observable. For a host name the
 // endpoint has no address.
-func (r *stixReader) endpointOfObservable(o *inputObject, part role) endpoint {
-	e := endpoint{net: parseHostAddress(string(o.Value)), role: part, tlp: o.tlp}
-	if part == roleListed && strings.HasSuffix(string(o.Type), "-addr") {
+func (r *stixReader) endpointOfObservable(o *inputObject, role trafficRole) endpoint {
+	e := endpoint{net: parseHostAddress(string(o.Value)), role: role, tlp: o.tlp}
+	if role == roleListed && strings.HasSuffix(string(o.Type), "-addr") {
 		e.net, _ = r.parseAddressOrNetwork(string(o.Value))
 	}
 	inVictim := func(p *inputObject) bool { return p.Type == "observed-data" && r.attacked[p.ID] }
-	if r.attacked[o.ID] || part == roleListed && slices.ContainsFunc(o.parents, inVictim) {
+	if r.attacked[o.ID] || role == roleListed && slices.ContainsFunc(o.parents, inVictim) {
 		e.role = roleVictim
 	}
 	return e
@@ -423,10 +423,10 @@ func (r *stixReader) addTraffic(o *inputObject) {
 	for i, id := range []looseString{o.From, o.To} {
 		versions := r.current[id]
 		if len(versions) == 0 && id != "" {
-			r.addProblem("traffic refers to %.80q, which is not in the file", id)
+			r.noteUnreadablePart("traffic refers to %.80q, which is not in the file", id)
 		}
 		if len(versions) > 0 {
-			e := r.endpointOfObservable(versions[0], []role{roleSource, roleTarget}[i])
+			e := r.endpointOfObservable(versions[0], []trafficRole{roleSource, roleTarget}[i])
 			e.unmarked = o.lacksIDSFlag(o.From != "" && o.To != "")
 			k.unknownMarking = k.unknownMarking || versions[0].unknown
 			k.ends = append(k.ends, e)
@@ -435,12 +435,14 @@ func (r *stixReader) addTraffic(o *inputObject) {
 	r.addTrafficRecord(k)
 }
 
-// addWrappedMISP reads a MISP object or attribute inside STIX. The converter omits a false to_ids.
-func (r *stixReader) addWrappedMISP(o *inputObject) {
-	g := mispGroup{reportMetadata: r.inheritedMetadata(o, 0), object: &mispPart{Name: cmp.Or(o.MISPName, o.Name)}}
-	g.attributes = r.decodeMISPParts("an attribute", slices.Concat(o.MISPAttributes, o.Attributes))
+// readEmbeddedMISP reads a MISP object or attribute inside STIX. The converter omits a false
+// to_ids.
+func (r *stixReader) readEmbeddedMISP(o *inputObject) {
+	g := mispAttributeSet{reportMetadata: r.inheritedMetadata(o, 0),
+		object: &mispElement{Name: cmp.Or(o.MISPName, o.Name)}}
+	g.attributes = r.decodeMISPElements("an attribute", slices.Concat(o.MISPAttributes, o.Attributes))
 	if value := cmp.Or(o.MISPValue, o.Value); value != "" {
-		g.attributes = append(g.attributes, &mispPart{
+		g.attributes = append(g.attributes, &mispElement{
 			Type: cmp.Or(o.MISPType, looseString(o.misp["type"])), Value: value,
 			ToIDS: cmp.Or(o.ToIDS, looseString(o.misp["to_ids"])), Tags: o.Labels,
 		})
@@ -448,5 +450,5 @@ func (r *stixReader) addWrappedMISP(o *inputObject) {
 	for _, a := range g.attributes {
 		a.ToIDS = cmp.Or(a.ToIDS, "false")
 	}
-	r.addTrafficRecord(g.toTrafficRecord(r.recordCollector, nil))
+	r.addTrafficRecord(g.toTrafficRecord(r.trafficCollector, nil))
 }

@@ -89,7 +89,7 @@ func parseObservables(text string) []observable {
 	for {
 		m := listItem.FindStringSubmatch(rest)
 		var found []observable
-		if m != nil && remarkAllowsBlocking(m[3]+m[4]) {
+		if m != nil && remarkAllowsBlocklisting(m[3]+m[4]) {
 			found = parseWordObservables(m[2], strings.ToLower(m[1]), defanged)
 		}
 		if found == nil || slices.ContainsFunc(found, observable.isUnsafeToBlock) {
@@ -105,10 +105,10 @@ func parseObservables(text string) []observable {
 	}
 }
 
-// remarkAllowsBlocking reports whether the remark after an indicator is empty, or consists only
+// remarkAllowsBlocklisting reports whether the remark after an indicator is empty, or consists only
 // of attacker roles such as "c2" or "scanner".
-func remarkAllowsBlocking(remark string) bool {
-	for part := range strings.SplitSeq(remark, ",") {
+func remarkAllowsBlocklisting(authorRemark string) bool {
+	for part := range strings.SplitSeq(authorRemark, ",") {
 		if part = strings.Trim(part, " ;"); part != "" && !accusation.MatchString(part) {
 			return false
 		}
@@ -146,13 +146,13 @@ func (o observable) isUnsafeToBlock() bool {
 }
 
 // parseWordObservables returns the values in a text without spaces, or nil.
-func parseWordObservables(word, label string, defanged bool) []observable {
+func parseWordObservables(word, precedingCaption string, defanged bool) []observable {
 	word = strings.TrimRight(word, ",;")
 	if !strings.Contains(word, "?") { // a URL's query may hold a list of its own
 		var all []observable
 		parts := strings.FieldsFunc(word, func(r rune) bool { return r == ',' || r == ';' })
 		for _, part := range parts {
-			if o, ok := parseObservable(part, label, defanged); ok {
+			if o, ok := parseObservable(part, precedingCaption, defanged); ok {
 				all = append(all, o)
 			}
 		}
@@ -160,7 +160,7 @@ func parseWordObservables(word, label string, defanged bool) []observable {
 			return all
 		}
 	}
-	if o, ok := parseObservable(word, label, defanged); ok {
+	if o, ok := parseObservable(word, precedingCaption, defanged); ok {
 		return []observable{o}
 	}
 	return nil
@@ -296,10 +296,11 @@ func parseEmailAddress(v string) (observable, bool) {
 	return newObservable("email-addr:value", "email-src", payloadDelivery, local+"@"+host), kind == domainType
 }
 
-// newObservable returns an observable whose STIX pattern compares the property at path with value.
-func newObservable(path, kind, category, value string) observable {
-	return observable{value: value, pattern: "[" + path + " = " + quoteSTIXString(value) + "]",
-		kind: kind, category: category}
+// newObservable returns an observable whose STIX pattern compares the property at stixPath with
+// value.
+func newObservable(stixPath, mispType, mispCategory, value string) observable {
+	return observable{value: value, pattern: "[" + stixPath + " = " + quoteSTIXString(value) + "]",
+		kind: mispType, category: mispCategory}
 }
 
 // quoteSTIXString returns a string literal of a STIX pattern.
@@ -314,9 +315,9 @@ func stixAddressType(a netip.Addr) string {
 	return "ipv6-addr"
 }
 
-// WithUnrecognisedType returns the indicators that an export holds as plain text, which no tool
+// FilterUnrecognised returns the indicators that an export holds as plain text, which no tool
 // detects.
-func WithUnrecognisedType(indicators []string) []string {
+func FilterUnrecognised(indicators []string) []string {
 	return slices.DeleteFunc(slices.Clone(indicators), func(text string) bool {
 		return parseObservables(text)[0].pattern != ""
 	})

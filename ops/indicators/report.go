@@ -60,9 +60,11 @@ func Write(format string, r *Report) ([]byte, error) {
 	return nil, fmt.Errorf("format %q is unknown: choose %s, %s or %s", format, STIX, MISP, XARF)
 }
 
-// partUUID returns the UUID of a part of the report: version 5 of RFC 9562, in the name space of
-// URLs.
-func (r *Report) partUUID(part string) string { return uuidFromName("hotline:" + r.ID + ":" + part) }
+// objectUUID returns the UUID of a STIX or MISP object of the report: version 5 of RFC
+// 9562, in the name space of URLs.
+func (r *Report) objectUUID(objectName string) string {
+	return uuidFromName("hotline:" + r.ID + ":" + objectName)
+}
 
 func uuidFromName(name string) string {
 	space := []byte{0x6b, 0xa7, 0xb8, 0x11, 0x9d, 0xad, 0x11, 0xd1, 0x80, 0xb4, 0x00, 0xc0, 0x4f, 0xd4, 0x30, 0xc8}
@@ -76,10 +78,10 @@ func uuidInNamespace(space []byte, name string) string {
 	return strings.Join([]string{text[:8], text[8:12], text[12:16], text[16:20], text[20:]}, "-")
 }
 
-// valueOfLabel returns the value of the report's first label of the form name:value, or "".
-func (r *Report) valueOfLabel(name string) string {
+// valueOfLabel returns the value of the report's first label of the form key:value, or "".
+func (r *Report) valueOfLabel(key string) string {
 	for _, l := range r.Labels {
-		if word, ok := strings.CutPrefix(l, name+":"); ok {
+		if word, ok := strings.CutPrefix(l, key+":"); ok {
 			return word
 		}
 	}
@@ -98,11 +100,11 @@ func (r *Report) exerciseLabel() string {
 
 // modifiedTime returns the time of this version of the report. Tools keep the version that they
 // have unless the new one is later, so a retraction is at least one unit of the format later.
-func (r *Report) modifiedTime(unit time.Duration) time.Time {
+func (r *Report) modifiedTime(timestampResolution time.Duration) time.Time {
 	if r.Retracted.IsZero() {
 		return r.Time
 	}
-	if next := r.Time.Add(unit); r.Retracted.Before(next) {
+	if next := r.Time.Add(timestampResolution); r.Retracted.Before(next) {
 		return next
 	}
 	return r.Retracted
@@ -129,7 +131,7 @@ func (r *Report) description() string {
 func (r *Report) observables() (list []observable) {
 	add := func(found []observable, remark string) {
 		for _, o := range found {
-			if o.remark = cmp.Or(remark, o.remark); r.wouldBlockTarget(o) {
+			if o.remark = cmp.Or(remark, o.remark); r.wouldBlocklistVictim(o) {
 				o = observable{value: o.value, kind: "text", category: "Other", remark: remarkTarget}
 			}
 			i := slices.IndexFunc(list, func(x observable) bool {

@@ -45,7 +45,8 @@ type stixObject struct {
 	stixObservable
 }
 
-// stixReference names the author's ticket.
+// stixReference is a STIX external reference. It holds the ID of the ticket that the report's
+// author keeps for the incident.
 type stixReference struct {
 	Source string `json:"source_name"`
 	ID     string `json:"external_id"`
@@ -96,7 +97,7 @@ func (r *Report) encodeSTIX() ([]byte, error) {
 		Extensions: map[string]tlpExtension{stixExtension: {"property-extension",
 			strings.ToLower(strings.TrimPrefix(r.TLP.String(), "TLP:"))}}}
 	own := func(kind, part string) stixObject {
-		return stixObject{Type: kind, SpecVersion: stixVersion, ID: kind + "--" + r.partUUID(part),
+		return stixObject{Type: kind, SpecVersion: stixVersion, ID: kind + "--" + r.objectUUID(part),
 			CreatedBy: author.ID, Created: at,
 			Modified: r.modifiedTime(time.Millisecond).UTC().Format(stixTime), Revoked: !r.Retracted.IsZero(),
 			Markings: []string{marking.ID}}
@@ -105,7 +106,7 @@ func (r *Report) encodeSTIX() ([]byte, error) {
 	report.Name, report.Description, report.Language, report.Labels, report.Published = r.title(),
 		r.description(), r.Language, r.Labels, at
 	report.ReportTypes, report.ObjectRefs = []string{"indicator"}, []string{author.ID}
-	if tag := r.rsitTag(); tag != "" {
+	if tag := r.incidentTaxonomyTag(); tag != "" {
 		report.Labels = append(slices.Clip(report.Labels), tag)
 	}
 	if r.Ticket != "" {
@@ -135,9 +136,9 @@ func (r *Report) encodeSTIX() ([]byte, error) {
 			}
 		}
 	}
-	id := r.partUUID("bundle")
+	id := r.objectUUID("bundle")
 	if report.Revoked {
-		id = r.partUUID("revoked bundle")
+		id = r.objectUUID("revoked bundle")
 	}
 	return marshalIndented(stixBundle{Type: "bundle", ID: "bundle--" + id, Objects: append(objects, report)})
 }

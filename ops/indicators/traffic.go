@@ -11,8 +11,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// wouldBlockTarget reports whether blocking a value would block an observed target.
-func (r *Report) wouldBlockTarget(o observable) bool {
+// wouldBlocklistVictim reports whether a firewall rule for the indicator o would also block a
+// target in the report's observed traffic.
+func (r *Report) wouldBlocklistVictim(o observable) bool {
 	network := o.network()
 	return slices.ContainsFunc(r.Traffic.Rows, func(row hotline.TrafficRow) bool {
 		target, err := netip.ParseAddr(row.Target)
@@ -20,9 +21,9 @@ func (r *Report) wouldBlockTarget(o observable) bool {
 	})
 }
 
-// Withheld returns the indicators and networks that an export holds only as text, because blocking
-// them would block an observed target.
-func (r *Report) Withheld() (list []string) {
+// IndicatorsCoveringVictims returns the indicators and networks that an export holds only as text,
+// because blocking them would block an observed target.
+func (r *Report) IndicatorsCoveringVictims() (list []string) {
 	for _, o := range r.observables() {
 		if o.remark == remarkTarget {
 			list = append(list, o.value)
@@ -123,7 +124,7 @@ type mispObject struct {
 // trafficRowToMISP returns a row as a network-connection object. Only its source can be flagged for
 // detection. at is the report's timestamp, and marks are the tags of an exercise or a retraction.
 func (r *Report) trafficRowToMISP(row hotline.TrafficRow, at string, marks []mispTag) mispObject {
-	o := mispObject{UUID: r.partUUID(row.String()), Name: "network-connection", Category: "network",
+	o := mispObject{UUID: r.objectUUID(row.String()), Name: "network-connection", Category: "network",
 		Description: "Observed traffic", Template: "af16764b-f8e5-4603-9de1-de34d272f80b", TemplateVersion: "5",
 		Distribution: mispInherit, Timestamp: at,
 		FirstSeen: formatTimeMillis(row.First), LastSeen: formatTimeMillis(cmp.Or(row.Last, row.First))}
@@ -131,7 +132,7 @@ func (r *Report) trafficRowToMISP(row hotline.TrafficRow, at string, marks []mis
 	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") }
 	for _, a := range []mispAttribute{
 		{Relation: "ip-src", Type: "ip-src", Category: networkActivity, Value: row.Source,
-			ToIDS: marks == nil && !source.isUnsafeToBlock() && !r.wouldBlockTarget(source)},
+			ToIDS: marks == nil && !source.isUnsafeToBlock() && !r.wouldBlocklistVictim(source)},
 		{Relation: "src-port", Type: "port", Category: networkActivity, Value: number(uint64(row.SourcePort))},
 		{Relation: "ip-dst", Type: "ip-dst", Category: networkActivity, Value: row.Target, Comment: "victim"},
 		{Relation: "dst-port", Type: "port", Category: networkActivity, Value: number(uint64(row.TargetPort))},
@@ -140,7 +141,7 @@ func (r *Report) trafficRowToMISP(row hotline.TrafficRow, at string, marks []mis
 		{Relation: "count", Type: "counter", Category: "Other", Value: number(row.Count)},
 	} {
 		if a.Value != "" {
-			a.UUID, a.Distribution, a.Timestamp, a.Tags = r.partUUID(row.String()+a.Relation), mispInherit, at, marks
+			a.UUID, a.Distribution, a.Timestamp, a.Tags = r.objectUUID(row.String()+a.Relation), mispInherit, at, marks
 			o.Attributes = append(o.Attributes, a)
 		}
 	}

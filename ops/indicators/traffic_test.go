@@ -64,8 +64,8 @@ func TestTargetsAreNeverBlocked(t *testing.T) {
 			t.Errorf("%s is read as %q:\n%s", format, findings, export)
 		}
 	}
-	if len(r.Withheld()) != 5 {
-		t.Errorf("withheld: %q", r.Withheld())
+	if len(r.IndicatorsCoveringVictims()) != 5 {
+		t.Errorf("withheld: %q", r.IndicatorsCoveringVictims())
 	}
 }
 
@@ -84,7 +84,7 @@ func TestVoidObservationsRaiseNothing(t *testing.T) {
 
 // Promise: untidy indicators get their type and their one form; uncertain ones get none.
 func TestTyped(t *testing.T) {
-	got := fmt.Sprint(Typed([]string{"198.51.100[.]7, 198.51.100.0/25", "198.51.100.7", "hxxp://Bad[.]example/x", "cve-2024-3400",
+	got := fmt.Sprint(ExtractTyped([]string{"198.51.100[.]7, 198.51.100.0/25", "198.51.100.7", "hxxp://Bad[.]example/x", "cve-2024-3400",
 		"domain: invoice.zip", "a[at]example.org", strings.Repeat("AB", 16), "run.exe", "203.0.113.5 (victim)", "ET SCAN", "10.0.0.1"}))
 	want := "[address 198.51.100.7 network 198.51.100.0/25 url http://bad.example/x cve CVE-2024-3400 domain invoice.zip " +
 		"email a@example.org md5 " + strings.Repeat("ab", 16) + " file-name run.exe]"

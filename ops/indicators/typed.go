@@ -14,9 +14,9 @@ var typeWords = map[string]string{"ip-src": "address", "domain": "domain", "url"
 // maxTypedBytes limits the values that Typed repeats, so that they cannot make a body too large.
 const maxTypedBytes = 8 << 10
 
-// Typed extracts the distinct values from free-text indicators for which the protocol has a type.
-// It drops values beyond the limits of a statement, so the caller must send the texts too.
-func Typed(indicators []string) (list []hotline.Indicator) {
+// ExtractTyped extracts the distinct values from free-text indicators for which the protocol has a
+// type. It drops values beyond the limits of a statement, so the caller must send the texts too.
+func ExtractTyped(indicators []string) (list []hotline.Indicator) {
 	size := 0
 	add := func(word, value string) {
 		i := hotline.Indicator{Type: uint8(slices.Index(hotline.FactCodes["indicator"], word) + 1), Value: value}
@@ -64,8 +64,8 @@ var rsitClasses = []struct {
 	{20, "availability"}, {24, "information-content-security"}, {28, "fraud"}, {33, "vulnerable"}, {35, "other"},
 	{36, "test"}}
 
-// rsitTag returns the report's incident type as a tag of MISP's taxonomy "rsit", or "".
-func (r *Report) rsitTag() string {
+// incidentTaxonomyTag returns the report's incident type as a tag of MISP's taxonomy "rsit", or "".
+func (r *Report) incidentTaxonomyTag() string {
 	word := r.valueOfLabel("incident")
 	code := slices.Index(hotline.FactCodes["incident"], word) + 1
 	for _, class := range rsitClasses {

@@ -52,7 +52,8 @@ type xarfEvidence struct {
 	Payload     []byte `json:"payload"`
 }
 
-// xarfConnections maps incident types to the types of XARF's category "connection".
+// xarfConnections maps Hotline's incident types to XARF report types. All of these are in XARF's
+// abuse category "connection".
 var xarfConnections = map[string]string{"dos": "ddos", "ddos": "ddos", "brute-force": "login_attack",
 	"scanner": "port_scan"}
 
@@ -127,7 +128,7 @@ func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, reporter xarfCon
 		lines = fmt.Appendln(lines, row)
 	}
 	incident := cmp.Or(r.valueOfLabel("incident"), "undetermined")
-	x := &xarfReport{Version: "4.0.0", ID: r.partUUID("xarf:" + row.Source), Timestamp: formatTimeMillis(row.First),
+	x := &xarfReport{Version: "4.0.0", ID: r.objectUUID("xarf:" + row.Source), Timestamp: formatTimeMillis(row.First),
 		Reporter: reporter, Sender: reporter, Source: row.Source, SourcePort: row.SourcePort,
 		Protocol: strings.ToLower(row.Protocol), Target: row.Target, TargetPort: row.TargetPort,
 		FirstSeen: formatTimeMillis(first), LastSeen: formatTimeMillis(last),

@@ -160,7 +160,7 @@ func (r *ladderReader) checkRota(i int) {
 	}
 	shortest := 24 * time.Hour
 	for j := range x.Shifts {
-		if length := r.checkShift(x, fmt.Sprintf("%s.shift[%d]", path, j), &x.Shifts[j]); length > 0 {
+		if length := r.checkAndMeasureShift(x, fmt.Sprintf("%s.shift[%d]", path, j), &x.Shifts[j]); length > 0 {
 			shortest = min(shortest, length)
 		}
 	}
@@ -178,35 +178,35 @@ func (r *ladderReader) checkRota(i int) {
 	}
 }
 
-// checkShift returns the length of the shift, 0 for a shift with a faulty time.
-func (r *ladderReader) checkShift(x *rotaFile, path string, s *shiftFile) (length time.Duration) {
+// checkAndMeasureShift returns the length of the shift, 0 for a shift with a faulty time.
+func (r *ladderReader) checkAndMeasureShift(x *rotaFile, tomlKey string, s *shiftFile) (length time.Duration) {
 	if s.Week < 0 || s.Week > x.Weeks {
-		r.Fault(path+".week", "week is %d, but rota %s has %d", s.Week, x.Name, x.Weeks)
+		r.Fault(tomlKey+".week", "week is %d, but rota %s has %d", s.Week, x.Name, x.Weeks)
 	}
 	if len(s.Days) == 0 {
-		r.Fault(path+".days", "the shift has no days: write those on which it begins, as [\"mon\", \"tue\"]")
+		r.Fault(tomlKey+".days", "the shift has no days: write those on which it begins, as [\"mon\", \"tue\"]")
 	}
 	for i, d := range s.Days {
 		if !slices.Contains(weekdays, d) {
-			r.Fault(path+".days", "%q is none of %s", d, strings.Join(weekdays, ", "))
+			r.Fault(tomlKey+".days", "%q is none of %s", d, strings.Join(weekdays, ", "))
 		} else if slices.Contains(s.Days[:i], d) {
-			r.Fault(path+".days", "%s stands there twice", d)
+			r.Fault(tomlKey+".days", "%s stands there twice", d)
 		}
 	}
 	good := true
 	for _, t := range []struct{ key, text string }{{"from", s.From}, {"until", s.Until}} {
 		if !wallTime.MatchString(t.text) || t.key == "from" && t.text == "24:00" {
-			r.Fault(path+"."+t.key, "%s is %q: write hours and minutes, as 06:30", t.key, t.text)
+			r.Fault(tomlKey+"."+t.key, "%s is %q: write hours and minutes, as 06:30", t.key, t.text)
 			good = false
 		}
 	}
 	if len(s.Officers) == 0 {
-		r.Fault(path+".officers", "the shift has no officers: give them by role name")
+		r.Fault(tomlKey+".officers", "the shift has no officers: give them by role name")
 	}
 	for i, name := range s.Officers {
-		r.checkOfficerPageable(path+".officers", name)
+		r.checkOfficerPageable(tomlKey+".officers", name)
 		if slices.Contains(s.Officers[:i], name) {
-			r.Fault(path+".officers", "%s stands there twice", name)
+			r.Fault(tomlKey+".officers", "%s stands there twice", name)
 		}
 	}
 	if !good {

@@ -115,8 +115,8 @@ func (r *ladderReader) expandContactsAndRotas(l *hotline.Ladder, in Setting) {
 	}
 }
 
-func (r *ladderReader) checkAgainstDirectory(l *hotline.Ladder, in Setting) {
-	d := in.Directory
+func (r *ladderReader) checkAgainstDirectory(l *hotline.Ladder, documents Setting) {
+	d := documents.Directory
 	if string(d.Party) != r.Party {
 		r.Fault("party", "the file is of %s, the directory of %s", r.Party, d.Party)
 		return
@@ -126,7 +126,7 @@ func (r *ladderReader) checkAgainstDirectory(l *hotline.Ladder, in Setting) {
 		switch at := d.OfficerByName(o.Name); {
 		case at == nil:
 			r.Fault(path, "%s is no officer of directory %d of %s", o.Name, d.Number, d.Party)
-		case at.Revoked != 0 || in.Now < at.From || in.Now >= at.Until:
+		case at.Revoked != 0 || documents.Now < at.From || documents.Now >= at.Until:
 			r.Fault(path, "the key of %s is not in force", o.Name)
 		case at.Until < l.Until:
 			r.Fault(path, "the key of %s ends on %s, before the rotas do: take fewer days, or renew the key first",
@@ -136,7 +136,7 @@ func (r *ladderReader) checkAgainstDirectory(l *hotline.Ladder, in Setting) {
 	if r.Sound() {
 		r.checkFirstRungAuthorised(l, d, "owing", l.Owing[0], hotline.KindAssessment, 0, "assess")
 		r.checkFirstRungAuthorised(l, d, "receiving", l.Receiving[0], hotline.KindAcknowledgement,
-			in.Seat, "acknowledge")
+			documents.Seat, "acknowledge")
 	}
 }
 
@@ -193,16 +193,16 @@ func (r *ladderReader) checkRungsAddOfficers(l *hotline.Ladder, rungListKey stri
 			if same(t) && (len(r.Rotas) == 0 || times[j+1]-since > hotline.Time(handover.Milliseconds())) {
 				r.Fault(fmt.Sprintf("%s[%d].targets", rungListKey, i),
 					"%s rung %d: %s wakes only officers of the rung before: name a further officer%s",
-					rungListKey, i+1, rungErrorPrefix(l, since), r.rungRemovalHint(rungListKey, rungs, i))
+					rungListKey, i+1, rungErrorPrefix(l, since), r.suggestRungRemoval(rungListKey, rungs, i))
 				break
 			}
 		}
 	}
 }
 
-// rungRemovalHint says how to correct rung i, which adds nobody, without a further officer, or
+// suggestRungRemoval says how to correct rung i, which adds nobody, without a further officer, or
 // returns "". The first rung and the one at the deadline cannot be removed.
-func (r *ladderReader) rungRemovalHint(rungListKey string, rungs []hotline.Rung, i int) string {
+func (r *ladderReader) suggestRungRemoval(rungListKey string, rungs []hotline.Rung, i int) string {
 	if rungs[i].Permille == hotline.Deadline {
 		i--
 	}
@@ -240,7 +240,7 @@ func onCallChangeTimes(l *hotline.Ladder) []hotline.Time {
 	return slices.Compact(list)
 }
 
-func (r *ladderReader) checkTermAgainstConvention(name string, t *termFile, terms *hotline.Terms) {
+func (r *ladderReader) checkTermAgainstConvention(name string, t *timeLimitTable, terms *hotline.Terms) {
 	if t == nil {
 		return
 	}

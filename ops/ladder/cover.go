@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// substitutionTime is the start or the end of a substitution, which the file calls a cover.
-type substitutionTime struct {
+// standInTime is the start or the end of a substitution, which the file calls a cover.
+type standInTime struct {
 	// at is the time as written. Without an offset it is the wall-clock time in the rota's zone,
 	// stored as if it were UTC.
 	at    time.Time
@@ -19,7 +19,7 @@ type substitutionTime struct {
 }
 
 // UnmarshalText reads a date, or a date and a time with or without an offset.
-func (t *substitutionTime) UnmarshalText(text []byte) (err error) {
+func (t *standInTime) UnmarshalText(text []byte) (err error) {
 	if t.at, t.zoned, err = strict.Time(string(text)); err != nil {
 		return fmt.Errorf("%q is no time: write a day like 2027-01-11, or a local time like 2027-01-11T07:00:00", text)
 	}
@@ -28,13 +28,13 @@ func (t *substitutionTime) UnmarshalText(text []byte) (err error) {
 }
 
 // extendToEndOfDay moves a date to the end of its day: leave until the 15th includes the 15th.
-func (t *substitutionTime) extendToEndOfDay() {
+func (t *standInTime) extendToEndOfDay() {
 	if t.day {
 		t.at = t.at.AddDate(0, 0, 1)
 	}
 }
 
-func (t substitutionTime) inZone(zone *time.Location) time.Time {
+func (t standInTime) inZone(zone *time.Location) time.Time {
 	if t.zoned {
 		return t.at
 	}
@@ -42,7 +42,7 @@ func (t substitutionTime) inZone(zone *time.Location) time.Time {
 		t.at.Nanosecond(), zone)
 }
 
-func (r *ladderReader) checkSubstitution(x *rotaFile, path string, c *substitutionFile) {
+func (r *ladderReader) checkSubstitution(x *rotaFile, path string, c *standInFile) {
 	if c.over {
 		return
 	}
@@ -63,9 +63,9 @@ func (r *ladderReader) checkSubstitution(x *rotaFile, path string, c *substituti
 	}
 }
 
-// substitution is a temporary replacement of one officer by another, with its times in minutes.
-type substitution struct {
-	*substitutionFile
+// standIn is a temporary replacement of one officer by another, with its times in minutes.
+type standIn struct {
+	*standInFile
 	path          string
 	from, until   int64
 	used, faulted bool
@@ -74,7 +74,7 @@ type substitution struct {
 // applySubstitutions returns the slots with all substitutions applied. Concurrent ones apply
 // together, so their order in the file does not matter.
 func (c *rotaCalendar) applySubstitutions(slots []slot) (out []slot) {
-	substitutions := c.unexpiredSubstitutions()
+	substitutions := c.unexpiredStandIns()
 	for _, s := range slots {
 		cuts := []int64{s.from, s.until}
 		for _, x := range substitutions {
@@ -84,7 +84,7 @@ func (c *rotaCalendar) applySubstitutions(slots []slot) (out []slot) {
 		cuts = slices.Compact(cuts)
 		for i, from := range cuts[:len(cuts)-1] {
 			active := slices.DeleteFunc(slices.Clone(substitutions),
-				func(x *substitution) bool { return from < x.from || from >= x.until })
+				func(x *standIn) bool { return from < x.from || from >= x.until })
 			part := slot{from: from, until: cuts[i+1], shift: s.shift}
 			part.people = c.officersOnCall(part, active)
 			out = append(out, part)
@@ -92,17 +92,18 @@ func (c *rotaCalendar) applySubstitutions(slots []slot) (out []slot) {
 	}
 	for _, x := range substitutions {
 		if !x.used {
-			c.reportSubstitutionError(x, "",
+			c.reportStandInError(x, "",
 				"the cover changes nothing: %s has no watch then in the time that is written out", x.Absent)
 		}
 	}
 	return out
 }
 
-// unexpiredSubstitutions returns the rota's covers that are not over.
-func (c *rotaCalendar) unexpiredSubstitutions() (list []*substitution) {
+// unexpiredStandIns returns the rota's [[cover]] entries, in which one officer stands in for
+// another, that have not ended.
+func (c *rotaCalendar) unexpiredStandIns() (list []*standIn) {
 	told := map[string]bool{}
-	minute := func(path string, t substitutionTime) int64 {
+	minute := func(path string, t standInTime) int64 {
 		if t.zoned {
 			return t.at.Unix() / 60
 		}
@@ -111,49 +112,50 @@ func (c *rotaCalendar) unexpiredSubstitutions() (list []*substitution) {
 	}
 	for j := range c.x.Covers {
 		if x, path := &c.x.Covers[j], fmt.Sprintf("%s.cover[%d]", c.path, j); !x.over {
-			list = append(list, &substitution{substitutionFile: x, path: path, from: minute(path+".from", x.From),
+			list = append(list, &standIn{standInFile: x, path: path, from: minute(path+".from", x.From),
 				until: minute(path+".until", x.Until)})
 		}
 	}
 	return list
 }
 
-// reportSubstitutionError records an error about a cover, unless it already has one.
-func (c *rotaCalendar) reportSubstitutionError(x *substitution, key, format string, args ...any) {
+// reportStandInError records an error in a [[cover]] entry. Only the first error of each entry
+// is reported.
+func (c *rotaCalendar) reportStandInError(x *standIn, tomlKeySuffix, format string, args ...any) {
 	if !x.faulted {
 		x.faulted = true
-		c.r.Fault(x.path+key, format, args...)
+		c.r.Fault(x.path+tomlKeySuffix, format, args...)
 	}
 }
 
 // officersOnCall returns who is on call in a part of a shift during which the active covers do not
 // change.
-func (c *rotaCalendar) officersOnCall(s slot, active []*substitution) (officerBits uint64) {
-	var last []*substitution // for each absent officer, the cover that names the final stand-in
-	for _, name := range c.x.Shifts[s.shift].Officers {
-		if x := c.lastSubstitutionInChain(name, s, active); x != nil {
+func (c *rotaCalendar) officersOnCall(period slot, active []*standIn) (rotaOfficerMask uint64) {
+	var last []*standIn // for each absent officer, the cover that names the final stand-in
+	for _, name := range c.x.Shifts[period.shift].Officers {
+		if x := c.lastStandInOfChain(name, period, active); x != nil {
 			last = append(last, x)
 		} else {
-			officerBits |= c.officerMask([]string{name})
+			rotaOfficerMask |= c.officerMask([]string{name})
 		}
 	}
 	for _, x := range last {
 		by := c.officerMask([]string{x.By})
-		if officerBits&by != 0 {
-			c.reportSubstitutionError(x, ".by", "%s is already in the shift of %s that begins on %s", x.By, x.Absent,
-				c.formatMinute(s.from))
+		if rotaOfficerMask&by != 0 {
+			c.reportStandInError(x, ".by", "%s is already in the shift of %s that begins on %s", x.By, x.Absent,
+				c.formatMinute(period.from))
 		}
-		officerBits |= by
+		rotaOfficerMask |= by
 	}
-	return officerBits
+	return rotaOfficerMask
 }
 
-// lastSubstitutionInChain follows the chain of covers from an officer to whoever takes the watch,
+// lastStandInOfChain follows the chain of covers from an officer to whoever takes the watch,
 // and returns the last cover, or nil if the officer is present. A substitute who is also absent
 // passes the watch on; one who only swaps shifts keeps it.
-func (c *rotaCalendar) lastSubstitutionInChain(name string, s slot, active []*substitution) (last *substitution) {
+func (c *rotaCalendar) lastStandInOfChain(name string, s slot, active []*standIn) (last *standIn) {
 	for range len(active) + 1 {
-		var next *substitution
+		var next *standIn
 		for _, x := range active {
 			if x.Absent != name {
 				continue
@@ -161,7 +163,7 @@ func (c *rotaCalendar) lastSubstitutionInChain(name string, s slot, active []*su
 			if next == nil {
 				next = x
 			} else if x.By != next.By && s.until > c.from {
-				c.reportSubstitutionError(x, ".by",
+				c.reportStandInError(x, ".by",
 					"%s already covers %s on %s (line %d): let one cover end before the other begins",
 					next.By, name, c.formatMinute(s.from), c.r.Line(next.path))
 			}
@@ -174,20 +176,20 @@ func (c *rotaCalendar) lastSubstitutionInChain(name string, s slot, active []*su
 			return last
 		}
 	}
-	c.reportSubstitutionError(last, ".by", "%s and %s are both absent on %s: name an officer who is there", last.Absent,
+	c.reportStandInError(last, ".by", "%s and %s are both absent on %s: name an officer who is there", last.Absent,
 		last.By, c.formatMinute(s.from))
 	return last
 }
 
 // isInSubstitutionCycle reports whether an officer has shifts, and the active covers lead back to
 // that officer.
-func (c *rotaCalendar) isInSubstitutionCycle(name string, active []*substitution) bool {
+func (c *rotaCalendar) isInSubstitutionCycle(name string, active []*standIn) bool {
 	if !slices.ContainsFunc(c.x.Shifts, func(s shiftFile) bool { return slices.Contains(s.Officers, name) }) {
 		return false
 	}
 	at := name
 	for range active {
-		i := slices.IndexFunc(active, func(x *substitution) bool { return x.Absent == at })
+		i := slices.IndexFunc(active, func(x *standIn) bool { return x.Absent == at })
 		if i < 0 {
 			return false
 		}

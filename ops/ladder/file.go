@@ -52,13 +52,13 @@ type officerFile struct {
 type rotaFile struct {
 	Name string `toml:"name"`
 	Zone string `toml:"zone"` // IANA name of the rota's time zone
-	// handover time, for which the outgoing shift stays on call
+	// how long the outgoing shift stays on call after the next one has begun
 	Overlap string `toml:"overlap"`
 	Weeks   int64  `toml:"weeks"` // length of the rota's cycle in weeks; defaults to 1
 	// the Monday of week 1; only for a cycle of several weeks
-	Begins toml.LocalDate     `toml:"begins"`
-	Shifts []shiftFile        `toml:"shift"`
-	Covers []substitutionFile `toml:"cover"`
+	Begins toml.LocalDate `toml:"begins"`
+	Shifts []shiftFile    `toml:"shift"`
+	Covers []standInFile  `toml:"cover"`
 }
 
 type shiftFile struct {
@@ -71,12 +71,12 @@ type shiftFile struct {
 	Officers []string `toml:"officers"`
 }
 
-// substitutionFile replaces one officer by another for a time.
-type substitutionFile struct {
-	Absent string           `toml:"absent"`
-	By     string           `toml:"by"`
-	From   substitutionTime `toml:"from"`
-	Until  substitutionTime `toml:"until"`
+// standInFile replaces one officer by another for a time.
+type standInFile struct {
+	Absent string      `toml:"absent"`
+	By     string      `toml:"by"`
+	From   standInTime `toml:"from"`
+	Until  standInTime `toml:"until"`
 
 	over bool // over is set if the cover ended before the rotas begin.
 }
@@ -84,11 +84,11 @@ type substitutionFile struct {
 // termsFile gives the time limits against which the delays of the "owing" and the "receiving" rungs
 // are measured.
 type termsFile struct {
-	Owing     *termFile `toml:"owing"`
-	Receiving *termFile `toml:"receiving"`
+	Owing     *timeLimitTable `toml:"owing"`
+	Receiving *timeLimitTable `toml:"receiving"`
 }
 
-type termFile struct {
+type timeLimitTable struct {
 	Duty       string `toml:"duty"`
 	Precedence string `toml:"precedence"`
 	Is         string `toml:"is"`
@@ -118,12 +118,12 @@ func decodeLadderFile(text []byte) (*ladderReader, error) {
 	r := new(ladderReader)
 	var err error
 	r.File, err = strict.Read(text, MaxFile, &r.file)
-	r.normalizeCase()
+	r.normalizeLetterCase()
 	return r, err
 }
 
-// normalizeCase corrects the letter case of names and fixed words.
-func (r *ladderReader) normalizeCase() {
+// normalizeLetterCase corrects the letter case of names and fixed words.
+func (r *ladderReader) normalizeLetterCase() {
 	r.Party = strict.Party(r.Party)
 	for i := range r.Officers {
 		r.normalizeOfficer(&r.Officers[i].Name)
@@ -160,7 +160,7 @@ func (r *ladderReader) normalizeCase() {
 			}
 		}
 	}
-	for _, t := range []*termFile{r.Term.Owing, r.Term.Receiving} {
+	for _, t := range []*timeLimitTable{r.Term.Owing, r.Term.Receiving} {
 		if t != nil {
 			t.Precedence = strings.ToUpper(strict.Bare(t.Precedence))
 		}

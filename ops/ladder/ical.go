@@ -11,9 +11,9 @@ import (
 
 // Calendar returns the watches of a ladder's rotas as an iCalendar file (RFC 5545), made at the
 // time now. All times are in UTC, as they were signed, so no reader's time zone rules can move a
-// watch. A watch keeps its UID in a later ladder as long as its start stays the same. owner tells
-// the ladders of different parties and seats apart.
-func Calendar(l *hotline.Ladder, owner string, now hotline.Time) []byte {
+// watch. A watch keeps its UID in a later ladder as long as its start stays the same. uidSuffix
+// tells the ladders of different parties and seats apart.
+func Calendar(l *hotline.Ladder, uidSuffix string, now hotline.Time) []byte {
 	var b strings.Builder
 	line := func(format string, args ...any) { b.WriteString(foldLine(fmt.Sprintf(format, args...))) }
 	stamp := func(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format("20060102T150405Z") }
@@ -25,7 +25,7 @@ func Calendar(l *hotline.Ladder, owner string, now hotline.Time) []byte {
 		for _, w := range r.Watches {
 			until := from + hotline.Time(w.Minutes)*minute
 			line("BEGIN:VEVENT")
-			line("UID:%s", escapeText.Replace(fmt.Sprintf("%s-%s@%s.hotline", r.Name, stamp(from), owner)))
+			line("UID:%s", escapeText.Replace(fmt.Sprintf("%s-%s@%s.hotline", r.Name, stamp(from), uidSuffix)))
 			line("DTSTAMP:%s", stamp(now))
 			line("DTSTART:%s", stamp(from))
 			line("DTEND:%s", stamp(until))

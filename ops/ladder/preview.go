@@ -6,9 +6,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// escalation describes how one kind of duty escalates: its side of the ladder and its time limit
-// (SPEC §6.3, §6.5).
-type escalation struct {
+// dutyPagingRule describes how one kind of duty escalates: its side of the ladder and its time
+// limit (SPEC §6.3, §6.5).
+type dutyPagingRule struct {
 	duty      hotline.Duty
 	receiving bool
 	// late is set if the duty pages nobody before its deadline.
@@ -17,7 +17,7 @@ type escalation struct {
 	term func(t *hotline.Terms, p hotline.Precedence) int64
 }
 
-var duties = []escalation{
+var duties = []dutyPagingRule{
 	{duty: hotline.DutyAssess, term: func(t *hotline.Terms, _ hotline.Precedence) int64 { return t.Assess }},
 	{duty: hotline.DutyAlert,
 		term: func(t *hotline.Terms, p hotline.Precedence) int64 { return min(t.Alert.At(p), t.AlertCap) }},
@@ -27,7 +27,7 @@ var duties = []escalation{
 	{duty: hotline.DutyFinal, term: finalReportTimeLimit},
 	{duty: hotline.DutyReply, term: replyTimeLimit},
 	{duty: hotline.DutyAssist, term: assistanceTimeLimit},
-	{duty: hotline.DutyConsult, term: consultTimeLimit},
+	{duty: hotline.DutyConsult, term: consultationTimeLimit},
 	{duty: hotline.DutyAcknowledge, receiving: true, term: acknowledgeTimeLimit},
 	{duty: hotline.DutyAwait, receiving: true, late: true, term: acknowledgeTimeLimit},
 	{duty: hotline.DutyAwaitSupplement, receiving: true, late: true, term: supplementTimeLimit},
@@ -35,21 +35,25 @@ var duties = []escalation{
 	{duty: hotline.DutyAwaitFinal, receiving: true, late: true, term: finalReportTimeLimit},
 	{duty: hotline.DutyAwaitReply, receiving: true, late: true, term: replyTimeLimit},
 	{duty: hotline.DutyAwaitAssist, receiving: true, late: true, term: assistanceTimeLimit},
-	{duty: hotline.DutyAwaitConsult, receiving: true, late: true, term: consultTimeLimit},
+	{duty: hotline.DutyAwaitConsult, receiving: true, late: true, term: consultationTimeLimit},
 }
 
-func acknowledgeTimeLimit(t *hotline.Terms, p hotline.Precedence) int64 { return t.Acknowledge.At(p) }
-func supplementTimeLimit(t *hotline.Terms, _ hotline.Precedence) int64  { return t.Supplement }
-func progressTimeLimit(t *hotline.Terms, p hotline.Precedence) int64    { return t.Progress.At(p) }
-func finalReportTimeLimit(t *hotline.Terms, _ hotline.Precedence) int64 { return t.Final }
-func replyTimeLimit(t *hotline.Terms, p hotline.Precedence) int64       { return t.Reply.At(p) }
-func assistanceTimeLimit(t *hotline.Terms, p hotline.Precedence) int64  { return t.Assist.At(p) }
-func consultTimeLimit(t *hotline.Terms, _ hotline.Precedence) int64     { return t.Consult }
+func acknowledgeTimeLimit(t *hotline.Terms, p hotline.Precedence) (ms int64) {
+	return t.Acknowledge.At(p)
+}
+func supplementTimeLimit(t *hotline.Terms, _ hotline.Precedence) (ms int64)   { return t.Supplement }
+func progressTimeLimit(t *hotline.Terms, p hotline.Precedence) (ms int64)     { return t.Progress.At(p) }
+func finalReportTimeLimit(t *hotline.Terms, _ hotline.Precedence) (ms int64)  { return t.Final }
+func replyTimeLimit(t *hotline.Terms, p hotline.Precedence) (ms int64)        { return t.Reply.At(p) }
+func assistanceTimeLimit(t *hotline.Terms, p hotline.Precedence) (ms int64)   { return t.Assist.At(p) }
+func consultationTimeLimit(t *hotline.Terms, _ hotline.Precedence) (ms int64) { return t.Consult }
 
-// Owing returns the duties that escalate along a ladder's "owing" rungs.
+// Owing returns the duties that page along a ladder's "owing" rungs: those in which our party owes
+// an assessment, an alert, a report or an answer.
 func Owing() []hotline.Duty { return dutiesOfSide(false) }
 
-// Receiving returns the duties that escalate along a ladder's "receiving" rungs.
+// Receiving returns the duties that page along a ladder's "receiving" rungs, such as acknowledging
+// a received statement or waiting for another party's reply.
 func Receiving() []hotline.Duty { return dutiesOfSide(true) }
 
 func dutiesOfSide(receiving bool) (list []hotline.Duty) {
@@ -73,7 +77,8 @@ type Climb struct {
 	Steps []Step `json:"steps"`
 }
 
-// Step is one rung of a Climb with its time and officers.
+// Step is one rung in the simulated escalation of a duty (see Climb): when it is due and whom it
+// pages.
 type Step struct {
 	Due     hotline.Time    `json:"due"`
 	Office  string          `json:"office"`
@@ -108,7 +113,7 @@ func Preview(l *hotline.Ladder, terms *hotline.Terms, at hotline.Time) []Climb {
 	return list
 }
 
-func previewSteps(l *hotline.Ladder, c *escalation, term int64, at hotline.Time) []Step {
+func previewSteps(l *hotline.Ladder, c *dutyPagingRule, timeLimitMillis int64, opened hotline.Time) []Step {
 	rungs := l.Owing
 	if c.receiving {
 		rungs = l.Receiving
@@ -118,10 +123,10 @@ func previewSteps(l *hotline.Ladder, c *escalation, term int64, at hotline.Time)
 		if c.late && r.Permille < hotline.Deadline {
 			continue
 		}
-		s := Step{Due: at + hotline.Time(term*int64(r.Permille)/hotline.Deadline), Office: r.Office,
+		s := Step{Due: opened + hotline.Time(timeLimitMillis*int64(r.Permille)/hotline.Deadline), Office: r.Office,
 			Overdue: r.Permille == hotline.Deadline}
 		if r.Repeat > 0 {
-			s.Again = max(hotline.MinRepeatPause.Milliseconds(), term*int64(r.Repeat)/hotline.Deadline)
+			s.Again = max(hotline.MinRepeatPause.Milliseconds(), timeLimitMillis*int64(r.Repeat)/hotline.Deadline)
 		}
 		for _, name := range l.OnCall(r.Targets, s.Due) {
 			s.Wakes = append(s.Wakes, hotline.Reach{Officer: name, Channels: l.Channels(name)})

@@ -23,7 +23,7 @@ type rungList struct {
 }
 
 // parseRungs validates and converts the file's "owing" or "receiving" rungs, as name says.
-func (r *ladderReader) parseRungs(name string, in []rungFile, t *termFile, duties []hotline.Duty) []hotline.Rung {
+func (r *ladderReader) parseRungs(name string, in []rungFile, t *timeLimitTable, duties []hotline.Duty) []hotline.Rung {
 	s := &rungList{r: r, name: name, in: in}
 	if len(in) == 0 || len(in) > hotline.MaxRungs {
 		r.Fault(name+"[0]", "%s has %d rungs: give 1 to %d, each with the officers to wake", name,
@@ -32,14 +32,14 @@ func (r *ladderReader) parseRungs(name string, in []rungFile, t *termFile, dutie
 	}
 	earlier := r.faultCount()
 	if t != nil {
-		s.checkDeclaredTerm(t, duties)
+		s.checkLadderTimeLimit(t, duties)
 	}
 	var out []hotline.Rung
 	for i := range in {
 		out = append(out, s.parseRung(i, out))
 	}
 	if r.faultCount() == earlier { // faults elsewhere in the file do not hide those of this side
-		s.checkOverdueRung(out)
+		s.checkRungAtDeadline(out)
 		s.checkFirstRung(out)
 		s.checkRepeats(out)
 	}
@@ -60,7 +60,7 @@ func (s *rungList) reportError(i int, key, format string, args ...any) {
 	s.r.Fault(s.fieldPath(i, key), "%s rung %d: %s", s.name, i+1, fmt.Sprintf(format, args...))
 }
 
-func (s *rungList) checkDeclaredTerm(t *termFile, duties []hotline.Duty) {
+func (s *rungList) checkLadderTimeLimit(t *timeLimitTable, duties []hotline.Duty) {
 	path := "term." + s.name
 	var names []string
 	for _, d := range duties {
@@ -207,9 +207,9 @@ func (s *rungList) parseRepeatInterval(rungIndex int) (permilleOfTimeLimit uint6
 	return 0
 }
 
-// checkOverdueRung records a fault unless exactly one rung is at the deadline: the delays up to
+// checkRungAtDeadline records a fault unless exactly one rung is at the deadline: the delays up to
 // that rung must add up to the term.
-func (s *rungList) checkOverdueRung(rungs []hotline.Rung) {
+func (s *rungList) checkRungAtDeadline(rungs []hotline.Rung) {
 	marked := -1
 	for i := range s.in {
 		switch {

@@ -35,7 +35,7 @@ func (s *Composer) completeIncidentFacts(m *Message, a Answers) error {
 	complete := func(title, ticket *string, texts []string, typed *[]hotline.Indicator) {
 		*title, *ticket = strings.Join(strings.Fields(*title), " "), strings.Join(strings.Fields(*ticket), " ")
 		if replaced || len(*typed) == 0 {
-			*typed = indicators.Typed(texts)
+			*typed = indicators.ExtractTyped(texts)
 		}
 	}
 	if q, ok := m.Body.(*hotline.Inquiry); ok {
@@ -59,7 +59,7 @@ func (a Answers) addIncidentDefaults(f *hotline.Facts) {
 			}
 		}
 	}
-	derived := indicators.Typed(f.Indicators)
+	derived := indicators.ExtractTyped(f.Indicators)
 	for _, i := range f.Typed {
 		if !slices.Contains(derived, i) {
 			// A program that wrote the body may have set typed indicators that have no text.

@@ -27,7 +27,8 @@ type Tests struct {
 	Last func(channel string) time.Time
 	// Tested receives the result of each test.
 	Tested func(a Attempt)
-	// Tried receives each attempt to report a failing channel over another channel.
+	// Tried is called after each attempt to tell officers, over another channel, that a channel
+	// failed its test.
 	Tried func(a Attempt)
 }
 
@@ -78,9 +79,9 @@ func (l *channelState) lastFailureTime() (time.Time, bool) {
 	return l.last.At.Add(l.last.Took), l.last.Result != 0 && l.last.Result != hotline.PageTaken
 }
 
-func (p *Pager) testChannel(ctx context.Context, t Tests, name string) (a Attempt) {
+func (p *Pager) testChannel(ctx context.Context, callbacks Tests, channel string) (a Attempt) {
 	for try := 1; ; try++ {
-		a = p.Try(ctx, t.Notice(Test, name), name)
+		a = p.Try(ctx, callbacks.Notice(Test, channel), channel)
 		if a.Result == hotline.PageTaken || try == testAttempts || !sleep.For(ctx, testPause) {
 			break
 		}
@@ -88,15 +89,15 @@ func (p *Pager) testChannel(ctx context.Context, t Tests, name string) (a Attemp
 	if ctx.Err() != nil {
 		return a
 	}
-	t.Tested(a)
+	callbacks.Tested(a)
 	if a.Result == hotline.PageTaken {
 		return a
 	}
 	// The failed channel is reported without retries: the log, metrics and status also show it, and
 	// the next failed test reports it again.
-	for _, other := range slices.DeleteFunc(p.Names(), func(s string) bool { return s == name }) {
-		told := p.Try(ctx, t.Notice(Fault, name), other)
-		t.Tried(told)
+	for _, other := range slices.DeleteFunc(p.Names(), func(s string) bool { return s == channel }) {
+		told := p.Try(ctx, callbacks.Notice(Fault, channel), other)
+		callbacks.Tried(told)
 		if told.Result == hotline.PageTaken || ctx.Err() != nil {
 			break
 		}

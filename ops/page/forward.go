@@ -31,7 +31,7 @@ func NewForwarder(c *config.Page) (func(context.Context, *Item) error, error) {
 		return nil, err
 	}
 	f, ok := channel.(interface {
-		sendItem(context.Context, *Item) error
+		sendForwardedItem(context.Context, *Item) error
 	})
 	if !ok {
 		return nil, fmt.Errorf("a channel of kind %s only sends pages", c.Kind)
@@ -39,15 +39,15 @@ func NewForwarder(c *config.Page) (func(context.Context, *Item) error, error) {
 	return func(ctx context.Context, it *Item) error {
 		ctx, cancel := context.WithTimeout(ctx, c.AttemptTimeout())
 		defer cancel()
-		return f.sendItem(ctx, it)
+		return f.sendForwardedItem(ctx, it)
 	}, nil
 }
 
-func (w *webhook) sendItem(ctx context.Context, item *Item) error {
+func (w *webhook) sendForwardedItem(ctx context.Context, item *Item) error {
 	return w.post(ctx, item.ID, time.Now(), item.JSON)
 }
 
-func (m *mailer) sendItem(ctx context.Context, item *Item) error {
+func (m *mailer) sendForwardedItem(ctx context.Context, item *Item) error {
 	// The default is UTF-8 in quoted-printable, which needs no extension of the server.
 	msg, err := m.newMessage(item.Subject, m.to)
 	if err != nil {

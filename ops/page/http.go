@@ -37,7 +37,7 @@ func newHTTPChannel(c *config.Page, trust *x509.CertPool) (*httpChannel, error) 
 	}
 	h := &httpChannel{template: t, client: httpClient(trust), from: c.From, user: c.User}
 	for _, text := range c.To {
-		address, err := c.Address(text)
+		address, err := c.NormalizeAddress(text)
 		if err != nil {
 			return nil, fmt.Errorf("to: %w", err)
 		}
@@ -83,7 +83,7 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, n *Notice, to recipie
 	// reader.
 	id := sha256.Sum256(fmt.Append(nil, n.ID(), to))
 	r, err := h.template.Build(ctx, request.Values{"address": to.address, "text": n.formatSentence(to),
-		"priority": n.ringtonePriority(), "id": fmt.Sprintf("%x", id[:16]),
+		"priority": n.urgencyLevel(), "id": fmt.Sprintf("%x", id[:16]),
 		"from": h.from, "user": h.user, "password": h.password, "secret": h.secret})
 	if err != nil {
 		return err
@@ -101,7 +101,7 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, n *Notice, to recipie
 	if h.template.Expect == "" {
 		return nil
 	}
-	// The body cannot fill the memory, because the connection is a limitedConn.
+	// The body cannot fill the memory, because the connection is a readLimitedConn.
 	body, err := io.ReadAll(answer.Body)
 	switch {
 	case bytes.HasPrefix(bytes.TrimSpace(body), []byte(h.template.Expect)):
@@ -125,9 +125,9 @@ func redactTransportError(err error) error {
 	return err
 }
 
-// ringtonePriority returns how loudly a telephone should ring, from 1 (not at all) to 5. A test
+// urgencyLevel returns how loudly a telephone should ring, from 1 (not at all) to 5. A test
 // that names officers rings as a real page does, so that they can check their settings.
-func (n *Notice) ringtonePriority() string {
+func (n *Notice) urgencyLevel() (oneToFive string) {
 	switch {
 	case n.Event == Test && len(n.Targets) == 0:
 		return "1"

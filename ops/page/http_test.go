@@ -50,7 +50,7 @@ func openForOfficers(t *testing.T, c config.Page, addresses ...string) *Pager {
 	if err := cfg.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	p, err := OpenFor(cfg.Pages, cfg.Officers)
+	p, err := OpenWithOfficers(cfg.Pages, cfg.Officers)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -191,9 +191,9 @@ func heloName(conn net.Conn) string {
 
 // retryAddressesSeparately retries each recipient separately after the server refused one of
 // several, in which case the library sends to none. The attempt still counts as failed.
-func (m *mailer) retryAddressesSeparately(client *mail.Client, n *Notice, why error) {
+func (m *mailer) retryAddressesSeparately(client *mail.Client, n *Notice, firstSendErr error) {
 	var at *mail.SendError
-	if len(m.to) < 2 || !errors.As(why, &at) || at.Reason != mail.ErrSMTPRcptTo {
+	if len(m.to) < 2 || !errors.As(firstSendErr, &at) || at.Reason != mail.ErrSMTPRcptTo {
 		return
 	}
 	for _, to := range m.to {
@@ -211,7 +211,7 @@ func (m *mailer) handshakeIfImplicitTLS(ctx context.Context, conn net.Conn) (net
 	return c, c.HandshakeContext(ctx)
 }
 
-// asciiOnly are the options of a mail in plain ASCII.
+// asciiOnly sets a mail's character set and transfer encoding to plain ASCII.
 var asciiOnly = []mail.MsgOption{mail.WithCharset(mail.CharsetASCII), mail.WithEncoding(mail.EncodingUSASCII)}
 
 // newMessage starts a mail from the channel's sender.

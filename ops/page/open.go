@@ -16,18 +16,18 @@ import (
 )
 
 // Open returns a pager for channels without addresses of individual officers: every page goes to
-// its channel's own destination. See OpenFor.
-func Open(list []config.Page) (*Pager, error) { return OpenFor(list, nil) }
+// its channel's own destination. See OpenWithOfficers.
+func Open(list []config.Page) (*Pager, error) { return OpenWithOfficers(list, nil) }
 
-// OpenFor returns a pager with the channels and officers of a configuration, and reads the secrets.
-// It makes no connection. An error names the channel, and the node must not start.
-func OpenFor(list []config.Page, officers []config.Officer) (*Pager, error) {
+// OpenWithOfficers returns a pager with the channels and officers of a configuration, and reads the
+// secrets. It makes no connection. An error names the channel, and the node must not start.
+func OpenWithOfficers(channels []config.Page, officers []config.Officer) (*Pager, error) {
 	var lanes []*channelState
 	var all []error
-	for i := range list {
-		l, err := openChannelState(&list[i], officers)
+	for i := range channels {
+		l, err := openChannelWithAddresses(&channels[i], officers)
 		if err != nil {
-			all = append(all, fmt.Errorf("page channel %s: %w", list[i].Name, err))
+			all = append(all, fmt.Errorf("page channel %s: %w", channels[i].Name, err))
 			continue
 		}
 		lanes = append(lanes, l)
@@ -52,7 +52,7 @@ func Unseen(channels []config.Page) (externalSettingWarnings []string) {
 	return all
 }
 
-func openChannelState(c *config.Page, officers []config.Officer) (*channelState, error) {
+func openChannelWithAddresses(c *config.Page, officers []config.Officer) (*channelState, error) {
 	channel, err := openChannel(c)
 	if err != nil {
 		return nil, err
@@ -90,7 +90,8 @@ func openChannel(c *config.Page) (Channel, error) {
 func readSecret(key, source string) (string, error) {
 	b, err := keys.Passphrase(source, nil)
 	if err != nil {
-		// The library's error speaks of a passphrase, which this setting is not.
+		// keys.Passphrase calls every secret a passphrase in its errors. Drop that prefix, because
+		// this is a channel's password or token.
 		return "", fmt.Errorf("%s: %s", key, strings.TrimPrefix(err.Error(), keys.ErrPassphraseSource.Error()+": "))
 	}
 	if text, err := strict.Text(b); err == nil {
@@ -130,16 +131,16 @@ const maxAnswer = 256 << 10
 // errFlood ends a connection after maxAnswer bytes.
 var errFlood = fmt.Errorf("the other side says more than %d bytes", maxAnswer)
 
-// limitedConn is a connection with a limit on the bytes to read.
-type limitedConn struct {
+// readLimitedConn is a connection with a limit on the bytes to read.
+type readLimitedConn struct {
 	net.Conn // not *net.TCPConn, whose other read methods would bypass the limit
 	left     int
 }
 
 // CloseWrite ends the outgoing half of the stream.
-func (t *limitedConn) CloseWrite() error { return t.Conn.(*net.TCPConn).CloseWrite() }
+func (t *readLimitedConn) CloseWrite() error { return t.Conn.(*net.TCPConn).CloseWrite() }
 
-func (t *limitedConn) Read(b []byte) (int, error) {
+func (t *readLimitedConn) Read(b []byte) (int, error) {
 	if t.left == 0 && len(b) > 0 {
 		return 0, errFlood
 	}
@@ -156,7 +157,7 @@ func dialWithReadLimit(ctx context.Context, network, server string) (net.Conn, e
 	if err != nil {
 		return nil, err
 	}
-	return &limitedConn{conn, maxAnswer}, nil
+	return &readLimitedConn{conn, maxAnswer}, nil
 }
 
 // dialAndCloseOnCancel opens a connection with a read limit that closes when ctx ends, even during

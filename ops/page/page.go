@@ -3,9 +3,10 @@
 // §6.10).
 //
 // A [Notice] is the content of a page: ids, duty, precedence, status, peer, deadline, office and
-// targets, but never a statement's text. [OpenFor] builds a [Pager] from the configuration,
-// [Pager.Deliver] sends a notice, and [Pager.KeepTesting] tests each channel daily. Each
-// implementation of [Channel] has its own file: http, mail, webhook, alertmanager, syslog, command.
+// targets, but never a statement's text. [OpenWithOfficers] builds a [Pager] from the
+// configuration, [Pager.Deliver] sends a notice, and [Pager.KeepTesting] tests each channel daily.
+// Each implementation of [Channel] has its own file: http, mail, webhook, alertmanager, syslog,
+// command.
 package page
 
 import (
@@ -32,11 +33,14 @@ const (
 	Test Event = "channel-test" // the daily test of a channel; no person need act
 	// another channel of this node failed its test: a technician must act
 	Fault Event = "channel-fault"
-	// NotReady says that the readiness check has findings. Notice.Duty holds their codes.
+	// NotReady is the event of a page about faults that the readiness check found. Such a page has
+	// no duty, so Notice.Duty carries the faults' codes instead.
 	NotReady Event = "not-ready"
-	// Suspended tells the authorities that one of them has suspended an officer's key.
+	// Suspended tells the officers with the authority role that one of them has suspended an
+	// officer's key.
 	Suspended Event = "key-suspended"
-	// SensorHit says that strong sensor hits wait in triage. Notice.Waiting holds their number.
+	// SensorHit says that attacks out of our networks, seen by a sensor, wait in triage.
+	// Notice.Waiting holds their number.
 	SensorHit Event = "sensor-hit"
 	// Telephone asks for a call to a party without nodes, which has not acknowledged a statement.
 	Telephone Event = "telephone"
@@ -91,7 +95,7 @@ func (n *Notice) Line() string {
 	return toPrintableASCII(n.Status.String() + " " + codebook.MarkOf(n.Status).Sign + " " + n.describeEvent())
 }
 
-// describeEvent returns the part of Line that follows the status.
+// describeEvent returns the notice's one-line message without the leading status, such as EXERCISE.
 func (n *Notice) describeEvent() string {
 	var b strings.Builder
 	switch n.Event {
@@ -175,7 +179,8 @@ type noticeJSON struct {
 	Party   hotline.Party `json:"party"`
 	Node    string        `json:"node"`
 	Status  string        `json:"status"`
-	// Sign is three ASCII characters that show the statement's status at a glance.
+	// Sign is a symbol of three ASCII characters that shows at a glance whether the statement is
+	// real, an exercise or a test.
 	Sign       string        `json:"sign"`
 	Colour     string        `json:"colour"` // CSS name of the colour for the statement's status
 	Precedence string        `json:"precedence,omitempty"`
@@ -253,7 +258,8 @@ type Channel interface {
 	Lasting() (lasting bool, again time.Duration)
 }
 
-// oneShot is embedded by the channels whose alarm systems keep no page open.
+// oneShot is embedded by the channels that only send a message, and so have no open incident to
+// resolve later.
 type oneShot struct{}
 
 func (oneShot) Lasting() (bool, time.Duration) { return false, 0 }

@@ -14,7 +14,7 @@ import (
 // Post mails files through the SMTP server of a paging channel.
 type Post struct{ mailer *mailer }
 
-// NewPost returns a Post for a channel of kind smtp.
+// NewPost returns a sender that mails files through the server of an smtp channel.
 func NewPost(smtpChannel *config.Page) (fileMailer *Post, err error) {
 	trust, err := loadCertPool(smtpChannel.CA)
 	if err != nil {

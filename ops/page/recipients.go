@@ -35,7 +35,7 @@ func newAddressBook(c *config.Page, officers []config.Officer, needsAddress bool
 		if !ok {
 			continue
 		}
-		address, err := c.Address(text)
+		address, err := c.NormalizeAddress(text)
 		if err != nil {
 			return b, fmt.Errorf("address of %s: %w", o.Name, err)
 		}

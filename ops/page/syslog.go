@@ -46,7 +46,7 @@ func (s *syslog) Send(ctx context.Context, n *Notice) error {
 	var stream interface {
 		io.ReadWriter
 		CloseWrite() error
-	} = conn.(*limitedConn)
+	} = conn.(*readLimitedConn)
 	if s.security != nil {
 		c := tls.Client(conn, s.security)
 		if err := c.HandshakeContext(ctx); err != nil {

@@ -24,9 +24,9 @@ func (h *Head) Older(than *Head) bool {
 	return h.Generation < than.Generation || h.Generation == than.Generation && h.Size < than.Size
 }
 
-// ConsistentWithClosing reports whether the directory d closes the previous generation of the log
-// without dropping or contradicting h. It is true for a head of any other generation.
-func (h *Head) ConsistentWithClosing(d *hotline.Directory) bool {
+// SurvivesGenerationChange reports whether the directory d closes the previous generation of the
+// log without dropping or contradicting h. It is true for a head of any other generation.
+func (h *Head) SurvivesGenerationChange(d *hotline.Directory) bool {
 	if d.Closed == nil || h.Generation != d.Generation-1 {
 		return true
 	}
@@ -34,9 +34,9 @@ func (h *Head) ConsistentWithClosing(d *hotline.Directory) bool {
 }
 
 // Verify returns nil if one of the party's log keys signed exactly this head.
-func (h *Head) Verify(party hotline.Party, convention hotline.ID, log []keys.Public) error {
+func (h *Head) Verify(party hotline.Party, convention hotline.ID, logKeys []keys.Public) error {
 	err := hotline.Refuse(hotline.CodeUnknownKey, "no log key of %s is known", party)
-	for _, key := range log {
+	for _, key := range logKeys {
 		var c tlog.Checkpoint
 		if c, err = h.verifiedCheckpoint(party, convention, key); err != nil {
 			continue

@@ -138,13 +138,13 @@ func (r *Record) Write(path string) error {
 	return ceremony.ReplaceDraft(path, append(b, '\n'))
 }
 
-// Unfinished reports whether a recovery is still in progress, during which the node must not sign.
+// InProgress reports whether a recovery is still in progress, during which the node must not sign.
 // r may be nil.
-func (r *Record) Unfinished() bool { return r != nil && r.Opened == 0 }
+func (r *Record) InProgress() bool { return r != nil && r.Opened == 0 }
 
-// Proven returns all known signed heads of the lost log: the backup's, and those that other parties
-// hold.
-func (r *Record) Proven() []*Head {
+// SignedHeads returns all known signed heads of the lost log: the backup's, and those that other
+// parties hold.
+func (r *Record) SignedHeads() []*Head {
 	list := []*Head{r.Backup}
 	for _, p := range slices.Sorted(maps.Keys(r.Heads)) {
 		list = append(list, r.Heads[p])
@@ -152,9 +152,9 @@ func (r *Record) Proven() []*Head {
 	return slices.DeleteFunc(list, func(h *Head) bool { return h == nil })
 }
 
-// Last returns the largest proven head of the lost generation, or nil.
-func (r *Record) Last() (last *Head) {
-	for _, h := range r.Proven() {
+// LargestHead returns the signed head with the most entries in the lost generation, or nil.
+func (r *Record) LargestHead() (last *Head) {
+	for _, h := range r.SignedHeads() {
 		if h.Generation == r.Generation && (last == nil || last.Older(h)) {
 			last = h
 		}
@@ -170,17 +170,17 @@ func (r *Record) EntriesInBackup() uint64 {
 	return r.Backup.Size
 }
 
-// Superseded reports whether the directory d names a later generation of the log that does not come
-// from this recovery. That generation may already have entries, so it is the one to recover.
-func (r *Record) Superseded(d *hotline.Directory) bool {
-	last := r.Last()
+// SupersededBy reports whether the directory d names a later generation of the log that does not
+// come from this recovery. That generation may already have entries, so it is the one to recover.
+func (r *Record) SupersededBy(d *hotline.Directory) bool {
+	last := r.LargestHead()
 	return d.Generation > r.Generation+1 || d.Generation > r.Generation && (last == nil || d.Closed.Size > last.Size)
 }
 
-// Next returns the stage that follows from the record and the party's newest directory.
-func (r *Record) Next(d *hotline.Directory) Stage {
-	last := r.Last()
-	fits := !slices.ContainsFunc(r.Proven(), func(h *Head) bool { return !h.ConsistentWithClosing(d) })
+// NextStage returns the stage that follows from the record and the party's newest directory.
+func (r *Record) NextStage(d *hotline.Directory) Stage {
+	last := r.LargestHead()
+	fits := !slices.ContainsFunc(r.SignedHeads(), func(h *Head) bool { return !h.SurvivesGenerationChange(d) })
 	switch {
 	case d.Generation > r.Generation && last != nil && fits:
 		// The root key has signed the new generation, which also confirms the absence of any party
@@ -196,20 +196,21 @@ func (r *Record) Next(d *hotline.Directory) Stage {
 	return NeedsRoot
 }
 
-// DescribeLostEntries describes which entries were lost from a generation of the given size.
-func (r *Record) DescribeLostEntries(generationSize uint64) string {
-	if generationSize <= r.EntriesInBackup() {
+// DescribeLostEntries describes which entries were lost from a generation that had
+// entriesBeforeLoss entries.
+func (r *Record) DescribeLostEntries(entriesBeforeLoss uint64) string {
+	if entriesBeforeLoss <= r.EntriesInBackup() {
 		return fmt.Sprintf("the backup holds all %d entries of generation %d that are proven",
 			r.EntriesInBackup(), r.Generation)
 	}
 	return fmt.Sprintf("entries %d to %d of generation %d are lost",
-		r.EntriesInBackup(), generationSize-1, r.Generation)
+		r.EntriesInBackup(), entriesBeforeLoss-1, r.Generation)
 }
 
 // String summarises which entries were lost, and which parties have not answered.
 func (r *Record) String() string {
 	text := fmt.Sprintf("no entry of generation %d is proven", r.Generation)
-	if last := r.Last(); last != nil {
+	if last := r.LargestHead(); last != nil {
 		text = r.DescribeLostEntries(last.Size)
 	}
 	if r.Diverges {

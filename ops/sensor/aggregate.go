@@ -46,7 +46,7 @@ type event struct {
 
 // openHit is a hit that is still collecting events.
 type openHit struct {
-	id     groupID
+	id     eventGroupID
 	room   *quota
 	hit    hotline.Hit
 	anchor time.Time
@@ -58,7 +58,8 @@ type openHit struct {
 	notes  noteFlags
 	sample trafficSample
 
-	// The remaining fields are used only when tailing a feed.
+	// The fields from here on are used only while following a sensor's log file, not in a one-off
+	// read.
 	base    [3]uint   // numbers of sources, targets and ports that were seen before a restart
 	dirty   bool      // the hit has grown since Poll last returned it
 	told    bool      // Poll has returned the hit before
@@ -119,7 +120,7 @@ func (g *aggregator) addObservation(o *observation) {
 		g.pending[id] = e
 		g.queue = append(g.queue, id)
 	} else {
-		e.mergeSamePacket(o)
+		e.mergeSamePacketAlert(o)
 	}
 	e.addObservation(o)
 }
@@ -127,16 +128,16 @@ func (g *aggregator) addObservation(o *observation) {
 func (e *event) addObservation(o *observation) {
 	e.lines++
 	if o.listed {
-		e.lists = appendRuleSignature(e.lists, o.signature, &e.notes)
+		e.lists = appendRuleName(e.lists, o.signature, &e.notes)
 	} else {
-		e.signatures = appendRuleSignature(e.signatures, o.signature, &e.notes)
+		e.signatures = appendRuleName(e.signatures, o.signature, &e.notes)
 	}
 }
 
-// mergeSamePacket adds another log line about the same packet to the event. Where the lines
+// mergeSamePacketAlert adds another log line about the same packet to the event. Where the lines
 // disagree, their order does not matter: a rule that names attacker and target beats one that does
 // not, a rule about behaviour beats an address list, and an attack beats every other nature.
-func (e *event) mergeSamePacket(o *observation) {
+func (e *event) mergeSamePacketAlert(o *observation) {
 	e.notes |= o.notes &^ (noteRoles | natureNotes[o.nature])
 	switch {
 	case e.notes&noteOpposed != 0:
@@ -173,7 +174,7 @@ func (g *aggregator) addEvent(e *event) {
 	group := g.groupForEvent(e)
 	a := g.findHit(group, e.at)
 	if a == nil {
-		if r := g.quotaForGroup(&group); r.hits >= g.opt.MaxHits && !g.evictHits(r) {
+		if r := g.hitQuotaFor(&group); r.hits >= g.opt.MaxHits && !g.evictHits(r) {
 			g.refused += e.lines
 			if r == &g.quotas[0] {
 				g.lost += e.lines
@@ -190,11 +191,11 @@ func (g *aggregator) addEvent(e *event) {
 // group has at most one hit in each window, because a second event in the same window joins the
 // first hit.
 type windowKey struct {
-	groupID
+	eventGroupID
 	window int64 // the time window's number, counted from 1970
 }
 
-func (g *aggregator) windowKeyOf(id groupID, at time.Time) windowKey {
+func (g *aggregator) timeWindowKey(id eventGroupID, at time.Time) windowKey {
 	return windowKey{id, at.UnixMilli() / g.opt.Window.Milliseconds()}
 }
 
@@ -203,8 +204,8 @@ func (g *aggregator) windowKeyOf(id groupID, at time.Time) windowKey {
 //
 // A hit's window extends to both sides of its first event, because lines may be out of order. It
 // does not slide, so a long attack alerts the operator again in each window.
-func (g *aggregator) findHit(id groupID, at time.Time) *openHit {
-	o := g.windowKeyOf(id, at)
+func (g *aggregator) findHit(id eventGroupID, at time.Time) *openHit {
+	o := g.timeWindowKey(id, at)
 	for _, window := range []int64{o.window, o.window - 1, o.window + 1} {
 		o.window = window
 		if a := g.open[o]; a != nil && at.Sub(a.anchor).Abs() <= g.opt.Window {
@@ -214,8 +215,9 @@ func (g *aggregator) findHit(id groupID, at time.Time) *openHit {
 	return nil
 }
 
-// quotaForGroup returns the quota that applies to a group's hits.
-func (g *aggregator) quotaForGroup(id *groupID) *quota {
+// hitQuotaFor returns the limits on number and memory for hits with this key. Hits that enter the
+// triage queue have their own.
+func (g *aggregator) hitQuotaFor(id *eventGroupID) *quota {
 	if id.Measure == measureParty || g.opt.Rings(&hotline.Hit{Direction: id.Direction, Nature: id.Nature}) {
 		return &g.quotas[0]
 	}
@@ -224,14 +226,14 @@ func (g *aggregator) quotaForGroup(id *groupID) *quota {
 
 func (g *aggregator) insertHit(a *openHit) {
 	a.room.hits++
-	g.open[g.windowKeyOf(a.id, a.anchor)] = a
+	g.open[g.timeWindowKey(a.id, a.anchor)] = a
 	g.all = append(g.all, a)
 }
 
-func (g *aggregator) newOpenHit(id groupID, e *event) *openHit {
+func (g *aggregator) newOpenHit(id eventGroupID, e *event) *openHit {
 	at := e.at.UnixMilli()
 	return &openHit{
-		id: id, room: g.quotaForGroup(&id), anchor: e.at,
+		id: id, room: g.hitQuotaFor(&id), anchor: e.at,
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 		hit: hotline.Hit{
 			Key: id.key(g.source, at), Source: g.source, Sensor: id.Sensor, First: at, Last: at, Nature: id.Nature,
@@ -253,7 +255,7 @@ func (g *aggregator) addToHit(a *openHit, e *event) {
 		signatures = e.lists
 	}
 	for _, text := range signatures {
-		h.Signatures = appendRuleSignature(h.Signatures, text, &a.notes)
+		h.Signatures = appendRuleName(h.Signatures, text, &a.notes)
 	}
 	if e.flow != 0 {
 		h.Flows = appendUnique(h.Flows, e.flow, hotline.MaxHitFlows)
@@ -271,23 +273,24 @@ func (g *aggregator) addToHit(a *openHit, e *event) {
 
 // addAddress counts a new source or target address of a hit. It returns the hit's list of shown
 // addresses, with the address appended if there is room.
-func (a *openHit) addAddress(list []string, set map[netip.Addr]struct{}, addr netip.Addr, hint string) []string {
-	if _, known := set[addr]; known {
-		return list
+func (a *openHit) addAddress(shown []string, seen map[netip.Addr]struct{}, addr netip.Addr,
+	countryCode string) []string {
+	if _, known := seen[addr]; known {
+		return shown
 	}
-	if !addToBoundedSet(set, addr, a.room) {
+	if !addToBoundedSet(seen, addr, a.room) {
 		a.notes |= noteInexact
 	}
-	if len(list) >= hotline.MaxHitAddresses {
-		return list
+	if len(shown) >= hotline.MaxHitAddresses {
+		return shown
 	}
-	if hint != "" {
+	if countryCode != "" {
 		if a.hints == nil {
 			a.hints = make(map[netip.Addr]string)
 		}
-		a.hints[addr] = hint
+		a.hints[addr] = countryCode
 	}
-	return appendUnique(list, addr.String(), hotline.MaxHitAddresses)
+	return appendUnique(shown, addr.String(), hotline.MaxHitAddresses)
 }
 
 // addToBoundedSet adds a value to a set. It returns false if the set is full or the quota is used
@@ -304,8 +307,8 @@ func addToBoundedSet[T comparable](set map[T]struct{}, value T, r *quota) (isInS
 	return true
 }
 
-// flushAllPackets turns every pending packet into an event.
-func (g *aggregator) flushAllPackets() {
+// pendingPacketsToEvents turns every pending packet into an event.
+func (g *aggregator) pendingPacketsToEvents() {
 	for _, id := range g.queue {
 		g.flushPendingPacket(id)
 	}
@@ -314,18 +317,18 @@ func (g *aggregator) flushAllPackets() {
 
 // buildAllHits flushes pending packets. It returns the hits ordered by their first event, and the
 // number of lines that stayed below the threshold.
-func (g *aggregator) buildAllHits() (hits []hotline.Hit, below int) {
-	g.flushAllPackets()
+func (g *aggregator) buildAllHits() (hits []hotline.Hit, linesBelowThreshold int) {
+	g.pendingPacketsToEvents()
 	hits = make([]hotline.Hit, 0, len(g.all))
 	for _, a := range g.all {
 		if !a.reachedThreshold(g.opt) {
-			below += a.lines
+			linesBelowThreshold += a.lines
 			continue
 		}
 		hits = append(hits, g.buildHit(a))
 	}
 	slices.SortStableFunc(hits, func(a, b hotline.Hit) int { return cmp.Compare(a.First, b.First) })
-	return hits, below
+	return hits, linesBelowThreshold
 }
 
 // reachedThreshold reports whether there are enough events for a hit.
@@ -374,13 +377,13 @@ func (g *aggregator) buildHit(a *openHit) hotline.Hit {
 	return h
 }
 
-// appendRuleSignature appends the signature of a rule to a hit's list, unless it is there already.
+// appendRuleName appends the signature of a rule to a hit's list, unless it is there already.
 // If the list is full, it adds a note flag that says so.
-func appendRuleSignature(list []string, text string, notes *noteFlags) []string {
-	if len(list) >= hotline.MaxHitSignatures && !slices.Contains(list, text) {
-		*notes |= noteSignatures
+func appendRuleName(ruleNames []string, ruleName string, hitNotes *noteFlags) []string {
+	if len(ruleNames) >= hotline.MaxHitSignatures && !slices.Contains(ruleNames, ruleName) {
+		*hitNotes |= noteSignatures
 	}
-	return appendUnique(list, text, hotline.MaxHitSignatures)
+	return appendUnique(ruleNames, ruleName, hotline.MaxHitSignatures)
 }
 
 // appendUnique appends value if it is new and the list is below its limit.

@@ -45,7 +45,8 @@ func severityFlagFromJSON(severity *jsonMember) noteFlags {
 func addSeverityNote(h *hotline.Hit, notes noteFlags) {
 	for _, s := range severities {
 		if notes&s.flag != 0 && len(h.Notes) < hotline.MaxHitNotes-3 {
-			// The last three notes are kept free for the observed traffic.
+			// A hit has at most MaxHitNotes notes. The condition leaves three of them for the
+			// observed traffic.
 			h.Notes = append(h.Notes, severityNote+s.word)
 			return
 		}

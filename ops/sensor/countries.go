@@ -84,8 +84,8 @@ func isCountryCode(text string) bool {
 
 // countryHint returns the countries of the addresses listed in h, or nil. Without a database it
 // uses the countries that the feed reported.
-func (c *Countries) countryHint(h *hotline.Hit, feed map[netip.Addr]string) *hotline.HitHint {
-	if c == nil && len(feed) == 0 {
+func (c *Countries) countryHint(h *hotline.Hit, countryFromSensor map[netip.Addr]string) *hotline.HitHint {
+	if c == nil && len(countryFromSensor) == 0 {
 		return nil
 	}
 	t, seen := &hotline.HitHint{Table: "feed"}, make(map[string]bool)
@@ -98,7 +98,7 @@ func (c *Countries) countryHint(h *hotline.Hit, feed map[netip.Addr]string) *hot
 			continue
 		}
 		seen[text] = true
-		code := feed[addr]
+		code := countryFromSensor[addr]
 		if c != nil {
 			code = c.countryOf(addr)
 		}

@@ -21,10 +21,10 @@ type eveDecoder struct {
 	opt    *Options
 	scan   objectReader
 	line   eveLine
-	fields fields       // the JSON fields read from each line
-	nested objectReader // reads the nested "alert" object
+	fields memberTargets // the JSON fields read from each line
+	nested objectReader  // reads the nested "alert" object
 	alert  eveAlert
-	inner  fields // the JSON fields read from the "alert" object
+	inner  memberTargets // the JSON fields read from the "alert" object
 	seen   observation
 	rules  map[string]rule
 	digest []byte
@@ -48,13 +48,13 @@ type rule struct {
 func newEVEDecoder(opt *Options) *eveDecoder {
 	d := &eveDecoder{opt: opt, rules: make(map[string]rule)}
 	l := &d.line
-	d.fields = fields{"timestamp": &l.timestamp, "flow_id": &l.flowID, "event_type": &l.eventType,
+	d.fields = memberTargets{"timestamp": &l.timestamp, "flow_id": &l.flowID, "event_type": &l.eventType,
 		"host": &l.host, "src_ip": &l.srcIP, "src_port": &l.srcPort,
 		"dest_ip": &l.destIP, "dest_port": &l.destPort, "proto": &l.proto, "alert": &l.alert,
 		"event": &l.event, "message": &l.message,
 		"log": &l.log, "MESSAGE": &l.journal}
 	a := &d.alert
-	d.inner = fields{"action": &a.action, "gid": &a.gid, "signature_id": &a.id, "signature": &a.signature,
+	d.inner = memberTargets{"action": &a.action, "gid": &a.gid, "signature_id": &a.id, "signature": &a.signature,
 		"category": &a.category, "severity": &a.severity, "source": &a.source, "target": &a.target}
 	return d
 }
@@ -80,7 +80,7 @@ func (d *eveDecoder) decode(raw []byte) (*observation, error) {
 	if isNonAlertEvent(raw) {
 		return nil, errNothing
 	}
-	if err := d.parseMembers(raw, maxWrappers); err != nil {
+	if err := d.parseJSONFields(raw, maxWrappers); err != nil {
 		return nil, err
 	}
 	event, err := d.line.eventType.stringValue()
@@ -98,21 +98,21 @@ func (d *eveDecoder) decode(raw []byte) (*observation, error) {
 // maxWrappers limits how many layers of log shippers' wrappers may surround one event.
 const maxWrappers = 2
 
-// parseMembers parses the members of an event, unwrapping it if a log shipper has wrapped it: AWS
-// Network Firewall in the object "event", Logstash in the string "message", Elastic in
+// parseJSONFields parses the members of an event, unwrapping it if a log shipper has wrapped it:
+// AWS Network Firewall in the object "event", Logstash in the string "message", Elastic in
 // "event.original", Docker in "log", journalctl in "MESSAGE".
-func (d *eveDecoder) parseMembers(raw []byte, maxWrappers int) error {
+func (d *eveDecoder) parseJSONFields(raw []byte, maxUnwrapDepth int) error {
 	if err := d.scan.read(raw, d.fields); err != nil {
 		return fmt.Errorf("not an EVE object: %w", err)
 	}
-	if k := d.line.eventType.kind; maxWrappers == 0 || k != 0 && k != 'n' {
+	if k := d.line.eventType.kind; maxUnwrapDepth == 0 || k != 0 && k != 'n' {
 		return nil
 	}
-	inside, err := d.unwrapShippedEvent()
+	inside, err := d.stripLogShipperWrapper()
 	if err != nil || inside == nil {
 		return err
 	}
-	return d.parseMembers(inside, maxWrappers-1)
+	return d.parseJSONFields(inside, maxUnwrapDepth-1)
 }
 
 // dockerPiece is the size in bytes at which Docker splits a line. Only the last piece ends in a
@@ -142,9 +142,9 @@ func (d *eveDecoder) extractEventFromStdoutLine(text string) ([]byte, error) {
 	return nil, errNothing
 }
 
-// unwrapShippedEvent returns the Suricata event that a log shipper has wrapped in this line, or
+// stripLogShipperWrapper returns the Suricata event that a log shipper has wrapped in this line, or
 // nil.
-func (d *eveDecoder) unwrapShippedEvent() ([]byte, error) {
+func (d *eveDecoder) stripLogShipperWrapper() ([]byte, error) {
 	l := &d.line
 	if l.log.kind == '"' {
 		return d.extractEventFromStdoutLine(unquote(l.log.raw))
@@ -155,7 +155,7 @@ func (d *eveDecoder) unwrapShippedEvent() ([]byte, error) {
 	holder := l.message
 	if l.event.kind == '{' {
 		var original jsonMember
-		if err := l.event.readObject(fields{"original": &original}); err != nil || original.kind == 0 {
+		if err := l.event.readObject(memberTargets{"original": &original}); err != nil || original.kind == 0 {
 			return l.event.raw, err
 		}
 		holder = original
@@ -207,7 +207,7 @@ func (d *eveDecoder) toObservation() (*observation, error) {
 func (l *eveLine) sensorName() string {
 	name := l.host
 	if l.host.kind == '{' {
-		_ = l.host.readObject(fields{"name": &name}) // validated when the line was read
+		_ = l.host.readObject(memberTargets{"name": &name}) // validated when the line was read
 	}
 	text, _ := name.stringValue()
 	return sanitizeForDisplay(text, hotline.MaxHitName)
@@ -281,7 +281,7 @@ func (o *observation) setAttackerAndTarget(a *eveAlert) error {
 // produce.
 func parseEVEEndpoint(m *jsonMember) (addr string, port uint16, err error) {
 	var ip, number jsonMember
-	if err := m.readObject(fields{"ip": &ip, "port": &number}); err != nil {
+	if err := m.readObject(memberTargets{"ip": &ip, "port": &number}); err != nil {
 		return "", 0, fmt.Errorf("alert.%w", err)
 	}
 	var r memberReader
@@ -305,8 +305,8 @@ func (d *eveDecoder) classifyRule(a *eveAlert, r *memberReader) rule {
 	if nameless {
 		signature = fmt.Sprintf("rule %d:%d", gid, id)
 	}
-	m := rule{signature: signature, family: ruleFamily(signature, category),
-		counts:   d.opt.allowsRule(signature, category),
+	m := rule{signature: signature, family: ruleGroupName(signature, category),
+		counts:   d.opt.passesRuleFilter(signature, category),
 		listed:   startsWithAnyPhrase(signature, d.opt.Lists) || startsWithAnyPhrase(category, d.opt.Lists),
 		reflects: containsAnyFold(signature, "amplif", "reflect", "monlist"), called: containsAnyFold(signature, "sinkhole")}
 	if !nameless {
@@ -318,10 +318,10 @@ func (d *eveDecoder) classifyRule(a *eveAlert, r *memberReader) rule {
 	return m
 }
 
-// ruleFamily returns the common name of rules with one purpose: the first two words in rule sets
+// ruleGroupName returns the common name of rules with one purpose: the first two words in rule sets
 // with such a convention ("ET SCAN", "GPL SNMP"), and the category of the rule elsewhere.
-func ruleFamily(signature, category string) string {
-	words := strings.Fields(signature)
+func ruleGroupName(ruleName, category string) string {
+	words := strings.Fields(ruleName)
 	if len(words) >= 2 {
 		switch words[0] {
 		case "ET", "ETPRO", "GPL", "SURICATA":
@@ -331,5 +331,5 @@ func ruleFamily(signature, category string) string {
 	if category != "" {
 		return category
 	}
-	return signature
+	return ruleName
 }

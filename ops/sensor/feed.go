@@ -108,15 +108,15 @@ func (f *Feed) Poll(now time.Time) (hits []hotline.Hit, more bool, err error) {
 	if f.told == nil {
 		f.g.now = now
 		f.switchToPerThreadLogs()
-		if err := f.saveFirstPosition(now); err != nil {
+		if err := f.saveInitialReadOffset(now); err != nil {
 			return nil, false, err
 		}
-		more, err = f.tail.read(pollBytes, func(line []byte, long bool) {
-			f.records.addLine(line, long, func(raw []byte, long bool) {
-				f.report.addRecord(f.records.first, raw, long, f.d, f.g)
+		more, err = f.tail.read(pollBytes, func(line []byte, tooLong bool) {
+			f.records.addLine(line, tooLong, func(raw []byte, tooLong bool) {
+				f.report.addRecord(f.records.first, raw, tooLong, f.d, f.g)
 			})
 		})
-		f.g.flushAllPackets()
+		f.g.pendingPacketsToEvents()
 		f.updateStats()
 		f.told = f.hitsToCommit(now)
 	}
@@ -129,17 +129,17 @@ func (f *Feed) Poll(now time.Time) (hits []hotline.Hit, more bool, err error) {
 // switchToPerThreadLogs switches to Suricata's per-thread log files if the configured file never
 // existed.
 func (f *Feed) switchToPerThreadLogs() {
-	if one, ok := f.tail.(*fileTailer); ok && !one.isOpen() && f.saved.Position.Offset == 0 {
+	if one, ok := f.tail.(*fileTailer); ok && !one.hasOpenFile() && f.saved.Position.Offset == 0 {
 		if threads := newThreadFilesTailer(f.cfg.Path); threads != nil {
 			f.tail, f.saved = threads, tailState{}
 		}
 	}
 }
 
-// saveFirstPosition saves where a new feed starts, including the time after which rotated files
+// saveInitialReadOffset saves where a new feed starts, including the time after which rotated files
 // count as unread. Otherwise a stop before the first Commit would lose a file that was rotated
 // meanwhile. It leaves the next Commit free to save at once.
-func (f *Feed) saveFirstPosition(now time.Time) error {
+func (f *Feed) saveInitialReadOffset(now time.Time) error {
 	if !f.saved.equal(tailState{}) {
 		return nil
 	}
@@ -172,7 +172,7 @@ func (f *Feed) hitsToCommit(now time.Time) (due []*openHit) {
 		switch {
 		case !a.dirty || !a.reachedThreshold(f.g.opt):
 		case a.room == &f.g.quotas[1]:
-			f.g.countExcludedHit(a)
+			f.g.countUnqueuedHit(a)
 		case !a.told || last || now.Sub(a.toldAt) >= updateInterval:
 			due = append(due, a)
 		}
@@ -201,7 +201,7 @@ func (f *Feed) Commit(now time.Time) error {
 		a.dirty, a.told, a.toldAt = false, true, now
 	}
 	f.told = nil
-	if f.tail.positions().equal(f.saved) || now.Sub(f.savedAt) < saveInterval {
+	if f.tail.readOffsets().equal(f.saved) || now.Sub(f.savedAt) < saveInterval {
 		return nil
 	}
 	return f.saveState(now)
@@ -216,11 +216,11 @@ func (f *Feed) Close(now time.Time) error {
 	return f.saveState(now)
 }
 
-// Discard closes the file and saves nothing.
+// Discard closes the sensor's log file without saving the read position or the open hits.
 func (f *Feed) Discard() { f.tail.close() }
 
-// Living reports whether a file of the feed is open.
-func (f *Feed) Living() bool { return f.tail.isOpen() }
+// Living reports whether at least one of the sensor's log files is open for reading.
+func (f *Feed) Living() bool { return f.tail.hasOpenFile() }
 
 // Stats returns the feed's counters since it was opened.
 func (f *Feed) Stats() Stats { return f.stats }
@@ -228,16 +228,16 @@ func (f *Feed) Stats() Stats { return f.stats }
 // evictHits evicts hits from a full quota and reports whether a slot is now free. Among hits that
 // ring it evicts the one idle for longest. The other hits are all evicted, because a followed feed
 // only reports their number. A one-off read evicts nothing and refuses new hits.
-func (g *aggregator) evictHits(full *quota) (slotIsFree bool) {
+func (g *aggregator) evictHits(exhausted *quota) (slotIsFree bool) {
 	if !g.follow {
 		return false
 	}
-	if full == &g.quotas[1] {
+	if exhausted == &g.quotas[1] {
 		g.all = slices.DeleteFunc(g.all, func(a *openHit) bool {
-			if a.room != full {
+			if a.room != exhausted {
 				return false
 			}
-			g.countExcludedHit(a)
+			g.countUnqueuedHit(a)
 			g.removeHit(a)
 			return true
 		})
@@ -245,7 +245,7 @@ func (g *aggregator) evictHits(full *quota) (slotIsFree bool) {
 	}
 	oldest := -1
 	for i, a := range g.all {
-		if a.room == full && (oldest < 0 || a.touched.Before(g.all[oldest].touched)) {
+		if a.room == exhausted && (oldest < 0 || a.touched.Before(g.all[oldest].touched)) {
 			oldest = i
 		}
 	}
@@ -259,8 +259,9 @@ func (g *aggregator) evictHits(full *quota) (slotIsFree bool) {
 	return true
 }
 
-// countExcludedHit counts, once, a hit that is excluded from the triage queue.
-func (g *aggregator) countExcludedHit(a *openHit) {
+// countUnqueuedHit counts a hit that reached the threshold but will not enter the triage queue. It
+// marks the hit, so that no hit is counted twice.
+func (g *aggregator) countUnqueuedHit(a *openHit) {
 	if a.dirty && !a.told && a.reachedThreshold(g.opt) {
 		g.left++
 	}
@@ -269,7 +270,7 @@ func (g *aggregator) countExcludedHit(a *openHit) {
 
 // removeHit removes an open hit and returns its share of the quota.
 func (g *aggregator) removeHit(a *openHit) {
-	if o := g.windowKeyOf(a.id, a.anchor); g.open[o] == a {
+	if o := g.timeWindowKey(a.id, a.anchor); g.open[o] == a {
 		delete(g.open, o)
 	}
 	a.room.hits--
@@ -291,7 +292,7 @@ type feedState struct {
 // savedHit is an open hit in the state file. It stores only how many distinct addresses and ports
 // were seen, so after a restart the totals are lower bounds.
 type savedHit struct {
-	groupID
+	eventGroupID
 	Anchor  time.Time   `json:"anchor"`
 	Touched time.Time   `json:"touched"`
 	Told    bool        `json:"told"`
@@ -305,7 +306,7 @@ type savedHit struct {
 }
 
 func (f *Feed) saveState(now time.Time) error {
-	st := feedState{Version: stateVersion, Source: f.cfg.Source, Path: f.cfg.Path, tailState: f.tail.positions(),
+	st := feedState{Version: stateVersion, Source: f.cfg.Source, Path: f.cfg.Path, tailState: f.tail.readOffsets(),
 		Hits: []savedHit{}}
 	if t := f.records.table; t != nil {
 		st.Header = t.header
@@ -316,7 +317,7 @@ func (f *Feed) saveState(now time.Time) error {
 			ports = slices.Sorted(maps.Keys(a.ports))
 		}
 		sources, targets, portCount := a.distinctCounts()
-		st.Hits = append(st.Hits, savedHit{groupID: a.id, Anchor: a.anchor, Touched: a.touched, Told: a.told,
+		st.Hits = append(st.Hits, savedHit{eventGroupID: a.id, Anchor: a.anchor, Touched: a.touched, Told: a.told,
 			Dirty: a.dirty, Lines: a.lines, Totals: [3]uint{sources, targets, portCount}, Ports: ports,
 			Remarks: a.notes, Hit: a.hit, Rows: a.sample.formatRows()})
 	}
@@ -378,12 +379,12 @@ func (f *Feed) loadState() error {
 // restoreHit reopens a hit from the state file.
 func (g *aggregator) restoreHit(s *savedHit) error {
 	a := &openHit{
-		id:     s.groupID,
+		id:     s.eventGroupID,
 		anchor: s.Anchor, touched: s.Touched, told: s.Told, dirty: s.Dirty, lines: s.Lines, base: s.Totals,
 		notes: s.Remarks, hit: s.Hit,
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 	}
-	a.room = g.quotaForGroup(&a.id)
+	a.room = g.hitQuotaFor(&a.id)
 	for text, set := range map[*[]string]map[netip.Addr]struct{}{&a.hit.From: a.from, &a.hit.To: a.to} {
 		for _, t := range *text {
 			addr, err := netip.ParseAddr(t)

@@ -44,16 +44,16 @@ type Position struct {
 // fileTailer tails one file, across rotation by rename or by copy and truncate. It starts no
 // goroutine: the caller polls read.
 type fileTailer struct {
-	path   string
-	file   *os.File
-	info   fs.FileInfo
-	at     int64
-	head   []byte // the first bytes of the file, at most digestSpan, as read
-	tail   []byte // the last bytes before the read offset, for the digest
-	digest string // digest of the file's first and last bytes read
-	long   bool
-	buf    []byte
-	since  time.Time // rotated files modified after this time are unread; see Position.Since
+	path    string
+	file    *os.File
+	info    fs.FileInfo
+	at      int64
+	head    []byte // the first bytes of the file, at most digestSpan, as read
+	tail    []byte // the last bytes before the read offset, for the digest
+	digest  string // digest of the file's first and last bytes read
+	tooLong bool
+	buf     []byte
+	since   time.Time // rotated files modified after this time are unread; see Position.Since
 	// left is set once the sensor seems to have moved on: path names another non-empty file, and
 	// the last read of the open file found nothing.
 	left  bool
@@ -99,7 +99,7 @@ func (t *fileTailer) resume(old tailState) error {
 		return err
 	}
 	copied := ""
-	for _, f := range append([]changedFile{{name: t.path}}, files...) {
+	for _, f := range append([]fileWithModTime{{name: t.path}}, files...) {
 		sameInode, sameBytes := compareFileWithPosition(f.name, p)
 		if sameBytes && sameInode {
 			return t.openFile(f.name, p)
@@ -146,7 +146,7 @@ func isRotatedName(name, base string) bool {
 }
 
 // rotatedFiles returns the rotated files of path that changed after a time, oldest first.
-func (t *fileTailer) rotatedFiles(after time.Time) (found []changedFile, err error) {
+func (t *fileTailer) rotatedFiles(after time.Time) (found []fileWithModTime, err error) {
 	if t.alone {
 		return nil, nil
 	}
@@ -162,16 +162,16 @@ func (t *fileTailer) rotatedFiles(after time.Time) (found []changedFile, err err
 		}
 		info, err := entry.Info()
 		if err == nil && info.Mode().IsRegular() && info.ModTime().After(after) {
-			found = append(found, changedFile{filepath.Join(filepath.Dir(t.path), name), info.ModTime()})
+			found = append(found, fileWithModTime{filepath.Join(filepath.Dir(t.path), name), info.ModTime()})
 		}
 	}
-	slices.SortStableFunc(found, func(a, b changedFile) int { return a.changed.Compare(b.changed) })
+	slices.SortStableFunc(found, func(a, b fileWithModTime) int { return a.changed.Compare(b.changed) })
 	return found, nil
 }
 
 // newestRotatedFiles returns the newest rotated versions of the log, at most maxRotatedFiles,
 // oldest first.
-func (t *fileTailer) newestRotatedFiles() ([]changedFile, error) {
+func (t *fileTailer) newestRotatedFiles() ([]fileWithModTime, error) {
 	files, err := t.rotatedFiles(time.Time{})
 	return files[max(0, len(files)-maxRotatedFiles):], err
 }
@@ -221,15 +221,15 @@ func (t *fileTailer) openFile(name string, p *Position) error {
 		return fmt.Errorf("sensor feed: %w", err)
 	}
 	t.close()
-	t.file, t.info, t.at, t.digest, t.long, t.left = f, info, 0, "", false, false
+	t.file, t.info, t.at, t.digest, t.tooLong, t.left = f, info, 0, "", false, false
 	t.head, t.tail = nil, nil
 	if p != nil {
-		t.at, t.digest, t.long = p.Offset, p.Digest, p.Long
+		t.at, t.digest, t.tooLong = p.Offset, p.Digest, p.Long
 	}
 	return nil
 }
 
-func (t *fileTailer) positions() tailState { return tailState{Position: t.position()} }
+func (t *fileTailer) readOffsets() tailState { return tailState{Position: t.position()} }
 
 func (t *fileTailer) takeLineLossCount() int {
 	n := t.gaps
@@ -237,7 +237,7 @@ func (t *fileTailer) takeLineLossCount() int {
 	return n
 }
 
-func (t *fileTailer) isOpen() bool { return t.file != nil }
+func (t *fileTailer) hasOpenFile() bool { return t.file != nil }
 
 func (t *fileTailer) close() {
 	if t.file != nil {
@@ -252,7 +252,7 @@ func (t *fileTailer) position() Position {
 	if t.file == nil || t.at == 0 {
 		return Position{Since: t.since}
 	}
-	p := Position{Offset: t.at, Digest: t.digest, Long: t.long, Since: t.since}
+	p := Position{Offset: t.at, Digest: t.digest, Long: t.tooLong, Since: t.since}
 	p.Device, p.Inode = deviceAndInode(t.info)
 	return p
 }
@@ -304,15 +304,15 @@ func (t *fileTailer) emitLines(b []byte, take func(line []byte, tooLong bool)) (
 		if len(b) < len(t.buf) {
 			return false
 		}
-		t.long = true
+		t.tooLong = true
 		t.advancePosition(b)
 		return true
 	}
 	t.advancePosition(b[:last+1])
 	for rest := b[:last+1]; len(rest) > 0; {
 		line, after, _ := bytes.Cut(rest, []byte{'\n'})
-		take(bytes.TrimRight(line, "\r"), t.long)
-		t.long, rest = false, after
+		take(bytes.TrimRight(line, "\r"), t.tooLong)
+		t.tooLong, rest = false, after
 	}
 	return true
 }
@@ -358,7 +358,7 @@ func (t *fileTailer) switchToNextFile(take func(line []byte, tooLong bool)) (mor
 		return false, nil
 	}
 	if n > 0 {
-		take(bytes.TrimSpace(t.buf[:n]), t.long) // a final line without a newline
+		take(bytes.TrimSpace(t.buf[:n]), t.tooLong) // a final line without a newline
 	}
 	t.since = info.ModTime()
 	if found, err := t.openNextRotatedFile(); found || err != nil {

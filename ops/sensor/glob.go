@@ -34,10 +34,10 @@ func isGlobPattern(path string) bool {
 type tailer interface {
 	startWithoutSavedPosition(now time.Time) error
 	read(maxBytes int64, take func(line []byte, tooLong bool)) (more bool, err error)
-	positions() tailState
+	readOffsets() tailState
 	resume(p tailState) error
 	takeLineLossCount() int // times that lines may have been lost since the last call
-	isOpen() bool
+	hasOpenFile() bool
 	close()
 }
 
@@ -97,14 +97,14 @@ func (p *globTailer) startWithoutSavedPosition(now time.Time) error {
 	return err
 }
 
-// changedFile is a file with the time of its last change.
-type changedFile struct {
+// fileWithModTime is a file with the time of its last change.
+type fileWithModTime struct {
 	name    string
 	changed time.Time
 }
 
 // filesChangedSince returns the files that changed after a time, the oldest first.
-func (p *globTailer) filesChangedSince(after time.Time) (found []changedFile, err error) {
+func (p *globTailer) filesChangedSince(after time.Time) (found []fileWithModTime, err error) {
 	var names []string
 	for _, glob := range p.globs {
 		list, err := filepath.Glob(glob)
@@ -115,10 +115,10 @@ func (p *globTailer) filesChangedSince(after time.Time) (found []changedFile, er
 	}
 	for _, name := range names {
 		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.ModTime().After(after) {
-			found = append(found, changedFile{name, info.ModTime()})
+			found = append(found, fileWithModTime{name, info.ModTime()})
 		}
 	}
-	slices.SortFunc(found, func(a, b changedFile) int { return a.changed.Compare(b.changed) })
+	slices.SortFunc(found, func(a, b fileWithModTime) int { return a.changed.Compare(b.changed) })
 	return found, nil
 }
 
@@ -169,7 +169,7 @@ func (p *globTailer) dropOldestFile() {
 	}
 }
 
-func (p *globTailer) positions() tailState {
+func (p *globTailer) readOffsets() tailState {
 	list := tailState{Position: Position{Since: p.since}, Files: map[string]Position{}}
 	for name, f := range p.files {
 		list.Files[name] = f.position()
@@ -202,10 +202,10 @@ func (p *globTailer) takeLineLossCount() (n int) {
 	return n
 }
 
-// isOpen reports whether any matching file is open.
-func (p *globTailer) isOpen() bool {
+// hasOpenFile reports whether any matching file is open.
+func (p *globTailer) hasOpenFile() bool {
 	for _, f := range p.files {
-		if f.isOpen() {
+		if f.hasOpenFile() {
 			return true
 		}
 	}

@@ -9,11 +9,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// groupID holds the values by which events are grouped into one hit. A hit about reflectors has the
-// victim's address and no source, because each reflector sent one reply. A hit about attacks from
-// other parties has their codes in Family, and no address. The JSON names are stored in the state
-// file.
-type groupID struct {
+// eventGroupID holds the values by which events are grouped into one hit. A hit about reflectors
+// has the victim's address and no source, because each reflector sent one reply. A hit about
+// attacks from other parties has their codes in Family, and no address. The JSON names are stored
+// in the state file.
+type eventGroupID struct {
 	Sensor    string               `json:"sensor"`
 	Family    string               `json:"family"`
 	Protocol  string               `json:"protocol"`
@@ -32,8 +32,8 @@ type groupID struct {
 }
 
 // groupForEvent returns the group of an event, and adds note flags about the limits of the event.
-func (g *aggregator) groupForEvent(e *event) groupID {
-	id := groupID{
+func (g *aggregator) groupForEvent(e *event) eventGroupID {
+	id := eventGroupID{
 		Sensor: e.sensor, Protocol: e.protocol, From: e.from, Named: e.named, Evidence: hotline.HitObserved,
 		Nature: e.nature, Measure: e.measure,
 	}
@@ -62,20 +62,21 @@ func (g *aggregator) groupForEvent(e *event) groupID {
 	case len(e.lists) > 0:
 		e.notes |= noteAlsoListed
 	}
-	g.setDirection(e, &id)
-	g.groupByParty(e, &id)
+	g.setInboundOrOutbound(e, &id)
+	g.rekeyBySourceParty(e, &id)
 	return id
 }
 
-// setDirection sets the direction of an event's group, from whether its source and destination are
-// inside the party's territory.
-func (g *aggregator) setDirection(e *event, id *groupID) {
+// setInboundOrOutbound sets the direction of an event's group, from whether its source and
+// destination are inside the party's territory.
+func (g *aggregator) setInboundOrOutbound(e *event, id *eventGroupID) {
 	from, to := g.territorySideOf(e.from), g.territorySideOf(e.to)
 	id.Known = e.to.IsValid() && (isPublicAddress(e.to) || to == sideInside)
 	id.Direction = trafficDirection(from, to)
 	switch {
 	case e.nature == hotline.HitExposure && from == sideInside:
-		// A report that one of our services is exposed involves no outside traffic.
+		// A report that one of our services is reachable from the internet describes no attack
+		// across the border, so it counts as internal.
 		id.Direction = hotline.HitInternal
 	case !e.to.IsValid() && from == sideOutside:
 		id.Direction = hotline.HitForeign
@@ -142,9 +143,9 @@ func trafficDirection(from, to side) hotline.HitDirection {
 
 // key returns the SHA-256 of the group and the time of its first event. Strings are
 // length-prefixed.
-func (id groupID) key(source string, first int64) string {
+func (id eventGroupID) key(feedName string, firstEventMillis int64) string {
 	h := sha256.New()
-	for _, part := range []string{"hotline/hit/1", source, id.Sensor, id.Family, id.Protocol,
+	for _, part := range []string{"hotline/hit/1", feedName, id.Sensor, id.Family, id.Protocol,
 		id.From.String(), id.Dest.String()} {
 		h.Write(binary.BigEndian.AppendUint32(nil, uint32(len(part))))
 		h.Write([]byte(part))
@@ -157,7 +158,7 @@ func (id groupID) key(source string, first int64) string {
 		flags |= 2
 	}
 	for _, number := range []uint64{uint64(id.Direction), uint64(id.Evidence), uint64(id.Nature),
-		uint64(id.Measure), uint64(id.Port), flags, uint64(first)} {
+		uint64(id.Measure), uint64(id.Port), flags, uint64(firstEventMillis)} {
 		h.Write(binary.BigEndian.AppendUint64(nil, number))
 	}
 	return hex.EncodeToString(h.Sum(nil))

@@ -74,36 +74,36 @@ func FromInquiry(from hotline.Party, id hotline.ID, arrived hotline.Time, q *hot
 
 // copyInquiryTraffic copies the observed traffic of an inquiry into a hit, and sets the hit's
 // targets and protocol from it.
-func copyInquiryTraffic(h *hotline.Hit, t hotline.Traffic) {
+func copyInquiryTraffic(dst *hotline.Hit, src hotline.Traffic) {
 	var targets, protocols []string
-	for _, row := range t.Rows {
+	for _, row := range src.Rows {
 		if row.Target != "" {
 			targets = appendUnique(targets, row.Target, hotline.MaxHitTotal)
 		}
 		protocols = appendUnique(protocols, row.Protocol, 2)
 	}
-	h.To, h.ToTotal = append(h.To, targets[:min(len(targets), hotline.MaxHitAddresses)]...), uint(len(targets))
+	dst.To, dst.ToTotal = append(dst.To, targets[:min(len(targets), hotline.MaxHitAddresses)]...), uint(len(targets))
 	if len(protocols) == 1 && protocols[0] != "" {
-		h.Protocol = protocols[0]
+		dst.Protocol = protocols[0]
 	}
-	addTrafficToNotes(h, t)
+	addTrafficToNotes(dst, src)
 }
 
-// addressesByTerritory holds distinct addresses or networks, split by whether they overlap the
+// ownAndForeignAddresses holds distinct addresses or networks, split by whether they overlap the
 // territory.
-type addressesByTerritory struct{ own, other []string }
+type ownAndForeignAddresses struct{ own, other []string }
 
-func (s *addressesByTerritory) add(text string, own bool) {
+func (s *ownAndForeignAddresses) add(address string, inOurTerritory bool) {
 	list := &s.other
-	if own {
+	if inOurTerritory {
 		list = &s.own
 	}
-	*list = appendUnique(*list, text, hotline.MaxHitTotal)
+	*list = appendUnique(*list, address, hotline.MaxHitTotal)
 }
 
 // inquiryAddresses returns the single addresses and the wider networks of an inquiry.
 func inquiryAddresses(q *hotline.Inquiry, indicatorTexts []string, t hotline.Traffic,
-	territory *Prefixes) (singleAddresses, widerNetworks addressesByTerritory) {
+	territory *Prefixes) (singleAddresses, multiAddressNetworks ownAndForeignAddresses) {
 	var networks []netip.Prefix
 	for _, text := range q.Networks {
 		if p, err := netip.ParsePrefix(text); err == nil {
@@ -119,10 +119,10 @@ func inquiryAddresses(q *hotline.Inquiry, indicatorTexts []string, t hotline.Tra
 		if p.IsSingleIP() {
 			singleAddresses.add(p.Addr().Unmap().String(), territory.Contains(p.Addr()))
 		} else {
-			widerNetworks.add(p.String(), territory.overlaps(p))
+			multiAddressNetworks.add(p.String(), territory.overlaps(p))
 		}
 	}
-	return singleAddresses, widerNetworks
+	return singleAddresses, multiAddressNetworks
 }
 
 // abbreviateList returns as many networks as fit into a note, with the number of the others.

@@ -16,12 +16,12 @@ import (
 type intelMQDecoder struct {
 	opt  *Options
 	scan objectReader
-	flat fields
+	flat memberTargets
 	seen observation
 }
 
 func newIntelMQDecoder(opt *Options) *intelMQDecoder {
-	d := &intelMQDecoder{opt: opt, flat: fields{}}
+	d := &intelMQDecoder{opt: opt, flat: memberTargets{}}
 	for _, name := range []string{
 		"time.source", "time.observation", "feed.name", "classification.taxonomy", "classification.type",
 		"classification.identifier",
@@ -33,8 +33,8 @@ func newIntelMQDecoder(opt *Options) *intelMQDecoder {
 	return d
 }
 
-// parseMembers reads the members of an event, flat or nested.
-func (d *intelMQDecoder) parseMembers(raw []byte) error {
+// parseJSONFields reads the members of an event, flat or nested.
+func (d *intelMQDecoder) parseJSONFields(raw []byte) error {
 	if err := d.scan.read(raw, d.flat); err != nil || d.flat["classification.type"].kind != 0 {
 		return err
 	}
@@ -42,15 +42,15 @@ func (d *intelMQDecoder) parseMembers(raw []byte) error {
 }
 
 // readNestedMembers reads members such as source.geolocation.cc from objects within objects.
-func (m *jsonMember) readNestedMembers(wanted fields) error {
-	here, below := fields{}, map[string]fields{}
+func (m *jsonMember) readNestedMembers(wanted memberTargets) error {
+	here, below := memberTargets{}, map[string]memberTargets{}
 	for name, into := range wanted {
 		head, rest, nested := strings.Cut(name, ".")
 		switch {
 		case !nested:
 			here[name] = into
 		case below[head] == nil:
-			below[head] = fields{rest: into}
+			below[head] = memberTargets{rest: into}
 			here[head] = new(jsonMember)
 		default:
 			below[head][rest] = into
@@ -72,7 +72,7 @@ func (m *jsonMember) readNestedMembers(wanted fields) error {
 // decode reads one event. It returns errNothing for an event without a source address: about a
 // domain or a web page.
 func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
-	if err := d.parseMembers(raw); err != nil {
+	if err := d.parseJSONFields(raw); err != nil {
 		return nil, fmt.Errorf("not an IntelMQ event: %w", err)
 	}
 	var r memberReader
@@ -158,7 +158,7 @@ func (o *observation) setSignatureAndNature(opt *Options, kind, identifier, deta
 	if detail != "" {
 		o.signature = sanitizeForDisplay(kind+": "+detail, hotline.MaxHitText)
 	}
-	if !opt.allowsRule(kind, identifier) {
+	if !opt.passesRuleFilter(kind, identifier) {
 		return errNothing
 	}
 	is := func(list []string) bool { return slices.Contains(list, kind) }

@@ -95,7 +95,7 @@ func (o *observation) markAmplifiedReply() {
 // milliseconds without leading zeros.
 func (d *flowDecoder) parseRecord(raw []byte) (rec flowRecord, err error) {
 	var typ, first, older, received, proto, flags, from4, from6, to4, to6, fromPort, toPort, packets, size jsonMember
-	err = d.scan.read(raw, fields{"type": &typ, "first": &first, "t_first": &older, "received": &received,
+	err = d.scan.read(raw, memberTargets{"type": &typ, "first": &first, "t_first": &older, "received": &received,
 		"proto": &proto, "tcp_flags": &flags,
 		"src4_addr": &from4, "src6_addr": &from6, "dst4_addr": &to4, "dst6_addr": &to6, "src_port": &fromPort,
 		"dst_port":   &toPort,
@@ -140,12 +140,12 @@ const wrap = (1 << 32) * time.Millisecond
 
 // setFlowTime parses the time of a record. It undoes a 32-bit wraparound if that is needed to
 // bring the time close to when the collector received the record.
-func (o *observation) setFlowTime(first, received string, zone *time.Location) error {
-	if err := o.setTime(first, zone); err != nil {
+func (o *observation) setFlowTime(flowStart, collectorTime string, zone *time.Location) error {
+	if err := o.setTime(flowStart, zone); err != nil {
 		return err
 	}
 	at := o.at
-	got, _, err := parseTime(received, zone)
+	got, _, err := parseTime(collectorTime, zone)
 	if err != nil {
 		return nil // without a time of receipt, trust the record
 	}

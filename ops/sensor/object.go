@@ -20,8 +20,9 @@ type jsonMember struct {
 	raw  jsontext.Value
 }
 
-// fields maps the names of the wanted members of a JSON object to the variables that receive them.
-type fields map[string]*jsonMember
+// memberTargets maps the names of the wanted members of a JSON object to the variables that receive
+// them.
+type memberTargets map[string]*jsonMember
 
 // objectReader extracts selected members from JSON objects (RFC 8259). Invalid UTF-8 is displayed
 // as "?", so a label in a legacy encoding does not lose the alert. A duplicate of a selected name
@@ -37,7 +38,7 @@ var errNotObject = errors.New("not a JSON object")
 
 // read sets the wanted members from data, which holds one object and nothing else. Missing ones get
 // the zero value.
-func (o *objectReader) read(data []byte, wanted fields) error {
+func (o *objectReader) read(data []byte, wanted memberTargets) error {
 	for _, m := range wanted {
 		*m = jsonMember{}
 	}
@@ -64,7 +65,7 @@ func (o *objectReader) read(data []byte, wanted fields) error {
 }
 
 // readMember reads the next member, and keeps a wanted one.
-func (o *objectReader) readMember(data []byte, wanted fields) error {
+func (o *objectReader) readMember(data []byte, wanted memberTargets) error {
 	name, err := o.readValue(data)
 	if err != nil {
 		return err
@@ -100,19 +101,21 @@ func (o *objectReader) readValue(data []byte) (jsontext.Value, error) {
 
 // readObject sets the wanted members from the object in a member. An absent member and null give
 // none; any other value is refused.
-func (m *jsonMember) readObject(wanted fields) error { return new(objectReader).readObject(m, wanted) }
+func (m *jsonMember) readObject(wanted memberTargets) error {
+	return new(objectReader).readObject(m, wanted)
+}
 
-func (o *objectReader) readObject(m *jsonMember, wanted fields) error {
-	switch m.kind {
+func (o *objectReader) readObject(parent *jsonMember, wanted memberTargets) error {
+	switch parent.kind {
 	case '{':
-		return o.read(m.raw, wanted)
+		return o.read(parent.raw, wanted)
 	case 'n', 0:
 		for _, w := range wanted {
 			*w = jsonMember{}
 		}
 		return nil
 	}
-	return fmt.Errorf("%s is not an object", sanitizeForDisplay(string(m.name), 40))
+	return fmt.Errorf("%s is not an object", sanitizeForDisplay(string(parent.name), 40))
 }
 
 // stringValue returns the member's value, which must be a string. Null and an absent member give

@@ -69,7 +69,7 @@ func FuzzObjects(f *testing.F) {
 	var o objectReader
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var a jsonMember
-		err := o.read(data, fields{"a": &a})
+		err := o.read(data, memberTargets{"a": &a})
 		want, _, plainErr := plainly(data)
 		if plainErr != nil {
 			if err == nil {

@@ -79,7 +79,8 @@ var noteTexts = []struct {
 	{noteInexact, "totals are lower bounds: more addresses or ports took part"},
 }
 
-// natureNotes are the note flags for hits that are no attacks.
+// natureNotes maps each kind of hit that is not an attack, such as a reflector or an infected host,
+// to the flag for the note that says so.
 var natureNotes = map[hotline.HitNature]noteFlags{
 	hotline.HitReflector: noteReflector, hotline.HitInfected: noteInfected, hotline.HitExposure: noteExposure,
 	hotline.HitOther: noteOther,
@@ -148,10 +149,11 @@ func containsAnyFold(text string, words ...string) bool {
 	return false
 }
 
-func parseAddress(member, text string) (netip.Addr, error) {
+func parseAddress(fieldName, text string) (netip.Addr, error) {
 	addr, err := netip.ParseAddr(text)
 	if err != nil {
-		return netip.Addr{}, fmt.Errorf("%s %q is not an address", member, sanitizeForDisplay(text, hotline.MaxHitName))
+		return netip.Addr{}, fmt.Errorf("%s %q is not an address", fieldName,
+			sanitizeForDisplay(text, hotline.MaxHitName))
 	}
 	return addr.Unmap().WithZone(""), nil
 }

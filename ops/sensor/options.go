@@ -44,7 +44,8 @@ const (
 	PlaceOutside
 )
 
-// PlaceByName parses the configuration value "", "inside" or "outside".
+// PlaceByName parses the setting that says whether private IP addresses count as part of the
+// territory: "", "inside" or "outside".
 func PlaceByName(insideOrOutside string) (privateAddresses Place, ok bool) {
 	i := slices.Index([]string{"", "inside", "outside"}, insideOrOutside)
 	return Place(max(i, 0)), i >= 0
@@ -120,7 +121,8 @@ type Options struct {
 	// PartyThreshold is the least number of events in a hit of a party; 0 means
 	// DefaultPartyThreshold.
 	PartyThreshold int
-	// Place says whether private addresses are inside the party's territory.
+	// Place says whether private IP addresses, such as 10.0.0.0/8, count as inside or outside the
+	// party's territory.
 	Place Place
 	// Zone is the zone of times without an offset; nil means UTC. nfdump writes the local time of
 	// its machine.
@@ -135,8 +137,8 @@ type Options struct {
 // values.
 func (o *Options) Settle() error {
 	o.setDefaults()
-	o.Lists, o.Signatures, o.Ignore = normalizeSignaturePrefixes(o.Lists), normalizeSignaturePrefixes(o.Signatures),
-		normalizeSignaturePrefixes(o.Ignore)
+	o.Lists, o.Signatures, o.Ignore = normalizeRuleNamePrefixes(o.Lists), normalizeRuleNamePrefixes(o.Signatures),
+		normalizeRuleNamePrefixes(o.Ignore)
 	if o.Window < time.Second || o.Window > MaxWindow {
 		return fmt.Errorf("sensor: window %v is out of bounds: choose %v to %v", o.Window, time.Second, MaxWindow)
 	}
@@ -171,14 +173,14 @@ func (o *Options) Settle() error {
 	return nil
 }
 
-// normalizeSignaturePrefixes normalises signature prefixes: it collapses spaces and removes a
-// trailing "*".
-func normalizeSignaturePrefixes(list []string) []string {
-	if list == nil {
+// normalizeRuleNamePrefixes normalises prefixes of IDS rule names: it collapses spaces and removes
+// a trailing "*".
+func normalizeRuleNamePrefixes(prefixes []string) []string {
+	if prefixes == nil {
 		return nil
 	}
-	tidy := make([]string, len(list))
-	for i, text := range list {
+	tidy := make([]string, len(prefixes))
+	for i, text := range prefixes {
 		tidy[i] = strings.Join(strings.Fields(strings.TrimRight(text, "* \t")), " ")
 	}
 	return tidy
@@ -211,12 +213,12 @@ func (o *Options) Rings(h *hotline.Hit) bool {
 	return (slices.Contains(o.Directions, h.Direction) || len(h.SeenFrom()) > 0) && slices.Contains(o.Natures, h.Nature)
 }
 
-// allowsRule reports whether Signatures and Ignore let a rule's events through.
-func (o *Options) allowsRule(signature, category string) bool {
-	if startsWithAnyPhrase(signature, o.Ignore) || startsWithAnyPhrase(category, o.Ignore) {
+// passesRuleFilter reports whether Signatures and Ignore let a rule's events through.
+func (o *Options) passesRuleFilter(ruleName, category string) bool {
+	if startsWithAnyPhrase(ruleName, o.Ignore) || startsWithAnyPhrase(category, o.Ignore) {
 		return false
 	}
-	return len(o.Signatures) == 0 || startsWithAnyPhrase(signature, o.Signatures) ||
+	return len(o.Signatures) == 0 || startsWithAnyPhrase(ruleName, o.Signatures) ||
 		startsWithAnyPhrase(category, o.Signatures)
 }
 

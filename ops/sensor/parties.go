@@ -21,7 +21,8 @@ const (
 	// DefaultPartyThreshold is the number of inbound attacks from the networks of one party that
 	// make a hit.
 	DefaultPartyThreshold = 100
-	// MaxPartyThreshold limits Options.PartyThreshold.
+	// MaxPartyThreshold is the largest value of Options.PartyThreshold, the number of attacks from
+	// one party's networks that make a hit.
 	MaxPartyThreshold = 1_000_000
 	// MaxPartyPrefixes limits the networks of all parties together, and so the memory.
 	MaxPartyPrefixes = 500_000
@@ -103,7 +104,7 @@ func (p *Parties) DescribeNetworkLists(peers []hotline.Party) (lines []string) {
 
 // Warnings returns a line for each party whose list is probably wrong: it reaches into the
 // territory, or holds a network that is wider than any that a registry gives out.
-func (p *Parties) Warnings(territory *Prefixes) (lines []string) {
+func (p *Parties) Warnings(territory *Prefixes) (configWarnings []string) {
 	const widestIPv4, widestIPv6 = 7, 12 // one holder may have two adjacent /8 networks
 	doubts := map[string][]string{}
 	for network, codes := range p.table.AllSorted() {
@@ -122,10 +123,10 @@ func (p *Parties) Warnings(territory *Prefixes) (lines []string) {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(doubts)) {
-		lines = append(lines, fmt.Sprintf("warning: networks of %s: %s: check its file", key,
+		configWarnings = append(configWarnings, fmt.Sprintf("warning: networks of %s: %s: check its file", key,
 			abbreviateList(doubts[key])))
 	}
-	return lines
+	return configWarnings
 }
 
 // loadPartyFile adds the networks in the file of one party.
@@ -137,15 +138,15 @@ func (p *Parties) loadPartyFile(name, code string) error {
 		if !strings.Contains(codes, code) {
 			p.counts[party]++
 		}
-		if p.table.Insert(network, joinCodes(codes, code)); p.table.Size() > MaxPartyPrefixes {
+		if p.table.Insert(network, unionOfPartyCodes(codes, code)); p.table.Size() > MaxPartyPrefixes {
 			return fmt.Errorf("all files together list more than %d networks: summarise them", MaxPartyPrefixes)
 		}
 		return nil
 	})
 }
 
-// joinCodes returns the codes of two lists once each, sorted, with spaces between them.
-func joinCodes(a, b string) string {
+// unionOfPartyCodes returns the codes of two lists once each, sorted, with spaces between them.
+func unionOfPartyCodes(a, b string) (spaceSeparated string) {
 	if a == "" || a == b {
 		return b
 	}
@@ -156,20 +157,20 @@ func joinCodes(a, b string) string {
 
 // partiesForAddress returns the codes of all parties whose networks contain addr, separated by
 // spaces, or "".
-func (p *Parties) partiesForAddress(addr netip.Addr) (codes string) {
+func (p *Parties) partiesForAddress(addr netip.Addr) (spaceSeparatedParties string) {
 	if p == nil || !addr.IsValid() || !p.table.Contains(addr) {
 		return ""
 	}
 	for _, more := range p.table.Supernets(netip.PrefixFrom(addr, addr.BitLen())) {
-		codes = joinCodes(codes, more)
+		spaceSeparatedParties = unionOfPartyCodes(spaceSeparatedParties, more)
 	}
-	return codes
+	return spaceSeparatedParties
 }
 
-// groupByParty groups an inbound event with all others from the same parties' networks, so that
-// many sources make one hit and their party is asked once. A match on an address list alone is not
-// reason enough to ask.
-func (g *aggregator) groupByParty(e *event, id *groupID) {
+// rekeyBySourceParty groups an inbound event with all others from the same parties' networks, so
+// that many sources make one hit and their party is asked once. A match on an address list alone is
+// not reason enough to ask.
+func (g *aggregator) rekeyBySourceParty(e *event, id *eventGroupID) {
 	if id.Direction != hotline.HitInbound || id.Evidence != hotline.HitObserved ||
 		!slices.Contains(g.opt.Natures, id.Nature) {
 		return
@@ -181,10 +182,10 @@ func (g *aggregator) groupByParty(e *event, id *groupID) {
 
 // sourcePartyHint returns a hint that attributes each source address shown in a hit to the networks
 // of the given parties.
-func sourcePartyHint(codes string, from []string) *hotline.HitHint {
+func sourcePartyHint(spaceSeparatedParties string, sourceAddrs []string) *hotline.HitHint {
 	t := &hotline.HitHint{Table: hotline.HitParties}
-	for _, code := range strings.Fields(codes) {
-		for _, addr := range from {
+	for _, code := range strings.Fields(spaceSeparatedParties) {
+		for _, addr := range sourceAddrs {
 			if len(t.Countries) < hotline.MaxHitCountries {
 				t.Countries = append(t.Countries, addr+"="+code)
 			}

@@ -177,8 +177,8 @@ func (r *Report) readFile(name string, in io.Reader, g *aggregator) error {
 	if err != nil {
 		return err
 	}
-	err = records.forEachRecord(newUTF8Reader(in), func(raw []byte, long bool) {
-		r.addRecord(records.first, raw, long, d, g)
+	err = records.forEachRecord(newUTF8Reader(in), func(raw []byte, tooLong bool) {
+		r.addRecord(records.first, raw, tooLong, d, g)
 	})
 	if err != nil {
 		return fmt.Errorf("sensor feed: line %d: %w", records.line+1, err)
@@ -229,9 +229,9 @@ func ReadSuricata(r io.Reader, territory *Prefixes, opt Options) (Report, error)
 }
 
 // addRecord counts one record that begins in this line, and passes its observation on.
-func (r *Report) addRecord(line int, raw []byte, long bool, d decoder, g *aggregator) {
+func (r *Report) addRecord(line int, raw []byte, tooLong bool, d decoder, g *aggregator) {
 	r.Lines++
-	if long {
+	if tooLong {
 		r.addBrokenLine(line, fmt.Sprintf("longer than %d bytes", MaxLine))
 		return
 	}
@@ -315,8 +315,9 @@ var timeLayouts = []struct {
 	{"2006-01-02 15:04:05.999999999", false},
 }
 
-// parseTime reads a timestamp. A text without an offset gives a time in zone, and offset is false.
-func parseTime(text string, zone *time.Location) (at time.Time, offset bool, err error) {
+// parseTime reads a timestamp. A text without an offset gives a time in zone, and hasZoneOffset is
+// false.
+func parseTime(text string, zone *time.Location) (at time.Time, hasZoneOffset bool, err error) {
 	if len(text) > len("2006-01-02T15:04:05.999999999-07:00") {
 		return time.Time{}, false, errors.New("timestamp is too long")
 	}

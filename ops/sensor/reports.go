@@ -57,19 +57,19 @@ func (r *Report) readIndicatorReports(in io.Reader, g *aggregator, now time.Time
 		switch {
 		case !f.Until.IsZero() && now.Sub(f.Until) > expiryGrace:
 			r.addSkippedNetwork(g, host, "expired on "+f.Until.Format(time.DateOnly), title)
-		case !g.opt.allowsRule(title, ""):
+		case !g.opt.passesRuleFilter(title, ""):
 			r.addSkippedNetwork(g, host, "its title is not among the signatures that count", title)
 		default:
 			r.Events++
 			g.addObservation(findingToObservation(f, g.opt, now))
 		}
 	}
-	slices.SortStableFunc(r.Omitted, func(a, b Omission) int { return cmp.Compare(a.sortKey(), b.sortKey()) })
+	slices.SortStableFunc(r.Omitted, func(a, b Omission) int { return cmp.Compare(a.ownFirstRank(), b.ownFirstRank()) })
 	return nil
 }
 
-// sortKey returns a sort key that puts our own networks first, then our own addresses.
-func (o *Omission) sortKey() int {
+// ownFirstRank returns a sort key that puts our own networks first, then our own addresses.
+func (o *Omission) ownFirstRank() int {
 	switch {
 	case !o.Own:
 		return 2
@@ -101,32 +101,33 @@ func collapseWhitespace(text string) string {
 	return strings.Join(strings.Fields(text[:min(len(text), 4*hotline.MaxHitText)]), " ")
 }
 
-// findingToObservation returns the observation for a finding.
-func findingToObservation(f *indicators.Finding, opt *Options, now time.Time) *observation {
+// findingToObservation converts an attacker's address from a MISP or STIX report to the form that
+// sensor records have.
+func findingToObservation(imported *indicators.Finding, opt *Options, now time.Time) *observation {
 	o := &observation{
-		at: f.At.UTC(), from: f.From, to: f.To, port: f.Port, named: true,
-		nature: hotline.HitAttack, protocol: f.Protocol, family: reportTitle(f.Label, f.Title),
-		sensor: cmp.Or(opt.Sensor, sanitizeForDisplay(collapseWhitespace(f.Author), hotline.MaxHitName)),
-		listed: !f.Traffic,
-		label:  f.Label, sourcePort: f.FromPort,
+		at: imported.At.UTC(), from: imported.From, to: imported.To, port: imported.Port, named: true,
+		nature: hotline.HitAttack, protocol: imported.Protocol, family: reportTitle(imported.Label, imported.Title),
+		sensor: cmp.Or(opt.Sensor, sanitizeForDisplay(collapseWhitespace(imported.Author), hotline.MaxHitName)),
+		listed: !imported.Traffic,
+		label:  imported.Label, sourcePort: imported.FromPort,
 	}
 	details := ""
-	if !f.Until.IsZero() && f.Until.Before(now) {
-		details = "(expired on " + f.Until.Format(time.DateOnly) + ") "
+	if !imported.Until.IsZero() && imported.Until.Before(now) {
+		details = "(expired on " + imported.Until.Format(time.DateOnly) + ") "
 	}
-	if f.FromPort != 0 && !f.To.IsValid() { // the port of a hit is that of its target
-		details += fmt.Sprintf("(port %d) ", f.FromPort)
+	if imported.FromPort != 0 && !imported.To.IsValid() { // the port of a hit is that of its target
+		details += fmt.Sprintf("(port %d) ", imported.FromPort)
 	}
-	o.signature = reportTitle(f.Label, details+f.Title)
+	o.signature = reportTitle(imported.Label, details+imported.Title)
 	switch {
-	case f.At.UnixMilli() <= 0 || f.At.Year() > 9999:
+	case imported.At.UnixMilli() <= 0 || imported.At.Year() > 9999:
 		// The key of a hit depends on its time: reading the file again today must not ring again.
 		o.at = now.UTC().Truncate(24 * time.Hour)
 		o.notes |= noteUndated
-	case !f.Seen:
+	case !imported.Seen:
 		o.notes |= noteReported
 	}
-	if f.UnknownMarking {
+	if imported.UnknownMarking {
 		o.notes |= noteMarking
 	}
 	return o

@@ -7,7 +7,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// maxSampleRows limits the rows of one hit. Its notes hold about this many.
+// maxSampleRows limits the connections sampled for one hit to about as many as fit in the hit's
+// notes. Its notes hold about this many.
 const maxSampleRows = 16
 
 // trafficSample keeps some of a hit's connections. It prefers those that add a network of targets,
@@ -20,7 +21,8 @@ type trafficSample struct {
 	weakest, weakestGain int
 }
 
-// sampleRow is the events of one connection.
+// sampleRow summarises the events between one source and one target: their number, and the first
+// and last time.
 type sampleRow struct {
 	source, target netip.AddrPort
 	first, last    hotline.Time
@@ -59,7 +61,7 @@ func (s *trafficSample) insertRow(row sampleRow) {
 	switch {
 	case len(s.rows) < maxSampleRows:
 		s.rows = append(s.rows, row)
-	case row.noveltyScore(s.rows, s.weakest) > s.weakestGain:
+	case row.addressDiversityGain(s.rows, s.weakest) > s.weakestGain:
 		s.rows[s.weakest] = row
 	default:
 		return
@@ -68,7 +70,7 @@ func (s *trafficSample) insertRow(row sampleRow) {
 		return
 	}
 	for i := range s.rows {
-		if gain := s.rows[i].noveltyScore(s.rows, i); i == 0 || gain <= s.weakestGain {
+		if gain := s.rows[i].addressDiversityGain(s.rows, i); i == 0 || gain <= s.weakestGain {
 			s.weakest, s.weakestGain = i, gain
 		}
 	}
@@ -83,8 +85,8 @@ const (
 	newRegion // a target in a new /16 (IPv6: /32)
 )
 
-// noveltyScore rates how much variety r adds to rows, ignoring the row at index skip.
-func (r *sampleRow) noveltyScore(rows []sampleRow, skip int) int {
+// addressDiversityGain rates how much variety r adds to rows, ignoring the row at ignoredIndex.
+func (r *sampleRow) addressDiversityGain(rows []sampleRow, ignoredIndex int) int {
 	gain := newSource | newTarget | newSite | newRegion
 	target := r.target.Addr()
 	siteBits, regionBits := 24, 16
@@ -93,7 +95,7 @@ func (r *sampleRow) noveltyScore(rows []sampleRow, skip int) int {
 	}
 	site, region := netip.PrefixFrom(target, siteBits), netip.PrefixFrom(target, regionBits)
 	for i := range rows {
-		if i == skip {
+		if i == ignoredIndex {
 			continue
 		}
 		if rows[i].source.Addr() == r.source.Addr() {
@@ -118,7 +120,7 @@ func (s *trafficSample) toTraffic(h *hotline.Hit) (t hotline.Traffic) {
 	for n := range rows {
 		best, bestGain := n, -1
 		for i := n; i < len(rows); i++ {
-			if gain := rows[i].noveltyScore(rows[:n], -1); gain > bestGain {
+			if gain := rows[i].addressDiversityGain(rows[:n], -1); gain > bestGain {
 				best, bestGain = i, gain
 			}
 		}

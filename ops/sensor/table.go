@@ -29,7 +29,7 @@ const maxPreamble = 20
 type tableReader struct {
 	// required lists the columns that make a line the header. Of each group one must be present.
 	required [][]string
-	members  fields // the wanted columns, by name
+	members  memberTargets // the wanted columns, by name
 
 	header    string // the header line; empty until it is found
 	separator byte
@@ -45,7 +45,7 @@ type tableReader struct {
 }
 
 func newTable(required [][]string, optional ...string) *tableReader {
-	t := &tableReader{required: required, members: fields{}}
+	t := &tableReader{required: required, members: memberTargets{}}
 	for _, name := range append(slices.Concat(required...), optional...) {
 		t.members[name] = new(jsonMember)
 	}

@@ -186,7 +186,8 @@ func (u *unpacker) openTar(in io.Reader, depth int) error {
 		h, err := archive.Next()
 		switch {
 		case errors.Is(err, io.EOF):
-			// gzip verifies its checksum only at its own end.
+			// The tar archive ends before the gzip stream around it. Read the rest, so that gzip
+			// verifies its checksum.
 			_, err = io.Copy(io.Discard, in)
 			return err
 		case err != nil:

@@ -89,7 +89,7 @@ func isNonAddressSource(source string) bool {
 
 // readTags returns the incident type, TLP label and severity from an XARF report's tags, in the
 // form that Hotline writes them. It returns errNothing for an exercise or a test.
-func (d *xarfDecoder) readTags() (incidentType, tlpLabel string, severity noteFlags, err error) {
+func (d *xarfDecoder) readTags() (incidentType, tlpLabel string, severityFlag noteFlags, err error) {
 	var tags []string
 	if m := d.members["tags"]; m.kind != 0 && json.Unmarshal(m.raw, &tags) != nil {
 		return "", "", 0, errors.New("tags is not a list of strings")
@@ -102,13 +102,13 @@ func (d *xarfDecoder) readTags() (incidentType, tlpLabel string, severity noteFl
 		case name == "rsit" && value != "undetermined" && slices.Contains(hotline.FactCodes["incident"], value):
 			incidentType = value
 		case name == "severity":
-			severity = severityFlagByName(value)
+			severityFlag = severityFlagByName(value)
 		case slices.Contains(tlpLabels[:strictest], strings.ToUpper(tag)):
 			tlpLabel = strings.ToUpper(tag)
 			strictest = slices.Index(tlpLabels, tlpLabel)
 		}
 	}
-	return incidentType, tlpLabel, severity, nil
+	return incidentType, tlpLabel, severityFlag, nil
 }
 
 // tlpLabels lists the labels of the Traffic Light Protocol, the strictest first.
@@ -117,7 +117,7 @@ var tlpLabels = []string{"TLP:RED", "TLP:AMBER+STRICT", "TLP:AMBER", "TLP:GREEN"
 // reporterName returns the organisation that made the report, or "" if it names none.
 func (d *xarfDecoder) reporterName() string {
 	var org jsonMember
-	if d.members["reporter"].readObject(fields{"org": &org}) != nil || org.kind != '"' {
+	if d.members["reporter"].readObject(memberTargets{"org": &org}) != nil || org.kind != '"' {
 		return ""
 	}
 	return sanitizeForDisplay(collapseWhitespace(unquote(org.raw)), hotline.MaxHitName)

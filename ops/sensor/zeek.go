@@ -59,7 +59,8 @@ func (d *zeekDecoder) decode(raw []byte) (*observation, error) {
 		return nil, errNothing
 	}
 	if d.cellText("src", "id.orig_h") != d.cellText("id.orig_h") {
-		// Drop the originator's port, because "src" is not the originator of the connection.
+		// The notice blames a host ("src") other than the one that opened the connection, so
+		// id.orig_p is not that host's port.
 		o.fromPort, o.sourcePort = 0, 0
 	}
 	if err := o.setCellTime(d.cellText("ts"), d.opt.Zone, time.Time{}); err != nil {

@@ -19,7 +19,7 @@ func (c *Ceremony) agreeOnConvention() error {
 	path := c.pathInFolder(PublicDir, DraftFile)
 	if draft, err := c.openDraft(); err != nil || draft != nil {
 		if err == nil {
-			err = c.checkGivenConvention(&draft.Convention)
+			err = c.checkConventionFlags(&draft.Convention)
 		}
 		if err != nil {
 			return err
@@ -28,7 +28,7 @@ func (c *Ceremony) agreeOnConvention() error {
 	}
 	v := c.docs.Convention()
 	if v != nil {
-		if err := c.checkGivenConvention(&v.Convention); err != nil {
+		if err := c.checkConventionFlags(&v.Convention); err != nil {
 			return err
 		}
 	}
@@ -58,7 +58,7 @@ func memberCodes(members []hotline.Member) (list []string) {
 // draftFirstConvention drafts version 1 of a convention with all parties whose root keys we have.
 func (c *Ceremony) draftFirstConvention(path string) error {
 	if held := c.docs.Convention(); held != nil {
-		return c.waitForParties(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub and puts it into the folder that you get (ops/CONVENTION.md, Join).",
+		return c.awaitingPartiesError(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub and puts it into the folder that you get (ops/CONVENTION.md, Join).",
 			strings.Join(memberCodes(held.Parties), ", "), c.party, c.party))
 	}
 	roots, err := c.otherRootKeys()
@@ -68,9 +68,9 @@ func (c *Ceremony) draftFirstConvention(path string) error {
 	if len(roots) == 0 {
 		c.People.Tell("    To practise without another party, open a second terminal and run: testnet partner %s",
 			c.pathInFolder(PublicDir))
-		return c.waitForParties("A convention needs another party: its root key, or its draft, is not here yet.")
+		return c.awaitingPartiesError("A convention needs another party: its root key, or its draft, is not here yet.")
 	}
-	p := ceremony.Proposal{Suite: c.chooseSuite(roots)}
+	p := ceremony.Proposal{Suite: c.chooseProtocolSuite(roots)}
 	if p.Name, err = c.givenAnswerOrAsk(c.Given.Name,
 		Question{Flag: "name", Usual: "Early warning", Text: "Name of the new convention"}); err != nil {
 		return err
@@ -140,7 +140,7 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 		}
 	}
 	if missing := d.WaitsFor(); len(missing) > 0 {
-		return c.waitForParties("The convention waits for the signature of "+strings.Join(missing, ", ")+".",
+		return c.awaitingPartiesError("The convention waits for the signature of "+strings.Join(missing, ", ")+".",
 			missing...)
 	}
 	signed, err := d.Finish(c.docs.Convention())
@@ -200,7 +200,7 @@ func (c *Ceremony) signDirectory() error {
 
 // draftDirectory returns the directory that c.directoryFile describes at a time.
 func (c *Ceremony) draftDirectory(now hotline.Time) (*hotline.Directory, error) {
-	d, err := ceremony.DraftAfter(c.ourDirectory(), c.directoryFile, now)
+	d, err := ceremony.DraftNextDirectory(c.ourDirectory(), c.directoryFile, now)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
 	}

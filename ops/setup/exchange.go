@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// maxPublic limits the files of another party's public folder.
+// maxPublic limits the number of files in another party's public folder.
 const maxPublic = 4096
 
 // importPeerPublicFolders imports root keys, documents and drafts from other parties' public
@@ -255,15 +255,15 @@ func (c *Ceremony) otherRootKeys() (list []*ceremony.PublicKey, err error) {
 	return list, nil
 }
 
-// waitForParties ends the run with instructions for exchanging the public folder with other
+// awaitingPartiesError ends the run with instructions for exchanging the public folder with other
 // parties.
-func (c *Ceremony) waitForParties(reason string, parties ...string) error {
+func (c *Ceremony) awaitingPartiesError(reason string, parties ...string) error {
 	to := "the other party"
 	if len(parties) > 0 {
 		to = strings.Join(parties, ", ")
 	}
 	return waiting{reason, fmt.Sprintf("Give the folder %s to %s: on a USB stick or by mail; it holds no secret.\nWhen you have their public folder, go on with:\n\n    hotline setup %s --from FOLDER%s",
-		c.pathInFolder(PublicDir), to, strict.Shell(c.Dir), c.optionsStillNeeded())}
+		c.pathInFolder(PublicDir), to, strict.Shell(c.Dir), c.flagsToRepeat())}
 }
 
 // isOurRootKeyIn reports whether a version of the convention names the party with the root key in

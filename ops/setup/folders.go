@@ -24,8 +24,9 @@ import (
 // ConfigFile is the name of a node's configuration in its folder.
 const ConfigFile = "hotlined.toml"
 
-// nodeText is the configuration that setup writes. The daemon's defaults hold for all other keys.
-type nodeText struct {
+// nodeConfigTOML is the configuration that setup writes. The daemon's defaults hold for all other
+// keys.
+type nodeConfigTOML struct {
 	Party      string         `toml:"party"`
 	Node       string         `toml:"node"`
 	Data       string         `toml:"data" comment:"Paths begin at this file. As a service of systemd the node keeps its data in /var/lib/hotline/NAME."`
@@ -101,7 +102,7 @@ func (c *Ceremony) writeNodeFolder(publicKeyPath string) error {
 	if err := createIfMissing(filepath.Join(dir, passphraseFile), append(pass, '\n')); err != nil {
 		return err
 	}
-	settings := c.nodeSettings(node.Name, addr)
+	settings := c.newNodeConfig(node.Name, addr)
 	if c.isNodeAddedLater(node.Name) {
 		settings.Group = &groupText{Join: true}
 	}
@@ -139,8 +140,8 @@ func readNodeConfig(path string) (*config.Config, []byte, error) {
 	return cfg, text, nil
 }
 
-func (c *Ceremony) nodeSettings(name string, addr netip.AddrPort) nodeText {
-	return nodeText{Party: string(c.party), Node: name, Data: folderData, Listen: listenAddress(addr),
+func (c *Ceremony) newNodeConfig(name string, addr netip.AddrPort) nodeConfigTOML {
+	return nodeConfigTOML{Party: string(c.party), Node: name, Data: folderData, Listen: listenAddress(addr),
 		ListenTCP: listenAddress(addr), Documents: documentsDir,
 		Convention: c.docs.Convention().ID.String(), Keys: config.Keys{Dir: keysDir, Passphrase: folderPassphrase},
 		Metrics: config.Metrics{Listen: fmt.Sprintf("127.0.0.1:%d", metricsPort(addr.Port()))}}
@@ -233,11 +234,11 @@ func (c *Ceremony) writeOfficerHome(publicKeyPath string) error {
 // token address.
 const tokenExt = ".token"
 
-// WriteTokenAddress writes the address of an officer's key beside the public file in dir, for the
+// WritePKCS11URI writes the PKCS#11 URI of an officer's key beside the public file in dir, for the
 // settings that setup makes later. The public file cannot hold it: older programs would refuse that
 // file.
-func WriteTokenAddress(dir, name, address string) error {
-	return keys.Replace(filepath.Join(dir, name+tokenExt), []byte(address+"\n"), 0o600)
+func WritePKCS11URI(dir, officerName, uri string) error {
+	return keys.Replace(filepath.Join(dir, officerName+tokenExt), []byte(uri+"\n"), 0o600)
 }
 
 // keyFileOrTokenAddress returns the key setting for an officer's profile: a token address, or a
@@ -256,17 +257,17 @@ func keyFileOrTokenAddress(publicKeyPath string) (string, error) {
 
 // copySealingKey copies the sealing key of a party without a log, and its passphrase, to the home
 // of an officer.
-func (c *Ceremony) copySealingKey(dir string) error {
+func (c *Ceremony) copySealingKey(officerHome string) error {
 	for _, name := range []string{keys.PurposeSealing + ceremony.KeyExt, passphraseFile} {
 		data, err := os.ReadFile(c.pathInFolder(ceremony.GroupDir, name))
 		if err != nil {
 			return err
 		}
-		if err := createIfMissing(filepath.Join(dir, name), data); err != nil {
+		if err := createIfMissing(filepath.Join(officerHome, name), data); err != nil {
 			return err
 		}
 	}
-	return c.copyKeys(dir, keys.PurposeSealing)
+	return c.copyKeys(officerHome, keys.PurposeSealing)
 }
 
 // homeHasKey reports whether the settings in an officer's home lead to a key: a file that is there,

@@ -31,7 +31,7 @@ func optionConflictError(option, file, hint string) error {
 func (c *Ceremony) checkFlagsMatchParty() error {
 	page, path := c.directoryFile, c.pathInFolder(PageFile)
 	const edit = "to change the party, edit that file, raise its number if it is signed, and run setup again"
-	if post := c.Given.Post; post != "" && !sameAnswer(post, page.Post) {
+	if post := c.Given.Post; post != "" && !equalOrBothNone(post, page.Post) {
 		return optionConflictError("--post "+post, path, edit)
 	}
 	var held []netip.AddrPort
@@ -63,7 +63,7 @@ func (c *Ceremony) checkFlagsMatchParty() error {
 			return optionConflictError("--officer "+text, path, edit+", or use hotline officer add")
 		}
 	}
-	if len(page.Nodes) == 0 && c.hasWakeOptions() {
+	if len(page.Nodes) == 0 && c.hasPagingFlags() {
 		return fmt.Errorf("--wake: %s has no nodes, and only a node sends pages: leave it out", c.party)
 	}
 	if len(page.Nodes) > 0 && len(c.Given.SendTo) > 0 {
@@ -72,13 +72,14 @@ func (c *Ceremony) checkFlagsMatchParty() error {
 	return nil
 }
 
-// sameAnswer reports whether an answer names a stored value; "none" names the empty one.
-func sameAnswer(answer, stored string) bool {
+// equalOrBothNone reports whether an answer names a stored value; "none" names the empty one.
+func equalOrBothNone(answer, stored string) bool {
 	return answer == stored || stored == "" && strings.EqualFold(answer, none)
 }
 
-// checkGivenNetworks refuses networks that the existing list does not cover.
-func (c *Ceremony) checkGivenNetworks() error {
+// checkNetworkFlags returns an error if --network names a network outside the party's saved list.
+// Setup does not rewrite that list, so the flag would have no effect.
+func (c *Ceremony) checkNetworkFlags() error {
 	if len(c.Given.Networks) == 0 {
 		return nil
 	}
@@ -110,15 +111,16 @@ func (c *Ceremony) checkGivenNetworks() error {
 	return nil
 }
 
-// checkGivenConvention refuses options for a new convention that an existing one contradicts.
-func (c *Ceremony) checkGivenConvention(v *hotline.Convention) error {
+// checkConventionFlags returns an error if a flag for a new convention, such as --name, contradicts
+// v, which is already drafted or signed.
+func (c *Ceremony) checkConventionFlags(v *hotline.Convention) error {
 	refuse := func(option, has string) error {
 		return officer.Refuse(hotline.CodeDocument,
 			"leave the option out, or agree on another draft or an amendment (ops/CONVENTION.md)",
 			"%s is for a new convention, but version %d is drafted or signed already, with %s", option, v.Version, has)
 	}
 	given := c.Given
-	raised := given.Suite == hotline.Suite1 && c.directoryFile.Post != "" // see chooseSuite
+	raised := given.Suite == hotline.Suite1 && c.directoryFile.Post != "" // see chooseProtocolSuite
 	switch {
 	case given.Name != "" && strings.TrimSpace(given.Name) != strings.TrimSpace(v.Name):
 		return refuse("--name", fmt.Sprintf("the name %q", v.Name))
@@ -135,12 +137,13 @@ func (c *Ceremony) checkGivenConvention(v *hotline.Convention) error {
 	return nil
 }
 
-// checkEnvelopeAddressFlags refuses addresses for envelopes that the officers' settings lack.
+// checkEnvelopeAddressFlags returns an error if a --send-to address differs from the officers'
+// existing settings. Setup does not rewrite those, so the flag would have no effect.
 func (c *Ceremony) checkEnvelopeAddressFlags(addressByParty map[string]string) error {
 	for party, address := range addressByParty {
 		for _, o := range c.directoryFile.Officers {
 			home := c.pathInFolder(roleNameFromPath(o.Key))
-			if settings, _, err := officer.Load(home); err != nil || !sameAnswer(address, settings.SendTo[party]) {
+			if settings, _, err := officer.Load(home); err != nil || !equalOrBothNone(address, settings.SendTo[party]) {
 				return optionConflictError("--send-to "+party, filepath.Join(home, officer.SettingsFile),
 					"write the address under [send_to] in that file of each officer")
 			}
@@ -149,11 +152,11 @@ func (c *Ceremony) checkEnvelopeAddressFlags(addressByParty map[string]string) e
 	return nil
 }
 
-func (c *Ceremony) hasWakeOptions() bool { return len(c.Given.Wake)+len(c.Given.WakeSet) > 0 }
+func (c *Ceremony) hasPagingFlags() bool { return len(c.Given.Wake)+len(c.Given.WakeSet) > 0 }
 
-// checkWakeOptions refuses answers on waking people that would not reach the nodes, because
+// checkPagingFlags refuses answers on waking people that would not reach the nodes, because
 // pagingFile, with the given tables, or a node's configuration already has other channels.
-func (c *Ceremony) checkWakeOptions(planned table) error {
+func (c *Ceremony) checkPagingFlags(pagingTOML table) error {
 	const edit = "change [[page]] or [[officer]] in " + ConfigFile + " of each node, and restart the nodes " +
 		"(ops/RUNBOOK.md, Wake people)"
 	var away []string
@@ -171,10 +174,11 @@ func (c *Ceremony) checkWakeOptions(planned table) error {
 			return err
 		}
 		if node != roleNameFromPath(c.directoryFile.Nodes[0]) {
-			// only the first node has one
-			cfg.Envelopes.Maildir = c.givenWakeSetting("mail.maildir")
+			// Only the first node has a maildir for envelopes, so skip that comparison on the
+			// others.
+			cfg.Envelopes.Maildir = c.pagingFlagValue("mail.maildir")
 		}
-		if option := c.differingWakeOption(cfg, filepath.Dir(path)); len(cfg.Pages) > 0 && option != "" {
+		if option := c.conflictingPagingFlag(cfg, filepath.Dir(path)); len(cfg.Pages) > 0 && option != "" {
 			return optionConflictError(option, path, edit)
 		}
 	}
@@ -185,57 +189,58 @@ func (c *Ceremony) checkWakeOptions(planned table) error {
 	if len(away) > 0 {
 		c.People.Tell("    WARNING: --wake does not reach %s, on other machines: %s", strings.Join(away, ", "), edit)
 	}
-	if planned["page"] == nil {
+	if pagingTOML["page"] == nil {
 		return nil
 	}
-	cfg, err := c.parsePagingTables(planned)
+	cfg, err := c.parsePagingTables(pagingTOML)
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.pathInFolder(pagingFile), err)
 	}
-	if option := c.differingWakeOption(cfg, c.Dir); option != "" {
+	if option := c.conflictingPagingFlag(cfg, c.Dir); option != "" {
 		return optionConflictError(option, c.pathInFolder(pagingFile), "edit that file, or remove it and give all answers again")
 	}
 	return nil
 }
 
-// splitWakeSetting returns the key, in lower case, and the value of an entry of Answers.WakeSet.
-func splitWakeSetting(pair string) (key, value string, ok bool) {
-	key, value, ok = strings.Cut(pair, "=")
+// splitPagingSetting returns the key, in lower case, and the value of an entry of Answers.WakeSet.
+func splitPagingSetting(keyEqualsValue string) (key, value string, ok bool) {
+	key, value, ok = strings.Cut(keyEqualsValue, "=")
 	return strings.ToLower(strings.TrimSpace(key)), strings.TrimSpace(value), ok
 }
 
-// givenWakeSetting returns the last value that Answers.WakeSet has for a key.
-func (c *Ceremony) givenWakeSetting(key string) (value string) {
+// pagingFlagValue returns the value of the last flag --wake-set KEY=VALUE with this key, or "".
+func (c *Ceremony) pagingFlagValue(key string) (value string) {
 	for _, pair := range c.Given.WakeSet {
-		if k, v, _ := splitWakeSetting(pair); k == key {
+		if k, v, _ := splitPagingSetting(pair); k == key {
 			value = v
 		}
 	}
 	return value
 }
 
-// differingWakeOption returns the first option on waking people that cfg, a configuration in dir,
-// contradicts, or "". It leaves out the value, which may be a secret.
-func (c *Ceremony) differingWakeOption(cfg *config.Config, dir string) string {
+// conflictingPagingFlag returns the first option on waking people that cfg, a configuration in
+// configDir, contradicts, or "". It leaves out the value, which may be a secret.
+func (c *Ceremony) conflictingPagingFlag(cfg *config.Config, configDir string) (flagName string) {
 	names, err := parsePagingServiceNames(strings.Join(c.Given.Wake, " "))
 	if len(c.Given.Wake) > 0 && (err != nil ||
 		!slices.EqualFunc(names, cfg.Pages, func(name string, p config.Page) bool { return name == p.Name })) {
 		return "--wake"
 	}
 	for _, pair := range c.Given.WakeSet {
-		key, value, ok := splitWakeSetting(pair)
+		key, value, ok := splitPagingSetting(pair)
 		if !ok {
 			return "--wake-set without KEY=VALUE"
 		}
-		if !hasWakeSetting(cfg, dir, key, value) {
+		if !hasPagingSetting(cfg, configDir, key, value) {
 			return "--wake-set " + strings.TrimSpace(pair[:strings.Index(pair, "=")])
 		}
 	}
 	return ""
 }
 
-// hasWakeSetting reports whether cfg, a configuration in dir, has this value of Answers.WakeSet.
-func hasWakeSetting(cfg *config.Config, dir, key, value string) bool {
+// hasPagingSetting reports whether cfg, a node's configuration in configDir, already has the paging
+// setting that --wake-set key=value asks for.
+func hasPagingSetting(cfg *config.Config, configDir, key, value string) bool {
 	owner, field, _ := strings.Cut(key, ".")
 	i := slices.IndexFunc(cfg.Officers, func(o config.Officer) bool { return strings.EqualFold(o.Name, owner) })
 	if i >= 0 && field == "language" {
@@ -244,8 +249,8 @@ func hasWakeSetting(cfg *config.Config, dir, key, value string) bool {
 	}
 	for _, p := range cfg.Pages {
 		sameAddress := func(stored string) bool {
-			address, err := p.Address(value)
-			return sameAnswer(value, stored) || err == nil && address == stored
+			address, err := p.NormalizeAddress(value)
+			return equalOrBothNone(value, stored) || err == nil && address == stored
 		}
 		if i >= 0 && p.Name == field {
 			return sameAddress(cfg.Officers[i].Addresses[field])
@@ -255,8 +260,8 @@ func hasWakeSetting(cfg *config.Config, dir, key, value string) bool {
 		}
 		if stored, ok := map[string]string{"password": p.Password, "secret": p.Secret, "ca": p.CA}[field]; ok {
 			given, errGiven := ceremony.ReadFile(strings.TrimPrefix(value, "file:"), maxCopied)
-			held, err := ceremony.ReadFile(strict.Path(dir, strings.TrimPrefix(stored, "file:")), maxCopied)
-			return sameAnswer(value, stored) || errGiven == nil && err == nil && bytes.Equal(given, held)
+			held, err := ceremony.ReadFile(strict.Path(configDir, strings.TrimPrefix(stored, "file:")), maxCopied)
+			return equalOrBothNone(value, stored) || errGiven == nil && err == nil && bytes.Equal(given, held)
 		}
 		stored, ok := map[string]string{"url": p.URL, "server": p.Server, "user": p.User, "from": p.From,
 			"to": strings.Join(p.To, ","), "maildir": cfg.Envelopes.Maildir}[field]
@@ -265,9 +270,9 @@ func hasWakeSetting(cfg *config.Config, dir, key, value string) bool {
 	return false
 }
 
-// optionsStillNeeded returns the options of this run that the next one must repeat, quoted for a
+// flagsToRepeat returns the options of this run that the next one must repeat, quoted for a
 // shell, each after a blank.
-func (c *Ceremony) optionsStillNeeded() string {
+func (c *Ceremony) flagsToRepeat() (shellArgs string) {
 	var b strings.Builder
 	add := func(flag string, values ...string) {
 		for _, v := range values {

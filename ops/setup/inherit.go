@@ -33,10 +33,10 @@ type nodeTemplate struct {
 
 type table = map[string]any
 
-// chooseNodeTemplate selects the configuration that a new node copies. Technicians add paging
+// chooseConfigToCopy selects the configuration that a new node copies. Technicians add paging
 // channels on the nodes' machines, so the copy in the party's folder is suggested only if it has
 // some.
-func (c *Ceremony) chooseNodeTemplate(r Replacement) (*nodeTemplate, error) {
+func (c *Ceremony) chooseConfigToCopy(r Replacement) (*nodeTemplate, error) {
 	names := []string{r.Node}
 	for _, n := range c.ourDirectory().Nodes {
 		names = append(names, n.Name)
@@ -91,7 +91,7 @@ func (c *Ceremony) readNodeTemplate(folderOrConfigPath string) (*nodeTemplate, e
 // inheritConfig writes the configuration of a new node from a template, and copies the files that
 // it names from the template's folder.
 func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPort) error {
-	own := c.nodeSettings(name, addr)
+	own := c.newNodeConfig(name, addr)
 	c.keepValidTemplateAddresses(m, &own, addr)
 	t := m.tree
 	t["party"], t["node"], t["data"], t["listen"] = own.Party, own.Node, own.Data, own.Listen
@@ -127,7 +127,7 @@ func (c *Ceremony) inheritConfig(m *nodeTemplate, name string, addr netip.AddrPo
 
 // keepValidTemplateAddresses keeps those of the template's addresses that are still valid on the
 // new machine.
-func (c *Ceremony) keepValidTemplateAddresses(m *nodeTemplate, own *nodeText, addr netip.AddrPort) {
+func (c *Ceremony) keepValidTemplateAddresses(m *nodeTemplate, own *nodeConfigTOML, addr netip.AddrPort) {
 	listed := c.ourDirectory().Node(m.cfg.Node)
 	if listed != nil && listed.Addr == addr.String() {
 		own.Listen, own.Metrics.Listen = m.cfg.Listen, cmp.Or(m.cfg.Metrics.Listen, own.Metrics.Listen)
@@ -158,9 +158,9 @@ func ensureSubtable(t table, key string) table {
 	return sub
 }
 
-// copyFiles copies the secrets, certificates and tables in the template's folder to dir, and points
-// the settings at the copies. Files elsewhere on the template's machine keep their paths.
-func (m *nodeTemplate) copyFiles(dir, node string) error {
+// copyFiles copies the secrets, certificates and tables in the template's folder to destDir, and
+// points the settings at the copies. Files elsewhere on the template's machine keep their paths.
+func (m *nodeTemplate) copyFiles(destDir, newNodeName string) error {
 	var errs []error
 	carry := func(t table, key, prefix string) {
 		value, _ := t[key].(string)
@@ -170,11 +170,11 @@ func (m *nodeTemplate) copyFiles(dir, node string) error {
 			// The systemd unit loads a credential from the configuration's folder.
 			file = credential
 		}
-		name, inside := m.relativeCopyablePath(file)
+		name, inside := m.relativePathIfShareable(file)
 		if !inside || !isFile && !isCredential {
 			return
 		}
-		err := copyTree(filepath.Join(filepath.Dir(m.file), name), filepath.Join(dir, name))
+		err := copyTree(filepath.Join(filepath.Dir(m.file), name), filepath.Join(destDir, name))
 		if err == nil || !isCredential {
 			t[key] = prefix + name
 		}
@@ -199,14 +199,14 @@ func (m *nodeTemplate) copyFiles(dir, node string) error {
 	}
 	// A service can write only below its own data directory.
 	if below, ok := strings.CutPrefix(m.cfg.Envelopes.Dir, path.Join(packaged.data, m.cfg.Node)+"/"); ok {
-		ensureSubtable(m.tree, "envelopes")["dir"] = path.Join(packaged.data, node, below)
+		ensureSubtable(m.tree, "envelopes")["dir"] = path.Join(packaged.data, newNodeName, below)
 	}
 	return errors.Join(errs...)
 }
 
-// relativeCopyablePath returns a file's path relative to the template's folder. ok is false if the
-// file is outside that folder, or is one that nodes must not share.
-func (m *nodeTemplate) relativeCopyablePath(file string) (name string, ok bool) {
+// relativePathIfShareable returns a file's path relative to the template's folder. ok is false if
+// the file is outside that folder, or is one that nodes must not share.
+func (m *nodeTemplate) relativePathIfShareable(file string) (name string, ok bool) {
 	name = strings.TrimPrefix(path.Clean(file), path.Join(packaged.folders, m.cfg.Node)+"/")
 	if dir, err := filepath.Abs(filepath.Dir(m.file)); err == nil {
 		name = strings.TrimPrefix(name, filepath.ToSlash(dir)+"/")
@@ -255,7 +255,8 @@ func instructionsForMissingFiles(dir string) (steps []Step, err error) {
 		}
 		if !path.IsAbs(file) {
 			if there, _ := exists(filepath.Join(dir, file)); there {
-				// On an error, list the file as missing.
+				// The file is already in the node's folder. If the check fails, the technician is
+				// asked below to provide it.
 				return
 			}
 			file = cfg.Node + "/" + file

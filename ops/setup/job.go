@@ -112,7 +112,7 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 	if err := os.Remove(c.pathInFolder(jobFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	return c.describeDirectoryChange()
+	return c.summarizeSignedDirectory()
 }
 
 // isJobEditSaved reports whether an earlier run of j has saved its edit.
@@ -172,8 +172,9 @@ func (c *Ceremony) checkRolesStaffed() error {
 		// a directory that locks the officers out is refused at signing
 		return nil
 	}
-	before := unstaffedTasks(c.docs.Preview(&c.ourDirectory().Directory, c.currentTime()))
-	gaps := slices.DeleteFunc(unstaffedTasks(preview), func(gap string) bool { return slices.Contains(before, gap) })
+	before := describeMissingRoles(c.docs.Preview(&c.ourDirectory().Directory, c.currentTime()))
+	gaps := slices.DeleteFunc(describeMissingRoles(preview),
+		func(gap string) bool { return slices.Contains(before, gap) })
 	if len(gaps) == 0 {
 		return nil
 	}
@@ -182,9 +183,10 @@ func (c *Ceremony) checkRolesStaffed() error {
 		"nothing was signed: afterwards %s", strings.Join(gaps, ", and "))
 }
 
-// unstaffedTasks returns the tasks that no officer can perform, without the findings' explanations.
-func unstaffedTasks(p ready.Preview) (gaps []string) {
-	for _, f := range p.Findings {
+// describeMissingRoles returns what no officer would have the role to do after a directory
+// change. Each item is the text of a readiness finding up to its colon.
+func describeMissingRoles(directoryChange ready.Preview) (gaps []string) {
+	for _, f := range directoryChange.Findings {
 		if f.Code == ready.NoOfficer && f.Severity == ready.Broken {
 			gap, _, _ := strings.Cut(f.Text, ": ")
 			gaps = append(gaps, gap)
@@ -193,9 +195,9 @@ func unstaffedTasks(p ready.Preview) (gaps []string) {
 	return gaps
 }
 
-// describeDirectoryChange describes the party's newest directory, with the instructions for
+// summarizeSignedDirectory describes the party's newest directory, with the instructions for
 // importing it into the group.
-func (c *Ceremony) describeDirectoryChange() (*Changed, error) {
+func (c *Ceremony) summarizeSignedDirectory() (*Changed, error) {
 	d := c.ourDirectory()
 	name, err := ceremony.DocumentName(d.Raw)
 	if err != nil {

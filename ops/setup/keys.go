@@ -238,7 +238,7 @@ func (c *Ceremony) makePartyFile(path string) error {
 		return err
 	}
 	if page.Post, err = c.askEnvelopeAddress(); err == nil && page.Post == "" {
-		page.Nodes, err = c.makeNodes()
+		page.Nodes, err = c.generateNodeKeys()
 	}
 	if err != nil {
 		return err
@@ -309,7 +309,7 @@ func roleNameFromPath(public string) string {
 
 // defaultOfficers returns the default staff: the fewest officers who can do everything, given that
 // an alert needs two.
-func (c *Ceremony) defaultOfficers() string {
+func (c *Ceremony) defaultOfficers() (namesAndRoles string) {
 	return fmt.Sprintf("%[1]s-O1=operator,liaison,technician %[1]s-R1=releaser,authority,auditor", c.party)
 }
 
@@ -381,9 +381,9 @@ func splitList(answer string) []string {
 	return strings.FieldsFunc(answer, func(r rune) bool { return unicode.IsSpace(r) || r == ',' || r == ';' })
 }
 
-// checkNodes refuses a list without the right number of addresses.
-func checkNodes(list string) error {
-	addrs := splitList(list)
+// checkNodeAddressList refuses a list without the right number of addresses.
+func checkNodeAddressList(addressList string) error {
+	addrs := splitList(addressList)
 	if !slices.Contains([]int{1, 3, 5}, len(addrs)) {
 		return fmt.Errorf("%d addresses: a group has 1, 3 or 5 nodes", len(addrs))
 	}
@@ -408,10 +408,10 @@ const defaultPort = 4870
 
 func (c *Ceremony) askNodeAddresses(question string) (string, error) {
 	return c.givenAnswerOrAsk(strings.Join(c.Given.Nodes, " "),
-		Question{Flag: "node", Usual: localNodeAddress(), Check: checkNodes, Text: question})
+		Question{Flag: "node", Usual: localNodeAddress(), Check: checkNodeAddressList, Text: question})
 }
 
-func (c *Ceremony) makeNodes() (list []string, err error) {
+func (c *Ceremony) generateNodeKeys() (publicKeyPaths []string, err error) {
 	given, err := c.askNodeAddresses(
 		"Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks")
 	if err != nil {
@@ -419,12 +419,12 @@ func (c *Ceremony) makeNodes() (list []string, err error) {
 	}
 	for i, addr := range splitList(given) {
 		name := fmt.Sprintf("%s-%d", c.party, i+1)
-		list = append(list, nodePublicKeyPath(name))
+		publicKeyPaths = append(publicKeyPaths, nodePublicKeyPath(name))
 		if err := c.makeNode(name, addr); err != nil {
 			return nil, err
 		}
 	}
-	return list, nil
+	return publicKeyPaths, nil
 }
 
 // makeNode makes the keys of a node, unless they exist.

@@ -33,7 +33,7 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		if len(lines) == 0 {
 			r.Next = fmt.Sprintf("Give the folder %s to %s. When they have run setup with it, fetch their public "+
 				"folders again, and go on with:\n\n    hotline setup %s --from FOLDER%s",
-				c.pathInFolder(PublicDir), missing, strict.Shell(c.Dir), c.optionsStillNeeded())
+				c.pathInFolder(PublicDir), missing, strict.Shell(c.Dir), c.flagsToRepeat())
 			return nil
 		}
 	}
@@ -94,8 +94,8 @@ func (c *Ceremony) testableParties() []hotline.Party {
 
 // firstExerciseCommands returns the command lines with which a new party's officers can send their
 // first EXERCISE statement.
-func firstExerciseCommands(home, to string, questions int) string {
-	answers := strings.TrimSuffix(strings.Repeat("yes,", questions), ",")
+func firstExerciseCommands(home, to string, assessmentQuestionCount int) string {
+	answers := strings.TrimSuffix(strings.Repeat("yes,", assessmentQuestionCount), ",")
 	return fmt.Sprintf(`Try a warning, as an EXERCISE. CASE is the id that the first command prints:
 
     export HOTLINE_HOME=%s

@@ -17,7 +17,7 @@ func (c *Ceremony) askEnvelopeAddress() (string, error) {
 	if len(c.Given.Nodes) > 0 && c.Given.Post == "" {
 		return "", nil
 	}
-	post, err := c.givenAnswerOrAsk(c.Given.Post, Question{Flag: "post", Usual: none, Check: checkEnvelopeAddress,
+	post, err := c.givenAnswerOrAsk(c.Given.Post, Question{Flag: "post", Usual: none, Check: rejectNodeAddress,
 		Text: "Address for envelopes, only if the party has officers and no nodes. A party with nodes has none"})
 	if strings.EqualFold(post, none) {
 		post = ""
@@ -25,10 +25,10 @@ func (c *Ceremony) askEnvelopeAddress() (string, error) {
 	return post, err
 }
 
-// checkEnvelopeAddress refuses a node's IP address as the address for envelopes. The next question
+// rejectNodeAddress refuses a node's IP address as the address for envelopes. The next question
 // asks for node addresses.
-func checkEnvelopeAddress(answer string) error {
-	if checkNodes(answer) == nil {
+func rejectNodeAddress(answer string) error {
+	if checkNodeAddressList(answer) == nil {
 		return fmt.Errorf("%s is the address of a node: a party with nodes answers %s here", answer, none)
 	}
 	return nil
@@ -43,7 +43,7 @@ func (c *Ceremony) ensureNetworksFile() error {
 	if there, err := exists(c.pathInFolder(NetworksFile)); err != nil {
 		return err
 	} else if there {
-		return c.checkGivenNetworks()
+		return c.checkNetworkFlags()
 	}
 	list, err := c.givenAnswerOrAsk(strings.Join(c.Given.Networks, " "),
 		Question{Flag: "network", Usual: none, Check: checkNetworks,

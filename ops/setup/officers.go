@@ -28,13 +28,14 @@ const (
 )
 
 // AddOfficer adds an officer, given as NAME=ROLE,ROLE[@SEAT], or sets the roles of one who is
-// listed. public is the public file of a key that the officer has made; without it, one is made.
-func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
-	given = strings.Join(strings.Fields(given), "")
-	name, duties, _ := strings.Cut(given, "=")
+// listed. publicKeyFile is the public file of a key that the officer has made; without it, one is
+// made.
+func (c *Ceremony) AddOfficer(nameAndRoles, publicKeyFile string) (*Changed, error) {
+	nameAndRoles = strings.Join(strings.Fields(nameAndRoles), "")
+	name, duties, _ := strings.Cut(nameAndRoles, "=")
 	name = strict.Party(name)
 	edit := func() error {
-		if err := c.checkOfficers(given); err != nil {
+		if err := c.checkOfficers(nameAndRoles); err != nil {
 			return officer.Wrong("", "%v", err)
 		}
 		roles, seat, err := ceremony.ParseDuties(duties)
@@ -43,14 +44,14 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 		}
 		o := c.findOfficer(name)
 		if o == nil {
-			if err := c.refuseKeyOverwrite(name, public); err != nil {
+			if err := c.refuseKeyOverwrite(name, publicKeyFile); err != nil {
 				return err
 			}
 			c.directoryFile.Officers = append(c.directoryFile.Officers, ceremony.PageOfficer{Roles: roles, Seat: seat})
-			return c.assignNewKey(&c.directoryFile.Officers[len(c.directoryFile.Officers)-1], name, public)
+			return c.assignNewKey(&c.directoryFile.Officers[len(c.directoryFile.Officers)-1], name, publicKeyFile)
 		}
-		if o.Roles, o.Seat = roles, seat; public != "" {
-			k, err := ceremony.LoadPublicKey(public, keys.PurposeOfficer)
+		if o.Roles, o.Seat = roles, seat; publicKeyFile != "" {
+			k, err := ceremony.LoadPublicKey(publicKeyFile, keys.PurposeOfficer)
 			if err != nil {
 				return err
 			}
@@ -59,14 +60,14 @@ func (c *Ceremony) AddOfficer(given, public string) (*Changed, error) {
 					"%s is listed already, with another key", name)
 			}
 		}
-		return c.rejectIfUnchanged()
+		return c.rejectUnchangedDirectory()
 	}
 	r, err := c.runDirectoryChange(job{name: "hotline officer add " + name + "=" + duties, edit: edit,
 		signed: c.installPendingOfficerKeys})
 	if err != nil {
 		return nil, err
 	}
-	r.Next = append(r.Next, c.homeHandoverInstructions(name)...)
+	r.Next = append(r.Next, c.officerFolderHandoverSteps(name)...)
 	if c.directoryFile.Post == "" && !c.cannotAnswerPages(name) {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +
 			" is paged only once it names them. An authority adds the name, and runs:",
@@ -100,7 +101,7 @@ func (c *Ceremony) RemoveOfficers(names []string) (*Changed, error) {
 		c.directoryFile.Officers = slices.DeleteFunc(c.directoryFile.Officers, func(o ceremony.PageOfficer) bool {
 			return slices.Contains(names, roleNameFromPath(o.Key))
 		})
-		return c.rejectIfUnchanged()
+		return c.rejectUnchangedDirectory()
 	}
 	r, err := c.runDirectoryChange(job{name: "hotline officer remove " + strings.Join(names, " "), edit: edit})
 	if err != nil {
@@ -137,7 +138,7 @@ func (c *Ceremony) RenewOfficers(given Renewal) (*Changed, error) {
 	}
 	for _, o := range c.directoryFile.Officers {
 		if name := roleNameFromPath(o.Key); given.includesOfficer(&o) {
-			r.Next = append(r.Next, c.homeHandoverInstructions(name)...)
+			r.Next = append(r.Next, c.officerFolderHandoverSteps(name)...)
 		}
 	}
 	return r, nil
@@ -147,10 +148,10 @@ func (r *Renewal) includesOfficer(o *ceremony.PageOfficer) bool {
 	return slices.Contains(r.Names, roleNameFromPath(o.Key)) || len(r.Names) == 0 && o.Revoked.IsZero()
 }
 
-func (c *Ceremony) renewOfficerKeys(given Renewal) error {
+func (c *Ceremony) renewOfficerKeys(request Renewal) error {
 	until := c.Now().Add(renewal).Truncate(time.Minute).UTC()
-	if given.Until != "" {
-		t, err := ceremony.ParseTime(given.Until)
+	if request.Until != "" {
+		t, err := ceremony.ParseTime(request.Until)
 		if err != nil {
 			return officer.Wrong("until", "%v", err)
 		}
@@ -159,7 +160,7 @@ func (c *Ceremony) renewOfficerKeys(given Renewal) error {
 				formatTime(c.currentTime()))
 		}
 	}
-	for _, name := range given.Names {
+	for _, name := range request.Names {
 		if c.findOfficer(name) == nil {
 			return c.unknownOfficerError(name)
 		}
@@ -168,17 +169,17 @@ func (c *Ceremony) renewOfficerKeys(given Renewal) error {
 		o := &c.directoryFile.Officers[i]
 		name := roleNameFromPath(o.Key)
 		switch was := c.ourDirectory().OfficerByName(name); {
-		case !given.includesOfficer(o):
-		case given.NewKey:
+		case !request.includesOfficer(o):
+		case request.NewKey:
 			o.From, o.Until, o.Revoked = time.Time{}, until, time.Time{}
-			if err := c.assignNewKey(o, name, given.Public); err != nil {
+			if err := c.assignNewKey(o, name, request.Public); err != nil {
 				return err
 			}
 		case !o.Revoked.IsZero():
 			return officer.Refuse(hotline.CodeRevoked, "add --new-key", "the key of %s is revoked", name)
 		case was != nil:
 			// The default never shortens a key, and a second run on the same day changes nothing.
-			if given.Until != "" || until.Sub(time.UnixMilli(int64(was.Until))) > 24*time.Hour {
+			if request.Until != "" || until.Sub(time.UnixMilli(int64(was.Until))) > 24*time.Hour {
 				o.Until = until
 			}
 			// An earlier release took the start date from this machine's clock, even if it was
@@ -188,7 +189,7 @@ func (c *Ceremony) renewOfficerKeys(given Renewal) error {
 			}
 		}
 	}
-	return c.rejectIfUnchanged()
+	return c.rejectUnchangedDirectory()
 }
 
 // normalizeRoleNames returns names as a directory writes them, sorted and without doubles.
@@ -218,11 +219,11 @@ func (c *Ceremony) unknownOfficerError(name string) error {
 		"%s has no officer %s", c.party, name)
 }
 
-// rejectIfUnchanged returns errNoChange if c.directoryFile lists the nodes and officers of the
-// signed directory.
-func (c *Ceremony) rejectIfUnchanged() error {
+// rejectUnchangedDirectory returns errNoChange if c.directoryFile lists the nodes and officers of
+// the signed directory.
+func (c *Ceremony) rejectUnchangedDirectory() error {
 	held := c.ourDirectory()
-	d, err := ceremony.DraftAfter(held, c.directoryFile, c.currentTime())
+	d, err := ceremony.DraftNextDirectory(held, c.directoryFile, c.currentTime())
 	if err != nil || !slices.Equal(describeNodesAndOfficers(d), describeNodesAndOfficers(&held.Directory)) {
 		return err
 	}
@@ -326,22 +327,22 @@ func (c *Ceremony) archiveKeyIfDifferent(keyPath string, newContent []byte) erro
 	return os.Rename(keyPath, filepath.Join(dir, filepath.Base(keyPath)))
 }
 
-// homeHandoverInstructions returns the instruction to hand an officer their home folder, if it is
+// officerFolderHandoverSteps returns the instruction to hand an officer their home folder, if it is
 // on this machine.
-func (c *Ceremony) homeHandoverInstructions(name string) []Step {
-	if c.away[name] {
+func (c *Ceremony) officerFolderHandoverSteps(officerName string) []Step {
+	if c.away[officerName] {
 		return nil
 	}
-	text := "After the import, give the folder " + c.pathInFolder(name) + " to that officer, and keep no copy."
-	if held, err := homeHasKey(c.pathInFolder(name)); err != nil || !held {
-		text += " The officer puts their own key into it as " + name + ceremony.KeyExt +
+	text := "After the import, give the folder " + c.pathInFolder(officerName) + " to that officer, and keep no copy."
+	if held, err := homeHasKey(c.pathInFolder(officerName)); err != nil || !held {
+		text += " The officer puts their own key into it as " + officerName + ceremony.KeyExt +
 			", or names its location in " + officer.SettingsFile + "."
 	}
 	verb := "status"
-	if c.hasOnlyReaderRole(name) {
+	if c.hasOnlyReaderRole(officerName) {
 		verb = "events"
 	}
-	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + name + " " + verb}}
+	return []Step{{Text: text + " The officer tries it:", Command: "hotline --home " + officerName + " " + verb}}
 }
 
 // cannotAnswerPages reports whether an officer in c.directoryFile has only the roles of a

@@ -42,8 +42,8 @@ func (c *Ceremony) planPaging() error {
 		return c.askEnvelopeDestinations()
 	}
 	tree, err := c.readPagingFile()
-	if err == nil && c.hasWakeOptions() {
-		err = c.checkWakeOptions(tree)
+	if err == nil && c.hasPagingFlags() {
+		err = c.checkPagingFlags(tree)
 	}
 	if err != nil {
 		return err
@@ -56,7 +56,7 @@ func (c *Ceremony) planPaging() error {
 		there, _ := exists(c.pathInFolder(roleNameFromPath(file), ConfigFile))
 		return there || c.away[roleNameFromPath(file)]
 	})
-	if settled && !c.hasWakeOptions() {
+	if settled && !c.hasPagingFlags() {
 		c.People.Tell("    as in the settings of the nodes; if they have no channel, --wake adds one")
 		return nil
 	}
@@ -67,9 +67,9 @@ func (c *Ceremony) planPaging() error {
 	return plan.save()
 }
 
-// saveWakeOptions saves the answers on waking people of a run that ends before their step.
-func (c *Ceremony) saveWakeOptions() error {
-	if !c.hasWakeOptions() {
+// savePagingFlags saves the answers on waking people of a run that ends before their step.
+func (c *Ceremony) savePagingFlags() error {
+	if !c.hasPagingFlags() {
 		return nil
 	}
 	if err := c.planPaging(); err != nil {
@@ -215,7 +215,7 @@ func parsePagingServiceNames(answer string) (list []string, err error) {
 
 func (p *pagingPlan) askAllQuestions() error {
 	for _, pair := range p.Given.WakeSet {
-		key, value, ok := splitWakeSetting(pair)
+		key, value, ok := splitPagingSetting(pair)
 		if !ok {
 			return errors.New("--wake-set: write KEY=VALUE, like ntfy.url=https://ntfy.example.org")
 		}
@@ -240,7 +240,7 @@ func (p *pagingPlan) askAllQuestions() error {
 	}
 	if len(names) == 0 {
 		p.People.Tell("    WARNING: only an open console wakes people. To add a channel, run setup again with --wake")
-	} else if err := p.askOfficers(channels); err != nil {
+	} else if err := p.promptOfficerPagingSettings(channels); err != nil {
 		return err
 	}
 	if len(p.given) > 0 {
@@ -252,11 +252,11 @@ func (p *pagingPlan) askAllQuestions() error {
 
 // askSetting returns the paging setting with this key, from Answers.WakeSet or from a prompt. An
 // optional setting that is left out is "".
-func (p *pagingPlan) askSetting(key, text, usual string, check func(string) error) (string, error) {
+func (p *pagingPlan) askSetting(key, prompt, defaultAnswer string, check func(string) error) (string, error) {
 	given := p.given[strings.ToLower(key)]
 	delete(p.given, strings.ToLower(key))
-	skipped := func(answer string) bool { return usual == none && strings.EqualFold(answer, none) }
-	answer, err := p.givenAnswerOrAsk(given, Question{Flag: "wake-set " + key, Text: text, Usual: usual,
+	skipped := func(answer string) bool { return defaultAnswer == none && strings.EqualFold(answer, none) }
+	answer, err := p.givenAnswerOrAsk(given, Question{Flag: "wake-set " + key, Text: prompt, Usual: defaultAnswer,
 		Check: func(answer string) error {
 			if skipped(answer) {
 				return nil
@@ -321,10 +321,10 @@ func (p *pagingPlan) applyChannelSetting(t table, channel *config.Page, key, ans
 		}
 		t["tls"] = chooseMailTLS(host, port)
 	case key == "to":
-		answer, err = channel.Address(answer)
+		answer, err = channel.NormalizeAddress(answer)
 		value = []string{answer}
 	case key == "from" && channel.Kind == "smtp":
-		value, err = channel.Address(answer)
+		value, err = channel.NormalizeAddress(answer)
 	case key == "password" || key == "secret" || key == "ca":
 		file := "page-" + channel.Name + "." + key
 		p.secrets[file], err = ceremony.ReadFile(strings.TrimPrefix(answer, "file:"), maxCopied)
@@ -368,7 +368,7 @@ func (p *pagingPlan) askMaildir() error {
 	return err
 }
 
-func (p *pagingPlan) askOfficers(channels []config.Page) (err error) {
+func (p *pagingPlan) promptOfficerPagingSettings(channels []config.Page) (err error) {
 	var officers []config.Officer
 	for _, x := range p.directoryFile.Officers {
 		if slices.Equal(x.Roles, []string{string(hotline.Reporter)}) {
@@ -386,7 +386,7 @@ func (p *pagingPlan) askOfficers(channels []config.Page) (err error) {
 			if _, err := p.askSetting(o.Name+"."+channel.Name,
 				o.Name+": Address on "+channel.Name+", "+addressFormatHint(channel.Name),
 				none, func(answer string) error {
-					address, err := channel.Address(answer)
+					address, err := channel.NormalizeAddress(answer)
 					if err == nil {
 						o.Addresses[channel.Name] = address
 					}
@@ -421,7 +421,8 @@ func (p *pagingPlan) validate(tree table) error {
 	return err
 }
 
-// parsePagingTables reads the tables as part of a node's configuration.
+// parsePagingTables validates TOML tables such as [[page]] and [[officer]] by parsing them inside a
+// minimal node configuration, which it returns.
 func (c *Ceremony) parsePagingTables(tree table) (*config.Config, error) {
 	whole := table{"party": c.party, "node": c.party + "-1", "documents": documentsDir, "keys": table{"dir": keysDir}}
 	maps.Copy(whole, tree)

@@ -46,7 +46,7 @@ func TestSetupConfiguresPagesAndMail(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		channels, err := page.OpenFor(cfg.Pages, cfg.Officers)
+		channels, err := page.OpenWithOfficers(cfg.Pages, cfg.Officers)
 		if err != nil {
 			t.Fatal(err)
 		}

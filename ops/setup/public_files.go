@@ -23,30 +23,30 @@ func (c *Ceremony) restorePublicFiles() error {
 		return nil
 	}
 	for i := range c.directoryFile.Nodes {
-		if err := c.restorePublicFile(&held.Directory, &c.directoryFile.Nodes[i]); err != nil {
+		if err := c.rebuildPublicKeyFile(&held.Directory, &c.directoryFile.Nodes[i]); err != nil {
 			return err
 		}
 	}
 	for i := range c.directoryFile.Officers {
-		if err := c.restorePublicFile(&held.Directory, &c.directoryFile.Officers[i].Key); err != nil {
+		if err := c.rebuildPublicKeyFile(&held.Directory, &c.directoryFile.Officers[i].Key); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// restorePublicFile rebuilds a missing public file from d and updates path to point to it.
-func (c *Ceremony) restorePublicFile(d *hotline.Directory, path *string) error {
-	there, err := exists(*path)
+// rebuildPublicKeyFile rebuilds a missing public file from d and sets *pathToUpdate to point to it.
+func (c *Ceremony) rebuildPublicKeyFile(d *hotline.Directory, pathToUpdate *string) error {
+	there, err := exists(*pathToUpdate)
 	if err != nil || there {
 		return err
 	}
-	k := ceremony.ListedIn(d, roleNameFromPath(*path))
+	k := ceremony.ListedIn(d, roleNameFromPath(*pathToUpdate))
 	if k == nil {
 		return nil
 	}
-	*path, c.away[k.Name] = c.pathInFolder(listedDir, k.Name+ceremony.PublicExt), true
-	return savePublicKey(k, *path, 0o755, ceremony.ReplaceDraft)
+	*pathToUpdate, c.away[k.Name] = c.pathInFolder(listedDir, k.Name+ceremony.PublicExt), true
+	return savePublicKey(k, *pathToUpdate, 0o755, ceremony.ReplaceDraft)
 }
 
 // isNodeAddedLater reports whether a node was added to a group that has nodes already.

@@ -16,15 +16,16 @@ import (
 	"example.org/hotline/ops/recovery"
 )
 
-// CloseLog signs the directory that closes a lost log and opens the next generation. file comes
-// from hotlined recover. absent must name each party that has not said which head it holds.
-func (c *Ceremony) CloseLog(file string, absent []hotline.Party) (*Changed, error) {
-	r, err := recovery.Read(file)
+// CloseLog signs the directory that closes a lost log and opens the next generation.
+// recoveryRecordFile comes from hotlined recover. absent must name each party that has not said
+// which head it holds.
+func (c *Ceremony) CloseLog(recoveryRecordFile string, absent []hotline.Party) (*Changed, error) {
+	r, err := recovery.Read(recoveryRecordFile)
 	if err != nil {
 		return nil, err
 	}
 	changed, err := c.runDirectoryChange(job{name: "hotline recover sign",
-		edit: func() error { return c.closeLog(r, absent) }})
+		edit: func() error { return c.closeLostGeneration(r, absent) }})
 	if err != nil {
 		return nil, err
 	}
@@ -34,7 +35,7 @@ func (c *Ceremony) CloseLog(file string, absent []hotline.Party) (*Changed, erro
 	return changed, nil
 }
 
-func (c *Ceremony) closeLog(r *recovery.Record, confirmed []hotline.Party) error {
+func (c *Ceremony) closeLostGeneration(r *recovery.Record, confirmedAbsent []hotline.Party) error {
 	last, err := c.largestVerifiedHead(r)
 	if err != nil {
 		return err
@@ -47,14 +48,14 @@ func (c *Ceremony) closeLog(r *recovery.Record, confirmed []hotline.Party) error
 		}
 	}
 	held := c.ourDirectory()
-	switch r.Next(&held.Directory) {
+	switch r.NextStage(&held.Directory) {
 	case recovery.Opened:
 		return errNoChange
 	case recovery.Resumed:
 		return officer.Refuse(hotline.CodeNotOwed, "run hotlined recover on the node again", "nothing is lost")
 	}
 	c.People.Tell("    %s: %v.", c.party, r)
-	if err := c.confirmAbsentParties(r.Absent, confirmed); err != nil {
+	if err := c.confirmAbsentParties(r.Absent, confirmedAbsent); err != nil {
 		return err
 	}
 	c.directoryFile.Generation, c.directoryFile.Closed = r.Generation+1, fmt.Sprintf("%d:%x", last.Size, last.Root)
@@ -74,7 +75,7 @@ func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, erro
 			"use the newest file of hotlined recover, and the newest folder of the party",
 			"the file is about generation %d, but directory %d has generation %d", r.Generation,
 			held.Number, held.Generation)
-	case r.Last() == nil:
+	case r.LargestHead() == nil:
 		return nil, officer.Refuse(hotline.CodeNeed, "run hotlined recover on the node again",
 			"no head of generation %d is proven, so there is none to close it at", r.Generation)
 	}
@@ -83,13 +84,13 @@ func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, erro
 		log = append(log, d.Log)
 	}
 	log = slices.Compact(log)
-	for _, h := range r.Proven() {
+	for _, h := range r.SignedHeads() {
 		if err := h.Verify(c.party, c.docs.Convention().ID, log); err != nil {
 			return nil, officer.Refuse(hotline.CodeBadSignature, "carry the file here again",
 				"the head of %d entries is not signed by the log key of %s: %v", h.Size, c.party, err)
 		}
 	}
-	return r.Last(), nil
+	return r.LargestHead(), nil
 }
 
 // confirmAbsentParties requires the user to name each party that has not answered, so that --yes

@@ -54,7 +54,7 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 	if err != nil {
 		return err
 	}
-	model, err := c.chooseNodeTemplate(r)
+	model, err := c.chooseConfigToCopy(r)
 	if err != nil {
 		return err
 	}

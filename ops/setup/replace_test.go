@@ -144,7 +144,7 @@ func TestSettingsNameTheToken(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := WriteTokenAddress(home, "XA-O1", address); err != nil {
+	if err := WritePKCS11URI(home, "XA-O1", address); err != nil {
 		t.Fatal(err)
 	}
 	run(t, a, Answers{}, false)

@@ -70,10 +70,11 @@ func (c *Ceremony) makeNextKeys() error {
 		// an incomplete set of keys, which no directory names
 		return err
 	}
-	return ceremony.NewGroup(c.directoryFile.Group, c.party, pass, c.Cost)
+	return ceremony.GenerateGroupKeys(c.directoryFile.Group, c.party, pass, c.Cost)
 }
 
-// currentKeysDir returns the folder with the group's keys that the next directory names.
+// currentKeysDir returns the folder that holds the group keys which party.toml names, and which the
+// next signed directory will therefore list.
 func (c *Ceremony) currentKeysDir() string {
 	if c.directoryFile != nil {
 		return c.directoryFile.Group
@@ -228,7 +229,7 @@ func (c *Ceremony) DeleteSealingKeyCopies(directoryNumber uint64) (*Changed, err
 			return nil, err
 		}
 	}
-	r, err := c.describeDirectoryChange()
+	r, err := c.summarizeSignedDirectory()
 	if err != nil {
 		return nil, err
 	}

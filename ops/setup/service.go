@@ -72,18 +72,18 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 
 // installNodeFolder copies a node's folder to the service's location, and rewrites the data and
 // passphrase paths in its configuration.
-func installNodeFolder(from, to, data string) error {
+func installNodeFolder(srcDir, destDir, dataDir string) error {
 	// Do not copy the files that a node left when it ran in this folder.
 	own := []string{folderData, logFile, pidFile}
-	return filepath.WalkDir(from, func(path string, e fs.DirEntry, err error) error {
+	return filepath.WalkDir(srcDir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
-		name, err := filepath.Rel(from, path)
+		name, err := filepath.Rel(srcDir, path)
 		if err != nil {
 			return err
 		}
-		target := filepath.Join(to, name)
+		target := filepath.Join(destDir, name)
 		if e.IsDir() {
 			if name == folderData {
 				return fs.SkipDir
@@ -98,8 +98,8 @@ func installNodeFolder(from, to, data string) error {
 			return err
 		}
 		if name == ConfigFile {
-			text = []byte(strings.NewReplacer("data = '"+folderData+"'", "data = '"+data+"'",
-				"dir = '"+folderEnvelopes+"'", "dir = '"+data+strings.TrimPrefix(folderEnvelopes, folderData)+"'",
+			text = []byte(strings.NewReplacer("data = '"+folderData+"'", "data = '"+dataDir+"'",
+				"dir = '"+folderEnvelopes+"'", "dir = '"+dataDir+strings.TrimPrefix(folderEnvelopes, folderData)+"'",
 				"passphrase = '"+folderPassphrase+"'",
 				"passphrase = 'credential:"+passphraseFile+"'").Replace(string(text)))
 		}

@@ -139,7 +139,7 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 	if there, err := exists(c.Dir); err == nil && !there {
 		c.People.Tell("%s", welcome)
 	}
-	if len(c.Given.Nodes) > 0 && !sameAnswer(c.Given.Post, "") {
+	if len(c.Given.Nodes) > 0 && !equalOrBothNone(c.Given.Post, "") {
 		return r, errors.New("--post is for a party without nodes: leave out --post or --node")
 	}
 	if c.Dir == "" {
@@ -163,7 +163,7 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		{"Convention", func() error {
 			err := c.agreeOnConvention()
 			if errors.As(err, new(waiting)) {
-				return cmp.Or(c.saveWakeOptions(), err)
+				return cmp.Or(c.savePagingFlags(), err)
 			}
 			return err
 		}},

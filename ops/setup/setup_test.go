@@ -241,16 +241,16 @@ func TestNextDirectoryFollowsThePageFile(t *testing.T) {
 func TestAnswersAreReadAsPeopleTypeThem(t *testing.T) {
 	c := Ceremony{party: "XA"}
 	for name, err := range map[string]error{
-		"nodes":    checkNodes("192.0.2.1, 192.0.2.2;192.0.2.3:4000"),
+		"nodes":    checkNodeAddressList("192.0.2.1, 192.0.2.2;192.0.2.3:4000"),
 		"networks": checkNetworks("198.51.100.0/24, 2001:DB8:a::/48"),
 		"officers": c.checkOfficers("xa-o1=operator, liaison XA-R1=Releaser,authority"),
-		"post":     checkEnvelopeAddress("duty@xa.example"),
+		"post":     rejectNodeAddress("duty@xa.example"),
 	} {
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if checkEnvelopeAddress("192.0.2.1:4870 192.0.2.2 192.0.2.3") == nil {
+	if rejectNodeAddress("192.0.2.1:4870 192.0.2.2 192.0.2.3") == nil {
 		t.Error("three nodes are taken for an address for envelopes")
 	}
 }

@@ -28,7 +28,7 @@ import (
 // machine. Other nodes are started by hand on their machines.
 func (c *Ceremony) startSingleNode(ctx context.Context, r *Result) error {
 	if !slices.ContainsFunc(c.docs.Parties(), func(p hotline.Party) bool { return p != c.party }) {
-		return c.waitForParties("The directory of another party is not here yet.")
+		return c.awaitingPartiesError("The directory of another party is not here yet.")
 	}
 	if err := c.printImportSteps(); err != nil || c.Given.NoStart {
 		return err

@@ -17,12 +17,12 @@ var suiteAdds = map[uint64]string{
 	hotline.Suite3: "requests with outcomes, coded advice, advisers, readers, questions to more than 24 parties",
 }
 
-// chooseSuite returns the suite for a new convention: the one requested, or else the newest that
-// all parties support. It prints the reason, and what an older suite lacks.
-func (c *Ceremony) chooseSuite(others []*ceremony.PublicKey) uint64 {
+// chooseProtocolSuite returns the suite for a new convention: the one requested, or else the newest
+// that all parties support. It prints the reason, and what an older suite lacks.
+func (c *Ceremony) chooseProtocolSuite(otherPartyRoots []*ceremony.PublicKey) uint64 {
 	common := uint64(hotline.MaxSuite)
 	var limits []string
-	for _, other := range others {
+	for _, other := range otherPartyRoots {
 		v, _, err := readBuildInfo(c.peerBuildInfoPath(other.Name))
 		switch {
 		case err != nil:

@@ -206,17 +206,17 @@ func (f *File) recordValueLines(p *unstable.Parser, table string, e *unstable.No
 	}
 	v := e.Value()
 	f.values[path] = value{line: line, key: key, kind: v.Kind, text: string(v.Data), raw: v.Raw}
-	f.recordNestedLines(p, path, v)
+	f.indexNestedKeyLines(p, path, v)
 }
 
-func (f *File) recordNestedLines(p *unstable.Parser, path string, v *unstable.Node) {
+func (f *File) indexNestedKeyLines(p *unstable.Parser, tomlKey string, v *unstable.Node) {
 	inside := v.Children()
 	for i := 0; inside.Next(); i++ {
 		switch v.Kind {
 		case unstable.InlineTable:
-			f.recordValueLines(p, path, inside.Node())
+			f.recordValueLines(p, tomlKey, inside.Node())
 		case unstable.Array:
-			f.recordNestedLines(p, fmt.Sprintf("%s[%d]", path, i), inside.Node())
+			f.indexNestedKeyLines(p, fmt.Sprintf("%s[%d]", tomlKey, i), inside.Node())
 		}
 	}
 }
@@ -250,7 +250,7 @@ func (f *File) Zoned(timeKeyPath string) (hasUTCOffset bool) {
 	return zoned
 }
 
-// Fault adds a fault at a path.
+// Fault records an error at the line of a TOML key, given as a path such as "officer[0].name".
 func (f *File) Fault(path, format string, args ...any) {
 	f.faults = append(f.faults, Fault{f.Line(path), fmt.Sprintf(format, args...)})
 }

@@ -71,29 +71,30 @@ var presets = map[string]Template{
 // Presets returns the names of the presets, sorted.
 func Presets() []string { return slices.Sorted(maps.Keys(presets)) }
 
-// New returns the template of a preset with the settings of own on top. With a preset, own.URL is
-// the server, to which the preset's path is appended. An empty preset starts from a plain POST.
-func New(preset string, own Template) (*Template, error) {
+// New returns the template of a preset with the settings of overrides on top. With a preset,
+// overrides.URL is the server, to which the preset's path is appended. An empty preset starts from
+// a plain POST.
+func New(preset string, overrides Template) (*Template, error) {
 	t, known := presets[preset]
 	switch {
 	case preset == "":
-		t.URL = own.URL
+		t.URL = overrides.URL
 	case !known:
 		return nil, fmt.Errorf("preset: %q is not known: write %s", preset, strings.Join(Presets(), ", "))
 	default:
 		fixed, _, _ := strings.Cut(t.URL, "{")
 		fixed, _, _ = strings.Cut(fixed, "?")
-		if strings.Contains(own.URL, "?") || fixed != "/" && strings.Contains(own.URL+"/", fixed) {
+		if strings.Contains(overrides.URL, "?") || fixed != "/" && strings.Contains(overrides.URL+"/", fixed) {
 			return nil, fmt.Errorf("url: the preset appends %s: write only the server, like https://%s.example.org",
 				fixed, preset)
 		}
-		t.URL = strings.TrimRight(own.URL, "/") + t.URL
+		t.URL = strings.TrimRight(overrides.URL, "/") + t.URL
 	}
-	t.Method = strings.ToUpper(cmp.Or(own.Method, t.Method, http.MethodPost))
-	t.Body, t.Expect = cmp.Or(own.Body, t.Body), cmp.Or(own.Expect, t.Expect)
+	t.Method = strings.ToUpper(cmp.Or(overrides.Method, t.Method, http.MethodPost))
+	t.Body, t.Expect = cmp.Or(overrides.Body, t.Body), cmp.Or(overrides.Expect, t.Expect)
 	headers := map[string]string{}
 	maps.Copy(headers, t.Headers)
-	for name, value := range own.Headers {
+	for name, value := range overrides.Headers {
 		headers[http.CanonicalHeaderKey(name)] = value
 	}
 	t.Headers = headers

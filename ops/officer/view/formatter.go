@@ -212,7 +212,7 @@ func (p *Formatter) untypedIndicatorsWarning(body hotline.Body) string {
 	if facts == nil {
 		return ""
 	}
-	list := indicators.WithUnrecognisedType(slices.Concat(facts.Indicators, facts.Networks))
+	list := indicators.FilterUnrecognised(slices.Concat(facts.Indicators, facts.Networks))
 	if len(list) == 0 {
 		return ""
 	}

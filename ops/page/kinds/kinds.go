@@ -30,9 +30,9 @@ func Names() (names []string) {
 
 // Settings returns the configuration keys that are specific to a kind, and the values that its key
 // tls allows. Both are nil for an unknown kind.
-func Settings(name string) (keys, tls []string) {
+func Settings(kind string) (configKeys, allowedTLSModes []string) {
 	for _, k := range table {
-		if k.name == name {
+		if k.name == kind {
 			return slices.Clone(k.keys), slices.Clone(k.tls)
 		}
 	}

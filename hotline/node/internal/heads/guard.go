@@ -73,7 +73,7 @@ type provenHead struct {
 // MaySign returns nil if this node may sign and write. While the log is replaying after a start,
 // the error has CodeBusy and the caller should retry.
 func (g *Guard) MaySign() error {
-	if g.Recovery.Unfinished() {
+	if g.Recovery.InProgress() {
 		return hotline.Refuse(hotline.CodeBehind, "%s", g.Recovery.DescribeProgress())
 	}
 	g.mu.Lock()
@@ -151,7 +151,7 @@ func (g *Guard) unansweredPeers() (list []hotline.Party) {
 // resumeSigningIfReady lets a restored node sign when each party of the convention has said which
 // head it holds, and this node's log extends all of them.
 func (g *Guard) resumeSigningIfReady() {
-	if g.Store.Complete() != nil || g.Recovery.Unfinished() {
+	if g.Store.Complete() != nil || g.Recovery.InProgress() {
 		return
 	}
 	g.mu.Lock()
@@ -206,7 +206,7 @@ func (g *Guard) CheckPreviousGenerationHeads() error {
 	defer g.mu.Unlock()
 	for _, p := range slices.Sorted(maps.Keys(g.newest)) {
 		h := g.newest[p]
-		if d != nil && !h.ConsistentWithClosing(&d.Directory) {
+		if d != nil && !h.SurvivesGenerationChange(&d.Directory) {
 			return fmt.Errorf("generation %d was closed at %d entries, but %s holds a signed head of %d and refuses generation %d",
 				h.Generation, d.Closed.Size, p, h.Size, d.Generation)
 		}

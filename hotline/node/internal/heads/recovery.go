@@ -37,7 +37,7 @@ func (g *Guard) CopyPeerHeadsTo(r *recovery.Record) {
 // authority has set it again.
 func (g *Guard) CheckLostLaddersReplaced() error {
 	r := g.Recovery
-	if r == nil || r.Unfinished() {
+	if r == nil || r.InProgress() {
 		return nil
 	}
 	var set []recovery.Ladder

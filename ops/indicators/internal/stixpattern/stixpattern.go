@@ -113,11 +113,11 @@ func (p *parser) nextToken() {
 	p.token, p.pos = rest[:n], p.start+n
 }
 
-// scanString reads the string whose opening quote is at offset open.
-func (p *parser) scanString(open int) {
+// scanString reads the string whose opening quote is at quoteOffset.
+func (p *parser) scanString(quoteOffset int) {
 	var b strings.Builder
-	mark := p.text[open]
-	for i := open + 1; i < len(p.text); i++ {
+	mark := p.text[quoteOffset]
+	for i := quoteOffset + 1; i < len(p.text); i++ {
 		switch c := p.text[i]; {
 		case c == mark:
 			p.kind, p.token, p.pos = quoted, b.String(), i+1
