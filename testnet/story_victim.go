@@ -147,7 +147,7 @@ func (s *demoScenario) stopAttack(ctx context.Context, p, asker *Party, inquiry 
 	if err != nil {
 		return err
 	}
-	r := indicators.Of(st, view.Described(body), "", "")
+	r := indicators.Of(st, view.IncidentFactsOf(body), "", "")
 	r.Traffic = hotline.TrafficOf(body)
 	r.Reporter = fmt.Sprintf("CERT %s <abuse@cert.%s.example>", p.Code, strings.ToLower(string(p.Code)))
 	report, err := indicators.Write(indicators.XARF, r)

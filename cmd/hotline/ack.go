@@ -73,12 +73,12 @@ func newAckCmd(a *app) *cobra.Command {
 // acknowledgeAll shows the waiting statements of a party, and acknowledges them if the officer
 // agrees.
 func (s *session) acknowledgeAll(ctx context.Context, from hotline.Party, note *hotline.Note) error {
-	r, err := s.Composer().Review(ctx, from, note)
+	r, err := s.Composer().PrepareBulkAck(ctx, from, note)
 	if err != nil {
 		return err
 	}
 	p := s.newPrinter(s.err)
-	p.WriteReview(s.Profile().Describe(*p.Formatter(), r))
+	p.WriteBulkAck(s.Profile().DescribeBulkAck(*p.Formatter(), r))
 	if err := s.promptForYes(p.Say("review-confirm") + " "); err != nil {
 		return err
 	}

@@ -50,7 +50,7 @@ const requestsWait = 10 * time.Second
 func (s *session) fetchInquiryProgress(st *hotline.Statement) *view.Requests {
 	ctx, cancel := context.WithTimeout(context.Background(), requestsWait)
 	defer cancel()
-	r, err := s.Reader().Requests(ctx, st)
+	r, err := s.Reader().InquiryRequestProgress(ctx, st)
 	if err != nil {
 		fmt.Fprintf(s.err, "hotline: the state of the requests is not shown: %s\n", officer.Explain(err).Text)
 		return nil

@@ -176,13 +176,13 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, subjectID strin
 		return err
 	}
 	h, p := m.Header(), s.newPrinter(s.err)
-	p.WriteCautions(m.Hit, m.Body)
-	writeWrappedText(p, m.Remarks(p.Book)...)
-	writeWrappedText(p, s.Reader().NoVoteWarning(ctx, p.Book, &h))
+	p.WritePreSigningCautions(m.Hit, m.Body)
+	writeWrappedText(p, m.ObservationCautions(p.Book)...)
+	writeWrappedText(p, s.Reader().NoVotingRightCaution(ctx, p.Book, &h))
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
 	}
-	if s.isInteractive() && officer.SingleSignerWarning(p.Book, &h)+
+	if s.isInteractive() && officer.SingleSignerCaution(p.Book, &h)+
 		s.Reader().UnassessedAddresseeWarning(ctx, p.Book, &h) != "" {
 		return s.confirmAndSendRisky(ctx, m)
 	}
@@ -198,7 +198,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, subjectID strin
 	if assumed {
 		fmt.Fprintln(s.err, "hotline: no --state was given, so the facts say ongoing: give --state")
 	}
-	writeWrappedText(p, s.Reader().AutomaticAlertWarning(ctx, p.Book, &h))
+	writeWrappedText(p, s.Reader().AlreadyAlertedCaution(ctx, p.Book, &h))
 	return nil
 }
 

@@ -58,7 +58,7 @@ func (s *session) writeStatementForReview(ctx context.Context, p *terminal.Sheet
 	hit *hotline.Hit) {
 	st := u.Whole()
 	fmt.Fprintln(p)
-	p.WritePrepared(s.Documents, st, u.AddReviewRows)
+	p.WriteUnsignedStatement(s.Documents, st, u.AddReviewRows)
 	p.WriteMeaning(&st.Header, u.Body, nil)
 	s.writeAudienceAndCautions(ctx, p, &st.Header, hit)
 }

@@ -15,7 +15,7 @@ var formats = []string{indicators.STIX, indicators.MISP, indicators.XARF}
 // writeInExportFormat prints an inquiry or a statement with facts in the format of another tool.
 func (s *session) writeInExportFormat(ctx context.Context, v *desk.ShowView, st *hotline.Statement, format string,
 	abuse abuseOptions) error {
-	report, err := s.Reader().Report(ctx, v, st)
+	report, err := s.Reader().IndicatorReport(ctx, v, st)
 	if err != nil {
 		return err
 	}

@@ -109,7 +109,7 @@ func (s *session) publishDocument(ctx context.Context, raw []byte, alreadyPublis
 		return s.StorePublishedDocument(raw)
 	}
 	r.Outcome = "published"
-	r.preview, err = s.Import(ctx, raw, allowLockOut)
+	r.preview, err = s.ImportDocument(ctx, raw, allowLockOut)
 	return err
 }
 

@@ -70,9 +70,9 @@ func (s *session) writeAudienceAndCautions(ctx context.Context, p *terminal.Shee
 	hit *hotline.Hit) {
 	r := s.Reader()
 	writeWrappedText(p, r.DescribeWhoCanRead(ctx, p.Book, h)...)
-	writeWrappedText(p, r.AutomaticAlertWarning(ctx, p.Book, h), r.WiderLabelWarning(ctx, p.Book, h, hit),
-		r.NoVoteWarning(ctx, p.Book, h), r.UnassessedAddresseeWarning(ctx, p.Book, h),
-		officer.SingleSignerWarning(p.Book, h))
+	writeWrappedText(p, r.AlreadyAlertedCaution(ctx, p.Book, h), r.LooserTLPCaution(ctx, p.Book, h, hit),
+		r.NoVotingRightCaution(ctx, p.Book, h), r.UnassessedAddresseeWarning(ctx, p.Book, h),
+		officer.SingleSignerCaution(p.Book, h))
 }
 
 // writeWrappedText prints each text that is not empty, within the width of the terminal.

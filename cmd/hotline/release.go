@@ -144,7 +144,7 @@ func (s *session) listDrafts(ctx context.Context) error {
 			d := &list[i]
 			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since,
 				s.Profile().Author(english, s.Party(), d.Next())))
-			writeWrappedText(p, s.Reader().AutomaticAlertWarning(ctx, p.Book, &d.Statement.Header))
+			writeWrappedText(p, s.Reader().AlreadyAlertedCaution(ctx, p.Book, &d.Statement.Header))
 		}
 		p.Line(p.Say("drafts", "count", strconv.Itoa(len(list))))
 		p.WriteNotice()

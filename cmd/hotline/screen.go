@@ -505,7 +505,7 @@ func (s *screen) renderFrame(width, height int) []string {
 func (s *screen) signingLines(width int) []string {
 	b := s.readerCodebook()
 	if s.review != nil {
-		signs := s.Profile().Describe(*s.newPrinter(io.Discard).Formatter(), s.review).Signs
+		signs := s.Profile().DescribeBulkAck(*s.newPrinter(io.Discard).Formatter(), s.review).Signs
 		return terminal.Wrap(signs+"\n\n"+b.Fixed("acknowledgement"), width)
 	}
 	h := &s.chosen.st.Header
@@ -570,8 +570,8 @@ func (s *screen) selectedStatementLines(p *terminal.Sheet, width int) []string {
 		quote(title)
 	}
 	if f := view.FactsOf(c.body); f != nil {
-		lines = append(lines, terminal.Wrap(p.Formatter().Sentence(c.st.Header.From, f), width)...)
-		for _, advice := range p.Formatter().Sentences("advice", f.Advice) {
+		lines = append(lines, terminal.Wrap(p.Formatter().IncidentSentence(c.st.Header.From, f), width)...)
+		for _, advice := range p.Formatter().TranslateCodes("advice", f.Advice) {
 			lines = append(lines, terminal.Wrap(advice, width)...)
 		}
 	}

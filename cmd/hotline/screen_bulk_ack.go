@@ -16,14 +16,14 @@ func (s *screen) openBulkAcknowledgement(ctx context.Context) {
 	if s.chosen == nil {
 		return
 	}
-	r, err := s.Composer().Review(ctx, s.chosen.duty.Peer, new(hotline.Note))
+	r, err := s.Composer().PrepareBulkAck(ctx, s.chosen.duty.Peer, new(hotline.Note))
 	if err != nil {
 		s.lastResult = officer.Explain(err).Error()
 		return
 	}
 	var out strings.Builder
 	p := s.newPrinter(&out)
-	p.WriteReview(s.Profile().Describe(*p.Formatter(), r))
+	p.WriteBulkAck(s.Profile().DescribeBulkAck(*p.Formatter(), r))
 	s.panel, s.review, s.from = panelPages, r, 0
 	s.pages = terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelWidth())
 }
@@ -75,12 +75,12 @@ func (s *screen) selectedMultiStatementRow() *desk.DutyRow {
 // else the first.
 func (s *screen) multiStatementRowLines(p *terminal.Sheet) []string {
 	if row := s.selectedMultiStatementRow(); row != nil {
-		return []string{p.Short(p.Formatter().Folded(row), 0)}
+		return []string{p.Short(p.Formatter().FormatFoldedDutyCount(row), 0)}
 	}
 	for _, row := range s.rows {
 		if d := &row.Duty; row.Count > 1 {
 			whose := p.Status(d.Status) + " " + p.Precedence(d.Precedence) + " " + p.Say("of", "party", string(d.Peer))
-			return []string{p.Short("+ "+whose+", "+p.Formatter().Folded(&row), 0)}
+			return []string{p.Short("+ "+whose+", "+p.Formatter().FormatFoldedDutyCount(&row), 0)}
 		}
 	}
 	return nil

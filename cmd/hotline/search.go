@@ -62,7 +62,7 @@ func (s *session) searchLog(ctx context.Context, text string, limit int) (*view.
 	var searcher officer.Searcher
 	began, explained := time.Now(), false
 	for done := false; !done; {
-		if done, err = searcher.ReadOlder(ctx, s.Session); err != nil {
+		if done, err = searcher.IndexOlderStatements(ctx, s.Session); err != nil {
 			return nil, err
 		}
 		if !done && !explained && time.Since(began) > searchPatience {
@@ -97,7 +97,7 @@ func (s *session) writeSearchResults(p *terminal.Sheet, found *view.Found) {
 	case shown < found.Total:
 		p.Line(p.Say("search-more", "shown", strconv.Itoa(shown), "total", total, "flag", "--limit "+total))
 	}
-	for _, gap := range p.Formatter().SearchGaps(found) {
+	for _, gap := range p.Formatter().DescribeSearchGaps(found) {
 		p.Line(gap)
 	}
 	p.WriteNotice()

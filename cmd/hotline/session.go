@@ -90,7 +90,7 @@ func (s *session) confirmDuplicateReport(ctx context.Context, h *hotline.Header,
 // material. At a terminal the officer must confirm.
 func (s *session) confirmWiderTLP(ctx context.Context, h *hotline.Header, hit *hotline.Hit) error {
 	p := s.newPrinter(s.err)
-	wider := s.Reader().WiderLabelWarning(ctx, p.Book, h, hit)
+	wider := s.Reader().LooserTLPCaution(ctx, p.Book, h, hit)
 	if wider != "" && s.isInteractive() {
 		return s.confirmSigning(ctx, p, h, hit)
 	}

@@ -29,7 +29,7 @@ func newTriageCmd(a *app) *cobra.Command {
 				return err
 			}
 			hits = officer.FilterHits(hits, match)
-			asked, drafts := s.Reader().DraftInquiriesAbout(ctx, hits), map[string]string{}
+			asked, drafts := s.Reader().FindDraftInquiries(ctx, hits), map[string]string{}
 			for key, d := range asked {
 				drafts[key] = d.Statement.ID.String()
 			}

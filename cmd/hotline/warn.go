@@ -92,7 +92,7 @@ func (s *session) planWarning(ctx context.Context, subjectID string,
 	case err != nil:
 		return nil, err
 	case s.json:
-		writeWrappedText(p, s.Reader().Cautions(ctx, p.Formatter(), w)...)
+		writeWrappedText(p, s.Reader().PreSigningCautions(ctx, p.Formatter(), w)...)
 	case len(w.Steps) > 0:
 		writeWrappedText(p, claims...)
 		s.writeWarningForReview(ctx, p, w)
@@ -201,13 +201,13 @@ func (s *session) promptAnswersToChange(p *terminal.Sheet, w *officer.Warning,
 func newChangeAnswersMenu(questions []officer.Question, topic codebook.Key) *officer.Question {
 	menu := &officer.Question{Label: "write.warn-change", Field: officer.Field{Many: true}}
 	for _, x := range questions {
-		if officer.WarningTopic(x.Name) == topic {
+		if officer.WarningFormSection(x.Name) == topic {
 			menu.Choices = append(menu.Choices, officer.Choice{Answer: x.Name, Text: x.Label})
 		}
 	}
 	for _, t := range officer.WarningTopics {
 		if topic == "" && slices.ContainsFunc(questions, func(x officer.Question) bool {
-			return officer.WarningTopic(x.Name) == t
+			return officer.WarningFormSection(x.Name) == t
 		}) {
 			menu.Choices = append(menu.Choices, officer.Choice{Answer: string(t), Text: t})
 		}
@@ -236,7 +236,7 @@ func (s *session) promptWarningSubject(ctx context.Context, p *terminal.Sheet) (
 // writeWarningForReview prints a planned warning for review: each statement, then the consequences
 // of signing.
 func (s *session) writeWarningForReview(ctx context.Context, p *terminal.Sheet, w *officer.Warning) {
-	for _, part := range w.Review(p.Formatter()) {
+	for _, part := range w.TextsToReview(p.Formatter()) {
 		fmt.Fprintln(p)
 		p.Line(p.Signed(part.Header.Status), p.Precedence(part.Header.Precedence), part.Title)
 		p.WriteRows(part.Rows...)
@@ -249,10 +249,10 @@ func (s *session) writeWarningForReview(ctx context.Context, p *terminal.Sheet, 
 		}
 		fmt.Fprintf(p, "  %s %s\n", mark, strings.Join(lines, "\n    "))
 	}
-	for _, text := range w.Consequences(p.Formatter()) {
+	for _, text := range w.EffectsOfSigning(p.Formatter()) {
 		item("-", text)
 	}
-	for _, text := range s.Reader().Cautions(ctx, p.Formatter(), w) {
+	for _, text := range s.Reader().PreSigningCautions(ctx, p.Formatter(), w) {
 		item("!", text)
 	}
 	p.WriteNotice()

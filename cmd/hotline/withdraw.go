@@ -32,7 +32,7 @@ func newWithdrawCmd(a *app) *cobra.Command {
 			overtaken := ""
 			for i := range drafts {
 				if st := drafts[i].Statement; st.ID == id {
-					overtaken = s.Reader().AutomaticAlertWarning(ctx, p.Book, &st.Header)
+					overtaken = s.Reader().AlreadyAlertedCaution(ctx, p.Book, &st.Header)
 				}
 			}
 			if overtaken == "" {

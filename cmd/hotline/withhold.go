@@ -28,6 +28,6 @@ func (w *withholdFlags) parse(hasDiscloseFlag bool) (err error) {
 	case w.partNames != nil && !hasDiscloseFlag, w.despite && w.partNames == nil:
 		return newUsageError("--withhold needs --disclose FILE, and --despite-addresses needs --withhold")
 	}
-	w.parts, err = officer.ParseWithheld(w.partNames)
+	w.parts, err = officer.ParsePartsToWithhold(w.partNames)
 	return err
 }

@@ -78,7 +78,7 @@ func (c *Client) refreshDocuments(ctx context.Context, maxAge time.Duration) (*o
 	return next, nil
 }
 
-func (c *Client) reportWarning(err error) {
+func (c *Client) reportNonFatalError(err error) {
 	if warn := c.currentSession().Warn; warn != nil {
 		warn(err)
 	}

@@ -49,7 +49,7 @@ func (c *Client) iterateEvents(ctx context.Context, after string, follow bool) i
 			if slices.ContainsFunc(v.Events, func(e Event) bool { return e.Type == desk.EventPublished }) {
 				// Fetch the new documents, because a new directory may list other nodes.
 				if _, err := c.refreshDocuments(ctx, 0); err != nil && ctx.Err() == nil {
-					c.reportWarning(fmt.Errorf("cannot fetch new documents: %w", err))
+					c.reportNonFatalError(fmt.Errorf("cannot fetch new documents: %w", err))
 				}
 			}
 			for _, e := range v.Events {
@@ -74,7 +74,7 @@ func (c *Client) fetchEventsWithRetry(ctx context.Context, r *desk.EventsRequest
 		v, err := c.currentSession().Connection().Events(ctx, r)
 		switch {
 		case err == nil && warned:
-			c.reportWarning(fmt.Errorf("the group answers again, after %d attempts", attempt))
+			c.reportNonFatalError(fmt.Errorf("the group answers again, after %d attempts", attempt))
 			return v, nil
 		case err == nil || ctx.Err() != nil:
 			return v, err
@@ -82,7 +82,7 @@ func (c *Client) fetchEventsWithRetry(ctx context.Context, r *desk.EventsRequest
 		case !r.Wait || !isTemporary(officer.Explain(err)):
 			return nil, err
 		case !warned:
-			c.reportWarning(fmt.Errorf("no events for now, still trying: %s", officer.Explain(err).Text))
+			c.reportNonFatalError(fmt.Errorf("no events for now, still trying: %s", officer.Explain(err).Text))
 			warned = true
 		}
 		sleep.For(ctx, hotline.DeskRetry)

@@ -67,7 +67,7 @@ func (c *Client) submitDetection(ctx context.Context, d *Detection) (*view.Sent,
 	if err != nil {
 		return nil, err
 	}
-	return s.Signer().DetectOnce(ctx, m, d.Key)
+	return s.Signer().SubmitDetectionOnce(ctx, m, d.Key)
 }
 
 // Receipt is the group's signed confirmation that it has queued some hits for triage. Keys has one
@@ -110,7 +110,7 @@ func submitHitBatch(ctx context.Context, s *officer.Session, hits []hotline.Hit)
 	r, err := s.Client.Do(ctx, &desk.Request{Hits: &desk.HitsRequest{Hits: hits}})
 	if r != nil && r.Hits != nil && r.Hits.Taken > 0 {
 		var bad error
-		if receipt, bad = verifyReceipt(s, hits[:min(uint64(len(hits)), r.Hits.Taken)], r.Hits.Receipt); bad != nil {
+		if receipt, bad = verifyHitReceipt(s, hits[:min(uint64(len(hits)), r.Hits.Taken)], r.Hits.Receipt); bad != nil {
 			return nil, errors.Join(err, bad)
 		}
 	}
@@ -120,9 +120,9 @@ func submitHitBatch(ctx context.Context, s *officer.Session, hits []hotline.Hit)
 	return receipt, err
 }
 
-// verifyReceipt checks that the group has signed for exactly these hits.
-func verifyReceipt(s *officer.Session, hits []hotline.Hit, raw []byte) (*Receipt, error) {
-	r, err := hotline.OpenHitReceipt(raw, s.Directory().Service)
+// verifyHitReceipt checks that the group has signed for exactly these hits.
+func verifyHitReceipt(s *officer.Session, hits []hotline.Hit, signedReceipt []byte) (*Receipt, error) {
+	r, err := hotline.OpenHitReceipt(signedReceipt, s.Directory().Service)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", desk.ErrAnswer, err)
 	}
@@ -130,5 +130,5 @@ func verifyReceipt(s *officer.Session, hits []hotline.Hit, raw []byte) (*Receipt
 		r.Digest != hotline.HitsDigest(hits) || len(r.Keys) != len(hits) {
 		return nil, fmt.Errorf("%w: the receipt is for other hits", desk.ErrAnswer)
 	}
-	return &Receipt{*r, raw}, nil
+	return &Receipt{*r, signedReceipt}, nil
 }

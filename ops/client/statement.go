@@ -68,7 +68,7 @@ func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, erro
 	if err := s.Reader().MarkRetracted(ctx, &v.Item); err != nil {
 		return nil, err
 	}
-	read := &Statement{Statement: st, Body: body, Text: view.TextOf(body), Facts: view.Described(body),
+	read := &Statement{Statement: st, Body: body, Text: view.TextOf(body), Facts: view.IncidentFactsOf(body),
 		Observations: view.TrafficOf(body), documents: s.Documents}
 	if r := v.Item.Retracted; r != nil {
 		read.Retracted = time.UnixMilli(int64(r.Issued))
@@ -86,9 +86,10 @@ func (s *Statement) Export(format string) ([]byte, error) {
 	return data, nil
 }
 
-// Report returns what Export writes, for programs that adjust it first.
+// Report returns the statement's indicators and incident description as [Statement.Export] would
+// encode them, for programs that adjust them first.
 func (s *Statement) Report() *indicators.Report {
-	r := officer.ReportOf(s.Statement, s.Body)
+	r := officer.IndicatorReportOf(s.Statement, s.Body)
 	r.Retracted = s.Retracted
 	return r
 }

@@ -101,8 +101,8 @@ func (r *request) newAlarmCard(i *conventionDesk, t task) alarmCard {
 	if t.Header.Kind == hotline.KindRetract {
 		c.Reason = r.Word(codebook.Reasons, string(t.Header.Reason))
 	}
-	if f := view.Described(t.Body); f != nil {
-		c.Advice, c.Taken = r.formatter().Sentences("advice", f.Advice), r.formatter().Sentences("taken", f.Taken)
+	if f := view.IncidentFactsOf(t.Body); f != nil {
+		c.Advice, c.Taken = r.formatter().TranslateCodes("advice", f.Advice), r.formatter().TranslateCodes("taken", f.Taken)
 		all := indicatorTexts(slices.Concat(f.Networks, f.Indicators), f.Typed)
 		c.Addresses, c.MoreAddresses = all[:min(len(all), maxAddresses)], max(0, len(all)-maxAddresses)
 	}
@@ -122,7 +122,7 @@ func (r *request) newAlarmCard(i *conventionDesk, t task) alarmCard {
 // FLASH of an exercise.
 func (c alarmCard) Tone() string {
 	switch {
-	case c.AlarmIntensity() == view.RingFlash:
+	case c.AlarmSound() == view.RingFlash:
 		return "danger"
 	case c.Precedence <= hotline.Immediate:
 		return "next"

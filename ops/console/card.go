@@ -35,7 +35,7 @@ func newStatementCard(id hotline.ID, h *hotline.Header, body hotline.Body, b *vi
 	l := &statementCard{Header: h, ID: id, Facts: view.FactsOf(body), Words: strings.TrimSpace(view.TextOf(body)),
 		Language: view.LanguageOf(body), Title: view.TitleOf(body)}
 	if f := l.Facts; f != nil {
-		l.Advice = b.Sentences("advice", f.Advice)
+		l.Advice = b.TranslateCodes("advice", f.Advice)
 	}
 	for _, row := range b.Rows {
 		if row.Name == "" {

@@ -118,7 +118,7 @@ func caseView(r *request, i *conventionDesk) (*response, error) {
 	p.addUnsentWarning(r, i)
 	for _, q := range c.Questions {
 		p.Counts = append(p.Counts,
-			questionCount{q.ID, q.Asks.Text, newLocalTimeFields(r.Book).AddResult(q.Count, r.now()).Rows})
+			questionCount{q.ID, q.Asks.Text, newLocalTimeFields(r.Book).AddVoteResult(q.Count, r.now()).Rows})
 	}
 	if p.Report, err = r.newReportForm(i, c); err != nil {
 		return nil, err
@@ -218,7 +218,7 @@ func (r *request) owedStatementName(d *desk.DutyView) string {
 	} else if d.Class == hotline.DutyDeliver {
 		name = r.Label("receipt")
 	}
-	return codebook.Sentence(name) + r.formatter().SeatSuffix(d.Seat)
+	return codebook.Sentence(name) + r.formatter().DutySeatSuffix(d.Seat)
 }
 
 // groupDutiesByKind groups the duties of our side or the other side that the same kind of
@@ -293,7 +293,7 @@ func newTruncatedList(values []string) truncatedList {
 }
 
 func (r *request) newObservationSummary(i *conventionDesk, e *view.Entry) *observationSummary {
-	facts, traffic := cmp.Or(view.Described(e.Body), new(hotline.Facts)), view.TrafficOf(e.Body)
+	facts, traffic := cmp.Or(view.IncidentFactsOf(e.Body), new(hotline.Facts)), view.TrafficOf(e.Body)
 	signs := slices.Concat(facts.Networks, indicatorTexts(facts.Indicators, facts.Typed))
 	s := &observationSummary{Entry: e, Omitted: traffic.Omitted, Ticket: facts.Ticket,
 		Indicators: newTruncatedList(signs)}
@@ -323,7 +323,7 @@ func (r *request) newObservationSummary(i *conventionDesk, e *view.Entry) *obser
 		formats = append(formats, "csv")
 	}
 	if !e.Retracted && len(traffic.Rows) > 0 {
-		if _, err := i.encodeXARF(officer.ReportOf(e.Statement, e.Body)); err != nil {
+		if _, err := i.encodeXARF(officer.IndicatorReportOf(e.Statement, e.Body)); err != nil {
 			if s.NoXARF = officer.Explain(err); s.NoXARF.Code == string(officer.CodeFile) {
 				s.Setting = `Set reporter = "TEAM <MAIL ADDRESS>" in ` + officer.SettingsFile + ", then restart the console."
 			}

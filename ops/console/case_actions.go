@@ -39,7 +39,7 @@ func (r *request) newReceivedWarning(c *view.Case) *receivedWarning {
 		case hotline.KindFinal:
 			return nil
 		case hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindSupplement, hotline.KindProgress:
-			return &receivedWarning{r.formatter().Sentences("advice", facts.Advice)}
+			return &receivedWarning{r.formatter().TranslateCodes("advice", facts.Advice)}
 		}
 	}
 	return nil
@@ -144,7 +144,7 @@ func (p *casePage) nextStepForAction(r *request, i *conventionDesk, a view.CaseA
 		}
 		x.Button = link{Path: "/acknowledge/" + i.Name + "/" + a.About.String(), Label: r.translate("acknowledge")}
 		x.Who = r.translate("step-role", "role",
-			r.Word(codebook.Roles, string(hotline.Liaison))+words.SeatSuffix(a.Duty.Seat))
+			r.Word(codebook.Roles, string(hotline.Liaison))+words.DutySeatSuffix(a.Duty.Seat))
 	case "release":
 		d := &p.Drafts[slices.IndexFunc(p.Drafts, func(d view.Draft) bool { return d.Statement.ID == a.About })]
 		x.Text = words.Headline(&d.Whole().Header, nil, i.Party())

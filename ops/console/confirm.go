@@ -167,7 +167,7 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	switch {
 	case s.review != nil:
 		v.Name, v.Title = "review", r.translate("review")
-		v.Data = &reviewPage{s.in.Profile().Describe(*r.formatter(), s.review), button}
+		v.Data = &reviewPage{s.in.Profile().DescribeBulkAck(*r.formatter(), s.review), button}
 	case s.warning != nil:
 		v.Name, v.Title = "warn-review", r.translateFormText("warn-review")
 		v.Data = r.newWarningReview(s, button)
@@ -196,8 +196,8 @@ func (r *request) newConfirmationPage(s *confirmation, button signButton) *confi
 		signButton: button, Says: s.Says, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
 		InCase:  r.linkToCase(s.in, h, s.in.readCaseSubject(ctx, h)),
 		Readers: r.capitalizeAndShortenTimes(reader.DescribeWhoCanRead(ctx, r.Book, h)),
-		Cautions: r.capitalizeAndShortenTimes(append(l.Remarks, reader.AutomaticAlertWarning(ctx, r.Book, h),
-			reader.WiderLabelWarning(ctx, r.Book, h, s.hit), reader.NoVoteWarning(ctx, r.Book, h))),
+		Cautions: r.capitalizeAndShortenTimes(append(l.Remarks, reader.AlreadyAlertedCaution(ctx, r.Book, h),
+			reader.LooserTLPCaution(ctx, r.Book, h, s.hit), reader.NoVotingRightCaution(ctx, r.Book, h))),
 	}
 	if d.Draft = s.draft; d.Draft != nil {
 		d.Misdirected = r.describeMisdirectedDraft(s.in, d.Draft)

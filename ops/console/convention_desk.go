@@ -298,7 +298,7 @@ func (i *conventionDesk) fetchSlowDetails(ctx context.Context, p *snapshot) slow
 			b.Failed = append(b.Failed, err)
 		}
 		b.Hits = selectTopHits(hits)
-		b.Asked = i.Reader().DraftInquiriesAbout(ctx, b.Hits)
+		b.Asked = i.Reader().FindDraftInquiries(ctx, b.Hits)
 	}
 	if !i.counted.Swap(true) {
 		var err error

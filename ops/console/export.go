@@ -28,7 +28,7 @@ func downloadExport(r *request, i *conventionDesk) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	report, err := i.Reader().Report(r.Context(), v, st)
+	report, err := i.Reader().IndicatorReport(r.Context(), v, st)
 	if err != nil {
 		return nil, err
 	}

@@ -200,8 +200,8 @@ func (c *Console) currentRingState(b *codebook.Book) (a ringState) {
 	}
 	alarms := c.alarms()
 	for _, x := range alarms {
-		a.Intrudes = a.Intrudes || x.Action != 0 || x.AlarmIntensity() == view.RingFlash
-		if x.Action != 0 || x.AlarmIntensity() != view.RingChime {
+		a.Intrudes = a.Intrudes || x.Action != 0 || x.AlarmSound() == view.RingFlash
+		if x.Action != 0 || x.AlarmSound() != view.RingChime {
 			a.Waiting += x.Count
 		}
 	}
@@ -212,8 +212,8 @@ func (c *Console) currentRingState(b *codebook.Book) (a ringState) {
 	for _, x := range alarms {
 		// Ring for the loudest alarm, not the first: an actual ROUTINE report sorts before an
 		// exercise's FLASH, and must not mute it.
-		if a.Ring == "" || bellPauses[x.AlarmIntensity()] < bellPauses[a.Ring] {
-			a.Ring, a.Reason = x.AlarmIntensity(), x.summarySentence(b)
+		if a.Ring == "" || bellPauses[x.AlarmSound()] < bellPauses[a.Ring] {
+			a.Ring, a.Reason = x.AlarmSound(), x.summarySentence(b)
 		}
 	}
 	return a

@@ -80,7 +80,7 @@ func nowView(r *request) (*response, error) {
 	slices.SortStableFunc(n.Later, byDeadline)
 	var rows []task
 	for _, a := range r.console.alarms() {
-		if t := r.newTask(a.in, a.Task); len(n.Cards) < maxAlarmCards && a.AlarmIntensity() != view.RingChime {
+		if t := r.newTask(a.in, a.Task); len(n.Cards) < maxAlarmCards && a.AlarmSound() != view.RingChime {
 			if len(n.Cards) == 0 {
 				n.Next = r.markSelfInRungs(a.nextRungs(), a.in.Self.Name)
 			}

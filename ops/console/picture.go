@@ -81,7 +81,7 @@ func pictureRows(p *view.Formatter, list []view.PartyPicture) (rows []pictureRow
 			row.Lines = []string{p.Say("seen-unread", "why", x.Unreadable)}
 		}
 		if x.Picture != nil {
-			row.Lines, row.Sum = p.SeenLines(x.Picture.Seen), x.Picture.Sum()
+			row.Lines, row.Sum = p.FormatEventCounts(x.Picture.Seen), x.Picture.Sum()
 			all = append(all, x.Picture.Seen...)
 		}
 		longest = max(longest, row.Sum)
@@ -94,7 +94,7 @@ func pictureRows(p *view.Formatter, list []view.PartyPicture) (rows []pictureRow
 		rows[i].Width = (rows[i].Sum*100 + longest - 1) / longest
 	}
 	sum := hotline.PictureOf(0, all)
-	lines := p.SeenLines(sum.Seen)
+	lines := p.FormatEventCounts(sum.Seen)
 	// Drop the closing remark that all other counts are small: it holds for each party, but not for
 	// their sum.
 	return append(rows, pictureRow{Lines: lines[:len(lines)-1], Sum: sum.Sum()})

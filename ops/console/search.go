@@ -75,7 +75,7 @@ func (page *searchPage) addMatches(r *request, i *conventionDesk, queryText stri
 	}
 	done := false
 	for began := time.Now(); !done && time.Since(began) < searchWait; {
-		if done, err = i.searcher.ReadOlder(r.Context(), i.Session); err != nil {
+		if done, err = i.searcher.IndexOlderStatements(r.Context(), i.Session); err != nil {
 			return 0, err
 		}
 	}
@@ -93,7 +93,7 @@ func (page *searchPage) addMatches(r *request, i *conventionDesk, queryText stri
 		page.Matches = append(page.Matches, searchMatch{m, i.Name, p.MatchHeading(&m), p.PartyNames(others)})
 	}
 	page.Total += found.Total
-	page.Gaps = append(page.Gaps, p.SearchGaps(found)...)
+	page.Gaps = append(page.Gaps, p.DescribeSearchGaps(found)...)
 	return found.Total, nil
 }
 
@@ -108,7 +108,7 @@ func (i *conventionDesk) indexBodiesLoop(ctx context.Context) {
 		}
 		for shown := time.Now(); sleep.For(ctx, readPause); {
 			// The error can be dropped: the officer's next search meets it too, and shows it.
-			if done, err := i.searcher.ReadOlder(ctx, i.current.Load().Session); done || err != nil {
+			if done, err := i.searcher.IndexOlderStatements(ctx, i.current.Load().Session); done || err != nil {
 				break
 			}
 			if time.Since(shown) > searchProgress {

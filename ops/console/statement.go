@@ -74,11 +74,11 @@ type arrival struct {
 
 // fileProgress returns the state of the file that a body names, or nil.
 func (r *request) fileProgress(i *conventionDesk, body hotline.Body) *arrival {
-	f := i.Reader().AttachmentProgress(r.Context(), body)
+	f := i.Reader().AttachmentDownloadProgress(r.Context(), body)
 	if f == nil {
 		return nil
 	}
-	return &arrival{f.Whole, r.formatter().Part(f)}
+	return &arrival{f.Whole, r.formatter().FormatDownloadProgress(f)}
 }
 
 // statementView shows a statement and its progress. The URL stays the same from draft to
@@ -105,11 +105,11 @@ func statementView(r *request, i *conventionDesk) (*response, error) {
 		}
 		f.Open = r.now() < count.Closes && i.Profile().MaySign(officer.FormOf(hotline.KindPosition))
 	}
-	fields := newLocalTimeFields(r.Book).AddEntry(i.Documents, v, st, body).AddDisclaimers(&st.Header, body, v)
+	fields := newLocalTimeFields(r.Book).AddLoggedStatement(i.Documents, v, st, body).AddDisclaimers(&st.Header, body, v)
 	if count != nil {
-		fields.AddCount(count, r.now())
+		fields.AddResultAndVotes(count, r.now())
 	}
-	if requests, err := i.Reader().Requests(r.Context(), st); err != nil {
+	if requests, err := i.Reader().InquiryRequestProgress(r.Context(), st); err != nil {
 		return nil, err
 	} else if fields.AddRequests(requests); requests != nil && requests.Next != nil {
 		if form := officer.FormOf(requests.Next.Form); form != nil && i.Profile().MaySign(form) {
@@ -139,7 +139,7 @@ func draftView(r *request, i *conventionDesk, id string, missing error) (*respon
 	f := &statementPage{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
 		Mine:   d.Next() == i.Self.Key.ID(),
 		Author: slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID())}
-	f.File, f.Overtaken = r.fileProgress(i, d.Body), i.Reader().AutomaticAlertWarning(r.Context(), r.Book,
+	f.File, f.Overtaken = r.fileProgress(i, d.Body), i.Reader().AlreadyAlertedCaution(r.Context(), r.Book,
 		&d.Statement.Header)
 	f.Letter = newStatementCard(d.Statement.ID, &d.Statement.Header, d.Body,
 		newLocalTimeFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddDisclaimers(&d.Statement.Header,

@@ -38,7 +38,7 @@ func (r *request) newStatementLayout(b *codebook.Book, h *hotline.Header, body h
 	x := &statementLayout{Header: h, Headline: format.Headline(h, body, reader), Title: view.TitleOf(body),
 		Words: strings.TrimSpace(view.TextOf(body)), Language: view.LanguageOf(body)}
 	if f := view.FactsOf(body); f != nil {
-		x.Advice = format.Sentences("advice", f.Advice)
+		x.Advice = format.TranslateCodes("advice", f.Advice)
 	}
 	// A statement that is split by victim has rows for each part, and body is only the first part.
 	split := len(slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool { return row.Label != "from" })) > 1

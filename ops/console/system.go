@@ -74,7 +74,7 @@ func (p *snapshot) findings() (list []ready.Finding) {
 func (r *request) newGroupStatus(i *conventionDesk, p *snapshot) groupStatus {
 	g := groupStatus{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents,
 		Lines: view.GroupLines(p.Status.Peers)}
-	g.Spokes = layOutPeerDiagram(view.SplitLineGroups(g.Lines, maxSpokes))
+	g.Spokes = layOutPeerDiagram(view.SplitPeerLineGroups(g.Lines, maxSpokes))
 	for _, f := range p.findings() {
 		g.Findings = append(g.Findings, finding{f, r.First(codebook.Key("finding."+f.Code), "finding.alarm")})
 	}

@@ -168,7 +168,7 @@ func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body
 		m.By = r.List(names)
 	}
 	if f := card.Facts; f != nil {
-		card.Advice = append(card.Advice, r.formatter().Sentences("taken", f.Taken)...)
+		card.Advice = append(card.Advice, r.formatter().TranslateCodes("taken", f.Taken)...)
 	}
 	if h.Kind == hotline.KindAutomaticAlert {
 		card.Meaning = append(card.Meaning, r.Fixed("automatic"))
@@ -194,7 +194,7 @@ func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body
 // the header, which the message shows anyway.
 func withoutRepeatedCodes(text, language string, h *hotline.Header) string {
 	l, ok := codebook.ParseLanguage(language)
-	if ok && text == view.CodesAsText(codebook.Open(l), h.Outcomes, h.Confirms) {
+	if ok && text == view.OutcomesAsText(codebook.Open(l), h.Outcomes, h.Confirms) {
 		return ""
 	}
 	return text

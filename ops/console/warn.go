@@ -202,7 +202,7 @@ func (r *request) planWarning(i *conventionDesk, u *unsentForm,
 	}
 	var refused []*officer.Failure
 	for {
-		w, err := i.Composer().WithHit(u.dismissed).ProposeWarning(r.Context(), u.warningSourceID(), given,
+		w, err := i.Composer().WithFallbackHit(u.dismissed).PlanWarningWithDefaults(r.Context(), u.warningSourceID(), given,
 			i.releaserOnDuty())
 		if err != nil {
 			f := *officer.Explain(err)
@@ -292,7 +292,7 @@ func (d *warnPage) addFields(r *request, i *conventionDesk, w *officer.Warning) 
 			continue
 		}
 		x := r.newWarningField(i, w, q, d.Unsent.Answers)
-		if topic := officer.WarningTopic(q.Name); topic == "" || q.Name == "releaser" && len(q.Choices) > 1 {
+		if topic := officer.WarningFormSection(q.Name); topic == "" || q.Name == "releaser" && len(q.Choices) > 1 {
 			d.Main[q.Name] = x
 		} else {
 			topics[topic] = append(topics[topic], x)

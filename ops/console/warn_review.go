@@ -44,8 +44,8 @@ type consequences struct {
 
 func (r *request) listConsequences(w *officer.Warning) *consequences {
 	p, c := r.formatter(), new(consequences)
-	unattended, outcome := w.DescribeAutomaticDisclosure(p), w.Outcome(p)
-	for _, text := range w.Consequences(p) {
+	unattended, outcome := w.DescribeAutomaticDelivery(p), w.DescribeWhoIsWarned(p)
+	for _, text := range w.EffectsOfSigning(p) {
 		if outcome == nil || slices.Contains(outcome, text) {
 			c.Outcome = append(c.Outcome, consequence{r.shortenTimes(text), text == unattended})
 		} else {
@@ -124,10 +124,10 @@ func (r *request) newWarningReview(s *confirmation, button signButton) *warningR
 	d := &warningReviewPage{signButton: button, Back: w.form.Place(),
 		Act: r.translateFormText("warn-sign-below"), Follows: r.listConsequences(w.Warning),
 		Claims:   w.DescribeTargetOwners(r.Book),
-		Cautions: r.capitalizeAndShortenTimes(s.in.Reader().Cautions(r.Context(), p, w.Warning))}
+		Cautions: r.capitalizeAndShortenTimes(s.in.Reader().PreSigningCautions(r.Context(), p, w.Warning))}
 	d.Misdirected = r.describeWrongAddressee(w.Warning)
 	var to []hotline.Party
-	for n, text := range w.Review(p) {
+	for n, text := range w.TextsToReview(p) {
 		h := text.Header
 		if h.Kind == hotline.KindAlert {
 			to = append(to, h.To...)

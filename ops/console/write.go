@@ -135,7 +135,7 @@ func subjectPickerView(r *request, i *conventionDesk, f *officer.Form) (*respons
 		}
 		return v, err
 	}
-	list, cut, err := i.Reader().NewestSubjects(r.Context(), f, maxSubjects)
+	list, cut, err := i.Reader().NewestReferableStatements(r.Context(), f, maxSubjects)
 	d.List, d.Cut = make([]subject, len(list)), cut
 	read := make([]*opened, len(list))
 	var wg sync.WaitGroup

@@ -11,17 +11,19 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// codeWithheld marks the warnings about content that is withheld from an adviser.
+// codeWithheld is the error code of the non-fatal errors that tell the officer which content is
+// withheld from an adviser.
 const codeWithheld hotline.Code = "withheld"
 
 // withholdWords are the choices for which part of a body to withhold from an adviser. The first is
 // the default.
 var withholdWords = []string{"observations", "text", "nothing"}
 
-// ParseWithheld reads the names of the parts of a body that are to be withheld, or "nothing".
-func ParseWithheld(partNames []string) (parts []hotline.BodyPart, err error) {
+// ParsePartsToWithhold reads the names of the parts of a body that are to be withheld, or
+// "nothing".
+func ParsePartsToWithhold(partNames []string) (parts []hotline.BodyPart, err error) {
 	for _, word := range partNames {
-		n, err := codeForWord("withhold", word, withholdWords)
+		n, err := parseNamedCode("withhold", word, withholdWords)
 		if err != nil {
 			return nil, err
 		}
@@ -65,7 +67,7 @@ func (s *Composer) addAdviserAndExcerpts(ctx context.Context, m *Message, b *hot
 	if len(words) == 0 {
 		words = withholdWords[:1]
 	}
-	withheld, err := ParseWithheld(words)
+	withheld, err := ParsePartsToWithhold(words)
 	if err != nil {
 		return err
 	}
@@ -75,7 +77,7 @@ func (s *Composer) addAdviserAndExcerpts(ctx context.Context, m *Message, b *hot
 	}
 	h := &hotline.Header{From: s.Party(), To: m.To, Case: m.Case, Status: m.Status,
 		TLP: cmp.Or(m.TLP, hotline.TLPAmber), Convention: s.Convention().ID}
-	room, more := maxBodySize(len(m.To)+1), 0
+	room, more := maxSealableBodySize(len(m.To)+1), 0
 	for _, x := range earlier {
 		e := s.excerptForAdviser(h, b, x, withheld)
 		// Skip a statement of which the adviser has already seen at least as much.
@@ -101,11 +103,11 @@ func (s *Composer) addAdviserAndExcerpts(ctx context.Context, m *Message, b *hot
 	return nil
 }
 
-// maxBodySize returns the size of the largest body that fits in a statement sealed to this many
-// readers (SPEC §3.6).
-func maxBodySize(readers int) int {
+// maxSealableBodySize returns the size of the largest body that fits in a statement sealed to this
+// many readers (SPEC §3.6).
+func maxSealableBodySize(readerCount int) int {
 	const headerAndSignatures, sealedKey, sizeClass, blindAndPadding = 2048, 1250, 4096, 64
-	return (hotline.MaxStatement-headerAndSignatures-readers*sealedKey)/sizeClass*sizeClass - blindAndPadding
+	return (hotline.MaxStatement-headerAndSignatures-readerCount*sealedKey)/sizeClass*sizeClass - blindAndPadding
 }
 
 // excerptForAdviser returns the excerpt of a statement that an admission may show the adviser. If

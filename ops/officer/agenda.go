@@ -18,12 +18,12 @@ const maxAgendaReads = 16
 // next. It reuses the statements in the previous agenda last, which may be nil. A task whose
 // statement cannot be read stays on the agenda.
 func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Agenda {
-	a := &view.Agenda{More: view.DutyRows(status).More}
+	a := &view.Agenda{More: view.DutiesFromStatus(status).More}
 	waiting, _ := view.WaitingRows(status)
 	for _, row := range waiting {
 		a.Alarms = append(a.Alarms, s.newTask(&row))
 	}
-	for _, row := range view.DutyRows(status).Rows {
+	for _, row := range view.DutiesFromStatus(status).Rows {
 		switch class := row.Duty.Class; {
 		case class == hotline.DutyAcknowledge || view.WhoOwes(class) == view.Line:
 		case s.maySignFormFor(class):
@@ -36,7 +36,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 		s.addDrafts(ctx, a)
 	}
 	slices.SortStableFunc(a.Alarms, func(x, y view.Task) int { return view.CompareUrgency(&x, &y) })
-	s.readTaskSubjects(ctx, a, last)
+	s.fetchTaskStatements(ctx, a, last)
 	return a
 }
 
@@ -111,18 +111,18 @@ func wouldDraftFulfilDuty(h *hotline.Header, duty *view.Task) bool {
 		(duty.Peer == "" || slices.Contains(h.To, duty.Peer))
 }
 
-// readTaskSubjects fetches the statement that each task is about, starting with the alarms.
-func (s *Reader) readTaskSubjects(ctx context.Context, a, last *view.Agenda) {
+// fetchTaskStatements fetches the statement that each task is about, starting with the alarms.
+func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *view.Agenda) {
 	known := map[hotline.ID]view.Task{}
-	if last != nil {
-		for _, t := range slices.Concat(last.Alarms, last.Tasks, last.Waits) {
+	if cached != nil {
+		for _, t := range slices.Concat(cached.Alarms, cached.Tasks, cached.Waits) {
 			if t.Header != nil {
 				known[t.Subject] = t
 			}
 		}
 	}
 	reads := 0
-	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
+	for _, list := range [][]view.Task{agenda.Alarms, agenda.Tasks, agenda.Waits} {
 		for i := range list {
 			t := &list[i]
 			if t.Header != nil {
@@ -145,7 +145,7 @@ func (s *Reader) readTaskSubjects(ctx context.Context, a, last *view.Agenda) {
 	}
 }
 
-// maxOpenQuestions limits the questions that OpenQuestions looks at, from the newest.
+// maxOpenQuestions is how many of the newest questions put to a vote OpenQuestions examines.
 const maxOpenQuestions = 20
 
 // OpenQuestions returns a task for each question on which this officer can still give our party's

@@ -39,12 +39,12 @@ var (
 	verdictWords    = []string{"notifiable", "below-threshold"}
 )
 
-// codeForWord returns the 1-based position of word in codeNames, ignoring case. name is the field
-// to blame in the error.
-func codeForWord(name, word string, codeNames []string) (uint8, error) {
-	i := slices.IndexFunc(codeNames, func(w string) bool { return strings.EqualFold(w, strings.TrimSpace(word)) })
+// parseNamedCode returns the 1-based position of answer in codeNames, ignoring case. The error
+// blames fieldName.
+func parseNamedCode(fieldName, answer string, codeNames []string) (uint8, error) {
+	i := slices.IndexFunc(codeNames, func(w string) bool { return strings.EqualFold(w, strings.TrimSpace(answer)) })
 	if i < 0 {
-		return 0, invalidChoiceError(name, word, codeNames)
+		return 0, invalidChoiceError(fieldName, answer, codeNames)
 	}
 	return uint8(i + 1), nil
 }
@@ -58,7 +58,7 @@ func invalidChoiceError(name, answer string, choices []string) error {
 
 // ParsePrecedence reads the word of a precedence.
 func ParsePrecedence(word string) (hotline.Precedence, error) {
-	n, err := codeForWord("precedence", word, precedenceWords)
+	n, err := parseNamedCode("precedence", word, precedenceWords)
 	return hotline.Precedence(n), err
 }
 
@@ -69,7 +69,7 @@ func parseCodeInto[T ~uint8 | ~uint64](a Answers, name string, codeNames []strin
 	if given == "" {
 		return nil
 	}
-	n, err := codeForWord(name, given, codeNames)
+	n, err := parseNamedCode(name, given, codeNames)
 	*to = T(n)
 	return err
 }
@@ -155,7 +155,7 @@ func (a Answers) fillBody(body reflect.Value, inherited hotline.Facts) (err erro
 		case *hotline.Facts:
 			*to, err = a.fillFacts(inherited)
 		case **hotline.Facts: // the facts are optional in this kind of body
-			if a.hasFacts() {
+			if a.describesIncident() {
 				*to = new(hotline.Facts)
 				**to, err = a.fillFacts(inherited)
 			}
@@ -196,11 +196,11 @@ func (a Answers) setField(v reflect.Value, name string) (err error) {
 		if name == "choice" {
 			words = optionNumbers
 		}
-		*to, err = codeForWord(name, a.Text(name), words)
+		*to, err = parseNamedCode(name, a.Text(name), words)
 	case *[]uint16:
 		*to = nil
 		for _, word := range given {
-			n, err := codeForWord(name, word, codeWords[name])
+			n, err := parseNamedCode(name, word, codeWords[name])
 			if err != nil {
 				return err
 			}
@@ -223,7 +223,7 @@ func (a Answers) setField(v reflect.Value, name string) (err error) {
 	case **hotline.Record:
 		*to, err = a.parseDutyRecordStart(name)
 	case **hotline.File:
-		*to, err = describeFile(name, a.Text(name))
+		*to, err = hashLocalFile(name, a.Text(name))
 	default:
 		err = fmt.Errorf("no answer can set %s", v.Type())
 	}

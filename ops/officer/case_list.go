@@ -87,7 +87,8 @@ func (f *CaseFile) summarize(self hotline.Party, owed []desk.DutyView) view.Case
 	return x
 }
 
-// currentState returns the state of a case with these open duties.
+// currentState returns the state that the list of cases shows, such as retracted. It follows from
+// the case's statements and from owed, its open duties.
 func (f *CaseFile) currentState(self hotline.Party, owed []desk.DutyView) view.CaseState {
 	if f.state == "" {
 		f.state = f.deriveStateFromStatements(self)

@@ -45,7 +45,7 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 			return d.Expired(s.Time()) || d.Statement.Header.Case == nil || *d.Statement.Header.Case != id
 		})
 	}
-	deriveCaseDetails(c, all)
+	summarizeCaseEntries(c, all)
 	c.Milestones = milestonesOf(c, all)
 	if c.Questions, err = s.countQuestionsIn(ctx, &c.Conversation, all); err != nil {
 		return nil, err
@@ -53,7 +53,7 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 	if err := s.addNextActions(ctx, c, all); err != nil {
 		return nil, err
 	}
-	s.addOptionalActions(c, all)
+	s.offerOptionalForms(c, all)
 	return c, nil
 }
 
@@ -76,11 +76,11 @@ func (s *Reader) entriesForNextActions(ctx context.Context, file *CaseFile,
 	return slices.Concat(older, page.Entries, newer), err
 }
 
-// deriveCaseDetails derives from a case's statements its TLP label, our alerts, what we can
+// summarizeCaseEntries derives from a case's statements its TLP label, our alerts, what we can
 // retract, and the statement that best describes the event.
-func deriveCaseDetails(c *view.Case, all []*view.Entry) {
+func summarizeCaseEntries(c *view.Case, caseEntries []*view.Entry) {
 	var others []*view.Entry
-	for _, e := range all {
+	for _, e := range caseEntries {
 		c.TLP, c.Latest = policy.StricterTLP(c.TLP, e.Header.TLP), e.Record
 		if e.Retracted {
 			continue
@@ -89,7 +89,7 @@ func deriveCaseDetails(c *view.Case, all []*view.Entry) {
 			c.Alerts = append(c.Alerts, e)
 		}
 		switch {
-		case !FormOf(hotline.KindRetract).acceptsSubject(&e.Record.Item, e.Ours):
+		case !FormOf(hotline.KindRetract).canReferTo(&e.Record.Item, e.Ours):
 		case isAlert(e.Header.Kind):
 			c.Retractable = append(c.Retractable, e)
 		default:
@@ -99,7 +99,7 @@ func deriveCaseDetails(c *view.Case, all []*view.Entry) {
 	slices.Reverse(others)
 	c.Retractable = append(c.Retractable, others...)
 	best := 0
-	for _, e := range all {
+	for _, e := range caseEntries {
 		if n := rankByIncidentDetail(e); n > 0 && n >= best {
 			c.Seen, best = e, n
 		}
@@ -109,7 +109,7 @@ func deriveCaseDetails(c *view.Case, all []*view.Entry) {
 // rankByIncidentDetail ranks how well a statement describes the observed event; 0 means that it has
 // no facts. A retracted statement still counts, because exporting it revokes its indicators.
 func rankByIncidentDetail(e *view.Entry) int {
-	f := view.Described(e.Body)
+	f := view.IncidentFactsOf(e.Body)
 	switch {
 	case f == nil:
 		return 0
@@ -204,7 +204,7 @@ func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
 	for _, e := range all {
 		if k := e.Header.Kind; k == hotline.KindQuestion || k == hotline.KindAcknowledgement ||
 			k == hotline.KindTally || TakesSides(k) {
-			said = append(said, s.WithLogIndexes(e.Record, e.Statement, e.Body))
+			said = append(said, s.LocateStatementInLogs(e.Record, e.Statement, e.Body))
 		}
 	}
 	var counted []*hotline.Statement
@@ -229,7 +229,8 @@ func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
 	return list, nil
 }
 
-// maxRequestSteps limits the inquiries of a case whose next step is looked up.
+// maxRequestSteps is the most inquiries in one case for which we work out what our party should do
+// next.
 const maxRequestSteps = 8
 
 // addNextActions sets what a case needs from our party: acknowledgements and releases first, then
@@ -252,12 +253,12 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, all []*view.E
 			continue
 		}
 		looked++
-		r, err := s.Requests(ctx, e.Statement)
+		r, err := s.InquiryRequestProgress(ctx, e.Statement)
 		if err != nil && !isSingleStatementError(err) {
 			return err
 		}
 		if r != nil && r.Next != nil && r.Next.Form != 0 {
-			s.addFormAction(c, view.CaseAction{Do: r.Next.Do, Form: r.Next.Form, About: r.Next.About,
+			s.suggestNextStatement(c, view.CaseAction{Do: r.Next.Do, Form: r.Next.Form, About: r.Next.About,
 				Party: r.Next.Party})
 		}
 	}
@@ -265,43 +266,43 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, all []*view.E
 		if s.Time() < q.Count.Closes && !slices.ContainsFunc(all, func(e *view.Entry) bool {
 			return e.Ours && !e.Retracted && e.Header.Kind.IsPosition()
 		}) {
-			s.addFormAction(c, view.CaseAction{Do: "position", Form: hotline.KindPosition, About: q.ID, Party: q.From})
+			s.suggestNextStatement(c, view.CaseAction{Do: "position", Form: hotline.KindPosition, About: q.ID, Party: q.From})
 		}
 	}
 	for n := range c.Owed {
 		if d := &c.Owed[n]; FormFor(d.Class) != nil {
-			s.addFormAction(c, view.CaseAction{Do: "duty", Form: fulfils[d.Class], About: d.Subject,
+			s.suggestNextStatement(c, view.CaseAction{Do: "duty", Form: fulfils[d.Class], About: d.Subject,
 				Party: d.Peer, Duty: d})
 		}
 	}
 	return nil
 }
 
-// addFormAction adds an action to c.Next, unless a waiting draft already covers it. If c.Next has
-// an action with the same form and subject, that action only gains the duty.
-func (s *Reader) addFormAction(c *view.Case, a view.CaseAction) {
+// suggestNextStatement adds an action to c.Next, unless a waiting draft already covers it. If
+// c.Next has an action with the same form and subject, that action only gains the duty.
+func (s *Reader) suggestNextStatement(c *view.Case, action view.CaseAction) {
 	if slices.ContainsFunc(c.Drafts, func(d view.Draft) bool {
 		to := d.Whole().Header.To
-		return d.Statement.Header.Kind == a.Form && (a.Party == "" || slices.Contains(to, a.Party))
+		return d.Statement.Header.Kind == action.Form && (action.Party == "" || slices.Contains(to, action.Party))
 	}) {
 		return
 	}
 	for n := range c.Next {
-		if x := &c.Next[n]; x.Form == a.Form && x.About == a.About {
+		if x := &c.Next[n]; x.Form == action.Form && x.About == action.About {
 			if x.Duty == nil {
-				x.Duty = a.Duty
+				x.Duty = action.Duty
 			}
 			return
 		}
 	}
-	a.Allowed = s.MaySign(FormOf(a.Form))
-	c.Next = append(c.Next, a)
+	action.Allowed = s.MaySign(FormOf(action.Form))
+	c.Next = append(c.Next, action)
 }
 
-// addOptionalActions sets the forms that this officer may use in a case without being obliged to.
-func (s *Reader) addOptionalActions(c *view.Case, all []*view.Entry) {
+// offerOptionalForms sets the forms that this officer may use in a case without being obliged to.
+func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 	newest := func(accepts func(*view.Entry) bool) *view.Entry {
-		for _, e := range slices.Backward(all) {
+		for _, e := range slices.Backward(caseEntries) {
 			if !e.Retracted && accepts(e) {
 				return e
 			}
@@ -315,7 +316,7 @@ func (s *Reader) addOptionalActions(c *view.Case, all []*view.Entry) {
 	}
 	addAboutSubject := func(kinds ...hotline.Kind) {
 		for _, k := range kinds {
-			add(k, newest(func(e *view.Entry) bool { return FormOf(k).acceptsSubject(&e.Record.Item, e.Ours) }))
+			add(k, newest(func(e *view.Entry) bool { return FormOf(k).canReferTo(&e.Record.Item, e.Ours) }))
 		}
 	}
 	addAboutSubject(hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal)
@@ -343,12 +344,13 @@ func (s *Reader) addOptionalActions(c *view.Case, all []*view.Entry) {
 	}
 }
 
-// questionsRead limits the questions that UnclosedQuestions reads.
-const questionsRead = 30
+// maxQuestionsToRead is how many of the newest questions put to a vote QuestionsOpenForVoting
+// reads.
+const maxQuestionsToRead = 30
 
-// UnclosedQuestions returns those of the newest questions on which parties can still take a
+// QuestionsOpenForVoting returns those of the newest questions on which parties can still take a
 // position, one for each case.
-func (s *Reader) UnclosedQuestions(ctx context.Context, index *Cases) ([]*view.Entry, error) {
+func (s *Reader) QuestionsOpenForVoting(ctx context.Context, index *Cases) ([]*view.Entry, error) {
 	var indexed []CaseEntry
 	index.mu.Lock()
 	for _, f := range index.files {
@@ -361,7 +363,7 @@ func (s *Reader) UnclosedQuestions(ctx context.Context, index *Cases) ([]*view.E
 	}
 	index.mu.Unlock()
 	slices.SortFunc(indexed, func(x, y CaseEntry) int { return cmp.Compare(y.Index, x.Index) })
-	list, err := s.readAndLinkEntries(ctx, new(CaseFile), indexed[:min(len(indexed), questionsRead)])
+	list, err := s.readAndLinkEntries(ctx, new(CaseFile), indexed[:min(len(indexed), maxQuestionsToRead)])
 	return slices.DeleteFunc(list, func(e *view.Entry) bool {
 		q, ok := e.Body.(*hotline.Question)
 		return !ok || q.Closes <= s.Time()

@@ -21,7 +21,7 @@ func (s *Reader) DescribeWhoCanRead(ctx context.Context, b *codebook.Book, h *ho
 	var abroad string
 	switch last := len(h.Authors) - 1; {
 	case len(h.Notify) > 0:
-		abroad = s.describeAssessmentDelivery(ctx, b, h)
+		abroad = s.describeWhenAssessmentLeaves(ctx, b, h)
 	case !rules.Delivered:
 		abroad = b.Text("write.readers-none")
 	case last > 0 && h.Authors[last] != s.Self.Key.ID():
@@ -63,9 +63,9 @@ func (s *Reader) lineDownWarning(ctx context.Context, b *codebook.Book, h *hotli
 	return b.Text("write.line-is-down", "parties", b.List(down))
 }
 
-// describeAssessmentDelivery says when the parties to notify get a NOTIFIABLE assessment (SPEC
+// describeWhenAssessmentLeaves says when the parties to notify get a NOTIFIABLE assessment (SPEC
 // §4.8).
-func (s *Reader) describeAssessmentDelivery(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+func (s *Reader) describeWhenAssessmentLeaves(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	parties := b.List(hotline.Strings(h.Notify))
 	if !s.SendsAutomaticAlerts() {
 		return b.Text("write.readers-sealed", "parties", parties)
@@ -97,9 +97,9 @@ func (s *Profile) alertDeadline(p hotline.Precedence, opened hotline.Time) hotli
 	return min(s.Time()+hotline.Time(terms.Alert.At(p)), opened+hotline.Time(terms.AlertCap))
 }
 
-// AutomaticAlertWarning returns a sentence if h is an alert and our group has already sent an
+// AlreadyAlertedCaution returns a sentence if h is an alert and our group has already sent an
 // automatic alert in its case, or if that cannot be checked. Otherwise it returns "".
-func (s *Reader) AutomaticAlertWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+func (s *Reader) AlreadyAlertedCaution(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	if h.Kind != hotline.KindAlert || h.Case == nil {
 		return ""
 	}

@@ -17,8 +17,9 @@ func (s *Composer) Choices(f *Form, answers Answers) []Question {
 // key nor network.
 func (s *Composer) CheckChoices(f *Form, answers Answers) error {
 	for _, q := range s.Choices(f, answers) {
-		if len(q.Choices) == 0 || isRequestField(f.Kind, q.Name) {
-			// Form.Check validates the fields about requests, and also accepts their abbreviations.
+		if len(q.Choices) == 0 || isRequestedActionField(f.Kind, q.Name) {
+			// Fields about an inquiry's requested actions also accept abbreviated values, so
+			// Form.Check validates them instead.
 			continue
 		}
 		var words []string

@@ -23,7 +23,7 @@ type Composer struct {
 	reader *Reader
 	record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
 
-	fallbackHit *hotline.Hit // see WithHit
+	fallbackHit *hotline.Hit // see WithFallbackHit
 }
 
 // Check refuses answers that could never make a valid statement. It needs neither key nor network.
@@ -35,14 +35,14 @@ func (f *Form) Check(subjectID string, a Answers) error {
 	if err := a.checkTraffic(); err != nil {
 		return err
 	}
-	a = f.withImpliedAnswers(a)
+	a = f.withAnswersFromOutcomes(a)
 	switch {
 	case f.Kind == hotline.KindDetection && subjectID == "" && a.Text("text") == "" && a.Text("observation") == "":
 		return SayWrong("", "no-observation")
 	case f.Kind == hotline.KindInquiry && subjectID+a.Text("onward") != "" && a.Text("to") == "":
 		// FillDefaultAnswers will take the addressee from the hit or from our reply, so a missing
 		// one is no error yet.
-		return f.fillRequests(new(Message), a)
+		return f.setRequestedActionCodes(new(Message), a)
 	}
 	if f.Kind == hotline.KindHandover && (a.Text("case") == "") != (a.Text("seat") == "") {
 		missing := "case"
@@ -66,8 +66,9 @@ func (f *Form) Check(subjectID string, a Answers) error {
 	return err
 }
 
-// factsOfVerdict lists the coded facts that a notifiable case needs.
-var factsOfVerdict = []string{"nature", "category", "relation", "state"}
+// fieldsRequiredIfNotifiable lists the form fields describing the incident that a NOTIFIABLE
+// verdict requires.
+var fieldsRequiredIfNotifiable = []string{"nature", "category", "relation", "state"}
 
 // checkAnswersFitVerdict refuses a NOTIFIABLE assessment that lacks a required answer, and a
 // BELOW-THRESHOLD one that names parties to notify.
@@ -79,7 +80,7 @@ func checkAnswersFitVerdict(a Answers) error {
 		return nil
 	}
 	var missing []codebook.Key
-	for _, name := range append(factsOfVerdict, "notify") {
+	for _, name := range append(fieldsRequiredIfNotifiable, "notify") {
 		if a.Text(name) == "" {
 			missing = append(missing, codebook.Key("label."+name))
 		}
@@ -105,16 +106,16 @@ func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, a Answer
 	if err := cmp.Or(f.Check(subjectID, a), s.checkSuiteAllowsRequests(f, a)); err != nil {
 		return nil, err
 	}
-	f, a = f.explanationFormIfRequested(a), f.withImpliedAnswers(a)
+	f, a = f.explanationFormIfRequested(a), f.withAnswersFromOutcomes(a)
 	m := f.newMessage()
-	subject, err := s.inheritFromSubject(ctx, f, m, subjectID)
+	subject, err := s.copyHeaderFromSubject(ctx, f, m, subjectID)
 	if err != nil {
 		return nil, err
 	}
 	if err := s.resolveReferences(ctx, m, a); err != nil {
 		return nil, err
 	}
-	if err := s.inheritLabel(ctx, m); err != nil {
+	if err := s.inheritStrictestTLP(ctx, m); err != nil {
 		return nil, err
 	}
 	labels := m.allowedTLPLabels()
@@ -134,7 +135,7 @@ func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, a Answer
 	if m.Cosigner, err = s.findCosigner(a.Text("releaser")); err != nil {
 		return nil, err
 	}
-	if err := s.checkCosignerNamed(m); err != nil {
+	if err := s.requireSecondOfficer(m); err != nil {
 		return nil, err
 	}
 	if f.Kind == hotline.KindAssessment {
@@ -157,7 +158,7 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, subjectID 
 	if m.Body, err = f.bodyFromAnswers(a, subject); err != nil {
 		return nil, err
 	}
-	if err := s.completeIncidentFacts(m, a); err != nil {
+	if err := s.fillSuite3IncidentFields(m, a); err != nil {
 		return nil, err
 	}
 	if err := m.attachFile(a); err != nil {
@@ -171,8 +172,8 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, subjectID 
 			return nil, err
 		}
 	}
-	m.noteOmittedAddresses()
-	if err := s.attachObservations(ctx, f, m, subjectID, a, record, subject); err != nil {
+	m.appendTruncationNote()
+	if err := s.attachObservedTraffic(ctx, f, m, subjectID, a, record, subject); err != nil {
 		return nil, err
 	}
 	if err := s.completeInquiryOrReply(ctx, m, a); err != nil {
@@ -195,16 +196,17 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, subjectID 
 
 // findInvalidAnswer finds the field responsible for an invalid body: one without which the body is
 // valid, or else one whose removal changes the error, or else a required one that is missing.
-func (f *Form) findInvalidAnswer(a Answers, subject hotline.Body, broken error) error {
-	failure := invalidBodyFailure(broken)
+func (f *Form) findInvalidAnswer(a Answers, referencedBody hotline.Body, validationErr error) error {
+	failure := invalidBodyFailure(validationErr)
 	if a.Text("body") != "" {
 		return failure
 	}
 	var suspect, missing string
 	for _, field := range f.Fields() {
-		// checkEventStateGiven validates the field "state", except in a progress report.
+		// Outside a progress report, a missing "state" (whether the incident is ongoing) is left to
+		// checkEventStateGiven.
 		inFacts := field.Name == "state" && f.Kind != hotline.KindProgress
-		if a.Text(field.Name) == "" && !inFacts && needsAnswer(f.Kind, field.Name) {
+		if a.Text(field.Name) == "" && !inFacts && isFieldRequired(f.Kind, field.Name) {
 			missing = cmp.Or(missing, field.Name)
 		}
 		if a.Text(field.Name) == "" || !field.Body {
@@ -212,14 +214,14 @@ func (f *Form) findInvalidAnswer(a Answers, subject hotline.Body, broken error) 
 		}
 		rest := maps.Clone(a)
 		delete(rest, field.Name)
-		b, err := f.bodyFromAnswers(rest, subject)
+		b, err := f.bodyFromAnswers(rest, referencedBody)
 		if err == nil {
 			err = b.Validate()
 		}
 		if err == nil {
 			suspect = field.Name
 			break
-		} else if err.Error() != broken.Error() {
+		} else if err.Error() != validationErr.Error() {
 			suspect = cmp.Or(suspect, field.Name)
 		}
 	}
@@ -231,23 +233,23 @@ func (f *Form) findInvalidAnswer(a Answers, subject hotline.Body, broken error) 
 	return failure
 }
 
-// inheritFromSubject copies case, status, precedence and addressees from the form's subject into m,
-// and returns the subject's body.
-func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message,
-	subjectID string) (hotline.Body, error) {
+// copyHeaderFromSubject copies case, status, precedence and addressees from the form's subject into
+// m, and returns the subject's body.
+func (s *Composer) copyHeaderFromSubject(ctx context.Context, f *Form, m *Message,
+	hitOrStatementID string) (referencedBody hotline.Body, _ error) {
 	switch {
 	case f.Kind == hotline.KindDetection:
 		m.Precedence = hotline.Immediate
-		if subjectID == "" {
+		if hitOrStatementID == "" {
 			return nil, nil
 		}
 		var err error
-		if m.Hit, err = s.reader.Hit(ctx, subjectID); isNotFound(err) {
-			if other := s.adoptInquiry(ctx, m, subjectID); !isNotFound(other) {
+		if m.Hit, err = s.reader.Hit(ctx, hitOrStatementID); isNotFound(err) {
+			if other := s.adoptInquiry(ctx, m, hitOrStatementID); !isNotFound(other) {
 				err = other
-			} else if first := s.reader.checkHitNotAdopted(ctx, subjectID); first != nil {
+			} else if first := s.reader.checkHitNotAdopted(ctx, hitOrStatementID); first != nil {
 				err = first
-			} else if s.matchesFallbackHit(subjectID) {
+			} else if s.fallbackHitHasPrefix(hitOrStatementID) {
 				kept := *s.fallbackHit
 				m.Hit, err = &kept, nil
 				s.reader.inheritTLPFromDetections(ctx, m.Hit)
@@ -256,14 +258,14 @@ func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message,
 			s.reader.inheritTLPFromDetections(ctx, m.Hit)
 		}
 		return nil, err
-	case f.Kind == hotline.KindInquiry && subjectID != "":
+	case f.Kind == hotline.KindInquiry && hitOrStatementID != "":
 		var err error
-		if m.Hit, err = s.reader.Hit(ctx, subjectID); isNotFound(err) {
+		if m.Hit, err = s.reader.Hit(ctx, hitOrStatementID); isNotFound(err) {
 			return nil, nil // not a hit, so subjectID refers to a statement
 		}
 		return nil, err
 	case f.Kind == hotline.KindAssessment:
-		_, in, err := s.reader.FindCase(ctx, subjectID)
+		_, in, err := s.reader.FindCase(ctx, hitOrStatementID)
 		if err != nil {
 			return nil, err
 		}
@@ -275,17 +277,17 @@ func (s *Composer) inheritFromSubject(ctx context.Context, f *Form, m *Message,
 			in, &in.ID, s.Time()
 		return nil, nil
 	case f.To == Assessed:
-		return s.inheritFromAssessment(ctx, m, subjectID)
+		return s.inheritFromAssessment(ctx, m, hitOrStatementID)
 	case f.About == "":
 		return nil, nil
 	}
-	return s.inheritFromStatement(ctx, f, m, subjectID)
+	return s.copyHeaderFromStatement(ctx, f, m, hitOrStatementID)
 }
 
-// inheritFromStatement is inheritFromSubject for a form whose subject is one statement.
-func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message,
-	statementID string) (subjectBody hotline.Body, err error) {
-	v, st, body, err := s.reader.Read(ctx, stripPartyPrefix(statementID))
+// copyHeaderFromStatement is copyHeaderFromSubject for a form whose subject is one statement.
+func (s *Composer) copyHeaderFromStatement(ctx context.Context, f *Form, m *Message,
+	referencedID string) (referencedBody hotline.Body, err error) {
+	v, st, body, err := s.reader.Read(ctx, stripPartyPrefix(referencedID))
 	if err == nil && slices.Contains(reportKinds, f.Kind) && st.InCase() != nil &&
 		(st.Header.From != s.Party() || len(st.Header.To) == 0) {
 		// The officer named the case by a statement that is not ours or has no addressees. Take the
@@ -300,7 +302,7 @@ func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message
 		return nil, Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts",
 			"not-own-alert", "id", st.ID.Short(), "kind", h.Kind, "party", h.From)
 	}
-	if f.Kind == hotline.KindRetract && st.InCase() != nil && !f.acceptsSubject(&v.Item, h.From == s.Party()) {
+	if f.Kind == hotline.KindRetract && st.InCase() != nil && !f.canReferTo(&v.Item, h.From == s.Party()) {
 		return nil, Say(hotline.CodeReference, "hotline send text says it in your words", "not-retractable",
 			"id", st.ID.Short(), "kind", h.Kind, "party", h.From)
 	}
@@ -334,7 +336,7 @@ func (s *Composer) inheritFromStatement(ctx context.Context, f *Form, m *Message
 		}
 	}
 	if slices.Contains(reportKinds, f.Kind) && m.Case != nil {
-		return s.reader.lastReportedFacts(ctx, m, body)
+		return s.reader.lastReportedIncidentBody(ctx, m, body)
 	}
 	return body, nil
 }
@@ -398,26 +400,26 @@ func (s *Composer) inheritFromAssessment(ctx context.Context, m *Message, name s
 // notify. These include the parties of earlier assessments, back to the last retraction or
 // BELOW-THRESHOLD verdict.
 func (s *Reader) partiesToNotify(ctx context.Context,
-	in *hotline.CaseID) (newest *hotline.Statement, to []hotline.Party, err error) {
-	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: kindsAllowedInCase(), Case: in},
+	caseID *hotline.CaseID) (newestAssessment *hotline.Statement, to []hotline.Party, err error) {
+	err = s.conn.scanLog(ctx, desk.InboxRequest{Kinds: kindsAllowedInCase(), Case: caseID},
 		func(it *desk.InboxItem) (bool, error) {
 			switch {
-			case it.Case == nil || *it.Case != *in || it.From != s.Party():
+			case it.Case == nil || *it.Case != *caseID || it.From != s.Party():
 			case it.Kind == hotline.KindAssessment && it.Verdict == hotline.Notifiable:
 				_, st, err := s.conn.Find(ctx, it.ID.String())
 				if err != nil {
 					return false, err
 				}
-				if newest == nil {
-					newest = st
+				if newestAssessment == nil {
+					newestAssessment = st
 				}
 				to = append(to, st.Header.Notify...)
 			case it.Kind == hotline.KindAssessment || it.Kind == hotline.KindRetract:
-				return newest == nil, nil
+				return newestAssessment == nil, nil
 			}
-			return it.ID != in.ID, nil
+			return it.ID != caseID.ID, nil
 		})
-	return newest, uniqueSortedParties(to), err
+	return newestAssessment, uniqueSortedParties(to), err
 }
 
 // dropAlreadyNotified removes, from an assessment that notifies "all", the parties named by earlier
@@ -455,7 +457,7 @@ func (s *Composer) resolveReferences(ctx context.Context, m *Message, a Answers)
 
 // fillHeader sets the header fields of m from the answers.
 func (f *Form) fillHeader(m *Message, a Answers) (err error) {
-	if err := f.fillRequests(m, a); err != nil {
+	if err := f.setRequestedActionCodes(m, a); err != nil {
 		return err
 	}
 	rules := f.Kind.Rules()
@@ -474,14 +476,14 @@ func (f *Form) fillHeader(m *Message, a Answers) (err error) {
 		}
 	}
 	if rules.Dispositions != nil {
-		n, err := codeForWord("disposition", a.Text("disposition"), dispositionChoices(rules))
+		n, err := parseNamedCode("disposition", a.Text("disposition"), dispositionChoices(rules))
 		if err != nil {
 			return err
 		}
 		m.Disposition = rules.Dispositions[n-1]
 	}
 	if f.Kind == hotline.KindAssessment {
-		verdict, err := codeForWord("verdict", a.Text("verdict"), verdictWords)
+		verdict, err := parseNamedCode("verdict", a.Text("verdict"), verdictWords)
 		if err != nil {
 			return err
 		}
@@ -494,8 +496,8 @@ func (f *Form) fillHeader(m *Message, a Answers) (err error) {
 		parseCodeInto(tlp, "tlp", policy.TLPWords, &m.TLP))
 }
 
-// checkCosignerNamed refuses a message that needs a second officer and names none.
-func (s *Composer) checkCosignerNamed(m *Message) error {
+// requireSecondOfficer refuses a message that needs a second officer and names none.
+func (s *Composer) requireSecondOfficer(m *Message) error {
 	rules := m.Kind.Rules()
 	if m.Cosigner != nil || len(rules.Authors) < 2 || rules.OneOfficer != nil && m.Status != hotline.Actual {
 		return nil
@@ -509,8 +511,8 @@ func (s *Composer) checkCosignerNamed(m *Message) error {
 	return Say(hotline.CodeMissingAuthor, secondOfficer, "alert-officers")
 }
 
-// fillDecisionAnswers sets the answers to the convention's decision questions, and the
-// always-notifiable item.
+// fillDecisionAnswers copies into m the officer's answers to the convention's decision questions,
+// and the chosen entry, if any, of its list of events that must always be notified.
 func (s *Composer) fillDecisionAnswers(m *Message, a Answers) error {
 	c := s.Convention()
 	if item := a.Text("always"); item != "" {
@@ -530,7 +532,7 @@ func (s *Composer) fillDecisionAnswers(m *Message, a Answers) error {
 			"list", strings.TrimSpace(list.String()))
 	}
 	for _, text := range given {
-		n, err := codeForWord("answer", text, []string{"yes", "no"})
+		n, err := parseNamedCode("answer", text, []string{"yes", "no"})
 		if err != nil {
 			return err
 		}

@@ -130,13 +130,13 @@ func (s *Connection) downloadFile(ctx context.Context, to *os.File, f *hotline.S
 }
 
 // downloadPieces writes the pieces of a sealed file, and reports whether they have its hash. With
-// nodeRereads the node first reads its file again.
-func (s *Connection) downloadPieces(ctx context.Context, to *os.File, f *hotline.SealedFile,
-	nodeRereads bool) (hashMatches bool, err error) {
+// askNodeToReverify the node first reads its file again.
+func (s *Connection) downloadPieces(ctx context.Context, dst *os.File, f *hotline.SealedFile,
+	askNodeToReverify bool) (hashMatches bool, err error) {
 	h := sha256.New()
 	for held := uint64(0); held < f.Size; {
 		r, err := s.client.Do(ctx,
-			&desk.Request{Piece: &desk.PieceRequest{Name: f.Hash, From: held, Verify: nodeRereads && held == 0}})
+			&desk.Request{Piece: &desk.PieceRequest{Name: f.Hash, From: held, Verify: askNodeToReverify && held == 0}})
 		if err != nil {
 			return false, err
 		}
@@ -148,12 +148,12 @@ func (s *Connection) downloadPieces(ctx context.Context, to *os.File, f *hotline
 				"held", view.Bytes(held), "size", view.Bytes(f.Size))
 		}
 		h.Write(r.Piece.Bytes)
-		if _, err := to.Write(r.Piece.Bytes); err != nil {
+		if _, err := dst.Write(r.Piece.Bytes); err != nil {
 			return false, err
 		}
 		held += uint64(len(r.Piece.Bytes))
 	}
-	_, err = to.Seek(0, io.SeekStart)
+	_, err = dst.Seek(0, io.SeekStart)
 	return hotline.ID(h.Sum(nil)) == f.Hash, err
 }
 
@@ -187,7 +187,8 @@ func (s *Connection) Inbox(ctx context.Context, limit, before uint64) (*desk.Inb
 func (s *Connection) fetchInboxPage(ctx context.Context, r *desk.InboxRequest) (*desk.InboxView, error) {
 	v, err := sendRequest(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
 	if err != nil && (r.NoLineTests || r.InCases || r.Case != nil) && Explain(err).Code == string(hotline.CodeVersion) {
-		// an older node cannot filter, so the caller must
+		// An older node rejects the filters for line tests and cases. Ask without them; the caller
+		// must then filter the items itself.
 		r.NoLineTests, r.InCases, r.Case = false, false, nil
 		return s.fetchInboxPage(ctx, r)
 	}

@@ -11,7 +11,7 @@ import (
 // SendContacts tells parties how to reach our party by voice. to may be Everybody.
 func (s *Signer) SendContacts(ctx context.Context, points []hotline.ContactPoint,
 	to []hotline.Party) (*view.Sent, error) {
-	return s.Deliver(ctx, s.composer.routineMessage(hotline.KindContacts, to, &hotline.Contacts{Points: points}))
+	return s.Deliver(ctx, s.composer.newRoutinePrecedenceMessage(hotline.KindContacts, to, &hotline.Contacts{Points: points}))
 }
 
 // Contacts returns the newest contact points that each other party has sent. It verifies the

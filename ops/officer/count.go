@@ -19,7 +19,7 @@ func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, e
 	}
 	list := make([]view.Counted, 0, len(v.Items))
 	for _, it := range v.Items {
-		if it.Code != "" || s.mergeQuestionPart(ctx, list, &it) {
+		if it.Code != "" || s.mergeSplitQuestion(ctx, list, &it) {
 			continue
 		}
 		_, _, asks, count, err := s.CountQuestion(ctx, it.ID.String())
@@ -83,9 +83,9 @@ func (s *Reader) CountQuestion(ctx context.Context,
 	return v, st, asks, count, err
 }
 
-// NoVoteWarning returns a sentence if h is a position of a member that has no vote on its question.
-// Otherwise it returns "".
-func (s *Reader) NoVoteWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+// NoVotingRightCaution returns a sentence if h is a position of a member that has no vote on its
+// question. Otherwise it returns "".
+func (s *Reader) NoVotingRightCaution(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	if !h.Kind.IsPosition() || h.Re == nil {
 		return ""
 	}
@@ -120,7 +120,7 @@ func (s *Reader) CountPositions(ctx context.Context, question *hotline.Statement
 			return nil, err
 		}
 		if v.Item.Code == "" || id == question.ID {
-			said = append(said, s.WithLogIndexes(v, x, body))
+			said = append(said, s.LocateStatementInLogs(v, x, body))
 		}
 	}
 	return s.CountSaid(question, questionBody, said)
@@ -139,7 +139,8 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 	}
 	said = slices.DeleteFunc(slices.Clone(said), func(x hotline.Said) bool {
 		if x.Statement.ID == st.ID {
-			// Always keep the question itself: without it, every addressee would count as reached.
+			// Always keep the question itself. Its receipts show who received it; without them,
+			// every addressee would count as having received it.
 			return false
 		}
 		err := s.Verify(x.Statement)
@@ -149,9 +150,10 @@ func (s *Profile) CountSaid(st *hotline.Statement, asks *hotline.Question,
 	return hotline.CountPositions(st, asks, &s.Documents.Conventions[i].Convention, said), nil
 }
 
-// WithLogIndexes pairs a statement with its index in each party's log, for counting positions. The
-// tender gives the index in the sender's log, and the receipts give those in the receivers' logs.
-func (s *Profile) WithLogIndexes(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
+// LocateStatementInLogs pairs a statement with its index in each party's log, for counting
+// positions. The tender gives the index in the sender's log, and the receipts give those in the
+// receivers' logs.
+func (s *Profile) LocateStatementInLogs(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
 	x := hotline.Said{Statement: st, Body: body, AtSender: v.Item.Direction != desk.Received}
 	if v.Tender != nil {
 		x.Generation, x.Index = v.Tender.Generation, v.Tender.Index

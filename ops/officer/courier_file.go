@@ -55,7 +55,7 @@ func (s *Courier) BackUpNewFiles(ctx context.Context, dir, previousDir string,
 			notCopied = append(notCopied, f)
 			continue
 		}
-		if previousDir == "" || !reuseSealedFile(f.Sealed, previousDir, dir) {
+		if previousDir == "" || !linkOrCopySealedFile(f.Sealed, previousDir, dir) {
 			if _, err := s.downloadSealedFile(ctx, &hotline.SealedFile{Hash: f.Sealed, Size: f.Total}, dir); err != nil {
 				return copied, notCopied, err
 			}
@@ -65,14 +65,14 @@ func (s *Courier) BackUpNewFiles(ctx context.Context, dir, previousDir string,
 	return copied, notCopied, nil
 }
 
-// reuseSealedFile links or copies a sealed file from one directory to another if it has the hash,
-// and reports whether it did.
-func reuseSealedFile(hash hotline.ID, from, to string) bool {
-	from, to = filepath.Join(from, hash.String()+sealedSuffix), filepath.Join(to, hash.String()+sealedSuffix)
-	if info, err := os.Lstat(from); err != nil || !info.Mode().IsRegular() {
+// linkOrCopySealedFile links or copies a sealed file from one directory to another if it has the
+// hash, and reports whether it did.
+func linkOrCopySealedFile(hash hotline.ID, srcDir, dstDir string) (copied bool) {
+	srcDir, dstDir = filepath.Join(srcDir, hash.String()+sealedSuffix), filepath.Join(dstDir, hash.String()+sealedSuffix)
+	if info, err := os.Lstat(srcDir); err != nil || !info.Mode().IsRegular() {
 		return false
 	}
-	in, err := os.Open(from)
+	in, err := os.Open(srcDir)
 	if err != nil {
 		return false
 	}
@@ -81,10 +81,10 @@ func reuseSealedFile(hash hotline.ID, from, to string) bool {
 	if _, err := io.Copy(h, in); err != nil || hotline.ID(h.Sum(nil)) != hash {
 		return false
 	}
-	if os.Link(from, to) == nil {
+	if os.Link(srcDir, dstDir) == nil {
 		return true
 	}
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	out, err := os.OpenFile(dstDir, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if err != nil {
 		return false
 	}

@@ -58,9 +58,9 @@ func (s *Session) CountSaid(st *hotline.Statement, asks *hotline.Question,
 	return s.Profile().CountSaid(st, asks, said)
 }
 
-// Deprecated: Use [Profile.WithLogIndexes].
+// Deprecated: Use [Profile.LocateStatementInLogs].
 func (s *Session) Said(v *desk.ShowView, st *hotline.Statement, body hotline.Body) hotline.Said {
-	return s.Profile().WithLogIndexes(v, st, body)
+	return s.Profile().LocateStatementInLogs(v, st, body)
 }
 
 // Deprecated: Use [Profile.OnCall].
@@ -110,9 +110,9 @@ func (s *Session) SaveFile(ctx context.Context, id, path string) (*SavedFile, er
 	return s.Courier().SaveFile(ctx, id, path)
 }
 
-// Deprecated: Use [Reader.AttachmentProgress].
+// Deprecated: Use [Reader.AttachmentDownloadProgress].
 func (s *Session) Arrived(ctx context.Context, body hotline.Body) *desk.FileView {
-	return s.Reader().AttachmentProgress(ctx, body)
+	return s.Reader().AttachmentDownloadProgress(ctx, body)
 }
 
 // Deprecated: Use [Reader.AwaitFile].
@@ -240,9 +240,9 @@ func (s *Session) Adoptable(st *hotline.Statement) bool {
 	return s.Profile().Adoptable(st)
 }
 
-// Deprecated: Use [Reader.DraftInquiriesAbout].
+// Deprecated: Use [Reader.FindDraftInquiries].
 func (s *Session) Asked(ctx context.Context, hits []hotline.Hit) map[string]*view.Draft {
-	return s.Reader().DraftInquiriesAbout(ctx, hits)
+	return s.Reader().FindDraftInquiries(ctx, hits)
 }
 
 // Deprecated: Use [Connection.List].

@@ -85,7 +85,7 @@ func (s *Reader) findDraft(ctx context.Context, id string) (*view.Draft, error) 
 	if err != nil {
 		return nil, err
 	}
-	collectDraftParts(d, list)
+	attachFurtherCopies(d, list)
 	return d, nil
 }
 

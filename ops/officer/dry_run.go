@@ -12,7 +12,7 @@ import (
 // the unsigned statements of this dry run first. An id does not depend on signatures, so the
 // statements that are reviewed are exactly those that are signed.
 
-// dryRunStatement is an unsigned statement with the entry that it will get.
+// dryRunStatement is an unsigned statement with the inbox item predicted for it once it is logged.
 type dryRunStatement struct {
 	statement *hotline.Statement
 	body      hotline.Body

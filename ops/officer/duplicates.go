@@ -69,24 +69,24 @@ func audiencesOverlap(x, h *hotline.Header) bool {
 		(len(h.To) == 0 || slices.ContainsFunc(x.To, func(p hotline.Party) bool { return slices.Contains(h.To, p) }))
 }
 
-// isSameEvent reports whether h probably reports the same event as the earlier statement x. That is
-// so for the same body or sensor hit, for an alert in the same case that is no more urgent, and for
-// a detection a few minutes after another officer's.
-func (s *Reader) isSameEvent(x *hotline.Header, text hotline.Body, h *hotline.Header, body hotline.Body) bool {
-	switch d := body.(type) {
+// isSameEvent reports whether two statements probably report the same event. That is so for the
+// same body or sensor hit, for a later alert in the same case that is no more urgent, and for a
+// detection a few minutes after another officer's.
+func (s *Reader) isSameEvent(earlier *hotline.Header, earlierBody hotline.Body, later *hotline.Header, laterBody hotline.Body) bool {
+	switch d := laterBody.(type) {
 	case *hotline.Alert:
-		if reflect.DeepEqual(x.Case, h.Case) && x.Precedence <= h.Precedence {
+		if reflect.DeepEqual(earlier.Case, later.Case) && earlier.Precedence <= later.Precedence {
 			return true
 		}
 	case *hotline.Detection:
-		if first, ok := text.(*hotline.Detection); ok && first.Hit != nil && d.Hit != nil {
+		if first, ok := earlierBody.(*hotline.Detection); ok && first.Hit != nil && d.Hit != nil {
 			return first.Hit.Key == d.Hit.Key
 		}
-		if x.Authors[0] != s.Self.Key.ID() && s.Time()-x.Issued < sameMinutes {
+		if earlier.Authors[0] != s.Self.Key.ID() && s.Time()-earlier.Issued < sameMinutes {
 			return true
 		}
 	}
-	return reflect.DeepEqual(text, body)
+	return reflect.DeepEqual(earlierBody, laterBody)
 }
 
 // checkNotRecentlyReported returns a failure that names our newest statement of a kind for which

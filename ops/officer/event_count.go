@@ -17,10 +17,11 @@ type eventCount struct {
 	first  hotline.Time // time of the first event, in whole seconds
 }
 
-// eventCountFormat is stored in logs (SPEC §4.42), and must stay readable.
+// eventCountFormat is the template of the indicator text in which an inquiry states its number of
+// sensor events. Logs hold such texts (SPEC §4.42), so later versions must still parse it.
 const eventCountFormat = "sensor events: %d %s since %s"
 
-func eventCountOf(h *hotline.Hit) eventCount {
+func sensorEventsInHit(h *hotline.Hit) eventCount {
 	return eventCount{h.Count, h.Nature, hotline.Time(h.First - h.First%1000)}
 }
 
@@ -28,7 +29,8 @@ func (t eventCount) String() string {
 	return fmt.Sprintf(eventCountFormat, t.count, t.nature, time.UnixMilli(int64(t.first)).UTC().Format(time.RFC3339))
 }
 
-// eventCountInInquiry returns the count among the indicators of an inquiry.
+// eventCountInInquiry parses the number of sensor events that an inquiry states in one of its
+// indicator texts.
 func eventCountInInquiry(q *hotline.Inquiry) (t eventCount, ok bool) {
 	for _, text := range q.Indicators {
 		var nature, since string
@@ -36,7 +38,7 @@ func eventCountInInquiry(q *hotline.Inquiry) (t eventCount, ok bool) {
 			continue
 		}
 		if first, err := time.Parse(time.RFC3339, since); err == nil {
-			// an unknown name leaves the nature unstated
+			// If this version does not know the hit's nature by that name, it stays zero.
 			t.nature, _ = hotline.HitNatureByName(nature)
 			t.first = hotline.Time(first.UnixMilli())
 			return t, true
@@ -54,11 +56,12 @@ type hitSummary struct {
 }
 
 func summarizeHit(h *hotline.Hit) hitSummary {
-	return hitSummary{eventCount: eventCountOf(h), sources: hostPrefixes(h.From)}
+	return hitSummary{eventCount: sensorEventsInHit(h), sources: hostPrefixes(h.From)}
 }
 
-// isSameHit reports whether two summaries are of one hit. Its count may have grown in between.
-func (a hitSummary) isSameHit(b hitSummary) bool {
+// summarizesSameHit reports whether two summaries are of one hit. Its count may have grown in
+// between.
+func (a hitSummary) summarizesSameHit(b hitSummary) bool {
 	if a.first != b.first || a.nature != b.nature {
 		return false
 	}

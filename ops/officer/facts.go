@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// The numbers of some coded facts; see hotline.FactCodes.
+// Code values for the incident's nature, category, relation, actor and state; see
+// hotline.FactCodes.
 const (
 	natureNotAssessed = 3
 	categoryOther     = 5
@@ -24,8 +25,9 @@ const (
 	stateEnded        = 3
 )
 
-// hasFacts reports whether any answer belongs to the facts of a body.
-func (a Answers) hasFacts() bool {
+// describesIncident reports whether any field of hotline.Facts, such as the incident's nature or
+// category, has an answer.
+func (a Answers) describesIncident() bool {
 	return slices.ContainsFunc(appendBodyFields(reflect.TypeFor[hotline.Facts](), nil),
 		func(x Field) bool { return len(a.nonEmptyValues(x.Name)) > 0 })
 }
@@ -96,43 +98,43 @@ func (s *Reader) readAlertOfCase(ctx context.Context,
 		"several-alerts", "list", strings.Join(choices, ", "))
 }
 
-// lastReportedFacts returns a body with the facts and the state that the addressees of a report
-// were last told, so that the next report does not undo a correction. If they were told nothing, it
-// returns subject.
-func (s *Reader) lastReportedFacts(ctx context.Context, m *Message, subject hotline.Body) (hotline.Body, error) {
+// lastReportedIncidentBody returns a body with the facts and the state that the addressees of a
+// report were last told, so that the next report does not undo a correction. If they were told
+// nothing, it returns fallback.
+func (s *Reader) lastReportedIncidentBody(ctx context.Context, report *Message, fallback hotline.Body) (hotline.Body, error) {
 	var state uint8
 	retracted := map[hotline.ID]bool{}
-	r := desk.InboxRequest{Kinds: append([]hotline.Kind{hotline.KindRetract}, reportKinds...), Case: m.Case}
+	r := desk.InboxRequest{Kinds: append([]hotline.Kind{hotline.KindRetract}, reportKinds...), Case: report.Case}
 	err := s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		switch {
-		case !isInCase(it, m.Case) || it.From != s.Party() || retracted[it.ID]:
+		case !isInCase(it, report.Case) || it.From != s.Party() || retracted[it.ID]:
 		case it.Kind == hotline.KindRetract && it.Re != nil:
 			retracted[*it.Re] = true
-		case slices.Contains(reportKinds, it.Kind) && containsAll(it.To, m.To):
+		case slices.Contains(reportKinds, it.Kind) && containsAll(it.To, report.To):
 			_, _, body, err := s.Read(ctx, it.ID.String())
 			if p, ok := body.(*hotline.Progress); ok {
 				state = cmp.Or(state, p.State)
 				return true, nil
 			}
 			if view.FactsOf(body) != nil {
-				subject = body
+				fallback = body
 			}
 			return false, err
 		}
-		return it.ID != *m.Re || it.Kind == hotline.KindProgress, nil
+		return it.ID != *report.Re || it.Kind == hotline.KindProgress, nil
 	})
-	facts := view.FactsOf(subject)
+	facts := view.FactsOf(fallback)
 	if err != nil || facts == nil {
-		return subject, err
+		return fallback, err
 	}
 	facts.State = cmp.Or(state, facts.State)
-	traffic := view.TrafficOf(subject)
+	traffic := view.TrafficOf(fallback)
 	return &hotline.Supplement{Facts: *facts, Traffic: &traffic}, nil
 }
 
-// omittedAddressesNote returns a sentence if a hit lists only some of its source addresses, else
-// "".
-func omittedAddressesNote(h *hotline.Hit, language string) string {
+// truncatedAddressListNote returns a sentence if a hit lists only some of its source addresses,
+// else "".
+func truncatedAddressListNote(h *hotline.Hit, language string) string {
 	if h.FromTotal <= uint(len(h.From)) {
 		return ""
 	}
@@ -149,14 +151,14 @@ func codebookFor(language string) *codebook.Book {
 	return codebook.Open(codebook.English)
 }
 
-// noteOmittedAddresses tells the reader of an inquiry about a hit that its list of addresses is
+// appendTruncationNote tells the reader of an inquiry about a hit that its list of addresses is
 // incomplete, unless the officer has replaced that list.
-func (m *Message) noteOmittedAddresses() {
+func (m *Message) appendTruncationNote() {
 	q, ok := m.Body.(*hotline.Inquiry)
 	if !ok || m.Hit == nil || !slices.Equal(q.Networks, hostPrefixes(m.Hit.From)) {
 		return
 	}
-	if text := omittedAddressesNote(m.Hit, q.Language); text != "" && len(q.Questions) > 0 {
+	if text := truncatedAddressListNote(m.Hit, q.Language); text != "" && len(q.Questions) > 0 {
 		q.Questions = append(q.Questions, text)
 	}
 }

@@ -21,7 +21,7 @@ import (
 // Effect says whether a failed request may have changed anything.
 type Effect uint8
 
-// What a failed request means for the officer's action.
+// These values say whether a failed request may have taken effect, and if not, why.
 const (
 	Refused     Effect = iota // the request was understood, and refused
 	Invalid                   // the request cannot be understood: an answer must change
@@ -96,9 +96,9 @@ func withHint(err error, hint string) error {
 
 // setInvalidField records which form field made a body invalid, and selects the codebook text that
 // explains the cause to an officer.
-func (f *Failure) setInvalidField(field string, answer []string) {
+func (f *Failure) setInvalidField(field string, rejectedInput []string) {
 	f.Field, f.name, f.plain = field, "unfit", true
-	text := strings.Join(answer, "")
+	text := strings.Join(rejectedInput, "")
 	hidden := strings.IndexFunc(text, func(r rune) bool {
 		return r != '\n' && r != '\t' && unicode.IsControl(r) || r > '\u2029' && unicode.Is(unicode.Bidi_Control, r)
 	})

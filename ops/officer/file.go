@@ -34,7 +34,7 @@ func (m *Message) attachFile(a Answers) (err error) {
 		if e.File != nil {
 			return SayWrong("named", "one-file")
 		}
-		e.File, err = describeFile("named", stays)
+		e.File, err = hashLocalFile("named", stays)
 	}
 	return err
 }
@@ -164,17 +164,17 @@ func (s *Reader) findAttachedFile(ctx context.Context, id string) (*hotline.Stat
 	return st, e.File, nil
 }
 
-// AttachmentProgress returns how much of the file attached to a body has reached our group, or nil
-// if none is attached.
-func (s *Reader) AttachmentProgress(ctx context.Context, body hotline.Body) *desk.FileView {
+// AttachmentDownloadProgress returns how much of the file attached to a body has reached our group,
+// or nil if none is attached.
+func (s *Reader) AttachmentDownloadProgress(ctx context.Context, body hotline.Body) *desk.FileView {
 	e, ok := body.(*hotline.Evidence)
 	if !ok || e.File == nil || e.File.Sealed == nil {
 		return nil
 	}
-	return s.fileProgress(ctx, e.File)
+	return s.fileDownloadProgress(ctx, e.File)
 }
 
-func (s *Reader) fileProgress(ctx context.Context, f *hotline.File) *desk.FileView {
+func (s *Reader) fileDownloadProgress(ctx context.Context, f *hotline.File) *desk.FileView {
 	// a node of an earlier version knows no files, and the statement is shown without them
 	list, _ := s.conn.Files(ctx)
 	for i := range list {
@@ -188,7 +188,7 @@ func (s *Reader) fileProgress(ctx context.Context, f *hotline.File) *desk.FileVi
 // AwaitFile waits until the file of a statement has arrived.
 func (s *Reader) AwaitFile(ctx context.Context, id string) error {
 	_, f, err := s.findAttachedFile(ctx, id)
-	for err == nil && !s.fileProgress(ctx, f).Whole && sleep.For(ctx, time.Second) {
+	for err == nil && !s.fileDownloadProgress(ctx, f).Whole && sleep.For(ctx, time.Second) {
 	}
 	return errors.Join(err, ctx.Err())
 }

@@ -34,7 +34,7 @@ func TestCourierCarriesTheFile(t *testing.T) {
 		To: []hotline.Party{"XA"}, Case: &in, File: path,
 		Body: &hotline.Evidence{Obtained: 1, Text: "Packets"}}
 	var err error
-	if m.Body.(*hotline.Evidence).File, err = describeFile("attached", path); err != nil {
+	if m.Body.(*hotline.Evidence).File, err = hashLocalFile("attached", path); err != nil {
 		t.Fatal(err)
 	}
 	m.Body.(*hotline.Evidence).File.TLP = hotline.TLPRed
@@ -76,7 +76,7 @@ func TestEveryNameFitsAStatement(t *testing.T) {
 		if err := os.WriteFile(path, []byte("x"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		f, err := describeFile("attached", path)
+		f, err := hashLocalFile("attached", path)
 		if err != nil || f.Name != want {
 			t.Errorf("%q: %+v, %v", name, f, err)
 			continue

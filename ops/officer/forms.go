@@ -183,7 +183,7 @@ func (f *Form) Fields() []Field {
 	add(judges, "always", "", "item of the convention's list that is always notifiable")
 	add(judges, "verdict", "", strings.Join(verdictWords, " or "))
 	add(judges, "notify", "", "party that must be told, may be given again; or all")
-	return append(appendBodyFields(reflect.TypeOf(rules.Body()).Elem(), list), trafficFields(f.Kind)...)
+	return append(appendBodyFields(reflect.TypeOf(rules.Body()).Elem(), list), observationFormFields(f.Kind)...)
 }
 
 func seatFieldHelp(k hotline.Kind) string {

@@ -50,14 +50,14 @@ type Guide struct {
 // to reply to. The answers given so far narrow the choices of other questions.
 func (s *Composer) Guide(ctx context.Context, f *Form, subjectID string, answers Answers) (*Guide, error) {
 	g := &Guide{Form: f, Message: f.newMessage()}
-	subject, err := s.inheritFromSubject(ctx, f.explanationFormIfRequested(answers), g.Message, subjectID)
+	subject, err := s.copyHeaderFromSubject(ctx, f.explanationFormIfRequested(answers), g.Message, subjectID)
 	if err != nil {
 		return nil, err
 	}
 	if err := s.loadSubject(ctx, g, subjectID); err != nil {
 		return nil, err
 	}
-	if err := s.loadForwardingDefaults(ctx, g, answers); err != nil {
+	if err := s.setOnwardInquiryDefaults(ctx, g, answers); err != nil {
 		return nil, err
 	}
 	// The default status and TLP label come from the statement that is being answered.
@@ -65,7 +65,7 @@ func (s *Composer) Guide(ctx context.Context, f *Form, subjectID string, answers
 		g.Message.Re, g.Message.Case = &g.Subject.ID, g.Subject.InCase()
 	}
 	_ = s.resolveReferences(ctx, g.Message, answers) // Fill refuses a wrong id, and names the cause
-	if err := s.inheritLabel(ctx, g.Message); err != nil {
+	if err := s.inheritStrictestTLP(ctx, g.Message); err != nil {
 		return nil, err
 	}
 	s.buildQuestions(g, subject, answers)
@@ -85,15 +85,15 @@ func (s *Composer) buildQuestions(g *Guide, subject hotline.Body, answers Answer
 			// values.
 			continue
 		}
-		if slices.Contains(incidentAnswers, field.Name) && s.Convention().Suite < hotline.Suite3 {
+		if slices.Contains(suite3IncidentFields, field.Name) && s.Convention().Suite < hotline.Suite3 {
 			continue
 		}
 		q := Question{Field: field, Label: questionLabel(g.Kind, field.Name), Usual: usual[field.Name]}
 		if q.Usual == nil && field.Default != "" {
 			q.Usual = []string{field.Default}
 		}
-		if isRequestField(g.Kind, q.Name) {
-			s.setRequestChoices(g, &q, answers)
+		if isRequestedActionField(g.Kind, q.Name) {
+			s.setRequestedActionChoices(g, &q, answers)
 		} else {
 			s.setChoices(g, &q, answers)
 		}
@@ -140,7 +140,7 @@ func (s *Composer) defaultAnswers(g *Guide, subject hotline.Body, answers Answer
 	m, a := g.Message, Answers{}
 	a["status"], a["precedence"] = []string{m.Status.String()}, []string{m.Precedence.String()}
 	if m.TLP != 0 {
-		a["tlp"] = tlpFieldValue(m.TLP)
+		a["tlp"] = tlpAsFormAnswer(m.TLP)
 	}
 	if st := g.Subject; st != nil && g.About == "" {
 		a["re"], a["status"] = []string{st.ID.String()}, []string{st.Header.Status.String()}
@@ -178,7 +178,8 @@ func (s *Composer) defaultAnswers(g *Guide, subject hotline.Body, answers Answer
 	return a
 }
 
-// addFactDefaults adds the answers for coded facts.
+// addFactDefaults fills in form answers from an incident's description: its nature, category,
+// sectors and so on.
 func (a Answers) addFactDefaults(f *hotline.Facts) {
 	for name, code := range map[string]uint8{"nature": f.Nature, "category": f.Category,
 		"relation": f.Relation, "actor": f.Actor, "state": f.State} {
@@ -208,7 +209,7 @@ func (a Answers) adjustFinalReportDefaults(answers Answers) {
 
 // addHitDefaults adds the answers that a sensor's hit supports. The officer judges the rest.
 func (a Answers) addHitDefaults(h *hotline.Hit) {
-	a["indicator"] = redactedRuleTexts(h)
+	a["indicator"] = ruleTextsWithoutVictims(h)
 	if h.Source == sensor.SourceInquiry {
 		a["notify"] = []string{h.Sensor} // propose notifying the party that asked
 	}
@@ -219,7 +220,7 @@ func (a Answers) addHitDefaults(h *hotline.Hit) {
 		return
 	}
 	a["relation"], a["network"] = codeWords["relation"][:1], hostPrefixes(h.From)
-	a.setUnlessEmpty("note", omittedAddressesNote(h, ""))
+	a.setUnlessEmpty("note", truncatedAddressListNote(h, ""))
 }
 
 // times lists the form fields whose value is a time.
@@ -230,7 +231,7 @@ var times = []string{"detected", "began", "ended", "begins", "until", "wanted", 
 func (s *Composer) setChoices(g *Guide, q *Question, answers Answers) {
 	rules := g.Kind.Rules()
 	below := strings.EqualFold(answers.Text("verdict"), verdictWords[hotline.BelowThreshold-1])
-	q.Must, q.Time = needsAnswer(g.Kind, q.Name), slices.Contains(times, q.Name)
+	q.Must, q.Time = isFieldRequired(g.Kind, q.Name), slices.Contains(times, q.Name)
 	q.Must = q.Must && (q.Name != "text" || !g.canCodesReplaceText(answers))
 	switch q.Name {
 	case "to", "notify":
@@ -296,9 +297,9 @@ func (s *Composer) setChoices(g *Guide, q *Question, answers Answers) {
 		}
 	default:
 		if words := codeWords[q.Name]; words != nil {
-			q.Choices = codeChoices(codebookGroup(q.Name), dropContradictoryCodes(q.Name, words, answers))
+			q.Choices = codeChoices(codebookGroup(q.Name), choicesConsistentWithAnswers(q.Name, words, answers))
 		}
-		if g.Kind == hotline.KindAssessment && slices.Contains(factsOfVerdict, q.Name) {
+		if g.Kind == hotline.KindAssessment && slices.Contains(fieldsRequiredIfNotifiable, q.Name) {
 			q.Must = !below
 		}
 	}
@@ -328,29 +329,29 @@ func codeChoices(group string, codeNames []string) []Choice {
 	return list
 }
 
-// codebookGroup returns the group of a coded answer in the codebook.
-func codebookGroup(name string) string {
-	if name == "form" {
+// codebookGroup returns the name of the codebook table that translates a form field's choices.
+func codebookGroup(fieldName string) string {
+	if fieldName == "form" {
 		return string(codebook.Assistance)
 	}
-	return name
+	return fieldName
 }
 
-// dropContradictoryCodes leaves out the codes that contradict the other answers: an accident has no
-// actor, and is neither a crime nor terrorism.
-func dropContradictoryCodes(name string, codeNames []string, answers Answers) []string {
+// choicesConsistentWithAnswers leaves out the codes that contradict the other answers: an accident
+// has no actor, and is neither a crime nor terrorism.
+func choicesConsistentWithAnswers(fieldName string, choices []string, answers Answers) []string {
 	if answers.Text("nature") != "accident" {
-		return codeNames
+		return choices
 	}
-	switch name {
+	switch fieldName {
 	case "actor":
-		return codeNames[:1]
+		return choices[:1]
 	case "category":
-		return slices.DeleteFunc(slices.Clone(codeNames), func(w string) bool {
+		return slices.DeleteFunc(slices.Clone(choices), func(w string) bool {
 			return w == "terrorist-use" || w == "cybercrime"
 		})
 	}
-	return codeNames
+	return choices
 }
 
 // isNotifiableByAnswers reports whether the answers make a case notifiable by the convention, with
@@ -367,18 +368,18 @@ func (s *Composer) isNotifiableByAnswers(a Answers) bool {
 }
 
 // oneSignerSuffices reports whether one officer suffices for the statement as answered so far.
-func (s *Composer) oneSignerSuffices(g *Guide, answers Answers) bool {
-	m := *g.Message
+func (s *Composer) oneSignerSuffices(formGuide *Guide, answers Answers) bool {
+	m := *formGuide.Message
 	if parseCodeInto(answers, "status", statusWords, &m.Status) != nil ||
 		parseCodeInto(answers, "precedence", precedenceWords, &m.Precedence) != nil {
 		return false
 	}
-	return s.checkCosignerNamed(&m) == nil
+	return s.requireSecondOfficer(&m) == nil
 }
 
-// needsAnswer reports whether a form field is required for a kind of statement.
-func needsAnswer(k hotline.Kind, name string) bool {
-	switch name {
+// isFieldRequired reports whether a form field is required for a kind of statement.
+func isFieldRequired(k hotline.Kind, fieldName string) bool {
+	switch fieldName {
 	case "reason", "disposition", "verdict":
 		return true
 	case "text":
@@ -391,7 +392,7 @@ func needsAnswer(k hotline.Kind, name string) bool {
 		}
 	}
 	for f := range reflect.TypeOf(k.Rules().Body()).Elem().Fields() {
-		if formFieldName(f) == name {
+		if formFieldName(f) == fieldName {
 			return !strings.Contains(f.Tag.Get("cbor"), "omitempty")
 		}
 	}

@@ -13,18 +13,19 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// incidentAnswers lists the form fields about an event that need suite 3.
-var incidentAnswers = []string{"title", "incident", "severity", "ticket", "advice", "taken"}
+// suite3IncidentFields lists the form fields that describe an incident and exist only from suite 3
+// on.
+var suite3IncidentFields = []string{"title", "incident", "severity", "ticket", "advice", "taken"}
 
-// completeIncidentFacts fills in the facts that suite 3 added: it normalizes the title and ticket
-// number, and derives typed indicators from the indicator texts, which stay unchanged. Under an
-// older suite it refuses answers to these fields.
-func (s *Composer) completeIncidentFacts(m *Message, a Answers) error {
-	if view.Described(m.Body) == nil || a.Text("body") != "" {
+// fillSuite3IncidentFields fills in the facts that suite 3 added: it normalizes the title and
+// ticket number, and derives typed indicators from the indicator texts, which stay unchanged. Under
+// an older suite it refuses answers to these fields.
+func (s *Composer) fillSuite3IncidentFields(m *Message, a Answers) error {
+	if view.IncidentFactsOf(m.Body) == nil || a.Text("body") != "" {
 		return nil
 	}
 	if c := s.Convention(); c.Suite < hotline.Suite3 {
-		for _, name := range incidentAnswers {
+		for _, name := range suite3IncidentFields {
 			if len(a.nonEmptyValues(name)) > 0 {
 				return SayWrong(name, "fact-needs-suite", "version", c.Version)
 			}

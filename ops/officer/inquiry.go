@@ -25,7 +25,7 @@ func (s *Composer) FillDefaultAnswers(ctx context.Context, f *Form, subjectID st
 	}
 	switch {
 	case answers.Text("traffic") != "" && subjectID+answers.Text("re") != "":
-		return s.addConfirmationDefaults(ctx, cmp.Or(subjectID, answers.Text("re")), answers)
+		return s.addOutcomeConfirmationDefaults(ctx, cmp.Or(subjectID, answers.Text("re")), answers)
 	case f.Kind == hotline.KindInquiry && answers.Text("onward") != "":
 		return s.answersWithDefaults(ctx, f, subjectID, answers)
 	case f.Kind != hotline.KindInquiry || subjectID == "":
@@ -35,7 +35,7 @@ func (s *Composer) FillDefaultAnswers(ctx context.Context, f *Form, subjectID st
 	if err != nil {
 		return nil, err
 	}
-	if d := s.reader.DraftInquiriesAbout(ctx, []hotline.Hit{*h})[h.Key]; d != nil {
+	if d := s.reader.FindDraftInquiries(ctx, []hotline.Hit{*h})[h.Key]; d != nil {
 		return nil, Say(hotline.CodeDuplicate, "hotline withdraw "+d.Statement.ID.Short()+" takes the question back",
 			"asked-already", "id", d.Statement.ID.Short())
 	}
@@ -66,7 +66,7 @@ func (a Answers) addInquiryDefaults(h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a["to"] = []string{string(from[0])}
 	}
-	a["indicator"], a["network"] = append(redactedRuleTexts(h), eventCountOf(h).String()), hostPrefixes(h.From)
+	a["indicator"], a["network"] = append(ruleTextsWithoutVictims(h), sensorEventsInHit(h).String()), hostPrefixes(h.From)
 	b := codebookFor(language)
 	traffic := h.Protocol
 	if h.Port != 0 {
@@ -128,9 +128,9 @@ func draftAsksAboutHit(d *view.Draft, h *hotline.Hit) bool {
 		containsAll(q.Networks, hostPrefixes(h.From))
 }
 
-// DraftInquiriesAbout returns the draft inquiries about the given hits, by hit key. Such a hit
+// FindDraftInquiries returns the draft inquiries about the given hits, by hit key. Such a hit
 // stays in triage until its inquiry is released.
-func (s *Reader) DraftInquiriesAbout(ctx context.Context, hits []hotline.Hit) (byHitKey map[string]*view.Draft) {
+func (s *Reader) FindDraftInquiries(ctx context.Context, hits []hotline.Hit) (byHitKey map[string]*view.Draft) {
 	byHitKey = map[string]*view.Draft{}
 	if !slices.ContainsFunc(hits, func(h hotline.Hit) bool { return len(h.SeenFrom()) > 0 }) {
 		return byHitKey
@@ -147,12 +147,12 @@ func (s *Reader) DraftInquiriesAbout(ctx context.Context, hits []hotline.Hit) (b
 	return byHitKey
 }
 
-// dismissInquiredHits removes from triage the hits that a released inquiry asks about.
-func (s *Signer) dismissInquiredHits(ctx context.Context, d *view.Draft) {
+// dismissHitsAskedAbout removes from triage the hits that a released inquiry asks about.
+func (s *Signer) dismissHitsAskedAbout(ctx context.Context, releasedInquiry *view.Draft) {
 	hits, _, err := s.reader.Hits(ctx)
 	s.warn(err)
 	for i := range hits {
-		if draftAsksAboutHit(d, &hits[i]) {
+		if draftAsksAboutHit(releasedInquiry, &hits[i]) {
 			s.conn.dismissHit(ctx, hits[i].Key)
 		}
 	}

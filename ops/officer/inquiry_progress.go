@@ -11,9 +11,10 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Requests returns the progress of an inquiry's requests, and what our party should do next. st is
-// the inquiry, a reply with outcomes or a confirmation; for any other statement the result is nil.
-func (s *Reader) Requests(ctx context.Context, st *hotline.Statement) (*view.Requests, error) {
+// InquiryRequestProgress returns the progress of an inquiry's requests, and what our party should
+// do next. st is the inquiry, a reply with outcomes or a confirmation; for any other statement the
+// result is nil.
+func (s *Reader) InquiryRequestProgress(ctx context.Context, st *hotline.Statement) (*view.Requests, error) {
 	id := st.ID
 	if h := &st.Header; len(h.Outcomes) > 0 || h.Confirms != 0 {
 		id = *h.Re
@@ -150,7 +151,7 @@ func stepIfReplyOutstanding(inquiry hotline.ID, list []view.ReplyState) *view.St
 // pass the further party's result back.
 func (s *Reader) nextStepAsAddressee(ctx context.Context, v *desk.ShowView, ours *view.ReplyState) (*view.Step, error) {
 	id := v.Item.ID
-	next, inquiry, err := s.findForwardedInquiry(ctx, &v.Item)
+	next, inquiry, err := s.findOurOnwardInquiry(ctx, &v.Item)
 	switch {
 	case err != nil:
 		return nil, err
@@ -166,7 +167,7 @@ func (s *Reader) nextStepAsAddressee(ctx context.Context, v *desk.ShowView, ours
 	case ours.Final:
 		return nil, nil
 	}
-	command := replyCommand(id, ours)
+	command := replyShellCommand(id, ours)
 	if ours.AnyRequestHasResult(hotline.ResultLeadsOn) {
 		// The trail leads to a state that we cannot ask, so our reply is the last one.
 		command += " --disposition final"
@@ -174,21 +175,22 @@ func (s *Reader) nextStepAsAddressee(ctx context.Context, v *desk.ShowView, ours
 	return &view.Step{Do: "reply", Party: v.Item.From, Form: hotline.KindReply, About: id, Command: command}, nil
 }
 
-// findForwardedInquiry returns our newest inquiry that forwards the received inquiry first, or nil.
-func (s *Reader) findForwardedInquiry(ctx context.Context,
-	first *desk.InboxItem) (v *desk.ShowView, st *hotline.Statement, err error) {
+// findOurOnwardInquiry returns our newest inquiry that forwards receivedInquiry to a further party,
+// or nil.
+func (s *Reader) findOurOnwardInquiry(ctx context.Context,
+	receivedInquiry *desk.InboxItem) (v *desk.ShowView, st *hotline.Statement, err error) {
 	retracted := map[hotline.ID]bool{}
-	r := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindInquiry, hotline.KindRetract}, Since: first.Time}
+	r := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindInquiry, hotline.KindRetract}, Since: receivedInquiry.Time}
 	err = s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (more bool, err error) {
 		switch {
 		case it.From != s.Party() || it.Re == nil || it.Case == nil || retracted[it.ID]:
 		case it.Kind == hotline.KindRetract:
 			retracted[*it.Re] = true
-		case *it.Re == first.ID && it.Case.ID == it.ID:
+		case *it.Re == receivedInquiry.ID && it.Case.ID == it.ID:
 			v, st, err = s.conn.Find(ctx, it.ID.String())
 			return false, err
 		}
-		return it.Time >= first.Time, nil
+		return it.Time >= receivedInquiry.Time, nil
 	})
 	return v, st, err
 }
@@ -217,28 +219,29 @@ func nextStepAfterForwarding(receivedInquiry hotline.ID, ourReply *view.ReplySta
 		}
 	}
 	return &view.Step{Do: "pass-back", Party: merged.Party, Form: hotline.KindReply, About: receivedInquiry,
-		Command: replyCommand(receivedInquiry, &merged) + " --disposition final"}
+		Command: replyShellCommand(receivedInquiry, &merged) + " --disposition final"}
 }
 
-// replyCommand returns the hotline reply command line that reports the outcomes in x.
-func replyCommand(inquiry hotline.ID, x *view.ReplyState) string {
+// replyShellCommand returns a "hotline reply" command line that answers each request of an inquiry
+// with the outcome that reply holds for it.
+func replyShellCommand(inquiry hotline.ID, reply *view.ReplyState) string {
 	var b strings.Builder
 	b.WriteString("hotline reply " + inquiry.Short())
-	for _, o := range x.Outcomes {
+	for _, o := range reply.Outcomes {
 		result := "RESULT"
 		if o.Result != 0 {
 			result = o.Result.String()
 		}
 		fmt.Fprintf(&b, " --outcome %s=%s", o.Request, result)
 		if o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone {
-			b.WriteString(" --preserved-until " + view.Clock(x.Preserved))
+			b.WriteString(" --preserved-until " + view.Clock(reply.Preserved))
 		}
 	}
-	if x.AnyRequestHasResult(hotline.ResultLeadsOn) {
-		b.WriteString(" --leads-to " + string(x.LeadsTo))
+	if reply.AnyRequestHasResult(hotline.ResultLeadsOn) {
+		b.WriteString(" --leads-to " + string(reply.LeadsTo))
 	}
-	if x.AnyRequestHasResult(hotline.ResultRefused) {
-		b.WriteString(" --ground " + x.Ground)
+	if reply.AnyRequestHasResult(hotline.ResultRefused) {
+		b.WriteString(" --ground " + reply.Ground)
 	}
 	return b.String()
 }

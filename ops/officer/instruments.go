@@ -46,7 +46,8 @@ func conventionNameFromDir(dir string) string {
 	return name[:min(len(name), maxInstrument)]
 }
 
-// Closed is the error for a convention whose session could not be opened.
+// Closed is the error for one of an officer's several conventions for which no [Session] could be
+// opened on this machine.
 type Closed struct {
 	Name string // name of the directory for this convention
 	Err  error
@@ -69,10 +70,10 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 	typed := secretCache{}
 	defer typed.eraseAll()
 	for _, home := range homes {
-		one, in := o, tokenAddress(home)
+		one, in := o, configuredHardwareToken(home)
 		one.Home, one.Ask = home, typed.cachingPrompt(in, o.Ask)
 		if in != (token.Address{}) && o.Passphrase != "" && o.Passphrase != "prompt" &&
-			slices.ContainsFunc(homes, func(other string) bool { return tokenAddress(other) != in }) {
+			slices.ContainsFunc(homes, func(other string) bool { return configuredHardwareToken(other) != in }) {
 			one.Passphrase = ""
 			if o.Warn != nil {
 				o.Warn(Refuse(codePassphrase, "its PIN comes from passphrase in "+filepath.Join(home, SettingsFile),

@@ -51,8 +51,8 @@ func openKey(settings *Settings, o *Options) (keys.Signer, error) {
 
 // openToken opens a key in a token. It asks for the PIN once, since a token locks itself after a
 // few wrong ones, and no agent holds such a key.
-func openToken(address, source string, ask func(string) ([]byte, error)) (keys.Signer, error) {
-	a, err := token.ParseAddress(address)
+func openToken(tokenURI, pinSource string, ask func(string) ([]byte, error)) (keys.Signer, error) {
+	a, err := token.ParseAddress(tokenURI)
 	if err != nil {
 		return nil, err
 	}
@@ -60,17 +60,17 @@ func openToken(address, source string, ask func(string) ([]byte, error)) (keys.S
 	if ask != nil { // an officer with several secrets must see which one is wanted
 		askPIN = func(string) ([]byte, error) { return ask(fmt.Sprintf("PIN of the token %q", a.Token)) }
 	}
-	pin, err := keys.Passphrase(source, askPIN)
+	pin, err := keys.Passphrase(pinSource, askPIN)
 	if err != nil {
 		return nil, err
 	}
 	defer clear(pin)
-	return ceremony.OpenKey(address, keys.PurposeOfficer, pin)
+	return ceremony.OpenKey(tokenURI, keys.PurposeOfficer, pin)
 }
 
-// tokenAddress returns the token with the key of a home directory, as an address without an object.
-// It is zero for a key file, and for settings that Open will refuse.
-func tokenAddress(home string) token.Address {
+// configuredHardwareToken returns the token with the key of a home directory, as an address without
+// an object. It is zero for a key file, and for settings that Open will refuse.
+func configuredHardwareToken(home string) token.Address {
 	settings, err := loadSettings(home)
 	if err != nil || !token.IsAddress(settings.Key) {
 		return token.Address{}
@@ -119,13 +119,13 @@ func (t secretCache) eraseAll() {
 }
 
 // unlockKeyFile opens a key file. After a wrong passphrase it asks again.
-func unlockKeyFile(path, source string, ask func(string) ([]byte, error)) (key *keys.Private, pass []byte, err error) {
+func unlockKeyFile(path, passphraseSource string, ask func(string) ([]byte, error)) (key *keys.Private, pass []byte, err error) {
 	for range passphraseAttempts {
-		if pass, err = keys.Passphrase(source, ask); err != nil {
+		if pass, err = keys.Passphrase(passphraseSource, ask); err != nil {
 			return nil, nil, err
 		}
 		if key, err = keys.Load(path, keys.PurposeOfficer, pass); !errors.Is(err, keys.ErrDecrypt) ||
-			source != "prompt" {
+			passphraseSource != "prompt" {
 			break
 		}
 	}
@@ -134,7 +134,7 @@ func unlockKeyFile(path, source string, ask func(string) ([]byte, error)) (key *
 
 // keyFromAgent returns the key that an agent holds, or nil if none holds the key of the settings.
 func keyFromAgent(settings *Settings) keys.Signer {
-	key, err := agent.Dial(settings.Home)
+	key, err := agent.DialSigner(settings.Home)
 	if err != nil {
 		return nil
 	}
@@ -158,7 +158,7 @@ func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) 
 	if err != nil {
 		return err
 	}
-	return agentFailure(agent.Hold(ctx, home, key, settings.sitting, ready))
+	return agentFailure(agent.ServeKey(ctx, home, key, settings.sitting, ready))
 }
 
 // CodeLocked means that the key's unlock period has ended, so the agent signs no more statements.
@@ -186,7 +186,7 @@ func (s *Session) CheckPassphrase(pass []byte) error {
 
 // Lock makes the agent of a home directory stop signing. It reports whether an agent held the key.
 func Lock(home string) (bool, error) {
-	held, err := agent.Lock(home)
+	held, err := agent.StopSigning(home)
 	return held, agentFailure(err)
 }
 

@@ -13,16 +13,16 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-func isImportedReport(h *hotline.Hit) bool {
+func isFromThreatReport(h *hotline.Hit) bool {
 	return h != nil && (h.Source == sensor.SourceSTIX || h.Source == sensor.SourceMISP || h.Source == sensor.SourceXARF)
 }
 
-// sourceLabels maps each address to the strictest TLP label that imported reports give it. A report
-// reissued with another label creates new hits while the old ones still wait.
-type sourceLabels map[string]hotline.TLP
+// tlpBySourceAddress maps each address to the strictest TLP label that imported reports give it. A
+// report reissued with another label creates new hits while the old ones still wait.
+type tlpBySourceAddress map[string]hotline.TLP
 
-func (l sourceLabels) recordHitLabel(h *hotline.Hit) {
-	if isImportedReport(h) {
+func (l tlpBySourceAddress) recordHitTLP(h *hotline.Hit) {
+	if isFromThreatReport(h) {
 		label := policy.HitLabel(h)
 		for _, address := range h.From {
 			l[address] = policy.StricterTLP(l[address], label)
@@ -32,8 +32,8 @@ func (l sourceLabels) recordHitLabel(h *hotline.Hit) {
 
 // applyStrictestTLP adds a note to the hit of an imported report if another report gives one of its
 // sources a stricter TLP label. The hit's case then takes that label.
-func (l sourceLabels) applyStrictestTLP(h *hotline.Hit) {
-	if !isImportedReport(h) {
+func (l tlpBySourceAddress) applyStrictestTLP(h *hotline.Hit) {
+	if !isFromThreatReport(h) {
 		return
 	}
 	own := cmp.Or(policy.HitLabel(h), hotline.TLPAmber)
@@ -52,11 +52,12 @@ func (l sourceLabels) applyStrictestTLP(h *hotline.Hit) {
 	}
 }
 
-// applyStrictestLabels gives each waiting hit the strictest label of its sources.
-func applyStrictestLabels(hits []hotline.Hit) {
-	labels := sourceLabels{}
+// tightenTLPByAddress gives each waiting hit the strictest TLP label that an imported report among
+// hits puts on one of its source addresses.
+func tightenTLPByAddress(hits []hotline.Hit) {
+	labels := tlpBySourceAddress{}
 	for i := range hits {
-		labels.recordHitLabel(&hits[i])
+		labels.recordHitTLP(&hits[i])
 	}
 	for i := range hits {
 		labels.applyStrictestTLP(&hits[i])
@@ -66,15 +67,15 @@ func applyStrictestLabels(hits []hotline.Hit) {
 // inheritTLPFromDetections tightens the TLP label of an imported hit if a recent detection adopted
 // a hit with the same source and a stricter label.
 func (s *Reader) inheritTLPFromDetections(ctx context.Context, h *hotline.Hit) {
-	if !isImportedReport(h) {
+	if !isFromThreatReport(h) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 	defer cancel()
-	labels := sourceLabels{}
+	labels := tlpBySourceAddress{}
 	_ = s.checkNotRecentlyReported(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
 		if d, ok := body.(*hotline.Detection); ok {
-			labels.recordHitLabel(d.Hit)
+			labels.recordHitTLP(d.Hit)
 		}
 		return false
 	})
@@ -90,10 +91,10 @@ func (m *Message) allowedTLPLabels() []string {
 	return policy.TLPWords[:policy.StricterTLP(m.TLP, hotline.TLPAmber)]
 }
 
-// strictestSourceTLP returns the strictest label of the material behind a statement: the hit, the
-// first statement of the case, and the statement that it refers to. Zero means that none has a
+// strictestReferencedTLP returns the strictest label of the material behind a statement: the hit,
+// the first statement of the case, and the statement that it refers to. Zero means that none has a
 // label.
-func (s *Reader) strictestSourceTLP(ctx context.Context, h *hotline.Header, hit *hotline.Hit) (hotline.TLP, error) {
+func (s *Reader) strictestReferencedTLP(ctx context.Context, h *hotline.Header, hit *hotline.Hit) (hotline.TLP, error) {
 	var ids []hotline.ID
 	if h.Case != nil {
 		ids = append(ids, h.Case.ID)
@@ -142,27 +143,27 @@ func (s *Reader) newestFromCaseOpener(ctx context.Context, in *hotline.CaseID) (
 	return st, err
 }
 
-// inheritLabel narrows the default TLP label of a message to the strictest label of its hit, case
-// and referenced statement.
-func (s *Composer) inheritLabel(ctx context.Context, m *Message) error {
-	label, err := s.reader.strictestSourceTLP(ctx, &hotline.Header{Case: m.Case, Re: m.Re}, m.Hit)
+// inheritStrictestTLP narrows the default TLP label of a message to the strictest label of its hit,
+// case and referenced statement.
+func (s *Composer) inheritStrictestTLP(ctx context.Context, m *Message) error {
+	label, err := s.reader.strictestReferencedTLP(ctx, &hotline.Header{Case: m.Case, Re: m.Re}, m.Hit)
 	if label != 0 && label < cmp.Or(m.TLP, hotline.TLPAmber) {
 		m.TLP = label
 	}
 	return err
 }
 
-// WiderLabelWarning returns a sentence if the TLP label of a statement allows more readers than
+// LooserTLPCaution returns a sentence if the TLP label of a statement allows more readers than
 // that of its case, of the statement that it refers to, or of its hit. Otherwise it returns "". hit
 // may be nil.
-func (s *Reader) WiderLabelWarning(ctx context.Context, b *codebook.Book, h *hotline.Header, hit *hotline.Hit) string {
+func (s *Reader) LooserTLPCaution(ctx context.Context, b *codebook.Book, h *hotline.Header, hit *hotline.Hit) string {
 	own := cmp.Or(h.TLP, hotline.TLPAmber)
 	if own == hotline.TLPRed || h.Kind == hotline.KindAcknowledgement || !h.Kind.Rules().Delivered {
 		return ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 	defer cancel()
-	label, err := s.strictestSourceTLP(ctx, h, hit)
+	label, err := s.strictestReferencedTLP(ctx, h, hit)
 	switch {
 	case err != nil:
 		return b.Text("write.wider-unknown", "tlp", own.String())
@@ -172,5 +173,5 @@ func (s *Reader) WiderLabelWarning(ctx context.Context, b *codebook.Book, h *hot
 	return b.Text("write.wider", "tlp", own.String(), "source", label.String())
 }
 
-// tlpFieldValue formats a TLP label as the value of the form field "tlp".
-func tlpFieldValue(t hotline.TLP) []string { return []string{strings.TrimPrefix(t.String(), "TLP:")} }
+// tlpAsFormAnswer formats a TLP label as the value of the form field "tlp".
+func tlpAsFormAnswer(t hotline.TLP) []string { return []string{strings.TrimPrefix(t.String(), "TLP:")} }

@@ -81,7 +81,7 @@ func (v LogVerifier) Fetch(ctx context.Context, node *desk.Client, tiles *tlog.A
 
 // downloadUnverifiedLog streams the missing entries into tiles. It sets only Note and Cosigned,
 // unverified.
-func downloadUnverifiedLog(ctx context.Context, node *desk.Client, tiles *tlog.ArchiveWriter) (*VerifiedLog, error) {
+func downloadUnverifiedLog(ctx context.Context, node *desk.Client, tiles *tlog.ArchiveWriter) (notYetVerified *VerifiedLog, _ error) {
 	log := new(VerifiedLog)
 	err := node.Stream(ctx, &desk.Request{Export: &desk.ExportRequest{From: tiles.Size()}}, func(r *desk.Reply) error {
 		e := r.Export

@@ -56,7 +56,8 @@ type Message struct {
 type Unsigned struct {
 	Header hotline.Header
 	Body   hotline.Body
-	// Further holds copies for the addressees that do not fit in this statement.
+	// Further holds more statements with the same content, for the addressees beyond the limit of
+	// one statement.
 	Further []*Unsigned
 	// Told lists the parties that an interrupted attempt has already reached.
 	Told    []hotline.Party
@@ -90,7 +91,7 @@ func (s *Composer) Prepare(ctx context.Context, m *Message) (*Unsigned, error) {
 	}
 	if m = a.messageForRemainingParties(m); m != nil {
 		for _, part := range m.splitByAddressees() {
-			a.copyQuestionTo(part)
+			a.copyQuestionIntoMessage(part)
 			u, err := s.buildUnsigned(ctx, part, issued)
 			if err == nil {
 				err = a.recordOpenedCase(u)

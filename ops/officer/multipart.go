@@ -44,8 +44,9 @@ func (s *Composer) expandEverybodyToParties(m *Message) {
 	}
 }
 
-// routineMessage returns an ACTUAL, ROUTINE message outside any case. to may be Everybody.
-func (s *Composer) routineMessage(k hotline.Kind, to []hotline.Party, body hotline.Body) *Message {
+// newRoutinePrecedenceMessage returns an ACTUAL, ROUTINE message outside any case. to may be
+// Everybody.
+func (s *Composer) newRoutinePrecedenceMessage(k hotline.Kind, to []hotline.Party, body hotline.Body) *Message {
 	m := &Message{Kind: k, Status: hotline.Actual, Precedence: hotline.Routine, To: to, Body: body}
 	s.expandEverybodyToParties(m)
 	return m
@@ -55,7 +56,7 @@ func (s *Composer) routineMessage(k hotline.Kind, to []hotline.Party, body hotli
 // in one statement.
 func (m *Message) splitByAddressees() (list []*Message) {
 	if len(m.victimBodies) > 0 {
-		return m.partsByVictim()
+		return m.splitByVictimParty()
 	}
 	if notify := uniqueSortedParties(m.Notify); len(notify) > hotline.MaxAddressees {
 		for some := range slices.Chunk(notify, hotline.MaxAddressees) {
@@ -109,7 +110,7 @@ func (s *Signer) CountersignAll(d *view.Draft) (signed [][]byte, err error) {
 // ResubmitPending.
 func (s *Signer) SendAll(ctx context.Context, signed [][]byte, adoptedHitKey string) (first *view.Sent, err error) {
 	if len(signed) > 1 {
-		if err := s.storeAllPending(signed); err != nil {
+		if err := s.saveAsPendingFiles(signed); err != nil {
 			return nil, err
 		}
 	}
@@ -127,10 +128,10 @@ func (s *Signer) SendAll(ctx context.Context, signed [][]byte, adoptedHitKey str
 	return first, nil
 }
 
-// storeAllPending stores all statements of a batch before the first is sent. Signing them again
+// saveAsPendingFiles stores all statements of a batch before the first is sent. Signing them again
 // after a crash would notify some parties twice.
-func (s *Signer) storeAllPending(signed [][]byte) error {
-	for _, raw := range signed {
+func (s *Signer) saveAsPendingFiles(signedStatements [][]byte) error {
+	for _, raw := range signedStatements {
 		st, err := hotline.Parse(raw)
 		if err != nil {
 			return err
@@ -171,11 +172,11 @@ func (u *Unsigned) Whole() *hotline.Statement {
 	return st
 }
 
-// collectDraftParts finds a draft's copies for further addressees: drafts by the same authors with
-// the same content.
-func collectDraftParts(d *view.Draft, list []view.Draft) {
-	for i := range list {
-		if x := &list[i]; x.Statement.ID != d.Statement.ID && differsOnlyInAddressees(d, x) {
+// attachFurtherCopies finds a draft's copies for further addressees: drafts by the same authors
+// with the same content.
+func attachFurtherCopies(d *view.Draft, allDrafts []view.Draft) {
+	for i := range allDrafts {
+		if x := &allDrafts[i]; x.Statement.ID != d.Statement.ID && differsOnlyInAddressees(d, x) {
 			d.Further = append(d.Further, x)
 		}
 	}

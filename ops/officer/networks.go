@@ -22,7 +22,7 @@ func (s *Signer) SendNetworks(ctx context.Context, list []netip.Prefix,
 	}
 	for i, text := range parts {
 		body := &hotline.Networks{List: id, Part: uint64(i + 1), Parts: uint64(len(parts)), Networks: text}
-		sent, err := s.Deliver(ctx, s.composer.routineMessage(hotline.KindNetworks, to, body))
+		sent, err := s.Deliver(ctx, s.composer.newRoutinePrecedenceMessage(hotline.KindNetworks, to, body))
 		if err != nil {
 			return nil, err
 		}
@@ -80,7 +80,7 @@ func (s *Reader) networksByParty(ctx context.Context) (map[hotline.Party]*Networ
 			parts[of], newest[of] = map[uint64]hotline.NetworkText{}, it.Time
 		}
 		parts[of][n.Part] = n.Networks
-		text, whole := joinNetworkParts(parts[of], n)
+		text, whole := assembleNetworkList(parts[of], n)
 		if whole {
 			found[it.From] = &NetworkList{newest[of], text}
 		}
@@ -89,15 +89,15 @@ func (s *Reader) networksByParty(ctx context.Context) (map[hotline.Party]*Networ
 	return found, err
 }
 
-// joinNetworkParts returns the whole list to which a part belongs; false means parts are missing,
-// or do not fit together.
-func joinNetworkParts(parts map[uint64]hotline.NetworkText, of *hotline.Networks) (hotline.NetworkText, bool) {
-	if uint64(len(parts)) < of.Parts {
+// assembleNetworkList returns the whole list to which a part belongs; false means parts are
+// missing, or do not fit together.
+func assembleNetworkList(textByPartNumber map[uint64]hotline.NetworkText, anyPart *hotline.Networks) (list hotline.NetworkText, hashMatches bool) {
+	if uint64(len(textByPartNumber)) < anyPart.Parts {
 		return "", false
 	}
 	var text strings.Builder
-	for i := range of.Parts {
-		text.WriteString(string(parts[i+1]))
+	for i := range anyPart.Parts {
+		text.WriteString(string(textByPartNumber[i+1]))
 	}
-	return hotline.NetworkText(text.String()), sha256.Sum256([]byte(text.String())) == of.List
+	return hotline.NetworkText(text.String()), sha256.Sum256([]byte(text.String())) == anyPart.List
 }

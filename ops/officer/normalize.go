@@ -40,26 +40,26 @@ func (a Answers) normalized() (Answers, error) {
 
 // normalizerFor returns the function that normalizes one value of a form field, or nil if the field
 // needs none.
-func normalizerFor(name string) func(string) ([]string, error) {
+func normalizerFor(fieldName string) func(string) ([]string, error) {
 	one := func(read func(string) string) func(string) ([]string, error) {
 		return func(text string) ([]string, error) { return []string{read(text)}, nil }
 	}
 	switch {
-	case name == "network":
+	case fieldName == "network":
 		return parseNetworkList
-	case name == "target":
+	case fieldName == "target":
 		return func(text string) ([]string, error) { return splitList(refang(text)), nil }
-	case name == "concerned":
+	case fieldName == "concerned":
 		return func(text string) ([]string, error) {
 			return strings.Fields(strings.ToUpper(strings.Join(splitList(text), " "))), nil
 		}
-	case name == "leads-to":
+	case fieldName == "leads-to":
 		return one(strict.Party)
-	case name == "case", name == "re", name == "onward":
+	case fieldName == "case", fieldName == "re", fieldName == "onward":
 		return one(PlainID)
-	case name == "language":
+	case fieldName == "language":
 		return one(func(text string) string { return strings.ReplaceAll(strict.Bare(text), "_", "-") })
-	case slices.Contains(times, name):
+	case slices.Contains(times, fieldName):
 		return one(normalizeTime)
 	}
 	return nil

@@ -42,10 +42,10 @@ func (s *Composer) readInquiryToForward(ctx context.Context, id string) (*inquir
 	return &inquiryToForward{v, st, q}, nil
 }
 
-// loadForwardingDefaults sets g's defaults if the form forwards a received inquiry. That inquiry is
-// named by the field "onward", or else is the one to which our reply, the form's subject, gave the
-// result "leads on".
-func (s *Composer) loadForwardingDefaults(ctx context.Context, g *Guide, answers Answers) (err error) {
+// setOnwardInquiryDefaults sets g's defaults if the form forwards a received inquiry. That inquiry
+// is named by the field "onward", or else is the one to which our reply, the form's subject, gave
+// the result "leads on".
+func (s *Composer) setOnwardInquiryDefaults(ctx context.Context, g *Guide, answers Answers) (err error) {
 	id := answers.Text("onward")
 	if st := g.Subject; id == "" && st != nil && st.Header.From == s.Party() &&
 		hasOutcomeWithResult(st.Header.Outcomes, hotline.ResultLeadsOn) {
@@ -61,34 +61,34 @@ func (s *Composer) loadForwardingDefaults(ctx context.Context, g *Guide, answers
 	// Clear the subject, or the form would default to the victim's case and party.
 	g.Subject, g.Body = nil, nil
 	g.Message.Re, g.Message.Case, g.Message.Status = &o.st.ID, nil, o.st.Header.Status
-	g.onward, err = s.forwardingDefaults(ctx, o, answers.Text("language"))
+	g.onward, err = s.onwardInquiryDefaults(ctx, o, answers.Text("language"))
 	return err
 }
 
-// forwardingDefaults returns the default answers for forwarding an inquiry. Free text may name the
-// victim, so the original questions are never copied, and the indicators only with the victim's
+// onwardInquiryDefaults returns the default answers for forwarding an inquiry. Free text may name
+// the victim, so the original questions are never copied, and the indicators only with the victim's
 // permission.
-func (s *Composer) forwardingDefaults(ctx context.Context, o *inquiryToForward, language string) (Answers, error) {
-	h, b := &o.st.Header, codebookFor(language)
-	a := Answers{"onward": {o.st.ID.String()}, "status": {h.Status.String()}, "precedence": {h.Precedence.String()},
+func (s *Composer) onwardInquiryDefaults(ctx context.Context, received *inquiryToForward, language string) (Answers, error) {
+	h, b := &received.st.Header, codebookFor(language)
+	a := Answers{"onward": {received.st.ID.String()}, "status": {h.Status.String()}, "precedence": {h.Precedence.String()},
 		"question": {codebook.WithoutIsolates(b.Text("write.onward-question"))}, "language": {string(b.Language())}}
 	for _, r := range h.Requests {
 		a["request"] = append(a["request"], r.String())
 	}
-	if o.body.PassOn {
-		_, a["indicator"] = hotline.SplitTraffic(o.body.Indicators)
-		a["network"] = o.body.Networks
+	if received.body.PassOn {
+		_, a["indicator"] = hotline.SplitTraffic(received.body.Indicators)
+		a["network"] = received.body.Networks
 	}
-	list, err := s.reader.inquiryProgress(ctx, o.view, o.st)
+	list, err := s.reader.inquiryProgress(ctx, received.view, received.st)
 	if err == nil && list[0].LeadsTo != "" {
 		a["to"] = []string{string(list[0].LeadsTo)}
 	}
 	return a, err
 }
 
-// completeForwardedInquiry copies the observations and coded facts of a received inquiry into q,
+// fillOnwardInquiry copies the observations and coded facts of a received inquiry into q,
 // which forwards it.
-func (s *Composer) completeForwardedInquiry(ctx context.Context, m *Message, q *hotline.Inquiry, a Answers) error {
+func (s *Composer) fillOnwardInquiry(ctx context.Context, m *Message, q *hotline.Inquiry, a Answers) error {
 	if a.Text("onward") == "" {
 		if a.isYes("replace-observations") {
 			return SayWrong("replace-observations", "only-onward")

@@ -27,8 +27,8 @@ func (s *Reader) StatusWithAllDuties(ctx context.Context) (*desk.StatusView, err
 }
 
 // InboxRows orders a page of the inbox for display. Statements that wait for an acknowledgement
-// come first; at most limit of them are added to the page. Many similar ones share a row.
-func (s *Reader) InboxRows(ctx context.Context, page []desk.InboxItem, limit uint64) ([]view.InboxRow, error) {
+// come first; at most maxWaitingAdded of them are added to the page. Many similar ones share a row.
+func (s *Reader) InboxRows(ctx context.Context, inboxItems []desk.InboxItem, maxWaitingAdded uint64) ([]view.InboxRow, error) {
 	v, err := s.StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func (s *Reader) InboxRows(ctx context.Context, page []desk.InboxItem, limit uin
 	for _, row := range rows {
 		open = append(open, row.Duty)
 	}
-	items, err := s.moveWaitingToFront(ctx, open, page, limit)
+	items, err := s.moveWaitingToFront(ctx, open, inboxItems, maxWaitingAdded)
 	if err != nil {
 		return nil, err
 	}

@@ -48,7 +48,7 @@ func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Pictu
 		list = append(list, summarizeHit(&hits[i]))
 	}
 	for _, x := range asked { // a hit can be asked about twice, or be adopted as well
-		if !slices.ContainsFunc(list, x.isSameHit) {
+		if !slices.ContainsFunc(list, x.summarizesSameHit) {
 			list = append(list, x)
 		}
 	}
@@ -66,7 +66,8 @@ func (s *Reader) Picture(ctx context.Context, week hotline.Time) (*hotline.Pictu
 	return hotline.PictureOf(week, seen), nil
 }
 
-// readLoggedHitSummaries returns what our ACTUAL detections and inquiries since a time report.
+// readLoggedHitSummaries summarises the sensor hits behind the ACTUAL detections and inquiries that
+// we have logged since the given time.
 func (s *Reader) readLoggedHitSummaries(ctx context.Context,
 	since hotline.Time) (detected, asked []hitSummary, err error) {
 	assessed := map[hotline.CaseID][]uint16{}
@@ -108,7 +109,7 @@ func (s *Reader) readLoggedHitSummaries(ctx context.Context,
 // Share returns the message that sends our weekly situation picture to other parties. to may be
 // Everybody.
 func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *Message {
-	return s.routineMessage(hotline.KindPicture, to, p)
+	return s.newRoutinePrecedenceMessage(hotline.KindPicture, to, p)
 }
 
 // Pictures returns the newest picture of each party about a week, with our party. Picture is nil

@@ -40,7 +40,7 @@ func (s *Profile) MayTriage() bool {
 
 // envelopeAddress returns the address for envelopes to a party. It returns nil if both that party
 // and ours keep a log, or if the party is unknown.
-func (s *Profile) envelopeAddress(p hotline.Party) *string {
+func (s *Profile) envelopeAddress(p hotline.Party) (addressOrNil *string) {
 	d := s.Documents.Directory(p)
 	if d == nil || d.KeepsLog() && !s.Offline() {
 		return nil

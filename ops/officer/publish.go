@@ -14,49 +14,49 @@ import (
 // Publish verifies a convention or directory against the local documents, submits it to the group,
 // and stores it on this machine.
 func (s *Session) Publish(ctx context.Context, raw []byte) error {
-	_, err := s.Import(ctx, raw, false)
+	_, err := s.ImportDocument(ctx, raw, false)
 	return err
 }
 
-// Import is like Publish, and also returns what a directory changes. It refuses a directory that
-// leaves none of our officers able to act, unless lockOut is set.
-func (s *Session) Import(ctx context.Context, raw []byte, lockOut bool) (*ready.Preview, error) {
+// ImportDocument is like Publish, and also returns what a directory changes. It refuses a directory
+// that leaves none of our officers able to act, unless allowLockOut is set.
+func (s *Session) ImportDocument(ctx context.Context, document []byte, allowLockOut bool) (*ready.Preview, error) {
 	next := s.Documents
-	if !s.hasDocument(raw) {
+	if !s.hasDocumentLocally(document) {
 		var err error
-		if next, err = s.Documents.With(raw); err != nil {
+		if next, err = s.Documents.With(document); err != nil {
 			return nil, err
 		}
 	}
-	preview := s.previewDirectoryChanges(ctx, next, raw)
-	if preview != nil && preview.LocksOut && !lockOut {
+	preview := s.previewDirectoryChanges(ctx, next, document)
+	if preview != nil && preview.LocksOut && !allowLockOut {
 		// Refuse the directory here, because an older node would accept it despite the lock-out.
 		return preview, preview.Err()
 	}
-	req := &desk.PublishRequest{Document: raw, LockOut: lockOut}
+	req := &desk.PublishRequest{Document: document, LockOut: allowLockOut}
 	_, err := s.Client.Do(ctx, &desk.Request{Publish: req})
-	if lockOut && hotline.CodeOf(err) == hotline.CodeMalformed {
+	if allowLockOut && hotline.CodeOf(err) == hotline.CodeMalformed {
 		req.LockOut = false
 		_, err = s.Client.Do(ctx, &desk.Request{Publish: req})
 	}
 	after := *s
-	if after.Documents = next; err != nil && (desk.Decided(err) || !after.wasDocumentAccepted(ctx, raw, err)) {
+	if after.Documents = next; err != nil && (desk.Decided(err) || !after.wasDocumentAccepted(ctx, document, err)) {
 		return preview, err
 	}
 	*s.Documents = *next
-	return preview, s.storeDocument(raw)
+	return preview, s.storeDocument(document)
 }
 
 // StorePublishedDocument writes a document that the group already has to this machine's documents
 // folder. It does nothing unless the session has verified that document.
 func (s *Session) StorePublishedDocument(raw []byte) error {
-	if !s.hasDocument(raw) {
+	if !s.hasDocumentLocally(raw) {
 		return nil
 	}
 	return s.storeDocument(raw)
 }
 
-func (s *Session) hasDocument(raw []byte) bool {
+func (s *Session) hasDocumentLocally(raw []byte) bool {
 	return slices.ContainsFunc(s.Documents.Raw(), func(have []byte) bool { return bytes.Equal(have, raw) })
 }
 
@@ -87,22 +87,22 @@ func (s *Session) previewDirectoryChanges(ctx context.Context, documents *ceremo
 
 // wasDocumentAccepted reports whether the group took a document although its answer was lost. A
 // directory that takes a role or time from this officer closes the connection before the answer.
-func (s *Session) wasDocumentAccepted(ctx context.Context, raw []byte, lost error) bool {
-	if code := hotline.CodeOf(lost); code != hotline.CodeUnknown && code != hotline.CodeDenied {
+func (s *Session) wasDocumentAccepted(ctx context.Context, raw []byte, publishErr error) bool {
+	if code := hotline.CodeOf(publishErr); code != hotline.CodeUnknown && code != hotline.CodeDenied {
 		return false
 	}
 	list, err := s.Connection().FetchGroupDocuments(ctx)
 	if hotline.CodeOf(err) == hotline.CodeDenied {
 		// Our key was accepted a moment ago, so its denial now shows that the submitted directory
 		// took effect.
-		return bytes.Equal(s.Directory().Raw, raw) && s.isLockedOut()
+		return bytes.Equal(s.Directory().Raw, raw) && s.directoryDeniesOfficer()
 	}
 	return slices.ContainsFunc(list, func(have []byte) bool { return bytes.Equal(have, raw) })
 }
 
-// isLockedOut reports whether our newest directory leaves this officer no right to ask for
-// documents.
-func (s *Session) isLockedOut() bool {
+// directoryDeniesOfficer reports whether our newest directory leaves this officer no right to ask
+// for documents.
+func (s *Session) directoryDeniesOfficer() bool {
 	o := s.Directory().Officer(s.Key.Public().ID())
 	return whyKeyUnusable(o, s.Time()) != "" || o.Has(hotline.Reporter)
 }

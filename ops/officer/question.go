@@ -65,7 +65,7 @@ func (s *Composer) addDerivedBodyFields(ctx context.Context, m *Message, subject
 		if err := s.checkAndSaltQuestion(m, b); err != nil {
 			return err
 		}
-		return s.addDutyRecord(ctx, b)
+		return s.attachComplianceHistory(ctx, b)
 	case *hotline.Position:
 		if of, ok := subject.(*hotline.Question); ok && int(b.Choice) > len(of.Options) {
 			return SayWrong("choice", "no-option", "most", len(of.Options))
@@ -83,9 +83,9 @@ func (s *Composer) addDerivedBodyFields(ctx context.Context, m *Message, subject
 	return nil
 }
 
-// addDutyRecord adds to a question about a party's repeated lapses the record of that party's
-// duties, from our log.
-func (s *Composer) addDutyRecord(ctx context.Context, q *hotline.Question) (err error) {
+// attachComplianceHistory adds to a question about a party's repeated lapses the record of that
+// party's duties, from our log.
+func (s *Composer) attachComplianceHistory(ctx context.Context, q *hotline.Question) (err error) {
 	if q.Matter != hotline.RepeatedLapses || len(q.Concerned) != 1 || s.record == nil ||
 		q.Record != nil && len(q.Record.Duties) > 0 {
 		return nil
@@ -121,8 +121,8 @@ func parseFraction(text string) (s hotline.Share, err error) {
 	return s, nil
 }
 
-// describeFile returns the name, the hash and the size of a file on this machine.
-func describeFile(formField, path string) (*hotline.File, error) {
+// hashLocalFile returns the name, the hash and the size of a file on this machine.
+func hashLocalFile(formField, path string) (*hotline.File, error) {
 	f, err := openRegularFile(path)
 	if err != nil {
 		return nil, SayWrong(formField, "no-file", "file", path)

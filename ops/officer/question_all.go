@@ -56,9 +56,9 @@ func (m *Message) asQuestionToAll() *hotline.Question {
 	return nil
 }
 
-// copyQuestionTo gives m the body, case and digest of the batch's question to all, if the
+// copyQuestionIntoMessage gives m the body, case and digest of the batch's question to all, if the
 // batch has one.
-func (a *sendBatch) copyQuestionTo(m *Message) {
+func (a *sendBatch) copyQuestionIntoMessage(m *Message) {
 	if a.Question != nil {
 		m.Body, m.Case, m.digest = a.Question, a.Case, new(a.Question.Digest())
 	}
@@ -94,12 +94,12 @@ func (s *Composer) countAndAddressTally(ctx context.Context, m *Message) error {
 	return nil
 }
 
-// mergeQuestionPart reports whether a statement is another part of a question to all that is
-// already in list. If so, it replaces that element: list runs from new to old, and the asker quotes
-// the oldest part.
-func (s *Reader) mergeQuestionPart(ctx context.Context, list []view.Counted, it *desk.InboxItem) bool {
-	for i := range list {
-		q := &list[i]
+// mergeSplitQuestion reports whether a statement is another part of a question to all that is
+// already in questions. If so, it replaces that element: questions runs from new to old, and the
+// asker quotes the oldest part.
+func (s *Reader) mergeSplitQuestion(ctx context.Context, questions []view.Counted, it *desk.InboxItem) (merged bool) {
+	for i := range questions {
+		q := &questions[i]
 		if q.Count.Digest == "" || it.Case == nil || *q.Case != *it.Case {
 			continue
 		}

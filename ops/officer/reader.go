@@ -86,13 +86,13 @@ func (s *Reader) Read(ctx context.Context, id string) (*desk.ShowView, *hotline.
 		return v, st, p.body, nil
 	}
 	body, err := view.OpenBody(st, v.Body, v.Blind)
-	options.RememberFromQuestion(st, body)
-	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.CachedChoices(st.Header.Re) == nil {
+	options.CacheVotingOptions(st, body)
+	if _, ok := body.(*hotline.Position); ok && st.Header.Re != nil && options.CachedVotingOptions(st.Header.Re) == nil {
 		if of, asked, err := s.conn.Find(ctx, st.Header.Re.String()); err == nil {
 			// If the question cannot be opened, the position is shown with only the option's
 			// number.
 			asks, _ := view.OpenBody(asked, of.Body, of.Blind)
-			options.RememberFromQuestion(asked, asks)
+			options.CacheVotingOptions(asked, asks)
 		}
 	}
 	return v, st, body, err
@@ -120,22 +120,23 @@ func (s *Reader) FindCase(ctx context.Context, name string) (*hotline.Statement,
 	return st, in, nil
 }
 
-// newestInCase returns the newest statement of the one case whose id begins with digits, or nil.
-func (s *Reader) newestInCase(ctx context.Context, digits string) (*hotline.Statement, error) {
+// newestInCase returns the newest statement of the one case whose id begins with caseIDPrefix, or
+// nil.
+func (s *Reader) newestInCase(ctx context.Context, caseIDPrefix string) (*hotline.Statement, error) {
 	var newest desk.InboxItem
 	err := s.conn.scanLog(ctx, desk.InboxRequest{Kinds: kindsAllowedInCase(), InCases: true},
 		func(it *desk.InboxItem) (more bool, err error) {
 			switch {
-			case it.Case == nil || !strings.HasPrefix(it.Case.ID.String(), digits):
+			case it.Case == nil || !strings.HasPrefix(it.Case.ID.String(), caseIDPrefix):
 			case newest.Case == nil:
 				newest = *it
 			case newest.Case.ID != it.Case.ID:
 				return false, hotline.Refuse(hotline.CodeReference,
-					"several cases' ids begin with %s; give more digits", digits)
+					"several cases' ids begin with %s; give more digits", caseIDPrefix)
 			}
 			// Stop at the first match of a full id. A prefix needs a further search, to detect
 			// ambiguity.
-			return newest.Case == nil || len(digits) < 2*len(hotline.ID{}), nil
+			return newest.Case == nil || len(caseIDPrefix) < 2*len(hotline.ID{}), nil
 		})
 	if err != nil || newest.Case == nil {
 		return nil, err
@@ -163,7 +164,7 @@ func (s *Reader) Hits(ctx context.Context) (list []hotline.Hit, lost uint64, err
 		lost = r.Triage.Lost
 		return nil
 	})
-	applyStrictestLabels(list)
+	tightenTLPByAddress(list)
 	return list, lost, err
 }
 

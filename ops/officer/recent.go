@@ -23,7 +23,7 @@ func (s *Reader) forEachRecent(ctx context.Context, k hotline.Kind, since hotlin
 func (s *Reader) forEachRecentReportingSkips(ctx context.Context, k hotline.Kind, since hotline.Time,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool),
 ) error {
-	// per party, the signing time of the newest statement taken
+	// For each party, when the newest statement that this scan has accepted was signed.
 	signed := map[hotline.Party]hotline.Time{}
 	return s.conn.scanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
 		func(it *desk.InboxItem) (bool, error) {

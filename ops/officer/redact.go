@@ -12,18 +12,19 @@ import (
 // hiddenTarget replaces the address of a target in a text that others than its victim read.
 const hiddenTarget = "[target]"
 
-// knownTargets returns every address that the hit, the case or the message names as a target.
-func (r *targetRouter) knownTargets() []netip.Addr {
+// mentionedVictimAddresses returns every address that the hit, the case or the message names as a
+// target.
+func (r *victimAddressFilter) mentionedVictimAddresses() []netip.Addr {
 	all := slices.Concat(r.traffic.Rows, r.record.traffic.Rows)
 	for _, x := range r.record.assessments {
 		all = append(all, hotline.TrafficOf(x.body).Rows...)
 	}
-	return targetAddresses(r.record.hit, all)
+	return attackedAddresses(r.record.hit, all)
 }
 
-// targetAddresses returns the distinct target addresses of a hit, which may be nil, and of the
+// attackedAddresses returns the distinct target addresses of a hit, which may be nil, and of the
 // given observations.
-func targetAddresses(h *hotline.Hit, rows []hotline.TrafficRow) (list []netip.Addr) {
+func attackedAddresses(h *hotline.Hit, rows []hotline.TrafficRow) (list []netip.Addr) {
 	if h != nil {
 		for _, text := range h.To {
 			list = append(list, parseAddrOrZero(text))
@@ -38,14 +39,14 @@ func targetAddresses(h *hotline.Hit, rows []hotline.TrafficRow) (list []netip.Ad
 	return slices.Compact(list)
 }
 
-// redactedRuleTexts returns the texts of the sensor rules that matched a hit, with target addresses
-// hidden. A rule may quote a target, which only its own party may see.
-func redactedRuleTexts(h *hotline.Hit) []string {
+// ruleTextsWithoutVictims returns the texts of the sensor rules that matched a hit, with target
+// addresses hidden. A rule may quote a target, which only its own party may see.
+func ruleTextsWithoutVictims(h *hotline.Hit) []string {
 	list := slices.Clone(h.Signatures)
 	if h.Nature != hotline.HitInfected {
 		// The target of an infected host is its controller, which is no victim and need not be
 		// hidden.
-		x := &redactor{hide: targetAddresses(h, h.Traffic().Rows)}
+		x := &redactor{hide: attackedAddresses(h, h.Traffic().Rows)}
 		for i := range list {
 			list[i] = x.redactText(list[i])
 		}
@@ -53,20 +54,20 @@ func redactedRuleTexts(h *hotline.Hit) []string {
 	return list
 }
 
-// redactOtherTargets removes other parties' target addresses from all fields of a body that has no
-// observations yet, and returns the addresses that it found. allowOursAndUnclaimed is set if the
-// officer wrote the body for just these readers.
-func (r *targetRouter) redactOtherTargets(b hotline.Body, readers []hotline.Party,
+// redactForeignVictimAddresses removes other parties' target addresses from all fields of a body
+// that has no observations yet, and returns the addresses that it found. allowOursAndUnclaimed is
+// set if the officer wrote the body for just these readers.
+func (r *victimAddressFilter) redactForeignVictimAddresses(b hotline.Body, readers []hotline.Party,
 	allowOursAndUnclaimed bool) (removed []string) {
 	x := new(redactor)
 	for _, row := range slices.Concat(r.traffic.Rows, r.record.traffic.Rows) {
 		x.sources = append(x.sources, parseAddrOrZero(row.Source))
 	}
-	for _, addr := range r.knownTargets() {
+	for _, addr := range r.mentionedVictimAddresses() {
 		h := r.record.hit
 		controller := h != nil && h.Nature == hotline.HitInfected && slices.Contains(h.To, addr.String())
-		if !controller && !r.isSoleOwner(addr, r.self) &&
-			(len(readers) > 1 || !r.mayReadTarget(readers[0], addr, allowOursAndUnclaimed)) {
+		if !controller && !r.isOnlyClaimant(addr, r.self) &&
+			(len(readers) > 1 || !r.maySeeVictimAddress(readers[0], addr, allowOursAndUnclaimed)) {
 			x.hide = append(x.hide, addr)
 		}
 	}
@@ -93,13 +94,13 @@ func (x *redactor) redactText(s string) string {
 	return indicators.ReplaceAddresses(s, hiddenTarget, x.matchAndRecordAddress)
 }
 
-// revealsTarget reports whether a list entry is a hidden address, or a network that contains one. A
-// network that also contains a source describes the attack's origin, and is kept.
-func (x *redactor) revealsTarget(entry string) bool {
-	if addr, err := netip.ParseAddr(entry); err == nil {
+// revealsVictimAddress reports whether a list entry is a hidden address, or a network that contains
+// one. A network that also contains a source describes the attack's origin, and is kept.
+func (x *redactor) revealsVictimAddress(addressOrNetwork string) bool {
+	if addr, err := netip.ParseAddr(addressOrNetwork); err == nil {
 		return x.matchAndRecordAddress(addr)
 	}
-	network, err := netip.ParsePrefix(entry)
+	network, err := netip.ParsePrefix(addressOrNetwork)
 	if err != nil || !network.IsSingleIP() && slices.ContainsFunc(x.sources, network.Contains) {
 		return false
 	}
@@ -132,7 +133,7 @@ func (x *redactor) redactSlice(v reflect.Value) {
 	case *[]string:
 		var kept []string
 		for _, entry := range *list {
-			if !x.revealsTarget(entry) {
+			if !x.revealsVictimAddress(entry) {
 				kept = append(kept, x.redactText(entry))
 			}
 		}
@@ -141,7 +142,7 @@ func (x *redactor) redactSlice(v reflect.Value) {
 		// Drop a typed indicator entirely, because a placeholder is not a valid value of its type.
 		var kept []hotline.Indicator
 		for _, entry := range *list {
-			if !x.revealsTarget(entry.Value) && x.redactText(entry.Value) == entry.Value {
+			if !x.revealsVictimAddress(entry.Value) && x.redactText(entry.Value) == entry.Value {
 				kept = append(kept, entry)
 			}
 		}

@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Report prepares an inquiry, or a statement with facts, for export to another tool. It refuses a
-// statement that does not verify or that our group rejected. It sets v.Item.Retracted.
-func (s *Reader) Report(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (*indicators.Report, error) {
+// IndicatorReport prepares an inquiry, or a statement with facts, for export to another tool. It
+// refuses a statement that does not verify or that our group rejected. It sets v.Item.Retracted.
+func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (*indicators.Report, error) {
 	if proof := s.SignatureStatus(st); proof != view.Verified {
 		return nil, Say(hotline.CodeBadSignature, "settle that first: hotline show "+st.ID.Short(),
 			"unproven", "why", proof)
@@ -31,27 +31,27 @@ func (s *Reader) Report(ctx context.Context, v *desk.ShowView, st *hotline.State
 	if err != nil {
 		return nil, err
 	}
-	if view.Described(body) == nil {
+	if view.IncidentFactsOf(body) == nil {
 		return nil, Say(hotline.CodeUnreadable,
 			"hotline inbox --kind alert,assessment,supplement lists statements with facts",
 			"no-facts", "kind", st.Header.Kind, "id", st.ID.Short())
 	}
-	r := ReportOf(st, body)
+	r := IndicatorReportOf(st, body)
 	if by := v.Item.Retracted; by != nil {
 		r.Retracted = time.UnixMilli(int64(by.Issued))
 	}
 	return r, nil
 }
 
-// ReportOf returns the report of a verified statement, as if it were not retracted. For a body
-// without facts the report has only the text and the observations.
-func ReportOf(st *hotline.Statement, body hotline.Body) *indicators.Report {
+// IndicatorReportOf returns the report of a verified statement, as if it were not retracted. For a
+// body without facts the report has only the text and the observations.
+func IndicatorReportOf(st *hotline.Statement, body hotline.Body) *indicators.Report {
 	text := view.TextOf(body)
 	q, asks := body.(*hotline.Inquiry)
 	if asks {
 		text = strings.Join(q.Questions, "\n\n")
 	}
-	r := indicators.Of(st, cmp.Or(view.Described(body), new(hotline.Facts)), text, view.LanguageOf(body))
+	r := indicators.Of(st, cmp.Or(view.IncidentFactsOf(body), new(hotline.Facts)), text, view.LanguageOf(body))
 	r.TLP, r.Traffic, r.PassOn = st.Label(), view.TrafficOf(body), asks && q.PassOn
 	return r
 }

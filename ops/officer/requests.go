@@ -61,9 +61,9 @@ func requestFields(k hotline.Kind) []Field {
 	return nil
 }
 
-// isRequestField reports whether name is among the requestFields of a kind.
-func isRequestField(k hotline.Kind, name string) bool {
-	return slices.ContainsFunc(requestFields(k), func(x Field) bool { return x.Name == name })
+// isRequestedActionField reports whether a form field is among the requestFields of a kind.
+func isRequestedActionField(k hotline.Kind, fieldName string) bool {
+	return slices.ContainsFunc(requestFields(k), func(x Field) bool { return x.Name == fieldName })
 }
 
 // isYes reports whether a yes-or-no field is answered with yes.
@@ -80,9 +80,9 @@ func (a Answers) withDefault(name, value string) Answers {
 	return all
 }
 
-// codeForAbbreviatedWord is codeForWord for a word that may be one of shortWords.
+// codeForAbbreviatedWord is parseNamedCode for a word that may be one of shortWords.
 func codeForAbbreviatedWord(name, word string, codeNames []string) (uint8, error) {
-	return codeForWord(name, cmp.Or(shortWords[strings.ToLower(strings.TrimSpace(word))], word), codeNames)
+	return parseNamedCode(name, cmp.Or(shortWords[strings.ToLower(strings.TrimSpace(word))], word), codeNames)
 }
 
 // parseRequests returns the requests in the field "request", sorted.
@@ -98,7 +98,8 @@ func (a Answers) parseRequests() (list []hotline.Request, err error) {
 	return slices.Compact(list), nil
 }
 
-// parseOutcomes returns the outcomes that the answers give, sorted by request.
+// parseOutcomes returns the result that the officer entered in the form for each action that an
+// inquiry requests, sorted by request.
 func (a Answers) parseOutcomes() (list []hotline.Outcome, err error) {
 	results := map[hotline.Request]hotline.Result{}
 	add := func(field, request, result string) error {
@@ -135,11 +136,12 @@ func (a Answers) parseOutcomes() (list []hotline.Outcome, err error) {
 	return list, nil
 }
 
-// fillRequests sets the codes about requests in the header of m.
-func (f *Form) fillRequests(m *Message, a Answers) (err error) {
+// setRequestedActionCodes copies from the form's answers into m an inquiry's requested actions, a
+// reply's outcomes for them, or the asker's confirmation.
+func (f *Form) setRequestedActionCodes(m *Message, a Answers) (err error) {
 	for _, x := range requestFields(f.Kind) {
 		if x.Switch && a.Text(x.Name) != "" {
-			if _, err := codeForWord(x.Name, a.Text(x.Name), []string{"yes", "no"}); err != nil {
+			if _, err := parseNamedCode(x.Name, a.Text(x.Name), []string{"yes", "no"}); err != nil {
 				return err
 			}
 		}
@@ -166,18 +168,18 @@ func hasLogsPreservedOutcome(list []hotline.Outcome) bool {
 // interimOrFinal returns "interim" if an outcome says that the trail leads on to a further
 // party, and otherwise "final". An interim reply keeps the inquiry open, so that the further
 // party's result can be passed back.
-func interimOrFinal(outcomes []hotline.Outcome) string {
+func interimOrFinal(outcomes []hotline.Outcome) (dispositionName string) {
 	if hasOutcomeWithResult(outcomes, hotline.ResultLeadsOn) {
 		return "interim"
 	}
 	return "final"
 }
 
-// withImpliedAnswers adds the answers that follow from outcomes or a confirmation: the disposition,
-// and a text that repeats the codes in words.
-func (f *Form) withImpliedAnswers(a Answers) Answers {
+// withAnswersFromOutcomes adds the answers that follow from outcomes or a confirmation: the
+// disposition, and a text that repeats the codes in words.
+func (f *Form) withAnswersFromOutcomes(a Answers) Answers {
 	var m Message
-	if f.fillRequests(&m, a) != nil || len(m.Outcomes) == 0 && m.Confirms == 0 {
+	if f.setRequestedActionCodes(&m, a) != nil || len(m.Outcomes) == 0 && m.Confirms == 0 {
 		// There is nothing to add, or the answers are invalid, which fillHeader will report.
 		return a
 	}
@@ -188,7 +190,7 @@ func (f *Form) withImpliedAnswers(a Answers) Answers {
 	if a.Text("text") != "" || a.Text("body") != "" {
 		return a
 	}
-	a = a.withDefault("text", view.CodesAsText(b, m.Outcomes, m.Confirms))
+	a = a.withDefault("text", view.OutcomesAsText(b, m.Outcomes, m.Confirms))
 	a["language"] = []string{string(b.Language())}
 	return a
 }
@@ -211,7 +213,7 @@ func (s *Composer) completeInquiryOrReply(ctx context.Context, m *Message, a Ans
 	switch b := m.Body.(type) {
 	case *hotline.Inquiry:
 		b.PassOn = b.PassOn || a.isYes("pass-on")
-		return s.completeForwardedInquiry(ctx, m, b, a)
+		return s.fillOnwardInquiry(ctx, m, b, a)
 	case *hotline.Words:
 		if m.Kind != hotline.KindReply {
 			return nil
@@ -223,7 +225,7 @@ func (s *Composer) completeInquiryOrReply(ctx context.Context, m *Message, a Ans
 		if err := checkOutcomes(m, inquiry.Header.Requests); err != nil {
 			return err
 		}
-		return s.addReplyDetails(m, b, a)
+		return s.addOutcomeFields(m, b, a)
 	}
 	if m.Confirms != 0 && m.Re == nil {
 		return SayWrong("re", "not-own-inquiry")
@@ -249,18 +251,18 @@ func checkOutcomes(m *Message, requests []hotline.Request) error {
 	return nil
 }
 
-// neededReplyDetails maps each detail field of a reply, such as "preserved-until", to whether the
-// outcomes require it.
-func neededReplyDetails(list []hotline.Outcome) map[string]bool {
-	return map[string]bool{"preserved-until": hasLogsPreservedOutcome(list),
-		"leads-to": hasOutcomeWithResult(list, hotline.ResultLeadsOn),
-		"ground":   hasOutcomeWithResult(list, hotline.ResultRefused)}
+// fieldsRequiredByOutcomes maps each detail field of a reply, such as "preserved-until", to whether
+// the outcomes require it.
+func fieldsRequiredByOutcomes(outcomes []hotline.Outcome) (requiredByFieldName map[string]bool) {
+	return map[string]bool{"preserved-until": hasLogsPreservedOutcome(outcomes),
+		"leads-to": hasOutcomeWithResult(outcomes, hotline.ResultLeadsOn),
+		"ground":   hasOutcomeWithResult(outcomes, hotline.ResultRefused)}
 }
 
-// addReplyDetails adds to a reply's body the details that its outcomes require, such as the ground
+// addOutcomeFields adds to a reply's body the details that its outcomes require, such as the ground
 // for a refusal. It refuses missing and superfluous details.
-func (s *Composer) addReplyDetails(m *Message, words *hotline.Words, a Answers) (err error) {
-	needed := neededReplyDetails(m.Outcomes)
+func (s *Composer) addOutcomeFields(m *Message, replyText *hotline.Words, a Answers) (err error) {
+	needed := fieldsRequiredByOutcomes(m.Outcomes)
 	for _, name := range slices.Sorted(maps.Keys(needed)) {
 		if given := a.Text(name) != ""; needed[name] && !given {
 			return SayWrong(name, "particular-missing")
@@ -268,7 +270,7 @@ func (s *Composer) addReplyDetails(m *Message, words *hotline.Words, a Answers) 
 			return SayWrong(name, "particular-unneeded")
 		}
 	}
-	r := hotline.Reply{Language: words.Language, Text: words.Text}
+	r := hotline.Reply{Language: replyText.Language, Text: replyText.Text}
 	if needed["preserved-until"] {
 		if r.Preserved, err = a.parseTime("preserved-until"); err != nil {
 			return err
@@ -286,16 +288,16 @@ func (s *Composer) addReplyDetails(m *Message, words *hotline.Words, a Answers) 
 	if err := parseCodeInto(a, "ground", groundWords, &r.Ground); err != nil {
 		return err
 	}
-	if r != hotline.AsReply(words) {
+	if r != hotline.AsReply(replyText) {
 		m.Body = &r
 	}
 	return nil
 }
 
-// addConfirmationDefaults adds the inquiry and the asked party to the answers of a confirmation.
-// subjectID names our inquiry, or a reply to it.
-func (s *Composer) addConfirmationDefaults(ctx context.Context, subjectID string, a Answers) (Answers, error) {
-	_, st, err := s.conn.Find(ctx, stripPartyPrefix(subjectID))
+// addOutcomeConfirmationDefaults adds the inquiry and the asked party to the answers of a
+// confirmation. inquiryOrReplyID names our inquiry, or a reply to it.
+func (s *Composer) addOutcomeConfirmationDefaults(ctx context.Context, inquiryOrReplyID string, a Answers) (Answers, error) {
+	_, st, err := s.conn.Find(ctx, stripPartyPrefix(inquiryOrReplyID))
 	if err != nil {
 		return nil, err
 	}
@@ -319,47 +321,47 @@ func (s *Profile) isOwnInquiry(st *hotline.Statement) bool {
 	return st != nil && st.Header.Kind == hotline.KindInquiry && st.Header.From == s.Party()
 }
 
-// setRequestChoices sets the choices of a question of requestFields. A question that does not apply
-// gets an empty list of choices, which removes it.
-func (s *Composer) setRequestChoices(g *Guide, q *Question, answers Answers) {
+// setRequestedActionChoices sets the choices of a question of requestFields. A question that does
+// not apply gets an empty list of choices, which removes it.
+func (s *Composer) setRequestedActionChoices(g *Guide, prompt *Question, answers Answers) {
 	var requests []hotline.Request
 	if g.Subject != nil {
 		requests = g.Subject.Header.Requests
 	}
 	outcomes, _ := answers.parseOutcomes()
-	request, forOne := strings.CutPrefix(q.Name, outcomePrefix)
+	request, forOne := strings.CutPrefix(prompt.Name, outcomePrefix)
 	applies := true
-	q.Time = slices.Contains(times, q.Name)
+	prompt.Time = slices.Contains(times, prompt.Name)
 	switch {
-	case q.Switch:
-		q.Choices = []Choice{{Answer: "no", Text: "say.no"}, {Answer: "yes", Text: "say.yes"}}
-		applies = q.Name != "replace-observations" || g.onward != nil
-	case q.Name == "request":
-		q.Choices = codeChoices("request", requestWords)
-	case q.Name == "onward":
+	case prompt.Switch:
+		prompt.Choices = []Choice{{Answer: "no", Text: "say.no"}, {Answer: "yes", Text: "say.yes"}}
+		applies = prompt.Name != "replace-observations" || g.onward != nil
+	case prompt.Name == "request":
+		prompt.Choices = codeChoices("request", requestWords)
+	case prompt.Name == "onward":
 		applies = g.onward != nil
-	case q.Name == "traffic":
-		q.Choices, applies = codeChoices("confirmation", trafficWords), s.isOwnInquiry(g.Subject)
-	case q.Name == "outcome":
+	case prompt.Name == "traffic":
+		prompt.Choices, applies = codeChoices("confirmation", trafficWords), s.isOwnInquiry(g.Subject)
+	case prompt.Name == "outcome":
 		applies = false
 	case forOne:
 		listed, _ := Answers{"outcome": answers["outcome"]}.parseOutcomes()
-		q.Choices = codeChoices("result", resultWords)
+		prompt.Choices = codeChoices("result", resultWords)
 		applies = slices.ContainsFunc(requests, func(r hotline.Request) bool { return r.String() == request }) &&
 			!slices.ContainsFunc(listed, func(o hotline.Outcome) bool { return o.Request.String() == request })
 	default: // A detail of a reply, which only some outcomes require.
-		q.Must, applies = neededReplyDetails(outcomes)[q.Name], len(requests) > 0
-		if q.Name == "ground" {
-			q.Choices = codeChoices("ground", groundWords)
+		prompt.Must, applies = fieldsRequiredByOutcomes(outcomes)[prompt.Name], len(requests) > 0
+		if prompt.Name == "ground" {
+			prompt.Choices = codeChoices("ground", groundWords)
 		}
 	}
 	if !applies || s.Convention().Suite < hotline.Suite3 {
-		q.Choices, q.Must = []Choice{}, false
+		prompt.Choices, prompt.Must = []Choice{}, false
 	}
 }
 
 // canCodesReplaceText reports whether the codes of a statement can replace its text; see
-// withImpliedAnswers.
+// withAnswersFromOutcomes.
 func (g *Guide) canCodesReplaceText(answers Answers) bool {
 	outcomes, _ := answers.parseOutcomes()
 	return g.Kind == hotline.KindReply && len(outcomes) > 0 || answers.Text("traffic") != ""

@@ -18,7 +18,7 @@ func TestOnlyAWholeSealedFileIsReused(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(from, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		reused := reuseSealedFile(hash, from, to)
+		reused := linkOrCopySealedFile(hash, from, to)
 		if got, _ := os.ReadFile(filepath.Join(to, name)); reused != want || (string(got) == content) != want {
 			t.Errorf("%q: reused %v, and the new backup holds %q", content, reused, got)
 		}

@@ -55,10 +55,10 @@ func (r *Review) statementCount() (n int) {
 	return n
 }
 
-// Review reads every statement of a party that waits for this officer's acknowledgement. It leaves
-// out those whose body cannot be read or whose signatures fail. note goes into each
+// PrepareBulkAck reads every statement of a party that waits for this officer's acknowledgement. It
+// leaves out those whose body cannot be read or whose signatures fail. ackNote goes into each
 // acknowledgement.
-func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline.Note) (*Review, error) {
+func (s *Composer) PrepareBulkAck(ctx context.Context, from hotline.Party, ackNote *hotline.Note) (*Review, error) {
 	v, err := s.conn.Status(ctx)
 	if err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 	g.SetLimit(reviewWorkers)
 	for i := range duties {
 		g.Go(func() (err error) {
-			if read[i], err = s.readWaitingContent(reading, &duties[i], note); read[i] != nil ||
+			if read[i], err = s.readUnacknowledgedStatement(reading, &duties[i], ackNote); read[i] != nil ||
 				err != nil && !isSingleStatementError(err) {
 				return err
 			}
@@ -92,7 +92,7 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
-	s.warn(s.markRetractedContents(ctx, read))
+	s.warn(s.setRetractedFlags(ctx, read))
 	causes = slices.DeleteFunc(causes, func(err error) bool { return err == nil })
 	r := &Review{From: from, contents: mergeEqualContents(read), causes: causes[:min(len(causes), maxCauses)]}
 	r.later = waiting.More + uint64(len(duties)-r.statementCount())
@@ -105,10 +105,10 @@ func (s *Composer) Review(ctx context.Context, from hotline.Party, note *hotline
 	return nil, Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits", "party", from)
 }
 
-// readWaitingContent returns the content of one waiting statement, or nil if it cannot be read or
-// verified.
-func (s *Composer) readWaitingContent(ctx context.Context, d *desk.DutyView,
-	note *hotline.Note) (*contentGroup, error) {
+// readUnacknowledgedStatement returns the content of one waiting statement, or nil if it cannot be
+// read or verified.
+func (s *Composer) readUnacknowledgedStatement(ctx context.Context, d *desk.DutyView,
+	ackNote *hotline.Note) (*contentGroup, error) {
 	v, st, body, err := s.reader.Read(ctx, d.Subject.String())
 	if st == nil {
 		return nil, err
@@ -116,21 +116,21 @@ func (s *Composer) readWaitingContent(ctx context.Context, d *desk.DutyView,
 	if err != nil || body == nil || st.Carried() != nil && view.FactsOf(body) == nil || s.Verify(st) != nil {
 		return nil, nil
 	}
-	m, err := s.Acknowledge(v, st, note)
+	m, err := s.Acknowledge(v, st, ackNote)
 	if err != nil {
 		return nil, err
 	}
 	c := &contentGroup{statement: *st, body: body, item: v.Item, last: v.Item.Time, acks: []*ack{{message: m}}}
 	c.issued = st.Header.Issued
-	c.statement.ID, c.statement.Header = hotline.ID{}, commonHeader(st.Header)
+	c.statement.ID, c.statement.Header = hotline.ID{}, withoutPerCopyFields(st.Header)
 	return c, nil
 }
 
-// markRetractedContents marks the statements that their author has retracted.
-func (s *Composer) markRetractedContents(ctx context.Context, read []*contentGroup) error {
-	read = slices.DeleteFunc(slices.Clone(read), func(c *contentGroup) bool { return c == nil })
+// setRetractedFlags marks the statements that their author has retracted.
+func (s *Composer) setRetractedFlags(ctx context.Context, groups []*contentGroup) error {
+	groups = slices.DeleteFunc(slices.Clone(groups), func(c *contentGroup) bool { return c == nil })
 	var items []*desk.InboxItem
-	for _, c := range read {
+	for _, c := range groups {
 		// Passing the signing time and no direction saves MarkRetracted from fetching each
 		// statement again.
 		it := c.item
@@ -138,15 +138,15 @@ func (s *Composer) markRetractedContents(ctx context.Context, read []*contentGro
 		items = append(items, &it)
 	}
 	err := s.reader.MarkRetracted(ctx, items...)
-	for i, c := range read {
+	for i, c := range groups {
 		c.item.Retracted = items[i].Retracted
 	}
 	return err
 }
 
-// commonHeader returns a header without the fields that differ between copies of one message.
-// Alerts each open their own case, so their case is removed too.
-func commonHeader(h hotline.Header) hotline.Header {
+// withoutPerCopyFields returns a header without the fields that differ between copies of one
+// message. Alerts each open their own case, so their case is removed too.
+func withoutPerCopyFields(h hotline.Header) hotline.Header {
 	h.Issued, h.Detected, h.Assessed, h.Commitment, h.Parts = 0, 0, 0, [32]byte{}, nil
 	h.Peer, h.Cause, h.Directory, h.ConventionVersion = nil, 0, 0, 0
 	switch h.Kind {
@@ -164,7 +164,7 @@ func (c *contentGroup) contentKey() string {
 		key = append(key, hotline.MustMarshal(r.Reason)...)
 	}
 	if body, ok := c.body.(*view.CarriedBody); ok {
-		carried, bare := commonHeader(c.statement.Carried().Header), *body
+		carried, bare := withoutPerCopyFields(c.statement.Carried().Header), *body
 		bare.Raw = nil
 		return string(slices.Concat(key, hotline.MustMarshal(&carried), hotline.MustMarshal(&bare)))
 	}
@@ -241,8 +241,9 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 	return ids, err
 }
 
-// Describe returns the texts of a review in the language of p.
-func (s *Profile) Describe(p view.Formatter, r *Review) *view.ReviewText {
+// DescribeBulkAck returns, in the language of p, the texts that an officer reads before
+// acknowledging all of a party's waiting statements at once.
+func (s *Profile) DescribeBulkAck(p view.Formatter, r *Review) *view.ReviewText {
 	p.Compact = false
 	count, from := strconv.Itoa(r.statementCount()), string(r.From)
 	text := &view.ReviewText{

@@ -58,8 +58,8 @@ func (s *Profile) ParseQuery(b *codebook.Book, text string) (Query, error) {
 }
 
 // Find indexes the statements logged since the last call, and returns at most limit matches after
-// the first skip. The result covers the whole log only after ReadOlder has reported that it is
-// done.
+// the first skip. The result covers the whole log only after IndexOlderStatements has reported that
+// it is done.
 func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit int) (*view.Found, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -69,14 +69,14 @@ func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit in
 	return x.index.Find(q.terms, skip, limit), nil
 }
 
-// ReadOlder indexes one more page of old statements. Call it until done is true.
-func (x *Searcher) ReadOlder(ctx context.Context, s *Session) (done bool, err error) {
+// IndexOlderStatements indexes one more page of old statements. Call it until done is true.
+func (x *Searcher) IndexOlderStatements(ctx context.Context, s *Session) (done bool, err error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if len(x.index.Records) == 0 && x.index.Before == 0 {
 		err = x.updateIndex(ctx, s)
 	} else if !x.isIndexingDone() {
-		err = x.indexOlderPage(ctx, s)
+		err = x.indexPrecedingBatch(ctx, s)
 	}
 	return err == nil && x.isIndexingDone(), err
 }
@@ -95,12 +95,12 @@ func (x *Searcher) updateIndex(ctx context.Context, s *Session) error {
 		x.index, x.key, x.directory, x.full, x.unsaved = search.Index{}, key, number, false, 0
 		if key != nil {
 			x.index, err = search.Load(filepath.Join(s.Settings.Home, cacheFile), key)
-			s.reportWarning(err)
+			s.reportNonFatalError(err)
 		}
 	}
 	if len(x.index.Records) == 0 {
 		x.index.Before = 0
-		return x.indexOlderPage(ctx, s)
+		return x.indexPrecedingBatch(ctx, s)
 	}
 	top := x.index.Records[0]
 	var newer []search.Record
@@ -114,40 +114,39 @@ func (x *Searcher) updateIndex(ctx context.Context, s *Session) error {
 	if n := len(newer); n == 0 || newer[n-1].ID != top.ID || newer[n-1].Index != top.Index {
 		// The log was restored or begun anew, so the index describes another history.
 		x.index, x.full = search.Index{}, false
-		return x.indexOlderPage(ctx, s)
+		return x.indexPrecedingBatch(ctx, s)
 	}
 	x.index.Records = slices.Insert(x.index.Records, 0, newer[:len(newer)-1]...)
-	x.trimAndSave(s, len(newer)-1, saveAfter)
+	x.capAndSaveIndex(s, len(newer)-1, saveAfter)
 	return nil
 }
 
-// indexOlderPage indexes the page below the indexed part of the log, or the newest page if nothing
-// is indexed yet.
-func (x *Searcher) indexOlderPage(ctx context.Context, s *Session) error {
+// indexPrecedingBatch indexes the page below the indexed part of the log, or the newest page if
+// nothing is indexed yet.
+func (x *Searcher) indexPrecedingBatch(ctx context.Context, s *Session) error {
 	page, before, err := x.readPage(ctx, s.Connection(), 0, x.index.Before)
 	if err != nil {
 		return err
 	}
 	x.index.Records, x.index.Before = append(x.index.Records, page...), before
 	if before == 0 {
-		x.trimAndSave(s, len(page), 1)
+		x.capAndSaveIndex(s, len(page), 1)
 	} else {
-		x.trimAndSave(s, len(page), saveEvery)
+		x.capAndSaveIndex(s, len(page), saveEvery)
 	}
 	return nil
 }
 
-// trimAndSave keeps the index within its size limit, and saves it once the number of unsaved
-// records reaches saveThreshold. A search works without the cache, so a failure to save is only a
-// warning.
-func (x *Searcher) trimAndSave(s *Session, newRecords, saveThreshold int) {
+// capAndSaveIndex keeps the index within its size limit, and saves it once minUnsavedRecords are
+// unsaved. A search works without the cache, so a failure to save is only a warning.
+func (x *Searcher) capAndSaveIndex(s *Session, newRecords, minUnsavedRecords int) {
 	x.full = newRecords > 0 && x.index.DropOldestOverLimit() || x.full
-	if x.unsaved += newRecords; x.key == nil || x.unsaved < saveThreshold {
+	if x.unsaved += newRecords; x.key == nil || x.unsaved < minUnsavedRecords {
 		return
 	}
 	x.unsaved = 0
 	if err := x.index.Save(filepath.Join(s.Settings.Home, cacheFile), x.key); err != nil {
-		s.reportWarning(fmt.Errorf("the search index was not saved, so the next start reads the log again: %w", err))
+		s.reportNonFatalError(fmt.Errorf("the search index was not saved, so the next start reads the log again: %w", err))
 	}
 }
 

@@ -67,7 +67,7 @@ func TestSearchCacheFollowsTheGroup(t *testing.T) {
 		t.Helper()
 		found, err := x.Find(t.Context(), l.Session, query, 0, 10)
 		for err == nil && !found.Complete {
-			if _, err = x.ReadOlder(t.Context(), l.Session); err == nil {
+			if _, err = x.IndexOlderStatements(t.Context(), l.Session); err == nil {
 				found, err = x.Find(t.Context(), l.Session, query, 0, 10)
 			}
 		}

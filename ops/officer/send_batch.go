@@ -104,7 +104,7 @@ func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, err
 		// Older programs refuse a batch file with this field, so set it only where needed.
 		fresh.Case = nil
 	}
-	before, err := s.readRecentBatch(fresh.path)
+	before, err := s.readResumableSendBatch(fresh.path)
 	if before == nil {
 		return fresh, err
 	}
@@ -113,7 +113,7 @@ func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, err
 		return nil, err
 	}
 	signed, again := before.Statements, *m
-	before.copyQuestionTo(&again)
+	before.copyQuestionIntoMessage(&again)
 	before.Statements = nil
 	for _, part := range signed {
 		if u, err := s.pendingStatement(part.ID, again.Body); err != nil {
@@ -145,9 +145,9 @@ func (s *Composer) resumeBatch(ctx context.Context, m *Message) (*sendBatch, err
 	return before, nil
 }
 
-// readRecentBatch reads a batch file. It returns nil if there is none, or if its statements are too
-// old to be submitted.
-func (s *Composer) readRecentBatch(path string) (*sendBatch, error) {
+// readResumableSendBatch reads a batch file. It returns nil if there is none, or if its statements
+// are too old to be submitted.
+func (s *Composer) readResumableSendBatch(path string) (*sendBatch, error) {
 	b, err := ceremony.ReadFile(path, hotline.MaxDeskMessage)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil

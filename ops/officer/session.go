@@ -48,7 +48,8 @@ type Options struct {
 	Keep func(passphrase []byte) error
 	Now  func() time.Time // the clock; nil means time.Now
 	Warn func(error)      // receives non-fatal problems; nil ignores them
-	// Later defers connecting until the first request. Call Renewed to get newer documents.
+	// Later makes Open return without connecting; the first request connects. Newer documents must
+	// then be fetched with [Session.Renewed].
 	Later bool
 	// Known skips the verification of documents that an earlier session has verified; see
 	// ceremony.LoadKnown.
@@ -78,7 +79,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.reportWarning(s.Documents.Fault())
+	s.reportNonFatalError(s.Documents.Fault())
 	own := s.Directory()
 	if own == nil {
 		return nil, Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory of %s",
@@ -122,12 +123,12 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 
 // Profile returns the officer's identity and rights.
 func (s *Session) Profile() *Profile {
-	return &Profile{s.Settings, s.Documents, s.Self, s.Now, s.reportWarning}
+	return &Profile{s.Settings, s.Documents, s.Self, s.Now, s.reportNonFatalError}
 }
 
 // Connection returns the transport to our group.
 func (s *Session) Connection() *Connection {
-	return &Connection{client: s.Client, warn: s.reportWarning}
+	return &Connection{client: s.Client, warn: s.reportNonFatalError}
 }
 
 // Reader returns the part that queries the log.
@@ -160,7 +161,7 @@ func (s *Session) Time() hotline.Time { return s.Profile().Time() }
 // Convention returns the version of the convention now in force.
 func (s *Session) Convention() *hotline.SignedConvention { return s.Profile().Convention() }
 
-func (s *Session) reportWarning(err error) {
+func (s *Session) reportNonFatalError(err error) {
 	if err != nil && s.Warn != nil {
 		s.Warn(err)
 	}
@@ -228,7 +229,8 @@ func (s *Session) Close() {
 	}
 }
 
-// Identify sets Self: the entry of the key in our directory.
+// Identify looks up the session's signing key in our party's directory, and sets Self to the
+// officer who holds it.
 func (s *Session) Identify() error {
 	own := s.Directory()
 	s.Self = own.ActingOfficer(own.Officer(s.Key.Public().ID()), s.Time())

@@ -162,7 +162,7 @@ const (
 	maxInstrument     = 24
 )
 
-// Instrument returns the short name of the convention.
+// Instrument returns the short name that these settings give the convention, by default "hotline".
 func (s *Settings) Instrument() string { return cmp.Or(s.Name, "hotline") }
 
 // nodeAddress returns the address of a node by the settings, or else by the directory.

@@ -173,7 +173,8 @@ func (s *Signer) ResubmitPending(ctx context.Context) (logPositions []*desk.Subm
 		case err == nil:
 			logPositions = append(logPositions, v)
 		case hotline.CodeOf(err) == hotline.CodeUnknown:
-			// Put an unknown outcome first, because the first failure decides the exit code.
+			// A submission that may or may not have been logged goes first, because the first error
+			// decides the exit code.
 			failed = errors.Join(fmt.Errorf("%s: %w", filepath.Base(path), err), failed)
 		default:
 			failed = errors.Join(failed, fmt.Errorf("%s: %w", filepath.Base(path), err))
@@ -216,7 +217,7 @@ func (s *Signer) Release(ctx context.Context, d *view.Draft) (*view.Sent, error)
 	}
 	sent, err := s.SendAll(ctx, signed, "")
 	if err == nil && d.Statement.Header.Kind == hotline.KindInquiry && s.MayTriage() {
-		s.dismissInquiredHits(ctx, d)
+		s.dismissHitsAskedAbout(ctx, d)
 	}
 	return sent, err
 }

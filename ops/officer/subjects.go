@@ -28,22 +28,23 @@ func FormFor(d hotline.Duty) *Form { return FormOf(fulfils[d]) }
 // Subjects returns statements that a form can be about: first those with a duty, the most urgent
 // first, then the newest.
 func (s *Reader) Subjects(ctx context.Context, f *Form) ([]Subject, error) {
-	list, _, err := s.listSubjects(ctx, f, math.MaxInt)
+	list, _, err := s.listReferableStatements(ctx, f, math.MaxInt)
 	return list, err
 }
 
-// NewestSubjects is like Subjects, but takes no longer in a busy log: it lists at most limit
-// statements without a duty. cut reports that there may be more.
-func (s *Reader) NewestSubjects(ctx context.Context, f *Form, limit int) (list []Subject, cut bool, err error) {
-	list, cut, err = s.listSubjects(ctx, f, hotline.MaxDeskInbox)
+// NewestReferableStatements is like Subjects, but takes no longer in a busy log: it lists at most
+// limit statements without a duty. truncated reports that there may be more.
+func (s *Reader) NewestReferableStatements(ctx context.Context, f *Form, limit int) (list []Subject, truncated bool, err error) {
+	list, truncated, err = s.listReferableStatements(ctx, f, hotline.MaxDeskInbox)
 	if n := slices.IndexFunc(list, func(x Subject) bool { return x.Owed == nil }); n >= 0 && len(list) > n+limit {
-		list, cut = list[:n+limit], true
+		list, truncated = list[:n+limit], true
 	}
-	return list, cut, err
+	return list, truncated, err
 }
 
-// listSubjects returns the subjects with a duty, followed by those of candidateSubjects.
-func (s *Reader) listSubjects(ctx context.Context, f *Form, budget int) (list []Subject, cut bool, err error) {
+// listReferableStatements returns the statements that a form can be about: first those with an open
+// duty, then those of scanReferableStatements.
+func (s *Reader) listReferableStatements(ctx context.Context, f *Form, scanLimit int) (list []Subject, truncated bool, err error) {
 	status, err := s.conn.Status(ctx)
 	if err != nil {
 		return nil, false, err
@@ -63,7 +64,7 @@ func (s *Reader) listSubjects(ctx context.Context, f *Form, budget int) (list []
 		}
 		list = append(list, Subject{v.Item, d})
 	}
-	items, cut, err := s.candidateSubjects(ctx, f, status.Duties, budget)
+	items, truncated, err := s.scanReferableStatements(ctx, f, status.Duties, scanLimit)
 	if err != nil {
 		return nil, false, err
 	}
@@ -76,18 +77,18 @@ func (s *Reader) listSubjects(ctx context.Context, f *Form, budget int) (list []
 	if f.Kind == hotline.KindEvidence || f.Kind == hotline.KindAdmission {
 		list = keepOldestPerCase(list)
 	}
-	return list, cut || status.MoreDuties > 0, nil
+	return list, truncated || status.MoreDuties > 0, nil
 }
 
-// candidateSubjects returns the statements that a form can be about, the newest first: all in the
-// cases that the ledger remembers, except retracted ones. The ledger remembers a case while a duty
-// is open, and for hotline.SettledMemory after its last statement (SPEC §6.9).
+// scanReferableStatements returns the statements that a form can be about, the newest first: all in
+// the cases that the ledger remembers, except retracted ones. The ledger remembers a case while a
+// duty is open, and for hotline.SettledMemory after its last statement (SPEC §6.9).
 //
-// After budget statements it sets cut, and reads at most as many again of only the kinds that the
-// form needs. It then misses older statements, even in a case that is still remembered.
-func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.DutyView,
-	budget int) (list []desk.InboxItem, cut bool, err error) {
-	kinds := f.subjectKinds()
+// After scanLimit statements it sets truncated, and reads at most as many again of only the kinds
+// that the form needs. It then misses older statements, even in a case that is still remembered.
+func (s *Reader) scanReferableStatements(ctx context.Context, f *Form, duties []desk.DutyView,
+	scanLimit int) (list []desk.InboxItem, truncated bool, err error) {
+	kinds := f.referableKinds()
 	if len(kinds) == 0 {
 		return nil, false, nil
 	}
@@ -115,13 +116,13 @@ func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.D
 		if it.Kind == hotline.KindRetract && it.Re != nil {
 			retracted[*it.Re] = it.From
 		}
-		if retracted[it.ID] != it.From && f.acceptsSubject(it, it.From == s.Party()) {
+		if retracted[it.ID] != it.From && f.canReferTo(it, it.From == s.Party()) {
 			list = append(list, *it)
 		}
 	}
 	var before uint64 // each walk continues where the last one stopped
 	walk := func(kinds []hotline.Kind, since hotline.Time) error {
-		r, left := desk.InboxRequest{Kinds: kinds, InCases: true, Since: since, Before: before}, budget
+		r, left := desk.InboxRequest{Kinds: kinds, InCases: true, Since: since, Before: before}, scanLimit
 		return s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 			if it.Time < since {
 				return false, nil
@@ -130,14 +131,14 @@ func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.D
 				consider(it)
 				left--
 			}
-			cut = cut || left == 0
+			truncated = truncated || left == 0
 			return left > 0, nil
 		})
 	}
 	if err := walk(kindsAllowedInCase(), recent); err != nil {
 		return nil, false, err
 	}
-	if cut {
+	if truncated {
 		err = walk(append(kinds, hotline.KindRetract), recent)
 		return list, true, err
 	}
@@ -145,25 +146,26 @@ func (s *Reader) candidateSubjects(ctx context.Context, f *Form, duties []desk.D
 	if err == nil && since < recent {
 		err = walk(kindsAllowedInCase(), since)
 	}
-	return list, cut, err
+	return list, truncated, err
 }
 
-// subjectKinds returns the kinds of statement that acceptsSubject can accept.
-func (f *Form) subjectKinds() []hotline.Kind {
+// referableKinds returns the kinds of statement that canReferTo can accept.
+func (f *Form) referableKinds() []hotline.Kind {
 	return slices.DeleteFunc(kindsAllowedInCase(), func(k hotline.Kind) bool {
 		it := &desk.InboxItem{Kind: k, Case: new(hotline.CaseID), To: make([]hotline.Party, hotline.MaxAddressees)}
 		if k == hotline.KindAssessment {
 			it.Verdict = hotline.Notifiable
 		}
-		return !f.acceptsSubject(it, true) && !f.acceptsSubject(it, false)
+		return !f.canReferTo(it, true) && !f.canReferTo(it, false)
 	})
 }
 
-// oldestCaseTime returns when the oldest of the given cases was opened, or limit if that is
-// earlier. cases maps each case to one of its statements, or to zero if it was opened after limit.
-func (s *Reader) oldestCaseTime(ctx context.Context, cases map[hotline.CaseID]hotline.ID,
-	limit hotline.Time) (hotline.Time, error) {
-	for _, id := range cases {
+// oldestCaseTime returns when the oldest of the given cases was opened, or noLaterThan if that is
+// earlier. statementByCase maps each case to one of its statements, or to zero if it was opened
+// after noLaterThan.
+func (s *Reader) oldestCaseTime(ctx context.Context, statementByCase map[hotline.CaseID]hotline.ID,
+	noLaterThan hotline.Time) (hotline.Time, error) {
+	for _, id := range statementByCase {
 		if id.IsZero() {
 			continue
 		}
@@ -172,10 +174,10 @@ func (s *Reader) oldestCaseTime(ctx context.Context, cases map[hotline.CaseID]ho
 		case err != nil && !isSingleStatementError(err):
 			return 0, err
 		case err == nil && v.Case != nil:
-			limit = min(limit, v.Case.Opened)
+			noLaterThan = min(noLaterThan, v.Case.Opened)
 		}
 	}
-	return limit, nil
+	return noLaterThan, nil
 }
 
 // kindsAllowedInCase lists the kinds of statements that can belong to a case.
@@ -220,35 +222,34 @@ func keepOldestPerCase(list []Subject) []Subject {
 	return list
 }
 
-// acceptsSubject reports whether a form can be about a statement. own is set for a statement of
-// this party.
-func (f *Form) acceptsSubject(it *desk.InboxItem, own bool) bool {
+// canReferTo reports whether a form can be about a statement.
+func (f *Form) canReferTo(statement *desk.InboxItem, sentByUs bool) bool {
 	switch f.Kind {
 	case hotline.KindAssessment:
-		return own && it.Kind == hotline.KindDetection
+		return sentByUs && statement.Kind == hotline.KindDetection
 	case hotline.KindAlert:
-		return own && it.Verdict == hotline.Notifiable
+		return sentByUs && statement.Verdict == hotline.Notifiable
 	case hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal:
-		return own && isAlert(it.Kind)
+		return sentByUs && isAlert(statement.Kind)
 	case hotline.KindReply:
-		return !own && (it.Kind == hotline.KindInquiry || it.Kind == hotline.KindConsult)
+		return !sentByUs && (statement.Kind == hotline.KindInquiry || statement.Kind == hotline.KindConsult)
 	case hotline.KindAssistanceResponse, hotline.KindAssistanceDelivered:
-		return !own && it.Kind == hotline.KindAssistanceRequest
+		return !sentByUs && statement.Kind == hotline.KindAssistanceRequest
 	case hotline.KindPosition:
-		return it.Kind == hotline.KindQuestion
+		return statement.Kind == hotline.KindQuestion
 	case hotline.KindTally:
 		// A question to all is recognized by a part with the maximum number of addressees.
-		return own && it.Kind == hotline.KindQuestion && len(it.To) == hotline.MaxAddressees
+		return sentByUs && statement.Kind == hotline.KindQuestion && len(statement.To) == hotline.MaxAddressees
 	case hotline.KindFinding:
-		return it.Kind == hotline.KindAdmission
+		return statement.Kind == hotline.KindAdmission
 	case hotline.KindEvidence, hotline.KindAdmission:
-		return it.Case != nil && it.Kind.Rules().Delivered && it.Kind.Rules().OpensAck ||
-			it.Kind == hotline.KindAdmission
+		return statement.Case != nil && statement.Kind.Rules().Delivered && statement.Kind.Rules().OpensAck ||
+			statement.Kind == hotline.KindAdmission
 	case hotline.KindDispute:
-		return !own && it.Case != nil && it.Kind.Rules().OpensAck
+		return !sentByUs && statement.Case != nil && statement.Kind.Rules().OpensAck
 	case hotline.KindRetract:
-		return own && it.Case != nil && it.Kind.Rules().OpensAck && it.Kind.Rules().Class == hotline.ByOfficers &&
-			it.Kind != hotline.KindRetract
+		return sentByUs && statement.Case != nil && statement.Kind.Rules().OpensAck && statement.Kind.Rules().Class == hotline.ByOfficers &&
+			statement.Kind != hotline.KindRetract
 	}
 	return false
 }

@@ -9,10 +9,11 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// DetectOnce enters a detection, unless the log has one with the same ticket and status. The leader
-// decides that, so it holds for concurrent calls and for different officers. If the ticket is
-// known, the result names the earlier detection, has Place.Existing set, and m is not logged.
-func (s *Signer) DetectOnce(ctx context.Context, m *Message, ticket string) (*view.Sent, error) {
+// SubmitDetectionOnce enters a detection, unless the log has one with the same ticket and status.
+// The leader decides that, so it holds for concurrent calls and for different officers. If the
+// ticket is known, the result names the earlier detection, has Place.Existing set, and m is not
+// logged.
+func (s *Signer) SubmitDetectionOnce(ctx context.Context, m *Message, ticket string) (*view.Sent, error) {
 	given, ok := m.Body.(*hotline.Detection)
 	if !ok || m.Hit != nil {
 		return nil, Wrong("key", "only a detection without a sensor's hit has a key")

@@ -32,8 +32,8 @@ func hasTrafficField(k hotline.Kind) bool {
 	return ok
 }
 
-// trafficFields returns the form fields about observations for a kind of statement.
-func trafficFields(k hotline.Kind) []Field {
+// observationFormFields returns the form fields about observations for a kind of statement.
+func observationFormFields(k hotline.Kind) []Field {
 	if !hasTrafficField(k) {
 		return nil
 	}
@@ -93,8 +93,8 @@ func (a Answers) parseTargets() (list []netip.Prefix, err error) {
 	return list, nil
 }
 
-// caseTraffic is what our own statements in a case say about its traffic.
-type caseTraffic struct {
+// caseObservations is what our own statements in a case say about its traffic.
+type caseObservations struct {
 	hit         *hotline.Hit
 	detected    hotline.Time
 	traffic     hotline.Traffic  // the observations in the case's detection
@@ -108,8 +108,8 @@ type caseAssessment struct {
 
 // readCaseTraffic returns the observations and assessments in the message's case. The result is
 // empty unless we opened the case.
-func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseTraffic, error) {
-	c := &caseTraffic{hit: m.Hit}
+func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseObservations, error) {
+	c := &caseObservations{hit: m.Hit}
 	if m.Hit != nil {
 		c.detected, c.traffic = hotline.Time(m.Hit.First), m.Hit.Traffic()
 	}
@@ -144,8 +144,8 @@ func (s *Reader) readCaseTraffic(ctx context.Context, m *Message) (*caseTraffic,
 		})
 }
 
-// newestAssessmentNaming returns the newest assessment that names all the parties, or nil.
-func (c *caseTraffic) newestAssessmentNaming(parties []hotline.Party) *caseAssessment {
+// newestAssessmentNotifyingAll returns the newest assessment that names all the parties, or nil.
+func (c *caseObservations) newestAssessmentNotifyingAll(parties []hotline.Party) *caseAssessment {
 	for i, x := range c.assessments {
 		if containsAll(x.notify, parties) {
 			return &c.assessments[i]
@@ -154,59 +154,60 @@ func (c *caseTraffic) newestAssessmentNaming(parties []hotline.Party) *caseAsses
 	return nil
 }
 
-// notifiesOtherParties reports whether an assessment of the case names a party that is not among
+// notifiesPartyOutside reports whether an assessment of the case names a party that is not among
 // readers.
-func (c *caseTraffic) notifiesOtherParties(readers []hotline.Party) bool {
+func (c *caseObservations) notifiesPartyOutside(readers []hotline.Party) bool {
 	return slices.ContainsFunc(c.assessments, func(x caseAssessment) bool { return !containsAll(readers, x.notify) })
 }
 
 // bodyToInheritFrom returns the body whose facts a message inherits. An alert to a victim with an
 // assessment of its own takes that one, since the newest may describe another victim.
-func (c *caseTraffic) bodyToInheritFrom(m *Message, subject hotline.Body) hotline.Body {
+func (c *caseObservations) bodyToInheritFrom(m *Message, subject hotline.Body) hotline.Body {
 	if m.Kind != hotline.KindAlert || !slices.ContainsFunc(c.assessments, func(x caseAssessment) bool {
 		return hotline.TrafficOf(x.body).HasTargets()
 	}) {
 		return subject
 	}
-	if own := c.newestAssessmentNaming(m.To); own != nil {
+	if own := c.newestAssessmentNotifyingAll(m.To); own != nil {
 		return own.body
 	}
 	return subject
 }
 
-// targetRouter decides which readers of a message may see each target address.
-type targetRouter struct {
+// victimAddressFilter decides which readers of a message may see each target address.
+type victimAddressFilter struct {
 	*addressOwners
 	self   hotline.Party
-	record *caseTraffic
-	// the observations that the message could hold, before filtering by reader
+	record *caseObservations
+	// traffic holds all the observations entered or inherited for the message, before the victim
+	// addresses that an addressee may not see are removed.
 	traffic hotline.Traffic
 	// allowOursAndUnclaimed is set if the officer entered the observations for these readers, or if
 	// we are the victim. A reader may then also see targets that no party claims, and our own.
 	allowOursAndUnclaimed bool
 }
 
-// attachObservations sets the observations of a filled message. A target address may go only to the
-// party that owns it, so a message for several victims is either split or holds no targets.
-func (s *Composer) attachObservations(ctx context.Context, f *Form, m *Message, subjectID string, a Answers,
-	record *caseTraffic, subject hotline.Body) error {
+// attachObservedTraffic sets the observations of a filled message. A target address may go only to
+// the party that owns it, so a message for several victims is either split or holds no targets.
+func (s *Composer) attachObservedTraffic(ctx context.Context, f *Form, m *Message, subjectID string, a Answers,
+	fromCase *caseObservations, referencedBody hotline.Body) error {
 	if !hasTrafficField(m.Kind) {
 		return nil
 	}
-	r := &targetRouter{self: s.Party(), record: record}
-	if err := s.collectObservations(r, m, a, subject); err != nil {
+	r := &victimAddressFilter{self: s.Party(), record: fromCase}
+	if err := s.collectObservedTraffic(r, m, a, referencedBody); err != nil {
 		return err
 	}
 	readers := uniqueSortedParties(slices.Concat(m.To, m.Notify))
-	if len(readers) == 0 || len(r.knownTargets()) == 0 && a.Text("target") == "" {
+	if len(readers) == 0 || len(r.mentionedVictimAddresses()) == 0 && a.Text("target") == "" {
 		return s.setTraffic(m, r.traffic, readers)
 	}
-	if err := s.loadTargetOwners(ctx, r, m, a, subject, readers); err != nil {
+	if err := s.loadVictimAddressOwners(ctx, r, m, a, referencedBody, readers); err != nil {
 		return err
 	}
 	perVictim := m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert
 	// With more than one victim, an address that no party claims may belong to another victim.
-	soleVictim := a.Text("target") == "" && !record.notifiesOtherParties(readers) && (!perVictim || len(readers) == 1)
+	soleVictim := a.Text("target") == "" && !fromCase.notifiesPartyOutside(readers) && (!perVictim || len(readers) == 1)
 	r.allowOursAndUnclaimed = r.allowOursAndUnclaimed && soleVictim
 	t := r.trafficForReaders(readers)
 	m.addWithheldTargetsRemarks(r, t)
@@ -223,13 +224,13 @@ func (s *Composer) attachObservations(ctx context.Context, f *Form, m *Message, 
 	if err := s.setTraffic(m, hotline.Traffic{}, nil); err != nil {
 		return err
 	}
-	m.addHiddenTargetsRemark(r.redactOtherTargets(m.Body, readers, soleVictim))
+	m.addHiddenTargetsRemark(r.redactForeignVictimAddresses(m.Body, readers, soleVictim))
 	return s.setTraffic(m, t, readers)
 }
 
-// collectObservations sets r.traffic to the observations that a message could hold: those that the
-// officer entered, or else those inherited from the hit or the case.
-func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, subject hotline.Body) error {
+// collectObservedTraffic sets r.traffic to the observations that a message could hold: those that
+// the officer entered, or else those inherited from the hit or the case.
+func (s *Composer) collectObservedTraffic(r *victimAddressFilter, m *Message, a Answers, referencedBody hotline.Body) error {
 	now, territory := s.Time(), s.ourNetworks()
 	at := min(cmp.Or(r.record.detected, now), now)
 	if t, err := a.parseTime("detected"); err == nil {
@@ -267,22 +268,22 @@ func (s *Composer) collectObservations(r *targetRouter, m *Message, a Answers, s
 	case m.Kind == hotline.KindAlert:
 		r.traffic = r.record.trafficForAlert(m.To, a.Text("target") != "")
 	case m.Kind == hotline.KindSupplement, m.Kind == hotline.KindFinal:
-		r.traffic = view.TrafficOf(subject)
+		r.traffic = view.TrafficOf(referencedBody)
 	}
 	return nil
 }
 
 // trafficForAlert returns the observations for an alert: those of each addressee's own assessment.
 // An assessment for several parties has no targets, so the detection supplies them.
-func (c *caseTraffic) trafficForAlert(to []hotline.Party, addDetectionTargets bool) (t hotline.Traffic) {
+func (c *caseObservations) trafficForAlert(to []hotline.Party, addDetectedVictimAddresses bool) (t hotline.Traffic) {
 	for _, p := range to {
-		own, rows := c.newestAssessmentNaming([]hotline.Party{p}), c.traffic
+		own, rows := c.newestAssessmentNotifyingAll([]hotline.Party{p}), c.traffic
 		if own != nil {
 			rows = hotline.TrafficOf(own.body)
 			shared := len(own.notify) > 1 && (len(rows.Rows) > 0 || rows.Omitted > 0)
-			if addDetectionTargets && rows.HasTargets() {
+			if addDetectedVictimAddresses && rows.HasTargets() {
 				rows = mergeTrafficSamples(rows, c.traffic)
-			} else if (shared || addDetectionTargets) && c.traffic.HasTargets() {
+			} else if (shared || addDetectedVictimAddresses) && c.traffic.HasTargets() {
 				rows = c.traffic
 			}
 		}
@@ -306,28 +307,28 @@ func anyNetworkContains(networks []netip.Prefix, addr netip.Addr) bool {
 	return slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Contains(addr) })
 }
 
-// loadTargetOwners determines which party owns each target. It starts from the parties' lists of
-// networks, and applies the officers' decisions on top, the newest last.
-func (s *Composer) loadTargetOwners(ctx context.Context, r *targetRouter, m *Message, a Answers, subject hotline.Body,
+// loadVictimAddressOwners determines which party owns each target. It starts from the parties'
+// lists of networks, and applies the officers' decisions on top, the newest last.
+func (s *Composer) loadVictimAddressOwners(ctx context.Context, r *victimAddressFilter, m *Message, a Answers, referencedBody hotline.Body,
 	readers []hotline.Party) (err error) {
 	if r.addressOwners, err = s.reader.readAddressOwners(ctx); err != nil {
 		return err
 	}
-	r.assignInquiryTargets(r.record.hit, r.record.traffic)
+	r.assignVictimsToInquirer(r.record.hit, r.record.traffic)
 	for _, x := range slices.Backward(r.record.assessments) {
 		if len(x.notify) == 1 {
-			r.assignTargets(x.notify[0], hotline.TrafficOf(x.body))
+			r.assignVictimAddresses(x.notify[0], hotline.TrafficOf(x.body))
 		}
 	}
 	if FormOf(m.Kind).To == Same && len(readers) == 1 && len(a["to"]) == 0 {
 		// The reader has already received these targets in the statement that this one refers to.
-		r.assignTargets(readers[0], view.TrafficOf(subject))
+		r.assignVictimAddresses(readers[0], view.TrafficOf(referencedBody))
 	}
 	networks, err := a.parseTargets()
 	if len(networks) > 0 && len(readers) > 1 {
 		return SayWrong("target", "target-one-party")
 	}
-	known := r.knownTargets()
+	known := r.mentionedVictimAddresses()
 	for _, network := range networks {
 		found := false
 		for _, addr := range known {
@@ -342,23 +343,23 @@ func (s *Composer) loadTargetOwners(ctx context.Context, r *targetRouter, m *Mes
 	return err
 }
 
-// mayReadTarget reports whether a target may go to p, if p is the only reader.
-func (r *targetRouter) mayReadTarget(p hotline.Party, target netip.Addr, allowOursAndUnclaimed bool) bool {
-	owners := r.ownersOf(target)
-	return r.isSoleOwner(target, p) || allowOursAndUnclaimed && (len(owners) == 0 || slices.Contains(owners, r.self))
+// maySeeVictimAddress reports whether a target may go to p, if p is the only reader.
+func (r *victimAddressFilter) maySeeVictimAddress(p hotline.Party, addr netip.Addr, allowOursAndUnclaimed bool) bool {
+	owners := r.ownersOf(addr)
+	return r.isOnlyClaimant(addr, p) || allowOursAndUnclaimed && (len(owners) == 0 || slices.Contains(owners, r.self))
 }
 
 // trafficForReaders returns the observations whose target at least one of the readers may see.
-func (r *targetRouter) trafficForReaders(readers []hotline.Party) hotline.Traffic {
+func (r *victimAddressFilter) trafficForReaders(readers []hotline.Party) hotline.Traffic {
 	return filterTrafficByTarget(r.traffic, func(target netip.Addr) bool {
 		return slices.ContainsFunc(readers, func(p hotline.Party) bool {
-			return r.mayReadTarget(p, target, r.allowOursAndUnclaimed)
+			return r.maySeeVictimAddress(p, target, r.allowOursAndUnclaimed)
 		})
 	})
 }
 
 // splitByVictim fills the form again for each victim, and once for all other readers.
-func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, subjectID string, a Answers, r *targetRouter,
+func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, subjectID string, a Answers, r *victimAddressFilter,
 	readers []hotline.Party) error {
 	var groups [][]hotline.Party
 	var others []hotline.Party
@@ -384,7 +385,7 @@ func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, subje
 			return err
 		}
 		part.remarks = nil // Remarks are reported once, on the unsplit message.
-		r.redactOtherTargets(part.Body, group, false)
+		r.redactForeignVictimAddresses(part.Body, group, false)
 		if err := s.setTraffic(part, r.trafficForReaders(group), group); err != nil {
 			return err
 		}
@@ -394,15 +395,16 @@ func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, subje
 	return nil
 }
 
-// victimBody is the body that some readers of a split message get.
+// victimBody is one version of a message's body, with the parties that get it. A message about
+// several victims has one for each, so that none sees another's addresses.
 type victimBody struct {
 	readers []hotline.Party
 	body    hotline.Body
 }
 
-// partsByVictim is splitByAddressees for a message that has one body for each victim. It skips
+// splitByVictimParty is splitByAddressees for a message that has one body for each victim. It skips
 // readers that are no longer among the message's addressees.
-func (m *Message) partsByVictim() (list []*Message) {
+func (m *Message) splitByVictimParty() (list []*Message) {
 	for _, x := range m.victimBodies {
 		other := func(p hotline.Party) bool { return !slices.Contains(x.readers, p) }
 		part := *m

@@ -22,9 +22,9 @@ func (m *Message) addRemark(name string, args ...string) {
 	m.remarks = append(m.remarks, remark{name, args})
 }
 
-// Remarks returns what the author must know about the message's observations before signing: what
-// was assumed, who gets which targets, and what goes to nobody.
-func (m *Message) Remarks(b *codebook.Book) (list []string) {
+// ObservationCautions returns what the author must know about the message's observations before
+// signing: what was assumed, who gets which targets, and what goes to nobody.
+func (m *Message) ObservationCautions(b *codebook.Book) (list []string) {
 	for _, r := range m.remarks {
 		list = append(list, b.Say(r.name, r.args...))
 	}
@@ -59,7 +59,7 @@ func (m *Message) addFutureRowsRemark(t hotline.Traffic, now hotline.Time) {
 
 // addWithheldTargetsRemarks tells the author which targets a list of networks assigns to a reader,
 // and which go to no reader.
-func (m *Message) addWithheldTargetsRemarks(r *targetRouter, kept hotline.Traffic) {
+func (m *Message) addWithheldTargetsRemarks(r *victimAddressFilter, kept hotline.Traffic) {
 	type cause struct{ name, parties string }
 	var order []cause
 	targets := map[cause][]string{}
@@ -111,7 +111,7 @@ func (u *Unsigned) AddReviewRows(f *view.Fields, docs *ceremony.Documents) *view
 		}
 	}
 	if u.message != nil {
-		for _, text := range u.message.Remarks(f.Book) {
+		for _, text := range u.message.ObservationCautions(f.Book) {
 			f.Rows = append(f.Rows, view.Row{Label: "mark", Name: f.Label("mark"), Value: text})
 		}
 	}

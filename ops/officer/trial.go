@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// Trial is a TEST text that another party has received.
+// Trial is the result of testing the line: we sent a TEST text, and the other party receipted it.
 type Trial struct {
 	Party   hotline.Party `json:"party"`
 	ID      hotline.ID    `json:"id"`

@@ -46,7 +46,7 @@ func (s *Reader) GroupTrafficByVictim(ctx context.Context, observations hotline.
 	if err != nil {
 		return nil, err
 	}
-	c.assignInquiryTargets(sourceHit, observations)
+	c.assignVictimsToInquirer(sourceHit, observations)
 	v, parties := new(Victims), map[hotline.Party]bool{}
 	for _, row := range observations.Rows {
 		switch owners := c.ownersOf(parseAddrOrZero(row.Target)); {
@@ -59,7 +59,7 @@ func (s *Reader) GroupTrafficByVictim(ctx context.Context, observations hotline.
 	}
 	for _, p := range slices.Sorted(maps.Keys(parties)) {
 		v.Proposed = append(v.Proposed, Victim{p, filterTrafficByTarget(observations, func(target netip.Addr) bool {
-			return c.isSoleOwner(target, p)
+			return c.isOnlyClaimant(target, p)
 		})})
 	}
 	return v, nil
@@ -89,20 +89,20 @@ func (s *Reader) readAddressOwners(ctx context.Context) (*addressOwners, error) 
 	return c, nil
 }
 
-// assignInquiryTargets assigns the targets of an adopted inquiry to the party that sent it, so that
-// they go to no one else by default. t may hold more observations than the hit; their targets go to
-// that party only if no list of networks claims them.
-func (c *addressOwners) assignInquiryTargets(hit *hotline.Hit, t hotline.Traffic) {
+// assignVictimsToInquirer assigns the targets of an adopted inquiry to the party that sent it, so
+// that they go to no one else by default. t may hold more observations than the hit; their targets
+// go to that party only if no list of networks claims them.
+func (c *addressOwners) assignVictimsToInquirer(hit *hotline.Hit, t hotline.Traffic) {
 	if hit == nil || hit.Source != sensor.SourceInquiry {
 		return
 	}
 	asker := hotline.Party(hit.Sensor)
-	c.assignTargets(asker, hit.Traffic())
+	c.assignVictimAddresses(asker, hit.Traffic())
 	for _, text := range hit.To {
 		c.settled[parseAddrOrZero(text)] = []hotline.Party{asker}
 	}
 	if hit.ToTotal > uint(len(hit.To)) {
-		c.assignTargets(asker, filterTrafficByTarget(t,
+		c.assignVictimAddresses(asker, filterTrafficByTarget(t,
 			func(target netip.Addr) bool { return len(c.ownersOf(target)) == 0 }))
 	}
 }
@@ -125,11 +125,12 @@ func (c *addressOwners) addNetworks(party hotline.Party, networks []netip.Prefix
 	}
 }
 
-// assignTargets assigns every target address in t to party, overriding the lists of networks.
-func (c *addressOwners) assignTargets(party hotline.Party, t hotline.Traffic) {
+// assignVictimAddresses assigns every target address in t to owner, overriding the lists of
+// networks.
+func (c *addressOwners) assignVictimAddresses(owner hotline.Party, t hotline.Traffic) {
 	for _, row := range t.Rows {
 		if target := parseAddrOrZero(row.Target); target.IsValid() {
-			c.settled[target] = []hotline.Party{party}
+			c.settled[target] = []hotline.Party{owner}
 		}
 	}
 }
@@ -146,8 +147,8 @@ func (c *addressOwners) ownersOf(addr netip.Addr) (parties []hotline.Party) {
 	return uniqueSortedParties(parties)
 }
 
-// isSoleOwner reports whether p, and no other party, claims an address.
-func (c *addressOwners) isSoleOwner(addr netip.Addr, p hotline.Party) bool {
+// isOnlyClaimant reports whether p, and no other party, claims an address.
+func (c *addressOwners) isOnlyClaimant(addr netip.Addr, p hotline.Party) bool {
 	return slices.Equal(c.ownersOf(addr), []hotline.Party{p})
 }
 

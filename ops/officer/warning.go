@@ -42,11 +42,12 @@ type Warning struct {
 
 	composer *Composer // sees the planned Steps as if they were logged
 	source   *warningSource
-	proposed bool        // made by ProposeWarning
+	proposed bool        // made by PlanWarningWithDefaults
 	unsigned []*Unsigned // the prepared statement of each form, with its message
 }
 
-// WarningStep is one statement of a warning.
+// WarningStep is one of the statements that make up a [Warning]: its detection, an assessment or an
+// alert.
 type WarningStep struct {
 	Statement *hotline.Statement
 	Body      hotline.Body     // nil for a step in Warning.Done
@@ -81,9 +82,10 @@ func WarningFields() (list []Field) {
 // WarningTopics lists the headings under which a desk folds the less common questions of a warning.
 var WarningTopics = []codebook.Key{"write.topic-event", "write.topic-advice", "write.topic-handling"}
 
-// WarningTopic returns the heading of a question, or "" for a main question.
-func WarningTopic(name string) codebook.Key {
-	switch name {
+// WarningFormSection returns the heading under which the warning form shows a field, or "" for a
+// field in the form's main section.
+func WarningFormSection(fieldName string) (heading codebook.Key) {
+	switch fieldName {
 	case "observation", "text", "to", "target", "precedence", "status", "answer", "always", "verdict":
 		return ""
 	case "advice", "taken", "measures", "help-offered", "indicator", "network":
@@ -117,10 +119,10 @@ func (s *Composer) PlanWarning(ctx context.Context, sourceID string, answers Ans
 	return s.planWarning(ctx, sourceID, &warningPlanner{given: answers})
 }
 
-// ProposeWarning is like PlanWarning, for a form that shows all questions at once. Since the
-// officer sees every default there, it also proposes neutral coded facts, such as "not assessed",
-// and defaultReleaser as the releaser.
-func (s *Composer) ProposeWarning(ctx context.Context, sourceID string, answers Answers,
+// PlanWarningWithDefaults is like PlanWarning, for a form that shows all questions at once. Since
+// the officer sees every default there, it also proposes neutral coded facts, such as "not
+// assessed", and defaultReleaser as the releaser.
+func (s *Composer) PlanWarningWithDefaults(ctx context.Context, sourceID string, answers Answers,
 	defaultReleaser string) (*Warning, error) {
 	answers = maps.Clone(answers)
 	if s.isNotifiableByAnswers(answers) {
@@ -139,7 +141,7 @@ func (s *Composer) planWarning(ctx context.Context, sourceID string, p *warningP
 		return p.w, Say(hotline.CodeRole, "hotline documents lists the names", "not-operator", "officer", s.Self.Name)
 	}
 	var err error
-	if p.w.source, err = s.findWarningSource(ctx, sourceID, p.given); err != nil {
+	if p.w.source, err = s.findWarningToResume(ctx, sourceID, p.given); err != nil {
 		return p.w, err
 	}
 	p.w.Case, p.w.Done = p.w.source.in, p.w.source.done
@@ -152,7 +154,7 @@ func (s *Composer) planWarning(ctx context.Context, sourceID string, p *warningP
 	if err != nil || p.w.Err() != nil {
 		p.w.Steps, p.w.unsigned = nil, nil
 	}
-	p.orderQuestions()
+	p.sortPrompts()
 	return p.w, err
 }
 
@@ -163,7 +165,7 @@ type warningPlanner struct {
 	w     *Warning
 	given Answers
 
-	proposes        bool   // set by ProposeWarning
+	proposes        bool   // set by PlanWarningWithDefaults
 	defaultReleaser string // the releaser to propose, or ""
 
 	to       []hotline.Party
@@ -184,14 +186,15 @@ func (p *warningPlanner) addQuestion(q Question, requireAnswer bool) {
 	p.w.Questions = append(p.w.Questions, q)
 }
 
-// orderQuestions puts the questions in the order of the officer's thought: what was seen, whom it
+// sortPrompts puts the questions in the order of the officer's thought: what was seen, whom it
 // concerns, how bad it is, and only then the words.
-func (p *warningPlanner) orderQuestions() {
+func (p *warningPlanner) sortPrompts() {
 	order := []string{"observation", "required text", "to", "target", "precedence", "answer", "always", "verdict",
 		"", "text", "releaser"}
 	rank := func(q Question) int {
 		if q.Name == "text" && q.Must {
-			// A required text comes early, because it is then the detection's only content.
+			// If the free text is required, it is the detection's only content, so ask for it
+			// early.
 			return slices.Index(order, "required text")
 		}
 		if i := slices.Index(order, q.Name); i >= 0 {
@@ -204,8 +207,8 @@ func (p *warningPlanner) orderQuestions() {
 	}
 }
 
-// answersForForm returns the given answers that a form takes.
-func (p *warningPlanner) answersForForm(f *Form) Answers {
+// givenAnswersForForm returns the given answers that a form takes.
+func (p *warningPlanner) givenAnswersForForm(f *Form) Answers {
 	a := Answers{}
 	for _, field := range f.Fields() {
 		if list, ok := p.given[field.Name]; ok {
@@ -213,7 +216,8 @@ func (p *warningPlanner) answersForForm(f *Form) Answers {
 		}
 	}
 	if f.Kind != hotline.KindDetection && !p.w.source.named {
-		// Observations go into the detection; later statements inherit each party's own from there.
+		// The observed traffic goes only into the detection. Later statements take from there the
+		// rows that concern their addressee.
 		delete(a, "observation")
 	}
 	if f.Kind != hotline.KindDetection && p.targets != nil {
@@ -222,9 +226,9 @@ func (p *warningPlanner) answersForForm(f *Form) Answers {
 	return a
 }
 
-// questionsForForm returns the questions of a form, with the proposals of the case if there is one
+// promptsForForm returns the questions of a form, with the proposals of the case if there is one
 // yet.
-func (p *warningPlanner) questionsForForm(ctx context.Context, f *Form, a Answers) ([]Question, error) {
+func (p *warningPlanner) promptsForForm(ctx context.Context, f *Form, a Answers) ([]Question, error) {
 	if p.w.Case == nil || f.Kind == hotline.KindAlert && p.w.Err() != nil {
 		return p.Choices(f, a), nil
 	}
@@ -261,7 +265,7 @@ func (p *warningPlanner) addStep(ctx context.Context, f *Form, subjectID string,
 
 func (p *warningPlanner) planDetection(ctx context.Context) error {
 	src, f := p.w.source, FormOf(hotline.KindDetection)
-	a := p.answersForForm(f)
+	a := p.givenAnswersForForm(f)
 	if src.in != nil {
 		return src.checkAnswersMatchDetection(a)
 	}
@@ -303,7 +307,7 @@ func (p *warningPlanner) chooseAddressees(ctx context.Context) error {
 	} else if len(q.Choices) > 2 {
 		q.Choices = append(q.Choices, Choice{Answer: Everybody, Text: "write.everybody"})
 	}
-	below := p.effectiveVerdict() == hotline.BelowThreshold
+	below := p.givenOrDerivedVerdict() == hotline.BelowThreshold
 	q.Must = !below
 	settled := len(src.notified) > 0 && len(q.Usual) == len(src.notified)
 	p.addQuestion(q, !settled && !below)
@@ -322,7 +326,7 @@ func (p *warningPlanner) chooseAddressees(ctx context.Context) error {
 	}
 	p.expandEverybodyToParties(m)
 	if p.to = uniqueSortedParties(m.To); len(p.to) == 1 && !below && len(subtractParties(p.to, src.notified)) == 1 {
-		p.addTargetsQuestion()
+		p.promptForUnclaimedAddresses()
 	}
 	return nil
 }
@@ -364,8 +368,8 @@ func (p *warningPlanner) proposeParties(ctx context.Context) (list []hotline.Par
 	return p.FilterAddressable(list), nil
 }
 
-// unlistedTargets returns the targets that no party lists.
-func (w *Warning) unlistedTargets() (list []string) {
+// unclaimedVictimAddresses returns the attacked addresses that are in no party's list of networks.
+func (w *Warning) unclaimedVictimAddresses() (list []string) {
 	if w.Victims == nil {
 		return nil
 	}
@@ -377,10 +381,11 @@ func (w *Warning) unlistedTargets() (list []string) {
 	return list
 }
 
-// addTargetsQuestion asks whether the targets that no party claims belong to the only addressee.
-// The default is yes only if the officer has entered both the observations and the addressee.
-func (p *warningPlanner) addTargetsQuestion() {
-	unlisted := strings.Join(p.w.unlistedTargets(), ",")
+// promptForUnclaimedAddresses asks whether the targets that no party claims belong to the only
+// addressee. The default is yes only if the officer has entered both the observations and the
+// addressee.
+func (p *warningPlanner) promptForUnclaimedAddresses() {
+	unlisted := strings.Join(p.w.unclaimedVictimAddresses(), ",")
 	if unlisted == "" {
 		return
 	}
@@ -397,9 +402,9 @@ func (p *warningPlanner) addTargetsQuestion() {
 	p.targets = strings.Split(strings.Join(answer, ","), ",")
 }
 
-// effectiveVerdict returns the given verdict, or that of the log, or else the one that follows from
-// the decision questions. It returns 0 while these have no answer.
-func (p *warningPlanner) effectiveVerdict() (v hotline.Verdict) {
+// givenOrDerivedVerdict returns the given verdict, or that of the log, or else the one that follows
+// from the decision questions. It returns 0 while these have no answer.
+func (p *warningPlanner) givenOrDerivedVerdict() (v hotline.Verdict) {
 	src, c := p.w.source, p.Convention()
 	switch {
 	case parseCodeInto(p.given, "verdict", verdictWords, &v) != nil || v != 0:
@@ -415,12 +420,13 @@ func (p *warningPlanner) effectiveVerdict() (v hotline.Verdict) {
 }
 
 func (p *warningPlanner) planAssessment(ctx context.Context) error {
-	src, f, verdict := p.w.source, FormOf(hotline.KindAssessment), p.effectiveVerdict()
+	src, f, verdict := p.w.source, FormOf(hotline.KindAssessment), p.givenOrDerivedVerdict()
 	notify := subtractParties(p.to, src.notified, src.alerted)
 	p.w.Below = verdict == hotline.BelowThreshold
 	switch {
 	case p.w.Below && p.isNotifiableByAnswers(p.given):
-		// The group would refuse the assessment, but only after the detection is signed.
+		// The answers make the case notifiable, so the group would refuse a BELOW-THRESHOLD
+		// assessment. Fail now, before the detection is signed.
 		return SayWrong("verdict", "must-notify")
 	case p.w.Below && src.newest != nil && src.newest.Verdict == verdict:
 		return nil
@@ -428,20 +434,20 @@ func (p *warningPlanner) planAssessment(ctx context.Context) error {
 		return nil // suite 1 has one assessment, but an alert may go to further parties
 	}
 	a := src.answersFromAssessment(p.Convention())
-	maps.Copy(a, p.answersForForm(f))
+	maps.Copy(a, p.givenAnswersForForm(f))
 	if verdict != 0 && a.Text("verdict") == "" {
 		a["verdict"] = verdictWords[verdict-1:][:1]
 	}
 	if !p.w.Below {
 		a["notify"] = hotline.Strings(notify)
 	}
-	questions, err := p.questionsForForm(ctx, f, a)
+	questions, err := p.promptsForForm(ctx, f, a)
 	if err != nil {
 		return err
 	}
 	for _, q := range questions {
 		if p.proposes && q.Must && len(q.Usual) == 0 {
-			q.Usual = p.leastAssertiveDefault(q.Name)
+			q.Usual = p.neutralDefaultAnswer(q.Name)
 		}
 		usual := q.Usual
 		if list, ok := a[q.Name]; ok {
@@ -478,11 +484,11 @@ func (p *warningPlanner) planAssessment(ctx context.Context) error {
 // recentEvent is how long after its last sighting an event is proposed as ongoing.
 const recentEvent = hotline.Time(time.Hour / time.Millisecond)
 
-// leastAssertiveDefault returns the default for a coded fact that asserts the least, such as "not
+// neutralDefaultAnswer returns the default for a coded fact that asserts the least, such as "not
 // assessed", or nil if the officer must choose.
-func (p *warningPlanner) leastAssertiveDefault(name string) []string {
-	code := map[string]int{"nature": natureNotAssessed, "category": categoryOther, "relation": relationUnknown}[name]
-	if name == "state" {
+func (p *warningPlanner) neutralDefaultAnswer(fieldName string) []string {
+	code := map[string]int{"nature": natureNotAssessed, "category": categoryOther, "relation": relationUnknown}[fieldName]
+	if fieldName == "state" {
 		last := p.Time() // Without observations, assume that the officer reports a current event.
 		if rows := p.w.Traffic.Rows; len(rows) > 0 {
 			last = 0
@@ -497,7 +503,7 @@ func (p *warningPlanner) leastAssertiveDefault(name string) []string {
 	if code == 0 {
 		return nil
 	}
-	return []string{codeWords[name][code-1]}
+	return []string{codeWords[fieldName][code-1]}
 }
 
 func (p *warningPlanner) planAlert(ctx context.Context) error {
@@ -506,11 +512,11 @@ func (p *warningPlanner) planAlert(ctx context.Context) error {
 	if p.w.Below || len(to) == 0 && len(p.to) > 0 {
 		return nil
 	}
-	a := p.answersForForm(f)
+	a := p.givenAnswersForForm(f)
 	if a["to"] = hotline.Strings(to); p.assessed {
 		delete(a, "target") // The assessment has already assigned the targets to parties.
 	}
-	questions, err := p.questionsForForm(ctx, f, a)
+	questions, err := p.promptsForForm(ctx, f, a)
 	if err != nil {
 		return err
 	}

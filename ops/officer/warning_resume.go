@@ -30,17 +30,17 @@ type warningSource struct {
 	alerted  []hotline.Party // parties that have an unretracted alert, or a draft of one
 }
 
-// findWarningSource finds the case, if any, that was already opened for the hit, inquiry or
+// findWarningToResume finds the case, if any, that was already opened for the hit, inquiry or
 // observation, and reads which steps are done.
-func (s *Composer) findWarningSource(ctx context.Context, sourceID string, answers Answers) (*warningSource, error) {
-	src := &warningSource{about: sourceID, given: answers, status: hotline.Actual}
+func (s *Composer) findWarningToResume(ctx context.Context, hitOrStatementID string, answers Answers) (*warningSource, error) {
+	src := &warningSource{about: hitOrStatementID, given: answers, status: hotline.Actual}
 	var id hotline.ID
 	var err error
-	if sourceID == "" {
+	if hitOrStatementID == "" {
 		src.path = s.savedDetectionIDPath(answers)
 		id, err = s.readSavedDetectionID(ctx, src.path)
 	} else {
-		id, src.named, err = s.findCaseDetection(ctx, sourceID)
+		id, src.named, err = s.findCaseDetection(ctx, hitOrStatementID)
 	}
 	if err != nil || id.IsZero() {
 		return src, err
@@ -60,7 +60,7 @@ func (s *Composer) savedDetectionIDPath(answers Answers) string {
 
 // readSavedDetectionID returns the detection that a file names, if it is recent and in the log.
 func (s *Composer) readSavedDetectionID(ctx context.Context, path string) (none hotline.ID, err error) {
-	before, err := s.readRecentBatch(path)
+	before, err := s.readResumableSendBatch(path)
 	if before == nil || len(before.Statements) == 0 {
 		return none, err
 	}
@@ -72,16 +72,16 @@ func (s *Composer) readSavedDetectionID(ctx context.Context, path string) (none 
 }
 
 // findCaseDetection returns the detection of the case that a hit, an inquiry or a statement belongs
-// to. It is zero for a hit or an inquiry that no one has adopted. sourceInCase is set for a
-// statement of the case.
+// to. It is zero for a hit or an inquiry that no one has adopted. isCaseStatement is set if the id
+// names a statement of the case.
 func (s *Composer) findCaseDetection(ctx context.Context,
-	sourceID string) (detection hotline.ID, sourceInCase bool, err error) {
-	since, key := s.Time()-repeatSpan, sourceID
-	_, noHit := s.reader.Hit(ctx, stripPartyPrefix(sourceID))
+	hitOrStatementID string) (detection hotline.ID, isCaseStatement bool, err error) {
+	since, key := s.Time()-repeatSpan, hitOrStatementID
+	_, noHit := s.reader.Hit(ctx, stripPartyPrefix(hitOrStatementID))
 	if !isNotFound(noHit) {
 		return detection, false, noHit // a hit leaves triage when it is adopted
 	}
-	v, st, err := s.conn.Find(ctx, stripPartyPrefix(sourceID))
+	v, st, err := s.conn.Find(ctx, stripPartyPrefix(hitOrStatementID))
 	switch {
 	case isNotFound(err):
 	case err != nil:
@@ -114,22 +114,22 @@ func (s *Composer) findCaseDetection(ctx context.Context,
 			}
 			return detection.IsZero() && it.Time >= since, nil
 		})
-	if err == nil && !s.matchesFallbackHit(sourceID) {
+	if err == nil && !s.fallbackHitHasPrefix(hitOrStatementID) {
 		err = noHit
 	}
 	return detection, false, err
 }
 
-// WithHit returns a composer that can still adopt h after a colleague has dismissed it. If a
-// colleague has adopted it instead, a warning goes on in that case.
-func (s *Composer) WithHit(h *hotline.Hit) *Composer {
+// WithFallbackHit returns a composer that can still adopt h after a colleague has dismissed it. If
+// a colleague has adopted it instead, a warning goes on in that case.
+func (s *Composer) WithFallbackHit(h *hotline.Hit) *Composer {
 	c := *s
 	c.fallbackHit = h
 	return &c
 }
 
-func (s *Composer) matchesFallbackHit(keyPrefix string) bool {
-	return s.fallbackHit != nil && strings.HasPrefix(s.fallbackHit.Key, keyPrefix)
+func (s *Composer) fallbackHitHasPrefix(hitKeyPrefix string) bool {
+	return s.fallbackHit != nil && strings.HasPrefix(s.fallbackHit.Key, hitKeyPrefix)
 }
 
 // readWarningProgress reads our statements and drafts in the case of a detection.
@@ -259,7 +259,7 @@ func (s *Signer) ResubmitPendingWarnings(ctx context.Context) error {
 	}
 	paths := map[hotline.Kind][]string{}
 	for _, path := range pending {
-		// ResubmitPending reports a damaged file. Here it must not hold up a warning.
+		// Skip a damaged file, so that it cannot delay the warning. ResubmitPending reports it.
 		if st, err := readPendingStatement(path); err == nil {
 			paths[st.Header.Kind] = append(paths[st.Header.Kind], path)
 		}
@@ -283,7 +283,7 @@ func (s *Signer) Warn(ctx context.Context, w *Warning) (list []*view.Sent, err e
 	if err := w.Err(); err != nil {
 		return nil, err
 	}
-	now, err := s.composer.WithHit(w.Hit).findWarningSource(ctx, w.source.about, w.source.given)
+	now, err := s.composer.WithFallbackHit(w.Hit).findWarningToResume(ctx, w.source.about, w.source.given)
 	if err != nil {
 		return nil, err
 	}

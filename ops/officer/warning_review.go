@@ -10,21 +10,22 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Consequences returns what happens when the officer signs a warning, in the order of time: each
-// signature, who reads what, and what follows without a person.
-func (w *Warning) Consequences(p *view.Formatter) (list []string) {
-	list, _ = w.describeConsequences(p)
+// EffectsOfSigning returns what happens when the officer signs a warning, in the order of time:
+// each signature, who reads what, and what follows without a person.
+func (w *Warning) EffectsOfSigning(p *view.Formatter) (list []string) {
+	list, _ = w.describeEffectsOfSigning(p)
 	return list
 }
 
-// Outcome returns those sentences of Consequences that say who is warned, and by whom.
-func (w *Warning) Outcome(p *view.Formatter) []string {
-	_, outcome := w.describeConsequences(p)
+// DescribeWhoIsWarned returns those sentences of EffectsOfSigning that say who is warned, and by
+// whom.
+func (w *Warning) DescribeWhoIsWarned(p *view.Formatter) []string {
+	_, outcome := w.describeEffectsOfSigning(p)
 	return outcome
 }
 
-func (w *Warning) describeConsequences(p *view.Formatter) (all, whoIsWarned []string) {
-	say := func(text codebook.Key, args ...string) { all = append(all, p.Text(text, args...)) }
+func (w *Warning) describeEffectsOfSigning(p *view.Formatter) (sentences, sentencesOnWhoIsWarned []string) {
+	say := func(text codebook.Key, args ...string) { sentences = append(sentences, p.Text(text, args...)) }
 	for _, u := range w.unsigned {
 		h := &u.Whole().Header
 		to := joinPartyNames(p, h.To)
@@ -41,24 +42,24 @@ func (w *Warning) describeConsequences(p *view.Formatter) (all, whoIsWarned []st
 			say("write.warn-sends", "parties", to)
 		}
 		if h.Kind == hotline.KindAlert || h.Verdict == hotline.BelowThreshold {
-			whoIsWarned = append(whoIsWarned, all[len(all)-1])
+			sentencesOnWhoIsWarned = append(sentencesOnWhoIsWarned, sentences[len(sentences)-1])
 		}
 		if term := w.composer.Convention().Terms.Acknowledge.At(h.Precedence); h.Kind == hotline.KindAlert && term > 0 {
 			say("write.warn-acknowledge", "parties", to, "length", p.Length(time.Duration(term)*time.Millisecond))
 		}
 	}
-	if text := w.DescribeAutomaticDisclosure(p); text != "" {
-		all, whoIsWarned = append(all, text), append(whoIsWarned, text)
+	if text := w.DescribeAutomaticDelivery(p); text != "" {
+		sentences, sentencesOnWhoIsWarned = append(sentences, text), append(sentencesOnWhoIsWarned, text)
 	}
 	if n := len(w.Steps); n > 0 {
 		say("write.readers-own", "tlp", w.Steps[n-1].Statement.Header.TLP.String())
 	}
-	return all, whoIsWarned
+	return sentences, sentencesOnWhoIsWarned
 }
 
-// DescribeAutomaticDisclosure returns the sentence of Consequences that says how the assessment can
-// reach other parties without a further signature, or "".
-func (w *Warning) DescribeAutomaticDisclosure(p *view.Formatter) string {
+// DescribeAutomaticDelivery returns the sentence of EffectsOfSigning that says how the assessment
+// can reach other parties without a further signature, or "".
+func (w *Warning) DescribeAutomaticDelivery(p *view.Formatter) string {
 	var parties []hotline.Party
 	for _, step := range w.Steps {
 		parties = append(parties, step.Statement.Header.Notify...)
@@ -84,9 +85,9 @@ func joinPartyNames(p *view.Formatter, parties []hotline.Party) string {
 	return p.List(names)
 }
 
-// Cautions returns what the officer must know about the steps before signing: what became of their
-// input, and earlier reports of the same event.
-func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (list []string) {
+// PreSigningCautions returns what the officer must know about the steps before signing: what became
+// of their input, and earlier reports of the same event.
+func (s *Reader) PreSigningCautions(ctx context.Context, p *view.Formatter, w *Warning) (list []string) {
 	add := func(texts ...string) {
 		for _, text := range texts {
 			if text != "" && !slices.Contains(list, text) {
@@ -101,7 +102,7 @@ func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (l
 		if len(w.source.given.nonEmptyValues("indicator")) > 0 {
 			typed = m.Body
 		}
-		add(p.Cautions(m.Hit, typed)...)
+		add(p.PreSigningCautions(m.Hit, typed)...)
 		for _, r := range m.remarks {
 			if r.name != "rows-listed" || !w.proposed {
 				// Skip the remark on listed targets in a form, which shows DescribeTargetOwners
@@ -109,9 +110,9 @@ func (s *Reader) Cautions(ctx context.Context, p *view.Formatter, w *Warning) (l
 				add(p.Say(r.name, r.args...))
 			}
 		}
-		add(planned.WiderLabelWarning(ctx, p.Book, h, m.Hit))
+		add(planned.LooserTLPCaution(ctx, p.Book, h, m.Hit))
 		if w.source.in != nil {
-			add(s.AutomaticAlertWarning(ctx, p.Book, h))
+			add(s.AlreadyAlertedCaution(ctx, p.Book, h))
 		}
 		add(planned.UnassessedAddresseeWarning(ctx, p.Book, h), s.lineDownWarning(ctx, p.Book, h))
 		if first := s.CheckNotAlreadyReported(ctx, &u.Header, u.Body); first != nil {
@@ -138,9 +139,9 @@ func (s *Reader) UnassessedAddresseeWarning(ctx context.Context, b *codebook.Boo
 	return ""
 }
 
-// SingleSignerWarning returns a sentence if a statement that usually takes two officers leaves with
+// SingleSignerCaution returns a sentence if a statement that usually takes two officers leaves with
 // one signature. Otherwise it returns "".
-func SingleSignerWarning(b *codebook.Book, h *hotline.Header) string {
+func SingleSignerCaution(b *codebook.Book, h *hotline.Header) string {
 	if rules := h.Kind.Rules(); len(h.Authors) > 1 || len(rules.Authors) < 2 || !rules.Delivered {
 		return ""
 	}
@@ -154,9 +155,9 @@ type WarningText struct {
 	Rows   []view.Row
 }
 
-// Review returns the steps in the language of p, without ids and without saying anything twice: an
-// assessment leaves out what the alert to the same parties repeats.
-func (w *Warning) Review(p *view.Formatter) (list []WarningText) {
+// TextsToReview returns the steps in the language of p, without ids and without saying anything
+// twice: an assessment leaves out what the alert to the same parties repeats.
+func (w *Warning) TextsToReview(p *view.Formatter) (list []WarningText) {
 	docs := w.composer.Documents
 	rowsOf := func(x WarningStep) []view.Row {
 		return slices.DeleteFunc(p.Fields().AddStatement(docs, x.Statement, x.Body).Rows, func(r view.Row) bool {
@@ -164,7 +165,8 @@ func (w *Warning) Review(p *view.Formatter) (list []WarningText) {
 				"assessed", "issued"}, r.Label) || r.Label == "detected" && x.Statement.Header.Case != nil
 		})
 	}
-	// rows that were shown for the previous assessment, which has the same answers
+	// shown holds the rows listed for the previous assessment of this warning. All its assessments
+	// share the officer's answers, so these rows need not be repeated.
 	var shown []view.Row
 	for _, step := range w.Steps {
 		h := &step.Statement.Header

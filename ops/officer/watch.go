@@ -24,7 +24,7 @@ func (s *Connection) Watch(ctx context.Context, event func(*desk.Event), lost fu
 			if r.Event.Type == desk.EventBegin && s.hasNoLeader(ctx) {
 				return errNoLeader
 			}
-			pause = moveOn
+			pause = failoverDelay
 			event(r.Event)
 			if r.Event.Type == desk.EventWake && s.hasNoLeader(ctx) {
 				return errNoLeader
@@ -53,8 +53,9 @@ func (s *Connection) hasNoLeader(ctx context.Context) bool {
 const (
 	// watchRetry is the delay before trying again when no node gave a stream.
 	watchRetry = time.Second
-	// moveOn is the delay before failing over after a working stream ended.
-	moveOn = 50 * time.Millisecond
+	// failoverDelay is the pause before trying the next node after an event stream that had been
+	// working ends.
+	failoverDelay = 50 * time.Millisecond
 )
 
 // errNoLeader means that a node is cut off from its group: it hears of no alarm.

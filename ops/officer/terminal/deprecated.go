@@ -19,9 +19,9 @@ func (p *Sheet) WriteContent(h *hotline.Header, body hotline.Body) {
 
 // WriteResult prints the result of a question.
 //
-// Deprecated: Use view.Fields.AddResult.
+// Deprecated: Use view.Fields.AddVoteResult.
 func (p *Sheet) WriteResult(n *hotline.Count, now hotline.Time) {
-	p.WriteRows(p.newFields().AddResult(n, now).Rows...)
+	p.WriteRows(p.newFields().AddVoteResult(n, now).Rows...)
 }
 
 // WritePicture prints a picture.
@@ -45,23 +45,23 @@ func (p *Sheet) HitLine(h *hotline.Hit) string {
 
 // Part forwards to the formatter.
 //
-// Deprecated: Use Formatter().Part.
+// Deprecated: Use Formatter().FormatDownloadProgress.
 func (p *Sheet) Part(f *desk.FileView) string {
-	return p.Formatter().Part(f)
+	return p.Formatter().FormatDownloadProgress(f)
 }
 
 // SeenLines forwards to the formatter.
 //
-// Deprecated: Use Formatter().SeenLines.
+// Deprecated: Use Formatter().FormatEventCounts.
 func (p *Sheet) SeenLines(list []hotline.SeenCount) []string {
-	return p.Formatter().SeenLines(list)
+	return p.Formatter().FormatEventCounts(list)
 }
 
 // Sentence forwards to the formatter.
 //
-// Deprecated: Use Formatter().Sentence.
+// Deprecated: Use Formatter().IncidentSentence.
 func (p *Sheet) Sentence(from hotline.Party, f *hotline.Facts) string {
-	return p.Formatter().Sentence(from, f)
+	return p.Formatter().IncidentSentence(from, f)
 }
 
 // Rows returns the fields that write prints.

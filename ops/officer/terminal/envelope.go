@@ -29,15 +29,15 @@ func (p *Sheet) WriteOutgoing(to hotline.Party, list []view.WrittenEnvelope, now
 		line := p.envelopeLine(&v.Statement) + " " + p.Say("envelope-since", "time", p.Clock(v.Tendered),
 			"span", view.FormatDuration(time.Duration(now-v.Tendered)*time.Millisecond))
 		if v.File != "" {
-			line += "  " + p.isolatedLine(v.File)
+			line += "  " + p.bidiIsolatedLine(v.File)
 		}
 		if v.Sealed != "" {
-			line += "  " + p.isolatedLine(v.Sealed)
+			line += "  " + p.bidiIsolatedLine(v.Sealed)
 		}
 		p.Line(line)
 	}
 	if post := list[0].Post; post != nil {
-		p.Line(strings.TrimSpace(p.Say("envelope-hand", "party", string(to)) + "  " + p.isolatedLine(*post)))
+		p.Line(strings.TrimSpace(p.Say("envelope-hand", "party", string(to)) + "  " + p.bidiIsolatedLine(*post)))
 		return
 	}
 	p.Line(p.Say("envelope-until", "party", string(to)))
@@ -45,7 +45,7 @@ func (p *Sheet) WriteOutgoing(to hotline.Party, list []view.WrittenEnvelope, now
 
 // WriteIncoming prints the outcome of reading each envelope, and the receipt files for the courier
 // to take back.
-func (p *Sheet) WriteIncoming(list []view.EnvelopeOutcome, answers []string) {
+func (p *Sheet) WriteIncoming(list []view.EnvelopeOutcome, receiptPaths []string) {
 	for i := range list {
 		o := &list[i]
 		line := p.Say(envelopeWords[o.Result], "party", string(o.Party))
@@ -55,15 +55,15 @@ func (p *Sheet) WriteIncoming(list []view.EnvelopeOutcome, answers []string) {
 		if o.Code != "" {
 			line += "  " + p.Isolate(string(o.Code)+": "+view.OneLine(o.Text))
 		} else if o.Result == view.EnvelopeSkipped {
-			line += "  " + p.isolatedLine(o.Text)
+			line += "  " + p.bidiIsolatedLine(o.Text)
 		}
-		p.Line(line + "  " + p.isolatedLine(o.File))
+		p.Line(line + "  " + p.bidiIsolatedLine(o.File))
 	}
-	if len(answers) > 0 {
+	if len(receiptPaths) > 0 {
 		p.Line(p.Say("envelope-answers"))
 	}
-	for _, path := range answers {
-		p.Line("  " + p.isolatedLine(path))
+	for _, path := range receiptPaths {
+		p.Line("  " + p.bidiIsolatedLine(path))
 	}
 }
 

@@ -13,17 +13,17 @@ import (
 
 // QuestionLines returns a question in two lines: its id, its author and its first words, then its
 // closing time and its count.
-func (p *Sheet) QuestionLines(q *view.Counted) []string {
-	return []string{p.Short(strings.Join([]string{q.ID.Short(), p.Isolate(string(q.From)),
-		p.Formatter().FirstWords(q.Asks)},
+func (p *Sheet) QuestionLines(questionWithVotes *view.Counted) []string {
+	return []string{p.Short(strings.Join([]string{questionWithVotes.ID.Short(), p.Isolate(string(questionWithVotes.From)),
+		p.Formatter().FirstWords(questionWithVotes.Asks)},
 		"  "), 0),
-		"    " + p.Label("closes") + " " + p.Clock(q.Count.Closes) + "; " + p.Formatter().Total(q.Count)}
+		"    " + p.Label("closes") + " " + p.Clock(questionWithVotes.Count.Closes) + "; " + p.Formatter().VoteSummary(questionWithVotes.Count)}
 }
 
 // FileLine returns a line for a file: statement, author, arrived part, label and name.
 func (p *Sheet) FileLine(f *desk.FileView) string {
-	return p.Short(strings.Join([]string{f.Statement.Short(), p.Isolate(string(f.From)), p.Formatter().Part(f),
-		p.Isolate(f.TLP.String()), p.isolatedLine(f.Name)}, "  "), 0)
+	return p.Short(strings.Join([]string{f.Statement.Short(), p.Isolate(string(f.From)), p.Formatter().FormatDownloadProgress(f),
+		p.Isolate(f.TLP.String()), p.bidiIsolatedLine(f.Name)}, "  "), 0)
 }
 
 // ItemLine returns a statement of the inbox as one line.
@@ -50,7 +50,7 @@ func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 	for _, a := range it.Addressees {
 		parts = append(parts, p.Isolate(string(a.Party))+":"+p.Word(codebook.Stages, string(a.Stage)))
 		if a.Awaited != 0 && a.Awaited != it.Seats {
-			parts = append(parts, p.Formatter().Awaited(a.Awaited))
+			parts = append(parts, p.Formatter().FormatAwaitedSeats(a.Awaited))
 		}
 	}
 	switch a := it.Ack; {
@@ -63,12 +63,12 @@ func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 		parts = append(parts, p.Say("acknowledge-by", "time", p.Clock(a.Deadline)))
 	}
 	if a := it.Ack; a != nil && a.Seats != 0 && a.Seats != it.Seats {
-		parts = append(parts, p.Formatter().Awaited(a.Seats))
+		parts = append(parts, p.Formatter().FormatAwaitedSeats(a.Seats))
 	}
 	if it.Title != "" {
 		// The title comes last and is quoted, so that the sender's text cannot be mistaken for
 		// another column.
-		parts = append(parts, `"`+p.isolatedLine(it.Title)+`"`)
+		parts = append(parts, `"`+p.bidiIsolatedLine(it.Title)+`"`)
 	}
 	return strings.Join(parts, "  ")
 }
@@ -86,7 +86,7 @@ func (p *Sheet) DutyLine(d *desk.DutyView, now hotline.Time) string {
 	if d.Peer != "" {
 		line += " " + p.Isolate(string(d.Peer))
 	}
-	line += p.Formatter().SeatSuffix(d.Seat)
+	line += p.Formatter().DutySeatSuffix(d.Seat)
 	if d.Status != 0 {
 		line += " " + p.Signed(d.Status)
 	}
@@ -129,17 +129,17 @@ func (p *Sheet) EventLine(e *desk.Event) string {
 		add(p.Isolate(string(e.Peer)))
 	}
 	if e.Duty != 0 {
-		add(p.Say("duty", "duty", p.Duty(e.Duty)) + p.Formatter().SeatSuffix(e.Seat))
+		add(p.Say("duty", "duty", p.Duty(e.Duty)) + p.Formatter().DutySeatSuffix(e.Seat))
 	}
 	if e.Overdue {
 		add(p.Say("overdue"))
 	}
 	if e.Office != "" {
 		add(p.Word(codebook.Offices, view.OneLine(e.Office)) + " (" +
-			p.isolatedLine(strings.Join(e.Targets, " ")) + ")")
+			p.bidiIsolatedLine(strings.Join(e.Targets, " ")) + ")")
 	}
 	if e.Text != "" {
-		add(p.isolatedLine(e.Text))
+		add(p.bidiIsolatedLine(e.Text))
 	}
 	switch e.Type {
 	case desk.EventBegin:
@@ -190,7 +190,7 @@ func (p *Sheet) WriteSent(x *view.Sent) {
 	}
 }
 
-// PictureLine returns the picture of one party as a line.
+// PictureLine formats one party's weekly counts of sensor events as a line.
 func (p *Sheet) PictureLine(x *view.PartyPicture) string {
 	if x.Unreadable != "" {
 		return p.Isolate(string(x.Party)) + "  " + p.Say("seen-unread", "why", x.Unreadable)
@@ -198,5 +198,5 @@ func (p *Sheet) PictureLine(x *view.PartyPicture) string {
 	if x.Picture == nil {
 		return p.Isolate(string(x.Party)) + "  " + p.Say("seen-unsent")
 	}
-	return p.Isolate(string(x.Party)) + "  " + strings.Join(p.Formatter().SeenLines(x.Picture.Seen), "; ")
+	return p.Isolate(string(x.Party)) + "  " + strings.Join(p.Formatter().FormatEventCounts(x.Picture.Seen), "; ")
 }

@@ -58,10 +58,11 @@ func (p *Sheet) WriteRows(rows ...view.Row) {
 			continue
 		}
 		if r.Quote != "" {
-			r.Value = p.wrapPeerText(r.Name, r.Quote)
+			r.Value = p.lineWrapPeerText(r.Name, r.Quote)
 		}
 		if p.Columns > 0 && !strings.ContainsAny(r.Value, "\x1b\u2068") {
-			// Wrapping would break a colour or an isolate that spans several words.
+			// Wrapping would split a colour escape or a Unicode bidirectional isolate that spans
+			// several words.
 			r.Value = strings.Join(Wrap(r.Value, max(minValueWidth, p.Columns-4-max(width, view.Width(r.Name)))), "\n")
 		}
 		fmt.Fprintf(p, "  %s %s\n", Pad(r.Name, width),
@@ -80,13 +81,13 @@ func (p *Sheet) Clock(t hotline.Time) string { return p.Formatter().Clock(t) }
 // minValueWidth is the width that a value keeps even on the narrowest terminal.
 const minValueWidth = 10
 
-// wrapPeerText wraps another party's text to the value column. Left to the terminal, a long line
-// would continue in the first column, where it could pass for this program's output.
-func (p *Sheet) wrapPeerText(name, text string) string {
+// lineWrapPeerText wraps another party's text to the value column. Left to the terminal, a long
+// line would continue in the first column, where it could pass for this program's output.
+func (p *Sheet) lineWrapPeerText(rowLabel, text string) string {
 	if p.Columns == 0 {
 		return p.Isolate(text)
 	}
-	lines := Wrap(text, max(minValueWidth, p.Columns-4-max(p.columnWidth("label", 24), view.Width(name))))
+	lines := Wrap(text, max(minValueWidth, p.Columns-4-max(p.columnWidth("label", 24), view.Width(rowLabel))))
 	for i := range lines {
 		lines[i] = p.Isolate(lines[i])
 	}
@@ -120,19 +121,19 @@ func (p *Sheet) WriteNotice() {
 	}
 }
 
-// columnWidth returns the width of the longest codebook text in a group, up to most.
-func (p *Sheet) columnWidth(group string, most int) int {
-	if n, ok := p.widths[group]; ok {
+// columnWidth returns the width of the longest text in a codebook table, up to maxWidth.
+func (p *Sheet) columnWidth(codebookTable string, maxWidth int) int {
+	if n, ok := p.widths[codebookTable]; ok {
 		return n
 	}
 	n := 0
 	for _, k := range p.Keys() {
-		if strings.HasPrefix(string(k), group+".") {
+		if strings.HasPrefix(string(k), codebookTable+".") {
 			n = max(n, view.Width(p.Text(k)))
 		}
 	}
-	p.widths[group] = min(n, most)
-	return p.widths[group]
+	p.widths[codebookTable] = min(n, maxWidth)
+	return p.widths[codebookTable]
 }
 
 // Column pads text to the width of the longest text in a codebook group.
@@ -146,22 +147,28 @@ func (p *Sheet) headerColumns(precedence hotline.Precedence, s hotline.Status, k
 		p.Column("kind", p.Kind(k))
 }
 
-// isolatedLine returns untrusted text as one printable line that cannot reorder the text around it.
-func (p *Sheet) isolatedLine(text string) string { return p.Isolate(view.OneLine(text)) }
+// bidiIsolatedLine returns untrusted text as one printable line that cannot reorder the text around
+// it.
+func (p *Sheet) bidiIsolatedLine(text string) string { return p.Isolate(view.OneLine(text)) }
 
 // Sign returns the symbol of a status (ACTUAL, EXERCISE or TEST), in that status's colour.
-func (p *Sheet) Sign(s hotline.Status) string { return p.Paint(s, p.Isolate(codebook.MarkOf(s).Sign)) }
-
-// Paint returns a text in the colour of a status.
-func (p *Sheet) Paint(s hotline.Status, text string) string {
-	if !p.Colour {
-		return text
-	}
-	return codebook.MarkOf(s).Paint(text)
+func (p *Sheet) Sign(exerciseStatus hotline.Status) string {
+	return p.Paint(exerciseStatus, p.Isolate(codebook.MarkOf(exerciseStatus).Sign))
 }
 
-// Signed returns the symbol and the name of a status.
-func (p *Sheet) Signed(s hotline.Status) string { return p.Sign(s) + " " + p.Status(s) }
+// Paint returns a text in the colour for ACTUAL, EXERCISE or TEST.
+func (p *Sheet) Paint(exerciseStatus hotline.Status, textToColour string) string {
+	if !p.Colour {
+		return textToColour
+	}
+	return codebook.MarkOf(exerciseStatus).Paint(textToColour)
+}
+
+// Signed returns the coloured symbol for ACTUAL, EXERCISE or TEST, followed by the status's name.
+// It has nothing to do with signatures.
+func (p *Sheet) Signed(exerciseStatus hotline.Status) string {
+	return p.Sign(exerciseStatus) + " " + p.Status(exerciseStatus)
+}
 
 // writeTable prints rows in columns as wide as their widest cell.
 func (p *Sheet) writeTable(rows [][]string) {
@@ -177,7 +184,7 @@ func (p *Sheet) writeTable(rows [][]string) {
 	for _, row := range rows {
 		var b strings.Builder
 		for i, cell := range row {
-			b.WriteString(Pad(p.isolatedLine(cmp.Or(cell, "-")), widths[i]))
+			b.WriteString(Pad(p.bidiIsolatedLine(cmp.Or(cell, "-")), widths[i]))
 			b.WriteString("  ")
 		}
 		p.Line(strings.TrimRight(b.String(), " "))
@@ -187,12 +194,12 @@ func (p *Sheet) writeTable(rows [][]string) {
 // Pad fills a text with spaces to n columns.
 func Pad(s string, n int) string { return s + strings.Repeat(" ", max(0, n-view.Width(s))) }
 
-// Short truncates a line to the terminal's width, less indent.
-func (p *Sheet) Short(lineToTruncate string, indent int) string {
-	if p.Columns == 0 || view.Width(lineToTruncate) <= p.Columns-indent {
+// Short truncates a line to the terminal's width, less reservedColumns.
+func (p *Sheet) Short(lineToTruncate string, reservedColumns int) string {
+	if p.Columns == 0 || view.Width(lineToTruncate) <= p.Columns-reservedColumns {
 		return lineToTruncate
 	}
-	return view.Cut(lineToTruncate, max(minValueWidth, p.Columns-indent-1)) + "…"
+	return view.Cut(lineToTruncate, max(minValueWidth, p.Columns-reservedColumns-1)) + "…"
 }
 
 // Hour returns the local time of day on a terminal, and otherwise the full time in UTC.

@@ -32,12 +32,12 @@ func (p *Sheet) WriteStatement(docs *ceremony.Documents, st *hotline.Statement, 
 	p.WriteRows(p.newFields().AddStatement(docs, st, body).Rows...)
 }
 
-// WritePrepared is like WriteStatement for an unsigned statement. The function add supplies the
+// WriteUnsignedStatement is like WriteStatement for an unsigned statement. addRows supplies the
 // rows to print.
-func (p *Sheet) WritePrepared(docs *ceremony.Documents, st *hotline.Statement,
-	add func(*view.Fields, *ceremony.Documents) *view.Fields) {
+func (p *Sheet) WriteUnsignedStatement(docs *ceremony.Documents, st *hotline.Statement,
+	addRows func(*view.Fields, *ceremony.Documents) *view.Fields) {
 	p.writeHeading(st)
-	p.WriteRows(add(p.newFields(), docs).Rows...)
+	p.WriteRows(addRows(p.newFields(), docs).Rows...)
 }
 
 // WriteEntry prints a logged statement with its proofs, its case and its meaning.
@@ -46,7 +46,7 @@ func (p *Sheet) WriteEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotli
 		p.Line(p.Word(codebook.Stages, "retracted"))
 	}
 	p.writeHeading(st)
-	p.WriteRows(p.newFields().AddEntry(docs, v, st, body).Rows...)
+	p.WriteRows(p.newFields().AddLoggedStatement(docs, v, st, body).Rows...)
 	p.WriteMeaning(&st.Header, body, v)
 }
 
@@ -66,10 +66,10 @@ func (p *Sheet) WriteMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowV
 	p.WriteNotice()
 }
 
-// WriteCautions prints the warnings about a hit and a body, for an officer who signs without
-// seeing the statement first.
-func (p *Sheet) WriteCautions(h *hotline.Hit, body hotline.Body) {
-	for _, text := range p.Formatter().Cautions(h, body) {
+// WritePreSigningCautions prints the warnings about a hit and a body, for an officer who signs
+// without seeing the statement first.
+func (p *Sheet) WritePreSigningCautions(h *hotline.Hit, body hotline.Body) {
+	for _, text := range p.Formatter().PreSigningCautions(h, body) {
 		if text != "" {
 			p.Line(text)
 		}
@@ -81,14 +81,14 @@ func (p *Sheet) WriteCautions(h *hotline.Hit, body hotline.Body) {
 func (p *Sheet) InboxLines(rows []view.InboxRow) (lines []string) {
 	for _, r := range rows {
 		if lines = append(lines, p.ItemLine(r.Item)); r.Folded != nil {
-			lines = append(lines, p.aggregateDutySummary(r.Folded))
+			lines = append(lines, p.foldedDutiesLine(r.Folded))
 		}
 	}
 	return lines
 }
 
-// WriteReview prints every content of a review, and ends with what the officer would sign.
-func (p *Sheet) WriteReview(r *view.ReviewText) {
+// WriteBulkAck prints every content of a review, and ends with what the officer would sign.
+func (p *Sheet) WriteBulkAck(r *view.ReviewText) {
 	for _, c := range r.Contents {
 		p.Line(p.Title(c.Header, nil))
 		p.Line("  " + c.Count)
@@ -110,8 +110,8 @@ func (p *Sheet) WriteBody(b hotline.Body) {
 }
 
 // WriteProof prints whether the signatures are valid.
-func (p *Sheet) WriteProof(verificationResult string) {
-	p.WriteRows(p.newFields().AddProof(verificationResult).Rows...)
+func (p *Sheet) WriteProof(signatureStatus string) {
+	p.WriteRows(p.newFields().AddProof(signatureStatus).Rows...)
 }
 
 // WriteCase prints the stage and the overdue duties of a case.
@@ -120,6 +120,6 @@ func (p *Sheet) WriteCase(v *desk.ShowView) {
 }
 
 // WriteCount prints the result of a question and every position.
-func (p *Sheet) WriteCount(n *hotline.Count, now hotline.Time) {
-	p.WriteRows(p.newFields().AddCount(n, now).Rows...)
+func (p *Sheet) WriteCount(votes *hotline.Count, now hotline.Time) {
+	p.WriteRows(p.newFields().AddResultAndVotes(votes, now).Rows...)
 }

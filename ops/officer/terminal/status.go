@@ -12,10 +12,10 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// aggregateDutySummary returns the summary line for a row that aggregates several duties. It is
+// foldedDutiesLine returns the summary line for a row that aggregates several duties. It is
 // printed below the row's first duty.
-func (p *Sheet) aggregateDutySummary(row *desk.DutyRow) string {
-	line := "    " + p.Formatter().Folded(row)
+func (p *Sheet) foldedDutiesLine(row *desk.DutyRow) string {
+	line := "    " + p.Formatter().FormatFoldedDutyCount(row)
 	if row.Duty.Class == hotline.DutyAcknowledge {
 		line += "  (" + p.Isolate("hotline ack --from "+view.OneLine(string(row.Duty.Peer))) + ")"
 	}
@@ -23,11 +23,11 @@ func (p *Sheet) aggregateDutySummary(row *desk.DutyRow) string {
 }
 
 func (p *Sheet) writeDuties(v *desk.StatusView) {
-	all := view.DutyRows(v)
+	all := view.DutiesFromStatus(v)
 	for _, row := range all.Rows {
 		p.Line(p.DutyLine(&row.Duty, v.Clock))
 		if row.Count > 1 {
-			p.Line(p.aggregateDutySummary(&row))
+			p.Line(p.foldedDutiesLine(&row))
 		}
 	}
 	if all.More > 0 {
@@ -167,23 +167,23 @@ func (p *Sheet) writePaths(nodes []desk.PathsView) {
 		fails := func(x desk.PathView) bool { return x.State == desk.PathFails }
 		working := slices.DeleteFunc(slices.Clone(n.Paths), fails)
 		if len(n.Paths) > 1 && len(working) == 1 && working[0].State == desk.PathInUse {
-			p.Line("  " + p.Say("path-no-fallback", "path", p.pathName(working[0].Path)))
+			p.Line("  " + p.Say("path-no-fallback", "path", p.transportLabel(working[0].Path)))
 		}
 		if n.Accepted != "" {
-			p.Line("  " + p.Say("path-accepted", "path", p.pathName(n.Accepted)))
+			p.Line("  " + p.Say("path-accepted", "path", p.transportLabel(n.Accepted)))
 		}
 	}
 }
 
-func (p *Sheet) pathName(path string) string {
-	if path == "proxy" {
+func (p *Sheet) transportLabel(transport string) string {
+	if transport == "proxy" {
 		return p.Say("path-proxy")
 	}
-	return strings.ToUpper(view.OneLine(path))
+	return strings.ToUpper(view.OneLine(transport))
 }
 
 func (p *Sheet) describePathState(x desk.PathView) string {
-	name, at := p.pathName(x.Path), p.Clock(x.Tested)
+	name, at := p.transportLabel(x.Path), p.Clock(x.Tested)
 	switch x.State {
 	case desk.PathInUse:
 		return p.Say("path-in-use", "path", name)
@@ -195,7 +195,7 @@ func (p *Sheet) describePathState(x desk.PathView) string {
 			cause = p.Say("path-cause-" + x.Cause)
 		}
 		if x.Detail != "" {
-			cause += " (" + p.isolatedLine(x.Detail) + ")"
+			cause += " (" + p.bidiIsolatedLine(x.Detail) + ")"
 		}
 		return p.Say("path-fails", "path", name, "time", at) + " " + cause
 	}

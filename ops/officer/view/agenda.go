@@ -41,7 +41,7 @@ type Task struct {
 	OtherSeat bool   // officers of another seat have to acknowledge it
 }
 
-// Ring is how insistently a task rings.
+// Ring names the alarm sound for an item on the officer's agenda, from a chime to the FLASH alarm.
 type Ring string
 
 // The ways to ring. The zero value is silence.
@@ -51,8 +51,8 @@ const (
 	RingChime Ring = "chime" // softly, every ten minutes
 )
 
-// AlarmIntensity returns how insistently a task rings if it is an alarm.
-func (t *Task) AlarmIntensity() Ring {
+// AlarmSound returns the sound that a task makes if it is an alarm.
+func (t *Task) AlarmSound() Ring {
 	switch {
 	case t.Status == hotline.Actual && t.Precedence == hotline.Flash:
 		return RingFlash

@@ -14,13 +14,14 @@ type CarriedBody struct {
 	Note  string        `json:"note,omitempty"`
 	Raw   []byte        `json:"assessment"` // the signed assessment
 
-	// set under suite 3 only; TrafficOf works under every suite
+	// Traffic is nil before suite 3, which stores observations among the indicators or in the note.
+	// TrafficOf finds them under every suite.
 	Traffic *hotline.Traffic `json:"observations,omitempty"`
 }
 
-// Validate checks the facts.
+// Validate checks the facts, the note and the observations by the rules for an assessment's body.
 func (b *CarriedBody) Validate() error {
-	return b.assessment().Validate()
+	return b.asAssessment().Validate()
 }
 
 // OpenBody returns the body of a statement, checked against the hash that its author signed. For a
@@ -55,7 +56,7 @@ func FactsOf(b hotline.Body) *hotline.Facts {
 	if b == nil {
 		return nil
 	}
-	f := reflect.ValueOf(withoutTraffic(b)).Elem().FieldByName("Facts")
+	f := reflect.ValueOf(copyWithoutObservations(b)).Elem().FieldByName("Facts")
 	if !f.IsValid() {
 		return nil
 	}
@@ -73,7 +74,7 @@ func TextOf(b hotline.Body) string {
 	if b == nil {
 		return ""
 	}
-	v := reflect.ValueOf(withoutTraffic(b)).Elem()
+	v := reflect.ValueOf(copyWithoutObservations(b)).Elem()
 	for _, name := range []string{"Text", "Note"} {
 		if f := v.FieldByName(name); f.IsValid() && f.String() != "" {
 			return f.String()
@@ -98,8 +99,8 @@ func LanguageOf(b hotline.Body) string {
 }
 
 // HasID reports whether the id of a statement, or of the assessment that the statement carries,
-// begins with these digits.
-func HasID(st *hotline.Statement, digits string) bool {
+// begins with idPrefix.
+func HasID(st *hotline.Statement, idPrefix string) bool {
 	in := st.Carried()
-	return strings.HasPrefix(st.ID.String(), digits) || in != nil && strings.HasPrefix(in.ID.String(), digits)
+	return strings.HasPrefix(st.ID.String(), idPrefix) || in != nil && strings.HasPrefix(in.ID.String(), idPrefix)
 }

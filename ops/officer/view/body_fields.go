@@ -15,7 +15,7 @@ import (
 // AddContent adds the body of a statement. A position shows the words of the chosen option.
 func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 	if x, ok := body.(*hotline.Position); ok {
-		if list := options.CachedChoices(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
+		if list := options.CachedVotingOptions(h.Re); x.Choice > 0 && int(x.Choice) <= len(list) {
 			p.addLabelledRow("choice", strconv.Itoa(int(x.Choice))+": "+p.Isolate(OneLine(list[x.Choice-1])))
 			rest := *x
 			rest.Choice = 0
@@ -31,11 +31,11 @@ func (p *Fields) AddContent(h *hotline.Header, body hotline.Body) *Fields {
 // AddBody adds the fields of a body in the order of the specification. A field's json tag names its
 // label in the codebook.
 func (p *Fields) AddBody(b hotline.Body) *Fields {
-	switch b := withoutTraffic(b).(type) {
+	switch b := copyWithoutObservations(b).(type) {
 	case *hotline.AutomaticAlert:
 		// Only an automatic alert's facts could be shown here, and they could not be decrypted.
 	case *CarriedBody:
-		p.addStruct(reflect.ValueOf(b.assessment()).Elem(), "")
+		p.addStruct(reflect.ValueOf(b.asAssessment()).Elem(), "")
 	case *hotline.Question:
 		if b.Salt != nil {
 			p.addLabelledRow("to", p.Say("asked-all"))
@@ -101,7 +101,7 @@ func (p *Fields) addValue(name, language string, value any) {
 	case hotline.Share:
 		p.addUntranslatedValue(name, fmt.Sprintf("%d/%d", v.Num, v.Den))
 	case *hotline.Record:
-		p.addLabelledRow(name, p.formatDutyRecord(v))
+		p.addLabelledRow(name, p.formatComplianceHistory(v))
 	case *hotline.File:
 		text := fmt.Sprintf("%s\nSHA-256 %s\n%s, %s", p.Isolate(OneLine(v.Name)), v.Hash, Bytes(v.Size),
 			p.Isolate(v.TLP.String()))
@@ -114,13 +114,13 @@ func (p *Fields) addValue(name, language string, value any) {
 	case []hotline.ContactPoint:
 		p.addUntranslatedValue(name, joinLines(v, p.formatContactPoint))
 	case []hotline.SeenCount:
-		p.addLabelledRow(name, strings.Join(p.SeenLines(v), "\n"))
+		p.addLabelledRow(name, strings.Join(p.FormatEventCounts(v), "\n"))
 	case []hotline.Rung:
 		p.addLabelledRow(name, joinLines(v, p.formatRung))
 	case []hotline.Rota:
 		p.addUntranslatedValue(name, joinLines(v, formatRota))
 	case []hotline.Reach:
-		p.addUntranslatedValue(name, joinLines(v, formatOfficerChannels))
+		p.addUntranslatedValue(name, joinLines(v, formatOfficerContact))
 	case []string:
 		p.addQuote(name, p.Label(name), joinFieldValues(name, v))
 	case string:
@@ -156,7 +156,7 @@ func formatRota(r hotline.Rota) string {
 	return fmt.Sprintf("%s (%s): %s", r.Name, r.Zone, strings.Join(r.People, " "))
 }
 
-func formatOfficerChannels(contact hotline.Reach) string {
+func formatOfficerContact(contact hotline.Reach) string {
 	return contact.Officer + ": " + strings.Join(contact.Channels, " ")
 }
 
@@ -185,7 +185,7 @@ func (p *Formatter) codeText(name string, n int) string {
 
 func (p *Formatter) codeListText(name string, list []uint16) string {
 	if name == "advice" || name == "taken" {
-		return strings.Join(p.Sentences(name, list), "\n")
+		return strings.Join(p.TranslateCodes(name, list), "\n")
 	}
 	var words []string
 	for _, n := range list {
@@ -198,9 +198,9 @@ func (p *Formatter) codeListText(name string, list []uint16) string {
 	return p.List(words)
 }
 
-// formatDutyRecord formats a party's record of fulfilled duties: a line for the period, and one for
-// each class of duty.
-func (p *Fields) formatDutyRecord(r *hotline.Record) string {
+// formatComplianceHistory formats a party's record of fulfilled duties: a line for the period, and
+// one for each class of duty.
+func (p *Fields) formatComplianceHistory(r *hotline.Record) string {
 	lines := []string{p.Clock(r.From) + " – " + p.Clock(r.Until)}
 	for i := range r.Duties {
 		d := &r.Duties[i]
@@ -218,7 +218,7 @@ func (p *Fields) formatDutyRecord(r *hotline.Record) string {
 		}
 		lines = append(lines, line)
 	}
-	return strings.Join(append(lines, p.recordedRequestLines(r.Requests)...), "\n")
+	return strings.Join(append(lines, p.formatRequestHistory(r.Requests)...), "\n")
 }
 
 // maxListed limits the networks that are listed in full.

@@ -128,7 +128,8 @@ type Milestone struct {
 
 // CaseAction is something that an officer can do in a case.
 type CaseAction struct {
-	// Do is acknowledge, release, duty, position, form, or the Do of a [Step].
+	// Do names the action: "acknowledge" a statement, "release" a draft, fulfil a "duty" with Form,
+	// take a "position" on a question, fill in an optional "form", or the Do of a [Step].
 	Do      string
 	Form    hotline.Kind // the form that does it; 0 for acknowledge and release
 	About   hotline.ID   // the statement or draft that it is about

@@ -7,36 +7,36 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// AddCount adds the result of a question, and every position with its proof. now tells whether
-// the question is still open.
-func (p *Fields) AddCount(n *hotline.Count, now hotline.Time) *Fields {
-	p.AddResult(n, now)
-	for i := range n.Positions {
-		p.addRow("count", p.Isolate(string(n.Positions[i].Party)), p.formatPosition(&n.Positions[i], now < n.Closes))
+// AddResultAndVotes adds the result of a question, and every position with its proof. now tells
+// whether the question is still open.
+func (p *Fields) AddResultAndVotes(votes *hotline.Count, now hotline.Time) *Fields {
+	p.AddVoteResult(votes, now)
+	for i := range votes.Positions {
+		p.addRow("count", p.Isolate(string(votes.Positions[i].Party)), p.formatPartyVote(&votes.Positions[i], now < votes.Closes))
 	}
-	p.addRemark("positions")
+	p.addFixedRemark("positions")
 	return p
 }
 
-// AddResult adds the options of a question with their parties, the members that answered
+// AddVoteResult adds the options of a question with their parties, the members that answered
 // without a vote, and the parties without a position.
-func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
-	total := p.Total(n)
-	if now < n.Closes {
-		total += "\n" + p.Say("still-open", "time", p.Clock(n.Closes))
-	} else if n.Reached && !n.Partial {
+func (p *Fields) AddVoteResult(votes *hotline.Count, now hotline.Time) *Fields {
+	total := p.VoteSummary(votes)
+	if now < votes.Closes {
+		total += "\n" + p.Say("still-open", "time", p.Clock(votes.Closes))
+	} else if votes.Reached && !votes.Partial {
 		total += "\n" + p.Say("share-reached")
-	} else if !n.Undecided && !n.Partial {
+	} else if !votes.Undecided && !votes.Partial {
 		total += "\n" + p.Say("share-missed")
 	}
 	p.addLabelledRow("count", total)
-	p.addTallies(n, now)
-	if n.Partial { // A partial count cannot tell which parties have no position.
+	p.addTallies(votes, now)
+	if votes.Partial { // A partial count cannot tell which parties have no position.
 		return p
 	}
-	p.addOptions(n.Options)
+	p.addOptions(votes.Options)
 	var voteless []string
-	for _, x := range n.Positions {
+	for _, x := range votes.Positions {
 		switch {
 		case x.State != hotline.StandNoVote:
 		case x.Position == nil:
@@ -48,11 +48,11 @@ func (p *Fields) AddResult(n *hotline.Count, now hotline.Time) *Fields {
 	if len(voteless) > 0 {
 		p.addLabelledRow("no-vote", strings.Join(voteless, "\n"))
 	}
-	if len(n.Silent) > 0 {
-		p.addLabelledRow("silent", p.Parties(n.Silent))
+	if len(votes.Silent) > 0 {
+		p.addLabelledRow("silent", p.Parties(votes.Silent))
 	}
-	if len(n.Unreached) > 0 {
-		p.addLabelledRow("unreached", p.Parties(n.Unreached)+"\n"+p.Say("question-unreached"))
+	if len(votes.Unreached) > 0 {
+		p.addLabelledRow("unreached", p.Parties(votes.Unreached)+"\n"+p.Say("question-unreached"))
 	}
 	return p
 }
@@ -72,21 +72,21 @@ func (p *Fields) formatChoice(b *hotline.Position) string {
 	return p.Say("position", "choice", strconv.Itoa(int(b.Choice)), "confidence", confidence)
 }
 
-// formatPosition returns a position with its reasons, its proof, and why it does not count.
-func (p *Fields) formatPosition(x *hotline.Stand, questionOpen bool) string {
+// formatPartyVote returns a position with its reasons, its proof, and why it does not count.
+func (p *Fields) formatPartyVote(vote *hotline.Stand, questionOpen bool) string {
 	text := ""
-	if b := x.Position; b != nil {
+	if b := vote.Position; b != nil {
 		text = p.formatChoice(b) + "\n"
 		if b.Text != "" {
 			text += p.Isolate(b.Text) + "\n"
 		}
 	}
-	if x.First != nil {
-		text += p.Say("position-proof", "party", string(x.First.Party), "time", p.Clock(x.First.Time))
+	if vote.First != nil {
+		text += p.Say("position-proof", "party", string(vote.First.Party), "time", p.Clock(vote.First.Time))
 	}
-	if x.State == hotline.StandLate && questionOpen {
+	if vote.State == hotline.StandLate && questionOpen {
 		text += "\n" + p.Say("position-waits")
-	} else if why, ok := uncountedTexts[x.State]; ok {
+	} else if why, ok := uncountedTexts[vote.State]; ok {
 		text += "\n" + p.Say(why)
 	}
 	return text

@@ -13,7 +13,7 @@ import (
 // Side is the party that must act on a duty.
 type Side uint8
 
-// The sides that a duty can fall on.
+// These values say who must act on a duty: we, the other party, or nobody.
 const (
 	Ours   Side = iota // an officer of our party must act
 	Theirs             // the other party must act, and we wait
@@ -35,7 +35,7 @@ func WhoOwes(d hotline.Duty) Side {
 // CountUnacknowledgedBy returns how many of our statements to a party still await delivery by
 // envelope or an acknowledgement, and the time of the oldest.
 func CountUnacknowledgedBy(v *desk.StatusView, p hotline.Party) (count uint64, oldest hotline.Time) {
-	for _, row := range DutyRows(v).Rows {
+	for _, row := range DutiesFromStatus(v).Rows {
 		if d := &row.Duty; d.Peer == p && (d.Class == hotline.DutyDeliver || d.Class == hotline.DutyAwait) {
 			if count == 0 || d.Opened < oldest {
 				oldest = d.Opened
@@ -50,7 +50,7 @@ func CountUnacknowledgedBy(v *desk.StatusView, p hotline.Party) (count uint64, o
 // acknowledgement, and the number of these statements. The seat of a row holds all seats that still
 // have to answer.
 func WaitingRows(v *desk.StatusView) (rows []desk.DutyRow, count uint64) {
-	for _, row := range DutyRows(v).Rows {
+	for _, row := range DutiesFromStatus(v).Rows {
 		if row.Duty.Class != hotline.DutyAcknowledge {
 			continue
 		}
@@ -64,8 +64,9 @@ func WaitingRows(v *desk.StatusView) (rows []desk.DutyRow, count uint64) {
 	return rows, count
 }
 
-// DutyRows returns the rows from StatusWithAllDuties, or a row for each duty of a plain status.
-func DutyRows(v *desk.StatusView) *desk.DutiesView {
+// DutiesFromStatus returns the rows from StatusWithAllDuties, or a row for each duty of a plain
+// status.
+func DutiesFromStatus(v *desk.StatusView) *desk.DutiesView {
 	if v.Rows != nil {
 		return v.Rows
 	}
@@ -79,7 +80,7 @@ func DutyRows(v *desk.StatusView) *desk.DutiesView {
 // OpenWork returns the open duties as text for a handover, a line each, the most urgent first:
 // those of our party, then those of others. Duties that the groups fulfil by themselves are left
 // out. The text ends with the number of duties that do not fit.
-func OpenWork(b *codebook.Book, v *desk.StatusView) string {
+func OpenWork(b *codebook.Book, v *desk.StatusView) (handoverText string) {
 	var lines []string
 	size, omitted := 0, v.MoreDuties
 	for _, side := range []Side{Ours, Theirs} {

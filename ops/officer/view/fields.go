@@ -18,24 +18,24 @@ type Fields struct {
 	Rows []Row
 }
 
-// Fields returns an empty list of rows.
-func (p *Formatter) Fields() *Fields { return &Fields{Formatter: p} }
+// Fields returns an empty builder, whose Add methods append labelled rows.
+func (p *Formatter) Fields() (emptyBuilder *Fields) { return &Fields{Formatter: p} }
 
 // addLabelledRow appends a row with a codebook label. The value must be in the reader's language,
 // or wrapped in bidirectional isolates.
 func (p *Fields) addLabelledRow(label, value string) { p.addRow(label, p.Label(label), value) }
 
-func (p *Fields) addRow(label, name, value string) {
-	p.Rows = append(p.Rows, Row{label, name, value, ""})
+func (p *Fields) addRow(labelKey, translatedLabel, value string) {
+	p.Rows = append(p.Rows, Row{labelKey, translatedLabel, value, ""})
 }
 
 // addQuote appends text written by another party.
-func (p *Fields) addQuote(label, name, text string) {
-	p.Rows = append(p.Rows, Row{label, name, p.Isolate(text), text})
+func (p *Fields) addQuote(labelKey, translatedLabel, peerText string) {
+	p.Rows = append(p.Rows, Row{labelKey, translatedLabel, p.Isolate(peerText), peerText})
 }
 
-// addRemark appends a remark from the codebook that is not part of the statement.
-func (p *Fields) addRemark(textKey string) { p.addRow("", "", p.Fixed(textKey)) }
+// addFixedRemark appends a remark from the codebook that is not part of the statement.
+func (p *Fields) addFixedRemark(textKey string) { p.addRow("", "", p.Fixed(textKey)) }
 
 // Row is a labelled value in the reader's language. A row with only a Value is a remark on what a
 // statement does not imply.
@@ -70,7 +70,7 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 		p.addLabelledRow(label, signers.AuthorName(docs, p.Book, h.From, id))
 	}
 	p.addReferences(h)
-	p.addDecisions(docs, h)
+	p.addVerdictAndDisposition(docs, h)
 	p.addTime("detected", h.Detected)
 	p.addTime("assessed", h.Assessed)
 	p.addTime("issued", h.Issued)
@@ -94,8 +94,9 @@ func (p *Fields) addReferences(h *hotline.Header) {
 	}
 }
 
-// addDecisions adds the author's decisions in a header.
-func (p *Fields) addDecisions(docs *ceremony.Documents, h *hotline.Header) {
+// addVerdictAndDisposition adds rows for what the author decided, as h records it: the verdict, the
+// parties to notify, the answers to the decision questions, the disposition and the like.
+func (p *Fields) addVerdictAndDisposition(docs *ceremony.Documents, h *hotline.Header) {
 	if h.Verdict != 0 {
 		p.addLabelledRow("verdict", p.Verdict(h.Verdict))
 	}
@@ -152,14 +153,14 @@ func alwaysNotifiableText(b *codebook.Book, docs *ceremony.Documents, h *hotline
 
 // addEmbeddedAssessment adds the assessment in an automatic alert with its signers, and that no
 // officer released the alert.
-func (p *Fields) addEmbeddedAssessment(docs *ceremony.Documents, h *hotline.Header, in *hotline.Statement) {
+func (p *Fields) addEmbeddedAssessment(docs *ceremony.Documents, alertHeader *hotline.Header, embedded *hotline.Statement) {
 	p.addLabelledRow("released-by", p.Say("not-released"))
-	p.addUntranslatedValue("assessment", in.ID.String())
-	for _, id := range in.Header.Authors {
-		p.addLabelledRow("assessed-by", signers.AuthorName(docs, p.Book, h.From, id))
+	p.addUntranslatedValue("assessment", embedded.ID.String())
+	for _, id := range embedded.Header.Authors {
+		p.addLabelledRow("assessed-by", signers.AuthorName(docs, p.Book, alertHeader.From, id))
 	}
-	p.addDecisions(docs, &in.Header)
-	p.addUntranslatedValue("assessed", p.Clock(in.Header.Assessed))
+	p.addVerdictAndDisposition(docs, &embedded.Header)
+	p.addUntranslatedValue("assessed", p.Clock(embedded.Header.Assessed))
 }
 
 // AddRetraction adds that a statement was retracted, when and why.
@@ -172,11 +173,12 @@ func (p *Fields) AddRetraction(r *desk.Retraction) *Fields {
 	return p
 }
 
-// Verified is the result of checking a statement whose signatures are all valid.
+// Verified is the fixed text that reports a statement's signatures as valid. Any other text in its
+// place is an error message.
 const Verified = signers.Verified
 
-// AddEntry adds a logged statement with its retraction, proofs and case.
-func (p *Fields) AddEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement,
+// AddLoggedStatement adds a logged statement with its retraction, proofs and case.
+func (p *Fields) AddLoggedStatement(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement,
 	body hotline.Body) *Fields {
 	p.AddStatement(docs, st, body)
 	p.AddRetraction(v.Item.Retracted)
@@ -239,14 +241,14 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 	}
 	for _, a := range v.Item.Addressees {
 		if a.Awaited != 0 {
-			p.addLabelledRow("seat", p.Awaited(a.Awaited))
+			p.addLabelledRow("seat", p.FormatAwaitedSeats(a.Awaited))
 		}
 		p.addRow("", p.Isolate(string(a.Party)),
 			p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", decimal(a.Sequence)))
 	}
 	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
 	if a := v.Item.Ack; a != nil && a.Seats != 0 {
-		p.addLabelledRow("seat", p.Awaited(a.Seats))
+		p.addLabelledRow("seat", p.FormatAwaitedSeats(a.Seats))
 	}
 	switch a := v.Item.Ack; {
 	case a == nil:
@@ -259,7 +261,8 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 	}
 }
 
-// addRelays adds a row for each party that signed for relaying our statement.
+// addRelays adds a row for each party that has attested, with its signature, that it relayed our
+// statement.
 func (p *Fields) addRelays(v *desk.ShowView) {
 	for _, w := range v.PassedOn {
 		answer := p.Say("passed-answered")
@@ -308,7 +311,7 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 // they are known.
 func (p *Fields) formatOverdue(l *desk.LateView) string {
 	parts := []string{p.Duty(l.Class) + " " + p.Isolate(strings.TrimSpace(l.Subject.Short()+" "+string(l.Peer))) +
-		p.SeatSuffix(l.Seat),
+		p.DutySeatSuffix(l.Seat),
 		p.Say("overdue-since", "time", p.Clock(l.Due)), p.Say("at-entry", "index", decimal(l.Entry))}
 	if l.Done != 0 {
 		parts = append(parts, p.Say("done", "time", p.Clock(l.Done)))
@@ -329,30 +332,30 @@ func (p *Fields) AddDisclaimers(h *hotline.Header, body hotline.Body, v *desk.Sh
 	}
 	switch h.Status {
 	case hotline.Exercise:
-		p.addRemark("exercise")
+		p.addFixedRemark("exercise")
 	case hotline.Test:
-		p.addRemark("test")
+		p.addFixedRemark("test")
 	}
 	if h.Kind == hotline.KindAutomaticAlert {
-		p.addRemark("automatic")
+		p.addFixedRemark("automatic")
 	}
 	if h.Kind == hotline.KindFinding {
-		p.addRemark("finding")
+		p.addFixedRemark("finding")
 	}
 	if len(h.Outcomes) > 0 || h.Confirms != 0 {
 		p.addRow("", "", p.Say("claims"))
 	}
 	if v != nil && len(v.Receipts) > 0 {
-		p.addRemark("receipt")
+		p.addFixedRemark("receipt")
 	}
 	if h.Kind == hotline.KindAcknowledgement || v != nil && hasAcknowledgement(&v.Item) {
-		p.addRemark("acknowledgement")
+		p.addFixedRemark("acknowledgement")
 	}
 	if FactsOf(body) != nil {
-		p.addRemark("territory")
+		p.addFixedRemark("territory")
 	}
 	if p.Language() != codebook.English {
-		p.addRemark("codes")
+		p.addFixedRemark("codes")
 	}
 	return p
 }

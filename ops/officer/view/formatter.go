@@ -26,14 +26,14 @@ type Formatter struct {
 	Compact bool           // join party codes as commands take them, without spaces
 }
 
-// Cautions returns the warnings about a hit and a body that an officer must see before signing.
-// Some may be empty.
-func (p *Formatter) Cautions(h *hotline.Hit, body hotline.Body) []string {
-	return append(p.hitCautions(h), p.untypedIndicatorsWarning(body))
+// PreSigningCautions returns the warnings about a hit and a body that an officer must see before
+// signing. Some may be empty.
+func (p *Formatter) PreSigningCautions(h *hotline.Hit, body hotline.Body) []string {
+	return append(p.hitSharingRestrictions(h), p.untypedIndicatorsWarning(body))
 }
 
 // Clock returns a time in UTC, followed by the local time, and by the local date if that differs.
-func (p *Formatter) Clock(t hotline.Time) string {
+func (p *Formatter) Clock(t hotline.Time) (timestamp string) {
 	if p.Zone == nil || t == 0 {
 		return Clock(t)
 	}
@@ -47,7 +47,7 @@ func (p *Formatter) Clock(t hotline.Time) string {
 	return Clock(t) + local.Format(" (15:04 MST)")
 }
 
-// Parties lists party codes.
+// Parties joins the codes of the given parties into one text.
 func (p *Formatter) Parties(list []hotline.Party) string {
 	if !p.Compact {
 		return p.Isolate(strings.Join(hotline.Strings(list), ", "))
@@ -55,14 +55,15 @@ func (p *Formatter) Parties(list []hotline.Party) string {
 	return p.Isolate(JoinParties(list))
 }
 
-// Awaited returns a phrase that names the seats, diplomatic or technical, that have not
+// FormatAwaitedSeats returns a phrase that names the seats, diplomatic or technical, that have not
 // acknowledged yet.
-func (p *Formatter) Awaited(seats hotline.Seats) string {
-	return p.Say("seat-awaited", "seat", p.Word(codebook.Seats, seats.String()))
+func (p *Formatter) FormatAwaitedSeats(unacknowledged hotline.Seats) string {
+	return p.Say("seat-awaited", "seat", p.Word(codebook.Seats, unacknowledged.String()))
 }
 
-// SeatSuffix returns a suffix that names the seat which owes a duty, or "" if the whole party does.
-func (p *Formatter) SeatSuffix(seat hotline.Seats) string {
+// DutySeatSuffix returns a suffix that names the seat which owes a duty, or "" if the whole party
+// does.
+func (p *Formatter) DutySeatSuffix(seat hotline.Seats) string {
 	if seat == 0 {
 		return ""
 	}
@@ -95,11 +96,11 @@ func (p *Formatter) HitLine(h *hotline.Hit) string {
 	}
 	text += " " + p.Isolate(formatFirstPlusCount(h.From, h.FromTotal)+to) + port +
 		" " + p.Isolate(fmt.Sprintf("×%d %s: %s", h.Count, h.Protocol, h.Signatures[0]))
-	return strings.Join(append([]string{text}, p.hitCautions(h)...), "; ")
+	return strings.Join(append([]string{text}, p.hitSharingRestrictions(h)...), "; ")
 }
 
-// hitCautions returns the notes of a hit that limit who may learn of it. h may be nil.
-func (p *Formatter) hitCautions(h *hotline.Hit) (list []string) {
+// hitSharingRestrictions returns the notes of a hit that limit who may learn of it. h may be nil.
+func (p *Formatter) hitSharingRestrictions(h *hotline.Hit) (list []string) {
 	if h == nil {
 		return nil
 	}
@@ -112,8 +113,9 @@ func (p *Formatter) hitCautions(h *hotline.Hit) (list []string) {
 	return list
 }
 
-// Sentence returns the coded facts of a party's statement as a sentence.
-func (p *Formatter) Sentence(from hotline.Party, f *hotline.Facts) string {
+// IncidentSentence describes in one sentence the incident that a party reports: its nature,
+// category, relation and state.
+func (p *Formatter) IncidentSentence(from hotline.Party, f *hotline.Facts) string {
 	return p.Text("console.facts", "party", string(from), "nature", p.Fact("nature", int(f.Nature)),
 		"category", p.Fact("category", int(f.Category)),
 		"relation", p.Fact("relation", int(f.Relation)), "state", p.Fact("state", int(f.State)))
@@ -163,17 +165,18 @@ func (p *Formatter) incidentName(f *hotline.Facts) string {
 	return strings.Join(words, ", ")
 }
 
-// Part returns the size of an attached file, or how much of it has arrived if it is incomplete.
-func (p *Formatter) Part(download *desk.FileView) string {
+// FormatDownloadProgress returns the size of an attached file, or how much of it has arrived if it
+// is incomplete.
+func (p *Formatter) FormatDownloadProgress(download *desk.FileView) string {
 	if download.Whole {
 		return Bytes(download.Size)
 	}
 	return p.Say("arrived", "part", Bytes(download.Held), "whole", Bytes(download.Total))
 }
 
-// SeenLines returns a line for each count in a party's weekly picture, and one for the natures of
-// event that have no count.
-func (p *Formatter) SeenLines(weeklyEventCounts []hotline.SeenCount) (lines []string) {
+// FormatEventCounts returns a line for each count in a party's weekly picture, and one for the
+// natures of event that have no count.
+func (p *Formatter) FormatEventCounts(weeklyEventCounts []hotline.SeenCount) (lines []string) {
 	rest := "seen-few"
 	for _, x := range weeklyEventCounts {
 		sector := p.Say("seen-mixed")
@@ -186,23 +189,23 @@ func (p *Formatter) SeenLines(weeklyEventCounts []hotline.SeenCount) (lines []st
 	return append(lines, p.Say(rest, "least", strconv.Itoa(hotline.LeastSeen)))
 }
 
-// Folded returns a phrase that says how many similar duties a row represents, and how many of them
-// are overdue.
-func (p *Formatter) Folded(row *desk.DutyRow) string {
+// FormatFoldedDutyCount returns a phrase that says how many similar duties a row represents, and
+// how many of them are overdue.
+func (p *Formatter) FormatFoldedDutyCount(row *desk.DutyRow) string {
 	return p.Say("folded", "count", decimal(row.Count), "late", decimal(row.Overdue))
 }
 
-// Total returns a sentence that says how many parties chose a question's first option and how many
-// are needed, or that the count is incomplete.
-func (p *Formatter) Total(n *hotline.Count) string {
-	if n.Partial {
-		return p.formatPartialCount(n)
+// VoteSummary returns a sentence that says how many parties chose a question's first option and how
+// many are needed, or that the count is incomplete.
+func (p *Formatter) VoteSummary(votes *hotline.Count) string {
+	if votes.Partial {
+		return p.formatCountFromAsker(votes)
 	}
-	if n.Undecided {
-		return p.Say("share-undecided", "parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
+	if votes.Undecided {
+		return p.Say("share-undecided", "parties", strconv.Itoa(votes.Parties), "need", strconv.Itoa(votes.Needed))
 	}
-	return p.Say("count", "count", strconv.Itoa(n.For), "parties", strconv.Itoa(n.Parties), "need",
-		strconv.Itoa(n.Needed))
+	return p.Say("count", "count", strconv.Itoa(votes.For), "parties", strconv.Itoa(votes.Parties), "need",
+		strconv.Itoa(votes.Needed))
 }
 
 // untypedIndicatorsWarning warns of the indicators and networks in a body that tools will not
@@ -274,12 +277,12 @@ func (p *Formatter) FactsLine(docs *ceremony.Documents, st *hotline.Statement, b
 	return strings.Join(parts, "; ")
 }
 
-// TriageLine returns a hit as one line. asked is the draft of an inquiry about the hit, or nil.
-func (p *Formatter) TriageLine(docs *ceremony.Documents, h *hotline.Hit, asked *Draft) string {
+// TriageLine returns a hit as one line. draftInquiry asks about the hit, or is nil.
+func (p *Formatter) TriageLine(docs *ceremony.Documents, h *hotline.Hit, draftInquiry *Draft) string {
 	line := p.HitLine(h)
-	if asked != nil {
-		line += "; " + p.Say("hit-asked", "id", asked.Statement.ID.Short(), "officer",
-			signers.AuthorName(docs, p.Book, asked.Statement.Header.From, asked.Next()))
+	if draftInquiry != nil {
+		line += "; " + p.Say("hit-asked", "id", draftInquiry.Statement.ID.Short(), "officer",
+			signers.AuthorName(docs, p.Book, draftInquiry.Statement.Header.From, draftInquiry.Next()))
 	}
 	return line
 }

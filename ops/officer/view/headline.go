@@ -33,7 +33,7 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 		lead = p.Text("console.from", "kind", kind, "party", from)
 	}
 	if f := FactsOf(body); f != nil {
-		lead += cmp.Or(colons[p.Language()], ": ") + p.DescribeEvent(f, warns && slices.Contains(h.To, reader))
+		lead += cmp.Or(colons[p.Language()], ": ") + p.DescribeIncident(f, warns && slices.Contains(h.To, reader))
 	}
 	return codebook.Sentence(lead)
 }
@@ -48,9 +48,9 @@ func (p *Formatter) KindName(k hotline.Kind) string {
 
 var colons = map[codebook.Language]string{codebook.Chinese: "：", codebook.French: "\u00a0: "}
 
-// DescribeEvent names the event that facts describe, such as "phishing (finance), ended".
+// DescribeIncident names the event that facts describe, such as "phishing (finance), ended".
 // readerIsVictim says that the reader's party is the one affected.
-func (p *Formatter) DescribeEvent(f *hotline.Facts, readerIsVictim bool) string {
+func (p *Formatter) DescribeIncident(f *hotline.Facts, readerIsVictim bool) string {
 	nature := factCodeName("nature", int(f.Nature))
 	what := p.Fact("nature", int(f.Nature))
 	if nature == "not-assessed" {
@@ -61,7 +61,7 @@ func (p *Formatter) DescribeEvent(f *hotline.Facts, readerIsVictim bool) string 
 	if typed {
 		what = p.Fact("incident", int(f.Incident))
 	}
-	sectors := p.Sentences("sector", f.Sectors)
+	sectors := p.TranslateCodes("sector", f.Sectors)
 	switch {
 	case readerIsVictim && len(sectors) == 1 && nature == "attack":
 		what = p.Text("console.headline-your-sector", "what", what, "sector", sectors[0])

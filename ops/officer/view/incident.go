@@ -8,9 +8,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Described returns the coded facts of a body. For an inquiry it returns facts made from the fields
-// that both types share. It returns nil for other bodies.
-func Described(b hotline.Body) *hotline.Facts {
+// IncidentFactsOf returns the coded facts of a body. For an inquiry it returns facts made from the
+// fields that both types share. It returns nil for other bodies.
+func IncidentFactsOf(b hotline.Body) *hotline.Facts {
 	if q, ok := b.(*hotline.Inquiry); ok {
 		return &hotline.Facts{Indicators: q.Indicators, Networks: q.Networks, Title: q.Title, Incident: q.Incident,
 			Severity: q.Severity, Ticket: q.Ticket, Typed: q.Typed}
@@ -20,16 +20,17 @@ func Described(b hotline.Body) *hotline.Facts {
 
 // TitleOf returns the title of a body as one line, or "".
 func TitleOf(b hotline.Body) string {
-	if f := Described(b); f != nil {
+	if f := IncidentFactsOf(b); f != nil {
 		return OneLine(f.Title)
 	}
 	return ""
 }
 
-// Sentences returns a sentence for each code of the group "advice" or "taken".
-func (p *Formatter) Sentences(group string, codes []uint16) (list []string) {
+// TranslateCodes returns the text of each code in a codebook table, such as "advice" or "taken"
+// (measures taken).
+func (p *Formatter) TranslateCodes(codebookTable string, codes []uint16) (list []string) {
 	for _, n := range codes {
-		list = append(list, p.Fact(group, int(n)))
+		list = append(list, p.Fact(codebookTable, int(n)))
 	}
 	return list
 }

@@ -24,10 +24,10 @@ func GroupLines(peers []desk.PeerView) []LineGroup {
 	return slices.DeleteFunc(groups, func(g LineGroup) bool { return len(g.Parties) == 0 })
 }
 
-// SplitLineGroups splits groups of lines into single parties, the worst first, until there are
-// maxGroups groups. A drawing can then name each faulty line and bundle the healthy ones.
-func SplitLineGroups(groups []LineGroup, maxGroups int) (split []LineGroup) {
-	room := maxGroups - len(groups)
+// SplitPeerLineGroups splits groups of lines into single parties, the worst first, until there are
+// maxGroupsShown groups. A drawing can then name each faulty line and bundle the healthy ones.
+func SplitPeerLineGroups(groups []LineGroup, maxGroupsShown int) (split []LineGroup) {
+	room := maxGroupsShown - len(groups)
 	for _, g := range groups {
 		if len(g.Parties)-1 > room {
 			split = append(split, g)

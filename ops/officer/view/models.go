@@ -120,7 +120,8 @@ type ReviewText struct {
 	Signs    string   // one sentence that says what the officer is about to sign
 }
 
-// ContentText describes the statements of a review that have the same content.
+// ContentText describes the statements with identical content among those that an officer is about
+// to acknowledge at once.
 type ContentText struct {
 	Header *hotline.Header
 	Count  string // how many statements say it, and when they came

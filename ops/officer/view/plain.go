@@ -28,7 +28,7 @@ func jsonValue(v reflect.Value) any {
 	case reflect.Pointer, reflect.Interface:
 		return jsonValue(v.Elem())
 	case reflect.Struct:
-		return plainStruct(v)
+		return structToJSONValue(v)
 	case reflect.Map:
 		out := map[string]any{}
 		for _, k := range v.MapKeys() {
@@ -68,7 +68,7 @@ func bytesAsHex(v reflect.Value) string {
 	return hex.EncodeToString(b)
 }
 
-func plainStruct(v reflect.Value) any {
+func structToJSONValue(v reflect.Value) any {
 	if c, ok := v.Interface().(hotline.CaseID); ok { // PARTY/ID, the form that commands accept
 		return c.Key()
 	}
@@ -109,9 +109,10 @@ func snakeCase(name string) string {
 	return b.String()
 }
 
-// BodyJSONValue returns a body as JSONValue does, with the words of coded facts.
+// BodyJSONValue returns a body as JSONValue does, but with names in place of the numeric codes that
+// describe the incident.
 func BodyJSONValue(b hotline.Body) any {
-	m, ok := JSONValue(withoutTraffic(b)).(map[string]any)
+	m, ok := JSONValue(copyWithoutObservations(b)).(map[string]any)
 	if !ok {
 		return nil
 	}
@@ -126,15 +127,16 @@ func BodyJSONValue(b hotline.Body) any {
 		m["ground"] = hotline.FactCodes["ground"][r.Ground-1]
 	}
 	if facts := FactsOf(b); facts != nil {
-		m["facts"] = factsAsWordMap(facts)
-	} else if asked := Described(b); asked != nil {
+		m["facts"] = factsWithCodeNames(facts)
+	} else if asked := IncidentFactsOf(b); asked != nil {
 		replaceIncidentCodesWithWords(m, asked)
 	}
 	return m
 }
 
-// factsAsWordMap returns coded facts by their words.
-func factsAsWordMap(f *hotline.Facts) map[string]any {
+// factsWithCodeNames returns f as a map by JSON field name, with each numeric code replaced by its
+// untranslated name.
+func factsWithCodeNames(f *hotline.Facts) map[string]any {
 	out := JSONValue(f).(map[string]any)
 	for name, n := range map[string]uint8{"nature": f.Nature, "category": f.Category, "relation": f.Relation,
 		"actor": f.Actor, "state": f.State} {

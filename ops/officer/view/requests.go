@@ -77,10 +77,10 @@ func (p *Fields) outcomeLine(o Outcome) string {
 	return p.Say("outcome", "request", p.Fact("request", int(o.Request)), "result", result)
 }
 
-// recordedRequestLines returns a line for each type of request in the party's record that a
+// formatRequestHistory returns a line for each type of request in the party's record that a
 // question cites.
-func (p *Fields) recordedRequestLines(list []hotline.RequestCountRow) (lines []string) {
-	for _, r := range list {
+func (p *Fields) formatRequestHistory(counts []hotline.RequestCountRow) (lines []string) {
+	for _, r := range counts {
 		line := decimal(r.Count) + " × " + p.outcomeLine(Outcome{r.Request, r.Result})
 		if r.Confirms != 0 {
 			line += " " + p.Say("asker-states", "text", p.Fact("confirmation", int(r.Confirms)))
@@ -128,16 +128,16 @@ func (p *Formatter) NextActionText(s *Step) string {
 	return p.Say("step-"+s.Do, "party", string(s.Party))
 }
 
-// CodesAsText returns outcomes and a confirmation in words. It is the text of a statement to which
-// the officer added no words.
-func CodesAsText(b *codebook.Book, outcomes []hotline.Outcome, confirms hotline.Confirmation) string {
+// OutcomesAsText returns outcomes and a confirmation in words. It is the text of a statement to
+// which the officer added no words.
+func OutcomesAsText(b *codebook.Book, outcomes []hotline.Outcome, confirmationCode hotline.Confirmation) string {
 	var lines []string
 	for _, o := range outcomes {
 		lines = append(lines, b.Say("outcome", "request", b.Fact("request", int(o.Request)),
 			"result", b.Fact("result", int(o.Result))))
 	}
-	if confirms != 0 {
-		lines = append(lines, b.Fact("confirmation", int(confirms)))
+	if confirmationCode != 0 {
+		lines = append(lines, b.Fact("confirmation", int(confirmationCode)))
 	}
 	return codebook.WithoutIsolates(strings.Join(lines, "\n"))
 }

@@ -56,7 +56,7 @@ func (p *Formatter) MatchHeading(m *Match) string {
 	case m.Title != "":
 		return m.Title
 	case m.Event != nil:
-		return codebook.Sentence(p.DescribeEvent(m.Event, false))
+		return codebook.Sentence(p.DescribeIncident(m.Event, false))
 	case m.Opening != "" && m.Kind != hotline.KindInquiry:
 		// An inquiry's first words make a poor heading, because they are the same in every inquiry.
 		return m.Opening
@@ -64,8 +64,8 @@ func (p *Formatter) MatchHeading(m *Match) string {
 	return codebook.Sentence(p.Text("console.from", "kind", p.Kind(m.Kind), "party", p.PartyName(m.From)))
 }
 
-// SearchGaps returns a sentence for each part of the log that a search did not cover.
-func (p *Formatter) SearchGaps(f *Found) (list []string) {
+// DescribeSearchGaps returns a sentence for each part of the log that a search did not cover.
+func (p *Formatter) DescribeSearchGaps(f *Found) (list []string) {
 	if !f.Complete {
 		list = append(list, p.Say("search-incomplete", "time", p.Clock(f.Since)))
 	}

@@ -21,9 +21,9 @@ func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 				result = p.Say("share-reached")
 			}
 			if len(n.Tallies) > 1 {
-				// List the tallies if there are several, because Formatter.Total shows only the
-				// first.
-				result = p.formatClaimedTally(n, &t) + "\n" + result
+				// If the asker has published several counts of the votes, name each one's claim
+				// here: Formatter.VoteSummary shows only the first.
+				result = p.formatAskersTally(n, &t) + "\n" + result
 			}
 			p.addLabelledRow("count", result)
 			p.addOptions(t.Options)
@@ -37,17 +37,17 @@ func (p *Fields) addTallies(n *hotline.Count, now hotline.Time) {
 	}
 }
 
-// formatPartialCount is like Total, for a party that sees only its own position and the asking
-// party's tally.
-func (p *Formatter) formatPartialCount(n *hotline.Count) string {
+// formatCountFromAsker is like VoteSummary, for a party that sees only its own position and the
+// asking party's tally.
+func (p *Formatter) formatCountFromAsker(n *hotline.Count) string {
 	if len(n.Tallies) == 0 {
 		return p.Say("tally-awaited", "party", string(n.From), "need", strconv.Itoa(n.Needed),
 			"parties", strconv.Itoa(n.Parties))
 	}
-	return p.formatClaimedTally(n, &n.Tallies[0])
+	return p.formatAskersTally(n, &n.Tallies[0])
 }
 
-func (p *Formatter) formatClaimedTally(n *hotline.Count, t *hotline.TallyCheck) string {
+func (p *Formatter) formatAskersTally(n *hotline.Count, t *hotline.TallyCheck) string {
 	return p.Say("tally-claim", "party", string(n.From), "count", strconv.Itoa(t.For),
 		"parties", strconv.Itoa(n.Parties), "need", strconv.Itoa(n.Needed))
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // Clock returns a time as ISO 8601 in UTC, the same in every language.
-func Clock(t hotline.Time) string {
+func Clock(t hotline.Time) (utcTimestamp string) {
 	if t == 0 {
 		return "-"
 	}

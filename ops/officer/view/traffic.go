@@ -15,18 +15,18 @@ import (
 // TrafficOf is like hotline.TrafficOf, and also reads the body of an automatic alert.
 func TrafficOf(b hotline.Body) hotline.Traffic {
 	if carried, ok := b.(*CarriedBody); ok {
-		b = carried.assessment()
+		b = carried.asAssessment()
 	}
 	return hotline.TrafficOf(b)
 }
 
-func (b *CarriedBody) assessment() *hotline.Assessment {
+func (b *CarriedBody) asAssessment() *hotline.Assessment {
 	return &hotline.Assessment{Facts: b.Facts, Note: b.Note, Traffic: b.Traffic}
 }
 
-// withoutTraffic returns a body without its observations. Before suite 3 these are stored among the
-// indicators or in the text, where a reader or a tool would misread them.
-func withoutTraffic(b hotline.Body) hotline.Body {
+// copyWithoutObservations returns a body without its observations. Before suite 3 these are stored
+// among the indicators or in the text, where a reader or a tool would misread them.
+func copyWithoutObservations(b hotline.Body) hotline.Body {
 	if t := TrafficOf(b); len(t.Rows) == 0 && t.Omitted == 0 {
 		return b
 	}

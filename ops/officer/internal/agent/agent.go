@@ -35,8 +35,9 @@ const (
 	agentName = "key"   // file name of the socket
 	// agentClients limits the commands that use one agent at a time.
 	agentClients = 64
-	// agentLine limits the size of a request, which holds a statement in base64.
-	agentLine = 2 * hotline.MaxStatement
+	// maxLineBytes limits the bytes in one line of the agent's protocol. A request holds a
+	// statement in base64.
+	maxLineBytes = 2 * hotline.MaxStatement
 	// checkInterval is how often the agent checks the wall clock and that its socket still exists.
 	checkInterval = time.Minute
 	// requestTimeout limits one request to the agent.
@@ -62,9 +63,9 @@ type agent struct {
 	over  context.Context // cancelled when the officer's session with the agent ends
 }
 
-// Hold signs with key until the unlock period ends. After that it signs only TLS handshakes, for
-// commands that are still connected, so that a running watch can reconnect and keep ringing.
-func Hold(ctx context.Context, home string, key keys.Signer, sitting time.Duration, ready func()) error {
+// ServeKey signs with key until the unlock period ends. After that it signs only TLS handshakes,
+// for commands that are still connected, so that a running watch can reconnect and keep ringing.
+func ServeKey(ctx context.Context, home string, key keys.Signer, unlockPeriod time.Duration, ready func()) error {
 	path, err := prepareSocketPath(home)
 	if err != nil {
 		return err
@@ -76,9 +77,9 @@ func Hold(ctx context.Context, home string, key keys.Signer, sitting time.Durati
 	if err != nil {
 		return fmt.Errorf("open the agent's socket: %w", err)
 	}
-	over, lock := context.WithTimeout(ctx, sitting)
+	over, lock := context.WithTimeout(ctx, unlockPeriod)
 	defer lock()
-	a := &agent{key: key, until: time.Now().Add(sitting).Round(0), lock: lock, over: over}
+	a := &agent{key: key, until: time.Now().Add(unlockPeriod).Round(0), lock: lock, over: over}
 	var wait sync.WaitGroup
 	defer wait.Wait()
 	wait.Go(func() {
@@ -150,7 +151,7 @@ func (a *agent) isExpired() bool { return a.over.Err() != nil || time.Now().Roun
 // serve answers the requests of one command.
 func (a *agent) serve(conn net.Conn) {
 	lines, out := bufio.NewScanner(conn), json.NewEncoder(conn)
-	lines.Buffer(nil, agentLine)
+	lines.Buffer(nil, maxLineBytes)
 	for lines.Scan() {
 		var r agentRequest
 		if json.Unmarshal(lines.Bytes(), &r) != nil || out.Encode(a.handleRequest(&r)) != nil {
@@ -166,7 +167,7 @@ func (a *agent) handleRequest(r *agentRequest) (reply agentReply) {
 		return agentReply{Locked: true}
 	case r.Sign == nil:
 		return agentReply{Public: a.key.Public().Bytes(), Locked: a.isExpired()}
-	case a.isExpired() && !isTLSHandshakeInput(r.Sign):
+	case a.isExpired() && !isCertificateVerifyPayload(r.Sign):
 		return agentReply{Locked: true}
 	}
 	signature, err := a.key.Sign(r.Sign)
@@ -176,10 +177,10 @@ func (a *agent) handleRequest(r *agentRequest) (reply agentReply) {
 	return agentReply{Signature: signature}
 }
 
-// isTLSHandshakeInput reports whether msg is a TLS 1.3 client CertificateVerify input (RFC 8446
-// section 4.4.3). No statement has this prefix.
-func isTLSHandshakeInput(msg []byte) bool {
-	return bytes.HasPrefix(msg, []byte(strings.Repeat(" ", 64)+"TLS 1.3, client CertificateVerify\x00"))
+// isCertificateVerifyPayload reports whether toSign is what a TLS 1.3 client signs in its
+// CertificateVerify message (RFC 8446 section 4.4.3). No statement has this prefix.
+func isCertificateVerifyPayload(toSign []byte) bool {
+	return bytes.HasPrefix(toSign, []byte(strings.Repeat(" ", 64)+"TLS 1.3, client CertificateVerify\x00"))
 }
 
 // Key is a key in an agent. It implements keys.Signer.
@@ -193,14 +194,14 @@ type Key struct {
 	Local atomic.Pointer[keys.Private]
 }
 
-// Dial connects to the agent of a home directory.
-func Dial(home string) (*Key, error) {
+// DialSigner connects to the agent of a home directory.
+func DialSigner(home string) (*Key, error) {
 	conn, err := net.Dial("unix", filepath.Join(home, agentDir, agentName))
 	if err != nil {
 		return nil, err
 	}
 	k := &Key{conn: conn, lines: bufio.NewScanner(conn)}
-	k.lines.Buffer(nil, agentLine)
+	k.lines.Buffer(nil, maxLineBytes)
 	reply, err := k.callAgent(agentRequest{})
 	if err == nil {
 		k.public, err = keys.ParsePublic(reply.Public)
@@ -250,9 +251,10 @@ func (k *Key) Sign(msg []byte) ([]byte, error) {
 // Close ends the connection. The agent continues.
 func (k *Key) Close() error { return k.conn.Close() }
 
-// Lock makes the agent of a home directory stop signing. It reports whether an agent held the key.
-func Lock(home string) (bool, error) {
-	k, err := Dial(home)
+// StopSigning makes the agent of a home directory stop signing. It reports whether an agent held
+// the key.
+func StopSigning(home string) (wasUnlocked bool, _ error) {
+	k, err := DialSigner(home)
 	if err != nil {
 		return false, nil // no agent answers
 	}

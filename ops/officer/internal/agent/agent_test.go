@@ -22,7 +22,7 @@ func holding(t *testing.T, key keys.Signer, sitting time.Duration) (home string,
 	ended = make(chan struct{})
 	go func() {
 		defer close(ended)
-		if err := Hold(ctx, home, key, sitting, func() { close(ready) }); err != nil {
+		if err := ServeKey(ctx, home, key, sitting, func() { close(ready) }); err != nil {
 			t.Error(err)
 		}
 	}()
@@ -45,7 +45,7 @@ func TestAgentLocks(t *testing.T) {
 	if info, err := os.Stat(filepath.Join(home, agentDir)); err != nil || info.Mode().Perm() != 0o700 {
 		t.Errorf("others can reach the agent: %v, %v", info.Mode(), err)
 	}
-	watch, err := Dial(home)
+	watch, err := DialSigner(home)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +60,7 @@ func TestAgentLocks(t *testing.T) {
 	if err := signs(statement); err != nil || watch.Public() != key.Public() {
 		t.Errorf("open: %v", err)
 	}
-	if open, err := Lock(home); !open || err != nil {
+	if open, err := StopSigning(home); !open || err != nil {
 		t.Errorf("lock: %v, %v", open, err)
 	}
 	if err := signs(statement); !errors.Is(err, ErrLocked) {
@@ -71,7 +71,7 @@ func TestAgentLocks(t *testing.T) {
 	}
 	_ = watch.Close()
 	<-ended
-	if open, err := Lock(home); open || err != nil {
+	if open, err := StopSigning(home); open || err != nil {
 		t.Errorf("locked again: %v, %v", open, err)
 	}
 }
@@ -94,7 +94,7 @@ func TestOneAgent(t *testing.T) {
 		t.Fatal(err)
 	}
 	home, _ := holding(t, key, time.Hour)
-	if err := Hold(t.Context(), home, key, time.Hour, func() { t.Error("a second agent began") }); err == nil {
+	if err := ServeKey(t.Context(), home, key, time.Hour, func() { t.Error("a second agent began") }); err == nil {
 		t.Error("two agents")
 	}
 	dead := t.TempDir()
@@ -105,7 +105,7 @@ func TestOneAgent(t *testing.T) {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	if err := Hold(ctx, dead, key, time.Hour, cancel); err != nil {
+	if err := ServeKey(ctx, dead, key, time.Hour, cancel); err != nil {
 		t.Error(err)
 	}
 }
@@ -113,7 +113,7 @@ func TestOneAgent(t *testing.T) {
 // Promise: if the home directory has too long a path for the agent's socket, the error says this.
 func TestLongPathIsNamed(t *testing.T) {
 	home := filepath.Join(t.TempDir(), strings.Repeat("x", 120))
-	if err := Hold(t.Context(), home, nil, time.Hour, nil); err == nil || !strings.Contains(err.Error(), "too long for a socket") {
+	if err := ServeKey(t.Context(), home, nil, time.Hour, nil); err == nil || !strings.Contains(err.Error(), "too long for a socket") {
 		t.Error(err)
 	}
 }

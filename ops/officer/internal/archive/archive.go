@@ -206,21 +206,22 @@ func (a *archive) storeStatement(x archivedStatement) (number int, err error) {
 	}
 }
 
-// findStatementNumber returns the number of the statement with an id, or 0.
-func (a *archive) findStatementNumber(id hotline.ID) int {
+// findStatementPosition returns the 1-based position in the archive of the statement with an id, or
+// 0.
+func (a *archive) findStatementPosition(id hotline.ID) (oneBased int) {
 	return 1 + slices.IndexFunc(a.list, func(x archivedStatement) bool { return x.st.ID == id })
 }
 
-// isAcknowledgedBy reports whether every addressed seat of p has acknowledged a statement. left
-// holds the seats that have not.
-func (a *archive) isAcknowledgedBy(p hotline.Party, st *hotline.Statement) (done bool, left hotline.Seats) {
-	left = st.Header.Seats
+// isAcknowledgedBy reports whether every addressed seat of p has acknowledged a statement, and
+// returns the seats that have not.
+func (a *archive) isAcknowledgedBy(p hotline.Party, st *hotline.Statement) (done bool, pendingSeats hotline.Seats) {
+	pendingSeats = st.Header.Seats
 	for i := range a.list {
 		if h := &a.list[i].st.Header; h.Kind == hotline.KindAcknowledgement && h.From == p && *h.Re == st.ID {
-			done, left = true, left&^h.Seats
+			done, pendingSeats = true, pendingSeats&^h.Seats
 		}
 	}
-	return done && left == 0, left
+	return done && pendingSeats == 0, pendingSeats
 }
 
 // buildStatus reports the statements that wait for an acknowledgement, here or by other parties.
@@ -323,7 +324,7 @@ func (a *archive) submitStatement(raw []byte) (*desk.Reply, error) {
 		return nil, err
 	}
 	now := a.Now()
-	number := a.findStatementNumber(st.ID)
+	number := a.findStatementPosition(st.ID)
 	v := &desk.SubmitView{ID: st.ID, Index: uint64(number), Time: now, Existing: number > 0}
 	if v.Existing {
 		v.Time = a.list[number-1].At
@@ -361,7 +362,7 @@ func (a *archive) verifyStatement(st *hotline.Statement) error {
 		return err
 	}
 	if h.Kind == hotline.KindAcknowledgement {
-		if n := a.findStatementNumber(*h.Re); n == 0 || !a.awaitsAcknowledgement(&a.list[n-1]) {
+		if n := a.findStatementPosition(*h.Re); n == 0 || !a.awaitsAcknowledgement(&a.list[n-1]) {
 			return a.Refuse(hotline.CodeNotOwed,
 				fmt.Sprintf("hotline envelope write %s DIR writes the file again", h.To[0]),
 				"statement %s is acknowledged already", h.Re.Short())
@@ -504,8 +505,8 @@ func (a *archive) findByIDPrefix(digits string) (number int, err error) {
 	return number, nil
 }
 
-func (a *archive) showStatement(digits string) (*desk.Reply, error) {
-	number, err := a.findByIDPrefix(digits)
+func (a *archive) showStatement(idPrefix string) (*desk.Reply, error) {
+	number, err := a.findByIDPrefix(idPrefix)
 	if err != nil {
 		return nil, err
 	}

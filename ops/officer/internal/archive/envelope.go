@@ -11,18 +11,18 @@ import (
 
 // This file writes and reads the envelopes of a party without a log (SPEC §5.5, §9.7).
 
-// awaitingAcknowledgementFrom returns the numbers of our statements that an envelope may still
-// carry to a party: no person there has acknowledged them, and they are not stale.
-func (a *archive) awaitingAcknowledgementFrom(addressee hotline.Party) (archiveNumbers []int) {
+// awaitingAcknowledgementFrom returns the 1-based positions of our statements that an envelope may
+// still carry to a party: no person there has acknowledged them, and they are not stale.
+func (a *archive) awaitingAcknowledgementFrom(addressee hotline.Party) (statementPositions []int) {
 	oldest := a.Now() - hotline.Time(hotline.SettledMemory.Milliseconds())
 	for i := range a.list {
 		h := &a.list[i].st.Header
 		if done, _ := a.isAcknowledgedBy(addressee, a.list[i].st); h.From == a.Party &&
 			slices.Contains(h.To, addressee) && h.Issued > oldest && !done {
-			archiveNumbers = append(archiveNumbers, i+1)
+			statementPositions = append(statementPositions, i+1)
 		}
 	}
-	return archiveNumbers
+	return statementPositions
 }
 
 func (a *archive) sendEnvelopes(r *desk.OutgoingRequest, send func(*desk.Reply) error) error {
@@ -115,7 +115,7 @@ func (a *archive) acceptEnvelope(raw []byte) (*desk.Reply, error) {
 		return nil, err
 	}
 	item := envelopeItem(x.st)
-	if item.Known = a.findStatementNumber(x.st.ID) > 0; !item.Known {
+	if item.Known = a.findStatementPosition(x.st.ID) > 0; !item.Known {
 		_, err = a.storeStatement(x)
 	}
 	return &desk.Reply{Incoming: &desk.IncomingView{From: e.Head.From, Statement: &item}}, err

@@ -13,29 +13,32 @@ var (
 	by map[hotline.ID][]string // the options of each question, by its id
 )
 
-// maxOptionTexts limits the cached questions. A full cache is cleared.
-const maxOptionTexts = 256
+// maxCachedQuestions is the most questions whose voting options are cached. A full cache is
+// cleared.
+const maxCachedQuestions = 256
 
-// RememberFromQuestion adds the options of a statement that is a question.
-func RememberFromQuestion(st *hotline.Statement, body hotline.Body) {
+// CacheVotingOptions stores a question's voting options in a process-wide cache. It ignores other
+// statements.
+func CacheVotingOptions(st *hotline.Statement, body hotline.Body) {
 	asks, ok := body.(*hotline.Question)
 	if !ok {
 		return
 	}
 	mu.Lock()
 	defer mu.Unlock()
-	if by == nil || len(by) >= maxOptionTexts {
+	if by == nil || len(by) >= maxCachedQuestions {
 		by = map[hotline.ID][]string{}
 	}
 	by[st.ID] = asks.Options
 }
 
-// CachedChoices returns the options of a question, or nil.
-func CachedChoices(question *hotline.ID) []string {
-	if question == nil {
+// CachedVotingOptions returns the voting options that CacheVotingOptions stored for a question, or
+// nil.
+func CachedVotingOptions(questionID *hotline.ID) []string {
+	if questionID == nil {
 		return nil
 	}
 	mu.Lock()
 	defer mu.Unlock()
-	return by[*question]
+	return by[*questionID]
 }

@@ -39,8 +39,8 @@ const StricterNote = "another report labels this source "
 
 // AddresseeLimit returns how many addressees one statement can have. Outside a case the limit is
 // one, unless the statement opens a case.
-func AddresseeLimit(k hotline.Kind, in *hotline.CaseID) int {
-	if in == nil && !k.Rules().Opens {
+func AddresseeLimit(k hotline.Kind, caseOrNil *hotline.CaseID) int {
+	if caseOrNil == nil && !k.Rules().Opens {
 		return 1
 	}
 	return hotline.MaxAddressees

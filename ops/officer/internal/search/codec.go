@@ -18,68 +18,68 @@ type codec struct {
 
 func (x *Index) encode() []byte {
 	c := new(codec)
-	c.transcodeIndex(x)
+	c.readOrWriteIndex(x)
 	return c.data
 }
 
 // decode reports whether data is a whole index.
 func (x *Index) decode(data []byte) bool {
 	c := &codec{reading: true, data: data, input: string(data)}
-	c.transcodeIndex(x)
+	c.readOrWriteIndex(x)
 	return !c.failed && len(c.data) == 0
 }
 
-func (c *codec) transcodeIndex(x *Index) {
-	transcodeNumber(c, &x.Before)
-	transcodeList(c, &x.Records, (*codec).transcodeRecord)
+func (c *codec) readOrWriteIndex(x *Index) {
+	readOrWriteNumber(c, &x.Before)
+	readOrWriteList(c, &x.Records, (*codec).readOrWriteRecord)
 }
 
-func (c *codec) transcodeRecord(r *Record) {
-	transcodeNumber(c, &r.Index)
-	transcodeNumber(c, &r.Time)
-	transcodeNumber(c, &r.Kind)
-	transcodeNumber(c, &r.Precedence)
-	transcodeNumber(c, &r.Status)
+func (c *codec) readOrWriteRecord(r *Record) {
+	readOrWriteNumber(c, &r.Index)
+	readOrWriteNumber(c, &r.Time)
+	readOrWriteNumber(c, &r.Kind)
+	readOrWriteNumber(c, &r.Precedence)
+	readOrWriteNumber(c, &r.Status)
 	for _, n := range []*uint8{&r.Nature, &r.Incident, &r.State} {
-		transcodeNumber(c, n)
+		readOrWriteNumber(c, n)
 	}
 	for _, s := range []*string{&r.ID, &r.Case, &r.Retracts, &r.Title, &r.Opening, &r.Text, &r.Normalized} {
-		transcodeText(c, s)
+		readOrWriteText(c, s)
 	}
-	transcodeText(c, &r.From)
-	transcodeList(c, &r.To, transcodeText)
-	transcodeList(c, &r.Sectors, transcodeNumber)
-	transcodeList(c, &r.Networks, (*codec).transcodeNetwork)
+	readOrWriteText(c, &r.From)
+	readOrWriteList(c, &r.To, readOrWriteText)
+	readOrWriteList(c, &r.Sectors, readOrWriteNumber)
+	readOrWriteList(c, &r.Networks, (*codec).readOrWriteNetwork)
 	var unreadable uint8
 	if r.Unreadable {
 		unreadable = 1
 	}
-	transcodeNumber(c, &unreadable)
+	readOrWriteNumber(c, &unreadable)
 	r.Unreadable = unreadable == 1
 }
 
-func (c *codec) transcodeNetwork(p *netip.Prefix) {
+func (c *codec) readOrWriteNetwork(p *netip.Prefix) {
 	if !c.reading {
 		raw, _ := p.MarshalBinary() // it cannot fail
-		c.transcodeLength(len(raw))
+		c.readOrWriteLength(len(raw))
 		c.data = append(c.data, raw...)
 		return
 	}
-	n := c.transcodeLength(0)
+	n := c.readOrWriteLength(0)
 	c.failed = p.UnmarshalBinary(c.data[:n]) != nil || c.failed
 	c.data = c.data[n:]
 }
 
-// transcodeLength writes n, or reads a length that does not exceed the input that is left.
-func (c *codec) transcodeLength(n int) int {
-	if transcodeNumber(c, &n); c.reading && (n < 0 || n > len(c.data)) {
+// readOrWriteLength writes n, or reads a length that does not exceed the input that is left.
+func (c *codec) readOrWriteLength(n int) int {
+	if readOrWriteNumber(c, &n); c.reading && (n < 0 || n > len(c.data)) {
 		c.failed = true
 		return 0
 	}
 	return n
 }
 
-func transcodeNumber[T ~int | ~int64 | ~uint8 | ~uint16 | ~uint32 | ~uint64](c *codec, v *T) {
+func readOrWriteNumber[T ~int | ~int64 | ~uint8 | ~uint16 | ~uint32 | ~uint64](c *codec, v *T) {
 	if !c.reading {
 		c.data = binary.AppendUvarint(c.data, uint64(*v))
 	} else if n, size := binary.Uvarint(c.data); size > 0 {
@@ -89,16 +89,16 @@ func transcodeNumber[T ~int | ~int64 | ~uint8 | ~uint16 | ~uint32 | ~uint64](c *
 	}
 }
 
-func transcodeText[T ~string](c *codec, v *T) {
-	if n := c.transcodeLength(len(*v)); c.reading {
+func readOrWriteText[T ~string](c *codec, v *T) {
+	if n := c.readOrWriteLength(len(*v)); c.reading {
 		*v, c.data = T(c.input[len(c.input)-len(c.data):][:n]), c.data[n:]
 	} else {
 		c.data = append(c.data, *v...)
 	}
 }
 
-func transcodeList[T any](c *codec, list *[]T, item func(*codec, *T)) {
-	if n := c.transcodeLength(len(*list)); c.reading && n > 0 {
+func readOrWriteList[T any](c *codec, list *[]T, item func(*codec, *T)) {
+	if n := c.readOrWriteLength(len(*list)); c.reading && n > 0 {
 		*list = make([]T, n)
 	}
 	for i := range *list {

@@ -43,20 +43,20 @@ func (x *Index) DropOldestOverLimit() (dropped bool) {
 // them and returns at most limit. A statement outside a case is a result of its own.
 func (x *Index) Find(q Query, skip, limit int) *view.Found {
 	found := &view.Found{Matches: []view.Match{}, Searched: len(x.Records), Complete: x.Before == 0}
-	matched := map[string]uint{} // for each result, a bit for each term that matches
+	matched := map[string]uint{} // for each result, a bit for each searchTerm that matches
 	var order []string
 	for i := range x.Records {
 		r := &x.Records[i]
-		bits, seen := matched[r.resultKey()]
+		bits, seen := matched[r.caseOrStatementID()]
 		if !seen {
-			order = append(order, r.resultKey())
+			order = append(order, r.caseOrStatementID())
 		}
 		for n := range q {
 			if bits&(1<<n) == 0 && q[n].matches(r) {
 				bits |= 1 << n
 			}
 		}
-		matched[r.resultKey()], found.Since = bits, r.Time
+		matched[r.caseOrStatementID()], found.Since = bits, r.Time
 		if r.Unreadable {
 			found.Unreadable++
 		}
@@ -70,26 +70,27 @@ func (x *Index) Find(q Query, skip, limit int) *view.Found {
 	}
 	for i := len(x.Records) - 1; i >= 0; i-- {
 		r := &x.Records[i]
-		if list, ok := shown[r.resultKey()]; ok {
-			shown[r.resultKey()] = append(list, r)
+		if list, ok := shown[r.caseOrStatementID()]; ok {
+			shown[r.caseOrStatementID()] = append(list, r)
 		}
 	}
 	for _, key := range order {
-		found.Matches = append(found.Matches, q.buildMatch(shown[key]))
+		found.Matches = append(found.Matches, q.summarizeSearchResult(shown[key]))
 	}
 	return found
 }
 
-// resultKey identifies the result that the record belongs to.
-func (r *Record) resultKey() string { return cmp.Or(r.Case, r.ID) }
+// caseOrStatementID returns the id by which search results are grouped: that of the statement's
+// case, or its own if it has no case.
+func (r *Record) caseOrStatementID() string { return cmp.Or(r.Case, r.ID) }
 
-// buildMatch summarises the statements of one result, which are in log order.
-func (q Query) buildMatch(records []*Record) view.Match {
-	first := records[0]
+// summarizeSearchResult summarises the statements of one result, which are in log order.
+func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
+	first := recordsOfCase[0]
 	m := view.Match{Case: first.Case, Statement: first.ID, Kind: first.Kind, From: first.From, Status: first.Status,
-		Precedence: first.Precedence, First: first.Time, Last: records[len(records)-1].Time,
-		Statements: len(records), Retracted: allAlertsRetracted(records)}
-	for _, r := range records {
+		Precedence: first.Precedence, First: first.Time, Last: recordsOfCase[len(recordsOfCase)-1].Time,
+		Statements: len(recordsOfCase), Retracted: allAlertsRetracted(recordsOfCase)}
+	for _, r := range recordsOfCase {
 		m.Title, m.Opening = cmp.Or(m.Title, r.Title), cmp.Or(m.Opening, r.Opening)
 		if r.Nature != 0 {
 			m.Event = &hotline.Facts{Nature: r.Nature, Incident: r.Incident, State: r.State, Sectors: r.Sectors}
@@ -100,7 +101,7 @@ func (q Query) buildMatch(records []*Record) view.Match {
 	slices.Sort(m.Parties)
 	m.Parties = slices.Compact(m.Parties)
 	for n := range q {
-		for _, r := range records {
+		for _, r := range recordsOfCase {
 			e, ok := q[n].excerpt(r)
 			if !ok {
 				continue
@@ -134,10 +135,10 @@ func allAlertsRetracted(records []*Record) bool {
 }
 
 // excerpt returns the place where the term matches the body of a record.
-func (t *term) excerpt(r *Record) (view.Excerpt, bool) {
+func (t *searchTerm) excerpt(r *Record) (view.Excerpt, bool) {
 	e := view.Excerpt{Statement: r.ID, Kind: r.Kind, From: r.From}
 	if !t.matchesText(r.Normalized) && !slices.ContainsFunc(r.Networks, t.overlapsNetwork) {
-		e.Match = t.matchingFact(r)
+		e.Match = t.matchingIncidentLabel(r)
 		return e, e.Match != ""
 	}
 	lines := strings.Split(r.Text, "\n")

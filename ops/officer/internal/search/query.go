@@ -18,11 +18,11 @@ import (
 const MaxTerms = 16
 
 // Query is a list of terms. A case matches if each term matches one of its statements.
-type Query []term
+type Query []searchTerm
 
-// term is one word or quoted phrase with everything that it may mean. Nobody has to say what kind
-// of thing they typed: any of the meanings may match.
-type term struct {
+// searchTerm is one word or quoted phrase with everything that it may mean. Nobody has to say what
+// kind of thing they typed: any of the meanings may match.
+type searchTerm struct {
 	// words must all occur in the text. There is only one, unless a long run of Chinese characters
 	// was split.
 	words    []string
@@ -81,15 +81,15 @@ func splitWords(text string) (words []string) {
 	return words
 }
 
-func newTerm(word string, quoted bool, b *codebook.Book, names map[hotline.Party]string) term {
+func newTerm(word string, quoted bool, b *codebook.Book, names map[hotline.Party]string) searchTerm {
 	// An address never matches as text, or 198.51.100.7 would find 198.51.100.77.
 	if p, ok := parseNetwork(word); ok {
-		return term{networks: []netip.Prefix{p}}
+		return searchTerm{networks: []netip.Prefix{p}}
 	}
 	if networks, err := strict.Networks(word); err == nil {
-		return term{networks: networks}
+		return searchTerm{networks: networks}
 	}
-	t := term{words: []string{word}, periods: parsePeriods(word)}
+	t := searchTerm{words: []string{word}, periods: parseDateRanges(word)}
 	if !quoted {
 		t.words = wordStems(word)
 	}
@@ -106,7 +106,7 @@ func newTerm(word string, quoted bool, b *codebook.Book, names map[hotline.Party
 			t.parties = append(t.parties, p)
 		}
 	}
-	t.addMatchingCodes(b)
+	t.resolveCodeNames(b)
 	return t
 }
 
@@ -128,8 +128,9 @@ func wordStems(word string) []string {
 	return pairs
 }
 
-// addMatchingCodes adds the coded values that the term names.
-func (t *term) addMatchingCodes(b *codebook.Book) {
+// resolveCodeNames stores in t the kinds, precedences and other codes whose names match the search
+// term, so that records can be matched by code.
+func (t *searchTerm) resolveCodeNames(b *codebook.Book) {
 	for _, kind := range IndexedKinds() {
 		if t.matchesName(b.Kind(kind)) {
 			t.kinds = append(t.kinds, kind)
@@ -149,7 +150,7 @@ func (t *term) addMatchingCodes(b *codebook.Book) {
 		t.matchingFactCodes(b, "sector")
 }
 
-func (t *term) matchingFactCodes(b *codebook.Book, group string) map[uint16]string {
+func (t *searchTerm) matchingFactCodes(b *codebook.Book, group string) map[uint16]string {
 	words := map[uint16]string{}
 	for i := range hotline.FactCodes[group] {
 		if word := b.Fact(group, i+1); t.matchesName(word) {
@@ -161,7 +162,7 @@ func (t *term) matchingFactCodes(b *codebook.Book, group string) map[uint16]stri
 
 // matchesName reports whether the term is a word of a name. In Chinese and Arabic, where words are
 // joined, any part will do.
-func (t *term) matchesName(name string) bool {
+func (t *searchTerm) matchesName(name string) bool {
 	first, _ := utf8.DecodeRuneInString(t.words[0])
 	return containsAll(foldCaseAndAccents(name), t.words, !unicode.In(first, unicode.Han, unicode.Arabic))
 }
@@ -175,31 +176,31 @@ var dateLayouts = []struct {
 	{"2006-1", 1, 0}, {"1/2006", 1, 0}, {"1.2006", 1, 0}, {"2006", 12, 0},
 }
 
-// parsePeriods reads a day, a month, a year, or a range FIRST..LAST of them, in UTC.
-func parsePeriods(word string) (list []period) {
-	if first, last, ok := strings.Cut(word, ".."); ok {
-		for _, from := range parsePeriods(first) {
-			for _, to := range parsePeriods(last) {
-				list = append(list, period{min(from.start, to.start), max(from.end, to.end)})
+// parseDateRanges reads a day, a month, a year, or a range FIRST..LAST of them, in UTC.
+func parseDateRanges(queryWord string) (interpretations []period) {
+	if first, last, ok := strings.Cut(queryWord, ".."); ok {
+		for _, from := range parseDateRanges(first) {
+			for _, to := range parseDateRanges(last) {
+				interpretations = append(interpretations, period{min(from.start, to.start), max(from.end, to.end)})
 			}
 		}
-		return list
+		return interpretations
 	}
 	for _, d := range dateLayouts {
-		if start, err := time.Parse(d.layout, word); err == nil {
+		if start, err := time.Parse(d.layout, queryWord); err == nil {
 			end := start.AddDate(0, d.months, d.days)
-			list = append(list, period{hotline.Time(start.UnixMilli()), hotline.Time(end.UnixMilli())})
+			interpretations = append(interpretations, period{hotline.Time(start.UnixMilli()), hotline.Time(end.UnixMilli())})
 		}
 	}
-	return list
+	return interpretations
 }
 
-func (t *term) matches(r *Record) bool {
+func (t *searchTerm) matches(r *Record) bool {
 	return t.matchesHeader(r) || t.matchesText(r.Normalized) || slices.ContainsFunc(r.Networks, t.overlapsNetwork) ||
-		t.matchingFact(r) != ""
+		t.matchingIncidentLabel(r) != ""
 }
 
-func (t *term) matchesHeader(r *Record) bool {
+func (t *searchTerm) matchesHeader(r *Record) bool {
 	if t.id != "" && (strings.HasPrefix(r.ID, t.id) ||
 		strings.HasPrefix(r.Case[strings.IndexByte(r.Case, '/')+1:], t.id)) {
 		return true
@@ -210,16 +211,17 @@ func (t *term) matchesHeader(r *Record) bool {
 		slices.ContainsFunc(t.parties, func(p hotline.Party) bool { return p == r.From || slices.Contains(r.To, p) })
 }
 
-func (t *term) matchesText(normalized string) bool {
+func (t *searchTerm) matchesText(normalized string) bool {
 	return len(t.words) > 0 && containsAll(normalized, t.words, t.whole)
 }
 
-func (t *term) overlapsNetwork(p netip.Prefix) bool {
+func (t *searchTerm) overlapsNetwork(p netip.Prefix) bool {
 	return slices.ContainsFunc(t.networks, p.Overlaps)
 }
 
-// matchingFact returns the word of a fact of r that the term names, or "".
-func (t *term) matchingFact(r *Record) string {
+// matchingIncidentLabel returns the name of r's incident type, nature or sector that the search
+// term matches, or "".
+func (t *searchTerm) matchingIncidentLabel(r *Record) string {
 	word := cmp.Or(t.incidents[uint16(r.Incident)], t.natures[uint16(r.Nature)])
 	for _, sector := range r.Sectors {
 		word = cmp.Or(word, t.sectors[sector])

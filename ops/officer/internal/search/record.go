@@ -16,7 +16,7 @@ import (
 )
 
 // Record holds what a query can match in one statement. A new field also goes in
-// codec.transcodeRecord.
+// codec.readOrWriteRecord.
 type Record struct {
 	Index      uint64
 	Time       hotline.Time
@@ -36,7 +36,7 @@ type Record struct {
 	Normalized string // Text after foldAndRefang, as queries are compared with it
 	Networks   []netip.Prefix
 
-	// These coded facts match by their words in the reader's language.
+	// A query matches these codes by their names as translated into the reader's language.
 	Nature, Incident, State uint8
 	Sectors                 []uint16
 }
@@ -82,7 +82,7 @@ func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotlin
 	})
 	r.Text, r.Normalized = strings.Join(lines, "\n"), strings.Join(normalized, "\n")
 	visitNetworks(r.Normalized, func(p netip.Prefix, _ string) { r.Networks = append(r.Networks, p) })
-	if f := view.Described(body); f != nil {
+	if f := view.IncidentFactsOf(body); f != nil {
 		r.Nature, r.Incident, r.State, r.Sectors = f.Nature, f.Incident, f.State, f.Sectors
 	}
 	return r

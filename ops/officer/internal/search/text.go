@@ -61,7 +61,8 @@ func foldRune(b *strings.Builder, r rune) {
 // foldAndRefang folds text and undoes defanging, so that 198.51.100[.]7 reads as an address.
 func foldAndRefang(text string) string {
 	text = strings.Join(strings.Fields(foldCaseAndAccents(text)), " ")
-	// Refang is slow, and most lines have nothing for it.
+	// Restoring defanged indicators such as "example[.]org" is slow, so skip text that cannot hold
+	// one.
 	if strings.ContainsAny(text, `[({\`) || strings.Contains(text, "://") {
 		return indicators.Refang(text)
 	}
@@ -83,7 +84,7 @@ func findFoldedWordRange(line, word string) (start, end int) {
 			start = i
 		}
 		if before >= at+len(word) && b.Len() > before {
-			// marks on the last letter belong to the match
+			// Combining marks, such as accents, on the last matched character belong to the match.
 			return start, i
 		}
 	}

@@ -57,7 +57,8 @@ func AuthorName(docs *ceremony.Documents, b *codebook.Book, from hotline.Party, 
 // Verified is the result of VerificationText for valid signatures.
 const Verified = "verified"
 
-// VerificationText returns Verified, or why the signatures of a statement are invalid.
+// VerificationText returns the constant text [Verified] if a statement's signatures are valid, and
+// otherwise the error message.
 func VerificationText(docs *ceremony.Documents, st *hotline.Statement) string {
 	if err := Verify(docs, st); err != nil {
 		return err.Error()
