@@ -50,14 +50,14 @@ func parseConventionID(text string) (id hotline.ID, err error) {
 
 // withAuditReport audits the exports in dirs together, sets the exit code, and calls write with
 // the standard output and the report.
-func (in *auditFlags) withAuditReport(cmd *cobra.Command, dirs []string, code *int,
+func (in *auditFlags) withAuditReport(cmd *cobra.Command, dirs []string, exitCode *int,
 	write func(io.Writer, *audit.Report) error) error {
 	opt := audit.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross}
 	var err error
 	if opt.Convention, err = parseConventionID(in.pin); err != nil {
 		return err
 	}
-	if opt.Archives, err = parseArchives(in.archives); err != nil {
+	if opt.Archives, err = parseLoglessPartyArchives(in.archives); err != nil {
 		return err
 	}
 	bar := newProgressBar(cmd.ErrOrStderr())
@@ -67,14 +67,15 @@ func (in *auditFlags) withAuditReport(cmd *cobra.Command, dirs []string, code *i
 	if err != nil {
 		return err
 	}
-	*code = report.ExitCode()
+	*exitCode = report.ExitCode()
 	return errors.Join(write(cmd.OutOrStdout(), report), report.Close())
 }
 
-// parseArchives reads the values of --archive.
-func parseArchives(list []string) (map[hotline.Party][]string, error) {
+// parseLoglessPartyArchives reads the values of --archive, which name the archives of parties
+// without a log.
+func parseLoglessPartyArchives(partyDirPairs []string) (archiveDirs map[hotline.Party][]string, _ error) {
 	all := map[hotline.Party][]string{}
-	for _, text := range list {
+	for _, text := range partyDirPairs {
 		code, dir, _ := strings.Cut(text, "=")
 		p := hotline.Party(code)
 		if !p.Valid() || dir == "" {

@@ -48,7 +48,7 @@ func newAckCmd(a *app) *cobra.Command {
 		"seat for which you answer: diplomatic, technical or both; default: yours, where it is addressed")
 	cmd.Flags().StringVar(&from, "from", "", "review and acknowledge all waiting statements of this party")
 	a.registerFlagCompletion(cmd, "from", partyCompletions)
-	cmd.ValidArgsFunction = a.newIDCompleter(waitingIDs)
+	cmd.ValidArgsFunction = a.newIDCompleter(unacknowledgedIDs)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		if len(args) == 1 {
 			return s.acknowledge(ctx, args[0], &note, seats, false)
@@ -96,10 +96,11 @@ func (s *session) formatAcknowledgedCount(r *officer.Review, ids []hotline.ID) s
 }
 
 // acknowledge signs and sends the acknowledgement of a statement, and prints which statement that
-// was. If ask is set, it first shows the statement and asks the officer to confirm.
-func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note, seats hotline.Seats, ask bool) error {
+// was. If confirmFirst is set, it first shows the statement and asks the officer to confirm.
+func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note, seats hotline.Seats,
+	confirmFirst bool) error {
 	v, st, body, err := s.Reader().Read(ctx, id)
-	if err != nil && (ask || st == nil) {
+	if err != nil && (confirmFirst || st == nil) {
 		// A statement whose body cannot be read can still be acknowledged.
 		return err
 	}
@@ -109,7 +110,7 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 	}
 	m.Seats = cmp.Or(seats, m.Seats)
 	h := &st.Header
-	if ask {
+	if confirmFirst {
 		p := s.newPrinter(s.err)
 		p.WriteStatement(s.Documents, st, body)
 		p.WriteMeaning(h, body, nil)

@@ -48,7 +48,7 @@ func newBackupCmd(a *app) *cobra.Command {
 		return s.printJSONOrText(told, func(w io.Writer) {
 			fmt.Fprintf(w, "%s holds %d entries of %s and the state behind them, root %s\n", args[0],
 				b.Size, b.Party, hotline.ID(b.Root).Short())
-			previous.printReuseCount(w, b.Size)
+			previous.printReusedEntryCount(w, b.Size)
 			if len(kept) > 0 {
 				fmt.Fprintf(w, "files that follow evidence: %d in %s\n", len(kept), filepath.Join(args[0], "files"))
 			}

@@ -94,7 +94,7 @@ func (s *session) showBridgeStatus(ctx context.Context, b *bridge.Bridge) error 
 		}
 	})
 	for _, t := range list {
-		err = errors.Join(err, t.Err(s.Time()))
+		err = errors.Join(err, t.CheckHealth(s.Time()))
 	}
 	return err
 }

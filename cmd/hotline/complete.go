@@ -83,8 +83,8 @@ func (a *app) newIDCompleter(ids func(context.Context,
 	}
 }
 
-// waitingIDs returns the statements that wait for an acknowledgement, the most urgent first.
-func waitingIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
+// unacknowledgedIDs returns the statements that wait for an acknowledgement, the most urgent first.
+func unacknowledgedIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
 	open, err := s.Reader().Waiting(ctx)
 	for i := range open {
 		d := &open[i]

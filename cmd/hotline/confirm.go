@@ -42,13 +42,14 @@ func newConfirmCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// requestsWait is the timeout for looking up the replies to an inquiry.
-const requestsWait = 10 * time.Second
+// inquiryProgressTimeout limits the lookup of how far an inquiry has been answered, which is
+// printed after a statement that belongs to the inquiry.
+const inquiryProgressTimeout = 10 * time.Second
 
 // fetchInquiryProgress returns the progress of the requests in the inquiry that st belongs to, or
 // nil. If the lookup fails it only warns, because the statement itself has been shown or sent.
 func (s *session) fetchInquiryProgress(st *hotline.Statement) *view.Requests {
-	ctx, cancel := context.WithTimeout(context.Background(), requestsWait)
+	ctx, cancel := context.WithTimeout(context.Background(), inquiryProgressTimeout)
 	defer cancel()
 	r, err := s.Reader().InquiryRequestProgress(ctx, st)
 	if err != nil {

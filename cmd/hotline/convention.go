@@ -156,7 +156,7 @@ func newConventionNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		now := a.protocolTime()
+		now := a.nowMillis()
 		before, err := verifyEarlierVersions(f.amends)
 		if err != nil {
 			return err
@@ -235,20 +235,20 @@ func loadConventionDraft(path string) (*ceremony.ConventionDraft, error) {
 	return d, nil
 }
 
-// finishFlags name the output file and the earlier versions of the convention.
-type finishFlags struct {
+// conventionOutputFlags name the output file and the earlier versions of the convention.
+type conventionOutputFlags struct {
 	before []string
 	out    string
 }
 
-func (f *finishFlags) register(cmd *cobra.Command) {
+func (f *conventionOutputFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.before, "before", nil,
 		"for an amendment, the versions before: files, or a directory of documents (repeat)")
 	cmd.Flags().StringVarP(&f.out, "output", "o", "", "the document (convention-VERSION.cbor beside the draft)")
 }
 
 // writeDocument writes the document of a completely signed draft.
-func (f *finishFlags) writeDocument(d *ceremony.ConventionDraft, draft string) (string, error) {
+func (f *conventionOutputFlags) writeDocument(d *ceremony.ConventionDraft, draft string) (string, error) {
 	before, err := verifyEarlierVersions(f.before)
 	if err != nil {
 		return "", err
@@ -270,7 +270,7 @@ func storeDocument(raw []byte, outPath, draftPath string) (writtenPath string, e
 }
 
 func newConventionSignCmd(a *app) *cobra.Command {
-	var f finishFlags
+	var f conventionOutputFlags
 	cmd := &cobra.Command{
 		Use:   "sign DRAFT --key ROOT.key",
 		Short: "Sign a draft with a party's root key",
@@ -311,7 +311,7 @@ func newConventionSignCmd(a *app) *cobra.Command {
 }
 
 func newConventionFinishCmd(a *app) *cobra.Command {
-	var f finishFlags
+	var f conventionOutputFlags
 	cmd := &cobra.Command{
 		Use:   "finish DRAFT",
 		Short: "Write the document of a completely signed draft",

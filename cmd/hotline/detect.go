@@ -83,15 +83,15 @@ func newDetectCmd(a *app) *cobra.Command {
 }
 
 // submitDetectionOnce enters a detection, unless one with the same key is in the log.
-func (s *session) submitDetectionOnce(ctx context.Context, key string, answers officer.Answers) error {
+func (s *session) submitDetectionOnce(ctx context.Context, idempotencyKey string, answers officer.Answers) error {
 	m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), "", answers)
 	if err != nil {
 		return err
 	}
 	p := s.newPrinter(s.err)
-	p.WritePreSigningCautions(nil, m.Body)
-	writeWrappedText(p, m.ObservationCautions(p.Book)...)
-	sent, err := s.Signer().SubmitDetectionOnce(ctx, m, key)
+	p.WriteCautions(nil, m.Body)
+	writeWrappedText(p, m.Remarks(p.Book)...)
+	sent, err := s.Signer().DetectOnce(ctx, m, idempotencyKey)
 	if err != nil {
 		return err
 	}
@@ -125,8 +125,8 @@ func (f *sensorFileFlags) register(cmd *cobra.Command) {
 	set.BoolVar(&f.all, "all", false, "put hits of every direction and nature into the queue")
 }
 
-// shouldQueue reports whether a hit goes into the triage queue.
-func (f *sensorFileFlags) shouldQueue(h *hotline.Hit) bool { return f.all || f.opt.Rings(h) }
+// belongsInTriage reports whether a hit goes into the triage queue.
+func (f *sensorFileFlags) belongsInTriage(h *hotline.Hit) bool { return f.all || f.opt.Rings(h) }
 
 // validate checks the flags and derives the sensor options from them.
 func (f *sensorFileFlags) validate() error {
@@ -190,7 +190,7 @@ func (s *session) importSensorFile(ctx context.Context, path string, flags *sens
 	}
 	var list []hotline.Hit
 	for _, h := range report.Hits {
-		if flags.shouldQueue(&h) {
+		if flags.belongsInTriage(&h) {
 			list = append(list, h)
 		}
 	}
@@ -234,16 +234,16 @@ func checkSensorFileReadable(r *sensor.Report, kind string) error {
 		"%d of %d lines cannot be read as %s%s", r.Broken, r.Lines, kind, cause)
 }
 
-func writeSensorReport(p *terminal.Sheet, r *sensor.Report, flags *sensorFileFlags, list []hotline.Hit,
-	queued []string, receipts []client.Receipt) {
-	for i := range list {
-		key, mark := list[i].Key, "NOT QUEUED"
-		if i < len(queued) {
-			key, mark = queued[i], "queued"
+func writeSensorReport(p *terminal.Sheet, r *sensor.Report, flags *sensorFileFlags, selected []hotline.Hit,
+	triageKeys []string, triageReceipts []client.Receipt) {
+	for i := range selected {
+		key, mark := selected[i].Key, "NOT QUEUED"
+		if i < len(triageKeys) {
+			key, mark = triageKeys[i], "queued"
 		}
-		p.Line(key[:12], mark, p.Formatter().HitLine(&list[i]))
+		p.Line(key[:12], mark, p.Formatter().HitLine(&selected[i]))
 	}
-	writeUnqueuedHits(p, r.Hits, flags)
+	writeFilteredOutHits(p, r.Hits, flags)
 	printOmittedAddresses(p, r.Omitted)
 	for _, broken := range r.Problems {
 		if broken.Line > 0 { // errors in a report's sections have no line number
@@ -269,23 +269,23 @@ func writeSensorReport(p *terminal.Sheet, r *sensor.Report, flags *sensorFileFla
 	if r.Below > 0 {
 		fmt.Fprintf(p, "events of kinds too rare for a hit: %d\n", r.Below)
 	}
-	for i := range receipts {
+	for i := range triageReceipts {
 		fmt.Fprintf(p, "receipt: hits that wait at %s since %s: %d, signed by the group\n",
-			receipts[i].Node, view.Clock(receipts[i].Time), len(receipts[i].Keys))
+			triageReceipts[i].Node, view.Clock(triageReceipts[i].Time), len(triageReceipts[i].Keys))
 	}
 	fmt.Fprintf(p, "lines: %d; alerts: %d, merged: %d, skipped: %d, broken: %d; hits: %d, queued: %d, left out: %d\n",
-		r.Lines, r.Events, r.Merged, r.Skipped, r.Broken, len(r.Hits), len(queued), len(r.Hits)-len(list))
+		r.Lines, r.Events, r.Merged, r.Skipped, r.Broken, len(r.Hits), len(triageKeys), len(r.Hits)-len(selected))
 }
 
 // omittedShown limits how many skipped addresses are listed.
 const omittedShown = 40
 
-// writeUnqueuedHits names the hits that do not go into the queue, each with its reason.
-func writeUnqueuedHits(p *terminal.Sheet, hits []hotline.Hit, flags *sensorFileFlags) {
-	hits = slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool { return flags.shouldQueue(&h) })
+// writeFilteredOutHits names the hits that do not go into the queue, each with its reason.
+func writeFilteredOutHits(p *terminal.Sheet, hits []hotline.Hit, flags *sensorFileFlags) {
+	hits = slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool { return flags.belongsInTriage(&h) })
 	for _, h := range hits[:min(len(hits), omittedShown)] {
 		reason := "it did not leave your territory"
-		if !flags.shouldQueue(&hotline.Hit{Direction: hotline.HitOutbound, Nature: h.Nature}) {
+		if !flags.belongsInTriage(&hotline.Hit{Direction: hotline.HitOutbound, Nature: h.Nature}) {
 			reason = "--nature does not name " + h.Nature.String()
 		}
 		p.Line("left out ("+reason+")", p.Formatter().HitLine(&h))

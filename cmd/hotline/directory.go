@@ -49,7 +49,7 @@ func (f *directoryFlags) register(cmd *cobra.Command) {
 		"until when the officers' keys are good (as before; for a new key, in five years)")
 }
 
-func (f *directoryFlags) toDraft() (*ceremony.Page, error) {
+func (f *directoryFlags) toDirectoryDraft() (*ceremony.Page, error) {
 	p := &ceremony.Page{Party: f.party, Number: f.number, Generation: f.generation, Closed: f.closed,
 		Group: f.group, Nodes: f.nodes, Post: f.post}
 	if f.post != "" && f.generation == 1 {
@@ -127,7 +127,7 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 		case f.party == "" || f.group == "":
 			return newUsageError("give a directory file, or --party and --group")
 		default:
-			p, err = f.toDraft()
+			p, err = f.toDirectoryDraft()
 		}
 		if err != nil {
 			return err
@@ -136,7 +136,7 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		d, err := ceremony.DraftNextDirectory(held, p, a.protocolTime())
+		d, err := ceremony.DraftAfter(held, p, a.nowMillis())
 		if err != nil {
 			return err
 		}
@@ -153,20 +153,21 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// loadPreviousDirectory returns the directory that the draft p succeeds, or nil. If no documents
+// loadPreviousDirectory returns the directory that draft succeeds, or nil. If no documents
 // are given, it looks in the public folder next to the draft, where setup keeps them.
-func loadPreviousDirectory(p *ceremony.Page, documents, pageFile []string) (*hotline.SignedDirectory, error) {
-	if len(documents) == 0 && len(pageFile) == 1 {
-		public := filepath.Join(filepath.Dir(pageFile[0]), setup.PublicDir)
+func loadPreviousDirectory(draft *ceremony.Page,
+	documentPaths, draftFileArgs []string) (*hotline.SignedDirectory, error) {
+	if len(documentPaths) == 0 && len(draftFileArgs) == 1 {
+		public := filepath.Join(filepath.Dir(draftFileArgs[0]), setup.PublicDir)
 		if info, err := os.Stat(public); err == nil && info.IsDir() {
-			documents = []string{public}
+			documentPaths = []string{public}
 		}
 	}
-	known, err := ceremony.LoadChain(documents, hotline.ID{})
+	known, err := ceremony.LoadChain(documentPaths, hotline.ID{})
 	if err != nil {
 		return nil, err
 	}
-	return known.Directory(hotline.Party(p.Party)), nil
+	return known.Directory(hotline.Party(draft.Party)), nil
 }
 
 // warnAboutDirectory prints problems of a directory, so that the holder of the root key sees them
@@ -187,7 +188,7 @@ type directoryView struct {
 	Hash     string `json:"hash"`
 }
 
-func (a *app) showDirectory(d *hotline.Directory, path, state string) error {
+func (a *app) showDirectory(d *hotline.Directory, path, draftOrDocument string) error {
 	hash, err := directoryPayloadHash(d)
 	if err != nil {
 		return err
@@ -196,7 +197,7 @@ func (a *app) showDirectory(d *hotline.Directory, path, state string) error {
 		Officers: len(d.Officers), Hash: hash}
 	return a.printJSONOrTextf(v,
 		"%s: %s of directory %d of %s: %d node(s), %d officer(s)\nhash of the content %s\n",
-		path, state, v.Number, v.Party, v.Nodes, v.Officers, v.Hash)
+		path, draftOrDocument, v.Number, v.Party, v.Nodes, v.Officers, v.Hash)
 }
 
 func directoryPayloadHash(d *hotline.Directory) (string, error) {
@@ -238,7 +239,7 @@ func newDirectorySignCmd(a *app) *cobra.Command {
 			return err
 		}
 		if held := known.Directory(d.Party); held != nil && held.Number < d.Number {
-			preview := known.Preview(d, a.protocolTime())
+			preview := known.Preview(d, a.nowMillis())
 			fmt.Fprintf(a.err, "Since directory %d:\n%s", held.Number, preview)
 			if err := preview.Err(); err != nil && !*lockOut {
 				return fmt.Errorf("%s: %w", args[0], err)
@@ -287,7 +288,7 @@ func newDirectoryVerifyCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.showVerifiedDocument(verifiedView{File: args[0], Kind: "directory", Party: string(d.Party),
+		return a.showVerifiedDocument(verificationResult{File: args[0], Kind: "directory", Party: string(d.Party),
 			Number:     d.Number,
 			Convention: known.Convention().ID.String(), Hash: hash})
 	}
@@ -304,7 +305,7 @@ func newDirectoryShowCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			v := &documentView{File: args[0], Kind: "directory", Draft: ceremony.IsDraft(data)}
+			v := &documentSummary{File: args[0], Kind: "directory", Draft: ceremony.IsDraft(data)}
 			var d *hotline.Directory
 			if v.Draft {
 				d, err = ceremony.ParseDirectoryDraft(data)

@@ -14,8 +14,8 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// documentView summarises a convention or directory, signed or draft.
-type documentView struct {
+// documentSummary summarises a convention or directory, signed or draft.
+type documentSummary struct {
 	File  string `json:"file"`
 	Kind  string `json:"kind"`
 	Draft bool   `json:"draft"`
@@ -27,7 +27,7 @@ type documentView struct {
 	text    []byte
 }
 
-func (v *documentView) write(w io.Writer) {
+func (v *documentSummary) write(w io.Writer) {
 	state := "document"
 	if v.Draft {
 		state = "draft"
@@ -48,7 +48,7 @@ func newConventionShowCmd(a *app) *cobra.Command {
 		Short: "Show a convention or a draft of one, without verifying it",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			v, err := newConventionView(args[0])
+			v, err := summarizeConventionFile(args[0])
 			if err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}
@@ -57,12 +57,12 @@ func newConventionShowCmd(a *app) *cobra.Command {
 	}
 }
 
-func newConventionView(path string) (*documentView, error) {
+func summarizeConventionFile(path string) (*documentSummary, error) {
 	data, err := ceremony.ReadFile(path, ceremony.MaxDraft)
 	if err != nil {
 		return nil, err
 	}
-	v := &documentView{File: path, Kind: "convention", Draft: ceremony.IsDraft(data)}
+	v := &documentSummary{File: path, Kind: "convention", Draft: ceremony.IsDraft(data)}
 	var d *ceremony.ConventionDraft
 	strangers := 0
 	if v.Draft {
@@ -91,7 +91,7 @@ func newConventionView(path string) (*documentView, error) {
 	return v, v.setContentFromTOML(d.Content())
 }
 
-func (v *documentView) setContentFromTOML(text []byte, err error) error {
+func (v *documentSummary) setContentFromTOML(text []byte, err error) error {
 	if err != nil {
 		return err
 	}
@@ -144,7 +144,7 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 			i = len(earlier.Conventions) - 1
 		}
 		c := earlier.Conventions[i]
-		return a.showVerifiedDocument(verifiedView{File: args[0], Kind: "convention", Convention: c.ID.String(),
+		return a.showVerifiedDocument(verificationResult{File: args[0], Kind: "convention", Convention: c.ID.String(),
 			Number: c.Version, Hash: c.Hash.String()})
 	}
 	return cmd
@@ -168,8 +168,8 @@ func unfinishedDraftError(path string) error {
 		"%s has every signature, but is only a draft", path)
 }
 
-// verifiedView is the output for a document that passed verification.
-type verifiedView struct {
+// verificationResult is the output for a document that passed verification.
+type verificationResult struct {
 	File       string `json:"file"`
 	Kind       string `json:"kind"`
 	Party      string `json:"party,omitempty"`
@@ -178,7 +178,7 @@ type verifiedView struct {
 	Hash       string `json:"hash,omitempty"`
 }
 
-func (a *app) showVerifiedDocument(v verifiedView) error {
+func (a *app) showVerifiedDocument(v verificationResult) error {
 	return a.printJSONOrText(v, func(w io.Writer) {
 		if v.Kind == "directory" {
 			fmt.Fprintf(w, "%s: good: directory %d of %s\nconvention %s\n", v.File, v.Number, v.Party, v.Convention)

@@ -43,9 +43,9 @@ cases and duties of its own. People are woken as by the real thing, and told so 
 }
 
 // unusableScriptError returns the error for a script or case that cannot be evaluated.
-func unusableScriptError(next, format string, args ...any) error {
+func unusableScriptError(hint, format string, args ...any) error {
 	return &officer.Failure{Effect: officer.Invalid, Code: string(codeUnusable), Text: fmt.Sprintf(format, args...),
-		Next: next}
+		Next: hint}
 }
 
 // loadScript reads an exercise script. Its error names the file and each faulty line.
@@ -72,12 +72,12 @@ func newDrillCheckCmd(a *app) *cobra.Command {
 			view := map[string]any{"name": s.Name, "lead": s.Lead, "with": s.With,
 				"digest": fmt.Sprintf("%x", s.Digest), "lasts_ms": int64(s.Lasts),
 				"steps": view.JSONValue(s.Steps), "expect": view.JSONValue(s.Expect), "pass": view.JSONValue(s.Pass)}
-			return a.printJSONOrSheet(view, func(p *terminal.Sheet) { a.writeScript(p, s) })
+			return a.printJSONOrSheet(view, func(p *terminal.Sheet) { a.printDrillScript(p, s) })
 		},
 	}
 }
 
-func (a *app) writeScript(p *terminal.Sheet, s *drill.Script) {
+func (a *app) printDrillScript(p *terminal.Sheet, s *drill.Script) {
 	p.Line(p.Sign(hotline.Exercise)+" "+p.Status(hotline.Exercise), p.Isolate(s.Name),
 		p.Isolate(view.JoinParties(s.Parties())), p.Isolate(fmt.Sprintf("SHA-256 %x", s.Digest)))
 	for i := range s.Steps {

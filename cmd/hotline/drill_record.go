@@ -53,7 +53,7 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*drill
 		return nil, officer.Refuse(codeConsent, "settle the dispute first: hotline inbox --kind dispute lists it",
 			"the announcement %s is disputed", found.ID.Short())
 	}
-	return n, s.checkDrillAgreed(x, &found, n)
+	return n, s.checkDrillConsent(x, &found, n)
 }
 
 // readIfAnnouncesScript decrypts an advance notice and returns it if it announces script x, or else
@@ -71,9 +71,9 @@ func (s *session) readIfAnnouncesScript(ctx context.Context, it *desk.InboxItem,
 	return &drillAnnouncement{index: it.Index, from: a.From, until: a.Until}, nil
 }
 
-// checkDrillAgreed returns an error unless every party has acknowledged the exercise's announcement
-// and its window is open.
-func (s *session) checkDrillAgreed(x *drill.Script, it *desk.InboxItem, n *drillAnnouncement) error {
+// checkDrillConsent returns an error unless every party has acknowledged the exercise's
+// announcement and its window is open.
+func (s *session) checkDrillConsent(x *drill.Script, it *desk.InboxItem, n *drillAnnouncement) error {
 	if s.Party() != x.Lead && (it.Ack == nil || !it.Ack.Acknowledged) {
 		return officer.Refuse(codeConsent, "hotline ack "+it.ID.Short(),
 			"nobody of %s has acknowledged the announcement %s", s.Party(), it.ID.Short())
@@ -111,7 +111,7 @@ func (o *drillRecord) readNewStatements(ctx context.Context) error {
 		return err
 	}
 	o.known.Party, o.known.Now = o.Party(), v.Clock
-	fresh, err := o.unreadStatements(ctx)
+	fresh, err := o.unprocessedStatements(ctx)
 	if err != nil {
 		return err
 	}
@@ -141,8 +141,9 @@ func (o *drillRecord) readNewStatements(ctx context.Context) error {
 	return nil
 }
 
-// unreadStatements returns the exercise statements not read yet, oldest first.
-func (o *drillRecord) unreadStatements(ctx context.Context) (list []desk.InboxItem, err error) {
+// unprocessedStatements returns the exercise statements not yet examined for the record, oldest
+// first.
+func (o *drillRecord) unprocessedStatements(ctx context.Context) (list []desk.InboxItem, err error) {
 	err = o.Connection().ForEachStatement(ctx, func(it *desk.InboxItem) (more bool, err error) {
 		if it.Index <= max(o.walked, o.since) {
 			return false, nil
@@ -176,7 +177,8 @@ func (o *drillRecord) findCase(ctx context.Context, fresh []desk.InboxItem) erro
 	return nil
 }
 
-// addStatement fetches one statement and adds it, with its times, to the record.
+// addStatement fetches one statement and adds it to the exercise's record, with the times at which
+// it was logged and received.
 func (o *drillRecord) addStatement(ctx context.Context, id hotline.ID) error {
 	v, st, body, err := o.Reader().Read(ctx, id.String())
 	if err != nil {
@@ -200,7 +202,7 @@ func (o *drillRecord) addStatement(ctx context.Context, id hotline.ID) error {
 			x.Received[r.Party] = r.Time
 		}
 	}
-	o.recordIncidentTimes(h, &v.Item)
+	o.recordDetectionAndAssessment(h, &v.Item)
 	if i, ok := o.indexOf[st.ID]; ok {
 		o.known.Statements[i] = x
 		return nil
@@ -213,9 +215,9 @@ func (o *drillRecord) addStatement(ctx context.Context, id hotline.ID) error {
 	return nil
 }
 
-// recordIncidentTimes records when the incident was detected, adopted and assessed, from our log
-// entries or from a received header.
-func (o *drillRecord) recordIncidentTimes(h *hotline.Header, it *desk.InboxItem) {
+// recordDetectionAndAssessment records when the incident was detected, adopted and assessed, from
+// our log entries or from a received header.
+func (o *drillRecord) recordDetectionAndAssessment(h *hotline.Header, it *desk.InboxItem) {
 	r := &o.known
 	if r.T0 == 0 {
 		r.T0 = h.Detected

@@ -10,17 +10,17 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-// auditDutyRecord returns the duties of a party in a period, by an audit of our log.
-func (s *session) auditDutyRecord(ctx context.Context, of hotline.Party,
-	from, until hotline.Time) (list *hotline.Record, err error) {
+// auditDutyHistory returns the duties of a party in a period, by an audit of our log.
+func (s *session) auditDutyHistory(ctx context.Context, party hotline.Party,
+	from, until hotline.Time) (history *hotline.Record, err error) {
 	tmp, err := os.MkdirTemp("", "hotline-record-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
 	dir := filepath.Join(tmp, "export")
-	write := func(full, dir string) error { return audit.WritePair(full, dir, of) }
-	if of == s.Party() {
+	write := func(full, dir string) error { return audit.WritePair(full, dir, party) }
+	if party == s.Party() {
 		// Audit the whole log, which also holds the reasons that we gave for being late.
 		write = nil
 	}
@@ -31,6 +31,6 @@ func (s *session) auditDutyRecord(ctx context.Context, of hotline.Party,
 	if err != nil {
 		return nil, err
 	}
-	list, err = report.Record(of, from, until)
-	return list, errors.Join(err, report.Close())
+	history, err = report.Record(party, from, until)
+	return history, errors.Join(err, report.Close())
 }

@@ -71,7 +71,7 @@ func newExportCmd(a *app) *cobra.Command {
 		return s.printJSONOrText(told, func(w io.Writer) {
 			fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[0], c.Size, c.Origin,
 				hotline.ID(c.Root).Short())
-			previous.printReuseCount(w, c.Size)
+			previous.printReusedEntryCount(w, c.Size)
 			s.newPrinter(w).WriteWitnesses(by, c.Size, uint64(len(s.Convention().Parties)), s.Time())
 		})
 	})
@@ -79,11 +79,11 @@ func newExportCmd(a *app) *cobra.Command {
 }
 
 // exportLog fetches the log into a temporary directory next to outDir, verifies it, and writes it
-// to outDir. If extractPart is not nil, it is called to extract a part of the log instead.
-// cosigners names the witnesses that have cosigned the log.
+// to outDir. If writeExcerpt is not nil, it is called to write a part of the log instead.
+// cosignatures names the witnesses that have cosigned the log.
 func (s *session) exportLog(ctx context.Context, outDir string, previous *previousLog,
-	extractPart func(fullLogDir, outDir string) error,
-) (c tlog.Checkpoint, cosigners *desk.CosignedView, err error) {
+	writeExcerpt func(fullLogDir, outDir string) error,
+) (c tlog.Checkpoint, cosignatures *desk.CosignedView, err error) {
 	if _, err := os.Lstat(outDir); err == nil {
 		return c, nil, &os.PathError{Op: "create", Path: outDir, Err: os.ErrExist}
 	}
@@ -101,7 +101,7 @@ func (s *session) exportLog(ctx context.Context, outDir string, previous *previo
 	if err != nil {
 		return c, nil, err
 	}
-	c, cosigners = log.Checkpoint, log.View
+	c, cosignatures = log.Checkpoint, log.View
 	own := s.Directory()
 	head := audit.Head{Format: audit.FormatVersion, Kind: audit.Full, Party: own.Party,
 		Generation: own.Generation, Convention: s.Convention().ID.String(), Size: c.Size}
@@ -118,10 +118,10 @@ func (s *session) exportLog(ctx context.Context, outDir string, previous *previo
 			return c, nil, err
 		}
 	}
-	if extractPart != nil {
-		return c, cosigners, extractPart(fullLogDir, outDir)
+	if writeExcerpt != nil {
+		return c, cosignatures, writeExcerpt(fullLogDir, outDir)
 	}
-	return c, cosigners, os.Rename(fullLogDir, outDir)
+	return c, cosignatures, os.Rename(fullLogDir, outDir)
 }
 
 // makeSiblingTempDir makes a temporary directory beside dir, and dir's parents if they are missing.

@@ -186,7 +186,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, subjectID strin
 		s.Reader().UnassessedAddresseeWarning(ctx, p.Book, &h) != "" {
 		return s.confirmAndSendRisky(ctx, m)
 	}
-	if err := s.confirmWiderTLP(ctx, &h, m.Hit); err != nil {
+	if err := s.confirmTLPDowngrade(ctx, &h, m.Hit); err != nil {
 		return err
 	}
 	if err := s.confirmDuplicateReport(ctx, &h, m.Body, m.Hit, s.isInteractive()); err != nil {
@@ -273,7 +273,7 @@ func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
 			flags.String(x.Name, x.Default, x.Help)
 		}
 		if x.Name == "observation" {
-			flags.String(rowsFileFlag, "", "file with rows, addresses or a table with a header; -: standard input")
+			flags.String(trafficFileFlag, "", "file with rows, addresses or a table with a header; -: standard input")
 		}
 		// Users give all outcomes with --outcome, so the flag for each single request is hidden.
 		flags.Lookup(x.Name).Hidden = isRequestOutcomeField(x.Name)
@@ -293,7 +293,7 @@ func answersFromFlags(cmd *cobra.Command) officer.Answers {
 		}
 	})
 	// readObservationsFile has already copied the file's text to --observation.
-	delete(answers, rowsFileFlag)
+	delete(answers, trafficFileFlag)
 	return answers
 }
 

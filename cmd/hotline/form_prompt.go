@@ -30,9 +30,9 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, subjectID str
 			return err
 		}
 	}
-	flagAnswers := maps.Clone(answers)
+	fromFlags := maps.Clone(answers)
 	for askOptional := false; ; {
-		u, hit, err := s.promptAnswers(ctx, p, f, subjectID, flagAnswers, answers, askOptional)
+		u, hit, err := s.promptAnswers(ctx, p, f, subjectID, fromFlags, answers, askOptional)
 		if err != nil {
 			return err
 		}
@@ -84,29 +84,29 @@ func (s *session) sendConfirmedStatement(ctx context.Context, u *officer.Unsigne
 }
 
 // promptAnswers prompts until the answers make a valid statement. If askOptional is set, it also
-// asks the optional questions. flagAnswers holds the answers from the command line; allAnswers
+// asks the optional questions. fromFlags holds the answers from the command line; afterPrompts
 // holds those and the ones typed at prompts.
 func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *officer.Form, subjectID string,
-	flagAnswers, allAnswers officer.Answers, askOptional bool) (*officer.Unsigned, *hotline.Hit, error) {
+	fromFlags, afterPrompts officer.Answers, askOptional bool) (*officer.Unsigned, *hotline.Hit, error) {
 	asked, refused := map[string]bool{}, ""
 	for {
-		g, err := s.Composer().Guide(ctx, f, subjectID, allAnswers)
+		g, err := s.Composer().Guide(ctx, f, subjectID, afterPrompts)
 		if err != nil {
 			return nil, nil, err
 		}
 		i := slices.IndexFunc(g.Questions, func(q officer.Question) bool {
-			_, known := allAnswers[q.Name]
+			_, known := afterPrompts[q.Name]
 			return q.Name == refused || !asked[q.Name] && (askOptional || !known && isAlwaysAsked(g, &q))
 		})
 		if i >= 0 {
 			q := &g.Questions[i]
 			asked[q.Name], refused = true, ""
-			if allAnswers[q.Name], err = s.promptQuestion(p, q); err != nil {
+			if afterPrompts[q.Name], err = s.promptQuestion(p, q); err != nil {
 				return nil, nil, err
 			}
 			continue
 		}
-		u, hit, err := s.buildStatement(ctx, g, subjectID, flagAnswers, allAnswers)
+		u, hit, err := s.buildStatement(ctx, g, subjectID, fromFlags, afterPrompts)
 		var wrong *officer.Failure
 		if !errors.As(err, &wrong) ||
 			!slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == wrong.Field }) {
@@ -121,11 +121,11 @@ func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *offic
 // question. It passes on flags for which the form has no question, so that they are used or
 // refused, never dropped.
 func (s *session) buildStatement(ctx context.Context, g *officer.Guide, subjectID string,
-	flagAnswers, allAnswers officer.Answers) (*officer.Unsigned, *hotline.Hit, error) {
+	fromFlags, afterPrompts officer.Answers) (_ *officer.Unsigned, sourceHit *hotline.Hit, _ error) {
 	merged := officer.Answers{}
-	maps.Copy(merged, flagAnswers)
+	maps.Copy(merged, fromFlags)
 	for _, q := range g.Questions {
-		if list, ok := allAnswers[q.Name]; ok {
+		if list, ok := afterPrompts[q.Name]; ok {
 			merged[q.Name] = list
 		} else if len(q.Usual) > 0 {
 			merged[q.Name] = q.Usual
@@ -236,7 +236,7 @@ func parseAnswer(q *officer.Question, line string) (list []string, wrong string)
 	for _, part := range parts {
 		if len(q.Choices) == 0 {
 			text, err := part, error(nil)
-			if read := flagNormalizer(q.Name); read != nil {
+			if read := flagValueNormalizer(q.Name); read != nil {
 				text, err = read(part)
 			}
 			if err != nil {
@@ -281,8 +281,9 @@ func (s *session) promptDecisionQuestions(p *terminal.Sheet, q *officer.Question
 	return list, nil
 }
 
-// noSubjectHint returns the hint for a form that has no hit, case or statement to refer to.
-func noSubjectHint(f *officer.Form) string {
+// nothingToReferenceHint returns the hint for a form that has no hit, case or statement to refer
+// to.
+func nothingToReferenceHint(f *officer.Form) string {
 	switch f.Kind {
 	case hotline.KindAssessment:
 		return "hotline adopt begins a case"
@@ -303,7 +304,7 @@ func (s *session) promptSubject(ctx context.Context, p *terminal.Sheet, f *offic
 		return "", err
 	}
 	if len(list) == 0 {
-		return "", officer.Refuse(hotline.CodeNotFound, noSubjectHint(f), "no case or statement waits for this")
+		return "", officer.Refuse(hotline.CodeNotFound, nothingToReferenceHint(f), "no case or statement waits for this")
 	}
 	var ids, lines []string
 	for _, x := range list {

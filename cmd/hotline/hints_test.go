@@ -191,7 +191,7 @@ func movesAt(n ast.Node, texts map[string]string) (list []found) {
 			}
 		}
 	case *ast.FuncDecl:
-		if n.Name.Name == "noSubjectHint" {
+		if n.Name.Name == "nothingToReferenceHint" {
 			ast.Inspect(n, func(n ast.Node) bool {
 				if r, ok := n.(*ast.ReturnStmt); ok {
 					add(r.Results[0], "")

@@ -45,10 +45,10 @@ func (v keyView) print(w io.Writer) {
 }
 
 // showNewKey prints a newly generated key and what its owner should do next.
-func (a *app) showNewKey(k *ceremony.PublicKey, next string, args ...any) error {
+func (a *app) showNewKey(k *ceremony.PublicKey, hintFormat string, args ...any) error {
 	return a.printJSONOrText(newKeyView(k), func(w io.Writer) {
 		newKeyView(k).print(w)
-		fmt.Fprintf(w, "\n"+next, args...)
+		fmt.Fprintf(w, "\n"+hintFormat, args...)
 	})
 }
 
@@ -166,8 +166,8 @@ func markFlagsRequired(cmd *cobra.Command, names ...string) {
 }
 
 // openRootKey opens a root key, in a file or in a token, with the passphrase of --passphrase.
-func (a *app) openRootKey(place string) (keys.Signer, error) {
-	if _, err := os.Stat(place); err != nil && !token.IsAddress(place) {
+func (a *app) openRootKey(pathOrTokenURI string) (keys.Signer, error) {
+	if _, err := os.Stat(pathOrTokenURI); err != nil && !token.IsAddress(pathOrTokenURI) {
 		// fail before asking for a passphrase
 		return nil, err
 	}
@@ -176,5 +176,5 @@ func (a *app) openRootKey(place string) (keys.Signer, error) {
 		return nil, err
 	}
 	defer clear(pass)
-	return ceremony.OpenKey(place, keys.PurposeRoot, pass)
+	return ceremony.OpenKey(pathOrTokenURI, keys.PurposeRoot, pass)
 }

@@ -87,7 +87,7 @@ const smallLadder = `  party = "XA"
 // loadDirectoryAndTerms returns our directory and the convention's terms, against which a ladder
 // file is checked. It returns the zero value on a machine without a profile.
 func (a *app) loadDirectoryAndTerms(seat string) (in ladder.Setting, err error) {
-	in.Now, in.Seat = a.protocolTime(), hotline.SeatsByName(seat)
+	in.Now, in.Seat = a.nowMillis(), hotline.SeatsByName(seat)
 	if _, err := os.Stat(filepath.Join(a.home, officer.SettingsFile)); errors.Is(err, fs.ErrNotExist) {
 		return in, nil // a ladder can be checked without settings
 	}
@@ -104,12 +104,12 @@ func (a *app) loadDirectoryAndTerms(seat string) (in ladder.Setting, err error) 
 
 // loadLadder reads an escalation ladder from a file. Its error names the file and the faulty line.
 // Several faults are printed before the error, one on each line.
-func (a *app) loadLadder(path string, in ladder.Setting) (*hotline.Ladder, error) {
+func (a *app) loadLadder(path string, compileContext ladder.Setting) (*hotline.Ladder, error) {
 	text, err := ceremony.ReadFile(path, ladder.MaxFile)
 	if err != nil {
 		return nil, err
 	}
-	l, err := ladder.Compile(text, in)
+	l, err := ladder.Compile(text, compileContext)
 	var faults ladder.Faults
 	if errors.As(err, &faults) && len(faults) > 1 && !a.json {
 		for _, f := range faults {
@@ -131,7 +131,7 @@ func newLadderCheckCmd(a *app) *cobra.Command {
 		Long: "Refuses an empty rung, a person without a channel, a hole or an overlap in a rota, delays longer than the term that\n" +
 			"they serve, and more, each with its line. Shows the ladder that an authority would sign.",
 	}
-	watches := addWatchesFlag(cmd)
+	watches := addListShiftsFlag(cmd)
 	seat := addSeatFlag(cmd, "the seat that the ladder serves: diplomatic or technical")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		in, err := a.loadDirectoryAndTerms(*seat)
@@ -152,7 +152,7 @@ func newLadderCheckCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-func addWatchesFlag(cmd *cobra.Command) *bool {
+func addListShiftsFlag(cmd *cobra.Command) *bool {
 	return cmd.Flags().Bool("watches", false, "list every watch of every rota, in UTC")
 }
 
@@ -164,7 +164,7 @@ func newLadderShowCmd(a *app) *cobra.Command {
 			"each duty and precedence on both sides, if the duty opened at that time and stayed undone. A statement without a receipt wakes\n" +
 			"the operators of the directory, with any ladder.",
 	}
-	watches := addWatchesFlag(cmd)
+	watches := addListShiftsFlag(cmd)
 	seat := addSeatFlag(cmd, "the ladder of this seat: diplomatic or technical")
 	at := cmd.Flags().String("at", "", "the time at which the duties open, as 2026-12-24T22:00:00Z, or now")
 	ical := cmd.Flags().Bool("ical", false, "print the watches as an iCalendar file, for a calendar program")
@@ -216,23 +216,23 @@ func (a *app) printCalendar(l *hotline.Ladder, seat string) error {
 	}
 	party, _, _ := strings.Cut(l.Rotas[0].People[0], "-") // a role name begins with its party
 	owner := strings.ToLower(strings.TrimSuffix(party+"."+seat, "."))
-	_, err := a.out.Write(ladder.Calendar(l, owner, a.protocolTime()))
+	_, err := a.out.Write(ladder.Calendar(l, owner, a.nowMillis()))
 	return err
 }
 
 // parseTime parses a time, absolute or in words. The empty string means now.
 func (a *app) parseTime(text string) (hotline.Time, error) {
 	if text == "" || text == "now" {
-		return a.protocolTime(), nil
+		return a.nowMillis(), nil
 	}
 	return ceremony.ParseTime(text)
 }
 
-func (a *app) showLadder(l *hotline.Ladder, terms *hotline.Terms, at string, watches bool) error {
-	if at == "" {
-		return a.printJSONOrText(view.JSONValue(l), func(w io.Writer) { writeLadder(w, l, watches) })
+func (a *app) showLadder(l *hotline.Ladder, terms *hotline.Terms, previewTime string, listShifts bool) error {
+	if previewTime == "" {
+		return a.printJSONOrText(view.JSONValue(l), func(w io.Writer) { writeLadder(w, l, listShifts) })
 	}
-	t, err := a.parseTime(at)
+	t, err := a.parseTime(previewTime)
 	if err != nil {
 		return err
 	}
@@ -240,7 +240,7 @@ func (a *app) showLadder(l *hotline.Ladder, terms *hotline.Terms, at string, wat
 	return a.printJSONOrText(view.JSONValue(climbs), func(w io.Writer) {
 		fmt.Fprintf(w, "duties that open at %s and stay undone\n", view.Clock(t))
 		for i := range climbs {
-			writeEscalationSteps(w, &climbs[i])
+			writeEscalationPreview(w, &climbs[i])
 		}
 	})
 }
@@ -285,7 +285,7 @@ func addSeatFlag(cmd *cobra.Command, help string) *string {
 	return name
 }
 
-func writeLadder(w io.Writer, l *hotline.Ladder, watches bool) {
+func writeLadder(w io.Writer, l *hotline.Ladder, listShifts bool) {
 	if l.Number > 0 {
 		fmt.Fprintf(w, "ladder %d\n", l.Number)
 	}
@@ -316,7 +316,7 @@ func writeLadder(w io.Writer, l *hotline.Ladder, watches bool) {
 			view.Clock(l.From), view.Clock(l.Until))
 	}
 	for i := range l.Rotas {
-		writeRota(w, l, &l.Rotas[i], watches)
+		writeRota(w, l, &l.Rotas[i], listShifts)
 	}
 	if len(l.Contacts) > 0 {
 		fmt.Fprintln(w, "channels")
@@ -326,10 +326,10 @@ func writeLadder(w io.Writer, l *hotline.Ladder, watches bool) {
 	}
 }
 
-func writeRota(w io.Writer, l *hotline.Ladder, r *hotline.Rota, watches bool) {
+func writeRota(w io.Writer, l *hotline.Ladder, r *hotline.Rota, listShifts bool) {
 	fmt.Fprintf(w, "  %-12s %s, %d watches: %s\n", view.OneLine(r.Name), view.OneLine(r.Zone),
 		len(r.Watches), strings.Join(r.People, " "))
-	if !watches {
+	if !listShifts {
 		return
 	}
 	t := l.From
@@ -341,7 +341,7 @@ func writeRota(w io.Writer, l *hotline.Ladder, r *hotline.Rota, watches bool) {
 	}
 }
 
-func writeEscalationSteps(w io.Writer, c *ladder.Climb) {
+func writeEscalationPreview(w io.Writer, c *ladder.Climb) {
 	side, of := "owing", "any precedence"
 	if c.Receiving {
 		side = "receiving"

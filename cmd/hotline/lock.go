@@ -66,9 +66,9 @@ func newAgentCmd(a *app) *cobra.Command {
 	}
 }
 
-// startAgent starts the background process that keeps the key unlocked, and returns once that
+// startKeyAgent starts the background process that keeps the key unlocked, and returns once that
 // process is ready. The agent outlives this command.
-func (a *app) startAgent(passphrase []byte) error {
+func (a *app) startKeyAgent(passphrase []byte) error {
 	program, err := os.Executable()
 	if err != nil {
 		return err

@@ -189,8 +189,8 @@ func (a *app) printJSONOrTextf(v any, format string, args ...any) error {
 	return a.printJSONOrText(v, func(w io.Writer) { fmt.Fprintf(w, format, args...) })
 }
 
-// protocolTime returns the current time as statements and documents hold it.
-func (a *app) protocolTime() hotline.Time { return hotline.Time(a.now().UnixMilli()) }
+// nowMillis returns the current time as statements and documents hold it.
+func (a *app) nowMillis() hotline.Time { return hotline.Time(a.now().UnixMilli()) }
 
 // readExistingPassphrase returns the passphrase that unlocks existing keys.
 func (a *app) readExistingPassphrase() ([]byte, error) {

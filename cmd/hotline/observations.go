@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// rowsFileFlag names the flag with a file of observations.
-const rowsFileFlag = "observations"
+// trafficFileFlag is the name of the flag that takes a file of observed attack traffic.
+const trafficFileFlag = "observations"
 
 // maxRowsText limits pasted observations, in bytes. Larger exports are a sensor's feed.
 const maxRowsText = 1 << 20
@@ -19,7 +19,7 @@ const maxRowsText = 1 << 20
 // readObservationsFile reads the file that --observations names, and adds its text to the values of
 // --observation.
 func readObservationsFile(cmd *cobra.Command, in io.Reader) error {
-	flag := cmd.Flags().Lookup(rowsFileFlag)
+	flag := cmd.Flags().Lookup(trafficFileFlag)
 	if flag == nil || !flag.Changed {
 		return nil
 	}

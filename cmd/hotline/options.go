@@ -16,10 +16,10 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// flagNormalizer returns the function that normalises a flag's value by the same rules as values in
-// files, or nil if the flag is taken verbatim.
-func flagNormalizer(option string) func(string) (string, error) {
-	switch option {
+// flagValueNormalizer returns the function that normalises a flag's value by the same rules as
+// values in files, or nil if the flag is taken verbatim.
+func flagValueNormalizer(flagName string) func(string) (string, error) {
+	switch flagName {
 	case "to", "notify":
 		return func(s string) (string, error) {
 			if strings.EqualFold(strings.TrimSpace(s), officer.Everybody) {
@@ -64,7 +64,7 @@ func flagNormalizer(option string) func(string) (string, error) {
 func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer) error {
 	all := []error{readObservationsFile(cmd, stdin)}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		canonicalize := flagNormalizer(f.Name)
+		canonicalize := flagValueNormalizer(f.Name)
 		if canonicalize == nil || f.Name == "from" && cmd.Name() == "detect" {
 			return
 		}

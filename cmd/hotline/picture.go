@@ -24,7 +24,7 @@ func newPictureCmd(a *app) *cobra.Command {
 	cmd.PersistentFlags().StringVar(&week, "week", "",
 		"a day of the week, as 2026-01-05 (default: the last week that is over)")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		of, err := s.buildWeeklyPicture(ctx, week)
+		of, err := s.countWeeklyIncidents(ctx, week)
 		if err != nil {
 			return err
 		}
@@ -44,7 +44,7 @@ func newPictureSendCmd(a *app, week *string) *cobra.Command {
 	}
 	to := cmd.Flags().StringSlice("to", []string{officer.Everybody}, "addressees, or all")
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		of, err := s.buildWeeklyPicture(ctx, *week)
+		of, err := s.countWeeklyIncidents(ctx, *week)
 		if err != nil {
 			return err
 		}
@@ -92,9 +92,9 @@ func newPictureShowCmd(a *app, week *string) *cobra.Command {
 	return cmd
 }
 
-// buildWeeklyPicture counts our events in the week that contains day.
-func (s *session) buildWeeklyPicture(ctx context.Context, day string) (*hotline.Picture, error) {
-	week, err := officer.WeekOf(day, s.Time())
+// countWeeklyIncidents counts the incidents that our party saw in the week of dateInWeek.
+func (s *session) countWeeklyIncidents(ctx context.Context, dateInWeek string) (*hotline.Picture, error) {
+	week, err := officer.WeekOf(dateInWeek, s.Time())
 	if err != nil {
 		return nil, err
 	}

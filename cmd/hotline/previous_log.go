@@ -43,11 +43,11 @@ func (p *previousLog) copyEntries(ctx context.Context, s *session, w *tlog.Archi
 	return nil
 }
 
-// printReuseCount prints how many of the log's size entries came from the earlier export instead of
-// a node.
-func (p *previousLog) printReuseCount(w io.Writer, size uint64) {
+// printReusedEntryCount prints how many of the log's entries came from the earlier export instead
+// of a node.
+func (p *previousLog) printReusedEntryCount(w io.Writer, logSize uint64) {
 	if p.dir != "" {
 		fmt.Fprintf(w, "%d entries are from %s (only full blocks of 256 are reused), %d were fetched; all are verified\n",
-			p.reused, p.dir, size-p.reused)
+			p.reused, p.dir, logSize-p.reused)
 	}
 }

@@ -17,7 +17,7 @@ func TestExportMakesItsParents(t *testing.T) {
 // Promise: a small log, of which nothing is reused, does not look like a fault.
 func TestPreviousExplainsWhatItFetches(t *testing.T) {
 	var b strings.Builder
-	(&previousLog{dir: "old"}).printReuseCount(&b, 108)
+	(&previousLog{dir: "old"}).printReusedEntryCount(&b, 108)
 	if got := b.String(); !strings.Contains(got, "full blocks") || strings.Contains(got, "new") {
 		t.Error(got)
 	}

@@ -41,9 +41,9 @@ func promptPassphrase(label string) ([]byte, error) {
 	return pass, nil
 }
 
-// readInterruptibly calls read, which blocks on the terminal. On an interrupt it runs tidy and
-// exits the program, because a terminal read cannot be cancelled through a context.
-func readInterruptibly(tidy func(), read func() ([]byte, error)) ([]byte, error) {
+// readInterruptibly calls read, which blocks on the terminal. On an interrupt it runs onInterrupt
+// and exits the program, because a terminal read cannot be cancelled through a context.
+func readInterruptibly(onInterrupt func(), read func() ([]byte, error)) ([]byte, error) {
 	broken, over := make(chan os.Signal, 1), make(chan struct{})
 	signal.Notify(broken, syscall.SIGINT, syscall.SIGTERM)
 	defer signal.Stop(broken)
@@ -53,7 +53,7 @@ func readInterruptibly(tidy func(), read func() ([]byte, error)) ([]byte, error)
 	wait.Go(func() {
 		select {
 		case <-broken:
-			tidy()
+			onInterrupt()
 			os.Exit(exitInterrupted)
 		case <-over:
 		}

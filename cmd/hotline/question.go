@@ -35,7 +35,7 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 			return err
 		}
 		if *disclose != "" {
-			return s.writeQuestionDisclosure(ctx, count, *disclose)
+			return s.discloseQuestionAndPositions(ctx, count, *disclose)
 		}
 		view := map[string]any{"header": view.JSONValue(st.Header), "body": view.BodyJSONValue(asks),
 			"signatures": s.Profile().SignatureStatus(st), "count": count}
@@ -50,9 +50,9 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 		show, newQuestionListCmd(a))
 }
 
-// writeQuestionDisclosure writes the decrypted bodies of a question and of the positions on it into
-// a new folder, so that an outsider can count the positions again.
-func (s *session) writeQuestionDisclosure(ctx context.Context, n *hotline.Count, dir string) error {
+// discloseQuestionAndPositions writes the decrypted bodies of a question and of the positions on it
+// into a new folder, so that an outsider can count the positions again.
+func (s *session) discloseQuestionAndPositions(ctx context.Context, n *hotline.Count, dir string) error {
 	ids := []string{n.Question}
 	for _, x := range n.Positions {
 		if x.Position != nil {

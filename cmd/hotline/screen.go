@@ -135,9 +135,9 @@ func (s *screen) addRecentLine(line string) {
 	s.newest = slices.Clone(s.newest[max(0, len(s.newest)-newestLines):])
 }
 
-// addEvent adds a line for an event, with the local time. An acknowledgement's line names its
-// officer.
-func (s *screen) addEvent(ctx context.Context, e *desk.Event) {
+// appendEventLine adds a line for an event, with the local time. An acknowledgement's line names
+// its officer.
+func (s *screen) appendEventLine(ctx context.Context, e *desk.Event) {
 	p := terminal.NewSheet(s.out, s.readerCodebook())
 	p.Zone = time.Local
 	shown := *e
@@ -253,7 +253,7 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 			s.panel, s.from, s.pages = panelPages, 0, s.detailLines(ctx)
 		}
 	case "r":
-		s.openDraft(ctx)
+		s.showMostUrgentDraft(ctx)
 	case "m":
 		s.openBulkAcknowledgement(ctx)
 	case "n":
@@ -390,12 +390,12 @@ func (s *screen) detailLines(ctx context.Context) []string {
 	return terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelWidth())
 }
 
-// helpKeys lists the texts of the help, in order.
-var helpKeys = []codebook.Key{"acknowledge", "release", "review", "open", "next", "adopt", "leave", "elsewhere"}
+// helpTextKeys lists the codebook keys of the help screen's lines, in order.
+var helpTextKeys = []codebook.Key{"acknowledge", "release", "review", "open", "next", "adopt", "leave", "elsewhere"}
 
 func (s *screen) helpLines() []string {
 	var lines []string
-	for _, k := range helpKeys {
+	for _, k := range helpTextKeys {
 		lines = append(lines, terminal.Wrap(s.readerCodebook().Text("terminal.help-"+k, "commands",
 			"hotline inbox, hotline assess, hotline send, hotline lock"), s.panelWidth())...)
 	}
@@ -466,7 +466,7 @@ func (s *screen) renderFrame(width, height int) []string {
 	help := say("keys-quiet")
 	switch s.panel {
 	case panelSign:
-		lines, help = append(s.signingLines(width), ""), say("keys-sign")
+		lines, help = append(s.signingPromptLines(width), ""), say("keys-sign")
 		lines = append(lines, terminal.Wrap(strings.Join(s.readers, "\n"), width)...)
 	case panelUnlock:
 		lines, help = []string{b.Text("console.passphrase", "officer", s.Settings.Officer) + ": " +
@@ -500,9 +500,9 @@ func (s *screen) renderFrame(width, height int) []string {
 	return append(append(head, lines...), "", p.Short(help, 0))
 }
 
-// signingLines returns the text shown before signing: what an acknowledgement does and does not
-// mean, or for a detection, its sentence and the hit.
-func (s *screen) signingLines(width int) []string {
+// signingPromptLines returns the text shown before signing: what an acknowledgement does and does
+// not mean, or for a detection, its sentence and the hit.
+func (s *screen) signingPromptLines(width int) []string {
 	b := s.readerCodebook()
 	if s.review != nil {
 		signs := s.Profile().DescribeBulkAck(*s.newPrinter(io.Discard).Formatter(), s.review).Signs

@@ -30,8 +30,8 @@ func (s *screen) draftSummaryLines(p *terminal.Sheet, width int) []string {
 	return lines
 }
 
-// openDraft shows the whole of the most urgent draft, as hotline release does.
-func (s *screen) openDraft(ctx context.Context) {
+// showMostUrgentDraft shows the whole of the most urgent draft, as hotline release does.
+func (s *screen) showMostUrgentDraft(ctx context.Context) {
 	if len(s.drafts) == 0 {
 		return
 	}

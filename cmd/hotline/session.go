@@ -30,7 +30,7 @@ func (a *app) withSession(run func(ctx context.Context, s *session,
 	return func(cmd *cobra.Command, args []string) error {
 		ctx, stop := interruptibleContext(cmd)
 		defer stop()
-		o := officer.Options{Home: a.home, Known: true, Brought: a.brought, Ask: a.secret, Keep: a.startAgent,
+		o := officer.Options{Home: a.home, Known: true, Brought: a.brought, Ask: a.secret, Keep: a.startKeyAgent,
 			Now: a.now, Warn: a.printWarning}
 		if cmd.Flags().Changed("passphrase") {
 			o.Passphrase = a.passphrase
@@ -41,7 +41,7 @@ func (a *app) withSession(run func(ctx context.Context, s *session,
 		}
 		defer s.Close()
 		own := &session{a, s}
-		s.Record = own.auditDutyRecord
+		s.Record = own.auditDutyHistory
 		if err := run(ctx, own, args); err != nil {
 			return officer.Explain(err)
 		}
@@ -68,15 +68,15 @@ func (s *session) signAndSend(ctx context.Context, m *officer.Message) error {
 	return s.showSentStatements(sent)
 }
 
-// confirmDuplicateReport warns if the same event was reported before. If asks is set, the officer
-// must confirm again.
+// confirmDuplicateReport warns if the same event was reported before. If mayPrompt is set, the
+// officer must confirm again.
 func (s *session) confirmDuplicateReport(ctx context.Context, h *hotline.Header, body hotline.Body, hit *hotline.Hit,
-	asks bool) error {
+	mayPrompt bool) error {
 	first := s.Reader().CheckNotAlreadyReported(ctx, h, body)
 	if first == nil {
 		return nil
 	}
-	if !asks {
+	if !mayPrompt {
 		fmt.Fprintf(s.err, "hotline: %v\n", first)
 		return nil
 	}
@@ -86,9 +86,9 @@ func (s *session) confirmDuplicateReport(ctx context.Context, h *hotline.Header,
 	return s.confirmSigning(ctx, p, h, hit)
 }
 
-// confirmWiderTLP warns if a statement's TLP label is less restrictive than that of its source
+// confirmTLPDowngrade warns if a statement's TLP label is less restrictive than that of its source
 // material. At a terminal the officer must confirm.
-func (s *session) confirmWiderTLP(ctx context.Context, h *hotline.Header, hit *hotline.Hit) error {
+func (s *session) confirmTLPDowngrade(ctx context.Context, h *hotline.Header, hit *hotline.Hit) error {
 	p := s.newPrinter(s.err)
 	wider := s.Reader().LooserTLPCaution(ctx, p.Book, h, hit)
 	if wider != "" && s.isInteractive() {

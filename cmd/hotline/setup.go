@@ -196,12 +196,12 @@ func (p *prompter) Answer(q setup.Question) (string, error) {
 }
 
 // Agree asks a yes-or-no question, and repeats it until the answer is one of the two.
-func (p *prompter) Agree(text string) (bool, error) {
+func (p *prompter) Agree(yesNoQuestion string) (userAgreed bool, _ error) {
 	if p.yes {
 		return true, nil
 	}
 	for {
-		answer, err := p.readLineOrFail(p.wrapToTerminal("    "+text+" (yes or no): "), errLeft)
+		answer, err := p.readLineOrFail(p.wrapToTerminal("    "+yesNoQuestion+" (yes or no): "), errLeft)
 		if err != nil {
 			return false, err
 		}
@@ -216,8 +216,8 @@ func (p *prompter) Agree(text string) (bool, error) {
 
 // Secret returns the passphrase from --passphrase, or prompts for it. A new one must be typed
 // twice.
-func (p *prompter) Secret(label string, fresh bool) ([]byte, error) {
-	if !fresh {
+func (p *prompter) Secret(label string, chooseNew bool) ([]byte, error) {
+	if !chooseNew {
 		return keys.Passphrase(p.passphrase, func(string) ([]byte, error) { return p.secret(label) })
 	}
 	for {

@@ -23,7 +23,7 @@ import (
 func newShowCmd(a *app) *cobra.Command {
 	var disclose, disclosed, documents, format string
 	var abuse abuseOptions
-	var withhold withholdFlags
+	var withhold redactionFlags
 	cmd := &cobra.Command{
 		Use:   "show ID | show --disclosed FILE",
 		Short: "Show a statement, its place in the log, and its receipts",
@@ -147,7 +147,8 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 }
 
 // writeDisclosure writes a file with which a third person can verify this statement's body.
-func (s *session) writeDisclosure(v *desk.ShowView, st *hotline.Statement, path string, withhold *withholdFlags) error {
+func (s *session) writeDisclosure(v *desk.ShowView, st *hotline.Statement, path string,
+	withhold *redactionFlags) error {
 	if len(v.Blind) != 32 {
 		return officer.Refuse(hotline.CodeUnreadable,
 			"ask an officer whose role reads bodies: hotline documents lists the roles",
@@ -174,7 +175,7 @@ func (s *session) writeDisclosure(v *desk.ShowView, st *hotline.Statement, path 
 }
 
 // checkDisclosure verifies a disclosed body without a key.
-func (a *app) checkDisclosure(path, documents string) error {
+func (a *app) checkDisclosure(path, documentsPath string) error {
 	text, err := ceremony.ReadFile(path, audit.MaxDisclosure)
 	if err != nil {
 		return err
@@ -185,8 +186,8 @@ func (a *app) checkDisclosure(path, documents string) error {
 	}
 	s := &officer.Session{Documents: new(ceremony.Documents)}
 	proof := "not checked: there are no documents; give --documents"
-	if documents != "" {
-		if s.Documents, err = ceremony.LoadDocuments(documents, st.Header.Convention); err != nil {
+	if documentsPath != "" {
+		if s.Documents, err = ceremony.LoadDocuments(documentsPath, st.Header.Convention); err != nil {
 			return err
 		}
 		if err := s.Profile().Verify(st); err != nil {
@@ -203,7 +204,7 @@ func (a *app) checkDisclosure(path, documents string) error {
 		p.WriteStatement(s.Documents, st, body)
 		p.WriteRows(p.Formatter().Fields().AddWithheld(d.Withheld()).Rows...)
 		p.Field("commitment", p.Say("committed"))
-		if documents == "" {
+		if documentsPath == "" {
 			p.Field("signatures", p.Say("unchecked", "documents", "--documents"))
 		} else {
 			p.WriteProof(proof)

@@ -123,7 +123,7 @@ func TestExercisesSaySo(t *testing.T) {
 	for _, l := range codebook.Languages {
 		a := &app{out: io.Discard, now: time.Now, lang: string(l)}
 		for _, colour := range []bool{false, true} {
-			for name, render := range map[string]func(*terminal.Sheet){"check": func(p *terminal.Sheet) { a.writeScript(p, script) },
+			for name, render := range map[string]func(*terminal.Sheet){"check": func(p *terminal.Sheet) { a.printDrillScript(p, script) },
 				"evaluate": func(p *terminal.Sheet) { writeEvaluation(p, v) }} {
 				var out strings.Builder
 				p := a.newPrinter(&out)

@@ -118,7 +118,7 @@ func (s *session) promptWarning(ctx context.Context, subjectID string,
 		}
 		ask := w.Missing[:min(len(w.Missing), 1)]
 		if err != nil {
-			if ask = questionForError(w, err); ask == nil {
+			if ask = promptsToRepeat(w, err); ask == nil {
 				return nil, err
 			}
 			text, _, _ := officer.Explain(err).In(p.Book)
@@ -155,8 +155,8 @@ func (s *session) promptWarning(ctx context.Context, subjectID string,
 	}
 }
 
-// questionForError returns the question whose answer caused err, or nil.
-func questionForError(w *officer.Warning, err error) []officer.Question {
+// promptsToRepeat returns the question whose answer caused err, or nil.
+func promptsToRepeat(w *officer.Warning, err error) []officer.Question {
 	var wrong *officer.Failure
 	if !errors.As(err, &wrong) {
 		return nil

@@ -59,7 +59,7 @@ type watch struct {
 	count  uint64          // total number of statements awaiting our acknowledgement
 	drafts []view.Task     // drafts awaiting this officer's signature, most urgent first
 	agenda *view.Agenda    // the source of drafts, kept so that its statements are read only once
-	// a row that aggregates several statements has changed since the last refresh
+	// stale is set when an event may have changed the open duties, which must be fetched again.
 	stale bool
 	drift hotline.Time // the group's time minus this machine's
 	rang  time.Time
@@ -128,7 +128,7 @@ func sendUnlessCanceled[V any](ctx context.Context, to chan<- V, v V) {
 // changed them.
 func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	w.lost = nil
-	folded := w.isFloodEvent(e)
+	folded := w.isFoldedIntoRow(e)
 	if w.json {
 		if err := json.NewEncoder(w.out).Encode(view.JSONValue(e)); err != nil {
 			// print one JSON event per line
@@ -136,8 +136,8 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 		}
 	} else if w.screen == nil {
 		w.printLine("%s", w.newPrinter(w.out).EventLine(e))
-	} else if !isRoutineEvent(e) && !folded {
-		w.screen.addEvent(ctx, e)
+	} else if !needsNoAttention(e) && !folded {
+		w.screen.appendEventLine(ctx, e)
 	}
 	if folded {
 		// During a flood from one party, do not ring or refresh for each event, so that other
@@ -149,7 +149,8 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 		w.ringBell()
 	}
 	w.printReceivedWarningFacts(ctx, e)
-	// The group's nodes may have changed, possibly while no stream was open.
+	// Update the list of our nodes: a new directory may have changed it, even while this command
+	// was not receiving events.
 	if e.Type == desk.EventPublished || e.Type == desk.EventBegin || e.Type == desk.EventLost {
 		if err := w.Update(ctx); err != nil {
 			w.printError("no-status", err)
@@ -160,13 +161,13 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 		w.refreshWaiting(ctx)
 	case desk.EventWake, desk.EventAccepted:
 		// A draft may have come, or been released or withdrawn.
-		w.stale = w.stale || !e.ID.IsZero() && !isRoutineEvent(e)
+		w.stale = w.stale || !e.ID.IsZero() && !needsNoAttention(e)
 	}
 }
 
-// isFloodEvent reports whether e belongs to a flood of statements from one party, which is shown as
-// a single row.
-func (w *watch) isFloodEvent(e *desk.Event) bool {
+// isFoldedIntoRow reports whether e belongs to a flood of statements from one party, which is shown
+// as a single row.
+func (w *watch) isFoldedIntoRow(e *desk.Event) bool {
 	return (e.Duty == 0 || e.Duty == hotline.DutyAcknowledge) && slices.ContainsFunc(w.rows, func(r desk.DutyRow) bool {
 		d := &r.Duty
 		inRow := r.AllCases || r.Count > 1 && d.Case != nil && e.Case != nil && *d.Case == *e.Case
@@ -174,9 +175,9 @@ func (w *watch) isFloodEvent(e *desk.Event) bool {
 	})
 }
 
-// isRoutineEvent reports whether an event needs no person's attention: a step of a line test, a
+// needsNoAttention reports whether an event needs no person's attention: a step of a line test, a
 // timer, or the end of a duty. A timer that needs attention is followed by a page event.
-func isRoutineEvent(e *desk.Event) bool {
+func needsNoAttention(e *desk.Event) bool {
 	return e.Kind == hotline.KindLineTest || e.Kind == hotline.KindLineReply || e.Type == desk.EventSettled ||
 		e.Type == desk.EventStop || e.Type == desk.EventDue
 }

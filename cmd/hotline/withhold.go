@@ -7,20 +7,20 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// withholdFlags holds the flags that leave parts of a body out of a disclosure.
-type withholdFlags struct {
+// redactionFlags holds the flags that leave parts of a body out of a disclosure.
+type redactionFlags struct {
 	partNames []string
 	despite   bool
 	parts     []hotline.BodyPart // set by parse
 }
 
-func (w *withholdFlags) register(cmd *cobra.Command) {
+func (w *redactionFlags) register(cmd *cobra.Command) {
 	cmd.Flags().StringSliceVar(&w.partNames, "withhold", nil, "with --disclose: leave out observations, text, or both")
 	cmd.Flags().BoolVar(&w.despite, "despite-addresses", false,
 		"with --withhold observations: disclose a text although it seems to hold an address")
 }
 
-func (w *withholdFlags) parse(hasDiscloseFlag bool) (err error) {
+func (w *redactionFlags) parse(hasDiscloseFlag bool) (err error) {
 	switch {
 	case w.partNames != nil && len(w.partNames) == 0:
 		// The flag was given an empty value, as from an unset shell variable.

@@ -79,11 +79,11 @@ func withShortControlSocketPath(data string, f func(path string) error) error {
 }
 
 // askRunningNode sends a request to the running node and decodes its JSON answer into reply.
-func askRunningNode[Reply any](ctx context.Context, data, method, route string, body io.Reader, reply *Reply) error {
+func askRunningNode[Reply any](ctx context.Context, dataDir, method, route string, body io.Reader, reply *Reply) error {
 	client := &http.Client{Timeout: controlTimeout, Transport: &http.Transport{
 		DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, _, _ string) (conn net.Conn, err error) {
-			err = withShortControlSocketPath(data, func(path string) (err error) {
+			err = withShortControlSocketPath(dataDir, func(path string) (err error) {
 				conn, err = new(net.Dialer).DialContext(ctx, "unix", path)
 				return err
 			})
@@ -100,7 +100,7 @@ func askRunningNode[Reply any](ctx context.Context, data, method, route string, 
 	answer, err := client.Do(request)
 	switch {
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("cannot open %s: %w; run the command as root", data, fs.ErrPermission)
+		return fmt.Errorf("cannot open %s: %w; run the command as root", dataDir, fs.ErrPermission)
 	case err != nil:
 		return errors.Unwrap(err) // strip the placeholder URL from the message
 	}

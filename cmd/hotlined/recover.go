@@ -82,7 +82,7 @@ func newRecoverCmd(path *string) *cobra.Command {
 			return err
 		}
 		if j.noLadder {
-			return j.acceptDefaultLadder(c.OutOrStdout())
+			return j.finishWithDefaultLadder(c.OutOrStdout())
 		}
 		r, err := j.run(ctx, c.ErrOrStderr())
 		if err != nil {
@@ -101,7 +101,7 @@ func newRecoverCmd(path *string) *cobra.Command {
 	return cmd
 }
 
-func (j *recoverJob) acceptDefaultLadder(out io.Writer) error {
+func (j *recoverJob) finishWithDefaultLadder(out io.Writer) error {
 	r, err := recovery.ReadFromDataDir(j.cfg.Data)
 	switch {
 	case err != nil:

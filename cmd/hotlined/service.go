@@ -221,9 +221,9 @@ func (l systemdLayout) warnAboutServiceAccess(out io.Writer, cfg *config.Config,
 
 // firstInaccessibleFile returns the first file in a tree whose mode denies the user the needed
 // permissions, or "".
-func firstInaccessibleFile(top string, o owner, need fs.FileMode) (denied string) {
-	_ = filepath.WalkDir(top, func(name string, _ fs.DirEntry, _ error) error {
-		if info, err := os.Stat(name); err == nil && !hasFilePermission(info, o, need) {
+func firstInaccessibleFile(rootDir string, account owner, need fs.FileMode) (denied string) {
+	_ = filepath.WalkDir(rootDir, func(name string, _ fs.DirEntry, _ error) error {
+		if info, err := os.Stat(name); err == nil && !hasFilePermission(info, account, need) {
 			denied = name
 			return fs.SkipAll
 		}
@@ -234,15 +234,15 @@ func firstInaccessibleFile(top string, o owner, need fs.FileMode) (denied string
 
 // hasFilePermission reports whether a file's mode gives the user the needed permissions and, for a
 // directory, the right to enter it.
-func hasFilePermission(info fs.FileInfo, o owner, need fs.FileMode) bool {
+func hasFilePermission(info fs.FileInfo, account owner, need fs.FileMode) bool {
 	mode := info.Mode().Perm()
 	if info.IsDir() {
 		need |= 1
 	}
 	switch has := ownerOf(info); {
-	case has.uid == o.uid:
+	case has.uid == account.uid:
 		mode >>= 6
-	case has.gid == o.gid:
+	case has.gid == account.gid:
 		mode >>= 3
 	}
 	return mode&need == need

@@ -27,7 +27,7 @@ func newTestPageCmd(path *string) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			// the test opens no key, so the passphrase's credential need not exist
+			// The test opens no key, so the systemd credential with the passphrase need not exist.
 			cfg.Keys.Passphrase = ""
 			if _, err := redirectCredentialsToFiles(cfg, file); err != nil {
 				return err
@@ -43,8 +43,8 @@ func newTestPageCmd(path *string) *cobra.Command {
 // default destination.
 type testPage struct{ channel, officer string }
 
-func listTestPages(cfg *config.Config, channels *page.Pager, names []string) (list []testPage, err error) {
-	for _, name := range names {
+func planTestPages(cfg *config.Config, channels *page.Pager, officerNames []string) (list []testPage, err error) {
+	for _, name := range officerNames {
 		name, before := strict.Party(name), len(list)
 		for _, p := range cfg.Pages {
 			if channels.HasAddress(p.Name, name) {
@@ -55,7 +55,7 @@ func listTestPages(cfg *config.Config, channels *page.Pager, names []string) (li
 			return nil, fmt.Errorf("%q has no address: add an [[officer]] table with addresses to the configuration", name)
 		}
 	}
-	if len(names) > 0 {
+	if len(officerNames) > 0 {
 		return list, nil
 	}
 	for _, p := range cfg.Pages {
@@ -80,7 +80,7 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 		return err
 	}
 	defer channels.Close()
-	tests, err := listTestPages(cfg, channels, names)
+	tests, err := planTestPages(cfg, channels, names)
 	if err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 // alarm is a statement to acknowledge or a draft to release.
 type alarm struct {
 	view.Task
-	in *conventionDesk
+	in *conventionSession
 }
 
 // summarySentence returns a sentence that says which alarm waits, without any of the statement's
@@ -32,8 +32,8 @@ func (a *alarm) summarySentence(b *codebook.Book) string {
 
 // alarms returns the alarms of all conventions, the most urgent first.
 func (c *Console) alarms() (list []alarm) {
-	for _, i := range c.conventionDesks() {
-		if p := i.currentSnapshot(); p.Agenda != nil {
+	for _, i := range c.conventionSessions() {
+		if p := i.currentStatus(); p.Agenda != nil {
 			for _, t := range p.Agenda.Alarms {
 				list = append(list, alarm{t, i})
 			}
@@ -48,13 +48,14 @@ func (c *Console) alarms() (list []alarm) {
 	return list
 }
 
-// readAlarmSubjects prefetches the statements that give the cases of the first alarms their titles,
-// because the view Now sends no request to a node. It returns nil if there are none.
-func (i *conventionDesk) readAlarmSubjects(ctx context.Context, alarms []view.Task) (m map[hotline.ID]*opened) {
+// prefetchCaseTitleSources prefetches the statements that give the cases of the first alarms their
+// titles, because the view Now sends no request to a node. It returns nil if there are none.
+func (i *conventionSession) prefetchCaseTitleSources(ctx context.Context,
+	alarms []view.Task) (m map[hotline.ID]*decryptedStatement) {
 	for _, t := range alarms[:min(len(alarms), maxAlarmCards)] {
-		if o := i.readCaseSubject(ctx, t.Header); o != nil && o.ID != t.Subject {
+		if o := i.readCaseTitleSource(ctx, t.Header); o != nil && o.ID != t.Subject {
 			if m == nil {
-				m = map[hotline.ID]*opened{}
+				m = map[hotline.ID]*decryptedStatement{}
 			}
 			m[t.Subject] = o
 		}
@@ -62,13 +63,13 @@ func (i *conventionDesk) readAlarmSubjects(ctx context.Context, alarms []view.Ta
 	return m
 }
 
-// linkToCase returns a link to the case of h, whose title comes from the statement subject. It
-// returns nil if subject is nil.
-func (r *request) linkToCase(i *conventionDesk, h *hotline.Header, subject *opened) *link {
-	if subject == nil || h.Case == nil {
+// linkToCase returns a link to the case of h, titled after titleSource. It returns nil if
+// titleSource is nil.
+func (r *request) linkToCase(i *conventionSession, h *hotline.Header, titleSource *decryptedStatement) *link {
+	if titleSource == nil || h.Case == nil {
 		return nil
 	}
-	return &link{Path: i.casePath(*h.Case), Label: r.titleFromSubject(i, subject)}
+	return &link{Path: i.caseURL(*h.Case), Label: r.caseTitleFromStatement(i, titleSource)}
 }
 
 // maxAddresses limits the networks and indicators on the card of an alarm.
@@ -88,7 +89,7 @@ type alarmCard struct {
 	Reason                string   // why a statement is retracted
 }
 
-func (r *request) newAlarmCard(i *conventionDesk, t task) alarmCard {
+func (r *request) newAlarmCard(i *conventionSession, t task) alarmCard {
 	c := alarmCard{task: t}
 	if t.Header == nil {
 		return c
@@ -97,7 +98,7 @@ func (r *request) newAlarmCard(i *conventionDesk, t task) alarmCard {
 	if c.Author = r.formatter().PartyName(t.Header.From); t.Header.From == i.Party() && len(t.Header.Authors) > 0 {
 		c.Author = i.Profile().OfficerName(i.Party(), t.Header.Authors[0])
 	}
-	c.InCase = r.linkToCase(i, t.Header, i.currentSnapshot().Subjects[t.Subject])
+	c.InCase = r.linkToCase(i, t.Header, i.currentStatus().Subjects[t.Subject])
 	if t.Header.Kind == hotline.KindRetract {
 		c.Reason = r.Word(codebook.Reasons, string(t.Header.Reason))
 	}
@@ -118,9 +119,9 @@ func (r *request) newAlarmCard(i *conventionDesk, t task) alarmCard {
 	return c
 }
 
-// Tone returns the CSS class of the card: red for an actual FLASH, amber for an IMMEDIATE or for a
-// FLASH of an exercise.
-func (c alarmCard) Tone() string {
+// CSSClass returns the CSS class of the card: red for an actual FLASH, amber for an IMMEDIATE or
+// for a FLASH of an exercise.
+func (c alarmCard) CSSClass() string {
 	switch {
 	case c.AlarmSound() == view.RingFlash:
 		return "danger"
@@ -131,7 +132,7 @@ func (c alarmCard) Tone() string {
 }
 
 // prepareAcknowledgement prepares the acknowledgement of a statement.
-func prepareAcknowledgement(r *request, i *conventionDesk) (*response, error) {
+func prepareAcknowledgement(r *request, i *conventionSession) (*response, error) {
 	v, st, _, err := i.Reader().Read(r.Context(), r.PathValue("id"))
 	if st == nil { // an unreadable body does not prevent an acknowledgement
 		return nil, err

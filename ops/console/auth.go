@@ -57,8 +57,9 @@ func newAuthenticator(home string, port int, book func(*http.Request) *codebook.
 // loginUser is the user name that the console suggests. Only the password is checked.
 const loginUser = "hotline"
 
-func newPasswordAuthenticator(port int, book func(*http.Request) *codebook.Book) *authenticator {
-	return &authenticator{host: fmt.Sprintf("127.0.0.1:%d", port), password: rand.Text(), book: book}
+func newPasswordAuthenticator(listenPort int, translationsFor func(*http.Request) *codebook.Book) *authenticator {
+	return &authenticator{host: fmt.Sprintf("127.0.0.1:%d", listenPort), password: rand.Text(),
+		book: translationsFor}
 }
 
 // isAuthenticated reports whether a request carries the officer's secret.

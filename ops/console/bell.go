@@ -46,7 +46,7 @@ func (c *Console) bellLoop(ctx context.Context) {
 func (c *Console) ringIfNoBrowserListens() {
 	bell, now, b := &c.bell, c.Now(), codebook.Open(c.Language)
 	listens := c.subscribers.count() > 0 && now.Sub(time.UnixMilli(bell.heard.Load())).Abs() < listenerTimeout
-	a := c.currentRingState(b)
+	a := c.currentAlarmSoundState(b)
 	if listens || a.Ring == "" {
 		bell.said = ""
 		return

@@ -9,12 +9,12 @@ import (
 
 // prepareBulkAcknowledgement loads a party's waiting statements and redirects to their confirmation
 // page. Statements that arrive later are not included.
-func prepareBulkAcknowledgement(r *request, i *conventionDesk) (*response, error) {
-	review, err := i.Composer().PrepareBulkAck(r.Context(), hotline.Party(r.PathValue("party")), new(hotline.Note))
+func prepareBulkAcknowledgement(r *request, i *conventionSession) (*response, error) {
+	review, err := i.Composer().Review(r.Context(), hotline.Party(r.PathValue("party")), new(hotline.Note))
 	if err != nil {
 		return nil, err
 	}
-	return r.redirectToSheet(&confirmation{in: i, review: review}), nil
+	return r.storeConfirmationAndRedirect(&confirmation{in: i, review: review}), nil
 }
 
 // reviewPage is the data of the review's template.

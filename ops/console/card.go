@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// statementCard is a statement laid out for reading.
-type statementCard struct {
+// statementPanel is a statement laid out for reading.
+type statementPanel struct {
 	Header   *hotline.Header
 	ID       hotline.ID // the statement's id; zero until it is signed
 	Facts    *hotline.Facts
@@ -30,9 +30,9 @@ func newLocalTimeFields(b *codebook.Book) *view.Fields {
 	return (&view.Formatter{Book: b, Zone: time.Local}).Fields()
 }
 
-// newStatementCard lays out a statement and its fields.
-func newStatementCard(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *statementCard {
-	l := &statementCard{Header: h, ID: id, Facts: view.FactsOf(body), Words: strings.TrimSpace(view.TextOf(body)),
+// newStatementPanel lays out a statement and its fields.
+func newStatementPanel(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *statementPanel {
+	l := &statementPanel{Header: h, ID: id, Facts: view.FactsOf(body), Words: strings.TrimSpace(view.TextOf(body)),
 		Language: view.LanguageOf(body), Title: view.TitleOf(body)}
 	if f := l.Facts; f != nil {
 		l.Advice = b.TranslateCodes("advice", f.Advice)
@@ -49,7 +49,7 @@ func newStatementCard(id hotline.ID, h *hotline.Header, body hotline.Body, b *vi
 }
 
 // isRetracted reports whether a statement was retracted, as far as the list of cases knows.
-func (i *conventionDesk) isRetracted(in *hotline.CaseID, author hotline.Party, id hotline.ID) bool {
+func (i *conventionSession) isRetracted(in *hotline.CaseID, author hotline.Party, id hotline.ID) bool {
 	if in == nil {
 		return false
 	}
@@ -58,7 +58,7 @@ func (i *conventionDesk) isRetracted(in *hotline.CaseID, author hotline.Party, i
 }
 
 // isDuplicateTextRow reports whether a row only repeats the free text shown above the rows.
-func (l *statementCard) isDuplicateTextRow(row view.Row) bool {
+func (l *statementPanel) isDuplicateTextRow(row view.Row) bool {
 	return slices.Contains([]string{"text", "note", "questions"}, row.Label) &&
 		strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == l.Words
 }

@@ -27,15 +27,15 @@ type casePage struct {
 	Warnings   []string // marks of the case, such as a dispute
 	Late       []string
 	Thread     *thread
-	Composer   *messageBox // nil if this officer cannot write in the case
-	Report     *reportForm // replaces the message box while the officer writes a report
+	Composer   *composeBox // nil if this officer cannot write in the case
+	Report     *reportForm // replaces the compose box while the officer writes a report
 	NextSteps  []nextStep
 	Received   *receivedWarning
 	Reports    []link // follow-up, final report and retraction
 	Further    []link
 	WeOwe      []debt
 	TheyOwe    []debt
-	Sighting   *observationSummary
+	Sighting   *trafficSummary
 	Counts     []questionCount
 	Withdrawn  bool // the officer has just withdrawn a draft
 	Unwarned   *unwarnedParties
@@ -60,8 +60,8 @@ type debt struct {
 	parties []hotline.Party
 }
 
-// observationSummary holds the addresses, times and indicators that a statement reports.
-type observationSummary struct {
+// trafficSummary holds the addresses, times and indicators that a statement reports.
+type trafficSummary struct {
 	*view.Entry
 	Sources, Targets, Indicators truncatedList
 	First, Last                  hotline.Time
@@ -70,9 +70,9 @@ type observationSummary struct {
 	Ticket                       string
 	Copy                         string // the addresses and indicators as plain text
 	Formats                      []link
-	// for a technician: the setting that NoXARF asks for, or ""
+	// for a technician: how to add the setting without which XARF cannot be exported, or ""
 	Setting string
-	// why the observations cannot be exported for a provider
+	// why the observed traffic cannot be exported as an XARF abuse report for an internet provider
 	NoXARF *officer.Failure
 }
 
@@ -86,24 +86,24 @@ type questionCount struct {
 	Rows     []view.Row
 }
 
-// casePath returns the path of a case.
-func (i *conventionDesk) casePath(id hotline.CaseID) string {
+// caseURL returns the relative URL of a case's web page.
+func (i *conventionSession) caseURL(id hotline.CaseID) string {
 	return "/case/" + i.Name + "/" + id.Key()
 }
 
 // caseView shows a case as a conversation, with what to do next.
-func caseView(r *request, i *conventionDesk) (*response, error) {
+func caseView(r *request, i *conventionSession) (*response, error) {
 	id, err := strict.ID(r.PathValue("id"))
 	if err != nil {
 		return nil, officer.SayWrong("", "no-id", "answer", r.PathValue("id"), "least", hotline.MinIDDigits,
 			"most", 2*len(hotline.ID{}))
 	}
 	in := hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}
-	c, err := i.Reader().Case(r.Context(), &i.cases, in, r.pageOffset())
+	c, err := i.Reader().Case(r.Context(), &i.cases, in, r.paginationOffset())
 	if err != nil {
 		return nil, err
 	}
-	p := &casePage{Case: c, Instrument: i.Name, Path: i.casePath(in), Title: r.caseTitle(i, c.Subject),
+	p := &casePage{Case: c, Instrument: i.Name, Path: i.caseURL(in), Title: r.caseTitle(i, c.Subject),
 		With: r.formatter().PartyNames(c.Parties), Ending: r.describeCaseEnding(c.State), Steps: r.labelMilestones(c)}
 	p.Thread = r.newThread(i, &c.Conversation, p.Path, p.Title)
 	p.Thread.Several = len(c.Parties) > 1
@@ -113,9 +113,9 @@ func caseView(r *request, i *conventionDesk) (*response, error) {
 	p.WeOwe, p.TheyOwe = r.owedStatements(&c.CaseSummary)
 	p.addMarksAndMissedDeadlines(r)
 	if c.Seen != nil {
-		p.Sighting = r.newObservationSummary(i, c.Seen)
+		p.Sighting = r.newTrafficSummary(i, c.Seen)
 	}
-	p.addUnsentWarning(r, i)
+	p.addPendingAlertDetails(r, i)
 	for _, q := range c.Questions {
 		p.Counts = append(p.Counts,
 			questionCount{q.ID, q.Asks.Text, newLocalTimeFields(r.Book).AddVoteResult(q.Count, r.now()).Rows})
@@ -124,29 +124,29 @@ func caseView(r *request, i *conventionDesk) (*response, error) {
 		return nil, err
 	}
 	if n := len(c.Entries); p.Report == nil && n > 0 {
-		p.Composer = r.newMessageBox(i, p.Thread, c.Parties)
-		p.Composer.attachToCase(c.Entries[n-1].ID, c.Status, c.TLP)
+		p.Composer = r.newComposeBox(i, p.Thread, c.Parties)
+		p.Composer.setCase(c.Entries[n-1].ID, c.Status, c.TLP)
 	}
 	return &response{Name: "case", Title: codebook.WithoutIsolates(p.Title), About: r.topAlarmInThread(p.Thread),
 		Data: p}, nil
 }
 
-// pageOffset returns how many of the newest items a list leaves out. An invalid value means
+// paginationOffset returns how many of the newest items a list leaves out. An invalid value means
 // none.
-func (r *request) pageOffset() int {
+func (r *request) paginationOffset() int {
 	const most = 1 << 30 // The limit keeps sums of offsets from overflowing.
 	n, _ := strconv.Atoi(r.FormValue("skip"))
 	return min(max(0, n), most)
 }
 
 // caseTitle returns the title of a case: the title or the first words of its subject.
-func (r *request) caseTitle(i *conventionDesk, subject hotline.ID) string {
-	return r.titleFromSubject(i, i.cachedStatement(r.Context(), subject))
+func (r *request) caseTitle(i *conventionSession, subject hotline.ID) string {
+	return r.caseTitleFromStatement(i, i.cachedStatement(r.Context(), subject))
 }
 
-// titleFromSubject returns the title of the case whose subject is o, which is nil if it could not
-// be read.
-func (r *request) titleFromSubject(i *conventionDesk, o *opened) string {
+// caseTitleFromStatement returns the title of the case whose subject is o, which is nil if it could
+// not be read.
+func (r *request) caseTitleFromStatement(i *conventionSession, o *decryptedStatement) string {
 	if o == nil {
 		return r.translate("case-untitled")
 	}
@@ -292,10 +292,10 @@ func newTruncatedList(values []string) truncatedList {
 	return truncatedList{unique[:n], unique[n:]}
 }
 
-func (r *request) newObservationSummary(i *conventionDesk, e *view.Entry) *observationSummary {
-	facts, traffic := cmp.Or(view.IncidentFactsOf(e.Body), new(hotline.Facts)), view.TrafficOf(e.Body)
+func (r *request) newTrafficSummary(i *conventionSession, e *view.Entry) *trafficSummary {
+	facts, traffic := cmp.Or(view.Described(e.Body), new(hotline.Facts)), view.TrafficOf(e.Body)
 	signs := slices.Concat(facts.Networks, indicatorTexts(facts.Indicators, facts.Typed))
-	s := &observationSummary{Entry: e, Omitted: traffic.Omitted, Ticket: facts.Ticket,
+	s := &trafficSummary{Entry: e, Omitted: traffic.Omitted, Ticket: facts.Ticket,
 		Indicators: newTruncatedList(signs)}
 	var sources, targets, class []string
 	for n, cells := range view.NewTrafficTable(traffic, len(traffic.Rows), r.now()).Rows {

@@ -19,7 +19,8 @@ type nextStep struct {
 	Who    string // says who must take the step instead
 }
 
-// receivedWarning is another party's warning that still calls for action outside the hotline.
+// receivedWarning is another party's warning about an attack against which we may still have to
+// defend.
 type receivedWarning struct {
 	Advice []string // the advice of the newest report, as sentences
 }
@@ -52,15 +53,15 @@ const maxNextSteps = 3
 var shortForms = []hotline.Kind{hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal, hotline.KindRetract}
 
 // addActions turns the actions of the case into buttons and links.
-func (p *casePage) addActions(r *request, i *conventionDesk) {
+func (p *casePage) addActions(r *request, i *conventionSession) {
 	next := slices.Clone(p.Next)
 	for n := range next {
 		next[n].Allowed = next[n].Allowed && !i.isOnlyReleaser(next[n].Form, p.Status)
 	}
 	slices.SortStableFunc(next, func(x, y view.CaseAction) int {
-		return cmp.Or(rankAction(&x)-rankAction(&y), cmp.Compare(formDeadline(&x), formDeadline(&y)))
+		return cmp.Or(rankAction(&x)-rankAction(&y), cmp.Compare(dutyDeadline(&x), dutyDeadline(&y)))
 	})
-	// One acknowledgement is enough here, since each message has its own button.
+	// List acknowledging only once among the next steps, since each message has its own button.
 	next = slices.CompactFunc(next, func(x, y view.CaseAction) bool {
 		return x.Do == "acknowledge" && y.Do == x.Do && x.Allowed == y.Allowed
 	})
@@ -84,7 +85,7 @@ func (p *casePage) addActions(r *request, i *conventionDesk) {
 
 // isOnlyReleaser reports whether a colleague must write a report, because it needs two officers and
 // no one but this officer can release it.
-func (i *conventionDesk) isOnlyReleaser(k hotline.Kind, status hotline.Status) bool {
+func (i *conventionSession) isOnlyReleaser(k hotline.Kind, status hotline.Status) bool {
 	reports := []hotline.Kind{hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
 	if status != hotline.Actual || !slices.Contains(reports, k) || !i.Self.Has(hotline.Releaser) {
 		return false
@@ -105,9 +106,9 @@ func rankAction(a *view.CaseAction) int {
 	return 1
 }
 
-// formDeadline returns when the form that a duty asks for is due. It returns 0 for other actions,
+// dutyDeadline returns when the form that a duty asks for is due. It returns 0 for other actions,
 // which come first.
-func formDeadline(a *view.CaseAction) hotline.Time {
+func dutyDeadline(a *view.CaseAction) hotline.Time {
 	if a.Do != "duty" {
 		return 0
 	}
@@ -135,7 +136,7 @@ func (p *casePage) linkToForm(r *request, a view.CaseAction) link {
 	return x
 }
 
-func (p *casePage) nextStepForAction(r *request, i *conventionDesk, a view.CaseAction) nextStep {
+func (p *casePage) nextStepForAction(r *request, i *conventionSession, a view.CaseAction) nextStep {
 	x, words := nextStep{CaseAction: a}, r.formatter()
 	switch a.Do {
 	case "acknowledge":
@@ -151,7 +152,7 @@ func (p *casePage) nextStepForAction(r *request, i *conventionDesk, a view.CaseA
 		x.Button = link{Path: "/release/" + i.Name + "/" + a.About.String(), Label: r.translate("release")}
 		x.Who = r.translate("draft-waits-late", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
 	default:
-		x.Text, x.Button = r.describeFormStep(&a), p.linkToForm(r, a)
+		x.Text, x.Button = r.explainSuggestedForm(&a), p.linkToForm(r, a)
 		x.Button.Label = r.translate("step-write")
 		x.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(a.Form.Rules().Authors[0][0])))
 	}
@@ -163,8 +164,9 @@ func (p *casePage) nextStepForAction(r *request, i *conventionDesk, a view.CaseA
 	return x
 }
 
-// describeFormStep returns a sentence that says why filling in a form is the next step of a case.
-func (r *request) describeFormStep(a *view.CaseAction) string {
+// explainSuggestedForm returns a sentence that says why filling in a form is the next step of a
+// case.
+func (r *request) explainSuggestedForm(a *view.CaseAction) string {
 	party := r.formatter().PartyName(a.Party)
 	switch a.Do {
 	case "confirm":
@@ -195,7 +197,7 @@ type tab struct {
 	Current     bool
 }
 
-// shortField is a question with a few choices.
+// shortField is a group of radio buttons or checkboxes in a form on the case page.
 type shortField struct {
 	Name, Label string
 	Choices     []shortChoice
@@ -210,8 +212,9 @@ type shortChoice struct {
 // maxReportSubjects limits the statements that the short form offers. The full form has them all.
 const maxReportSubjects = 12
 
-// newReportForm returns the short form that the request names, or nil.
-func (r *request) newReportForm(i *conventionDesk, c *view.Case) (*reportForm, error) {
+// newReportForm returns the form to embed in the case page, of the kind that the HTTP parameter
+// "write" names, or nil.
+func (r *request) newReportForm(i *conventionSession, c *view.Case) (*reportForm, error) {
 	kind, _ := hotline.KindByName(r.FormValue("write"))
 	subjects := c.Alerts
 	if kind == hotline.KindRetract {
@@ -233,7 +236,7 @@ func (r *request) newReportForm(i *conventionDesk, c *view.Case) (*reportForm, e
 		}
 		if len(subjects) > 1 && (n < maxReportSubjects || n == chosen) {
 			f.Subjects = append(f.Subjects,
-				tab{i.casePath(c.ID) + "?write=" + kind.String() + "&about=" + e.ID.String(), label, n == chosen})
+				tab{i.caseURL(c.ID) + "?write=" + kind.String() + "&about=" + e.ID.String(), label, n == chosen})
 		}
 	}
 	g, err := i.Composer().Guide(r.Context(), officer.FormOf(kind), about.ID.String(), officer.Answers{})
@@ -241,7 +244,7 @@ func (r *request) newReportForm(i *conventionDesk, c *view.Case) (*reportForm, e
 		return nil, err
 	}
 	var stored officer.Answers
-	if u := r.console.unsent.find(&unsentForm{Instrument: i.Name, Kind: kind.String(),
+	if u := r.console.unsent.findSavedVersion(&unsentForm{Instrument: i.Name, Kind: kind.String(),
 		About: about.ID.String()}); u != nil {
 		stored, f.Text = u.Answers, u.typedText()
 	}
@@ -278,7 +281,7 @@ func (r *request) newCarriedOverField(kind hotline.Kind, q officer.Question, sto
 }
 
 // preselectedChoice returns the choice that a short form shows as chosen, or "".
-func preselectedChoice(i *conventionDesk, kind hotline.Kind, about *view.Entry, q *officer.Question) string {
+func preselectedChoice(i *conventionSession, kind hotline.Kind, about *view.Entry, q *officer.Question) string {
 	switch {
 	case q.Name == "state" && kind == hotline.KindFinal:
 		return "ended"
@@ -287,7 +290,8 @@ func preselectedChoice(i *conventionDesk, kind hotline.Kind, about *view.Entry, 
 	case q.Name != "releaser":
 		return ""
 	}
-	// Propose the officer who released the earlier statement, and so knows the case.
+	// As releaser, preselect the last signer of the statement that the form refers to, who already
+	// knows the case.
 	o := i.Directory().Officer(about.Header.Authors[len(about.Header.Authors)-1])
 	if o == nil {
 		return ""

@@ -37,19 +37,19 @@ type caseLine struct {
 	Title, With    string
 	WeOwe, TheyOwe []debt
 
-	in *conventionDesk
+	in *conventionSession
 }
 
-// openDuties returns the open duties as of the last snapshot.
-func (i *conventionDesk) openDuties() []desk.DutyView {
-	if status := i.currentSnapshot().Status; status != nil {
+// openDuties returns the open duties as of the last cached status.
+func (i *conventionSession) openDuties() []desk.DutyView {
+	if status := i.currentStatus().Status; status != nil {
 		return status.Duties
 	}
 	return nil
 }
 
-// listCases returns the newest cases that match a filter. describeCases adds their titles.
-func (i *conventionDesk) listCases(f officer.CaseFilter, limit int) ([]caseLine, officer.CaseList) {
+// listCases returns the newest cases that match a filter. addTitlesAndDuties adds their titles.
+func (i *conventionSession) listCases(f officer.CaseFilter, limit int) ([]caseLine, officer.CaseList) {
 	list := i.Profile().ListCases(&i.cases, f, i.openDuties(), limit)
 	lines := make([]caseLine, len(list.Cases))
 	for n, c := range list.Cases {
@@ -59,21 +59,21 @@ func (i *conventionDesk) listCases(f officer.CaseFilter, limit int) ([]caseLine,
 }
 
 // countOpenCases returns the number of cases in the list of open ones.
-func (i *conventionDesk) countOpenCases() uint64 {
+func (i *conventionSession) countOpenCases() uint64 {
 	_, list := i.listCases(officer.CaseFilter{Open: true}, 0)
 	return uint64(list.Total)
 }
 
-// describeCases adds titles and open duties to a page of cases. It reads one statement for each
-// case.
-func (r *request) describeCases(lines []caseLine) []caseLine {
+// addTitlesAndDuties adds titles and open duties to a page of cases. It reads one statement for
+// each case.
+func (r *request) addTitlesAndDuties(lines []caseLine) []caseLine {
 	const atOnce = 8
 	var wg sync.WaitGroup
 	for part := range slices.Chunk(lines, len(lines)/atOnce+1) {
 		wg.Go(func() {
 			for n := range part {
 				c := &part[n]
-				c.Path, c.Title, c.With = c.in.casePath(c.ID), r.caseTitle(c.in, c.Subject),
+				c.Path, c.Title, c.With = c.in.caseURL(c.ID), r.caseTitle(c.in, c.Subject),
 					r.formatter().PartyNames(c.Parties)
 				c.WeOwe, c.TheyOwe = r.owedStatements(&c.CaseSummary)
 			}
@@ -94,8 +94,8 @@ func casesView(r *request) (*response, error) {
 			l.Filter.Status = s
 		}
 	}
-	skip := r.pageOffset()
-	for _, i := range r.console.conventionDesks() {
+	skip := r.paginationOffset()
+	for _, i := range r.console.conventionSessions() {
 		lines, list := i.listCases(l.Filter, skip+casesPerView)
 		l.Cases, l.Total, l.Partial = append(l.Cases, lines...), l.Total+list.Total, l.Partial || !list.Whole
 		for _, m := range i.Convention().Parties {
@@ -109,31 +109,31 @@ func casesView(r *request) (*response, error) {
 	if skip >= l.Total { // show the last page instead of an empty one
 		skip = max(0, l.Total-1) / casesPerView * casesPerView
 	}
-	l.Cases = r.describeCases(l.Cases[skip:min(skip+casesPerView, len(l.Cases))])
+	l.Cases = r.addTitlesAndDuties(l.Cases[skip:min(skip+casesPerView, len(l.Cases))])
 	l.First, l.Last = skip+1, skip+len(l.Cases)
 	if skip > 0 {
-		l.Newer = r.casesPath(l.Show, max(0, skip-casesPerView))
+		l.Newer = r.caseListURL(l.Show, max(0, skip-casesPerView))
 	}
 	if l.Last < l.Total {
-		l.Older = r.casesPath(l.Show, l.Last)
+		l.Older = r.caseListURL(l.Show, l.Last)
 	}
-	l.Tabs = []tab{{r.casesPath("", 0), r.translate("cases-all"), !l.Filter.Open && !l.Filter.Ended},
-		{r.casesPath("open", 0), r.translate("cases-open"), l.Filter.Open},
-		{r.casesPath("ended", 0), r.translate("cases-ended"), l.Filter.Ended}}
+	l.Tabs = []tab{{r.caseListURL("", 0), r.translate("cases-all"), !l.Filter.Open && !l.Filter.Ended},
+		{r.caseListURL("open", 0), r.translate("cases-open"), l.Filter.Open},
+		{r.caseListURL("ended", 0), r.translate("cases-ended"), l.Filter.Ended}}
 	return &response{Name: "cases", Title: r.translate("cases"), Data: l}, nil
 }
 
-// casesPath returns the path of another tab or page of the list, with the same filters.
-func (r *request) casesPath(show string, skip int) string {
+// caseListURL returns the path of another tab or page of the list, with the same filters.
+func (r *request) caseListURL(tab string, offset int) string {
 	q := url.Values{}
-	for name, value := range map[string]string{"show": show, "party": r.FormValue("party"),
+	for name, value := range map[string]string{"show": tab, "party": r.FormValue("party"),
 		"status": r.FormValue("status")} {
 		if value != "" {
 			q.Set(name, value)
 		}
 	}
-	if skip > 0 {
-		q.Set("skip", strconv.Itoa(skip))
+	if offset > 0 {
+		q.Set("skip", strconv.Itoa(offset))
 	}
 	return (&url.URL{Path: "/cases", RawQuery: q.Encode()}).String()
 }

@@ -26,7 +26,7 @@ const (
 type confirmation struct {
 	Key    string // random id, used in URLs
 	Says   string // one sentence that says what the officer is about to sign
-	in     *conventionDesk
+	in     *conventionSession
 	made   time.Time
 	hit    *hotline.Hit      // the sensor hit that the statement is about, or nil
 	after  func()            // if set, runs once when the statement is sent
@@ -87,7 +87,7 @@ func (l *confirmations) find(key string) (*confirmation, error) {
 
 // redirectToConfirmation prepares a message and redirects to its confirmation page. summary
 // describes the act in one sentence. onSent, if not nil, runs once when the statement is sent.
-func (r *request) redirectToConfirmation(i *conventionDesk, m *officer.Message, summary string,
+func (r *request) redirectToConfirmation(i *conventionSession, m *officer.Message, summary string,
 	onSent func()) (*response, error) {
 	if err := i.Courier().SendFile(r.Context(), m); err != nil {
 		return nil, err
@@ -96,16 +96,18 @@ func (r *request) redirectToConfirmation(i *conventionDesk, m *officer.Message, 
 	if err != nil {
 		return nil, err
 	}
-	return r.redirectToSheet(&confirmation{in: i, Says: summary, fresh: u, after: onSent, hit: m.Hit}), nil
+	return r.storeConfirmationAndRedirect(&confirmation{in: i, Says: summary, fresh: u, after: onSent, hit: m.Hit}), nil
 }
 
-// redirectToSheet stores a confirmation and redirects to its page.
-func (r *request) redirectToSheet(s *confirmation) *response {
+// storeConfirmationAndRedirect stores what is about to be signed, and redirects to the web page on
+// which the officer reviews and signs it.
+func (r *request) storeConfirmationAndRedirect(s *confirmation) *response {
 	return redirect("/sheet/" + r.console.confirmations.add(s).Key)
 }
 
-// statementAsSigned returns the statement to confirm, as it will be once this officer has signed.
-func (s *confirmation) statementAsSigned() (*hotline.Statement, hotline.Body) {
+// previewSignedStatement returns the statement to confirm, as it will be once this officer has
+// signed.
+func (s *confirmation) previewSignedStatement() (*hotline.Statement, hotline.Body) {
 	if s.draft != nil {
 		st := s.draft.Whole()
 		st.Signed++
@@ -121,7 +123,8 @@ func confirmationView(r *request) (*response, error) {
 		return nil, err
 	}
 	if outcome := s.outcome.Load(); outcome != nil {
-		// A redirect would trap the browser's Back button.
+		// Show a page instead of redirecting to the result: the browser's Back button would land
+		// here and be sent forward again.
 		return &response{Name: "signed", Title: r.translate("signed-already"), Data: *outcome}, nil
 	}
 	return renderConfirmation(r, s, nil), nil
@@ -157,7 +160,7 @@ type confirmationPage struct {
 	Cautions []string // warnings shown before signing
 
 	Draft       *view.Draft // the draft to release, or nil
-	Misdirected string      // see describeMisdirectedDraft
+	Misdirected string      // see describeDraftVictimMismatch
 }
 
 // renderConfirmation shows what the officer is about to sign. failure is why the last attempt
@@ -183,7 +186,7 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 
 // newConfirmationPage lays out a single statement or draft for signing.
 func (r *request) newConfirmationPage(s *confirmation, button signButton) *confirmationPage {
-	st, body := s.statementAsSigned()
+	st, body := s.previewSignedStatement()
 	fields := newLocalTimeFields(r.Book)
 	if s.draft != nil {
 		fields.AddStatement(s.in.Documents, st, body)
@@ -194,13 +197,13 @@ func (r *request) newConfirmationPage(s *confirmation, button signButton) *confi
 	l := r.newStatementLayout(r.Book, h, body, fields.AddDisclaimers(h, body, nil).Rows, s.in.Party())
 	d := &confirmationPage{
 		signButton: button, Says: s.Says, Letter: l, Answers: r.repliedToExcerpt(s.in, h),
-		InCase:  r.linkToCase(s.in, h, s.in.readCaseSubject(ctx, h)),
+		InCase:  r.linkToCase(s.in, h, s.in.readCaseTitleSource(ctx, h)),
 		Readers: r.capitalizeAndShortenTimes(reader.DescribeWhoCanRead(ctx, r.Book, h)),
 		Cautions: r.capitalizeAndShortenTimes(append(l.Remarks, reader.AlreadyAlertedCaution(ctx, r.Book, h),
 			reader.LooserTLPCaution(ctx, r.Book, h, s.hit), reader.NoVotingRightCaution(ctx, r.Book, h))),
 	}
 	if d.Draft = s.draft; d.Draft != nil {
-		d.Misdirected = r.describeMisdirectedDraft(s.in, d.Draft)
+		d.Misdirected = r.describeDraftVictimMismatch(s.in, d.Draft)
 	}
 	if d.InCase != nil && strings.HasPrefix(d.InCase.Label, strings.TrimSuffix(d.Answers, "…")) {
 		d.Answers = "" // The title of the case says the same.
@@ -210,7 +213,7 @@ func (r *request) newConfirmationPage(s *confirmation, button signButton) *confi
 
 // repliedToExcerpt returns the first words of another party's statement that a header answers, or
 // "".
-func (r *request) repliedToExcerpt(i *conventionDesk, h *hotline.Header) string {
+func (r *request) repliedToExcerpt(i *conventionSession, h *hotline.Header) string {
 	if h.Re == nil {
 		return ""
 	}
@@ -263,7 +266,7 @@ func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, err
 	if !s.tried && now.Sub(s.made) > confirmationLifetime {
 		return nil, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime))
 	}
-	if st, body := s.statementAsSigned(); !s.told {
+	if st, body := s.previewSignedStatement(); !s.told {
 		s.told = true
 		if first := s.in.Reader().CheckNotAlreadyReported(ctx, &st.Header, body); first != nil {
 			return nil, first

@@ -3,8 +3,8 @@
 // decides.
 //
 // [Open] makes a [Console], and Run serves it until its context ends. Only a browser that opened
-// the entry file is admitted (auth.go). A conventionDesk is the officer's session under one
-// convention, with a snapshot of that group's state (convention_desk.go).
+// the entry file is admitted (auth.go). A conventionSession is the officer's session under one
+// convention, with a cached status of that group's state (convention_session.go).
 //
 // # Adding a page
 //
@@ -14,8 +14,8 @@
 // files/console.css lists the classes. Every other .css and .js file in that directory is loaded
 // too, on every page; the top of files/console.js says what a script can rely on.
 //
-//   - withDesk finds the convention named in the path. request.translate returns a text from the
-//     table "console" in hotline/codebook/text, which must have it in every language.
+//   - withConventionSession finds the convention named in the path. request.translate returns a
+//     text from the table "console" in hotline/codebook/text, which must have it in every language.
 //   - A returned error becomes a page with cause and hint (officer.Explain). Answer a POST with
 //     redirect.
 //   - There is one way to sign: request.redirectToConfirmation shows exactly what will be signed.
@@ -66,7 +66,7 @@ type Options struct {
 // Console serves the desk of one officer.
 type Console struct {
 	Options
-	current       []*atomic.Pointer[conventionDesk]
+	current       []*atomic.Pointer[conventionSession]
 	listeners     []net.Listener // one port on each loopback address
 	auth          *authenticator
 	lock          *idleLock
@@ -94,7 +94,7 @@ func Open(o Options) (*Console, error) {
 		}
 		names[name] = true
 		c.lock.unlockForConvention(name)
-		c.current = append(c.current, newConventionDesk(s, c.subscribers.notify))
+		c.current = append(c.current, newConventionSession(s, c.subscribers.notify))
 	}
 	var err error
 	if c.listeners, err = listenLoopback(listenTCP, o.Port); err != nil {
@@ -112,9 +112,9 @@ func Open(o Options) (*Console, error) {
 	return c, nil
 }
 
-// conventionDesks returns the desk of each convention with its newest documents.
-func (c *Console) conventionDesks() []*conventionDesk {
-	list := make([]*conventionDesk, len(c.current))
+// conventionSessions returns the officer's session for each convention, with its newest documents.
+func (c *Console) conventionSessions() []*conventionSession {
+	list := make([]*conventionSession, len(c.current))
 	for n, i := range c.current {
 		list[n] = i.Load()
 	}
@@ -137,7 +137,7 @@ func (c *Console) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer cancel()
-	for _, i := range c.conventionDesks() {
+	for _, i := range c.conventionSessions() {
 		wg.Go(func() { i.refreshLoop(ctx) })
 	}
 	if c.Ring != nil {

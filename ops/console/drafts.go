@@ -12,7 +12,7 @@ import (
 
 // withdrawDraft takes a draft out of the group. It goes to the draft's case, which says what is
 // still owed, or else to Now.
-func withdrawDraft(r *request, i *conventionDesk) (*response, error) {
+func withdrawDraft(r *request, i *conventionSession) (*response, error) {
 	drafts, _, err := i.Reader().StoredDrafts(r.Context())
 	if err != nil {
 		return nil, err
@@ -24,7 +24,7 @@ func withdrawDraft(r *request, i *conventionDesk) (*response, error) {
 	i.refreshAfterSigning(r.Context())
 	for _, d := range drafts {
 		if in := d.Statement.Header.Case; d.Statement.ID == id && in != nil {
-			return redirect(i.casePath(*in) + "?withdrawn"), nil
+			return redirect(i.caseURL(*in) + "?withdrawn"), nil
 		}
 	}
 	return redirect("/"), nil
@@ -37,8 +37,9 @@ type unwarnedParties struct {
 	Path    string   // of the form that warns another party; "" if this officer cannot
 }
 
-// newUnwarnedParties returns nil if no party waits for an alert without a draft.
-func (r *request) newUnwarnedParties(i *conventionDesk, c *view.Case) *unwarnedParties {
+// newUnwarnedParties returns the parties to which we owe an alert in the case and for which none is
+// drafted, or nil if there are none.
+func (r *request) newUnwarnedParties(i *conventionSession, c *view.Case) *unwarnedParties {
 	u, p := new(unwarnedParties), r.formatter()
 	for _, d := range c.Owed {
 		if d.Class != hotline.DutyAlert {
@@ -91,8 +92,9 @@ func warnedParties(c *view.Case) (list []hotline.Party) {
 // ownersWait limits the search for the owners of targets, which must not hold up a release.
 const ownersWait = 5 * time.Second
 
-// describeMisdirectedDraft is describeWrongAddressee for the releaser of a draft.
-func (r *request) describeMisdirectedDraft(i *conventionDesk, d *view.Draft) string {
+// describeDraftVictimMismatch returns a caution for the releaser if a drafted alert carries none of
+// the observed traffic while a party that owns its targets is not warned. Otherwise it returns "".
+func (r *request) describeDraftVictimMismatch(i *conventionSession, d *view.Draft) string {
 	h := &d.Statement.Header
 	if h.Kind != hotline.KindAlert || h.Case == nil || len(view.TrafficOf(d.Body).Rows) > 0 {
 		return ""
@@ -115,12 +117,12 @@ func (r *request) describeMisdirectedDraft(i *conventionDesk, d *view.Draft) str
 	if err != nil {
 		return r.translate("owners-unknown")
 	}
-	return r.describeUnwarnedOwners(victims, append(warnedParties(c), h.To...), h.To)
+	return r.describeUnwarnedVictims(victims, append(warnedParties(c), h.To...), h.To)
 }
 
-// addUnsentWarning completes the page of a case whose warning has not left yet: it names the
+// addPendingAlertDetails completes the page of a case whose warning has not left yet: it names the
 // parties to warn, and shows our own observations if the assessment holds none.
-func (p *casePage) addUnsentWarning(r *request, i *conventionDesk) {
+func (p *casePage) addPendingAlertDetails(r *request, i *conventionSession) {
 	p.Withdrawn, p.Unwarned = r.URL.Query().Has("withdrawn"), r.newUnwarnedParties(i, p.Case)
 	if len(p.Parties) > 0 {
 		return
@@ -130,7 +132,7 @@ func (p *casePage) addUnsentWarning(r *request, i *conventionDesk) {
 		named = append(named, e.Header.Notify...)
 		if e.Header.Kind == hotline.KindDetection && len(view.TrafficOf(e.Body).Rows) > 0 &&
 			(p.Sighting == nil || p.Sighting.Copy == "") {
-			p.Sighting = r.newObservationSummary(i, e)
+			p.Sighting = r.newTrafficSummary(i, e)
 		}
 	}
 	slices.Sort(named)

@@ -14,12 +14,13 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// exportSuffixes holds the end of the file name for each format of downloadExport.
+// exportSuffixes maps each format in which a statement's indicators can be downloaded to its file
+// name extension.
 var exportSuffixes = map[string]string{indicators.MISP: ".misp.json", indicators.STIX: ".stix.json",
 	indicators.XARF: ".xarf.jsonl", "csv": ".csv"}
 
 // downloadExport downloads the observations and indicators of a statement for another tool.
-func downloadExport(r *request, i *conventionDesk) (*response, error) {
+func downloadExport(r *request, i *conventionSession) (*response, error) {
 	format := r.PathValue("format")
 	if exportSuffixes[format] == "" {
 		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
@@ -48,7 +49,7 @@ func downloadExport(r *request, i *conventionDesk) (*response, error) {
 }
 
 // encodeXARF returns a report as a file for a provider, or the reason why there can be none.
-func (i *conventionDesk) encodeXARF(report *indicators.Report) ([]byte, error) {
+func (i *conventionSession) encodeXARF(report *indicators.Report) ([]byte, error) {
 	if err := officer.CheckShareableWithISP(report); err != nil {
 		return nil, err
 	}

@@ -61,14 +61,14 @@ const (
 var (
 	// always lists the questions that have a value in every statement, and so no empty choice.
 	always = []string{"status", "precedence", "tlp"}
-	// brief lists the free-text fields that get a single line.
+	// brief lists the free-text fields that get a one-line input box instead of a text area.
 	brief = []string{"case", "re", "language", "means", "share", "onward", "leads-to", "title", "ticket"}
 	// fileFields lists the fields whose answer is the path of a file.
 	fileFields = []string{"attached", "named"}
 )
 
 // newField makes the field of a question.
-func (r *request) newField(i *conventionDesk, q *officer.Question, answer []string) *field {
+func (r *request) newField(i *conventionSession, q *officer.Question, answer []string) *field {
 	x := &field{Question: *q, Label: r.Text(q.Label), Value: strings.Join(answer, "\n")}
 	switch {
 	case q.Name == "answer":
@@ -76,10 +76,10 @@ func (r *request) newField(i *conventionDesk, q *officer.Question, answer []stri
 		answer = slices.Concat(answer, make([]string, len(q.Asks)))
 		for n, text := range q.Asks {
 			x.Asks = append(x.Asks, asked{view.TranslateDecisionText(r.Book, &i.Convention().Convention, text),
-				r.listOptions(i, q, answer[n:n+1]), answer[n] == ""})
+				r.translatedChoices(i, q, answer[n:n+1]), answer[n] == ""})
 		}
 	case q.Choices != nil:
-		x.Options = r.listOptions(i, q, answer)
+		x.Options = r.translatedChoices(i, q, answer)
 		x.chooseInputControl()
 		x.mergeBlankWithNotAssessed()
 		x.summary = r.summarizeChoices(x)
@@ -107,7 +107,7 @@ func (x *field) chooseInputControl() {
 	switch wordy := x.Name == "tlp" || x.Name == "category" || x.Name == "choice"; {
 	case x.Many:
 		x.Shape = "chips"
-	case x.Blank() != "none" && len(x.Options) <= maxSegments && !wordy:
+	case x.EmptyChoiceTextKey() != "none" && len(x.Options) <= maxSegments && !wordy:
 		x.Shape = "segments"
 	default:
 		x.Shape = "select"
@@ -127,7 +127,7 @@ func (x *field) mergeBlankWithNotAssessed() {
 		return
 	}
 	x.noBlank = true
-	if x.Chosen() == nil { // A browser sends the first option, which must not count as an answer.
+	if x.ChosenTexts() == nil { // A browser sends the first option, which must not count as an answer.
 		blank := option{Text: x.Options[n].Text}
 		x.Options = slices.Insert(slices.Delete(x.Options, n, n+1), 0, blank)
 	}
@@ -135,7 +135,7 @@ func (x *field) mergeBlankWithNotAssessed() {
 
 // summarizeChoices returns the choices of a field, after its short label if it has one.
 func (r *request) summarizeChoices(x *field) string {
-	chosen := r.List(x.Chosen())
+	chosen := r.List(x.ChosenTexts())
 	key := codebook.Key("label." + x.Name)
 	if label := r.First(key, key+"s"); label != "" && chosen != "" {
 		return codebook.Sentence(label) + ": " + chosen
@@ -147,8 +147,9 @@ func (x *field) isPartyField() bool { return slices.Contains(partyFields, x.Name
 
 var partyFields = []string{"to", "notify", "adviser"}
 
-// Blank returns the text key of a menu's empty choice, or "" if the field always has a value.
-func (x *field) Blank() string {
+// EmptyChoiceTextKey returns the text key of a menu's empty choice, or "" if the field always has a
+// value.
+func (x *field) EmptyChoiceTextKey() string {
 	switch {
 	case x.Must:
 		return "pick"
@@ -158,8 +159,8 @@ func (x *field) Blank() string {
 	return "none"
 }
 
-// listOptions returns the choices of a question in the reader's language.
-func (r *request) listOptions(i *conventionDesk, q *officer.Question, answer []string) (list []option) {
+// translatedChoices returns the choices of a question in the reader's language.
+func (r *request) translatedChoices(i *conventionSession, q *officer.Question, answer []string) (list []option) {
 	parties := slices.Contains(partyFields, q.Name)
 	for _, c := range q.Choices {
 		o := option{Value: c.Answer, Text: c.Answer,
@@ -189,16 +190,16 @@ func (r *request) listOptions(i *conventionDesk, q *officer.Question, answer []s
 	return list
 }
 
-// Counted returns the text of the field's word counter.
-func (x *field) Counted() string {
+// WordCountText returns the text of the field's word counter.
+func (x *field) WordCountText() string {
 	return strings.ReplaceAll(x.Counts, "{count}", strconv.Itoa(len(strings.Fields(x.Value))))
 }
 
 // FileName returns the name of the chosen file.
 func (x *field) FileName() string { return filepath.Base(x.Value) }
 
-// Chosen returns the texts of the chosen options.
-func (x *field) Chosen() (list []string) {
+// ChosenTexts returns the texts of the chosen options.
+func (x *field) ChosenTexts() (list []string) {
 	for _, o := range slices.Concat(x.Options, x.Others) {
 		if o.Chosen {
 			list = append(list, o.Text)
@@ -212,7 +213,7 @@ func (x *field) isUnanswered() bool {
 	if x.Shape == "answers" {
 		return slices.ContainsFunc(x.Asks, func(a asked) bool { return a.Open })
 	}
-	return x.Must && x.Value == "" && x.Chosen() == nil
+	return x.Must && x.Value == "" && x.ChosenTexts() == nil
 }
 
 // markInvalidFields marks the field that a failure names and every unanswered one, and gives the
@@ -246,7 +247,7 @@ func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
 			// Order matters here: the nth value answers the convention's nth question.
 			sorted = slices.Clone
 		}
-		if ok && (!marked || !slices.Equal(sorted(list), sorted(splitValues(q, proposed)))) {
+		if ok && (!marked || !slices.Equal(sorted(list), sorted(nonBlankValues(q, proposed)))) {
 			a[q.Name] = list
 		}
 	}
@@ -256,7 +257,7 @@ func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
 // readAnswer returns the values of one field, and whether the form has the field.
 func readAnswer(q officer.Field, sent url.Values) (list []string, ok bool) {
 	if q.Name != "answer" {
-		return splitValues(q, sent[q.Name]), sent.Has(q.Name)
+		return nonBlankValues(q, sent[q.Name]), sent.Has(q.Name)
 	}
 	list = sent["answer"]
 	for n := 0; sent.Has("answer-" + strconv.Itoa(n)); n++ {
@@ -265,9 +266,9 @@ func readAnswer(q officer.Field, sent url.Values) (list []string, ok bool) {
 	return list, list != nil
 }
 
-// splitValues returns the non-blank values of a field. A field that takes several values has one on
-// each line.
-func splitValues(q officer.Field, values []string) []string {
+// nonBlankValues returns the non-blank values of a field. A field that takes several values has one
+// on each line.
+func nonBlankValues(q officer.Field, values []string) []string {
 	list := []string{}
 	for _, value := range values {
 		lines := []string{value}

@@ -12,7 +12,7 @@ import (
 
 // downloadFile downloads the file attached to a statement. The decrypted copy is removed once it is
 // sent.
-func downloadFile(r *request, i *conventionDesk) (*response, error) {
+func downloadFile(r *request, i *conventionSession) (*response, error) {
 	dir, err := os.MkdirTemp(i.Settings.Home, "file-*")
 	if err != nil {
 		return nil, err

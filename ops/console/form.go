@@ -30,7 +30,7 @@ type commonFormData struct {
 }
 
 func (r *request) newCommonFormData(u *unsentForm) commonFormData {
-	return commonFormData{Unsent: u, Stored: r.console.unsent.find(u) != nil,
+	return commonFormData{Unsent: u, Stored: r.console.unsent.findSavedVersion(u) != nil,
 		Preview: preview{Heading: r.translateFormText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
 }
 
@@ -46,8 +46,9 @@ func (f collapsibleSection) Open() bool {
 	return slices.ContainsFunc(f.Fields, func(x *field) bool { return x.Failure != nil || x.isUnanswered() })
 }
 
-// Chosen returns the present choices, which show while the group is folded.
-func (f collapsibleSection) Chosen() (list []string) {
+// SelectionSummary returns the values selected in the section's fields, which are shown while the
+// section is collapsed.
+func (f collapsibleSection) SelectionSummary() (list []string) {
 	for _, x := range f.Fields {
 		if x.Name == "tlp" {
 			list = append(list, "TLP:"+x.Value)
@@ -60,7 +61,7 @@ func (f collapsibleSection) Chosen() (list []string) {
 
 // renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
 // nil.
-func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsentForm,
+func (r *request) renderForm(i *conventionSession, f *officer.Form, u *unsentForm,
 	failure *officer.Failure) (*response, error) {
 	given := officer.Answers{}
 	if _, answered := u.Answers["language"]; !answered {
@@ -77,7 +78,7 @@ func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsentForm,
 	}
 	d := &formPage{Guide: g, commonFormData: r.newCommonFormData(u),
 		More: collapsibleSection{ID: "more", Heading: r.translateFormText("more")}}
-	d.addSubject(r, i)
+	d.addReferencedItem(r, i)
 	shown := officer.Answers{}
 	for _, q := range g.Questions {
 		answer, answered := u.Answers[q.Name]
@@ -107,8 +108,8 @@ func (r *request) renderForm(i *conventionDesk, f *officer.Form, u *unsentForm,
 	return v, nil
 }
 
-// addSubject adds the statement or the hit that the form is about.
-func (d *formPage) addSubject(r *request, i *conventionDesk) {
+// addReferencedItem adds the statement or the hit that the form is about.
+func (d *formPage) addReferencedItem(r *request, i *conventionSession) {
 	h := d.Message.Hit
 	if of, ok := d.Body.(*hotline.Detection); ok {
 		h = of.Hit
@@ -122,7 +123,7 @@ func (d *formPage) addSubject(r *request, i *conventionDesk) {
 }
 
 // addPreview adds the statement that the answers make, if they make one yet.
-func (d *formPage) addPreview(r *request, i *conventionDesk, answers officer.Answers) error {
+func (d *formPage) addPreview(r *request, i *conventionSession, answers officer.Answers) error {
 	var u *officer.Unsigned
 	if m, err := i.Composer().Fill(r.Context(), d.Form, d.Unsent.About, answers); err == nil {
 		// An error only leaves the preview empty; the confirmation page reports it.

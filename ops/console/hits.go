@@ -82,24 +82,24 @@ type hitStep struct {
 // maxGroupRows limits the hits that a group shows in the unfiltered table.
 const maxGroupRows = 3
 
-// deskAndHitFilter returns the convention that a request names, or the first in which hits wait.
-func (r *request) deskAndHitFilter() (*conventionDesk, hitFilter, error) {
+// sessionAndHitFilter returns the convention that a request names, or the first in which hits wait.
+func (r *request) sessionAndHitFilter() (*conventionSession, hitFilter, error) {
 	f := hitFilter{r.FormValue("instrument"), r.FormValue("tab"), r.FormValue("q"), r.FormValue("rule")}
-	desks := r.console.conventionDesks()
-	for _, i := range desks {
-		if status := i.currentSnapshot().Status; status != nil && status.Triage > 0 {
+	sessions := r.console.conventionSessions()
+	for _, i := range sessions {
+		if status := i.currentStatus().Status; status != nil && status.Triage > 0 {
 			f.Instrument = cmp.Or(f.Instrument, i.Name)
 		}
 	}
-	f.Instrument = cmp.Or(f.Instrument, desks[0].Name)
+	f.Instrument = cmp.Or(f.Instrument, sessions[0].Name)
 	r.SetPathValue("instrument", f.Instrument)
-	i, err := r.deskInPath()
+	i, err := r.sessionFromURL()
 	return i, f, err
 }
 
 // hitsView shows the hits that wait for a person.
 func hitsView(r *request) (*response, error) {
-	i, f, err := r.deskAndHitFilter()
+	i, f, err := r.sessionAndHitFilter()
 	if err != nil {
 		return nil, err
 	}
@@ -146,8 +146,8 @@ func (d *hitsPage) addTabs(r *request, hits []hotline.Hit) {
 				counts[tab], d.Tab == tab})
 		}
 	}
-	for _, i := range r.console.conventionDesks() {
-		if status := i.currentSnapshot().Status; status != nil && len(r.console.current) > 1 {
+	for _, i := range r.console.conventionSessions() {
+		if status := i.currentStatus().Status; status != nil && len(r.console.current) > 1 {
 			d.Desks = append(d.Desks,
 				hitTab{i.Name, hitFilter{Instrument: i.Name}.Path(), int(status.Triage), i.Name == d.Instrument})
 		}
@@ -155,8 +155,8 @@ func (d *hitsPage) addTabs(r *request, hits []hotline.Hit) {
 }
 
 // addHitGroups adds the table. If folded is set, a large group shows only its newest hits.
-func (d *hitsPage) addHitGroups(r *request, i *conventionDesk, hits []hotline.Hit, folded bool) {
-	asked := i.Reader().FindDraftInquiries(r.Context(), hits)
+func (d *hitsPage) addHitGroups(r *request, i *conventionSession, hits []hotline.Hit, folded bool) {
+	asked := i.Reader().DraftInquiriesAbout(r.Context(), hits)
 	for _, list := range officer.GroupHits(hits) {
 		first := &list[0]
 		g := hitGroup{Rule: first.Signatures[0], Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
@@ -204,13 +204,13 @@ func (r *request) newHitRow(h *hotline.Hit) *hitRow {
 	return x
 }
 
-// actionsForHit returns what this officer can do about a hit. asked is the draft that asks about
-// it, or nil.
-func (r *request) actionsForHit(i *conventionDesk, h *hotline.Hit, asked *view.Draft) (list []hitStep) {
-	if asked != nil {
+// actionsForHit returns what this officer can do about a hit. inquiryDraft is the drafted inquiry
+// about it, or nil.
+func (r *request) actionsForHit(i *conventionSession, h *hotline.Hit, inquiryDraft *view.Draft) (list []hitStep) {
+	if inquiryDraft != nil {
 		return []hitStep{{Label: r.translate("hits-asked", "officer",
-			i.Profile().Author(r.Book, i.Party(), asked.Next())),
-			Path: "/statement/" + i.Name + "/" + asked.Statement.ID.String()}}
+			i.Profile().Author(r.Book, i.Party(), inquiryDraft.Next())),
+			Path: "/statement/" + i.Name + "/" + inquiryDraft.Statement.ID.String()}}
 	}
 	inbound := h.Direction == hotline.HitInbound
 	if inbound && i.Profile().MaySign(officer.FormOf(hotline.KindInquiry)) {
@@ -234,7 +234,7 @@ func dismissHits(r *request) (*response, error) {
 	if err := r.parseForm(); err != nil {
 		return nil, err
 	}
-	i, f, err := r.deskAndHitFilter()
+	i, f, err := r.sessionAndHitFilter()
 	if err != nil {
 		return nil, err
 	}

@@ -33,7 +33,7 @@ func TestNewDocumentsNeedNoRestart(t *testing.T) {
 	if shift := b.Until("/shift", "<option>XA-L9</option>"); strings.Contains(shift.Text, "<option>XA-L2</option>") {
 		t.Error("an officer with a revoked key is offered the desk")
 	}
-	i := b.Console.conventionDesks()[0]
+	i := b.Console.conventionSessions()[0]
 	if _, err := i.Connection().Status(t.Context()); err != nil || i.Client.Node() != node.Name {
 		t.Errorf("%s answers, %v; the newest directory names %s alone", i.Client.Node(), err, node.Name)
 	}
@@ -67,8 +67,8 @@ func TestOwnSeatRingsFirst(t *testing.T) {
 		d.Class, d.Status = hotline.DutyAcknowledge, hotline.Actual
 		s := &officer.Session{Settings: &officer.Settings{Name: d.Seat.String()},
 			Self: &hotline.Officer{Seat: hotline.Technical, Roles: []hotline.Role{hotline.Liaison}}}
-		i := newConventionDesk(s, func() {})
-		i.Load().snapshot = snapshot{Agenda: &view.Agenda{Alarms: []view.Task{{DutyView: d,
+		i := newConventionSession(s, func() {})
+		i.Load().cached = cachedStatus{Agenda: &view.Agenda{Alarms: []view.Task{{DutyView: d,
 			OtherSeat: s.Profile().OwnSeatFirstRank(&d) > 0}}}}
 		c.current = append(c.current, i)
 	}
@@ -84,7 +84,7 @@ func TestOneSilentInstrumentHidesNoOther(t *testing.T) {
 	b.Second.silent.Store(true)
 	b.closed = []error{&officer.Closed{Name: "space", Err: errors.New("no profile")}}
 	var open []*officer.Session
-	for _, i := range b.Console.conventionDesks() {
+	for _, i := range b.Console.conventionSessions() {
 		open = append(open, i.Session)
 	}
 	b.run(open...)

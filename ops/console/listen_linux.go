@@ -8,7 +8,7 @@ func allowNonlocalBind(network, _ string, c syscall.RawConn) error {
 		return nil
 	}
 	return c.Control(func(fd uintptr) {
-		// Without the option, bind still succeeds wherever ::1 exists.
+		// A failure to set IP_FREEBIND is ignored: bind still succeeds wherever ::1 exists.
 		_ = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_IP, syscall.IP_FREEBIND, 1)
 	})
 }

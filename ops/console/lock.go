@@ -32,20 +32,20 @@ func (l *idleLock) isLocked() bool {
 }
 
 // isLockedForConvention reports whether signing under a convention needs the passphrase.
-func (l *idleLock) isLockedForConvention(instrument string) bool {
+func (l *idleLock) isLockedForConvention(conventionName string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.lockIfIdle()
-	return !l.open[instrument]
+	return !l.open[conventionName]
 }
 
 // unlockForConvention allows signing under a convention without the passphrase, and restarts the
 // idle time.
-func (l *idleLock) unlockForConvention(instrument string) {
+func (l *idleLock) unlockForConvention(conventionName string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.lockIfIdle()
-	l.used, l.open[instrument] = l.now(), true
+	l.used, l.open[conventionName] = l.now(), true
 }
 
 func (l *idleLock) lockAllConventions() {

@@ -29,10 +29,10 @@ type nowPage struct {
 	Later        []task             // tasks that are not due soon
 	More         uint64             // duties that the groups did not list
 	Unread       []*officer.Failure // why something is missing
-	Hits         []waitingHit
+	Hits         []triageHit
 	MoreHits     uint64
 	Findings     []finding
-	Answers      []answered
+	Answers      []acknowledgementRow
 	Groups       []groupStatus
 	Unknown      bool // some group has not answered since the console started
 }
@@ -50,26 +50,26 @@ type task struct {
 	Retracted  bool
 }
 
-// waitingHit is a hit of a sensor.
-type waitingHit struct {
+// triageHit is a sensor's hit that waits in triage for an officer.
+type triageHit struct {
 	Instrument string
 	*hotline.Hit
 	Act, Label string
 	At         hotline.Time // time of the hit's last event
 }
 
-// answered is a recent acknowledgement by an officer of ours.
-type answered struct {
-	answer
+// acknowledgementRow is a recent acknowledgement by an officer of ours.
+type acknowledgementRow struct {
+	recentAcknowledgement
 	Instrument string
 }
 
-// nowView shows all that needs the officer, from cached snapshots. It sends no request, so that an
+// nowView shows all that needs the officer, from cached statuses. It sends no request, so that an
 // unresponsive node cannot delay an alarm.
 func nowView(r *request) (*response, error) {
 	n := new(nowPage)
-	for _, i := range r.console.conventionDesks() {
-		if p := i.currentSnapshot(); p.Status != nil {
+	for _, i := range r.console.conventionSessions() {
+		if p := i.currentStatus(); p.Status != nil {
 			n.addConvention(r, i, &p)
 		} else {
 			n.Unknown = true
@@ -97,7 +97,7 @@ func nowView(r *request) (*response, error) {
 }
 
 // addConvention adds the tasks, hits, findings and lines of one convention, but not its alarms.
-func (n *nowPage) addConvention(r *request, i *conventionDesk, p *snapshot) {
+func (n *nowPage) addConvention(r *request, i *conventionSession, p *cachedStatus) {
 	now := i.Time() + p.Drift
 	soon, later := p.splitTasksByUrgency(now)
 	for _, t := range soon {
@@ -114,14 +114,14 @@ func (n *nowPage) addConvention(r *request, i *conventionDesk, p *snapshot) {
 		n.Unread = append(n.Unread, officer.Explain(err))
 	}
 	for k := range p.Hits {
-		n.Hits = append(n.Hits, r.newWaitingHit(i, &p.Hits[k], p.Asked[p.Hits[k].Key]))
+		n.Hits = append(n.Hits, r.newTriageHit(i, &p.Hits[k], p.Asked[p.Hits[k].Key]))
 	}
 	if i.Profile().MayTriage() {
 		n.MoreHits += p.Status.Triage - min(p.Status.Triage, uint64(len(p.Hits)))
 	}
 	for _, a := range p.Answers {
 		if now-a.At < hotline.Time(shownFor.Milliseconds()) {
-			n.Answers = append(n.Answers, answered{a, i.Name})
+			n.Answers = append(n.Answers, acknowledgementRow{a, i.Name})
 		}
 	}
 	g := r.newGroupStatus(i, p)
@@ -129,7 +129,7 @@ func (n *nowPage) addConvention(r *request, i *conventionDesk, p *snapshot) {
 }
 
 // splitTasksByUrgency returns the officer's tasks that are due soon, and the others.
-func (p *snapshot) splitTasksByUrgency(now hotline.Time) (soon, later []view.Task) {
+func (p *cachedStatus) splitTasksByUrgency(now hotline.Time) (soon, later []view.Task) {
 	for _, t := range slices.Concat(keepFirstReportPerCase(p.Agenda.Tasks), p.Questions) {
 		switch {
 		case t.Class == 0 && t.Deadline <= now:
@@ -189,7 +189,7 @@ func (a *alarm) nextRungs() []desk.RungView {
 		return nil
 	}
 	list := []desk.RungView{*a.Next}
-	if l := a.in.currentSnapshot().Ladder; l != nil && a.Class == hotline.DutyAcknowledge && a.Seat == 0 &&
+	if l := a.in.currentStatus().Ladder; l != nil && a.Class == hotline.DutyAcknowledge && a.Seat == 0 &&
 		a.Status == hotline.Actual {
 		for _, rung := range view.Rungs(l, a.Opened, a.Deadline) {
 			if rung.Due > a.Next.Due && rung.Office != a.Next.Office {
@@ -201,7 +201,7 @@ func (a *alarm) nextRungs() []desk.RungView {
 }
 
 // newTask adds a headline, a link and a button to a task.
-func (r *request) newTask(i *conventionDesk, of view.Task) task {
+func (r *request) newTask(i *conventionSession, of view.Task) task {
 	p, subject := r.formatter(), i.Name+"/"+of.Subject.String()
 	t := task{Task: of, Instrument: i.Name, Words: p.FirstWords(of.Body), Link: "/statement/" + subject}
 	switch {
@@ -214,9 +214,9 @@ func (r *request) newTask(i *conventionDesk, of view.Task) task {
 		t.Headline, t.Link = codebook.Sentence(dutyName(p, of.Class)), "/system"
 	}
 	if of.Case != nil && of.Signer == "" {
-		t.Link = i.casePath(*of.Case)
+		t.Link = i.caseURL(*of.Case)
 	} else if of.Signer == "" && of.Peer != "" && of.Header != nil && of.Header.Kind == hotline.KindText {
-		t.Link = i.statePath(of.Peer)
+		t.Link = i.partyURL(of.Peer)
 	}
 	switch of.Class {
 	case hotline.DutySupplement:
@@ -254,21 +254,22 @@ func (r *request) newTask(i *conventionDesk, of view.Task) task {
 // IsHandover reports whether the task is about a handover of the desk.
 func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }
 
-// AwaitedKind returns the name of the kind of statement that another party owes us.
-func (t task) AwaitedKind() string {
+// KindOwedToUs returns the name of the kind of statement that another party owes us.
+func (t task) KindOwedToUs() string {
 	name := strings.TrimPrefix(t.Class.String(), "await-")
 	return cmp.Or(map[string]string{"response": "assistance-response", "consult": "reply"}[name], name)
 }
 
-// Pressing reports whether the precedence of a task says how soon someone has to act. It does not
-// for a report that is due in a month.
-func (t task) Pressing() bool {
+// ShowsPrecedence reports whether the precedence of a task says how soon someone has to act. It
+// does not for a report that is due in a month.
+func (t task) ShowsPrecedence() bool {
 	return t.Signer != "" || slices.Contains([]hotline.Duty{hotline.DutyAcknowledge, hotline.DutyAlert,
 		hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyReply}, t.Class)
 }
 
-// selectTopHits returns the few hits that Now shows: the strongest ones, and always the newest.
-func selectTopHits(hits []hotline.Hit) []hotline.Hit {
+// strongestAndNewestHits returns the few hits that Now shows: the strongest ones, and always the
+// newest.
+func strongestAndNewestHits(hits []hotline.Hit) []hotline.Hit {
 	if len(hits) == 0 {
 		return nil
 	}
@@ -295,9 +296,9 @@ func hitPriorityKey(h *hotline.Hit) (key []int) {
 	return key
 }
 
-// newWaitingHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.
-func (r *request) newWaitingHit(i *conventionDesk, h *hotline.Hit, asked *view.Draft) waitingHit {
-	w := waitingHit{Instrument: i.Name, Hit: h, At: hotline.Time(h.Last)}
+// newTriageHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.
+func (r *request) newTriageHit(i *conventionSession, h *hotline.Hit, asked *view.Draft) triageHit {
+	w := triageHit{Instrument: i.Name, Hit: h, At: hotline.Time(h.Last)}
 	switch from := h.SeenFrom(); {
 	case asked != nil:
 		w.Act, w.Label = "/statement/"+i.Name+"/"+asked.Statement.ID.String(), r.translate("draft")

@@ -107,7 +107,7 @@ func TestTerminalRingsWhenNoWindowListens(t *testing.T) {
 // cookie, which the browser would also send to other ports.
 func TestConsoleByAddress(t *testing.T) {
 	b := newBed(t, "L1")
-	c, err := Open(Options{Home: t.TempDir(), Sessions: []*officer.Session{b.Console.conventionDesks()[0].Session},
+	c, err := Open(Options{Home: t.TempDir(), Sessions: []*officer.Session{b.Console.conventionSessions()[0].Session},
 		Language: codebook.English, Lock: time.Hour, Now: b.Now, ByAddress: true})
 	if err != nil {
 		t.Fatal(err)
@@ -177,7 +177,7 @@ func TestNowShowsStrongestAndNewestHit(t *testing.T) {
 	}
 	hits[5].Evidence = hotline.HitObserved
 	hits[7].Direction, hits[7].Last = hotline.HitInbound, 100
-	got := selectTopHits(hits)
+	got := strongestAndNewestHits(hits)
 	if len(got) != maxHits || got[0].Key != hits[5].Key || got[maxHits-1].Key != hits[7].Key {
 		t.Errorf("Now shows %+v", got)
 	}

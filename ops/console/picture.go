@@ -9,52 +9,54 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// weekPicture is the data of the picture's template: the counts of all parties for one week.
-type weekPicture struct {
+// weeklyCountsPage is the data of the picture's template: the counts of all parties for one week.
+type weeklyCountsPage struct {
 	First, Last string // first and last day of the week shown
 	// first days of the adjacent weeks; Newer is "" if the week shown is the last complete one
 	Newer, Older string
 	Least        int // smallest count that may be shared
-	Instruments  []sharedPicture
+	Instruments  []conventionIncidentCounts
 }
 
-// sharedPicture holds the counts under one convention.
-type sharedPicture struct {
+// conventionIncidentCounts holds the weekly numbers of incidents that the parties of one convention
+// have shared.
+type conventionIncidentCounts struct {
 	Instrument string
-	Rows       []pictureRow     // a row for each party, and a last row with the sum
-	Share      bool             // this officer can send our counts
-	Failure    *officer.Failure // why the counts are unavailable; nil if Rows holds them
+	Rows       []incidentCountRow // a row for each party, and a last row with the sum
+	Share      bool               // this officer can send our counts
+	Failure    *officer.Failure   // why the counts are unavailable; nil if Rows holds them
 }
 
-// pictureRow holds the counts of one party.
-type pictureRow struct {
+// incidentCountRow holds the counts of one party.
+type incidentCountRow struct {
 	Party hotline.Party
 	Lines []string // empty if the party sent nothing
 	Sum   uint64
 	Width uint64 // width of the row's bar, in percent of the longest bar
 }
 
-// pictureView shows what each party saw in a week.
-func pictureView(r *request) (*response, error) {
+// weeklyCountsView shows how many incidents each party reported for a week.
+func weeklyCountsView(r *request) (*response, error) {
 	now := r.now()
 	week, err := officer.WeekOf(r.FormValue("week"), now)
 	if err != nil {
 		return nil, err
 	}
 	of := &hotline.Picture{Week: week}
-	p := &weekPicture{First: utcDay(week), Last: utcDay(of.End() - 1), Older: utcDay(week - 1), Least: hotline.LeastSeen}
+	p := &weeklyCountsPage{First: utcDay(week), Last: utcDay(of.End() - 1), Older: utcDay(week - 1),
+		Least: hotline.LeastSeen}
 	if of.End() <= hotline.LastWeek(now) {
 		p.Newer = utcDay(of.End())
 	}
-	for _, i := range r.console.conventionDesks() {
+	for _, i := range r.console.conventionSessions() {
 		if !i.Profile().HasPicture() {
 			continue
 		}
-		shared := sharedPicture{Instrument: i.Name, Share: i.Profile().MayShare()}
+		shared := conventionIncidentCounts{Instrument: i.Name, Share: i.Profile().MayShare()}
 		if list, err := i.fetchWeeklyIncidentCounts(r.Context(), week); err != nil {
 			shared.Failure = officer.Explain(err)
 		} else {
-			shared.Rows = pictureRows(r.formatter(), list)
+			shared.Rows = incidentCountRows(r.formatter(), list)
 		}
 		p.Instruments = append(p.Instruments, shared)
 	}
@@ -63,20 +65,20 @@ func pictureView(r *request) (*response, error) {
 
 // fetchWeeklyIncidentCounts asks the group for each party's picture (its shared incident counts) of
 // a week. It does not wait for a group that is known to be silent.
-func (i *conventionDesk) fetchWeeklyIncidentCounts(ctx context.Context,
+func (i *conventionSession) fetchWeeklyIncidentCounts(ctx context.Context,
 	weekStart hotline.Time) ([]view.PartyPicture, error) {
-	if lost := i.currentSnapshot().Lost; lost != nil {
+	if lost := i.currentStatus().Lost; lost != nil {
 		return nil, lost
 	}
 	return i.Reader().Pictures(ctx, weekStart)
 }
 
-// pictureRows returns a row for each party, and the sum of all.
-func pictureRows(p *view.Formatter, list []view.PartyPicture) (rows []pictureRow) {
+// incidentCountRows returns a row for each party, and the sum of all.
+func incidentCountRows(p *view.Formatter, list []view.PartyPicture) (rows []incidentCountRow) {
 	var all []hotline.SeenCount
 	var longest uint64
 	for _, x := range list {
-		row := pictureRow{Party: x.Party}
+		row := incidentCountRow{Party: x.Party}
 		if x.Unreadable != "" {
 			row.Lines = []string{p.Say("seen-unread", "why", x.Unreadable)}
 		}
@@ -97,11 +99,11 @@ func pictureRows(p *view.Formatter, list []view.PartyPicture) (rows []pictureRow
 	lines := p.FormatEventCounts(sum.Seen)
 	// Drop the closing remark that all other counts are small: it holds for each party, but not for
 	// their sum.
-	return append(rows, pictureRow{Lines: lines[:len(lines)-1], Sum: sum.Sum()})
+	return append(rows, incidentCountRow{Lines: lines[:len(lines)-1], Sum: sum.Sum()})
 }
 
-// handleSharePicture counts our events of a week, and asks the officer to confirm sending them.
-func handleSharePicture(r *request, i *conventionDesk) (*response, error) {
+// handleSendWeeklyCounts counts our events of a week, and asks the officer to confirm sending them.
+func handleSendWeeklyCounts(r *request, i *conventionSession) (*response, error) {
 	week, err := officer.WeekOf(r.PostFormValue("week"), i.Time())
 	if err != nil {
 		return nil, err

@@ -17,8 +17,8 @@ func handleSetLanguage(r *request) (*response, error) {
 	return v, nil
 }
 
-// handleLock makes the next signature ask for the passphrase.
-func handleLock(r *request) (*response, error) {
+// handleLockNow makes the next signature ask for the passphrase.
+func handleLockNow(r *request) (*response, error) {
 	r.console.lock.lockAllConventions()
 	return redirect(returnPath(r)), nil
 }

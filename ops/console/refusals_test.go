@@ -23,7 +23,7 @@ var wrongAnswers = []string{"", "?", "0001-01-01T00:00", "9999-01-01T00:00", "XA
 // question of each form gets each wrong answer; the English refusal is the measure.
 func TestRefusalsOfFormsInEveryLanguage(t *testing.T) {
 	b := newBed(t, "O1")
-	i := b.Console.conventionDesks()[0]
+	i := b.Console.conventionSessions()[0]
 	st := b.alert()
 	b.Group.Take(st)
 	known := map[string]bool{}

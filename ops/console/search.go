@@ -50,7 +50,7 @@ func searchView(r *request) (*response, error) {
 	pageAt := func(skip int) string {
 		return "/search?" + url.Values{"q": {text}, "skip": {strconv.Itoa(skip)}}.Encode()
 	}
-	for _, i := range r.console.conventionDesks() {
+	for _, i := range r.console.conventionSessions() {
 		found, err := page.addMatches(r, i, text, skip)
 		if err != nil {
 			return nil, err
@@ -67,7 +67,7 @@ func searchView(r *request) (*response, error) {
 }
 
 // addMatches searches the log of one convention, and returns its total number of matches.
-func (page *searchPage) addMatches(r *request, i *conventionDesk, queryText string,
+func (page *searchPage) addMatches(r *request, i *conventionSession, queryText string,
 	skip int) (totalMatches int, err error) {
 	query, err := i.Profile().ParseQuery(r.Book, queryText)
 	if err != nil {
@@ -99,7 +99,7 @@ func (page *searchPage) addMatches(r *request, i *conventionDesk, queryText stri
 
 // indexBodiesLoop finishes the search index after a search has found it incomplete. A console on
 // which nobody searches never reads the old bodies.
-func (i *conventionDesk) indexBodiesLoop(ctx context.Context) {
+func (i *conventionSession) indexBodiesLoop(ctx context.Context) {
 	for {
 		select {
 		case <-i.searched:

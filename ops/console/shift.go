@@ -18,7 +18,7 @@ type shift struct {
 	Posts         []desk.PostView
 	Successors    []officer.Choice
 	Cases         []caseLine
-	Conversations []stateLine
+	Conversations []partyRow
 	Questions     []openQuestion
 	Drafts        []shiftDraft
 	Hits          uint64
@@ -51,8 +51,8 @@ const (
 // shiftView shows what the next officer takes over, and the form of a handover.
 func shiftView(r *request) (*response, error) {
 	var list []*shift
-	for _, i := range r.console.conventionDesks() {
-		p := i.currentSnapshot()
+	for _, i := range r.console.conventionSessions() {
+		p := i.currentStatus()
 		if p.Status == nil {
 			continue
 		}
@@ -72,15 +72,15 @@ func shiftView(r *request) (*response, error) {
 	return &response{Name: "shift", Title: r.translate("shift"), Data: list}, nil
 }
 
-func (s *shift) addCasesAndConversations(r *request, i *conventionDesk, status *desk.StatusView) {
+func (s *shift) addCasesAndConversations(r *request, i *conventionSession, status *desk.StatusView) {
 	lines, list := i.listCases(officer.CaseFilter{Open: true}, hotline.MaxOpenCases)
 	slices.SortStableFunc(lines, func(x, y caseLine) int {
 		return hotline.Urgency{Status: x.Status, Precedence: x.Precedence}.Compare(
 			hotline.Urgency{Status: y.Status, Precedence: y.Precedence})
 	})
-	s.Cases = r.describeCases(lines[:min(len(lines), maxShiftRows)])
+	s.Cases = r.addTitlesAndDuties(lines[:min(len(lines), maxShiftRows)])
 	s.Omitted = list.Total - len(s.Cases)
-	for _, x := range i.listStates(status) {
+	for _, x := range i.listPartyRows(status) {
 		if !x.hasActiveConversation(r.now()) {
 			continue
 		}
@@ -88,15 +88,15 @@ func (s *shift) addCasesAndConversations(r *request, i *conventionDesk, status *
 			s.Omitted++
 			continue
 		}
-		x.addNewestText(r, i)
+		x.addLatestMessagePreview(r, i)
 		s.Conversations = append(s.Conversations, x)
 	}
 }
 
-func (s *shift) addQuestionsAndDrafts(r *request, i *conventionDesk, status *desk.StatusView) error {
-	questions, err := i.Reader().QuestionsOpenForVoting(r.Context(), &i.cases)
+func (s *shift) addQuestionsAndDrafts(r *request, i *conventionSession, status *desk.StatusView) error {
+	questions, err := i.Reader().UnclosedQuestions(r.Context(), &i.cases)
 	for _, e := range questions {
-		s.Questions = append(s.Questions, openQuestion{i.casePath(*e.InCase()), r.formatter().FirstWords(e.Body),
+		s.Questions = append(s.Questions, openQuestion{i.caseURL(*e.InCase()), r.formatter().FirstWords(e.Body),
 			e.Header.From, e.Body.(*hotline.Question).Closes})
 	}
 	if status.Drafts == 0 {
@@ -116,21 +116,22 @@ func (s *shift) addQuestionsAndDrafts(r *request, i *conventionDesk, status *des
 	return err
 }
 
-// Quiet reports whether nothing is open.
-func (s *shift) Quiet() bool {
-	return len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.OtherDrafts()) == 0 && s.Hits == 0 &&
+// NothingToHandOver reports whether the next shift inherits no case, conversation, question, draft
+// or hit.
+func (s *shift) NothingToHandOver() bool {
+	return len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.NonHandoverDrafts()) == 0 && s.Hits == 0 &&
 		s.Failure == nil
 }
 
-// OtherDrafts returns the drafts that are not handovers.
-func (s *shift) OtherDrafts() []shiftDraft {
+// NonHandoverDrafts returns the drafts that are not handovers.
+func (s *shift) NonHandoverDrafts() []shiftDraft {
 	return slices.DeleteFunc(slices.Clone(s.Drafts), func(d shiftDraft) bool { return d.Handover })
 }
 
 // draftHandoverText returns the proposed text of a handover: the open cases, conversations and
 // questions.
 func (s *shift) draftHandoverText(r *request) string {
-	if s.Quiet() {
+	if s.NothingToHandOver() {
 		return r.translate("shift-quiet")
 	}
 	var cases, talks, questions, drafts []string
@@ -148,7 +149,7 @@ func (s *shift) draftHandoverText(r *request) string {
 	for _, q := range s.Questions {
 		questions = append(questions, p.PartyName(q.From)+": "+q.Words+" ("+r.formatDeadline(q.Closes)+")")
 	}
-	for _, d := range s.OtherDrafts() {
+	for _, d := range s.NonHandoverDrafts() {
 		drafts = append(drafts, d.Heading+" ("+r.Label("waits-for")+" "+d.WaitsFor+")")
 	}
 	var b strings.Builder
@@ -207,7 +208,7 @@ func (r *request) formatDeadline(t hotline.Time) string {
 }
 
 // handleHandover prepares the handover of the desk. The other officer signs the same text.
-func handleHandover(r *request, i *conventionDesk) (*response, error) {
+func handleHandover(r *request, i *conventionSession) (*response, error) {
 	to := r.PostFormValue("to")
 	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
 		officer.Answers{"releaser": {to}, "text": {officer.Typed(r.PostFormValue("text"))},

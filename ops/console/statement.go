@@ -13,20 +13,20 @@ import (
 // statementPage is the data of the statement's template: a statement of the log, or a draft.
 type statementPage struct {
 	Instrument string
-	Letter     *statementCard
+	Letter     *statementPanel
 	Answers    string          // first words of the other party's statement that this one answers
 	Item       *desk.InboxItem // the logged statement; nil for a draft
 	Draft      *view.Draft     // the draft; nil for a logged statement
 	WaitsFor   string          // officer who must sign the draft next
 	// a notice that our group sent an automatic alert before this draft was released, or ""
 	Overtaken string
-	Mine      bool       // this officer must sign the draft next
-	Author    bool       // this officer is one of the authors of the draft
-	Owed      bool       // this officer can acknowledge the statement
-	Adoptable bool       // this officer can adopt the inquiry as a detection
-	Open      bool       // this officer can still take a position on the question
-	File      *arrival   // progress of the attached file; nil if there is none
-	Next      *view.Step // the next step about requests, if this officer can take it
+	Mine      bool              // this officer must sign the draft next
+	Author    bool              // this officer is one of the authors of the draft
+	Owed      bool              // this officer can acknowledge the statement
+	Adoptable bool              // this officer can adopt the inquiry as a detection
+	Open      bool              // this officer can still take a position on the question
+	File      *downloadProgress // progress of the attached file; nil if there is none
+	Next      *view.Step        // the next step about requests, if this officer can take it
 	NextText  string
 
 	Headline string
@@ -46,7 +46,7 @@ var technicalLabels = []string{"", "codes", "case", "re", "supersedes", "assessm
 var envelopeLabels = []string{"from", "to", "seat", "signed-by", "waits-for", "issued", "tlp", "acknowledged"}
 
 // buildResponse lays out a statement and its rows, and returns the page.
-func (f *statementPage) buildResponse(r *request, i *conventionDesk, body hotline.Body) *response {
+func (f *statementPage) buildResponse(r *request, i *conventionSession, body hotline.Body) *response {
 	f.Headline = r.formatter().Headline(f.Letter.Header, body, i.Party())
 	t := view.TrafficOf(body)
 	f.Traffic = view.NewTrafficTable(t, len(t.Rows), i.Time())
@@ -66,24 +66,24 @@ func (f *statementPage) buildResponse(r *request, i *conventionDesk, body hotlin
 	return &response{Name: "statement", Title: title, Data: f, About: f.Letter.ID}
 }
 
-// arrival is the download progress of a statement's attached file.
-type arrival struct {
+// downloadProgress is the download progress of a statement's attached file.
+type downloadProgress struct {
 	Whole bool
 	Part  string // how much of the file has arrived, as text
 }
 
-// fileProgress returns the state of the file that a body names, or nil.
-func (r *request) fileProgress(i *conventionDesk, body hotline.Body) *arrival {
-	f := i.Reader().AttachmentDownloadProgress(r.Context(), body)
+// attachmentProgress returns the state of the file that a body names, or nil.
+func (r *request) attachmentProgress(i *conventionSession, body hotline.Body) *downloadProgress {
+	f := i.Reader().AttachmentProgress(r.Context(), body)
 	if f == nil {
 		return nil
 	}
-	return &arrival{f.Whole, r.formatter().FormatDownloadProgress(f)}
+	return &downloadProgress{f.Whole, r.formatter().Part(f)}
 }
 
 // statementView shows a statement and its progress. The URL stays the same from draft to
 // acknowledgement.
-func statementView(r *request, i *conventionDesk) (*response, error) {
+func statementView(r *request, i *conventionSession) (*response, error) {
 	id := r.PathValue("id")
 	v, st, body, err := i.Reader().Read(r.Context(), id)
 	if st == nil {
@@ -96,7 +96,7 @@ func statementView(r *request, i *conventionDesk) (*response, error) {
 		i.Warn(err)
 	}
 	f := &statementPage{Instrument: i.Name, Item: &v.Item, Answers: r.repliedToExcerpt(i, &st.Header),
-		Adoptable: i.Profile().Adoptable(st), File: r.fileProgress(i, body)}
+		Adoptable: i.Profile().Adoptable(st), File: r.attachmentProgress(i, body)}
 	f.Owed = v.Item.Ack != nil && !v.Item.Ack.Acknowledged && i.Profile().MayAcknowledge(v.Item.Ack.Seats)
 	var count *hotline.Count
 	if _, ok := body.(*hotline.Question); ok {
@@ -116,7 +116,7 @@ func statementView(r *request, i *conventionDesk) (*response, error) {
 			f.Next, f.NextText = requests.Next, fields.NextActionText(requests.Next)
 		}
 	}
-	f.Letter = newStatementCard(st.ID, &st.Header, body, fields)
+	f.Letter = newStatementPanel(st.ID, &st.Header, body, fields)
 	f.Letter.Retracted = v.Item.Retracted != nil
 	if proof := i.Profile().SignatureStatus(st); proof != view.Verified {
 		f.Unproven = proof
@@ -125,23 +125,23 @@ func statementView(r *request, i *conventionDesk) (*response, error) {
 	return f.buildResponse(r, i, body), nil
 }
 
-// draftView shows a draft that waits for another signature. missing is the error if there is none.
-func draftView(r *request, i *conventionDesk, id string, missing error) (*response, error) {
+// draftView shows a draft that waits for another signature.
+func draftView(r *request, i *conventionSession, id string, errIfNoDraft error) (*response, error) {
 	list, err := i.Reader().Drafts(r.Context())
 	if err != nil {
 		return nil, err
 	}
 	n := slices.IndexFunc(list, func(d view.Draft) bool { return strings.HasPrefix(d.Statement.ID.String(), id) })
 	if n < 0 {
-		return nil, missing
+		return nil, errIfNoDraft
 	}
 	d := &list[n]
 	f := &statementPage{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
 		Mine:   d.Next() == i.Self.Key.ID(),
 		Author: slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID())}
-	f.File, f.Overtaken = r.fileProgress(i, d.Body), i.Reader().AlreadyAlertedCaution(r.Context(), r.Book,
+	f.File, f.Overtaken = r.attachmentProgress(i, d.Body), i.Reader().AutomaticAlertWarning(r.Context(), r.Book,
 		&d.Statement.Header)
-	f.Letter = newStatementCard(d.Statement.ID, &d.Statement.Header, d.Body,
+	f.Letter = newStatementPanel(d.Statement.ID, &d.Statement.Header, d.Body,
 		newLocalTimeFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddDisclaimers(&d.Statement.Header,
 			d.Body, nil))
 	f.Case = d.Statement.Header.Case
@@ -150,7 +150,7 @@ func draftView(r *request, i *conventionDesk, id string, missing error) (*respon
 
 // prepareRelease opens the confirmation page on which this officer countersigns a colleague's
 // draft.
-func prepareRelease(r *request, i *conventionDesk) (*response, error) {
+func prepareRelease(r *request, i *conventionSession) (*response, error) {
 	d, err := i.Reader().Draft(r.Context(), r.PathValue("id"))
 	if err != nil {
 		return nil, err
@@ -161,5 +161,5 @@ func prepareRelease(r *request, i *conventionDesk) (*response, error) {
 	if len(d.Statement.Header.To) == 0 {
 		says = r.translateFormText("sign-log", args...)
 	}
-	return r.redirectToSheet(&confirmation{in: i, Says: says, draft: d}), nil
+	return r.storeConfirmationAndRedirect(&confirmation{in: i, Says: says, draft: d}), nil
 }

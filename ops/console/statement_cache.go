@@ -6,16 +6,16 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// opened is a cached statement with its decrypted body. Both are immutable.
-type opened struct {
+// decryptedStatement is a cached statement with its decrypted body. Both are immutable.
+type decryptedStatement struct {
 	*hotline.Statement
 	Body hotline.Body
 }
 
-// readCaseSubject returns the statement that gives a header's case its title: the first alert, or
-// else the first statement. It returns nil if the header needs no such title, or the statement is
-// unknown.
-func (i *conventionDesk) readCaseSubject(ctx context.Context, h *hotline.Header) *opened {
+// readCaseTitleSource returns the statement that gives a header's case its title: the first alert,
+// or else the first statement. It returns nil if the header needs no such title, or the statement
+// is unknown.
+func (i *conventionSession) readCaseTitleSource(ctx context.Context, h *hotline.Header) *decryptedStatement {
 	isAlert := func(k hotline.Kind) bool { return k == hotline.KindAlert || k == hotline.KindAutomaticAlert }
 	if h == nil || h.Case == nil || isAlert(h.Kind) {
 		return nil
@@ -41,22 +41,22 @@ const maxOpened = 128
 
 // cachedStatement returns a statement from the cache or the log, or nil. It does not wait for a
 // group that is known to be unreachable.
-func (i *conventionDesk) cachedStatement(ctx context.Context, id hotline.ID) *opened {
+func (i *conventionSession) cachedStatement(ctx context.Context, id hotline.ID) *decryptedStatement {
 	i.mu.Lock()
 	known := i.read[id]
 	i.mu.Unlock()
-	if known != nil || i.currentSnapshot().Lost != nil {
+	if known != nil || i.currentStatus().Lost != nil {
 		return known
 	}
 	_, st, body, err := i.Reader().Read(ctx, id.String())
 	if st == nil || err != nil {
 		return nil
 	}
-	known = &opened{st, body}
+	known = &decryptedStatement{st, body}
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if len(i.read) >= maxOpened || i.read == nil {
-		i.read = map[hotline.ID]*opened{}
+		i.read = map[hotline.ID]*decryptedStatement{}
 	}
 	i.read[id] = known
 	return known

@@ -13,16 +13,16 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// stateLine is another party in a list.
-type stateLine struct {
+// partyRow is the row of another party in a list on a web page.
+type partyRow struct {
 	view.Peer
 	Instrument string
 	Path       string
 	Words      string // first words of the newest text
 }
 
-// LineClass returns the class of the dot that shows the state of the line.
-func (s stateLine) LineClass() string {
+// LinkCSSClass returns the CSS class of the dot that shows whether the line to the party works.
+func (s partyRow) LinkCSSClass() string {
 	switch {
 	case s.Link == desk.LinkNone:
 		return ""
@@ -36,9 +36,9 @@ func (s stateLine) LineClass() string {
 
 // stateList is the data of states.html.
 type stateList struct {
-	Active  []stateLine // the states with open cases, recent messages or a faulty line
-	All     []stateLine // set if the convention is too large for a row per state
-	Unknown bool        // some group has not answered yet
+	Active  []partyRow // the states with open cases, recent messages or a faulty line
+	All     []partyRow // set if the convention is too large for a row per state
+	Unknown bool       // some group has not answered yet
 }
 
 const (
@@ -49,7 +49,7 @@ const (
 	recentTalk = hotline.Time(24 * 60 * 60 * 1000)
 )
 
-func (i *conventionDesk) statePath(p hotline.Party) string {
+func (i *conventionSession) partyURL(p hotline.Party) string {
 	return "/state/" + i.Name + "/" + string(p)
 }
 
@@ -59,33 +59,33 @@ func (r *request) compareByName() func(x, y hotline.Party) int {
 	return func(x, y hotline.Party) int { return order.CompareString(p.PartyName(x), p.PartyName(y)) }
 }
 
-// listStates returns the other parties of a convention as of a status.
-func (i *conventionDesk) listStates(status *desk.StatusView) (list []stateLine) {
+// listPartyRows returns the other parties of a convention as of a status.
+func (i *conventionSession) listPartyRows(status *desk.StatusView) (list []partyRow) {
 	for _, p := range i.Profile().Peers(&i.cases, status) {
-		list = append(list, stateLine{Peer: p, Instrument: i.Name, Path: i.statePath(p.Party)})
+		list = append(list, partyRow{Peer: p, Instrument: i.Name, Path: i.partyURL(p.Party)})
 	}
 	return list
 }
 
 // hasActiveConversation reports whether the conversation with a state outside any case has recent
 // or unacknowledged messages.
-func (s *stateLine) hasActiveConversation(now hotline.Time) bool {
+func (s *partyRow) hasActiveConversation(now hotline.Time) bool {
 	return s.Unread || s.Awaited || s.LastWritten != 0 && now-s.LastWritten < recentTalk
 }
 
 // attentionRank returns a sort key: the lower it is, the more a state needs the officer's
 // attention.
-func (s *stateLine) attentionRank(now hotline.Time) int {
-	return slices.Index([]bool{s.Unread, s.LineClass() == "bad" ||
-		s.LineClass() == "warn", s.hasActiveConversation(now),
+func (s *partyRow) attentionRank(now hotline.Time) int {
+	return slices.Index([]bool{s.Unread, s.LinkCSSClass() == "bad" ||
+		s.LinkCSSClass() == "warn", s.hasActiveConversation(now),
 		s.OpenCases > 0, true}, true)
 }
 
 // quietRank is the rank of a state that needs no attention.
 const quietRank = 4
 
-// addNewestText reads the newest text of the conversation with a state.
-func (s *stateLine) addNewestText(r *request, i *conventionDesk) {
+// addLatestMessagePreview reads the newest text of the conversation with a state.
+func (s *partyRow) addLatestMessagePreview(r *request, i *conventionSession) {
 	if s.LastWritten == 0 {
 		return
 	}
@@ -96,41 +96,41 @@ func (s *stateLine) addNewestText(r *request, i *conventionDesk) {
 
 // statesView lists the other parties, first those that need attention.
 func statesView(r *request) (*response, error) {
-	l, desks := new(stateList), map[string]*conventionDesk{}
-	var all []stateLine
-	for _, i := range r.console.conventionDesks() {
-		if status := i.currentSnapshot().Status; status != nil {
-			all, desks[i.Name] = append(all, i.listStates(status)...), i
+	l, sessions := new(stateList), map[string]*conventionSession{}
+	var all []partyRow
+	for _, i := range r.console.conventionSessions() {
+		if status := i.currentStatus().Status; status != nil {
+			all, sessions[i.Name] = append(all, i.listPartyRows(status)...), i
 		} else {
 			l.Unknown = true
 		}
 	}
 	byName, now := r.compareByName(), r.now()
-	slices.SortStableFunc(all, func(x, y stateLine) int { return byName(x.Party, y.Party) })
+	slices.SortStableFunc(all, func(x, y partyRow) int { return byName(x.Party, y.Party) })
 	l.Active = slices.Clone(all)
-	slices.SortStableFunc(l.Active, func(x, y stateLine) int {
+	slices.SortStableFunc(l.Active, func(x, y partyRow) int {
 		return cmp.Compare(x.attentionRank(now), y.attentionRank(now))
 	})
 	if len(all) > maxStateRows {
 		l.All = all
 		l.Active = slices.DeleteFunc(l.Active[:maxStateRows],
-			func(s stateLine) bool { return s.attentionRank(now) == quietRank })
+			func(s partyRow) bool { return s.attentionRank(now) == quietRank })
 	}
 	for n := range l.Active {
-		l.Active[n].addNewestText(r, desks[l.Active[n].Instrument])
+		l.Active[n].addLatestMessagePreview(r, sessions[l.Active[n].Instrument])
 	}
 	return &response{Name: "states", Title: r.translate("nav-states"), Data: l}, nil
 }
 
 // statePage is the data of state.html.
 type statePage struct {
-	stateLine
+	partyRow
 	Post     string // the address for envelopes, if the state has no line
 	Contacts []hotline.ContactPoint
 	Cases    []caseLine
 	Total    int // number of all cases with the state
 	Thread   *thread
-	Composer *messageBox
+	Composer *composeBox
 	MayWarn  bool
 }
 
@@ -138,19 +138,19 @@ type statePage struct {
 const casesOfState = 5
 
 // stateView shows the standing conversation with a state, its line, its contacts and its cases.
-func stateView(r *request, i *conventionDesk) (*response, error) {
+func stateView(r *request, i *conventionSession) (*response, error) {
 	party := hotline.Party(r.PathValue("party"))
-	talk, err := i.Reader().Conversation(r.Context(), &i.cases, party, r.pageOffset())
+	talk, err := i.Reader().Conversation(r.Context(), &i.cases, party, r.paginationOffset())
 	if err != nil {
 		return nil, err
 	}
 	if party == i.Party() || i.Convention().Member(party) == nil && len(talk.Entries) == 0 {
 		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 	}
-	p := &statePage{stateLine: stateLine{Instrument: i.Name, Path: i.statePath(party)},
+	p := &statePage{partyRow: partyRow{Instrument: i.Name, Path: i.partyURL(party)},
 		MayWarn: i.Profile().MaySign(officer.FormOf(hotline.KindDetection))}
 	p.Party = party
-	if status := i.currentSnapshot().Status; status != nil {
+	if status := i.currentStatus().Status; status != nil {
 		if n := slices.IndexFunc(status.Peers, func(x desk.PeerView) bool { return x.Party == party }); n >= 0 {
 			p.PeerView = status.Peers[n]
 		}
@@ -162,9 +162,9 @@ func stateView(r *request, i *conventionDesk) (*response, error) {
 		return nil, err
 	}
 	lines, list := i.listCases(officer.CaseFilter{Party: party}, casesOfState)
-	p.Cases, p.Total = r.describeCases(lines), list.Total
+	p.Cases, p.Total = r.addTitlesAndDuties(lines), list.Total
 	p.Thread = r.newThread(i, talk, p.Path, "")
-	p.Composer = r.newMessageBox(i, p.Thread, []hotline.Party{party})
+	p.Composer = r.newComposeBox(i, p.Thread, []hotline.Party{party})
 	return &response{Name: "state", Title: r.formatter().PartyName(party), About: r.topAlarmInThread(p.Thread),
 		Data: p}, nil
 }

@@ -34,8 +34,8 @@ type finding struct {
 	Title string
 }
 
-// Tone returns the class of a finding's badge.
-func (f finding) Tone() string { return severityClass(f.Severity) }
+// CSSClass returns the CSS class of a finding's badge.
+func (f finding) CSSClass() string { return severityClass(f.Severity) }
 
 // adviceForWorstFinding returns a sentence that tells an officer what to do about the worst
 // readiness finding.
@@ -55,7 +55,7 @@ func severityClass(s ready.Severity) string {
 
 // findings returns the readiness findings of a group, the worst first. Until the readiness report
 // is fetched, it makes them from the alarm sentences of the status.
-func (p *snapshot) findings() (list []ready.Finding) {
+func (p *cachedStatus) findings() (list []ready.Finding) {
 	v := p.Status
 	if len(v.Alarms) > 0 {
 		list = slices.Clone(p.Findings)
@@ -71,7 +71,7 @@ func (p *snapshot) findings() (list []ready.Finding) {
 	return list
 }
 
-func (r *request) newGroupStatus(i *conventionDesk, p *snapshot) groupStatus {
+func (r *request) newGroupStatus(i *conventionSession, p *cachedStatus) groupStatus {
 	g := groupStatus{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents,
 		Lines: view.GroupLines(p.Status.Peers)}
 	g.Spokes = layOutPeerDiagram(view.SplitPeerLineGroups(g.Lines, maxSpokes))
@@ -106,11 +106,11 @@ func (g groupStatus) OldestUndeliveredTime(p hotline.Party) hotline.Time {
 	return oldest
 }
 
-// PeersIn returns the peers of a group of lines, in the group's order.
-func (g groupStatus) PeersIn(lines view.LineGroup) []desk.PeerView {
-	list := make([]desk.PeerView, len(lines.Parties))
+// PeersOnLines returns the peers of a bundle of lines that have the same status, in its order.
+func (g groupStatus) PeersOnLines(sameStatus view.LineGroup) []desk.PeerView {
+	list := make([]desk.PeerView, len(sameStatus.Parties))
 	for _, p := range g.Peers {
-		if n := slices.Index(lines.Parties, p.Party); n >= 0 {
+		if n := slices.Index(sameStatus.Parties, p.Party); n >= 0 {
 			list[n] = p
 		}
 	}
@@ -120,7 +120,8 @@ func (g groupStatus) PeersIn(lines view.LineGroup) []desk.PeerView {
 // maxSpokes limits the circles in the drawing of our lines to other parties. More would overlap.
 const maxSpokes = 8
 
-// spoke is one line in the drawing, which has our party at 0,0.
+// spoke is the line to another party, or a bundle of such lines, in the star-shaped network diagram
+// of the system page. Our party is at 0,0.
 type spoke struct {
 	view.LineGroup
 	Label string // a party's code, or the number of parties in a bundle
@@ -132,7 +133,7 @@ func layOutPeerDiagram(lines []view.LineGroup) (list []spoke) {
 	const width, height = 118, 66
 	first := 0.0
 	if len(lines) > 2 {
-		// Starting half a step from the top makes the drawing symmetric.
+		// Starting half the angle between two spokes from the top makes the diagram symmetric.
 		first = math.Pi/float64(len(lines)) - math.Pi/2
 	}
 	for n, g := range lines {
@@ -149,8 +150,8 @@ func layOutPeerDiagram(lines []view.LineGroup) (list []spoke) {
 // systemView shows the readiness, the nodes and the lines of each group.
 func systemView(r *request) (*response, error) {
 	var groups []groupStatus
-	for _, i := range r.console.conventionDesks() {
-		if p := i.currentSnapshot(); p.Status != nil {
+	for _, i := range r.console.conventionSessions() {
+		if p := i.currentStatus(); p.Status != nil {
 			g := r.newGroupStatus(i, &p)
 			for _, lines := range g.Lines {
 				slices.SortFunc(lines.Parties, r.compareByName())

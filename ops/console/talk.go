@@ -13,9 +13,9 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// messageBox is the box in which an officer writes a text. It shows all that will be signed, so it
+// composeBox is the box in which an officer writes a text. It shows all that will be signed, so it
 // needs no confirmation page.
-type messageBox struct {
+type composeBox struct {
 	Instrument string
 	Path       string // path of the page with the conversation
 	// a random token that distinguishes a double submit from the same text written twice
@@ -34,13 +34,13 @@ type messageBox struct {
 }
 
 // Precedences returns the choices of urgency.
-func (*messageBox) Precedences() []hotline.Precedence {
+func (*composeBox) Precedences() []hotline.Precedence {
 	return []hotline.Precedence{hotline.Routine, hotline.Priority, hotline.Immediate, hotline.Flash}
 }
 
-// newMessageBox returns the message box below a thread, or nil if this officer cannot write to any
+// newComposeBox returns the compose box below a thread, or nil if this officer cannot write to any
 // of the parties.
-func (r *request) newMessageBox(i *conventionDesk, t *thread, parties []hotline.Party) *messageBox {
+func (r *request) newComposeBox(i *conventionSession, t *thread, parties []hotline.Party) *composeBox {
 	parties = slices.DeleteFunc(slices.Clone(parties), func(p hotline.Party) bool {
 		return i.Convention().Member(p) == nil ||
 			i.Convention().Excludes(p, &hotline.Header{Kind: hotline.KindText}) != ""
@@ -52,7 +52,7 @@ func (r *request) newMessageBox(i *conventionDesk, t *thread, parties []hotline.
 	if !mayWrite {
 		return nil
 	}
-	c := &messageBox{Instrument: i.Name, Path: t.Path, Form: rand.Text(), Parties: parties, Status: hotline.Actual,
+	c := &composeBox{Instrument: i.Name, Path: t.Path, Form: rand.Text(), Parties: parties, Status: hotline.Actual,
 		TLP: hotline.TLPAmber, Precedence: hotline.Priority.String(), Focus: r.FormValue("write") == "text"}
 	if len(parties) == 1 {
 		c.To = parties[0]
@@ -67,16 +67,16 @@ func (r *request) newMessageBox(i *conventionDesk, t *thread, parties []hotline.
 	return c
 }
 
-// attachToCase makes the text a part of the case of a statement. c may be nil.
-func (c *messageBox) attachToCase(statement hotline.ID, status hotline.Status, label hotline.TLP) {
+// setCase makes the text a part of the case of a statement. c may be nil.
+func (c *composeBox) setCase(statementInCase hotline.ID, status hotline.Status, label hotline.TLP) {
 	if c != nil {
-		c.Case, c.Status, c.TLP = statement.String(), status, label
+		c.Case, c.Status, c.TLP = statementInCase.String(), status, label
 	}
 }
 
-// handleSendText signs and sends the text of a message box. Posting twice sends it once. If signing
+// handleSendText signs and sends the text of a compose box. Posting twice sends it once. If signing
 // is locked, the confirmation page asks for the passphrase.
-func handleSendText(r *request, i *conventionDesk) (*response, error) {
+func handleSendText(r *request, i *conventionSession) (*response, error) {
 	s, err := r.confirmationForPostedText(i)
 	if err != nil {
 		return r.renderRefusedText(i, officer.Explain(err)), nil
@@ -95,7 +95,7 @@ func handleSendText(r *request, i *conventionDesk) (*response, error) {
 
 // confirmationForPostedText returns the confirmation of a posted text: a new one, or that of the
 // same post.
-func (r *request) confirmationForPostedText(i *conventionDesk) (*confirmation, error) {
+func (r *request) confirmationForPostedText(i *conventionSession) (*confirmation, error) {
 	a := officer.Answers{"text": {officer.Typed(r.PostFormValue("text"))}}
 	for _, name := range []string{"to", "case", "re", "precedence", "status"} {
 		if value := r.PostFormValue(name); value != "" {
@@ -108,18 +108,18 @@ func (r *request) confirmationForPostedText(i *conventionDesk) (*confirmation, e
 	}
 	// Composer.Fill takes the TLP label only from the statements that the text refers to. Apply the
 	// label that the officer saw, if it is stricter.
-	m.TLP = min(cmp.Or(m.TLP, hotline.TLPAmber), r.postedTLP())
+	m.TLP = min(cmp.Or(m.TLP, hotline.TLPAmber), r.tlpFromForm())
 	u, err := i.Composer().Prepare(r.Context(), m)
 	if err != nil {
 		return nil, err
 	}
 	sum := sha256.Sum256([]byte(i.Name + "?" + r.PostForm.Encode()))
 	return r.console.confirmations.add(
-		&confirmation{in: i, Says: r.describeSigning(i, m), fresh: u, form: string(sum[:])}), nil
+		&confirmation{in: i, Says: r.signingSummary(i, m), fresh: u, form: string(sum[:])}), nil
 }
 
-// postedTLP returns the TLP label that the message box showed, which is never wider than AMBER.
-func (r *request) postedTLP() hotline.TLP {
+// tlpFromForm returns the TLP label that the compose box showed, which is never wider than AMBER.
+func (r *request) tlpFromForm() hotline.TLP {
 	for _, label := range []hotline.TLP{hotline.TLPRed, hotline.TLPAmberStrict} {
 		if label.String() == r.PostFormValue("tlp") {
 			return label
@@ -128,11 +128,11 @@ func (r *request) postedTLP() hotline.TLP {
 	return hotline.TLPAmber
 }
 
-// renderRefusedText shows a refused message in a message box on a page of its own, so that the text
+// renderRefusedText shows a refused message in a compose box on a page of its own, so that the text
 // survives even if our group is unreachable.
-func (r *request) renderRefusedText(i *conventionDesk, failure *officer.Failure) *response {
-	c := &messageBox{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue("to")),
-		Case: r.PostFormValue("case"), Re: r.PostFormValue("re"), Status: hotline.Actual, TLP: r.postedTLP(),
+func (r *request) renderRefusedText(i *conventionSession, failure *officer.Failure) *response {
+	c := &composeBox{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue("to")),
+		Case: r.PostFormValue("case"), Re: r.PostFormValue("re"), Status: hotline.Actual, TLP: r.tlpFromForm(),
 		Precedence: r.PostFormValue("precedence"), Text: r.PostFormValue("text"), Focus: true, Failure: failure}
 	c.Parties = []hotline.Party{c.To}
 	for _, status := range []hotline.Status{hotline.Exercise, hotline.Test} {
@@ -148,13 +148,13 @@ func (r *request) renderRefusedText(i *conventionDesk, failure *officer.Failure)
 
 // pathAfterSigning returns where the officer goes on: to the conversation from which they came, or
 // else to the statement and its progress.
-func pathAfterSigning(ctx context.Context, i *conventionDesk, st *hotline.Statement) string {
+func pathAfterSigning(ctx context.Context, i *conventionSession, st *hotline.Statement) string {
 	h := &st.Header
 	conversation := func() string {
 		if h.Case != nil {
-			return i.casePath(*h.Case)
+			return i.caseURL(*h.Case)
 		}
-		return i.statePath(h.To[0])
+		return i.partyURL(h.To[0])
 	}
 	switch {
 	case h.Kind == hotline.KindText:

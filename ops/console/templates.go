@@ -48,7 +48,7 @@ func parseTemplates(b *codebook.Book) templates {
 	return t
 }
 
-func (t templates) write(w io.Writer, f *frame) error {
+func (t templates) write(w io.Writer, f *baseLayout) error {
 	return t[f.Name].ExecuteTemplate(w, "base.html", f)
 }
 
@@ -98,7 +98,7 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 			})
 		},
 		"lower": strings.ToLower,
-		"explain": func(f *officer.Failure) (x explained) {
+		"explain": func(f *officer.Failure) (x translatedError) {
 			x.Field = f.Field
 			x.Text, x.Next, x.Detail = f.In(b)
 			return x
@@ -143,7 +143,7 @@ func hasIPv6(t view.TrafficTable) bool {
 	})
 }
 
-// toStrings returns the values of a template as texts.
+// toStrings formats the arguments that a template passes to a function as strings.
 func toStrings(args []any) []string {
 	list := make([]string, len(args))
 	for i, a := range args {

@@ -23,21 +23,21 @@ type thread struct {
 
 // message is one statement or draft of a thread.
 type message struct {
-	*statementCard
+	*statementPanel
 	At        hotline.Time
 	Ours      bool
 	Minor     bool   // shown as one line between the messages
 	Heading   string // "" for a free-text message, which has no heading
 	By        string
 	Quote     string // first words of the statement that this one replies to
-	Points    []point
+	Points    []bulletPoint
 	Details   []view.Row // coded facts and proofs
 	Described bool       // Details holds facts, not only proofs
 	Unproven  bool       // the signatures do not verify
 	Unread    string     // why the body cannot be read
-	Marks     []deliveryMark
+	Marks     []deliveryTick
 	Waits     string // for a draft: says who must sign it
-	File      *arrival
+	File      *downloadProgress
 
 	Acknowledgements []proofList
 
@@ -51,11 +51,11 @@ type proofList struct {
 	Rows    []view.Row
 }
 
-// point is one line in a message: a request, its outcome, or a confirmation.
-type point struct{ Text, Result, Class string }
+// bulletPoint is one line in a message: a request, its outcome, or a confirmation.
+type bulletPoint struct{ Text, Result, Class string }
 
-// deliveryMark shows whether a message was delivered or read.
-type deliveryMark struct{ Sign, Text, Class string }
+// deliveryTick shows whether a message was delivered or read.
+type deliveryTick struct{ Sign, Text, Class string }
 
 // detailLabels names the rows that a message hides under "Details and proofs", because its heading
 // and the case's card "What was seen" already show most of them.
@@ -64,10 +64,10 @@ var detailLabels = []string{"nature", "category", "relation", "state", "sectors"
 	"pass-on"}
 
 // newThread lays out a conversation for the page at path. No message repeats the page's title.
-func (r *request) newThread(i *conventionDesk, c *view.Conversation, path, title string) *thread {
+func (r *request) newThread(i *conventionSession, c *view.Conversation, path, title string) *thread {
 	t := &thread{Conversation: c, Instrument: i.Name, Path: path}
 	for _, e := range c.Entries {
-		if isBareAcknowledgement(e) {
+		if isAcknowledgementWithoutNote(e) {
 			continue
 		}
 		m := r.newMessage(i, e)
@@ -103,16 +103,16 @@ func (t *thread) Unacknowledged() *message {
 	return nil
 }
 
-// isBareAcknowledgement reports whether an entry is an acknowledgement without a note. Such an
-// entry is shown only as a read mark on the acknowledged message.
-func isBareAcknowledgement(e *view.Entry) bool {
+// isAcknowledgementWithoutNote reports whether an entry is an acknowledgement without a note. Such
+// an entry is shown only as a read mark on the acknowledged message.
+func isAcknowledgementWithoutNote(e *view.Entry) bool {
 	return e.Header.Kind == hotline.KindAcknowledgement && e.Answers != nil && view.TextOf(e.Body) == ""
 }
 
-func (r *request) newMessage(i *conventionDesk, e *view.Entry) *message {
+func (r *request) newMessage(i *conventionSession, e *view.Entry) *message {
 	m := r.layOutStatement(i, e.Statement, e.Body)
 	h := &e.Header
-	m.At, m.Retracted, m.Marks = e.Time(), e.Retracted, r.deliveryMarks(i, e)
+	m.At, m.Retracted, m.Marks = e.Time(), e.Retracted, r.deliveryTicks(i, e)
 	m.Minor = !h.Kind.Rules().Delivered ||
 		h.Kind.Rules().Class == hotline.ByGroup && h.Kind != hotline.KindAutomaticAlert
 	m.Reply = !e.Ours && !m.Minor
@@ -126,10 +126,10 @@ func (r *request) newMessage(i *conventionDesk, e *view.Entry) *message {
 	}
 	// The browser leaves out the row "acknowledge", which shows a terminal command.
 	proofs := slices.DeleteFunc(r.proofRows(i, e), func(row view.Row) bool { return row.Label == "acknowledge" })
-	m.Details, m.Unproven = append(m.Details, proofs...), !isVerified(r.Book, proofs)
+	m.Details, m.Unproven = append(m.Details, proofs...), !proofRowsSayVerified(r.Book, proofs)
 	for _, ack := range e.ReadBy {
 		rows := r.proofRows(i, ack)
-		m.Unproven = m.Unproven || !isVerified(r.Book, rows)
+		m.Unproven = m.Unproven || !proofRowsSayVerified(r.Book, rows)
 		m.Acknowledgements = append(m.Acknowledgements,
 			proofList{r.formatter().Headline(&ack.Header, nil, i.Party()), rows})
 	}
@@ -139,24 +139,24 @@ func (r *request) newMessage(i *conventionDesk, e *view.Entry) *message {
 	return m
 }
 
-func (r *request) proofRows(i *conventionDesk, e *view.Entry) []view.Row {
+func (r *request) proofRows(i *conventionSession, e *view.Entry) []view.Row {
 	return newLocalTimeFields(r.Book).AddProofs(i.Documents, e.Record, e.Statement).Rows
 }
 
-// isVerified reports whether the rows of proofRows say that the signatures are valid. Reading the
-// row saves verifying them a second time.
-func isVerified(b *codebook.Book, proofs []view.Row) bool {
+// proofRowsSayVerified reports whether the rows of proofRows say that the signatures are valid.
+// Reading the row saves verifying them a second time.
+func proofRowsSayVerified(b *codebook.Book, proofs []view.Row) bool {
 	return proofs[0] == newLocalTimeFields(b).AddProof(view.Verified).Rows[0]
 }
 
 // layOutStatement lays out the content of a statement or draft as a message, without delivery marks
 // and proofs.
-func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body hotline.Body) *message {
+func (r *request) layOutStatement(i *conventionSession, st *hotline.Statement, body hotline.Body) *message {
 	h := &st.Header
-	card := newStatementCard(st.ID, h, body,
+	card := newStatementPanel(st.ID, h, body,
 		newLocalTimeFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
-	m := &message{statementCard: card, Ours: h.From == i.Party(), Points: r.headerDecisionLines(h),
-		File: r.fileProgress(i, body)}
+	m := &message{statementPanel: card, Ours: h.From == i.Party(), Points: r.headerBulletPoints(h),
+		File: r.attachmentProgress(i, body)}
 	if h.Kind != hotline.KindText {
 		m.Heading = r.formatter().Headline(h, body, i.Party())
 	}
@@ -174,7 +174,7 @@ func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body
 		card.Meaning = append(card.Meaning, r.Fixed("automatic"))
 	}
 	if len(h.Outcomes) > 0 || h.Confirms != 0 {
-		card.Words = withoutRepeatedCodes(card.Words, card.Language, h)
+		card.Words = omitIfGeneratedText(card.Words, card.Language, h)
 		if !m.Ours {
 			card.Meaning = append(card.Meaning, r.Say("claims"))
 		}
@@ -190,9 +190,9 @@ func (r *request) layOutStatement(i *conventionDesk, st *hotline.Statement, body
 	return m
 }
 
-// withoutRepeatedCodes returns text, or "" if the author's desk generated it from the outcomes in
+// omitIfGeneratedText returns text, or "" if the author's desk generated it from the outcomes in
 // the header, which the message shows anyway.
-func withoutRepeatedCodes(text, language string, h *hotline.Header) string {
+func omitIfGeneratedText(text, language string, h *hotline.Header) string {
 	l, ok := codebook.ParseLanguage(language)
 	if ok && text == view.OutcomesAsText(codebook.Open(l), h.Outcomes, h.Confirms) {
 		return ""
@@ -200,52 +200,53 @@ func withoutRepeatedCodes(text, language string, h *hotline.Header) string {
 	return text
 }
 
-// headerDecisionLines returns the decisions in a header as lines.
-func (r *request) headerDecisionLines(h *hotline.Header) (list []point) {
+// headerBulletPoints returns the coded content of a header as a list: the requests, their outcomes,
+// and any confirmation, verdict, disposition or reason.
+func (r *request) headerBulletPoints(h *hotline.Header) (list []bulletPoint) {
 	for _, x := range h.Requests {
-		list = append(list, point{Text: r.Fact("request", int(x))})
+		list = append(list, bulletPoint{Text: r.Fact("request", int(x))})
 	}
 	for _, o := range h.Outcomes {
 		class := "warn"
 		if o.Result == hotline.ResultDone {
 			class = "good"
 		}
-		list = append(list, point{r.Fact("request", int(o.Request)), r.Fact("result", int(o.Result)), class})
+		list = append(list, bulletPoint{r.Fact("request", int(o.Request)), r.Fact("result", int(o.Result)), class})
 	}
 	switch {
 	case h.Confirms == hotline.TrafficEnded:
-		list = append(list, point{Result: r.Fact("confirmation", int(h.Confirms)), Class: "good"})
+		list = append(list, bulletPoint{Result: r.Fact("confirmation", int(h.Confirms)), Class: "good"})
 	case h.Confirms != 0:
-		list = append(list, point{Result: r.Fact("confirmation", int(h.Confirms)), Class: "warn"})
+		list = append(list, bulletPoint{Result: r.Fact("confirmation", int(h.Confirms)), Class: "warn"})
 	case h.Verdict != 0:
-		list = append(list, point{Result: r.Verdict(h.Verdict)})
+		list = append(list, bulletPoint{Result: r.Verdict(h.Verdict)})
 	case h.Disposition != 0 && (len(h.Outcomes) == 0 || !h.Disposition.Concludes()):
-		list = append(list, point{Result: r.Disposition(h.Disposition)})
+		list = append(list, bulletPoint{Result: r.Disposition(h.Disposition)})
 	case h.Reason != "":
 		reason := r.First(codebook.Key("reason."+h.Reason), codebook.Key("refusal."+h.Reason), "reason.other")
-		list = append(list, point{Result: codebook.Sentence(reason)})
+		list = append(list, bulletPoint{Result: codebook.Sentence(reason)})
 	}
 	return list
 }
 
-// deliveryMarks returns how far our message has come, or who of us acknowledged a received one.
-func (r *request) deliveryMarks(i *conventionDesk, e *view.Entry) (list []deliveryMark) {
+// deliveryTicks returns how far our message has come, or who of us acknowledged a received one.
+func (r *request) deliveryTicks(i *conventionSession, e *view.Entry) (list []deliveryTick) {
 	var readers []string
 	for _, ack := range e.ReadBy {
 		readers = append(readers, i.Profile().AuthorName(ack.Statement))
 	}
-	read := deliveryMark{"✓✓", r.translate("mark-read"), "read"}
+	read := deliveryTick{"✓✓", r.translate("mark-read"), "read"}
 	if n := len(readers); n > 0 && n <= 2 {
 		read.Text = r.translate("mark-read-by", "officer", r.List(readers), "time",
 			localTime(e.ReadBy[n-1].Time(), r.now()))
 	}
 	if !e.Ours {
 		if len(readers) > 0 {
-			return []deliveryMark{read}
+			return []deliveryTick{read}
 		}
 		return nil
 	}
-	marks := map[desk.Stage]deliveryMark{desk.StageTendered: {"…", r.translate("mark-sending"), ""},
+	marks := map[desk.Stage]deliveryTick{desk.StageTendered: {"…", r.translate("mark-sending"), ""},
 		desk.StageHanded:      {"→", r.translate("mark-handed"), ""},
 		desk.StageReceived:    {"✓", r.translate("mark-delivered"), ""},
 		desk.StageUndelivered: {"!", r.translate("mark-undelivered"), "failed"}, desk.StageAcknowledged: read,
@@ -261,7 +262,7 @@ func (r *request) deliveryMarks(i *conventionDesk, e *view.Entry) (list []delive
 }
 
 // addDrafts appends the drafts that wait for a second signature.
-func (t *thread) addDrafts(r *request, i *conventionDesk, drafts []view.Draft) {
+func (t *thread) addDrafts(r *request, i *conventionSession, drafts []view.Draft) {
 	for n := range drafts {
 		d := &drafts[n]
 		m := r.layOutStatement(i, d.Whole(), d.Body)

@@ -45,18 +45,18 @@ type unsentForm struct {
 	hitGone   bool         // the hit no longer waits, and there is no copy
 }
 
-// Place returns the path of the form in the console.
-func (u *unsentForm) Place() string {
-	place := "/write/" + u.Instrument + "/" + u.Kind
+// URL returns the relative URL at which the console shows the form.
+func (u *unsentForm) URL() string {
+	path := "/write/" + u.Instrument + "/" + u.Kind
 	if u.Kind == warningForm {
-		place = "/warn/" + u.Instrument
+		path = "/warn/" + u.Instrument
 	}
 	if u.About != "" || u.Kind == hotline.KindDetection.String() {
 		// A detection without a hit needs an empty "about", or its path would open the list of hits
 		// to choose from.
-		place += "?about=" + u.About
+		path += "?about=" + u.About
 	}
-	return place
+	return path
 }
 
 // Excerpt returns the first words of the form, or "".
@@ -79,19 +79,19 @@ func newUnsentForms(home string) *unsentForms {
 }
 
 func (l *unsentForms) path(u *unsentForm) string {
-	sum := sha256.Sum256([]byte(u.Place()))
+	sum := sha256.Sum256([]byte(u.URL()))
 	return filepath.Join(l.dir, hex.EncodeToString(sum[:16])+".json")
 }
 
 // filesDir returns the directory for the files that the officer has picked in a form.
 func (l *unsentForms) filesDir(u *unsentForm) string { return l.path(u) + ".files" }
 
-// find returns the stored form with the same kind and subject, or nil.
-func (l *unsentForms) find(u *unsentForm) *unsentForm {
+// findSavedVersion returns the stored form with the same kind and subject, or nil.
+func (l *unsentForms) findSavedVersion(u *unsentForm) *unsentForm {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	found, err := readUnsentForm(l.path(u))
-	if err != nil || found.Place() != u.Place() {
+	if err != nil || found.URL() != u.URL() {
 		return nil
 	}
 	return found
@@ -140,8 +140,8 @@ func (l *unsentForms) remove(u *unsentForm) error {
 	return nil
 }
 
-// list returns the stored forms, the newest first.
-func (l *unsentForms) list() []*unsentForm {
+// savedNewestFirst returns the forms that this officer has begun to fill in and not sent.
+func (l *unsentForms) savedNewestFirst() []*unsentForm {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.listLocked()

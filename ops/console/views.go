@@ -29,7 +29,7 @@ type response struct {
 }
 
 // redirect redirects the browser, so that a reload does not repeat a POST.
-func redirect(place string) *response { return &response{location: place} }
+func redirect(targetURL string) *response { return &response{location: targetURL} }
 
 // request is an HTTP request with the codebook of the reader's language.
 type request struct {
@@ -49,9 +49,9 @@ func (r *request) translate(name string, args ...string) string {
 	return r.Text(codebook.Key("console."+name), args...)
 }
 
-// deskInPath returns the desk of the convention that the URL's path names.
-func (r *request) deskInPath() (*conventionDesk, error) {
-	for _, i := range r.console.conventionDesks() {
+// sessionFromURL returns the session of the convention that the URL's path names.
+func (r *request) sessionFromURL() (*conventionSession, error) {
+	for _, i := range r.console.conventionSessions() {
 		if i.Name == r.PathValue("instrument") {
 			return i, nil
 		}
@@ -62,10 +62,10 @@ func (r *request) deskInPath() (*conventionDesk, error) {
 // viewFunc answers a request.
 type viewFunc func(*request) (*response, error)
 
-// withDesk adapts a view that needs the desk of the convention in the URL's path.
-func withDesk(show func(*request, *conventionDesk) (*response, error)) viewFunc {
+// withConventionSession adapts a view that needs the session of the convention in the URL's path.
+func withConventionSession(show func(*request, *conventionSession) (*response, error)) viewFunc {
 	return func(r *request) (*response, error) {
-		i, err := r.deskInPath()
+		i, err := r.sessionFromURL()
 		if err != nil {
 			return nil, err
 		}
@@ -80,29 +80,29 @@ func (c *Console) routes() map[string]viewFunc {
 		"GET /board":                             nowView,
 		"GET /system":                            systemView,
 		"GET /cases":                             casesView,
-		"GET /case/{instrument}/{party}/{id}":    withDesk(caseView),
+		"GET /case/{instrument}/{party}/{id}":    withConventionSession(caseView),
 		"GET /search":                            searchView,
-		"GET /picture":                           pictureView,
-		"POST /picture/{instrument}":             withDesk(handleSharePicture),
+		"GET /picture":                           weeklyCountsView,
+		"POST /picture/{instrument}":             withConventionSession(handleSendWeeklyCounts),
 		"GET /shift":                             shiftView,
-		"POST /shift/{instrument}":               withDesk(handleHandover),
-		"GET /acknowledge/{instrument}/{id}":     withDesk(prepareAcknowledgement),
-		"GET /review/{instrument}/{party}":       withDesk(prepareBulkAcknowledgement),
+		"POST /shift/{instrument}":               withConventionSession(handleHandover),
+		"GET /acknowledge/{instrument}/{id}":     withConventionSession(prepareAcknowledgement),
+		"GET /review/{instrument}/{party}":       withConventionSession(prepareBulkAcknowledgement),
 		"GET /sheet/{sheet}":                     confirmationView,
 		"POST /sheet/{sheet}":                    handleSignAndSend,
-		"GET /statement/{instrument}/{id}":       withDesk(statementView),
-		"GET /file/{instrument}/{id}":            withDesk(downloadFile),
-		"GET /release/{instrument}/{id}":         withDesk(prepareRelease),
-		"POST /withdraw/{instrument}/{id}":       withDesk(withdrawDraft),
+		"GET /statement/{instrument}/{id}":       withConventionSession(statementView),
+		"GET /file/{instrument}/{id}":            withConventionSession(downloadFile),
+		"GET /release/{instrument}/{id}":         withConventionSession(prepareRelease),
+		"POST /withdraw/{instrument}/{id}":       withConventionSession(withdrawDraft),
 		"GET /write":                             formListView,
 		"GET /write/{instrument}/{kind}":         formView,
 		"POST /write/{instrument}/{kind}":        submitForm,
 		"POST /language":                         handleSetLanguage,
-		"POST /lock":                             handleLock,
-		"GET /export/{instrument}/{id}/{format}": withDesk(downloadExport),
+		"POST /lock":                             handleLockNow,
+		"GET /export/{instrument}/{id}/{format}": withConventionSession(downloadExport),
 		"GET /states":                            statesView,
-		"GET /state/{instrument}/{party}":        withDesk(stateView),
-		"POST /talk/{instrument}":                withDesk(handleSendText),
+		"GET /state/{instrument}/{party}":        withConventionSession(stateView),
+		"POST /talk/{instrument}":                withConventionSession(handleSendText),
 		"GET /warn":                              warningFormView,
 		"GET /warn/{instrument}":                 warningFormView,
 		"POST /warn/{instrument}":                submitWarning,
@@ -150,7 +150,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show viewFunc)
 		return
 	}
 	var page strings.Builder
-	if err := templatesIn[in.Language()]().write(&page, c.newFrame(in, v)); err != nil {
+	if err := templatesIn[in.Language()]().write(&page, c.newBaseLayout(in, v)); err != nil {
 		c.Warn(err)
 		c.auth.writeRefusal(w, r, http.StatusInternalServerError, "broken-view")
 		return
@@ -186,8 +186,8 @@ type errorPage struct {
 	Typed   string // the officer's words in a form that can no longer be shown
 }
 
-// errorView explains an error, and shows typed, if any, so that the officer can copy it.
-func errorView(r *request, err error, typed string) *response {
+// errorView explains an error, and shows unsentInput, if any, so that the officer can copy it.
+func errorView(r *request, err error, unsentInput string) *response {
 	f := officer.Explain(err)
 	status := http.StatusConflict
 	switch f.Effect {
@@ -200,7 +200,7 @@ func errorView(r *request, err error, typed string) *response {
 		status = http.StatusNotFound
 	}
 	return &response{Name: "error", Title: r.translate("refused"), Status: status,
-		Data: &errorPage{f, typed}}
+		Data: &errorPage{f, unsentInput}}
 }
 
 // languageCookie holds the language that the reader has chosen.

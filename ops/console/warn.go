@@ -31,7 +31,7 @@ type warnPage struct {
 	Folds   []collapsibleSection
 	Claims  []string // sentences that say which party lists each target as its own
 	Missing []*field
-	Follows *consequences // what happens when the officer signs
+	Follows *signingEffects // what happens when the officer signs
 	// Misdirected is set if the warning probably goes to the wrong party, and so needs the full
 	// review.
 	Misdirected string
@@ -51,7 +51,7 @@ var mainOrder = []string{"observation", "text", "to", "target", "precedence", "s
 // conventionsOpenToWarnings returns the names of the conventions under which the officer can begin
 // a warning.
 func (c *Console) conventionsOpenToWarnings() (names []string) {
-	for _, i := range c.conventionDesks() {
+	for _, i := range c.conventionSessions() {
 		if i.Profile().MaySign(officer.FormOf(hotline.KindAssessment)) {
 			names = append(names, i.Name)
 		}
@@ -59,14 +59,14 @@ func (c *Console) conventionsOpenToWarnings() (names []string) {
 	return names
 }
 
-// warningFormInPath returns the desk and the empty form that a request names. Without a convention
+// warningFormFromURL returns the session and empty form that a URL names. Without a convention
 // in the path, it is the first under which the officer can warn.
-func (r *request) warningFormInPath() (*conventionDesk, *unsentForm, error) {
+func (r *request) warningFormFromURL() (*conventionSession, *unsentForm, error) {
 	if r.PathValue("instrument") == "" {
-		names := append(r.console.conventionsOpenToWarnings(), r.console.conventionDesks()[0].Name)
+		names := append(r.console.conventionsOpenToWarnings(), r.console.conventionSessions()[0].Name)
 		r.SetPathValue("instrument", cmp.Or(r.URL.Query().Get("instrument"), names[0]))
 	}
-	i, err := r.deskInPath()
+	i, err := r.sessionFromURL()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -76,14 +76,14 @@ func (r *request) warningFormInPath() (*conventionDesk, *unsentForm, error) {
 
 // warningFormView shows the form of a warning as the officer has left it.
 func warningFormView(r *request) (*response, error) {
-	i, u, err := r.warningFormInPath()
+	i, u, err := r.warningFormFromURL()
 	if err != nil {
 		return nil, err
 	}
 	if !slices.Contains(r.console.conventionsOpenToWarnings(), i.Name) {
 		return r.renderOperatorRequiredPage(i), nil
 	}
-	u = cmp.Or(r.console.unsent.find(u), u)
+	u = cmp.Or(r.console.unsent.findSavedVersion(u), u)
 	if to := r.URL.Query().Get("to"); to != "" { // the officer comes from the page of that state
 		answers := officer.Answers{}
 		maps.Copy(answers, u.Answers)
@@ -92,16 +92,17 @@ func warningFormView(r *request) (*response, error) {
 	return r.renderWarning(i, u, false, nil)
 }
 
-// operatorsOnlyPage is the data of operators.html.
-type operatorsOnlyPage struct {
+// operatorRequiredPage is the data of operators.html, which tells an officer without the operator
+// role who can start a warning.
+type operatorRequiredPage struct {
 	Instrument string
 	Operators  []string
 	MayWrite   bool
 }
 
 // renderOperatorRequiredPage tells an officer of another role who can begin a warning.
-func (r *request) renderOperatorRequiredPage(i *conventionDesk) *response {
-	d := &operatorsOnlyPage{Instrument: i.Name, MayWrite: i.Profile().MaySign(officer.FormOf(hotline.KindText))}
+func (r *request) renderOperatorRequiredPage(i *conventionSession) *response {
+	d := &operatorRequiredPage{Instrument: i.Name, MayWrite: i.Profile().MaySign(officer.FormOf(hotline.KindText))}
 	for _, o := range i.Directory().Officers {
 		if o.Has(hotline.Operator) && o.InForce(r.now()) {
 			d.Operators = append(d.Operators, o.Name)
@@ -116,7 +117,7 @@ func submitWarning(r *request) (*response, error) {
 	if err := r.parseForm(); err != nil {
 		return nil, err
 	}
-	i, u, err := r.warningFormInPath()
+	i, u, err := r.warningFormFromURL()
 	if err != nil {
 		return nil, err
 	}
@@ -124,11 +125,11 @@ func submitWarning(r *request) (*response, error) {
 		r.console.lock.unlockForConvention(i.Name)
 		return signWarning(r, s)
 	}
-	if h := r.recallHit(i, u); h != nil {
+	if h := r.rememberedHit(i, u); h != nil {
 		u.Hit = hotline.MustMarshal(h)
 	}
 	if review, err := r.saveForm(u, officer.WarningFields()); !review {
-		return redirect(u.Place()), err
+		return redirect(u.URL()), err
 	}
 	if err := i.Signer().ResubmitPendingWarnings(r.Context()); err != nil {
 		return r.renderWarning(i, u, true, err)
@@ -138,9 +139,9 @@ func submitWarning(r *request) (*response, error) {
 	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, needsUnlistedTargetsAnswer):
 		return r.renderWarning(i, u, true, nil)
 	case len(w.Steps) == 0: // An earlier attempt has already signed every statement of the warning.
-		return redirect(i.casePath(*w.Case)), r.console.unsent.remove(u)
+		return redirect(i.caseURL(*w.Case)), r.console.unsent.remove(u)
 	}
-	return r.redirectToSheet(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: u}}), nil
+	return r.storeConfirmationAndRedirect(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: u}}), nil
 }
 
 // findPreviewedWarning returns the warning that the form showed when the officer pressed its button
@@ -148,7 +149,7 @@ func submitWarning(r *request) (*response, error) {
 // passphrase. The officer then gets a review of the new plan, so that nothing is signed unseen.
 func (r *request) findPreviewedWarning(u *unsentForm) *confirmation {
 	s, err := r.console.previewedWarnings.find(r.PostForm.Get("sign"))
-	if err != nil || s.warning.form.Place() != u.Place() || r.console.lock.isLockedForConvention(u.Instrument) ||
+	if err != nil || s.warning.form.URL() != u.URL() || r.console.lock.isLockedForConvention(u.Instrument) ||
 		r.console.Now().Sub(s.made) > confirmationLifetime ||
 		!maps.EqualFunc(s.warning.form.Answers, readAnswers(officer.WarningFields(), r.PostForm), slices.Equal) {
 		return nil
@@ -164,22 +165,22 @@ func needsUnlistedTargetsAnswer(q officer.Question) bool {
 
 // planWarningFromForm plans the warning of a form. If its hit has left the queue, the form goes on
 // with the copy that the officer saw.
-func (r *request) planWarningFromForm(i *conventionDesk, u *unsentForm) (*officer.Warning, *officer.Failure) {
+func (r *request) planWarningFromForm(i *conventionSession, u *unsentForm) (*officer.Warning, *officer.Failure) {
 	w, failure := r.planWarning(i, u, u.Answers)
 	if w.Hit != nil {
 		i.shownHits.add(w.Hit)
 	}
-	if u.warningSourceID() == "" || len(w.Questions) > 0 || failure == nil ||
+	if u.hitOrStatementID() == "" || len(w.Questions) > 0 || failure == nil ||
 		failure.Code != string(hotline.CodeNotFound) {
 		return w, failure
 	}
-	u.dismissed = r.recallHit(i, u)
+	u.dismissed = r.rememberedHit(i, u)
 	u.hitGone = u.dismissed == nil
 	return r.planWarning(i, u, u.Answers)
 }
 
-// warningSourceID returns the hit or statement from which a warning is planned, or "".
-func (u *unsentForm) warningSourceID() string {
+// hitOrStatementID returns the hit or statement from which a warning is planned, or "".
+func (u *unsentForm) hitOrStatementID() string {
 	if u.hitGone {
 		return ""
 	}
@@ -188,7 +189,7 @@ func (u *unsentForm) warningSourceID() string {
 
 // planWarning plans a warning. It leaves out each refused answer and plans again, so that the form
 // keeps all its questions. The failure is the first refusal that the officer can act on.
-func (r *request) planWarning(i *conventionDesk, u *unsentForm,
+func (r *request) planWarning(i *conventionSession, u *unsentForm,
 	typed officer.Answers) (*officer.Warning, *officer.Failure) {
 	given := officer.Answers{"language": {string(r.Language())}}
 	maps.Copy(given, typed)
@@ -202,7 +203,7 @@ func (r *request) planWarning(i *conventionDesk, u *unsentForm,
 	}
 	var refused []*officer.Failure
 	for {
-		w, err := i.Composer().WithFallbackHit(u.dismissed).PlanWarningWithDefaults(r.Context(), u.warningSourceID(), given,
+		w, err := i.Composer().WithHit(u.dismissed).ProposeWarning(r.Context(), u.hitOrStatementID(), given,
 			i.releaserOnDuty())
 		if err != nil {
 			f := *officer.Explain(err)
@@ -226,8 +227,8 @@ func (r *request) planWarning(i *conventionDesk, u *unsentForm,
 }
 
 // releaserOnDuty returns the releaser who took over the desk last, or "".
-func (i *conventionDesk) releaserOnDuty() string {
-	if status := i.currentSnapshot().Status; status != nil {
+func (i *conventionSession) releaserOnDuty() string {
+	if status := i.currentStatus().Status; status != nil {
 		for _, post := range status.Posts {
 			if post.Role == hotline.Releaser {
 				return post.Officer
@@ -240,7 +241,7 @@ func (i *conventionDesk) releaserOnDuty() string {
 // renderWarning shows the form of a warning. If submitted is set, the officer has asked for the
 // review or has signed, and the form marks the fields at fault. signErr is why signing failed, or
 // nil.
-func (r *request) renderWarning(i *conventionDesk, u *unsentForm, submitted bool, signErr error) (*response, error) {
+func (r *request) renderWarning(i *conventionSession, u *unsentForm, submitted bool, signErr error) (*response, error) {
 	w, failure := r.planWarningFromForm(i, u)
 	if len(w.Questions) == 0 && failure != nil {
 		return nil, cmp.Or(signErr, error(failure))
@@ -256,10 +257,10 @@ func (r *request) renderWarning(i *conventionDesk, u *unsentForm, submitted bool
 		d.HitGone = r.translate("warn-hit-kept")
 	}
 	if len(w.Done) > 0 {
-		d.Case = i.casePath(*w.Case)
+		d.Case = i.caseURL(*w.Case)
 	}
 	if u.About == "" {
-		d.Open = slices.DeleteFunc(r.console.unsent.list(), func(x *unsentForm) bool {
+		d.Open = slices.DeleteFunc(r.console.unsent.savedNewestFirst(), func(x *unsentForm) bool {
 			return x.Kind != warningForm || x.About == ""
 		})
 	}
@@ -282,7 +283,7 @@ func (r *request) renderWarning(i *conventionDesk, u *unsentForm, submitted bool
 const maxFormRows = 8
 
 // addFields adds the questions of a plan, with the officer's answers or the proposed ones.
-func (d *warnPage) addFields(r *request, i *conventionDesk, w *officer.Warning) {
+func (d *warnPage) addFields(r *request, i *conventionSession, w *officer.Warning) {
 	d.Main = map[string]*field{}
 	topics := map[codebook.Key][]*field{}
 	for _, q := range w.Questions {
@@ -329,7 +330,7 @@ func (d *warnPage) addFields(r *request, i *conventionDesk, w *officer.Warning) 
 	}
 }
 
-func (r *request) newWarningField(i *conventionDesk, w *officer.Warning, q officer.Question,
+func (r *request) newWarningField(i *conventionSession, w *officer.Warning, q officer.Question,
 	typed officer.Answers) *field {
 	answer, answered := typed[q.Name]
 	if !answered {
@@ -391,7 +392,7 @@ func (d *warnPage) showFailureAtField(failure *officer.Failure, submitted bool) 
 
 // addAlertPreview adds a preview of the alert, and the consequences of signing. While the
 // convention's questions are unanswered, it assumes that every answer is yes.
-func (d *warnPage) addAlertPreview(r *request, i *conventionDesk, w *officer.Warning) error {
+func (d *warnPage) addAlertPreview(r *request, i *conventionSession, w *officer.Warning) error {
 	if x := d.Main["answer"]; x != nil && x.isUnanswered() {
 		given := officer.Answers{}
 		maps.Copy(given, d.Unsent.Answers)
@@ -401,7 +402,7 @@ func (d *warnPage) addAlertPreview(r *request, i *conventionDesk, w *officer.War
 	if len(w.Steps) == 0 {
 		return nil
 	}
-	d.Misdirected, d.Sources = r.describeWrongAddressee(w), newTruncatedList(omittedSourceAddresses(w))
+	d.Misdirected, d.Sources = r.describeVictimMismatch(w), newTruncatedList(sourcesMissingFromAlerts(w))
 	// The form can serve as the review only for a detection, an assessment and an alert to one
 	// state. Anything larger gets a review page.
 	last := &w.Steps[len(w.Steps)-1]
@@ -411,7 +412,7 @@ func (d *warnPage) addAlertPreview(r *request, i *conventionDesk, w *officer.War
 		s := r.console.previewedWarnings.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
 		d.Whole = r.newWarningReview(s, r.newSignButton(s, nil))
 	}
-	d.Follows = r.listConsequences(w)
+	d.Follows = r.describeSigningEffects(w)
 	n := slices.IndexFunc(w.Steps, func(s officer.WarningStep) bool {
 		return s.Statement.Header.Kind == hotline.KindAlert
 	})

@@ -22,24 +22,24 @@ func (l *recentHits) add(h *hotline.Hit) {
 	l.list = slices.Delete(l.list, 0, max(0, len(l.list)-maxUnsent))
 }
 
-func (l *recentHits) find(prefix string) *hotline.Hit {
+func (l *recentHits) find(keyPrefix string) *hotline.Hit {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if n := slices.IndexFunc(l.list, func(h *hotline.Hit) bool { return strings.HasPrefix(h.Key, prefix) }); n >= 0 {
+	if n := slices.IndexFunc(l.list, func(h *hotline.Hit) bool { return strings.HasPrefix(h.Key, keyPrefix) }); n >= 0 {
 		return l.list[n]
 	}
 	return nil
 }
 
-// recallHit returns the hit of a warning form as it was last shown or stored, or nil.
-func (r *request) recallHit(i *conventionDesk, u *unsentForm) *hotline.Hit {
+// rememberedHit returns the hit of a warning form as it was last shown or stored, or nil.
+func (r *request) rememberedHit(i *conventionSession, u *unsentForm) *hotline.Hit {
 	if u.About == "" {
 		return nil
 	}
 	if h := i.shownHits.find(u.About); h != nil {
 		return h
 	}
-	stored, h := r.console.unsent.find(u), new(hotline.Hit)
+	stored, h := r.console.unsent.findSavedVersion(u), new(hotline.Hit)
 	if stored == nil || hotline.Unmarshal(stored.Hit, h, maxUnsentFile) != nil || h.Validate() != nil {
 		return nil
 	}

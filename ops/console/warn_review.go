@@ -24,30 +24,30 @@ type warningReviewPage struct {
 	Alerts      []addressedAlert
 	Decisions   []view.Row            // the convention's questions with their answers
 	Records     []officer.WarningText // the detection and the assessments
-	Follows     *consequences
+	Follows     *signingEffects
 	Claims      []string // sentences that say which party lists each target as its own
 	Cautions    []string
-	Misdirected string // see describeWrongAddressee
+	Misdirected string // see describeVictimMismatch
 }
 
-// consequence is one thing that follows from signing.
-type consequence struct {
+// signingEffect is one sentence that tells the officer what signing a warning will cause.
+type signingEffect struct {
 	Text       string
 	Unattended bool // it happens automatically, without an officer's action
 }
 
-// consequences holds what follows from signing: who is warned, and the rest, which is folded.
-type consequences struct {
-	Outcome []consequence
+// signingEffects holds what follows from signing: who is warned, and the rest, which is folded.
+type signingEffects struct {
+	Outcome []signingEffect
 	Rest    []string
 }
 
-func (r *request) listConsequences(w *officer.Warning) *consequences {
-	p, c := r.formatter(), new(consequences)
-	unattended, outcome := w.DescribeAutomaticDelivery(p), w.DescribeWhoIsWarned(p)
-	for _, text := range w.EffectsOfSigning(p) {
+func (r *request) describeSigningEffects(w *officer.Warning) *signingEffects {
+	p, c := r.formatter(), new(signingEffects)
+	unattended, outcome := w.DescribeAutomaticDisclosure(p), w.Outcome(p)
+	for _, text := range w.Consequences(p) {
 		if outcome == nil || slices.Contains(outcome, text) {
-			c.Outcome = append(c.Outcome, consequence{r.shortenTimes(text), text == unattended})
+			c.Outcome = append(c.Outcome, signingEffect{r.shortenTimes(text), text == unattended})
 		} else {
 			c.Rest = append(c.Rest, r.shortenTimes(text))
 		}
@@ -55,9 +55,9 @@ func (r *request) listConsequences(w *officer.Warning) *consequences {
 	return c
 }
 
-// describeWrongAddressee says so if an addressee gets none of the observed rows while a party that
+// describeVictimMismatch says so if an addressee gets none of the observed rows while a party that
 // owns their targets is not warned. Otherwise it returns "".
-func (r *request) describeWrongAddressee(w *officer.Warning) string {
+func (r *request) describeVictimMismatch(w *officer.Warning) string {
 	if w.Victims == nil {
 		return ""
 	}
@@ -70,28 +70,31 @@ func (r *request) describeWrongAddressee(w *officer.Warning) string {
 			}
 		}
 	}
-	return r.describeUnwarnedOwners(w.Victims, warned, uninformed)
+	return r.describeUnwarnedVictims(w.Victims, warned, uninformed)
 }
 
-// describeUnwarnedOwners says that the uninformed parties get no targets, if an owner of these is
-// not among the warned. Otherwise it returns "".
-func (r *request) describeUnwarnedOwners(victims *officer.Victims, warned, uninformed []hotline.Party) string {
+// describeUnwarnedVictims returns a caution if some parties get an alert without observed traffic
+// while an owner of the targeted networks is not warned. Otherwise it returns "".
+func (r *request) describeUnwarnedVictims(victims *officer.Victims,
+	warned, warnedWithoutTraffic []hotline.Party) string {
 	var owners []hotline.Party
 	for _, v := range victims.Proposed {
 		if !slices.Contains(warned, v.Party) {
 			owners = append(owners, v.Party)
 		}
 	}
-	if uninformed == nil || owners == nil {
+	if warnedWithoutTraffic == nil || owners == nil {
 		return ""
 	}
 	p := r.formatter()
-	return r.translate("warn-no-addresses", "parties", p.PartyNames(uninformed), "owners", p.PartyNames(owners))
+	return r.translate("warn-no-addresses", "parties", p.PartyNames(warnedWithoutTraffic),
+		"owners", p.PartyNames(owners))
 }
 
-// omittedSourceAddresses returns the observed source addresses that an alert of the warning leaves
-// out, because it has none of the observations and does not name them as indicators or networks.
-func omittedSourceAddresses(w *officer.Warning) (list []string) {
+// sourcesMissingFromAlerts returns the observed source addresses that an alert of the warning
+// leaves out, because it has none of the observations and does not name them as indicators or
+// networks.
+func sourcesMissingFromAlerts(w *officer.Warning) (list []string) {
 	for _, s := range w.Steps {
 		if s.Statement.Header.Kind != hotline.KindAlert || len(view.TrafficOf(s.Body).Rows) > 0 {
 			continue
@@ -121,11 +124,11 @@ type addressedAlert struct {
 // newWarningReview lays out every statement of a warning, and all that follows from signing them.
 func (r *request) newWarningReview(s *confirmation, button signButton) *warningReviewPage {
 	w, p := s.warning, r.formatter()
-	d := &warningReviewPage{signButton: button, Back: w.form.Place(),
-		Act: r.translateFormText("warn-sign-below"), Follows: r.listConsequences(w.Warning),
+	d := &warningReviewPage{signButton: button, Back: w.form.URL(),
+		Act: r.translateFormText("warn-sign-below"), Follows: r.describeSigningEffects(w.Warning),
 		Claims:   w.DescribeTargetOwners(r.Book),
-		Cautions: r.capitalizeAndShortenTimes(s.in.Reader().PreSigningCautions(r.Context(), p, w.Warning))}
-	d.Misdirected = r.describeWrongAddressee(w.Warning)
+		Cautions: r.capitalizeAndShortenTimes(s.in.Reader().Cautions(r.Context(), p, w.Warning))}
+	d.Misdirected = r.describeVictimMismatch(w.Warning)
 	var to []hotline.Party
 	for n, text := range w.TextsToReview(p) {
 		h := text.Header
@@ -175,9 +178,9 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 	i.refreshAfterSigning(r.Context())
 	if err == nil {
 		r.console.deleteForm(w.form)
-		return s.markSignedAndRedirect(i.casePath(*w.Case)), nil
+		return s.markSignedAndRedirect(i.caseURL(*w.Case)), nil
 	}
-	if len(sent) > 0 && w.form.warningSourceID() == "" {
+	if len(sent) > 0 && w.form.hitOrStatementID() == "" {
 		// Store the form under its new case. Otherwise a retry with changed words would open a
 		// second case.
 		moved := *w.form

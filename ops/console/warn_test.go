@@ -71,9 +71,9 @@ func TestWarningFormSignsWhatItShows(t *testing.T) {
 		for range 2 {
 			b.Browser.Post(place, append([]string{"sign", key}, answers...)...)
 		}
-		if got := b.Group.submits.Load(); got != 2 || len(b.Group.drafts) != 1 || len(b.Console.unsent.list()) != 0 {
+		if got := b.Group.submits.Load(); got != 2 || len(b.Group.drafts) != 1 || len(b.Console.unsent.savedNewestFirst()) != 0 {
 			t.Errorf("suite %d: %d statements, %d drafts, open forms %v", suite, got, len(b.Group.drafts),
-				b.Console.unsent.list())
+				b.Console.unsent.savedNewestFirst())
 		}
 	}
 }
@@ -173,7 +173,7 @@ func TestFormKeepsAPickedFile(t *testing.T) {
 	r, err := b.Browser.Client.Post(b.Browser.base+place, "multipart/form-data; boundary=x",
 		strings.NewReader(fmt.Sprintf(body, strings.Repeat("x", 2*maxForm))))
 	b.Browser.read(r, err).hasNoMarkup().Has("&lt;img&gt;.csv", "The flows.")
-	u := b.Console.unsent.list()[0]
+	u := b.Console.unsent.savedNewestFirst()[0]
 	path := u.Answers.Text("named")
 	if !strings.HasPrefix(path, b.Console.unsent.filesDir(u)) {
 		t.Fatalf("the file is at %s", path)
@@ -245,12 +245,12 @@ func TestMisdirectedWarningIsNamed(t *testing.T) {
 	}
 	w := &officer.Warning{Victims: &officer.Victims{Proposed: []officer.Victim{{Party: "XB"}}},
 		Steps: []officer.WarningStep{alertTo("XC")}}
-	if got := r.describeWrongAddressee(w); !strings.Contains(got, "XC will not get the targets") ||
+	if got := r.describeVictimMismatch(w); !strings.Contains(got, "XC will not get the targets") ||
 		!strings.Contains(got, "belong to XB") {
 		t.Errorf("a warning to XC alone reads %q", got)
 	}
 	w.Done = []officer.WarningStep{alertTo("XB")}
-	if got := r.describeWrongAddressee(w); got != "" {
+	if got := r.describeVictimMismatch(w); got != "" {
 		t.Errorf("after XB is warned, it reads %q", got)
 	}
 }
@@ -267,7 +267,7 @@ func TestFormsOutliveTheirHit(t *testing.T) {
 		review := b.Browser.Post(place, answers...)
 		b.Group.Set(func(m *memory) { m.hits = nil })
 		if !reviewed {
-			shown := &b.Console.conventionDesks()[0].shownHits
+			shown := &b.Console.conventionSessions()[0].shownHits
 			shown.mu.Lock()
 			shown.list = nil // as after a restart
 			shown.mu.Unlock()
@@ -276,8 +276,8 @@ func TestFormsOutliveTheirHit(t *testing.T) {
 		}
 		b.Browser.Post(review.Link("/sheet/")).Lacks("begins none").
 			Has("Words stay.", "203.0.113.60", "origin", "&lt;img src=x&gt;")
-		if len(b.Group.drafts) != 1 || len(b.Console.unsent.list()) != 0 {
-			t.Errorf("%d drafts, open forms %v", len(b.Group.drafts), b.Console.unsent.list())
+		if len(b.Group.drafts) != 1 || len(b.Console.unsent.savedNewestFirst()) != 0 {
+			t.Errorf("%d drafts, open forms %v", len(b.Group.drafts), b.Console.unsent.savedNewestFirst())
 		}
 		b.Browser.Post("/write/hotline/inquiry?about="+outboundHit(2).Key, "question", "Is it yours?").Has("Is it yours?")
 	}

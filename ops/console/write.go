@@ -41,10 +41,10 @@ func formGroupOf(k hotline.Kind) int {
 	return 2
 }
 
-// formListView lists the forms: those left open, then all others.
+// formListView lists the forms that the officer has begun and not sent, then the blank ones.
 func formListView(r *request) (*response, error) {
-	w := &formListPage{Open: r.console.unsent.list()}
-	for _, i := range r.console.conventionDesks() {
+	w := &formListPage{Open: r.console.unsent.savedNewestFirst()}
+	for _, i := range r.console.conventionSessions() {
 		of := formsOf{i.Name, []formGroup{{Heading: r.translateFormText("group-report")},
 			{Heading: r.translateFormText("group-ask")},
 			{Heading: r.translateFormText("group-other")}}}
@@ -64,9 +64,9 @@ func (r *request) translateFormText(name string, args ...string) string {
 	return r.Text(codebook.Key("write."+name), args...)
 }
 
-// formInPath returns the form that the path names, for a subject in the field about.
-func (r *request) formInPath() (*conventionDesk, *officer.Form, *unsentForm, error) {
-	i, err := r.deskInPath()
+// formFromURL returns the form that the path names, for a subject in the field about.
+func (r *request) formFromURL() (*conventionSession, *officer.Form, *unsentForm, error) {
+	i, err := r.sessionFromURL()
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -80,7 +80,7 @@ func (r *request) formInPath() (*conventionDesk, *officer.Form, *unsentForm, err
 }
 
 // newUnsentForm returns an empty form about the subject that the request names.
-func (r *request) newUnsentForm(i *conventionDesk, kind string) (*unsentForm, error) {
+func (r *request) newUnsentForm(i *conventionSession, kind string) (*unsentForm, error) {
 	about := officer.PlainID(cmp.Or(r.PostForm.Get("about"), r.URL.Query().Get("about")))
 	if about != "" {
 		if err := officer.CheckID(about); err != nil {
@@ -95,14 +95,14 @@ func (r *request) now() hotline.Time { return hotline.Time(r.console.Now().UnixM
 // formView shows a form as the officer has left it. A form that needs a subject offers the
 // statements for it first.
 func formView(r *request) (*response, error) {
-	i, f, u, err := r.formInPath()
+	i, f, u, err := r.formFromURL()
 	if err != nil {
 		return nil, err
 	}
 	if f.About != "" && u.About == "" && (f.Kind != hotline.KindDetection || !r.URL.Query().Has("about")) {
 		return subjectPickerView(r, i, f)
 	}
-	return r.renderForm(i, f, cmp.Or(r.console.unsent.find(u), u), nil)
+	return r.renderForm(i, f, cmp.Or(r.console.unsent.findSavedVersion(u), u), nil)
 }
 
 // subjects is the data of the page on which the officer picks the statement or hit that a form is
@@ -111,12 +111,13 @@ type subjects struct {
 	Instrument string
 	*officer.Form
 	Hits []*hitRow // the sensor hits that a detection can adopt
-	List []subject
+	List []subjectChoice
 	Cut  bool // older statements may be missing from List
 }
 
-// subject is a statement with the beginning of its content.
-type subject struct {
+// subjectChoice is a statement that the officer can pick for a form to refer to, with the first
+// words of its text.
+type subjectChoice struct {
 	officer.Subject
 	Words string
 }
@@ -125,7 +126,7 @@ type subject struct {
 // duty, and the statements whose first words are read.
 const maxSubjects = 20
 
-func subjectPickerView(r *request, i *conventionDesk, f *officer.Form) (*response, error) {
+func subjectPickerView(r *request, i *conventionSession, f *officer.Form) (*response, error) {
 	d, p := &subjects{Instrument: i.Name, Form: f}, r.formatter()
 	v := &response{Name: "subjects", Title: r.kindName(f.Kind), Data: d}
 	if f.Kind == hotline.KindDetection {
@@ -135,9 +136,9 @@ func subjectPickerView(r *request, i *conventionDesk, f *officer.Form) (*respons
 		}
 		return v, err
 	}
-	list, cut, err := i.Reader().NewestReferableStatements(r.Context(), f, maxSubjects)
-	d.List, d.Cut = make([]subject, len(list)), cut
-	read := make([]*opened, len(list))
+	list, cut, err := i.Reader().NewestSubjects(r.Context(), f, maxSubjects)
+	d.List, d.Cut = make([]subjectChoice, len(list)), cut
+	read := make([]*decryptedStatement, len(list))
 	var wg sync.WaitGroup
 	for n, s := range list[:min(len(list), maxSubjects)] {
 		wg.Go(func() { read[n] = i.cachedStatement(r.Context(), s.ID) })
@@ -180,7 +181,7 @@ func submitForm(r *request) (*response, error) {
 	if err := r.parseForm(); err != nil {
 		return nil, err
 	}
-	i, f, u, err := r.formInPath()
+	i, f, u, err := r.formFromURL()
 	if err == nil && isUpload(r.Request) {
 		err = r.readUpload(u)
 	}
@@ -188,12 +189,12 @@ func submitForm(r *request) (*response, error) {
 		return nil, err
 	}
 	if review, err := r.saveForm(u, f.Fields()); !review {
-		return redirect(u.Place()), err
+		return redirect(u.URL()), err
 	}
 	m, err := i.Composer().Fill(r.Context(), f, u.About, u.Answers)
 	if err == nil {
 		var v *response
-		if v, err = r.redirectToConfirmation(i, m, r.describeSigning(i, m),
+		if v, err = r.redirectToConfirmation(i, m, r.signingSummary(i, m),
 			func() { r.console.deleteForm(u) }); err == nil {
 			return v, nil
 		}
@@ -208,8 +209,8 @@ func (c *Console) deleteForm(u *unsentForm) {
 	}
 }
 
-// describeSigning names the act of signing a message in one sentence.
-func (r *request) describeSigning(i *conventionDesk, m *officer.Message) string {
+// signingSummary names the act of signing a message in one sentence.
+func (r *request) signingSummary(i *conventionSession, m *officer.Message) string {
 	args := []string{"officer", i.Self.Name, "kind", r.kindName(m.Kind), "parties", r.formatter().PartyNames(m.To)}
 	switch {
 	case len(m.To) == 0:

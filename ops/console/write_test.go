@@ -30,17 +30,17 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 		t.Fatal(err)
 	}
 	later := newUnsentForms(home)
-	if list := later.list(); len(list) != 1 || list[0].Answers.Text("text") != "Half a sent" || list[0].Place() != place {
+	if list := later.savedNewestFirst(); len(list) != 1 || list[0].Answers.Text("text") != "Half a sent" || list[0].URL() != place {
 		t.Fatalf("after a restart: %+v", list)
 	}
 	b.Browser.Get("/write").Has("Left open")
 	sheet := b.Browser.Post(place, "do", "review", "to", "XB", "text",
 		"A whole sentence.").Has("I, XA-O1, sign this text and send it to XB.", "A whole sentence.")
-	if len(later.list()) != 1 {
+	if len(later.savedNewestFirst()) != 1 {
 		t.Error("the form is gone before the signature")
 	}
 	b.Browser.Post(sheet.Link("/sheet/")).Has("Not delivered yet")
-	if list := later.list(); len(list) != 0 {
+	if list := later.savedNewestFirst(); len(list) != 0 {
 		t.Errorf("after the statement was sent: %+v", list)
 	}
 }
@@ -91,7 +91,7 @@ func TestBegunFormsAreBounded(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(l.dir, "x.json"), []byte("{"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if list := l.list(); len(list) != maxUnsent || list[0].At != maxUnsent+3 {
+	if list := l.savedNewestFirst(); len(list) != maxUnsent || list[0].At != maxUnsent+3 {
 		t.Errorf("%d forms, the newest of %d", len(list), list[0].At)
 	}
 }

@@ -94,7 +94,7 @@ func (b *Bridge) RunOnce(ctx context.Context) error {
 	})
 }
 
-// codeTarget is the code of the failure of a target.
+// codeTarget is the error code for a delivery target, such as a webhook, that fails or lags.
 const codeTarget hotline.Code = "target"
 
 // forEachTarget runs f for all targets concurrently, while no other bridge can use their state.
@@ -155,8 +155,8 @@ func (b *Bridge) Status(ctx context.Context) (list []Status, err error) {
 	return list, nil
 }
 
-// Err returns an error if the target fails, or has a statement that is over a minute old.
-func (s *Status) Err(now hotline.Time) error {
+// CheckHealth returns an error if the target fails, or has a statement that is over a minute old.
+func (s *Status) CheckHealth(now hotline.Time) error {
 	switch {
 	case s.Error != "":
 		return officer.Refuse(codeTarget, "nothing is lost: correct the cause", "target %s fails: %s", s.Target, s.Error)

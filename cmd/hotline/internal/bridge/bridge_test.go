@@ -52,8 +52,8 @@ func TestConfigurationIsRefusedWithItsCause(t *testing.T) {
 	}
 }
 
-// statementItem returns the item of a statement that names one domain, or none.
-func statementItem(n byte, kind hotline.Kind, from hotline.Party, label hotline.TLP, re byte, domain string) *item {
+// statementItem returns an outgoing statement that names one domain, or none.
+func statementItem(n byte, kind hotline.Kind, from hotline.Party, label hotline.TLP, re byte, domain string) *outgoingStatement {
 	h := hotline.Header{Kind: kind, Status: hotline.Actual, Precedence: hotline.Routine, TLP: label, From: from,
 		Issued: hotlinetest.Epoch + hotline.Time(n)}
 	st := &client.Statement{Statement: &hotline.Statement{ID: hotline.ID{n}, Header: h}, Body: new(hotline.Words)}
@@ -62,7 +62,7 @@ func statementItem(n byte, kind hotline.Kind, from hotline.Party, label hotline.
 		facts.Indicators = []string{domain}
 		st.Body = &hotline.Alert{Facts: facts}
 	}
-	return &item{statement: st, event: &client.Event{ID: st.ID, Kind: kind, From: from, TLP: label, Time: h.Issued,
+	return &outgoingStatement{statement: st, event: &client.Event{ID: st.ID, Kind: kind, From: from, TLP: label, Time: h.Issued,
 		Case: &hotline.CaseID{Party: "XA", ID: hotline.ID{1}}, Re: &hotline.ID{re}}}
 }
 
@@ -70,7 +70,7 @@ func TestFeed(t *testing.T) {
 	f := &feed{dir: t.TempDir(), cases: t.TempDir(), ceiling: tlpCeiling{hotline.TLPRed}}
 	alert := statementItem(2, hotline.KindAlert, "XA", hotline.TLPGreen, 0, "one.example.com")
 	path := filepath.Join(f.dir, indicators.CaseUUID(alert.event.Case.Key())+".json")
-	deliver := func(items ...*item) []byte {
+	deliver := func(items ...*outgoingStatement) []byte {
 		t.Helper()
 		if err := f.initStorage(); err != nil {
 			t.Fatal(err)
@@ -127,7 +127,7 @@ func feedOf(t *testing.T, label hotline.TLP) (*feed, func() string) {
 // Promise: a later statement neither lowers a case's precedence nor erases facts that it omits.
 func TestCaseKeepsItsHighestPrecedence(t *testing.T) {
 	f, event := feedOf(t, hotline.TLPRed)
-	deliver := func(it *item, p hotline.Precedence, want ...string) {
+	deliver := func(it *outgoingStatement, p hotline.Precedence, want ...string) {
 		t.Helper()
 		it.statement.Header.Precedence = p
 		if err := f.deliver(t.Context(), it); err != nil {
@@ -148,7 +148,7 @@ func TestCaseKeepsItsHighestPrecedence(t *testing.T) {
 }
 
 // targetOver returns an AMBER target whose log holds some statements.
-func targetOver(t *testing.T, s sink, log ...*item) *target {
+func targetOver(t *testing.T, s sink, log ...*outgoingStatement) *target {
 	return &target{targetConfig: targetConfig{TLP: tlpCeiling{hotline.TLPAmber}}, sink: s, dir: t.TempDir(),
 		log: slog.New(slog.DiscardHandler),
 		find: func(_ context.Context, id hotline.ID) (*hotline.Statement, error) {

@@ -46,7 +46,8 @@ func (t *target) refersToRestrictedStatement(ctx context.Context, e *client.Even
 	}
 	kind, re := e.Kind, e.Re
 	for range maxChain {
-		// An automatic alert already has the label of the assessment that it carries.
+		// An automatic alert already has the TLP label of the assessment that it carries, so the
+		// check need not follow its reference.
 		if re == nil || kind.Rules().Class != hotline.ByGroup || kind == hotline.KindAutomaticAlert {
 			return false, nil
 		}
@@ -73,14 +74,14 @@ func (t *target) announceRetraction(ctx context.Context, e *client.Event) error 
 	if err := makeDir(filepath.Join(t.dir, retractedDir), 0o700); err != nil {
 		return err
 	}
-	if err := writeJSON(t.retractionTimePath(e.From, *e.Re), e.Time); err != nil {
+	if err := writeJSON(t.retractionTimestampFile(e.From, *e.Re), e.Time); err != nil {
 		return err
 	}
 	if st == nil || st.Header.From != e.From || st.InCase() == nil {
 		return nil
 	}
 	h := &st.Header
-	return t.sink.deliver(ctx, retractionNotice(client.Event{Type: e.Type, ID: st.ID, From: h.From, To: h.To,
+	return t.sink.deliver(ctx, newRetractionNotice(client.Event{Type: e.Type, ID: st.ID, From: h.From, To: h.To,
 		Case: st.InCase(), Precedence: h.Precedence, Status: h.Status, TLP: st.Label(), Cursor: e.Cursor}, e.Time))
 }
 
@@ -88,25 +89,26 @@ func (t *target) announceRetraction(ctx context.Context, e *client.Event) error 
 // retraction, if the target could not be given that retraction.
 func (t *target) sendDeferredRetractionNotice(ctx context.Context, e *client.Event) error {
 	var at hotline.Time
-	if err := readJSON(t.retractionTimePath(e.From, e.ID), &at); err != nil || at == 0 {
+	if err := readJSON(t.retractionTimestampFile(e.From, e.ID), &at); err != nil || at == 0 {
 		return err
 	}
-	return t.sink.deliver(ctx, retractionNotice(*e, at))
+	return t.sink.deliver(ctx, newRetractionNotice(*e, at))
 }
 
 // retractedDir is the subdirectory of a target's state that holds the time of each retraction that
 // the target may not get.
 const retractedDir = "retracted"
 
-func (t *target) retractionTimePath(by hotline.Party, id hotline.ID) string {
-	return filepath.Join(t.dir, retractedDir, string(by)+"-"+id.String()+".json")
+func (t *target) retractionTimestampFile(author hotline.Party, retracted hotline.ID) string {
+	return filepath.Join(t.dir, retractedDir, string(author)+"-"+retracted.String()+".json")
 }
 
-// retractionNotice builds the notice that the statement of e was retracted. The notice reveals only
+// newRetractionNotice builds the notice that e's statement was retracted. The notice reveals only
 // the time of the retraction, so its id is derived from the retracted statement's id.
-func retractionNotice(e client.Event, at hotline.Time) *item {
+func newRetractionNotice(e client.Event, retractedAt hotline.Time) *outgoingStatement {
 	of := e.ID
-	e.ID, e.Kind, e.Re, e.Time = sha256.Sum256([]byte("hotline:retracted:"+of.String())), hotline.KindRetract, &of, at
-	return &item{event: &e, unreadable: fmt.Sprintf(
+	e.ID, e.Kind, e.Re, e.Time = sha256.Sum256([]byte("hotline:retracted:"+of.String())),
+		hotline.KindRetract, &of, retractedAt
+	return &outgoingStatement{event: &e, unreadable: fmt.Sprintf(
 		"%s has retracted statement %s. The retraction has a stricter label, and is not shown.", e.From, of.Short())}
 }

@@ -29,12 +29,13 @@ type feed struct {
 	manifest map[string]json.RawMessage // the feed's manifest entries, by event UUID
 }
 
-// caseRecord is what a feed has been given about one case.
+// caseRecord is the feed's stored copy of the statements of one case, from which it builds the
+// case's MISP event.
 type caseRecord struct {
 	Case     string              `json:"case"`
 	Modified int64               `json:"modified"` // Unix seconds; rises with every change
 	Reports  []indicators.Report `json:"reports"`
-	// the ids of the reports that are alerts
+	// the ids of the entries in Reports that come from alerts
 	Alerts      []string     `json:"alerts,omitempty"`
 	Retractions []retraction `json:"retractions,omitempty"`
 	Truncated   bool         `json:"truncated,omitempty"`
@@ -73,14 +74,14 @@ func (f *feed) initStorage() error {
 		if err := readJSON(filepath.Join(f.cases, file.Name()), &r); err != nil {
 			return err
 		}
-		if err := f.writeEvent(&r); err != nil {
+		if err := f.writeMISPEvent(&r); err != nil {
 			return err
 		}
 	}
 	return f.writeManifest()
 }
 
-func (f *feed) deliver(_ context.Context, it *item) error {
+func (f *feed) deliver(_ context.Context, it *outgoingStatement) error {
 	path := filepath.Join(f.cases, caseFileName(it.event.Case))
 	r := caseRecord{Case: it.event.Case.Key()}
 	if err := readJSON(path, &r); err != nil || !r.addStatement(it) {
@@ -91,14 +92,15 @@ func (f *feed) deliver(_ context.Context, it *item) error {
 		return err
 	}
 	// Write the manifest last, so that it never announces an event version whose file is missing.
-	if err := f.writeEvent(&r); err != nil {
+	if err := f.writeMISPEvent(&r); err != nil {
 		return err
 	}
 	return f.writeManifest()
 }
 
-// addStatement adds a statement, and reports whether that changes the record.
-func (r *caseRecord) addStatement(it *item) (changed bool) {
+// addStatement adds a statement to the feed's stored copy of its case, and reports whether that
+// changes the copy.
+func (r *caseRecord) addStatement(it *outgoingStatement) (changed bool) {
 	e := it.event
 	report := &indicators.Report{ID: e.ID.String(), Party: string(e.From), Time: time.UnixMilli(int64(e.Time)),
 		TLP: e.TLP, Title: fmt.Sprintf("%s %s of %s", e.Kind, e.ID.Short(), e.From), Text: it.unreadable}
@@ -168,9 +170,9 @@ func (r *caseRecord) currentReports(c tlpCeiling) []indicators.Report {
 	return list
 }
 
-// writeEvent updates the MISP event file of a case. It removes the file if a lowered TLP ceiling
-// now excludes every report in the case.
-func (f *feed) writeEvent(r *caseRecord) error {
+// writeMISPEvent updates the MISP event file of a case. It removes the file if a lowered TLP
+// ceiling now excludes every report in the case.
+func (f *feed) writeMISPEvent(r *caseRecord) error {
 	uuid := indicators.CaseUUID(r.Case)
 	path := filepath.Join(f.dir, uuid+".json")
 	reports := r.currentReports(f.ceiling)

@@ -32,7 +32,7 @@ type webhook struct {
 func (webhook) initStorage() error         { return nil }
 func (webhook) accepts(*client.Event) bool { return true }
 
-func (w webhook) deliver(ctx context.Context, it *item) error {
+func (w webhook) deliver(ctx context.Context, it *outgoingStatement) error {
 	post := map[string]any{"event": view.JSONValue(it.event)}
 	if st := it.statement; st != nil {
 		post["header"], post["body"] = view.JSONValue(st.Header), view.BodyJSONValue(st.Body)
@@ -61,7 +61,7 @@ func (q *ticketMailer) accepts(e *client.Event) bool {
 	return e.Case != nil || rules.OpensAck && !rules.TestOnly
 }
 
-func (q *ticketMailer) deliver(ctx context.Context, it *item) error {
+func (q *ticketMailer) deliver(ctx context.Context, it *outgoingStatement) error {
 	e := it.event
 	// The mail's subject has none of the author's text, because ticket systems route mail by tags
 	// in the subject.

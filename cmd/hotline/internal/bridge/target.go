@@ -33,11 +33,11 @@ type sink interface {
 	// accepts reports whether the sink has a use for the statement of an event.
 	accepts(*client.Event) bool
 	// deliver returns nil once the statement is safe at the target. It may get one twice.
-	deliver(context.Context, *item) error
+	deliver(context.Context, *outgoingStatement) error
 }
 
-// item is a statement to be delivered, whose TLP label the target may get.
-type item struct {
+// outgoingStatement is a statement to be delivered, whose TLP label the target may get.
+type outgoingStatement struct {
 	event *client.Event
 	// statement is nil if it cannot be verified or opened; then unreadable says why.
 	statement  *client.Statement
@@ -150,7 +150,7 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 		return t.recordSuccess(e.Cursor)
 	}
 	st, err := t.client.Read(ctx, e.ID.String())
-	it := &item{event: e, statement: st}
+	it := &outgoingStatement{event: e, statement: st}
 	switch f, _ := errors.AsType[*client.Error](err); {
 	case f != nil && (f.Code == string(hotline.CodeUnreadable) || f.Code == string(hotline.CodeBadSignature)):
 		// A retry would not help, and one bad statement must not hold up all later ones.

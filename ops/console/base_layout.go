@@ -14,14 +14,14 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// frame is the data of base.html, the layout around every page.
-type frame struct {
+// baseLayout is the data of base.html, the layout around every page.
+type baseLayout struct {
 	*response
 	Language   codebook.Language
-	Languages  []language
+	Languages  []languageOption
 	Notice     []string // remark that the translation is unreviewed
 	Path       string   // path of the current page
-	Place      string   // Path with the query
+	ReturnURL  string   // Path with the query
 	Query      string   // the words in the search box
 	Self       string   // the officer's role name
 	Roles      string
@@ -29,17 +29,17 @@ type frame struct {
 	Convention string
 	Sections   []section
 	Several    bool // the officer works under more than one convention
-	Lost       []lostGroup
+	Lost       []unreachableGroup
 	Closed     []error // errors of conventions that failed to open
-	ringState
+	alarmSoundState
 	Readiness ready.Severity // severity of the worst readiness finding; "" means ready
 	Locked    bool
 	Now       hotline.Time // the current time by the group's clock
 	Drift     hotline.Time // how far this machine's clock is behind; 0 if it is right
 }
 
-// language is one choice of the reader.
-type language struct {
+// languageOption is one entry of the menu in which the officer chooses the display language.
+type languageOption struct {
 	Tag  codebook.Language
 	Name string // the language's own name for itself
 }
@@ -48,12 +48,12 @@ var languageNames = map[codebook.Language]string{codebook.Arabic: "العربي�
 	codebook.English: "English",
 	codebook.French:  "Français", codebook.Russian: "Русский", codebook.Spanish: "Español"}
 
-// Direction returns the direction of the reader's language for HTML.
-func (f *frame) Direction() string { return f.Language.Direction() }
+// TextDirection returns the direction of the reader's language for HTML.
+func (f *baseLayout) TextDirection() string { return f.Language.Direction() }
 
-// Reloads reports whether the page reloads by itself where script is off. Only pages without
+// AutoRefreshes reports whether the page reloads by itself where script is off. Only pages without
 // fields do, because a reload loses what was typed.
-func (f *frame) Reloads() bool {
+func (f *baseLayout) AutoRefreshes() bool {
 	return slices.Contains([]string{"now", "cases", "states", "system", "statement"}, f.Name)
 }
 
@@ -65,7 +65,7 @@ type section struct {
 }
 
 // addNavigation adds the navigation, and marks the section to which the current path belongs.
-func (f *frame) addNavigation(r *request, cases, hits uint64) {
+func (f *baseLayout) addNavigation(r *request, cases, hits uint64) {
 	word, _, _ := strings.Cut(strings.TrimPrefix(f.Path, "/"), "/")
 	add := func(s section, words ...string) {
 		s.Current = slices.Contains(words, word)
@@ -81,15 +81,15 @@ func (f *frame) addNavigation(r *request, cases, hits uint64) {
 	add(section{Name: "more", Path: "/write", Label: r.translate("nav-more")}, "write")
 }
 
-// lostGroup is a group that does not answer.
-type lostGroup struct {
+// unreachableGroup describes one of our groups of which no node answers at present.
+type unreachableGroup struct {
 	Instrument string
 	Since      hotline.Time // time of the group's last answer; 0 if none
 	Why        *officer.Failure
 }
 
-// explained is a failure in the reader's language.
-type explained struct {
+// translatedError is an error message with its hint, in the officer's display language.
+type translatedError struct {
 	Field, Text, Next string
 	Detail            string // technical detail in English, or ""
 }
@@ -97,36 +97,38 @@ type explained struct {
 // shownFor is how long the console shows a recent acknowledgement or page.
 const shownFor = 10 * time.Minute
 
-func (c *Console) newFrame(r *request, v *response) *frame {
-	f := &frame{response: v, Language: r.Language(), Notice: unreviewedLanguageNotice(r.Book), Path: r.URL.Path,
+func (c *Console) newBaseLayout(r *request, v *response) *baseLayout {
+	f := &baseLayout{response: v, Language: r.Language(), Notice: unreviewedLanguageNotice(r.Book), Path: r.URL.Path,
 		Several: len(c.current) > 1, Locked: c.lock.isLocked(), Closed: c.Closed,
 		Now: r.now()}
 	for _, l := range codebook.Languages {
-		f.Languages = append(f.Languages, language{l, languageNames[l]})
+		f.Languages = append(f.Languages, languageOption{l, languageNames[l]})
 	}
-	if f.Place = f.Path; r.Method == http.MethodGet {
-		f.Place = r.URL.RequestURI()
+	if f.ReturnURL = f.Path; r.Method == http.MethodGet {
+		f.ReturnURL = r.URL.RequestURI()
 	}
 	if f.Path == "/search" {
 		f.Query = r.URL.Query().Get("q")
 	}
 	if s, err := c.confirmations.find(r.PathValue("sheet")); err == nil {
-		f.About = s.subjectID()
+		f.About = s.draftOrReferencedID()
 	}
 	var cases, hits uint64
-	for _, i := range c.conventionDesks() {
+	for _, i := range c.conventionSessions() {
 		f.Self, f.Party, f.Convention, f.Roles = i.Self.Name, i.Party(), i.Name, formatRoleList(r.Book, i.Self.Roles)
-		p := i.currentSnapshot()
+		p := i.currentStatus()
 		if p.Status != nil {
 			cases, hits = cases+i.countOpenCases(), hits+p.Status.Triage
 		}
 		if p.Drift != 0 && f.Drift == 0 {
-			// one group's clock drift is enough, since groups agree on the time
+			// Measure this machine's clock drift against one group only: the groups of all
+			// conventions agree on the time.
 			f.Drift = p.Drift
 			f.Now += p.Drift
 		}
 		if p.Lost != nil {
-			f.Lost = append(f.Lost, lostGroup{i.Name, hotline.Time(max(0, p.At.UnixMilli())), officer.Explain(p.Lost)})
+			f.Lost = append(f.Lost,
+				unreachableGroup{i.Name, hotline.Time(max(0, p.At.UnixMilli())), officer.Explain(p.Lost)})
 		}
 		if p.Status == nil || p.Lost != nil {
 			f.Readiness = ready.Broken
@@ -134,12 +136,13 @@ func (c *Console) newFrame(r *request, v *response) *frame {
 			f.Readiness = list[0].Severity
 		}
 	}
-	f.ringState = c.currentRingState(r.Book)
+	f.alarmSoundState = c.currentAlarmSoundState(r.Book)
 	f.addNavigation(r, cases, hits)
 	return f
 }
 
-// unreviewedLanguageNotice is [codebook.Book.Notice] in an officer's words.
+// unreviewedLanguageNotice returns the caution that the translation has not been reviewed, in that
+// language and in English. It returns nil for a reviewed translation.
 func unreviewedLanguageNotice(b *codebook.Book) []string {
 	if b.Reviewed() {
 		return nil
@@ -148,17 +151,18 @@ func unreviewedLanguageNotice(b *codebook.Book) []string {
 	return slices.Compact([]string{b.Text("console.unreviewed"), english.Text("console.unreviewed")})
 }
 
-// Tone returns the CSS class of the dot that shows our group's readiness.
-func (f *frame) Tone() string { return severityClass(f.Readiness) }
+// ReadinessCSSClass returns the CSS class of the dot that shows our group's readiness.
+func (f *baseLayout) ReadinessCSSClass() string { return severityClass(f.Readiness) }
 
 // ShowsAlarm reports whether the page itself shows the most urgent alarm. Other pages show a notice
 // about it.
-func (f *frame) ShowsAlarm() bool {
+func (f *baseLayout) ShowsAlarm() bool {
 	return f.Name == "now" || f.Urgent != nil && f.About == f.Urgent.Subject
 }
 
-// subjectID returns the statement or draft that the officer is about to sign for, or zero.
-func (s *confirmation) subjectID() (id hotline.ID) {
+// draftOrReferencedID returns the statement or draft that the officer is about to sign for, or
+// zero.
+func (s *confirmation) draftOrReferencedID() (id hotline.ID) {
 	switch {
 	case s.draft != nil:
 		return s.draft.Statement.ID
@@ -168,8 +172,8 @@ func (s *confirmation) subjectID() (id hotline.ID) {
 	return id
 }
 
-// ringState says whether the desk rings, and why.
-type ringState struct {
+// alarmSoundState says whether the desk rings, and why.
+type alarmSoundState struct {
 	Ring view.Ring
 	// why the desk rings, without a statement's content, so that a locked screen may show it
 	Reason string
@@ -181,17 +185,17 @@ type ringState struct {
 	Waiting  uint64 // the number of things that need this officer
 }
 
-func (c *Console) currentRingState(b *codebook.Book) (a ringState) {
-	for _, i := range c.conventionDesks() {
-		p := i.currentSnapshot()
+func (c *Console) currentAlarmSoundState(translations *codebook.Book) (a alarmSoundState) {
+	for _, i := range c.conventionSessions() {
+		p := i.currentStatus()
 		for _, e := range p.Calls {
 			if i.Time()+p.Drift-e.Time < hotline.Time(shownFor.Milliseconds()) && p.isDutyOpen(&e) {
 				a.Call, a.Ring = &e, view.RingSlow
-				a.Reason = b.Text("console.called", "office", b.Word(codebook.Offices, e.Office))
+				a.Reason = translations.Text("console.called", "office", translations.Word(codebook.Offices, e.Office))
 			}
 		}
 		if p.Lost != nil { // An unreachable group rings, because its alarms cannot arrive.
-			a.Ring, a.Reason = view.RingSlow, b.Text("console.group-lost", "instrument", i.Name)
+			a.Ring, a.Reason = view.RingSlow, translations.Text("console.group-lost", "instrument", i.Name)
 		}
 		if p.Agenda != nil {
 			soon, _ := p.splitTasksByUrgency(i.Time() + p.Drift)
@@ -208,12 +212,12 @@ func (c *Console) currentRingState(b *codebook.Book) (a ringState) {
 	if len(alarms) == 0 {
 		return a
 	}
-	a.Urgent, a.Waits = &alarms[0], alarms[0].summarySentence(b)
+	a.Urgent, a.Waits = &alarms[0], alarms[0].summarySentence(translations)
 	for _, x := range alarms {
 		// Ring for the loudest alarm, not the first: an actual ROUTINE report sorts before an
 		// exercise's FLASH, and must not mute it.
-		if a.Ring == "" || bellPauses[x.AlarmSound()] < bellPauses[a.Ring] {
-			a.Ring, a.Reason = x.AlarmSound(), x.summarySentence(b)
+		if a.Ring == "" || bellPauses[x.AlarmIntensity()] < bellPauses[a.Ring] {
+			a.Ring, a.Reason = x.AlarmIntensity(), x.summarySentence(translations)
 		}
 	}
 	return a

@@ -1,0 +1,340 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	// renewEvery is the polling interval for the cached status: lines go up and down without an
+	// event.
+	renewEvery = 15 * time.Second
+	// renewPause is the minimum time between two refreshes, so that a busy group does not keep the
+	// console busy.
+	renewPause = 100 * time.Millisecond
+	// maxRecentEvents limits the recent acknowledgements, and the recent pages to this officer,
+	// that are kept for display.
+	maxRecentEvents = 8
+)
+
+// conventionSession is the console's session for one convention, with its cached state. A newer
+// document creates a new conventionSession that shares the state, so a request sees the same
+// documents throughout.
+type conventionSession struct {
+	*officer.Session
+	*state
+}
+
+// state is what the console caches about one of our groups.
+type state struct {
+	Name string // the convention's short name, used in URLs
+
+	shownHits recentHits
+
+	changed   func() // notifies the browsers
+	current   *atomic.Pointer[conventionSession]
+	stale     chan struct{} // signals that the cached status needs a refresh
+	grown     chan struct{} // signals that the log may have new statements
+	refreshed chan struct{} // signals that there is a new cached status
+	counted   atomic.Bool   // the open questions in the cached status are up to date
+	renewed   atomic.Bool   // no document was published since the session was renewed
+	cases     officer.Cases
+
+	refreshing sync.Mutex // keeps an older status from replacing a newer one
+
+	searcher officer.Searcher
+	searched chan struct{} // signals that a search has found the index incomplete
+
+	mu     sync.Mutex // guards the fields below
+	cached cachedStatus
+	// our acknowledgements whose signer is not looked up yet, the oldest first
+	acks []hotline.ID
+	read map[hotline.ID]*decryptedStatement
+}
+
+// cachedStatus holds what every page shows about a group, as of one moment.
+type cachedStatus struct {
+	At      time.Time               // time of the group's last answer; zero before the first
+	Status  *desk.StatusView        // the group's status; nil before its first answer
+	Drift   hotline.Time            // how far this machine's clock is behind the group's
+	Agenda  *view.Agenda            // set whenever Status is
+	Answers []recentAcknowledgement // our acknowledgements since the console started, the newest first
+	// the newest pages that call this officer for a duty other than an acknowledgement
+	Calls []desk.Event
+	Lost  error // why no node answers; nil while one does
+	backgroundData
+}
+
+// backgroundData is the part of a cached status that is slow to fetch. It is fetched separately, so
+// that it cannot delay an alarm.
+type backgroundData struct {
+	Questions []view.Task
+	Hits      []hotline.Hit                      // the few that Now shows
+	Subjects  map[hotline.ID]*decryptedStatement // by alarm, the statement that gives its case a title
+	Asked     map[string]*view.Draft             // the drafts of inquiries, by the key of their hit
+	Ladder    *hotline.Ladder
+	Findings  []ready.Finding
+	Failed    []error // why parts are missing
+}
+
+// recentAcknowledgement says which officer has acknowledged a statement of another party.
+type recentAcknowledgement struct {
+	By      string // the officer's role name
+	At      hotline.Time
+	Subject hotline.ID
+	From    hotline.Party
+}
+
+func newConventionSession(s *officer.Session, changed func()) *atomic.Pointer[conventionSession] {
+	current := new(atomic.Pointer[conventionSession])
+	current.Store(&conventionSession{s, &state{Name: s.Settings.Instrument(), changed: changed, current: current,
+		stale: make(chan struct{}, 1), grown: make(chan struct{}, 1), refreshed: make(chan struct{}, 1),
+		searched: make(chan struct{}, 1)}})
+	return current
+}
+
+func (i *conventionSession) currentStatus() cachedStatus {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	return i.cached
+}
+
+// refreshLoop keeps the cached status and the case index up to date until ctx ends.
+func (i *conventionSession) refreshLoop(ctx context.Context) {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	wg.Go(func() { i.Connection().Watch(ctx, i.onEvent, i.onConnectionLost) })
+	wg.Go(func() { i.indexCasesLoop(ctx) })
+	wg.Go(func() { i.indexBodiesLoop(ctx) })
+	wg.Go(func() { i.fetchBackgroundDataLoop(ctx) })
+	tick := time.NewTicker(renewEvery)
+	defer tick.Stop()
+	newest := i // A separate variable avoids a race with the goroutines that read i.
+	for {
+		newest = newest.withLatestDocuments(ctx)
+		newest.refresh(ctx)
+		newest.changed()
+		if !sleep.For(ctx, renewPause) {
+			return
+		}
+		select {
+		case <-i.stale:
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// withLatestDocuments returns a session that has the newest convention and directories.
+func (i *conventionSession) withLatestDocuments(ctx context.Context) *conventionSession {
+	if i.renewed.Swap(true) {
+		return i
+	}
+	s, err := i.Renewed(ctx)
+	if err != nil {
+		i.renewed.Store(false) // fetch the documents again next time
+		if ctx.Err() == nil && !errors.Is(err, desk.ErrUnreachable) {
+			// An unreachable group needs no warning here: every web page shows it.
+			i.Warn(err)
+		}
+		return i
+	}
+	next := &conventionSession{s, i.state}
+	i.current.Store(next)
+	return next
+}
+
+// readPause is the least time between two requests for old statements.
+const readPause = 5 * time.Millisecond
+
+// indexCasesLoop keeps the case index up to date until ctx ends.
+func (i *conventionSession) indexCasesLoop(ctx context.Context) {
+	for sleep.For(ctx, readPause) {
+		if done, err := i.cases.Read(ctx, i.Session); !done && err == nil {
+			continue
+		}
+		select {
+		case <-i.grown:
+		case <-time.After(renewEvery):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// onEvent records what an event changes, and schedules a refresh.
+func (i *conventionSession) onEvent(e *desk.Event) {
+	if e.Type == desk.EventAccepted && e.Kind == hotline.KindAcknowledgement {
+		i.mu.Lock()
+		i.acks = append(i.acks, e.ID)
+		i.acks = i.acks[max(0, len(i.acks)-maxRecentEvents):]
+		i.mu.Unlock()
+	}
+	// Documents may have been published while we were disconnected, even one that renews our key.
+	if e.Type == desk.EventPublished || e.Type == desk.EventLost || e.Type == desk.EventBegin {
+		i.renewed.Store(false)
+	}
+	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Kind == hotline.KindQuestion ||
+		officer.TakesSides(e.Kind) {
+		i.counted.Store(false)
+	}
+	if e.Type == desk.EventPage && e.Duty != hotline.DutyAcknowledge && slices.Contains(e.Targets, i.Self.Name) {
+		i.mu.Lock()
+		i.cached.Calls = append(slices.Clone(i.cached.Calls[max(0, len(i.cached.Calls)+1-maxRecentEvents):]), *e)
+		i.mu.Unlock()
+	}
+	i.scheduleRefresh()
+}
+
+// isDutyOpen reports whether the duty behind a page event is still open. An event without a duty
+// counts as open.
+func (p *cachedStatus) isDutyOpen(pagingEvent *desk.Event) bool {
+	return pagingEvent.Duty == 0 || p.Status != nil && slices.ContainsFunc(p.Status.Duties, func(d desk.DutyView) bool {
+		return d.Class == pagingEvent.Duty && d.Subject == pagingEvent.ID
+	})
+}
+
+func (i *conventionSession) onConnectionLost(err error) {
+	i.mu.Lock()
+	i.cached.Lost = err
+	i.mu.Unlock()
+	i.scheduleRefresh()
+}
+
+func (i *conventionSession) scheduleRefresh() {
+	trySignal(i.stale)
+	trySignal(i.grown)
+}
+
+// trySignal sends on a buffered channel, unless a signal is pending already.
+func trySignal(ch chan<- struct{}) {
+	select {
+	case ch <- struct{}{}:
+	default:
+	}
+}
+
+// refresh updates the cached status. After a failure the old one stays, marked with the error.
+func (i *conventionSession) refresh(ctx context.Context) {
+	i.refreshing.Lock()
+	defer i.refreshing.Unlock()
+	next := i.currentStatus()
+	// Look up acknowledgements before the status, so that no statement shows as both acknowledged
+	// and waiting.
+	i.findAcknowledgementSigners(ctx, &next)
+	next.Lost = i.fetchStatus(ctx, &next)
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	// Keep the calls and the background data, which other goroutines may have updated meanwhile.
+	next.Calls, next.backgroundData = i.cached.Calls, i.cached.backgroundData
+	i.cached = next
+	trySignal(i.refreshed)
+}
+
+func (i *conventionSession) fetchStatus(ctx context.Context, next *cachedStatus) error {
+	status, err := i.Reader().StatusWithAllDuties(ctx)
+	if err != nil {
+		return err
+	}
+	next.At, next.Status, next.Drift = i.Now(), status, i.Profile().Drift(status)
+	next.Agenda = i.Reader().Agenda(ctx, status, next.Agenda)
+	return nil
+}
+
+// backgroundFetchPause is the least time between two fetches of the questions, hits, ladder and
+// readiness findings.
+const backgroundFetchPause = 250 * time.Millisecond
+
+// fetchBackgroundDataLoop fetches the data that is slow to get, such as questions and hits, after
+// each refresh of the status, until ctx ends.
+func (i *conventionSession) fetchBackgroundDataLoop(ctx context.Context) {
+	for {
+		select {
+		case <-i.refreshed:
+		case <-ctx.Done():
+			return
+		}
+		if p := i.currentStatus(); p.Status != nil && p.Lost == nil {
+			next := i.current.Load().fetchBackgroundData(ctx, &p)
+			i.mu.Lock()
+			i.cached.backgroundData = next
+			i.mu.Unlock()
+			if !reflect.DeepEqual(next, p.backgroundData) {
+				i.changed()
+			}
+		}
+		sleep.For(ctx, backgroundFetchPause)
+	}
+}
+
+// fetchBackgroundData fetches the background data. It counts questions again only after an event
+// about one.
+func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedStatus) backgroundData {
+	b := backgroundData{Questions: p.Questions}
+	// The error is ignored, because not every role may read the ladder.
+	b.Ladder, _ = i.Connection().Ladder(ctx)
+	if len(p.Status.Alarms) > 0 {
+		if report, err := i.Client.Ready(ctx); err == nil {
+			// If the readiness report is unavailable, the views show the status's alarm sentences
+			// instead.
+			b.Findings = report.Findings
+		}
+	}
+	if p.Agenda != nil {
+		b.Subjects = i.prefetchCaseTitleSources(ctx, p.Agenda.Alarms)
+	}
+	if p.Status.Triage > 0 && i.Profile().MayTriage() {
+		hits, _, err := i.Reader().Hits(ctx)
+		if err != nil {
+			b.Failed = append(b.Failed, err)
+		}
+		b.Hits = strongestAndNewestHits(hits)
+		b.Asked = i.Reader().DraftInquiriesAbout(ctx, b.Hits)
+	}
+	if !i.counted.Swap(true) {
+		var err error
+		if b.Questions, err = i.Reader().OpenQuestions(ctx); err != nil {
+			i.counted.Store(false)
+			b.Failed = append(b.Failed, err)
+		}
+	}
+	return b
+}
+
+// findAcknowledgementSigners looks up which officers signed the newest acknowledgements.
+func (i *conventionSession) findAcknowledgementSigners(ctx context.Context, next *cachedStatus) {
+	i.mu.Lock()
+	acks := i.acks
+	i.acks = nil
+	i.mu.Unlock()
+	for _, id := range acks {
+		v, st, err := i.Connection().Find(ctx, id.String())
+		if err != nil || st.Header.Re == nil || len(st.Header.To) == 0 {
+			continue
+		}
+		next.Answers = slices.Insert(slices.Clone(next.Answers), 0,
+			recentAcknowledgement{By: i.Profile().AuthorName(st), At: v.Item.Time, Subject: *st.Header.Re,
+				From: st.Header.To[0]})
+	}
+	next.Answers = next.Answers[:min(len(next.Answers), maxRecentEvents)]
+}
+
+// refreshAfterSigning refreshes the cached status before an officer who has just signed sees the
+// next page, so that it does not still ring for the statement.
+func (i *conventionSession) refreshAfterSigning(ctx context.Context) {
+	i.refresh(context.WithoutCancel(ctx))
+	i.changed()
+}
