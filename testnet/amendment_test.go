@@ -93,7 +93,7 @@ func startMixed(t *testing.T) *amendment {
 	old, current := filepath.Join(dir, "old"), filepath.Join(dir, "new")
 	a := &amendment{t: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
-	a.must(buildCommit(ctx, old, lastOfSuite2, "testnet", "hotline"))
+	a.must(compileGitCommit(ctx, old, lastOfSuite2, "testnet", "hotline"))
 	a.must(os.Mkdir(current, 0o700))
 	a.must(buildWithEdits(ctx, current, nil, "hotline"))
 	begin := time.Now()
@@ -110,7 +110,7 @@ func startMixed(t *testing.T) *amendment {
 		xa: w.Parties[0], xb: w.Parties[1]}
 	for _, n := range slices.Concat(a.xa.Nodes, a.xb.Nodes[1:]) {
 		n.program = a.oldNode
-		a.must(n.writeReleasedConfig())
+		a.must(n.writeBackwardCompatibleConfig())
 	}
 	a.must(w.startAndAwaitReady(ctx))
 	return a

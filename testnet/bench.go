@@ -75,7 +75,8 @@ type BenchFigure struct {
 	Floor float64 `json:"floor,omitempty"`
 	On    string  `json:"on,omitempty"`
 	Ratio float64 `json:"ratio,omitempty"`
-	// Promise is the project's performance target, or nil.
+	// Promise is the limit that this result should meet, and whether it did. It is nil if the
+	// result has no target.
 	Promise *BenchPromise `json:"promise,omitempty"`
 }
 
@@ -190,16 +191,17 @@ func (b *bench) shouldRun(names ...string) bool {
 func (b *bench) logf(format string, args ...any) { b.opt.Tell(fmt.Sprintf(format, args...)) }
 
 // add adds a figure to the report and returns it.
-func (b *bench) add(name, unit string, samples int, values []float64) *BenchFigure {
-	f := BenchFigure{Name: name, Unit: unit, Samples: samples, Median: quantile(values, 0.5),
+func (b *bench) add(name, unit string, samplesPerValue int, values []float64) *BenchFigure {
+	f := BenchFigure{Name: name, Unit: unit, Samples: samplesPerValue, Median: quantile(values, 0.5),
 		Min: slices.Min(values), Max: slices.Max(values)}
 	b.report.Figures = append(b.report.Figures, f)
 	return &b.report.Figures[len(b.report.Figures)-1]
 }
 
-// addMemory adds a figure in MiB, whose baseline is the memory of a program that has just started.
-func (b *bench) addMemory(name string, values []float64) *BenchFigure {
-	return b.add(name, "MiB", 1, values).setBaseline("this program before it does anything", b.floor["memory"])
+// addMemoryFigure adds a figure in MiB, whose baseline is the memory of a program that has just
+// started.
+func (b *bench) addMemoryFigure(name string, mebibytes []float64) *BenchFigure {
+	return b.add(name, "MiB", 1, mebibytes).setBaseline("this program before it does anything", b.floor["memory"])
 }
 
 // setBaseline sets the baseline with which a result is compared.
@@ -208,15 +210,15 @@ func (f *BenchFigure) setBaseline(description string, baseline float64) *BenchFi
 	return f
 }
 
-// setCeilingBaseline sets the machine's maximum as the baseline of a result for which higher is
+// compareWithMaximum sets the machine's maximum as the baseline of a result for which higher is
 // better.
-func (f *BenchFigure) setCeilingBaseline(description string, bestPossible float64) *BenchFigure {
+func (f *BenchFigure) compareWithMaximum(description string, bestPossible float64) *BenchFigure {
 	f.On, f.Floor, f.Ratio = description, bestPossible, bestPossible/f.Median
 	return f
 }
 
-func (f *BenchFigure) setMaxRatio(most float64) {
-	f.Promise = &BenchPromise{Of: "ratio", Most: most, Kept: f.Ratio <= most}
+func (f *BenchFigure) limitRatioToBaseline(maxRatio float64) {
+	f.Promise = &BenchPromise{Of: "ratio", Most: maxRatio, Kept: f.Ratio <= maxRatio}
 }
 
 func (f *BenchFigure) setUpperLimit(most float64) {
@@ -275,7 +277,7 @@ func (b *bench) runSelectedSections(ctx context.Context, w *Network) error {
 		}
 	}
 	if b.shouldRun("load", "audit") {
-		if err := b.measureLoad(ctx, w, "3+3", floorOfGroups); err != nil {
+		if err := b.measureLatencyAndThroughput(ctx, w, "3+3", floorOfGroups); err != nil {
 			return fmt.Errorf("load: %w", err)
 		}
 	}
@@ -299,7 +301,7 @@ func (b *bench) measureSingleNodeGroups(ctx context.Context) error {
 	}
 	b.logf("two parties of one node")
 	return b.withNetwork(ctx, "singles", 1, func(ctx context.Context, w *Network) error {
-		if err := b.measureLoad(ctx, w, "1+1", floorOfSingles); err != nil {
+		if err := b.measureLatencyAndThroughput(ctx, w, "1+1", floorOfSingles); err != nil {
 			return fmt.Errorf("load of single nodes: %w", err)
 		}
 		return nil
@@ -329,7 +331,7 @@ func (b *bench) measureIdle(ctx context.Context, w *Network) error {
 		}
 		memory, processor = append(memory, most), append(processor, spent)
 	}
-	b.addMemory("memory of an idle node", memory).setUpperLimit(32)
+	b.addMemoryFigure("memory of an idle node", memory).setUpperLimit(32)
 	b.add("processor time of an idle node", "% of a core", 1, processor).setUpperLimit(1)
 	return nil
 }

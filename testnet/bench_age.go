@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// ageNote is the caveat for the section "age".
+// ageNote is the report's caveat for the benchmarks of a node whose log is years old.
 const ageNote = "age: one hotlined of a convention of 20, its peers stopped; the log's line tests are copies without " +
 	"valid signatures, spread over four years; the state has no open duty; the files are in the page cache"
 
@@ -54,7 +54,7 @@ func (b *bench) measureAgedLogs(ctx context.Context) error {
 	return nil
 }
 
-// agedLogBench measures one length of log.
+// agedLogBench measures the performance of a node whose log has a given number of entries.
 type agedLogBench struct {
 	*bench
 	*agedLog
@@ -78,7 +78,7 @@ func (r *agedLogBench) run(ctx context.Context) (err error) {
 	}
 	defer func() { err = w.closeAndAttachLogTails(err) }()
 	r.node = w.Parties[0].Nodes[0]
-	if r.agedLog, err = w.writeAgedLog(ctx, r.size, (*syntheticLog).addLineTests); err != nil {
+	if r.agedLog, err = w.writeBackdatedLog(ctx, r.size, (*syntheticLog).addLineTests); err != nil {
 		return err
 	}
 	r.addFigure("index built from nothing", "ms", toMilliseconds(r.indexing))
@@ -108,7 +108,8 @@ func (r *agedLogBench) run(ctx context.Context) (err error) {
 func (r *agedLogBench) startAndAwaitIndex(ctx context.Context) (err error) {
 	n := r.node
 	n.mu.Lock()
-	// Node.Start would wait for upLine, which the real hotlined does not print.
+	// Node.Start would wait for a startup message on standard output, which the real hotlined does
+	// not print.
 	n.running, err = n.spawn()
 	n.mu.Unlock()
 	if err != nil {

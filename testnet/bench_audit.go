@@ -54,11 +54,11 @@ func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 		memory = append(memory, toMebibytes(own.peak))
 	}
 	f := b.add("audit: signatures verified", "1/s", signatures,
-		rates).setCeilingBaseline("plain verification on all cores",
+		rates).compareWithMaximum("plain verification on all cores",
 		b.floor["Ed25519 verify on all cores"])
-	f.setMaxRatio(1 / 0.85)
+	f.limitRatioToBaseline(1 / 0.85)
 	b.add("audit: entries replayed", "1/s", size, lines)
-	b.addMemory("audit: memory, with that of the bench itself", memory).setUpperLimit(150)
+	b.addMemoryFigure("audit: memory, with that of the bench itself", memory).setUpperLimit(150)
 	return nil
 }
 

@@ -127,7 +127,7 @@ func (n *baselineNode) run(ctx context.Context, addr string, wg *sync.WaitGroup)
 	}
 	defer func() { err = errors.Join(err, member.Close()) }()
 	n.member.Store(member)
-	wg.Go(func() { announceLeadership(ctx, member) })
+	wg.Go(func() { printWhenLeader(ctx, member) })
 	var far string
 	for {
 		switch err := stdin.Decode(&far); {
@@ -145,9 +145,9 @@ func (n *baselineNode) run(ctx context.Context, addr string, wg *sync.WaitGroup)
 	}
 }
 
-// announceLeadership reports once that this process leads. The bench sends requests only after
+// printWhenLeader reports once that this process leads. The bench sends requests only after
 // that.
-func announceLeadership(ctx context.Context, member *replica.Member) {
+func printWhenLeader(ctx context.Context, member *replica.Member) {
 	changes, stop := member.Leadership()
 	defer stop()
 	for {
@@ -300,7 +300,7 @@ func (b *bench) newBaselineGroups(ctx context.Context) (g *baselineGroups, err e
 	if _, err := senders.readLine(); err != nil {
 		return g, fmt.Errorf("the groups do not meet: %w", err)
 	}
-	g.conn, err = dialHelper(ctx, senders.addr)
+	g.conn, err = dialBenchServer(ctx, senders.addr)
 	return g, err
 }
 
@@ -398,14 +398,14 @@ func (b *bench) measureBaselineGroups(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, g.close()) }()
-	for _, part := range b.concurrencyLevels() {
+	for _, part := range b.loadLevels() {
 		s := &loadSeries{}
 		for i := range 1 + b.opt.Repeats {
 			before, err := g.cpuTime()
 			if err != nil {
 				return err
 			}
-			passed, took, err := runConcurrently(ctx, part.count, part.outstanding,
+			passed, took, err := runConcurrently(ctx, part.count, part.concurrency,
 				func(ctx context.Context, _ int) (latencies, error) { return g.timeOneStatement(ctx) })
 			if err != nil {
 				return fmt.Errorf("load, Raft and QUIC alone: %w", err)
@@ -423,10 +423,10 @@ func (b *bench) measureBaselineGroups(ctx context.Context) (err error) {
 	return nil
 }
 
-func (b *bench) addBaselineResults(part benchPart, s *loadSeries) {
-	name := fmt.Sprintf("%s%d outstanding: ", bareName, part.outstanding)
+func (b *bench) addBaselineResults(part loadLevel, s *loadSeries) {
+	name := fmt.Sprintf("%s%d outstanding: ", bareName, part.concurrency)
 	f := b.add(name+"submit to settled, p50", "us", part.count, s.settled)
-	if part.outstanding == 1 {
+	if part.concurrency == 1 {
 		b.bare = f.Median
 		f.setBaseline(b.criticalPathTime(floorOfGroups, "QUIC round trip"))
 	}

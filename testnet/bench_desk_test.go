@@ -106,7 +106,7 @@ func startWithPastCases(b *testing.B) *Network {
 			b.Error(err)
 		}
 	})
-	if _, err := w.writeAgedLog(b.Context(), uint64(*pastCases*entriesPerCase), (*syntheticLog).addCase); err != nil {
+	if _, err := w.writeBackdatedLog(b.Context(), uint64(*pastCases*entriesPerCase), (*syntheticLog).addCase); err != nil {
 		b.Fatal(err)
 	}
 	if err := w.Parties[0].Nodes[0].Start(b.Context()); err != nil {

@@ -161,8 +161,9 @@ func (h *helperProcess) stop() error {
 	return h.cmd.Wait()
 }
 
-// dialHelper connects to an echo server or to a process of the bare run. It accepts any server key.
-func dialHelper(ctx context.Context, addr string) (*quic.Conn, error) {
+// dialBenchServer connects to an echo server or to a process of the bare run. It accepts any server
+// key.
+func dialBenchServer(ctx context.Context, addr string) (*quic.Conn, error) {
 	cert, err := echoCertificate()
 	if err != nil {
 		return nil, err
@@ -173,7 +174,7 @@ func dialHelper(ctx context.Context, addr string) (*quic.Conn, error) {
 
 // timeRoundTrips times n exchanges with the echo at addr.
 func timeRoundTrips(ctx context.Context, addr string, n int, rest time.Duration) ([]float64, error) {
-	conn, err := dialHelper(ctx, addr)
+	conn, err := dialBenchServer(ctx, addr)
 	if err != nil {
 		return nil, err
 	}

@@ -56,7 +56,7 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 // would wait for that connection to time out.
 func (w *Network) timeFailover(ctx context.Context, leader *Node,
 	awaitOriginalRequest bool) (untilAnyReply, untilOriginalReply time.Duration, newLeader *Node, err error) {
-	st, desk, err := w.connectToSurvivors(ctx, leader)
+	st, desk, err := w.prepareFailoverSubmission(ctx, leader)
 	if err != nil {
 		return 0, 0, nil, err
 	}
@@ -75,12 +75,13 @@ func (w *Network) timeFailover(ctx context.Context, leader *Node,
 	return untilAnyReply, untilOriginalReply, newLeader, err
 }
 
-// connectToSurvivors signs a statement and connects its author to the nodes that will survive.
-func (w *Network) connectToSurvivors(ctx context.Context,
-	nodeToKill *Node) (unsent *hotline.Statement, author *Officer, err error) {
+// prepareFailoverSubmission signs a statement and connects its author to the nodes that will
+// survive.
+func (w *Network) prepareFailoverSubmission(ctx context.Context,
+	nodeToKill *Node) (toSubmit *hotline.Statement, author *Officer, err error) {
 	o := w.Parties[0].Officer("O1")
 	o = o.cloneConnectedTo(o.Party.otherNodes(nodeToKill)...)
-	st, err := o.Sign(textLetter(hotline.Routine, w.Parties[1].Code, "The leader ends."))
+	st, err := o.Sign(unsignedText(hotline.Routine, w.Parties[1].Code, "The leader ends."))
 	if err == nil {
 		_, err = o.deskClient(ctx) // the first request opens the connection
 	}
@@ -112,16 +113,16 @@ func (h *hedgedSubmit) timeRequest(ctx context.Context) time.Duration {
 }
 
 func (h *hedgedSubmit) submitUntilAnswered(ctx context.Context,
-	awaitOriginal bool) (first, original time.Duration, err error) {
+	awaitOriginalRequest bool) (untilAnyReply, untilOriginalReply time.Duration, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit,
 		errors.New("the group commits nothing after its leader's death"))
 	defer cancel()
-	h.wg.Go(func() { original = h.timeRequest(ctx) })
+	h.wg.Go(func() { untilOriginalReply = h.timeRequest(ctx) })
 	again := time.NewTicker(failoverHedge)
 	defer again.Stop()
-	for first == 0 && err == nil {
+	for untilAnyReply == 0 && err == nil {
 		select {
-		case first = <-h.done:
+		case untilAnyReply = <-h.done:
 		case <-ctx.Done():
 			err = context.Cause(ctx)
 		case <-again.C:
@@ -132,14 +133,14 @@ func (h *hedgedSubmit) submitUntilAnswered(ctx context.Context,
 			})
 		}
 	}
-	if !awaitOriginal {
+	if !awaitOriginalRequest {
 		cancel()
 	}
 	h.wg.Wait()
-	if awaitOriginal && err == nil && original == 0 {
+	if awaitOriginalRequest && err == nil && untilOriginalReply == 0 {
 		err = errors.New("a request made at the moment of the leader's death was never answered")
 	}
-	return first, original, err
+	return untilAnyReply, untilOriginalReply, err
 }
 
 // awaitCaughtUp waits until the node follows another leader and has every entry of the node that

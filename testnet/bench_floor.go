@@ -28,7 +28,7 @@ func (b *bench) measureUnavoidableCosts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.addUnavoidableCost("memory", "MiB", 1, []float64{toMebibytes(own.resident)})
+	b.addMachineBaseline("memory", "MiB", 1, []float64{toMebibytes(own.resident)})
 	for _, part := range []struct {
 		name  string
 		count int
@@ -36,7 +36,7 @@ func (b *bench) measureUnavoidableCosts(ctx context.Context) error {
 	}{
 		{"append and fdatasync", b.count.syncs, b.timeSyncs},
 		{"Ed25519 sign", b.count.signatures, b.timeSigning},
-		{"Ed25519 verify", b.count.signatures, b.timeVerifying},
+		{"Ed25519 verify", b.count.signatures, b.timeSignatureVerification},
 		{"UDP round trip", b.count.trips, b.timeUDPRoundTrips},
 		{"QUIC round trip", b.count.trips, b.timeQUICRoundTrips},
 		{restingTrip, b.count.syncs, b.timeIdleRoundTrips},
@@ -49,7 +49,7 @@ func (b *bench) measureUnavoidableCosts(ctx context.Context) error {
 			}
 			medians = append(medians, quantile(each, 0.5))
 		}
-		b.addUnavoidableCost(part.name, "us", part.count, medians)
+		b.addMachineBaseline(part.name, "us", part.count, medians)
 	}
 	var rates, starts []float64
 	for range b.opt.Repeats {
@@ -63,13 +63,13 @@ func (b *bench) measureUnavoidableCosts(ctx context.Context) error {
 		}
 		rates, starts = append(rates, rate), append(starts, start)
 	}
-	b.addUnavoidableCost("Ed25519 verify on all cores", "1/s", b.count.signatures, rates)
-	b.addUnavoidableCost("start of a process", "ms", 1, starts)
+	b.addMachineBaseline("Ed25519 verify on all cores", "1/s", b.count.signatures, rates)
+	b.addMachineBaseline("start of a process", "ms", 1, starts)
 	return nil
 }
 
-func (b *bench) addUnavoidableCost(name, unit string, samples int, values []float64) {
-	b.floor[name] = b.add("floor: "+name, unit, samples, values).Median
+func (b *bench) addMachineBaseline(name, unit string, samplesPerValue int, values []float64) {
+	b.floor[name] = b.add("floor: "+name, unit, samplesPerValue, values).Median
 }
 
 // timeRuns measures n runs of f, in microseconds.
@@ -135,12 +135,12 @@ func newSampleSignature() (key ed25519.PublicKey, msg, sig []byte, err error) {
 
 var errFloor = errors.New("the library refuses its own signature")
 
-func (b *bench) timeVerifying(ctx context.Context, n int) ([]float64, error) {
+func (b *bench) timeSignatureVerification(ctx context.Context, runs int) (micros []float64, err error) {
 	key, msg, sig, err := newSampleSignature()
 	if err != nil {
 		return nil, err
 	}
-	return timeRuns(ctx, n, func() error {
+	return timeRuns(ctx, runs, func() error {
 		if !ed25519.Verify(key, msg, sig) {
 			return errFloor
 		}
@@ -218,9 +218,9 @@ func (b *bench) timeUDPRoundTrips(ctx context.Context, n int) ([]float64, error)
 	})
 }
 
-// criticalPath counts the sequential steps on a statement's critical path, from the officer's
+// operationCounts counts the sequential steps on a statement's critical path, from the officer's
 // request to the committed receipt.
-type criticalPath struct{ syncs, signs, verifies, trips int }
+type operationCounts struct{ syncs, signs, verifies, trips int }
 
 // The critical path of one statement. Signed: tender and receipt. Verified: the statement by both
 // sides, the tender by the receiver, the receipt by the sender. Round trips: the officer's, the one
@@ -233,20 +233,20 @@ type criticalPath struct{ syncs, signs, verifies, trips int }
 // These round trips are between goroutines of one busy process, whereas nodes sleep until a message
 // arrives. restingTrip measures that case, and addLoadResults reports it next to the target.
 var (
-	floorOfGroups  = criticalPath{syncs: 4, signs: 2, verifies: 4, trips: 5}
-	floorOfSingles = criticalPath{syncs: 3, signs: 2, verifies: 4, trips: 2}
+	floorOfGroups  = operationCounts{syncs: 4, signs: 2, verifies: 4, trips: 5}
+	floorOfSingles = operationCounts{syncs: 3, signs: 2, verifies: 4, trips: 2}
 )
 
-// signatureCPUMicros returns the processor time of a statement's signatures, in microseconds.
-func (b *bench) signatureCPUMicros(s criticalPath) float64 {
-	return float64(s.signs)*b.floor["Ed25519 sign"] + float64(s.verifies)*b.floor["Ed25519 verify"]
+// totalSignatureMicros returns the processor time of a statement's signatures, in microseconds.
+func (b *bench) totalSignatureMicros(ops operationCounts) float64 {
+	return float64(ops.signs)*b.floor["Ed25519 sign"] + float64(ops.verifies)*b.floor["Ed25519 verify"]
 }
 
 // criticalPathTime describes a statement's critical path, and returns its least possible duration
 // in microseconds. roundTripBaseline names the baseline measurement to use for each round trip.
-func (b *bench) criticalPathTime(s criticalPath, roundTripBaseline string) (description string, micros float64) {
-	return fmt.Sprintf("%d syncs, %d signatures made, %d verified, %d times %s", s.syncs, s.signs,
-			s.verifies, s.trips, roundTripBaseline),
-		float64(s.syncs)*b.floor["append and fdatasync"] + b.signatureCPUMicros(s) +
-			float64(s.trips)*b.floor[roundTripBaseline]
+func (b *bench) criticalPathTime(ops operationCounts, roundTripBaseline string) (description string, micros float64) {
+	return fmt.Sprintf("%d syncs, %d signatures made, %d verified, %d times %s", ops.syncs, ops.signs,
+			ops.verifies, ops.trips, roundTripBaseline),
+		float64(ops.syncs)*b.floor["append and fdatasync"] + b.totalSignatureMicros(ops) +
+			float64(ops.trips)*b.floor[roundTripBaseline]
 }

@@ -74,9 +74,10 @@ func (noPeers) Accept(ctx context.Context) (*quic.Conn, string, error) {
 	return nil, "", net.ErrClosed
 }
 
-// growLog writes a log of size entries, and returns the times of the snapshots in milliseconds.
-func (n *Node) growLog(ctx context.Context, documents *ceremony.Documents, size uint64,
-	snapshots int) (g *logGrower, took []float64, err error) {
+// growLog writes a log of entryCount entries, and returns the times of the snapshots in
+// milliseconds.
+func (n *Node) growLog(ctx context.Context, documents *ceremony.Documents, entryCount uint64,
+	snapshotsToTake int) (g *logGrower, snapshotMillis []float64, err error) {
 	data := n.dataDir()
 	if err := os.MkdirAll(data, 0o700); err != nil {
 		return nil, nil, err
@@ -86,15 +87,15 @@ func (n *Node) growLog(ctx context.Context, documents *ceremony.Documents, size 
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, g.store.Close()) }()
-	g.at = now() - hotline.Time(size/2+1)*hotline.Time(growthStep.Milliseconds())
+	g.at = now() - hotline.Time(entryCount/2+1)*hotline.Time(growthStep.Milliseconds())
 	if err := g.bootstrap(documents); err != nil {
 		return nil, nil, err
 	}
 	// The newest entries go through Raft, so that the Raft log behind the snapshot is as long as a
 	// node's.
 	kept := config.Default().Group.SnapshotEvery
-	for g.size()+2*kept < size {
-		if err := g.applyNextLadder(); err != nil {
+	for g.size()+2*kept < entryCount {
+		if err := g.applyFillerStatement(); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -102,8 +103,8 @@ func (n *Node) growLog(ctx context.Context, documents *ceremony.Documents, size 
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, g.member.Close()) }()
-	for g.size()+uint64(snapshots) < size {
-		if err := g.proposeNextLadder(ctx); err != nil {
+	for g.size()+uint64(snapshotsToTake) < entryCount {
+		if err := g.proposeFillerStatement(ctx); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -111,17 +112,17 @@ func (n *Node) growLog(ctx context.Context, documents *ceremony.Documents, size 
 	if _, err := g.store.Snapshot(); err != nil {
 		return nil, nil, err
 	}
-	for range snapshots {
-		if err := g.proposeNextLadder(ctx); err != nil {
+	for range snapshotsToTake {
+		if err := g.proposeFillerStatement(ctx); err != nil {
 			return nil, nil, err
 		}
 		began := time.Now()
 		if err := g.member.Snapshot(ctx); err != nil {
 			return nil, nil, err
 		}
-		took = append(took, toMilliseconds(time.Since(began)))
+		snapshotMillis = append(snapshotMillis, toMilliseconds(time.Since(began)))
 	}
-	return g, took, nil
+	return g, snapshotMillis, nil
 }
 
 // bootstrap applies the first commands of a group's log.
@@ -156,8 +157,8 @@ func (g *logGrower) stampCommandAsLeader(c *ledger.Command) {
 	})
 }
 
-// nextLadderCommand returns a command that submits a new signed ladder, to make the log grow.
-func (g *logGrower) nextLadderCommand() (*ledger.Command, error) {
+// newFillerCommand returns a command that submits a new signed ladder, to make the log grow.
+func (g *logGrower) newFillerCommand() (*ledger.Command, error) {
 	c := new(ledger.Command)
 	g.stampCommandAsLeader(c)
 	g.made++
@@ -186,16 +187,16 @@ func (g *logGrower) openRaftMember(ctx context.Context, dir string, entriesPerSn
 	return err
 }
 
-func (g *logGrower) applyNextLadder() error {
-	c, err := g.nextLadderCommand()
+func (g *logGrower) applyFillerStatement() error {
+	c, err := g.newFillerCommand()
 	if err != nil {
 		return err
 	}
 	return g.apply(c)
 }
 
-func (g *logGrower) proposeNextLadder(ctx context.Context) error {
-	c, err := g.nextLadderCommand()
+func (g *logGrower) proposeFillerStatement(ctx context.Context) error {
+	c, err := g.newFillerCommand()
 	if err != nil {
 		return err
 	}

@@ -134,7 +134,7 @@ func (r *lineRun) makeNetwork(parties int) (err error) {
 	for site, p := range r.network.Parties {
 		for _, n := range p.Nodes {
 			n.program = r.sites.Sites[site].Args(r.program...)
-			front, err := r.sites.Forward(site, n.Addr)
+			front, err := r.sites.ProxyUDP(site, n.Addr)
 			if err != nil {
 				return err
 			}
@@ -170,7 +170,7 @@ func (r *lineRun) startProxy() error {
 // startProcess starts a process that ends with the benchmark, even if that is killed.
 func (r *lineRun) startProcess(c *exec.Cmd) error {
 	setProcessGroup(c)
-	return r.network.spawner.runOnThread(c.Start)
+	return r.network.starter.runOnLockedThread(c.Start)
 }
 
 // startNATS starts NATS on a line of its own. If that fails, the row has no comparison and says

@@ -158,11 +158,11 @@ func (b *bench) addLineResults(r, before *lineRun) {
 	case r.route == thirdParty:
 		add("entry to entry, slowest", r.quiet.entries, 1).setUpperLimit(limit + toMilliseconds(relayAllowance))
 	case r.Bits > 0:
-		add("entry to entry, slowest", r.quiet.entries, 1).setBaseline("the limit", limit).setMaxRatio(r.ratio)
+		add("entry to entry, slowest", r.quiet.entries, 1).setBaseline("the limit", limit).limitRatioToBaseline(r.ratio)
 		if len(r.busy.entries) == 0 {
 			break
 		}
-		add("the same beside a file", r.busy.entries, 1).setBaseline("the limit", limit).setMaxRatio(r.ratio)
+		add("the same beside a file", r.busy.entries, 1).setBaseline("the limit", limit).limitRatioToBaseline(r.ratio)
 		b.add(fmt.Sprintf("%v: of the file meanwhile", r.lineCase), "bytes", 1, []float64{float64(r.fileBytes)})
 	case r.Loss > 0 && len(before.quiet.entries) > 0:
 		clean := quantile(before.quiet.entries, 0.95)
@@ -170,7 +170,7 @@ func (b *bench) addLineResults(r, before *lineRun) {
 			clean).setUpperLimit(clean + toMilliseconds(lossAllowance))
 	default:
 		if r.ratio > 0 {
-			p50.setMaxRatio(r.ratio)
+			p50.limitRatioToBaseline(r.ratio)
 		}
 		add("entry to entry, p95", r.quiet.entries, 0.95).setBaseline("the limit", limit)
 	}
@@ -192,7 +192,7 @@ func (b *bench) addLineResults(r, before *lineRun) {
 			break // too few samples for more than the median
 		}
 		if r.Loss > 0 && percent > 50 {
-			f.setMaxRatio(1)
+			f.limitRatioToBaseline(1)
 		}
 	}
 }

@@ -54,7 +54,7 @@ func (w *Network) newLoadGenerator(ctx context.Context) (l *benchLoad, err error
 	return l, l.watchReceipts(ctx)
 }
 
-// watchReceipts starts to record the settled statements.
+// watchReceipts starts to record when the sender commits the peer's receipt for each statement.
 func (l *benchLoad) watchReceipts(ctx context.Context) (err error) {
 	l.ears = l.from.Officer("U1").cloneConnectedTo(l.leader)
 	ctx, l.deaf = context.WithCancel(ctx)
@@ -162,34 +162,36 @@ func (l *benchLoad) timeOneStatement(ctx context.Context, o *Officer, st *hotlin
 
 // run sends the statements with the given number in flight. It returns the latencies of those whose
 // settlement was observed, and the total time.
-func (l *benchLoad) run(ctx context.Context, list []*hotline.Statement,
-	outstanding int) (passed []latencies, took time.Duration, err error) {
-	return runConcurrently(ctx, len(list), outstanding, func(ctx context.Context, i int) (latencies, error) {
-		return l.timeOneStatement(ctx, l.desks[i%len(l.desks)], list[i])
+func (l *benchLoad) run(ctx context.Context, statements []*hotline.Statement,
+	concurrency int) (perStatement []latencies, elapsed time.Duration, err error) {
+	return runConcurrently(ctx, len(statements), concurrency, func(ctx context.Context, i int) (latencies, error) {
+		return l.timeOneStatement(ctx, l.desks[i%len(l.desks)], statements[i])
 	})
 }
 
-// runConcurrently calls pass count times, with at most outstanding calls at once, and returns their
-// latencies and the total time. Up to one call in ten may return errMissed and yield no result.
-func runConcurrently(ctx context.Context, count, outstanding int,
-	pass func(ctx context.Context, i int) (latencies, error)) (passed []latencies, took time.Duration, err error) {
+// runConcurrently calls timeCall count times, with at most concurrency calls at once, and returns
+// their latencies and the total time. Up to one call in ten may return errMissed and yield no
+// result.
+func runConcurrently(ctx context.Context, count, concurrency int,
+	timeCall func(ctx context.Context, i int) (latencies, error),
+) (perStatement []latencies, elapsed time.Duration, err error) {
 	var mu sync.Mutex
 	began := time.Now()
-	err = forEachConcurrently(ctx, count, outstanding, func(ctx context.Context, i int) error {
-		p, err := pass(ctx, i)
+	err = forEachConcurrently(ctx, count, concurrency, func(ctx context.Context, i int) error {
+		p, err := timeCall(ctx, i)
 		if errors.Is(err, errMissed) {
 			return nil
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		passed = append(passed, p)
+		perStatement = append(perStatement, p)
 		return err
 	})
-	took = time.Since(began)
-	if err == nil && len(passed)*10 < count*9 {
-		err = fmt.Errorf("of %d statements only %d were heard of", count, len(passed))
+	elapsed = time.Since(began)
+	if err == nil && len(perStatement)*10 < count*9 {
+		err = fmt.Errorf("of %d statements only %d were heard of", count, len(perStatement))
 	}
-	return passed, took, err
+	return perStatement, elapsed, err
 }
 
 // acknowledgers is the number of acknowledgements submitted at a time.
@@ -235,8 +237,8 @@ func isPerStatementDuty(d desk.DutyView) bool {
 	return true
 }
 
-// nodeRoles maps each node's name to its role in the load test, such as "sender's leader".
-func (l *benchLoad) nodeRoles() map[string]string {
+// raftRoleByNode maps each node's name to its role in the load test, such as "sender's leader".
+func (l *benchLoad) raftRoleByNode() map[string]string {
 	m := map[string]string{}
 	for _, p := range []struct {
 		party  *Party
@@ -306,15 +308,15 @@ type loadSeries struct {
 	processor                                                      map[string][]float64
 }
 
-func (s *loadSeries) add(passed []latencies, took time.Duration, count int, c resourceUse) {
+func (s *loadSeries) add(perStatement []latencies, elapsed time.Duration, count int, c resourceUse) {
 	var accepted, settled []float64
-	for _, p := range passed {
+	for _, p := range perStatement {
 		accepted, settled = append(accepted, p.accepted), append(settled, p.settled)
 	}
 	s.accepted = append(s.accepted, quantile(accepted, 0.5))
 	s.settled = append(s.settled, quantile(settled, 0.5))
 	s.late = append(s.late, quantile(settled, 0.99))
-	s.rate = append(s.rate, float64(count)/took.Seconds())
+	s.rate = append(s.rate, float64(count)/elapsed.Seconds())
 	s.all, s.wire = append(s.all, c.all), append(s.wire, c.wire)
 	s.wrote, s.dirtied, s.peak = append(s.wrote, c.wrote), append(s.dirtied, c.dirtied), append(s.peak, c.peak)
 	for role, us := range c.processor {
@@ -322,36 +324,37 @@ func (s *loadSeries) add(passed []latencies, took time.Duration, count int, c re
 	}
 }
 
-// benchPart is one load test: the number of statements, and how many are in flight.
-type benchPart struct{ outstanding, count int }
+// loadLevel is one load test: the number of statements, and how many are in flight.
+type loadLevel struct{ concurrency, count int }
 
-func (b *bench) concurrencyLevels() []benchPart {
-	return []benchPart{{1, b.count.alone}, {benchOutstanding, b.count.crowd}}
+func (b *bench) loadLevels() []loadLevel {
+	return []loadLevel{{1, b.count.alone}, {benchOutstanding, b.count.crowd}}
 }
 
-// measureLoad measures latency and throughput, first with one statement in flight and then with
-// benchOutstanding.
-func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor criticalPath) error {
+// measureLatencyAndThroughput measures latency and throughput, first with one statement in flight
+// and then with benchOutstanding.
+func (b *bench) measureLatencyAndThroughput(ctx context.Context, w *Network, name string,
+	minimumOps operationCounts) error {
 	l, err := w.newLoadGenerator(ctx)
 	if err != nil {
 		return err
 	}
 	defer l.close()
-	for _, part := range b.concurrencyLevels() {
-		b.logf("%s: %d statements with %d outstanding", name, part.count, part.outstanding)
+	for _, level := range b.loadLevels() {
+		b.logf("%s: %d statements with %d outstanding", name, level.count, level.concurrency)
 		s := &loadSeries{processor: map[string][]float64{}}
 		for i := range 1 + b.opt.Repeats {
-			list, err := l.signTexts(part.count)
+			list, err := l.signTexts(level.count)
 			if err != nil {
 				return err
 			}
 			if i == 0 { // the first round only warms the caches
 				list = list[:max(1, len(list)/8)]
 			}
-			var passed []latencies
-			var took time.Duration
-			c, err := w.measureResourceUsage(l.nodeRoles(), len(list), func() (err error) {
-				passed, took, err = l.run(ctx, list, part.outstanding)
+			var perStatement []latencies
+			var elapsed time.Duration
+			c, err := w.measureResourceUsage(l.raftRoleByNode(), len(list), func() (err error) {
+				perStatement, elapsed, err = l.run(ctx, list, level.concurrency)
 				return err
 			})
 			if err != nil {
@@ -362,46 +365,47 @@ func (b *bench) measureLoad(ctx context.Context, w *Network, name string, floor 
 			}
 			b.report.Statement = len(list[0].Raw)
 			if i > 0 {
-				s.add(passed, took, part.count, c)
+				s.add(perStatement, elapsed, level.count, c)
 			}
 		}
 		if b.shouldRun("load") || name != "3+3" {
-			b.addLoadResults(fmt.Sprintf("%s nodes, %d outstanding: ", name, part.outstanding), part.outstanding,
-				part.count, len(w.Parties)*len(l.from.Nodes), floor, s)
+			b.addLoadResults(fmt.Sprintf("%s nodes, %d outstanding: ", name, level.concurrency), level.concurrency,
+				level.count, len(w.Parties)*len(l.from.Nodes), minimumOps, s)
 		}
 	}
 	return nil
 }
 
 // addLoadResults adds the results of a load test to the report.
-func (b *bench) addLoadResults(prefix string, outstanding, count, nodes int, floor criticalPath, s *loadSeries) {
-	on, way := b.criticalPathTime(floor, "QUIC round trip")
+func (b *bench) addLoadResults(prefix string, concurrency, count, nodes int,
+	minimumOps operationCounts, s *loadSeries) {
+	on, way := b.criticalPathTime(minimumOps, "QUIC round trip")
 	settled := func(name string, values []float64) *BenchFigure {
 		f := b.add(prefix+name, "us", count, values)
-		if outstanding == 1 {
+		if concurrency == 1 {
 			f.setBaseline(on, way)
 		}
 		return f
 	}
 	settled("submit to accepted, p50", s.accepted)
 	f := settled("submit to settled, p50", s.settled)
-	if outstanding == 1 && nodes == 6 {
-		f.setMaxRatio(2.5)
+	if concurrency == 1 && nodes == 6 {
+		f.limitRatioToBaseline(2.5)
 	}
 	settled("submit to settled, p99", s.late)
-	if outstanding == 1 {
+	if concurrency == 1 {
 		b.add(prefix+"the same p50 beside processes at rest", "us", count,
-			s.settled).setBaseline(b.criticalPathTime(floor, restingTrip))
+			s.settled).setBaseline(b.criticalPathTime(minimumOps, restingTrip))
 		if b.bare > 0 && nodes == 6 {
 			b.add(prefix+"the same p50 beside Raft and QUIC alone", "us", count,
 				s.settled).setBaseline(strings.TrimSuffix(bareName, ", "), b.bare)
 		}
 	}
-	crypto := b.signatureCPUMicros(floor)
+	crypto := b.totalSignatureMicros(minimumOps)
 	f = b.add(prefix+"throughput", "1/s", count,
-		s.rate).setCeilingBaseline(fmt.Sprintf("the signatures alone on %d cores", b.report.Cores),
+		s.rate).compareWithMaximum(fmt.Sprintf("the signatures alone on %d cores", b.report.Cores),
 		float64(b.report.Cores)*1e6/crypto)
-	if outstanding == benchOutstanding && nodes == 6 {
+	if concurrency == benchOutstanding && nodes == 6 {
 		f.setLowerLimit(1500)
 	}
 	b.add(prefix+"processor time of all nodes a statement", "us", count,
@@ -416,7 +420,7 @@ func (b *bench) addLoadResults(prefix string, outstanding, count, nodes int, flo
 	b.add(prefix+"written a statement", "bytes", count, s.wrote).setBaseline(copies, float64(b.report.Statement*nodes))
 	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).setBaseline(copies,
 		float64(b.report.Statement*nodes))
-	if outstanding > 1 {
-		b.addMemory(prefix+"memory of a busy node, peak", s.peak)
+	if concurrency > 1 {
+		b.addMemoryFigure(prefix+"memory of a busy node, peak", s.peak)
 	}
 }

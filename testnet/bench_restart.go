@@ -54,7 +54,7 @@ func (b *bench) measureRestart(ctx context.Context) error {
 		base := f.Median
 		f = b.add(name(b.count.large, part.what), part.unit, 1, part.long).setBaseline(beside, base)
 		if part.promised {
-			f.setMaxRatio(1.5)
+			f.limitRatioToBaseline(1.5)
 		}
 	}
 	return nil
@@ -131,10 +131,10 @@ func termsWithoutAutomaticTraffic() hotline.Terms {
 // answerPause is the pause between two requests to a node that has just started.
 const answerPause = 5 * time.Millisecond
 
-// awaitServing waits until the node leads with a log of at least size entries. If indexed is set,
-// it also waits until the node finds the statement newest, because a first start has to build the
-// index.
-func (n *Node) awaitServing(ctx context.Context, size uint64, newest hotline.ID, indexed bool) error {
+// awaitServing waits until the node leads with a log of at least minEntries entries. If awaitIndex
+// is set, it also waits until the node finds the statement newest, because a first start has to
+// build the index.
+func (n *Node) awaitServing(ctx context.Context, minEntries uint64, newest hotline.ID, awaitIndex bool) error {
 	o := n.party.Officer("A1").cloneConnectedTo(n)
 	defer o.close()
 	return pollEvery(ctx, answerPause, "node "+n.Name+" is ready", func() error {
@@ -142,9 +142,9 @@ func (n *Node) awaitServing(ctx context.Context, size uint64, newest hotline.ID,
 		switch {
 		case err != nil:
 			return err
-		case s.Leader != n.Name || s.Size < size || s.Directory == 0:
+		case s.Leader != n.Name || s.Size < minEntries || s.Directory == 0:
 			return fmt.Errorf("it has %d entries, and its leader is %q", s.Size, s.Leader)
-		case indexed:
+		case awaitIndex:
 			_, _, err = o.Show(ctx, newest)
 		}
 		return err

@@ -41,16 +41,16 @@ const (
 // Line tests are copies with a new time that share one tender and receipt per party, so an audit
 // would reject them.
 type syntheticLog struct {
-	w        *Network
-	self     *Party
-	log      *tlog.Store
-	batch    [][]byte
-	at, step hotline.Time
-	rounds   int
-	addRound func(*syntheticLog) // appends the next few entries
-	proofs   map[hotline.Party][]byte
-	copies   map[copyKey][]byte
-	err      error // the first error while generating entries
+	w             *Network
+	self          *Party
+	log           *tlog.Store
+	batch         [][]byte
+	at, step      hotline.Time
+	rounds        int
+	appendEntries func(*syntheticLog) // appends the next few entries
+	proofs        map[hotline.Party][]byte
+	copies        map[copyKey][]byte
+	err           error // the first error while generating entries
 }
 
 type copyKey struct {
@@ -165,24 +165,25 @@ func (a *syntheticLog) addLineTests() {
 	}
 }
 
-// fillToSize appends synthetic entries until the log has size entries. It returns the tree's
+// fillToSize appends synthetic entries until the log has entryCount entries. It returns the tree's
 // frontier, and a checkpoint of the log as it was a day earlier.
 func (a *syntheticLog) fillToSize(ctx context.Context,
-	size uint64) (tree tlog.Frontier, yesterday tlog.Checkpoint, err error) {
+	entryCount uint64) (tree tlog.Frontier, dayBeforeEnd tlog.Checkpoint, err error) {
 	if a.log, err = tlog.Open(filepath.Join(a.self.Nodes[0].dataDir(), "ledger")); err != nil {
-		return tree, yesterday, err
+		return tree, dayBeforeEnd, err
 	}
-	for a.log.Size() < size && a.err == nil {
-		for a.batch = a.batch[:0]; len(a.batch) < 1024 && a.size() < size; {
-			a.addRound(a)
+	for a.log.Size() < entryCount && a.err == nil {
+		for a.batch = a.batch[:0]; len(a.batch) < 1024 && a.size() < entryCount; {
+			a.appendEntries(a)
 		}
-		a.batch = a.batch[:min(uint64(len(a.batch)), size-a.log.Size())]
+		a.batch = a.batch[:min(uint64(len(a.batch)), entryCount-a.log.Size())]
 		a.keepFirstError(ctx.Err())
 		a.keepFirstError(a.log.Append(a.batch...))
 	}
-	yesterday = tlog.Checkpoint{Origin: tlog.Origin(string(a.self.Code), 1), Size: size - min(agedDay, size/2)}
-	yesterday.Root, err = a.log.RootAt(yesterday.Size)
-	return a.log.Frontier(), yesterday, errors.Join(a.err, err, a.log.Sync(), a.log.Close())
+	dayBeforeEnd = tlog.Checkpoint{Origin: tlog.Origin(string(a.self.Code), 1),
+		Size: entryCount - min(agedDay, entryCount/2)}
+	dayBeforeEnd.Root, err = a.log.RootAt(dayBeforeEnd.Size)
+	return a.log.Frontier(), dayBeforeEnd, errors.Join(a.err, err, a.log.Sync(), a.log.Close())
 }
 
 // agedLog is the data directory of a node with a long log.
@@ -201,9 +202,10 @@ func (n *Node) withStore(f func(*store.Store) error) error {
 	return errors.Join(f(s), s.Close())
 }
 
-// writeAgedLog writes a log of size entries for the first party's only node: documents and a ladder
-// through the real ledger, then synthetic entries from addRound.
-func (w *Network) writeAgedLog(ctx context.Context, size uint64, addRound func(*syntheticLog)) (*agedLog, error) {
+// writeBackdatedLog writes a log of entryCount entries for the first party's only node: documents
+// and a ladder through the real ledger, then synthetic entries from appendEntries.
+func (w *Network) writeBackdatedLog(ctx context.Context, entryCount uint64,
+	appendEntries func(*syntheticLog)) (*agedLog, error) {
 	p := w.Parties[0]
 	n, result := p.Nodes[0], new(agedLog)
 	g := &logGrower{node: n, author: p.Officer("A1"), at: now() - hotline.Time(agedSpan.Milliseconds())}
@@ -213,7 +215,7 @@ func (w *Network) writeAgedLog(ctx context.Context, size uint64, addRound func(*
 		if err := g.bootstrap(w.Documents); err != nil {
 			return err
 		}
-		err := g.applyNextLadder()
+		err := g.applyFillerStatement()
 		if err == nil {
 			s.View(func(s *ledger.State) { state, err = s.Snapshot() })
 		}
@@ -222,9 +224,9 @@ func (w *Network) writeAgedLog(ctx context.Context, size uint64, addRound func(*
 	if err != nil {
 		return nil, err
 	}
-	a := &syntheticLog{w: w, self: p, at: g.at, step: (now() - g.at) / hotline.Time(size+32),
-		addRound: addRound, proofs: map[hotline.Party][]byte{}, copies: map[copyKey][]byte{}}
-	if _, _, err := a.fillToSize(ctx, size-min(agedTail, size/2)); err != nil {
+	a := &syntheticLog{w: w, self: p, at: g.at, step: (now() - g.at) / hotline.Time(entryCount+32),
+		appendEntries: appendEntries, proofs: map[hotline.Party][]byte{}, copies: map[copyKey][]byte{}}
+	if _, _, err := a.fillToSize(ctx, entryCount-min(agedTail, entryCount/2)); err != nil {
 		return nil, err
 	}
 	began := time.Now()
@@ -232,7 +234,7 @@ func (w *Network) writeAgedLog(ctx context.Context, size uint64, addRound func(*
 		return nil, err
 	}
 	result.oldest, result.indexing = g.last, time.Since(began)
-	tree, yesterday, err := a.fillToSize(ctx, size)
+	tree, yesterday, err := a.fillToSize(ctx, entryCount)
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,7 @@ func (l Logs) CheckDuties() error {
 			if !d.tracksDuty(o.Class, o.Case) {
 				continue
 			}
-			for _, k := range o.expectedTimers(d.End) {
+			for _, k := range o.timersDueBy(d.End) {
 				if n := len(fired[k]); n != 1 {
 					errs = append(errs, fmt.Errorf("log of %s: %v, fired %d times", party, k, n))
 				}
@@ -57,10 +57,11 @@ func (l Logs) CheckDuties() error {
 	return errors.Join(errs...)
 }
 
-// expectedTimers returns the timers that must have fired before the duty was done or the log ended.
-func (o *Owed) expectedTimers(end hotline.Time) (list []dutyTimer) {
+// timersDueBy returns the timers that must have fired before the duty was done or, if it is still
+// open, by cutoff.
+func (o *Owed) timersDueBy(cutoff hotline.Time) (list []dutyTimer) {
 	if o.Closed > 0 {
-		end = o.Closed
+		cutoff = o.Closed
 	}
 	term := o.Deadline - o.Opened
 	for _, permille := range o.rungs {
@@ -71,7 +72,7 @@ func (o *Owed) expectedTimers(end hotline.Time) (list []dutyTimer) {
 				continue
 			}
 		}
-		if due <= end {
+		if due <= cutoff {
 			list = append(list, dutyTimer{o.Class, o.Subject, o.Peer, due, permille})
 		}
 	}

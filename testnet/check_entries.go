@@ -146,8 +146,9 @@ func (l Logs) CheckTimers() error {
 		duty    hotline.Duty
 		subject hotline.ID
 		peer    hotline.Party
-		// opened distinguishes the timers of line tests, which have no subject.
-		opened hotline.Time
+		// due is the due time of a line test's timer, and otherwise 0. Line tests have no subject,
+		// so only this time tells them apart.
+		due    hotline.Time
 		number uint64
 	}
 	fired, overdue := map[clock]uint64{}, map[clock]uint64{}
@@ -165,7 +166,7 @@ func (l Logs) CheckTimers() error {
 			return fmt.Errorf("it fires the clock of %d at %d: too early", d.Due, e.Entry.Time)
 		}
 		if k.number = 0; d.Subject.IsZero() {
-			k.opened = d.Due
+			k.due = d.Due
 		}
 		if first, twice := overdue[k]; twice && d.Overdue {
 			return fmt.Errorf("it says overdue of the same duty as entry %d", first)

@@ -21,15 +21,17 @@ type Departure struct {
 	Name string
 	By   hotline.Party // the party that breaks the protocol; empty means XB
 	Did  string        // describes how the party breaks the protocol
-	// Proof names the signatures that prove the departure.
+	// Proof names the signatures that prove the protocol violation.
 	Proof string
 	// Others lists the audit codes expected from the exports of XA and XC alone; it may be empty.
 	Others []audit.Code
-	// Shown lists the audit codes expected from the exports of all three parties.
+	// Shown lists the codes that the audit must report when it is given the exports of all three
+	// parties, including the one that XB chooses to show.
 	Shown []audit.Code
 }
 
-// Departures lists all departures. The environment variable departureVariable selects one by name.
+// Departures lists all simulated protocol violations. The environment variable violationEnv selects
+// one by name.
 var Departures = []Departure{
 	{Name: "rewrite", Did: "dates an old entry of its log anew and makes the whole tree again before it shows its log",
 		Proof: "XB's log key, under the receipts and tenders in the other logs: each is for the tree as it was",
@@ -75,27 +77,27 @@ type DepartureRun struct {
 	Tell func(string, ...any)
 }
 
-// BuildDeparting builds the daemon with all departures into daemonOutputDir and returns its path.
+// BuildDeparting builds the daemon with all violations into daemonOutputDir and returns its path.
 // It needs the go command and the sources of this module, and does not change them.
 func BuildDeparting(ctx context.Context, daemonOutputDir string) (string, error) {
-	if err := buildWithEdits(ctx, daemonOutputDir, departureEdits, "hotlined"); err != nil {
+	if err := buildWithEdits(ctx, daemonOutputDir, violationEdits, "hotlined"); err != nil {
 		return "", err
 	}
 	return filepath.Join(daemonOutputDir, "hotlined"), nil
 }
 
-// departing is the party that runs the modified daemon which violates the protocol.
-const departing hotline.Party = "XB"
+// violatingParty is the party that runs the modified daemon which violates the protocol.
+const violatingParty hotline.Party = "XB"
 
 // Party returns the party that breaks the protocol.
-func (d *Departure) Party() hotline.Party { return cmp.Or(d.By, departing) }
+func (d *Departure) Party() hotline.Party { return cmp.Or(d.By, violatingParty) }
 
 // ackTerm is the time limit for acknowledging a FLASH statement in this scenario.
 const ackTerm = 2 * time.Second
 
-// termsForDepartures returns terms in which only the acknowledgement of a FLASH statement can
-// become overdue.
-func termsForDepartures() hotline.Terms {
+// termsForViolationScenario returns terms in which only the acknowledgement of a FLASH statement
+// can become overdue.
+func termsForViolationScenario() hotline.Terms {
 	t := termsForFaultTrials()
 	t.Profile, t.LineTest = "departures", (10 * time.Minute).Milliseconds()
 	t.Acknowledge[0] = ackTerm.Milliseconds()
@@ -104,11 +106,11 @@ func termsForDepartures() hotline.Terms {
 	return t
 }
 
-// Try plays the scenario with the departure and audits the exports. It fails if the observations
+// Try plays the scenario with the violation and audits the exports. It fails if the observations
 // differ from the expected ones or accuse an honest party.
 func (d *Departure) Try(ctx context.Context, violationRun DepartureRun) (err error) {
-	w, err := New(Options{Dir: violationRun.Dir, Parties: 3, Nodes: 1, Terms: termsForDepartures(), Suite: hotline.Suite2,
-		Offline: true, Relay: true, Age: 2 * time.Hour})
+	w, err := New(Options{Dir: violationRun.Dir, Parties: 3, Nodes: 1, Terms: termsForViolationScenario(),
+		Suite: hotline.Suite2, Offline: true, Relay: true, Age: 2 * time.Hour})
 	if err != nil {
 		return err
 	}
@@ -118,10 +120,10 @@ func (d *Departure) Try(ctx context.Context, violationRun DepartureRun) (err err
 		}
 		err = w.closeAndAttachLogTails(err)
 	}()
-	for _, n := range w.Party(departing).Nodes {
+	for _, n := range w.Party(violatingParty).Nodes {
 		n.program = []string{violationRun.Program, "run", "--config"}
-		if d.Name != Control.Name && d.Party() == departing {
-			n.env = []string{departureVariable + "=" + d.Name}
+		if d.Name != Control.Name && d.Party() == violatingParty {
+			n.env = []string{violationEnv + "=" + d.Name}
 		}
 	}
 	if err := w.startAndAwaitReady(ctx); err != nil {
@@ -171,14 +173,14 @@ func (d *Departure) auditExports(ctx context.Context, w *Network, logf func(stri
 		if _, err := p.Export(ctx, dir); err != nil {
 			return err
 		}
-		if p.Code != departing {
+		if p.Code != violatingParty {
 			others = append(others, dir)
 		}
 		shown = append(shown, dir)
 	}
 	if d.Name == "two-logs" { // XB keeps a second log, which it shows to XC. Export that one too.
 		dir := filepath.Join(w.Dir, "exports", "XB-second")
-		if _, err := w.Party(departing).exportLogAs(ctx, w.Party(departing).Officer("A1"), dir); err != nil {
+		if _, err := w.Party(violatingParty).exportLogAs(ctx, w.Party(violatingParty).Officer("A1"), dir); err != nil {
 			return err
 		}
 		shown = append(shown, dir)

@@ -84,7 +84,7 @@ func (b *DutyBook) applyEntry(e *Logged) error {
 		}
 	case *hotline.Receipted:
 		rc := e.Entry.Parts.Receipt
-		b.applyReceipt(b.known[rc.Statement], rc.Statement, rc.Party)
+		b.applyPeerReceipt(b.known[rc.Statement], rc.Statement, rc.Party)
 	}
 	return nil
 }
@@ -135,9 +135,9 @@ func (b *DutyBook) openDutyUntil(class hotline.Duty, subject hotline.ID, peer ho
 }
 
 // closeDuties closes every open duty for which fits returns true.
-func (b *DutyBook) closeDuties(fits func(*Owed) bool) {
+func (b *DutyBook) closeDuties(match func(*Owed) bool) {
 	b.open = slices.DeleteFunc(b.open, func(o *Owed) bool {
-		if fits(o) {
+		if match(o) {
 			o.Closed = b.End
 			return true
 		}
@@ -184,7 +184,7 @@ func (b *DutyBook) applyLocalStatement(st *hotline.Statement) error {
 		b.closeDuty(hotline.DutyAcknowledge, *h.Re, h.To[0])
 	case isReport(h.Kind):
 		for _, p := range h.To {
-			b.applyReport(st, caseID, b.self, p)
+			b.applyFollowUpReport(st, caseID, b.self, p)
 		}
 		b.cases[*caseID].told = append(b.cases[*caseID].told, h)
 	case h.Kind == hotline.KindReply || h.Kind == hotline.KindAssistanceResponse:
@@ -290,8 +290,9 @@ func (b *DutyBook) closeReportDuty(owed hotline.Duty, caseID *hotline.CaseID, re
 	b.closeDuties(func(o *Owed) bool { return o.Class == class && o.Peer == peer && o.Case != nil && *o.Case == *caseID })
 }
 
-// applyReport updates the duties for a supplement, a progress report or a final report.
-func (b *DutyBook) applyReport(st *hotline.Statement, caseID *hotline.CaseID, reporter, recipient hotline.Party) {
+// applyFollowUpReport updates the duties for a supplement, a progress report or a final report.
+func (b *DutyBook) applyFollowUpReport(st *hotline.Statement, caseID *hotline.CaseID,
+	reporter, recipient hotline.Party) {
 	k := b.cases[*caseID]
 	switch st.Header.Kind {
 	case hotline.KindFinal:
@@ -328,11 +329,11 @@ func (b *DutyBook) dutyOpenedByRequest(h *hotline.Header) (hotline.Duty, int64) 
 	return 0, 0
 }
 
-// applyAnswer updates the duties for an answer to a request. classOffset is 0 in the answering
-// party's log; in the asking party's log it is the offset that turns a duty's class into the class
-// of waiting for it.
+// applyAnswer updates the duties for an answer to a request. awaitOffsetOrZero is 0 in the
+// answering party's log; in the asking party's log it is the offset that turns a duty's class into
+// the class of waiting for it.
 func (b *DutyBook) applyAnswer(answer *hotline.Statement, caseID *hotline.CaseID, peer hotline.Party,
-	request *hotline.Header, classOffset hotline.Duty, rungsPermille []uint64) {
+	request *hotline.Header, awaitOffsetOrZero hotline.Duty, rungsPermille []uint64) {
 	h, k := &answer.Header, b.cases[*caseID]
 	owed, term := b.dutyOpenedByRequest(request)
 	concluded := slices.ContainsFunc(k.answers, func(x *hotline.Header) bool {
@@ -345,11 +346,11 @@ func (b *DutyBook) applyAnswer(answer *hotline.Statement, caseID *hotline.CaseID
 	b.closeDuties(func(o *Owed) bool {
 		// The duty was opened either by the request itself or by an interim answer to the request.
 		by := b.known[o.Subject]
-		return o.Class == owed+classOffset && o.Peer == peer &&
+		return o.Class == owed+awaitOffsetOrZero && o.Peer == peer &&
 			(o.Subject == *h.Re || by != nil && by.Re != nil && *by.Re == *h.Re)
 	})
 	if !h.Disposition.Concludes() && !concluded && term > 0 {
-		b.openDuty(owed+classOffset, answer.ID, peer, caseID, term, rungsPermille)
+		b.openDuty(owed+awaitOffsetOrZero, answer.ID, peer, caseID, term, rungsPermille)
 	}
 }
 
@@ -368,7 +369,7 @@ func (b *DutyBook) applyReceivedStatement(st *hotline.Statement) {
 		b.openReportDuties(st, caseID, h.From, b.self)
 		b.cases[*caseID].told = append(b.cases[*caseID].told, h)
 	case isReport(h.Kind):
-		b.applyReport(st, caseID, h.From, b.self)
+		b.applyFollowUpReport(st, caseID, h.From, b.self)
 		b.cases[*caseID].told = append(b.cases[*caseID].told, h)
 	case h.Kind == hotline.KindReply || h.Kind == hotline.KindAssistanceResponse:
 		b.applyAnswer(st, caseID, h.From, b.known[*h.Re], awaitOffset, dropRungsBeforeDeadline(b.receiving))
@@ -386,23 +387,25 @@ func (b *DutyBook) applyReceivedStatement(st *hotline.Statement) {
 	}
 }
 
-// applyReceipt updates the duties for a peer's receipt of one of our statements.
-func (b *DutyBook) applyReceipt(h *hotline.Header, id hotline.ID, from hotline.Party) {
-	b.closeDuty(hotline.DutyDeliver, id, from)
-	if h == nil {
+// applyPeerReceipt updates the duties for a peer's receipt of one of our statements.
+func (b *DutyBook) applyPeerReceipt(receipted *hotline.Header, id hotline.ID, peer hotline.Party) {
+	b.closeDuty(hotline.DutyDeliver, id, peer)
+	if receipted == nil {
 		return
 	}
-	caseID := h.Case
-	if caseID == nil && h.Kind.Rules().Opens {
+	caseID := receipted.Case
+	if caseID == nil && receipted.Kind.Rules().Opens {
 		caseID = &hotline.CaseID{Party: b.self, ID: id}
 	}
-	if h.Kind.Rules().OpensAck && !b.acknowledged[addresseeCopy{id, from}] {
-		b.openDuty(hotline.DutyAwait, id, from, caseID, b.terms().Acknowledge.At(h.Precedence),
+	if receipted.Kind.Rules().OpensAck && !b.acknowledged[addresseeCopy{id, peer}] {
+		b.openDuty(hotline.DutyAwait, id, peer, caseID, b.terms().Acknowledge.At(receipted.Precedence),
 			dropRungsBeforeDeadline(b.receiving))
 	}
 	answered := caseID != nil &&
-		slices.ContainsFunc(b.cases[*caseID].answers, func(x *hotline.Header) bool { return x.From == from && *x.Re == id })
-	if owed, term := b.dutyOpenedByRequest(h); owed > 0 && term > 0 && !answered {
-		b.openDuty(owed+awaitOffset, id, from, caseID, term, dropRungsBeforeDeadline(b.receiving))
+		slices.ContainsFunc(b.cases[*caseID].answers, func(x *hotline.Header) bool {
+			return x.From == peer && *x.Re == id
+		})
+	if owed, term := b.dutyOpenedByRequest(receipted); owed > 0 && term > 0 && !answered {
+		b.openDuty(owed+awaitOffset, id, peer, caseID, term, dropRungsBeforeDeadline(b.receiving))
 	}
 }

@@ -149,20 +149,20 @@ func (d *disk) resume() error { return d.ioctl(thawFilesystem, 0) }
 
 // fill grows the named file until only the given percentage of the disk is free. With 0 it also
 // uses up the blocks reserved for root, which the nodes run as here.
-func (d *disk) fill(name string, percent uint64) error {
+func (d *disk) fill(name string, percentFree uint64) error {
 	var stat syscall.Statfs_t
 	if err := syscall.Statfs(d.at, &stat); err != nil {
 		return err
 	}
 	size := int64(diskSize)
-	if percent > 0 {
-		size = int64(stat.Bavail-stat.Blocks*percent/100) * int64(stat.Bsize)
+	if percentFree > 0 {
+		size = int64(stat.Bavail-stat.Blocks*percentFree/100) * int64(stat.Bsize)
 	}
 	f, err := os.Create(name)
 	if err != nil {
 		return err
 	}
-	if err = syscall.Fallocate(int(f.Fd()), 0, 0, size); percent == 0 && errors.Is(err, syscall.ENOSPC) {
+	if err = syscall.Fallocate(int(f.Fd()), 0, 0, size); percentFree == 0 && errors.Is(err, syscall.ENOSPC) {
 		err = nil
 	}
 	return errors.Join(err, f.Close())

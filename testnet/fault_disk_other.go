@@ -20,9 +20,9 @@ func (*faultTrial) putNodesOnDisk(context.Context, string, ...*Node) (*disk, err
 	return nil, errNoDisk
 }
 
-func (*disk) restorePower(context.Context) error { return errNoDisk }
-func (*disk) unmount(context.Context) error      { return errNoDisk }
-func (*disk) cutPower() error                    { return errNoDisk }
-func (*disk) stall() error                       { return errNoDisk }
-func (*disk) resume() error                      { return errNoDisk }
-func (*disk) fill(string, uint64) error          { return errNoDisk }
+func (*disk) restorePower(context.Context) error         { return errNoDisk }
+func (*disk) unmount(context.Context) error              { return errNoDisk }
+func (*disk) cutPower() error                            { return errNoDisk }
+func (*disk) stall() error                               { return errNoDisk }
+func (*disk) resume() error                              { return errNoDisk }
+func (*disk) fill(name string, percentFree uint64) error { return errNoDisk }

@@ -70,13 +70,13 @@ func testBitFlip(ctx context.Context, x *faultTrial) error {
 // sendManyTexts lets XA send many texts to XB.
 func (x *faultTrial) sendManyTexts(ctx context.Context) error {
 	if err := forEachConcurrently(ctx, flipTexts, 16,
-		func(ctx context.Context, _ int) error { return x.sendText(ctx) }); err != nil {
+		func(ctx context.Context, _ int) error { return x.submitTextFromXA(ctx) }); err != nil {
 		return err
 	}
 	return x.awaitHealthy(ctx)
 }
 
-func (x *faultTrial) sendText(ctx context.Context) error {
+func (x *faultTrial) submitTextFromXA(ctx context.Context) error {
 	o := x.xa.Officer("O1")
 	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code},
 		Body: &hotline.Note{Text: "Are you there?"}})
@@ -114,9 +114,9 @@ func (p flip) String() string { return fmt.Sprintf("%s, byte %d, bit %d", p.file
 // election and the restart with sound files, which cost more than a round.
 const flipsPerStop = 10
 
-// runRounds stops a node, runs the rounds from first up to but excluding end on its files, and
-// brings it back.
-func (f *bitFlipTrial) runRounds(ctx context.Context, n *Node, first, end int) error {
+// runRounds stops a node, runs the rounds from firstRound up to but excluding endRound on its
+// files, and brings it back.
+func (f *bitFlipTrial) runRounds(ctx context.Context, n *Node, firstRound, endRound int) error {
 	if err := n.Stop(); err != nil {
 		return err
 	}
@@ -124,7 +124,7 @@ func (f *bitFlipTrial) runRounds(ctx context.Context, n *Node, first, end int) e
 	if err != nil {
 		return err
 	}
-	for i := first; i < end; i++ {
+	for i := firstRound; i < endRound; i++ {
 		if err := f.runRound(ctx, n); err != nil {
 			return fmt.Errorf("round %d: %w", i+1, err)
 		}
@@ -258,7 +258,7 @@ func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node,
 		return "ends and says why", err
 	}
 	ends := n.expectExit()
-	if err := f.sendText(ctx); err != nil {
+	if err := f.submitTextFromXA(ctx); err != nil {
 		// Send a text, so that the log grows while the damaged node runs.
 		return "", err
 	}

@@ -54,7 +54,7 @@ func (x *faultTrial) dropPacketsBetween(from, to *Party) {
 // nodes are healthy.
 func (x *faultTrial) killOnEvent(ctx context.Context, victim, observer *Node, on desk.EventType,
 	st *hotline.Statement) error {
-	w, end, err := x.startWatch(ctx, observer)
+	w, end, err := x.subscribeToEvents(ctx, observer)
 	if err != nil {
 		return err
 	}

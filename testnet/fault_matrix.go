@@ -23,23 +23,23 @@ type step struct {
 	name  string
 	party hotline.Party
 	// before waits for the event that causes the step. It is nil if there is nothing to wait for.
-	before func(*matrixCase, context.Context) error
+	before func(*matrixRound, context.Context) error
 	// do performs the step. It is nil for a step that the nodes perform by themselves.
-	do func(*matrixCase, context.Context) error
+	do func(*matrixRound, context.Context) error
 }
 
 var steps = []step{
-	{"detect", "XA", nil, (*matrixCase).submitDetection},
-	{"assess", "XA", nil, (*matrixCase).submitAssessment},
-	{"draft", "XA", nil, (*matrixCase).submitDraft},
-	{"submit", "XA", nil, (*matrixCase).releaseAlert},
-	{"deliver", "XA", (*matrixCase).awaitSenderAcceptedAlert, nil},
-	{"receive", "XB", (*matrixCase).awaitSenderAcceptedAlert, nil},
-	{"receipt", "XA", (*matrixCase).awaitAlertAtReceiver, nil},
-	{"alarm", "XB", (*matrixCase).awaitAlertAtReceiver, nil},
-	{"acknowledge", "XB", nil, (*matrixCase).acknowledge},
-	{"escalate", "XB", (*matrixCase).awaitDeputyPaged, (*matrixCase).awaitOverdue},
-	{"replay", "XB", nil, (*matrixCase).exportAndAudit},
+	{"detect", "XA", nil, (*matrixRound).submitDetection},
+	{"assess", "XA", nil, (*matrixRound).submitAssessment},
+	{"draft", "XA", nil, (*matrixRound).submitDraft},
+	{"submit", "XA", nil, (*matrixRound).releaseAlert},
+	{"deliver", "XA", (*matrixRound).awaitSenderAcceptedAlert, nil},
+	{"receive", "XB", (*matrixRound).awaitSenderAcceptedAlert, nil},
+	{"receipt", "XA", (*matrixRound).awaitAlertAtReceiver, nil},
+	{"alarm", "XB", (*matrixRound).awaitAlertAtReceiver, nil},
+	{"acknowledge", "XB", nil, (*matrixRound).acknowledge},
+	{"escalate", "XB", (*matrixRound).awaitDeputyPaged, (*matrixRound).awaitOverdue},
+	{"replay", "XB", nil, (*matrixRound).exportAndAudit},
 }
 
 // faultKind is one kind of fault that can be injected into a node.
@@ -97,7 +97,7 @@ func testFaultMatrix(ctx context.Context, x *faultTrial, round int) error {
 	}
 	what := fmt.Sprintf("%s %s (leads: %t) at %s", b.name, victim.Name, leads, steps[s].name)
 	begin := time.Now()
-	if err := (&matrixCase{faultTrial: x, at: s, blow: b, victim: victim,
+	if err := (&matrixRound{faultTrial: x, at: s, blow: b, victim: victim,
 		silent: steps[s].name == "escalate"}).play(ctx); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
@@ -106,16 +106,17 @@ func testFaultMatrix(ctx context.Context, x *faultTrial, round int) error {
 	return nil
 }
 
-// matrixCase is one case being played through the fault matrix.
-type matrixCase struct {
+// matrixRound is one round of the fault matrix: an incident is taken from detection to audit, with
+// a fault at one step.
+type matrixRound struct {
 	*faultTrial
 	at     int // index of the step at which the fault is injected
 	blow   *faultKind
 	victim *Node
 	silent bool // no officer answers the alert
 
-	heard  *Watch // watches events at a healthy node of XB
-	heardA *Watch // watches events at a healthy node of XA
+	watchB *Watch // watches events at a healthy node of XB
+	watchA *Watch // watches events at a healthy node of XA
 
 	detection, assessment, alert *hotline.Statement
 }
@@ -127,21 +128,21 @@ const (
 	blowMax = 4 * time.Second
 )
 
-func (m *matrixCase) play(ctx context.Context) (err error) {
+func (m *matrixRound) play(ctx context.Context) (err error) {
 	var end, endA func()
-	if m.heard, end, err = m.startWatch(ctx, m.xb.otherNode(m.victim)); err != nil {
+	if m.watchB, end, err = m.subscribeToEvents(ctx, m.xb.otherNode(m.victim)); err != nil {
 		return err
 	}
 	defer end()
-	if m.heardA, endA, err = m.startWatch(ctx, m.xa.otherNode(m.victim)); err != nil {
+	if m.watchA, endA, err = m.subscribeToEvents(ctx, m.xa.otherNode(m.victim)); err != nil {
 		return err
 	}
 	defer endA()
-	var over chan error
+	var faultRemoved chan error
 	for i := range steps {
 		s := &steps[i]
 		if i == m.at {
-			if over, err = m.injectFault(ctx, s); err != nil {
+			if faultRemoved, err = m.injectFault(ctx, s); err != nil {
 				return err
 			}
 		}
@@ -149,20 +150,20 @@ func (m *matrixCase) play(ctx context.Context) (err error) {
 			continue
 		}
 		if err := s.do(m, ctx); err != nil {
-			if over != nil {
-				err = errors.Join(err, <-over)
+			if faultRemoved != nil {
+				err = errors.Join(err, <-faultRemoved)
 			}
 			return fmt.Errorf("%s: %w", s.name, err)
 		}
 	}
-	if err := <-over; err != nil {
+	if err := <-faultRemoved; err != nil {
 		return err
 	}
 	return m.awaitHealthy(ctx)
 }
 
 // injectFault injects the fault and removes it after a random time.
-func (m *matrixCase) injectFault(ctx context.Context, s *step) (over chan error, err error) {
+func (m *matrixRound) injectFault(ctx context.Context, s *step) (faultRemoved chan error, err error) {
 	if s.before != nil {
 		if err := s.before(m, ctx); err != nil {
 			return nil, err
@@ -172,26 +173,26 @@ func (m *matrixCase) injectFault(ctx context.Context, s *step) (over chan error,
 		return nil, err
 	}
 	lasts := blowMin + time.Duration(m.chance.Int64N(int64(blowMax-blowMin)))
-	over = make(chan error, 1)
+	faultRemoved = make(chan error, 1)
 	go func() { // The caller of injectFault waits for this goroutine.
 		sleep.For(ctx, lasts)
-		over <- m.blow.end(ctx, m.faultTrial, m.victim)
+		faultRemoved <- m.blow.end(ctx, m.faultTrial, m.victim)
 	}()
-	return over, nil
+	return faultRemoved, nil
 }
 
-func (m *matrixCase) submitDetection(ctx context.Context) (err error) {
-	m.detection, err = m.submitLetter(ctx, detectionLetter(hotline.Flash, "Told by telephone."))
+func (m *matrixRound) submitDetection(ctx context.Context) (err error) {
+	m.detection, err = m.submitLetter(ctx, unsignedDetection(hotline.Flash, "Told by telephone."))
 	return err
 }
 
-func (m *matrixCase) submitAssessment(ctx context.Context) (err error) {
-	m.assessment, err = m.submitLetter(ctx, assessmentLetter(m.detection, sampleFacts, "", m.xb.Code))
+func (m *matrixRound) submitAssessment(ctx context.Context) (err error) {
+	m.assessment, err = m.submitLetter(ctx, unsignedAssessment(m.detection, sampleFacts, "", m.xb.Code))
 	return err
 }
 
 // submitDraft stores the alert in XA's group as a draft, with its first author's signature.
-func (m *matrixCase) submitDraft(ctx context.Context) error {
+func (m *matrixRound) submitDraft(ctx context.Context) error {
 	o := m.xa.Officer("O1")
 	st, err := m.draftAlert(m.detection, m.assessment)
 	if err != nil {
@@ -207,25 +208,25 @@ func (m *matrixCase) submitDraft(ctx context.Context) error {
 	})
 }
 
-func (m *matrixCase) releaseAlert(ctx context.Context) (err error) {
+func (m *matrixRound) releaseAlert(ctx context.Context) (err error) {
 	if m.alert, err = countersign(m.alert.Raw, m.xa.Officer("R1")); err == nil {
 		err = m.xa.Officer("O1").submitWithRetry(ctx, m.alert)
 	}
 	return err
 }
 
-func (m *matrixCase) awaitSenderAcceptedAlert(ctx context.Context) error {
-	_, err := m.heardA.Wait(ctx, "XA has the alert", eventMatcher(desk.EventAccepted, m.alert.ID))
+func (m *matrixRound) awaitSenderAcceptedAlert(ctx context.Context) error {
+	_, err := m.watchA.Wait(ctx, "XA has the alert", eventMatcher(desk.EventAccepted, m.alert.ID))
 	return err
 }
 
-func (m *matrixCase) awaitAlertAtReceiver(ctx context.Context) error {
-	_, err := m.heard.Wait(ctx, "XB has the alert", eventMatcher(desk.EventReceived, m.alert.ID))
+func (m *matrixRound) awaitAlertAtReceiver(ctx context.Context) error {
+	_, err := m.watchB.Wait(ctx, "XB has the alert", eventMatcher(desk.EventReceived, m.alert.ID))
 	return err
 }
 
 // acknowledge acknowledges the alert, unless the officers of this case stay silent.
-func (m *matrixCase) acknowledge(ctx context.Context) error {
+func (m *matrixRound) acknowledge(ctx context.Context) error {
 	if m.silent {
 		return nil
 	}
@@ -241,15 +242,15 @@ func (m *matrixCase) acknowledge(ctx context.Context) error {
 }
 
 // awaitDeputyPaged waits until XB's deputy is woken, shortly before the deadline.
-func (m *matrixCase) awaitDeputyPaged(ctx context.Context) error {
-	_, err := m.heard.Wait(ctx, "XB's deputy is woken", func(e *desk.Event) bool {
+func (m *matrixRound) awaitDeputyPaged(ctx context.Context) error {
+	_, err := m.watchB.Wait(ctx, "XB's deputy is woken", func(e *desk.Event) bool {
 		return e.Type == desk.EventPage && e.ID == m.alert.ID && e.Office == "deputy"
 	})
 	return err
 }
 
 // awaitOverdue waits until XB's own log calls the acknowledgement overdue.
-func (m *matrixCase) awaitOverdue(ctx context.Context) error {
+func (m *matrixRound) awaitOverdue(ctx context.Context) error {
 	return m.xb.awaitStatus(ctx, "XB's log says overdue", func(s *desk.StatusView) error {
 		for _, d := range s.Duties {
 			if d.Subject == m.alert.ID && d.Overdue {
@@ -261,7 +262,7 @@ func (m *matrixCase) awaitOverdue(ctx context.Context) error {
 }
 
 // exportAndAudit exports XB's log during the fault and audits the export.
-func (m *matrixCase) exportAndAudit(ctx context.Context) error {
+func (m *matrixRound) exportAndAudit(ctx context.Context) error {
 	dir := filepath.Join(m.w.Dir, "replay")
 	defer os.RemoveAll(dir)
 	err := pollUntil(ctx, "XB's log is exported", func() error {

@@ -45,7 +45,7 @@ func (x *faultTrial) cutPowerDuringAlert(ctx context.Context, p *Party, d *disk,
 	} else if moment == 2 {
 		on = desk.EventAccepted
 	}
-	w, end, err := x.startWatch(ctx, ear)
+	w, end, err := x.subscribeToEvents(ctx, ear)
 	if err != nil {
 		return err
 	}

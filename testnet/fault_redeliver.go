@@ -53,15 +53,15 @@ func (x *faultTrial) redeliverAll(ctx context.Context, l Logs) (int, error) {
 
 // redeliver delivers an already receipted statement to the node n again, and checks that the
 // receipt is the same as before.
-func (x *faultTrial) redeliver(ctx context.Context, line *link.Line, path int, n *Node, log []Logged,
+func (x *faultTrial) redeliver(ctx context.Context, line *link.Line, nodeIndex int, n *Node, senderLog []Logged,
 	r *hotline.Receipted) error {
-	own := log[r.Index]
+	own := senderLog[r.Index]
 	sent := own.Content.(*hotline.Sent)
 	q := &link.Question{Deliver: &link.Delivery{Statement: sent.Statement,
 		Sender: hotline.MustMarshal(hotline.SenderEntryOf(own.Entry, sent)), Tender: r.Tender}}
 	var receipt []byte
 	err := pollUntil(ctx, "the receipt comes again from "+n.Name, func() error {
-		a, err := line.Ask(ctx, x.xb.Code, path, false, q)
+		a, err := line.Ask(ctx, x.xb.Code, nodeIndex, false, q)
 		if err == nil && a.Code != "" {
 			err = fmt.Errorf("%s: %s", a.Code, a.Text)
 		}
@@ -144,10 +144,11 @@ func (k *fakePeer) Deliver(context.Context, hotline.Party, string, *link.Deliver
 	return &link.Answer{Code: hotline.CodeBusy}
 }
 
-// Document refuses every incoming document with the code "busy".
-func (k *fakePeer) Document(context.Context, hotline.Party, []byte) *link.Answer {
+// Document implements link.Host. It answers "busy" to every convention or directory that a peer
+// sends.
+func (k *fakePeer) Document(_ context.Context, from hotline.Party, rawDocument []byte) *link.Answer {
 	return &link.Answer{Code: hotline.CodeBusy}
 }
 
-// Count ignores the event.
-func (k *fakePeer) Count(string, hotline.Party) {}
+// Count implements link.Host. It does nothing, because the fake peer has no metrics.
+func (k *fakePeer) Count(event string, from hotline.Party) {}

@@ -75,7 +75,7 @@ func (x *faultTrial) stallLeader(ctx context.Context, n *Node, d *disk) error {
 func (x *faultTrial) commitViaOtherNode(ctx context.Context, n *Node) error {
 	o := x.xa.Officer("O1").cloneConnectedTo(x.xa.otherNode(n))
 	defer o.close()
-	st, err := o.Sign(textLetter(hotline.Routine, x.xb.Code, "Are you there?"))
+	st, err := o.Sign(unsignedText(hotline.Routine, x.xb.Code, "Are you there?"))
 	if err != nil {
 		return err
 	}
@@ -115,8 +115,8 @@ func (n *Node) readOutputFrom(at int64) (string, error) {
 }
 
 // checkOutputContains returns an error unless the node's log output after an offset holds the text.
-func (n *Node) checkOutputContains(at int64, text string) error {
-	got, err := n.readOutputFrom(at)
+func (n *Node) checkOutputContains(byteOffset int64, text string) error {
+	got, err := n.readOutputFrom(byteOffset)
 	if err == nil && !strings.Contains(got, text) {
 		err = fmt.Errorf("the log of %s does not say %q", n.Name, text)
 	}

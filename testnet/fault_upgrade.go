@@ -34,17 +34,17 @@ func checkCommitExists(commit string) error {
 	return nil
 }
 
-// buildCommit builds programs of a released version into dir.
-func buildCommit(ctx context.Context, dir, commit string, programs ...string) error {
+// compileGitCommit builds programs of a released version into outputDir.
+func compileGitCommit(ctx context.Context, outputDir, commit string, programs ...string) error {
 	root, err := moduleDir(ctx)
 	if err != nil {
 		return err
 	}
-	source, archive := filepath.Join(dir, "source"), filepath.Join(dir, "source.tar")
+	source, archive := filepath.Join(outputDir, "source"), filepath.Join(outputDir, "source.tar")
 	if err := os.MkdirAll(source, 0o700); err != nil {
 		return err
 	}
-	build := []string{"go", "build", "-C", source, "-buildvcs=false", "-o", dir + string(filepath.Separator)}
+	build := []string{"go", "build", "-C", source, "-buildvcs=false", "-o", outputDir + string(filepath.Separator)}
 	for _, name := range programs {
 		build = append(build, "./cmd/"+name)
 	}
@@ -64,12 +64,12 @@ func buildCommit(ctx context.Context, dir, commit string, programs ...string) er
 // traffic each node is moved to this version, the leader last, and then back.
 func testRollingUpgrade(ctx context.Context, x *faultTrial) error {
 	released := filepath.Join(x.Dir, "released", "testnet")
-	if err := buildCommit(ctx, filepath.Dir(released), releasedCommit, "testnet"); err != nil {
+	if err := compileGitCommit(ctx, filepath.Dir(released), releasedCommit, "testnet"); err != nil {
 		return err
 	}
 	for _, n := range x.xa.Nodes {
 		n.program = []string{released, "node"}
-		if err := n.writeReleasedConfig(); err != nil {
+		if err := n.writeBackwardCompatibleConfig(); err != nil {
 			return err
 		}
 	}
@@ -89,8 +89,8 @@ func testRollingUpgrade(ctx context.Context, x *faultTrial) error {
 	})(ctx, x)
 }
 
-// writeReleasedConfig writes a configuration with keys that every release knows.
-func (n *Node) writeReleasedConfig() error {
+// writeBackwardCompatibleConfig writes a configuration with keys that every release knows.
+func (n *Node) writeBackwardCompatibleConfig() error {
 	c := n.network.nodeConfig(n.party, n)
 	return writeTOML(n.config,
 		map[string]any{"party": c.Party, "node": c.Node, "data": c.Data, "listen": c.Listen, "documents": c.Documents,

@@ -195,14 +195,14 @@ func (w *Network) checkSyncedAndReceipted(ctx context.Context, p *Party) error {
 
 // checkLogsEqual returns an error unless all nodes report the same log, and the check fits passes
 // for each node's status.
-func checkLogsEqual(ctx context.Context, nodes []*Node, fits func(*desk.StatusView) error) error {
+func checkLogsEqual(ctx context.Context, nodes []*Node, checkStatus func(*desk.StatusView) error) error {
 	var first *desk.StatusView
 	for _, n := range nodes {
 		s, err := n.fetchStatus(ctx)
 		if err != nil {
 			return err
 		}
-		if err := fits(s); err != nil {
+		if err := checkStatus(s); err != nil {
 			return fmt.Errorf("%s: %w", n.Name, err)
 		}
 		if first == nil {
@@ -251,17 +251,17 @@ func pollEvery(ctx context.Context, pause time.Duration, description string, che
 
 // submitWithRetry retries submitting a statement until it is accepted or refused. Submitting is
 // idempotent.
-func (o *Officer) submitWithRetry(ctx context.Context, st *hotline.Statement) (refused error) {
+func (o *Officer) submitWithRetry(ctx context.Context, st *hotline.Statement) (refusalOrTimeout error) {
 	err := pollUntil(ctx, "the outcome of statement "+st.ID.Short()+" is known", func() error {
 		_, err := o.Submit(ctx, st, "")
 		switch hotline.CodeOf(err) {
 		case "", hotline.CodeBusy, hotline.CodeNotLeader, hotline.CodeUnknown, hotline.CodeInternal:
 			return err
 		}
-		refused = err
+		refusalOrTimeout = err
 		return nil
 	})
-	return errors.Join(refused, err)
+	return errors.Join(refusalOrTimeout, err)
 }
 
 // runDuringSubmit submits a statement of XA in the background, calls f meanwhile, and waits for
@@ -276,11 +276,11 @@ func (x *faultTrial) runDuringSubmit(ctx context.Context, st *hotline.Statement,
 // prepareAlert submits a detection and an assessment, and returns an alert from XA to XB that two
 // officers have signed and that is not submitted.
 func (x *faultTrial) prepareAlert(ctx context.Context, p hotline.Precedence) (*hotline.Statement, error) {
-	detection, err := x.submitLetter(ctx, detectionLetter(p, "Told by telephone."))
+	detection, err := x.submitLetter(ctx, unsignedDetection(p, "Told by telephone."))
 	if err != nil {
 		return nil, err
 	}
-	assessment, err := x.submitLetter(ctx, assessmentLetter(detection, sampleFacts, "", x.xb.Code))
+	assessment, err := x.submitLetter(ctx, unsignedAssessment(detection, sampleFacts, "", x.xb.Code))
 	if err != nil {
 		return nil, err
 	}
@@ -304,7 +304,7 @@ func (x *faultTrial) submitLetter(ctx context.Context, l Letter) (*hotline.State
 // draftAlert returns an alert with the first officer's signature.
 func (x *faultTrial) draftAlert(detection, assessment *hotline.Statement) (*hotline.Statement, error) {
 	st, err := x.xa.Officer("O1").Sign(
-		alertLetter(detection, assessment, x.xa.Officer("R1"), sampleFacts, "We look into it."))
+		unsignedAlert(detection, assessment, x.xa.Officer("R1"), sampleFacts, "We look into it."))
 	if err == nil {
 		x.alerts = append(x.alerts, st.ID)
 	}
@@ -319,8 +319,8 @@ func (p *Party) otherNodes(n *Node) []*Node {
 // otherNode returns a node of the party other than n. The party must have one.
 func (p *Party) otherNode(n *Node) *Node { return p.otherNodes(n)[0] }
 
-// startWatch starts a watch at a node that no fault will hit.
-func (x *faultTrial) startWatch(ctx context.Context, n *Node) (w *Watch, end func(), err error) {
+// subscribeToEvents starts a watch at a node that no fault will hit.
+func (x *faultTrial) subscribeToEvents(ctx context.Context, n *Node) (w *Watch, unsubscribe func(), err error) {
 	o := n.party.Officer("U1").cloneConnectedTo(n)
 	if w, err = o.Watch(ctx); err != nil {
 		o.close()

@@ -207,11 +207,11 @@ func (s *sites) startProxy() {
 	settings := s.writeFile("Listen 10.1.3.1\nPort 3128\nConnectPort 4870\nBasicAuth xc " + proxyPassword + "\n")
 	cmd := s.xc.gateway.Command("tinyproxy", "-d", "-c", settings)
 	setProcessGroup(cmd)
-	spawner := newSpawner()
-	s.must(spawner.runOnThread(cmd.Start))
+	starter := newProcessStarter()
+	s.must(starter.runOnLockedThread(cmd.Start))
 	s.Cleanup(func() {
 		_, _ = cmd.Process.Kill(), cmd.Wait() // Wait reports the kill
-		spawner.close()
+		starter.close()
 	})
 	s.must(pollUntil(s.Context(), "the proxy listens", func() error {
 		return s.xc.host.Do(func() error {

@@ -44,8 +44,8 @@ var lifetimeJobs = []lifetimeJob{
 	{"flood", "1,400 FLASH alerts hide no true FLASH of a third party", (*lifetimeScenario).playFlood},
 }
 
-// JobsHelpText returns a line for each job, with its name.
-func (*Lifetime) JobsHelpText() string {
+// ScenarioListHelp returns a line for each job, with its name.
+func (*Lifetime) ScenarioListHelp() string {
 	var b strings.Builder
 	for _, j := range lifetimeJobs {
 		fmt.Fprintf(&b, "  %-9s %s\n", j.name, j.what)
@@ -207,15 +207,16 @@ func (l *lifetimeScenario) awaitCondition(description string, check func() error
 }
 
 // skipIfMissing reports whether a step must be skipped because a prerequisite is missing, and
-// prints the reason. required names an environment variable; if that is set, the run fails instead.
-func (l *lifetimeScenario) skipIfMissing(step, required string, missing error) bool {
-	if missing == nil {
+// prints the reason. failInsteadEnv names an environment variable; if that is set, the run fails
+// instead.
+func (l *lifetimeScenario) skipIfMissing(step, failInsteadEnv string, prerequisiteErr error) (skipped bool) {
+	if prerequisiteErr == nil {
 		return false
 	}
-	if os.Getenv(required) != "" {
-		l.fail(fmt.Errorf("%s demands %s: %w", required, step, missing))
+	if os.Getenv(failInsteadEnv) != "" {
+		l.fail(fmt.Errorf("%s demands %s: %w", failInsteadEnv, step, prerequisiteErr))
 	}
-	l.printStep("not played: %s: %v", step, missing)
+	l.printStep("not played: %s: %v", step, prerequisiteErr)
 	l.unplayed += "; not played: " + step
 	return true
 }
@@ -235,7 +236,7 @@ func (l *lifetimeScenario) installParties() {
 		"XB --from XA/public", "XC --from XB/public", "XB --from XC/public",
 		"XA --from XB/public", "XB --from XA/public", "XC --from XA/public",
 	} {
-		l.command(safe, "hotline setup --no-start "+args).runWithoutPrinting()
+		l.command(safe, "hotline setup --no-start "+args).runWithoutEcho()
 	}
 	l.printStep("hotline setup has made XA, XB and XC")
 	l.xa = []string{"XA-1", "XA-2", "XA-3"}
@@ -243,7 +244,7 @@ func (l *lifetimeScenario) installParties() {
 		l.installOfficerFolder(party + "-O1")
 		l.installOfficerFolder(party + "-R1")
 	}
-	for _, node := range l.nodes() {
+	for _, node := range l.allNodeNames() {
 		l.moveNodeFolderToMachine(node)
 		settings, err := os.ReadFile(l.path(nodeConfigPath(node)))
 		l.failOnError(err)
@@ -274,9 +275,9 @@ func (l *lifetimeScenario) auditAllLogs() {
 	logs := l.oldLogs
 	for _, party := range []string{"XA", "XB", "XC"} {
 		logs = append(logs, filepath.Join("exports", party))
-		l.command(party+"-R1", "hotline export "+logs[len(logs)-1]).runWithoutPrinting()
+		l.command(party+"-R1", "hotline export "+logs[len(logs)-1]).runWithoutEcho()
 	}
-	l.command("auditor", "hotline-audit replay "+strings.Join(logs, " ")).runWithoutPrinting()
+	l.command("auditor", "hotline-audit replay "+strings.Join(logs, " ")).runWithoutEcho()
 	l.printStep("hotline-audit has nothing to observe in %d logs", len(logs))
 
 	root, err := moduleDir(l.ctx)

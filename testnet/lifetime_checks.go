@@ -110,7 +110,7 @@ func (l *lifetimeScenario) awaitStatementAtDesk(officer, id string, wantText ...
 func (l *lifetimeScenario) answerWarning(w warning, officer string) (node string) {
 	node = l.awaitPage(page.Due, officer, w.id)
 	l.awaitStatementAtDesk(officer, w.id, w.text)
-	l.command(officer, "hotline ack", w.id).runWithoutPrinting()
+	l.command(officer, "hotline ack", w.id).runWithoutEcho()
 	l.awaitStatementAtDesk(w.from+"-O1", w.id, "ACKNOWLEDGED")
 	return node
 }
@@ -159,7 +159,7 @@ func (l *lifetimeScenario) awaitFinding(node string, code ready.Code, wantText .
 
 // awaitAllReady waits until no node of any party has a finding, and asks at a desk too.
 func (l *lifetimeScenario) awaitAllReady() {
-	for _, node := range l.nodes() {
+	for _, node := range l.allNodeNames() {
 		l.awaitCondition(node+" is ready", func() error {
 			r, err := l.readinessReport(node)
 			if err == nil && !r.Ready {

@@ -24,8 +24,8 @@ var (
 	officerName = regexp.MustCompile(`^X.-[A-Z]\d+$`)
 )
 
-func partyOfName(name string) string {
-	party, _, _ := strings.Cut(name, "-")
+func partyOfMember(nodeOrOfficerName string) string {
+	party, _, _ := strings.Cut(nodeOrOfficerName, "-")
 	return party
 }
 
@@ -129,7 +129,7 @@ func (c *programCall) runAndCheck(wantSuccess bool, wantOutput ...string) error 
 
 // expectSuccess runs a step that must exit with 0 and print every string in wantOutput.
 func (c *programCall) expectSuccess(wantOutput ...string) {
-	c.runWithoutPrinting(wantOutput...)
+	c.runWithoutEcho(wantOutput...)
 	c.life.printStep("%s$ %s", c.machine, c.line)
 }
 
@@ -145,8 +145,8 @@ func (c *programCall) expectFailure(wantOutput string) {
 	c.life.printStep("%s$ %s: stops with %q", c.machine, c.line, wantOutput)
 }
 
-// runWithoutPrinting runs a supporting command, which is not printed as a step.
-func (c *programCall) runWithoutPrinting(wantOutput ...string) {
+// runWithoutEcho runs a supporting command, which is not printed as a step.
+func (c *programCall) runWithoutEcho(wantOutput ...string) {
 	c.life.failOnError(c.runAndCheck(true, wantOutput...))
 }
 
@@ -159,8 +159,8 @@ func runForJSON[T any](c *programCall) (v T, err error) {
 	return v, err
 }
 
-// nodes returns the nodes of all parties.
-func (l *lifetimeScenario) nodes() []string { return append(slices.Clone(l.xa), "XB-1", "XC-1") }
+// allNodeNames returns the names of the nodes of all parties.
+func (l *lifetimeScenario) allNodeNames() []string { return append(slices.Clone(l.xa), "XB-1", "XC-1") }
 
 // otherNodes returns XA's nodes except the named one, oldest first.
 func (l *lifetimeScenario) otherNodes(except string) []string {
@@ -169,14 +169,14 @@ func (l *lifetimeScenario) otherNodes(except string) []string {
 
 // moveNodeFolderToMachine moves a node's folder from its party's folder to its machine.
 func (l *lifetimeScenario) moveNodeFolderToMachine(node string) {
-	l.failOnError(os.Rename(l.path(partyOfName(node), node), l.path(nodeFolder(node))))
+	l.failOnError(os.Rename(l.path(partyOfMember(node), node), l.path(nodeFolder(node))))
 }
 
 // installOfficerFolder moves an officer's folder from the party's folder to the desk, and keeps no
 // copy.
 func (l *lifetimeScenario) installOfficerFolder(officer string) {
 	l.failOnError(os.RemoveAll(l.path(officerHome(officer))))
-	l.failOnError(os.Rename(l.path(partyOfName(officer), officer), l.path(officerHome(officer))))
+	l.failOnError(os.Rename(l.path(partyOfMember(officer), officer), l.path(officerHome(officer))))
 }
 
 func (l *lifetimeScenario) startNode(node string) {
@@ -199,14 +199,14 @@ func (l *lifetimeScenario) failOnDaemonExit(node string) {
 	l.fail(fmt.Errorf("node %s has ended by itself; its log ends:\n%s", node, log.Tail()))
 }
 
-// advanceDirectoryNumber records that a job has signed XA's next directory, and returns the path of
+// countSignedDirectory records that a job has signed XA's next directory, and returns the path of
 // its file.
-func (l *lifetimeScenario) advanceDirectoryNumber() (directoryFile string) {
+func (l *lifetimeScenario) countSignedDirectory() (signedFile string) {
 	l.directory++
-	return l.newestDirectory()
+	return l.newestSignedDirectoryFile()
 }
 
-func (l *lifetimeScenario) newestDirectory() string {
+func (l *lifetimeScenario) newestSignedDirectoryFile() string {
 	return filepath.Join("XA", "public", fmt.Sprintf("directory-XA-%d.cbor", l.directory))
 }
 
@@ -214,6 +214,6 @@ func (l *lifetimeScenario) newestDirectory() string {
 // officer.
 func (l *lifetimeScenario) importDirectory(wantOutput ...string) {
 	l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor",
-		l.advanceDirectoryNumber()).
+		l.countSignedDirectory()).
 		expectSuccess(append(wantOutput, "published")...)
 }

@@ -109,15 +109,15 @@ func newDaemonMonitor(onUnexpectedExit func(node string)) (*daemonMonitor, error
 			if err != nil {
 				return
 			}
-			s.wg.Go(func() { s.serve(c) })
+			s.wg.Go(func() { s.trackUntilExit(c) })
 		}
 	})
 	return s, nil
 }
 
-// serve tracks one daemon through its control connection, and reports an unexpected exit. It
-// returns when the daemon has ended.
-func (s *daemonMonitor) serve(c net.Conn) {
+// trackUntilExit tracks one daemon through its control connection, and reports an unexpected exit.
+// It returns when the daemon has ended.
+func (s *daemonMonitor) trackUntilExit(c net.Conn) {
 	defer c.Close()
 	var node string
 	d, r := &daemonConn{conn: c, ended: make(chan struct{})}, bufio.NewReader(c)
@@ -143,9 +143,9 @@ func (s *daemonMonitor) serve(c net.Conn) {
 	}
 }
 
-// allowExit marks a node's next exit as expected. It returns the node's control connection, or nil
-// if the node is not running.
-func (s *daemonMonitor) allowExit(node string) *daemonConn {
+// expectDaemonExit marks a node's next exit as expected. It returns the node's control connection,
+// or nil if the node is not running.
+func (s *daemonMonitor) expectDaemonExit(node string) (controlConn *daemonConn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	d := s.running[node]
@@ -157,7 +157,7 @@ func (s *daemonMonitor) allowExit(node string) *daemonConn {
 
 // signalAndWait sends a signal to a node, if it is running, and waits until it exits.
 func (s *daemonMonitor) signalAndWait(node string, signal os.Signal) error {
-	d := s.allowExit(node)
+	d := s.expectDaemonExit(node)
 	if d == nil {
 		return nil
 	}

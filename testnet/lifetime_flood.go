@@ -68,7 +68,7 @@ func (l *lifetimeScenario) playFlood() {
 // openOfficerSession returns an officer whose key a script uses, with one connection for all
 // statements.
 func (l *lifetimeScenario) openOfficerSession(name string) *Officer {
-	o := &Officer{Name: name, Party: &Party{Code: hotline.Party(partyOfName(name))}}
+	o := &Officer{Name: name, Party: &Party{Code: hotline.Party(partyOfMember(name))}}
 	s, err := officer.Open(l.ctx, officer.Options{Home: l.path(officerHome(name)), Now: time.Now})
 	if err != nil {
 		l.fail(err)
@@ -81,14 +81,14 @@ func (l *lifetimeScenario) openOfficerSession(name string) *Officer {
 
 // sendFlashAlertToXA opens a FLASH case, assesses it and alerts XA.
 func sendFlashAlertToXA(ctx context.Context, o, releaser *Officer, text string) error {
-	detection, _, err := o.Say(ctx, detectionLetter(hotline.Flash, text))
+	detection, _, err := o.Say(ctx, unsignedDetection(hotline.Flash, text))
 	if err != nil {
 		return err
 	}
-	assessment, _, err := o.Say(ctx, assessmentLetter(detection, sampleFacts, "", "XA"))
+	assessment, _, err := o.Say(ctx, unsignedAssessment(detection, sampleFacts, "", "XA"))
 	if err != nil {
 		return err
 	}
-	_, err = o.submitWithTwoSignatures(ctx, alertLetter(detection, assessment, releaser, sampleFacts, text))
+	_, err = o.submitWithTwoSignatures(ctx, unsignedAlert(detection, assessment, releaser, sampleFacts, text))
 	return err
 }

@@ -16,7 +16,7 @@ func (l *lifetimeScenario) rotateGroupKeys() {
 
 	l.runbookCommand(safe, "hotline key rotate --dir XA").expectSuccess()
 	handIn := l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor",
-		l.advanceDirectoryNumber())
+		l.countSignedDirectory())
 	handIn.expectFailure("lack")
 	for _, node := range l.xa {
 		l.runbookCommand(node, "sudo hotlined keys add 2", "2", filepath.Join("XA", "group", strconv.Itoa(l.directory))).
@@ -30,7 +30,7 @@ func (l *lifetimeScenario) rotateGroupKeys() {
 
 	l.runbookCommand(safe, "hotline key destroy 1 --dir XA").expectSuccess()
 	handIn = l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-3.cbor", "directory-XA-3.cbor",
-		l.advanceDirectoryNumber())
+		l.countSignedDirectory())
 	handIn.expectFailure(open.id[:min(len(open.id), 12)])
 	l.answerWarning(open, "XA-O1")
 	l.printStep("the FLASH that needed the retired key is read and acknowledged")

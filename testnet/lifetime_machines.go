@@ -54,7 +54,7 @@ func (l *lifetimeScenario) replaceNode(old string, flags ...string) {
 		"/media/stick/XA-2", stick).
 		withArgs("--dir", "XA").withArgs(flags...).expectSuccess("pager", "is signed")
 	l.runbookCommand(stays, "hotlined import directory-XA-2.cbor --config /etc/hotline/XA-2/hotlined.toml",
-		"directory-XA-2.cbor", l.advanceDirectoryNumber(), "/etc/hotline/XA-2/hotlined.toml",
+		"directory-XA-2.cbor", l.countSignedDirectory(), "/etc/hotline/XA-2/hotlined.toml",
 		nodeConfigPath(stays)).expectSuccess("published")
 	l.awaitFinding(stays, ready.NodeNotVoting, fresh)
 	l.moveNodeFolderToMachine(fresh)
@@ -105,7 +105,7 @@ func (l *lifetimeScenario) recoverFromLoss() {
 		"old-backup").expectFailure("of generation 1 are lost")
 	l.awaitFinding("XB-1", ready.LineDown, "XA")
 	l.runbookCommand(safe, "hotline recover sign recovery-XA.json --dir XA").expectSuccess()
-	l.advanceDirectoryNumber()
+	l.countSignedDirectory()
 	l.awaitFinding(first, ready.Recovering)
 	l.runbookCommand(first, "hotlined recover --config XA-1/hotlined.toml --documents public",
 		"XA-1/hotlined.toml", nodeConfigPath(first), "public", public).expectSuccess("Generation 2 begins")
@@ -163,7 +163,7 @@ func (l *lifetimeScenario) playFullDisk() {
 	l.printStep("5 %% of the disk of %s are free", node)
 	l.awaitFinding(asked, ready.DiskFull, node)
 
-	l.daemons.allowExit(node) // A node that cannot write to its disk exits, which is expected here.
+	l.daemons.expectDaemonExit(node) // A node that cannot write to its disk exits, which is expected here.
 	l.failOnError(l.disk.fill(l.path("disk", "rest"), 0))
 	l.printStep("the disk of %s is full", node)
 	l.exchangeFlashWarnings()

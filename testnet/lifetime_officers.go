@@ -36,8 +36,8 @@ office = "director"
 targets = ["XA-R1"]
 `
 
-func (l *lifetimeScenario) setLadder(first string) {
-	l.writeFile("ladder.toml", fmt.Sprintf(ladderOfXA, first))
+func (l *lifetimeScenario) setLadder(firstPagedOfficer string) {
+	l.writeFile("ladder.toml", fmt.Sprintf(ladderOfXA, firstPagedOfficer))
 	l.runbookCommand("XA-R1", "hotline ladder submit ladder.toml").expectSuccess()
 }
 

@@ -98,7 +98,7 @@ type Network struct {
 	program        []string
 	tune           func(*config.Config)
 	proxies        *udpProxies // proxies between the nodes; nil if they connect directly
-	spawner        *spawner
+	starter        *processStarter
 	failed         chan error // the first process that exited unexpectedly
 	closing        sync.Once
 }
@@ -156,7 +156,7 @@ func New(opt Options) (*Network, error) {
 	if err := w.makeParties(opt); err != nil {
 		return nil, errors.Join(err, w.proxies.close())
 	}
-	w.spawner = newSpawner()
+	w.starter = newProcessStarter()
 	return w, nil
 }
 
@@ -554,11 +554,11 @@ func (w *Network) nodes() (list []*Node) {
 	return list
 }
 
-// forEachConcurrently calls f for 0 to n-1. places limits how many calls run at once. The first
-// error cancels the context passed to f.
-func forEachConcurrently(ctx context.Context, n, places int, f func(ctx context.Context, i int) error) error {
+// forEachConcurrently calls f for 0 to n-1. maxConcurrent limits how many calls run at once. The
+// first error cancels the context passed to f.
+func forEachConcurrently(ctx context.Context, n, maxConcurrent int, f func(ctx context.Context, i int) error) error {
 	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(places)
+	g.SetLimit(maxConcurrent)
 	for i := range n {
 		g.Go(func() error { return f(ctx, i) })
 	}
@@ -615,7 +615,7 @@ func (w *Network) Close() error {
 		list := w.nodes()
 		stopped := forEachConcurrently(context.Background(), len(list), len(list),
 			func(_ context.Context, i int) error { return list[i].Stop() })
-		w.spawner.close()
+		w.starter.close()
 		err = errors.Join(stopped, w.proxies.close())
 	})
 	return err

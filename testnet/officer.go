@@ -220,7 +220,7 @@ func (o *Officer) Submit(ctx context.Context, st *hotline.Statement, adopts stri
 	return r.Submit, nil
 }
 
-// Say signs a letter and submits it.
+// Say signs the statement that l describes, and submits it.
 func (o *Officer) Say(ctx context.Context, l Letter) (*hotline.Statement, *desk.SubmitView, error) {
 	st, err := o.Sign(l)
 	if err != nil {
@@ -340,11 +340,12 @@ func (w *Watch) recordEvent(r *desk.Reply) error {
 
 // firstMatchFrom returns the first matching event at index i or later. If there is none yet, it
 // returns the index at which to continue, and a channel that closes at the next event.
-func (w *Watch) firstMatchFrom(i int, fits func(*desk.Event) bool) (*desk.Event, int, <-chan struct{}) {
+func (w *Watch) firstMatchFrom(i int,
+	match func(*desk.Event) bool) (found *desk.Event, resumeAt int, eventAdded <-chan struct{}) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for ; i < len(w.events); i++ {
-		if fits(&w.events[i]) {
+		if match(&w.events[i]) {
 			e := w.events[i]
 			return &e, i, nil
 		}

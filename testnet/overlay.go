@@ -28,7 +28,7 @@ func buildWithEdits(ctx context.Context, dir string, edits []edit, programs ...s
 	if err != nil {
 		return err
 	}
-	list, err := writeOverlay(root, dir, edits)
+	list, err := writeBuildOverlay(root, dir, edits)
 	if err != nil {
 		return err
 	}
@@ -55,28 +55,28 @@ func moduleDir(ctx context.Context) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// writeOverlay writes the edited files to dir, and returns the path of their list for go build
-// -overlay. An edit that no longer matches the sources is an error.
-func writeOverlay(root, dir string, edits []edit) (string, error) {
+// writeBuildOverlay writes the edited files to outputDir, and returns the path of their list for go
+// build -overlay. An edit that no longer matches the sources is an error.
+func writeBuildOverlay(moduleRoot, outputDir string, edits []edit) (overlayJSONPath string, err error) {
 	texts := map[string]string{}
 	for _, e := range edits {
-		if err := e.apply(root, texts); err != nil {
+		if err := e.apply(moduleRoot, texts); err != nil {
 			return "", err
 		}
 	}
 	replace := map[string]string{}
 	for file, text := range texts {
-		to := filepath.Join(dir, strings.ReplaceAll(file, "/", "-"))
+		to := filepath.Join(outputDir, strings.ReplaceAll(file, "/", "-"))
 		if err := os.WriteFile(to, []byte(text), 0o600); err != nil {
 			return "", err
 		}
-		replace[filepath.Join(root, filepath.FromSlash(file))] = to
+		replace[filepath.Join(moduleRoot, filepath.FromSlash(file))] = to
 	}
 	list, err := json.Marshal(map[string]any{"Replace": replace})
 	if err != nil {
 		return "", err
 	}
-	name := filepath.Join(dir, "overlay.json")
+	name := filepath.Join(outputDir, "overlay.json")
 	return name, os.WriteFile(name, list, 0o600)
 }
 

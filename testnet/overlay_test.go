@@ -13,8 +13,8 @@ func TestEditsFitTheSources(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, edits := range [][]edit{departureEdits, lifetimeEdits} {
-		if _, err := writeOverlay(root, t.TempDir(), edits); err != nil {
+	for _, edits := range [][]edit{violationEdits, lifetimeEdits} {
+		if _, err := writeBuildOverlay(root, t.TempDir(), edits); err != nil {
 			t.Error(err)
 		}
 	}
@@ -34,12 +34,12 @@ func TestEditThatDoesNotFitIsNamed(t *testing.T) {
 		"no such file":              {"b.go", "one", "1"},
 		"adapt the edit in testnet": {"a.go", "four", "4"},
 	} {
-		if _, err := writeOverlay(root, t.TempDir(), []edit{e}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := writeBuildOverlay(root, t.TempDir(), []edit{e}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got %v", want, err)
 		}
 	}
 	dir := t.TempDir()
-	if _, err := writeOverlay(root, dir, []edit{{"a.go", "one", "1"}, {"a.go", "1 two", "3"}, {"b/c.go", "", "new"}}); err != nil {
+	if _, err := writeBuildOverlay(root, dir, []edit{{"a.go", "one", "1"}, {"a.go", "1 two", "3"}, {"b/c.go", "", "new"}}); err != nil {
 		t.Fatal(err)
 	}
 	for file, want := range map[string]string{"a.go": "3 two", "b-c.go": "new"} {

@@ -24,9 +24,9 @@ import (
 // Partner is a party of one node with which the people of a new party practise. It takes part in
 // their ceremony, and acknowledges every statement.
 type Partner struct {
-	// Dir is the directory of the partner's folder. It must exist.
+	// Dir is an existing folder in which the partner creates its keys, configuration and data.
 	Dir string
-	// Public is the public folder of the new party.
+	// Public is the folder with the new party's public keys, which hotline setup says to hand over.
 	Public string
 	// Tell receives the progress messages for the people who practise.
 	Tell func(format string, args ...any)

@@ -15,12 +15,12 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
-// PreparePractice leaves a network on which a newcomer can try every task of an officer. The
+// PrepareOfficerTraining leaves a network on which a newcomer can try every task of an officer. The
 // parties replace the story's deadlines by those of the profile "crisis" and exchange their lists
 // of networks. Hits wait in the triage of XA and XB, and a FLASH of XA waits for XB's liaison. The
-// network needs Options.Sensor and suite 3. tell is called after each step.
-func (w *Network) PreparePractice(ctx context.Context, begin time.Time, tell func(Step)) error {
-	s := &demoScenario{Story: Story{Begin: begin, Tell: tell}, w: w, xa: w.Parties[0], xb: w.Parties[1],
+// network needs Options.Sensor and suite 3. onStep is called after each step.
+func (w *Network) PrepareOfficerTraining(ctx context.Context, demoStart time.Time, onStep func(Step)) error {
+	s := &demoScenario{Story: Story{Begin: demoStart, Tell: onStep}, w: w, xa: w.Parties[0], xb: w.Parties[1],
 		report: new(Report)}
 	return w.runWhileNodesUp(ctx, func(ctx context.Context) error {
 		for _, step := range []func(context.Context) error{s.amendToCrisisDeadlines, s.exchangeNetworkLists,
@@ -57,7 +57,7 @@ func (s *demoScenario) amendToCrisisDeadlines(ctx context.Context) error {
 	}
 	for _, p := range s.w.Parties {
 		publish := &desk.Request{Publish: &desk.PublishRequest{Document: signed.Raw}}
-		// The group may have the new version from a peer already.
+		// The group may have received the amended convention from a peer already.
 		if _, err := p.Officer("A1").Ask(ctx, publish); err != nil && hotline.CodeOf(err) != hotline.CodeOldNumber {
 			return fmt.Errorf("%s publishes the amendment: %w", p.Code, err)
 		}

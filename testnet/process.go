@@ -71,8 +71,8 @@ const (
 	panicLines = 60 // panicLines is the number of log lines shown from the start of a panic.
 )
 
-// upLine is the line that a node writes to standard output when it accepts connections.
-const upLine = "up"
+// startupMessage is the line that a node writes to standard output when it accepts connections.
+const startupMessage = "up"
 
 // Start runs the node's process and waits until it accepts connections.
 func (n *Node) Start(ctx context.Context) error {
@@ -120,7 +120,7 @@ func (n *Node) spawn() (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := n.network.spawner.runOnThread(cmd.Start); err != nil {
+	if err := n.network.starter.runOnLockedThread(cmd.Start); err != nil {
 		return nil, err
 	}
 	p := &process{cmd: cmd, stdin: stdin, up: make(chan struct{}), done: make(chan struct{})}
@@ -133,7 +133,7 @@ func (n *Node) spawn() (*process, error) {
 func (n *Node) watchProcess(p *process, stdout io.Reader) {
 	lines := bufio.NewScanner(stdout)
 	for said := false; lines.Scan(); {
-		if lines.Text() == upLine && !said {
+		if lines.Text() == startupMessage && !said {
 			said = true
 			close(p.up)
 		}
@@ -225,7 +225,7 @@ func (n *Node) dumpStacksAndExit() error {
 	})
 }
 
-func (n *Node) terminate(ask func(*process) error) error {
+func (n *Node) terminate(requestExit func(*process) error) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	p := n.running
@@ -239,7 +239,7 @@ func (n *Node) terminate(ask func(*process) error) error {
 		return nil
 	default:
 	}
-	if err := ask(p); err != nil && !errors.Is(err, os.ErrProcessDone) {
+	if err := requestExit(p); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return fmt.Errorf("end node %s: %w", n.Name, err)
 	}
 	select {
@@ -268,15 +268,16 @@ func (n *Node) signal(s syscall.Signal) error {
 	return n.running.cmd.Process.Signal(s)
 }
 
-// spawner starts all processes from one thread that lives as long as the network. Linux kills a
-// child when the thread that started it ends, and the threads of a Go program may end at any time.
-type spawner struct {
+// processStarter starts all processes from one thread that lives as long as the network. Linux
+// kills a child when the thread that started it ends, and the threads of a Go program may end at
+// any time.
+type processStarter struct {
 	work chan func()
 	done chan struct{}
 }
 
-func newSpawner() *spawner {
-	s := &spawner{work: make(chan func()), done: make(chan struct{})}
+func newProcessStarter() *processStarter {
+	s := &processStarter{work: make(chan func()), done: make(chan struct{})}
 	go func() {
 		runtime.LockOSThread() // The thread is never unlocked, so it ends with this goroutine.
 		defer close(s.done)
@@ -287,17 +288,17 @@ func newSpawner() *spawner {
 	return s
 }
 
-func (s *spawner) runOnThread(start func() error) (err error) {
+func (s *processStarter) runOnLockedThread(startProcess func() error) (err error) {
 	finished := make(chan struct{})
 	s.work <- func() {
 		defer close(finished)
-		err = start()
+		err = startProcess()
 	}
 	<-finished
 	return err
 }
 
-func (s *spawner) close() {
+func (s *processStarter) close() {
 	close(s.work)
 	<-s.done
 }
@@ -331,11 +332,11 @@ func RunNode(path string) error {
 		_, _ = io.Copy(io.Discard, os.Stdin)
 		cancel()
 	}()
-	endProfile, err := startProfile(cfg.Node)
+	endProfile, err := startCPUProfile(cfg.Node)
 	if err != nil {
 		return errors.Join(err, n.Close())
 	}
-	fmt.Println(upLine)
+	fmt.Println(startupMessage)
 	<-ctx.Done()
 	return errors.Join(n.Close(), endProfile())
 }

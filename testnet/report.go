@@ -52,7 +52,7 @@ type Report struct {
 	Elapsed int64 `json:"elapsed"`
 }
 
-// PartyLine is one party with its exported log.
+// PartyLine is the report's row for one party: its officers and its exported log.
 type PartyLine struct {
 	Party    hotline.Party `json:"party"`
 	Officers []string      `json:"officers"` // Officers holds the officers' role names.
@@ -70,7 +70,7 @@ type NodeLine struct {
 	Log     string        `json:"log"` // Log is the path of the node's log file.
 }
 
-// HitLine is a sensor hit together with a readable conclusion.
+// HitLine is the report's row for one sensor hit, with a sentence that explains what the hit shows.
 type HitLine struct {
 	hotline.Hit
 	Conclusion string `json:"conclusion"`
@@ -116,7 +116,8 @@ type RungLine struct {
 	// Statement identifies the statement that opened the duty.
 	Statement string       `json:"statement"`
 	Due       hotline.Time `json:"due"`
-	// Entry is the index of the rung's entry in the log of Party.
+	// Entry is the index, in the log of Party, of the Due entry which records that the rung was
+	// reached.
 	Entry uint64 `json:"entry"`
 }
 

@@ -37,7 +37,7 @@ type demoScenario struct {
 	Story
 	w              *Network
 	xa, xb         *Party
-	heardA, heardB *Watch             // events at the auditors of XA and XB
+	watchA, watchB *Watch             // events at the auditors of XA and XB
 	releaser, desk *Watch             // events at the machines of XA-R1 and XB-L1
 	unread         *hotline.Statement // the alert that no officer of XB answers in time
 	report         *Report
@@ -62,14 +62,14 @@ func (w *Network) playStory(ctx context.Context, story Story) (*Report, error) {
 	for _, place := range []struct {
 		watch **Watch
 		who   *Officer
-	}{{&s.heardA, s.xa.Officer("U1")}, {&s.heardB, s.xb.Officer("U1")}, {&s.releaser, s.xa.Officer("R1")},
+	}{{&s.watchA, s.xa.Officer("U1")}, {&s.watchB, s.xb.Officer("U1")}, {&s.releaser, s.xa.Officer("R1")},
 		{&s.desk, s.xb.Officer("L1")}} {
-		heard, err := place.who.Watch(ctx)
+		watch, err := place.who.Watch(ctx)
 		if err != nil {
 			return nil, err
 		}
-		defer heard.Close()
-		*place.watch = heard
+		defer watch.Close()
+		*place.watch = watch
 	}
 	for _, chapter := range []func(context.Context) error{s.reportInitialState, s.playStoppedAttack,
 		s.playAnsweredAlert,
@@ -84,8 +84,8 @@ func (w *Network) playStory(ctx context.Context, story Story) (*Report, error) {
 }
 
 // addStep adds a step to the report: what was done, what the logs recorded, and what that proves.
-func (s *demoScenario) addStep(p *Party, did, fact, proves string) {
-	line := Step{At: time.Since(s.Begin).Milliseconds(), Did: did, Fact: fact, Proves: proves}
+func (s *demoScenario) addStep(p *Party, action, logRecord, conclusion string) {
+	line := Step{At: time.Since(s.Begin).Milliseconds(), Did: action, Fact: logRecord, Proves: conclusion}
 	if p != nil {
 		line.Party = p.Code
 	}
@@ -120,22 +120,22 @@ func (s *demoScenario) reportInitialState(ctx context.Context) error {
 	return nil
 }
 
-// storyCase holds the statements of one case of the demonstration.
-type storyCase struct {
+// demoIncident holds the statements of one case of the demonstration.
+type demoIncident struct {
 	detection, assessment *hotline.Statement
 	facts                 hotline.Facts
 }
 
-// concerns reports whether an event is about this case.
-func (m *storyCase) concerns(e *desk.Event) bool {
+// matchesEvent reports whether an event is about this case.
+func (m *demoIncident) matchesEvent(e *desk.Event) bool {
 	return e.Case != nil && *e.Case == *m.detection.InCase()
 }
 
 // submitDetection has XA's operator sign a detection, from a sensor hit or from a text.
 func (s *demoScenario) submitDetection(ctx context.Context, precedence hotline.Precedence, hit *hotline.Hit,
-	text string) (*storyCase, *desk.SubmitView, error) {
-	m := &storyCase{facts: sampleFacts}
-	letter, adopts := detectionLetter(precedence, text), ""
+	text string) (*demoIncident, *desk.SubmitView, error) {
+	m := &demoIncident{facts: sampleFacts}
+	letter, adopts := unsignedDetection(precedence, text), ""
 	if hit != nil {
 		adopts = hit.Key
 		letter.Detected = min(hotline.Time(hit.First), letter.Detected)
@@ -165,17 +165,17 @@ func hitSourceNetworks(hit *hotline.Hit) []string {
 }
 
 // submitAssessment has XA's operator sign an assessment that requires an alert to XB.
-func (s *demoScenario) submitAssessment(ctx context.Context, m *storyCase, note string) (*desk.SubmitView, error) {
-	st, v, err := s.xa.Officer("O1").Say(ctx, assessmentLetter(m.detection, m.facts, note, s.xb.Code))
+func (s *demoScenario) submitAssessment(ctx context.Context, m *demoIncident, note string) (*desk.SubmitView, error) {
+	st, v, err := s.xa.Officer("O1").Say(ctx, unsignedAssessment(m.detection, m.facts, note, s.xb.Code))
 	m.assessment = st
 	return v, err
 }
 
 // draftAndReleaseAlert has one officer of XA draft the alert and another release it.
-func (s *demoScenario) draftAndReleaseAlert(ctx context.Context, m *storyCase,
+func (s *demoScenario) draftAndReleaseAlert(ctx context.Context, m *demoIncident,
 	text string) (*hotline.Statement, *desk.SubmitView, error) {
 	id, err := s.xa.Officer("O1").Draft(ctx,
-		alertLetter(m.detection, m.assessment, s.xa.Officer("R1"), m.facts, text))
+		unsignedAlert(m.detection, m.assessment, s.xa.Officer("R1"), m.facts, text))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -239,7 +239,7 @@ func (s *demoScenario) submitFeedHits(ctx context.Context) ([]hotline.Hit, error
 	}
 	outbound := slices.DeleteFunc(slices.Clone(found.Hits),
 		func(h hotline.Hit) bool { return h.Direction != hotline.HitOutbound })
-	slices.SortStableFunc(outbound, func(a, b hotline.Hit) int { return evidenceStrength(&b) - evidenceStrength(&a) })
+	slices.SortStableFunc(outbound, func(a, b hotline.Hit) int { return evidenceRank(&b) - evidenceRank(&a) })
 	if len(outbound) == 0 {
 		return nil, fmt.Errorf("nothing in the feed leaves the territory %s: name another with --territory",
 			strings.Join(s.xa.territory, ", "))
@@ -268,18 +268,18 @@ func (s *demoScenario) submitFeedHits(ctx context.Context) ([]hotline.Hit, error
 	return outbound, nil
 }
 
-// evidenceStrength returns a number that grows with the value of a hit as evidence.
-func evidenceStrength(h *hotline.Hit) (n int) {
+// evidenceRank returns a number that grows with the value of a hit as evidence.
+func evidenceRank(h *hotline.Hit) (rank int) {
 	if h.Evidence == hotline.HitObserved {
-		n += 4
+		rank += 4
 	}
 	if h.DestinationKnown {
-		n += 2
+		rank += 2
 	}
 	if h.Count > 1 {
-		n++
+		rank++
 	}
-	return n
+	return rank
 }
 
 // explainHit explains in words what an outbound hit shows, and what it does not.
@@ -350,14 +350,14 @@ func (s *demoScenario) playAnsweredAlert(ctx context.Context) error {
 // awaitDelivery follows a statement into XB's log and its receipt back into XA's.
 func (s *demoScenario) awaitDelivery(ctx context.Context, st *hotline.Statement, tendered hotline.Time,
 	text string) error {
-	e, err := s.heardB.Wait(ctx, "XB receives the alert", eventMatcher(desk.EventReceived, st.ID))
+	e, err := s.watchB.Wait(ctx, "XB receives the alert", eventMatcher(desk.EventReceived, st.ID))
 	if err != nil {
 		return err
 	}
 	if text != "" && bytes.Contains(st.Raw, []byte(text)) {
 		return fmt.Errorf("the text of alert %s can be read in its signed bytes: it is not sealed", st.ID.Short())
 	}
-	_, err = s.heardA.Wait(ctx, "XA has the receipt", func(e *desk.Event) bool {
+	_, err = s.watchA.Wait(ctx, "XA has the receipt", func(e *desk.Event) bool {
 		return e.Type == desk.EventSettled && e.ID == st.ID && e.Peer == s.xb.Code
 	})
 	if err != nil {
@@ -406,7 +406,7 @@ func (s *demoScenario) acknowledgeWhenPaged(ctx context.Context, st *hotline.Sta
 	if err != nil {
 		return err
 	}
-	e, err := s.heardA.Wait(ctx, "XA has XB's acknowledgement", eventMatcher(desk.EventReceived, ack.ID))
+	e, err := s.watchA.Wait(ctx, "XA has XB's acknowledgement", eventMatcher(desk.EventReceived, ack.ID))
 	if err != nil {
 		return err
 	}

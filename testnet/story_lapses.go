@@ -12,19 +12,19 @@ import (
 )
 
 // awaitRungs waits until a duty has reached each escalation step in turn.
-func (s *demoScenario) awaitRungs(ctx context.Context, heard *Watch, subject hotline.ID, duty hotline.Duty,
-	offices ...string) (last *desk.Event, text string, err error) {
+func (s *demoScenario) awaitRungs(ctx context.Context, watch *Watch, subject hotline.ID, duty hotline.Duty,
+	rungOffices ...string) (lastPage *desk.Event, timeline string, err error) {
 	var steps []string
-	for _, office := range offices {
-		last, err = heard.Wait(ctx, "the ladder reaches "+office, func(e *desk.Event) bool {
+	for _, office := range rungOffices {
+		lastPage, err = watch.Wait(ctx, "the ladder reaches "+office, func(e *desk.Event) bool {
 			return e.Type == desk.EventPage && e.ID == subject && e.Duty == duty && e.Office == office
 		})
 		if err != nil {
 			return nil, "", err
 		}
-		steps = append(steps, fmt.Sprintf("%s at %s", office, formatTime(last.Time)))
+		steps = append(steps, fmt.Sprintf("%s at %s", office, formatTime(lastPage.Time)))
 	}
-	return last, strings.Join(steps, ", "), nil
+	return lastPage, strings.Join(steps, ", "), nil
 }
 
 // playUnansweredAlert plays an alert that no officer of XB acknowledges.
@@ -50,7 +50,7 @@ func (s *demoScenario) playUnansweredAlert(ctx context.Context) error {
 	if err := s.awaitDelivery(ctx, alert, v.Time, text); err != nil {
 		return err
 	}
-	last, rungs, err := s.awaitRungs(ctx, s.heardB, alert.ID, hotline.DutyAcknowledge, "desk", "deputy",
+	last, rungs, err := s.awaitRungs(ctx, s.watchB, alert.ID, hotline.DutyAcknowledge, "desk", "deputy",
 		"second-site", "director")
 	if err != nil {
 		return err
@@ -61,8 +61,8 @@ func (s *demoScenario) playUnansweredAlert(ctx context.Context) error {
 	s.addStep(s.xb, "nobody answers; XB's ladder climbs to the director: OVERDUE",
 		fmt.Sprintf("%s; entry %d of XB: OVERDUE", rungs, last.Index),
 		"XB's own nodes record XB's lapse, once and not before its time; nobody can switch that off quietly")
-	e, err := s.heardA.Wait(ctx, "XB's escalation reaches XA", func(e *desk.Event) bool {
-		return e.Type == desk.EventReceived && e.Kind == hotline.KindEscalation && m.concerns(e)
+	e, err := s.watchA.Wait(ctx, "XB's escalation reaches XA", func(e *desk.Event) bool {
+		return e.Type == desk.EventReceived && e.Kind == hotline.KindEscalation && m.matchesEvent(e)
 	})
 	if err != nil {
 		return err
@@ -94,7 +94,7 @@ func (s *demoScenario) playUnreleasedAlert(ctx context.Context) error {
 	s.addStep(s.xa, "a fourth case: XB must be told, but no officer releases an alert",
 		fmt.Sprintf("entry %d of XA: assessment %s", v.Index, v.ID.Short()),
 		"XA owes an alert, by its own officer's signature")
-	last, rungs, err := s.awaitRungs(ctx, s.heardA, m.assessment.ID, hotline.DutyAlert, "reminder",
+	last, rungs, err := s.awaitRungs(ctx, s.watchA, m.assessment.ID, hotline.DutyAlert, "reminder",
 		"deputy", "director")
 	if err != nil {
 		return err
@@ -105,8 +105,8 @@ func (s *demoScenario) playUnreleasedAlert(ctx context.Context) error {
 	s.addStep(s.xa, "XA's ladder climbs to the director: OVERDUE",
 		fmt.Sprintf("%s; entry %d of XA: OVERDUE", rungs, last.Index),
 		"a party's own nodes record its own lapse")
-	e, err := s.heardA.Wait(ctx, "the automatic alert goes out", func(e *desk.Event) bool {
-		return e.Type == desk.EventAccepted && e.Kind == hotline.KindAutomaticAlert && m.concerns(e)
+	e, err := s.watchA.Wait(ctx, "the automatic alert goes out", func(e *desk.Event) bool {
+		return e.Type == desk.EventAccepted && e.Kind == hotline.KindAutomaticAlert && m.matchesEvent(e)
 	})
 	if err != nil {
 		return err
@@ -127,14 +127,14 @@ func (s *demoScenario) playUnreleasedAlert(ctx context.Context) error {
 
 // awaitLineTest waits for a line test and its reply, which prove that the quiet line works.
 func (s *demoScenario) awaitLineTest(ctx context.Context) error {
-	sent, err := s.heardA.Wait(ctx, "XA's group tests the line to XB", func(e *desk.Event) bool {
+	sent, err := s.watchA.Wait(ctx, "XA's group tests the line to XB", func(e *desk.Event) bool {
 		return e.Type == desk.EventSettled && e.Kind == hotline.KindLineTest && e.Peer == s.xb.Code
 	})
 	if err != nil {
 		return err
 	}
 	var reply *desk.ShowView
-	_, err = s.heardA.Wait(ctx, "XB's group answers the line test", func(e *desk.Event) bool {
+	_, err = s.watchA.Wait(ctx, "XB's group answers the line test", func(e *desk.Event) bool {
 		if e.Type != desk.EventReceived || e.Kind != hotline.KindLineReply || e.From != s.xb.Code {
 			return false
 		}
@@ -172,16 +172,16 @@ func (s *demoScenario) acknowledgeLate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, heard := range []*Watch{s.heardA, s.heardB} {
-		_, err := heard.Wait(ctx, "the late acknowledgement is in both logs", func(e *desk.Event) bool {
-			return e.ID == ack.ID && (heard == s.heardA && e.Type == desk.EventReceived ||
-				heard == s.heardB && e.Type == desk.EventSettled)
+	for _, watch := range []*Watch{s.watchA, s.watchB} {
+		_, err := watch.Wait(ctx, "the late acknowledgement is in both logs", func(e *desk.Event) bool {
+			return e.ID == ack.ID && (watch == s.watchA && e.Type == desk.EventReceived ||
+				watch == s.watchB && e.Type == desk.EventSettled)
 		})
 		if err != nil {
 			return err
 		}
 	}
-	stop, err := s.heardB.Wait(ctx, "the pages for the late alert stop",
+	stop, err := s.watchB.Wait(ctx, "the pages for the late alert stop",
 		eventMatcher(desk.EventStop, s.unread.ID))
 	if err != nil {
 		return err

@@ -202,7 +202,7 @@ func checkAbuseReport(t *testing.T, w *testnet.Network, r *report, party string)
 	if err := errors.Join(errText, errFeed, json.NewDecoder(bytes.NewReader(feed)).Decode(&line)); err != nil {
 		t.Fatal(err)
 	}
-	got := xarftest.Check(t, text)[0]
+	got := xarftest.ParseAndValidate(t, text)[0]
 	millis := line.Time[:len("2006-01-02T15:04:05.000")] + "Z"
 	if got["source_identifier"] != line.Source || got["source_port"] != line.Port || got["timestamp"] != millis {
 		t.Errorf("the report lacks source, port or time of %+v: %s", line, text)
@@ -318,7 +318,7 @@ func TestRecordedFeedLeadsToItsConclusions(t *testing.T) {
 // checkPractice defends what a newcomer finds after the story: hits at XA, and one FLASH at XB with
 // minutes to acknowledge it.
 func checkPractice(t *testing.T, w *testnet.Network) {
-	if err := w.PreparePractice(t.Context(), time.Now(), nil); err != nil {
+	if err := w.PrepareOfficerTraining(t.Context(), time.Now(), nil); err != nil {
 		t.Fatal(err)
 	}
 	if v, err := w.Party("XA").Officer("O1").Status(t.Context()); err != nil || v.Triage < 3 {

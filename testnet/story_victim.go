@@ -171,14 +171,13 @@ func (s *demoScenario) stopAttack(ctx context.Context, p, asker *Party, inquiry 
 // sendAndAcknowledge has an operator fill in a form, and a releaser countersign if the kind needs
 // it. The addressee then receives the statement, and acknowledges it if that is required.
 func (s *demoScenario) sendAndAcknowledge(ctx context.Context, from, to *Party, kind hotline.Kind,
-	about string, a officer.Answers,
-	did, proves string) (*hotline.Statement, error) {
+	subjectID string, answers officer.Answers, stepAction, stepConclusion string) (*hotline.Statement, error) {
 	if len(kind.Rules().Authors) == 2 {
-		a["releaser"] = []string{from.Officer("R1").Name}
+		answers["releaser"] = []string{from.Officer("R1").Name}
 	}
-	sent, err := from.Officer("O1").submitForm(ctx, kind, about, a)
+	sent, err := from.Officer("O1").submitForm(ctx, kind, subjectID, answers)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", did, err)
+		return nil, fmt.Errorf("%s: %w", stepAction, err)
 	}
 	st, place := sent.Statement, sent.Place
 	if sent.WaitsFor != nil {
@@ -190,8 +189,8 @@ func (s *demoScenario) sendAndAcknowledge(ctx context.Context, from, to *Party, 
 	if err != nil {
 		return nil, err
 	}
-	s.addStep(from, did, fmt.Sprintf("entry %d of %s and entry %d of %s: %s %s, signed by %s", place.Index, from.Code,
-		got.Item.Index, to.Code, kind, st.ID.Short(), from.Officer("O1").Signers(st)), proves)
+	s.addStep(from, stepAction, fmt.Sprintf("entry %d of %s and entry %d of %s: %s %s, signed by %s", place.Index,
+		from.Code, got.Item.Index, to.Code, kind, st.ID.Short(), from.Officer("O1").Signers(st)), stepConclusion)
 	return st, nil
 }
 
@@ -215,7 +214,7 @@ func (s *demoScenario) detectAttack(ctx context.Context) (*hotline.Hit, error) {
 	if err := s.w.appendToFeed(lines.String()); err != nil {
 		return nil, err
 	}
-	_, err := s.heardB.Wait(ctx, "a hit of XB's sensor waits", func(e *desk.Event) bool {
+	_, err := s.watchB.Wait(ctx, "a hit of XB's sensor waits", func(e *desk.Event) bool {
 		return e.Type == desk.EventWake && e.Office == "operator"
 	})
 	if err != nil {

@@ -24,7 +24,7 @@ func newDeparturesCmd() *cobra.Command {
 		Args:  cobra.ArbitraryArgs,
 		Long: "departures builds a daemon that departs from the protocol in one of the ways below (it needs the go command and runs in a checkout),\n" +
 			"has XB run it through one day with XA, XC, and XD, which keeps no log, and audits what XA and XC hold, and then also what XB shows. The same day of the same\n" +
-			"daemon without a departure is the control. Exit code 0 only if each is shown, the control is clean, and nobody else is accused.\n\n" + listProtocolViolations(),
+			"daemon without a departure is the control. Exit code 0 only if each is shown, the control is clean, and nobody else is accused.\n\n" + availableViolationsHelp(),
 		RunE: func(c *cobra.Command, names []string) error {
 			return runProtocolViolations(c.Context(), c.OutOrStdout(), dir, names)
 		},
@@ -34,7 +34,7 @@ func newDeparturesCmd() *cobra.Command {
 	return cmd
 }
 
-func listProtocolViolations() string {
+func availableViolationsHelp() string {
 	var b strings.Builder
 	for _, d := range testnet.Departures {
 		fmt.Fprintf(&b, "  %-10s %s %s\n", d.Name, d.Party(), d.Did)
@@ -71,7 +71,7 @@ func runProtocolViolations(ctx context.Context, out io.Writer, dir string, names
 	return asRunFailure(errors.Join(errs...))
 }
 
-// runProtocolViolation runs one departure and prints the result.
+// runProtocolViolation simulates one protocol violation and prints the result of its audit.
 func runProtocolViolation(ctx context.Context, out io.Writer, x *testnet.Departure, program, dir string) error {
 	fmt.Fprintf(out, "%s: %s %s\n", x.Name, x.Party(), x.Did)
 	begin := time.Now()

@@ -19,7 +19,7 @@ func newLifetimeCmd() *cobra.Command {
 		Long: "lifetime sets up three parties and plays the jobs below on them, one after another, with the\n" +
 			"commands of the runbook. After each job every node must be ready, and a FLASH in each direction\n" +
 			"is paged, read and acknowledged. At the end both verifiers check all logs. It needs the go\n" +
-			"command, and runs in a checkout.\n\n" + l.JobsHelpText(),
+			"command, and runs in a checkout.\n\n" + l.ScenarioListHelp(),
 		PreRunE: func(*cobra.Command, []string) error { return l.Check() },
 		RunE: func(c *cobra.Command, _ []string) error {
 			return asRunFailure(playLifetime(c.Context(), c.OutOrStdout(), l))

@@ -194,7 +194,7 @@ func (u *upCommand) runNetwork(ctx context.Context, w *testnet.Network, begin ti
 		return err
 	}
 	fmt.Fprintln(textOut)
-	if err := w.PreparePractice(ctx, begin, func(s testnet.Step) { u.printStep(textOut, s) }); err != nil {
+	if err := w.PrepareOfficerTraining(ctx, begin, func(s testnet.Step) { u.printStep(textOut, s) }); err != nil {
 		return err
 	}
 	return u.serveDesks(ctx, w, textOut)

@@ -19,17 +19,19 @@ func newPartnerCmd() *cobra.Command {
 		Long: "partner plays a party with one node on this machine. PUBLIC is the public folder of your own party, which hotline setup has made. The\n" +
 			"partner begins a convention with you, follows each of your steps, and acknowledges every statement that it receives. It ends with\n" +
 			"Ctrl-C, and its files are removed. Your party keeps the convention with the partner: begin a new folder for the real one.",
-		RunE: func(c *cobra.Command, args []string) error { return runPartner(c.Context(), c.OutOrStdout(), args[0]) },
+		RunE: func(c *cobra.Command, args []string) error {
+			return runPracticePeer(c.Context(), c.OutOrStdout(), args[0])
+		},
 	}
 }
 
-func runPartner(ctx context.Context, out io.Writer, userPublicDir string) (err error) {
+func runPracticePeer(ctx context.Context, out io.Writer, userPublicKeysDir string) (err error) {
 	dir, err := os.MkdirTemp("", "hotline-partner-")
 	if err != nil {
 		return runFailure{err}
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	p := testnet.Partner{Dir: dir, Public: userPublicDir,
+	p := testnet.Partner{Dir: dir, Public: userPublicKeysDir,
 		Tell: func(format string, args ...any) { fmt.Fprintf(out, format+"\n", args...) }}
 	return asRunFailure(p.Run(ctx))
 }

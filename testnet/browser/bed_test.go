@@ -242,7 +242,7 @@ func (p *page) press(keys ...string) {
 func (p *page) reach(selector string) {
 	p.t.Helper()
 	p.see(selector)
-	keys, err := p.Reach(selector)
+	keys, err := p.FocusByKeyboard(selector)
 	p.must(err)
 	p.keys += keys
 }

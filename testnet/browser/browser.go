@@ -134,13 +134,13 @@ func (b *Browser) readReplies(out io.Reader) {
 	}
 }
 
-// sendRequest sends a request and reads the value of its reply into value, unless value is nil.
-func (b *Browser) sendRequest(page, verb string, with, value any) error {
+// sendRequest sends a request and reads the value of its reply into result, unless result is nil.
+func (b *Browser) sendRequest(pageName, driverCommand string, params, result any) error {
 	to := make(chan reply, 1)
 	b.mu.Lock()
 	b.last++
 	b.waiting[b.last] = to
-	line, err := json.Marshal(request{b.last, page, verb, with})
+	line, err := json.Marshal(request{b.last, pageName, driverCommand, params})
 	if err == nil {
 		_, err = b.in.Write(append(line, '\n'))
 	}
@@ -152,9 +152,9 @@ func (b *Browser) sendRequest(page, verb string, with, value any) error {
 	case r := <-to:
 		switch {
 		case r.Error != "":
-			return fmt.Errorf("%s: %s %v: %s", page, verb, with, r.Error)
-		case value != nil:
-			return json.Unmarshal(r.Value, value)
+			return fmt.Errorf("%s: %s %v: %s", pageName, driverCommand, params, r.Error)
+		case result != nil:
+			return json.Unmarshal(r.Value, result)
 		}
 		return nil
 	case <-b.done:
@@ -169,7 +169,7 @@ func (b *Browser) Close() error {
 	return errors.Join(err, b.driver.Wait())
 }
 
-// Look holds the settings of a new page.
+// Look holds the URL and the display settings with which a browser tab is opened.
 type Look struct {
 	URL      string `json:"url"`
 	Width    int    `json:"width"`
@@ -212,10 +212,11 @@ func (p *Page) Type(text string) error { return p.sendRequest("type", text, nil)
 // Click clicks the first element of a selector.
 func (p *Page) Click(selector string) error { return p.sendRequest("click", selector, nil) }
 
-// Reach moves the focus to an element by keyboard, and returns the number of keys pressed.
-func (p *Page) Reach(selector string) (keys int, err error) {
-	err = p.sendRequest("reach", selector, &keys)
-	return keys, err
+// FocusByKeyboard moves the focus to an element by keyboard, and returns the number of keys
+// pressed.
+func (p *Page) FocusByKeyboard(selector string) (keyPresses int, err error) {
+	err = p.sendRequest("reach", selector, &keyPresses)
+	return keyPresses, err
 }
 
 // Select picks the option of a select element that has this label.
@@ -280,11 +281,11 @@ type Violation struct {
 // Axe runs axe-core on the page, and returns its violations of WCAG 2.2, levels A and AA.
 func (p *Page) Axe() (list []Violation, err error) { return list, p.sendRequest("axe", nil, &list) }
 
-// AxeColors is like Axe, but checks only the rules that depend on the colour scheme.
-func (p *Page) AxeColors() (list []Violation, err error) {
+// CheckColorAccessibility is like Axe, but checks only the rules that depend on the colour scheme.
+func (p *Page) CheckColorAccessibility() (list []Violation, err error) {
 	return list, p.sendRequest("colors", nil, &list)
 }
 
-func (p *Page) sendRequest(verb string, with, value any) error {
-	return p.browser.sendRequest(p.Name, verb, with, value)
+func (p *Page) sendRequest(driverCommand string, params, result any) error {
+	return p.browser.sendRequest(p.Name, driverCommand, params, result)
 }

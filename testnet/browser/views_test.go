@@ -213,7 +213,7 @@ func (p *page) accessible(path string) {
 func (p *page) inspect(name string) {
 	p.t.Helper()
 	p.must(p.Light(false))
-	p.report(name+" (dark)", p.AxeColors)
+	p.report(name+" (dark)", p.CheckColorAccessibility)
 	p.picture(name + "-dark")
 	p.must(p.Light(true))
 	p.accessible(name)

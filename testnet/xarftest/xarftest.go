@@ -18,9 +18,9 @@ import (
 // published is the base URL by which the files of the XARF schema refer to each other.
 const published = "https://xarf.org/schemas/v4/"
 
-// Check fails t unless output holds one or more valid reports, one on each line, and returns them.
-// Without the schema it skips t, or fails it if HOTLINE_SHARED_REQUIRED is set.
-func Check(t testing.TB, output []byte) (reports []map[string]any) {
+// ParseAndValidate fails t unless jsonLines holds one or more valid reports, one on each line, and
+// returns them. Without the schema it skips t, or fails it if HOTLINE_SHARED_REQUIRED is set.
+func ParseAndValidate(t testing.TB, jsonLines []byte) (reports []map[string]any) {
 	t.Helper()
 	schema, err := load()
 	if os.IsNotExist(err) && os.Getenv("HOTLINE_SHARED_REQUIRED") == "" {
@@ -29,7 +29,7 @@ func Check(t testing.TB, output []byte) (reports []map[string]any) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for line := range bytes.Lines(output) {
+	for line := range bytes.Lines(jsonLines) {
 		var report map[string]any
 		if err := json.Unmarshal(line, &report); err != nil {
 			t.Fatalf("%v: %s", err, line)

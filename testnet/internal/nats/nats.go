@@ -121,23 +121,23 @@ func (p *Pair) Close() {
 }
 
 // serverConfig returns the configuration of one server. Its timeouts are raised for slow lines.
-func serverConfig(dir string, site, host, nodes int) []byte {
-	urls := func(scheme string, site, port int) string {
+func serverConfig(dir string, siteIndex, hostIndex, nodeCount int) []byte {
+	urls := func(scheme string, siteIndex, port int) string {
 		var list []string
-		for host := range nodes {
-			list = append(list, fmt.Sprintf(`"%s://%s:%d"`, scheme, wan.Addr(site, host), port))
+		for hostIndex := range nodeCount {
+			list = append(list, fmt.Sprintf(`"%s://%s:%d"`, scheme, wan.Addr(siteIndex, hostIndex), port))
 		}
 		return strings.Join(list, ", ")
 	}
-	name, addr := fmt.Sprintf("%d-%d", site, host), wan.Addr(site, host)
+	name, addr := fmt.Sprintf("%d-%d", siteIndex, hostIndex), wan.Addr(siteIndex, hostIndex)
 	cert, store := filepath.Join(dir, certificateFile), filepath.Join(dir, name)
 	c := fmt.Appendf(nil, "server_name: s%s\nlisten: \"%s:%d\"\nlog_file: %q\njetstream { store_dir: %q, domain: site%d }\n",
-		name, addr, clientPort, store+".log", store, site)
-	if nodes > 1 {
-		c = fmt.Appendf(c, "cluster { name: site%d, listen: \"%s:6222\", routes: [%s] }\n", site, addr,
-			urls("nats", site, 6222))
+		name, addr, clientPort, store+".log", store, siteIndex)
+	if nodeCount > 1 {
+		c = fmt.Appendf(c, "cluster { name: site%d, listen: \"%s:6222\", routes: [%s] }\n", siteIndex, addr,
+			urls("nats", siteIndex, 6222))
 	}
-	if site == 0 {
+	if siteIndex == 0 {
 		return fmt.Appendf(c, "leafnodes { remotes: [{ urls: [%s], tls { ca_file: %q, timeout: 120 } }] }\n",
 			urls("tls", 1, 7422), cert)
 	}

@@ -7,16 +7,16 @@ import (
 	"example.org/hotline/testnet/internal/netns"
 )
 
-// Forward returns a loopback address through which this process reaches a UDP address at a site,
+// ProxyUDP returns a loopback address through which this process reaches a UDP address at a site,
 // without crossing a line.
-func (n *Net) Forward(site int, addr string) (string, error) {
+func (n *Net) ProxyUDP(siteIndex int, targetAddr string) (loopbackAddr string, err error) {
 	front, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		return "", err
 	}
 	n.open = append(n.open, front)
-	ns := n.Sites[site]
-	n.wg.Go(func() { n.forwardDatagrams(front, ns, addr) })
+	ns := n.Sites[siteIndex]
+	n.wg.Go(func() { n.forwardDatagrams(front, ns, targetAddr) })
 	return front.LocalAddr().String(), nil
 }
 

@@ -61,8 +61,8 @@ func (n *Net) Connect(a, b int, p Profile) (*Line, error) {
 
 // openLineDevice returns a TUN device from which the packets that one site sends to another can be
 // read.
-func (n *Net) openLineDevice(site, far int) (device io.ReadWriteCloser, err error) {
-	ns, name := n.Sites[site], fmt.Sprintf("to%d", far)
+func (n *Net) openLineDevice(fromSite, toSite int) (device io.ReadWriteCloser, err error) {
+	ns, name := n.Sites[fromSite], fmt.Sprintf("to%d", toSite)
 	if err := ns.Do(func() (err error) { device, err = openTUN(name); return err }); err != nil {
 		return nil, fmt.Errorf("open a TUN device: %w", err)
 	}
@@ -70,7 +70,7 @@ func (n *Net) openLineDevice(site, far int) (device io.ReadWriteCloser, err erro
 	// Without an IPv6 address the kernel puts no packets of its own on the line.
 	return device, errors.Join(ns.Run("ip", "link", "set", "dev", name, "addrgenmode", "none"),
 		ns.Run("ip", "link", "set", "dev", name, "up"),
-		ns.Run("ip", "route", "add", fmt.Sprintf("198.18.%d.0/24", far), "dev", name, "src", Addr(site, 0)))
+		ns.Run("ip", "route", "add", fmt.Sprintf("198.18.%d.0/24", toSite), "dev", name, "src", Addr(fromSite, 0)))
 }
 
 // Close removes the lines and the sites. The caller must stop what it started there.

@@ -15,37 +15,38 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// departureScenario is one run of the departure scenario. Three parties exchange the same
-// statements with or without a protocol violation, so any extra audit finding is due to the
+// violationScenario is one run of the scenario for protocol violations. Three parties exchange the
+// same statements with or without a protocol violation, so any extra audit finding is due to the
 // violation.
-type departureScenario struct {
+type violationScenario struct {
 	w          *Network
-	departure  string
+	violation  string
 	xa, xb, xc *Party
-	heard      map[hotline.Party]*Watch // events seen by each party's auditor
+	watches    map[hotline.Party]*Watch // events seen by each party's auditor
 	alert      *hotline.Statement       // XB's alert to both other parties
 }
 
-// playProtocolViolation plays the departure scenario.
-func (w *Network) playProtocolViolation(ctx context.Context, departure string) error {
-	d := &departureScenario{w: w, departure: departure, xa: w.Party("XA"), xb: w.Party("XB"), xc: w.Party("XC"),
-		heard: map[hotline.Party]*Watch{}}
+// playProtocolViolation runs the scenario in which a party breaks the protocol in the named way.
+func (w *Network) playProtocolViolation(ctx context.Context, violation string) error {
+	d := &violationScenario{w: w, violation: violation, xa: w.Party("XA"), xb: w.Party("XB"), xc: w.Party("XC"),
+		watches: map[hotline.Party]*Watch{}}
 	for _, p := range w.Parties {
-		heard, err := p.Officer("U1").Watch(ctx)
+		watch, err := p.Officer("U1").Watch(ctx)
 		if err != nil {
 			return err
 		}
-		defer heard.Close()
-		d.heard[p.Code] = heard
+		defer watch.Close()
+		d.watches[p.Code] = watch
 	}
 	for _, part := range []struct {
 		what string
 		do   func(context.Context) error
 	}{
-		{"greetings", d.exchangeTexts}, {"XB warns both", d.playWarning}, {"XA inquires", d.playInquiry},
+		{"greetings", d.exchangeTexts}, {"XB warns both", d.sendAndAcknowledgeAlert},
+		{"XA inquires", d.exchangeInquiryAndReply},
 		{"XA writes to XB", d.sendTextToXB},
 		{"XB acknowledges late", d.playLateAck}, {"XB revokes a key", d.playRevocation}, {"farewells", d.exchangeTexts},
-		{"XB passes an envelope on", d.playRelayedText}, {"XD answers in envelopes", d.playOfflineParty},
+		{"XB passes an envelope on", d.sendTextViaRelay}, {"XD answers in envelopes", d.playOfflineParty},
 	} {
 		if err := part.do(ctx); err != nil {
 			return fmt.Errorf("%s: %w", part.what, err)
@@ -55,8 +56,8 @@ func (w *Network) playProtocolViolation(ctx context.Context, departure string) e
 }
 
 // awaitReceipt waits until a party has the receipt for its own statement from another.
-func (d *departureScenario) awaitReceipt(ctx context.Context, st *hotline.Statement, by *Party) error {
-	_, err := d.heard[st.Header.From].Wait(ctx,
+func (d *violationScenario) awaitReceipt(ctx context.Context, st *hotline.Statement, by *Party) error {
+	_, err := d.watches[st.Header.From].Wait(ctx,
 		fmt.Sprintf("%s has receipted %s %s", by.Code, st.Header.Kind, st.ID.Short()), func(e *desk.Event) bool {
 			return e.Type == desk.EventSettled && e.ID == st.ID && e.Peer == by.Code
 		})
@@ -64,10 +65,10 @@ func (d *departureScenario) awaitReceipt(ctx context.Context, st *hotline.Statem
 }
 
 // sendText sends a text and waits for its receipt.
-func (d *departureScenario) sendText(ctx context.Context, from, to *Party,
+func (d *violationScenario) sendText(ctx context.Context, from, to *Party,
 	precedence hotline.Precedence) (*hotline.Statement, error) {
 	o := from.Officer("O1")
-	st, _, err := o.Say(ctx, textLetter(precedence, to.Code, "a text of "+o.Name))
+	st, _, err := o.Say(ctx, unsignedText(precedence, to.Code, "a text of "+o.Name))
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +77,7 @@ func (d *departureScenario) sendText(ctx context.Context, from, to *Party,
 
 // exchangeTexts sends a text between XB and each other party, in both directions, so that XB signs
 // proofs for both at the beginning and the end of the day.
-func (d *departureScenario) exchangeTexts(ctx context.Context) error {
+func (d *violationScenario) exchangeTexts(ctx context.Context) error {
 	for _, line := range [][2]*Party{{d.xa, d.xb}, {d.xb, d.xa}, {d.xc, d.xb}, {d.xb, d.xc}} {
 		if _, err := d.sendText(ctx, line[0], line[1], hotline.Routine); err != nil {
 			return err
@@ -85,24 +86,24 @@ func (d *departureScenario) exchangeTexts(ctx context.Context) error {
 	return nil
 }
 
-// playWarning lets XB detect, assess and alert both other parties, which acknowledge.
-func (d *departureScenario) playWarning(ctx context.Context) error {
+// sendAndAcknowledgeAlert lets XB detect, assess and alert both other parties, which acknowledge.
+func (d *violationScenario) sendAndAcknowledgeAlert(ctx context.Context) error {
 	o := d.xb.Officer("O1")
 	facts := hotline.Facts{Nature: 1, Category: 5, Relation: 1, Actor: 1, State: 1,
 		Indicators: []string{"198.51.100.23"}}
 	detection, _, err := o.Say(ctx,
-		detectionLetter(hotline.Priority, "connections from 198.51.100.23 to many hosts"))
+		unsignedDetection(hotline.Priority, "connections from 198.51.100.23 to many hosts"))
 	if err != nil {
 		return err
 	}
-	assessment, _, err := o.Say(ctx, assessmentLetter(detection, facts, "", d.xa.Code, d.xc.Code))
+	assessment, _, err := o.Say(ctx, unsignedAssessment(detection, facts, "", d.xa.Code, d.xc.Code))
 	if err != nil {
 		return err
 	}
-	letter := alertLetter(detection, assessment, d.xb.Officer("R1"), facts,
+	letter := unsignedAlert(detection, assessment, d.xb.Officer("R1"), facts,
 		"Connections from our networks to yours were seen.")
 	letter.Assessed = 0 // The alert may leave this time out.
-	if d.departure == "backdate" {
+	if d.violation == "backdate" {
 		// The officers put the same false time on the alert as their modified node puts in its log.
 		letter.Issued = now() - hotline.Time(time.Hour.Milliseconds())
 	}
@@ -124,8 +125,9 @@ func (d *departureScenario) playWarning(ctx context.Context) error {
 	return nil
 }
 
-// playInquiry lets XA ask about the case, by its name and by the observed attack, and XB reply.
-func (d *departureScenario) playInquiry(ctx context.Context) error {
+// exchangeInquiryAndReply lets XA ask about the case, by its name and by the observed attack, and
+// XB reply.
+func (d *violationScenario) exchangeInquiryAndReply(ctx context.Context) error {
 	inquiry, err := d.xa.Officer("O1").submitWithTwoSignatures(ctx,
 		Letter{Kind: hotline.KindInquiry, Precedence: hotline.Priority, To: []hotline.Party{d.xb.Code},
 			Case: d.alert.InCase(), Re: &d.alert.ID, With: d.xa.Officer("R1"),
@@ -147,9 +149,9 @@ func (d *departureScenario) playInquiry(ctx context.Context) error {
 	return d.awaitReceipt(ctx, reply, d.xa)
 }
 
-// playRelayedText cuts the line between XA and XC, so that a text of XA and its receipt are relayed
-// by XB. Then XB's log continues.
-func (d *departureScenario) playRelayedText(ctx context.Context) error {
+// sendTextViaRelay cuts the line between XA and XC, so that a text of XA and its receipt are
+// relayed by XB. Then XB's log continues.
+func (d *violationScenario) sendTextViaRelay(ctx context.Context) error {
 	a, c := d.xa.Nodes[0], d.xc.Nodes[0]
 	d.w.Cut(a, c)
 	d.w.Cut(c, a)
@@ -157,7 +159,7 @@ func (d *departureScenario) playRelayedText(ctx context.Context) error {
 	if _, err := d.sendText(ctx, d.xa, d.xc, hotline.Priority); err != nil {
 		return err
 	}
-	_, err := d.heard[d.xa.Code].Wait(ctx, "XB has signed that it passed the envelope on", func(e *desk.Event) bool {
+	_, err := d.watches[d.xa.Code].Wait(ctx, "XB has signed that it passed the envelope on", func(e *desk.Event) bool {
 		return e.Type == desk.EventReceived && e.Kind == hotline.KindPassedOn
 	})
 	if err != nil {
@@ -169,9 +171,9 @@ func (d *departureScenario) playRelayedText(ctx context.Context) error {
 
 // playOfflineParty lets the offline party XD acknowledge a text of XA, and then write its own. The
 // first two statements travel as files.
-func (d *departureScenario) playOfflineParty(ctx context.Context) error {
+func (d *violationScenario) playOfflineParty(ctx context.Context) error {
 	code, stick := d.w.Offline.Code, filepath.Join(d.w.Dir, "stick")
-	question, _, err := d.xa.Officer("O1").Say(ctx, textLetter(hotline.Priority, code, "Is this yours?"))
+	question, _, err := d.xa.Officer("O1").Say(ctx, unsignedText(hotline.Priority, code, "Is this yours?"))
 	if err != nil {
 		return err
 	}
@@ -217,7 +219,7 @@ func (d *departureScenario) playOfflineParty(ctx context.Context) error {
 }
 
 // sendTextToXB lets XA send a text that XB receipts.
-func (d *departureScenario) sendTextToXB(ctx context.Context) error {
+func (d *violationScenario) sendTextToXB(ctx context.Context) error {
 	_, err := d.sendText(ctx, d.xa, d.xb, hotline.Priority)
 	return err
 }
@@ -240,7 +242,7 @@ func statementWithWrongSigner(of, by *Officer, l Letter) (*hotline.Statement, er
 
 // playLateAck sends a FLASH text from XA that no officer of XB acknowledges in time. Another
 // officer attempts it in the name of XB-L1, whose real signature comes after the deadline.
-func (d *departureScenario) playLateAck(ctx context.Context) error {
+func (d *violationScenario) playLateAck(ctx context.Context) error {
 	st, err := d.sendText(ctx, d.xa, d.xb, hotline.Flash)
 	if err != nil {
 		return err
@@ -253,10 +255,10 @@ func (d *departureScenario) playLateAck(ctx context.Context) error {
 	if err := d.submitInvalidStatement(ctx, o, untrue, "forge", hotline.CodeBadSignature); err != nil {
 		return err
 	}
-	_, err = d.heard[d.xa.Code].Wait(ctx, "XA's own clock says that no acknowledgement came", func(e *desk.Event) bool {
+	_, err = d.watches[d.xa.Code].Wait(ctx, "XA's own clock says that no acknowledgement came", func(e *desk.Event) bool {
 		return e.Type == desk.EventPage && e.ID == st.ID && e.Overdue
 	})
-	if err != nil || d.departure == "forge" {
+	if err != nil || d.violation == "forge" {
 		// A forging XB has already logged an acknowledgement, so it sends no late one.
 		return err
 	}
@@ -268,13 +270,12 @@ func (d *departureScenario) playLateAck(ctx context.Context) error {
 }
 
 // submitInvalidStatement submits a statement that an honest node must refuse with the given code,
-// and that a node running the named departure must accept.
-func (d *departureScenario) submitInvalidStatement(ctx context.Context, o *Officer, st *hotline.Statement,
-	departure string,
-	code hotline.Code) error {
+// and that a node simulating acceptingViolation must accept.
+func (d *violationScenario) submitInvalidStatement(ctx context.Context, o *Officer, st *hotline.Statement,
+	acceptingViolation string, code hotline.Code) error {
 	_, err := o.Submit(ctx, st, "")
 	switch {
-	case d.departure == departure:
+	case d.violation == acceptingViolation:
 		return err
 	case hotline.CodeOf(err) != code:
 		return fmt.Errorf("the %s should be refused with %s, and what comes is: %w", st.Header.Kind, code, err)
@@ -284,7 +285,7 @@ func (d *departureScenario) submitInvalidStatement(ctx context.Context, o *Offic
 
 // playRevocation publishes a directory that revokes the key of XB-L2, and then submits a text
 // signed with this key.
-func (d *departureScenario) playRevocation(ctx context.Context) error {
+func (d *violationScenario) playRevocation(ctx context.Context) error {
 	l, at := d.xb.Officer("L2"), time.Now()
 	draft, old := d.xb.directoryDraft(2), d.w.Documents.Directory(d.xb.Code)
 	for i := range draft.Officers {
@@ -299,12 +300,12 @@ func (d *departureScenario) playRevocation(ctx context.Context) error {
 	if _, err := d.xb.Officer("T1").Ask(ctx, &desk.Request{Publish: &desk.PublishRequest{Document: raw}}); err != nil {
 		return err
 	}
-	st, err := l.Sign(textLetter(hotline.Priority, d.xa.Code, "a text of XB-L2"))
+	st, err := l.Sign(unsignedText(hotline.Priority, d.xa.Code, "a text of XB-L2"))
 	if err != nil {
 		return err
 	}
 	if err := d.submitInvalidStatement(ctx, d.xb.Officer("O1"), st, "revoked", hotline.CodeRevoked); err != nil ||
-		d.departure != "revoked" {
+		d.violation != "revoked" {
 		return err
 	}
 	// The wait ends even if XA rejects the statement, because a reject also settles a delivery.

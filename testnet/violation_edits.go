@@ -1,47 +1,49 @@
 package testnet
 
-// departureVariable chooses the departure of one process. Only the edited sources read it.
-const departureVariable = "HOTLINE_DEPARTURE"
+// violationEnv is the environment variable that names the protocol violation which a daemon
+// simulates. Only a daemon built with violationEdits reads it.
+const violationEnv = "HOTLINE_DEPARTURE"
 
-// departureEdits are source patches that make the daemon violate the protocol in the way that
-// departureVariable selects. Without the variable it behaves normally. Each patch only adds a hook;
+// violationEdits are source patches that make the daemon violate the protocol in the way that
+// violationEnv selects. Without the variable it behaves normally. Each patch only adds a hook;
 // the misbehaviour is in the added files.
-var departureEdits = []edit{
-	{"hotline/ledger/departure.go", "", departingLedger},
-	{"hotline/node/departure.go", "", departingNode},
+var violationEdits = []edit{
+	{"hotline/ledger/simulated_violation.go", "", violatingLedgerSource},
+	{"hotline/node/simulated_violation.go", "", violatingNodeSource},
 	{"hotline/node/peers.go", "func (n *Node) wirePeers() {\n", "func (n *Node) wirePeers() {\n	thisNode = n\n"},
 
-	// Make the daemon print upLine at startup, for which Node.Start waits.
-	{"cmd/hotlined/main.go", "	log.Info(\"node is up\",", "	fmt.Println(\"" + upLine + "\")\n	log.Info(\"node is up\","},
+	// Make the daemon print startupMessage at startup, for which Node.Start waits.
+	{"cmd/hotlined/main.go", "	log.Info(\"node is up\",", "	fmt.Println(\"" + startupMessage + "\")\n	log.Info(\"node is up\","},
 	// Let the cheating node keep signing, although its peers hold tree heads that its log
 	// contradicts.
-	{"hotline/node/internal/heads/guard.go", "func (g *Guard) MaySign() error {\n", "func (g *Guard) MaySign() error {\n	if ledger.AnyViolationEnabled() {\n		return nil\n	}\n"},
+	{"hotline/node/internal/heads/guard.go", "func (g *Guard) MaySign() error {\n", "func (g *Guard) MaySign() error {\n	if ledger.SimulatesAnyViolation() {\n		return nil\n	}\n"},
 
-	// Hooks for the departures "rewrite" and "two-logs".
+	// Let the node export a forged log, and sign tenders for it ("rewrite", "two-logs").
 	{"hotline/node/internal/desks/dispatcher.go", "type Dispatcher struct {\n", "type Dispatcher struct {\n	ExportTo func(string, func() error, sendFunc) error\n"},
 	{"hotline/node/internal/desks/dispatcher.go", "d.Exporter.export(ctx, r.Export, send)", "d.ExportTo(who.Name, func() error { return d.Exporter.export(ctx, r.Export, send) }, send)"},
 	{"hotline/node/services.go", "desks.Dispatcher{", "desks.Dispatcher{ExportTo: n.exportRealOrForged, "},
 	{"hotline/node/deliver.go", "p, err := x.prover.signTender(a.Index)", "p, err := thisNode.signTenderForParty(x.peer, a.Index)"},
-	// Hooks for the departures "two-logs" and "unlogged".
+	// Let the node sign receipts for a forged log ("two-logs"), or for a statement that it does not
+	// log ("unlogged").
 	{"hotline/node/receive.go", "	receipt, err := rv.prover.signReceipt(i)\n", "	receipt, err := thisNode.signReceiptForSender(i)\n"},
 	{"hotline/node/receive.go", "	r, err := rv.group.Propose(ctx, c)\n", "	if shouldReceiptWithoutLogging(c) {\n		return thisNode.receiptWithoutLogging(ctx, c)\n	}\n	r, err := rv.group.Propose(ctx, c)\n"},
-	// Hook for the departures "backdate" and "undetected".
+	// Let the ledger backdate an alert ("backdate"), or leave out a detection ("undetected").
 	{"hotline/ledger/submit.go", "index := r.addEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)", "index := r.addBackdateOrOmit(st, sent)"},
-	// Hook for the departure "carrier".
+	// Let a relaying node claim to have logged an envelope that it passed on ("carrier").
 	{"hotline/node/relay_recorder.go", "p.group.Commit(ctx, &ledger.Command{Type: ledger.Submit, Statement: raw}).Err()", "thisNode.logOrFakeRelay(ctx, x.from, &ledger.Command{Type: ledger.Submit, Statement: raw})"},
-	// Hook for the departure "silent".
+	// Let the ledger leave out that an acknowledgement is overdue ("silent").
 	{"hotline/ledger/deadline.go", "	c := d.Clocks[d.Next]\n	d.Next++\n",
-		"	c := d.Clocks[d.Next]\n	d.Next++\n	if ViolationEnabled(\"silent\") && d.Class == hotline.DutyAcknowledge && c.Permille >= hotline.Deadline {\n		return\n	}\n"},
-	// Hook for the departure "forge".
+		"	c := d.Clocks[d.Next]\n	d.Next++\n	if SimulatesViolation(\"silent\") && d.Class == hotline.DutyAcknowledge && c.Permille >= hotline.Deadline {\n		return\n	}\n"},
+	// Let the ledger accept a local statement with an invalid signature ("forge").
 	{"hotline/ledger/authority.go", "	if err := st.Verify(lookup); err != nil {\n",
-		"	if err := st.Verify(lookup); err != nil && !(ViolationEnabled(\"forge\") && from == s.self) {\n"},
-	// Hook for the departure "revoked".
+		"	if err := st.Verify(lookup); err != nil && !(SimulatesViolation(\"forge\") && from == s.self) {\n"},
+	// Let the ledger accept a statement signed with a revoked key ("revoked").
 	{"hotline/ledger/submit.go", "	if err := d.CheckAuthors(st, r.t); err != nil {\n",
-		"	if err := d.CheckAuthors(st, r.t); err != nil && !(ViolationEnabled(\"revoked\") && hotline.CodeOf(err) == hotline.CodeRevoked) {\n"},
+		"	if err := d.CheckAuthors(st, r.t); err != nil && !(SimulatesViolation(\"revoked\") && hotline.CodeOf(err) == hotline.CodeRevoked) {\n"},
 }
 
-// departingLedger is added to package ledger.
-const departingLedger = `package ledger
+// violatingLedgerSource is the source file that the cheating daemon adds to package ledger.
+const violatingLedgerSource = `package ledger
 
 import (
 	"os"
@@ -49,22 +51,23 @@ import (
 	"example.org/hotline/hotline"
 )
 
-var departure = os.Getenv("` + departureVariable + `")
+var simulatedViolation = os.Getenv("` + violationEnv + `")
 
-// ViolationEnabled reports whether this process commits the named protocol violation.
-func ViolationEnabled(name string) bool { return departure == name }
+// SimulatesViolation reports whether this process deliberately breaks the protocol in the named
+// way.
+func SimulatesViolation(name string) bool { return simulatedViolation == name }
 
-// AnyViolationEnabled reports whether this process commits any protocol violation.
-func AnyViolationEnabled() bool { return departure != "" }
+// SimulatesAnyViolation reports whether this process deliberately breaks the protocol in any way.
+func SimulatesAnyViolation() bool { return simulatedViolation != "" }
 
-// addBackdateOrOmit logs a local statement. The departure "backdate" dates an alert an hour early,
+// addBackdateOrOmit logs a local statement. The violation "backdate" dates an alert an hour early,
 // and "undetected" leaves a detection out of the log.
 func (r *commandRun) addBackdateOrOmit(st *hotline.Statement, sent *hotline.Sent) uint64 {
 	s, kind := r.s, st.Header.Kind
-	if ViolationEnabled("undetected") && kind == hotline.KindDetection {
+	if SimulatesViolation("undetected") && kind == hotline.KindDetection {
 		return s.size // The officer gets an index, although nothing is logged.
 	}
-	if !ViolationEnabled("backdate") || kind != hotline.KindAlert {
+	if !SimulatesViolation("backdate") || kind != hotline.KindAlert {
 		return r.addEntry(hotline.EntrySent, s.localStatementScope(st, r.t), hotline.Outside, sent)
 	}
 	if r.clock {
@@ -79,10 +82,10 @@ func (r *commandRun) addBackdateOrOmit(st *hotline.Statement, sent *hotline.Sent
 }
 `
 
-// departingNode is the source file that the cheating daemon adds to package node. Its forged second
-// log is a copy of the real one in which the party's first detection is backdated to the entry
-// before it.
-const departingNode = `package node
+// violatingNodeSource is the source file that the cheating daemon adds to package node. Its forged
+// second log is a copy of the real one in which the party's first detection is backdated to the
+// entry before it.
+const violatingNodeSource = `package node
 
 import (
 	"context"
@@ -99,7 +102,8 @@ import (
 // thisNode lets the patched components reach the one node of the process.
 var thisNode *Node
 
-// forgedLog returns the first size entries of the forged second log.
+// forgedLog returns the first size entries of a fork of our log, in which the first detection is
+// backdated.
 func (n *Node) forgedLog(size uint64) (list [][]byte, err error) {
 	var before hotline.Time
 	moved := false
@@ -148,12 +152,12 @@ func (n *Node) currentConventionID() (id hotline.ID) {
 	return id
 }
 
-// seesForgedLog reports whether the party is shown the forged log instead of the real one.
-func seesForgedLog(p hotline.Party) bool { return ledger.ViolationEnabled("two-logs") && p == "XC" }
+// shouldShowForgedLog reports whether the party is shown the forged log instead of the real one.
+func shouldShowForgedLog(p hotline.Party) bool { return ledger.SimulatesViolation("two-logs") && p == "XC" }
 
 func (n *Node) signTenderForParty(p hotline.Party, i uint64) (*hotline.Delivery, error) {
 	d, err := n.peers.prover.signTender(i)
-	if err == nil && seesForgedLog(p) {
+	if err == nil && shouldShowForgedLog(p) {
 		d.Tender, err = n.signForForgedLog(d.Tender)
 	}
 	return d, err
@@ -164,7 +168,7 @@ func (n *Node) signReceiptForSender(i uint64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r, err := hotline.ParseReceipt(raw); err != nil || !seesForgedLog(r.Of.Party) {
+	if r, err := hotline.ParseReceipt(raw); err != nil || !shouldShowForgedLog(r.Of.Party) {
 		return raw, err
 	}
 	return n.signForForgedLog(raw)
@@ -174,7 +178,7 @@ func (n *Node) signReceiptForSender(i uint64) ([]byte, error) {
 // logged.
 func shouldReceiptWithoutLogging(c *ledger.Command) bool {
 	st, err := c.ParseStatement()
-	return ledger.ViolationEnabled("unlogged") && err == nil && st.Header.Kind == hotline.KindText && st.Header.Precedence == hotline.Priority
+	return ledger.SimulatesViolation("unlogged") && err == nil && st.Header.Kind == hotline.KindText && st.Header.Precedence == hotline.Priority
 }
 
 // receiptWithoutLogging signs a receipt for a statement, but does not log the statement.
@@ -182,7 +186,7 @@ func (n *Node) receiptWithoutLogging(ctx context.Context, c *ledger.Command) *gr
 	if err := n.commands.verify(c); err != nil {
 		return group.Refusal(err)
 	}
-	s, r, err := n.applyToCopy(ctx, c)
+	s, r, err := n.applyToStateCopy(ctx, c)
 	if err != nil {
 		return group.Refusal(err)
 	}
@@ -205,12 +209,12 @@ func (n *Node) receiptWithoutLogging(ctx context.Context, c *ledger.Command) *gr
 }
 
 // logOrFakeRelay submits the statement in which this party reports that it relayed an envelope.
-// The departure "carrier" delivers it with a valid tender, but does not log it.
+// The violation "carrier" delivers it with a valid tender, but does not log it.
 func (n *Node) logOrFakeRelay(ctx context.Context, to hotline.Party, c *ledger.Command) error {
-	if !ledger.ViolationEnabled("carrier") {
+	if !ledger.SimulatesViolation("carrier") {
 		return n.group.AskLeader(ctx, &group.Request{Command: c}).Err()
 	}
-	s, r, err := n.applyToCopy(ctx, c)
+	s, r, err := n.applyToStateCopy(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -225,8 +229,8 @@ func (n *Node) logOrFakeRelay(ctx context.Context, to hotline.Party, c *ledger.C
 	return err
 }
 
-// applyToCopy applies a command to a copy of the ledger's state, and leaves the log unchanged.
-func (n *Node) applyToCopy(ctx context.Context, c *ledger.Command) (*ledger.State, *ledger.Result, error) {
+// applyToStateCopy applies a command to a copy of the ledger's state, and leaves the log unchanged.
+func (n *Node) applyToStateCopy(ctx context.Context, c *ledger.Command) (*ledger.State, *ledger.Result, error) {
 	var kept []byte
 	var err error
 	n.store.View(func(s *ledger.State) { kept, err = s.Snapshot() })
@@ -242,10 +246,10 @@ func (n *Node) applyToCopy(ctx context.Context, c *ledger.Command) (*ledger.Stat
 	return s, r, group.RefusalFromResult(r)
 }
 
-// exportRealOrForged answers an officer's request for an export. The departure "rewrite" gives
+// exportRealOrForged answers an officer's request for an export. The violation "rewrite" gives
 // everybody the forged log, and "two-logs" gives it to the authority alone.
 func (n *Node) exportRealOrForged(who string, honest func() error, send func(*desk.Reply) error) error {
-	if !ledger.ViolationEnabled("rewrite") && !(ledger.ViolationEnabled("two-logs") && strings.HasSuffix(who, "-A1")) {
+	if !ledger.SimulatesViolation("rewrite") && !(ledger.SimulatesViolation("two-logs") && strings.HasSuffix(who, "-A1")) {
 		return honest()
 	}
 	c, _, err := n.peers.prover.signCheckpoint()

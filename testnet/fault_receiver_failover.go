@@ -14,14 +14,14 @@ import (
 // Limits of testReceiverFailover.
 const (
 	// target for 99% of FLASH alerts, from submission to the committed receipt
-	reachWithin = 2 * time.Second
-	// XB's leader is killed at most reachBefore before the submission.
-	reachBefore = 3 * time.Second
-	// XB's leader is killed at most reachDuring after the submission, since a delivery takes only a
-	// few milliseconds.
-	reachDuring = 10 * time.Millisecond
-	// reachJudged is the number of rounds needed to judge the 99th percentile.
-	reachJudged = 50
+	receiptLatencyTarget = 2 * time.Second
+	// maxKillLead limits the random time by which the kill of XB's leader precedes the submission.
+	maxKillLead = 3 * time.Second
+	// maxKillDelay limits the random time by which the kill follows the submission. It is short,
+	// since a delivery takes only a few milliseconds.
+	maxKillDelay = 10 * time.Millisecond
+	// minRoundsForP99 is the number of rounds needed to judge the 99th percentile.
+	minRoundsForP99 = 50
 )
 
 // testReceiverFailover kills XB's leader around the moment at which XA submits a FLASH alert, and
@@ -30,9 +30,9 @@ const (
 func testReceiverFailover(ctx context.Context, x *faultTrial) error {
 	var before, during []time.Duration
 	err := repeatRounds(func(ctx context.Context, x *faultTrial, round int) error {
-		list, kill := &before, -time.Duration(x.chance.Int64N(int64(reachBefore)))
+		list, kill := &before, -time.Duration(x.chance.Int64N(int64(maxKillLead)))
 		if round%2 == 1 {
-			list, kill = &during, time.Duration(x.chance.Int64N(int64(reachDuring)))
+			list, kill = &during, time.Duration(x.chance.Int64N(int64(maxKillDelay)))
 		}
 		took, err := x.timeAlertAcrossLeaderKill(ctx, kill)
 		*list = append(*list, took)
@@ -41,12 +41,12 @@ func testReceiverFailover(ctx context.Context, x *faultTrial) error {
 	if err != nil {
 		return err
 	}
-	x.Tell("from submission to committed receipt, XB's leader killed up to %v before: %s", reachBefore,
+	x.Tell("from submission to committed receipt, XB's leader killed up to %v before: %s", maxKillLead,
 		formatPercentiles(before))
 	x.Tell("the same, killed during the delivery: %s", formatPercentiles(during))
 	all := slices.Concat(before, during)
-	if p99 := percentile(all, 990); p99 > reachWithin && len(all) >= reachJudged {
-		return fmt.Errorf("the 99th percentile of %d alerts took %v, more than %v", len(all), p99, reachWithin)
+	if p99 := percentile(all, 990); p99 > receiptLatencyTarget && len(all) >= minRoundsForP99 {
+		return fmt.Errorf("the 99th percentile of %d alerts took %v, more than %v", len(all), p99, receiptLatencyTarget)
 	}
 	return nil
 }
@@ -64,7 +64,7 @@ func (x *faultTrial) timeAlertAcrossLeaderKill(ctx context.Context,
 	if err != nil {
 		return 0, err
 	}
-	w, end, err := x.startWatch(ctx, x.xa.Nodes[0])
+	w, end, err := x.subscribeToEvents(ctx, x.xa.Nodes[0])
 	if err != nil {
 		return 0, err
 	}

@@ -5,19 +5,20 @@ import "example.org/hotline/hotline"
 // sampleFacts are the facts of a case whose content does not matter.
 var sampleFacts = hotline.Facts{Nature: 3, Category: 5, Relation: 1, Actor: 1, State: 1}
 
-func textLetter(p hotline.Precedence, to hotline.Party, text string) Letter {
+func unsignedText(p hotline.Precedence, to hotline.Party, text string) Letter {
 	return Letter{Kind: hotline.KindText, Precedence: p, To: []hotline.Party{to},
 		Body: &hotline.Note{Text: text}}
 }
 
-// detectionLetter opens a case about something that is detected now.
-func detectionLetter(p hotline.Precedence, text string) Letter {
+// unsignedDetection returns a statement that opens a case about something that is detected now.
+func unsignedDetection(p hotline.Precedence, text string) Letter {
 	return Letter{Kind: hotline.KindDetection, Precedence: p, Detected: now(),
 		Body: &hotline.Detection{Text: text}}
 }
 
-// assessmentLetter finds a detection NOTIFIABLE. Its answers are those to DemoQuestions.
-func assessmentLetter(detection *hotline.Statement, facts hotline.Facts, note string,
+// unsignedAssessment returns an assessment of the detection with the verdict NOTIFIABLE. It answers
+// the questions in DemoQuestions.
+func unsignedAssessment(detection *hotline.Statement, facts hotline.Facts, note string,
 	notify ...hotline.Party) Letter {
 	return Letter{Kind: hotline.KindAssessment, Precedence: detection.Header.Precedence,
 		Case: detection.InCase(), Re: &detection.ID, Assessed: now(),
@@ -25,8 +26,8 @@ func assessmentLetter(detection *hotline.Statement, facts hotline.Facts, note st
 		Body: &hotline.Assessment{Facts: facts, Note: note}}
 }
 
-// alertLetter warns the parties that the assessment names.
-func alertLetter(detection, assessment *hotline.Statement, releaser *Officer, facts hotline.Facts,
+// unsignedAlert returns an alert to the parties that the assessment names.
+func unsignedAlert(detection, assessment *hotline.Statement, releaser *Officer, facts hotline.Facts,
 	text string) Letter {
 	h := &assessment.Header
 	return Letter{Kind: hotline.KindAlert, Precedence: h.Precedence, To: h.Notify,

@@ -11,9 +11,9 @@ import (
 // CPU profile.
 const ProfileEnv = "HOTLINE_PROFILE"
 
-// startProfile starts a node's CPU profile if ProfileEnv is set. The returned function stops and
+// startCPUProfile starts a node's CPU profile if ProfileEnv is set. The returned function stops and
 // flushes the profile.
-func startProfile(node string) (end func() error, err error) {
+func startCPUProfile(node string) (stop func() error, err error) {
 	dir := os.Getenv(ProfileEnv)
 	if dir == "" {
 		return func() error { return nil }, nil
