@@ -89,9 +89,9 @@ func (s *session) submitDetectionOnce(ctx context.Context, idempotencyKey string
 		return err
 	}
 	p := s.newPrinter(s.err)
-	p.WriteCautions(nil, m.Body)
-	writeWrappedText(p, m.Remarks(p.Book)...)
-	sent, err := s.Signer().DetectOnce(ctx, m, idempotencyKey)
+	p.WritePreSigningCautions(nil, m.Body)
+	writeWrappedText(p, m.ObservationCautions(p.Book)...)
+	sent, err := s.Signer().SubmitDetectionOnce(ctx, m, idempotencyKey)
 	if err != nil {
 		return err
 	}

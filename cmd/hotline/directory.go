@@ -136,7 +136,7 @@ func newDirectoryNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		d, err := ceremony.DraftAfter(held, p, a.nowMillis())
+		d, err := ceremony.DraftNextDirectory(held, p, a.nowMillis())
 		if err != nil {
 			return err
 		}

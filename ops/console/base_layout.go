@@ -216,8 +216,8 @@ func (c *Console) currentAlarmSoundState(translations *codebook.Book) (a alarmSo
 	for _, x := range alarms {
 		// Ring for the loudest alarm, not the first: an actual ROUTINE report sorts before an
 		// exercise's FLASH, and must not mute it.
-		if a.Ring == "" || bellPauses[x.AlarmIntensity()] < bellPauses[a.Ring] {
-			a.Ring, a.Reason = x.AlarmIntensity(), x.summarySentence(translations)
+		if a.Ring == "" || bellPauses[x.AlarmSound()] < bellPauses[a.Ring] {
+			a.Ring, a.Reason = x.AlarmSound(), x.summarySentence(translations)
 		}
 	}
 	return a

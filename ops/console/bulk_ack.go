@@ -10,7 +10,7 @@ import (
 // prepareBulkAcknowledgement loads a party's waiting statements and redirects to their confirmation
 // page. Statements that arrive later are not included.
 func prepareBulkAcknowledgement(r *request, i *conventionSession) (*response, error) {
-	review, err := i.Composer().Review(r.Context(), hotline.Party(r.PathValue("party")), new(hotline.Note))
+	review, err := i.Composer().PrepareBulkAck(r.Context(), hotline.Party(r.PathValue("party")), new(hotline.Note))
 	if err != nil {
 		return nil, err
 	}

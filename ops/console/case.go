@@ -293,7 +293,7 @@ func newTruncatedList(values []string) truncatedList {
 }
 
 func (r *request) newTrafficSummary(i *conventionSession, e *view.Entry) *trafficSummary {
-	facts, traffic := cmp.Or(view.Described(e.Body), new(hotline.Facts)), view.TrafficOf(e.Body)
+	facts, traffic := cmp.Or(view.IncidentFactsOf(e.Body), new(hotline.Facts)), view.TrafficOf(e.Body)
 	signs := slices.Concat(facts.Networks, indicatorTexts(facts.Indicators, facts.Typed))
 	s := &trafficSummary{Entry: e, Omitted: traffic.Omitted, Ticket: facts.Ticket,
 		Indicators: newTruncatedList(signs)}

@@ -302,7 +302,7 @@ func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedSt
 			b.Failed = append(b.Failed, err)
 		}
 		b.Hits = strongestAndNewestHits(hits)
-		b.Asked = i.Reader().DraftInquiriesAbout(ctx, b.Hits)
+		b.Asked = i.Reader().FindDraftInquiries(ctx, b.Hits)
 	}
 	if !i.counted.Swap(true) {
 		var err error

@@ -156,7 +156,7 @@ func (d *hitsPage) addTabs(r *request, hits []hotline.Hit) {
 
 // addHitGroups adds the table. If folded is set, a large group shows only its newest hits.
 func (d *hitsPage) addHitGroups(r *request, i *conventionSession, hits []hotline.Hit, folded bool) {
-	asked := i.Reader().DraftInquiriesAbout(r.Context(), hits)
+	asked := i.Reader().FindDraftInquiries(r.Context(), hits)
 	for _, list := range officer.GroupHits(hits) {
 		first := &list[0]
 		g := hitGroup{Rule: first.Signatures[0], Count: len(list), Outbound: first.Direction == hotline.HitOutbound,

@@ -94,7 +94,7 @@ func (s *shift) addCasesAndConversations(r *request, i *conventionSession, statu
 }
 
 func (s *shift) addQuestionsAndDrafts(r *request, i *conventionSession, status *desk.StatusView) error {
-	questions, err := i.Reader().UnclosedQuestions(r.Context(), &i.cases)
+	questions, err := i.Reader().QuestionsOpenForVoting(r.Context(), &i.cases)
 	for _, e := range questions {
 		s.Questions = append(s.Questions, openQuestion{i.caseURL(*e.InCase()), r.formatter().FirstWords(e.Body),
 			e.Header.From, e.Body.(*hotline.Question).Closes})

@@ -74,11 +74,11 @@ type downloadProgress struct {
 
 // attachmentProgress returns the state of the file that a body names, or nil.
 func (r *request) attachmentProgress(i *conventionSession, body hotline.Body) *downloadProgress {
-	f := i.Reader().AttachmentProgress(r.Context(), body)
+	f := i.Reader().AttachmentDownloadProgress(r.Context(), body)
 	if f == nil {
 		return nil
 	}
-	return &downloadProgress{f.Whole, r.formatter().Part(f)}
+	return &downloadProgress{f.Whole, r.formatter().FormatDownloadProgress(f)}
 }
 
 // statementView shows a statement and its progress. The URL stays the same from draft to
@@ -139,7 +139,7 @@ func draftView(r *request, i *conventionSession, id string, errIfNoDraft error) 
 	f := &statementPage{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
 		Mine:   d.Next() == i.Self.Key.ID(),
 		Author: slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID())}
-	f.File, f.Overtaken = r.attachmentProgress(i, d.Body), i.Reader().AutomaticAlertWarning(r.Context(), r.Book,
+	f.File, f.Overtaken = r.attachmentProgress(i, d.Body), i.Reader().AlreadyAlertedCaution(r.Context(), r.Book,
 		&d.Statement.Header)
 	f.Letter = newStatementPanel(d.Statement.ID, &d.Statement.Header, d.Body,
 		newLocalTimeFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddDisclaimers(&d.Statement.Header,

@@ -203,7 +203,7 @@ func (r *request) planWarning(i *conventionSession, u *unsentForm,
 	}
 	var refused []*officer.Failure
 	for {
-		w, err := i.Composer().WithHit(u.dismissed).ProposeWarning(r.Context(), u.hitOrStatementID(), given,
+		w, err := i.Composer().WithFallbackHit(u.dismissed).PlanWarningWithDefaults(r.Context(), u.hitOrStatementID(), given,
 			i.releaserOnDuty())
 		if err != nil {
 			f := *officer.Explain(err)

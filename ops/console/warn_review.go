@@ -44,8 +44,8 @@ type signingEffects struct {
 
 func (r *request) describeSigningEffects(w *officer.Warning) *signingEffects {
 	p, c := r.formatter(), new(signingEffects)
-	unattended, outcome := w.DescribeAutomaticDisclosure(p), w.Outcome(p)
-	for _, text := range w.Consequences(p) {
+	unattended, outcome := w.DescribeAutomaticDelivery(p), w.DescribeWhoIsWarned(p)
+	for _, text := range w.EffectsOfSigning(p) {
 		if outcome == nil || slices.Contains(outcome, text) {
 			c.Outcome = append(c.Outcome, signingEffect{r.shortenTimes(text), text == unattended})
 		} else {
@@ -127,7 +127,7 @@ func (r *request) newWarningReview(s *confirmation, button signButton) *warningR
 	d := &warningReviewPage{signButton: button, Back: w.form.URL(),
 		Act: r.translateFormText("warn-sign-below"), Follows: r.describeSigningEffects(w.Warning),
 		Claims:   w.DescribeTargetOwners(r.Book),
-		Cautions: r.capitalizeAndShortenTimes(s.in.Reader().Cautions(r.Context(), p, w.Warning))}
+		Cautions: r.capitalizeAndShortenTimes(s.in.Reader().PreSigningCautions(r.Context(), p, w.Warning))}
 	d.Misdirected = r.describeVictimMismatch(w.Warning)
 	var to []hotline.Party
 	for n, text := range w.TextsToReview(p) {

@@ -136,7 +136,7 @@ func subjectPickerView(r *request, i *conventionSession, f *officer.Form) (*resp
 		}
 		return v, err
 	}
-	list, cut, err := i.Reader().NewestSubjects(r.Context(), f, maxSubjects)
+	list, cut, err := i.Reader().NewestReferableStatements(r.Context(), f, maxSubjects)
 	d.List, d.Cut = make([]subjectChoice, len(list)), cut
 	read := make([]*decryptedStatement, len(list))
 	var wg sync.WaitGroup
