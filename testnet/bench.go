@@ -25,7 +25,8 @@ type BenchOptions struct {
 	// Repeats is how often each measurement is repeated, default 3. The report has the median,
 	// minimum and maximum.
 	Repeats int
-	// Only names the sections to run, of BenchSections; empty: all but age and lines.
+	// Only names the sections to run, of BenchSections; empty: all but age and lines. The name
+	// "lines:TEXT" runs those rows of lines whose names contain TEXT.
 	Only []string
 	// Entries lists the log lengths for the section "age"; empty: 600,000 and 6,000,000.
 	Entries []uint64
@@ -132,7 +133,7 @@ func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 		opt.Repeats = 3
 	}
 	for _, name := range opt.Only {
-		if !slices.Contains(BenchSections, name) {
+		if !slices.Contains(BenchSections, name) && len(selectLineCases([]string{name})) == 0 {
 			return nil, fmt.Errorf("%q is no section of the bench: choose of %v", name, BenchSections)
 		}
 	}

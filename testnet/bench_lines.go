@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"example.org/hotline/testnet/internal/nats"
@@ -75,6 +76,24 @@ func lineCases() (list []lineCase) {
 		lineCase{Profile: wan.Profile{Delay: cable}, nodes: 1, route: thirdParty, flashes: 30})
 }
 
+// selectLineCases returns the rows that [BenchOptions.Only] names. A lossy line brings along the
+// same line without loss, with which it is compared.
+func selectLineCases(only []string) (list []lineCase) {
+	named := func(c lineCase) bool {
+		return slices.ContainsFunc(only, func(name string) bool {
+			text, ok := strings.CutPrefix(name, "lines:")
+			return name == "lines" || ok && strings.Contains(c.String(), text)
+		})
+	}
+	all := lineCases()
+	for i, c := range all {
+		if named(c) || i+1 < len(all) && all[i+1].Loss > 0 && named(all[i+1]) {
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
 const linesNote = "lines: each party is a network namespace, and the benchmark carries the IP packets between them with " +
 	"the named delay, loss and rate in each direction; all rows run at once, each with one FLASH outstanding; " +
 	"the limit is the delay plus the time for the padded frame with its packet headers"
@@ -84,7 +103,8 @@ const startingAtOnce = 4
 
 // measureLines measures all rows concurrently, since they mostly wait.
 func (b *bench) measureLines(ctx context.Context) (err error) {
-	if !slices.Contains(b.opt.Only, "lines") {
+	cases := selectLineCases(b.opt.Only)
+	if len(cases) == 0 {
 		return nil
 	}
 	if err := netns.Available(); err != nil {
@@ -101,7 +121,7 @@ func (b *bench) measureLines(ctx context.Context) (err error) {
 	}
 	b.report.Notes = append(slices.Clone(b.report.Notes), linesNote, natsNote)
 	var runs []*lineRun
-	for i, c := range lineCases() {
+	for i, c := range cases {
 		if b.opt.Quick {
 			c.flashes = 1
 		}

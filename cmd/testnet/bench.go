@@ -37,7 +37,8 @@ func newBenchCmd() *cobra.Command {
 	f.BoolVar(&b.quick, "quick", false, "tiny counts: to see that it works; the results mean nothing")
 	f.BoolVar(&b.keep, "keep", false, "leave the networks' directory as it is")
 	f.IntVar(&b.repeats, "repeats", 3, "how often each figure is taken, 1 to 100")
-	f.StringSliceVar(&b.only, "only", nil, "sections to run (default all but age and lines); the floor is always measured")
+	f.StringSliceVar(&b.only, "only", nil,
+		"sections to run (default all but age and lines), or lines:TEXT for the rows with TEXT in their name; the floor is always measured")
 	f.StringVar(&b.dir, "dir", "",
 		"directory for the networks, on the disk that is to be measured; must be empty or not exist (default a temporary one)")
 	f.UintSliceVar(&b.entries, "entries", nil,
