@@ -66,8 +66,14 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 	ctx, cancel := context.WithTimeout(ctx, testLineWait)
 	defer cancel()
 	to := hotline.Party(strict.Party(args[0]))
-	if _, err := s.Client.Paths(ctx, desk.PathsRequest{Party: to, Test: true}); err != nil {
+	nodes, err := s.Client.Paths(ctx, desk.PathsRequest{Party: to, Test: true})
+	if err != nil {
 		return err
+	}
+	if cause := proxyFailureOfDownLine(nodes); cause != "" {
+		// The wait goes on, since the proxy may return or the other side may dial us.
+		fmt.Fprintf(s.err, "Note: the line to %s is down, and the path through the proxy fails (%s): "+
+			"check the proxy; waiting up to %v\n", to, view.OneLine(cause), testLineWait)
 	}
 	t, err := s.Signer().TryLine(ctx, to)
 	if err != nil {
@@ -78,6 +84,24 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 	return s.printJSONOrTextf(view,
 		"the line to %s works: test %s is entry %d of its log, and the receipt was here after %v\n",
 		t.Party, t.ID.Short(), t.Receipt, t.Took.Round(time.Millisecond))
+}
+
+// proxyFailureOfDownLine returns why the proxy fails, or "" if it does not or a node is connected.
+func proxyFailureOfDownLine(nodes []desk.PathsView) (cause string) {
+	for _, n := range nodes {
+		if n.Accepted != "" {
+			return ""
+		}
+		for _, p := range n.Paths {
+			if p.State == desk.PathInUse {
+				return ""
+			}
+			if p.Path == "proxy" && p.State == desk.PathFails {
+				cause = p.Cause
+			}
+		}
+	}
+	return cause
 }
 
 func filterPeersByParty(peers []desk.PeerView, p hotline.Party) []desk.PeerView {

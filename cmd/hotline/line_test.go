@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -52,5 +53,26 @@ func TestLineTestReportsTheTimeOfDelivery(t *testing.T) {
 				t.Errorf("a delivery of %v: %+v, %v", delay, trial, err)
 			}
 		})
+	}
+}
+
+// Promise: the test of a line says at once that the proxy fails, unless another path is connected.
+func TestLineTestNamesAFailingProxyAtOnce(t *testing.T) {
+	for accepted, want := range map[string]bool{"": true, "tcp": false} {
+		ctx, cancel := context.WithCancel(t.Context())
+		s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+			if req.Paths == nil {
+				cancel() // the wait for the line has begun
+				return ctx.Err()
+			}
+			return send(&desk.Reply{Paths: &desk.PathsView{Node: "XB-1", Accepted: accepted,
+				Paths: []desk.PathView{{Path: "proxy", State: desk.PathFails, Cause: "proxy-unreachable"}}}})
+		}))
+		var notes strings.Builder
+		s.err = &notes
+		if err := s.testLine(ctx, []string{"XB"}); err == nil || strings.Contains(notes.String(), "proxy-unreachable") != want {
+			t.Errorf("accepted over %q: %v, after the notes %q", accepted, err, &notes)
+		}
+		cancel()
 	}
 }
