@@ -135,14 +135,20 @@ func TestOfficersArePagedInPerson(t *testing.T) {
 }
 
 // Promise: if the ladder's channel fails, the node's other channels are tried at once. Readiness
-// names an officer whose address is missing, and is broken if a rung would reach nobody.
+// names an officer whose address is missing, and is broken if a rung would reach nobody. The
+// ladder's channel gets the page when it works again, and the spare does not get it twice.
 func TestSpareChannelTakesOver(t *testing.T) {
 	t.Parallel()
 	pages := make(chan string, 256)
+	var repaired atomic.Bool
+	var overSpare atomic.Int32
 	phones := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if body, _ := io.ReadAll(r.Body); r.URL.Path == "/off" {
+		if body, _ := io.ReadAll(r.Body); r.URL.Path == "/off" && !repaired.Load() {
 			w.WriteHeader(http.StatusBadGateway)
 		} else {
+			if r.URL.Path == "/l1" && strings.Contains(string(body), "FLASH") {
+				overSpare.Add(1)
+			}
 			pages <- r.URL.Path + " " + string(body)
 		}
 	}))
@@ -181,5 +187,10 @@ func TestSpareChannelTakesOver(t *testing.T) {
 		}) {
 			t.Errorf("no finding %v in:\n%s", want, r)
 		}
+	}
+	repaired.Store(true)
+	nextPage(t, pages, "/off ACTUAL FLASH, Hotline for XB-L1")
+	if n := overSpare.Load(); n != 1 {
+		t.Errorf("the spare got the page %d times", n)
 	}
 }

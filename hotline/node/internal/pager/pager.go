@@ -73,7 +73,7 @@ func (pg *Pager) NotifyPagesChanged() {
 // without channels starts no new page, but still closes those that a former leader started.
 func (pg *Pager) Run(ctx context.Context) {
 	d := &pageJobs{Pager: pg, ended: make(chan jobResult, maxJobs),
-		jobs: map[uint64]*job{}, held: map[uint64]*heldPage{}}
+		jobs: map[uint64]*job{}, held: map[uint64]*heldPage{}, retries: map[alarm]context.CancelFunc{}}
 	defer d.wg.Wait() // the jobs stop because ctx has ended
 	for ctx.Err() == nil {
 		// reconcileJobs locks the ledger's state, so the pause grows with the number of open pages.
@@ -83,7 +83,7 @@ func (pg *Pager) Run(ctx context.Context) {
 		case <-pg.nudge:
 		case <-time.After(sleep.ToSecond()): // repeats are due, or the clock has jumped
 		case x := <-d.ended:
-			d.finishPageJob(x)
+			d.finishPageJob(ctx, x)
 		}
 	}
 }
@@ -97,6 +97,8 @@ type pageJobs struct {
 	jobs  map[uint64]*job      // deliveries in progress, by index of the page's Due entry
 	held  map[uint64]*heldPage // pages that channels keep open, by index of the page's Due entry
 	merge merge.Pages
+
+	retries map[alarm]context.CancelFunc // of alarms that only a spare has taken
 }
 
 // job is one delivery of a page in progress. A repeated page gets a new job.
@@ -111,7 +113,9 @@ type job struct {
 
 // jobResult is what a finished job reports to Run.
 type jobResult struct {
-	due uint64
+	page       *ledger.Paging
+	attempts   []hotline.PageAttempt // those of the logged outcome; nil if the page was stopped
+	afterSpare bool                  // whether these were the retries after a spare
 	// held lists the routes whose channels keep the page open. It is nil if there are none or they
 	// are unknown.
 	held *heldPage
@@ -119,12 +123,19 @@ type jobResult struct {
 
 // finishPageJob removes a finished delivery. It saves right away which channels keep the page open,
 // because the ledger may drop the page before the next reconcileJobs.
-func (d *pageJobs) finishPageJob(x jobResult) {
-	d.jobs[x.due].stop()
-	delete(d.jobs, x.due)
+func (d *pageJobs) finishPageJob(ctx context.Context, x jobResult) {
+	due := x.page.Page.Index
+	if x.afterSpare {
+		d.retries[alarmOf(x.page)]()
+		delete(d.retries, alarmOf(x.page))
+	} else {
+		d.jobs[due].stop()
+		delete(d.jobs, due)
+		d.startRetriesAfterSpare(ctx, x.page, x.attempts)
+	}
 	if x.held != nil {
-		x.held.mergeEarlierRoutes(d.held[x.due])
-		d.held[x.due] = x.held
+		x.held.mergeEarlierRoutes(d.held[due])
+		d.held[due] = x.held
 	}
 }
 
@@ -134,7 +145,7 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) int {
 	for done := false; !done; {
 		select {
 		case x := <-d.ended:
-			d.finishPageJob(x)
+			d.finishPageJob(ctx, x)
 		default:
 			done = true
 		}
@@ -142,6 +153,7 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) int {
 	var open []ledger.Paging
 	now := d.Now()
 	d.Store.View(func(s *ledger.State) { open = s.Pagings(now) })
+	d.stopRetriesAfterSpare(open)
 	if len(d.Channels.Names()) > 0 {
 		d.merge.StartDuePages(open, now, func(p *ledger.Paging) bool { return d.startPageJob(ctx, p) })
 	}
@@ -195,9 +207,12 @@ func (d *pageJobs) startPageJob(ctx context.Context, p *ledger.Paging) bool {
 	j.ctx, j.stop = context.WithCancel(ctx)
 	d.jobs[p.Page.Index] = j
 	d.wg.Go(func() {
-		held := d.runPageJob(ctx, j, p)
+		x := jobResult{page: p, attempts: d.runPageJob(ctx, j, p)}
+		if x.attempts != nil {
+			x.held = d.routesKeepingPageOpen(p, x.attempts)
+		}
 		select {
-		case d.ended <- jobResult{p.Page.Index, held}:
+		case d.ended <- x:
 		case <-ctx.Done():
 		}
 	})
@@ -205,9 +220,9 @@ func (d *pageJobs) startPageJob(ctx context.Context, p *ledger.Paging) bool {
 }
 
 // runPageJob commits the intent to page, delivers the page, and commits the outcome. ctx ends when
-// this node stops leading. It returns the routes whose channels keep the page open, or nil if there
-// are none or they are unknown.
-func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *ledger.Paging) *heldPage {
+// this node stops leading. It returns the attempts, or nil if the page was stopped or its outcome
+// is not logged.
+func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *ledger.Paging) []hotline.PageAttempt {
 	entry := hotline.Page{Due: p.Page.Index, Key: p.Key[:], Repeat: p.Repeat}
 	if p.Stage == ledger.PageIntend {
 		p.Routes = d.buildPageRoutes(p.Page.Targets)
@@ -242,7 +257,7 @@ func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *ledger.Paging) *he
 		d.resolveCanceledPage(ctx, p, entry.Attempts)
 		return nil
 	}
-	return d.routesKeepingPageOpen(p, entry.Attempts)
+	return entry.Attempts
 }
 
 // commitPageEntry commits a page entry, and reports whether the log holds it.

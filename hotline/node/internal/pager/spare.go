@@ -1,0 +1,127 @@
+package pager
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/page"
+)
+
+// A spare channel, such as syslog, may take a page and wake nobody. So the officers' own channels
+// are tried further. The outcome of the page is logged first, and these attempts are not in it:
+// otherwise a new leader would send the page over the spare again.
+
+// pauseAfterSpare is the time until the own channels are tried again.
+const pauseAfterSpare = 5 * time.Second
+
+// alarm identifies the first delivery of a page, or one of its repeats.
+type alarm struct{ due, repeat uint64 }
+
+func alarmOf(p *ledger.Paging) alarm { return alarm{p.Page.Index, p.Repeat} }
+
+// ownChannels returns the channels of a route that are no spares: those that the ladder names, or
+// else the first that reaches the officers.
+func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
+	var named []string
+	pg.Store.View(func(s *ledger.State) { named = s.Channels(route.Targets[0]) })
+	var own, others []string
+	for _, name := range route.Channels {
+		switch {
+		case !pg.Channels.Reaches(name, route.Targets[0]):
+		case slices.Contains(named, name):
+			own = append(own, name)
+		default:
+			others = append(others, name)
+		}
+	}
+	if len(own) == 0 {
+		return others[:min(1, len(others))]
+	}
+	return own
+}
+
+// routesTakenBySpares returns the own channels of each route, by its index, that only a spare has
+// served.
+func (pg *Pager) routesTakenBySpares(p *ledger.Paging, attempts []hotline.PageAttempt) map[uint64][]string {
+	if pg.officersOrSubstitutes(p) != nil {
+		return nil // every channel was tried to the end
+	}
+	routes := map[uint64][]string{}
+	for _, a := range attempts {
+		if a.Result != hotline.PageTaken {
+			continue
+		}
+		if own := pg.ownChannels(p.Routes[a.Route]); !slices.Contains(own, a.Channel) {
+			routes[a.Route] = own
+		}
+	}
+	return routes
+}
+
+// startRetriesAfterSpare tries the own channels of the routes that only a spare has served.
+func (d *pageJobs) startRetriesAfterSpare(ctx context.Context, p *ledger.Paging, attempts []hotline.PageAttempt) {
+	routes := d.routesTakenBySpares(p, attempts)
+	if len(routes) == 0 {
+		return
+	}
+	if len(d.retries) == maxJobs {
+		d.Log.Warn("only a spare channel took a page, and too many retries are running", "targets", p.Page.Targets)
+		return
+	}
+	wanted, stop := context.WithCancel(ctx)
+	d.retries[alarmOf(p)] = stop
+	waiting := d.merge.MergedCount(p)
+	d.wg.Go(func() {
+		attempts := d.retryRoutes(wanted, p, routes, waiting)
+		select {
+		case d.ended <- jobResult{page: p, held: d.routesKeepingPageOpen(p, attempts), afterSpare: true}:
+		case <-ctx.Done():
+		}
+	})
+}
+
+// retryRoutes tries the given channels of each route until one takes the page, and returns the
+// attempts.
+func (pg *Pager) retryRoutes(ctx context.Context, p *ledger.Paging, routes map[uint64][]string,
+	waiting int) (attempts []hotline.PageAttempt) {
+	sleep.For(ctx, pauseAfterSpare)
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	for i, channels := range routes {
+		wg.Go(func() {
+			notice := pg.noticeForRoute(p, int(i))
+			notice.Waiting = waiting
+			pg.Channels.Deliver(ctx, nil, notice, channels, func(a page.Attempt) {
+				pg.logAttempt(&a)
+				if a.Result == hotline.PageCancelled {
+					a.Result = hotline.PageTimedOut // a lasting channel may hold the page all the same
+				}
+				mu.Lock()
+				defer mu.Unlock()
+				attempts = tallyPageAttempt(attempts, i, &a)
+			})
+		})
+	}
+	wg.Wait()
+	return attempts
+}
+
+// stopRetriesAfterSpare ends the retries of pages that are over, or whose next repeat is due.
+func (d *pageJobs) stopRetriesAfterSpare(open []ledger.Paging) {
+	wanted := map[alarm]bool{}
+	for i := range open {
+		if p := &open[i]; p.Stage == ledger.PageRest && d.retries[alarmOf(p)] != nil {
+			wanted[alarmOf(p)] = true
+		}
+	}
+	for a, stop := range d.retries {
+		if !wanted[a] {
+			stop()
+		}
+	}
+}
