@@ -2,6 +2,7 @@ package shaper
 
 import (
 	"maps"
+	"math"
 	"net/netip"
 	"slices"
 	"time"
@@ -25,6 +26,8 @@ type Conn struct {
 	timeout    time.Duration // QUIC's retransmission timeout; 0 until it has measured a round trip
 	earlyLeft  int           // how many of the next datagrams are premature retransmissions
 	lastUnsent qlog.DatagramPayloadChecksum
+	exchanges  int       // how many are open
+	idleSince  time.Time // when the last awaited exchange ended
 }
 
 // Of returns the Conn that follows a connection, or nil if it was opened without [Shaper.Trace].
@@ -55,7 +58,44 @@ func (c *Conn) NarrowLineInUse() bool {
 	l := c.line
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.isNarrow() && time.Since(l.largeAt) < l.transmissionTime(2*(maxFlashChunk+allHeaders))
+	return l.isNarrow() && time.Since(laterTime(l.outboundAt, l.inboundAt)) < l.transmissionTime(2*(maxFlashChunk+allHeaders))
+}
+
+// BeginExchange records that a question is being asked or answered. EndExchange must follow.
+func (c *Conn) BeginExchange() {
+	if c == nil {
+		return
+	}
+	c.line.mu.Lock()
+	defer c.line.mu.Unlock()
+	c.exchanges++
+}
+
+// EndExchange records the end of an exchange. Only an awaited one restarts [Conn.IdleFor].
+func (c *Conn) EndExchange(awaited bool) {
+	if c == nil {
+		return
+	}
+	c.line.mu.Lock()
+	defer c.line.mu.Unlock()
+	c.exchanges--
+	if awaited {
+		c.idleSince = time.Now()
+	}
+}
+
+// IdleFor returns the time since the last awaited exchange ended, or 0 while an exchange is open. A
+// connection that has had none, or that no Shaper follows, has been idle forever.
+func (c *Conn) IdleFor() time.Duration {
+	if c == nil {
+		return math.MaxInt64
+	}
+	c.line.mu.Lock()
+	defer c.line.mu.Unlock()
+	if c.exchanges > 0 {
+		return 0
+	}
+	return time.Since(c.idleSince)
 }
 
 // AddProducer implements qlogwriter.Trace. QUIC calls it once, and closes the result.
@@ -81,7 +121,7 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 	defer l.mu.Unlock()
 	switch e := event.(type) {
 	case qlog.PacketSent:
-		if !c.dropPrematureRetransmission(e.DatagramPayloadChecksum) {
+		if !c.dropIfUnwanted(e.Header.PacketType, e.DatagramPayloadChecksum) {
 			// QUIC computes a checksum only where it may put several packets in one datagram.
 			l.recordSent(packet{conn: c, space: e.Header.PacketType, number: e.Header.PacketNumber,
 				size: e.Raw.Length + udpHeaders, sent: time.Now(), shared: e.DatagramPayloadChecksum != 0},
@@ -90,7 +130,7 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 	case qlog.PacketReceived:
 		l.heard, c.earlyLeft = true, 0
 		if e.Raw.Length+udpHeaders >= largePacket {
-			l.largeAt = time.Now()
+			l.inboundAt = time.Now()
 		}
 		for _, f := range e.Frames {
 			if ack, ok := f.Frame.(*qlog.AckFrame); ok {
@@ -128,19 +168,20 @@ func (c *Conn) lossProbesToSuppress() int {
 	return 0
 }
 
-// dropPrematureRetransmission reports whether a packet belongs to a premature retransmission, and
-// if so marks its datagram to be dropped by the socket. QUIC treats the datagram as lost, and
-// retries after twice the timeout.
-func (c *Conn) dropPrematureRetransmission(datagram qlog.DatagramPayloadChecksum) bool {
+// dropIfUnwanted reports whether a packet belongs to a premature retransmission, or to a handshake
+// that would cut into a FLASH. If so it marks its datagram to be dropped by the socket. QUIC treats
+// the datagram as lost, and retries after its next timeout.
+func (c *Conn) dropIfUnwanted(kind qlog.PacketType, datagram qlog.DatagramPayloadChecksum) bool {
 	switch {
 	case datagram == 0:
 		return false
 	case datagram == c.lastUnsent:
 		return true
-	case c.earlyLeft == 0:
+	case c.earlyLeft > 0:
+		c.earlyLeft--
+	case kind == qlog.PacketType1RTT || !c.line.otherConnSendsFlash(c):
 		return false
 	}
-	c.earlyLeft--
 	c.lastUnsent, c.line.unwanted[datagram] = datagram, c
 	return true
 }

@@ -9,7 +9,7 @@
 //   - On a line with room, the socket sends copies of a FLASH's packets, so that a loss costs
 //     milliseconds instead of a round trip. QUIC discards duplicates.
 //   - While a connection opens, the socket drops retransmissions that are certainly too early.
-//     quic-go starts them after 200 ms, which would fill a narrow line for minutes. It also drops
-//     those of other connections while a FLASH crosses a narrow line, and otherwise one of the
-//     two that follow a timeout there.
+//     quic-go starts them after 200 ms, which would fill a narrow line for minutes. While a FLASH
+//     crosses a narrow line, it also drops the retransmissions and handshakes of other
+//     connections, and otherwise one of the two packets that follow a timeout there.
 package shaper

@@ -25,12 +25,13 @@ type line struct {
 
 	mu sync.Mutex
 	meter
-	unacked []packet  // in the order of sending
-	idleAt  time.Time // when the line will have transmitted all packets sent so far
-	ackedAt time.Time // when the newest acknowledgement arrived
-	largeAt time.Time // when a large packet was last sent or received
-	heard   bool      // whether a packet has arrived from the address
-	lossy   bool      // whether a packet was lost after its connection had opened
+	unacked    []packet  // in the order of sending
+	idleAt     time.Time // when the line will have transmitted all packets sent so far
+	ackedAt    time.Time // when the newest acknowledgement arrived
+	outboundAt time.Time // when a large packet was last sent
+	inboundAt  time.Time // when a large packet was last received
+	heard      bool      // whether a packet has arrived from the address
+	lossy      bool      // whether a packet was lost after its connection had opened
 
 	writers  []*writer // frames that wait for a narrow line, the next one first
 	reserved time.Time // when the line will have transmitted the newest chunk given to QUIC
@@ -64,7 +65,7 @@ func (l *line) recordSent(p packet, wantsAck bool) {
 	p.alone = len(l.unacked) == 0
 	l.idleAt = laterTime(l.idleAt, p.sent).Add(l.transmissionTime(p.size))
 	if p.size >= largePacket {
-		l.largeAt = p.sent
+		l.outboundAt = p.sent
 	}
 	if !wantsAck {
 		return
@@ -92,7 +93,10 @@ func (l *line) recordAck(c *Conn, space qlog.PacketType, ack *qlog.AckFrame, now
 		case !ack.AcksPacket(p.number):
 			l.lossy = l.lossy || space == qlog.PacketType1RTT && !p.shared
 		case !p.shared || p.size >= largePacket:
-			l.recordRoundTrip(sample{p.size, max(acked.Sub(p.sent), time.Microsecond)}, p.alone)
+			// An acknowledgement that waited behind the peer's frames makes the delay look too long,
+			// and so the rate too high.
+			waited := p.size <= smallPacket && l.isNarrow() && l.inboundAt.After(p.sent)
+			l.recordRoundTrip(sample{p.size, max(acked.Sub(p.sent), time.Microsecond)}, p.alone && !waited)
 		}
 	}
 	if gone == 0 {

@@ -28,42 +28,45 @@ type sample struct {
 	rtt  time.Duration
 }
 
-// samples holds the newest keptSamples samples.
-type samples []sample
+// largeSample is the round trip of a large packet, with the lowest base since then. Against a base
+// that has risen later, the packet would seem to have taken less time than it did.
+type largeSample struct{ sample, base sample }
 
-func (s *samples) add(x sample) {
-	if len(*s) == keptSamples {
-		*s = append((*s)[:0], (*s)[1:]...)
+// keepNewest appends x to list, and keeps the newest keptSamples elements.
+func keepNewest[S sample | largeSample](list []S, x S) []S {
+	if len(list) == keptSamples {
+		list = append(list[:0], list[1:]...)
 	}
-	*s = append(*s, x)
+	return append(list, x)
 }
 
 // meter estimates a line's delay and its rate in our direction. A large packet's round trip exceeds
 // a small one's by the time that its additional bytes take. Queues and jitter only ever add to a
 // round trip, so the best recent samples are the truest.
 type meter struct {
-	small, large samples
-	base         sample        // the fastest round trip of a small packet
-	perByte      time.Duration // 0 until a large packet is measured
-	latest       time.Duration // the newest round trip; 0 until a packet is acknowledged
+	small   []sample
+	large   []largeSample
+	base    sample        // the fastest round trip of a small packet
+	perByte time.Duration // 0 until a large packet is measured
+	latest  time.Duration // the newest round trip; 0 until a packet is acknowledged
 
 	probes int // small packets that were sent only to measure the delay
 }
 
 func newMeter() meter {
 	assumed := sample{rtt: assumedDelay}
-	return meter{small: samples{assumed}, base: assumed}
+	return meter{small: []sample{assumed}, base: assumed}
 }
 
 // recordRoundTrip takes the round trip of a packet. A packet that was not alone on the line may
-// have waited behind our own, so it counts only if it improves the estimate.
-func (m *meter) recordRoundTrip(s sample, onlyPacketInFlight bool) {
+// have waited in a queue, so it counts only if it improves the estimate.
+func (m *meter) recordRoundTrip(s sample, alone bool) {
 	m.latest = s.rtt
 	switch {
-	case s.size <= smallPacket && (onlyPacketInFlight || s.rtt < m.base.rtt):
-		m.small.add(s)
-	case s.size >= largePacket && (onlyPacketInFlight || len(m.large) == 0 || m.estimateTimePerByte(s) < m.perByte):
-		m.large.add(s)
+	case s.size <= smallPacket && (alone || s.rtt < m.base.rtt):
+		m.small = keepNewest(m.small, s)
+	case s.size >= largePacket && (alone || len(m.large) == 0 || m.estimateTimePerByte(s, m.base) < m.perByte):
+		m.large = keepNewest(m.large, largeSample{s, m.base})
 	default:
 		return
 	}
@@ -74,8 +77,12 @@ func (m *meter) recordRoundTrip(s sample, onlyPacketInFlight bool) {
 		}
 	}
 	best := slowestByte
-	for _, s := range m.large {
-		best = min(best, m.estimateTimePerByte(s))
+	for i := range m.large {
+		s := &m.large[i]
+		if m.base.rtt < s.base.rtt {
+			s.base = m.base
+		}
+		best = min(best, m.estimateTimePerByte(s.sample, s.base))
 	}
 	if len(m.large) > 0 {
 		m.perByte = best
@@ -84,14 +91,14 @@ func (m *meter) recordRoundTrip(s sample, onlyPacketInFlight bool) {
 
 // estimateTimePerByte returns the transmission time per byte that the round trip of a large packet
 // implies.
-func (m *meter) estimateTimePerByte(s sample) time.Duration {
-	t := max(s.rtt-m.base.rtt, 0) / time.Duration(s.size-m.base.size)
+func (m *meter) estimateTimePerByte(s, base sample) time.Duration {
+	t := max(s.rtt-base.rtt, 0) / time.Duration(s.size-base.size)
 	switch {
 	case m.hasEnoughDelaySamples() || t <= narrowByte && !m.isNarrow():
-	case m.isNarrow() && s.rtt+nearRoundTrip < min(m.base.rtt, usualDelay):
+	case m.isNarrow() && s.rtt+nearRoundTrip < min(base.rtt, usualDelay):
 		// All small packets so far must have waited in a queue, so this is no sign of a wide line.
 		return s.rtt / 2 / time.Duration(s.size)
-	case m.base.rtt > usualDelay:
+	case base.rtt > usualDelay:
 		return max(s.rtt-usualDelay, 0) / time.Duration(s.size)
 	}
 	return t

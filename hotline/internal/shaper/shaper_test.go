@@ -106,3 +106,82 @@ func TestBusyFollowsFrames(t *testing.T) {
 		}
 	})
 }
+
+// The round trips of a small and a large packet at 2,400 bit/s, where a byte takes slowByte.
+var slowSmall, slowLarge = sample{60, time.Second}, sample{570, 2700 * time.Millisecond}
+
+const slowByte = time.Second / 300
+
+// openSlowLine returns a connection whose line is measured at 2,400 bit/s.
+func openSlowLine() *Conn {
+	c := openLine(new(Shaper), &net.UDPAddr{Port: 4870}, slowLarge)
+	for range keptSamples {
+		c.line.recordRoundTrip(slowSmall, true)
+	}
+	c.line.recordRoundTrip(slowLarge, true)
+	return c
+}
+
+// Promise: a delay that grows does not make earlier packets, and so the line, look faster.
+func TestLongerDelayDoesNotRaiseTheRate(t *testing.T) {
+	c := openSlowLine()
+	for range keptSamples {
+		c.line.recordRoundTrip(sample{slowSmall.size, slowSmall.rtt + 750*time.Millisecond}, true)
+	}
+	if got := c.TimeFor(1); got != slowByte {
+		t.Errorf("a byte takes %v, want %v", got, slowByte)
+	}
+}
+
+// Promise: acknowledgements that wait behind the peer's frames do not make the line look faster.
+func TestPeersFramesDoNotRaiseTheRate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := openSlowLine()
+		for n := range qlog.PacketNumber(keptSamples) {
+			c.RecordEvent(qlog.PacketSent{Header: qlog.PacketHeader{PacketNumber: n},
+				Raw: qlog.RawInfo{Length: slowSmall.size - udpHeaders}, Frames: []qlog.Frame{{Frame: &qlog.PingFrame{}}}})
+			time.Sleep(slowSmall.rtt + 750*time.Millisecond)
+			ack := &qlog.AckFrame{AckRanges: []qlog.AckRange{{Largest: n}}}
+			c.RecordEvent(qlog.PacketReceived{Raw: qlog.RawInfo{Length: maxChunk}, Frames: []qlog.Frame{{Frame: ack}}})
+		}
+		c.line.recordRoundTrip(slowLarge, true) // this one's acknowledgement met no queue
+		if got := c.TimeFor(1); got != slowByte {
+			t.Errorf("a byte takes %v, want %v", got, slowByte)
+		}
+	})
+}
+
+// Promise: a FLASH does not let the line idle if a late acknowledgement makes it look busy for one
+// more chunk, unless writing early would make QUIC time out.
+func TestFlashIsWrittenAheadOfALateEstimate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for timeout, want := range map[time.Duration]bool{10 * time.Second: true, 5 * time.Second: false} {
+			c := openSlowLine()
+			c.timeout, c.line.idleAt = timeout, time.Now().Add(maxChunk*slowByte)
+			if n, _ := c.reserveChunk(c.line.enqueueFrame(c, Flash, 4096), 4096); n > 0 != want {
+				t.Errorf("with a timeout of %v, %d bytes are written at once", timeout, n)
+			}
+		}
+	})
+}
+
+// Promise: the handshake of another connection does not cut into a FLASH on a narrow line.
+func TestHandshakesYieldToFlash(t *testing.T) {
+	var s Shaper
+	addr, narrow := &net.UDPAddr{Port: 4870}, sample{1200, 2 * time.Second}
+	flash, opening := openLine(&s, addr, narrow), openLine(&s, addr, narrow)
+	isSent := func(datagram ...byte) bool {
+		for _, kind := range []qlog.PacketType{qlog.PacketTypeInitial, qlog.PacketTypeHandshake} {
+			opening.RecordEvent(qlog.PacketSent{Header: qlog.PacketHeader{PacketType: kind},
+				DatagramPayloadChecksum: qlog.CalculateDatagramPayloadChecksum(datagram)})
+		}
+		send, _ := s.planSendAndCopies(datagram, addr)
+		return send
+	}
+	w := flash.line.enqueueFrame(flash, Flash, 4096)
+	during := isSent(1)
+	flash.line.dequeueFrame(w)
+	if after := isSent(2); during || !after {
+		t.Errorf("a handshake is sent during a FLASH: %v, and after it: %v", during, after)
+	}
+}

@@ -24,8 +24,8 @@ const (
 	minChunk      = 256
 	maxChunk      = 512
 	maxFlashChunk = 1140
-	// flashLead is how long before the line is free the next chunk of a FLASH is given to QUIC, so
-	// that the line never idles between chunks.
+	// The next chunk of a FLASH is given to QUIC at least flashLead before the line is free, so that
+	// the line never idles between chunks.
 	flashLead = 200 * time.Millisecond
 	// To measure a new line's delay, the first probeChunk bytes of a frame are written probePause
 	// before the rest, so that QUIC sends them in a small packet.
@@ -153,6 +153,20 @@ func (c *Conn) awaitTurnToWrite(ctx context.Context, w *writer, remaining int) (
 	}
 }
 
+// leadOfFlash returns how long before the line seems free the next chunk of a FLASH is written. That
+// moment is often estimated too late, because acknowledgements wait behind the peer's frames, and
+// the line would idle. So the lead is as long as QUIC's timeout allows, up to half a chunk: our own
+// acknowledgements wait behind what is written early.
+func (c *Conn) leadOfFlash() time.Duration {
+	l := c.line
+	chunk := l.transmissionTime(maxFlashChunk)
+	if !l.hasEnoughDelaySamples() {
+		return flashLead + chunk // the line may be faster than it looks so far
+	}
+	spare := c.timeout - l.base.rtt - l.transmissionTime(maxFlashChunk+maxChunk+2*allHeaders)
+	return max(flashLead, min(spare, chunk/2))
+}
+
 // reserveChunk returns the number of bytes that w may write now. If that is 0, wait is the time
 // until the line is free, or 0 while another frame is ahead.
 func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration) {
@@ -171,9 +185,9 @@ func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration
 	if w.class == Flash {
 		most, lead = maxFlashChunk, flashLead
 	}
-	wait = free.Sub(now) - lead
-	if w.class == Flash && !l.hasEnoughDelaySamples() {
-		wait -= l.transmissionTime(most) // the line may be faster than it looks so far
+	wait = free.Sub(now)
+	if w.class == Flash {
+		wait -= c.leadOfFlash()
 	}
 	if wait > 0 {
 		return 0, wait
