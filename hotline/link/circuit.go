@@ -220,7 +220,14 @@ func (c *circuit) incrementPeerMetric(event string) {
 
 // serveStream answers one stream from the peer. An error affects only this stream.
 func (c *circuit) serveStream(s *quic.Stream) {
+	traffic := shaper.Of(c.conn)
+	traffic.BeginExchange()
 	q, err := c.readQuestion(s, time.Now().Add(exchangeTimeout(c.conn, shaper.Ordinary)))
+	if isAwaited(q) {
+		defer traffic.EndExchange(true)
+	} else {
+		traffic.EndExchange(false)
+	}
 	class := trafficClassOf(q)
 	// Hellos may use the capacity reserved for FLASH, so that a backlog does not look like silence.
 	charged := c.path.peer.takeRateLimitToken(class <= shaper.Hello)

@@ -267,6 +267,10 @@ func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, 
 	if conn == nil {
 		return nil, fmt.Errorf("%w: %s path %d", ErrDown, to, path)
 	}
+	if isAwaited(q) {
+		shaper.Of(conn).BeginExchange()
+		defer shaper.Of(conn).EndExchange(true)
+	}
 	a, err := sendQuestion(ctx, conn, frame, trafficClassOf(&out))
 	if errors.Is(err, ErrAnswer) {
 		l.cfg.Host.Count(EventBadAnswer, to)

@@ -59,6 +59,10 @@ func trafficClassOf(q *Question) shaper.Class {
 	return shaper.Ordinary
 }
 
+// isAwaited reports whether a connection must stay on its path until q is answered. Hellos and
+// pieces of files are simply asked for again, and might never leave a pause.
+func isAwaited(q *Question) bool { return q == nil || q.Hello == nil && q.File == nil }
+
 // exchangeTimeout returns how long an exchange of a class may take on conn. That is
 // hotline.LinkExchange, and on a narrow line also the time for the longest such exchange.
 func exchangeTimeout(conn *quic.Conn, class shaper.Class) time.Duration {

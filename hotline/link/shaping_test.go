@@ -15,6 +15,7 @@ import (
 	"github.com/quic-go/quic-go/testutils/simnet"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/shaper"
 )
 
 // longLine is a line between two hosts with a delay, a rate and random loss in each direction.
@@ -251,5 +252,34 @@ func TestSlowFrameEndsOnANarrowLine(t *testing.T) {
 		if u.b.counted(EventUnread) != 1 {
 			t.Errorf("the stream ended with %v, but was not counted as unread", err)
 		}
+	})
+}
+
+// Promise: both ends know that a connection must not move to another path while a statement waits
+// for its answer, and hellos do not keep it from moving.
+func TestStatementsHoldAConnectionOnItsPath(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		u := (&longLine{delay: 75 * time.Millisecond}).connect(t)
+		time.Sleep(time.Second)
+		u.b.line.mu.Lock()
+		ends := []*shaper.Conn{shaper.Of(u.a.conn(u.b.node)), shaper.Of(u.b.line.peers["XA"].paths[0].accepted.conn)}
+		u.b.line.mu.Unlock()
+		expectIdle := func(when string, want time.Duration) {
+			for i, end := range ends {
+				if got := end.IdleFor(); got.Truncate(time.Second) != want {
+					t.Errorf("%s, end %d has been idle for %v, want %v", when, i, got, want)
+				}
+			}
+		}
+		u.b.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer {
+			time.Sleep(5 * time.Second)
+			expectIdle("before the answer", 0)
+			return &Answer{Receipt: []byte("receipt")}
+		})
+		if _, err := u.a.line.Ask(t.Context(), "XB", 0, false, delivery("slow")); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(100 * time.Second)
+		expectIdle("after some hellos", 100*time.Second)
 	})
 }

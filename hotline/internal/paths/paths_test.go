@@ -20,10 +20,12 @@ import (
 	"time"
 
 	"github.com/quic-go/quic-go"
+	"github.com/quic-go/quic-go/qlogwriter"
 	"go.uber.org/goleak"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/internal/shaper"
 	"example.org/hotline/testnet/long"
 )
 
@@ -264,18 +266,65 @@ func TestTCPWaitsWhileUDPAnswers(t *testing.T) {
 	}
 }
 
-// Promise: when a line returns during a dial, TCP does not win merely because QUIC is between two
-// retransmissions.
-func TestLateConnectRestartsTheRace(t *testing.T) {
+// Promise: when a line returns during a dial, however early, TCP does not win merely because QUIC
+// is between two attempts.
+func TestFirstConnectRestartsTheRace(t *testing.T) {
 	t.Parallel()
 	n := startNode(t)
-	ctx, restart := context.WithCancelCause(t.Context())
-	defer restart(nil)
-	r := &dialRace{dialer: newDialer(t, nil), target: n.Target, restart: restart, begun: time.Now().Add(-time.Minute)}
-	_, err := r.dialPath(ctx, TCP, func() bool { return true })
-	if err == nil || !errors.Is(context.Cause(ctx), errLineReturned) {
-		t.Errorf("the dial ends with %v, and the race with %v", err, context.Cause(ctx))
+	for age, udpOpen := range map[time.Duration]bool{0: true, time.Minute: false} {
+		ctx, restart := context.WithCancelCause(t.Context())
+		defer restart(nil)
+		r := &dialRace{dialer: newDialer(t, nil), target: n.Target, restart: restart, begun: time.Now().Add(-age)}
+		r.udpOpen.Store(udpOpen)
+		_, err := r.dialPath(ctx, TCP, func() bool { return true })
+		if err == nil || !errors.Is(context.Cause(ctx), errLineReturned) {
+			t.Errorf("after %v the dial ends with %v, and the race with %v", age, err, context.Cause(ctx))
+		}
 	}
+}
+
+// Promise: a connection returns to UDP only while it has no exchange, even if one begins during the
+// handshake, and its owner then waits for no second handshake.
+func TestReturnToUDPSparesExchanges(t *testing.T) {
+	t.Parallel()
+	n := startNode(t)
+	n.blockUDP.Store(true)
+	r := newDialer(t, nil).NewRoute(RouteConfig{Target: n.Target, Kinds: []Kind{UDP, TCP}, Moved: codeMoved,
+		Log: slog.New(slog.DiscardHandler)})
+	r.hold = time.Hour // the test takes the place of the route's own watcher
+	conn := must(r.Dial(t.Context(), new(shaper.Shaper).Trace(n.QUIC, new(net.UDPAddr))))
+	n.blockUDP.Store(false)
+	traffic := shaper.Of(conn)
+	atHandshake := func(f func()) *quic.Config {
+		conf := n.QUIC.Clone()
+		conf.Tracer = func(context.Context, bool, quic.ConnectionID) qlogwriter.Trace {
+			f()
+			return nil
+		}
+		return conf
+	}
+	w := &pathWatcher{route: r, target: n.Target, conn: conn, kind: TCP}
+
+	w.target.QUIC = atHandshake(traffic.BeginExchange)
+	w.returnToPath(conn.Context(), UDP)
+	w.target.QUIC = atHandshake(func() { t.Error("a handshake begins during an exchange") })
+	w.returnToPath(conn.Context(), UDP)
+	if err := context.Cause(conn.Context()); err != nil {
+		t.Fatalf("the connection ends during an exchange: %v", err)
+	}
+
+	traffic.EndExchange(true)
+	var owner sync.WaitGroup
+	owner.Go(func() {
+		<-conn.Context().Done()
+		next, err := r.Dial(t.Context(), atHandshake(func() { t.Error("the move needs a second handshake") }))
+		if err != nil || OverTCP(next) || !r.Status()[0].InUse {
+			t.Errorf("%v, status %+v", err, r.Status())
+		}
+	})
+	w.target.QUIC = n.QUIC
+	await(t, "the connection has moved", func() bool { return w.returnToPath(conn.Context(), UDP) })
+	owner.Wait()
 }
 
 // Promise: the proxy is blamed for its own faults, but not for a node that takes no TCP.

@@ -24,8 +24,8 @@ const (
 	lateConnect = headStart + time.Second
 )
 
-// errLineReturned ends a race in which TCP has connected late, so that UDP gets a fresh start.
-var errLineReturned = errors.New("the node has become reachable during the dial")
+// errLineReturned ends a race in which TCP has connected first, so that UDP gets a fresh start.
+var errLineReturned = errors.New("the node may have become reachable during the dial")
 
 // dialRace tries several paths to a node.
 //
@@ -37,6 +37,8 @@ type dialRace struct {
 	target  Target
 	connect bool
 	report  func(...attempt) // if set, receives failures while the race is still open
+	// confirm, if set, is asked before the winner goes on. The winner stops if it returns false.
+	confirm func() bool
 	// skipHandshake makes a test of TCP or the proxy pass as soon as TCP has connected.
 	skipHandshake bool
 	// udpAnswers, if set, reports whether the node acknowledges our UDP packets.
@@ -118,7 +120,7 @@ func (r *dialRace) tryPath(ctx, wanted context.Context, a *attempt) {
 	conn, err := r.dialPath(ctx, a.kind, func() bool {
 		r.winner.CompareAndSwap(nil, a)
 		r.decide()
-		return r.connect && won()
+		return r.connect && won() && (r.confirm == nil || r.confirm())
 	})
 	switch {
 	case err == nil:
@@ -162,8 +164,8 @@ func (r *dialRace) dialPath(ctx context.Context, kind Kind, proceed func() bool)
 //
 // No timeout can tell a blocked path from a narrow one, but the order of packets can: the SYN
 // follows the first UDP packets through the same queues, so their acknowledgement arrives before
-// TCP has connected. That does not hold if the line was down at first, since QUIC then waits ever
-// longer between its retransmissions. So a late connection restarts the race.
+// TCP has connected. That does not hold if the line was down when they were sent, which looks the
+// same. So the first connection restarts the race, unless UDP has just failed for a known reason.
 func (r *dialRace) dialTCPIfUDPStalls(ctx context.Context, kind Kind, addr net.Addr) (net.Conn, error) {
 	udpProgresses := func() bool { return r.udpAnswers != nil && r.udpOpen.Load() && r.udpAnswers() }
 	for repeated := false; ; repeated = true {
@@ -174,8 +176,9 @@ func (r *dialRace) dialTCPIfUDPStalls(ctx context.Context, kind Kind, addr net.A
 		}
 		begun := time.Now()
 		tcp, err := r.dialer.dialTCPOrProxy(ctx, kind, addr)
-		yield, late := udpProgresses(), r.restart != nil && time.Since(r.begun) > lateConnect
-		if err != nil || !yield && !late {
+		yield := udpProgresses()
+		unsure := r.restart != nil && (r.udpOpen.Load() || time.Since(r.begun) > lateConnect)
+		if err != nil || !yield && !unsure {
 			return tcp, err
 		}
 		_ = tcp.Close() // nothing was sent

@@ -33,8 +33,11 @@ const (
 	maxTestTimeout = time.Minute
 	// handshakeBytes is about what a handshake sends in both directions, with a retransmission.
 	handshakeBytes = 8 << 10
-	// maxQuietWait limits how long a move to a better path waits for a pause in the traffic.
+	// maxQuietWait limits how long a move to a better path waits for a pause in the packets of a
+	// connection whose exchanges are not counted.
 	maxQuietWait = 5 * time.Second
+	// maxHandover is how long a connection over a better path waits for its owner to dial again.
+	maxHandover = 5 * time.Second
 )
 
 // RouteConfig describes a Route.
@@ -49,7 +52,9 @@ type RouteConfig struct {
 	// Answers, if set, reports whether the node has acknowledged a packet lately. While it does so
 	// during a handshake over UDP, the other paths wait.
 	Answers func() bool
-	Log     *slog.Logger
+	// InboundIdleFor, if set, returns how long the node's connections to us have had no exchange.
+	InboundIdleFor func() time.Duration
+	Log            *slog.Logger
 }
 
 // Route keeps the connections to one node on the best path that works, and remembers how each path
@@ -58,11 +63,13 @@ type Route struct {
 	cfg    RouteConfig
 	dialer *Dialer
 
-	mu       sync.Mutex
-	status   map[Kind]Status
-	current  *quic.Conn // the newest connection, possibly closed
-	inUse    Kind       // the path of the newest connection
-	next     Kind       // the path that the next dial tries first; "" for the best
+	mu      sync.Mutex
+	status  map[Kind]Status
+	current *quic.Conn // the newest connection, possibly closed
+	inUse   Kind       // the path of the newest connection
+	next    Kind       // the path that the next dial tries first; "" for the best
+	// opening, if set, brings the next dial a connection over next, or is closed without one.
+	opening  <-chan *quic.Conn
 	hold     time.Duration
 	testSoon bool
 }
@@ -88,10 +95,22 @@ func (r *Route) Dial(ctx context.Context, conf *quic.Config) (*quic.Conn, error)
 	if r.next != "" {
 		kinds = append([]Kind{r.next}, r.pathKindsExcept(r.next)...)
 	}
-	r.next = ""
+	opening := r.opening
+	r.next, r.opening = "", nil
 	r.mu.Unlock()
 	target := r.cfg.Target
 	target.QUIC = conf
+	if opening != nil {
+		select {
+		case conn, ok := <-opening:
+			if ok {
+				r.useConn(conn, kinds[0], target)
+				return conn, nil
+			}
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
 	conn, attempts, err := r.runRace(ctx, target, kinds, r.cfg.Answers != nil && kinds[0] == UDP)
 	if errors.Is(err, errLineReturned) {
 		conn, attempts, _ = r.runRace(ctx, target, kinds, false)
@@ -100,7 +119,12 @@ func (r *Route) Dial(ctx context.Context, conf *quic.Config) (*quic.Conn, error)
 	if conn == nil {
 		return nil, dialError(attempts)
 	}
-	kind := attempts[len(attempts)-1].kind
+	r.useConn(conn, attempts[len(attempts)-1].kind, target)
+	return conn, nil
+}
+
+// useConn makes conn the current connection, and starts to watch it.
+func (r *Route) useConn(conn *quic.Conn, kind Kind, target Target) {
 	r.mu.Lock()
 	before, hold := r.inUse, r.hold
 	r.current, r.inUse = conn, kind
@@ -113,11 +137,10 @@ func (r *Route) Dial(ctx context.Context, conf *quic.Config) (*quic.Conn, error)
 	if kind != before && (before != "" || kind != UDP) {
 		r.cfg.Log.Info("the connection uses another path", "path", kind)
 	}
-	if len(kinds) > 1 {
+	if len(r.cfg.Kinds) > 1 {
 		w := &pathWatcher{route: r, target: target, conn: conn, kind: kind, opened: time.Now(), returnPause: hold}
 		r.dialer.startGoroutine(w.run)
 	}
-	return conn, nil
 }
 
 // runRace races the paths once, for as long as QUIC allows a handshake. If there is no connection,
@@ -199,11 +222,12 @@ func (r *Route) consumeTestRequest() bool {
 	return asked
 }
 
-// preferForNextDial chooses the path that the next dial tries first.
-func (r *Route) preferForNextDial(kind Kind) {
+// preferForNextDial chooses the path that the next dial tries first. If opening is not nil, that
+// path is being dialled already.
+func (r *Route) preferForNextDial(kind Kind, opening <-chan *quic.Conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.next = kind
+	r.next, r.opening = kind, opening
 }
 
 // updateStalledPathBackoff doubles the time for which a stalled path is avoided. It resets that

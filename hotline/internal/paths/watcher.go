@@ -45,16 +45,16 @@ func (w *pathWatcher) run() {
 			if kind := w.probePaths(ctx, others...); kind != "" && w.checkStall(time.Now()) {
 				w.leaveStalledPath(kind)
 			}
-		case len(better) > 0 && now.After(returnAt):
-			if kind := w.probePaths(ctx, better...); kind != "" {
-				w.awaitTrafficPause(ctx)
-				w.moveToPath(kind)
+		case len(better) > 0 && now.After(returnAt) && w.isIdle():
+			if !slices.ContainsFunc(better, func(kind Kind) bool { return w.returnToPath(ctx, kind) }) {
+				w.returnPause = min(2*w.returnPause, max(maxReturn, w.returnPause))
+				returnAt = time.Now().Add(w.returnPause)
 			}
-			w.returnPause = min(2*w.returnPause, max(maxReturn, w.returnPause))
-			returnAt = time.Now().Add(w.returnPause)
-		case w.route.consumeTestRequest() || isTestDue(now.Sub(testAt), shaper.Of(w.conn).NarrowLineInUse()):
+		case w.route.consumeTestRequest() || isTestDue(now.Sub(testAt), shaper.Of(w.conn).Busy()):
 			for _, kind := range others {
-				if w.probePaths(ctx, kind) != "" && slices.Contains(better, kind) && w.returnPause <= maxReturn {
+				// UDP has no test without a handshake, so a narrow line leaves it to returnToPath.
+				mayWork := kind == UDP && w.isNarrow() || w.probePaths(ctx, kind) != ""
+				if mayWork && slices.Contains(better, kind) && w.returnPause <= maxReturn {
 					returnAt = now
 				}
 			}
@@ -76,7 +76,7 @@ func isTestDue(late time.Duration, busy bool) bool {
 // checkStall reports whether the connection has stalled, and records each change.
 func (w *pathWatcher) checkStall(now time.Time) bool {
 	stalled := w.stall.detectStall(w.conn.ConnectionStats(), now)
-	if answers := w.route.cfg.Answers; stalled && answers != nil && shaper.Of(w.conn).TimeFor(1) > 0 {
+	if answers := w.route.cfg.Answers; stalled && answers != nil && w.isNarrow() {
 		// on a narrow line the packets may only be waiting for another connection's
 		stalled = !answers()
 	}
@@ -90,18 +90,24 @@ func (w *pathWatcher) checkStall(now time.Time) bool {
 	return stalled
 }
 
+func (w *pathWatcher) isNarrow() bool { return shaper.Of(w.conn).TimeFor(1) > 0 }
+
+// handshakeTimeout limits a handshake that is made while the connection is open.
+func (w *pathWatcher) handshakeTimeout() time.Duration {
+	usual := max(minTestTimeout, 10*w.conn.ConnectionStats().SmoothedRTT)
+	return min(usual+shaper.Of(w.conn).TimeFor(handshakeBytes), maxTestTimeout)
+}
+
 // probePaths returns the first of the paths that passes a test, or "".
 func (w *pathWatcher) probePaths(ctx context.Context, kinds ...Kind) Kind {
 	test := &dialRace{dialer: w.route.dialer, target: w.target}
-	narrowTime := shaper.Of(w.conn).TimeFor(handshakeBytes)
-	if narrowTime > 0 {
+	if w.isNarrow() {
 		test.skipHandshake = true // on a narrow line it would hold up a FLASH for seconds
 	} else {
 		test.target.QUIC = w.target.QUIC.Clone()
 		test.target.QUIC.Tracer = nil // a broken path would make the line look lossy
 	}
-	timeout := min(max(minTestTimeout, 10*w.conn.ConnectionStats().SmoothedRTT)+narrowTime, maxTestTimeout)
-	limited, cancel := context.WithTimeout(ctx, timeout)
+	limited, cancel := context.WithTimeout(ctx, w.handshakeTimeout())
 	defer cancel()
 	_, attempts := test.run(limited, kinds)
 	if ctx.Err() != nil {
@@ -114,30 +120,16 @@ func (w *pathWatcher) probePaths(ctx context.Context, kinds ...Kind) Kind {
 	return ""
 }
 
-// awaitTrafficPause waits for a pause in the traffic, because a move makes open requests start
-// again.
-func (w *pathWatcher) awaitTrafficPause(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, maxQuietWait)
-	defer cancel()
-	for {
-		before := w.conn.ConnectionStats()
-		if !sleep.For(ctx, pollInterval/5+before.SmoothedRTT) ||
-			w.conn.ConnectionStats().PacketsSent == before.PacketsSent {
-			return
-		}
-	}
-}
-
 // leaveStalledPath moves a stalled connection to another path, and delays the return to the stalled
 // one.
 func (w *pathWatcher) leaveStalledPath(to Kind) {
 	w.route.updateStalledPathBackoff(time.Since(w.opened))
-	w.moveToPath(to)
+	w.moveToPath(to, nil)
 }
 
 // moveToPath closes the connection, so that its owner dials again and tries the given path first.
-func (w *pathWatcher) moveToPath(to Kind) {
-	w.route.preferForNextDial(to)
+func (w *pathWatcher) moveToPath(to Kind, opening <-chan *quic.Conn) {
+	w.route.preferForNextDial(to, opening)
 	_ = w.conn.CloseWithError(w.route.cfg.Moved, "") // an error means that it is closed already
 }
 

@@ -3,14 +3,17 @@ package endpoint
 import (
 	"fmt"
 	"maps"
+	"math"
 	"net"
 	"slices"
 	"strings"
+	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/internal/paths"
+	"example.org/hotline/hotline/internal/shaper"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/replica"
 )
@@ -32,6 +35,7 @@ func (e *Endpoint) routeTo(n hotline.Node, alpn []string) *paths.Route {
 		cfg.Kinds = []paths.Kind{paths.UDP, paths.TCP}
 	default:
 		cfg.Bypassed = func() bool { return e.inboundPathKind(n.Key) == paths.TCP }
+		cfg.InboundIdleFor = func() time.Duration { return e.inboundIdleFor(n.Key) }
 		cfg.Answers = func() bool {
 			addr, err := net.ResolveUDPAddr("udp", n.Addr)
 			return err == nil && e.shaper.AcknowledgedRecently(addr)
@@ -74,6 +78,19 @@ func (e *Endpoint) inboundPathKind(key keys.Public) (kind paths.Kind) {
 		kind = paths.UDP
 	}
 	return kind
+}
+
+// inboundIdleFor returns how long the connections that a peer's node has dialled have been idle.
+func (e *Endpoint) inboundIdleFor(key keys.Public) time.Duration {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	idle := time.Duration(math.MaxInt64)
+	for conn, who := range e.open {
+		if who.key == key {
+			idle = min(idle, shaper.Of(conn).IdleFor())
+		}
+	}
+	return idle
 }
 
 // TestPaths asks for the unused paths to a node to be tested soon.
