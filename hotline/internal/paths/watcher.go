@@ -50,7 +50,7 @@ func (w *pathWatcher) run() {
 				w.returnPause = min(2*w.returnPause, max(maxReturn, w.returnPause))
 				returnAt = time.Now().Add(w.returnPause)
 			}
-		case w.route.consumeTestRequest() || isTestDue(now.Sub(testAt), shaper.Of(w.conn).Busy()):
+		case w.route.consumeTestRequest() || isTestDue(now.Sub(testAt), shaper.Of(w.conn).NarrowLineInUse()):
 			for _, kind := range others {
 				// UDP has no test without a handshake, so a narrow line leaves it to returnToPath.
 				mayWork := kind == UDP && w.isNarrow() || w.probePaths(ctx, kind) != ""

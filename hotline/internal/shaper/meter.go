@@ -60,12 +60,12 @@ func newMeter() meter {
 
 // recordRoundTrip takes the round trip of a packet. A packet that was not alone on the line may
 // have waited in a queue, so it counts only if it improves the estimate.
-func (m *meter) recordRoundTrip(s sample, alone bool) {
+func (m *meter) recordRoundTrip(s sample, onlyPacketInFlight bool) {
 	m.latest = s.rtt
 	switch {
-	case s.size <= smallPacket && (alone || s.rtt < m.base.rtt):
+	case s.size <= smallPacket && (onlyPacketInFlight || s.rtt < m.base.rtt):
 		m.small = keepNewest(m.small, s)
-	case s.size >= largePacket && (alone || len(m.large) == 0 || m.estimateTimePerByte(s, m.base) < m.perByte):
+	case s.size >= largePacket && (onlyPacketInFlight || len(m.large) == 0 || m.estimateTimePerByte(s, m.base) < m.perByte):
 		m.large = keepNewest(m.large, largeSample{s, m.base})
 	default:
 		return
