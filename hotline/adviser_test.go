@@ -140,7 +140,7 @@ func TestFindAddress(t *testing.T) {
 		"2001[:]db8[:][:]/32": "2001:db8::", "hxxps://clinic.example[.]org/a": "clinic.example.org",
 		"CLINIC.EXAMPLE": "CLINIC.EXAMPLE", "Stopped at 03:31:07.250, i.e. in time.We use 2.4.1.": "",
 	} {
-		if got := FindAddress(MustMarshal(&Words{Text: text})); got != want {
+		if got := FindIPOrHostName(MustMarshal(&Words{Text: text})); got != want {
 			t.Errorf("%q: found %q, want %q", text, got, want)
 		}
 	}

@@ -103,7 +103,8 @@ func (a *Anchor) Own() []byte {
 	return bytes.Join(lines[:5], nil)
 }
 
-// Signed verifies the log's signature on the checkpoint.
+// Signed returns an error unless the anchor's checkpoint has a valid signature by the given log
+// key.
 func (a *Anchor) Signed(log keys.Public) error {
 	if _, err := tlog.ParseCheckpoint(a.Raw, a.Checkpoint.Origin, log); err != nil {
 		return Refuse(CodeBadSignature, "anchor: %v", err)

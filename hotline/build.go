@@ -23,7 +23,7 @@ type Build struct {
 // development is the version reported by a program that was built outside a Git clone.
 const development = "development"
 
-// ThisBuild returns the source of the running program.
+// ThisBuild returns the version, commit and date of the running program.
 func ThisBuild() Build {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
@@ -72,7 +72,7 @@ func (b Build) String() string {
 func FormatSuiteList(maxSuite uint64) string {
 	text := "suites 1"
 	for s := uint64(Suite2); s <= min(maxSuite, 99); s++ {
-		// The loop is capped, because another program may claim any suite number.
+		// The list stops at 99, because maxSuite may come from another program and be huge.
 		text += fmt.Sprintf(", %d", s)
 	}
 	return text

@@ -50,7 +50,7 @@ func mustMode[M any](mode M, err error) M {
 func Marshal(v any) ([]byte, error) {
 	if c, ok := v.(Coded); ok {
 		var out []byte
-		withPooledEncoding(c.Written, func(b []byte) { out = bytes.Clone(b) })
+		encodeToPooledBuffer(c.Written, func(b []byte) { out = bytes.Clone(b) })
 		return out, nil
 	}
 	return encoder.Marshal(v)
@@ -69,7 +69,7 @@ func MustMarshal(v any) []byte {
 // Encodes reports whether b is the encoding of v.
 func Encodes(v any, b []byte) (same bool) {
 	if c, ok := v.(Coded); ok {
-		withPooledEncoding(c.Written, func(own []byte) { same = bytes.Equal(own, b) })
+		encodeToPooledBuffer(c.Written, func(own []byte) { same = bytes.Equal(own, b) })
 		return same
 	}
 	own, err := encoder.Marshal(v)
@@ -84,7 +84,7 @@ func Unmarshal(b []byte, v any, max int) error {
 		return Refuse(CodeTooLarge, "%d bytes, at most %d are allowed", len(b), max)
 	}
 	if c, ok := v.(Coded); ok {
-		return decodeWithWire(b, c.Written)
+		return decodeWholeCBOR(b, c.Written)
 	}
 	return unmarshalByReflection(b, v)
 }

@@ -150,7 +150,7 @@ type Terms struct {
 	// LineAlarm is the number of consecutive failed line tests that raises an alarm at both
 	// parties' desks.
 	LineAlarm uint64 `cbor:"21,keyasint,omitempty" json:"line_alarm"`
-	// interval between the watch tests of a party
+	// interval between a party's watch tests: test statements that an officer must acknowledge
 	WatchTest int64 `cbor:"22,keyasint,omitempty" json:"watch_test"`
 	// interval at which a party must reconfirm its contact data
 	Contacts int64 `cbor:"23,keyasint,omitempty" json:"contacts"`
@@ -325,18 +325,18 @@ func (c *Convention) Validate() error {
 func (c *Convention) checkTexts() error {
 	return cmp.Or(
 		checkText("name", c.Name, 200),
-		checkDecisionTexts(c.Questions, c.Always),
+		checkNotifiabilityCriteria(c.Questions, c.Always),
 		c.checkTranslations(),
 	)
 }
 
-// checkDecisionTexts checks the decision questions and the always-notifiable items.
-func checkDecisionTexts(questions, alwaysNotifiable []string) error {
+// checkNotifiabilityCriteria checks the decision questions and the always-notifiable items.
+func checkNotifiabilityCriteria(questions, alwaysNotifiableEvents []string) error {
 	for _, list := range []struct {
 		name  string
 		texts []string
 		most  int
-	}{{"question", questions, 500}, {"always-notifiable item", alwaysNotifiable, 200}} {
+	}{{"question", questions, 500}, {"always-notifiable item", alwaysNotifiableEvents, 200}} {
 		for i, text := range list.texts {
 			if text == "" {
 				return Refuse(CodeDocument, "%s %d is empty", list.name, i+1)

@@ -139,7 +139,7 @@ func CountPositions(question *Statement, asks *Question, c *Convention, statemen
 	n.Reached = n.For >= n.Needed
 	n.Undecided = !n.Reached && (n.Partial || n.For+unread >= n.Needed)
 	slices.SortStableFunc(n.Positions, func(a, b Stand) int { return cmp.Compare(a.Party, b.Party) })
-	n.checkTallies(question, c, statements)
+	n.addTallyChecks(question, c, statements)
 	return n
 }
 
@@ -164,12 +164,12 @@ func (n *Count) hadQuestionInTime(p Party, questionParts map[ID]bool, statements
 
 // addPositions adds the positions of party p to the count, and returns the one that is p's vote, or
 // nil.
-func (n *Count) addPositions(p Party, mayVote bool, question *Statement, questionParts map[ID]bool,
-	statements []Said) (vote *Stand) {
+func (n *Count) addPositions(p Party, mayVote bool, question *Statement, questionIDs map[ID]bool,
+	caseStatements []Said) (vote *Stand) {
 	var list []Stand
 	back := map[string]bool{}
-	for i := range statements {
-		s, h := &statements[i], &statements[i].Statement.Header
+	for i := range caseStatements {
+		s, h := &caseStatements[i], &caseStatements[i].Statement.Header
 		in := s.Statement.InCase()
 		if h.From != p || h.Re == nil || in == nil || *in != *question.InCase() || h.Status != question.Header.Status {
 			continue
@@ -179,7 +179,7 @@ func (n *Count) addPositions(p Party, mayVote bool, question *Statement, questio
 		if h.Kind == KindRetract && inTime {
 			back[h.Re.String()] = true
 		}
-		if !h.Kind.IsPosition() || !questionParts[*h.Re] {
+		if !h.Kind.IsPosition() || !questionIDs[*h.Re] {
 			continue
 		}
 		x := Stand{Party: p, Statement: s.Statement.ID.String(), Generation: s.Generation, Index: s.Index,
@@ -217,16 +217,17 @@ func (n *Count) addPositions(p Party, mayVote bool, question *Statement, questio
 	return vote
 }
 
-// classifyPosition decides whether position x counts as its party's vote. list holds all positions
-// of that party.
-func (n *Count) classifyPosition(x *Stand, list []Stand) StandState {
-	twice := slices.ContainsFunc(list, func(y Stand) bool {
-		return y.Statement != x.Statement && y.Generation == x.Generation && y.Index == x.Index && y.issued == x.issued
+// classifyPosition decides whether a position counts as its party's vote. partyPositions holds all
+// positions of that party.
+func (n *Count) classifyPosition(position *Stand, partyPositions []Stand) StandState {
+	twice := slices.ContainsFunc(partyPositions, func(y Stand) bool {
+		return y.Statement != position.Statement && y.Generation == position.Generation &&
+			y.Index == position.Index && y.issued == position.issued
 	})
 	switch {
-	case x.Position == nil:
+	case position.Position == nil:
 		return StandUnread
-	case twice || int(x.Position.Choice) > len(n.Options):
+	case twice || int(position.Position.Choice) > len(n.Options):
 		return StandVoid
 	}
 	return StandCounted

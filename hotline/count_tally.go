@@ -44,9 +44,10 @@ func (n *Count) prepareAllPartyCount(question *Statement, c *Convention,
 	return statements
 }
 
-// checkTallies compares each distinct tally that the asking party published with the count.
-func (n *Count) checkTallies(question *Statement, c *Convention, statements []Said) {
-	tallies := slices.DeleteFunc(slices.Clone(statements), func(s Said) bool {
+// addTallyChecks compares each distinct tally that the asking party published with the count, and
+// appends the results to n.Tallies.
+func (n *Count) addTallyChecks(question *Statement, c *Convention, caseStatements []Said) {
+	tallies := slices.DeleteFunc(slices.Clone(caseStatements), func(s Said) bool {
 		_, shown := s.Body.(*Tally)
 		return !shown || !question.sharesQuestionDigest(s.Statement)
 	})

@@ -26,13 +26,13 @@ func (d *Directory) Destroys(sealing keys.ID) bool {
 
 // SplitPrefixes separates d.Prefixes into the salted hashes of networks and the marks that order a
 // sealing key destroyed; see DestructionMark.
-func (d *Directory) SplitPrefixes() (networks, marks []ID) {
+func (d *Directory) SplitPrefixes() (networkHashes, keyDestructionMarks []ID) {
 	for _, id := range d.Prefixes {
 		if string(id[:len(destructionPrefix)]) == destructionPrefix {
-			marks = append(marks, id)
+			keyDestructionMarks = append(keyDestructionMarks, id)
 		} else {
-			networks = append(networks, id)
+			networkHashes = append(networkHashes, id)
 		}
 	}
-	return networks, marks
+	return networkHashes, keyDestructionMarks
 }

@@ -100,7 +100,7 @@ func (o *Officer) Has(roles ...Role) bool {
 }
 
 // IsReader reports whether the key belongs to a program that only reads.
-func (o *Officer) IsReader() bool { return o.Has(readers...) }
+func (o *Officer) IsReader() bool { return o.Has(readOnlyRoles...) }
 
 // InForce reports whether the officer may sign at t (SPEC §5.3 rule 5).
 func (o *Officer) InForce(t Time) bool {

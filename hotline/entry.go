@@ -117,7 +117,8 @@ type Sent struct {
 // rejected; it still uses up its sequence number.
 type Received struct {
 	Statement []byte `cbor:"1,keyasint"`
-	// Sender is the encoded SenderEntry that came with the statement.
+	// Sender is the encoded SenderEntry that came with the statement: what the receiver needs, with
+	// the statement, to rebuild the entry in the sender's log.
 	Sender []byte `cbor:"2,keyasint"`
 	Tender []byte `cbor:"3,keyasint"`
 	Code   Code   `cbor:"4,keyasint,omitempty"`
@@ -135,7 +136,7 @@ type Receipted struct {
 	Receipt []byte `cbor:"4,keyasint"`
 }
 
-// Duty is the class of a task with a deadline (SPEC §6.3).
+// Duty is a kind of obligation with a deadline, such as to assess or to acknowledge (SPEC §6.3).
 type Duty uint8
 
 // The duties. Those described as "wait for" are owed by the peer; we only time them.
@@ -312,7 +313,8 @@ func hashEntry(e *Entry, content any) (leaf tlog.Hash, err error) {
 func withEncodedEntry(e *Entry, content any, use func([]byte)) (err error) {
 	var write func(*Wire)
 	if c, ok := content.(Coded); ok {
-		// The entry is encoded without its content, so the content's encoding is appended.
+		// The content is the entry's last field and e.Content is empty here, so writing the content
+		// right after the other fields gives the whole entry without a copy.
 		write = func(w *Wire) { e.Written(w); c.Written(w) }
 	} else {
 		b, err := encoder.Marshal(content)
@@ -323,7 +325,7 @@ func withEncodedEntry(e *Entry, content any, use func([]byte)) (err error) {
 		whole.Content = b
 		write = whole.Written
 	}
-	withPooledEncoding(write, func(b []byte) {
+	encodeToPooledBuffer(write, func(b []byte) {
 		if len(b) > MaxEntry {
 			err = Refuse(CodeTooLarge, "entry of %d bytes, at most %d", len(b), MaxEntry)
 			return
@@ -362,7 +364,7 @@ func DecodeEntry(b []byte) (*Entry, any, error) {
 		return nil, nil, Refuse(CodeTooLarge, "%d bytes, at most %d are allowed", len(b), MaxEntry)
 	}
 	var e Entry
-	if err := decodeWithWire(b, e.Written); err != nil {
+	if err := decodeWholeCBOR(b, e.Written); err != nil {
 		return nil, nil, err
 	}
 	c := newEntryContent(e.Type)
@@ -449,7 +451,7 @@ func ParseSenderEntry(b []byte) (*SenderEntry, error) {
 		return nil, Refuse(CodeMalformed, "sender's entry repeats the statement")
 	}
 	e := Entry{Type: EntrySent, Time: s.Time, Scope: s.Scope, Cause: s.Cause}
-	if err := cmp.Or(e.validate(), s.Sent.validateWithoutStatement()); err != nil {
+	if err := cmp.Or(e.validate(), s.Sent.validateAllButStatement()); err != nil {
 		return nil, prefixError(err, "sender's entry")
 	}
 	return &s, nil

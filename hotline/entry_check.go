@@ -39,16 +39,16 @@ func (g *Genesis) Validate() error {
 	return nil
 }
 
-// Validate checks all fields and requires a statement.
+// Validate returns an error if a sent entry holds no encoded statement or has a malformed field.
 func (s *Sent) Validate() error {
 	if len(s.Statement) == 0 {
 		return Refuse(CodeMalformed, "a sent entry needs its statement")
 	}
-	return s.validateWithoutStatement()
+	return s.validateAllButStatement()
 }
 
-// validateWithoutStatement validates all fields except the statement, which a SenderEntry omits.
-func (s *Sent) validateWithoutStatement() error {
+// validateAllButStatement validates all fields except the statement, which a SenderEntry omits.
+func (s *Sent) validateAllButStatement() error {
 	if !s.Marks.hasOnlyDefinedBits() {
 		return Refuse(CodeMalformed, "marks %d are not known", uint64(s.Marks))
 	}
@@ -143,7 +143,7 @@ func (c *Clock) Validate() error {
 	return checkNodeNames(names)
 }
 
-// Validate requires 1 to MaxNodes voters, sorted.
+// Validate requires the sorted names of 1 to MaxNodes nodes that vote in Raft.
 func (m *Members) Validate() error { return checkNodeNames(m.Voters) }
 
 func checkNodeNames(names []string) error {
@@ -161,7 +161,7 @@ func checkNodeNames(names []string) error {
 	return nil
 }
 
-// Validate refuses version 0.
+// Validate returns an error if the version of the ledger's rules is 0; they start at 1.
 func (r *RulesVersion) Validate() error {
 	if r.Version == 0 {
 		return Refuse(CodeMalformed, "versions of the rules begin at 1")
@@ -169,7 +169,7 @@ func (r *RulesVersion) Validate() error {
 	return nil
 }
 
-// Validate requires a document.
+// Validate returns an error if the entry holds no document bytes.
 func (d *Document) Validate() error {
 	if len(d.Raw) == 0 {
 		return Refuse(CodeMalformed, "a document entry needs its document")

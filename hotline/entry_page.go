@@ -20,7 +20,7 @@ type PageKey [16]byte
 
 // PageKeyOf returns the key of the page for the due entry at index (SPEC §6.10).
 func PageKeyOf(convention ID, party Party, generation, index uint64) (k PageKey) {
-	withPooledEncoding(func(w *Wire) {
+	encodeToPooledBuffer(func(w *Wire) {
 		domain := "hotline/page"
 		w.readWriteExactCBORHead(majorArray, 5)
 		readWriteText(&domain, w)
@@ -54,7 +54,8 @@ type PageRoute struct {
 	Channels []string
 }
 
-// PageAttempt sums up the attempts of one route over one channel.
+// PageAttempt sums up the attempts over one channel to reach one PageRoute, a set of officers who
+// are paged together.
 type PageAttempt struct {
 	_       struct{} `cbor:",toarray"`
 	Route   uint64   // index into the Routes of the logged intent to page
@@ -65,7 +66,7 @@ type PageAttempt struct {
 	Result  PageResult // result of the last attempt on this route
 }
 
-// PageEnd says whether a page reached the officers on all its routes.
+// PageEnd says whether a page reached all the officers that it was meant for.
 type PageEnd uint8
 
 const (

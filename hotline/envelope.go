@@ -86,7 +86,7 @@ func (k Kind) ByLineAlone() bool {
 
 // SealEnvelope returns an envelope for the party with this sealing key.
 func SealEnvelope(h EnvelopeHead, c *EnvelopeContent, to keys.SealingPublic) ([]byte, error) {
-	if err := c.check(&h); err != nil {
+	if err := c.checkAgainstHead(&h); err != nil {
 		return nil, err
 	}
 	padded := append(MustMarshal(c), paddingMark)
@@ -157,11 +157,11 @@ func (e *Envelope) Open(key *keys.SealingPrivate) (*EnvelopeContent, error) {
 	if err := Unmarshal(padded[:end], c, maxEnvelope); err != nil {
 		return nil, Refuse(CodeOf(err), "envelope: %v", err)
 	}
-	return c, c.check(&e.Head)
+	return c, c.checkAgainstHead(&e.Head)
 }
 
-// check returns an error unless the content has the form of SPEC §9.7 and fits the head.
-func (c *EnvelopeContent) check(h *EnvelopeHead) error {
+// checkAgainstHead returns an error unless the content has the form of SPEC §9.7 and fits the head.
+func (c *EnvelopeContent) checkAgainstHead(h *EnvelopeHead) error {
 	parts := 0
 	for _, there := range []bool{c.Delivery != nil, len(c.Receipts) > 0, len(c.Statement) > 0} {
 		if there {

@@ -35,9 +35,9 @@ const (
 	// the officer's key was revoked before the statement was logged
 	CodeRevoked        Code = "revoked"
 	CodeWrongAddressee Code = "wrong-addressee" // the statement is addressed to other parties
-	// the sender or an addressee is an observer: leave it out
+	// the sender or an addressee is an observer, which neither sends nor receives statements
 	CodeObserver Code = "observer"
-	// the member type of the sender or an addressee excludes this kind: leave it out
+	// the member type of the sender or an addressee may not exchange this kind of statement
 	CodeNoPart Code = "no-part"
 	// the statement's sender is not the party at the other end of the connection
 	CodeWrongSender Code = "wrong-sender"

@@ -68,7 +68,7 @@ func (e *Excerpt) Open() (*Statement, Body, error) {
 func decodeDisclosedParts(h *Header, parts []ShownPart) (Body, error) {
 	var contents [][]byte
 	for _, p := range parts {
-		if h.Parts == nil || p.commitment() != h.Parts[p.Part-1] {
+		if h.Parts == nil || p.saltedContentHash() != h.Parts[p.Part-1] {
 			return nil, Refuse(CodeBadSignature, "this is not the part %q that the sender committed to", p.Part)
 		}
 		contents = append(contents, p.Content)
@@ -125,7 +125,7 @@ func (e *Excerpt) Without(withheld ...BodyPart) (*Excerpt, error) {
 		switch {
 		case !slices.Contains(withheld, p.Part):
 			kept = append(kept, p)
-		case h.Parts == nil && (!isEmptyMap(p.Content) || admissionDisclosesPart(body, p.Part)):
+		case h.Parts == nil && (!isEmptyMap(p.Content) || excerptsDiscloseBodyPart(body, p.Part)):
 			return nil, Refuse(CodeHeader, "%s %s can be shown only whole, with its %s", h.Kind, st.ID.Short(), p.Part)
 		}
 	}
@@ -143,9 +143,9 @@ func (e *Excerpt) disclosedParts(k Kind) ([]ShownPart, error) {
 	return splitIntoSaltedParts(k, [32]byte(e.Blind), e.Body)
 }
 
-// admissionDisclosesPart reports whether b is an admission with an excerpt that discloses anything
-// of the given part. An excerpt that cannot be opened counts as disclosing it.
-func admissionDisclosesPart(b Body, part BodyPart) bool {
+// excerptsDiscloseBodyPart reports whether b is an admission with an excerpt that discloses
+// anything of the given part. An excerpt that cannot be opened counts as disclosing it.
+func excerptsDiscloseBodyPart(b Body, part BodyPart) bool {
 	a, ok := b.(*Admission)
 	return ok && slices.ContainsFunc(a.Excerpts, func(e Excerpt) bool {
 		st, _, err := e.Open()
@@ -159,11 +159,11 @@ func admissionDisclosesPart(b Body, part BodyPart) bool {
 }
 
 // Address returns a word in the disclosed texts that looks like an IP address or host name, or "".
-// It also searches the excerpts in an admission. See FindAddress.
+// It also searches the excerpts in an admission. See FindIPOrHostName.
 func (e *Excerpt) Address() string {
-	found := FindAddress(e.Body)
+	found := FindIPOrHostName(e.Body)
 	for i := 0; found == "" && i < len(e.Parts); i++ {
-		found = FindAddress(e.Parts[i].Content)
+		found = FindIPOrHostName(e.Parts[i].Content)
 	}
 	// the error is ignored, because an excerpt that does not open is never disclosed
 	_, body, _ := e.Open()
@@ -175,10 +175,10 @@ func (e *Excerpt) Address() string {
 	return found
 }
 
-// FindAddress returns the first word in the texts of an encoded body that looks like an IP address
-// or a host name, defanged or not; "" if there is none. It catches slips, and proves nothing: words
-// can identify a victim in other ways.
-func FindAddress(body []byte) string {
+// FindIPOrHostName returns the first word in the texts of an encoded body that looks like an IP
+// address or a host name, defanged or not; "" if there is none. It catches slips, and proves
+// nothing: words can identify a victim in other ways.
+func FindIPOrHostName(body []byte) string {
 	var v any
 	if decoder.Unmarshal(body, &v) != nil {
 		return ""
@@ -187,7 +187,7 @@ func FindAddress(body []byte) string {
 	if len(found) == 0 {
 		return ""
 	}
-	// Return the smallest match, because map iteration finds them in random order.
+	// Map iteration finds the addresses in random order, so return the one that sorts first.
 	return slices.Min(found)
 }
 

@@ -42,13 +42,13 @@ const (
 type HitDirection uint
 
 const (
-	// HitOutbound is from inside to outside: the party may owe a warning.
+	// HitOutbound is traffic that leaves the party's territory: the party may owe a warning.
 	HitOutbound HitDirection = 1
-	// HitInbound is from outside to inside.
+	// HitInbound is traffic that enters the party's territory from abroad.
 	HitInbound HitDirection = 2
-	// HitInternal is from inside to inside.
+	// HitInternal is traffic that begins and ends in the party's territory.
 	HitInternal HitDirection = 3
-	// HitForeign is from outside to outside: a sensor of the party saw traffic between others.
+	// HitForeign is traffic that a sensor of the party saw between two addresses abroad.
 	HitForeign HitDirection = 4
 	// HitUnconfirmed means that the direction is unknown: no prefixes are configured, or the
 	// deciding address is private and the sensor's location is not configured.
@@ -178,7 +178,8 @@ type Hit struct {
 	Flows []uint64 `cbor:"19,keyasint,omitempty" json:"flows,omitempty"`
 	// Notes are human-readable caveats about this hit's evidence.
 	Notes []string `cbor:"20,keyasint,omitempty" json:"notes,omitempty"`
-	// Nature is 0 if the sensor or reporter does not state it.
+	// Nature tells an attack from other traffic, such as that of an infected host or a reflector.
+	// It is 0 if the sensor or reporter does not state it.
 	Nature HitNature `cbor:"21,keyasint,omitempty" json:"nature,omitempty"`
 	// Territory is the hexadecimal SHA-256 of the prefix list by which Direction was judged; empty
 	// if there was none.
@@ -207,11 +208,11 @@ func (h *Hit) SeenFrom() (list []Party) {
 
 // Validate returns an error for the first broken rule. The error refuses only this hit.
 func (h *Hit) Validate() error {
-	return prefixError(cmp.Or(h.validateIdentity(), h.validateTimes(), h.validateCodes(),
+	return prefixError(cmp.Or(h.validateKeyAndNames(), h.validateTimes(), h.validateCodes(),
 		h.validateAddressesAndFlows(), h.validateTexts()), "hit")
 }
 
-func (h *Hit) validateIdentity() error {
+func (h *Hit) validateKeyAndNames() error {
 	if len(h.Key) != HitKeyLength {
 		return fmt.Errorf("key has %d characters, want %d", len(h.Key), HitKeyLength)
 	}
@@ -318,22 +319,22 @@ func (t *HitHint) validate() error {
 
 func truncateHitName(text string) string { return text[:min(len(text), MaxHitName)] }
 
-// checkHitAddresses checks the source or destination addresses of a hit: between least and
+// checkHitAddresses checks the source or destination addresses of a hit: between minListed and
 // MaxHitAddresses distinct, canonical addresses, and a total no smaller than their number. The list
 // may be empty in a report that withholds the addresses, and for an exposed service.
-func checkHitAddresses(side string, list []string, total uint, least int) error {
-	if len(list) < least || len(list) > MaxHitAddresses {
-		return fmt.Errorf("%s has %d addresses, want %d to %d", side, len(list), least, MaxHitAddresses)
+func checkHitAddresses(fieldName string, listed []string, totalSeen uint, minListed int) error {
+	if len(listed) < minListed || len(listed) > MaxHitAddresses {
+		return fmt.Errorf("%s has %d addresses, want %d to %d", fieldName, len(listed), minListed, MaxHitAddresses)
 	}
-	if total < uint(len(list)) || total > MaxHitTotal || (len(list) == 0 && total > 0) {
-		return fmt.Errorf("%s total is %d, want %d to %d", side, total, len(list), MaxHitTotal)
+	if totalSeen < uint(len(listed)) || totalSeen > MaxHitTotal || (len(listed) == 0 && totalSeen > 0) {
+		return fmt.Errorf("%s total is %d, want %d to %d", fieldName, totalSeen, len(listed), MaxHitTotal)
 	}
-	for i, text := range list {
+	for i, text := range listed {
 		if !isCanonicalIPAddress(text) {
-			return fmt.Errorf("%s address %q is not in its one written form", side, text)
+			return fmt.Errorf("%s address %q is not in its one written form", fieldName, text)
 		}
-		if slices.Contains(list[:i], text) {
-			return fmt.Errorf("%s address %s is given twice", side, text)
+		if slices.Contains(listed[:i], text) {
+			return fmt.Errorf("%s address %s is given twice", fieldName, text)
 		}
 	}
 	return nil
@@ -356,9 +357,9 @@ func checkHitTexts(what string, list []string, bound int) error {
 
 // checkHitText refuses unprintable characters. Sensors quote attacker-controlled text, which could
 // manipulate a terminal or inject a line.
-func checkHitText(text string, bound int) error {
-	if len(text) > bound {
-		return fmt.Errorf("text of %d bytes exceeds %d", len(text), bound)
+func checkHitText(text string, maxBytes int) error {
+	if len(text) > maxBytes {
+		return fmt.Errorf("text of %d bytes exceeds %d", len(text), maxBytes)
 	}
 	if !utf8.ValidString(text) {
 		return errors.New("text is not UTF-8")

@@ -24,7 +24,7 @@ type HitReceipt struct {
 	Convention ID     `cbor:"2,keyasint" json:"convention"`
 	Node       string `cbor:"3,keyasint" json:"node"`
 	From       string `cbor:"4,keyasint" json:"from"` // role name of the reporter
-	// keys of the hits in the queue, in the order submitted
+	// identifiers (Hit.Key) of the submitted hits that are in the triage queue, in submission order
 	Keys   []string `cbor:"5,keyasint" json:"keys"`
 	Digest [32]byte `cbor:"6,keyasint" json:"digest"` // HitsDigest of the hits as submitted
 	// Time is when the receipt was made, by the node's clock.
@@ -43,7 +43,8 @@ func (r *HitReceipt) signedMessage() []byte {
 // HitsDigest returns the SHA-256 of the encoded list of hits, as the reporter submits them.
 func HitsDigest(hits []Hit) [32]byte { return sha256.Sum256(MustMarshal(hits)) }
 
-// SignHitReceipt returns a signed receipt for hits.
+// SignHitReceipt signs r with the group's service key and encodes it. The result proves to the
+// reporter that its hits reached the triage queue.
 func SignHitReceipt(r *HitReceipt, service keys.Signer) ([]byte, error) {
 	sig, err := service.Sign(r.signedMessage())
 	if err != nil {

@@ -92,31 +92,31 @@ func isValidIndicatorValue(indicatorType, v string) bool {
 	return true
 }
 
-// suite3Fields holds the fields that suite 3 adds to both Facts and Inquiry: title, ticket
+// incidentDetails holds the fields that suite 3 adds to both Facts and Inquiry: title, ticket
 // number, classification and typed indicators.
-type suite3Fields struct {
+type incidentDetails struct {
 	title, ticket      string
 	incident, severity uint8
 	typed              []Indicator
 	advice, taken      []uint16
 }
 
-func (f *Facts) suite3Fields() suite3Fields {
-	return suite3Fields{f.Title, f.Ticket, f.Incident, f.Severity, f.Typed, f.Advice, f.Taken}
+func (f *Facts) incidentDetails() incidentDetails {
+	return incidentDetails{f.Title, f.Ticket, f.Incident, f.Severity, f.Typed, f.Advice, f.Taken}
 }
 
-func (i *Inquiry) suite3Fields() suite3Fields {
-	return suite3Fields{title: i.Title, ticket: i.Ticket, incident: i.Incident, severity: i.Severity,
+func (i *Inquiry) incidentDetails() incidentDetails {
+	return incidentDetails{title: i.Title, ticket: i.Ticket, incident: i.Incident, severity: i.Severity,
 		typed: i.Typed}
 }
 
-// suite3FieldsOf returns the suite 3 fields of a body, or the zero value if its kind has
+// incidentDetailsOf returns the suite 3 fields of a body, or the zero value if its kind has
 // none.
-func suite3FieldsOf(b Body) suite3Fields {
+func incidentDetailsOf(b Body) incidentDetails {
 	var f *Facts
 	switch b := b.(type) {
 	case *Inquiry:
-		return b.suite3Fields()
+		return b.incidentDetails()
 	case *Assessment:
 		f = &b.Facts
 	case *Alert:
@@ -133,12 +133,12 @@ func suite3FieldsOf(b Body) suite3Fields {
 		f = b.Facts
 	}
 	if f == nil {
-		return suite3Fields{}
+		return incidentDetails{}
 	}
-	return f.suite3Fields()
+	return f.incidentDetails()
 }
 
-func (d suite3Fields) validate() error {
+func (d incidentDetails) validate() error {
 	switch {
 	case len(d.typed) > MaxIndicators:
 		return Refuse(CodeTooLarge, "%d typed indicators, at most %d", len(d.typed), MaxIndicators)

@@ -47,16 +47,17 @@ const (
 )
 
 // Roles lists all roles, in the order of SPEC §5.3.
-var Roles = append([]Role{Operator, Releaser, Liaison, Authority, Auditor, Technician, Reporter}, readers...)
+var Roles = append([]Role{Operator, Releaser, Liaison, Authority, Auditor, Technician, Reporter}, readOnlyRoles...)
 
-// readers lists the roles of readers in the order of the TLP labels.
-var readers = []Role{ReaderRed, ReaderAmberStrict, ReaderAmber, ReaderGreen, ReaderClear}
+// readOnlyRoles lists the roles of programs that only read, ordered by the most restricted TLP
+// label that each may see, RED first.
+var readOnlyRoles = []Role{ReaderRed, ReaderAmberStrict, ReaderAmber, ReaderGreen, ReaderClear}
 
 // drafterAndReleaser are the Authors of a kind that one officer drafts and another releases.
 var drafterAndReleaser = [][]Role{{Operator, Releaser}, {Releaser}}
 
 // Ceiling returns the strictest TLP label that a reader role may see, or 0 for any other role.
-func (r Role) Ceiling() TLP { return TLP(slices.Index(readers, r) + 1) }
+func (r Role) Ceiling() TLP { return TLP(slices.Index(readOnlyRoles, r) + 1) }
 
 // Rules holds the stateless validation rules of one kind of statement; rules that depend on history
 // are in package ledger. The kind_*.go files define one value per kind, and the table in SPEC §4 is
@@ -140,7 +141,8 @@ func newBody[T any, P interface {
 // Presence tells whether a header field must, may or must not be set.
 type Presence uint8
 
-// The values of Presence. The zero value forbids the field.
+// A kind of statement forbids (Never, the zero value), allows (May) or requires (Must) each
+// optional header field.
 const (
 	Never Presence = iota
 	May

@@ -33,8 +33,8 @@ var (
 		KindUnreadable}
 )
 
-// Advises reports whether member p is an adviser.
-func (c *Convention) Advises(p Party) bool {
+// IsAdviser reports whether member p is an adviser.
+func (c *Convention) IsAdviser(p Party) bool {
 	m := c.Member(p)
 	return m != nil && m.Adviser
 }
@@ -74,7 +74,7 @@ func (a *Admission) checkAdviserAndExcerpts(h *Header) error {
 		// opened.
 		st, err := Parse(a.Excerpts[i].Statement)
 		if err == nil {
-			err = a.MayHold(h, st)
+			err = a.CheckDisclosable(h, st)
 		}
 		if err == nil {
 			_, _, err = a.Excerpts[i].Open()
@@ -86,16 +86,17 @@ func (a *Admission) checkAdviserAndExcerpts(h *Header) error {
 	return nil
 }
 
-// MayHold returns an error if an admission with header h must not disclose statement st to the
+// CheckDisclosable returns an error if the admission must not disclose statement st to the
 // adviser.
-func (a *Admission) MayHold(h *Header, st *Statement) error {
+func (a *Admission) CheckDisclosable(admissionHeader *Header, st *Statement) error {
 	of, in := &st.Header, st.InCase()
-	if in == nil || *in != *h.Case || of.Convention != h.Convention || of.Status != h.Status ||
-		of.Kind == KindAdmission || !st.Complete() {
+	if in == nil || *in != *admissionHeader.Case || of.Convention != admissionHeader.Convention ||
+		of.Status != admissionHeader.Status || of.Kind == KindAdmission || !st.Complete() {
 		return Refuse(CodeReference, "%s %s is no signed statement of this case that can be passed on",
 			of.Kind, st.ID.Short())
 	}
-	told, readers := append(slices.Clone(h.To), h.From), slices.Concat(of.To, of.Notify, []Party{of.From, a.Adviser})
+	told := append(slices.Clone(admissionHeader.To), admissionHeader.From)
+	readers := slices.Concat(of.To, of.Notify, []Party{of.From, a.Adviser})
 	if !slices.Contains(told, of.From) {
 		return Refuse(CodeWrongAddressee, "%s wrote %s %s, and must be told", of.From, of.Kind, st.ID.Short())
 	}
@@ -104,7 +105,7 @@ func (a *Admission) MayHold(h *Header, st *Statement) error {
 			return Refuse(CodeWrongAddressee, "%s is no reader of %s %s", p, of.Kind, st.ID.Short())
 		}
 	}
-	if of.TLP < h.TLP || of.TLP <= TLPAmberStrict && of.From != h.From {
+	if of.TLP < admissionHeader.TLP || of.TLP <= TLPAmberStrict && of.From != admissionHeader.From {
 		return Refuse(CodeWrongAddressee, "%s %s of %s has the label %s", of.Kind, st.ID.Short(), of.From, of.TLP)
 	}
 	return nil

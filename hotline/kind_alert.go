@@ -82,12 +82,12 @@ var KindAssessment = registerKind(Rules{
 	Authors: [][]Role{{Operator}},
 	Sealed:  true, Case: Must, Re: Must, Verdict: Must, Notify: May, Assessed: Must, Answers: May,
 	MaxSize: MaxAssessment,
-	Check:   checkVerdict,
+	Check:   checkAssessmentVerdict,
 	Body:    newBody[Assessment],
 })
 
-// checkVerdict requires parties to notify with NOTIFIABLE, and none with BELOW-THRESHOLD.
-func checkVerdict(h *Header) error {
+// checkAssessmentVerdict requires parties to notify with NOTIFIABLE, and none with BELOW-THRESHOLD.
+func checkAssessmentVerdict(h *Header) error {
 	switch {
 	case h.Verdict == Notifiable && len(h.Notify) == 0:
 		return Refuse(CodeHeader, "a NOTIFIABLE assessment names no party to notify: add one")
@@ -265,7 +265,8 @@ var FactCodes = map[string][]string{
 		"transport", "communications-internet-core", "elections", "government", "military"},
 	"actor": {"not-assessed", "non-state", "state-organ"},
 	"state": {"ongoing", "contained", "ended"},
-	// These codes are used in questions, positions and evidence.
+	// What a question put to a vote is about, how confident a party is, and how evidence was
+	// obtained.
 	"matter":     {"joint-assessment", "repeated-lapses", "authorisation", "other"},
 	"confidence": {"low", "moderate", "high"},
 	"obtained":   {"sensors", "examination", "affected", "third-party", "public", "other"},
@@ -281,7 +282,7 @@ func (f *Facts) Validate() error {
 	if f == nil {
 		return nil
 	}
-	if err := f.suite3Fields().validate(); err != nil {
+	if err := f.incidentDetails().validate(); err != nil {
 		return err
 	}
 	for _, c := range []struct {

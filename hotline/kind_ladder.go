@@ -25,7 +25,8 @@ type Ladder struct {
 	Number uint64 `cbor:"1,keyasint" json:"number"`
 	// rungs for the duties to assess, alert and ratify
 	Owing []Rung `cbor:"2,keyasint" json:"owing"`
-	// rungs for the duty to acknowledge, ours or the peer's
+	// rungs climbed while a statement is unacknowledged, whether we or the peer owe the
+	// acknowledgement
 	Receiving []Rung `cbor:"3,keyasint" json:"receiving"`
 	// start of the rotas, a whole minute; 0 without rotas
 	From Time `cbor:"4,keyasint,omitempty" json:"from"`
@@ -41,7 +42,8 @@ type Ladder struct {
 type Rung struct {
 	_        struct{} `cbor:",toarray"`
 	Permille uint64   `json:"permille"` // thousandths of the duty's term; 1000 is the deadline
-	// the rung's office: desk, deputy, second-site, director, voice or authority
+	// label that says whom the rung alerts: desk, deputy, second-site, director, authority, or
+	// voice (a telephone call to the peer)
 	Office string `json:"office"`
 	// people to wake: role names of officers, and names of rotas
 	Targets []string `json:"targets"`
@@ -106,33 +108,34 @@ func (l *Ladder) Validate() error {
 	return l.checkContacts()
 }
 
-func (l *Ladder) checkRungs(side string, rungs []Rung) error {
+func (l *Ladder) checkRungs(listName string, rungs []Rung) error {
 	if len(rungs) == 0 || len(rungs) > MaxRungs {
-		return Refuse(CodeLadder, "%s: %d rungs, 1 to %d are allowed", side, len(rungs), MaxRungs)
+		return Refuse(CodeLadder, "%s: %d rungs, 1 to %d are allowed", listName, len(rungs), MaxRungs)
 	}
 	atDeadline := false
 	for i, r := range rungs {
 		if i > 0 && rungs[i-1].Permille >= r.Permille {
 			return Refuse(CodeLadder, "%s rung %d does not come later than rung %d: sort the rungs by permille",
-				side, i+1, i)
+				listName, i+1, i)
 		}
 		if r.Permille > MaxPermille {
-			return Refuse(CodeLadder, "%s rung %d is at %d permille, at most %d", side, i+1, r.Permille, MaxPermille)
+			return Refuse(CodeLadder, "%s rung %d is at %d permille, at most %d",
+				listName, i+1, r.Permille, MaxPermille)
 		}
 		if r.Repeat != 0 && (r.Repeat < MinRepeat || r.Repeat > MaxPermille) {
 			return Refuse(CodeLadder, "%s rung %d repeats after %d permille, %d to %d are allowed",
-				side, i+1, r.Repeat, MinRepeat, MaxPermille)
+				listName, i+1, r.Repeat, MinRepeat, MaxPermille)
 		}
 		if err := l.checkTargets(r.Targets); err != nil {
-			return Refuse(CodeLadder, "%s rung %d (%s): %s", side, i+1, r.Office, err.Error())
+			return Refuse(CodeLadder, "%s rung %d (%s): %s", listName, i+1, r.Office, err.Error())
 		}
 		if err := checkText("office", r.Office, MaxRoleName); err != nil || r.Office == "" {
-			return Refuse(CodeLadder, "%s rung %d needs an office of 1 to %d bytes", side, i+1, MaxRoleName)
+			return Refuse(CodeLadder, "%s rung %d needs an office of 1 to %d bytes", listName, i+1, MaxRoleName)
 		}
 		atDeadline = atDeadline || r.Permille == Deadline
 	}
 	if !atDeadline {
-		return Refuse(CodeLadder, "%s has no rung at the deadline: add one at 1000 permille", side)
+		return Refuse(CodeLadder, "%s has no rung at the deadline: add one at 1000 permille", listName)
 	}
 	return nil
 }
@@ -174,16 +177,16 @@ func (l *Ladder) checkRotas() error {
 		if i > 0 && l.Rotas[i-1].Name >= r.Name {
 			return Refuse(CodeLadder, "rota %s is out of order: sort the rotas by name, each once", r.Name)
 		}
-		if err := r.check(uint64(span / minuteTime)); err != nil {
+		if err := r.checkCoversPeriod(uint64(span / minuteTime)); err != nil {
 			return Refuse(CodeLadder, "rota %s: %s", r.Name, err.Error())
 		}
 	}
 	return nil
 }
 
-// check returns an error unless the watches together last exactly this number of minutes, each with
-// at least one officer.
-func (r *Rota) check(minutes uint64) error {
+// checkCoversPeriod returns an error unless the watches together last exactly periodMinutes, each
+// with at least one officer.
+func (r *Rota) checkCoversPeriod(periodMinutes uint64) error {
 	if err := checkText("zone", r.Zone, MaxZoneName); err != nil || r.Zone == "" {
 		return fmt.Errorf("the name of its time zone must have 1 to %d bytes", MaxZoneName)
 	}
@@ -198,13 +201,13 @@ func (r *Rota) check(minutes uint64) error {
 	}
 	var sum uint64
 	for i, w := range r.Watches {
-		if w.Minutes == 0 || w.Minutes > minutes || w.People == 0 || w.People >= 1<<len(r.People) {
+		if w.Minutes == 0 || w.Minutes > periodMinutes || w.People == 0 || w.People >= 1<<len(r.People) {
 			return fmt.Errorf("watch %d has a bad length, or no officer of the rota", i+1)
 		}
 		sum += w.Minutes
 	}
-	if sum != minutes {
-		return fmt.Errorf("its watches last %d minutes, the ladder's time %d: they must be equal", sum, minutes)
+	if sum != periodMinutes {
+		return fmt.Errorf("its watches last %d minutes, the ladder's time %d: they must be equal", sum, periodMinutes)
 	}
 	return nil
 }

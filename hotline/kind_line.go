@@ -161,7 +161,7 @@ var KindPassedOn = registerKind(Rules{
 
 // PassedOn is a party's claim that it relayed an envelope between two other parties.
 type PassedOn struct {
-	// addressee of the envelope
+	// To is the party to which the envelope was relayed.
 	To Party `cbor:"1,keyasint" json:"to"`
 	// id of the enclosed statement, as the envelope's sender claims it
 	Statement ID `cbor:"2,keyasint" json:"statement"`
@@ -171,7 +171,8 @@ type PassedOn struct {
 	Code Code `cbor:"4,keyasint,omitempty" json:"answer,omitempty"`
 }
 
-// Validate checks the addressee and the code.
+// Validate requires a valid party code in To and, if the relayed envelope was refused, a
+// well-formed refusal code.
 func (p *PassedOn) Validate() error {
 	if !p.To.Valid() || p.Code != "" && !p.Code.isWellFormed() {
 		return Refuse(CodeMalformed,

@@ -39,7 +39,7 @@ func (n *Networks) Validate() error {
 	return err
 }
 
-// Prefixes returns the networks of the text.
+// Prefixes parses t, which must hold at least one network, one CIDR prefix on each line.
 func (t NetworkText) Prefixes() (list []netip.Prefix, err error) {
 	for line := range strings.Lines(string(t)) {
 		p, err := netip.ParsePrefix(strings.TrimSuffix(line, "\n"))

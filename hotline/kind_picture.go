@@ -42,7 +42,7 @@ func WeekOf(t Time) Time { return t - (t-Time(firstMonday))%Time(week) }
 // LastWeek returns the start of the last week that is over at now.
 func LastWeek(now Time) Time { return WeekOf(now) - Time(week) }
 
-// End returns the end of the picture's week.
+// End returns the end of the week whose sensor events p counts.
 func (p *Picture) End() Time { return p.Week + Time(week) }
 
 // Validate checks the week, and the order and the limits of the counts.
@@ -91,7 +91,7 @@ func PictureOf(week Time, list []SeenCount) *Picture {
 	return p
 }
 
-// Sum returns the number of all counted events.
+// Sum returns how many events the party's sensors saw in the week, over all natures and sectors.
 func (p *Picture) Sum() (sum uint64) {
 	for _, x := range p.Seen {
 		sum += x.Count

@@ -55,7 +55,8 @@ type Question struct {
 	Salt *ID `cbor:"9,keyasint,omitempty" json:"-"`
 }
 
-// Validate checks the options, the share, the parties and the record.
+// Validate checks a question put to a vote: its text, the options, the majority needed, the parties
+// concerned and any cited list of their missed duties.
 func (q *Question) Validate() error {
 	if q.Text == "" || q.Closes < 1 {
 		return Refuse(CodeMalformed, "a question needs a text and a closing time")
@@ -87,7 +88,7 @@ func (q *Question) Validate() error {
 		if q.Matter != RepeatedLapses || len(q.Concerned) != 1 {
 			return Refuse(CodeMalformed, "only a question about repeated lapses of one party has a record")
 		}
-		if err := q.Record.validate(); err != nil {
+		if err := q.Record.validateDutyHistory(); err != nil {
 			return err
 		}
 	}
@@ -119,7 +120,7 @@ type Recorded struct {
 // and for one not done.
 func (r *Recorded) LateBy() int64 { return max(0, int64(r.Done-r.Due)) }
 
-func (r *Record) validate() error {
+func (r *Record) validateDutyHistory() error {
 	if r.From < 1 || r.Until <= r.From || r.Until > LastTime {
 		return Refuse(CodeMalformed, "the period of the record ends before it begins")
 	}

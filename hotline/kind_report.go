@@ -74,7 +74,8 @@ type Progress struct {
 	Traffic *Traffic `cbor:"10,keyasint,omitempty" json:"observations,omitempty"`
 }
 
-// Validate checks the state and the texts, and refuses an empty text.
+// Validate checks a progress report's traffic rows, incident status code and texts. Text must not
+// be empty.
 func (p *Progress) Validate() error {
 	if err := p.Traffic.Validate(); err != nil {
 		return err
@@ -143,9 +144,9 @@ var KindRetract = registerKind(Rules{
 // RetractReasons lists the reasons of a retraction (SPEC §10.3).
 var RetractReasons = []Code{"unfounded", "mistaken", "not-concerned", "twice", "other"}
 
-func checkReasonCode(h *Header, known []Code) error {
-	if !slices.Contains(known, h.Reason) {
-		return Refuse(CodeHeader, "reason %q of a %s; known are %v", h.Reason, h.Kind, known)
+func checkReasonCode(h *Header, allowed []Code) error {
+	if !slices.Contains(allowed, h.Reason) {
+		return Refuse(CodeHeader, "reason %q of a %s; known are %v", h.Reason, h.Kind, allowed)
 	}
 	return nil
 }
@@ -166,7 +167,7 @@ var KindInformation = registerKind(Rules{
 	Authors: [][]Role{{Operator}},
 	Opens:   true, Delivered: true, Sealed: true, OpensAck: true, Undeliver: true, Rejects: true,
 	Case: May, Re: May, Detected: May, Confirms: May,
-	Check: checkConfirmation,
+	Check: checkTrafficEndConfirmation,
 	Body:  newBody[Information],
 })
 
@@ -237,7 +238,8 @@ var KindThirdPartyReport = registerKind(Rules{
 	Body: newBody[ThirdPartyReport],
 })
 
-// ThirdPartyReport holds the observation and the states concerned.
+// ThirdPartyReport is the body of a report on an attack that involves other states: its facts, and
+// which states.
 type ThirdPartyReport struct {
 	// In Facts, Relation is the attack's relation to the territory of the states in Concerned.
 	Facts Facts `cbor:"1,keyasint" json:"facts"`

@@ -52,7 +52,7 @@ type Inquiry struct {
 
 // Validate checks all fields, and refuses an inquiry without a question.
 func (i *Inquiry) Validate() error {
-	if err := i.suite3Fields().validate(); err != nil {
+	if err := i.incidentDetails().validate(); err != nil {
 		return err
 	}
 	if err := i.Traffic.Validate(); err != nil {

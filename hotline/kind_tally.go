@@ -40,7 +40,8 @@ type TallyRow struct {
 	Choice uint8    `json:"choice"`
 }
 
-// Validate checks the parties and their options.
+// Validate checks the list of parties that voted, and that each chose an option from 1 to
+// MaxOptions.
 func (t *Tally) Validate() error {
 	var parties []Party
 	for _, row := range t.Rows {
@@ -80,7 +81,8 @@ func checkAskerOpenedCase(h *Header) error {
 	return nil
 }
 
-// checkQuestionDigest makes sure that all parts of a question have the same body.
+// checkQuestionDigest checks a question's body against the digest in its header. A question to all
+// parties is sent as several statements, and the digest shows that all ask the same.
 func checkQuestionDigest(h *Header, b Body) error {
 	q := b.(*Question)
 	if (h.Digest == nil) != (q.Salt == nil) || h.Digest != nil && *h.Digest != q.Digest() {

@@ -36,7 +36,8 @@ const (
 	ActAlert             // may exchange alerts and the reports that follow them
 	ActAsk               // may exchange requests, questions, their answers, and free text
 	ActInform            // may exchange information, reports on others, and evidence
-	// may exchange statements with status ACTUAL; TEST and EXERCISE need only ActSpeak
+	// ActActual lets a member exchange real statements (status ACTUAL). Any member that may
+	// exchange statements at all may do so in tests and exercises.
 	ActActual
 	ActOpenCase // may send the statement that opens a case
 	ActVote     // may vote on amendments, and counts among the parties of a question
@@ -62,7 +63,8 @@ var allowed = [...][]Act{
 // May reports whether a member of this type has permission a.
 func (t MemberType) May(a Act) bool { return slices.Contains(allowed[t], a) }
 
-// Type returns the member's type.
+// Type returns the member's class in the convention, such as observer, secretariat or adviser,
+// which decides what it may do.
 func (m *Member) Type() MemberType {
 	switch {
 	case m.Observer:
@@ -113,7 +115,7 @@ func (c *Convention) Observes(p Party) bool {
 	return c.Member(p) != nil && !c.May(p, ActSpeak)
 }
 
-// Speakers lists the members that exchange statements, in order.
+// Speakers lists the members that may exchange statements, in the order of c.Parties.
 func (c *Convention) Speakers() []Party { return c.filterMembersByPermission(0, ActSpeak, true) }
 
 // Voters lists the members that vote on amendments, in order.

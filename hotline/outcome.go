@@ -22,7 +22,8 @@ const (
 // Result is what the asked party says that it did about a request.
 type Result uint8
 
-// The results of a request. For three of them, the Reply gives details.
+// The results of a request. The Reply adds how long logs are preserved to ResultDone, the next
+// country to ResultLeadsOn, and the ground to ResultRefused.
 const (
 	ResultDone     Result = 1
 	ResultNotFound Result = 2
@@ -87,8 +88,9 @@ func (h *Header) checkRequestsAndOutcomes() error {
 	return nil
 }
 
-// checkConfirmation requires a confirmation to name a case, an inquiry and exactly one addressee.
-func checkConfirmation(h *Header) error {
+// checkTrafficEndConfirmation requires a confirmation to name a case, an inquiry and exactly one
+// addressee.
+func checkTrafficEndConfirmation(h *Header) error {
 	if h.Confirms != 0 && (h.Case == nil || h.Re == nil || len(h.To) != 1) {
 		return Refuse(CodeHeader, "a confirmation needs the case, the inquiry and one addressee")
 	}
@@ -102,24 +104,27 @@ type Reply struct {
 	Text     string `cbor:"2,keyasint" json:"text"`
 	// Preserved is the time until which logs are kept. It is set if RequestPreserve is done.
 	Preserved Time `cbor:"3,keyasint,omitempty" json:"preserved,omitempty"`
-	// LeadsTo is set with ResultLeadsOn. The state need not be a party.
+	// LeadsTo is the country to which the attack was traced, if the result is ResultLeadsOn. It
+	// need not be a party.
 	LeadsTo Party `cbor:"4,keyasint,omitempty" json:"leads_to,omitempty"`
 	// Ground is set with ResultRefused, to a code of FactCodes["ground"].
 	Ground uint8 `cbor:"5,keyasint,omitempty" json:"ground,omitempty"`
 }
 
-// AsReply returns the body of a reply as a *Reply, even if it decoded as *Words.
-func AsReply(b Body) Reply {
-	switch b := b.(type) {
+// AsReply returns the body of a reply as a Reply, even if it decoded as *Words. For any other body
+// it returns the zero Reply.
+func AsReply(replyOrWords Body) Reply {
+	switch replyOrWords := replyOrWords.(type) {
 	case *Reply:
-		return *b
+		return *replyOrWords
 	case *Words:
-		return Reply{Language: b.Language, Text: b.Text}
+		return Reply{Language: replyOrWords.Language, Text: replyOrWords.Text}
 	}
 	return Reply{}
 }
 
-// Validate checks the text, and that the details are within range.
+// Validate checks the reply's text, the time until which logs are preserved, the country code in
+// LeadsTo and the ground of a refusal.
 func (r *Reply) Validate() error {
 	switch {
 	case r.Preserved < 0 || r.Preserved > LastTime:
@@ -154,14 +159,16 @@ func checkReplyDetails(h *Header, b Body) error {
 type RequestCountRow struct {
 	_       struct{} `cbor:",toarray"`
 	Request Request  `json:"request"`
-	// Result is the outcome of the requests, or 0 if they have none.
+	// Result is the result shared by all requests counted in this row, or 0 if they have none.
 	Result Result `json:"result,omitempty"`
-	// Confirms is the asker's confirmation, or 0 if there is none.
+	// Confirms is what the asking party reported after the reply, TrafficEnded or TrafficContinues,
+	// or 0 if it reported nothing.
 	Confirms Confirmation `json:"confirms,omitempty"`
 	Count    uint64       `json:"count"`
 }
 
-// Compare orders rows by their codes, as a Record lists them.
+// Compare orders rows of request counts by Request, then Result, then Confirms, the order required
+// in Record.Requests.
 func (r RequestCountRow) Compare(s RequestCountRow) int {
 	return cmp.Or(cmp.Compare(r.Request, s.Request), cmp.Compare(r.Result, s.Result),
 		cmp.Compare(r.Confirms, s.Confirms))

@@ -138,26 +138,26 @@ type ShownPart struct {
 	Content []byte `json:"content"`
 }
 
-func (p *ShownPart) commitment() [32]byte { return seal.Commitment([32]byte(p.Salt), p.Content) }
+func (p *ShownPart) saltedContentHash() [32]byte { return seal.Commitment([32]byte(p.Salt), p.Content) }
 
 // splitIntoSaltedParts divides a body into its parts, each with a salt. The salts are hashes of
-// blind, so disclosing one reveals neither blind nor the other salts.
-func splitIntoSaltedParts(k Kind, blind [32]byte, body []byte) (parts []ShownPart, err error) {
+// secretSalt, so disclosing one reveals neither secretSalt nor the other salts.
+func splitIntoSaltedParts(k Kind, secretSalt [32]byte, body []byte) (parts []ShownPart, err error) {
 	for _, p := range bodyParts {
 		content, err := layouts[k.String()].extractPart(body, p)
 		if err != nil {
 			return nil, err
 		}
-		salt := sha256.Sum256(MustMarshal([]any{"hotline/part", blind[:], p}))
+		salt := sha256.Sum256(MustMarshal([]any{"hotline/part", secretSalt[:], p}))
 		parts = append(parts, ShownPart{Part: p, Salt: salt[:], Content: content})
 	}
 	return parts, nil
 }
 
-func partCommitments(k Kind, blind [32]byte, body []byte) (list [][32]byte, err error) {
-	parts, err := splitIntoSaltedParts(k, blind, body)
+func partCommitments(k Kind, secretSalt [32]byte, body []byte) (list [][32]byte, err error) {
+	parts, err := splitIntoSaltedParts(k, secretSalt, body)
 	for i := range parts {
-		list = append(list, parts[i].commitment())
+		list = append(list, parts[i].saltedContentHash())
 	}
 	return list, err
 }
@@ -174,11 +174,11 @@ func (c *Convention) Commit(h *Header, blind [32]byte, body []byte) (err error) 
 
 // checkPartCommitments checks that the commitments to the parts match the whole body. Otherwise a
 // sender could show its addressees one body, and outsiders the parts of another.
-func checkPartCommitments(h *Header, blind [32]byte, body []byte) error {
+func checkPartCommitments(h *Header, secretSalt [32]byte, body []byte) error {
 	if h.Parts == nil {
 		return nil
 	}
-	list, err := partCommitments(h.Kind, blind, body)
+	list, err := partCommitments(h.Kind, secretSalt, body)
 	if err == nil && !slices.Equal(list, h.Parts) {
 		return Refuse(CodeReference, "the commitments to the parts are not those of the body")
 	}

@@ -9,11 +9,12 @@ import (
 // forms.
 const formulaStarts = "=+-@＝＋－＠"
 
-// SpreadsheetCell prefixes an apostrophe wherever a spreadsheet could see a formula: before a cell
-// that begins with one of formulaStarts (even after spaces), a tab, a line break or an apostrophe,
-// which spreadsheets strip. In locales that separate lists by semicolons, spreadsheets also split a
-// cell at semicolons, tabs and line breaks, so a formula character after those is escaped too.
-func SpreadsheetCell(s string) string {
+// EscapeSpreadsheetFormulas prefixes an apostrophe wherever a spreadsheet could see a formula:
+// before a cell that begins with one of formulaStarts (even after spaces), a tab, a line break or
+// an apostrophe, which spreadsheets strip. In locales that separate lists by semicolons,
+// spreadsheets also split a cell at semicolons, tabs and line breaks, so a formula character after
+// those is escaped too.
+func EscapeSpreadsheetFormulas(s string) string {
 	if !strings.ContainsAny(s, formulaStarts+"'\t\r\n") {
 		return s
 	}

@@ -1,7 +1,8 @@
 package hotline
 
-// deep is the approximate stack size, in bytes, needed to decode and verify one statement.
-const deep = 24 << 10
+// verifyStackBytes is the approximate stack size, in bytes, needed to decode and verify one
+// statement.
+const verifyStackBytes = 24 << 10
 
 // Deep grows the calling goroutine's stack in one step to the size needed to decode and verify a
 // statement. Otherwise the runtime doubles and copies the stack several times, which costs a busy
@@ -10,9 +11,11 @@ const deep = 24 << 10
 //
 //go:noinline
 func Deep() {
-	var room [deep]byte
-	touchStackBuffer(&room)
+	var buf [verifyStackBytes]byte
+	keepBufferOnStack(&buf)
 }
 
+// keepBufferOnStack writes to buf so that the compiler does not optimize it away.
+//
 //go:noinline
-func touchStackBuffer(room *[deep]byte) { room[0] = 1 } // so that room is not optimized away
+func keepBufferOnStack(buf *[verifyStackBytes]byte) { buf[0] = 1 }

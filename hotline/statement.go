@@ -226,7 +226,9 @@ type Header struct {
 	// Always is 1 + the index of the convention's always-notifiable item that applies, or 0 if none
 	// does.
 	Always uint64 `cbor:"25,keyasint,omitempty"`
-	// the seats addressed, or those that the last author acts for (SPEC §6.15)
+	// Seats names the addressees' points of contact, diplomatic or technical, that the statement is
+	// for. In an acknowledgement, a ladder or a handover it names the sender's own, for which the
+	// last signer acts (SPEC §6.15).
 	Seats Seats `cbor:"26,keyasint,omitempty" json:"seats,omitempty"`
 
 	// Requests lists the actions that an inquiry asks for, and Outcomes lists a reply's results for
@@ -269,11 +271,11 @@ func AAD(convention ID, status Status) []byte {
 	return w.b
 }
 
-// encodeAADPrefix begins a CBOR array of n items whose first three are the domain, the protocol
-// version and the convention.
-func encodeAADPrefix(n uint64, domain string, convention ID) *Wire {
+// encodeAADPrefix begins a CBOR array of arrayLen items whose first three are the domain, the
+// protocol version and the convention.
+func encodeAADPrefix(arrayLen uint64, domain string, convention ID) *Wire {
 	w := &Wire{b: make([]byte, 0, 64), writing: true}
-	w.readWriteExactCBORHead(majorArray, n)
+	w.readWriteExactCBORHead(majorArray, arrayLen)
 	readWriteText(&domain, w)
 	w.readWriteCBORHead(majorUint, Protocol)
 	convention.Written(w)

@@ -24,14 +24,14 @@ var headerAdditions = []addition[Header]{
 // bodyAdditions lists the body fields that later suites add. The details of a Reply need no row,
 // because they come only with outcomes, which the header check covers.
 var bodyAdditions = []addition[Body]{
-	{Suite3, "field for observations", func(b *Body) bool { return structuredTrafficField(*b) != nil }},
-	{Suite3, "title", func(b *Body) bool { return suite3FieldsOf(*b).title != "" }},
-	{Suite3, "incident type", func(b *Body) bool { return suite3FieldsOf(*b).incident != 0 }},
-	{Suite3, "severity", func(b *Body) bool { return suite3FieldsOf(*b).severity != 0 }},
-	{Suite3, "ticket number", func(b *Body) bool { return suite3FieldsOf(*b).ticket != "" }},
-	{Suite3, "typed indicators", func(b *Body) bool { return len(suite3FieldsOf(*b).typed) > 0 }},
-	{Suite3, "coded advice", func(b *Body) bool { return len(suite3FieldsOf(*b).advice) > 0 }},
-	{Suite3, "coded measures", func(b *Body) bool { return len(suite3FieldsOf(*b).taken) > 0 }},
+	{Suite3, "field for observations", func(b *Body) bool { return trafficFieldOf(*b) != nil }},
+	{Suite3, "title", func(b *Body) bool { return incidentDetailsOf(*b).title != "" }},
+	{Suite3, "incident type", func(b *Body) bool { return incidentDetailsOf(*b).incident != 0 }},
+	{Suite3, "severity", func(b *Body) bool { return incidentDetailsOf(*b).severity != 0 }},
+	{Suite3, "ticket number", func(b *Body) bool { return incidentDetailsOf(*b).ticket != "" }},
+	{Suite3, "typed indicators", func(b *Body) bool { return len(incidentDetailsOf(*b).typed) > 0 }},
+	{Suite3, "coded advice", func(b *Body) bool { return len(incidentDetailsOf(*b).advice) > 0 }},
+	{Suite3, "coded measures", func(b *Body) bool { return len(incidentDetailsOf(*b).taken) > 0 }},
 	{Suite3, "question in parts", func(b *Body) bool {
 		q, ok := (*b).(*Question)
 		return ok && q.Salt != nil
@@ -98,7 +98,7 @@ func checkBodyAgainstHeader(h *Header, b Body) error {
 			return err
 		}
 	}
-	return checkTargetsStayPrivate(structuredTrafficField(b), len(h.To)+len(h.Notify))
+	return checkTargetsStayPrivate(trafficFieldOf(b), len(h.To)+len(h.Notify))
 }
 
 func (c *Convention) checkDirectorySuite(d *Directory) error {

@@ -98,7 +98,7 @@ func (t Traffic) WithoutTargets() Traffic {
 	out := Traffic{Omitted: t.Omitted}
 	for _, r := range t.Rows {
 		if r.Target = ""; r.Source == "" {
-			out.countOmittedRows(1)
+			out.addOmittedRows(1)
 		} else {
 			out.Rows = append(out.Rows, r)
 		}
@@ -106,56 +106,57 @@ func (t Traffic) WithoutTargets() Traffic {
 	return out
 }
 
-func (t *Traffic) countOmittedRows(n uint64) { t.Omitted = min(min(t.Omitted, maxCount)+n, maxCount) }
+func (t *Traffic) addOmittedRows(n uint64) { t.Omitted = min(min(t.Omitted, maxCount)+n, maxCount) }
 
-// truncatedTo returns the first n rows, and counts the others as left out.
-func (t Traffic) truncatedTo(n int) Traffic {
-	if len(t.Rows) > n {
-		t.countOmittedRows(uint64(len(t.Rows) - n))
-		t.Rows = t.Rows[:n]
+// truncatedTo returns the first maxRows rows, and counts the others as left out.
+func (t Traffic) truncatedTo(maxRows int) Traffic {
+	if len(t.Rows) > maxRows {
+		t.addOmittedRows(uint64(len(t.Rows) - maxRows))
+		t.Rows = t.Rows[:maxRows]
 	}
 	t.Rows = slices.Clone(t.Rows)
 	return t
 }
 
-// trafficFieldRefs points to the fields in which a body can hold traffic rows. From suite 3 on they
-// go into typed; earlier suites carry them as lines in indicators or text.
-type trafficFieldRefs struct {
+// bodyFieldPointers points to the fields in which a body can hold traffic rows. From suite 3 on
+// they go into typed; earlier suites carry them as lines in indicators or text.
+type bodyFieldPointers struct {
 	typed      **Traffic
 	indicators *[]string
 	text       *string
 }
 
-func trafficFieldRefsOf(b Body) trafficFieldRefs {
+func trafficFieldPointers(b Body) bodyFieldPointers {
 	switch b := b.(type) {
 	case *Detection:
-		return trafficFieldRefs{&b.Traffic, nil, &b.Text}
+		return bodyFieldPointers{&b.Traffic, nil, &b.Text}
 	case *Assessment:
-		return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, nil}
+		return bodyFieldPointers{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Alert:
-		return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, nil}
+		return bodyFieldPointers{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Supplement:
-		return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, nil}
+		return bodyFieldPointers{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Progress:
-		return trafficFieldRefs{&b.Traffic, nil, &b.Text}
+		return bodyFieldPointers{&b.Traffic, nil, &b.Text}
 	case *Final:
-		return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, nil}
+		return bodyFieldPointers{&b.Traffic, &b.Facts.Indicators, nil}
 	case *Information:
 		if b.Facts != nil {
-			return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, &b.Text}
+			return bodyFieldPointers{&b.Traffic, &b.Facts.Indicators, &b.Text}
 		}
-		return trafficFieldRefs{&b.Traffic, nil, &b.Text}
+		return bodyFieldPointers{&b.Traffic, nil, &b.Text}
 	case *Inquiry:
-		return trafficFieldRefs{&b.Traffic, &b.Indicators, nil}
+		return bodyFieldPointers{&b.Traffic, &b.Indicators, nil}
 	case *ThirdPartyReport:
-		return trafficFieldRefs{&b.Traffic, &b.Facts.Indicators, nil}
+		return bodyFieldPointers{&b.Traffic, &b.Facts.Indicators, nil}
 	}
-	return trafficFieldRefs{}
+	return bodyFieldPointers{}
 }
 
-// structuredTrafficField returns the field that suite 3 adds to a body, or nil.
-func structuredTrafficField(b Body) *Traffic {
-	if p := trafficFieldRefsOf(b); p.typed != nil {
+// trafficFieldOf returns the value of the body's Traffic field (suite 3), or nil if it has none. It
+// ignores rows that older suites carry as text.
+func trafficFieldOf(b Body) *Traffic {
+	if p := trafficFieldPointers(b); p.typed != nil {
 		return *p.typed
 	}
 	return nil
@@ -164,11 +165,11 @@ func structuredTrafficField(b Body) *Traffic {
 // TrafficOf returns the observations of a body, in whichever form its suite has them. A detection
 // without observations of its own has those of its hit.
 func TrafficOf(b Body) Traffic {
-	if t := structuredTrafficField(b); t != nil {
+	if t := trafficFieldOf(b); t != nil {
 		return t.truncatedTo(len(t.Rows))
 	}
 	var lines []string
-	p := trafficFieldRefsOf(b)
+	p := trafficFieldPointers(b)
 	if p.indicators != nil {
 		lines = append(lines, *p.indicators...)
 	}
@@ -187,7 +188,7 @@ func TrafficOf(b Body) Traffic {
 // notify; target addresses are refused if there is more than one. After an error the body is
 // unchanged.
 func (c *Convention) SetTraffic(b Body, t Traffic, readers []Party) error {
-	p := trafficFieldRefsOf(b)
+	p := trafficFieldPointers(b)
 	t = t.truncatedTo(MaxTrafficRows)
 	empty := len(t.Rows) == 0 && t.Omitted == 0
 	if !empty {
@@ -222,19 +223,19 @@ func (c *Convention) SetTraffic(b Body, t Traffic, readers []Party) error {
 		}
 		indicators = append(indicators, lines...)
 	}
-	p.writeToBody(typed, indicators, strings.Join(text, "\n"))
+	p.setFields(typed, indicators, strings.Join(text, "\n"))
 	return nil
 }
 
-func (p trafficFieldRefs) writeToBody(typed *Traffic, indicators []string, text string) {
+func (p bodyFieldPointers) setFields(newTraffic *Traffic, newIndicators []string, newText string) {
 	if p.typed != nil {
-		*p.typed = typed
+		*p.typed = newTraffic
 	}
 	if p.indicators != nil {
-		*p.indicators = indicators
+		*p.indicators = newIndicators
 	}
 	if p.text != nil {
-		*p.text = text
+		*p.text = newText
 	}
 }
 
@@ -248,7 +249,8 @@ func checkTargetsStayPrivate(t *Traffic, readers int) error {
 	return nil
 }
 
-// Traffic returns the observations in the hit's notes.
+// Traffic parses the rows of observed traffic that are stored as text in h.Notes, and skips other
+// notes.
 func (h *Hit) Traffic() Traffic {
 	t, _ := SplitTraffic(h.Notes)
 	return t

@@ -120,29 +120,29 @@ func (t Traffic) formatAsHitNotes() (notes []string) {
 	return notes
 }
 
-// linesThatFit formats as many rows as fit into room lines. It fails if there is no room even to
-// say how many rows were left out.
-func (t Traffic) linesThatFit(room int, format func(Traffic) []string) ([]string, bool) {
+// linesThatFit formats as many rows as fit into maxLines lines. It fails if there is no room even
+// to say how many rows were left out.
+func (t Traffic) linesThatFit(maxLines int, format func(Traffic) []string) (lines []string, ok bool) {
 	for n := len(t.Rows); n >= 0; n-- {
-		if texts := format(t.truncatedTo(n)); len(texts) <= room {
+		if texts := format(t.truncatedTo(n)); len(texts) <= maxLines {
 			return texts, true
 		}
 	}
 	return nil, false
 }
 
-// SplitTraffic separates the texts that are traffic rows from all others. A text counts as rows
+// SplitTraffic separates the notes that are traffic rows from all others. A text counts as rows
 // only if all of it is in the canonical text form, so nothing that a person wrote is lost.
-func SplitTraffic(texts []string) (t Traffic, rest []string) {
-	for _, text := range texts {
+func SplitTraffic(notes []string) (parsedRows Traffic, otherNotes []string) {
+	for _, text := range notes {
 		if part, ok := parseTraffic(text); ok {
-			t.Rows = slices.Concat(t.Rows, part.Rows)
-			t.countOmittedRows(part.Omitted)
+			parsedRows.Rows = slices.Concat(parsedRows.Rows, part.Rows)
+			parsedRows.addOmittedRows(part.Omitted)
 		} else {
-			rest = append(rest, text)
+			otherNotes = append(otherNotes, text)
 		}
 	}
-	return t, rest
+	return parsedRows, otherNotes
 }
 
 func parseTraffic(text string) (t Traffic, ok bool) {
@@ -152,7 +152,7 @@ func parseTraffic(text string) (t Traffic, ok bool) {
 			if n == 0 || n > maxCount || strconv.FormatUint(n, 10) != digits {
 				return t, false
 			}
-			t.countOmittedRows(n)
+			t.addOmittedRows(n)
 			continue
 		}
 		row, err := ParseTrafficRow(part)

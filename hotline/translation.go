@@ -53,7 +53,7 @@ func (c *Convention) checkTranslations() error {
 			return Refuse(CodeDocument, "translation %s has %d always-notifiable items, the convention has %d",
 				t.Language, len(t.Always), len(c.Always))
 		}
-		if err := checkDecisionTexts(t.Questions, t.Always); err != nil {
+		if err := checkNotifiabilityCriteria(t.Questions, t.Always); err != nil {
 			return err
 		}
 	}

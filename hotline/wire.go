@@ -57,10 +57,10 @@ func (w *Wire) recordDecodeFailure(fault string) {
 	w.b = nil
 }
 
-// decodeWithWire decodes b with value, a Written method, and refuses trailing bytes.
-func decodeWithWire(b []byte, value func(*Wire)) error {
+// decodeWholeCBOR decodes b with decodeValue, a Written method, and refuses trailing bytes.
+func decodeWholeCBOR(b []byte, decodeValue func(*Wire)) error {
 	w := Wire{b: b}
-	value(&w)
+	decodeValue(&w)
 	if w.fault == "" && len(w.b) > 0 {
 		w.fault = "bytes follow the end"
 	}
@@ -73,13 +73,13 @@ func decodeWithWire(b []byte, value func(*Wire)) error {
 // buffers pools the scratch space for encoding values that are then copied, hashed or compared.
 var buffers = sync.Pool{New: func() any { return &Wire{writing: true} }}
 
-// withPooledEncoding runs write on a pooled buffer and passes the bytes to use, which must not
-// retain them.
-func withPooledEncoding(write func(*Wire), use func([]byte)) {
+// encodeToPooledBuffer runs encode on a pooled buffer and passes the bytes to consume, which must
+// not retain them.
+func encodeToPooledBuffer(encode func(*Wire), consume func([]byte)) {
 	w := buffers.Get().(*Wire)
 	w.b = w.b[:0]
-	write(w)
-	use(w.b)
+	encode(w)
+	consume(w.b)
 	buffers.Put(w)
 }
 
@@ -371,7 +371,8 @@ func MayNumber[T ~uint8 | ~uint64](f *Fields, key int64, v *T) {
 // Integer reads or writes an integer.
 func Integer[T ~int64](f *Fields, key int64, v *T) { readWriteInt(v, f.readWriteRequiredKey(key)) }
 
-// MayInteger reads or writes an integer that is absent if it is 0.
+// MayInteger encodes or decodes an optional integer field of a CBOR map, according to the direction
+// of f. The encoding omits the field if it is 0.
 func MayInteger[T ~int64](f *Fields, key int64, v *T) {
 	if f.readWriteOptionalKey(key, *v != 0) {
 		readWriteInt(v, f.w)
@@ -387,7 +388,8 @@ func MayText[T ~string](f *Fields, key int64, v *T) {
 	}
 }
 
-// MayHash reads or writes 32 bytes that are absent if all are 0.
+// MayHash encodes or decodes an optional 32-byte field of a CBOR map. The encoding omits the field
+// if all bytes are 0.
 func MayHash[T ~[32]byte](f *Fields, key int64, v *T) {
 	if f.readWriteOptionalKey(key, *v != T{}) {
 		readWriteHash(v, f.w)

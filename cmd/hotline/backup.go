@@ -73,7 +73,7 @@ func (s *session) fetchBackup(ctx context.Context, dir string, previous *previou
 		}
 		documents[name] = raw
 	}
-	return s.Client.BackupAfter(ctx, dir, s.Directory().Log, documents, func(w *tlog.ArchiveWriter) error {
+	return s.Client.IncrementalBackup(ctx, dir, s.Directory().Log, documents, func(w *tlog.ArchiveWriter) error {
 		return previous.copyEntries(ctx, s, w)
 	})
 }

@@ -46,7 +46,7 @@ func (s *session) documentsJSON() any {
 			officers = append(officers, of)
 		}
 		pages = append(pages, map[string]any{"party": p, "observer": c.Observes(p), "number": d.Number,
-			"adviser": c.Advises(p),
+			"adviser": c.IsAdviser(p),
 			"issued":  int64(d.Issued), "generation": d.Generation,
 			"nodes": len(d.Nodes), "officers": officers})
 	}

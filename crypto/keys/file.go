@@ -27,7 +27,8 @@ const (
 )
 
 const (
-	// MaxPurpose is the longest purpose, in bytes.
+	// MaxPurpose limits the label in a key file that says what the key is for, such as PurposeTLS,
+	// in bytes.
 	MaxPurpose = 32
 	// MaxFile limits a key file, in bytes. The largest real one is below 3 KiB.
 	MaxFile = 8 << 10
@@ -57,15 +58,16 @@ type Cost struct {
 	Lanes     uint8
 }
 
-// costArray is the encoding of a Cost in a key file's header: [memory in KiB, passes, lanes].
-type costArray struct {
+// encodedArgon2Cost is the encoding of a Cost in a key file's header: [memory in KiB, passes,
+// lanes].
+type encodedArgon2Cost struct {
 	_         struct{} `cbor:",toarray"`
 	MemoryKiB uint32
 	Passes    uint32
 	Lanes     uint8
 }
 
-func (a costArray) toCost() Cost {
+func (a encodedArgon2Cost) toArgon2Cost() Cost {
 	return Cost{MemoryKiB: a.MemoryKiB, Passes: a.Passes, Lanes: a.Lanes}
 }
 
@@ -85,9 +87,9 @@ func DefaultCost() Cost { return Cost{MemoryKiB: 64 << 10, Passes: 3, Lanes: 4} 
 // protects such a file, so use it only for tests and for networks with worthless keys.
 func TestnetCost() Cost { return Cost{MemoryKiB: 64, Passes: 1, Lanes: 1} }
 
-// check enforces the limits, and Argon2's minimum of 8 KiB per lane so that different costs never
-// mean the same computation.
-func (c Cost) check() error {
+// checkArgon2Limits enforces the limits, and Argon2's minimum of 8 KiB per lane so that different
+// costs never mean the same computation.
+func (c Cost) checkArgon2Limits() error {
 	if c.Lanes < 1 || c.Lanes > MaxCostLanes || c.Passes < 1 || c.Passes > MaxCostPasses ||
 		c.MemoryKiB < 8*uint32(c.Lanes) || c.MemoryKiB > MaxCostMemoryKiB {
 		return fmt.Errorf("%w: %d KiB, %d passes, %d lanes; at most %d, %d, %d, and 8 KiB a lane",
@@ -109,7 +111,7 @@ type keyFileHeader struct {
 	Format  string
 	Purpose string
 	Public  []byte // the public key, encoded by Public.Bytes or SealingPublic.Bytes
-	Cost    costArray
+	Cost    encodedArgon2Cost
 	Salt    []byte
 	Nonce   []byte
 }
@@ -149,11 +151,11 @@ func encryptSeed(seed [SeedSize]byte, public []byte, purpose string, passphrase 
 	if err := checkPassphrase(passphrase); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrPassphraseSource, err)
 	}
-	if err := cost.check(); err != nil {
+	if err := cost.checkArgon2Limits(); err != nil {
 		return nil, err
 	}
 	h := keyFileHeader{Format: fileFormat, Purpose: purpose, Public: public,
-		Cost: costArray{MemoryKiB: cost.MemoryKiB, Passes: cost.Passes, Lanes: cost.Lanes},
+		Cost: encodedArgon2Cost{MemoryKiB: cost.MemoryKiB, Passes: cost.Passes, Lanes: cost.Lanes},
 		Salt: make([]byte, saltSize), Nonce: make([]byte, chacha20poly1305.NonceSizeX)}
 	rand.Read(h.Salt)
 	rand.Read(h.Nonce)
@@ -276,7 +278,7 @@ func parseKeyFile(file []byte) (keyFileHeader, container, error) {
 		len(c.Ciphertext) != SeedSize+chacha20poly1305.Overhead {
 		return h, c, fmt.Errorf("%w: salt, nonce or ciphertext of the wrong length", ErrFile)
 	}
-	return h, c, h.Cost.toCost().check()
+	return h, c, h.Cost.toArgon2Cost().checkArgon2Limits()
 }
 
 func checkKeyPurposeSyntax(purpose string) error {

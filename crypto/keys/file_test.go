@@ -71,7 +71,7 @@ func TestFileDefaultCost(t *testing.T) {
 		t.Fatal(err)
 	}
 	h, _, err := parseKeyFile(file)
-	if err != nil || h.Cost.toCost() != (Cost{MemoryKiB: 65536, Passes: 3, Lanes: 4}) {
+	if err != nil || h.Cost.toArgon2Cost() != (Cost{MemoryKiB: 65536, Passes: 3, Lanes: 4}) {
 		t.Errorf("cost %+v, %v", h.Cost, err)
 	}
 	if _, err := Decrypt(file, pass); err != nil {
@@ -137,7 +137,7 @@ func TestFileCostIsBounded(t *testing.T) {
 		{MemoryKiB: 31, Passes: 1, Lanes: 4}, {},
 	} {
 		hostile := reencode(t, file, func(h *keyFileHeader) {
-			h.Cost = costArray{MemoryKiB: c.MemoryKiB, Passes: c.Passes, Lanes: c.Lanes}
+			h.Cost = encodedArgon2Cost{MemoryKiB: c.MemoryKiB, Passes: c.Passes, Lanes: c.Lanes}
 		})
 		if _, err := Decrypt(hostile, pass); !errors.Is(err, ErrCost) {
 			t.Errorf("%+v: %v", c, err)

@@ -67,14 +67,14 @@ func fiveBitsAt(id ID, bit int) byte {
 	return byte(word>>(11-bit%8)) & 31
 }
 
-// computeCheckSymbol returns the symbol c that makes the weighted sum of a line equal to line+1 in
-// the field of 32 elements (x⁵+x²+1). Symbol i has the weight aⁱ for a generator a (i from 1), and
-// c has the weight 1. All weights differ and none is zero, so one changed symbol or two exchanged
-// symbols always change the sum.
-func computeCheckSymbol(symbols []byte, line int) byte {
-	sum := byte(line + 1)
+// computeCheckSymbol returns the symbol c that makes the weighted sum of a line equal to
+// lineIndex+1 in the field of 32 elements (x⁵+x²+1). Symbol i has the weight aⁱ for a generator a
+// (i from 1), and c has the weight 1. All weights differ and none is zero, so one changed symbol or
+// two exchanged symbols always change the sum.
+func computeCheckSymbol(base32Digits []byte, lineIndex int) byte {
+	sum := byte(lineIndex + 1)
 	weight := byte(2)
-	for _, s := range symbols {
+	for _, s := range base32Digits {
 		sum ^= gf32Mul(s, weight)
 		weight = gf32Mul(weight, 2)
 	}

@@ -47,7 +47,8 @@ func Certificate(s Signer) (tls.Certificate, error) {
 	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}, nil
 }
 
-// Certificate returns a self-signed certificate for k; see the function [Certificate].
+// Certificate returns a self-signed TLS certificate for this private key. It is shorthand for the
+// function [Certificate], which takes any Signer.
 func (k *Private) Certificate() (tls.Certificate, error) { return Certificate(k) }
 
 // stdPublicKey converts the key to the type that crypto/x509 expects.

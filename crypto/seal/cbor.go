@@ -51,8 +51,8 @@ type cborReader struct {
 	err error
 }
 
-// check records err, unless it is nil or there is an earlier error.
-func (r *cborReader) check(err error) {
+// keepFirstError records err, unless it is nil or there is an earlier error.
+func (r *cborReader) keepFirstError(err error) {
 	if err != nil && r.err == nil {
 		r.b, r.err = nil, err
 	}
@@ -61,7 +61,7 @@ func (r *cborReader) check(err error) {
 // fail records that the input is malformed, unless there is an earlier error.
 func (r *cborReader) fail(what string) {
 	if r.err == nil {
-		r.check(malformedError(what))
+		r.keepFirstError(malformedError(what))
 	}
 }
 

@@ -108,11 +108,11 @@ func makeSignature(tbs *sigStructure, s keys.Signer) (Signature, error) {
 }
 
 // signAndVerify signs msg, and verifies the result if the signer is external and so may be faulty.
-// verb begins the error of a signer that fails.
-func signAndVerify(verb string, s keys.Signer, msg []byte) ([]byte, error) {
+// errorPrefix begins the error of a signer that fails.
+func signAndVerify(errorPrefix string, s keys.Signer, msg []byte) ([]byte, error) {
 	sig, err := s.Sign(msg)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", verb, err)
+		return nil, fmt.Errorf("%s: %w", errorPrefix, err)
 	}
 	if _, ours := s.(*keys.Private); !ours {
 		if err := s.Public().Verify(msg, sig); err != nil {
@@ -156,7 +156,7 @@ func Parse(raw []byte, maxBytes int) (*Message, error) {
 	r.expectHead(majorTag, tagSign, "tag 98 (COSE_Sign)")
 	r.expectHead(majorArray, 4, "an array of 4")
 	m.Protected = r.readString(majorBytes, "the protected header as bytes")
-	r.check(checkCanonicalMap(m.Protected, "protected header"))
+	r.keepFirstError(checkCanonicalMap(m.Protected, "protected header"))
 	r.expectHead(majorMap, 0, "an empty unprotected header")
 	m.Payload = r.readString(majorBytes, "a payload of bytes")
 	m.Signatures = make([]Signature, r.readArrayLen(1, MaxSignatures, "1 to 256 signatures"))
@@ -300,17 +300,17 @@ func newSigStructure(context string, protected, aad, payload []byte) sigStructur
 // an external Signer could retain the bytes.
 func (t *sigStructure) releaseBuffer() { sigBuffers.Put(t.buf) }
 
-// encode returns [context, protected, sign_protected, aad, payload]. An empty signProtected leaves
+// encode returns [context, protected, sign_protected, aad, payload]. An empty signerHeader leaves
 // out sign_protected, as COSE_Sign1 demands. The result is valid until the next call.
-func (t *sigStructure) encode(signProtected string) []byte {
+func (t *sigStructure) encode(signerHeader string) []byte {
 	n := uint64(5)
-	if signProtected == "" {
+	if signerHeader == "" {
 		n = 4
 	}
 	b := appendText(AppendHead((*t.buf)[:0], majorArray, n), t.context)
 	b = appendBytes(b, t.protected)
-	if signProtected != "" {
-		b = append(AppendHead(b, majorBytes, uint64(len(signProtected))), signProtected...)
+	if signerHeader != "" {
+		b = append(AppendHead(b, majorBytes, uint64(len(signerHeader))), signerHeader...)
 	}
 	b = appendBytes(b, t.aad)
 	*t.buf = appendBytes(b, t.payload)

@@ -138,9 +138,9 @@ func ParseReceipt(raw []byte, maxBytes int) (*Receipt, error) {
 	r.expectHead(majorTag, tagSign1, "tag 18 (COSE_Sign1)")
 	r.expectHead(majorArray, 4, "an array of 4")
 	receipt.protected = r.readString(majorBytes, "the protected header as bytes")
-	r.check(receipt.parseProtectedHeader())
+	r.keepFirstError(receipt.parseProtectedHeader())
 	proof, err := parseProof(r.readProofHeader())
-	r.check(err)
+	r.keepFirstError(err)
 	receipt.Proof = proof
 	r.expectHead(majorSimple, simpleNull, "a detached payload (null)")
 	receipt.Signature = r.readSignatureBytes(receipt.Algorithm)

@@ -22,8 +22,8 @@ type ArchiveWriter struct {
 	bundle   []byte          // the entry bundle that is being filled
 	unsynced map[string]bool // files and directories that still need an fsync
 
-	earlier string     // directory of the reused archive
-	base    Checkpoint // checkpoint of the reused archive
+	earlierDir string     // directory of the reused archive
+	base       Checkpoint // checkpoint of the reused archive
 }
 
 // NewArchiveWriter returns a writer of tile/ below dir. Only the owner can read the files.
@@ -41,30 +41,30 @@ func (w *ArchiveWriter) Root() Hash { return w.edge.root() }
 // directory needs its file checkpoint, and is never changed. Files are shared as hard links where
 // the file system can, and copied otherwise. Reuse must come before Append.
 //
-// Reuse stops at the first damaged or missing file and returns it as damage. The writer is still
-// usable then: Size tells where to continue.
-func (w *ArchiveWriter) Reuse(ctx context.Context, earlier, origin string) (damage, err error) {
-	note, err := readRegularFile(filepath.Join(earlier, "checkpoint"), MaxCheckpoint)
+// Reuse stops at the first damaged or missing file and reports it in badFileErr. The writer is
+// still usable then: Size tells where to continue.
+func (w *ArchiveWriter) Reuse(ctx context.Context, earlierDir, logOrigin string) (badFileErr, err error) {
+	note, err := readRegularFile(filepath.Join(earlierDir, "checkpoint"), MaxCheckpoint)
 	if err == nil {
 		w.base, err = ClaimedCheckpoint(note)
 	}
 	if err == nil {
-		_, err = os.Stat(filepath.Join(earlier, tileDir))
+		_, err = os.Stat(filepath.Join(earlierDir, tileDir))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s is no backup or full export: %w", earlier, err)
+		return nil, fmt.Errorf("%s is no backup or full export: %w", earlierDir, err)
 	}
-	if w.base.Origin != origin {
-		return nil, fmt.Errorf("%s holds the log %q, not %q", earlier, w.base.Origin, origin)
+	if w.base.Origin != logOrigin {
+		return nil, fmt.Errorf("%s holds the log %q, not %q", earlierDir, w.base.Origin, logOrigin)
 	}
-	w.earlier = earlier
+	w.earlierDir = earlierDir
 	for n := range fullTileCount(w.base.Size, 0) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		bundle, leaves, damage := readBundle(earlier, n)
-		if damage != nil {
-			return fmt.Errorf("%s: %w", earlier, damage), nil
+		bundle, leaves, badFileErr := readBundle(earlierDir, n)
+		if badFileErr != nil {
+			return fmt.Errorf("%s: %w", earlierDir, badFileErr), nil
 		}
 		if err := w.hardLinkOrWriteFile(tilePath(entriesLevel, n, tileWidth), bundle); err != nil {
 			return nil, err
@@ -135,7 +135,7 @@ func (w *ArchiveWriter) reuseTile(level int, n uint64, hashes []Hash) error {
 // the content.
 func (w *ArchiveWriter) hardLinkOrWriteFile(name string, data []byte) error {
 	path, err := w.makeParentDirs(name)
-	if err != nil || os.Link(filepath.Join(w.earlier, name), path) == nil {
+	if err != nil || os.Link(filepath.Join(w.earlierDir, name), path) == nil {
 		return err
 	}
 	return w.createFile(name, data)
@@ -210,21 +210,21 @@ func (w *ArchiveWriter) RootAt(size uint64) (Hash, error) {
 	return e.root(), nil
 }
 
-// CheckExtendsEarlier returns an error if the new log, whose final size is given, cannot extend the
-// reused archive. Call it as soon as the size is known, to compare sizes, and again after the last
-// entry, to compare roots.
-func (w *ArchiveWriter) CheckExtendsEarlier(finalSize uint64) error {
+// CheckExtendsReusedArchive returns an error if the new log, whose final size is given, cannot
+// extend the reused archive. Call it as soon as the size is known, to compare sizes, and again
+// after the last entry, to compare roots.
+func (w *ArchiveWriter) CheckExtendsReusedArchive(finalSize uint64) error {
 	if finalSize < w.base.Size {
 		return fmt.Errorf("the log has %d entries, but %s holds %d: keep it, and ask another node",
-			finalSize, w.earlier, w.base.Size)
+			finalSize, w.earlierDir, w.base.Size)
 	}
-	if w.earlier == "" || w.edge.size < finalSize {
+	if w.earlierDir == "" || w.edge.size < finalSize {
 		return nil
 	}
 	root, err := w.RootAt(w.base.Size)
 	if err == nil && root != w.base.Root {
 		err = fmt.Errorf("the log does not extend the one in %s: keep that directory, "+
-			"fetch the whole log, and compare the two", w.earlier)
+			"fetch the whole log, and compare the two", w.earlierDir)
 	}
 	return err
 }

@@ -28,7 +28,7 @@ func writeAfter(t *testing.T, earlier, text string, size uint64) (dir string, re
 	for i := reused; i < size; i++ {
 		err = errors.Join(err, w.Append(fmt.Append(nil, text, i)))
 	}
-	if err = errors.Join(err, w.CheckExtendsEarlier(size), w.Finish()); err != nil {
+	if err = errors.Join(err, w.CheckExtendsReusedArchive(size), w.Finish()); err != nil {
 		return dir, reused, damage, err
 	}
 	key, err := keys.Generate(keys.Ed25519)

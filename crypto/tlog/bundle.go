@@ -7,18 +7,18 @@ import (
 	"io"
 )
 
-// bundleReader reads entries one at a time from a bundle or, if isEdgeFile is set, from an edge
+// bundleReader reads entries one at a time from a bundle or, if isTailFile is set, from a tail
 // file, where each entry is followed by its leaf hash.
 type bundleReader struct {
 	r          *bufio.Reader
-	isEdgeFile bool
+	isTailFile bool
 }
 
-func newBundleReader(r io.Reader, isEdgeFile bool) *bundleReader {
-	return &bundleReader{r: bufio.NewReaderSize(r, 1<<16), isEdgeFile: isEdgeFile}
+func newBundleReader(r io.Reader, isTailFile bool) *bundleReader {
+	return &bundleReader{r: bufio.NewReaderSize(r, 1<<16), isTailFile: isTailFile}
 }
 
-// next returns the next entry in a new slice and, for an edge file, the unverified leaf hash stored
+// next returns the next entry in a new slice and, for a tail file, the unverified leaf hash stored
 // with it. The error is io.EOF at the end, and io.ErrUnexpectedEOF within an entry.
 func (b *bundleReader) next() (entry []byte, leaf Hash, err error) {
 	n, err := b.readEntryLength()
@@ -29,7 +29,7 @@ func (b *bundleReader) next() (entry []byte, leaf Hash, err error) {
 	if err := b.readFull(entry); err != nil {
 		return nil, leaf, err
 	}
-	if b.isEdgeFile {
+	if b.isTailFile {
 		err = b.readFull(leaf[:])
 	}
 	return entry, leaf, err
@@ -41,7 +41,7 @@ func (b *bundleReader) skipEntry() error {
 	if err != nil {
 		return err
 	}
-	if b.isEdgeFile {
+	if b.isTailFile {
 		n += sha256.Size
 	}
 	if _, err := b.r.Discard(n); err == io.EOF {

@@ -340,8 +340,8 @@ func TestSyncBesideCompletionOfItsBundle(t *testing.T) {
 	checkPrefix(t, s, ref, int(s.Size()))
 }
 
-// Promise: Open syncs what a crashed process left unsynced: directory entries, a shortened edge
-// file, removed edge files. Otherwise a power failure could bring old data back among new entries.
+// Promise: Open syncs what a crashed process left unsynced: directory entries, a shortened tail
+// file, removed tail files. Otherwise a power failure could bring old data back among new entries.
 func TestOpenSyncsWhatACrashLeft(t *testing.T) {
 	t.Parallel()
 	for _, target := range []int{0, 300, 512, 590} {
@@ -365,7 +365,7 @@ func TestOpenSyncsWhatACrashLeft(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, p := range []string{"..", ".", edgeDir, edgeFilePath(fullTileCount(s.Size(), 0))} {
+			for _, p := range []string{"..", ".", edgeDir, tailFilePath(fullTileCount(s.Size(), 0))} {
 				if !synced[p] {
 					t.Errorf("truncate to %d, crash at change %d: Open leaves %s unsynced", target, n, p)
 				}

@@ -33,9 +33,10 @@ type treeEdge struct {
 	tiles [maxLevels][]Hash
 }
 
-// appendLeaf appends a leaf, and calls full for each tile that becomes full, lowest level first.
-// full must not change the hashes.
-func (e *treeEdge) appendLeaf(leaf Hash, full func(level int, n uint64, hashes []Hash) error) error {
+// appendLeaf appends a leaf, and calls onFullTile for each tile that becomes full, lowest level
+// first. onFullTile must not change the hashes.
+func (e *treeEdge) appendLeaf(leaf Hash,
+	onFullTile func(level int, tileIndex uint64, hashes []Hash) error) error {
 	h := leaf
 	e.size++
 	for level := range e.tiles {
@@ -48,7 +49,7 @@ func (e *treeEdge) appendLeaf(leaf Hash, full func(level int, n uint64, hashes [
 		}
 		tile := e.tiles[level]
 		e.tiles[level] = nil
-		if err := full(level, fullTileCount(e.size, level)-1, tile); err != nil {
+		if err := onFullTile(level, fullTileCount(e.size, level)-1, tile); err != nil {
 			return err
 		}
 		h = subtreeRoot(tile)
@@ -57,7 +58,7 @@ func (e *treeEdge) appendLeaf(leaf Hash, full func(level int, n uint64, hashes [
 }
 
 // forEachPartialTile calls fn for each tile that is not full yet, lowest level first.
-func (e *treeEdge) forEachPartialTile(fn func(level int, n uint64, hashes []Hash) error) error {
+func (e *treeEdge) forEachPartialTile(fn func(level int, tileIndex uint64, hashes []Hash) error) error {
 	for level, hashes := range e.tiles {
 		if len(hashes) == 0 {
 			continue
@@ -134,7 +135,7 @@ const markMagic = "hotline log mark 1\n"
 
 const maxMark = len(markMagic) + 8 + maxLevels*tileBytes + sha256.Size
 
-func encodeSyncMark(e *treeEdge) []byte {
+func encodeDurableEdge(e *treeEdge) []byte {
 	b := append(make([]byte, 0, 4096), markMagic...)
 	b = binary.BigEndian.AppendUint64(b, e.size)
 	for level := range e.tiles {
@@ -144,7 +145,7 @@ func encodeSyncMark(e *treeEdge) []byte {
 	return append(b, sum[:]...)
 }
 
-func parseSyncMark(b []byte) (*treeEdge, error) {
+func parseDurableEdge(b []byte) (*treeEdge, error) {
 	head := len(markMagic) + 8
 	if len(b) < head+sha256.Size || len(b) > maxMark || !bytes.HasPrefix(b, []byte(markMagic)) {
 		return nil, corruptionError(markPath, "not a mark file")
@@ -190,7 +191,7 @@ func parseHashes(b []byte) []Hash {
 	return hashes
 }
 
-// appendEdgeFileRecord appends a record of the file edge/<N> (N decimal). The file holds the
+// appendTailFileRecord appends a record of the file edge/<N> (N decimal). The file holds the
 // entries of bundle N while the bundle grows, at most 256 records, each:
 //
 //	length  uint16, big-endian
@@ -198,6 +199,6 @@ func parseHashes(b []byte) []Hash {
 //	leaf    the leaf hash of the entry, 32 bytes
 //
 // The leaf hash separates a whole record from a torn one.
-func appendEdgeFileRecord(b, entry []byte, leaf Hash) []byte {
+func appendTailFileRecord(b, entry []byte, leaf Hash) []byte {
 	return append(appendEntry(b, entry), leaf[:]...)
 }

@@ -46,7 +46,7 @@ func (s *Store) Export(w func(path string, data []byte) error, size uint64) erro
 // mark file. ErrCorrupt names the damaged file. Scrub may run concurrently with Append and Sync,
 // but not with Truncate. Call it on parts of the log to spread the load.
 func (s *Store) Scrub(from, to uint64) (read int64, err error) {
-	mark, err := s.readSyncMark()
+	mark, err := s.readDurableEdge()
 	if err != nil {
 		return 0, err
 	}
@@ -67,7 +67,7 @@ func (s *Store) Scrub(from, to uint64) (read int64, err error) {
 	for n := from / tileWidth; n <= (to-1)/tileWidth; n++ {
 		width := int(min(v.edge.size-n*tileWidth, tileWidth))
 		err := s.forEachVerifiedEntry(v, n, 0, width, func(entry []byte) error {
-			read += edgeFileRecordSize(entry)
+			read += tailFileRecordSize(entry)
 			return nil
 		})
 		if err != nil {

@@ -8,7 +8,7 @@ import (
 	"testing/fstest"
 )
 
-// No bytes in the edge files make Open panic or accept a log that Scrub refuses
+// No bytes in the tail files make Open panic or accept a log that Scrub refuses
 // or that a second Open sees otherwise.
 func FuzzEdge(f *testing.F) {
 	for _, size := range []int{0, 1, 5, 40} {
@@ -18,10 +18,10 @@ func FuzzEdge(f *testing.F) {
 	}
 	unsynced := snapshot(f, storeOf(f, 0))
 	f.Add(unsynced[markPath], snapshot(f, storeOf(f, 255))["edge/0"])
-	f.Add(unsynced[markPath], bytes.Repeat(appendEdgeFileRecord(nil, []byte("x"), LeafHash([]byte("x"))), 300))
+	f.Add(unsynced[markPath], bytes.Repeat(appendTailFileRecord(nil, []byte("x"), LeafHash([]byte("x"))), 300))
 	dir := filepath.Join(f.TempDir(), "log")
 	f.Fuzz(func(t *testing.T, mark, edge []byte) {
-		if m, err := parseSyncMark(mark); err == nil && !bytes.Equal(encodeSyncMark(m), mark) {
+		if m, err := parseDurableEdge(mark); err == nil && !bytes.Equal(encodeDurableEdge(m), mark) {
 			t.Fatal("a mark has two forms")
 		}
 		restore(t, dir, map[string][]byte{markPath: mark, "edge/0": edge})

@@ -70,6 +70,6 @@ func parseTilePath(p string) (level int, n uint64, width int, ok bool) {
 	return level, n, width, tilePath(level, n, width) == p
 }
 
-// edgeFilePath returns the path of the edge file, which holds the entries of bundle n until the
+// tailFilePath returns the path of the tail file, which holds the entries of bundle n until the
 // bundle is full.
-func edgeFilePath(n uint64) string { return path.Join(edgeDir, strconv.FormatUint(n, 10)) }
+func tailFilePath(n uint64) string { return path.Join(edgeDir, strconv.FormatUint(n, 10)) }

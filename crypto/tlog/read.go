@@ -44,7 +44,7 @@ func (v *view) cachedBundle(n uint64) (leaves []Hash, offsets []int64) {
 	return nil, nil
 }
 
-// readEntryAtOffsets reads the entry whose record spans offsets[0] to offsets[1] of its edge file.
+// readEntryAtOffsets reads the entry whose record spans offsets[0] to offsets[1] of its tail file.
 // The entry may since have moved to a bundle, whose records have no trailing hashes.
 func (s *Store) readEntryAtOffsets(v *view, index uint64, want Hash, offsets []int64) ([]byte, error) {
 	start, end := offsets[0], offsets[1]
@@ -55,14 +55,14 @@ func (s *Store) readEntryAtOffsets(v *view, index uint64, want Hash, offsets []i
 				return entry, nil
 			}
 		}
-		// The edge file is closed once its bundle is complete, so fall back to the bundle file.
+		// The tail file is closed once its bundle is complete, so fall back to the bundle file.
 	}
-	f, name, isEdgeFile, err := s.openBundle(v, index/tileWidth)
+	f, name, isTailFile, err := s.openBundle(v, index/tileWidth)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	if !isEdgeFile {
+	if !isTailFile {
 		start -= int64(index%tileWidth) * sha256.Size
 		end -= int64(index%tileWidth+1) * sha256.Size
 	}
@@ -70,21 +70,21 @@ func (s *Store) readEntryAtOffsets(v *view, index uint64, want Hash, offsets []i
 	if _, err := f.ReadAt(b, start); err != nil {
 		return nil, wrapReadError(name, index, err)
 	}
-	entry := extractVerifiedEntry(b, want, isEdgeFile)
+	entry := extractVerifiedEntry(b, want, isTailFile)
 	if entry == nil {
 		return nil, corruptionError(name, "entry %d does not have the leaf hash of the tree", index)
 	}
 	return entry, nil
 }
 
-// extractVerifiedEntry extracts the entry from b, a length-prefixed entry that is followed by its
-// leaf hash if record is set. It returns nil unless the entry has the leaf hash want.
-func extractVerifiedEntry(b []byte, want Hash, isEdgeFile bool) []byte {
-	entry, leaf := b[2:], want
-	if isEdgeFile {
-		entry, leaf = b[2:len(b)-sha256.Size], Hash(b[len(b)-sha256.Size:])
+// extractVerifiedEntry returns the entry in record: a length, the entry and, if endsWithHash is
+// set, its leaf hash. It returns nil unless the entry has the leaf hash wantLeaf.
+func extractVerifiedEntry(record []byte, wantLeaf Hash, endsWithHash bool) []byte {
+	entry, leaf := record[2:], wantLeaf
+	if endsWithHash {
+		entry, leaf = record[2:len(record)-sha256.Size], Hash(record[len(record)-sha256.Size:])
 	}
-	if int(binary.BigEndian.Uint16(b)) != len(entry) || leaf != want || LeafHash(entry) != want {
+	if int(binary.BigEndian.Uint16(record)) != len(entry) || leaf != wantLeaf || LeafHash(entry) != wantLeaf {
 		return nil
 	}
 	return entry
@@ -134,19 +134,19 @@ func (s *Store) forEachVerifiedEntry(v *view, n uint64, lo, hi int, fn func(entr
 	if hi > len(want) {
 		return fmt.Errorf("read entry %d: not in the log", n*tileWidth+uint64(len(want)))
 	}
-	f, name, isEdgeFile, err := s.openBundle(v, n)
+	f, name, isTailFile, err := s.openBundle(v, n)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
 	first := 0
-	if isEdgeFile {
+	if isTailFile {
 		first = lo
 		if _, err := f.Seek(v.offsets[lo], io.SeekStart); err != nil {
 			return fmt.Errorf("read %s: %w", name, err)
 		}
 	}
-	r := newBundleReader(f, isEdgeFile)
+	r := newBundleReader(f, isTailFile)
 	for i := first; i < hi; i++ {
 		index := n*tileWidth + uint64(i)
 		if i < lo {
@@ -159,26 +159,26 @@ func (s *Store) forEachVerifiedEntry(v *view, n uint64, lo, hi int, fn func(entr
 		if err != nil {
 			return wrapReadError(name, index, err)
 		}
-		if got := LeafHash(entry); got != want[i] || isEdgeFile && leaf != got {
+		if got := LeafHash(entry); got != want[i] || isTailFile && leaf != got {
 			return corruptionError(name, "entry %d does not have the leaf hash of the tree", index)
 		}
 		if err := fn(entry); err != nil {
 			return err
 		}
 	}
-	if hi < tileWidth || isEdgeFile {
+	if hi < tileWidth || isTailFile {
 		return nil
 	}
 	return r.expectEnd(name, (n+1)*tileWidth)
 }
 
-// openBundle opens the file that holds the entries of bundle n: the edge file if the bundle is
+// openBundle opens the file that holds the entries of bundle n: the tail file if the bundle is
 // still unfinished, and otherwise the bundle file.
-func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, isEdgeFile bool, err error) {
+func (s *Store) openBundle(v *view, n uint64) (f *os.File, name string, isTailFile bool, err error) {
 	if n == fullTileCount(v.edge.size, 0) {
-		f, err = os.Open(s.fullPath(edgeFilePath(n)))
+		f, err = os.Open(s.fullPath(tailFilePath(n)))
 		if !errors.Is(err, os.ErrNotExist) {
-			return f, edgeFilePath(n), true, err
+			return f, tailFilePath(n), true, err
 		}
 	}
 	name = tilePath(entriesLevel, n, tileWidth)
@@ -368,5 +368,5 @@ func (s *Store) readPartialTilesAt(v *view, size uint64) (treeEdge, error) {
 	return e, nil
 }
 
-// edgeFileRecordSize returns the length of an edge record in bytes.
-func edgeFileRecordSize(entry []byte) int64 { return int64(2 + len(entry) + sha256.Size) }
+// tailFileRecordSize returns the length of a tail record in bytes.
+func tailFileRecordSize(entry []byte) int64 { return int64(2 + len(entry) + sha256.Size) }

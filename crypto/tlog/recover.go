@@ -36,15 +36,15 @@ func openWithFileOpHook(dir string, hook func(op, path string) error) (_ *Store,
 			err = errors.Join(fmt.Errorf("open log in %s: %w", dir, err), s.Close())
 		}
 	}()
-	mark, err := s.readSyncMark()
+	mark, err := s.readDurableEdge()
 	if err != nil {
 		return nil, err
 	}
-	if err := s.verifySyncMarkTiles(mark); err != nil {
+	if err := s.verifyDurableEdge(mark); err != nil {
 		return nil, err
 	}
 	s.mark, s.promised = mark.size, mark.size
-	if err := s.rebuildTreeFromSyncMark(mark); err != nil {
+	if err := s.rebuildFromDurableEdge(mark); err != nil {
 		return nil, err
 	}
 	return s, s.finishRecovery()
@@ -69,21 +69,21 @@ func (s *Store) finishRecovery() error {
 		return err
 	}
 	// An earlier process may have ended before it could sync its changes: new directories, a
-	// shorter edge file, removed edge files.
-	for _, p := range []string{edgeFilePath(fullTileCount(s.next.edge.size, 0)), edgeDir, ".", ".."} {
+	// shorter tail file, removed tail files.
+	for _, p := range []string{tailFilePath(fullTileCount(s.next.edge.size, 0)), edgeDir, ".", ".."} {
 		if err := s.syncPath(p); err != nil {
 			return err
 		}
 	}
-	return s.removeEdgeFiles(func(n uint64) bool { return n < fullTileCount(s.mark, 0) })
+	return s.removeTailFiles(func(n uint64) bool { return n < fullTileCount(s.mark, 0) })
 }
 
-// readSyncMark reads the mark file, which records the durable size. For a new log it creates
+// readDurableEdge reads the mark file, which records the durable size. For a new log it creates
 // one.
-func (s *Store) readSyncMark() (*treeEdge, error) {
+func (s *Store) readDurableEdge() (*treeEdge, error) {
 	f, err := os.Open(s.fullPath(markPath))
 	if errors.Is(err, os.ErrNotExist) {
-		return s.initSyncMark()
+		return s.initDurableEdge()
 	}
 	if err != nil {
 		return nil, err
@@ -93,10 +93,10 @@ func (s *Store) readSyncMark() (*treeEdge, error) {
 	if err != nil {
 		return nil, err
 	}
-	return parseSyncMark(b)
+	return parseDurableEdge(b)
 }
 
-func (s *Store) initSyncMark() (*treeEdge, error) {
+func (s *Store) initDurableEdge() (*treeEdge, error) {
 	for _, d := range []string{edgeDir, tileDir} {
 		list, err := os.ReadDir(s.fullPath(d))
 		if err != nil {
@@ -109,16 +109,16 @@ func (s *Store) initSyncMark() (*treeEdge, error) {
 		}
 	}
 	e := &treeEdge{}
-	return e, s.writeSyncMark(e)
+	return e, s.writeDurableEdge(e)
 }
 
-func (s *Store) writeSyncMark(e *treeEdge) error {
-	return s.writeFileAtomically(markPath, edgeDir+"/mark.tmp", true, writeBytes(encodeSyncMark(e)))
+func (s *Store) writeDurableEdge(e *treeEdge) error {
+	return s.writeFileAtomically(markPath, edgeDir+"/mark.tmp", true, writeBytes(encodeDurableEdge(e)))
 }
 
-// verifySyncMarkTiles verifies each hash in the mark file's partial tiles against the full tile one
+// verifyDurableEdge verifies each hash in the mark file's partial tiles against the full tile one
 // level below.
-func (s *Store) verifySyncMarkTiles(mark *treeEdge) error {
+func (s *Store) verifyDurableEdge(mark *treeEdge) error {
 	for level := 1; level < maxLevels; level++ {
 		first := fullTileCount(mark.size, level) * tileWidth
 		for i, want := range mark.tiles[level] {
@@ -135,40 +135,40 @@ func (s *Store) verifySyncMarkTiles(mark *treeEdge) error {
 	return nil
 }
 
-// rebuildTreeFromSyncMark rebuilds the tree at startup. It starts with the full bundles that the
-// mark file guarantees, and adds each further bundle and the edge file up to the first damaged
+// rebuildFromDurableEdge rebuilds the tree at startup. It starts with the full bundles that the
+// mark file guarantees, and adds each further bundle and the tail file up to the first damaged
 // entry.
-func (s *Store) rebuildTreeFromSyncMark(mark *treeEdge) error {
-	syncedLeaves := mark.tiles[0]
+func (s *Store) rebuildFromDurableEdge(mark *treeEdge) error {
+	durableLeaves := mark.tiles[0]
 	s.next.edge = *mark
-	s.next.edge.size -= uint64(len(syncedLeaves))
+	s.next.edge.size -= uint64(len(durableLeaves))
 	s.next.edge.tiles[0] = nil
 	for {
 		n := fullTileCount(s.next.edge.size, 0)
-		leaves, whole := s.readFullBundle(n, syncedLeaves)
+		leaves, whole := s.readFullBundle(n, durableLeaves)
 		if whole != nil && !errors.Is(whole, ErrCorrupt) {
 			return whole // The disk failed, which is not damage that recovery can cut off.
 		}
 		if whole != nil {
-			done, err := s.replayEdgeFile(n, syncedLeaves, whole)
+			done, err := s.replayTailFile(n, durableLeaves, whole)
 			if done || err != nil {
 				return err
 			}
 		} else if err := s.appendRecoveredLeaves(leaves, true); err != nil {
 			return err
 		}
-		syncedLeaves = nil
+		durableLeaves = nil
 	}
 }
 
-// readFullBundle reads bundle n and its hash tile. It fails if the bundle is damaged, or does not
+// readFullBundle reads a bundle and its hash tile. It fails if the bundle is damaged, or does not
 // start with the leaves that the mark file guarantees.
-func (s *Store) readFullBundle(n uint64, syncedLeaves []Hash) ([]Hash, error) {
-	tile, err := s.readUnverifiedTile(0, n)
+func (s *Store) readFullBundle(bundleIndex uint64, durableLeaves []Hash) (allLeaves []Hash, _ error) {
+	tile, err := s.readUnverifiedTile(0, bundleIndex)
 	if err != nil {
 		return nil, err
 	}
-	name := tilePath(entriesLevel, n, tileWidth)
+	name := tilePath(entriesLevel, bundleIndex, tileWidth)
 	f, err := s.openRequiredFile(name)
 	if err != nil {
 		return nil, err
@@ -178,10 +178,11 @@ func (s *Store) readFullBundle(n uint64, syncedLeaves []Hash) ([]Hash, error) {
 	for i := range tileWidth {
 		entry, _, err := r.next()
 		if err != nil {
-			return nil, wrapReadError(name, n*tileWidth+uint64(i), err)
+			return nil, wrapReadError(name, bundleIndex*tileWidth+uint64(i), err)
 		}
-		if LeafHash(entry) != tile[i] || i < len(syncedLeaves) && syncedLeaves[i] != tile[i] {
-			return nil, corruptionError(name, "entry %d does not have the leaf hash of the tree", n*tileWidth+uint64(i))
+		if LeafHash(entry) != tile[i] || i < len(durableLeaves) && durableLeaves[i] != tile[i] {
+			return nil, corruptionError(name, "entry %d does not have the leaf hash of the tree",
+				bundleIndex*tileWidth+uint64(i))
 		}
 	}
 	if end, err := r.atEnd(); err != nil || !end {
@@ -207,35 +208,37 @@ func (s *Store) appendRecoveredLeaves(leaves []Hash, bundleOnDisk bool) error {
 	return nil
 }
 
-// replayEdgeFile adds the entries of an unfinished bundle, which are in its edge file, to the tree.
-// They must begin with syncedLeaves. It returns true if the log ends there, and false if the file
+// replayTailFile adds the entries of an unfinished bundle, which are in its tail file, to the tree.
+// They must begin with durableLeaves. It returns true if the log ends there, and false if the file
 // was full and has become a bundle. bundleReadErr says why the finished bundle could not be read,
 // and only goes into an error message.
-func (s *Store) replayEdgeFile(bundle uint64, syncedLeaves []Hash, bundleReadErr error) (logEnds bool, err error) {
-	f, err := os.OpenFile(s.fullPath(edgeFilePath(bundle)), os.O_RDWR, 0)
+func (s *Store) replayTailFile(bundleIndex uint64, durableLeaves []Hash,
+	bundleReadErr error) (isLastBundle bool, err error) {
+	f, err := os.OpenFile(s.fullPath(tailFilePath(bundleIndex)), os.O_RDWR, 0)
 	if errors.Is(err, os.ErrNotExist) {
-		if len(syncedLeaves) > 0 {
-			return true, corruptionError(edgeFilePath(bundle), "missing, with %d entries that were made durable (%v)",
-				len(syncedLeaves), bundleReadErr)
+		if len(durableLeaves) > 0 {
+			return true, corruptionError(tailFilePath(bundleIndex),
+				"missing, with %d entries that were made durable (%v)",
+				len(durableLeaves), bundleReadErr)
 		}
-		return true, s.createEdgeFile(bundle)
+		return true, s.createTailFile(bundleIndex)
 	}
 	if err != nil {
 		return true, err
 	}
 	s.file, s.held = f, nil
-	leaves, offsets, err := scanEdgeFile(f)
+	leaves, offsets, err := scanTailFile(f)
 	if err != nil {
-		return true, fmt.Errorf("read %s: %w", edgeFilePath(bundle), err)
+		return true, fmt.Errorf("read %s: %w", tailFilePath(bundleIndex), err)
 	}
-	for i, want := range syncedLeaves {
+	for i, want := range durableLeaves {
 		if i >= len(leaves) || leaves[i] != want {
-			return true, corruptionError(edgeFilePath(bundle), "entry %d, which was made durable, is damaged",
-				bundle*tileWidth+uint64(i))
+			return true, corruptionError(tailFilePath(bundleIndex), "entry %d, which was made durable, is damaged",
+				bundleIndex*tileWidth+uint64(i))
 		}
 	}
 	s.next.offsets = offsets
-	if err := s.truncateEdgeFile(bundle, offsets[len(offsets)-1]); err != nil {
+	if err := s.truncateTailFile(bundleIndex, offsets[len(offsets)-1]); err != nil {
 		return true, err
 	}
 	if err := s.appendRecoveredLeaves(leaves, false); err != nil || len(leaves) < tileWidth {
@@ -245,14 +248,14 @@ func (s *Store) replayEdgeFile(bundle uint64, syncedLeaves []Hash, bundleReadErr
 	return false, f.Close()
 }
 
-// truncateEdgeFile shortens the growing edge file to size bytes, and syncs it. Without the sync an
+// truncateTailFile shortens the growing tail file to size bytes, and syncs it. Without the sync an
 // old record could return after a new one when the power fails.
-func (s *Store) truncateEdgeFile(n uint64, size int64) error {
+func (s *Store) truncateTailFile(bundleIndex uint64, size int64) error {
 	info, err := s.file.Stat()
 	if err != nil || info.Size() == size {
 		return err
 	}
-	if err := s.callFileOpHook("truncate", edgeFilePath(n)); err != nil {
+	if err := s.callFileOpHook("truncate", tailFilePath(bundleIndex)); err != nil {
 		return err
 	}
 	if err := s.file.Truncate(size); err != nil {
@@ -261,9 +264,9 @@ func (s *Store) truncateEdgeFile(n uint64, size int64) error {
 	return s.file.Sync()
 }
 
-// scanEdgeFile reads the whole records of an edge file, at most one bundle. It stops without an
+// scanTailFile reads the whole records of a tail file, at most one bundle. It stops without an
 // error at the first torn or damaged record.
-func scanEdgeFile(r io.Reader) (leaves []Hash, offsets []int64, err error) {
+func scanTailFile(r io.Reader) (leaves []Hash, offsets []int64, err error) {
 	offsets = append(make([]int64, 0, tileWidth+1), 0)
 	b := newBundleReader(r, true)
 	for len(leaves) < tileWidth {
@@ -275,13 +278,13 @@ func scanEdgeFile(r io.Reader) (leaves []Hash, offsets []int64, err error) {
 			return nil, nil, err
 		}
 		leaves = append(leaves, leaf)
-		offsets = append(offsets, offsets[len(offsets)-1]+edgeFileRecordSize(entry))
+		offsets = append(offsets, offsets[len(offsets)-1]+tailFileRecordSize(entry))
 	}
 	return leaves, offsets, nil
 }
 
-// removeFilesBeyondEnd durably removes every tile, bundle and edge file beyond a log of this size.
-// Otherwise a stale file could become part of the log when it grows again. An edge file with synced
+// removeFilesBeyondEnd durably removes every tile, bundle and tail file beyond a log of this size.
+// Otherwise a stale file could become part of the log when it grows again. A tail file with synced
 // entries stays until their bundle is durable.
 func (s *Store) removeFilesBeyondEnd(size uint64) error {
 	err := fs.WalkDir(os.DirFS(s.dir), tileDir, func(p string, d fs.DirEntry, err error) error {
@@ -300,5 +303,5 @@ func (s *Store) removeFilesBeyondEnd(size uint64) error {
 	if err != nil {
 		return err
 	}
-	return s.removeEdgeFiles(func(n uint64) bool { return n > fullTileCount(size, 0) })
+	return s.removeTailFiles(func(n uint64) bool { return n > fullTileCount(size, 0) })
 }

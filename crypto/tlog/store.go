@@ -18,7 +18,7 @@ import (
 const maxWrite = 1 << 20
 
 // maxHeld limits how many bytes of the unfinished bundle are kept in memory. A larger bundle is
-// built by rereading the edge file.
+// built by rereading the tail file.
 const maxHeld = 2 << 20
 
 // maxBundles is the number of recent complete bundles whose offsets are cached. Tenders, receipts
@@ -30,7 +30,7 @@ var ErrClosed = errors.New("log store is closed")
 
 // Store is a log on disk. Full tiles and entry bundles have the paths of C2SP tlog-tiles,
 // tile/<L>/<N> and tile/entries/<N>, and never change. The growing bundle is one append-only file,
-// edge/<N> (see appendEdgeFileRecord), so an append is one write. edge/mark holds the durable size.
+// edge/<N> (see appendTailFileRecord), so an append is one write. edge/mark holds the durable size.
 //
 // A Store belongs to one process: Open locks edge/. One goroutine may append, concurrently with any
 // number of readers and one Sync. Readers see a consistent tree while it grows. A read during
@@ -56,7 +56,7 @@ type Store struct {
 	// promised is the number of entries that must survive a crash. It equals mark, except while a
 	// Sync is making more entries durable.
 	promised uint64
-	// held is the content of the growing bundle so far, or nil if only the edge file has all of it.
+	// held is the content of the growing bundle so far, or nil if only the tail file has all of it.
 	held   []byte
 	sum    uint32 // checksum of the unfinished bundle
 	buf    []byte // buf collects the records of one write: at most maxWrite bytes plus one entry.
@@ -69,13 +69,13 @@ type Store struct {
 type view struct {
 	edge     treeEdge
 	frontier Frontier
-	offsets  []int64 // start of each record of the edge file, and the end of the last
+	offsets  []int64 // start of each record of the tail file, and the end of the last
 	// bundles holds the most recent bundles completed since the log was opened or truncated.
 	bundles []bundle
-	file    *os.File // edge file of the growing bundle; closed when the bundle is complete
+	file    *os.File // tail file of the growing bundle; closed when the bundle is complete
 }
 
-// bundle holds the leaf hashes of a complete bundle, and the offsets of its records in the edge
+// bundle holds the leaf hashes of a complete bundle, and the offsets of its records in the tail
 // file.
 type bundle struct {
 	n       uint64
@@ -131,13 +131,13 @@ func (s *Store) appendEntriesThatFit(entries [][]byte) (int, error) {
 			break
 		}
 		leaf := LeafHash(e)
-		buf = appendEdgeFileRecord(buf, e, leaf)
+		buf = appendTailFileRecord(buf, e, leaf)
 		leaves = append(leaves, leaf)
 		offsets = append(offsets, start+int64(len(buf)))
 	}
 	s.buf, s.leaves = buf, leaves
 	n := fullTileCount(s.next.edge.size, 0)
-	if err := s.callFileOpHook("write", edgeFilePath(n)); err != nil {
+	if err := s.callFileOpHook("write", tailFilePath(n)); err != nil {
 		return 0, err
 	}
 	if _, err := s.file.WriteAt(buf, start); err != nil {
@@ -152,15 +152,15 @@ func (s *Store) appendEntriesThatFit(entries [][]byte) (int, error) {
 		}
 	}
 	if len(leaves) == room {
-		if err := s.createEdgeFile(n + 1); err != nil {
+		if err := s.createTailFile(n + 1); err != nil {
 			return 0, err
 		}
 	}
 	s.publishStateToReaders()
 	if len(leaves) == room && n*tileWidth >= s.promised {
-		// No entry of the old edge file was ever synced, so it can be removed before its bundle is
+		// No entry of the old tail file was ever synced, so it can be removed before its bundle is
 		// durable. Readers find the bundle through the new view.
-		if err := s.removeFile(edgeFilePath(n)); err != nil {
+		if err := s.removeFile(tailFilePath(n)); err != nil {
 			return 0, err
 		}
 	}
@@ -171,7 +171,7 @@ func (s *Store) appendEntriesThatFit(entries [][]byte) (int, error) {
 // polynomial in hardware.
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// cacheEntries keeps entries in memory for their bundle, so that the edge file need not be read
+// cacheEntries keeps entries in memory for their bundle, so that the tail file need not be read
 // again.
 func (s *Store) cacheEntries(entries [][]byte) {
 	for _, e := range entries {
@@ -195,12 +195,12 @@ func (s *Store) publishStateToReaders() {
 	s.view.Store(&v)
 }
 
-// createEdgeFile creates the empty edge file for bundle n, to which new entries are then appended.
-func (s *Store) createEdgeFile(n uint64) error {
-	if err := s.callFileOpHook("create", edgeFilePath(n)); err != nil {
+// createTailFile creates the empty tail file for bundle n, to which new entries are then appended.
+func (s *Store) createTailFile(n uint64) error {
+	if err := s.callFileOpHook("create", tailFilePath(n)); err != nil {
 		return err
 	}
-	f, err := os.OpenFile(s.fullPath(edgeFilePath(n)), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o640)
+	f, err := os.OpenFile(s.fullPath(tailFilePath(n)), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o640)
 	if err != nil {
 		return err
 	}
@@ -243,14 +243,14 @@ func writeBytes(b []byte) func(io.Writer) error {
 	}
 }
 
-// writeBundle writes the full bundle n, from memory or else from the edge file, and then removes
-// the edge file. On a quiet log entries stay in memory for days, so it verifies their checksum
+// writeBundle writes the full bundle n, from memory or else from the tail file, and then removes
+// the tail file. On a quiet log entries stay in memory for days, so it verifies their checksum
 // first.
 func (s *Store) writeBundle(n uint64) error {
 	if s.held != nil && crc32.Checksum(s.held, castagnoli) == s.sum {
 		return s.writeTileFile(entriesLevel, n, writeBytes(s.held))
 	}
-	in, err := os.Open(s.fullPath(edgeFilePath(n)))
+	in, err := os.Open(s.fullPath(tailFilePath(n)))
 	if err != nil {
 		return err
 	}
@@ -260,7 +260,7 @@ func (s *Store) writeBundle(n uint64) error {
 		for i := range tileWidth {
 			entry, leaf, err := r.next()
 			if err != nil || LeafHash(entry) != leaf {
-				return corruptionError(edgeFilePath(n), "record %d is damaged", i)
+				return corruptionError(tailFilePath(n), "record %d is damaged", i)
 			}
 			if _, err := w.Write(appendEntry(nil, entry)); err != nil {
 				return err

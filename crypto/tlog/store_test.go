@@ -248,7 +248,7 @@ func TestTruncateToEverySize(t *testing.T) {
 	}
 }
 
-// The edge file is torn at every byte in turn. If only unsynced entries are affected, the log opens
+// The tail file is torn at every byte in turn. If only unsynced entries are affected, the log opens
 // with all complete entries; otherwise it is reported as corrupt.
 func TestTornEdge(t *testing.T) {
 	t.Parallel()
@@ -262,7 +262,7 @@ func TestTornEdge(t *testing.T) {
 	closeStore(t, s)
 	files := snapshot(t, dir)
 	whole := files["edge/1"]
-	_, offsets, err := scanEdgeFile(bytes.NewReader(whole))
+	_, offsets, err := scanTailFile(bytes.NewReader(whole))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -312,7 +312,7 @@ func TestTornTiles(t *testing.T) {
 		kept int // -1: refused
 	}{
 		{"tile/0/000", -1}, {"tile/entries/000", size},
-		{"tile/0/001", size}, {"tile/entries/001", size}, // the edge file is still there
+		{"tile/0/001", size}, {"tile/entries/001", size}, // the tail file is still there
 		{"tile/0/002", 512}, {"tile/entries/002", 512},
 		{"tile/0/003", 768}, {"tile/entries/003", 768},
 	} {
@@ -451,7 +451,7 @@ func TestOpenRefusesMissingMark(t *testing.T) {
 	}
 }
 
-// Promise: a full bundle has the same bytes whether it is written from memory or from the edge
+// Promise: a full bundle has the same bytes whether it is written from memory or from the tail
 // file: after memory corruption, a reopen or a truncation, or with entries too large to cache.
 func TestBundlesOfMemoryAndOfTheEdgeAreTheSame(t *testing.T) {
 	t.Parallel()

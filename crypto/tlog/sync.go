@@ -27,8 +27,9 @@ func (s *Store) Sync() error {
 	}
 	if err = s.syncUpTo(v); err == nil {
 		s.mark = v.edge.size
-		// The bundles are durable now, so their edge files are no longer needed.
-		err = s.removeEdgeFiles(func(n uint64) bool { return n < fullTileCount(s.mark, 0) })
+		// The full bundles are on disk now, so the tail files, which collected their entries while
+		// they were incomplete, are no longer needed.
+		err = s.removeTailFiles(func(n uint64) bool { return n < fullTileCount(s.mark, 0) })
 	}
 	if err == nil {
 		return nil
@@ -46,16 +47,16 @@ func (s *Store) syncUpTo(v *view) error {
 			return err
 		}
 	}
-	// If the edge file had no entries in v, a concurrent Append may have filled and removed it
+	// If the tail file had no entries in v, a concurrent Append may have filled and removed it
 	// since.
-	err := s.syncPath(edgeFilePath(fullTileCount(v.edge.size, 0)))
+	err := s.syncPath(tailFilePath(fullTileCount(v.edge.size, 0)))
 	if err != nil && (!errors.Is(err, os.ErrNotExist) || partialTileWidth(v.edge.size, 0) > 0) {
 		return err
 	}
 	if err := s.syncPath(edgeDir); err != nil {
 		return err
 	}
-	return s.writeSyncMark(&v.edge)
+	return s.writeDurableEdge(&v.edge)
 }
 
 // syncTiles syncs the new full tiles of a level for a log that grew, and all directories above
@@ -96,8 +97,8 @@ func (s *Store) syncPath(p string) error {
 	return keys.SyncPath(s.fullPath(p))
 }
 
-// removeEdgeFiles removes the edge file of each bundle for which chosen returns true.
-func (s *Store) removeEdgeFiles(chosen func(n uint64) bool) error {
+// removeTailFiles removes the tail file of each bundle for which shouldRemove returns true.
+func (s *Store) removeTailFiles(shouldRemove func(bundleIndex uint64) bool) error {
 	list, err := os.ReadDir(s.fullPath(edgeDir))
 	if err != nil {
 		return err
@@ -105,10 +106,10 @@ func (s *Store) removeEdgeFiles(chosen func(n uint64) bool) error {
 	removed := false
 	for _, e := range list {
 		n, err := strconv.ParseUint(e.Name(), 10, 64)
-		if err != nil || edgeFilePath(n) != path.Join(edgeDir, e.Name()) || !chosen(n) {
+		if err != nil || tailFilePath(n) != path.Join(edgeDir, e.Name()) || !shouldRemove(n) {
 			continue
 		}
-		if err := s.removeFile(edgeFilePath(n)); err != nil {
+		if err := s.removeFile(tailFilePath(n)); err != nil {
 			return err
 		}
 		removed = true
@@ -123,7 +124,7 @@ func (s *Store) removeEdgeFiles(chosen func(n uint64) bool) error {
 // readers may fail.
 //
 // A crash at any point leaves a log that Open accepts, of the old size, the new size, or one
-// between. So Truncate first lowers the mark, then makes the edge file from the bundle that becomes
+// between. So Truncate first lowers the mark, then makes the tail file from the bundle that becomes
 // partial, then removes the tiles and bundles beyond. After an error the process must stop (see
 // Store).
 func (s *Store) Truncate(size uint64) error {
@@ -155,7 +156,7 @@ func (s *Store) Truncate(size uint64) error {
 
 func (s *Store) truncateFiles(v *view, e treeEdge) error {
 	if e.size < s.mark {
-		if err := s.writeSyncMark(&e); err != nil {
+		if err := s.writeDurableEdge(&e); err != nil {
 			return err
 		}
 		s.mark = e.size
@@ -165,13 +166,13 @@ func (s *Store) truncateFiles(v *view, e treeEdge) error {
 	offsets := append(make([]int64, 0, tileWidth+1), 0)
 	if n == fullTileCount(v.edge.size, 0) {
 		offsets = append(offsets, v.offsets[1:w+1]...)
-		if err := s.truncateEdgeFile(n, offsets[w]); err != nil {
+		if err := s.truncateTailFile(n, offsets[w]); err != nil {
 			return err
 		}
-		if err := s.syncPath(edgeFilePath(n)); err != nil {
+		if err := s.syncPath(tailFilePath(n)); err != nil {
 			return err
 		}
-	} else if err := s.convertBundleToEdgeFile(v, n, w, &offsets); err != nil {
+	} else if err := s.convertBundleToTailFile(v, n, w, &offsets); err != nil {
 		return err
 	}
 	s.next = view{edge: e, offsets: offsets}
@@ -184,21 +185,21 @@ func (s *Store) truncateFiles(v *view, e treeEdge) error {
 	return s.removeFilesBeyondEnd(e.size)
 }
 
-// convertBundleToEdgeFile turns the first entryCount entries of a full bundle back into an edge
+// convertBundleToTailFile turns the first entryCount entries of a full bundle back into an tail
 // file, to which new entries are then appended. It appends the end offset of each record to
 // offsetsOut.
-func (s *Store) convertBundleToEdgeFile(v *view, bundle uint64, entryCount int, offsetsOut *[]int64) error {
-	err := s.writeFileAtomically(edgeFilePath(bundle), edgeDir+"/edge.tmp", true, func(out io.Writer) error {
+func (s *Store) convertBundleToTailFile(v *view, bundle uint64, entryCount int, offsetsOut *[]int64) error {
+	err := s.writeFileAtomically(tailFilePath(bundle), edgeDir+"/edge.tmp", true, func(out io.Writer) error {
 		return s.forEachVerifiedEntry(v, bundle, 0, entryCount, func(entry []byte) error {
-			*offsetsOut = append(*offsetsOut, (*offsetsOut)[len(*offsetsOut)-1]+edgeFileRecordSize(entry))
-			_, err := out.Write(appendEdgeFileRecord(nil, entry, LeafHash(entry)))
+			*offsetsOut = append(*offsetsOut, (*offsetsOut)[len(*offsetsOut)-1]+tailFileRecordSize(entry))
+			_, err := out.Write(appendTailFileRecord(nil, entry, LeafHash(entry)))
 			return err
 		})
 	})
 	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(s.fullPath(edgeFilePath(bundle)), os.O_RDWR, 0)
+	f, err := os.OpenFile(s.fullPath(tailFilePath(bundle)), os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}

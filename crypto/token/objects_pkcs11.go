@@ -38,8 +38,8 @@ const (
 	smallMessage = 255
 )
 
-// pair holds the handles of a key pair, valid for one session.
-type pair struct {
+// keyPair holds the handles of a key pair, valid for one session.
+type keyPair struct {
 	key             keys.Public
 	public, private pkcs11.ObjectHandle
 }
@@ -105,8 +105,9 @@ func (s *session) findOtherKeyOfPair(half pkcs11.ObjectHandle, class uint) (pkcs
 	return s.requireOneMatch(s.findByLabel(class))
 }
 
-// findPublic returns the public key of the pair that the address names, by either key's label.
-func (s *session) findPublic() (p pair, err error) {
+// findPublicKeyOnly returns the public key of the pair that the address names, by either key's
+// label.
+func (s *session) findPublicKeyOnly() (p keyPair, err error) {
 	found, err := s.findByLabel(pkcs11.CKO_PUBLIC_KEY)
 	if err != nil || len(found) > 0 {
 		p.public, err = s.requireOneMatch(found, err)
@@ -119,9 +120,9 @@ func (s *session) findPublic() (p pair, err error) {
 	return p, err
 }
 
-// findPair returns the public and the private key. It needs a login.
-func (s *session) findPair() (pair, error) {
-	p, err := s.findPublic()
+// findKeyPair returns the public and the private key. It needs a login.
+func (s *session) findKeyPair() (keyPair, error) {
+	p, err := s.findPublicKeyOnly()
 	if err == nil {
 		p.private, err = s.findOtherKeyOfPair(p.public, pkcs11.CKO_PRIVATE_KEY)
 	}
@@ -156,7 +157,7 @@ func (s *session) readPublic(object pkcs11.ObjectHandle) (keys.Public, error) {
 }
 
 // generateKeyPair makes a key pair with the label of the address.
-func (s *session) generateKeyPair(alg keys.Algorithm) (p pair, err error) {
+func (s *session) generateKeyPair(alg keys.Algorithm) (p keyPair, err error) {
 	a := s.address
 	for _, class := range []uint{pkcs11.CKO_PUBLIC_KEY, pkcs11.CKO_PRIVATE_KEY} {
 		if found, err := s.findByLabel(class); err != nil {
@@ -193,7 +194,7 @@ func mechanismList(m uint) []*pkcs11.Mechanism {
 // sign has the token sign msg, and verifies the result: a faulty token must not spoil a statement.
 // With ES256 the token sees only a digest. Ed25519 needs the whole message, and many cards take
 // no more than a few hundred or thousand bytes.
-func (s *session) sign(p pair, pin, msg []byte) ([]byte, error) {
+func (s *session) sign(p keyPair, pin, msg []byte) ([]byte, error) {
 	a, es256 := s.address, p.key.Algorithm() == keys.ES256
 	mechanism, input := uint(signEdwards), msg
 	if es256 {

@@ -40,21 +40,21 @@ func (p *cachedPIN) set(pin []byte) {
 func Inspect(a Address) (keys.Public, error) {
 	mu.Lock()
 	defer mu.Unlock()
-	var p pair
+	var p keyPair
 	err := withSession(a, nil, func(s *session) (err error) {
-		p, err = s.findPublic()
+		p, err = s.findPublicKeyOnly()
 		return err
 	})
 	return p.key, err
 }
 
 // Open returns the key of an address. The token checks pin, even if another of its keys is open.
-func Open(a Address, pin []byte) (*Key, error) { return openKey(a, pin, (*session).findPair) }
+func Open(a Address, pin []byte) (*Key, error) { return openKey(a, pin, (*session).findKeyPair) }
 
 // OpenAndTestSigning is like Open, for a key that is about to be published for the first time. It
 // refuses a key that cannot sign the largest statement, so that nobody finds this out in a crisis.
 func OpenAndTestSigning(a Address, pin []byte) (*Key, error) {
-	return openKey(a, pin, func(s *session) (pair, error) { return s.findAndTestPair(pin) })
+	return openKey(a, pin, func(s *session) (keyPair, error) { return s.findAndTestKeyPair(pin) })
 }
 
 // Create generates a non-extractable key in the token, and checks it as OpenAndTestSigning does.
@@ -64,12 +64,12 @@ func Create(a Address, alg keys.Algorithm, pin []byte) (*Key, error) {
 	if alg != 0 && alg != keys.ES256 && alg != keys.Ed25519 {
 		return nil, fmt.Errorf("%w: a token makes keys for Ed25519 and ES256", keys.ErrAlgorithm)
 	}
-	return openKey(a, pin, func(s *session) (pair, error) {
+	return openKey(a, pin, func(s *session) (keyPair, error) {
 		made, err := s.generateKeyPair(alg)
 		if err != nil {
 			return made, err
 		}
-		p, err := s.findAndTestPair(pin)
+		p, err := s.findAndTestKeyPair(pin)
 		if errors.Is(err, errTooLarge) {
 			// Delete the unusable key pair, so that its label is free for a key that works.
 			err = errors.Join(err, s.DestroyObject(s.handle, made.private),
@@ -79,17 +79,18 @@ func Create(a Address, alg keys.Algorithm, pin []byte) (*Key, error) {
 	})
 }
 
-// findAndTestPair is like findPair, but also checks that the key can sign the largest message.
-func (s *session) findAndTestPair(pin []byte) (pair, error) {
-	p, err := s.findPair()
+// findAndTestKeyPair is like findKeyPair, but also checks that the key can sign the largest
+// message.
+func (s *session) findAndTestKeyPair(pin []byte) (keyPair, error) {
+	p, err := s.findKeyPair()
 	if err == nil {
 		_, err = s.sign(p, pin, testMessageOfSize(largestMessage))
 	}
 	return p, err
 }
 
-// openKey logs in to the token and returns a Key for the key pair that get finds or generates.
-func openKey(a Address, pin []byte, get func(*session) (pair, error)) (*Key, error) {
+// openKey logs in to the token and returns a Key for the key pair that findOrGenerate returns.
+func openKey(a Address, pin []byte, findOrGenerate func(*session) (keyPair, error)) (*Key, error) {
 	mu.Lock()
 	defer mu.Unlock()
 	k := &Key{address: a}
@@ -97,13 +98,13 @@ func openKey(a Address, pin []byte, get func(*session) (pair, error)) (*Key, err
 		if err := s.login(pin); err != nil {
 			return err
 		}
-		p, err := get(s)
+		p, err := findOrGenerate(s)
 		if err != nil {
 			return err
 		}
 		hidden := s.Logout(s.handle)
 		if hidden == nil {
-			_, hidden = s.findPublic()
+			_, hidden = s.findPublicKeyOnly()
 		}
 		k.public, k.token, k.visible = p.key, s.token, hidden == nil
 		return nil
@@ -133,18 +134,18 @@ func (k *Key) Sign(msg []byte) (sig []byte, err error) {
 		return nil, a.notConnectedError()
 	}
 	if k.pin.value == nil {
-		return nil, a.stalePINError()
+		return nil, a.savedPINRejectedError()
 	}
 	err = withSession(a, &k.token, func(s *session) error {
 		// Cards of one make may share label and serial number. Send the PIN only to the card that
 		// has our key.
-		if p, _ := s.findPublic(); k.visible && p.key != k.public {
+		if p, _ := s.findPublicKeyOnly(); k.visible && p.key != k.public {
 			return a.notConnectedError()
 		}
 		if err := s.login(k.pin.value); err != nil {
 			return err
 		}
-		p, err := s.findPair()
+		p, err := s.findKeyPair()
 		if err == nil {
 			p.key = k.public // the signature must verify under the key that was opened
 			sig, err = s.sign(p, k.pin.value, msg)
@@ -153,12 +154,12 @@ func (k *Key) Sign(msg []byte) (sig []byte, err error) {
 	})
 	if errors.Is(err, ErrPIN) {
 		k.pin.set(nil)
-		return nil, a.stalePINError()
+		return nil, a.savedPINRejectedError()
 	}
 	return sig, err
 }
 
-func (a Address) stalePINError() error {
+func (a Address) savedPINRejectedError() error {
 	return fmt.Errorf("%w: %q is locked, or its PIN has changed: start again and type the PIN",
 		ErrPIN, a.Token)
 }

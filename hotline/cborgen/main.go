@@ -112,7 +112,7 @@ func (g *generator) writtenMethodSource(name string) (string, error) {
 		case !field.Exported() || key == "-":
 			continue
 		case array:
-			line = g.valueCallSource(field.Type(), value, "w")
+			line = g.generateCodecCall(field.Type(), value, "w")
 		case strings.Contains(options, "omit"):
 			line = g.optionalFieldSource(field.Type(), value, key)
 		default:
@@ -167,24 +167,24 @@ func (g *generator) hasWrittenMethod(t types.Type) bool {
 	return method != nil || named.Obj().Pkg() == g.pkg && slices.Contains(g.names, named.Obj().Name())
 }
 
-// valueCallSource returns the source of the call that reads or writes one value without a key: an
+// generateCodecCall returns the source of the call that reads or writes one value without a key: an
 // array element, or a required field after its key.
-func (g *generator) valueCallSource(t types.Type, value, wire string) string {
+func (g *generator) generateCodecCall(t types.Type, valueExpr, wireExpr string) string {
 	if item := g.codecFuncName(t); item != "" {
-		return fmt.Sprintf("%s(%s, %s)", item, value, wire)
+		return fmt.Sprintf("%s(%s, %s)", item, valueExpr, wireExpr)
 	}
 	switch t := t.Underlying().(type) {
 	case *types.Pointer:
-		return fmt.Sprintf("readWriteNullable(%s, %s, %s)", value, wire, g.codecFuncName(t.Elem()))
+		return fmt.Sprintf("readWriteNullable(%s, %s, %s)", valueExpr, wireExpr, g.codecFuncName(t.Elem()))
 	case *types.Slice:
-		return fmt.Sprintf("readWriteList(%s, %s, %s)", value, wire, g.codecFuncName(t.Elem()))
+		return fmt.Sprintf("readWriteList(%s, %s, %s)", valueExpr, wireExpr, g.codecFuncName(t.Elem()))
 	}
 	return ""
 }
 
 func (g *generator) requiredFieldSource(t types.Type, value, key string) string {
 	if g.home {
-		return g.valueCallSource(t, value, "f.readWriteRequiredKey("+key+")")
+		return g.generateCodecCall(t, value, "f.readWriteRequiredKey("+key+")")
 	}
 	call := map[string]string{"readWriteUint": "hotline.Number(&f, ", "readWriteInt": "hotline.Integer(&f, ",
 		"readWriteBytes": "f.Bytes("}[g.codecFuncName(t)]

@@ -51,7 +51,7 @@ func (b *Book) First(keys ...Key) string {
 	return ""
 }
 
-// Sentence returns its argument with the first letter in upper case.
+// Sentence capitalises the first letter of its argument and changes nothing else.
 func Sentence(uncapitalized string) string {
 	first, n := utf8.DecodeRuneInString(uncapitalized)
 	if n == 0 {
@@ -90,7 +90,7 @@ func (b *Book) TLP(t hotline.TLP) string { return b.Word("tlp", t.String()) }
 // Verdict renders the outcome of an assessment.
 func (b *Book) Verdict(v hotline.Verdict) string { return b.Word("verdict", v.String()) }
 
-// Duty renders a duty.
+// Duty returns the translated name of a kind of duty.
 func (b *Book) Duty(d hotline.Duty) string { return b.Word("duty", d.String()) }
 
 // Disposition renders a statement's decision about another statement.
@@ -99,7 +99,8 @@ func (b *Book) Disposition(d hotline.Disposition) string { return b.Word("dispos
 // Refusal renders the meaning of a code of refusal.
 func (b *Book) Refusal(c hotline.Code) string { return b.Word("refusal", string(c)) }
 
-// Fact renders a code, from 1, of a coded field of hotline.FactCodes.
+// Fact returns the translated name of one value of a field in hotline.FactCodes, such as a
+// severity. Codes start at 1; an unknown code is returned as a number.
 func (b *Book) Fact(codedField string, code int) string {
 	words := hotline.FactCodes[codedField]
 	if code < 1 || code > len(words) {
@@ -151,7 +152,7 @@ type Mark struct{ Sign, Colour string }
 // sgr maps colour names to terminal escape codes (ECMA-48 SGR).
 var sgr = map[string]string{"red": "\x1b[1;31m", "blue": "\x1b[1;34m", "gray": "\x1b[90m"}
 
-// Paint returns text with the sign in its colour, for a terminal.
+// Paint adds terminal colour codes around the first occurrence of the mark's symbol in text.
 func (m Mark) Paint(text string) string {
 	return strings.Replace(text, m.Sign, sgr[m.Colour]+m.Sign+"\x1b[0m", 1)
 }

@@ -36,21 +36,21 @@ func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 		reply, conn, err := c.tryOneNode(ctx, req, failed)
 		left--
 		sent = sent || errors.Is(err, errSent) || errors.Is(err, ErrAnswer)
-		again := req.effectOnState() != writesOnce || !errors.Is(err, errSent)
+		again := req.accessMode() != writesOnce || !errors.Is(err, errSent)
 		if err == nil {
 			code := reply.Code
 			if code == "" {
 				return reply, nil
 			}
 			again = code == hotline.CodeNotLeader ||
-				(code == hotline.CodeUnknown && req.effectOnState() != writesOnce) ||
+				(code == hotline.CodeUnknown && req.accessMode() != writesOnce) ||
 				// An internal error may affect only this node, for example an entry that it cannot
 				// read.
 				code == hotline.CodeInternal && !req.Changes() && left > 0
 			sent = sent || code == hotline.CodeUnknown
 			err = &hotline.Refusal{Code: code, Text: reply.Text}
 		}
-		// the node failed, so try the next without a pause
+		// This node sent no reply, so try the next one without a pause.
 		next := conn != nil && reply == nil && left > 0
 		if !again || isPermanentError(err) || !next && !sleep.For(ctx, hotline.DeskRetry) {
 			return reply, errorAfterLastAttempt(req, err, sent)
@@ -197,7 +197,7 @@ func sendAndStreamReplies(ctx context.Context, conn *quic.Conn, req *Request, fn
 	defer context.AfterFunc(ctx, func() { s.CancelWrite(StreamLate); s.CancelRead(StreamLate) })()
 	defer s.CancelRead(StreamDone) // tells the node to stop sending, even if fn fails
 	within := packetAckTimeout(req, conn.ConnectionStats().SmoothedRTT)
-	defer closeIfSilent(conn, within, silenceTimeout(req, within))()
+	defer closeIfSilent(conn, within, packetGapLimit(req, within))()
 	var cut *quic.StreamError
 	// If the node stops reading our request midway, it has sent a reply that says why. So ignore
 	// that write error and go on to read.
@@ -237,7 +237,7 @@ const minAckTimeout = 500 * time.Millisecond
 // packetAckTimeout returns how long a node may take to acknowledge any packet of a request. For an
 // idempotent request it is only a few round trips, since the next node can be tried.
 func packetAckTimeout(req *Request, roundTrip time.Duration) time.Duration {
-	if req.effectOnState() == writesOnce {
+	if req.accessMode() == writesOnce {
 		return hotline.DeskDeaf
 	}
 	return min(max(minAckTimeout, 8*roundTrip), hotline.DeskDeaf)
@@ -247,19 +247,19 @@ func packetAckTimeout(req *Request, roundTrip time.Duration) time.Duration {
 // unresponsive. One poll is not enough: it would fire too early after this machine was suspended.
 const silentPolls = 4
 
-// silenceTimeout returns how long a node may be silent after its first packet. It is short for a
+// packetGapLimit returns how long a node may be silent after its first packet. It is short for a
 // watch, which sends keep-alives, because an alarm must not wait on a dead node.
-func silenceTimeout(req *Request, within time.Duration) time.Duration {
+func packetGapLimit(req *Request, firstPacketTimeout time.Duration) time.Duration {
 	if req.Watch != nil {
-		return beat + within
+		return beat + firstPacketTimeout
 	}
 	return hotline.DeskKeepAlive + hotline.DeskDeaf
 }
 
-// closeIfSilent closes conn if its first packet takes longer than within, or if packets later stop
-// for as long as pause. A live node acknowledges packets at once even when its answer is slow, so
-// this detects a dead node long before the idle timeout. stop ends the check.
-func closeIfSilent(conn *quic.Conn, within, pause time.Duration) (stop func()) {
+// closeIfSilent closes conn if its first packet takes longer than firstPacketTimeout, or if packets
+// later stop for as long as maxPacketGap. A live node acknowledges packets at once even when its
+// answer is slow, so this detects a dead node long before the idle timeout. stop ends the check.
+func closeIfSilent(conn *quic.Conn, firstPacketTimeout, maxPacketGap time.Duration) (stop func()) {
 	var mu sync.Mutex // guards heard, quiet, stopped and timer
 	heard, quiet, stopped := conn.ConnectionStats().PacketsReceived, silentPolls-1, false
 	var timer *time.Timer
@@ -275,12 +275,12 @@ func closeIfSilent(conn *quic.Conn, within, pause time.Duration) (stop func()) {
 		case quiet == silentPolls:
 			_ = conn.CloseWithError(CloseEnd, "")
 		default:
-			timer.Reset(pause / silentPolls)
+			timer.Reset(maxPacketGap / silentPolls)
 		}
 	}
 	mu.Lock()
 	defer mu.Unlock()
-	timer = time.AfterFunc(within, look)
+	timer = time.AfterFunc(firstPacketTimeout, look)
 	return func() {
 		mu.Lock()
 		defer mu.Unlock()

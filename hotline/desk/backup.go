@@ -18,13 +18,13 @@ import (
 // all. The party's log key must have signed it. documents are further files to write, by name.
 func (c *Client) Backup(ctx context.Context, dir string, log keys.Public,
 	documents map[string][]byte) (*hotline.Backup, error) {
-	return c.BackupAfter(ctx, dir, log, documents, func(*tlog.ArchiveWriter) error { return nil })
+	return c.IncrementalBackup(ctx, dir, log, documents, func(*tlog.ArchiveWriter) error { return nil })
 }
 
-// BackupAfter is like Backup, but lets reuse supply the oldest entries from an earlier backup and
-// fetches only the rest. The log key's signature verifies both parts.
-func (c *Client) BackupAfter(ctx context.Context, dir string, log keys.Public, documents map[string][]byte,
-	reuse func(*tlog.ArchiveWriter) error,
+// IncrementalBackup is like Backup, but lets reuseEarlierBackup supply the oldest entries from an
+// earlier backup and fetches only the rest. The log key's signature verifies both parts.
+func (c *Client) IncrementalBackup(ctx context.Context, dir string, logKey keys.Public,
+	documents map[string][]byte, reuseEarlierBackup func(*tlog.ArchiveWriter) error,
 ) (b *hotline.Backup, err error) {
 	dir = filepath.Clean(dir)
 	if _, err := os.Lstat(dir); err == nil {
@@ -40,7 +40,7 @@ func (c *Client) BackupAfter(ctx context.Context, dir string, log keys.Public, d
 	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
 	f := &backupFiles{dir: filepath.Join(tmp, "whole"), made: map[string]bool{}}
 	f.tiles = tlog.NewArchiveWriter(f.dir)
-	if err := reuse(f.tiles); err != nil {
+	if err := reuseEarlierBackup(f.tiles); err != nil {
 		return nil, err
 	}
 	err = f.download(ctx, c, f.tiles.Size())
@@ -50,14 +50,14 @@ func (c *Client) BackupAfter(ctx context.Context, dir string, log keys.Public, d
 	if err != nil {
 		return nil, err
 	}
-	if b, err = f.verifyAgainstManifest(log); err != nil {
+	if b, err = f.verifyAgainstManifest(logKey); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrAnswer, err)
 	}
 	build, err := c.Build(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := f.writeRemainingFiles(build, documents); err != nil {
+	if err := f.finishAndWriteMetadata(build, documents); err != nil {
 		return nil, err
 	}
 	if err := os.Rename(f.dir, dir); err != nil {
@@ -87,18 +87,19 @@ type backupFiles struct {
 	made                        map[string]bool // directories to sync
 }
 
-// download downloads the backup, starting with the entry at index next. It skips entries that it
-// already has.
-func (f *backupFiles) download(ctx context.Context, c *Client, next uint64) error {
-	err := c.Stream(ctx, &Request{Backup: &BackupRequest{From: next}}, func(r *Reply) error {
+// download downloads the backup, starting with the entry at nextEntryIndex. It skips entries that
+// it already has.
+func (f *backupFiles) download(ctx context.Context, c *Client, nextEntryIndex uint64) error {
+	err := c.Stream(ctx, &Request{Backup: &BackupRequest{From: nextEntryIndex}}, func(r *Reply) error {
 		p := r.Backup
 		if p != nil && (len(p.Manifest) > 0 || p.Size < f.tiles.Size()) {
-			if err := f.tiles.CheckExtendsEarlier(p.Size); err != nil {
+			if err := f.tiles.CheckExtendsReusedArchive(p.Size); err != nil {
 				return err
 			}
 		}
 		switch {
-		case p == nil || f.manifest != nil || p.From != next || p.From+uint64(len(p.Entries)) > p.Size:
+		case p == nil || f.manifest != nil || p.From != nextEntryIndex ||
+			p.From+uint64(len(p.Entries)) > p.Size:
 			return fmt.Errorf("%w: a part of the backup is out of order", ErrAnswer)
 		case len(p.State) > 0 && p.From != p.Size || len(f.state)+len(p.State) > hotline.MaxBackupState:
 			return fmt.Errorf("%w: the state comes before the entries or is too long", ErrAnswer)
@@ -107,8 +108,8 @@ func (f *backupFiles) download(ctx context.Context, c *Client, next uint64) erro
 		if len(p.Manifest) > 0 {
 			f.manifest, f.checkpoint = p.Manifest, p.Checkpoint
 		}
-		held := min(f.tiles.Size()-next, uint64(len(p.Entries)))
-		next += uint64(len(p.Entries))
+		held := min(f.tiles.Size()-nextEntryIndex, uint64(len(p.Entries)))
+		nextEntryIndex += uint64(len(p.Entries))
 		return f.tiles.Append(p.Entries[held:]...)
 	})
 	if err == nil && f.manifest == nil {
@@ -135,7 +136,7 @@ func (f *backupFiles) verifyAgainstManifest(log keys.Public) (*hotline.Backup, e
 	return b, nil
 }
 
-func (f *backupFiles) writeRemainingFiles(build *hotline.Build, documents map[string][]byte) error {
+func (f *backupFiles) finishAndWriteMetadata(build *hotline.Build, documents map[string][]byte) error {
 	if err := f.tiles.Finish(); err != nil {
 		return err
 	}

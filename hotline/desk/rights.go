@@ -43,33 +43,34 @@ func (o *Officer) MaySee(st *hotline.Statement) bool {
 }
 
 // accessRule is one line of the table of SPEC §12: the roles that may send a request, and the
-// effect of the request.
+// access mode of the request.
 type accessRule struct {
-	name   string // name of the field in Request, in lower case
-	roles  []hotline.Role
-	effect effect
+	name  string // name of the field in Request, in lower case
+	roles []hotline.Role
+	mode  accessMode
 }
 
-// effect tells whether a request changes the group's state, and whether it has several replies.
-type effect uint8
+// accessMode tells whether a request changes the group's state, and whether it has several replies.
+type accessMode uint8
 
 const (
-	reads      effect = iota // the request only reads, and gets exactly one reply
-	streams                  // the request gets a stream of replies
-	writes                   // the request changes the state and is idempotent
-	writesOnce               // the request changes the state and is not safe to retry
+	reads      accessMode = iota // the request only reads, and gets exactly one reply
+	streams                      // the request gets a stream of replies
+	writes                       // the request changes the state and is idempotent
+	writesOnce                   // the request changes the state and is not safe to retry
 )
 
 // Changes reports whether the request changes the group's state.
-func (r *Request) Changes() bool { return r.effectOnState() >= writes }
+func (r *Request) Changes() bool { return r.accessMode() >= writes }
 
-// effectOnState classifies the request. A malformed request counts as a read.
-func (r *Request) effectOnState() effect {
+// accessMode tells whether the request reads, streams or writes. A malformed request counts as a
+// read.
+func (r *Request) accessMode() accessMode {
 	right, err := accessRuleFor(r)
 	if err != nil {
 		return reads
 	}
-	return right.effect
+	return right.mode
 }
 
 // reading lists the roles that may query the node: all except reporters, who only submit hits.

@@ -132,7 +132,7 @@ func (x *requestStream) handleRequest(ctx context.Context) error {
 	if err := right.checkOfficer(&x.who); err != nil {
 		return err
 	}
-	if right.effect != streams {
+	if right.mode != streams {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, hotline.DeskExchange)
 		defer cancel()

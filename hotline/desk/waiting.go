@@ -46,7 +46,7 @@ type RungView struct {
 // with CodeMalformed.
 type DutiesRequest struct {
 	// From asks for all duties to acknowledge statements from this party, one per row. If it is
-	// empty, the answer has the first hotline.MaxDeskDuties rows that Fold returns.
+	// empty, the answer has the first hotline.MaxDeskDuties rows that GroupSimilarIntoRows returns.
 	From hotline.Party `cbor:"1,keyasint,omitempty"`
 }
 
@@ -63,7 +63,7 @@ type DutyRow struct {
 	// Duty is the oldest duty in the row. It is due first, and stays the same as more arrive.
 	Duty  DutyView `cbor:"1,keyasint" json:"duty"`
 	Count uint64   `cbor:"2,keyasint" json:"count"`
-	// how many of the counted duties are overdue
+	// how many of this row's Count duties are overdue
 	Overdue uint64 `cbor:"3,keyasint,omitempty" json:"overdue,omitempty"`
 	// AllCases is set if the row holds the peer's similar duties from all cases, not only from
 	// Duty's case.
@@ -79,13 +79,15 @@ func (d *DutyView) Urgency() hotline.Urgency {
 // those of the same status and precedence, the parties take turns.
 func (v *StatusView) Waiting() []DutyView {
 	other := func(d DutyView) bool { return d.Class != hotline.DutyAcknowledge }
-	return flattenGroups(sortRoundRobin(oneGroupPerDuty(slices.DeleteFunc(slices.Clone(v.Duties), other))))
+	return flattenGroups(sortAndInterleavePeers(oneGroupPerDuty(slices.DeleteFunc(slices.Clone(v.Duties), other))))
 }
 
-// Fold returns the duties as rows, the most urgent first. Many similar duties of one case or one
-// party are folded into one row. Rows of the same status and precedence are interleaved round-robin
-// by party, with folded rows last in each round.
-func Fold(all []DutyView) []DutyRow { return groupsToRows(sortRoundRobin(groupSimilarDuties(all))) }
+// GroupSimilarIntoRows returns the duties as rows, the most urgent first. Many similar duties of
+// one case or one party are folded into one row. Rows of the same status and precedence are
+// interleaved round-robin by party, with folded rows last in each round.
+func GroupSimilarIntoRows(all []DutyView) []DutyRow {
+	return groupsToRows(sortAndInterleavePeers(groupSimilarDuties(all)))
+}
 
 // SetDuties fills Duties and MoreDuties from all open duties.
 // If they do not all fit, it keeps only the oldest few of each group of similar duties. One party's
@@ -98,15 +100,16 @@ func (v *StatusView) SetDuties(all []DutyView) {
 			kept = append(kept, g.duties[:min(len(g.duties), keptOfRow)]...)
 		}
 	}
-	kept = flattenGroups(sortRoundRobin(oneGroupPerDuty(kept)))
+	kept = flattenGroups(sortAndInterleavePeers(oneGroupPerDuty(kept)))
 	v.Duties = kept[:min(len(kept), hotline.MaxDeskDuties)]
 	v.MoreDuties = uint64(len(all) - len(v.Duties))
 }
 
-// Answer sends the replies to the request, given all open duties.
+// Answer sends the rows of duties that r asks for, chosen from all open duties: one reply with
+// grouped rows or, if r.From is set, every duty to acknowledge towards that party, in batches.
 func (r *DutiesRequest) Answer(all []DutyView, send func(*Reply) error) error {
 	if r.From == "" {
-		v := &DutiesView{Rows: Fold(all)}
+		v := &DutiesView{Rows: GroupSimilarIntoRows(all)}
 		shown := min(len(v.Rows), hotline.MaxDeskDuties)
 		for _, row := range v.Rows[shown:] {
 			v.More += row.Count
@@ -125,8 +128,9 @@ func (r *DutiesRequest) Answer(all []DutyView, send func(*Reply) error) error {
 	}
 }
 
-// similarityKey is the key by which duties are grouped: duties with the same key count as similar.
-type similarityKey struct {
+// dutyGroupingKey is the key by which duties are grouped: duties with the same key count as
+// similar.
+type dutyGroupingKey struct {
 	class      hotline.Duty
 	peer       hotline.Party
 	seat       hotline.Seats
@@ -134,8 +138,8 @@ type similarityKey struct {
 	precedence hotline.Precedence
 }
 
-func (d *DutyView) similarityKey() similarityKey {
-	return similarityKey{d.Class, d.Peer, d.Seat, d.Status, d.Precedence}
+func (d *DutyView) dutyGroupingKey() dutyGroupingKey {
+	return dutyGroupingKey{d.Class, d.Peer, d.Seat, d.Status, d.Precedence}
 }
 
 // dutyGroup holds the duties that are shown as one row, oldest first.
@@ -195,7 +199,7 @@ func (d *DutyView) caseID() (c hotline.CaseID) {
 }
 
 func groupSimilarDuties(all []DutyView) (groups []dutyGroup) {
-	for _, like := range groupBy(all, (*DutyView).similarityKey) {
+	for _, like := range groupBy(all, (*DutyView).dutyGroupingKey) {
 		slices.SortStableFunc(like, func(a, b DutyView) int { return cmp.Compare(a.Opened, b.Opened) })
 		var rows []dutyGroup
 		for _, part := range groupBy(like, (*DutyView).caseID) {
@@ -213,13 +217,15 @@ func groupSimilarDuties(all []DutyView) (groups []dutyGroup) {
 	return groups
 }
 
-// sortRoundRobin sorts rows by status and precedence, then round-robin across queues, newest first.
-func sortRoundRobin(groups []dutyGroup) []dutyGroup {
+// sortAndInterleavePeers sorts groups by the status (such as ACTUAL or TEST) and precedence of
+// their statements. Among equals, each combination of peer, seat and class of duty takes its turn,
+// newest first, so that one peer cannot fill the top of the list.
+func sortAndInterleavePeers(groups []dutyGroup) []dutyGroup {
 	urgency := func(g dutyGroup) hotline.Urgency { return g.duties[0].Urgency() }
 	slices.SortStableFunc(groups, func(a, b dutyGroup) int { return urgency(a).Compare(urgency(b)) })
-	turns := map[similarityKey]int{}
+	turns := map[dutyGroupingKey]int{}
 	for i := range groups {
-		q := groups[i].duties[0].similarityKey()
+		q := groups[i].duties[0].dutyGroupingKey()
 		groups[i].turn = turns[q]
 		turns[q]++
 	}

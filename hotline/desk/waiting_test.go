@@ -33,7 +33,7 @@ func TestFoldIsFair(t *testing.T) {
 		"XB×1 XB×7":           oneCase,
 	} {
 		var got []string
-		for _, row := range Fold(all) {
+		for _, row := range GroupSimilarIntoRows(all) {
 			got = append(got, fmt.Sprintf("%s×%d", row.Duty.Peer, row.Count))
 			if row.Count > 1 && (row.Duty.Opened != 100 || row.Overdue != 1) {
 				t.Errorf("%s: the row begins at %d with %d overdue, want the oldest and 1", want, row.Duty.Opened, row.Overdue)

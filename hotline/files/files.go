@@ -98,7 +98,7 @@ func (f *Folder) Add(name hotline.ID, size, offset uint64, piece []byte) (held u
 }
 
 // verifyAndRename renames a completed file to its final name, or deletes it if the hash is wrong.
-func (f *Folder) verifyAndRename(name hotline.ID, size uint64, file *os.File) (bytesKept uint64, _ error) {
+func (f *Folder) verifyAndRename(name hotline.ID, size uint64, file *os.File) (sizeOnDisk uint64, _ error) {
 	if same, err := matchesHash(file, name); err != nil {
 		return size, err
 	} else if !same {
@@ -198,7 +198,8 @@ type Count struct {
 	Bytes                   uint64
 }
 
-// Count returns the numbers and total size of the files in the folder.
+// Count returns how many of the folder's files are in each state, such as complete or damaged, and
+// their total size in bytes.
 func (f *Folder) Count() (c Count, err error) {
 	list, err := f.List()
 	for _, i := range list {

@@ -52,7 +52,7 @@ func PrintedCommands(dir, program string) (list []PrintedCommand, err error) {
 			list = append(list, found...)
 			return err
 		}
-		list = append(list, find.findInText(path, 1, strings.ReplaceAll(string(text), "\\\n", " "),
+		list = append(list, find.findCommandLines(path, 1, strings.ReplaceAll(string(text), "\\\n", " "),
 			filepath.Ext(path) == ".md")...)
 		return nil
 	})
@@ -71,18 +71,19 @@ func newPrintedCommandFinder(program string) *printedCommandFinder {
 	}
 }
 
-// findInText finds command lines in text, which starts at line first of the file. A command on a
-// line of its own must be in a code block in Markdown, and indented in other text.
-func (f *printedCommandFinder) findInText(path string, first int, text string, markdown bool) (list []PrintedCommand) {
+// findCommandLines finds command lines in text, which starts at firstLineNumber of the file. A
+// command on a line of its own must be in a code block in Markdown, and indented in other text.
+func (f *printedCommandFinder) findCommandLines(path string, firstLineNumber int, text string,
+	isMarkdown bool) (list []PrintedCommand) {
 	fenced := false
 	for i, line := range strings.Split(text, "\n") {
 		add := func(command string, whole bool) {
-			list = append(list, PrintedCommand{fmt.Sprintf("%s:%d", path, first+i), command, whole})
+			list = append(list, PrintedCommand{fmt.Sprintf("%s:%d", path, firstLineNumber+i), command, whole})
 		}
 		if strings.HasPrefix(strings.TrimLeft(line, " "), "```") {
 			fenced = !fenced
 		}
-		if m := f.own.FindStringSubmatch(line); m != nil && (fenced || !markdown && strings.HasPrefix(line, "  ")) {
+		if m := f.own.FindStringSubmatch(line); m != nil && (fenced || !isMarkdown && strings.HasPrefix(line, "  ")) {
 			add(m[1], true)
 			continue
 		}
@@ -114,7 +115,7 @@ func (f *printedCommandFinder) findInGoSource(path string, source []byte) (list 
 		text, isText := stringLiteralText(e)
 		if isText {
 			text = strings.ReplaceAll(text, "\\\n", " ")
-			list = append(list, f.findInText(path, set.Position(e.Pos()).Line, text, false)...)
+			list = append(list, f.findCommandLines(path, set.Position(e.Pos()).Line, text, false)...)
 		}
 		return !isText
 	})

@@ -29,7 +29,8 @@ func NewJournal(p *Party, at hotline.Time) *Journal {
 	return j
 }
 
-// Salt returns the salt of the entry at an index.
+// Salt derives the salt of the entry at index from the party's test seed, so that every run writes
+// the same log.
 func (j *Journal) Salt(index uint64) (salt [16]byte) {
 	seed := j.Party.Seed("salt")
 	mac := hmac.New(sha256.New, seed[:])

@@ -17,5 +17,6 @@ func (j *JammedLog) WithAttrs([]slog.Attr) slog.Handler { return j }
 // Enabled drops lines below the level error.
 func (j *JammedLog) Enabled(_ context.Context, l slog.Level) bool { return l >= slog.LevelError }
 
-// Handle blocks until Free is closed.
+// Handle discards the log record, but first blocks the caller until the test closes the channel
+// j.Free.
 func (j *JammedLog) Handle(context.Context, slog.Record) error { <-j.Free; return nil }

@@ -55,7 +55,7 @@ type Party struct {
 	Officers  map[string]*keys.Private // officers' keys by role name, such as XA-L1
 	Nodes     map[string]*keys.Private // nodes' keys by name, such as XA-1
 
-	// Convention is the newest version that was made with this party.
+	// Convention is the last convention that the party signed through Amend.
 	Convention *hotline.SignedConvention
 	// Number is the directory number in the party's statements, 1 at first.
 	Number uint64
@@ -130,8 +130,8 @@ func (p *Party) Hold(possessedKey *keys.Private) {
 	p.held.private[possessedKey.Public().ID()] = possessedKey
 }
 
-// Name returns the role name of a post: XA-L1 for L1 of XA.
-func (p *Party) Name(post string) string { return string(p.Code) + "-" + post }
+// Name prefixes an officer's short name with the party's code: L1 of XA becomes XA-L1.
+func (p *Party) Name(shortName string) string { return string(p.Code) + "-" + shortName }
 
 // Officer returns the key of a post, as in Officer("L1").
 func (p *Party) Officer(post string) *keys.Private {
@@ -236,7 +236,8 @@ func Amend(before *hotline.SignedConvention, c *hotline.Convention, signers ...*
 	return signed
 }
 
-// Page returns the party's unsigned directory with the given number.
+// Page builds the party's unsigned directory of nodes, officers and keys, with the given number. It
+// has nothing to do with paging people.
 func (p *Party) Page(directoryNumber uint64) *hotline.Directory {
 	d := &hotline.Directory{Party: p.Code, Number: directoryNumber, Issued: Epoch + hotline.Time(directoryNumber),
 		Sealing: p.Sealing.Public(), Officers: p.directoryOfficers()}
@@ -318,7 +319,7 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// Introduce lets p and mutualPeer seal to each other without a shared convention.
-func (p *Party) Introduce(mutualPeer *Party) {
-	p.peers[mutualPeer.Code], mutualPeer.peers[p.Code] = mutualPeer, p
+// Introduce lets the two parties seal statements to each other without a shared convention.
+func (p *Party) Introduce(other *Party) {
+	p.peers[other.Code], other.peers[p.Code] = other, p
 }

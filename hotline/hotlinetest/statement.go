@@ -37,7 +37,8 @@ func Detected(t hotline.Time) Option { return func(h *hotline.Header) { h.Detect
 // Assessed sets the time of the assessment.
 func Assessed(t hotline.Time) Option { return func(h *hotline.Header) { h.Assessed = t } }
 
-// Judged sets the verdict and the parties to notify.
+// Judged returns an option that sets, in an assessment's header, whether the incident is notifiable
+// and which parties to notify.
 func Judged(v hotline.Verdict, notify ...hotline.Party) Option {
 	return func(h *hotline.Header) { h.Verdict, h.Notify = v, sortedParties(notify) }
 }
@@ -45,7 +46,8 @@ func Judged(v hotline.Verdict, notify ...hotline.Party) Option {
 // Answers sets the answers to the decision questions.
 func Answers(list ...bool) Option { return func(h *hotline.Header) { h.Answers = list } }
 
-// Disposes sets the disposition.
+// Disposes returns an option that sets the decision which a statement's header conveys, such as
+// Approved or Conclusive.
 func Disposes(d hotline.Disposition) Option { return func(h *hotline.Header) { h.Disposition = d } }
 
 // Cause sets the cause of a group's statement: 1 + index of the local entry that requires the
@@ -187,7 +189,7 @@ func (p *Party) Ratification(issued hotline.Time, alert *hotline.Statement, opti
 	return p.By(p.Header(hotline.KindRatification, issued, all...), &hotline.Note{}, "A1")
 }
 
-// Text returns a text signed by O1.
+// Text returns a free-text statement signed by the party's operator, O1.
 func (p *Party) Text(issued hotline.Time, to hotline.Party, text string, options ...Option) *hotline.Statement {
 	h := p.Header(hotline.KindText, issued, append([]Option{To(to)}, options...)...)
 	return p.By(h, &hotline.Note{Language: "en", Text: text}, "O1")

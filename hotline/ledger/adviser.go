@@ -9,7 +9,7 @@ func checkAdviserAdmission(c *hotline.Convention, h *hotline.Header) error {
 	}
 	advisers := 0
 	for _, p := range h.To {
-		if c.Advises(p) {
+		if c.IsAdviser(p) {
 			advisers++
 		}
 	}
@@ -23,5 +23,5 @@ func checkAdviserAdmission(c *hotline.Convention, h *hotline.Header) error {
 // case only from admissions, so it must trust that the sender takes part in the case.
 func (s *State) admitsUsAsAdviser(h *hotline.Header) bool {
 	return h.Kind == hotline.KindAdmission && h.ConventionVersion <= uint64(len(s.conventions)) &&
-		s.conventions[h.ConventionVersion-1].Advises(s.self)
+		s.conventions[h.ConventionVersion-1].IsAdviser(s.self)
 }

@@ -28,7 +28,7 @@ func (s *State) House() []*Duty { return s.PartyDuties() }
 func (r *commandRun) openContactTestDuty() {
 	s := r.s
 	matches := func(c *hotline.SignedConvention) bool {
-		return c.Terms.Contacts != 0 && !c.Observes(s.self) && !c.Advises(s.self)
+		return c.Terms.Contacts != 0 && !c.Observes(s.self) && !c.IsAdviser(s.self)
 	}
 	c, at := r.currentOrFutureConvention(matches)
 	d := s.Directory(s.self)

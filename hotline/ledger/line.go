@@ -199,7 +199,7 @@ func (m *Manned) recordTestAcknowledgement(d *hotline.SignedDirectory, st *hotli
 // does not for a party that has left, is an observer or adviser, has made a reservation, or has no
 // log.
 func (s *State) requiresLineTests(c *hotline.SignedConvention, p hotline.Party) bool {
-	if c.Advises(s.self) || c.Advises(p) {
+	if c.IsAdviser(s.self) || c.IsAdviser(p) {
 		return false
 	}
 	return c.May(s.self, hotline.ActSpeak) && c.May(p, hotline.ActSpeak) && s.KeepsLog(p) && c.Terms.LineTest != 0 &&

@@ -37,7 +37,7 @@ func TestBackupAfterAnEarlierOneRestoresAlone(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	_, err = c.BackupAfter(t.Context(), dir, a.Log.Public(), documents, func(w *tlog.ArchiveWriter) error {
+	_, err = c.IncrementalBackup(t.Context(), dir, a.Log.Public(), documents, func(w *tlog.ArchiveWriter) error {
 		damage, err := w.Reuse(t.Context(), earlier, tlog.Origin("XA", 1))
 		if damage != nil || w.Size() != 256 {
 			t.Errorf("%d entries are reused: %v", w.Size(), damage)

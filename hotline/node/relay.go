@@ -191,7 +191,7 @@ func (rl *relay) forwardingTimeout(relayingParty, to hotline.Party) time.Duratio
 func (rl *relay) isAdviserInConvention(p hotline.Party) (is bool) {
 	rl.store.View(func(s *ledger.State) {
 		c := s.Convention(rl.now())
-		is = c != nil && c.Advises(p)
+		is = c != nil && c.IsAdviser(p)
 	})
 	return is
 }

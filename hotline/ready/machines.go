@@ -41,7 +41,7 @@ func (c *readinessChecker) checkGroupHealth() {
 		c.addFinding(MixedVersions, nil, "the nodes differ: %s", joinNames(builds))
 	}
 	neverPaged := c.Directory != nil && c.Convention != nil &&
-		(c.Convention.Observes(c.Directory.Party) || c.Convention.Advises(c.Directory.Party))
+		(c.Convention.Observes(c.Directory.Party) || c.Convention.IsAdviser(c.Directory.Party))
 	if len(mute) > 0 && !neverPaged {
 		f := c.addFinding(NoChannel, mute,
 			"no page channel is configured on %s: while such a node leads, only an open console wakes people",
@@ -227,7 +227,7 @@ func (c *readinessChecker) reportNodeFaults() {
 // isAdviser reports whether p is an adviser. No warning travels on the line to one, and an adviser
 // need not keep its nodes running.
 func (c *readinessChecker) isAdviser(p hotline.Party) bool {
-	return c.Convention != nil && c.Convention.Advises(p)
+	return c.Convention != nil && c.Convention.IsAdviser(p)
 }
 
 // adviceToEnableTCP returns advice to enable TCP on nodes that cannot be reached from a network

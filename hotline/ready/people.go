@@ -52,7 +52,7 @@ func hasEnoughSigners(officers []hotline.Officer, rolesPerSignature [][]hotline.
 
 // tasksLackingOfficers returns the tasks for which our party lacks officers at t.
 func (c *readinessChecker) tasksLackingOfficers(t hotline.Time) (list []officerTask) {
-	if c.Convention.Advises(c.Directory.Party) {
+	if c.Convention.IsAdviser(c.Directory.Party) {
 		if !hasEnoughSigners(c.Directory.Officers, adviserTask.signers, t) {
 			return []officerTask{adviserTask}
 		}
@@ -180,8 +180,8 @@ func (c *readinessChecker) checkOtherPartiesStaffing() {
 	term := hotline.Time(c.Convention.Terms.Contacts)
 	for _, d := range append([]*hotline.Directory{c.Directory}, c.Others...) {
 		known[d.Party] = true
-		if !c.Convention.May(d.Party, hotline.ActSpeak) || c.Convention.Advises(d.Party) ||
-			c.Convention.Advises(c.Directory.Party) {
+		if !c.Convention.May(d.Party, hotline.ActSpeak) || c.Convention.IsAdviser(d.Party) ||
+			c.Convention.IsAdviser(c.Directory.Party) {
 			continue
 		}
 		if d != c.Directory && !hasEnoughSigners(d.Officers, officerTasks[0].signers, c.Now) {

@@ -47,7 +47,7 @@ func (d *Deck) Pick(args []string) ([]Card, error) {
 	if len(args) == 0 {
 		cards := []Card{d.plainTextDutyCard()}
 		for _, p := range d.Docs.Parties() {
-			if c := d.conventionInForce(); p != d.Self && c.Member(p) != nil && !c.Observes(p) && !c.Advises(p) {
+			if c := d.conventionInForce(); p != d.Self && c.Member(p) != nil && !c.Observes(p) && !c.IsAdviser(p) {
 				cards = append(cards, d.plainTextOutageCard(p))
 			}
 		}

@@ -69,10 +69,11 @@ func encodeCSV(r *indicators.Report, status hotline.Status) ([]byte, error) {
 	rows := [][]string{strings.Split(
 		"type,first,last,protocol,source,source_port,target,target_port,count,value,status,tlp,from", ",")}
 	add := func(kind string, t hotline.TrafficRow, value string) {
-		rows = append(rows, []string{kind, timeCell(t.First), timeCell(t.Last), hotline.SpreadsheetCell(t.Protocol),
+		rows = append(rows, []string{kind, timeCell(t.First), timeCell(t.Last),
+			hotline.EscapeSpreadsheetFormulas(t.Protocol),
 			t.Source,
 			numberCell(uint64(t.SourcePort)), t.Target, numberCell(uint64(t.TargetPort)), numberCell(t.Count),
-			hotline.SpreadsheetCell(value), mark, r.TLP.String(), r.Party})
+			hotline.EscapeSpreadsheetFormulas(value), mark, r.TLP.String(), r.Party})
 	}
 	for _, t := range r.Traffic.Rows {
 		add("observation", t, "")

@@ -53,7 +53,7 @@ func (s *Profile) adviserChoices() []Choice {
 // case's statements to its body. It warns about each statement that it omits, or cuts further than
 // the officer asked.
 func (s *Composer) addAdviserAndExcerpts(ctx context.Context, m *Message, b *hotline.Admission, a Answers) error {
-	if !s.Convention().Advises(b.Adviser) {
+	if !s.Convention().IsAdviser(b.Adviser) {
 		return SayWrong("adviser", "no-adviser", "party", b.Adviser)
 	}
 	if m.Case == nil {
@@ -114,7 +114,7 @@ func maxSealableBodySize(readerCount int) int {
 // there is none, it warns and returns nil.
 func (s *Composer) excerptForAdviser(h *hotline.Header, b *hotline.Admission, x sealedStatement,
 	withheld []hotline.BodyPart) *hotline.Excerpt {
-	if x.whole == nil || b.MayHold(h, x.st) != nil {
+	if x.whole == nil || b.CheckDisclosable(h, x.st) != nil {
 		s.warn(Say(codeWithheld, "", "not-passed", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
 		return nil
 	}

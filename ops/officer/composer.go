@@ -325,7 +325,7 @@ func (s *Composer) copyHeaderFromStatement(ctx context.Context, f *Form, m *Mess
 				"no-question", "id", st.ID.Short(), "kind", h.Kind)
 		}
 		m.To = s.FilterAddressable(slices.DeleteFunc(append(slices.Clone(h.To), h.From),
-			func(p hotline.Party) bool { return p == s.Party() || s.Convention().Advises(p) }))
+			func(p hotline.Party) bool { return p == s.Party() || s.Convention().IsAdviser(p) }))
 		if f.Kind == hotline.KindPosition && h.Digest != nil && h.From != s.Party() {
 			// A position on a question to all goes to the asker alone (SPEC §4.46).
 			m.To = []hotline.Party{h.From}

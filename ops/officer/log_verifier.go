@@ -86,7 +86,7 @@ func downloadUnverifiedLog(ctx context.Context, node *desk.Client, tiles *tlog.A
 	err := node.Stream(ctx, &desk.Request{Export: &desk.ExportRequest{From: tiles.Size()}}, func(r *desk.Reply) error {
 		e := r.Export
 		if e != nil && (len(e.Checkpoint) > 0 || e.Size < tiles.Size()) {
-			if err := tiles.CheckExtendsEarlier(e.Size); err != nil {
+			if err := tiles.CheckExtendsReusedArchive(e.Size); err != nil {
 				return err
 			}
 		}

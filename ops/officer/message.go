@@ -196,7 +196,7 @@ func (s *Composer) encryptBody(h *hotline.Header, body []byte) ([]byte, error) {
 		case hotline.CodeStatus:
 			return nil, Say(code, "leave it out", "party-secretariat", "party", p)
 		case hotline.CodeNoPart:
-			if c.Advises(p) {
+			if c.IsAdviser(p) {
 				return nil, Say(code, "hotline admit STATEMENT passes it on afterwards", "party-adviser", "party", p)
 			}
 			return nil, Say(code, "leave it out", "party-no-part", "party", p)

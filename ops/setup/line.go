@@ -22,7 +22,7 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		r.Next = "Carry the folders of the officers to their machine, side by side: together they release alerts. An envelope is opened there with:\n\n    hotline --home HOME envelope read FILE"
 		return nil
 	}
-	if c.docs.Convention().Advises(c.party) {
+	if c.docs.Convention().IsAdviser(c.party) {
 		c.People.Tell("    %s is an adviser: its lines are not tested.", c.party)
 		r.Next = "When a party admits you to a case, an officer finds the admission with:\n\n    hotline --home HOME inbox"
 		return nil
@@ -88,7 +88,7 @@ func (c *Ceremony) testableParties() []hotline.Party {
 	v := c.docs.Convention()
 	return slices.DeleteFunc(c.docs.Parties(), func(p hotline.Party) bool {
 		return p == c.party || !c.docs.Directory(p).KeepsLog() || v.Observes(p) || v.Member(p) == nil ||
-			v.Advises(p)
+			v.IsAdviser(p)
 	})
 }
 

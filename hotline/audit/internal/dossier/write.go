@@ -250,7 +250,7 @@ func (d *builder) writeBodyFiles() error {
 				withheld = "\nWITHHELD: " + export.JoinParts(parts) +
 					". The author signed these too; they may be empty.\n"
 			}
-		} else if a := hotline.FindAddress(st.Payload); a != "" && !d.opt.DespiteAddresses &&
+		} else if a := hotline.FindIPOrHostName(st.Payload); a != "" && !d.opt.DespiteAddresses &&
 			slices.Contains(d.opt.Withhold, hotline.PartObservations) {
 			return fmt.Errorf("%w: %s %s is not sealed and holds %q, which looks like an address: "+
 				"give --despite-addresses if it may be seen", export.ErrUnusable, st.Header.Kind, st.ID.Short(), a)

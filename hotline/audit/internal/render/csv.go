@@ -55,7 +55,7 @@ func writeCSVTable[T any](w io.Writer, head string, all iter.Seq2[T, error], cel
 		}
 		line := cells(&v)
 		for i := range line {
-			line[i] = hotline.SpreadsheetCell(line[i])
+			line[i] = hotline.EscapeSpreadsheetFormulas(line[i])
 		}
 		if err := out.Write(line); err != nil {
 			return err
