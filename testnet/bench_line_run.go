@@ -43,7 +43,7 @@ type lineRun struct {
 	up                       time.Duration
 	statementSize, frameSize int
 	quiet, busy              flashTimes // on an idle line, and while a file is being sent
-	// FLASH texts left untimed because an officer lost the connection
+	// number of FLASH texts not measured because an officer lost the connection
 	missed    int
 	fileBytes uint64
 	// milliseconds from publishing in NATS until the subscriber has the message
@@ -52,7 +52,7 @@ type lineRun struct {
 	natsErr error // why NATS has no figures
 }
 
-// flashTimes holds one time for each FLASH, in milliseconds.
+// flashTimes holds the measured latencies of each FLASH, in milliseconds.
 type flashTimes struct {
 	entries []float64 // from the sender's log entry to the receiver's
 	heard   []float64 // from the submission until an officer of the receiver is told
@@ -64,8 +64,9 @@ const (
 	rowLimit = 7 * time.Minute
 )
 
-// leastFlashTime returns the least time that the line allows for a FLASH.
-func (r *lineRun) leastFlashTime() time.Duration {
+// theoreticalFlashLatency returns the lower bound that the line's delay and bit rate put on the
+// latency of a FLASH.
+func (r *lineRun) theoreticalFlashLatency() time.Duration {
 	const payload, headers = 1170, 58 // of a full packet
 	if r.route == thirdParty {
 		return 2 * r.Delay

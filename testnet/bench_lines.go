@@ -54,8 +54,9 @@ const (
 	relayAllowance = time.Second
 )
 
-// lineCases returns the rows. A lossy line follows the same line without loss.
-func lineCases() (list []lineCase) {
+// lineBenchmarkCases returns the simulated lines to measure. Each lossy line is listed right after
+// the same line without loss.
+func lineBenchmarkCases() (list []lineCase) {
 	for _, nodes := range []int{1, 3} {
 		list = append(list,
 			lineCase{Profile: wan.Profile{Delay: cable}, nodes: nodes, flashes: 300, ratio: 1.1},
@@ -85,7 +86,7 @@ func selectLineCases(only []string) (list []lineCase) {
 			return name == "lines" || ok && strings.Contains(c.String(), text)
 		})
 	}
-	all := lineCases()
+	all := lineBenchmarkCases()
 	for i, c := range all {
 		if named(c) || i+1 < len(all) && all[i+1].Loss > 0 && named(all[i+1]) {
 			list = append(list, c)
@@ -98,10 +99,10 @@ const linesNote = "lines: each party is a network namespace, and the benchmark c
 	"the named delay, loss and rate in each direction; all rows run at once, each with one FLASH outstanding; " +
 	"the limit is the delay plus the time for the padded frame with its packet headers"
 
-// startingAtOnce limits the rows that start their processes concurrently.
+// startingAtOnce limits the benchmark cases that start their processes concurrently.
 const startingAtOnce = 4
 
-// measureLines measures all rows concurrently, since they mostly wait.
+// measureLines measures all benchmark cases concurrently, since they mostly wait.
 func (b *bench) measureLines(ctx context.Context) (err error) {
 	cases := selectLineCases(b.opt.Only)
 	if len(cases) == 0 {
@@ -155,8 +156,8 @@ func (b *bench) measureLines(ctx context.Context) (err error) {
 	return nil
 }
 
-// addLineResults adds the figures of one row to the report. before is the row above it.
-func (b *bench) addLineResults(r, before *lineRun) {
+// addLineResults adds the figures of one row to the report. previousRow is the row above it.
+func (b *bench) addLineResults(r, previousRow *lineRun) {
 	b.report.Statement = r.statementSize
 	add := func(name string, values []float64, q float64) *BenchFigure {
 		return b.add(fmt.Sprintf("%v: %s", r.lineCase, name), "ms", len(values), []float64{quantile(values, q)})
@@ -172,7 +173,7 @@ func (b *bench) addLineResults(r, before *lineRun) {
 			up.setUpperLimit(toMilliseconds(r.upWithin))
 		}
 	}
-	limit := toMilliseconds(r.leastFlashTime())
+	limit := toMilliseconds(r.theoreticalFlashLatency())
 	p50 := add("entry to entry, p50", r.quiet.entries, 0.5).setBaseline("the limit", limit)
 	switch {
 	case r.route == thirdParty:
@@ -184,8 +185,8 @@ func (b *bench) addLineResults(r, before *lineRun) {
 		}
 		add("the same beside a file", r.busy.entries, 1).setBaseline("the limit", limit).limitRatioToBaseline(r.ratio)
 		b.add(fmt.Sprintf("%v: of the file meanwhile", r.lineCase), "bytes", 1, []float64{float64(r.fileBytes)})
-	case r.Loss > 0 && len(before.quiet.entries) > 0:
-		clean := quantile(before.quiet.entries, 0.95)
+	case r.Loss > 0 && len(previousRow.quiet.entries) > 0:
+		clean := quantile(previousRow.quiet.entries, 0.95)
 		add("entry to entry, p95", r.quiet.entries, 0.95).setBaseline("the same without loss",
 			clean).setUpperLimit(clean + toMilliseconds(lossAllowance))
 	default:

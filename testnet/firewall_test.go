@@ -44,7 +44,7 @@ type sites struct {
 // Promise: statements cross NAT, a proxy and a firewall that cuts UDP for a while. None is lost or
 // doubled, and hotline line says which path is in use and why another fails.
 func TestStatementsCrossFirewalls(t *testing.T) {
-	internet := netns.Inherited()
+	internet := netns.FromParentProcess()
 	if internet == nil {
 		t.Parallel() // mostly waits for timeouts
 		rerunInNamespace(t)
@@ -146,7 +146,7 @@ func (s *sites) newSite(internet *netns.Namespace, n int, routed bool) site {
 	s.must(link(0, internet, "site", x.gateway, true), link(1, x.gateway, "inside", x.host, routed),
 		link(2, internet, "desks", x.host, false))
 	if routed {
-		s.must(x.gateway.Forward())
+		s.must(x.gateway.EnableIPForwarding())
 		s.firewall(x.gateway, "table ip nat { chain out { type nat hook postrouting priority 100; oifname up0 masquerade; }; }")
 	}
 	return x
@@ -156,7 +156,7 @@ func (s *sites) firewall(ns *netns.Namespace, rules string) { s.must(ns.Run("nft
 
 func startSites(t *testing.T, internet *netns.Namespace) *sites {
 	s := &sites{T: t, desk: os.Getenv("HOTLINE_PROGRAM")}
-	s.must(internet.Forward())
+	s.must(internet.EnableIPForwarding())
 	s.xa, s.xb, s.xc = s.newSite(internet, 1, true), s.newSite(internet, 2, true), s.newSite(internet, 3, false)
 	s.firewall(s.xa.gateway, "table ip nat { chain in { type nat hook prerouting priority -100; "+
 		"iifname up0 meta l4proto { tcp, udp } th dport 4870 dnat to 10.1.1.2; }; }")

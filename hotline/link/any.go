@@ -58,7 +58,7 @@ func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash boo
 	return nil, path, errors.Join(errs...)
 }
 
-// pathCount returns the number of a peer's nodes.
+// pathCount returns the number of paths to a peer: one for each of its nodes.
 func (l *Line) pathCount(to hotline.Party) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()

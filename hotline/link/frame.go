@@ -99,7 +99,8 @@ type Answer struct {
 	// Leader names the leader of the answering party, as a hint that this node accepts deliveries
 	// fastest. It is printable and has at most hotline.MaxRoleName bytes.
 	Leader string `cbor:"8,keyasint,omitempty"`
-	// Envelope answers an envelope: the addressee's receipt, sealed to the sender.
+	// Envelope is set in the reply to an envelope. It holds the addressee's receipt, sealed to the
+	// sender.
 	Envelope []byte `cbor:"9,keyasint,omitempty"` // an envelope of at most MaxEnvelope bytes
 	// Piece holds the requested bytes of a sealed file.
 	Piece []byte `cbor:"10,keyasint,omitempty"` // part of a file, at most hotline.MaxPiece bytes

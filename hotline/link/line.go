@@ -26,9 +26,9 @@ type Peer struct {
 // peers' Inboxes. Methods with a context must return soon after it ends, and the others must not
 // block, because Close waits for them. A nil answer is sent as CodeInternal.
 type Host interface {
-	// Deliver answers one statement from a peer's node, unverified.
+	// Deliver handles a statement received from a peer's node. The statement is not yet verified.
 	Deliver(ctx context.Context, from hotline.Party, node string, d *Delivery) *Answer
-	// Document answers a convention version or a directory, unverified.
+	// Document handles a received convention version or directory, which is not yet verified.
 	Document(ctx context.Context, from hotline.Party, raw []byte) *Answer
 	// Hello answers a peer's hello. The connection's key authenticates from and node, but not the
 	// content of h. A code in the answer refuses the connection.
@@ -84,11 +84,11 @@ type Config struct {
 	Node   string
 	Host   Host
 	Dialer Dialer
-	// Witness, if set, answers checkpoints; without it the code is CodeDenied.
+	// Witness, if set, handles peers' checkpoints. If nil, they are refused with CodeDenied.
 	Witness Witness
-	// Carrier, if set, answers envelopes; without it the code is CodeDenied.
+	// Carrier, if set, handles envelopes from peers. If nil, they are refused with CodeDenied.
 	Carrier Carrier
-	// Keeper, if set, answers questions for files; without it the code is CodeDenied.
+	// Keeper, if set, serves peers' file downloads. If nil, they are refused with CodeDenied.
 	Keeper Keeper
 	Logger *slog.Logger // nil disables logging
 	Rate   int          // streams per second and peer; 0 means hotline.LinkRate
@@ -171,18 +171,18 @@ func (l *Line) SetPeers(list []Peer) {
 	}
 }
 
-// setNodes replaces p's paths. l.mu is held.
+// setNodes replaces p's paths with one for each of nodes. l.mu is held.
 func (l *Line) setNodes(p *peer, nodes []hotline.Node) {
 	old := p.paths
 	p.paths = nil
 	for _, n := range nodes[:min(len(nodes), hotline.MaxNodes)] {
-		i := slices.IndexFunc(old, func(t *path) bool { return t.node == n })
+		i := slices.IndexFunc(old, func(t *peerNode) bool { return t.node == n })
 		if i >= 0 {
 			p.paths = append(p.paths, old[i])
 			old = slices.Delete(slices.Clone(old), i, i+1)
 			continue
 		}
-		t := newPath(p, n)
+		t := newPeerNode(p, n)
 		p.paths = append(p.paths, t)
 		l.wg.Go(t.dialLoop)
 	}
@@ -206,7 +206,7 @@ func (l *Line) Serve(conn *quic.Conn, from hotline.Party, node string) {
 	switch {
 	case known:
 		defer l.wg.Done()
-		err := newCircuit(t, conn, true).run()
+		err := newPeerConn(t, conn, true).run()
 		l.log.Debug("accepted connection ended", "peer", from, "node", node, "err", err)
 	case ended:
 		closeWithCode(conn, CloseEnd)
@@ -224,7 +224,7 @@ func hasPeerKey(conn *quic.Conn, key keys.Public) bool {
 }
 
 // findPathByNodeName returns the path to a node, or nil. l.mu is held.
-func (l *Line) findPathByNodeName(party hotline.Party, node string) *path {
+func (l *Line) findPathByNodeName(party hotline.Party, node string) *peerNode {
 	p := l.peers[party]
 	if p == nil {
 		return nil
@@ -289,7 +289,7 @@ func (l *Line) TransferTime(to hotline.Party, bytes int) (d time.Duration, ok bo
 	}
 	for _, t := range l.peers[to].paths {
 		if conn := t.readyConn(false); conn != nil {
-			if needs := shaper.Of(conn).TimeFor(bytes); !ok || needs < d {
+			if needs := shaper.Of(conn).TransmissionTime(bytes); !ok || needs < d {
 				d, ok = needs, true
 			}
 		}
@@ -303,11 +303,11 @@ func (l *Line) Down(to hotline.Party) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.peers[to]
-	return p != nil && !slices.ContainsFunc(p.paths, func(t *path) bool { return t.up || t.lastErr == nil })
+	return p != nil && !slices.ContainsFunc(p.paths, func(t *peerNode) bool { return t.up || t.lastErr == nil })
 }
 
 // pathByIndex returns the i-th path to a peer.
-func (l *Line) pathByIndex(to hotline.Party, i int) (*path, error) {
+func (l *Line) pathByIndex(to hotline.Party, i int) (*peerNode, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := l.peers[to]
@@ -322,12 +322,12 @@ func (l *Line) pathByIndex(to hotline.Party, i int) (*path, error) {
 	return p.paths[i], nil
 }
 
-// usableConn returns a usable connection of a path, or nil. If second is set, it must be an ALPN2
-// connection.
-func (l *Line) usableConn(t *path, second bool) *quic.Conn {
+// usableConn returns a usable connection of a path, or nil. If needEnvelopes is set, it must be an
+// ALPN2 connection.
+func (l *Line) usableConn(t *peerNode, needEnvelopes bool) *quic.Conn {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return t.readyConn(second)
+	return t.readyConn(needEnvelopes)
 }
 
 // Close closes every connection with CloseEnd and waits for all goroutines of the Line.
@@ -344,7 +344,7 @@ func closeWithCode(conn *quic.Conn, code quic.ApplicationErrorCode) {
 	_ = conn.CloseWithError(code, describeCloseCode(code))
 }
 
-// closeCause is the cause with which a circuit's context ends.
+// closeCause is the cause with which a connection's context ends.
 type closeCause struct{ code quic.ApplicationErrorCode }
 
 func (c *closeCause) Error() string { return describeCloseCode(c.code) }

@@ -472,7 +472,7 @@ func TestAskRefusesWhatBreaksABound(t *testing.T) {
 // text. Officers read the reason, and invalid UTF-8 would make the whole status unreadable.
 func TestLastErrorIsFitToBeShown(t *testing.T) {
 	a := newStation(t, "XA", "XA-1", "127.0.0.1:0", 1)
-	path := newPath(newPeer(a.line, "XB"), hotline.Node{Name: "XB-1"})
+	path := newPeerNode(newPeer(a.line, "XB"), hotline.Node{Name: "XB-1"})
 	for _, c := range []struct {
 		name string
 		err  error

@@ -179,7 +179,7 @@ func (o *Outbox) Next(now hotline.Time) []Attempt {
 	var out []Attempt
 	for i := range o.lanes {
 		l := &o.lanes[i]
-		out = o.appendHedgedAttempts(l, out)
+		out = o.appendNextNodeAttempts(l, out)
 		for l.flying.Len() < l.share {
 			p := l.popReady(now)
 			if p == nil {
@@ -252,11 +252,11 @@ func (o *Outbox) Answered(a Attempt, outcome Outcome, now hotline.Time) {
 	case Busy:
 		pause := p.nextRetryDelay(durationToMillis(BusyFirst),
 			min(durationToMillis(BusyMax), o.deliveryRoundTimeout(p)))
-		o.scheduleRetry(p, o.capRetryAtRoundEnd(p, now, now+pause))
+		o.scheduleRetry(p, o.capRetryTime(p, now, now+pause))
 	case Refused:
 		o.scheduleRetry(p, now+p.nextRetryDelay(o.deliveryRoundTimeout(p), durationToMillis(RetryMax)))
 	default:
-		o.scheduleRetry(p, o.capRetryAtRoundEnd(p, now,
+		o.scheduleRetry(p, o.capRetryTime(p, now,
 			now+p.nextRetryDelay(durationToMillis(RetryFirst), o.deliveryRoundTimeout(p))))
 	}
 }
@@ -316,7 +316,7 @@ func (o *Outbox) PathFailed(path int, now hotline.Time) {
 			}
 			p.last = Failed
 			hurry := other && p.fails == 0
-			due := o.capRetryAtRoundEnd(p, now,
+			due := o.capRetryTime(p, now,
 				now+p.nextRetryDelay(durationToMillis(RetryFirst), o.deliveryRoundTimeout(p)))
 			if hurry {
 				due = now
@@ -370,9 +370,9 @@ func (o *Outbox) setNow(now hotline.Time) {
 	o.now = now
 }
 
-// appendHedgedAttempts appends to out an attempt on another node for each item whose node is
+// appendNextNodeAttempts appends to out an attempt on another node for each item whose node is
 // silent. Items whose round has timed out go back to waiting.
-func (o *Outbox) appendHedgedAttempts(l *lane, out []Attempt) []Attempt {
+func (o *Outbox) appendNextNodeAttempts(l *lane, out []Attempt) []Attempt {
 	for l.flying.Len() > 0 && l.flying.list[0].due <= o.now {
 		p := l.flying.list[0]
 		if o.first == p.path {
@@ -414,9 +414,9 @@ func (o *Outbox) scheduleRetry(p *pendingItem, due hotline.Time) {
 	o.laneFor(p).waiting.put(p)
 }
 
-// capRetryAtRoundEnd limits the time of a retry to Terms.NextPath after the item's last round of
+// capRetryTime limits the time of a retry to Terms.NextPath after the item's last round of
 // attempts began, as the convention requires.
-func (o *Outbox) capRetryAtRoundEnd(p *pendingItem, now, due hotline.Time) hotline.Time {
+func (o *Outbox) capRetryTime(p *pendingItem, now, due hotline.Time) hotline.Time {
 	return min(due, max(now, p.started+o.deliveryRoundTimeout(p)))
 }
 

@@ -22,7 +22,7 @@ type peer struct {
 	line    *Line
 	party   hotline.Party
 	reading chan struct{} // semaphore for the peer's streams being answered, across all connections
-	paths   []*path       // guarded by line.mu
+	paths   []*peerNode   // guarded by line.mu
 
 	mu    sync.Mutex
 	inbox *Inbox
@@ -70,9 +70,10 @@ func (p *peer) awaitRateLimitToken(ctx context.Context) {
 	}
 }
 
-// path is one node of a peer, with at most one dialled and one accepted connection. Each connection
-// carries questions in both directions, so one side that can dial is enough.
-type path struct {
+// peerNode is one node of a peer, and so one path to that peer, with at most one dialled and one
+// accepted connection. Each connection carries questions in both directions, so one side that can
+// dial is enough.
+type peerNode struct {
 	peer *peer
 	node hotline.Node
 	ctx  context.Context // ends when the node is no longer in the directory, or with the Line
@@ -84,22 +85,22 @@ type path struct {
 	flash    chan struct{}
 
 	// Guarded by peer.line.mu.
-	dialled  *circuit
-	accepted *circuit
+	dialled  *peerConn
+	accepted *peerConn
 	up       bool
 	since    time.Time
 	lastErr  error // error of the last dial, or of the dialled connection
 }
 
-func newPath(p *peer, n hotline.Node) *path {
-	t := &path{peer: p, node: n, since: time.Now(),
+func newPeerNode(p *peer, n hotline.Node) *peerNode {
+	t := &peerNode{peer: p, node: n, since: time.Now(),
 		ordinary: make(chan struct{}, hotline.LinkInFlight), flash: make(chan struct{}, hotline.FlashInFlight)}
 	t.ctx, t.stop = context.WithCancelCause(p.line.ctx)
 	return t
 }
 
 // acquireQuestionSlot waits for a slot among the questions in flight to the node.
-func (t *path) acquireQuestionSlot(ctx context.Context, flash bool) (leave func(), err error) {
+func (t *peerNode) acquireQuestionSlot(ctx context.Context, flash bool) (leave func(), err error) {
 	places := t.ordinary
 	if flash {
 		places = t.flash
@@ -112,11 +113,11 @@ func (t *path) acquireQuestionSlot(ctx context.Context, flash bool) (leave func(
 	}
 }
 
-// readyConn returns a connection on which the peer has accepted our hello, or nil. If second is
-// set, it must be an ALPN2 connection. line.mu is held.
-func (t *path) readyConn(second bool) *quic.Conn {
-	for _, c := range []*circuit{t.dialled, t.accepted} {
-		if c != nil && c.ready && c.conn.Context().Err() == nil && (!second || c.supportsEnvelopes()) {
+// readyConn returns a connection on which the peer has accepted our hello, or nil. If needEnvelopes
+// is set, it must be an ALPN2 connection. line.mu is held.
+func (t *peerNode) readyConn(needEnvelopes bool) *quic.Conn {
+	for _, c := range []*peerConn{t.dialled, t.accepted} {
+		if c != nil && c.ready && c.conn.Context().Err() == nil && (!needEnvelopes || c.supportsEnvelopes()) {
 			return c.conn
 		}
 	}
@@ -126,7 +127,7 @@ func (t *path) readyConn(second bool) *quic.Conn {
 // dialLoop keeps a connection to the node open until the path ends. The backoff doubles up to
 // hotline.LinkRedialMax, with jitter, and resets to redialFirst after a connection that lasted
 // longer than HelloInterval. The time of a failed dial counts towards the backoff.
-func (t *path) dialLoop() {
+func (t *peerNode) dialLoop() {
 	defer t.stop(nil)
 	wait := redialFirst
 	for t.ctx.Err() == nil {
@@ -153,7 +154,7 @@ func (t *path) dialLoop() {
 
 // dial opens a connection. That may take a minute on a narrow line, so a node that is merely
 // unreachable is reported before the dial gives up.
-func (t *path) dial() (*quic.Conn, error) {
+func (t *peerNode) dial() (*quic.Conn, error) {
 	ctx, cancel := context.WithTimeout(t.ctx, dialTimeout)
 	defer cancel()
 	defer time.AfterFunc(dialReport, t.reportSlowDial).Stop()
@@ -168,8 +169,9 @@ func (t *path) dial() (*quic.Conn, error) {
 	return conn, nil
 }
 
-// reportSlowDial records that the node has not answered yet, unless more is known.
-func (t *path) reportSlowDial() {
+// reportSlowDial records that the node has not answered yet, unless it is up or an error is already
+// recorded.
+func (t *peerNode) reportSlowDial() {
 	t.peer.line.mu.Lock()
 	defer t.peer.line.mu.Unlock()
 	if t.lastErr == nil && !t.up {
@@ -178,8 +180,8 @@ func (t *path) reportSlowDial() {
 }
 
 // serveDialledConn serves a dialled connection, and returns why it ended.
-func (t *path) serveDialledConn(conn *quic.Conn) error {
-	err := newCircuit(t, conn, false).run()
+func (t *peerNode) serveDialledConn(conn *quic.Conn) error {
+	err := newPeerConn(t, conn, false).run()
 	if errors.Is(context.Cause(conn.Context()), &quic.ApplicationError{ErrorCode: CloseSuperseded}) {
 		return errMoved
 	}
@@ -190,7 +192,7 @@ func (t *path) serveDialledConn(conn *quic.Conn) error {
 var errMoved = errors.New("the connection is to be dialled again at once")
 
 // recordError records why the path is down.
-func (t *path) recordError(err error) {
+func (t *peerNode) recordError(err error) {
 	l := t.peer.line
 	l.mu.Lock()
 	t.lastErr = err
@@ -198,12 +200,12 @@ func (t *path) recordError(err error) {
 	l.log.Debug("connection ended", "peer", t.peer.party, "node", t.node.Name, "err", err)
 }
 
-// attachCircuit makes c the path's dialled or accepted connection. It closes the previous one,
+// attachConn makes c the path's dialled or accepted connection. It closes the previous one,
 // which is left over from a restart or a second dial.
-func (t *path) attachCircuit(c *circuit) {
+func (t *peerNode) attachConn(c *peerConn) {
 	l := t.peer.line
 	l.mu.Lock()
-	place := t.circuitFieldFor(c)
+	place := t.connFieldFor(c)
 	old := *place
 	*place = c
 	l.mu.Unlock()
@@ -212,21 +214,21 @@ func (t *path) attachCircuit(c *circuit) {
 	}
 }
 
-func (t *path) circuitFieldFor(c *circuit) **circuit {
+func (t *peerNode) connFieldFor(c *peerConn) **peerConn {
 	if c.inbound {
 		return &t.accepted
 	}
 	return &t.dialled
 }
 
-// setCircuitReady records that c became ready or ended, and calls Changed if that brought the path
+// setConnReady records that c became ready or ended, and calls Changed if that brought the path
 // up or down.
-func (t *path) setCircuitReady(c *circuit, ready bool) {
+func (t *peerNode) setConnReady(c *peerConn, ready bool) {
 	l := t.peer.line
 	l.mu.Lock()
 	c.ready = ready
-	if !ready && *t.circuitFieldFor(c) == c {
-		*t.circuitFieldFor(c) = nil
+	if !ready && *t.connFieldFor(c) == c {
+		*t.connFieldFor(c) = nil
 	}
 	up := t.readyConn(false) != nil
 	changed := up != t.up
@@ -294,10 +296,10 @@ func (l *Line) Status() []PeerStatus {
 }
 
 // status returns the state of the path. line.mu is held.
-func (t *path) status(now time.Time) NodeStatus {
+func (t *peerNode) status(now time.Time) NodeStatus {
 	s := NodeStatus{Node: t.node.Name, Addr: t.node.Addr, State: StateDown, Since: t.since}
 	declined := false
-	for _, c := range []*circuit{t.dialled, t.accepted} {
+	for _, c := range []*peerConn{t.dialled, t.accepted} {
 		if c == nil || c.conn.Context().Err() != nil {
 			continue
 		}

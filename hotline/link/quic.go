@@ -70,7 +70,7 @@ func exchangeTimeout(conn *quic.Conn, class shaper.Class) time.Duration {
 	if class == shaper.Hello {
 		bytes = longestHello
 	}
-	return min(hotline.LinkExchange+shaper.Of(conn).TimeFor(bytes), maxExchange)
+	return min(hotline.LinkExchange+shaper.Of(conn).TransmissionTime(bytes), maxExchange)
 }
 
 // QUICConfig returns the QUIC configuration for connections between parties, without 0-RTT. A node
@@ -94,7 +94,7 @@ func QUICConfig() *quic.Config {
 	}
 }
 
-// Sizes of the frames of most deliveries, in bytes.
+// Typical frame sizes of a delivery, in bytes, used to size read buffers.
 const (
 	usualQuestion = 4 << 10
 	usualAnswer   = 1 << 10
@@ -104,10 +104,10 @@ const (
 var errUnread = errors.New("stream was cut or timed out before its end")
 
 // readFrame reads a stream to its end, since QUIC frees a stream only then. It cancels the stream
-// after hotline.MaxFrame bytes. usual is the expected size of the frame.
-func readFrame(s *quic.Stream, usual int) ([]byte, error) {
+// after hotline.MaxFrame bytes. sizeHint is the expected size of the frame.
+func readFrame(s *quic.Stream, sizeHint int) ([]byte, error) {
 	var frame bytes.Buffer
-	frame.Grow(usual + bytes.MinRead)
+	frame.Grow(sizeHint + bytes.MinRead)
 	if _, err := frame.ReadFrom(io.LimitReader(s, hotline.MaxFrame+1)); err != nil {
 		s.CancelRead(StreamLate)
 		return nil, fmt.Errorf("%w: %w", errUnread, err)

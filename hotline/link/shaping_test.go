@@ -227,7 +227,7 @@ func TestPiecesFitANarrowLine(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			u := (&longLine{delay: 300 * time.Millisecond, bits: bits}).connect(t)
 			time.Sleep(2 * time.Minute)
-			piece := (&circuit{conn: u.a.conn(u.b.node)}).trimFilePieceForLine(make([]byte, hotline.MaxPiece))
+			piece := (&peerConn{conn: u.a.conn(u.b.node)}).trimFilePieceForLine(make([]byte, hotline.MaxPiece))
 			frame, err := EncodeAnswer(&Answer{Piece: piece, Time: hotline.LastTime})
 			if err != nil || len(piece) != want || bits > 0 && len(frame) != want+pieceOverhead {
 				t.Errorf("at %d bit/s: a piece of %d bytes in a frame of %d, want %d; %v", bits, len(piece), len(frame), want, err)

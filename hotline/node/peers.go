@@ -71,7 +71,7 @@ func (n *Node) wirePeers() {
 		documentRate: peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
 	relayNow := make(chan struct{}, 1)
 	p.deliverer = deliverer{store: n.store, prover: &p.prover, line: p.line, lines: p.lines, log: n.log, now: n.now,
-		docs: n.docs, roster: n.roster, group: n.group, testPaths: p.endpoint.TestPaths, relayNow: relayNow,
+		docs: n.docs, roster: n.roster, group: n.group, testPaths: p.endpoint.RequestPathTest, relayNow: relayNow,
 		attempts: m.attempts, refused: m.refused, lineTests: m.lineTests}
 	p.envelopes = envelopes{store: n.store, prover: &p.prover, receiver: &p.receiver, log: n.log, now: n.now,
 		group: n.group,

@@ -61,7 +61,7 @@ func NewDialer(udp *quic.Transport, proxy *url.URL) *Dialer {
 	return d
 }
 
-// Kinds returns the Dialer's paths, best first.
+// Kinds returns the transports that the Dialer can use, such as UDP and TCP, best first.
 func (d *Dialer) Kinds() []Kind {
 	if d.proxy == nil {
 		return []Kind{UDP, TCP}
@@ -80,7 +80,7 @@ func (d *Dialer) Close() {
 
 // startGoroutine runs f in a goroutine that Close waits for. It returns false if the Dialer is
 // closed.
-func (d *Dialer) startGoroutine(f func()) bool {
+func (d *Dialer) startGoroutine(f func()) (started bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.ctx.Err() != nil {
@@ -108,9 +108,9 @@ func (d *Dialer) dialTCPOrProxy(ctx context.Context, kind Kind, addr net.Addr) (
 	return new(net.Dialer).DialContext(ctx, "tcp", addr.String())
 }
 
-// clientTLS returns the settings of a handshake with the node. The handshake calls proceed once the
-// node has proved its key, and is abandoned if that returns false.
-func (t Target) clientTLS(proceed func() bool) *tls.Config {
+// clientTLS returns the settings of a handshake with the node. The handshake calls
+// shouldFinishHandshake once the node has proved its key, and is abandoned if that returns false.
+func (t Target) clientTLS(shouldFinishHandshake func() bool) *tls.Config {
 	tlsConf := keys.ClientTLSFor(t.Cert, t.ALPN, func(shown keys.Public) error {
 		if shown != t.Key {
 			return errWrongKey
@@ -119,7 +119,7 @@ func (t Target) clientTLS(proceed func() bool) *tls.Config {
 	})
 	// TLS 1.3 asks for our certificate after it has verified the server's signature and Finished.
 	tlsConf.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-		if !proceed() {
+		if !shouldFinishHandshake() {
 			return nil, errEnough
 		}
 		return &t.Cert, nil

@@ -78,7 +78,7 @@ func classifyFailure(err error) *Failure {
 		f.Cause = Refused
 	case errors.Is(err, syscall.ENETUNREACH), errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.EPERM):
 		f.Cause = NoRoute
-	case isTransport && !transport.Remote && isBlockedWrite(transport.ErrorMessage):
+	case isTransport && !transport.Remote && isLocalSendRefusal(transport.ErrorMessage):
 		f.Cause = NoRoute
 	case errors.Is(err, context.Canceled), errors.Is(err, errEnough), isNet && timeout.Timeout():
 		f.Cause = NoAnswer
@@ -92,12 +92,12 @@ func classifyFailure(err error) *Failure {
 	return f
 }
 
-// isBlockedWrite reports whether this machine refused to send a packet. QUIC keeps only the text of
-// that error.
-func isBlockedWrite(message string) bool {
-	return strings.HasSuffix(message, syscall.EPERM.Error()) ||
-		strings.HasSuffix(message, syscall.ENETUNREACH.Error()) ||
-		strings.HasSuffix(message, syscall.EHOSTUNREACH.Error())
+// isLocalSendRefusal reports whether this machine refused to send a packet. QUIC keeps only the
+// text of that error.
+func isLocalSendRefusal(errText string) bool {
+	return strings.HasSuffix(errText, syscall.EPERM.Error()) ||
+		strings.HasSuffix(errText, syscall.ENETUNREACH.Error()) ||
+		strings.HasSuffix(errText, syscall.EHOSTUNREACH.Error())
 }
 
 // attempt is the outcome of trying one path. A nil failure means that the node proved its key.

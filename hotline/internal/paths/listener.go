@@ -56,7 +56,7 @@ func Listen(tcp net.Listener, admit AdmitFunc, wrap WrapFunc, tlsConf *tls.Confi
 	conf *quic.Config) (*Listener, error) {
 	l := &Listener{tcp: tcp, admit: admit, callers: map[*stream]*caller{},
 		packets: newPacketConn(context.Background(), tcp.Addr())}
-	l.transport = &quic.Transport{Conn: wrap.apply(l.packets), ConnContext: l.bindHandshakeToStream,
+	l.transport = &quic.Transport{Conn: wrap.apply(l.packets), ConnContext: l.bindHandshakeToTCP,
 		DisableVersionNegotiationPackets: true}
 	var err error
 	if l.quic, err = l.transport.Listen(tlsConf, conf); err != nil {
@@ -115,8 +115,9 @@ func (l *Listener) serveStream(s *stream, release func()) {
 
 var errSecondHandshake = errors.New("a TCP connection carries only one QUIC connection")
 
-// bindHandshakeToStream ties a new QUIC connection to its stream.
-func (l *Listener) bindHandshakeToStream(ctx context.Context, info *quic.ClientInfo) (context.Context, error) {
+// bindHandshakeToTCP ties a new QUIC connection to the TCP connection that carries it: only one
+// handshake is allowed there, and the TCP connection closes with it.
+func (l *Listener) bindHandshakeToTCP(ctx context.Context, info *quic.ClientInfo) (context.Context, error) {
 	s, _ := info.RemoteAddr.(*stream)
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -192,7 +192,7 @@ func TestUnusedPathIsTestedWithoutConnecting(t *testing.T) {
 	d := newDialer(t, nil)
 	r := d.NewRoute(RouteConfig{Target: n.Target, Kinds: d.Kinds(), Log: slog.New(slog.DiscardHandler)})
 	must(r.Dial(t.Context(), n.QUIC))
-	r.Test()
+	r.RequestPathTest()
 	await(t, "both paths are tested", func() bool {
 		s := r.Status()
 		return n.accepted.Load() > 0 && !s[1].Tested.IsZero() && s[1].Failure == nil && s[0].Failure == nil
@@ -349,7 +349,7 @@ func TestRoutineTestWaitsForAPause(t *testing.T) {
 		late       time.Duration
 		busy, want bool
 	}{{-time.Second, false, false}, {time.Second, false, true}, {time.Minute, true, false}, {time.Hour, true, true}} {
-		if got := isTestDue(c.late, c.busy); got != c.want {
+		if got := isPathTestDue(c.late, c.busy); got != c.want {
 			t.Errorf("%v after its time, busy %v: due is %v", c.late, c.busy, got)
 		}
 	}

@@ -43,7 +43,7 @@ type dialRace struct {
 	skipHandshake bool
 	// udpAnswers, if set, reports whether the node acknowledges our UDP packets.
 	udpAnswers func() bool
-	// restart, if set, ends the race so that it is run again.
+	// restart, if not nil, cancels this race with a cause that makes the Route start a new one.
 	restart context.CancelCauseFunc
 
 	begun     time.Time
@@ -106,13 +106,13 @@ func (r *dialRace) tryPathAndReportDelay(ctx context.Context, a *attempt) {
 	r.tryPath(ctx, r.undecided, a)
 }
 
-// tryPath dials over a's path and stores the outcome in a. The dial is abandoned when wanted ends,
+// tryPath dials over a's path and stores the outcome in a. The dial is abandoned when raceCtx ends,
 // unless it has won.
-func (r *dialRace) tryPath(ctx, wanted context.Context, a *attempt) {
+func (r *dialRace) tryPath(ctx, raceCtx context.Context, a *attempt) {
 	ctx, abandon := context.WithCancel(ctx)
 	defer abandon()
 	won := func() bool { return r.winner.Load() == a }
-	defer context.AfterFunc(wanted, func() {
+	defer context.AfterFunc(raceCtx, func() {
 		if !won() {
 			abandon()
 		}
@@ -126,7 +126,7 @@ func (r *dialRace) tryPath(ctx, wanted context.Context, a *attempt) {
 	case err == nil:
 		r.conn, a.failure = conn, nil
 	case won() && !r.connect:
-	case wanted.Err() == nil && ctx.Err() == nil:
+	case raceCtx.Err() == nil && ctx.Err() == nil:
 		a.failure = classifyFailure(err)
 		if r.report != nil {
 			r.report(*a)
@@ -136,9 +136,9 @@ func (r *dialRace) tryPath(ctx, wanted context.Context, a *attempt) {
 	}
 }
 
-// dialPath dials over one path. It calls proceed once the node has proved its key, and abandons the
-// handshake if that returns false.
-func (r *dialRace) dialPath(ctx context.Context, kind Kind, proceed func() bool) (*quic.Conn, error) {
+// dialPath dials over one path. It calls shouldFinishHandshake once the node has proved its key,
+// and abandons the handshake if that returns false.
+func (r *dialRace) dialPath(ctx context.Context, kind Kind, shouldFinishHandshake func() bool) (*quic.Conn, error) {
 	addr, err := net.ResolveUDPAddr("udp", r.target.Addr)
 	if err != nil {
 		return nil, err
@@ -146,17 +146,17 @@ func (r *dialRace) dialPath(ctx context.Context, kind Kind, proceed func() bool)
 	if kind == UDP {
 		r.udpOpen.Store(true)
 		defer r.udpOpen.Store(false)
-		return r.dialer.udp.Dial(ctx, addr, r.target.clientTLS(proceed), r.target.QUIC)
+		return r.dialer.udp.Dial(ctx, addr, r.target.clientTLS(shouldFinishHandshake), r.target.QUIC)
 	}
 	tcp, err := r.dialTCPIfUDPStalls(ctx, kind, addr)
 	if err != nil {
 		return nil, err
 	}
 	if r.skipHandshake {
-		proceed()
+		shouldFinishHandshake()
 		return nil, errors.Join(errEnough, tcp.Close())
 	}
-	return r.dialer.dialQUICOverTCP(ctx, tcp, addr, r.target.clientTLS(proceed), r.target.QUIC)
+	return r.dialer.dialQUICOverTCP(ctx, tcp, addr, r.target.clientTLS(shouldFinishHandshake), r.target.QUIC)
 }
 
 // dialTCPIfUDPStalls returns a TCP connection once it is clear that UDP makes no progress, because

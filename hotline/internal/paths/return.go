@@ -27,7 +27,7 @@ func (w *pathWatcher) idleFor() time.Duration {
 // isIdle reports whether the last answer has had time to arrive. A narrow line must pause for
 // longer, since statements come in bursts and a handshake cannot be taken back out of a modem.
 func (w *pathWatcher) isIdle() bool {
-	return w.idleFor() > w.conn.ConnectionStats().SmoothedRTT+shaper.Of(w.conn).TimeFor(2*handshakeBytes)
+	return w.idleFor() > w.conn.ConnectionStats().SmoothedRTT+shaper.Of(w.conn).TransmissionTime(2*handshakeBytes)
 }
 
 // returnToPath dials a better path while the connection stays in use, and reports whether the node

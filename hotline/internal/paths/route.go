@@ -146,7 +146,7 @@ func (r *Route) useConn(conn *quic.Conn, kind Kind, target Target) {
 // runRace races the paths once, for as long as QUIC allows a handshake. If there is no connection,
 // the error says why the race was cut short, if it was.
 func (r *Route) runRace(ctx context.Context, target Target, kinds []Kind,
-	mayRestart bool) (*quic.Conn, []attempt, error) {
+	allowRaceRestart bool) (*quic.Conn, []attempt, error) {
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	if idle := target.QUIC.HandshakeIdleTimeout; idle > 0 {
@@ -156,7 +156,7 @@ func (r *Route) runRace(ctx context.Context, target Target, kinds []Kind,
 	}
 	race := &dialRace{dialer: r.dialer, target: target, connect: true, report: r.recordAttempts,
 		udpAnswers: r.cfg.Answers}
-	if mayRestart {
+	if allowRaceRestart {
 		race.restart = end
 	}
 	conn, attempts := race.run(ctx, kinds)
@@ -166,9 +166,9 @@ func (r *Route) runRace(ctx context.Context, target Target, kinds []Kind,
 	return nil, attempts, context.Cause(ctx)
 }
 
-// Test asks for the unused paths to be tested soon. While there is no connection it has no effect,
-// since every dial then tries all paths.
-func (r *Route) Test() {
+// RequestPathTest asks for the unused paths to be tested soon. While there is no connection it has
+// no effect, since every dial then tries all paths.
+func (r *Route) RequestPathTest() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.testSoon = true
@@ -213,8 +213,9 @@ func (r *Route) pathKindsExcept(except Kind) []Kind {
 	return slices.DeleteFunc(slices.Clone(r.cfg.Kinds), func(k Kind) bool { return k == except })
 }
 
-// consumeTestRequest reports whether [Route.Test] has asked for a test, and clears the request.
-func (r *Route) consumeTestRequest() bool {
+// takePathTestRequest reports whether [Route.RequestPathTest] has asked for a test, and clears the
+// request.
+func (r *Route) takePathTestRequest() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	asked := r.testSoon

@@ -64,13 +64,13 @@ func (s *stream) queuePacket(p []byte) {
 
 // run moves packets in both directions until the TCP connection ends or the stream is closed. It
 // closes the TCP connection and returns the error that ended reading.
-func (s *stream) run(to *packetConn) error {
+func (s *stream) run(incoming *packetConn) error {
 	defer s.conn.Close()
 	// Setting a deadline fails only on a closed connection.
 	defer context.AfterFunc(s.closing, func() { _ = s.conn.SetDeadline(time.Now().Add(linger)) })()
 	var writer sync.WaitGroup
 	writer.Go(s.writeLoop)
-	err := readPackets(s.conn, func(p []byte) { to.deliverToQUIC(p, s) })
+	err := readPackets(s.conn, func(p []byte) { incoming.deliverToQUIC(p, s) })
 	s.close()
 	writer.Wait()
 	return err

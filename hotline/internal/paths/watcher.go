@@ -50,7 +50,7 @@ func (w *pathWatcher) run() {
 				w.returnPause = min(2*w.returnPause, max(maxReturn, w.returnPause))
 				returnAt = time.Now().Add(w.returnPause)
 			}
-		case w.route.consumeTestRequest() || isTestDue(now.Sub(testAt), shaper.Of(w.conn).NarrowLineInUse()):
+		case w.route.takePathTestRequest() || isPathTestDue(now.Sub(testAt), shaper.Of(w.conn).NarrowLineInUse()):
 			for _, kind := range others {
 				// UDP has no test without a handshake, so a narrow line leaves it to returnToPath.
 				mayWork := kind == UDP && w.isNarrow() || w.probePaths(ctx, kind) != ""
@@ -66,18 +66,18 @@ func (w *pathWatcher) run() {
 	}
 }
 
-// isTestDue reports whether a routine test of the unused paths should begin, late after its time.
-// It waits while a narrow line is busy: TCP would repeat its SYN for as long as that is queued, and
-// take seconds from a FLASH.
-func isTestDue(late time.Duration, busy bool) bool {
-	return late > 0 && !busy || late > maxTestDelay
+// isPathTestDue reports whether a routine test of the unused paths should begin, overdue after its
+// time. It waits while a narrow line is busy: TCP would repeat its SYN for as long as that is
+// queued, and take seconds from a FLASH.
+func isPathTestDue(overdue time.Duration, lineBusy bool) bool {
+	return overdue > 0 && !lineBusy || overdue > maxTestDelay
 }
 
 // checkStall reports whether the connection has stalled, and records each change.
 func (w *pathWatcher) checkStall(now time.Time) bool {
 	stalled := w.stall.detectStall(w.conn.ConnectionStats(), now)
 	if answers := w.route.cfg.Answers; stalled && answers != nil && w.isNarrow() {
-		// on a narrow line the packets may only be waiting for another connection's
+		// On a narrow line our packets may just be queued behind those of another connection.
 		stalled = !answers()
 	}
 	if stalled != w.stalled {
@@ -90,12 +90,12 @@ func (w *pathWatcher) checkStall(now time.Time) bool {
 	return stalled
 }
 
-func (w *pathWatcher) isNarrow() bool { return shaper.Of(w.conn).TimeFor(1) > 0 }
+func (w *pathWatcher) isNarrow() bool { return shaper.Of(w.conn).TransmissionTime(1) > 0 }
 
 // handshakeTimeout limits a handshake that is made while the connection is open.
 func (w *pathWatcher) handshakeTimeout() time.Duration {
 	usual := max(minTestTimeout, 10*w.conn.ConnectionStats().SmoothedRTT)
-	return min(usual+shaper.Of(w.conn).TimeFor(handshakeBytes), maxTestTimeout)
+	return min(usual+shaper.Of(w.conn).TransmissionTime(handshakeBytes), maxTestTimeout)
 }
 
 // probePaths returns the first of the paths that passes a test, or "".

@@ -36,8 +36,8 @@ func Of(conn *quic.Conn) *Conn {
 	return c
 }
 
-// TimeFor returns how long this many bytes take on a narrow line, and 0 on any other.
-func (c *Conn) TimeFor(bytes int) time.Duration {
+// TransmissionTime returns how long this many bytes take on a narrow line, and 0 on any other.
+func (c *Conn) TransmissionTime(bytes int) time.Duration {
 	if c == nil {
 		return 0
 	}
@@ -100,7 +100,7 @@ func (c *Conn) IdleFor() time.Duration {
 
 // AddProducer implements qlogwriter.Trace. QUIC calls it once, and closes the result.
 func (c *Conn) AddProducer() qlogwriter.Recorder {
-	c.line = c.shaper.acquireLine(c.addr)
+	c.line = c.shaper.retainLine(c.addr)
 	return c
 }
 
@@ -153,7 +153,7 @@ func (c *Conn) RecordEvent(event qlogwriter.Event) {
 func (c *Conn) lossProbesToSuppress() int {
 	l := c.line
 	switch {
-	case c.timeout == 0 && time.Now().Before(l.ackDeadline()):
+	case c.timeout == 0 && time.Now().Before(l.packetAckDeadline()):
 		return probesPerTimeout
 	case l.otherConnSendsFlash(c):
 		// A FLASH silences the other connections on its line. If their last acknowledgement is then

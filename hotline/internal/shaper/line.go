@@ -39,7 +39,7 @@ type line struct {
 	unwanted map[qlog.DatagramPayloadChecksum]*Conn // datagrams that the socket must drop
 	// bytes of FLASH frames that QUIC has not yet written to the socket
 	urgent int
-	// limits copies of packets, in microseconds of transmission time
+	// budget for sending duplicate packets; one token is a microsecond of transmission time
 	budget *rate.Limiter
 	shaped bool // whether a frame was written with Conn.Write
 }
@@ -60,7 +60,7 @@ func newLine() *line {
 		budget: rate.NewLimiter(copyShare, copyBurst)}
 }
 
-// recordSent adds a packet to the line's queue.
+// recordSent adds a packet that was just sent to our model of what is in flight on the line.
 func (l *line) recordSent(p packet, wantsAck bool) {
 	p.alone = len(l.unacked) == 0
 	l.idleAt = laterTime(l.idleAt, p.sent).Add(l.transmissionTime(p.size))
@@ -125,8 +125,8 @@ const (
 	unmeasuredByte = time.Second / 300
 )
 
-// ackDeadline returns the time before which a missing acknowledgement is no sign of a loss.
-func (l *line) ackDeadline() time.Time {
+// packetAckDeadline returns the time before which a missing acknowledgement is no sign of a loss.
+func (l *line) packetAckDeadline() time.Time {
 	if len(l.unacked) == 0 {
 		return time.Time{}
 	}

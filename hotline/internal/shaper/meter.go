@@ -110,9 +110,9 @@ func (m *meter) hasEnoughDelaySamples() bool {
 	return len(m.small) >= keptSamples/2 || m.probes == keptSamples
 }
 
-// reserveDelayProbe reports whether a small packet should be sent to measure the delay. A line
+// reserveRoundTripProbe reports whether a small packet should be sent to measure the delay. A line
 // whose round trip is too short to be narrow gets none.
-func (m *meter) reserveDelayProbe() bool {
+func (m *meter) reserveRoundTripProbe() bool {
 	if m.hasEnoughDelaySamples() || m.latest < nearRoundTrip {
 		return false
 	}

@@ -29,9 +29,9 @@ func (s *Shaper) Trace(conf *quic.Config, remote net.Addr) *quic.Config {
 	return conf
 }
 
-// AcknowledgedRecently reports whether an address has acknowledged a packet within the last ten
+// RecentlyAckedPacket reports whether an address has acknowledged a packet within the last ten
 // round trips of a full packet.
-func (s *Shaper) AcknowledgedRecently(remote net.Addr) bool {
+func (s *Shaper) RecentlyAckedPacket(remote net.Addr) bool {
 	l := s.findLine(remote)
 	if l == nil {
 		return false
@@ -48,7 +48,7 @@ func (s *Shaper) findLine(remote net.Addr) *line {
 	return s.lines[toUnmappedAddrPort(remote)]
 }
 
-func (s *Shaper) acquireLine(addr netip.AddrPort) *line {
+func (s *Shaper) retainLine(addr netip.AddrPort) *line {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.lines == nil {
@@ -121,7 +121,8 @@ type plainSocket struct {
 	shaper *Shaper
 }
 
-// WriteTo is the method with which QUIC writes to any other socket.
+// WriteTo is the method with which QUIC writes to a socket that is not a UDP socket of the
+// operating system.
 func (p *plainSocket) WriteTo(b []byte, to net.Addr) (n int, err error) {
 	send, copies := p.shaper.planSendAndCopies(b, to)
 	if !send {

@@ -128,7 +128,7 @@ func TestLongerDelayDoesNotRaiseTheRate(t *testing.T) {
 	for range keptSamples {
 		c.line.recordRoundTrip(sample{slowSmall.size, slowSmall.rtt + 750*time.Millisecond}, true)
 	}
-	if got := c.TimeFor(1); got != slowByte {
+	if got := c.TransmissionTime(1); got != slowByte {
 		t.Errorf("a byte takes %v, want %v", got, slowByte)
 	}
 }
@@ -145,7 +145,7 @@ func TestPeersFramesDoNotRaiseTheRate(t *testing.T) {
 			c.RecordEvent(qlog.PacketReceived{Raw: qlog.RawInfo{Length: maxChunk}, Frames: []qlog.Frame{{Frame: ack}}})
 		}
 		c.line.recordRoundTrip(slowLarge, true) // this one's acknowledgement met no queue
-		if got := c.TimeFor(1); got != slowByte {
+		if got := c.TransmissionTime(1); got != slowByte {
 			t.Errorf("a byte takes %v, want %v", got, slowByte)
 		}
 	})

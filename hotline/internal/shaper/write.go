@@ -33,7 +33,7 @@ const (
 	probePause = time.Millisecond
 )
 
-// writer is a frame that waits for a narrow line.
+// writer is the queue entry of a frame that waits for its turn to be sent on a narrow line.
 type writer struct {
 	conn  *Conn
 	class Class
@@ -74,7 +74,7 @@ func (l *line) wrapWriteWithDelayProbe(write func([]byte) error) func([]byte) er
 	first := true
 	return func(chunk []byte) error {
 		l.mu.Lock()
-		probe := first && len(chunk) > probeChunk && l.reserveDelayProbe()
+		probe := first && len(chunk) > probeChunk && l.reserveRoundTripProbe()
 		l.mu.Unlock()
 		first = false
 		if probe {

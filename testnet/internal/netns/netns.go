@@ -66,9 +66,9 @@ func (ns *Namespace) Command(command ...string) *exec.Cmd {
 	return cmd
 }
 
-// Inherited returns the namespace in which [Namespace.Command] started this process, or nil. Its
-// creator closes it.
-func Inherited() *Namespace {
+// FromParentProcess returns the namespace in which [Namespace.Command] started this process, or
+// nil. Its creator closes it.
+func FromParentProcess() *Namespace {
 	if name := os.Getenv(inheritedVariable); name != "" {
 		return &Namespace{name}
 	}
@@ -78,8 +78,8 @@ func Inherited() *Namespace {
 // Run runs a command in the namespace and waits for it. An error includes the command's output.
 func (ns *Namespace) Run(command ...string) error { return runCommand(ns.Args(command...)...) }
 
-// Forward makes the namespace a router for IPv4.
-func (ns *Namespace) Forward() error {
+// EnableIPForwarding makes the namespace a router for IPv4.
+func (ns *Namespace) EnableIPForwarding() error {
 	return ns.Do(func() error { return os.WriteFile("/proc/sys/net/ipv4/ip_forward", []byte("1"), 0o600) })
 }
 

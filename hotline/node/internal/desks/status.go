@@ -155,7 +155,7 @@ func (st *Status) listNetworkPaths(r *desk.PathsRequest, send sendFunc) error {
 		}
 		for _, n := range p.Nodes {
 			if r.Test {
-				st.Endpoint.TestPaths(n)
+				st.Endpoint.RequestPathTest(n)
 			}
 			if err := send(&desk.Reply{Paths: st.Endpoint.Paths(n)}); err != nil {
 				return err

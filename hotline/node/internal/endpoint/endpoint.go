@@ -58,7 +58,7 @@ type Roster interface {
 	CallerByKey(alpn string, key keys.Public) (Caller, bool)
 	// GroupNodeByName returns a node of our group by name.
 	GroupNodeByName(name string) (hotline.Node, bool)
-	// HasNode reports whether any node of our group or of a peer matches.
+	// HasNode reports whether match returns true for any node of our group or of a peer.
 	HasNode(match func(hotline.Node) bool) bool
 }
 
@@ -98,7 +98,7 @@ type Endpoint struct {
 	wg     sync.WaitGroup
 
 	mu sync.Mutex
-	// accepted connections, and all connections within the group
+	// open holds the connections that we accepted, and all connections within our group.
 	open   map[*quic.Conn]peerKey
 	routes map[hotline.Node]*paths.Route // by the node dialled
 }
@@ -270,7 +270,7 @@ func (e *Endpoint) trackConn(conn *quic.Conn, who peerKey) {
 // cannot keep an old session. It also disconnects officers who have lost a right; they reconnect
 // with their new rights.
 func (e *Endpoint) Reauthorize() {
-	e.pruneRoutes()
+	e.forgetUnlistedNodes()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for conn, who := range e.open {
@@ -343,7 +343,7 @@ func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, e
 }
 
 // Accept returns the next connection from a node of our group, and that node's name.
-func (g GroupNetwork) Accept(ctx context.Context) (*quic.Conn, string, error) {
+func (g GroupNetwork) Accept(ctx context.Context) (conn *quic.Conn, nodeName string, err error) {
 	select {
 	case in := <-g.e.group:
 		return in.conn, in.name, nil

@@ -81,10 +81,10 @@ func (l *handshakeLimiter) admitTCP(from netip.Addr) (release func(), ok bool) {
 }
 
 // reserveSlot returns a slot, or nil if there is none for this caller.
-func (l *handshakeLimiter) reserveSlot(from netip.Addr, verified bool) *handshake {
+func (l *handshakeLimiter) reserveSlot(from netip.Addr, addrValidated bool) *handshake {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.open >= maxHandshakes || l.open >= maxHandshakes/2 && !(verified && l.isKnownAddress(from)) {
+	if l.open >= maxHandshakes || l.open >= maxHandshakes/2 && !(addrValidated && l.isKnownAddress(from)) {
 		l.count("crowded")
 		return nil
 	}

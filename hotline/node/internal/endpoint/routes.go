@@ -31,22 +31,22 @@ func (e *Endpoint) routeTo(n hotline.Node, alpn []string) *paths.Route {
 	case e.cfg.OpenSocket != nil:
 		cfg.Kinds = []paths.Kind{paths.UDP}
 	case slices.Contains(alpn, replica.ALPN):
-		// the group's nodes are inside the proxy's network
+		// Our group's nodes are on our side of the proxy, so they are dialled without it.
 		cfg.Kinds = []paths.Kind{paths.UDP, paths.TCP}
 	default:
 		cfg.Bypassed = func() bool { return e.inboundPathKind(n.Key) == paths.TCP }
 		cfg.InboundIdleFor = func() time.Duration { return e.inboundIdleFor(n.Key) }
 		cfg.Answers = func() bool {
 			addr, err := net.ResolveUDPAddr("udp", n.Addr)
-			return err == nil && e.shaper.AcknowledgedRecently(addr)
+			return err == nil && e.shaper.RecentlyAckedPacket(addr)
 		}
 	}
 	e.routes[n] = e.dialer.NewRoute(cfg)
 	return e.routes[n]
 }
 
-// pruneRoutes forgets the routes to nodes that are no longer on the roster.
-func (e *Endpoint) pruneRoutes() {
+// forgetUnlistedNodes forgets the routes to nodes that are no longer on the roster.
+func (e *Endpoint) forgetUnlistedNodes() {
 	listed := map[hotline.Node]bool{}
 	e.cfg.Roster.HasNode(func(n hotline.Node) bool {
 		listed[n] = true
@@ -93,10 +93,10 @@ func (e *Endpoint) inboundIdleFor(key keys.Public) time.Duration {
 	return idle
 }
 
-// TestPaths asks for the unused paths to a node to be tested soon.
-func (e *Endpoint) TestPaths(n hotline.Node) {
+// RequestPathTest asks for the unused paths to a node to be tested soon.
+func (e *Endpoint) RequestPathTest(n hotline.Node) {
 	if r := e.cachedRouteTo(n); r != nil {
-		r.Test()
+		r.RequestPathTest()
 	}
 }
 

@@ -11,9 +11,10 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// PageHits pages the operators on call about strong sensor hits that wait in triage, until ctx
-// ends. Call it while this node leads. A new leader pages once more about hits that still wait.
-func (pg *Pager) PageHits(ctx context.Context) {
+// PageSensorHitsLoop pages the operators on call about strong sensor hits that wait in triage,
+// until ctx ends. Call it while this node leads. A new leader pages once more about hits that still
+// wait.
+func (pg *Pager) PageSensorHitsLoop(ctx context.Context) {
 	if pg.HitPause == 0 || len(pg.Channels.Names()) == 0 {
 		return
 	}
@@ -45,27 +46,27 @@ func (pg *Pager) PageHits(ctx context.Context) {
 }
 
 // hitsWorthPaging returns the keys of the hits that justify waking someone, and reports whether one
-// of them is not in known. Such a hit is an attack out of our networks whose traffic a sensor has
-// seen.
-func hitsWorthPaging(hits []hotline.Hit, known map[string]bool) (keys map[string]bool, news bool) {
-	keys = map[string]bool{}
+// of them is not in alreadyPaged. Such a hit is an attack out of our networks whose traffic a
+// sensor has seen.
+func hitsWorthPaging(hits []hotline.Hit, alreadyPaged map[string]bool) (worthPaging map[string]bool, anyNew bool) {
+	worthPaging = map[string]bool{}
 	for i := range hits {
 		h := &hits[i]
 		if h.Direction == hotline.HitOutbound && h.Evidence == hotline.HitObserved && h.Nature == hotline.HitAttack {
-			keys[h.Key], news = true, news || !known[h.Key]
+			worthPaging[h.Key], anyNew = true, anyNew || !alreadyPaged[h.Key]
 		}
 	}
-	return keys, news
+	return worthPaging, anyNew
 }
 
 // firstRungOfficers returns the officers on call for a ladder's first rung: of the rungs for
-// received statements if receiving is set, and otherwise of those for owed duties.
-func firstRungOfficers(l *hotline.Ladder, receiving bool, now hotline.Time) []string {
+// received statements if forReceived is set, and otherwise of those for owed duties.
+func firstRungOfficers(l *hotline.Ladder, forReceived bool, now hotline.Time) []string {
 	if l == nil {
 		return nil
 	}
 	rungs := l.Owing
-	if receiving {
+	if forReceived {
 		rungs = l.Receiving
 	}
 	if len(rungs) == 0 {

@@ -57,7 +57,7 @@ func (pg *Pager) pageSuspension(ctx context.Context, x ledger.Suspension, author
 // PageTechnicians pages targets about readiness findings, and reports whether a channel accepted
 // the page. It sends only the codes: the full texts would tell a paging provider where the party is
 // weak.
-func (pg *Pager) PageTechnicians(ctx context.Context, findings []ready.Finding, targets []string) (taken bool) {
+func (pg *Pager) PageTechnicians(ctx context.Context, findings []ready.Finding, targets []string) (channelAccepted bool) {
 	var codes []string
 	for _, f := range findings {
 		if !slices.Contains(codes, string(f.Code)) {
@@ -70,14 +70,14 @@ func (pg *Pager) PageTechnicians(ctx context.Context, findings []ready.Finding, 
 	if findings[0].Severity == ready.Broken {
 		notice.Precedence = hotline.Immediate
 	}
-	taken, _ = pg.pageOfficers(ctx, notice, targets)
-	return taken
+	channelAccepted, _ = pg.pageOfficers(ctx, notice, targets)
+	return channelAccepted
 }
 
 // pageOfficers sends a notice that has no log entry. It tries each channel of each route once, and
 // reports whether some, and whether all, routes were served.
-func (pg *Pager) pageOfficers(ctx context.Context, notice page.Notice, targets []string) (some, all bool) {
-	routes := pg.buildPageRoutes(targets)
+func (pg *Pager) pageOfficers(ctx context.Context, notice page.Notice, officers []string) (someDelivered, allDelivered bool) {
+	routes := pg.groupOfficersByChannels(officers)
 	if len(routes) == 0 {
 		routes = []hotline.PageRoute{{Channels: pg.Channels.Names()}}
 	}

@@ -73,7 +73,7 @@ func (pg *Pager) NotifyPagesChanged() {
 // without channels starts no new page, but still closes those that a former leader started.
 func (pg *Pager) Run(ctx context.Context) {
 	d := &pageJobs{Pager: pg, ended: make(chan jobResult, maxJobs),
-		jobs: map[uint64]*job{}, held: map[uint64]*heldPage{}, retries: map[alarm]context.CancelFunc{}}
+		jobs: map[uint64]*job{}, unresolved: map[uint64]*unresolvedPage{}, retries: map[alarm]context.CancelFunc{}}
 	defer d.wg.Wait() // the jobs stop because ctx has ended
 	for ctx.Err() == nil {
 		// reconcileJobs locks the ledger's state, so the pause grows with the number of open pages.
@@ -92,11 +92,11 @@ func (pg *Pager) Run(ctx context.Context) {
 // maps.
 type pageJobs struct {
 	*Pager
-	wg    sync.WaitGroup
-	ended chan jobResult
-	jobs  map[uint64]*job      // deliveries in progress, by index of the page's Due entry
-	held  map[uint64]*heldPage // pages that channels keep open, by index of the page's Due entry
-	merge merge.Pages
+	wg         sync.WaitGroup
+	ended      chan jobResult
+	jobs       map[uint64]*job            // deliveries in progress, by index of the page's Due entry
+	unresolved map[uint64]*unresolvedPage // pages that channels keep open, by index of the page's Due entry
+	merge      merge.Pages
 
 	retries map[alarm]context.CancelFunc // of alarms that only a spare has taken
 }
@@ -116,9 +116,9 @@ type jobResult struct {
 	page       *ledger.Paging
 	attempts   []hotline.PageAttempt // those of the logged outcome; nil if the page was stopped
 	afterSpare bool                  // whether these were the retries after a spare
-	// held lists the routes whose channels keep the page open. It is nil if there are none or they
-	// are unknown.
-	held *heldPage
+	// unresolved lists the routes whose channels keep the page open. It is nil if there are none or
+	// they are unknown.
+	unresolved *unresolvedPage
 }
 
 // finishPageJob removes a finished delivery. It saves right away which channels keep the page open,
@@ -133,15 +133,15 @@ func (d *pageJobs) finishPageJob(ctx context.Context, x jobResult) {
 		delete(d.jobs, due)
 		d.startRetriesAfterSpare(ctx, x.page, x.attempts)
 	}
-	if x.held != nil {
-		x.held.mergeEarlierRoutes(d.held[due])
-		d.held[due] = x.held
+	if x.unresolved != nil {
+		x.unresolved.mergeEarlierDelivery(d.unresolved[due])
+		d.unresolved[due] = x.unresolved
 	}
 }
 
 // reconcileJobs starts and ends jobs until they match the open pages in the ledger, and returns the
 // number of open pages.
-func (d *pageJobs) reconcileJobs(ctx context.Context) int {
+func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
 	for done := false; !done; {
 		select {
 		case x := <-d.ended:
@@ -168,7 +168,7 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) int {
 			}
 		} else {
 			still[due] = true
-			d.resendOpenPages(ctx, p)
+			d.refreshUnresolvedPage(ctx, p)
 		}
 		if j := d.jobs[due]; j != nil && p.Again && !j.retriesOff {
 			j.retriesOff = true
@@ -179,11 +179,11 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) int {
 			d.startPageJob(ctx, p)
 		}
 	}
-	for due, h := range d.held {
+	for due, h := range d.unresolved {
 		if !still[due] {
-			delete(d.held, due)
+			delete(d.unresolved, due)
 			for _, r := range h.routes {
-				d.sendHeldPageEvent(ctx, r, page.Over, resolveAttempts)
+				d.refreshOrResolveNotice(ctx, r, page.Over, resolveAttempts)
 			}
 		}
 	}
@@ -199,7 +199,7 @@ func (d *pageJobs) hasFreeSlot(p *ledger.Paging) bool {
 
 // startPageJob starts delivering a page. It returns false if that is already in progress or no slot
 // is free.
-func (d *pageJobs) startPageJob(ctx context.Context, p *ledger.Paging) bool {
+func (d *pageJobs) startPageJob(ctx context.Context, p *ledger.Paging) (started bool) {
 	if d.jobs[p.Page.Index] != nil || !d.hasFreeSlot(p) {
 		return false
 	}
@@ -209,7 +209,7 @@ func (d *pageJobs) startPageJob(ctx context.Context, p *ledger.Paging) bool {
 	d.wg.Go(func() {
 		x := jobResult{page: p, attempts: d.runPageJob(ctx, j, p)}
 		if x.attempts != nil {
-			x.held = d.routesKeepingPageOpen(p, x.attempts)
+			x.unresolved = d.unresolvedPageFromAttempts(p, x.attempts)
 		}
 		select {
 		case d.ended <- x:
@@ -225,7 +225,7 @@ func (d *pageJobs) startPageJob(ctx context.Context, p *ledger.Paging) bool {
 func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *ledger.Paging) []hotline.PageAttempt {
 	entry := hotline.Page{Due: p.Page.Index, Key: p.Key[:], Repeat: p.Repeat}
 	if p.Stage == ledger.PageIntend {
-		p.Routes = d.buildPageRoutes(p.Page.Targets)
+		p.Routes = d.groupOfficersByChannels(p.Page.Targets)
 		if d.officersOrSubstitutes(p) != nil {
 			p.Routes = []hotline.PageRoute{{Targets: p.Page.Targets, Channels: d.Channels.Names()}}
 		}
@@ -243,7 +243,7 @@ func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *ledger.Paging) []h
 		return nil
 	}
 	if !d.commitPageEntry(ctx, &entry) {
-		// without a logged outcome the page is sent again, so back off
+		// Without a logged outcome the page is sent again, so pause to delay that repeat.
 		sleep.For(ctx, pageRetryPause)
 		return nil
 	}
@@ -294,16 +294,16 @@ func (pg *Pager) isIntentLogged(x *hotline.Page) (ok bool) {
 	return ok
 }
 
-// buildPageRoutes groups officers by the channels to try for them: those of the ladder in
+// groupOfficersByChannels groups officers by the channels to try for them: those of the ladder in
 // its order, then the node's other channels, so that one dead channel cannot silence a page. If the
 // ladder names no channel that reaches an officer from this node, the node's own order is used.
 //
 // An officer gets a separate route if one of the channels treats that officer differently from
 // others. Otherwise a message that reached one officer would end the attempts for the rest.
-func (pg *Pager) buildPageRoutes(targets []string) []hotline.PageRoute {
-	orders := make([][]string, len(targets))
+func (pg *Pager) groupOfficersByChannels(officers []string) []hotline.PageRoute {
+	orders := make([][]string, len(officers))
 	pg.Store.View(func(s *ledger.State) {
-		for i, target := range targets {
+		for i, target := range officers {
 			orders[i] = s.Channels(target)
 		}
 	})
@@ -311,7 +311,7 @@ func (pg *Pager) buildPageRoutes(targets []string) []hotline.PageRoute {
 	var routes []hotline.PageRoute
 	// index of each route that several officers may share, by its list of channels
 	shared := map[string]int{}
-	for k, target := range targets {
+	for k, target := range officers {
 		order := orders[k]
 		if !slices.ContainsFunc(order, func(name string) bool { return pg.Channels.Reaches(name, target) }) {
 			if len(order) > 0 {
@@ -321,7 +321,7 @@ func (pg *Pager) buildPageRoutes(targets []string) []hotline.PageRoute {
 			order = here
 		}
 		named := strings.Join(order, " ")
-		order = pg.withSpareChannels(order, target)
+		order = pg.withFallbackChannels(order, target)
 		key := named + "; " + strings.Join(order, " ")
 		if slices.ContainsFunc(order, func(name string) bool {
 			return pg.Channels.HasAddress(name, target) || slices.Contains(here, name) &&
@@ -339,9 +339,10 @@ func (pg *Pager) buildPageRoutes(targets []string) []hotline.PageRoute {
 	return routes
 }
 
-// withSpareChannels returns order, followed by the node's other channels that reach the officer.
-func (pg *Pager) withSpareChannels(order []string, officer string) []string {
-	all := slices.Clone(order)
+// withFallbackChannels returns preferred, followed by the node's other channels that reach the
+// officer.
+func (pg *Pager) withFallbackChannels(preferred []string, officer string) []string {
+	all := slices.Clone(preferred)
 	for _, name := range pg.Channels.Names() {
 		if !slices.Contains(all, name) && pg.Channels.Reaches(name, officer) {
 			all = append(all, name)

@@ -39,12 +39,12 @@ type repeatCursor hotline.Time
 // advance moves the cursor to now and returns its old value; repeats between the two are due. After
 // a small backward jump of the clock the cursor stays, so nothing is repeated twice. After a large
 // one it is reset, so that correcting a clock that was far ahead does not silence the desks.
-func (r *repeatCursor) advance(now hotline.Time) (after hotline.Time, ok bool) {
-	after, ok = hotline.Time(*r), now > hotline.Time(*r)
-	if ok || after-now > group.Millis(hotline.MinRepeatPause) {
+func (r *repeatCursor) advance(now hotline.Time) (previous hotline.Time, advanced bool) {
+	previous, advanced = hotline.Time(*r), now > hotline.Time(*r)
+	if advanced || previous-now > group.Millis(hotline.MinRepeatPause) {
 		*r = repeatCursor(now)
 	}
-	return after, ok
+	return previous, advanced
 }
 
 // sendDueRepeats sends the repeats that became due in the interval (after, until].

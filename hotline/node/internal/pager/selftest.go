@@ -13,9 +13,9 @@ import (
 
 // TestChannels tests each page channel once a day until ctx ends, and saves the times in the data
 // directory. Followers test too; otherwise a dead channel would be noticed only when it is needed.
-func (pg *Pager) TestChannels(ctx context.Context, data string, fatal func(error)) {
+func (pg *Pager) TestChannels(ctx context.Context, dataDir string, fatal func(error)) {
 	last := func(channel string) *store.Number {
-		return store.OpenNumber(filepath.Join(data, "page-"+channel+".tested"))
+		return store.OpenNumber(filepath.Join(dataDir, "page-"+channel+".tested"))
 	}
 	pg.Channels.KeepTesting(ctx, page.Tests{
 		Notice: pg.newTestNotice,

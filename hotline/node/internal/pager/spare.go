@@ -79,7 +79,7 @@ func (d *pageJobs) startRetriesAfterSpare(ctx context.Context, p *ledger.Paging,
 	d.wg.Go(func() {
 		attempts := d.retryRoutes(wanted, p, routes, waiting)
 		select {
-		case d.ended <- jobResult{page: p, held: d.routesKeepingPageOpen(p, attempts), afterSpare: true}:
+		case d.ended <- jobResult{page: p, unresolved: d.unresolvedPageFromAttempts(p, attempts), afterSpare: true}:
 		case <-ctx.Done():
 		}
 	})

@@ -12,13 +12,13 @@ import (
 func TestRemindersAreFew(t *testing.T) {
 	const minute = hotline.Time(60_000)
 	var given []hotline.Time
-	log := callLog{}
+	log := reminderLog{}
 	for now := hotline.Time(0); now <= 45*minute; now += 1000 {
-		var due []call
+		var due []phoneReminder
 		if n := countDueReminders(now, 10*minute); n > 0 {
-			due = []call{{peer: "XD", id: hotline.ID{1}, number: n}, {peer: "XD", id: hotline.ID{2}, number: n}}
+			due = []phoneReminder{{peer: "XD", id: hotline.ID{1}, number: n}, {peer: "XD", id: hotline.ID{2}, number: n}}
 		}
-		log.sendNewReminders(due, now, func(call) bool { given = append(given, now/minute); return len(given) > 1 })
+		log.sendNewReminders(due, now, func(phoneReminder) bool { given = append(given, now/minute); return len(given) > 1 })
 	}
 	if want := []hotline.Time{5, 6, 10, 20, 40}; !slices.Equal(given, want) {
 		t.Errorf("reminders after %d minutes, want %d", given, want)

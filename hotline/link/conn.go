@@ -15,10 +15,10 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// circuit is one QUIC connection to one node of a peer. Once each side has sent a hello, both may
+// peerConn is one QUIC connection to one node of a peer. Once each side has sent a hello, both may
 // send questions on it.
-type circuit struct {
-	path    *path
+type peerConn struct {
+	path    *peerNode
 	conn    *quic.Conn
 	inbound bool
 	// ctx ends when the node is removed, the connection closes, or a newer connection replaces it.
@@ -39,23 +39,23 @@ var errDeclined = errors.New("the node answers, but its group takes no statement
 // its recovery quickly.
 const declinedPause = 3 * time.Second
 
-func newCircuit(t *path, conn *quic.Conn, inbound bool) *circuit {
-	c := &circuit{path: t, conn: conn, inbound: inbound}
+func newPeerConn(t *peerNode, conn *quic.Conn, inbound bool) *peerConn {
+	c := &peerConn{path: t, conn: conn, inbound: inbound}
 	c.ctx, c.stop = context.WithCancelCause(t.ctx)
 	return c
 }
 
 // supportsEnvelopes reports whether both sides support envelopes and files.
-func (c *circuit) supportsEnvelopes() bool {
+func (c *peerConn) supportsEnvelopes() bool {
 	return c.conn.ConnectionState().TLS.NegotiatedProtocol == ALPN2
 }
 
-// run serves the circuit until the connection ends. It waits for all its goroutines and returns the
+// run serves the connection until it ends. It waits for all its goroutines and returns the
 // cause.
-func (c *circuit) run() error {
+func (c *peerConn) run() error {
 	gone := context.AfterFunc(c.conn.Context(), func() { c.stop(nil) })
 	defer gone()
-	c.path.attachCircuit(c)
+	c.path.attachConn(c)
 	c.work.Go(c.serveStreams)
 	err := c.helloLoop()
 	if ended := context.Cause(c.conn.Context()); ended != nil {
@@ -64,14 +64,14 @@ func (c *circuit) run() error {
 	c.stop(&closeCause{CloseRefused})
 	closeWithCode(c.conn, closeCodeFor(context.Cause(c.ctx)))
 	c.work.Wait()
-	c.path.setCircuitReady(c, false)
+	c.path.setConnReady(c, false)
 	return err
 }
 
-// helloLoop sends a hello at once and then every HelloInterval until the circuit ends. The peer
+// helloLoop sends a hello at once and then every HelloInterval until the connection ends. The peer
 // must accept the first hello. An unanswered later hello only changes the state to StateSilent; a
-// refused one ends the circuit.
-func (c *circuit) helloLoop() error {
+// refused one ends the connection.
+func (c *peerConn) helloLoop() error {
 	greeted := false
 	l := c.path.peer.line
 	for c.ctx.Err() == nil {
@@ -82,7 +82,7 @@ func (c *circuit) helloLoop() error {
 		}
 		if err == nil {
 			greeted = true
-			c.path.setCircuitReady(c, true)
+			c.path.setConnReady(c, true)
 			if l.cfg.Greeted != nil {
 				l.cfg.Greeted(c.path.peer.party, c.path.node.Name, a, roundTrip)
 			}
@@ -96,16 +96,16 @@ func (c *circuit) helloLoop() error {
 	return context.Cause(c.ctx)
 }
 
-// helloInterval returns the pause between two hellos: usual, or longer on a line so narrow that
+// helloInterval returns the pause between two hellos: minimum, or longer on a line so narrow that
 // hellos would take much of it.
-func (c *circuit) helloInterval(usual time.Duration) time.Duration {
-	return max(usual, shaper.Of(c.conn).TimeFor(bytesBetweenHellos))
+func (c *peerConn) helloInterval(minimum time.Duration) time.Duration {
+	return max(minimum, shaper.Of(c.conn).TransmissionTime(bytesBetweenHellos))
 }
 
 // sendHello sends one hello and returns the answer and the round-trip time. A Refusal means that
 // the peer, or our node, refuses the connection. After any other error the peer's decision is
 // unknown.
-func (c *circuit) sendHello() (a *Answer, roundTrip time.Duration, err error) {
+func (c *peerConn) sendHello() (a *Answer, roundTrip time.Duration, err error) {
 	p := c.path.peer
 	l := p.line
 	h := l.cfg.Host.Greeting(c.ctx, p.party)
@@ -143,10 +143,10 @@ func (c *circuit) sendHello() (a *Answer, roundTrip time.Duration, err error) {
 	return a, now.Sub(begun), nil
 }
 
-// serveStreams answers the peer's streams until the circuit ends. It stops accepting streams while
-// the peer has too many in progress or has exceeded its rate limit, so that QUIC flow control slows
-// down only this peer.
-func (c *circuit) serveStreams() {
+// serveStreams answers the peer's streams until the connection ends. It stops accepting streams
+// while the peer has too many in progress or has exceeded its rate limit, so that QUIC flow control
+// slows down only this peer.
+func (c *peerConn) serveStreams() {
 	p := c.path.peer
 	if !c.awaitHello() {
 		return
@@ -174,7 +174,7 @@ func (c *circuit) serveStreams() {
 
 // awaitHello reads streams one after another until one is an accepted hello. Any other question, or
 // silence for a hello's timeout, closes the connection.
-func (c *circuit) awaitHello() bool {
+func (c *peerConn) awaitHello() bool {
 	until := time.Now().Add(exchangeTimeout(c.conn, shaper.Hello))
 	ctx, cancel := context.WithDeadline(c.ctx, until)
 	defer cancel()
@@ -209,17 +209,17 @@ func (c *circuit) awaitHello() bool {
 	}
 }
 
-func (c *circuit) rejectConnection(code quic.ApplicationErrorCode) {
+func (c *peerConn) rejectConnection(code quic.ApplicationErrorCode) {
 	c.incrementPeerMetric(EventNoHello)
 	c.stop(&closeCause{code})
 }
 
-func (c *circuit) incrementPeerMetric(event string) {
+func (c *peerConn) incrementPeerMetric(event string) {
 	c.path.peer.line.cfg.Host.Count(event, c.path.peer.party)
 }
 
 // serveStream answers one stream from the peer. An error affects only this stream.
-func (c *circuit) serveStream(s *quic.Stream) {
+func (c *peerConn) serveStream(s *quic.Stream) {
 	traffic := shaper.Of(c.conn)
 	traffic.BeginExchange()
 	q, err := c.readQuestion(s, time.Now().Add(exchangeTimeout(c.conn, shaper.Ordinary)))
@@ -247,8 +247,9 @@ func (c *circuit) serveStream(s *quic.Stream) {
 	c.sendAnswer(s, class, a)
 }
 
-// readQuestion reads and decodes one question, and counts failures in the metrics.
-func (c *circuit) readQuestion(s *quic.Stream, until time.Time) (*Question, error) {
+// readQuestion reads and decodes one request frame from the peer, and counts failures in the
+// metrics.
+func (c *peerConn) readQuestion(s *quic.Stream, until time.Time) (*Question, error) {
 	// An error means that the connection is gone, and the read below fails too.
 	_ = s.SetDeadline(until)
 	frame, err := readFrame(s, usualQuestion)
@@ -272,7 +273,7 @@ func (c *circuit) readQuestion(s *quic.Stream, until time.Time) (*Question, erro
 
 // passQuestionToHost passes a question to the host and returns the answer. asking is cancelled when
 // the peer stops waiting.
-func (c *circuit) passQuestionToHost(asking context.Context, q *Question) *Answer {
+func (c *peerConn) passQuestionToHost(asking context.Context, q *Question) *Answer {
 	if q.Hello != nil {
 		// The first hello of a connection does not pass through here. It is accepted even if we
 		// take no statements, so that a recovering group can receive heads and documents.
@@ -315,7 +316,7 @@ func (c *circuit) passQuestionToHost(asking context.Context, q *Question) *Answe
 
 // answerHello returns the host's answer to a hello, or a refusal if the hello names a different
 // node than the connection's key belongs to.
-func (c *circuit) answerHello(h *Hello) *Answer {
+func (c *peerConn) answerHello(h *Hello) *Answer {
 	t := c.path
 	if h.Party != t.peer.party || h.Node != t.node.Name {
 		return &Answer{Code: hotline.CodeDenied, Text: "hello names another node than the connection's key"}
@@ -335,7 +336,7 @@ func (c *circuit) answerHello(h *Hello) *Answer {
 
 // sendAnswer sends an answer, stamped with this node's time. An answer that exceeds a limit is our
 // bug: it is logged, and the peer gets CodeInternal.
-func (c *circuit) sendAnswer(s *quic.Stream, class shaper.Class, a *Answer) {
+func (c *peerConn) sendAnswer(s *quic.Stream, class shaper.Class, a *Answer) {
 	out := Answer{Code: hotline.CodeInternal}
 	if a != nil {
 		out = *a
@@ -361,9 +362,9 @@ func (c *circuit) sendAnswer(s *quic.Stream, class shaper.Class, a *Answer) {
 
 // trimFilePieceForLine returns as much of a piece of a file as a narrow line carries in about
 // pieceTime, cut to fill a size class.
-func (c *circuit) trimFilePieceForLine(piece []byte) []byte {
+func (c *peerConn) trimFilePieceForLine(piece []byte) []byte {
 	for _, size := range slices.Backward(sizeClasses[:]) {
-		if size == smallestPiece || shaper.Of(c.conn).TimeFor(size) <= pieceTime {
+		if size == smallestPiece || shaper.Of(c.conn).TransmissionTime(size) <= pieceTime {
 			return piece[:min(len(piece), size-pieceOverhead)]
 		}
 	}

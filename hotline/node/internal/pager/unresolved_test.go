@@ -31,19 +31,19 @@ func TestPageAcceptedInTheFutureIsRefreshed(t *testing.T) {
 	pg := New(Config{Log: slog.New(slog.DiscardHandler), Channels: channels,
 		Substitutes: func(hotline.Duty, []string) []string { return nil },
 		Attempts:    prometheus.NewCounterVec(prometheus.CounterOpts{Name: "attempts"}, []string{"channel", "result"})})
-	w := &pageJobs{Pager: pg, held: map[uint64]*heldPage{}}
+	w := &pageJobs{Pager: pg, unresolved: map[uint64]*unresolvedPage{}}
 	taken := hotline.PageAttempt{Channel: "am", Tries: 1, Result: hotline.PageTaken,
 		Last: hotline.Time(time.Now().Add(time.Hour).UnixMilli())}
 	p := &ledger.Paging{Stage: ledger.PageRest, Routes: []hotline.PageRoute{{Targets: []string{"XA-L1"}, Channels: []string{"am"}}},
 		Taken: []hotline.PageAttempt{taken}}
-	w.resendOpenPages(context.Background(), p)
+	w.refreshUnresolvedPage(context.Background(), p)
 	w.wg.Wait()
 	select {
 	case <-told:
 	default:
 		t.Error("nothing is told, for an hour")
 	}
-	w.resendOpenPages(context.Background(), p)
+	w.refreshUnresolvedPage(context.Background(), p)
 	w.wg.Wait()
 	if len(told) > 0 {
 		t.Error("it is told twice at once")
@@ -55,8 +55,8 @@ func TestPageAcceptedInTheFutureIsRefreshed(t *testing.T) {
 func TestPageTakenOnceStaysTaken(t *testing.T) {
 	for _, c := range []struct{ before, now, want bool }{{false, true, false}, {true, true, true},
 		{true, false, false}, {false, false, false}} {
-		h := &heldPage{repeat: 1, routes: []heldRoute{{channel: "am", unsure: c.now}}}
-		h.mergeEarlierRoutes(&heldPage{routes: []heldRoute{{channel: "am", unsure: c.before}}})
+		h := &unresolvedPage{repeat: 1, routes: []unresolvedNotice{{channel: "am", unsure: c.now}}}
+		h.mergeEarlierDelivery(&unresolvedPage{routes: []unresolvedNotice{{channel: "am", unsure: c.before}}})
 		if len(h.routes) != 1 || h.routes[0].unsure != c.want {
 			t.Errorf("unsure %t, then %t: %+v", c.before, c.now, h.routes)
 		}

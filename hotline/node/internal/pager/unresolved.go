@@ -23,36 +23,36 @@ func (d *pageJobs) resolveCanceledPage(ctx context.Context, p *ledger.Paging, at
 			was := func(a hotline.PageAttempt) bool { return a.Route == uint64(i) && a.Channel == name }
 			if lasting, _ := d.Channels.Lasting(name); lasting &&
 				(p.Stage == ledger.PageBreak || slices.ContainsFunc(attempts, was)) {
-				d.sendHeldPageEvent(ctx, heldRoute{notice: d.noticeForRoute(p, i), channel: name},
+				d.refreshOrResolveNotice(ctx, unresolvedNotice{notice: d.noticeForRoute(p, i), channel: name},
 					page.Over, resolveAttempts)
 			}
 		}
 	}
 }
 
-// heldPage is a page that a channel such as Alertmanager keeps open until we resolve it.
-type heldPage struct {
+// unresolvedPage is a page that a channel such as Alertmanager keeps open until we resolve it.
+type unresolvedPage struct {
 	repeat uint64
-	routes []heldRoute
+	routes []unresolvedNotice
 }
 
-// heldRoute is a notice that one channel has accepted, or may have accepted, and keeps open.
-type heldRoute struct {
+// unresolvedNotice is a notice that one channel has accepted, or may have accepted, and keeps open.
+type unresolvedNotice struct {
 	notice   page.Notice
 	channel  string
 	lastSent time.Time
 	unsure   bool // the attempt timed out: resolve the page there, but don't refresh it
 }
 
-// resendOpenPages sends an open page again to the channels that keep it open but would let it
+// refreshUnresolvedPage sends an open page again to the channels that keep it open but would let it
 // expire.
-func (d *pageJobs) resendOpenPages(ctx context.Context, p *ledger.Paging) {
-	h := d.held[p.Page.Index]
+func (d *pageJobs) refreshUnresolvedPage(ctx context.Context, p *ledger.Paging) {
+	h := d.unresolved[p.Page.Index]
 	if p.Stage == ledger.PageRest && (h == nil || h.repeat != p.Repeat) {
-		fresh := d.routesKeepingPageOpen(p, p.Taken)
-		fresh.mergeEarlierRoutes(h)
+		fresh := d.unresolvedPageFromAttempts(p, p.Taken)
+		fresh.mergeEarlierDelivery(h)
 		h = fresh
-		d.held[p.Page.Index] = h
+		d.unresolved[p.Page.Index] = h
 	}
 	if h == nil {
 		return
@@ -64,38 +64,38 @@ func (d *pageJobs) resendOpenPages(ctx context.Context, p *ledger.Paging) {
 		since := time.Since(r.lastSent)
 		if _, again := d.Channels.Lasting(r.channel); again > 0 && !r.unsure && (since >= again || since < 0) {
 			r.lastSent, r.notice.Waiting = time.Now(), d.merge.MergedCount(p)
-			d.sendHeldPageEvent(ctx, *r, page.Due, 1)
+			d.refreshOrResolveNotice(ctx, *r, page.Due, 1)
 		}
 	}
 }
 
-// routesKeepingPageOpen returns the routes whose channel keeps the page open: it accepted an
+// unresolvedPageFromAttempts returns the routes whose channel keeps the page open: it accepted an
 // attempt, or timed out and so may have accepted it.
-func (d *pageJobs) routesKeepingPageOpen(p *ledger.Paging, attempts []hotline.PageAttempt) *heldPage {
-	h := &heldPage{repeat: p.Repeat}
+func (d *pageJobs) unresolvedPageFromAttempts(p *ledger.Paging, attempts []hotline.PageAttempt) *unresolvedPage {
+	h := &unresolvedPage{repeat: p.Repeat}
 	for _, a := range attempts {
 		unsure := a.Result == hotline.PageTimedOut
 		if lasting, _ := d.Channels.Lasting(a.Channel); lasting && (unsure || a.Result == hotline.PageTaken) {
 			h.routes = append(h.routes,
-				heldRoute{d.noticeForRoute(p, int(a.Route)), a.Channel, time.UnixMilli(int64(a.Last)), unsure})
+				unresolvedNotice{d.noticeForRoute(p, int(a.Route)), a.Channel, time.UnixMilli(int64(a.Last)), unsure})
 		}
 	}
 	return h
 }
 
-// mergeEarlierRoutes adds the routes that only an earlier delivery of the same page reached.
-func (h *heldPage) mergeEarlierRoutes(before *heldPage) {
+// mergeEarlierDelivery adds the routes that only an earlier delivery of the same page reached.
+func (h *unresolvedPage) mergeEarlierDelivery(before *unresolvedPage) {
 	if before == nil {
 		return
 	}
 	for _, r := range before.routes {
-		i := slices.IndexFunc(h.routes, func(x heldRoute) bool {
+		i := slices.IndexFunc(h.routes, func(x unresolvedNotice) bool {
 			return x.channel == r.channel && x.notice.Key == r.notice.Key
 		})
 		if i < 0 {
 			h.routes = append(h.routes, r)
 		} else {
-			// The route stays unsure only if neither delivery was certainly accepted.
+			// If the channel accepted either the earlier or the new delivery, it has the page.
 			h.routes[i].unsure = h.routes[i].unsure && r.unsure
 		}
 	}
@@ -104,9 +104,9 @@ func (h *heldPage) mergeEarlierRoutes(before *heldPage) {
 // resolveAttempts limits the attempts to tell a channel that a page it keeps open is over.
 const resolveAttempts = 5
 
-// sendHeldPageEvent refreshes or resolves a page on a channel that keeps it open. It works in
+// refreshOrResolveNotice refreshes or resolves a page on a channel that keeps it open. It works in
 // the background, and makes at most the given number of tries.
-func (d *pageJobs) sendHeldPageEvent(ctx context.Context, r heldRoute, e page.Event, tries int) {
+func (d *pageJobs) refreshOrResolveNotice(ctx context.Context, r unresolvedNotice, e page.Event, tries int) {
 	r.notice.Event = e
 	d.wg.Go(func() {
 		for try := 1; ctx.Err() == nil; try++ {
