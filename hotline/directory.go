@@ -497,9 +497,9 @@ func NewestNaming(p Party, versions []*SignedConvention) *SignedConvention {
 // ProveDirectory is like ParseDirectory, but verifies under the newest convention version that
 // lists the party; see NewestNaming. The ledger decides whether the party is still a member.
 func ProveDirectory(raw []byte, versions []*SignedConvention) (*SignedDirectory, error) {
-	for _, c := range slices.Backward(versions) {
-		d := provenDirectories.find(documentCacheKey(raw, c))
-		if d != nil && NewestNaming(d.Party, versions) == c {
+	for i := len(versions) - 1; i >= 0; i-- {
+		d := provenDirectories.find(documentCacheKey(raw, versions[i]))
+		if d != nil && NewestNaming(d.Party, versions) == versions[i] {
 			return d, nil
 		}
 	}

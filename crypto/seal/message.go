@@ -195,9 +195,9 @@ func (m *Message) Verify(aad []byte, signers ...keys.Public) error {
 	return m.verifySignatures(aad, signers)
 }
 
-// VerifyPartlySigned is like Verify, but for a draft: the message needs at least one signature, and
+// VerifyPartial is like Verify, but for a draft: the message needs at least one signature, and
 // its n signatures must be those of the first n authors.
-func (m *Message) VerifyPartlySigned(aad []byte, authors ...keys.Public) error {
+func (m *Message) VerifyPartial(aad []byte, authors ...keys.Public) error {
 	if len(m.Signatures) > len(authors) {
 		return fmt.Errorf("%w: %d signatures, want at most %d", ErrSigners, len(m.Signatures), len(authors))
 	}

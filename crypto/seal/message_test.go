@@ -213,7 +213,7 @@ func TestMessageDraft(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := m.VerifyPartlySigned(testAAD, authors...); err != nil {
+	if err := m.VerifyPartial(testAAD, authors...); err != nil {
 		t.Errorf("draft: %v", err)
 	}
 	if err := m.Verify(testAAD, authors...); !errors.Is(err, ErrSigners) {
@@ -222,7 +222,7 @@ func TestMessageDraft(t *testing.T) {
 	for name, bad := range map[string][]keys.Public{
 		"not the first": {authors[1], authors[0]}, "nobody": nil, "twice": {p[0], p[0]}, "zero": {p[0], {}},
 	} {
-		if err := m.VerifyPartlySigned(testAAD, bad...); !errors.Is(err, ErrSigners) {
+		if err := m.VerifyPartial(testAAD, bad...); !errors.Is(err, ErrSigners) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -238,10 +238,10 @@ func TestMessageDraft(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := m.VerifyPartlySigned(testAAD, authors...); err != nil {
+	if err := m.VerifyPartial(testAAD, authors...); err != nil {
 		t.Errorf("complete draft: %v", err)
 	}
-	if err := m.VerifyPartlySigned(testAAD, authors[0]); !errors.Is(err, ErrSigners) {
+	if err := m.VerifyPartial(testAAD, authors[0]); !errors.Is(err, ErrSigners) {
 		t.Errorf("more signatures than authors: %v", err)
 	}
 	if _, err := AddSignature(both, testAAD, ks[0]); !errors.Is(err, ErrSigners) {

@@ -70,7 +70,19 @@ func (r *Report) Statistics() (*Statistics, error) {
 // Review counts the duties with a deadline in [from, until). Duties that no article names are
 // counted in a last article without a name.
 func (r *Report) Review(articles []Article, from, until hotline.Time) (*Review, error) {
-	s, err := tally.NewReview(r.asJudgeReport(), articles, from, until)
+	c := tally.NewReviewCounter(r.asJudgeReport(), from, until)
+	for v, err := range r.Verdicts() {
+		if err == nil {
+			err = c.Add(&v)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	s, err := c.Finish(articles)
+	if err == nil {
+		s.Requests, err = tally.CountRequests(r.asJudgeReport(), from, until, MaxDirections)
+	}
 	return (*Review)(s), err
 }
 

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"bufio"
 	"io"
 
 	"example.org/hotline/hotline"
@@ -16,13 +17,30 @@ var Tables = render.Tables
 
 // WriteText writes the whole report as text.
 func (r *Report) WriteText(w io.Writer, options Text) error {
-	return render.WriteTextReport(r.asJudgeReport(), w, options)
+	b := bufio.NewWriter(w)
+	if err := render.WriteOverview(r.asJudgeReport(), b, options); err != nil {
+		return err
+	}
+	for e, err := range r.Chronology() {
+		if err != nil {
+			return err
+		}
+		render.WriteEvent(b, &e, options)
+	}
+	return b.Flush()
 }
 
 // WriteVerdicts writes the verdicts on duties as text. If keep is not nil, it selects the verdicts.
 // Line timers that never expired are left out unless options.All is set.
 func (r *Report) WriteVerdicts(w io.Writer, options Text, keep func(*Verdict) bool) error {
-	return render.WriteVerdicts(r.asJudgeReport(), w, options, keep)
+	list := render.NewVerdictList(w, options)
+	for v, err := range render.Filter(r.asJudgeReport().VerdictsAnnotatedWithFloods(), keep) {
+		if err != nil {
+			return err
+		}
+		list.Add(&v)
+	}
+	return list.WriteFooterAndFloods(r.asJudgeReport())
 }
 
 // WriteVerdictsJSON writes the report's fields and its verdicts as one JSON object. If keep is not

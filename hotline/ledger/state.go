@@ -419,7 +419,9 @@ func (s *State) ForEnvelopes(p hotline.Party) []*Sent {
 // Key returns a public key from a remembered directory of p, for the check of a signature. Apply
 // decides whether the key was allowed to sign.
 func (s *State) Key(p hotline.Party, id keys.ID) (keys.Public, bool) {
-	for _, d := range slices.Backward(s.directories[p]) {
+	list := s.directories[p]
+	for i := len(list) - 1; i >= 0; i-- {
+		d := list[i]
 		if d.ServiceID() == id {
 			return d.Service, true
 		}

@@ -63,9 +63,8 @@ func (t TextOptions) statusPrefix(status string) string {
 	return m.Sign + " " + status + " "
 }
 
-// WriteTextReport writes the whole report as text.
-func WriteTextReport(r *judge.Report, w io.Writer, options TextOptions) error {
-	b := bufio.NewWriter(w)
+// WriteOverview writes the text report up to and including the heading of the chronology.
+func WriteOverview(r *judge.Report, b *bufio.Writer, options TextOptions) error {
 	lead, err := writeHeadline(r, b)
 	if err != nil {
 		return err
@@ -90,13 +89,7 @@ func WriteTextReport(r *judge.Report, w io.Writer, options TextOptions) error {
 		}
 	}
 	fmt.Fprintf(b, "\nChronology (UTC)\n")
-	for e, err := range r.Chronology() {
-		if err != nil {
-			return err
-		}
-		WriteEvent(b, &e, options)
-	}
-	return b.Flush()
+	return nil
 }
 
 // WriteEvent writes one line of the chronology. It skips routine events unless options.All is set.

@@ -30,54 +30,59 @@ func writeStatementFloods(r *judge.Report, w io.Writer, options TextOptions) {
 	}
 }
 
-// WriteVerdicts writes the verdicts that keep accepts, and the floods, as text. A nil keep accepts
-// all.
-func WriteVerdicts(r *judge.Report, w io.Writer, options TextOptions, keep func(*judge.Verdict) bool) error {
-	b := bufio.NewWriter(w)
-	if err := writeVerdictList(r, b, options, Filter(r.VerdictsAnnotatedWithFloods(), keep)); err != nil {
-		return err
-	}
-	writeStatementFloods(r, b, options)
-	return b.Flush()
-}
-
 // WriteDossierVerdicts writes the verdicts.txt of a dossier. It leaves out floods, because earlier
 // releases check dossiers too, byte for byte.
 func WriteDossierVerdicts(r *judge.Report, w io.Writer, keep func(*judge.Verdict) bool) error {
-	b := bufio.NewWriter(w)
-	if err := writeVerdictList(r, b, TextOptions{All: true}, Filter(r.Verdicts(), keep)); err != nil {
-		return err
+	list := NewVerdictList(w, TextOptions{All: true})
+	for v, err := range Filter(r.Verdicts(), keep) {
+		if err != nil {
+			return err
+		}
+		list.Add(&v)
 	}
-	return b.Flush()
+	list.writeFooter(r)
+	return list.out.Flush()
 }
 
-// writeVerdictList writes duties one by one, then the totals and the caveats. Routine duties are
-// only counted, unless options.All is set.
-func writeVerdictList(r *judge.Report, b *bufio.Writer, options TextOptions,
-	list iter.Seq2[judge.Verdict, error]) error {
-	fmt.Fprintln(b, Disclaimer)
-	fmt.Fprintf(b, "\nDuties in the order of their deadlines (SPEC §6.3; times are UTC, by the log that is named; a provable interval rests on signatures of other parties, SPEC §7.10)\n")
-	shown, routine := 0, 0
-	for v, err := range list {
-		switch {
-		case err != nil:
-			return err
-		case !options.All && v.Routine():
-			routine++
-		default:
-			shown++
-			writeVerdict(b, &v, options)
-		}
+// verdictList prints duties one by one, and counts the routine ones that it leaves out.
+type verdictList struct {
+	out            *bufio.Writer
+	options        TextOptions
+	shown, routine int
+}
+
+func NewVerdictList(w io.Writer, options TextOptions) *verdictList {
+	l := &verdictList{out: bufio.NewWriter(w), options: options}
+	fmt.Fprintln(l.out, Disclaimer)
+	fmt.Fprintf(l.out, "\nDuties in the order of their deadlines (SPEC §6.3; times are UTC, by the log that is named; a provable interval rests on signatures of other parties, SPEC §7.10)\n")
+	return l
+}
+
+func (l *verdictList) Add(v *judge.Verdict) {
+	if !l.options.All && v.Routine() {
+		l.routine++
+		return
 	}
-	if shown == 0 {
-		fmt.Fprintln(b, "  none")
+	l.shown++
+	writeVerdict(l.out, v, l.options)
+}
+
+func (l *verdictList) writeFooter(r *judge.Report) {
+	if l.shown == 0 {
+		fmt.Fprintln(l.out, "  none")
 	}
-	if routine > 0 {
-		fmt.Fprintf(b, "  and %d clocks of the line, which --all shows\n", routine)
+	if l.routine > 0 {
+		fmt.Fprintf(l.out, "  and %d clocks of the line, which --all shows\n", l.routine)
 	}
-	writeTimeBoundsSummary(r, b)
-	writeCaveats(r, b)
-	return nil
+	writeTimeBoundsSummary(r, l.out)
+	writeCaveats(r, l.out)
+}
+
+// WriteFooterAndFloods writes the totals, the caveats and the floods, and flushes the output.
+func (l *verdictList) WriteFooterAndFloods(r *judge.Report) error {
+	l.writeFooter(r)
+	writeStatementFloods(r, l.out, l.options)
+	return l.out.Flush()
 }
 
 func writeVerdict(b *bufio.Writer, v *judge.Verdict, options TextOptions) {

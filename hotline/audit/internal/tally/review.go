@@ -144,8 +144,8 @@ type reviewCounter struct {
 	whole       map[hotline.Party]bool // the exports show every entry of the party in the period
 }
 
-// NewReview counts the duties with a deadline in [from, until), grouped by article.
-func NewReview(r *judge.Report, articles []Article, from, until hotline.Time) (*Review, error) {
+// NewReviewCounter returns a counter for the duties with a deadline in [from, until).
+func NewReviewCounter(r *judge.Report, from, until hotline.Time) *reviewCounter {
 	c := &reviewCounter{from: from, until: until, keys: Groups[reviewKey]{limit: MaxDirections},
 		delays: newDelays(r.TempDir()), whole: map[hotline.Party]bool{},
 		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: human.Day(from), To: human.Day(until),
@@ -153,14 +153,11 @@ func NewReview(r *judge.Report, articles []Article, from, until hotline.Time) (*
 	for _, p := range c.review.Parties {
 		c.whole[p.Party] = p.Shown == ShownWhole
 	}
-	for v, err := range r.Verdicts() {
-		if err == nil {
-			err = c.add(&v)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
+	return c
+}
+
+// Finish returns the counts, grouped by article.
+func (c *reviewCounter) Finish(articles []Article) (*Review, error) {
 	s := c.review
 	err := c.delays.visitPercentilesByGroup(1, []uint64{50, 100}, func(n uint64, values []hotline.Time) {
 		c.counts[n].MedianDelay, c.counts[n].LongestDelay = values[0], values[1]
@@ -169,9 +166,6 @@ func NewReview(r *judge.Report, articles []Article, from, until hotline.Time) (*
 		if len(a.Duties) > 0 {
 			s.Articles = append(s.Articles, c.buildArticleReview(a, s.Parties))
 		}
-	}
-	if err == nil {
-		s.Requests, err = CountRequests(r, from, until, MaxDirections)
 	}
 	return s, err
 }
@@ -183,8 +177,8 @@ func dutiesWithoutArticle(articles []Article) []hotline.Duty {
 	})
 }
 
-// add counts a duty, unless it is outside the period or not one of ReviewDuties.
-func (c *reviewCounter) add(v *judge.Verdict) error {
+// Add counts a duty, unless it is outside the period or not one of ReviewDuties.
+func (c *reviewCounter) Add(v *judge.Verdict) error {
 	if v.Due < c.from || v.Due >= c.until || !slices.Contains(ReviewDuties, judge.OwedDutyClass(v)) {
 		return nil
 	}
