@@ -71,7 +71,11 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	if cause := proxyFailureOfDownLine(nodes); cause != "" {
+	switch cause, up := proxyFailure(nodes); {
+	case cause != "" && up:
+		fmt.Fprintf(s.err, "Note: the test takes another path, but the one through the proxy fails (%s): "+
+			"check the proxy\n", view.OneLine(cause))
+	case cause != "":
 		// The wait goes on, since the proxy may return or the other side may dial us.
 		fmt.Fprintf(s.err, "Note: the line to %s is down, and the path through the proxy fails (%s): "+
 			"check the proxy; waiting up to %v\n", to, view.OneLine(cause), testLineWait)
@@ -87,22 +91,18 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 		t.Party, t.ID.Short(), t.Receipt, t.Took.Round(time.Millisecond))
 }
 
-// proxyFailureOfDownLine returns why the proxy fails, or "" if it does not or a node is connected.
-func proxyFailureOfDownLine(nodes []desk.PathsView) (cause string) {
+// proxyFailure returns why the proxy fails, or "", and whether any node is connected.
+func proxyFailure(nodes []desk.PathsView) (cause string, lineUp bool) {
 	for _, n := range nodes {
-		if n.Accepted != "" {
-			return ""
-		}
+		lineUp = lineUp || n.Accepted != ""
 		for _, p := range n.Paths {
-			if p.State == desk.PathInUse {
-				return ""
-			}
+			lineUp = lineUp || p.State == desk.PathInUse
 			if p.Path == "proxy" && p.State == desk.PathFails {
 				cause = p.Cause
 			}
 		}
 	}
-	return cause
+	return cause, lineUp
 }
 
 func filterPeersByParty(peers []desk.PeerView, p hotline.Party) []desk.PeerView {

@@ -56,9 +56,9 @@ func TestLineTestReportsTheTimeOfDelivery(t *testing.T) {
 	}
 }
 
-// Promise: the test of a line says at once that the proxy fails, unless another path is connected.
+// Promise: the test of a line says at once that the proxy fails, also if another path works.
 func TestLineTestNamesAFailingProxyAtOnce(t *testing.T) {
-	for accepted, want := range map[string]bool{"": true, "tcp": false} {
+	for accepted, want := range map[string]string{"": "is down", "tcp": "takes another path"} {
 		ctx, cancel := context.WithCancel(t.Context())
 		s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
 			if req.Paths == nil {
@@ -70,7 +70,8 @@ func TestLineTestNamesAFailingProxyAtOnce(t *testing.T) {
 		}))
 		var notes strings.Builder
 		s.err = &notes
-		if err := s.testLine(ctx, []string{"XB"}); err == nil || strings.Contains(notes.String(), "proxy-unreachable") != want {
+		if err := s.testLine(ctx, []string{"XB"}); err == nil ||
+			!strings.Contains(notes.String(), "proxy-unreachable") || !strings.Contains(notes.String(), want) {
 			t.Errorf("accepted over %q: %v, after the notes %q", accepted, err, &notes)
 		}
 		cancel()

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -136,15 +137,24 @@ func TestOfficersArePagedInPerson(t *testing.T) {
 
 // Promise: if the ladder's channel fails, the node's other channels are tried at once. Readiness
 // names an officer whose address is missing, and is broken if a rung would reach nobody. The
-// ladder's channel gets the page when it works again, and the spare does not get it twice.
+// ladder's channel gets the page when it works again, also after a restart, and the spare does not
+// get it twice.
 func TestSpareChannelTakesOver(t *testing.T) {
 	t.Parallel()
+	t.Run("one leader", func(t *testing.T) { testSpareChannel(t, false) })
+	t.Run("restart", func(t *testing.T) { testSpareChannel(t, true) })
+}
+
+func testSpareChannel(t *testing.T, restart bool) {
+	t.Parallel()
+	refused := make(chan string, 256)
 	pages := make(chan string, 256)
 	var repaired atomic.Bool
 	var overSpare atomic.Int32
 	phones := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if body, _ := io.ReadAll(r.Body); r.URL.Path == "/off" && !repaired.Load() {
 			w.WriteHeader(http.StatusBadGateway)
+			refused <- string(body)
 		} else {
 			if r.URL.Path == "/l1" && strings.Contains(string(body), "FLASH") {
 				overSpare.Add(1)
@@ -188,9 +198,55 @@ func TestSpareChannelTakesOver(t *testing.T) {
 			t.Errorf("no finding %v in:\n%s", want, r)
 		}
 	}
+	if restart {
+		for range 2 { // the second attempt comes after the outcome is logged
+			nextPage(t, refused, "ACTUAL FLASH, Hotline for XB-L1")
+		}
+		w.restartAlone(t, b)
+	}
 	repaired.Store(true)
 	nextPage(t, pages, "/off ACTUAL FLASH, Hotline for XB-L1")
 	if n := overSpare.Load(); n != 1 {
 		t.Errorf("the spare got the page %d times", n)
 	}
+}
+
+// Promise: a page that only syslog took still reaches the officer's phone, even if the ladder names
+// both.
+func TestSyslogDoesNotReplaceThePhone(t *testing.T) {
+	t.Parallel()
+	pages := make(chan string, 256)
+	var failed atomic.Bool
+	phones := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), "FLASH") && !failed.Swap(true) {
+			w.WriteHeader(http.StatusBadGateway)
+		} else {
+			pages <- string(body)
+		}
+	}))
+	t.Cleanup(phones.Close)
+	syslog, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { syslog.Close() })
+	go func() {
+		for c, err := syslog.Accept(); err == nil; c, err = syslog.Accept() {
+			_, _ = io.Copy(io.Discard, c)
+			c.Close()
+		}
+	}()
+	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+	a, b := w.parties["XA"], w.parties["XB"]
+	b.cfgs[0].Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL},
+		{Name: "log", Kind: "syslog", Server: syslog.Addr().String(), TLS: "none"}}
+	b.cfgs[0].Officers = []config.Officer{{Name: "XB-L1", Addresses: map[string]string{"app": "l1"}}}
+	w.startAll(a)
+	w.startAll(b)
+	w.ready()
+	ladder := b.Rungs(1)
+	ladder.Contacts = []hotline.Reach{{Officer: "XB-L1", Channels: []string{"app", "log"}}}
+	b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
+	a.submit(t, 0, a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash)))
+	nextPage(t, pages, "ACTUAL FLASH, Hotline for XB-L1")
 }

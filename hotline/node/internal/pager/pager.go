@@ -73,7 +73,8 @@ func (pg *Pager) NotifyPagesChanged() {
 // without channels starts no new page, but still closes those that a former leader started.
 func (pg *Pager) Run(ctx context.Context) {
 	d := &pageJobs{Pager: pg, ended: make(chan jobResult, maxJobs),
-		jobs: map[uint64]*job{}, unresolved: map[uint64]*unresolvedPage{}, retries: map[alarm]context.CancelFunc{}}
+		jobs: map[uint64]*job{}, unresolved: map[uint64]*unresolvedPage{},
+		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{}}
 	defer d.wg.Wait() // the jobs stop because ctx has ended
 	for ctx.Err() == nil {
 		// reconcileJobs locks the ledger's state, so the pause grows with the number of open pages.
@@ -98,7 +99,8 @@ type pageJobs struct {
 	unresolved map[uint64]*unresolvedPage // pages that channels keep open, by index of the page's Due entry
 	merge      merge.Pages
 
-	retries map[alarm]context.CancelFunc // of alarms that only a spare has taken
+	retries    map[alarm]context.CancelFunc // of alarms that only a spare has taken
+	followedUp map[alarm]bool               // alarms whose retries were started in this term, or are not needed
 }
 
 // job is one delivery of a page in progress. A repeated page gets a new job.
@@ -131,7 +133,9 @@ func (d *pageJobs) finishPageJob(ctx context.Context, x jobResult) {
 	} else {
 		d.jobs[due].stop()
 		delete(d.jobs, due)
-		d.startRetriesAfterSpare(ctx, x.page, x.attempts)
+		if x.attempts != nil {
+			d.startRetries(ctx, x.page, d.routesTakenBySpares(x.page, x.attempts))
+		}
 	}
 	if x.unresolved != nil {
 		x.unresolved.mergeEarlierDelivery(d.unresolved[due])
@@ -174,9 +178,12 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
 			j.retriesOff = true
 			close(j.noRetry)
 		}
-		if p.Stage == ledger.PageTry || p.Stage == ledger.PageBreak {
+		switch p.Stage {
+		case ledger.PageTry, ledger.PageBreak:
 			// A former leader started this page, so finish it.
 			d.startPageJob(ctx, p)
+		case ledger.PageRest:
+			d.resumeInheritedPage(ctx, p)
 		}
 	}
 	for due, h := range d.unresolved {

@@ -2,6 +2,7 @@ package pager
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -14,7 +15,8 @@ import (
 
 // A spare channel, such as syslog, may take a page and wake nobody. So the officers' own channels
 // are tried further. The outcome of the page is logged first, and these attempts are not in it:
-// otherwise a new leader would send the page over the spare again.
+// otherwise a new leader would send the page over the spare again. A new leader cannot tell whether
+// they succeeded, so it makes them anew.
 
 // pauseAfterSpare is the time until the own channels are tried again.
 const pauseAfterSpare = 5 * time.Second
@@ -25,7 +27,8 @@ type alarm struct{ due, repeat uint64 }
 func alarmOf(p *ledger.Paging) alarm { return alarm{p.Page.Index, p.Repeat} }
 
 // ownChannels returns the channels of a route that are no spares: those that the ladder names, or
-// else the first that reaches the officers.
+// else the first that reaches the officers. Beside a named channel on which the officer has an
+// address, one with only a shared destination is a spare.
 func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
 	var named []string
 	pg.Store.View(func(s *ledger.State) { named = s.Channels(route.Targets[0]) })
@@ -42,16 +45,20 @@ func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
 	if len(own) == 0 {
 		return others[:min(1, len(others))]
 	}
+	isShared := func(name string) bool { return !pg.Channels.HasAddress(name, route.Targets[0]) }
+	if personal := slices.DeleteFunc(slices.Clone(own), isShared); len(personal) > 0 {
+		return personal
+	}
 	return own
 }
 
 // routesTakenBySpares returns the own channels of each route, by its index, that only a spare has
 // served.
 func (pg *Pager) routesTakenBySpares(p *ledger.Paging, attempts []hotline.PageAttempt) map[uint64][]string {
-	if pg.officersOrSubstitutes(p) != nil {
-		return nil // every channel was tried to the end
-	}
 	routes := map[uint64][]string{}
+	if pg.officersOrSubstitutes(p) != nil {
+		return routes // every channel was tried to the end
+	}
 	for _, a := range attempts {
 		if a.Result != hotline.PageTaken {
 			continue
@@ -63,14 +70,31 @@ func (pg *Pager) routesTakenBySpares(p *ledger.Paging, attempts []hotline.PageAt
 	return routes
 }
 
-// startRetriesAfterSpare tries the own channels of the routes that only a spare has served.
-func (d *pageJobs) startRetriesAfterSpare(ctx context.Context, p *ledger.Paging, attempts []hotline.PageAttempt) {
-	routes := d.routesTakenBySpares(p, attempts)
-	if len(routes) == 0 {
+// resumeInheritedPage retries the routes of a former leader's page that only a spare has served, or
+// no channel at all. A technician who repairs a channel restarts the node, and expects the page.
+func (d *pageJobs) resumeInheritedPage(ctx context.Context, p *ledger.Paging) {
+	if d.followedUp[alarmOf(p)] || d.jobs[p.Page.Index] != nil || len(d.retries) == maxJobs ||
+		len(d.Channels.Names()) == 0 {
 		return
 	}
-	if len(d.retries) == maxJobs {
+	routes := d.routesTakenBySpares(p, p.Taken)
+	for i, route := range p.Routes {
+		if !slices.ContainsFunc(p.Taken, func(a hotline.PageAttempt) bool { return a.Route == uint64(i) }) {
+			routes[uint64(i)] = route.Channels
+		}
+	}
+	d.startRetries(ctx, p, routes)
+}
+
+// startRetries tries the given channels of each route in the background. While too many retries
+// run, it leaves the page to resumeInheritedPage.
+func (d *pageJobs) startRetries(ctx context.Context, p *ledger.Paging, routes map[uint64][]string) {
+	if len(routes) > 0 && len(d.retries) == maxJobs {
 		d.Log.Warn("only a spare channel took a page, and too many retries are running", "targets", p.Page.Targets)
+		return
+	}
+	d.followedUp[alarmOf(p)] = true
+	if len(routes) == 0 {
 		return
 	}
 	wanted, stop := context.WithCancel(ctx)
@@ -115,7 +139,7 @@ func (pg *Pager) retryRoutes(ctx context.Context, p *ledger.Paging, routes map[u
 func (d *pageJobs) stopRetriesAfterSpare(open []ledger.Paging) {
 	wanted := map[alarm]bool{}
 	for i := range open {
-		if p := &open[i]; p.Stage == ledger.PageRest && d.retries[alarmOf(p)] != nil {
+		if p := &open[i]; p.Stage == ledger.PageRest {
 			wanted[alarmOf(p)] = true
 		}
 	}
@@ -124,4 +148,5 @@ func (d *pageJobs) stopRetriesAfterSpare(open []ledger.Paging) {
 			stop()
 		}
 	}
+	maps.DeleteFunc(d.followedUp, func(a alarm, _ bool) bool { return !wanted[a] })
 }
