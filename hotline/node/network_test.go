@@ -250,18 +250,24 @@ func (p *party) ask(t *testing.T, i int, r *desk.Request) (*desk.Reply, error) {
 // submit submits a statement, and retries while the group has no leader.
 func (p *party) submit(t *testing.T, i int, st *hotline.Statement) *desk.SubmitView {
 	t.Helper()
+	return p.commit(t, i, st.Header.Kind, &desk.Request{Submit: &desk.SubmitRequest{Statement: st.Raw}}).Submit
+}
+
+// commit repeats an idempotent request until its outcome is known.
+func (p *party) commit(t *testing.T, i int, kind hotline.Kind, r *desk.Request) *desk.Reply {
+	t.Helper()
 	var err error
 	for end := time.Now().Add(deadline); time.Now().Before(end); {
 		var re *desk.Reply
-		if re, err = p.ask(t, i, &desk.Request{Submit: &desk.SubmitRequest{Statement: st.Raw}}); err == nil {
-			return re.Submit
+		if re, err = p.ask(t, i, r); err == nil {
+			return re
 		}
 		if c := hotline.CodeOf(err); c != hotline.CodeNotLeader && c != hotline.CodeUnknown &&
 			c != hotline.CodeInternal && c != hotline.CodeBusy {
 			break
 		}
 	}
-	t.Fatalf("submit %s: %v", st.Header.Kind, err)
+	t.Fatalf("submit %s: %v", kind, err)
 	return nil
 }
 

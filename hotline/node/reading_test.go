@@ -20,9 +20,7 @@ func TestOfficerFindsWhatAnyNodeHasTaken(t *testing.T) {
 	for i := range 12 {
 		at, other := i%3, (i+1+i/3%2)%3
 		draft := p.drafted(t)
-		if _, err := p.ask(t, at, &desk.Request{Draft: &desk.DraftRequest{Statement: draft.Raw}}); err != nil {
-			t.Fatal(err)
-		}
+		p.commit(t, at, draft.Header.Kind, &desk.Request{Draft: &desk.DraftRequest{Statement: draft.Raw}})
 		re, err := p.ask(t, other, &desk.Request{Drafts: &desk.DraftsRequest{}})
 		if err != nil || re == nil || re.Draft.ID != draft.ID {
 			// the newest draft is in the last reply

@@ -3,6 +3,7 @@ package node_test
 import (
 	"bytes"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/config"
 )
 
 // stop closes a node in an orderly way.
@@ -22,19 +24,17 @@ func (p *party) stop(t *testing.T, i int) {
 	}
 }
 
-func (p *party) leader(t *testing.T) int {
+func (p *party) leader(t *testing.T) (i int) {
 	t.Helper()
-	re, err := p.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, c := range p.cfgs {
-		if c.Node == re.Status.Leader {
-			return i
+	until(t, "the group has a leader", func() bool {
+		re, err := p.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	t.Fatalf("no leader among %d nodes: %q", len(p.cfgs), re.Status.Leader)
-	return 0
+		i = slices.IndexFunc(p.cfgs, func(c *config.Config) bool { return c.Node == re.Status.Leader })
+		return i >= 0
+	})
+	return i
 }
 
 // Promise: a party that loses its leader goes on: the next leader delivers open statements and gets

@@ -110,10 +110,14 @@ func TestNodesVerifyAfterCommit(t *testing.T) {
 				t.Fatalf("%s stopped over the honest flow: %v", s.node, s.why)
 			default:
 			}
-			lead := a.leader(t)
 			ctx, cancel := context.WithTimeout(t.Context(), deadline)
 			defer cancel()
-			r, err := a.nodes[lead].ProposeUnverified(ctx, forge(a, st))
+			var r *ledger.Result
+			var err error
+			until(t, "a leader takes the forgery", func() bool {
+				r, err = a.nodes[a.leader(t)].ProposeUnverified(ctx, forge(a, st))
+				return !errors.Is(err, replica.ErrNotLeader)
+			})
 			// A node may find the forgery and stop before the proposer hears of the commit.
 			if err != nil && !errors.Is(err, replica.ErrUnknown) || err == nil && len(r.Entries) == 0 {
 				t.Fatalf("the forgery was not committed: %v %+v", err, r)
