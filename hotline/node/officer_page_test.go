@@ -245,7 +245,9 @@ func TestSyslogDoesNotReplaceThePhone(t *testing.T) {
 	w.startAll(b)
 	w.ready()
 	ladder := b.Rungs(1)
-	ladder.Contacts = []hotline.Reach{{Officer: "XB-L1", Channels: []string{"app", "log"}}}
+	for _, post := range []string{"A1", "L1", "L2", "O1", "R1"} {
+		ladder.Contacts = append(ladder.Contacts, hotline.Reach{Officer: b.Name(post), Channels: []string{"app", "log"}})
+	}
 	b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
 	a.submit(t, 0, a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash)))
 	nextPage(t, pages, "ACTUAL FLASH, Hotline for XB-L1")
