@@ -207,20 +207,31 @@ var (
 
 // convene returns the convention of sessionAt, with suite 2.
 func convene(parties ...*hotlinetest.Party) *hotline.SignedConvention {
+	return conveneInSuite(hotline.Suite2, parties...)
+}
+
+func conveneInSuite(suite uint64, parties ...*hotlinetest.Party) *hotline.SignedConvention {
 	c := hotlinetest.Draft(hotlinetest.Terms("crisis"), parties...)
-	c.Suite = hotline.Suite2
+	c.Suite = suite
 	return hotlinetest.Amend(nil, c, parties...)
 }
 
 // sessionAt makes a session of XA-O1 at a host, under a convention with XB and further parties.
 func sessionAt(t *testing.T, host desk.Host, further ...hotline.Party) *session {
 	t.Helper()
+	return sessionInSuite(t, host, hotline.Suite2, further...)
+}
+
+// sessionInSuite signs a convention with the given suite. A test may not change a parsed one,
+// because the process caches and shares it.
+func sessionInSuite(t *testing.T, host desk.Host, suite uint64, further ...hotline.Party) *session {
+	t.Helper()
 	var list []*hotlinetest.Party
 	for _, code := range append([]hotline.Party{"XA", "XB"}, further...) {
 		list = append(list, hotlinetest.NewParty(code, "seat"))
 	}
 	a, docs := list[0], new(ceremony.Documents)
-	if err := docs.Add(convene(list...).Raw); err != nil {
+	if err := docs.Add(conveneInSuite(suite, list...).Raw); err != nil {
 		t.Fatal(err)
 	}
 	for _, p := range list {

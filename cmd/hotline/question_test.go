@@ -12,8 +12,7 @@ import (
 
 // asking returns a session of an authority of XA among sixty parties.
 func asking(t *testing.T, c *fakeGroup, suite uint64) *session {
-	s := sessionAt(t, c, sixty()...)
-	s.Documents.Convention().Suite = suite
+	s := sessionInSuite(t, c, suite, sixty()...)
 	s.Key, s.Settings.Officer = hotlinetest.NewParty("XA", "seat").Officer("A1"), "XA-A1"
 	if err := s.Identify(); err != nil {
 		t.Fatal(err)
