@@ -93,8 +93,8 @@ func (l *line) recordAck(c *Conn, space qlog.PacketType, ack *qlog.AckFrame, now
 		case !ack.AcksPacket(p.number):
 			l.lossy = l.lossy || space == qlog.PacketType1RTT && !p.shared
 		case !p.shared || p.size >= largePacket:
-			// An acknowledgement that waited behind the peer's frames makes the delay look too long,
-			// and so the rate too high.
+			// An acknowledgement that waited behind the peer's frames makes the delay look too
+			// long, and so the rate too high.
 			waited := p.size <= smallPacket && l.isNarrow() && l.inboundAt.After(p.sent)
 			l.recordRoundTrip(sample{p.size, max(acked.Sub(p.sent), time.Microsecond)}, p.alone && !waited)
 		}

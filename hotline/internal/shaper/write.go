@@ -24,8 +24,8 @@ const (
 	minChunk      = 256
 	maxChunk      = 512
 	maxFlashChunk = 1140
-	// The next chunk of a FLASH is given to QUIC at least flashLead before the line is free, so that
-	// the line never idles between chunks.
+	// The next chunk of a FLASH is given to QUIC at least flashLead before the line is free, so
+	// that the line never idles between chunks.
 	flashLead = 200 * time.Millisecond
 	// To measure a new line's delay, the first probeChunk bytes of a frame are written probePause
 	// before the rest, so that QUIC sends them in a small packet.
@@ -153,10 +153,10 @@ func (c *Conn) awaitTurnToWrite(ctx context.Context, w *writer, remaining int) (
 	}
 }
 
-// leadOfFlash returns how long before the line seems free the next chunk of a FLASH is written. That
-// moment is often estimated too late, because acknowledgements wait behind the peer's frames, and
-// the line would idle. So the lead is as long as QUIC's timeout allows, up to half a chunk: our own
-// acknowledgements wait behind what is written early.
+// leadOfFlash returns how long before the line seems free the next chunk of a FLASH is written.
+// That moment is often estimated too late, because acknowledgements wait behind the peer's frames,
+// and the line would idle. So the lead is as long as QUIC's timeout allows, up to half a chunk: our
+// own acknowledgements wait behind what is written early.
 func (c *Conn) leadOfFlash() time.Duration {
 	l := c.line
 	chunk := l.transmissionTime(maxFlashChunk)

@@ -18,7 +18,7 @@ import (
 // otherwise a new leader would send the page over the spare again. A new leader cannot tell whether
 // they succeeded, so it makes them anew.
 
-// pauseAfterSpare is the time until the own channels are tried again.
+// pauseAfterSpare is the time until the officers' channels are tried again.
 const pauseAfterSpare = 5 * time.Second
 
 // alarm identifies the first delivery of a page, or one of its repeats.
@@ -52,8 +52,8 @@ func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
 	return own
 }
 
-// routesTakenBySpares returns the own channels of each route, by its index, that only a spare has
-// served.
+// routesTakenBySpares returns the officers' channels for each route, by index, that only a spare
+// has served.
 func (pg *Pager) routesTakenBySpares(p *ledger.Paging, attempts []hotline.PageAttempt) map[uint64][]string {
 	routes := map[uint64][]string{}
 	if pg.officersOrSubstitutes(p) != nil {
@@ -73,8 +73,8 @@ func (pg *Pager) routesTakenBySpares(p *ledger.Paging, attempts []hotline.PageAt
 // resumeInheritedPage retries the routes of a former leader's page that only a spare has served, or
 // no channel at all. A technician who repairs a channel restarts the node, and expects the page.
 func (d *pageJobs) resumeInheritedPage(ctx context.Context, p *ledger.Paging) {
-	if d.followedUp[alarmOf(p)] || d.jobs[p.Page.Index] != nil || len(d.retries) == maxJobs ||
-		len(d.Channels.Names()) == 0 {
+	running := d.jobs[p.Page.Index] != nil || d.retries[alarmOf(p)] != nil
+	if running || d.followedUp[alarmOf(p)] || len(d.retries) == maxJobs || len(d.Channels.Names()) == 0 {
 		return
 	}
 	routes := d.routesTakenBySpares(p, p.Taken)
