@@ -95,6 +95,7 @@ func (s *Composer) buildQuestions(g *Guide, subject hotline.Body, answers Answer
 		if isRequestedActionField(g.Kind, q.Name) {
 			s.setRequestedActionChoices(g, &q, answers)
 		} else {
+			s.setLimits(g, &q, answers)
 			s.setChoices(g, &q, answers)
 		}
 		if q.Must && len(q.Choices) == 1 {
@@ -227,28 +228,38 @@ func (a Answers) addHitDefaults(h *hotline.Hit) {
 var times = []string{"detected", "began", "ended", "begins", "until", "wanted", "proposed", "closes", "record",
 	"preserved-until"}
 
-// setChoices sets the choices and the limits of a question.
-func (s *Composer) setChoices(g *Guide, q *Question, answers Answers) {
-	rules := g.Kind.Rules()
-	below := strings.EqualFold(answers.Text("verdict"), verdictWords[hotline.BelowThreshold-1])
+// saysBelowThreshold reports whether the answers give the verdict that no one must be told.
+func saysBelowThreshold(answers Answers) bool {
+	return strings.EqualFold(answers.Text("verdict"), verdictWords[hotline.BelowThreshold-1])
+}
+
+// setLimits sets whether a question must be answered, and what form the answer must have.
+func (s *Composer) setLimits(g *Guide, q *Question, answers Answers) {
 	q.Must, q.Time = isFieldRequired(g.Kind, q.Name), slices.Contains(times, q.Name)
-	q.Must = q.Must && (q.Name != "text" || !g.canCodesReplaceText(answers))
 	switch q.Name {
 	case "to", "notify":
-		q.Choices = s.addresseeChoices(g.Kind)
-		if below {
-			q.Choices = []Choice{}
+		q.Must = !saysBelowThreshold(answers) && (q.Name == "notify" || g.To == Chosen)
+	case "releaser":
+		q.Must = !s.oneSignerSuffices(g, answers)
+	case "answer":
+		q.Must = len(s.Convention().Questions) > 0
+	case "text":
+		q.Must = q.Must && !g.canCodesReplaceText(answers)
+		if g.Kind == hotline.KindAlert {
+			q.Words = hotline.MaxAlertWords
 		}
-		if q.Many && len(q.Choices) > 2 {
-			q.Choices = append(q.Choices, Choice{Answer: Everybody, Text: "write.everybody"})
+	default:
+		if g.Kind == hotline.KindAssessment && slices.Contains(fieldsRequiredIfNotifiable, q.Name) {
+			q.Must = !saysBelowThreshold(answers)
 		}
-		if h := g.Message.Hit; h != nil && len(h.SeenFrom()) > 0 {
-			from := h.SeenFrom()
-			q.Choices = slices.DeleteFunc(q.Choices, func(c Choice) bool {
-				return !slices.Contains(from, hotline.Party(c.Answer))
-			})
-		}
-		q.Must = !below && (q.Name == "notify" || g.To == Chosen)
+	}
+}
+
+// setChoices sets the answers that a question offers.
+func (s *Composer) setChoices(g *Guide, q *Question, answers Answers) {
+	switch q.Name {
+	case "to", "notify":
+		s.setAddresseeChoices(g, q, answers)
 	case "status":
 		q.Choices = codeChoices("status", statusWords)
 		if g.Subject != nil {
@@ -266,11 +277,11 @@ func (s *Composer) setChoices(g *Guide, q *Question, answers Answers) {
 					strings.ToLower(strings.ReplaceAll(word, "+", "-")))})
 		}
 	case "releaser":
-		q.Choices, q.Must = s.releaserChoices(rules), !s.oneSignerSuffices(g, answers)
+		q.Choices = s.releaserChoices(g.Kind.Rules())
 	case "reason":
 		q.Choices = codeChoices("reason", reasonChoices(g.Kind))
 	case "disposition":
-		q.Choices = codeChoices("disposition", dispositionChoices(rules))
+		q.Choices = codeChoices("disposition", dispositionChoices(g.Kind.Rules()))
 	case "verdict":
 		q.Choices = codeChoices("verdict", verdictWords)
 		if s.isNotifiableByAnswers(answers) {
@@ -279,7 +290,6 @@ func (s *Composer) setChoices(g *Guide, q *Question, answers Answers) {
 	case "answer":
 		q.Asks, q.Choices = s.Convention().Questions,
 			[]Choice{{Answer: "yes", Text: "say.yes"}, {Answer: "no", Text: "say.no"}}
-		q.Must = len(q.Asks) > 0
 	case "choice":
 		if of, ok := g.Body.(*hotline.Question); ok {
 			q.Choices = questionOptions(of)
@@ -299,12 +309,23 @@ func (s *Composer) setChoices(g *Guide, q *Question, answers Answers) {
 		if words := codeWords[q.Name]; words != nil {
 			q.Choices = codeChoices(codebookGroup(q.Name), choicesConsistentWithAnswers(q.Name, words, answers))
 		}
-		if g.Kind == hotline.KindAssessment && slices.Contains(fieldsRequiredIfNotifiable, q.Name) {
-			q.Must = !below
-		}
 	}
-	if q.Name == "text" && g.Kind == hotline.KindAlert {
-		q.Words = hotline.MaxAlertWords
+}
+
+// setAddresseeChoices offers the parties that the statement may go to.
+func (s *Composer) setAddresseeChoices(g *Guide, q *Question, answers Answers) {
+	q.Choices = s.addresseeChoices(g.Kind)
+	if saysBelowThreshold(answers) {
+		q.Choices = []Choice{}
+	}
+	if q.Many && len(q.Choices) > 2 {
+		q.Choices = append(q.Choices, Choice{Answer: Everybody, Text: "write.everybody"})
+	}
+	if h := g.Message.Hit; h != nil && len(h.SeenFrom()) > 0 {
+		from := h.SeenFrom()
+		q.Choices = slices.DeleteFunc(q.Choices, func(c Choice) bool {
+			return !slices.Contains(from, hotline.Party(c.Answer))
+		})
 	}
 }
 
