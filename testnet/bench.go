@@ -154,7 +154,7 @@ func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 	b := &bench{opt: opt, count: fullCounts, floor: map[string]float64{},
 		report: &BenchReport{Began: time.Now(), Go: runtime.Version(),
 			System: runtime.GOOS + "/" + runtime.GOARCH, Cores: runtime.GOMAXPROCS(0), Load: loadAverage(),
-			Repeats: opt.Repeats, Quick: opt.Quick, Notes: benchNotes}}
+			Repeats: opt.Repeats, Quick: opt.Quick, Notes: slices.Clone(benchNotes)}}
 	if opt.Quick {
 		b.count = quickCounts
 	}
@@ -338,6 +338,16 @@ func (b *bench) measureIdle(ctx context.Context, w *Network) error {
 }
 
 func toMebibytes(n int64) float64 { return float64(n) / (1 << 20) }
+
+// usage is the resource usage of one process since it started, from proc(5).
+type usage struct {
+	processor time.Duration // CPU time of all threads, in user and kernel mode
+	resident  int64         // current resident memory, in bytes
+	peak      int64         // highest memory so far, in bytes
+	read      int64         // bytes read from files and pipes
+	wrote     int64         // bytes written to files, pipes and terminals
+	dirtied   int64         // bytes of dirtied pages that the disk must write
+}
 
 // resourceUsageByNode returns the resource usage of every running node, by name.
 func (w *Network) resourceUsageByNode() (map[string]usage, error) {

@@ -29,7 +29,7 @@ func (b *bench) measureAgedLogs(ctx context.Context) error {
 	if !slices.Contains(b.opt.Only, "age") {
 		return nil
 	}
-	b.report.Notes = append(slices.Clone(b.report.Notes), ageNote)
+	b.report.Notes = append(b.report.Notes, ageNote)
 	programs := b.opt.Programs
 	if programs == "" {
 		programs = filepath.Join(b.opt.Dir, "bin")

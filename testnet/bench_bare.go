@@ -78,11 +78,7 @@ func acceptAnyKey(tls.ConnectionState, keys.Public) error { return nil }
 // RunBare runs one process of a group until its standard input ends.
 func RunBare(addr string) (err error) {
 	node.Tune()
-	udp, err := net.ResolveUDPAddr("udp", addr)
-	if err != nil {
-		return err
-	}
-	socket, err := net.ListenUDP("udp", udp)
+	socket, err := net.ListenPacket("udp", addr)
 	if err != nil {
 		return err
 	}
@@ -279,29 +275,24 @@ type baselineGroups struct {
 	conn *quic.Conn // connection to the leader of the sending group
 }
 
-func (b *bench) newBaselineGroups(ctx context.Context) (g *baselineGroups, err error) {
-	g = &baselineGroups{}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, g.close())
-		}
-	}()
+// start starts both groups and connects them. The caller must call close, also after an error.
+func (g *baselineGroups) start(ctx context.Context, b *bench) error {
 	senders, err := g.startGroup(ctx, b, "a")
 	if err != nil {
-		return g, err
+		return err
 	}
 	receivers, err := g.startGroup(ctx, b, "b")
 	if err != nil {
-		return g, err
+		return err
 	}
 	if err := json.NewEncoder(senders.in).Encode(receivers.addr); err != nil {
-		return g, err
+		return err
 	}
 	if _, err := senders.readLine(); err != nil {
-		return g, fmt.Errorf("the groups do not meet: %w", err)
+		return fmt.Errorf("the groups do not meet: %w", err)
 	}
 	g.conn, err = dialBenchServer(ctx, senders.addr)
-	return g, err
+	return err
 }
 
 // startGroup starts three processes and returns the leader.
@@ -393,11 +384,11 @@ func (b *bench) measureBaselineGroups(ctx context.Context) (err error) {
 		return nil
 	}
 	b.logf("two groups of three processes, Raft and QUIC alone")
-	g, err := b.newBaselineGroups(ctx)
-	if err != nil {
+	g := new(baselineGroups)
+	defer func() { err = errors.Join(err, g.close()) }()
+	if err := g.start(ctx, b); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, g.close()) }()
 	for _, part := range b.loadLevels() {
 		s := &loadSeries{}
 		for i := range 1 + b.opt.Repeats {

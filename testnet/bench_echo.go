@@ -181,7 +181,7 @@ func timeRoundTrips(ctx context.Context, addr string, n int, rest time.Duration)
 	// closing the connection also stops the echo server
 	defer func() { _ = conn.CloseWithError(0, "") }()
 	msg := make([]byte, floorBytes)
-	return timeRunsWithPause(ctx, n, rest, func() error {
+	return timeRuns(ctx, n, rest, func() error {
 		s, err := sendOnNewStream(ctx, conn, msg)
 		if err != nil {
 			return err

@@ -56,87 +56,69 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 // would wait for that connection to time out.
 func (w *Network) timeFailover(ctx context.Context, leader *Node,
 	awaitOriginalRequest bool) (untilAnyReply, untilOriginalReply time.Duration, newLeader *Node, err error) {
-	st, desk, err := w.prepareFailoverSubmission(ctx, leader)
+	o := leader.party.Officer("O1").cloneConnectedTo(leader.party.otherNodes(leader)...)
+	defer o.close()
+	st, err := o.Sign(unsignedText(hotline.Routine, w.Parties[1].Code, "The leader ends."))
+	if err == nil {
+		_, err = o.deskClient(ctx) // connect now, so that this is not measured
+	}
 	if err != nil {
 		return 0, 0, nil, err
 	}
-	defer desk.close()
 	if err := leader.Kill(); err != nil {
 		return 0, 0, nil, err
 	}
-	h := &hedgedSubmit{desk: desk, st: st, began: time.Now(), done: make(chan time.Duration, 1)}
-	if untilAnyReply, untilOriginalReply, err = h.submitUntilAnswered(ctx, awaitOriginalRequest); err != nil {
+	if untilAnyReply, untilOriginalReply, err = o.submitHedged(ctx, st, awaitOriginalRequest); err != nil {
 		return 0, 0, nil, err
 	}
 	if err := leader.Start(ctx); err != nil {
 		return 0, 0, nil, err
 	}
-	newLeader, err = leader.awaitCaughtUp(ctx, desk)
+	newLeader, err = leader.awaitCaughtUp(ctx, o)
 	return untilAnyReply, untilOriginalReply, newLeader, err
 }
 
-// prepareFailoverSubmission signs a statement and connects its author to the nodes that will
-// survive.
-func (w *Network) prepareFailoverSubmission(ctx context.Context,
-	nodeToKill *Node) (toSubmit *hotline.Statement, author *Officer, err error) {
-	o := w.Parties[0].Officer("O1")
-	o = o.cloneConnectedTo(o.Party.otherNodes(nodeToKill)...)
-	st, err := o.Sign(unsignedText(hotline.Routine, w.Parties[1].Code, "The leader ends."))
-	if err == nil {
-		_, err = o.deskClient(ctx) // the first request opens the connection
-	}
-	return st, o, err
-}
-
-// hedgedSubmit sends hedged requests: it submits one statement repeatedly until one request is
-// answered.
-type hedgedSubmit struct {
-	desk  *Officer
-	st    *hotline.Statement
-	began time.Time
-	done  chan time.Duration // receives the time until the first answer
-	wg    sync.WaitGroup
-}
-
-// timeRequest submits the statement once, and returns the time from the leader's death to the
-// answer, or 0 if the request fails.
-func (h *hedgedSubmit) timeRequest(ctx context.Context) time.Duration {
-	if _, err := h.desk.Submit(ctx, h.st, ""); err != nil {
-		return 0
-	}
-	took := time.Since(h.began)
-	select {
-	case h.done <- took:
-	default: // another request was answered first
-	}
-	return took
-}
-
-func (h *hedgedSubmit) submitUntilAnswered(ctx context.Context,
+// submitHedged submits one statement repeatedly until a request is answered. The results are those
+// of timeFailover.
+func (o *Officer) submitHedged(ctx context.Context, st *hotline.Statement,
 	awaitOriginalRequest bool) (untilAnyReply, untilOriginalReply time.Duration, err error) {
+	began, answered := time.Now(), make(chan time.Duration, 1)
+	// timeRequest returns the time from the leader's death to the answer, or 0 after an error.
+	timeRequest := func(ctx context.Context) time.Duration {
+		if _, err := o.Submit(ctx, st, ""); err != nil {
+			return 0
+		}
+		took := time.Since(began)
+		select {
+		case answered <- took:
+		default: // another request was answered first
+		}
+		return took
+	}
 	ctx, cancel := context.WithTimeoutCause(ctx, waitLimit,
 		errors.New("the group commits nothing after its leader's death"))
 	defer cancel()
-	h.wg.Go(func() { untilOriginalReply = h.timeRequest(ctx) })
+	var wg sync.WaitGroup
+	wg.Go(func() { untilOriginalReply = timeRequest(ctx) })
 	again := time.NewTicker(failoverHedge)
 	defer again.Stop()
 	for untilAnyReply == 0 && err == nil {
 		select {
-		case untilAnyReply = <-h.done:
+		case untilAnyReply = <-answered:
 		case <-ctx.Done():
 			err = context.Cause(ctx)
 		case <-again.C:
-			h.wg.Go(func() {
+			wg.Go(func() {
 				ctx, cancel := context.WithTimeout(ctx, failoverPatience)
 				defer cancel()
-				h.timeRequest(ctx)
+				timeRequest(ctx)
 			})
 		}
 	}
 	if !awaitOriginalRequest {
 		cancel()
 	}
-	h.wg.Wait()
+	wg.Wait()
 	if awaitOriginalRequest && err == nil && untilOriginalReply == 0 {
 		err = errors.New("a request made at the moment of the leader's death was never answered")
 	}

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -72,13 +73,8 @@ func (b *bench) addMachineBaseline(name, unit string, samplesPerValue int, value
 	b.floor[name] = b.add("floor: "+name, unit, samplesPerValue, values).Median
 }
 
-// timeRuns measures n runs of f, in microseconds.
-func timeRuns(ctx context.Context, n int, f func() error) ([]float64, error) {
-	return timeRunsWithPause(ctx, n, 0, f)
-}
-
-// timeRunsWithPause measures n runs of f in microseconds, and sleeps for rest before each.
-func timeRunsWithPause(ctx context.Context, n int, rest time.Duration, f func() error) ([]float64, error) {
+// timeRuns measures n runs of f in microseconds, and sleeps for rest before each.
+func timeRuns(ctx context.Context, n int, rest time.Duration, f func() error) ([]float64, error) {
 	list := make([]float64, 0, n)
 	for range n {
 		if rest > 0 {
@@ -103,7 +99,7 @@ func (b *bench) timeSyncs(ctx context.Context, n int) (list []float64, err error
 	}
 	defer func() { err = errors.Join(err, f.Close(), os.Remove(f.Name())) }()
 	block := make([]byte, floorBytes)
-	return timeRuns(ctx, n, func() error {
+	return timeRuns(ctx, n, 0, func() error {
 		if _, err := f.Write(block); err != nil {
 			return err
 		}
@@ -116,7 +112,7 @@ func (b *bench) timeSigning(ctx context.Context, n int) ([]float64, error) {
 	if err != nil {
 		return nil, err
 	}
-	return timeRuns(ctx, n, func() error {
+	return timeRuns(ctx, n, 0, func() error {
 		_, err := key.Sign(make([]byte, floorBytes))
 		return err
 	})
@@ -140,7 +136,7 @@ func (b *bench) timeSignatureVerification(ctx context.Context, runs int) (micros
 	if err != nil {
 		return nil, err
 	}
-	return timeRuns(ctx, runs, func() error {
+	return timeRuns(ctx, runs, 0, func() error {
 		if !ed25519.Verify(key, msg, sig) {
 			return errFloor
 		}
@@ -170,12 +166,11 @@ func measureVerifyRate(n int) (float64, error) {
 // timeProcessStart returns the time for a node's program to start, and to end again because its
 // configuration is missing.
 func (b *bench) timeProcessStart(ctx context.Context) (float64, error) {
-	args := append(b.opt.Program[1:len(b.opt.Program):len(b.opt.Program)], filepath.Join(b.opt.Dir, "no such file"))
+	args := append(slices.Clone(b.opt.Program[1:]), filepath.Join(b.opt.Dir, "no such file"))
 	began := time.Now()
 	err := exec.CommandContext(ctx, b.opt.Program[0], args...).Run()
 	took := time.Since(began)
-	var ended *exec.ExitError
-	if !errors.As(err, &ended) {
+	if !errors.As(err, new(*exec.ExitError)) {
 		return 0, fmt.Errorf("start of a node without configuration: %w", err)
 	}
 	return toMilliseconds(took), nil
@@ -207,7 +202,7 @@ func (b *bench) timeUDPRoundTrips(ctx context.Context, n int) ([]float64, error)
 	}
 	defer near.Close()
 	buf := make([]byte, floorBytes)
-	return timeRuns(ctx, n, func() error {
+	return timeRuns(ctx, n, 0, func() error {
 		// setting a deadline fails only on a closed socket
 		_ = near.SetDeadline(time.Now().Add(waitLimit))
 		if _, err := near.Write(buf); err != nil {

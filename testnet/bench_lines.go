@@ -120,7 +120,7 @@ func (b *bench) measureLines(ctx context.Context) (err error) {
 	if natsErr != nil {
 		natsNote = fmt.Sprintf("lines: NATS was NOT measured: %v; install nats-server", natsErr)
 	}
-	b.report.Notes = append(slices.Clone(b.report.Notes), linesNote, natsNote)
+	b.report.Notes = append(b.report.Notes, linesNote, natsNote)
 	var runs []*lineRun
 	for i, c := range cases {
 		if b.opt.Quick {
@@ -162,8 +162,11 @@ func (b *bench) addLineResults(r, previousRow *lineRun) {
 	add := func(name string, values []float64, q float64) *BenchFigure {
 		return b.add(fmt.Sprintf("%v: %s", r.lineCase, name), "ms", len(values), []float64{quantile(values, q)})
 	}
+	note := func(text string) {
+		b.report.Notes = append(b.report.Notes, fmt.Sprintf("%v: %s", r.lineCase, text))
+	}
 	if r.failure != nil {
-		b.report.Notes = append(b.report.Notes, fmt.Sprintf("%v: NOT completed: %v", r.lineCase, r.failure))
+		note("NOT completed: " + r.failure.Error())
 	}
 	if len(r.quiet.entries) == 0 {
 		return
@@ -196,11 +199,11 @@ func (b *bench) addLineResults(r, previousRow *lineRun) {
 		add("entry to entry, p95", r.quiet.entries, 0.95).setBaseline("the limit", limit)
 	}
 	if r.missed > 0 {
-		b.report.Notes = append(b.report.Notes, fmt.Sprintf("%v: an officer lost the connection %d times, "+
-			"probably because the machine stalled; the times of those texts may be left out", r.lineCase, r.missed))
+		note(fmt.Sprintf("an officer lost the connection %d times, "+
+			"probably because the machine stalled; the times of those texts may be left out", r.missed))
 	}
 	if r.natsErr != nil {
-		b.report.Notes = append(b.report.Notes, fmt.Sprintf("%v: NATS was NOT measured: %v", r.lineCase, r.natsErr))
+		note("NATS was NOT measured: " + r.natsErr.Error())
 	}
 	if len(r.nats) == 0 {
 		return

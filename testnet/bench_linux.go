@@ -10,16 +10,6 @@ import (
 	"time"
 )
 
-// usage is the resource usage of one process since it started, from proc(5).
-type usage struct {
-	processor time.Duration // CPU time of all threads, in user and kernel mode
-	resident  int64         // current resident memory, in bytes
-	peak      int64         // highest memory so far, in bytes
-	read      int64         // bytes read from files and pipes
-	wrote     int64         // bytes written to files, pipes and terminals
-	dirtied   int64         // bytes of dirtied pages that the disk must write
-}
-
 // readProcessUsage returns the counts of a process. Processor time comes from its threads, because
 // the kernel counts threads in nanoseconds and whole processes in hundredths of a second. A Go
 // program keeps its threads, so the sum is complete.

@@ -32,18 +32,13 @@ type benchLoad struct {
 	waiting map[hotline.ID]chan time.Time
 }
 
-func (w *Network) newLoadGenerator(ctx context.Context) (l *benchLoad, err error) {
-	l = &benchLoad{from: w.Parties[0], to: w.Parties[1], waiting: map[hotline.ID]chan time.Time{}, deaf: func() {}}
-	defer func() {
-		if err != nil {
-			l.close()
-		}
-	}()
+// connect connects the officers to both leaders. The caller must call close, also after an error.
+func (l *benchLoad) connect(ctx context.Context) (err error) {
 	if l.leader, err = l.from.Leader(ctx, nil); err != nil {
-		return l, err
+		return err
 	}
 	if l.far, err = l.to.Leader(ctx, nil); err != nil {
-		return l, err
+		return err
 	}
 	for _, post := range benchPosts {
 		l.desks = append(l.desks, l.from.Officer(post).cloneConnectedTo(l.leader))
@@ -51,7 +46,7 @@ func (w *Network) newLoadGenerator(ctx context.Context) (l *benchLoad, err error
 	for _, post := range []string{"L1", "L2"} {
 		l.answers = append(l.answers, l.to.Officer(post).cloneConnectedTo(l.far))
 	}
-	return l, l.watchReceipts(ctx)
+	return l.watchReceipts(ctx)
 }
 
 // watchReceipts starts to record when the sender commits the peer's receipt for each statement.
@@ -160,15 +155,6 @@ func (l *benchLoad) timeOneStatement(ctx context.Context, o *Officer, st *hotlin
 	return p, fmt.Errorf("statement %s has no receipt after %v", st.ID.Short(), waitLimit)
 }
 
-// run sends the statements with the given number in flight. It returns the latencies of those whose
-// settlement was observed, and the total time.
-func (l *benchLoad) run(ctx context.Context, statements []*hotline.Statement,
-	concurrency int) (perStatement []latencies, elapsed time.Duration, err error) {
-	return runConcurrently(ctx, len(statements), concurrency, func(ctx context.Context, i int) (latencies, error) {
-		return l.timeOneStatement(ctx, l.desks[i%len(l.desks)], statements[i])
-	})
-}
-
 // runConcurrently calls timeCall count times, with at most concurrency calls at once, and returns
 // their latencies and the total time. Up to one call in ten may return errMissed and yield no
 // result.
@@ -240,17 +226,11 @@ func isPerStatementDuty(d desk.DutyView) bool {
 // raftRoleByNode maps each node's name to its role in the load test, such as "sender's leader".
 func (l *benchLoad) raftRoleByNode() map[string]string {
 	m := map[string]string{}
-	for _, p := range []struct {
-		party  *Party
-		leader *Node
-		name   string
-	}{{l.from, l.leader, "sender"}, {l.to, l.far, "receiver"}} {
-		for _, n := range p.party.Nodes {
-			m[n.Name] = p.name + "'s followers"
-			if n == p.leader {
-				m[n.Name] = p.name + "'s leader"
-			}
+	for side, leader := range map[string]*Node{"sender": l.leader, "receiver": l.far} {
+		for _, n := range leader.party.Nodes {
+			m[n.Name] = side + "'s followers"
 		}
+		m[leader.Name] = side + "'s leader"
 	}
 	return m
 }
@@ -289,9 +269,10 @@ func (w *Network) measureResourceUsage(roleByNode map[string]string, statementCo
 	if err != nil {
 		return s, err
 	}
-	s.processor, s.wire = map[string]float64{}, float64(wired-wire)/float64(statementCount)
+	each := float64(statementCount)
+	s.processor, s.wire = map[string]float64{}, float64(wired-wire)/each
 	for name, u := range after {
-		old, each := before[name], float64(statementCount)
+		old := before[name]
 		us := toMicroseconds(u.processor-old.processor) / each
 		s.processor[roleByNode[name]] += us
 		s.all += us
@@ -335,11 +316,11 @@ func (b *bench) loadLevels() []loadLevel {
 // and then with benchOutstanding.
 func (b *bench) measureLatencyAndThroughput(ctx context.Context, w *Network, name string,
 	minimumOps operationCounts) error {
-	l, err := w.newLoadGenerator(ctx)
-	if err != nil {
+	l := &benchLoad{from: w.Parties[0], to: w.Parties[1], waiting: map[hotline.ID]chan time.Time{}, deaf: func() {}}
+	defer l.close()
+	if err := l.connect(ctx); err != nil {
 		return err
 	}
-	defer l.close()
 	for _, level := range b.loadLevels() {
 		b.logf("%s: %d statements with %d outstanding", name, level.count, level.concurrency)
 		s := &loadSeries{processor: map[string][]float64{}}
@@ -354,7 +335,10 @@ func (b *bench) measureLatencyAndThroughput(ctx context.Context, w *Network, nam
 			var perStatement []latencies
 			var elapsed time.Duration
 			c, err := w.measureResourceUsage(l.raftRoleByNode(), len(list), func() (err error) {
-				perStatement, elapsed, err = l.run(ctx, list, level.concurrency)
+				perStatement, elapsed, err = runConcurrently(ctx, len(list), level.concurrency,
+					func(ctx context.Context, i int) (latencies, error) {
+						return l.timeOneStatement(ctx, l.desks[i%len(l.desks)], list[i])
+					})
 				return err
 			})
 			if err != nil {
@@ -379,9 +363,12 @@ func (b *bench) measureLatencyAndThroughput(ctx context.Context, w *Network, nam
 // addLoadResults adds the results of a load test to the report.
 func (b *bench) addLoadResults(prefix string, concurrency, count, nodes int,
 	minimumOps operationCounts, s *loadSeries) {
+	add := func(name, unit string, values []float64) *BenchFigure {
+		return b.add(prefix+name, unit, count, values)
+	}
 	on, way := b.criticalPathTime(minimumOps, "QUIC round trip")
 	settled := func(name string, values []float64) *BenchFigure {
-		f := b.add(prefix+name, "us", count, values)
+		f := add(name, "us", values)
 		if concurrency == 1 {
 			f.setBaseline(on, way)
 		}
@@ -394,32 +381,28 @@ func (b *bench) addLoadResults(prefix string, concurrency, count, nodes int,
 	}
 	settled("submit to settled, p99", s.late)
 	if concurrency == 1 {
-		b.add(prefix+"the same p50 beside processes at rest", "us", count,
-			s.settled).setBaseline(b.criticalPathTime(minimumOps, restingTrip))
+		add("the same p50 beside processes at rest", "us", s.settled).setBaseline(b.criticalPathTime(minimumOps, restingTrip))
 		if b.bare > 0 && nodes == 6 {
-			b.add(prefix+"the same p50 beside Raft and QUIC alone", "us", count,
-				s.settled).setBaseline(strings.TrimSuffix(bareName, ", "), b.bare)
+			add("the same p50 beside Raft and QUIC alone", "us", s.settled).setBaseline(
+				strings.TrimSuffix(bareName, ", "), b.bare)
 		}
 	}
 	crypto := b.totalSignatureMicros(minimumOps)
-	f = b.add(prefix+"throughput", "1/s", count,
-		s.rate).compareWithMaximum(fmt.Sprintf("the signatures alone on %d cores", b.report.Cores),
-		float64(b.report.Cores)*1e6/crypto)
+	f = add("throughput", "1/s", s.rate).compareWithMaximum(
+		fmt.Sprintf("the signatures alone on %d cores", b.report.Cores), float64(b.report.Cores)*1e6/crypto)
 	if concurrency == benchOutstanding && nodes == 6 {
 		f.setLowerLimit(1500)
 	}
-	b.add(prefix+"processor time of all nodes a statement", "us", count,
-		s.all).setBaseline("the signatures alone", crypto)
+	add("processor time of all nodes a statement", "us", s.all).setBaseline("the signatures alone", crypto)
 	for _, role := range benchRoles {
 		if values := s.processor[role]; len(values) > 0 {
-			b.add(prefix+"processor time of "+role+" a statement", "us", count, values)
+			add("processor time of "+role+" a statement", "us", values)
 		}
 	}
-	b.add(prefix+"wire a statement", "bytes", count, s.wire).setBaseline("the statement", float64(b.report.Statement))
-	copies := fmt.Sprintf("the statement on %d nodes", nodes)
-	b.add(prefix+"written a statement", "bytes", count, s.wrote).setBaseline(copies, float64(b.report.Statement*nodes))
-	b.add(prefix+"dirtied a statement", "bytes", count, s.dirtied).setBaseline(copies,
-		float64(b.report.Statement*nodes))
+	add("wire a statement", "bytes", s.wire).setBaseline("the statement", float64(b.report.Statement))
+	copies, size := fmt.Sprintf("the statement on %d nodes", nodes), float64(b.report.Statement*nodes)
+	add("written a statement", "bytes", s.wrote).setBaseline(copies, size)
+	add("dirtied a statement", "bytes", s.dirtied).setBaseline(copies, size)
 	if concurrency > 1 {
 		b.addMemoryFigure(prefix+"memory of a busy node, peak", s.peak)
 	}

@@ -5,15 +5,9 @@ package testnet
 import (
 	"errors"
 	"os"
-	"time"
 )
 
 var errNoCounts = errors.New("the bench reads what processes use from /proc, which only Linux has")
-
-type usage struct {
-	processor                            time.Duration
-	resident, peak, read, wrote, dirtied int64
-}
 
 func readProcessUsage(int) (usage, error) { return usage{}, errNoCounts }
 func loopbackBytes() (int64, error)       { return 0, errNoCounts }

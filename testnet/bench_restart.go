@@ -50,9 +50,8 @@ func (b *bench) measureRestart(ctx context.Context) error {
 		{"memory after the restart", "MiB", short.memory, long.memory, "this program before it does anything",
 			b.floor["memory"], false},
 	} {
-		f := b.add(name(b.count.small, part.what), part.unit, 1, part.short).setBaseline(part.on, part.floor)
-		base := f.Median
-		f = b.add(name(b.count.large, part.what), part.unit, 1, part.long).setBaseline(beside, base)
+		base := b.add(name(b.count.small, part.what), part.unit, 1, part.short).setBaseline(part.on, part.floor).Median
+		f := b.add(name(b.count.large, part.what), part.unit, 1, part.long).setBaseline(beside, base)
 		if part.promised {
 			f.limitRatioToBaseline(1.5)
 		}

@@ -1,6 +1,7 @@
 package testnet
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -125,12 +126,8 @@ func (b *DutyBook) indexHeaderAndCase(st *hotline.Statement) {
 
 func (b *DutyBook) openDuty(class hotline.Duty, subject hotline.ID, peer hotline.Party, caseID *hotline.CaseID,
 	term int64, rungs []uint64) {
-	b.openDutyUntil(class, subject, peer, caseID, b.End+hotline.Time(term), rungs)
-}
-
-func (b *DutyBook) openDutyUntil(class hotline.Duty, subject hotline.ID, peer hotline.Party, caseID *hotline.CaseID,
-	deadline hotline.Time, rungs []uint64) {
-	o := &Owed{Class: class, Subject: subject, Peer: peer, Case: caseID, Opened: b.End, Deadline: deadline, rungs: rungs}
+	o := &Owed{Class: class, Subject: subject, Peer: peer, Case: caseID, Opened: b.End,
+		Deadline: b.End + hotline.Time(term), rungs: rungs}
 	b.All, b.open = append(b.All, o), append(b.open, o)
 }
 
@@ -217,8 +214,8 @@ func (b *DutyBook) applyAssessment(st *hotline.Statement, caseID *hotline.CaseID
 	b.closeDuty(hotline.DutyAssess, caseID.ID, "")
 	if h.Verdict == hotline.Notifiable {
 		k.naming = append(k.naming, &pendingAlerts{st.ID, slices.Clone(h.Notify)})
-		deadline := min(b.End+hotline.Time(terms.Alert.At(h.Precedence)), k.opened+hotline.Time(terms.AlertCap))
-		b.openDutyUntil(hotline.DutyAlert, st.ID, "", caseID, deadline, b.owing)
+		term := min(terms.Alert.At(h.Precedence), terms.AlertCap-int64(b.End-k.opened))
+		b.openDuty(hotline.DutyAlert, st.ID, "", caseID, term, b.owing)
 	}
 }
 
@@ -249,16 +246,11 @@ func (b *DutyBook) dutyAsSeenByUs(owed hotline.Duty,
 	return owed + awaitOffset, dropRungsBeforeDeadline(b.receiving), reporter
 }
 
-// headersSentFromTo returns the headers of one party's statements of a kind to another in a case.
-func (k *caseHistory) headersSentFromTo(reporter, recipient hotline.Party,
-	is func(hotline.Kind) bool) []*hotline.Header {
+// headersSentFromTo returns the headers of one party's statements of these kinds to another.
+func (k *caseHistory) headersSentFromTo(reporter, recipient hotline.Party, kinds ...hotline.Kind) []*hotline.Header {
 	return slices.DeleteFunc(slices.Clone(k.told), func(h *hotline.Header) bool {
-		return h.From != reporter || !slices.Contains(h.To, recipient) || !is(h.Kind)
+		return h.From != reporter || !slices.Contains(h.To, recipient) || !slices.Contains(kinds, h.Kind)
 	})
-}
-
-func kindMatcher(kind hotline.Kind) func(hotline.Kind) bool {
-	return func(k hotline.Kind) bool { return k == kind }
 }
 
 // openReportDuties starts the timers for the reports that follow an alert. Running timers are not
@@ -266,10 +258,10 @@ func kindMatcher(kind hotline.Kind) func(hotline.Kind) bool {
 func (b *DutyBook) openReportDuties(st *hotline.Statement, caseID *hotline.CaseID, reporter, recipient hotline.Party) {
 	k, terms := b.cases[*caseID], b.terms()
 	if st.Header.Status == hotline.Test ||
-		len(k.headersSentFromTo(reporter, recipient, kindMatcher(hotline.KindFinal))) > 0 {
+		len(k.headersSentFromTo(reporter, recipient, hotline.KindFinal)) > 0 {
 		return
 	}
-	if len(k.headersSentFromTo(reporter, recipient, kindMatcher(hotline.KindSupplement))) == 0 {
+	if len(k.headersSentFromTo(reporter, recipient, hotline.KindSupplement)) == 0 {
 		b.openReportDuty(hotline.DutySupplement, st, caseID, reporter, recipient, terms.Supplement)
 	}
 	b.openReportDuty(hotline.DutyProgress, st, caseID, reporter, recipient, terms.Progress.At(st.Header.Precedence))
@@ -303,12 +295,12 @@ func (b *DutyBook) applyFollowUpReport(st *hotline.Statement, caseID *hotline.Ca
 	case hotline.KindSupplement:
 		b.closeReportDuty(hotline.DutySupplement, caseID, reporter, recipient)
 	}
-	alerts := k.headersSentFromTo(reporter, recipient, isAlert)
+	alerts := k.headersSentFromTo(reporter, recipient, hotline.KindAlert, hotline.KindAutomaticAlert)
 	if len(alerts) == 0 || st.Header.Status == hotline.Test ||
-		len(k.headersSentFromTo(reporter, recipient, kindMatcher(hotline.KindFinal))) > 0 {
+		len(k.headersSentFromTo(reporter, recipient, hotline.KindFinal)) > 0 {
 		return
 	}
-	urgent := slices.MinFunc(alerts, func(a, b *hotline.Header) int { return int(a.Precedence) - int(b.Precedence) })
+	urgent := slices.MinFunc(alerts, func(a, b *hotline.Header) int { return cmp.Compare(a.Precedence, b.Precedence) })
 	b.closeReportDuty(hotline.DutyProgress, caseID, reporter, recipient)
 	b.openReportDuty(hotline.DutyProgress, st, caseID, reporter, recipient, b.terms().Progress.At(urgent.Precedence))
 }

@@ -45,7 +45,11 @@ func testBitFlip(ctx context.Context, x *faultTrial) error {
 	if err := x.w.startAndAwaitReady(ctx); err != nil {
 		return err
 	}
-	if err := x.sendManyTexts(ctx); err != nil {
+	if err := forEachConcurrently(ctx, flipTexts, 16,
+		func(ctx context.Context, _ int) error { return x.submitTextFromXA(ctx) }); err != nil {
+		return err
+	}
+	if err := x.awaitHealthy(ctx); err != nil {
 		return err
 	}
 	f := &bitFlipTrial{faultTrial: x, came: map[string]map[string]int{}}
@@ -67,22 +71,8 @@ func testBitFlip(ctx context.Context, x *faultTrial) error {
 	return x.checkInvariants(ctx)
 }
 
-// sendManyTexts lets XA send many texts to XB.
-func (x *faultTrial) sendManyTexts(ctx context.Context) error {
-	if err := forEachConcurrently(ctx, flipTexts, 16,
-		func(ctx context.Context, _ int) error { return x.submitTextFromXA(ctx) }); err != nil {
-		return err
-	}
-	return x.awaitHealthy(ctx)
-}
-
 func (x *faultTrial) submitTextFromXA(ctx context.Context) error {
-	o := x.xa.Officer("O1")
-	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Routine, To: []hotline.Party{x.xb.Code},
-		Body: &hotline.Note{Text: "Are you there?"}})
-	if err == nil {
-		err = o.submitWithRetry(ctx, st)
-	}
+	_, err := x.submitLetter(ctx, unsignedText(hotline.Routine, x.xb.Code, "Are you there?"))
 	return err
 }
 
@@ -195,7 +185,9 @@ func (f *bitFlipTrial) runRound(ctx context.Context, n *Node) error {
 	}
 	// The other nodes must have all entries that the damaged node helped to commit, before the
 	// damaged node gets its old files back.
-	return f.awaitOthersAgree(ctx, n)
+	return pollUntil(ctx, "the others have one log", func() error {
+		return f.checkLogsEqual(ctx, f.xb.otherNodes(n)...)
+	})
 }
 
 // flipBit flips one bit of a byte that is not zero, since unwritten bytes are never read. Each kind
@@ -292,9 +284,8 @@ func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node,
 	if err = errors.Join(err, readErr); err != nil {
 		return "", fmt.Errorf("%w; it says:\n%s", err, output)
 	}
-	for _, line := range strings.Split(output, "\n") {
-		if strings.Contains(line, "damage") || strings.Contains(line, "corrupt") ||
-			strings.Contains(line, "made again") || strings.Contains(line, "cut back") {
+	for _, repair := range []string{"damage", "corrupt", "made again", "cut back"} {
+		if strings.Contains(output, repair) {
 			return "runs on and says what it repaired", nil
 		}
 	}
@@ -308,13 +299,6 @@ func (f *bitFlipTrial) checkLogsEqual(ctx context.Context, nodes ...*Node) error
 			return errors.New("it has no leader")
 		}
 		return nil
-	})
-}
-
-// awaitOthersAgree waits until the two undamaged nodes have the same log.
-func (f *bitFlipTrial) awaitOthersAgree(ctx context.Context, but *Node) error {
-	return pollUntil(ctx, "the others have one log", func() error {
-		return f.checkLogsEqual(ctx, f.xb.otherNodes(but)...)
 	})
 }
 
@@ -350,19 +334,18 @@ func (f *bitFlipTrial) checkServedData(ctx context.Context, n *Node) error {
 
 // checkReceipts requests some receipts again from one node.
 func (f *bitFlipTrial) checkReceipts(ctx context.Context, n *Node) error {
-	k, err := newFakePeer(f.w, f.xa.Nodes[2])
+	k, err := newFakePeer(f.xa.Nodes[2])
 	if err != nil {
 		return err
 	}
 	defer k.close()
-	line := link.New(link.Config{Party: f.xa.Code, Node: f.xa.Nodes[2].Name, Host: k, Dialer: k})
-	defer line.Close()
+
 	directory := f.w.Documents.Directory(f.xb.Code)
 	at := slices.IndexFunc(directory.Nodes, func(d hotline.Node) bool { return d.Name == n.Name })
-	line.SetPeers([]link.Peer{{Party: f.xb.Code, Nodes: directory.Nodes[at : at+1]}})
+	k.line.SetPeers([]link.Peer{{Party: f.xb.Code, Nodes: directory.Nodes[at : at+1]}})
 	for range flipAsked {
 		e := f.knocked[f.chance.IntN(len(f.knocked))]
-		if err := f.redeliver(ctx, line, 0, n, f.logs[f.xa.Code], e.Content.(*hotline.Receipted)); err != nil {
+		if err := f.redeliver(ctx, k.line, 0, n, f.logs[f.xa.Code], e.Content.(*hotline.Receipted)); err != nil {
 			return err
 		}
 	}

@@ -24,7 +24,8 @@ func killReceivingLeader(ctx context.Context, x *faultTrial, round int) error {
 }
 
 // killLeaderAfterCommit kills the leader of a party after the commit that the event reports, and
-// before the next message to the other party.
+// before the next message to the other party. It then restores the network, restarts that node, and
+// waits until all nodes are healthy.
 func (x *faultTrial) killLeaderAfterCommit(ctx context.Context, from, to *Party, round int, on desk.EventType) error {
 	leader, err := from.Leader(ctx, nil)
 	if err != nil {
@@ -35,25 +36,9 @@ func (x *faultTrial) killLeaderAfterCommit(ctx context.Context, from, to *Party,
 		return err
 	}
 	if round%2 == 0 {
-		x.dropPacketsBetween(from, to)
+		x.w.cutAll(from.Nodes, to.Nodes)
 	}
-	return x.killOnEvent(ctx, leader, from.otherNode(leader), on, st)
-}
-
-// dropPacketsBetween drops every packet from one party to another.
-func (x *faultTrial) dropPacketsBetween(from, to *Party) {
-	for _, a := range from.Nodes {
-		for _, b := range to.Nodes {
-			x.w.Cut(a, b)
-		}
-	}
-}
-
-// killOnEvent submits a statement, and kills victim as soon as the node observer reports the given
-// event for that statement. It then restores the network, restarts victim, and waits until all
-// nodes are healthy.
-func (x *faultTrial) killOnEvent(ctx context.Context, victim, observer *Node, on desk.EventType,
-	st *hotline.Statement) error {
+	observer := from.otherNode(leader)
 	w, end, err := x.subscribeToEvents(ctx, observer)
 	if err != nil {
 		return err
@@ -64,13 +49,13 @@ func (x *faultTrial) killOnEvent(ctx context.Context, victim, observer *Node, on
 		if _, err := w.Wait(ctx, fmt.Sprintf("%s says %s", observer.Name, on), eventMatcher(on, st.ID)); err != nil {
 			return err
 		}
-		return victim.Kill()
+		return leader.Kill()
 	})
 	if err != nil {
 		return err
 	}
-	if _, err := victim.party.Leader(ctx, victim); err != nil {
+	if _, err := from.Leader(ctx, leader); err != nil {
 		return err
 	}
-	return x.restartNode(ctx, victim)
+	return x.restartNode(ctx, leader)
 }

@@ -45,34 +45,24 @@ var steps = []step{
 // faultKind is one kind of fault that can be injected into a node.
 type faultKind struct {
 	name       string
-	begin, end func(context.Context, *faultTrial, *Node) error
+	begin, end func(*Node, context.Context) error
 }
 
 var faultKinds = []faultKind{
-	{"kill", func(_ context.Context, _ *faultTrial, n *Node) error { return n.Kill() },
-		func(ctx context.Context, _ *faultTrial, n *Node) error { return n.Start(ctx) }},
-	{"restart", func(ctx context.Context, _ *faultTrial, n *Node) error { return errors.Join(n.Stop(), n.Start(ctx)) },
-		func(context.Context, *faultTrial, *Node) error { return nil }},
-	{"freeze", func(_ context.Context, _ *faultTrial, n *Node) error { return n.Freeze() },
-		func(_ context.Context, _ *faultTrial, n *Node) error { return n.Thaw() }},
-	{"mute", func(_ context.Context, x *faultTrial, n *Node) error { x.dropPacketsOneWay(n, true); return nil },
-		func(_ context.Context, x *faultTrial, _ *Node) error { x.w.Mend(); return nil }},
-	{"deafen", func(_ context.Context, x *faultTrial, n *Node) error { x.dropPacketsOneWay(n, false); return nil },
-		func(_ context.Context, x *faultTrial, _ *Node) error { x.w.Mend(); return nil }},
+	{"kill", func(n *Node, _ context.Context) error { return n.Kill() }, (*Node).Start},
+	{"restart", func(n *Node, ctx context.Context) error { return errors.Join(n.Stop(), n.Start(ctx)) },
+		func(*Node, context.Context) error { return nil }},
+	{"freeze", func(n *Node, _ context.Context) error { return n.Freeze() },
+		func(n *Node, _ context.Context) error { return n.Thaw() }},
+	{"mute", func(n *Node, _ context.Context) error { n.network.cutAll([]*Node{n}, n.network.nodes()); return nil },
+		mendNetwork},
+	{"deafen", func(n *Node, _ context.Context) error { n.network.cutAll(n.network.nodes(), []*Node{n}); return nil },
+		mendNetwork},
 }
 
-// dropPacketsOneWay cuts a node off in one direction: it drops either the node's outgoing packets
-// or its incoming ones.
-func (x *faultTrial) dropPacketsOneWay(n *Node, outgoingNotIncoming bool) {
-	for _, other := range x.w.nodes() {
-		switch {
-		case other == n:
-		case outgoingNotIncoming:
-			x.w.Cut(n, other)
-		default:
-			x.w.Cut(other, n)
-		}
-	}
+func mendNetwork(n *Node, _ context.Context) error {
+	n.network.Mend()
+	return nil
 }
 
 // fullMatrix is the number of combinations: every step with every kind of fault, on the leader and
@@ -146,7 +136,7 @@ func (m *matrixRound) play(ctx context.Context) (err error) {
 				return err
 			}
 		}
-		if s.do == nil || s.name == "escalate" && i != m.at || s.name == "replay" && i != m.at {
+		if s.do == nil || i != m.at && (s.name == "escalate" || s.name == "replay") {
 			continue
 		}
 		if err := s.do(m, ctx); err != nil {
@@ -169,14 +159,14 @@ func (m *matrixRound) injectFault(ctx context.Context, s *step) (faultRemoved ch
 			return nil, err
 		}
 	}
-	if err := m.blow.begin(ctx, m.faultTrial, m.victim); err != nil {
+	if err := m.blow.begin(m.victim, ctx); err != nil {
 		return nil, err
 	}
 	lasts := blowMin + time.Duration(m.chance.Int64N(int64(blowMax-blowMin)))
 	faultRemoved = make(chan error, 1)
 	go func() { // The caller of injectFault waits for this goroutine.
 		sleep.For(ctx, lasts)
-		faultRemoved <- m.blow.end(ctx, m.faultTrial, m.victim)
+		faultRemoved <- m.blow.end(m.victim, ctx)
 	}()
 	return faultRemoved, nil
 }
@@ -193,14 +183,13 @@ func (m *matrixRound) submitAssessment(ctx context.Context) (err error) {
 
 // submitDraft stores the alert in XA's group as a draft, with its first author's signature.
 func (m *matrixRound) submitDraft(ctx context.Context) error {
-	o := m.xa.Officer("O1")
 	st, err := m.draftAlert(m.detection, m.assessment)
 	if err != nil {
 		return err
 	}
 	m.alert = st
 	return pollUntil(ctx, "the draft is with the group", func() error {
-		_, err := o.Ask(ctx, &desk.Request{Draft: &desk.DraftRequest{Statement: st.Raw}})
+		_, err := m.xa.Officer("O1").Ask(ctx, &desk.Request{Draft: &desk.DraftRequest{Statement: st.Raw}})
 		if hotline.CodeOf(err) == hotline.CodeDuplicate {
 			err = nil // The group already stored the draft in an earlier attempt.
 		}

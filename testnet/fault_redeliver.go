@@ -27,14 +27,12 @@ func (x *faultTrial) redeliverAll(ctx context.Context, l Logs) (int, error) {
 			return 0, err
 		}
 	}
-	k, err := newFakePeer(x.w, x.xa.Nodes[0])
+	k, err := newFakePeer(x.xa.Nodes[0])
 	if err != nil {
 		return 0, err
 	}
-	line := link.New(link.Config{Party: x.xa.Code, Node: x.xa.Nodes[0].Name, Host: k, Dialer: k})
 	defer k.close()
-	defer line.Close()
-	line.SetPeers([]link.Peer{{Party: x.xb.Code, Nodes: x.w.Documents.Directory(x.xb.Code).Nodes}})
+	k.line.SetPeers([]link.Peer{{Party: x.xb.Code, Nodes: x.w.Documents.Directory(x.xb.Code).Nodes}})
 	asked := 0
 	for _, e := range l[x.xa.Code] {
 		r, ok := e.Content.(*hotline.Receipted)
@@ -42,7 +40,7 @@ func (x *faultTrial) redeliverAll(ctx context.Context, l Logs) (int, error) {
 			continue
 		}
 		for i, n := range x.xb.Nodes {
-			if err := x.redeliver(ctx, line, i, n, l[x.xa.Code], r); err != nil {
+			if err := x.redeliver(ctx, k.line, i, n, l[x.xa.Code], r); err != nil {
 				return asked, err
 			}
 			asked++
@@ -83,15 +81,16 @@ type fakePeer struct {
 	party     *Party
 	cert      tls.Certificate
 	transport *quic.Transport
+	line      *link.Line
 	nonce     [16]byte
 }
 
-func newFakePeer(w *Network, n *Node) (*fakePeer, error) {
+func newFakePeer(n *Node) (*fakePeer, error) {
 	key, err := keys.Load(filepath.Join(n.keyDir(), keys.PurposeTLS+".key"), keys.PurposeTLS, []byte(Passphrase))
 	if err != nil {
 		return nil, err
 	}
-	k := &fakePeer{w: w, party: n.party}
+	k := &fakePeer{w: n.network, party: n.party}
 	if k.cert, err = key.Certificate(); err != nil {
 		return nil, err
 	}
@@ -103,10 +102,12 @@ func newFakePeer(w *Network, n *Node) (*fakePeer, error) {
 		return nil, err
 	}
 	k.transport = &quic.Transport{Conn: socket}
+	k.line = link.New(link.Config{Party: n.party.Code, Node: n.Name, Host: k, Dialer: k})
 	return k, nil
 }
 
 func (k *fakePeer) close() {
+	k.line.Close()
 	// The fake peer is no longer needed, so an error in closing it does not matter.
 	_ = k.transport.Close()
 	_ = k.transport.Conn.Close()

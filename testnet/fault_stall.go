@@ -52,7 +52,12 @@ func (x *faultTrial) stallLeader(ctx context.Context, n *Node, d *disk) error {
 	err = x.commitViaOtherNode(ctx, n)
 	if err == nil {
 		err = pollUntil(ctx, n.Name+" says that it stops", func() error {
-			return n.checkOutputContains(logged, "the process must stop")
+			const want = "the process must stop"
+			got, err := n.readOutputFrom(logged)
+			if err == nil && !strings.Contains(got, want) {
+				err = fmt.Errorf("the log of %s does not say %q", n.Name, want)
+			}
+			return err
 		})
 	}
 	// The kernel cannot end the process before its disk answers again.
@@ -112,13 +117,4 @@ func (n *Node) readOutputFrom(at int64) (string, error) {
 		return "", err
 	}
 	return string(b[min(at, int64(len(b))):]), nil
-}
-
-// checkOutputContains returns an error unless the node's log output after an offset holds the text.
-func (n *Node) checkOutputContains(byteOffset int64, text string) error {
-	got, err := n.readOutputFrom(byteOffset)
-	if err == nil && !strings.Contains(got, text) {
-		err = fmt.Errorf("the log of %s does not say %q", n.Name, text)
-	}
-	return err
 }

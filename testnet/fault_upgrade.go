@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync/atomic"
 
 	"example.org/hotline/hotline"
 )
@@ -137,26 +138,19 @@ func (x *faultTrial) checkCaughtUp(ctx context.Context, n *Node) error {
 // runUnderTraffic calls act while it keeps submitting alerts in the background, and returns when
 // both have ended.
 func (x *faultTrial) runUnderTraffic(ctx context.Context, act func() error) error {
-	stop, sent := make(chan struct{}), make(chan error, 1)
+	var stop atomic.Bool
+	sent := make(chan error, 1)
 	go func() { // this goroutine ends soon after being stopped, and is awaited below
-		for {
-			select {
-			case <-stop:
-				sent <- nil
-				return
-			default:
-			}
-			st, err := x.prepareAlert(ctx, hotline.Priority)
-			if err == nil {
+		var err error
+		for err == nil && !stop.Load() {
+			var st *hotline.Statement
+			if st, err = x.prepareAlert(ctx, hotline.Priority); err == nil {
 				err = x.xa.Officer("O1").submitWithRetry(ctx, st)
 			}
-			if err != nil {
-				sent <- err
-				return
-			}
 		}
+		sent <- err
 	}()
 	err := act()
-	close(stop)
+	stop.Store(true)
 	return errors.Join(err, <-sent)
 }

@@ -203,10 +203,6 @@ func (l *lifetimeScenario) failOnDaemonExit(node string) {
 // its file.
 func (l *lifetimeScenario) countSignedDirectory() (signedFile string) {
 	l.directory++
-	return l.newestSignedDirectoryFile()
-}
-
-func (l *lifetimeScenario) newestSignedDirectoryFile() string {
 	return filepath.Join("XA", "public", fmt.Sprintf("directory-XA-%d.cbor", l.directory))
 }
 

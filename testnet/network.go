@@ -9,7 +9,6 @@
 package testnet
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -239,7 +238,7 @@ var portsTaken atomic.Uint32
 var ownPortBlock = sync.OnceValues(func() (first int, held *net.UDPConn) {
 	for i := range portBlocks {
 		first = portsFrom + (os.Getpid()+i)%portBlocks*portBlock
-		if c, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: first}); err == nil {
+		if c, err := net.ListenUDP("udp", &net.UDPAddr{IP: loopback.IP, Port: first}); err == nil {
 			return first, c
 		}
 	}
@@ -356,16 +355,7 @@ func (w *Network) writeDocumentsAndConfigs(terms hotline.Terms, suite uint64, va
 // party, all signed and valid from the given time.
 func (w *Network) signDocuments(c hotline.Convention, at hotline.Time) error {
 	c.ValidFrom = at
-	draft, err := ceremony.DraftConvention(c, nil, nil, at)
-	if err != nil {
-		return fmt.Errorf("convention: %w", err)
-	}
-	for _, p := range w.allParties() {
-		if err := ceremony.SignConvention(draft, p.root); err != nil {
-			return fmt.Errorf("convention: %s: %w", p.Code, err)
-		}
-	}
-	signed, err := draft.Finish(nil)
+	signed, err := w.signConvention(c, nil)
 	if err != nil {
 		return fmt.Errorf("convention: %w", err)
 	}
@@ -380,6 +370,21 @@ func (w *Network) signDocuments(c hotline.Convention, at hotline.Time) error {
 	}
 	dir := filepath.Join(w.Dir, "documents")
 	return errors.Join(os.RemoveAll(dir), w.Documents.Store(dir))
+}
+
+// signConvention has every party sign a version of the convention. before is nil for the first.
+func (w *Network) signConvention(c hotline.Convention,
+	before *hotline.SignedConvention) (*hotline.SignedConvention, error) {
+	draft, err := ceremony.DraftConvention(c, before, nil, c.ValidFrom)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range w.allParties() {
+		if err := ceremony.SignConvention(draft, p.root); err != nil {
+			return nil, fmt.Errorf("%s: %w", p.Code, err)
+		}
+	}
+	return draft.Finish(before)
 }
 
 // directoryDraft returns the party's directory with this number as an unsigned draft.
@@ -480,9 +485,8 @@ func (w *Network) nodeConfig(p *Party, n *Node) *config.Config {
 	c.Party, c.Node, c.Data, c.Listen = string(p.Code), n.Name, n.dataDir(), n.listen
 	c.Documents = filepath.Join(w.Dir, "documents")
 	c.Keys = config.Keys{Dir: n.keyDir(), Passphrase: "file:" + w.passphraseFile}
-	c.Group.Heartbeat, c.Group.Election = config.Duration{Duration: electionTimeout},
-		config.Duration{Duration: electionTimeout}
-	c.Group.DiskWait = config.Duration{Duration: diskTimeout}
+	c.Group.Heartbeat.Duration, c.Group.Election.Duration = electionTimeout, electionTimeout
+	c.Group.DiskWait.Duration = diskTimeout
 	if w.sensor && n == w.Parties[1].Nodes[0] {
 		c.Territory = config.Territory{Prefixes: p.territory, Parties: filepath.Join(w.Dir, "networks")}
 		c.Sensors = []config.Sensor{{Name: "border", Kind: sensor.SourceSuricata, File: w.Feed()}}
@@ -518,11 +522,11 @@ func (w *Network) writeSensorFiles() error {
 }
 
 func writeTOML(path string, v any) error {
-	var b bytes.Buffer
-	if err := toml.NewEncoder(&b).Encode(v); err != nil {
+	b, err := toml.Marshal(v)
+	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	return os.WriteFile(path, b.Bytes(), 0o600)
+	return os.WriteFile(path, b, 0o600)
 }
 
 // Party returns the party with this code, or nil.

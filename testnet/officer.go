@@ -338,21 +338,6 @@ func (w *Watch) recordEvent(r *desk.Reply) error {
 	return nil
 }
 
-// firstMatchFrom returns the first matching event at index i or later. If there is none yet, it
-// returns the index at which to continue, and a channel that closes at the next event.
-func (w *Watch) firstMatchFrom(i int,
-	match func(*desk.Event) bool) (found *desk.Event, resumeAt int, eventAdded <-chan struct{}) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for ; i < len(w.events); i++ {
-		if match(&w.events[i]) {
-			e := w.events[i]
-			return &e, i, nil
-		}
-	}
-	return nil, i, w.grown
-}
-
 // waitLimit is the timeout of every wait for an event. It is several times the longest timer in the
 // demonstration.
 const waitLimit = 60 * time.Second
@@ -361,12 +346,16 @@ const waitLimit = 60 * time.Second
 // error names the awaited event.
 func (w *Watch) Wait(ctx context.Context, description string, matches func(*desk.Event) bool) (*desk.Event, error) {
 	limit := time.After(waitLimit)
-	for i := 0; ; {
-		e, next, grown := w.firstMatchFrom(i, matches)
-		if e != nil {
-			return e, nil
+	for seen := 0; ; {
+		w.mu.Lock()
+		fresh, grown := w.events[seen:], w.grown // events never change once they are appended
+		w.mu.Unlock()
+		for _, e := range fresh {
+			if matches(&e) {
+				return &e, nil
+			}
 		}
-		i = next
+		seen += len(fresh)
 		select {
 		case <-grown:
 		case <-ctx.Done():

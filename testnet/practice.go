@@ -10,7 +10,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/sensor"
 )
@@ -42,16 +41,7 @@ func (s *demoScenario) amendToCrisisDeadlines(ctx context.Context) error {
 	// Turn off watch tests, which would ring the desks unasked, and the renewal of contact data,
 	// which these parties lack.
 	c.Terms.WatchTest, c.Terms.Contacts, c.ValidFrom = 0, 0, now()
-	draft, err := ceremony.DraftConvention(c, before, nil, c.ValidFrom)
-	if err != nil {
-		return err
-	}
-	for _, p := range s.w.allParties() {
-		if err := ceremony.SignConvention(draft, p.root); err != nil {
-			return err
-		}
-	}
-	signed, err := draft.Finish(before)
+	signed, err := s.w.signConvention(c, before)
 	if err != nil {
 		return err
 	}
@@ -88,9 +78,13 @@ func sendNetworkList(ctx context.Context, from, to *Party) error {
 		return err
 	}
 	defer session.Close()
-	list, err := parseNetworks(from.territory)
-	if err != nil {
-		return err
+	var list []netip.Prefix
+	for _, text := range from.territory {
+		p, err := netip.ParsePrefix(text)
+		if err != nil {
+			return err
+		}
+		list = append(list, p)
 	}
 	sent, err := session.Signer().SendNetworks(ctx, list, []hotline.Party{to.Code})
 	if err != nil {
@@ -98,17 +92,6 @@ func sendNetworkList(ctx context.Context, from, to *Party) error {
 	}
 	_, err = to.receiveAndAcknowledge(ctx, sent.Statement)
 	return err
-}
-
-func parseNetworks(texts []string) (list []netip.Prefix, err error) {
-	for _, text := range texts {
-		p, err := netip.ParsePrefix(text)
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, p)
-	}
-	return list, nil
 }
 
 // practiceAttacks are what XA's sensor sees leaving its territory. The first becomes the FLASH.

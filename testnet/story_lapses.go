@@ -11,9 +11,10 @@ import (
 	"example.org/hotline/hotline/desk"
 )
 
-// awaitRungs waits until a duty has reached each escalation step in turn.
-func (s *demoScenario) awaitRungs(ctx context.Context, watch *Watch, subject hotline.ID, duty hotline.Duty,
-	rungOffices ...string) (lastPage *desk.Event, timeline string, err error) {
+// awaitOverdue waits until a duty of party p has reached each escalation step in turn, the last of
+// them at the deadline. It returns the last page, and what the log records of the steps.
+func awaitOverdue(ctx context.Context, p *Party, watch *Watch, subject hotline.ID, duty hotline.Duty,
+	rungOffices ...string) (lastPage *desk.Event, logRecord string, err error) {
 	var steps []string
 	for _, office := range rungOffices {
 		lastPage, err = watch.Wait(ctx, "the ladder reaches "+office, func(e *desk.Event) bool {
@@ -24,7 +25,10 @@ func (s *demoScenario) awaitRungs(ctx context.Context, watch *Watch, subject hot
 		}
 		steps = append(steps, fmt.Sprintf("%s at %s", office, formatTime(lastPage.Time)))
 	}
-	return lastPage, strings.Join(steps, ", "), nil
+	if !lastPage.Overdue {
+		return nil, "", fmt.Errorf("%s's director was woken before the deadline", p.Code)
+	}
+	return lastPage, fmt.Sprintf("%s; entry %d of %s: OVERDUE", strings.Join(steps, ", "), lastPage.Index, p.Code), nil
 }
 
 // playUnansweredAlert plays an alert that no officer of XB acknowledges.
@@ -50,16 +54,12 @@ func (s *demoScenario) playUnansweredAlert(ctx context.Context) error {
 	if err := s.awaitDelivery(ctx, alert, v.Time, text); err != nil {
 		return err
 	}
-	last, rungs, err := s.awaitRungs(ctx, s.watchB, alert.ID, hotline.DutyAcknowledge, "desk", "deputy",
+	_, rungs, err := awaitOverdue(ctx, s.xb, s.watchB, alert.ID, hotline.DutyAcknowledge, "desk", "deputy",
 		"second-site", "director")
 	if err != nil {
 		return err
 	}
-	if !last.Overdue {
-		return fmt.Errorf("XB's director was woken before the deadline")
-	}
-	s.addStep(s.xb, "nobody answers; XB's ladder climbs to the director: OVERDUE",
-		fmt.Sprintf("%s; entry %d of XB: OVERDUE", rungs, last.Index),
+	s.addStep(s.xb, "nobody answers; XB's ladder climbs to the director: OVERDUE", rungs,
 		"XB's own nodes record XB's lapse, once and not before its time; nobody can switch that off quietly")
 	e, err := s.watchA.Wait(ctx, "XB's escalation reaches XA", func(e *desk.Event) bool {
 		return e.Type == desk.EventReceived && e.Kind == hotline.KindEscalation && m.matchesEvent(e)
@@ -94,16 +94,12 @@ func (s *demoScenario) playUnreleasedAlert(ctx context.Context) error {
 	s.addStep(s.xa, "a fourth case: XB must be told, but no officer releases an alert",
 		fmt.Sprintf("entry %d of XA: assessment %s", v.Index, v.ID.Short()),
 		"XA owes an alert, by its own officer's signature")
-	last, rungs, err := s.awaitRungs(ctx, s.watchA, m.assessment.ID, hotline.DutyAlert, "reminder",
+	last, rungs, err := awaitOverdue(ctx, s.xa, s.watchA, m.assessment.ID, hotline.DutyAlert, "reminder",
 		"deputy", "director")
 	if err != nil {
 		return err
 	}
-	if !last.Overdue {
-		return fmt.Errorf("XA's director was woken before the deadline")
-	}
-	s.addStep(s.xa, "XA's ladder climbs to the director: OVERDUE",
-		fmt.Sprintf("%s; entry %d of XA: OVERDUE", rungs, last.Index),
+	s.addStep(s.xa, "XA's ladder climbs to the director: OVERDUE", rungs,
 		"a party's own nodes record its own lapse")
 	e, err := s.watchA.Wait(ctx, "the automatic alert goes out", func(e *desk.Event) bool {
 		return e.Type == desk.EventAccepted && e.Kind == hotline.KindAutomaticAlert && m.matchesEvent(e)

@@ -162,6 +162,15 @@ func (w *Network) Cut(from, to *Node) {
 	w.proxies.cut[[2]*Node{from, to}] = true
 }
 
+// cutAll cuts the way from each of the senders to each of the receivers.
+func (w *Network) cutAll(senders, receivers []*Node) {
+	for _, from := range senders {
+		for _, to := range receivers {
+			w.Cut(from, to)
+		}
+	}
+}
+
 // Mend restores every connection dropped by Cut.
 func (w *Network) Mend() {
 	w.proxies.mu.Lock()

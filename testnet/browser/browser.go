@@ -219,11 +219,6 @@ func (p *Page) FocusByKeyboard(selector string) (keyPresses int, err error) {
 	return keyPresses, err
 }
 
-// Select picks the option of a select element that has this label.
-func (p *Page) Select(selector, label string) error {
-	return p.sendRequest("select", []string{selector, label}, nil)
-}
-
 // Upload picks the file with an absolute path in a file input.
 func (p *Page) Upload(selector, path string) error {
 	return p.sendRequest("upload", []string{selector, path}, nil)

@@ -97,7 +97,6 @@ async function type(page, text) {
 
 const verbs = {
 	reach,
-	select: (page, [selector, label]) => page.locator(selector).first().selectOption({ label }),
 	upload: (page, [selector, path]) => page.locator(selector).first().setInputFiles(path),
 	goto: (page, url) => page.goto(url).then(() => null),
 	address: (page) => page.url(),
