@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -24,15 +25,12 @@ func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash boo
 		err  error
 	}
 	ctx, cancel := context.WithCancel(ctx)
+	var attempts sync.WaitGroup
+	defer attempts.Wait()
+	defer cancel()
 	answers := make(chan outcome, n)
 	asked := 0
 	var errs []error
-	defer func() { // cancel the remaining attempts and wait for them
-		cancel()
-		for range asked - len(errs) {
-			<-answers
-		}
-	}()
 	next := time.NewTimer(0)
 	defer next.Stop()
 	for len(errs) < n {
@@ -40,7 +38,6 @@ func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash boo
 		case <-next.C:
 		case o := <-answers:
 			if o.err == nil {
-				errs = append(errs, nil) // a nil error marks this answer as taken from the channel
 				return o.a, o.path, nil
 			}
 			errs = append(errs, o.err)
@@ -49,10 +46,10 @@ func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash boo
 			at := (path + asked) % n
 			next.Reset(SilentFirst << asked)
 			asked++
-			go func() { // the deferred function waits for this goroutine
+			attempts.Go(func() {
 				a, err := l.Ask(ctx, to, at, flash, q)
 				answers <- outcome{a, at, err}
-			}()
+			})
 		}
 	}
 	return nil, path, errors.Join(errs...)

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -128,12 +129,8 @@ type Line struct {
 
 // New returns a Line without peers.
 func New(cfg Config) *Line {
-	if cfg.Rate == 0 {
-		cfg.Rate = hotline.LinkRate
-	}
-	if cfg.Burst == 0 {
-		cfg.Burst = hotline.LinkBurst
-	}
+	cfg.Rate = cmp.Or(cfg.Rate, hotline.LinkRate)
+	cfg.Burst = cmp.Or(cfg.Burst, hotline.LinkBurst)
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}

@@ -6,6 +6,7 @@ import (
 	"container/heap"
 	"encoding/binary"
 	"math/bits"
+	"slices"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -248,16 +249,15 @@ func (o *Outbox) Answered(a Attempt, outcome Outcome, now hotline.Time) {
 			o.scheduleRetry(p, now)
 			return
 		}
+		fallthrough
+	case Refused:
 		o.scheduleRetry(p, now+p.nextRetryDelay(o.deliveryRoundTimeout(p), durationToMillis(RetryMax)))
 	case Busy:
 		pause := p.nextRetryDelay(durationToMillis(BusyFirst),
 			min(durationToMillis(BusyMax), o.deliveryRoundTimeout(p)))
-		o.scheduleRetry(p, o.capRetryTime(p, now, now+pause))
-	case Refused:
-		o.scheduleRetry(p, now+p.nextRetryDelay(o.deliveryRoundTimeout(p), durationToMillis(RetryMax)))
+		o.scheduleRetry(p, o.capRetryTime(p, pause))
 	default:
-		o.scheduleRetry(p, o.capRetryTime(p, now,
-			now+p.nextRetryDelay(durationToMillis(RetryFirst), o.deliveryRoundTimeout(p))))
+		o.scheduleRetry(p, o.retryTimeAfterFailure(p))
 	}
 }
 
@@ -316,8 +316,7 @@ func (o *Outbox) PathFailed(path int, now hotline.Time) {
 			}
 			p.last = Failed
 			hurry := other && p.fails == 0
-			due := o.capRetryTime(p, now,
-				now+p.nextRetryDelay(durationToMillis(RetryFirst), o.deliveryRoundTimeout(p)))
+			due := o.retryTimeAfterFailure(p)
 			if hurry {
 				due = now
 			}
@@ -414,10 +413,15 @@ func (o *Outbox) scheduleRetry(p *pendingItem, due hotline.Time) {
 	o.laneFor(p).waiting.put(p)
 }
 
-// capRetryTime limits the time of a retry to Terms.NextPath after the item's last round of
-// attempts began, as the convention requires.
-func (o *Outbox) capRetryTime(p *pendingItem, now, due hotline.Time) hotline.Time {
-	return min(due, max(now, p.started+o.deliveryRoundTimeout(p)))
+// capRetryTime returns the time of a retry after a pause, but no later than Terms.NextPath after
+// the item's last round of attempts began, as the convention requires.
+func (o *Outbox) capRetryTime(p *pendingItem, pause hotline.Time) hotline.Time {
+	return min(o.now+pause, max(o.now, p.started+o.deliveryRoundTimeout(p)))
+}
+
+// retryTimeAfterFailure counts a failed exchange, and returns the time of the next attempt.
+func (o *Outbox) retryTimeAfterFailure(p *pendingItem) hotline.Time {
+	return o.capRetryTime(p, p.nextRetryDelay(durationToMillis(RetryFirst), o.deliveryRoundTimeout(p)))
 }
 
 // startDeliveryRound begins a new round of attempts to deliver an item.
@@ -522,7 +526,7 @@ func (q *queue) remove(p *pendingItem) {
 }
 
 // all returns a copy of the items, which is safe to iterate while they move between queues.
-func (q *queue) all() []*pendingItem { return append([]*pendingItem(nil), q.list...) }
+func (q *queue) all() []*pendingItem { return slices.Clone(q.list) }
 
 // Len, Less, Swap, Push and Pop implement heap.Interface.
 func (q *queue) Len() int           { return len(q.list) }

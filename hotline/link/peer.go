@@ -1,12 +1,12 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -291,7 +291,7 @@ func (l *Line) Status() []PeerStatus {
 		}
 		out = append(out, s)
 	}
-	slices.SortFunc(out, func(a, b PeerStatus) int { return strings.Compare(string(a.Party), string(b.Party)) })
+	slices.SortFunc(out, func(a, b PeerStatus) int { return cmp.Compare(a.Party, b.Party) })
 	return out
 }
 

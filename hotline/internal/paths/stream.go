@@ -2,6 +2,7 @@ package paths
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -143,7 +144,7 @@ func newPacketConn(ctx context.Context, local net.Addr) *packetConn {
 // them slows only its own sender.
 func (c *packetConn) deliverToQUIC(p []byte, from *stream) {
 	select {
-	case c.incoming <- packet{append([]byte(nil), p...), from}:
+	case c.incoming <- packet{bytes.Clone(p), from}:
 	case <-c.ctx.Done():
 	}
 }

@@ -43,12 +43,7 @@ type handshakeLimiter struct {
 	before map[netip.Addr]bool // the previous set of recently accepted addresses
 }
 
-// handshake holds one slot of a handshakeLimiter.
-type handshake struct {
-	l    *handshakeLimiter
-	once sync.Once
-}
-
+// handshakeKey is the context key under which a connection keeps the function that frees its slot.
 type handshakeKey struct{}
 
 // attachToTransport makes the transport consult the limiter about each new caller. It must be
@@ -66,30 +61,33 @@ var errTooManyHandshakes = errors.New("too many connections are being opened")
 
 // admitUDP reserves a slot for a handshake over UDP, or refuses the caller.
 func (l *handshakeLimiter) admitUDP(ctx context.Context, caller *quic.ClientInfo) (context.Context, error) {
-	h := l.reserveSlot(paths.IP(caller.RemoteAddr), caller.AddrVerified)
-	if h == nil {
+	release, ok := l.reserveSlot(paths.IP(caller.RemoteAddr), caller.AddrVerified)
+	if !ok {
 		return nil, errTooManyHandshakes
 	}
-	context.AfterFunc(ctx, h.release)
-	return context.WithValue(ctx, handshakeKey{}, h), nil
+	context.AfterFunc(ctx, release)
+	return context.WithValue(ctx, handshakeKey{}, release), nil
 }
 
 // admitTCP reserves a slot for a TCP connection and its handshake. TCP has verified the address.
 func (l *handshakeLimiter) admitTCP(from netip.Addr) (release func(), ok bool) {
-	h := l.reserveSlot(from, true)
-	return h.release, h != nil
+	return l.reserveSlot(from, true)
 }
 
-// reserveSlot returns a slot, or nil if there is none for this caller.
-func (l *handshakeLimiter) reserveSlot(from netip.Addr, addrValidated bool) *handshake {
+// reserveSlot takes a slot, if there is one for this caller. release is idempotent.
+func (l *handshakeLimiter) reserveSlot(from netip.Addr, addrValidated bool) (release func(), ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.open >= maxHandshakes || l.open >= maxHandshakes/2 && !(addrValidated && l.isKnownAddress(from)) {
 		l.count("crowded")
-		return nil
+		return nil, false
 	}
 	l.open++
-	return &handshake{l: l}
+	return sync.OnceFunc(func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.open--
+	}), true
 }
 
 // canAllowSlowHandshake reports whether a caller's handshake may take as long as a narrow line
@@ -100,19 +98,10 @@ func (l *handshakeLimiter) canAllowSlowHandshake(caller net.Addr) bool {
 	return l.open < slowStrangers || l.isKnownAddress(paths.IP(caller))
 }
 
-// release frees the slot. It is idempotent.
-func (h *handshake) release() {
-	h.once.Do(func() {
-		h.l.mu.Lock()
-		defer h.l.mu.Unlock()
-		h.l.open--
-	})
-}
-
 // releaseSlot frees the slot of a connection whose handshake has completed.
 func (l *handshakeLimiter) releaseSlot(conn *quic.Conn) {
-	if h, ok := conn.Context().Value(handshakeKey{}).(*handshake); ok {
-		h.release()
+	if release, ok := conn.Context().Value(handshakeKey{}).(func()); ok {
+		release()
 	}
 }
 
