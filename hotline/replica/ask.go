@@ -2,12 +2,15 @@ package replica
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"sync"
 	"time"
+
+	"example.org/hotline/hotline/sleep"
 )
 
 // retryPause is the delay before the leader is asked again after a failure or refusal. A change of
@@ -56,16 +59,12 @@ func (m *Member) Ask(ctx context.Context, request []byte) ([]byte, error) {
 				return response, err
 			}
 		}
-		pause := time.NewTimer(retryPause)
 		select {
 		case <-changed:
-			pause.Stop()
-		case <-pause.C:
+		case <-time.After(retryPause):
 		case <-m.ctx.Done():
-			pause.Stop()
 			return nil, ErrStopped
 		case <-ctx.Done():
-			pause.Stop()
 			if errors.Is(err, ErrNoLeader) {
 				return nil, fmt.Errorf("%w: %w", ErrNoLeader, ctx.Err())
 			}
@@ -102,13 +101,8 @@ func (m *Member) contextWhileLeader(ctx context.Context, leader string) (_ conte
 				return
 			}
 		}
-		grace := time.NewTimer(replacedGrace)
-		defer grace.Stop()
-		select {
-		case <-grace.C:
-			cancel()
-		case <-ctx.Done():
-		}
+		sleep.For(ctx, replacedGrace)
+		cancel()
 	}()
 	return ctx, func() { cancel(); <-ended }
 }
@@ -223,23 +217,13 @@ func (m *Member) roundTrip(ctx context.Context, member, addr string, kind byte, 
 		s.CancelWrite(noReason)
 	}
 	if err != nil || len(answer) == 0 {
-		return nil, unansweredRequestError(finished, member, errors.Join(ctx.Err(), sendErr, orUnexpectedEOF(err)))
+		err = errors.Join(ctx.Err(), sendErr, cmp.Or(err, io.ErrUnexpectedEOF))
+		if finished {
+			return nil, fmt.Errorf("%w: no answer from %s: %w", ErrUnknown, member, err)
+		}
+		return nil, fmt.Errorf("%w: %s: %w", ErrUnreachable, member, err)
 	}
 	return parseAnswer(member, answer)
-}
-
-func orUnexpectedEOF(err error) error {
-	if err == nil {
-		return io.ErrUnexpectedEOF
-	}
-	return err
-}
-
-func unansweredRequestError(fullySent bool, member string, err error) error {
-	if fullySent {
-		return fmt.Errorf("%w: no answer from %s: %w", ErrUnknown, member, err)
-	}
-	return fmt.Errorf("%w: %s: %w", ErrUnreachable, member, err)
 }
 
 func parseAnswer(member string, answer []byte) ([]byte, error) {

@@ -195,10 +195,8 @@ func (t *serialTransport) verifyRefusedEntryChecksums(m *raft.AppendEntriesReque
 func (t *serialTransport) awaitHeartbeatTick() (raftUnlessClosed *raft.Raft) {
 	now := time.Now()
 	if late := now.Sub(now.Truncate(t.beat)); late >= t.beat/5 {
-		timer := time.NewTimer(t.beat - late)
-		defer timer.Stop()
 		select {
-		case <-timer.C:
+		case <-time.After(t.beat - late):
 		case <-t.ended:
 			return nil
 		}

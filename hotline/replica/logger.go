@@ -6,6 +6,7 @@ import (
 	"io"
 	"log"
 	"log/slog"
+	"slices"
 
 	"github.com/hashicorp/go-hclog"
 )
@@ -87,8 +88,7 @@ func (l *raftLogger) ImpliedArgs() []any { return l.args }
 func (l *raftLogger) Name() string       { return l.name }
 
 func (l *raftLogger) With(args ...any) hclog.Logger {
-	all := append(append([]any(nil), l.args...), args...)
-	return &raftLogger{to: l.to.With(stringifyArgs(args)...), name: l.name, args: all}
+	return &raftLogger{to: l.to.With(stringifyArgs(args)...), name: l.name, args: slices.Concat(l.args, args)}
 }
 
 func (l *raftLogger) Named(name string) hclog.Logger {

@@ -200,7 +200,7 @@ func (m *Member) start() error {
 	m.trans = newSerialTransport(newRaftTransport(m.layer, logger), m, cache)
 	m.wg.Go(m.trans.passIncomingToRaft)
 	m.state = &machine{m: m.cfg.Machine, stopper: stopper}
-	return m.runRaft(m.state, cache, log, snapshots, m.trans, logger)
+	return m.runRaft(cache, log, snapshots, logger)
 }
 
 func newRaftTransport(layer *raftLayer, logger *raftLogger) *raft.NetworkTransport {
@@ -245,9 +245,8 @@ func (m *Member) raftConfig(logger *raftLogger, notify chan<- bool) *raft.Config
 	return c
 }
 
-func (m *Member) runRaft(fsm raft.FSM, logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore,
-	trans raft.Transport, logger *raftLogger,
-) error {
+func (m *Member) runRaft(logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore,
+	logger *raftLogger) error {
 	notify := make(chan bool)
 	c := m.raftConfig(logger, notify)
 	known, err := raft.HasExistingState(logs, stable, snapshots)
@@ -260,12 +259,12 @@ func (m *Member) runRaft(fsm raft.FSM, logs raft.LogStore, stable raft.StableSto
 		}
 	}
 	if !known && len(m.cfg.Bootstrap) > 0 {
-		err := raft.BootstrapCluster(c, logs, stable, snapshots, trans, raftMembershipOf(m.cfg.Bootstrap))
+		err := raft.BootstrapCluster(c, logs, stable, snapshots, m.trans, raftMembershipOf(m.cfg.Bootstrap))
 		if err != nil {
 			return fmt.Errorf("first configuration: %w", err)
 		}
 	}
-	r, err := raft.NewRaft(c, fsm, logs, stable, snapshots, trans)
+	r, err := raft.NewRaft(c, m.state, logs, stable, snapshots, m.trans)
 	if err != nil {
 		return err
 	}
@@ -457,12 +456,10 @@ func (m *Member) closeFiles() error {
 func returnsWithin(bound time.Duration, wait func()) bool {
 	done := make(chan struct{})
 	go func() { defer close(done); wait() }()
-	timer := time.NewTimer(bound)
-	defer timer.Stop()
 	select {
 	case <-done:
 		return true
-	case <-timer.C:
+	case <-time.After(bound):
 		return false
 	}
 }

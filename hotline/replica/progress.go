@@ -73,10 +73,9 @@ func (m *Member) CatchUp(ctx context.Context) error {
 		if waited {
 			return ErrNoLeader
 		}
-		pause := time.NewTimer(retryPause)
 		select {
 		case <-changed:
-		case <-pause.C:
+		case <-time.After(retryPause):
 		case <-m.ctx.Done():
 			return ErrStopped
 		case <-ctx.Done():
@@ -85,7 +84,6 @@ func (m *Member) CatchUp(ctx context.Context) error {
 			m.mu.Unlock()
 			return fmt.Errorf("%w: %w", ErrNoLeader, ctx.Err())
 		}
-		pause.Stop()
 	}
 }
 

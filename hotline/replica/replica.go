@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/quic-go/quic-go"
@@ -238,14 +239,8 @@ func (c *Config) applyDefaults() error {
 		return errors.New("replica: Network, Machine and Stop must all be set")
 	case len(c.Bootstrap) > MaxMembers:
 		return fmt.Errorf("replica: %d members to start with, at most %d are possible", len(c.Bootstrap), MaxMembers)
+	case len(c.Bootstrap) > 0 && !slices.ContainsFunc(c.Bootstrap, func(s Server) bool { return s.ID == c.ID }):
+		return fmt.Errorf("replica: Bootstrap does not name this member, %s", c.ID)
 	}
-	if len(c.Bootstrap) == 0 {
-		return nil
-	}
-	for _, s := range c.Bootstrap {
-		if s.ID == c.ID {
-			return nil
-		}
-	}
-	return fmt.Errorf("replica: Bootstrap does not name this member, %s", c.ID)
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"slices"
 	"time"
 
 	"example.org/hotline/hotline/sleep"
@@ -56,12 +57,7 @@ func (m *Member) acceptLoop() {
 
 // closeOldestConns returns the open connections, and closes the oldest beyond maxInbound.
 func closeOldestConns(conns []connection) []connection {
-	alive := conns[:0]
-	for _, c := range conns {
-		if c.Context().Err() == nil {
-			alive = append(alive, c)
-		}
-	}
+	alive := slices.DeleteFunc(conns, func(c connection) bool { return c.Context().Err() != nil })
 	for len(alive) > maxInbound {
 		_ = alive[0].CloseWithError(closedByUs, "too many connections")
 		alive = alive[1:]
@@ -167,7 +163,7 @@ func (m *Member) handleStatusRequest(ctx context.Context, s stream, from string)
 	_ = s.SetReadDeadline(time.Now().Add(headerTimeout))
 	switch _, err := io.ReadFull(s, term[:]); {
 	case errors.Is(err, io.EOF):
-		return answerOK, m.localStatus().appendEncoded(nil)
+		return answerOK, m.localStatus().encode()
 	case err != nil: // the sender aborted the request
 		return answerStopped, nil
 	}
@@ -175,7 +171,7 @@ func (m *Member) handleStatusRequest(ctx context.Context, s stream, from string)
 	if err != nil {
 		return answerFollower, nil
 	}
-	return answerOK, p.appendEncoded(nil)
+	return answerOK, p.encode()
 }
 
 // replicationStatus is the answer to kindStatus: a member's term and applied index, and the reason,
@@ -190,8 +186,8 @@ const maxUnfit = 256
 
 var errMalformedStatus = errors.New("malformed status of a member")
 
-func (p replicationStatus) appendEncoded(b []byte) []byte {
-	b = binary.BigEndian.AppendUint64(b, p.term)
+func (p replicationStatus) encode() []byte {
+	b := binary.BigEndian.AppendUint64(nil, p.term)
 	b = binary.BigEndian.AppendUint64(b, p.applied)
 	return append(b, p.unfit...)
 }

@@ -126,9 +126,7 @@ type frameReader struct {
 
 func newFrameReader(r io.Reader) *frameReader {
 	f := &frameReader{r: r, buf: make([]byte, maxFrame)}
-	if _, err := io.ReadFull(r, f.link[:]); err != nil {
-		f.err = fmt.Errorf("%w: ends too early: %w", errSnapshot, toUnexpectedEOF(err))
-	}
+	f.err = f.readFull(f.link[:])
 	return f
 }
 
@@ -146,8 +144,8 @@ func (f *frameReader) Read(p []byte) (int, error) {
 
 func (f *frameReader) readFrame() ([]byte, error) {
 	var length [4]byte
-	if _, err := io.ReadFull(f.r, length[:]); err != nil {
-		return nil, fmt.Errorf("%w: ends too early: %w", errSnapshot, toUnexpectedEOF(err))
+	if err := f.readFull(length[:]); err != nil {
+		return nil, err
 	}
 	n := binary.BigEndian.Uint32(length[:])
 	if n > maxFrame {
@@ -155,11 +153,11 @@ func (f *frameReader) readFrame() ([]byte, error) {
 	}
 	data := f.buf[:n]
 	var link hashChain
-	if _, err := io.ReadFull(f.r, data); err != nil {
-		return nil, fmt.Errorf("%w: ends too early: %w", errSnapshot, toUnexpectedEOF(err))
+	if err := f.readFull(data); err != nil {
+		return nil, err
 	}
-	if _, err := io.ReadFull(f.r, link[:]); err != nil {
-		return nil, fmt.Errorf("%w: ends too early: %w", errSnapshot, toUnexpectedEOF(err))
+	if err := f.readFull(link[:]); err != nil {
+		return nil, err
 	}
 	if f.link.add(length, data); f.link != link {
 		return nil, fmt.Errorf("%w: a frame does not match its hash", errSnapshot)
@@ -170,12 +168,16 @@ func (f *frameReader) readFrame() ([]byte, error) {
 	return data, nil
 }
 
-// toUnexpectedEOF replaces io.EOF, so that a premature end is an error.
-func toUnexpectedEOF(err error) error {
+// readFull fills p. It never returns io.EOF, so that a premature end is an error.
+func (f *frameReader) readFull(p []byte) error {
+	_, err := io.ReadFull(f.r, p)
 	if errors.Is(err, io.EOF) {
-		return io.ErrUnexpectedEOF
+		err = io.ErrUnexpectedEOF
 	}
-	return err
+	if err != nil {
+		return fmt.Errorf("%w: ends too early: %w", errSnapshot, err)
+	}
+	return nil
 }
 
 // snapshotStore verifies every snapshot after writing it. It stops the process if a finished

@@ -235,11 +235,8 @@ func (c *inboundConn) Write(p []byte) (int, error) {
 }
 
 func isRemoteClosed(err error) bool {
-	var cancelled *quic.StreamError
-	var app *quic.ApplicationError
-	var idle *quic.IdleTimeoutError
-	var reset *quic.StatelessResetError
-	return errors.As(err, &cancelled) || errors.As(err, &app) || errors.As(err, &idle) || errors.As(err, &reset)
+	return errors.As(err, new(*quic.StreamError)) || errors.As(err, new(*quic.ApplicationError)) ||
+		errors.As(err, new(*quic.IdleTimeoutError)) || errors.As(err, new(*quic.StatelessResetError))
 }
 
 // raftAddr is the address of a member for Raft's transport: the member's ID. The network address is
@@ -300,15 +297,13 @@ func (r *raftLayer) Dial(member raft.ServerAddress, timeout time.Duration) (net.
 
 // passToTransport passes an accepted stream to Raft's transport, which closes it.
 func (r *raftLayer) passToTransport(s stream, conn connection) error {
-	timer := time.NewTimer(headerTimeout)
-	defer timer.Stop()
 	r.open.Add(1)
 	c := &inboundConn{streamConn: &streamConn{stream: s, conn: conn, onEnd: r.open.Done}}
 	select {
 	case r.inbound <- c:
 		return nil
 	case <-r.closed:
-	case <-timer.C:
+	case <-time.After(headerTimeout):
 	}
 	_ = c.Close()
 	return os.ErrDeadlineExceeded
