@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"strings"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -61,11 +61,10 @@ func (s *session) fetchInquiryProgress(st *hotline.Statement) *view.Requests {
 
 // writeInquiryProgress prints the progress of an inquiry's requests. It does not wrap the suggested
 // command, so that the officer can copy it.
-func (s *session) writeInquiryProgress(w io.Writer, r *view.Requests) {
+func writeInquiryProgress(p *terminal.Sheet, r *view.Requests) {
 	if r == nil {
 		return
 	}
-	p := s.newPrinter(w)
 	fmt.Fprintln(p)
 	p.WriteRows(p.Formatter().Fields().AddRequests(r).Rows...)
 	if r.Next != nil {

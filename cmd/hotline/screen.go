@@ -219,6 +219,8 @@ func (s *screen) returnToAlarmPanel(ctx context.Context) {
 	s.selectMostUrgent(ctx)
 }
 
+func (s *screen) showError(err error) { s.lastResult = officer.Explain(err).Error() }
+
 // handleAlarmKey handles a key on the alarm panel.
 func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 	s.lastResult = ""
@@ -229,7 +231,7 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 		}
 		m, err := s.Composer().Acknowledge(s.chosen.view, s.chosen.st, new(hotline.Note))
 		if err != nil {
-			s.lastResult = officer.Explain(err).Error()
+			s.showError(err)
 			return
 		}
 		s.showForSigning(ctx, m)
@@ -240,7 +242,7 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 		m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), s.chosen.st.ID.String(),
 			officer.Answers{})
 		if err != nil {
-			s.lastResult = officer.Explain(err).Error()
+			s.showError(err)
 			return
 		}
 		h := m.Header()
@@ -305,7 +307,7 @@ func (s *screen) signAndSendPending(ctx context.Context) {
 		s.panel = panelUnlock
 		return
 	default:
-		s.lastResult = officer.Explain(err).Error()
+		s.showError(err)
 	}
 	s.pending, s.panel = nil, panelAlarm
 	s.refreshWaiting(ctx)
@@ -320,7 +322,7 @@ func (s *screen) handlePassphraseInput(ctx context.Context, typed string) {
 			err := s.CheckPassphrase(s.pass)
 			clear(s.pass)
 			if s.pass = nil; err != nil {
-				s.lastResult = officer.Explain(err).Error()
+				s.showError(err)
 				return
 			}
 			s.lastResult = ""

@@ -18,7 +18,7 @@ func (s *screen) openBulkAcknowledgement(ctx context.Context) {
 	}
 	r, err := s.Composer().PrepareBulkAck(ctx, s.chosen.duty.Peer, new(hotline.Note))
 	if err != nil {
-		s.lastResult = officer.Explain(err).Error()
+		s.showError(err)
 		return
 	}
 	var out strings.Builder

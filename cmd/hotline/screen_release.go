@@ -37,7 +37,7 @@ func (s *screen) showMostUrgentDraft(ctx context.Context) {
 	}
 	d, err := s.Reader().Draft(ctx, s.drafts[0].Subject.String())
 	if err != nil {
-		s.lastResult = officer.Explain(err).Error()
+		s.showError(err)
 		s.refreshWaiting(ctx)
 		return
 	}
@@ -68,7 +68,7 @@ func (s *screen) releaseOpenDraft(ctx context.Context) {
 		s.panel = panelUnlock
 		return
 	default:
-		s.lastResult = officer.Explain(err).Error()
+		s.showError(err)
 	}
 	s.draft, s.panel = nil, panelAlarm
 	s.refreshWaiting(ctx)

@@ -115,12 +115,11 @@ func (s *session) showSentStatements(x *view.Sent) error {
 	if requests != nil {
 		result["requests"] = view.JSONValue(requests)
 	}
-	return s.printJSONOrText(result, func(w io.Writer) {
-		p := s.newPrinter(w)
+	return s.printJSONOrSheet(result, func(p *terminal.Sheet) {
 		for _, part := range all {
 			p.WriteSent(part)
 		}
-		s.writeInquiryProgress(w, requests)
+		writeInquiryProgress(p, requests)
 	})
 }
 

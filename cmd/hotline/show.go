@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -140,9 +139,9 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement) error {
 	if requests != nil {
 		result["requests"] = view.JSONValue(requests)
 	}
-	return s.printJSONOrText(result, func(w io.Writer) {
-		s.newPrinter(w).WriteEntry(s.Documents, v, st, body)
-		s.writeInquiryProgress(w, requests)
+	return s.printJSONOrSheet(result, func(p *terminal.Sheet) {
+		p.WriteEntry(s.Documents, v, st, body)
+		writeInquiryProgress(p, requests)
 	})
 }
 

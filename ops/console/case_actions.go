@@ -220,7 +220,7 @@ func (r *request) newReportForm(i *conventionSession, c *view.Case) (*reportForm
 	if kind == hotline.KindRetract {
 		subjects = c.Retractable
 	}
-	if !slices.Contains(shortForms, kind) || len(subjects) == 0 || !i.Profile().MaySign(officer.FormOf(kind)) {
+	if !slices.Contains(shortForms, kind) || len(subjects) == 0 || !i.maySign(kind) {
 		return nil, nil
 	}
 	chosen := max(0, slices.IndexFunc(subjects, func(e *view.Entry) bool {

@@ -111,6 +111,11 @@ func (i *conventionSession) currentStatus() cachedStatus {
 	return i.cached
 }
 
+// maySign reports whether this officer may sign the form of a kind.
+func (i *conventionSession) maySign(k hotline.Kind) bool {
+	return i.Profile().MaySign(officer.FormOf(k))
+}
+
 // refreshLoop keeps the cached status and the case index up to date until ctx ends.
 func (i *conventionSession) refreshLoop(ctx context.Context) {
 	var wg sync.WaitGroup

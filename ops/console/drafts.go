@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -70,7 +69,7 @@ func (r *request) newUnwarnedParties(i *conventionSession, c *view.Case) *unwarn
 	if u.Follows == nil {
 		return nil
 	}
-	if i.Profile().MaySign(officer.FormOf(hotline.KindAssessment)) {
+	if i.maySign(hotline.KindAssessment) {
 		u.Path = "/warn/" + i.Name + "?about=" + c.ID.ID.String()
 	}
 	return u

@@ -302,7 +302,7 @@ func (r *request) newTriageHit(i *conventionSession, h *hotline.Hit, asked *view
 	switch from := h.SeenFrom(); {
 	case asked != nil:
 		w.Act, w.Label = "/statement/"+i.Name+"/"+asked.Statement.ID.String(), r.translate("draft")
-	case !i.Profile().MaySign(officer.FormOf(hotline.KindDetection)):
+	case !i.maySign(hotline.KindDetection):
 	case from != nil:
 		w.Act = "/write/" + i.Name + "/inquiry?about=" + h.Key
 		w.Label = r.Text("write.ask-party", "parties", r.formatter().PartyNames(from))

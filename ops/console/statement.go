@@ -103,7 +103,7 @@ func statementView(r *request, i *conventionSession) (*response, error) {
 		if _, _, _, count, err = i.Reader().CountQuestion(r.Context(), st.ID.String()); err != nil {
 			return nil, err
 		}
-		f.Open = r.now() < count.Closes && i.Profile().MaySign(officer.FormOf(hotline.KindPosition))
+		f.Open = r.now() < count.Closes && i.maySign(hotline.KindPosition)
 	}
 	fields := newLocalTimeFields(r.Book).AddLoggedStatement(i.Documents, v, st, body).AddDisclaimers(&st.Header, body, v)
 	if count != nil {

@@ -148,7 +148,7 @@ func stateView(r *request, i *conventionSession) (*response, error) {
 		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	p := &statePage{partyRow: partyRow{Instrument: i.Name, Path: i.partyURL(party)},
-		MayWarn: i.Profile().MaySign(officer.FormOf(hotline.KindDetection))}
+		MayWarn: i.maySign(hotline.KindDetection)}
 	p.Party = party
 	if status := i.currentStatus().Status; status != nil {
 		if n := slices.IndexFunc(status.Peers, func(x desk.PeerView) bool { return x.Party == party }); n >= 0 {

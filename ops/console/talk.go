@@ -45,7 +45,7 @@ func (r *request) newComposeBox(i *conventionSession, t *thread, parties []hotli
 		return i.Convention().Member(p) == nil ||
 			i.Convention().Excludes(p, &hotline.Header{Kind: hotline.KindText}) != ""
 	})
-	mayWrite := len(parties) > 0 && i.Profile().MaySign(officer.FormOf(hotline.KindText))
+	mayWrite := len(parties) > 0 && i.maySign(hotline.KindText)
 	for _, m := range t.Messages {
 		m.Reply = m.Reply && mayWrite && slices.Contains(parties, m.Header.From)
 	}

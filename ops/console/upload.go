@@ -3,6 +3,7 @@ package console
 import (
 	"errors"
 	"io"
+	"maps"
 	"mime/multipart"
 	"net/http"
 	"net/url"
@@ -63,9 +64,7 @@ func (r *request) readUpload(u *unsentForm) error {
 		}
 		values.Add(part.FormName(), string(b))
 	}
-	for name, path := range picked {
-		values[name] = path
-	}
+	maps.Copy(values, picked)
 	r.PostForm = values
 	return nil
 }

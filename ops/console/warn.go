@@ -52,7 +52,7 @@ var mainOrder = []string{"observation", "text", "to", "target", "precedence", "s
 // a warning.
 func (c *Console) conventionsOpenToWarnings() (names []string) {
 	for _, i := range c.conventionSessions() {
-		if i.Profile().MaySign(officer.FormOf(hotline.KindAssessment)) {
+		if i.maySign(hotline.KindAssessment) {
 			names = append(names, i.Name)
 		}
 	}
@@ -102,7 +102,7 @@ type operatorRequiredPage struct {
 
 // renderOperatorRequiredPage tells an officer of another role who can begin a warning.
 func (r *request) renderOperatorRequiredPage(i *conventionSession) *response {
-	d := &operatorRequiredPage{Instrument: i.Name, MayWrite: i.Profile().MaySign(officer.FormOf(hotline.KindText))}
+	d := &operatorRequiredPage{Instrument: i.Name, MayWrite: i.maySign(hotline.KindText)}
 	for _, o := range i.Directory().Officers {
 		if o.Has(hotline.Operator) && o.InForce(r.now()) {
 			d.Operators = append(d.Operators, o.Name)

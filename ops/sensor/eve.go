@@ -328,8 +328,5 @@ func ruleGroupName(ruleName, category string) string {
 			return words[0] + " " + words[1]
 		}
 	}
-	if category != "" {
-		return category
-	}
-	return ruleName
+	return cmp.Or(category, ruleName)
 }

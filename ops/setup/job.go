@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -55,9 +56,7 @@ type Step struct {
 
 // openPartyFolder reads the folder of a party that setup has completed.
 func (c *Ceremony) openPartyFolder() error {
-	if c.Dir == "" {
-		c.Dir = "."
-	}
+	c.Dir = cmp.Or(c.Dir, ".")
 	there, err := exists(c.pathInFolder(PageFile))
 	if err != nil {
 		return err

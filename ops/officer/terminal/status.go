@@ -93,13 +93,12 @@ func (p *Sheet) writePeersAndDuties(v *desk.StatusView) {
 			p.Line(line)
 			continue
 		}
+		party, link := Pad(string(l.Party), 8), p.Column("link", p.Word(codebook.Links, string(l.Link)))
 		if l.Observer {
-			p.Line(p.Say("line-observer", "party", Pad(string(l.Party), 8), "link",
-				p.Column("link", p.Word(codebook.Links, string(l.Link)))))
+			p.Line(p.Say("line-observer", "party", party, "link", link))
 			continue
 		}
-		p.Line(p.Say("line", "party", Pad(string(l.Party), 8), "link",
-			p.Column("link", p.Word(codebook.Links, string(l.Link))),
+		p.Line(p.Say("line", "party", party, "link", link,
 			"outbox", decimal(l.Outbox), "tested", view.Clock(l.Tested), "missed", decimal(l.Missed)))
 	}
 	for _, post := range v.Posts {
