@@ -381,7 +381,8 @@ func (b *bench) addLoadResults(prefix string, concurrency, count, nodes int,
 	}
 	settled("submit to settled, p99", s.late)
 	if concurrency == 1 {
-		add("the same p50 beside processes at rest", "us", s.settled).setBaseline(b.criticalPathTime(minimumOps, restingTrip))
+		add("the same p50 beside processes at rest", "us", s.settled).
+			setBaseline(b.criticalPathTime(minimumOps, restingTrip))
 		if b.bare > 0 && nodes == 6 {
 			add("the same p50 beside Raft and QUIC alone", "us", s.settled).setBaseline(
 				strings.TrimSuffix(bareName, ", "), b.bare)

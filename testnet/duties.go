@@ -146,10 +146,10 @@ func (b *DutyBook) closeDuty(class hotline.Duty, subject hotline.ID, peer hotlin
 	b.closeDuties(func(o *Owed) bool { return o.Class == class && o.Subject == subject && o.Peer == peer })
 }
 
-// dropRungsBeforeDeadline returns the rungs at and after the deadline. Only those apply to a party
+// awaitingRungs returns the receiving rungs at and after the deadline. Only those apply to a party
 // that waits for another, since it gets no earlier reminder.
-func dropRungsBeforeDeadline(rungsPermille []uint64) []uint64 {
-	return slices.DeleteFunc(slices.Clone(rungsPermille),
+func (b *DutyBook) awaitingRungs() []uint64 {
+	return slices.DeleteFunc(slices.Clone(b.receiving),
 		func(permille uint64) bool { return permille < hotline.Deadline })
 }
 
@@ -185,7 +185,7 @@ func (b *DutyBook) applyLocalStatement(st *hotline.Statement) error {
 		}
 		b.cases[*caseID].told = append(b.cases[*caseID].told, h)
 	case h.Kind == hotline.KindReply || h.Kind == hotline.KindAssistanceResponse:
-		b.applyAnswer(st, caseID, h.To[0], b.known[*h.Re], 0, b.owing)
+		b.applyAnswer(st, caseID, h.To[0], 0, b.owing)
 	case h.Kind == hotline.KindRetract:
 		b.retracted[*caseID] = true
 	case h.Kind == hotline.KindLadder:
@@ -243,7 +243,7 @@ func (b *DutyBook) dutyAsSeenByUs(owed hotline.Duty,
 	if reporter == b.self {
 		return owed, b.owing, recipient
 	}
-	return owed + awaitOffset, dropRungsBeforeDeadline(b.receiving), reporter
+	return owed + awaitOffset, b.awaitingRungs(), reporter
 }
 
 // headersSentFromTo returns the headers of one party's statements of these kinds to another.
@@ -325,9 +325,9 @@ func (b *DutyBook) dutyOpenedByRequest(h *hotline.Header) (hotline.Duty, int64) 
 // answering party's log; in the asking party's log it is the offset that turns a duty's class into
 // the class of waiting for it.
 func (b *DutyBook) applyAnswer(answer *hotline.Statement, caseID *hotline.CaseID, peer hotline.Party,
-	request *hotline.Header, awaitOffsetOrZero hotline.Duty, rungsPermille []uint64) {
+	awaitOffsetOrZero hotline.Duty, rungsPermille []uint64) {
 	h, k := &answer.Header, b.cases[*caseID]
-	owed, term := b.dutyOpenedByRequest(request)
+	owed, term := b.dutyOpenedByRequest(b.known[*h.Re])
 	concluded := slices.ContainsFunc(k.answers, func(x *hotline.Header) bool {
 		return x.From == h.From && *x.Re == *h.Re && slices.Equal(x.To, h.To) && x.Disposition.Concludes()
 	})
@@ -364,7 +364,7 @@ func (b *DutyBook) applyReceivedStatement(st *hotline.Statement) {
 		b.applyFollowUpReport(st, caseID, h.From, b.self)
 		b.cases[*caseID].told = append(b.cases[*caseID].told, h)
 	case h.Kind == hotline.KindReply || h.Kind == hotline.KindAssistanceResponse:
-		b.applyAnswer(st, caseID, h.From, b.known[*h.Re], awaitOffset, dropRungsBeforeDeadline(b.receiving))
+		b.applyAnswer(st, caseID, h.From, awaitOffset, b.awaitingRungs())
 	case h.Kind == hotline.KindAcknowledgement:
 		b.acknowledged[addresseeCopy{*h.Re, h.From}] = true
 		b.closeDuty(hotline.DutyAwait, *h.Re, h.From)
@@ -391,13 +391,13 @@ func (b *DutyBook) applyPeerReceipt(receipted *hotline.Header, id hotline.ID, pe
 	}
 	if receipted.Kind.Rules().OpensAck && !b.acknowledged[addresseeCopy{id, peer}] {
 		b.openDuty(hotline.DutyAwait, id, peer, caseID, b.terms().Acknowledge.At(receipted.Precedence),
-			dropRungsBeforeDeadline(b.receiving))
+			b.awaitingRungs())
 	}
 	answered := caseID != nil &&
 		slices.ContainsFunc(b.cases[*caseID].answers, func(x *hotline.Header) bool {
 			return x.From == peer && *x.Re == id
 		})
 	if owed, term := b.dutyOpenedByRequest(receipted); owed > 0 && term > 0 && !answered {
-		b.openDuty(owed+awaitOffset, id, peer, caseID, term, dropRungsBeforeDeadline(b.receiving))
+		b.openDuty(owed+awaitOffset, id, peer, caseID, term, b.awaitingRungs())
 	}
 }

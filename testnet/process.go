@@ -159,7 +159,10 @@ func (n *Node) exitError(p *process) error {
 func (w *Network) dumpStacksAndExit() error {
 	var errs []error
 	for _, n := range w.nodes() {
-		errs = append(errs, n.dumpStacksAndExit())
+		errs = append(errs, n.terminate(func(p *process) error {
+			_ = p.cmd.Process.Signal(syscall.SIGCONT) // Resume the process in case it is frozen.
+			return p.cmd.Process.Signal(syscall.SIGQUIT)
+		}))
 	}
 	return errors.Join(errs...)
 }
@@ -215,14 +218,6 @@ func (n *Node) Stop() error {
 // Kill ends the process like a power cut (SIGKILL), and waits for its end.
 func (n *Node) Kill() error {
 	return n.terminate(func(p *process) error { return p.cmd.Process.Kill() })
-}
-
-// dumpStacksAndExit ends the process and has it write the stack of each goroutine to its log.
-func (n *Node) dumpStacksAndExit() error {
-	return n.terminate(func(p *process) error {
-		_ = p.cmd.Process.Signal(syscall.SIGCONT) // Resume the process in case it is frozen.
-		return p.cmd.Process.Signal(syscall.SIGQUIT)
-	})
 }
 
 func (n *Node) terminate(requestExit func(*process) error) error {

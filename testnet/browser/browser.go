@@ -219,11 +219,6 @@ func (p *Page) FocusByKeyboard(selector string) (keyPresses int, err error) {
 	return keyPresses, err
 }
 
-// Upload picks the file with an absolute path in a file input.
-func (p *Page) Upload(selector, path string) error {
-	return p.sendRequest("upload", []string{selector, path}, nil)
-}
-
 // See waits until an element is visible.
 func (p *Page) See(selector string) error { return p.sendRequest("see", selector, nil) }
 

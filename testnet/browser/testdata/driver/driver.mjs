@@ -97,7 +97,6 @@ async function type(page, text) {
 
 const verbs = {
 	reach,
-	upload: (page, [selector, path]) => page.locator(selector).first().setInputFiles(path),
 	goto: (page, url) => page.goto(url).then(() => null),
 	address: (page) => page.url(),
 	press: (page, key) => page.keyboard.press(key),
