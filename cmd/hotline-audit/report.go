@@ -41,11 +41,7 @@ func newReportCmd(code *int) *cobra.Command {
 				if err := r.Disclose(dirs, disclosed); err != nil {
 					return err
 				}
-				write := func(w io.Writer) error { return r.WritePage(w, language) }
-				if html == "-" {
-					return write(out)
-				}
-				return writeFileAtomically(html, write)
+				return writeOutput(out, html, func(w io.Writer) error { return r.WritePage(w, language) })
 			})
 		},
 	}
@@ -60,9 +56,12 @@ func newReportCmd(code *int) *cobra.Command {
 // languageList lists the languages in which the HTML report can be written.
 func languageList() string { return strings.Join(hotline.Strings(codebook.Languages), ", ") }
 
-// writeFileAtomically writes a file with access for its owner only. The file appears under its name
-// only when it is complete.
-func writeFileAtomically(name string, write func(io.Writer) error) (err error) {
+// writeOutput writes to stdout if name is "-", and otherwise to a file with access for its owner
+// only. The file appears under its name only when it is complete.
+func writeOutput(stdout io.Writer, name string, write func(io.Writer) error) (err error) {
+	if name == "-" {
+		return write(stdout)
+	}
 	f, err := os.CreateTemp(filepath.Dir(name), ".hotline-audit-")
 	if err != nil {
 		return fmt.Errorf("report: %w", err)

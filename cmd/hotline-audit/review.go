@@ -181,16 +181,13 @@ func readLimited(name string, limit int64) ([]byte, error) {
 
 // writeReview prints the review in the chosen form.
 func (f *reviewFlags) writeReview(out io.Writer, s *audit.Review, language codebook.Language) error {
-	page := func(w io.Writer) error { return s.WritePage(w, language) }
 	switch {
 	case f.json:
 		return s.WriteJSON(out)
 	case f.csv:
 		return s.WriteCSV(out)
-	case f.html == "-":
-		return page(out)
 	case f.html != "":
-		return writeFileAtomically(f.html, page)
+		return writeOutput(out, f.html, func(w io.Writer) error { return s.WritePage(w, language) })
 	}
 	return s.WriteText(out, audit.Text{Colour: useColour(out)})
 }

@@ -389,7 +389,12 @@ func (s *screen) detailLines(ctx context.Context) []string {
 	if err != nil {
 		p.Line(p.Text("console.talk-incomplete"), view.OneLine(err.Error()))
 	}
-	return terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelWidth())
+	return s.wrapForPanel(out.String())
+}
+
+// wrapForPanel returns the lines of a text, wrapped to the width of the panel.
+func (s *screen) wrapForPanel(text string) []string {
+	return terminal.Wrap(strings.TrimRight(text, "\n"), s.panelWidth())
 }
 
 // helpTextKeys lists the codebook keys of the help screen's lines, in order.

@@ -25,7 +25,7 @@ func (s *screen) openBulkAcknowledgement(ctx context.Context) {
 	p := s.newPrinter(&out)
 	p.WriteBulkAck(s.Profile().DescribeBulkAck(*p.Formatter(), r))
 	s.panel, s.review, s.from = panelPages, r, 0
-	s.pages = terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelWidth())
+	s.pages = s.wrapForPanel(out.String())
 }
 
 // pageSize returns the number of lines that the last frame had room for.

@@ -49,7 +49,7 @@ func (s *screen) showMostUrgentDraft(ctx context.Context) {
 		writeWrappedText(p, text)
 	}
 	s.panel, s.draft, s.from = panelPages, d, 0
-	s.pages = terminal.Wrap(strings.TrimRight(out.String(), "\n"), s.panelWidth())
+	s.pages = s.wrapForPanel(out.String())
 }
 
 // isOnLastDraftPage reports whether the officer has paged to the end of a draft.

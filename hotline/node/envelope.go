@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
@@ -44,10 +43,11 @@ func (ev *envelopes) serveOutgoingEnvelopes(ctx context.Context, who *desk.Offic
 	if r.Left {
 		return ev.RecordEnvelopeExport(ctx, r.To, &list[0], who.Name)
 	}
-	for i := range list {
-		v := &desk.OutgoingView{Statement: envelopeItemForStatement(&list[i]), Tendered: list[i].Time}
+	for _, o := range list {
+		v := &desk.OutgoingView{Tendered: o.Time,
+			Statement: desk.EnvelopeItem{ID: o.ID, Kind: o.Kind, Status: o.Status, Precedence: o.Precedence}}
 		if !r.List {
-			if v.Envelope, err = ev.Seal(r.To, list[i].Index, true); err != nil {
+			if v.Envelope, err = ev.Seal(r.To, o.Index, true); err != nil {
 				return err
 			}
 		}
@@ -77,10 +77,6 @@ func (ev *envelopes) RecordEnvelopeExport(ctx context.Context, to hotline.Party,
 		return nil
 	}
 	return t.Err()
-}
-
-func envelopeItemForStatement(o *ledger.Sent) desk.EnvelopeItem {
-	return desk.EnvelopeItem{ID: o.ID, Kind: o.Kind, Status: o.Status, Precedence: o.Precedence}
 }
 
 // Pending returns the statements that await a party's receipt and may travel in an envelope, most
@@ -264,19 +260,15 @@ func (ev *envelopes) importDelivery(ctx context.Context, from hotline.Party,
 		return item, a.Receipt, nil
 	}
 	if a.Need != nil {
-		return nil, nil, missingDocumentsError(from, a.Need)
+		return nil, nil, hotline.Refuse(hotline.CodeNeed,
+			"the statement needs documents after directory %d of %s and version %d of the convention",
+			a.Need.Directory, from, a.Need.Convention)
 	}
 	if ev.isLoggedAsRejected(ctx, st.ID, a.Code) {
 		item.Code, item.Text = a.Code, a.Text
 		return item, nil, nil
 	}
 	return nil, nil, &hotline.Refusal{Code: a.Code, Text: a.Text}
-}
-
-func missingDocumentsError(from hotline.Party, have *link.Need) error {
-	return hotline.Refuse(hotline.CodeNeed,
-		"the statement needs documents after directory %d of %s and version %d of the convention",
-		have.Directory, from, have.Convention)
 }
 
 // isLoggedAsRejected reports whether the log holds the statement, rejected with this code.

@@ -25,7 +25,7 @@ func (s *Reader) Contacts(ctx context.Context) (map[hotline.Party]*hotline.Conta
 // contactsByParty is like Contacts, but includes our party.
 func (s *Reader) contactsByParty(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
 	found := map[hotline.Party]*hotline.Contacts{}
-	err := s.forEachRecent(ctx, hotline.KindContacts, 0, func(it *desk.InboxItem, body hotline.Body) bool {
+	err := s.forEachRecent(ctx, hotline.KindContacts, 0, ignoreSkip, func(it *desk.InboxItem, body hotline.Body) bool {
 		found[it.From] = body.(*hotline.Contacts)
 		return true
 	})

@@ -73,7 +73,7 @@ func (s *Reader) networksByParty(ctx context.Context) (map[hotline.Party]*Networ
 	}
 	found := map[hotline.Party]*NetworkList{}
 	parts, newest := map[list]map[uint64]hotline.NetworkText{}, map[list]hotline.Time{}
-	err := s.forEachRecent(ctx, hotline.KindNetworks, 0, func(it *desk.InboxItem, body hotline.Body) bool {
+	err := s.forEachRecent(ctx, hotline.KindNetworks, 0, ignoreSkip, func(it *desk.InboxItem, body hotline.Body) bool {
 		n := body.(*hotline.Networks)
 		of := list{it.From, n.List}
 		if parts[of] == nil {

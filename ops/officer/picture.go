@@ -132,7 +132,7 @@ func (s *Reader) Pictures(ctx context.Context, week hotline.Time) ([]view.PartyP
 			of.Unreadable = view.OneLine(why.Error())
 		}
 	}
-	err := s.forEachRecentReportingSkips(ctx, hotline.KindPicture, week, skip,
+	err := s.forEachRecent(ctx, hotline.KindPicture, week, skip,
 		func(it *desk.InboxItem, body hotline.Body) bool {
 			of, p := at[it.From], body.(*hotline.Picture)
 			if of == nil || p.Week != week {

@@ -10,17 +10,14 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
+// ignoreSkip is the skip function of a caller that does not report skipped statements.
+func ignoreSkip(*desk.InboxItem, error) {}
+
 // forEachRecent calls take for each accepted, verified statement of a kind logged since a time,
 // newest first. Once take returns true, statements that the same party signed earlier are skipped.
-// Signing time decides, because an envelope can deliver an old statement late.
+// Signing time decides, because an envelope can deliver an old statement late. It calls skip for
+// each statement that was rejected or cannot be read.
 func (s *Reader) forEachRecent(ctx context.Context, k hotline.Kind, since hotline.Time,
-	take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool)) error {
-	return s.forEachRecentReportingSkips(ctx, k, since, func(*desk.InboxItem, error) {}, take)
-}
-
-// forEachRecentReportingSkips is like forEachRecent, but also calls skip for each statement that
-// was rejected or cannot be read.
-func (s *Reader) forEachRecentReportingSkips(ctx context.Context, k hotline.Kind, since hotline.Time,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool),
 ) error {
 	// For each party, when the newest statement that this scan has accepted was signed.

@@ -371,10 +371,7 @@ func (j *logAudit) checkGenesis(it *decodedLeaf) error {
 // replayEntry feeds the entry to the ledger and compares the decision. Once the replay has stopped
 // it only checks signatures. It reports whether they are valid.
 func (j *logAudit) replayEntry(it *decodedLeaf) (signaturesValid bool) {
-	if j.replayStopped {
-		return j.verifySignaturesOnly(it)
-	}
-	if j.checkSequenceGap(it) {
+	if j.replayStopped || j.checkSequenceGap(it) {
 		return j.verifySignaturesOnly(it)
 	}
 	var refused error
