@@ -43,7 +43,7 @@ func (s *Store) startDownloads(ctx context.Context, wg *sync.WaitGroup) (checkAg
 		if s.index.tryClaimDownloadSlot(by) {
 			wg.Go(func() {
 				defer s.index.releaseDownloadSlot(by)
-				s.downloadSmallestFirst(ctx, list)
+				s.downloadSmallestFirst(ctx, list, s.nodesToDownloadFrom)
 			})
 		}
 	}
@@ -79,29 +79,33 @@ const (
 	badFileDelay = 10 * time.Minute
 )
 
-// downloadSmallestFirst downloads one author's files, smallest first, for at most timeSlice.
-func (s *Store) downloadSmallestFirst(ctx context.Context, filesOfOneAuthor []fileRef) {
-	ctx, cancel := context.WithTimeout(ctx, timeSlice)
-	defer cancel()
+// downloadSmallestFirst downloads one author's files, smallest first, and asks for no further piece
+// after timeSlice. A piece under way is not cancelled: on a narrow line it may need longer than
+// that, and the file would never move.
+func (s *Store) downloadSmallestFirst(ctx context.Context, filesOfOneAuthor []fileRef,
+	sourcesOf func(*fileRef) []pieceSource) {
+	until := time.Now().Add(timeSlice)
 	slices.SortStableFunc(filesOfOneAuthor, func(a, b fileRef) int { return cmp.Compare(a.file.Size, b.file.Size) })
 	for i := range filesOfOneAuthor {
-		if pause := s.downloadFile(ctx, &filesOfOneAuthor[i]); pause > 0 && ctx.Err() == nil {
-			s.index.setRetryTime(filesOfOneAuthor[i].fileHash(), s.Now()+group.Millis(pause))
+		t := &filesOfOneAuthor[i]
+		if pause := s.downloadFile(ctx, t, sourcesOf(t), until); pause > 0 && ctx.Err() == nil {
+			s.index.setRetryTime(t.fileHash(), s.Now()+group.Millis(pause))
 		}
 	}
 }
 
-// downloadFile fetches the rest of a file until it is complete or no node supplies more. It returns
-// the delay before the next attempt.
-func (s *Store) downloadFile(ctx context.Context, t *fileRef) (pause time.Duration) {
-	size, sources := t.file.Sealed.Size, s.nodesToDownloadFrom(t)
+// downloadFile fetches the rest of a file until it is complete, no source supplies more, or the
+// time is up. It returns the delay before the next attempt.
+func (s *Store) downloadFile(ctx context.Context, t *fileRef, sources []pieceSource,
+	until time.Time) (pause time.Duration) {
+	size := t.file.Sealed.Size
 	before, _ := s.folder.Held(t.fileHash())
 	if !s.folder.HasRoom(size) {
 		s.Log.Warn("a sealed file waits: the disk is nearly full", "from", t.by, "statement",
 			t.statement.Short(), "bytes", size)
 		return badFileDelay
 	}
-	for ctx.Err() == nil {
+	for ctx.Err() == nil && time.Now().Before(until) {
 		held, whole := s.folder.Held(t.fileHash())
 		if whole {
 			s.Log.Info("a sealed file is complete", "from", t.by, "statement", t.statement.Short(), "bytes", held)
