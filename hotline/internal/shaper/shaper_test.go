@@ -152,14 +152,18 @@ func TestPeersFramesDoNotRaiseTheRate(t *testing.T) {
 }
 
 // Promise: a FLASH does not let the line idle if a late acknowledgement makes it look busy for one
-// more chunk, unless writing early would make QUIC time out.
+// more chunk. It waits for a longer queue, and other frames wait for any.
 func TestFlashIsWrittenAheadOfALateEstimate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		for timeout, want := range map[time.Duration]bool{10 * time.Second: true, 5 * time.Second: false} {
+		for _, test := range []struct {
+			class  Class
+			chunks time.Duration
+			atOnce bool
+		}{{Flash, 1, true}, {Flash, 2, false}, {Ordinary, 1, false}} {
 			c := openSlowLine()
-			c.timeout, c.line.idleAt = timeout, time.Now().Add(maxChunk*slowByte)
-			if n, _ := c.reserveChunk(c.line.enqueueFrame(c, Flash, 4096), 4096); n > 0 != want {
-				t.Errorf("with a timeout of %v, %d bytes are written at once", timeout, n)
+			c.timeout, c.line.idleAt = 5*time.Second, time.Now().Add(test.chunks*maxChunk*slowByte)
+			if n, _ := c.reserveChunk(c.line.enqueueFrame(c, test.class, 4096), 4096); n > 0 != test.atOnce {
+				t.Errorf("%+v: %d bytes are written at once", test, n)
 			}
 		}
 	})

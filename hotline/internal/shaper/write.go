@@ -153,20 +153,6 @@ func (c *Conn) awaitTurnToWrite(ctx context.Context, w *writer, remaining int) (
 	}
 }
 
-// leadOfFlash returns how long before the line seems free the next chunk of a FLASH is written.
-// That moment is often estimated too late, because acknowledgements wait behind the peer's frames,
-// and the line would idle. So the lead is as long as QUIC's timeout allows, up to half a chunk: our
-// own acknowledgements wait behind what is written early.
-func (c *Conn) leadOfFlash() time.Duration {
-	l := c.line
-	chunk := l.transmissionTime(maxFlashChunk)
-	if !l.hasEnoughDelaySamples() {
-		return flashLead + chunk // the line may be faster than it looks so far
-	}
-	spare := c.timeout - l.base.rtt - l.transmissionTime(maxFlashChunk+maxChunk+2*allHeaders)
-	return max(flashLead, min(spare, chunk/2))
-}
-
 // reserveChunk returns the number of bytes that w may write now. If that is 0, wait is the time
 // until the line is free, or 0 while another frame is ahead.
 func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration) {
@@ -180,14 +166,16 @@ func (c *Conn) reserveChunk(w *writer, remaining int) (n int, wait time.Duration
 		return 0, 0
 	}
 	now := time.Now()
-	free := laterTime(now, laterTime(l.idleAt, l.reserved))
-	most, lead := maxChunk, time.Duration(0)
+	idleAt, most, lead := l.idleAt, maxChunk, time.Duration(0)
 	if w.class == Flash {
-		most, lead = maxFlashChunk, flashLead
+		// Acknowledgements wait behind the peer's chunks, so the line may be idle that much earlier
+		// than they suggest. A FLASH must not leave it unused.
+		idleAt, most, lead = idleAt.Add(-l.transmissionTime(maxChunk+allHeaders)), maxFlashChunk, flashLead
 	}
-	wait = free.Sub(now)
-	if w.class == Flash {
-		wait -= c.leadOfFlash()
+	free := laterTime(now, laterTime(idleAt, l.reserved))
+	wait = free.Sub(now) - lead
+	if w.class == Flash && !l.hasEnoughDelaySamples() {
+		wait -= l.transmissionTime(maxFlashChunk) // the line may be faster than it looks so far
 	}
 	if wait > 0 {
 		return 0, wait
