@@ -2,12 +2,15 @@ package testnet
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"example.org/hotline/testnet/internal/nats"
 	"example.org/hotline/testnet/internal/netns"
@@ -96,14 +99,37 @@ func selectLineCases(only []string) (list []lineCase) {
 }
 
 const linesNote = "lines: each party is a network namespace, and the benchmark carries the IP packets between them with " +
-	"the named delay, loss and rate in each direction; all rows run at once, each with one FLASH outstanding; " +
+	"the named delay, loss and rate in each direction; rows run in batches, each row with one FLASH outstanding; " +
 	"the limit is the delay plus the time for the padded frame with its packet headers"
 
 // startingAtOnce limits the benchmark cases that start their processes concurrently.
 const startingAtOnce = 4
 
-// measureLines measures all benchmark cases concurrently, since they mostly wait.
-func (b *bench) measureLines(ctx context.Context) (err error) {
+// lineBatch is a set of rows that are measured at the same time. The processes of all rows together
+// would saturate a small machine, and the figures would show its run queue instead of the lines.
+type lineBatch int
+
+const (
+	satelliteLines lineBatch = iota
+	cableLines
+	cableLinesOfGroups
+	narrowLines // nearly idle, so they run alongside the other batches
+)
+
+func (c lineCase) batch() lineBatch {
+	switch {
+	case c.Bits > 0:
+		return narrowLines
+	case c.Delay == satellite:
+		return satelliteLines
+	case c.nodes > 1:
+		return cableLinesOfGroups
+	}
+	return cableLines
+}
+
+// measureLines measures the selected rows, and adds their figures to the report.
+func (b *bench) measureLines(ctx context.Context) error {
 	cases := selectLineCases(b.opt.Only)
 	if len(cases) == 0 {
 		return nil
@@ -129,6 +155,32 @@ func (b *bench) measureLines(ctx context.Context) (err error) {
 		runs = append(runs, &lineRun{lineCase: c, dir: filepath.Join(b.opt.Dir, fmt.Sprint("line", i)),
 			program: b.opt.Program, withNATS: natsErr == nil && (c.route == direct || c.route == overTCP)})
 	}
+	b.logf("sending over %d lines, for up to ten minutes", len(runs))
+	batches := map[lineBatch][]*lineRun{}
+	for _, r := range runs {
+		batches[r.batch()] = append(batches[r.batch()], r)
+	}
+	g, ctx := errgroup.WithContext(ctx)
+	g.Go(func() error { return measureLineBatch(ctx, batches[narrowLines]) })
+	g.Go(func() error {
+		for batch := range narrowLines {
+			if err := measureLineBatch(ctx, batches[batch]); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err := g.Wait(); err != nil {
+		return err
+	}
+	for i, r := range runs {
+		b.addLineResults(r, runs[max(i-1, 0)])
+	}
+	return nil
+}
+
+// measureLineBatch starts the rows, measures them concurrently, and stops them.
+func measureLineBatch(ctx context.Context, runs []*lineRun) error {
 	each := func(atOnce int, step func(*lineRun, context.Context) error) error {
 		return forEachConcurrently(ctx, len(runs), atOnce, func(ctx context.Context, i int) error {
 			if err := step(runs[i], ctx); err != nil {
@@ -137,23 +189,11 @@ func (b *bench) measureLines(ctx context.Context) (err error) {
 			return nil
 		})
 	}
-	defer func() {
-		if closeErr := each(len(runs), (*lineRun).close); err == nil {
-			err = closeErr
-		}
-	}()
-	b.logf("starting the parties of %d lines", len(runs))
-	if err := each(startingAtOnce, (*lineRun).start); err != nil {
-		return err
+	err := each(startingAtOnce, (*lineRun).start)
+	if err == nil {
+		err = each(len(runs), (*lineRun).measure)
 	}
-	b.logf("sending over all lines; the slowest takes up to seven minutes")
-	if err := each(len(runs), (*lineRun).measure); err != nil {
-		return err
-	}
-	for i, r := range runs {
-		b.addLineResults(r, runs[max(i-1, 0)])
-	}
-	return nil
+	return errors.Join(err, each(len(runs), (*lineRun).close))
 }
 
 // addLineResults adds the figures of one row to the report. previousRow is the row above it.
