@@ -88,7 +88,8 @@ var usual = map[Code]Finding{
 	ChannelFails: {Severity: Degraded,
 		Fix: "read the cause in that node's log; after a repair restart the node, or wait an hour for its next test"},
 	NoAddress: {Severity: Degraded,
-		Fix: "give each an [[officer]] table with addresses in hotlined.toml, then restart the node"},
+		Fix: "give each an [[officer]] table in hotlined.toml, with an address on a channel that the ladder " +
+			"names for them; then run hotlined test-page and restart the node"},
 	ConfigChanged: {Severity: Degraded, Fix: "run hotlined check, then restart the node"},
 	DiskFull:      {Severity: Degraded, Fix: "free space or enlarge the disk: a node that cannot write stops"},
 	ClockWrong:    {Severity: Degraded, Fix: "check the time service (timedatectl) of these machines"},

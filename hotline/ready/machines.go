@@ -130,8 +130,8 @@ func (c *readinessChecker) checkOfficerAddresses(n *Node) {
 	}
 	if names := c.officersOnLadders(n.Unaddressed); len(names) > 0 {
 		c.addFinding(NoAddress, append([]string{n.Name}, names...),
-			"%s lacks an address for %s: their pages go to a shared address or by a spare channel",
-			n.Name, joinNames(names))
+			"%s lacks an address for %s: no phone rings for them, unless a shared address or a spare "+
+				"channel leads to one; syslog wakes nobody by itself", n.Name, joinNames(names))
 	}
 }
 

@@ -132,7 +132,7 @@ func TestFindings(t *testing.T) {
 		{"only a shared address for an officer", func(f *ready.Facts) {
 			ladder("XA-L1", 0)(f)
 			f.Nodes[0].Unaddressed = []string{"XA-L1", "XA-R1"}
-		}, "degraded no-address", "XA-1 lacks an address for XA-L1:"},
+		}, "degraded no-address", "XA-1 lacks an address for XA-L1: no phone rings"},
 		{"disk fills", func(f *ready.Facts) { f.Nodes[2].DiskFree = 9 << 30 }, "degraded disk-full", "9 %"},
 		{"disk full", func(f *ready.Facts) { f.Nodes[2].DiskFree = 0 }, "broken disk-full", "XA-3"},
 		{"huge disk at 5 %", func(f *ready.Facts) { f.Nodes[2].DiskFree, f.Nodes[2].DiskSize = 100<<30, 2000<<30 }, "", ""},

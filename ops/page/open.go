@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"slices"
 	"strings"
 
 	"example.org/hotline/crypto/keys"
@@ -48,6 +49,10 @@ func Unseen(channels []config.Page) (externalSettingWarnings []string) {
 				"and rings again after 4 hours: set the route of the runbook (Wake people), and try it with an EXERCISE",
 				channels[i].Name))
 		}
+	}
+	if len(channels) > 0 && !slices.ContainsFunc(channels, func(c config.Page) bool { return c.Kind != "syslog" }) {
+		all = append(all, "warning: pages go only to syslog, so no phone rings unless its receiver raises an alarm: "+
+			"try that with an EXERCISE, or add a channel that wakes people (RUNBOOK, Wake people)")
 	}
 	return all
 }
