@@ -278,24 +278,10 @@ func (l *leader) dispatchEffects(s *senders, x *composeQueue, list []ledger.Effe
 }
 
 // resumeDeliveriesAndDuties starts all open work of the state: statements of the group that are
-// due, statements without a receipt, and the highest rung that each open duty has reached. After a
-// change of leader a page may come twice, but is never lost.
+// due, and statements without a receipt. The pager finds the open pages in the state itself.
 func (l *leader) resumeDeliveriesAndDuties(s *senders, x *composeQueue) {
-	var open []ledger.Effect
-	l.store.View(func(st *ledger.State) {
-		for _, d := range st.OpenDuties() {
-			if d.Next > 0 && len(d.Clocks[d.Next-1].Targets) > 0 {
-				c := d.Clocks[d.Next-1]
-				open = append(open, ledger.Effect{Type: ledger.Page, Peer: d.Peer, ID: d.Subject,
-					Precedence: d.Precedence, Status: d.Status,
-					Time: c.Due, Deadline: d.Deadline, Case: d.Case, Duty: d.Class, Seat: d.Seat,
-					Overdue: d.Overdue, Office: c.Office, Targets: c.Targets})
-			}
-		}
-	})
-	// dispatchEffects takes the store's read lock, so calling it inside View could deadlock with
-	// Apply.
-	l.dispatchEffects(s, x, append(open, l.effectsForUnreceipted()...))
+	l.pager.NotifyPagesChanged()
+	l.dispatchEffects(s, x, l.effectsForUnreceipted())
 	l.queueGroupStatements(x)
 	s.reconfigureAndOfferDocuments()
 }

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -17,6 +18,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 )
@@ -202,7 +204,12 @@ func testSpareChannel(t *testing.T, restart bool) {
 		for range 2 { // the second attempt comes after the outcome is logged
 			nextPage(t, refused, "ACTUAL FLASH, Hotline for XB-L1")
 		}
-		w.restartAlone(t, b)
+		if err := b.nodes[0].Close(); err != nil {
+			t.Fatal(err)
+		}
+		b.nodes[0] = w.startOne(b.cfgs[0], nil, func(o *node.Options) {
+			o.Logger = slog.New(&logHook{slog.DiscardHandler, "page", func() { t.Error("an old page is logged as new") }})
+		})
 	}
 	repaired.Store(true)
 	nextPage(t, pages, "/off ACTUAL FLASH, Hotline for XB-L1")
