@@ -59,7 +59,7 @@ func TestStatementsCrossFirewalls(t *testing.T) {
 	s.send("XC", "XB")
 
 	t.Log("XB's proxy is broken, though XB does not need it now")
-	s.awaitProxyFinding("XB", "the proxy cannot be reached, on the way to XA-1")
+	s.awaitProxyFinding("XB", "the proxy cannot be reached (10.1.2.1:3128), on the way to XA-1")
 
 	t.Log("UDP is cut in the middle of a conversation")
 	s.send("XA", "XB")

@@ -60,6 +60,16 @@ func (f *Failure) Error() string {
 
 func (f *Failure) Unwrap() error { return f.err }
 
+// failureOf explains a failed dial over a path. It names the proxy by host and port alone, because
+// its URL holds the password.
+func (d *Dialer) failureOf(kind Kind, err error) *Failure {
+	f := classifyFailure(err)
+	if kind == Proxy {
+		f.Detail = strings.TrimSuffix(d.proxy.Host+", "+f.Detail, ", ")
+	}
+	return f
+}
+
 // classifyFailure finds the cause of a failed dial.
 func classifyFailure(err error) *Failure {
 	if f, ok := errors.AsType[*Failure](err); ok {

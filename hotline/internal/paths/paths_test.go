@@ -401,8 +401,8 @@ func TestPacketsSurviveSplitting(t *testing.T) {
 	}
 }
 
-// Promise: each refusal of a proxy has its own cause, and no error repeats the password, even if
-// the proxy does.
+// Promise: each refusal of a proxy has its own cause and names the proxy. No error repeats the
+// password, even if the proxy does.
 func TestProxyFailuresNameTheirCause(t *testing.T) {
 	t.Parallel()
 	const password = "p@ss:word"
@@ -422,8 +422,11 @@ func TestProxyFailuresNameTheirCause(t *testing.T) {
 			}
 			_, _ = io.WriteString(conn, response)
 		})
-		_, err := dialProxy(t.Context(), &url.URL{Host: addr, User: url.UserPassword("xa", password)}, "[::1]:4870")
-		if err == nil || classifyFailure(err).Cause != want || strings.Contains(err.Error(), password) {
+		r := &dialRace{dialer: newDialer(t, &url.URL{Host: addr, User: url.UserPassword("xa", password)}),
+			target: Target{Addr: "[::1]:4870"}}
+		_, attempts := r.run(t.Context(), []Kind{Proxy})
+		if err := dialError(attempts); classifyFailure(err).Cause != want || !strings.Contains(err.Error(), addr) ||
+			strings.Contains(err.Error(), password) {
 			t.Errorf("%.30q: %v, want %s", response, err, want)
 		}
 	}

@@ -127,12 +127,12 @@ func (r *dialRace) tryPath(ctx, raceCtx context.Context, a *attempt) {
 		r.conn, a.failure = conn, nil
 	case won() && !r.connect:
 	case raceCtx.Err() == nil && ctx.Err() == nil:
-		a.failure = classifyFailure(err)
+		a.failure = r.dialer.failureOf(a.kind, err)
 		if r.report != nil {
 			r.report(*a)
 		}
 	case a.failure == nil || won(): // an abandoned retry keeps the earlier cause
-		a.failure = classifyFailure(err)
+		a.failure = r.dialer.failureOf(a.kind, err)
 	}
 }
 
