@@ -28,6 +28,7 @@ func newLineCmd(a *app) *cobra.Command {
 			"node: whether UDP, TCP or the proxy is in use, and why another of them fails.\n\n" +
 			"With a person's test: answer a watch-test as any statement that waits, with hotline ack ID.\n\n" +
 			"--test sends a TEST text to PARTY now and waits for the receipt, half a minute at most. The people there see the TEST and acknowledge it.\n" +
+			"The tables count only the nodes' automatic line tests, not this one; hotline show ID shows it.\n" +
 			"It also tests the paths that are not in use; hotline line PARTY shows the results a few seconds later.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: a.withSession(func(ctx context.Context, s *session, args []string) error {

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/netip"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -110,5 +111,50 @@ func TestStrangersLeaveSlotsForKnownCallers(t *testing.T) {
 		if time.Now().After(limit) {
 			t.Fatalf("%d of %d slots were released", again, strangers)
 		}
+	}
+}
+
+// mutedSocket drops what it should send while muted is set.
+type mutedSocket struct {
+	net.PacketConn
+	muted atomic.Bool
+}
+
+func (s *mutedSocket) WriteTo(p []byte, to net.Addr) (int, error) {
+	if s.muted.Load() {
+		return len(p), nil
+	}
+	return s.PacketConn.WriteTo(p, to)
+}
+
+// Promise: a node is not shown as connected over UDP from an address that no longer answers.
+func TestDeadInboundConnectionIsNotShown(t *testing.T) {
+	udp, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	socket, key := &mutedSocket{PacketConn: udp}, hotlinetest.NewParty("XA", "endpoint").Officer("O1")
+	node := hotline.Node{Name: "XA-1", Addr: udp.LocalAddr().String(), Key: key.Public()}
+	e, err := Open(Config{Addr: node.Addr, Key: key, Roster: oneNode{node}, Log: slog.New(slog.DiscardHandler),
+		OpenSocket: func(*net.UDPAddr) (net.PacketConn, error) { return socket, nil },
+		Count:      func(string) {}, Fatal: func(err error) { t.Error(err) }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer e.Close()
+	served := make(chan Caller, 1)
+	if err := e.Start(func(_ string, _ *quic.Conn, who Caller) { served <- who }); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := e.Dial(t.Context(), node); err != nil { // the endpoint is its own peer
+		t.Fatal(err)
+	}
+	<-served
+	before := e.Paths(node).Accepted
+	socket.muted.Store(true)
+	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+	defer cancel()
+	if _, err := e.Dial(ctx, node); err == nil || before != "udp" || e.Paths(node).Accepted != "" {
+		t.Errorf("accepted over %q, then %+v, %v", before, e.Paths(node), err)
 	}
 }

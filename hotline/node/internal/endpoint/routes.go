@@ -34,7 +34,7 @@ func (e *Endpoint) routeTo(n hotline.Node, alpn []string) *paths.Route {
 		// Our group's nodes are on our side of the proxy, so they are dialled without it.
 		cfg.Kinds = []paths.Kind{paths.UDP, paths.TCP}
 	default:
-		cfg.Bypassed = func() bool { return e.inboundPathKind(n.Key) == paths.TCP }
+		cfg.Bypassed = func() bool { return e.inboundPathKind(n.Key, "") == paths.TCP }
 		cfg.InboundIdleFor = func() time.Duration { return e.inboundIdleFor(n.Key) }
 		cfg.Answers = func() bool {
 			addr, err := net.ResolveUDPAddr("udp", n.Addr)
@@ -64,8 +64,8 @@ func (e *Endpoint) cachedRouteTo(n hotline.Node) *paths.Route {
 }
 
 // inboundPathKind returns the path on which a peer's node has dialled us, or "" if it has not. A
-// connection through the peer's proxy arrives as TCP.
-func (e *Endpoint) inboundPathKind(key keys.Public) (kind paths.Kind) {
+// connection through the peer's proxy arrives as TCP. One over UDP from silentAddr does not count.
+func (e *Endpoint) inboundPathKind(key keys.Public, silentAddr string) (kind paths.Kind) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for conn, who := range e.open {
@@ -75,7 +75,9 @@ func (e *Endpoint) inboundPathKind(key keys.Public) (kind paths.Kind) {
 		if paths.OverTCP(conn) {
 			return paths.TCP
 		}
-		kind = paths.UDP
+		if conn.RemoteAddr().String() != silentAddr {
+			kind = paths.UDP
+		}
 	}
 	return kind
 }
@@ -102,7 +104,7 @@ func (e *Endpoint) RequestPathTest(n hotline.Node) {
 
 // Paths returns the state of each path to a peer's node.
 func (e *Endpoint) Paths(n hotline.Node) *desk.PathsView {
-	v := &desk.PathsView{Node: n.Name, Addr: n.Addr, Accepted: string(e.inboundPathKind(n.Key))}
+	v := &desk.PathsView{Node: n.Name, Addr: n.Addr, Accepted: string(e.inboundPathKind(n.Key, ""))}
 	r := e.cachedRouteTo(n)
 	if r == nil {
 		return v
@@ -117,6 +119,10 @@ func (e *Endpoint) Paths(n hotline.Node) *desk.PathsView {
 		case s.Failure != nil:
 			path.State, path.Cause, path.Detail = desk.PathFails, string(s.Failure.Cause),
 				link.Sanitize(s.Failure.Detail)
+			if s.Kind == paths.UDP {
+				// A connection from that address is as dead as ours, but stays open until it times out.
+				v.Accepted = string(e.inboundPathKind(n.Key, n.Addr))
+			}
 		}
 		v.Paths = append(v.Paths, path)
 	}
