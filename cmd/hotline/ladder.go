@@ -44,7 +44,8 @@ minutes in UTC for so many days as the file says: these an authority signs. Afte
 hotline status warns two weeks before.
 
 Each rung up to the deadline must add an officer to the rung before, so two officers need two rungs on each side. This ladder fits the
-officers and the channel of hotline setup --wake ntfy. ops/deploy/ladder.example.toml shows rotas, delays and repeats.
+officers and the channel of hotline setup --wake ntfy. Its repeats are those of a FLASH; a duty with a longer term
+repeats more slowly. ops/deploy/ladder.example.toml shows rotas and delays.
 
 ` + smallLadder
 	return cmd
@@ -64,6 +65,16 @@ const smallLadder = `  party = "XA"
   name = "XA-R1"
   channels = ["ntfy"]
 
+  [term.owing]
+  duty = "alert"
+  precedence = "FLASH"
+  is = "15m"   # under standard terms: "24h"
+
+  [term.receiving]
+  duty = "acknowledge"
+  precedence = "FLASH"
+  is = "10m"   # under standard terms: "30m"
+
   [[owing]]
   permille = 500
   office = "desk"
@@ -71,16 +82,19 @@ const smallLadder = `  party = "XA"
 
   [[owing]]
   permille = 1000
+  repeat = "15m"
   office = "director"
   targets = ["XA-O1", "XA-R1"]
 
   [[receiving]]
   permille = 0
+  repeat = "2m"
   office = "desk"
   targets = ["XA-O1"]
 
   [[receiving]]
   permille = 1000
+  repeat = "5m"
   office = "director"
   targets = ["XA-O1", "XA-R1"]`
 

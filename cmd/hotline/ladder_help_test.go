@@ -22,6 +22,7 @@ func TestSmallLadderAndItsFaults(t *testing.T) {
 	last := strings.LastIndex(smallLadder, "[[receiving]]")
 	for text, want := range map[string][]string{
 		smallLadder: nil,
+		strings.NewReplacer(`is = "15m"`, `is = "24h"`, `is = "10m"`, `is = "30m"`).Replace(smallLadder): nil,
 		strings.Replace(smallLadder[:last], desk, `targets = ["XA-O1", "XA-R1"]`, 1) + needless +
 			smallLadder[last+len("[[receiving]]"):]: {"or take one of them off rung 1", "or remove rung 2"},
 		strings.ReplaceAll(smallLadder, "1000", "900"): {"1000 permille", "1000 permille"},
@@ -31,10 +32,13 @@ func TestSmallLadderAndItsFaults(t *testing.T) {
 			t.Fatal(err)
 		}
 		var stderr bytes.Buffer
-		_, err := (&app{err: &stderr}).loadLadder(path, in)
+		l, err := (&app{err: &stderr}).loadLadder(path, in)
 		lines := strings.Split(stderr.String(), "\n")
 		if (err == nil) != (want == nil) || len(lines) != len(want)+1 {
 			t.Fatalf("got %v and %q, want %q", err, lines, want)
+		}
+		if err == nil && (l.Receiving[0].Repeat == 0 || l.Receiving[1].Repeat == 0 || l.Owing[1].Repeat == 0) {
+			t.Error("a rung pages only once")
 		}
 		for i, end := range want {
 			if !strings.HasSuffix(lines[i], end) {
