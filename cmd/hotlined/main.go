@@ -159,6 +159,9 @@ func printNodeSummary(out io.Writer, cfg *config.Config, docs *ceremony.Document
 	}
 	fmt.Fprintln(out)
 	fmt.Fprintf(out, "node %s of %s: configuration, documents and keys fit together\n", cfg.Node, cfg.Party)
+	if d := docs.Directory(hotline.Party(cfg.Party)); d != nil {
+		noteOtherPorts(out, cfg, d.Node(cfg.Node))
+	}
 	if cfg.Record.Listen != "" {
 		fmt.Fprintf(out, "every machine that reaches %s may read the hashes of the log\n", cfg.Record.Listen)
 	}
@@ -188,6 +191,25 @@ func printNodeSummary(out io.Writer, cfg *config.Config, docs *ceremony.Document
 		fmt.Fprintln(out, "no page channel is configured: only an open console wakes an officer")
 	}
 	return nil
+}
+
+// noteOtherPorts says if the node listens on another port than its directory lists. That is no
+// fault, because a gateway may forward the port.
+func noteOtherPorts(out io.Writer, cfg *config.Config, listed *hotline.Node) {
+	if listed == nil {
+		return
+	}
+	_, port, _ := net.SplitHostPort(listed.Addr) // the directory has been validated
+	var others []string
+	for _, x := range [][2]string{{"listen", cfg.Listen}, {"listen_tcp", cfg.ListenTCP}} {
+		if x[1] != "" && !strings.HasSuffix(x[1], ":"+port) {
+			others = append(others, x[0]+" is "+x[1])
+		}
+	}
+	if len(others) > 0 {
+		fmt.Fprintf(out, "note: others dial this node at %s, but %s: forward that port, or use the same one\n",
+			listed.Addr, strings.Join(others, " and "))
+	}
 }
 
 // warnAboutAddresses compares the [[officer]] tables with the directory. The ladder is in the log,

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"syscall"
@@ -54,7 +55,7 @@ func prepared(t *testing.T) string {
 func TestCheckNamesTheSlip(t *testing.T) {
 	path := prepared(t)
 	out, err := daemonCommand("check", "--config", path).CombinedOutput()
-	if err != nil || !strings.Contains(string(out), "fit together") {
+	if err != nil || !strings.Contains(string(out), "fit together") || strings.Contains(string(out), "note:") {
 		t.Fatalf("check: %v\n%s", err, out)
 	}
 	text, err := os.ReadFile(path)
@@ -76,6 +77,26 @@ func TestCheckNamesTheSlip(t *testing.T) {
 		if cmd.ProcessState.ExitCode() != exitUsage || !strings.Contains(string(out), c.want) {
 			t.Errorf("%s: exit %d\n%s", c.name, cmd.ProcessState.ExitCode(), out)
 		}
+	}
+}
+
+// Promise: check names what works only with help from outside, and does not fail for it.
+func TestCheckNamesOtherPortsAndLoneSyslog(t *testing.T) {
+	path := prepared(t)
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text = regexp.MustCompile(`(?m)^(listen_tcp|page) = .*`).ReplaceAll(text, nil)
+	text = fmt.Appendf(nil, "listen_tcp = '127.0.0.1:1'\n%s\n[[page]]\nname = 'log'\nkind = 'syslog'\n"+
+		"server = '127.0.0.1:2'\ntls = 'none'\n", text)
+	if err := os.WriteFile(path, text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	out, err := daemonCommand("check", "--config", path).CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "but listen_tcp is 127.0.0.1:1: forward") ||
+		!strings.Contains(string(out), "no phone rings") {
+		t.Errorf("check: %v\n%s", err, out)
 	}
 }
 
