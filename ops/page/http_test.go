@@ -66,9 +66,9 @@ func alarmFor(officers ...string) Notice {
 }
 
 const (
-	inFrench = "RÉEL FLASH, Hotline pour XB-L1 : accusez réception de la déclaration de XA, " +
+	inFrench = "RÉEL FLASH, Hotline pour XB-L1 : accusez réception de la déclaration de XA (n° abcd), " +
 		"en retard depuis 2001-02-03 03:50 UTC."
-	inRussian = "РЕАЛЬНО МОЛНИЯ, Hotline для XB-L2: подтвердите получение заявления от XA, " +
+	inRussian = "РЕАЛЬНО МОЛНИЯ, Hotline для XB-L2: подтвердите получение заявления от XA (номер abcd), " +
 		"срок истёк 2001-02-03 03:50 UTC."
 )
 
@@ -160,11 +160,13 @@ func TestOfficerWithoutAddress(t *testing.T) {
 }
 
 // Promise: every page is one complete sentence in every language. It begins with the status, fits
-// into four parts of an SMS, and holds neither ids nor the free text of an office.
+// into four parts of an SMS, and holds the statement's short id, but no free text of an office.
 func TestEveryPageIsOneSentence(t *testing.T) {
 	var notices []Notice
 	n := alarmFor("XB-L1")
 	n.Status, n.Waiting, n.Office = hotline.Exercise, 12, "@everyone"
+	id := hotline.ID{1, 2, 3, 4, 5, 6, 7}
+	n.Statement = id.String()
 	for _, n.Event = range []Event{Over, Test, Fault, NotReady, Suspended, SensorHit, Telephone} {
 		notices = append(notices, n)
 	}
@@ -176,7 +178,8 @@ func TestEveryPageIsOneSentence(t *testing.T) {
 		for _, n := range notices {
 			s := n.formatSentence(recipient{officers: n.Targets, language: l})
 			if !strings.HasPrefix(s, codebook.Open(l).Status(hotline.Exercise)) || len([]rune(s)) > 4*67 ||
-				strings.ContainsAny(s, "{}@\n\u2068") || strings.Contains(s, "page.") || strings.Contains(s, n.Statement) {
+				strings.ContainsAny(s, "{}@\n\u2068") || strings.Contains(s, "page.") ||
+				!strings.Contains(s, id.Short()) || strings.Contains(s, n.Statement) {
 				t.Errorf("%s: %s", l, s)
 			}
 		}

@@ -101,7 +101,7 @@ func checkMail(t *testing.T, data string, n *Notice) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := map[string]string{"Subject": "ACTUAL [!] FLASH hotline XB: acknowledge, peer XA, OVERDUE [director]",
+	want := map[string]string{"Subject": "ACTUAL [!] FLASH hotline XB: acknowledge, peer XA, OVERDUE [director] (id abcd)",
 		"Message-ID": "<" + n.Key + "@xb.test>", "Auto-Submitted": "auto-generated", "Importance": "high"}
 	for key, value := range want {
 		if got := msg.Header.Get(key); got != value {

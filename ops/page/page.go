@@ -92,7 +92,11 @@ func (n *Notice) ID() string {
 // Line returns the notice in one line of printable ASCII. The status comes first: an exercise must
 // never pass as real.
 func (n *Notice) Line() string {
-	return toPrintableASCII(n.Status.String() + " " + codebook.MarkOf(n.Status).Sign + " " + n.describeEvent())
+	line := n.Status.String() + " " + codebook.MarkOf(n.Status).Sign + " " + n.describeEvent()
+	if id := n.shortID(); id != "" {
+		line += " (id " + id + ")"
+	}
+	return toPrintableASCII(line)
 }
 
 // describeEvent returns the notice's one-line message without the leading status, such as EXERCISE.

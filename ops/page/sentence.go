@@ -22,6 +22,9 @@ func (n *Notice) formatSentence(r recipient) string {
 		who = b.List(r.officers)
 	}
 	what := n.actionText(b)
+	if id := n.shortID(); id != "" {
+		what = b.Text("page.statement", "what", what, "id", id)
+	}
 	switch {
 	case n.Due.IsZero():
 	case n.Overdue:
@@ -34,6 +37,12 @@ func (n *Notice) formatSentence(r recipient) string {
 	}
 	// Simple telephones show the bidirectional isolates as boxes.
 	return codebook.WithoutIsolates(b.Text("page.sentence", "mark", mark, "who", who, "what", what))
+}
+
+// shortID returns the statement's id as desks show it, or "". Without it, the page for a second
+// statement would read like a repeat of the first.
+func (n *Notice) shortID() string {
+	return n.Statement[:min(len(n.Statement), len(hotline.ID{}.Short()))]
 }
 
 // actionText returns the phrase that tells the reader of the notice what to do.

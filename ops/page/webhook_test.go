@@ -129,7 +129,7 @@ func TestPageTellsNothingButItsFacts(t *testing.T) {
 	want := map[string]any{"event": "page", "id": n.Key, "key": n.Key, "repeat": 0.0, "party": "XB", "node": "XB-1", "status": "ACTUAL",
 		"precedence": "FLASH", "duty": "acknowledge", "peer": "XA", "case": "XA/1234", "statement": "abcd", "office": "director",
 		"targets": []any{"XB-A1", "XB-A2"}, "due": formatUTC(n.Due), "overdue": true, "channel": "mail", "at": formatUTC(n.At),
-		"sign": "[!]", "colour": "red", "summary": "ACTUAL [!] FLASH hotline XB: acknowledge, peer XA, OVERDUE [director]"}
+		"sign": "[!]", "colour": "red", "summary": "ACTUAL [!] FLASH hotline XB: acknowledge, peer XA, OVERDUE [director] (id abcd)"}
 	if !reflect.DeepEqual(members, want) {
 		t.Errorf("got  %v\nwant %v", members, want)
 	}
