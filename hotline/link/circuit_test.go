@@ -143,8 +143,14 @@ func TestSilentIsToldFromDown(t *testing.T) {
 	}
 	b.close()
 	a.awaitUp(t, "XB", 0, false)
-	a.bell.await(t, "state down with its reason", func() bool {
+	// No event tells that the reason has been recorded.
+	for end := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
 		n := a.line.Status()[0].Nodes[0]
-		return n.State == StateDown && n.LastError != "" && n.RTT == 0
-	})
+		if n.State == StateDown && n.LastError != "" && n.RTT == 0 {
+			break
+		}
+		if time.Now().After(end) {
+			t.Fatalf("status of a closed node: %+v", n)
+		}
+	}
 }
