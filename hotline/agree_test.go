@@ -61,11 +61,17 @@ func agree(t *testing.T, rules cddl, rule string, good []byte, decode func([]byt
 	refused := 0
 	variants(v, func(changed any) {
 		b, err := Marshal(changed)
-		if err != nil || rules.check(rule, b) == nil {
+		if err != nil {
+			return
+		}
+		// The check against SPEC is slow. Once it has refused enough variants, it is needed only for
+		// those that the code accepts.
+		accepted := decode(b) == nil
+		if !accepted && refused >= len(oddValues) || rules.check(rule, b) == nil {
 			return
 		}
 		refused++
-		if decode(b) == nil {
+		if accepted {
 			t.Errorf("%s: SPEC refuses %x (%v), the code accepts it", rule, b, rules.check(rule, b))
 		}
 	})
@@ -77,6 +83,7 @@ func agree(t *testing.T, rules cddl, rule string, good []byte, decode func([]byt
 // TestCodeRefusesWhatSpecRefuses: the program refuses every value that the CDDL in SPEC refuses. So
 // an implementation written from SPEC alone agrees with it.
 func TestCodeRefusesWhatSpecRefuses(t *testing.T) {
+	t.Parallel()
 	rules, w := specRules(t), newWorld()
 	for _, r := range Kinds() {
 		agree(t, rules, r.Name+"-body", MustMarshal(body(w, r.Kind, true)), func(b []byte) error {

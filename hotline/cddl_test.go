@@ -159,7 +159,7 @@ func integer(s string) *big.Int {
 	return n
 }
 
-func isInteger(s string) bool { return s != "" && regexp.MustCompile(`^-?\d+$`).MatchString(s) }
+var isInteger = regexp.MustCompile(`^-?\d+$`).MatchString
 
 func (p *cddlParser) group(end string) []*cddlEntry {
 	var list []*cddlEntry
@@ -366,13 +366,11 @@ func (c cddl) matchMap(entries []*cddlEntry, v any, path string) error {
 	}
 	seen := 0
 	for _, e := range c.flat(entries) {
-		var value any
-		found := false
-		for k, x := range m {
-			if n := asInteger(k); n != nil && n.Cmp(e.key) == 0 {
-				value, found = x, true
-			}
+		var key any = e.key.Uint64()
+		if e.key.Sign() < 0 {
+			key = e.key.Int64()
 		}
+		value, found := m[key]
 		if !found {
 			if e.min > 0 {
 				return fmt.Errorf("%s: field %s is missing", path, e.key)

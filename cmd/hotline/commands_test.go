@@ -18,8 +18,13 @@ func TestPrintedCommandsAreThere(t *testing.T) {
 		t.Fatal(err)
 	}
 	whole := 0
+	results := map[hotlinetest.PrintedCommand]error{} // a new command tree takes milliseconds
 	for _, p := range list {
-		if err := p.Try(newRootCmd()); err != nil {
+		command := hotlinetest.PrintedCommand{Line: p.Line, Whole: p.Whole}
+		if _, tried := results[command]; !tried {
+			results[command] = p.Try(newRootCmd())
+		}
+		if err := results[command]; err != nil {
 			t.Errorf("%s: hotline %s: %v", p.Place, p.Line, err)
 		}
 		if p.Whole {

@@ -55,8 +55,9 @@ func TestEachRefusalNamesACommandThatExists(t *testing.T) {
 	if len(moves) < 80 {
 		t.Errorf("only %d moves were found", len(moves))
 	}
+	root := newRootCmd()
 	for move, place := range moves {
-		lines := commandsIn(newRootCmd(), move)
+		lines := commandsIn(root, move)
 		if used[move] = true; len(lines) == 0 && !byHand[move] && place != offline {
 			t.Errorf("%s: %q names no command", place, move)
 		}
@@ -74,6 +75,8 @@ func TestEachRefusalNamesACommandThatExists(t *testing.T) {
 	}
 }
 
+var optionOrValue = regexp.MustCompile(`^(--[a-z-]+|[A-Z]+|[a-z]+(,[a-z]+)+)$`)
+
 // commandsIn returns the command lines that a text names, without the program's name: verbs,
 // options, and values in capitals.
 func commandsIn(root *cobra.Command, text string) (lines []string) {
@@ -85,7 +88,7 @@ func commandsIn(root *cobra.Command, text string) (lines []string) {
 			switch {
 			case err == nil && next != cmd:
 				cmd = next
-			case !regexp.MustCompile(`^(--[a-z-]+|[A-Z]+|[a-z]+(,[a-z]+)+)$`).MatchString(bare) && (len(line) == 0 || line[len(line)-1] != "--kind"):
+			case !optionOrValue.MatchString(bare) && (len(line) == 0 || line[len(line)-1] != "--kind"):
 				bare = ""
 			}
 			if bare == "" {

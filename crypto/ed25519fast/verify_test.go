@@ -28,10 +28,19 @@ var smallOrder = []string{
 	"eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff",
 }
 
+// last is the table that agree made last. The tests try one key many times.
+var last struct {
+	key   string
+	table *table
+}
+
 // agree fails if the table and the library differ, and returns their verdict.
 func agree(t *testing.T, raw, msg, sig []byte) bool {
 	t.Helper()
-	table := tableOf(raw)
+	if last.key != string(raw) {
+		last.key, last.table = string(raw), tableOf(raw)
+	}
+	table := last.table
 	if table == nil {
 		return false // not a point: crypto/ed25519 refuses the key, and no table is made
 	}

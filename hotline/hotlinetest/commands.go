@@ -60,14 +60,18 @@ func PrintedCommands(dir, program string) (list []PrintedCommand, err error) {
 }
 
 // printedCommandFinder finds the command lines of one program.
-type printedCommandFinder struct{ own, quoted, named *regexp.Regexp }
+type printedCommandFinder struct {
+	program            string
+	own, quoted, named *regexp.Regexp
+}
 
 func newPrintedCommandFinder(program string) *printedCommandFinder {
 	name := `(?:go run \./cmd/)?` + regexp.QuoteMeta(program)
 	return &printedCommandFinder{
-		own:    regexp.MustCompile(`^\s*(?:\$ )?` + name + ` (.+)$`),
-		quoted: regexp.MustCompile("[`\"]" + name + " ([^`\"]+)[`\"]"),
-		named:  regexp.MustCompile(`\b(?:see|run|with) ` + name + ` ([a-z][a-z-]*)`),
+		program: program,
+		own:     regexp.MustCompile(`^\s*(?:\$ )?` + name + ` (.+)$`),
+		quoted:  regexp.MustCompile("[`\"]" + name + " ([^`\"]+)[`\"]"),
+		named:   regexp.MustCompile(`\b(?:see|run|with) ` + name + ` ([a-z][a-z-]*)`),
 	}
 }
 
@@ -82,6 +86,9 @@ func (f *printedCommandFinder) findCommandLines(path string, firstLineNumber int
 		}
 		if strings.HasPrefix(strings.TrimLeft(line, " "), "```") {
 			fenced = !fenced
+		}
+		if !strings.Contains(line, f.program) {
+			continue // the patterns are slow
 		}
 		if m := f.own.FindStringSubmatch(line); m != nil && (fenced || !isMarkdown && strings.HasPrefix(line, "  ")) {
 			add(m[1], true)

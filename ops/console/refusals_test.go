@@ -75,12 +75,14 @@ func right(q *officer.Question) string {
 	return ""
 }
 
+var idOrQuotation = regexp.MustCompile(`[0-9a-f]{8,}|"[^"]*"`)
+
 // readAlike fails the test if a refusal without its own words for a technician shows English words
 // in another language.
 func readAlike(t *testing.T, f *officer.Failure, known map[string]bool) {
 	t.Helper()
 	english, _, _ := f.In(codebook.Open(codebook.English))
-	kind := regexp.MustCompile(`[0-9a-f]{8,}|"[^"]*"`).ReplaceAllString(english, "")
+	kind := idOrQuotation.ReplaceAllString(english, "")
 	if known[kind] {
 		return
 	}

@@ -154,6 +154,7 @@ func TestMailThatIsNotTakenHasFailed(t *testing.T) {
 
 // Promise: a mail server that never answers costs the time of one attempt.
 func TestMailServerThatHangsTimesOut(t *testing.T) {
+	t.Parallel()
 	addr := hanging(t)
 	for _, mode := range []string{"none", "tls"} {
 		c := config.Page{Kind: "smtp", Server: addr, TLS: mode, From: "hotline@xb.test", To: []string{"duty@xb.test"},

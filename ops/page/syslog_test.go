@@ -143,6 +143,7 @@ func TestSyslogReachesARealReceiver(t *testing.T) {
 // Promise: a page is not delivered to an absent receiver, to one with an untrusted certificate, or
 // to one that never reads.
 func TestSyslogThatIsNotReadHasFailed(t *testing.T) {
+	t.Parallel()
 	id := newIdentity(t)
 	addr, _ := syslogServer(t, id, "tls")
 	try(t, openOne(t, config.Page{Kind: "syslog", Server: addr, TLS: "tls", CA: newIdentity(t).cert}), alarm(), hotline.PageRefused)

@@ -138,6 +138,7 @@ func TestPageTellsNothingButItsFacts(t *testing.T) {
 // Promise: only 2xx counts as delivered, redirects are not followed, and a server needs a
 // certificate of the configured authority.
 func TestWebhookThatIsNotTakenHasFailed(t *testing.T) {
+	t.Parallel()
 	id := newIdentity(t)
 	source := "file:" + write(t, "secret", []byte("whsec_"+base64.StdEncoding.EncodeToString(make([]byte, 24))))
 	for _, status := range []int{http.StatusTemporaryRedirect, http.StatusBadRequest, http.StatusInternalServerError} {
