@@ -12,6 +12,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"example.org/hotline/hotline/hotlinetest"
+	_ "example.org/hotline/testnet/quick"
 )
 
 func TestMain(m *testing.M) {

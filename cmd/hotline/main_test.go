@@ -17,6 +17,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	_ "example.org/hotline/testnet/quick"
 )
 
 func TestMain(m *testing.M) {

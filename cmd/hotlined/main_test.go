@@ -20,6 +20,7 @@ import (
 
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // asDaemon is the environment variable that makes this test binary run as hotlined.

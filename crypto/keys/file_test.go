@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"golang.org/x/crypto/chacha20poly1305"
+
+	_ "example.org/hotline/testnet/quick"
 )
 
 var pass = []byte("correct horse")

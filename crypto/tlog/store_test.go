@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"example.org/hotline/testnet/long"
+	_ "example.org/hotline/testnet/quick"
 )
 
 func openStore(t testing.TB, dir string) *Store {

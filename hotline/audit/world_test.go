@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/testnet/long"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // skipUnlessLong skips slow tests, which audit many logs or long ones.

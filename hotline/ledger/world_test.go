@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // tester is the part of *testing.T, *testing.F and *rapid.T that a world needs.

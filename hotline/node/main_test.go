@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	_ "example.org/hotline/testnet/quick"
 )
 
 // Promise: a closed node leaves no goroutine behind.

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	_ "example.org/hotline/testnet/quick"
 )
 
 // These tests mostly wait for elections and silent members, so more of them run at a time than

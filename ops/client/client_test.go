@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/testnet"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // TestMain runs the examples and tests as the operator of a real node, which is a process of this

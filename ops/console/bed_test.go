@@ -28,6 +28,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // bed is the test fixture: a console of XA over an in-memory group, with a logged-in browser. XB is

@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // Promise: a memory stick full of files does not fill the memory of the officer's machine.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // rotation simulates a sensor's log and its rotation, a feed that tails it, and a triage queue that

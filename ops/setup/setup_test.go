@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // fakePeople accepts the default answer to every question, and can abort at one of them.
