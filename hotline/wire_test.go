@@ -3,6 +3,7 @@ package hotline_test
 import (
 	"bytes"
 	"encoding/json"
+	"hash/crc32"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -10,6 +11,8 @@ import (
 
 	"example.org/hotline/crypto/seal"
 	. "example.org/hotline/hotline"
+	"example.org/hotline/testnet/long"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // codedTypes are the types with a generated Written method, except the entry: agreeOn compares it
@@ -173,6 +176,11 @@ func vectorBytes(t testing.TB) (list [][]byte) {
 // TestCodedTypesAgreeWithTheGeneralCodec: a generated method and the reflection-based codec accept
 // the same bytes, also after changes to a good encoding.
 func TestCodedTypesAgreeWithTheGeneralCodec(t *testing.T) {
+	t.Parallel()
+	oneIn := uint32(5)
+	if long.Asked() {
+		oneIn = 1
+	}
 	for _, good := range vectorBytes(t) {
 		agreeOn(t, good)
 	}
@@ -183,7 +191,8 @@ func TestCodedTypesAgreeWithTheGeneralCodec(t *testing.T) {
 			continue // not an encoding, or a long one: its parts are also tried alone
 		}
 		variants(v, func(changed any) {
-			if b, err := Marshal(changed); err == nil {
+			// A checksum picks the sample, so that it does not depend on the order of maps.
+			if b, err := Marshal(changed); err == nil && crc32.ChecksumIEEE(b)%oneIn == 0 {
 				agreeOn(t, b)
 			}
 		})

@@ -12,12 +12,12 @@ import (
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/long"
 )
 
 const (
-	provableParties = 5
-	provableRounds  = 3
-	provableMedian  = 15 * time.Second
+	provableRounds = 3
+	provableMedian = 15 * time.Second
 	// longWork is how long an officer works on a notification, during which nothing else is logged.
 	longWork = 12 * time.Minute
 )
@@ -27,6 +27,10 @@ const (
 // other entries, and even from the sender's log alone.
 func TestNotificationsHaveANarrowProvableInterval(t *testing.T) {
 	t.Parallel()
+	parties := 3
+	if long.Asked() {
+		parties = 5
+	}
 	dir := fastDir(t)
 	var w *world
 	var logs testnet.Logs
@@ -34,14 +38,14 @@ func TestNotificationsHaveANarrowProvableInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		terms := hotlinetest.Terms("crisis")
 		terms.LineTest, terms.WatchTest = 0, 0
-		w = makeWorldOf(t, dir, 1, terms, true, slices.Repeat([]int{1}, provableParties)...)
+		w = makeWorldOf(t, dir, 1, terms, true, slices.Repeat([]int{1}, parties)...)
 		defer w.close()
 		for _, p := range w.parties {
 			p.start(p.seats[0])
 		}
 		time.Sleep(wary)
 		for round := range provableRounds {
-			p, to := w.parties[round], w.parties[(round+2)%provableParties]
+			p, to := w.parties[round], w.parties[(round+2)%parties]
 			p.notifies(to.Code)
 		}
 		logs, dirs = w.export()

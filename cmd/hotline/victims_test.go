@@ -12,12 +12,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/long"
 )
 
 // Promise: of an attack on targets in XB and XC, neither can read the other's addresses, also not
 // in an automatic alert, under every suite.
 func TestVictimsReadOnlyTheirOwnTargets(t *testing.T) {
-	for _, suite := range []uint64{hotline.Suite3, hotline.Suite2, hotline.Suite1} {
+	for _, suite := range scriptSuites() {
 		t.Run(fmt.Sprint("suite", suite), func(t *testing.T) {
 			t.Parallel()
 			testscript.Run(t, testscript.Params{
@@ -31,6 +32,15 @@ func TestVictimsReadOnlyTheirOwnTargets(t *testing.T) {
 			})
 		})
 	}
+}
+
+// scriptSuites returns the suites under which a script of three parties runs. An ordinary run leaves
+// out suite 2, which the scripts of TestDesk use.
+func scriptSuites() []uint64 {
+	if long.Asked() {
+		return []uint64{hotline.Suite3, hotline.Suite2, hotline.Suite1}
+	}
+	return []uint64{hotline.Suite3, hotline.Suite1}
 }
 
 func startVictims(t *testing.T, env *testscript.Env, suite uint64) error {

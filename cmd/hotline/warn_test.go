@@ -15,12 +15,13 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/long"
 )
 
 // Promise: under every suite, one command leads from a hit, an inquiry or pasted rows to a draft
 // for each victim, and stops below the threshold.
 func TestWarn(t *testing.T) {
-	for _, suite := range []uint64{hotline.Suite3, hotline.Suite2, hotline.Suite1} {
+	for _, suite := range scriptSuites() {
 		t.Run(fmt.Sprint("suite", suite), func(t *testing.T) {
 			t.Parallel()
 			testscript.Run(t, testscript.Params{
@@ -145,6 +146,9 @@ func TestWarningResumesAfterEachStep(t *testing.T) {
 	}
 	for submission := 1; submission <= 5; submission++ {
 		for _, taken := range []bool{false, true} {
+			if !long.Asked() && taken != (submission%2 == 1) {
+				continue // an ordinary run interrupts each statement in one of the two ways
+			}
 			name, given := fmt.Sprint("statement ", submission, ", taken ", taken), answers()
 			if _, err := runWarning(ctx, breakAt(s, submission, taken), given); err == nil {
 				t.Fatalf("%s: the broken line went unnoticed", name)

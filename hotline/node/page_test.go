@@ -24,6 +24,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/long"
 )
 
 // receivedPage is a page as the webhook received it.
@@ -296,6 +297,7 @@ func TestNextLeaderTakesUpThePage(t *testing.T) {
 // Promise: every node, leader or not, tests its channels. A failure is reported over the other
 // channels, in the metrics and in the status.
 func TestFailingChannelIsAnAlarm(t *testing.T) {
+	long.Test(t, "waits twenty seconds for the pauses between tests of a channel")
 	t.Parallel()
 	good := newWebhook(t, nil)
 	broken := newWebhook(t, func(receivedPage) int { return http.StatusGone })

@@ -7,11 +7,13 @@ import (
 
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/long"
 )
 
 // Promise: while a node of our group is down, every other node reports it in its status and metrics
 // and to watching desks.
 func TestDeadNodeOfTheGroupIsAnAlarm(t *testing.T) {
+	long.Test(t, "waits half a minute for polls and their grace period")
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
 	p := w.parties["XA"]
