@@ -124,7 +124,7 @@ func draftIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion,
 	return list, err
 }
 
-// newestIDs returns the newest statements of the log.
+// newestIDs offers the short ids of the newest statements as shell completions.
 func newestIDs(ctx context.Context, s *officer.Session) (list []cobra.Completion, err error) {
 	v, err := s.Connection().List(ctx, new(officer.Filter), maxMenuItems, 0)
 	if err != nil {

@@ -127,7 +127,7 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 		return nil, fmt.Errorf("node %s runs: if the party has lost all disks, stop it first: %s",
 			j.cfg.Node, j.commandToStopNode())
 	default:
-		if err := j.runNextRecoveryStage(ctx, r, progress); err != nil {
+		if err := j.advanceRecovery(ctx, r, progress); err != nil {
 			return nil, err
 		}
 	}
@@ -144,7 +144,7 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 	return r, nil
 }
 
-func (j *recoverJob) runNextRecoveryStage(ctx context.Context, r *recoverResult, progress io.Writer) error {
+func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, progress io.Writer) error {
 	if j.order.Wait <= 0 {
 		return errors.New("--wait must be a time such as 30s or 10m")
 	}

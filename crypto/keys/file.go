@@ -127,7 +127,7 @@ type container struct {
 // Encrypt returns a key file: a PEM block with a CBOR array. The array holds the header (format,
 // purpose, public key, Argon2id parameters, salt, nonce) and the seed under XChaCha20-Poly1305,
 // with the header as associated data. Two files of one key differ. The error wraps ErrPurpose,
-// ErrCost or ErrPassphraseSource.
+// ErrKey, ErrCost or ErrPassphraseSource.
 func (k *Private) Encrypt(purpose string, passphrase []byte, cost Cost) ([]byte, error) {
 	if k.signer == nil {
 		return nil, fmt.Errorf("%w: zero key", ErrKey)

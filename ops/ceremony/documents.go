@@ -128,7 +128,7 @@ func IsDocument(name string) bool {
 	return strings.EqualFold(filepath.Ext(name), DocumentExt) && !strings.HasPrefix(name, ".")
 }
 
-// readDocument reads one file; its error begins with the path.
+// readDocument reads one file; its error names the path.
 func readDocument(path string) (documentFile, error) {
 	raw, err := ReadFile(path, hotline.MaxDocument)
 	if err != nil {

@@ -78,19 +78,19 @@ func newUnsentForms(home string) *unsentForms {
 	return &unsentForms{dir: filepath.Join(home, unsentDir)}
 }
 
-func (l *unsentForms) path(u *unsentForm) string {
+func (l *unsentForms) filePath(u *unsentForm) string {
 	sum := sha256.Sum256([]byte(u.URL()))
 	return filepath.Join(l.dir, hex.EncodeToString(sum[:16])+".json")
 }
 
 // filesDir returns the directory for the files that the officer has picked in a form.
-func (l *unsentForms) filesDir(u *unsentForm) string { return l.path(u) + ".files" }
+func (l *unsentForms) filesDir(u *unsentForm) string { return l.filePath(u) + ".files" }
 
 // findSavedVersion returns the stored form with the same kind and subject, or nil.
 func (l *unsentForms) findSavedVersion(u *unsentForm) *unsentForm {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	found, err := readUnsentForm(l.path(u))
+	found, err := readUnsentForm(l.filePath(u))
 	if err != nil || found.URL() != u.URL() {
 		return nil
 	}
@@ -117,12 +117,12 @@ func (l *unsentForms) put(u *unsentForm) error {
 	if err := os.MkdirAll(l.dir, 0o700); err != nil {
 		return err
 	}
-	if err := keys.Replace(l.path(u), b, 0o600); err != nil {
+	if err := keys.Replace(l.filePath(u), b, 0o600); err != nil {
 		return fmt.Errorf("keep the form: %w", err)
 	}
 	list := l.listLocked()
 	for _, old := range list[min(len(list), maxUnsent):] {
-		err = errors.Join(err, os.Remove(l.path(old)), os.RemoveAll(l.filesDir(old)))
+		err = errors.Join(err, os.Remove(l.filePath(old)), os.RemoveAll(l.filesDir(old)))
 	}
 	return err
 }
@@ -134,7 +134,7 @@ func (l *unsentForms) remove(u *unsentForm) error {
 	if err := os.RemoveAll(l.filesDir(u)); err != nil {
 		return err
 	}
-	if err := os.Remove(l.path(u)); !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Remove(l.filePath(u)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
@@ -155,7 +155,7 @@ func (l *unsentForms) listLocked() (list []*unsentForm) {
 			continue // a temporary file left by an interrupted write
 		}
 		path := filepath.Join(l.dir, e.Name())
-		if u, err := readUnsentForm(path); err == nil && l.path(u) == path {
+		if u, err := readUnsentForm(path); err == nil && l.filePath(u) == path {
 			list = append(list, u)
 		}
 	}

@@ -38,9 +38,8 @@ func ExtractTyped(indicators []string) (list []hotline.Indicator) {
 	return list
 }
 
-// observablesFromTypedIndicator converts a typed indicator to observables. The declared type
-// resolves ambiguities, such as file name or domain, but the checks against unsafe blocking still
-// apply.
+// observablesFromTypedIndicator exports an indicator of a statement. Its declared type resolves
+// ambiguities, such as file name or domain, but the checks against unsafe blocking still apply.
 func observablesFromTypedIndicator(i hotline.Indicator) []observable {
 	switch word, _, _ := strings.Cut(i.String(), " "); word {
 	case "file-name":

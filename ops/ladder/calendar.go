@@ -59,7 +59,7 @@ func (c *rotaCalendar) shiftsInRange() []slot {
 	for ; day.Unix()/60 < c.until+2*24*60; day = day.AddDate(0, 0, 1) {
 		for j := range c.x.Shifts {
 			s := &c.x.Shifts[j]
-			if !slices.Contains(s.Days, weekdays[(int(day.Weekday())+6)%7]) || s.Week != 0 && s.Week != c.weekNumber(day) {
+			if !slices.Contains(s.Days, weekdays[(int(day.Weekday())+6)%7]) || s.Week != 0 && s.Week != c.weekInCycle(day) {
 				continue
 			}
 			from, until := s.minuteRange()
@@ -75,8 +75,8 @@ func (c *rotaCalendar) shiftsInRange() []slot {
 	return list
 }
 
-// weekNumber returns the number of a day's week in the rota, from 1.
-func (c *rotaCalendar) weekNumber(day time.Time) int64 {
+// weekInCycle returns which week of the repeating rota a day falls in, from 1.
+func (c *rotaCalendar) weekInCycle(day time.Time) int64 {
 	if c.x.Weeks == 1 {
 		return 1
 	}

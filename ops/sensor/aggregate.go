@@ -331,7 +331,7 @@ func (g *aggregator) buildAllHits() (hits []hotline.Hit, linesBelowThreshold int
 	return hits, linesBelowThreshold
 }
 
-// reachedThreshold reports whether there are enough events for a hit.
+// reachedThreshold reports whether there are enough events, targets or sources for a hit.
 func (a *openHit) reachedThreshold(opt *Options) bool {
 	sources, targets, _ := a.distinctCounts()
 	switch a.id.Measure {
