@@ -48,7 +48,7 @@ func (a *app) reportForUnreachableGroup(err error) *ready.Report {
 	case failure.Effect == officer.Unreachable:
 		f = ready.NotRunning.Finding("no node of the group answers this desk: " + failure.Text)
 	case failure.Code == string(hotline.CodeDenied):
-		f = ready.NoOfficer.Finding("the group does not accept this officer's key: " + failure.Text)
+		f = ready.NoOfficer.Finding(failure.Text)
 	default:
 		return nil
 	}

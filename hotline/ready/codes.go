@@ -111,8 +111,8 @@ var usual = map[Code]Finding{
 	SensorDeaf:   {Severity: Degraded, Fix: "hotlined check tests the sensors"},
 	GatewayFails: {Severity: Degraded, Fix: "the node's log has each cause"},
 	ProxyFails: {Severity: Degraded,
-		Fix: "repair the proxy, or correct [proxy] in hotlined.toml and restart the node; " +
-			"hotline line PARTY --test tests it again"},
+		Fix: "repair the proxy, or correct [proxy] in hotlined.toml or its password file and restart " +
+			"the node; hotline line PARTY --test tests it again"},
 	NotWitnessed: {Severity: Degraded, Fix: "ask the witnesses' watch centres"},
 	PeerForked:   {Severity: Degraded, Fix: "keep the files and tell the authority"},
 	Flood:        {Severity: Degraded, Fix: "a liaison reads them together with hotline ack --from PARTY"},

@@ -170,9 +170,10 @@ func (c *readinessChecker) checkLinesToPeers() {
 		carrier = c.Leader
 	}
 	byState := map[string][]string{}
-	down := map[hotline.Party]bool{}
+	down, proxyFails := map[hotline.Party]bool{}, false
 	for _, n := range c.Nodes {
 		if n.Name == carrier {
+			proxyFails = slices.ContainsFunc(n.Faults, func(f Finding) bool { return f.Code == ProxyFails })
 			for _, l := range n.Lines {
 				if !c.isAdviser(l.Party) {
 					byState[l.State], down[l.Party] = append(byState[l.State], string(l.Party)), true
@@ -184,6 +185,8 @@ func (c *readinessChecker) checkLinesToPeers() {
 		f := c.addFinding(LineDown, byState[state], "the line to %s is %s", joinNames(byState[state]), state)
 		if state == "silent" {
 			f.Text += ": it is connected, but takes no statements"
+		} else if proxyFails {
+			f.Fix = "repair the proxy first: see proxy-fails below; " + f.Fix
 		}
 	}
 	for _, n := range c.Nodes {

@@ -141,6 +141,9 @@ func TestFindings(t *testing.T) {
 		{"leader's line", func(f *ready.Facts) {
 			f.Nodes[0].Lines, f.Nodes[1].Lines = down, down
 		}, "broken line-down", "the line to XB is down"},
+		{"line behind a failing proxy", func(f *ready.Facts) {
+			f.Nodes[0].Lines, f.Nodes[0].Faults = down, []ready.Finding{{Code: ready.ProxyFails, Text: "no login"}}
+		}, "broken line-down, degraded proxy-fails", "repair the proxy first"},
 		{"follower's line", func(f *ready.Facts) { f.Nodes[1].Lines = down }, "degraded line-down", "XA-2 has no line to XB"},
 		{"shared fault", func(f *ready.Facts) {
 			fault := []ready.Finding{{Code: ready.WrongKeys, Text: "other keys"}}
