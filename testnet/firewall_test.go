@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -39,6 +40,8 @@ type sites struct {
 	xa, xb, xc site
 	desk       string // the program hotline
 	sent       []*hotline.Statement
+
+	setProxyPassword func(string) // makes the proxy of XC reload its settings
 }
 
 // Promise: statements cross NAT, a proxy and a firewall that cuts UDP for a while. None is lost or
@@ -85,6 +88,18 @@ func TestStatementsCrossFirewalls(t *testing.T) {
 		t.Errorf("with a wrong password: %v\n%s", err, out)
 	}
 	s.checkLogs()
+
+	t.Log("the password of XC's proxy changes, while its tunnel stays open")
+	s.setProxyPassword("another-" + proxyPassword)
+	operator := s.w.Party("XC").Officer("O1")
+	s.addToProfile(operator, `node = ["XC-1=10.1.3.2:4870"]`)
+	s.must(pollUntil(s.Context(), "the test of the line names the proxy's login", func() error {
+		out, err := s.xc.host.Command(s.desk, "--home", operator.Home, "line", "XA", "--test").CombinedOutput()
+		if err != nil || !strings.Contains(string(out), "a new connection through the proxy fails (proxy-login)") {
+			return errors.Join(err, fmt.Errorf("the output is:\n%s", out))
+		}
+		return nil
+	}))
 }
 
 // rerunInNamespace runs the calling test again in a namespace of its own.
@@ -191,7 +206,7 @@ func startSites(t *testing.T, internet *netns.Namespace) *sites {
 		}
 	}
 	// XB's own desk sits on its host.
-	s.addToProfile("XB", `node = ["XB-1=10.1.2.2:4870"]`)
+	s.addToProfile(s.w.Party("XB").Officer("U1"), `node = ["XB-1=10.1.2.2:4870"]`)
 	s.must(s.w.Start(t.Context()))
 	return s
 }
@@ -204,7 +219,8 @@ func (s *sites) writeFile(text string) string {
 
 // startProxy runs tinyproxy on the inside address of XC's gateway.
 func (s *sites) startProxy() {
-	settings := s.writeFile("Listen 10.1.3.1\nPort 3128\nConnectPort 4870\nBasicAuth xc " + proxyPassword + "\n")
+	const withoutPassword = "Listen 10.1.3.1\nPort 3128\nConnectPort 4870\nBasicAuth xc "
+	settings := s.writeFile(withoutPassword + proxyPassword + "\n")
 	cmd := s.xc.gateway.Command("tinyproxy", "-d", "-c", settings)
 	setProcessGroup(cmd)
 	starter := newProcessStarter()
@@ -213,6 +229,9 @@ func (s *sites) startProxy() {
 		_, _ = cmd.Process.Kill(), cmd.Wait() // Wait reports the kill
 		starter.close()
 	})
+	s.setProxyPassword = func(password string) {
+		s.must(os.WriteFile(settings, []byte(withoutPassword+password+"\n"), 0o600), cmd.Process.Signal(syscall.SIGUSR1))
+	}
 	s.must(pollUntil(s.Context(), "the proxy listens", func() error {
 		return s.xc.host.Do(func() error {
 			conn, err := net.Dial("tcp", "10.1.3.1:3128")
@@ -224,17 +243,17 @@ func (s *sites) startProxy() {
 	}))
 }
 
-// addToProfile replaces the last setting that it has added for a party's auditor.
-func (s *sites) addToProfile(party hotline.Party, setting string) {
-	path := filepath.Join(s.w.Party(party).Officer("U1").Home, "profile.toml")
+// addToProfile replaces the last setting that it has added for an officer.
+func (s *sites) addToProfile(o *Officer, setting string) {
+	path := filepath.Join(o.Home, "profile.toml")
 	text, err := os.ReadFile(path)
 	base, _, _ := strings.Cut(string(text), "# added\n")
 	s.must(err, os.WriteFile(path, []byte(base+"# added\n"+setting+"\n"), 0o600))
 }
 
 func (s *sites) giveDeskProxy(party hotline.Party, password string) {
-	s.addToProfile(party, fmt.Sprintf("[proxy]\nurl = '10.1.3.1:3128'\nuser = 'xc'\npassword = 'file:%s'",
-		s.writeFile(password)))
+	s.addToProfile(s.w.Party(party).Officer("U1"),
+		fmt.Sprintf("[proxy]\nurl = '10.1.3.1:3128'\nuser = 'xc'\npassword = 'file:%s'", s.writeFile(password)))
 }
 
 // runLine runs hotline line in a namespace, as the auditor of a party.

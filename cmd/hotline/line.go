@@ -3,12 +3,14 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -29,7 +31,7 @@ func newLineCmd(a *app) *cobra.Command {
 			"With a person's test: answer a watch-test as any statement that waits, with hotline ack ID.\n\n" +
 			"--test sends a TEST text to PARTY now and waits for the receipt, half a minute at most. The people there see the TEST and acknowledge it.\n" +
 			"The tables count only the nodes' automatic line tests, not this one; hotline show ID shows it.\n" +
-			"It also tests the paths that are not in use; hotline line PARTY shows the results a few seconds later.",
+			"It also tests the proxy and the paths that are not in use; hotline line PARTY shows the results a few seconds later.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: a.withSession(func(ctx context.Context, s *session, args []string) error {
 			if test {
@@ -72,18 +74,18 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	switch cause, up := proxyFailure(nodes); {
-	case cause != "" && up:
-		fmt.Fprintf(s.err, "Note: the test takes another path, but the one through the proxy fails (%s): "+
-			"check the proxy\n", view.OneLine(cause))
-	case cause != "":
+	proxy := newestProxyTest(nodes)
+	if proxy.State == desk.PathFails && !slices.ContainsFunc(nodes, hasWorkingPath) {
 		// The wait goes on, since the proxy may return or the other side may dial us.
-		fmt.Fprintf(s.err, "Note: the line to %s is down, and the path through the proxy fails (%s): "+
-			"check the proxy; waiting up to %v\n", to, view.OneLine(cause), testLineWait)
+		fmt.Fprintf(s.err, "Note: no path to %s has passed its last test, and the proxy fails (%s): "+
+			"check the proxy; waiting up to %v\n", to, view.OneLine(proxy.Cause), testLineWait)
 	}
 	t, err := s.Signer().TryLine(ctx, to)
 	if err != nil {
 		return err
+	}
+	if proxy.Path != "" {
+		s.reportProxyTest(ctx, to, proxy)
 	}
 	view := map[string]any{"party": t.Party, "id": t.ID.String(), "receipt": t.Receipt,
 		"milliseconds": t.Took.Milliseconds()}
@@ -92,18 +94,44 @@ func (s *session) testLine(ctx context.Context, args []string) error {
 		t.Party, t.ID.Short(), t.Receipt, t.Took.Round(time.Millisecond))
 }
 
-// proxyFailure returns why the proxy fails, or "", and whether any node is connected.
-func proxyFailure(nodes []desk.PathsView) (cause string, lineUp bool) {
+// proxyTestWait limits the wait for the test of the proxy, which may follow those of UDP and TCP.
+const proxyTestWait = 15 * time.Second
+
+// reportProxyTest waits for a test of the proxy that is newer than before, and prints a note unless
+// it has passed. A receipt proves nothing here: it may have come by another path, or through a
+// tunnel that was opened with an earlier password.
+func (s *session) reportProxyTest(ctx context.Context, to hotline.Party, before desk.PathView) {
+	ctx, cancel := context.WithTimeout(ctx, proxyTestWait)
+	defer cancel()
+	for sleep.For(ctx, 200*time.Millisecond) {
+		nodes, err := s.Client.Paths(ctx, desk.PathsRequest{Party: to})
+		if proxy := newestProxyTest(nodes); err == nil && proxy.Tested > before.Tested {
+			if proxy.State == desk.PathFails {
+				fmt.Fprintf(s.err, "Note: the test has arrived, but a new connection through the proxy fails "+
+					"(%s): hotline line %s shows the cause\n", view.OneLine(proxy.Cause), to)
+			}
+			return
+		}
+	}
+	fmt.Fprintf(s.err, "Note: the proxy has not been tested yet: hotline line %s shows the result later\n", to)
+}
+
+// newestProxyTest returns the path through the proxy that was tested last, or the zero value if
+// there is no proxy.
+func newestProxyTest(nodes []desk.PathsView) (newest desk.PathView) {
 	for _, n := range nodes {
-		lineUp = lineUp || n.Accepted != ""
 		for _, p := range n.Paths {
-			lineUp = lineUp || p.State == desk.PathInUse
-			if p.Path == "proxy" && p.State == desk.PathFails {
-				cause = p.Cause
+			if p.Path == "proxy" && p.Tested >= newest.Tested {
+				newest = p
 			}
 		}
 	}
-	return cause, lineUp
+	return newest
+}
+
+func hasWorkingPath(n desk.PathsView) bool {
+	return n.Accepted != "" ||
+		slices.ContainsFunc(n.Paths, func(p desk.PathView) bool { return p.State == desk.PathInUse })
 }
 
 func filterPeersByParty(peers []desk.PeerView, p hotline.Party) []desk.PeerView {

@@ -56,24 +56,40 @@ func TestLineTestReportsTheTimeOfDelivery(t *testing.T) {
 	}
 }
 
-// Promise: the test of a line says at once that the proxy fails, also if another path works.
+// Promise: the test of a line says at once that the proxy fails, if no other path works.
 func TestLineTestNamesAFailingProxyAtOnce(t *testing.T) {
-	for accepted, want := range map[string]string{"": "is down", "tcp": "takes another path"} {
-		ctx, cancel := context.WithCancel(t.Context())
-		s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
-			if req.Paths == nil {
-				cancel() // the wait for the line has begun
-				return ctx.Err()
-			}
-			return send(&desk.Reply{Paths: &desk.PathsView{Node: "XB-1", Accepted: accepted,
-				Paths: []desk.PathView{{Path: "proxy", State: desk.PathFails, Cause: "proxy-unreachable"}}}})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+		if req.Paths == nil {
+			cancel() // the wait for the line has begun
+			return ctx.Err()
+		}
+		return send(&desk.Reply{Paths: &desk.PathsView{Node: "XB-1",
+			Paths: []desk.PathView{{Path: "proxy", State: desk.PathFails, Cause: "proxy-unreachable"}}}})
+	}))
+	var notes strings.Builder
+	s.err = &notes
+	if err := s.testLine(ctx, []string{"XB"}); err == nil || !strings.Contains(notes.String(), "proxy-unreachable") {
+		t.Errorf("%v, after the notes %q", err, &notes)
+	}
+}
+
+// Promise: after a receipt, the test of a line reports the proxy's new test and not an old one.
+func TestLineTestAwaitsTheTestOfTheProxy(t *testing.T) {
+	for state, want := range map[desk.PathState]bool{desk.PathFails: true, desk.PathInUse: false} {
+		old := desk.PathView{Path: "proxy", State: desk.PathFails, Cause: "proxy-unreachable", Tested: 1}
+		answers := []desk.PathView{old, {Path: "proxy", State: state, Cause: "proxy-login", Tested: 2}}
+		s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
+			v := &desk.PathsView{Node: "XB-1", Paths: answers[:1]}
+			answers = answers[1:]
+			return send(&desk.Reply{Paths: v})
 		}))
 		var notes strings.Builder
 		s.err = &notes
-		if err := s.testLine(ctx, []string{"XB"}); err == nil ||
-			!strings.Contains(notes.String(), "proxy-unreachable") || !strings.Contains(notes.String(), want) {
-			t.Errorf("accepted over %q: %v, after the notes %q", accepted, err, &notes)
+		s.reportProxyTest(t.Context(), "XB", old)
+		if got := notes.String(); strings.Contains(got, "proxy-login") != want || !want && got != "" {
+			t.Errorf("with a proxy that is %s the notes are %q", state, got)
 		}
-		cancel()
 	}
 }

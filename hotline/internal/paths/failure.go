@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -59,6 +60,11 @@ func (f *Failure) Error() string {
 }
 
 func (f *Failure) Unwrap() error { return f.err }
+
+// blamesProxy reports whether the proxy is at fault, whatever the state of the node behind it.
+func (f *Failure) blamesProxy() bool {
+	return slices.Contains([]Cause{ProxyUnreachable, NotProxy, ProxyLogin, ProxyDenied}, f.Cause)
+}
 
 // failureOf explains a failed dial over a path. It names the proxy by host and port alone, because
 // its URL holds the password.

@@ -166,8 +166,8 @@ func (r *Route) runRace(ctx context.Context, target Target, kinds []Kind,
 	return nil, attempts, context.Cause(ctx)
 }
 
-// RequestPathTest asks for the unused paths to be tested soon. While there is no connection it has
-// no effect, since every dial then tries all paths.
+// RequestPathTest asks for the unused paths, and a proxy in use, to be tested soon. While there is
+// no connection it has no effect, since every dial then tries all paths.
 func (r *Route) RequestPathTest() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -194,8 +194,7 @@ func (r *Route) ProxyFault() *Failure {
 	defer r.mu.Unlock()
 	f, direct := r.status[Proxy].Failure, r.status[TCP]
 	tcpWorks := !direct.Tested.IsZero() && direct.Failure == nil
-	if f != nil && (tcpWorks ||
-		slices.Contains([]Cause{ProxyUnreachable, NotProxy, ProxyLogin, ProxyDenied}, f.Cause)) {
+	if f != nil && (tcpWorks || f.blamesProxy()) {
 		return f
 	}
 	return nil

@@ -51,6 +51,9 @@ func (w *pathWatcher) run() {
 				returnAt = time.Now().Add(w.returnPause)
 			}
 		case w.route.takePathTestRequest() || isPathTestDue(now.Sub(testAt), shaper.Of(w.conn).NarrowLineInUse()):
+			if w.kind == Proxy {
+				w.testProxyInUse(ctx)
+			}
 			for _, kind := range others {
 				// UDP has no test without a handshake, so a narrow line leaves it to returnToPath.
 				mayWork := kind == UDP && w.isNarrow() || w.probePaths(ctx, kind) != ""
@@ -118,6 +121,22 @@ func (w *pathWatcher) probePaths(ctx context.Context, kinds ...Kind) Kind {
 		return last.kind
 	}
 	return ""
+}
+
+// testProxyInUse asks the proxy for a new tunnel. The open one outlives a change of the proxy's
+// password or rules, which would otherwise be noticed only when the line is lost.
+func (w *pathWatcher) testProxyInUse(ctx context.Context) {
+	limited, cancel := context.WithTimeout(ctx, w.handshakeTimeout())
+	defer cancel()
+	d, a := w.route.dialer, attempt{kind: Proxy}
+	if tunnel, err := dialProxy(limited, d.proxy, w.target.Addr); err == nil {
+		_ = tunnel.Close() // nothing was sent
+	} else if f := d.failureOf(Proxy, err); f.blamesProxy() {
+		a.failure = f
+	}
+	if ctx.Err() == nil {
+		w.route.recordAttempts(a)
+	}
 }
 
 // leaveStalledPath moves a stalled connection to another path, and delays the return to the stalled
