@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
 	"net/url"
 	"strings"
 	"testing"
@@ -186,13 +187,36 @@ func TestEveryPageIsOneSentence(t *testing.T) {
 	}
 }
 
+// startNtfy returns the address of a real ntfy server, and a function that reads a topic.
+func startNtfy(t *testing.T) (addr string, poll func(topic string) (string, error)) {
+	t.Helper()
+	addr = freeAddr(t)
+	serve(t, need(t, "ntfy"), "serve", "--config", write(t, "server.yml", []byte("listen-http: "+addr+"\n")))
+	poll = func(topic string) (string, error) { return get("http://" + addr + "/" + topic + "/json?poll=1") }
+	await(t, func() bool { _, err := poll("first"); return err == nil })
+	return addr, poll
+}
+
+// Promise: a page that ntfy publishes to a topic in the url, instead of the officer's, has failed.
+// The path of a reverse proxy is no such topic.
+func TestTopicInTheURLOfNtfyFails(t *testing.T) {
+	addr, _ := startNtfy(t)
+	p := openForOfficers(t, config.Page{Kind: "http", Preset: "ntfy", URL: "http://" + addr + "/pasted"}, "first")
+	if text := try(t, p, alarmFor("XB-L1"), hotline.PageRefused).Err.Error(); !strings.Contains(text, "another topic") ||
+		strings.Contains(text, "pasted") || strings.Contains(text, "first") {
+		t.Error(text)
+	}
+	proxy := httptest.NewServer(http.StripPrefix("/push",
+		httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})))
+	defer proxy.Close()
+	p = openForOfficers(t, config.Page{Kind: "http", Preset: "ntfy", URL: proxy.URL + "/push"}, "first")
+	try(t, p, alarmFor("XB-L1"), hotline.PageTaken)
+}
+
 // Promise: a real ntfy server has the page in the topic of the right officer, in that officer's
 // language, at the priority that rings loudest.
 func TestPageReachesARealNtfy(t *testing.T) {
-	addr := freeAddr(t)
-	serve(t, need(t, "ntfy"), "serve", "--config", write(t, "server.yml", []byte("listen-http: "+addr+"\n")))
-	poll := func(topic string) (string, error) { return get("http://" + addr + "/" + topic + "/json?poll=1") }
-	await(t, func() bool { _, err := poll("first"); return err == nil })
+	addr, poll := startNtfy(t)
 	p := openForOfficers(t, config.Page{Kind: "http", Preset: "ntfy", URL: "http://" + addr}, "first", "second")
 	try(t, p, alarmFor("XB-L2"), hotline.PageTaken)
 	try(t, p, alarmFor("XB-L1"), hotline.PageTaken)

@@ -44,7 +44,9 @@ const jsonType = "application/json"
 // presets holds the templates of known services. Their URL is a path only: the party always names
 // the server itself.
 var presets = map[string]Template{
-	"ntfy": {Method: http.MethodPost, URL: "/{address}", Body: "{text}",
+	// If the server's URL ends in a topic, ntfy publishes there and takes the address as a sequence
+	// id. Only its answer tells such a URL from the path of a reverse proxy.
+	"ntfy": {Method: http.MethodPost, URL: "/{address}", Body: "{text}", AddressField: "topic",
 		Headers: map[string]string{"Content-Type": "text/plain; charset=utf-8", "X-Title": "Hotline",
 			"X-Priority": "{priority}"},
 		Address: AddressForm{Like: "a topic of up to 64 letters, digits, - and _",

@@ -30,6 +30,23 @@ type Template struct {
 
 	Unexpected string // what a response without the Expect prefix usually means
 	Address    AddressForm
+	// AddressField is the field of a JSON response that names the address which got the message, or
+	// "" if the service has none.
+	AddressField string
+}
+
+// CheckAddress returns an error if a response says that the message went to another address. A
+// response that names none passes, since a gateway may answer in the service's place. The error
+// quotes neither address.
+func (t *Template) CheckAddress(response []byte, address string) error {
+	var fields map[string]json.RawMessage
+	var got string
+	if t.AddressField == "" || json.Unmarshal(response, &fields) != nil ||
+		json.Unmarshal(fields[t.AddressField], &got) != nil || got == address {
+		return nil
+	}
+	return fmt.Errorf("the server sent the page to another %s: remove the %[1]s from the channel's url",
+		t.AddressField)
 }
 
 // Values holds the value of each placeholder, by its name without braces.
