@@ -259,3 +259,64 @@ func TestSyslogDoesNotReplaceThePhone(t *testing.T) {
 	a.submit(t, 0, a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash)))
 	nextPage(t, pages, "ACTUAL FLASH, Hotline for XB-L1")
 }
+
+// Promise: a channel that failed after its daily test is still a finding after a restart, until it
+// passes the test that the restart brings. The restart of a healthy node sends nothing.
+func TestRestartRemembersAFailingChannel(t *testing.T) {
+	t.Parallel()
+	var dead, hangs atomic.Bool
+	repaired := make(chan struct{})
+	var tests atomic.Int32
+	hook := newWebhook(t, func(x receivedPage) int {
+		if x.Event == "channel-test" {
+			tests.Add(1)
+		}
+		if hangs.Load() {
+			select {
+			case <-repaired:
+			case <-t.Context().Done():
+			}
+		}
+		if dead.Load() {
+			return http.StatusBadGateway
+		}
+		return http.StatusOK
+	})
+	w := startWithChannels(t, 1, hook.channel(t, "app"))
+	a, b := w.parties["XA"], w.parties["XB"]
+	fails := func() bool { return len(findingsOf(b.nodes[0], ready.ChannelFails)) > 0 }
+	restart := func() {
+		b.stop(t, 0)
+		b.nodes[0] = w.start(b.cfgs[0])
+		w.ready()
+	}
+	until(t, "the first test is saved", func() bool {
+		_, err := os.Stat(filepath.Join(b.cfgs[0].Data, "page-app.tested"))
+		return err == nil
+	})
+	dead.Store(true)
+	text := a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash))
+	a.submit(t, 0, text)
+	until(t, "the page fails", fails)
+	b.submit(t, 0, b.Acknowledgement(now(), text))
+	untilPages(t, b, 0, 2) // the page has ended, so only a test can try the channel again
+
+	hangs.Store(true)
+	restart()
+	if !fails() {
+		t.Fatal("the restart has cleared the finding")
+	}
+	dead.Store(false)
+	close(repaired)
+	until(t, "the repair clears the finding", func() bool { return !fails() })
+
+	before := tests.Load()
+	restart()
+	if fails() || tests.Load() != before {
+		t.Errorf("a healthy node restarts with %d tests and:\n%s", tests.Load()-before, b.nodes[0].Ready())
+	}
+}
+
+func findingsOf(n *node.Node, code ready.Code) []ready.Finding {
+	return slices.DeleteFunc(n.Ready().Findings, func(f ready.Finding) bool { return f.Code != code })
+}

@@ -24,11 +24,7 @@ func (n *Node) readinessReport() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite,
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
-	for _, a := range n.local.channels.Last() {
-		if a.Result != hotline.PageTaken {
-			r.Failing = append(r.Failing, a.Channel)
-		}
-	}
+	r.Failing = n.local.pager.FailingChannels()
 	n.addPoorlyReachedOfficers(&r)
 	// Unlike peerLineStatuses, this does not blame the lines for a fault of this node.
 	lines := n.peers.line.Status()

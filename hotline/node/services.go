@@ -44,7 +44,7 @@ type localServices struct {
 func (n *Node) openServices() error {
 	m := n.metrics
 	n.local.pager = pager.New(pager.Config{Party: n.docs.Party, Node: n.cfg.Node, Channels: n.local.channels,
-		Store: n.store, Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry,
+		DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry,
 		Substitutes: n.officersOrSubstitutes, HitPause: n.cfg.Hits.PageEvery.Duration,
 		Pages: m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
@@ -70,7 +70,8 @@ func (n *Node) openServices() error {
 func (n *Node) startServices() {
 	n.startGoroutine(n.local.verifier.Run)
 	n.startGoroutine(n.local.scrubber.Run)
-	n.startGoroutine(func(ctx context.Context) { n.local.pager.TestChannels(ctx, n.cfg.Data, n.fatal) })
+	n.startGoroutine(func(ctx context.Context) { n.local.pager.TestChannels(ctx, n.fatal) })
+	n.startGoroutine(n.local.pager.SaveFailingChannels)
 	n.startGoroutine((&pager.Repeater{Pager: n.local.pager, Notify: n.local.watchers.Notify,
 		Leading: n.group.Leading.Load}).Run)
 	n.startGoroutine((&pager.CallReminder{Pager: n.local.pager, Notify: n.local.watchers.Notify,

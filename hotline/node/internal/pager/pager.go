@@ -36,6 +36,7 @@ const (
 type Config struct {
 	Party    hotline.Party
 	Node     string
+	DataDir  string
 	Channels *page.Pager
 	Store    *store.Store
 	Log      *slog.Logger
@@ -55,11 +56,17 @@ type Config struct {
 // Pager delivers pages and records their outcome in the log.
 type Pager struct {
 	Config
-	nudge chan struct{} // signals that a page has changed
+	nudge          chan struct{} // signals that a page has changed
+	attempted      chan struct{} // signals that an attempt has ended
+	failingAtStart []string      // channels that were failing when the node last ran
 }
 
 // New returns a Pager. It delivers the ledger's pages while Run runs.
-func New(c Config) *Pager { return &Pager{c, make(chan struct{}, 1)} }
+func New(c Config) *Pager {
+	pg := &Pager{Config: c, nudge: make(chan struct{}, 1), attempted: make(chan struct{}, 1)}
+	pg.failingAtStart = pg.loadFailingChannels()
+	return pg
+}
 
 // NotifyPagesChanged tells Run to read the open pages again. It never blocks.
 func (pg *Pager) NotifyPagesChanged() {
@@ -422,8 +429,13 @@ func tallyPageAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt)
 	return list
 }
 
-// logAttempt writes a delivery attempt to the daemon's log and the metrics.
+// logAttempt writes a delivery attempt to the daemon's log and the metrics, and wakes
+// SaveFailingChannels.
 func (pg *Pager) logAttempt(a *page.Attempt) {
+	select {
+	case pg.attempted <- struct{}{}:
+	default:
+	}
 	pg.Attempts.WithLabelValues(a.Channel, a.Result.String()).Inc()
 	if a.Result == hotline.PageTaken {
 		pg.Log.Info("a page channel took it", "channel", a.Channel, "took", a.Took)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -13,14 +14,15 @@ import (
 
 // TestChannels tests each page channel once a day until ctx ends, and saves the times in the data
 // directory. Followers test too; otherwise a dead channel would be noticed only when it is needed.
-func (pg *Pager) TestChannels(ctx context.Context, dataDir string, fatal func(error)) {
+// A channel that was failing when the node last ran is tested at once.
+func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 	last := func(channel string) *store.Number {
-		return store.OpenNumber(filepath.Join(dataDir, "page-"+channel+".tested"))
+		return store.OpenNumber(filepath.Join(pg.DataDir, "page-"+channel+".tested"))
 	}
 	pg.Channels.KeepTesting(ctx, page.Tests{
 		Notice: pg.newTestNotice,
 		Last: func(channel string) time.Time {
-			if ms := last(channel).Load(); ms > 0 {
+			if ms := last(channel).Load(); ms > 0 && !slices.Contains(pg.failingAtStart, channel) {
 				return time.UnixMilli(int64(ms))
 			}
 			return time.Time{}
@@ -34,8 +36,6 @@ func (pg *Pager) TestChannels(ctx context.Context, dataDir string, fatal func(er
 			}
 			pg.Failing.WithLabelValues(a.Channel).Set(failing)
 			if failing > 0 {
-				// Don't save the time, so that a restart retests at once and raises the alarm
-				// again.
 				return
 			}
 			tested := last(a.Channel)

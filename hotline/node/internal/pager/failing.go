@@ -1,0 +1,65 @@
+package pager
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/page"
+)
+
+// failingFile, in the data directory, names the channels whose last attempt failed, one on a line.
+// Without it a restart would clear the alarm of a channel that is still dead.
+const failingFile = "page-channels.failing"
+
+// loadFailingChannels returns the channels that were failing when the node last ran. If the file
+// cannot be read, any of them may have been.
+func (pg *Pager) loadFailingChannels() []string {
+	b, err := os.ReadFile(filepath.Join(pg.DataDir, failingFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		pg.Log.Error("the list of failing page channels cannot be read, so all are tested", "why", err)
+		return pg.Channels.Names()
+	}
+	return strings.Fields(string(b))
+}
+
+// FailingChannels returns the channels whose last attempt failed, even if that was before a
+// restart.
+func (pg *Pager) FailingChannels() []string {
+	last := pg.Channels.Last()
+	return slices.DeleteFunc(pg.Channels.Names(), func(name string) bool {
+		if i := slices.IndexFunc(last, func(a page.Attempt) bool { return a.Channel == name }); i >= 0 {
+			return last[i].Result == hotline.PageTaken
+		}
+		return !slices.Contains(pg.failingAtStart, name)
+	})
+}
+
+// SaveFailingChannels keeps failingFile up to date until ctx ends. It has its own goroutine, so
+// that a page never waits for the disk on its way to the next channel.
+func (pg *Pager) SaveFailingChannels(ctx context.Context) {
+	saved := pg.failingAtStart
+	for running := true; running; {
+		select {
+		case <-pg.attempted:
+		case <-ctx.Done():
+			running = false
+		}
+		failing := pg.FailingChannels()
+		if slices.Equal(failing, saved) {
+			continue
+		}
+		err := store.Replace(filepath.Join(pg.DataDir, failingFile), []byte(strings.Join(failing, "\n")), true)
+		if err != nil {
+			pg.Log.Error("the list of failing page channels cannot be saved", "why", err)
+			continue
+		}
+		saved = failing
+	}
+}
