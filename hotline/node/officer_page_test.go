@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -314,6 +315,32 @@ func TestRestartRemembersAFailingChannel(t *testing.T) {
 	restart()
 	if fails() || tests.Load() != before {
 		t.Errorf("a healthy node restarts with %d tests and:\n%s", tests.Load()-before, b.nodes[0].Ready())
+	}
+}
+
+// Promise: a node that was left with an officer's old address is a finding, which shows no address.
+// Two spellings of one address are none.
+func TestNodesCompareAddresses(t *testing.T) {
+	t.Parallel()
+	phones := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(phones.Close)
+	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+	b := w.parties["XB"]
+	for i, topics := range [][2]string{{"topic-new", "same"}, {"topic-new", " same "}, {"topic-old", "same"}} {
+		b.cfgs[i].Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL}}
+		b.cfgs[i].Officers = []config.Officer{{Name: "XB-O1", Addresses: map[string]string{"app": topics[0]}},
+			{Name: "XB-L1", Addresses: map[string]string{"app": topics[1]}}}
+	}
+	w.startAll(w.parties["XA"])
+	w.startAll(b)
+	w.ready()
+	var found []ready.Finding
+	until(t, "XB-1 has compared all three nodes", func() bool {
+		found = findingsOf(b.nodes[0], ready.AddressDiffers)
+		return strings.Contains(fmt.Sprint(found), "for XB-O1 on the page channel app (one on XB-1, XB-2; another on XB-3)")
+	})
+	if len(found) != 1 || strings.Contains(found[0].String(), "topic-") {
+		t.Errorf("findings: %v", found)
 	}
 }
 

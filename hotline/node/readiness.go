@@ -2,6 +2,8 @@ package node
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,7 +26,7 @@ func (n *Node) readinessReport() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite,
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
-	r.Failing = n.local.pager.FailingChannels()
+	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), n.local.addressDigests
 	n.addPoorlyReachedOfficers(&r)
 	// Unlike peerLineStatuses, this does not blame the lines for a fault of this node.
 	lines := n.peers.line.Status()
@@ -66,6 +68,23 @@ func (n *Node) addPoorlyReachedOfficers(r *ready.Node) {
 			r.Unaddressed = append(r.Unaddressed, o.Name)
 		}
 	}
+}
+
+// digestAddresses returns the value of ready.Node.AddressDigests. Nodes of different versions
+// compare these digests, so a change to their form needs a new field in the report.
+func digestAddresses(cfg *config.Config) map[string]map[string]string {
+	digests := map[string]map[string]string{}
+	for _, p := range cfg.Pages {
+		digests[p.Name] = map[string]string{}
+		for _, o := range cfg.Officers {
+			// An error means that the officer has no address here: a bad one stops the node's start.
+			if address, err := p.NormalizeAddress(o.Addresses[p.Name]); err == nil {
+				sum := sha256.Sum256([]byte(o.Name + " " + p.Name + " " + address))
+				digests[p.Name][o.Name] = hex.EncodeToString(sum[:8])
+			}
+		}
+	}
+	return digests
 }
 
 func (n *Node) readinessReply() *group.Reply {

@@ -38,6 +38,8 @@ type localServices struct {
 	poller    readiness.Poller
 	checker   readiness.Checker
 	desks     desks.Dispatcher
+
+	addressDigests map[string]map[string]string // for the readiness report; never changed
 }
 
 // openServices wires the services. The store, the line and the Raft member must be open.
@@ -88,6 +90,7 @@ func (n *Node) startServices() {
 }
 
 func (n *Node) initReadiness() {
+	n.local.addressDigests = digestAddresses(n.cfg)
 	n.local.poller = readiness.Poller{Node: n.cfg.Node, Store: n.store, Now: n.now, Group: n.group,
 		Up: n.metrics.nodeUp}
 	n.local.checker = readiness.Checker{Node: n.cfg.Node, Docs: n.docs, Store: n.store, Log: n.log, Now: n.now,

@@ -25,6 +25,7 @@ const (
 	ChannelMissing Code = "channel-missing"
 	ChannelFails   Code = "channel-fails"
 	NoAddress      Code = "no-address"
+	AddressDiffers Code = "address-differs"
 	ConfigChanged  Code = "config-changed"
 	DiskFull       Code = "disk-full"
 	ClockWrong     Code = "clock-wrong"
@@ -90,6 +91,9 @@ var usual = map[Code]Finding{
 	NoAddress: {Severity: Degraded,
 		Fix: "give each an [[officer]] table in hotlined.toml, with an address on a channel that the ladder " +
 			"names for them; then run hotlined test-page and restart the node"},
+	AddressDiffers: {Severity: Degraded,
+		Fix: "write the right address into the [[officer]] table in hotlined.toml on every node; " +
+			"then run hotlined test-page and restart each node that you changed"},
 	ConfigChanged: {Severity: Degraded, Fix: "run hotlined check, then restart the node"},
 	DiskFull:      {Severity: Degraded, Fix: "free space or enlarge the disk: a node that cannot write stops"},
 	ClockWrong:    {Severity: Degraded, Fix: "check the time service (timedatectl) of these machines"},

@@ -3,6 +3,7 @@ package ready
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -37,6 +38,7 @@ func (c *readinessChecker) checkGroupHealth() {
 		}
 		versions[n.Build] = true
 	}
+	c.compareOfficerAddresses()
 	if len(versions) > 1 {
 		c.addFinding(MixedVersions, nil, "the nodes differ: %s", joinNames(builds))
 	}
@@ -133,6 +135,50 @@ func (c *readinessChecker) checkOfficerAddresses(n *Node) {
 			"%s lacks an address for %s: no phone rings for them, unless a shared address or a spare "+
 				"channel leads to one; syslog wakes nobody by itself", n.Name, joinNames(names))
 	}
+}
+
+// compareOfficerAddresses reports the officers for whom the nodes have different addresses on one
+// channel. It looks beyond the ladders, because technicians and substitutes are paged too. Officers
+// over whom the nodes split in the same way share a finding.
+func (c *readinessChecker) compareOfficerAddresses() {
+	if c.Directory == nil {
+		return
+	}
+	var channels []string
+	for _, n := range c.Nodes {
+		channels = slices.AppendSeq(channels, maps.Keys(n.AddressDigests))
+	}
+	for _, channel := range uniqueNames(channels) {
+		officers := map[string][]string{} // by the description of the split
+		for _, o := range c.Directory.Officers {
+			if sides := c.groupNodesByAddress(channel, o.Name); len(sides) > 1 {
+				split := "one on " + strings.Join(sides, "; another on ")
+				officers[split] = append(officers[split], o.Name)
+			}
+		}
+		for _, split := range slices.Sorted(maps.Keys(officers)) {
+			names := uniqueNames(officers[split])
+			c.addFinding(AddressDiffers, names,
+				"the nodes have different addresses for %s on the page channel %s (%s): "+
+					"a page goes to the leader's", joinNames(names), channel, split)
+		}
+	}
+}
+
+// groupNodesByAddress returns, for each address that an officer has on a channel, the names of the
+// nodes that use it. A node that reports none is left out: it may use other channels, or run an
+// older version.
+func (c *readinessChecker) groupNodesByAddress(channel, officer string) (sides []string) {
+	var digests []string
+	for _, n := range c.Nodes {
+		digest := n.AddressDigests[channel][officer]
+		if i := slices.Index(digests, digest); i >= 0 {
+			sides[i] += ", " + n.Name
+		} else if digest != "" {
+			digests, sides = append(digests, digest), append(sides, n.Name)
+		}
+	}
+	return sides
 }
 
 // officersOnLadders returns those of the officers whom a ladder names, sorted.

@@ -124,7 +124,11 @@ type Node struct {
 	// Unaddressed lists the officers whom the node reaches only by a substitute: a shared address
 	// where others have their own, or a channel that the ladder does not name for them.
 	Unaddressed []string `json:"unaddressed,omitempty"`
-	NoTCP       bool     `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
+	// AddressDigests holds a digest of each officer's own address, by channel and then by officer.
+	// No finding may show one: a telephone number can be found from its digest by trial.
+	AddressDigests map[string]map[string]string `json:"address_digests,omitempty"`
+
+	NoTCP bool `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
 	// Faults lists the problems that only the node itself can detect. The node sets only their Code
 	// and Text.
 	Faults []Finding `json:"faults,omitempty"`

@@ -52,6 +52,18 @@ func ladder(target string, until hotline.Time, channels ...string) func(*ready.F
 	}
 }
 
+// addresses gives each node its digest, unless that is empty, for two officers and for one who has
+// left the directory.
+func addresses(channel string, digests ...string) func(*ready.Facts) {
+	return func(f *ready.Facts) {
+		for i, d := range digests {
+			if d != "" {
+				f.Nodes[i].AddressDigests = map[string]map[string]string{channel: {"XA-L1": d, "XA-O1": d, "XA-O9": d}}
+			}
+		}
+	}
+}
+
 // Promise: whatever keeps a party from receiving or sending warnings is a finding with a severity,
 // names and a fix, and a healthy party has none.
 func TestFindings(t *testing.T) {
@@ -133,6 +145,14 @@ func TestFindings(t *testing.T) {
 			ladder("XA-L1", 0)(f)
 			f.Nodes[0].Unaddressed = []string{"XA-L1", "XA-R1"}
 		}, "degraded no-address", "XA-1 lacks an address for XA-L1: no phone rings"},
+		{"one node has an old address", addresses("app", "new", "new", "old"), "degraded address-differs",
+			"for XA-L1, XA-O1 on the page channel app (one on XA-1, XA-2; another on XA-3)"},
+		{"the same addresses", addresses("app", "new", "new", "new"), "", ""},
+		{"an older node reports no addresses", addresses("app", "", "new", "new"), "", ""},
+		{"other addresses on another channel", func(f *ready.Facts) {
+			addresses("app", "new", "new", "")(f)
+			addresses("sms", "", "", "other")(f)
+		}, "", ""},
 		{"disk fills", func(f *ready.Facts) { f.Nodes[2].DiskFree = 9 << 30 }, "degraded disk-full", "9 %"},
 		{"disk full", func(f *ready.Facts) { f.Nodes[2].DiskFree = 0 }, "broken disk-full", "XA-3"},
 		{"huge disk at 5 %", func(f *ready.Facts) { f.Nodes[2].DiskFree, f.Nodes[2].DiskSize = 100<<30, 2000<<30 }, "", ""},
