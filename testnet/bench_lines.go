@@ -155,7 +155,7 @@ func (b *bench) measureLines(ctx context.Context) error {
 		runs = append(runs, &lineRun{lineCase: c, dir: filepath.Join(b.opt.Dir, fmt.Sprint("line", i)),
 			program: b.opt.Program, withNATS: natsErr == nil && (c.route == direct || c.route == overTCP)})
 	}
-	b.logf("sending over %d lines, for up to ten minutes", len(runs))
+	b.logf("sending over %d lines; all rows take about twelve minutes", len(runs))
 	batches := map[lineBatch][]*lineRun{}
 	for _, r := range runs {
 		batches[r.batch()] = append(batches[r.batch()], r)
