@@ -29,8 +29,9 @@ type seenRequest struct {
 // recordRequests returns the URL of a server that accepts every request, and the requests.
 func recordRequests(t *testing.T) (string, <-chan seenRequest) {
 	got := make(chan seenRequest, 16)
-	s := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
+		_, _ = fmt.Fprintf(w, `{"topic":%q}`, strings.TrimPrefix(r.URL.Path, "/")) // as ntfy does
 		got <- seenRequest{r, string(body)}
 	}))
 	t.Cleanup(s.Close)
@@ -206,6 +207,8 @@ func TestTopicInTheURLOfNtfyFails(t *testing.T) {
 		strings.Contains(text, "pasted") || strings.Contains(text, "first") {
 		t.Error(text)
 	}
+	p = openForOfficers(t, config.Page{Kind: "http", Preset: "ntfy", URL: "http://" + addr, Method: "GET"}, "first")
+	try(t, p, alarmFor("XB-L1"), hotline.PageRefused) // ntfy answers with its web page
 	proxy := httptest.NewServer(http.StripPrefix("/push",
 		httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})))
 	defer proxy.Close()

@@ -35,18 +35,21 @@ type Template struct {
 	AddressField string
 }
 
-// CheckAddress returns an error if a response says that the message went to another address. A
-// response that names none passes, since a gateway may answer in the service's place. The error
-// quotes neither address.
+// CheckAddress returns an error unless a response confirms that the message went to the address, or
+// the service never confirms that. The error quotes no address.
 func (t *Template) CheckAddress(response []byte, address string) error {
 	var fields map[string]json.RawMessage
 	var got string
-	if t.AddressField == "" || json.Unmarshal(response, &fields) != nil ||
-		json.Unmarshal(fields[t.AddressField], &got) != nil || got == address {
-		return nil
+	switch {
+	case t.AddressField == "":
+	case json.Unmarshal(response, &fields) != nil || json.Unmarshal(fields[t.AddressField], &got) != nil:
+		return fmt.Errorf("the answer names no %s, so the page was not published: check the channel's url and method",
+			t.AddressField)
+	case got != address:
+		return fmt.Errorf("the server sent the page to another %s: remove the %[1]s from the channel's url",
+			t.AddressField)
 	}
-	return fmt.Errorf("the server sent the page to another %s: remove the %[1]s from the channel's url",
-		t.AddressField)
+	return nil
 }
 
 // Values holds the value of each placeholder, by its name without braces.
