@@ -52,6 +52,7 @@ func TestOfficersArePagedInPerson(t *testing.T) {
 			if strings.Contains(string(body), "a sensor") {
 				toOperator.Add(1)
 			}
+			confirmTopic(w, r)
 			pages <- r.URL.Path + " " + string(body)
 		}
 	}))
@@ -162,6 +163,7 @@ func testSpareChannel(t *testing.T, restart bool) {
 			if r.URL.Path == "/l1" && strings.Contains(string(body), "FLASH") {
 				overSpare.Add(1)
 			}
+			confirmTopic(w, r)
 			pages <- r.URL.Path + " " + string(body)
 		}
 	}))
@@ -229,6 +231,7 @@ func TestSyslogDoesNotReplaceThePhone(t *testing.T) {
 		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), "FLASH") && !failed.Swap(true) {
 			w.WriteHeader(http.StatusBadGateway)
 		} else {
+			confirmTopic(w, r)
 			pages <- string(body)
 		}
 	}))
@@ -262,7 +265,8 @@ func TestSyslogDoesNotReplaceThePhone(t *testing.T) {
 }
 
 // Promise: a channel that failed after its daily test is still a finding after a restart, until it
-// passes the test that the restart brings. The restart of a healthy node sends nothing.
+// passes the test that the restart brings. The restart of a healthy node sends nothing, unless the
+// channel's settings have changed.
 func TestRestartRemembersAFailingChannel(t *testing.T) {
 	t.Parallel()
 	var dead, hangs atomic.Bool
@@ -316,13 +320,19 @@ func TestRestartRemembersAFailingChannel(t *testing.T) {
 	if fails() || tests.Load() != before {
 		t.Errorf("a healthy node restarts with %d tests and:\n%s", tests.Load()-before, b.nodes[0].Ready())
 	}
+
+	dead.Store(true)
+	b.cfgs[0].Pages = slices.Clone(b.cfgs[0].Pages)
+	b.cfgs[0].Pages[0].URL += "/moved"
+	restart()
+	until(t, "the changed channel fails its test", fails)
 }
 
 // Promise: a node that was left with an officer's old address is a finding, which shows no address.
 // Two spellings of one address are none.
 func TestNodesCompareAddresses(t *testing.T) {
 	t.Parallel()
-	phones := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	phones := httptest.NewServer(http.HandlerFunc(confirmTopic))
 	t.Cleanup(phones.Close)
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
 	b := w.parties["XB"]
@@ -342,6 +352,11 @@ func TestNodesCompareAddresses(t *testing.T) {
 	if len(found) != 1 || strings.Contains(found[0].String(), "topic-") {
 		t.Errorf("findings: %v", found)
 	}
+}
+
+// confirmTopic answers a message as ntfy does.
+func confirmTopic(w http.ResponseWriter, r *http.Request) {
+	_, _ = fmt.Fprintf(w, `{"topic":%q}`, strings.TrimPrefix(r.URL.Path, "/"))
 }
 
 func findingsOf(n *node.Node, code ready.Code) []ready.Finding {

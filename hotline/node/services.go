@@ -46,8 +46,8 @@ type localServices struct {
 func (n *Node) openServices() error {
 	m := n.metrics
 	n.local.pager = pager.New(pager.Config{Party: n.docs.Party, Node: n.cfg.Node, Channels: n.local.channels,
-		DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now, Commit: n.group.ProposeWithRetry,
-		Substitutes: n.officersOrSubstitutes, HitPause: n.cfg.Hits.PageEvery.Duration,
+		Settings: n.cfg.Pages, DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
+		Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes, HitPause: n.cfg.Hits.PageEvery.Duration,
 		Pages: m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}

@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/hotline/node/internal/merge"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
 )
 
@@ -38,6 +39,7 @@ type Config struct {
 	Node     string
 	DataDir  string
 	Channels *page.Pager
+	Settings []config.Page // from which Channels was opened
 	Store    *store.Store
 	Log      *slog.Logger
 	Now      func() hotline.Time

@@ -2,7 +2,10 @@ package pager
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"hash/fnv"
 	"path/filepath"
 	"slices"
 	"time"
@@ -14,15 +17,21 @@ import (
 
 // TestChannels tests each page channel once a day until ctx ends, and saves the times in the data
 // directory. Followers test too; otherwise a dead channel would be noticed only when it is needed.
-// A channel that was failing when the node last ran is tested at once.
+// A channel is tested at once if it was failing when the node last ran, or its settings have changed
+// since its last test.
 func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 	last := func(channel string) *store.Number {
 		return store.OpenNumber(filepath.Join(pg.DataDir, "page-"+channel+".tested"))
 	}
+	testedSettings := func(channel string) *store.Number {
+		return store.OpenNumber(filepath.Join(pg.DataDir, "page-"+channel+".settings"))
+	}
 	pg.Channels.KeepTesting(ctx, page.Tests{
 		Notice: pg.newTestNotice,
 		Last: func(channel string) time.Time {
-			if ms := last(channel).Load(); ms > 0 && !slices.Contains(pg.failingAtStart, channel) {
+			digest := testedSettings(channel).Load() // 0 after an update from a version that kept none
+			changed := digest != 0 && digest != pg.digestSettings(channel)
+			if ms := last(channel).Load(); ms > 0 && !changed && !slices.Contains(pg.failingAtStart, channel) {
 				return time.UnixMilli(int64(ms))
 			}
 			return time.Time{}
@@ -38,14 +47,26 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 			if failing > 0 {
 				return
 			}
-			tested := last(a.Channel)
+			tested, settings := last(a.Channel), testedSettings(a.Channel)
+			settings.Store(pg.digestSettings(a.Channel))
 			tested.Store(uint64(a.At.UnixMilli()))
-			if err := tested.Save(); err != nil {
+			if err := errors.Join(settings.Save(), tested.Save()); err != nil {
 				fatal(err)
 			}
 		},
 		Tried: func(a page.Attempt) { pg.logAttempt(&a) },
 	})
+}
+
+// digestSettings returns a number that changes with the settings of a channel.
+func (pg *Pager) digestSettings(channel string) uint64 {
+	h := fnv.New64a()
+	for _, c := range pg.Settings {
+		if c.Name == channel {
+			_ = json.NewEncoder(h).Encode(c) // plain data, and a hash takes every write
+		}
+	}
+	return h.Sum64()
 }
 
 func (pg *Pager) newTestNotice(e page.Event, channel string) page.Notice {
