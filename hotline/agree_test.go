@@ -64,8 +64,8 @@ func agree(t *testing.T, rules cddl, rule string, good []byte, decode func([]byt
 		if err != nil {
 			return
 		}
-		// The check against SPEC is slow. Once it has refused enough variants, it is needed only for
-		// those that the code accepts.
+		// The check against SPEC is slow. Once it has refused enough variants, it is needed
+		// only for those that the code accepts.
 		accepted := decode(b) == nil
 		if !accepted && refused >= len(oddValues) || rules.check(rule, b) == nil {
 			return

@@ -34,8 +34,8 @@ func TestVictimsReadOnlyTheirOwnTargets(t *testing.T) {
 	}
 }
 
-// scriptSuites returns the suites under which a script of three parties runs. An ordinary run leaves
-// out suite 2, which the scripts of TestDesk use.
+// scriptSuites returns the suites under which a script of three parties runs. An ordinary run
+// leaves out suite 2, which the scripts of TestDesk use.
 func scriptSuites() []uint64 {
 	if long.Asked() {
 		return []uint64{hotline.Suite3, hotline.Suite2, hotline.Suite1}

@@ -77,7 +77,7 @@ func digestAddresses(cfg *config.Config) map[string]map[string]string {
 	for _, p := range cfg.Pages {
 		digests[p.Name] = map[string]string{}
 		for _, o := range cfg.Officers {
-			// An error means that the officer has no address here: a bad one stops the node's start.
+			// An error means that the officer has no address: a bad one stops the node's start.
 			if address, err := p.NormalizeAddress(o.Addresses[p.Name]); err == nil {
 				sum := sha256.Sum256([]byte(o.Name + " " + p.Name + " " + address))
 				digests[p.Name][o.Name] = hex.EncodeToString(sum[:8])

@@ -19,7 +19,7 @@ import (
 )
 
 // httpChannel sends a page as a sentence, in one request for each address. A page is delivered if
-// every answer is 2xx, begins as the template expects, and confirms the address if the service does.
+// every answer is 2xx, begins as the template expects, and names the address if it should.
 type httpChannel struct {
 	oneShot
 	template *request.Template

@@ -120,7 +120,7 @@ func (e *Endpoint) Paths(n hotline.Node) *desk.PathsView {
 			path.State, path.Cause, path.Detail = desk.PathFails, string(s.Failure.Cause),
 				link.Sanitize(s.Failure.Detail)
 			if s.Kind == paths.UDP {
-				// A connection from that address is as dead as ours, but stays open until it times out.
+				// A connection from that address is dead too, but stays open until it times out.
 				v.Accepted = string(e.inboundPathKind(n.Key, n.Addr))
 			}
 		}

@@ -17,8 +17,8 @@ import (
 
 // TestChannels tests each page channel once a day until ctx ends, and saves the times in the data
 // directory. Followers test too; otherwise a dead channel would be noticed only when it is needed.
-// A channel is tested at once if it was failing when the node last ran, or its settings have changed
-// since its last test.
+// A channel is tested at once if it was failing when the node last ran, or its settings have
+// changed since its last test.
 func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 	last := func(channel string) *store.Number {
 		return store.OpenNumber(filepath.Join(pg.DataDir, "page-"+channel+".tested"))
