@@ -38,12 +38,33 @@ func TestPartsDecideAsTheLogWhenOneLeaves(t *testing.T) {
 			g.wait()
 			steps[g.pick(len(steps), "step")](g.party())
 		}
-		// beyond any time that a skewed clock may have reached without an entry
-		g.w.now += 2 * 3600_000
-		for _, p := range g.w.order {
-			g.w.must(g.w.members[p], &ledger.Command{Type: ledger.Members, Voters: g.w.members[p].nodes(2)})
-		}
+		g.finish()
 	})
+}
+
+// finish makes an entry in every log, later than any time that a skewed clock may have reached
+// without one.
+func (g *game) finish() {
+	g.w.now += 2 * 3600_000
+	for _, p := range g.w.order {
+		g.w.must(g.w.members[p], &ledger.Command{Type: ledger.Members, Voters: g.w.members[p].nodes(2)})
+	}
+}
+
+// amendParties makes the next version of the convention with these parties, and tells every ledger.
+func (w *world) amendParties(parties []hotline.Member, validFrom hotline.Time) {
+	c := w.convention.Convention
+	c.Version, c.Previous, c.ValidFrom, c.Parties = c.Version+1, w.convention.Hash, validFrom, parties
+	var signers []*hotlinetest.Party
+	for _, m := range parties {
+		signers = append(signers, w.members[m.Party].Party)
+	}
+	w.convention = hotlinetest.Amend(w.convention, &c, signers...)
+	w.documents[fmt.Sprintf("convention/%d", c.Version)] = w.convention.Raw
+	for _, p := range w.order {
+		w.members[p].Convention = w.convention
+		w.must(w.members[p], &ledger.Command{Type: ledger.Document, Document: w.convention.Raw})
+	}
 }
 
 func (g *game) wait() {
@@ -57,28 +78,17 @@ func (g *game) wait() {
 // leave makes XC an observer, removes it, or readmits it, and tells every ledger.
 func (g *game) leave(back bool) {
 	w := g.w
-	c := w.convention.Convention
-	c.Version, c.Previous = c.Version+1, w.convention.Hash
-	c.ValidFrom = max(w.now+rapid.SampledFrom([]hotline.Time{0, 1, 5 * 60_000}).Draw(g.T, "valid"), c.ValidFrom)
-	first := w.members["XA"].state.Conventions()[0].Parties
-	signers := []*hotlinetest.Party{w.members["XA"].Party, w.members["XB"].Party, w.members["XC"].Party}
+	validFrom := max(w.now+rapid.SampledFrom([]hotline.Time{0, 1, 5 * 60_000}).Draw(g.T, "valid"), w.convention.ValidFrom)
+	parties := slices.Clone(w.members["XA"].state.Conventions()[0].Parties)
 	switch {
 	case back:
-		c.Parties = first
 	case g.chance(50, "observes"):
-		c.Parties = slices.Clone(first)
-		c.Parties[2].Observer = true
+		parties[2].Observer = true
 	default:
-		c.Parties, signers = first[:2], signers[:2]
+		parties = parties[:2]
 	}
-	w.convention = hotlinetest.Amend(w.convention, &c, signers...)
-	name := fmt.Sprintf("convention/%d", c.Version)
-	w.documents[name] = w.convention.Raw
-	for _, p := range w.order {
-		w.members[p].Convention = w.convention
-		w.must(w.members[p], &ledger.Command{Type: ledger.Document, Document: w.convention.Raw})
-	}
-	w.now = max(w.now, c.ValidFrom)
+	w.amendParties(parties, validFrom)
+	w.now = max(w.now, validFrom)
 	for _, over := range g.over { // a resumed line restarts its timeouts
 		maps.DeleteFunc(over.late, func(name string, _ bool) bool { return strings.HasPrefix(name, "line-") })
 	}
@@ -115,6 +125,10 @@ func (g *game) owesNobody(m *member, did *ledger.Command, r *ledger.Result) {
 // composed submits all asks; none may be refused.
 func (g *game) composed(m *member) {
 	for _, a := range m.state.Asks(g.w.now) {
+		// An automatic alert changes the addressees of the next one in its case.
+		if a = m.state.Ask(a.Cause, a.Kind, g.w.now); a == nil {
+			continue
+		}
 		st := g.w.answer(m, a)
 		g.w.name(st, "")
 		if r, err := g.w.propose(m, &ledger.Command{Type: ledger.Submit, Statement: st.Raw}, false); err != nil ||

@@ -90,6 +90,9 @@ func (r *Replay) replayPartialLogEntry(index uint64, e *hotline.Entry, content a
 	if err != nil {
 		return &Difference{Index: index, Text: err.Error()}
 	}
+	for _, added := range r.s.conventions[len(r.s.appliedSince):] {
+		r.s.appliedSince = append(r.s.appliedSince, max(added.ValidFrom, e.Time))
+	}
 	return r.matchNextEntry(index, e)
 }
 
@@ -205,20 +208,39 @@ func (s *State) mayBeDoneByHiddenEntry(d *Duty, t hotline.Time) bool {
 		return true
 	case hotline.DutyAlert:
 		k := s.caseByID(d.Case)
-		return k != nil && s.onlyHiddenPartiesToAlert(k, d, t)
+		return k != nil && s.mayBeDoneByHiddenAlert(k, d, t)
 	}
 	return false
 }
 
-// onlyHiddenPartiesToAlert reports whether the only parties still to alert at t are hidden by the
-// projection.
-func (s *State) onlyHiddenPartiesToAlert(k *Case, d *Duty, t hotline.Time) bool {
+// mayBeDoneByHiddenAlert reports whether the duty to alert has, at some time up to t, waited for no
+// visible party. An overdue duty does not wait for a party that takes no part, and stays closed if
+// that party returns (SPEC §6.3 rule 12).
+func (s *State) mayBeDoneByHiddenAlert(k *Case, d *Duty, t hotline.Time) bool {
 	untold := k.findNotifiableAssessment(d.Subject).Untold
-	left := untold
-	if d.Overdue {
-		left = s.filterParticipatingParties(left, t)
+	if !d.Overdue {
+		return len(untold) > 0 && !slices.ContainsFunc(untold, s.isPartyVisible)
 	}
-	return len(untold) > 0 && !slices.ContainsFunc(left, s.isPartyVisible)
+	waitsForNoVisibleParty := func(c *hotline.SignedConvention) bool {
+		return !c.May(s.self, hotline.ActSpeak) || !slices.ContainsFunc(untold,
+			func(p hotline.Party) bool { return s.isPartyVisible(p) && c.May(p, hotline.ActSpeak) })
+	}
+	return len(untold) > 0 &&
+		slices.ContainsFunc(s.conventionsAppliedBetween(max(d.Opened, d.Deadline), t), waitsForNoVisibleParty)
+}
+
+// conventionsAppliedBetween returns the versions by which the ledger decided between two times.
+func (s *State) conventionsAppliedBetween(from, to hotline.Time) []*hotline.SignedConvention {
+	first, last := 0, 0
+	for i, since := range s.appliedSince {
+		if since < from {
+			first = i
+		}
+		if since <= to {
+			last = i
+		}
+	}
+	return s.conventions[first : max(first, last)+1]
 }
 
 // isOwedToHiddenParties reports whether a due entry belongs to a duty towards third parties alone.
@@ -377,12 +399,7 @@ func (r *Replay) inferStateForSent(e *hotline.Entry, st *hotline.Statement) {
 	}
 	if h.Kind == hotline.KindAssessment && (k.Stage == NotifiableCase || k.Stage == Tendered) &&
 		!k.hasUnretractedAlert(s.self) && !s.namesOnlyNewParties(k, h) {
-		// Every alert was retracted, the last one in a hidden entry. Before that, a hidden alert
-		// may have reached the remaining parties.
-		if d := k.findAlertDuty(k.Assessment); d != nil && s.onlyHiddenPartiesToAlert(k, d, e.Time) {
-			s.cancelObsoleteDuty(d)
-		}
-		k.Stage = Tendered
+		s.inferReassessmentAllowed(k, h, e.Time)
 	}
 	if h.Kind == hotline.KindAlert && (k.Stage == Detected || k.Stage == BelowThreshold || k.Stage == Retracted) {
 		if d := findDuty(k.Duties, hotline.DutyAssess, k.ID.ID, ""); d != nil {
@@ -393,6 +410,22 @@ func (r *Replay) inferStateForSent(e *hotline.Entry, st *hotline.Statement) {
 	if a := s.asks[askKey{h.Cause - 1, h.Kind}]; a != nil && h.Kind == hotline.KindAutomaticAlert &&
 		r.omitsOnlyHiddenParties(s.signingRequestAddressees(a, e.Time), h.To) {
 		a.To = slices.Clone(h.To)
+	}
+}
+
+// inferReassessmentAllowed applies what hidden entries must have done if the ledger accepted this
+// assessment: the last alert was retracted, and the newest assessment waits for no alert.
+func (s *State) inferReassessmentAllowed(k *Case, h *hotline.Header, t hotline.Time) {
+	k.Stage = Tendered
+	switch d := k.findAlertDuty(k.Assessment); {
+	case d == nil:
+	case h.Verdict == hotline.Notifiable && s.conventions[len(s.conventions)-1].Suite >= hotline.Suite2:
+		// The newest assessment may be a hidden one, so the visible duty may still be open. If it
+		// is not, it is dropped when its next clock does not fire.
+		k.Earlier = append(k.Earlier, Naming{k.Assessment, k.AssessedAt, k.Untold})
+		k.Assessment, k.Untold = hotline.ID{}, nil
+	case s.mayBeDoneByHiddenAlert(k, d, t):
+		s.cancelObsoleteDuty(d)
 	}
 }
 

@@ -99,6 +99,9 @@ type State struct {
 	caseGone bool          // the replayed entry implies that its case was forgotten
 	atBound  bool          // the replayed entry implies that a limit was reached
 	changes  *[]DutyChange // changes of duties by the replayed entry
+	// In a projection: when each convention began to apply. That is later than its ValidFrom if it
+	// was logged late.
+	appliedSince []hotline.Time
 }
 
 // New returns the state of an empty log, before the genesis entry.
