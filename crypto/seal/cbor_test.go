@@ -10,6 +10,8 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 	"pgregory.net/rapid"
+
+	_ "example.org/hotline/testnet/quick"
 )
 
 // The independent decoder and encoder that the hand-written reader is compared

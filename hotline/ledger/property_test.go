@@ -21,8 +21,7 @@ import (
 // duty; that sequence numbers have no gaps; that no due clock is skipped; and that replay,
 // projections and snapshots agree.
 //
-// An ordinary run is short, a long one (HOTLINE_LONG) longer. Run it with -rapid.checks=2000 before
-// a release.
+// An ordinary run is short, a long one (HOTLINE_LONG) longer. Run .ci/soak games before a release.
 func TestInvariants(t *testing.T) {
 	play(t, "20", func(g *game) {
 		for range rapid.IntRange(10, 50).Draw(g.T, "steps") {

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"example.org/hotline/hotline"
+	_ "example.org/hotline/testnet/quick"
 )
 
 func bytesUpTo(n int) *rapid.Generator[[]byte] {

@@ -1,6 +1,7 @@
-// Package quick makes a test program trade memory for time. Tests import it for its effects: their
-// temporary files lie in memory if the machine has room, and garbage is collected less often. The
-// environment variables TMPDIR and GOGC take precedence, and benchmarks run without either effect.
+// Package quick makes a test program quick and repeatable. Tests import it for its effects: their
+// temporary files lie in memory if the machine has room, garbage is collected less often, and
+// property tests have a fixed seed. The environment variables TMPDIR, GOGC and RAPID_SEED take
+// precedence. Benchmarks keep the disk and the usual garbage collection.
 //
 // Tests that measure the peak memory of a process must not import it.
 package quick
