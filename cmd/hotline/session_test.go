@@ -1,0 +1,419 @@
+package main
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/quic-go/quic-go"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// hostFunc is a node that only answers requests.
+type hostFunc func(ctx context.Context, req *desk.Request, send func(*desk.Reply) error) error
+
+func (f hostFunc) Handle(ctx context.Context, _ desk.Officer, req *desk.Request, send func(*desk.Reply) error) error {
+	return f(ctx, req, send)
+}
+
+// detection is the form of a detection, and seen its least answers.
+var (
+	detection = officer.FormOf(hotline.KindDetection)
+	seen      = officer.Answers{"text": {"seen"}, "precedence": {"FLASH"}}
+)
+
+// convene returns the convention of sessionAt, with suite 2.
+func convene(parties ...*hotlinetest.Party) *hotline.SignedConvention {
+	return conveneInSuite(hotline.Suite2, parties...)
+}
+
+func conveneInSuite(suite uint64, parties ...*hotlinetest.Party) *hotline.SignedConvention {
+	c := hotlinetest.Draft(hotlinetest.Terms("crisis"), parties...)
+	c.Suite = suite
+	return hotlinetest.Amend(nil, c, parties...)
+}
+
+// sessionAt makes a session of XA-O1 at a host, under a convention with XB and further parties.
+func sessionAt(t *testing.T, host desk.Host, further ...hotline.Party) *session {
+	t.Helper()
+	return sessionInSuite(t, host, hotline.Suite2, further...)
+}
+
+// sessionInSuite signs a convention with the given suite. A test may not change a parsed one,
+// because the process caches and shares it.
+func sessionInSuite(t *testing.T, host desk.Host, suite uint64, further ...hotline.Party) *session {
+	t.Helper()
+	var list []*hotlinetest.Party
+	for _, code := range append([]hotline.Party{"XA", "XB"}, further...) {
+		list = append(list, hotlinetest.NewParty(code, "seat"))
+	}
+	a, docs := list[0], new(ceremony.Documents)
+	if err := docs.Add(conveneInSuite(suite, list...).Raw); err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range list {
+		if err := docs.Add(p.Directory(1).Raw); err != nil {
+			t.Fatal(err)
+		}
+	}
+	cert, err := a.Nodes["XA-1"].Certificate()
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, err := quic.ListenAddr("127.0.0.1:0",
+		keys.ServerTLS(cert, []string{desk.ALPN}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		for {
+			conn, err := l.Accept(ctx)
+			if err != nil {
+				return
+			}
+			wg.Go(func() { desk.Serve(ctx, conn, desk.Officer{Name: "XA-O1", Roles: hotline.Roles}, host) })
+		}
+	})
+	key := a.Officer("O1")
+	client, err := desk.Connect(t.Context(), key, []desk.Node{{Name: "XA-1", Addr: l.Addr().String(), Key: a.Nodes["XA-1"].Public()}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		client.Close()
+		cancel()
+		wg.Wait()
+		_ = l.Close()
+	})
+	home := t.TempDir()
+	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch) + 1000) }
+	s := &session{&app{in: strings.NewReader(""), out: new(strings.Builder), err: new(strings.Builder), now: now, home: home},
+		&officer.Session{Settings: &officer.Settings{Party: "XA", Officer: "XA-O1", Documents: home, Home: home},
+			Documents: docs, Key: key, Client: client, Now: now}}
+	if err := s.Identify(); err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// TestUnknownOutcomeIsAskedAgainWithTheSameID: a submission with an unknown outcome is exit code 4
+// and stays on this machine's disk, and retry submits the very same bytes.
+func TestUnknownOutcomeIsAskedAgainWithTheSameID(t *testing.T) {
+	var mu sync.Mutex
+	var got [][]byte
+	answer := false
+	ctx, giveUp := context.WithCancel(t.Context())
+	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+		if req.Submit == nil {
+			return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		got = append(got, req.Submit.Statement)
+		if !answer {
+			giveUp() // the request was sent, even if this reply never arrives
+			return hotline.Refuse(hotline.CodeUnknown, "no majority answered")
+		}
+		st, err := hotline.Parse(req.Submit.Statement)
+		if err != nil {
+			return err
+		}
+		return send(&desk.Reply{Submit: &desk.SubmitView{ID: st.ID, Index: 9, Existing: true}})
+	}))
+	err := s.sendForm(ctx, detection, "", seen)
+	if f := officer.Explain(err); f.Effect != officer.Unknown || f.Code != string(hotline.CodeUnknown) ||
+		!strings.Contains(f.Next, "hotline retry") {
+		t.Fatalf("%+v", err)
+	}
+	left, err := os.ReadDir(filepath.Join(s.home, "unsettled"))
+	if err != nil || len(left) != 1 {
+		t.Fatalf("%v, %v", left, err)
+	}
+	mu.Lock()
+	answer = true
+	mu.Unlock()
+	if err := s.resubmitPending(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	for _, raw := range got {
+		if string(raw) != string(got[0]) {
+			t.Error("another statement was handed in")
+		}
+	}
+	if left, err := os.ReadDir(filepath.Join(s.home, "unsettled")); err != nil || len(left) != 0 {
+		t.Errorf("after the outcome is known %v is left, %v", left, err)
+	}
+	if out := s.out.(*strings.Builder).String(); !strings.Contains(out, "is entry 9") || !strings.Contains(out, "1 of 1 are settled") {
+		t.Errorf("told %q", out)
+	}
+}
+
+// unsettled returns the submissions that stand on this machine's disk.
+func (s *session) unsettled(t *testing.T) []os.DirEntry {
+	t.Helper()
+	list, err := os.ReadDir(filepath.Join(s.home, "unsettled"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return list
+}
+
+// TestOnlyTheLedgerSettlesWhatMayBeDone: a statement that may be in the ledger stays on this
+// machine's disk until the ledger answers, and the exit code is 4. The same command again submits
+// the same statement.
+func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
+	var say atomic.Value // answer of the node to a submission
+	ctx, giveUp := context.WithCancel(t.Context())
+	say.Store(hotline.CodeUnknown)
+	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+		if req.Submit == nil {
+			return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
+		}
+		switch code := say.Load().(hotline.Code); code {
+		case "":
+			st, err := hotline.Parse(req.Submit.Statement)
+			if err != nil {
+				return err
+			}
+			return send(&desk.Reply{Submit: &desk.SubmitView{ID: st.ID, Index: 9}})
+		case "empty":
+			return send(&desk.Reply{})
+		default:
+			giveUp()
+			return hotline.Refuse(code, "not now")
+		}
+	}))
+	m, err := s.Composer().Fill(t.Context(), detection, "", seen)
+	if err != nil {
+		t.Fatal(err)
+	}
+	raw, err := s.Signer().PrepareAndSign(t.Context(), m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	send := func(ctx context.Context) error {
+		_, err := s.Signer().Send(ctx, raw, "")
+		return err
+	}
+	told := func(what string, err error) {
+		t.Helper()
+		if f := officer.Explain(err); f.Effect != officer.Unknown {
+			t.Errorf("%s: effect %d, %s", what, f.Effect, f.Error())
+		}
+		if left := s.unsettled(t); len(left) != 1 {
+			t.Fatalf("%s: %d submissions are kept", what, len(left))
+		}
+	}
+	told("unknown", send(ctx))
+	for _, code := range []hotline.Code{hotline.CodeBusy, hotline.CodeInternal, hotline.CodeBehind, hotline.CodeDenied, "empty"} {
+		say.Store(code)
+		told("retry, "+string(code), s.resubmitPending(t.Context()))
+	}
+	told("the same verb", send(t.Context()))
+	say.Store(hotline.Code(""))
+	if err := os.WriteFile(filepath.Join(s.home, "unsettled", ".new-1"), nil, 0o600); err != nil {
+		// of a process that ended while it wrote
+		t.Fatal(err)
+	}
+	if err := send(t.Context()); err != nil {
+		t.Error(err)
+	}
+	if err := s.resubmitPending(t.Context()); err != nil || len(s.unsettled(t)) != 1 {
+		t.Errorf("%v, left %v", err, s.unsettled(t))
+	}
+}
+
+// TestUnreachedRetryForgetsNothing: a retry that reaches no node leaves every submission in its
+// place.
+func TestUnreachedRetryForgetsNothing(t *testing.T) {
+	ctx, giveUp := context.WithCancel(t.Context())
+	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+		if req.Submit == nil {
+			return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
+		}
+		giveUp()
+		return hotline.Refuse(hotline.CodeUnknown, "no majority answered")
+	}))
+	_ = s.sendForm(ctx, detection, "", seen)
+	s.Client.Close()
+	if f := officer.Explain(s.resubmitPending(t.Context())); f.Effect != officer.Unknown || len(s.unsettled(t)) != 1 {
+		t.Errorf("effect %d, %s; %d kept", f.Effect, f.Error(), len(s.unsettled(t)))
+	}
+}
+
+// TestRetryTellsItsCodeOnce: an outcome that is unknown after a retry is reported in the words of
+// the first time.
+func TestRetryTellsItsCodeOnce(t *testing.T) {
+	var giveUp atomic.Value
+	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+		if req.Submit == nil {
+			return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
+		}
+		giveUp.Load().(context.CancelFunc)()
+		return hotline.Refuse(hotline.CodeUnknown, "no majority answered")
+	}))
+	within := func() context.Context {
+		ctx, cancel := context.WithCancel(t.Context())
+		giveUp.Store(cancel)
+		return ctx
+	}
+	_ = s.sendForm(within(), detection, "", seen)
+	f := officer.Explain(s.resubmitPending(within()))
+	if f.Effect != officer.Unknown || strings.Count(f.Error(), string(hotline.CodeUnknown)) != 1 {
+		t.Errorf("effect %d, %s", f.Effect, f.Error())
+	}
+}
+
+// TestUnknownGoesBeforeOtherFailures: of several failures the exit code says the one after which
+// something may have been done.
+func TestUnknownGoesBeforeOtherFailures(t *testing.T) {
+	err := errors.Join(hotline.Refuse(hotline.CodeUnknown, "not known"), fmt.Errorf("%w: gone", desk.ErrUnreachable))
+	if f := officer.Explain(err); f.Effect != officer.Unknown {
+		t.Errorf("effect %d, %s", f.Effect, f.Error())
+	}
+}
+
+// TestEveryQuestionIsAnswered: answers that come through a pipe are taken one by one.
+func TestEveryQuestionIsAnswered(t *testing.T) {
+	s := &app{in: strings.NewReader("y\nyes\nn\n" + strings.Repeat("y", 2*maxAnswer)), err: io.Discard}
+	for i, want := range []bool{true, true, false, false} {
+		if err := s.promptForYes("sign? "); (err == nil) != want {
+			t.Errorf("answer %d: %v", i+1, err)
+		}
+	}
+}
+
+// TestHitOfASensorWhoseClockIsAheadHasItsT0Now: T0 is no time that is still to come (SPEC §4.1).
+func TestHitOfASensorWhoseClockIsAheadHasItsT0Now(t *testing.T) {
+	var hit atomic.Pointer[hotline.Hit]
+	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
+		return send(&desk.Reply{Triage: &desk.TriageView{Hits: []hotline.Hit{*hit.Load()}}})
+	}))
+	for name, first := range map[string]hotline.Time{"ahead": s.Time() + 2*3600_000, "before": s.Time() - 3600_000} {
+		h := hotline.Hit{Key: strings.Repeat("ab", 32), Source: "suricata", First: int64(first),
+			Last: int64(first), Count: 1, Direction: hotline.HitOutbound,
+			From: []string{"198.51.100.7"}, FromTotal: 1, To: []string{}, Protocol: "TCP",
+			Signatures: []string{"x"}, Evidence: hotline.HitObserved}
+		hit.Store(&h)
+		m, err := s.Composer().Fill(t.Context(), detection, h.Key, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := m.Detected; got > s.Time() || name == "before" && got != first {
+			t.Errorf("%s: T0 is %s, the hit of %s", name, view.Clock(got), view.Clock(first))
+		}
+	}
+}
+
+// TestRefusedSubmissionIsForgotten: a refusal is an outcome; nothing is left to be asked again.
+func TestRefusedSubmissionIsForgotten(t *testing.T) {
+	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, _ func(*desk.Reply) error) error {
+		return hotline.Refuse(hotline.CodeStale, "too old")
+	}))
+	err := s.sendForm(t.Context(), detection, "", seen)
+	if f := officer.Explain(err); f.Effect != officer.Refused || f.Code != "stale" {
+		t.Errorf("%+v", f)
+	}
+	if left, err := os.ReadDir(filepath.Join(s.home, "unsettled")); err != nil || len(left) != 0 {
+		t.Errorf("%v is left, %v", left, err)
+	}
+}
+
+// TestComposedStatementsAreWhatTheySay: the header names the documents in force, the body is sealed
+// to sender and addressees alone, the signature verifies, and the header holds the newest head of
+// the addressee's log.
+func TestComposedStatementsAreWhatTheySay(t *testing.T) {
+	head := &hotline.PeerHead{Origin: "hotline/XB/1", Size: 77}
+	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
+		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA", Peers: []desk.PeerView{{Party: "XB", Head: head}}}})
+	}))
+	raw, err := s.Signer().PrepareAndSign(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
+		To: []hotline.Party{"XB"}, Body: &hotline.Note{Text: "hello"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	st, err := hotline.Parse(raw)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := &st.Header
+	if h.Directory != 1 || h.ConventionVersion != 1 || h.Convention != s.Documents.Convention().ID ||
+		h.Issued != s.Time() || h.TLP != hotline.TLPAmber ||
+		h.Peer == nil || *h.Peer != *head {
+		t.Errorf("header %+v", h)
+	}
+	if err := s.Profile().Verify(st); err != nil {
+		t.Error(err)
+	}
+	for _, code := range []hotline.Party{"XA", "XB"} {
+		if _, body, err := st.OpenSealed(hotlinetest.NewParty(code, "seat").Sealing); err != nil ||
+			string(body) != string(hotline.MustMarshal(&hotline.Note{Text: "hello"})) {
+			t.Errorf("%s reads %x, %v", code, body, err)
+		}
+	}
+	if _, _, err := st.OpenSealed(hotlinetest.NewParty("XC", "seat").Sealing); err == nil {
+		t.Error("a third party reads it")
+	}
+	if _, err := s.Signer().PrepareAndSign(t.Context(), &officer.Message{Kind: hotline.KindText, Status: hotline.Test, Precedence: hotline.Routine,
+		To: []hotline.Party{"XC"}, Body: &hotline.Note{Text: "hello"}}); hotline.CodeOf(err) == "" ||
+		officer.Explain(err).Code != string(hotline.CodeWrongAddressee) {
+		t.Errorf("to a party without a directory: %v", err)
+	}
+}
+
+// TestDocumentsOfTheGroupAreVerified: a group that sends a directory which does not fit is not
+// believed, and nothing is kept.
+func TestDocumentsOfTheGroupAreVerified(t *testing.T) {
+	b := hotlinetest.NewParty("XB", "seat")
+	convene(hotlinetest.NewParty("XA", "seat"), b)
+	forged := b.Directory(2).Raw
+	forged[len(forged)-1] ^= 1
+	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
+		return send(&desk.Reply{Documents: &desk.DocumentsView{Raw: [][]byte{forged}}})
+	}))
+	if err := s.Update(t.Context()); hotline.CodeOf(err) != hotline.CodeBadSignature {
+		t.Errorf("%v", err)
+	}
+	if kept, err := filepath.Glob(filepath.Join(s.home, "*"+ceremony.DocumentExt)); err != nil ||
+		len(kept) != 0 || s.Documents.Directory("XB").Number != 1 {
+		t.Errorf("kept %v, %v", kept, err)
+	}
+}
+
+// TestNodeThatShowsAnotherStatementIsNotBelieved: an officer acknowledges the named statement, not
+// another one.
+func TestNodeThatShowsAnotherStatementIsNotBelieved(t *testing.T) {
+	a := hotlinetest.NewParty("XA", "seat")
+	convene(a, hotlinetest.NewParty("XB", "seat"))
+	st := a.Detection(hotlinetest.Epoch + 1)
+	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
+		return send(&desk.Reply{Show: &desk.ShowView{Raw: st.Raw, Item: desk.InboxItem{ID: st.ID}, Scope: hotline.Common()}})
+	}))
+	if _, _, err := s.Connection().Find(t.Context(), st.ID.String()[:12]); err != nil {
+		t.Error(err)
+	}
+	other := strings.Repeat("0", 63) + "1"
+	if _, _, err := s.Connection().Find(t.Context(), other); !errors.Is(err, desk.ErrAnswer) {
+		t.Errorf("%v", err)
+	}
+}
