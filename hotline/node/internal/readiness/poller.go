@@ -47,8 +47,9 @@ type nodeState struct {
 	// fault.
 	silent, behind time.Time
 	linesDown      map[hotline.Party]time.Time
-	answered       bool   // whether the node has ever answered
-	suite          uint64 // newest suite that the node last reported; kept while it is unreachable
+	inGrace        map[hotline.Party]bool // lines that have been down for less than faultGrace
+	answered       bool                   // whether the node has ever answered
+	suite          uint64                 // newest suite that the node last reported; kept while it is unreachable
 }
 
 // Run polls the other nodes until ctx ends. After each poll it calls polled, with true if a node's
@@ -137,10 +138,11 @@ func (p *Poller) recordPoll(round map[string]*ready.Node, now time.Time) (newlyS
 		x.behind = since(x.behind, !x.Unreported && x.Size < size)
 		x.Lagging = lasts(x.behind)
 		down := map[hotline.Party]time.Time{}
-		x.Lines = slices.DeleteFunc(x.Lines, func(l ready.Line) bool {
+		x.inGrace = map[hotline.Party]bool{}
+		for _, l := range x.Lines {
 			down[l.Party] = since(x.linesDown[l.Party], true)
-			return !lasts(down[l.Party])
-		})
+			x.inGrace[l.Party] = !lasts(down[l.Party])
+		}
 		x.linesDown = down
 	}
 	return newlySilent
@@ -148,13 +150,23 @@ func (p *Poller) recordPoll(round map[string]*ready.Node, now time.Time) (newlyS
 
 // Reports returns the newest report of each node, sorted by name. It omits nodes that have never
 // answered but are still within the grace period.
-func (p *Poller) Reports() (list []ready.Node) {
+func (p *Poller) Reports() (list []ready.Node) { return p.reportsBeside(nil) }
+
+// reportsBeside is like Reports, given the lines that are down at this node. Those get no grace at
+// other nodes: a line that fails at two nodes is not explained by the restart of one.
+func (p *Poller) reportsBeside(downHere []ready.Line) (list []ready.Node) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, x := range p.nodes {
-		if x.answered || x.Silent != 0 {
-			list = append(list, x.Node)
+		if !x.answered && x.Silent == 0 {
+			continue
 		}
+		report := x.Node
+		report.Lines = slices.DeleteFunc(slices.Clone(x.Lines), func(l ready.Line) bool {
+			return x.inGrace[l.Party] &&
+				!slices.ContainsFunc(downHere, func(own ready.Line) bool { return own.Party == l.Party })
+		})
+		list = append(list, report)
 	}
 	slices.SortFunc(list, compareNodesByName)
 	return list

@@ -1,6 +1,7 @@
 package readiness
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -19,6 +20,24 @@ func TestSilenceIsReportedOnceAfterTheGracePeriod(t *testing.T) {
 		got := p.recordPoll(map[string]*ready.Node{"XA-2": nil}, start.Add(c.after))
 		if got != c.newlySilent || len(p.Reports()) != c.reports {
 			t.Errorf("after %v: newly silent %t, reports %v", c.after, got, p.Reports())
+		}
+	}
+}
+
+// Promise: a line that is down here and at the leader counts as down at once, so a follower that
+// has just started does not say that the party works. A line that only the other node lacks gets
+// the time that a restart may take.
+func TestLineDownAtTwoNodesGetsNoGrace(t *testing.T) {
+	var p Poller
+	start := time.Unix(1_000_000, 0)
+	down := []ready.Line{{Party: "XB", State: "down"}, {Party: "XC", State: "down"}}
+	for _, c := range []struct {
+		after      time.Duration
+		here, want []ready.Line
+	}{{0, down[1:], down[1:]}, {time.Second, nil, nil}, {faultGrace, nil, down}} {
+		p.recordPoll(map[string]*ready.Node{"XA-2": {Name: "XA-2", Lines: down}}, start.Add(c.after))
+		if got := p.reportsBeside(c.here)[0].Lines; !slices.Equal(got, c.want) {
+			t.Errorf("after %v, with %v down here: %v, want %v", c.after, c.here, got, c.want)
 		}
 	}
 }

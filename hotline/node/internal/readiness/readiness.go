@@ -47,11 +47,11 @@ func (ch *Checker) Check() ready.Report {
 }
 
 func (ch *Checker) collectFacts() *ready.Facts {
-	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.Reports()}
+	own := ch.Self()
+	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.reportsBeside(own.Lines)}
 	f.Leader, _ = ch.Member.Leader()
 	members, _ := ch.Member.Members() // Raft answers from memory and cannot fail
 	f.Unjoined, f.Removed = len(members) == 0, ch.Docs.NewestOwnDirectory().Node(ch.Node) == nil
-	own := ch.Self()
 	if i := slices.IndexFunc(f.Nodes, func(x ready.Node) bool { return x.Name == own.Name }); i >= 0 {
 		own.Lagging, f.Nodes = f.Nodes[i].Lagging, slices.Delete(f.Nodes, i, i+1)
 	}
