@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"io/fs"
@@ -9,25 +10,33 @@ import (
 	"os"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 )
 
-// watchConfig returns a function that reports whether the file's settings have changed since this
-// call. Comments and layout do not count. Nor does a file that is gone or is a pipe, since there is
-// nothing to compare.
+// watchConfig returns a function that reports whether the file's settings, or the secrets that it
+// names, have changed since this call. Comments and layout do not count. Nor does a file that is
+// gone or is a pipe, since there is nothing to compare.
 func watchConfig(path string) (changed func() bool) {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+	if !isRegularFile(path) {
 		return nil
 	}
 	// The node may modify its own copy. After an error running is nil, and counts as changed.
 	running, _ := config.Load(path)
+	secrets := digestSecretFiles(running)
 	var mu sync.Mutex
 	var equal fs.FileInfo // the file when it last matched; saves parsing it for each report
 	return func() bool {
+		for source, digest := range digestSecretFiles(running) {
+			if digest != secrets[source] {
+				return true
+			}
+		}
 		mu.Lock()
 		defer mu.Unlock()
 		info, err := os.Stat(path)
@@ -40,6 +49,32 @@ func watchConfig(path string) (changed func() bool) {
 		equal = info
 		return false
 	}
+}
+
+// digestSecretFiles returns a digest of each readable file that holds a secret of the proxy or of a
+// page channel, by source. The node reads them only when it starts.
+func digestSecretFiles(cfg *config.Config) map[string][sha256.Size]byte {
+	if cfg == nil {
+		return nil
+	}
+	sources := []string{cfg.Proxy.Password}
+	for _, p := range cfg.Pages {
+		sources = append(sources, p.Password, p.Secret)
+	}
+	digests := map[string][sha256.Size]byte{}
+	for _, source := range sources {
+		if path, isFile := strings.CutPrefix(source, "file:"); isFile && isRegularFile(path) {
+			if secret, err := keys.Passphrase(source, nil); err == nil {
+				digests[source] = sha256.Sum256(secret)
+			}
+		}
+	}
+	return digests
+}
+
+func isRegularFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
 }
 
 // changeQueryTimeout limits the wait for a running node in commands that work without one.

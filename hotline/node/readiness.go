@@ -122,7 +122,8 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	}
 	add(ready.NodeLags, lags)
 	if n.opt.ConfigChanged != nil && n.opt.ConfigChanged() {
-		add(ready.ConfigChanged, "the configuration file has changed, but the node still runs with the old settings")
+		add(ready.ConfigChanged,
+			"the configuration file, or a password that it names, has changed, but the node still runs with the old settings")
 	}
 	add(ready.LadderLost, errorText(n.heads.CheckLostLaddersReplaced()))
 	add(ready.ClosedEarly, errorText(n.heads.CheckPreviousGenerationHeads()))

@@ -1,0 +1,41 @@
+package main
+
+import (
+	"path/filepath"
+	"testing"
+
+	"example.org/hotline/ops/config"
+)
+
+// Promise: a new password of the proxy or of a page channel asks for a restart, as a new setting
+// does, because the node goes on with the old one.
+func TestChangedSecretAsksForARestart(t *testing.T) {
+	dir := t.TempDir()
+	secrets := []string{"proxy", "password", "token"}
+	for _, name := range secrets {
+		writeFile(t, filepath.Join(dir, name), "old")
+	}
+	path := filepath.Join(dir, "hotlined.toml")
+	writeFile(t, path, `party = "XA"
+node = "XA-1"
+documents = "documents"
+keys.dir = "keys"
+proxy = {url = "http://127.0.0.1:3128", user = "u", password = "file:proxy"}
+page = [
+  {name = "alarms", kind = "alertmanager", url = "http://127.0.0.1:9093", user = "u", password = "file:password"},
+  {name = "push", kind = "http", preset = "ntfy", url = "http://127.0.0.1:8080", to = ["t"], secret = "file:token"},
+]
+`)
+	if _, err := config.Load(path); err != nil {
+		t.Fatal(err)
+	}
+	changed := watchConfig(path)
+	for _, name := range secrets {
+		for _, secret := range []string{"new", "old\n"} {
+			writeFile(t, filepath.Join(dir, name), secret)
+			if got := changed(); got != (secret == "new") {
+				t.Errorf("%s holds %q: changed is %t", name, secret, got)
+			}
+		}
+	}
+}
