@@ -19,7 +19,7 @@ import (
 )
 
 // httpChannel sends a page as a sentence, in one request for each address. A page is delivered if
-// every answer is 2xx, begins as the template expects, and names the address if it should.
+// every answer is 2xx, begins as the template expects, and holds its confirmation, if any.
 type httpChannel struct {
 	oneShot
 	template *request.Template
@@ -98,14 +98,14 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, n *Notice, to recipie
 	if code := answer.StatusCode; code < 200 || code > 299 {
 		return fmt.Errorf("the server answers %d %s", code, http.StatusText(code))
 	}
-	if h.template.Expect == "" && h.template.AddressField == "" {
+	if h.template.Expect == "" && h.template.Confirmation == "" {
 		return nil
 	}
 	// The body cannot fill the memory, because the connection is a readLimitedConn.
 	body, err := io.ReadAll(answer.Body)
 	switch {
 	case bytes.HasPrefix(bytes.TrimSpace(body), []byte(h.template.Expect)):
-		return h.template.CheckAddress(body, to.address)
+		return h.template.CheckConfirmation(body, to.address)
 	case err != nil:
 		return redactTransportError(err)
 	}

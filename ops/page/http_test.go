@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/internal/request"
 )
 
 type seenRequest struct {
@@ -31,7 +32,14 @@ func recordRequests(t *testing.T) (string, <-chan seenRequest) {
 	got := make(chan seenRequest, 16)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
-		_, _ = fmt.Fprintf(w, `{"topic":%q}`, strings.TrimPrefix(r.URL.Path, "/")) // as ntfy does
+		switch first, _, _ := strings.Cut(r.URL.Path[1:], "/"); first {
+		case "hooks", "services":
+			_, _ = io.WriteString(w, "ok")
+		case "_matrix":
+			_, _ = io.WriteString(w, `{"event_id":"$1"}`)
+		default:
+			_, _ = fmt.Fprintf(w, `{"topic":%q}`, first) // as ntfy does
+		}
 		got <- seenRequest{r, string(body)}
 	}))
 	t.Cleanup(s.Close)
@@ -91,6 +99,30 @@ func TestChatPresets(t *testing.T) {
 		if line := r.Method + " " + r.RequestURI; !strings.HasPrefix(line, c.request) || r.body != c.body ||
 			r.Header.Get("Authorization") != c.authorization || retry.RequestURI != r.RequestURI {
 			t.Errorf("%s: %s, then %s, %v, %s", c.preset, line, retry.RequestURI, r.Header, r.body)
+		}
+	}
+}
+
+// Promise: with every preset, a page has failed if something else than the service answers with
+// success, as the login page of a reverse proxy does.
+func TestOnlyTheServiceTakesAPage(t *testing.T) {
+	secret := "file:" + write(t, "secret", []byte("key"))
+	addresses := map[string]string{"ntfy": "topic", "kannel": "+9995550101", "mattermost": "@l1", "slack": "U01",
+		"matrix": "!a:xb.test"}
+	for _, answer := range []string{"", "<!doctype html><title>Log in</title>", "{}", `{"event_id":null}`} {
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = io.WriteString(w, answer)
+		}))
+		defer s.Close()
+		for _, preset := range request.Presets() {
+			c := config.Page{Kind: "http", Preset: preset, URL: s.URL, Secret: secret}
+			if preset == "kannel" {
+				c.User, c.Password, c.Secret = "u", secret, ""
+			}
+			a := openForOfficers(t, c, addresses[preset]).Try(t.Context(), alarmFor("XB-L1"), "one")
+			if a.Result != hotline.PageRefused {
+				t.Errorf("%s, answered with %q: %v, %v", preset, answer, a.Result, a.Err)
+			}
 		}
 	}
 }

@@ -39,14 +39,17 @@ func (f AddressForm) Normalize(address string) (string, error) {
 	return address, nil
 }
 
-const jsonType = "application/json"
+const (
+	jsonType    = "application/json"
+	notAWebhook = "something other than the webhook answered: check the channel's url and secret"
+)
 
 // presets holds the templates of known services. Their URL is a path only: the party always names
 // the server itself.
 var presets = map[string]Template{
 	// If the server's URL ends in a topic, ntfy publishes there and takes the address as a sequence
 	// id. Only its answer tells such a URL from the path of a reverse proxy.
-	"ntfy": {Method: http.MethodPost, URL: "/{address}", Body: "{text}", AddressField: "topic",
+	"ntfy": {Method: http.MethodPost, URL: "/{address}", Body: "{text}", Confirmation: "topic", ConfirmsAddress: true,
 		Headers: map[string]string{"Content-Type": "text/plain; charset=utf-8", "X-Title": "Hotline",
 			"X-Priority": "{priority}"},
 		Address: AddressForm{Like: "a topic of up to 64 letters, digits, - and _",
@@ -57,16 +60,16 @@ var presets = map[string]Template{
 		Expect: "0:", Unexpected: "Kannel has at most queued the SMS: check its link to the SMS centre",
 		Address: AddressForm{Like: "one telephone number, like +999 555 0101",
 			pattern: regexp.MustCompile(`^\+?\d{3,15}$`), ignored: regexp.MustCompile(`[\p{Zs}\p{Pd}.()]`)}},
-	"mattermost": {Method: http.MethodPost, URL: "/hooks/{secret}",
+	"mattermost": {Method: http.MethodPost, URL: "/hooks/{secret}", Expect: "ok", Unexpected: notAWebhook,
 		Headers: map[string]string{"Content-Type": jsonType}, Body: `{"channel": "{address}", "text": "{text}"}`,
 		Address: AddressForm{Like: "@user, or the name of a channel", pattern: regexp.MustCompile(`^[@#]?[\w.-]+$`)}},
 	// A Slack webhook belongs to one channel, so the page mentions the officer there.
-	"slack": {Method: http.MethodPost, URL: "/services/{secret}",
+	"slack": {Method: http.MethodPost, URL: "/services/{secret}", Expect: "ok", Unexpected: notAWebhook,
 		Headers: map[string]string{"Content-Type": jsonType}, Body: `{"text": "{text} <@{address}>"}`,
 		Address: AddressForm{Like: "a member ID, like U0123ABCD", pattern: regexp.MustCompile(`^[UW][A-Z0-9]+$`)}},
 	"matrix": {Method: http.MethodPut, URL: "/_matrix/client/v3/rooms/{address}/send/m.room.message/{id}",
 		Headers: map[string]string{"Content-Type": jsonType, "Authorization": "Bearer {secret}"},
-		Body:    `{"msgtype": "m.text", "body": "{text}"}`,
+		Body:    `{"msgtype": "m.text", "body": "{text}"}`, Confirmation: "event_id",
 		Address: AddressForm{Like: "a room ID, like !abc:example.org", pattern: regexp.MustCompile(`^!\S+$`)}},
 }
 

@@ -30,24 +30,25 @@ type Template struct {
 
 	Unexpected string // what a response without the Expect prefix usually means
 	Address    AddressForm
-	// AddressField is the field of a JSON response that names the address which got the message, or
-	// "" if the service has none.
-	AddressField string
+	// Confirmation is the field of a JSON response that the service fills once it has the message,
+	// or "" if there is none. If ConfirmsAddress is set, it names the address that got the message.
+	Confirmation    string
+	ConfirmsAddress bool
 }
 
-// CheckAddress returns an error unless a response confirms that the message went to the address, or
-// the service never confirms that. The error quotes no address.
-func (t *Template) CheckAddress(response []byte, address string) error {
+// CheckConfirmation returns an error unless a response confirms the message to the address, or the
+// service confirms nothing. The error quotes no address.
+func (t *Template) CheckConfirmation(response []byte, address string) error {
 	var fields map[string]json.RawMessage
 	var got string
 	switch {
-	case t.AddressField == "":
-	case json.Unmarshal(response, &fields) != nil || json.Unmarshal(fields[t.AddressField], &got) != nil:
+	case t.Confirmation == "":
+	case json.Unmarshal(response, &fields) != nil || json.Unmarshal(fields[t.Confirmation], &got) != nil || got == "":
 		return fmt.Errorf("the answer names no %s, so the page was not published: check the channel's url and method",
-			t.AddressField)
-	case got != address:
+			t.Confirmation)
+	case t.ConfirmsAddress && got != address:
 		return fmt.Errorf("the server sent the page to another %s: remove the %[1]s from the channel's url",
-			t.AddressField)
+			t.Confirmation)
 	}
 	return nil
 }
