@@ -104,8 +104,8 @@ func (p flip) String() string { return fmt.Sprintf("%s, byte %d, bit %d", p.file
 // election and the restart with sound files, which cost more than a round.
 const flipsPerStop = 10
 
-// runRounds stops a node, runs the rounds from firstRound up to but excluding endRound on its
-// files, and brings it back.
+// runRounds stops a node, flips one bit of its files in each round from firstRound up to but
+// excluding endRound, and brings it back with its files restored.
 func (f *bitFlipTrial) runRounds(ctx context.Context, n *Node, firstRound, endRound int) error {
 	if err := n.Stop(); err != nil {
 		return err

@@ -19,7 +19,7 @@ func (s *session) writeInExportFormat(ctx context.Context, v *desk.ShowView, st 
 	if err != nil {
 		return err
 	}
-	if v.Item.Retracted == nil && allAlertsRetracted(v) {
+	if v.Item.Retracted == nil && allAlertsToAPartyRetracted(v) {
 		fmt.Fprintf(s.err, "hotline: %s retracted its alert in this case, but not this %s: ask before you block\n",
 			v.Item.From, v.Item.Kind)
 	}
@@ -43,9 +43,9 @@ func (s *session) writeInExportFormat(ctx context.Context, v *desk.ShowView, st 
 	return err
 }
 
-// allAlertsRetracted reports whether a statement's author retracted all its alerts to some party in
-// the statement's case.
-func allAlertsRetracted(v *desk.ShowView) bool {
+// allAlertsToAPartyRetracted reports whether a statement's author retracted all its alerts to some
+// party in the statement's case.
+func allAlertsToAPartyRetracted(v *desk.ShowView) bool {
 	return v.Case != nil && slices.ContainsFunc(v.Case.Lives, func(l desk.LifeView) bool {
 		return l.Teller == v.Item.From && slices.Contains(l.Marks, "RETRACTED")
 	})

@@ -181,12 +181,11 @@ func hpkeInfo(context, party []byte) []byte {
 	return append(AppendHead(b, majorText, uint64(len(party))), party...)
 }
 
-// bodyAAD returns the associated data of the ciphertext: [domain, context, list] with the encoded
-// list of addressees.
-func bodyAAD(context, list []byte) []byte {
-	b := make([]byte, 0, 64+len(context)+len(list))
+// bodyAAD returns the associated data of the ciphertext: [domain, context, addressees].
+func bodyAAD(context, encodedAddressees []byte) []byte {
+	b := make([]byte, 0, 64+len(context)+len(encodedAddressees))
 	b = appendBytes(appendText(AppendHead(b, majorArray, 3), domainBody), context)
-	return append(b, list...)
+	return append(b, encodedAddressees...)
 }
 
 // addresseeEntry is one addressee of a sealed body with its encrypted content key. The slices alias

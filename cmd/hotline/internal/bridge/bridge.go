@@ -155,7 +155,7 @@ func (b *Bridge) Status(ctx context.Context) (list []Status, err error) {
 	return list, nil
 }
 
-// CheckHealth returns an error if the target fails, or has a statement that is over a minute old.
+// CheckHealth returns an error if the target fails, or a statement has waited for it over a minute.
 func (s *Status) CheckHealth(now hotline.Time) error {
 	switch {
 	case s.Error != "":

@@ -116,7 +116,7 @@ type Log struct {
 	Cosigned  uint64    `json:"cosigned,omitempty"`
 }
 
-// Witness is a party that has cosigned a log with both its keys.
+// Witness is a party that has cosigned a log with both its Ed25519 and its ML-DSA-44 key.
 type Witness struct {
 	Party hotline.Party `json:"party"`
 	// Seconds is the Unix time of the cosignature by the witness's clock. The cosigned entries
