@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"net/http"
 	"os"
 	"reflect"
@@ -20,8 +21,8 @@ import (
 )
 
 // watchConfig returns a function that reports whether the file's settings, or the secrets that it
-// names, have changed since this call. Comments and layout do not count. Nor does a file that is
-// gone or is a pipe, since there is nothing to compare.
+// names, have changed since this call. Comments and layout do not count. Nor does a configuration
+// that is gone or is a pipe, since there is nothing to compare.
 func watchConfig(path string) (changed func() bool) {
 	if !isRegularFile(path) {
 		return nil
@@ -32,10 +33,8 @@ func watchConfig(path string) (changed func() bool) {
 	var mu sync.Mutex
 	var equal fs.FileInfo // the file when it last matched; saves parsing it for each report
 	return func() bool {
-		for source, digest := range digestSecretFiles(running) {
-			if digest != secrets[source] {
-				return true
-			}
+		if !maps.Equal(digestSecretFiles(running), secrets) {
+			return true
 		}
 		mu.Lock()
 		defer mu.Unlock()

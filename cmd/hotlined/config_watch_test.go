@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -8,7 +9,7 @@ import (
 )
 
 // Promise: a new password of the proxy or of a page channel asks for a restart, as a new setting
-// does, because the node goes on with the old one.
+// does, because the node goes on with the old one. A lost file is noticed before the next start.
 func TestChangedSecretAsksForARestart(t *testing.T) {
 	dir := t.TempDir()
 	secrets := []string{"proxy", "password", "token"}
@@ -31,6 +32,9 @@ page = [
 	}
 	changed := watchConfig(path)
 	for _, name := range secrets {
+		if err := os.Remove(filepath.Join(dir, name)); err != nil || !changed() {
+			t.Errorf("the loss of %s is not noticed: %v", name, err)
+		}
 		for _, secret := range []string{"new", "old\n"} {
 			writeFile(t, filepath.Join(dir, name), secret)
 			if got := changed(); got != (secret == "new") {

@@ -94,7 +94,7 @@ var usual = map[Code]Finding{
 	AddressDiffers: {Severity: Degraded,
 		Fix: "write the right address into the [[officer]] table in hotlined.toml on every node; " +
 			"then run hotlined test-page and restart each node that you changed"},
-	ConfigChanged: {Severity: Degraded, Fix: "run hotlined check, then restart the node"},
+	ConfigChanged: {Severity: Degraded, Fix: "run hotlined check and hotlined test-page, then restart the node"},
 	DiskFull:      {Severity: Degraded, Fix: "free space or enlarge the disk: a node that cannot write stops"},
 	ClockWrong:    {Severity: Degraded, Fix: "check the time service (timedatectl) of these machines"},
 	ClockJumped: {Severity: Degraded,

@@ -98,7 +98,11 @@ func (c *readinessChecker) checkNode(n *Node) {
 		}
 	}
 	if len(n.Failing) > 0 {
-		f := c.addFinding(ChannelFails, about, "the page channel %s of %s fails", joinNames(n.Failing), n.Name)
+		format := "the page channel %s of %s fails"
+		if len(n.Failing) > 1 {
+			format = "the page channels %s of %s fail"
+		}
+		f := c.addFinding(ChannelFails, about, format, joinNames(n.Failing), n.Name)
 		cutOff := c.officersOnLadders(n.CutOff)
 		if len(cutOff) > 0 {
 			f.Text += ", and no other channel reaches " + joinNames(cutOff)

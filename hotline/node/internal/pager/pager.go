@@ -61,12 +61,14 @@ type Pager struct {
 	nudge          chan struct{} // signals that a page has changed
 	attempted      chan struct{} // signals that an attempt has ended
 	failingAtStart []string      // channels that were failing when the node last ran
+
+	settingsDigests map[string]uint64 // by channel
 }
 
 // New returns a Pager. It delivers the ledger's pages while Run runs.
 func New(c Config) *Pager {
 	pg := &Pager{Config: c, nudge: make(chan struct{}, 1), attempted: make(chan struct{}, 1)}
-	pg.failingAtStart = pg.loadFailingChannels()
+	pg.failingAtStart, pg.settingsDigests = pg.loadFailingChannels(), digestSettings(c.Settings)
 	return pg
 }
 

@@ -2,6 +2,7 @@ package pager
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,8 +11,10 @@ import (
 	"slices"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
 )
 
@@ -30,7 +33,7 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 		Notice: pg.newTestNotice,
 		Last: func(channel string) time.Time {
 			digest := testedSettings(channel).Load() // 0 after an update from a version that kept none
-			changed := digest != 0 && digest != pg.digestSettings(channel)
+			changed := digest != 0 && digest != pg.settingsDigests[channel]
 			if ms := last(channel).Load(); ms > 0 && !changed && !slices.Contains(pg.failingAtStart, channel) {
 				return time.UnixMilli(int64(ms))
 			}
@@ -48,7 +51,7 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 				return
 			}
 			tested, settings := last(a.Channel), testedSettings(a.Channel)
-			settings.Store(pg.digestSettings(a.Channel))
+			settings.Store(pg.settingsDigests[a.Channel])
 			tested.Store(uint64(a.At.UnixMilli()))
 			if err := errors.Join(settings.Save(), tested.Save()); err != nil {
 				fatal(err)
@@ -58,15 +61,23 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 	})
 }
 
-// digestSettings returns a number that changes with the settings of a channel.
-func (pg *Pager) digestSettings(channel string) uint64 {
-	h := fnv.New64a()
-	for _, c := range pg.Settings {
-		if c.Name == channel {
-			_ = json.NewEncoder(h).Encode(c) // plain data, and a hash takes every write
+// digestSettings returns, for each channel, a number that changes with its settings and secrets.
+func digestSettings(channels []config.Page) map[string]uint64 {
+	digests := map[string]uint64{}
+	for _, c := range channels {
+		h := fnv.New64a()
+		_ = json.NewEncoder(h).Encode(c) // plain data, and a hash takes every write
+		for _, source := range []string{c.Password, c.Secret} {
+			// An error means that there is no such secret: an unreadable one stops the node's start.
+			if secret, err := keys.Passphrase(source, nil); err == nil {
+				// The number is saved, so it holds too little of the secret to confirm a guess.
+				sum := sha256.Sum256(secret)
+				_, _ = h.Write(sum[:2])
+			}
 		}
+		digests[c.Name] = h.Sum64()
 	}
-	return h.Sum64()
+	return digests
 }
 
 func (pg *Pager) newTestNotice(e page.Event, channel string) page.Notice {
