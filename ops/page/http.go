@@ -1,7 +1,6 @@
 package page
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -59,7 +58,10 @@ func newHTTPChannel(c *config.Page, trust *x509.CertPool) (*httpChannel, error) 
 		// Chat services hand out a URL that ends in the secret, and people save the whole URL as
 		// the secret.
 		if before, _, ok := strings.Cut(t.URL, "{secret}"); ok {
-			h.secret = strings.TrimPrefix(h.secret, before)
+			if h.secret = strings.TrimPrefix(h.secret, before); strings.Contains(h.secret, "://") {
+				return nil, errors.New("secret: holds a URL that does not match url: " +
+					"write the webhook's server as url, so that no other server gets the secret")
+			}
 		}
 	}
 	return h, nil
@@ -104,12 +106,16 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, n *Notice, to recipie
 	// The body cannot fill the memory, because the connection is a readLimitedConn.
 	body, err := io.ReadAll(answer.Body)
 	switch {
-	case bytes.HasPrefix(bytes.TrimSpace(body), []byte(h.template.Expect)):
+	case h.template.IsExpected(body):
 		return h.template.CheckConfirmation(body, to.address)
 	case err != nil:
 		return redactTransportError(err)
 	}
-	return fmt.Errorf("the answer does not begin with %q: %s", h.template.Expect,
+	verb := "does not begin with"
+	if h.template.ExpectWhole {
+		verb = "is not"
+	}
+	return fmt.Errorf("the answer %s %q: %s", verb, h.template.Expect,
 		cmp.Or(h.template.Unexpected, "read the server's log"))
 }
 

@@ -109,7 +109,7 @@ func TestOnlyTheServiceTakesAPage(t *testing.T) {
 	secret := "file:" + write(t, "secret", []byte("key"))
 	addresses := map[string]string{"ntfy": "topic", "kannel": "+9995550101", "mattermost": "@l1", "slack": "U01",
 		"matrix": "!a:xb.test"}
-	for _, answer := range []string{"", "<!doctype html><title>Log in</title>", "{}", `{"event_id":null}`} {
+	for _, answer := range []string{"", "<!doctype html><title>Log in</title>", "okta", "{}", `{"event_id":null}`} {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			_, _ = io.WriteString(w, answer)
 		}))
@@ -124,6 +124,15 @@ func TestOnlyTheServiceTakesAPage(t *testing.T) {
 				t.Errorf("%s, answered with %q: %v, %v", preset, answer, a.Result, a.Err)
 			}
 		}
+	}
+}
+
+// Promise: the URL of a webhook, saved as the secret, never goes to another server.
+func TestWebhookOfAnotherServerIsRefused(t *testing.T) {
+	_, err := Open([]config.Page{{Name: "one", Kind: "http", Preset: "mattermost", URL: "http://127.0.0.1:1",
+		Secret: "file:" + write(t, "secret", []byte("http://127.0.0.1:2/hooks/tr0ub4dor"))}})
+	if err == nil || !strings.Contains(err.Error(), "does not match url") || strings.Contains(err.Error(), "tr0ub4dor") {
+		t.Errorf("got %v", err)
 	}
 }
 

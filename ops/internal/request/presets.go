@@ -60,11 +60,13 @@ var presets = map[string]Template{
 		Expect: "0:", Unexpected: "Kannel has at most queued the SMS: check its link to the SMS centre",
 		Address: AddressForm{Like: "one telephone number, like +999 555 0101",
 			pattern: regexp.MustCompile(`^\+?\d{3,15}$`), ignored: regexp.MustCompile(`[\p{Zs}\p{Pd}.()]`)}},
-	"mattermost": {Method: http.MethodPost, URL: "/hooks/{secret}", Expect: "ok", Unexpected: notAWebhook,
+	"mattermost": {Method: http.MethodPost, URL: "/hooks/{secret}",
+		Expect: "ok", ExpectWhole: true, Unexpected: notAWebhook,
 		Headers: map[string]string{"Content-Type": jsonType}, Body: `{"channel": "{address}", "text": "{text}"}`,
 		Address: AddressForm{Like: "@user, or the name of a channel", pattern: regexp.MustCompile(`^[@#]?[\w.-]+$`)}},
 	// A Slack webhook belongs to one channel, so the page mentions the officer there.
-	"slack": {Method: http.MethodPost, URL: "/services/{secret}", Expect: "ok", Unexpected: notAWebhook,
+	"slack": {Method: http.MethodPost, URL: "/services/{secret}",
+		Expect: "ok", ExpectWhole: true, Unexpected: notAWebhook,
 		Headers: map[string]string{"Content-Type": jsonType}, Body: `{"text": "{text} <@{address}>"}`,
 		Address: AddressForm{Like: "a member ID, like U0123ABCD", pattern: regexp.MustCompile(`^[UW][A-Z0-9]+$`)}},
 	"matrix": {Method: http.MethodPut, URL: "/_matrix/client/v3/rooms/{address}/send/m.room.message/{id}",
@@ -97,6 +99,7 @@ func New(preset string, overrides Template) (*Template, error) {
 	}
 	t.Method = strings.ToUpper(cmp.Or(overrides.Method, t.Method, http.MethodPost))
 	t.Body, t.Expect = cmp.Or(overrides.Body, t.Body), cmp.Or(overrides.Expect, t.Expect)
+	t.ExpectWhole = t.ExpectWhole && overrides.Expect == ""
 	headers := map[string]string{}
 	maps.Copy(headers, t.Headers)
 	for name, value := range overrides.Headers {

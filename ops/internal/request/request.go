@@ -28,12 +28,19 @@ type Template struct {
 	Body    string
 	Expect  string // prefix of a response body that means delivery; "" accepts any 2xx response
 
-	Unexpected string // what a response without the Expect prefix usually means
-	Address    AddressForm
+	ExpectWhole bool   // Expect is the whole body
+	Unexpected  string // what a response without the Expect prefix usually means
+	Address     AddressForm
 	// Confirmation is the field of a JSON response that the service fills once it has the message,
 	// or "" if there is none. If ConfirmsAddress is set, it names the address that got the message.
 	Confirmation    string
 	ConfirmsAddress bool
+}
+
+// IsExpected reports whether a response body matches Expect.
+func (t *Template) IsExpected(response []byte) bool {
+	rest, ok := strings.CutPrefix(strings.TrimSpace(string(response)), t.Expect)
+	return ok && (rest == "" || !t.ExpectWhole)
 }
 
 // CheckConfirmation returns an error unless a response confirms the message to the address, or the
