@@ -88,6 +88,7 @@ func warnIfRestartNeeded(ctx context.Context, out io.Writer, cfg *config.Config)
 		slices.ContainsFunc(report.Findings, func(f ready.Finding) bool {
 			return f.Code == ready.ConfigChanged && slices.Contains(f.About, cfg.Node)
 		}) {
-		fmt.Fprintf(out, "warning: node %s still runs with its old settings and addresses: restart it\n", cfg.Node)
+		fmt.Fprintf(out, "warning: node %s still runs with its old settings and addresses: "+
+			"restart it, but only once check and test-page pass\n", cfg.Node)
 	}
 }

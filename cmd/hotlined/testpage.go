@@ -103,7 +103,8 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 			cmp.Or(t.officer, "the channel's own destination"), result)
 	}
 	if failed > 0 {
-		return runFailure{fmt.Errorf("%d of %d tests failed: correct the channel or the address", failed, len(tests))}
+		return runFailure{fmt.Errorf("%d of %d tests failed: check the channel's server, its secret and the address",
+			failed, len(tests))}
 	}
 	fmt.Fprintln(out, "ask each officer whether the TEST has arrived, and would wake them")
 	return nil

@@ -123,7 +123,8 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add(ready.NodeLags, lags)
 	if n.opt.ConfigChanged != nil && n.opt.ConfigChanged() {
 		add(ready.ConfigChanged,
-			"the configuration file, or a password that it names, has changed, but the node still runs with the old settings")
+			"the configuration has changed, or a password file that it names has changed or is gone, "+
+				"but the node still runs with the old settings")
 	}
 	add(ready.LadderLost, errorText(n.heads.CheckLostLaddersReplaced()))
 	add(ready.ClosedEarly, errorText(n.heads.CheckPreviousGenerationHeads()))

@@ -75,7 +75,7 @@ var usual = map[Code]Finding{
 	NoDirectory:   {Severity: Broken, Fix: "get it from that party and run hotline documents import FILE"},
 	ContactsOld:   {Severity: Degraded, Fix: "call the numbers; the party's next directory confirms them"},
 	ListsUnsent:   {Severity: Degraded, Fix: "have a liaison or an authority run hotline resend PARTY"},
-	NotRunning:    {Severity: Broken, Fix: "start it, or read its log"},
+	NotRunning:    {Severity: Broken, Fix: "start it; if it does not start, run hotlined check and read its log"},
 	NoLeader: {Severity: Broken,
 		Fix: "start the nodes that are down, and check the network between them; if another node has a leader, this one is cut off or was replaced"},
 	NodeSilent: {Severity: Degraded,
@@ -87,7 +87,8 @@ var usual = map[Code]Finding{
 	NoChannel:      {Severity: Degraded, Fix: addPages},
 	ChannelMissing: {Severity: Degraded, Fix: addPages},
 	ChannelFails: {Severity: Degraded,
-		Fix: "read the cause in that node's log; after a repair restart the node, or wait an hour for its next test"},
+		Fix: "read the cause in that node's log, repair it, and restart the node; " +
+			"without a restart, a server that is back is noticed within an hour"},
 	NoAddress: {Severity: Degraded,
 		Fix: "give each an [[officer]] table in hotlined.toml, with an address on a channel that the ladder " +
 			"names for them; then run hotlined test-page and restart the node"},

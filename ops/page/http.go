@@ -60,7 +60,7 @@ func newHTTPChannel(c *config.Page, trust *x509.CertPool) (*httpChannel, error) 
 		if before, _, ok := strings.Cut(t.URL, "{secret}"); ok {
 			if h.secret = strings.TrimPrefix(h.secret, before); strings.Contains(h.secret, "://") {
 				return nil, errors.New("secret: holds a URL that does not match url: " +
-					"write the webhook's server as url, so that no other server gets the secret")
+					"both must name the same server, so correct the one that is wrong")
 			}
 		}
 	}
