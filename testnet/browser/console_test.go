@@ -58,7 +58,9 @@ func (p *page) acknowledge() {
 	p.press("Enter")
 	p.reach(`form[action^="/sheet/"] #act`)
 	p.press("Enter")
-	p.gone(`form[action^="/sheet/"]`)
+	// A refresh can remove the form before the answer to it arrives. Until then the officer counts as
+	// busy, and the next alarm would not take over the screen.
+	p.see(`#view:not([aria-busy], [data-path^="/sheet/"])`)
 }
 
 // Promise: the review screen stays open when a more urgent alarm arrives, and the signature is for
