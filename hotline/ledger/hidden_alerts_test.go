@@ -41,8 +41,8 @@ func TestPartsAlertAsTheLog(t *testing.T) {
 }
 
 // Promise: the export for a party that still waits for an alert accepts a second assessment that
-// names it, as the ledger does after a hidden assessment whose alert was retracted (SPEC §6.9). The
-// clocks of both duties are still checked.
+// names it, as the ledger does after a hidden assessment whose alert was retracted (SPEC §6.9).
+// The clocks of both duties are still checked.
 func TestPartsAfterAHiddenAssessment(t *testing.T) {
 	w, a, _ := pairWorld(t, func(c *hotline.Convention) { c.Suite, c.Terms.LineTest = hotline.Suite2, 0 })
 	xb, xc := []hotline.Party{"XB"}, []hotline.Party{"XC"}

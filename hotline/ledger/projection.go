@@ -218,15 +218,17 @@ func (s *State) mayBeDoneByHiddenEntry(d *Duty, t hotline.Time) bool {
 // that party returns (SPEC §6.3 rule 12).
 func (s *State) mayBeDoneByHiddenAlert(k *Case, d *Duty, t hotline.Time) bool {
 	untold := k.findNotifiableAssessment(d.Subject).Untold
+	if len(untold) == 0 {
+		return false
+	}
 	if !d.Overdue {
-		return len(untold) > 0 && !slices.ContainsFunc(untold, s.isPartyVisible)
+		return !slices.ContainsFunc(untold, s.isPartyVisible)
 	}
 	waitsForNoVisibleParty := func(c *hotline.SignedConvention) bool {
 		return !c.May(s.self, hotline.ActSpeak) || !slices.ContainsFunc(untold,
 			func(p hotline.Party) bool { return s.isPartyVisible(p) && c.May(p, hotline.ActSpeak) })
 	}
-	return len(untold) > 0 &&
-		slices.ContainsFunc(s.conventionsAppliedBetween(max(d.Opened, d.Deadline), t), waitsForNoVisibleParty)
+	return slices.ContainsFunc(s.conventionsAppliedBetween(max(d.Opened, d.Deadline), t), waitsForNoVisibleParty)
 }
 
 // conventionsAppliedBetween returns the versions by which the ledger decided between two times.

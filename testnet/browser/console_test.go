@@ -58,8 +58,8 @@ func (p *page) acknowledge() {
 	p.press("Enter")
 	p.reach(`form[action^="/sheet/"] #act`)
 	p.press("Enter")
-	// A refresh can remove the form before the answer to it arrives. Until then the officer counts as
-	// busy, and the next alarm would not take over the screen.
+	// A refresh can remove the form before the answer to it arrives. Until then the officer counts
+	// as busy, and the next alarm would not take over the screen.
 	p.see(`#view:not([aria-busy], [data-path^="/sheet/"])`)
 }
 

@@ -68,9 +68,9 @@ func digestSettings(channels []config.Page) map[string]uint64 {
 		h := fnv.New64a()
 		_ = json.NewEncoder(h).Encode(c) // plain data, and a hash takes every write
 		for _, source := range []string{c.Password, c.Secret} {
-			// An error means that there is no such secret: an unreadable one stops the node's start.
+			// An error means that none is set: an unreadable secret stops the node's start.
 			if secret, err := keys.Passphrase(source, nil); err == nil {
-				// The number is saved, so it holds too little of the secret to confirm a guess.
+				// The number is saved, so it reveals only 16 bits of the secret's hash.
 				sum := sha256.Sum256(secret)
 				_, _ = h.Write(sum[:2])
 			}

@@ -150,11 +150,11 @@ func (p *Poller) recordPoll(round map[string]*ready.Node, now time.Time) (newlyS
 
 // Reports returns the newest report of each node, sorted by name. It omits nodes that have never
 // answered but are still within the grace period.
-func (p *Poller) Reports() (list []ready.Node) { return p.reportsBeside(nil) }
+func (p *Poller) Reports() (list []ready.Node) { return p.reportsGivenOwnLines(nil) }
 
-// reportsBeside is like Reports, given the lines that are down at this node. Those get no grace at
+// reportsGivenOwnLines is like Reports, but the lines that are down at this node get no grace at
 // other nodes: a line that fails at two nodes is not explained by the restart of one.
-func (p *Poller) reportsBeside(downHere []ready.Line) (list []ready.Node) {
+func (p *Poller) reportsGivenOwnLines(downHere []ready.Line) (list []ready.Node) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, x := range p.nodes {

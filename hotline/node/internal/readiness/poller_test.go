@@ -36,7 +36,7 @@ func TestLineDownAtTwoNodesGetsNoGrace(t *testing.T) {
 		here, want []ready.Line
 	}{{0, down[1:], down[1:]}, {time.Second, nil, nil}, {faultGrace, nil, down}} {
 		p.recordPoll(map[string]*ready.Node{"XA-2": {Name: "XA-2", Lines: down}}, start.Add(c.after))
-		if got := p.reportsBeside(c.here)[0].Lines; !slices.Equal(got, c.want) {
+		if got := p.reportsGivenOwnLines(c.here)[0].Lines; !slices.Equal(got, c.want) {
 			t.Errorf("after %v, with %v down here: %v, want %v", c.after, c.here, got, c.want)
 		}
 	}

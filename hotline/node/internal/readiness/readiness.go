@@ -48,7 +48,7 @@ func (ch *Checker) Check() ready.Report {
 
 func (ch *Checker) collectFacts() *ready.Facts {
 	own := ch.Self()
-	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.reportsBeside(own.Lines)}
+	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.reportsGivenOwnLines(own.Lines)}
 	f.Leader, _ = ch.Member.Leader()
 	members, _ := ch.Member.Members() // Raft answers from memory and cannot fail
 	f.Unjoined, f.Removed = len(members) == 0, ch.Docs.NewestOwnDirectory().Node(ch.Node) == nil
