@@ -63,7 +63,7 @@ func digestSecretFiles(cfg *config.Config) map[string][sha256.Size]byte {
 	digests := map[string][sha256.Size]byte{}
 	for _, source := range sources {
 		if path, isFile := strings.CutPrefix(source, "file:"); isFile && isRegularFile(path) {
-			if secret, err := keys.Passphrase(source, nil); err == nil {
+			if secret, err := keys.ReadSecret(source); err == nil {
 				digests[source] = sha256.Sum256(secret)
 			}
 		}

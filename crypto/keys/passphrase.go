@@ -37,9 +37,9 @@ func Passphrase(source string, prompt func(label string) ([]byte, error)) ([]byt
 		}
 		pass, err = prompt("passphrase")
 	case kind == "file" && name != "":
-		pass, err = readPassphrase(name, true)
+		pass, err = readSecretFile(name, true, MaxPassphrase)
 	case kind == "credential" && name != "":
-		pass, err = readCredential(name)
+		pass, err = readCredential(name, MaxPassphrase)
 	default:
 		// Someone may have typed the passphrase itself as the source, so the error does not quote
 		// it.
@@ -55,6 +55,32 @@ func Passphrase(source string, prompt func(label string) ([]byte, error)) ([]byt
 	return pass, nil
 }
 
+// maxSecret limits a secret in bytes. It leaves room for an RSA key with a chain of certificates.
+const maxSecret = 32 << 10
+
+// ReadSecret returns a token, password or key for another service from file:PATH or
+// credential:NAME. The rules are those of [Passphrase], but the secret may be longer.
+func ReadSecret(source string) (secret []byte, err error) {
+	switch kind, name, _ := strings.Cut(source, ":"); {
+	case kind == "file" && name != "":
+		secret, err = readSecretFile(name, true, maxSecret)
+	case kind == "credential" && name != "":
+		secret, err = readCredential(name, maxSecret)
+	default:
+		// The source may be the secret itself, so the error does not quote it.
+		return nil, errors.New("this is no source of a secret: write file:PATH or credential:NAME")
+	}
+	switch {
+	case err != nil:
+		return nil, err
+	case len(secret) == 0:
+		return nil, errors.New("the file is empty")
+	case len(secret) > maxSecret:
+		return nil, fmt.Errorf("the file is longer than %d bytes", maxSecret)
+	}
+	return secret, nil
+}
+
 func checkPassphrase(pass []byte) error {
 	if len(pass) == 0 {
 		return errors.New("the passphrase is empty")
@@ -65,7 +91,7 @@ func checkPassphrase(pass []byte) error {
 	return nil
 }
 
-func readCredential(name string) ([]byte, error) {
+func readCredential(name string, limit int64) ([]byte, error) {
 	dir := os.Getenv("CREDENTIALS_DIRECTORY")
 	if dir == "" {
 		return nil, fmt.Errorf("only a service of systemd gets the credential %q (CREDENTIALS_DIRECTORY "+
@@ -76,10 +102,10 @@ func readCredential(name string) ([]byte, error) {
 	}
 	// Skip the mode check: systemd protects the directory, and grants access through an ACL that
 	// shows up as group permissions.
-	return readPassphrase(filepath.Join(dir, name), false)
+	return readSecretFile(filepath.Join(dir, name), false, limit)
 }
 
-func readPassphrase(path string, requireOwnerOnly bool) ([]byte, error) {
+func readSecretFile(path string, requireOwnerOnly bool, limit int64) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -98,7 +124,7 @@ func readPassphrase(path string, requireOwnerOnly bool) ([]byte, error) {
 		}
 	}
 	// Read a little beyond the limit, to leave room for a trailing newline.
-	data, err := io.ReadAll(io.LimitReader(f, MaxPassphrase+2))
+	data, err := io.ReadAll(io.LimitReader(f, limit+2))
 	if err != nil {
 		return nil, err
 	}

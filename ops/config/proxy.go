@@ -83,10 +83,9 @@ func (p Proxy) Open() (*url.URL, error) {
 	if p.User == "" {
 		return u, nil
 	}
-	password, err := keys.Passphrase(p.Password, nil)
+	password, err := keys.ReadSecret(p.Password)
 	if err != nil {
-		return nil, fmt.Errorf("proxy: password: %s",
-			strings.TrimPrefix(err.Error(), keys.ErrPassphraseSource.Error()+": "))
+		return nil, fmt.Errorf("proxy: password: %w", err)
 	}
 	if text, err := strict.Text(password); err == nil {
 		// A password that is not valid text is used byte for byte.

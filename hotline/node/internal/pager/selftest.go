@@ -69,7 +69,7 @@ func digestSettings(channels []config.Page) map[string]uint64 {
 		_ = json.NewEncoder(h).Encode(c) // plain data, and a hash takes every write
 		for _, source := range []string{c.Password, c.Secret} {
 			// An error means that none is set: an unreadable secret stops the node's start.
-			if secret, err := keys.Passphrase(source, nil); err == nil {
+			if secret, err := keys.ReadSecret(source); err == nil {
 				// The number is saved, so it reveals only 16 bits of the secret's hash.
 				sum := sha256.Sum256(secret)
 				_, _ = h.Write(sum[:2])
