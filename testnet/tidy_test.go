@@ -223,7 +223,8 @@ var layers = []layer{
 	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"hotline", []string{"crypto/"}},
 	{"hotline/cborgen", nil},
-	{"hotline/internal/paths", []string{"hotline/sleep", "crypto/keys", "hotline/internal/shaper"}},
+	{"hotline/internal/paths", []string{"hotline/sleep", "hotline/tunnel", "crypto/keys", "hotline/internal/shaper"}},
+	{"hotline/tunnel", nil},
 	{"hotline/sleep", nil},
 	{"hotline/ready", []string{"hotline", "crypto/keys"}},
 	{"hotline/codebook", []string{"hotline", "crypto/"}},
@@ -251,7 +252,8 @@ var layers = []layer{
 	{"ops/client", []string{"hotline", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
 	{"ops/console", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
-	{"ops/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/", "ops/"}},
+	{"ops/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/tunnel",
+		"crypto/", "ops/"}},
 }
 
 // covers reports whether name stands for the package at dir.
