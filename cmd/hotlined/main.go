@@ -127,7 +127,7 @@ func checkConfig(ctx context.Context, out io.Writer, path string) error {
 	if err := node.CheckKeys(cfg, docs, pass); err != nil {
 		return err
 	}
-	channels, err := page.OpenWithOfficers(cfg.Pages, cfg.Officers)
+	channels, err := page.OpenForNode(cfg)
 	if err != nil {
 		return err
 	}
@@ -144,6 +144,12 @@ func checkConfig(ctx context.Context, out io.Writer, path string) error {
 	if proxy != nil {
 		fmt.Fprintf(out, "the proxy %s is used where no direct path works; check does not try it, "+
 			"hotline line PARTY --test does\n", proxy.Host)
+		for _, p := range cfg.Pages {
+			if !p.Proxy && strings.HasPrefix(p.URL, "https:") {
+				fmt.Fprintf(out, "page channel %s does not use the proxy: if its server is outside, set proxy = true\n",
+					p.Name)
+			}
+		}
 	}
 	warnIfRestartNeeded(ctx, out, cfg)
 	return nil

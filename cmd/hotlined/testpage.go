@@ -75,7 +75,7 @@ func planTestPages(cfg *config.Config, channels *page.Pager, officerNames []stri
 }
 
 func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names []string) error {
-	channels, err := page.OpenWithOfficers(cfg.Pages, cfg.Officers)
+	channels, err := page.OpenForNode(cfg)
 	if err != nil {
 		return err
 	}

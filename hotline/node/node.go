@@ -150,7 +150,7 @@ func (n *Node) loadDocumentsAndSecrets() (err error) {
 	if len(n.cfg.Pages) == 0 {
 		n.log.Warn("no page channel is configured: only an open console wakes people")
 	}
-	n.local.channels, err = page.OpenWithOfficers(n.cfg.Pages, n.cfg.Officers)
+	n.local.channels, err = page.OpenForNode(n.cfg)
 	return err
 }
 

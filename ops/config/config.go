@@ -125,6 +125,12 @@ type Page struct {
 	Headers map[string]string `toml:"headers"`
 	Body    string            `toml:"body"`
 	Expect  string            `toml:"expect"`
+
+	// Unset, these are left out of files and digests, which so stay as earlier releases wrote them.
+	Proxy      bool   `toml:"proxy,omitempty" json:",omitempty"`
+	OverMethod string `toml:"over_method,omitempty" json:",omitempty"`
+	OverURL    string `toml:"over_url,omitempty" json:",omitempty"`
+	OverBody   string `toml:"over_body,omitempty" json:",omitempty"`
 }
 
 // Hits holds the shortest time between two pages about strong sensor hits; zero means no pages.

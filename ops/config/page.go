@@ -41,7 +41,9 @@ var pageName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)
 
 func checkPages(c *Config) (errText string) {
 	return checkNamedTOMLTables("channel", MaxPages, c.Pages,
-		func(p *Page) (name, errText string) { return p.Name, p.check(c.hasOfficerAddress(p.Name)) })
+		func(p *Page) (name, errText string) {
+			return p.Name, cmp.Or(p.check(c.hasOfficerAddress(p.Name)), p.checkProxy(c.Proxy))
+		})
 }
 
 // checkNamedTOMLTables returns the first error in an array of TOML tables, or "". Their names must
@@ -95,8 +97,10 @@ func (p *Page) check(hasOfficerAddresses bool) (problem string) {
 		return fmt.Sprintf("facility: %d is no facility of syslog: write 1 to %d, %d is log alert",
 			p.Facility, MaxFacility, DefaultFacility)
 	case p.Kind == "http":
-		return cmp.Or(p.checkURL(), p.checkHTTP(hasOfficerAddresses))
-	case p.Secret == "" && slices.Contains(keys, "secret"):
+		return cmp.Or(p.checkURL(), p.checkHTTP(hasOfficerAddresses), p.checkOver())
+	case p.Kind == "syslog" && p.Secret != "" && p.TLS == "none":
+		return `secret: a client certificate needs TLS: write tls = "tls", or remove it`
+	case p.Kind == "webhook" && p.Secret == "":
 		return "secret: missing: a webhook is signed, name file:PATH or credential:NAME"
 	case p.Kind == "alertmanager" && strings.ContainsRune(p.URL, '?'):
 		return "url: of alertmanager ends with its path: /api/v2/alerts is put behind it"
@@ -118,7 +122,7 @@ func (p *Page) inapplicableSetting() string {
 		// An empty list counts as unset, because programs that generate configurations write one
 		// for a missing list.
 		empty := value.IsZero() || (value.Kind() == reflect.Slice || value.Kind() == reflect.Map) && value.Len() == 0
-		if key := field.Tag.Get("toml"); !empty && !slices.Contains(keys, key) {
+		if key, _, _ := strings.Cut(field.Tag.Get("toml"), ","); !empty && !slices.Contains(keys, key) {
 			return key
 		}
 	}
@@ -166,6 +170,46 @@ func (p *Page) checkHTTP(hasOfficerAddresses bool) (errText string) {
 		}
 	}
 	return p.checkRecipientCount(hasOfficerAddresses || !t.Uses("address"))
+}
+
+// checkOver checks the request that an http channel sends when a page is over.
+func (p *Page) checkOver() (errText string) {
+	over := request.Template{Method: p.OverMethod, URL: p.OverURL, Body: p.OverBody}
+	if over.Method+over.URL+over.Body == "" {
+		return ""
+	}
+	if p.Preset != "" {
+		return "over_method, over_url, over_body: the service of a preset keeps no page open: remove them"
+	}
+	if over.URL != "" {
+		if text := (&Page{URL: over.URL}).checkURL(); text != "" {
+			return "over_" + text
+		}
+	}
+	t, err := p.requestTemplate()
+	if err == nil {
+		_, err = t.Over(over)
+	}
+	if err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+// checkProxy checks that a channel which asks for the proxy can use it.
+func (p *Page) checkProxy(proxy Proxy) (errText string) {
+	if !p.Proxy {
+		return ""
+	}
+	if proxy.URL == "" {
+		return "proxy: there is none to use: set url under [proxy] in a node's configuration, or remove this key"
+	}
+	for _, text := range []string{p.URL, p.OverURL} {
+		if u, err := url.Parse(text); err == nil && u.Scheme == "http" {
+			return "proxy: the proxy would read a page sent by http: write https, or remove this key"
+		}
+	}
+	return ""
 }
 
 func (p *Page) checkMail() (errText string) {
@@ -244,7 +288,7 @@ func (p *Page) checkArgv() (errText string) {
 // ValidateAndResolvePaths validates a page channel that is configured outside a node's
 // configuration file, and resolves its relative paths against baseDir.
 func (p *Page) ValidateAndResolvePaths(baseDir string) error {
-	if fault := p.check(false); fault != "" {
+	if fault := cmp.Or(p.check(false), p.checkProxy(Proxy{})); fault != "" {
 		return errors.New(fault)
 	}
 	p.resolvePaths(baseDir)

@@ -2,7 +2,6 @@ package page
 
 import (
 	"context"
-	"crypto/x509"
 	"encoding/json"
 	"net/http"
 	"strconv"
@@ -45,8 +44,8 @@ type alert struct {
 	EndsAt      string            `json:"endsAt"`
 }
 
-func newAlertmanager(c *config.Page, trust *x509.CertPool) (Channel, error) {
-	a := &alertmanager{url: strings.TrimSuffix(c.URL, "/") + "/api/v2/alerts", client: httpClient(trust), user: c.User}
+func newAlertmanager(c *config.Page, client *http.Client) (Channel, error) {
+	a := &alertmanager{url: strings.TrimSuffix(c.URL, "/") + "/api/v2/alerts", client: client, user: c.User}
 	if c.User != "" {
 		var err error
 		if a.password, err = readSecret("password", c.Password); err != nil {

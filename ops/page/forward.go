@@ -26,7 +26,7 @@ type Item struct {
 // NewForwarder returns a function that sends items through a channel of kind smtp or webhook, and
 // returns nil once the server has accepted the item.
 func NewForwarder(c *config.Page) (func(context.Context, *Item) error, error) {
-	channel, err := openChannel(c)
+	channel, err := openChannel(c, config.Proxy{})
 	if err != nil {
 		return nil, err
 	}

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/config"
@@ -20,21 +20,21 @@ import (
 // httpChannel sends a page as a sentence, in one request for each address. A page is delivered if
 // every answer is 2xx, begins as the template expects, and holds its confirmation, if any.
 type httpChannel struct {
-	oneShot
 	template *request.Template
+	over     *request.Template // ends a page at a service that keeps it open; nil if there is none
 	client   *http.Client
 	shared   []string // addresses for officers who have none of their own
 
 	from, user, password, secret string
 }
 
-func newHTTPChannel(c *config.Page, trust *x509.CertPool) (*httpChannel, error) {
+func newHTTPChannel(c *config.Page, client *http.Client) (*httpChannel, error) {
 	t, err := request.New(c.Preset,
 		request.Template{Method: c.Method, URL: c.URL, Headers: c.Headers, Body: c.Body, Expect: c.Expect})
 	if err != nil {
 		return nil, err
 	}
-	h := &httpChannel{template: t, client: httpClient(trust), from: c.From, user: c.User}
+	h := &httpChannel{template: t, client: client, from: c.From, user: c.User}
 	for _, text := range c.To {
 		address, err := c.NormalizeAddress(text)
 		if err != nil {
@@ -55,37 +55,80 @@ func newHTTPChannel(c *config.Page, trust *x509.CertPool) (*httpChannel, error) 
 			return nil, err
 		}
 		h.secret = strings.TrimSpace(h.secret)
-		// Chat services hand out a URL that ends in the secret, and people save the whole URL as
-		// the secret.
-		if before, _, ok := strings.Cut(t.URL, "{secret}"); ok {
-			if h.secret = strings.TrimPrefix(h.secret, before); strings.Contains(h.secret, "://") {
-				return nil, errors.New("secret: holds a URL that does not match url: " +
-					"both must name the same server, so correct the one that is wrong")
-			}
+		if h.secret, err = secretFromURL(h.secret, c.URL, t.URL); err != nil {
+			return nil, err
 		}
 	}
-	return h, nil
+	if c.OverMethod+c.OverURL+c.OverBody != "" {
+		h.over, err = t.Over(request.Template{Method: c.OverMethod, URL: c.OverURL, Body: c.OverBody})
+	}
+	return h, err
 }
 
-func (h *httpChannel) Send(ctx context.Context, n *Notice) (err error) {
+// secretFromURL returns the part of secret that belongs in the place of {secret} in the template's
+// URL. Chat services hand out a URL that ends in the secret, and people save the whole URL. The
+// errors quote nothing of it.
+func secretFromURL(secret, server, templateURL string) (string, error) {
+	before, _, inURL := strings.Cut(templateURL, "{secret}")
+	if !inURL {
+		return secret, nil
+	}
+	if rest := strings.TrimPrefix(secret, before); !strings.Contains(rest, "://") {
+		return rest, nil
+	}
+	saved, errSaved := url.Parse(secret)
+	configured, err := url.Parse(server)
+	if errSaved != nil || err != nil || saved.Scheme != configured.Scheme || saved.Host != configured.Host {
+		return "", errors.New("secret: holds a URL that does not match url: " +
+			"both must name the same server, so correct the one that is wrong")
+	}
+	if path, isPreset := strings.CutPrefix(before, strings.TrimRight(server, "/")); isPreset {
+		return "", fmt.Errorf("secret: holds a URL of the right server, but url is not followed by %s in it: "+
+			"save the URL of an incoming webhook, and write in url all that comes before %[1]s", path)
+	}
+	return "", errors.New("secret: holds a URL of the right server, but with another path than url: " +
+		"correct the one that is wrong")
+}
+
+// Lasting reports whether the template has a request that ends a page.
+func (h *httpChannel) Lasting() (bool, time.Duration) { return h.over != nil, 0 }
+
+func (h *httpChannel) Send(ctx context.Context, n *Notice) error {
+	if h.over != nil && n.Event == Over {
+		return h.sendToAll(ctx, h.over, n)
+	}
+	err := h.sendToAll(ctx, h.template, n)
+	if err == nil && h.over != nil && n.Event == Test && len(n.Targets) == 0 {
+		// The daily test must leave no incident to escalate. Ending it tests that request too.
+		over := *n
+		over.Event = Over
+		if err = h.sendToAll(ctx, h.over, &over); err != nil {
+			return fmt.Errorf("the request that ends a page: %w", err)
+		}
+	}
+	return err
+}
+
+func (h *httpChannel) sendToAll(ctx context.Context, t *request.Template, n *Notice) (err error) {
 	for _, r := range n.recipients {
 		addresses := h.shared
 		if r.address != "" {
 			addresses = []string{r.address}
 		}
 		for _, r.address = range addresses {
-			err = errors.Join(err, h.sendToRecipient(ctx, n, r))
+			err = errors.Join(err, h.sendToRecipient(ctx, t, n, r))
 		}
 	}
 	return err
 }
 
-func (h *httpChannel) sendToRecipient(ctx context.Context, n *Notice, to recipient) error {
+func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, n *Notice, to recipient) error {
 	// A service that drops duplicates must see the same id for a retry, and another for each
 	// reader.
 	id := sha256.Sum256(fmt.Append(nil, n.ID(), to))
-	r, err := h.template.Build(ctx, request.Values{"address": to.address, "text": n.formatSentence(to),
-		"priority": n.urgencyLevel(), "id": fmt.Sprintf("%x", id[:16]),
+	address, mention := t.Address.Split(to.address)
+	r, err := t.Build(ctx, request.Values{"address": address, "mention": mention, "text": n.formatSentence(to),
+		"priority": n.urgencyLevel(), "id": fmt.Sprintf("%x", id[:16]), "key": n.Key,
 		"from": h.from, "user": h.user, "password": h.password, "secret": h.secret})
 	if err != nil {
 		return err
@@ -100,23 +143,23 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, n *Notice, to recipie
 	if code := answer.StatusCode; code < 200 || code > 299 {
 		return fmt.Errorf("the server answers %d %s", code, http.StatusText(code))
 	}
-	if h.template.Expect == "" && h.template.Confirmation == "" {
+	if t.Expect == "" && t.Confirmation == "" {
 		return nil
 	}
 	// The body cannot fill the memory, because the connection is a readLimitedConn.
 	body, err := io.ReadAll(answer.Body)
 	switch {
-	case h.template.IsExpected(body):
-		return h.template.CheckConfirmation(body, to.address)
+	case t.IsExpected(body):
+		return t.CheckConfirmation(body, address)
 	case err != nil:
 		return redactTransportError(err)
 	}
 	verb := "does not begin with"
-	if h.template.ExpectWhole {
+	if t.ExpectWhole {
 		verb = "is not"
 	}
-	return fmt.Errorf("the answer %s %q: %s", verb, h.template.Expect,
-		cmp.Or(h.template.Unexpected, "read the server's log"))
+	return fmt.Errorf("the answer %s %q: %s", verb, t.Expect,
+		cmp.Or(t.Unexpected, "read the server's log"))
 }
 
 // redactTransportError returns the cause of a failed request without its URL. It also cuts the text

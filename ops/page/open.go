@@ -20,13 +20,19 @@ import (
 // its channel's own destination. See OpenWithOfficers.
 func Open(list []config.Page) (*Pager, error) { return OpenWithOfficers(list, nil) }
 
-// OpenWithOfficers returns a pager with the channels and officers of a configuration, and reads the
-// secrets. It makes no connection. An error names the channel, and the node must not start.
+// OpenWithOfficers is like OpenForNode for a node without a proxy.
 func OpenWithOfficers(channels []config.Page, officers []config.Officer) (*Pager, error) {
+	return OpenForNode(&config.Config{Pages: channels, Officers: officers})
+}
+
+// OpenForNode returns a pager with the channels, officers and proxy of a configuration, and reads
+// the secrets. It makes no connection. An error names the channel, and the node must not start.
+func OpenForNode(cfg *config.Config) (*Pager, error) {
+	channels := cfg.Pages
 	var lanes []*channelState
 	var all []error
 	for i := range channels {
-		l, err := openChannelWithAddresses(&channels[i], officers)
+		l, err := openChannelWithAddresses(&channels[i], cfg.Officers, cfg.Proxy)
 		if err != nil {
 			all = append(all, fmt.Errorf("page channel %s: %w", channels[i].Name, err))
 			continue
@@ -50,38 +56,45 @@ func Unseen(channels []config.Page) (externalSettingWarnings []string) {
 				channels[i].Name))
 		}
 	}
-	if len(channels) > 0 && !slices.ContainsFunc(channels, func(c config.Page) bool { return c.Kind != "syslog" }) {
-		all = append(all, "warning: pages go only to syslog, so no phone rings unless its receiver raises an alarm: "+
-			"try that with an EXERCISE, or add a channel that wakes people (RUNBOOK, Wake people)")
+	if len(channels) > 0 && !slices.ContainsFunc(channels, func(c config.Page) bool { return !onlyInforms(&c) }) {
+		all = append(all, "warning: pages go only to syslog or chats, which may wake nobody: "+
+			"add a channel that rings a telephone (RUNBOOK, Wake people)")
 	}
 	return all
 }
 
-func openChannelWithAddresses(c *config.Page, officers []config.Officer) (*channelState, error) {
-	channel, err := openChannel(c)
+func openChannelWithAddresses(c *config.Page, officers []config.Officer, proxy config.Proxy) (*channelState, error) {
+	channel, err := openChannel(c, proxy)
 	if err != nil {
 		return nil, err
 	}
 	l := newChannelState(c.Name, channel, c.AttemptTimeout())
+	l.informs = onlyInforms(c)
 	h, isHTTP := channel.(*httpChannel)
 	l.book, err = newAddressBook(c, officers, c.Kind == "smtp" || isHTTP && h.template.Uses("address"))
 	return l, err
 }
 
-func openChannel(c *config.Page) (Channel, error) {
+func openChannel(c *config.Page, proxy config.Proxy) (Channel, error) {
 	trust, err := loadCertPool(c.CA)
 	if err != nil {
 		return nil, err
+	}
+	client := httpClient(trust)
+	if c.Proxy {
+		if client, err = proxiedHTTPClient(trust, proxy); err != nil {
+			return nil, err
+		}
 	}
 	switch c.Kind {
 	case "smtp":
 		return newMailer(c, trust)
 	case "http":
-		return newHTTPChannel(c, trust)
+		return newHTTPChannel(c, client)
 	case "webhook":
-		return newWebhook(c, trust)
+		return newWebhook(c, client)
 	case "alertmanager":
-		return newAlertmanager(c, trust)
+		return newAlertmanager(c, client)
 	case "syslog":
 		return newSyslog(c, trust)
 	case "command":
@@ -93,11 +106,9 @@ func openChannel(c *config.Page) (Channel, error) {
 // readSecret returns a secret from file:PATH or credential:NAME, without the byte order mark and
 // line ends that editors add. The error begins with key, the name of the setting.
 func readSecret(key, source string) (string, error) {
-	b, err := keys.Passphrase(source, nil)
+	b, err := keys.ReadSecret(source)
 	if err != nil {
-		// keys.Passphrase calls every secret a passphrase in its errors. Drop that prefix, because
-		// this is a channel's password or token.
-		return "", fmt.Errorf("%s: %s", key, strings.TrimPrefix(err.Error(), keys.ErrPassphraseSource.Error()+": "))
+		return "", fmt.Errorf("%s: %w", key, err)
 	}
 	if text, err := strict.Text(b); err == nil {
 		// A secret that is not valid text is used byte for byte.

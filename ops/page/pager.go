@@ -34,6 +34,7 @@ type channelState struct {
 	name    string
 	channel Channel
 	book    addressBook
+	informs bool // see Pager.Informs
 	timeout time.Duration
 	slots   chan struct{}
 	flash   chan struct{}

@@ -33,8 +33,32 @@ func newSyslog(c *config.Page, trust *x509.CertPool) (Channel, error) {
 			return nil, err
 		}
 		s.security = tlsConfig(trust, host)
+		if c.Secret != "" {
+			cert, err := readClientCertificate(c.Secret)
+			if err != nil {
+				return nil, err
+			}
+			// With Certificates, crypto/tls would silently send none to a receiver that names
+			// other authorities.
+			s.security.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+				return &cert, nil
+			}
+		}
 	}
 	return s, nil
+}
+
+// readClientCertificate reads a secret that holds a certificate, its chain and its key.
+func readClientCertificate(source string) (tls.Certificate, error) {
+	text, err := readSecret("secret", source)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	cert, err := tls.X509KeyPair([]byte(text), []byte(text))
+	if err != nil {
+		return cert, fmt.Errorf("secret: %w: put the client certificate and its unencrypted key into this file, in PEM", err)
+	}
+	return cert, nil
 }
 
 func (s *syslog) Send(ctx context.Context, n *Notice) error {

@@ -6,7 +6,6 @@ import (
 	"crypto/ed25519"
 	"crypto/hmac"
 	"crypto/sha256"
-	"crypto/x509"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -34,12 +33,12 @@ const (
 	maxHookSecret = 64
 )
 
-func newWebhook(c *config.Page, trust *x509.CertPool) (Channel, error) {
+func newWebhook(c *config.Page, client *http.Client) (Channel, error) {
 	text, err := readSecret("secret", c.Secret)
 	if err != nil {
 		return nil, err
 	}
-	w := &webhook{url: c.URL, client: httpClient(trust)}
+	w := &webhook{url: c.URL, client: client}
 	w.sign, err = webhookSigner(text)
 	return w, err
 }
@@ -67,20 +66,6 @@ func webhookSigner(text string) (func([]byte) string, error) {
 		m.Write(content)
 		return "v1," + encode(m.Sum(nil))
 	}, nil
-}
-
-// httpClient returns a client without proxy, redirects and cookies: a page goes to the configured
-// address and nowhere else.
-func httpClient(trust *x509.CertPool) *http.Client {
-	return &http.Client{
-		Transport: &http.Transport{
-			DialContext: dialWithReadLimit, TLSClientConfig: tlsConfig(trust, ""),
-			// Connections are not reused: pages are rare, and a connection that died while idle
-			// would fail the attempt.
-			DisableKeepAlives: true, ForceAttemptHTTP2: true,
-		},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}
 }
 
 func (w *webhook) Lasting() (bool, time.Duration) { return true, 0 }

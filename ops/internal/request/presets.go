@@ -18,6 +18,9 @@ type AddressForm struct {
 	Like    string // describes a valid address in words, with an example
 	pattern *regexp.Regexp
 	ignored *regexp.Regexp // separators that people write and the service does not accept
+	// mention matches the person to mention, who may follow the address after a space. It is nil if
+	// the service has no mentions.
+	mention *regexp.Regexp
 }
 
 // maxAddress limits an address, in bytes.
@@ -31,12 +34,25 @@ func (f AddressForm) Normalize(address string) (string, error) {
 		// "(0)" is dialled only within the country, so it is refused instead of being guessed at.
 		address = f.ignored.ReplaceAllString(strings.ReplaceAll(address, "(0)", "?"), "")
 	}
+	address, person := f.Split(address)
 	// An address of dots alone would name another directory in the path of a URL.
 	if strings.Trim(address, ".") == "" || len(address) > maxAddress ||
 		strings.ContainsFunc(address, unicode.IsControl) || f.pattern != nil && !f.pattern.MatchString(address) {
 		return "", fmt.Errorf("write %s", cmp.Or(f.Like, "one line of text"))
 	}
+	if person != "" {
+		address += " " + person
+	}
 	return address, nil
+}
+
+// Split separates an address from the person to mention there, who is "" if it names none.
+func (f AddressForm) Split(text string) (address, person string) {
+	if words := strings.Fields(text); f.mention != nil && len(words) == 2 &&
+		len(words[1]) <= maxAddress && f.mention.MatchString(words[1]) {
+		return words[0], words[1]
+	}
+	return text, ""
 }
 
 const (
@@ -60,20 +76,30 @@ var presets = map[string]Template{
 		Expect: "0:", Unexpected: "Kannel has at most queued the SMS: check its link to the SMS centre",
 		Address: AddressForm{Like: "one telephone number, like +999 555 0101",
 			pattern: regexp.MustCompile(`^\+?\d{3,15}$`), ignored: regexp.MustCompile(`[\p{Zs}\p{Pd}.()]`)}},
-	"mattermost": {Method: http.MethodPost, URL: "/hooks/{secret}",
+	// By default Mattermost pushes only direct messages and mentions to a telephone.
+	"mattermost": {Method: http.MethodPost, URL: "/hooks/{secret}", chat: true,
 		Expect: "ok", ExpectWhole: true, Unexpected: notAWebhook,
 		Headers: map[string]string{"Content-Type": jsonType}, Body: `{"channel": "{address}", "text": "{text}"}`,
-		Address: AddressForm{Like: "@user, or the name of a channel", pattern: regexp.MustCompile(`^[@#]?[\w.-]+$`)}},
+		mentionBody: `{"channel": "{address}", "text": "{text} {mention}"}`,
+		Address: AddressForm{Like: "@user, or the name of a channel and then @user",
+			pattern: regexp.MustCompile(`^[@#]?[\w.-]+$`), mention: regexp.MustCompile(`^@[\w.-]+$`)}},
 	// A Slack webhook belongs to one channel, so the page mentions the officer there.
-	"slack": {Method: http.MethodPost, URL: "/services/{secret}",
+	"slack": {Method: http.MethodPost, URL: "/services/{secret}", chat: true,
 		Expect: "ok", ExpectWhole: true, Unexpected: notAWebhook,
 		Headers: map[string]string{"Content-Type": jsonType}, Body: `{"text": "{text} <@{address}>"}`,
 		Address: AddressForm{Like: "a member ID, like U0123ABCD", pattern: regexp.MustCompile(`^[UW][A-Z0-9]+$`)}},
-	"matrix": {Method: http.MethodPut, URL: "/_matrix/client/v3/rooms/{address}/send/m.room.message/{id}",
+	// In a room of more than two, Matrix's default push rules sound only for a mention. Servers
+	// before Matrix 1.7 look for it in the body.
+	"matrix": {Method: http.MethodPut, URL: "/_matrix/client/v3/rooms/{address}/send/m.room.message/{id}", chat: true,
 		Headers: map[string]string{"Content-Type": jsonType, "Authorization": "Bearer {secret}"},
 		Body:    `{"msgtype": "m.text", "body": "{text}"}`, Confirmation: "event_id",
-		Address: AddressForm{Like: "a room ID, like !abc:example.org", pattern: regexp.MustCompile(`^!\S+$`)}},
+		mentionBody: `{"msgtype": "m.text", "body": "{text} {mention}", "m.mentions": {"user_ids": ["{mention}"]}}`,
+		Address: AddressForm{Like: "a room ID, like !abc:example.org, and then the user to mention, like @o1:example.org",
+			pattern: regexp.MustCompile(`^!\S+$`), mention: regexp.MustCompile(`^@[!-9;-~]+:[\w.:\[\]-]+$`)}},
 }
+
+// IsChat reports whether a preset is that of a chat service.
+func IsChat(preset string) bool { return presets[preset].chat }
 
 // Presets returns the names of the presets, sorted.
 func Presets() []string { return slices.Sorted(maps.Keys(presets)) }
@@ -99,6 +125,9 @@ func New(preset string, overrides Template) (*Template, error) {
 	}
 	t.Method = strings.ToUpper(cmp.Or(overrides.Method, t.Method, http.MethodPost))
 	t.Body, t.Expect = cmp.Or(overrides.Body, t.Body), cmp.Or(overrides.Expect, t.Expect)
+	if overrides.Body != "" {
+		t.mentionBody = ""
+	}
 	t.ExpectWhole = t.ExpectWhole && overrides.Expect == ""
 	headers := map[string]string{}
 	maps.Copy(headers, t.Headers)

@@ -4,6 +4,7 @@
 package request
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -35,6 +36,9 @@ type Template struct {
 	// or "" if there is none. If ConfirmsAddress is set, it names the address that got the message.
 	Confirmation    string
 	ConfirmsAddress bool
+
+	chat        bool   // the service is a chat, which may show a message without a sound
+	mentionBody string // replaces Body for an address that names a person to mention
 }
 
 // IsExpected reports whether a response body matches Expect.
@@ -65,8 +69,9 @@ type Values map[string]string
 
 var (
 	placeholder  = regexp.MustCompile(`\{\w+\}`)
-	placeholders = []string{"{address}", "{text}", "{priority}", "{id}", "{from}", "{user}", "{password}", "{secret}"}
-	methods      = []string{http.MethodGet, http.MethodPost, http.MethodPut}
+	placeholders = []string{"{address}", "{mention}", "{text}", "{priority}", "{id}", "{key}", "{from}", "{user}",
+		"{password}", "{secret}"}
+	methods = []string{http.MethodGet, http.MethodPost, http.MethodPut}
 )
 
 // bodyEscapers holds the escaping for each supported media type of a body.
@@ -108,9 +113,46 @@ func (t *Template) mediaType() string {
 // Check returns the first fault of the template, beginning with its configuration key. It never
 // quotes the URL, a header's value or the body, which may hold secrets.
 func (t *Template) Check() error {
+	if err := t.checkSyntax(""); err != nil {
+		return err
+	}
+	if !t.Uses("text") {
+		return errors.New("url, headers, body: none holds {text}: add it, or name a preset")
+	}
+	return nil
+}
+
+// Over returns the template of the request that ends a page: t with the method, URL and body of
+// changes, where they are set. Any 2xx response means success.
+func (t *Template) Over(changes Template) (*Template, error) {
+	over := &Template{Method: strings.ToUpper(cmp.Or(changes.Method, t.Method)), URL: cmp.Or(changes.URL, t.URL),
+		Headers: t.Headers, Body: cmp.Or(changes.Body, t.Body)}
+	if err := over.checkSyntax("over_"); err != nil {
+		return nil, err
+	}
+	switch {
+	case !t.Uses("key"):
+		return nil, errors.New("url, headers, body: none holds {key}, by which the page is ended later: add it")
+	case !over.Uses("key"):
+		return nil, errors.New("over_url, over_body: none holds {key}, which says what page is over: add it")
+	case over.Method == t.Method && over.URL == t.URL && over.Body == t.Body:
+		return nil, errors.New("over_method, over_url, over_body: this is the request of the page, " +
+			"and would ring again: write the one that ends it")
+	}
+	for _, name := range []string{"address", "user", "password", "secret"} {
+		if over.Uses(name) && !t.Uses(name) {
+			return nil, fmt.Errorf("over_url, over_body: {%s} is not in the request of the page: use it in both", name)
+		}
+	}
+	return over, nil
+}
+
+// checkSyntax returns the first fault in the form of the template. The configuration keys of its
+// method, URL and body begin with prefix.
+func (t *Template) checkSyntax(prefix string) error {
 	for _, name := range placeholder.FindAllString(strings.Join(t.textsWithPlaceholders(), " "), -1) {
 		if !slices.Contains(placeholders, name) {
-			return fmt.Errorf("url, headers, body: %s is not a placeholder: write %s", name,
+			return fmt.Errorf("%surl, headers, %[1]sbody: %s is not a placeholder: write %s", prefix, name,
 				strings.Join(placeholders, ", "))
 		}
 	}
@@ -121,15 +163,14 @@ func (t *Template) Check() error {
 	}
 	switch {
 	case !slices.Contains(methods, t.Method):
-		return fmt.Errorf("method: %q is not known: write %s", t.Method, strings.Join(methods, ", "))
-	case !t.Uses("text"):
-		return errors.New("url, headers, body: none holds {text}: add it, or name a preset")
+		return fmt.Errorf("%smethod: %q is not known: write %s", prefix, t.Method, strings.Join(methods, ", "))
 	case t.Body != "" && bodyEscapers[t.mediaType()] == nil:
 		return fmt.Errorf("headers: a body needs a Content-Type: write one of %s",
 			strings.Join(slices.Sorted(maps.Keys(bodyEscapers)), ", "))
 	case t.Body != "" && t.mediaType() == "application/json" &&
 		!json.Valid([]byte(placeholder.ReplaceAllString(t.Body, "x"))):
-		return errors.New(`body: is not valid JSON: put each placeholder inside quotation marks, like {"text": "{text}"}`)
+		return errors.New(prefix +
+			`body: is not valid JSON: put each placeholder inside quotation marks, like {"text": "{text}"}`)
 	}
 	return nil
 }
@@ -143,7 +184,11 @@ func (t *Template) Build(ctx context.Context, v Values) (*http.Request, error) {
 	}
 	// The secret of a chat webhook may span several segments of the path.
 	target := strings.ReplaceAll(t.URL, "/{secret}", "/"+strings.ReplaceAll(escapeURL(v["secret"]), "%2F", "/"))
-	body := fill(t.Body, bodyEscapers[t.mediaType()])
+	body := t.Body
+	if v["mention"] != "" {
+		body = cmp.Or(t.mentionBody, body)
+	}
+	body = fill(body, bodyEscapers[t.mediaType()])
 	r, err := http.NewRequestWithContext(ctx, t.Method, fill(target, escapeURL), strings.NewReader(body))
 	if err != nil {
 		// Do not wrap err: it quotes the URL, which may hold a secret.

@@ -5,19 +5,27 @@ package kinds
 import "slices"
 
 type kind struct {
-	name string
-	keys []string // keys that a [[page]] table of this kind may have besides name, kind and timeout
-	tls  []string // allowed values of the key tls, the recommended one first
+	name    string
+	keys    []string // keys that a [[page]] table of this kind may have besides name, kind and timeout
+	tls     []string // allowed values of the key tls, the recommended one first
+	informs bool     // the kind rings no telephone
 }
 
 var table = []kind{
-	{"smtp", []string{"server", "tls", "ca", "from", "to", "user", "password"}, []string{"starttls", "tls", "none"}},
-	{"webhook", []string{"url", "ca", "secret"}, nil},
-	{"alertmanager", []string{"url", "ca", "user", "password"}, nil},
-	{"syslog", []string{"server", "tls", "ca", "facility"}, []string{"tls", "none"}},
-	{"command", []string{"argv"}, nil},
-	{"http", []string{"preset", "url", "ca", "method", "headers", "body", "expect", "from", "to", "user", "password",
-		"secret"}, nil},
+	{name: "smtp", keys: []string{"server", "tls", "ca", "from", "to", "user", "password"},
+		tls: []string{"starttls", "tls", "none"}},
+	{name: "webhook", keys: []string{"url", "ca", "proxy", "secret"}},
+	{name: "alertmanager", keys: []string{"url", "ca", "proxy", "user", "password"}},
+	{name: "syslog", keys: []string{"server", "tls", "ca", "facility", "secret"}, tls: []string{"tls", "none"},
+		informs: true},
+	{name: "command", keys: []string{"argv"}},
+	{name: "http", keys: []string{"preset", "url", "ca", "proxy", "method", "headers", "body", "expect", "from", "to",
+		"user", "password", "secret", "over_method", "over_url", "over_body"}},
+}
+
+// Informs reports whether channels of a kind only inform, and wake nobody by themselves.
+func Informs(name string) bool {
+	return slices.ContainsFunc(table, func(k kind) bool { return k.name == name && k.informs })
 }
 
 // Names returns the names of all kinds.

@@ -1,0 +1,55 @@
+package page
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"net"
+	"net/http"
+	"time"
+
+	"example.org/hotline/hotline/tunnel"
+	"example.org/hotline/ops/config"
+)
+
+// maxLoginPause limits how long pages stay away from a proxy that has refused the login. It is
+// shorter than that of the lines, because the proxy may have been repaired and somebody must wake.
+const maxLoginPause = 2 * time.Minute
+
+// httpClient returns a client without proxy, redirects and cookies: a page goes to the configured
+// address and nowhere else.
+func httpClient(trust *x509.CertPool) *http.Client { return newHTTPClient(trust, dialWithReadLimit) }
+
+// proxiedHTTPClient is like httpClient, but reaches every server through a tunnel of the proxy,
+// which also resolves the server's name.
+func proxiedHTTPClient(trust *x509.CertPool, settings config.Proxy) (*http.Client, error) {
+	proxy, err := settings.Open()
+	if err != nil {
+		return nil, err
+	}
+	if proxy == nil {
+		return nil, errors.New("proxy: there is none to use: set url under [proxy]")
+	}
+	return newHTTPClient(trust, func(ctx context.Context, _, server string) (net.Conn, error) {
+		// net/http lets a dial outlive its request, and a proxy may never answer.
+		ctx, cancel := context.WithTimeout(ctx, config.MaxPageTimeout)
+		defer cancel()
+		conn, err := tunnel.Dial(ctx, proxy, server, maxLoginPause)
+		if err != nil {
+			return nil, err
+		}
+		return &readLimitedConn{conn, maxAnswer}, nil
+	}), nil
+}
+
+func newHTTPClient(trust *x509.CertPool, dial func(context.Context, string, string) (net.Conn, error)) *http.Client {
+	return &http.Client{
+		Transport: &http.Transport{
+			DialContext: dial, TLSClientConfig: tlsConfig(trust, ""), TLSHandshakeTimeout: config.MaxPageTimeout,
+			// Connections are not reused: pages are rare, and a connection that died while idle
+			// would fail the attempt.
+			DisableKeepAlives: true, ForceAttemptHTTP2: true,
+		},
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+}
