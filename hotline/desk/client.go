@@ -58,7 +58,7 @@ type Node struct {
 type Client struct {
 	local *localTransport // if set, requests are answered in this process instead of by a node
 	cert  tls.Certificate
-	proxy *url.URL
+	via   Dialer
 
 	dialing sync.Mutex // one dial at a time; held during the dial
 	mu      sync.Mutex
@@ -71,18 +71,24 @@ type Client struct {
 
 // socket is a local UDP socket with its QUIC transport, and the dialer that falls back to TCP.
 type socket struct {
-	udp       *net.UDPConn
+	udp       net.PacketConn
 	transport *quic.Transport
 	dialer    *paths.Dialer
 }
 
-func openSocket(proxy *url.URL) (*socket, error) {
-	udp, err := net.ListenUDP("udp", nil)
+func (d Dialer) openSocket() (*socket, error) {
+	listen := new(net.ListenConfig).ListenPacket
+	if d.Network != nil {
+		listen = d.Network.ListenPacket
+	}
+	udp, err := listen(context.Background(), "udp", "")
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
 	transport := Transport(udp)
-	return &socket{udp, transport, paths.NewDialer(transport, proxy)}, nil
+	dialer := paths.NewDialer(transport, d.Proxy)
+	dialer.UDPOnly = d.Network != nil
+	return &socket{udp, transport, dialer}, nil
 }
 
 // Transport returns a QUIC transport for a socket. It turns off quic-go's warning about small
@@ -121,6 +127,11 @@ type Dialer struct {
 	// Proxy, if set, is an HTTP proxy that is tried last. The URL must have a port, and may have a
 	// user and a password.
 	Proxy *url.URL
+	// Network, if set, opens the Client's UDP sockets, as on a simulated network. The Client then
+	// dials nothing over TCP.
+	Network interface {
+		ListenPacket(ctx context.Context, network, address string) (net.PacketConn, error)
+	}
 }
 
 // Connect is like the function [Connect], with the options of d.
@@ -145,11 +156,11 @@ func (d Dialer) NewClient(key keys.Signer, nodes []Node) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	so, err := openSocket(d.Proxy)
+	so, err := d.openSocket()
 	if err != nil {
 		return nil, err
 	}
-	return &Client{nodes: nodes, at: nodes[0], cert: cert, proxy: d.Proxy, socket: so}, nil
+	return &Client{nodes: nodes, at: nodes[0], cert: cert, via: d, socket: so}, nil
 }
 
 // Node returns the name of the node that answered last.
@@ -236,7 +247,7 @@ func (c *Client) connect(ctx context.Context, failed *quic.Conn) (_ *quic.Conn, 
 // reopenSocket opens a new socket. The old one may have stopped working, since an officer's machine
 // sleeps and changes networks.
 func (c *Client) reopenSocket() (*socket, error) {
-	so, err := openSocket(c.proxy)
+	so, err := c.via.openSocket()
 	if err != nil {
 		return nil, err
 	}

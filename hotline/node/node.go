@@ -34,6 +34,8 @@ type Options struct {
 	// Listen opens the UDP socket at the configured address; nil opens a real one.
 	// The node closes the socket. If Listen is set, the node dials nothing over TCP.
 	Listen func(*net.UDPAddr) (net.PacketConn, error)
+	// DialPages opens the TCP connections of the page channels; nil opens real ones.
+	DialPages func(ctx context.Context, network, server string) (net.Conn, error)
 	// Fatal ends the process with a reason; nil logs and panics. The node calls Fatal when it would
 	// otherwise make a wrong record: the disk fails, or files disagree. Fatal must not wait for the
 	// log, because a stalled disk may stall the log too.
@@ -100,6 +102,7 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	n.initComponentsBeforeStore()
 	bootstrap, err := n.openStoreAndKeys()
 	if err == nil {
+		n.local.channels.DialWith(opt.DialPages)
 		err = n.joinGroup(bootstrap)
 	}
 	if err != nil {

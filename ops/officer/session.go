@@ -57,6 +57,8 @@ type Options struct {
 	// Brought holds documents that are not stored yet. If no node of the stored directory answers,
 	// Open tries the nodes of the newest directory of ours among them.
 	Brought [][]byte
+	// Dialer connects to the group. The settings replace its Proxy.
+	Dialer desk.Dialer
 }
 
 // knownFile is the name of the list of verified documents in an officer's home directory.
@@ -85,7 +87,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 		return nil, Refuse(hotline.CodeNeed, missingDirectory, "%s holds no directory of %s",
 			s.Settings.Documents, s.Party())
 	}
-	var dialer desk.Dialer
+	dialer := o.Dialer
 	if dialer.Proxy, err = s.Settings.Proxy.Open(); err != nil {
 		return nil, Refuse(CodeFile, correctSettings, "%s: %v", filepath.Join(o.Home, SettingsFile), err)
 	}

@@ -154,7 +154,9 @@ type readLimitedConn struct {
 }
 
 // CloseWrite ends the outgoing half of the stream.
-func (t *readLimitedConn) CloseWrite() error { return t.Conn.(*net.TCPConn).CloseWrite() }
+func (t *readLimitedConn) CloseWrite() error {
+	return t.Conn.(interface{ CloseWrite() error }).CloseWrite()
+}
 
 func (t *readLimitedConn) Read(b []byte) (int, error) {
 	if t.left == 0 && len(b) > 0 {
@@ -168,8 +170,7 @@ func (t *readLimitedConn) Read(b []byte) (int, error) {
 // dialWithReadLimit opens a connection with a read limit. Its signature is that of
 // http.Transport.DialContext.
 func dialWithReadLimit(ctx context.Context, network, server string) (net.Conn, error) {
-	var d net.Dialer
-	conn, err := d.DialContext(ctx, network, server)
+	conn, err := dialerOf(ctx)(ctx, network, server)
 	if err != nil {
 		return nil, err
 	}

@@ -26,6 +26,7 @@ const (
 // only its own attempts.
 type Pager struct {
 	channels []*channelState
+	dial     dialFunc // see DialWith
 	wg       sync.WaitGroup
 }
 
@@ -191,7 +192,7 @@ func (p *Pager) send(ctx context.Context, l *channelState, n *Notice, releaseSlo
 	p.wg.Go(func() {
 		defer releaseSlot()
 		defer cancel()
-		answer <- l.channel.Send(ctx, n)
+		answer <- l.channel.Send(context.WithValue(ctx, dialKey{}, p.dial), n)
 	})
 	var err error
 	select {

@@ -33,6 +33,9 @@ type Dialer struct {
 	// Wrap, if set before the first dial, wraps the packet socket that QUIC uses on each TCP
 	// connection.
 	Wrap WrapFunc
+	// UDPOnly, if set before the first dial, rules out TCP and the proxy. The addresses of a
+	// simulated network must not be dialled on the real one.
+	UDPOnly bool
 
 	udp   *quic.Transport
 	proxy *url.URL
@@ -63,6 +66,9 @@ func NewDialer(udp *quic.Transport, proxy *url.URL) *Dialer {
 
 // Kinds returns the transports that the Dialer can use, such as UDP and TCP, best first.
 func (d *Dialer) Kinds() []Kind {
+	if d.UDPOnly {
+		return []Kind{UDP}
+	}
 	if d.proxy == nil {
 		return []Kind{UDP, TCP}
 	}
