@@ -131,6 +131,9 @@ type Page struct {
 	OverMethod string `toml:"over_method,omitempty" json:",omitempty"`
 	OverURL    string `toml:"over_url,omitempty" json:",omitempty"`
 	OverBody   string `toml:"over_body,omitempty" json:",omitempty"`
+
+	Transport string   `toml:"transport,omitempty" json:",omitempty"`
+	Ring      Duration `toml:"ring,omitempty" json:",omitzero"`
 }
 
 // Hits holds the shortest time between two pages about strong sensor hits; zero means no pages.

@@ -65,6 +65,8 @@ func (p *Page) NormalizeAddress(officerAddress string) (normalized string, err e
 			return "", fmt.Errorf("%q is not one mail address: write it like duty@example.org", officerAddress)
 		}
 		return MailAddress(a.Address)
+	case "sip":
+		return normalizeSIPAddress(officerAddress)
 	case "webhook", "command":
 		return request.AddressForm{}.Normalize(officerAddress)
 	case "http":

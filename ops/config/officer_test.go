@@ -32,6 +32,38 @@ func TestOfficerIsReadAsTyped(t *testing.T) {
 	}
 }
 
+// Promise: a telephone's settings are read as people write them, and nothing that would change a
+// SIP header gets through.
+func TestTelephoneSettings(t *testing.T) {
+	const byCall = smallest + `
+[[page]]
+name = "phone"
+kind = "sip"
+server = "pbx.example.org:5060"
+transport = "udp"
+#more
+[[officer]]
+name = "XA-O1"
+addresses.phone = "4711"
+`
+	for typed, want := range map[string]string{"+999 (55) 5-01.01": "+9995550101", "*72": "*72",
+		"sip:duty.o1@example.org": "duty.o1@example.org", "+999 (0) 555": "", "ask the desk": "", "1\r\nTo: 2": "",
+		"1>;x": "", "1@a;transport=tcp": ""} {
+		if got, err := (&Page{Kind: "sip"}).NormalizeAddress(typed); got != want || (err == nil) != (want != "") {
+			t.Errorf("%q: got %q, %v", typed, got, err)
+		}
+	}
+	for _, c := range [][3]string{{":5060", "", "server: "}, {"pbx.", "pbx>", "server: "},
+		{`transport = "udp"`, "", "write tls, tcp, udp"}, {"#more", `ring = "5m"`, "ring: "},
+		{"#more", `ca = "ca.pem"`, "without TLS"}, {"#more", `from = "the desk"`, "from: write one number"},
+		{"#more", "user = 'a b'\npassword = 'file:p'", "user: "}, {"#more", `to = ["1"]`, "to: has no meaning"},
+		{"addresses.phone", "#", "nobody would be called"}} {
+		if _, err := Parse([]byte(strings.Replace(byCall, c[0], c[1], 1))); err == nil || !strings.Contains(err.Error(), c[2]) {
+			t.Errorf("%q: got %v, want %q", c[1], err, c[2])
+		}
+	}
+}
+
 // Promise: a setting with which a page would be lost is refused at the start, with its cause.
 func TestPagingMistakesAreRefused(t *testing.T) {
 	const preset, number = `preset = "Kannel"`, " +999 (55) 5-01.01 "

@@ -98,6 +98,8 @@ func (p *Page) check(hasOfficerAddresses bool) (problem string) {
 			p.Facility, MaxFacility, DefaultFacility)
 	case p.Kind == "http":
 		return cmp.Or(p.checkURL(), p.checkHTTP(hasOfficerAddresses), p.checkOver())
+	case p.Kind == "sip":
+		return p.checkSIP(hasOfficerAddresses)
 	case p.Kind == "syslog" && p.Secret != "" && p.TLS == "none":
 		return `secret: a client certificate needs TLS: write tls = "tls", or remove it`
 	case p.Kind == "webhook" && p.Secret == "":
@@ -304,7 +306,7 @@ func (p *Page) resolvePaths(base string) {
 	}
 }
 
-// AttemptTimeout returns the time limit of one attempt.
+// AttemptTimeout returns the time limit of one attempt. For a call it does not include the ringing.
 func (p *Page) AttemptTimeout() time.Duration {
 	return cmp.Or(p.Timeout.Duration, DefaultPageTimeout)
 }

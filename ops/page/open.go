@@ -71,7 +71,11 @@ func openChannelWithAddresses(c *config.Page, officers []config.Officer, proxy c
 	l := newChannelState(c.Name, channel, c.AttemptTimeout())
 	l.informs = onlyInforms(c)
 	h, isHTTP := channel.(*httpChannel)
-	l.book, err = newAddressBook(c, officers, c.Kind == "smtp" || isHTTP && h.template.Uses("address"))
+	t, isTelephone := channel.(*telephone)
+	if isTelephone {
+		t.widenLimits(l)
+	}
+	l.book, err = newAddressBook(c, officers, c.Kind == "smtp" || isTelephone || isHTTP && h.template.Uses("address"))
 	return l, err
 }
 
@@ -97,6 +101,8 @@ func openChannel(c *config.Page, proxy config.Proxy) (Channel, error) {
 		return newAlertmanager(c, client)
 	case "syslog":
 		return newSyslog(c, trust)
+	case "sip":
+		return newTelephone(c, trust)
 	case "command":
 		return &commandChannel{argv: c.Argv}, nil
 	}

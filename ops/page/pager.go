@@ -157,7 +157,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		a.Err = truncateError(a.Err)
 	}
 	a.Took = time.Since(a.At)
-	if a.Result != hotline.PageCancelled { // a cancelled attempt tells nothing about the channel
+	if a.Result != hotline.PageCancelled && !isNotReached(a.Err) { // these say nothing about the channel
 		l.mu.Lock()
 		l.last = a
 		l.mu.Unlock()

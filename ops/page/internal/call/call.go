@@ -1,0 +1,238 @@
+// Package call rings a telephone through a SIP exchange (RFC 3261), and plays a tone to whoever
+// answers. Each call has its own connection. The node does not register, and takes no calls.
+//
+// Messages and transactions are sipgo's. Its transports and dialogs are not used: they dial any
+// host that a response names, give up after ten provisional responses, and leave a call open whose
+// answer crosses the CANCEL.
+package call
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/emiago/sipgo/sip"
+)
+
+// hangUpTimeout limits the wait for the exchange to confirm a CANCEL or a BYE.
+const hangUpTimeout = 2 * time.Second
+
+// Exchange is an account at a SIP exchange. Numbers have the form USER or USER@DOMAIN; the default
+// domain is the host of Server.
+type Exchange struct {
+	Server    string // host and port
+	Transport string // udp, tcp or tls
+	Trust     *x509.CertPool
+	From      string // the caller's number
+
+	User, Password string
+
+	Timeout time.Duration // until the exchange has taken or refused a request
+	Ring    time.Duration // from then until an unanswered call is cancelled
+}
+
+// Errors of a login. Repeating the request soon may get this machine banned.
+var (
+	ErrPassword  = errors.New("the exchange refuses the login: correct user and password")
+	ErrForbidden = errors.New("the exchange answers 403 Forbidden: " +
+		"correct user and password, or let this account call the number")
+)
+
+// missedError says why the person did not take a call that the exchange put through.
+type missedError struct {
+	cause    string
+	timedOut bool
+}
+
+func (e missedError) Error() string { return e.cause }
+func (e missedError) Timeout() bool { return e.timedOut }
+
+// Missed reports whether err means that the exchange works, but the person did not answer.
+func Missed(err error) bool {
+	_, ok := errors.AsType[missedError](err)
+	return ok
+}
+
+// LongestCall returns the time within which Call returns.
+func (x *Exchange) LongestCall() time.Duration {
+	return x.Timeout + x.Ring + toneLength + 2*hangUpTimeout
+}
+
+// Call rings a number, and returns nil if the call was answered. The telephone shows name, which
+// must need no quoting. alarm selects the tone. The end of ctx hangs up.
+func (x *Exchange) Call(ctx context.Context, number, name string, alarm bool) error {
+	s, err := x.dial(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer s.close()
+	audio, err := listenAudio(s.local.Addr())
+	if err != nil {
+		return err
+	}
+	defer audio.close()
+	invite := s.newRequest(sip.INVITE, x.uri(number), &sip.ToHeader{Address: x.uri(number)})
+	invite.AppendHeader(s.contact())
+	invite.AppendHeader(sip.NewHeader("Content-Type", "application/sdp"))
+	invite.SetBody(audio.offer())
+	answer, err := s.authenticated(ctx, invite, s.ring)
+	if err != nil {
+		return err
+	}
+	if !answer.IsSuccess() {
+		return describeFailure(answer.StatusCode)
+	}
+	// The page is delivered now, whatever becomes of the tone and of the BYE.
+	s.acknowledge(invite, answer)
+	audio.play(ctx, s.ended, answer.Body(), alarm)
+	select {
+	case <-s.ended:
+	default:
+		s.deadline = time.Now().Add(hangUpTimeout)
+		_, _ = s.authenticated(context.WithoutCancel(ctx), s.newRequestInDialog(sip.BYE, invite, answer), s.awaitFinal)
+	}
+	return nil
+}
+
+// Probe returns nil if the exchange answers and accepts the login. It rings nobody.
+func (x *Exchange) Probe(ctx context.Context) error {
+	s, err := x.dial(ctx, "Hotline")
+	if err != nil {
+		return err
+	}
+	defer s.close()
+	domain := sip.Uri{Host: x.uri(x.From).Host}
+	options := s.newRequest(sip.OPTIONS, domain, &sip.ToHeader{Address: domain})
+	answer, err := s.authenticated(ctx, options, s.awaitFinal)
+	if err != nil {
+		return err
+	}
+	code := answer.StatusCode
+	if x.Password != "" && !hasCredentials(options) && !isServerFailure(code) {
+		// Many exchanges answer OPTIONS for anybody. A REGISTER without Contact needs the password,
+		// and changes nothing (RFC 3261, section 10.2.3).
+		register := s.newRequest(sip.REGISTER, domain, &sip.ToHeader{Address: x.uri(x.From)})
+		if answer, err = s.authenticated(ctx, register, s.awaitFinal); err != nil {
+			return err
+		}
+		if hasCredentials(register) {
+			code = answer.StatusCode
+		}
+	}
+	if code == sip.StatusForbidden || isServerFailure(code) {
+		return describeFailure(code)
+	}
+	return nil // even 404 and 405 come from an exchange that runs
+}
+
+func isServerFailure(code int) bool { return code/100 == 5 && code != sip.StatusNotImplemented }
+
+// describeFailure quotes nothing of the response, which may repeat the officer's number.
+func describeFailure(code int) error {
+	missed := func(cause string) error { return missedError{cause: fmt.Sprintf("%s (SIP %d)", cause, code)} }
+	hint := "read its log"
+	switch code {
+	case sip.StatusBusyHere, sip.StatusGlobalBusyEverywhere:
+		return missed("the telephone is busy")
+	case sip.StatusGlobalDecline:
+		return missed("the call was declined")
+	case sip.StatusTemporarilyUnavailable, sip.StatusRequestTimeout, sip.StatusRequestTerminated:
+		return missed("nobody answered, or the telephone is off")
+	case sip.StatusForbidden:
+		return ErrForbidden
+	case sip.StatusNotFound, sip.StatusAddressIncomplete, sip.StatusGlobalDoesNotExistAnywhere:
+		hint = "it does not know the number, so correct the officer's address"
+	case sip.StatusNotAcceptableHere, sip.StatusGlobalNotAcceptable:
+		hint = "let this account use G.711 without SRTP"
+	}
+	return fmt.Errorf("the exchange answers %d: %s", code, hint)
+}
+
+// ring waits for the final response to an INVITE. It cancels the call when ctx ends, or when it has
+// rung long enough.
+func (s *session) ring(ctx context.Context, tx *sip.ClientTx) (*sip.Response, error) {
+	var taken, rang bool
+	for deadline := s.deadline; ; {
+		r, err := s.next(ctx, tx, deadline)
+		switch {
+		case err == nil && !r.IsProvisional():
+			return r, nil
+		case err == nil:
+			if !taken {
+				deadline = time.Now().Add(s.exchange.Ring)
+			}
+			taken, rang = true, rang || r.StatusCode != sip.StatusTrying
+			continue
+		}
+		if r := s.cancel(ctx, tx, taken); r != nil && r.IsSuccess() {
+			return r, nil // the answer crossed the CANCEL
+		}
+		switch {
+		case errors.Is(err, errSilent) && rang:
+			err = missedError{fmt.Sprintf("nobody answered within %v", s.exchange.Ring), true}
+		case errors.Is(err, errSilent) && taken:
+			err = errors.New("the exchange took the call, but no telephone rang: read its log")
+		}
+		return nil, err
+	}
+}
+
+// cancel ends an INVITE, and returns its final response, or nil if none comes. A CANCEL may only
+// follow a provisional response (RFC 3261, section 9.1); taken says whether there was one.
+func (s *session) cancel(ctx context.Context, tx *sip.ClientTx, taken bool) *sip.Response {
+	ctx, deadline := context.WithoutCancel(ctx), time.Now().Add(hangUpTimeout)
+	for sent := false; ; taken = true {
+		if taken && !sent {
+			invite := tx.Origin()
+			cancel := sip.NewRequest(sip.CANCEL, invite.Recipient)
+			for _, name := range []string{"Via", "Max-Forwards", "From", "To", "Call-ID"} {
+				sip.CopyHeaders(name, invite, cancel)
+			}
+			cancel.AppendHeader(&sip.CSeqHeader{SeqNo: invite.CSeq().SeqNo, MethodName: sip.CANCEL})
+			cancel.SetBody(nil)
+			cancelTx, err := s.start(cancel)
+			if err != nil {
+				return nil
+			}
+			s.wg.Go(func() {
+				for err == nil { // the responses must be read, but only the INVITE's matters
+					_, err = s.next(ctx, cancelTx, deadline)
+				}
+			})
+			sent = true
+		}
+		if r, err := s.next(ctx, tx, deadline); err != nil || !r.IsProvisional() {
+			return r
+		}
+	}
+}
+
+// acknowledge confirms the answer to an INVITE, and each retransmission of it.
+func (s *session) acknowledge(invite *sip.Request, answer *sip.Response) {
+	ack := s.newRequestInDialog(sip.ACK, invite, answer)
+	ack.CSeq().SeqNo = invite.CSeq().SeqNo
+	s.sequence-- // an ACK has no number of its own
+	for _, h := range challengeHeaders {
+		sip.CopyHeaders(h.credentials, invite, ack)
+	}
+	_ = s.WriteMsg(ack) // a broken connection ends the session
+	if tx := s.transaction(invite); tx != nil {
+		tx.OnRetransmission(func(*sip.Response) { _ = s.WriteMsg(ack) })
+	}
+}
+
+// newRequestInDialog returns a request within an answered call (RFC 3261, section 12.2.1.1).
+func (s *session) newRequestInDialog(method sip.RequestMethod, invite *sip.Request, answer *sip.Response) *sip.Request {
+	target := invite.Recipient
+	if contact := answer.Contact(); contact != nil {
+		target = contact.Address
+	}
+	r := s.newRequest(method, target, answer.To())
+	for _, route := range slices.Backward(answer.GetHeaders("Record-Route")) {
+		r.AppendHeader(sip.NewHeader("Route", route.Value()))
+	}
+	return r
+}

@@ -1,0 +1,219 @@
+package page
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/page/internal/call"
+)
+
+const (
+	redialPause = 3 * time.Second // lets the telephone network release the first call
+	// loginPause is how long the exchange is left alone after it has refused the login. Exchanges
+	// ban an address after a few failed logins.
+	loginPause = 5 * time.Minute
+	// pagesOnCalls replaces a channel's usual number of slots. An attempt takes a minute, but most
+	// only wait for another page's call: each number gets one call at a time.
+	pagesOnCalls = 1024
+)
+
+// telephone calls officers through a SIP exchange. A page is delivered if the call is answered.
+type telephone struct {
+	oneShot
+	exchange call.Exchange
+
+	mu       sync.Mutex
+	calls    map[string]*sharedCall // in progress, by number
+	answered map[string]string      // by number: the notice that it took while another number did not
+	refusals map[string]refusal     // by number; "" is the test, and wholeAccount every number
+}
+
+// wholeAccount is the key of a refusal that holds for every number. No number has a space.
+const wholeAccount = " "
+
+// refusal is a login that the exchange has refused.
+type refusal struct {
+	err   error
+	until time.Time
+}
+
+// sharedCall is the call of one page, whose result also counts for other pages to that number.
+type sharedCall struct {
+	notice *Notice
+	hangUp context.CancelFunc
+	done   chan struct{}
+
+	// set before done is closed
+	err       error
+	abandoned bool // it was hung up early, so the other pages have no result
+}
+
+// notReachedError is the error of an attempt that says nothing against the channel, such as an
+// unanswered call.
+type notReachedError struct{ error }
+
+func (e notReachedError) Unwrap() error { return e.error }
+
+// isNotReached reports whether an attempt failed although its channel works.
+func isNotReached(err error) bool {
+	_, ok := errors.AsType[notReachedError](err)
+	return ok
+}
+
+func newTelephone(c *config.Page, trust *x509.CertPool) (t *telephone, err error) {
+	t = &telephone{calls: map[string]*sharedCall{}, answered: map[string]string{}, refusals: map[string]refusal{},
+		exchange: call.Exchange{Server: c.Server, Transport: c.Transport, Trust: trust, User: c.User,
+			Timeout: c.AttemptTimeout(), Ring: cmp.Or(c.Ring.Duration, config.DefaultRing)}}
+	if t.exchange.From, err = c.NormalizeAddress(cmp.Or(c.From, c.User, "hotline")); err != nil {
+		return nil, fmt.Errorf("from: %w", err)
+	}
+	if c.Password != "" {
+		t.exchange.Password, err = readSecret("password", c.Password)
+	}
+	return t, err
+}
+
+// widenLimits gives the channel the time and the slots that calls need.
+func (t *telephone) widenLimits(l *channelState) {
+	l.timeout = 2*t.exchange.LongestCall() + redialPause
+	l.slots, l.flash = make(chan struct{}, pagesOnCalls), make(chan struct{}, pagesOnCalls)
+}
+
+func (t *telephone) Send(ctx context.Context, n *Notice) error {
+	switch {
+	case n.Event == Test && len(n.Targets) == 0:
+		return t.unlessRefused("", func() error { return t.exchange.Probe(ctx) })
+	case n.Event == Fault:
+		// It would wake the first officer every hour, and could not say which channel fails.
+		return notReachedError{errors.New("nobody is called for the test of another channel")}
+	}
+	var numbers []string
+	for _, r := range n.recipients {
+		if !slices.Contains(numbers, r.address) {
+			numbers = append(numbers, r.address)
+		}
+	}
+	errs := make([]error, len(numbers))
+	var wg sync.WaitGroup
+	for i, number := range numbers {
+		wg.Go(func() { errs[i] = t.callOrJoin(ctx, n, number) })
+	}
+	wg.Wait()
+	err := errors.Join(errs...)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for i, number := range numbers {
+		if delete(t.answered, number); err != nil && errs[i] == nil {
+			t.answered[number] = n.ID() // so that the retry calls only the others
+		}
+	}
+	// The exchange has its own timeout, so ctx expires only after a wait for other pages' calls.
+	isFault := func(e error) bool { return e != nil && e != ctx.Err() && !call.Missed(e) }
+	if err != nil && !slices.ContainsFunc(errs, isFault) {
+		return notReachedError{err}
+	}
+	return err
+}
+
+// callOrJoin calls a number, or shares the result of the call that it is getting. A less urgent
+// call is hung up instead, or an officer could take an ACTUAL FLASH for the exercise on the display.
+func (t *telephone) callOrJoin(ctx context.Context, n *Notice, number string) error {
+	for ctx.Err() == nil {
+		t.mu.Lock()
+		c := t.calls[number]
+		if id, ok := t.answered[number]; ok && id == n.ID() {
+			t.mu.Unlock()
+			return nil
+		}
+		if c == nil {
+			callCtx, hangUp := context.WithCancel(ctx)
+			c = &sharedCall{notice: n, hangUp: hangUp, done: make(chan struct{})}
+			t.calls[number] = c
+			t.mu.Unlock()
+			t.place(callCtx, c, number)
+		} else {
+			t.mu.Unlock()
+		}
+		outranks := n.outranks(c.notice)
+		if outranks {
+			c.hangUp()
+		}
+		select {
+		case <-c.done:
+		case <-ctx.Done():
+			if c.notice != n {
+				return ctx.Err()
+			}
+		}
+		if !outranks && !c.abandoned {
+			return c.err
+		}
+		if !outranks && c.notice == n {
+			sleep.For(ctx, redialPause) // the more urgent page calls first
+		}
+	}
+	return ctx.Err()
+}
+
+// place makes the call. For an urgent page it calls twice, because telephones let a second call
+// from one number through do-not-disturb.
+func (t *telephone) place(ctx context.Context, c *sharedCall, number string) {
+	n := c.notice
+	name := n.Status.String() + " " + n.Precedence.String() + " Hotline"
+	if n.Event == Test {
+		name = n.Status.String() + " Hotline"
+	}
+	dial := func() error { return t.exchange.Call(ctx, number, name, n.Status == hotline.Actual) }
+	c.err = t.unlessRefused(number, dial)
+	if call.Missed(c.err) && n.urgencyLevel() == "5" && sleep.For(ctx, redialPause) {
+		c.err = t.unlessRefused(number, dial)
+	}
+	c.abandoned = c.err != nil && ctx.Err() != nil
+	c.hangUp()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	delete(t.calls, number)
+	close(c.done)
+}
+
+// unlessRefused runs request, unless the exchange has lately refused the login for this number.
+func (t *telephone) unlessRefused(number string, request func() error) error {
+	t.mu.Lock()
+	earlier := []refusal{t.refusals[wholeAccount], t.refusals[number]}
+	t.mu.Unlock()
+	for _, r := range earlier {
+		if time.Now().Before(r.until) {
+			return fmt.Errorf("%w (not tried again before %s)", r.err, r.until.UTC().Format("15:04 UTC"))
+		}
+	}
+	err := request()
+	switch {
+	case errors.Is(err, call.ErrPassword):
+		number = wholeAccount
+	case errors.Is(err, call.ErrForbidden):
+		// Perhaps only this number is barred, so the other officers are still called.
+	default:
+		return err
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.refusals[number] = refusal{err, time.Now().Add(loginPause)}
+	return err
+}
+
+// outranks reports whether n is more urgent than other.
+func (n *Notice) outranks(other *Notice) bool {
+	if actual := n.Status == hotline.Actual; actual != (other.Status == hotline.Actual) {
+		return actual
+	}
+	return n.Precedence < other.Precedence
+}
