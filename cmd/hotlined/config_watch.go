@@ -50,13 +50,13 @@ func watchConfig(path string) (changed func() bool) {
 	}
 }
 
-// digestSecretFiles returns a digest of each readable file that holds a secret of the proxy or of a
-// page channel, by source. The node reads them only when it starts.
+// digestSecretFiles returns a digest of each readable file that holds a secret of the proxy, the
+// heartbeat or a page channel, by source. The node reads them only when it starts.
 func digestSecretFiles(cfg *config.Config) map[string][sha256.Size]byte {
 	if cfg == nil {
 		return nil
 	}
-	sources := []string{cfg.Proxy.Password}
+	sources := []string{cfg.Proxy.Password, cfg.Heartbeat.URL}
 	for _, p := range cfg.Pages {
 		sources = append(sources, p.Password, p.Secret)
 	}

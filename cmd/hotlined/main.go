@@ -135,12 +135,16 @@ func checkConfig(ctx context.Context, out io.Writer, path string) error {
 	if err != nil {
 		return err
 	}
+	if _, err := page.OpenHeartbeat(cfg); err != nil {
+		return err
+	}
 	if err := node.CheckSensors(cfg); err != nil {
 		return err
 	}
 	if err := printNodeSummary(out, cfg, docs, channels); err != nil {
 		return err
 	}
+	describeHeartbeat(out, cfg, channels)
 	if proxy != nil {
 		fmt.Fprintf(out, "the proxy %s is used where no direct path works; check does not try it, "+
 			"hotline line PARTY --test does\n", proxy.Host)
@@ -197,6 +201,21 @@ func printNodeSummary(out io.Writer, cfg *config.Config, docs *ceremony.Document
 		fmt.Fprintln(out, "no page channel is configured: only an open console wakes an officer")
 	}
 	return nil
+}
+
+func describeHeartbeat(out io.Writer, cfg *config.Config, channels *page.Pager) {
+	switch {
+	case cfg.Heartbeat.URL == "":
+		return
+	case !slices.ContainsFunc(channels.Names(), func(name string) bool { return !channels.Informs(name) }):
+		fmt.Fprintln(out, "warning: no heartbeat will be sent, because no page channel wakes people: add one")
+	default:
+		fmt.Fprintf(out, "while it leads, this node sends a heartbeat every %v; check does not try it, test-page does\n",
+			cfg.Heartbeat.Interval())
+	}
+	if cfg.Proxy.URL != "" && !cfg.Heartbeat.Proxy {
+		fmt.Fprintln(out, "the heartbeat does not use the proxy: if its server is outside, set proxy = true")
+	}
 }
 
 // noteOtherPorts says if the node listens on another port than its directory lists. That is no

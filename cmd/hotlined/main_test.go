@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,6 +20,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet"
 	_ "example.org/hotline/testnet/quick"
 )
@@ -206,6 +208,19 @@ func wantRestartAdvice(t *testing.T, path, text string) {
 		if err != nil || !strings.Contains(string(out), "old settings and addresses: restart it") {
 			t.Errorf("%s: %v\n%s", verb, err, out)
 		}
+	}
+}
+
+// Promise: test-page tries the heartbeat too, and fails with it.
+func TestTestPageSendsAHeartbeat(t *testing.T) {
+	monitor := httptest.NewServer(http.NotFoundHandler())
+	defer monitor.Close()
+	cfg := &config.Config{Heartbeat: config.Heartbeat{URL: monitor.URL},
+		Pages: []config.Page{{Name: "bell", Kind: "command", Argv: []string{"/bin/true"}}}}
+	var out strings.Builder
+	if err := sendTestPages(t.Context(), &out, cfg, nil); err == nil || !strings.Contains(err.Error(), "1 of 2") ||
+		!strings.Contains(out.String(), `heartbeat: FAILED: "the server answers 404`) {
+		t.Errorf("%v\n%s", err, &out)
 	}
 }
 

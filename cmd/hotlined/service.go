@@ -83,7 +83,7 @@ func redirectCredentialsToFiles(cfg *config.Config, configPath string) (secretPa
 	if os.Getenv("CREDENTIALS_DIRECTORY") != "" {
 		return nil, nil
 	}
-	sources := []*string{&cfg.Keys.Passphrase, &cfg.Proxy.Password}
+	sources := []*string{&cfg.Keys.Passphrase, &cfg.Proxy.Password, &cfg.Heartbeat.URL}
 	for i := range cfg.Pages {
 		sources = append(sources, &cfg.Pages[i].Password, &cfg.Pages[i].Secret)
 	}

@@ -21,7 +21,8 @@ func newTestPageCmd(path *string) *cobra.Command {
 		Use:   "test-page [OFFICER...]",
 		Short: "send a TEST to the officers over each page channel",
 		Long: "Sends a TEST to each address of these officers, in their language, and prints each result. Without names it\n" +
-			"tests every [[officer]], and each channel's own destination. The node need not run. Exit code 1: a test failed.",
+			"tests every [[officer]], and each channel's own destination, and sends one heartbeat. A channel of kind sip\n" +
+			"really calls. The node need not run. Exit code 1: a test failed.",
 		RunE: func(c *cobra.Command, names []string) error {
 			cfg, file, err := packaged.findAndLoadConfig(*path)
 			if err != nil {
@@ -84,7 +85,20 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 	if err != nil {
 		return err
 	}
-	failed := 0
+	heartbeat, err := page.OpenHeartbeat(cfg)
+	if err != nil {
+		return err
+	}
+	failed, count := 0, len(tests)
+	report := func(what string, err error) {
+		result := "sent"
+		if err != nil {
+			failed++
+			// a mail server's answer may hold control characters
+			result = fmt.Sprintf("FAILED: %+q", err)
+		}
+		fmt.Fprintf(out, "%s: %s\n", what, result)
+	}
 	for i, t := range tests {
 		n := page.Notice{Event: page.Test,
 			Key:   fmt.Sprintf("%s-%s-%d-%d", page.Test, cfg.Node, time.Now().UnixMilli(), i),
@@ -93,18 +107,16 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 		if t.officer != "" {
 			n.Targets = []string{t.officer}
 		}
-		result := "sent"
-		if a := channels.Try(ctx, n, t.channel); a.Result != hotline.PageTaken {
-			failed++
-			// a mail server's answer may hold control characters
-			result = fmt.Sprintf("FAILED: %+q", a.Err)
-		}
-		fmt.Fprintf(out, "TEST by %s to %s: %s\n", t.channel,
-			cmp.Or(t.officer, "the channel's own destination"), result)
+		report(fmt.Sprintf("TEST by %s to %s", t.channel, cmp.Or(t.officer, "the channel's own destination")),
+			channels.Try(ctx, n, t.channel).Err)
+	}
+	if heartbeat != nil && len(names) == 0 {
+		count++
+		report("heartbeat", heartbeat(ctx))
 	}
 	if failed > 0 {
 		return runFailure{fmt.Errorf("%d of %d tests failed: check the channel's server, its secret and the address",
-			failed, len(tests))}
+			failed, count)}
 	}
 	fmt.Fprintln(out, "ask each officer whether the TEST has arrived, and would wake them")
 	return nil

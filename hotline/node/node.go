@@ -153,6 +153,9 @@ func (n *Node) loadDocumentsAndSecrets() (err error) {
 	if len(n.cfg.Pages) == 0 {
 		n.log.Warn("no page channel is configured: only an open console wakes people")
 	}
+	if n.local.heartbeat.Send, err = page.OpenHeartbeat(n.cfg); err != nil {
+		return err
+	}
 	n.local.channels, err = page.OpenForNode(n.cfg)
 	return err
 }

@@ -25,6 +25,7 @@ import (
 func (n *Node) readinessReport() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite,
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
+	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
 	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), n.local.addressDigests
 	n.addPoorlyReachedOfficers(&r)
@@ -148,6 +149,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	}
 	add(ready.GatewayFails, n.peers.gateway.Alarms()...)
 	add(ready.ProxyFails, n.peers.endpoint.ProxyFaults()...)
+	add(ready.HeartbeatFails, n.local.heartbeat.Alarm())
 	add(ready.PeerForked, n.local.witness.ForkAlarms()...)
 	add(ready.SensorDeaf, n.local.sensors.Alarms()...)
 	if more := len(list) - maxFaults; more > 0 {

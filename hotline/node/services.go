@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/heartbeat"
 	"example.org/hotline/hotline/node/internal/integrity"
 	"example.org/hotline/hotline/node/internal/pager"
 	"example.org/hotline/hotline/node/internal/readiness"
@@ -28,6 +29,7 @@ type localServices struct {
 	// opened early, so that the node fails to start if a channel's secret is missing
 	channels  *page.Pager
 	pager     *pager.Pager
+	heartbeat heartbeat.Sender
 	sensors   sensors.Tailer
 	witness   witness.Witness
 	collector witness.Collector
@@ -49,6 +51,8 @@ func (n *Node) openServices() error {
 		Settings: n.cfg.Pages, DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
 		Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes, HitPause: n.cfg.Hits.PageEvery.Duration,
 		Pages: m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
+	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
+		Barrier: n.group.Barrier, Channels: n.local.channels, Failing: n.local.pager.FailingChannels}
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
 	n.local.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,

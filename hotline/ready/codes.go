@@ -52,6 +52,8 @@ const (
 	RetiredKeyMissing Code = "retired-key-missing"
 	KeyNotDestroyed   Code = "key-not-destroyed"
 	AmendmentWaits    Code = "amendment-waits"
+	HeartbeatFails    Code = "heartbeat-fails"
+	HeartbeatMissing  Code = "heartbeat-missing"
 )
 
 const (
@@ -126,6 +128,10 @@ var usual = map[Code]Finding{
 
 	RetiredKeyMissing: {Severity: Degraded,
 		Fix: addKeys + "; if the key is lost, record that with hotline key destroy"},
+	HeartbeatFails: {Severity: Degraded,
+		Fix: "remove the cause; hotlined test-page on that node tries the channels and [heartbeat] of hotlined.toml"},
+	HeartbeatMissing: {Severity: Degraded,
+		Fix: "give every node the same [heartbeat] table in hotlined.toml, then restart it"},
 	KeyNotDestroyed: {Severity: Degraded, Fix: "remove the cause; the node then destroys the key by itself"},
 	AmendmentWaits: {Severity: Degraded,
 		Fix: "before that time, have every node of that party updated, then run hotline documents import FILE there"},

@@ -39,6 +39,7 @@ func (c *readinessChecker) checkGroupHealth() {
 		versions[n.Build] = true
 	}
 	c.compareOfficerAddresses()
+	c.compareHeartbeats()
 	if len(versions) > 1 {
 		c.addFinding(MixedVersions, nil, "the nodes differ: %s", joinNames(builds))
 	}
@@ -60,6 +61,21 @@ func (c *readinessChecker) checkGroupHealth() {
 			c.addFinding(NodeNotVoting, []string{n.Name},
 				"node %s is in the directory, but has not joined the group", n.Name)
 		}
+	}
+}
+
+// compareHeartbeats reports the nodes that lack a heartbeat which others have.
+func (c *readinessChecker) compareHeartbeats() {
+	nodes := map[bool][]string{}
+	for _, n := range c.Nodes {
+		if n.Heartbeat != nil {
+			nodes[*n.Heartbeat] = append(nodes[*n.Heartbeat], n.Name)
+		}
+	}
+	if len(nodes) > 1 {
+		c.addFinding(HeartbeatMissing, nodes[false],
+			"no heartbeat is configured on %s: while such a node leads, the outside service takes the group for dead",
+			joinNames(nodes[false]))
 	}
 }
 

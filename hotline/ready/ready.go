@@ -129,6 +129,8 @@ type Node struct {
 	AddressDigests map[string]map[string]string `json:"address_digests,omitempty"`
 
 	NoTCP bool `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
+	// Heartbeat says whether the node sends a heartbeat when it leads; nil from an older release.
+	Heartbeat *bool `json:"heartbeat,omitempty"`
 	// Faults lists the problems that only the node itself can detect. The node sets only their Code
 	// and Text.
 	Faults []Finding `json:"faults,omitempty"`

@@ -165,6 +165,9 @@ func TestFindings(t *testing.T) {
 			f.Nodes[0].Lines, f.Nodes[0].Faults = down, []ready.Finding{{Code: ready.ProxyFails, Text: "no login"}}
 		}, "broken line-down, degraded proxy-fails", "repair the proxy first"},
 		{"follower's line", func(f *ready.Facts) { f.Nodes[1].Lines = down }, "degraded line-down", "XA-2 has no line to XB"},
+		{"heartbeat on some nodes", func(f *ready.Facts) { // the third is too old to say
+			f.Nodes[0].Heartbeat, f.Nodes[1].Heartbeat = new(true), new(false)
+		}, "degraded heartbeat-missing", "configured on XA-2:"},
 		{"shared fault", func(f *ready.Facts) {
 			fault := []ready.Finding{{Code: ready.WrongKeys, Text: "other keys"}}
 			f.Nodes[0].Faults, f.Nodes[2].Faults = fault, fault

@@ -51,6 +51,7 @@ type Config struct {
 	Pages     []Page    `toml:"page"`
 	Officers  []Officer `toml:"officer"`
 	Hits      Hits      `toml:"hits"`
+	Heartbeat Heartbeat `toml:"heartbeat,omitempty"`
 }
 
 // Keys holds the location of the node's keys and the source of their passphrase.
@@ -233,13 +234,15 @@ func (c *Config) resolvePaths(base string) {
 	}
 	resolveSecretPath(base, &c.Keys.Passphrase)
 	c.Proxy.ResolvePaths(base)
+	resolveSecretPath(base, &c.Heartbeat.URL)
 	for i := range c.Pages {
 		c.Pages[i].resolvePaths(base)
 	}
 	for i := range c.Sensors {
 		c.Sensors[i].File = strict.Path(base, c.Sensors[i].File)
 	}
-	for _, p := range []*string{&c.Territory.Countries, &c.Territory.Parties, &c.Envelopes.Dir, &c.Envelopes.Maildir} {
+	for _, p := range []*string{&c.Territory.Countries, &c.Territory.Parties, &c.Envelopes.Dir, &c.Envelopes.Maildir,
+		&c.Heartbeat.CA} {
 		// an empty path disables its feature and must stay empty
 		if *p != "" {
 			*p = strict.Path(base, *p)

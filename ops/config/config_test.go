@@ -168,6 +168,10 @@ func TestEveryRuleHasItsMessage(t *testing.T) {
 		{func(c *Config) { c.Hits.PageEvery.Duration = time.Second }, "hits.page_every: 1s is out of bounds"},
 		{func(c *Config) { c.ListenTCP = "4870" }, "listen_tcp: \"4870\" is not an IP address with a port"},
 		{func(c *Config) { c.Proxy.URL = "socks5://192.0.2.8" }, "proxy: url: only HTTP proxies"},
+		{func(c *Config) { c.Heartbeat.Proxy = true }, "heartbeat: url: missing"},
+		{func(c *Config) { c.Heartbeat.URL = "http://watch.example.org/id" }, "heartbeat: url: http is allowed"},
+		{func(c *Config) { c.Heartbeat = Heartbeat{URL: "file:x", Proxy: true} }, "heartbeat: proxy: there is none"},
+		{func(c *Config) { c.Heartbeat = Heartbeat{URL: "file:x", Every: Duration{-1}} }, "heartbeat: every: "},
 		{func(c *Config) { c.Log.Level = "loud" }, "log.level: \"loud\" is not known: write debug, info, warn, error"},
 		{func(c *Config) { c.Log.Format = "xml" }, "log.format: \"xml\" is not known"},
 		{func(c *Config) {

@@ -132,6 +132,7 @@ var rules = []rule{
 	}},
 	{"log.level", func(c *Config) string { return checkOneOf(c.Log.Level, "debug", "info", "warn", "error") }},
 	{"log.format", func(c *Config) string { return checkOneOf(c.Log.Format, "text", "json") }},
+	{"heartbeat", checkHeartbeat},
 	{"territory.prefixes", checkTerritoryPrefixes},
 	{"sensor", checkSensors},
 	{"page", checkPages},

@@ -1,0 +1,90 @@
+// Package heartbeat tells an outside service, again and again, that the group can commit and wake
+// somebody. The service raises the alarm when that stops, which a dead group cannot do itself.
+//
+// Nothing here may depend on lines, peers or readiness findings: another party must not be able to
+// raise that alarm.
+package heartbeat
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/page"
+)
+
+const (
+	retryPause = 15 * time.Second // at most; services limit the requests in a minute
+	// failuresForAlarm in a row make a finding, so that one lost request calls no technician.
+	failuresForAlarm = 3
+)
+
+// Sender sends the heartbeat while its node leads.
+type Sender struct {
+	Send  func(context.Context) error // nil if no heartbeat is configured
+	Every time.Duration
+	// Barrier returns nil once a quorum has stored an empty Raft entry, which the ledger never sees.
+	Barrier  func(context.Context) error
+	Channels *page.Pager
+	Failing  func() (channels []string)
+	Log      *slog.Logger
+
+	alarm atomic.Pointer[string]
+}
+
+// Run sends heartbeats until ctx ends. Call it for each term as leader.
+func (s *Sender) Run(ctx context.Context) {
+	if s.Send == nil {
+		return
+	}
+	defer s.alarm.Store(nil)
+	for failures := 0; ; {
+		err, pause := s.beat(ctx), s.Every
+		switch {
+		case ctx.Err() != nil:
+			return
+		case err == nil:
+			failures = 0
+			if s.alarm.Swap(nil) != nil {
+				s.Log.Info("the heartbeat is sent again")
+			}
+		default:
+			failures, pause = failures+1, min(pause, retryPause)
+			if failures == 1 {
+				s.Log.Warn("a heartbeat was not sent", "why", err)
+			}
+			if failures >= failuresForAlarm && s.alarm.Swap(new("no heartbeat is sent: "+err.Error())) == nil {
+				s.Log.Error("no heartbeat is sent", "why", err)
+			}
+		}
+		sleep.For(ctx, pause)
+	}
+}
+
+func (s *Sender) beat(ctx context.Context) error {
+	failing := s.Failing()
+	wakes := func(name string) bool { return !s.Channels.Informs(name) && !slices.Contains(failing, name) }
+	if !slices.ContainsFunc(s.Channels.Names(), wakes) {
+		return errors.New("no page channel that wakes people works; chats and syslog do not count")
+	}
+	commitCtx, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
+	defer cancel()
+	if err := s.Barrier(commitCtx); err != nil {
+		return fmt.Errorf("the group cannot commit: %w", err)
+	}
+	return s.Send(ctx)
+}
+
+// Alarm says why heartbeats are not sent, or returns "".
+func (s *Sender) Alarm() string {
+	if text := s.alarm.Load(); text != nil {
+		return *text
+	}
+	return ""
+}
