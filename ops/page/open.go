@@ -50,6 +50,14 @@ func OpenForNode(cfg *config.Config) (*Pager, error) {
 func Unseen(channels []config.Page) (externalSettingWarnings []string) {
 	var all []string
 	for i := range channels {
+		if channels[i].Kind == "sip" {
+			all = append(all, fmt.Sprintf("page channel %s: voicemail counts as an answer: switch it off for these calls, "+
+				"and try them with hotlined test-page", channels[i].Name))
+			if channels[i].Transport != "tls" {
+				all = append(all, fmt.Sprintf("page channel %s: without TLS, others on the way to the exchange see who is "+
+					"called, and can fake an answer: use a network that you trust", channels[i].Name))
+			}
+		}
 		if channels[i].Kind == "alertmanager" {
 			all = append(all, fmt.Sprintf("page channel %s: the routes of Alertmanager cannot be seen from here; by its defaults a page waits up to 5 minutes, "+
 				"and rings again after 4 hours: set the route of the runbook (Wake people), and try it with an EXERCISE",
