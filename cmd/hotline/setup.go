@@ -31,7 +31,8 @@ For scripts, --yes asks nothing: it takes the flags, the usual answer of each qu
 and fingerprint. Compare the fingerprints elsewhere then.
 
 --wake-set answers the questions that follow --wake. Its keys are SERVICE.url, .user, .from, .password, .secret and .ca (the last three
-name files); mail.server, mail.to and mail.maildir; OFFICER.language; and OFFICER.SERVICE for an address.
+name files); phone.server and phone.transport; mail.server, mail.to and mail.maildir; heartbeat.url and heartbeat.ca (files);
+OFFICER.language; and OFFICER.SERVICE for an address.
 
 Setup does not overwrite what an earlier run has settled. It refuses an option that differs from that, and names the file to edit.`
 
@@ -68,7 +69,7 @@ func newSetupCmd(a *app) *cobra.Command {
 	flags.StringArrayVar(&given.SendTo, "send-to", nil,
 		"PARTY=ADDRESS: where a party without nodes sends its envelopes (repeat)")
 	flags.StringSliceVar(&given.Wake, "wake", nil,
-		"how officers are woken, in order: ntfy, kannel, mattermost, slack, matrix, mail, or none")
+		"how officers are woken, in order: phone, ntfy, kannel, mattermost, slack, matrix, mail, or none; also heartbeat")
 	flags.StringArrayVar(&given.WakeSet, "wake-set", nil,
 		"KEY=VALUE: a setting of a service, or of an officer (repeat)")
 	flags.BoolVar(&given.LockOut, "lock-out", false, lockOutHelp)

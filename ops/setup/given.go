@@ -157,7 +157,7 @@ func (c *Ceremony) hasPagingFlags() bool { return len(c.Given.Wake)+len(c.Given.
 // checkPagingFlags refuses answers on waking people that would not reach the nodes, because
 // pagingFile, with the given tables, or a node's configuration already has other channels.
 func (c *Ceremony) checkPagingFlags(pagingTOML table) error {
-	const edit = "change [[page]] or [[officer]] in " + ConfigFile + " of each node, and restart the nodes " +
+	const edit = "change [[page]], [[officer]] or [heartbeat] in " + ConfigFile + " of each node, and restart the nodes " +
 		"(ops/RUNBOOK.md, Wake people)"
 	var away []string
 	for _, file := range c.directoryFile.Nodes {
@@ -221,8 +221,8 @@ func (c *Ceremony) pagingFlagValue(key string) (value string) {
 // conflictingPagingFlag returns the first option on waking people that cfg, a configuration in
 // configDir, contradicts, or "". It leaves out the value, which may be a secret.
 func (c *Ceremony) conflictingPagingFlag(cfg *config.Config, configDir string) (flagName string) {
-	names, err := parsePagingServiceNames(strings.Join(c.Given.Wake, " "))
-	if len(c.Given.Wake) > 0 && (err != nil ||
+	names, withHeartbeat, err := parsePagingServiceNames(strings.Join(c.Given.Wake, " "))
+	if len(c.Given.Wake) > 0 && (err != nil || withHeartbeat && cfg.Heartbeat.URL == "" ||
 		!slices.EqualFunc(names, cfg.Pages, func(name string, p config.Page) bool { return name == p.Name })) {
 		return "--wake"
 	}
@@ -247,6 +247,14 @@ func hasPagingSetting(cfg *config.Config, configDir, key, value string) bool {
 		language := cfg.Officers[i].Language // without the region of a tag such as fr-CH
 		return language != "" && strings.HasPrefix(strings.ToLower(value), language)
 	}
+	sameFile := func(stored string) bool {
+		given, errGiven := ceremony.ReadFile(strings.TrimPrefix(value, "file:"), maxCopied)
+		held, err := ceremony.ReadFile(strict.Path(configDir, strings.TrimPrefix(stored, "file:")), maxCopied)
+		return equalOrBothNone(value, stored) || errGiven == nil && err == nil && bytes.Equal(given, held)
+	}
+	if stored, ok := map[string]string{"heartbeat.url": cfg.Heartbeat.URL, "heartbeat.ca": cfg.Heartbeat.CA}[key]; ok {
+		return sameFile(stored)
+	}
 	for _, p := range cfg.Pages {
 		sameAddress := func(stored string) bool {
 			address, err := p.NormalizeAddress(value)
@@ -259,12 +267,10 @@ func hasPagingSetting(cfg *config.Config, configDir, key, value string) bool {
 			continue
 		}
 		if stored, ok := map[string]string{"password": p.Password, "secret": p.Secret, "ca": p.CA}[field]; ok {
-			given, errGiven := ceremony.ReadFile(strings.TrimPrefix(value, "file:"), maxCopied)
-			held, err := ceremony.ReadFile(strict.Path(configDir, strings.TrimPrefix(stored, "file:")), maxCopied)
-			return equalOrBothNone(value, stored) || errGiven == nil && err == nil && bytes.Equal(given, held)
+			return sameFile(stored)
 		}
 		stored, ok := map[string]string{"url": p.URL, "server": p.Server, "user": p.User, "from": p.From,
-			"to": strings.Join(p.To, ","), "maildir": cfg.Envelopes.Maildir}[field]
+			"transport": p.Transport, "to": strings.Join(p.To, ","), "maildir": cfg.Envelopes.Maildir}[field]
 		return ok && sameAddress(stored)
 	}
 	return false

@@ -193,6 +193,10 @@ func (m *nodeTemplate) copyFiles(destDir, newNodeName string) error {
 	if t, ok := m.tree["proxy"].(table); ok {
 		carry(t, "password", "file:")
 	}
+	if t, ok := m.tree["heartbeat"].(table); ok {
+		carry(t, "url", "file:")
+		carry(t, "ca", "")
+	}
 	if t, ok := m.tree["territory"].(table); ok {
 		carry(t, "countries", "")
 		carry(t, "parties", "")
@@ -275,6 +279,10 @@ func instructionsForMissingFiles(dir string) (steps []Step, err error) {
 		need(s.File, "the feed of the sensor "+s.Name)
 	}
 	need(cfg.Proxy.Password, "the password of the proxy")
+	if cfg.Heartbeat.IsSecret() {
+		need(cfg.Heartbeat.URL, "the address of the heartbeat")
+	}
+	need(cfg.Heartbeat.CA, "the certificates of the heartbeat")
 	need(cfg.Territory.Countries, "the table of countries")
 	need(cfg.Territory.Parties, "the networks of other parties")
 	need(cfg.Envelopes.Dir, "the folder of the gateway for envelopes")

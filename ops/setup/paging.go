@@ -186,8 +186,13 @@ var (
 	hookURL   = setting{"secret", "File that holds the URL of the incoming webhook", false}
 )
 
-// services holds the questions about each way of waking people. All but mail are presets.
+// services holds the questions about each way of waking people. All but phone and mail are
+// presets.
 var services = map[string][]setting{
+	"phone": {{"server", "SIP exchange, like pbx.example.org:5061", false},
+		{"transport", "Its transport: tls, tcp or udp", false},
+		{"user", "User name at the exchange", true}, {"password", "File that holds its password", false},
+		{"from", "Number that the officers see, unless it is the user name", true}},
 	"ntfy": {serverURL, {"secret", "File that holds an access token", true}},
 	"kannel": {serverURL, {"user", "Name of the sendsms-user", false},
 		{"password", "File that holds its password", false},
@@ -200,17 +205,27 @@ var services = map[string][]setting{
 		{"to", "Shared mailbox, for tests and for officers without an address", true}},
 }
 
-func parsePagingServiceNames(answer string) (list []string, err error) {
+// heartbeat is named among the services. A question of its own would take the wrong line of a
+// script that pipes its answers.
+const heartbeat = "heartbeat"
+
+func parsePagingServiceNames(answer string) (channels []string, withHeartbeat bool, err error) {
 	for _, name := range splitList(strings.ToLower(answer)) {
-		if services[name] == nil && name != none {
-			return nil, fmt.Errorf("%q is not known: write %s or %s", name,
-				strings.Join(slices.Sorted(maps.Keys(services)), ", "), none)
-		}
-		if name != none && !slices.Contains(list, name) {
-			list = append(list, name)
+		switch {
+		case name == heartbeat:
+			withHeartbeat = true
+		case name == none || slices.Contains(channels, name):
+		case services[name] == nil:
+			return nil, false, fmt.Errorf("%q is not known: write %s, %s or %s", name,
+				strings.Join(slices.Sorted(maps.Keys(services)), ", "), heartbeat, none)
+		default:
+			channels = append(channels, name)
 		}
 	}
-	return list, nil
+	if withHeartbeat && !slices.ContainsFunc(channels, func(name string) bool { return !request.IsChat(name) }) {
+		return nil, false, errors.New("a heartbeat is sent only while people can be woken: name a service that is no chat too")
+	}
+	return channels, withHeartbeat, nil
 }
 
 func (p *pagingPlan) askAllQuestions() error {
@@ -223,13 +238,15 @@ func (p *pagingPlan) askAllQuestions() error {
 	}
 	answer, err := p.givenAnswerOrAsk(strings.Join(p.Given.Wake, " "),
 		Question{Flag: "wake", Usual: none, Optional: true,
-			Check: func(answer string) error { _, err := parsePagingServiceNames(answer); return err },
-			Text: "How are officers woken? Name, in the order to try: ntfy (an app), kannel (SMS), mattermost, slack, matrix, " +
-				"mail. Include mail if another party has no nodes: its envelopes then leave by mail"})
+			Check: func(answer string) error { _, _, err := parsePagingServiceNames(answer); return err },
+			Text: "How are officers woken? Name, in the order to try: phone (a call through your SIP exchange), " +
+				"ntfy (an app), kannel (SMS), mattermost, slack, matrix, mail. " +
+				"Include mail if another party has no nodes: its envelopes then leave by mail. " +
+				"Add heartbeat, and an outside service raises the alarm when all nodes are down"})
 	if err != nil {
 		return err
 	}
-	names, _ := parsePagingServiceNames(answer)
+	names, withHeartbeat, _ := parsePagingServiceNames(answer)
 	var channels []config.Page
 	for _, name := range names {
 		channel, err := p.askChannel(name)
@@ -237,6 +254,11 @@ func (p *pagingPlan) askAllQuestions() error {
 			return err
 		}
 		channels = append(channels, channel)
+	}
+	if withHeartbeat {
+		if err := p.askHeartbeat(); err != nil {
+			return err
+		}
 	}
 	if len(names) == 0 {
 		p.People.Tell("    WARNING: only an open console wakes people. To add a channel, run setup again with --wake")
@@ -275,8 +297,8 @@ func (p *pagingPlan) askSetting(key, prompt, defaultAnswer string, check func(st
 func (p *pagingPlan) askChannel(name string) (channel config.Page, err error) {
 	t := table{"name": name, "kind": "http", "preset": name}
 	channel = config.Page{Name: name, Kind: "http", Preset: name}
-	if name == "mail" {
-		t, channel = table{"name": name, "kind": "smtp"}, config.Page{Name: name, Kind: "smtp"}
+	if kind := map[string]string{"mail": "smtp", "phone": "sip"}[name]; kind != "" {
+		t, channel = table{"name": name, "kind": kind}, config.Page{Name: name, Kind: kind}
 	}
 	list := services[name]
 	if p.given[name+".ca"] != "" {
@@ -314,6 +336,11 @@ func (p *pagingPlan) applyChannelSetting(t table, channel *config.Page, key, ans
 			// rules, and that kind needs no other setting.
 			err = p.validate(table{"page": []table{{"name": channel.Name, "kind": "alertmanager", "url": answer}}})
 		}
+	case channel.Kind == "sip" && (key == "server" || key == "transport"):
+		trial := table{"name": channel.Name, "kind": "sip", "server": t["server"], "transport": "tls"}
+		trial[key] = answer
+		err = p.validate(table{"page": []table{trial},
+			"officer": []config.Officer{{Name: string(p.party) + "-O1", Addresses: map[string]string{channel.Name: "1"}}}})
 	case key == "server":
 		host, port, bad := net.SplitHostPort(answer)
 		if bad != nil {
@@ -323,21 +350,50 @@ func (p *pagingPlan) applyChannelSetting(t table, channel *config.Page, key, ans
 	case key == "to":
 		answer, err = channel.NormalizeAddress(answer)
 		value = []string{answer}
-	case key == "from" && channel.Kind == "smtp":
+	case key == "from" && channel.Kind != "http":
 		value, err = channel.NormalizeAddress(answer)
 	case key == "password" || key == "secret" || key == "ca":
 		file := "page-" + channel.Name + "." + key
-		p.secrets[file], err = ceremony.ReadFile(strings.TrimPrefix(answer, "file:"), maxCopied)
-		if err != nil || len(bytes.TrimSpace(p.secrets[file])) == 0 {
-			// The answer may be the secret itself, so the error does not quote it.
-			return errors.New("no such file can be read, or it is empty: save the value in a file, and name that")
-		}
+		err = p.copySecret(answer, file)
 		if value = "file:" + file; key == "ca" {
 			value = file
 		}
 	}
 	if err == nil {
 		t[key] = value
+	}
+	return err
+}
+
+// copySecret plans to save the file that answer names in the party's folder, under this name.
+func (p *pagingPlan) copySecret(answer, name string) (err error) {
+	p.secrets[name], err = ceremony.ReadFile(strings.TrimPrefix(answer, "file:"), maxCopied)
+	if err != nil || len(bytes.TrimSpace(p.secrets[name])) == 0 {
+		// The answer may be the secret itself, so the error does not quote it.
+		return errors.New("no such file can be read, or it is empty: save the value in a file, and name that")
+	}
+	return nil
+}
+
+// askHeartbeat adds the table of the heartbeat.
+func (p *pagingPlan) askHeartbeat() error {
+	const urlFile, caFile = "heartbeat.url", "heartbeat.ca"
+	t := table{"url": "file:" + urlFile}
+	p.tree[heartbeat] = t
+	_, err := p.askSetting(urlFile, "heartbeat: File that holds the address which the outside service wants called", "",
+		func(answer string) error {
+			if err := p.copySecret(answer, urlFile); err != nil {
+				return err
+			}
+			text, err := strict.Text(p.secrets[urlFile])
+			if err != nil {
+				return err
+			}
+			return p.validate(table{heartbeat: table{"url": strings.TrimSpace(string(text))}})
+		})
+	if err == nil && p.given[caFile] != "" {
+		t["ca"] = caFile
+		_, err = p.askSetting(caFile, "", "", func(answer string) error { return p.copySecret(answer, caFile) })
 	}
 	return err
 }
@@ -409,6 +465,9 @@ func (p *pagingPlan) promptOfficerPagingSettings(channels []config.Page) (err er
 }
 
 func addressFormatHint(service string) string {
+	if service == "phone" {
+		return "a number as the exchange dials it, like 4711"
+	}
 	if t, err := request.New(service, request.Template{}); err == nil {
 		return t.Address.Like
 	}

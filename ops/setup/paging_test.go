@@ -57,6 +57,55 @@ func TestSetupConfiguresPagesAndMail(t *testing.T) {
 	}
 }
 
+// Promise: setup gives every node the telephone and the heartbeat, with their secrets, and the same
+// command can be repeated.
+func TestSetupConfiguresCallsAndHeartbeat(t *testing.T) {
+	_, b := setUp(t, false)
+	file := func(text string) string {
+		path := filepath.Join(t.TempDir(), "secret.txt")
+		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
+	given := Answers{NoStart: true, Wake: []string{"phone", "heartbeat"}, WakeSet: []string{
+		"phone.server=pbx.xb.test:5060", "phone.transport=udp", "phone.user=hotline", "phone.password=" + file("secret"),
+		"phone.from=48 70", "XB-O1.phone=47 11", "heartbeat.url=" + file("https://watch.example.org/tr0ub4dor\r\n")}}
+	refused := func(wrong, want string) {
+		t.Helper()
+		c := Ceremony{Dir: b, Given: given, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
+		c.Given.WakeSet = append(c.Given.WakeSet, wrong)
+		if _, err := c.Run(t.Context()); err == nil || !strings.Contains(err.Error(), want) ||
+			strings.Contains(err.Error(), "tr0ub4dor") {
+			t.Errorf("%s: %v", wrong, err)
+		}
+	}
+	refused("phone.server=pbx.xb.test", "no host with a port")
+	refused("phone.transport=isdn", "tls, tcp, udp")
+	refused("heartbeat.url=https://watch.example.org/tr0ub4dor", "save the value in a file")
+	refused("heartbeat.url="+file("http://watch.example.org/tr0ub4dor"), "write https")
+	run(t, b, given, true)
+	run(t, b, given, false)
+	refused("heartbeat.url="+file("https://watch.example.org/other"), "does not overwrite")
+	service := filepath.Join(t.TempDir(), "XB-1")
+	if err := installNodeFolder(filepath.Join(b, "XB-1"), service, "/var/lib/hotline/XB-1"); err != nil {
+		t.Fatal(err)
+	}
+	for _, dir := range []string{service, filepath.Join(b, "XB-3")} {
+		cfg, err := config.Load(filepath.Join(dir, ConfigFile))
+		if err != nil {
+			t.Fatal(err)
+		}
+		channels, err := page.OpenForNode(cfg)
+		if err != nil || !channels.HasAddress("phone", "XB-O1") || cfg.Pages[0].From != "4870" {
+			t.Errorf("%s: %+v, %v", dir, cfg.Pages, err)
+		}
+		if send, err := page.OpenHeartbeat(cfg); send == nil || cfg.Heartbeat.URL != "file:"+filepath.Join(dir, "heartbeat.url") {
+			t.Errorf("%s: %+v, %v", dir, cfg.Heartbeat, err)
+		}
+	}
+}
+
 // Promise: the officers of a party without nodes learn where their envelopes go.
 func TestSetupRecordsWhereEnvelopesGo(t *testing.T) {
 	a, d := filepath.Join(t.TempDir(), "XA"), filepath.Join(t.TempDir(), "XD")

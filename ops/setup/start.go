@@ -107,6 +107,9 @@ func (n *Node) Start(ctx context.Context) error {
 		}
 	}
 	if len(cfg.Officers) > 0 && hasNeverRun(cfg) {
+		if slices.ContainsFunc(cfg.Pages, func(p config.Page) bool { return p.Kind == "sip" }) {
+			n.Tell("    each officer now gets a TEST call; one that is not answered takes a minute")
+		}
 		n.sendTestPages(ctx)
 	}
 	if managed, err := exists(packaged.systemd); err != nil || managed {
