@@ -46,9 +46,13 @@ func (w *world) cutLine(until hotline.Time) {
 	if w.net.severed(p.code, q.code) {
 		return
 	}
+	w.cutBetween(p, q, w.lasts(8*time.Hour, until))
+}
+
+func (w *world) cutBetween(p, q *party, until hotline.Time) {
 	w.net.sever(p.code, q.code, true)
 	w.history.note(w.now(), "the line between %s and %s is cut", p.Code, q.Code)
-	w.at(w.lasts(8*time.Hour, until), func() {
+	w.at(until, func() {
 		w.net.sever(p.code, q.code, false)
 		w.history.note(w.now(), "the line between %s and %s is mended", p.Code, q.Code)
 		time.Sleep(wary)

@@ -76,7 +76,7 @@ func (p *party) hear(node string, e *desk.Event) {
 		first := !p.seen[e.ID]
 		p.seen[e.ID] = true
 		p.mu.Unlock()
-		if first {
+		if first && !p.w.unstaffed {
 			p.received(e)
 		}
 	case desk.EventLost:
@@ -108,7 +108,7 @@ func (l *listener) Handle(_ context.Context, r slog.Record) error {
 	})
 	switch {
 	case r.Message == "this node leads its group":
-		l.p.up()
+		l.p.up(l.node)
 	case r.Message == "page" && strings.HasPrefix(fmt.Sprint(values["note"]), "rejected: "):
 	case r.Message == "page":
 		about := matter{values["duty"].(hotline.Duty), values["statement"].(string), values["peer"].(hotline.Party)}

@@ -40,12 +40,15 @@ type world struct {
 	ahead     atomic.Int64 // lead of the nodes' clocks over the bubble's clock, in nanoseconds
 	busy      atomic.Int64 // running acts
 	witnesses bool         // nodes hold the witness keys
-	acts      sync.WaitGroup
-	plan      []*act
-	parties   []*party
-	history   history
-	skipped   time.Duration // skipped part of the nodes' time
-	awake     time.Duration // remaining part of the nodes' time
+	unstaffed bool         // nobody answers statements unless the test does
+	// stride, if set, limits a skip, for a test of timers that are no clocks of a ledger.
+	stride  time.Duration
+	acts    sync.WaitGroup
+	plan    []*act
+	parties []*party
+	history history
+	skipped time.Duration // skipped part of the nodes' time
+	awake   time.Duration // remaining part of the nodes' time
 }
 
 // act is a planned act of an officer or a fault, with its time.
@@ -66,11 +69,20 @@ type party struct {
 	seen    map[hotline.ID]bool // received statements for which an officer has a plan
 	outages []outage
 	failing bool // one of its nodes has a fault now
+	leaders []leadership
+	pages   []sentPage // those that a waking channel has taken
+	sockets int        // opened by desks so far
 }
 
 // outage is a time without a leader. From is its beginning, To the time at which a new leader began
 // to act; 0: none has.
 type outage struct{ From, To hotline.Time }
+
+// leadership is the moment at which a node began to lead.
+type leadership struct {
+	node string
+	from hotline.Time
+}
 
 // seat is the slot of one node, which may be stopped.
 type seat struct {
@@ -78,6 +90,7 @@ type seat struct {
 	mu     sync.Mutex
 	node   *node.Node
 	cancel context.CancelFunc
+	broken map[string]breakage // by page channel
 }
 
 var virtualPassphrase = []byte("only for a virtual network")
@@ -168,7 +181,8 @@ func (w *world) now() hotline.Time { return hotline.Time(w.clock().UnixMilli()) 
 func (p *party) start(s *seat) {
 	n, err := node.Open(s.cfg,
 		node.Options{Passphrase: virtualPassphrase, Logger: slog.New(&listener{p: p, node: s.cfg.Node}), Now: p.w.clock,
-			Listen: p.w.net.listen, Fatal: func(err error) { p.w.t.Errorf("%s must stop: %v", s.cfg.Node, err) }})
+			Listen: p.w.net.listen, DialPages: p.dialPages(s),
+			Fatal: func(err error) { p.w.t.Errorf("%s must stop: %v", s.cfg.Node, err) }})
 	p.w.must(err)
 	ctx, cancel := context.WithCancel(context.Background())
 	s.mu.Lock()
@@ -209,14 +223,22 @@ func (s *seat) running() *node.Node {
 
 // leader returns the seat that leads; nil if none does.
 func (p *party) leader() *seat {
-	for _, s := range p.seats {
-		if n := s.running(); n != nil {
-			if v := p.status(n); v.Role == "leader" {
-				return s
-			}
-		}
+	if s, n := p.newestLeader(); n != nil && p.status(n).Role == "leader" {
+		return s
 	}
 	return nil
+}
+
+// newestLeader returns the node that began to lead last, if it runs. It may have lost its quorum.
+func (p *party) newestLeader() (*seat, *node.Node) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, s := range p.seats {
+		if len(p.leaders) > 0 && s.cfg.Node == p.leaders[len(p.leaders)-1].node {
+			return s, s.running()
+		}
+	}
+	return nil, nil
 }
 
 // figures returns two metrics of a node: whether it leads, and when its group's next timer is due.
@@ -244,9 +266,10 @@ func (p *party) down() {
 }
 
 // up records that a leader acts.
-func (p *party) up() {
+func (p *party) up(node string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.leaders = append(p.leaders, leadership{node, p.w.now()})
 	for i := range p.outages {
 		if p.outages[i].To == 0 {
 			p.outages[i].To = p.w.now()
@@ -346,6 +369,9 @@ func (w *world) pass(until hotline.Time) {
 	quiet := w.net.quiet() && w.busy.Load() == 0 // nothing moves until this goroutine waits again
 	until = max(min(until, w.nextClock()), w.now())
 	left := time.Duration(until-w.now()) * time.Millisecond
+	if w.stride > 0 {
+		left = min(left, w.stride)
+	}
 	if quiet && left > approach {
 		skip := left - approach - time.Duration(w.rng.Int64N(int64(time.Second)))
 		w.ahead.Add(int64(max(skip, 0)))
@@ -360,13 +386,13 @@ func (w *world) unsettled() bool {
 		return true
 	}
 	for _, p := range w.parties {
-		s := p.leader()
-		if s == nil {
+		_, n := p.newestLeader()
+		if n == nil {
 			continue
 		}
-		v := p.status(s.running())
+		v := p.status(n)
 		for _, peer := range v.Peers {
-			if peer.Outbox > 0 && peer.Link == desk.LinkUp && !w.net.severed(p.code, w.party(peer.Party).code) {
+			if v.Role == "leader" && peer.Outbox > 0 && peer.Link == desk.LinkUp && !w.net.severed(p.code, w.party(peer.Party).code) {
 				return true
 			}
 		}
@@ -384,11 +410,9 @@ func (w *world) party(code hotline.Party) *party {
 func (w *world) nextClock() hotline.Time {
 	next := w.end + w.end
 	for _, p := range w.parties {
-		for _, s := range p.seats {
-			if n := s.running(); n != nil {
-				if leads, at := figures(n); leads && at > 0 {
-					next = min(next, at)
-				}
+		if _, n := p.newestLeader(); n != nil {
+			if leads, at := figures(n); leads && at > 0 {
+				next = min(next, at)
 			}
 		}
 	}
