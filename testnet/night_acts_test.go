@@ -1,0 +1,371 @@
+package testnet_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// nightActs is what can happen to a party, and how often.
+var nightActs = []struct {
+	weight int64
+	do     func(*night, *party)
+}{
+	{24, (*night).writeAnyKind},
+	{8, (*night).warn},
+	{20, (*night).doOneTask},
+	{5, (*night).acknowledgeAll},
+	{6, (*night).writeInWrongCase},
+	{3, (*night).writeUnreadable},
+	{3, (*night).retract},
+	{2, (*night).withdrawDraft},
+	{2, (*night).flood},
+	{5, (*night).setRota},
+	{3, (*night).fallAsleep},
+	{5, (*night).breakChannels},
+	{2, (*night).cutOneLine},
+	{3, (*night).cutAllLines},
+	{3, (*night).loseNodes},
+}
+
+func (n *night) drawAct() func(*night, *party) {
+	var total int64
+	for _, a := range nightActs {
+		total += a.weight
+	}
+	at := n.roll(total)
+	for _, a := range nightActs {
+		if at -= a.weight; at < 0 {
+			return a.do
+		}
+	}
+	panic("no act was drawn")
+}
+
+// draftNote is a draft, and the time in which it waited.
+type draftNote struct {
+	*hotline.Statement
+	span
+	author, signer string // posts, such as R1
+}
+
+// takeNote says that an officer took what a party waited for from a peer.
+type takeNote struct {
+	party *party
+	peer  hotline.Party
+	at    hotline.Time
+}
+
+// rotaNote is a ladder on which the first and the second liaison and operator take turns.
+type rotaNote struct {
+	party        *party
+	since, begin hotline.Time // when it was submitted, and when the first shift began
+	shift        hotline.Time
+}
+
+// atDesk is an officer with an open session.
+type atDesk struct {
+	*officer.Session
+	n    *night
+	p    *party
+	post string
+	ctx  context.Context
+}
+
+var errNothingToDo = errors.New("there is nothing to do")
+
+// as runs one command of an officer, unless the party sleeps or is down. A refusal is part of the
+// story.
+func (n *night) as(p *party, post, what string, do func(*atDesk) error) {
+	if n.now() < n.asleep[p] || p.leader() == nil {
+		return
+	}
+	s, err := p.openDesk(post)
+	if err == nil {
+		defer s.Close()
+		err = do(&atDesk{s, n, p, post, context.Background()})
+	}
+	if err == nil || errors.Is(err, errNothingToDo) {
+		return
+	}
+	f := officer.Explain(err)
+	n.note("%s fails to %s: %s: %s", p.Name(post), what, f.Code, f.Text)
+	if f.Effect == officer.Unreachable || f.Effect == officer.Unknown || f.Code == string(hotline.CodeInternal) {
+		n.t.Fatalf("%s has a leader, but %s cannot %s: %v", p.Code, post, what, err)
+	}
+}
+
+// postsOf returns the posts that have one of the roles.
+func postsOf(roles ...hotline.Role) (posts []string) {
+	for _, post := range hotlinetest.Posts {
+		if slices.Contains(roles, post.Role) {
+			posts = append(posts, post.Name)
+		}
+	}
+	return posts
+}
+
+// deskPosts are the officers who work with statements.
+var deskPosts = postsOf(hotline.Liaison, hotline.Operator, hotline.Releaser, hotline.Authority)
+
+func (n *night) peerOf(p *party) *party {
+	return pick(n.world, slices.DeleteFunc(slices.Clone(n.parties), func(q *party) bool { return q == p })...)
+}
+
+// noteSent notes the result of a submission.
+func (d *atDesk) noteSent(sent *view.Sent, err error) error {
+	if err != nil {
+		return err
+	}
+	n, st := d.n, sent.Statement
+	if sent.WaitsFor != nil {
+		n.note("%s drafts %s, for %s to sign", d.Self.Name, describe(st), sent.WaitsFor.Name)
+		n.drafts = append(n.drafts, &draftNote{st, span{n.now(), forever}, d.post, sent.WaitsFor.Name[len("XA-"):]})
+		return nil
+	}
+	n.note("%s sends %s", d.Self.Name, describe(st))
+	n.sent = append(n.sent, st)
+	n.endDraft(st.ID)
+	return nil
+}
+
+func (n *night) endDraft(id hotline.ID) {
+	for _, d := range n.drafts {
+		if d.ID == id {
+			d.until = n.now()
+		}
+	}
+}
+
+// write sends a statement of a kind as an officer who may sign it.
+func (n *night) write(p *party, kind hotline.Kind, subject string, given officer.Answers) {
+	n.as(p, pick(n.world, postsOf(kind.Rules().Authors[0]...)...), "write "+kind.String(), func(d *atDesk) error {
+		return d.sendForm(officer.FormOf(kind), subject, given)
+	})
+}
+
+// writeAnyKind draws from the table of kinds, until it finds one that the party can write now.
+func (n *night) writeAnyKind(p *party) {
+	kinds := slices.DeleteFunc(hotline.Kinds(), func(r *hotline.Rules) bool { return officer.FormOf(r.Kind) == nil })
+	for tries, before := 0, len(n.story); tries < 4 && len(n.story) == before; tries++ {
+		n.write(p, pick(n.world, kinds...).Kind, "", nil)
+	}
+}
+
+// warn goes some of the way from a detection to an alert.
+func (n *night) warn(p *party) {
+	subject := ""
+	for _, kind := range []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert} {
+		before := len(n.sent)
+		n.write(p, kind, subject, nil)
+		if len(n.sent) == before || n.chance(20) {
+			return
+		}
+		subject = n.sent[before].ID.String()
+	}
+}
+
+// sentOne returns a random statement that fits, or nil.
+func (n *night) sentOne(fits func(*hotline.Statement) bool) *hotline.Statement {
+	list := slices.DeleteFunc(slices.Clone(n.sent), func(st *hotline.Statement) bool { return !fits(st) })
+	if len(list) == 0 {
+		return nil
+	}
+	return pick(n.world, list...)
+}
+
+// writeInWrongCase writes in a peer's case to a third party, which may never have heard of it.
+func (n *night) writeInWrongCase(p *party) {
+	st := n.sentOne(func(st *hotline.Statement) bool { return st.InCase() != nil && slices.Contains(st.Header.To, p.Code) })
+	if st == nil {
+		return
+	}
+	third := n.peerOf(p)
+	for third.Code == st.Header.From {
+		third = n.peerOf(p)
+	}
+	n.write(p, hotline.KindText, "", officer.Answers{"to": {string(third.Code)}, "case": {st.ID.String()},
+		"status": {st.Header.Status.String()}})
+}
+
+// writeUnreadable sends a text that its addressee cannot decode, as a faulty program would.
+func (n *night) writeUnreadable(p *party) {
+	h := p.Header(hotline.KindText, n.now(), hotlinetest.To(n.peerOf(p).Code), hotlinetest.Precedence(n.precedence()))
+	st := p.By(h, hotlinetest.AlertBody(), "O1")
+	n.as(p, "O1", "send an unreadable text", func(d *atDesk) error { return d.noteSent(d.Signer().Send(d.ctx, st.Raw, "")) })
+}
+
+func (n *night) retract(p *party) {
+	if st := n.sentOne(func(st *hotline.Statement) bool {
+		return st.Header.From == p.Code && st.InCase() != nil && st.Header.Kind.Rules().OpensAck
+	}); st != nil {
+		n.write(p, hotline.KindRetract, st.ID.String(), nil)
+	}
+}
+
+// flood sends one peer more texts than are paged or listed one by one.
+func (n *night) flood(p *party) {
+	to, precedence := n.peerOf(p), n.precedence()
+	status := pick(n.world, hotline.Actual, hotline.Actual, hotline.Exercise)
+	n.as(p, "O1", "flood", func(d *atDesk) error {
+		count := 7 + n.roll(10)
+		n.note("%s floods %s with %d %s %s texts", p.Code, to.Code, count, status, precedence)
+		for i := range count {
+			m, err := d.Composer().Fill(d.ctx, officer.FormOf(hotline.KindText), "", officer.Answers{"to": {string(to.Code)},
+				"status": {status.String()}, "precedence": {precedence.String()}, "text": {fmt.Sprint("Notice ", i)}})
+			if err == nil {
+				_, err = d.Signer().Deliver(d.ctx, m)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// agenda returns the officer's screen Now.
+func (d *atDesk) agenda() (*view.Agenda, error) {
+	status, err := d.Reader().StatusWithAllDuties(d.ctx)
+	if err != nil {
+		return nil, err
+	}
+	return d.Reader().Agenda(d.ctx, status, nil), nil
+}
+
+// doOneTask lets officers look at Now, until one has something to do.
+func (n *night) doOneTask(p *party) {
+	for tries, before := 0, len(n.story); tries < 3 && len(n.story) == before; tries++ {
+		n.as(p, pick(n.world, deskPosts...), "do a task", func(d *atDesk) error {
+			a, err := d.agenda()
+			if err != nil {
+				return err
+			}
+			tasks := slices.DeleteFunc(slices.Concat(a.Alarms, a.Tasks), func(t view.Task) bool { return t.Action == 0 })
+			if len(tasks) == 0 {
+				return errNothingToDo
+			}
+			return d.doTask(pick(n.world, tasks...))
+		})
+	}
+}
+
+func (d *atDesk) doTask(t view.Task) error {
+	switch t.Action {
+	case view.Acknowledge:
+		v, st, err := d.Connection().Find(d.ctx, t.Subject.String())
+		if err != nil {
+			return err
+		}
+		m, err := d.Composer().Acknowledge(v, st, new(hotline.Note))
+		if err != nil {
+			return err
+		}
+		return d.noteSent(d.Signer().Deliver(d.ctx, m))
+	case view.AcknowledgeAll:
+		return d.acknowledgeAll(t.Peer)
+	case view.Release:
+		draft, err := d.Reader().Draft(d.ctx, t.Subject.String())
+		if err != nil {
+			return err
+		}
+		return d.noteSent(d.Signer().Release(d.ctx, draft))
+	case view.FillForm:
+		return d.sendForm(officer.FormOf(t.Form), t.Subject.String(), nil)
+	}
+	return errNothingToDo
+}
+
+func (n *night) acknowledgeAll(p *party) {
+	peer := n.peerOf(p).Code
+	n.as(p, pick(n.world, postsOf(hotline.Liaison)...), "acknowledge all", func(d *atDesk) error { return d.acknowledgeAll(peer) })
+}
+
+func (d *atDesk) acknowledgeAll(peer hotline.Party) error {
+	r, err := d.Composer().PrepareBulkAck(d.ctx, peer, new(hotline.Note))
+	if err != nil && officer.Explain(err).Code == string(hotline.CodeNotOwed) {
+		return errNothingToDo
+	} else if err != nil {
+		return err
+	}
+	ids, err := d.Signer().AcknowledgeAll(d.ctx, r)
+	d.n.note("%s acknowledges %d statements of %s", d.Self.Name, len(ids), peer)
+	return err
+}
+
+// withdrawDraft withdraws the party's oldest draft.
+func (n *night) withdrawDraft(p *party) {
+	i := slices.IndexFunc(n.drafts, func(d *draftNote) bool { return d.Header.From == p.Code && d.until == forever })
+	if i < 0 {
+		return
+	}
+	n.as(p, n.drafts[i].author, "withdraw a draft", func(d *atDesk) error {
+		id, err := d.Signer().WithdrawDraft(d.ctx, n.drafts[i].ID.String())
+		if err == nil {
+			n.note("%s withdraws %s", d.Self.Name, id.Short())
+			n.endDraft(id)
+		}
+		return err
+	})
+}
+
+// clearDesk ends most of what pages, so that the checks see pages stop.
+func (n *night) clearDesk(p *party) {
+	for range n.drafts {
+		n.withdrawDraft(p)
+	}
+	for _, peer := range n.parties {
+		if peer != p {
+			n.as(p, "L1", "acknowledge all", func(d *atDesk) error { return d.acknowledgeAll(peer.Code) })
+		}
+	}
+}
+
+// setRota submits a ladder with shifts. Its later rungs may name nobody who can act.
+func (n *night) setRota(p *party) {
+	const shifts = 96
+	note := rotaNote{party: p, begin: n.now() / minute * minute, shift: pick(n.world, 25*minute, 70*minute)}
+	rota := func(name string, role hotline.Role) hotline.Rota {
+		r := hotline.Rota{Name: name, Zone: "UTC"}
+		for _, post := range postsOf(role) {
+			r.People = append(r.People, p.Name(post))
+		}
+		for i := range shifts {
+			r.Watches = append(r.Watches, hotline.Watch{Minutes: uint64(note.shift / minute), People: 1 << (i % 2)})
+		}
+		return r
+	}
+	rungs := func(first uint64, rota string) []hotline.Rung {
+		list := []hotline.Rung{
+			{Permille: first, Office: "desk", Targets: []string{rota}, Repeat: pick[uint64](n.world, 0, 300)},
+			{Permille: 1000, Office: "director", Targets: []string{pick(n.world, rota, p.Name("A1"))},
+				Repeat: pick[uint64](n.world, 0, 0, 500, 2000)},
+			{Permille: 4000, Office: "authority", Targets: []string{p.Name("A1")}}}
+		return list[:2+n.roll(2)]
+	}
+	l := &hotline.Ladder{Number: uint64(len(n.rotas) + 1), From: note.begin, Until: note.begin + shifts*note.shift,
+		Rotas: []hotline.Rota{rota("liaisons", hotline.Liaison), rota("operators", hotline.Operator)},
+		Owing: rungs(500, "operators"), Receiving: rungs(0, "liaisons")}
+	n.as(p, "A1", "submit a ladder", func(d *atDesk) error {
+		_, err := d.Signer().Deliver(d.ctx, &officer.Message{Kind: hotline.KindLadder, Status: hotline.Actual,
+			Precedence: hotline.Routine, Body: l})
+		if err == nil {
+			note.since = n.now()
+			n.rotas = append(n.rotas, note)
+			n.note("%s sets a ladder with shifts of %d minutes, L1 and O1 first: owing %v, receiving %v", d.Self.Name,
+				note.shift/minute, l.Owing, l.Receiving)
+		}
+		return err
+	})
+}
+
+func (n *night) fallAsleep(p *party) {
+	n.asleep[p] = n.now() + n.minutes(20, 120)
+	n.note("the officers of %s sleep until %s", p.Code, clockTime(n.asleep[p]))
+}

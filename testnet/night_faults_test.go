@@ -1,0 +1,86 @@
+package testnet_test
+
+import (
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+)
+
+// muteNote is a time in which no waking channel of a node worked.
+type muteNote struct {
+	node string
+	span
+}
+
+// faultEnd draws the end of a fault. It lies before the quiet hour is over.
+func (n *night) faultEnd() hotline.Time { return min(n.now()+n.minutes(5, 90), n.begin+170*minute) }
+
+// retryPause outlasts the longest pause between two attempts to page, which no skip shortens.
+const retryPause = 65 * time.Second
+
+// breakChannels breaks the first waking channel, or all, of one node or of all.
+func (n *night) breakChannels(p *party) {
+	seats, how, until := p.seats, pick(n.world, refuses, errs, hangs), n.faultEnd()
+	if slices.ContainsFunc(seats, func(s *seat) bool { return s.breakageAt(channelServers[phoneChannel]) != works }) {
+		return
+	}
+	if n.chance(50) {
+		seats = []*seat{pick(n.world, seats...)}
+	}
+	channels := []string{phoneChannel, spareChannel}[:1+n.roll(2)]
+	mute := len(channels) == 2 || seats[0].cfg.Pages[len(seats[0].cfg.Pages)-1].Name != spareChannel
+	set := func(how breakage) {
+		for _, s := range seats {
+			for _, c := range channels {
+				s.breakChannel(c, how)
+			}
+		}
+	}
+	set(how)
+	var notes []*muteNote
+	for _, s := range seats {
+		n.note("on %s, each of %v %s until %s", s.cfg.Node, channels, how, clockTime(until))
+		if mute {
+			notes = append(notes, &muteNote{s.cfg.Node, span{n.now(), forever}})
+		}
+	}
+	n.mutes = append(n.mutes, notes...)
+	n.at(until, func() {
+		set(works)
+		for _, note := range notes {
+			note.until = n.now()
+		}
+		if mute {
+			time.Sleep(retryPause)
+		}
+	})
+}
+
+func (n *night) cutOneLine(p *party) { n.cut(p, n.faultEnd(), n.peerOf(p)) }
+
+// cutAllLines leaves no third party to pass a statement on.
+func (n *night) cutAllLines(p *party) { n.cut(p, n.faultEnd(), n.parties...) }
+
+func (n *night) cut(p *party, until hotline.Time, peers ...*party) {
+	for _, q := range peers {
+		if q != p && !n.net.severed(p.code, q.code) {
+			n.note("the line between %s and %s is cut until %s", p.Code, q.Code, clockTime(until))
+			n.cutBetween(p, q, until)
+		}
+	}
+}
+
+// loseNodes stops a follower, a leader or a quorum.
+func (n *night) loseNodes(p *party) {
+	if n.chance(50) {
+		p = n.parties[0] // only this party may have a node that can take over
+	}
+	from := n.now()
+	p.fail(n.faultEnd())
+	for _, s := range p.seats {
+		if s.running() == nil {
+			n.story = append(n.story, storyLine{from, s.cfg.Node + " is down"})
+		}
+	}
+}

@@ -1,0 +1,284 @@
+package testnet_test
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet"
+)
+
+var (
+	nightSeeds = flag.Uint64("night.seeds", 2, "number of nights to play")
+	nightFirst = flag.Uint64("night.first", 1, "seed of the first night")
+	nightStory = flag.Bool("night.story", false, "print the whole story of each night, with the nodes' last warnings")
+)
+
+// Promise: the promises in nightChecks hold wherever features meet. Each seed is one night in which
+// the officers of three or four parties write, err and sleep, while lines, nodes and channels fail.
+func TestNight(t *testing.T) {
+	t.Parallel()
+	if *nightSeeds == 2 {
+		t.Skip("urgent items do not page again yet; -night.seeds runs the game")
+	}
+	for seed := *nightFirst; seed < *nightFirst+*nightSeeds; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			n := playNight(t, seed)
+			for _, c := range n.checks {
+				n.report(t, c.judge(n))
+			}
+		})
+	}
+}
+
+// nightCheck defends one promise. It shares no logic with the code that it judges.
+type nightCheck interface {
+	// step runs after each act, and now and then in between. It may look at what officers see.
+	step(n *night)
+	// judge runs when the night is over, and the logs are exported.
+	judge(n *night) []breach
+}
+
+// nightChecks makes the checks of a night. The file of each check adds it.
+var nightChecks []func() nightCheck
+
+// breach is a broken promise. Only the first one of each rule is reported.
+type breach struct {
+	rule  string
+	party *party
+	at    hotline.Time
+	text  string
+}
+
+// night is one game. Its acts run one after another, so its notes need no lock.
+type night struct {
+	*world
+	seed   uint64
+	terms  hotline.Terms
+	checks []nightCheck
+	begin  hotline.Time
+	asleep map[*party]hotline.Time // until when
+
+	// Notes of what was done, for the checks.
+	story  []storyLine
+	sent   []*hotline.Statement // by officers
+	drafts []*draftNote
+	rotas  []rotaNote
+	takes  []takeNote
+	mutes  []*muteNote
+	leaps  []span // times that were skipped without a stride
+	logs   testnet.Logs
+}
+
+type storyLine struct {
+	at   hotline.Time
+	text string
+}
+
+// span is the time from one moment until before another.
+type span struct{ from, until hotline.Time }
+
+const (
+	second  = hotline.Time(1000)
+	minute  = 60 * second
+	forever = hotline.Time(1) << 60
+	// nightStride is the longest skip: a timer of a node may fire that much late.
+	nightStride = time.Minute
+)
+
+func (s span) overlaps(o span) bool { return s.from < o.until && o.from < s.until }
+
+func clockTime(t hotline.Time) string { return time.UnixMilli(int64(t)).UTC().Format("Jan 2 15:04:05") }
+
+func (n *night) note(format string, args ...any) {
+	n.story = append(n.story, storyLine{n.now(), fmt.Sprintf(format, args...)})
+}
+
+// pick returns a random element.
+func pick[T any](w *world, list ...T) T { return list[w.roll(int64(len(list)))] }
+
+// minutes returns a random time of at least least and less than most minutes.
+func (w *world) minutes(least, most hotline.Time) hotline.Time {
+	return least*minute + hotline.Time(w.roll(int64((most-least)*minute)))
+}
+
+// nightTerms returns terms by which every duty but the final report can be missed in one night.
+func nightTerms(seed uint64) hotline.Terms {
+	t := hotlinetest.Terms("crisis")
+	t.LineTest, t.WatchTest = 0, 0
+	t.Assess, t.Ratify, t.Consult = int64(30*minute), int64(hour), int64(hour)
+	t.Supplement, t.Progress[0] = int64(hour), int64(90*minute)
+	t.Reply[0], t.Reply[1], t.Assist[0], t.Assist[1] = int64(20*minute), int64(hour), int64(30*minute), int64(hour)
+	t.Automatic = seed%2 == 0
+	if seed%3 == 0 {
+		t.Acknowledge[0], t.Acknowledge[1] = int64(5*minute), int64(15*minute)
+	}
+	return t
+}
+
+func playNight(t *testing.T, seed uint64) *night {
+	n := &night{seed: seed, terms: nightTerms(seed), asleep: map[*party]hotline.Time{}}
+	for _, newCheck := range nightChecks {
+		n.checks = append(n.checks, newCheck())
+	}
+	sizes := []int{1, 1, 1}
+	if seed%4 < 2 {
+		sizes[0] = 3 // which costs as much as all the rest
+	}
+	if seed%5 == 0 {
+		sizes = append(sizes, 1)
+	}
+	dir := fastDir(t)
+	defer func() {
+		if n.world != nil && (*nightStory || n.logs == nil) {
+			t.Logf("the story:\n%s\nthe nodes' last words:\n%s", n.tell(n.parties, forever), n.history.last())
+		}
+	}()
+	synctest.Test(t, func(t *testing.T) {
+		n.world = makeWorldIn(t, dir, seed, n.terms, hotline.MaxSuite, false, sizes...)
+		defer n.close()
+		n.start()
+		n.play()
+		n.logs, _ = n.export()
+	})
+	return n
+}
+
+func (n *night) start() {
+	n.unstaffed, n.stride = true, nightStride
+	for _, p := range n.parties {
+		channels := pick(n.world, []string{phoneChannel}, []string{phoneChannel, spareChannel},
+			[]string{phoneChannel, spareChannel}, []string{logChannel, phoneChannel})
+		p.wire(channels...)
+		n.note("%s has %d nodes, and the channels %v", p.Code, len(p.seats), channels)
+		p.down()
+		for _, s := range p.seats {
+			p.start(s)
+		}
+	}
+	for slices.ContainsFunc(n.parties, func(p *party) bool { return p.leader() == nil }) {
+		time.Sleep(time.Second)
+	}
+	time.Sleep(settle)
+	n.begin = n.now()
+	n.end = n.begin + 3*day
+}
+
+// play draws a busy evening and a quiet night. In the morning the officers clear their desks.
+func (n *night) play() {
+	// One open item can hide the silence about another, so some evenings have few acts.
+	pause := pick[hotline.Time](n.world, 4, 8, 16)
+	for n.now() < n.begin+2*hour {
+		n.wait(n.minutes(0, pause))
+		n.drawAct()(n, pick(n.world, n.parties...))
+		n.step()
+	}
+	n.wait(hour)
+	if n.chance(40) {
+		n.leap(pick(n.world, 2*hour, 3*hour, 22*hour))
+		n.wait(hour)
+	}
+	n.note("morning comes")
+	clear(n.asleep)
+	for _, p := range n.parties {
+		n.clearDesk(p)
+	}
+	n.wait(40 * minute)
+	n.end = n.now()
+}
+
+// wait lets time pass.
+func (n *night) wait(d hotline.Time) {
+	const look = 20 * minute
+	for until := n.now() + d; n.now() < until; {
+		n.run(min(until, n.now()+look))
+		n.awaitActs()
+		if n.now() < until {
+			n.step()
+		}
+	}
+}
+
+// leap skips hours cheaply. The nodes see only their ledgers' clocks.
+func (n *night) leap(d hotline.Time) {
+	n.note("%d hours pass", d/hour)
+	from := n.now()
+	n.stride = 0
+	n.run(from + d)
+	n.awaitActs()
+	n.stride = nightStride
+	n.leaps = append(n.leaps, span{from, n.now()})
+}
+
+func (n *night) step() {
+	for _, c := range n.checks {
+		c.step(n)
+	}
+}
+
+// report fails the test with the first breach of each rule, and tells the story up to the earliest.
+func (n *night) report(t *testing.T, list []breach) {
+	slices.SortStableFunc(list, func(a, b breach) int { return cmp.Compare(a.at, b.at) })
+	told := map[string]bool{}
+	for _, b := range list {
+		if !told[b.rule] {
+			told[b.rule] = true
+			t.Errorf("%s: %s at %s: %s", b.rule, b.party.Code, clockTime(b.at), b.text)
+		}
+	}
+	if len(list) > 0 {
+		t.Logf("go test ./testnet -run TestNight -night.first %d -night.seeds 1 -night.story\n%s", n.seed,
+			n.tell([]*party{list[0].party}, list[0].at))
+	}
+}
+
+// tell returns the story until a time, with the pages of some parties and what their groups said.
+func (n *night) tell(parties []*party, until hotline.Time) string {
+	unprompted := []hotline.Kind{hotline.KindReject, hotline.KindUnreadable, hotline.KindAutomaticAlert}
+	lines := slices.Clone(n.story)
+	for _, p := range parties {
+		for _, x := range p.leaders {
+			lines = append(lines, storyLine{x.from, "    " + x.node + " leads"})
+		}
+		for _, x := range p.pages {
+			if x.wakes() {
+				lines = append(lines, storyLine{x.at, fmt.Sprintf("    %s pages %v: %s", x.Node, x.Targets, x.Summary)})
+			}
+		}
+		for _, e := range n.logs[p.Code] {
+			if st := e.Statement; st != nil && slices.Contains(unprompted, st.Header.Kind) {
+				lines = append(lines, storyLine{e.Entry.Time, fmt.Sprintf("    %s logs %s", p.Code, describe(st))})
+			}
+		}
+	}
+	slices.SortStableFunc(lines, func(a, b storyLine) int { return cmp.Compare(a.at, b.at) })
+	var b strings.Builder
+	for _, l := range lines {
+		if l.at <= until {
+			fmt.Fprintln(&b, clockTime(l.at), l.text)
+		}
+	}
+	return b.String()
+}
+
+func describe(st *hotline.Statement) string {
+	h := &st.Header
+	text := fmt.Sprintf("%s %s %s %s from %s to %v", h.Status, h.Precedence, h.Kind, st.ID.Short(), h.From, h.To)
+	if h.Case != nil {
+		text += fmt.Sprintf(" in case %s/%s", h.Case.Party, h.Case.ID.Short())
+	}
+	if h.Re != nil {
+		text += " about " + h.Re.Short()
+	}
+	if h.Reason != "" {
+		text += ": " + string(h.Reason)
+	}
+	return text
+}

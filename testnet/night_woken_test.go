@@ -1,0 +1,256 @@
+package testnet_test
+
+import (
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/testnet"
+)
+
+func init() { nightChecks = append(nightChecks, func() nightCheck { return new(somebodyIsWoken) }) }
+
+// somebodyIsWoken checks that an urgent item pages somebody who can act once a term, stands above
+// what is less urgent, and pages no more when it has ended.
+type somebodyIsWoken struct{ screens []screen }
+
+// screen is what an officer saw on Now.
+type screen struct {
+	party *party
+	post  string
+	span
+	rows []view.Task
+}
+
+const (
+	// slack is how late a page may be, and how long a party must have been able to page. It allows
+	// for one skip, and for the minute in which pages merge.
+	slack    = 150 * second
+	takenFor = 4 * hour
+)
+
+func (c *somebodyIsWoken) step(n *night) {
+	p := pick(n.world, n.parties...)
+	n.as(p, pick(n.world, deskPosts...), "look at Now", func(d *atDesk) error {
+		from := n.now()
+		a, err := d.agenda()
+		if err == nil {
+			c.screens = append(c.screens, screen{p, d.post, span{from, n.now()}, slices.Concat(a.Alarms, a.Tasks, a.Waits)})
+		}
+		return err
+	})
+}
+
+func (c *somebodyIsWoken) judge(n *night) (list []breach) {
+	for _, p := range n.parties {
+		r := n.recordOf(p)
+		for _, it := range r.items {
+			if urgent(it.precedence) {
+				list = append(list, r.checkPaged(it)...)
+			}
+		}
+		list = slices.Concat(list, r.checkRungs(), r.checkPagesStop())
+		for _, s := range c.screens {
+			if s.party == p {
+				list = append(list, r.checkScreen(&s)...)
+			}
+		}
+	}
+	return list
+}
+
+// wakes reports whether a page asks officers to act, and not technicians or nobody.
+func (x *sentPage) wakes() bool {
+	return !slices.Contains([]string{"over", "channel-test", "channel-fault", "not-ready"}, x.Event)
+}
+
+// atLeast reports whether a page is an ACTUAL one of an urgent precedence, or of a higher one.
+func (x *sentPage) atLeast(p hotline.Precedence) bool {
+	return x.wakes() && x.Status == "ACTUAL" && (x.Precedence == "FLASH" || x.Precedence == p.String())
+}
+
+// couldPage reports whether the party had a leader with a working waking channel all the time.
+func (r *partyRecord) couldPage(s span) bool {
+	for _, o := range r.outages {
+		if o.From < s.until && (o.To == 0 || s.from < o.To) {
+			return false
+		}
+	}
+	for i, l := range r.leaders {
+		led := span{l.from, forever}
+		if i+1 < len(r.leaders) {
+			led.until = r.leaders[i+1].from
+		}
+		for _, m := range r.n.mutes {
+			if m.node == l.node && led.overlaps(s) && m.overlaps(span{max(s.from, led.from), min(s.until, led.until)}) {
+				return false
+			}
+		}
+	}
+	return !slices.ContainsFunc(r.n.leaps, s.overlaps)
+}
+
+// taken returns the times for which officers have taken an item that exists since a time.
+func (r *partyRecord) taken(it *item, since hotline.Time) (list []span) {
+	for _, t := range r.n.takes {
+		if it.waitsForPeer() && t.party == r.party && t.peer == it.peers[0] && since <= t.at {
+			list = append(list, span{t.at, t.at + takenFor})
+		}
+	}
+	return list
+}
+
+// lastPage returns the time of the last page until t that covers an item, or 0.
+func (r *partyRecord) lastPage(it *item, t hotline.Time) (last hotline.Time) {
+	for _, x := range r.pages {
+		if x.at <= t && x.atLeast(it.precedence) && slices.Contains(it.peers, x.Peer) &&
+			slices.ContainsFunc(x.Targets, func(o string) bool { return it.canAct(o, x.at) || it.canAct(o, x.at-slack) }) {
+			last = x.at
+		}
+	}
+	return last
+}
+
+func (r *partyRecord) checkPaged(it *item) []breach {
+	term := max(hotline.Time(r.n.terms.Acknowledge.At(it.precedence)), minute)
+	taken := r.taken(it, it.made)
+	until := min(it.open.until, r.n.end)
+	if len(taken) > 0 && it.duty == 0 {
+		until = min(until, taken[0].from) // taking ends a refusal
+	}
+	for t := it.due + slack; t < until; t += 10 * second {
+		recent := span{t - slack, t}
+		if !r.couldPage(recent) || slices.ContainsFunc(taken, recent.overlaps) {
+			continue
+		}
+		oldest := t - term - slack
+		if it.sort == weRejected {
+			oldest = 0
+		}
+		if it.duty == 0 {
+			oldest = max(oldest, it.open.from-second) // it pages at once
+		}
+		if last := r.lastPage(it, t); last < oldest {
+			text := "nobody who can act was paged for " + it.String()
+			if last >= it.open.from {
+				text += " after " + clockTime(last)
+			}
+			return []breach{{"silence about " + it.sort, r.party, t, text}}
+		}
+	}
+	return nil
+}
+
+// checkRungs checks that each rung of an urgent item pages its people, whatever was taken.
+func (r *partyRecord) checkRungs() (list []breach) {
+	for _, e := range r.n.logs[r.Code] {
+		rung, ok := e.Content.(*hotline.Due)
+		if !ok || len(rung.Targets) == 0 {
+			continue
+		}
+		around := span{rung.Due - slack, rung.Due + slack}
+		i := slices.IndexFunc(r.items, func(it *item) bool {
+			return it.duty == rung.Duty && it.subject.ID == rung.Subject && it.peers[0] == rung.Peer &&
+				urgent(it.precedence) && around.until < min(it.open.until, r.n.end)
+		})
+		if i < 0 || !r.couldPage(around) {
+			continue
+		}
+		it := *r.items[i]
+		it.canAct = func(officer string, _ hotline.Time) bool { return slices.Contains(rung.Targets, officer) }
+		if r.lastPage(&it, around.until) < around.from {
+			list = append(list, breach{"silent rung", r.party, around.until,
+				fmt.Sprintf("%v were not paged at %s for %s", rung.Targets, clockTime(rung.Due), &it)})
+		}
+	}
+	return list
+}
+
+// checkPagesStop checks that each urgent page has a reason.
+func (r *partyRecord) checkPagesStop() (list []breach) {
+	for _, x := range r.pages {
+		if x.atLeast(hotline.Immediate) && !r.isRung(&x) &&
+			!slices.ContainsFunc(r.items, func(it *item) bool { return r.explains(it, &x) }) {
+			list = append(list, breach{"needless page", r.party, x.at,
+				fmt.Sprintf("%v were paged for what has ended or is taken: %s", x.Targets, x.Summary)})
+		}
+	}
+	return list
+}
+
+// isRung reports whether the log records a page, for a duty that was open.
+func (r *partyRecord) isRung(x *sentPage) bool {
+	log := r.n.logs[r.Code]
+	return slices.ContainsFunc(log, func(e testnet.Logged) bool {
+		intent, ok := e.Content.(*hotline.Page)
+		if !ok || intent.Repeat != x.Repeat || !strings.HasPrefix(x.Key, hex.EncodeToString(intent.Key)) {
+			return false
+		}
+		rung := log[intent.Due].Content.(*hotline.Due)
+		subject, _ := r.find(rung.Subject)
+		return subject != nil && subject.Header.Kind == hotline.KindRetract && rung.Duty >= hotline.DutySupplement ||
+			slices.ContainsFunc(r.duties, func(o *testnet.Owed) bool {
+				return o.Class == rung.Duty && o.Subject == rung.Subject && o.Peer == rung.Peer &&
+					openSpan(o).overlaps(span{x.at - slack, x.at + second})
+			})
+	})
+}
+
+// explains reports whether an item is a reason for a page that is no rung.
+func (r *partyRecord) explains(it *item, x *sentPage) bool {
+	recent := span{x.at - slack, x.at + second}
+	switch {
+	case !slices.Contains(it.peers, x.Peer) || x.Statement != "" && x.Statement != it.subject.ID.String(),
+		!urgent(it.precedence) || it.precedence != hotline.Flash && x.Precedence == "FLASH",
+		!recent.overlaps(span{it.open.from - second, it.lastsUntil}):
+		return false
+	case it.sort == weRejected:
+		// It pages once, but a new leader can't know that its predecessor has done so.
+		return r.lastPage(it, recent.from) < it.open.from || slices.ContainsFunc(r.leaders,
+			func(l leadership) bool { return l.from <= x.at && r.lastPage(it, recent.from) < l.from })
+	}
+	return !slices.ContainsFunc(r.taken(it, it.open.from+second), func(s span) bool {
+		return s.from <= recent.from && recent.until <= s.until
+	})
+}
+
+// shows reports whether a row of Now stands for an item.
+func shows(row *view.Task, it *item) bool {
+	switch {
+	case row.Count > 1:
+		return row.Class == it.duty && row.Peer == it.peers[0] && row.Precedence == it.precedence &&
+			row.Status == hotline.Actual
+	case row.Signer != "" && it.sort == overdueDuty: // the draft that would do the duty
+		return row.Header.Re != nil && *row.Header.Re == it.subject.ID
+	}
+	return row.Subject == it.subject.ID && (it.duty == 0 || row.Class == it.duty) && slices.Contains(it.peers, row.Peer)
+}
+
+// canWait reports whether a row of Now is surely less urgent than any urgent item.
+func canWait(row *view.Task, now hotline.Time) bool {
+	return row.Status != hotline.Actual || !urgent(row.Precedence) ||
+		row.Class >= hotline.DutySupplement && row.Signer == "" && row.Deadline > now+day
+}
+
+func (r *partyRecord) checkScreen(s *screen) (list []breach) {
+	for _, it := range r.items {
+		if !urgent(it.precedence) || it.sort == weRejected || it.open.from > s.from-2*second || it.open.until <= s.until ||
+			it.duty == 0 && len(r.taken(it, it.made)) > 0 {
+			continue
+		}
+		at := slices.IndexFunc(s.rows, func(row view.Task) bool { return shows(&row, it) })
+		above := slices.IndexFunc(s.rows, func(row view.Task) bool { return canWait(&row, s.until) })
+		if at < 0 {
+			list = append(list, breach{"Now lacks " + it.sort, r.party, s.until, fmt.Sprintf("%s does not see %s", s.post, it)})
+		} else if above >= 0 && above < at {
+			row := &s.rows[above]
+			list = append(list, breach{"Now buries " + it.sort, r.party, s.until,
+				fmt.Sprintf("%s sees %s below %s %s %s %s, due %s", s.post, it, row.Status, row.Precedence, row.Class,
+					row.Subject.Short(), clockTime(row.Deadline))})
+		}
+	}
+	return list
+}
