@@ -9,6 +9,8 @@ import (
 	"syscall"
 
 	"github.com/quic-go/quic-go"
+
+	"example.org/hotline/hotline/tunnel"
 )
 
 // Cause says why a path does not work. Desks translate it (SPEC §12).
@@ -25,6 +27,8 @@ const (
 	ProxyUnreachable Cause = "proxy-unreachable"
 	NotProxy         Cause = "not-proxy"
 	ProxyLogin       Cause = "proxy-login"
+	ProxyNoBasic     Cause = "proxy-no-basic"
+	ProxyCut         Cause = "proxy-cut"
 	ProxyDenied      Cause = "proxy-denied"
 	ProxyFailed      Cause = "proxy-failed"
 	Other            Cause = "other"
@@ -37,10 +41,12 @@ var causeTexts = map[Cause]string{
 	Cut:              "the connection was cut",
 	NotNode:          "another program answers on this port",
 	WrongKey:         "it shows another key than the directory's",
-	ProxyUnreachable: "the proxy cannot be reached",
-	NotProxy:         "the program at the proxy's address is not an HTTP proxy",
-	ProxyLogin:       "the proxy wants another user or password",
-	ProxyDenied:      "the proxy forbids this address or port",
+	ProxyUnreachable: string(tunnel.Unreachable),
+	NotProxy:         string(tunnel.NotProxy),
+	ProxyLogin:       string(tunnel.Login),
+	ProxyNoBasic:     string(tunnel.NoBasic),
+	ProxyCut:         "the tunnel breaks before the node answers: the proxy may allow only TLS in it",
+	ProxyDenied:      string(tunnel.Denied),
 	ProxyFailed:      "the proxy cannot reach the node",
 	Other:            "failed",
 }
@@ -63,14 +69,20 @@ func (f *Failure) Unwrap() error { return f.err }
 
 // blamesProxy reports whether the proxy is at fault, whatever the state of the node behind it.
 func (f *Failure) blamesProxy() bool {
-	return slices.Contains([]Cause{ProxyUnreachable, NotProxy, ProxyLogin, ProxyDenied}, f.Cause)
+	return slices.Contains([]Cause{ProxyUnreachable, NotProxy, ProxyLogin, ProxyNoBasic, ProxyDenied}, f.Cause)
 }
+
+// brokeStream reports whether TCP connected, but then carried no packets of a node.
+func (f *Failure) brokeStream() bool { return f != nil && (f.Cause == Cut || f.Cause == NotNode) }
 
 // failureOf explains a failed dial over a path. It names the proxy by host and port alone, because
 // its URL holds the password.
 func (d *Dialer) failureOf(kind Kind, err error) *Failure {
 	f := classifyFailure(err)
 	if kind == Proxy {
+		if f.brokeStream() {
+			f.Cause = ProxyCut
+		}
 		f.Detail = strings.TrimSuffix(d.proxy.Host+", "+f.Detail, ", ")
 	}
 	return f

@@ -334,7 +334,8 @@ func TestProxyIsBlamedOnlyForItsFaults(t *testing.T) {
 		direct *Failure
 		proxy  Cause
 		want   bool
-	}{{refused, ProxyLogin, true}, {refused, ProxyFailed, false}, {nil, ProxyFailed, true}} {
+	}{{refused, ProxyLogin, true}, {refused, ProxyFailed, false}, {nil, ProxyFailed, true},
+		{refused, ProxyCut, true}, {&Failure{Cause: Cut}, ProxyCut, false}} {
 		r := new(Dialer).NewRoute(RouteConfig{})
 		r.recordAttempts(attempt{TCP, c.direct}, attempt{Proxy, &Failure{Cause: c.proxy}})
 		if got := r.ProxyFault() != nil; got != c.want {

@@ -194,7 +194,8 @@ func (r *Route) ProxyFault() *Failure {
 	defer r.mu.Unlock()
 	f, direct := r.status[Proxy].Failure, r.status[TCP]
 	tcpWorks := !direct.Tested.IsZero() && direct.Failure == nil
-	if f != nil && (tcpWorks || f.blamesProxy()) {
+	// A node that hangs up on us does so without the proxy too.
+	if f != nil && (tcpWorks || f.blamesProxy() || f.Cause == ProxyCut && !direct.Failure.brokeStream()) {
 		return f
 	}
 	return nil

@@ -203,7 +203,8 @@ func (p *Sheet) describePathState(x desk.PathView) string {
 
 // pathCauses are the causes of a path's failure that the codebook explains (SPEC §12).
 var pathCauses = []string{"no-answer", "refused", "no-route", "cut", "not-node", "wrong-key",
-	"proxy-unreachable", "not-proxy", "proxy-login", "proxy-denied", "proxy-failed", "other"}
+	"proxy-unreachable", "not-proxy", "proxy-login", "proxy-no-basic", "proxy-cut", "proxy-denied",
+	"proxy-failed", "other"}
 
 func (p *Sheet) nodeLinkRow(x *desk.NodeView) []string {
 	trip, ahead := "", ""

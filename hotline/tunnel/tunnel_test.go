@@ -1,0 +1,90 @@
+package tunnel
+
+import (
+	"errors"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// Promise: only a proxy that offers Basic is said to want another password.
+func TestRefusalNamesTheMissingScheme(t *testing.T) {
+	for _, c := range []struct {
+		offers []string
+		want   Reason
+	}{
+		{nil, Login},
+		{[]string{`Basic realm="proxy"`}, Login},
+		{[]string{"NTLM", `basic realm="proxy"`}, Login},
+		{[]string{`Negotiate, Basic realm="proxy"`}, Login},
+		{[]string{"Negotiate", "NTLM"}, NoBasic},
+		{[]string{`Digest realm="basic users"`}, NoBasic},
+	} {
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header()["Proxy-Authenticate"] = c.offers
+			w.WriteHeader(http.StatusProxyAuthRequired)
+		}))
+		_, err := Dial(t.Context(), &url.URL{Host: s.Listener.Addr().String()}, "127.0.0.1:1", time.Hour)
+		s.Close()
+		if e, ok := errors.AsType[*Error](err); !ok || e.Reason != c.want {
+			t.Errorf("%q: %v, want %s", c.offers, err, c.want)
+		}
+	}
+}
+
+// Promise: a wrong password is tried ever more rarely, and a repaired proxy is used again. Its next
+// refusal starts with the shortest pause.
+func TestPausesBetweenFailedLoginsGrow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAccount()
+		var tried []int
+		for minute := range 55 {
+			_, _ = a.logIn(t.Context(), 15*time.Minute, func() (net.Conn, *Error) {
+				if tried = append(tried, minute); minute == 44 || minute == 45 {
+					return nil, nil
+				}
+				return nil, &Error{Reason: Login}
+			})
+			time.Sleep(time.Minute)
+		}
+		if want := []int{0, 2, 6, 14, 29, 44, 45, 46, 48, 52}; !slices.Equal(tried, want) {
+			t.Errorf("logins in the minutes %v, want %v", tried, want)
+		}
+	})
+}
+
+// Promise: dials that start together cost one failed login, and a server that is down does not hold
+// up the dials to the others.
+func TestOneDialTriesTheLogin(t *testing.T) {
+	for _, c := range []struct {
+		answer Reason
+		after  time.Duration
+		logins int32
+	}{{Login, time.Second, 1}, {Failed, time.Minute, 20}} {
+		synctest.Test(t, func(t *testing.T) {
+			a, begun := newAccount(), time.Now()
+			var logins atomic.Int32
+			var wg sync.WaitGroup
+			for range 20 {
+				wg.Go(func() {
+					_, _ = a.logIn(t.Context(), time.Hour, func() (net.Conn, *Error) {
+						logins.Add(1)
+						time.Sleep(c.after)
+						return nil, &Error{Reason: c.answer}
+					})
+				})
+			}
+			wg.Wait()
+			if took := time.Since(begun); logins.Load() != c.logins || took > c.after+trialWait {
+				t.Errorf("%s: %d logins in %v", c.answer, logins.Load(), took)
+			}
+		})
+	}
+}
