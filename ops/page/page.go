@@ -83,6 +83,8 @@ func (n *Notice) ID() string {
 	switch {
 	case n.Event == Over:
 		return n.Key + ".over"
+	case n.Event == Test:
+		return n.Key + ".test" // a receiver that refuses the dot of a repetition must fail the test
 	case n.Repeat > 0:
 		return fmt.Sprintf("%s.%d", n.Key, n.Repeat)
 	}

@@ -95,6 +95,19 @@ func TestWebhookIsBelievedByTheReferenceLibrary(t *testing.T) {
 	}
 }
 
+// Promise: a receiver that refuses the ids of repetitions, which hold a dot, fails the daily test.
+func TestChannelTestHasTheIDOfARepetition(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.Contains(r.Header.Get("Webhook-Id"), ".") {
+			w.WriteHeader(http.StatusBadRequest)
+		}
+	}))
+	defer s.Close()
+	p := openOne(t, hook(s.URL, identity{}, "file:"+write(t, "secret", []byte("whsec_"+strings.Repeat("A", 32)))))
+	try(t, p, Notice{Key: "key", Event: Due, Repeat: 1}, hotline.PageRefused)
+	try(t, p, Notice{Key: "key", Event: Test}, hotline.PageRefused)
+}
+
 // Promise: with an asymmetric secret the receiver needs only our public key (Standard Webhooks,
 // v1a).
 func TestWebhookAsymmetricSignatureVerifies(t *testing.T) {
