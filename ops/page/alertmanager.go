@@ -2,7 +2,10 @@ package page
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
@@ -28,7 +31,7 @@ const earlierRings = 3
 // alertmanager posts pages to Prometheus Alertmanager's API v2. Alertmanager deduplicates alerts by
 // their labels and notifies only once for each. The labels therefore include the repetition number
 // as well as the page's key: each repetition is a new alert, and its post resolves the earlier
-// ones.
+// ones. A route that groups by the label incident makes one incident of all alerts of a duty.
 type alertmanager struct {
 	url      string
 	client   *http.Client
@@ -84,6 +87,17 @@ func alertsForNotice(n *Notice) []alert {
 	return list
 }
 
+// incidentOf returns a name that all pages of one duty share. Their keys differ, since each rung
+// and each route has its own.
+func incidentOf(n *Notice) string {
+	if n.Statement == "" && n.Case == "" && n.Peer == "" {
+		return toPrintableASCII(n.Key)
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{string(n.Party), n.Status.String(), n.Duty,
+		n.dutySeatName(), string(n.Peer), n.Case, n.Statement}))
+	return hex.EncodeToString(sum[:16])
+}
+
 // alertForNotice returns the alert of a notice. Labels hold the facts that identify the page and
 // never change; annotations hold the other facts.
 func alertForNotice(n *Notice) alert {
@@ -105,6 +119,7 @@ func alertForNotice(n *Notice) alert {
 	if n.Event == Test {
 		x.Labels["alertname"] = "HotlineChannelTest"
 	}
+	x.Labels["incident"] = incidentOf(n)
 	if n.Repeat > 0 {
 		x.Labels["repeat"] = strconv.FormatUint(n.Repeat, 10)
 	}

@@ -1,11 +1,14 @@
 package page
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -109,10 +112,10 @@ func statusOf(t *testing.T, r received) string {
 	return w.Status
 }
 
-// Promise: with the route in RUNBOOK.md, people hear the first alarm of a page and each repetition
-// at once, and one alert of the page is open at a time. Alertmanager's own repetition comes only
-// after hours.
-func TestEachRepetitionIsHeardThroughAlertmanager(t *testing.T) {
+// Promise: with the route in RUNBOOK.md, people hear each rung and repetition. An on-call service,
+// which names an incident by Alertmanager's group, has one incident for each duty, and is told that
+// it is resolved only when the duty is done.
+func TestAlertmanagerKeepsOneIncidentForADuty(t *testing.T) {
 	id := newIdentity(t)
 	book, err := os.ReadFile("../RUNBOOK.md")
 	if err != nil {
@@ -123,35 +126,57 @@ func TestEachRepetitionIsHeardThroughAlertmanager(t *testing.T) {
 	if !found {
 		t.Fatal("RUNBOOK.md shows no route")
 	}
+	route = regexp.MustCompile(`group_interval: \w+`).ReplaceAllString(route, "group_interval: 20ms")
 	url, notified := alertmanagerServer(t, id, "route:"+route, "hotline", "a long word")
 	p := openOne(t, config.Page{Kind: "alertmanager", URL: url, CA: id.cert, User: "hotline",
 		Password: "file:" + write(t, "word", []byte("a long word"))})
-	untilTaken(t, p, alarm())
-	for n := uint64(0); n < 3; n++ {
-		if n > 0 {
-			again := alarm()
-			again.Repeat = n
-			try(t, p, again, hotline.PageTaken)
-		}
-		for heard := false; !heard; {
+	// send returns the incident in which the receiver hears of the notice.
+	send := func(n Notice, wantStatus string) (incident string) {
+		t.Helper()
+		untilTaken(t, p, n)
+		for {
+			var w struct {
+				Status, GroupKey string
+				Alerts           []struct {
+					Status string
+					Labels map[string]string
+				}
+			}
 			select {
 			case r := <-notified:
-				var w struct {
-					Status string
-					Alerts []struct{ Labels map[string]string }
+				if err := json.Unmarshal(r.body, &w); err != nil || w.Status == "resolved" && wantStatus != "resolved" {
+					t.Fatalf("while the duty is open, the receiver is told %s (%v)", r.body, err)
 				}
-				if err := json.Unmarshal(r.body, &w); err != nil {
-					t.Fatal(err)
-				}
-				number := w.Alerts[0].Labels["repeat"]
-				heard = w.Status == "firing" && (number == strconv.FormatUint(n, 10) || n == 0 && number == "")
 			case <-time.After(patience):
-				t.Fatalf("repetition %d is not heard", n)
+				t.Fatalf("%s is not heard", n.ID())
+			}
+			for _, a := range w.Alerts {
+				if w.Status == wantStatus && (a.Status == "resolved") == (n.Event == Over) &&
+					a.Labels["key"] == n.Key && cmp.Or(a.Labels["repeat"], "0") == strconv.FormatUint(n.Repeat, 10) {
+					return w.GroupKey
+				}
 			}
 		}
 	}
+	first, next, other := alarm(), alarm(), alarm()
+	next.Key, next.Office = "next-rung", "minister"
+	other.Key, other.Statement = "other-duty", "ef01"
+	incidents := []string{send(first, "firing")}
+	for first.Repeat < 2 {
+		first.Repeat++
+		incidents = append(incidents, send(first, "firing"))
+	}
 	if alerts := fetchAlerts(t, p, url); len(alerts) != 1 || alerts[0].Labels["repeat"] != "2" {
 		t.Errorf("after two repetitions these are open: %+v", alerts)
+	}
+	incidents = append(incidents, send(next, "firing"))
+	if send(other, "firing") == incidents[0] {
+		t.Error("another statement joins an incident that somebody may have acknowledged")
+	}
+	first.Event, next.Event = Over, Over
+	incidents = append(incidents, send(first, "firing"), send(next, "resolved"))
+	if len(slices.Compact(incidents)) != 1 {
+		t.Errorf("one duty has the incidents %q", incidents)
 	}
 }
 
