@@ -43,6 +43,8 @@ func TestPageRulesHaveTheirMessages(t *testing.T) {
 	alerts := Page{Name: "alerts", Kind: "alertmanager", URL: "http://127.0.0.1:9093"}
 	log := Page{Name: "log", Kind: "syslog", Server: "[::1]:514", TLS: "none"}
 	command := Page{Name: "bell", Kind: "command", Argv: []string{"/usr/bin/bell", "-n", "3"}}
+	onCall := Page{Name: "call", Kind: "http", URL: "https://call.example.org/{key}?t={text}",
+		OverURL: "https://call.example.org/{key}/end"}
 	cases := []struct {
 		page  Page
 		spoil func(*Page)
@@ -73,6 +75,19 @@ func TestPageRulesHaveTheirMessages(t *testing.T) {
 		{alerts, func(p *Page) { p.URL = "https://alerts.example.org/?tenant=1" }, "url: of alertmanager ends with its path"},
 		{alerts, func(p *Page) { p.To = []string{"x@example.org"} }, "to: has no meaning for alertmanager"},
 		{log, func(p *Page) { p.TLS = "starttls" }, `tls: "starttls" is not known: write tls, none`},
+		{log, func(p *Page) { p.Secret = "file:client.pem" }, "secret: a client certificate needs TLS"},
+		{log, func(p *Page) { p.Proxy = true }, "proxy: has no meaning for syslog"},
+		{hook, func(p *Page) { p.Proxy = true }, "proxy: there is none to use"},
+		{hook, func(p *Page) { p.OverBody = "x" }, "over_body: has no meaning for webhook"},
+		{onCall, func(p *Page) { p.URL = "https://call.example.org/{text}" }, "url, headers, body: none holds {key}"},
+		{onCall, func(p *Page) { p.OverURL = "https://call.example.org" }, "over_url, over_body: none holds {key}"},
+		{onCall, func(p *Page) { p.OverURL = "http://call.example.org/{key}" }, "over_url: http is allowed"},
+		{onCall, func(p *Page) { p.OverURL = p.URL }, "would ring again"},
+		{onCall, func(p *Page) { p.OverURL += "/{secret}" }, "{secret} is not in the request of the page"},
+		{onCall, func(p *Page) { p.OverURL += "/{kye}" }, "over_body: {kye} is not a placeholder"},
+		{onCall, func(p *Page) { p.OverMethod = "END" }, `over_method: "END" is not known`},
+		{onCall, func(p *Page) { p.Preset, p.URL, p.To = "ntfy", "https://x.example.org", []string{"a"} },
+			"the service of a preset keeps no page open"},
 		{command, func(p *Page) { p.Argv[0] = "bell" }, "argv: write the program as an absolute path"},
 		{command, func(p *Page) { p.Argv[1] = "a\x00b" }, "argv: holds a zero byte"},
 		{command, func(p *Page) { p.Argv = make([]string, MaxPageArgv+1); p.Argv[0] = "/x" }, "argv: write"},
@@ -88,6 +103,10 @@ func TestPageRulesHaveTheirMessages(t *testing.T) {
 		if got := checkPages(&Config{Pages: []Page{page}}); !strings.Contains(got, c.want) {
 			t.Errorf("want %q, got %q", c.want, got)
 		}
+	}
+	alerts.Proxy = true
+	if got := checkPages(&Config{Pages: []Page{alerts}, Proxy: Proxy{URL: "192.0.2.8"}}); !strings.Contains(got, "write https") {
+		t.Errorf("http through a proxy: %q", got)
 	}
 	if got := checkPages(&Config{Pages: []Page{smtp, smtp}}); !strings.Contains(got, "stands twice") {
 		t.Errorf("two channels of one name: %q", got)

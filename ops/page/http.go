@@ -141,7 +141,11 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 	defer answer.Body.Close()
 	// Errors quote nothing of the answer, because a server may repeat the request with its secrets.
 	if code := answer.StatusCode; code < 200 || code > 299 {
-		return fmt.Errorf("the server answers %d %s", code, http.StatusText(code))
+		err := fmt.Errorf("the server answers %d %s", code, http.StatusText(code))
+		if code == http.StatusUnauthorized && t.Expired != "" {
+			return fmt.Errorf("%w: %s", err, t.Expired)
+		}
+		return err
 	}
 	if t.Expect == "" && t.Confirmation == "" {
 		return nil

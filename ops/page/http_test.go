@@ -82,7 +82,8 @@ const (
 		"срок истёк 2001-02-03 03:50 UTC."
 )
 
-// Promise: each chat preset sends the request that its service documents.
+// Promise: each chat preset sends the request that its service documents, and mentions the person
+// whom the address names.
 func TestChatPresets(t *testing.T) {
 	server, got := recordRequests(t)
 	for _, c := range []struct{ preset, secret, address, request, authorization, body string }{
@@ -90,6 +91,9 @@ func TestChatPresets(t *testing.T) {
 		{"slack", server + "/services/T1/B2/key", "U01", "POST /services/T1/B2/key", "", `{"text": "` + inFrench + ` <@U01>"}`},
 		{"matrix", "key", "!a/b:xb.test", "PUT /_matrix/client/v3/rooms/%21a%2Fb%3Axb.test/send/m.room.message/",
 			"Bearer key", `{"msgtype": "m.text", "body": "` + inFrench + `"}`},
+		{"mattermost", "key", "duty  @l1", "POST /hooks/key", "", `{"channel": "duty", "text": "` + inFrench + ` @l1"}`},
+		{"matrix", "key", "!a:xb.test @l1:xb.test", "PUT /_matrix/client/v3/rooms/%21a%3Axb.test/send/", "Bearer key",
+			`{"msgtype": "m.text", "body": "` + inFrench + ` @l1:xb.test", "m.mentions": {"user_ids": ["@l1:xb.test"]}}`},
 	} {
 		p := openForOfficers(t, config.Page{Kind: "http", Preset: c.preset, URL: server + "/",
 			Secret: "file:" + write(t, "secret", []byte(c.secret))}, c.address)
@@ -133,6 +137,45 @@ func TestWebhookOfAnotherServerIsRefused(t *testing.T) {
 		Secret: "file:" + write(t, "secret", []byte("http://127.0.0.1:2/hooks/tr0ub4dor"))}})
 	if err == nil || !strings.Contains(err.Error(), "does not match url") || strings.Contains(err.Error(), "tr0ub4dor") {
 		t.Errorf("got %v", err)
+	}
+}
+
+// Promise: a saved URL of the right server with a wrong path is not blamed on the server.
+func TestWebhookWithAnotherPathIsRefused(t *testing.T) {
+	_, err := Open([]config.Page{{Name: "one", Kind: "http", Preset: "slack", URL: "https://slack.example.org",
+		Secret: "file:" + write(t, "secret", []byte("https://slack.example.org/triggers/tr0ub4dor"))}})
+	if err == nil || !strings.Contains(err.Error(), "not followed by /services/") ||
+		strings.Contains(err.Error(), "tr0ub4dor") {
+		t.Errorf("got %v", err)
+	}
+}
+
+// Promise: a template drives an on-call service: the repetitions of a page have one key, by which
+// the page is ended. The daily test leaves no incident, but a test for an officer rings on.
+func TestTemplateOpensAndEndsAnIncident(t *testing.T) {
+	server, got := recordRequests(t)
+	c := config.Page{Kind: "http", URL: server + "/open/{key}", Body: "{text}",
+		Headers: map[string]string{"Content-Type": "text/plain"}}
+	if lasting, _ := openForOfficers(t, c).Lasting("one"); lasting {
+		t.Error("a template without an end would get the end as another page")
+	}
+	c.OverMethod, c.OverURL = "put", server+"/end/{key}"
+	p := openForOfficers(t, c)
+	if lasting, again := p.Lasting("one"); !lasting || again != 0 {
+		t.Errorf("lasting is %t, every %v", lasting, again)
+	}
+	for _, n := range []Notice{{Key: "a", Event: Due}, {Key: "a", Event: Due, Repeat: 1}, {Key: "a", Event: Over},
+		{Key: "daily", Event: Test}, {Key: "named", Event: Test, Targets: []string{"XB-L1"}}} {
+		try(t, p, n, hotline.PageTaken)
+	}
+	var seen []string
+	for len(got) > 0 {
+		r := <-got
+		seen = append(seen, r.Method+" "+r.RequestURI)
+	}
+	const want = "POST /open/a, POST /open/a, PUT /end/a, POST /open/daily, PUT /end/daily, POST /open/named"
+	if strings.Join(seen, ", ") != want {
+		t.Errorf("the service saw %q", seen)
 	}
 }
 
@@ -181,6 +224,19 @@ func TestErrorsHoldNoSecret(t *testing.T) {
 			strings.Contains(text, "9995550101") {
 			t.Error(text)
 		}
+	}
+}
+
+// Promise: a refused token of Matrix comes with the usual cause.
+func TestExpiredMatrixTokenIsExplained(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, `{"errcode":"M_UNKNOWN_TOKEN"}`, http.StatusUnauthorized)
+	}))
+	defer s.Close()
+	p := openForOfficers(t, config.Page{Kind: "http", Preset: "matrix", URL: s.URL,
+		Secret: "file:" + write(t, "secret", []byte("key"))}, "!a:xb.test")
+	if err := try(t, p, alarmFor("XB-L1"), hotline.PageRefused).Err; !strings.Contains(err.Error(), "compatibility-token") {
+		t.Error(err)
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 type logged struct{ App, Host, ID, Facility, Severity, Stamp, Text string }
 
 // syslogServer runs Debian's rsyslogd on loopback and returns its address and its parsed messages
-// as lines.
+// as lines. security is none, tls, or mutual, which demands the certificate id from clients.
 func syslogServer(t *testing.T, id identity, security string) (addr string, lines *bufio.Reader) {
 	t.Helper()
 	dir := t.TempDir()
@@ -37,13 +37,16 @@ func syslogServer(t *testing.T, id identity, security string) (addr string, line
 	}
 	t.Cleanup(func() { _ = f.Close() })
 	global, driver := fmt.Sprintf("workDirectory=%q", dir), ""
-	if security == "tls" {
+	if security != "none" {
 		if found, err := filepath.Glob("/usr/lib/*/rsyslog/lmnsd_gtls.so"); err != nil || len(found) == 0 {
 			missing(t, "rsyslog-gnutls")
 		}
 		global += fmt.Sprintf(" defaultNetstreamDriverCAFile=%q defaultNetstreamDriverCertFile=%q defaultNetstreamDriverKeyFile=%q",
 			id.cert, id.cert, id.key)
 		driver = `streamDriver.name="gtls" streamDriver.mode="1" streamDriver.authMode="anon"`
+		if security == "mutual" {
+			driver = strings.Replace(driver, "anon", "x509/certvalid", 1)
+		}
 	}
 	conf := write(t, "rsyslog.conf", fmt.Appendf(nil, `global(%s)
 module(load="imtcp" %s)
@@ -137,6 +140,41 @@ func TestSyslogReachesARealReceiver(t *testing.T) {
 				t.Errorf("the test is %+v", got[1])
 			}
 		})
+	}
+}
+
+// Promise: a real receiver that demands a client certificate gets the page with the right one. With
+// none or another, the attempt has failed.
+func TestSyslogShowsAClientCertificate(t *testing.T) {
+	id := newIdentity(t)
+	addr, lines := syslogServer(t, id, "mutual")
+	secret := func(files ...string) string {
+		// Text around the blocks, as openssl writes it, makes the secret as long as one of RSA.
+		text := []byte(strings.Repeat("Bag Attributes\n", 300))
+		for _, file := range files {
+			b, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			text = append(text, b...)
+		}
+		return "file:" + write(t, "client.pem", text)
+	}
+	c, other := config.Page{Kind: "syslog", Server: addr, TLS: "tls", CA: id.cert}, newIdentity(t)
+	for _, c.Secret = range []string{"", secret(other.cert, other.key)} {
+		try(t, openOne(t, c), alarm(), hotline.PageRefused)
+	}
+	c.Secret = secret(id.cert, id.key)
+	try(t, openOne(t, c), alarm(), hotline.PageTaken)
+	for line := ""; !strings.Contains(line, alarm().Key); { // rsyslog also logs its refusals
+		var err error
+		if line, err = lines.ReadString('\n'); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.Secret = secret(id.cert)
+	if _, err := Open([]config.Page{c}); err == nil || !strings.Contains(err.Error(), "its unencrypted key") {
+		t.Errorf("without the key: %v", err)
 	}
 }
 

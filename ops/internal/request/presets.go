@@ -93,6 +93,8 @@ var presets = map[string]Template{
 	"matrix": {Method: http.MethodPut, URL: "/_matrix/client/v3/rooms/{address}/send/m.room.message/{id}", chat: true,
 		Headers: map[string]string{"Content-Type": jsonType, "Authorization": "Bearer {secret}"},
 		Body:    `{"msgtype": "m.text", "body": "{text}"}`, Confirmation: "event_id",
+		Expired: "the token of a login may expire within hours: " +
+			"get a lasting one, as with mas-cli manage issue-compatibility-token",
 		mentionBody: `{"msgtype": "m.text", "body": "{text} {mention}", "m.mentions": {"user_ids": ["{mention}"]}}`,
 		Address: AddressForm{Like: "a room ID, like !abc:example.org, and then the user to mention, like @o1:example.org",
 			pattern: regexp.MustCompile(`^!\S+$`), mention: regexp.MustCompile(`^@[!-9;-~]+:[\w.:\[\]-]+$`)}},
