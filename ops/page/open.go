@@ -65,8 +65,8 @@ func Unseen(channels []config.Page) (externalSettingWarnings []string) {
 		}
 	}
 	if len(channels) > 0 && !slices.ContainsFunc(channels, func(c config.Page) bool { return !onlyInforms(&c) }) {
-		all = append(all, "warning: pages go only to syslog or chats, which may wake nobody: "+
-			"add a channel that rings a telephone (RUNBOOK, Wake people)")
+		all = append(all, "warning: pages go only to syslog or chats, so no phone rings reliably: "+
+			"add a channel that wakes people (RUNBOOK, Wake people)")
 	}
 	return all
 }
