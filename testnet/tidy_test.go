@@ -110,7 +110,8 @@ func TestAuditorLinksNeitherRaftNorQUIC(t *testing.T) {
 func checkAuditor(deps []string) []string {
 	var breaches []string
 	for _, dep := range deps {
-		for _, banned := range []string{"github.com/hashicorp/raft", "github.com/quic-go/quic-go"} {
+		for _, banned := range []string{"github.com/hashicorp/raft", "github.com/quic-go/quic-go",
+			"github.com/emiago/sipgo"} {
 			if dep == banned || strings.HasPrefix(dep, banned+"/") || strings.HasPrefix(dep, banned+"-") {
 				breaches = append(breaches, "cmd/hotline-audit links "+dep)
 			}

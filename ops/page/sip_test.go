@@ -276,3 +276,11 @@ func TestServerThatIsNoExchange(t *testing.T) {
 		failsWith(t, p, alarmFor("XB-L1"), hotline.PageRefused, cause)
 	}
 }
+
+// Promise: the default timeout of an attempt does not cut its two calls short.
+func TestCallsOutlastTheTimeout(t *testing.T) {
+	p := openForOfficers(t, config.Page{Kind: "sip", Server: "127.0.0.1:5060", Transport: "udp"}, "200")
+	if limit := p.channels[0].timeout; limit < 2*(config.DefaultPageTimeout+config.DefaultRing) {
+		t.Errorf("an attempt ends after %v", limit)
+	}
+}

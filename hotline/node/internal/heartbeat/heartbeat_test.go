@@ -1,0 +1,38 @@
+package heartbeat
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/page"
+)
+
+// Promise: a node that still takes itself for the leader sends nothing while its writes hang. Its
+// alarm ends with its term.
+func TestNoHeartbeatWhileWritesHang(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		channels, err := page.Open([]config.Page{{Name: "bell", Kind: "command"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := &Sender{Every: time.Minute, Channels: channels, Log: slog.New(slog.DiscardHandler),
+			Failing: func() []string { return nil },
+			Barrier: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
+			Send:    func(context.Context) error { t.Error("a heartbeat was sent"); return nil }}
+		ctx, endTerm := context.WithCancel(t.Context())
+		go s.Run(ctx)
+		time.Sleep(10 * time.Minute)
+		if !strings.Contains(s.Alarm(), "cannot commit") {
+			t.Errorf("the alarm is %q", s.Alarm())
+		}
+		endTerm()
+		if synctest.Wait(); s.Alarm() != "" {
+			t.Errorf("after the term the alarm is %q", s.Alarm())
+		}
+	})
+}
