@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -50,12 +51,14 @@ func (r oneNode) CallerByKey(_ string, key keys.Public) (Caller, bool) {
 func (r oneNode) GroupNodeByName(name string) (hotline.Node, bool) { return r.Node, name == r.Name }
 func (r oneNode) HasNode(match func(hotline.Node) bool) bool       { return match(r.Node) }
 
-// fillSlots starts handshakes from one address until the limiter refuses one. It returns their
+// fillSlots starts handshakes from the addresses of a /24 in turn, until the limiter refuses one. It returns their
 // number and a function that abandons them.
 func (l *handshakeLimiter) fillSlots(from net.IP, verified bool) (slots int, abandon func()) {
 	ctx, cancel := context.WithCancel(context.Background())
-	caller := &quic.ClientInfo{RemoteAddr: &net.UDPAddr{IP: from, Port: 1}, AddrVerified: verified}
 	for ; ; slots++ {
+		ip := slices.Clone(from.To4())
+		ip[3] += byte(slots)
+		caller := &quic.ClientInfo{RemoteAddr: &net.UDPAddr{IP: ip, Port: 1}, AddrVerified: verified}
 		if _, err := l.admitUDP(ctx, caller); err != nil {
 			return slots, cancel
 		}
@@ -157,4 +160,86 @@ func TestDeadInboundConnectionIsNotShown(t *testing.T) {
 	if _, err := e.Dial(ctx, node); err == nil || before != "udp" || e.Paths(node).Accepted != "" {
 		t.Errorf("accepted over %q, then %+v, %v", before, e.Paths(node), err)
 	}
+}
+
+// Promise: one address that holds hundreds of idle TCP connections locks out no other caller, even
+// at a node that has just started and knows no address.
+func TestIdleTCPConnectionsLockNobodyOut(t *testing.T) {
+	key := hotlinetest.NewParty("XA", "endpoint").Officer("O1")
+	node := hotline.Node{Name: "XA-1", Addr: "127.0.0.9:1", Key: key.Public()} // so 127.0.0.1 is a stranger
+	e, err := Open(Config{Addr: "127.0.0.1:0", TCPAddr: "127.0.0.1:0", Key: key, Roster: oneNode{node},
+		Log: slog.New(slog.DiscardHandler), Count: func(string) {}, Fatal: func(err error) { t.Error(err) }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer e.Close()
+	if err := e.Start(func(string, *quic.Conn, Caller) {}); err != nil {
+		t.Fatal(err)
+	}
+	var last net.Conn
+	for range 600 {
+		if last, err = net.Dial("tcp", e.tcpSocket.Addr().String()); err != nil {
+			t.Fatal(err)
+		}
+		defer last.Close()
+	}
+	_, _ = last.Read(make([]byte, 1)) // returns when the node has refused it, and so has seen them all
+	if _, ok := e.handshakes.admitTCP(netip.MustParseAddr("127.0.0.2")); !ok {
+		t.Error("another address is locked out over TCP")
+	}
+	node.Addr = e.socket.LocalAddr().String()
+	if _, err := e.Dial(t.Context(), node); err != nil {
+		t.Errorf("a caller is locked out over UDP: %v", err)
+	}
+}
+
+// Promise: neither one address, nor one IPv6 /64, nor TCP as a whole leaves a stranger without a
+// slot. The addresses are only shown to the limiter; no packet goes there.
+func TestNoSourceTakesAllSlots(t *testing.T) {
+	listed := netip.MustParseAddr("192.0.2.1")
+	for name, c := range map[string]struct {
+		address       func(i int) netip.Addr
+		known, anyUDP bool
+	}{
+		"one address":             {func(int) netip.Addr { return netip.MustParseAddr("192.0.2.2") }, false, true},
+		"one listed address":      {func(int) netip.Addr { return listed }, false, true},
+		"one /64":                 {func(i int) netip.Addr { return numberedIPv6(0, i) }, false, true},
+		"TCP from anywhere":       {func(i int) netip.Addr { return numberedIPv6(i, 0) }, false, false},
+		"TCP from known networks": {func(i int) netip.Addr { return numberedIPv6(i, 0) }, true, false},
+	} {
+		l := &handshakeLimiter{roster: oneNode{hotline.Node{Addr: "192.0.2.1:1"}}, count: func(string) {}}
+		udp := func(from netip.Addr, verified bool) error {
+			_, err := l.admitUDP(t.Context(), &quic.ClientInfo{AddrVerified: verified,
+				RemoteAddr: net.UDPAddrFromAddrPort(netip.AddrPortFrom(from, 1))})
+			return err
+		}
+		for i := range 2 * maxHandshakes {
+			from := c.address(i)
+			if c.known {
+				l.rememberAddress(net.UDPAddrFromAddrPort(netip.AddrPortFrom(from, 1)))
+			}
+			if c.anyUDP {
+				_ = udp(from, i >= retryThreshold) // most are refused
+			}
+			if i >= retryThreshold {
+				l.admitTCP(from)
+			}
+		}
+		stranger := netip.MustParseAddr("198.51.100.1")
+		if err := udp(stranger, true); err != nil {
+			t.Errorf("%s locks a stranger out over UDP", name)
+		}
+		if _, ok := l.admitTCP(stranger); !ok && c.anyUDP {
+			t.Errorf("%s locks a stranger out over TCP", name)
+		}
+		if _, ok := l.admitTCP(listed); !ok && !c.anyUDP && !c.known {
+			t.Errorf("%s locks a listed address out over TCP", name)
+		}
+	}
+}
+
+// numberedIPv6 returns an address in 2001:db8::/32.
+func numberedIPv6(network, host int) netip.Addr {
+	return netip.AddrFrom16([16]byte{0x20, 0x01, 0x0d, 0xb8, 6: byte(network >> 8), 7: byte(network),
+		14: byte(host >> 8), 15: byte(host)})
 }

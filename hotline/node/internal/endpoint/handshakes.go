@@ -22,6 +22,14 @@ const (
 	// maxHandshakes limits the pending handshakes. Half of the slots are reserved for known
 	// addresses. The largest supported network opens about 500 connections at once.
 	maxHandshakes = 1024
+	// maxOverTCP limits the pending handshakes over TCP, where an idle connection holds a slot at no
+	// cost. Strangers get maxStrangersOverTCP of them. Both leave unreserved slots for UDP.
+	maxOverTCP          = 384
+	maxStrangersOverTCP = 256
+	// maxPerSource limits the pending handshakes of one source, and maxPerKnownSource those of a
+	// known address, behind which may be many nodes.
+	maxPerSource      = 32
+	maxPerKnownSource = 128
 	// While fewer than slowStrangers handshakes are pending, unknown addresses also get the long
 	// handshake timeout that a narrow line needs. A peer behind NAT has an unknown address at
 	// first.
@@ -32,15 +40,29 @@ const (
 )
 
 // handshakeLimiter limits the unfinished handshakes on both sockets, so that a flood can neither
-// exhaust memory nor lock out known callers.
+// exhaust memory nor lock out known callers, and one source can lock out nobody else.
 type handshakeLimiter struct {
 	roster Roster
 	count  func(event string)
 
-	mu     sync.Mutex
-	open   int
-	known  map[netip.Addr]bool // addresses of recently accepted callers
-	before map[netip.Addr]bool // the previous set of recently accepted addresses
+	mu       sync.Mutex
+	open     int
+	overTCP  int
+	bySource map[source]int      // only handshakes whose address is validated
+	known    map[netip.Addr]bool // addresses of recently accepted callers
+	before   map[netip.Addr]bool // the previous set of recently accepted addresses
+}
+
+// source is an IPv4 address or an IPv6 /64, on one transport. The transports count separately, so
+// that idle TCP connections from behind a NAT leave UDP to the officers there.
+type source struct {
+	network netip.Prefix
+	tcp     bool
+}
+
+func sourceOf(a netip.Addr, tcp bool) source {
+	network, _ := a.Prefix(min(a.BitLen(), 64)) // the length is within range
+	return source{network, tcp}
 }
 
 // handshakeKey is the context key under which a connection keeps the function that frees its slot.
@@ -61,7 +83,7 @@ var errTooManyHandshakes = errors.New("too many connections are being opened")
 
 // admitUDP reserves a slot for a handshake over UDP, or refuses the caller.
 func (l *handshakeLimiter) admitUDP(ctx context.Context, caller *quic.ClientInfo) (context.Context, error) {
-	release, ok := l.reserveSlot(paths.IP(caller.RemoteAddr), caller.AddrVerified)
+	release, ok := l.reserveSlot(paths.IP(caller.RemoteAddr), false, caller.AddrVerified)
 	if !ok {
 		return nil, errTooManyHandshakes
 	}
@@ -71,23 +93,48 @@ func (l *handshakeLimiter) admitUDP(ctx context.Context, caller *quic.ClientInfo
 
 // admitTCP reserves a slot for a TCP connection and its handshake. TCP has verified the address.
 func (l *handshakeLimiter) admitTCP(from netip.Addr) (release func(), ok bool) {
-	return l.reserveSlot(from, true)
+	return l.reserveSlot(from, true, true)
 }
 
 // reserveSlot takes a slot, if there is one for this caller. release is idempotent.
-func (l *handshakeLimiter) reserveSlot(from netip.Addr, addrValidated bool) (release func(), ok bool) {
+//
+// An address that is not validated counts towards no source, or anyone could use up an officer's
+// slots by spoofing. retryThreshold limits such handshakes.
+func (l *handshakeLimiter) reserveSlot(from netip.Addr, tcp, addrValidated bool) (release func(), ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.open >= maxHandshakes || l.open >= maxHandshakes/2 && !(addrValidated && l.isKnownAddress(from)) {
+	src := sourceOf(from, tcp)
+	fits := func(all, overTCP, perSource int) bool {
+		return l.open < all && (!tcp || l.overTCP < overTCP) && (!addrValidated || l.bySource[src] < perSource)
+	}
+	if !fits(maxHandshakes/2, maxStrangersOverTCP, maxPerSource) &&
+		!(addrValidated && fits(maxHandshakes, maxOverTCP, maxPerKnownSource) && l.isKnownAddress(from)) {
 		l.count("crowded")
 		return nil, false
 	}
-	l.open++
+	l.addToCounts(src, addrValidated, 1)
 	return sync.OnceFunc(func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.open--
+		l.addToCounts(src, addrValidated, -1)
 	}), true
+}
+
+// addToCounts counts n more handshakes of a source. l.mu must be held.
+func (l *handshakeLimiter) addToCounts(src source, addrValidated bool, n int) {
+	l.open += n
+	if src.tcp {
+		l.overTCP += n
+	}
+	if !addrValidated {
+		return
+	}
+	if l.bySource == nil {
+		l.bySource = map[source]int{}
+	}
+	if l.bySource[src] += n; l.bySource[src] == 0 {
+		delete(l.bySource, src)
+	}
 }
 
 // canAllowSlowHandshake reports whether a caller's handshake may take as long as a narrow line
