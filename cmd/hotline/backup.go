@@ -43,6 +43,9 @@ func newBackupCmd(a *app) *cobra.Command {
 		if err != nil && *files {
 			return fmt.Errorf("%s is whole, but without files: %w", args[0], err)
 		}
+		if err := checkCopyIsCurrent(ctx, args[0]); err != nil {
+			return err
+		}
 		told := map[string]any{"dir": args[0], "size": b.Size, "root": view.JSONValue(b.Root), "files": len(kept),
 			"reused": previous.reused}
 		return s.printJSONOrText(told, func(w io.Writer) {

@@ -65,6 +65,9 @@ func newExportCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if err := checkCopyIsCurrent(ctx, args[0]); err != nil {
+			return err
+		}
 		told := map[string]any{"dir": args[0], "size": c.Size, "root": view.JSONValue(c.Root),
 			"pair": pair, "case": inCase, "cosigned": view.JSONValue(by),
 			"reused": previous.reused}

@@ -23,6 +23,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -30,6 +31,8 @@ import (
 // tests can replace them.
 type app struct {
 	brought [][]byte // documents being imported, for officer.Options.Brought
+	// staleAnswer returns the oldest stale answer to the running command. It is nil without a session.
+	staleAnswer func() *desk.Stale
 
 	in         io.Reader
 	lines      *bufio.Reader // buffered standard input, created at the first prompt
@@ -173,10 +176,25 @@ func (a *app) printJSONOrText(v any, text func(w io.Writer)) error {
 	}
 	e := json.NewEncoder(a.out)
 	e.SetIndent("", "  ")
-	if err := e.Encode(v); err != nil {
+	if err := e.Encode(a.withStaleField(v)); err != nil {
 		return fmt.Errorf("print: %w", err)
 	}
 	return nil
+}
+
+// withStaleField adds the field "stale" to a JSON object that rests on a stale answer. Any other value
+// keeps its form, and has only the warning on standard error.
+func (a *app) withStaleField(v any) any {
+	if a.staleAnswer == nil || a.staleAnswer() == nil {
+		return v
+	}
+	var object map[string]json.RawMessage
+	raw, err := json.Marshal(v)
+	if err != nil || json.Unmarshal(raw, &object) != nil || object == nil {
+		return v
+	}
+	object["stale"], _ = json.Marshal(a.staleAnswer()) // a struct of strings and numbers
+	return object
 }
 
 // printJSONOrSheet prints v as JSON, or calls text with a printer for the standard output.

@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -42,11 +43,34 @@ func (a *app) withSession(run func(ctx context.Context, s *session,
 		defer s.Close()
 		own := &session{a, s}
 		s.Record = own.auditDutyHistory
-		if err := run(ctx, own, args); err != nil {
-			return officer.Explain(err)
-		}
+		return own.runAndReportStale(ctx, func(ctx context.Context) error { return run(ctx, own, args) })
+	}
+}
+
+// runAndReportStale runs a command. If its result rests on a stale answer, the last line on standard
+// error says so.
+func (s *session) runAndReportStale(ctx context.Context, run func(context.Context) error) error {
+	ctx = desk.TrackStale(ctx)
+	s.staleAnswer = func() *desk.Stale { return desk.StaleAnswer(ctx) }
+	if err := run(ctx); err != nil {
+		return officer.Explain(officer.DoubtIfStale(ctx, err))
+	}
+	// A command that runs until it is interrupted has reported each outage at its time.
+	if err := officer.CheckCurrent(ctx); err != nil && ctx.Err() == nil {
+		s.printWarning(err)
+	}
+	return nil
+}
+
+// checkCopyIsCurrent fails if the backup or export in dir was made from stale answers. The copy is
+// kept, since it may be all that is left of a group.
+func checkCopyIsCurrent(ctx context.Context, dir string) error {
+	err := officer.CheckCurrent(ctx)
+	if err == nil {
 		return nil
 	}
+	return officer.Refuse(hotline.CodeNotLeader, "fetch it again when hotline status shows a leader",
+		"%s is written, but is not current: %s", dir, officer.Explain(err).Text)
 }
 
 // printWarning prints a non-fatal error of a session. Content withheld from an adviser is expected,

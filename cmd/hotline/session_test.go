@@ -77,7 +77,7 @@ func sessionInSuite(t *testing.T, host desk.Host, suite uint64, further ...hotli
 		t.Fatal(err)
 	}
 	l, err := quic.ListenAddr("127.0.0.1:0",
-		keys.ServerTLS(cert, []string{desk.ALPN}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
+		keys.ServerTLS(cert, []string{desk.ALPN2}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
 	if err != nil {
 		t.Fatal(err)
 	}

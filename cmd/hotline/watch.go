@@ -70,7 +70,8 @@ type watch struct {
 // the bell helps the officer more than exiting would.
 func (w *watch) run(ctx context.Context) error {
 	events, broken := make(chan *desk.Event), make(chan error)
-	ctx, cancel := context.WithCancel(ctx)
+	// The watch reports an outage while it lasts, so none is left for the command's end.
+	ctx, cancel := context.WithCancel(desk.TrackStale(ctx))
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer cancel()

@@ -77,14 +77,11 @@ func TestWatchNeedsAGroup(t *testing.T) {
 	t.Parallel()
 	var led atomic.Bool
 	s := sessionAt(t, hostFunc(func(ctx context.Context, r *desk.Request, send func(*desk.Reply) error) error {
-		v := &desk.StatusView{Party: "XA"}
-		if led.Load() {
-			v.Leader = "XA-2"
+		begin := &desk.Reply{Event: &desk.Event{Type: desk.EventBegin}}
+		if !led.Load() {
+			begin.Stale = &desk.Stale{Node: "XA-1"}
 		}
-		if r.Watch == nil {
-			return send(&desk.Reply{Status: v})
-		}
-		err := send(&desk.Reply{Event: &desk.Event{Type: desk.EventBegin}})
+		err := send(begin)
 		<-ctx.Done()
 		return err
 	}))

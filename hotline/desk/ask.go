@@ -19,7 +19,8 @@ var errSent = errors.New("the request was sent")
 
 // Do sends a request that has one reply, and waits until hotline.DeskExchange passes or ctx ends.
 // If a node fails or has no leader, Do retries on the next one, provided the request is idempotent.
-// Statements, drafts and hits are, because the group deduplicates them by id.
+// Statements, drafts and hits are, because the group deduplicates them by id. If no node is current,
+// the reply to a read has Stale set.
 //
 // A refusal is returned, together with its reply, as a *hotline.Refusal. An error that wraps
 // ErrUnreachable means that no node got the request. A Refusal with CodeUnknown means that the
@@ -31,9 +32,13 @@ func (c *Client) Do(ctx context.Context, req *Request) (*Reply, error) {
 	ctx, cancel := context.WithTimeout(ctx, hotline.DeskExchange)
 	defer cancel()
 	var failed *quic.Conn
-	var sent bool
+	var sent, moved bool
 	for left := c.nodeCount(); ; {
-		reply, conn, err := c.tryOneNode(ctx, req, failed)
+		reply, conn, err := c.tryOneNode(ctx, req, failed, !moved)
+		if errors.Is(err, errMoved) {
+			moved = true
+			continue
+		}
 		left--
 		sent = sent || errors.Is(err, errSent) || errors.Is(err, ErrAnswer)
 		again := req.accessMode() != writesOnce || !errors.Is(err, errSent)
@@ -100,7 +105,8 @@ func Decided(err error) bool {
 }
 
 // tryOneNode sends the request to one node and reads one reply.
-func (c *Client) tryOneNode(ctx context.Context, req *Request, failed *quic.Conn) (*Reply, *quic.Conn, error) {
+func (c *Client) tryOneNode(ctx context.Context, req *Request, failed *quic.Conn,
+	mayMove bool) (*Reply, *quic.Conn, error) {
 	conn, name, err := c.connect(ctx, failed)
 	if err != nil {
 		return nil, nil, err
@@ -108,7 +114,7 @@ func (c *Client) tryOneNode(ctx context.Context, req *Request, failed *quic.Conn
 	ctx, cancel := context.WithTimeout(ctx, attempt)
 	defer cancel()
 	var reply *Reply
-	err = sendAndStreamReplies(ctx, conn, req, func(r *Reply) error {
+	err = c.exchange(ctx, conn, req, mayMove, func(r *Reply) error {
 		if reply != nil {
 			return fmt.Errorf("%w: a second reply where one belongs", ErrAnswer)
 		}
@@ -130,13 +136,16 @@ func (c *Client) tryOneNode(ctx context.Context, req *Request, failed *quic.Conn
 // If the first reply times out, Stream tries the next node. A later failure is returned, wrapping
 // ErrUnreachable, and the caller may start again. The same timeout applies to each further reply,
 // except in a watch, which has none.
+//
+// If no node is current, the replies have Stale set. A watch is then refused with CodeNotLeader, and
+// so are a backup and an export unless ctx comes from [TrackStale].
 func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
 	if c.local != nil {
 		return c.local.streamReplies(ctx, req, fn)
 	}
 	var failed *quic.Conn
-	fault := ErrUnreachable
-	for range 1 + c.nodeCount() {
+	fault, moved := ErrUnreachable, false
+	for left := 1 + c.nodeCount(); left > 0; left-- {
 		conn, name, err := c.connect(ctx, failed)
 		if err != nil {
 			return err
@@ -145,7 +154,7 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 		var own, refusal error
 		one, cancel := context.WithCancel(ctx)
 		patience := time.AfterFunc(attempt, cancel)
-		err = sendAndStreamReplies(one, conn, req, func(r *Reply) error {
+		err = c.exchange(one, conn, req, !moved, func(r *Reply) error {
 			begun = true
 			patience.Stop() // time spent in fn does not count towards the timeout
 			if req.Watch == nil {
@@ -167,6 +176,8 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 			return refusal
 		case ctx.Err() != nil:
 			return ctx.Err()
+		case errors.Is(err, errMoved):
+			moved, left = true, left+1
 		case errors.Is(err, ErrAnswer):
 			return err
 		case isKeyRejected(err):

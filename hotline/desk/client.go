@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/quic-go/quic-go"
@@ -67,6 +68,10 @@ type Client struct {
 	conn    *quic.Conn
 	at      Node // the node that answered last; initially the first
 	closed  bool
+
+	searching      chan struct{} // holds a value during a search for a better node
+	searchedInVain time.Time     // when a search last found no current node; guarded by mu
+	leaderSeen     atomic.Pointer[leaderSeen]
 }
 
 // socket is a local UDP socket with its QUIC transport, and the dialer that falls back to TCP.
@@ -160,7 +165,7 @@ func (d Dialer) NewClient(key keys.Signer, nodes []Node) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Client{nodes: nodes, at: nodes[0], cert: cert, via: d, socket: so}, nil
+	return &Client{nodes: nodes, at: nodes[0], cert: cert, via: d, socket: so, searching: make(chan struct{}, 1)}, nil
 }
 
 // Node returns the name of the node that answered last.
@@ -319,7 +324,8 @@ func (c *Client) dialFirstReachable(ctx context.Context, so *socket, nodes []Nod
 func (c *Client) dialNode(ctx context.Context, so *socket, n Node) (*quic.Conn, error) {
 	line := QUICConfig()
 	line.KeepAlivePeriod = beat
-	return so.dialer.Dial(ctx, paths.Target{Addr: n.Addr, Key: n.Key, Cert: c.cert, ALPN: []string{ALPN}, QUIC: line})
+	return so.dialer.Dial(ctx, paths.Target{Addr: n.Addr, Key: n.Key, Cert: c.cert, ALPN: []string{ALPN2, ALPN},
+		QUIC: line})
 }
 
 // ErrKeyRefused means that a node rejected the officer's key, and so accepts no request from it. It

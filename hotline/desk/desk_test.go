@@ -81,12 +81,17 @@ func (s *deafSocket) WriteTo(b []byte, to net.Addr) (int, error) {
 
 func startNode(t *testing.T, p *hotlinetest.Party, name string, host Host) *node {
 	t.Helper()
+	return startNodeSpeaking(t, p, name, host, ALPN2, ALPN)
+}
+
+func startNodeSpeaking(t *testing.T, p *hotlinetest.Party, name string, host Host, alpn ...string) *node {
+	t.Helper()
 	key := p.Nodes[name]
 	cert, err := key.Certificate()
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := keys.ServerTLS(cert, []string{ALPN}, func(_ tls.ConnectionState, peer keys.Public) error {
+	cfg := keys.ServerTLS(cert, alpn, func(_ tls.ConnectionState, peer keys.Public) error {
 		if _, ok := officer(p, peer); !ok {
 			return errors.New("no officer")
 		}

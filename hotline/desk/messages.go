@@ -7,6 +7,9 @@ import (
 // ALPN is the name of the protocol between an officer's machine and a node.
 const ALPN = "hotline-desk/1"
 
+// ALPN2 is ALPN with Reply.Stale. Desks and nodes offer both, and prefer this one.
+const ALPN2 = "hotline-desk/2"
+
 // Request is one request of an officer's machine. Exactly one of the pointers is set.
 type Request struct {
 	// the protocol version, which the Client sets to hotline.Protocol

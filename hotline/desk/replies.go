@@ -38,6 +38,9 @@ type Reply struct {
 	Duties   *DutiesView     `cbor:"24,keyasint,omitempty"`
 
 	Events *EventsView `cbor:"34,keyasint,omitempty"`
+	// Stale accompanies each reply to a read if the node is not current; an empty stream then has one
+	// reply with nothing else. It is sent only under ALPN2.
+	Stale *Stale `cbor:"60,keyasint,omitempty"`
 }
 
 // KeepView reports an upload's progress: how many bytes of the file a quorum of the group's nodes

@@ -76,6 +76,10 @@ func Serve(ctx context.Context, conn *quic.Conn, who Officer, host Host) {
 	defer cancel()
 	defer func() { _ = conn.CloseWithError(CloseEnd, "") }()
 	places := make(chan struct{}, hotline.DeskStreams)
+	var older *olderDesk
+	if !marksStale(conn) {
+		older = new(olderDesk)
+	}
 	for {
 		select {
 		case places <- struct{}{}:
@@ -91,7 +95,7 @@ func Serve(ctx context.Context, conn *quic.Conn, who Officer, host Host) {
 		wg.Go(func() {
 			defer func() { <-places }()
 			hotline.Deep()
-			x := requestStream{s: s, who: who, host: host}
+			x := requestStream{s: s, who: who, host: host, older: older}
 			x.serve(ctx)
 		})
 	}
@@ -99,9 +103,10 @@ func Serve(ctx context.Context, conn *quic.Conn, who Officer, host Host) {
 
 // requestStream is one request with its replies.
 type requestStream struct {
-	s    *quic.Stream
-	who  Officer
-	host Host
+	s     *quic.Stream
+	who   Officer
+	host  Host
+	older *olderDesk // nil if the desk knows Reply.Stale
 }
 
 func (x *requestStream) serve(ctx context.Context) {
@@ -137,9 +142,15 @@ func (x *requestStream) handleRequest(ctx context.Context) error {
 		ctx, cancel = context.WithTimeout(ctx, hotline.DeskExchange)
 		defer cancel()
 	}
+	if x.older != nil {
+		x.older.noteRequest(req)
+	}
 	var sendErr error
 	err = x.host.Handle(ctx, x.who, req, func(r *Reply) error {
-		if sendErr == nil {
+		if sendErr == nil && x.older != nil {
+			r, sendErr = x.older.adapt(req, r)
+		}
+		if sendErr == nil && r != nil {
 			sendErr = x.sendReply(redactBodies(&x.who, r))
 		}
 		return sendErr

@@ -117,7 +117,8 @@ func (n *Node) openWitnessServices() error {
 }
 
 func (n *Node) initDesks() {
-	n.local.desks = desks.Dispatcher{Now: n.now, Log: n.log, CatchUp: n.catchUpWithLeader,
+	n.local.desks = desks.Dispatcher{Node: n.cfg.Node, Store: n.store, Now: n.now, Log: n.log,
+		CatchUp: n.catchUpWithLeader,
 		Reader: &desks.Reader{Store: n.store, Now: n.now, Keys: n.keys,
 			Tender: n.peers.prover.signTender, Receipt: n.peers.prover.signReceipt,
 			RecordsRelays: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindPassedOn) }},

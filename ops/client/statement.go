@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
@@ -24,6 +25,8 @@ type Statement struct {
 	Facts        *hotline.Facts  // the coded facts and indicators, or nil
 	Observations hotline.Traffic // the observed traffic
 	Retracted    time.Time       // when the author retracted the statement, or zero
+	// Stale is set if no node within reach was current, so that a retraction may be missing.
+	Stale *desk.Stale
 
 	documents *ceremony.Documents
 }
@@ -32,8 +35,15 @@ type Statement struct {
 // node: the error has the code "bad-signature" if the signatures do not verify under the signed
 // directories, and "unreadable" if the content is missing or is not what the author signed.
 func (c *Client) Read(ctx context.Context, id string) (*Statement, error) {
+	ctx = desk.TrackStale(ctx)
 	st, err := c.readAndVerify(ctx, officer.PlainID(id))
-	return st, toClientError(ctx, err)
+	if err != nil {
+		return nil, toClientError(ctx, officer.DoubtIfStale(ctx, err))
+	}
+	if st.Stale = desk.StaleAnswer(ctx); st.Stale != nil {
+		c.reportNonFatalError(officer.CheckCurrent(ctx))
+	}
+	return st, nil
 }
 
 func (c *Client) readAndVerify(ctx context.Context, id string) (*Statement, error) {

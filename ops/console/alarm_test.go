@@ -82,6 +82,23 @@ func TestLostGroupRings(t *testing.T) {
 	b.Until("/board", `data-ring=""`)
 }
 
+// Promise: while no node has a leader, the console rings and shows what there is with its age, and
+// never says that nothing waits.
+func TestStaleGroupShowsItsAge(t *testing.T) {
+	b := newBed(t, "L1")
+	b.Until("/board", "Nothing needs you")
+	alert := b.alert()
+	b.Group.stale.Store(desk.NewStale("XA-1", hotlinetest.Epoch, hotlinetest.Epoch+150_000))
+	// No event has come, so only the page's own request can tell.
+	b.Browser.Get("/review/hotline/XB").Has("up to 3 min old", "No new alarm of hotline arrives here.")
+	b.Group.Tell(&desk.Event{Type: desk.EventWake})
+	b.Until("/board", "up to 3 min old").Has(`data-ring="slow"`).Lacks("Nothing needs you")
+	b.Group.Take(alert)
+	b.Until("/board", "XB warns").Has("You see the state of")
+	b.Group.stale.Store(nil)
+	b.Until("/board", "Ready").Lacks("min old")
+}
+
 // Promise: a machine with a wrong clock shows the times of the group, and says so: the officer
 // reads the right time until the deadline.
 func TestWrongClockMisleadsNobody(t *testing.T) {

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -81,7 +82,7 @@ func (f *baseLayout) addNavigation(r *request, cases, hits uint64) {
 	add(section{Name: "more", Path: "/write", Label: r.translate("nav-more")}, "write")
 }
 
-// unreachableGroup describes one of our groups of which no node answers at present.
+// unreachableGroup describes one of our groups of which no node gives a current answer.
 type unreachableGroup struct {
 	Instrument string
 	Since      hotline.Time // time of the group's last answer; 0 if none
@@ -135,6 +136,11 @@ func (c *Console) newBaseLayout(r *request, v *response) *baseLayout {
 		} else if list := p.findings(); len(list) > 0 && f.Readiness != ready.Broken {
 			f.Readiness = list[0].Severity
 		}
+	}
+	// This page may have met a stale answer before the cached status has.
+	if s := desk.StaleAnswer(r.Context()); s != nil && f.Lost == nil {
+		f.Readiness, f.Lost = ready.Broken, []unreachableGroup{{cmp.Or(r.PathValue("instrument"), f.Convention),
+			s.AsOf, officer.Explain(officer.CheckCurrent(r.Context()))}}
 	}
 	f.alarmSoundState = c.currentAlarmSoundState(r.Book)
 	f.addNavigation(r, cases, hits)

@@ -169,6 +169,7 @@ func (b *bed) session(group *memory, post string, documents ...[]byte) *officer.
 
 // memory is a fake group: it holds statements and notifies watches of new ones.
 type memory struct {
+	stale atomic.Pointer[desk.Stale] // marks every reply
 	party *hotlinetest.Party
 
 	mu        sync.Mutex
@@ -208,7 +209,7 @@ func (m *memory) serve(t testing.TB, at, name string) desk.Node {
 		t.Fatal(err)
 	}
 	l, err := quic.ListenAddr("127.0.0.1:0",
-		keys.ServerTLS(cert, []string{desk.ALPN}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
+		keys.ServerTLS(cert, []string{desk.ALPN2}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -292,7 +293,11 @@ func (m *memory) Tell(e *desk.Event) {
 }
 
 // Handle answers the requests of an officer.
-func (m *memory) Handle(ctx context.Context, _ desk.Officer, r *desk.Request, send func(*desk.Reply) error) error {
+func (m *memory) Handle(ctx context.Context, _ desk.Officer, r *desk.Request, reply func(*desk.Reply) error) error {
+	send := func(answer *desk.Reply) error {
+		answer.Stale = m.stale.Load()
+		return reply(answer)
+	}
 	switch {
 	case r.Status != nil:
 		m.mu.Lock()

@@ -66,14 +66,14 @@ type state struct {
 
 // cachedStatus holds what every page shows about a group, as of one moment.
 type cachedStatus struct {
-	At      time.Time               // time of the group's last answer; zero before the first
+	At      time.Time               // when Status was current; zero before the first answer
 	Status  *desk.StatusView        // the group's status; nil before its first answer
 	Drift   hotline.Time            // how far this machine's clock is behind the group's
 	Agenda  *view.Agenda            // set whenever Status is
 	Answers []recentAcknowledgement // our acknowledgements since the console started, the newest first
 	// the newest pages that call this officer for a duty other than an acknowledgement
 	Calls []desk.Event
-	Lost  error // why no node answers; nil while one does
+	Lost  error // why no node gives a current answer; nil while one does
 	backgroundData
 }
 
@@ -212,6 +212,11 @@ func (p *cachedStatus) isDutyOpen(pagingEvent *desk.Event) bool {
 	})
 }
 
+// isReachable reports whether a node answers, if only with what it held when it last had a leader.
+func (p *cachedStatus) isReachable() bool {
+	return p.Lost == nil || officer.Explain(p.Lost).Code == string(hotline.CodeNotLeader)
+}
+
 func (i *conventionSession) onConnectionLost(err error) {
 	i.mu.Lock()
 	i.cached.Lost = err
@@ -250,13 +255,17 @@ func (i *conventionSession) refresh(ctx context.Context) {
 }
 
 func (i *conventionSession) fetchStatus(ctx context.Context, next *cachedStatus) error {
+	ctx = desk.TrackStale(ctx)
 	status, err := i.Reader().StatusWithAllDuties(ctx)
 	if err != nil {
 		return err
 	}
 	next.At, next.Status, next.Drift = i.Now(), status, i.Profile().Drift(status)
 	next.Agenda = i.Reader().Agenda(ctx, status, next.Agenda)
-	return nil
+	if s := desk.StaleAnswer(ctx); s != nil {
+		next.At = time.UnixMilli(int64(s.AsOf))
+	}
+	return officer.CheckCurrent(ctx)
 }
 
 // backgroundFetchPause is the least time between two fetches of the questions, hits, ladder and
@@ -272,7 +281,7 @@ func (i *conventionSession) fetchBackgroundDataLoop(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		if p := i.currentStatus(); p.Status != nil && p.Lost == nil {
+		if p := i.currentStatus(); p.Status != nil && p.isReachable() {
 			next := i.current.Load().fetchBackgroundData(ctx, &p)
 			i.mu.Lock()
 			i.cached.backgroundData = next

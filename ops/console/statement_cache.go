@@ -45,7 +45,7 @@ func (i *conventionSession) cachedStatement(ctx context.Context, id hotline.ID) 
 	i.mu.Lock()
 	known := i.read[id]
 	i.mu.Unlock()
-	if known != nil || i.currentStatus().Lost != nil {
+	if p := i.currentStatus(); known != nil || !p.isReachable() {
 		return known
 	}
 	_, st, body, err := i.Reader().Read(ctx, id.String())

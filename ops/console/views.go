@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -133,10 +134,10 @@ func (c *Console) handler() http.Handler {
 
 // respond runs a view and writes its response, or an error page.
 func (c *Console) respond(w http.ResponseWriter, r *http.Request, show viewFunc) {
-	in := &request{Request: r, Book: c.codebookFor(r), console: c}
+	in := &request{Request: r.WithContext(desk.TrackStale(r.Context())), Book: c.codebookFor(r), console: c}
 	v, err := show(in)
 	if err != nil {
-		v = errorView(in, err, "")
+		v = errorView(in, officer.DoubtIfStale(in.Context(), err), "")
 	}
 	if v.cookie != nil {
 		http.SetCookie(w, v.cookie)

@@ -11,8 +11,6 @@ import (
 func (s *Connection) Events(ctx context.Context, r *desk.EventsRequest) (*desk.EventsView, error) {
 	v, err := sendRequest(ctx, s, &desk.Request{Events: r}, func(r *desk.Reply) *desk.EventsView { return r.Events })
 	switch hotline.CodeOf(err) {
-	case hotline.CodeBusy:
-		s.client.Leave() // another node may have the whole log
 	case hotline.CodeInconsistent:
 		err = withHint(err, "hotline events without --after starts again: skip the statements that you have")
 	case hotline.CodeMalformed:

@@ -7,11 +7,13 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync/atomic"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/filestore"
+	"example.org/hotline/hotline/store"
 )
 
 // sendFunc sends one reply. A request that streams calls it several times.
@@ -19,8 +21,10 @@ type sendFunc = func(*desk.Reply) error
 
 // Dispatcher passes each request to its handler. It implements desk.Host.
 type Dispatcher struct {
-	Now func() hotline.Time
-	Log *slog.Logger
+	Node  string
+	Store *store.Store
+	Now   func() hotline.Time
+	Log   *slog.Logger
 	// CatchUp waits briefly until this node has applied all that the group has committed.
 	CatchUp func(context.Context) error
 
@@ -33,7 +37,8 @@ type Dispatcher struct {
 	Envelopes Envelopes
 	Files     *filestore.Store
 
-	open connLimiter
+	open        connLimiter
+	lastCurrent atomic.Int64 // the hotline.Time at which a read last found this node current
 }
 
 // Envelopes holds the functions that export and import envelopes for officers to carry by hand.
@@ -57,20 +62,41 @@ func (d *Dispatcher) Handle(ctx context.Context, who desk.Officer, r *desk.Reque
 }
 
 // catchUpAndDispatch catches up with the leader before a read, so that an officer finds every
-// statement that any node of the group has confirmed.
+// statement that any node of the group has confirmed. If it cannot, it marks each reply as stale.
 func (d *Dispatcher) catchUpAndDispatch(ctx context.Context, who desk.Officer, r *desk.Request, send sendFunc) error {
 	if r.Changes() {
 		return d.dispatch(ctx, &who, r, send)
 	}
+	asked := d.Now()
 	behind := d.CatchUp(ctx)
+	if behind == nil && d.Store.Complete() == nil {
+		d.lastCurrent.Store(int64(asked))
+		return d.dispatch(ctx, &who, r, send)
+	}
 	if behind != nil && r.Events != nil {
 		return behind // a node that lags cannot tell whether there are newer events
 	}
-	err := d.dispatch(ctx, &who, r, send)
+	stale, empty := d.staleMark(), true
+	mark := func(reply *desk.Reply) error {
+		reply.Stale, empty = stale, false
+		return send(reply)
+	}
+	err := d.dispatch(ctx, &who, r, mark)
+	if err == nil && empty {
+		return mark(new(desk.Reply)) // an empty list may be out of date too
+	}
 	if behind != nil && hotline.CodeOf(err) == hotline.CodeNotFound {
 		return behind // this node lags, so another node may have the requested item
 	}
 	return err
+}
+
+// staleMark says how old this node's state is. The committed time alone would overstate the age,
+// because it stands still while nothing happens.
+func (d *Dispatcher) staleMark() *desk.Stale {
+	asOf := hotline.Time(d.lastCurrent.Load())
+	d.Store.View(func(s *ledger.State) { asOf = max(asOf, s.Time()) })
+	return desk.NewStale(d.Node, asOf, d.Now())
 }
 
 // dispatch is the table of requests: one case for each field of desk.Request.

@@ -28,10 +28,10 @@ type Roster struct {
 
 // New builds the roster of party self from the newest directory of each party.
 func New(self hotline.Party, directories []*hotline.SignedDirectory) *Roster {
-	peers := map[keys.ID]endpoint.Caller{}
+	peers, officers := map[keys.ID]endpoint.Caller{}, map[keys.ID]endpoint.Caller{}
 	r := &Roster{
 		callers: map[string]map[keys.ID]endpoint.Caller{link.ALPN: peers, link.ALPN2: peers, replica.ALPN: {},
-			desk.ALPN: {}},
+			desk.ALPN: officers, desk.ALPN2: officers},
 		Nodes: map[string]hotline.Node{},
 	}
 	for _, d := range directories {
