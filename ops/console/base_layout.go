@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -189,6 +190,8 @@ type alarmSoundState struct {
 	// every page shows a notice, because an alarm is a FLASH or is for this officer to answer
 	Intrudes bool
 	Waiting  uint64 // the number of things that need this officer
+	// Causes has a word for each thing that rings. A window sounds at once for a new one.
+	Causes []string
 }
 
 func (c *Console) currentAlarmSoundState(translations *codebook.Book) (a alarmSoundState) {
@@ -197,11 +200,13 @@ func (c *Console) currentAlarmSoundState(translations *codebook.Book) (a alarmSo
 		for _, e := range p.Calls {
 			if i.Time()+p.Drift-e.Time < hotline.Time(shownFor.Milliseconds()) && p.isDutyOpen(&e) {
 				a.Call, a.Ring = &e, view.RingSlow
+				a.Causes = append(a.Causes, fmt.Sprintf("call-%d", e.Time))
 				a.Reason = translations.Text("console.called", "office", translations.Word(codebook.Offices, e.Office))
 			}
 		}
 		if p.Lost != nil { // An unreachable group rings, because its alarms cannot arrive.
 			a.Ring, a.Reason = view.RingSlow, translations.Text("console.group-lost", "instrument", i.Name)
+			a.Causes = append(a.Causes, "lost-"+i.Name)
 		}
 		if p.Agenda != nil {
 			soon, _ := p.splitTasksByUrgency(i.Time() + p.Drift)
@@ -210,6 +215,7 @@ func (c *Console) currentAlarmSoundState(translations *codebook.Book) (a alarmSo
 	}
 	alarms := c.alarms()
 	for _, x := range alarms {
+		a.Causes = append(a.Causes, x.Subject.String())
 		a.Intrudes = a.Intrudes || x.Action != 0 || x.AlarmSound() == view.RingFlash
 		if x.Action != 0 || x.AlarmSound() != view.RingChime {
 			a.Waiting += x.Count

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
 )
 
@@ -238,4 +239,37 @@ func (p *page) checkLostConsole(console *os.Process) {
 	}
 	p.report("lost console", p.Axe)
 	p.picture("lost-console")
+}
+
+// holdRenewals makes a page hear of changes only through its links and forms, until
+// releaseRenewals is called. It also stops the page's clock, so that a quiet minute never ends.
+const holdRenewals = `(() => {
+	const { fetch } = window, held = new Promise((release) => { window.releaseRenewals = release; });
+	window.fetch = (...args) => (args.length === 1 ? held.then(() => fetch(...args)) : fetch(...args));
+	window.stoppedAt = Date.now();
+	Date.now = () => stoppedAt;
+})()`
+
+// Promise: a new alarm sounds at once, although the officer has just touched the console: one that
+// comes with the answer to a form, and one that comes below a more urgent alarm.
+func TestNewAlarmSoundsAtOnce(t *testing.T) {
+	b := newBedOf(t, testnet.Options{Parties: 2, Nodes: 1})
+	p := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{})
+	p.click(`#nav-system`)
+	p.see(`.view-system`)
+	p.see(`#sound-on`)
+	p.must(p.Eval(recordWaking, nil))
+	p.must(p.Eval(holdRenewals, nil))
+	b.flash(t, "Power stations of yours are under attack.")
+	for !eval[bool](p, `fetch('/', {}).then((a) => a.text()).then((s) => s.includes('data-ring="flash"'))`) {
+		time.Sleep(20 * time.Millisecond) // until the console has it
+	}
+	p.click(`form[action="/language"] button`)
+	p.see(`body[data-woken*="880 Hz"] #view[data-ring="flash"][data-path="/system"]`)
+
+	p.click(`.view-system h1`)
+	p.must(p.Eval(`(() => { stoppedAt += 5000; waking.length = 0; document.body.dataset.woken = ''; releaseRenewals(); })()`, nil))
+	b.hotline("XA-L1", "send", "text", "--to", "XB", "--precedence", "IMMEDIATE", "--text", "Water works too.")
+	p.see(`body[data-woken*="Hz"]`)
+	p.sound()
 }

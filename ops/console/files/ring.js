@@ -57,18 +57,26 @@ function startAudio() {
   return audio.resume();
 }
 
-// A touch of the console keeps this window quiet for a minute, unless something new arrives.
-let quietUntil = 0, rang = 0;
+// A touch of the console keeps this window quiet for a minute, but never silences an alarm that has
+// not sounded yet. That one waits only for the end of a tune that is playing.
+let quietUntil = 0, rang = 0, unheard = false;
 function ring() {
   const now = Date.now(), tune = tunes[state.stopped && view.dataset.ring !== 'flash' ? 'slow' : view.dataset.ring];
-  if (!tune || !audible() || now < quietUntil || now - rang < tune.pause) return;
+  if (!tune) unheard = false;
+  if (!tune || !audible() || Math.abs(now - rang) < (unheard ? 1000 : tune.pause) || (now < quietUntil && !unheard)) return;
   rang = now;
+  unheard = false;
   play(tune);
 }
 setInterval(ring, 1000);
-document.addEventListener('stopped', () => {
-  quietUntil = rang = 0;
+
+function ringForNews() {
+  quietUntil = 0;
+  unheard = true;
   ring();
+}
+document.addEventListener('stopped', () => {
+  ringForNews();
   notify();
 });
 for (const type of ['pointerdown', 'keydown']) document.addEventListener(type, () => { quietUntil = Date.now() + 60000; });
@@ -83,20 +91,20 @@ document.addEventListener('click', async (e) => {
   if (test) play(tunes.flash);
 });
 
-let { alarm, reason } = view.dataset;
-const known = new Set([alarm]); // An alarm that returns to the top is no news.
+// data-causes names all that rings, so a cause is news whichever request brings it, and at any rank.
+const causes = () => view.dataset.causes.split(' ').filter(Boolean);
+let { alarm, reason } = view.dataset, known = causes();
 document.addEventListener('view', ({ detail }) => {
   showSound();
-  if (view.dataset.alarm !== alarm || view.dataset.reason !== reason) notify();
+  const news = causes().filter((cause) => !known.includes(cause));
+  if (news.length || view.dataset.alarm !== alarm || view.dataset.reason !== reason) notify();
   ({ alarm, reason } = view.dataset);
-  if (!alarm) known.clear();
-  if (!alarm || known.has(alarm)) return;
-  known.add(alarm);
-  if (detail.moved) return;
-  quietUntil = rang = 0;
-  ring();
-  const { path, pull } = view.dataset, busy = detail.typed || path.startsWith('/sheet/') || view.ariaBusy;
-  if (pull && !busy) visit('/');
+  known = causes();
+  if (!news.length) return;
+  ringForNews();
+  const { path, pull } = view.dataset, busy = detail.moved || detail.typed || path.startsWith('/sheet/') || view.ariaBusy;
+  if (pull && news.includes(alarm) && !busy) visit('/');
 });
+unheard = known.length > 0; // The document itself may bring an alarm.
 if (sessionStorage.getItem('sound')) startAudio();
 showSound();
