@@ -23,9 +23,9 @@ var (
 	staleNode = flag.String("stale.node", "", "the testnet program of another version, for TestNoStaleAnswerPasses")
 )
 
-// Promise: commands leave a node that is cut off from its group or is being replaced. If no node has
-// a leader, they show what there is with its age, and neither "nothing waits" nor a backup passes for
-// current.
+// Promise: commands leave a node that is cut off from its group or is being replaced. If no node
+// has a leader, they show what there is with its age, and neither "nothing waits" nor a backup
+// passes for current.
 func TestNoStaleAnswerPasses(t *testing.T) {
 	t.Parallel() // mostly waits for timeouts
 	long.Test(t, "builds and runs whole daemons")

@@ -31,7 +31,8 @@ import (
 // tests can replace them.
 type app struct {
 	brought [][]byte // documents being imported, for officer.Options.Brought
-	// staleAnswer returns the oldest stale answer to the running command. It is nil without a session.
+	// staleAnswer returns the oldest stale answer to the running command. It is nil without a
+	// session.
 	staleAnswer func() *desk.Stale
 
 	in         io.Reader
@@ -182,8 +183,8 @@ func (a *app) printJSONOrText(v any, text func(w io.Writer)) error {
 	return nil
 }
 
-// withStaleField adds the field "stale" to a JSON object that rests on a stale answer. Any other value
-// keeps its form, and has only the warning on standard error.
+// withStaleField adds the field "stale" to a JSON object that rests on a stale answer. Any other
+// value keeps its form, and has only the warning on standard error.
 func (a *app) withStaleField(v any) any {
 	if a.staleAnswer == nil || a.staleAnswer() == nil {
 		return v

@@ -47,8 +47,8 @@ func (a *app) withSession(run func(ctx context.Context, s *session,
 	}
 }
 
-// runAndReportStale runs a command. If its result rests on a stale answer, the last line on standard
-// error says so.
+// runAndReportStale runs a command. If its result rests on a stale answer, the last line on
+// standard error says so.
 func (s *session) runAndReportStale(ctx context.Context, run func(context.Context) error) error {
 	ctx = desk.TrackStale(ctx)
 	s.staleAnswer = func() *desk.Stale { return desk.StaleAnswer(ctx) }

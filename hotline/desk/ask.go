@@ -19,8 +19,8 @@ var errSent = errors.New("the request was sent")
 
 // Do sends a request that has one reply, and waits until hotline.DeskExchange passes or ctx ends.
 // If a node fails or has no leader, Do retries on the next one, provided the request is idempotent.
-// Statements, drafts and hits are, because the group deduplicates them by id. If no node is current,
-// the reply to a read has Stale set.
+// Statements, drafts and hits are, because the group deduplicates them by id. If no node is
+// current, the reply to a read has Stale set.
 //
 // A refusal is returned, together with its reply, as a *hotline.Refusal. An error that wraps
 // ErrUnreachable means that no node got the request. A Refusal with CodeUnknown means that the
@@ -137,8 +137,8 @@ func (c *Client) tryOneNode(ctx context.Context, req *Request, failed *quic.Conn
 // ErrUnreachable, and the caller may start again. The same timeout applies to each further reply,
 // except in a watch, which has none.
 //
-// If no node is current, the replies have Stale set. A watch is then refused with CodeNotLeader, and
-// so are a backup and an export unless ctx comes from [TrackStale].
+// If no node is current, the replies have Stale set. A watch is then refused with CodeNotLeader,
+// and so are a backup and an export unless ctx comes from [TrackStale].
 func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
 	if c.local != nil {
 		return c.local.streamReplies(ctx, req, fn)

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// searchPause is how long a client accepts stale answers after it has found no current node. Without
-// it, each request of a command would wait for the dead nodes again.
+// searchPause is how long a client accepts stale answers after it has found no current node.
+// Without it, each request of a command would wait for the dead nodes again.
 const searchPause = 3 * time.Second
 
 // errMoved means that the client has moved to a better node, and the request must be sent again.

@@ -16,7 +16,8 @@ import (
 // marksStale reports whether both ends of a connection know Reply.Stale.
 func marksStale(conn *quic.Conn) bool { return conn.ConnectionState().TLS.NegotiatedProtocol == ALPN2 }
 
-// olderNodeTrust is how long a status that names a leader vouches for an older node's other answers.
+// olderNodeTrust is how long a status that names a leader vouches for an older node's other
+// answers.
 const olderNodeTrust = time.Second
 
 // leaderSeen says when the older node at a connection last named a leader.
@@ -69,10 +70,10 @@ func (c *Client) sendAndMarkReplies(ctx context.Context, conn *quic.Conn, req *R
 	return mark(new(Reply))
 }
 
-// olderDesk is what a node knows about a desk that would take a stale answer for a current one. Such
-// a desk goes to the next node if a stream ends without a reply, so the node turns it away. But it
-// must get a status when no node has a leader, so the next node answers. That node can tell: a
-// session begins with a request for documents, and a desk that fails over with any other.
+// olderDesk is what a node knows about a desk that would take a stale answer for a current one.
+// Such a desk goes to the next node if a stream ends without a reply, so the node turns it away.
+// But it must get a status when no node has a leader, so the next node answers. That node can tell:
+// a session begins with a request for documents, and a desk that fails over with any other.
 type olderDesk struct {
 	first      sync.Once
 	failedOver atomic.Bool // until this node gives a current answer

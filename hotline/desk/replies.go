@@ -38,8 +38,8 @@ type Reply struct {
 	Duties   *DutiesView     `cbor:"24,keyasint,omitempty"`
 
 	Events *EventsView `cbor:"34,keyasint,omitempty"`
-	// Stale accompanies each reply to a read if the node is not current; an empty stream then has one
-	// reply with nothing else. It is sent only under ALPN2.
+	// Stale accompanies each reply to a read if the node is not current; an empty stream then has
+	// one reply with nothing else. It is sent only under ALPN2.
 	Stale *Stale `cbor:"60,keyasint,omitempty"`
 }
 

@@ -26,8 +26,8 @@ func CheckCurrent(ctx context.Context) error {
 		"minutes", minutes)
 }
 
-// DoubtIfStale returns err, unless it says that something does not exist or does not wait, and rests
-// on a stale answer. It then returns the failure of CheckCurrent.
+// DoubtIfStale returns err, unless it says that something does not exist or does not wait, and
+// rests on a stale answer. It then returns the failure of CheckCurrent.
 func DoubtIfStale(ctx context.Context, err error) error {
 	if stale := CheckCurrent(ctx); err != nil && stale != nil {
 		switch hotline.Code(Explain(err).Code) {

@@ -51,8 +51,8 @@ func (r oneNode) CallerByKey(_ string, key keys.Public) (Caller, bool) {
 func (r oneNode) GroupNodeByName(name string) (hotline.Node, bool) { return r.Node, name == r.Name }
 func (r oneNode) HasNode(match func(hotline.Node) bool) bool       { return match(r.Node) }
 
-// fillSlots starts handshakes from the addresses of a /24 in turn, until the limiter refuses one. It returns their
-// number and a function that abandons them.
+// fillSlots starts handshakes from the addresses of a /24 in turn, until the limiter refuses one.
+// It returns their number and a function that abandons them.
 func (l *handshakeLimiter) fillSlots(from net.IP, verified bool) (slots int, abandon func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	for ; ; slots++ {

@@ -22,8 +22,8 @@ const (
 	// maxHandshakes limits the pending handshakes. Half of the slots are reserved for known
 	// addresses. The largest supported network opens about 500 connections at once.
 	maxHandshakes = 1024
-	// maxOverTCP limits the pending handshakes over TCP, where an idle connection holds a slot at no
-	// cost. Strangers get maxStrangersOverTCP of them. Both leave unreserved slots for UDP.
+	// maxOverTCP limits the pending handshakes over TCP, where an idle connection holds a slot at
+	// no cost. Strangers get maxStrangersOverTCP of them. Both leave unreserved slots for UDP.
 	maxOverTCP          = 384
 	maxStrangersOverTCP = 256
 	// maxPerSource limits the pending handshakes of one source, and maxPerKnownSource those of a
