@@ -189,6 +189,14 @@ func (d Duty) Owned() bool {
 	return d <= DutyRatify || d == DutyAcknowledge || d >= DutySupplement && d <= DutyConsult
 }
 
+// FulfilledBy returns the kind of statement that our officers write to do the duty, or 0. An
+// acknowledgement needs no writing.
+func (d Duty) FulfilledBy() Kind { return fulfillingKinds[d] }
+
+var fulfillingKinds = map[Duty]Kind{DutyAssess: KindAssessment, DutyAlert: KindAlert, DutyRatify: KindRatification,
+	DutySupplement: KindSupplement, DutyProgress: KindProgress, DutyFinal: KindFinal,
+	DutyReply: KindReply, DutyConsult: KindReply, DutyAssist: KindAssistanceResponse}
+
 // Recorded reports whether the duty is owed to another party. That party sees whether it was done,
 // and can cite it in a record of lapses (SPEC §4.36).
 func (d Duty) Recorded() bool { return d == DutyAcknowledge || d >= DutySupplement && d <= DutyConsult }

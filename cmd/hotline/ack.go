@@ -62,7 +62,7 @@ func newAckCmd(a *app) *cobra.Command {
 		}
 		open, _ := view.WaitingRows(v)
 		if len(open) == 0 {
-			return officer.Refuse(hotline.CodeNotOwed, "hotline inbox lists the statements",
+			return officer.Refuse(hotline.CodeNotOwed, "hotline status lists what else needs a person",
 				"no statement waits for an acknowledgement")
 		}
 		return s.acknowledge(ctx, open[0].Duty.Subject.String(), &note, seats, true)

@@ -33,6 +33,7 @@ const (
 	panelUnlock              // this panel asks for the passphrase of a locked key
 	panelPages               // this panel shows the whole case, or the help
 	panelLeave               // this panel asks whether to quit
+	panelTake                // this panel asks whether a peer was telephoned
 )
 
 const (
@@ -69,7 +70,10 @@ type screen struct {
 	// statements to acknowledge together; if not nil, signed instead of the pending statement
 	review *officer.Review
 	draft  *view.Draft // if not nil, the draft that is shown and will be released
-	height int         // lines of the panel in the last frame
+	// the item on panelTake, and the time of the status that it is from
+	taking     desk.Item
+	takingSeen hotline.Time
+	height     int // lines of the panel in the last frame
 }
 
 // selection is the statement currently selected on the screen.
@@ -203,6 +207,8 @@ func (s *screen) handleInput(ctx context.Context, typed string) (keepRunning boo
 		s.handleSignKey(ctx, key)
 	case panelPages:
 		s.handleScrollKey(ctx, key)
+	case panelTake:
+		s.handleTakeKey(ctx, key)
 	case panelLeave:
 		if key == "\r" {
 			return false
@@ -256,6 +262,8 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 		}
 	case "r":
 		s.showMostUrgentDraft(ctx)
+	case "t":
+		s.askToTake()
 	case "m":
 		s.openBulkAcknowledgement(ctx)
 	case "n":
@@ -398,7 +406,7 @@ func (s *screen) wrapForPanel(text string) []string {
 }
 
 // helpTextKeys lists the codebook keys of the help screen's lines, in order.
-var helpTextKeys = []codebook.Key{"acknowledge", "release", "review", "open", "next", "adopt", "leave", "elsewhere"}
+var helpTextKeys = []codebook.Key{"acknowledge", "release", "take", "review", "open", "next", "adopt", "leave", "elsewhere"}
 
 func (s *screen) helpLines() []string {
 	var lines []string
@@ -463,6 +471,9 @@ func (s *screen) renderFrame(width, height int) []string {
 	if len(s.drafts) > 0 && s.draft == nil {
 		head = append(head, p.Paint(s.drafts[0].Status, p.Short(s.draftStatusLine(), 0)))
 	}
+	if len(s.calls) > 0 && (s.panel != panelAlarm || s.chosen != nil) {
+		head = append(head, p.Short(s.callLines(p)[0], 0))
+	}
 	if s.lastResult != "" {
 		head = append(head, terminal.Wrap(s.lastResult, width)...)
 	}
@@ -470,7 +481,7 @@ func (s *screen) renderFrame(width, height int) []string {
 	room := height - len(head) - 2
 	s.height = room
 	var lines []string
-	help := say("keys-quiet")
+	var help string
 	switch s.panel {
 	case panelSign:
 		lines, help = append(s.signingPromptLines(width), ""), say("keys-sign")
@@ -485,26 +496,37 @@ func (s *screen) renderFrame(width, height int) []string {
 		} else if s.isOnLastDraftPage() {
 			help = say("keys-sign")
 		}
+	case panelTake:
+		lines, help = s.takePromptLines(p, width), say("keys-take")
 	case panelLeave:
 		lines, help = terminal.Wrap(say("leave"), width), say("keys-leave")
 	default:
-		if s.chosen != nil {
-			help = say("keys-alarm")
-		}
-		if s.chosen != nil && s.chosen.st != nil && s.Profile().Adoptable(s.chosen.st) {
-			help = say("key-adopt") + "  " + help
-		}
-		if s.selectedMultiStatementRow() != nil {
-			help = say("key-review") + "  " + help
-		}
-		if len(s.drafts) > 0 {
-			help = say("key-release") + "  " + help
-		}
-		lines = s.alarmLines(p, width, room)
+		lines, help = s.alarmLines(p, width, room), s.alarmKeys(say)
 	}
 	lines = lines[:min(len(lines), room)]
 	lines = append(lines, make([]string, room-len(lines))...)
 	return append(append(head, lines...), "", p.Short(help, 0))
+}
+
+// alarmKeys returns the line that names the keys of the alarm panel.
+func (s *screen) alarmKeys(say func(name string) string) string {
+	help := say("keys-quiet")
+	if s.chosen != nil {
+		help = say("keys-alarm")
+	}
+	if s.chosen != nil && s.chosen.st != nil && s.Profile().Adoptable(s.chosen.st) {
+		help = say("key-adopt") + "  " + help
+	}
+	if s.selectedMultiStatementRow() != nil {
+		help = say("key-review") + "  " + help
+	}
+	if len(s.calls) > 0 && s.Profile().MayTake() {
+		help = say("key-take") + "  " + help
+	}
+	if len(s.drafts) > 0 {
+		help = say("key-release") + "  " + help
+	}
+	return help
 }
 
 // signingPromptLines returns the text shown before signing: what an acknowledgement does and does
@@ -534,9 +556,16 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 		newest = append(newest, p.Short(line, 0))
 	}
 	if s.chosen == nil {
-		lines := []string{p.Text("terminal.quiet"), ""}
+		var lines []string
+		if len(s.calls) > 0 {
+			call := s.callLines(p)
+			lines = slices.Concat([]string{p.Short(call[0], 0)}, terminal.Wrap(strings.Join(call[1:], "\n"), width), []string{""})
+		}
 		if len(s.drafts) > 0 {
-			lines = append(s.draftSummaryLines(p, width), "")
+			lines = slices.Concat(lines, s.draftSummaryLines(p, width), []string{""})
+		}
+		if lines == nil {
+			lines = []string{p.Text("terminal.quiet"), ""}
 		}
 		return append(lines, newest[min(len(newest), max(0, len(newest)-room+len(lines))):]...)
 	}

@@ -5,30 +5,70 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
 )
 
 func newStatusCmd(a *app) *cobra.Command {
-	return &cobra.Command{
+	var telephoned string
+	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show the node that answers, its group, the lines to other parties, and the open duties",
-		Args:  cobra.NoArgs,
-		RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error {
-			v, err := s.Reader().StatusWithAllDuties(ctx)
-			if err != nil {
-				return err
-			}
-			if v.Build, err = s.Client.Build(ctx); err != nil {
-				return err
-			}
-			report, err := s.Client.Ready(ctx)
-			if err != nil {
-				return err
-			}
-			v.Findings, v.Programs = report.Findings, report.Programs
-			v.Suite = s.Convention().Suite
-			return s.printJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) { p.WriteStatus(v) })
-		}),
+		Short: "Show the node that answers, its group, the lines to other parties, and what needs a person",
+		Long: "Shows the group and its lines, and then what needs a person, the most urgent first.\n\n" +
+			"If a party does not receive or acknowledge an urgent statement, your officers are paged until one of them telephones it.\n" +
+			"--telephoned says that you have: it stops those reminders for four hours, and changes no deadline or record.",
+		Args: cobra.NoArgs,
 	}
+	cmd.Flags().StringVar(&telephoned, "telephoned", "", "say that you have telephoned this party about all that we wait for")
+	a.registerFlagCompletion(cmd, "telephoned", partyCompletions)
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+		if telephoned = strict.Party(telephoned); cmd.Flags().Changed("telephoned") && !hotline.Party(telephoned).Valid() {
+			return newUsageError("--telephoned: %q is no party code", telephoned)
+		}
+		return nil
+	}
+	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
+		if telephoned != "" {
+			if _, err := s.Connection().Take(ctx, hotline.Party(telephoned), 0); err != nil {
+				return err
+			}
+		}
+		return s.printStatus(ctx)
+	})
+	return cmd
+}
+
+func (s *session) printStatus(ctx context.Context) error {
+	v, err := s.Reader().StatusWithAllDuties(ctx)
+	if err != nil {
+		return err
+	}
+	if v.Build, err = s.Client.Build(ctx); err != nil {
+		return err
+	}
+	report, err := s.Client.Ready(ctx)
+	if err != nil {
+		return err
+	}
+	v.Findings, v.Programs = report.Findings, report.Programs
+	v.Suite = s.Convention().Suite
+	if err := s.addTelephoneNumbers(ctx, new(card.PhoneBook), v); err != nil {
+		s.Warn(err)
+	}
+	return s.printJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) { p.WriteStatus(v) })
+}
+
+// addTelephoneNumbers adds the peer's numbers to each item about which an officer has to telephone.
+func (s *session) addTelephoneNumbers(ctx context.Context, phones *card.PhoneBook, v *desk.StatusView) error {
+	numbers, err := phones.Numbers(ctx, s.Session, v)
+	for i := range v.Attention.Items {
+		if it := &v.Attention.Items[i]; it.Step == desk.StepTelephone {
+			it.Telephone = numbers[it.Duty.Peer]
+		}
+	}
+	return err
 }

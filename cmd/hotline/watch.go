@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -27,9 +28,10 @@ func newWatchCmd(a *app) *cobra.Command {
 		Use:   "watch",
 		Short: "Show the most urgent statement and ring for it; one key acknowledges it",
 		Long: "Shows the most urgent statement that waits for an acknowledgement, in full words, until you leave: ACTUAL before the rest, then the higher\n" +
-			"precedence, then the newest. a acknowledges it, o opens its case, ? shows all keys. The terminal's bell rings when a person is paged, and once a\n" +
+			"precedence, then what is overdue, then the newest. a acknowledges it, o opens its case, ? shows all keys. The terminal's bell rings when a person is paged, and once a\n" +
 			"minute while a statement waits. If the node goes away the watch goes on at another one, and says so.\n\n" +
-			"A draft that waits for your signature rings in the same way. r shows it, and Enter releases it.\n\n" +
+			"A draft that waits for your signature rings in the same way. r shows it, and Enter releases it. So does an urgent\n" +
+			"statement of ours that a party has not received, acknowledged or accepted: telephone it, and press t.\n\n" +
 			"Many statements of one party are one row, behind those of other parties, and ring once a minute. m reviews them together.\n\n" +
 			"Where the output is no terminal, each event of the group is one line, and --json prints one object a line.",
 		Args: cobra.NoArgs,
@@ -59,6 +61,9 @@ type watch struct {
 	count  uint64          // total number of statements awaiting our acknowledgement
 	drafts []view.Task     // drafts awaiting this officer's signature, most urgent first
 	agenda *view.Agenda    // the source of drafts, kept so that its statements are read only once
+	calls  []desk.Item     // what rings until somebody telephones a peer, most urgent first
+	seen   hotline.Time    // of the status that calls are from
+	phones card.PhoneBook
 	// stale is set when an event may have changed the open duties, which must be fetched again.
 	stale bool
 	drift hotline.Time // the group's time minus this machine's
@@ -99,8 +104,8 @@ func (w *watch) run(ctx context.Context) error {
 			}
 			w.lost = err
 		case <-w.tick:
-			// No event reports that a draft has expired, so refresh before ringing for a draft.
-			if w.stale || len(w.drafts) > 0 && w.Now().Sub(w.rang) >= ringEvery {
+			// No event reports that a draft or a reject has expired, so refresh before ringing.
+			if w.stale || len(w.drafts)+len(w.calls) > 0 && w.Now().Sub(w.rang) >= ringEvery {
 				w.refreshWaiting(ctx)
 			}
 			w.ringIfDue()
@@ -197,6 +202,7 @@ func (w *watch) refreshWaiting(ctx context.Context) {
 		w.open = append(w.open, row.Duty)
 	}
 	w.refreshDrafts(ctx, v)
+	w.refreshCalls(ctx, v)
 	if w.screen != nil {
 		w.screen.selectMostUrgent(ctx)
 	}
@@ -221,18 +227,19 @@ func (w *watch) printReceivedWarningFacts(ctx context.Context, e *desk.Event) {
 	}
 }
 
-// ringIfDue rings the bell once a minute while a statement or a draft waits, and in
+// ringIfDue rings the bell once a minute while a statement, a draft or a call waits, and in
 // full-screen mode also while the event stream is down.
 func (w *watch) ringIfDue() {
 	// without a connection to the group, no alarm can arrive
 	silent := w.screen != nil && w.lost != nil
-	if len(w.open)+len(w.drafts) == 0 && !silent || w.Now().Sub(w.rang) < ringEvery {
+	if len(w.open)+len(w.drafts)+len(w.calls) == 0 && !silent || w.Now().Sub(w.rang) < ringEvery {
 		return
 	}
 	if w.screen == nil && len(w.open) > 0 {
 		w.printLine("%s", w.newPrinter(w.out).Paint(w.open[0].Status, w.countdownLine()))
 	}
 	w.printDraft()
+	w.printCall()
 	w.ringBell()
 }
 

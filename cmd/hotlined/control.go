@@ -56,6 +56,10 @@ func serveControl(data string, n *node.Node) (stop func(), err error) {
 		// writing fails only if the client has disconnected
 		_ = json.NewEncoder(w).Encode(n.Ready())
 	})
+	mux.HandleFunc("POST /tested/{channel}/{passed}", func(w http.ResponseWriter, r *http.Request) {
+		n.RecordPageTest(r.PathValue("channel"), r.PathValue("passed") == "true")
+		_ = json.NewEncoder(w).Encode(true)
+	})
 	mux.Handle("POST /import", serveImport(n))
 	stopServer := serveInBackground(l, http.MaxBytesHandler(mux, maxControlBytes))
 	return func() {

@@ -3,8 +3,11 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"net/http"
+	"net/url"
 	"slices"
 	"time"
 
@@ -22,7 +25,7 @@ func newTestPageCmd(path *string) *cobra.Command {
 		Short: "send a TEST to the officers over each page channel",
 		Long: "Sends a TEST to each address of these officers, in their language, and prints each result. Without names it\n" +
 			"tests every [[officer]], and each channel's own destination, and sends one heartbeat. A channel of kind sip\n" +
-			"really calls. The node need not run. Exit code 1: a test failed.",
+			"really calls. The node need not run; if it does, ready shows a failure. Exit code 1: a test failed.",
 		RunE: func(c *cobra.Command, names []string) error {
 			cfg, file, err := packaged.findAndLoadConfig(*path)
 			if err != nil {
@@ -99,6 +102,7 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 		}
 		fmt.Fprintf(out, "%s: %s\n", what, result)
 	}
+	passed := map[string]bool{}
 	for i, t := range tests {
 		n := page.Notice{Event: page.Test,
 			Key:   fmt.Sprintf("%s-%s-%d-%d", page.Test, cfg.Node, time.Now().UnixMilli(), i),
@@ -107,9 +111,12 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 		if t.officer != "" {
 			n.Targets = []string{t.officer}
 		}
-		report(fmt.Sprintf("TEST by %s to %s", t.channel, cmp.Or(t.officer, "the channel's own destination")),
-			channels.Try(ctx, n, t.channel).Err)
+		err := channels.Try(ctx, n, t.channel).Err
+		report(fmt.Sprintf("TEST by %s to %s", t.channel, cmp.Or(t.officer, "the channel's own destination")), err)
+		soFar, tested := passed[t.channel]
+		passed[t.channel] = err == nil && (soFar || !tested)
 	}
+	tellRunningNode(ctx, out, cfg, passed)
 	if heartbeat != nil && len(names) == 0 {
 		count++
 		report("heartbeat", heartbeat(ctx))
@@ -120,4 +127,18 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 	}
 	fmt.Fprintln(out, "ask each officer whether the TEST has arrived, and would wake them")
 	return nil
+}
+
+// tellRunningNode passes on which channels have passed their tests, so that ready shows a failure.
+func tellRunningNode(ctx context.Context, out io.Writer, cfg *config.Config, passed map[string]bool) {
+	ctx, cancel := context.WithTimeout(ctx, changeQueryTimeout)
+	defer cancel()
+	for channel, ok := range passed {
+		route := fmt.Sprintf("/tested/%s/%t", url.PathEscape(channel), ok)
+		err := askRunningNode(ctx, cfg.Data, http.MethodPost, route, nil, new(bool))
+		if err != nil && !ok && !errors.Is(err, errNotRunning) {
+			fmt.Fprintf(out, "warning: ready may not show that %s fails, because the node could not be told: %v\n",
+				channel, err)
+		}
+	}
 }

@@ -114,6 +114,8 @@ func (r *Request) check() error {
 		return checkByteLength("document", r.Publish.Document, hotline.MaxDocument)
 	case r.Suspend != nil:
 		return checkByteLength("name", []byte(r.Suspend.Officer), maxText/10)
+	case r.Take != nil && !r.Take.Peer.Valid():
+		return hotline.Refuse(hotline.CodeMalformed, "name the party that was telephoned")
 	case r.Events != nil && len(r.Events.After) > maxText/10:
 		return hotline.Refuse(hotline.CodeMalformed, "a text of %d bytes is no cursor", len(r.Events.After))
 	case r.Submit != nil && r.Submit.Once && r.Submit.Adopts != "":

@@ -47,12 +47,16 @@ type Request struct {
 	Paths    *PathsRequest    `cbor:"44,keyasint,omitempty"` // answered by a stream of Reply.Paths
 	Suspend  *SuspendRequest  `cbor:"32,keyasint,omitempty"`
 	Duties   *DutiesRequest   `cbor:"26,keyasint,omitempty"` // answered by a stream of Reply.Duties
+	Take     *TakeRequest     `cbor:"50,keyasint,omitempty"` // answered by Reply.Take
 
 	Events *EventsRequest `cbor:"34,keyasint,omitempty"` // answered by Reply.Events
 }
 
 // StatusRequest requests the state of the node, the group, its lines and its duties.
-type StatusRequest struct{}
+type StatusRequest struct {
+	// Attention asks for Reply.Attention too. An older node refuses it with CodeMalformed.
+	Attention bool `cbor:"50,keyasint,omitempty"`
+}
 
 // DocumentsRequest requests the documents that the client lacks: in order, every convention version
 // after Convention, then the newest directory of every party, if its number is above the number in

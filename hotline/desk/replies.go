@@ -37,6 +37,9 @@ type Reply struct {
 	Ready    *ready.Report   `cbor:"23,keyasint,omitempty"`
 	Duties   *DutiesView     `cbor:"24,keyasint,omitempty"`
 
+	Attention *AttentionView `cbor:"50,keyasint,omitempty"` // beside Status, if asked for
+	Take      *TakeView      `cbor:"51,keyasint,omitempty"`
+
 	Events *EventsView `cbor:"34,keyasint,omitempty"`
 	// Stale accompanies each reply to a read if the node is not current; an empty stream then has
 	// one reply with nothing else. It is sent only under ALPN2.
@@ -397,6 +400,8 @@ type StatusView struct {
 	Suite uint64 `cbor:"-" json:"suite,omitempty"`
 	// Rows holds all open duties, with similar ones folded into one row. The client fills it in.
 	Rows *DutiesView `cbor:"-" json:"-"`
+	// Attention lists all that needs a person. The client copies it from Reply.Attention.
+	Attention *AttentionView `cbor:"-" json:"attention,omitempty"`
 }
 
 // CosignedView is the newest cosigned checkpoint of the party's log that the node knows.

@@ -101,6 +101,7 @@ var rights = []accessRule{
 	{"draft", drafting, writes},
 	{"drafts", drafting, streams},
 	{"withdraw", drafting, writesOnce},
+	{"take", drafting, writes},
 	{"hits", []hotline.Role{hotline.Operator, hotline.Technician, hotline.Reporter}, writes},
 	{"triage", []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Authority}, streams},
 	{"dismiss", []hotline.Role{hotline.Operator, hotline.Releaser}, writesOnce},

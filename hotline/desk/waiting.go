@@ -70,23 +70,43 @@ type DutyRow struct {
 	AllCases bool `cbor:"4,keyasint,omitempty" json:"all_cases,omitempty"`
 }
 
-// Urgency returns the duty's sort key.
+// Row returns the row that holds this duty alone.
+func (d *DutyView) Row() DutyRow {
+	row := DutyRow{Duty: *d, Count: 1}
+	if d.Overdue {
+		row.Overdue = 1
+	}
+	return row
+}
+
+// Urgency returns the duty's sort key. A report or a ratification carries the precedence of its
+// alert, but has days or weeks, and so ranks as ROUTINE.
 func (d *DutyView) Urgency() hotline.Urgency {
-	return hotline.Urgency{Status: d.Status, Precedence: d.Precedence, Since: d.Opened}
+	u := hotline.Urgency{Status: d.Status, Precedence: d.Precedence, Since: d.Opened}
+	switch d.Class {
+	case hotline.DutyRatify, hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal,
+		hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal:
+		u.Precedence = hotline.Routine
+	}
+	return u
 }
 
 // Waiting returns the open duties to acknowledge received statements, the most urgent first. Among
 // those of the same status and precedence, the parties take turns.
 func (v *StatusView) Waiting() []DutyView {
 	other := func(d DutyView) bool { return d.Class != hotline.DutyAcknowledge }
-	return flattenGroups(sortAndInterleavePeers(oneGroupPerDuty(slices.DeleteFunc(slices.Clone(v.Duties), other))))
+	return sortDuties(slices.DeleteFunc(slices.Clone(v.Duties), other))
+}
+
+func sortDuties(list []DutyView) []DutyView {
+	return dutiesOfGroups(sortAndInterleavePeers(oneGroupPerItem(itemsOfDuties(list))))
 }
 
 // GroupSimilarIntoRows returns the duties as rows, the most urgent first. Many similar duties of
 // one case or one party are folded into one row. Rows of the same status and precedence are
 // interleaved round-robin by party, with folded rows last in each round.
 func GroupSimilarIntoRows(all []DutyView) []DutyRow {
-	return groupsToRows(sortAndInterleavePeers(groupSimilarDuties(all)))
+	return groupsToRows(sortAndInterleavePeers(groupSimilarItems(itemsOfDuties(all))))
 }
 
 // SetDuties fills Duties and MoreDuties from all open duties.
@@ -95,12 +115,13 @@ func GroupSimilarIntoRows(all []DutyView) []DutyRow {
 func (v *StatusView) SetDuties(all []DutyView) {
 	kept := all
 	if len(all) > hotline.MaxDeskDuties {
-		kept = nil
-		for _, g := range groupSimilarDuties(all) {
-			kept = append(kept, g.duties[:min(len(g.duties), keptOfRow)]...)
+		groups := groupSimilarItems(itemsOfDuties(all))
+		for i, g := range groups {
+			groups[i].items = g.items[:min(len(g.items), keptOfRow)]
 		}
+		kept = dutiesOfGroups(groups)
 	}
-	kept = flattenGroups(sortAndInterleavePeers(oneGroupPerDuty(kept)))
+	kept = sortDuties(kept)
 	v.Duties = kept[:min(len(kept), hotline.MaxDeskDuties)]
 	v.MoreDuties = uint64(len(all) - len(v.Duties))
 }
@@ -118,7 +139,7 @@ func (r *DutiesRequest) Answer(all []DutyView, send func(*Reply) error) error {
 		return send(&Reply{Duties: v})
 	}
 	other := func(d DutyView) bool { return d.Class != hotline.DutyAcknowledge || d.Peer != r.From }
-	rows := groupsToRows(oneGroupPerDuty(slices.DeleteFunc(slices.Clone(all), other)))
+	rows := groupsToRows(oneGroupPerItem(itemsOfDuties(slices.DeleteFunc(slices.Clone(all), other))))
 	for {
 		n := min(len(rows), hotline.MaxDeskDuties)
 		if err := send(&Reply{Duties: &DutiesView{Rows: rows[:n]}}); err != nil || n == len(rows) {
@@ -128,58 +149,79 @@ func (r *DutiesRequest) Answer(all []DutyView, send func(*Reply) error) error {
 	}
 }
 
-// dutyGroupingKey is the key by which duties are grouped: duties with the same key count as
-// similar.
-type dutyGroupingKey struct {
+// groupingKey is the key by which items are grouped: those with the same key count as similar.
+type groupingKey struct {
+	cause      Cause
+	step       Step
 	class      hotline.Duty
 	peer       hotline.Party
 	seat       hotline.Seats
 	status     hotline.Status
 	precedence hotline.Precedence
+	takenBy    string
 }
 
-func (d *DutyView) dutyGroupingKey() dutyGroupingKey {
-	return dutyGroupingKey{d.Class, d.Peer, d.Seat, d.Status, d.Precedence}
+func (it *Item) groupingKey() groupingKey {
+	d := &it.Duty
+	return groupingKey{it.Cause, it.Step, d.Class, d.Peer, d.Seat, d.Status, d.Precedence, it.TakenBy}
 }
 
-// dutyGroup holds the duties that are shown as one row, oldest first.
-type dutyGroup struct {
-	duties   []DutyView
+// group holds the items that are shown as one row, oldest first.
+type group struct {
+	items    []Item
 	allCases bool
 	turn     int // round-robin position: the number of earlier rows with the same key
 }
 
-func oneGroupPerDuty(list []DutyView) []dutyGroup {
-	groups := make([]dutyGroup, len(list))
+// row returns the oldest item of the group, with the counts of all.
+func (g *group) row() Item {
+	row := g.items[0]
+	row.Count, row.Overdue, row.AllCases = uint64(len(g.items)), 0, g.allCases
+	for i := range g.items {
+		row.Overdue += g.items[i].Overdue
+		row.Rings = row.Rings || g.items[i].Rings
+	}
+	return row
+}
+
+// itemsOfDuties returns an item for each duty. It sets no step, so that late duties share a row
+// with the others.
+func itemsOfDuties(list []DutyView) []Item {
+	items := make([]Item, len(list))
+	for i, d := range list {
+		items[i].DutyRow = d.Row()
+	}
+	return items
+}
+
+func oneGroupPerItem(list []Item) []group {
+	groups := make([]group, len(list))
 	for i := range list {
-		groups[i].duties = list[i : i+1]
+		groups[i].items = list[i : i+1]
 	}
 	return groups
 }
 
-func flattenGroups(groups []dutyGroup) (list []DutyView) {
+func dutiesOfGroups(groups []group) (list []DutyView) {
 	for _, g := range groups {
-		list = append(list, g.duties...)
+		for i := range g.items {
+			list = append(list, g.items[i].Duty)
+		}
 	}
 	return list
 }
 
-func groupsToRows(groups []dutyGroup) []DutyRow {
+func groupsToRows(groups []group) []DutyRow {
 	rows := make([]DutyRow, len(groups))
 	for i, g := range groups {
-		rows[i] = DutyRow{Duty: g.duties[0], Count: uint64(len(g.duties)), AllCases: g.allCases}
-		for _, d := range g.duties {
-			if d.Overdue {
-				rows[i].Overdue++
-			}
-		}
+		rows[i] = g.row().DutyRow
 	}
 	return rows
 }
 
 // groupBy groups a list by key. It preserves the order within each group, and orders the groups by
-// their first duty.
-func groupBy[K comparable](list []DutyView, key func(*DutyView) K) (parts [][]DutyView) {
+// their first item.
+func groupBy[K comparable](list []Item, key func(*Item) K) (parts [][]Item) {
 	index := map[K]int{}
 	for i := range list {
 		k := key(&list[i])
@@ -191,48 +233,64 @@ func groupBy[K comparable](list []DutyView, key func(*DutyView) K) (parts [][]Du
 	return parts
 }
 
-func (d *DutyView) caseID() (c hotline.CaseID) {
-	if d.Case != nil {
-		c = *d.Case
+func (it *Item) caseID() (c hotline.CaseID) {
+	if it.Duty.Case != nil {
+		c = *it.Duty.Case
 	}
 	return c
 }
 
-func groupSimilarDuties(all []DutyView) (groups []dutyGroup) {
-	for _, like := range groupBy(all, (*DutyView).dutyGroupingKey) {
-		slices.SortStableFunc(like, func(a, b DutyView) int { return cmp.Compare(a.Opened, b.Opened) })
-		var rows []dutyGroup
-		for _, part := range groupBy(like, (*DutyView).caseID) {
-			if part[0].Case != nil && len(part) >= foldCase {
-				rows = append(rows, dutyGroup{duties: part})
+func groupSimilarItems(all []Item) (groups []group) {
+	for _, like := range groupBy(all, (*Item).groupingKey) {
+		slices.SortStableFunc(like, func(a, b Item) int { return cmp.Compare(a.Duty.Opened, b.Duty.Opened) })
+		var rows []group
+		for _, part := range groupBy(like, (*Item).caseID) {
+			if part[0].Duty.Case != nil && len(part) >= foldCase {
+				rows = append(rows, group{items: part})
 			} else {
-				rows = append(rows, oneGroupPerDuty(part)...)
+				rows = append(rows, oneGroupPerItem(part)...)
 			}
 		}
-		if len(rows) >= foldOwn || like[0].Peer != "" && len(rows) >= foldSender {
-			rows = []dutyGroup{{duties: like, allCases: true}}
+		if len(rows) >= foldOwn || like[0].Duty.Peer != "" && len(rows) >= foldSender || like[0].Cause == CauseHit {
+			rows = []group{{items: like, allCases: true}}
 		}
 		groups = append(groups, rows...)
 	}
 	return groups
 }
 
-// sortAndInterleavePeers sorts groups by the status (such as ACTUAL or TEST) and precedence of
-// their statements. Among equals, each combination of peer, seat and class of duty takes its turn,
-// newest first, so that one peer cannot fill the top of the list.
-func sortAndInterleavePeers(groups []dutyGroup) []dutyGroup {
-	urgency := func(g dutyGroup) hotline.Urgency { return g.duties[0].Urgency() }
-	slices.SortStableFunc(groups, func(a, b dutyGroup) int { return urgency(a).Compare(urgency(b)) })
-	turns := map[dutyGroupingKey]int{}
+// sortAndInterleavePeers puts groups into the one order of all lists: by status and precedence, and
+// then what needs a person before what only waits. Among equals, each combination of peer, seat and
+// class of duty takes its turn, so that one peer cannot fill the top of the list. Otherwise what is
+// overdue comes first, and then the newest.
+func sortAndInterleavePeers(groups []group) []group {
+	urgency := func(g group) hotline.Urgency { return g.items[0].Duty.Urgency() }
+	slices.SortStableFunc(groups, func(a, b group) int {
+		return cmp.Or(cmp.Compare(len(a.items), len(b.items)), cmp.Compare(b.items[0].Overdue, a.items[0].Overdue),
+			urgency(a).Compare(urgency(b)))
+	})
+	turns := map[groupingKey]int{}
 	for i := range groups {
-		q := groups[i].duties[0].dutyGroupingKey()
+		q := groups[i].items[0].groupingKey()
 		groups[i].turn = turns[q]
 		turns[q]++
 	}
-	slices.SortStableFunc(groups, func(a, b dutyGroup) int {
+	slices.SortStableFunc(groups, func(a, b group) int {
 		x, y := urgency(a), urgency(b)
 		x.Since, y.Since = 0, 0
-		return cmp.Or(x.Compare(y), cmp.Compare(a.turn, b.turn), cmp.Compare(len(a.duties), len(b.duties)))
+		return cmp.Or(x.Compare(y), cmp.Compare(a.items[0].idleRank(), b.items[0].idleRank()),
+			cmp.Compare(a.turn, b.turn), cmp.Compare(len(a.items), len(b.items)))
 	})
 	return groups
+}
+
+// idleRank is 0 for an item that a person has to act on now, and higher the less it needs one.
+func (it *Item) idleRank() int {
+	switch {
+	case it.Step == StepWait || it.TakenBy != "":
+		return 2
+	case it.Step == StepLook:
+		return 1
+	}
+	return 0
 }

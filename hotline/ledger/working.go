@@ -161,7 +161,7 @@ func (r *commandRun) storeDraft() error {
 		}
 		return nil
 	}
-	if w.countDraftsBy(st.Header.Authors[0]) >= hotline.MaxDraftsOfOne {
+	if len(w.Drafts) >= hotline.MaxDraftsOfOne && w.countDraftsBy(st.Header.Authors[0]) >= hotline.MaxDraftsOfOne {
 		// one officer's machine must not fill the queue and block the others
 		return hotline.Refuse(hotline.CodeBusy, "%d drafts of this officer wait: release some, or let them expire",
 			hotline.MaxDraftsOfOne)
@@ -174,12 +174,8 @@ func (r *commandRun) storeDraft() error {
 	return nil
 }
 
-// countDraftsBy counts the waiting drafts with this first author. As a shortcut it returns 0 if
-// there are too few drafts in all to reach the limit.
+// countDraftsBy counts the waiting drafts with this first author.
 func (w *Working) countDraftsBy(author keys.ID) (n int) {
-	if len(w.Drafts) < hotline.MaxDraftsOfOne {
-		return 0
-	}
 	for i := range w.Drafts {
 		if st, err := hotline.Parse(w.Drafts[i].Raw); err == nil && st.Header.Authors[0] == author {
 			n++

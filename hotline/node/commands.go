@@ -128,11 +128,27 @@ func (h *commandHandler) checkAndAnchorCommand(c *ledger.Command) error {
 	if err := h.verify(c); err != nil {
 		return err
 	}
+	if err := h.checkDeliverable(c); err != nil {
+		return err
+	}
 	c.Anchor = nil // only the leader chooses anchors
 	if c.Type == ledger.Submit {
 		c.Anchor = h.anchor()
 	}
 	return nil
+}
+
+// checkDeliverable refuses a statement or draft that its addressee would reject, or that would use
+// the room of a more urgent one.
+func (h *commandHandler) checkDeliverable(c *ledger.Command) error {
+	if c.Type != ledger.Submit && c.Type != ledger.Draft {
+		return nil
+	}
+	st, err := c.ParseStatement()
+	if err == nil {
+		h.store.View(func(s *ledger.State) { err = s.CheckDeliverable(st, h.docs.Now()) })
+	}
+	return err
 }
 
 // verify refuses a command with a bad signature or document before it costs the group a commit.

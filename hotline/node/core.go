@@ -60,9 +60,8 @@ func (n *Node) initLeader() {
 	n.leader = &leader{store: n.store, group: n.group, docs: n.docs, deliverer: &n.peers.deliverer,
 		pager: n.local.pager, checker: &n.local.checker, log: n.log, now: n.now,
 		compose: n.composer.Compose, maySign: n.heads.MaySign, recordVoters: n.members.RecordVoters,
-		tasks: []func(context.Context){n.members.Run, n.local.pager.Run, n.local.pager.PageSuspensions,
-			n.local.pager.PageSensorHitsLoop, n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run,
-			n.local.heartbeat.Run},
+		tasks: []func(context.Context){n.members.Run, n.local.pager.RunLadders, n.pageBeyondLadders,
+			n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run, n.local.heartbeat.Run},
 		effects: make(chan []ledger.Effect, effectQueueSize), overflow: make(chan struct{}, 1)}
 }
 

@@ -1,10 +1,13 @@
 package node
 
 import (
+	"strconv"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 )
@@ -57,7 +60,8 @@ func newMetrics(n *Node) *metrics {
 	m.lineTests = counter("line_tests_total",
 		"Attempts of this node to deliver a line test, by peer, node of the peer and outcome.", "peer",
 		"node", "outcome")
-	m.registry.MustRegister(&lineCollector{n.cfg.Party, n.lineMetricsSnapshot}, findingCollector(n.Ready))
+	m.registry.MustRegister(&lineCollector{n.cfg.Party, n.lineMetricsSnapshot}, findingCollector(n.Ready),
+		attentionCollector(func() []attention.Item { return n.local.board.Items(n.Ready().Findings) }))
 	m.witnessed = counter("witnessed_total", "Checkpoints that peers asked this node to cosign, by peer and outcome.",
 		"peer", "outcome")
 	m.cosignatures = counter("cosignatures_total",
@@ -167,6 +171,27 @@ func (c findingCollector) Collect(out chan<- prometheus.Metric) {
 	}
 	for labels, count := range counts {
 		out <- prometheus.MustNewConstMetric(findingsMetric, prometheus.GaugeValue, count, labels[:]...)
+	}
+}
+
+// attentionCollector exports the list of what needs a person at each request.
+type attentionCollector func() []attention.Item
+
+var attentionMetric = prometheus.NewDesc("hotline_attention_items",
+	"What needs a person, by cause, next step and urgency. It rings while it pages until a person ends it.",
+	[]string{"cause", "step", "status", "precedence", "rings"}, nil)
+
+func (attentionCollector) Describe(out chan<- *prometheus.Desc) { out <- attentionMetric }
+
+func (c attentionCollector) Collect(out chan<- prometheus.Metric) {
+	counts := map[[5]string]float64{}
+	for _, it := range c() {
+		u := it.Duty.Urgency()
+		counts[[5]string{string(it.Cause), string(it.Step), u.Status.String(), u.Precedence.String(),
+			strconv.FormatBool(it.Rings)}]++
+	}
+	for labels, count := range counts {
+		out <- prometheus.MustNewConstMetric(attentionMetric, prometheus.GaugeValue, count, labels[:]...)
 	}
 }
 

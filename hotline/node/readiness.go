@@ -28,6 +28,7 @@ func (n *Node) readinessReport() ready.Node {
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
 	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), n.local.addressDigests
+	r.Paged, r.Attention = n.local.checker.Technicians.Paged(n.now()), n.local.board.Report()
 	n.addPoorlyReachedOfficers(&r)
 	// Unlike peerLineStatuses, this does not blame the lines for a fault of this node.
 	lines := n.peers.line.Status()
@@ -53,7 +54,11 @@ func (n *Node) addPoorlyReachedOfficers(r *ready.Node) {
 	present := func(channel string) bool { return slices.Contains(r.Channels, channel) }
 	for _, o := range n.roster.Get().Officers {
 		reaches := func(channel string) bool { return n.local.channels.Reaches(channel, o.Name) }
-		works := func(channel string) bool { return reaches(channel) && !slices.Contains(r.Failing, channel) }
+		wakes := func(channel string) bool { return reaches(channel) && !n.local.channels.Informs(channel) }
+		canWake := slices.ContainsFunc(r.Channels, wakes)
+		works := func(channel string) bool {
+			return (wakes(channel) || !canWake && reaches(channel)) && !slices.Contains(r.Failing, channel)
+		}
 		hasAddress := func(channel string) bool { return n.local.channels.HasAddress(channel, o.Name) }
 		if !slices.ContainsFunc(r.Channels, reaches) {
 			r.Unreachable = append(r.Unreachable, o.Name)
@@ -64,7 +69,7 @@ func (n *Node) addPoorlyReachedOfficers(r *ready.Node) {
 		}
 		var named []string
 		n.store.View(func(s *ledger.State) { named = s.Channels(o.Name) })
-		if personal && !slices.ContainsFunc(r.Channels, hasAddress) ||
+		if !canWake || personal && !slices.ContainsFunc(r.Channels, hasAddress) ||
 			slices.ContainsFunc(named, present) && !slices.ContainsFunc(named, reaches) {
 			r.Unaddressed = append(r.Unaddressed, o.Name)
 		}
@@ -121,7 +126,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	default:
 		add(ready.CannotSign, errorText(err))
 	}
-	add(ready.NodeLags, lags)
+	add(ready.NodeLags, cmp.Or(lags, n.local.board.Alarm()))
 	if n.opt.ConfigChanged != nil && n.opt.ConfigChanged() {
 		add(ready.ConfigChanged,
 			"the configuration has changed, or a password file that it names has changed or is gone, "+

@@ -15,7 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/node/internal/desks"
+	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/heads"
 	"example.org/hotline/hotline/sleep"
@@ -244,7 +244,7 @@ func (r *recoverer) saveBackupDocuments(s *ledger.State) error {
 // because the log's next generation starts without these duties.
 func describeOpenDuties(s *ledger.State) (list []string) {
 	var v desk.StatusView
-	v.SetDuties(desks.OpenDuties(s))
+	v.SetDuties(attention.OpenDuties(s))
 	for _, d := range v.Duties {
 		if !d.Subject.IsZero() {
 			list = append(list, fmt.Sprintf("%s: %s %s %s, party %s",

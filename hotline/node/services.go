@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/board"
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/heartbeat"
@@ -17,7 +18,6 @@ import (
 	"example.org/hotline/hotline/node/internal/record"
 	"example.org/hotline/hotline/node/internal/sensors"
 	"example.org/hotline/hotline/node/internal/witness"
-	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
@@ -30,6 +30,7 @@ type localServices struct {
 	channels  *page.Pager
 	pager     *pager.Pager
 	heartbeat heartbeat.Sender
+	board     *board.Board
 	sensors   sensors.Tailer
 	witness   witness.Witness
 	collector witness.Collector
@@ -49,10 +50,13 @@ func (n *Node) openServices() error {
 	m := n.metrics
 	n.local.pager = pager.New(pager.Config{Party: n.docs.Party, Node: n.cfg.Node, Channels: n.local.channels,
 		Settings: n.cfg.Pages, DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
-		Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes, HitPause: n.cfg.Hits.PageEvery.Duration,
+		Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes,
 		Pages: m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
 		Barrier: n.group.Barrier, Channels: n.local.channels, Failing: n.local.pager.FailingChannels}
+	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
+		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
+		HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
 	n.local.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,
@@ -80,8 +84,11 @@ func (n *Node) startServices() {
 	n.startGoroutine(n.local.pager.SaveFailingChannels)
 	n.startGoroutine((&pager.Repeater{Pager: n.local.pager, Notify: n.local.watchers.Notify,
 		Leading: n.group.Leading.Load}).Run)
-	n.startGoroutine((&pager.CallReminder{Pager: n.local.pager, Notify: n.local.watchers.Notify,
-		Leading: n.group.Leading.Load}).Run)
+	n.startGoroutine(n.local.board.Run)
+	n.startGoroutine(func(ctx context.Context) {
+		t := &n.local.checker.Technicians
+		n.local.pager.RunCalls(ctx, pager.Calls{Open: t.Calls, Woke: t.Woke})
+	})
 	n.startGoroutine(n.local.checker.RemindTechniciansLoop)
 	n.startGoroutine(func(ctx context.Context) {
 		n.local.poller.Run(ctx, func(newlySilent bool) {
@@ -89,9 +96,19 @@ func (n *Node) startServices() {
 				n.alertDesksToSilentNodes()
 			}
 			n.acceptConfirmedClockJump()
+			n.local.board.Learn(n.local.poller.Reports())
 		})
 	})
 }
+
+// pageBeyondLadders delivers the board's calls until ctx ends. Only the leader runs it.
+func (n *Node) pageBeyondLadders(ctx context.Context) {
+	n.local.pager.RunCalls(ctx, pager.Calls{Open: n.local.board.Calls, Due: n.local.board.Due()})
+}
+
+// RecordPageTest tells the node whether a page channel has passed a test that another process made.
+// A failed test is a finding until the channel next works.
+func (n *Node) RecordPageTest(channel string, passed bool) { n.local.pager.RecordTest(channel, passed) }
 
 func (n *Node) initReadiness() {
 	n.local.addressDigests = digestAddresses(n.cfg)
@@ -99,9 +116,7 @@ func (n *Node) initReadiness() {
 		Up: n.metrics.nodeUp}
 	n.local.checker = readiness.Checker{Node: n.cfg.Node, Docs: n.docs, Store: n.store, Log: n.log, Now: n.now,
 		Member: n.group.Member, Poller: &n.local.poller, Self: n.readinessReport,
-		Page: func(ctx context.Context, due []ready.Finding) bool {
-			return len(n.cfg.Pages) == 0 || n.local.pager.PageTechnicians(ctx, due, n.roster.Get().Technicians(n.now()))
-		}}
+		OnCall: func() []string { return n.roster.Get().Technicians(n.now()) }}
 }
 
 func (n *Node) openWitnessServices() error {
@@ -126,7 +141,7 @@ func (n *Node) initDesks() {
 			MaySign: n.heads.MaySign, ServiceKey: n.keys.ServiceKey, Refused: n.metrics.refused, Log: n.log},
 		Status: &desks.Status{Party: n.docs.Party, Node: n.cfg.Node, Store: n.store, Now: n.now,
 			Member: n.group.Member, Ready: n.Ready, Cosigned: n.local.cosigned.CosignersView, Lines: n.peerLineStatuses,
-			PeerView: n.peers.lines.peerView, Roster: n.roster, Endpoint: n.peers.endpoint},
+			PeerView: n.peers.lines.peerView, Roster: n.roster, Endpoint: n.peers.endpoint, Board: n.local.board},
 		Admin: &desks.Admin{Import: n.Import, Commit: n.commitViaLeader, CatchUp: n.catchUpWithLeader,
 			Reports: n.local.poller.Reports},
 		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, Keys: n.keys, Docs: n.docs,

@@ -33,7 +33,7 @@ func TestLargestStatusFitsAMessage(t *testing.T) {
 				Next: &desk.RungView{Office: "second-site",
 					Targets: []string{strings.Repeat("X", hotline.MaxRoleName), strings.Repeat("Y", hotline.MaxRoleName)}}})
 	}
-	desks.TrimStatus(v)
+	desks.TrimStatus(v, 0)
 	if size := len(hotline.MustMarshal(&desk.Reply{Status: v})); size > hotline.MaxDeskMessage {
 		t.Errorf("%d bytes", size)
 	}

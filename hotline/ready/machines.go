@@ -153,7 +153,7 @@ func (c *readinessChecker) checkOfficerAddresses(n *Node) {
 	if names := c.officersOnLadders(n.Unaddressed); len(names) > 0 {
 		c.addFinding(NoAddress, append([]string{n.Name}, names...),
 			"%s lacks an address for %s: no phone rings for them, unless a shared address or a spare "+
-				"channel leads to one; syslog wakes nobody by itself", n.Name, joinNames(names))
+				"channel leads to one; syslog and chats wake nobody by themselves", n.Name, joinNames(names))
 	}
 }
 

@@ -8,6 +8,7 @@ package ready
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -134,6 +135,10 @@ type Node struct {
 	// Faults lists the problems that only the node itself can detect. The node sets only their Code
 	// and Text.
 	Faults []Finding `json:"faults,omitempty"`
+	// Paged lists the findings about which this node has lately woken a technician.
+	Paged []string `json:"paged,omitempty"`
+	// Attention is what the node shares about the list of what needs a person (SPEC §6.19).
+	Attention json.RawMessage `json:"attention,omitempty"`
 
 	Silent hotline.Time `json:"-"` // since when the node has not answered; 0 if it answers
 	// the node answers, but its release is too old to report readiness

@@ -132,17 +132,22 @@ func readOwnAndReceivedContacts(home string) ([]Contact, error) {
 	if err != nil {
 		return nil, err
 	}
+	if list = withReceived(list, received); list == nil {
+		return nil, officer.Refuse(officer.CodeFile, "write it: hotline card --help shows its form",
+			"contacts: %s holds no number", filepath.Join(home, ContactsFile))
+	}
+	return list, nil
+}
+
+// withReceived appends the received numbers that list lacks, as far as a party's card has room.
+func withReceived(list, received []Contact) []Contact {
 	for _, c := range received {
 		of := slices.DeleteFunc(slices.Clone(list), func(o Contact) bool { return o.Party != c.Party })
 		if len(of) < maxPerParty && !slices.ContainsFunc(of, func(o Contact) bool { return o.Number == c.Number }) {
 			list = append(list, c)
 		}
 	}
-	if list == nil {
-		return nil, officer.Refuse(officer.CodeFile, "write it: hotline card --help shows its form",
-			"contacts: %s holds no number", filepath.Join(home, ContactsFile))
-	}
-	return list, nil
+	return list
 }
 
 // OwnPoints returns the entries of a party in the officer's own file, as contact points for other
@@ -173,6 +178,16 @@ func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err e
 // Keep stores the numbers that parties sent in the officer's home directory, where Open finds them.
 // It returns them as they will appear on a card.
 func Keep(home string, found map[hotline.Party]*hotline.Contacts) (list []Contact, err error) {
+	list = contactsOfPoints(found)
+	text, err := toml.Marshal(contactList{list})
+	if err != nil {
+		return nil, fmt.Errorf("contacts: %w", err)
+	}
+	return list, ceremony.ReplaceDraft(filepath.Join(home, receivedFile), text)
+}
+
+// contactsOfPoints returns the numbers that parties sent, cut to fit a card.
+func contactsOfPoints(found map[hotline.Party]*hotline.Contacts) (list []Contact) {
 	for _, p := range slices.Sorted(maps.Keys(found)) {
 		for _, x := range found[p].Points {
 			c := Contact{Party: string(p), Office: view.OneLine(x.Office), Number: view.OneLine(x.Number),
@@ -186,9 +201,5 @@ func Keep(home string, found map[hotline.Party]*hotline.Contacts) (list []Contac
 			list = append(list, c)
 		}
 	}
-	text, err := toml.Marshal(contactList{list})
-	if err != nil {
-		return nil, fmt.Errorf("contacts: %w", err)
-	}
-	return list, ceremony.ReplaceDraft(filepath.Join(home, receivedFile), text)
+	return list
 }

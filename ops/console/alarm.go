@@ -11,7 +11,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// alarm is a statement to acknowledge or a draft to release.
+// alarm is a statement to acknowledge, a draft to release, a peer to telephone, or an urgent duty
+// that is overdue.
 type alarm struct {
 	view.Task
 	in *conventionSession
@@ -26,6 +27,12 @@ func (a *alarm) summarySentence(b *codebook.Book) string {
 	}
 	if a.Action == view.Release {
 		return b.Text("console.draft-for-you", "precedence", precedence)
+	}
+	if a.Action == view.FillForm {
+		return precedence + ": " + dutyName(&view.Formatter{Book: b}, a.Class)
+	}
+	if trouble := (&view.Formatter{Book: b}).Trouble(&a.Item); trouble != "" {
+		return precedence + ": " + trouble
 	}
 	return b.Text("console.waits", "precedence", precedence, "party", (&view.Formatter{Book: b}).PartyName(a.Peer))
 }

@@ -198,7 +198,7 @@ func (c *Console) currentAlarmSoundState(translations *codebook.Book) (a alarmSo
 	for _, i := range c.conventionSessions() {
 		p := i.currentStatus()
 		for _, e := range p.Calls {
-			if i.Time()+p.Drift-e.Time < hotline.Time(shownFor.Milliseconds()) && p.isDutyOpen(&e) {
+			if i.Time()+p.Drift-e.Time < hotline.Time(shownFor.Milliseconds()) && p.stillCalls(&e) {
 				a.Call, a.Ring = &e, view.RingSlow
 				a.Causes = append(a.Causes, fmt.Sprintf("call-%d", e.Time))
 				a.Reason = translations.Text("console.called", "office", translations.Word(codebook.Offices, e.Office))

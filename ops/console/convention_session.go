@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -54,6 +55,8 @@ type state struct {
 
 	refreshing sync.Mutex // keeps an older status from replacing a newer one
 
+	phones card.PhoneBook // only fetchBackgroundDataLoop uses it
+
 	searcher officer.Searcher
 	searched chan struct{} // signals that a search has found the index incomplete
 
@@ -84,6 +87,7 @@ type backgroundData struct {
 	Hits      []hotline.Hit                      // the few that Now shows
 	Subjects  map[hotline.ID]*decryptedStatement // by alarm, the statement that gives its case a title
 	Asked     map[string]*view.Draft             // the drafts of inquiries, by the key of their hit
+	Numbers   map[hotline.Party][]string         // of the parties to telephone
 	Ladder    *hotline.Ladder
 	Findings  []ready.Finding
 	Failed    []error // why parts are missing
@@ -204,12 +208,18 @@ func (i *conventionSession) onEvent(e *desk.Event) {
 	i.scheduleRefresh()
 }
 
-// isDutyOpen reports whether the duty behind a page event is still open. An event without a duty
-// counts as open.
-func (p *cachedStatus) isDutyOpen(pagingEvent *desk.Event) bool {
-	return pagingEvent.Duty == 0 || p.Status != nil && slices.ContainsFunc(p.Status.Duties, func(d desk.DutyView) bool {
-		return d.Class == pagingEvent.Duty && d.Subject == pagingEvent.ID
-	})
+// stillCalls reports whether a page event still needs this officer. It does not if its duty has
+// ended, or its item is taken or has a card of its own.
+func (p *cachedStatus) stillCalls(e *desk.Event) bool {
+	if p.Status != nil {
+		for _, it := range p.Status.Attention.Items {
+			same := it.Duty.Subject == e.ID || it.Count > 1 && it.Duty.Peer == e.Peer
+			if same && it.Duty.Class == e.Duty && it.Cause != desk.CauseFinding {
+				return it.TakenBy == "" && !(it.Rings && it.Step == desk.StepTelephone)
+			}
+		}
+	}
+	return e.Duty == 0
 }
 
 // isReachable reports whether a node answers, if only with what it held when it last had a leader.
@@ -300,6 +310,10 @@ func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedSt
 	b := backgroundData{Questions: p.Questions}
 	// The error is ignored, because not every role may read the ladder.
 	b.Ladder, _ = i.Connection().Ladder(ctx)
+	var err error
+	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, p.Status); err != nil {
+		b.Failed = append(b.Failed, err)
+	}
 	if len(p.Status.Alarms) > 0 {
 		if report, err := i.Client.Ready(ctx); err == nil {
 			// If the readiness report is unavailable, the views show the status's alarm sentences
@@ -319,7 +333,6 @@ func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedSt
 		b.Asked = i.Reader().FindDraftInquiries(ctx, b.Hits)
 	}
 	if !i.counted.Swap(true) {
-		var err error
 		if b.Questions, err = i.Reader().OpenQuestions(ctx); err != nil {
 			i.counted.Store(false)
 			b.Failed = append(b.Failed, err)

@@ -48,6 +48,11 @@ type task struct {
 	Report     string // what the officer has to report; "" for other tasks
 	Who        string // says who must write the report instead, or is ""
 	Retracted  bool
+
+	Trouble, Remedy string // what has gone wrong with the subject, and what to do; or ""
+	Party           string // the peer's name, if it has to be telephoned
+	Numbers         []string
+	Take            string // where to report the call; "" if that is done, or not this officer's to do
 }
 
 // triageHit is a sensor's hit that waits in triage for an officer.
@@ -76,7 +81,8 @@ func nowView(r *request) (*response, error) {
 		}
 	}
 	byDeadline := func(x, y task) int { return view.CompareDeadlines(&x.Task, &y.Task) }
-	slices.SortStableFunc(n.Tasks, byDeadline)
+	byUrgency := func(x, y task) int { return cmp.Or(view.CompareUrgency(&x.Task, &y.Task), byDeadline(x, y)) }
+	slices.SortStableFunc(n.Tasks, byUrgency)
 	slices.SortStableFunc(n.Later, byDeadline)
 	var rows []task
 	for _, a := range r.console.alarms() {
@@ -85,13 +91,13 @@ func nowView(r *request) (*response, error) {
 				n.Next = r.markSelfInRungs(a.nextRungs(), a.in.Self.Name)
 			}
 			n.Cards = append(n.Cards, r.newAlarmCard(a.in, t))
-		} else if t.Act != "" {
+		} else if t.Act != "" || t.Take != "" {
 			rows = append(rows, t)
 		} else {
 			n.Waits = append(n.Waits, t)
 		}
 	}
-	slices.SortStableFunc(n.Waits, byDeadline)
+	slices.SortStableFunc(n.Waits, byUrgency)
 	n.Tasks = append(rows, n.Tasks...)
 	return &response{Name: "now", Title: r.translate("nav-now"), Data: n}, nil
 }
@@ -132,8 +138,8 @@ func (n *nowPage) addConvention(r *request, i *conventionSession, p *cachedStatu
 func (p *cachedStatus) splitTasksByUrgency(now hotline.Time) (soon, later []view.Task) {
 	for _, t := range slices.Concat(keepFirstReportPerCase(p.Agenda.Tasks), p.Questions) {
 		switch {
-		case t.Class == 0 && t.Deadline <= now:
-			// A task without a class is a question; leave it out once it has closed.
+		case t.Form == hotline.KindPosition && t.Deadline <= now:
+			// The question has closed.
 		case t.Deadline-now > hotline.Time(dueSoon.Milliseconds()):
 			later = append(later, t)
 		default:
@@ -213,9 +219,11 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 	default:
 		t.Headline, t.Link = codebook.Sentence(dutyName(p, of.Class)), "/system"
 	}
-	if of.Case != nil && of.Signer == "" {
+	r.addTrouble(i, &t)
+	if of.Case != nil && of.Signer == "" && of.Item.Cause != desk.CauseRefused {
 		t.Link = i.caseURL(*of.Case)
-	} else if of.Signer == "" && of.Peer != "" && of.Header != nil && of.Header.Kind == hotline.KindText {
+	} else if of.Signer == "" && of.Peer != "" && of.Header != nil && of.Header.Kind == hotline.KindText &&
+		of.Item.Cause != desk.CauseRefused {
 		t.Link = i.partyURL(of.Peer)
 	}
 	switch of.Class {
@@ -251,6 +259,23 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 	return t
 }
 
+// addTrouble says what has gone wrong with a task's statement, and whom to telephone about it.
+func (r *request) addTrouble(i *conventionSession, t *task) {
+	p := r.formatter()
+	if t.Trouble, t.Remedy = p.Trouble(&t.Item), p.Advice(&t.Item); t.Trouble == "" {
+		return
+	}
+	if t.Header == nil {
+		t.Headline, t.Link = "", "/statement/"+i.Name+"/"+t.Subject.String()
+	}
+	if t.Item.TakenBy != "" || t.Item.Step != desk.StepTelephone && t.Item.Cause != desk.CauseRefused {
+		return
+	}
+	if t.Party, t.Numbers = p.PartyName(t.Peer), i.currentStatus().Numbers[t.Peer]; i.Profile().MayTake() {
+		t.Take = i.takeURL(t.Peer)
+	}
+}
+
 // IsHandover reports whether the task is about a handover of the desk.
 func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }
 
@@ -263,7 +288,7 @@ func (t task) KindOwedToUs() string {
 // ShowsPrecedence reports whether the precedence of a task says how soon someone has to act. It
 // does not for a report that is due in a month.
 func (t task) ShowsPrecedence() bool {
-	return t.Signer != "" || slices.Contains([]hotline.Duty{hotline.DutyAcknowledge, hotline.DutyAlert,
+	return t.Signer != "" || t.Trouble != "" || slices.Contains([]hotline.Duty{hotline.DutyAcknowledge, hotline.DutyAlert,
 		hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyReply}, t.Class)
 }
 

@@ -162,7 +162,7 @@ func TestNowShowsNextReportOfEachCase(t *testing.T) {
 	soon, later, _ := strings.Cut(now.Text, "Due later")
 	if !strings.Contains(soon, "Progress report:") || strings.Contains(soon, "Final report:") ||
 		strings.Count(later, "Final report:") != 1 || strings.Contains(now.Text, "Follow-up:") ||
-		strings.Count(later, "owes us") != 1 {
+		strings.Count(soon, "owes us") != 1 {
 		t.Errorf("wrong rows in %s", now.Text)
 	}
 }

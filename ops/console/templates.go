@@ -74,6 +74,9 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"say": func(name string, args ...any) string {
 			return b.Text(codebook.Key("console."+name), toStrings(args)...)
 		},
+		"attention": func(name string, args ...any) string {
+			return b.Text(codebook.Key("attention."+name), toStrings(args)...)
+		},
 		"sheet": func(name string, args ...any) string { return b.Say(name, toStrings(args)...) },
 		"write": func(name string, args ...any) string {
 			return b.Text(codebook.Key("write."+name), toStrings(args)...)

@@ -95,6 +95,7 @@ func (c *Console) routes() map[string]viewFunc {
 		"GET /file/{instrument}/{id}":            withConventionSession(downloadFile),
 		"GET /release/{instrument}/{id}":         withConventionSession(prepareRelease),
 		"POST /withdraw/{instrument}/{id}":       withConventionSession(withdrawDraft),
+		"POST /telephoned/{instrument}/{party}":  withConventionSession(handleTake),
 		"GET /write":                             formListView,
 		"GET /write/{instrument}/{kind}":         formView,
 		"POST /write/{instrument}/{kind}":        submitForm,

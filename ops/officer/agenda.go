@@ -14,8 +14,8 @@ import (
 // delay an alarm. The next call fetches more.
 const maxAgendaReads = 16
 
-// Agenda sorts the open duties from StatusWithAllDuties, and the waiting drafts, by who must act
-// next. It reuses the statements in the previous agenda last, which may be nil. A task whose
+// Agenda sorts the items from StatusWithAllDuties by who must act next, and reads the drafts among
+// them. It reuses the statements in the previous agenda last, which may be nil. A task whose
 // statement cannot be read stays on the agenda.
 func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Agenda {
 	a := &view.Agenda{More: view.DutiesFromStatus(status).More}
@@ -23,13 +23,24 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	for _, row := range waiting {
 		a.Alarms = append(a.Alarms, s.newTask(&row))
 	}
-	for _, row := range view.DutiesFromStatus(status).Rows {
-		switch class := row.Duty.Class; {
+	for _, it := range view.AttentionFromStatus(status).Items {
+		t := s.newTask(&it.DutyRow)
+		t.Item = it
+		switch class := it.Duty.Class; {
 		case class == hotline.DutyAcknowledge || view.WhoOwes(class) == view.Line:
-		case s.maySignFormFor(class):
-			a.Tasks = append(a.Tasks, s.newTask(&row))
+		case it.Cause == desk.CauseDraft || it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero():
+			// Drafts follow with their text. Hits and findings have requests of their own.
+		case it.Step == desk.StepTelephone && it.Rings:
+			if s.MayTake() {
+				t.Action = view.Telephone
+			}
+			a.Alarms = append(a.Alarms, t)
+		case it.Rings && s.maySignFormFor(class):
+			a.Alarms = append(a.Alarms, t)
+		case s.maySignFormFor(class) || it.Step == desk.StepLook && it.TakenBy == "":
+			a.Tasks = append(a.Tasks, t)
 		default:
-			a.Waits = append(a.Waits, s.newTask(&row))
+			a.Waits = append(a.Waits, t)
 		}
 	}
 	if status.Drafts > 0 {
@@ -93,9 +104,14 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
 				return false
 			}
 			t.Deadline, t.Overdue, t.Next = duty.Deadline, duty.Overdue, duty.Next
+			if duty.Item.Rings {
+				t.Precedence = min(t.Precedence, duty.Precedence)
+			}
 			return true
 		}
-		a.Tasks, a.Waits = slices.DeleteFunc(a.Tasks, replaced), slices.DeleteFunc(a.Waits, replaced)
+		for _, list := range []*[]view.Task{&a.Alarms, &a.Tasks, &a.Waits} {
+			*list = slices.DeleteFunc(*list, replaced)
+		}
 		if d.Next() == s.Self.Key.ID() {
 			t.Action = view.Release
 			a.Alarms = append(a.Alarms, t)
@@ -107,7 +123,7 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
 
 // wouldDraftFulfilDuty reports whether releasing a draft with this header would end a duty.
 func wouldDraftFulfilDuty(h *hotline.Header, duty *view.Task) bool {
-	return duty.Count == 1 && fulfils[duty.Class] == h.Kind && h.Re != nil && *h.Re == duty.Subject &&
+	return duty.Count == 1 && duty.Class.FulfilledBy() == h.Kind && h.Re != nil && *h.Re == duty.Subject &&
 		(duty.Peer == "" || slices.Contains(h.To, duty.Peer))
 }
 

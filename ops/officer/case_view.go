@@ -271,7 +271,7 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, all []*view.E
 	}
 	for n := range c.Owed {
 		if d := &c.Owed[n]; FormFor(d.Class) != nil {
-			s.suggestNextStatement(c, view.CaseAction{Do: "duty", Form: fulfils[d.Class], About: d.Subject,
+			s.suggestNextStatement(c, view.CaseAction{Do: "duty", Form: d.Class.FulfilledBy(), About: d.Subject,
 				Party: d.Peer, Duty: d})
 		}
 	}

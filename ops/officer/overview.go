@@ -9,20 +9,23 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// StatusWithAllDuties returns the group's status with all open duties in Rows. Similar duties share
-// a row, and those of this officer's seat come first.
+// StatusWithAllDuties returns the group's status with all that needs a person in Attention, and the
+// duties among that in Rows. Similar ones share a row, and those of this officer's seat come first.
 func (s *Reader) StatusWithAllDuties(ctx context.Context) (*desk.StatusView, error) {
-	v, err := s.conn.Status(ctx)
+	v, err := s.conn.statusWithAttention(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if v.Rows, err = s.conn.fetchOpenDuties(ctx, v, &desk.DutiesRequest{}); err != nil {
-		return nil, err
-	}
 	s.OwnSeatFirst(v.Duties)
-	slices.SortStableFunc(v.Rows.Rows, func(a, b desk.DutyRow) int {
+	slices.SortStableFunc(v.Attention.Items, func(a, b desk.Item) int {
 		return cmp.Compare(s.OwnSeatFirstRank(&a.Duty), s.OwnSeatFirstRank(&b.Duty))
 	})
+	v.Rows = &desk.DutiesView{More: v.Attention.More}
+	for _, it := range v.Attention.Items {
+		if it.Cause == desk.CauseDuty {
+			v.Rows.Rows = append(v.Rows.Rows, it.DutyRow)
+		}
+	}
 	return v, nil
 }
 

@@ -15,15 +15,8 @@ type Subject struct {
 	Owed *desk.DutyView // the duty that the form fulfils; nil means none
 }
 
-// fulfils maps each of our duties to the kind of statement that fulfils it.
-var fulfils = map[hotline.Duty]hotline.Kind{hotline.DutyAssess: hotline.KindAssessment,
-	hotline.DutyAlert: hotline.KindAlert, hotline.DutyRatify: hotline.KindRatification,
-	hotline.DutySupplement: hotline.KindSupplement, hotline.DutyProgress: hotline.KindProgress,
-	hotline.DutyFinal: hotline.KindFinal, hotline.DutyReply: hotline.KindReply,
-	hotline.DutyConsult: hotline.KindReply, hotline.DutyAssist: hotline.KindAssistanceResponse}
-
 // FormFor returns the form that fulfils a duty, or nil.
-func FormFor(d hotline.Duty) *Form { return FormOf(fulfils[d]) }
+func FormFor(d hotline.Duty) *Form { return FormOf(d.FulfilledBy()) }
 
 // Subjects returns statements that a form can be about: first those with a duty, the most urgent
 // first, then the newest.
@@ -52,7 +45,7 @@ func (s *Reader) listReferableStatements(ctx context.Context, f *Form, scanLimit
 	has := func(id hotline.ID) bool { return slices.ContainsFunc(list, func(x Subject) bool { return x.ID == id }) }
 	for i := range status.Duties {
 		d := &status.Duties[i]
-		if fulfils[d.Class] != f.Kind && (f.Kind != hotline.KindLateReason || !d.Overdue) || has(d.Subject) {
+		if d.Class.FulfilledBy() != f.Kind && (f.Kind != hotline.KindLateReason || !d.Overdue) || has(d.Subject) {
 			continue
 		}
 		v, _, err := s.conn.Find(ctx, d.Subject.String())

@@ -95,12 +95,8 @@ func (p *Pager) testChannel(ctx context.Context, callbacks Tests, channel string
 	}
 	// The failed channel is reported without retries: the log, metrics and status also show it, and
 	// the next failed test reports it again.
-	for _, other := range slices.DeleteFunc(p.Names(), func(s string) bool { return s == channel }) {
-		told := p.Try(ctx, callbacks.Notice(Fault, channel), other)
-		callbacks.Tried(told)
-		if told.Result == hotline.PageTaken || ctx.Err() != nil {
-			break
-		}
-	}
+	others, once := slices.DeleteFunc(p.Names(), func(s string) bool { return s == channel }), make(chan struct{})
+	close(once)
+	p.Deliver(ctx, once, callbacks.Notice(Fault, channel), others, callbacks.Tried)
 	return a
 }

@@ -22,7 +22,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// Event is the reason for a notice.
+// Event is the reason for a notice. A page about an item that is no duty has the item's cause as its
+// event, such as draft or rejected (SPEC §6.19).
 type Event string
 
 const (
@@ -42,7 +43,7 @@ const (
 	// SensorHit says that attacks out of our networks, seen by a sensor, wait in triage.
 	// Notice.Waiting holds their number.
 	SensorHit Event = "sensor-hit"
-	// Telephone asks for a call to a party without nodes, which has not acknowledged a statement.
+	// Telephone asks for a call to a party that has not acknowledged a statement.
 	Telephone Event = "telephone"
 )
 
@@ -113,12 +114,12 @@ func (n *Notice) describeEvent() string {
 		return fmt.Sprintf("hotline %s needs a technician (%s): run hotline ready", n.Party, n.Duty)
 	case Suspended:
 		return fmt.Sprintf("hotline %s: an authority has suspended a key: run hotline ready", n.Party)
-	case SensorHit, Telephone:
-		return fmt.Sprintf("%s hotline %s: %s", n.Precedence, n.Party, n.actionText(codebook.Open(codebook.English)))
 	case Over:
 		b.WriteString("OVER ")
-	default:
+	case Due, "":
 		b.WriteString(n.Precedence.String() + " ")
+	default:
+		return fmt.Sprintf("%s hotline %s: %s", n.Precedence, n.Party, n.actionText(codebook.Open(codebook.English)))
 	}
 	fmt.Fprintf(&b, "hotline %s: %s", n.Party, n.Duty)
 	if n.Seat != 0 {

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -13,7 +14,7 @@ import (
 // Limits on the attempts to deliver a page.
 const (
 	attemptsAtOnce = 4 // concurrent attempts per channel
-	flashAtOnce    = 2 // extra slots per channel, reserved for FLASH
+	flashAtOnce    = 2 // extra slots per channel, reserved for ACTUAL FLASH
 	// slotWait is how long a page waits for a busy channel before the next channel is tried.
 	slotWait       = time.Second
 	resultGrace    = time.Second     // grace period for a channel's result after its timeout
@@ -88,9 +89,10 @@ func (p *Pager) Last() []Attempt {
 	return list
 }
 
-// Deliver tries the channels in the given order until one has delivered the notice, and returns the
-// name of that channel. After a round without success it pauses and tries all channels again, up to
-// maxRounds rounds. It calls onAttempt after each attempt.
+// Deliver tries the channels in the given order until one that wakes people has delivered the
+// notice, and returns the name of that channel. If only channels that inform have taken it by the
+// end of a round, it returns the first of those. After a round without any success it pauses and
+// tries all channels again, up to maxRounds rounds. It calls onAttempt after each attempt.
 // Deliver returns "" if every round failed or ctx ended. It gives up after the first round if none
 // of the channels exists on this node and has an address for a target. Closing stopRetrying, which
 // may be nil, ends it after the current round.
@@ -98,20 +100,22 @@ func (p *Pager) Deliver(ctx context.Context, stopRetrying <-chan struct{}, n Not
 	onAttempt func(Attempt)) (deliveringChannel string) {
 	wait := initialBackoff
 	for round := 1; ; round++ {
-		usable := false
+		usable, informed := false, ""
 		for _, name := range channelNames {
 			if ctx.Err() != nil {
-				return ""
+				return informed
 			}
 			a := p.Try(ctx, n, name)
 			onAttempt(a)
-			if a.Result == hotline.PageTaken {
+			if a.Result == hotline.PageTaken && !p.Informs(name) {
 				return name
+			} else if a.Result == hotline.PageTaken {
+				informed = cmp.Or(informed, name)
 			}
 			usable = usable || a.Result != hotline.PageAbsent
 		}
-		if round == maxRounds || !usable {
-			return ""
+		if informed != "" || round == maxRounds || !usable {
+			return informed
 		}
 		select {
 		case <-time.After(wait):
@@ -141,7 +145,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		a.Result, a.Err = hotline.PageCancelled, ctx.Err()
 		return a
 	}
-	releaseSlot := l.acquireSlot(ctx, n.Precedence == hotline.Flash)
+	releaseSlot := l.acquireSlot(ctx, n.Status == hotline.Actual && n.Precedence == hotline.Flash)
 	switch {
 	case releaseSlot == nil && ctx.Err() != nil:
 		a.Result, a.Err = hotline.PageCancelled, ctx.Err()

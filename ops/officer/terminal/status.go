@@ -22,19 +22,6 @@ func (p *Sheet) foldedDutiesLine(row *desk.DutyRow) string {
 	return line
 }
 
-func (p *Sheet) writeDuties(v *desk.StatusView) {
-	all := view.DutiesFromStatus(v)
-	for _, row := range all.Rows {
-		p.Line(p.DutyLine(&row.Duty, v.Clock))
-		if row.Count > 1 {
-			p.Line(p.foldedDutiesLine(&row))
-		}
-	}
-	if all.More > 0 {
-		p.Line(p.Say("more-duties", "count", decimal(all.More)))
-	}
-}
-
 // WriteStatus prints the state of the group, its lines and its duties.
 func (p *Sheet) WriteStatus(v *desk.StatusView) {
 	if v.Generation == 0 { // generation 0 means a party without a log (SPEC §5.5)
@@ -105,7 +92,7 @@ func (p *Sheet) writePeersAndDuties(v *desk.StatusView) {
 		p.Line(p.Say("post", "role", p.Word(codebook.Roles, string(post.Role)), "officer", post.Officer,
 			"time", p.Clock(post.Since)))
 	}
-	p.writeDuties(v)
+	p.writeAttention(v)
 	for _, text := range v.Alarms {
 		p.Line(p.Say("alarm", "text", view.OneLine(text)))
 	}

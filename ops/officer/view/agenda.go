@@ -9,7 +9,7 @@ import (
 
 // Agenda is what is open at an officer's desk.
 type Agenda struct {
-	Alarms []Task  // statements to acknowledge and drafts to release, the most urgent first
+	Alarms []Task  // what rings until somebody acts, the most urgent first
 	Tasks  []Task  // what else this officer can do
 	Waits  []Task  // what colleagues and other parties have to do
 	More   uint64  // duties that the group did not list
@@ -25,9 +25,10 @@ const (
 	AcknowledgeAll        // read many similar statements, and acknowledge them together
 	Release               // add the second signature to a draft
 	FillForm              // fill in Task.Form
+	Telephone             // telephone the peer, and say so
 )
 
-// Task is one open duty, draft or question. Class is zero for a draft or a question.
+// Task is one item that needs a person, or one open question. Class is zero unless it is a duty.
 type Task struct {
 	desk.DutyView
 	// how many similar duties the task represents, and how many of them are overdue
@@ -39,6 +40,8 @@ type Task struct {
 	Form      hotline.Kind
 	Signer    string // for a draft, the officer who has to sign it
 	OtherSeat bool   // officers of another seat have to acknowledge it
+	// Item says why a duty or a setback is on the list, and who has taken it.
+	Item desk.Item
 }
 
 // Ring names the alarm sound for an item on the officer's agenda, from a chime to the FLASH alarm.
@@ -62,7 +65,7 @@ func (t *Task) AlarmSound() Ring {
 	return RingSlow
 }
 
-// CompareUrgency orders alarms by seat, status and precedence. A stable sort keeps the order of the
+// CompareUrgency orders tasks by seat, status and precedence. A stable sort keeps the order of the
 // group among equals, in which the parties take turns.
 func CompareUrgency(a, b *Task) int {
 	if a.OtherSeat != b.OtherSeat {

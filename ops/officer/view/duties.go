@@ -77,25 +77,37 @@ func DutiesFromStatus(v *desk.StatusView) *desk.DutiesView {
 	return all
 }
 
-// OpenWork returns the open duties as text for a handover, a line each, the most urgent first:
-// those of our party, then those of others. Duties that the groups fulfil by themselves are left
-// out. The text ends with the number of duties that do not fit.
+// AttentionFromStatus returns the list from StatusWithAllDuties, or an item for each duty of a plain
+// status.
+func AttentionFromStatus(v *desk.StatusView) *desk.AttentionView {
+	if v.Attention != nil {
+		return v.Attention
+	}
+	duties := DutiesFromStatus(v)
+	all := &desk.AttentionView{More: duties.More}
+	for _, row := range duties.Rows {
+		all.Items = append(all.Items, desk.ItemOfDuty(row))
+	}
+	return all
+}
+
+// OpenWork returns what needs a person as text for a handover, a line each, the most urgent first:
+// what our party has to do, then what we wait for. It leaves out what the groups do by themselves,
+// hits and findings. The text ends with the number of items that do not fit.
 func OpenWork(b *codebook.Book, v *desk.StatusView) (handoverText string) {
 	var lines []string
-	size, omitted := 0, v.MoreDuties
+	all := AttentionFromStatus(v)
+	size, omitted := 0, all.More
 	for _, side := range []Side{Ours, Theirs} {
 		heading := map[Side]codebook.Key{Ours: "console.we-owe", Theirs: "console.owed-to-us"}[side]
-		for i := range v.Duties {
-			d := &v.Duties[i]
-			if WhoOwes(d.Class) != side {
+		for i := range all.Items {
+			it := &all.Items[i]
+			if WhoOwes(it.Duty.Class) != side || it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() {
 				continue
 			}
-			parts := []string{b.Status(d.Status), b.Precedence(d.Precedence), b.Duty(d.Class),
-				string(d.Peer), d.Subject.Short(),
-				b.Say("by", "time", time.UnixMilli(int64(d.Deadline)).UTC().Format("2006-01-02 15:04")+" UTC")}
-			line := "- " + strings.Join(strings.Fields(strings.Join(parts, " ")), " ")
+			line := "- " + strings.Join(strings.Fields(handoverLine(b, it)), " ")
 			if size += len(line) + 1; size > maxOpenWork {
-				omitted++
+				omitted += it.Count
 				continue
 			}
 			if heading != "" {
@@ -109,6 +121,24 @@ func OpenWork(b *codebook.Book, v *desk.StatusView) (handoverText string) {
 		lines = append(lines, codebook.WithoutIsolates(more))
 	}
 	return strings.Join(lines, "\n")
+}
+
+func handoverLine(b *codebook.Book, it *desk.Item) string {
+	d, p := &it.Duty, &Formatter{Book: b}
+	parts := []string{b.Status(d.Status), b.Precedence(d.Precedence)}
+	switch it.Cause {
+	case desk.CauseDuty:
+		parts = append(parts, b.Duty(d.Class), string(d.Peer), d.Subject.Short(),
+			b.Say("by", "time", time.UnixMilli(int64(d.Deadline)).UTC().Format("2006-01-02 15:04")+" UTC"))
+	case desk.CauseDraft:
+		parts = append(parts, d.Subject.Short(), b.Text("attention.draft", "officers", strings.Join(it.Who, " ")))
+	default:
+		parts = append(parts, d.Subject.Short(), p.Trouble(it)+".")
+	}
+	if it.Count > 1 {
+		parts = append(parts, "("+p.FormatFoldedDutyCount(&it.DutyRow)+")")
+	}
+	return codebook.WithoutIsolates(strings.Join(append(parts, p.Advice(it)), " "))
 }
 
 // maxOpenWork limits the text of OpenWork in bytes, leaving room for the officer's own words.

@@ -103,7 +103,9 @@ func (d *Dispatcher) staleMark() *desk.Stale {
 func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Request, send sendFunc) error {
 	switch {
 	case r.Status != nil:
-		return send(&desk.Reply{Status: d.Status.buildView()})
+		return d.Status.sendStatus(r.Status, send)
+	case r.Take != nil:
+		return d.Status.takeItems(who, r.Take, send)
 	case r.Duties != nil:
 		return d.Status.listDuties(r.Duties, send)
 	case r.Paths != nil:

@@ -8,6 +8,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/attention"
+	"example.org/hotline/hotline/node/internal/board"
 	"example.org/hotline/hotline/node/internal/endpoint"
 	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/ready"
@@ -28,11 +30,41 @@ type Status struct {
 	PeerView func(*ledger.State, link.PeerStatus) desk.PeerView
 	Roster   *roster.Tracker
 	Endpoint *endpoint.Endpoint
+	Board    *board.Board
 }
 
-func (st *Status) buildView() *desk.StatusView {
+// sendStatus answers with the status and, if the desk asks for it, the list of what needs a person.
+func (st *Status) sendStatus(r *desk.StatusRequest, send sendFunc) error {
+	findings := st.Ready().Findings
+	reply := &desk.Reply{Status: st.buildView(findings)}
+	if !r.Attention {
+		TrimStatus(reply.Status, 0)
+		return send(reply)
+	}
+	var all []desk.Item
+	for _, it := range st.Board.Items(findings) {
+		all = append(all, it.Item)
+	}
+	TrimStatus(reply.Status, attentionReserve)
+	room := hotline.MaxDeskMessage - statusReserve - len(hotline.MustMarshal(reply.Status))
+	reply.Attention = desk.NewAttentionView(all, room)
+	return send(reply)
+}
+
+// attentionReserve is the room in a message, in bytes, for which the list displaces details of lines.
+const attentionReserve = 64 << 10
+
+func (st *Status) takeItems(who *desk.Officer, r *desk.TakeRequest, send sendFunc) error {
+	v, err := st.Board.Take(who.Name, r)
+	if err != nil {
+		return err
+	}
+	return send(&desk.Reply{Take: v})
+}
+
+func (st *Status) buildView(findings []ready.Finding) *desk.StatusView {
 	v := &desk.StatusView{Party: st.Party, Node: st.Node, Clock: st.Now(), Role: "follower"}
-	for _, f := range st.Ready().Findings {
+	for _, f := range findings {
 		v.Alarms = append(v.Alarms, f.String())
 	}
 	v.Cosigned = st.Cosigned()
@@ -71,11 +103,10 @@ func (st *Status) buildView() *desk.StatusView {
 		}
 		v.Peers = append(v.Peers, st.peersWithoutLog(s)...)
 		slices.SortFunc(v.Peers, func(a, b desk.PeerView) int { return cmp.Compare(a.Party, b.Party) })
-		open = OpenDuties(s)
+		open = attention.OpenDuties(s)
 		v.Posts = officersOnDuty(s)
 	})
 	v.SetDuties(open)
-	TrimStatus(v)
 	return v
 }
 
@@ -92,9 +123,9 @@ func (st *Status) peersWithoutLog(s *ledger.State) (list []desk.PeerView) {
 }
 
 // TrimStatus drops the per-node details of peers, starting with the last, until the status fits one
-// message.
-func TrimStatus(v *desk.StatusView) {
-	over := len(hotline.MustMarshal(v)) - (hotline.MaxDeskMessage - statusReserve)
+// message with room to spare.
+func TrimStatus(v *desk.StatusView, room int) {
+	over := len(hotline.MustMarshal(v)) + room - (hotline.MaxDeskMessage - statusReserve)
 	for i := len(v.Peers) - 1; i >= 0 && over > 0; i-- {
 		over -= len(hotline.MustMarshal(v.Peers[i].Nodes))
 		v.Peers[i].Nodes = nil
@@ -120,30 +151,9 @@ func officersOnDuty(s *ledger.State) (views []desk.PostView) {
 	return views
 }
 
-// OpenDuties lists the open duties for display. It omits routine ones that are always open: line
-// tests that are not overdue, and confirming contact data before the first reminder.
-func OpenDuties(s *ledger.State) (list []desk.DutyView) {
-	for _, d := range s.OpenDuties() {
-		quiet := d.Class == hotline.DutyLineReply || d.Class == hotline.DutyContacts && d.Next == 0 ||
-			(d.Class == hotline.DutyLineAnswered || d.Class == hotline.DutyLineHeard) && !d.Overdue
-		if d.Class.Recurs() || quiet {
-			continue
-		}
-		v := desk.DutyView{Class: d.Class, Subject: d.Subject, Case: d.Case, Peer: d.Peer,
-			Precedence: d.Precedence, Status: d.Status, Seat: d.Seat,
-			Opened: d.Opened, Deadline: d.Deadline, Overdue: d.Overdue}
-		if d.Next < len(d.Clocks) {
-			c := d.Clocks[d.Next]
-			v.Next = &desk.RungView{Due: c.Due, Office: c.Office, Targets: c.Targets}
-		}
-		list = append(list, v)
-	}
-	return list
-}
-
 func (st *Status) listDuties(r *desk.DutiesRequest, send sendFunc) error {
 	var open []desk.DutyView
-	st.Store.View(func(s *ledger.State) { open = OpenDuties(s) })
+	st.Store.View(func(s *ledger.State) { open = attention.OpenDuties(s) })
 	return r.Answer(open, send)
 }
 

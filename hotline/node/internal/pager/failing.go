@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/store"
@@ -29,16 +30,30 @@ func (pg *Pager) loadFailingChannels() []string {
 	return strings.Fields(string(b))
 }
 
-// FailingChannels returns the channels whose last attempt failed, even if that was before a
-// restart.
+// FailingChannels returns the channels whose last attempt failed, even if that was before a restart
+// or a technician's test.
 func (pg *Pager) FailingChannels() []string {
 	last := pg.Channels.Last()
+	pg.mu.Lock()
+	defer pg.mu.Unlock()
 	return slices.DeleteFunc(pg.Channels.Names(), func(name string) bool {
+		failedAt, failedTest := pg.failedTests[name]
 		if i := slices.IndexFunc(last, func(a page.Attempt) bool { return a.Channel == name }); i >= 0 {
-			return last[i].Result == hotline.PageTaken
+			return last[i].Result == hotline.PageTaken && last[i].At.After(failedAt)
 		}
-		return !slices.Contains(pg.failingAtStart, name)
+		return !failedTest && !slices.Contains(pg.failingAtStart, name)
 	})
+}
+
+// RecordTest notes the result of a test that a technician's command has made. A success only undoes
+// an earlier test, because the command may have rights that the node lacks.
+func (pg *Pager) RecordTest(channel string, passed bool) {
+	pg.mu.Lock()
+	defer pg.mu.Unlock()
+	if delete(pg.failedTests, channel); !passed && slices.Contains(pg.Channels.Names(), channel) {
+		pg.failedTests[channel] = time.Now()
+	}
+	signal(pg.attempted)
 }
 
 // SaveFailingChannels keeps failingFile up to date until ctx ends. It has its own goroutine, so

@@ -84,9 +84,11 @@ func (pg *Pager) newTestNotice(e page.Event, channel string) page.Notice {
 	x := page.Notice{Event: e, Party: pg.Party, Node: pg.Node, Status: hotline.Test,
 		Precedence: hotline.Routine, Channel: channel,
 		Duty: string(e)}
+	period := "20060102"
 	if e == page.Fault {
-		x.Status, x.Precedence = hotline.Actual, hotline.Priority
+		// The alarm repeats each hour, and a receiver may drop a message whose id it has seen.
+		x.Status, x.Precedence, period = hotline.Actual, hotline.Priority, "2006010215"
 	}
-	x.Key = fmt.Sprintf("%s-%s-%s-%s", e, pg.Node, channel, time.UnixMilli(int64(pg.Now())).UTC().Format("20060102"))
+	x.Key = fmt.Sprintf("%s-%s-%s-%s", e, pg.Node, channel, time.UnixMilli(int64(pg.Now())).UTC().Format(period))
 	return x
 }

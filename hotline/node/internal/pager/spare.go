@@ -26,16 +26,20 @@ type alarm struct{ due, repeat uint64 }
 
 func alarmOf(p *ledger.Paging) alarm { return alarm{p.Page.Index, p.Repeat} }
 
-// ownChannels returns the channels of a route that are no spares: those that the ladder names, or
-// else the first that reaches the officers. Beside a named channel on which the officer has an
-// address, one with only a shared destination is a spare.
+// ownChannels returns the channels of a route that are no spares: the waking ones that the ladder
+// names, or else the first that reaches the officers. Beside a named channel on which the officer
+// has an address, one with only a shared destination is a spare.
 func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
+	var officer string // a page without targets goes to the channels' own destinations
+	if len(route.Targets) > 0 {
+		officer = route.Targets[0]
+	}
 	var named []string
-	pg.Store.View(func(s *ledger.State) { named = s.Channels(route.Targets[0]) })
+	pg.Store.View(func(s *ledger.State) { named = s.Channels(officer) })
 	var own, others []string
 	for _, name := range route.Channels {
 		switch {
-		case !pg.Channels.Reaches(name, route.Targets[0]):
+		case !pg.Channels.Reaches(name, officer) || pg.Channels.Informs(name):
 		case slices.Contains(named, name):
 			own = append(own, name)
 		default:
@@ -45,7 +49,7 @@ func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
 	if len(own) == 0 {
 		return others[:min(1, len(others))]
 	}
-	isShared := func(name string) bool { return !pg.Channels.HasAddress(name, route.Targets[0]) }
+	isShared := func(name string) bool { return !pg.Channels.HasAddress(name, officer) }
 	if personal := slices.DeleteFunc(slices.Clone(own), isShared); len(personal) > 0 {
 		return personal
 	}
@@ -54,17 +58,21 @@ func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
 
 // routesTakenBySpares returns the officers' channels for each route, by index, that only a spare
 // has served.
-func (pg *Pager) routesTakenBySpares(p *ledger.Paging, attempts []hotline.PageAttempt) map[uint64][]string {
+func (pg *Pager) routesTakenBySpares(p *openPage, attempts []hotline.PageAttempt) map[uint64][]string {
 	routes := map[uint64][]string{}
-	if pg.officersOrSubstitutes(p) != nil {
+	if p.substitutes != nil {
 		return routes // every channel was tried to the end
 	}
+	takers := map[uint64][]string{}
 	for _, a := range attempts {
-		if a.Result != hotline.PageTaken {
-			continue
+		if a.Result == hotline.PageTaken {
+			takers[a.Route] = append(takers[a.Route], a.Channel)
 		}
-		if own := pg.ownChannels(p.Routes[a.Route]); !slices.Contains(own, a.Channel) {
-			routes[a.Route] = own
+	}
+	for i, by := range takers {
+		own := pg.ownChannels(p.Routes[i])
+		if len(own) > 0 && !slices.ContainsFunc(by, func(name string) bool { return slices.Contains(own, name) }) {
+			routes[i] = own
 		}
 	}
 	return routes
@@ -72,11 +80,12 @@ func (pg *Pager) routesTakenBySpares(p *ledger.Paging, attempts []hotline.PageAt
 
 // resumeInheritedPage retries the routes of a former leader's page that only a spare has served, or
 // no channel at all. A technician who repairs a channel restarts the node, and expects the page.
-func (d *pageJobs) resumeInheritedPage(ctx context.Context, p *ledger.Paging) {
-	running := d.jobs[p.Page.Index] != nil || d.retries[alarmOf(p)] != nil
-	if running || d.followedUp[alarmOf(p)] || len(d.retries) == maxJobs || len(d.Channels.Names()) == 0 {
+func (d *pageJobs) resumeInheritedPage(ctx context.Context, next *ledger.Paging) {
+	running := d.jobs[next.Page.Index] != nil || d.retries[alarmOf(next)] != nil
+	if running || d.followedUp[alarmOf(next)] || len(d.retries) == maxJobs || len(d.Channels.Names()) == 0 {
 		return
 	}
+	p := d.source.describe(next)
 	routes := d.routesTakenBySpares(p, p.Taken)
 	for i, route := range p.Routes {
 		if !slices.ContainsFunc(p.Taken, func(a hotline.PageAttempt) bool { return a.Route == uint64(i) }) {
@@ -88,20 +97,19 @@ func (d *pageJobs) resumeInheritedPage(ctx context.Context, p *ledger.Paging) {
 
 // startRetries tries the given channels of each route in the background. While too many retries
 // run, it leaves the page to resumeInheritedPage.
-func (d *pageJobs) startRetries(ctx context.Context, p *ledger.Paging, routes map[uint64][]string) {
+func (d *pageJobs) startRetries(ctx context.Context, p *openPage, routes map[uint64][]string) {
 	if len(routes) > 0 && len(d.retries) == maxJobs {
 		d.Log.Warn("only a spare channel took a page, and too many retries are running", "targets", p.Page.Targets)
 		return
 	}
-	d.followedUp[alarmOf(p)] = true
+	d.followedUp[alarmOf(&p.Paging)] = true
 	if len(routes) == 0 {
 		return
 	}
 	wanted, stop := context.WithCancel(ctx)
-	d.retries[alarmOf(p)] = stop
-	waiting := d.merge.MergedCount(p)
+	d.retries[alarmOf(&p.Paging)] = stop
 	d.wg.Go(func() {
-		attempts := d.retryRoutes(wanted, p, routes, waiting)
+		attempts := d.retryRoutes(wanted, p, routes)
 		select {
 		case d.ended <- jobResult{page: p, unresolved: d.unresolvedPageFromAttempts(p, attempts), afterSpare: true}:
 		case <-ctx.Done():
@@ -111,16 +119,14 @@ func (d *pageJobs) startRetries(ctx context.Context, p *ledger.Paging, routes ma
 
 // retryRoutes tries the given channels of each route until one takes the page, and returns the
 // attempts.
-func (pg *Pager) retryRoutes(ctx context.Context, p *ledger.Paging, routes map[uint64][]string,
-	waiting int) (attempts []hotline.PageAttempt) {
+func (pg *Pager) retryRoutes(ctx context.Context, p *openPage,
+	routes map[uint64][]string) (attempts []hotline.PageAttempt) {
 	sleep.For(ctx, pauseAfterSpare)
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for i, channels := range routes {
 		wg.Go(func() {
-			notice := pg.noticeForRoute(p, int(i))
-			notice.Waiting = waiting
-			pg.Channels.Deliver(ctx, nil, notice, channels, func(a page.Attempt) {
+			pg.Channels.Deliver(ctx, nil, p.noticeForRoute(int(i)), channels, func(a page.Attempt) {
 				pg.logAttempt(&a)
 				if a.Result == hotline.PageCancelled {
 					a.Result = hotline.PageTimedOut // a lasting channel may hold the page all the same

@@ -17,13 +17,13 @@ import (
 // resolveCanceledPage resolves a cancelled page on each attempted channel that keeps pages open,
 // such as Alertmanager. If a former leader started the page, its attempts are unknown, so all such
 // channels of the page are told.
-func (d *pageJobs) resolveCanceledPage(ctx context.Context, p *ledger.Paging, attempts []hotline.PageAttempt) {
+func (d *pageJobs) resolveCanceledPage(ctx context.Context, p *openPage, attempts []hotline.PageAttempt) {
 	for i := range p.Routes {
 		for _, name := range p.Routes[i].Channels {
 			was := func(a hotline.PageAttempt) bool { return a.Route == uint64(i) && a.Channel == name }
 			if lasting, _ := d.Channels.Lasting(name); lasting &&
 				(p.Stage == ledger.PageBreak || slices.ContainsFunc(attempts, was)) {
-				d.refreshOrResolveNotice(ctx, unresolvedNotice{notice: d.noticeForRoute(p, i), channel: name},
+				d.refreshOrResolveNotice(ctx, unresolvedNotice{notice: p.noticeForRoute(i), channel: name},
 					page.Over, resolveAttempts)
 			}
 		}
@@ -49,7 +49,7 @@ type unresolvedNotice struct {
 func (d *pageJobs) refreshUnresolvedPage(ctx context.Context, p *ledger.Paging) {
 	h := d.unresolved[p.Page.Index]
 	if p.Stage == ledger.PageRest && (h == nil || h.repeat != p.Repeat) {
-		fresh := d.unresolvedPageFromAttempts(p, p.Taken)
+		fresh := d.unresolvedPageFromAttempts(d.source.describe(p), p.Taken)
 		fresh.mergeEarlierDelivery(h)
 		h = fresh
 		d.unresolved[p.Page.Index] = h
@@ -63,21 +63,21 @@ func (d *pageJobs) refreshUnresolvedPage(ctx context.Context, p *ledger.Paging) 
 		// ahead.
 		since := time.Since(r.lastSent)
 		if _, again := d.Channels.Lasting(r.channel); again > 0 && !r.unsure && (since >= again || since < 0) {
-			r.lastSent, r.notice.Waiting = time.Now(), d.merge.MergedCount(p)
-			d.refreshOrResolveNotice(ctx, *r, page.Due, 1)
+			r.lastSent, r.notice.Waiting = time.Now(), d.source.describe(p).notice.Waiting
+			d.refreshOrResolveNotice(ctx, *r, r.notice.Event, 1)
 		}
 	}
 }
 
 // unresolvedPageFromAttempts returns the routes whose channel keeps the page open: it accepted an
 // attempt, or timed out and so may have accepted it.
-func (d *pageJobs) unresolvedPageFromAttempts(p *ledger.Paging, attempts []hotline.PageAttempt) *unresolvedPage {
+func (d *pageJobs) unresolvedPageFromAttempts(p *openPage, attempts []hotline.PageAttempt) *unresolvedPage {
 	h := &unresolvedPage{repeat: p.Repeat}
 	for _, a := range attempts {
 		unsure := a.Result == hotline.PageTimedOut
 		if lasting, _ := d.Channels.Lasting(a.Channel); lasting && (unsure || a.Result == hotline.PageTaken) {
 			h.routes = append(h.routes,
-				unresolvedNotice{d.noticeForRoute(p, int(a.Route)), a.Channel, time.UnixMilli(int64(a.Last)), unsure})
+				unresolvedNotice{p.noticeForRoute(int(a.Route)), a.Channel, time.UnixMilli(int64(a.Last)), unsure})
 		}
 	}
 	return h

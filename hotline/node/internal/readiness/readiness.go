@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
@@ -30,7 +29,9 @@ type Checker struct {
 	Member *replica.Member
 	Poller *Poller
 	Self   func() ready.Node // returns this node's readiness report
-	Page   func(context.Context, []ready.Finding) (accepted bool)
+	OnCall func() []string   // returns the technicians to page
+
+	Technicians reminder.Technicians
 
 	lists contactAndNetworkLists
 	// heldBack is the newest amendment that was refused because some of our nodes do not support
@@ -79,25 +80,15 @@ func (ch *Checker) collectFacts() *ready.Facts {
 
 func compareNodesByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name) }
 
-// RemindTechniciansLoop logs the findings that persist and pages the technicians about them, until
-// ctx ends.
+// RemindTechniciansLoop logs the findings that persist, and hands them to Technicians, until ctx
+// ends.
 func (ch *Checker) RemindTechniciansLoop(ctx context.Context) {
-	var schedule reminder.Schedule
 	for sleep.For(ctx, PollInterval) {
 		ch.lists.searchForNewestLists(ch.Store)
 		facts := ch.collectFacts()
-		due := schedule.DueFindings(ready.Check(facts).Findings, time.UnixMilli(int64(ch.Now())))
-		if due == nil {
-			continue
-		}
-		for _, f := range due {
+		for _, f := range ch.Technicians.Update(facts, ready.Check(facts).Findings, ch.OnCall()) {
 			ch.Log.Warn("not ready", "code", f.Code, "severity", f.Severity, "what", f.Text, "fix", f.Fix)
 		}
-		// The first node with a working channel sends the page, since there may be no leader.
-		first := slices.IndexFunc(facts.Nodes, func(x ready.Node) bool { return len(x.Channels) > len(x.Failing) })
-		others := first >= 0 && facts.Nodes[first].Name != ch.Node
-		told := others || ch.Page(ctx, due)
-		schedule.RecordAttempt(due, told, time.UnixMilli(int64(ch.Now())))
 	}
 }
 

@@ -35,8 +35,8 @@ const (
 // Schedule remembers which readiness findings were paged, and when. The zero value is ready to use.
 type Schedule struct {
 	known  map[string]*history
-	last   time.Time    // time of the last page, whether or not a channel accepted it
-	broken []ready.Code // findings of severity Broken in the last accepted page
+	last   time.Time    // time of the last page
+	broken []ready.Code // findings of severity Broken in the last page
 }
 
 // history holds when one finding was seen and is paged next. It is kept for usualGap after the
@@ -90,12 +90,9 @@ func (s *Schedule) DueFindings(current []ready.Finding, now time.Time) (toPage [
 	return toPage
 }
 
-// RecordAttempt records an attempt to page the findings that DueFindings has just returned. If no
-// channel accepted the page, they stay due.
-func (s *Schedule) RecordAttempt(findings []ready.Finding, channelAccepted bool, now time.Time) {
-	if s.last = now; !channelAccepted {
-		return
-	}
+// RecordPage records that the findings which DueFindings has just returned are being paged.
+func (s *Schedule) RecordPage(findings []ready.Finding, now time.Time) {
+	s.last = now
 	s.broken = nil
 	for _, f := range findings {
 		again := pace[f.Severity].again

@@ -28,37 +28,35 @@ func TestPagesAreFew(t *testing.T) {
 		}
 	}
 	for _, test := range []struct {
-		name  string
-		span  time.Duration
-		at    func(time.Duration) []ready.Finding
-		taken bool
-		want  int
+		name string
+		span time.Duration
+		at   func(time.Duration) []ready.Finding
+		want int
 	}{
-		{"a restart", day, while(func(at time.Duration) bool { return at < time.Minute }), true, 0},
-		{"broken for a day", day, always(down), true, 6},
-		{"flapping for an hour", time.Hour, while(func(at time.Duration) bool { return at%(5*time.Minute) < 3*time.Minute }), true, 1},
-		{"no channel takes the page", time.Hour, always(down), false, 59},
+		{"a restart", day, while(func(at time.Duration) bool { return at < time.Minute }), 0},
+		{"broken for a day", day, always(down), 6},
+		{"flapping for an hour", time.Hour, while(func(at time.Duration) bool { return at%(5*time.Minute) < 3*time.Minute }), 1},
 		{"fixed, and broken again an hour later", 2 * time.Hour,
-			while(func(at time.Duration) bool { return at%time.Hour < 5*time.Minute }), true, 2},
+			while(func(at time.Duration) bool { return at%time.Hour < 5*time.Minute }), 2},
 		{"another fault soon after a page", 7 * time.Minute, func(at time.Duration) []ready.Finding {
 			if at < 3*time.Minute {
 				return []ready.Finding{ready.NoLeader.Finding("none")}
 			}
 			return []ready.Finding{down}
-		}, true, 2},
-		{"weekly, then daily for the last two weeks", 90 * day, always(ending), true, 11 + 14},
+		}, 2},
+		{"weekly, then daily for the last two weeks", 90 * day, always(ending), 11 + 14},
 		{"another line every two minutes", time.Hour, func(at time.Duration) []ready.Finding {
 			f := down
 			f.About = []string{fmt.Sprint(int(at / (2 * time.Minute)))}
 			return []ready.Finding{f}
-		}, true, 6},
+		}, 6},
 	} {
 		var s Schedule
 		pages := 0
 		for at := time.Duration(0); at < test.span; at += time.Minute {
 			if due := s.DueFindings(test.at(at), start.Add(at)); due != nil {
 				pages++
-				s.RecordAttempt(due, test.taken, start.Add(at))
+				s.RecordPage(due, start.Add(at))
 			}
 		}
 		if pages != test.want {

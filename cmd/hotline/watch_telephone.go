@@ -1,0 +1,70 @@
+package main
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/terminal"
+)
+
+// refreshCalls finds the items that ring until somebody telephones a peer, and rings the bell if the
+// most urgent one has changed.
+func (w *watch) refreshCalls(ctx context.Context, status *desk.StatusView) {
+	if err := w.addTelephoneNumbers(ctx, &w.phones, status); err != nil {
+		w.printError("no-status", err)
+	}
+	old := w.calls
+	w.seen, w.calls = status.Clock, slices.DeleteFunc(slices.Clone(status.Attention.Items),
+		func(it desk.Item) bool { return it.Step != desk.StepTelephone || !it.Rings })
+	if len(w.calls) > 0 && (len(old) == 0 || old[0].Duty.Subject != w.calls[0].Duty.Subject) {
+		w.printCall()
+		w.ringBell()
+	}
+}
+
+// callLines returns what is wrong with the most urgent of those items, and whom to telephone.
+func (w *watch) callLines(p *terminal.Sheet) []string {
+	it := &w.calls[0]
+	d, f := &it.Duty, p.Formatter()
+	lines := []string{p.Paint(d.Status, w.statusLabel(d.Status)+" "+p.Precedence(d.Precedence)+"  "+
+		p.Isolate(d.Subject.Short())+"  "+f.Trouble(it))}
+	if advice := f.Advice(it); advice != "" {
+		lines = append(lines, advice)
+	}
+	return append(lines, p.TelephoneLines(it)...)
+}
+
+// printCall prints callLines, unless the screen shows them.
+func (w *watch) printCall() {
+	if w.screen != nil || w.json || len(w.calls) == 0 {
+		return
+	}
+	p := w.newPrinter(w.out)
+	for _, line := range append(w.callLines(p), p.TakeHint(w.calls[0].Duty.Peer)) {
+		w.printLine("%s", line)
+	}
+}
+
+// askToTake asks whether the officer has telephoned the peer of the most urgent item.
+func (s *screen) askToTake() {
+	if len(s.calls) > 0 && s.Profile().MayTake() {
+		s.panel, s.taking, s.takingSeen = panelTake, s.calls[0], s.seen
+	}
+}
+
+func (s *screen) takePromptLines(p *terminal.Sheet, width int) []string {
+	return terminal.Wrap(p.Text("attention.take", "party", p.Formatter().PartyName(s.taking.Duty.Peer))+"\n\n"+
+		p.Text("attention.take-means")+"\n\n"+strings.Join(p.TelephoneLines(&s.taking), "\n"), width)
+}
+
+// handleTakeKey handles a key on that panel: Enter confirms, any other key goes back.
+func (s *screen) handleTakeKey(ctx context.Context, key string) {
+	if s.panel = panelAlarm; key == "\r" {
+		if _, err := s.Connection().Take(ctx, s.taking.Duty.Peer, s.takingSeen); err != nil {
+			s.showError(err)
+		}
+	}
+	s.refreshWaiting(ctx)
+}

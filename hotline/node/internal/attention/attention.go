@@ -1,0 +1,302 @@
+// Package attention answers one question: who must act now, and on what? (SPEC §6.19)
+//
+// [List] turns [Facts] into items. The pager, the desks and the metrics all show this list, so they
+// cannot disagree. A [Schedule] turns the items into the pages that the ledger's ladders do not
+// send. The package is pure: package board gathers the facts and keeps the time.
+package attention
+
+import (
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/ready"
+)
+
+const (
+	hour = hotline.Time(time.Hour / time.Millisecond)
+	day  = 24 * hour
+	// TakenFor is how long a take stops the pages. It lets an officer sleep, and ends within a shift.
+	TakenFor = 4 * hour
+	// SetbacksKeptFor is how long a setback stays on the list.
+	SetbacksKeptFor = day
+	// onceWithin is how long a setback that pages once can still do so: a new leader cannot know
+	// whether its predecessor has paged, and a channel may be dead for a while.
+	onceWithin = hour
+)
+
+// Facts is what one node knows at one moment.
+type Facts struct {
+	Now      hotline.Time
+	State    *ledger.State
+	Officers []*hotline.Officer // ours, except revoked and suspended ones
+	Setbacks []Setback
+	Findings []ready.Finding
+	Shared   Shared
+	// HitPause is the shortest time between two pages about sensor hits; 0 means no such pages.
+	HitPause hotline.Time
+}
+
+// Setback is a recent entry that needs a person but leaves no duty in the ledger.
+type Setback struct {
+	Cause      desk.Cause
+	Subject    hotline.ID // the statement that went wrong, or the automatic alert
+	Kind       hotline.Kind
+	Case       *hotline.CaseID
+	Peer       hotline.Party
+	Status     hotline.Status
+	Precedence hotline.Precedence
+	Reason     hotline.Code
+	Index      uint64 // of the entry that recorded the setback
+	Time       hotline.Time
+}
+
+// Item is one thing that needs a person, with the pages that it needs beyond its ladder.
+type Item struct {
+	desk.Item
+	Name  string // tells apart items without a subject: the key of a hit, or an officer
+	Pages Pages
+	// AwaitedSince is when we began to wait for the peer. It is 0 if the item cannot be taken.
+	AwaitedSince hotline.Time
+}
+
+// office returns the title under which the item's officers are paged.
+func (it *Item) office() string {
+	switch {
+	case it.Step == desk.StepTelephone || it.Cause == desk.CauseRefused:
+		return "voice"
+	case it.Cause == desk.CauseDraft:
+		return "releaser"
+	case it.Cause == desk.CauseHit || it.Cause == desk.CauseAutomaticAlert:
+		return "operator"
+	case it.Cause == desk.CauseSuspension:
+		return "authority"
+	case it.Cause == desk.CauseFinding:
+		return "technician"
+	}
+	return "reminder"
+}
+
+// Pages says when an item pages. The zero value is never.
+type Pages struct {
+	From  hotline.Time // when the first page is due
+	Every hotline.Time // pause between two pages; 0: page once
+	// MergeFor is how long after a page about similar items this one waits; 0 means a minute.
+	MergeFor hotline.Time
+}
+
+// List returns all that needs a person now or may do so later, in no particular order.
+// desk.NewAttentionView folds and orders it.
+func List(f *Facts) (items []Item) {
+	c := f.State.Convention(f.Now)
+	if c != nil {
+		l := &lister{Facts: f, terms: &c.Terms, staff: newStaff(f)}
+		items = slices.Concat(l.duties(), l.drafts(), l.setbacks(), l.hits(), l.suspensions())
+	}
+	for _, x := range f.Findings {
+		items = append(items, Finding(&x, f.Now))
+	}
+	return items
+}
+
+// lister holds what the sources of items share during one call of List.
+type lister struct {
+	*Facts
+	terms *hotline.Terms
+	staff *staff
+}
+
+func newItem(cause desk.Cause, step desk.Step, d desk.DutyView) Item {
+	return Item{Item: desk.Item{DutyRow: d.Row(), Cause: cause, Step: step}}
+}
+
+// isUrgent reports whether an item must page until a person ends it.
+func isUrgent(d *desk.DutyView) bool {
+	u := d.Urgency()
+	return u.Status == hotline.Actual && isPressing(u.Precedence)
+}
+
+func isPressing(p hotline.Precedence) bool { return p == hotline.Flash || p == hotline.Immediate }
+
+// term returns the time that the convention gives a person to react at an item's precedence.
+func (l *lister) term(it *Item) hotline.Time {
+	return max(hotline.Time(l.terms.Acknowledge.At(it.Duty.Precedence)),
+		hotline.Time(hotline.MinRepeatPause.Milliseconds()))
+}
+
+// ring makes an item page once a term from the given time on. If the first officers have not ended
+// it within a term, it pages the wider circle.
+func (l *lister) ring(it *Item, from hotline.Time, wider []string) {
+	it.Rings, it.Pages = true, Pages{From: from, Every: l.term(it)}
+	if l.Now >= from+l.term(it) {
+		it.Who = wider
+	}
+}
+
+// applyTake silences an item that arose at since, if an officer has telephoned its peer after that.
+func (l *lister) applyTake(it *Item, since hotline.Time) {
+	it.AwaitedSince = since
+	t, ok := l.Shared.takeOf(it.Duty.Peer, l.Now)
+	switch until := t.At + TakenFor; {
+	case !ok || since > t.Seen:
+	case l.Now < until:
+		it.TakenBy, it.TakenUntil, it.Rings, it.Pages = t.By, until, false, Pages{}
+	case it.Pages.Every > 0:
+		it.Pages.From = max(it.Pages.From, until)
+	case it.Pages.From < until:
+		it.Pages = Pages{}
+	}
+}
+
+// predatesUpgrade reports whether something that needed a person at t is left over from a version
+// that let it go quiet. Paging for years of such items would bury the new ones.
+func (l *lister) predatesUpgrade(t hotline.Time) bool { return t < l.Shared.Since-day }
+
+// drafts returns the drafts that wait. A draft names its next author, so only that officer can
+// release it. The first author can withdraw it and choose another.
+func (l *lister) drafts() (items []Item) {
+	for _, d := range l.State.Drafts() {
+		st, err := hotline.Parse(d.Raw)
+		if err != nil || d.Expired(l.Now) || st.Complete() {
+			continue // the ledger stores only drafts that parse and lack a signature
+		}
+		h := &st.Header
+		it := newItem(desk.CauseDraft, desk.StepRelease, desk.DutyView{Subject: d.ID, Case: h.Case,
+			Status: h.Status, Precedence: h.Precedence, Opened: d.Since})
+		if len(h.To) > 0 {
+			it.Duty.Peer = h.To[0]
+		}
+		authors := l.staff.withKeys(h.Authors...)
+		if it.Who = l.staff.withKeys(h.Authors[st.Signed]); it.Who == nil {
+			it.Who = l.staff.orAnybody(authors)
+		}
+		if isUrgent(&it.Duty) {
+			l.ring(&it, d.Since, l.staff.orAnybody(authors))
+		} else if isPressing(h.Precedence) {
+			it.Pages.From = d.Since // an exercise shows the page, but keeps nobody awake
+		}
+		items = append(items, it)
+	}
+	return items
+}
+
+func (l *lister) setbacks() (items []Item) {
+	for i := range l.Setbacks {
+		x := &l.Setbacks[i]
+		if l.Now-x.Time >= SetbacksKeptFor || l.isSettledInCase(x) {
+			continue
+		}
+		it := newItem(x.Cause, desk.StepLook, desk.DutyView{Subject: x.Subject, Case: x.Case, Peer: x.Peer,
+			Status: x.Status, Precedence: x.Precedence, Opened: x.Time})
+		it.Reason = x.Reason
+		seat := l.seatOfCase(x.Case)
+		if l.Now-x.Time < onceWithin && (x.Cause != desk.CauseRefused || isUrgent(&it.Duty)) {
+			it.Pages.From = x.Time
+		}
+		switch x.Cause {
+		case desk.CauseAutomaticAlert:
+			it.Who = l.staff.upToDeadline(seat)
+		case desk.CauseRefused:
+			it.Who = l.staff.callers(seat).first
+			it.Pages.MergeFor = l.term(&it) // the peer decides how many there are
+			l.applyTake(&it, x.Time)
+		default:
+			senders := l.staff.senders(seat)
+			if it.Step, it.Who = desk.StepTelephone, senders.first; isUrgent(&it.Duty) {
+				l.ring(&it, x.Time, senders.wider)
+			}
+			l.applyTake(&it, x.Time)
+		}
+		items = append(items, it)
+	}
+	return items
+}
+
+// isSettledInCase reports whether we have retracted the statement of a setback, or our officers
+// have followed up an automatic alert.
+func (l *lister) isSettledInCase(x *Setback) bool {
+	if x.Case == nil || x.Cause == desk.CauseRefused {
+		return false
+	}
+	k := l.State.Case(*x.Case)
+	return k != nil && slices.ContainsFunc(k.Known, func(y ledger.Known) bool {
+		followsUp := x.Cause == desk.CauseAutomaticAlert && y.Index > x.Index &&
+			(y.Kind == hotline.KindAlert || y.Kind == hotline.KindSupplement)
+		return y.From == l.State.Self() && (followsUp || y.Kind == hotline.KindRetract && y.Re == x.Subject)
+	})
+}
+
+// CanBeReplaced reports whether the setback ends when we send the statement again.
+func (x *Setback) CanBeReplaced() bool {
+	return x.Cause == desk.CauseRejected || x.Cause == desk.CauseUnreadable
+}
+
+// ReplacingKind returns the kind with which an officer sends the statement again.
+func (x *Setback) ReplacingKind() hotline.Kind {
+	if x.Kind == hotline.KindAutomaticAlert {
+		return hotline.KindAlert
+	}
+	return x.Kind
+}
+
+// IsReplacedBy reports whether our statement at a log index is another attempt at the one that went
+// wrong. It may leave out the case, since a wrong case is a common reason for a reject.
+func (x *Setback) IsReplacedBy(h *hotline.Header, index uint64) bool {
+	return x.CanBeReplaced() && index > x.Index && h.Kind == x.ReplacingKind() && slices.Contains(h.To, x.Peer) &&
+		h.Status == x.Status && h.Precedence <= x.Precedence && (h.Case == nil || x.Case != nil && *h.Case == *x.Case)
+}
+
+// seatOfCase returns our seat that handles a case; 0 is the party as a whole.
+func (l *lister) seatOfCase(id *hotline.CaseID) hotline.Seats {
+	if id != nil {
+		if k := l.State.Case(*id); k != nil {
+			return k.Seat
+		}
+	}
+	return 0
+}
+
+// hits returns the hits that justify waking someone: attacks out of our networks whose traffic a
+// sensor has seen.
+func (l *lister) hits() (items []Item) {
+	for _, h := range l.State.Triage() {
+		if h.Direction != hotline.HitOutbound || h.Evidence != hotline.HitObserved || h.Nature != hotline.HitAttack {
+			continue
+		}
+		it := newItem(desk.CauseHit, desk.StepLook, desk.DutyView{Status: hotline.Actual,
+			Precedence: hotline.Immediate, Opened: hotline.Time(h.First)})
+		it.Name, it.Who = h.Key, l.staff.audience(l.State.Ladder(), owing, 0, hotline.Operator, hotline.Releaser).first
+		if l.HitPause > 0 {
+			it.Pages = Pages{From: atOnce, MergeFor: l.HitPause}
+		}
+		items = append(items, it)
+	}
+	return items
+}
+
+// atOnce is Pages.From of an item whose time of arrival is not known.
+const atOnce hotline.Time = 1
+
+func (l *lister) suspensions() (items []Item) {
+	for _, x := range l.State.Suspensions() {
+		it := newItem(desk.CauseSuspension, desk.StepLook, desk.DutyView{Status: hotline.Actual,
+			Precedence: hotline.Immediate, Opened: x.Since})
+		it.Name, it.Who = x.Officer, l.State.Authorities()
+		it.Pages = Pages{From: x.Since, MergeFor: 1000} // each may be an abuse, so none waits
+		items = append(items, it)
+	}
+	return items
+}
+
+// Finding returns the item of a readiness finding. It sets no pages: a finding must page also
+// without a leader, so package reminder decides when, and which node sends.
+func Finding(x *ready.Finding, now hotline.Time) Item {
+	it := newItem(desk.CauseFinding, desk.StepLook, desk.DutyView{Status: hotline.Actual,
+		Precedence: hotline.Routine, Opened: now, Deadline: x.Date})
+	if it.Reason = hotline.Code(x.Code); x.Severity == ready.Broken {
+		it.Duty.Precedence = hotline.Immediate
+	}
+	return it
+}

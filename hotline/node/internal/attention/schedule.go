@@ -1,0 +1,153 @@
+package attention
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+)
+
+// usualMergeFor is the least time between two pages about similar items, as for the ledger's.
+const usualMergeFor hotline.Time = 60_000
+
+// Call is an open page for one or more similar items.
+type Call struct {
+	// Key stays the same while the call is open. Nodes derive it from the facts, so that a receiving
+	// system sees one alarm across a change of leader.
+	Key    string
+	Repeat uint64       // rises with each page of the call
+	Since  hotline.Time // when the call began
+	Item   Item         // the item that the newest page names
+	Count  int          // how many items the call stands for
+	Codes  []string     // of readiness findings
+}
+
+// Effect returns the call's newest page in the form that the ledger gives to its own.
+func (c *Call) Effect() ledger.Effect {
+	it, d := &c.Item, &c.Item.Duty
+	return ledger.Effect{Type: ledger.Page, Peer: d.Peer, ID: d.Subject, Case: d.Case, Status: d.Status,
+		Precedence: d.Precedence, Time: c.Since, Deadline: d.Deadline, Duty: d.Class, Seat: d.Seat,
+		Overdue: d.Overdue, Office: it.office(), Targets: it.Who, Text: string(it.Cause)}
+}
+
+// Schedule merges items into calls, and remembers which were paged when. The zero value is ready to
+// use, and pages once for all that is due.
+type Schedule struct{ queues map[queueKey]*queue }
+
+// queueKey identifies the items that share a page. One telephone call settles all that we wait for
+// from a peer, but a page at a lower precedence never holds back a FLASH.
+type queueKey struct {
+	step       desk.Step
+	cause      desk.Cause
+	class      hotline.Duty
+	peer       hotline.Party
+	status     hotline.Status
+	precedence hotline.Precedence
+	who        string
+}
+
+func (it *Item) queueKey() queueKey {
+	d := &it.Duty
+	k := queueKey{it.Step, it.Cause, d.Class, d.Peer, d.Status, d.Precedence, strings.Join(it.Who, " ")}
+	if it.Step == desk.StepTelephone {
+		k.cause, k.class = "", 0
+	}
+	return k
+}
+
+type itemKey struct {
+	cause   desk.Cause
+	subject hotline.ID
+	seat    hotline.Seats
+	name    string
+}
+
+func (it *Item) key() itemKey { return itemKey{it.Cause, it.Duty.Subject, it.Duty.Seat, it.Name} }
+
+func (it *Item) mergeFor() hotline.Time {
+	return cmp.Or(it.Pages.MergeFor, min(usualMergeFor, cmp.Or(it.Pages.Every, usualMergeFor)))
+}
+
+type queue struct {
+	call    Call // Key is empty while no call is open
+	last    hotline.Time
+	pause   hotline.Time
+	covered map[itemKey]bool // the items that the last page stood for
+}
+
+// Update takes the current list. It returns the open calls, the most urgent first, and those among
+// them for which a page has just become due.
+func (s *Schedule) Update(items []Item, now hotline.Time) (open, due []Call) {
+	paging := map[queueKey][]*Item{}
+	for i := range items {
+		if it := &items[i]; it.Pages.From != 0 && it.Pages.From <= now {
+			paging[it.queueKey()] = append(paging[it.queueKey()], it)
+		}
+	}
+	if s.queues == nil {
+		s.queues = map[queueKey]*queue{}
+	}
+	for k, q := range s.queues {
+		if paging[k] == nil {
+			if q.call, q.covered = (Call{}), nil; !q.pauses(now) {
+				delete(s.queues, k)
+			}
+		}
+	}
+	for k, list := range paging {
+		q := cmp.Or(s.queues[k], &queue{})
+		s.queues[k] = q
+		if q.update(k, list, now) {
+			due = append(due, q.call)
+		}
+		if q.call.Key != "" {
+			open = append(open, q.call)
+		}
+	}
+	slices.SortFunc(open, func(a, b Call) int {
+		return cmp.Or(a.Item.Duty.Urgency().Compare(b.Item.Duty.Urgency()), cmp.Compare(a.Key, b.Key))
+	})
+	return open, due
+}
+
+// pauses reports whether the last page is too recent for another.
+func (q *queue) pauses(now hotline.Time) bool { return q.last <= now && now < q.last+q.pause }
+
+// update reports whether the queue's items need a page now, and prepares the call for it.
+func (q *queue) update(k queueKey, list []*Item, now hotline.Time) (due bool) {
+	q.last = min(q.last, now) // a clock that was set back must not silence the queue
+	if q.call.Count = len(list); q.pauses(now) {
+		return false
+	}
+	slices.SortStableFunc(list, func(a, b *Item) int { return cmp.Compare(a.Pages.From, b.Pages.From) })
+	// Name a new item before an old one, or its page would read like a repeat.
+	i := slices.IndexFunc(list, func(it *Item) bool { return !q.covered[it.key()] || it.Pages.From > q.last })
+	if i < 0 {
+		i = slices.IndexFunc(list, func(it *Item) bool { return it.Pages.Every > 0 && now >= q.last+it.Pages.Every })
+	}
+	if i < 0 {
+		return false
+	}
+	it := list[i]
+	q.last, q.pause, q.covered = now, it.mergeFor(), map[itemKey]bool{}
+	for _, x := range list {
+		q.covered[x.key()] = true
+	}
+	if q.call.Item = *it; q.call.Key != "" {
+		q.call.Repeat++
+		return true
+	}
+	if q.call.Since = it.Pages.From; it.Pages.From == atOnce {
+		q.call.Since = now
+	}
+	sum := sha256.Sum256(fmt.Append(nil, k, it.key(), q.call.Since))
+	// Receivers drop a page whose key and number they have seen. So a node that starts late skips
+	// the numbers that another can have used by now.
+	q.call.Key, q.call.Repeat = fmt.Sprintf("%x", sum[:16]), uint64((now-q.call.Since)/q.pause)
+	return true
+}

@@ -1,0 +1,64 @@
+package attention
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// Shared is what the nodes of a group tell each other about the list. It travels in their readiness
+// reports and not through Raft, because released nodes stop at a command that they do not know.
+// Losing it is safe: the officers are paged again.
+type Shared struct {
+	// Since is when the first node of the group began to page beyond the ladders.
+	Since hotline.Time `json:"since"`
+	Takes []Take       `json:"takes,omitempty"` // the newest for each peer, by peer
+}
+
+// Take says that an officer has telephoned a peer about the items that had arisen by Seen.
+type Take struct {
+	Peer hotline.Party `json:"peer"`
+	By   string        `json:"by"`
+	At   hotline.Time  `json:"at"`
+	Seen hotline.Time  `json:"seen"`
+}
+
+// isCurrent reports whether a take matters at now. One from the future was made by a wrong clock,
+// and must not silence anything. An ended one still dates the pages that follow it.
+func (t *Take) isCurrent(now hotline.Time) bool {
+	return t.At <= now+hotline.Time(hotline.SkewMark.Milliseconds()) && now < t.At+day
+}
+
+func (s *Shared) takeOf(p hotline.Party, now hotline.Time) (Take, bool) {
+	i, found := slices.BinarySearchFunc(s.Takes, p, func(t Take, p hotline.Party) int { return cmp.Compare(t.Peer, p) })
+	if !found || !s.Takes[i].isCurrent(now) {
+		return Take{}, false
+	}
+	return s.Takes[i], true
+}
+
+// Merge returns what s and other say together. The order of merges does not matter, so all nodes
+// come to agree.
+func (s Shared) Merge(other Shared, now hotline.Time) Shared {
+	if other.Since > 0 && (s.Since == 0 || other.Since < s.Since) {
+		s.Since = other.Since
+	}
+	takes := slices.DeleteFunc(slices.Concat(s.Takes, other.Takes), func(t Take) bool { return !t.isCurrent(now) })
+	slices.SortFunc(takes, func(a, b Take) int {
+		return cmp.Or(cmp.Compare(a.Peer, b.Peer), cmp.Compare(b.At, a.At), cmp.Compare(b.Seen, a.Seen),
+			cmp.Compare(a.By, b.By))
+	})
+	s.Takes = slices.CompactFunc(takes, func(a, b Take) bool { return a.Peer == b.Peer })
+	return s
+}
+
+// Equal reports whether both say the same.
+func (s Shared) Equal(other Shared) bool {
+	return s.Since == other.Since && slices.Equal(s.Takes, other.Takes)
+}
+
+// TakesNotIn returns the takes that other lacks.
+func (s Shared) TakesNotIn(other Shared) []Take {
+	return slices.DeleteFunc(slices.Clone(s.Takes), func(t Take) bool { return slices.Contains(other.Takes, t) })
+}

@@ -1,0 +1,204 @@
+// Package board keeps a node's list of what needs a person. It gathers the facts for package
+// attention, and each second finds the pages that are due beyond the ladders. Every node keeps a
+// board and tells its own desks, so a new leader needs no handover.
+package board
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/store"
+)
+
+// sharedFile, in the data directory, holds attention.Shared.
+const sharedFile = "attention.json"
+
+// Config is what a Board needs.
+type Config struct {
+	DataDir  string
+	Store    *store.Store
+	Log      *slog.Logger
+	Now      func() hotline.Time
+	Officers func() []*hotline.Officer
+	HitPause time.Duration
+	Notify   func([]ledger.Effect) // tells the desks that watch this node
+}
+
+// Board is safe for concurrent use.
+type Board struct {
+	Config
+	due chan struct{}
+
+	reading  sync.Mutex // held while the log is read for setbacks
+	setbacks setbacks
+
+	saving sync.Mutex // held while shared is changed and saved
+
+	mu     sync.Mutex // guards the fields below, and is never held during I/O
+	shared attention.Shared
+	recent []attention.Setback
+	calls  []attention.Call
+	fault  error // why the log could not be read
+}
+
+// Open returns the board of a node.
+func Open(c Config) *Board {
+	b := &Board{Config: c, due: make(chan struct{}, 1), setbacks: setbacks{store: c.Store}}
+	raw, err := os.ReadFile(filepath.Join(c.DataDir, sharedFile))
+	if err == nil {
+		err = json.Unmarshal(raw, &b.shared)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		c.Log.Warn("the list of taken items cannot be read, so they may page again", "why", err)
+	}
+	b.merge(attention.Shared{Since: c.Now()})
+	return b
+}
+
+// Items returns the list as of now. The caller passes the findings, which only it may know.
+func (b *Board) Items(findings []ready.Finding) (items []attention.Item) {
+	b.readSetbacks()
+	f := &attention.Facts{Now: b.Now(), Officers: b.Officers(), Findings: findings, HitPause: group.Millis(b.HitPause)}
+	b.mu.Lock()
+	f.Setbacks, f.Shared = b.recent, b.shared
+	b.mu.Unlock()
+	b.Store.View(func(s *ledger.State) {
+		f.State = s
+		items = attention.List(f)
+	})
+	return items
+}
+
+func (b *Board) readSetbacks() {
+	b.reading.Lock()
+	defer b.reading.Unlock()
+	err := b.setbacks.read(b.Now())
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.recent, b.fault = b.setbacks.list, err
+}
+
+// Alarm returns a text for the readiness report while rejects may be missing from the list.
+func (b *Board) Alarm() string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.fault == nil {
+		return ""
+	}
+	return fmt.Sprintf("this node cannot tell which statements were rejected: %v", b.fault)
+}
+
+// Calls returns the open pages beyond the ladders, at most a second old.
+func (b *Board) Calls() []attention.Call {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.calls
+}
+
+// Due signals that a page among Calls has become due.
+func (b *Board) Due() <-chan struct{} { return b.due }
+
+// Run keeps Calls up to date until ctx ends.
+func (b *Board) Run(ctx context.Context) {
+	var schedule attention.Schedule
+	for sleep.Second(ctx) {
+		open, due := schedule.Update(b.Items(nil), b.Now())
+		b.mu.Lock()
+		b.calls = open
+		b.mu.Unlock()
+		if len(due) > 0 {
+			select {
+			case b.due <- struct{}{}:
+			default:
+			}
+			b.Notify(pageEffects(due, b.Now()))
+		}
+	}
+}
+
+// pageEffects returns the events for the desks. Those of drafts, hits and suspensions are left out,
+// because the ledger has announced them, and a desk rings for them by itself.
+func pageEffects(due []attention.Call, now hotline.Time) (list []ledger.Effect) {
+	for _, c := range due {
+		if e := c.Effect(); c.Item.Cause != desk.CauseDraft && !e.ID.IsZero() {
+			e.Time = now
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// Take records that an officer has telephoned a peer. It refuses if we wait for nothing from it.
+func (b *Board) Take(by string, r *desk.TakeRequest) (*desk.TakeView, error) {
+	now := b.Now()
+	t := attention.Take{Peer: r.Peer, By: by, At: now, Seen: now}
+	if r.Seen != 0 {
+		t.Seen = min(r.Seen, now)
+	}
+	v := &desk.TakeView{Until: now + attention.TakenFor}
+	for _, it := range b.Items(nil) {
+		if it.Duty.Peer == r.Peer && it.AwaitedSince != 0 && it.AwaitedSince <= t.Seen {
+			v.Count++
+		}
+	}
+	if v.Count == 0 {
+		return nil, hotline.Refuse(hotline.CodeNotOwed, "no statement waits for %s to receive or acknowledge it", r.Peer)
+	}
+	b.Log.Warn("an officer has telephoned a peer, so its items pause", "officer", by, "peer", r.Peer, "items", v.Count)
+	b.merge(attention.Shared{Takes: []attention.Take{t}})
+	return v, nil
+}
+
+// Report returns what this node shares with the others.
+func (b *Board) Report() json.RawMessage {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	raw, _ := json.Marshal(b.shared) // plain data
+	return raw
+}
+
+// Learn takes in what the other nodes have reported. An older node reports nothing.
+func (b *Board) Learn(reports []ready.Node) {
+	for _, r := range reports {
+		var other attention.Shared
+		if json.Unmarshal(r.Attention, &other) == nil {
+			b.merge(other)
+		}
+	}
+}
+
+// merge adds to what the nodes share, saves it, and tells the desks of new takes.
+func (b *Board) merge(other attention.Shared) {
+	b.saving.Lock()
+	defer b.saving.Unlock()
+	b.mu.Lock()
+	before := b.shared
+	after := before.Merge(other, b.Now())
+	b.shared = after
+	b.mu.Unlock()
+	if after.Equal(before) {
+		return
+	}
+	for _, t := range after.TakesNotIn(before) {
+		b.Notify([]ledger.Effect{{Type: ledger.Stop, Peer: t.Peer, Time: t.At, Duty: hotline.DutyAwait,
+			Text: "taken by " + t.By}})
+	}
+	if err := store.Replace(filepath.Join(b.DataDir, sharedFile), b.Report(), true); err != nil {
+		b.Log.Error("the list of taken items cannot be saved, so they may page again after a restart", "why", err)
+	}
+}

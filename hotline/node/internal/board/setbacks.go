@@ -1,0 +1,156 @@
+package board
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/node/internal/attention"
+	"example.org/hotline/hotline/node/internal/logscan"
+	"example.org/hotline/hotline/store"
+)
+
+// maxSimilarSetbacks limits the setbacks that are kept for one cause, peer, status and precedence.
+// A peer can cause any number. The newest are kept, so that the alarm lasts.
+const maxSimilarSetbacks = 64
+
+// setbackKinds are the kinds of the statements that record a setback.
+var setbackKinds = []hotline.Kind{hotline.KindReject, hotline.KindUnreadable, hotline.KindAutomaticAlert}
+
+// setbacks follows the log for entries that need a person but leave no duty. It finds them in the
+// index, so other traffic costs nothing.
+type setbacks struct {
+	store *store.Store
+	next  uint64 // the entries before it have been read; 0 before the first read
+	list  []attention.Setback
+}
+
+// read takes in the new entries. After an error it reads the same entries again next time.
+func (s *setbacks) read(now hotline.Time) error {
+	size := s.store.Size()
+	if s.store.Complete() != nil || size == s.next {
+		return nil // a node that lacks history has the finding node-lags
+	}
+	from, list := s.next, slices.Clone(s.list)
+	if from == 0 || from > size {
+		from, list = logscan.FirstIndexSince(s.store, now-attention.SetbacksKeptFor), nil
+	}
+	list = slices.DeleteFunc(list, func(x attention.Setback) bool { return now-x.Time >= attention.SetbacksKeptFor })
+	err := s.forEach(setbackKinds, from, size, func(index uint64) error {
+		x, err := s.setbackAt(index)
+		if x != nil {
+			list = addSetback(list, x)
+		}
+		return err
+	})
+	if err == nil {
+		list, err = s.withoutReplaced(list, from, size)
+	}
+	if err == nil {
+		s.next, s.list = size, list
+	}
+	return err
+}
+
+// addSetback appends x, unless the list has it already: a peer may complain twice.
+func addSetback(list []attention.Setback, x *attention.Setback) []attention.Setback {
+	oldest, similar := -1, 0
+	for i, y := range list {
+		if y.Cause != x.Cause || y.Peer != x.Peer || y.Status != x.Status || y.Precedence != x.Precedence {
+			continue
+		}
+		if y.Subject == x.Subject {
+			return list
+		}
+		if similar++; oldest < 0 {
+			oldest = i
+		}
+	}
+	if similar == maxSimilarSetbacks {
+		list = slices.Delete(list, oldest, oldest+1)
+	}
+	return append(list, *x)
+}
+
+// withoutReplaced drops the setbacks whose statement we sent again in the entries [from, to).
+func (s *setbacks) withoutReplaced(list []attention.Setback, from, to uint64) ([]attention.Setback, error) {
+	var kinds []hotline.Kind
+	first := to
+	for _, x := range list {
+		if x.CanBeReplaced() {
+			kinds, first = append(kinds, x.ReplacingKind()), min(first, x.Index)
+		}
+	}
+	err := s.forEach(kinds, max(from, first), to, func(index uint64) error {
+		st, _, content, err := s.store.Statement(index)
+		if _, ours := content.(*hotline.Sent); err == nil && ours {
+			list = slices.DeleteFunc(list, func(x attention.Setback) bool { return x.IsReplacedBy(&st.Header, index) })
+		}
+		return err
+	})
+	return list, err
+}
+
+// forEach calls f for the entries in [from, to) that hold a statement of one of the kinds, oldest
+// first.
+func (s *setbacks) forEach(kinds []hotline.Kind, from, to uint64, f func(index uint64) error) error {
+	var found []uint64
+	for to > from {
+		batch, before, err := s.store.NewestOfKinds(kinds, false, to)
+		if err != nil {
+			return err
+		}
+		found, to = append(found, slices.DeleteFunc(batch, func(i uint64) bool { return i < from })...), before
+	}
+	for _, i := range slices.Backward(found) {
+		if err := f(i); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// setbackAt returns the setback that an entry records, or nil. Its urgency comes from the statement
+// that went wrong, because a peer could understate that in its complaint.
+func (s *setbacks) setbackAt(index uint64) (*attention.Setback, error) {
+	st, e, content, err := s.store.Statement(index)
+	if err != nil {
+		return nil, err
+	}
+	h := &st.Header
+	x := &attention.Setback{Index: index, Time: e.Time, Reason: h.Reason}
+	subject := st
+	switch received, theirs := content.(*hotline.Received); {
+	case !theirs && h.Kind == hotline.KindAutomaticAlert:
+		x.Cause, x.Peer = desk.CauseAutomaticAlert, h.To[0]
+	case !theirs && h.Kind == hotline.KindReject:
+		x.Cause, x.Peer = desk.CauseRefused, h.To[0]
+		subject, _, _, err = s.store.Statement(h.Cause - 1)
+	case theirs && received.Code == "" && h.Kind != hotline.KindAutomaticAlert:
+		if x.Cause, x.Peer = desk.CauseRejected, h.From; h.Kind == hotline.KindUnreadable {
+			x.Cause = desk.CauseUnreadable
+		}
+		subject, err = s.statement(*h.Re)
+	default:
+		return nil, nil
+	}
+	if err != nil || subject == nil || !subject.Header.Kind.Rules().OpensAck {
+		return nil, err
+	}
+	x.Subject, x.Case = subject.ID, subject.InCase()
+	x.Kind, x.Status, x.Precedence = subject.Header.Kind, subject.Header.Status, subject.Header.Precedence
+	return x, nil
+}
+
+// statement returns a statement of our log, or nil if an earlier generation of the log held it.
+func (s *setbacks) statement(id hotline.ID) (*hotline.Statement, error) {
+	at, found, all := s.store.Find(id)
+	switch {
+	case found:
+		st, _, _, err := s.store.Statement(at)
+		return st, err
+	case !all:
+		return nil, hotline.Refuse(hotline.CodeBusy, "the index of the log is still being built")
+	}
+	return nil, nil
+}

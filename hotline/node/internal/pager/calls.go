@@ -1,0 +1,147 @@
+package pager
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/ops/page"
+)
+
+// Calls are open pages that the ledger's rules do not know, and that leave without an entry.
+type Calls struct {
+	Open func() []attention.Call
+	// Woke, if set, learns that a channel which wakes people has taken a call's page.
+	Woke func(key string)
+	// Due, if set, signals that a page has become due. Otherwise that is seen within a second.
+	Due <-chan struct{}
+}
+
+// RunCalls delivers calls until ctx ends. It begins with one page for each open call, because it
+// cannot know what another node has sent.
+func (pg *Pager) RunCalls(ctx context.Context, calls Calls) {
+	pg.run(ctx, &unloggedPages{Pager: pg, calls: calls, pages: map[uint64]*callState{}}, calls.Due)
+}
+
+// unloggedPages is the source of the pages for calls. It keeps in memory the state that the ledger
+// keeps for its own pages.
+type unloggedPages struct {
+	*Pager
+	calls Calls
+
+	mu    sync.Mutex
+	pages map[uint64]*callState // by a number that stands in for the index of a Due entry
+	count uint64
+}
+
+// callState is the progress of a call's newest page.
+type callState struct {
+	call    attention.Call
+	repeat  uint64
+	routes  []hotline.PageRoute // nil until the first page has begun
+	endedAt hotline.Time        // 0 while the page is under way
+	taken   []hotline.PageAttempt
+}
+
+func (s *unloggedPages) open(now hotline.Time) (list []ledger.Paging) {
+	calls := s.calls.Open()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	closed := map[string]uint64{}
+	for n, x := range s.pages {
+		closed[x.call.Key] = n
+	}
+	for _, c := range calls {
+		n, known := closed[c.Key]
+		if delete(closed, c.Key); !known {
+			s.count++
+			n, s.pages[s.count] = s.count, new(callState)
+		}
+		x := s.pages[n]
+		isDue := !known || c.Repeat != x.call.Repeat
+		x.call = c
+		list = append(list, x.paging(n, now))
+		if isDue {
+			s.logDuePage(&list[len(list)-1].Page)
+		}
+	}
+	for _, n := range closed {
+		if x := s.pages[n]; x.routes == nil || x.endedAt != 0 {
+			delete(s.pages, n)
+		} else {
+			list = append(list, x.paging(n, now))
+			list[len(list)-1].Stage = ledger.PageBreak
+		}
+	}
+	return list
+}
+
+// paging returns the next step for a call. A page that no channel took begins again, because a
+// call may have only one.
+func (x *callState) paging(number uint64, now hotline.Time) ledger.Paging {
+	p := ledger.Paging{Stage: ledger.PageRest, Page: x.call.Effect(), Repeat: x.repeat, Routes: x.routes, Taken: x.taken}
+	p.Page.Index = number
+	again := x.call.Repeat != x.repeat
+	switch {
+	case x.routes != nil && x.endedAt == 0:
+		p.Stage, p.Again = ledger.PageTry, again
+	case x.routes == nil || again || len(x.taken) == 0 && now-x.endedAt >= group.Millis(pageRetryPause):
+		p.Stage, p.Repeat = ledger.PageIntend, x.call.Repeat
+	}
+	return p
+}
+
+// startDue starts every page that is due: package attention has merged them already.
+func (s *unloggedPages) startDue(open []ledger.Paging, _ hotline.Time, start func(*ledger.Paging) bool) {
+	for i := range open {
+		if open[i].Stage == ledger.PageIntend {
+			start(&open[i])
+		}
+	}
+}
+
+func (s *unloggedPages) describe(p *ledger.Paging) *openPage {
+	s.mu.Lock()
+	c := s.pages[p.Page.Index].call
+	s.mu.Unlock()
+	n := s.noticeOf(&p.Page)
+	if n.Key, n.Repeat = c.Key, p.Repeat; c.Count > 1 || c.Item.Cause == desk.CauseHit {
+		n.Waiting = c.Count
+	}
+	switch cause := c.Item.Cause; {
+	case cause == desk.CauseFinding:
+		// Only the codes leave: the texts would tell a paging provider where the party is weak.
+		n.Event, n.Duty = page.NotReady, strings.Join(c.Codes, " ")
+	case cause != desk.CauseDuty:
+		n.Event, n.Duty = page.Event(cause), string(cause)
+	case p.Page.Duty == hotline.DutyAwait:
+		n.Event = page.Telephone
+	}
+	return &openPage{Paging: *p, notice: n}
+}
+
+func (s *unloggedPages) record(_ context.Context, e *hotline.Page) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	x := s.pages[e.Due]
+	switch {
+	case x == nil: // the call has ended before its page began
+		return !e.Intent()
+	case e.Intent():
+		x.repeat, x.routes, x.endedAt, x.taken = e.Repeat, e.Routes, 0, nil
+		return true
+	}
+	failed := func(a hotline.PageAttempt) bool { return a.Result != hotline.PageTaken }
+	x.endedAt, x.taken = s.Now(), slices.DeleteFunc(slices.Clone(e.Attempts), failed)
+	wakes := func(a hotline.PageAttempt) bool { return !s.Channels.Informs(a.Channel) }
+	if s.calls.Woke != nil && slices.ContainsFunc(x.taken, wakes) {
+		s.calls.Woke(x.call.Key)
+	}
+	return true
+}

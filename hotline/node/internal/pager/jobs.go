@@ -1,0 +1,223 @@
+package pager
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/page"
+)
+
+const (
+	maxJobs        = 256                    // most pages of one source that are delivered concurrently
+	flashSlots     = 64                     // delivery slots reserved for ACTUAL FLASH pages
+	pausePerPage   = 100 * time.Microsecond // pause between scans of the source, per open page
+	pageRetryPause = time.Minute            // pause after a failed delivery or commit
+)
+
+// source keeps the state of open pages, which it identifies by Page.Index. Only record is called
+// concurrently.
+type source interface {
+	// open returns every open page with its next step, the most urgent first.
+	open(now hotline.Time) []ledger.Paging
+	// startDue calls start for the pages that should begin now. start reports whether one did.
+	startDue(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool)
+	// describe completes a page from the newest call of open.
+	describe(*ledger.Paging) *openPage
+	// record notes the intent to page or its outcome, and reports whether it has.
+	record(context.Context, *hotline.Page) bool
+}
+
+// run delivers the pages of a source until ctx ends. It reads them once a second, and at a signal
+// on changed.
+func (pg *Pager) run(ctx context.Context, from source, changed <-chan struct{}) {
+	d := &pageJobs{Pager: pg, source: from, ended: make(chan jobResult, maxJobs),
+		jobs: map[uint64]*job{}, unresolved: map[uint64]*unresolvedPage{},
+		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{}}
+	defer d.wg.Wait() // the jobs stop because ctx has ended
+	for ctx.Err() == nil {
+		// Reading the pages locks the ledger's state, so the pause grows with their number.
+		sleep.For(ctx, time.Duration(d.reconcileJobs(ctx))*pausePerPage)
+		select {
+		case <-ctx.Done():
+		case <-changed:
+		case <-time.After(sleep.ToSecond()): // repeats are due, or the clock has jumped
+		case x := <-d.ended:
+			d.finishPageJob(ctx, x)
+		}
+	}
+}
+
+// pageJobs tracks the pages in progress for one source. Only run's goroutine uses its
+// maps.
+type pageJobs struct {
+	*Pager
+	source     source
+	wg         sync.WaitGroup
+	ended      chan jobResult
+	jobs       map[uint64]*job            // deliveries in progress, by index of the page's Due entry
+	unresolved map[uint64]*unresolvedPage // pages that channels keep open, by index of the page's Due entry
+
+	retries    map[alarm]context.CancelFunc // of alarms that only a spare has taken
+	followedUp map[alarm]bool               // alarms whose retries were started in this term, or are not needed
+}
+
+// job is one delivery of a page in progress. A repeated page gets a new job.
+type job struct {
+	ctx  context.Context // cancelled when the duty is done
+	stop context.CancelFunc
+	// closed when the page's next repeat is due, to stop retrying failed attempts
+	noRetry    chan struct{}
+	retriesOff bool // whether retries have been switched off
+}
+
+// jobResult is what a finished job reports to run.
+type jobResult struct {
+	page       *openPage
+	attempts   []hotline.PageAttempt // those of the logged outcome; nil if the page was stopped
+	afterSpare bool                  // whether these were the retries after a spare
+	// unresolved lists the routes whose channels keep the page open. It is nil if there are none or
+	// they are unknown.
+	unresolved *unresolvedPage
+}
+
+// finishPageJob removes a finished delivery. It saves right away which channels keep the page open,
+// because the ledger may drop the page before the next reconcileJobs.
+func (d *pageJobs) finishPageJob(ctx context.Context, x jobResult) {
+	due := x.page.Page.Index
+	if x.afterSpare {
+		d.retries[alarmOf(&x.page.Paging)]()
+		delete(d.retries, alarmOf(&x.page.Paging))
+	} else {
+		d.jobs[due].stop()
+		delete(d.jobs, due)
+		if x.attempts != nil {
+			d.startRetries(ctx, x.page, d.routesTakenBySpares(x.page, x.attempts))
+		}
+	}
+	if x.unresolved != nil {
+		x.unresolved.mergeEarlierDelivery(d.unresolved[due])
+		d.unresolved[due] = x.unresolved
+	}
+}
+
+// reconcileJobs starts and ends jobs until they match the open pages, and returns their number.
+func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
+	for done := false; !done; {
+		select {
+		case x := <-d.ended:
+			d.finishPageJob(ctx, x)
+		default:
+			done = true
+		}
+	}
+	now := d.Now()
+	open := d.source.open(now)
+	d.stopRetriesAfterSpare(open)
+	if len(d.Channels.Names()) > 0 {
+		d.source.startDue(open, now, func(p *ledger.Paging) bool { return d.startPageJob(ctx, p) })
+	}
+	still := make(map[uint64]bool, len(open))
+	for i := range open {
+		p := &open[i]
+		due := p.Page.Index
+		if p.Stage == ledger.PageBreak {
+			if j := d.jobs[due]; j != nil {
+				j.stop()
+				continue
+			}
+		} else {
+			still[due] = true
+			d.refreshUnresolvedPage(ctx, p)
+		}
+		if j := d.jobs[due]; j != nil && p.Again && !j.retriesOff {
+			j.retriesOff = true
+			close(j.noRetry)
+		}
+		switch p.Stage {
+		case ledger.PageTry, ledger.PageBreak:
+			// A former leader started this page, so finish it.
+			d.startPageJob(ctx, p)
+		case ledger.PageRest:
+			d.resumeInheritedPage(ctx, p)
+		}
+	}
+	for due, h := range d.unresolved {
+		if !still[due] {
+			delete(d.unresolved, due)
+			for _, r := range h.routes {
+				d.refreshOrResolveNotice(ctx, r, page.Over, resolveAttempts)
+			}
+		}
+	}
+	return len(open)
+}
+
+func (d *pageJobs) hasFreeSlot(p *ledger.Paging) bool {
+	if p.Page.Status == hotline.Actual && p.Page.Precedence == hotline.Flash {
+		return len(d.jobs) < maxJobs
+	}
+	return len(d.jobs) < maxJobs-flashSlots
+}
+
+// startPageJob starts delivering a page. It returns false if that is already in progress or no slot
+// is free.
+func (d *pageJobs) startPageJob(ctx context.Context, next *ledger.Paging) (started bool) {
+	if d.jobs[next.Page.Index] != nil || !d.hasFreeSlot(next) {
+		return false
+	}
+	p, j := d.source.describe(next), &job{noRetry: make(chan struct{})}
+	j.ctx, j.stop = context.WithCancel(ctx)
+	d.jobs[p.Page.Index] = j
+	d.wg.Go(func() {
+		x := jobResult{page: p, attempts: d.runPageJob(ctx, j, p)}
+		if x.attempts != nil {
+			x.unresolved = d.unresolvedPageFromAttempts(p, x.attempts)
+		}
+		select {
+		case d.ended <- x:
+		case <-ctx.Done():
+		}
+	})
+	return true
+}
+
+// runPageJob records the intent to page, delivers the page, and records the outcome. It returns the
+// attempts, or nil if the page was stopped or its outcome is not recorded.
+func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *openPage) []hotline.PageAttempt {
+	entry := hotline.Page{Due: p.Page.Index, Key: p.Key[:], Repeat: p.Repeat}
+	if p.Stage == ledger.PageIntend {
+		p.Routes = d.routesFor(p)
+		intent := entry
+		intent.Routes = p.Routes
+		if !d.source.record(ctx, &intent) {
+			return nil
+		}
+	}
+	entry.Node, entry.End = d.Node, hotline.PageStopped
+	if p.Stage != ledger.PageBreak {
+		entry.End, entry.Attempts = d.deliverPage(j, p)
+	}
+	if ctx.Err() != nil {
+		return nil
+	}
+	if !d.source.record(ctx, &entry) {
+		// Without a logged outcome the page is sent again, so pause to delay that repeat.
+		sleep.For(ctx, pageRetryPause)
+		return nil
+	}
+	d.Ends.WithLabelValues(entry.End.String()).Inc()
+	if entry.End == hotline.PageFailed || entry.End == hotline.PagePartly {
+		d.Log.Error("a page did not reach all officers: call them", "office", p.Page.Office, "targets",
+			p.Page.Targets, "end", entry.End,
+			"duty", p.Page.Duty, "statement", p.Page.ID.Short(), "status", p.Page.Status)
+	}
+	if entry.End == hotline.PageStopped {
+		d.resolveCanceledPage(ctx, p, entry.Attempts)
+		return nil
+	}
+	return entry.Attempts
+}

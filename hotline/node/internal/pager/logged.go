@@ -1,0 +1,110 @@
+package pager
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/merge"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/page"
+)
+
+// RunLadders delivers the ledger's open pages until ctx ends. Call it while this node leads. A node
+// without channels starts no new page, but still closes those that a former leader started.
+func (pg *Pager) RunLadders(ctx context.Context) { pg.run(ctx, &loggedPages{Pager: pg}, pg.nudge) }
+
+// NotifyPagesChanged tells RunLadders to read the open pages again. It never blocks.
+func (pg *Pager) NotifyPagesChanged() { signal(pg.nudge) }
+
+// NotifyPageDue logs and counts a page of the ledger that is due, and has it delivered.
+func (pg *Pager) NotifyPageDue(e *ledger.Effect) {
+	pg.NotifyPagesChanged()
+	pg.logDuePage(e)
+}
+
+func (pg *Pager) logDuePage(e *ledger.Effect) {
+	pg.Pages.WithLabelValues(e.Office, e.Status.String()).Inc()
+	level := pg.Log.Warn
+	if e.Overdue {
+		level = pg.Log.Error
+	}
+	level("page", "office", e.Office, "targets", strings.Join(e.Targets, ","), "duty", e.Duty, "seat",
+		e.Seat.InWords(), "overdue", e.Overdue,
+		"statement", e.ID.Short(), "peer", e.Peer, "precedence", e.Precedence, "status", e.Status,
+		"due", cmp.Or(e.Deadline, e.Time), "note", e.Text)
+}
+
+// loggedPages is the source of the pages for the rungs of ladders. The ledger keeps their state, so
+// that the log shows each intent and outcome.
+type loggedPages struct {
+	*Pager
+	merge merge.Pages
+}
+
+func (s *loggedPages) open(now hotline.Time) (list []ledger.Paging) {
+	s.Store.View(func(st *ledger.State) { list = st.Pagings(now) })
+	return list
+}
+
+func (s *loggedPages) startDue(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool) {
+	s.merge.StartDuePages(open, now, start)
+}
+
+func (s *loggedPages) describe(p *ledger.Paging) *openPage {
+	x := &openPage{Paging: *p, notice: s.noticeOf(&p.Page), substitutes: s.Substitutes(p.Page.Duty, p.Page.Targets)}
+	x.notice.Key, x.notice.Repeat, x.notice.Waiting = hex.EncodeToString(p.Key[:]), p.Repeat, s.merge.MergedCount(p)
+	return x
+}
+
+// noticeOf returns the message for a page, without key and targets.
+func (pg *Pager) noticeOf(e *ledger.Effect) page.Notice {
+	x := page.Notice{Event: page.Due, Party: pg.Party, Node: pg.Node,
+		Status: e.Status, Precedence: e.Precedence, Duty: e.Duty.String(), Seat: e.Seat, Peer: e.Peer,
+		Office: e.Office, Since: time.UnixMilli(int64(e.Time)), Overdue: e.Overdue}
+	if e.Deadline != 0 {
+		x.Due = time.UnixMilli(int64(e.Deadline))
+	}
+	if !e.ID.IsZero() {
+		x.Statement = e.ID.String()
+	}
+	if e.Case != nil {
+		x.Case = e.Case.String()
+	}
+	return x
+}
+
+// record commits a page entry, and reports whether the log holds it.
+func (s *loggedPages) record(ctx context.Context, x *hotline.Page) bool {
+	err := s.Commit(ctx, &ledger.Command{Type: ledger.Paged, Page: x})
+	switch hotline.CodeOf(err) {
+	case "":
+		return true
+	case hotline.CodeNotOwed, hotline.CodeDuplicate:
+		// Either the duty is already done, or an earlier commit of this entry seemed to fail but
+		// succeeded.
+		return !x.Intent() || s.isIntentLogged(x)
+	}
+	if ctx.Err() == nil {
+		s.Log.Error("the progress of a page cannot be recorded", "entry", x.Due, "why", err)
+		sleep.For(ctx, group.RetryPause)
+	}
+	return false
+}
+
+// isIntentLogged reports whether the log holds exactly this intent to page, and no outcome for it
+// yet.
+func (s *loggedPages) isIntentLogged(x *hotline.Page) bool {
+	return slices.ContainsFunc(s.open(s.Now()), func(p ledger.Paging) bool {
+		return p.Page.Index == x.Due && p.Stage == ledger.PageTry && p.Repeat == x.Repeat &&
+			slices.EqualFunc(p.Routes, x.Routes, func(a, b hotline.PageRoute) bool {
+				return slices.Equal(a.Targets, b.Targets) && slices.Equal(a.Channels, b.Channels)
+			})
+	})
+}

@@ -1,0 +1,47 @@
+package view
+
+import (
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+)
+
+// Trouble says what has gone wrong with a statement, or returns "" if the item is about something
+// else.
+func (p *Formatter) Trouble(it *desk.Item) string {
+	var key codebook.Key
+	switch it.Cause {
+	case desk.CauseRejected, desk.CauseUnreadable, desk.CauseRefused, desk.CauseAutomaticAlert:
+		key = codebook.Key("attention." + it.Cause)
+	case desk.CauseDuty:
+		if it.Step != desk.StepTelephone {
+			return ""
+		}
+		if key = "attention.unanswered"; it.Duty.Class == hotline.DutyDeliver {
+			key = "attention.undelivered"
+		}
+	default:
+		return ""
+	}
+	return p.Text(key, "party", p.PartyName(it.Duty.Peer))
+}
+
+// Advice returns the sentences that follow Trouble: why it happened, what to do, and who has
+// telephoned already.
+func (p *Formatter) Advice(it *desk.Item) string {
+	var parts []string
+	party := p.PartyName(it.Duty.Peer)
+	if it.Reason != "" && it.Cause != desk.CauseUnreadable {
+		parts = append(parts, p.Text("attention.reason", "reason", p.Refusal(hotline.Code(OneLine(string(it.Reason))))))
+	}
+	if it.Cause == desk.CauseRejected || it.Cause == desk.CauseUnreadable {
+		parts = append(parts, p.Text("attention.send-again"))
+	}
+	if it.TakenBy != "" {
+		parts = append(parts, p.Text("attention.taken", "officer", OneLine(it.TakenBy), "party", party,
+			"time", p.Clock(it.TakenUntil)))
+	}
+	return strings.Join(parts, " ")
+}
