@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
@@ -21,7 +22,8 @@ var nightActs = []struct {
 	{8, (*night).warn},
 	{20, (*night).doOneTask},
 	{5, (*night).acknowledgeAll},
-	{6, (*night).writeInWrongCase},
+	{4, (*night).writeInWrongCase},
+	{4, (*night).writeAheadOfCase},
 	{3, (*night).writeUnreadable},
 	{3, (*night).retract},
 	{2, (*night).withdrawDraft},
@@ -114,8 +116,9 @@ func postsOf(roles ...hotline.Role) (posts []string) {
 // deskPosts are the officers who work with statements.
 var deskPosts = postsOf(hotline.Liaison, hotline.Operator, hotline.Releaser, hotline.Authority)
 
-func (n *night) peerOf(p *party) *party {
-	return pick(n.world, slices.DeleteFunc(slices.Clone(n.parties), func(q *party) bool { return q == p })...)
+// peerOf returns a random party other than these.
+func (n *night) peerOf(not ...*party) *party {
+	return pick(n.world, slices.DeleteFunc(slices.Clone(n.parties), func(p *party) bool { return slices.Contains(not, p) })...)
 }
 
 // noteSent notes the result of a submission.
@@ -186,12 +189,27 @@ func (n *night) writeInWrongCase(p *party) {
 	if st == nil {
 		return
 	}
-	third := n.peerOf(p)
-	for third.Code == st.Header.From {
-		third = n.peerOf(p)
+	n.writeInCase(p, n.peerOf(p, n.party(st.Header.From)), st)
+}
+
+// writeAheadOfCase writes to a third party in a case whose opening is still on its way there. No
+// node can know that this will be rejected.
+func (n *night) writeAheadOfCase(p *party) {
+	opener := n.peerOf(p)
+	third := n.peerOf(p, opener)
+	n.cut(opener, n.faultEnd(), third)
+	before := len(n.sent)
+	n.write(opener, hotline.KindInformation, "", officer.Answers{"to": {string(p.Code), string(third.Code)},
+		"precedence": {"ROUTINE"}})
+	if len(n.sent) > before {
+		time.Sleep(time.Second)
+		n.writeInCase(p, third, n.sent[before])
 	}
-	n.write(p, hotline.KindText, "", officer.Answers{"to": {string(third.Code)}, "case": {st.ID.String()},
-		"status": {st.Header.Status.String()}})
+}
+
+func (n *night) writeInCase(p, to *party, of *hotline.Statement) {
+	n.write(p, pick(n.world, hotline.KindText, hotline.KindText, hotline.KindInformation), "",
+		officer.Answers{"to": {string(to.Code)}, "case": {of.ID.String()}, "status": {of.Header.Status.String()}})
 }
 
 // writeUnreadable sends a text that its addressee cannot decode, as a faulty program would.

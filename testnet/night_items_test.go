@@ -20,6 +20,7 @@ const (
 	unreadable    = "our statement that the peer cannot read"
 	waitingDraft  = "a draft"
 	weRejected    = "a statement that we rejected"
+	alertedForUs  = "an alert that our group had to send"
 	awaitedReport = "a report that the peer owes"
 )
 
@@ -50,9 +51,11 @@ func (it *item) String() string {
 
 func urgent(p hotline.Precedence) bool { return p == hotline.Flash || p == hotline.Immediate }
 
+func (it *item) pagesOnce() bool { return it.sort == weRejected || it.sort == alertedForUs }
+
 // waitsForPeer reports whether an officer can take the item.
 func (it *item) waitsForPeer() bool {
-	return slices.Contains([]string{unreceipted, unanswered, refused, unreadable, awaitedReport}, it.sort)
+	return slices.Contains([]string{unreceipted, unanswered, refused, unreadable, weRejected, awaitedReport}, it.sort)
 }
 
 // whoCanDo holds the roles that can begin to do each of our duties.
@@ -88,7 +91,8 @@ func (n *night) recordOf(p *party) *partyRecord {
 	for _, e := range n.logs[p.Code] {
 		if c, ok := e.Content.(*hotline.Received); ok && c.Code != "" {
 			r.add(&item{sort: weRejected, subject: e.Statement, peers: []hotline.Party{e.Statement.Header.From},
-				open: span{e.Entry.Time, forever}, lastsUntil: forever, due: e.Entry.Time, canAct: r.holds(deskPosts...)})
+				made: e.Entry.Time, open: span{e.Entry.Time, forever}, lastsUntil: forever, due: e.Entry.Time,
+				canAct: r.holds(deskPosts...)})
 		} else if e.Statement != nil {
 			r.statements = append(r.statements, e)
 		}
@@ -98,6 +102,7 @@ func (n *night) recordOf(p *party) *partyRecord {
 	}
 	for _, e := range r.statements {
 		r.addRefusal(e)
+		r.addAutomaticAlert(e)
 	}
 	for _, d := range n.drafts {
 		if d.Header.From == p.Code {
@@ -198,7 +203,7 @@ func (r *partyRecord) precedenceOf(o *testnet.Owed, subject *hotline.Statement) 
 func (r *partyRecord) revised(o *testnet.Owed) hotline.Time {
 	_, at := r.first(func(st *hotline.Statement, at hotline.Time) bool {
 		h := &st.Header
-		if h.Case == nil || o.Case == nil || *h.Case != *o.Case {
+		if !sameCase(h.Case, o.Case) {
 			return false
 		}
 		if o.Class == hotline.DutyAlert {
@@ -220,15 +225,37 @@ func (r *partyRecord) addRefusal(e testnet.Logged) {
 	if !ours.Header.Kind.Rules().OpensAck {
 		return
 	}
-	ended := func(after hotline.Time) hotline.Time {
+	ended := func(after hotline.Time, replaces func(*hotline.Header) bool) hotline.Time {
 		_, at := r.first(func(st *hotline.Statement, at hotline.Time) bool {
 			x := &st.Header
 			return x.From == r.Code && at > after && (x.Kind == hotline.KindRetract && *x.Re == ours.ID ||
-				x.Kind == ours.Header.Kind && x.Status == hotline.Actual && slices.Contains(x.To, h.From))
+				x.Kind == ours.Header.Kind && x.Status == hotline.Actual && slices.Contains(x.To, h.From) && replaces(x))
 		})
 		return min(at, since+day)
 	}
-	// What an officer sent before the refusal arrived may or may not count as the answer to it.
-	r.add(&item{sort: sort, subject: ours, made: since, peers: []hotline.Party{h.From}, open: span{since, ended(made)},
-		lastsUntil: ended(since), due: since, canAct: r.onCall})
+	// Any later statement of the kind may count as another attempt. It must count if it follows the
+	// refusal, is as urgent, and belongs to no other case.
+	may := func(*hotline.Header) bool { return true }
+	must := func(x *hotline.Header) bool {
+		return x.Precedence <= ours.Header.Precedence && (x.Case == nil || sameCase(x.Case, ours.InCase()))
+	}
+	r.add(&item{sort: sort, subject: ours, made: since, peers: []hotline.Party{h.From},
+		open: span{since, ended(made, may)}, lastsUntil: ended(since, must), due: since, canAct: r.onCall})
+}
+
+func sameCase(a, b *hotline.CaseID) bool { return a != nil && b != nil && *a == *b }
+
+// addAutomaticAlert adds the item for a deadline to alert that has passed, if the group's alert has
+// ended that duty. It lasts until an officer writes in the case.
+func (r *partyRecord) addAutomaticAlert(e testnet.Logged) {
+	h, since := &e.Statement.Header, e.Entry.Time
+	if h.Kind != hotline.KindAutomaticAlert || h.From != r.Code {
+		return
+	}
+	_, until := r.first(func(st *hotline.Statement, at hotline.Time) bool {
+		x := &st.Header
+		return at > since && x.From == r.Code && x.Kind.Rules().Class == hotline.ByOfficers && sameCase(x.Case, h.Case)
+	})
+	r.add(&item{sort: alertedForUs, subject: e.Statement, peers: h.To, open: span{since, until}, lastsUntil: forever,
+		due: since, canAct: r.holds(postsOf(whoCanDo[hotline.DutyAlert]...)...)})
 }

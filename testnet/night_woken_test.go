@@ -127,11 +127,10 @@ func (r *partyRecord) checkPaged(it *item) []breach {
 			continue
 		}
 		oldest := t - term - slack
-		if it.sort == weRejected {
-			oldest = 0
-		}
-		if it.duty == 0 {
-			oldest = max(oldest, it.open.from-second) // it pages at once
+		if begin := it.open.from - second; it.pagesOnce() {
+			oldest = min(oldest, begin) // another page about the peer may stand for it during one term
+		} else if it.duty == 0 {
+			oldest = max(oldest, begin) // it pages at once
 		}
 		if last := r.lastPage(it, t); last < oldest {
 			text := "nobody who can act was paged for " + it.String()
@@ -207,7 +206,7 @@ func (r *partyRecord) explains(it *item, x *sentPage) bool {
 		!urgent(it.precedence) || it.precedence != hotline.Flash && x.Precedence == "FLASH",
 		!recent.overlaps(span{it.open.from - second, it.lastsUntil}):
 		return false
-	case it.sort == weRejected:
+	case it.pagesOnce():
 		// It pages once, but a new leader can't know that its predecessor has done so.
 		return r.lastPage(it, recent.from) < it.open.from || slices.ContainsFunc(r.leaders,
 			func(l leadership) bool { return l.from <= x.at && r.lastPage(it, recent.from) < l.from })
@@ -237,7 +236,7 @@ func canWait(row *view.Task, now hotline.Time) bool {
 
 func (r *partyRecord) checkScreen(s *screen) (list []breach) {
 	for _, it := range r.items {
-		if !urgent(it.precedence) || it.sort == weRejected || it.open.from > s.from-2*second || it.open.until <= s.until ||
+		if !urgent(it.precedence) || it.pagesOnce() || it.open.from > s.from-2*second || it.open.until <= s.until ||
 			it.duty == 0 && len(r.taken(it, it.made)) > 0 {
 			continue
 		}
