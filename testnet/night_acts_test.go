@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -25,6 +26,7 @@ var nightActs = []struct {
 	{4, (*night).writeInWrongCase},
 	{4, (*night).writeAheadOfCase},
 	{3, (*night).writeUnreadable},
+	{6, (*night).take},
 	{3, (*night).retract},
 	{2, (*night).withdrawDraft},
 	{2, (*night).flood},
@@ -248,20 +250,43 @@ func (n *night) flood(p *party) {
 	})
 }
 
-// agenda returns the officer's screen Now.
-func (d *atDesk) agenda() (*view.Agenda, error) {
+// look returns what hotline status and the screen Now show to the officer.
+func (d *atDesk) look() (*desk.StatusView, *view.Agenda, error) {
 	status, err := d.Reader().StatusWithAllDuties(d.ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return d.Reader().Agenda(d.ctx, status, nil), nil
+	return status, d.Reader().Agenda(d.ctx, status, nil), nil
+}
+
+// take says that an officer has telephoned a peer.
+func (n *night) take(p *party) {
+	peer := n.peerOf(p).Code
+	n.as(p, pick(n.world, deskPosts...), "take", func(d *atDesk) error { return d.take(peer) })
+}
+
+func (d *atDesk) take(peer hotline.Party) error {
+	_, err := d.Connection().Take(d.ctx, peer, 0)
+	if err != nil {
+		return unlessNotOwed(err)
+	}
+	d.n.note("%s has telephoned %s", d.Self.Name, peer)
+	d.n.takes = append(d.n.takes, takeNote{d.p, peer, d.n.now()})
+	return nil
+}
+
+func unlessNotOwed(err error) error {
+	if officer.Explain(err).Code == string(hotline.CodeNotOwed) {
+		return errNothingToDo
+	}
+	return err
 }
 
 // doOneTask lets officers look at Now, until one has something to do.
 func (n *night) doOneTask(p *party) {
 	for tries, before := 0, len(n.story); tries < 3 && len(n.story) == before; tries++ {
 		n.as(p, pick(n.world, deskPosts...), "do a task", func(d *atDesk) error {
-			a, err := d.agenda()
+			_, a, err := d.look()
 			if err != nil {
 				return err
 			}
@@ -294,6 +319,8 @@ func (d *atDesk) doTask(t view.Task) error {
 			return err
 		}
 		return d.noteSent(d.Signer().Release(d.ctx, draft))
+	case view.Telephone:
+		return d.take(t.Peer)
 	case view.FillForm:
 		return d.sendForm(officer.FormOf(t.Form), t.Subject.String(), nil)
 	}
@@ -307,10 +334,8 @@ func (n *night) acknowledgeAll(p *party) {
 
 func (d *atDesk) acknowledgeAll(peer hotline.Party) error {
 	r, err := d.Composer().PrepareBulkAck(d.ctx, peer, new(hotline.Note))
-	if err != nil && officer.Explain(err).Code == string(hotline.CodeNotOwed) {
-		return errNothingToDo
-	} else if err != nil {
-		return err
+	if err != nil {
+		return unlessNotOwed(err)
 	}
 	ids, err := d.Signer().AcknowledgeAll(d.ctx, r)
 	d.n.note("%s acknowledges %d statements of %s", d.Self.Name, len(ids), peer)

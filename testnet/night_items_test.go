@@ -21,7 +21,6 @@ const (
 	waitingDraft  = "a draft"
 	weRejected    = "a statement that we rejected"
 	alertedForUs  = "an alert that our group had to send"
-	awaitedReport = "a report that the peer owes"
 )
 
 // item is something ACTUAL that may need a person.
@@ -55,18 +54,15 @@ func (it *item) pagesOnce() bool { return it.sort == weRejected || it.sort == al
 
 // waitsForPeer reports whether an officer can take the item.
 func (it *item) waitsForPeer() bool {
-	return slices.Contains([]string{unreceipted, unanswered, refused, unreadable, weRejected, awaitedReport}, it.sort)
+	return slices.Contains([]string{unreceipted, unanswered, refused, unreadable, weRejected}, it.sort)
 }
 
-// whoCanDo holds the roles that can begin to do each of our duties.
+// whoCanDo holds the roles that can begin to do each of our duties. Reports and ratifications
+// are no items: they have days or weeks, and only their ladder pages.
 var whoCanDo = map[hotline.Duty][]hotline.Role{
 	hotline.DutyAcknowledge: {hotline.Liaison},
 	hotline.DutyAssess:      {hotline.Operator},
 	hotline.DutyAlert:       {hotline.Operator, hotline.Releaser},
-	hotline.DutyRatify:      {hotline.Authority},
-	hotline.DutySupplement:  {hotline.Operator, hotline.Releaser},
-	hotline.DutyProgress:    {hotline.Operator, hotline.Releaser},
-	hotline.DutyFinal:       {hotline.Operator, hotline.Releaser},
 	hotline.DutyReply:       {hotline.Operator, hotline.Releaser, hotline.Authority},
 	hotline.DutyConsult:     {hotline.Operator, hotline.Releaser, hotline.Authority},
 	hotline.DutyAssist:      {hotline.Operator, hotline.Authority},
@@ -176,26 +172,16 @@ func (r *partyRecord) addDuty(o *testnet.Owed) {
 	case o.Class == hotline.DutyAcknowledge:
 		it.sort, it.canAct = toAcknowledge, r.holds(postsOf(roles...)...)
 	case roles != nil:
-		it.sort, it.canAct, it.precedence = overdueDuty, r.holds(postsOf(roles...)...), r.precedenceOf(o, st)
+		it.sort, it.canAct = overdueDuty, r.holds(postsOf(roles...)...)
+		if st.Header.Disposition != 0 { // an interim answer passes on the request's precedence
+			request, _ := r.find(*st.Header.Re)
+			it.precedence = request.Header.Precedence
+		}
 		it.open = span{o.Deadline, min(it.open.until, r.revised(o))}
 	default:
-		it.sort, it.precedence, it.open = awaitedReport, r.precedenceOf(o, st), span{o.Opened, o.Opened}
+		return
 	}
 	r.add(it)
-}
-
-// precedenceOf returns the precedence of a duty: a report or an interim answer passes on that of
-// the alert or the request.
-func (r *partyRecord) precedenceOf(o *testnet.Owed, subject *hotline.Statement) hotline.Precedence {
-	h := &subject.Header
-	switch {
-	case o.Class == hotline.DutyProgress || o.Class == hotline.DutyAwaitProgress:
-		return hotline.Flash // the terms know no other
-	case h.Kind == hotline.KindReply || h.Kind == hotline.KindAssistanceResponse:
-		request, _ := r.find(*h.Re)
-		return request.Header.Precedence
-	}
-	return h.Precedence
 }
 
 // revised returns when a retraction or a new verdict may have ended a duty. testnet.Duties follows

@@ -25,9 +25,6 @@ var (
 // the officers of three or four parties write, err and sleep, while lines, nodes and channels fail.
 func TestNight(t *testing.T) {
 	t.Parallel()
-	if *nightSeeds == 2 {
-		t.Skip("urgent items do not page again yet; -night.seeds runs the game")
-	}
 	for seed := *nightFirst; seed < *nightFirst+*nightSeeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			n := playNight(t, seed)
@@ -182,7 +179,11 @@ func (n *night) play() {
 	}
 	n.wait(hour)
 	if n.chance(40) {
-		n.leap(pick(n.world, 2*hour, 3*hour, 22*hour))
+		until := n.now() + pick(n.world, 2*hour, 22*hour)
+		if len(n.takes) > 0 && n.chance(70) {
+			until = max(n.now(), pick(n.world, n.takes...).at+takenFor-20*minute)
+		}
+		n.leap(until)
 		n.wait(hour)
 	}
 	n.note("morning comes")
@@ -207,11 +208,11 @@ func (n *night) wait(d hotline.Time) {
 }
 
 // leap skips hours cheaply. The nodes see only their ledgers' clocks.
-func (n *night) leap(d hotline.Time) {
-	n.note("%d hours pass", d/hour)
+func (n *night) leap(until hotline.Time) {
+	n.note("nothing happens until %s", clockTime(until))
 	from := n.now()
 	n.stride = 0
-	n.run(from + d)
+	n.run(until)
 	n.awaitActs()
 	n.stride = nightStride
 	n.leaps = append(n.leaps, span{from, n.now()})

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet"
 )
 
@@ -15,15 +14,7 @@ func init() { nightChecks = append(nightChecks, func() nightCheck { return new(s
 
 // somebodyIsWoken checks that an urgent item pages somebody who can act once a term, stands above
 // what is less urgent, and pages no more when it has ended.
-type somebodyIsWoken struct{ screens []screen }
-
-// screen is what an officer saw on Now.
-type screen struct {
-	party *party
-	post  string
-	span
-	rows []view.Task
-}
+type somebodyIsWoken struct{ screens []*screen }
 
 const (
 	// slack is how late a page may be, and how long a party must have been able to page. It allows
@@ -35,10 +26,9 @@ const (
 func (c *somebodyIsWoken) step(n *night) {
 	p := pick(n.world, n.parties...)
 	n.as(p, pick(n.world, deskPosts...), "look at Now", func(d *atDesk) error {
-		from := n.now()
-		a, err := d.agenda()
+		s, err := d.screen()
 		if err == nil {
-			c.screens = append(c.screens, screen{p, d.post, span{from, n.now()}, slices.Concat(a.Alarms, a.Tasks, a.Waits)})
+			c.screens = append(c.screens, s)
 		}
 		return err
 	})
@@ -55,7 +45,7 @@ func (c *somebodyIsWoken) judge(n *night) (list []breach) {
 		list = slices.Concat(list, r.checkRungs(), r.checkPagesStop())
 		for _, s := range c.screens {
 			if s.party == p {
-				list = append(list, r.checkScreen(&s)...)
+				list = append(list, r.checkScreen(s)...)
 			}
 		}
 	}
@@ -118,8 +108,8 @@ func (r *partyRecord) checkPaged(it *item) []breach {
 	term := max(hotline.Time(r.n.terms.Acknowledge.At(it.precedence)), minute)
 	taken := r.taken(it, it.made)
 	until := min(it.open.until, r.n.end)
-	if len(taken) > 0 && it.duty == 0 {
-		until = min(until, taken[0].from) // taking ends a refusal
+	if len(taken) > 0 && it.pagesOnce() {
+		until = min(until, taken[0].from)
 	}
 	for t := it.due + slack; t < until; t += 10 * second {
 		recent := span{t - slack, t}
@@ -214,42 +204,4 @@ func (r *partyRecord) explains(it *item, x *sentPage) bool {
 	return !slices.ContainsFunc(r.taken(it, it.open.from+second), func(s span) bool {
 		return s.from <= recent.from && recent.until <= s.until
 	})
-}
-
-// shows reports whether a row of Now stands for an item.
-func shows(row *view.Task, it *item) bool {
-	switch {
-	case row.Count > 1:
-		return row.Class == it.duty && row.Peer == it.peers[0] && row.Precedence == it.precedence &&
-			row.Status == hotline.Actual
-	case row.Signer != "" && it.sort == overdueDuty: // the draft that would do the duty
-		return row.Header.Re != nil && *row.Header.Re == it.subject.ID
-	}
-	return row.Subject == it.subject.ID && (it.duty == 0 || row.Class == it.duty) && slices.Contains(it.peers, row.Peer)
-}
-
-// canWait reports whether a row of Now is surely less urgent than any urgent item.
-func canWait(row *view.Task, now hotline.Time) bool {
-	return row.Status != hotline.Actual || !urgent(row.Precedence) ||
-		row.Class >= hotline.DutySupplement && row.Signer == "" && row.Deadline > now+day
-}
-
-func (r *partyRecord) checkScreen(s *screen) (list []breach) {
-	for _, it := range r.items {
-		if !urgent(it.precedence) || it.pagesOnce() || it.open.from > s.from-2*second || it.open.until <= s.until ||
-			it.duty == 0 && len(r.taken(it, it.made)) > 0 {
-			continue
-		}
-		at := slices.IndexFunc(s.rows, func(row view.Task) bool { return shows(&row, it) })
-		above := slices.IndexFunc(s.rows, func(row view.Task) bool { return canWait(&row, s.until) })
-		if at < 0 {
-			list = append(list, breach{"Now lacks " + it.sort, r.party, s.until, fmt.Sprintf("%s does not see %s", s.post, it)})
-		} else if above >= 0 && above < at {
-			row := &s.rows[above]
-			list = append(list, breach{"Now buries " + it.sort, r.party, s.until,
-				fmt.Sprintf("%s sees %s below %s %s %s %s, due %s", s.post, it, row.Status, row.Precedence, row.Class,
-					row.Subject.Short(), clockTime(row.Deadline))})
-		}
-	}
-	return list
 }
