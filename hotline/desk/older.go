@@ -2,6 +2,7 @@ package desk
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -27,7 +28,8 @@ type leaderSeen struct {
 }
 
 // sendAndMarkReplies is sendAndStreamReplies, but sets Reply.Stale for an older node that has no
-// leader. Only its status tells that, so the status is requested concurrently with any other read.
+// leader or is still joining. Only its status tells that, so the status is requested concurrently
+// with any other read.
 func (c *Client) sendAndMarkReplies(ctx context.Context, conn *quic.Conn, req *Request, fn func(*Reply) error) error {
 	seen := c.leaderSeen.Load()
 	switch {
@@ -35,7 +37,7 @@ func (c *Client) sendAndMarkReplies(ctx context.Context, conn *quic.Conn, req *R
 		return sendAndStreamReplies(ctx, conn, req, fn)
 	case req.Status != nil:
 		return sendAndStreamReplies(ctx, conn, req, func(r *Reply) error {
-			if v := r.Status; v != nil && v.Leader == "" {
+			if v := r.Status; v != nil && (v.Leader == "" || !slices.Contains(v.Voters, v.Node)) {
 				r.Stale = NewStale(v.Node, v.Time, v.Clock)
 				c.leaderSeen.Store(nil)
 			} else {

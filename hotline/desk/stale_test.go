@@ -22,7 +22,10 @@ type laggingHost struct {
 	events chan EventType
 }
 
-// startLagging starts a node. An older one shows that it lags only by the leader in its status.
+// joining is the asOf of a node that knows its leader, but is no voter yet.
+const joining = 100
+
+// startLagging starts a node. An older one shows that it lags only in its status.
 func startLagging(t *testing.T, p *hotlinetest.Party, name string, asOf hotline.Time, older bool) (*node, *laggingHost) {
 	h := &laggingHost{events: make(chan EventType)}
 	h.asOf.Store(int64(asOf))
@@ -37,8 +40,11 @@ func startLagging(t *testing.T, p *hotlinetest.Party, name string, asOf hotline.
 		case req.Drafts != nil:
 			r.Text = ""
 		case req.Status != nil:
-			if r.Status = (&StatusView{Node: name, Time: asOf, Clock: 1000}); asOf == 0 {
-				r.Status.Leader = name
+			r.Status = &StatusView{Node: name, Leader: "XA-3", Voters: []string{name}, Time: asOf, Clock: 1000}
+			if asOf == joining {
+				r.Status.Voters = nil
+			} else if asOf != 0 {
+				r.Status.Leader = ""
 			}
 		case req.Watch != nil:
 			for r.Event = (&Event{Type: EventBegin}); send(r) == nil; {
@@ -83,7 +89,7 @@ func TestReadsLeaveAStaleNode(t *testing.T) {
 	forBothVersions(t, func(t *testing.T, p *hotlinetest.Party, older bool) {
 		for third, want := range map[hotline.Time]*Stale{0: nil, 300: {"XA-3", 300, 700}} {
 			a, _ := startLagging(t, p, "XA-1", 200, older)
-			b, _ := startLagging(t, p, "XA-2", 100, older)
+			b, _ := startLagging(t, p, "XA-2", joining, older)
 			c, _ := startLagging(t, p, "XA-3", third, older)
 			for name, req := range requests() {
 				if req.Changes() || req.Watch != nil {
