@@ -187,7 +187,7 @@ func requests() map[string]*Request {
 		"build": {Build: &BuildRequest{}}, "outgoing": {Outgoing: &OutgoingRequest{To: "XB"}},
 		"incoming": {Incoming: &IncomingRequest{Envelope: []byte{1}}},
 		"keep":     {Keep: &KeepRequest{Size: 1, Piece: []byte{1}}}, "piece": {Piece: &PieceRequest{}}, "files": {Files: &FilesRequest{}},
-		"take": {Take: &TakeRequest{Peer: "XB"}},
+		"take":  {Take: &TakeRequest{Peer: "XB"}},
 		"ready": {Ready: &ReadyRequest{}}, "duties": {Duties: &DutiesRequest{}},
 	}
 }
