@@ -272,6 +272,9 @@ func (d *atDesk) take(peer hotline.Party) error {
 	}
 	d.n.note("%s has telephoned %s", d.Self.Name, peer)
 	d.n.takes = append(d.n.takes, takeNote{d.p, peer, d.n.now()})
+	if len(d.p.seats) > 1 {
+		time.Sleep(6 * time.Second) // the leader learns of it by a poll, which a skip would delay
+	}
 	return nil
 }
 
