@@ -126,6 +126,9 @@ func (s *unloggedPages) describe(p *ledger.Paging) *openPage {
 	return &openPage{Paging: *p, notice: n}
 }
 
+// isOwed is false, because a call has no rungs: its page ends only when the call does.
+func (s *unloggedPages) isOwed(*ledger.Effect) bool { return false }
+
 func (s *unloggedPages) record(_ context.Context, e *hotline.Page) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/page"
 )
 
 const (
@@ -27,6 +26,8 @@ type source interface {
 	startDue(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool)
 	// describe completes a page from the newest call of open.
 	describe(*ledger.Paging) *openPage
+	// isOwed reports whether the duty of a page that has ended is still open.
+	isOwed(*ledger.Effect) bool
 	// record notes the intent to page or its outcome, and reports whether it has.
 	record(context.Context, *hotline.Page) bool
 }
@@ -146,11 +147,8 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
 		}
 	}
 	for due, h := range d.unresolved {
-		if !still[due] {
+		if !still[due] && !d.resolveEndedPage(ctx, h) {
 			delete(d.unresolved, due)
-			for _, r := range h.routes {
-				d.refreshOrResolveNotice(ctx, r, page.Over, resolveAttempts)
-			}
 		}
 	}
 	return len(open)

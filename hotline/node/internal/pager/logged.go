@@ -63,6 +63,14 @@ func (s *loggedPages) describe(p *ledger.Paging) *openPage {
 	return x
 }
 
+func (s *loggedPages) isOwed(e *ledger.Effect) (owed bool) {
+	same := func(d *ledger.Duty) bool {
+		return d.Class == e.Duty && d.Subject == e.ID && d.Peer == e.Peer && d.Seat == e.Seat
+	}
+	s.Store.View(func(st *ledger.State) { owed = slices.ContainsFunc(st.Duties(e.Case, e.Peer), same) })
+	return owed
+}
+
 // noticeOf returns the message for a page, without key and targets.
 func (pg *Pager) noticeOf(e *ledger.Effect) page.Notice {
 	x := page.Notice{Event: page.Due, Party: pg.Party, Node: pg.Node,

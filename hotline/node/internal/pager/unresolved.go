@@ -32,6 +32,7 @@ func (d *pageJobs) resolveCanceledPage(ctx context.Context, p *openPage, attempt
 
 // unresolvedPage is a page that a channel such as Alertmanager keeps open until we resolve it.
 type unresolvedPage struct {
+	page   ledger.Effect
 	repeat uint64
 	routes []unresolvedNotice
 }
@@ -58,21 +59,47 @@ func (d *pageJobs) refreshUnresolvedPage(ctx context.Context, p *ledger.Paging) 
 		return
 	}
 	for i := range h.routes {
-		r := &h.routes[i]
-		// The elapsed time is negative if our clock jumped back, or a former leader's clock was
-		// ahead.
-		since := time.Since(r.lastSent)
-		if _, again := d.Channels.Lasting(r.channel); again > 0 && !r.unsure && (since >= again || since < 0) {
+		if r := &h.routes[i]; d.needsRefresh(r) {
 			r.lastSent, r.notice.Waiting = time.Now(), d.source.describe(p).notice.Waiting
 			d.refreshOrResolveNotice(ctx, *r, r.notice.Event, 1)
 		}
 	}
 }
 
+func (d *pageJobs) needsRefresh(r *unresolvedNotice) bool {
+	// The elapsed time is negative if our clock jumped back, or a former leader's clock was ahead.
+	since := time.Since(r.lastSent)
+	_, again := d.Channels.Lasting(r.channel)
+	return again > 0 && !r.unsure && (since >= again || since < 0)
+}
+
+// resolveEndedPage resolves a page that has ended, and reports whether some of it is kept open.
+//
+// If the duty has only moved on to its next rung, Alertmanager keeps the page: otherwise it would
+// tell an on-call service that the duty's incident is resolved. Channels whose pages do not expire
+// are told at once, because the next leader would not know of the page.
+func (d *pageJobs) resolveEndedPage(ctx context.Context, h *unresolvedPage) (keptOpen bool) {
+	owed := d.source.isOwed(&h.page)
+	var kept []unresolvedNotice
+	for _, r := range h.routes {
+		if _, again := d.Channels.Lasting(r.channel); !owed || again == 0 {
+			d.refreshOrResolveNotice(ctx, r, page.Over, resolveAttempts)
+			continue
+		}
+		if d.needsRefresh(&r) {
+			r.lastSent = time.Now()
+			d.refreshOrResolveNotice(ctx, r, r.notice.Event, 1)
+		}
+		kept = append(kept, r)
+	}
+	h.routes = kept
+	return len(kept) > 0
+}
+
 // unresolvedPageFromAttempts returns the routes whose channel keeps the page open: it accepted an
 // attempt, or timed out and so may have accepted it.
 func (d *pageJobs) unresolvedPageFromAttempts(p *openPage, attempts []hotline.PageAttempt) *unresolvedPage {
-	h := &unresolvedPage{repeat: p.Repeat}
+	h := &unresolvedPage{page: p.Page, repeat: p.Repeat}
 	for _, a := range attempts {
 		unsure := a.Result == hotline.PageTimedOut
 		if lasting, _ := d.Channels.Lasting(a.Channel); lasting && (unsure || a.Result == hotline.PageTaken) {
