@@ -64,7 +64,7 @@ func (s *session) printStatus(ctx context.Context) error {
 
 // addTelephoneNumbers adds the peer's numbers to each item about which an officer has to telephone.
 func (s *session) addTelephoneNumbers(ctx context.Context, phones *card.PhoneBook, v *desk.StatusView) error {
-	numbers, err := phones.Numbers(ctx, s.Session, v)
+	numbers, err := phones.Numbers(ctx, s.Session, view.PartiesToTelephone(v))
 	for i := range v.Attention.Items {
 		if it := &v.Attention.Items[i]; it.Step == desk.StepTelephone {
 			it.Telephone = numbers[it.Duty.Peer]

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 )
 
@@ -22,15 +21,13 @@ type PhoneBook struct {
 	readAt   time.Time
 }
 
-// Numbers returns a line for each number of the parties that the status says to telephone: those in
-// the officer's own file, and then the newest that the party has sent. After an error, it still
-// returns those that it could read.
-func (b *PhoneBook) Numbers(ctx context.Context, s *officer.Session, v *desk.StatusView) (map[hotline.Party][]string, error) {
+// Numbers returns a line for each number of the parties: those in the officer's own file, and then
+// the newest that the party has sent. After an error, it still returns those that it could read.
+func (b *PhoneBook) Numbers(ctx context.Context, s *officer.Session,
+	parties []hotline.Party) (map[hotline.Party][]string, error) {
 	numbers := map[hotline.Party][]string{}
-	for _, it := range v.Attention.Items {
-		if it.Step == desk.StepTelephone || it.Cause == desk.CauseRefused {
-			numbers[it.Duty.Peer] = nil
-		}
+	for _, p := range parties {
+		numbers[p] = nil
 	}
 	if len(numbers) == 0 {
 		return nil, nil

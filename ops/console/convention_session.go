@@ -311,7 +311,7 @@ func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedSt
 	// The error is ignored, because not every role may read the ladder.
 	b.Ladder, _ = i.Connection().Ladder(ctx)
 	var err error
-	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, p.Status); err != nil {
+	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, view.PartiesToTelephone(p.Status)); err != nil {
 		b.Failed = append(b.Failed, err)
 	}
 	if len(p.Status.Alarms) > 0 {

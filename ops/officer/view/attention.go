@@ -45,3 +45,13 @@ func (p *Formatter) Advice(it *desk.Item) string {
 	}
 	return strings.Join(parts, " ")
 }
+
+// PartiesToTelephone returns the peer of each item for which an officer may need its numbers.
+func PartiesToTelephone(v *desk.StatusView) (parties []hotline.Party) {
+	for _, it := range AttentionFromStatus(v).Items {
+		if it.Step == desk.StepTelephone || it.Cause == desk.CauseRefused {
+			parties = append(parties, it.Duty.Peer)
+		}
+	}
+	return parties
+}

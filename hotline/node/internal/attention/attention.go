@@ -22,9 +22,6 @@ const (
 	TakenFor = 4 * hour
 	// SetbacksKeptFor is how long a setback stays on the list.
 	SetbacksKeptFor = day
-	// onceWithin is how long a setback that pages once can still do so: a new leader cannot know
-	// whether its predecessor has paged, and a channel may be dead for a while.
-	onceWithin = hour
 )
 
 // Facts is what one node knows at one moment.
@@ -192,7 +189,7 @@ func (l *lister) setbacks() (items []Item) {
 			Status: x.Status, Precedence: x.Precedence, Opened: x.Time})
 		it.Reason = x.Reason
 		seat := l.seatOfCase(x.Case)
-		if l.Now-x.Time < onceWithin && (x.Cause != desk.CauseRefused || isUrgent(&it.Duty)) {
+		if x.Cause != desk.CauseRefused || isUrgent(&it.Duty) {
 			it.Pages.From = x.Time
 		}
 		switch x.Cause {

@@ -37,7 +37,19 @@ func (c *Call) Effect() ledger.Effect {
 
 // Schedule merges items into calls, and remembers which were paged when. The zero value is ready to
 // use, and pages once for all that is due.
-type Schedule struct{ queues map[queueKey]*queue }
+type Schedule struct {
+	queues map[queueKey]*queue
+	// told holds the officers of each item that pages once. They stay the same, or each change of
+	// shift would page it again.
+	told map[singlePage][]string
+}
+
+// singlePage identifies the page of an item that pages once.
+type singlePage struct {
+	item itemKey
+	peer hotline.Party
+	from hotline.Time
+}
 
 // queueKey identifies the items that share a page. One telephone call settles all that we wait for
 // from a peer, but a page at a lower precedence never holds back a FLASH.
@@ -83,12 +95,7 @@ type queue struct {
 // Update takes the current list. It returns the open calls, the most urgent first, and those among
 // them for which a page has just become due.
 func (s *Schedule) Update(items []Item, now hotline.Time) (open, due []Call) {
-	paging := map[queueKey][]*Item{}
-	for i := range items {
-		if it := &items[i]; it.Pages.From != 0 && it.Pages.From <= now {
-			paging[it.queueKey()] = append(paging[it.queueKey()], it)
-		}
-	}
+	paging := s.sortIntoQueues(items, now)
 	if s.queues == nil {
 		s.queues = map[queueKey]*queue{}
 	}
@@ -113,6 +120,25 @@ func (s *Schedule) Update(items []Item, now hotline.Time) (open, due []Call) {
 		return cmp.Or(a.Item.Duty.Urgency().Compare(b.Item.Duty.Urgency()), cmp.Compare(a.Key, b.Key))
 	})
 	return open, due
+}
+
+// sortIntoQueues returns the items whose first page is due, by queue.
+func (s *Schedule) sortIntoQueues(items []Item, now hotline.Time) map[queueKey][]*Item {
+	paging, told := map[queueKey][]*Item{}, map[singlePage][]string{}
+	for _, it := range items {
+		if it.Pages.From == 0 || it.Pages.From > now {
+			continue
+		}
+		if page := (singlePage{it.key(), it.Duty.Peer, it.Pages.From}); it.Pages.Every == 0 {
+			if who, known := s.told[page]; known {
+				it.Who = who
+			}
+			told[page] = it.Who
+		}
+		paging[it.queueKey()] = append(paging[it.queueKey()], &it)
+	}
+	s.told = told
+	return paging
 }
 
 // pauses reports whether the last page is too recent for another.
