@@ -40,7 +40,7 @@ func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 	if err := checkCommitExists(lastOfSuite2); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
 		t.Skip(err)
 	}
-	a := startMixed(t)
+	a := startMixed(t, lastOfSuite2, termsForFaultTrials())
 	xa, xb := a.xa, a.xb
 	stop := a.traffic()
 	inquiry, alert, unalerted := a.openCases()
@@ -88,16 +88,16 @@ func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 }
 
 // startMixed starts a network of suite 2 in which only XB-1, which follows the sensor, is new.
-func startMixed(t *testing.T) *amendment {
+func startMixed(t *testing.T, release string, terms hotline.Terms) *amendment {
 	dir, ctx := t.TempDir(), t.Context()
 	old, current := filepath.Join(dir, "old"), filepath.Join(dir, "new")
 	a := &amendment{t: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
-	a.must(compileGitCommit(ctx, old, lastOfSuite2, "testnet", "hotline"))
+	a.must(compileGitCommit(ctx, old, release, "testnet", "hotline"))
 	a.must(os.Mkdir(current, 0o700))
 	a.must(buildWithEdits(ctx, current, nil, "hotline"))
 	begin := time.Now()
-	w, err := New(Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: termsForFaultTrials(),
+	w, err := New(Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: terms,
 		Suite: hotline.Suite2, Territory: SampleTerritory, Sensor: true})
 	a.must(err)
 	t.Cleanup(func() {

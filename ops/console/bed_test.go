@@ -171,6 +171,8 @@ func (b *bed) session(group *memory, post string, documents ...[]byte) *officer.
 type memory struct {
 	stale atomic.Pointer[desk.Stale] // marks every reply
 	party *hotlinetest.Party
+	// the list of what needs a person; while it is nil, the desk makes one from the duties
+	attention atomic.Pointer[desk.AttentionView]
 
 	mu        sync.Mutex
 	items     []*desk.ShowView // the oldest first
@@ -306,7 +308,14 @@ func (m *memory) Handle(ctx context.Context, _ desk.Officer, r *desk.Request, re
 		if fault != nil {
 			return fault
 		}
-		return send(&desk.Reply{Status: m.state()})
+		return send(&desk.Reply{Status: m.state(), Attention: m.attention.Load()})
+	case r.Take != nil:
+		it := m.attention.Load().Items[0]
+		if r.Take.Peer == it.Duty.Peer && r.Take.Seen != 0 {
+			it.Rings, it.TakenBy, it.TakenUntil = false, "XA-O1", r.Take.Seen
+		}
+		m.attention.Store(&desk.AttentionView{Items: []desk.Item{it}})
+		return send(&desk.Reply{Take: &desk.TakeView{Count: 1}})
 	case r.Show != nil:
 		return m.show(r.Show.ID, send)
 	case r.Inbox != nil && !m.silent.Load():

@@ -1,0 +1,40 @@
+package console
+
+import (
+	"html"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+)
+
+// Promise: our undelivered FLASH rings and shows the peer's number as text, until an officer has
+// telephoned. It then stays on Now with that officer's name.
+func TestUndeliveredFlashRingsUntilTaken(t *testing.T) {
+	b := newBed(t, "O1")
+	home := b.Console.conventionSessions()[0].Settings.Home
+	contacts := "[[contact]]\nparty = 'XB'\noffice = '<b>desk'\nnumber = '+00 0 0100'\n"
+	if err := os.WriteFile(filepath.Join(home, "contacts.toml"), []byte(contacts), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	duty := desk.DutyView{Class: hotline.DutyDeliver, Subject: hotline.ID{1}, Peer: "XB", Status: hotline.Actual,
+		Precedence: hotline.Flash, Overdue: true}
+	it := desk.ItemOfDuty(duty.Row())
+	it.Rings = true
+	b.Group.Set(func(m *memory) { m.status.Clock = hotline.Time(b.Now().UnixMilli()) })
+	b.Group.attention.Store(&desk.AttentionView{Items: []desk.Item{it}})
+	b.Group.Tell(&desk.Event{Type: desk.EventPage, Duty: duty.Class, ID: duty.Subject})
+	now := b.Until("/", "0 0100").Has(`data-ring="flash"`, "Our statement has not reached XB", "I have telephoned XB")
+	if regexp.MustCompile(`<b>desk`).MatchString(now.Text) {
+		t.Error("the name of an office became markup")
+	}
+	form := regexp.MustCompile(`action="(/telephoned/[^"]+)"`).FindStringSubmatch(now.Text)
+	if form == nil {
+		t.Fatal("Now has no form to take the item")
+	}
+	b.Browser.Post(html.UnescapeString(form[1]))
+	b.Browser.Get("/").Has(`data-ring=""`, "Our statement has not reached XB", "XA-O1 has telephoned XB")
+}
