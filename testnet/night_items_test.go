@@ -207,26 +207,22 @@ func (r *partyRecord) addRefusal(e testnet.Logged) {
 	if sort == "" || h.From == r.Code {
 		return
 	}
-	ours, made := r.find(*h.Re)
+	ours, _ := r.find(*h.Re)
 	if !ours.Header.Kind.Rules().OpensAck {
 		return
 	}
-	ended := func(after hotline.Time, replaces func(*hotline.Header) bool) hotline.Time {
-		_, at := r.first(func(st *hotline.Statement, at hotline.Time) bool {
-			x := &st.Header
-			return x.From == r.Code && at > after && (x.Kind == hotline.KindRetract && *x.Re == ours.ID ||
-				x.Kind == ours.Header.Kind && x.Status == hotline.Actual && slices.Contains(x.To, h.From) && replaces(x))
-		})
-		return min(at, since+day)
-	}
-	// Any later statement of the kind may count as another attempt. It must count if it follows the
-	// refusal, is as urgent, and belongs to no other case.
-	may := func(*hotline.Header) bool { return true }
-	must := func(x *hotline.Header) bool {
-		return x.Precedence <= ours.Header.Precedence && (x.Case == nil || sameCase(x.Case, ours.InCase()))
-	}
+	// Only a retraction ends it, or another alert in the case. Anything else may be about another
+	// matter.
+	wasAlert := ours.Header.Kind == hotline.KindAlert || ours.Header.Kind == hotline.KindAutomaticAlert
+	_, ended := r.first(func(st *hotline.Statement, at hotline.Time) bool {
+		x := &st.Header
+		return x.From == r.Code && (x.Kind == hotline.KindRetract && *x.Re == ours.ID ||
+			wasAlert && x.Kind == hotline.KindAlert && at >= since && slices.Contains(x.To, h.From) &&
+				x.Precedence <= ours.Header.Precedence && sameCase(x.Case, ours.InCase()))
+	})
+	ended = min(ended, since+day)
 	r.add(&item{sort: sort, subject: ours, made: since, peers: []hotline.Party{h.From},
-		open: span{since, ended(made, may)}, lastsUntil: ended(since, must), due: since, canAct: r.onCall})
+		open: span{since, ended}, lastsUntil: ended, due: since, canAct: r.onCall})
 }
 
 func sameCase(a, b *hotline.CaseID) bool { return a != nil && b != nil && *a == *b }

@@ -87,7 +87,11 @@ func (r *partyRecord) couldPage(s span) bool {
 func (r *partyRecord) taken(it *item, since hotline.Time) (list []span) {
 	for _, t := range r.n.takes {
 		if it.waitsForPeer() && t.party == r.party && t.peer == it.peers[0] && since <= t.at {
-			list = append(list, span{t.at, t.at + takenFor})
+			s := span{t.at, t.at + takenFor}
+			if it.duty == 0 {
+				s.until = forever // no answer of the peer could end it
+			}
+			list = append(list, s)
 		}
 	}
 	return list
@@ -196,6 +200,8 @@ func (r *partyRecord) explains(it *item, x *sentPage) bool {
 		!urgent(it.precedence) || it.precedence != hotline.Flash && x.Precedence == "FLASH",
 		!recent.overlaps(span{it.open.from - second, it.lastsUntil}):
 		return false
+	case it.pagesOnce() && r.followsSpare(x):
+		return true
 	case it.pagesOnce():
 		// It pages once, but a new leader can't know that its predecessor has done so.
 		return r.lastPage(it, recent.from) < it.open.from || slices.ContainsFunc(r.leaders,
@@ -203,5 +209,13 @@ func (r *partyRecord) explains(it *item, x *sentPage) bool {
 	}
 	return !slices.ContainsFunc(r.taken(it, it.open.from+second), func(s span) bool {
 		return s.from <= recent.from && recent.until <= s.until
+	})
+}
+
+// followsSpare reports whether another channel has taken this very page before. The officer's own
+// channel is then tried further.
+func (r *partyRecord) followsSpare(x *sentPage) bool {
+	return slices.ContainsFunc(r.pages, func(y sentPage) bool {
+		return y.at < x.at && y.Key == x.Key && y.Repeat == x.Repeat && y.server != x.server
 	})
 }

@@ -42,6 +42,7 @@ const (
 // sentPage is what a webhook was told.
 type sentPage struct {
 	at                        hotline.Time
+	server                    string
 	Event, Key, Summary, Node string
 	Status, Precedence, Duty  string
 	Statement                 string
@@ -127,7 +128,7 @@ func (p *party) serveWebhook(conn net.Conn, how breakage) {
 	status := "503 Service Unavailable"
 	if how == works {
 		status = "204 No Content"
-		page := sentPage{at: p.w.now()}
+		page := sentPage{at: p.w.now(), server: r.Host}
 		if err := json.Unmarshal(body, &page); err != nil {
 			p.w.t.Errorf("a page of %s: %v", p.Code, err)
 		}

@@ -14,6 +14,8 @@ const (
 	CauseRejected   Cause = "rejected"   // the peer rejected our statement
 	CauseUnreadable Cause = "unreadable" // the peer cannot read our statement
 	CauseRefused    Cause = "refused"    // we rejected the peer's statement
+	// a draft was dropped, because the key of one of its authors was suspended
+	CauseDraftDropped Cause = "draft-dropped"
 	// nobody released an alert in time, so our group sent the automatic one
 	CauseAutomaticAlert Cause = "automatic-alert"
 	CauseHit            Cause = "sensor-hit"    // a sensor saw an attack leave our networks

@@ -65,11 +65,13 @@ func (b *webhook) ends(t *testing.T, page receivedPage) {
 	b.until(t, "the end of "+page.Event, func(x receivedPage) bool { return x.Event == "over" && x.Key == page.Key })
 }
 
-// Promise: a rejected FLASH pages both sides, and the sender until it sends the statement again.
+// Promise: a rejected FLASH pages both sides, and the sender again, whatever else it sends.
 // Our node refuses at once what it knows that the peer will reject.
 func TestRejectedFlashIsNotQuiet(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
+	terms := hotlinetest.Terms("crisis")
+	terms.Acknowledge[0] = hotline.MinRepeatPause.Milliseconds()
+	w := prepare(t, terms, 1, "XA", "XB", "XC")
 	a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
 	atA, atC := w.startPaged(a), w.startPaged(c)
 	w.startAll(b)
@@ -94,8 +96,13 @@ func TestRejectedFlashIsNotQuiet(t *testing.T) {
 		}
 		page := atA.wakes(t, "rejected", "XA-O1", st)
 		atC.wakes(t, "refused", "XC-L1", st)
-		a.submit(t, 0, a.Text(now(), "XC", "without the case", flash))
-		atA.ends(t, page)
+		other := a.Text(now(), "XC", "about something else", flash)
+		a.submit(t, 0, other)
+		atC.wakes(t, "page", "XC-L1", other)
+		c.submit(t, 0, c.Acknowledgement(now(), other))
+		if again := atA.wakes(t, "rejected", "XA-O1", st); again.ID == page.ID {
+			t.Errorf("the reminder has the id %s of the first page", page.ID)
+		}
 	})
 }
 
@@ -144,8 +151,8 @@ func TestUndeliveredFlashIsNotQuiet(t *testing.T) {
 	}
 }
 
-// Promise: a waiting FLASH draft pages its releaser, and a missed deadline to alert pages the
-// officers although the automatic alert ends the duty at once.
+// Promise: a waiting FLASH draft pages its releaser, and its author if a suspension drops it. A
+// missed deadline to alert pages the officers although the automatic alert ends the duty at once.
 func TestDraftAndAutomaticAlertAreNotQuiet(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hastyTerms(), 1, "XA", "XB")
@@ -155,7 +162,7 @@ func TestDraftAndAutomaticAlertAreNotQuiet(t *testing.T) {
 	w.ready()
 	t.Run("draft", func(t *testing.T) {
 		h := a.Header(hotline.KindInquiry, now(), hotlinetest.To("XB"), flash)
-		h.Authors = append(h.Authors, a.Officer("O1").Public().ID(), a.Officer("R1").Public().ID())
+		h.Authors = append(h.Authors, a.Officer("O1").Public().ID(), a.Officer("R2").Public().ID())
 		body := a.Seal(&h, hotline.MustMarshal(&hotline.Inquiry{Questions: []string{"words"}}))
 		raw, err := hotline.Sign(h, body, a.Officer("O1"))
 		if err != nil {
@@ -166,7 +173,9 @@ func TestDraftAndAutomaticAlertAreNotQuiet(t *testing.T) {
 			t.Fatal(err)
 		}
 		a.commit(t, 0, h.Kind, &desk.Request{Draft: &desk.DraftRequest{Statement: draft.Raw}})
-		bell.wakes(t, "draft", "XA-R1", draft)
+		bell.wakes(t, "draft", "XA-R2", draft)
+		a.commit(t, 0, 0, &desk.Request{Suspend: &desk.SuspendRequest{Officer: "XA-R2"}})
+		bell.wakes(t, "draft-dropped", "XA-O1", draft)
 	})
 	t.Run("automatic alert", func(t *testing.T) {
 		detection := a.Detection(now(), flash)
@@ -223,13 +232,14 @@ func TestDeadChannelCannotQuietAFinding(t *testing.T) {
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
 	bell := newWebhook(t, func(x receivedPage) int {
 		if x.Node == "XA-1" && x.Event == "not-ready" {
-			return http.StatusBadGateway
+			<-t.Context().Done() // it hangs, and so looks healthy to the other nodes
 		}
 		return http.StatusOK
 	})
 	begun := time.Now()
 	for _, c := range w.parties["XA"].cfgs {
 		c.Pages = []config.Page{bell.channel(t, "bell")}
+		c.Pages[0].Timeout.Duration = time.Hour
 		w.startAt(c, func() time.Time { return begun.Add(15 * time.Since(begun)) })
 	}
 	bell.until(t, "the line", func(x receivedPage) bool {

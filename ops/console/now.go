@@ -268,6 +268,9 @@ func (r *request) addTrouble(i *conventionSession, t *task) {
 	if t.Header == nil {
 		t.Headline, t.Link = "", "/statement/"+i.Name+"/"+t.Subject.String()
 	}
+	if t.Item.Cause == desk.CauseDraftDropped {
+		t.Link = "/write" // the draft is gone
+	}
 	if t.Item.TakenBy != "" || t.Item.Step != desk.StepTelephone && t.Item.Cause != desk.CauseRefused {
 		return
 	}

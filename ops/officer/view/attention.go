@@ -13,7 +13,8 @@ import (
 func (p *Formatter) Trouble(it *desk.Item) string {
 	var key codebook.Key
 	switch it.Cause {
-	case desk.CauseRejected, desk.CauseUnreadable, desk.CauseRefused, desk.CauseAutomaticAlert:
+	case desk.CauseRejected, desk.CauseUnreadable, desk.CauseRefused, desk.CauseAutomaticAlert,
+		desk.CauseDraftDropped:
 		key = codebook.Key("attention." + it.Cause)
 	case desk.CauseDuty:
 		if it.Step != desk.StepTelephone {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
@@ -36,7 +37,7 @@ type Facts struct {
 	HitPause hotline.Time
 }
 
-// Setback is a recent entry that needs a person but leaves no duty in the ledger.
+// Setback is a recent event that needs a person but leaves no duty in the ledger.
 type Setback struct {
 	Cause      desk.Cause
 	Subject    hotline.ID // the statement that went wrong, or the automatic alert
@@ -46,7 +47,8 @@ type Setback struct {
 	Status     hotline.Status
 	Precedence hotline.Precedence
 	Reason     hotline.Code
-	Index      uint64 // of the entry that recorded the setback
+	Authors    []keys.ID // of a dropped draft
+	Index      uint64    // of the entry that recorded the setback
 	Time       hotline.Time
 }
 
@@ -66,7 +68,7 @@ func (it *Item) office() string {
 		return "voice"
 	case it.Cause == desk.CauseDraft:
 		return "releaser"
-	case it.Cause == desk.CauseHit || it.Cause == desk.CauseAutomaticAlert:
+	case it.Cause == desk.CauseHit || it.Cause == desk.CauseAutomaticAlert || it.Cause == desk.CauseDraftDropped:
 		return "operator"
 	case it.Cause == desk.CauseSuspension:
 		return "authority"
@@ -133,10 +135,15 @@ func (l *lister) ring(it *Item, from hotline.Time, wider []string) {
 }
 
 // applyTake silences an item that arose at since, if an officer has telephoned its peer after that.
+// A setback stays silent, because no answer of the peer can end it.
 func (l *lister) applyTake(it *Item, since hotline.Time) {
 	it.AwaitedSince = since
 	t, ok := l.Shared.takeOf(it.Duty.Peer, l.Now)
-	switch until := t.At + TakenFor; {
+	until := t.At + TakenFor
+	if it.Cause != desk.CauseDuty {
+		until = since + SetbacksKeptFor
+	}
+	switch {
 	case !ok || since > t.Seen:
 	case l.Now < until:
 		it.TakenBy, it.TakenUntil, it.Rings, it.Pages = t.By, until, false, Pages{}
@@ -189,12 +196,14 @@ func (l *lister) setbacks() (items []Item) {
 			Status: x.Status, Precedence: x.Precedence, Opened: x.Time})
 		it.Reason = x.Reason
 		seat := l.seatOfCase(x.Case)
-		if x.Cause != desk.CauseRefused || isUrgent(&it.Duty) {
+		if x.Cause != desk.CauseRefused && x.Cause != desk.CauseDraftDropped || isUrgent(&it.Duty) {
 			it.Pages.From = x.Time
 		}
 		switch x.Cause {
 		case desk.CauseAutomaticAlert:
 			it.Who = l.staff.upToDeadline(seat)
+		case desk.CauseDraftDropped:
+			it.Who = union(l.staff.withKeys(x.Authors...), l.staff.senders(seat).first)
 		case desk.CauseRefused:
 			it.Who = l.staff.callers(seat).first
 			it.Pages.MergeFor = l.term(&it) // the peer decides how many there are
@@ -211,38 +220,29 @@ func (l *lister) setbacks() (items []Item) {
 	return items
 }
 
-// isSettledInCase reports whether we have retracted the statement of a setback, or our officers
-// have followed up an automatic alert.
+// isSettledInCase reports whether we have retracted the statement of a setback, or have followed up
+// its alert. Another statement of any other kind settles nothing: it may be about something else.
 func (l *lister) isSettledInCase(x *Setback) bool {
 	if x.Case == nil || x.Cause == desk.CauseRefused {
 		return false
 	}
 	k := l.State.Case(*x.Case)
 	return k != nil && slices.ContainsFunc(k.Known, func(y ledger.Known) bool {
-		followsUp := x.Cause == desk.CauseAutomaticAlert && y.Index > x.Index &&
-			(y.Kind == hotline.KindAlert || y.Kind == hotline.KindSupplement)
-		return y.From == l.State.Self() && (followsUp || y.Kind == hotline.KindRetract && y.Re == x.Subject)
+		retracts := y.Kind == hotline.KindRetract && y.Re == x.Subject
+		return y.From == l.State.Self() && (retracts || x.isFollowedUpBy(&y))
 	})
 }
 
-// CanBeReplaced reports whether the setback ends when we send the statement again.
-func (x *Setback) CanBeReplaced() bool {
-	return x.Cause == desk.CauseRejected || x.Cause == desk.CauseUnreadable
-}
-
-// ReplacingKind returns the kind with which an officer sends the statement again.
-func (x *Setback) ReplacingKind() hotline.Kind {
-	if x.Kind == hotline.KindAutomaticAlert {
-		return hotline.KindAlert
+// isFollowedUpBy reports whether a statement of ours in the same case does the job of the setback's
+// alert.
+func (x *Setback) isFollowedUpBy(y *ledger.Known) bool {
+	switch {
+	case y.Index < x.Index || x.Kind != hotline.KindAlert && x.Kind != hotline.KindAutomaticAlert:
+		return false
+	case x.Cause == desk.CauseAutomaticAlert:
+		return y.Kind == hotline.KindAlert || y.Kind == hotline.KindSupplement
 	}
-	return x.Kind
-}
-
-// IsReplacedBy reports whether our statement at a log index is another attempt at the one that went
-// wrong. It may leave out the case, since a wrong case is a common reason for a reject.
-func (x *Setback) IsReplacedBy(h *hotline.Header, index uint64) bool {
-	return x.CanBeReplaced() && index > x.Index && h.Kind == x.ReplacingKind() && slices.Contains(h.To, x.Peer) &&
-		h.Status == x.Status && h.Precedence <= x.Precedence && (h.Case == nil || x.Case != nil && *h.Case == *x.Case)
+	return y.Kind == hotline.KindAlert && slices.Contains(y.To, x.Peer) && y.Precedence <= x.Precedence
 }
 
 // seatOfCase returns our seat that handles a case; 0 is the party as a whole.

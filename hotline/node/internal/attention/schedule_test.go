@@ -89,7 +89,7 @@ func TestTakeIsLimited(t *testing.T) {
 		"from a wrong clock": {"XB", at - 2*hour, at - hour, true},
 	} {
 		it := waiting(1, hotline.Flash, Pages{From: test.since, Every: minute})
-		it.Duty.Peer, it.Rings = test.peer, true
+		it.Cause, it.Duty.Peer, it.Rings = desk.CauseDuty, test.peer, true
 		(&lister{Facts: &Facts{Now: test.now, Shared: shared}}).applyTake(&it, test.since)
 		if it.Rings != test.rings || (it.Pages.From != 0) != test.rings || (it.TakenBy == "") != test.rings {
 			t.Errorf("%s: %+v", name, it)

@@ -88,6 +88,7 @@ func (b *Board) readSetbacks() {
 	b.reading.Lock()
 	defer b.reading.Unlock()
 	err := b.setbacks.read(b.Now())
+	b.setbacks.noticeDroppedDrafts(b.Now())
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.recent, b.fault = b.setbacks.list, err

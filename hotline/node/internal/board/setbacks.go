@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/logscan"
 	"example.org/hotline/hotline/store"
@@ -23,6 +24,8 @@ type setbacks struct {
 	store *store.Store
 	next  uint64 // the entries before it have been read; 0 before the first read
 	list  []attention.Setback
+
+	drafts []ledger.DraftItem // as last seen
 }
 
 // read takes in the new entries. After an error it reads the same entries again next time.
@@ -44,12 +47,37 @@ func (s *setbacks) read(now hotline.Time) error {
 		return err
 	})
 	if err == nil {
-		list, err = s.withoutReplaced(list, from, size)
-	}
-	if err == nil {
 		s.next, s.list = size, list
 	}
 	return err
+}
+
+// noticeDroppedDrafts adds a setback for each draft that a suspension has removed since the last
+// call. That leaves no entry, and its other author would go on believing that it waits.
+func (s *setbacks) noticeDroppedDrafts(now hotline.Time) {
+	s.store.View(func(state *ledger.State) {
+		before, suspensions := s.drafts, state.Suspensions()
+		if s.drafts = state.Drafts(); len(suspensions) == 0 {
+			return
+		}
+		for _, d := range before {
+			if state.Submitted(d.ID) || slices.ContainsFunc(s.drafts, func(x ledger.DraftItem) bool { return x.ID == d.ID }) {
+				continue
+			}
+			st, err := hotline.Parse(d.Raw)
+			if err != nil || !slices.ContainsFunc(suspensions,
+				func(x ledger.Suspension) bool { return slices.Contains(st.Header.Authors, x.Key) }) {
+				continue
+			}
+			h := &st.Header
+			x := &attention.Setback{Cause: desk.CauseDraftDropped, Subject: d.ID, Kind: h.Kind, Case: h.Case,
+				Status: h.Status, Precedence: h.Precedence, Authors: h.Authors, Index: state.Size(), Time: now}
+			if len(h.To) > 0 {
+				x.Peer = h.To[0]
+			}
+			s.list = addSetback(slices.Clone(s.list), x)
+		}
+	})
 }
 
 // addSetback appends x, unless the list has it already: a peer may complain twice.
@@ -70,25 +98,6 @@ func addSetback(list []attention.Setback, x *attention.Setback) []attention.Setb
 		list = slices.Delete(list, oldest, oldest+1)
 	}
 	return append(list, *x)
-}
-
-// withoutReplaced drops the setbacks whose statement we sent again in the entries [from, to).
-func (s *setbacks) withoutReplaced(list []attention.Setback, from, to uint64) ([]attention.Setback, error) {
-	var kinds []hotline.Kind
-	first := to
-	for _, x := range list {
-		if x.CanBeReplaced() {
-			kinds, first = append(kinds, x.ReplacingKind()), min(first, x.Index)
-		}
-	}
-	err := s.forEach(kinds, max(from, first), to, func(index uint64) error {
-		st, _, content, err := s.store.Statement(index)
-		if _, ours := content.(*hotline.Sent); err == nil && ours {
-			list = slices.DeleteFunc(list, func(x attention.Setback) bool { return x.IsReplacedBy(&st.Header, index) })
-		}
-		return err
-	})
-	return list, err
 }
 
 // forEach calls f for the entries in [from, to) that hold a statement of one of the kinds, oldest
