@@ -9,8 +9,8 @@ import (
 	"example.org/hotline/ops/officer/terminal"
 )
 
-// refreshCalls finds the items that ring until somebody telephones a peer, and rings the bell if the
-// most urgent one has changed.
+// refreshCalls finds the items that ring until somebody telephones a peer, and rings the bell if
+// the most urgent one has changed.
 func (w *watch) refreshCalls(ctx context.Context, status *desk.StatusView) {
 	if err := w.addTelephoneNumbers(ctx, &w.phones, status); err != nil {
 		w.printError("no-status", err)

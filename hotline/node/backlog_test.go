@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-// Promise: a FLASH still rings after days without a node, unless it is left over from a version that
-// let it go quiet. Then it is only listed.
+// Promise: a FLASH still rings after days without a node, unless it is left over from a version
+// that let it go quiet. Then it is only listed.
 func TestBacklogOfAnOlderVersionIsOnlyListed(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -106,8 +106,8 @@ func TestRejectedFlashIsNotQuiet(t *testing.T) {
 	})
 }
 
-// Promise: a FLASH pages a liaison after the ladder has moved on to officers who cannot acknowledge,
-// and the sender's watch, until it is acknowledged.
+// Promise: a FLASH pages a liaison after the ladder has moved on to officers who cannot
+// acknowledge, and the sender's watch, until it is acknowledged.
 func TestUnacknowledgedFlashIsNotQuiet(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hastyTerms(), 1, "XA", "XB")
@@ -247,7 +247,8 @@ func TestDeadChannelCannotQuietAFinding(t *testing.T) {
 	})
 }
 
-// Promise: after a spare has taken a page that is no rung, the officer's own channel is tried again.
+// Promise: after a spare has taken a page that is no rung, the officer's own channel is tried
+// again.
 func TestSpareCannotQuietASuspension(t *testing.T) {
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -32,7 +32,8 @@ func OpenHeartbeat(cfg *config.Config) (send func(context.Context) error, err er
 	return func(ctx context.Context) error { return sendHeartbeat(ctx, client, address) }, nil
 }
 
-// heartbeatAddress returns the address, and holds one from a file to the rules of the configuration.
+// heartbeatAddress returns the address, and holds one from a file to the rules of the
+// configuration.
 func heartbeatAddress(cfg config.Config) (string, error) {
 	if !cfg.Heartbeat.IsSecret() {
 		return cfg.Heartbeat.URL, nil

@@ -10,8 +10,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Promise: a heartbeat counts only if the service knows its address, and no error gives that address
-// away.
+// Promise: a heartbeat counts only if the service knows its address, and no error gives that
+// address away.
 func TestHeartbeatKeepsItsAddressSecret(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {

@@ -22,8 +22,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// Event is the reason for a notice. A page about an item that is no duty has the item's cause as its
-// event, such as draft or rejected (SPEC §6.19).
+// Event is the reason for a notice. A page about an item that is no duty has the item's cause as
+// its event, such as draft or rejected (SPEC §6.19).
 type Event string
 
 const (

@@ -125,7 +125,8 @@ func (t *telephone) Send(ctx context.Context, n *Notice) error {
 }
 
 // callOrJoin calls a number, or shares the result of the call that it is getting. A less urgent
-// call is hung up instead, or an officer could take an ACTUAL FLASH for the exercise on the display.
+// call is hung up instead, or an officer could take an ACTUAL FLASH for the exercise on the
+// display.
 func (t *telephone) callOrJoin(ctx context.Context, n *Notice, number string) error {
 	for ctx.Err() == nil {
 		t.mu.Lock()

@@ -82,7 +82,8 @@ func failsWith(t *testing.T, p *Pager, n Notice, want hotline.PageResult, cause 
 	}
 }
 
-// ringInBackground starts an attempt, and returns the function that cancels it and gives its result.
+// ringInBackground starts an attempt, and returns the function that cancels it and gives its
+// result.
 func ringInBackground(t *testing.T, p *Pager, n Notice) (cancel func() Attempt) {
 	ctx, stop := context.WithCancel(t.Context())
 	result := make(chan Attempt, 1)

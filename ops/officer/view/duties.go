@@ -77,8 +77,8 @@ func DutiesFromStatus(v *desk.StatusView) *desk.DutiesView {
 	return all
 }
 
-// AttentionFromStatus returns the list from StatusWithAllDuties, or an item for each duty of a plain
-// status.
+// AttentionFromStatus returns the list from StatusWithAllDuties, or an item for each duty of a
+// plain status.
 func AttentionFromStatus(v *desk.StatusView) *desk.AttentionView {
 	if v.Attention != nil {
 		return v.Attention

@@ -19,7 +19,8 @@ import (
 const (
 	hour = hotline.Time(time.Hour / time.Millisecond)
 	day  = 24 * hour
-	// TakenFor is how long a take stops the pages. It lets an officer sleep, and ends within a shift.
+	// TakenFor is how long a take stops the pages. It lets an officer sleep, and ends within a
+	// shift.
 	TakenFor = 4 * hour
 	// SetbacksKeptFor is how long a setback stays on the list.
 	SetbacksKeptFor = day

@@ -17,8 +17,8 @@ const usualMergeFor hotline.Time = 60_000
 
 // Call is an open page for one or more similar items.
 type Call struct {
-	// Key stays the same while the call is open. Nodes derive it from the facts, so that a receiving
-	// system sees one alarm across a change of leader.
+	// Key stays the same while the call is open. Nodes derive it from the facts, so that a
+	// receiving system sees one alarm across a change of leader.
 	Key    string
 	Repeat uint64       // rises with each page of the call
 	Since  hotline.Time // when the call began

@@ -51,7 +51,8 @@ func (st *Status) sendStatus(r *desk.StatusRequest, send sendFunc) error {
 	return send(reply)
 }
 
-// attentionReserve is the room in a message, in bytes, for which the list displaces details of lines.
+// attentionReserve is the room in a message, in bytes, for which the list displaces details of
+// lines.
 const attentionReserve = 64 << 10
 
 func (st *Status) takeItems(who *desk.Officer, r *desk.TakeRequest, send sendFunc) error {

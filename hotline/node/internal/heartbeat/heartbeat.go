@@ -29,7 +29,8 @@ const (
 type Sender struct {
 	Send  func(context.Context) error // nil if no heartbeat is configured
 	Every time.Duration
-	// Barrier returns nil once a quorum has stored an empty Raft entry, which the ledger never sees.
+	// Barrier returns nil once a quorum has stored an empty Raft entry, which the ledger never
+	// sees.
 	Barrier  func(context.Context) error
 	Channels *page.Pager
 	Failing  func() (channels []string)

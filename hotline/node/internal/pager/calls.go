@@ -36,7 +36,7 @@ type unloggedPages struct {
 	calls Calls
 
 	mu    sync.Mutex
-	pages map[uint64]*callState // by a number that stands in for the index of a Due entry
+	pages map[uint64]*callState // by a number in place of the index of a Due entry
 	count uint64
 }
 

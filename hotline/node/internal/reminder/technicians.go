@@ -16,8 +16,8 @@ const (
 	// turn is how long a node waits for each node ahead of it to wake a technician. It covers a
 	// telephone call and a poll of the group.
 	turn = 45 * time.Second
-	// pagedFor is how long a node reports that it has paged a finding. The same finding may be due at
-	// another node up to usualGap later.
+	// pagedFor is how long a node reports that it has paged a finding. The same finding may be due
+	// at another node up to usualGap later.
 	pagedFor = usualGap + 5*time.Minute
 )
 
