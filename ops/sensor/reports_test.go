@@ -59,21 +59,10 @@ func readReport(t testing.TB, format, text string) Report {
 	return readFrom(t, format, in, mustPrefixes(t, "198.51.100.0/24"), Options{})
 }
 
-func sharedReport(t *testing.T, name string) string {
-	t.Helper()
-	f := shared(t, "../reports/"+name)
-	defer f.Close()
-	data, err := io.ReadAll(f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(data)
-}
-
 // Promise: the sample reports keep their labels, roles and addresses.
-func TestSharedReports(t *testing.T) {
+func TestSampleReports(t *testing.T) {
 	t.Parallel()
-	reports := map[string]Report{}
+	samples, reports := sampleReports(), map[string]Report{}
 	for name, want := range map[string]string{
 		"stix-tlp-by-id":              "outbound own.11 TLP:RED; outbound own.12 TLP:AMBER",
 		"stix-tlp-as-statement":       "outbound own.14 TLP:AMBER+STRICT; outbound own.15 TLP:AMBER+STRICT",
@@ -96,13 +85,13 @@ func TestSharedReports(t *testing.T) {
 		"misp-object-search":   "outbound own.33",
 		"misp-nothing-found":   "",
 	} {
-		reports[name] = readReport(t, name[:4], sharedReport(t, name+".json"))
+		reports[name] = readReport(t, name[:4], samples[name])
 		if got := outcome(reports[name]); got != want {
 			t.Errorf("%s\n got %s\nwant %s", name, got, want)
 		}
 	}
-	for name, want := range map[string]string{"stix-comma-at-end.json": "line 16 ", "stix-1.xml": "STIX 1 in XML"} {
-		_, err := Read(SourceSTIX, strings.NewReader(sharedReport(t, name)), nil, Options{})
+	for name, want := range map[string]string{"stix-comma-at-end": "line 3 ", "stix-1": "STIX 1 in XML"} {
+		_, err := Read(SourceSTIX, strings.NewReader(samples[name]), nil, Options{})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", name, err, want)
 		}
