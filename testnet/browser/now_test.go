@@ -93,11 +93,13 @@ func (b *bed) smallScreen(t *testing.T) {
 	for _, l := range codebook.Languages {
 		p.read(l)
 		p.must(p.Goto(p.origin())) // A fresh document also shows that the sound is off.
-		if !eval[bool](p, `(() => {
+		if why := eval[string](p, `(() => {
 			const button = document.getElementById('act'), r = button.getBoundingClientRect();
-			return scrollY === 0 && r.bottom <= innerHeight && document.elementFromPoint(r.x + r.width / 2, r.bottom - 2) === button;
-		})()`) {
-			t.Errorf("in %s the button is not on the first screen", l)
+			const top = document.elementFromPoint(r.x + r.width / 2, r.bottom - 2);
+			if (scrollY === 0 && r.bottom <= innerHeight && top === button) return '';
+			return 'scrolled by ' + scrollY + ', it ends at ' + r.bottom + ' under ' + top?.outerHTML.slice(0, 200);
+		})()`); why != "" {
+			t.Errorf("in %s the button is not on the first screen: %s", l, why)
 		}
 		p.picture("now-flash-360-" + string(l))
 	}
