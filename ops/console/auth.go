@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -171,4 +172,18 @@ func (d *authenticator) writeRefusal(w http.ResponseWriter, r *http.Request, sta
 
 func secretsEqual(a, b string) bool {
 	return b != "" && subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1
+}
+
+// maxBodyBytes returns the limit of a request's body in bytes.
+func maxBodyBytes(r *http.Request) int64 {
+	if isUpload(r) {
+		return 2*hotline.MaxFile + maxForm
+	}
+	return maxForm
+}
+
+// isUpload reports whether a request posts a form that may hold a file.
+func isUpload(r *http.Request) bool {
+	return strings.HasPrefix(r.URL.Path, "/write/") &&
+		strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data")
 }

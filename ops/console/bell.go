@@ -3,30 +3,15 @@ package console
 import (
 	"context"
 	"net/http"
-	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/officer/view"
 )
 
 // listenerTimeout is how long a browser window counts as able to ring after its last report. A
 // window reports at each heartbeat, unless it is closed, discarded, frozen or muted.
 const listenerTimeout = 2*heartbeat + 5*time.Second
-
-// bellPauses holds the time between two bells in the terminal.
-var bellPauses = map[view.Ring]time.Duration{view.RingFlash: 3 * time.Second, view.RingSlow: time.Minute,
-	view.RingChime: 10 * time.Minute}
-
-// terminalBell rings in the console's terminal while no browser window can ring.
-type terminalBell struct {
-	heard atomic.Int64 // when a window with sound last reported, in Unix milliseconds
-
-	// Only ringIfNoBrowserListens uses the fields below.
-	rang time.Time
-	said string // the last line printed
-}
 
 // handleSoundHeartbeat notes that a window with sound is open.
 func (c *Console) handleSoundHeartbeat(w http.ResponseWriter, _ *http.Request) {

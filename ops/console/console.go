@@ -3,8 +3,18 @@
 // decides.
 //
 // [Open] makes a [Console], and Run serves it until its context ends. Only a browser that opened
-// the entry file is admitted (auth.go). A conventionSession is the officer's session under one
-// convention, with a cached status of that group's state (convention_session.go).
+// the entry file is admitted (auth.go).
+//
+// # Files
+//
+// A file uses only files of its own row and of the rows below, and no two use each other:
+//
+//	server.go, routes.go    which function answers which path
+//	handle_*.go             what the officer does: each changes something, and redirects
+//	screen_*.go             one screen each; no screen uses another
+//	part_*.go, layout.go    what several screens show
+//	the others              the request, and what the console keeps: session*.go has the
+//	                        officer's session under one convention, with the group's status
 //
 // # Adding a page
 //
@@ -20,24 +30,20 @@
 //     redirect.
 //   - There is one way to sign: request.redirectToConfirmation shows exactly what will be signed.
 //     Its button signs, sends, and leads to pathAfterSigning. Only a text is signed where it is
-//     typed (talk.go).
+//     typed (handle_text.go).
 //   - After every change in the group, console.js fetches the page again and patches what differs.
 //     Once the officer has typed into <main>, it patches only elements with an id and data-renew.
 //
-// A form (form.go, warn.go) is a list of [officer.Question], which fields.go and parts-form.html
-// turn into controls. It is saved on disk as the officer types (unsent.go). The form of a warning
-// to one state is its own review: it signs only the plan that it has shown.
+// A form is a list of [officer.Question], which part_field.go and parts-form.html turn into
+// controls. It is saved on disk as the officer types (unsent.go). The form of a warning to one
+// state is its own review: it signs only the plan that it has shown.
 //
 // In tests, newBed starts a console over a real group of one node; TestAlarmToReceipt is an
 // example.
 package console
 
 import (
-	"context"
-	"errors"
 	"net"
-	"net/http"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -81,41 +87,6 @@ type Console struct {
 	forgotten atomic.Uint64
 }
 
-// Open listens on loopback and writes the entry file. The caller must call Run, which ends both.
-func Open(o Options) (*Console, error) {
-	if len(o.Sessions) == 0 {
-		return nil, errors.New("a console needs a session")
-	}
-	c := &Console{Options: o, lock: newIdleLock(o.Lock, o.Now), confirmations: &confirmations{now: o.Now},
-		previewedWarnings: &confirmations{now: o.Now}, unsent: newUnsentForms(o.Home)}
-	c.unsent.hidden = c.isKeyRefused
-	names := map[string]bool{}
-	for _, s := range o.Sessions {
-		name := s.Settings.Instrument()
-		if names[name] {
-			return nil, officer.Refuse(officer.CodeFile, "give each a name of its own: instrument in profile.toml",
-				"two instruments have the name %s", name)
-		}
-		names[name] = true
-		c.lock.unlockForConvention(name)
-		c.current = append(c.current, newConventionSession(s, c.subscribers.notify))
-	}
-	var err error
-	if c.listeners, err = listenLoopback(listenTCP, o.Port); err != nil {
-		return nil, officer.Refuse(officer.CodeFile,
-			"choose another --port, or leave it out to get a free one", "%v", err)
-	}
-	if o.ByAddress {
-		c.auth = newPasswordAuthenticator(portOf(c.listeners[0]), c.codebookFor)
-	} else if c.auth, err = newAuthenticator(o.Home, portOf(c.listeners[0]), c.codebookFor); err != nil {
-		for _, l := range c.listeners {
-			err = errors.Join(err, l.Close())
-		}
-		return nil, err
-	}
-	return c, nil
-}
-
 // conventionSessions returns the officer's session for each convention, with its newest documents.
 func (c *Console) conventionSessions() []*conventionSession {
 	list := make([]*conventionSession, len(c.current))
@@ -135,32 +106,28 @@ func (c *Console) Login() (address, user, password string) {
 	return "http://" + c.auth.host + "/", loginUser, c.auth.password
 }
 
-// Run follows the groups and serves browsers until ctx ends. It removes the entry file.
-func (c *Console) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	var wg sync.WaitGroup
-	defer wg.Wait()
-	defer cancel()
+// isKeyRefused reports whether the group of a convention refuses the officer's key.
+func (c *Console) isKeyRefused(conventionName string) bool {
 	for _, i := range c.conventionSessions() {
-		wg.Go(func() { c.follow(ctx, i) })
+		if i.Name == conventionName {
+			return i.refused.Load()
+		}
 	}
-	if c.Ring != nil {
-		wg.Go(func() { c.bellLoop(ctx) })
+	return false
+}
+
+// deleteForm deletes the stored form of a sent statement.
+func (c *Console) deleteForm(u *unsentForm) {
+	if err := c.unsent.remove(u); err != nil && c.Warn != nil {
+		c.Warn(err)
 	}
-	server := &http.Server{Handler: c.handler(), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute,
-		MaxHeaderBytes: 16 << 10,
-		BaseContext:    func(net.Listener) context.Context { return ctx }}
-	wg.Go(func() {
-		<-ctx.Done()
-		_ = server.Close() // closing the server also ends the event streams
-	})
-	ended := make(chan error, len(c.listeners))
-	for _, l := range c.listeners {
-		wg.Go(func() { ended <- server.Serve(l) })
-	}
-	err := <-ended // Stop when either listener fails: another program could take over its address.
-	if errors.Is(err, http.ErrServerClosed) {
-		err = nil
-	}
-	return errors.Join(err, c.auth.close())
+}
+
+// terminalBell rings in the console's terminal while no browser window can ring.
+type terminalBell struct {
+	heard atomic.Int64 // when a window with sound last reported, in Unix milliseconds
+
+	// Only ringIfNoBrowserListens uses the fields below.
+	rang time.Time
+	said string // the last line printed
 }

@@ -133,7 +133,7 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 // text.
 var faceless = map[string]string{
 	"ticket.go":  "only programs and the command line give a detection a key",
-	"console.go": "before the console opens", "key.go": "commands alone use the agent",
+	"server.go": "before the console opens", "key.go": "commands alone use the agent",
 	"session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
 	"instruments.go": "before the console opens",
 	"suspend.go":     "only a command suspends a key",

@@ -6,12 +6,6 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// decryptedStatement is a cached statement with its decrypted body. Both are immutable.
-type decryptedStatement struct {
-	*hotline.Statement
-	Body hotline.Body
-}
-
 // readCaseTitleSource returns the statement that gives a header's case its title: the first alert,
 // or else the first statement. It returns nil if the header needs no such title, or the statement
 // is unknown.

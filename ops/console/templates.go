@@ -1,12 +1,11 @@
 package console
 
 import (
+	"embed"
 	"fmt"
 	"html/template"
-	"io"
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -46,10 +45,6 @@ func parseTemplates(b *codebook.Book) templates {
 		}
 	}
 	return t
-}
-
-func (t templates) write(w io.Writer, f *baseLayout) error {
-	return t[f.Name].ExecuteTemplate(w, "base.html", f)
 }
 
 // templateFuncs returns the functions of the templates, in the language of a codebook.
@@ -115,14 +110,6 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 	}
 }
 
-// dutyName names a duty in the officer's words.
-func dutyName(f *view.Formatter, d hotline.Duty) string {
-	if d == hotline.DutySupplement || d == hotline.DutyAwaitSupplement {
-		return f.KindName(hotline.KindSupplement)
-	}
-	return f.Duty(d)
-}
-
 // assetPaths returns the paths of all style sheets or scripts, console.EXTENSION first. Every page
 // loads them all, because the script moves between views without loading a new document.
 func assetPaths(extension string) ([]string, error) {
@@ -156,37 +143,11 @@ func toStrings(args []any) []string {
 	return list
 }
 
-// piece is either a time or the words between times. Templates keep a time on one line, and left to
-// right in every language.
-type piece struct {
-	Text   string
-	IsTime bool
-}
+//go:embed html files
+var embedded embed.FS
 
-var timeInText = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`)
-
-func splitTextAtTimestamps(text string) (list []piece) {
-	end := 0
-	for _, at := range timeInText.FindAllStringIndex(text, -1) {
-		list = append(list, piece{Text: text[end:at[0]]}, piece{text[at[0]:at[1]], true})
-		end = at[1]
-	}
-	return append(list, piece{Text: text[end:]})
-}
-
-// moment is a time together with the current time, for the templates "clock" and "left".
-type moment struct{ At, Now hotline.Time }
-
-// localTime returns a time by this machine's clock: the hour alone if the day is today.
-func localTime(t, now hotline.Time) string { return formatTime(t, now, time.Local) }
-
-// utcTime returns a time in UTC.
-func utcTime(t, now hotline.Time) string { return formatTime(t, now, time.UTC) }
-
-func formatTime(t, now hotline.Time, zone *time.Location) string {
-	at, today := time.UnixMilli(int64(t)).In(zone), time.UnixMilli(int64(now)).In(zone)
-	if at.YearDay() == today.YearDay() && at.Year() == today.Year() {
-		return at.Format("15:04")
-	}
-	return at.Format("2006-01-02 15:04")
+// translatedError is an error message with its hint, in the officer's display language.
+type translatedError struct {
+	Field, Text, Next string
+	Detail            string // technical detail in English, or ""
 }

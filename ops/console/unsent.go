@@ -164,3 +164,15 @@ func (l *unsentForms) listLocked() (list []*unsentForm) {
 	slices.SortStableFunc(list, func(a, b *unsentForm) int { return cmp.Compare(b.At, a.At) })
 	return list
 }
+
+// warningForm is the value of unsent.Kind for the form "Warn a state", which makes several
+// statements.
+const warningForm = "warning"
+
+// hitOrStatementID returns the hit or statement from which a warning is planned, or "".
+func (u *unsentForm) hitOrStatementID() string {
+	if u.hitGone {
+		return ""
+	}
+	return u.About
+}

@@ -17,20 +17,6 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// isUpload reports whether a request posts a form that may hold a file.
-func isUpload(r *http.Request) bool {
-	return strings.HasPrefix(r.URL.Path, "/write/") &&
-		strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/form-data")
-}
-
-// maxBodyBytes returns the limit of a request's body in bytes.
-func maxBodyBytes(r *http.Request) int64 {
-	if isUpload(r) {
-		return 2*hotline.MaxFile + maxForm
-	}
-	return maxForm
-}
-
 // readUpload reads a posted form into r.PostForm. It stores each picked file with the unsent form,
 // and makes its path the answer. ParseMultipartForm is not used, because it would leave evidence in
 // the machine's shared temporary directory.
@@ -105,3 +91,6 @@ func storeUpload(dir string, part *multipart.Part) (path string, err error) {
 	}
 	return path, nil
 }
+
+// fileFields lists the fields whose answer is the path of a file.
+var fileFields = []string{"attached", "named"}

@@ -1,0 +1,62 @@
+package console
+
+import (
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// submitForm saves the answers of a form, and goes on to the confirmation page if the officer asks
+// for it.
+func submitForm(r *request) (*response, error) {
+	if err := r.parseForm(); err != nil {
+		return nil, err
+	}
+	i, f, u, err := r.formFromURL()
+	if err == nil && isUpload(r.Request) {
+		err = r.readUpload(u)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if review, err := r.saveForm(u, f.Fields()); !review {
+		return redirect(u.URL()), err
+	}
+	m, err := i.Composer().Fill(r.Context(), f, u.About, u.Answers)
+	if err == nil {
+		var v *response
+		if v, err = r.redirectToConfirmation(i, m, r.signingSummary(i, m),
+			func() { r.console.deleteForm(u) }); err == nil {
+			return v, nil
+		}
+	}
+	return r.renderForm(i, f, u, officer.Explain(err))
+}
+
+// handleHandover prepares the handover of the desk. The other officer signs the same text.
+func handleHandover(r *request, i *conventionSession) (*response, error) {
+	to := r.PostFormValue("to")
+	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
+		officer.Answers{"releaser": {to}, "text": {officer.Typed(r.PostFormValue("text"))},
+			"language": {string(r.Language())}})
+	if err != nil {
+		return nil, err
+	}
+	return r.redirectToConfirmation(i, m, r.translate("sign-handover", "officer", i.Self.Name, "successor", to), nil)
+}
+
+// handleSendWeeklyCounts counts our events of a week, and asks the officer to confirm sending them.
+func handleSendWeeklyCounts(r *request, i *conventionSession) (*response, error) {
+	week, err := officer.WeekOf(r.PostFormValue("week"), i.Time())
+	if err != nil {
+		return nil, err
+	}
+	of, err := i.Reader().Picture(r.Context(), week)
+	if err != nil {
+		return nil, err
+	}
+	m := i.Composer().Share(of, officer.Everybody)
+	says := r.Text("write.sign-send", "officer", i.Self.Name, "kind", r.kindName(m.Kind), "parties",
+		view.JoinParties(m.To))
+	return r.redirectToConfirmation(i, m, says, nil)
+}

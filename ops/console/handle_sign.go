@@ -1,0 +1,113 @@
+package console
+
+import (
+	"maps"
+	"net/http"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// confirmationView shows exactly what the officer signs.
+func confirmationView(r *request) (*response, error) {
+	s, err := r.console.confirmations.find(r.PathValue("sheet"))
+	if err != nil {
+		return nil, err
+	}
+	if outcome := s.outcome.Load(); outcome != nil {
+		// Show a page instead of redirecting to the result: the browser's Back button would land
+		// here and be sent forward again.
+		return &response{Name: "signed", Title: r.translate("signed-already"), Data: *outcome}, nil
+	}
+	return renderConfirmation(r, s, nil), nil
+}
+
+// renderConfirmation shows what the officer is about to sign. failure is why the last attempt
+// failed, or nil.
+func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *response {
+	v, button := new(response), r.newSignButton(s, failure)
+	switch {
+	case s.review != nil:
+		v.Name, v.Title = "review", r.translate("review")
+		v.Data = &reviewPage{s.in.Profile().DescribeBulkAck(*r.formatter(), s.review), button}
+	case s.warning != nil:
+		v.Name, v.Title = "warn-review", r.translateFormText("warn-review")
+		v.Data = r.newWarningReview(s, button)
+	default:
+		v.Name, v.Title = "sheet", r.translate("sign")
+		v.Data = r.newConfirmationPage(s, button)
+	}
+	if failure != nil {
+		v.Status = http.StatusUnprocessableEntity
+	}
+	return v
+}
+
+// handleSignAndSend signs and sends what the officer has confirmed, and redirects to the statement.
+// Posting twice sends the same statement.
+func handleSignAndSend(r *request) (*response, error) {
+	s, err := r.console.confirmations.find(r.PathValue("sheet"))
+	if err != nil {
+		return nil, err
+	}
+	if r.console.lock.isLockedForConvention(s.in.Name) {
+		if err := s.in.CheckPassphrase([]byte(r.PostFormValue("passphrase"))); err != nil {
+			return renderConfirmation(r, s, officer.Explain(err)), nil
+		}
+	}
+	r.console.lock.unlockForConvention(s.in.Name)
+	if s.warning != nil {
+		return signWarning(r, s)
+	}
+	if s.review != nil {
+		if err := s.acknowledgeAll(r.Context()); err != nil {
+			return renderConfirmation(r, s, officer.Explain(err)), nil
+		}
+		s.in.noteSigning()
+		return s.markSignedAndRedirect("/"), nil
+	}
+	sent, err := s.send(r.Context(), r.console.Now())
+	if err != nil {
+		return renderConfirmation(r, s, officer.Explain(err)), nil
+	}
+	s.in.noteSigning(sent)
+	return s.markSignedAndRedirect(pathAfterSigning(r.Context(), s.in, sent.Statement)), nil
+}
+
+// signWarning signs the steps of a reviewed warning. If that stops midway, the officer is back at
+// the form, whose next review holds only what is missing.
+func signWarning(r *request, s *confirmation) (*response, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	w, i := s.warning, s.in
+	if outcome := s.outcome.Load(); outcome != nil {
+		return redirect(*outcome), nil
+	}
+	if r.console.Now().Sub(s.made) > confirmationLifetime {
+		return r.renderWarning(i, w.form, true,
+			officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime)))
+	}
+	if err := i.Signer().ResubmitPendingWarnings(r.Context()); err != nil {
+		return r.renderWarning(i, w.form, true, err)
+	}
+	sent, err := s.signer().Warn(r.Context(), w.Warning)
+	i.noteSigning(sent...)
+	if err == nil {
+		r.console.deleteForm(w.form)
+		return s.markSignedAndRedirect(i.caseURL(*w.Case)), nil
+	}
+	if len(sent) > 0 && w.form.hitOrStatementID() == "" {
+		// Store the form under its new case. Otherwise a retry with changed words would open a
+		// second case.
+		moved := *w.form
+		moved.About, moved.Answers, moved.hitGone = w.Case.ID.String(), maps.Clone(moved.Answers), false
+		delete(moved.Answers, "observation") // The signed detection already holds the observations.
+		if err := r.console.unsent.put(&moved); err != nil {
+			return nil, err
+		}
+		r.console.deleteForm(w.form)
+		w.form = &moved
+	}
+	return r.renderWarning(i, w.form, true, err)
+}

@@ -1,0 +1,183 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// caseTitle returns the title of a case: the title or the first words of its subject.
+func (r *request) caseTitle(i *conventionSession, subject hotline.ID) string {
+	return r.caseTitleFromStatement(i, i.cachedStatement(r.Context(), subject))
+}
+
+// caseTitleFromStatement returns the title of the case whose subject is o, which is nil if it could
+// not be read.
+func (r *request) caseTitleFromStatement(i *conventionSession, o *decryptedStatement) string {
+	if o == nil {
+		return r.translate("case-untitled")
+	}
+	p := r.formatter()
+	if h := &o.Header; h.Kind == hotline.KindInquiry && h.Case == nil && h.Re != nil && h.From == i.Party() {
+		// Otherwise it would have the title of the inquiry that it passes on.
+		plain := *o
+		plain.Statement = &hotline.Statement{ID: o.ID, Header: *h}
+		plain.Header.Re = nil
+		return r.translate("case-passed-on", "parties", p.PartyNames(h.To), "title", r.caseTitleFromStatement(i, &plain))
+	}
+	if d, ok := o.Body.(*hotline.Detection); ok && d.Text == "" && d.Hit != nil {
+		return r.translate("case-hit", "what", view.Cut(view.OneLine(d.Hit.Signatures[0]), 60))
+	}
+	if title := view.TitleOf(o.Body); title != "" {
+		return title
+	}
+	if a, ok := o.Body.(*hotline.Assessment); ok && a.Note != "" {
+		return p.FirstWords(&hotline.Detection{Text: a.Note})
+	}
+	if q, ok := o.Body.(*hotline.Inquiry); ok {
+		// An inquiry about a sensor's hit begins with times, which make a poor title.
+		if rows := view.TrafficOf(q).Rows; len(rows) > 0 && rows[0].Source != "" {
+			return r.translate("case-traffic", "source", rows[0].Source)
+		}
+	}
+	return cmp.Or(p.FirstWords(o.Body), p.Headline(&o.Header, nil, i.Party()))
+}
+
+// linkToCase returns a link to the case of h, titled after titleSource. It returns nil if
+// titleSource is nil.
+func (r *request) linkToCase(i *conventionSession, h *hotline.Header, titleSource *decryptedStatement) *link {
+	if titleSource == nil || h.Case == nil {
+		return nil
+	}
+	return &link{Path: i.caseURL(*h.Case), Label: r.caseTitleFromStatement(i, titleSource)}
+}
+
+// debt is a statement that one or several parties still owe in a case.
+type debt struct {
+	What     string
+	Who      string // the parties concerned; "" if the case has only one other party
+	Deadline hotline.Time
+	Count    int
+
+	parties []hotline.Party
+}
+
+// owedKinds maps each duty that has no form to the kind of statement that fulfils it.
+var owedKinds = map[string]hotline.Kind{"acknowledge": hotline.KindAcknowledgement,
+	"await-acknowledgement": hotline.KindAcknowledgement, "await-supplement": hotline.KindSupplement,
+	"await-progress": hotline.KindProgress, "await-final": hotline.KindFinal, "await-reply": hotline.KindReply,
+	"await-consult": hotline.KindReply, "await-response": hotline.KindAssistanceResponse}
+
+// owedStatementName returns the name of the statement that fulfils a duty, such as "Final report".
+func (r *request) owedStatementName(d *desk.DutyView) string {
+	name := r.Duty(d.Class)
+	if f := officer.FormFor(d.Class); f != nil {
+		name = r.kindName(f.Kind)
+	} else if k, ok := owedKinds[d.Class.String()]; ok {
+		name = r.kindName(k)
+	} else if d.Class == hotline.DutyDeliver {
+		name = r.Label("receipt")
+	}
+	return codebook.Sentence(name) + r.formatter().DutySeatSuffix(d.Seat)
+}
+
+// groupDutiesByKind groups the duties of our side or the other side that the same kind of
+// statement fulfils. The earliest deadline comes first.
+func (r *request) groupDutiesByKind(c *view.CaseSummary, owedBy view.Side) (list []debt) {
+	for _, d := range c.Owed {
+		if view.WhoOwes(d.Class) != owedBy {
+			continue
+		}
+		what := r.owedStatementName(&d)
+		n := slices.IndexFunc(list, func(x debt) bool { return x.What == what })
+		if n < 0 {
+			n, list = len(list), append(list, debt{What: what, Deadline: d.Deadline})
+		}
+		x := &list[n]
+		x.Deadline, x.Count = min(x.Deadline, d.Deadline), x.Count+1
+		if d.Peer != "" && len(c.Parties) != 1 && !slices.Contains(x.parties, d.Peer) {
+			x.parties = append(x.parties, d.Peer)
+			x.Who = r.formatter().PartyNames(x.parties)
+		}
+	}
+	slices.SortStableFunc(list, func(x, y debt) int { return cmp.Compare(x.Deadline, y.Deadline) })
+	return list
+}
+
+// owedStatements returns the statements that each side still owes in a case.
+func (r *request) owedStatements(c *view.CaseSummary) (ours, theirs []debt) {
+	return r.groupDutiesByKind(c, view.Ours), r.groupDutiesByKind(c, view.Theirs)
+}
+
+// caseLine is one case in a list.
+type caseLine struct {
+	view.CaseSummary
+	Instrument     string
+	Path           string
+	Title, With    string
+	WeOwe, TheyOwe []debt
+
+	in *conventionSession
+}
+
+// openDuties returns the open duties as of the last cached status.
+func (i *conventionSession) openDuties() []desk.DutyView {
+	if status := i.currentStatus().Status; status != nil {
+		return status.Duties
+	}
+	return nil
+}
+
+// listCases returns the newest cases that match a filter. addTitlesAndDuties adds their titles.
+func (i *conventionSession) listCases(f officer.CaseFilter, limit int) ([]caseLine, officer.CaseList) {
+	list := i.Profile().ListCases(&i.cases, f, i.openDuties(), limit)
+	lines := make([]caseLine, len(list.Cases))
+	for n, c := range list.Cases {
+		lines[n] = caseLine{CaseSummary: c, Instrument: i.Name, in: i}
+	}
+	return lines, list
+}
+
+// countOpenCases returns the number of cases in the list of open ones.
+func (i *conventionSession) countOpenCases() uint64 {
+	_, list := i.listCases(officer.CaseFilter{Open: true}, 0)
+	return uint64(list.Total)
+}
+
+// addTitlesAndDuties adds titles and open duties to a page of cases. It reads one statement for
+// each case.
+func (r *request) addTitlesAndDuties(lines []caseLine) []caseLine {
+	const atOnce = 8
+	var wg sync.WaitGroup
+	for part := range slices.Chunk(lines, len(lines)/atOnce+1) {
+		wg.Go(func() {
+			for n := range part {
+				c := &part[n]
+				c.Path, c.Title, c.With = c.in.caseURL(c.ID), r.caseTitle(c.in, c.Subject),
+					r.formatter().PartyNames(c.Parties)
+				c.WeOwe, c.TheyOwe = r.owedStatements(&c.CaseSummary)
+			}
+		})
+	}
+	wg.Wait()
+	return lines
+}
+
+// warnedParties returns the addressees of our standing alerts in a case, and of their drafts.
+func warnedParties(c *view.Case) (list []hotline.Party) {
+	for _, e := range c.Alerts {
+		list = append(list, e.Header.To...)
+	}
+	for _, d := range c.Drafts {
+		if h := &d.Statement.Header; h.Kind == hotline.KindAlert {
+			list = append(list, h.To...)
+		}
+	}
+	return list
+}

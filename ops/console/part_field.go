@@ -1,0 +1,343 @@
+package console
+
+import (
+	"cmp"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/collate"
+	tags "golang.org/x/text/language"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// field is a question with its texts in the reader's language and the present answer. The template
+// "field" renders it.
+type field struct {
+	officer.Question
+	Shape   string // segments, chips, select, answers, file, words, lines or line
+	Label   string
+	Hint    string
+	Example string
+	Options []option
+	Others  []option // further parties, folded away
+	Asks    []asked  // the convention's decision questions
+	Value   string   // the text typed into the field
+	Counts  string   // text of the word counter, with the placeholder {count}
+	// Proposed is set if Value is a proposal that the officer has not touched.
+	Proposed bool
+	Failure  *officer.Failure // why the answer must change, or nil
+	Focus    bool
+	Pasted   *pastedTable // what was understood of pasted observations, or nil
+
+	summary string // the chosen options with a short label, for a folded group; or ""
+	// the menu needs no empty choice, because an option such as "not assessed" replaces it
+	noBlank bool
+}
+
+// asked is one of the convention's yes-or-no questions, with the officer's answer.
+type asked struct {
+	Text    string
+	Options []option
+	Open    bool // the question has no answer yet
+}
+
+const (
+	maxSegments = 4 // a longer list of single choices becomes a menu
+	maxParties  = 8 // in a longer list, only the proposed parties are unfolded
+)
+
+var (
+	// always lists the questions that have a value in every statement, and so no empty choice.
+	always = []string{"status", "precedence", "tlp"}
+	// brief lists the free-text fields that get a one-line input box instead of a text area.
+	brief = []string{"case", "re", "language", "means", "share", "onward", "leads-to", "title", "ticket"}
+)
+
+// newField makes the field of a question.
+func (r *request) newField(i *conventionSession, q *officer.Question, answer []string) *field {
+	x := &field{Question: *q, Label: r.Text(q.Label), Value: strings.Join(answer, "\n")}
+	switch {
+	case q.Name == "answer":
+		x.Shape = "answers"
+		answer = slices.Concat(answer, make([]string, len(q.Asks)))
+		for n, text := range q.Asks {
+			x.Asks = append(x.Asks, asked{view.TranslateDecisionText(r.Book, &i.Convention().Convention, text),
+				r.translatedChoices(i, q, answer[n:n+1]), answer[n] == ""})
+		}
+	case q.Choices != nil:
+		x.Options = r.translatedChoices(i, q, answer)
+		x.chooseInputControl()
+		x.mergeBlankWithNotAssessed()
+		x.summary = r.summarizeChoices(x)
+	case slices.Contains(fileFields, q.Name):
+		x.Shape = "file"
+	case q.Time:
+		x.Shape, x.Hint, x.Example = "line", r.translateFormText("utc"), "2026-01-31 03:31"
+	case q.Name == "observation":
+		x.Shape, x.Example = "lines", "03:31:07 TCP 198.51.100.77:51877 -> 203.0.113.60:443"
+	case q.Many:
+		x.Shape, x.Hint = "lines", r.translateFormText("lines")
+	case slices.Contains(brief, q.Name):
+		x.Shape = "line"
+	default:
+		x.Shape = "words"
+		if q.Words != 0 {
+			x.Counts = strings.ReplaceAll(r.translateFormText("words-of"), "{most}", strconv.Itoa(q.Words))
+		}
+	}
+	return x
+}
+
+// chooseInputControl picks the control for a field with choices.
+func (x *field) chooseInputControl() {
+	switch wordy := x.Name == "tlp" || x.Name == "category" || x.Name == "choice"; {
+	case x.Many:
+		x.Shape = "chips"
+	case x.EmptyChoiceTextKey() != "none" && len(x.Options) <= maxSegments && !wordy:
+		x.Shape = "segments"
+	default:
+		x.Shape = "select"
+	}
+	if x.Many && x.isPartyField() && len(x.Options) > maxParties {
+		proposed := func(o option) bool { return slices.Contains(x.Usual, o.Value) }
+		x.Others = slices.DeleteFunc(slices.Clone(x.Options), proposed)
+		x.Options = slices.DeleteFunc(x.Options, func(o option) bool { return !proposed(o) })
+	}
+}
+
+// mergeBlankWithNotAssessed lets "not assessed" replace the empty choice of a menu, because both
+// mean the same.
+func (x *field) mergeBlankWithNotAssessed() {
+	n := slices.IndexFunc(x.Options, func(o option) bool { return o.Value == "not-assessed" })
+	if n < 0 || x.Shape != "select" || x.Must {
+		return
+	}
+	x.noBlank = true
+	if x.ChosenTexts() == nil { // A browser sends the first option, which must not count as an answer.
+		blank := option{Text: x.Options[n].Text}
+		x.Options = slices.Insert(slices.Delete(x.Options, n, n+1), 0, blank)
+	}
+}
+
+// summarizeChoices returns the choices of a field, after its short label if it has one.
+func (r *request) summarizeChoices(x *field) string {
+	chosen := r.List(x.ChosenTexts())
+	key := codebook.Key("label." + x.Name)
+	if label := r.First(key, key+"s"); label != "" && chosen != "" {
+		return codebook.Sentence(label) + ": " + chosen
+	}
+	return chosen
+}
+
+func (x *field) isPartyField() bool { return slices.Contains(partyFields, x.Name) }
+
+var partyFields = []string{"to", "notify", "adviser"}
+
+// EmptyChoiceTextKey returns the text key of a menu's empty choice, or "" if the field always has a
+// value.
+func (x *field) EmptyChoiceTextKey() string {
+	switch {
+	case x.Must:
+		return "pick"
+	case x.noBlank || slices.Contains(always, x.Name):
+		return ""
+	}
+	return "none"
+}
+
+// translatedChoices returns the choices of a question in the reader's language.
+func (r *request) translatedChoices(i *conventionSession, q *officer.Question, answer []string) (list []option) {
+	parties := slices.Contains(partyFields, q.Name)
+	for _, c := range q.Choices {
+		o := option{Value: c.Answer, Text: c.Answer,
+			Chosen: slices.ContainsFunc(answer, func(a string) bool { return strings.EqualFold(a, c.Answer) })}
+		switch {
+		case q.Name == "tlp":
+			o.Text = c.Answer + ": " + r.Text(c.Text)
+		case c.Text != "":
+			o.Text = codebook.Sentence(r.Text(c.Text))
+		case c.Words != "":
+			o.Text = c.Answer + ": " + r.Isolate(c.Words)
+		case q.Name == "always":
+			o.Text = codebook.Sentence(view.TranslateDecisionText(r.Book, &i.Convention().Convention, c.Answer))
+		case parties:
+			o.Text = r.formatter().PartyName(hotline.Party(c.Answer))
+		}
+		list = append(list, o)
+	}
+	if parties {
+		order := collate.New(tags.Make(string(r.Language())))
+		named := slices.IndexFunc(list, func(o option) bool { return o.Value == officer.Everybody })
+		if named < 0 {
+			named = len(list)
+		}
+		slices.SortFunc(list[:named], func(a, b option) int { return order.CompareString(a.Text, b.Text) })
+	}
+	return list
+}
+
+// WordCountText returns the text of the field's word counter.
+func (x *field) WordCountText() string {
+	return strings.ReplaceAll(x.Counts, "{count}", strconv.Itoa(len(strings.Fields(x.Value))))
+}
+
+// FileName returns the name of the chosen file.
+func (x *field) FileName() string { return filepath.Base(x.Value) }
+
+// ChosenTexts returns the texts of the chosen options.
+func (x *field) ChosenTexts() (list []string) {
+	for _, o := range slices.Concat(x.Options, x.Others) {
+		if o.Chosen {
+			list = append(list, o.Text)
+		}
+	}
+	return list
+}
+
+// isUnanswered reports whether a required field has no answer, or an incomplete one.
+func (x *field) isUnanswered() bool {
+	if x.Shape == "answers" {
+		return slices.ContainsFunc(x.Asks, func(a asked) bool { return a.Open })
+	}
+	return x.Must && x.Value == "" && x.ChosenTexts() == nil
+}
+
+// markInvalidFields marks the field that a failure names and every unanswered one, and gives the
+// first of them the focus. It reports whether the fields explain the failure.
+func markInvalidFields(fields []*field, failure *officer.Failure) (explained bool) {
+	focused := false
+	for _, x := range fields {
+		x.Failure = nil
+		if x.Name == failure.Field {
+			x.Failure, explained = failure, true
+		}
+		if x.isUnanswered() {
+			x.Failure = officer.Explain(officer.SayWrong(x.Name, "needed"))
+		}
+		x.Focus = x.Failure != nil && !focused
+		focused = focused || x.Focus
+	}
+	return explained
+}
+
+// readAnswers reads the answers of a posted form. A field that the officer has emptied is an answer
+// without values. An untouched proposal is left out, so that it is proposed again to fit the other
+// answers.
+func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
+	a := officer.Answers{}
+	for _, q := range fields {
+		list, ok := readAnswer(q, sent)
+		proposed, marked := sent["proposed-"+q.Name]
+		sorted := func(list []string) []string { return slices.Sorted(slices.Values(list)) }
+		if q.Name == "answer" {
+			// Order matters here: the nth value answers the convention's nth question.
+			sorted = slices.Clone
+		}
+		if ok && (!marked || !slices.Equal(sorted(list), sorted(nonBlankValues(q, proposed)))) {
+			a[q.Name] = list
+		}
+	}
+	addPastedCorrections(a, sent)
+	return a
+}
+
+// readAnswer returns the values of one field, and whether the form has the field.
+func readAnswer(q officer.Field, sent url.Values) (list []string, ok bool) {
+	if q.Name != "answer" {
+		return nonBlankValues(q, sent[q.Name]), sent.Has(q.Name)
+	}
+	list = sent["answer"]
+	for n := 0; sent.Has("answer-" + strconv.Itoa(n)); n++ {
+		list = append(list, cmp.Or(sent["answer-"+strconv.Itoa(n)]...))
+	}
+	return list, list != nil
+}
+
+// nonBlankValues returns the non-blank values of a field. A field that takes several values has one
+// on each line.
+func nonBlankValues(q officer.Field, values []string) []string {
+	list := []string{}
+	for _, value := range values {
+		if q.Name == "observation" { // a pasted table stays one text
+			if text := pastedText(value); text != "" {
+				list = append(list, text)
+			}
+			continue
+		}
+		lines := []string{value}
+		if q.Many {
+			lines = strings.Split(value, "\n")
+		}
+		for _, line := range lines {
+			if line = officer.Typed(line); line != "" {
+				list = append(list, line)
+			}
+		}
+	}
+	return list
+}
+
+// option is one choice of a field.
+type option struct {
+	Value, Text, Note string
+	Chosen            bool
+}
+
+// pastedTable is the data of the template "pasted".
+type pastedTable struct {
+	Rows      []pastedRow
+	More      int      // rows that are not shown
+	Zones     []string // offsets to choose from, if a time has no certain zone
+	Corrected bool
+}
+
+type pastedRow struct {
+	Key                  string
+	Time, Source, Target pastedCell
+	Protocol             string
+	Count                uint64
+	Open                 bool // the row cannot be signed without a correction
+	Corrections          []option
+}
+
+type pastedCell struct {
+	Text    string
+	Guessed bool
+}
+
+// pastedText returns the value of the field "observation". A tab at its start or end stays, since
+// it marks an empty cell. Invisible characters go, since the next page would spell them out.
+func pastedText(value string) string {
+	if strings.TrimSpace(value) == "" {
+		return ""
+	}
+	return strings.Trim(strings.Map(func(r rune) rune {
+		if r == '\r' || unicode.Is(unicode.Cf, r) {
+			return -1
+		}
+		return r
+	}, reading.WithoutColours(value)), " \n")
+}
+
+// addPastedCorrections adds what the officer has chosen in the table to the pasted text.
+func addPastedCorrections(a officer.Answers, sent url.Values) {
+	if len(a["observation"]) == 0 {
+		return
+	}
+	text := &a["observation"][len(a["observation"])-1]
+	if zone := sent.Get("rows-zone"); zone != "" {
+		*text = reading.Correct(*text, reading.SetZone(zone))
+	}
+	if correction := sent.Get("rows-correction"); correction != "" {
+		*text = reading.Correct(*text, correction)
+	}
+}

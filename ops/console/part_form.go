@@ -1,0 +1,91 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+)
+
+// commonFormData is what every form shows besides its questions.
+type commonFormData struct {
+	Unsent  *unsentForm
+	Stored  bool // the form is on disk
+	Preview preview
+	Failure *officer.Failure // why the last attempt failed; nil if the error is shown at a field
+}
+
+func (r *request) newCommonFormData(u *unsentForm) commonFormData {
+	return commonFormData{Unsent: u, Stored: r.console.unsent.findSavedVersion(u) != nil,
+		Preview: preview{Heading: r.translateFormText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
+}
+
+// collapsibleSection is a group of questions that is collapsed unless one of them needs the
+// officer's attention.
+type collapsibleSection struct {
+	ID, Heading string
+	Fields      []*field
+}
+
+// Open reports whether the group has an unanswered or wrong question, or pasted rows to check.
+func (f collapsibleSection) Open() bool {
+	return slices.ContainsFunc(f.Fields, func(x *field) bool {
+		return x.Failure != nil || x.Pasted != nil || x.isUnanswered()
+	})
+}
+
+// SelectionSummary returns the values selected in the section's fields, which are shown while the
+// section is collapsed.
+func (f collapsibleSection) SelectionSummary() (list []string) {
+	for _, x := range f.Fields {
+		if x.Name == "tlp" {
+			list = append(list, "TLP:"+x.Value)
+		} else if x.Name != "actor" && x.summary != "" {
+			list = append(list, x.summary)
+		}
+	}
+	return list
+}
+
+// newUnsentForm returns an empty form about the subject that the request names.
+func (r *request) newUnsentForm(i *conventionSession, kind string) (*unsentForm, error) {
+	about := officer.PlainID(cmp.Or(r.PostForm.Get("about"), r.URL.Query().Get("about")))
+	if about != "" {
+		if err := officer.CheckID(about); err != nil {
+			return nil, err
+		}
+	}
+	return &unsentForm{Instrument: i.Name, Kind: kind, About: about, At: r.now()}, nil
+}
+
+// saveForm stores the posted answers in u and on disk, or deletes the stored form if the officer
+// cleared it. It reports whether the officer asked to review and sign.
+func (r *request) saveForm(u *unsentForm, fields []officer.Field) (review bool, err error) {
+	if r.PostForm.Get("do") == "clear" {
+		return false, r.console.unsent.remove(u)
+	}
+	u.Answers = readAnswers(fields, r.PostForm)
+	if u.Preview, _ = codebook.ParseLanguage(r.PostForm.Get("preview")); u.Preview == r.Language() ||
+		!slices.Contains(codebook.Languages, u.Preview) {
+		u.Preview = "" // the preview follows the language of the desk
+	}
+	err = r.console.unsent.put(u)
+	return err == nil && (r.PostForm.Get("do") == "review" || r.PostForm.Has("sign")), err
+}
+
+// rememberedHit returns the hit of a warning form as it was last shown or stored, or nil.
+func (r *request) rememberedHit(i *conventionSession, u *unsentForm) *hotline.Hit {
+	if u.About == "" {
+		return nil
+	}
+	if h := i.shownHits.find(u.About); h != nil {
+		return h
+	}
+	stored, h := r.console.unsent.findSavedVersion(u), new(hotline.Hit)
+	if stored == nil || hotline.Unmarshal(stored.Hit, h, maxUnsentFile) != nil || h.Validate() != nil {
+		return nil
+	}
+	return h
+}

@@ -1,0 +1,94 @@
+package console
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/view"
+)
+
+// statementPanel is a statement laid out for reading.
+type statementPanel struct {
+	Header   *hotline.Header
+	ID       hotline.ID // the statement's id; zero until it is signed
+	Facts    *hotline.Facts
+	Title    string   // the title that the author wrote
+	Advice   []string // the author's coded advice, as sentences
+	Words    string   // free text of the author
+	Language string   // language of Words
+	Fields   []view.Row
+	Meaning  []string // remarks on what the statement does not imply
+
+	Retracted bool
+}
+
+// newLocalTimeFields returns an empty list of rows whose times show this machine's local time too.
+func newLocalTimeFields(b *codebook.Book) *view.Fields {
+	return (&view.Formatter{Book: b, Zone: time.Local}).Fields()
+}
+
+// newStatementPanel lays out a statement and its fields.
+func newStatementPanel(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *statementPanel {
+	l := &statementPanel{Header: h, ID: id, Facts: view.FactsOf(body), Words: strings.TrimSpace(view.TextOf(body)),
+		Language: view.LanguageOf(body), Title: view.TitleOf(body)}
+	if f := l.Facts; f != nil {
+		l.Advice = b.TranslateCodes("advice", f.Advice)
+	}
+	for _, row := range b.Rows {
+		if row.Name == "" {
+			l.Meaning = append(l.Meaning, row.Value)
+		} else if row.Label != "acknowledge" && !l.isDuplicateTextRow(row) {
+			// The browser leaves out the row "acknowledge", which shows a terminal command.
+			l.Fields = append(l.Fields, row)
+		}
+	}
+	return l
+}
+
+// isDuplicateTextRow reports whether a row only repeats the free text shown above the rows.
+func (l *statementPanel) isDuplicateTextRow(row view.Row) bool {
+	return slices.Contains([]string{"text", "note", "questions"}, row.Label) &&
+		strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == l.Words
+}
+
+// downloadProgress is the download progress of a statement's attached file.
+type downloadProgress struct {
+	Whole bool
+	Part  string // how much of the file has arrived, as text
+}
+
+// attachmentProgress returns the state of the file that a body names, or nil.
+func (r *request) attachmentProgress(i *conventionSession, body hotline.Body) *downloadProgress {
+	f := i.Reader().AttachmentDownloadProgress(r.Context(), body)
+	if f == nil {
+		return nil
+	}
+	return &downloadProgress{f.Whole, r.formatter().FormatDownloadProgress(f)}
+}
+
+// repliedToExcerpt returns the first words of another party's statement that a header answers, or
+// "".
+func (r *request) repliedToExcerpt(i *conventionSession, h *hotline.Header) string {
+	if h.Re == nil {
+		return ""
+	}
+	o := i.cachedStatement(r.Context(), *h.Re)
+	if o == nil || o.Body == nil || o.Header.From == i.Party() {
+		return ""
+	}
+	return r.formatter().FirstWords(o.Body)
+}
+
+// indicatorTexts returns the indicators of a statement, each once.
+func indicatorTexts(texts []string, typed []hotline.Indicator) []string {
+	texts = slices.Clone(texts)
+	for _, x := range typed {
+		if !slices.Contains(texts, x.Value) {
+			texts = append(texts, x.Value)
+		}
+	}
+	return texts
+}

@@ -1,0 +1,90 @@
+package console
+
+import (
+	"html/template"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/view"
+)
+
+// statementLayout is a statement laid out for forms and confirmation pages. The template "reading"
+// renders it.
+type statementLayout struct {
+	Header   *hotline.Header
+	Headline string
+	Title    string
+	Advice   []string
+	Words    string
+	Language string // of Words
+	Traffic  view.TrafficTable
+	Rows     []view.Row // the rest of the content
+	Protocol []view.Row // ids, signers and times of issue
+	Remarks  []string   // notes on input that was changed or left out
+	Meaning  []string   // what the statement does not imply
+}
+
+var protocolLabels = []string{"codes", "from", "signed-by", "waits-for", "case", "re", "supersedes", "issued",
+	"assessed", "language"}
+
+// newStatementLayout lays out a statement as an officer of the party reader will see it. No row is
+// lost: each is either kept or already shown by another field of the result.
+func (r *request) newStatementLayout(b *codebook.Book, h *hotline.Header, body hotline.Body, rows []view.Row,
+	reader hotline.Party) *statementLayout {
+	format := &view.Formatter{Book: b}
+	x := &statementLayout{Header: h, Headline: format.Headline(h, body, reader), Title: view.TitleOf(body),
+		Words: strings.TrimSpace(view.TextOf(body)), Language: view.LanguageOf(body)}
+	if f := view.FactsOf(body); f != nil {
+		x.Advice = format.TranslateCodes("advice", f.Advice)
+	}
+	// A statement that is split by victim has rows for each part, and body is only the first part.
+	split := len(slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool { return row.Label != "from" })) > 1
+	if split {
+		x.Words = ""
+	} else {
+		x.Traffic = view.NewTrafficTable(view.TrafficOf(body), hotline.MaxTrafficRows, r.now())
+	}
+	for _, row := range rows {
+		text := strings.TrimSpace(codebook.WithoutIsolates(row.Value))
+		switch {
+		case row.Name == "":
+			x.Meaning = append(x.Meaning, row.Value)
+		case row.Label == "mark":
+			x.Remarks = append(x.Remarks, codebook.Sentence(r.shortenTimes(row.Value)))
+		case slices.Contains(protocolLabels, row.Label), row.Label == "observations" && !split:
+			x.Protocol = append(x.Protocol, row)
+		case row.Label == "acknowledge":
+			// This row shows a terminal command, which is of no use in a browser.
+		case row.Label == "title" && text == x.Title, row.Label == "advice" && x.Advice != nil:
+		case slices.Contains([]string{"text", "note", "questions"}, row.Label) && text == x.Words:
+		default:
+			if row.Quote == "" {
+				row.Value = r.shortenTimes(row.Value)
+			}
+			x.Rows = append(x.Rows, row)
+		}
+	}
+	return x
+}
+
+// preview is a statement as its addressee will see it, in a language of the officer's choice.
+type preview struct {
+	Heading  string
+	Language codebook.Language
+	HTML     template.HTML // empty while answers are missing
+}
+
+// renderPreview renders a statement in the language of the preview.
+func (r *request) renderPreview(p *preview, h *hotline.Header, body hotline.Body, rows []view.Row) error {
+	reader := h.From
+	if len(h.To) > 0 {
+		reader, p.Heading = h.To[0], r.translateFormText("will-read", "parties", r.formatter().PartyNames(h.To))
+	}
+	var b strings.Builder
+	err := templatesIn[p.Language]()["form"].ExecuteTemplate(&b, "reading",
+		r.newStatementLayout(codebook.Open(p.Language), h, body, rows, reader))
+	p.HTML = template.HTML(b.String())
+	return err
+}

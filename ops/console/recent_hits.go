@@ -1,0 +1,32 @@
+package console
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"example.org/hotline/hotline"
+)
+
+// recentHits holds the hits that warning forms have shown, so that a form outlives its hit even
+// before the officer has typed anything.
+type recentHits struct {
+	mu   sync.Mutex
+	list []*hotline.Hit // the oldest first; at most maxUnsent
+}
+
+func (l *recentHits) add(h *hotline.Hit) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.list = append(slices.DeleteFunc(l.list, func(old *hotline.Hit) bool { return old.Key == h.Key }), h)
+	l.list = slices.Delete(l.list, 0, max(0, len(l.list)-maxUnsent))
+}
+
+func (l *recentHits) find(keyPrefix string) *hotline.Hit {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if n := slices.IndexFunc(l.list, func(h *hotline.Hit) bool { return strings.HasPrefix(h.Key, keyPrefix) }); n >= 0 {
+		return l.list[n]
+	}
+	return nil
+}

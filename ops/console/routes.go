@@ -1,0 +1,40 @@
+package console
+
+// routes lists the function of each view by its pattern.
+func (c *Console) routes() map[string]viewFunc {
+	return map[string]viewFunc{
+		"GET /{$}":                               nowView,
+		"GET /board":                             nowView,
+		"GET /system":                            systemView,
+		"GET /cases":                             casesView,
+		"GET /case/{instrument}/{party}/{id}":    withConventionSession(caseView),
+		"GET /search":                            searchView,
+		"GET /picture":                           weeklyCountsView,
+		"POST /picture/{instrument}":             withConventionSession(handleSendWeeklyCounts),
+		"GET /shift":                             shiftView,
+		"POST /shift/{instrument}":               withConventionSession(handleHandover),
+		"GET /acknowledge/{instrument}/{id}":     withConventionSession(prepareAcknowledgement),
+		"GET /review/{instrument}/{party}":       withConventionSession(prepareBulkAcknowledgement),
+		"GET /sheet/{sheet}":                     confirmationView,
+		"POST /sheet/{sheet}":                    handleSignAndSend,
+		"GET /statement/{instrument}/{id}":       withConventionSession(statementView),
+		"GET /file/{instrument}/{id}":            withConventionSession(downloadFile),
+		"GET /release/{instrument}/{id}":         withConventionSession(prepareRelease),
+		"POST /withdraw/{instrument}/{id}":       withConventionSession(withdrawDraft),
+		"POST /telephoned/{instrument}/{party}":  withConventionSession(handleTake),
+		"GET /write":                             formListView,
+		"GET /write/{instrument}/{kind}":         formView,
+		"POST /write/{instrument}/{kind}":        submitForm,
+		"POST /language":                         handleSetLanguage,
+		"POST /lock":                             handleLockNow,
+		"GET /export/{instrument}/{id}/{format}": withConventionSession(downloadExport),
+		"GET /states":                            statesView,
+		"GET /state/{instrument}/{party}":        withConventionSession(stateView),
+		"POST /talk/{instrument}":                withConventionSession(handleSendText),
+		"GET /warn":                              warningFormView,
+		"GET /warn/{instrument}":                 warningFormView,
+		"POST /warn/{instrument}":                submitWarning,
+		"GET /hits":                              hitsView,
+		"POST /hits":                             dismissHits,
+	}
+}

@@ -1,0 +1,250 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+// casePage is the data of case.html.
+type casePage struct {
+	*view.Case
+	Instrument string
+	Path       string
+	Title      string
+	With       string // the names of the other parties
+	Ending     string // says how the case ended; "" while it is open
+	Steps      []milestone
+	Warnings   []string // marks of the case, such as a dispute
+	Late       []string
+	Thread     *thread
+	Composer   *composeBox // nil if this officer cannot write in the case
+	Report     *reportForm // replaces the compose box while the officer writes a report
+	NextSteps  []nextStep
+	Received   *receivedWarning
+	Reports    []link // follow-up, final report and retraction
+	Further    []link
+	Links      []link // to the cases that an inquiry ties to this one
+	WeOwe      []debt
+	TheyOwe    []debt
+	Sighting   *trafficSummary
+	Counts     []questionCount
+	Withdrawn  bool // the officer has just withdrawn a draft
+	Unwarned   *unwarnedParties
+}
+
+// milestone is one segment of the progress bar.
+type milestone struct {
+	view.Milestone
+	Label, Class string
+}
+
+// questionCount is the present count of a question in the case.
+type questionCount struct {
+	ID       hotline.ID
+	Question string
+	Rows     []view.Row
+}
+
+// caseView shows a case as a conversation, with what to do next.
+func caseView(r *request, i *conventionSession) (*response, error) {
+	id, err := strict.ID(r.PathValue("id"))
+	if err != nil {
+		return nil, officer.SayWrong("", "no-id", "answer", r.PathValue("id"), "least", hotline.MinIDDigits,
+			"most", 2*len(hotline.ID{}))
+	}
+	in := hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}
+	c, err := i.Reader().Case(r.Context(), &i.cases, in, r.paginationOffset())
+	if err != nil {
+		return nil, err
+	}
+	p := &casePage{Case: c, Instrument: i.Name, Path: i.caseURL(in), Title: r.caseTitle(i, c.Subject),
+		With: r.formatter().PartyNames(c.Parties), Ending: r.describeCaseEnding(c.State), Steps: r.labelMilestones(c)}
+	p.Thread = r.newThread(i, &c.Conversation, p.Path, p.Title)
+	p.Thread.Several = len(c.Parties) > 1
+	p.Thread.addDrafts(r, i, c.Drafts)
+	p.addActions(r, i)
+	p.Received = r.newReceivedWarning(c)
+	p.WeOwe, p.TheyOwe = r.owedStatements(&c.CaseSummary)
+	p.addMarksAndMissedDeadlines(r)
+	p.Sighting, p.Links = r.newTrafficSummary(i, c), r.linksToCases(i, c)
+	p.addPendingAlertDetails(r, i)
+	for _, q := range c.Questions {
+		p.Counts = append(p.Counts,
+			questionCount{q.ID, q.Asks.Text, newLocalTimeFields(r.Book).AddVoteResult(q.Count, r.now()).Rows})
+	}
+	if p.Report, err = r.newReportForm(i, c); err != nil {
+		return nil, err
+	}
+	if n := len(c.Entries); p.Report == nil && n > 0 {
+		p.Composer = r.newComposeBox(i, p.Thread, c.Parties)
+		p.Composer.setCase(c.Entries[n-1].ID, c.Status, c.TLP)
+	}
+	return &response{Name: "case", Title: codebook.WithoutIsolates(p.Title), About: r.topAlarmInThread(p.Thread),
+		Data: p}, nil
+}
+
+// describeCaseEnding says in a sentence how a case ended, or returns "" for an open case.
+func (r *request) describeCaseEnding(s view.CaseState) string {
+	return map[view.CaseState]string{view.CaseClosed: r.translate("case-closed-means"),
+		view.CaseRetracted: r.translate("case-retracted-means"), view.CaseBelow: r.translate("case-below-means"),
+		view.CaseSettled: r.translate("case-settled-means")}[s]
+}
+
+// labelMilestones labels the progress bar. The current segment is the first that is not reached.
+func (r *request) labelMilestones(c *view.Case) (list []milestone) {
+	labels := map[string]string{"detected": r.translate("reached-detected"),
+		"assessed": r.translate("reached-assessed"), "warned": r.translate("reached-warned"),
+		"acknowledged": r.translate("reached-acknowledged"), "asked": r.translate("reached-asked"),
+		"answered": r.translate("reached-answered"), "confirmed": r.translate("reached-confirmed"),
+		"final": codebook.Sentence(r.kindName(hotline.KindFinal)), "closed": r.translate("case-closed"),
+		"retracted": r.translate("case-retracted")}
+	pending := map[string]string{"assessed": r.translate("pending-assessment"),
+		"warned": r.translate("pending-warning"), "acknowledged": r.translate("pending-acknowledgement"),
+		"answered": r.translate("pending-answer"), "confirmed": r.translate("pending-confirmation"),
+		"closed": r.translate("pending-closing")}
+	next := "current"
+	for _, m := range c.Milestones {
+		x := milestone{m, labels[m.Name], "done"}
+		if m.Reached == 0 {
+			x.Class, next = next, ""
+		}
+		if x.Class == "current" {
+			x.Label = cmp.Or(pending[m.Name], x.Label)
+		}
+		list = append(list, x)
+	}
+	return list
+}
+
+// addMarksAndMissedDeadlines adds the marks of the case, such as DISPUTED, and its missed
+// deadlines.
+func (p *casePage) addMarksAndMissedDeadlines(r *request) {
+	if p.Latest == nil {
+		return
+	}
+	for _, l := range p.Latest.Late {
+		words := []string{r.owedStatementName(&desk.DutyView{Class: l.Class, Seat: l.Seat}),
+			r.Say("overdue-since", "time", utcTime(l.Due, r.now())+" UTC")}
+		if l.Done != 0 {
+			words = append(words, r.Say("done", "time", utcTime(l.Done, r.now())+" UTC"))
+		}
+		if l.Reason != "" {
+			words = append(words, r.Word(codebook.Reasons, string(l.Reason)))
+		}
+		p.Late = append(p.Late, r.List(words))
+	}
+	c := p.Latest.Case
+	if c == nil {
+		return
+	}
+	if c.Seat != 0 {
+		p.Warnings = append(p.Warnings, r.Say("seat-has", "seat", r.Word(codebook.Seats, c.Seat.String())))
+	}
+	for _, mark := range []string{"UNDELIVERED", "REJECTED", "DISPUTED", "SUSPENDED"} {
+		if slices.ContainsFunc(c.Lives, func(l desk.LifeView) bool { return slices.Contains(l.Marks, mark) }) {
+			p.Warnings = append(p.Warnings, r.Word(codebook.Stages, mark))
+		}
+	}
+}
+
+// addPendingAlertDetails completes the page of a case whose warning has not left yet: it names the
+// parties to warn.
+func (p *casePage) addPendingAlertDetails(r *request, i *conventionSession) {
+	p.Withdrawn, p.Unwarned = r.URL.Query().Has("withdrawn"), r.newUnwarnedParties(i, p.Case)
+	if len(p.Parties) > 0 {
+		return
+	}
+	var named []hotline.Party
+	for _, e := range p.Entries {
+		named = append(named, e.Header.Notify...)
+	}
+	slices.Sort(named)
+	p.With = r.formatter().PartyNames(slices.Compact(named))
+}
+
+// addActions turns the actions of the case into buttons and links.
+func (p *casePage) addActions(r *request, i *conventionSession) {
+	next := slices.Clone(p.Next)
+	for n := range next {
+		next[n].Allowed = next[n].Allowed && !i.isOnlyReleaser(next[n].Form, p.Status)
+	}
+	slices.SortStableFunc(next, func(x, y view.CaseAction) int {
+		return cmp.Or(rankAction(&x)-rankAction(&y), cmp.Compare(dutyDeadline(&x), dutyDeadline(&y)))
+	})
+	// List acknowledging only once among the next steps, since each message has its own button.
+	next = slices.CompactFunc(next, func(x, y view.CaseAction) bool {
+		return x.Do == "acknowledge" && y.Do == x.Do && x.Allowed == y.Allowed
+	})
+	for n, a := range next {
+		// A report that is due later needs no attention while an earlier step waits.
+		if n < maxNextSteps && (n == 0 || a.Do != "duty" || a.Duty.Overdue) {
+			p.NextSteps = append(p.NextSteps, p.nextStepForAction(r, i, a))
+		}
+	}
+	for _, a := range p.More {
+		if i.isOnlyReleaser(a.Form, p.Status) {
+			continue
+		}
+		if p.State == view.CaseOpen && a.Form != hotline.KindProgress && slices.Contains(shortForms, a.Form) {
+			p.Reports = append(p.Reports, p.linkToForm(r, a))
+		} else {
+			p.Further = append(p.Further, p.linkToForm(r, a))
+		}
+	}
+}
+
+// linkToForm returns the link to the form of an action.
+func (p *casePage) linkToForm(r *request, a view.CaseAction) link {
+	kind := a.Form.String()
+	x := link{"do-" + kind, "/write/" + p.Instrument + "/" + kind + "?about=" + a.About.String(),
+		r.translateFormText("does-" + kind)}
+	if slices.Contains(shortForms, a.Form) {
+		x.Path = p.Path + "?write=" + kind + "&about=" + a.About.String()
+	}
+	switch a.Form {
+	case hotline.KindSupplement, hotline.KindFinal:
+		x.Label = codebook.Sentence(r.kindName(a.Form))
+	case hotline.KindRetract:
+		x.Label = r.translate("do-retract")
+	case hotline.KindEvidence:
+		x.Label = r.translate("do-evidence")
+	case hotline.KindDetection:
+		x.Label = r.translateFormText("adopt-inquiry")
+	}
+	return x
+}
+
+func (p *casePage) nextStepForAction(r *request, i *conventionSession, a view.CaseAction) nextStep {
+	x, words := nextStep{CaseAction: a}, r.formatter()
+	switch a.Do {
+	case "acknowledge":
+		if o := i.cachedStatement(r.Context(), a.About); o != nil {
+			x.Text, x.Words = words.Headline(&o.Header, nil, i.Party()), words.FirstWords(o.Body)
+		}
+		x.Button = link{Path: "/acknowledge/" + i.Name + "/" + a.About.String(), Label: r.translate("acknowledge")}
+		x.Who = r.translate("step-role", "role",
+			r.Word(codebook.Roles, string(hotline.Liaison))+words.DutySeatSuffix(a.Duty.Seat))
+	case "release":
+		d := &p.Drafts[slices.IndexFunc(p.Drafts, func(d view.Draft) bool { return d.Statement.ID == a.About })]
+		x.Text = words.Headline(&d.Whole().Header, nil, i.Party())
+		x.Button = link{Path: "/release/" + i.Name + "/" + a.About.String(), Label: r.translate("release")}
+		x.Who = r.translate("draft-waits-late", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
+	default:
+		x.Text, x.Button = r.explainSuggestedForm(&a), p.linkToForm(r, a)
+		x.Button.Label = r.translate("step-write")
+		x.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(a.Form.Rules().Authors[0][0])))
+	}
+	if a.Allowed {
+		x.Who = ""
+	} else {
+		x.Button = link{}
+	}
+	return x
+}

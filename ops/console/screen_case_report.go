@@ -1,0 +1,168 @@
+package console
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// reportForm is the short form of a report or retraction. It posts to the full form, which takes
+// every other answer from the last report.
+type reportForm struct {
+	Kind     hotline.Kind
+	Action   string // path of the full form
+	About    hotline.ID
+	Subjects []tab // the statements that the form could be about, if there are several
+	Subject  string
+	Changes  []shortField // the addresses to take out
+	Fields   []shortField
+	Text     string // what the officer wrote before leaving the form
+	Required bool   // the statement needs a text
+	Language codebook.Language
+	// Rows is the question for further observations, or "". RowsText is the answer so far.
+	Rows, RowsText string
+	Title          string
+}
+
+// shortField is a group of radio buttons or checkboxes in a form on the case page.
+type shortField struct {
+	Name, Label string
+	Choices     []shortChoice
+	Several     bool // any number of choices can be chosen, also none
+	Values      bool // the choices are addresses or indicators
+}
+
+type shortChoice struct {
+	Value, Label string
+	Chosen       bool
+}
+
+// maxReportSubjects limits the statements that the short form offers. The full form has them all.
+const maxReportSubjects = 12
+
+// newReportForm returns the form to embed in the case page, of the kind that the HTTP parameter
+// "write" names, or nil.
+func (r *request) newReportForm(i *conventionSession, c *view.Case) (*reportForm, error) {
+	kind, _ := hotline.KindByName(r.FormValue("write"))
+	subjects := c.Alerts
+	if kind == hotline.KindRetract {
+		subjects = c.Retractable
+	}
+	if !slices.Contains(shortForms, kind) || len(subjects) == 0 || !i.maySign(kind) {
+		return nil, nil
+	}
+	chosen := max(0, slices.IndexFunc(subjects, func(e *view.Entry) bool {
+		return e.ID.String() == r.FormValue("about")
+	}))
+	about := subjects[chosen]
+	f := &reportForm{Kind: kind, Action: "/write/" + i.Name + "/" + kind.String(), About: about.ID,
+		Language: r.Language(), Title: codebook.Sentence(r.kindName(kind))}
+	change := r.FormValue("change")
+	for n, e := range subjects {
+		label := r.formatter().Headline(&e.Header, nil, i.Party()) + ", " + r.Isolate(utcTime(e.Time(), r.now()))
+		if n == chosen {
+			f.Subject = label
+		}
+		if len(subjects) > 1 && (n < maxReportSubjects || n == chosen) {
+			f.Subjects = append(f.Subjects,
+				tab{i.caseURL(c.ID) + "?write=" + kind.String() + "&about=" + e.ID.String() + "&change=" +
+					url.QueryEscape(change), label, n == chosen})
+		}
+	}
+	g, err := i.Composer().Guide(r.Context(), officer.FormOf(kind), about.ID.String(), officer.Answers{})
+	if err != nil {
+		return nil, err
+	}
+	var stored officer.Answers
+	if u := r.console.unsent.findSavedVersion(&unsentForm{Instrument: i.Name, Kind: kind.String(),
+		About: about.ID.String()}); u != nil {
+		stored, f.Text = u.Answers, u.typedText()
+	}
+	f.addAddressChanges(r, g, change, stored)
+	for _, name := range []string{"state", "reason", "releaser"} {
+		for _, q := range g.Questions {
+			f.Required = f.Required || q.Name == "text" && q.Must
+			if q.Name == name && (q.Must || name == "state") {
+				answer := cmp.Or(stored.Text(name), preselectedChoice(i, kind, about, &q))
+				f.Fields = append(f.Fields, r.newShortFormField(&q, answer))
+			}
+		}
+	}
+	for _, q := range g.Questions {
+		if (q.Name == "advice" || q.Name == "taken") && len(q.Usual)+len(stored[q.Name]) > 0 {
+			f.Fields = append(f.Fields, r.newCarriedOverField(kind, q, stored))
+		}
+	}
+	return f, nil
+}
+
+// addAddressChanges adds the questions of the buttons Add and Correct, of which change names one.
+func (f *reportForm) addAddressChanges(r *request, g *officer.Guide, change string, stored officer.Answers) {
+	if change != "add" && change != "correct" {
+		return
+	}
+	if f.Title = r.translate("seen-add-title"); change == "correct" {
+		f.Title = r.translate("seen-correct-title")
+	}
+	for _, q := range g.Questions {
+		if q.Name == "observation" {
+			f.Rows, f.RowsText = r.Text(q.Label), stored.Text(q.Name)
+		}
+		if change == "correct" && (q.Name == "wrong" || q.Name == "remove") {
+			x := r.newShortFormField(&q, stored[q.Name]...)
+			x.Several, x.Values = true, true
+			f.Changes = append(f.Changes, x)
+		}
+	}
+}
+
+// newCarriedOverField offers the sentences that a report would repeat from the last one, so that
+// none is sent unseen. A final report repeats advice only if the officer chooses it.
+func (r *request) newCarriedOverField(kind hotline.Kind, q officer.Question, stored officer.Answers) shortField {
+	chosen, answered := stored[q.Name]
+	if !answered && (kind != hotline.KindFinal || q.Name != "advice") {
+		chosen = q.Usual
+	}
+	f := r.newShortFormField(&q, chosen...)
+	f.Several = true
+	f.Choices = slices.DeleteFunc(f.Choices, func(c shortChoice) bool {
+		return !c.Chosen && !slices.Contains(q.Usual, c.Value)
+	})
+	return f
+}
+
+// preselectedChoice returns the choice that a short form shows as chosen, or "".
+func preselectedChoice(i *conventionSession, kind hotline.Kind, about *view.Entry, q *officer.Question) string {
+	switch {
+	case q.Name == "state" && kind == hotline.KindFinal:
+		return "ended"
+	case len(q.Usual) > 0:
+		return q.Usual[0]
+	case q.Name != "releaser":
+		return ""
+	}
+	// As releaser, preselect the last signer of the statement that the form refers to, who already
+	// knows the case.
+	o := i.Directory().Officer(about.Header.Authors[len(about.Header.Authors)-1])
+	if o == nil {
+		return ""
+	}
+	return o.Name
+}
+
+func (r *request) newShortFormField(q *officer.Question, chosen ...string) shortField {
+	f := shortField{Name: q.Name, Label: r.Text(q.Label)}
+	for _, c := range q.Choices {
+		x := shortChoice{c.Answer, c.Answer, slices.Contains(chosen, c.Answer)}
+		if c.Text != "" {
+			x.Label = codebook.Sentence(r.Text(c.Text))
+		}
+		f.Choices = append(f.Choices, x)
+	}
+	return f
+}

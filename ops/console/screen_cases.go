@@ -1,0 +1,82 @@
+package console
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+)
+
+const casesPerView = 30
+
+// caseList is the data of cases.html.
+type caseList struct {
+	Cases        []caseLine
+	Filter       officer.CaseFilter
+	Show         string // the chosen tab: "", open or ended
+	Tabs         []tab
+	Parties      []hotline.Party
+	Statuses     []hotline.Status
+	First, Last  int // positions of the page's first and last case, from 1
+	Total        int
+	Partial      bool // older cases are not indexed yet
+	Newer, Older string
+}
+
+// casesView lists the cases of all conventions, those with the newest statement first.
+func casesView(r *request) (*response, error) {
+	l := &caseList{Show: r.FormValue("show"),
+		Statuses: []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test}}
+	l.Filter = officer.CaseFilter{Open: l.Show == "open", Ended: l.Show == "ended",
+		Party: hotline.Party(r.FormValue("party"))}
+	for _, s := range l.Statuses {
+		if s.String() == r.FormValue("status") {
+			l.Filter.Status = s
+		}
+	}
+	skip := r.paginationOffset()
+	for _, i := range r.console.conventionSessions() {
+		lines, list := i.listCases(l.Filter, skip+casesPerView)
+		l.Cases, l.Total, l.Partial = append(l.Cases, lines...), l.Total+list.Total, l.Partial || !list.Whole
+		for _, m := range i.Convention().Parties {
+			if m.Party != i.Party() && !slices.Contains(l.Parties, m.Party) {
+				l.Parties = append(l.Parties, m.Party)
+			}
+		}
+	}
+	slices.SortFunc(l.Parties, r.compareByName())
+	slices.SortStableFunc(l.Cases, func(x, y caseLine) int { return cmp.Compare(y.Changed, x.Changed) })
+	if skip >= l.Total { // show the last page instead of an empty one
+		skip = max(0, l.Total-1) / casesPerView * casesPerView
+	}
+	l.Cases = r.addTitlesAndDuties(l.Cases[skip:min(skip+casesPerView, len(l.Cases))])
+	l.First, l.Last = skip+1, skip+len(l.Cases)
+	if skip > 0 {
+		l.Newer = r.caseListURL(l.Show, max(0, skip-casesPerView))
+	}
+	if l.Last < l.Total {
+		l.Older = r.caseListURL(l.Show, l.Last)
+	}
+	l.Tabs = []tab{{r.caseListURL("", 0), r.translate("cases-all"), !l.Filter.Open && !l.Filter.Ended},
+		{r.caseListURL("open", 0), r.translate("cases-open"), l.Filter.Open},
+		{r.caseListURL("ended", 0), r.translate("cases-ended"), l.Filter.Ended}}
+	return &response{Name: "cases", Title: r.translate("cases"), Data: l}, nil
+}
+
+// caseListURL returns the path of another tab or page of the list, with the same filters.
+func (r *request) caseListURL(tab string, offset int) string {
+	q := url.Values{}
+	for name, value := range map[string]string{"show": tab, "party": r.FormValue("party"),
+		"status": r.FormValue("status")} {
+		if value != "" {
+			q.Set(name, value)
+		}
+	}
+	if offset > 0 {
+		q.Set("skip", strconv.Itoa(offset))
+	}
+	return (&url.URL{Path: "/cases", RawQuery: q.Encode()}).String()
+}

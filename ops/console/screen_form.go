@@ -1,0 +1,138 @@
+package console
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+)
+
+// formPage is the data of form.html.
+type formPage struct {
+	*officer.Guide
+	commonFormData
+	About *statementLayout
+	Hit   *hitRow
+	First []*field           // the questions that an officer always answers
+	More  collapsibleSection // optional questions, and those with a default
+	Files bool               // the form takes a file
+}
+
+// renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
+// nil.
+func (r *request) renderForm(i *conventionSession, f *officer.Form, u *unsentForm,
+	failure *officer.Failure) (*response, error) {
+	given := officer.Answers{}
+	if _, answered := u.Answers["language"]; !answered {
+		given["language"] = []string{string(r.Language())}
+	}
+	for name, values := range u.Answers {
+		if len(values) > 0 {
+			given[name] = values
+		}
+	}
+	g, err := i.Composer().Guide(r.Context(), f, u.About, given)
+	if err != nil {
+		return errorView(r, err, u.typedText()), nil
+	}
+	d := &formPage{Guide: g, commonFormData: r.newCommonFormData(u),
+		More: collapsibleSection{ID: "more", Heading: r.translateFormText("more")}}
+	d.addReferencedItem(r, i)
+	shown := officer.Answers{}
+	for _, q := range g.Questions {
+		answer, answered := u.Answers[q.Name]
+		if !answered && q.Name == "language" {
+			answer = given["language"]
+		} else if !answered {
+			answer = q.Usual
+		}
+		if answered || len(answer) > 0 {
+			shown[q.Name] = answer
+		}
+		x := r.newField(i, &q, answer)
+		x.Pasted = r.newPastedTable(i, f.Kind, x)
+		if d.Files = d.Files || x.Shape == "file"; q.Must || q.Prominent || slices.Contains(prominent, q.Name) {
+			d.First = append(d.First, x)
+		} else {
+			d.More.Fields = append(d.More.Fields, x)
+		}
+	}
+	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
+	v := &response{Name: "form", Title: codebook.Sentence(r.kindName(f.Kind)), Data: d}
+	if failure == nil {
+		return v, d.addPreview(r, i, shown)
+	}
+	if v.Status = http.StatusUnprocessableEntity; !markInvalidFields(slices.Concat(d.First, d.More.Fields), failure) {
+		d.Failure = failure
+	}
+	return v, nil
+}
+
+// addReferencedItem adds the statement or the hit that the form is about.
+func (d *formPage) addReferencedItem(r *request, i *conventionSession) {
+	h := d.Message.Hit
+	if of, ok := d.Body.(*hotline.Detection); ok {
+		h = of.Hit
+	}
+	if h != nil {
+		d.Hit = r.newHitRow(h)
+	}
+	if st := d.Subject; st != nil {
+		d.About = r.newStatementLayout(r.Book, &st.Header, d.Body, nil, i.Party())
+	}
+}
+
+// addPreview adds the statement that the answers make, if they make one yet.
+func (d *formPage) addPreview(r *request, i *conventionSession, answers officer.Answers) error {
+	var u *officer.Unsigned
+	if m, err := i.Composer().Fill(r.Context(), d.Form, d.Unsent.About, answers); err == nil {
+		// An error only leaves the preview empty; the confirmation page reports it.
+		u, _ = i.Composer().Prepare(r.Context(), m)
+	}
+	if u == nil {
+		return nil
+	}
+	rows := u.AddReviewRows(newLocalTimeFields(codebook.Open(d.Preview.Language)), i.Documents).Rows
+	return r.renderPreview(&d.Preview, &u.Whole().Header, u.Body, rows)
+}
+
+// prominent lists the optional questions that are shown among the required ones.
+var prominent = []string{"to", "status", "precedence", "releaser", "text", "note", "question", "state",
+	"always", "began", "impact", "outlook", "ended", "cause", "attached", "request", "pass-on", "traffic", "tell",
+	"outcome-stop", "outcome-preserve-logs", "outcome-trace", "outcome-inform-owner", "preserved-until", "leads-to",
+	"ground", "title"}
+
+// ranks holds the sort keys of questions: the addressee first, then the content (0, the default),
+// then status, precedence and releaser.
+var ranks = map[string]int{"to": -1, "status": 1, "precedence": 2, "releaser": 3}
+
+// formFromURL returns the form that the path names, for a subject in the field about.
+func (r *request) formFromURL() (*conventionSession, *officer.Form, *unsentForm, error) {
+	i, err := r.sessionFromURL()
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	k, _ := hotline.KindByName(r.PathValue("kind"))
+	f := officer.FormOf(k)
+	if f == nil {
+		return nil, nil, nil, officer.Say(hotline.CodeNotFound, "", "no-form", "name", r.PathValue("kind"))
+	}
+	u, err := r.newUnsentForm(i, k.String())
+	return i, f, u, err
+}
+
+// formView shows a form as the officer has left it. A form that needs a subject offers the
+// statements for it first.
+func formView(r *request) (*response, error) {
+	i, f, u, err := r.formFromURL()
+	if err != nil {
+		return nil, err
+	}
+	if f.About != "" && u.About == "" && (f.Kind != hotline.KindDetection || !r.URL.Query().Has("about")) {
+		return subjectPickerView(r, i, f)
+	}
+	return r.renderForm(i, f, cmp.Or(r.console.unsent.findSavedVersion(u), u), nil)
+}

@@ -1,0 +1,187 @@
+package console
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// hitsPage is the data of hits.html.
+type hitsPage struct {
+	hitFilter
+	Desks      []hitTab // the conventions, if there are several
+	Tabs       []hitTab
+	Groups     []hitGroup
+	Waiting    int    // hits in the queue, whatever the filter
+	Matching   int    // hits that the filter selects, including collapsed ones
+	Lost       uint64 // hits that a full queue has refused
+	News       string // a message that says how many hits were just dismissed
+	MayRead    bool
+	MayDismiss bool
+	Confirm    []string // keys of the hits that the officer is about to dismiss
+}
+
+// hitFilter selects the hits that the table shows.
+type hitFilter struct {
+	Instrument string
+	Tab        string // outbound, inbound, other, or "" for all
+	Words      string
+	Rule       string // if set, only the hits of this sensor rule are shown, all of them
+}
+
+// Path returns the path of the table with this filter.
+func (f hitFilter) Path() string {
+	query := url.Values{}
+	for name, value := range map[string]string{"instrument": f.Instrument, "tab": f.Tab, "q": f.Words, "rule": f.Rule} {
+		if value != "" {
+			query.Set(name, value)
+		}
+	}
+	return "/hits?" + query.Encode()
+}
+
+type hitTab struct {
+	Label, Path string
+	Count       int
+	Current     bool
+}
+
+// hitGroup is the hits of one rule and direction.
+type hitGroup struct {
+	Rule, Direction string
+	Outbound        bool
+	Count           int
+	Keys            string // the keys of all hits in the group, including collapsed ones
+	Rows            []*hitRow
+	All             string // path that shows the folded hits, or ""
+}
+
+// maxGroupRows limits the hits that a group shows in the unfiltered table.
+const maxGroupRows = 3
+
+// sessionAndHitFilter returns the convention that a request names, or the first in which hits wait.
+func (r *request) sessionAndHitFilter() (*conventionSession, hitFilter, error) {
+	f := hitFilter{r.FormValue("instrument"), r.FormValue("tab"), r.FormValue("q"), r.FormValue("rule")}
+	sessions := r.console.conventionSessions()
+	for _, i := range sessions {
+		if status := i.currentStatus().Status; status != nil && status.Triage > 0 {
+			f.Instrument = cmp.Or(f.Instrument, i.Name)
+		}
+	}
+	f.Instrument = cmp.Or(f.Instrument, sessions[0].Name)
+	r.SetPathValue("instrument", f.Instrument)
+	i, err := r.sessionFromURL()
+	return i, f, err
+}
+
+// hitsView shows the hits that wait for a person.
+func hitsView(r *request) (*response, error) {
+	i, f, err := r.sessionAndHitFilter()
+	if err != nil {
+		return nil, err
+	}
+	d := &hitsPage{hitFilter: f, MayRead: i.Self.Has(hotline.Operator, hotline.Releaser, hotline.Authority),
+		MayDismiss: i.Self.Has(hotline.Operator, hotline.Releaser)}
+	v := &response{Name: "hits", Title: r.translate("nav-hits"), Data: d}
+	if !d.MayRead {
+		return v, nil
+	}
+	hits, lost, err := i.Reader().Hits(r.Context())
+	if err != nil {
+		return nil, err
+	}
+	d.Waiting, d.Lost = len(hits), lost
+	if n, err := strconv.ParseUint(r.FormValue("dismissed"), 10, 16); err == nil {
+		d.News = r.translate("hits-dismissed", "count", strconv.FormatUint(n, 10))
+	}
+	hits = slices.DeleteFunc(officer.FilterHits(hits, f.Words), func(h hotline.Hit) bool {
+		return f.Rule != "" && h.Signatures[0] != f.Rule
+	})
+	d.addTabs(r, hits)
+	hits = slices.DeleteFunc(hits, func(h hotline.Hit) bool { return f.Tab != "" && tabForHit(&h) != f.Tab })
+	d.Matching = len(hits)
+	d.addHitGroups(r, i, hits, f.Words == "" && f.Rule == "")
+	return v, nil
+}
+
+func tabForHit(h *hotline.Hit) string {
+	if h.Direction == hotline.HitOutbound || h.Direction == hotline.HitInbound {
+		return h.Direction.String()
+	}
+	return "other"
+}
+
+func (d *hitsPage) addTabs(r *request, hits []hotline.Hit) {
+	counts := map[string]int{"": len(hits)}
+	for n := range hits {
+		counts[tabForHit(&hits[n])]++
+	}
+	for _, tab := range []string{"", "outbound", "inbound", "other"} {
+		f := d.hitFilter
+		if f.Tab = tab; counts[tab] > 0 || tab != "other" || d.Tab == tab {
+			d.Tabs = append(d.Tabs, hitTab{r.translateFormText("hits-" + cmp.Or(tab, "all")), f.Path(),
+				counts[tab], d.Tab == tab})
+		}
+	}
+	for _, i := range r.console.conventionSessions() {
+		if status := i.currentStatus().Status; status != nil && len(r.console.current) > 1 {
+			d.Desks = append(d.Desks,
+				hitTab{i.Name, hitFilter{Instrument: i.Name}.Path(), int(status.Triage), i.Name == d.Instrument})
+		}
+	}
+}
+
+// addHitGroups adds the table. If folded is set, a large group shows only its newest hits.
+func (d *hitsPage) addHitGroups(r *request, i *conventionSession, hits []hotline.Hit, folded bool) {
+	asked := i.Reader().FindDraftInquiries(r.Context(), hits)
+	for _, list := range officer.GroupHits(hits) {
+		first := &list[0]
+		g := hitGroup{Rule: first.Signatures[0], Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
+			Direction: r.translateFormText("hits-" + tabForHit(first))}
+		if tabForHit(first) == "other" {
+			g.Direction = codebook.Sentence(r.Word(codebook.HitDirections, first.Direction.String()))
+		}
+		for n := range list {
+			g.Keys += list[n].Key + " "
+		}
+		if folded && len(list) > maxGroupRows+1 {
+			list, g.All = list[:maxGroupRows], hitFilter{d.Instrument, tabForHit(first), "", g.Rule}.Path()
+		}
+		for n := range list {
+			row := r.newHitRow(&list[n])
+			row.Steps = r.actionsForHit(i, &list[n], asked[list[n].Key])
+			g.Rows = append(g.Rows, row)
+		}
+		d.Groups = append(d.Groups, g)
+	}
+}
+
+// actionsForHit returns what this officer can do about a hit. inquiryDraft is the drafted inquiry
+// about it, or nil.
+func (r *request) actionsForHit(i *conventionSession, h *hotline.Hit, inquiryDraft *view.Draft) (list []hitStep) {
+	if inquiryDraft != nil {
+		return []hitStep{{Label: r.translate("hits-asked", "officer",
+			i.Profile().Author(r.Book, i.Party(), inquiryDraft.Next())),
+			Path: "/statement/" + i.Name + "/" + inquiryDraft.Statement.ID.String()}}
+	}
+	inbound := h.Direction == hotline.HitInbound
+	if inbound && i.maySign(hotline.KindInquiry) {
+		step := hitStep{Label: r.translate("hits-ask"), Path: "/write/" + i.Name + "/inquiry?about=" + h.Key}
+		if from := h.SeenFrom(); len(from) > 0 {
+			step.Label, step.Main = r.translateFormText("ask-party", "parties", r.formatter().PartyNames(from)), true
+		}
+		list = append(list, step)
+	}
+	if !inbound && i.maySign(hotline.KindAssessment) {
+		list = append(list,
+			hitStep{r.translate("hits-warn"), "/warn/" + i.Name + "?about=" + h.Key,
+				h.Direction == hotline.HitOutbound})
+	}
+	return list
+}

@@ -1,0 +1,125 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// nowPage is the data of now.html: everything that needs this officer, under all conventions.
+type nowPage struct {
+	Cards        []alarmCard
+	Next         []desk.RungView // who is paged if no one answers the first card
+	Tasks, Waits []task
+	Later        []task             // tasks that are not due soon
+	More         uint64             // duties that the groups did not list
+	Unread       []*officer.Failure // why something is missing
+	Hits         []triageHit
+	MoreHits     uint64
+	Findings     []finding
+	Answers      []acknowledgementRow
+	Groups       []groupStatus
+	Unknown      bool // some group has not answered since the console started
+}
+
+// triageHit is a sensor's hit that waits in triage for an officer.
+type triageHit struct {
+	Instrument string
+	*hotline.Hit
+	Act, Label string
+	At         hotline.Time // time of the hit's last event
+}
+
+// acknowledgementRow is a recent acknowledgement by an officer of ours.
+type acknowledgementRow struct {
+	recentAcknowledgement
+	Instrument string
+}
+
+// nowView shows all that needs the officer, from cached statuses. It sends no request, so that an
+// unresponsive node cannot delay an alarm.
+func nowView(r *request) (*response, error) {
+	n := new(nowPage)
+	for _, i := range r.console.conventionSessions() {
+		if p := i.currentStatus(); p.Status != nil {
+			n.addConvention(r, i, &p)
+		} else {
+			n.Unknown = true
+		}
+	}
+	byDeadline := func(x, y task) int { return view.CompareDeadlines(&x.Task, &y.Task) }
+	byUrgency := func(x, y task) int { return cmp.Or(view.CompareUrgency(&x.Task, &y.Task), byDeadline(x, y)) }
+	slices.SortStableFunc(n.Tasks, byUrgency)
+	slices.SortStableFunc(n.Later, byDeadline)
+	var rows []task
+	for _, a := range r.console.alarms() {
+		if t := r.newTask(a.in, a.Task); len(n.Cards) < maxAlarmCards && a.AlarmSound() != view.RingChime {
+			if len(n.Cards) == 0 {
+				n.Next = r.markSelfInRungs(a.nextRungs(), a.in.Self.Name)
+			}
+			n.Cards = append(n.Cards, r.newAlarmCard(a.in, t))
+		} else if t.Act != "" || t.Take != "" {
+			rows = append(rows, t)
+		} else {
+			n.Waits = append(n.Waits, t)
+		}
+	}
+	slices.SortStableFunc(n.Waits, byUrgency)
+	n.Tasks = append(rows, n.Tasks...)
+	return &response{Name: "now", Title: r.translate("nav-now"), Data: n}, nil
+}
+
+// addConvention adds the tasks, hits, findings and lines of one convention, but not its alarms.
+func (n *nowPage) addConvention(r *request, i *conventionSession, p *cachedStatus) {
+	now := i.Time() + p.Drift
+	soon, later := p.splitTasksByUrgency(now)
+	for _, t := range soon {
+		n.Tasks = append(n.Tasks, r.newTask(i, t))
+	}
+	for _, t := range later {
+		n.Later = append(n.Later, r.newTask(i, t))
+	}
+	for _, t := range keepFirstReportPerCase(p.Agenda.Waits) {
+		n.Waits = append(n.Waits, r.newTask(i, t))
+	}
+	n.More += p.Agenda.More
+	for _, err := range slices.Concat(p.Agenda.Unread, p.Failed) {
+		n.Unread = append(n.Unread, officer.Explain(err))
+	}
+	for k := range p.Hits {
+		n.Hits = append(n.Hits, r.newTriageHit(i, &p.Hits[k], p.Asked[p.Hits[k].Key]))
+	}
+	if i.Profile().MayTriage() {
+		n.MoreHits += p.Status.Triage - min(p.Status.Triage, uint64(len(p.Hits)))
+	}
+	for _, a := range p.Answers {
+		if now-a.At < hotline.Time(shownFor.Milliseconds()) {
+			n.Answers = append(n.Answers, acknowledgementRow{a, i.Name})
+		}
+	}
+	g := r.newGroupStatus(i, p)
+	n.Groups, n.Findings = append(n.Groups, g), append(n.Findings, g.Findings...)
+}
+
+// newTriageHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.
+func (r *request) newTriageHit(i *conventionSession, h *hotline.Hit, asked *view.Draft) triageHit {
+	w := triageHit{Instrument: i.Name, Hit: h, At: hotline.Time(h.Last)}
+	switch from := h.SeenFrom(); {
+	case asked != nil:
+		w.Act, w.Label = "/statement/"+i.Name+"/"+asked.Statement.ID.String(), r.translate("draft")
+	case !i.maySign(hotline.KindDetection):
+	case from != nil:
+		w.Act = "/write/" + i.Name + "/inquiry?about=" + h.Key
+		w.Label = r.Text("write.ask-party", "parties", r.formatter().PartyNames(from))
+	default:
+		w.Act, w.Label = "/write/"+i.Name+"/detection?about="+h.Key, r.translate("hit-begin-case")
+		if h.Direction == hotline.HitOutbound {
+			w.Act, w.Label = "/warn/"+i.Name+"?about="+h.Key, r.translate("nav-warn")
+		}
+	}
+	return w
+}

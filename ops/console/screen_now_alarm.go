@@ -1,0 +1,99 @@
+package console
+
+import (
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// maxAddresses limits the networks and indicators on the card of an alarm.
+const maxAddresses = 6
+
+// alarmCard is an alarm with all that an officer needs to understand it.
+type alarmCard struct {
+	task
+	Author                string   // the other party, or our colleague
+	Title, Text, Language string   // the author's own words
+	Advice, Taken         []string // the sender's advice and measures, as sentences
+	Requests              []string
+	Addresses             []string // networks and indicators
+	MoreAddresses         int
+	Remarks               []string // disclaimers, such as that this is an exercise
+	InCase                *link    // nil for an alert, and outside a case
+	Reason                string   // why a statement is retracted
+}
+
+func (r *request) newAlarmCard(i *conventionSession, t task) alarmCard {
+	c := alarmCard{task: t}
+	if t.Header == nil {
+		return c
+	}
+	c.Title, c.Text, c.Language = view.TitleOf(t.Body), strings.TrimSpace(view.TextOf(t.Body)), view.LanguageOf(t.Body)
+	if c.Author = r.formatter().PartyName(t.Header.From); t.Header.From == i.Party() && len(t.Header.Authors) > 0 {
+		c.Author = i.Profile().OfficerName(i.Party(), t.Header.Authors[0])
+	}
+	c.InCase = r.linkToCase(i, t.Header, i.currentStatus().Subjects[t.Subject])
+	if t.Header.Kind == hotline.KindRetract {
+		c.Reason = r.Word(codebook.Reasons, string(t.Header.Reason))
+	}
+	if f := view.IncidentFactsOf(t.Body); f != nil {
+		c.Advice, c.Taken = r.formatter().TranslateCodes("advice", f.Advice), r.formatter().TranslateCodes("taken", f.Taken)
+		all := indicatorTexts(slices.Concat(f.Networks, f.Indicators), f.Typed)
+		c.Addresses, c.MoreAddresses = all[:min(len(all), maxAddresses)], max(0, len(all)-maxAddresses)
+	}
+	for _, request := range t.Header.Requests {
+		c.Requests = append(c.Requests, r.Fact("request", int(request)))
+	}
+	if t.Header.Kind == hotline.KindAutomaticAlert {
+		c.Remarks = append(c.Remarks, r.Fixed("automatic"))
+	}
+	if t.Status != hotline.Actual {
+		c.Remarks = append(c.Remarks, r.Fixed(t.Status.String()))
+	}
+	return c
+}
+
+// CSSClass returns the CSS class of the card: red for an actual FLASH, amber for an IMMEDIATE or
+// for a FLASH of an exercise.
+func (c alarmCard) CSSClass() string {
+	switch {
+	case c.AlarmSound() == view.RingFlash:
+		return "danger"
+	case c.Precedence <= hotline.Immediate:
+		return "next"
+	}
+	return ""
+}
+
+// nextRungs returns who is paged next for an alarm. The group names only the next rung; the later
+// ones follow from the ladder.
+func (a *alarm) nextRungs() []desk.RungView {
+	if a.Next == nil || a.Next.Office == "" {
+		return nil
+	}
+	list := []desk.RungView{*a.Next}
+	if l := a.in.currentStatus().Ladder; l != nil && a.Class == hotline.DutyAcknowledge && a.Seat == 0 &&
+		a.Status == hotline.Actual {
+		for _, rung := range view.Rungs(l, a.Opened, a.Deadline) {
+			if rung.Due > a.Next.Due && rung.Office != a.Next.Office {
+				list = append(list, rung)
+			}
+		}
+	}
+	return list
+}
+
+// markSelfInRungs appends "(you)" to this officer's name wherever a rung of the ladder pages them.
+func (r *request) markSelfInRungs(rungs []desk.RungView, self string) []desk.RungView {
+	for n := range rungs {
+		if k := slices.Index(rungs[n].Targets, self); k >= 0 {
+			rungs[n].Targets = slices.Clone(rungs[n].Targets)
+			rungs[n].Targets[k] = r.translate("you", "officer", self)
+		}
+	}
+	return rungs
+}

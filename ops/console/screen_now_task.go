@@ -1,0 +1,119 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// task is a view.Task with the texts and links that Now shows for it.
+type task struct {
+	view.Task
+	Instrument string
+	Headline   string
+	Words      string // the first words of the subject
+	Link       string // path of the subject's case, or of the subject
+	Act, Label string // path and text of the button; "" if it is someone else's turn
+	Report     string // what the officer has to report; "" for other tasks
+	Who        string // says who must write the report instead, or is ""
+	Retracted  bool
+
+	Trouble, Remedy string // what has gone wrong with the subject, and what to do; or ""
+	Party           string // the peer's name, if it has to be telephoned
+	Numbers         []string
+	Take            string // where to report the call; "" if that is done, or not this officer's to do
+}
+
+// newTask adds a headline, a link and a button to a task.
+func (r *request) newTask(i *conventionSession, of view.Task) task {
+	p, subject := r.formatter(), i.Name+"/"+of.Subject.String()
+	t := task{Task: of, Instrument: i.Name, Words: p.FirstWords(of.Body), Link: "/statement/" + subject}
+	switch {
+	case of.Header != nil:
+		t.Headline = p.Headline(of.Header, of.Body, i.Party())
+		t.Retracted = i.isRetracted(of.Case, of.Header.From, of.Subject)
+	case of.Class == hotline.DutyAcknowledge:
+		t.Headline = r.translate("from-unread", "party", p.PartyName(of.Peer))
+	default:
+		t.Headline, t.Link = codebook.Sentence(dutyName(p, of.Class)), "/system"
+	}
+	r.addTrouble(i, &t)
+	if of.Case != nil && of.Signer == "" && of.Item.Cause != desk.CauseRefused {
+		t.Link = i.caseURL(*of.Case)
+	} else if of.Signer == "" && of.Peer != "" && of.Header != nil && of.Header.Kind == hotline.KindText &&
+		of.Item.Cause != desk.CauseRefused {
+		t.Link = i.partyURL(of.Peer)
+	}
+	switch of.Class {
+	case hotline.DutySupplement:
+		t.Report = r.translate("owe-supplement")
+	case hotline.DutyProgress:
+		t.Report = r.translate("owe-progress")
+	case hotline.DutyFinal:
+		t.Report = r.translate("owe-final")
+	}
+	switch of.Action {
+	case view.Acknowledge:
+		t.Act, t.Label = "/acknowledge/"+subject, r.translate("acknowledge")
+	case view.AcknowledgeAll:
+		t.Act, t.Label = "/review/"+i.Name+"/"+string(of.Peer), r.translate("review")
+	case view.Release:
+		t.Act, t.Label = "/release/"+subject, r.translate("release")
+		if t.IsHandover() {
+			t.Label = r.translate("shift-take")
+		}
+	case view.FillForm:
+		if i.isOnlyReleaser(of.Form, of.Status) {
+			t.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Operator)))
+			break
+		}
+		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.Subject.String()
+		if t.Label = r.translate("take-position"); of.Class == hotline.DutyAlert {
+			t.Label = r.translate("write-warning")
+		} else if of.Class != 0 {
+			t.Label = codebook.Sentence(dutyName(p, of.Class))
+		}
+	}
+	return t
+}
+
+// addTrouble says what has gone wrong with a task's statement, and whom to telephone about it.
+func (r *request) addTrouble(i *conventionSession, t *task) {
+	p := r.formatter()
+	if t.Trouble, t.Remedy = p.Trouble(&t.Item), p.Advice(&t.Item); t.Trouble == "" {
+		return
+	}
+	if t.Header == nil {
+		t.Headline, t.Link = "", "/statement/"+i.Name+"/"+t.Subject.String()
+	}
+	if t.Item.Cause == desk.CauseDraftDropped {
+		t.Link = "/write" // the draft is gone
+	}
+	if t.Item.TakenBy != "" || t.Item.Step != desk.StepTelephone && t.Item.Cause != desk.CauseRefused {
+		return
+	}
+	if t.Party, t.Numbers = p.PartyName(t.Peer), i.currentStatus().Numbers[t.Peer]; i.Profile().MayTake() {
+		t.Take = i.takeURL(t.Peer)
+	}
+}
+
+// IsHandover reports whether the task is about a handover of the desk.
+func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }
+
+// KindOwedToUs returns the name of the kind of statement that another party owes us.
+func (t task) KindOwedToUs() string {
+	name := strings.TrimPrefix(t.Class.String(), "await-")
+	return cmp.Or(map[string]string{"response": "assistance-response", "consult": "reply"}[name], name)
+}
+
+// ShowsPrecedence reports whether the precedence of a task says how soon someone has to act. It
+// does not for a report that is due in a month.
+func (t task) ShowsPrecedence() bool {
+	return t.Signer != "" || t.Trouble != "" || slices.Contains([]hotline.Duty{hotline.DutyAcknowledge, hotline.DutyAlert,
+		hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyReply}, t.Class)
+}

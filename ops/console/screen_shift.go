@@ -1,0 +1,202 @@
+package console
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+)
+
+// shift is the data of shift.html, for one convention.
+type shift struct {
+	Instrument    string
+	Posts         []desk.PostView
+	Successors    []officer.Choice
+	Cases         []caseLine
+	Conversations []partyRow
+	Questions     []openQuestion
+	Drafts        []shiftDraft
+	Hits          uint64
+	Omitted       int              // open cases and conversations beyond the limits
+	Failure       *officer.Failure // why the lists may be incomplete, or nil
+	// the open cases, conversations and questions as text, proposed for the handover
+	Summary string
+}
+
+// openQuestion is a question on which parties can still take a position.
+type openQuestion struct {
+	Path, Words string
+	From        hotline.Party
+	Closes      hotline.Time
+}
+
+// shiftDraft is a draft that waits for a second signature.
+type shiftDraft struct {
+	ID                hotline.ID
+	Heading, WaitsFor string
+	Handover, Mine    bool
+}
+
+const (
+	maxShiftRows = 30 // most cases, and most conversations, in a handover
+	// maxSummary limits the proposed text in bytes, leaving room for the officer's own words.
+	maxSummary = hotline.MaxText / 2
+)
+
+// shiftView shows what the next officer takes over, and the form of a handover.
+func shiftView(r *request) (*response, error) {
+	var list []*shift
+	for _, i := range r.console.conventionSessions() {
+		p := i.currentStatus()
+		if p.Status == nil {
+			continue
+		}
+		s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
+			Hits: p.Status.Triage}
+		s.addCasesAndConversations(r, i, p.Status)
+		err := p.Lost
+		if err == nil {
+			err = s.addQuestionsAndDrafts(r, i, p.Status)
+		}
+		if err != nil {
+			s.Failure = officer.Explain(err)
+		}
+		s.Summary = s.draftHandoverText(r)
+		list = append(list, s)
+	}
+	return &response{Name: "shift", Title: r.translate("shift"), Data: list}, nil
+}
+
+func (s *shift) addCasesAndConversations(r *request, i *conventionSession, status *desk.StatusView) {
+	lines, list := i.listCases(officer.CaseFilter{Open: true}, hotline.MaxOpenCases)
+	slices.SortStableFunc(lines, func(x, y caseLine) int {
+		return hotline.Urgency{Status: x.Status, Precedence: x.Precedence}.Compare(
+			hotline.Urgency{Status: y.Status, Precedence: y.Precedence})
+	})
+	s.Cases = r.addTitlesAndDuties(lines[:min(len(lines), maxShiftRows)])
+	s.Omitted = list.Total - len(s.Cases)
+	for _, x := range i.listPartyRows(status) {
+		if !x.hasActiveConversation(r.now()) {
+			continue
+		}
+		if len(s.Conversations) == maxShiftRows {
+			s.Omitted++
+			continue
+		}
+		x.addLatestMessagePreview(r, i)
+		s.Conversations = append(s.Conversations, x)
+	}
+}
+
+func (s *shift) addQuestionsAndDrafts(r *request, i *conventionSession, status *desk.StatusView) error {
+	questions, err := i.Reader().QuestionsOpenForVoting(r.Context(), &i.cases)
+	for _, e := range questions {
+		s.Questions = append(s.Questions, openQuestion{i.caseURL(*e.InCase()), r.formatter().FirstWords(e.Body),
+			e.Header.From, e.Body.(*hotline.Question).Closes})
+	}
+	if status.Drafts == 0 {
+		return err
+	}
+	// The error is ignored: not every role may see drafts, and the view Now reports unreadable
+	// ones.
+	drafts, _, _ := i.Reader().StoredDrafts(r.Context())
+	for n := range drafts {
+		if d := &drafts[n]; !d.Expired(i.Time()) {
+			h := &d.Whole().Header
+			s.Drafts = append(s.Drafts, shiftDraft{d.Statement.ID, r.formatter().Headline(h, d.Body, i.Party()),
+				i.Profile().OfficerName(i.Party(), d.Next()), h.Kind == hotline.KindHandover,
+				d.Next() == i.Self.Key.ID()})
+		}
+	}
+	return err
+}
+
+// NothingToHandOver reports whether the next shift inherits no case, conversation, question, draft
+// or hit.
+func (s *shift) NothingToHandOver() bool {
+	return len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.NonHandoverDrafts()) == 0 && s.Hits == 0 &&
+		s.Failure == nil
+}
+
+// NonHandoverDrafts returns the drafts that are not handovers.
+func (s *shift) NonHandoverDrafts() []shiftDraft {
+	return slices.DeleteFunc(slices.Clone(s.Drafts), func(d shiftDraft) bool { return d.Handover })
+}
+
+// draftHandoverText returns the proposed text of a handover: the open cases, conversations and
+// questions.
+func (s *shift) draftHandoverText(r *request) string {
+	if s.NothingToHandOver() {
+		return r.translate("shift-quiet")
+	}
+	var cases, talks, questions, drafts []string
+	p := r.formatter()
+	for _, c := range s.Cases {
+		cases = append(cases, r.summarizeCase(&c))
+	}
+	for _, x := range s.Conversations {
+		line := p.PartyName(x.Party) + ": " + x.Words
+		if x.Unread {
+			line += " (" + r.translate("talk-unread") + ")"
+		}
+		talks = append(talks, line)
+	}
+	for _, q := range s.Questions {
+		questions = append(questions, p.PartyName(q.From)+": "+q.Words+" ("+r.formatDeadline(q.Closes)+")")
+	}
+	for _, d := range s.NonHandoverDrafts() {
+		drafts = append(drafts, d.Heading+" ("+r.Label("waits-for")+" "+d.WaitsFor+")")
+	}
+	var b strings.Builder
+	omitted := s.Omitted
+	addSection := func(heading string, lines []string) {
+		for _, line := range lines {
+			if b.Len()+len(line) > maxSummary {
+				omitted++
+				continue
+			}
+			if heading != "" {
+				b.WriteString("\n" + heading + "\n")
+			}
+			heading = ""
+			b.WriteString("- " + line + "\n")
+		}
+	}
+	addSection(r.translate("shift-cases"), cases)
+	addSection(r.translate("shift-talks"), talks)
+	addSection(r.translate("shift-questions"), questions)
+	addSection(r.translate("shift-drafts"), drafts)
+	if s.Hits > 0 {
+		b.WriteString("\n" + r.translate("shift-hits", "count", strconv.FormatUint(s.Hits, 10)) + "\n")
+	}
+	if omitted > 0 {
+		b.WriteString("\n" + r.translate("shift-omitted", "count", strconv.Itoa(omitted)) + "\n")
+	}
+	if s.Failure != nil {
+		b.WriteString("\n" + r.translate("talk-incomplete"))
+	}
+	return strings.TrimSpace(codebook.WithoutIsolates(b.String()))
+}
+
+// summarizeCase returns a case with what each side owes in it.
+func (r *request) summarizeCase(c *caseLine) string {
+	about := []string{r.Status(c.Status), r.Precedence(c.Precedence)}
+	if c.With != "" {
+		about = append(about, c.With)
+	}
+	text := c.Title + " (" + r.List(about) + ")"
+	addDebts := func(heading string, debts []debt) {
+		for _, d := range debts {
+			text += "\n  " + heading + ": " +
+				r.List(slices.DeleteFunc([]string{d.What, d.Who, r.formatDeadline(d.Deadline)},
+					func(s string) bool { return s == "" }))
+		}
+	}
+	addDebts(r.translate("owed-by-us"), c.WeOwe)
+	addDebts(r.translate("owed-by-them"), c.TheyOwe)
+	return text
+}

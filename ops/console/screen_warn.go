@@ -1,0 +1,369 @@
+package console
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// warnPage is the data of warn.html.
+type warnPage struct {
+	commonFormData
+	Desks   []string // the conventions under which the officer can warn
+	Open    []*unsentForm
+	Hit     *hitRow
+	HitGone string // says that the hit no longer waits, or is ""
+	Traffic view.TrafficTable
+	Case    string // path of the case, if an earlier attempt has opened it
+	Main    map[string]*field
+	Folds   []collapsibleSection
+	Claims  []string // sentences that say which party lists each target as its own
+	Missing []*field
+	Follows *signingEffects // what happens when the officer signs
+	// Misdirected is set if the warning probably goes to the wrong party, and so needs the full
+	// review.
+	Misdirected string
+	// Sources holds the observed source addresses that the warning leaves out with their targets.
+	Sources []string
+	// Whole is set if the form shows everything that will be signed, so that the officer can sign
+	// without a separate review page.
+	Whole *warningReviewPage
+
+	fields []*field // all fields, in the order in which the page shows them
+}
+
+// mainOrder lists the main questions in the order of warn.html.
+var mainOrder = []string{"observation", "text", "to", "target", "precedence", "status", "releaser", "answer",
+	"always", "verdict"}
+
+// conventionsOpenToWarnings returns the names of the conventions under which the officer can begin
+// a warning.
+func (c *Console) conventionsOpenToWarnings() (names []string) {
+	for _, i := range c.conventionSessions() {
+		if i.maySign(hotline.KindAssessment) {
+			names = append(names, i.Name)
+		}
+	}
+	return names
+}
+
+// warningFormFromURL returns the session and empty form that a URL names. Without a convention
+// in the path, it is the first under which the officer can warn.
+func (r *request) warningFormFromURL() (*conventionSession, *unsentForm, error) {
+	if r.PathValue("instrument") == "" {
+		names := append(r.console.conventionsOpenToWarnings(), r.console.conventionSessions()[0].Name)
+		r.SetPathValue("instrument", cmp.Or(r.URL.Query().Get("instrument"), names[0]))
+	}
+	i, err := r.sessionFromURL()
+	if err != nil {
+		return nil, nil, err
+	}
+	u, err := r.newUnsentForm(i, warningForm)
+	return i, u, err
+}
+
+// warningFormView shows the form of a warning as the officer has left it.
+func warningFormView(r *request) (*response, error) {
+	i, u, err := r.warningFormFromURL()
+	if err != nil {
+		return nil, err
+	}
+	if !slices.Contains(r.console.conventionsOpenToWarnings(), i.Name) {
+		return r.renderOperatorRequiredPage(i), nil
+	}
+	u = cmp.Or(r.console.unsent.findSavedVersion(u), u)
+	defer r.keepAnswersForAutosave(i)
+	if to := r.URL.Query().Get("to"); to != "" { // the officer comes from the page of that state
+		answers := officer.Answers{}
+		maps.Copy(answers, u.Answers)
+		answers["to"], u.Answers = []string{to}, answers
+	}
+	return r.renderWarning(i, u, false, nil)
+}
+
+// operatorRequiredPage is the data of operators.html, which tells an officer without the operator
+// role who can start a warning.
+type operatorRequiredPage struct {
+	Instrument string
+	Operators  []string
+	MayWrite   bool
+}
+
+// renderOperatorRequiredPage tells an officer of another role who can begin a warning.
+func (r *request) renderOperatorRequiredPage(i *conventionSession) *response {
+	d := &operatorRequiredPage{Instrument: i.Name, MayWrite: i.maySign(hotline.KindText)}
+	for _, o := range i.Directory().Officers {
+		if o.Has(hotline.Operator) && o.InForce(r.now()) {
+			d.Operators = append(d.Operators, o.Name)
+		}
+	}
+	return &response{Name: "operators", Title: r.translate("nav-warn"), Data: d}
+}
+
+// needsUnlistedTargetsAnswer reports whether q is the unanswered question whether unlisted targets
+// belong to the addressee. Going on without an answer would silently withhold those targets.
+func needsUnlistedTargetsAnswer(q officer.Question) bool {
+	return q.Name == "target" && len(q.Usual) == 0
+}
+
+// planWarningFromForm plans the warning of a form. If its hit has left the queue, the form goes on
+// with the copy that the officer saw.
+func (r *request) planWarningFromForm(i *conventionSession, u *unsentForm) (*officer.Warning, *officer.Failure) {
+	i.Reader().Expect(r.Context(), officer.NeedsOfWarning(u.About))
+	w, failure := r.planWarning(i, u, u.Answers)
+	if w.Hit != nil {
+		i.shownHits.add(w.Hit)
+	}
+	if u.hitOrStatementID() == "" || len(w.Questions) > 0 || failure == nil ||
+		failure.Code != string(hotline.CodeNotFound) {
+		return w, failure
+	}
+	u.dismissed = r.rememberedHit(i, u)
+	u.hitGone = u.dismissed == nil
+	return r.planWarning(i, u, u.Answers)
+}
+
+// planWarning plans a warning. It leaves out each refused answer and plans again, so that the form
+// keeps all its questions. The failure is the first refusal that the officer can act on.
+func (r *request) planWarning(i *conventionSession, u *unsentForm,
+	typed officer.Answers) (*officer.Warning, *officer.Failure) {
+	given := officer.Answers{"language": {string(r.Language())}}
+	maps.Copy(given, typed)
+	if slices.Contains(given["answer"], "") {
+		delete(given, "answer") // the verdict is open until every question has its answer
+	}
+	for _, name := range []string{"observation", "text"} {
+		if len(given[name]) == 0 {
+			delete(given, name) // An emptied field counts as unanswered.
+		}
+	}
+	var refused []*officer.Failure
+	for {
+		w, err := i.Composer().WithFallbackHit(u.dismissed).PlanWarningWithDefaults(r.Context(), u.hitOrStatementID(), given,
+			i.releaserOnDuty())
+		if err != nil {
+			f := *officer.Explain(err)
+			if _, own := given["note"]; f.Field == "note" && !own {
+				// The assessment's note is a copy of the officer's text, so show the error at the
+				// text.
+				f.Field = "text"
+			}
+			refused = append(refused, &f)
+			if _, ok := given[f.Field]; ok {
+				delete(given, f.Field)
+				continue
+			}
+		}
+		// Ignore a refused answer about targets if the present addressees no longer raise that
+		// question.
+		asked := slices.ContainsFunc(w.Questions, func(q officer.Question) bool { return q.Name == "target" })
+		refused = slices.DeleteFunc(refused, func(f *officer.Failure) bool { return f.Field == "target" && !asked })
+		return w, cmp.Or(refused...)
+	}
+}
+
+// releaserOnDuty returns the releaser who took over the desk last, or "".
+func (i *conventionSession) releaserOnDuty() string {
+	if status := i.currentStatus().Status; status != nil {
+		for _, post := range status.Posts {
+			if post.Role == hotline.Releaser {
+				return post.Officer
+			}
+		}
+	}
+	return ""
+}
+
+// renderWarning shows the form of a warning. If submitted is set, the officer has asked for the
+// review or has signed, and the form marks the fields at fault. signErr is why signing failed, or
+// nil.
+func (r *request) renderWarning(i *conventionSession, u *unsentForm, submitted bool, signErr error) (*response, error) {
+	w, failure := r.planWarningFromForm(i, u)
+	if len(w.Questions) == 0 && failure != nil {
+		return nil, cmp.Or(signErr, error(failure))
+	}
+	d := &warnPage{commonFormData: r.newCommonFormData(u), Desks: r.console.conventionsOpenToWarnings(),
+		Claims: w.DescribeTargetOwners(r.Book), Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.now())}
+	if w.Hit != nil {
+		d.Hit = r.newHitRow(w.Hit)
+	}
+	if u.hitGone {
+		d.HitGone = r.translate("warn-hit-gone")
+	} else if u.dismissed != nil {
+		d.HitGone = r.translate("warn-hit-kept")
+	}
+	if len(w.Done) > 0 {
+		d.Case = i.caseURL(*w.Case)
+	}
+	if u.About == "" {
+		d.Open = slices.DeleteFunc(r.console.unsent.savedNewestFirst(), func(x *unsentForm) bool {
+			return x.Kind != warningForm || x.About == ""
+		})
+	}
+	d.addFields(r, i, w)
+	v := &response{Name: "warn", Title: r.translate("nav-warn"), Data: d}
+	d.showFailureAtField(failure, submitted)
+	if submitted {
+		v.Status = http.StatusUnprocessableEntity
+	}
+	if signErr != nil {
+		d.Failure = officer.Explain(signErr)
+	}
+	if failure != nil {
+		return v, nil
+	}
+	return v, d.addAlertPreview(r, i, w)
+}
+
+// maxFormRows limits the observations that the form shows. The review shows all that are sent.
+const maxFormRows = 8
+
+// addFields adds the questions of a plan, with the officer's answers or the proposed ones.
+func (d *warnPage) addFields(r *request, i *conventionSession, w *officer.Warning) {
+	d.Main = map[string]*field{}
+	topics := map[codebook.Key][]*field{}
+	for _, q := range w.Questions {
+		if q.Name == "note" || q.Name == "answer" && len(q.Asks) == 0 {
+			// The form has no field for the assessment's note: the officer's text serves as the
+			// note too.
+			continue
+		}
+		x := r.newWarningField(i, w, q, d.Unsent.Answers)
+		if topic := officer.WarningFormSection(q.Name); topic == "" || q.Name == "releaser" && len(q.Choices) > 1 {
+			d.Main[q.Name] = x
+		} else {
+			topics[topic] = append(topics[topic], x)
+		}
+	}
+	if x, answers := d.Main["verdict"], d.Main["answer"]; x != nil &&
+		(len(x.Choices) < 2 || answers != nil && answers.isUnanswered()) {
+		// Ask for a verdict only if the answers to the convention's questions leave a choice.
+		delete(d.Main, "verdict")
+	}
+	for _, name := range mainOrder {
+		if x := d.Main[name]; x != nil {
+			d.fields = append(d.fields, x)
+		}
+	}
+	for _, topic := range officer.WarningTopics {
+		if list := topics[topic]; list != nil {
+			d.Folds = append(d.Folds,
+				collapsibleSection{strings.TrimPrefix(string(topic), "write."), r.Text(topic), list})
+			d.fields = append(d.fields, list...)
+		}
+	}
+	for _, x := range d.fields {
+		if x.isUnanswered() {
+			d.Missing = append(d.Missing, x)
+		}
+	}
+	first := d.Main["text"]
+	if d.Hit == nil {
+		first = d.Main["observation"]
+	}
+	if first != nil {
+		first.Focus = true
+	}
+}
+
+func (r *request) newWarningField(i *conventionSession, w *officer.Warning, q officer.Question,
+	typed officer.Answers) *field {
+	answer, answered := typed[q.Name]
+	if !answered {
+		answer = q.Usual
+	}
+	if !answered && q.Name == "language" {
+		answer = []string{string(r.Language())}
+	}
+	switch q.Name {
+	case "observation":
+		q.Label = "write.warn-paste"
+	case "text":
+		q.Words = hotline.MaxAlertWords
+	case "verdict":
+		if len(q.Choices) == 2 { // the question is "Must others be told?"
+			q.Choices = []officer.Choice{{Answer: q.Choices[0].Answer, Text: "say.yes"},
+				{Answer: q.Choices[1].Answer, Text: "say.no"}}
+		}
+	case "target":
+		if q.Must = true; answered && len(answer) == 0 {
+			answer = []string{""} // The empty value stands for the answer "no".
+		}
+	}
+	x := r.newField(i, &q, answer)
+	x.Pasted = r.newPastedTable(i, hotline.KindDetection, x)
+	x.Proposed = !answered && (x.Shape != "segments" || len(answer) > 0)
+	for n := range x.Options {
+		switch o := &x.Options[n]; q.Name {
+		case "precedence":
+			if term := i.Convention().Terms.Acknowledge[n]; term > 0 {
+				o.Note = r.formatter().Length(time.Duration(term) * time.Millisecond)
+			}
+			x.Hint = r.translateFormText("warn-term")
+		case "to":
+			if w.Victims != nil && slices.ContainsFunc(w.Victims.Proposed, func(v officer.Victim) bool {
+				return string(v.Party) == o.Value
+			}) {
+				o.Note = r.translateFormText("warn-lists")
+			}
+		}
+	}
+	return x
+}
+
+// showFailureAtField shows a refused answer at its field. Missing answers are marked only after an
+// attempt.
+func (d *warnPage) showFailureAtField(failure *officer.Failure, submitted bool) {
+	if submitted {
+		markInvalidFields(d.fields, cmp.Or(failure, new(officer.Failure)))
+	}
+	if failure == nil {
+		return
+	}
+	if n := slices.IndexFunc(d.fields, func(x *field) bool { return x.Name == failure.Field }); n >= 0 {
+		d.fields[n].Failure = failure
+	} else {
+		d.Failure = failure
+	}
+}
+
+// addAlertPreview adds a preview of the alert, and the consequences of signing. While the
+// convention's questions are unanswered, it assumes that every answer is yes.
+func (d *warnPage) addAlertPreview(r *request, i *conventionSession, w *officer.Warning) error {
+	if x := d.Main["answer"]; x != nil && x.isUnanswered() {
+		given := officer.Answers{}
+		maps.Copy(given, d.Unsent.Answers)
+		given["answer"] = slices.Repeat([]string{"yes"}, len(x.Asks))
+		w, _ = r.planWarning(i, d.Unsent, given)
+	}
+	if len(w.Steps) == 0 {
+		return nil
+	}
+	d.Misdirected, d.Sources = r.describeVictimMismatch(w), sourcesMissingFromAlerts(w)
+	// The form can serve as the review only for a detection, an assessment and an alert to one
+	// state. Anything larger gets a review page.
+	last := &w.Steps[len(w.Steps)-1]
+	if h := &last.Statement.Header; len(w.Steps) == 3 && len(w.Done) == 0 && len(h.To) == 1 && d.Missing == nil &&
+		d.Failure == nil && d.Misdirected == "" && d.Preview.Language == r.Language() &&
+		!r.console.lock.isLockedForConvention(i.Name) {
+		s := r.console.previewedWarnings.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
+		d.Whole = r.newWarningReview(s, r.newSignButton(s, nil))
+	}
+	d.Follows = r.describeSigningEffects(w)
+	n := slices.IndexFunc(w.Steps, func(s officer.WarningStep) bool {
+		return s.Statement.Header.Kind == hotline.KindAlert
+	})
+	if n < 0 {
+		d.Preview.Heading = ""
+		return nil
+	}
+	return r.renderPreview(&d.Preview, &w.Steps[n].Statement.Header, w.Steps[n].Body, nil)
+}

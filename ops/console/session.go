@@ -1,0 +1,199 @@
+package console
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/card"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	// renewEvery is the polling interval for the cached status: lines go up and down without an
+	// event.
+	renewEvery = 15 * time.Second
+	// renewPause is the minimum time between two refreshes, so that a busy group does not keep the
+	// console busy.
+	renewPause = 100 * time.Millisecond
+	// maxRecentEvents limits the recent acknowledgements, and the recent pages to this officer,
+	// that are kept for display.
+	maxRecentEvents = 8
+)
+
+const (
+	maxAlarmCards = 3 // Further alarms are shown as rows of the task list.
+	maxHits       = 3 // Now shows this many sensor hits, and links to the others.
+
+	// dueSoon is how near its deadline must be for a task to need the officer now.
+	dueSoon = 24 * time.Hour
+)
+
+// conventionSession is the console's session for one convention, with its cached state. A newer
+// document creates a new conventionSession that shares the state, so a request sees the same
+// documents throughout.
+type conventionSession struct {
+	*officer.Session
+	*state
+}
+
+// state is what the console caches about one of our groups.
+type state struct {
+	Name string // the convention's short name, used in URLs
+
+	shownHits recentHits
+
+	changed   func() // notifies the browsers
+	current   *atomic.Pointer[conventionSession]
+	stale     chan struct{} // signals that the cached status needs a refresh
+	grown     chan struct{} // signals that the log may have new statements
+	refreshed chan struct{} // signals that there is a new cached status
+	counted   atomic.Bool   // the open questions in the cached status are up to date
+	renewed   atomic.Bool   // no document was published since the session was renewed
+	cases     officer.Cases
+
+	access  access      // only Console.follow and its refreshLoop use it
+	refused atomic.Bool // access is keyRefused
+
+	phones card.PhoneBook // only fetchBackgroundDataLoop uses it
+
+	searcher officer.Searcher
+	searched chan struct{} // signals that a search has found the index incomplete
+
+	mu     sync.Mutex // guards the fields below
+	cached cachedStatus
+	// our acknowledgements whose signer is not looked up yet, the oldest first
+	acks []hotline.ID
+	// news holds the statements that were logged since the cached status was asked for.
+	news []hotline.ID
+	// Refreshes are numbered as they begin, so that an older status never replaces a newer one.
+	// begun is the newest, shown the one in cached, and afterSigning the first that begins after
+	// this officer's last signature.
+	begun, shown, afterSigning uint64
+	// formAct is the act that last showed a warning's form, or nil if the group may have changed.
+	formAct *desk.Act
+	read    map[hotline.ID]*decryptedStatement
+}
+
+// cachedStatus holds what every page shows about a group, as of one moment.
+type cachedStatus struct {
+	At      time.Time               // when Status was current; zero before the first answer
+	Status  *desk.StatusView        // the group's status; nil before its first answer
+	Drift   hotline.Time            // how far this machine's clock is behind the group's
+	Agenda  *view.Agenda            // set whenever Status is
+	Answers []recentAcknowledgement // our acknowledgements since the console started, the newest first
+	// the newest pages that call this officer for a duty other than an acknowledgement
+	Calls []desk.Event
+	Lost  error // why no node gives a current answer; nil while one does
+	backgroundData
+}
+
+// backgroundData is the part of a cached status that is slow to fetch. It is fetched separately, so
+// that it cannot delay an alarm.
+type backgroundData struct {
+	Questions []view.Task
+	Hits      []hotline.Hit                      // the few that Now shows
+	Subjects  map[hotline.ID]*decryptedStatement // by alarm, the statement that gives its case a title
+	Asked     map[string]*view.Draft             // the drafts of inquiries, by the key of their hit
+	Numbers   map[hotline.Party][]string         // of the parties to telephone
+	Ladder    *hotline.Ladder
+	Findings  []ready.Finding
+	Failed    []error // why parts are missing
+}
+
+// recentAcknowledgement says which officer has acknowledged a statement of another party.
+type recentAcknowledgement struct {
+	By      string // the officer's role name
+	At      hotline.Time
+	Subject hotline.ID
+	From    hotline.Party
+}
+
+func newConventionSession(s *officer.Session, changed func()) *atomic.Pointer[conventionSession] {
+	current := new(atomic.Pointer[conventionSession])
+	current.Store(&conventionSession{s, newState(s.Settings.Instrument(), changed, current)})
+	return current
+}
+
+func newState(name string, changed func(), current *atomic.Pointer[conventionSession]) *state {
+	return &state{Name: name, changed: changed, current: current, stale: make(chan struct{}, 1),
+		grown: make(chan struct{}, 1), refreshed: make(chan struct{}, 1), searched: make(chan struct{}, 1)}
+}
+
+func (i *conventionSession) currentStatus() cachedStatus {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	return i.cached
+}
+
+// maySign reports whether this officer may sign the form of a kind.
+func (i *conventionSession) maySign(k hotline.Kind) bool {
+	return i.Profile().MaySign(officer.FormOf(k))
+}
+
+// stillCalls reports whether a page event still needs this officer. It does not if its duty has
+// ended, or its item is taken or has a card of its own.
+func (p *cachedStatus) stillCalls(e *desk.Event) bool {
+	if p.Status != nil {
+		for _, it := range p.Status.Attention.Items {
+			same := it.Duty.Subject == e.ID || it.Count > 1 && it.Duty.Peer == e.Peer
+			if same && it.Duty.Class == e.Duty && it.Cause != desk.CauseFinding {
+				return it.TakenBy == "" && !(it.Rings && it.Step == desk.StepTelephone)
+			}
+		}
+	}
+	return e.Duty == 0
+}
+
+// isReachable reports whether a node answers, if only with what it held when it last had a leader.
+func (p *cachedStatus) isReachable() bool {
+	return p.Lost == nil || officer.Explain(p.Lost).Code == string(hotline.CodeNotLeader)
+}
+
+func (i *conventionSession) scheduleRefresh() {
+	i.mu.Lock()
+	i.formAct = nil
+	i.mu.Unlock()
+	trySignal(i.stale)
+	trySignal(i.grown)
+}
+
+// decryptedStatement is a cached statement with its decrypted body. Both are immutable.
+type decryptedStatement struct {
+	*hotline.Statement
+	Body hotline.Body
+}
+
+// access sums up what the group lets this officer read. The zero value means unknown.
+type access string
+
+const keyRefused access = "refused"
+
+// isOnlyReleaser reports whether a colleague must write a report, because it needs two officers and
+// no one but this officer can release it.
+func (i *conventionSession) isOnlyReleaser(k hotline.Kind, status hotline.Status) bool {
+	reports := []hotline.Kind{hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
+	if status != hotline.Actual || !slices.Contains(reports, k) || !i.Self.Has(hotline.Releaser) {
+		return false
+	}
+	for _, o := range i.Directory().Officers {
+		if o.Name != i.Self.Name && o.Has(hotline.Releaser) && o.InForce(i.Time()) {
+			return false
+		}
+	}
+	return true
+}
+
+// isRetracted reports whether a statement was retracted, as far as the list of cases knows.
+func (i *conventionSession) isRetracted(in *hotline.CaseID, author hotline.Party, id hotline.ID) bool {
+	if in == nil {
+		return false
+	}
+	file := i.cases.File(*in)
+	return file.Retracted(author, id)
+}

@@ -1,0 +1,164 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"reflect"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/officer/view"
+)
+
+// readPause is the least time between two requests for old statements.
+const readPause = 5 * time.Millisecond
+
+// indexCasesLoop keeps the case index up to date until ctx ends.
+func (i *conventionSession) indexCasesLoop(ctx context.Context) {
+	for sleep.For(ctx, readPause) {
+		if done, err := i.cases.Read(ctx, i.Session); !done && err == nil {
+			continue
+		}
+		select {
+		case <-i.grown:
+		case <-time.After(renewEvery):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// indexBodiesLoop finishes the search index after a search has found it incomplete. A console on
+// which nobody searches never reads the old bodies.
+func (i *conventionSession) indexBodiesLoop(ctx context.Context) {
+	for {
+		select {
+		case <-i.searched:
+		case <-ctx.Done():
+			return
+		}
+		for shown := time.Now(); sleep.For(ctx, readPause); {
+			// The error can be dropped: the officer's next search meets it too, and shows it.
+			if done, err := i.searcher.IndexOlderStatements(ctx, i.current.Load().Session); done || err != nil {
+				break
+			}
+			if time.Since(shown) > searchProgress {
+				shown = time.Now()
+				i.changed()
+			}
+		}
+		i.changed()
+	}
+}
+
+// backgroundFetchPause is the least time between two fetches of the questions, hits, ladder and
+// readiness findings.
+const backgroundFetchPause = 250 * time.Millisecond
+
+// fetchBackgroundDataLoop fetches the data that is slow to get, such as questions and hits, after
+// each refresh of the status, until ctx ends.
+func (i *conventionSession) fetchBackgroundDataLoop(ctx context.Context) {
+	for {
+		select {
+		case <-i.refreshed:
+		case <-ctx.Done():
+			return
+		}
+		if p := i.currentStatus(); p.Status != nil && p.isReachable() {
+			next := i.current.Load().fetchBackgroundData(ctx, &p)
+			i.mu.Lock()
+			i.cached.backgroundData = next
+			i.mu.Unlock()
+			if !reflect.DeepEqual(next, p.backgroundData) {
+				i.changed()
+			}
+		}
+		sleep.For(ctx, backgroundFetchPause)
+	}
+}
+
+// fetchBackgroundData fetches the background data. It counts questions again only after an event
+// about one.
+func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedStatus) backgroundData {
+	b := backgroundData{Questions: p.Questions}
+	// The error is ignored, because not every role may read the ladder.
+	b.Ladder, _ = i.Connection().Ladder(ctx)
+	var err error
+	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, view.PartiesToTelephone(p.Status)); err != nil {
+		b.Failed = append(b.Failed, err)
+	}
+	if len(p.Status.Alarms) > 0 {
+		if report, err := i.Client.Ready(ctx); err == nil {
+			// If the readiness report is unavailable, the views show the status's alarm sentences
+			// instead.
+			b.Findings = report.Findings
+		}
+	}
+	if p.Agenda != nil {
+		b.Subjects = i.prefetchCaseTitleSources(ctx, p.Agenda.Alarms)
+	}
+	if p.Status.Triage > 0 && i.Profile().MayTriage() {
+		hits, _, err := i.Reader().Hits(ctx)
+		if err != nil {
+			b.Failed = append(b.Failed, err)
+		}
+		b.Hits = strongestAndNewestHits(hits)
+		b.Asked = i.Reader().FindDraftInquiries(ctx, b.Hits)
+	}
+	if !i.counted.Swap(true) {
+		if b.Questions, err = i.Reader().OpenQuestions(ctx); err != nil {
+			i.counted.Store(false)
+			b.Failed = append(b.Failed, err)
+		}
+	}
+	return b
+}
+
+// prefetchCaseTitleSources prefetches the statements that give the cases of the first alarms their
+// titles, because the view Now sends no request to a node. It returns nil if there are none.
+func (i *conventionSession) prefetchCaseTitleSources(ctx context.Context,
+	alarms []view.Task) (m map[hotline.ID]*decryptedStatement) {
+	for _, t := range alarms[:min(len(alarms), maxAlarmCards)] {
+		if o := i.readCaseTitleSource(ctx, t.Header); o != nil && o.ID != t.Subject {
+			if m == nil {
+				m = map[hotline.ID]*decryptedStatement{}
+			}
+			m[t.Subject] = o
+		}
+	}
+	return m
+}
+
+// strongestAndNewestHits returns the few hits that Now shows: the strongest ones, and always the
+// newest.
+func strongestAndNewestHits(hits []hotline.Hit) []hotline.Hit {
+	if len(hits) == 0 {
+		return nil
+	}
+	hits = slices.SortedStableFunc(slices.Values(hits), func(a, b hotline.Hit) int {
+		return cmp.Or(slices.Compare(hitPriorityKey(&b), hitPriorityKey(&a)), cmp.Compare(b.Last, a.Last))
+	})
+	newest := slices.MaxFunc(hits, func(a, b hotline.Hit) int { return cmp.Compare(a.Last, b.Last) })
+	shown := slices.Clone(hits[:min(len(hits), maxHits)])
+	if !slices.ContainsFunc(shown, func(h hotline.Hit) bool { return h.Key == newest.Key }) {
+		shown[maxHits-1] = newest
+	}
+	return shown
+}
+
+// hitPriorityKey returns a sort key with a 1 for each reason to act on a hit, the weightiest first.
+func hitPriorityKey(h *hotline.Hit) (key []int) {
+	for _, reason := range []bool{h.Direction == hotline.HitOutbound, len(h.SeenFrom()) > 0,
+		h.Evidence == hotline.HitObserved, h.Nature <= hotline.HitAttack, h.RolesConfirmed, h.DestinationKnown,
+		h.Count > 1} {
+		if key = append(key, 0); reason {
+			key[len(key)-1] = 1
+		}
+	}
+	return key
+}
+
+// searchProgress is how often an incomplete result is renewed while old statements are read.
+const searchProgress = 2 * time.Second
