@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// TestDepartures defends ops/THREATS.md: the exports prove each of the ten protocol violations, and
+// TestDepartures defends ops/docs/THREATS.md: the exports prove each of the ten protocol violations, and
 // accuse no honest party. The same scenario without a violation gives no observation.
 func TestDepartures(t *testing.T) {
 	long.Test(t, "builds a modified daemon and starts three processes for each departure")

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// Lifetime runs the procedures of ops/RUNBOOK.md one after another on a network of real daemons. XA
+// Lifetime runs the procedures of the manuals one after another on a network of real daemons. XA
 // has three nodes; XB and XC have one each.
 //
 // A step that this machine cannot run is reported and skipped. It is an error instead if

@@ -62,7 +62,7 @@ func (l *lifetimeScenario) command(machine, line string, extraArgs ...string) *p
 	return c
 }
 
-// runbookCommand builds the command for a line of ops/RUNBOOK.md; a test keeps the two in sync.
+// runbookCommand builds the command for a line of the manuals; a test keeps the two in sync.
 // oldNewPairs holds pairs: a word of the line, and its replacement in this run.
 func (l *lifetimeScenario) runbookCommand(machine, line string, oldNewPairs ...string) *programCall {
 	words := strings.Fields(strings.TrimPrefix(line, "sudo "))

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// playedSections are the sections of the runbook whose commands a Lifetime must all play.
+// playedSections are the sections of the manuals whose commands a Lifetime must all play.
 var playedSections = []string{
 	"Change the directory", "Add an officer", "Remove an officer", "Renew the officers' keys",
 	"A key is lost or stolen", "Replace a machine", "Rotate the group's keys", "Destroy a retired key",
@@ -28,20 +28,24 @@ var unplayedCommands = map[string]string{
 
 // Promise: testnet lifetime types the runbook's commands, and leaves out none of its jobs' steps.
 func TestLifetimeFollowsTheRunbook(t *testing.T) {
-	book, err := os.ReadFile("../ops/RUNBOOK.md")
-	if err != nil {
-		t.Fatal(err)
+	var book []byte
+	for _, name := range []string{"RUNBOOK", "INSTALL", "PAGING", "KEYS", "MACHINES", "RECOVERY"} {
+		page, err := os.ReadFile("../ops/docs/" + name + ".md")
+		if err != nil {
+			t.Fatal(err)
+		}
+		book = append(book, page...)
 	}
 	blocks, played := commandsBySection(string(book)), playedCommands(t)
 	printed := slices.Concat(slices.Collect(maps.Values(blocks))...)
 	for _, line := range slices.Concat(played, slices.Collect(maps.Keys(unplayedCommands))) {
 		if !slices.Contains(printed, line) && !strings.Contains(string(book), "`"+line+"`") {
-			t.Errorf("the runbook no longer prints %q: change it in testnet/lifetime*.go too", line)
+			t.Errorf("the manuals no longer print %q: change it in testnet/lifetime*.go too", line)
 		}
 	}
 	for _, section := range playedSections {
 		if len(blocks[section]) == 0 {
-			t.Errorf("the runbook has no commands under %q", section)
+			t.Errorf("the manuals have no commands under %q", section)
 		}
 		for _, line := range blocks[section] {
 			if !slices.Contains(played, line) && unplayedCommands[line] == "" {

@@ -169,7 +169,7 @@ func (x *team) checkGuide(t *testing.T) {
 		check(t, err)
 		return string(text)
 	}
-	source := regexp.MustCompile("(?ms)^```go\n(.*?)^```$").FindStringSubmatch(read("ops/INTEGRATORS.md"))[1]
+	source := regexp.MustCompile("(?ms)^```go\n(.*?)^```$").FindStringSubmatch(read("ops/docs/INTEGRATORS.md"))[1]
 	if lines := strings.Count(source, "\n"); lines >= 40 {
 		t.Errorf("the program has %d lines", lines)
 	}

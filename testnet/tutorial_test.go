@@ -30,7 +30,7 @@ func TestTutorial(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile(filepath.Join(root, "ops/TUTORIAL.md"))
+	text, err := os.ReadFile(filepath.Join(root, "ops/docs/TUTORIAL.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,7 @@ func cutManual(env *testscript.Env) error {
 		return err
 	}
 	for _, name := range []string{"OFFICERS.md", "COMMANDS.md"} {
-		text, err := os.ReadFile("../../ops/" + name)
+		text, err := os.ReadFile("../../ops/docs/" + name)
 		if err != nil {
 			return err
 		}

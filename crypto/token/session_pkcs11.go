@@ -167,5 +167,5 @@ func (a Address) wrapWithHint(err error) error {
 // notConnectedError returns the error of a token that is not connected.
 func (a Address) notConnectedError() error {
 	return fmt.Errorf("%w: %q: connect it and try again; if it is lost, replace its keys "+
-		"(ops/RUNBOOK.md, Keys in hardware)", ErrGone, a.Token)
+		"(KEYS.md, Keys in hardware)", ErrGone, a.Token)
 }

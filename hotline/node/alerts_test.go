@@ -118,7 +118,7 @@ var alertFaults = []fault{
 var unseen = regexp.MustCompile(`^up\{|^hotline_refused_total|^hotline_cosignatures_total`)
 
 // Promise: by the figures of a sound node no alert fires, and by the figures of each fault that the
-// daily table of RUNBOOK names exactly its own.
+// daily table of MONITORING.md names exactly its own.
 func TestAlertsTellEachFault(t *testing.T) {
 	long.Test(t, "promtool plays hours of metrics")
 	promtool := findPromtool(t)
@@ -270,10 +270,10 @@ func soundFigures(t *testing.T) map[string]string {
 
 var figureNames = regexp.MustCompile(`hotline_[a-z_]+`)
 
-// Promise: each row of the daily table of RUNBOOK has an alert.
+// Promise: each row of the daily table of MONITORING.md has an alert.
 func TestDailyTableHasAlerts(t *testing.T) {
 	t.Parallel()
-	book, err := os.ReadFile("../../ops/RUNBOOK.md")
+	book, err := os.ReadFile("../../ops/docs/MONITORING.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,7 +8,7 @@ import (
 
 // Promise: the runbook explains every code.
 func TestRunbookExplainsEachCode(t *testing.T) {
-	book, err := os.ReadFile("../../ops/RUNBOOK.md")
+	book, err := os.ReadFile("../../ops/docs/RUNBOOK.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -312,5 +312,5 @@ func (c *readinessChecker) adviceToEnableTCP() []string {
 		return nil
 	}
 	return []string{"a network that blocks UDP cannot reach " + joinNames(names) +
-		": set listen_tcp in hotlined.toml and open that port (RUNBOOK, Firewalls and proxies)"}
+		": set listen_tcp in hotlined.toml and open that port (NETWORK.md, Listen on TCP)"}
 }

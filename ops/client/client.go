@@ -1,5 +1,5 @@
 // Package client connects a program to its party's Hotline nodes. It is the only package that an
-// integration needs; ops/INTEGRATORS.md is the guide.
+// integration needs; ops/docs/INTEGRATORS.md is the guide.
 //
 // [Open] takes the home directory of a key. The role of that key decides what a program may do:
 //

@@ -1,4 +1,4 @@
-# Alerts of Prometheus for the technicians of a party: one for each row of the table "Daily" in RUNBOOK.md, which explains what to do.
+# Alerts of Prometheus for the technicians of a party: one for each row of the table "Daily" in MONITORING.md, which explains what to do.
 #
 #   rule_files: [alerts.yml]
 #   scrape_configs:
@@ -134,7 +134,7 @@ groups:
       - alert: HotlineSensorGap
         expr: hotline:sensor_gaps:growth1h > 0
         labels: {severity: warning}
-        annotations: {summary: "Lines of sensor {{ $labels.sensor }} may be lost", action: "See \"A sensor's gap\" in RUNBOOK.md"}
+        annotations: {summary: "Lines of sensor {{ $labels.sensor }} may be lost", action: "See \"A sensor's gap\" in SENSORS.md"}
       - alert: HotlineHitRefused
         expr: hotline:sensor_hits:growth1h{outcome="refused"} > 0
         labels: {severity: critical}

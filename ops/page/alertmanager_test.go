@@ -112,19 +112,19 @@ func statusOf(t *testing.T, r received) string {
 	return w.Status
 }
 
-// Promise: with the route in RUNBOOK.md, people hear each rung and repetition. An on-call service,
+// Promise: with the route in PAGING.md, people hear each rung and repetition. An on-call service,
 // which names an incident by Alertmanager's group, has one incident for each duty, and is told that
 // it is resolved only when the duty is done.
 func TestAlertmanagerKeepsOneIncidentForADuty(t *testing.T) {
 	id := newIdentity(t)
-	book, err := os.ReadFile("../RUNBOOK.md")
+	book, err := os.ReadFile("../docs/PAGING.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, route, _ := strings.Cut(string(book), "```yaml\nroute:")
 	route, _, found := strings.Cut(route, "```")
 	if !found {
-		t.Fatal("RUNBOOK.md shows no route")
+		t.Fatal("PAGING.md shows no route")
 	}
 	route = regexp.MustCompile(`group_interval: \w+`).ReplaceAllString(route, "group_interval: 20ms")
 	url, notified := alertmanagerServer(t, id, "route:"+route, "hotline", "a long word")

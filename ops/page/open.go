@@ -60,13 +60,13 @@ func Unseen(channels []config.Page) (externalSettingWarnings []string) {
 		}
 		if channels[i].Kind == "alertmanager" {
 			all = append(all, fmt.Sprintf("page channel %s: the routes of Alertmanager cannot be seen from here; by its defaults a page waits up to 5 minutes, "+
-				"and rings again after 4 hours: set the route of the runbook (Wake people), and try it with an EXERCISE",
+				"and rings again after 4 hours: set the route of the manual (PAGING.md, Alertmanager), and try it with an EXERCISE",
 				channels[i].Name))
 		}
 	}
 	if len(channels) > 0 && !slices.ContainsFunc(channels, func(c config.Page) bool { return !onlyInforms(&c) }) {
 		all = append(all, "warning: pages go only to syslog or chats, so no phone rings reliably: "+
-			"add a channel that wakes people (RUNBOOK, Wake people)")
+			"add a channel that wakes people (PAGING.md, Wake people)")
 	}
 	return all
 }

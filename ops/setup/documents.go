@@ -60,7 +60,7 @@ func memberCodes(members []hotline.Member) (list []string) {
 // draftFirstConvention drafts version 1 of a convention with all parties whose root keys we have.
 func (c *Ceremony) draftFirstConvention(path string) error {
 	if held := c.docs.Convention(); held != nil {
-		return c.awaitingPartiesError(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub and puts it into the folder that you get (ops/CONVENTION.md, Join).",
+		return c.awaitingPartiesError(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub and puts it into the folder that you get (CONVENTION.md, Join).",
 			strings.Join(memberCodes(held.Parties), ", "), c.party, c.party))
 	}
 	roots, err := c.otherRootKeys()

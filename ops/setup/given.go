@@ -46,7 +46,7 @@ func (c *Ceremony) checkFlagsMatchParty() error {
 	}
 	for _, text := range splitList(strings.Join(c.Given.Nodes, " ")) {
 		if addr, err := netip.ParseAddrPort(withDefaultPort(text)); err != nil || !slices.Contains(held, addr) {
-			return optionConflictError("--node "+text, path, "another address needs a new node (ops/RUNBOOK.md)")
+			return optionConflictError("--node "+text, path, "another address needs a new node (MACHINES.md, Replace a machine)")
 		}
 	}
 	for _, text := range parseOfficerList(strings.Join(c.Given.Officers, " ")) {
@@ -116,7 +116,7 @@ func (c *Ceremony) checkNetworkFlags() error {
 func (c *Ceremony) checkConventionFlags(v *hotline.Convention) error {
 	refuse := func(option, has string) error {
 		return officer.Refuse(hotline.CodeDocument,
-			"leave the option out, or agree on another draft or an amendment (ops/CONVENTION.md)",
+			"leave the option out, or agree on another draft or an amendment (CONVENTION.md)",
 			"%s is for a new convention, but version %d is drafted or signed already, with %s", option, v.Version, has)
 	}
 	given := c.Given
@@ -158,7 +158,7 @@ func (c *Ceremony) hasPagingFlags() bool { return len(c.Given.Wake)+len(c.Given.
 // pagingFile, with the given tables, or a node's configuration already has other channels.
 func (c *Ceremony) checkPagingFlags(pagingTOML table) error {
 	const edit = "change [[page]], [[officer]] or [heartbeat] in " + ConfigFile + " of each node, and restart the nodes " +
-		"(ops/RUNBOOK.md, Wake people)"
+		"(PAGING.md, Wake people)"
 	var away []string
 	for _, file := range c.directoryFile.Nodes {
 		node := roleNameFromPath(file)

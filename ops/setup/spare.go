@@ -17,7 +17,7 @@ import (
 // spareDir is the default subfolder for the spare copy of the root key.
 const spareDir = "spare"
 
-var errNoSpare = errors.New("--spare: a key in a token cannot be copied; see RUNBOOK, Root key")
+var errNoSpare = errors.New("--spare: a key in a token cannot be copied; see KEYS.md, Root key")
 
 // partyAwaitingKeyBackup returns the party if its setup is complete, and the spare copy is all
 // that this run has to do. Otherwise it returns "", and the steps of the run report any fault.

@@ -52,7 +52,7 @@ func (c *Ceremony) chooseProtocolSuite(otherPartyRoots []*ceremony.PublicKey) ui
 	}
 	if suite < hotline.MaxSuite {
 		c.People.Tell("    Once every party runs a program that speaks suite %d, an amendment brings it "+
-			"(ops/CONVENTION.md, Suites).", hotline.MaxSuite)
+			"(CONVENTION.md, Suites).", hotline.MaxSuite)
 	}
 	return suite
 }

@@ -17,7 +17,7 @@ import (
 	"example.org/hotline/testnet/browser"
 )
 
-var renewGuide = flag.Bool("guide", false, "write the pictures of the officers' guide to ops/pictures")
+var renewGuide = flag.Bool("guide", false, "write the pictures of the officers' guide to ops/docs/pictures")
 
 // maxGuidePicture limits a picture of the guide in bytes, since each version stays in git for ever.
 const maxGuidePicture = 80_000
@@ -91,7 +91,7 @@ func (p *page) clickButton(label string) {
 	p.see("#view:not([aria-busy])")
 }
 
-// illustrate writes the top of the page to ops/pictures if the flag -guide is set.
+// illustrate writes the top of the page to ops/docs/pictures if the flag -guide is set.
 func (p *page) illustrate(name string, height int) {
 	p.t.Helper()
 	if !*renewGuide {
@@ -116,7 +116,7 @@ func (p *page) illustrate(name string, height int) {
 	if out.Len() > maxGuidePicture {
 		p.t.Fatalf("picture %s has %d bytes, want at most %d", name, out.Len(), maxGuidePicture)
 	}
-	p.must(os.WriteFile(filepath.Join("..", "..", "ops", "pictures", name+".png"), out.Bytes(), 0o644))
+	p.must(os.WriteFile(filepath.Join("..", "..", "ops", "docs", "pictures", name+".png"), out.Bytes(), 0o644))
 }
 
 // commonColors returns up to 256 frequent colours of a picture. A page has few flat colours, so
