@@ -1,6 +1,7 @@
-// Package testnet runs networks of parties for demonstrations and tests. Each node is a separate
-// process on loopback, with keys, documents and configuration as in production. Officers act only
-// through the desk protocol, with their own keys; nothing here reaches into a node.
+// Package testnet (public only because it was released; use ops/client) runs networks of parties
+// for demonstrations and tests. Each node is a separate process on loopback, with keys, documents
+// and configuration as in production. Officers act only through the desk protocol, with their own
+// keys; nothing here reaches into a node.
 //
 // [New] creates a [Network] and [Network.Start] runs its nodes. [Network.Run] plays the
 // demonstration (story.go). [Bench] measures performance, [Faults] inject faults, [Departures]

@@ -80,6 +80,19 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"hotline/a.go": "package x\n" + strings.Repeat("\n", maxFileSize-1)}, ""},
 		{fixture{"hotline/a_test.go": "package x\n" + strings.Repeat("\n", maxFileSize)}, "hotline/a_test.go: has 751 lines"},
 	},
+	"a public package says if it is not for other modules": {
+		{fixture{"ops/client/a.go": "// Package x connects.\npackage x\n"}, ""},
+		{fixture{"ops/internal/x/a.go": "package x\n", "cmd/x/a.go": "package main\n"}, ""},
+		{fixture{"ops/x/a.go": "// Package x " + releasedNote + " pages.\npackage x\n", "ops/x/b.go": "package x\n"}, ""},
+		{fixture{"ops/x/a.go": "// Package x pages. It is " + releasedNote + ".\npackage x\n"}, "ops/x: move it"},
+		{fixture{"ops/x/a.go": "package x\n"}, "ops/x: move it"},
+	},
+	"links between documents lead somewhere": {
+		{fixture{"a/A.md": "# Top\n[x](#top) [y](../B.md#61-a-nodes-keys) [z](https://example.org)", "B.md": "## 6.1 A node's `keys`\n"}, ""},
+		{fixture{"A.md": "```\nf[T](x)\n```\n`g[T](y)`"}, ""},
+		{fixture{"a/A.md": "[x](B.md)", "B.md": ""}, "a/A.md: there is no file a/B.md"},
+		{fixture{"A.md": "[x](#gone)\n```\n# gone\n```\n"}, "A.md has no section #gone"},
+	},
 	"cited sections of the specification exist": {
 		{fixture{"hotline/a.go": "package x // SPEC §9\n"}, ""},
 		{fixture{"hotline/a.go": "package x // SPEC §4.2, SPEC §4.\n", specification: "# Hotline\n## 4 Kinds\n### 4.2. Alert\n"}, ""},

@@ -42,16 +42,22 @@ func (f *sourceFile) at(pos token.Pos) string {
 	return fmt.Sprintf("%s:%d", f.path, f.set.Position(pos).Line)
 }
 
-// repository holds the tracked Go files and the specification.
+// repository holds the tracked Go files and documents.
 type repository struct {
-	files []*sourceFile
-	spec  string
+	files     []*sourceFile
+	spec      string
+	paths     []string // of every file
+	documents []*sourceFile
 }
 
 // add takes one file. The rule of form reports a file that does not parse; the other rules skip it.
 func (r *repository) add(name string, text []byte) {
 	if name == specification {
 		r.spec = string(text)
+	}
+	r.paths = append(r.paths, name)
+	if path.Ext(name) == ".md" {
+		r.documents = append(r.documents, &sourceFile{path: name, text: text})
 	}
 	if path.Ext(name) != ".go" {
 		return
@@ -74,6 +80,8 @@ var rules = []rule{
 	{"functions can be read without scrolling", checkFunctions},
 	{"files stay short", checkFiles},
 	{"cited sections of the specification exist", checkCitations},
+	{"a public package says if it is not for other modules", checkPackageComments},
+	{"links between documents lead somewhere", checkLinks},
 }
 
 // TestRepositoryKeepsItsRules defends the layout and the habits that ARCHITECTURE and HACKING

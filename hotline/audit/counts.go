@@ -39,6 +39,10 @@ type (
 	ReviewCount   = tally.ReviewCount
 )
 
+// StatusPart holds the rows with one status, such as EXERCISE, in its fields Status and List. The
+// ByStatus methods of [ArticleReview] and [Requests] return one part for each status.
+type StatusPart[T any] = tally.StatusPart[T]
+
 // Conduct is the conclusion of an audit, party by party: facts with their source (SPEC §10.8).
 type Conduct = tally.Conduct
 

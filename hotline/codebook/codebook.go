@@ -1,6 +1,7 @@
-// Package codebook translates the protocol's codes and the desk's fixed texts into the six official
-// languages of the United Nations (SPEC §10.4). Statements carry signed codes rather than prose, so
-// an officer can read another party's alert without a translator.
+// Package codebook (public only because it was released; use ops/client) translates the protocol's
+// codes and the desk's fixed texts into the six official languages of the United Nations
+// (SPEC §10.4). Statements carry signed codes rather than prose, so an officer can read another
+// party's alert without a translator.
 //
 // Start with [Open], which returns the [Book], or message catalogue, of a language. [Book.Word],
 // [Book.Fixed] and [Book.Say] render codes, fixed texts and sentences; [MarkOf] returns the symbol

@@ -1,6 +1,7 @@
-// Package desk implements the protocol between an officer's machine and the nodes of the officer's
-// own group (SPEC §12). It runs over QUIC with mutual TLS, using the officer's key and the node's
-// key from the directory. Start with [Client] on the officer's side and [Serve] on the node's side.
+// Package desk (public only because it was released; use ops/client) implements the protocol
+// between an officer's machine and the nodes of the officer's own group (SPEC §12). It runs over
+// QUIC with mutual TLS, using the officer's key and the node's key from the directory. Start with
+// [Client] on the officer's side and [Serve] on the node's side.
 //
 // A Client leaves a node that is not current for one that is. If there is none, the answers are
 // marked [Stale]; [TrackStale] collects these marks.

@@ -1,4 +1,5 @@
-// Package ledger is the deterministic state machine behind one party's log (SPEC §6, §7).
+// Package ledger (public only because it was released; use ops/client) is the deterministic state
+// machine behind one party's log (SPEC §6, §7).
 //
 // [State.Apply] takes a [Command] and returns log entries, and effects for the node to carry out.
 // [Replay] re-executes a stored log, and [Judge] verifies the signatures in committed entries.

@@ -1,5 +1,6 @@
-// Package packed guards the readers of archives against files that cost far more work than their
-// size suggests. Callers still limit the bytes that they unpack.
+// Package packed (public only for this module; use ops/client) guards the readers of archives
+// against files that cost far more work than their size suggests. Callers still limit the bytes
+// that they unpack.
 package packed
 
 import (

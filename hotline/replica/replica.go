@@ -1,5 +1,6 @@
-// Package replica runs one member of a party's Raft group. Start with [Open]. [Member.Propose]
-// commits a command, and [Member.Ask] sends a request to the leader.
+// Package replica (public only because it was released; use ops/client) runs one member of a
+// party's Raft group. Start with [Open]. [Member.Propose] commits a command, and [Member.Ask] sends
+// a request to the leader.
 //
 // A command is committed once a quorum of the group has it on disk. Every member applies the
 // committed commands to its [Machine] in the same order. A Member also takes and verifies

@@ -1,4 +1,5 @@
-// Package sleep waits for a time, or until a context ends.
+// Package sleep (public only because it was released; use ops/client) waits for a time, or until a
+// context ends.
 package sleep
 
 import (

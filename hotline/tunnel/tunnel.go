@@ -1,5 +1,6 @@
-// Package tunnel opens TCP connections through an HTTP proxy (RFC 9110, section 9.3.6), for the
-// lines between nodes, for desks and for page channels.
+// Package tunnel (public only for this module; use ops/client) opens TCP connections through an
+// HTTP proxy (RFC 9110, section 9.3.6), for the lines between nodes, for desks and for page
+// channels.
 package tunnel
 
 import (

@@ -1,5 +1,6 @@
-// Package ceremony implements the offline key ceremony: generating keys, and drafting, signing and
-// verifying the convention and the parties' directories.
+// Package ceremony (public only because it was released; use ops/client) implements the offline key
+// ceremony: generating keys, and drafting, signing and verifying the convention and the parties'
+// directories.
 //
 // [InitParty], [NewOfficer] and [NewNode] generate keys. A [Proposal] starts a convention and
 // [DraftDirectory] a directory. [LoadDocuments] verifies signed documents. The hotline command is

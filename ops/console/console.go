@@ -1,6 +1,6 @@
-// Package console serves an officer's desk to a browser on the same machine: what needs the officer
-// now, cases, forms and the handover. It renders the models of package view; package officer
-// decides.
+// Package console (public only because it was released; use ops/client) serves an officer's desk to
+// a browser on the same machine: what needs the officer now, cases, forms and the handover. It
+// renders the models of package view; package officer decides.
 //
 // [Open] makes a [Console], and Run serves it until its context ends. Only a browser that opened
 // the entry file is admitted (auth.go).

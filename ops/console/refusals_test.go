@@ -132,7 +132,7 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 // faceless lists the files that may refuse in English only, because the console never shows their
 // text.
 var faceless = map[string]string{
-	"ticket.go":  "only programs and the command line give a detection a key",
+	"ticket.go": "only programs and the command line give a detection a key",
 	"server.go": "before the console opens", "key.go": "commands alone use the agent",
 	"session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
 	"instruments.go": "before the console opens",

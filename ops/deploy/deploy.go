@@ -1,4 +1,5 @@
-// Package deploy holds the files of an installation: examples, the service's unit, packages.
+// Package deploy (public only because it was released; use ops/client) holds the files of an
+// installation: examples, the service's unit, packages.
 package deploy
 
 import _ "embed"

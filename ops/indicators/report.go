@@ -1,6 +1,7 @@
-// Package indicators converts between Hotline alerts and threat intelligence formats. [Write]
-// exports an alert as a STIX 2.1 bundle, a MISP event or XARF 4 abuse reports. [Read] extracts
-// attacker and target addresses from other teams' STIX and MISP reports.
+// Package indicators (public only because it was released; use ops/client) converts between Hotline
+// alerts and threat intelligence formats. [Write] exports an alert as a STIX 2.1 bundle, a MISP
+// event or XARF 4 abuse reports. [Read] extracts attacker and target addresses from other teams'
+// STIX and MISP reports.
 package indicators
 
 import (

@@ -1,4 +1,5 @@
-// Package manual writes the man pages of a program.
+// Package manual (public only because it was released; use ops/client) writes the man pages of a
+// program.
 package manual
 
 import (

@@ -1,5 +1,6 @@
-// Package officer does an officer's work on their own machine. Commands and the browser console
-// decide nothing: they collect input, call this package and render the result.
+// Package officer (public only because it was released; use ops/client) does an officer's work on
+// their own machine. Commands and the browser console decide nothing: they collect input, call this
+// package and render the result.
 //
 // [Open] unlocks the key, verifies the documents and connects. The [Session] that it returns owns
 // these, and hands out parts with one job each. A part uses only those above it:

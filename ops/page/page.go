@@ -1,6 +1,6 @@
-// Package page wakes people up. It tries a node's paging channels in order until one delivers the
-// page. The ledger decides which page is due, and records that before the first attempt (SPEC
-// §6.10).
+// Package page (public only because it was released; use ops/client) wakes people up. It tries a
+// node's paging channels in order until one delivers the page. The ledger decides which page is
+// due, and records that before the first attempt (SPEC §6.10).
 //
 // A [Notice] is the content of a page: ids, duty, precedence, status, peer, deadline, office and
 // targets, but never a statement's text. [OpenForNode] builds a [Pager] from the

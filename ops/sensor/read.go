@@ -1,7 +1,7 @@
-// Package sensor turns the logs of network sensors into hits for the operator's triage queue. A hit
-// summarises related events: what was seen, in which direction it crossed the party's border, and
-// any caveats. A hit "rings" if the options select it for the queue. The package makes no decisions
-// about duties.
+// Package sensor (public only because it was released; use ops/client) turns the logs of network
+// sensors into hits for the operator's triage queue. A hit summarises related events: what was
+// seen, in which direction it crossed the party's border, and any caveats. A hit "rings" if the
+// options select it for the queue. The package makes no decisions about duties.
 //
 // [Read] processes a file once; a [Feed] tails one.
 //

@@ -1,6 +1,6 @@
-// Package setup guides two people through setting up a party: keys, convention, directory, the
-// folders of nodes and officers, the first start of a node, and a line test. The entry point is
-// [Ceremony.Run].
+// Package setup (public only because it was released; use ops/client) guides two people through
+// setting up a party: keys, convention, directory, the folders of nodes and officers, the first
+// start of a node, and a line test. The entry point is [Ceremony.Run].
 //
 // All state is in the party's folder, and every step is idempotent. A run can therefore stop
 // anywhere and be resumed, even on another machine:

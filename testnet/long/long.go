@@ -1,4 +1,5 @@
-// Package long lets slow tests be skipped in an ordinary run. Such a test starts by calling [Test].
+// Package long (public only because it was released; use ops/client) lets slow tests be skipped in
+// an ordinary run. Such a test starts by calling [Test].
 package long
 
 import (

@@ -1,5 +1,6 @@
-// Package xarftest checks abuse reports against the published schema of XARF 4. The schema is not
-// part of this repository: it lies beside it, in ../shared/data/xarf.
+// Package xarftest (public only because it was released; use ops/client) checks abuse reports
+// against the published schema of XARF 4. The schema is not part of this repository: it lies beside
+// it, in ../shared/data/xarf.
 package xarftest
 
 import (

@@ -1,4 +1,5 @@
-// Package tokentest makes tokens in software (SoftHSM) for tests.
+// Package tokentest (public only because it was released; use ops/client) makes tokens in software
+// (SoftHSM) for tests.
 package tokentest
 
 import (

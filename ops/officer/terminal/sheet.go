@@ -1,5 +1,5 @@
-// Package terminal prints the models of package view as text, with columns, wrapping and colours.
-// It has no key and opens no connection.
+// Package terminal (public only because it was released; use ops/client) prints the models of
+// package view as text, with columns, wrapping and colours. It has no key and opens no connection.
 package terminal
 
 import (

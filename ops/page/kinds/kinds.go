@@ -1,5 +1,6 @@
-// Package kinds is the table of page channel kinds. Package page implements them; the table is
-// separate so that the readers of configurations and ladders need not import the implementations.
+// Package kinds (public only because it was released; use ops/client) is the table of page channel
+// kinds. Package page implements them; the table is separate so that the readers of configurations
+// and ladders need not import the implementations.
 package kinds
 
 import "slices"
