@@ -16,7 +16,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// The tests in this file run with ".ci/run model", which installs Spin and sets HOTLINE_MODEL to
+// The tests in this file run with ".ci/run model", which needs Spin and sets HOTLINE_MODEL to
 // the number of mishaps in one run of the model.
 
 func needModel(t *testing.T) (path string) {

@@ -216,7 +216,7 @@ func startDovecot(t *testing.T) (maildir string, imap func(command string) strin
 	t.Helper()
 	if _, err := os.Stat("/usr/lib/dovecot/imap"); err != nil {
 		if os.Getenv("HOTLINE_PAGES_REQUIRED") != "" {
-			t.Fatal("dovecot-imapd is missing: install it as step_tools of .ci/run does")
+			t.Fatal("dovecot-imapd is missing: .ci/tools installs it")
 		}
 		t.Skip("dovecot-imapd is missing")
 	}

@@ -46,7 +46,7 @@ func need(t *testing.T, program string) string {
 func missing(t *testing.T, what string) {
 	t.Helper()
 	if os.Getenv("HOTLINE_PAGES_REQUIRED") != "" {
-		t.Fatalf("%s is missing: install it as step_tools of .ci/run does", what)
+		t.Fatalf("%s is missing: .ci/tools installs it", what)
 	}
 	t.Skipf("%s is missing", what)
 }

@@ -1,0 +1,96 @@
+# How .ci/run runs its steps: a time limit, scratch space, work in the background, and a last line.
+# shellcheck shell=bash
+
+# run_steps runs the named steps, or else all of STEPS. A step is a function step_NAME, and may keep
+# files in $scratch. The run's last line repeats what steps append to the file $CI_NOTES.
+run_steps() {
+	local steps=${*:-${STEPS[*]}} whole="" step begun failed=() in_progress="" notes
+	[ "$steps" != "${STEPS[*]}" ] || whole=1
+	for step in $steps; do
+		if ! declare -F "step_$step" >/dev/null; then
+			echo "ci: there is no step $step: choose from ${STEPS[*]} ${BY_NAME[*]}"
+			exit 2
+		fi
+	done
+	limit_time "$@"
+	make_scratch
+	. .ci/env.sh
+
+	# Installing packages leaves a core idle, so the compiler starts meanwhile. The step build
+	# reports any error.
+	[ -z "$whole" ] || go build ./... >/dev/null 2>&1 &
+
+	for step in $steps; do
+		echo "=== $step"
+		begun=$SECONDS
+		if [ -n "$whole" ] && [ -n "${BACKGROUND[$step]:-}" ]; then
+			in_progress=${BACKGROUND[$step]}
+			in_background "$in_progress" &
+		fi
+		if run_step "$step" "$in_progress" </dev/null 2>&1; then
+			echo "--- $step passed in $((SECONDS - begun)) s"
+			continue
+		fi
+		echo "--- $step FAILED after $((SECONDS - begun)) s"
+		failed+=("$step")
+		case $step in tools | modules | build) break ;; esac
+	done
+
+	notes=$(awk '{ printf " %s", $0 }' "$CI_NOTES")
+	if [ "${#failed[@]}" -gt 0 ]; then
+		echo "ci: FAILED after $SECONDS s: ${failed[*]}$notes"
+		exit 1
+	fi
+	echo "ci: passed in $SECONDS s: $steps$notes"
+}
+
+# limit_time starts the script again under a timeout, so that a hung test ends as a failure with a
+# last line. It returns only in that inner process.
+limit_time() {
+	local minutes=${CI_MINUTES:-44} result
+	[ -z "${CI_INNER:-}" ] || return 0
+	CI_INNER=1 timeout --kill-after=10 "$((minutes * 60))" .ci/run "$@"
+	result=$?
+	if [ "$result" -eq 124 ] || [ "$result" -eq 137 ]; then
+		echo "ci: FAILED: not over after $minutes minutes"
+	fi
+	exit "$result"
+}
+
+# make_scratch makes the directories $scratch and $fast_tmp. Tests sync thousands of times, so
+# $fast_tmp is in memory where /dev/shm has 8 GiB free and may hold programs; otherwise it is empty.
+make_scratch() {
+	scratch=$(mktemp -d) || exit 2
+	fast_tmp=""
+	trap 'rm -rf "$scratch" "$fast_tmp"' EXIT
+	export CI_NOTES=$scratch/notes
+	: >"$CI_NOTES"
+	if [ "$(df --output=avail -BG /dev/shm 2>/dev/null | tr -dc 0-9)" -ge 8 ] 2>/dev/null &&
+		! findmnt -n -o OPTIONS /dev/shm | grep -q noexec; then
+		fast_tmp=$(mktemp -d /dev/shm/XXX) && chmod 1777 "$fast_tmp" || exit 2
+	fi
+}
+
+# in_background runs jobs at the lowest priority, and keeps their output and results. The compiler
+# and the linters collect their garbage less often, trading memory for time.
+in_background() {
+	local job
+	renice -n 19 "$BASHPID" >/dev/null
+	export GOGC=300
+	for job in $1; do
+		"$job" </dev/null >"$scratch/$job.out" 2>&1
+		echo "$?" >"$scratch/$job.result"
+	done
+}
+
+# run_step STEP JOBS runs a step. If it is among the jobs in the background, it waits for them, and
+# prints its output.
+run_step() {
+	if [[ " $2 " != *" step_$1 "* ]]; then
+		"step_$1"
+		return
+	fi
+	wait
+	cat "$scratch/step_$1.out"
+	return "$(cat "$scratch/step_$1.result")"
+}
