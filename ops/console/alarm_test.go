@@ -18,7 +18,7 @@ func (b *bed) alert() *hotline.Statement {
 }
 
 // TestAlarmToReceipt: an officer reads the alarm, sees exactly what a signature covers, signs with
-// one confirmation, and lands in the case. The confirmation shows the alert's status and first
+// one confirmation, and lands in the case. The confirmation shows the alert's status and
 // words, since an exercise may be waiting too. Afterwards every console names the officer, and a
 // second acknowledgement is refused before signing.
 func TestAlarmToReceipt(t *testing.T) {
@@ -29,7 +29,7 @@ func TestAlarmToReceipt(t *testing.T) {
 	alarm := b.Until("/", "XB warns").Has("FLASH", "ACTUAL", "Use of ICTs against a control network", "in 10 min", `data-ring="flash"`)
 	sheet := b.Browser.Get(alarm.Link("/acknowledge/")).Has("I, XA-L1, have the alert "+alert.ID.Short()+" from XB.",
 		"neither agreement nor admission",
-		"ACTUAL", "FLASH", "<q dir=\"auto\">Use of ICTs against a control network")
+		"ACTUAL", "FLASH", ">Use of ICTs against a control network")
 	receipt := b.Browser.Post(sheet.Link("/sheet/")).Has(`data-ring=""`)
 	if receipt.Status != 200 || receipt.Path != "/case/hotline/"+alert.InCase().Key() || len(b.Group.Signed()) != 1 {
 		t.Errorf("%d at %s, %d statements sent", receipt.Status, receipt.Path, len(b.Group.Signed()))

@@ -248,15 +248,17 @@ func TestRetractedAlertIsMarked(t *testing.T) {
 	}
 	h := b.XB.Header(hotline.KindRetract, at+2000, hotlinetest.To("XA"), hotlinetest.In(*alert.InCase()))
 	h.Re, h.Reason = &alert.ID, hotline.RetractReasons[0]
-	b.Group.Take(b.XB.By(h, &hotline.Note{Text: "Wrong."}, "O1", "R1"))
+	retraction := b.XB.By(h, &hotline.Note{Text: "Wrong."}, "O1", "R1")
+	b.Group.Take(retraction)
 	b.Until(b.Until("/cases", ">Retracted</b>").Link("/case/"), "</b> "+mark)
 	b.Browser.Get("/statement/hotline/"+alert.ID.String()).Has(mark, "RETRACTED by its author")
-	if page := b.Browser.Get(casePathOf(alert)); strings.Count(page.Text, `href="/acknowledge/`) != 3 {
-		t.Errorf("want a button at each of two messages, and one as the next step:\n%s", page.Text)
+	if page := b.Browser.Get(casePathOf(alert)); strings.Count(page.Text, `href="/acknowledge/`) != 2 {
+		t.Errorf("want a button at each of two messages:\n%s", page.Text)
 	}
 	named := `Case: <a href="` + casePathOf(alert) + `">`
 	now := b.Until("/", named).Has("Reason: <b>")
-	b.Browser.Get(now.Link("/acknowledge/")).Has(named)
+	b.Browser.Get(now.Link("/acknowledge/hotline/" + retraction.ID.String())).Has(named)
+	b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Has(mark)
 }
 
 // Promise: a case says so when the group has more open duties than it lists.

@@ -33,6 +33,9 @@ type confirmation struct {
 	draft  *view.Draft       // another officer's draft to release, or nil
 	review *officer.Review   // statements to acknowledge together, or nil
 
+	subject *decryptedStatement // the statement that fresh acknowledges, if its body can be read
+	back    string              // where a review leads once it is signed; "" for Now
+
 	warning *plannedWarning // a warning of several statements, or nil
 
 	// form is the hash of the posted message that made this confirmation, or "". It lets

@@ -83,6 +83,7 @@ type Console struct {
 	subscribers       subscribers
 	bell              terminalBell
 	unsent            *unsentForms
+	typed             typedTexts
 	// forgotten counts how often a state was replaced. A window that sees it change drops its page.
 	forgotten atomic.Uint64
 }

@@ -22,7 +22,7 @@ func submitForm(r *request) (*response, error) {
 	if review, err := r.saveForm(u, f.Fields()); !review {
 		return redirect(u.URL()), err
 	}
-	m, err := i.Composer().Fill(r.Context(), f, u.About, u.Answers)
+	m, err := i.Composer().Fill(r.Context(), f, u.About, r.withLanguage(f.Kind, u.Answers))
 	if err == nil {
 		var v *response
 		if v, err = r.redirectToConfirmation(i, m, r.signingSummary(i, m),
@@ -37,8 +37,7 @@ func submitForm(r *request) (*response, error) {
 func handleHandover(r *request, i *conventionSession) (*response, error) {
 	to := r.PostFormValue("to")
 	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
-		officer.Answers{"releaser": {to}, "text": {officer.Typed(r.PostFormValue("text"))},
-			"language": {string(r.Language())}})
+		officer.Answers{"releaser": {to}, "text": {officer.Typed(r.PostFormValue("text"))}})
 	if err != nil {
 		return nil, err
 	}

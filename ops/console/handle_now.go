@@ -10,7 +10,7 @@ import (
 
 // prepareAcknowledgement prepares the acknowledgement of a statement.
 func prepareAcknowledgement(r *request, i *conventionSession) (*response, error) {
-	v, st, _, err := i.Reader().Read(r.Context(), r.PathValue("id"))
+	v, st, body, err := i.Reader().Read(r.Context(), r.PathValue("id"))
 	if st == nil { // an unreadable body does not prevent an acknowledgement
 		return nil, err
 	}
@@ -18,8 +18,28 @@ func prepareAcknowledgement(r *request, i *conventionSession) (*response, error)
 	if err != nil {
 		return nil, err
 	}
-	return r.redirectToConfirmation(i, m, r.translate("sign-acknowledgement", "officer", i.Self.Name, "kind",
-		r.kindName(st.Header.Kind), "id", st.ID.Short(), "party", string(st.Header.From)), nil)
+	s := &confirmation{in: i, Says: r.translate("sign-acknowledgement", "officer", i.Self.Name, "kind",
+		r.kindName(st.Header.Kind), "id", st.ID.Short(), "party", string(st.Header.From))}
+	if s.fresh, err = i.Composer().Prepare(r.Context(), m); err != nil {
+		return nil, err
+	}
+	if body != nil {
+		s.subject = &decryptedStatement{st, body}
+	}
+	return r.storeConfirmationAndRedirect(s), nil
+}
+
+// prepareCaseAcknowledgement is like prepareBulkAcknowledgement for all that waits in one case.
+func prepareCaseAcknowledgement(r *request, i *conventionSession) (*response, error) {
+	in, err := r.caseFromURL()
+	if err != nil {
+		return nil, err
+	}
+	review, err := i.Composer().PrepareCaseAck(r.Context(), in, new(hotline.Note))
+	if err != nil {
+		return nil, err
+	}
+	return r.storeConfirmationAndRedirect(&confirmation{in: i, review: review, back: i.caseURL(in)}), nil
 }
 
 // prepareBulkAcknowledgement loads a party's waiting statements and redirects to their confirmation

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"maps"
 	"net/http"
 
@@ -34,6 +35,9 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	case s.warning != nil:
 		v.Name, v.Title = "warn-review", r.translateFormText("warn-review")
 		v.Data = r.newWarningReview(s, button)
+	case s.subject != nil:
+		v.Name, v.Title = "acknowledge", r.translate("sign")
+		v.Data = r.newAcknowledgementPage(s, button)
 	default:
 		v.Name, v.Title = "sheet", r.translate("sign")
 		v.Data = r.newConfirmationPage(s, button)
@@ -65,7 +69,7 @@ func handleSignAndSend(r *request) (*response, error) {
 			return renderConfirmation(r, s, officer.Explain(err)), nil
 		}
 		s.in.noteSigning()
-		return s.markSignedAndRedirect("/"), nil
+		return s.markSignedAndRedirect(cmp.Or(s.back, "/")), nil
 	}
 	sent, err := s.send(r.Context(), r.console.Now())
 	if err != nil {

@@ -72,7 +72,7 @@ func (r *request) renderRefusedText(i *conventionSession, failure *officer.Failu
 	c := &composeBox{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue("to")),
 		Case: r.PostFormValue("case"), Re: r.PostFormValue("re"), Status: hotline.Actual, TLP: r.tlpFromForm(),
 		Precedence: r.PostFormValue("precedence"), Text: r.PostFormValue("text"), Focus: true, Failure: failure}
-	c.Parties = []hotline.Party{c.To}
+	c.Parties, c.Phrases = []hotline.Party{c.To}, r.phrases()
 	for _, status := range []hotline.Status{hotline.Exercise, hotline.Test} {
 		if status.String() == r.PostFormValue("status") {
 			c.Status = status

@@ -26,6 +26,8 @@ type baseLayout struct {
 	Query      string   // the words in the search box
 	Self       string   // the officer's role name
 	Roles      string
+	MayWarn    bool // under some convention
+	mayTriage  bool
 	Party      hotline.Party
 	Convention string
 	Sections   []section
@@ -77,7 +79,9 @@ func (f *baseLayout) addNavigation(r *request, cases, hits uint64) {
 		Urgent: f.Ring == view.RingFlash}, "", "board")
 	add(section{Name: "cases", Path: "/cases", Label: r.translate("cases"), Count: cases}, "cases", "case")
 	add(section{Name: "states", Path: "/states", Label: r.translate("nav-states")}, "states", "state")
-	add(section{Name: "hits", Path: "/hits", Label: r.translate("nav-hits"), Count: hits}, "hits")
+	if f.mayTriage {
+		add(section{Name: "hits", Path: "/hits", Label: r.translate("nav-hits"), Count: hits}, "hits")
+	}
 	add(section{Name: "shift", Path: "/shift", Label: r.translate("shift")}, "shift")
 	add(section{Name: "system", Path: "/system", Label: r.translate("nav-system")}, "system", "picture")
 	add(section{Name: "more", Path: "/write", Label: r.translate("nav-more")}, "write")
@@ -109,6 +113,7 @@ func (c *Console) newBaseLayout(r *request, v *response) *baseLayout {
 	var cases, hits uint64
 	for _, i := range c.conventionSessions() {
 		f.Self, f.Party, f.Convention, f.Roles = i.Self.Name, i.Party(), i.Name, formatRoleList(r.Book, i.Self.Roles)
+		f.MayWarn, f.mayTriage = f.MayWarn || i.maySign(hotline.KindAssessment), f.mayTriage || i.Profile().MayTriage()
 		p := i.currentStatus()
 		if p.Status != nil {
 			cases, hits = cases+i.countOpenCases(), hits+p.Status.Triage

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 )
 
@@ -25,8 +27,19 @@ type composeBox struct {
 	TLP        hotline.TLP
 	Precedence string
 	Text       string
+	Phrases    []phrase
 	Focus      bool
 	Failure    *officer.Failure
+}
+
+// phrase is a crisis phrase as it is signed, and in the officer's language.
+type phrase struct{ English, Meaning string }
+
+func (r *request) phrases() (list []phrase) {
+	for _, k := range prose.Phrases {
+		list = append(list, phrase{prose.English(k), r.Text(k)})
+	}
+	return list
 }
 
 // Precedences returns the choices of urgency.
@@ -50,8 +63,13 @@ func (r *request) newComposeBox(i *conventionSession, t *thread, parties []hotli
 	}
 	c := &composeBox{Instrument: i.Name, Path: t.Path, Form: rand.Text(), Parties: parties, Status: hotline.Actual,
 		TLP: hotline.TLPAmber, Precedence: hotline.Priority.String(), Focus: r.FormValue("write") == "text"}
-	if len(parties) == 1 {
+	if c.Phrases = r.phrases(); len(parties) == 1 {
 		c.To = parties[0]
+	} else if to := hotline.Party(r.FormValue("to")); slices.Contains(parties, to) {
+		c.To = to
+	}
+	if k := codebook.Key("phrase." + r.FormValue("phrase")); slices.Contains(prose.Phrases, k) {
+		c.Text = prose.English(k)
 	}
 	for _, e := range t.Entries {
 		if h := &e.Header; e.ID.String() == r.FormValue("re") && slices.Contains(parties, h.From) {

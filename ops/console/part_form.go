@@ -2,10 +2,13 @@ package console
 
 import (
 	"cmp"
+	"maps"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 )
 
@@ -88,4 +91,20 @@ func (r *request) rememberedHit(i *conventionSession, u *unsentForm) *hotline.Hi
 		return nil
 	}
 	return h
+}
+
+// withLanguage returns answers whose language is no guess. The language of the desk says nothing
+// about the officer's own words; it is that of a text which the program writes from outcomes. A
+// proposed text comes with its language, which lapses if the officer rewrites it in another script.
+func (r *request) withLanguage(k hotline.Kind, answers officer.Answers) officer.Answers {
+	a := officer.Answers{}
+	maps.Copy(a, answers)
+	words := strings.Join(slices.Concat(a["text"], a["question"]), "\n")
+	switch tag := a.Text("language"); {
+	case tag == "" && words == "" && (k == hotline.KindReply || k == hotline.KindInformation):
+		a["language"] = []string{string(r.Language())}
+	case prose.LanguageOf(words, tag) != tag:
+		delete(a, "language")
+	}
+	return a
 }

@@ -40,7 +40,7 @@ func newStatementPanel(id hotline.ID, h *hotline.Header, body hotline.Body, b *v
 	for _, row := range b.Rows {
 		if row.Name == "" {
 			l.Meaning = append(l.Meaning, row.Value)
-		} else if row.Label != "acknowledge" && !l.isDuplicateTextRow(row) {
+		} else if row.Label != "acknowledge" && !repeatsWords(row, l.Words) {
 			// The browser leaves out the row "acknowledge", which shows a terminal command.
 			l.Fields = append(l.Fields, row)
 		}
@@ -48,10 +48,17 @@ func newStatementPanel(id hotline.ID, h *hotline.Header, body hotline.Body, b *v
 	return l
 }
 
-// isDuplicateTextRow reports whether a row only repeats the free text shown above the rows.
-func (l *statementPanel) isDuplicateTextRow(row view.Row) bool {
-	return slices.Contains([]string{"text", "note", "questions"}, row.Label) &&
-		strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == l.Words
+// wordsLabels names the rows that can hold the text of [view.TextOf].
+var wordsLabels = []string{"text", "note", "questions", "subject"}
+
+// protocolLabels names the rows that say who signed a statement and when, and what it refers to.
+var protocolLabels = []string{"codes", "from", "signed-by", "waits-for", "case", "re", "supersedes", "issued",
+	"assessed", "language"}
+
+// repeatsWords reports whether a row only repeats what the template "words" shows.
+func repeatsWords(row view.Row, words string) bool {
+	return row.Label == "translation" ||
+		slices.Contains(wordsLabels, row.Label) && strings.TrimSpace(codebook.WithoutIsolates(row.Value)) == words
 }
 
 // downloadProgress is the download progress of a statement's attached file.

@@ -26,9 +26,6 @@ type statementLayout struct {
 	Meaning  []string   // what the statement does not imply
 }
 
-var protocolLabels = []string{"codes", "from", "signed-by", "waits-for", "case", "re", "supersedes", "issued",
-	"assessed", "language"}
-
 // newStatementLayout lays out a statement as an officer of the party reader will see it. No row is
 // lost: each is either kept or already shown by another field of the result.
 func (r *request) newStatementLayout(b *codebook.Book, h *hotline.Header, body hotline.Body, rows []view.Row,
@@ -58,7 +55,7 @@ func (r *request) newStatementLayout(b *codebook.Book, h *hotline.Header, body h
 		case row.Label == "acknowledge":
 			// This row shows a terminal command, which is of no use in a browser.
 		case row.Label == "title" && text == x.Title, row.Label == "advice" && x.Advice != nil:
-		case slices.Contains([]string{"text", "note", "questions"}, row.Label) && text == x.Words:
+		case repeatsWords(row, x.Words):
 		default:
 			if row.Quote == "" {
 				row.Value = r.shortenTimes(row.Value)

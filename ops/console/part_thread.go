@@ -17,6 +17,8 @@ type thread struct {
 	Path       string // of the page that shows the thread
 	Several    bool   // more than one other party takes part
 	Messages   []*message
+	// ReviewPath leads to the acknowledgement of all that waits here.
+	ReviewPath string
 	OlderPath  string
 	NewerPath  string
 }
@@ -101,6 +103,16 @@ func (t *thread) Unacknowledged() *message {
 		return t.Messages[n]
 	}
 	return nil
+}
+
+// Waiting returns the number of messages that this officer still has to acknowledge.
+func (t *thread) Waiting() (n int) {
+	for _, m := range t.Messages {
+		if m.Acknowledge {
+			n++
+		}
+	}
+	return n
 }
 
 // isAcknowledgementWithoutNote reports whether an entry is an acknowledgement without a note. Such

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
 )
 
 // response is what a view returns: a template with its data, a redirect or a download.
@@ -113,4 +114,14 @@ func dutyName(f *view.Formatter, d hotline.Duty) string {
 		return f.KindName(hotline.KindSupplement)
 	}
 	return f.Duty(d)
+}
+
+// caseFromURL returns the case that the URL's path names.
+func (r *request) caseFromURL() (hotline.CaseID, error) {
+	id, err := strict.ID(r.PathValue("id"))
+	if err != nil {
+		err = officer.SayWrong("", "no-id", "answer", r.PathValue("id"), "least", hotline.MinIDDigits,
+			"most", 2*len(hotline.ID{}))
+	}
+	return hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}, err
 }

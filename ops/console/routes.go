@@ -15,6 +15,7 @@ func (c *Console) routes() map[string]viewFunc {
 		"POST /shift/{instrument}":               withConventionSession(handleHandover),
 		"GET /acknowledge/{instrument}/{id}":     withConventionSession(prepareAcknowledgement),
 		"GET /review/{instrument}/{party}":       withConventionSession(prepareBulkAcknowledgement),
+		"GET /review/{instrument}/{party}/{id}":  withConventionSession(prepareCaseAcknowledgement),
 		"GET /sheet/{sheet}":                     confirmationView,
 		"POST /sheet/{sheet}":                    handleSignAndSend,
 		"GET /statement/{instrument}/{id}":       withConventionSession(statementView),

@@ -3,13 +3,12 @@ package console
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // casePage is the data of case.html.
@@ -22,7 +21,7 @@ type casePage struct {
 	Ending     string // says how the case ended; "" while it is open
 	Steps      []milestone
 	Warnings   []string // marks of the case, such as a dispute
-	Late       []string
+	Late       []missedDeadline
 	Thread     *thread
 	Composer   *composeBox // nil if this officer cannot write in the case
 	Report     *reportForm // replaces the compose box while the officer writes a report
@@ -54,12 +53,10 @@ type questionCount struct {
 
 // caseView shows a case as a conversation, with what to do next.
 func caseView(r *request, i *conventionSession) (*response, error) {
-	id, err := strict.ID(r.PathValue("id"))
+	in, err := r.caseFromURL()
 	if err != nil {
-		return nil, officer.SayWrong("", "no-id", "answer", r.PathValue("id"), "least", hotline.MinIDDigits,
-			"most", 2*len(hotline.ID{}))
+		return nil, err
 	}
-	in := hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}
 	c, err := i.Reader().Case(r.Context(), &i.cases, in, r.paginationOffset())
 	if err != nil {
 		return nil, err
@@ -67,12 +64,13 @@ func caseView(r *request, i *conventionSession) (*response, error) {
 	p := &casePage{Case: c, Instrument: i.Name, Path: i.caseURL(in), Title: r.caseTitle(i, c.Subject),
 		With: r.formatter().PartyNames(c.Parties), Ending: r.describeCaseEnding(c.State), Steps: r.labelMilestones(c)}
 	p.Thread = r.newThread(i, &c.Conversation, p.Path, p.Title)
-	p.Thread.Several = len(c.Parties) > 1
+	p.Thread.Several, p.Thread.ReviewPath = len(c.Parties) > 1, "/review/"+i.Name+"/"+in.Key()
 	p.Thread.addDrafts(r, i, c.Drafts)
 	p.addActions(r, i)
 	p.Received = r.newReceivedWarning(c)
 	p.WeOwe, p.TheyOwe = r.owedStatements(&c.CaseSummary)
-	p.addMarksAndMissedDeadlines(r)
+	p.addMarks(r)
+	p.Late = r.missedDeadlines(i, c)
 	p.Sighting, p.Links = r.newTrafficSummary(i, c), r.linksToCases(i, c)
 	p.addPendingAlertDetails(r, i)
 	for _, q := range c.Questions {
@@ -123,27 +121,12 @@ func (r *request) labelMilestones(c *view.Case) (list []milestone) {
 	return list
 }
 
-// addMarksAndMissedDeadlines adds the marks of the case, such as DISPUTED, and its missed
-// deadlines.
-func (p *casePage) addMarksAndMissedDeadlines(r *request) {
-	if p.Latest == nil {
+// addMarks adds the marks of the case, such as DISPUTED.
+func (p *casePage) addMarks(r *request) {
+	if p.Latest == nil || p.Latest.Case == nil {
 		return
-	}
-	for _, l := range p.Latest.Late {
-		words := []string{r.owedStatementName(&desk.DutyView{Class: l.Class, Seat: l.Seat}),
-			r.Say("overdue-since", "time", utcTime(l.Due, r.now())+" UTC")}
-		if l.Done != 0 {
-			words = append(words, r.Say("done", "time", utcTime(l.Done, r.now())+" UTC"))
-		}
-		if l.Reason != "" {
-			words = append(words, r.Word(codebook.Reasons, string(l.Reason)))
-		}
-		p.Late = append(p.Late, r.List(words))
 	}
 	c := p.Latest.Case
-	if c == nil {
-		return
-	}
 	if c.Seat != 0 {
 		p.Warnings = append(p.Warnings, r.Say("seat-has", "seat", r.Word(codebook.Seats, c.Seat.String())))
 	}
@@ -189,7 +172,8 @@ func (p *casePage) addActions(r *request, i *conventionSession) {
 		}
 	}
 	for _, a := range p.More {
-		if i.isOnlyReleaser(a.Form, p.Status) {
+		// A missed deadline has its own button.
+		if i.isOnlyReleaser(a.Form, p.Status) || a.Form == hotline.KindLateReason {
 			continue
 		}
 		if p.State == view.CaseOpen && a.Form != hotline.KindProgress && slices.Contains(shortForms, a.Form) {
@@ -229,6 +213,9 @@ func (p *casePage) nextStepForAction(r *request, i *conventionSession, a view.Ca
 			x.Text, x.Words = words.Headline(&o.Header, nil, i.Party()), words.FirstWords(o.Body)
 		}
 		x.Button = link{Path: "/acknowledge/" + i.Name + "/" + a.About.String(), Label: r.translate("acknowledge")}
+		if n := p.Thread.Waiting(); n > 1 {
+			x.Button = link{Path: p.Thread.ReviewPath, Label: r.translate("acknowledge-all", "count", strconv.Itoa(n))}
+		}
 		x.Who = r.translate("step-role", "role",
 			r.Word(codebook.Roles, string(hotline.Liaison))+words.DutySeatSuffix(a.Duty.Seat))
 	case "release":

@@ -23,7 +23,6 @@ type reportForm struct {
 	Fields   []shortField
 	Text     string // what the officer wrote before leaving the form
 	Required bool   // the statement needs a text
-	Language codebook.Language
 	// Rows is the question for further observations, or "". RowsText is the answer so far.
 	Rows, RowsText string
 	Title          string
@@ -61,7 +60,7 @@ func (r *request) newReportForm(i *conventionSession, c *view.Case) (*reportForm
 	}))
 	about := subjects[chosen]
 	f := &reportForm{Kind: kind, Action: "/write/" + i.Name + "/" + kind.String(), About: about.ID,
-		Language: r.Language(), Title: codebook.Sentence(r.kindName(kind))}
+		Title: codebook.Sentence(r.kindName(kind))}
 	change := r.FormValue("change")
 	for n, e := range subjects {
 		label := r.formatter().Headline(&e.Header, nil, i.Party()) + ", " + r.Isolate(utcTime(e.Time(), r.now()))

@@ -27,7 +27,7 @@ func (r *request) renderForm(i *conventionSession, f *officer.Form, u *unsentFor
 	failure *officer.Failure) (*response, error) {
 	given := officer.Answers{}
 	if _, answered := u.Answers["language"]; !answered {
-		given["language"] = []string{string(r.Language())}
+		given["language"] = []string{string(r.Language())} // for the texts that the guide proposes
 	}
 	for name, values := range u.Answers {
 		if len(values) > 0 {
@@ -44,9 +44,7 @@ func (r *request) renderForm(i *conventionSession, f *officer.Form, u *unsentFor
 	shown := officer.Answers{}
 	for _, q := range g.Questions {
 		answer, answered := u.Answers[q.Name]
-		if !answered && q.Name == "language" {
-			answer = given["language"]
-		} else if !answered {
+		if !answered {
 			answer = q.Usual
 		}
 		if answered || len(answer) > 0 {
@@ -88,7 +86,7 @@ func (d *formPage) addReferencedItem(r *request, i *conventionSession) {
 // addPreview adds the statement that the answers make, if they make one yet.
 func (d *formPage) addPreview(r *request, i *conventionSession, answers officer.Answers) error {
 	var u *officer.Unsigned
-	if m, err := i.Composer().Fill(r.Context(), d.Form, d.Unsent.About, answers); err == nil {
+	if m, err := i.Composer().Fill(r.Context(), d.Form, d.Unsent.About, r.withLanguage(d.Kind, answers)); err == nil {
 		// An error only leaves the preview empty; the confirmation page reports it.
 		u, _ = i.Composer().Prepare(r.Context(), m)
 	}

@@ -1,7 +1,10 @@
 package console
 
 import (
+	"cmp"
+
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 )
 
@@ -14,12 +17,44 @@ type formListPage struct {
 // formsOf lists the forms that the officer may sign under one convention.
 type formsOf struct {
 	Instrument string
+	Jobs       []link
 	Groups     []formGroup
 }
 
 type formGroup struct {
 	Heading string
 	Forms   []*officer.Form
+}
+
+// job is something that an officer sets out to do outside a case.
+type job struct {
+	kind  hotline.Kind // the officer must be able to sign it
+	label codebook.Key
+	path  string // "" for the form of the kind
+}
+
+var jobs = []job{
+	{hotline.KindText, "console.job-write", "/states"},
+	{hotline.KindInquiry, "console.job-ask", ""},
+	{hotline.KindInformation, "write.does-information", ""},
+	{hotline.KindAdvanceNotice, "write.does-advance-notice", ""},
+	{hotline.KindAssistanceRequest, "write.does-assistance-request", ""},
+	{hotline.KindConsult, "write.does-consult", ""},
+	{hotline.KindQuestion, "write.does-question", ""},
+	{hotline.KindSuspension, "write.does-suspension", ""},
+}
+
+// jobsOf returns the jobs of this officer's roles. Everybody is offered to warn, because that page
+// tells the others whom to call.
+func (r *request) jobsOf(i *conventionSession) []link {
+	list := []link{{"job-warn", "/warn/" + i.Name, r.translate("nav-warn")}}
+	for _, j := range jobs {
+		if i.maySign(j.kind) {
+			list = append(list, link{"job-" + j.kind.String(), cmp.Or(j.path, "/write/"+i.Name+"/"+j.kind.String()),
+				r.Text(j.label)})
+		}
+	}
+	return list
 }
 
 // formGroupOf returns the position of a kind's group: reports, questions, or the rest.
@@ -35,11 +70,12 @@ func formGroupOf(k hotline.Kind) int {
 	return 2
 }
 
-// formListView lists the forms that the officer has begun and not sent, then the blank ones.
+// formListView lists the forms that the officer has begun and not sent, then the jobs. All
+// blank forms are one click further.
 func formListView(r *request) (*response, error) {
 	w := &formListPage{Open: r.console.unsent.savedNewestFirst()}
 	for _, i := range r.console.conventionSessions() {
-		of := formsOf{i.Name, []formGroup{{Heading: r.translateFormText("group-report")},
+		of := formsOf{i.Name, r.jobsOf(i), []formGroup{{Heading: r.translateFormText("group-report")},
 			{Heading: r.translateFormText("group-ask")},
 			{Heading: r.translateFormText("group-other")}}}
 		for n := range officer.Forms {
@@ -50,5 +86,5 @@ func formListView(r *request) (*response, error) {
 		}
 		w.Desks = append(w.Desks, of)
 	}
-	return &response{Name: "write", Title: r.translateFormText("choose"), Data: w}, nil
+	return &response{Name: "write", Title: r.translate("jobs"), Data: w}, nil
 }

@@ -50,6 +50,7 @@ func stateView(r *request, i *conventionSession) (*response, error) {
 	lines, list := i.listCases(officer.CaseFilter{Party: party}, casesOfState)
 	p.Cases, p.Total = r.addTitlesAndDuties(lines), list.Total
 	p.Thread = r.newThread(i, talk, p.Path, "")
+	p.Thread.ReviewPath = "/review/" + i.Name + "/" + string(party)
 	p.Composer = r.newComposeBox(i, p.Thread, []hotline.Party{party})
 	return &response{Name: "state", Title: r.formatter().PartyName(party), About: r.topAlarmInThread(p.Thread),
 		Data: p}, nil

@@ -99,12 +99,7 @@ type operatorRequiredPage struct {
 
 // renderOperatorRequiredPage tells an officer of another role who can begin a warning.
 func (r *request) renderOperatorRequiredPage(i *conventionSession) *response {
-	d := &operatorRequiredPage{Instrument: i.Name, MayWrite: i.maySign(hotline.KindText)}
-	for _, o := range i.Directory().Officers {
-		if o.Has(hotline.Operator) && o.InForce(r.now()) {
-			d.Operators = append(d.Operators, o.Name)
-		}
-	}
+	d := &operatorRequiredPage{Instrument: i.Name, MayWrite: i.maySign(hotline.KindText), Operators: i.operators()}
 	return &response{Name: "operators", Title: r.translate("nav-warn"), Data: d}
 }
 
@@ -135,7 +130,7 @@ func (r *request) planWarningFromForm(i *conventionSession, u *unsentForm) (*off
 // keeps all its questions. The failure is the first refusal that the officer can act on.
 func (r *request) planWarning(i *conventionSession, u *unsentForm,
 	typed officer.Answers) (*officer.Warning, *officer.Failure) {
-	given := officer.Answers{"language": {string(r.Language())}}
+	given := officer.Answers{}
 	maps.Copy(given, typed)
 	if slices.Contains(given["answer"], "") {
 		delete(given, "answer") // the verdict is open until every question has its answer
@@ -279,9 +274,6 @@ func (r *request) newWarningField(i *conventionSession, w *officer.Warning, q of
 	answer, answered := typed[q.Name]
 	if !answered {
 		answer = q.Usual
-	}
-	if !answered && q.Name == "language" {
-		answer = []string{string(r.Language())}
 	}
 	switch q.Name {
 	case "observation":

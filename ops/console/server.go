@@ -89,6 +89,8 @@ func (c *Console) handler() http.Handler {
 	}
 	mux.HandleFunc("GET /events", c.streamEvents)
 	mux.HandleFunc("POST /listening", c.handleSoundHeartbeat)
+	mux.HandleFunc("GET /typed", c.typed.handleList)
+	mux.HandleFunc("POST /typed", c.typed.handleStore)
 	files, err := fs.Sub(embedded, "files")
 	if err != nil {
 		panic("console: " + err.Error())
@@ -134,25 +136,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show viewFunc)
 	if v.Status != 0 {
 		w.WriteHeader(v.Status)
 	}
-	_, _ = io.WriteString(w, escapeUnprintable(page.String()))
-}
-
-// escapeUnprintable escapes characters that could move, hide or reverse the surrounding text. Bidi
-// isolates stay: they come from the codebook, since a party's text cannot contain them (SPEC §1).
-func escapeUnprintable(page string) string {
-	const isolates = "\u2066\u2067\u2068\u2069"
-	page = strings.ReplaceAll(page, "\t", " ")
-	var b strings.Builder
-	for {
-		n := strings.IndexAny(page, isolates)
-		if n < 0 {
-			b.WriteString(hotline.Printable(page))
-			return b.String()
-		}
-		b.WriteString(hotline.Printable(page[:n]))
-		b.WriteString(page[n : n+len("\u2068")])
-		page = page[n+len("\u2068"):]
-	}
+	_, _ = io.WriteString(w, escapeUnprintable(isolateAddresses(page.String(), in.Language().Direction() == "rtl")))
 }
 
 // follow keeps the state of a convention up to date until ctx ends.
@@ -168,6 +152,7 @@ func (c *Console) follow(ctx context.Context, i *conventionSession) {
 		i.current.Store(i)
 		c.confirmations.dropAllOf(old.state)
 		c.previewedWarnings.dropAllOf(old.state)
+		c.typed.clear()
 		c.forgotten.Add(1)
 		i.changed()
 	}

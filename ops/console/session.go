@@ -197,3 +197,13 @@ func (i *conventionSession) isRetracted(in *hotline.CaseID, author hotline.Party
 	file := i.cases.File(*in)
 	return file.Retracted(author, id)
 }
+
+// operators returns the names of our officers who have the role of an operator now.
+func (i *conventionSession) operators() (names []string) {
+	for _, o := range i.Directory().Officers {
+		if o.Has(hotline.Operator) && o.InForce(i.Time()) {
+			names = append(names, o.Name)
+		}
+	}
+	return names
+}

@@ -29,10 +29,10 @@ func TestStandingConversation(t *testing.T) {
 	text := b.XB.Text(hotlinetest.Epoch, "XA", "Is <b>all</b> quiet?")
 	b.Group.Take(text)
 	b.Until("/states", "Not acknowledged").Has("Is &lt;b&gt;all")
-	sheet := b.Browser.Get(b.Browser.Get(place).Has("A reply does not acknowledge").Link("/acknowledge/"))
+	sheet := b.Browser.Get(b.Browser.Get(place).Has("Writing back does not acknowledge").Link("/acknowledge/"))
 	page := b.Browser.Post(sheet.Link("/sheet/")).Has("Is &lt;b&gt;all", "Read by XA-L1").
-		Lacks("<b>all", "A reply does not")
-	form := append(b.Browser.Get(page.Link(place+"?re=")).Has("In reply to").hiddenFields("/talk/hotline"),
+		Lacks("<b>all", "Writing back does not")
+	form := append(b.Browser.Get(page.Link(place+"?re=")).Has("About:").hiddenFields("/talk/hotline"),
 		"text", "All is quiet.", "precedence", "ROUTINE")
 	for range 2 {
 		b.Browser.Post("/talk/hotline", form...).Has("All is quiet.", "Not delivered yet")

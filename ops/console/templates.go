@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -89,12 +90,17 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"span": func(until, now hotline.Time) string {
 			return view.FormatDuration(time.Duration(max(until-now, now-until)) * time.Millisecond)
 		},
-		"remedy": func(list []finding) string { return adviceForWorstFinding(b, list) },
-		"withoutWords": func(rows []view.Row) []view.Row {
+		"remedy":  func(list []finding) string { return adviceForWorstFinding(b, list) },
+		"isWords": func(row view.Row) bool { return slices.Contains(wordsLabels, row.Label) },
+		"contentRows": func(rows []view.Row) []view.Row {
+			return withoutRows(rows, slices.Concat(wordsLabels, protocolLabels, []string{"title", "translation"}))
+		},
+		"protocolRows": func(rows []view.Row) []view.Row {
 			return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool {
-				return row.Label == "title" || row.Label == "text"
+				return !slices.Contains(protocolLabels, row.Label)
 			})
 		},
+		"translation": func(text, tag string) string { return prose.Translate(b, text, tag) },
 		"lower":       strings.ToLower,
 		"betweenTabs": func(text string) []string { return strings.Split(text, "\t") },
 		"explain": func(f *officer.Failure) (x translatedError) {
@@ -150,4 +156,8 @@ var embedded embed.FS
 type translatedError struct {
 	Field, Text, Next string
 	Detail            string // technical detail in English, or ""
+}
+
+func withoutRows(rows []view.Row, labels []string) []view.Row {
+	return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool { return slices.Contains(labels, row.Label) })
 }

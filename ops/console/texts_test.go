@@ -24,7 +24,7 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, m := range regexp.MustCompile(`(?:\bsay "|\btranslate\("|(?:Text\(|Ours: |Theirs: )"console\.)([a-z-]+)"`).FindAllSubmatch(text, -1) {
+			for _, m := range regexp.MustCompile(`(?:\bsay "|\btranslate\("|(?:Text\(|Ours: |Theirs: |Kind[A-Za-z]+, )"console\.)([a-z-]+)"`).FindAllSubmatch(text, -1) {
 				named["console."+string(m[1])] = true
 			}
 		}

@@ -351,7 +351,13 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 		add(k, shared)
 	}
 	addAboutSubject(hotline.KindEvidence, hotline.KindAssistanceDelivered, hotline.KindAdmission, hotline.KindFinding,
-		hotline.KindPosition, hotline.KindTally, hotline.KindDispute)
+		hotline.KindPosition, hotline.KindTally)
+	// Most objections are to the warning, however much was said since.
+	disputable := func(e *view.Entry) bool { return FormOf(hotline.KindDispute).canReferTo(&e.Record.Item, e.Ours) }
+	add(hotline.KindDispute, cmp.Or(
+		newest(func(e *view.Entry) bool { return disputable(e) && history.IsAlert(e.Header.Kind) }),
+		newest(func(e *view.Entry) bool { return disputable(e) && e.Header.Kind != hotline.KindText }),
+		newest(disputable)))
 	add(hotline.KindQuestion, shared)
 	if c.Latest == nil {
 		return

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/view"
@@ -26,7 +27,8 @@ type correction struct {
 	wrong plan.Values
 }
 
-const restatementText = "Correction: this replaces an earlier report, without what was wrong in it."
+// restatementText marks a restatement, so it is the same on every desk.
+func restatementText() string { return prose.English("write.restatement") }
 
 // maxRestatements is how many milliseconds before its supplement a restatement may be dated.
 const maxRestatements = maxDecidingPerParty
@@ -69,7 +71,7 @@ func (s *Composer) correctionMessages(m *Message) (list []*Message, err error) {
 		for _, value := range m.correction.wrong.In(e) {
 			values = append(values, strconv.Quote(value))
 		}
-		text := "Correction: this report wrongly lists " + strings.Join(values, ", ") + ". The rest of it has been sent again."
+		text := prose.English("write.wrongly-lists", "values", strings.Join(values, ", "))
 		list = append(list, &Message{Kind: hotline.KindRetract, Re: &e.ID, To: s.FilterAddressable(e.To), TLP: e.Label(),
 			Precedence: hotline.UsualPrecedence(hotline.KindRetract, e.Precedence), Reason: "mistaken",
 			Body: &hotline.Words{Language: "en", Text: text}})
@@ -133,12 +135,12 @@ func (s *Composer) restatement(m *Message, r *plan.Restatement) (*Message, error
 	// It is as urgent as what it replaces, since an alert's precedence sets the terms.
 	x := &Message{Kind: hotline.KindSupplement, Re: m.Re, To: s.FilterAddressable(r.Like.To), TLP: r.TLP,
 		Precedence: old.Header.Precedence, Seats: old.Header.Seats,
-		Body: &hotline.Supplement{Facts: r.Facts, Language: "en", Text: restatementText}}
+		Body: &hotline.Supplement{Facts: r.Facts, Language: "en", Text: restatementText()}}
 	if p, ok := r.Like.Body.(*hotline.Progress); ok {
-		x.Kind, x.Body = hotline.KindProgress, &hotline.Progress{State: p.State, Language: "en", Text: restatementText}
+		x.Kind, x.Body = hotline.KindProgress, &hotline.Progress{State: p.State, Language: "en", Text: restatementText()}
 	}
 	if history.IsAlert(r.Like.Kind) {
-		x.Kind, x.Body = hotline.KindAlert, &hotline.Alert{Facts: r.Facts, Language: "en", Text: restatementText}
+		x.Kind, x.Body = hotline.KindAlert, &hotline.Alert{Facts: r.Facts, Language: "en", Text: restatementText()}
 		x.Re, x.Detected, x.Assessed = old.Header.Re, cmp.Or(old.Header.Detected, m.known.Case.Detected), old.Header.Assessed
 		if carried := old.Carried(); carried != nil {
 			x.Re, x.Assessed = &carried.ID, carried.Header.Assessed
@@ -152,9 +154,9 @@ func (s *Composer) restatement(m *Message, r *plan.Restatement) (*Message, error
 func belongsToCorrection(d, x *view.Draft) bool {
 	a, b := &d.Statement.Header, &x.Statement.Header
 	if a.Kind != hotline.KindSupplement || b.Case == nil || *a.Case != *b.Case || !slices.Equal(a.Authors, b.Authors) ||
-		view.TextOf(d.Body) == restatementText {
+		view.TextOf(d.Body) == restatementText() {
 		return false
 	}
 	return b.Kind == hotline.KindRetract && a.Issued == b.Issued ||
-		view.TextOf(x.Body) == restatementText && b.Issued < a.Issued && a.Issued-b.Issued <= maxRestatements
+		view.TextOf(x.Body) == restatementText() && b.Issued < a.Issued && a.Issued-b.Issued <= maxRestatements
 }

@@ -21,12 +21,13 @@ const (
 	reviewWorkers = 16
 )
 
-// Review holds the waiting statements of one party, grouped by content, so that an officer can
-// acknowledge them all at once. Statements that arrive later are not included.
+// Review holds the waiting statements of one party or one case, grouped by content, so that an
+// officer can acknowledge them all at once. Statements that arrive later are not included.
 type Review struct {
-	From hotline.Party
+	From hotline.Party // "" if they come from several parties
 
-	contents []*contentGroup // statements grouped by content: most urgent first, then rarest
+	senders  []hotline.Party
+	contents []*contentGroup // in the order in which they are read
 	later    uint64          // number of waiting statements that the review does not show
 	causes   []error         // why some statements are left out of the review
 }
@@ -67,6 +68,58 @@ func (s *Composer) PrepareBulkAck(ctx context.Context, from hotline.Party, ackNo
 	if err != nil {
 		return nil, err
 	}
+	r, err := s.prepareReview(ctx, waiting, ackNote, rarestFirst)
+	if err == nil && r == nil {
+		err = Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits", "party", from)
+	}
+	return r, err
+}
+
+// PrepareCaseAck is like PrepareBulkAck for the statements of one case, from any party. They keep
+// the order of the conversation.
+func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNote *hotline.Note) (*Review, error) {
+	v, err := s.reader.StatusWithAllDuties(ctx)
+	if err != nil {
+		return nil, err
+	}
+	inCase := func(d *desk.DutyView) bool {
+		return d.Class == hotline.DutyAcknowledge && d.Case != nil && *d.Case == in
+	}
+	var senders []hotline.Party
+	for _, d := range v.Duties {
+		if inCase(&d) {
+			senders = append(senders, d.Peer)
+		}
+	}
+	for _, row := range v.Rows.Rows {
+		// In a flood the status is cut short, and one row stands for the duties of many cases.
+		if v.MoreDuties > 0 && row.Duty.Class == hotline.DutyAcknowledge {
+			senders = append(senders, row.Duty.Peer)
+		}
+	}
+	slices.Sort(senders)
+	all := new(desk.DutiesView)
+	for _, from := range slices.Compact(senders) {
+		waiting, err := s.conn.fetchOpenDuties(ctx, v, &desk.DutiesRequest{From: from})
+		if err != nil {
+			return nil, err
+		}
+		all.More += waiting.More
+		all.Rows = append(all.Rows,
+			slices.DeleteFunc(waiting.Rows, func(x desk.DutyRow) bool { return !inCase(&x.Duty) })...)
+	}
+	inLogOrder := func(a, b *contentGroup) int { return cmp.Compare(a.item.Index, b.item.Index) }
+	r, err := s.prepareReview(ctx, all, ackNote, inLogOrder)
+	if err == nil && r == nil {
+		err = Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits-in-case")
+	}
+	return r, err
+}
+
+// prepareReview reads the statements of the duties that this officer can do. It returns nil if
+// there are none.
+func (s *Composer) prepareReview(ctx context.Context, waiting *desk.DutiesView, ackNote *hotline.Note,
+	order func(a, b *contentGroup) int) (*Review, error) {
 	var duties []desk.DutyView
 	seen := map[hotline.ID]bool{} // a statement to two seats has two duties
 	for _, row := range waiting.Rows {
@@ -94,15 +147,24 @@ func (s *Composer) PrepareBulkAck(ctx context.Context, from hotline.Party, ackNo
 	}
 	s.warn(s.setRetractedFlags(ctx, read))
 	causes = slices.DeleteFunc(causes, func(err error) bool { return err == nil })
-	r := &Review{From: from, contents: mergeEqualContents(read), causes: causes[:min(len(causes), maxCauses)]}
+	r := &Review{contents: mergeEqualContents(read), causes: causes[:min(len(causes), maxCauses)]}
+	slices.SortStableFunc(r.contents, order)
+	r.contents = r.contents[:min(len(r.contents), maxContents)]
 	r.later = waiting.More + uint64(len(duties)-r.statementCount())
-	switch {
-	case len(r.contents) > 0:
-		return r, nil
-	case len(causes) > 0:
-		return nil, causes[0]
+	for _, c := range r.contents {
+		if from := c.statement.Header.From; !slices.Contains(r.senders, from) {
+			r.senders = append(r.senders, from)
+		}
 	}
-	return nil, Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits", "party", from)
+	switch {
+	case len(r.senders) == 1:
+		r.From = r.senders[0]
+	case len(r.senders) == 0 && len(causes) > 0:
+		return nil, causes[0]
+	case len(r.senders) == 0:
+		return nil, nil
+	}
+	return r, nil
 }
 
 // readUnacknowledgedStatement returns the content of one waiting statement, or nil if it cannot be
@@ -171,8 +233,7 @@ func (c *contentGroup) contentKey() string {
 	return string(append(key, hotline.MustMarshal(c.body)...))
 }
 
-// mergeEqualContents merges equal contents, skipping nil. Within an urgency the rarest come first,
-// so that a real warning stands out from a flood of copies.
+// mergeEqualContents merges equal contents, skipping nil.
 func mergeEqualContents(read []*contentGroup) (list []*contentGroup) {
 	byKey := map[string]*contentGroup{}
 	for _, c := range read {
@@ -186,13 +247,16 @@ func mergeEqualContents(read []*contentGroup) (list []*contentGroup) {
 			byKey[key], list = c, append(list, c)
 		}
 	}
+	return list
+}
+
+// rarestFirst orders by urgency and then by the number of copies, so that a real warning stands out
+// from a flood.
+func rarestFirst(a, b *contentGroup) int {
 	urgency := func(c *contentGroup) hotline.Urgency {
 		return hotline.Urgency{Status: c.statement.Header.Status, Precedence: c.statement.Header.Precedence}
 	}
-	slices.SortStableFunc(list, func(a, b *contentGroup) int {
-		return cmp.Or(urgency(a).Compare(urgency(b)), cmp.Compare(len(a.acks), len(b.acks)))
-	})
-	return list[:min(len(list), maxContents)]
+	return cmp.Or(urgency(a).Compare(urgency(b)), cmp.Compare(len(a.acks), len(b.acks)))
 }
 
 // AcknowledgeAll signs and sends an acknowledgement for each statement of a review, and for no
@@ -204,10 +268,13 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 		acks = append(acks, c.acks...)
 	}
 	acks = slices.DeleteFunc(acks, func(a *ack) bool { return a.done })
-	// fetch once: a status is costly during a flood
-	head, err := s.conn.newestPeerHead(ctx, []hotline.Party{r.From})
-	if err != nil {
-		return nil, err
+	heads := map[hotline.Party]*hotline.PeerHead{} // fetched once: a status is costly during a flood
+	for _, p := range r.senders {
+		head, err := s.conn.newestPeerHead(ctx, []hotline.Party{p})
+		if err != nil {
+			return nil, err
+		}
+		heads[p] = head
 	}
 	signed := make([]bool, len(acks))
 	// An error starts no further request, but cancels none: its outcome would be unknown.
@@ -221,7 +288,7 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 			if err := failed.Err(); err != nil {
 				return err
 			}
-			a.message.head = head
+			a.message.head = heads[a.message.To[0]]
 			_, err := s.Deliver(ctx, a.message)
 			if signed[i] = err == nil; hotline.CodeOf(err) == hotline.CodeNotOwed {
 				// another officer acknowledged the statement first
@@ -231,7 +298,7 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 			return err
 		})
 	}
-	err = g.Wait()
+	err := g.Wait()
 	var ids []hotline.ID
 	for i, a := range acks {
 		if signed[i] {
@@ -242,10 +309,10 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 }
 
 // DescribeBulkAck returns, in the language of p, the texts that an officer reads before
-// acknowledging all of a party's waiting statements at once.
+// acknowledging all statements of a review at once.
 func (s *Profile) DescribeBulkAck(p view.Formatter, r *Review) *view.ReviewText {
 	p.Compact = false
-	count, from := strconv.Itoa(r.statementCount()), string(r.From)
+	count, from := strconv.Itoa(r.statementCount()), p.List(hotline.Strings(r.senders))
 	text := &view.ReviewText{
 		Title: p.Say("review-title", "party", from, "count", count, "contents", strconv.Itoa(len(r.contents))),
 		Signs: p.Say("review-sign", "officer", s.Self.Name, "party", from, "count", count),

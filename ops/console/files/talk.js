@@ -15,3 +15,24 @@ document.addEventListener('view', (e) => {
   const form = document.activeElement.closest('.composer, .report');
   if (form && (e.detail.moved || length > before)) form.scrollIntoView({ block: 'nearest' });
 });
+
+// A phrase adds its English wording to the box, on a line of its own. While the box holds only
+// phrases, their meaning stands below it.
+document.addEventListener('click', ({ target }) => {
+  const phrase = target.closest('[data-phrase]');
+  if (!phrase) return;
+  const { text } = phrase.form.elements;
+  text.value = [text.value.trim(), phrase.dataset.phrase].filter(Boolean).join('\n');
+  text.dispatchEvent(new Event('input', { bubbles: true }));
+  phrase.closest('details').open = false;
+  text.focus();
+});
+document.addEventListener('input', ({ target }) => {
+  if (!target.matches('.composer textarea')) return;
+  const phrases = [...target.form.querySelectorAll('[data-phrase]')];
+  const lines = target.value.split('\n').map((line) => line.trim()).filter(Boolean);
+  const meanings = lines.map((line) => phrases.find((p) => p.dataset.phrase === line)?.textContent);
+  const shown = target.form.querySelector('.translation');
+  shown.hidden = meanings.includes(undefined) || meanings.join() === lines.join();
+  shown.lastElementChild.textContent = meanings.join('\n');
+});

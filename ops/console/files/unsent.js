@@ -1,34 +1,63 @@
-// A textarea with data-unsent gets its text back when the officer leaves the page and returns. The
-// texts stay in this document's memory only, because they may be confidential.
+// A textarea with data-unsent gets its text back when the officer returns to its page, or reloads it.
+// The console keeps a copy in its memory (typed.go).
 import { view } from './console.js';
 
 const texts = new Map();
-const keyOf = (area) => `${view.dataset.path} ${area.form.getAttribute('action')}`;
-let submitted; // key of the text that is on its way to a signature
+const boxOf = (area) => `${view.dataset.path} ${area.form.getAttribute('action')} ${area.name}`;
+let submitted = []; // the boxes whose texts are on their way to a signature
 let posting = false; // The next page answers a form.
 
+// One request at a time, so that an older text cannot overwrite a newer.
+const changed = new Set();
+let storing = false;
+const post = (box) => fetch('/typed', {
+  method: 'POST', keepalive: true, body: new URLSearchParams({ box, text: texts.get(box) ?? '' }),
+}).catch(() => {}); // console.js shows a lost console.
+async function store(box) {
+  changed.add(box);
+  if (storing) return;
+  storing = true;
+  for (const next of changed) {
+    changed.delete(next);
+    await post(next);
+  }
+  storing = false;
+}
+addEventListener('pagehide', () => changed.forEach(post));
+
+function restore() {
+  for (const area of view.querySelectorAll('[data-unsent]')) {
+    if (!texts.has(boxOf(area))) continue;
+    area.value = texts.get(boxOf(area));
+    area.dispatchEvent(new Event('input', { bubbles: true })); // console.js now protects the form.
+  }
+}
+
+fetch('/typed').then((answer) => answer.json()).then((list) => {
+  for (const { box, text } of list) if (!texts.has(box)) texts.set(box, text);
+  restore();
+}).catch(() => {});
+
 document.addEventListener('input', ({ target }) => {
-  if (target.matches('[data-unsent]')) texts.set(keyOf(target), target.value);
+  if (!target.matches('[data-unsent]') || texts.get(boxOf(target)) === target.value) return;
+  texts.set(boxOf(target), target.value);
+  store(boxOf(target));
 });
 
 document.addEventListener('forget', () => texts.clear());
 
 document.addEventListener('submit', ({ target }) => {
-  const area = target.querySelector('[data-unsent]');
-  if (area) submitted = keyOf(area);
-  posting = Boolean(area) || target.matches('.signing');
+  const areas = [...target.querySelectorAll('[data-unsent]')];
+  if (areas.length) submitted = areas.map(boxOf);
+  posting = areas.length > 0 || target.matches('.signing');
 });
 
 document.addEventListener('view', ({ detail }) => {
   if (!detail.moved) return;
   if (!view.dataset.path.startsWith('/sheet/')) { // From a review, the officer may still go back.
-    if (posting) texts.delete(submitted);
-    submitted = undefined;
+    for (const box of posting ? submitted : []) if (texts.delete(box)) store(box);
+    submitted = [];
   }
   posting = false;
-  for (const area of view.querySelectorAll('[data-unsent]')) {
-    if (!texts.has(keyOf(area))) continue;
-    area.value = texts.get(keyOf(area));
-    area.dispatchEvent(new Event('input', { bubbles: true })); // console.js now protects the form.
-  }
+  restore();
 });

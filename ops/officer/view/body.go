@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // CarriedBody is the body of an automatic alert, with the facts and the note of the assessment that
@@ -69,14 +70,14 @@ func FactsOf(b hotline.Body) *hotline.Facts {
 	return nil
 }
 
-// TextOf returns the free text of a body: its text or note, or else its questions.
+// TextOf returns the free text of a body: its text, note or subject, or else its questions.
 func TextOf(b hotline.Body) string {
 	if b == nil {
 		return ""
 	}
 	v := reflect.ValueOf(copyWithoutObservations(b)).Elem()
-	for _, name := range []string{"Text", "Note"} {
-		if f := v.FieldByName(name); f.IsValid() && f.String() != "" {
+	for _, name := range []string{"Text", "Note", "Subject"} {
+		if f := v.FieldByName(name); f.IsValid() && f.Kind() == reflect.String && f.String() != "" {
 			return f.String()
 		}
 	}
@@ -86,14 +87,14 @@ func TextOf(b hotline.Body) string {
 	return ""
 }
 
-// LanguageOf returns the language of the free text of a body, as its author named it; "" means
-// none.
+// LanguageOf returns the language of the free text of a body, as its author named it. It returns
+// "" if the author named none, or one with another script.
 func LanguageOf(b hotline.Body) string {
 	if b == nil {
 		return ""
 	}
 	if f := reflect.ValueOf(b).Elem().FieldByName("Language"); f.IsValid() {
-		return f.String()
+		return prose.LanguageOf(TextOf(b), f.String())
 	}
 	return ""
 }

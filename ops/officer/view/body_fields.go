@@ -124,6 +124,7 @@ func (p *Fields) addValue(name, language string, value any) {
 		p.addUntranslatedValue(name, joinLines(v, formatOfficerContact))
 	case []string:
 		p.addQuote(name, p.Label(name), joinFieldValues(name, v))
+		p.addTranslation(language, joinFieldValues(name, v))
 	case string:
 		if name == "office" {
 			p.addLabelledRow(name, p.Word(codebook.Offices, v))

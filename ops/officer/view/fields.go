@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/signers"
 )
 
@@ -379,8 +380,16 @@ func (p *Fields) addUntranslatedValue(label, value string) { p.addLabelledRow(la
 // addFreeText adds free text as its author wrote it, with the language that the author named.
 func (p *Fields) addFreeText(label, language, text string) {
 	name := p.Label(label)
-	if language != "" {
+	if language = prose.LanguageOf(text, language); language != "" {
 		name += " (" + p.Isolate(language) + ")"
 	}
 	p.addQuote(label, name, text)
+	p.addTranslation(language, text)
+}
+
+// addTranslation adds a row if a text is made of phrases, or the program wrote it.
+func (p *Fields) addTranslation(language, text string) {
+	if translated := prose.Translate(p.Book, text, language); translated != "" {
+		p.addLabelledRow("translation", translated)
+	}
 }

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/signers"
 	"example.org/hotline/ops/sensor"
@@ -128,12 +130,9 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 		return ""
 	}
 	text := TitleOf(body)
-	v := reflect.ValueOf(body).Elem()
-	if f := v.FieldByName("Text"); text == "" && f.IsValid() {
-		text = f.String()
-	}
-	if q := v.FieldByName("Questions"); text == "" && q.IsValid() && q.Len() > 0 {
-		text = q.Index(0).String()
+	if _, judges := body.(*hotline.Assessment); text == "" && !judges {
+		text = TextOf(body)
+		text = cmp.Or(codebook.WithoutIsolates(prose.Translate(p.Book, text, LanguageOf(body))), text)
 	}
 	if facts := FactsOf(body); text == "" && facts != nil {
 		return codebook.Sentence(p.incidentName(facts))

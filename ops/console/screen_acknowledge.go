@@ -1,0 +1,25 @@
+package console
+
+import "example.org/hotline/ops/officer/view"
+
+// acknowledgementPage is the data of acknowledge.html. The officer signs for having a statement, so
+// the page shows all of that statement, and little else.
+type acknowledgementPage struct {
+	signButton
+	Says      string
+	Subject   *statementLayout
+	Retracted bool
+	InCase    *link
+	Signed    []view.Row // the acknowledgement itself
+}
+
+func (r *request) newAcknowledgementPage(s *confirmation, button signButton) *acknowledgementPage {
+	h, body := &s.subject.Header, s.subject.Body
+	rows := newLocalTimeFields(r.Book).AddStatement(s.in.Documents, s.subject.Statement, body).Rows
+	s.pointedOut.Store(new(s.fresh.Check().Addresses()))
+	return &acknowledgementPage{signButton: button, Says: s.Says,
+		Subject:   r.newStatementLayout(r.Book, h, body, rows, s.in.Party()),
+		Retracted: s.in.isRetracted(s.subject.InCase(), h.From, s.subject.ID),
+		InCase:    r.linkToCase(s.in, h, s.in.readCaseTitleSource(r.Context(), h)),
+		Signed:    s.fresh.AddReviewRows(newLocalTimeFields(r.Book), s.in.Documents).Rows}
+}

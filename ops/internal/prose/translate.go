@@ -1,0 +1,112 @@
+package prose
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+	"sync"
+
+	"example.org/hotline/hotline/codebook"
+)
+
+// Phrases lists the crisis phrases, in the order in which a desk offers them. An officer signs the
+// English wording, which therefore never changes. No phrase admits or denies responsibility.
+var Phrases = []codebook.Key{
+	"phrase.investigating", "phrase.need-time", "phrase.within-hour", "phrase.leadership-informed",
+	"phrase.acting", "phrase.nothing-found", "phrase.late",
+	"phrase.continues", "phrase.stopped", "phrase.lives",
+	"phrase.ask-continues", "phrase.ask-details", "phrase.ask-logs", "phrase.ask-simpler",
+	"phrase.ask-call", "phrase.call-now", "phrase.no-countermeasures", "phrase.not-public",
+	"phrase.disagree", "phrase.thanks",
+}
+
+// English returns the signed wording of a phrase, or of another text that is always signed in
+// English. args are those of [codebook.Book.Text].
+func English(k codebook.Key, args ...string) string {
+	return codebook.WithoutIsolates(codebook.Open(codebook.English).Text(k, args...))
+}
+
+// written lists the texts that the program puts into statements in the language of its desk.
+var written = []codebook.Key{"write.seen-question", "write.seen-some", "write.onward-question",
+	"write.restatement", "write.wrongly-lists"}
+
+// pattern matches a text of the codebook with any values in its slots.
+type pattern struct {
+	key codebook.Key
+	*regexp.Regexp
+}
+
+var slot = regexp.MustCompile(`\\\{([a-z]+)\\\}`)
+
+func expression(b *codebook.Book, k codebook.Key) string {
+	return slot.ReplaceAllString(regexp.QuoteMeta(b.Text(k)), `(?P<$1>.+?)`)
+}
+
+var patternsIn = func() map[codebook.Language]func() []pattern {
+	m := map[codebook.Language]func() []pattern{}
+	for _, l := range codebook.Languages {
+		m[l] = sync.OnceValue(func() (list []pattern) {
+			for _, k := range written {
+				list = append(list, pattern{k, regexp.MustCompile("^" + expression(codebook.Open(l), k) + "$")})
+			}
+			return list
+		})
+	}
+	return m
+}()
+
+// Translate returns a signed text in the reader's language, if each of its lines is a phrase or was
+// written by the program. Otherwise it returns "": beside an author's own words, a translation of
+// the rest would pass for the whole. It also returns "" if the reader needs no translation.
+func Translate(reader *codebook.Book, text, tag string) string {
+	from := cmp.Or(deskLanguage(tag), codebook.English)
+	var lines []string
+	differs := false
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); line == "" {
+			continue
+		}
+		translated := translateLine(reader, from, line)
+		if translated == "" {
+			return ""
+		}
+		lines, differs = append(lines, translated), differs || codebook.WithoutIsolates(translated) != line
+	}
+	if !differs {
+		return ""
+	}
+	return strings.Join(lines, "\n")
+}
+
+func translateLine(reader *codebook.Book, from codebook.Language, line string) string {
+	for _, k := range Phrases {
+		if English(k) == line {
+			return reader.Text(k)
+		}
+	}
+	for _, p := range patternsIn[from]() {
+		values := p.FindStringSubmatch(line)
+		if values == nil {
+			continue
+		}
+		var args []string
+		for n, name := range p.SubexpNames()[1:] {
+			args = append(args, name, translatePort(reader, from, values[n+1]))
+		}
+		return reader.Text(p.key, args...)
+	}
+	return ""
+}
+
+// translatePort translates the only words that the program puts into a slot, as in "tcp port 22".
+func translatePort(reader *codebook.Book, from codebook.Language, value string) string {
+	_, rest, _ := strings.Cut(value, " ")
+	port := digits.FindString(rest)
+	words := codebook.WithoutIsolates(codebook.Open(from).Say("hit-port", "port", port))
+	if protocol, found := strings.CutSuffix(value, " "+words); found {
+		return protocol + " " + reader.Say("hit-port", "port", port)
+	}
+	return value
+}
+
+var digits = regexp.MustCompile(`\d+`)
