@@ -10,9 +10,12 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// writeChecklist writes the record of the ceremony, which both people sign on paper. Its content is
-// derived from the files in the party's folder.
+// writeChecklist writes the recovery kit, and the record of the ceremony, which both people sign on
+// paper. Both are derived from the files in the party's folder.
 func (c *Ceremony) writeChecklist() error {
+	if err := c.writeKit(); err != nil {
+		return err
+	}
 	text := c.checklistText()
 	path := c.pathInFolder(ChecklistFile)
 	if old, err := os.ReadFile(path); err == nil && string(old) == text {
@@ -59,9 +62,13 @@ func (c *Ceremony) checklistText() string {
 		ceremony.RootKeyFile)
 	line("[ ] Its tested spare copy (a token has none) is in another building, in safe ______________ .")
 	line("[ ] Its passphrase or PIN is in another safe ______________ .")
-	line("[ ] A copy of the folder %s is in safe ______________ : no backup of a node holds keys.", ceremony.GroupDir)
+	line("[ ] A copy of the folder %s is in safe ______________ , in another building than", kitDir)
+	line("    the party's machines. It holds their keys, which no backup does. Earlier copies are erased.")
 	for _, n := range directory.Nodes {
-		line("[ ] Folder %s is on the machine of that node, and on no other medium.", n.Name)
+		line("[ ] Folder %s is on the machine of that node and in the kit, and on no other medium.", n.Name)
+	}
+	if directory.KeepsLog() {
+		line("[ ] ______________ copies a node's backups (/var/lib/hotline-backups) to another building daily.")
 	}
 	for _, o := range directory.Officers {
 		line("[ ] Folder %s went to that officer, and the officer has changed the passphrase.", o.Name)

@@ -105,6 +105,9 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 	if err := errors.Join(c.writeBuildInfo(), c.writeFolders()); err != nil {
 		return nil, err
 	}
+	if err := c.writeKit(); err != nil {
+		return nil, err
+	}
 	if err := ceremony.ReplaceDraft(c.pathInFolder(ChecklistFile), []byte(c.checklistText())); err != nil {
 		return nil, err
 	}

@@ -38,7 +38,7 @@ func (c *Ceremony) RotateKeys() (*Changed, error) {
 			"afterwards. No node needs a restart. Run on each:",
 		Command: "sudo hotlined keys add " + strict.Shell(filepath.Base(set))})
 	r.Next = append(r.Next, Step{Text: "Check the party:", Command: "sudo hotlined ready"},
-		Step{Text: "Renew the copy of " + c.pathInFolder(ceremony.GroupDir) +
+		Step{Text: "Renew the copy of " + c.pathInFolder(kitDir) +
 			" in the safe: no backup of a node holds keys."})
 	return r, nil
 }
@@ -217,7 +217,7 @@ func (c *Ceremony) DeleteSealingKeyCopies(directoryNumber uint64) (*Changed, err
 	if err != nil {
 		return nil, err
 	}
-	dirs := []string{c.pathInFolder(ceremony.GroupDir)}
+	dirs := append(c.kitKeyDirs(), c.pathInFolder(ceremony.GroupDir))
 	for _, f := range folders {
 		// A node that runs in this folder knows best whether it still needs the key.
 		if runs, _ := exists(c.pathInFolder(f.Name(), folderData)); f.IsDir() && !runs {
@@ -234,6 +234,6 @@ func (c *Ceremony) DeleteSealingKeyCopies(directoryNumber uint64) (*Changed, err
 		return nil, err
 	}
 	r.Next = []Step{{Text: fmt.Sprintf("The key %x is removed from this folder. Erase every other copy: media that carried it, "+
-		"copies of this folder, and the disks and images of former nodes.", k.id[:8])}}
+		"copies of this folder and of its recovery kit, and the disks and images of former nodes.", k.id[:8])}}
 	return r, nil
 }

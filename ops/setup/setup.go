@@ -16,6 +16,7 @@
 //	                     (convention.toml), signed documents, version.json
 //	XA-1/                everything that a node's machine needs
 //	XA-O1/               an officer's home
+//	recovery-kit/        a copy of this folder without the root key and the officers
 //	checklist.txt        the record that both people sign
 package setup
 

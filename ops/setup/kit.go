@@ -1,0 +1,151 @@
+package setup
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/ops/ceremony"
+)
+
+// kitDir is the subfolder with what a recovery from total loss needs besides a backup and the root
+// key. It is itself a party's folder, so the usual commands run in it.
+const kitDir = "recovery-kit"
+
+const kitReadme = `RECOVERY KIT OF %s, directory %d
+
+This folder holds the keys of the group and of its nodes, with their passphrase. Keep it in a safe,
+in another building than the nodes. Replace it after each job of the root key.
+
+It does not hold the root key, the officers' keys, or the log.
+`
+
+const kitRecovery = `
+When the disks of all nodes are lost, copy this folder and the backups to a node's machine. Run as
+root in the copy, and follow the steps that the command prints:
+
+    hotlined recover --config %[1]s/hotlined.toml --documents public --from BACKUPS/%[1]s
+
+If entries are lost, one step needs the root key. Take the kit to the key, not the key to the node.
+`
+
+// writeKit brings the recovery kit up to date. It copies by a list of names, so that no private key
+// of a person gets there, wherever it lies.
+func (c *Ceremony) writeKit() error {
+	kit := c.pathInFolder(kitDir)
+	err := copyChosen(c.Dir, kit, func(e fs.DirEntry) bool {
+		return strings.HasPrefix(e.Name(), "page-") && !e.IsDir() || slices.Contains([]string{PageFile, NetworksFile,
+			pagingFile, "root" + ceremony.PublicExt, PublicDir, ceremony.GroupDir}, e.Name())
+	})
+	if err := errors.Join(err, c.writeKitNodes(kit)); err != nil {
+		return fmt.Errorf("recovery kit: %w", err)
+	}
+	d := c.ourDirectory()
+	readme := fmt.Appendf(nil, kitReadme, c.party, d.Number)
+	if len(d.Nodes) > 0 {
+		readme = fmt.Appendf(readme, kitRecovery, d.Nodes[0].Name)
+	}
+	if err := replaceIfChanged(filepath.Join(kit, "README.txt"), readme); err != nil {
+		return err
+	}
+	c.People.Tell("    %s: the recovery kit. Put a copy in its safe, in place of any earlier one.", kit)
+	return nil
+}
+
+func (c *Ceremony) writeKitNodes(kit string) error {
+	d := c.ourDirectory()
+	for _, n := range d.Nodes {
+		if err := c.writeKitNode(filepath.Join(kit, n.Name), n.Name); err != nil {
+			return err
+		}
+	}
+	for _, old := range c.docs.Of(c.party) {
+		for _, n := range old.Nodes {
+			dir := filepath.Join(kit, n.Name)
+			if ran, _ := exists(filepath.Join(dir, folderData)); d.Node(n.Name) != nil || ran {
+				continue
+			}
+			if err := os.RemoveAll(dir); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// writeKitNode copies a node's folder. Once that has left for its machine, the kit's copy is the
+// only one here, and gets the new keys and documents.
+func (c *Ceremony) writeKitNode(dir, name string) error {
+	if here, _ := exists(c.pathInFolder(name, ConfigFile)); here && !c.away[name] {
+		return copyChosen(c.pathInFolder(name), dir, func(e fs.DirEntry) bool {
+			if e.IsDir() {
+				return e.Name() == keysDir || e.Name() == documentsDir
+			}
+			return e.Name() != logFile && e.Name() != pidFile
+		})
+	}
+	if kept, err := exists(filepath.Join(dir, ConfigFile)); err != nil || !kept {
+		c.People.Tell("    WARNING: the recovery kit lacks node %s. Copy its folder (%s on its machine) to %s.",
+			name, packaged.folders+"/"+name, dir)
+		return err
+	}
+	if err := c.copyKeys(filepath.Join(dir, keysDir), ceremony.GroupPurposes...); err != nil {
+		return err
+	}
+	return c.docs.Store(filepath.Join(dir, documentsDir))
+}
+
+// kitKeyDirs returns the folders of the kit that may hold keys of the group.
+func (c *Ceremony) kitKeyDirs() []string {
+	dirs := []string{c.pathInFolder(kitDir, ceremony.GroupDir)}
+	for _, n := range c.ourDirectory().Nodes {
+		dirs = append(dirs, c.pathInFolder(kitDir, n.Name, keysDir))
+	}
+	return dirs
+}
+
+// copyChosen copies the chosen entries of a directory, with all that is below them. It leaves out
+// a draft of a convention, which would outlive its signing in the copy.
+func copyChosen(from, to string, chosen func(fs.DirEntry) bool) error {
+	entries, err := os.ReadDir(from)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(to, 0o700); err != nil {
+		return err
+	}
+	for _, e := range entries {
+		source, target := filepath.Join(from, e.Name()), filepath.Join(to, e.Name())
+		if !chosen(e) {
+			continue
+		}
+		info, err := os.Stat(source)
+		switch {
+		case err != nil:
+		case info.IsDir():
+			err = copyChosen(source, target, func(e fs.DirEntry) bool { return e.Name() != DraftFile })
+		case info.Mode().IsRegular():
+			var text []byte
+			if text, err = ceremony.ReadFile(source, maxCopied); err == nil {
+				err = replaceIfChanged(target, text)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func replaceIfChanged(path string, text []byte) error {
+	if old, err := ceremony.ReadFile(path, maxCopied); err == nil && bytes.Equal(old, text) {
+		return nil
+	}
+	return keys.Replace(path, text, 0o600)
+}
