@@ -61,6 +61,7 @@ func serveControl(data string, n *node.Node) (stop func(), err error) {
 		_ = json.NewEncoder(w).Encode(true)
 	})
 	mux.Handle("POST /import", serveImport(n))
+	handleBackups(mux, n)
 	stopServer := serveInBackground(l, http.MaxBytesHandler(mux, maxControlBytes))
 	return func() {
 		stopServer()
@@ -84,7 +85,20 @@ func withShortControlSocketPath(data string, f func(path string) error) error {
 
 // askRunningNode sends a request to the running node and decodes its JSON answer into reply.
 func askRunningNode[Reply any](ctx context.Context, dataDir, method, route string, body io.Reader, reply *Reply) error {
-	client := &http.Client{Timeout: controlTimeout, Transport: &http.Transport{
+	ctx, cancel := context.WithTimeout(ctx, controlTimeout)
+	defer cancel()
+	answer, err := streamFromRunningNode(ctx, dataDir, method, route, body)
+	if err != nil {
+		return err
+	}
+	defer answer.Close()
+	return json.NewDecoder(io.LimitReader(answer, maxControlBytes)).Decode(reply)
+}
+
+// streamFromRunningNode sends a request to the running node and returns its answer, which ends
+// with ctx.
+func streamFromRunningNode(ctx context.Context, dataDir, method, route string, body io.Reader) (io.ReadCloser, error) {
+	client := &http.Client{Transport: &http.Transport{
 		DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, _, _ string) (conn net.Conn, err error) {
 			err = withShortControlSocketPath(dataDir, func(path string) (err error) {
@@ -99,22 +113,21 @@ func askRunningNode[Reply any](ctx context.Context, dataDir, method, route strin
 	}}
 	request, err := http.NewRequestWithContext(ctx, method, "http://node"+route, body)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	answer, err := client.Do(request)
 	switch {
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("cannot open %s: %w; run the command as root", dataDir, fs.ErrPermission)
+		return nil, fmt.Errorf("cannot open %s: %w; run the command as root", dataDir, fs.ErrPermission)
 	case err != nil:
-		return errors.Unwrap(err) // strip the placeholder URL from the message
+		return nil, errors.Unwrap(err) // strip the placeholder URL from the message
+	case answer.StatusCode == http.StatusOK:
+		return answer.Body, nil
 	}
 	defer answer.Body.Close()
+	if answer.StatusCode == http.StatusNotFound {
+		return nil, errors.New("the running node is older than this program: restart it")
+	}
 	b, err := io.ReadAll(io.LimitReader(answer.Body, maxControlBytes))
-	if err != nil {
-		return err
-	}
-	if answer.StatusCode != http.StatusOK {
-		return errors.New(strings.TrimSpace(string(b)))
-	}
-	return json.Unmarshal(b, reply)
+	return nil, errors.Join(errors.New(strings.TrimSpace(string(b))), err)
 }

@@ -44,6 +44,8 @@ const (
 // runFailure is an error for which the program exits with exitStopped instead of exitUsage.
 type runFailure struct{ error }
 
+func (f runFailure) Unwrap() error { return f.error }
+
 func main() {
 	node.ServeParser()
 	err := newRootCmd().Execute()
@@ -91,7 +93,7 @@ func newRootCmd() *cobra.Command {
 				return markForNextStart(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
 			}},
 		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newRecoverCmd(&path),
-		newRestoreCmd(&path), newTestPageCmd(&path), manual.Command("8"),
+		newBackupCmd(&path), newRestoreCmd(&path), newTestPageCmd(&path), manual.Command("8"),
 		&cobra.Command{Use: "version", Short: "print the version", Args: cobra.NoArgs,
 			Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), version()) }},
 	)

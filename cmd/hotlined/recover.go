@@ -65,7 +65,7 @@ func newRecoverCmd(path *string) *cobra.Command {
 		Args: cobra.NoArgs}
 	j := new(recoverJob)
 	flags := cmd.Flags()
-	flags.StringVar(&j.order.Backup, "from", "", "directory of the newest backup")
+	flags.StringVar(&j.order.Backup, "from", "", "a backup, or a folder of backups for its newest")
 	flags.BoolVar(&j.order.NoBackup, "no-backup", false, "there is no backup of the current generation")
 	flags.BoolVar(&j.order.Join, "join", false, "join the node of the group that has recovered")
 	flags.BoolVar(&j.noLadder, "no-ladder", false, "after a recovery without a backup: the party never had a ladder")
@@ -251,7 +251,8 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 		list = append(list, step{"The authority submits the ladder's file. If the party never had one, run " +
 			"hotlined recover --no-ladder here instead:", "hotline ladder submit FILE"})
 	}
-	return append(list, check, step{"Take a backup of the new generation:", "hotline backup DIR"})
+	return append(list, check, step{"Take a backup of the new generation, unless the packaged timer does:",
+		"hotline backup DIR"})
 }
 
 func (r *recoverResult) print(w io.Writer, cfg *config.Config) {
@@ -264,6 +265,9 @@ func (r *recoverResult) print(w io.Writer, cfg *config.Config) {
 			}
 		}
 		fmt.Fprintf(w, "%s: %v.\n", cfg.Party, record)
+		if record.BackupTime != 0 {
+			warnOfLaterSuspensions(w, record.BackupTime)
+		}
 	}
 	switch r.Stage {
 	case recovery.Resumed:

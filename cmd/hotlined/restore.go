@@ -17,13 +17,13 @@ func newRestoreCmd(path *string) *cobra.Command {
 	var confirm bool
 	cmd := &cobra.Command{
 		Use: "restore", Short: "make the node's data directory from a backup", Args: cobra.NoArgs,
-		Long: "restore --from DIR verifies a backup that hotline backup has made and writes the data directory of this node from it, which\n" +
+		Long: "restore --from DIR verifies a backup and writes the data directory of this node from it, which\n" +
 			"must be absent or empty. The node then founds its group again: it signs nothing before every other party has said which head of\n" +
 			"the log it holds. If one holds a newer head than the backup, the node never signs on this log.\n\n" +
 			"restore --confirm-without-peers ends the waiting when there is a party that cannot be asked. Only a person can know that nothing\n" +
 			"was signed after the backup.",
 	}
-	cmd.Flags().StringVar(&from, "from", "", "directory of the backup")
+	cmd.Flags().StringVar(&from, "from", "", "a backup, or a folder of backups for its newest")
 	cmd.Flags().BoolVar(&confirm, "confirm-without-peers", false,
 		"let a restored node sign without having heard every party")
 	cmd.MarkFlagsMutuallyExclusive("from", "confirm-without-peers")
@@ -51,16 +51,17 @@ func restoreFromBackup(out io.Writer, path, from string) error {
 	if err != nil {
 		return err
 	}
-	var b *hotline.Backup
+	var b *node.BackupInfo
 	err = packaged.writeDataAndChown(cfg, func(cfg *config.Config) (err error) {
-		b, err = node.Restore(cfg, from, pass, newLogger(cfg.Log))
+		b, err = node.RestoreNewest(cfg, from, pass, newLogger(cfg.Log))
 		return err
 	})
 	if err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "%s holds %d entries of %s, root %s; the node signs after every other party has reported which entries of this log it holds\n",
-		cfg.Data, b.Size, b.Party, hotline.ID(b.Root).Short())
+		cfg.Data, b.Manifest.Size, b.Manifest.Party, hotline.ID(b.Manifest.Root).Short())
+	warnOfLaterSuspensions(out, b.AsOf)
 	packaged.warnAboutServiceAccess(out, cfg, path, nil)
 	return nil
 }

@@ -37,29 +37,36 @@ type owner struct{ uid, gid int }
 // findAndLoadConfig reads a configuration and returns it with its path. If the default file does
 // not exist, it uses that of the machine's only node.
 func (l systemdLayout) findAndLoadConfig(path string) (*config.Config, string, error) {
+	found := l.configsAt(path)
+	if len(found) > 1 {
+		return nil, "", fmt.Errorf("this machine has several nodes: add --config with one of %s",
+			strings.Join(found, ", "))
+	}
+	path = found[0]
+	cfg, err := l.loadConfigAt(path)
+	if errors.Is(err, fs.ErrPermission) {
+		err = fmt.Errorf("%w: run this command with sudo", err)
+	}
+	return cfg, path, err
+}
+
+// configsAt returns the configurations of the machine's packaged nodes if path is the default file
+// and that does not exist. Otherwise, or if there are none, it returns path.
+func (l systemdLayout) configsAt(path string) (found []string) {
 	if path == l.config && isFileMissing(path) {
 		// if no node is found, config.Load reports the missing file
 		nodes, _ := os.ReadDir(filepath.Dir(path))
-		var found []string
 		for _, e := range nodes {
 			file := filepath.Join(filepath.Dir(path), e.Name(), filepath.Base(path))
 			if e.IsDir() && !isFileMissing(file) {
 				found = append(found, file)
 			}
 		}
-		if len(found) > 1 {
-			return nil, "", fmt.Errorf("this machine has several nodes: add --config with one of %s",
-				strings.Join(found, ", "))
-		}
-		if len(found) == 1 {
-			path = found[0]
-		}
 	}
-	cfg, err := l.loadConfigAt(path)
-	if errors.Is(err, fs.ErrPermission) {
-		err = fmt.Errorf("%w: run this command with sudo", err)
+	if len(found) == 0 {
+		return []string{path}
 	}
-	return cfg, path, err
+	return found
 }
 
 // loadConfigAt reads a configuration. If the default file is missing, the error suggests --config.

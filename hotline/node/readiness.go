@@ -26,6 +26,7 @@ func (n *Node) readinessReport() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite,
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
+	r.FirstBackupFails = n.local.backups.FirstFailure()
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
 	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), n.local.addressDigests
 	r.Paged, r.Attention = n.local.checker.Technicians.Paged(n.now()), n.local.board.Report()
@@ -159,6 +160,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add(ready.ProxyFails, n.peers.endpoint.ProxyFaults()...)
 	add(ready.HeartbeatFails, n.local.heartbeat.Alarm())
 	add(ready.PeerForked, n.local.witness.ForkAlarms()...)
+	add(ready.BackupOld, n.local.backups.Alarm())
 	add(ready.SensorDeaf, n.local.sensors.Alarms()...)
 	if more := len(list) - maxFaults; more > 0 {
 		list = list[:maxFaults]

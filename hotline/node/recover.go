@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
+	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/heads"
 	"example.org/hotline/hotline/sleep"
@@ -149,7 +150,7 @@ func (r *recoverer) initDataDir(o recovery.Order) error {
 		}
 	}
 	if o.Backup != "" {
-		if err := r.initFromBackup(o.Backup, o.Documents); err != nil {
+		if err := r.initFromBackup(backups.Newest(o.Backup), o.Documents); err != nil {
 			return err
 		}
 	}
@@ -211,7 +212,7 @@ func (r *recoverer) initFromBackup(dir string, documents []string) error {
 		return err
 	}
 	record := r.newRecoveryRecord()
-	record.Generation = m.Generation
+	record.Generation, record.BackupTime = m.Generation, b.asOf
 	record.Backup = &recovery.Head{Generation: m.Generation, Size: m.Size, Root: m.Root[:], Checkpoint: note}
 	record.Ladders, record.Open = heads.NonDefaultLadders(s), describeOpenDuties(s)
 	for _, x := range s.Suspensions() {

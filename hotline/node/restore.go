@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/replica"
@@ -31,6 +32,17 @@ import (
 // directories. The node signs nothing until its peers have said which head of the log they hold
 // (SPEC §7.5), or until ConfirmWithoutPeers was called.
 func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*hotline.Backup, error) {
+	b, err := RestoreNewest(cfg, dir, passphrase, log)
+	if err != nil {
+		return nil, err
+	}
+	return b.Manifest, nil
+}
+
+// RestoreNewest is like Restore, and says which backup it took and how old that is. Both take the
+// newest if dir is a folder of backups.
+func RestoreNewest(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*BackupInfo, error) {
+	dir = backups.Newest(dir)
 	docs, err := ceremony.OpenDocuments(cfg.Documents, cfg.Pin())
 	if err != nil {
 		return nil, fmt.Errorf("documents: %w; the backup holds a copy in %s", err,
@@ -50,7 +62,7 @@ func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger
 		log); err != nil {
 		return nil, fmt.Errorf("restore: %w", err)
 	}
-	return kept.manifest, nil
+	return &BackupInfo{dir, kept.manifest, kept.asOf}, nil
 }
 
 // openBackupForNode verifies a backup with the keys and documents of a node.
@@ -114,6 +126,7 @@ type openedBackup struct {
 	manifest *hotline.Backup
 	archive  *tlog.Archive
 	state    []byte
+	asOf     hotline.Time // the log's time in state
 }
 
 // openBackup verifies a backup. decryptWorkingState decrypts the sealed triage queue and drafts.
@@ -175,6 +188,7 @@ func (b *openedBackup) loadAndVerifyState(dir string, open func([]byte) ([]byte,
 		s.Size() != m.Size || s.Root() != m.Root {
 		return errors.New("log, size or root differs from the manifest")
 	}
+	b.asOf = s.Time()
 	return nil
 }
 

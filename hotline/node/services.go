@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/hotline/node/internal/board"
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/group"
@@ -37,6 +38,7 @@ type localServices struct {
 	collector witness.Collector
 	cosigned  witness.HeadCache
 	record    record.Server
+	backups   *backups.Monitor
 	verifier  integrity.Verifier
 	scrubber  integrity.Scrubber
 	poller    readiness.Poller
@@ -112,6 +114,7 @@ func (n *Node) pageBeyondLadders(ctx context.Context) {
 func (n *Node) RecordPageTest(channel string, passed bool) { n.local.pager.RecordTest(channel, passed) }
 
 func (n *Node) initReadiness() {
+	n.local.backups = backups.OpenMonitor(n.cfg.Data, n.now, n.log)
 	n.local.addressDigests = digestAddresses(n.cfg)
 	n.local.poller = readiness.Poller{Node: n.cfg.Node, Store: n.store, Now: n.now, Group: n.group,
 		Up: n.metrics.nodeUp}

@@ -40,6 +40,7 @@ const (
 	SendAgain      Code = "send-again"
 	WrongKeys      Code = "wrong-keys"
 	BadDocument    Code = "bad-document"
+	BackupOld      Code = "backup-old"
 	SensorDeaf     Code = "sensor-deaf"
 	GatewayFails   Code = "gateway-fails"
 	ProxyFails     Code = "proxy-fails"
@@ -125,8 +126,10 @@ var usual = map[Code]Finding{
 	NotWitnessed: {Severity: Degraded, Fix: "ask the witnesses' watch centres"},
 	PeerForked:   {Severity: Degraded, Fix: "keep the files and tell the authority"},
 	Flood:        {Severity: Degraded, Fix: "a liaison reads them together with hotline ack --from PARTY"},
-	Alarm:        {Severity: Degraded},
-	More:         {Severity: Degraded, Fix: "fix those above first"},
+	BackupOld: {Severity: Degraded,
+		Fix: "run sudo hotlined backup on that node, and check systemctl status hotlined-backup.timer"},
+	Alarm: {Severity: Degraded},
+	More:  {Severity: Degraded, Fix: "fix those above first"},
 
 	RetiredKeyMissing: {Severity: Degraded,
 		Fix: addKeys + "; if the key is lost, record that with hotline key destroy"},

@@ -314,3 +314,14 @@ func (c *readinessChecker) adviceToEnableTCP() []string {
 	return []string{"a network that blocks UDP cannot reach " + joinNames(names) +
 		": set listen_tcp in hotlined.toml and open that port (NETWORK.md, Listen on TCP)"}
 }
+
+// adviceOnBackups names the nodes whose own backups have never worked. That is no finding, because
+// an upgrade starts the timer for parties that back up in another way too.
+func (c *readinessChecker) adviceOnBackups() (advice []string) {
+	for _, n := range c.Nodes {
+		if n.FirstBackupFails != "" {
+			advice = append(advice, "no backup of "+n.Name+" has succeeded yet: "+n.FirstBackupFails)
+		}
+	}
+	return advice
+}

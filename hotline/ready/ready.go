@@ -137,6 +137,8 @@ type Node struct {
 	NoTCP bool `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
 	// Heartbeat says whether the node sends a heartbeat when it leads; nil from an older release.
 	Heartbeat *bool `json:"heartbeat,omitempty"`
+	// FirstBackupFails says why no backup of the node has succeeded yet, if one was tried.
+	FirstBackupFails string `json:"first_backup_fails,omitempty"`
 	// Faults lists the problems that only the node itself can detect. The node sets only their Code
 	// and Text.
 	Faults []Finding `json:"faults,omitempty"`
@@ -195,7 +197,7 @@ func Check(f *Facts) Report {
 		c.addFinding(More, nil, "%d more findings are not shown", more)
 	}
 	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found,
-		Advice: append(c.describeAmendments(), c.adviceToEnableTCP()...)}
+		Advice: slices.Concat(c.describeAmendments(), c.adviceToEnableTCP(), c.adviceOnBackups())}
 	for _, n := range f.Nodes {
 		if n.Suite != 0 {
 			r.Programs = append(r.Programs, Program{n.Name, n.Build, n.Suite})

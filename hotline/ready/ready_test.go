@@ -168,6 +168,10 @@ func TestFindings(t *testing.T) {
 		{"heartbeat on some nodes", func(f *ready.Facts) { // the third is too old to say
 			f.Nodes[0].Heartbeat, f.Nodes[1].Heartbeat = new(true), new(false)
 		}, "degraded heartbeat-missing", "configured on XA-2:"},
+		{"old backup", func(f *ready.Facts) {
+			f.Nodes[1].Faults = []ready.Finding{{Code: ready.BackupOld, Text: "none for long"}}
+		}, "degraded backup-old", "XA-2: none for long"},
+		{"a timer that never worked pages nobody", func(f *ready.Facts) { f.Nodes[1].FirstBackupFails = "no room" }, "", ""},
 		{"shared fault", func(f *ready.Facts) {
 			fault := []ready.Finding{{Code: ready.WrongKeys, Text: "other keys"}}
 			f.Nodes[0].Faults, f.Nodes[2].Faults = fault, fault

@@ -37,6 +37,8 @@ type Record struct {
 	Generation uint64        `json:"generation"` // the generation of the log that was lost
 	// head of the log in the backup; nil without a backup
 	Backup *Head `json:"backup,omitempty"`
+	// BackupTime is the log's time in the backup; 0 without one, or from an older release.
+	BackupTime hotline.Time `json:"backup_time,omitempty"`
 	// Heads maps each party that has answered to the head of the lost log that it holds, or to nil
 	// if it holds none.
 	Heads  map[hotline.Party]*Head `json:"heads"`
@@ -65,7 +67,7 @@ type Ladder struct {
 
 // Order holds the technician's options for one recovery run on a node.
 type Order struct {
-	Backup    string // directory that holds the backup
+	Backup    string // a backup, or a folder of backups for its newest
 	NoBackup  bool
 	Join      bool          // join another node of the group that has already recovered
 	Documents []string      // files or directories with newer documents

@@ -1,0 +1,154 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"time"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/node/internal/backups"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/config"
+)
+
+// ServeBackup writes the answer to one request of a [BackupJob]. The caller must admit only the
+// machine's administrator.
+func (n *Node) ServeBackup(ctx context.Context, request []byte, w io.Writer) error {
+	return backups.Serve(ctx, &n.local.desks, request, w)
+}
+
+// RecordBackup tells the node how a [BackupJob] ended. failure is empty if the backup is good. From
+// the first good one on, the lack of a recent one is a finding.
+func (n *Node) RecordBackup(failure string) error {
+	return n.local.backups.Record(truncateUTF8(failure, maxFaultText/2))
+}
+
+// BackupInfo describes a verified backup.
+type BackupInfo struct {
+	Dir      string
+	Manifest *hotline.Backup
+	AsOf     hotline.Time // the log's time; the backup lacks all that happened later
+}
+
+// BackupJob takes a backup of a running node. It needs no key, and runs in a process of its own,
+// so that reading the whole log costs the node no memory. Only one job at a time may use a folder.
+type BackupJob struct {
+	Config *config.Config
+	Folder string // an existing directory that holds the node's backups
+	Keep   int    // number of backups to keep; at least 1
+	// Ask passes a request to the node's ServeBackup, and returns what that writes.
+	Ask func(ctx context.Context, request []byte) (io.ReadCloser, error)
+	Log *slog.Logger
+}
+
+// Run fetches a backup and restores it as a test. Only then does it add the backup to the folder
+// and remove the oldest.
+func (j *BackupJob) Run(ctx context.Context) (_ *BackupInfo, err error) {
+	if j.Keep < 1 {
+		return nil, errors.New("at least one backup must be kept")
+	}
+	folder := backups.Folder(j.Folder)
+	if err := os.RemoveAll(folder.Scratch()); err != nil { // left by an interrupted run
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(folder.Scratch())) }()
+	fetched := filepath.Join(folder.Scratch(), "backup")
+	if err := j.fetch(ctx, folder, fetched); err != nil {
+		return nil, err
+	}
+	info, err := j.testRestore(fetched, filepath.Join(folder.Scratch(), "data"))
+	if err != nil {
+		return nil, fmt.Errorf("the new backup fails the test of its restore: %w", err)
+	}
+	if info.Dir, err = folder.Add(fetched, time.Now()); err != nil {
+		return nil, err
+	}
+	if err := folder.Prune(j.Keep); err != nil {
+		return nil, fmt.Errorf("%s is good, but older backups cannot be removed: %w", info.Dir, err)
+	}
+	return info, nil
+}
+
+func (j *BackupJob) fetch(ctx context.Context, folder backups.Folder, to string) error {
+	client := backups.Ask(j.Ask).Client()
+	defer client.Close()
+	own, documents, err := j.fetchDocuments(ctx, client)
+	if err != nil {
+		return err
+	}
+	kept, err := folder.List()
+	if err != nil {
+		return err
+	}
+	previous := ""
+	for _, k := range kept {
+		if k.Generation == own.Generation {
+			previous = k.Dir
+		}
+	}
+	if err := folder.CheckRoom(filepath.Join(j.Config.Data, "ledger"), previous); err != nil {
+		return err
+	}
+	_, err = client.IncrementalBackup(ctx, to, own.Log, documents, func(w *tlog.ArchiveWriter) error {
+		if previous == "" {
+			return nil
+		}
+		damage, err := w.Reuse(ctx, previous, tlog.Origin(string(own.Party), own.Generation))
+		if damage != nil {
+			j.Log.Warn("an earlier backup is damaged, so its entries are fetched again: check the disk", "why", damage)
+		}
+		return err
+	})
+	return err
+}
+
+// fetchDocuments returns our directory, and the group's documents by file name. Those in the node's
+// folder may be years older.
+func (j *BackupJob) fetchDocuments(ctx context.Context, client *desk.Client) (*hotline.SignedDirectory,
+	map[string][]byte, error) {
+	docs, byName := new(ceremony.Documents), map[string][]byte{}
+	err := client.Stream(ctx, &desk.Request{Documents: &desk.DocumentsRequest{}}, func(r *desk.Reply) error {
+		if r.Documents == nil {
+			return desk.ErrAnswer
+		}
+		for _, raw := range r.Documents.Raw {
+			name, err := ceremony.DocumentName(raw)
+			if err := errors.Join(err, docs.Add(raw)); err != nil {
+				return fmt.Errorf("documents: %w", err)
+			}
+			byName[name] = raw
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	own := docs.Directory(hotline.Party(j.Config.Party))
+	if own == nil || own.Node(j.Config.Node) == nil {
+		return nil, nil, fmt.Errorf("the group's log has no directory that lists %s: run hotlined ready", j.Config.Node)
+	}
+	return own, byName, nil
+}
+
+// testRestore makes a data directory from nothing but the backup. Without keys it cannot open the
+// sealed working state, so only the signed digest covers that.
+func (j *BackupJob) testRestore(dir, data string) (*BackupInfo, error) {
+	docs, err := ceremony.LoadDocuments(filepath.Join(dir, hotline.BackupDocuments), j.Config.Pin())
+	if err != nil {
+		return nil, err
+	}
+	own := docs.Directory(hotline.Party(j.Config.Party))
+	b, err := openBackup(dir, docs, own, func([]byte) ([]byte, error) { return nil, nil })
+	if err != nil {
+		return nil, err
+	}
+	err = b.writeTo(data, raftServerByName(own, j.Config.Node), slog.New(slog.DiscardHandler))
+	return &BackupInfo{dir, b.manifest, b.asOf}, err
+}

@@ -1,0 +1,148 @@
+package backups
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+)
+
+// Promise: pruning goes by the log, not by a clock that was wrong. It spares the last backup of a
+// closed generation and what people have put into the folder.
+func TestPruneKeepsWhatExistsNowhereElse(t *testing.T) {
+	f := Folder(t.TempDir())
+	key, err := keys.Generate(keys.Ed25519)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, k := range []Kept{{"2027-01-01T000000Z", 1, 10}, {"2027-01-02T000000Z", 1, 900}, {"by-hand", 2, 1},
+		{"2099-01-01T000000Z", 2, 2}, {"2027-01-04T000000Z", 2, 3}, {"2027-01-05T000000Z", 2, 4},
+		{"2027-01-06T000000Z", 0, 0}, {"notes", 0, 0}, {".unfinished", 0, 0}} {
+		dir := filepath.Join(string(f), k.Dir)
+		if err := os.Mkdir(dir, 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if k.Generation == 0 {
+			continue
+		}
+		note, err := tlog.SignCheckpoint(tlog.Checkpoint{Origin: tlog.Origin("XA", k.Generation), Size: k.Size}, key)
+		if err := errors.Join(err, os.WriteFile(filepath.Join(dir, hotline.BackupCheckpoint), note, 0o600),
+			os.WriteFile(filepath.Join(dir, hotline.BackupManifest), nil, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := f.Prune(2); err != nil {
+		t.Fatal(err)
+	}
+	entries, _ := os.ReadDir(string(f))
+	var left []string
+	for _, e := range entries {
+		left = append(left, e.Name())
+	}
+	if want := []string{".unfinished", "2027-01-02T000000Z", "2027-01-04T000000Z", "2027-01-05T000000Z", "by-hand",
+		"notes"}; !slices.Equal(left, want) {
+		t.Errorf("left %q, want %q", left, want)
+	}
+	newest := filepath.Join(string(f), "2027-01-05T000000Z")
+	if Newest(string(f)) != newest || Newest(newest) != newest {
+		t.Errorf("the newest is %s", Newest(string(f)))
+	}
+}
+
+// Promise: a backup does not fill the node's disk.
+func TestNoRoomIsRefused(t *testing.T) {
+	log := t.TempDir()
+	if err := Folder(log).CheckRoom(log, ""); err != nil {
+		t.Skip(err)
+	}
+	tile := filepath.Join(log, "tile")
+	if err := errors.Join(os.WriteFile(tile, nil, 0o600), os.Truncate(tile, 8<<40)); err != nil {
+		t.Skip(err) // no sparse files here
+	}
+	if err := Folder(log).CheckRoom(log, ""); err == nil || !strings.Contains(err.Error(), "make room") {
+		t.Errorf("a log of 8 TiB: %v", err)
+	}
+}
+
+// Promise: an old backup raises an alarm, also after a restart, but not on a node that never had a
+// good one, nor before the timer of a machine that was off has had its turn.
+func TestAlarmOnlyWhenBackupsHaveStopped(t *testing.T) {
+	data, now := t.TempDir(), hotline.Time(1e12)
+	open := func() *Monitor {
+		return OpenMonitor(data, func() hotline.Time { return now }, slog.New(slog.DiscardHandler))
+	}
+	m := open()
+	after := func(d time.Duration, want string) {
+		t.Helper()
+		now += hotline.Time(d.Milliseconds())
+		if got := m.Alarm(); !strings.Contains(got, want) || (got == "") != (want == "") {
+			t.Errorf("alarm %q, want %q", got, want)
+		}
+	}
+	record := func(failure, first string) {
+		t.Helper()
+		if err := m.Record(failure); err != nil || m.FirstFailure() != first {
+			t.Errorf("first failure %q, want %q: %v", m.FirstFailure(), first, err)
+		}
+	}
+	after(10*maxAge, "")
+	record("no room", "no room")
+	after(10*maxAge, "")
+	record("", "")
+	after(maxAge-time.Second, "")
+	after(time.Second, "none has ended since")
+	record("no room", "")
+	m = open()
+	after(time.Minute, "")
+	after(startGrace, "failed: no room")
+	record("", "")
+	after(time.Hour, "")
+}
+
+type hostFunc func(send func(*desk.Reply) error) error
+
+func (f hostFunc) Handle(_ context.Context, _ desk.Officer, _ *desk.Request, send func(*desk.Reply) error) error {
+	return f(send)
+}
+
+// Promise: the stream serves nothing but backups, and no answer that is cut, stale or failed passes
+// for a whole one.
+func TestStreamPassesOnlyWholeAnswers(t *testing.T) {
+	backup := &desk.Request{Backup: &desk.BackupRequest{}}
+	for want, c := range map[string]struct {
+		request *desk.Request
+		reply   desk.Reply
+		err     error
+		cut     int
+	}{
+		"":                    {request: backup},
+		"no part of a backup": {request: &desk.Request{Export: &desk.ExportRequest{}}},
+		"breaks off":          {request: backup, cut: 4},
+		"not up to date":      {request: backup, reply: desk.Reply{Stale: &desk.Stale{Node: "XA-1"}}},
+		"bad sector":          {request: backup, err: errors.New("bad sector")},
+	} {
+		host := hostFunc(func(send func(*desk.Reply) error) error { return errors.Join(send(&c.reply), c.err) })
+		ask := Ask(func(ctx context.Context, request []byte) (io.ReadCloser, error) {
+			var b bytes.Buffer
+			err := Serve(ctx, host, request, &b)
+			b.Truncate(b.Len() - c.cut)
+			return io.NopCloser(&b), err
+		})
+		err := ask.Handle(t.Context(), timer, c.request, func(*desk.Reply) error { return nil })
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q", err, want)
+		}
+	}
+}
