@@ -227,7 +227,8 @@ type layer struct {
 var layers = []layer{
 	{"cmd/testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/"}},
 	{"cmd/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node",
-		"hotline/desk", "hotline/audit", "crypto/", "ops/"}},
+		"hotline/desk", "hotline/audit", "crypto/", "ops/", "cmd/internal/"}},
+	{"cmd", nil}, // the packages below cmd/internal
 	{"testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"hotline", []string{"crypto/", "hotline/schema"}},

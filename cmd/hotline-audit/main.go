@@ -45,11 +45,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 
 func newRootCmd(code *int) *cobra.Command {
 	root := &cobra.Command{
-		Use:   "hotline-audit",
-		Short: "verify and replay the exported logs of one or several parties",
-		Long: "hotline-audit checks every signature and the tree of exported logs, makes every decision again,\n" +
-			"holds the logs of several parties against each other, and says what it observes and what the\n" +
-			"material does not show. It attributes nothing and is no legal determination.\n\n" + exitCodes,
+		Use:                "hotline-audit",
+		Short:              "verify and replay the exported logs of one or several parties",
+		Long:               introduction,
 		Version:            version(),
 		SilenceUsage:       true,
 		SilenceErrors:      true,
@@ -59,6 +57,7 @@ func newRootCmd(code *int) *cobra.Command {
 	root.AddCommand(newReplayCmd(code), newVerdictsCmd(code), newCrossCmd(code), newQuestionCmd(code),
 		newReportCmd(code), newReviewCmd(code), newStatsCmd(code), newCSVCmd(code), newJSONCmd(code),
 		newProofCmd(code), newInclusionCmd(), newDossierCmd(code), newVersionCmd(), manual.Command("1"))
+	addHelp(root)
 	return root
 }
 

@@ -25,7 +25,7 @@ var topLevelCommands = map[hotline.Kind]string{hotline.KindDetection: "adopt", h
 // newFormCmds returns a command for each kind of statement that officers compose. Kinds that are
 // not in topLevelCommands become subcommands of send.
 func newFormCmds(a *app) []*cobra.Command {
-	send := newParentCmd("send", "Sign a statement for another party, or draft it for a second officer")
+	send := newParentCmd("send", "Sign or draft any other statement for another party")
 	send.Long = send.Short +
 		".\n\nOn a terminal, send alone asks which kind you want to send, and each kind asks for the answers that you do not give."
 	help := send.RunE

@@ -30,7 +30,7 @@ func newInboxCmd(a *app) *cobra.Command {
 	var filter *officer.Filter // nil matches every statement
 	cmd := &cobra.Command{
 		Use:   "inbox",
-		Short: "List the statements in the ledger: those that wait for an acknowledgement by urgency, then the newest",
+		Short: "List statements: those that wait by urgency, then the newest",
 		Long: "Lists first the statements that wait for an acknowledgement: ACTUAL before the rest, then the higher precedence, then the newest. The other\n" +
 			"statements follow, the newest first. With --before the whole list is in log order, the newest first.\n\n" +
 			"Among equally urgent statements the parties take turns, and many of one case or sender are one row. --party lists each of them.\n\n" +

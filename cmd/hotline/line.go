@@ -21,7 +21,7 @@ func newLineCmd(a *app) *cobra.Command {
 	var test bool
 	cmd := &cobra.Command{
 		Use:   "line [PARTY]",
-		Short: "Show the lines to other parties: the results of their tests, and the path to each node",
+		Short: "Show or test the lines to other parties, and their paths",
 		Long: "Shows each line in one row: whether it is up, silent (a connection that answers nothing) or down; the newest own line test that\n" +
 			"was sent and the newest that was answered, and how long that took through both ledgers; the newest test of the other side; own\n" +
 			"tests in a row without an answer; the person who last acknowledged a TEST there and here; and when the other side last confirmed\n" +

@@ -77,33 +77,7 @@ func newRootCmdOf(a *app) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "hotline",
 		Short: "Warn another party, be warned, and keep a record that both can prove",
-		Long: "hotline makes keys and documents (party, officer, node, convention, directory, key) without any network, and lets\n" +
-			"officers work at the desk of their own group (all other commands; see profile.toml below).\n\n" +
-			"An error is one line, hotline: CODE: text; hint, or with --json one object. Exit codes:\n\n" +
-			"  0  done\n" +
-			"  1  refused: the code says by which rule, and nothing was done\n" +
-			"  2  the command line cannot be understood\n" +
-			"  3  no node of the group was reached, and nothing was done\n" +
-			"  4  the outcome is unknown: hotline retry asks again with the same id\n" +
-			"130  broken off at a question: nothing was done after it\n\n" +
-			"A statement is named by its id, or by at least 8 of its first digits where no other id begins so.\n\n" +
-			"The home directory holds profile.toml. Of it party, officer, key and convention must be there; paths are taken from home:\n\n" +
-			"  party = \"XA\"\n" +
-			"  officer = \"XA-O1\"\n" +
-			"  key = \"XA-O1.key\"\n" +
-			"  passphrase = \"prompt\"              # or file:PATH or credential:NAME\n" +
-			"  sealing = \"sealing.key\"           # of a party without nodes alone: the key that opens its envelopes\n" +
-			"  sealing_passphrase = \"prompt\"      # as passphrase\n" +
-			"  archive = \"archive\"               # of a party without nodes alone: its statements\n" +
-			"  sitting = \"12h\"                   # time for which a typed passphrase opens the key; 0s: one command\n" +
-			"  documents = \"documents\"            # directory of signed documents\n" +
-			"  convention = \"64 hexadecimal digits\" # id of the convention: the one thing that is trusted\n" +
-			"  node = [\"XA-1=192.0.2.1:4870\"]     # only where a node is not where the directory says\n" +
-			"  prefixes = [\"198.51.100.0/24\"]     # the party's own networks, for detect\n" +
-			"  proxy.url = \"http://192.0.2.8:3128\" # only where no node can be reached directly\n" +
-			"  proxy.user = \"desk\"                # if the proxy asks for a login\n" +
-			"  proxy.password = \"file:proxy.txt\"  # or credential:NAME\n\n" +
-			"It shows whether agreed procedure was followed. It does not attribute, and it makes no legal determination.",
+		Long:  introduction,
 		Version: fmt.Sprintf("hotline %s, protocol %d, %s", hotline.ThisBuild(), hotline.Protocol,
 			hotline.FormatSuiteList(hotline.MaxSuite)),
 		SilenceErrors: true, SilenceUsage: true,
@@ -135,6 +109,7 @@ func newRootCmdOf(a *app) *cobra.Command {
 		newDocumentsCmd(a), newResendCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a),
 		newSearchCmd(a), newWarnCmd(a), newEventsCmd(a), newBridgeCmd(a))
 	installArgumentChecks(root)
+	addHelp(root)
 	return root
 }
 

@@ -99,7 +99,7 @@ func forge(ts *testscript.TestScript, _ bool, args []string) {
 func TestEveryVerbIsDescribed(t *testing.T) {
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
-		if cmd.Short == "" || cmd.RunE == nil && cmd.Run == nil && !cmd.HasSubCommands() {
+		if cmd.Short == "" || cmd.RunE == nil && cmd.Run == nil && !cmd.HasSubCommands() && cmd.Long == "" {
 			t.Errorf("%s has no description or does nothing", cmd.CommandPath())
 		}
 		for _, child := range cmd.Commands() {

@@ -11,7 +11,7 @@ import (
 )
 
 func newNodeCmd(a *app) *cobra.Command {
-	return newParentCmd("node", "Start a node from its folder, replace its machine, or make its keys",
+	return newParentCmd("node", "Start a node, replace its machine, or make its keys",
 		newNodeNewCmd(a), newNodeStartCmd(a), newNodeReplaceCmd(a))
 }
 

@@ -25,7 +25,7 @@ func newSearchCmd(a *app) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{
 		Use:   "search WORDS...",
-		Short: "Find past cases by address, network, word, state, date, ticket or id",
+		Short: "Find past cases by address, word, state, date, ticket or id",
 		Long: "Lists the cases that match all the words, the most recently active first. Letter case and accents do not matter.\n\n" +
 			"An address may be defanged, and also finds the networks that contain it. A network finds the addresses in it. " +
 			"A date is a day, a month or a range in UTC: 2026-11-03, 2026-11, 2026-11-01..2026-11-15. " +

@@ -18,7 +18,7 @@ func newStatusCmd(a *app) *cobra.Command {
 	var telephoned string
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show the node that answers, its group, the lines to other parties, and what needs a person",
+		Short: "Show what you must do, what we wait for, and the lines",
 		Long: "Shows the group and its lines, and then what needs a person, the most urgent first.\n\n" +
 			"If a party does not receive or acknowledge an urgent statement, your officers are paged until one of them telephones it.\n" +
 			"--telephoned says that you have: it stops those reminders for four hours, and changes no deadline or record.",

@@ -30,7 +30,7 @@ same words and rows mean the same case; --detected with a new time reports a new
 func newWarnCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "warn [HIT | INQUIRY | CASE]",
-		Short: "Warn another party: from what was seen to an alert that waits for its releaser",
+		Short: "Warn another party: from what was seen to a drafted alert",
 		Long:  warnHelp,
 		Example: "  hotline warn\n  hotline warn 3fa9c2d1\n" +
 			"  hotline warn --observation '198.51.100.77:51877 -> 203.0.113.60:443' --precedence FLASH",

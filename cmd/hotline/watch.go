@@ -26,7 +26,7 @@ const ringEvery = 60 * time.Second
 func newWatchCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "watch",
-		Short: "Show the most urgent statement and ring for it; one key acknowledges it",
+		Short: "Ring for the most urgent statement; one key acknowledges it",
 		Long: "Shows the most urgent statement that waits for an acknowledgement, in full words, until you leave: ACTUAL before the rest, then the higher\n" +
 			"precedence, then what is overdue, then the newest. a acknowledges it, o opens its case, ? shows all keys. The terminal's bell rings when a person is paged, and once a\n" +
 			"minute while a statement waits. If the node goes away the watch goes on at another one, and says so.\n\n" +

@@ -34,7 +34,7 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// Exit codes, as `hotlined help` documents them.
+// Exit codes, as `hotlined help exit-codes` documents them.
 const (
 	exitOK      = 0
 	exitStopped = 1 // the process had to stop, and the log says why; or the party is not ready
@@ -61,10 +61,9 @@ func main() {
 
 func newRootCmd() *cobra.Command {
 	root := &cobra.Command{
-		Use:   "hotlined",
-		Short: "the daemon of one node of a party",
-		Long: "hotlined runs one node of a party's group: it receives, delivers, wakes and records.\n\n" +
-			"Exit codes: 0 stopped as asked; 1 the process had to stop, the log says why; 2 configuration, documents or keys are not fit to start with.",
+		Use:          "hotlined",
+		Short:        "the daemon of one node of a party",
+		Long:         "hotlined runs one node of a party's group: it receives, delivers, wakes and records.",
 		SilenceUsage: true, SilenceErrors: true,
 	}
 	// Define our own version flag. Cobra's uses text/template, which makes the linker keep every
@@ -97,6 +96,7 @@ func newRootCmd() *cobra.Command {
 		&cobra.Command{Use: "version", Short: "print the version", Args: cobra.NoArgs,
 			Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), version()) }},
 	)
+	addHelp(root)
 	return root
 }
 

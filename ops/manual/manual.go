@@ -5,6 +5,7 @@ package manual
 import (
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +19,13 @@ func Write(root *cobra.Command, section, dir string) error {
 		return fmt.Errorf("man pages: %w", err)
 	}
 	root.DisableAutoGenTag = true
+	// Cobra writes no page for a help topic, so the program's own page holds them.
+	defer func(long string) { root.Long = long }(root.Long)
+	for _, c := range root.Commands() {
+		if c.IsAdditionalHelpTopicCommand() {
+			root.Long += "\n\n# " + strings.ToUpper(strings.ReplaceAll(c.Name(), "-", " ")) + "\n\n" + c.Long
+		}
+	}
 	date := time.Unix(0, 0).UTC()
 	header := &doc.GenManHeader{Section: section, Source: root.Name(), Manual: "Hotline", Date: &date}
 	if err := doc.GenManTree(root, header, dir); err != nil {

@@ -218,7 +218,7 @@ var groupHints = map[hotline.Code]string{
 	hotline.CodeMissingAuthor:  secondOfficer,
 	hotline.CodeRole:           "ask an officer with that role to sign: hotline documents lists the roles",
 	hotline.CodeExpired:        "publish a new directory that lists your key: see hotline directory --help",
-	hotline.CodeRevoked:        "name the key that took its place in profile.toml: see hotline --help",
+	hotline.CodeRevoked:        "name the key that took its place in profile.toml: see hotline help profile",
 	hotline.CodeUnknownKey:     "publish a directory that lists the key: see hotline directory --help",
 	hotline.CodeCase:           "hotline inbox lists the statements of cases",
 	hotline.CodeWrongAddressee: "hotline documents lists the parties: correct the addressees",

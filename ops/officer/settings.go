@@ -21,7 +21,7 @@ import (
 // SettingsFile is the name of the settings in an officer's home directory.
 const SettingsFile = "profile.toml"
 
-const correctSettings = "correct the settings: hotline --help shows their form"
+const correctSettings = "correct the settings: hotline help profile shows their form"
 
 // maxSettings limits the size of the settings file, leaving room for a long list of prefixes.
 const maxSettings = 8 << 20

@@ -211,7 +211,7 @@ func (c *Ceremony) writeOfficerHome(publicKeyPath string) error {
 		}
 	}
 	if err := writeTOML(filepath.Join(dir, officer.SettingsFile),
-		"# Settings of an officer's machine: hotline --help explains them.\n\n", settings, createIfMissing); err != nil {
+		"# Settings of an officer's machine: hotline help profile explains them.\n\n", settings, createIfMissing); err != nil {
 		return err
 	}
 	if err := c.docs.Store(filepath.Join(dir, documentsDir)); err != nil {

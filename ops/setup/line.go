@@ -70,7 +70,7 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		}
 	}
 	if r.Waits == "" && len(r.Tested) > 0 {
-		r.Next = firstExerciseCommands(home, r.Tested[0], len(s.Convention().Questions))
+		r.Next = firstExercise(strict.Shell(home), r.Tested[0])
 	}
 	return nil
 }
@@ -92,18 +92,15 @@ func (c *Ceremony) testableParties() []hotline.Party {
 	})
 }
 
-// firstExerciseCommands returns the command lines with which a new party's officers can send their
-// first EXERCISE statement.
-func firstExerciseCommands(home, to string, assessmentQuestionCount int) string {
-	answers := strings.TrimSuffix(strings.Repeat("yes,", assessmentQuestionCount), ",")
-	return fmt.Sprintf(`Try a warning, as an EXERCISE. CASE is the id that the first command prints:
+// firstExercise tells a new party's operator how to begin.
+func firstExercise(home, to string) string {
+	return fmt.Sprintf(`Open the desk in a browser, and try a warning there as an EXERCISE:
 
-    export HOTLINE_HOME=%s
-    hotline detect --status EXERCISE --text 'A worm leaves our networks.'
-    hotline assess CASE --verdict notifiable --notify %s --answer %s \
-      --nature attack --category other --relation origin --state ongoing
-    hotline send alert CASE --text 'This is an exercise.'
-    hotline inbox`, home, to, answers)
+    hotline --home %s console
+
+Or try one in this terminal:
+
+    hotline --home %s warn --status EXERCISE --to %s --text 'This is an exercise.'`, home, home, to)
 }
 
 func (c *Ceremony) testLine(ctx context.Context, s *officer.Session, p hotline.Party, r *Result) error {

@@ -1,0 +1,80 @@
+// Package help lays out the first page of a program's help, so that a newcomer meets the daily
+// commands first.
+package help
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+)
+
+// Section is a heading with the names of its commands, the most used first.
+type Section struct {
+	Title    string
+	Commands []string
+}
+
+// Unlisted heads the commands that no section names.
+const Unlisted = "Other commands"
+
+// Arrange makes root's help list its commands in sections. The help of subcommands stays as it is.
+//
+// Cobra's own groups would sort each section by name, and its templates make the linker keep every
+// exported method.
+func Arrange(root *cobra.Command, sections ...Section) {
+	usual := root.UsageFunc()
+	root.SetUsageFunc(func(c *cobra.Command) error {
+		if c != root {
+			return usual(c)
+		}
+		write(c.OutOrStderr(), root, sections)
+		return nil
+	})
+}
+
+// Topic returns a page that "help NAME" prints.
+func Topic(name, summary, text string) *cobra.Command {
+	return &cobra.Command{Use: name, Short: summary, Long: text}
+}
+
+func write(w io.Writer, root *cobra.Command, sections []Section) {
+	var rest, topics []*cobra.Command
+	width := 0
+	for _, c := range root.Commands() {
+		switch {
+		case c.IsAvailableCommand():
+			rest = append(rest, c)
+		case c.IsAdditionalHelpTopicCommand():
+			topics = append(topics, c)
+		default:
+			continue
+		}
+		width = max(width, len(c.Name()))
+	}
+	list := func(title string, commands []*cobra.Command) {
+		if len(commands) > 0 {
+			fmt.Fprintf(w, "\n%s:\n", title)
+		}
+		for _, c := range commands {
+			fmt.Fprintf(w, "  %-*s  %s\n", width, c.Name(), c.Short)
+		}
+	}
+
+	fmt.Fprintf(w, "Usage: %s [command]\n", root.Name())
+	for _, s := range sections {
+		var commands []*cobra.Command
+		for _, name := range s.Commands {
+			if i := slices.IndexFunc(rest, func(c *cobra.Command) bool { return c.Name() == name }); i >= 0 {
+				commands = append(commands, rest[i])
+				rest = slices.Delete(rest, i, i+1)
+			}
+		}
+		list(s.Title, commands)
+	}
+	list(Unlisted, rest)
+	list("Help topics", topics)
+	fmt.Fprintf(w, "\nFlags:\n%s\n\"%s help NAME\" explains a command or a topic.\n",
+		root.LocalFlags().FlagUsages(), root.Name())
+}
