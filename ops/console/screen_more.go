@@ -34,6 +34,7 @@ type job struct {
 }
 
 var jobs = []job{
+	{hotline.KindDetection, "write.does-detection", ""},
 	{hotline.KindText, "console.job-write", "/states"},
 	{hotline.KindInquiry, "console.job-ask", ""},
 	{hotline.KindInformation, "write.does-information", ""},

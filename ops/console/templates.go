@@ -93,7 +93,7 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"remedy":  func(list []finding) string { return adviceForWorstFinding(b, list) },
 		"isWords": func(row view.Row) bool { return slices.Contains(wordsLabels, row.Label) },
 		"contentRows": func(rows []view.Row) []view.Row {
-			return withoutRows(rows, slices.Concat(wordsLabels, protocolLabels, []string{"title", "translation"}))
+			return withoutRows(rows, slices.Concat(wordsLabels, protocolLabels, []string{"title", "translation", "tlp"}))
 		},
 		"protocolRows": func(rows []view.Row) []view.Row {
 			return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool {

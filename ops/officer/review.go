@@ -27,6 +27,7 @@ type Review struct {
 	From hotline.Party // "" if they come from several parties
 
 	senders  []hotline.Party
+	ofCase   bool            // a conversation, and no flood of near copies
 	contents []*contentGroup // in the order in which they are read
 	later    uint64          // number of waiting statements that the review does not show
 	causes   []error         // why some statements are left out of the review
@@ -113,7 +114,11 @@ func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNot
 	if err == nil && r == nil {
 		err = Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits-in-case")
 	}
-	return r, err
+	if err != nil {
+		return nil, err
+	}
+	r.ofCase = true
+	return r, nil
 }
 
 // prepareReview reads the statements of the duties that this officer can do. It returns nil if
@@ -323,7 +328,9 @@ func (s *Profile) DescribeBulkAck(p view.Formatter, r *Review) *view.ReviewText 
 		x := view.ContentText{Header: &c.statement.Header, Fields: rows,
 			Count: p.Say("review-content", "count", strconv.Itoa(len(c.acks)), "id", c.acks[0].message.Re.Short(),
 				"first", p.Clock(c.item.Time), "last", p.Clock(c.last))}
-		if changed := changedRows(before, rows); len(changed) > 0 {
+		if r.ofCase && len(c.acks) == 1 {
+			x.Count = p.Isolate(p.Clock(c.item.Time))
+		} else if changed := changedRows(before, rows); len(changed) > 0 {
 			x.Same, x.Fields = p.Say("review-same"), changed
 		}
 		text.Contents, before = append(text.Contents, x), rows

@@ -30,6 +30,7 @@ func TestConsole(t *testing.T) {
 	// The tasks of officers, with one file for each group of views. See bed.task.
 	t.Run("Warn", b.warningTasks)
 	t.Run("Cases", b.caseTasks)
+	t.Run("Quarrel", b.quarrelTasks)
 
 	t.Run("LostNode", func(t *testing.T) { b.lostNode(t, liaison) })
 	t.Run("FrozenNode", func(t *testing.T) { b.frozenNode(t, liaison) })

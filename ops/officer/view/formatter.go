@@ -1,7 +1,6 @@
 package view
 
 import (
-	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -14,7 +13,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/signers"
 	"example.org/hotline/ops/sensor"
@@ -132,7 +130,6 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 	text := TitleOf(body)
 	if _, judges := body.(*hotline.Assessment); text == "" && !judges {
 		text = TextOf(body)
-		text = cmp.Or(codebook.WithoutIsolates(prose.Translate(p.Book, text, LanguageOf(body))), text)
 	}
 	if facts := FactsOf(body); text == "" && facts != nil {
 		return codebook.Sentence(p.incidentName(facts))
