@@ -85,6 +85,8 @@ func ago(seconds float64) string { return values(-seconds, alertStep.Seconds()) 
 
 var alertFaults = []fault{
 	{"HotlineNodeDown", `up{job="hotlined"}`, values(0, 0)},
+	{"HotlineNodeAbsent", `up{job="hotlined"}`, "1 1 stale"},
+	{"HotlineNotReady", `hotline_findings{code="no-officer",severity="broken"}`, values(1, 0)},
 	{"HotlineNodeUnhealthy", `hotline_healthy`, values(0, 0)},
 	{"HotlineStatusAlarm", `hotline_alarms`, values(1, 0)},
 	{"HotlineGroupNodeSilent", `hotline_group_node_up`, values(0, 0)},
@@ -115,7 +117,7 @@ var alertFaults = []fault{
 
 // unseen lists figures that a sound node does not show: Prometheus makes up, and a counter by
 // outcome begins with its first event.
-var unseen = regexp.MustCompile(`^up\{|^hotline_refused_total|^hotline_cosignatures_total`)
+var unseen = regexp.MustCompile(`^up\{|^hotline_findings|^hotline_refused_total|^hotline_cosignatures_total`)
 
 // Promise: by the figures of a sound node no alert fires, and by the figures of each fault that the
 // daily table of MONITORING.md names exactly its own.
@@ -137,6 +139,10 @@ func TestAlertsTellEachFault(t *testing.T) {
 		figures[series] = f.values
 		tests = append(tests, alertTest(f.alert, figures))
 	}
+	tests = append(tests,
+		alertTest("HotlineNodeAbsent", map[string]string{`up{job="hotlined"}`: "_"}),
+		alertTest("HotlineNodeAbsent", map[string]string{`up{job="hotlined",instance="XA-2"}`: "1 1 stale"}),
+		alertTest("", map[string]string{`hotline_findings{code="keys-end",severity="soon"}`: values(1, 0)}))
 	testRules(t, promtool, tests)
 }
 
@@ -211,6 +217,9 @@ func testRules(t *testing.T, promtool string, tests []any) {
 // alertTest returns a test of promtool: by these figures, the alert fires alone; "": none.
 func alertTest(alert string, figures map[string]string) map[string]any {
 	var input []map[string]string
+	if up := `up{job="hotlined"}`; figures[up] == "" {
+		input = append(input, map[string]string{"series": up, "values": values(1, 0)})
+	}
 	for series, v := range figures {
 		input = append(input, map[string]string{"series": series, "values": v})
 	}

@@ -6,6 +6,8 @@
 #       static_configs:
 #         - targets: ["127.0.0.1:9470"]   # [metrics] listen of each node
 #
+# Each node needs an instance label of its own. If every machine scrapes itself and sends to one server, set it there with "labels".
+#
 # severity critical: people may not be warned, or the record is in doubt. Wake a technician. severity warning: look today.
 groups:
   - name: hotline
@@ -65,11 +67,22 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations: {summary: "Node {{ $labels.instance }} does not answer", action: "Start the node, or read its log: journalctl -u 'hotlined@*'"}
+      # A machine that sends its own metrics takes "up" with it when it dies.
+      - alert: HotlineNodeAbsent
+        expr: last_over_time(up{job="hotlined"}[1d]) unless on (instance) up{job="hotlined"} or absent(up{job="hotlined"})
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "No metrics arrive from {{ or $labels.instance \"any node\" }}", action: "Check the machine and the job hotlined. For a node that was removed, silence this for a day"}
       - alert: HotlineNodeUnhealthy
         expr: hotline_healthy == 0
         for: 2m
         labels: {severity: critical}
         annotations: {summary: "Node {{ $labels.instance }} cannot serve", action: "Its /healthz names the reason"}
+      - alert: HotlineNotReady
+        expr: hotline_findings{severity="broken"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "A warning would not work now: {{ $labels.instance }} finds {{ $labels.code }}", action: "hotline ready names the fix"}
       - alert: HotlineStatusAlarm
         expr: hotline_alarms > 0
         for: 10m
