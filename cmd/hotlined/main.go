@@ -52,7 +52,11 @@ func main() {
 	if err == nil {
 		os.Exit(exitOK)
 	}
-	fmt.Fprint(os.Stderr, hotline.ErrorLine("hotlined", err.Error()))
+	var stderr io.Writer = os.Stderr
+	if stderrIsJournal() {
+		stderr = &priorityWriter{to: os.Stderr, level: slog.LevelError}
+	}
+	fmt.Fprint(stderr, hotline.ErrorLine("hotlined", err.Error()))
 	if errors.As(err, new(runFailure)) {
 		os.Exit(exitStopped)
 	}
@@ -323,16 +327,6 @@ func readPassphrase(source string) ([]byte, error) {
 		defer fmt.Fprintln(os.Stderr)
 		return term.ReadPassword(int(os.Stdin.Fd()))
 	})
-}
-
-func newLogger(c config.Log) *slog.Logger {
-	var level slog.Level
-	_ = level.UnmarshalText([]byte(c.Level)) // config.Load has validated the log level
-	opt := &slog.HandlerOptions{Level: level}
-	if c.Format == "json" {
-		return slog.New(slog.NewJSONHandler(os.Stderr, opt))
-	}
-	return slog.New(slog.NewTextHandler(os.Stderr, opt))
 }
 
 func run(path string) error {

@@ -7,21 +7,65 @@ import (
 	"log"
 	"log/slog"
 	"slices"
+	"sync"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
+	"golang.org/x/time/rate"
 )
 
 // raftLogger passes Raft's log lines, written for hclog, to slog.
 type raftLogger struct {
-	to   *slog.Logger
-	name string
-	args []any
+	to      *slog.Logger
+	name    string
+	args    []any
+	repeats *repeatLimiter
+}
+
+// Raft repeats its messages at each election timeout, for as long as a node is down or removed.
+// Except at debug level, a message is logged repeatBurst times, and then once in repeatInterval.
+const (
+	repeatBurst    = 3
+	repeatInterval = 10 * time.Minute
+	maxMessages    = 256 // more than Raft has
+)
+
+// repeatLimiter limits how often each message is logged.
+type repeatLimiter struct {
+	mu       sync.Mutex
+	messages map[string]*repeatedMessage
+}
+
+type repeatedMessage struct {
+	limiter *rate.Limiter
+	skipped int
+}
+
+// allow reports whether to log msg now, and how often it was skipped since it was last logged.
+func (r *repeatLimiter) allow(msg string) (skipped int, ok bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	m := r.messages[msg]
+	if m == nil {
+		if len(r.messages) == maxMessages {
+			clear(r.messages)
+		}
+		m = &repeatedMessage{limiter: rate.NewLimiter(rate.Every(repeatInterval), repeatBurst)}
+		r.messages[msg] = m
+	}
+	if !m.limiter.Allow() {
+		m.skipped++
+		return 0, false
+	}
+	skipped, m.skipped = m.skipped, 0
+	return skipped, true
 }
 
 var _ hclog.Logger = (*raftLogger)(nil)
 
 func newRaftLogger(to *slog.Logger, name string) *raftLogger {
-	return &raftLogger{to: to.With("component", name), name: name}
+	return &raftLogger{to: to.With("component", name), name: name,
+		repeats: &repeatLimiter{messages: map[string]*repeatedMessage{}}}
 }
 
 func slogLevel(level hclog.Level) slog.Level {
@@ -63,9 +107,20 @@ func stringifyArgs(args []any) []any {
 }
 
 func (l *raftLogger) Log(level hclog.Level, msg string, args ...any) {
-	if at := slogLevel(level); l.to.Enabled(context.Background(), at) {
-		l.to.Log(context.Background(), at, msg, stringifyArgs(args)...)
+	if !l.enabled(level) {
+		return
 	}
+	args = stringifyArgs(args)
+	if !l.IsDebug() {
+		skipped, ok := l.repeats.allow(msg)
+		if !ok {
+			return
+		}
+		if skipped > 0 {
+			args = append(args, "skipped_repeats", skipped)
+		}
+	}
+	l.to.Log(context.Background(), slogLevel(level), msg, args...)
 }
 
 func (l *raftLogger) Trace(msg string, args ...any) { l.Log(hclog.Trace, msg, args...) }
@@ -88,11 +143,12 @@ func (l *raftLogger) ImpliedArgs() []any { return l.args }
 func (l *raftLogger) Name() string       { return l.name }
 
 func (l *raftLogger) With(args ...any) hclog.Logger {
-	return &raftLogger{to: l.to.With(stringifyArgs(args)...), name: l.name, args: slices.Concat(l.args, args)}
+	return &raftLogger{to: l.to.With(stringifyArgs(args)...), name: l.name, args: slices.Concat(l.args, args),
+		repeats: l.repeats}
 }
 
 func (l *raftLogger) Named(name string) hclog.Logger {
-	return &raftLogger{to: l.to.With("part", name), name: l.name + "." + name, args: l.args}
+	return &raftLogger{to: l.to.With("part", name), name: l.name + "." + name, args: l.args, repeats: l.repeats}
 }
 
 func (l *raftLogger) ResetNamed(name string) hclog.Logger { return l.Named(name) }
