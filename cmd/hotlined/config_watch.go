@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 )
@@ -79,16 +80,25 @@ func isRegularFile(path string) bool {
 // changeQueryTimeout limits the wait for a running node in commands that work without one.
 const changeQueryTimeout = 5 * time.Second
 
-// warnIfRestartNeeded prints a warning if the node runs, and its file has changed since it started.
-func warnIfRestartNeeded(ctx context.Context, out io.Writer, cfg *config.Config) {
+// warnAboutRunningNode prints a warning if the node runs and its file has changed since it started,
+// and one for each of its findings with one of these codes. A check sees the files as they are now,
+// and must not pass in silence over what the node still reports.
+func warnAboutRunningNode(ctx context.Context, out io.Writer, cfg *config.Config, codes ...ready.Code) {
 	ctx, cancel := context.WithTimeout(ctx, changeQueryTimeout)
 	defer cancel()
 	var report ready.Report
-	if askRunningNode(ctx, cfg.Data, http.MethodGet, "/ready", nil, &report) == nil &&
-		slices.ContainsFunc(report.Findings, func(f ready.Finding) bool {
-			return f.Code == ready.ConfigChanged && slices.Contains(f.About, cfg.Node)
-		}) {
-		fmt.Fprintf(out, "warning: node %s still runs with its old settings and addresses: "+
-			"restart it, but only once check and test-page pass\n", cfg.Node)
+	if askRunningNode(ctx, cfg.Data, http.MethodGet, "/ready", nil, &report) != nil {
+		return
+	}
+	for _, f := range report.Findings {
+		switch {
+		case !slices.Contains(f.About, cfg.Node):
+		case f.Code == ready.ConfigChanged:
+			fmt.Fprintf(out, "warning: node %s still runs with its old settings and addresses: "+
+				"restart it, but only once check and test-page pass\n", cfg.Node)
+		case slices.Contains(codes, f.Code):
+			fmt.Fprintf(out, "warning: the running node reports %s: %s\n  if you have corrected that, restart the node\n",
+				f.Code, hotline.Printable(f.Text))
+		}
 	}
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
@@ -51,6 +52,9 @@ func main() {
 	err := newRootCmd().Execute()
 	if err == nil {
 		os.Exit(exitOK)
+	}
+	if code, ok := errors.AsType[exitCode](err); ok {
+		os.Exit(int(code))
 	}
 	var stderr io.Writer = os.Stderr
 	if stderrIsJournal() {
@@ -86,9 +90,7 @@ func newRootCmd() *cobra.Command {
 	root.AddCommand(
 		&cobra.Command{Use: "run", Short: "run the node until it is told to stop", Args: cobra.NoArgs,
 			RunE: func(*cobra.Command, []string) error { return run(path) }},
-		&cobra.Command{Use: "check", Short: "check configuration, documents and keys without starting",
-			Args: cobra.NoArgs,
-			RunE: func(c *cobra.Command, _ []string) error { return checkConfig(c.Context(), c.OutOrStdout(), path) }},
+		newCheckCmd(&path), newProbeCmd(),
 		&cobra.Command{Use: "found",
 			Short: "say that the group is new; once on each node of a group of several, before its first run",
 			Args:  cobra.NoArgs,
@@ -109,17 +111,32 @@ func version() string {
 		hotline.FormatSuiteList(hotline.MaxSuite))
 }
 
-// checkConfig reads the configuration, documents and keys as run does, and prints the result.
-func checkConfig(ctx context.Context, out io.Writer, path string) error {
-	cfg, path, err := packaged.findAndLoadConfig(path)
-	if err != nil {
+func newCheckCmd(path *string) *cobra.Command {
+	return &cobra.Command{Use: "check", Short: "check configuration, documents and keys without starting",
+		Long: "check reads the configuration, the documents and the keys as run does. On a packaged node it runs with the\n" +
+			"user, the limits and the credentials of the service, and prints the lines that the unit lacks.\n" +
+			"Exit code 1: the service cannot use something that the configuration names.",
+		Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			cfg, file, err := packaged.findAndLoadConfig(*path)
+			if err != nil {
+				return err
+			}
+			if !service.Inside() {
+				packaged.warnAboutServiceAccess(c.OutOrStdout(), cfg, file)
+			}
+			if done, err := packaged.runAsService(c, cfg, file, serviceRun{args: []string{"check"}, needs: nodeNeeds}); done {
+				return err
+			}
+			return checkConfig(c.Context(), c.OutOrStdout(), cfg, file)
+		}}
+}
+
+// checkConfig reads the documents and keys as run does, and prints the result.
+func checkConfig(ctx context.Context, out io.Writer, cfg *config.Config, path string) error {
+	if _, err := redirectCredentialsToFiles(cfg, path); err != nil {
 		return err
 	}
-	borrowed, err := redirectCredentialsToFiles(cfg, path)
-	if err != nil {
-		return err
-	}
-	packaged.warnAboutServiceAccess(out, cfg, path, borrowed)
 	docs, err := node.OpenDocuments(cfg)
 	if err != nil {
 		return err
@@ -166,7 +183,7 @@ func checkConfig(ctx context.Context, out io.Writer, path string) error {
 			}
 		}
 	}
-	warnIfRestartNeeded(ctx, out, cfg)
+	warnAboutRunningNode(ctx, out, cfg, ready.SensorDeaf, ready.BadDocument)
 	return nil
 }
 
@@ -216,6 +233,9 @@ func printNodeSummary(out io.Writer, cfg *config.Config, docs *ceremony.Document
 		fmt.Fprintf(out, "people are woken by %s\n", strings.Join(names, ", then "))
 		if d := docs.Directory(hotline.Party(cfg.Party)); d != nil {
 			warnAboutAddresses(out, cfg, &d.Directory, channels)
+		}
+		if slices.ContainsFunc(cfg.Pages, func(p config.Page) bool { return len(p.Argv) > 0 }) {
+			fmt.Fprintln(out, "check runs no command of a page channel; test-page does")
 		}
 		for _, text := range page.Unseen(cfg.Pages) {
 			fmt.Fprintln(out, text)

@@ -168,7 +168,7 @@ func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, prog
 	if failed != nil {
 		return failed
 	}
-	packaged.warnAboutServiceAccess(progress, j.cfg, j.path, nil)
+	packaged.warnAboutServiceAccess(progress, j.cfg, j.path)
 	return err
 }
 

@@ -62,6 +62,6 @@ func restoreFromBackup(out io.Writer, path, from string) error {
 	fmt.Fprintf(out, "%s holds %d entries of %s, root %s; the node signs after every other party has reported which entries of this log it holds\n",
 		cfg.Data, b.Manifest.Size, b.Manifest.Party, hotline.ID(b.Manifest.Root).Short())
 	warnOfLaterSuspensions(out, b.AsOf)
-	packaged.warnAboutServiceAccess(out, cfg, path, nil)
+	packaged.warnAboutServiceAccess(out, cfg, path)
 	return nil
 }

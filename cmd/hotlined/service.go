@@ -13,6 +13,7 @@ import (
 	"strings"
 	"syscall"
 
+	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/strict"
 )
@@ -87,14 +88,11 @@ func isFileMissing(path string) bool {
 // in the configuration's folder, where the systemd unit also finds it. It returns those files.
 // Under systemd it changes nothing.
 func redirectCredentialsToFiles(cfg *config.Config, configPath string) (secretPaths []string, err error) {
-	if os.Getenv("CREDENTIALS_DIRECTORY") != "" {
+	if os.Getenv("CREDENTIALS_DIRECTORY") != "" || service.Inside() {
 		return nil, nil
 	}
-	sources := []*string{&cfg.Keys.Passphrase, &cfg.Proxy.Password, &cfg.Heartbeat.URL}
-	for i := range cfg.Pages {
-		sources = append(sources, &cfg.Pages[i].Password, &cfg.Pages[i].Secret)
-	}
-	for _, source := range sources {
+	for _, secret := range secretsOf(cfg) {
+		source := secret.source
 		name, ok := strings.CutPrefix(*source, "credential:")
 		if !ok {
 			continue
@@ -193,19 +191,12 @@ func chownFilesOwnedByRoot(dir string, o owner) error {
 	})
 }
 
-// warnAboutServiceAccess prints what works in this shell but may not work in the service of a
-// packaged node.
-func (l systemdLayout) warnAboutServiceAccess(out io.Writer, cfg *config.Config, path string, credentials []string) {
+// warnAboutServiceAccess prints which of a packaged node's own files have an owner or a mode that
+// shuts the service out.
+func (l systemdLayout) warnAboutServiceAccess(out io.Writer, cfg *config.Config, path string) {
 	o, ok := l.serviceUser(cfg)
 	if !ok {
 		return
-	}
-	for _, file := range credentials {
-		if name := filepath.Base(file); name != "passphrase" {
-			// The packaged systemd unit loads only the credential named passphrase.
-			fmt.Fprintf(out, "the service needs LoadCredential=%s:%s (systemctl edit hotlined@%s)\n",
-				name, file, cfg.Node)
-		}
 	}
 	const read, readWrite = 4, 6
 	report := func(top string, need fs.FileMode) {

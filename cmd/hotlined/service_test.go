@@ -112,9 +112,8 @@ func TestRootWritesForTheService(t *testing.T) {
 	stray := filepath.Join(cfg.Data, "stray")
 	writeFile(t, stray, "")
 	var out strings.Builder
-	l.warnAboutServiceAccess(&out, cfg, filepath.Join(home, "hotlined.toml"), []string{"/x/passphrase", "/x/hook"})
-	if got := out.String(); strings.Count(got, "\n") != 2 || !strings.Contains(got, "cannot use "+stray) ||
-		!strings.Contains(got, "LoadCredential=hook:/x/hook") {
+	l.warnAboutServiceAccess(&out, cfg, filepath.Join(home, "hotlined.toml"))
+	if got := out.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "cannot use "+stray) {
 		t.Errorf("check says:\n%s", got)
 	}
 }

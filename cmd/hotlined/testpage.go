@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,7 +26,8 @@ func newTestPageCmd(path *string) *cobra.Command {
 		Short: "send a TEST to the officers over each page channel",
 		Long: "Sends a TEST to each address of these officers, in their language, and prints each result. Without names it\n" +
 			"tests every [[officer]], and each channel's own destination, and sends one heartbeat. A channel of kind sip\n" +
-			"really calls. The node need not run; if it does, ready shows a failure. Exit code 1: a test failed.",
+			"really calls. The node need not run; if it does, ready shows a failure. On a packaged node it runs\n" +
+			"as the service, as check does. Exit code 1: a test failed.",
 		RunE: func(c *cobra.Command, names []string) error {
 			cfg, file, err := packaged.findAndLoadConfig(*path)
 			if err != nil {
@@ -33,11 +35,15 @@ func newTestPageCmd(path *string) *cobra.Command {
 			}
 			// The test opens no key, so the systemd credential with the passphrase need not exist.
 			cfg.Keys.Passphrase = ""
+			if done, err := packaged.runAsService(c, cfg, file, serviceRun{args: append([]string{"test-page", "--"}, names...),
+				needs: pagingNeeds, needsAfterFailure: needsOfFailedCommands}); done {
+				return err
+			}
 			if _, err := redirectCredentialsToFiles(cfg, file); err != nil {
 				return err
 			}
 			err = sendTestPages(c.Context(), c.OutOrStdout(), cfg, names)
-			warnIfRestartNeeded(c.Context(), c.OutOrStdout(), cfg)
+			warnAboutRunningNode(c.Context(), c.OutOrStdout(), cfg)
 			return err
 		},
 	}
@@ -101,6 +107,11 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 			result = fmt.Sprintf("FAILED: %+q", err)
 		}
 		fmt.Fprintf(out, "%s: %s\n", what, result)
+		if failure, ok := errors.AsType[*page.CommandError](err); ok {
+			for line := range strings.Lines(failure.Stderr) {
+				fmt.Fprintln(out, "  |", hotline.Printable(strings.TrimRight(line, "\r\n")))
+			}
+		}
 	}
 	passed := map[string]bool{}
 	for i, t := range tests {

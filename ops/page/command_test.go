@@ -62,6 +62,19 @@ func TestCommandThatFailsHasFailed(t *testing.T) {
 	try(t, openOne(t, run(program(t, "exit 0"))), alarm(), hotline.PageTaken)
 }
 
+// Promise: a failed test has the command's complaint for the technician, but not for the log, and a
+// command that writes much does not block.
+func TestFailedTestHasTheCommandsWords(t *testing.T) {
+	p := openOne(t, run(program(t, "echo no modem >&2; head -c 200000 /dev/zero >&2; exit 3")))
+	n := alarm()
+	n.Event = Test
+	err := p.Try(t.Context(), n, p.Names()[0]).Err
+	if e, ok := errors.AsType[*CommandError](err); !ok || !strings.HasPrefix(e.Stderr, "no modem\n") ||
+		len(e.Stderr) != maxStderr || strings.Contains(err.Error(), "modem") {
+		t.Errorf("%.200q", err)
+	}
+}
+
 // Promise: a command that hangs is killed with all its child processes after the time of one
 // attempt.
 func TestCommandThatHangsIsKilledWithItsGroup(t *testing.T) {

@@ -20,22 +20,31 @@ func Look(feed FeedConfig) (feedSummary string, err error) {
 	if err := feed.Options.Settle(); err != nil {
 		return "", err
 	}
-	newest := newGlobTailer(feed.Path)
-	if threads := newThreadFilesTailer(feed.Path); threads != nil {
-		newest = threads
-	}
-	found, err := newest.filesChangedSince(time.Time{})
+	newest, err := NewestFile(feed.Path)
 	if err != nil {
 		return "", err
 	}
-	if len(found) == 0 {
+	if newest == "" {
 		return "", fmt.Errorf("no file is there: start the sensor, or correct file = %q", feed.Path)
 	}
-	r, err := readNewestLines(found[len(found)-1].name, &feed)
+	r, err := readNewestLines(newest, &feed)
 	if err != nil {
 		return "", err
 	}
 	return r.summary(&feed.Options), nil
+}
+
+// NewestFile returns the file of a feed's path or pattern that was written last, or "".
+func NewestFile(path string) (string, error) {
+	files := newGlobTailer(path)
+	if threads := newThreadFilesTailer(path); threads != nil {
+		files = threads
+	}
+	found, err := files.filesChangedSince(time.Time{})
+	if len(found) == 0 {
+		return "", err
+	}
+	return found[len(found)-1].name, nil
 }
 
 func readNewestLines(name string, c *FeedConfig) (r Report, err error) {

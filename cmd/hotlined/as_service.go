@@ -1,0 +1,106 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/cmd/hotlined/internal/service"
+	"example.org/hotline/ops/config"
+)
+
+// What root can do in a shell says little about the service. So on a packaged node, check and
+// test-page start themselves again with the user, the sandbox and the credentials of its unit.
+
+// exitCode is the result of a command that has run as the service, and has printed its own error.
+type exitCode int
+
+func (c exitCode) Error() string { return fmt.Sprintf("exit code %d", int(c)) }
+
+func newProbeCmd() *cobra.Command {
+	return &cobra.Command{Use: service.ProbeCommand, Hidden: true, Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error { return service.Probe(c.InOrStdin(), c.OutOrStdout()) }}
+}
+
+// serviceRun is one command that is to run as the service.
+type serviceRun struct {
+	args  []string
+	needs func(cfg *config.Config, folder string) []service.Need
+	// needsAfterFailure, if set, returns further needs that the failed command's output shows.
+	needsAfterFailure func(output string) []service.Need
+}
+
+// runAsService runs a command as the service of the node whose configuration is at path, and prints
+// what the unit lacks. If done is false, the caller must do the work in this process.
+func (l systemdLayout) runAsService(c *cobra.Command, cfg *config.Config, path string, r serviceRun) (done bool, err error) {
+	path, err = filepath.Abs(path)
+	folder := filepath.Dir(path)
+	if err != nil || service.Inside() || filepath.Dir(folder) != filepath.Dir(l.config) {
+		return false, nil
+	}
+	ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	defer stop()
+	out := c.OutOrStdout()
+	var lacks service.Lacks
+	unit, err := service.Load(ctx, filepath.Base(folder))
+	if err == nil {
+		lacks, err = unit.Lacks(ctx, r.needs(cfg, folder))
+	}
+	if errors.Is(err, service.ErrUnavailable) {
+		fmt.Fprintf(out, "note: %v. The results hold for this shell only\n", err)
+		for _, n := range credentialNeeds(secretsOf(cfg), folder) {
+			if name := filepath.Base(n.Path); name != "passphrase" { // which the packaged unit loads
+				fmt.Fprintf(out, "the service needs LoadCredential=%s:%s (systemctl edit hotlined@%s)\n", name, n.Path, cfg.Node)
+			}
+		}
+		return false, nil
+	}
+	if err != nil {
+		return true, err
+	}
+	fmt.Fprintf(out, "running with the user, the limits and the credentials of %s\n", unit)
+	var output cappedBuffer
+	code, err := unit.Run(ctx, nil, io.MultiWriter(out, &output), c.ErrOrStderr(), append([]string{"--config", path}, r.args...)...)
+	if err == nil && code != exitOK && r.needsAfterFailure != nil {
+		var more service.Lacks
+		more, err = unit.Lacks(ctx, r.needsAfterFailure(output.String()))
+		lacks = append(lacks, more...)
+	}
+	lacks.Print(out, unit)
+	return true, errors.Join(err, serviceResult(ctx, out, unit, code, len(lacks) > 0))
+}
+
+// serviceResult returns the error for a command that ended with code as the service.
+func serviceResult(ctx context.Context, out io.Writer, unit *service.Unit, code int, lacking bool) error {
+	if unit.NeedsReload(ctx) {
+		fmt.Fprintf(out, "warning: systemd has not read the changes to %s: run systemctl daemon-reload, then restart the node\n", unit)
+	}
+	switch {
+	case code != exitOK:
+		return exitCode(code)
+	case lacking:
+		return runFailure{errors.New("the service cannot use all that the configuration names: see the lines above")}
+	}
+	return nil
+}
+
+// maxKeptOutput limits how much of a command's output is searched for paths.
+const maxKeptOutput = 64 << 10
+
+// cappedBuffer keeps the first maxKeptOutput bytes that are written to it.
+type cappedBuffer struct{ text strings.Builder }
+
+func (b *cappedBuffer) Write(p []byte) (int, error) {
+	b.text.Write(p[:min(len(p), maxKeptOutput-b.text.Len())])
+	return len(p), nil
+}
+
+func (b *cappedBuffer) String() string { return b.text.String() }

@@ -1,0 +1,127 @@
+package main
+
+import (
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/cmd/hotlined/internal/service"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/sensor"
+)
+
+// secretSetting is a setting that names the source of a secret.
+type secretSetting struct {
+	of     string
+	source *string
+}
+
+// secretsOf returns the settings of a configuration that may name a secret.
+func secretsOf(cfg *config.Config) []secretSetting {
+	list := []secretSetting{{"keys", &cfg.Keys.Passphrase}, {"proxy", &cfg.Proxy.Password}, {"heartbeat", &cfg.Heartbeat.URL}}
+	for i := range cfg.Pages {
+		p := &cfg.Pages[i]
+		list = append(list, secretSetting{"page channel " + p.Name, &p.Password}, secretSetting{"page channel " + p.Name, &p.Secret})
+	}
+	return list
+}
+
+func credentialNeeds(secrets []secretSetting, folder string) (list needList) {
+	for _, s := range secrets {
+		if name, ok := strings.CutPrefix(*s.source, "credential:"); ok {
+			list.add(s.of, service.Credential, filepath.Join(folder, name))
+		}
+	}
+	return list
+}
+
+type needList []service.Need
+
+// add adds a need for each path that is absolute. An empty one is a setting that is off.
+func (l *needList) add(of string, access service.Access, paths ...string) {
+	for _, path := range paths {
+		if filepath.IsAbs(path) {
+			*l = append(*l, service.Need{For: of, Access: access, Path: path})
+		}
+	}
+}
+
+// pagingNeeds returns the secrets, certificates and programs that pages and the heartbeat need.
+func pagingNeeds(cfg *config.Config, folder string) []service.Need {
+	secrets := secretsOf(cfg)
+	list := credentialNeeds(secrets, folder)
+	for _, s := range secrets {
+		if file, ok := strings.CutPrefix(*s.source, "file:"); ok {
+			list.add(s.of, service.Read, file)
+		}
+	}
+	list.add("heartbeat", service.Read, cfg.Heartbeat.CA)
+	for _, p := range cfg.Pages {
+		list.add("page channel "+p.Name, service.Read, p.CA)
+		if len(p.Argv) > 0 {
+			list.add("page channel "+p.Name, service.Execute, p.Argv[0])
+		}
+	}
+	return list
+}
+
+// nodeNeeds returns all that a running node needs from its machine.
+func nodeNeeds(cfg *config.Config, folder string) []service.Need {
+	list := needList(pagingNeeds(cfg, folder))
+	list.add("keys", service.Read, cfg.Keys.Dir)
+	list.add("documents", service.Read, cfg.Documents)
+	list.add("data", service.Write, nearestExisting(cfg.Data))
+	if cfg.Envelopes.Dir != "" {
+		list.add("envelopes", service.Write, nearestExisting(cfg.Envelopes.Dir), cfg.Envelopes.Maildir)
+	}
+	list.add("territory", service.Read, cfg.Territory.Countries, cfg.Territory.Parties)
+	for _, w := range cfg.Witnesses {
+		list.add("witness", service.Read, w.CA)
+	}
+	for _, s := range cfg.Sensors {
+		// The node lists the directory to find the next file.
+		if file, _ := sensor.NewestFile(s.File); file != "" {
+			list.add("sensor "+s.Name, service.Read, file, filepath.Dir(file))
+		} else {
+			list.add("sensor "+s.Name, service.Read, filepath.Dir(s.File))
+		}
+	}
+	for _, x := range [][2]string{{"listen", cfg.Listen}, {"listen_tcp", cfg.ListenTCP}, {"metrics", cfg.Metrics.Listen},
+		{"record", cfg.Record.Listen}} {
+		_, text, _ := net.SplitHostPort(x[1]) // an empty address is off
+		if port, _ := strconv.Atoi(text); port > 0 && port < firstUnprivilegedPort {
+			list = append(list, service.Need{For: x[0], Access: service.Listen, Port: port})
+		}
+	}
+	return list
+}
+
+const firstUnprivilegedPort = 1024
+
+// nearestExisting returns path if it exists, or else the directory in which it would be made.
+func nearestExisting(path string) string {
+	for isFileMissing(path) && path != filepath.Dir(path) {
+		path = filepath.Dir(path)
+	}
+	return path
+}
+
+// refusedWrite matches how shells, coreutils, Python and Go report a path on a read-only mount.
+var refusedWrite = regexp.MustCompile(`(/[^\s'"\\:]+)['"\\]*: [Rr]ead-only file system|Read-only file system: ['"\\]*(/[^\s'"\\:]+)`)
+
+// needsOfFailedCommands returns the directories to which, by the output of test-page, the program of
+// a page channel could not write. The configuration does not name them.
+func needsOfFailedCommands(output string) []service.Need {
+	var list needList
+	for _, match := range refusedWrite.FindAllStringSubmatch(output, -1) {
+		dir := nearestExisting(match[1] + match[2])
+		if info, err := os.Stat(dir); err == nil && !info.IsDir() {
+			dir = filepath.Dir(dir)
+		}
+		list.add("a page channel's command", service.Write, dir)
+	}
+	return list
+}
