@@ -2,6 +2,7 @@ package setup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -35,6 +36,12 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 		return fmt.Errorf("only root starts the service %s: run this command with sudo", unit)
 	}
 	dir, data := filepath.Join(places.folders, cfg.Node), filepath.Join(places.data, cfg.Node)
+	// Without the Debian package these may be missing, and the service's user must pass through them.
+	for _, parent := range []string{places.folders, places.data} {
+		if err := os.Mkdir(parent, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
+			return err
+		}
+	}
 	if err := moveRecoveredData(cfg.Data, data); err != nil {
 		return err
 	}

@@ -39,6 +39,9 @@ func TestNodeBecomesAService(t *testing.T) {
 	}
 	for _, program := range []string{"systemctl", "hotlined"} {
 		script := "#!/bin/sh\necho " + program + " \"$@\" >>" + calls + "\n"
+		if program == "hotlined" {
+			script += "exit 1\n" // the service lacks something, but can start
+		}
 		if err := os.WriteFile(filepath.Join(dir, program), []byte(script), 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -63,6 +66,9 @@ func TestNodeBecomesAService(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(places.data, "XA-1", "restored")); err != nil {
 		t.Errorf("the service starts without the data that was recovered in the folder: %v", err)
+	}
+	if info, err := os.Stat(places.folders); err != nil || info.Mode().Perm()&1 == 0 {
+		t.Errorf("the service's user cannot pass through %s: %v", places.folders, err)
 	}
 	got, err := os.ReadFile(calls)
 	if want := "hotlined check --config " + filepath.Join(dir, "etc", "XA-1", ConfigFile) +

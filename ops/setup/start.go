@@ -163,7 +163,9 @@ func (n *Node) checkFolderAndInitGroup(ctx context.Context, dir string) error {
 		cmd.Env = append(os.Environ(), "CREDENTIALS_DIRECTORY="+dir)
 		out, err := cmd.CombinedOutput()
 		text := strings.TrimSpace(string(out))
-		if err != nil {
+		// With 1, check has found something that the service lacks but can start without, such as a
+		// sensor's file. Receiving warnings comes first.
+		if err != nil && (verb != "check" || cmd.ProcessState.ExitCode() != 1) {
 			return fmt.Errorf("hotlined %s: %s", verb, text)
 		}
 		n.Tell("    %s", strings.ReplaceAll(text, "\n", "\n    "))
