@@ -2,7 +2,6 @@ package main
 
 import (
 	"net"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -109,19 +108,25 @@ func nearestExisting(path string) string {
 	return path
 }
 
-// refusedWrite matches how shells, coreutils, Python and Go report a path on a read-only mount.
-var refusedWrite = regexp.MustCompile(`(/[^\s'"\\:]+)['"\\]*: [Rr]ead-only file system|Read-only file system: ['"\\]*(/[^\s'"\\:]+)`)
+// refusedPath matches how shells, coreutils and Go report a path that they may not use, and then
+// how Python does.
+var refusedPath = regexp.MustCompile(`(?i)(/[^\s'":]+)['"]?: (?:read-only file system|permission denied)|` +
+	`(?:read-only file system|permission denied): ['"]?(/[^\s'":]+)`)
 
-// needsOfFailedCommands returns the directories to which, by the output of test-page, the program of
-// a page channel could not write. The configuration does not name them.
+// needsOfFailedCommands returns what, by the output of test-page, the program of a page channel
+// could not use. The configuration does not name it.
 func needsOfFailedCommands(output string) []service.Need {
+	const of = "a page channel's command"
 	var list needList
-	for _, match := range refusedWrite.FindAllStringSubmatch(output, -1) {
-		dir := nearestExisting(match[1] + match[2])
-		if info, err := os.Stat(dir); err == nil && !info.IsDir() {
-			dir = filepath.Dir(dir)
+	for _, match := range refusedPath.FindAllStringSubmatch(output, -1) {
+		switch path := match[1] + match[2]; {
+		case isFileMissing(path):
+			list.add(of, service.Write, nearestExisting(path))
+		case strings.Contains(strings.ToLower(match[0]), "read-only file system"):
+			list.add(of, service.Write, path)
+		default: // the words do not say whether it was a read or a write: ask for the lesser right
+			list.add(of, service.Read, path)
 		}
-		list.add("a page channel's command", service.Write, dir)
 	}
 	return list
 }

@@ -37,9 +37,9 @@ func TestDirectoryOfARefusedWrite(t *testing.T) {
 	dir := t.TempDir()
 	for _, words := range []string{"sh: 2: cannot create DIR/x: Read-only file system",
 		"touch: cannot touch 'DIR/a/b': Read-only file system", "open DIR/x: read-only file system",
-		"OSError: [Errno 30] Read-only file system: 'DIR/x'"} {
-		got := needsOfFailedCommands(fmt.Sprintf("FAILED: %+q", "/bin/sms ended: "+strings.Replace(words, "DIR", dir, 1)))
-		if len(got) != 1 || got[0].Path != dir {
+		"cannot create DIR/x: Permission denied", "OSError: [Errno 30] Read-only file system: 'DIR/x'"} {
+		got := needsOfFailedCommands("  | /bin/sms: " + strings.Replace(words, "DIR", dir, 1))
+		if len(got) != 1 || got[0].Path != dir || got[0].Access != "write to" {
 			t.Errorf("%s: %+v", words, got)
 		}
 	}
