@@ -101,7 +101,7 @@ func TestEnvelopesCrossACutLine(t *testing.T) {
 	as(xb, "L1", "inbox")
 	as(xb, "L1", "ack", id[:12])
 	as(xb, "L1", "envelope", "write", "XA", stick)
-	shows(as(xa, "O1", "show", id[:12]), "TENDERED")
+	shows(as(xa, "O1", "show", id[:12]), "Not delivered yet")
 	shows(as(xa, "T1", "envelope", "read", stick), "receipt of XB", "taken from XB")
 	shows(as(xa, "O1", "show", id[:12]), "ACKNOWLEDGED")
 	as(xa, "O1", "status")

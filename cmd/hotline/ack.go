@@ -110,7 +110,7 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 	}
 	m, err := s.Composer().Acknowledge(v, st, note)
 	if err != nil {
-		return err
+		return s.Reader().NameWhoHasIt(ctx, st.ID, v.Item.Case, err)
 	}
 	m.Seats = cmp.Or(seats, m.Seats)
 	h := &st.Header

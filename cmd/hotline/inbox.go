@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -31,7 +32,8 @@ func newInboxCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "inbox",
 		Short: "List statements: those that wait by urgency, then the newest",
-		Long: "Lists first the statements that wait for an acknowledgement: ACTUAL before the rest, then the higher precedence, then the newest. The other\n" +
+		Long: "Begins with what else rings for you, such as a draft to release.\n\n" +
+			"Lists first the statements that wait for an acknowledgement: ACTUAL before the rest, then the higher precedence, then the newest. The other\n" +
 			"statements follow, the newest first. With --before the whole list is in log order, the newest first.\n\n" +
 			"Among equally urgent statements the parties take turns, and many of one case or sender are one row. --party lists each of them.\n\n" +
 			"Line tests are left out unless you ask for them with --line-tests or --kind. With --json all statements are in log order, line\n" +
@@ -51,44 +53,83 @@ func newInboxCmd(a *app) *cobra.Command {
 		}
 		return err
 	}
-	needs := func([]string) officer.Needs { return officer.Needs{Attention: before == 0 && !a.json} }
+	needs := func([]string) officer.Needs {
+		first := before == 0 && !a.json
+		return officer.Needs{Attention: first, Drafts: first}
+	}
 	cmd.RunE = a.withAct(needs, func(ctx context.Context, s *session, _ []string) error {
 		result, err := s.fetchInbox(ctx, filter, limit, before)
 		if err != nil {
 			return err
 		}
-		items := result.Items
-		var lines []string
-		switch {
-		case before != 0 || s.json || s.Self.IsReader():
-		case by.kinds != nil || by.party+by.since != "":
+		if s.json {
+			s.markRetracted(ctx, pointersToInboxItems(result.Items)...)
+			s.Reader().AddTitles(ctx, pointersToInboxItems(result.Items)...)
+			return s.printJSONOrText(view.JSONValue(result), nil)
+		}
+		p := s.newPrinter(s.out)
+		p.Now = s.Time()
+		s.Reader().Expect(ctx, officer.NeedsOfFirstWords(result.Items))
+		var rows []view.InboxRow
+		switch chosen := by.kinds != nil || by.party+by.since != ""; {
+		case before != 0 || s.Self.IsReader():
+			rows = s.plainRows(ctx, result.Items)
+		case chosen:
 			// With a filter, only reorder the matches: do not add other waiting statements.
-			items, err = s.Reader().UrgentFirst(ctx, items, 0)
+			var items []desk.InboxItem
+			items, err = s.Reader().UrgentFirst(ctx, result.Items, 0)
+			rows = s.plainRows(ctx, items)
 		default:
-			items = nil
-			var rows []view.InboxRow
-			rows, err = s.Reader().InboxRows(ctx, result.Items, limit)
-			lines = s.newPrinter(s.out).InboxLines(rows)
+			rows, err = s.writeTasksAndOrderInbox(ctx, p, result.Items, limit)
 		}
 		if err != nil {
 			return err
 		}
-		s.markRetracted(ctx, pointersToInboxItems(items)...)
-		s.Reader().AddTitles(ctx, pointersToInboxItems(items)...)
-		return s.printJSONOrSheet(view.JSONValue(result), func(p *terminal.Sheet) {
-			for _, line := range lines {
-				p.Line(line)
-			}
-			for i := range items {
-				p.Line(p.ItemLine(&items[i]))
-			}
-			if n := len(result.Items); result.More && n > 0 {
-				p.Line(p.Say("older", "flag", fmt.Sprintf("--before %d", result.Items[n-1].Index)))
-			}
-			p.WriteNotice()
-		})
+		s.Reader().AddFirstWords(ctx, p.Formatter(), rows)
+		for _, line := range p.InboxLines(rows) {
+			p.Line(line)
+		}
+		if n := len(result.Items); result.More && n > 0 {
+			p.Line(p.Say("older", "flag", fmt.Sprintf("--before %d", result.Items[n-1].Index)))
+		}
+		p.WriteNotice()
+		return nil
 	})
 	return cmd
+}
+
+// plainRows returns a row for each item, in the same order.
+func (s *session) plainRows(ctx context.Context, items []desk.InboxItem) (rows []view.InboxRow) {
+	s.markRetracted(ctx, pointersToInboxItems(items)...)
+	for i := range items {
+		rows = append(rows, view.InboxRow{Item: &items[i]})
+	}
+	return rows
+}
+
+// writeTasksAndOrderInbox prints what rings for this officer and is no row of the inbox, such as a
+// draft to release. It returns the rows, with the statements that wait first.
+func (s *session) writeTasksAndOrderInbox(ctx context.Context, p *terminal.Sheet, items []desk.InboxItem,
+	limit uint64) ([]view.InboxRow, error) {
+	status, err := s.Reader().StatusWithAllDuties(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s.Reader().Expect(ctx, officer.NeedsOfAgenda(status))
+	rows, err := s.Reader().InboxRows(ctx, items, limit)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.addTelephoneNumbers(ctx, new(card.PhoneBook), status); err != nil {
+		s.Warn(err)
+	}
+	tasks := slices.DeleteFunc(s.Reader().Agenda(ctx, status, nil).Alarms, func(t view.Task) bool {
+		return t.Class == hotline.DutyAcknowledge || t.Action == 0 && t.Item.Step == desk.StepTelephone
+	})
+	if p.WriteTasks(p.Text("console.needs-you"), tasks, status, commandFor); len(tasks) > 0 {
+		p.Line()
+	}
+	return rows, nil
 }
 
 // fetchInbox returns a page of the statements that match filter. A nil filter matches all.

@@ -47,6 +47,7 @@ type app struct {
 	now        func() time.Time
 	secret     func(label string) ([]byte, error) // prompts for a passphrase with echo off
 	json       bool
+	verbose    bool
 	home       string
 	lang       string
 	passphrase string
@@ -87,6 +88,7 @@ func newRootCmdOf(a *app) *cobra.Command {
 	root.SetVersionTemplate("{{.Version}}\n")
 	flags := root.PersistentFlags()
 	flags.BoolVar(&a.json, "json", false, "print one JSON value instead of text")
+	flags.BoolVar(&a.verbose, "verbose", false, "also print the protocol's own terms and numbers, for a technician")
 	flags.StringVar(&a.home, "home", defaultHome(), "directory of this officer's settings and documents")
 	// keep the help text the same on every machine
 	flags.Lookup("home").DefValue = "$HOTLINE_HOME, or hotline in the user's configuration directory"

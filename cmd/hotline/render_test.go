@@ -48,6 +48,7 @@ func TestAlertInSixLanguages(t *testing.T) {
 	at := hotlinetest.Epoch
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
+		s.verbose = true
 		body := &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 4, Relation: 1, Sectors: []uint16{1, 5, 10}, Actor: 1, State: 1,
 			Indicators: []string{"sha256:0f"}, Networks: []string{"198.51.100.0/24", "2001:db8:a::/48"},
 			Measures: "Two hosts are isolated.",

@@ -167,6 +167,10 @@ func (s *screen) selectMostUrgent(ctx context.Context) {
 	if s.panel == panelSign && s.review == nil && s.indexOfWaitingStatement(s.chosen.duty.Subject) < 0 {
 		// Another officer has acknowledged the selected statement first.
 		s.panel, s.pending = panelAlarm, nil
+		d := &s.chosen.duty
+		s.lastResult, _, _ = officer.Explain(s.Reader().NameWhoHasIt(ctx, d.Subject, d.Case,
+			officer.Say(hotline.CodeNotOwed, "", "acknowledged-already", "kind", s.chosen.st.Header.Kind,
+				"id", d.Subject.Short()))).In(s.readerCodebook())
 	}
 	if s.panel != panelAlarm {
 		return
@@ -283,15 +287,21 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 func (s *screen) showForSigning(ctx context.Context, m *officer.Message) {
 	h := m.Header()
 	s.panel, s.pending, s.readers = panelSign, m, s.Reader().DescribeWhoCanRead(ctx, s.readerCodebook(), &h)
+	s.from, s.pages = 0, s.acknowledgementPages(ctx)
 }
 
-// handleSignKey handles a key on the signing panel: Enter signs and sends, any other key goes back.
+// handleSignKey handles a key on the signing panel. Enter signs and sends, once the end of the text
+// is on the screen. It does not scroll, or holding it down would sign.
 func (s *screen) handleSignKey(ctx context.Context, key string) {
-	if key != "\r" {
+	switch {
+	case key == "\r" && s.hasUnreadPages():
+	case key == "\r":
+		s.signAndSendPending(ctx)
+	case s.showsWholeStatement():
+		s.scroll(ctx, key)
+	default:
 		s.returnToAlarmPanel(ctx)
-		return
 	}
-	s.signAndSendPending(ctx)
 }
 
 // signAndSendPending signs and sends the statement. A locked key needs the passphrase first.
@@ -356,7 +366,6 @@ func (s *screen) handlePassphraseInput(ctx context.Context, typed string) {
 
 // handleScrollKey handles a key in the pager.
 func (s *screen) handleScrollKey(ctx context.Context, key string) {
-	page := s.pageSize()
 	if key == "\r" && s.draft != nil { // Enter does not scroll here, or holding it down would sign.
 		if s.isOnLastDraftPage() {
 			s.signAndSendPending(ctx)
@@ -369,6 +378,12 @@ func (s *screen) handleScrollKey(ctx context.Context, key string) {
 		}
 		return
 	}
+	s.scroll(ctx, key)
+}
+
+// scroll moves within the pages. Any key that does not move closes them.
+func (s *screen) scroll(ctx context.Context, key string) {
+	page := s.pageSize()
 	switch key {
 	case " ", escape + "[6~":
 		s.from += page
@@ -486,8 +501,10 @@ func (s *screen) renderFrame(width, height int) []string {
 	var help string
 	switch s.panel {
 	case panelSign:
-		lines, help = append(s.signingPromptLines(width), ""), say("keys-sign")
-		lines = append(lines, terminal.Wrap(strings.Join(s.readers, "\n"), width)...)
+		lines, help = s.signPanelLines(width), say("keys-sign")
+		if s.hasUnreadPages() {
+			help = say("keys-read-on")
+		}
 	case panelUnlock:
 		lines, help = []string{b.Text("console.passphrase", "officer", s.Settings.Officer) + ": " +
 			strings.Repeat("*", utf8.RuneCount(s.pass))}, say("keys-sign")
@@ -529,26 +546,6 @@ func (s *screen) alarmKeys(say func(name string) string) string {
 		help = say("key-release") + "  " + help
 	}
 	return help
-}
-
-// signingPromptLines returns the text shown before signing: what an acknowledgement does and does
-// not mean, or for a detection, its sentence and the hit.
-func (s *screen) signingPromptLines(width int) []string {
-	b := s.readerCodebook()
-	if s.review != nil {
-		signs := s.Profile().DescribeBulkAck(*s.newPrinter(io.Discard).Formatter(), s.review).Signs
-		return terminal.Wrap(signs+"\n\n"+b.Fixed("acknowledgement"), width)
-	}
-	h := &s.chosen.st.Header
-	if s.pending.Kind == hotline.KindDetection {
-		lines := terminal.Wrap(b.Text("write.sign-log", "officer", s.Settings.Officer, "kind",
-			b.Kind(s.pending.Kind)), width)
-		return append(append(lines, ""),
-			terminal.Wrap(terminal.NewSheet(nil, b).Formatter().HitLine(s.pending.Hit), width)...)
-	}
-	lines := terminal.Wrap(b.Text("console.sign-acknowledgement", "officer", s.Settings.Officer, "kind",
-		b.Kind(h.Kind), "id", s.chosen.st.ID.Short(), "party", string(h.From)), width)
-	return append(append(lines, ""), terminal.Wrap(b.Fixed("acknowledgement"), width)...)
 }
 
 // alarmLines returns the chosen statement in full words, and below it the newest events.

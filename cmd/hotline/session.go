@@ -199,6 +199,7 @@ func languageList() string { return strings.Join(hotline.Strings(codebook.Langua
 // newPrinter returns a printer for w. It uses colour on a terminal, unless NO_COLOR is set.
 func (a *app) newPrinter(w io.Writer) *terminal.Sheet {
 	p := terminal.NewSheet(w, a.readerCodebook())
+	p.Verbose = a.verbose
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		p.Colour = os.Getenv("NO_COLOR") == ""
 		p.Columns, _, _ = term.GetSize(int(f.Fd())) // 0 if the size is unknown

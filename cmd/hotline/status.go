@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/spf13/cobra"
@@ -19,7 +20,8 @@ func newStatusCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show what you must do, what we wait for, and the lines",
-		Long: "Shows the group and its lines, and then what needs a person, the most urgent first.\n\n" +
+		Long: "Shows first what you must do, the most urgent first, each with its command. Then follow the cases that are disputed or\n" +
+			"late, what we wait for, and the lines. --verbose adds the log, the documents, the witnesses and each duty with its ladder.\n\n" +
 			"If a party does not receive or acknowledge an urgent statement, your officers are paged until one of them telephones it.\n" +
 			"--telephoned says that you have: it stops those reminders for four hours, and changes no deadline or record.",
 		Args: cobra.NoArgs,
@@ -32,7 +34,7 @@ func newStatusCmd(a *app) *cobra.Command {
 		}
 		return nil
 	}
-	needs := func([]string) officer.Needs { return officer.Needs{Attention: true, Readiness: true} }
+	needs := func([]string) officer.Needs { return officer.Needs{Attention: true, Readiness: true, Drafts: !a.json} }
 	cmd.RunE = a.withAct(needs, func(ctx context.Context, s *session, _ []string) error {
 		if telephoned != "" {
 			if _, err := s.Connection().Take(ctx, hotline.Party(telephoned), 0); err != nil {
@@ -61,7 +63,32 @@ func (s *session) printStatus(ctx context.Context) error {
 	if err := s.addTelephoneNumbers(ctx, new(card.PhoneBook), v); err != nil {
 		s.Warn(err)
 	}
-	return s.printJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) { p.WriteStatus(v) })
+	return s.printJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) {
+		o := s.Reader().Overview(ctx, v)
+		for _, err := range o.Unread {
+			s.Warn(err)
+		}
+		p.WriteOverview(v, o, commandFor)
+	})
+}
+
+// commandFor returns the command with which this officer does a task, or "".
+func commandFor(t *view.Task) string {
+	id := t.Subject.Short()
+	switch verb := topLevelCommands[t.Form]; {
+	case t.Action == view.Acknowledge:
+		return "hotline ack " + id
+	case t.Action == view.AcknowledgeAll:
+		return "hotline ack --from " + view.OneLine(string(t.Peer))
+	case t.Action == view.Release:
+		return "hotline release " + id
+	case t.Action != view.FillForm:
+		return ""
+	case t.Subject.IsZero():
+		return "hotline " + cmp.Or(verb, "send "+t.Form.String())
+	default:
+		return "hotline " + cmp.Or(verb, "send "+t.Form.String()) + " " + id
+	}
 }
 
 // addTelephoneNumbers adds the peer's numbers to each item about which an officer has to telephone.

@@ -305,13 +305,13 @@ func TestWarnAtATerminal(t *testing.T) {
 	s.press("passphrase: ", testnet.Passphrase+"\n")
 	s.press("[1] > ", "\n")
 	s.press("Sign and send all these alerts as XA-R1?", "y\n")
-	s.see("tendered to XB")
-	s.see("tendered to XC")
+	s.see("on its way to XB")
+	s.see("on its way to XC")
 	end()
 	end = s.start("send", "alert", id, "--text", "Once more.")
 	s.see("You send this alone")
 	s.press("[y/N]", "y\n")
 	s.press("[y/N]", "y\n") // it repeats the alert before
-	s.see("tendered to XB")
+	s.see("on its way to XB")
 	end()
 }

@@ -28,7 +28,7 @@ func newWatchCmd(a *app) *cobra.Command {
 		Use:   "watch",
 		Short: "Ring for the most urgent statement; one key acknowledges it",
 		Long: "Shows the most urgent statement that waits for an acknowledgement, in full words, until you leave: ACTUAL before the rest, then the higher\n" +
-			"precedence, then what is overdue, then the newest. a acknowledges it, o opens its case, ? shows all keys. The terminal's bell rings when a person is paged, and once a\n" +
+			"precedence, then what is overdue, then the newest. a shows all of it, and at its end Enter acknowledges it; o opens its case, ? shows all keys. The terminal's bell rings when a person is paged, and once a\n" +
 			"minute while a statement waits. If the node goes away the watch goes on at another one, and says so.\n\n" +
 			"A draft that waits for your signature rings in the same way. r shows it, and Enter releases it. So does an urgent\n" +
 			"statement of ours that a party has not received, acknowledged or accepted: telephone it, and press t.\n\n" +
@@ -270,6 +270,9 @@ func (w *watch) statusLabel(status hotline.Status) string {
 // formatTimeLeft formats the time remaining until a duty's deadline, or how long it is overdue.
 func (w *watch) formatTimeLeft(d *desk.DutyView) string {
 	left := time.Duration(d.Deadline-w.groupTime()) * time.Millisecond
+	if left.Abs() >= 2*time.Hour { // a running clock helps only near the deadline
+		return w.newPrinter(w.out).Formatter().TimeLeft(d.Deadline, w.groupTime())
+	}
 	if left < 0 {
 		return w.readerCodebook().Say("overdue-by", "span", view.FormatDuration(-left))
 	}

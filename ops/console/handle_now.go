@@ -16,7 +16,7 @@ func prepareAcknowledgement(r *request, i *conventionSession) (*response, error)
 	}
 	m, err := i.Composer().Acknowledge(v, st, new(hotline.Note))
 	if err != nil {
-		return nil, err
+		return nil, i.Reader().NameWhoHasIt(r.Context(), st.ID, v.Item.Case, err)
 	}
 	s := &confirmation{in: i, Says: r.translate("sign-acknowledgement", "officer", i.Self.Name, "kind",
 		r.kindName(st.Header.Kind), "id", st.ID.Short(), "party", string(st.Header.From))}

@@ -171,12 +171,12 @@ groups:
         expr: hotline_leader == 1 and hotline_checkpoint_seconds != 0 and hotline_cosigned_witnesses == 0
         for: 1h
         labels: {severity: warning}
-        annotations: {summary: "No witness cosigns since {{ $labels.instance }} leads", action: "hotline status names the last witnesses: ask their watch centres"}
+        annotations: {summary: "No witness cosigns since {{ $labels.instance }} leads", action: "hotline status --verbose names the last witnesses: ask their watch centres"}
       - alert: HotlineNotWitnessed
         expr: hotline_leader == 1 and hotline_ledger_entries - hotline_cosigned_entries > 2
         for: 30m
         labels: {severity: warning}
-        annotations: {summary: "No witness has cosigned the newest entries", action: "hotline status names the last witnesses: ask their watch centres"}
+        annotations: {summary: "No witness has cosigned the newest entries", action: "hotline status --verbose names the last witnesses: ask their watch centres"}
       - alert: HotlineRecordCrowded
         expr: hotline:record_requests:growth15m{what="limited"} > 0
         labels: {severity: warning}

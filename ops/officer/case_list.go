@@ -76,7 +76,7 @@ func (f *CaseFile) summarize(self hotline.Party, owed []desk.DutyView) view.Case
 	first := &f.Entries[0]
 	x := view.CaseSummary{ID: f.ID, State: f.currentState(self, owed), Status: first.Status,
 		Precedence: first.Precedence, Subject: first.ID, Opened: first.Time,
-		Changed: f.Entries[len(f.Entries)-1].Time, Owed: owed,
+		Changed: f.Entries[len(f.Entries)-1].Time, Owed: owed, Marks: history.Marks(self, f.headers(), owed),
 		Parties: slices.DeleteFunc(slices.Clone(f.parties), func(p hotline.Party) bool { return p == self })}
 	alerted := false
 	for _, e := range f.Entries {

@@ -44,14 +44,21 @@ func (f *CaseFile) Retracted(author hotline.Party, id hotline.ID) bool {
 
 // allAlertsRetracted reports whether the case as a whole was taken back.
 func (f *CaseFile) allAlertsRetracted() bool {
-	if len(f.retractions) == 0 {
-		return false
+	return len(f.retractions) > 0 && f.retractions.TakenBack(f.headers())
+}
+
+// headers returns what the index knows of each statement, in the form that package history reads.
+func (f *CaseFile) headers() []desk.InboxItem {
+	list := make([]desk.InboxItem, len(f.Entries))
+	for i := range f.Entries {
+		e := &f.Entries[i]
+		list[i] = desk.InboxItem{ID: e.ID, Time: e.Time, Kind: e.Kind, From: e.from, Case: &f.ID, Status: e.Status,
+			Precedence: e.Precedence}
+		if !e.re.IsZero() {
+			list[i].Re = &e.re
+		}
 	}
-	var statements []desk.InboxItem
-	for _, e := range f.Entries {
-		statements = append(statements, desk.InboxItem{ID: e.ID, Kind: e.Kind, From: e.from, Case: &f.ID})
-	}
-	return f.retractions.TakenBack(statements)
+	return list
 }
 
 // CaseEntry locates one statement of a case in the log.

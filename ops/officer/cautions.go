@@ -33,15 +33,15 @@ func (s *Reader) DescribeWhoCanRead(ctx context.Context, b *codebook.Book, h *ho
 	}
 	label := cmp.Or(h.TLP, hotline.TLPAmber).String()
 	list := []string{abroad, b.Text("write.readers-own", "tlp", label)}
-	if down := s.lineDownWarning(ctx, b, h); down != "" {
+	if down := s.LineDownWarning(ctx, b, h); down != "" {
 		list = append(list, down)
 	}
 	return list
 }
 
-// lineDownWarning returns a sentence if h is urgent and the line to an addressee is down.
+// LineDownWarning returns a sentence if h is urgent and the line to an addressee is down.
 // Otherwise, or if our group does not answer, it returns "".
-func (s *Reader) lineDownWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
+func (s *Reader) LineDownWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
 	urgent := h.Precedence == hotline.Flash || h.Precedence == hotline.Immediate
 	if !urgent || !h.Kind.Rules().Delivered || len(h.To) == 0 || s.Offline() {
 		return ""

@@ -42,7 +42,11 @@ type Failure struct {
 	// plain is set if Text uses protocol terms. The console then shows the codebook's simpler text,
 	// even in English.
 	plain bool
+	cause error // the group's refusal that this failure explains, or nil
 }
+
+// Unwrap returns the group's refusal that the failure explains, if it keeps one.
+func (f *Failure) Unwrap() error { return f.cause }
 
 func (f *Failure) Error() string {
 	line := f.Code + ": " + f.Text

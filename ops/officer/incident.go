@@ -1,12 +1,14 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
@@ -82,4 +84,27 @@ func (s *Reader) AddTitles(ctx context.Context, items ...*desk.InboxItem) {
 			return
 		}
 	}
+}
+
+// AddFirstWords gives each row without a title the first words of its statement, for people to
+// read. If the lookup fails, it warns and leaves the remaining rows as they are.
+func (s *Reader) AddFirstWords(ctx context.Context, p *view.Formatter, rows []view.InboxRow) {
+	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
+	defer cancel()
+	for _, r := range rows {
+		if r.Item.Title != "" || !mayHaveWords(r.Item) {
+			continue
+		}
+		_, _, body, err := s.Read(ctx, r.Item.ID.String())
+		if err == nil {
+			r.Item.Title = cmp.Or(view.TitleOf(body), codebook.WithoutIsolates(p.FirstWords(body)))
+		} else if !isSingleStatementError(err) {
+			s.warn(err)
+			return
+		}
+	}
+}
+
+func mayHaveWords(it *desk.InboxItem) bool {
+	return it.Code == "" && it.Kind != hotline.KindAcknowledgement && (FormOf(it.Kind) != nil || mayHaveTitle(it.Kind))
 }

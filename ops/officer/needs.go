@@ -61,6 +61,27 @@ func NeedsOfWarning(about string) Needs {
 		Recent: []hotline.Kind{hotline.KindDetection, hotline.KindAlert}}
 }
 
+// NeedsOfFirstWords returns what [Reader.AddFirstWords] reads for a page of the inbox.
+func NeedsOfFirstWords(items []desk.InboxItem) (n Needs) {
+	for i := range items {
+		if mayHaveWords(&items[i]) {
+			n.Statements = append(n.Statements, items[i].ID.String())
+		}
+	}
+	return n
+}
+
+// NeedsOfAgenda returns the statements that [Reader.Agenda] is likely to read for a status.
+func NeedsOfAgenda(status *desk.StatusView) (n Needs) {
+	for _, it := range view.AttentionFromStatus(status).Items {
+		if it.Cause != desk.CauseDraft && view.WhoOwes(it.Duty.Class) != view.Line && !it.Duty.Subject.IsZero() &&
+			len(n.Statements) < maxAgendaReads {
+			n.Statements = append(n.Statements, it.Duty.Subject.String())
+		}
+	}
+	return n
+}
+
 // Needs returns what is read to fill in the form and to sign its statement.
 func (f *Form) Needs(subject string, a Answers) Needs {
 	n := NeedsToSign(&hotline.Header{Kind: f.Kind}, &hotline.Note{Text: a.Text("text")})

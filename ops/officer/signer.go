@@ -58,6 +58,9 @@ func (s *Signer) Send(ctx context.Context, raw []byte, adoptedHitKey string) (*v
 		sent.Kept = true
 		sent.Files, err = s.courier.writeToOutbox(ctx, st)
 	}
+	if h := &st.Header; err != nil && h.Kind == hotline.KindAcknowledgement && h.Re != nil {
+		err = s.reader.NameWhoHasIt(ctx, *h.Re, h.Case, err)
+	}
 	return sent, err
 }
 

@@ -116,7 +116,7 @@ func (s *Reader) PreSigningCautions(ctx context.Context, p *view.Formatter, w *W
 		if w.source.in != nil {
 			add(s.AlreadyAlertedCaution(ctx, p.Book, h))
 		}
-		add(planned.UnassessedAddresseeWarning(ctx, p.Book, h), s.lineDownWarning(ctx, p.Book, h))
+		add(planned.UnassessedAddresseeWarning(ctx, p.Book, h), s.LineDownWarning(ctx, p.Book, h))
 		if first := s.CheckNotAlreadyReported(ctx, &u.Header, u.Body); first != nil {
 			text, _, _ := Explain(first).In(p.Book)
 			add(text)

@@ -16,35 +16,46 @@ func (p *Sheet) writeAttention(v *desk.StatusView) {
 	var told []hotline.Party
 	for i := range all.Items {
 		it := &all.Items[i]
-		switch d := &it.Duty; {
-		case it.Cause == desk.CauseDuty:
-			p.Line(p.DutyLine(d, v.Clock))
-		case it.Cause == desk.CauseDraft:
-			p.Line(p.itemMarks(it), p.Text("attention.draft", "officers", view.OneLine(strings.Join(it.Who, " "))))
-		case it.Version != 0:
-			p.Line(p.Text("attention.amendment", "version", decimal(it.Version), "time", p.Clock(it.ValidFrom)),
-				p.Text("attention.amendment-command", "command", "hotline documents"))
-		case p.Formatter().Trouble(it) != "":
-			p.Line(p.itemMarks(it), p.Formatter().Trouble(it)+",", p.Clock(d.Opened))
-		default:
+		line := p.itemLine(it, v.Clock)
+		if line == "" {
 			continue
 		}
-		if it.Count > 1 {
+		if p.Line(line); it.Count > 1 {
 			p.Line(p.foldedDutiesLine(&it.DutyRow))
 		}
-		if advice := p.Formatter().Advice(it); advice != "" {
-			p.Line("    " + advice)
-		}
-		if it.Step == desk.StepTelephone && it.TakenBy == "" && !slices.Contains(told, it.Duty.Peer) {
-			told = append(told, it.Duty.Peer)
-			for _, line := range p.TelephoneLines(it) {
-				p.Line("    " + line)
-			}
-			p.Line("    " + p.TakeHint(it.Duty.Peer))
-		}
+		p.writeAdvice("    ", it, &told)
 	}
 	if all.More > 0 {
 		p.Line(p.Say("more-duties", "count", decimal(all.More)))
+	}
+}
+
+// itemLine returns an item in the protocol's terms, or "" for a hit or a finding.
+func (p *Sheet) itemLine(it *desk.Item, now hotline.Time) string {
+	switch trouble := p.Formatter().Trouble(it); {
+	case it.Cause == desk.CauseDuty:
+		return p.DutyLine(&it.Duty, now)
+	case it.Cause == desk.CauseDraft:
+		return p.itemMarks(it) + "  " + p.Text("attention.draft", "officers", view.OneLine(strings.Join(it.Who, " ")))
+	case it.Version != 0:
+		return p.Text("attention.amendment", "version", decimal(it.Version), "time", p.Clock(it.ValidFrom)) + "  " +
+			p.Text("attention.amendment-command", "command", "hotline documents")
+	case trouble != "":
+		return p.itemMarks(it) + "  " + trouble + ",  " + p.Clock(it.Duty.Opened)
+	}
+	return ""
+}
+
+// writeAdvice prints what to do about an item. told holds the peers whose numbers were printed.
+func (p *Sheet) writeAdvice(indent string, it *desk.Item, told *[]hotline.Party) {
+	if advice := p.Formatter().Advice(it); advice != "" {
+		p.Line(indent + advice)
+	}
+	if it.Step == desk.StepTelephone && it.TakenBy == "" && !slices.Contains(*told, it.Duty.Peer) {
+		*told = append(*told, it.Duty.Peer)
+		for _, line := range append(p.TelephoneLines(it), p.TakeHint(it.Duty.Peer)) {
+			p.Line(indent + line)
+		}
 	}
 }
 

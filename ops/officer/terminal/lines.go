@@ -48,7 +48,7 @@ func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 		parts = append(parts, p.Word(codebook.Seats, it.Seats.String()))
 	}
 	for _, a := range it.Addressees {
-		parts = append(parts, p.Isolate(string(a.Party))+":"+p.Word(codebook.Stages, string(a.Stage)))
+		parts = append(parts, p.Isolate(string(a.Party))+":"+p.Formatter().Stage(a.Stage))
 		if a.Awaited != 0 && a.Awaited != it.Seats {
 			parts = append(parts, p.Formatter().FormatAwaitedSeats(a.Awaited))
 		}
@@ -59,6 +59,9 @@ func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 		parts = append(parts, p.Say("acknowledged"))
 	case a.Overdue:
 		parts = append(parts, p.Say("acknowledgement-overdue", "time", p.Clock(a.Deadline)))
+	case p.Now != 0:
+		parts = append(parts, p.Say("acknowledge-by", "time", p.Clock(a.Deadline))+
+			" ("+p.Formatter().TimeLeft(a.Deadline, p.Now)+")")
 	default:
 		parts = append(parts, p.Say("acknowledge-by", "time", p.Clock(a.Deadline)))
 	}
@@ -97,7 +100,7 @@ func (p *Sheet) DutyLine(d *desk.DutyView, now hotline.Time) string {
 	if d.Overdue || left < 0 {
 		line += ", " + p.Say("overdue-since", "time", p.Clock(d.Deadline))
 	} else {
-		line += ", " + p.Say("due", "time", p.Clock(d.Deadline), "span", view.FormatDuration(left))
+		line += ", " + p.Say("due", "time", p.Clock(d.Deadline), "span", p.Formatter().Remaining(left))
 	}
 	if n := d.Next; n != nil && n.Office != "" {
 		line += "; " + p.Say("then", "office", p.Word(codebook.Offices, view.OneLine(n.Office)), "targets",
@@ -186,7 +189,11 @@ func (p *Sheet) WriteSent(x *view.Sent) {
 	}
 	fmt.Fprintf(p, "%s %s %s %d of the log, %s  %s\n", h.Kind, v.ID, verb, v.Index, p.Clock(v.Time), p.Signed(h.Status))
 	for _, q := range v.Sequences {
-		fmt.Fprintf(p, "  tendered to %s as number %d\n", q.To, q.N)
+		if p.Verbose {
+			fmt.Fprintf(p, "  tendered to %s as number %d\n", q.To, q.N)
+		} else {
+			fmt.Fprintf(p, "  on its way to %s\n", q.To)
+		}
 	}
 }
 

@@ -32,6 +32,12 @@ func (p *Sheet) WriteStatement(docs *ceremony.Documents, st *hotline.Statement, 
 	p.WriteRows(p.newFields().AddStatement(docs, st, body).Rows...)
 }
 
+// WriteSaid prints all that a statement says, without its signers, ids and times.
+func (p *Sheet) WriteSaid(h *hotline.Header, body hotline.Body) {
+	p.Line(p.Title(h, nil), p.Isolate(h.TLP.String()))
+	p.WriteRows(p.newFields().AddSaid(h, body).Rows...)
+}
+
 // WriteUnsignedStatement is like WriteStatement for an unsigned statement. addRows supplies the
 // rows to print.
 func (p *Sheet) WriteUnsignedStatement(docs *ceremony.Documents, st *hotline.Statement,

@@ -24,10 +24,32 @@ func (p *Sheet) foldedDutiesLine(row *desk.DutyRow) string {
 
 // WriteStatus prints the state of the group, its lines and its duties.
 func (p *Sheet) WriteStatus(v *desk.StatusView) {
-	if v.Generation == 0 { // generation 0 means a party without a log (SPEC §5.5)
-		p.Line(p.Say("no-log", "party", string(v.Party), "size", decimal(v.Size)))
+	if p.writeNode(v); v.Generation == 0 {
 		p.writeSuiteNumber(v)
 		p.writePeersAndDuties(v)
+		return
+	}
+	for _, program := range v.Programs {
+		p.Line(p.Say("build", "build", view.OneLine(program.String())))
+	}
+	if v.Build != nil && len(v.Programs) == 0 {
+		p.Line(p.Say("build", "build", v.Build.String()))
+	}
+	p.Line(p.Say("log", "generation", decimal(v.Generation), "size", decimal(v.Size), "time",
+		p.Clock(v.Time), "root", v.Root.Short()))
+	p.Line(p.Say("documents", "convention", v.Convention.Short(), "version", decimal(v.ConventionVersion),
+		"directory", decimal(v.Directory),
+		"ladder", decimal(v.Ladder)))
+	p.writeSuiteNumber(v)
+	p.WriteWitnesses(v.Cosigned, v.Size, v.Parties, v.Clock)
+	p.Line(p.Say("waiting", "hits", decimal(v.Triage), "drafts", decimal(v.Drafts)))
+	p.writePeersAndDuties(v)
+}
+
+// writeNode prints which node has answered.
+func (p *Sheet) writeNode(v *desk.StatusView) {
+	if v.Generation == 0 { // generation 0 means a party without a log (SPEC §5.5)
+		p.Line(p.Say("no-log", "party", string(v.Party), "size", decimal(v.Size)))
 		return
 	}
 	leader := p.Isolate(v.Leader)
@@ -41,24 +63,9 @@ func (p *Sheet) WriteStatus(v *desk.StatusView) {
 		line += ", " + p.Say("learning", "learners", strings.Join(v.Learners, " "))
 	}
 	p.Line(line)
-	for _, program := range v.Programs {
-		p.Line(p.Say("build", "build", view.OneLine(program.String())))
-	}
-	if v.Build != nil && len(v.Programs) == 0 {
-		p.Line(p.Say("build", "build", v.Build.String()))
-	}
 	if v.Observer {
 		p.Line(p.Say("observes", "party", string(v.Party)))
 	}
-	p.Line(p.Say("log", "generation", decimal(v.Generation), "size", decimal(v.Size), "time",
-		p.Clock(v.Time), "root", v.Root.Short()))
-	p.Line(p.Say("documents", "convention", v.Convention.Short(), "version", decimal(v.ConventionVersion),
-		"directory", decimal(v.Directory),
-		"ladder", decimal(v.Ladder)))
-	p.writeSuiteNumber(v)
-	p.WriteWitnesses(v.Cosigned, v.Size, v.Parties, v.Clock)
-	p.Line(p.Say("waiting", "hits", decimal(v.Triage), "drafts", decimal(v.Drafts)))
-	p.writePeersAndDuties(v)
 }
 
 func (p *Sheet) writeSuiteNumber(v *desk.StatusView) {
@@ -88,15 +95,23 @@ func (p *Sheet) writePeersAndDuties(v *desk.StatusView) {
 		p.Line(p.Say("line", "party", party, "link", link,
 			"outbox", decimal(l.Outbox), "tested", view.Clock(l.Tested), "missed", decimal(l.Missed)))
 	}
+	p.writePosts(v)
+	p.writeAttention(v)
+	p.writeAlarms(v)
+	p.WriteNotice()
+}
+
+func (p *Sheet) writePosts(v *desk.StatusView) {
 	for _, post := range v.Posts {
 		p.Line(p.Say("post", "role", p.Word(codebook.Roles, string(post.Role)), "officer", post.Officer,
 			"time", p.Clock(post.Since)))
 	}
-	p.writeAttention(v)
+}
+
+func (p *Sheet) writeAlarms(v *desk.StatusView) {
 	for _, text := range v.Alarms {
 		p.Line(p.Say("alarm", "text", view.OneLine(text)))
 	}
-	p.WriteNotice()
 }
 
 // WriteLines prints a row for each line, its alarms, and a row for the path to each node.

@@ -34,6 +34,8 @@ type CaseSummary struct {
 	Changed    hotline.Time // when the newest statement was logged
 	// Owed holds the open duties of both sides, the most urgent first.
 	Owed []desk.DutyView
+	// Marks holds what is disputed or late, the gravest first. [Formatter.Marks] names them.
+	Marks []CaseMark
 }
 
 // Case is a case with its conversation and with what this officer can do in it.

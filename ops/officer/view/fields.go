@@ -82,6 +82,12 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 	return p.AddContent(h, body).AddExcerpts(docs, body)
 }
 
+// AddSaid adds all that a statement says: the decisions in its header, and its body.
+func (p *Fields) AddSaid(h *hotline.Header, body hotline.Body) *Fields {
+	p.addVerdictAndDisposition(nil, h)
+	return p.AddContent(h, body)
+}
+
 // addReferences adds the ids that a header names.
 func (p *Fields) addReferences(h *hotline.Header) {
 	if h.Case != nil {
@@ -225,10 +231,14 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 		}
 	}
 	place := func(name string, c *hotline.Claims) {
+		if p.Plain {
+			p.addUntranslatedValue(name, string(c.Party)+", "+p.Clock(c.Time))
+			return
+		}
 		p.addLabelledRow(name, p.Say(name, "index", decimal(c.Index), "log", fmt.Sprintf("%s/%d", c.Party, c.Generation),
 			"time", p.Clock(c.Time), "voters", decimal(c.Voters)))
 	}
-	if v.Tender != nil {
+	if v.Tender != nil && !p.Plain {
 		place("tender", v.Tender)
 	}
 	for i := range v.Receipts {
@@ -244,8 +254,11 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 		if a.Awaited != 0 {
 			p.addLabelledRow("seat", p.FormatAwaitedSeats(a.Awaited))
 		}
-		p.addRow("", p.Isolate(string(a.Party)),
-			p.Say("addressee", "stage", p.Word(codebook.Stages, string(a.Stage)), "sequence", decimal(a.Sequence)))
+		stage := p.Stage(a.Stage)
+		if !p.Plain {
+			stage = p.Say("addressee", "stage", stage, "sequence", decimal(a.Sequence))
+		}
+		p.addRow("", p.Isolate(string(a.Party)), stage)
 	}
 	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
 	if a := v.Item.Ack; a != nil && a.Seats != 0 {
@@ -278,7 +291,7 @@ func (p *Fields) addRelays(v *desk.ShowView) {
 // AddCase adds the stage of a case, and its overdue duties.
 func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 	if c := v.Case; c != nil {
-		p.addLabelledRow("case", p.Isolate(c.ID.Key())+"  "+p.Word(codebook.Stages, string(c.Stage)))
+		p.addLabelledRow("case", p.Isolate(c.ID.Key())+"  "+p.caseStage(c.Stage))
 		if c.Seat != 0 {
 			p.addLabelledRow("seat", p.Say("seat-has", "seat", p.Word(codebook.Seats, c.Seat.String())))
 		}
@@ -287,7 +300,7 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 			// A case without an assessment, such as one that an inquiry opened, has no parties to
 			// warn.
 			if l.Stage != "NOT-TOLD" || c.Assessed != 0 {
-				words = append(words, p.Word(codebook.Stages, string(l.Stage)))
+				words = append(words, p.caseStage(l.Stage))
 			}
 			for _, m := range l.Marks {
 				words = append(words, p.Word(codebook.Stages, m))

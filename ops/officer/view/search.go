@@ -50,16 +50,16 @@ type Excerpt struct {
 	After     string        `json:"after"`
 }
 
-// MatchHeading names a match by its title, else by its coded facts, its first words or its kind.
+// MatchHeading names a match by its title, else by its first words, its coded facts or its kind.
 func (p *Formatter) MatchHeading(m *Match) string {
 	switch {
 	case m.Title != "":
 		return m.Title
-	case m.Event != nil:
-		return codebook.Sentence(p.DescribeIncident(m.Event, false))
 	case m.Opening != "" && m.Kind != hotline.KindInquiry:
 		// An inquiry's first words make a poor heading, because they are the same in every inquiry.
 		return m.Opening
+	case m.Event != nil:
+		return codebook.Sentence(p.DescribeIncident(m.Event, false))
 	}
 	return codebook.Sentence(p.Text("console.from", "kind", p.Kind(m.Kind), "party", p.PartyName(m.From)))
 }

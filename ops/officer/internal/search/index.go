@@ -101,6 +101,10 @@ func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
 		m.Precedence = min(m.Precedence, r.Precedence)
 		m.Parties = append(append(m.Parties, r.From), r.To...)
 	}
+	// The list of cases also takes its title from the first alert.
+	if i := slices.IndexFunc(recordsOfCase, func(r *Record) bool { return history.IsAlert(r.Kind) }); i >= 0 {
+		m.Title, m.Opening = cmp.Or(recordsOfCase[i].Title, m.Title), cmp.Or(recordsOfCase[i].Opening, m.Opening)
+	}
 	slices.Sort(m.Parties)
 	m.Parties = slices.Compact(m.Parties)
 	for n := range q {

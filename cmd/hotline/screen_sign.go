@@ -1,0 +1,67 @@
+package main
+
+import (
+	"context"
+	"io"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/terminal"
+)
+
+// showsWholeStatement reports whether the signing panel shows the statement that the officer is
+// about to acknowledge. A review was read before, and an unreadable body has nothing to show.
+func (s *screen) showsWholeStatement() bool {
+	return s.review == nil && s.pending != nil && s.pending.Kind == hotline.KindAcknowledgement && s.chosen.body != nil
+}
+
+// hasUnreadPages reports whether the statement on the signing panel goes on below the screen.
+func (s *screen) hasUnreadPages() bool {
+	return s.showsWholeStatement() && s.from+s.pageSize() < len(s.pages)
+}
+
+// acknowledgementPages returns all that the chosen statement says, and then what the officer signs.
+func (s *screen) acknowledgementPages(ctx context.Context) []string {
+	if !s.showsWholeStatement() {
+		return nil
+	}
+	var out strings.Builder
+	p := s.newPrinter(&out)
+	p.WriteSaid(&s.chosen.st.Header, s.chosen.body)
+	p.Line()
+	p.Line(s.acknowledgementSentence())
+	p.Line(p.Text("console.acknowledge-means"))
+	writeWrappedText(p, s.Reader().LineDownWarning(ctx, p.Book, new(s.pending.Header())))
+	return s.wrapForPanel(out.String())
+}
+
+func (s *screen) acknowledgementSentence() string {
+	b, st := s.readerCodebook(), s.chosen.st
+	return b.Text("console.sign-acknowledgement", "officer", s.Settings.Officer, "kind", b.Kind(st.Header.Kind),
+		"id", st.ID.Short(), "party", string(st.Header.From))
+}
+
+// signPanelLines returns the signing panel from its first visible line on.
+func (s *screen) signPanelLines(width int) []string {
+	if s.showsWholeStatement() {
+		return s.pages[min(s.from, len(s.pages)):]
+	}
+	return append(append(s.signingPromptLines(width), ""), terminal.Wrap(strings.Join(s.readers, "\n"), width)...)
+}
+
+// signingPromptLines returns the text shown before signing: what an acknowledgement does and does
+// not mean, or for a detection, its sentence and the hit.
+func (s *screen) signingPromptLines(width int) []string {
+	b := s.readerCodebook()
+	if s.review != nil {
+		signs := s.Profile().DescribeBulkAck(*s.newPrinter(io.Discard).Formatter(), s.review).Signs
+		return terminal.Wrap(signs+"\n\n"+b.Fixed("acknowledgement"), width)
+	}
+	if s.pending.Kind == hotline.KindDetection {
+		lines := terminal.Wrap(b.Text("write.sign-log", "officer", s.Settings.Officer, "kind",
+			b.Kind(s.pending.Kind)), width)
+		return append(append(lines, ""),
+			terminal.Wrap(terminal.NewSheet(nil, b).Formatter().HitLine(s.pending.Hit), width)...)
+	}
+	return terminal.Wrap(s.acknowledgementSentence()+"\n\n"+b.Fixed("acknowledgement"), width)
+}

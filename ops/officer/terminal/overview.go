@@ -1,0 +1,151 @@
+package terminal
+
+import (
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// soon is how near a deadline must be for its task to need the officer now.
+const soon = hotline.Time(24 * 3600_000)
+
+// CommandFunc returns the command that does a task, or "".
+type CommandFunc func(*view.Task) string
+
+// WriteOverview prints the status in the words and the order of the desk: what this officer must
+// do, what is disputed or late, what others must do, and last the lines and the group.
+func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command CommandFunc) {
+	var mine, waits, later []view.Task
+	for _, t := range o.Alarms {
+		if t.Action == 0 && (t.Class == hotline.DutyAcknowledge || t.Item.Step == desk.StepTelephone) {
+			waits = append(waits, t) // it rings for a colleague
+		} else {
+			mine = append(mine, t)
+		}
+	}
+	for _, t := range o.Tasks {
+		if t.Deadline > v.Clock+soon {
+			later = append(later, t)
+		} else {
+			mine = append(mine, t)
+		}
+	}
+	if len(mine) == 0 {
+		p.Line(p.Text("console.calm"))
+	}
+	p.WriteTasks(p.Text("console.needs-you"), mine, v, command)
+	if v.Triage > 0 {
+		p.Line(p.Text("console.shift-hits", "count", decimal(v.Triage)), "("+p.Isolate("hotline triage")+")")
+	}
+	p.writeMarked(o, v.Party)
+	p.WriteTasks(p.Text("console.we-wait"), append(waits, o.Waits...), v, command)
+	p.WriteTasks(p.Text("console.due-later"), later, v, command)
+	p.writeItemsWithoutTask(v, slices.Concat(o.Alarms, o.Waits))
+	if o.More > 0 {
+		p.Line(p.Say("more-duties", "count", decimal(o.More)))
+	}
+	p.Line()
+	if p.Verbose {
+		p.WriteStatus(v)
+		return
+	}
+	p.writeLineGroups(v)
+	p.writePosts(v)
+	p.writeNode(v)
+	p.writeAlarms(v)
+	p.Line(p.Say("verbose", "flag", "hotline status --verbose"))
+	p.WriteNotice()
+}
+
+// WriteTasks prints tasks below a heading, or nothing if there are none.
+func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView, command CommandFunc) {
+	if len(tasks) > 0 {
+		p.Line(heading)
+	}
+	f := p.Formatter()
+	var told []hotline.Party
+	for i := range tasks {
+		t := &tasks[i]
+		head := "  " + p.Signed(t.Status) + " " + p.Precedence(t.Precedence) + "  " + f.TaskName(t)
+		if t.Class == hotline.DutyAcknowledge && t.Action == 0 {
+			head += ". " + p.Text("console.not-yours")
+		}
+		p.Line(head)
+		if !t.Subject.IsZero() {
+			p.writeSubject(t.Subject, t.Header, t.Body, v.Party)
+		}
+		var parts []string
+		if t.Deadline != 0 {
+			parts = append(parts, p.Say("by", "time", p.Clock(t.Deadline))+" ("+f.TimeLeft(t.Deadline, v.Clock)+")")
+		}
+		if line := command(t); line != "" {
+			parts = append(parts, p.Isolate(line))
+		}
+		if t.Count > 1 {
+			parts = append(parts, f.FormatFoldedDutyCount(&desk.DutyRow{Count: t.Count, Overdue: t.Late}))
+		}
+		if parts != nil {
+			p.Line(indent + strings.Join(parts, "  "))
+		}
+		p.writeAdvice(indent, &t.Item, &told)
+	}
+}
+
+const indent = "      "
+
+// writeSubject prints what a statement is, and its title or first words. h is nil if the statement
+// was not read.
+func (p *Sheet) writeSubject(id hotline.ID, h *hotline.Header, body hotline.Body, reader hotline.Party) {
+	line := indent + p.Isolate(id.Short())
+	if h != nil {
+		line += "  " + p.Formatter().Headline(h, body, reader)
+	}
+	p.Line(line)
+	// The sender's words are quoted and never wrap, so that they cannot pass for our output.
+	if view.TitleOf(body)+view.TextOf(body) != "" {
+		words := codebook.WithoutIsolates(p.Formatter().FirstWords(body))
+		p.Line(indent + `"` + p.Isolate(p.Short(words, len(indent)+3)) + `"`)
+	}
+}
+
+func (p *Sheet) writeMarked(o *view.Overview, reader hotline.Party) {
+	if len(o.Marked) > 0 {
+		p.Line(p.Say("marked"))
+	}
+	for _, c := range o.Marked {
+		p.Line("  "+p.Signed(c.Marks[0].Status), strings.Join(p.Formatter().Marks(c.Marks), "; "))
+		p.writeSubject(c.Marks[0].About, c.Header, c.Body, reader)
+	}
+	if o.MarkedCut {
+		p.Line(p.Say("marked-cut"))
+	}
+}
+
+// writeItemsWithoutTask prints the amendments, and the drafts that this officer cannot read.
+func (p *Sheet) writeItemsWithoutTask(v *desk.StatusView, tasks []view.Task) {
+	for _, it := range view.AttentionFromStatus(v).Items {
+		if it.Version != 0 || it.Cause == desk.CauseDraft &&
+			!slices.ContainsFunc(tasks, func(t view.Task) bool { return t.Subject == it.Duty.Subject }) {
+			p.Line(p.itemLine(&it, v.Clock))
+		}
+	}
+}
+
+func (p *Sheet) writeLineGroups(v *desk.StatusView) {
+	for _, g := range view.GroupLines(v.Peers) {
+		state := p.Text("console.lines-down")
+		switch g.Link {
+		case desk.LinkUp:
+			state = p.Text("console.lines-up")
+		case desk.LinkSilent:
+			state = p.Text("console.lines-silent")
+		case desk.LinkNone:
+			state = p.Text("console.lines-none")
+		}
+		p.Line(state + " " + p.Isolate(strings.Join(hotline.Strings(g.Parties), ", ")))
+	}
+}

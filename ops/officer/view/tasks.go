@@ -1,0 +1,81 @@
+package view
+
+import (
+	"strconv"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+)
+
+// Overview is what the status tells an officer.
+type Overview struct {
+	Agenda
+	Marked    []MarkedCase // live cases that are disputed or late
+	MarkedCut bool         // the search for them ended early
+}
+
+// TaskName says what has to be done about a task, or has gone wrong, without its subject.
+func (p *Formatter) TaskName(t *Task) string {
+	party, seat := p.PartyName(t.Peer), p.DutySeatSuffix(t.Seat)
+	if trouble := p.Trouble(&t.Item); trouble != "" {
+		return trouble + seat
+	}
+	switch {
+	case t.Action == Release:
+		return p.Text("console.release")
+	case t.Signer != "":
+		return p.Text("console.wait-signature", "officer", t.Signer)
+	case t.Class == 0:
+		return p.Text("console.take-position")
+	case t.Class == hotline.DutySupplement:
+		return p.Text("console.owe-supplement")
+	case t.Class == hotline.DutyAlert:
+		return p.Text("console.write-warning")
+	case t.Class == hotline.DutyDeliver:
+		return p.Text("console.wait-delivery", "party", party)
+	case t.Class == hotline.DutyAwait:
+		return p.Text("console.wait-acknowledgement", "party", party) + seat
+	case t.Class == hotline.DutyAwaitSupplement:
+		return p.Text("console.wait-party", "party", party, "kind", p.KindName(hotline.KindSupplement))
+	case t.Peer == "":
+		return codebook.Sentence(p.Duty(t.Class))
+	}
+	return codebook.Sentence(p.Duty(t.Class)) + " (" + p.Isolate(party) + ")" + seat
+}
+
+// TimeLeft says how far away a deadline is, such as "in 30 days" or "OVERDUE by 4 min".
+func (p *Formatter) TimeLeft(deadline, now hotline.Time) string {
+	const day = 24 * time.Hour
+	left := time.Duration(deadline-now) * time.Millisecond
+	span := p.Remaining(left)
+	if left.Abs() >= 2*day { // so the plural is always right
+		span = p.Text("unit.days", "n", strconv.Itoa(int(left.Abs().Round(day)/day)))
+	}
+	if left < 0 {
+		return p.Say("overdue-by", "span", span)
+	}
+	return p.Say("in", "span", span)
+}
+
+// Stage says how far our statement has come towards an addressee.
+func (p *Formatter) Stage(s desk.Stage) string {
+	if p.Plain {
+		switch s {
+		case desk.StageTendered:
+			return p.Text("console.mark-sending")
+		case desk.StageReceived:
+			return p.Text("console.mark-delivered")
+		}
+	}
+	return p.Word(codebook.Stages, string(s))
+}
+
+// caseStage names the stage of a case, which may be one that we have received.
+func (p *Formatter) caseStage(s desk.Stage) string {
+	if s == desk.StageTendered {
+		return p.Stage(s)
+	}
+	return p.Word(codebook.Stages, string(s))
+}
