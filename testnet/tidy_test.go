@@ -257,6 +257,7 @@ var layers = []layer{
 	{"crypto/", []string{"crypto/"}},
 	{"ops/officer/view", []string{"hotline", "hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
 		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/"}},
+	{"ops/officer/report", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view"}},
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
 		"ops/officer/view", "ops/officer/internal/policy"}},
 	{"ops/officer", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk",

@@ -19,13 +19,15 @@ func newAckCmd(a *app) *cobra.Command {
 	var note hotline.Note
 	var seat, from string
 	var seats hotline.Seats
+	var wholeCase bool
 	cmd := &cobra.Command{
 		Use:   "ack [ID]",
 		Short: "Acknowledge a received statement: a person, you, has it",
 		Long: "An acknowledgement says that you have the statement. It never means agreement or admission.\n\n" +
 			"Without ID the most urgent statement that waits is shown, and you are asked whether to acknowledge it.\n\n" +
 			"With --from you read all waiting statements of one party, each different content once, and are asked whether to\n" +
-			"acknowledge them together. Only the statements shown are acknowledged.",
+			"acknowledge them together. Only the statements shown are acknowledged. --case does the same for all that waits in\n" +
+			"the case of ID, from any party, in the order of the conversation.",
 		Args: cobra.MaximumNArgs(1),
 	}
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
@@ -40,6 +42,9 @@ func newAckCmd(a *app) *cobra.Command {
 				return newUsageError("--from takes no ID and no --seat: it shows all that waits for your seats")
 			}
 		}
+		if wholeCase && (len(args) == 0 || seat != "") {
+			return newUsageError("--case takes the ID of any statement of the case, and no --seat")
+		}
 		return normalizeAndCheckIDs(cmd, args)
 	}
 	cmd.Flags().StringVar(&note.Text, "note", "", "words to the sender")
@@ -47,13 +52,17 @@ func newAckCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&seat, "seat", "",
 		"seat for which you answer: diplomatic, technical or both; default: yours, where it is addressed")
 	cmd.Flags().StringVar(&from, "from", "", "review and acknowledge all waiting statements of this party")
+	cmd.Flags().BoolVar(&wholeCase, "case", false, "review and acknowledge all waiting statements in the case of ID")
 	a.addAllowFlag(cmd)
 	a.registerFlagCompletion(cmd, "from", partyCompletions)
 	cmd.ValidArgsFunction = a.newIDCompleter(unacknowledgedIDs)
 	needs := func(args []string) officer.Needs {
-		return officer.Needs{Status: true, Attention: len(args) == 0, Statements: args}
+		return officer.Needs{Status: true, Attention: len(args) == 0 || wholeCase, Statements: args}
 	}
 	cmd.RunE = a.withAct(needs, func(ctx context.Context, s *session, args []string) error {
+		if wholeCase {
+			return s.acknowledgeCase(ctx, args[0], &note)
+		}
 		if len(args) == 1 {
 			return s.acknowledge(ctx, args[0], &note, seats, false)
 		}
@@ -81,6 +90,23 @@ func (s *session) acknowledgeAll(ctx context.Context, from hotline.Party, note *
 	if err != nil {
 		return err
 	}
+	return s.confirmReview(ctx, r)
+}
+
+// acknowledgeCase is like acknowledgeAll for the case of a statement.
+func (s *session) acknowledgeCase(ctx context.Context, statement string, note *hotline.Note) error {
+	_, in, err := s.Reader().FindCase(ctx, statement)
+	if err != nil {
+		return err
+	}
+	r, err := s.Composer().PrepareCaseAck(ctx, *in, note)
+	if err != nil {
+		return err
+	}
+	return s.confirmReview(ctx, r)
+}
+
+func (s *session) confirmReview(ctx context.Context, r *officer.Review) error {
 	p := s.newPrinter(s.err)
 	p.WriteBulkAck(s.Profile().DescribeBulkAck(*p.Formatter(), r))
 	if err := s.promptForYes(p.Say("review-confirm") + " "); err != nil {
@@ -91,12 +117,12 @@ func (s *session) acknowledgeAll(ctx context.Context, from hotline.Party, note *
 		p.Line(s.formatAcknowledgedCount(r, ids))
 		return err
 	}
-	result := map[string]any{"from": string(from), "statements": view.JSONValue(ids)}
+	result := map[string]any{"from": view.JoinParties(r.Senders()), "statements": view.JSONValue(ids)}
 	return s.printJSONOrSheet(result, func(p *terminal.Sheet) { p.Line(s.formatAcknowledgedCount(r, ids)) })
 }
 
 func (s *session) formatAcknowledgedCount(r *officer.Review, ids []hotline.ID) string {
-	return s.readerCodebook().Say("review-done", "party", string(r.From), "count", strconv.Itoa(len(ids)))
+	return s.readerCodebook().Say("review-done", "party", view.JoinParties(r.Senders()), "count", strconv.Itoa(len(ids)))
 }
 
 // acknowledge signs and sends the acknowledgement of a statement, and prints which statement that

@@ -30,6 +30,7 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, subjectID str
 			return err
 		}
 	}
+	s.writeMarksAtHandover(ctx, p, f.Kind)
 	fromFlags := maps.Clone(answers)
 	for askOptional := false; ; {
 		u, hit, err := s.promptAnswers(ctx, p, f, subjectID, fromFlags, answers, askOptional)

@@ -176,14 +176,19 @@ func (c *inboxFlags) toFilter(now time.Time) (*officer.Filter, error) {
 	if c.since == "" {
 		return f, nil
 	}
-	from, _, err := strict.Time(c.since)
-	if ago, notAgo := strict.Duration(c.since); notAgo == nil {
+	var err error
+	f.Since, err = parseSince(c.since, now)
+	return f, err
+}
+
+// parseSince reads the option --since: a time, or a duration before now.
+func parseSince(text string, now time.Time) (hotline.Time, error) {
+	from, _, err := strict.Time(text)
+	if ago, notAgo := strict.Duration(text); notAgo == nil {
 		from, err = now.Add(-ago), nil
 	}
 	if err != nil {
-		return nil, newUsageError("--since: %q is neither a time, as 2026-01-31T12:00:00Z, nor a duration, as 8h or 2d",
-			c.since)
+		return 0, newUsageError("--since: %q is neither a time, as 2026-01-31T12:00:00Z, nor a duration, as 8h or 2d", text)
 	}
-	f.Since = hotline.Time(from.UnixMilli())
-	return f, nil
+	return hotline.Time(from.UnixMilli()), nil
 }

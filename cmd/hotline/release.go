@@ -128,6 +128,7 @@ func (s *session) writeDraftForReview(ctx context.Context, p *terminal.Sheet, d 
 	st := d.Whole()
 	p.WriteStatement(s.Documents, st, d.Body)
 	p.WriteMeaning(&st.Header, d.Body, nil)
+	s.writeMarksAtHandover(ctx, p, st.Header.Kind)
 	s.writeAudienceAndCautions(ctx, p, &st.Header, nil)
 	found, _ := s.Composer().CheckDraft(ctx, d) // the release checks again, and reports an error
 	writeWrappedText(p, found.Cautions(p.Book)...)

@@ -460,7 +460,7 @@ func (s *screen) draw() {
 	width, height := s.terminalSize()
 	lines := s.renderFrame(width-1, height)
 	const home, clearLine, clearBelow = escape + "[H", escape + "[K", escape + "[J"
-	fmt.Fprint(s.out, home+strings.Join(lines, clearLine+"\r\n")+clearLine+clearBelow)
+	fmt.Fprint(s.out, home+view.IsolateAddresses(strings.Join(lines, clearLine+"\r\n"))+clearLine+clearBelow)
 }
 
 // renderFrame returns the lines of the screen: the time, the panel, and the keys that it takes.

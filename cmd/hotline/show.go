@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -19,30 +20,36 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
+const showHelp = "ID is the whole id, or at least 8 of its first digits if no other statement's id begins so; the group resolves it.\n\n" +
+	"--report writes one page about the statement's case for a director: what happened, who said what, what is disputed or\n" +
+	"late, and what must be decided. The page bears the strictest label of the case.\n\n" +
+	"--disclose writes the opened body with its blind to a file, which proves the text of this one statement to a reader without a\n" +
+	"key. --disclosed checks such a file: that this is the body that the author committed to, and, if there are documents, that\n" +
+	"the author signed it. It asks no node and needs no key. Under suite 3, --withhold leaves parts out of the file: the\n" +
+	"observations (traffic, indicators, networks, files), the text (with title and ticket number), or both.\n\n" +
+	"--format prints the indicators, facts and text of an alert as a STIX 2.1 bundle or a MISP event, with its TLP label.\n" +
+	"A retracted alert is printed as a newer, revoked version: import it to end the detection.\n" +
+	"With --case, and as csv, it prints all addresses of the case: added, no longer listed, or retracted.\n\n" +
+	"--format xarf prints an abuse report in XARF 4 for the provider of each observed source, one on each line. It names\n" +
+	"targets only if the inquiry allows passing them on, and is refused under TLP:RED and TLP:AMBER+STRICT."
+
 func newShowCmd(a *app) *cobra.Command {
 	var disclose, disclosed, documents, format string
 	var wholeCase bool
 	var abuse abuseOptions
 	var withhold redactionFlags
+	var printed reportFlags
 	cmd := &cobra.Command{
 		Use:   "show ID | show --disclosed FILE",
 		Short: "Show a statement, its place in the log, and its receipts",
-		Long: "ID is the whole id, or at least 8 of its first digits if no other statement's id begins so; the group resolves it.\n\n" +
-			"--disclose writes the opened body with its blind to a file, which proves the text of this one statement to a reader without a\n" +
-			"key. --disclosed checks such a file: that this is the body that the author committed to, and, if there are documents, that\n" +
-			"the author signed it. It asks no node and needs no key. Under suite 3, --withhold leaves parts out of the file: the\n" +
-			"observations (traffic, indicators, networks, files), the text (with title and ticket number), or both.\n\n" +
-			"--format prints the indicators, facts and text of an alert as a STIX 2.1 bundle or a MISP event, with its TLP label.\n" +
-			"A retracted alert is printed as a newer, revoked version: import it to end the detection.\n" +
-			"With --case, and as csv, it prints all addresses of the case: added, no longer listed, or retracted.\n\n" +
-			"--format xarf prints an abuse report in XARF 4 for the provider of each observed source, one on each line. It names\n" +
-			"targets only if the inquiry allows passing them on, and is refused under TLP:RED and TLP:AMBER+STRICT.",
-		Args: cobra.MaximumNArgs(1),
+		Long:  showHelp,
+		Args:  cobra.MaximumNArgs(1),
 	}
 	cmd.PreRunE = normalizeAndCheckIDs
 	cmd.ValidArgsFunction = a.newIDCompleter(newestIDs)
 	cmd.Flags().StringVar(&disclose, "disclose", "", "write the body and its proof to this file")
 	withhold.register(cmd)
+	printed.register(cmd, "the case")
 	cmd.Flags().StringVar(&disclosed, "disclosed", "", "check the body in this file")
 	cmd.Flags().StringVar(&documents, "documents", "", "with --disclosed: directory of the convention and directories")
 	cmd.Flags().StringVar(&format, "format", "", "print an alert or an inquiry for another tool: stix, misp, xarf or csv")
@@ -52,6 +59,9 @@ func newShowCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&abuse.source, "source", "", "with --format xarf: only the report on this address")
 	needs := func(args []string) officer.Needs { return officer.Needs{Cases: args} }
 	inLog := a.withAct(needs, func(ctx context.Context, s *session, args []string) error {
+		if printed.file != "" {
+			return s.writeCaseReport(ctx, args[0], &printed)
+		}
 		v, st, err := s.Connection().Find(ctx, args[0])
 		if err != nil {
 			return err
@@ -81,7 +91,7 @@ func newShowCmd(a *app) *cobra.Command {
 		if format != indicators.XARF && abuse != (abuseOptions{}) {
 			return newUsageError("--reporter and --source apply only to --format xarf: leave them out")
 		}
-		if err := withhold.parse(disclose != ""); err != nil {
+		if err := cmp.Or(printed.check(cmd, format+disclose+disclosed != ""), withhold.parse(disclose != "")); err != nil {
 			return err
 		}
 		if documents != "" && disclosed == "" {

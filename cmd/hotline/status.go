@@ -16,23 +16,34 @@ import (
 )
 
 func newStatusCmd(a *app) *cobra.Command {
-	var telephoned string
+	var telephoned, since string
+	var printed reportFlags
+	var begin hotline.Time
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show what you must do, what we wait for, and the lines",
 		Long: "Shows first what you must do, the most urgent first, each with its command. Then follow the cases that are disputed or\n" +
 			"late, what we wait for, and the lines. --verbose adds the log, the documents, the witnesses and each duty with its ladder.\n\n" +
 			"If a party does not receive or acknowledge an urgent statement, your officers are paged until one of them telephones it.\n" +
-			"--telephoned says that you have: it stops those reminders for four hours, and changes no deadline or record.",
+			"--telephoned says that you have: it stops those reminders for four hours, and changes no deadline or record.\n\n" +
+			"--report writes one page about the last 24 hours for a director, with the strictest label of what it shows.",
 		Args: cobra.NoArgs,
 	}
 	cmd.Flags().StringVar(&telephoned, "telephoned", "", "say that you have telephoned this party about all that we wait for")
 	a.registerFlagCompletion(cmd, "telephoned", partyCompletions)
-	cmd.PreRunE = func(cmd *cobra.Command, _ []string) error {
+	printed.register(cmd, "the night")
+	cmd.Flags().StringVar(&since, "since", "24h", "with --report: since a time, as 2026-01-31T18:00:00Z, or the last hours or days, as 12h or 2d")
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) (err error) {
+		if cmd.Flags().Changed("since") && printed.file == "" {
+			return newUsageError("--since applies only to --report FILE: leave it out")
+		}
 		if telephoned = strict.Party(telephoned); cmd.Flags().Changed("telephoned") && !hotline.Party(telephoned).Valid() {
 			return newUsageError("--telephoned: %q is no party code", telephoned)
 		}
-		return nil
+		if begin, err = parseSince(since, a.now()); begin > a.nowMillis() {
+			return newUsageError("--since: %s is still to come", since)
+		}
+		return cmp.Or(err, printed.check(cmd, false))
 	}
 	needs := func([]string) officer.Needs { return officer.Needs{Attention: true, Readiness: true, Drafts: !a.json} }
 	cmd.RunE = a.withAct(needs, func(ctx context.Context, s *session, _ []string) error {
@@ -40,6 +51,9 @@ func newStatusCmd(a *app) *cobra.Command {
 			if _, err := s.Connection().Take(ctx, hotline.Party(telephoned), 0); err != nil {
 				return err
 			}
+		}
+		if printed.file != "" {
+			return s.writePeriodReport(ctx, begin, &printed)
 		}
 		return s.printStatus(ctx)
 	})
@@ -70,6 +84,19 @@ func (s *session) printStatus(ctx context.Context) error {
 		}
 		p.WriteOverview(v, o, commandFor)
 	})
+}
+
+// writeMarksAtHandover shows both officers of a handover what is disputed or late, whatever its
+// text says.
+func (s *session) writeMarksAtHandover(ctx context.Context, p *terminal.Sheet, k hotline.Kind) {
+	if k != hotline.KindHandover {
+		return
+	}
+	if v, err := s.Reader().StatusWithAllDuties(ctx); err != nil {
+		s.Warn(err)
+	} else {
+		p.WriteMarked(s.Reader().Overview(ctx, v), s.Party())
+	}
 }
 
 // commandFor returns the command with which this officer does a task, or "".

@@ -295,7 +295,7 @@ func (w *watch) printLine(format string, args ...any) {
 	case w.json:
 		fmt.Fprintf(w.err, format+"\n", args...)
 	default:
-		fmt.Fprintf(w.out, format+"\n", args...)
+		fmt.Fprintf(w.newPrinter(w.out), format+"\n", args...)
 	}
 }
 

@@ -23,30 +23,7 @@ func (r *request) caseTitleFromStatement(i *conventionSession, o *decryptedState
 	if o == nil {
 		return r.translate("case-untitled")
 	}
-	p := r.formatter()
-	if h := &o.Header; h.Kind == hotline.KindInquiry && h.Case == nil && h.Re != nil && h.From == i.Party() {
-		// Otherwise it would have the title of the inquiry that it passes on.
-		plain := *o
-		plain.Statement = &hotline.Statement{ID: o.ID, Header: *h}
-		plain.Header.Re = nil
-		return r.translate("case-passed-on", "parties", p.PartyNames(h.To), "title", r.caseTitleFromStatement(i, &plain))
-	}
-	if d, ok := o.Body.(*hotline.Detection); ok && d.Text == "" && d.Hit != nil {
-		return r.translate("case-hit", "what", view.Cut(view.OneLine(d.Hit.Signatures[0]), 60))
-	}
-	if title := view.TitleOf(o.Body); title != "" {
-		return title
-	}
-	if a, ok := o.Body.(*hotline.Assessment); ok && a.Note != "" {
-		return p.FirstWords(&hotline.Detection{Text: a.Note})
-	}
-	if q, ok := o.Body.(*hotline.Inquiry); ok {
-		// An inquiry about a sensor's hit begins with times, which make a poor title.
-		if rows := view.TrafficOf(q).Rows; len(rows) > 0 && rows[0].Source != "" {
-			return r.translate("case-traffic", "source", rows[0].Source)
-		}
-	}
-	return cmp.Or(p.FirstWords(o.Body), p.Headline(&o.Header, nil, i.Party()))
+	return r.formatter().CaseTitle(&o.Header, o.Body, i.Party())
 }
 
 // linkToCase returns a link to the case of h, titled after titleSource. It returns nil if

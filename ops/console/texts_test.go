@@ -14,7 +14,7 @@ import (
 // has none that no view shows.
 func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[string]bool{}
-	for _, pattern := range []string{"*.go", "html/*.html", "../officer/view/*.go", "../officer/terminal/*.go",
+	for _, pattern := range []string{"*.go", "html/*.html", "../officer/view/*.go", "../officer/terminal/*.go", "../officer/report/*.go",
 		"../../cmd/hotline/screen*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {

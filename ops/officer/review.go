@@ -49,6 +49,9 @@ type ack struct {
 	done    bool
 }
 
+// Senders returns the parties whose statements the review shows.
+func (r *Review) Senders() []hotline.Party { return slices.Clone(r.senders) }
+
 // statementCount returns the number of statements that the review shows.
 func (r *Review) statementCount() (n int) {
 	for _, c := range r.contents {

@@ -258,6 +258,18 @@ func (p *Page) Shot(path string) error {
 	return p.sendRequest("shot", path, nil)
 }
 
+// Print writes the page as it is printed to a PDF file.
+func (p *Page) Print(path string) error {
+	path, err := filepath.Abs(path)
+	if err != nil {
+		return err
+	}
+	return p.sendRequest("print", path, nil)
+}
+
+// FollowNewTab makes p the tab that one of its links has opened.
+func (p *Page) FollowNewTab() error { return p.sendRequest("tab", nil, nil) }
+
 // Faults returns the errors of scripts and of loading since the last call.
 func (p *Page) Faults() (list []string, err error) { return list, p.sendRequest("faults", nil, &list) }
 

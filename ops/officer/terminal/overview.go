@@ -41,7 +41,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	if v.Triage > 0 {
 		p.Line(p.Text("console.shift-hits", "count", decimal(v.Triage)), "("+p.Isolate("hotline triage")+")")
 	}
-	p.writeMarked(o, v.Party)
+	p.WriteMarked(o, v.Party)
 	p.WriteTasks(p.Text("console.we-wait"), append(waits, o.Waits...), v, command)
 	p.WriteTasks(p.Text("console.due-later"), later, v, command)
 	p.writeItemsWithoutTask(v, slices.Concat(o.Alarms, o.Waits))
@@ -112,7 +112,8 @@ func (p *Sheet) writeSubject(id hotline.ID, h *hotline.Header, body hotline.Body
 	}
 }
 
-func (p *Sheet) writeMarked(o *view.Overview, reader hotline.Party) {
+// WriteMarked prints the cases that are disputed or late, or nothing if there are none.
+func (p *Sheet) WriteMarked(o *view.Overview, reader hotline.Party) {
 	if len(o.Marked) > 0 {
 		p.Line(p.Say("marked"))
 	}

@@ -35,6 +35,15 @@ func NewSheet(w io.Writer, b *codebook.Book) *Sheet {
 	return &Sheet{Book: b, Writer: w, widths: map[string]int{}}
 }
 
+// Write prints text with its addresses kept apart from right-to-left words. An address must not be
+// split between two calls.
+func (p *Sheet) Write(text []byte) (int, error) {
+	if _, err := io.WriteString(p.Writer, view.IsolateAddresses(string(text))); err != nil {
+		return 0, err
+	}
+	return len(text), nil
+}
+
 // Line prints one line.
 func (p *Sheet) Line(parts ...string) { fmt.Fprintln(p, strings.Join(parts, "  ")) }
 

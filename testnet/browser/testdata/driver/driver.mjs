@@ -57,6 +57,15 @@ async function open({ page: name, with: how }) {
 	await page.goto(how.url);
 }
 
+// followTab goes on in the tab that a link of a page has opened.
+async function followTab(name) {
+	const old = pages.get(name), context = old.context();
+	const tab = context.pages().find((p) => p !== old) ?? await context.waitForEvent("page");
+	tab.faults = old.faults;
+	tab.on("console", (m) => m.type() === "error" && tab.faults.push(m.text()));
+	pages.set(name, tab);
+}
+
 // reach presses Tab until an element has the focus, and arrow keys within a group of radio buttons.
 // It returns the number of keys.
 async function reach(page, selector) {
@@ -110,6 +119,7 @@ const verbs = {
 	size: (page, [width, height]) => page.setViewportSize({ width, height }),
 	light: (page, on) => page.emulateMedia({ colorScheme: on ? "light" : "dark" }),
 	shot: (page, path) => page.screenshot({ path, fullPage: true }).then(() => null),
+	print: (page, path) => page.pdf({ path, preferCSSPageSize: true }).then(() => null),
 	faults: (page) => page.faults.splice(0),
 	axe: (page) => judge(page, { type: "tag", values: RULES }),
 	colors: (page) => judge(page, { type: "rule", values: COLOR_RULES }),
@@ -132,6 +142,8 @@ async function answer(line) {
 			await open(request);
 		} else if (request.do === "close") {
 			await close(request.page);
+		} else if (request.do === "tab") {
+			await followTab(request.page);
 		} else if (firefoxes.has(request.page)) {
 			reply.value = (await firefoxes.get(request.page)[request.do](request.with)) ?? null;
 		} else {

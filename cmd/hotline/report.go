@@ -1,0 +1,70 @@
+package main
+
+import (
+	"bytes"
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/report"
+	"example.org/hotline/ops/officer/view"
+)
+
+// reportFlags are the options with which show and status write a page to print.
+type reportFlags struct {
+	file  string
+	notes bool
+}
+
+func (f *reportFlags) register(cmd *cobra.Command, about string) {
+	cmd.Flags().StringVar(&f.file, "report", "", "write one page to print about "+about+" to this HTML file, in the language of --lang")
+	cmd.Flags().BoolVar(&f.notes, "with-notes", false, "with --report: include our internal notes")
+}
+
+// check refuses wrong options. otherOutput is set if an option asks for something else to be written.
+func (f *reportFlags) check(cmd *cobra.Command, otherOutput bool) error {
+	switch {
+	case f.file != "" && otherOutput:
+		return newUsageError("--report writes only the page to print: ask for the other output separately")
+	case f.file == "" && cmd.Flags().Changed("report"):
+		return newUsageError("--report: name the file to write, as report.html")
+	case f.file == "" && f.notes:
+		return newUsageError("--with-notes applies only to --report FILE: leave it out")
+	}
+	return nil
+}
+
+// writeCaseReport writes the report of the case of a statement.
+func (s *session) writeCaseReport(ctx context.Context, statement string, f *reportFlags) error {
+	_, in, err := s.Reader().FindCase(ctx, statement)
+	if err != nil {
+		return err
+	}
+	r, err := s.Reader().CaseReport(ctx, *in, f.notes)
+	if err != nil {
+		return err
+	}
+	return s.saveReport(r, f.file)
+}
+
+func (s *session) writePeriodReport(ctx context.Context, since hotline.Time, f *reportFlags) error {
+	r, err := s.Reader().PeriodReport(ctx, since, f.notes)
+	if err != nil {
+		return err
+	}
+	return s.saveReport(r, f.file)
+}
+
+func (s *session) saveReport(r *view.Report, path string) error {
+	var page bytes.Buffer
+	if err := report.Write(&page, r, s.readerCodebook()); err != nil {
+		return err
+	}
+	if err := keys.Write(path, page.Bytes()); err != nil {
+		return err
+	}
+	return s.printJSONOrTextf(map[string]string{"file": path, "tlp": r.TLP.String()},
+		"%s holds the report, under %s; print it from a browser\n", view.OneLine(path), r.TLP)
+}

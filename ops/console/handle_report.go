@@ -1,0 +1,70 @@
+package console
+
+import (
+	"bytes"
+	"net/http"
+	"net/url"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/report"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+// printCase shows the page to print about a case.
+func printCase(r *request, i *conventionSession) (*response, error) {
+	id, err := strict.ID(r.PathValue("id"))
+	if err != nil {
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	in := hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}
+	made, err := i.Reader().CaseReport(r.Context(), in, r.FormValue("notes") == "yes")
+	if err != nil {
+		return nil, err
+	}
+	return r.pageToPrint(made)
+}
+
+// printShift shows the page to print about the last day.
+func printShift(r *request, i *conventionSession) (*response, error) {
+	since := i.Time() - hotline.Time((24 * time.Hour).Milliseconds())
+	made, err := i.Reader().PeriodReport(r.Context(), since, r.FormValue("notes") == "yes")
+	if err != nil {
+		return nil, err
+	}
+	return r.pageToPrint(made)
+}
+
+// pageToPrint sends a report as a document of its own. Its reader may need another language than
+// the desk's, so its links change the language of that page alone.
+func (r *request) pageToPrint(made *view.Report) (*response, error) {
+	book := r.Book
+	if l, ok := codebook.ParseLanguage(r.FormValue("in")); ok {
+		book = codebook.Open(l)
+	}
+	version := func(l codebook.Language, notes bool) string {
+		q := url.Values{"in": {string(l)}}
+		if notes {
+			q.Set("notes", "yes")
+		}
+		return "?" + q.Encode()
+	}
+	var links []report.Link
+	for _, l := range codebook.Languages {
+		links = append(links, report.Link{URL: version(l, made.Notes), Text: languageNames[l], Language: l})
+	}
+	other := report.Link{URL: version(book.Language(), !made.Notes), Text: book.Text("report.with-notes"), Language: book.Language()}
+	if made.Notes {
+		other.Text = book.Text("report.without-notes")
+	}
+	var page bytes.Buffer
+	err := report.Write(&page, made, book, append(links, other)...)
+	return &response{download: func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+		w.Header().Set("Content-Security-Policy", report.Policy()+"; frame-ancestors 'none'")
+		_, _ = page.WriteTo(w) // an error means that the browser has left
+	}}, err
+}

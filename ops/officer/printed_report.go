@@ -1,0 +1,182 @@
+package officer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Limits on what the report of a period fetches. One page holds less than this.
+const (
+	maxReportCases  = 8
+	maxReportTalk   = 40
+	maxReportListed = 20 * hotline.MaxDeskInbox
+)
+
+// CaseReport returns the report of one case. It shows our internal notes only if notes is set.
+func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) (*view.Report, error) {
+	status, err := s.StatusWithAllDuties(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r := &view.Report{Notes: notes}
+	if err := s.addReportCase(ctx, r, new(Cases), id); err != nil {
+		return nil, err
+	}
+	// In a flood, one row stands for a party's duties in all cases.
+	concerns := func(t *view.Task) bool {
+		return t.Case != nil && *t.Case == id || t.Count > 1 && slices.ContainsFunc(status.Rows.Rows, func(row desk.DutyRow) bool {
+			return row.AllCases && row.Duty.Subject == t.Subject && slices.Contains(r.Cases[0].Parties, t.Peer)
+		})
+	}
+	return r, s.finishReport(ctx, r, s.Agenda(ctx, status, nil), concerns)
+}
+
+// PeriodReport returns the report of the watch since a time: the cases that have moved, or are
+// disputed or late, what was said outside cases, and all that is open now.
+func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*view.Report, error) {
+	status, err := s.StatusWithAllDuties(ctx)
+	if err != nil {
+		return nil, err
+	}
+	listed, err := s.conn.List(ctx, &Filter{Since: since}, maxReportListed, 0)
+	if err != nil {
+		return nil, err
+	}
+	o := s.Overview(ctx, status)
+	r := &view.Report{Since: max(1, since), Notes: notes, Incomplete: listed.More || o.MarkedCut}
+	index, cases := new(Cases), s.rankCases(listed.Items, status.Duties, o.Marked)
+	r.MoreCases = max(0, len(cases)-maxReportCases)
+	for _, id := range cases[:len(cases)-r.MoreCases] {
+		if err := s.addReportCase(ctx, r, index, id); err != nil {
+			return nil, err
+		}
+	}
+	var talk []CaseEntry
+	for _, it := range listed.Items {
+		if rules := it.Kind.Rules(); it.Case == nil && it.Code == "" && rules.Class == hotline.ByOfficers &&
+			(rules.OpensAck || it.Kind == hotline.KindAcknowledgement) {
+			if len(talk) < maxReportTalk {
+				insertEntry(&talk, &it)
+			} else if rules.OpensAck {
+				r.MoreStatements++
+			}
+		}
+	}
+	if r.Talk, err = s.readAndLinkEntries(ctx, new(CaseFile), new(history.Case), talk); err != nil {
+		return nil, err
+	}
+	r.Incomplete = r.Incomplete || len(r.Talk) < len(talk)
+	return r, s.finishReport(ctx, r, &o.Agenda, func(*view.Task) bool { return true })
+}
+
+// rankCases returns the cases of some statements together with the marked ones: ACTUAL first, then
+// the marked, then by precedence, then the newest.
+func (s *Reader) rankCases(items []desk.InboxItem, duties []desk.DutyView, marked []view.MarkedCase) (ids []hotline.CaseID) {
+	var index Cases
+	index.indexStatements(items)
+	list := s.ListCases(&index, CaseFilter{}, duties, len(items)).Cases
+	for _, m := range marked {
+		i := slices.IndexFunc(list, func(c view.CaseSummary) bool { return c.ID == m.ID })
+		if i < 0 {
+			i, list = len(list), append(list, view.CaseSummary{ID: m.ID, Status: m.Marks[0].Status, Precedence: hotline.Routine})
+		}
+		list[i].Marks = m.Marks
+	}
+	slices.SortStableFunc(list, func(a, b view.CaseSummary) int {
+		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(min(1, len(b.Marks)), min(1, len(a.Marks))),
+			cmp.Compare(a.Precedence, b.Precedence))
+	})
+	for _, c := range list {
+		ids = append(ids, c.ID)
+	}
+	return ids
+}
+
+func (s *Reader) addReportCase(ctx context.Context, r *view.Report, index *Cases, id hotline.CaseID) error {
+	c, err := s.Case(ctx, index, id, 0)
+	if err != nil {
+		return err
+	}
+	x := view.ReportCase{Case: c}
+	if v, st, body, err := s.Read(ctx, c.Subject.String()); st != nil {
+		x.Opening = &view.Entry{Statement: st, Body: body, Record: v}
+	} else if !isSingleStatementError(err) {
+		return err
+	}
+	if len(c.Entries) > 0 && c.Entries[0].Time() >= r.Since {
+		r.MoreStatements += c.Older
+	}
+	r.Cases, r.Incomplete = append(r.Cases, x), r.Incomplete || c.Incomplete || c.AddressesCut
+	return nil
+}
+
+// finishReport adds the tasks that concern a report, and then its label.
+func (s *Reader) finishReport(ctx context.Context, r *view.Report, a *view.Agenda, concerns func(*view.Task) bool) error {
+	questions, err := s.OpenQuestions(ctx)
+	if err != nil && !isSingleStatementError(err) {
+		return err
+	}
+	r.Party, r.Officer, r.Made, r.TLP = s.Party(), s.Self.Name, s.Time(), hotline.TLPAmber
+	r.MoreDuties, r.Incomplete = int(a.More), r.Incomplete || err != nil || len(a.Unread) > 0
+	for _, t := range slices.Concat(a.Alarms, a.Tasks, questions, a.Waits) {
+		if !concerns(&t) {
+			continue
+		}
+		if r.Since == 0 {
+			t.Header, t.Body = nil, nil // the page has the case's own statements
+		} else if err := s.tightenByTask(ctx, r, &t); err != nil {
+			return err
+		}
+		if view.WhoOwes(t.Class) == view.Theirs && t.Item.Step != desk.StepTelephone {
+			r.Theirs = append(r.Theirs, t)
+		} else {
+			r.Ours = append(r.Ours, t)
+		}
+	}
+	entries := slices.Clone(r.Talk)
+	for _, c := range r.Cases {
+		entries = append(append(entries, c.Entries...), c.Opening, c.Seen)
+		r.TLP = policy.StricterTLP(r.TLP, c.TLP)
+		for _, l := range c.Addresses {
+			r.TLP = policy.StricterTLP(r.TLP, l.TLP)
+		}
+	}
+	for _, e := range entries {
+		if e == nil {
+			continue
+		}
+		r.TLP = policy.StricterTLP(r.TLP, (&history.Entry{Statement: e.Statement, Body: e.Body}).Label())
+		if e.Header.Kind.Rules().Class == hotline.ByOfficers && s.Verify(e.Statement) != nil {
+			r.Unproven = append(r.Unproven, e.ID)
+		}
+	}
+	if r.Notes {
+		r.TLP = policy.StricterTLP(r.TLP, hotline.TLPAmberStrict) // notes never leave our own party
+	}
+	r.Stale = CheckCurrent(ctx) != nil
+	return nil
+}
+
+// tightenByTask makes a report's label as strict as that of the statement or draft of a task.
+func (s *Reader) tightenByTask(ctx context.Context, r *view.Report, t *view.Task) error {
+	if t.Header == nil {
+		return nil
+	}
+	st := &hotline.Statement{Header: *t.Header}
+	if t.Signer == "" {
+		// The header of a task may lack the label, and never has that of a carried assessment.
+		var err error
+		if _, st, err = s.conn.Find(ctx, t.Subject.String()); err != nil {
+			return err
+		}
+	}
+	r.TLP = policy.StricterTLP(r.TLP, (&history.Entry{Statement: st, Body: t.Body}).Label())
+	return nil
+}

@@ -1,0 +1,113 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/view"
+)
+
+// saying is a statement in the table of who said what.
+type saying struct {
+	Day       string // set on the first statement of each day
+	Time      string
+	Route     string
+	What      string
+	Words     string
+	Read      []string // who acknowledged it, and when
+	Retracted bool
+
+	at     hotline.Time
+	weight weight
+	rows   int // lines that the page gives it
+}
+
+// weight says how much a reader would miss a statement, or the end of its text.
+type weight uint8
+
+const (
+	minor    weight = iota // retracted, an exercise among real cases, or only in our own log
+	ordinary               // the conversation
+	grave                  // warnings, objections, calls for consultations and the like
+)
+
+// decisions are the labels of the coded fields that say what a statement decides.
+var decisions = []string{"verdict", "disposition", "reason", "choice", "confirms", "outcomes"}
+
+// sayings returns the statements of the report, the oldest first. Bare acknowledgements stand with
+// their statements, and escalations among the missed deadlines.
+func (p *page) sayings() (list []*saying) {
+	entries := slices.Clone(p.report.Talk)
+	for _, c := range p.report.Cases {
+		entries = append(entries, c.Entries...)
+	}
+	slices.SortStableFunc(entries, func(a, b *view.Entry) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
+	for _, e := range entries {
+		k := e.Header.Kind
+		if e.Time() >= p.report.Since && k != hotline.KindEscalation &&
+			(k != hotline.KindAcknowledgement || view.TextOf(e.Body) != "") {
+			list = append(list, p.saying(e))
+		}
+	}
+	return list
+}
+
+func (p *page) saying(e *view.Entry) *saying {
+	h := &e.Header
+	x := &saying{at: e.Time(), Time: minute(e.Time())[11:], Route: string(h.From), Retracted: e.Retracted, weight: p.weigh(e)}
+	if n := len(h.To); n > 2 {
+		x.Route += "→" + string(h.To[0]) + "…"
+	} else if n > 0 {
+		x.Route += "→" + view.JoinParties(h.To)
+	}
+	what := []string{p.KindName(h.Kind)}
+	if h.Kind == hotline.KindText {
+		what[0] = p.Text("console.headline-message")
+	}
+	if what[0] = codebook.Sentence(what[0]); h.Precedence == hotline.Flash && h.Kind.Rules().OpensAck {
+		what = append(what, p.Precedence(h.Precedence))
+	}
+	if e.Retracted {
+		what = append(what, p.Word(codebook.Stages, "retracted"))
+	}
+	if slices.Contains(p.report.Unproven, e.ID) {
+		what = append(what, p.Text("console.talk-unproven"))
+	}
+	for _, row := range p.Fields().AddSaid(h, e.Body).Rows {
+		if slices.Contains(decisions, row.Label) {
+			what = append(what, strings.ReplaceAll(row.Value, "\n", "; "))
+		}
+	}
+	if x.Words = view.TextOf(e.Body); e.Body == nil {
+		what = append(what, p.Text("console.talk-unreadable"))
+	} else if x.Words == "" {
+		x.Words = codebook.WithoutIsolates(p.FirstWords(e.Body))
+	}
+	x.What = p.number(e.InCase()) + p.statusPrefix(h.Status) + p.List(what)
+	x.Words = strings.Join(strings.Fields(view.OneLine(x.Words)), " ")
+	for _, ack := range e.ReadBy[:min(len(e.ReadBy), 2)] {
+		at := minute(ack.Time())
+		if at[:10] == minute(x.at)[:10] {
+			at = at[11:]
+		}
+		x.Read = append(x.Read, string(ack.Header.From)+" "+at)
+	}
+	if len(e.ReadBy) > 2 {
+		x.Read[1] += "…"
+	}
+	return x
+}
+
+func (p *page) weigh(e *view.Entry) weight {
+	switch h := &e.Header; {
+	case e.Retracted || p.statusPrefix(h.Status) != "" || !h.Kind.Rules().Delivered:
+		return minor
+	case slices.Contains([]hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindDispute,
+		hotline.KindConsult, hotline.KindSuspension, hotline.KindFinal, hotline.KindRetract}, h.Kind):
+		return grave
+	}
+	return ordinary
+}

@@ -1,0 +1,224 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/view"
+)
+
+// section is a heading with a list.
+type section struct {
+	ID, Heading string
+	Lines       []*line
+	most        int // lines that the section may have
+}
+
+// line is an element of a list.
+type line struct {
+	Time  string // a deadline, or when it happened
+	Lead  string // in bold
+	Text  string
+	Words string // another party's or a colleague's own
+	Grave bool
+}
+
+func (p *page) sections() []*section {
+	r := p.report
+	happened := &section{ID: "happened", Heading: p.Text("report.happened"), most: len(r.Cases) + 5}
+	marked := &section{ID: "marked", Heading: p.Say("marked"), most: 6}
+	for i := range r.Cases {
+		c := &r.Cases[i]
+		if r.Since == 0 {
+			happened.Lines = p.caseLines(c)
+		} else {
+			happened.Lines = append(happened.Lines, &line{Time: minute(c.Opened), Words: p.title(c),
+				Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence), Text: p.standing(c)})
+		}
+		marked.Lines = append(marked.Lines, p.markLines(c)...)
+	}
+	list := []*section{happened,
+		{ID: "decide", Heading: p.Text("report.decide"), Lines: p.taskLines(r.Ours), most: 8}, marked}
+	if len(r.Theirs) > 0 {
+		list = append(list, &section{ID: "wait", Heading: p.Text("console.we-wait"), Lines: p.taskLines(r.Theirs), most: 4})
+	}
+	return list
+}
+
+func (p *page) title(c *view.ReportCase) string {
+	if c.Opening == nil {
+		return p.Text("console.case-untitled")
+	}
+	return p.CaseTitle(&c.Opening.Header, c.Opening.Body, p.report.Party)
+}
+
+// number returns the number by which the report of a period refers to one of its cases, or "".
+func (p *page) number(id *hotline.CaseID) string {
+	i := slices.IndexFunc(p.report.Cases, func(c view.ReportCase) bool { return id != nil && c.ID == *id })
+	if i < 0 || p.report.Since == 0 {
+		return ""
+	}
+	return "[" + strconv.Itoa(i+1) + "] "
+}
+
+// statusPrefix names EXERCISE and TEST, so that no line of a period passes for real.
+func (p *page) statusPrefix(s hotline.Status) string {
+	if s == hotline.Actual || s == 0 || p.report.Since == 0 {
+		return ""
+	}
+	return p.Status(s) + " "
+}
+
+var stateNames = map[view.CaseState]codebook.Key{view.CaseOpen: "console.case-open", view.CaseClosed: "console.case-closed",
+	view.CaseRetracted: "console.case-retracted", view.CaseBelow: "console.case-below", view.CaseSettled: "console.case-settled"}
+
+// standing returns the parties of a case, its state and its owner.
+func (p *page) standing(c *view.ReportCase) string {
+	var names []string
+	for _, party := range c.Parties[:min(len(c.Parties), mostParties)] {
+		name := p.PartyName(party)
+		if name != string(party) {
+			name += " (" + p.Isolate(string(party)) + ")" // the table has only the codes
+		}
+		names = append(names, name)
+	}
+	return join(p.List(names)+others(len(c.Parties)), p.Text(stateNames[c.State]))
+}
+
+// mostParties limits the parties that one line names.
+const mostParties = 3
+
+func others(parties int) string {
+	if parties <= mostParties {
+		return ""
+	}
+	return " +" + strconv.Itoa(parties-mostParties)
+}
+
+func join(parts ...string) string {
+	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
+}
+
+// caseLines says what happened in one case.
+func (p *page) caseLines(c *view.ReportCase) []*line {
+	lines := []*line{{Lead: p.Status(c.Status) + " " + p.Precedence(c.Precedence),
+		Text: join(p.standing(c), p.Isolate(string(c.ID.Party)+"/"+c.ID.ID.Short()))}}
+	if e := cmp.Or(c.Seen, c.Opening); e != nil {
+		l := &line{Time: minute(e.Time()), Text: p.Headline(&e.Header, e.Body, p.report.Party)}
+		if f := view.FactsOf(e.Body); f != nil {
+			l.Text = p.IncidentSentence(e.Header.From, f)
+		}
+		if e.Retracted {
+			l.Lead = p.Word(codebook.Stages, "retracted")
+		}
+		lines = append(lines, l)
+	}
+	for _, state := range []indicators.ListingState{indicators.Added, indicators.NoLongerListed, indicators.Retracted} {
+		var values []string
+		for _, l := range c.Addresses {
+			value := cmp.Or(view.OneLine(l.Indicator+l.Network), l.Row.Source)
+			if l.State == state && value != "" && !slices.Contains(values, value) {
+				values = append(values, value)
+			}
+		}
+		if values != nil {
+			lines = append(lines, &line{Text: p.Text(codebook.Key("write.listing-" + state)), Words: strings.Join(values, ", ")})
+		}
+	}
+	for _, q := range c.Questions {
+		lines = append(lines, &line{Time: minute(q.Count.Closes), Lead: p.Text("console.case-count"), Text: p.VoteSummary(q.Count)})
+	}
+	return lines
+}
+
+// markLines says what is disputed or late in a case. The ledger adds what it knows of our own
+// missed deadlines: when the duty was done, and why it was late.
+func (p *page) markLines(c *view.ReportCase) (lines []*line) {
+	var late []desk.LateView
+	if c.Latest != nil {
+		late = c.Latest.Late
+	}
+	prefix := p.number(&c.ID) + p.statusPrefix(c.Status)
+	explained := map[int]bool{}
+	for _, m := range c.Marks {
+		l := &line{Time: minute(m.Time), Lead: prefix + p.Mark(m), Grave: true}
+		if i := slices.IndexFunc(c.Entries, func(e *view.Entry) bool { return e.ID == m.About }); i >= 0 {
+			e := c.Entries[i]
+			l.Text = p.Text("report.objects", "time", minute(e.Time()), "subject",
+				p.Text("console.from", "kind", p.KindName(e.Header.Kind), "party", p.PartyName(e.Header.From)))
+		}
+		if i := slices.IndexFunc(late, func(x desk.LateView) bool { return x.Subject == m.About }); i >= 0 &&
+			m.Kind == view.Missed && m.Party == p.report.Party {
+			l.Text, explained[i] = join(l.Text, p.lateness(&late[i])), true
+		}
+		lines = append(lines, l)
+	}
+	for i := range late {
+		if !explained[i] {
+			lines = append(lines, &line{Time: minute(late[i].Due), Lead: prefix + p.Say("overdue"), Grave: true,
+				Text: join(string(late[i].Peer), p.lateness(&late[i]))})
+		}
+	}
+	return lines
+}
+
+func (p *page) lateness(l *desk.LateView) string {
+	text := p.Say("recorded-undone", "duty", p.Duty(l.Class), "due", minute(l.Due))
+	if l.Done != 0 {
+		text = p.Say("recorded", "duty", p.Duty(l.Class), "due", minute(l.Due), "done", minute(l.Done))
+	}
+	if l.Reason != "" {
+		text = join(text, p.Word(codebook.Reasons, string(l.Reason)))
+	}
+	return text
+}
+
+// taskLines returns a line for each task. Equal tasks of one case share a line, with the earliest
+// deadline.
+func (p *page) taskLines(tasks []view.Task) (lines []*line) {
+	type key struct {
+		name string
+		in   hotline.CaseID
+	}
+	first, count := map[key]*view.Task{}, map[key]uint64{}
+	var order []key
+	for _, t := range tasks {
+		if t.Action == view.Release {
+			t.Action = 0 // the reader need not be the officer who signs
+		}
+		k := key{name: p.statusPrefix(t.Status) + p.TaskName(&t)}
+		if t.Case != nil {
+			k.in = *t.Case
+		}
+		if x := first[k]; x == nil {
+			first[k], order = &t, append(order, k)
+		} else if t.Deadline != 0 && t.Deadline < x.Deadline {
+			x.Deadline = t.Deadline
+		}
+		count[k] += t.Count
+	}
+	for _, k := range order {
+		t := first[k]
+		l := &line{Lead: p.number(t.Case) + k.name, Text: p.Advice(&t.Item)}
+		if count[k] > 1 {
+			l.Lead += " " + p.Isolate("×"+strconv.FormatUint(count[k], 10))
+		}
+		if t.Deadline != 0 {
+			l.Time, l.Grave = minute(t.Deadline), t.Deadline < p.report.Made
+		}
+		if l.Grave {
+			l.Text = join(p.Say("overdue"), l.Text)
+		}
+		if t.Header != nil && p.number(t.Case) == "" {
+			l.Words = p.CaseTitle(t.Header, t.Body, p.report.Party)
+		}
+		lines = append(lines, l)
+	}
+	return lines
+}

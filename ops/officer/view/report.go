@@ -1,0 +1,62 @@
+package view
+
+import (
+	"cmp"
+
+	"example.org/hotline/hotline"
+)
+
+// Report is what a printed page says about one case, or about a period of the watch.
+type Report struct {
+	Party   hotline.Party
+	Officer string
+	Made    hotline.Time
+	Since   hotline.Time // when the period begins; 0 in the report of one case
+	// TLP is the strictest label of all that the report draws on, and at least AMBER.
+	TLP   hotline.TLP
+	Cases []ReportCase // the gravest first
+	Talk  []*Entry     // statements of the period outside any case, the oldest first
+	// Ours is what our party must do, and Theirs what it waits for, the most urgent first.
+	Ours, Theirs []Task
+	Notes        bool // the page shows our internal notes
+
+	// Unproven holds the statements whose signatures do not verify.
+	Unproven []hotline.ID
+	// MoreCases, MoreStatements and MoreDuties count what was not fetched.
+	MoreCases, MoreStatements, MoreDuties int
+	Incomplete                            bool // more may be missing, which was not counted
+	Stale                                 bool // no leader confirmed the answers
+}
+
+// ReportCase is a case in a report.
+type ReportCase struct {
+	*Case
+	Opening *Entry // the statement that gives the case its title; nil if it cannot be read
+}
+
+// CaseTitle returns the title of the case whose subject is a statement. reader is the officer's
+// party; body may be nil.
+func (p *Formatter) CaseTitle(h *hotline.Header, body hotline.Body, reader hotline.Party) string {
+	if h.Kind == hotline.KindInquiry && h.Case == nil && h.Re != nil && h.From == reader {
+		// Otherwise it would have the title of the inquiry that it passes on.
+		plain := *h
+		plain.Re = nil
+		return p.Text("console.case-passed-on", "parties", p.PartyNames(h.To), "title", p.CaseTitle(&plain, body, reader))
+	}
+	if d, ok := body.(*hotline.Detection); ok && d.Text == "" && d.Hit != nil {
+		return p.Text("console.case-hit", "what", Cut(OneLine(d.Hit.Signatures[0]), titleColumns))
+	}
+	if title := TitleOf(body); title != "" {
+		return title
+	}
+	if a, ok := body.(*hotline.Assessment); ok && a.Note != "" {
+		return p.FirstWords(&hotline.Detection{Text: a.Note})
+	}
+	if q, ok := body.(*hotline.Inquiry); ok {
+		// An inquiry about a sensor's hit begins with times, which make a poor title.
+		if rows := TrafficOf(q).Rows; len(rows) > 0 && rows[0].Source != "" {
+			return p.Text("console.case-traffic", "source", rows[0].Source)
+		}
+	}
+	return cmp.Or(p.FirstWords(body), p.Headline(h, nil, reader))
+}
