@@ -68,8 +68,13 @@ func newBackupCmd(a *app) *cobra.Command {
 }
 
 func (s *session) fetchBackup(ctx context.Context, dir string, previous *previousLog) (*hotline.Backup, error) {
+	// This desk may hold a document that the group has refused.
+	accepted, err := s.Connection().FetchGroupDocuments(ctx)
+	if err != nil {
+		return nil, err
+	}
 	documents := map[string][]byte{}
-	for _, raw := range s.Documents.Raw() {
+	for _, raw := range accepted {
 		name, err := ceremony.DocumentName(raw)
 		if err != nil {
 			return nil, err

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,8 +18,39 @@ import (
 
 func newDirectoryCmd(a *app) *cobra.Command {
 	return newParentCmd("directory", "Draft, sign and verify a party's directory", newDirectoryNewCmd(a),
-		newDirectorySignCmd(a),
-		newDirectoryVerifyCmd(a), newDirectoryShowCmd(a))
+		newDirectorySignCmd(a), newDirectoryVerifyCmd(a), newDirectoryShowCmd(a), newDirectoryUpdateCmd(a))
+}
+
+func newDirectoryUpdateCmd(a *app) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "update FOLDER",
+		Short: "Bring an old copy of the party's folder up to date",
+		Long: "FOLDER is a copy of the folder accepted from a node's data directory; it holds no secret. The command\n" +
+			"takes the group's documents from it, writes party.toml from the newest directory, and drops the\n" +
+			"directories that were signed here on an old state. It shows the changes and asks first. It needs no\n" +
+			"root key, and keeps what it replaces in DIR/replaced.",
+		Example: "  hotline directory update accepted --dir XA",
+		Args:    cobra.ExactArgs(1),
+	}
+	p := &prompter{app: a}
+	c := &setup.Ceremony{People: p}
+	cmd.Flags().StringVar(&c.Dir, "dir", ".", "the party's folder, as hotline setup made it")
+	cmd.Flags().BoolVar(&p.yes, "yes", false, "ask nothing")
+	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
+		c.Now = a.now
+		if c.Given.Source, err = a.passphraseFlagValue(cmd); err != nil {
+			return err
+		}
+		r, err := c.UpdateFolder(args[0])
+		if err != nil {
+			return err
+		}
+		return a.printJSONOrText(r, func(w io.Writer) {
+			fmt.Fprintf(w, "\nThe folder of %s is up to date with directory %d. Next:\n", r.Party, r.Number)
+			p.printSteps(w, r.Next)
+		})
+	}
+	return cmd
 }
 
 // directoryFlags are the flags that describe a directory, as an alternative to a TOML file.

@@ -28,7 +28,10 @@ func newImportCmd(a *app) *cobra.Command {
 			"If all nodes have moved, any officer imports the newest directory, and this desk finds them again.",
 		Args: cobra.MinimumNArgs(1),
 	}
-	lockOut := cmd.Flags().Bool("lock-out", false, lockOutHelp)
+	var allowed desk.PublishRequest
+	cmd.Flags().BoolVar(&allowed.LockOut, "lock-out", false, lockOutHelp)
+	cmd.Flags().BoolVar(&allowed.Reinstate, "reinstate", false,
+		"allow a directory that brings back a key which was removed, replaced or revoked")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		var list, unread []ceremony.Gathered
 		for _, path := range args {
@@ -51,7 +54,7 @@ func newImportCmd(a *app) *cobra.Command {
 			a.brought = append(a.brought, f.Statement.Raw)
 		}
 		return a.withSession(func(ctx context.Context, s *session, _ []string) error {
-			return s.publishDocuments(ctx, append(unread, list...), *lockOut)
+			return s.publishDocuments(ctx, append(unread, list...), allowed)
 		})(cmd, args)
 	}
 	return cmd
@@ -69,9 +72,9 @@ type importResult struct {
 	preview *ready.Preview
 }
 
-// publishDocuments submits documents to the group. It continues after a failure, and returns the
-// first error.
-func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered, allowLockOut bool) error {
+// publishDocuments submits documents to the group, each with what req allows. It continues after a
+// failure, and returns the first error.
+func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered, req desk.PublishRequest) error {
 	alreadyPublished, err := s.Connection().FetchGroupDocuments(ctx)
 	if err != nil {
 		return err
@@ -80,7 +83,8 @@ func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered
 	for _, f := range list {
 		r, err := importResult{File: f.Path}, f.Err
 		if err == nil {
-			if err = s.publishDocument(ctx, f.Statement.Raw, alreadyPublished, allowLockOut, &r); err != nil {
+			req.Document = f.Statement.Raw
+			if err = s.publishDocument(ctx, req, alreadyPublished, &r); err != nil {
 				err = fmt.Errorf("%s: %w", f.Path, err)
 			}
 		}
@@ -99,8 +103,9 @@ func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered
 	return cmp.Or(s.printJSONOrText(results, func(w io.Writer) { printImportResults(w, results) }), failed)
 }
 
-func (s *session) publishDocument(ctx context.Context, raw []byte, alreadyPublished [][]byte, allowLockOut bool,
+func (s *session) publishDocument(ctx context.Context, req desk.PublishRequest, alreadyPublished [][]byte,
 	r *importResult) (err error) {
+	raw := req.Document
 	if r.Document, err = ceremony.DocumentName(raw); err != nil {
 		return err
 	}
@@ -109,7 +114,7 @@ func (s *session) publishDocument(ctx context.Context, raw []byte, alreadyPublis
 		return s.StorePublishedDocument(raw)
 	}
 	r.Outcome = "published"
-	r.preview, err = s.ImportDocument(ctx, raw, allowLockOut)
+	r.preview, err = s.Import(ctx, req)
 	return err
 }
 

@@ -47,7 +47,11 @@ func (a *app) configureSetupJobCmd(cmd *cobra.Command,
 
 func (p *prompter) printChanges(w io.Writer, r *setup.Changed) {
 	fmt.Fprintf(w, "\nDirectory %d of %s is signed. Next:\n", r.Number, r.Party)
-	for i, step := range r.Next {
+	p.printSteps(w, r.Next)
+}
+
+func (p *prompter) printSteps(w io.Writer, steps []setup.Step) {
+	for i, step := range steps {
 		fmt.Fprintf(w, "\n%s\n", p.wrapToTerminal(fmt.Sprintf("%d. %s", i+1, step.Text)))
 		if step.Command != "" {
 			fmt.Fprintf(w, "\n    %s\n", step.Command)

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
@@ -47,10 +48,13 @@ func newImportCmd(path *string) *cobra.Command {
 			"says what each directory changes. It needs no key: the root key's signature is the authority.\n" +
 			"PATH is a file, or a folder or ZIP archive with files *.cbor. A known document is no error.\n\n" +
 			"A directory of our own party that leaves no officer able to act is refused, unless --lock-out is\n" +
-			"given. The exit code is 1 if a document was refused or not confirmed.",
+			"given. So is one that brings back a key, unless --reinstate is given.\n" +
+			"The exit code is 1 if a document was refused or not confirmed.",
 	}
 	lockOut := cmd.Flags().Bool("lock-out", false,
 		"take a directory that locks every officer out, when all keys are stolen")
+	reinstate := cmd.Flags().Bool("reinstate", false,
+		"take a directory that brings back a key which was removed, replaced or revoked")
 	dryRun := cmd.Flags().Bool("dry-run", false, "only say what would change")
 	asJSON := cmd.Flags().Bool("json", false, "print one JSON value instead of text")
 	cmd.RunE = func(c *cobra.Command, args []string) error {
@@ -58,7 +62,7 @@ func newImportCmd(path *string) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		requestURI := fmt.Sprintf("/import?lock-out=%t&dry-run=%t", *lockOut, *dryRun)
+		requestURI := fmt.Sprintf("/import?lock-out=%t&reinstate=%t&dry-run=%t", *lockOut, *reinstate, *dryRun)
 		results, err := importDocuments(c.Context(), cfg, requestURI, args)
 		if len(results) == 0 {
 			return err
@@ -142,21 +146,25 @@ func serveImport(n *node.Node) http.HandlerFunc {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		lockOut, dryRun := req.URL.Query().Get("lock-out") == "true", req.URL.Query().Get("dry-run") == "true"
+		given := func(flag string) bool { return req.URL.Query().Get(flag) == "true" }
+		order := desk.PublishRequest{Document: raw, LockOut: given("lock-out"), Reinstate: given("reinstate")}
 		r := importResult{Outcome: "published"}
 		r.Preview, err = n.Preview(req.Context(), raw)
 		switch {
 		case errors.Is(err, node.ErrKnown):
 			r.Outcome, err = "known already", nil
-		case dryRun:
-			if r.Outcome = "not imported"; r.Preview != nil && !lockOut {
-				err = r.Preview.Err()
+		case given("dry-run"):
+			if r.Outcome = "not imported"; r.Preview != nil && order.Reinstate {
+				err = nil
+			}
+			if r.Preview != nil && !order.LockOut {
+				err = cmp.Or(err, r.Preview.Err())
 			}
 		default: // Let the leader decide on the document, because this node's ledger may be behind.
 			ctx, cancel := context.WithTimeout(req.Context(), importTimeout)
 			defer cancel()
 			err = retryUntilAcceptedOrRefused(ctx,
-				func(ctx context.Context) error { return n.Import(ctx, raw, lockOut) })
+				func(ctx context.Context) error { return n.Publish(ctx, order) })
 			if hotline.CodeOf(err) == hotline.CodeOldNumber {
 				// An earlier attempt that got no answer may have imported the document after all.
 				if _, now := n.Preview(ctx, raw); errors.Is(now, node.ErrKnown) {

@@ -82,6 +82,9 @@ type PublishRequest struct {
 	// LockOut allows publishing a directory of our party that leaves no officer able to act. An
 	// older node accepts any such directory, but refuses this field with CodeMalformed.
 	LockOut bool `cbor:"2,keyasint,omitempty"`
+	// Reinstate allows publishing a directory of our party that brings back a key. An older node
+	// accepts any such directory, but refuses this field with CodeMalformed.
+	Reinstate bool `cbor:"3,keyasint,omitempty"`
 }
 
 // SuspendRequest suspends an officer's key. An older node refuses it with CodeMalformed.

@@ -53,6 +53,11 @@ func (h *commandHandler) handleCommand(ctx context.Context, a *group.Request) *g
 			return group.Refusal(err)
 		}
 	}
+	if c.Type == ledger.Document && !a.Reinstate {
+		if err := h.docs.CheckReturningKeys(c.Document); err != nil {
+			return group.Refusal(err)
+		}
+	}
 	if c.Type == ledger.Document {
 		if err := h.checker.CheckNodesSupportSuite(c.Document); err != nil {
 			return group.Refusal(err)

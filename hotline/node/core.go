@@ -102,7 +102,7 @@ func OpenDocuments(cfg *config.Config) (*ceremony.Documents, error) {
 	if err != nil {
 		return nil, err
 	}
-	return docs.MergedWithNodeCache(filepath.Join(cfg.Data, documents.CacheDir)), nil
+	return documents.MergeWithCache(docs, hotline.Party(cfg.Party), cfg.Data), nil
 }
 
 // CheckKeys opens the node's keys and compares them with its directory. It starts no node.

@@ -181,8 +181,13 @@ func (l *leader) bootstrapLedger(ctx context.Context) error {
 // proposeFolderDocuments proposes the documents in the folder that the ledger lacks. A refused
 // document is logged and skipped, so that the node can still work.
 func (l *leader) proposeFolderDocuments(ctx context.Context) error {
+	// A new log takes the party's history as it is, with the keys that were reinstated in it.
+	founding := l.docs.OwnDirectoryInLedger() == nil
 	for _, raw := range l.docs.MissingFromLedger() {
 		err := cmp.Or(l.checker.CheckLockOut(raw), l.checker.CheckNodesSupportSuite(raw))
+		if err == nil && !founding {
+			err = l.docs.CheckReturningKeys(raw)
+		}
 		if err == nil {
 			err = l.group.ProposeAllowingDuplicate(ctx, &ledger.Command{Type: ledger.Document, Document: raw})
 		}

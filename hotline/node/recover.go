@@ -17,7 +17,6 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/backups"
-	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/heads"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/ceremony"
@@ -112,6 +111,10 @@ func (r *recoverer) importDocuments(paths ...string) (err error) {
 		if err == nil {
 			err = all.Store(r.cfg.Documents)
 		}
+		if hotline.CodeOf(err) == hotline.CodeOldNumber {
+			return fmt.Errorf("documents: %w: if that comes from an old copy of the party's folder, carry %s there, "+
+				"and run hotline directory update documents", err, r.cfg.Documents)
+		}
 		if err != nil {
 			return fmt.Errorf("documents: %w", err)
 		}
@@ -191,8 +194,10 @@ func (r *recoverer) initFromBackup(dir string, documents []string) error {
 	if r.record != nil && r.record.Backup != nil && slices.Equal(note, r.record.Backup.Checkpoint) {
 		return nil
 	}
-	if err := r.importDocuments(append(slices.Clone(documents),
-		filepath.Join(dir, hotline.BackupDocuments))...); err != nil {
+	if err := r.importBackupDocuments(dir); err != nil {
+		return err
+	}
+	if err := r.importDocuments(documents...); err != nil {
 		return err
 	}
 	b, err := openBackupForNode(r.cfg, r.docs, dir, r.passphrase, r.log)
@@ -208,9 +213,6 @@ func (r *recoverer) initFromBackup(dir string, documents []string) error {
 	if err != nil {
 		return err
 	}
-	if err := r.saveBackupDocuments(s); err != nil {
-		return err
-	}
 	record := r.newRecoveryRecord()
 	record.Generation, record.BackupTime = m.Generation, b.asOf
 	record.Backup = &recovery.Head{Generation: m.Generation, Size: m.Size, Root: m.Root[:], Checkpoint: note}
@@ -219,26 +221,6 @@ func (r *recoverer) initFromBackup(dir string, documents []string) error {
 		record.Suspended = append(record.Suspended, x.Officer)
 	}
 	return r.replaceDataDir(b, record)
-}
-
-// saveBackupDocuments writes the convention and directories in a backup to the documents folder,
-// because a new log takes its first documents from there.
-func (r *recoverer) saveBackupDocuments(s *ledger.State) error {
-	var list [][]byte
-	for _, c := range s.Conventions() {
-		list = append(list, c.Raw)
-	}
-	for _, d := range documents.NewestDirectoriesInLedger(s) {
-		for _, d := range s.Directories(d.Party) {
-			list = append(list, d.Raw)
-		}
-	}
-	for _, raw := range list {
-		if _, err := ceremony.StoreDocument(r.cfg.Documents, raw); err != nil {
-			return fmt.Errorf("documents: %w", err)
-		}
-	}
-	return r.importDocuments()
 }
 
 // describeOpenDuties returns one line for each open duty about a statement. People need the list

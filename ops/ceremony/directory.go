@@ -238,6 +238,42 @@ func ListedIn(d *hotline.Directory, name string) *PublicKey {
 	return nil
 }
 
+// GroupKeysIn returns the group's public keys in d, with everything that their public files hold.
+func GroupKeysIn(d *hotline.Directory) []PublicKey {
+	list, proved := groupPublicKeys(d), indexPossessionProofs(d)
+	for i := range list {
+		list[i].Possession = proved[list[i].Signing]
+	}
+	return list
+}
+
+// PageWithoutKeys returns the page from which a successor of d is drafted. The caller adds the paths
+// of the public files: Group, Nodes, and Key of each officer, who are in the order of d.
+func PageWithoutKeys(d *hotline.Directory) *Page {
+	optional := func(t hotline.Time) time.Time {
+		if t == 0 {
+			return time.Time{}
+		}
+		return toStdTime(t)
+	}
+	p := &Page{Party: string(d.Party), Number: d.Number, Generation: d.Generation, UTCOffset: millis(d.UTCOffset),
+		Post: d.Post, Confirmed: optional(d.Confirmed)}
+	if d.Closed != nil {
+		p.Closed = fmt.Sprintf("%d:%s", d.Closed.Size, d.Closed.Root)
+	}
+	for _, id := range d.Prefixes {
+		p.Prefixes = append(p.Prefixes, id.String())
+	}
+	for _, o := range d.Officers {
+		x := PageOfficer{Roles: hotline.Strings(o.Roles), Seat: o.Seat, Revoked: optional(o.Revoked)}
+		if !o.Person.IsZero() {
+			x.Person = o.Person.String()
+		}
+		p.Officers = append(p.Officers, x)
+	}
+	return p
+}
+
 // draftFieldsForKey returns the TOML fields that describe a key in a draft, including its proof of
 // possession.
 func (p possessionProofs) draftFieldsForKey(k PublicKey) (keyLines, error) {

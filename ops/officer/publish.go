@@ -21,7 +21,12 @@ func (s *Session) Publish(ctx context.Context, raw []byte) error {
 // ImportDocument is like Publish, and also returns what a directory changes. It refuses a directory
 // that leaves none of our officers able to act, unless allowLockOut is set.
 func (s *Session) ImportDocument(ctx context.Context, document []byte, allowLockOut bool) (*ready.Preview, error) {
-	next := s.Documents
+	return s.Import(ctx, desk.PublishRequest{Document: document, LockOut: allowLockOut})
+}
+
+// Import is like ImportDocument, with all that a request can allow.
+func (s *Session) Import(ctx context.Context, req desk.PublishRequest) (*ready.Preview, error) {
+	next, document := s.Documents, req.Document
 	if !s.hasDocumentLocally(document) {
 		var err error
 		if next, err = s.Documents.With(document); err != nil {
@@ -29,15 +34,17 @@ func (s *Session) ImportDocument(ctx context.Context, document []byte, allowLock
 		}
 	}
 	preview := s.previewDirectoryChanges(ctx, next, document)
-	if preview != nil && preview.LocksOut && !allowLockOut {
+	if preview != nil && preview.LocksOut && !req.LockOut {
 		// Refuse the directory here, because an older node would accept it despite the lock-out.
 		return preview, preview.Err()
 	}
-	req := &desk.PublishRequest{Document: document, LockOut: allowLockOut}
-	_, err := s.Client.Do(ctx, &desk.Request{Publish: req})
-	if allowLockOut && hotline.CodeOf(err) == hotline.CodeMalformed {
-		req.LockOut = false
-		_, err = s.Client.Do(ctx, &desk.Request{Publish: req})
+	_, err := s.Client.Do(ctx, &desk.Request{Publish: &req})
+	// An older node refuses a field that it does not know, and has no check to override.
+	for _, newestField := range []*bool{&req.Reinstate, &req.LockOut} {
+		if *newestField && hotline.CodeOf(err) == hotline.CodeMalformed {
+			*newestField = false
+			_, err = s.Client.Do(ctx, &desk.Request{Publish: &req})
+		}
 	}
 	after := *s
 	if after.Documents = next; err != nil && (desk.Decided(err) || !after.wasDocumentAccepted(ctx, document, err)) {

@@ -234,6 +234,9 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 			c.People.Tell("    %s\n        %s", k.Place, fingerprintOnOneLine(k.Key))
 		}
 	}
+	for _, holder := range ceremony.ReturningKeys(c.docs.Of(c.party), d) {
+		c.People.Tell("    WARNING: this brings back a key that was taken out of use: %s.", holder)
+	}
 	if fault := ceremony.Warning(d); fault != "" {
 		c.People.Tell("    WARNING: %s.", fault)
 	}

@@ -212,6 +212,9 @@ func (c *Ceremony) summarizeSignedDirectory() (*Changed, error) {
 	if preview.LocksOut {
 		file += " --lock-out"
 	}
+	if d.KeepsLog() && len(ceremony.ReturningKeys(c.docs.Of(c.party), &d.Directory)) > 0 {
+		file += " --reinstate"
+	}
 	if !d.KeepsLog() {
 		r.Next = []Step{{Text: "Carry " + r.File + " to the officers' machine, and send it to the other parties. " +
 			"Each of them runs:", Command: "hotline documents import " + file}}

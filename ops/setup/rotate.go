@@ -43,7 +43,25 @@ func (c *Ceremony) RotateKeys() (*Changed, error) {
 	return r, nil
 }
 
+// warnOfUnfinishedRotation warns if the newest directory is a rotation itself. Only the people know
+// whether the nodes have taken it.
+func (c *Ceremony) warnOfUnfinishedRotation() {
+	retired, d := c.retiredKeys(), c.ourDirectory()
+	if len(retired) == 0 || retired[len(retired)-1].last+1 != d.Number {
+		return
+	}
+	next := "import that directory"
+	if d.KeepsLog() {
+		next = "run sudo hotlined keys add " + strict.Shell(filepath.Base(c.directoryFile.Group)) +
+			" on every node, then import that directory"
+	}
+	c.People.Tell("    WARNING: the keys were rotated already, by directory %d of %s. This is a second rotation.\n"+
+		"    If you only want to finish the first, answer no. Its keys are in %s: %s.",
+		d.Number, formatTime(d.Issued), c.directoryFile.Group, next)
+}
+
 func (c *Ceremony) makeNextKeys() error {
+	c.warnOfUnfinishedRotation()
 	file := c.pathInFolder(ceremony.GroupDir, passphraseFile)
 	if there, err := exists(file); err != nil || !there {
 		// Do not generate a missing passphrase: the nodes use the existing one.

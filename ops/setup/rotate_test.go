@@ -21,6 +21,11 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 	for range 2 {
 		doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
 	}
+	again, asked := heard(t, a, Answers{})
+	if _, err := again.RotateKeys(); err == nil ||
+		!strings.Contains(strings.Join(asked.told, " "), "rotated already, by directory 3") {
+		t.Errorf("one more rotation says %q: %v", asked.told, err)
+	}
 	c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
 	if err := c.openPartyFolder(); err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 
 // Admin handles requests that change who may act: publishing documents and suspending keys.
 type Admin struct {
-	Import func(ctx context.Context, document []byte, lockOut bool) error
+	Publish func(context.Context, desk.PublishRequest) error
 	// commits a command through the group's leader
 	Commit  func(context.Context, *ledger.Command) error
 	CatchUp func(context.Context) error
@@ -19,7 +19,7 @@ type Admin struct {
 }
 
 func (a *Admin) publishDocument(ctx context.Context, r *desk.PublishRequest, send sendFunc) error {
-	if err := a.Import(ctx, r.Document, r.LockOut); err != nil {
+	if err := a.Publish(ctx, *r); err != nil {
 		return err
 	}
 	return send(&desk.Reply{})

@@ -5,6 +5,7 @@ package documents
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"slices"
 
 	"example.org/hotline/crypto/keys"
@@ -147,6 +148,10 @@ func (v *View) ValidateDocument(raw []byte) (err error) {
 		var d *hotline.SignedDirectory
 		if d, err = hotline.ProveDirectory(raw, versions); err == nil {
 			v.Store.View(func(s *ledger.State) { err = s.TakesDirectory(d, v.Now()) })
+		}
+		if r, ok := errors.AsType[*hotline.Refusal](err); ok && r.Code == hotline.CodeOldNumber &&
+			st.Header.From == v.Party {
+			err = hotline.Refuse(r.Code, "%s; %s", r.Text, ceremony.OldFolderHint)
 		}
 	default:
 		err = hotline.Refuse(hotline.CodeDocument, "kind %s is no document", st.Header.Kind)

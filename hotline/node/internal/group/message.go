@@ -42,6 +42,9 @@ type Request struct {
 	LockOut bool  `cbor:"16,keyasint,omitempty"`
 	Keys    *Keys `cbor:"12,keyasint,omitempty"` // asks whether the node holds these keys
 
+	// Reinstate accepts the directory in Command even if it brings back a key.
+	Reinstate bool `cbor:"70,keyasint,omitempty"`
+
 	// Once proposes the detection in Command only if no earlier detection has its ticket.
 	Once bool `cbor:"34,keyasint,omitempty"`
 

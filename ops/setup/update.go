@@ -1,0 +1,235 @@
+package setup
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
+)
+
+// refusedExt ends the name of a dropped document in replacedDir, so that no import finds it.
+const refusedExt = ".refused"
+
+// UpdateFolder brings an old copy of the party's folder up to date. from is a folder with the
+// documents that the group has accepted. It signs nothing, and destroys no key.
+func (c *Ceremony) UpdateFolder(from string) (*Changed, error) {
+	if err := c.openPartyFolder(); err != nil {
+		return nil, err
+	}
+	accepted, err := ceremony.LoadDocuments(from, c.docs.Convention().ID)
+	if err == nil && accepted.Directory(c.party) == nil {
+		err = fmt.Errorf("%s holds no directory of %s", from, c.party)
+	}
+	if err != nil {
+		return nil, officer.Refuse(hotline.CodeDocument, "name a copy of the folder accepted from a node's data directory",
+			"%v", err)
+	}
+	merged, dropped := c.docs.Reconcile(c.party, accepted.Raw())
+	if len(merged.Refused) > 0 {
+		return nil, merged.Refused[0]
+	}
+	held, newest := c.ourDirectory(), merged.Directory(c.party)
+	changes := c.docs.Facts(c.party, c.currentTime()).Preview(&newest.Directory).Changes
+	c.People.Tell("    The group has directory %d. This folder has directory %d, and goes on from directory %d:",
+		accepted.Newest(c.party), held.Number, newest.Number)
+	for _, line := range changes {
+		c.People.Tell("    %s", line)
+	}
+	for _, raw := range dropped {
+		name, _ := ceremony.DocumentName(raw) // a verified document has a name
+		c.People.Tell("    %s is not the group's, and is dropped", name)
+	}
+	if err := c.requireConsent("Is " + from + " a copy of today, and shall " + PageFile + " follow it?"); err != nil {
+		return nil, err
+	}
+	// Desks and other parties may have seen a dropped directory, and take only a higher number.
+	number := max(newest.Number, c.directoryFile.Number)
+	if held.Number > newest.Number {
+		number = max(number, held.Number+1)
+	}
+	c.docs = merged
+	if err := c.adoptNewestDirectory(number, dropped); err != nil {
+		return nil, err
+	}
+	return c.summarizeUpdate(changes, accepted.Newest(c.party))
+}
+
+// adoptNewestDirectory makes the folder agree with c.docs. It can be repeated after an
+// interruption.
+func (c *Ceremony) adoptNewestDirectory(number uint64, dropped [][]byte) error {
+	if err := os.MkdirAll(c.pathInFolder(replacedDir), 0o700); err != nil {
+		return err
+	}
+	attic, err := os.MkdirTemp(c.pathInFolder(replacedDir), "update-")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(attic) // succeeds only if nothing was moved there
+	page, err := c.pageOfNewestDirectory(attic)
+	if err != nil {
+		return err
+	}
+	page.Number, c.directoryFile = number, page
+	if err := c.backUpAndWritePartyFile(); err != nil {
+		return err
+	}
+	// What an unfinished job has left belongs to the old state.
+	if err := errors.Join(c.moveAside(jobFile, attic), c.moveAside(pendingDir, attic),
+		c.moveAside(listedDir, attic), c.dropDocuments(dropped, attic)); err != nil {
+		return err
+	}
+	if err := c.docs.Store(c.pathInFolder(PublicDir)); err != nil {
+		return err
+	}
+	if err := c.openPartyFolder(); err != nil {
+		return err
+	}
+	return c.writeFolders()
+}
+
+// pageOfNewestDirectory returns the party.toml that describes the newest directory. It moves the
+// folders of nodes and officers whose keys that does not list to attic.
+func (c *Ceremony) pageOfNewestDirectory(attic string) (*ceremony.Page, error) {
+	d := c.ourDirectory()
+	page := ceremony.PageWithoutKeys(&d.Directory)
+	files := slices.Clone(c.directoryFile.Nodes)
+	for _, o := range c.directoryFile.Officers {
+		files = append(files, o.Key)
+	}
+	current := map[string]string{} // the public files that are still right, by holder
+	for _, file := range files {
+		k, _, err := ceremony.InspectKey(file)
+		if errors.Is(err, fs.ErrNotExist) || filepath.Dir(file) == c.pathInFolder(listedDir) {
+			continue
+		} else if err != nil {
+			return nil, err
+		}
+		if listed := ceremony.ListedIn(&d.Directory, k.Name); listed == nil || listed.Signing != k.Signing {
+			err = c.moveAside(k.Name, attic)
+		} else if current[k.Name] = file; listed.Address != k.Address {
+			err = savePublicKey(listed, file, 0o700, ceremony.ReplaceDraft)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	var errs []error
+	fileOf := func(name, usual string) string {
+		if file := current[name]; file != "" {
+			return file
+		}
+		// Without a file in the usual place, openPartyFolder rebuilds it from the directory.
+		k, _, err := ceremony.InspectKey(c.pathInFolder(usual))
+		if listed := ceremony.ListedIn(&d.Directory, name); err == nil &&
+			(listed.Signing != k.Signing || listed.Address != k.Address) {
+			errs = append(errs, c.moveAside(name, attic))
+		}
+		return c.pathInFolder(usual)
+	}
+	for _, n := range d.Nodes {
+		page.Nodes = append(page.Nodes, fileOf(n.Name, nodePublicKeyPath(n.Name)))
+	}
+	for i, o := range d.Officers {
+		page.Officers[i].Key = fileOf(o.Name, officerPublicKeyPath(o.Name))
+	}
+	var err error
+	page.Group, err = c.findOrRebuildGroupFolder(attic)
+	return page, errors.Join(append(errs, err)...)
+}
+
+// findOrRebuildGroupFolder returns the folder with the group's keys of the newest directory. If
+// they were made in another copy of the party's folder, it writes their public files.
+func (c *Ceremony) findOrRebuildGroupFolder(attic string) (string, error) {
+	d, own := c.ourDirectory(), c.docs.Of(c.party)
+	first := own[slices.IndexFunc(own, func(x *hotline.SignedDirectory) bool { return x.Sealing == d.Sealing })]
+	set := filepath.Join(ceremony.GroupDir, strconv.FormatUint(first.Number, 10))
+	others, err := fs.Glob(os.DirFS(c.Dir), ceremony.GroupDir+"/[0-9]*")
+	if err != nil {
+		return "", err
+	}
+	dirs := []string{c.directoryFile.Group, c.pathInFolder(ceremony.GroupDir)}
+	for _, name := range others {
+		dirs = append(dirs, c.pathInFolder(name))
+	}
+	for _, dir := range dirs {
+		group, err := ceremony.LoadGroup(dir)
+		if err == nil && !slices.ContainsFunc(ceremony.GroupKeysIn(&d.Directory), func(k ceremony.PublicKey) bool {
+			return group[k.Purpose].Signing != k.Signing || group[k.Purpose].Sealing != k.Sealing
+		}) {
+			return dir, nil
+		}
+	}
+	if !d.KeepsLog() {
+		return "", officer.Refuse(hotline.CodeNeed, "copy "+set+" from the folder in which the key was rotated",
+			"the sealing key of directory %d is not in this folder", d.Number)
+	}
+	if err := c.moveAside(set, attic); err != nil {
+		return "", err
+	}
+	for _, k := range ceremony.GroupKeysIn(&d.Directory) {
+		if err := savePublicKey(&k, c.pathInFolder(set, k.Purpose+ceremony.PublicExt), 0o700,
+			ceremony.ReplaceDraft); err != nil {
+			return "", err
+		}
+	}
+	return c.pathInFolder(set), nil
+}
+
+// moveAside moves a file or folder of the party's folder to attic, if it exists.
+func (c *Ceremony) moveAside(name, attic string) error {
+	err := os.Rename(c.pathInFolder(name), filepath.Join(attic, filepath.Base(name)))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err == nil && name != listedDir && name != jobFile {
+		c.People.Tell("    %s is out of date, and is now in %s", name, attic)
+	}
+	return err
+}
+
+// dropDocuments takes documents out of the public folder and the folders of nodes and officers,
+// from where they would spread. attic keeps a record of what the root key has signed.
+func (c *Ceremony) dropDocuments(dropped [][]byte, attic string) error {
+	for _, raw := range dropped {
+		name, _ := ceremony.DocumentName(raw) // a verified document has a name
+		if err := ceremony.WriteDocument(filepath.Join(attic, name+refusedExt), raw); err != nil {
+			return err
+		}
+	}
+	dirs, err := fs.Glob(os.DirFS(c.Dir), "*/"+documentsDir)
+	if err != nil {
+		return err
+	}
+	// The public folder comes last: while it has the documents, a repeated run drops them again.
+	for _, dir := range append(dirs, PublicDir) {
+		if err := ceremony.RemoveDocuments(c.pathInFolder(dir), dropped); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *Ceremony) summarizeUpdate(changes []string, inGroup uint64) (*Changed, error) {
+	r, err := c.summarizeSignedDirectory()
+	if err != nil {
+		return nil, err
+	}
+	if r.Changes = changes; r.Number == inGroup {
+		r.Next = nil // there is nothing to import
+	}
+	if there, err := exists(filepath.Join(c.directoryFile.Group, "sealing"+ceremony.KeyExt)); err != nil || !there {
+		r.Next = append(r.Next, Step{Text: "The group's private keys were made in another copy of this folder. " +
+			"Jobs on officers work without them, but a new node needs them. Copy " + c.directoryFile.Group +
+			" from that copy. If it is lost, make new keys:", Command: "hotline key rotate"})
+	}
+	r.Next = append(r.Next, Step{Text: "Repeat each job that the group has refused. Erase the other old copies " +
+		"of this folder."})
+	return r, nil
+}
