@@ -494,6 +494,19 @@ func NewestNaming(p Party, versions []*SignedConvention) *SignedConvention {
 	return versions[len(versions)-1]
 }
 
+// RootChange reports whether the version c names another root key for p than the last of the
+// earlier versions that lists p, and whether that former key is among the signers of c.
+func (c *Convention) RootChange(p Party, earlier []*SignedConvention, signers []keys.ID) (changed, byFormer bool) {
+	if len(earlier) == 0 {
+		return false, false
+	}
+	now, former := c.Member(p), NewestNaming(p, earlier).Member(p)
+	if former == nil {
+		return false, false
+	}
+	return now != nil && now.Root != former.Root, slices.Contains(signers, former.Root.ID())
+}
+
 // ProveDirectory is like ParseDirectory, but verifies under the newest convention version that
 // lists the party; see NewestNaming. The ledger decides whether the party is still a member.
 func ProveDirectory(raw []byte, versions []*SignedConvention) (*SignedDirectory, error) {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/audit/internal/human"
@@ -408,24 +407,27 @@ func isStale(r *judge.Report, p hotline.Party, until hotline.Time) bool {
 
 // countAmendments notes who signed each amendment, and each root key that one of them changed.
 func (c *conductCounter) countAmendments() error {
-	roots := map[hotline.Party]keys.ID{} // also of parties that have left, since they may return
-	for _, v := range c.report.ConventionVersions() {
+	var parties []hotline.Party // also those that have left, since they may sign and return
+	versions := c.report.ConventionVersions()
+	for i, v := range versions {
 		st, err := hotline.Parse(v.Raw)
 		if err != nil {
 			return err
 		}
+		for _, m := range v.Parties {
+			parties = withParty(parties, m.Party)
+		}
 		a := Amendment{Version: v.Version, From: human.Day(v.ValidFrom)}
 		var changed []hotline.Party
-		former := maps.Clone(roots)
-		for _, m := range v.Parties {
-			if old, known := roots[m.Party]; known && old != m.Root.ID() {
-				changed = append(changed, m.Party)
+		for _, p := range parties {
+			// A new key of a known party signs too, but that is not yet the party's signature.
+			newRoot, signed := v.RootChange(p, versions[:i], st.Header.Authors)
+			if m := v.Member(p); newRoot {
+				changed = append(changed, p)
+			} else if m != nil {
+				signed = slices.Contains(st.Header.Authors, m.Root.ID())
 			}
-			roots[m.Party] = m.Root.ID()
-		}
-		// A new key of a known party signs too, but that is not yet the party's signature.
-		for p, root := range roots {
-			if slices.Contains(st.Header.Authors, cmp.Or(former[p], root)) {
+			if signed {
 				a.Signers = withParty(a.Signers, p)
 			}
 		}
