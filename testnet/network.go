@@ -345,7 +345,7 @@ func (w *Network) writeDocumentsAndConfigs(terms hotline.Terms, suite uint64, va
 		return err
 	}
 	for _, p := range w.allParties() {
-		if err := w.writeSettings(p); err != nil {
+		if err := errors.Join(w.writeSettings(p), w.writeFilesForJobs(p)); err != nil {
 			return err
 		}
 	}
