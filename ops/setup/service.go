@@ -42,6 +42,7 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 			return err
 		}
 	}
+	first := hasNeverRun(cfg)
 	if err := moveRecoveredData(cfg.Data, data); err != nil {
 		return err
 	}
@@ -63,6 +64,9 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	// No second chown is needed: hotlined makes the service user the owner of what it writes.
 	if err := n.checkFolderAndInitGroup(ctx, dir); err != nil {
 		return err
+	}
+	if first {
+		n.sendTestPages(ctx, cfg, dir)
 	}
 	if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); err != nil {
 		return fmt.Errorf("systemctl enable --now %s: %s", unit, strings.TrimSpace(string(out)))

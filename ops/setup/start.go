@@ -106,17 +106,20 @@ func (n *Node) Start(ctx context.Context) error {
 			return err
 		}
 	}
-	if len(cfg.Officers) > 0 && hasNeverRun(cfg) {
-		if slices.ContainsFunc(cfg.Pages, func(p config.Page) bool { return p.Kind == "sip" }) {
-			n.Tell("    each officer now gets a TEST call; one that is not answered takes a minute")
-		}
-		n.sendTestPages(ctx)
-	}
 	if managed, err := exists(packaged.systemd); err != nil || managed {
 		return errors.Join(err, n.startService(ctx, cfg, packaged))
 	}
+	first := hasNeverRun(cfg)
+	if first {
+		if err := n.closeSecrets(cfg); err != nil {
+			return err
+		}
+	}
 	if err := n.checkFolderAndInitGroup(ctx, n.Dir); err != nil {
 		return err
+	}
+	if first {
+		n.sendTestPages(ctx, cfg, n.Dir)
 	}
 	ended, err := n.spawnDaemon()
 	if err != nil {
@@ -173,15 +176,22 @@ func (n *Node) checkFolderAndInitGroup(ctx context.Context, dir string) error {
 	return nil
 }
 
-// sendTestPages has hotlined page each officer with a TEST. A failure does not stop the start,
-// because a node without pages still receives warnings.
-func (n *Node) sendTestPages(ctx context.Context) {
-	cmd := exec.CommandContext(ctx, n.Program, "test-page", "--config", filepath.Join(n.Dir, ConfigFile))
+// sendTestPages has hotlined page each officer with a TEST, from the checked folder in which the
+// node will run. A failure does not stop the start, because a node without pages still receives
+// warnings.
+func (n *Node) sendTestPages(ctx context.Context, cfg *config.Config, dir string) {
+	if len(cfg.Officers) == 0 {
+		return
+	}
+	if slices.ContainsFunc(cfg.Pages, func(p config.Page) bool { return p.Kind == "sip" }) {
+		n.Tell("    each officer now gets a TEST call; one that is not answered takes a minute")
+	}
+	cmd := exec.CommandContext(ctx, n.Program, "test-page", "--config", filepath.Join(dir, ConfigFile))
 	out, err := cmd.CombinedOutput()
 	n.Tell("    %s", strings.ReplaceAll(strings.TrimSpace(string(out)), "\n", "\n    "))
 	if err != nil {
-		n.Tell("    WARNING: not everyone is woken. Correct the node's %s, restart it, and run: hotlined test-page",
-			ConfigFile)
+		n.Tell("    WARNING: not everyone is woken. Correct an address with hotlined address, or a channel in %s "+
+			"and restart the node. Then run: hotlined test-page", filepath.Join(dir, ConfigFile))
 	}
 }
 
