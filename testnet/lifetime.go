@@ -38,6 +38,7 @@ var lifetimeJobs = []lifetimeJob{
 	{"replace", "the leader's machine is lost, and replaced at the same address", (*lifetimeScenario).playLostMachine},
 	{"move", "a machine is replaced at a new address, and the new node leads", (*lifetimeScenario).playNodeMove},
 	{"rotate", "the group's keys are rotated, and a retired key is destroyed", (*lifetimeScenario).rotateGroupKeys},
+	{"folder", "jobs are run in an old copy of the party's folder", (*lifetimeScenario).playOldFolder},
 	{"recover", "all disks are lost, and the backup is old", (*lifetimeScenario).recoverFromLoss},
 	{"clock", "a single node's clock jumps 30 days ahead", (*lifetimeScenario).playClockJump},
 	{"disk", "a node's disk fills", (*lifetimeScenario).playFullDisk},

@@ -85,6 +85,11 @@ func (l *lifetimeScenario) addAndRemoveOfficer() {
 	l.runbookCommand(safe, "hotline officer add XA-L2=liaison --dir XA", "XA-L2=liaison",
 		"XA-L2=operator,liaison").expectSuccess()
 	l.importDirectory()
+	l.runbookCommand(l.xa[0], "sudo hotlined address XA-L2 phone=4711 --language fr", "phone=4711", "pager=4711").
+		expectSuccess("XA-L2 language fr pager=4711", "every node of the group has the change")
+	l.runbookCommand(l.xa[1], "sudo hotlined test-page XA-L2").expectSuccess("sent")
+	// The other officers have no address of their own, which would now be a finding.
+	l.command(l.xa[2], "hotlined address XA-L2 pager=none").expectSuccess()
 	l.installOfficerFolder("XA-L2")
 	l.runbookCommand("XA-L2", "hotline --home XA-L2 status", "XA-L2", officerHome("XA-L2")).retryUntilSuccess()
 	l.setLadder("XA-L2")

@@ -14,7 +14,8 @@ import (
 var playedSections = []string{
 	"Change the directory", "Add an officer", "Remove an officer", "Renew the officers' keys",
 	"A key is lost or stolen", "Replace a machine", "Rotate the group's keys", "Destroy a retired key",
-	"Recover from total loss", "A party floods us",
+	"Recover from total loss", "A party floods us", "An old copy of the party's folder",
+	"Change an officer's address",
 }
 
 // unplayedCommands holds the exceptions, each with its reason.

@@ -66,6 +66,7 @@ type importResult struct {
 	File     string `json:"file"`
 	Outcome  string `json:"outcome"`
 	Why      string `json:"why,omitempty"`
+	Warning  string `json:"warning,omitempty"`
 
 	// preview is left out of the JSON output, because scripts expect every value there to be a
 	// string.
@@ -113,7 +114,7 @@ func (s *session) publishDocument(ctx context.Context, req desk.PublishRequest, 
 		r.Outcome = "known already"
 		return s.StorePublishedDocument(raw)
 	}
-	r.Outcome = "published"
+	r.Outcome, r.Warning = "published", s.Documents.SuiteWarning(raw)
 	r.preview, err = s.Import(ctx, req)
 	return err
 }
@@ -125,6 +126,9 @@ func printImportResults(w io.Writer, results []importResult) {
 			outcome += ": " + view.OneLine(r.Why)
 		}
 		fmt.Fprintf(w, "%s  %s\n", cmp.Or(r.Document, view.OneLine(r.File)), outcome)
+		if r.Warning != "" {
+			fmt.Fprintf(w, "    WARNING: %s\n", r.Warning)
+		}
 		if r.preview != nil {
 			fmt.Fprint(w, r.preview)
 		}

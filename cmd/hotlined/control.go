@@ -62,6 +62,7 @@ func serveControl(data string, n *node.Node) (stop func(), err error) {
 	})
 	mux.Handle("POST /import", serveImport(n))
 	handleBackups(mux, n)
+	mux.Handle("POST /address", serveAddress(n))
 	stopServer := serveInBackground(l, http.MaxBytesHandler(mux, maxControlBytes))
 	return func() {
 		stopServer()

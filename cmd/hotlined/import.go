@@ -29,6 +29,7 @@ type importResult struct {
 	// Outcome is "published", "known already", "not imported", "not confirmed" or "refused".
 	Outcome string         `json:"outcome"`
 	Why     string         `json:"why,omitempty"`
+	Warning string         `json:"warning,omitempty"`
 	Preview *ready.Preview `json:"preview,omitempty"`
 }
 
@@ -99,6 +100,10 @@ func importDocuments(ctx context.Context, cfg *config.Config, requestURI string,
 	slices.SortStableFunc(list, func(a, b ceremony.Gathered) int {
 		return ceremony.CompareDocuments(a.Statement, b.Statement)
 	})
+	known, err := node.OpenDocuments(cfg)
+	if err != nil { // a running node takes a document even if its folder is damaged
+		known = new(ceremony.Documents)
+	}
 	for _, f := range list {
 		var r importResult
 		err := askRunningNode(ctx, cfg.Data, http.MethodPost, requestURI, bytes.NewReader(f.Statement.Raw), &r)
@@ -109,7 +114,7 @@ func importDocuments(ctx context.Context, cfg *config.Config, requestURI string,
 		if err != nil {
 			return results, runFailure{err}
 		}
-		r.File = f.Path
+		r.File, r.Warning = f.Path, known.SuiteWarning(f.Statement.Raw)
 		// DocumentName cannot fail here: the node has already refused anything but a document.
 		r.Document, _ = ceremony.DocumentName(f.Statement.Raw)
 		results = append(results, r)
@@ -128,6 +133,9 @@ func printImported(out io.Writer, results []importResult, asJSON bool) error {
 		fmt.Fprintf(&b, "%s  %s\n", cmp.Or(r.Document, r.File), r.Outcome)
 		if r.Preview != nil {
 			b.WriteString(r.Preview.String())
+		}
+		if r.Warning != "" {
+			fmt.Fprintf(&b, "    WARNING: %s\n", r.Warning)
 		}
 		if r.Why != "" {
 			fmt.Fprintf(&b, "    %s\n", r.Why)

@@ -97,7 +97,7 @@ func newRootCmd() *cobra.Command {
 			RunE: func(c *cobra.Command, _ []string) error {
 				return markForNextStart(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
 			}},
-		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newRecoverCmd(&path),
+		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newAddressCmd(&path), newRecoverCmd(&path),
 		newBackupCmd(&path), newRestoreCmd(&path), newTestPageCmd(&path), manual.Command("8"),
 		&cobra.Command{Use: "version", Short: "print the version", Args: cobra.NoArgs,
 			Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), version()) }},
@@ -151,6 +151,7 @@ func checkConfig(ctx context.Context, out io.Writer, cfg *config.Config, path st
 	if err := node.CheckKeys(cfg, docs, pass); err != nil {
 		return err
 	}
+	usePagedOfficers(out, cfg)
 	channels, err := page.OpenForNode(cfg)
 	if err != nil {
 		return err
@@ -301,7 +302,7 @@ func warnAboutAddresses(out io.Writer, cfg *config.Config, d *hotline.Directory,
 			}
 		}
 		if len(missing) > 0 {
-			fmt.Fprintf(out, "warning: page channel %s has no address for %s: add each to [[officer]], "+
+			fmt.Fprintf(out, "warning: page channel %s has no address for %s: set one with hotlined address, "+
 				"unless another channel wakes them\n", channel, strings.Join(missing, ", "))
 		}
 	}

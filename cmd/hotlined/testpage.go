@@ -62,7 +62,7 @@ func planTestPages(cfg *config.Config, channels *page.Pager, officerNames []stri
 			}
 		}
 		if len(list) == before {
-			return nil, fmt.Errorf("%q has no address: add an [[officer]] table with addresses to the configuration", name)
+			return nil, fmt.Errorf("%q has no address: set one with hotlined address", name)
 		}
 	}
 	if len(officerNames) > 0 {
@@ -85,6 +85,7 @@ func planTestPages(cfg *config.Config, channels *page.Pager, officerNames []stri
 }
 
 func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names []string) error {
+	usePagedOfficers(out, cfg)
 	channels, err := page.OpenForNode(cfg)
 	if err != nil {
 		return err

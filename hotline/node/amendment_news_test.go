@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 )
@@ -84,4 +85,32 @@ func TestReplacedRootKeyPagesItsParty(t *testing.T) {
 	})
 	a.publish(t, directory)
 	until(t, "the end of the finding", func() bool { return finding(a.nodes[0], ready.RootKeyReplaced) == nil })
+}
+
+// Promise: a desk that refuses an amendment to a later suite is a finding until it has taken it,
+// and desks that have not been seen are named.
+func TestDeskThatRefusesTheSuiteIsAFinding(t *testing.T) {
+	t.Parallel()
+	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+	w.ready()
+	a, b := w.parties["XA"], w.parties["XB"]
+	next := a.Convention.Convention
+	next.Version, next.Previous, next.Suite, next.ValidFrom = 2, a.Convention.Hash, hotline.Suite3, now()+7*24*3600_000
+	amendment := hotlinetest.SignConvention(a.Convention, &next, a.Party, b.Party)
+	if docs, err := node.OpenDocuments(a.cfgs[0]); err != nil || !strings.Contains(docs.SuiteWarning(amendment), "suite 3") {
+		t.Errorf("the import does not warn: %v", err)
+	}
+	a.publish(t, amendment)
+	until(t, "the advice", func() bool { return strings.Contains(a.nodes[0].Ready().String(), "not been seen to work") })
+	for i, step := range []struct {
+		holds   uint64
+		finding bool
+	}{{1, false}, {1, true}, {0, true}, {2, false}} {
+		if _, err := a.ask(t, 0, &desk.Request{Documents: &desk.DocumentsRequest{Convention: step.holds}}); err != nil {
+			t.Fatal(err)
+		}
+		if hasFinding(a.nodes[0], ready.DeskOutdated) != step.finding {
+			t.Errorf("after request %d: %v", i+1, a.nodes[0].Ready())
+		}
+	}
 }

@@ -28,7 +28,8 @@ func (n *Node) readinessReport() ready.Node {
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
 	r.FirstBackupFails = n.local.backups.FirstFailure()
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
-	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), n.local.addressDigests
+	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), digestAddresses(n.cfg.Pages, n.local.addresses.Officers())
+	r.AddressBook, r.Desks = n.local.addresses.Digest(), n.local.desks.Progress.Report()
 	r.Paged, r.Attention = n.local.checker.Technicians.Paged(n.now()), n.local.board.Report()
 	n.addPoorlyReachedOfficers(&r)
 	// Unlike peerLineStatuses, this does not blame the lines for a fault of this node.
@@ -51,7 +52,7 @@ func (n *Node) addPoorlyReachedOfficers(r *ready.Node) {
 	if len(r.Channels) == 0 {
 		return
 	}
-	personal := slices.ContainsFunc(n.cfg.Officers, func(o config.Officer) bool { return len(o.Addresses) > 0 })
+	personal := slices.ContainsFunc(n.local.addresses.Officers(), func(o config.Officer) bool { return len(o.Addresses) > 0 })
 	present := func(channel string) bool { return slices.Contains(r.Channels, channel) }
 	for _, o := range n.roster.Get().Officers {
 		reaches := func(channel string) bool { return n.local.channels.Reaches(channel, o.Name) }
@@ -79,11 +80,11 @@ func (n *Node) addPoorlyReachedOfficers(r *ready.Node) {
 
 // digestAddresses returns the value of ready.Node.AddressDigests. Nodes of different versions
 // compare these digests, so a change to their form needs a new field in the report.
-func digestAddresses(cfg *config.Config) map[string]map[string]string {
+func digestAddresses(channels []config.Page, officers []config.Officer) map[string]map[string]string {
 	digests := map[string]map[string]string{}
-	for _, p := range cfg.Pages {
+	for _, p := range channels {
 		digests[p.Name] = map[string]string{}
-		for _, o := range cfg.Officers {
+		for _, o := range officers {
 			// An error means that the officer has no address: a bad one stops the node's start.
 			if address, err := p.NormalizeAddress(o.Addresses[p.Name]); err == nil {
 				sum := sha256.Sum256([]byte(o.Name + " " + p.Name + " " + address))

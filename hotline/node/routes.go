@@ -60,6 +60,8 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 		return n.peers.files.StoreOrReadPiece(a.Piece)
 	case a.Keys != nil:
 		return n.keys.AnswerKeyQuery(*a.Keys)
+	case len(a.Addresses) > 0:
+		return n.local.addresses.Answer(a.Addresses)
 	case a.Report:
 		return n.readinessReply()
 	case a.Cosigned:

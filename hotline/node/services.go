@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/addresses"
 	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/hotline/node/internal/board"
 	"example.org/hotline/hotline/node/internal/desks"
@@ -31,6 +32,7 @@ type localServices struct {
 	// opened early, so that the node fails to start if a channel's secret is missing
 	channels  *page.Pager
 	pager     *pager.Pager
+	addresses *addresses.Book
 	heartbeat heartbeat.Sender
 	board     *board.Board
 	sensors   sensors.Tailer
@@ -44,13 +46,16 @@ type localServices struct {
 	poller    readiness.Poller
 	checker   readiness.Checker
 	desks     desks.Dispatcher
-
-	addressDigests map[string]map[string]string // for the readiness report; never changed
 }
 
 // openServices wires the services. The store, the line and the Raft member must be open.
-func (n *Node) openServices() error {
+func (n *Node) openServices() (err error) {
 	m := n.metrics
+	n.local.addresses, err = addresses.Open(addresses.Config{Node: n.cfg, Docs: n.docs, Group: n.group,
+		Channels: n.local.channels, Log: n.log})
+	if err != nil {
+		return err
+	}
 	n.local.pager = pager.New(pager.Config{Party: n.docs.Party, Node: n.cfg.Node, Channels: n.local.channels,
 		Settings: n.cfg.Pages, DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
 		Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes,
@@ -100,6 +105,7 @@ func (n *Node) startServices() {
 			}
 			n.acceptConfirmedClockJump()
 			n.local.board.Learn(n.local.poller.Reports())
+			n.local.addresses.Sync(ctx, n.local.poller.Reports())
 		})
 	})
 }
@@ -115,7 +121,6 @@ func (n *Node) RecordPageTest(channel string, passed bool) { n.local.pager.Recor
 
 func (n *Node) initReadiness() {
 	n.local.backups = backups.OpenMonitor(n.cfg.Data, n.now, n.log)
-	n.local.addressDigests = digestAddresses(n.cfg)
 	n.local.poller = readiness.Poller{Node: n.cfg.Node, Store: n.store, Now: n.now, Group: n.group,
 		Up: n.metrics.nodeUp}
 	n.local.checker = readiness.Checker{Node: n.cfg.Node, Docs: n.docs, Store: n.store, Log: n.log, Now: n.now,

@@ -15,6 +15,73 @@ type Amendment struct {
 	Changes   []string     // in English
 	// ReplacesOurRoot is set if it names a root key for us that our former key has not signed for.
 	ReplacesOurRoot bool
+	// RaisesSuiteTo is its suite, if that is later than the one before; otherwise 0.
+	RaisesSuiteTo uint64
+}
+
+// Desk is what a node has learnt from an officer's last request for documents.
+type Desk struct {
+	At hotline.Time `json:"at"`
+	// Lacks is the suite of the newest convention, if the desk held no version with it.
+	Lacks uint64 `json:"lacks,omitempty"`
+	// Again is set if the node had sent that version before, so the desk has refused it.
+	Again bool `json:"again,omitempty"`
+}
+
+// lastRequestOf returns the newest request of an officer that any node has seen.
+func (c *readinessChecker) lastRequestOf(officer string) (last Desk) {
+	for _, n := range c.Nodes {
+		if d := n.Desks[officer]; d.At > last.At {
+			last = d
+		}
+	}
+	return last
+}
+
+// checkDesks reports the officers whose programs refuse the convention's newest suite.
+func (c *readinessChecker) checkDesks() {
+	var stopped []string
+	var suite uint64
+	var working []hotline.Officer
+	for _, o := range c.Directory.Officers {
+		if d := c.lastRequestOf(o.Name); d.Again && isOfficerActive(&o, c.Now) {
+			stopped, suite = append(stopped, o.Name), max(suite, d.Lacks)
+		} else {
+			working = append(working, o)
+		}
+	}
+	if len(stopped) == 0 {
+		return
+	}
+	f := c.addFinding(DeskOutdated, stopped, "the desks of %s have stopped: they do not take the amendment to suite %d",
+		joinNames(stopped), suite)
+	for _, task := range officerTasks {
+		if task.severity == Broken && c.Convention.May(c.Directory.Party, task.act) &&
+			hasEnoughSigners(c.Directory.Officers, task.signers, c.Now) && !hasEnoughSigners(working, task.signers, c.Now) {
+			f.Severity, f.Text = Broken, f.Text+", so nobody can "+task.what
+			break
+		}
+	}
+}
+
+// describeUntriedDesks returns advice about the desks that are not known to work under a suite.
+func (c *readinessChecker) describeUntriedDesks(a Amendment) (advice []string) {
+	if a.RaisesSuiteTo == 0 || c.Directory == nil {
+		return nil
+	}
+	var untried []string
+	for _, o := range c.Directory.Officers {
+		// A reporter gets no documents.
+		if d := c.lastRequestOf(o.Name); (d.At == 0 || d.Lacks != 0) && !d.Again && isOfficerActive(&o, c.Now) &&
+			!o.Has(hotline.Reporter) {
+			untried = append(untried, o.Name)
+		}
+	}
+	if len(untried) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("a desk whose program lacks suite %d has stopped already, and those of %s have not "+
+		"been seen to work: have each run hotline status twice", a.RaisesSuiteTo, joinNames(untried))}
 }
 
 // maxAmendments and maxChangeText limit the amendments in a report and the bytes of each, so that
@@ -48,6 +115,7 @@ func (c *readinessChecker) describeAmendments() (list []string) {
 		}
 		list = append(list, fmt.Sprintf("version %d of the convention is in force from %s; %s. %s", a.Version,
 			formatDate(a.ValidFrom), read, text))
+		list = append(list, c.describeUntriedDesks(a)...)
 	}
 	return list
 }

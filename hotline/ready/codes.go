@@ -53,6 +53,7 @@ const (
 	RetiredKeyMissing Code = "retired-key-missing"
 	KeyNotDestroyed   Code = "key-not-destroyed"
 	AmendmentWaits    Code = "amendment-waits"
+	DeskOutdated      Code = "desk-outdated"
 	HeartbeatFails    Code = "heartbeat-fails"
 	HeartbeatMissing  Code = "heartbeat-missing"
 	RootKeyReplaced   Code = "root-key-replaced"
@@ -95,11 +96,9 @@ var usual = map[Code]Finding{
 		Fix: "read the cause in that node's log, repair it, and restart the node; " +
 			"without a restart, a server that is back is noticed within an hour"},
 	NoAddress: {Severity: Degraded,
-		Fix: "give each an [[officer]] table in hotlined.toml, with an address on a channel that the ladder " +
-			"names for them; then run hotlined test-page and restart the node"},
+		Fix: "run sudo hotlined address NAME CHANNEL=ADDRESS on a node, with a channel that the ladder names for them"},
 	AddressDiffers: {Severity: Degraded,
-		Fix: "write the right address into the [[officer]] table in hotlined.toml on every node; " +
-			"then run hotlined test-page and restart each node that you changed"},
+		Fix: "run sudo hotlined address NAME CHANNEL=ADDRESS on a node, and upgrade each node that it names as older"},
 	ConfigChanged: {Severity: Degraded, Fix: "run hotlined check and hotlined test-page, then restart the node"},
 	DiskFull:      {Severity: Degraded, Fix: "free space or enlarge the disk: a node that cannot write stops"},
 	ClockWrong:    {Severity: Degraded, Fix: "check the time service (timedatectl) of these machines"},
@@ -142,6 +141,8 @@ var usual = map[Code]Finding{
 	RootKeyReplaced: {Severity: Degraded,
 		Fix: "compare the key in hotline documents with ours; if we asked for it, sign and import a directory with it; " +
 			"if not, the authority telephones every party now (KEYS.md, Root key)"},
+	DeskOutdated: {Severity: Degraded,
+		Fix: "install the new version of hotline at these desks, and run hotline status twice at each"},
 	KeyNotDestroyed: {Severity: Degraded, Fix: "remove the cause; the node then destroys the key by itself"},
 	AmendmentWaits: {Severity: Degraded,
 		Fix: "before that time, have every node of that party updated, then run hotline documents import FILE there"},

@@ -133,6 +133,11 @@ type Node struct {
 	// AddressDigests holds a digest of each officer's own address, by channel and then by officer.
 	// No finding may show one: a telephone number can be found from its digest by trial.
 	AddressDigests map[string]map[string]string `json:"address_digests,omitempty"`
+	// AddressBook is a digest of the addresses that were set while the group ran; "" from an older
+	// release.
+	AddressBook string `json:"address_book,omitempty"`
+	// Desks holds the last request of each officer since the convention has had a later suite.
+	Desks map[string]Desk `json:"desks,omitempty"`
 
 	NoTCP bool `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
 	// Heartbeat says whether the node sends a heartbeat when it leads; nil from an older release.
@@ -180,6 +185,7 @@ func Check(f *Facts) Report {
 		c.checkOfficers()
 		c.checkLadders()
 		c.checkOtherPartiesStaffing()
+		c.checkDesks()
 	}
 	c.checkRootKey()
 	c.checkFloods()

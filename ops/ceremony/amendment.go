@@ -1,6 +1,7 @@
 package ceremony
 
 import (
+	"fmt"
 	"slices"
 
 	"example.org/hotline/crypto/keys"
@@ -50,8 +51,8 @@ func (d *ConventionDraft) SigningKeys() (ids []keys.ID) {
 // p's former key. That is the way back from a lost key, and also a way to take a party's place. It
 // counts too if one version removes p and a later one brings it back.
 func (a *Amendment) ReplacesRootOf(p hotline.Party) bool {
-	now, former := a.Member(p), hotline.NewestNaming(p, a.earlier).Member(p)
-	return now != nil && former != nil && former.Root != now.Root && !slices.Contains(a.signers, former.Root.ID())
+	changed, byFormer := a.RootChange(p, a.earlier, a.signers)
+	return changed && !byFormer
 }
 
 // Changes returns what the amendment does, a sentence each, the weightiest first: root keys that
@@ -91,4 +92,17 @@ func (a *Amendment) Changes(b *codebook.Book) (list []string) {
 		list = append(list, w.text("unchanged"))
 	}
 	return list
+}
+
+// SuiteWarning returns a warning if raw is a version of the convention that has a later suite than
+// the one before it in d, and otherwise "".
+func (d *Documents) SuiteWarning(raw []byte) string {
+	_, c, err := decodeUnverifiedDocument[*hotline.Convention](raw, "convention")
+	if err != nil || c.Version < 2 || len(d.Conventions) == 0 ||
+		c.Suite <= d.Conventions[min(c.Version-1, uint64(len(d.Conventions)))-1].Suite {
+		return ""
+	}
+	return fmt.Sprintf("version %d has suite %d. A desk whose program lacks that suite stops as soon as its group "+
+		"has the version, at every party, and not only when it comes into force. Check each desk with hotline --version",
+		c.Version, c.Suite)
 }

@@ -78,13 +78,10 @@ func openChannelWithAddresses(c *config.Page, officers []config.Officer, proxy c
 	}
 	l := newChannelState(c.Name, channel, c.AttemptTimeout())
 	l.informs = onlyInforms(c)
-	h, isHTTP := channel.(*httpChannel)
-	t, isTelephone := channel.(*telephone)
-	if isTelephone {
+	if t, ok := channel.(*telephone); ok {
 		t.widenLimits(l)
 	}
-	l.book, err = newAddressBook(c, officers, c.Kind == "smtp" || isTelephone || isHTTP && h.template.Uses("address"))
-	return l, err
+	return l, l.setOfficers(c, officers)
 }
 
 func openChannel(c *config.Page, proxy config.Proxy) (Channel, error) {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -35,7 +36,7 @@ type Pager struct {
 type channelState struct {
 	name    string
 	channel Channel
-	book    addressBook
+	book    atomic.Pointer[addressBook]
 	informs bool // see Pager.Informs
 	timeout time.Duration
 	slots   chan struct{}
@@ -46,8 +47,10 @@ type channelState struct {
 }
 
 func newChannelState(name string, c Channel, timeout time.Duration) *channelState {
-	return &channelState{name: name, channel: c, timeout: timeout, slots: make(chan struct{}, attemptsAtOnce),
+	l := &channelState{name: name, channel: c, timeout: timeout, slots: make(chan struct{}, attemptsAtOnce),
 		flash: make(chan struct{}, flashAtOnce)}
+	l.book.Store(new(addressBook))
+	return l
 }
 
 // Names returns the names of the channels in configured order.
@@ -137,7 +140,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		a.Result, a.Err = hotline.PageAbsent, errAbsent
 		return a
 	}
-	if n.recipients = l.book.recipientsFor(n.Targets); len(n.recipients) == 0 {
+	if n.recipients = l.book.Load().recipientsFor(n.Targets); len(n.recipients) == 0 {
 		a.Result, a.Err = hotline.PageAbsent, errNoAddress
 		return a
 	}

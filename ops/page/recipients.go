@@ -44,6 +44,28 @@ func newAddressBook(c *config.Page, officers []config.Officer, needsAddress bool
 	return b, nil
 }
 
+// SetOfficers replaces the officers' addresses and languages. channels are those with which the
+// pager was opened. A page that is being retried goes to the new address.
+func (p *Pager) SetOfficers(channels []config.Page, officers []config.Officer) error {
+	for i := range channels {
+		if l := p.findChannel(channels[i].Name); l != nil {
+			if err := l.setOfficers(&channels[i], officers); err != nil {
+				return fmt.Errorf("page channel %s: %w", l.name, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (l *channelState) setOfficers(c *config.Page, officers []config.Officer) error {
+	h, isHTTP := l.channel.(*httpChannel)
+	book, err := newAddressBook(c, officers, c.Kind == "smtp" || c.Kind == "sip" || isHTTP && h.template.Uses("address"))
+	if err == nil {
+		l.book.Store(&book)
+	}
+	return err
+}
+
 func (b *addressBook) languageOf(officer string) codebook.Language {
 	return cmp.Or(b.languages[officer], codebook.English)
 }
@@ -81,11 +103,11 @@ func (b *addressBook) recipientsFor(officers []string) (list []recipient) {
 // Reaches reports whether the named channel exists and has somewhere to send a page for an officer.
 func (p *Pager) Reaches(channel, officer string) bool {
 	l := p.findChannel(channel)
-	return l != nil && len(l.book.recipientsFor([]string{officer})) > 0
+	return l != nil && len(l.book.Load().recipientsFor([]string{officer})) > 0
 }
 
 // HasAddress reports whether an officer has an address of their own on the named channel.
 func (p *Pager) HasAddress(channel, officer string) bool {
 	l := p.findChannel(channel)
-	return l != nil && slices.ContainsFunc(l.book.own, func(r recipient) bool { return r.officers[0] == officer })
+	return l != nil && slices.ContainsFunc(l.book.Load().own, func(r recipient) bool { return r.officers[0] == officer })
 }

@@ -157,8 +157,8 @@ func (c *Ceremony) hasPagingFlags() bool { return len(c.Given.Wake)+len(c.Given.
 // checkPagingFlags refuses answers on waking people that would not reach the nodes, because
 // pagingFile, with the given tables, or a node's configuration already has other channels.
 func (c *Ceremony) checkPagingFlags(pagingTOML table) error {
-	const edit = "change [[page]], [[officer]] or [heartbeat] in " + ConfigFile + " of each node, and restart the nodes " +
-		"(PAGING.md, Wake people)"
+	const edit = "change an officer with hotlined address, or [[page]] or [heartbeat] in " + ConfigFile +
+		" of each node, and restart the nodes (PAGING.md, Wake people)"
 	var away []string
 	for _, file := range c.directoryFile.Nodes {
 		node := roleNameFromPath(file)

@@ -67,6 +67,11 @@ func (c *Ceremony) AddOfficer(nameAndRoles, publicKeyFile string) (*Changed, err
 	if err != nil {
 		return nil, err
 	}
+	if c.directoryFile.Post == "" && !c.cannotAnswerPages(name) {
+		r.Next = append(r.Next, Step{Text: "On the same node, say how " + name + " is woken, unless that stays as it " +
+			"is. Name a page channel, such as phone. Every node takes it over, without a restart:",
+			Command: "sudo hotlined address " + name + " CHANNEL=ADDRESS --language en"})
+	}
 	r.Next = append(r.Next, c.officerFolderHandoverSteps(name)...)
 	if c.directoryFile.Post == "" && !c.cannotAnswerPages(name) {
 		r.Next = append(r.Next, Step{Text: "If the party has a ladder of its own, " + name +

@@ -26,7 +26,7 @@ import (
 const pagingFile = "pages.toml"
 
 const pagingHead = `# How people are woken. Setup copies these tables to the settings of each node that has no [[page]] yet.
-# After that, change the node's own hotlined.toml.
+# After that, change channels in the node's own hotlined.toml, and officers with hotlined address.
 
 `
 

@@ -21,11 +21,6 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 	for range 2 {
 		doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
 	}
-	again, asked := heard(t, a, Answers{})
-	if _, err := again.RotateKeys(); err == nil ||
-		!strings.Contains(strings.Join(asked.told, " "), "rotated already, by directory 3") {
-		t.Errorf("one more rotation says %q: %v", asked.told, err)
-	}
 	c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now, Cost: keys.TestnetCost()}
 	if err := c.openPartyFolder(); err != nil {
 		t.Fatal(err)
@@ -74,5 +69,16 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 	holds("XA-2/keys", own[1:]...)
 	if _, err := os.Stat(filepath.Join(a, "XA-2", ConfigFile)); err != nil {
 		t.Error(err)
+	}
+}
+
+// Promise: a rotation that follows another says so before it asks, and says how to finish the first.
+func TestSecondRotationWarns(t *testing.T) {
+	a, _ := setUp(t, false)
+	doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
+	again, asked := heard(t, a, Answers{})
+	if _, err := again.RotateKeys(); err == nil ||
+		!strings.Contains(strings.Join(asked.told, " "), "rotated already, by directory 2") {
+		t.Errorf("one more rotation says %q: %v", asked.told, err)
 	}
 }

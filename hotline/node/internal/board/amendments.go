@@ -48,6 +48,9 @@ func (x *amendments) read(now hotline.Time) (list []ready.Amendment, err error) 
 		if a = x.entry(c.Version); a.Changes == nil {
 			signed := ceremony.SignedAmendment(versions, c.Version)
 			a.ValidFrom, a.ReplacesOurRoot = c.ValidFrom, signed.ReplacesRootOf(self)
+			if c.Suite > versions[c.Version-2].Suite {
+				a.RaisesSuiteTo = c.Suite
+			}
 			a.Changes = signed.Changes(codebook.Open(codebook.English))
 		}
 		list = append(list, *a)

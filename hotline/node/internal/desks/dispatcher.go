@@ -37,6 +37,8 @@ type Dispatcher struct {
 	Envelopes Envelopes
 	Files     *filestore.Store
 
+	Progress Progress
+
 	open        connLimiter
 	lastCurrent atomic.Int64 // the hotline.Time at which a read last found this node current
 }
@@ -129,6 +131,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.CacheKey != nil:
 		return d.Reader.sendSearchCacheKey(who, send)
 	case r.Documents != nil:
+		d.Store.View(func(s *ledger.State) { d.Progress.note(s, who.Name, r.Documents, d.Now()) })
 		return d.Reader.listDocuments(r.Documents, send)
 	case r.Drafts != nil:
 		return d.Reader.listDrafts(who, send)

@@ -45,6 +45,9 @@ type Request struct {
 	// Reinstate accepts the directory in Command even if it brings back a key.
 	Reinstate bool `cbor:"70,keyasint,omitempty"`
 
+	// Addresses holds the sender's addresses of officers, as JSON, and asks for the node's.
+	Addresses []byte `cbor:"71,keyasint,omitempty"`
+
 	// Once proposes the detection in Command only if no earlier detection has its ticket.
 	Once bool `cbor:"34,keyasint,omitempty"`
 
@@ -75,6 +78,8 @@ type Reply struct {
 	Piece          []byte             `cbor:"14,keyasint,omitempty"`
 	// the node's readiness report, as JSON
 	Report []byte `cbor:"15,keyasint,omitempty"`
+	// the node's addresses of officers, as JSON
+	Addresses []byte `cbor:"71,keyasint,omitempty"`
 }
 
 // Refusal returns the reply that reports err.

@@ -1,0 +1,128 @@
+package addresses
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/config"
+)
+
+// File, in the data directory, holds the settings.
+const File = "addresses.json"
+
+// setting is an officer's address on one channel, or their language.
+type setting struct {
+	Officer string `json:"officer"`
+	Channel string `json:"channel,omitempty"` // "" for the language
+	// Value is "" for an address that was removed, so that the configured one stays out of use.
+	Value string       `json:"value"`
+	At    hotline.Time `json:"at"`
+	// Directory is the number of the directory that was in force.
+	Directory uint64 `json:"directory"`
+}
+
+// settings are sorted by officer and channel, with none twice.
+type settings []setting
+
+func compareSubjects(a, b setting) int {
+	return cmp.Or(cmp.Compare(a.Officer, b.Officer), cmp.Compare(a.Channel, b.Channel))
+}
+
+// merge returns the newest setting of each subject. Every node gets the same result, in whatever
+// order it hears of changes. It drops what was set before one of our directories left the officer
+// out, because the name may pass to another person.
+func (s settings) merge(other settings, directories []*hotline.SignedDirectory) settings {
+	all := slices.DeleteFunc(slices.Concat(s, other), func(x setting) bool {
+		return slices.ContainsFunc(directories, func(d *hotline.SignedDirectory) bool {
+			return d.Number > x.Directory && d.OfficerByName(x.Officer) == nil
+		})
+	})
+	slices.SortFunc(all, func(a, b setting) int {
+		return cmp.Or(compareSubjects(a, b), cmp.Compare(b.At, a.At), cmp.Compare(a.Value, b.Value),
+			cmp.Compare(b.Directory, a.Directory))
+	})
+	return slices.CompactFunc(all, func(a, b setting) bool { return compareSubjects(a, b) == 0 })
+}
+
+// over returns the officers of a configuration, with the settings in place of what they replace.
+// It skips an address that does not fit this node's channels; the readiness check reports the gap.
+func (s settings) over(cfg *config.Config) []config.Officer {
+	list := slices.Clone(cfg.Officers)
+	for _, x := range s {
+		i := slices.IndexFunc(list, func(o config.Officer) bool { return o.Name == x.Officer })
+		if i < 0 {
+			i, list = len(list), append(list, config.Officer{Name: x.Officer})
+		}
+		o := &list[i]
+		if x.Channel == "" {
+			o.Language = x.Value
+			continue
+		}
+		addresses := map[string]string{}
+		maps.Copy(addresses, o.Addresses)
+		delete(addresses, x.Channel)
+		if address, err := normalize(cfg, x.Channel, x.Value); err == nil {
+			addresses[x.Channel] = address
+		}
+		o.Addresses = addresses
+	}
+	return list
+}
+
+func findChannel(cfg *config.Config, name string) (*config.Page, error) {
+	var names []string
+	for i := range cfg.Pages {
+		if names = append(names, cfg.Pages[i].Name); names[i] == name {
+			return &cfg.Pages[i], nil
+		}
+	}
+	if len(names) == 0 {
+		return nil, fmt.Errorf("node %s has no page channel: add a [[page]] table to its configuration", cfg.Node)
+	}
+	return nil, fmt.Errorf("node %s has no page channel %q: choose from %q", cfg.Node, name, names)
+}
+
+func normalize(cfg *config.Config, channel, address string) (string, error) {
+	p, err := findChannel(cfg, channel)
+	if err != nil {
+		return "", err
+	}
+	if address, err = p.NormalizeAddress(address); err != nil {
+		return "", fmt.Errorf("address on %s: %w", channel, err)
+	}
+	return address, nil
+}
+
+func (s settings) encode() []byte {
+	raw, _ := json.Marshal(append(settings{}, s...)) // plain data; never null
+	return raw
+}
+
+func load(data string) (s settings, err error) {
+	path := filepath.Join(data, File)
+	raw, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(raw, &s); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return s.merge(nil, nil), nil
+}
+
+// Saved returns the officers as the node of this configuration pages them. The node need not run.
+func Saved(cfg *config.Config) ([]config.Officer, error) {
+	s, err := load(cfg.Data)
+	return s.over(cfg), err
+}

@@ -1,0 +1,59 @@
+package testnet
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+)
+
+// playOldFolder plays the runbook's section "An old copy of the party's folder".
+func (l *lifetimeScenario) playOldFolder() {
+	l.command(safe, "hotline officer add XA-L3=liaison --dir XA").expectSuccess()
+	l.importDirectory()
+	l.installOfficerFolder("XA-L3")
+	l.copyFolder("XA", "XA-old")
+	shared := l.directory
+	l.command("XA-R1", "hotline officer suspend XA-L3").expectSuccess()
+	l.command(safe, "hotline officer remove XA-L3 --dir XA").expectSuccess()
+	l.importDirectory()
+
+	l.failOnError(os.Rename(l.path("XA"), l.path("XA-lost")))
+	l.failOnError(os.Rename(l.path("XA-old"), l.path("XA")))
+	l.printStep("XA's folder is lost, and a copy that still lists XA-L3 takes its place")
+	l.directory = shared
+	for i, refusal := range []string{"old-number", "brings back keys that were taken out of use (officer XA-L3)"} {
+		l.command(safe, fmt.Sprintf("hotline officer add XA-U%d=auditor --dir XA", i+1)).expectSuccess()
+		handIn := l.command(l.xa[0], "hotlined import "+l.countSignedDirectory())
+		handIn.expectFailure(refusal)
+		handIn.expectFailure("hotline directory update accepted")
+	}
+	l.command("XA-L3", "hotline status").expectFailure("denied")
+
+	l.copyFolder(filepath.Join(nodeDataDir(l.xa[0]), "accepted"), filepath.Join("stick", "accepted"))
+	update := l.runbookCommand("ceremony", "hotline directory update accepted --dir XA", "accepted",
+		filepath.Join("stick", "accepted"))
+	update.withArgs("--yes", "--passphrase", "file:"+l.path("passphrase")).expectSuccess("officer XA-L3 is removed")
+	l.command(safe, "hotline officer add XA-U1=auditor --dir XA").expectSuccess()
+	l.importDirectory("officer XA-U1 is added")
+	l.installOfficerFolder("XA-U1")
+	l.command("XA-U1", "hotline documents").retryUntilSuccess()
+	l.command("XA-L3", "hotline status").expectFailure("denied")
+}
+
+// copyFolder copies a folder with its files' permissions.
+func (l *lifetimeScenario) copyFolder(from, to string) {
+	l.failOnError(filepath.Walk(l.path(from), func(path string, info os.FileInfo, err error) error {
+		if err != nil {
+			return err
+		}
+		target := l.path(to) + path[len(l.path(from)):]
+		if info.IsDir() {
+			return os.Mkdir(target, info.Mode().Perm())
+		}
+		data, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(target, data, info.Mode().Perm())
+	}))
+}
