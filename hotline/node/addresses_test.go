@@ -1,10 +1,14 @@
 package node_test
 
 import (
+	"bytes"
+	"context"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -14,7 +18,7 @@ import (
 )
 
 // Promise: an address and a language that are set on one node are used by every node without a
-// restart, also by one that was down. They outlast a restart, and end when the officer is removed.
+// restart, also by one that was down. A backup keeps them. They end when the officer is removed.
 func TestAddressReachesEveryNode(t *testing.T) {
 	t.Parallel()
 	pages := make(chan string, 256)
@@ -62,6 +66,24 @@ func TestAddressReachesEveryNode(t *testing.T) {
 	until(t, "the change on the node that was down", func() bool {
 		return paged(2) == "[{XB-L1  map[app:changed]} {XB-L2 fr map[app:added]}] <nil>"
 	})
+	job := node.BackupJob{Config: b.cfgs[0], Folder: t.TempDir(), Keep: 1, Log: slog.New(slog.DiscardHandler),
+		Ask: func(ctx context.Context, request []byte) (io.ReadCloser, error) {
+			var answer bytes.Buffer
+			return io.NopCloser(&answer), b.nodes[0].ServeBackup(ctx, request, &answer)
+		}}
+	var backup *node.BackupInfo
+	until(t, "a backup", func() bool {
+		backup, _ = job.Run(t.Context()) // the group may be electing
+		return backup != nil
+	})
+	restored := *b.cfgs[0]
+	restored.Data = filepath.Join(t.TempDir(), "data")
+	if _, err := node.Restore(&restored, backup.Dir, testPassphrase, job.Log); err != nil {
+		t.Fatal(err)
+	}
+	if officers, err := node.PagedOfficers(&restored); fmt.Sprint(officers, err) != paged(0) {
+		t.Errorf("after a restore: %v, %v", officers, err)
+	}
 	until(t, "a directory without the officer", func() bool {
 		_ = b.nodes[0].Import(t.Context(), b.without(2, "XB-L2"), false) // the group may be electing
 		return !strings.Contains(paged(0)+paged(1)+paged(2), "XB-L2")

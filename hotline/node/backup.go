@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/node/internal/addresses"
 	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
@@ -61,6 +62,9 @@ func (j *BackupJob) Run(ctx context.Context) (_ *BackupInfo, err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(folder.Scratch())) }()
 	fetched := filepath.Join(folder.Scratch(), "backup")
 	if err := j.fetch(ctx, folder, fetched); err != nil {
+		return nil, err
+	}
+	if err := addresses.Copy(j.Config.Data, fetched); err != nil {
 		return nil, err
 	}
 	info, err := j.testRestore(fetched, filepath.Join(folder.Scratch(), "data"))

@@ -253,7 +253,7 @@ func (r *recoverer) replaceDataDir(b *openedBackup, record *recovery.Record) err
 		if err != nil {
 			return err
 		}
-		b = &openedBackup{state: state}
+		b = &openedBackup{state: state, dir: data}
 	}
 	if err := b.writeTo(next, raftServerByName(r.ownDirectory(), r.cfg.Node), r.log); err != nil {
 		return err

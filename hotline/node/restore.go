@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/addresses"
 	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/documents"
@@ -124,6 +125,7 @@ func ConfirmWithoutPeers(cfg *config.Config) error {
 // openedBackup is a verified backup. If manifest and archive are nil, it stands for an empty log.
 type openedBackup struct {
 	manifest *hotline.Backup
+	dir      string // where the saved addresses of officers are, if there are any
 	archive  *tlog.Archive
 	state    []byte
 	asOf     hotline.Time // the log's time in state
@@ -137,7 +139,7 @@ func openBackup(dir string, docs *ceremony.Documents, own *hotline.SignedDirecto
 		return nil, err
 	}
 	own = findBackupSigningDirectory(raw, docs, own)
-	b, convention := &openedBackup{}, docs.Conventions[0].ID
+	b, convention := &openedBackup{dir: dir}, docs.Conventions[0].ID
 	if b.manifest, err = hotline.OpenBackup(raw, own.Log); err != nil {
 		return nil, fmt.Errorf("%s: %w", hotline.BackupManifest, err)
 	}
@@ -232,6 +234,9 @@ func (b *openedBackup) writeTo(data string, self replica.Server, log *slog.Logge
 		if err := os.WriteFile(filepath.Join(tmp, recovery.RestoredFile), nil, 0o600); err != nil {
 			return err
 		}
+	}
+	if err := addresses.Copy(b.dir, tmp); err != nil {
+		return err
 	}
 	if err := replica.Seed(filepath.Join(tmp, "raft"), self, bytes.NewReader(b.state), log); err != nil {
 		return err

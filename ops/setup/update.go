@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
@@ -91,7 +92,10 @@ func (c *Ceremony) adoptNewestDirectory(number uint64, dropped [][]byte) error {
 	if err := c.openPartyFolder(); err != nil {
 		return err
 	}
-	return c.writeFolders()
+	if err := c.writeFolders(); err != nil {
+		return err
+	}
+	return c.writeKit()
 }
 
 // pageOfNewestDirectory returns the party.toml that describes the newest directory. It moves the
@@ -106,15 +110,15 @@ func (c *Ceremony) pageOfNewestDirectory(attic string) (*ceremony.Page, error) {
 	current := map[string]string{} // the public files that are still right, by holder
 	for _, file := range files {
 		k, _, err := ceremony.InspectKey(file)
-		if errors.Is(err, fs.ErrNotExist) || filepath.Dir(file) == c.pathInFolder(listedDir) {
+		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		} else if err != nil {
 			return nil, err
 		}
 		if listed := ceremony.ListedIn(&d.Directory, k.Name); listed == nil || listed.Signing != k.Signing {
 			err = c.moveAside(k.Name, attic)
-		} else if current[k.Name] = file; listed.Address != k.Address {
-			err = savePublicKey(listed, file, 0o700, ceremony.ReplaceDraft)
+		} else if filepath.Dir(file) != c.pathInFolder(listedDir) {
+			current[k.Name], err = file, savePublicKey(listed, file, 0o700, ceremony.ReplaceDraft) // its address may be new
 		}
 		if err != nil {
 			return nil, err
@@ -182,20 +186,23 @@ func (c *Ceremony) findOrRebuildGroupFolder(attic string) (string, error) {
 	return c.pathInFolder(set), nil
 }
 
-// moveAside moves a file or folder of the party's folder to attic, if it exists.
+// moveAside moves a file or folder of the party's folder to attic, if it exists, and its copy in the
+// recovery kit too.
 func (c *Ceremony) moveAside(name, attic string) error {
-	err := os.Rename(c.pathInFolder(name), filepath.Join(attic, filepath.Base(name)))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
+	for _, name := range []string{filepath.Join(kitDir, name), name} {
+		err := os.Rename(c.pathInFolder(name), filepath.Join(attic, strings.ReplaceAll(filepath.ToSlash(name), "/", "-")))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		if err == nil && name != listedDir && name != jobFile {
+			c.People.Tell("    %s is out of date, and is now in %s", name, attic)
+		}
 	}
-	if err == nil && name != listedDir && name != jobFile {
-		c.People.Tell("    %s is out of date, and is now in %s", name, attic)
-	}
-	return err
+	return nil
 }
 
-// dropDocuments takes documents out of the public folder and the folders of nodes and officers,
-// from where they would spread. attic keeps a record of what the root key has signed.
+// dropDocuments takes documents out of the public folder, the recovery kit and the folders of nodes
+// and officers, from where they would spread. attic keeps a record of what was signed.
 func (c *Ceremony) dropDocuments(dropped [][]byte, attic string) error {
 	for _, raw := range dropped {
 		name, _ := ceremony.DocumentName(raw) // a verified document has a name
@@ -203,13 +210,13 @@ func (c *Ceremony) dropDocuments(dropped [][]byte, attic string) error {
 			return err
 		}
 	}
-	dirs, err := fs.Glob(os.DirFS(c.Dir), "*/"+documentsDir)
-	if err != nil {
-		return err
-	}
 	// The public folder comes last: while it has the documents, a repeated run drops them again.
-	for _, dir := range append(dirs, PublicDir) {
-		if err := ceremony.RemoveDocuments(c.pathInFolder(dir), dropped); err != nil {
+	for _, pattern := range []string{"*/" + documentsDir, kitDir + "/*/" + documentsDir, kitDir + "/" + PublicDir, PublicDir} {
+		dirs, err := fs.Glob(os.DirFS(c.Dir), pattern)
+		for _, dir := range dirs {
+			err = errors.Join(err, ceremony.RemoveDocuments(c.pathInFolder(dir), dropped))
+		}
+		if err != nil {
 			return err
 		}
 	}

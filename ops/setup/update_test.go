@@ -65,7 +65,8 @@ func TestOldCopyIsBroughtUpToDate(t *testing.T) {
 	if r.Number != 8 || len(r.Changes) != 1 || !strings.HasPrefix(r.Changes[0], "officer XB-L3 is added") {
 		t.Errorf("directory %d with changes %q", r.Number, r.Changes)
 	}
-	for _, dir := range []string{PublicDir, "XB-1/documents", "XB-R1/documents", "XB-L3/documents"} {
+	for _, dir := range []string{PublicDir, "XB-1/documents", "XB-R1/documents", "XB-L3/documents",
+		kitDir + "/public", kitDir + "/XB-1/documents"} {
 		if _, dropped := load(filepath.Join(old, dir)).Reconcile("XB", load(accepted).Raw()); len(dropped) > 0 {
 			t.Errorf("%s still holds %d refused documents", dir, len(dropped))
 		}
