@@ -1,5 +1,6 @@
-// Package report lays out a [view.Report] as one A4 page of HTML, for the command and the console.
-// It is not for other modules. What does not fit is left out, and the page counts it.
+// Package report (public only for this module; use ops/client) lays out a [view.Report] as one A4
+// page of HTML, for the command and the console. It is not for other modules. What does not fit is
+// left out, and the page counts it.
 package report
 
 import (
