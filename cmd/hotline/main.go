@@ -110,6 +110,7 @@ func newRootCmdOf(a *app) *cobra.Command {
 		newExportCmd(a), newBackupCmd(a), newProofCmd(a), newEnvelopeCmd(a), newFileCmd(a), newDrillCmd(a),
 		newDocumentsCmd(a), newResendCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a),
 		newSearchCmd(a), newWarnCmd(a), newEventsCmd(a), newBridgeCmd(a))
+	root.AddCommand(newNoteCmd(a))
 	installArgumentChecks(root)
 	addHelp(root)
 	return root

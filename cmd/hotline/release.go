@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -72,7 +73,9 @@ func (s *session) findDrafts(ctx context.Context, id string) ([]*view.Draft, err
 func (s *session) releaseDrafts(ctx context.Context, list []*view.Draft, yes bool) error {
 	expect := func() {
 		for _, d := range list {
-			s.Reader().Expect(ctx, officer.NeedsToSign(&d.Statement.Header, d.Body))
+			needs := officer.NeedsToSign(&d.Statement.Header, d.Body)
+			needs.NewestNotes = d.Statement.Header.Kind == hotline.KindHandover
+			s.Reader().Expect(ctx, needs)
 		}
 	}
 	expect()
@@ -132,6 +135,7 @@ func (s *session) writeDraftForReview(ctx context.Context, p *terminal.Sheet, d 
 	s.writeAudienceAndCautions(ctx, p, &st.Header, nil)
 	found, _ := s.Composer().CheckDraft(ctx, d) // the release checks again, and reports an error
 	writeWrappedText(p, found.Cautions(p.Book)...)
+	s.writeHandoverNotes(ctx, p, &st.Header)
 	return found.Addresses()
 }
 

@@ -68,6 +68,8 @@ func TestRoundTrips(t *testing.T) {
 		for range 4 {
 			run(6, "XA-L1", "send text --re "+alert+" --to XB --text Looking.")
 		}
+		run(5, "XA-L1", "note "+alert+" --owner me --text Mine.")
+		run(5, "XA-L1", "note")
 		run(5, "XA-L1", "show "+alert)
 		run(5, "XB-L1", "inbox")
 		run(5, "XB-L1", "show "+alert)

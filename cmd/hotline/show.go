@@ -57,7 +57,7 @@ func newShowCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&abuse.reporter, "reporter", "",
 		`with --format xarf: your team, as "CERT XA <abuse@cert.example>"; default: reporter in profile.toml`)
 	cmd.Flags().StringVar(&abuse.source, "source", "", "with --format xarf: only the report on this address")
-	needs := func(args []string) officer.Needs { return officer.Needs{Cases: args} }
+	needs := func(args []string) officer.Needs { return officer.Needs{Cases: args, Notes: args} }
 	inLog := a.withAct(needs, func(ctx context.Context, s *session, args []string) error {
 		if printed.file != "" {
 			return s.writeCaseReport(ctx, args[0], &printed)
@@ -76,7 +76,7 @@ func newShowCmd(a *app) *cobra.Command {
 			return s.writeInExportFormat(ctx, v, st, format, abuse)
 		}
 		s.markRetracted(ctx, &v.Item)
-		return s.showStatement(v, st, s.fetchAddresses(ctx, st)...)
+		return s.showStatement(v, st, s.fetchNotebook(ctx, args[0]), s.fetchAddresses(ctx, st)...)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if (disclosed != "") == (len(args) == 1) || disclosed != "" && disclose != "" {
@@ -121,8 +121,9 @@ func pointersToInboxItems(items []desk.InboxItem) (list []*desk.InboxItem) {
 	return list
 }
 
-// showStatement prints a statement, and the addresses of its case.
-func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement, addresses ...indicators.Listing) error {
+// showStatement prints a statement, and the addresses and notes of its case. notes may be nil.
+func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement, notes *view.Notebook,
+	addresses ...indicators.Listing) error {
 	body, err := view.OpenBody(st, v.Body, v.Blind)
 	if err != nil {
 		return err
@@ -163,10 +164,17 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement, address
 	if len(addresses) > 0 {
 		result["addresses"] = addressesJSON(addresses)
 	}
+	if notes != nil {
+		result["notebook"] = notebookJSON(notes)
+	}
 	return s.printJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.WriteEntry(s.Documents, v, st, body)
 		writeAddresses(p, st.ID, addresses)
 		writeInquiryProgress(p, requests)
+		if notes != nil {
+			p.Line()
+			writeNotebooks(p, *notes)
+		}
 	})
 }
 

@@ -29,8 +29,8 @@ var errNotKept = errors.New("the answer is not kept")
 
 // Act keeps the group's answers for the length of one command or one view, so that each is asked
 // for once, and many in one round trip (SPEC §12.5). It keeps the answers to status, duties,
-// drafts, triage, inbox, show, ladder, ready and build. Each request that changes the group's state
-// makes it forget them all. Its methods do nothing on a nil Act.
+// drafts, triage, inbox, show, ladder, ready, build and notes. Each request that changes the
+// group's state makes it forget them all. Its methods do nothing on a nil Act.
 type Act struct {
 	parent  context.Context
 	slots   chan struct{}
@@ -160,7 +160,7 @@ func (c *Client) Expect(ctx context.Context, list ...*Request) {
 // isKept reports whether an act keeps the answer to the request.
 func (r *Request) isKept() bool {
 	return r.Status != nil || r.Duties != nil || r.Drafts != nil || r.Triage != nil || r.Inbox != nil ||
-		r.Show != nil || r.Ladder != nil || r.Ready != nil || r.Build != nil
+		r.Show != nil || r.Ladder != nil || r.Ready != nil || r.Build != nil || r.Notes != nil
 }
 
 func (r *Request) clone() (*Request, error) {

@@ -24,6 +24,8 @@ const (
 	CauseAmendment      Cause = "amendment"     // the convention has a new version
 	// a new version names a root key for us that our former key has not signed for
 	CauseRootKey Cause = "root-key-replaced"
+	// an officer has called the duty director to a case
+	CauseDirector Cause = "director-called"
 )
 
 // Step is what a person should do next about an item.

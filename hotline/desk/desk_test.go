@@ -188,6 +188,7 @@ func requests() map[string]*Request {
 		"build": {Build: &BuildRequest{}}, "outgoing": {Outgoing: &OutgoingRequest{To: "XB"}},
 		"incoming": {Incoming: &IncomingRequest{Envelope: []byte{1}}},
 		"keep":     {Keep: &KeepRequest{Size: 1, Piece: []byte{1}}}, "piece": {Piece: &PieceRequest{}}, "files": {Files: &FilesRequest{}},
+		"note": {Note: &NoteRequest{Note: []byte{1}}}, "notes": {Notes: &NotesRequest{}},
 		"take":  {Take: &TakeRequest{Peer: "XB"}},
 		"ready": {Ready: &ReadyRequest{}}, "duties": {Duties: &DutiesRequest{}},
 	}
@@ -213,6 +214,7 @@ func TestEachRoleMayAskWhatTheTableSays(t *testing.T) {
 		"suspend": "A1", "bodies": "A1 L1 O1 R1", "cachekey": "A1 L1 O1 R1",
 		"paths": "A1 L1 O1 R1 T1 U1", "publish": "A1 T1", "submit": "A1 L1 O1 R1 T1", "draft": "A1 L1 O1 R1",
 		"drafts": "A1 L1 O1 R1", "withdraw": "A1 L1 O1 R1", "take": "A1 L1 O1 R1",
+		"note": "A1 L1 O1 R1", "notes": "A1 L1 O1 R1",
 		"hits": "C1 O1 T1", "triage": "A1 O1 R1", "dismiss": "O1 R1", "export": "A1 T1 U1", "backup": "A1 T1",
 		"outgoing": "A1 L1 O1 R1 T1", "incoming": "A1 L1 O1 R1 T1",
 		"keep": "A1 L1 O1 R1", "piece": "A1 L1 O1 R1", "files": "A1 L1 O1 R1",

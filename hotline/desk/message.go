@@ -112,6 +112,10 @@ func (r *Request) check() error {
 		return r.Documents.check()
 	case r.Gather != nil:
 		return r.Gather.check()
+	case r.Notes != nil:
+		return r.Notes.check()
+	case r.Note != nil:
+		return checkByteLength("note", r.Note.Note, hotline.MaxCaseNote)
 	case r.Publish != nil:
 		return checkByteLength("document", r.Publish.Document, hotline.MaxDocument)
 	case r.Suspend != nil:

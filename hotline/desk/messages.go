@@ -52,6 +52,9 @@ type Request struct {
 	Events *EventsRequest `cbor:"34,keyasint,omitempty"` // answered by Reply.Events
 	// answered by a stream of Reply.Inbox and Reply.Show
 	Gather *GatherRequest `cbor:"61,keyasint,omitempty"`
+
+	Note  *NoteRequest  `cbor:"70,keyasint,omitempty"` // answered by Reply.Notebook
+	Notes *NotesRequest `cbor:"71,keyasint,omitempty"` // answered by a stream of Reply.Notebook
 }
 
 // StatusRequest requests the state of the node, the group, its lines and its duties.

@@ -39,6 +39,7 @@ type Reply struct {
 
 	Attention *AttentionView `cbor:"50,keyasint,omitempty"` // beside Status, if asked for
 	Take      *TakeView      `cbor:"51,keyasint,omitempty"`
+	Notebook  *NotebookView  `cbor:"70,keyasint,omitempty"`
 
 	Events *EventsView `cbor:"34,keyasint,omitempty"`
 	// Stale accompanies each reply to a read if the node is not current; an empty stream then has

@@ -102,6 +102,8 @@ var rights = []accessRule{
 	{"drafts", drafting, streams},
 	{"withdraw", drafting, writesOnce},
 	{"take", drafting, writes},
+	{"note", drafting, writes},
+	{"notes", drafting, streams},
 	{"hits", []hotline.Role{hotline.Operator, hotline.Technician, hotline.Reporter}, writes},
 	{"triage", []hotline.Role{hotline.Operator, hotline.Releaser, hotline.Authority}, streams},
 	{"dismiss", []hotline.Role{hotline.Operator, hotline.Releaser}, writesOnce},

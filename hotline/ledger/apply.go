@@ -96,6 +96,8 @@ func (r *commandRun) dispatchCommand() error {
 		return r.storeCheckpointToCosign()
 	case Suspend:
 		return r.suspendOfficer()
+	case Note:
+		return r.storeNote()
 	}
 	return hotline.Refuse(hotline.CodeInternal,
 		"command type %d is unknown to version %d of the rules: update this node", uint64(r.c.Type), r.s.rules)

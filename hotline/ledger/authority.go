@@ -68,6 +68,8 @@ func (s *State) Verify(c *Command, own func(index uint64) (*Own, error)) error {
 		return s.verifyStatement(st)
 	case Receipt:
 		return s.verifyReceipt(c, own)
+	case Note:
+		return s.verifyNote(c)
 	case Cosign:
 		return s.verifyCheckpointToCosign(c)
 	case Witness:

@@ -30,6 +30,8 @@ const (
 	Draft   CommandType = 18 // stores a statement that waits for its second signature
 	Cosign  CommandType = 19 // records a peer's checkpoint before we cosign it
 	Suspend CommandType = 24 // an authority (Command.By) suspends an officer's key (Command.Key)
+	// Note stores an officer's note on a case. Command.Voters names the nodes that know notes.
+	Note CommandType = 25
 )
 
 //go:generate go run ../cborgen Command
@@ -68,6 +70,7 @@ type Command struct {
 	// withdraws a draft.
 	By     string          `cbor:"20,keyasint,omitempty"`
 	Handed *hotline.Handed `cbor:"21,keyasint,omitempty"`
+	Note   []byte          `cbor:"22,keyasint,omitempty"` // a signed hotline.CaseNote
 
 	parts parts
 }

@@ -28,5 +28,6 @@ func (v *Command) Written(w *hotline.Wire) {
 	f.MayBytes(19, &v.Anchor)
 	hotline.MayText(&f, 20, &v.By)
 	hotline.MayAny(&f, 21, &v.Handed)
+	f.MayBytes(22, &v.Note)
 	f.End()
 }

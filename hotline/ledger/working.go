@@ -21,6 +21,9 @@ type Working struct {
 	// Suspensions is omitted from a snapshot while it is empty, so that older nodes can still read
 	// the snapshot.
 	Suspensions []Suspension `cbor:",omitempty"`
+	// Notebooks, by their newest note, and NoteNodes are omitted likewise.
+	Notebooks []Notebook `cbor:",omitempty"`
+	NoteNodes []string   `cbor:",omitempty"` // see State.NodesKnowingNotes
 }
 
 // DraftItem is a statement that waits for its next author.

@@ -63,6 +63,12 @@ func (h *commandHandler) handleCommand(ctx context.Context, a *group.Request) *g
 			return group.Refusal(err)
 		}
 	}
+	if c.Type == ledger.Note {
+		var err error
+		if c.Voters, err = h.checker.CheckNodesKnowNotes(ctx); err != nil {
+			return group.Refusal(err)
+		}
+	}
 	if c.Type == ledger.Submit && a.Once {
 		return h.tickets.proposeIfTicketNew(ctx, c)
 	}

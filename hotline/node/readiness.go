@@ -23,7 +23,7 @@ import (
 // readinessReport returns this node's part of the readiness check: version, disk, channels, lines
 // and faults.
 func (n *Node) readinessReport() ready.Node {
-	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite,
+	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite, Notes: true,
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
 	r.FirstBackupFails = n.local.backups.FirstFailure()

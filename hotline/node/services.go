@@ -158,6 +158,8 @@ func (n *Node) initDesks() {
 			PeerView: n.peers.lines.peerView, Roster: n.roster, Endpoint: n.peers.endpoint, Board: n.local.board},
 		Admin: &desks.Admin{Publish: n.Publish, Commit: n.commitViaLeader, CatchUp: n.catchUpWithLeader,
 			Reports: n.local.poller.Reports},
+		Notes: &desks.Notes{Store: n.store, Keys: n.keys, Board: n.local.board, Commit: n.commitViaLeader,
+			CatchUp: n.catchUpWithLeader, Self: n.readinessReport},
 		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, Keys: n.keys, Docs: n.docs,
 			CanSign: n.peers.prover.checkCanSign, Checkpoint: n.peers.prover.signCheckpoint,
 			CheckRoot: n.peers.prover.checkRootOnDisk},

@@ -151,6 +151,8 @@ type Node struct {
 	Paged []string `json:"paged,omitempty"`
 	// Attention is what the node shares about the list of what needs a person (SPEC §6.19).
 	Attention json.RawMessage `json:"attention,omitempty"`
+	// Notes is set if the node knows the command and the state of notes (SPEC §12.6).
+	Notes bool `json:"notes,omitempty"`
 
 	Silent hotline.Time `json:"-"` // since when the node has not answered; 0 if it answers
 	// the node answers, but its release is too old to report readiness

@@ -30,6 +30,10 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 		case class == hotline.DutyAcknowledge || view.WhoOwes(class) == view.Line:
 		case it.Cause == desk.CauseDraft || it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero():
 			// Drafts follow with their text. Hits and findings have requests of their own.
+		case it.Cause == desk.CauseDirector && slices.Contains(it.Who, s.Self.Name):
+			a.Alarms = append(a.Alarms, t)
+		case it.Cause == desk.CauseDirector:
+			a.Waits = append(a.Waits, t)
 		case it.Step == desk.StepTelephone && it.Rings:
 			if s.MayTake() {
 				t.Action = view.Telephone

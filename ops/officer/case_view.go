@@ -39,6 +39,9 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 	if c.Conversation, err = s.readConversation(ctx, &file, past, skip); err != nil {
 		return nil, err
 	}
+	if c.Notebook, err = s.Notebook(ctx, id); err != nil {
+		return nil, err
+	}
 	if c.Linked, err = s.linkedCases(ctx, past); err != nil {
 		return nil, err
 	}

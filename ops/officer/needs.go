@@ -24,6 +24,9 @@ type Needs struct {
 	// Statements are read alone, and Cases with their whole case. Each is named by a statement's id
 	// or a prefix of it; other texts are ignored.
 	Statements, Cases []string
+	// Notes names statements in the same way, for [Reader.NotebookOf].
+	Notes               []string
+	Owners, NewestNotes bool // what the methods of these names return
 
 	inCase *hotline.CaseID // our log may lack the statement that gave this case its id
 	lists  []*desk.Request
@@ -96,7 +99,8 @@ func (f *Form) Needs(subject string, a Answers) Needs {
 // Needs returns what [Reader.Case] reads for a case, as far as the index can tell.
 func (c *Cases) Needs(id hotline.CaseID, self hotline.Party) Needs {
 	n := Needs{Status: true, Drafts: true, inCase: &id,
-		lists: []*desk.Request{{Inbox: &desk.InboxRequest{Limit: newStatementsPage, NoLineTests: true}}}}
+		lists: []*desk.Request{{Inbox: &desk.InboxRequest{Limit: newStatementsPage, NoLineTests: true}},
+			{Notes: &desk.NotesRequest{Case: &id}}}}
 	entries := c.File(id).Entries
 	if i := slices.IndexFunc(entries, func(e CaseEntry) bool {
 		return e.Kind == hotline.KindInquiry && e.from != self
@@ -132,6 +136,11 @@ func (s *Reader) Expect(ctx context.Context, n Needs) {
 	for _, id := range n.Statements {
 		add(s.conn.mayBeLogged(id), &desk.Request{Show: &desk.ShowRequest{ID: stripPartyPrefix(id)}})
 	}
+	for _, id := range n.Notes {
+		add(s.conn.mayBeLogged(id), &desk.Request{Notes: &desk.NotesRequest{ID: stripPartyPrefix(id)}})
+	}
+	add(n.Owners, &desk.Request{Notes: &desk.NotesRequest{}})
+	add(n.NewestNotes, &desk.Request{Notes: &desk.NotesRequest{Newest: true}})
 	for _, k := range n.Recent {
 		add(true, gather(ofKind(k, s.Time()-repeatSpan), desk.OnlyOurs, mostReports))
 	}

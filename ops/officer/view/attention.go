@@ -14,7 +14,7 @@ func (p *Formatter) Trouble(it *desk.Item) string {
 	var key codebook.Key
 	switch it.Cause {
 	case desk.CauseRejected, desk.CauseUnreadable, desk.CauseRefused, desk.CauseAutomaticAlert,
-		desk.CauseDraftDropped:
+		desk.CauseDraftDropped, desk.CauseDirector:
 		key = codebook.Key("attention." + it.Cause)
 	case desk.CauseDuty:
 		if it.Step != desk.StepTelephone {
@@ -39,6 +39,9 @@ func (p *Formatter) Advice(it *desk.Item) string {
 	}
 	if it.Cause == desk.CauseRejected || it.Cause == desk.CauseUnreadable {
 		parts = append(parts, p.Text("attention.send-again"))
+	}
+	if it.Cause == desk.CauseDirector {
+		parts = append(parts, p.Text("attention.director-paged", "officers", OneLine(strings.Join(it.Who, " "))))
 	}
 	if it.TakenBy != "" {
 		parts = append(parts, p.Text("attention.taken", "officer", OneLine(it.TakenBy), "party", party,

@@ -45,6 +45,7 @@ type Case struct {
 	TLP        hotline.TLP // the strictest label in the case, at least AMBER
 	Milestones []Milestone
 	Drafts     []Draft
+	Notebook   Notebook // our owner and internal notes
 	Questions  []Counted
 	Next       []CaseAction // what the case needs from our party, the most urgent first
 	More       []CaseAction // what else this officer may do

@@ -76,6 +76,8 @@ func (it *Item) office() string {
 		return "operator"
 	case it.Cause == desk.CauseSuspension || it.Version != 0:
 		return "authority"
+	case it.Cause == desk.CauseDirector:
+		return directorOffice
 	case it.Cause == desk.CauseFinding:
 		return "technician"
 	}
@@ -96,7 +98,8 @@ func List(f *Facts) (items []Item) {
 	c := f.State.Convention(f.Now)
 	if c != nil {
 		l := &lister{Facts: f, terms: &c.Terms, staff: newStaff(f)}
-		items = slices.Concat(l.duties(), l.drafts(), l.setbacks(), l.hits(), l.suspensions(), l.amendments())
+		items = slices.Concat(l.duties(), l.drafts(), l.setbacks(), l.hits(), l.suspensions(), l.amendments(),
+			l.directorCalls())
 	}
 	for _, x := range f.Findings {
 		items = append(items, Finding(&x, f.Now))

@@ -32,6 +32,7 @@ type Dispatcher struct {
 	Submitter *Submitter
 	Status    *Status
 	Admin     *Admin
+	Notes     *Notes
 	Exporter  *Exporter
 	Events    *Events
 	Envelopes Envelopes
@@ -145,6 +146,10 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 		return d.Submitter.commitAndReply(ctx, &ledger.Command{Type: ledger.Draft, Statement: r.Draft.Statement}, send)
 	case r.Withdraw != nil:
 		return d.Submitter.withdrawDraft(ctx, who, r.Withdraw.ID, send)
+	case r.Note != nil:
+		return d.Notes.addNote(ctx, who, r.Note, send)
+	case r.Notes != nil:
+		return d.Notes.listNotes(r.Notes, send)
 	case r.Hits != nil:
 		return d.Submitter.submitHits(ctx, who, r.Hits, send)
 	case r.Dismiss != nil:

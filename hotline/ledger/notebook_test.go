@@ -1,0 +1,148 @@
+package ledger_test
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ledger"
+)
+
+// noteTaker writes notes into the state of XA.
+type noteTaker struct {
+	*testing.T
+	state *ledger.State
+	party *hotlinetest.Party
+	to    *hotline.Directory
+	now   hotline.Time
+}
+
+func newNoteTaker(t *testing.T) *noteTaker {
+	w, a, _ := pairWorld(t, nil)
+	return &noteTaker{t, a.state, a.Party, &a.state.Directory("XA").Directory, w.now}
+}
+
+func caseNumber(n int) hotline.CaseID {
+	return hotline.CaseID{Party: "XA", ID: hotline.ID{1, byte(n), byte(n >> 8)}}
+}
+
+func (k *noteTaker) sign(post string, n hotline.CaseNote, text string) *ledger.Command {
+	k.Helper()
+	k.now++
+	n.Convention, n.Status = k.state.ConventionID(), hotline.Actual
+	if n.Issued == 0 {
+		n.Issued = k.now
+	}
+	raw, err := hotline.SignCaseNote(n, text, k.to, k.party.Officer(post))
+	if err != nil {
+		k.Fatal(err)
+	}
+	return &ledger.Command{Type: ledger.Note, Time: k.now, Note: raw}
+}
+
+func (k *noteTaker) write(post string, n hotline.CaseNote, text string) hotline.Code {
+	return k.state.Apply(k.sign(post, n, text)).Code
+}
+
+// Promise: a note makes no entry and is kept once. Snapshots and backups hold it, a backup only
+// sealed, and an older node can read both until the first note.
+func TestNoteIsWorkingState(t *testing.T) {
+	k, in := newNoteTaker(t), caseNumber(1)
+	flip := func(b []byte) ([]byte, error) { return reversed(b), nil }
+	for _, mention := range [][]byte{[]byte("Note"), reversed([]byte("Note"))} {
+		if b, err := k.state.Backup(flip); err != nil || bytes.Contains(b, mention) {
+			t.Fatalf("a backup without notes has a field for them: %v", err)
+		}
+	}
+	root := k.state.Root()
+	c := k.sign("O1", hotline.CaseNote{Case: in, Act: hotline.NoteAssigns, Owner: "XA-L1"}, "our secret")
+	if err := k.state.Verify(c, nil); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		wantCode(t, "the note", k.state.Apply(c).Code, "")
+	}
+	backup, err := k.state.Backup(flip)
+	if err != nil || k.state.Root() != root || bytes.Contains(backup, c.Note) || bytes.Contains(c.Note, []byte("secret")) {
+		t.Fatalf("the note is in the log, or lies open: %v", err)
+	}
+	snapshot, err := ledger.OpenBackup(backup, flip)
+	if err != nil {
+		t.Fatal(err)
+	}
+	restored, err := ledger.RestoreState(snapshot)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if b := restored.Notebook(in); b.Owner != "XA-L1" || len(b.Notes) != 1 || !bytes.Equal(b.Notes[0].Raw, c.Note) {
+		t.Errorf("restored: %+v", b)
+	}
+}
+
+// Promise: only a fresh note that an officer of the watch has signed and sealed to us is kept, and
+// a refused one changes nothing.
+func TestNoteRefusals(t *testing.T) {
+	k, in := newNoteTaker(t), caseNumber(1)
+	text := hotline.CaseNote{Case: in, Act: hotline.NoteWrites}
+	forged := k.sign("O1", text, "words")
+	forged.Note[len(forged.Note)-1] ^= 1
+	wantCode(t, "a changed signature", hotline.CodeOf(k.state.Verify(forged, nil)), hotline.CodeBadSignature)
+	wantCode(t, "a technician", k.write("T1", text, "words"), hotline.CodeDenied)
+	wantCode(t, "an old note", k.write("O1", hotline.CaseNote{Case: in, Act: hotline.NoteCalls, Issued: 1}, ""),
+		hotline.CodeStale)
+	for _, owner := range []string{"XA-T1", "XB-L1"} {
+		wantCode(t, owner, k.write("O1", hotline.CaseNote{Case: in, Act: hotline.NoteAssigns, Owner: owner}, ""),
+			hotline.CodeNotFound)
+	}
+	wantCode(t, "no call", k.write("A1", hotline.CaseNote{Case: in, Act: hotline.NoteEndsCall, Call: hotline.ID{1}}, ""),
+		hotline.CodeNotOwed)
+	k.to = &k.state.Directory("XB").Directory
+	wantCode(t, "sealed to a peer", k.write("O1", text, "words"), hotline.CodeUnreadable)
+	if list := k.state.Notebooks(); len(list) > 0 {
+		t.Errorf("kept: %+v", list)
+	}
+}
+
+// Promise: notes are bounded for a case, an officer and the group, and yet the director can be
+// called and the call ended. A full group drops the notebook that has rested longest, but none with
+// an open call.
+func TestNotesAreBounded(t *testing.T) {
+	k := newNoteTaker(t)
+	fill := func(post string, in hotline.CaseID, act hotline.NoteAct, text string) (code hotline.Code) {
+		for n := 0; code == "" && n < 1000; n++ {
+			code = k.write(post, hotline.CaseNote{Case: in, Act: act}, text)
+		}
+		return code
+	}
+	called := caseNumber(0)
+	wantCode(t, "a full case", fill("O1", called, hotline.NoteWrites, "talk"), hotline.CodeTooLarge)
+	wantCode(t, "a busy officer", fill("O1", caseNumber(1), hotline.NoteWrites, "talk"), hotline.CodeBusy)
+	call := hotline.CaseNote{Case: called, Act: hotline.NoteCalls}
+	wantCode(t, "a call", k.write("O1", call, "come"), "")
+	wantCode(t, "a second call", k.write("O2", call, ""), hotline.CodeDuplicate)
+
+	for n := 2; n < 22; n++ {
+		k.now += 25 * 3600_000
+		k.state.Apply(&ledger.Command{Type: ledger.Tick, Time: k.now, Readings: readingsOfVoters(k.state, k.now)})
+		wantCode(t, fmt.Sprint("case ", n), fill("O1", caseNumber(n), hotline.NoteAssigns, ""), hotline.CodeTooLarge)
+	}
+	all := 0
+	for _, b := range k.state.Notebooks() {
+		all += len(b.Notes)
+	}
+	b := k.state.Notebook(called)
+	if all > 4096 || b.Call == nil || k.state.Notebook(caseNumber(1)).Notes != nil ||
+		k.state.Notebook(caseNumber(6)).Notes == nil {
+		t.Fatalf("%d notes in %d cases; the call: %v", all, len(k.state.Notebooks()), b.Call)
+	}
+	wantCode(t, "its end", k.write("A1", hotline.CaseNote{Case: called, Act: hotline.NoteEndsCall, Call: b.Call.Note}, ""), "")
+}
+
+func readingsOfVoters(s *ledger.State, now hotline.Time) (list []hotline.Reading) {
+	for _, node := range s.Voters() {
+		list = append(list, hotline.Reading{Node: node, Time: now})
+	}
+	return list
+}
