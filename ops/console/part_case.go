@@ -99,6 +99,7 @@ type caseLine struct {
 	Path           string
 	Title, With    string
 	WeOwe, TheyOwe []debt
+	Notes          notesSummary
 
 	in *conventionSession
 }
@@ -139,6 +140,7 @@ func (r *request) addTitlesAndDuties(lines []caseLine) []caseLine {
 				c.Path, c.Title, c.With = c.in.caseURL(c.ID), r.caseTitle(c.in, c.Subject),
 					r.formatter().PartyNames(c.Parties)
 				c.WeOwe, c.TheyOwe = r.owedStatements(&c.CaseSummary)
+				c.Notes = r.summarizeNotes(c.in, c.ID, c.Status)
 			}
 		})
 	}

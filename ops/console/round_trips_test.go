@@ -109,6 +109,8 @@ func TestRoundTrips(t *testing.T) {
 			liaison.do("a text", 2, "/talk/hotline", "text", text, "to", "XA", "case",
 				liaison.find(`name="case" value="(\w+)"`)).do("its case", 1, page)
 		}
+		liaison.do("a note", 1, liaison.find(`action="(/note/[^"]+)"`), "do", "keep", "status", "ACTUAL", "note", "Ours.").
+			do("its case", 1, page).find(`>(Ours\.)<`)
 		rest()
 		operator.do("a case", 1, ours)
 	})

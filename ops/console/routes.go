@@ -34,6 +34,7 @@ func (c *Console) routes() map[string]viewFunc {
 		"GET /states":                            statesView,
 		"GET /state/{instrument}/{party}":        withConventionSession(stateView),
 		"POST /talk/{instrument}":                withConventionSession(handleSendText),
+		"POST /note/{instrument}/{party}/{id}":   withConventionSession(handleNote),
 		"GET /warn":                              warningFormView,
 		"GET /warn/{instrument}":                 warningFormView,
 		"POST /warn/{instrument}":                submitWarning,

@@ -34,7 +34,8 @@ type casePage struct {
 	TheyOwe    []debt
 	Sighting   *trafficSummary
 	Counts     []questionCount
-	Withdrawn  bool // the officer has just withdrawn a draft
+	Withdrawn  bool        // the officer has just withdrawn a draft
+	Notes      *notesPanel // nil if this officer may not read notes
 	Unwarned   *unwarnedParties
 }
 
@@ -73,6 +74,7 @@ func caseView(r *request, i *conventionSession) (*response, error) {
 	p.Late = r.missedDeadlines(i, c)
 	p.Sighting, p.Links = r.newTrafficSummary(i, c), r.linksToCases(i, c)
 	p.addPendingAlertDetails(r, i)
+	p.Notes = r.newNotesPanel(i, c)
 	for _, q := range c.Questions {
 		p.Counts = append(p.Counts,
 			questionCount{q.ID, q.Asks.Text, newLocalTimeFields(r.Book).AddVoteResult(q.Count, r.now()).Rows})

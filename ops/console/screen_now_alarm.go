@@ -22,13 +22,17 @@ type alarmCard struct {
 	Requests              []string
 	Addresses             []string // networks and indicators
 	MoreAddresses         int
-	Remarks               []string // disclaimers, such as that this is an exercise
-	InCase                *link    // nil for an alert, and outside a case
-	Reason                string   // why a statement is retracted
+	Remarks               []string     // disclaimers, such as that this is an exercise
+	InCase                *link        // nil for an alert, and outside a case
+	Notes                 notesSummary // of the case to which the duty director is called
+	Reason                string       // why a statement is retracted
 }
 
 func (r *request) newAlarmCard(i *conventionSession, t task) alarmCard {
 	c := alarmCard{task: t}
+	if t.Item.Cause == desk.CauseDirector && t.Case != nil {
+		c.Notes = r.summarizeNotes(i, *t.Case, t.Status)
+	}
 	if t.Header == nil {
 		return c
 	}

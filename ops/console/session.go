@@ -50,11 +50,13 @@ type state struct {
 
 	changed   func() // notifies the browsers
 	current   *atomic.Pointer[conventionSession]
-	stale     chan struct{} // signals that the cached status needs a refresh
-	grown     chan struct{} // signals that the log may have new statements
-	refreshed chan struct{} // signals that there is a new cached status
-	counted   atomic.Bool   // the open questions in the cached status are up to date
-	renewed   atomic.Bool   // no document was published since the session was renewed
+	stale     chan struct{}            // signals that the cached status needs a refresh
+	grown     chan struct{}            // signals that the log may have new statements
+	refreshed chan struct{}            // signals that there is a new cached status
+	counted   atomic.Bool              // the open questions in the cached status are up to date
+	notesRead atomic.Bool              // the notebooks in the cached status are up to date
+	lastNote  atomic.Pointer[[32]byte] // digest of the form that last posted a note
+	renewed   atomic.Bool              // no document was published since the session was renewed
 	cases     officer.Cases
 
 	access  access      // only Console.follow and its refreshLoop use it
@@ -101,6 +103,7 @@ type backgroundData struct {
 	Subjects  map[hotline.ID]*decryptedStatement // by alarm, the statement that gives its case a title
 	Asked     map[string]*view.Draft             // the drafts of inquiries, by the key of their hit
 	Numbers   map[hotline.Party][]string         // of the parties to telephone
+	Notebooks []view.Notebook                    // each with its newest text at most
 	Ladder    *hotline.Ladder
 	Findings  []ready.Finding
 	Failed    []error // why parts are missing
@@ -139,6 +142,9 @@ func (i *conventionSession) maySign(k hotline.Kind) bool {
 // stillCalls reports whether a page event still needs this officer. It does not if its duty has
 // ended, or its item is taken or has a card of its own.
 func (p *cachedStatus) stillCalls(e *desk.Event) bool {
+	if e.Text == string(desk.CauseDirector) {
+		return false
+	}
 	if p.Status != nil {
 		for _, it := range p.Status.Attention.Items {
 			same := it.Duty.Subject == e.ID || it.Count > 1 && it.Duty.Peer == e.Peer

@@ -82,7 +82,7 @@ func (i *conventionSession) fetchBackgroundDataLoop(ctx context.Context) {
 // fetchBackgroundData fetches the background data. It counts questions again only after an event
 // about one.
 func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedStatus) backgroundData {
-	b := backgroundData{Questions: p.Questions}
+	b := backgroundData{Questions: p.Questions, Notebooks: p.Notebooks}
 	// The error is ignored, because not every role may read the ladder.
 	b.Ladder, _ = i.Connection().Ladder(ctx)
 	var err error
@@ -106,6 +106,12 @@ func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedSt
 		}
 		b.Hits = strongestAndNewestHits(hits)
 		b.Asked = i.Reader().FindDraftInquiries(ctx, b.Hits)
+	}
+	if !i.notesRead.Swap(true) {
+		if b.Notebooks, err = i.Reader().NewestNotes(ctx); err != nil {
+			i.notesRead.Store(false)
+			b.Failed = append(b.Failed, err)
+		}
 	}
 	if !i.counted.Swap(true) {
 		if b.Questions, err = i.Reader().OpenQuestions(ctx); err != nil {

@@ -85,6 +85,11 @@ func (i *conventionSession) onEvent(e *desk.Event) {
 		officer.TakesSides(e.Kind) {
 		i.counted.Store(false)
 	}
+	// A note ends no duty. With a page, the officers who can answer a call may have changed.
+	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Type == desk.EventStop && e.Duty == 0 ||
+		e.Text == string(desk.CauseDirector) {
+		i.notesRead.Store(false)
+	}
 	if e.Type == desk.EventPage && e.Duty != hotline.DutyAcknowledge && slices.Contains(e.Targets, i.Self.Name) {
 		i.mu.Lock()
 		i.cached.Calls = append(slices.Clone(i.cached.Calls[max(0, len(i.cached.Calls)+1-maxRecentEvents):]), *e)

@@ -73,6 +73,7 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"attention": func(name string, args ...any) string {
 			return b.Text(codebook.Key("attention."+name), toStrings(args)...)
 		},
+		"notes": notesText(b),
 		"sheet": func(name string, args ...any) string { return b.Say(name, toStrings(args)...) },
 		"write": func(name string, args ...any) string {
 			return b.Text(codebook.Key("write."+name), toStrings(args)...)

@@ -31,6 +31,7 @@ func TestConsole(t *testing.T) {
 	t.Run("Warn", b.warningTasks)
 	t.Run("Cases", b.caseTasks)
 	t.Run("Quarrel", b.quarrelTasks)
+	t.Run("Notes", b.noteTasks)
 
 	t.Run("LostNode", func(t *testing.T) { b.lostNode(t, liaison) })
 	t.Run("FrozenNode", func(t *testing.T) { b.frozenNode(t, liaison) })
