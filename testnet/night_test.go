@@ -74,6 +74,8 @@ type night struct {
 	mutes  []*muteNote
 	leaps  []span // times that were skipped without a stride
 	alerts []alertNote
+	memos  []*memo
+	calls  []*directorCall
 	logs   testnet.Logs
 	over   bool // only the last step is left
 

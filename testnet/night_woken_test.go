@@ -52,9 +52,10 @@ func (c *somebodyIsWoken) judge(n *night) (list []breach) {
 	return list
 }
 
-// wakes reports whether a page asks officers to act, and not technicians or nobody.
+// wakes reports whether a page asks officers to act on an item of this check, and not technicians,
+// the director (see notesStayHome) or nobody.
 func (x *sentPage) wakes() bool {
-	return !slices.Contains([]string{"over", "channel-test", "channel-fault", "not-ready"}, x.Event)
+	return !slices.Contains([]string{"over", "channel-test", "channel-fault", "not-ready", directorEvent}, x.Event)
 }
 
 // atLeast reports whether a page is an ACTUAL one of an urgent precedence, or of a higher one.

@@ -43,6 +43,7 @@ const (
 type sentPage struct {
 	at                        hotline.Time
 	server                    string
+	body                      []byte
 	Event, Key, Summary, Node string
 	Status, Precedence, Duty  string
 	Statement                 string
@@ -128,7 +129,7 @@ func (p *party) serveWebhook(conn net.Conn, how breakage) {
 	status := "503 Service Unavailable"
 	if how == works {
 		status = "204 No Content"
-		page := sentPage{at: p.w.now(), server: r.Host}
+		page := sentPage{at: p.w.now(), server: r.Host, body: body}
 		if err := json.Unmarshal(body, &page); err != nil {
 			p.w.t.Errorf("a page of %s: %v", p.Code, err)
 		}

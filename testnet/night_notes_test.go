@@ -1,0 +1,213 @@
+package testnet_test
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+)
+
+func init() { nightChecks = append(nightChecks, func() nightCheck { return new(notesStayHome) }) }
+
+// memo is an internal note that an officer has tried to write.
+type memo struct {
+	party *party
+	in    hotline.CaseID
+	mark  *mark
+	kept  bool // the group has confirmed it
+}
+
+// directorCall is an ACTUAL call for the duty director. It surely lasted for open, and may have
+// lasted for possible.
+type directorCall struct {
+	party          *party
+	in             hotline.CaseID
+	caller         string
+	open, possible span
+}
+
+const directorEvent = "director-called"
+
+// talkAmongOurselves writes a few notes on a case that the party knows. Some name an owner, call
+// the director or end that call.
+func (n *night) talkAmongOurselves(p *party) {
+	st := n.sentOne(func(st *hotline.Statement) bool {
+		return st.InCase() != nil && (st.Header.From == p.Code || slices.Contains(st.Header.To, p.Code))
+	})
+	if st == nil {
+		return
+	}
+	for range 1 + n.roll(3) {
+		n.as(p, pick(n.world, deskPosts...), "write a note", func(d *atDesk) error {
+			b, err := d.Reader().Notebook(d.ctx, *st.InCase())
+			if err != nil {
+				return err
+			}
+			note := officer.NewNote{Case: b.Case, Status: st.Header.Status, Act: hotline.NoteWrites}
+			switch {
+			case b.MayEndCall(d.Self.Name):
+				note.Act, note.Call = hotline.NoteEndsCall, b.Call.Note
+			case n.chance(35):
+				note.Act = hotline.NoteCalls
+			case n.chance(40):
+				note.Act, note.Owner = hotline.NoteAssigns, p.Name(pick(n.world, deskPosts...))
+			}
+			return d.writeNote(note)
+		})
+	}
+}
+
+func (d *atDesk) writeNote(note officer.NewNote) error {
+	n, began := d.n, d.n.now()
+	m := &memo{party: d.p, in: note.Case, mark: n.newName()}
+	n.memos, note.Text = append(n.memos, m), "Between us: "+pick(n.world, m.mark.spellings...)
+	_, err := d.Signer().Note(d.ctx, note)
+	m.kept = err == nil
+	if note.Act == hotline.NoteCalls && note.Status == hotline.Actual {
+		c := &directorCall{party: d.p, in: note.Case, caller: d.Self.Name, possible: span{began, forever}}
+		if err == nil {
+			c.open = span{n.now(), forever}
+		}
+		if !desk.Decided(err) || err == nil {
+			n.calls = append(n.calls, c)
+		}
+	}
+	for _, c := range n.calls {
+		if note.Act == hotline.NoteEndsCall && c.party == d.p && c.in == note.Case {
+			if c.open.until = min(c.open.until, began); err == nil {
+				c.possible.until = min(c.possible.until, n.now())
+			}
+		}
+	}
+	if err == nil {
+		n.note("%s writes a note (%s) with %s on %s", d.Self.Name, note.Act, m.mark, note.Case)
+	}
+	return err
+}
+
+// notesStayHome checks that a note reaches its party's officers and nobody else, and that a call
+// pages somebody else than the caller until it ends.
+type notesStayHome struct{ found []breach }
+
+// step reads, once the morning has come, the notes of each case at every party, and all that a
+// bridge can get.
+func (c *notesStayHome) step(n *night) {
+	if !n.over || len(n.memos) == 0 {
+		return
+	}
+	for _, p := range n.parties {
+		n.as(p, "L1", "read the notes", func(d *atDesk) error {
+			for _, m := range n.memos {
+				b, err := d.Reader().Notebook(d.ctx, m.in)
+				if err != nil {
+					return err
+				}
+				switch has := slices.Contains(n.marksIn(fmt.Append(nil, b.Notes)), m.mark); {
+				case has && m.party != p:
+					c.leak(n, m, "the notes of "+string(p.Code))
+				case !has && m.party == p && m.kept:
+					c.found = append(c.found, breach{"a note is lost", p, n.now(), fmt.Sprint(m.mark, " on ", m.in)})
+				}
+			}
+			return nil
+		})
+		c.search(n, "what a bridge reads", c.readAsBridge(n, p))
+	}
+}
+
+// readAsBridge returns the events and statements that a reader of every label gets.
+func (c *notesStayHome) readAsBridge(n *night, p *party) (all []byte) {
+	ask := func(r *desk.Request) (reply *desk.Reply, err error) {
+		who := desk.Officer{Name: p.Name("X1"), Roles: []hotline.Role{hotline.ReaderRed}}
+		err = p.leader().running().Handle(context.Background(), who, r, func(got *desk.Reply) error {
+			reply, all = got, append(all, hotline.MustMarshal(got)...)
+			return nil
+		})
+		return reply, err
+	}
+	for r, more := new(desk.EventsRequest), true; more; {
+		reply, err := ask(&desk.Request{Events: r})
+		n.must(err)
+		r.After, more = reply.Events.Next, reply.Events.More
+	}
+	for _, st := range n.sent {
+		if slices.ContainsFunc(n.memos, func(m *memo) bool { return m.party == p && sameCase(&m.in, st.InCase()) }) {
+			_, _ = ask(&desk.Request{Show: &desk.ShowRequest{ID: st.ID.String()}}) // it may never have arrived
+		}
+	}
+	return all
+}
+
+func (c *notesStayHome) leak(n *night, m *memo, where string) {
+	c.found = append(c.found, breach{"a note leaves in " + strings.Fields(where)[1], m.party, n.now(),
+		fmt.Sprintf("%s of the note on %s is in %s", m.mark, m.in, where)})
+}
+
+func (c *notesStayHome) search(n *night, where string, data []byte) {
+	data = bytes.ToLower(data)
+	for _, m := range n.memos {
+		if slices.ContainsFunc(m.mark.spellings, func(s string) bool { return bytes.Contains(data, []byte(strings.ToLower(s))) }) {
+			c.leak(n, m, where)
+		}
+	}
+}
+
+func (c *notesStayHome) judge(n *night) []breach {
+	for _, st := range n.sent {
+		for _, m := range n.memos {
+			if slices.Contains(n.contentOf(st).marks, m.mark) {
+				c.leak(n, m, "a statement: "+describe(st))
+			}
+		}
+	}
+	for i, p := range n.parties {
+		n.must(filepath.WalkDir(n.exports[i], func(path string, e fs.DirEntry, err error) error {
+			if err != nil || e.IsDir() {
+				return err
+			}
+			data, err := os.ReadFile(path)
+			c.search(n, "an export: "+path, data)
+			return err
+		}))
+		for _, x := range p.pages {
+			c.search(n, "a page", x.body)
+		}
+		c.checkCalls(n.recordOf(p))
+	}
+	return c.found
+}
+
+func (c *notesStayHome) checkCalls(r *partyRecord) {
+	calls := slices.DeleteFunc(slices.Clone(r.n.calls), func(x *directorCall) bool { return x.party != r.party })
+	pages := slices.DeleteFunc(slices.Clone(r.pages), func(x sentPage) bool {
+		return x.Event != directorEvent || x.Status != "ACTUAL"
+	})
+	term := max(hotline.Time(r.n.terms.Acknowledge.At(hotline.Flash)), minute)
+	for _, call := range calls {
+		for t := call.open.from + slack; t < min(call.open.until, r.n.end); t += 10 * second {
+			if r.couldPage(span{t - slack, t}) && !slices.ContainsFunc(pages, func(x sentPage) bool {
+				return x.at <= t && x.at >= max(t-term-slack, call.possible.from) &&
+					slices.ContainsFunc(x.Targets, func(name string) bool { return name != call.caller })
+			}) {
+				c.found = append(c.found, breach{"silence about a call for the director", r.party, t,
+					fmt.Sprintf("%s has called to %s since %s", call.caller, call.in, clockTime(call.open.from))})
+				break
+			}
+		}
+	}
+	for _, x := range pages {
+		if !slices.ContainsFunc(calls, func(call *directorCall) bool {
+			return call.possible.overlaps(span{x.at - slack, x.at + second})
+		}) {
+			c.found = append(c.found, breach{"needless page for the director", r.party, x.at, x.Summary})
+		}
+	}
+}
