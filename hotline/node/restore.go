@@ -83,7 +83,7 @@ func openBackupForNode(cfg *config.Config, docs *ceremony.Documents, dir string,
 			if errors.Is(err, keys.ErrOpen) {
 				// The backup's sealing key was destroyed or lost. Go on without the triage queue
 				// and drafts, because the log matters more.
-				log.Warn("triage queue and drafts of the backup are left out: no sealing key of this node opens them")
+				log.Warn("triage queue, drafts and notes of the backup are left out: no sealing key of this node opens them")
 				return nil, nil
 			}
 			return b, err
