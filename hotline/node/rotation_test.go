@@ -128,7 +128,10 @@ func TestAutomaticAlertAfterRotation(t *testing.T) {
 
 	third := a.Page(3)
 	third.Nodes, third.Issued = a.page.Nodes, now()
-	a.publish(t, a.SignDirectory(third))
+	// The fixture's directory has the first keys again.
+	if err := a.nodes[0].Publish(t.Context(), desk.PublishRequest{Document: a.SignDirectory(third), Reinstate: true}); err != nil {
+		t.Fatal(err)
+	}
 	have := []desk.Directory{{Party: "XA", Number: 1}, {Party: "XB", Number: 2}}
 	re, err := a.ask(t, 0, &desk.Request{Documents: &desk.DocumentsRequest{Convention: 1, Have: have}})
 	if err != nil || len(re.Documents.Raw) != 2 {
