@@ -12,7 +12,7 @@ import (
 func (l *lifetimeScenario) rotateGroupKeys() {
 	old := l.playFlashWarning("XA-O1")
 	open := l.sendFlashWarning("XB", "XA")
-	l.awaitStatementAtDesk("XB-O1", open.id, "RECEIVED")
+	l.awaitStatementAtDesk("XB-O1", open.id, "XA Delivered")
 
 	l.runbookCommand(safe, "hotline key rotate --dir XA").expectSuccess()
 	handIn := l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor",

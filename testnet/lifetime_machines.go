@@ -88,7 +88,7 @@ func (l *lifetimeScenario) recoverFromLoss() {
 	l.runbookCommand("XA-O1", "hotline backup DIR", "DIR", "old-backup").expectSuccess()
 	l.exchangeFlashWarnings()
 	receipted := l.sendFlashWarning("XB", "XA")
-	l.awaitStatementAtDesk("XB-O1", receipted.id, "RECEIVED")
+	l.awaitStatementAtDesk("XB-O1", receipted.id, "XA Delivered")
 	for _, node := range l.xa {
 		l.killNode(node)
 		l.failOnError(os.RemoveAll(l.path(nodeDataDir(node))))

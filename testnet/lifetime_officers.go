@@ -58,7 +58,7 @@ func (l *lifetimeScenario) renewOfficerKeys() {
 	l.awaitFinding("XB-1", ready.PeerNoLiaison, "XA")
 	l.command("XA-O1", "hotline status").expectFailure("hotline officer renew")
 	unread := l.sendFlashWarning("XB", "XA")
-	l.awaitStatementAtDesk("XB-O1", unread.id, "RECEIVED")
+	l.awaitStatementAtDesk("XB-O1", unread.id, "XA Delivered")
 	l.awaitFinding(l.xa[0], ready.KeysEnded, "XA-O1", "XA-R1")
 
 	l.runbookCommand(safe, "hotline officer renew --dir XA").expectSuccess()
