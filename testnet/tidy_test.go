@@ -256,7 +256,7 @@ var layers = []layer{
 	}},
 	{"crypto/", []string{"crypto/"}},
 	{"ops/officer/view", []string{"hotline", "hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
-		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/"}},
+		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose"}},
 	{"ops/officer/report", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view"}},
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
 		"ops/officer/view", "ops/officer/internal/policy"}},
@@ -264,6 +264,7 @@ var layers = []layer{
 		"hotline/schema", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/client", []string{"hotline", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
 	{"ops/console", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
+	{"ops/internal/prose", []string{"hotline/codebook"}},
 	{"ops/internal/reading", []string{"hotline", "ops/strict"}},
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
 	{"ops/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/tunnel",

@@ -88,3 +88,19 @@ func TestWrittenInquiryIsTranslated(t *testing.T) {
 		t.Errorf("a terminal would show %+v", rows)
 	}
 }
+
+// Promise: a missed deadline is in every list of cases and in the handover, also once it is made up
+// for.
+func TestMissedDeadlineIsHandedOver(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	alert := b.alert()
+	b.Group.Take(alert)
+	b.Pass(11 * time.Minute)
+	b.Until(casePathOf(alert), "Missed deadlines")
+	b.Browser.Post(b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Link("/sheet/"))
+	mark := (&view.Formatter{Book: codebook.Open(codebook.English)}).Mark(
+		view.CaseMark{Kind: view.Missed, Party: "XA", Precedence: hotline.Flash})
+	b.Until("/cases", mark)
+	b.Until("/shift", mark+"</b>", "\n  "+mark)
+}

@@ -20,7 +20,7 @@ type casePage struct {
 	With       string // the names of the other parties
 	Ending     string // says how the case ended; "" while it is open
 	Steps      []milestone
-	Warnings   []string // marks of the case, such as a dispute
+	Warnings   []string // what the ledger notes beside the case
 	Late       []missedDeadline
 	Thread     *thread
 	Composer   *composeBox // nil if this officer cannot write in the case
@@ -123,7 +123,7 @@ func (r *request) labelMilestones(c *view.Case) (list []milestone) {
 	return list
 }
 
-// addMarks adds the marks of the case, such as DISPUTED.
+// addMarks adds what the ledger notes beside the case, such as SUSPENDED.
 func (p *casePage) addMarks(r *request) {
 	if p.Latest == nil || p.Latest.Case == nil {
 		return
@@ -132,7 +132,7 @@ func (p *casePage) addMarks(r *request) {
 	if c.Seat != 0 {
 		p.Warnings = append(p.Warnings, r.Say("seat-has", "seat", r.Word(codebook.Seats, c.Seat.String())))
 	}
-	for _, mark := range []string{"UNDELIVERED", "REJECTED", "DISPUTED", "SUSPENDED"} {
+	for _, mark := range []string{"UNDELIVERED", "REJECTED", "SUSPENDED"} {
 		if slices.ContainsFunc(c.Lives, func(l desk.LifeView) bool { return slices.Contains(l.Marks, mark) }) {
 			p.Warnings = append(p.Warnings, r.Word(codebook.Stages, mark))
 		}

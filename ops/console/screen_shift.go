@@ -77,8 +77,12 @@ func (s *shift) addCasesAndConversations(r *request, i *conventionSession, statu
 		return hotline.Urgency{Status: x.Status, Precedence: x.Precedence}.Compare(
 			hotline.Urgency{Status: y.Status, Precedence: y.Precedence})
 	})
+	// The next shift must hear of a dispute or a missed deadline, even if its case has just ended.
+	ended, _ := i.listCases(officer.CaseFilter{Ended: true}, hotline.MaxOpenCases)
+	ended = slices.DeleteFunc(ended, func(c caseLine) bool { return c.Marks == nil || r.now()-c.Changed > recentTalk })
+	lines = append(lines, ended...)
 	s.Cases = r.addTitlesAndDuties(lines[:min(len(lines), maxShiftRows)])
-	s.Omitted = list.Total - len(s.Cases)
+	s.Omitted = list.Total + len(ended) - len(s.Cases)
 	for _, x := range i.listPartyRows(status) {
 		if !x.hasActiveConversation(r.now()) {
 			continue
@@ -189,6 +193,9 @@ func (r *request) summarizeCase(c *caseLine) string {
 		about = append(about, c.With)
 	}
 	text := c.Title + " (" + r.List(about) + ")"
+	for _, mark := range r.formatter().Marks(c.Marks) {
+		text += "\n  " + mark
+	}
 	addDebts := func(heading string, debts []debt) {
 		for _, d := range debts {
 			text += "\n  " + heading + ": " +

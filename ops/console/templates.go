@@ -53,7 +53,7 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 	format := &view.Formatter{Book: b}
 	return template.FuncMap{
 		"assets": assetPaths, "party": format.PartyName, "parties": format.PartyNames,
-		"headline": format.Headline, "tlp": b.TLP,
+		"headline": format.Headline, "tlp": b.TLP, "caseMarks": format.Marks,
 		"class": func(code fmt.Stringer) string { return strings.ToLower(code.String()) },
 		"cut": func(text string, columns int) string {
 			if part := view.Cut(text, columns); part != text {
