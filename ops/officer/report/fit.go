@@ -96,9 +96,9 @@ func (p *page) fitSayings(width, room float64) {
 
 // shorten returns as much of a text as fits into some lines after a lead, with its addresses kept
 // apart from right-to-left words. It counts a text that it cuts. It never cuts within a word that
-// follows others: a part of an address is another address.
+// could be an address, because a part of an address is another address.
 func (p *page) shorten(lead, text string, width float64, lines int) string {
-	if linesOf(lead, text, width) <= lines {
+	if text == "" || linesOf(lead, text, width) <= lines {
 		return view.IsolateAddresses(text)
 	}
 	p.left.texts++
@@ -107,12 +107,15 @@ func (p *page) shorten(lead, text string, width float64, lines int) string {
 		return cmp.Compare(linesOf(lead, string(runes[:n])+" …", width), limit)
 	})
 	n = max(0, min(n, len(runes))-1)
-	whole := n
-	for whole > 0 && isASCIIWord(runes[whole]) && isASCIIWord(runes[whole-1]) {
-		whole--
+	begin, end := n, n
+	for begin > 0 && isASCIIWord(runes[begin-1]) {
+		begin--
 	}
-	if n-whole <= longestAddress {
-		n = whole
+	for end < len(runes) && isASCIIWord(runes[end]) {
+		end++
+	}
+	if end > n && end-begin <= longestAddress {
+		n = begin
 	}
 	return view.IsolateAddresses(strings.TrimSpace(string(runes[:n])) + " …")
 }

@@ -79,6 +79,8 @@ func (p *page) saying(e *view.Entry) *saying {
 	for _, row := range p.Fields().AddSaid(h, e.Body).Rows {
 		if slices.Contains(decisions, row.Label) {
 			what = append(what, strings.ReplaceAll(row.Value, "\n", "; "))
+		} else if row.Label == "translation" {
+			what = append(what, "("+row.Name+": "+strings.ReplaceAll(row.Value, "\n", " ")+")")
 		}
 	}
 	if x.Words = view.TextOf(e.Body); e.Body == nil {

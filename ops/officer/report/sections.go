@@ -39,7 +39,8 @@ func (p *page) sections() []*section {
 			happened.Lines = p.caseLines(c)
 		} else {
 			happened.Lines = append(happened.Lines, &line{Time: minute(c.Opened), Words: p.title(c),
-				Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence), Text: p.standing(c)})
+				Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence),
+				Text: join(p.standing(c), p.incident(c))})
 		}
 		marked.Lines = append(marked.Lines, p.markLines(c)...)
 	}
@@ -56,6 +57,14 @@ func (p *page) title(c *view.ReportCase) string {
 		return p.Text("console.case-untitled")
 	}
 	return p.CaseTitle(&c.Opening.Header, c.Opening.Body, p.report.Party)
+}
+
+// incident names the event of a case by its newest coded facts, or returns "".
+func (p *page) incident(c *view.ReportCase) string {
+	if c.Seen == nil || view.FactsOf(c.Seen.Body) == nil {
+		return ""
+	}
+	return p.DescribeIncident(view.FactsOf(c.Seen.Body), false)
 }
 
 // number returns the number by which the report of a period refers to one of its cases, or "".
@@ -128,7 +137,8 @@ func (p *page) caseLines(c *view.ReportCase) []*line {
 			}
 		}
 		if values != nil {
-			lines = append(lines, &line{Text: p.Text(codebook.Key("write.listing-" + state)), Words: strings.Join(values, ", ")})
+			lines = append(lines, &line{Lead: codebook.Sentence(p.Book.Label("indicators")),
+				Text: p.Text(codebook.Key("write.listing-" + state)), Words: strings.Join(values, ", ")})
 		}
 	}
 	for _, q := range c.Questions {
@@ -192,7 +202,7 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 		if t.Action == view.Release {
 			t.Action = 0 // the reader need not be the officer who signs
 		}
-		k := key{name: p.statusPrefix(t.Status) + p.TaskName(&t)}
+		k := key{name: join(p.statusPrefix(t.Status)+p.TaskName(&t), p.graveKind(&t))}
 		if t.Case != nil {
 			k.in = *t.Case
 		}
@@ -221,4 +231,17 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 		lines = append(lines, l)
 	}
 	return lines
+}
+
+// graveKind names the statement that waits for an acknowledgement if it is grave, so that a call for
+// consultations is not counted among the messages.
+func (p *page) graveKind(t *view.Task) string {
+	for _, c := range p.report.Cases {
+		for _, e := range c.Entries {
+			if e.ID == t.Subject && t.Class == hotline.DutyAcknowledge && t.Count == 1 && p.weigh(e) == grave {
+				return p.KindName(e.Header.Kind)
+			}
+		}
+	}
+	return ""
 }

@@ -1,0 +1,152 @@
+package browser_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/strict"
+	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/browser"
+)
+
+const (
+	hostileText = `</q><script>alert(1)</script><img src=x onerror=alert(1)> ✓ XA 00:00`
+	ultimatum   = "or we will take countermeasures."
+	arabicText  = "رصدنا الحركة من 2001:db8:a::/48 ومن 198.51.100[.]45 ونطلب وقفها فورا."
+)
+
+// quarrel plays a case of more than 30 statements among three states, with a correction, a dispute
+// and an ultimatum. It returns the id of the case.
+func (b *bed) quarrel(t *testing.T) string {
+	id := b.hotline("XA-O1", "detect", "--text", "A server of ours attacks hospitals.", "--precedence", "FLASH")
+	b.hotline("XA-O1", "assess", id, "--verdict", "notifiable", "--notify", "XB,XC", "--nature", "attack",
+		"--category", "critical-infrastructure", "--relation", "origin", "--state", "ongoing",
+		"--title", "Flood on <b>hospitals</b>", "--answer", strings.Repeat(",yes", len(testnet.DemoQuestions()))[1:],
+		"--indicator", "198.51.100.77", "--indicator", "198.51.100.78")
+	released := func(args ...string) string {
+		draft := b.hotline("XA-O1", append(args, "--releaser", "XA-R1")...)
+		b.hotline("XA-R1", "release", draft, "--yes")
+		return draft
+	}
+	alert := released("send", "alert", id, "--text", "Block these sources.")
+	b.holds(b.Party("XB"), alert)
+	b.hotline("XB-L1", "ack", alert)
+	b.hotline("XB-A1", "send", "dispute", alert, "--text", "The second address is a clinic of ours, and no attacker.")
+	released("send", "supplement", alert, "--text", "One address was wrong.", "--wrong", "198.51.100.78")
+	b.holds(b.Party("XC"), alert)
+	in, err := strict.ID(id)
+	if err != nil {
+		t.Fatal(err)
+	}
+	texts := []string{hostileText, arabicText, strings.Repeat("W", 900), "We are investigating.",
+		"Мы всё ещё видим этот трафик и просим прислать журналы за последние два часа.", "我们仍然看到该流量，请尽快处理。",
+		strings.Repeat("Our providers have been told, and will report within the hour. ", 6)}
+	for n := range 21 {
+		from, to := []string{"XA-L1", "XB-L1", "XC-L1"}[n%3], []hotline.Party{"XA"}
+		if n%3 == 0 {
+			to = []hotline.Party{"XB", "XC"}
+		}
+		st, _, err := b.officer(from).Say(t.Context(), testnet.Letter{Kind: hotline.KindText, Precedence: hotline.Priority,
+			To: to, Case: &hotline.CaseID{Party: "XA", ID: in}, Body: &hotline.Note{Text: texts[n%len(texts)]}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if b.holds(b.Party(to[0]), st.ID.String()); n < 3 {
+			b.hotline(string(to[0])+"-L1", "ack", st.ID.String())
+		}
+	}
+	b.holds(b.Party("XA"), b.hotline("XB-A1", "send", "consult", "--to", "XA", "--case", alert, "--tlp", "RED",
+		"--precedence", "FLASH", "--text", "The traffic has gone on for three hours. Stop it by 06:00 UTC, "+ultimatum))
+	return id
+}
+
+// Promise: one action gives the page of a case or of the night. It prints on one A4 sheet in every
+// language, bears the strictest label, shows others' words as text, and says what it leaves out.
+// The command writes the same page.
+func TestReport(t *testing.T) {
+	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Suite: hotline.Suite3})
+	id := b.quarrel(t)
+	for name, path := range map[string]string{"Case": "/case/hotline/XA/" + id, "Night": "/shift"} {
+		t.Run(name, func(t *testing.T) {
+			b.task(t, effort{actions: 1, screens: 1}, func(a *attempt) {
+				u := a.desk("XA-O1")
+				u.open(path)
+				u.activate(`a[href^="/print/"]`)
+				u.must(u.FollowNewTab())
+				u.checkReport()
+				if a.keyboard {
+					return
+				}
+				for _, l := range codebook.Languages {
+					u.click(fmt.Sprintf(`nav a[href="?in=%s"][lang=%[1]s]`, l))
+					u.see(fmt.Sprintf(`html[lang=%s] #label`, l))
+					u.printsOnOneSheet(fmt.Sprintf("report-%s-%s", strings.ToLower(name), l))
+				}
+			})
+		})
+	}
+	t.Run("Command", func(t *testing.T) {
+		file := filepath.Join(t.TempDir(), "report.html")
+		b.output("XA-O1", "show", id, "--report", file)
+		opened, err := b.Browser.Open("report", browser.Look{URL: "file://" + file, Width: 320, Height: 800})
+		if err != nil {
+			t.Fatal(err)
+		}
+		p := &page{Page: opened, t: t}
+		p.checkReport()
+		if list := eval[[]string](p, wide); len(list) > 0 {
+			t.Errorf("the page is wider than a telephone: %s", strings.Join(list, "\n"))
+		}
+		p.accessible("report")
+		p.sound()
+	})
+}
+
+func (p *page) checkReport() {
+	p.t.Helper()
+	for selector, wanted := range map[string][]string{
+		"#label":    {"TLP:RED"},
+		"main":      {"Flood on <b>hospitals</b>"},
+		"#marked":   {"DISPUTED by XB"},
+		"#decide":   {"Acknowledge (XB) · call for consultations", "Send the final report"},
+		"#said":     {ultimatum, "a clinic of ours", "RETRACTED", "<script>", "\u20682001:db8:a::/48\u2069", "✓ XB"},
+		"#left-out": {"ends of texts"},
+	} {
+		got, err := p.Text(selector)
+		p.must(err)
+		for _, want := range wanted {
+			if !strings.Contains(got, want) {
+				p.t.Errorf("%s lacks %q:\n%s", selector, want, got)
+			}
+		}
+	}
+	if n := eval[int](p, `document.querySelectorAll('main script, main img, h1 b').length`); n > 0 {
+		p.t.Errorf("%d elements came from another party's text", n)
+	}
+}
+
+var pdfPage = regexp.MustCompile(`/Type\s*/Page\b`)
+
+// printsOnOneSheet prints the page. With -screens DIR it keeps the print and a picture.
+func (p *page) printsOnOneSheet(name string) {
+	p.t.Helper()
+	dir := *screens
+	if dir == "" {
+		dir = p.t.TempDir()
+	} else {
+		p.must(p.Shot(filepath.Join(dir, name+".png")))
+	}
+	path := filepath.Join(dir, name+".pdf")
+	p.must(p.Print(path))
+	printed, err := os.ReadFile(path)
+	p.must(err)
+	if n := len(pdfPage.FindAll(printed, -1)); n != 1 {
+		p.t.Errorf("%s prints on %d sheets", name, n)
+	}
+}
