@@ -108,7 +108,11 @@ func TestALateAndDisputedCase(t *testing.T) {
 		draft := strings.Fields(d.run("XB-L1", "send", "handover", "--releaser", "XB-L2", "--text", "Quiet."))[1]
 		d.shows(d.run("XB-L2", "release", draft), marks)
 
+		d.run("XB-O1", "note", alert, "--text", "Our source doubts this.")
+		d.run("XB-O1", "note", alert, "--owner", "XB-L1")
 		for _, args := range [][]string{{"show", alert}, {"status"}} {
+			d.shows(d.report("XB-O1", args...), "Owner: XB-L1", "!Our source")
+			d.shows(d.report("XB-O1", append(args, "--with-notes")...), "Internal notes", "Our source")
 			d.shows(d.report("XB-O1", args...), "TLP:RED", "A worm in the port.", "Send the final report", "DISPUTED by XA",
 				"FLASH deadline missed by XA", "&lt;i&gt;Call us.", "!left-out")
 		}

@@ -124,6 +124,9 @@ func (s *Reader) finishReport(ctx context.Context, r *view.Report, a *view.Agend
 		return err
 	}
 	r.Party, r.Officer, r.Made, r.TLP = s.Party(), s.Self.Name, s.Time(), hotline.TLPAmber
+	if r.KeepsNotes = s.MayKeepNotes(); r.Notes && !r.KeepsNotes {
+		return Refuse(hotline.CodeDenied, "make the report without notes", "%s cannot read notes", s.Self.Name)
+	}
 	r.MoreDuties, r.Incomplete = int(a.More), r.Incomplete || err != nil || len(a.Unread) > 0
 	for _, t := range slices.Concat(a.Alarms, a.Tasks, questions, a.Waits) {
 		if !concerns(&t) {

@@ -49,6 +49,9 @@ func (p *page) sections() []*section {
 	if len(r.Theirs) > 0 {
 		list = append(list, &section{ID: "wait", Heading: p.Text("console.we-wait"), Lines: p.taskLines(r.Theirs), most: 4})
 	}
+	if r.Notes {
+		list = append(list, &section{ID: "notes", Heading: p.Text("report.notes"), Lines: p.noteLines(), most: 6})
+	}
 	return list
 }
 
@@ -97,7 +100,30 @@ func (p *page) standing(c *view.ReportCase) string {
 		}
 		names = append(names, name)
 	}
-	return join(p.List(names)+others(len(c.Parties)), p.Text(stateNames[c.State]))
+	return join(p.List(names)+others(len(c.Parties)), p.Text(stateNames[c.State]), p.owner(c))
+}
+
+// owner names the owner of a case, unless the officer who prints it cannot know of one.
+func (p *page) owner(c *view.ReportCase) string {
+	if c.Notebook.Owner == "" && !p.report.KeepsNotes {
+		return ""
+	}
+	return p.OwnerLine(c.Notebook.Owner)
+}
+
+// noteLines returns the notes of the period, the newest first.
+func (p *page) noteLines() (lines []*line) {
+	for _, c := range p.report.Cases {
+		p.left.lines += c.Notebook.Count - len(c.Notebook.Notes)
+		for _, n := range slices.Backward(c.Notebook.Notes) {
+			if n.At >= p.report.Since {
+				lines = append(lines, &line{Time: minute(n.At), Lead: p.number(&c.ID) + p.Isolate(view.OneLine(n.By)),
+					Text: strings.Join(p.NoteRemarks(&n), " "), Words: strings.Join(strings.Fields(view.OneLine(n.Text)), " ")})
+			}
+		}
+	}
+	slices.SortStableFunc(lines, func(a, b *line) int { return cmp.Compare(b.Time, a.Time) })
+	return lines
 }
 
 // mostParties limits the parties that one line names.
