@@ -34,6 +34,7 @@ func namelessFiles(t *testing.T, n int, content []byte) []byte {
 
 // Promise: a feed or a report that asks for much work is refused with the limit, and within 200 MB.
 func TestWorkIsLimited(t *testing.T) {
+	greedy.SkipUnderRace(t)
 	many := func(head, part string, n int, tail string) []byte {
 		return greedy.Gzip([]byte(head + strings.Repeat(part, n) + tail))
 	}

@@ -22,9 +22,7 @@ const MaxBytes = 200_000_000
 // The count is that of the whole process, so the test must not be parallel.
 func Within(t testing.TB, name string, read func()) {
 	t.Helper()
-	if detectsRaces() {
-		t.Skip("allocation is counted in the run without the race detector")
-	}
+	SkipUnderRace(t)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	read()
@@ -32,6 +30,15 @@ func Within(t testing.TB, name string, read func()) {
 	n := after.TotalAlloc - before.TotalAlloc
 	if t.Logf("%s: %d MB", name, n/1e6); n > MaxBytes {
 		t.Errorf("%s: allocated %d MB, want at most %d", name, n/1e6, MaxBytes/1_000_000)
+	}
+}
+
+// SkipUnderRace skips a test of memory under the race detector. Within calls it. A test calls it
+// first if its inputs take long to make.
+func SkipUnderRace(t testing.TB) {
+	t.Helper()
+	if detectsRaces() {
+		t.Skip("allocation is counted in the run without the race detector")
 	}
 }
 
