@@ -38,6 +38,8 @@ func pasteFailure(p *reading.Problem) error {
 		return SayWrong("observation", "row-mail", args...)
 	case reading.MailParts:
 		return SayWrong("observation", "row-mail-parts", args...)
+	case reading.TooManyRows:
+		return SayWrong("observation", "rows-too-many", "line", p.Line)
 	}
 	return SayWrong("observation", "row-unread", args...)
 }

@@ -15,7 +15,8 @@ import (
 // document sorts the lines of one pasted text into records and the text around them.
 type document struct {
 	*Result
-	records []record
+	records []*record
+	rows    int // the most that the records can give
 	// The text around the records may state their zone, their day or their time.
 	zones       []lineZone
 	stamps      []lineStamp
@@ -95,13 +96,18 @@ func readDocument(text string, into *Result) (*document, error) {
 	for i := 0; i < len(lines); {
 		d.line = i + 1
 		n, wrong := d.readLines(lines, i)
+		if i+n >= len(lines) {
+			d.endBlock()
+		}
+		if wrong == nil && len(d.Rows)+d.rows > maxRows {
+			wrong = problem(TooManyRows, lines[i])
+		}
 		if wrong != nil {
 			wrong.Line = d.line
 			return nil, wrong
 		}
 		i += n
 	}
-	d.endBlock()
 	return d, nil
 }
 
@@ -280,7 +286,11 @@ func (d *document) keepStamps(r *record, line int) {
 func (d *document) add(r record, text string) {
 	d.endBlock()
 	r.line, r.text = cmp.Or(r.line, d.line), text
-	d.records = append(d.records, r)
+	d.keep(&r)
+}
+
+func (d *document) keep(r *record) {
+	d.records, d.rows = append(d.records, r), d.rows+max(1, len(r.sources), len(r.targets), len(r.plain))
 }
 
 // blockLine matches a line with one name and its value.
@@ -353,7 +363,7 @@ func isOnlyAddresses(value string) bool {
 func (d *document) endBlock() {
 	r := d.block
 	if d.block = nil; r != nil && r.hasAddress() {
-		d.records = append(d.records, *r)
+		d.keep(r)
 	} else if r != nil {
 		d.keepStamps(r, r.line)
 		if r.protocol != "" || r.sourcePort|r.targetPort|r.port != 0 || r.count != 0 {

@@ -29,10 +29,9 @@ func (j *judge) addRows() *Problem {
 			j.order |= r.first.order | r.last.order | r.day.order
 		}
 	}
-	hasData := slices.ContainsFunc(j.records, func(r record) bool { return !r.isSentence() })
+	hasData := slices.ContainsFunc(j.records, func(r *record) bool { return !r.isSentence() })
 	var rows, mentions []Row
-	for i := range j.records {
-		r := &j.records[i]
+	for _, r := range j.records {
 		if hasData && r.isSentence() && len(r.sources)+len(r.targets) == 0 {
 			j.skip(r.line, r.plain...)
 			continue
@@ -129,7 +128,7 @@ func (j *judge) withoutReplies(rows []Row) []Row {
 
 // isExact reports whether a line is a row in Hotline's own form, which is taken as it is.
 func (j *judge) isExact(line int) bool {
-	i, ok := slices.BinarySearchFunc(j.records, line, func(r record, line int) int { return r.line - line })
+	i, ok := slices.BinarySearchFunc(j.records, line, func(r *record, line int) int { return r.line - line })
 	return ok && j.records[i].exact != nil
 }
 
@@ -155,10 +154,14 @@ func (j *judge) rowsOf(r *record) (rows []Row, wrong *Problem) {
 			return nil, wrong
 		}
 	}
+	text := r.text
+	if len(rows) > 16 { // a long line must not be hashed again for each of its rows
+		text = rowKey(text)
+	}
 	for i := range rows {
 		row := &rows[i]
-		j.seen[r.text]++
-		row.Line, row.Key = r.line, rowKey(fmt.Sprint(j.seen[r.text], r.text))
+		j.seen[text]++
+		row.Line, row.Key = r.line, rowKey(fmt.Sprint(j.seen[text], text))
 		// The sender of an answer is mostly the victim, but in a reflected attack it is the source.
 		if row.answer = r.answer || r.reset && row.SourcePort < row.TargetPort; row.answer {
 			row.Guessed, row.Open = row.Guessed|GuessedRoles, problem(Direction, r.text)

@@ -1,6 +1,7 @@
 package reading
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -24,4 +25,25 @@ func TestLongFormTakesNoMemory(t *testing.T) {
 			t.Errorf("%.200v, want rows", err)
 		}
 	})
+}
+
+// Promise: a text with too many rows is refused, however they are spread over its lines, and the
+// rows of a long line do not each cost its length.
+func TestRowsAreLimited(t *testing.T) {
+	line := "Targets: " + strings.Repeat("1.1.1.1 1.1.1.2 ", 2500) + "\n"
+	greedy.Within(t, "long line", func() {
+		if read, err := Read(desk, line); err != nil || len(read.Rows) != 5000 {
+			t.Errorf("%.200v, want 5000 rows", err)
+		}
+	})
+	for name, text := range map[string]string{
+		"short lines": strings.Repeat("1.1.1.1\n", 130_000), "long lines": strings.Repeat("1.1.1.1 "+line[9:], 26),
+	} {
+		greedy.Within(t, name, func() {
+			_, err := Read(desk, text)
+			if wrong, ok := errors.AsType[*Problem](err); !ok || wrong.Cause != TooManyRows {
+				t.Errorf("%s: %.200v, want too many rows", name, err)
+			}
+		})
+	}
 }

@@ -110,6 +110,7 @@ const (
 	Misaligned   // the cells do not match the header
 	MailEncoding // a part of a mail is damaged, or in an unknown encoding
 	MailParts    // a mail has too many parts, or levels of them
+	TooManyRows  // the texts give more than maxRows
 )
 
 // Problem names the part of a line that cannot be read without guessing.
@@ -130,8 +131,13 @@ func (p *Problem) Error() string {
 		Misaligned:     "the cells of %q do not match the header",
 		MailEncoding:   "the mail's encoding is damaged or unknown at %q",
 		MailParts:      "the mail has too many parts at %q",
+		TooManyRows:    "the text has too many rows at %q: keep only those that matter",
 	}[p.Cause], p.Text)
 }
+
+// maxRows limits the rows of the texts of one Read. A statement holds far fewer, and counts the
+// rest.
+const maxRows = 40_000
 
 // maxQuoted limits the text that a problem or a note quotes, in characters.
 const maxQuoted = 120
