@@ -25,6 +25,10 @@ import (
 // feedMemoryTarget is the memory that reading a feed aims to stay within, in bytes.
 const feedMemoryTarget = 64 << 20
 
+// reportMemoryTarget is the same for STIX and MISP, which are held whole. It is near what their
+// reader may hold: far below that, the garbage collector would run without pause.
+const reportMemoryTarget = 128 << 20
+
 // newDetectCmd returns the command that enters a detection by hand, or imports hits from a sensor's
 // file.
 func newDetectCmd(a *app) *cobra.Command {
@@ -183,7 +187,11 @@ func (s *session) importSensorFile(ctx context.Context, path string, flags *sens
 	}
 	// Without a memory limit, the garbage collector lets the heap grow to twice the size of the
 	// hits.
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(feedMemoryTarget))
+	target := int64(feedMemoryTarget)
+	if flags.from == sensor.SourceSTIX || flags.from == sensor.SourceMISP {
+		target = reportMemoryTarget
+	}
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(target))
 	report, err := sensor.Read(flags.from, in, territory, flags.opt)
 	if err != nil {
 		return err

@@ -79,12 +79,16 @@ func Read(format string, in io.Reader) (*Content, error) {
 		return nil, err
 	}
 	c := new(trafficCollector)
-	var r formatReader = &stixReader{trafficCollector: c}
+	var r formatReader = &stixReader{trafficCollector: c, texts: map[looseString]looseString{}}
 	errNone := errors.New("the file holds no STIX bundle")
 	if format == MISP {
 		r, errNone = newMISPReader(c), errors.New("the file holds no MISP event")
 	}
 	some, cause := false, error(nil)
+	for _, f := range files {
+		c.input += len(f.data)
+	}
+	c.hold(c.input)
 	for _, f := range files {
 		values, err := splitJSONValues(f.data)
 		if err != nil {
@@ -95,7 +99,9 @@ func Read(format string, in io.Reader) (*Content, error) {
 			cause = errors.Join(cause, err)
 		}
 		for i, raw := range values {
-			if r.collectFromJSON(raw, 0) {
+			if c.excess != nil {
+				return nil, c.excess
+			} else if r.collectFromJSON(raw, 0) {
 				some = true
 			} else {
 				c.noteUnreadablePart("%s is no report of this format",
@@ -104,6 +110,8 @@ func Read(format string, in io.Reader) (*Content, error) {
 		}
 	}
 	switch {
+	case c.excess != nil:
+		return nil, c.excess
 	case !some && cause != nil:
 		return nil, cause
 	case !some:
@@ -139,7 +147,8 @@ func splitJSONValues(data []byte) ([]rawJSON, error) {
 		if err != nil {
 			return nil, err
 		}
-		values = append(values, rawJSON(raw.Clone()))
+		end := int(dec.InputOffset())
+		values = append(values, data[end-len(raw):end])
 	}
 }
 
@@ -159,13 +168,20 @@ func explainJSONSyntaxError(data []byte, fault *jsontext.SyntacticError) error {
 type looseString string
 
 func (l *looseString) UnmarshalJSON(raw []byte) error {
-	text := string(raw)
-	if raw[0] == '"' {
-		if err := json.Unmarshal(raw, &text); err != nil {
+	text := ""
+	switch {
+	case len(raw) > maxJSONText:
+		return fmt.Errorf("a text is longer than %d MiB", maxJSONText>>20)
+	case raw[0] == '"' && bytes.IndexByte(raw, '\\') < 0:
+		text = string(raw[1 : len(raw)-1])
+	case raw[0] == '"':
+		var unquoted string
+		if err := json.Unmarshal(raw, &unquoted); err != nil {
 			return err
 		}
-	} else if text == "null" {
-		text = ""
+		text = unquoted
+	case string(raw) != "null":
+		text = string(raw)
 	}
 	*l = looseString(strings.TrimSpace(text))
 	return nil
@@ -211,8 +227,12 @@ func firstValidTime(texts ...looseString) time.Time {
 func (c *trafficCollector) collectListElements(list []rawJSON, elementNameForError string,
 	accept func(rawJSON) bool) (anyAccepted bool) {
 	var refused []int
+	c.hold(cap(list) * sizeOfText)
+	defer c.hold(-cap(list) * sizeOfText)
 	for i, raw := range list {
-		if !accept(raw) {
+		if c.excess != nil {
+			return false
+		} else if !accept(raw) {
 			refused = append(refused, i)
 		}
 	}
@@ -220,8 +240,11 @@ func (c *trafficCollector) collectListElements(list []rawJSON, elementNameForErr
 		return false
 	}
 	for _, i := range refused {
+		if c.excess != nil {
+			break
+		}
 		c.noteUnreadablePart("element %d of a list is no %s%s", i+1, elementNameForError,
-			formatMentionedAddresses(string(list[i])))
+			formatMentionedAddresses(list[i]))
 	}
 	return true
 }

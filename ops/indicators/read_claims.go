@@ -99,6 +99,8 @@ type trafficRecord struct {
 	weak       bool // A weak record is used only if no other traffic record has the same address.
 }
 
+func (k *trafficRecord) heldSize() int { return sizeOfRecord + cap(k.ends)*sizeOfEndpoint }
+
 type reportAddress struct {
 	report string
 	net    netip.Prefix
@@ -107,24 +109,44 @@ type reportAddress struct {
 // trafficCollector turns the traffic records of a file into its Content.
 type trafficCollector struct {
 	Content
-	records  []trafficRecord
-	size     int // total number of endpoints in all traffic records
-	victims  map[reportAddress]bool
-	labels   map[netip.Prefix]hotline.TLP
-	overflow bool
+	records []*trafficRecord
+	size    int // total number of endpoints in all traffic records
+	victims map[reportAddress]bool
+	known   map[netip.Prefix]knownAddress
+
+	held, input int   // bytes charged by hold, and those of them that are the report's files
+	excess      error // the first limit that the report has exceeded
+	// While counting is set, findings and omissions are counted instead of made.
+	counting            bool
+	findings, omissions int
+}
+
+// knownAddress is what all traffic records together say about an address.
+type knownAddress struct {
+	tlp          hotline.TLP
+	named        bool // a record that is not weak has it
+	told, target bool // it is the source of a finding or has an omission; it is the target of a finding
+}
+
+func (c *trafficCollector) note(net netip.Prefix, change func(*knownAddress)) {
+	a := c.known[net]
+	change(&a)
+	c.known[net] = a
 }
 
 func (c *trafficCollector) noteUnreadablePart(format string, args ...any) {
-	c.Problems = append(c.Problems, fmt.Sprintf(format, args...))
+	text := fmt.Sprintf(format, args...)
+	c.Problems = append(c.Problems, text)
+	c.hold(2*sizeOfText + len(text))
 }
 
 func (c *trafficCollector) addTrafficRecord(k trafficRecord) {
 	c.size += len(k.ends)
-	switch {
-	case c.size > maxFindings:
-		c.overflow = true
+	switch c.limitAddresses(c.size); {
+	case c.excess != nil:
 	case slices.ContainsFunc(k.ends, func(e endpoint) bool { return e.net.IsValid() }):
-		c.records = append(c.records, k)
+		c.records = append(c.records, new(k))
+		c.hold(k.heldSize())
 	default:
 		c.Other++
 	}
@@ -140,42 +162,64 @@ func (c *trafficCollector) parseAddressOrNetwork(text string) (netip.Prefix, boo
 	return net, net.IsValid()
 }
 
+// buildFindingsAndOmissions must follow the last use of the reader, whose memory it counts as free.
 func (c *trafficCollector) buildFindingsAndOmissions() (*Content, error) {
-	c.victims, c.labels = map[reportAddress]bool{}, map[netip.Prefix]hotline.TLP{}
-	named := map[netip.Prefix]bool{}
-	for i := range c.records {
-		k := &c.records[i]
+	if c.excess == nil {
+		c.indexAddresses()
+		c.countFindingsAndOmissions()
+	}
+	if c.excess != nil {
+		return nil, c.excess
+	}
+	c.Findings, c.Omitted = slices.Grow(c.Findings, c.findings), slices.Grow(c.Omitted, c.omissions)
+	for i, k := range c.records {
+		c.addFindingsAndOmissions(k)
+		c.records[i] = nil
+	}
+	c.dropRedundantOmissions()
+	return new(c.Content), nil // a copy, which keeps no table alive
+}
+
+// indexAddresses notes labels and victims, and drops the weak records that others make needless.
+func (c *trafficCollector) indexAddresses() {
+	c.victims, c.known = map[reportAddress]bool{}, map[netip.Prefix]knownAddress{}
+	for _, k := range c.records {
 		for _, e := range k.ends {
-			named[e.net] = named[e.net] || !k.weak && e.void != whyMentioned
-			if k.void == whySuperseded || !e.net.IsValid() {
-				continue
-			}
-			c.labels[e.net] = reading.Stricter(c.labels[e.net], reading.Stricter(k.tlp, e.tlp))
-			if e.role == roleVictim && k.void == "" && e.void == "" {
+			counts := k.void != whySuperseded && e.net.IsValid()
+			c.note(e.net, func(a *knownAddress) {
+				if a.named = a.named || !k.weak && e.void != whyMentioned; counts {
+					a.tlp = reading.Stricter(a.tlp, reading.Stricter(k.tlp, e.tlp))
+				}
+			})
+			if counts && e.role == roleVictim && k.void == "" && e.void == "" {
 				c.victims[reportAddress{k.report, e.net}] = true
 			}
 		}
 	}
-	for i := range c.records {
-		if k := &c.records[i]; k.weak && named[k.ends[0].net] {
-			c.Other++
-		} else {
-			c.addFindingsAndOmissions(k)
-		}
+	before := len(c.records)
+	c.records = slices.DeleteFunc(c.records, func(k *trafficRecord) bool { return k.weak && c.known[k.ends[0].net].named })
+	c.Other += before - len(c.records)
+}
+
+// countFindingsAndOmissions checks the limits before the lists are made, which then need not grow.
+func (c *trafficCollector) countFindingsAndOmissions() {
+	c.counting, c.held = true, sizeOfTexts(c.Problems...)+(len(c.known)+2*len(c.victims))*sizeOfAddress
+	for _, k := range c.records {
+		c.addFindingsAndOmissions(k)
+		c.held += k.heldSize()
 	}
-	if c.overflow {
-		return nil, fmt.Errorf("the report names more than %d addresses or pairs: split it", maxFindings)
-	}
-	c.dropRedundantOmissions()
-	return &c.Content, nil
+	c.counting = false
+	c.limitAddresses(c.findings)
+	c.hold(c.findings*sizeOfFinding + c.omissions*sizeOfOmission)
 }
 
 // dropRedundantOmissions keeps one omission per address, and none for an address that another
 // traffic record made the source of a finding.
 func (c *trafficCollector) dropRedundantOmissions() {
-	told, targets := map[netip.Prefix]bool{}, map[netip.Addr]bool{}
 	for i := range c.Findings {
-		told[singleAddressPrefix(c.Findings[i].From)], targets[c.Findings[i].To] = true, true
+		from, to := singleAddressPrefix(c.Findings[i].From), singleAddressPrefix(c.Findings[i].To)
+		c.note(from, func(a *knownAddress) { a.told = true })
+		c.note(to, func(a *knownAddress) { a.target = true })
 	}
 	// "Superseded" and "mentioned" say least about an address, so any other reason is preferred.
 	rank := map[string]int{whySuperseded: 1, whyMentioned: 2}
@@ -185,14 +229,13 @@ func (c *trafficCollector) dropRedundantOmissions() {
 			if o.Reason == "" || rank[o.Reason] != pass {
 				continue
 			}
-			target := o.Network.IsSingleIP() && targets[o.Network.Addr()]
-			if told[o.Network] || target && o.Reason == whyMentioned {
+			if a := c.known[o.Network]; a.told || a.target && o.Reason == whyMentioned {
 				if o.Reason != whyMentioned {
 					c.Other++
 				}
 				o.Reason = ""
 			}
-			told[o.Network] = true
+			c.note(o.Network, func(a *knownAddress) { a.told = true })
 		}
 	}
 	c.Omitted = slices.DeleteFunc(c.Omitted, func(o Omission) bool { return o.Reason == "" })
@@ -271,14 +314,15 @@ func (c *trafficCollector) addFindingPerTarget(k *trafficRecord, source endpoint
 	if len(targets) == 0 {
 		targets = []endpoint{{}}
 	}
-	if c.overflow = c.overflow || len(c.Findings)+len(targets)*len(ports) > maxFindings; c.overflow {
+	if c.counting {
+		c.findings += len(targets) * len(ports)
 		return
 	}
 	for _, to := range targets {
 		f := Finding{
 			At: k.at, Seen: k.seen, Until: k.until, From: source.net.Addr(), FromPort: source.port, Traffic: k.traffic,
 			Protocol: cmp.Or(k.protocol, "UNKNOWN"), Title: k.title, Author: k.author,
-			Label: formatTLP(reading.Stricter(c.labels[source.net], to.tlp)), UnknownMarking: k.unknownMarking,
+			Label: formatTLP(reading.Stricter(c.known[source.net].tlp, to.tlp)), UnknownMarking: k.unknownMarking,
 		}
 		if to.net != source.net {
 			f.To = to.net.Addr()
@@ -293,8 +337,10 @@ func (c *trafficCollector) addFindingPerTarget(k *trafficRecord, source endpoint
 }
 
 func (c *trafficCollector) skipAddress(k *trafficRecord, e endpoint, why string) {
-	if e.net.IsValid() {
-		label := formatTLP(reading.Stricter(c.labels[e.net], reading.Stricter(k.tlp, e.tlp)))
+	if e.net.IsValid() && c.counting {
+		c.omissions++
+	} else if e.net.IsValid() {
+		label := formatTLP(reading.Stricter(c.known[e.net].tlp, reading.Stricter(k.tlp, e.tlp)))
 		c.Omitted = append(c.Omitted, Omission{e.net, why, k.title, label})
 	}
 }
@@ -373,6 +419,25 @@ func addressesInText(text string) (addrs []endpoint) {
 	return addrs
 }
 
+// addressesInLongText calls search on pieces of a text, which may be a file of many megabytes, and
+// would otherwise be copied several times. If it can, it cuts after a quotation mark or a comma.
+func addressesInLongText[T ~string | ~[]byte](text T, search func(string) []endpoint) (addrs []endpoint) {
+	const most = 8 << 20
+	for len(text) > 0 && len(addrs) <= maxFindings {
+		piece := string(text[:min(len(text), most)])
+		if i := strings.LastIndexAny(piece, `",`); len(text) > most && i > most/2 {
+			piece = piece[:i+1]
+		}
+		if found := search(piece); addrs == nil {
+			addrs = found
+		} else {
+			addrs = append(addrs, found...)
+		}
+		text = text[len(piece):]
+	}
+	return addrs
+}
+
 // addPort adds a port to the traffic record. A text that is no port number adds nothing.
 func (k *trafficRecord) addPort(text string) {
 	if n := parsePortOrZero(text); n > 0 && !slices.Contains(k.ports, n) {
@@ -438,9 +503,9 @@ var (
 
 // formatMentionedAddresses lists the addresses in an unreadable part, for use in the message that
 // reports it.
-func formatMentionedAddresses(text string) string {
+func formatMentionedAddresses[T ~string | ~[]byte](text T) string {
 	const most = 3
-	ends, list := addressesInText(text), []string(nil)
+	ends, list := addressesInLongText(text, addressesInText), []string(nil)
 	for _, e := range ends[:min(most, len(ends))] {
 		if e.net.IsSingleIP() {
 			list = append(list, e.net.Addr().String())

@@ -2,6 +2,7 @@ package indicators
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -16,7 +17,55 @@ const (
 	maxJSONObjects  = 500_000
 	maxJSONElements = 1_000_000 // elements of lists, and values outside any
 	maxJSONMembers  = 100_000   // members of one object
+	maxJSONText     = 8 << 20   // bytes of a value that is decoded, which a file in a report is not
 )
+
+// maxHeld limits what reading a report holds at one time, in bytes. It leaves room within 200 MB
+// for the program and its garbage. The parts of a report are charged by the sizes below, and not by
+// the real heap, so that every machine accepts the same reports.
+const (
+	maxHeld = 140_000_000
+
+	sizeOfSTIXObject  = 336
+	sizeOfSTIXIndex   = 80 // for each object
+	sizeOfSTIXDetails = 360
+	sizeOfMISPElement = 520
+	sizeOfMISPSet     = 220
+	sizeOfRecord      = 216
+	sizeOfEndpoint    = 64
+	sizeOfAddress     = 60 // in the table of addresses
+	sizeOfFinding     = 170
+	sizeOfOmission    = 80
+	sizeOfText        = 24 // without its bytes
+	sizeOfLink        = 32 // between a STIX object and one that contains it
+)
+
+var errTooMuchHeld = errors.New("the report has too many objects and addresses for one reading: split it")
+
+// hold charges bytes, or returns them if n is negative. After the first excess the report is
+// refused, so readers stop when they see it.
+func (c *trafficCollector) hold(n int) {
+	if c.held += n; c.held > maxHeld && c.excess == nil {
+		c.excess = errTooMuchHeld
+	}
+}
+
+// limitAddresses refuses the report if it has n addresses or pairs, and those are too many.
+func (c *trafficCollector) limitAddresses(n int) {
+	if n > maxFindings && c.excess == nil {
+		c.excess = fmt.Errorf("the report names more than %d addresses or pairs: split it", maxFindings)
+	}
+}
+
+// sizeOfTexts returns the memory of texts in a list.
+func sizeOfTexts[T ~string](texts ...T) (n int) {
+	for _, text := range texts {
+		if text != "" {
+			n += sizeOfText + len(text)
+		}
+	}
+	return n
+}
 
 // checkJSONSize refuses files that exceed a limit, before any is decoded. It leaves errors of
 // encoding and syntax to splitJSONValues.
@@ -39,7 +88,7 @@ type jsonCounter struct {
 
 func (c *jsonCounter) count(text []byte) error {
 	// Finding a repeated name would take memory for each.
-	c.dec.Reset(bytes.NewReader(text), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
+	c.dec.Reset(bytes.NewBuffer(text), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 	for {
 		around, tokens := c.dec.StackIndex(c.dec.StackDepth())
 		token, err := c.dec.ReadToken()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -94,9 +95,10 @@ func (p *mispElement) reasonToIgnore() string {
 type mispAttributeSet struct {
 	reportMetadata
 	// event is the enclosing MISP event, or nil unless the file holds the whole event.
-	event      *mispElement
-	object     *mispElement // the enclosing MISP object; nil for a standalone attribute
-	attributes []*mispElement
+	event  *mispElement
+	object *mispElement // the enclosing MISP object; nil for a standalone attribute
+	// attributes are decoded a second time, because that takes less memory than keeping them.
+	attributes []rawJSON
 }
 
 type mispReader struct {
@@ -134,7 +136,7 @@ func (r *mispReader) collectFromJSON(raw rawJSON, depth int) (formatMatches bool
 	case p.Type != "" && p.Value != "" && !strings.HasSuffix(p.Type.lower(), "-addr"):
 		// The part is a MISP attribute. STIX addresses also have a type and a value, but their
 		// types end in "-addr".
-		r.addAttribute(r.inheritedMetadata(p), nil, p)
+		r.addAttribute(r.inheritedMetadata(p), nil, p, raw)
 	case p.Name != "" && p.Info == "" && p.Attributes != nil:
 		r.addObject(r.inheritedMetadata(p), nil, p)
 	case p.Events != nil:
@@ -161,16 +163,19 @@ func (r *mispReader) collectFromJSONList(list []rawJSON, depth int) (foundMISPDa
 	})
 }
 
-func (c *trafficCollector) decodeMISPElements(what string, list []rawJSON) (parts []*mispElement) {
-	for _, raw := range list {
-		p := new(mispElement)
-		if err := json.Unmarshal(raw, p); err != nil {
-			c.noteUnreadablePart("%s cannot be read%s: %v", what, formatMentionedAddresses(string(raw)), err)
-			continue
+// decodeMISPElements yields the elements of a list one at a time, and notes those that cannot be
+// read.
+func (c *trafficCollector) decodeMISPElements(what string, list []rawJSON) iter.Seq2[rawJSON, *mispElement] {
+	return func(yield func(rawJSON, *mispElement) bool) {
+		for i := 0; i < len(list) && c.excess == nil; i++ {
+			p := new(mispElement)
+			if err := json.Unmarshal(list[i], p); err != nil {
+				c.noteUnreadablePart("%s cannot be read%s: %v", what, formatMentionedAddresses(list[i]), err)
+			} else if !yield(list[i], p) {
+				return
+			}
 		}
-		parts = append(parts, p)
 	}
-	return parts
 }
 
 func eventMetadata(e *mispElement) reportMetadata {
@@ -186,7 +191,9 @@ func eventMetadata(e *mispElement) reportMetadata {
 // MISP search, an object or attribute holds its event, or only the event's ID.
 func (r *mispReader) inheritedMetadata(p *mispElement) reportMetadata {
 	for _, e := range r.decodeMISPElements("an event", p.Events) {
-		return eventMetadata(e)
+		o := eventMetadata(e)
+		r.hold(len(o.report) + len(o.title) + len(o.author))
+		return o
 	}
 	return reportMetadata{report: string(p.EventID)}
 }
@@ -197,21 +204,27 @@ func (r *mispReader) addEvent(e *mispElement) {
 	}
 	o := eventMetadata(e)
 	proposals := e.Proposals
-	for _, a := range r.decodeMISPElements("an attribute", e.Attributes) {
-		r.addAttribute(o, e, a)
+	for raw, a := range r.decodeMISPElements("an attribute", e.Attributes) {
+		r.addAttribute(o, e, a, raw)
 		proposals = append(proposals, a.Proposals...)
 	}
 	for _, object := range r.decodeMISPElements("an object", e.Objects) {
 		r.addObject(o, e, object)
 	}
 	o.void = whyProposed
-	for _, a := range r.decodeMISPElements("a proposal", proposals) {
-		r.addAttribute(o, e, a)
+	for raw, a := range r.decodeMISPElements("a proposal", proposals) {
+		r.addAttribute(o, e, a, raw)
 	}
+	r.keep(e)
 }
 
 func (r *mispReader) addObject(o reportMetadata, event, p *mispElement) {
-	r.groups = append(r.groups, &mispAttributeSet{o, event, p, r.decodeMISPElements("an attribute", p.Attributes)})
+	g := &mispAttributeSet{reportMetadata: o, event: event, object: p}
+	for raw := range r.decodeMISPElements("an attribute", p.Attributes) {
+		g.attributes = append(g.attributes, raw)
+	}
+	r.groups = append(r.groups, g)
+	r.hold(sizeOfMISPSet + (len(g.attributes)+2*len(p.References))*sizeOfText)
 	for _, ref := range p.References {
 		if slices.Contains(harms, ref.Type.lower()) {
 			r.attacked[ref.To] = true
@@ -219,16 +232,24 @@ func (r *mispReader) addObject(o reportMetadata, event, p *mispElement) {
 			r.attacked[p.UUID] = true
 		}
 	}
+	r.keep(p)
+}
+
+// keep drops the lists of an event or object, once they are read, and charges the rest.
+func (r *mispReader) keep(p *mispElement) {
+	p.Response, p.Events, p.Objects, p.Attributes, p.Proposals, p.References = nil, nil, nil, nil, nil, nil
+	r.hold(sizeOfMISPElement + sizeOfTexts(p.tags()...) + sizeOfTexts(p.UUID, p.Info, p.Name, p.Comment, looseString(p.Author)))
 }
 
 // addAttribute adds an attribute outside an object. A search lists the attributes of an object one
 // by one; they are put together again, or the target of a connection would look like an attacker.
-func (r *mispReader) addAttribute(o reportMetadata, event, a *mispElement) {
+func (r *mispReader) addAttribute(o reportMetadata, event, a *mispElement, raw rawJSON) {
 	g := &mispAttributeSet{reportMetadata: o, event: event}
 	if a.ObjectID != "" && a.ObjectID != "0" && o.void != whyProposed {
 		key := [2]looseString{looseString(o.report), a.ObjectID}
 		if known := r.found[key]; known != nil && known.event == event {
-			known.attributes = append(known.attributes, a)
+			known.attributes = append(known.attributes, raw)
+			r.hold(sizeOfText)
 			known.tlp, known.void = reading.Stricter(known.tlp, o.tlp), cmp.Or(known.void, o.void)
 			return
 		}
@@ -236,31 +257,46 @@ func (r *mispReader) addAttribute(o reportMetadata, event, a *mispElement) {
 		for _, object := range r.decodeMISPElements("an object", a.Objects) {
 			g.object = object
 		}
+		r.keep(g.object)
 	}
-	g.attributes = []*mispElement{a}
+	g.attributes = []rawJSON{raw}
+	r.hold(sizeOfMISPSet)
 	r.groups = append(r.groups, g)
 }
 
 func (r *mispReader) buildTrafficRecords() {
 	delete(r.attacked, "")
-	for _, g := range r.groups {
+	r.found = nil
+	for i, g := range r.groups {
+		if r.excess != nil {
+			return
+		}
+		r.groups[i] = nil
+		r.hold(-sizeOfMISPSet)
 		if e := g.event; e != nil && firstValidTime(e.Timestamp).Before(r.newest[e.UUID]) {
 			g.void = whySuperseded
 		}
-		r.addTrafficRecord(g.toTrafficRecord(r.trafficCollector, r.attacked))
+		r.addTrafficRecord(g.toTrafficRecord(r.trafficCollector, r.attacked, func(yield func(*mispElement) bool) {
+			for _, a := range r.decodeMISPElements("an attribute", g.attributes) {
+				if !yield(a) {
+					return
+				}
+			}
+		}))
 	}
 }
 
 // toTrafficRecord converts the attributes of a MISP object to a traffic record. Each attribute's
 // object_relation, such as "src_ip", says what its value means.
-func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[looseString]bool) trafficRecord {
+func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[looseString]bool,
+	attributes iter.Seq[*mispElement]) trafficRecord {
 	k, object := trafficRecord{reportMetadata: g.reportMetadata}, cmp.Or(g.object, new(mispElement))
 	k.tlp, k.void = reading.Stricter(k.tlp, reading.Label(append(object.tags(), string(object.Comment))...)),
 		cmp.Or(k.void, object.reasonToIgnore())
 	k.setLastModifiedTime(firstValidTime(object.Timestamp))
 	k.setActivityTime(firstValidTime(object.FirstSeen))
 	var began, other time.Time
-	for _, a := range g.attributes {
+	for a := range attributes {
 		relation := splitWords(a.Relation)
 		ends := a.parseEndpoints(c, &k, g.addressRole(a, relation, victims))
 		if len(ends) > 0 && (len(k.ends) == 0 || ends[0].role == roleSource) {
@@ -268,6 +304,7 @@ func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[loos
 			began = earlierTime(began, firstValidTime(a.FirstSeen))
 		}
 		k.ends = append(k.ends, ends...)
+		c.limitAddresses(len(k.ends))
 		if len(ends) > 0 || a.Deleted.isTrue() {
 			continue
 		}

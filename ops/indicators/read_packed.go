@@ -43,7 +43,7 @@ func unpack(in io.Reader) ([]reportFile, error) {
 }
 
 func (u *unpacker) readOrUnpack(name string, in io.Reader, depth int) error {
-	data, err := io.ReadAll(io.LimitReader(in, u.left+1))
+	data, err := u.readAll(in)
 	switch {
 	case err != nil && depth > 0:
 		return damagedArchiveError(err)
@@ -62,7 +62,7 @@ func (u *unpacker) readOrUnpack(name string, in io.Reader, depth int) error {
 		open = u.readTar
 	default:
 		u.left -= int64(len(data))
-		u.files = append(u.files, reportFile{name, data})
+		u.files = append(u.files, reportFile{name, blankCarriageReturns(data)})
 		return nil
 	}
 	if depth == maxPackings {
@@ -74,6 +74,38 @@ func (u *unpacker) readOrUnpack(name string, in io.Reader, depth int) error {
 		u.left -= int64(len(data))
 	}
 	return open(name, data, depth+1)
+}
+
+// readAll reads one byte more than is left, at most. io.ReadAll needs more than twice the size of
+// its result, so a large report goes into one buffer, of which only the used part takes memory.
+func (u *unpacker) readAll(in io.Reader) ([]byte, error) {
+	const large = 8 << 20
+	in = io.LimitReader(in, u.left+1)
+	if u.entries > 0 { // each of many files would allocate such a buffer
+		return io.ReadAll(in)
+	}
+	head, err := io.ReadAll(io.LimitReader(in, large))
+	if err != nil || len(head) < large {
+		return head, err
+	}
+	all := bytes.NewBuffer(append(make([]byte, 0, u.left+1+bytes.MinRead), head...))
+	if _, err = all.ReadFrom(in); all.Len() < MaxDocument/2 {
+		return bytes.Clone(all.Bytes()), err // the garbage collector counts the unused part too
+	}
+	return all.Bytes(), err
+}
+
+// blankCarriageReturns changes the line ends of Windows in place, for which strict.Text would make
+// two copies of the report at each call. It leaves UTF-16 alone.
+func blankCarriageReturns(data []byte) []byte {
+	for rest := data; bytes.IndexByte(data[:min(len(data), 4)], 0) < 0; {
+		i := bytes.Index(rest, []byte("\r\n"))
+		if i < 0 {
+			break
+		}
+		rest[i], rest = ' ', rest[i+2:]
+	}
+	return data
 }
 
 func damagedArchiveError(err error) error {

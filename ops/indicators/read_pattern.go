@@ -18,7 +18,9 @@ const (
 // addIndicator adds a traffic record for each way in which the pattern of an indicator can match.
 func (r *stixReader) addIndicator(o *inputObject) {
 	from, text := r.inheritedMetadata(o, 0), string(o.Pattern)
-	if language := o.PatternType.lower(); language != "" && language != "stix" {
+	o.Pattern = "" // the records take its place
+	r.hold(-sizeOfTexts(text))
+	if o.foreignPattern {
 		r.addTrafficRecord(trafficRecord{reportMetadata: from, ends: addressesInText(text)})
 		return
 	}
@@ -37,7 +39,7 @@ func (r *stixReader) addIndicator(o *inputObject) {
 	// listed keeps a pattern such as "source is A or destination is A" from naming A twice.
 	listed := map[endpoint]bool{}
 	for _, t := range terms {
-		if r.overflow {
+		if r.excess != nil {
 			return
 		}
 		k := r.recordFromConjunction(t, from)

@@ -13,19 +13,20 @@ import (
 	"example.org/hotline/ops/internal/reading"
 )
 
-// inputObject holds the address-related properties of a STIX 2.0 or 2.1 object from the input.
-type inputObject struct {
-	Type      looseString            `json:"type"`
-	ID        looseString            `json:"id"`
-	Name      looseString            `json:"name"`
-	CreatedBy looseString            `json:"created_by_ref"`
-	Created   looseString            `json:"created"`
-	Modified  looseString            `json:"modified"`
-	Revoked   looseString            `json:"revoked"`
-	Refs      oneOrMany[looseString] `json:"object_refs"`
+// stixJSON holds the address-related properties of a STIX 2.0 or 2.1 object from the input.
+type stixJSON struct {
+	stixDetails
 
+	Type        looseString `json:"type"`
+	ID          looseString `json:"id"`
+	Name        looseString `json:"name"`
 	Description looseString `json:"description"`
+	CreatedBy   looseString `json:"created_by_ref"`
+	Created     looseString `json:"created"`
+	Modified    looseString `json:"modified"`
+	Revoked     looseString `json:"revoked"`
 
+	Refs           oneOrMany[looseString] `json:"object_refs"`
 	Labels         oneOrMany[inputTag]    `json:"labels"`
 	IndicatorTypes oneOrMany[inputTag]    `json:"indicator_types"`
 	Markings       oneOrMany[looseString] `json:"object_marking_refs"`
@@ -38,26 +39,30 @@ type inputObject struct {
 	Objects rawJSON     `json:"objects"`
 	More    looseString `json:"more"`
 
-	Pattern       looseString            `json:"pattern"`
-	PatternType   looseString            `json:"pattern_type"`
-	ValidFrom     looseString            `json:"valid_from"`
-	ValidUntil    looseString            `json:"valid_until"`
-	FirstObserved looseString            `json:"first_observed"`
-	Value         looseString            `json:"value"`
-	From          looseString            `json:"src_ref"`
-	To            looseString            `json:"dst_ref"`
-	SourcePort    looseString            `json:"src_port"`
-	Port          looseString            `json:"dst_port"`
-	Protocols     oneOrMany[looseString] `json:"protocols"`
-	Start         looseString            `json:"start"`
-	Relationship  looseString            `json:"relationship_type"`
-	Source        looseString            `json:"source_ref"`
-	Target        looseString            `json:"target_ref"`
+	Pattern       looseString `json:"pattern"`
+	PatternType   looseString `json:"pattern_type"`
+	ValidFrom     looseString `json:"valid_from"`
+	ValidUntil    looseString `json:"valid_until"`
+	FirstObserved looseString `json:"first_observed"`
+	Start         looseString `json:"start"`
+	Value         looseString `json:"value"`
 
 	// Observables have no labels and no author, so platforms add their own properties.
 	CustomLabels  oneOrMany[inputTag] `json:"x_labels"`
 	OpenCTILabels oneOrMany[inputTag] `json:"x_opencti_labels"`
 	OpenCTIAuthor looseString         `json:"x_opencti_created_by_ref"`
+}
+
+// stixDetails holds the properties that only traffic, relationships and data from MISP have.
+type stixDetails struct {
+	From         looseString            `json:"src_ref"`
+	To           looseString            `json:"dst_ref"`
+	SourcePort   looseString            `json:"src_port"`
+	Port         looseString            `json:"dst_port"`
+	Protocols    oneOrMany[looseString] `json:"protocols"`
+	Relationship looseString            `json:"relationship_type"`
+	Source       looseString            `json:"source_ref"`
+	Target       looseString            `json:"target_ref"`
 
 	// MISP's STIX converter puts data that has no STIX equivalent into these custom properties.
 	// Newer versions omit the prefix x_misp_.
@@ -68,17 +73,44 @@ type inputObject struct {
 	Attributes     oneOrMany[rawJSON] `json:"attributes"`
 	ToIDS          looseString        `json:"to_ids"`
 
-	mentioned []endpoint // addresses found in any property, so that none goes unreported
-	tags      []string
-	version   time.Time
-	// misp holds the labels that MISP's STIX converter adds, such as to_ids.
-	misp map[string]string
+	labels oneOrMany[inputTag] // of an attribute from MISP
+}
+
+// noDetails is shared by the objects that have none. Nothing changes it.
+var noDetails stixDetails
+
+// inputObject is what is kept of a STIX object until the whole report is read. A report may have
+// 200,000 of them, so a new field belongs into stixDetails unless most objects have it.
+type inputObject struct {
+	*stixDetails
+	Type, ID, Name, Author, Pattern, Value looseString
+	Refs, Markings                         []looseString
+
+	mentioned          []endpoint // addresses found in any property, so that none goes unreported
+	version, at, until time.Time
+	void               string // the reason that its tags give to ignore it
+	parents            []*inputObject
+	origin             *reportMetadata // cached, if the object contains others
+	misp               *mispLabels     // nil without any
 	// tlp is the object's label, including those of its parents. For a marking definition it is the
 	// label being defined.
 	tlp     hotline.TLP
 	unknown bool // a marking of the object or of a parent is not defined
-	parents []*inputObject
-	origin  *reportMetadata
+	seen    bool // at is the time of the activity, rather than of the last edit
+
+	revoked, victim, foreignPattern bool
+}
+
+// mispLabels holds the labels that MISP's STIX converter adds.
+type mispLabels struct {
+	kind, name, toIDS string
+	hasToIDS          bool
+}
+
+func (o *inputObject) mispLabels() mispLabels { return *cmp.Or(o.misp, &mispLabels{}) }
+
+func (o *inputObject) isFromMISP() bool {
+	return slices.Contains([]looseString{"x-misp-object", "x-misp-attribute", "misp-object", "misp-attribute"}, o.Type)
 }
 
 // knownMarkings are the definitions that producers refer to without including them: TLP 1.0 as STIX
@@ -95,6 +127,7 @@ var knownMarkings = map[looseString]hotline.TLP{
 type stixReader struct {
 	*trafficCollector
 	objects []*inputObject
+	texts   map[looseString]looseString
 	// current holds the newest version of each object by ID, several times if the file repeats it.
 	current  map[looseString][]*inputObject
 	revoked  map[looseString]bool
@@ -115,7 +148,7 @@ func (r *stixReader) collectFromJSON(raw rawJSON, depth int) (formatMatches bool
 	if raw[0] == '[' && json.Unmarshal(raw, &list) == nil {
 		return r.collectListElements(list, "STIX object", each)
 	}
-	o := r.decodeSTIXObject(raw)
+	o := decodeSTIXObject(raw)
 	switch {
 	case o == nil:
 		return false
@@ -126,19 +159,20 @@ func (r *stixReader) collectFromJSON(raw rawJSON, depth int) (formatMatches bool
 		}
 		first := len(r.objects)
 		some := r.collectListElements(objects, "STIX object", each)
-		for _, inner := range r.objects[first:] {
-			// STIX defines no markings on a bundle, but their intent is clear: apply them to its
-			// objects.
-			inner.Markings = append(inner.Markings, o.Markings[:min(len(o.Markings), maxNesting)]...)
+		// STIX defines no markings on a bundle, but their intent is clear: apply them to its
+		// objects.
+		markings := o.Markings[:min(len(o.Markings), maxNesting)]
+		r.hold((len(r.objects) - first) * len(markings) * sizeOfText)
+		for i := first; i < len(r.objects) && r.excess == nil; i++ {
+			r.objects[i].Markings = append(r.objects[i].Markings, markings...)
 		}
 		r.Incomplete = o.More.isTrue()
 		return some || len(objects) == 0
 	case o.Type == "", depth == 0 && o.ID == "" && o.Pattern == "" && o.Value == "":
 		return false
 	}
-	r.objects = append(r.objects, o)
-	if o.Type == "observed-data" && o.Objects != nil {
-		r.addEmbeddedObjects(o)
+	if kept := r.keep(o, raw); o.Type == "observed-data" && o.Objects != nil {
+		r.addEmbeddedObjects(kept, o.Objects)
 	}
 	return true
 }
@@ -148,52 +182,115 @@ var unescape = strings.NewReplacer(
 	`\n`, " ", `\r`, " ", `\t`, " ", `\"`, " ", `\/`, "/", `\u002b`, "+", `\u002B`, "+")
 
 // decodeSTIXObject decodes one STIX object, or returns nil if raw is not one.
-func (r *stixReader) decodeSTIXObject(raw rawJSON) *inputObject {
-	o := new(inputObject)
+func decodeSTIXObject(raw rawJSON) *stixJSON {
+	o := new(stixJSON)
 	if raw[0] != '{' || json.Unmarshal(raw, o) != nil {
 		return nil
 	}
 	o.Type = looseString(o.Type.lower())
-	switch o.Type {
-	case "", "bundle", "indicator", "ipv4-addr", "ipv6-addr":
-	default:
-		if !r.overflow {
-			o.mentioned = addressesInText(unescape.Replace(string(raw)))
-			r.mentions += len(o.mentioned)
-			r.overflow = r.mentions > maxFindings
-		}
-	}
-	o.tags = tagTexts(o.Labels, o.IndicatorTypes, o.CustomLabels, o.OpenCTILabels)
-	o.tlp = reading.Stricter(reading.Label(o.tags...), reading.Label(string(o.Name), string(o.Description)))
-	o.version = firstValidTime(o.Modified, o.Created)
-	for _, tag := range o.tags {
-		if rest, ok := strings.CutPrefix(strings.ToLower(tag), "misp:"); ok {
-			if o.misp == nil {
-				o.misp = map[string]string{}
-			}
-			name, value, _ := strings.Cut(rest, "=")
-			o.misp[name] = strings.Trim(value, `"`)
-		}
-	}
-	if o.Type == "marking-definition" {
-		// The label may be in the name, a statement, an extension or a custom property.
-		o.tlp = reading.Label(strings.ReplaceAll(unescape.Replace(string(raw)), `"tlp_2_0"`, "tlp"))
-	}
 	return o
 }
 
+// keep adds an object to the report's. What it keeps shares no memory with the file.
+func (r *stixReader) keep(j *stixJSON, raw rawJSON) *inputObject {
+	tags, language := tagTexts(j.Labels, j.IndicatorTypes, j.CustomLabels, j.OpenCTILabels), j.PatternType.lower()
+	o := &inputObject{Type: r.shared(j.Type), ID: j.ID, Name: j.Name, Author: r.shared(cmp.Or(j.CreatedBy, j.OpenCTIAuthor)),
+		Pattern: j.Pattern, Value: j.Value, Refs: j.Refs, misp: r.keepMISPLabels(tags),
+		version: firstValidTime(j.Modified, j.Created), until: firstValidTime(j.ValidUntil),
+		at: firstValidTime(j.Start, j.FirstObserved), void: exclusionReasonFromTags(tags),
+		tlp:     reading.Stricter(reading.Label(tags...), reading.Label(string(j.Name), string(j.Description))),
+		revoked: j.Revoked.isTrue(), victim: hasVictimTag(tags...), foreignPattern: language != "" && language != "stix"}
+	if o.seen = !o.at.IsZero(); !o.seen {
+		o.at = firstValidTime(j.ValidFrom, j.Created)
+	}
+	for _, id := range j.Markings {
+		o.Markings = append(o.Markings, r.shared(id))
+	}
+	for _, g := range j.Granular {
+		o.Markings = append(o.Markings, r.shared(g.Marking))
+	}
+	if o.isFromMISP() {
+		j.labels = j.Labels
+	}
+	o.stixDetails = r.keepDetails(j.stixDetails)
+	switch o.Type {
+	case "", "bundle", "indicator", "ipv4-addr", "ipv6-addr":
+	default:
+		o.mentioned = addressesInLongText(raw, func(text string) []endpoint { return addressesInText(unescape.Replace(text)) })
+		r.mentions += len(o.mentioned)
+		r.limitAddresses(r.mentions)
+	}
+	if o.Type == "marking-definition" {
+		// The label may be in the name, a statement, an extension or a custom property.
+		text := unescape.Replace(string(raw[:min(len(raw), maxJSONText)]))
+		o.tlp = reading.Label(strings.ReplaceAll(text, `"tlp_2_0"`, "tlp"))
+	}
+	r.hold(sizeOfSTIXObject + len(o.ID) + len(o.Name) + len(o.Value) + sizeOfTexts(o.Pattern) + sizeOfTexts(o.Refs...) +
+		cap(o.Markings)*sizeOfText + cap(o.mentioned)*sizeOfEndpoint)
+	r.objects = append(r.objects, o)
+	return o
+}
+
+// shared returns one copy for all equal texts, such as the type or the marking of many objects.
+func (r *stixReader) shared(text looseString) looseString {
+	if _, ok := r.texts[text]; !ok {
+		r.texts[text] = text
+		r.hold(3*sizeOfText + len(text))
+	}
+	return r.texts[text]
+}
+
+func (r *stixReader) keepDetails(d stixDetails) *stixDetails {
+	size := sizeOfTexts(d.From, d.To, d.SourcePort, d.Port, d.Relationship, d.Source, d.Target, d.MISPName, d.MISPType,
+		d.MISPValue, d.ToIDS) + sizeOfTexts(d.Protocols...) + sizeOfTexts(d.labels...)
+	for _, list := range [][]rawJSON{d.MISPAttributes, d.Attributes} {
+		for i := range list {
+			if r.hold(sizeOfText + len(list[i])); r.excess == nil {
+				list[i] = slices.Clone(list[i])
+			}
+		}
+	}
+	if size+len(d.MISPAttributes)+len(d.Attributes) == 0 {
+		return &noDetails
+	}
+	r.hold(sizeOfSTIXDetails + size)
+	return new(d)
+}
+
+func (r *stixReader) keepMISPLabels(tags []string) *mispLabels {
+	var l mispLabels
+	for _, tag := range tags {
+		name, value, _ := strings.Cut(strings.ToLower(tag), "=")
+		switch value = strings.Trim(value, `"`); name {
+		case "misp:type":
+			l.kind = string(r.shared(looseString(value)))
+		case "misp:name":
+			l.name = string(r.shared(looseString(value)))
+		case "misp:to_ids":
+			l.toIDS, l.hasToIDS = string(r.shared(looseString(value))), true
+		}
+	}
+	if l == (mispLabels{}) {
+		return nil
+	}
+	r.hold(3 * sizeOfText)
+	return new(l)
+}
+
 // addEmbeddedObjects gives ids to the objects inside observed data of STIX 2.0, as STIX 2.1 does.
-func (r *stixReader) addEmbeddedObjects(parent *inputObject) {
+func (r *stixReader) addEmbeddedObjects(parent *inputObject, objects rawJSON) {
 	var inner map[looseString]rawJSON
-	if err := json.Unmarshal(parent.Objects, &inner); err != nil {
-		r.noteUnreadablePart("observed data cannot be read%s: %v", formatMentionedAddresses(string(parent.Objects)), err)
+	if err := json.Unmarshal(objects, &inner); err != nil {
+		r.noteUnreadablePart("observed data cannot be read%s: %v", formatMentionedAddresses(objects), err)
 		return
 	}
 	scope := looseString(fmt.Sprintf("embedded %d ", len(r.objects)))
 	for _, key := range slices.Sorted(maps.Keys(inner)) {
-		o := r.decodeSTIXObject(inner[key])
-		if o == nil {
-			r.noteUnreadablePart("an observed object cannot be read%s", formatMentionedAddresses(string(inner[key])))
+		o := decodeSTIXObject(inner[key])
+		if r.excess != nil {
+			return
+		} else if o == nil {
+			r.noteUnreadablePart("an observed object cannot be read%s", formatMentionedAddresses(inner[key]))
 			continue
 		}
 		for _, ref := range []*looseString{&o.From, &o.To} {
@@ -202,15 +299,22 @@ func (r *stixReader) addEmbeddedObjects(parent *inputObject) {
 			}
 		}
 		o.ID = scope + key
-		parent.Refs, r.objects = append(parent.Refs, o.ID), append(r.objects, o)
+		parent.Refs = append(parent.Refs, r.keep(o, inner[key]).ID)
 	}
 }
 
 func (r *stixReader) buildTrafficRecords() {
+	// Nothing refers to the files any more.
+	if r.hold(len(r.objects)*sizeOfSTIXIndex - r.input); r.excess != nil {
+		return
+	}
 	r.indexNewestVersions()
 	r.applyMarkings()
 	r.findVictims()
 	for _, o := range r.objects {
+		if r.excess != nil {
+			return
+		}
 		switch o.Type {
 		case "indicator":
 			r.addIndicator(o)
@@ -221,13 +325,16 @@ func (r *stixReader) buildTrafficRecords() {
 				ends: []endpoint{r.endpointOfObservable(o, roleListed)}}
 			k.ends[0].unmarked = o.lacksIDSFlag(false)
 			r.addTrafficRecord(k)
-		case "x-misp-object", "x-misp-attribute", "misp-object", "misp-attribute":
-			r.readEmbeddedMISP(o)
 		case "identity", "marking-definition", "extension-definition":
 		default:
-			r.Other++
+			if o.isFromMISP() {
+				r.readEmbeddedMISP(o)
+			} else {
+				r.Other++
+			}
 		}
 		if o.mentioned != nil {
+			r.hold(-cap(o.mentioned) * sizeOfEndpoint) // the record takes them over
 			r.addTrafficRecord(trafficRecord{reportMetadata: r.inheritedMetadata(o, 0), ends: o.mentioned})
 		}
 	}
@@ -238,7 +345,9 @@ func (r *stixReader) indexNewestVersions() {
 	for i, o := range r.objects {
 		o.ID = cmp.Or(o.ID, looseString(fmt.Sprint("unnamed ", i)))
 		// Once revoked, an object stays revoked in all its versions.
-		r.revoked[o.ID] = r.revoked[o.ID] || o.Revoked.isTrue()
+		if o.revoked {
+			r.revoked[o.ID] = true
+		}
 		at := o.version
 		switch known := r.current[o.ID]; {
 		case known == nil || at.After(known[0].version):
@@ -270,11 +379,8 @@ func (r *stixReader) applyMarkings() {
 			defined[id] = reading.Stricter(defined[id], o.tlp)
 		}
 	}
-	children, links := map[*inputObject][]*inputObject{}, 0
+	children := map[*inputObject][]*inputObject{}
 	for _, o := range r.objects {
-		for _, g := range o.Granular {
-			o.Markings = append(o.Markings, g.Marking)
-		}
 		for _, id := range o.Markings {
 			tlp, ok := defined[looseString(id.lower())]
 			o.tlp = reading.Stricter(o.tlp, reading.Stricter(tlp, reading.Label(string(id))))
@@ -286,8 +392,7 @@ func (r *stixReader) applyMarkings() {
 			continue
 		}
 		for _, id := range o.Refs {
-			if links += len(r.current[id]); links > 4*maxFindings {
-				r.overflow = true
+			if r.hold(len(r.current[id]) * sizeOfLink); r.excess != nil {
 				return
 			}
 			for _, child := range r.current[id] {
@@ -327,7 +432,7 @@ func (r *stixReader) findVictims() {
 			r.attacked[o.Source] = true
 		case kind != "":
 			relationships = append(relationships, o)
-		case o.Type != "report" && o.Type != "grouping" && hasVictimTag(o.tags...):
+		case o.Type != "report" && o.Type != "grouping" && o.victim:
 			r.attacked[o.ID] = true
 		}
 	}
@@ -349,7 +454,10 @@ func (r *stixReader) inheritedMetadata(o *inputObject, depth int) reportMetadata
 		return *o.origin
 	}
 	from := reportMetadata{at: r.edited}
-	o.origin = &from // setting the origin first breaks any cycle of references
+	if len(o.Refs) > 0 {
+		o.origin = &from // setting the origin first breaks any cycle of references
+		r.hold(sizeOfRecord)
+	}
 	for i := 0; i < len(o.parents) && depth < maxNesting; i++ {
 		parent := r.inheritedMetadata(o.parents[i], depth+1)
 		// An indicator has its own life cycle; an observable shares that of its container.
@@ -368,20 +476,22 @@ func (r *stixReader) inheritedMetadata(o *inputObject, depth int) reportMetadata
 		from.title = cmp.Or(string(o.Name), from.title)
 	}
 	from.tlp, from.unknownMarking = o.tlp, o.unknown
-	for _, author := range r.current[cmp.Or(o.CreatedBy, o.OpenCTIAuthor)] {
+	for _, author := range r.current[o.Author] {
 		from.author = string(author.Name)
 		break
 	}
-	from.setLastModifiedTime(firstValidTime(o.ValidFrom, o.Created))
-	from.setActivityTime(firstValidTime(o.Start, o.FirstObserved))
-	from.until = firstValidTime(o.ValidUntil)
+	if from.until = o.until; o.seen {
+		from.setActivityTime(o.at)
+	} else {
+		from.setLastModifiedTime(o.at)
+	}
 	switch {
 	case r.revoked[o.ID]:
 		from.void = whyWithdrawn
 	case r.isSuperseded(o):
 		from.void = whySuperseded
 	default:
-		from.void = cmp.Or(exclusionReasonFromTags(o.tags), from.void)
+		from.void = cmp.Or(o.void, from.void)
 	}
 	return from
 }
@@ -391,10 +501,11 @@ func (r *stixReader) inheritedMetadata(o *inputObject, depth int) reportMetadata
 // two hosts counts as flagged unless a label says otherwise.
 func (o *inputObject) lacksIDSFlag(isTrafficBetweenHosts bool) bool {
 	marked := func(p *inputObject) bool {
-		if flag, ok := p.misp["to_ids"]; ok {
-			return flag == "true"
+		l := p.mispLabels()
+		if l.hasToIDS {
+			return l.toIDS == "true"
 		}
-		return p.misp["type"] == "" && (isTrafficBetweenHosts || p.misp["name"] == "")
+		return l.kind == "" && (isTrafficBetweenHosts || l.name == "")
 	}
 	observed := false
 	for _, p := range o.parents {
@@ -448,15 +559,15 @@ func (r *stixReader) addTraffic(o *inputObject) {
 func (r *stixReader) readEmbeddedMISP(o *inputObject) {
 	g := mispAttributeSet{reportMetadata: r.inheritedMetadata(o, 0),
 		object: &mispElement{Name: cmp.Or(o.MISPName, o.Name)}}
-	g.attributes = r.decodeMISPElements("an attribute", slices.Concat(o.MISPAttributes, o.Attributes))
-	if value := cmp.Or(o.MISPValue, o.Value); value != "" {
-		g.attributes = append(g.attributes, &mispElement{
-			Type: cmp.Or(o.MISPType, looseString(o.misp["type"])), Value: value,
-			ToIDS: cmp.Or(o.ToIDS, looseString(o.misp["to_ids"])), Tags: o.Labels,
-		})
-	}
-	for _, a := range g.attributes {
-		a.ToIDS = cmp.Or(a.ToIDS, "false")
-	}
-	r.addTrafficRecord(g.toTrafficRecord(r.trafficCollector, nil))
+	r.addTrafficRecord(g.toTrafficRecord(r.trafficCollector, nil, func(yield func(*mispElement) bool) {
+		for _, a := range r.decodeMISPElements("an attribute", slices.Concat(o.MISPAttributes, o.Attributes)) {
+			if a.ToIDS = cmp.Or(a.ToIDS, "false"); !yield(a) {
+				return
+			}
+		}
+		if value, l := cmp.Or(o.MISPValue, o.Value), o.mispLabels(); value != "" {
+			yield(&mispElement{Type: cmp.Or(o.MISPType, looseString(l.kind)), Value: value,
+				ToIDS: cmp.Or(o.ToIDS, looseString(l.toIDS), "false"), Tags: o.labels})
+		}
+	}))
 }

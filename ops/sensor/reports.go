@@ -48,12 +48,14 @@ func (r *Report) readIndicatorReports(in io.Reader, g *aggregator, now time.Time
 	if content.Incomplete {
 		r.addProblem(0, "the file is one page of an answer: fetch the next page from the server too")
 	}
+	var titles lastTitle
+	r.Omitted = slices.Grow(r.Omitted, len(content.Omitted))
 	for _, o := range content.Omitted {
-		r.addSkippedNetwork(g, o.Network, o.Reason, reportTitle(o.Label, o.Title))
+		r.addSkippedNetwork(g, o.Network, o.Reason, titles.of(o.Label, o.Title))
 	}
 	for i := range content.Findings {
 		f := &content.Findings[i]
-		host, title := netip.PrefixFrom(f.From, f.From.BitLen()), reportTitle(f.Label, f.Title)
+		host, title := netip.PrefixFrom(f.From, f.From.BitLen()), titles.of(f.Label, f.Title)
 		switch {
 		case !f.Until.IsZero() && now.Sub(f.Until) > expiryGrace:
 			r.addSkippedNetwork(g, host, "expired on "+f.Until.Format(time.DateOnly), title)
@@ -93,6 +95,16 @@ func (r *Report) addSkippedNetwork(g *aggregator, network netip.Prefix, reason, 
 func reportTitle(tlpLabel, title string) string {
 	title = cmp.Or(collapseWhitespace(title), "report without a title")
 	return sanitizeForDisplay(strings.TrimSpace(tlpLabel+" "+title), hotline.MaxHitText)
+}
+
+// lastTitle gives the many addresses of one report one copy of its reportTitle.
+type lastTitle struct{ label, title, shown string }
+
+func (l *lastTitle) of(label, title string) string {
+	if l.shown == "" || l.label != label || l.title != title {
+		*l = lastTitle{label, title, reportTitle(label, title)}
+	}
+	return l.shown
 }
 
 // collapseWhitespace returns the beginning of a text with single spaces in place of all white
