@@ -78,19 +78,27 @@ type Client struct {
 
 // socket is a local UDP socket with its QUIC transport, and the dialer that falls back to TCP.
 type socket struct {
-	udp       net.PacketConn
+	udp       net.PacketConn // nil if this machine gives us none
 	transport *quic.Transport
 	dialer    *paths.Dialer
 }
 
+// listenPacket opens a socket of this machine. Tests replace it.
+var listenPacket = new(net.ListenConfig).ListenPacket
+
 func (d Dialer) openSocket() (*socket, error) {
-	listen := new(net.ListenConfig).ListenPacket
+	listen := listenPacket
 	if d.Network != nil {
 		listen = d.Network.ListenPacket
 	}
 	udp, err := listen(context.Background(), "udp", "")
-	if err != nil {
+	if err != nil && d.Network != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
+	}
+	if err != nil { // the security software of an office machine may forbid UDP and allow TCP
+		dialer := paths.NewDialer(nil, d.Proxy)
+		dialer.NoUDP = err
+		return &socket{dialer: dialer}, nil
 	}
 	transport := Transport(udp)
 	dialer := paths.NewDialer(transport, d.Proxy)
@@ -108,6 +116,9 @@ func Transport(socket net.PacketConn) *quic.Transport {
 
 func (s *socket) close() {
 	s.dialer.Close()
+	if s.udp == nil {
+		return
+	}
 	_ = s.transport.Close() // an error does not matter: the socket is closed next
 	_ = s.udp.Close()
 }

@@ -36,6 +36,9 @@ type Dialer struct {
 	// UDPOnly, if set before the first dial, rules out TCP and the proxy. The addresses of a
 	// simulated network must not be dialled on the real one.
 	UDPOnly bool
+	// NoUDP, if set before the first dial, says why there is no UDP socket. Each dial over UDP
+	// fails with it at once, and the other paths are tried.
+	NoUDP error
 
 	udp   *quic.Transport
 	proxy *url.URL

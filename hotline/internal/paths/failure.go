@@ -6,7 +6,6 @@ import (
 	"net"
 	"slices"
 	"strings"
-	"syscall"
 
 	"github.com/quic-go/quic-go"
 
@@ -102,9 +101,9 @@ func classifyFailure(err error) *Failure {
 		f.Cause = NotNode
 	case isStream:
 		f.Cause = Cut
-	case errors.Is(err, syscall.ECONNREFUSED):
+	case errors.Is(err, errRefused):
 		f.Cause = Refused
-	case errors.Is(err, syscall.ENETUNREACH), errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.EPERM):
+	case slices.ContainsFunc(noRouteErrors, func(e error) bool { return errors.Is(err, e) }):
 		f.Cause = NoRoute
 	case isTransport && !transport.Remote && isLocalSendRefusal(transport.ErrorMessage):
 		f.Cause = NoRoute
@@ -123,9 +122,7 @@ func classifyFailure(err error) *Failure {
 // isLocalSendRefusal reports whether this machine refused to send a packet. QUIC keeps only the
 // text of that error.
 func isLocalSendRefusal(errText string) bool {
-	return strings.HasSuffix(errText, syscall.EPERM.Error()) ||
-		strings.HasSuffix(errText, syscall.ENETUNREACH.Error()) ||
-		strings.HasSuffix(errText, syscall.EHOSTUNREACH.Error())
+	return slices.ContainsFunc(noRouteErrors, func(e error) bool { return strings.HasSuffix(errText, e.Error()) })
 }
 
 // attempt is the outcome of trying one path. A nil failure means that the node proved its key.

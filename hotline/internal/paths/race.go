@@ -144,6 +144,9 @@ func (r *dialRace) dialPath(ctx context.Context, kind Kind, shouldFinishHandshak
 		return nil, err
 	}
 	if kind == UDP {
+		if r.dialer.NoUDP != nil {
+			return nil, r.dialer.NoUDP
+		}
 		r.udpOpen.Store(true)
 		defer r.udpOpen.Store(false)
 		return r.dialer.udp.Dial(ctx, addr, r.target.clientTLS(shouldFinishHandshake), r.target.QUIC)
