@@ -1,6 +1,7 @@
 package main
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
@@ -92,7 +94,7 @@ func writeOutput(stdout io.Writer, name string, write func(io.Writer) error) (er
 	if name == "-" {
 		return write(stdout)
 	}
-	f, err := os.CreateTemp(filepath.Dir(name), ".hotline-audit-")
+	f, err := keys.CreatePrivate(filepath.Join(filepath.Dir(name), ".hotline-audit-"+rand.Text()))
 	if err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
@@ -104,5 +106,5 @@ func writeOutput(stdout io.Writer, name string, write func(io.Writer) error) (er
 	if err := errors.Join(write(f), f.Sync(), f.Close()); err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
-	return os.Rename(f.Name(), name)
+	return keys.Rename(f.Name(), name)
 }

@@ -124,7 +124,7 @@ func (s *session) exportLog(ctx context.Context, outDir string, previous *previo
 	if writeExcerpt != nil {
 		return c, cosignatures, writeExcerpt(fullLogDir, outDir)
 	}
-	return c, cosignatures, os.Rename(fullLogDir, outDir)
+	return c, cosignatures, keys.Rename(fullLogDir, outDir)
 }
 
 // makeSiblingTempDir makes a temporary directory beside dir, and dir's parents if they are missing.
@@ -133,5 +133,5 @@ func makeSiblingTempDir(dir string) (string, error) {
 	if err := os.MkdirAll(parent, 0o700); err != nil {
 		return "", err
 	}
-	return os.MkdirTemp(parent, ".export-")
+	return keys.MkdirPrivateTemp(parent, ".export-")
 }

@@ -9,8 +9,14 @@ import (
 	"os"
 )
 
-// restrictToOwner does nothing on Unix, where the file mode restricts access.
-func restrictToOwner(string) error { return nil }
+func createPrivate(path string) (*os.File, error) {
+	return os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
+}
+
+func mkdirPrivate(path string) error { return os.Mkdir(path, 0o700) }
+
+// isHeldOpen returns false, because on Unix an open file hinders no rename.
+func isHeldOpen(error) bool { return false }
 
 // checkOwnerOnlyAccess returns an error if other users may read a file.
 func checkOwnerOnlyAccess(path string, info fs.FileInfo) error {

@@ -25,23 +25,18 @@ func Create(path string, data []byte, mode fs.FileMode) error {
 
 // Replace is like Create, but atomically replaces an existing file.
 func Replace(path string, data []byte, mode fs.FileMode) error {
-	return writeViaTempFile("replace", path, data, mode, func(tmp string) error { return os.Rename(tmp, path) })
+	return writeViaTempFile("replace", path, data, mode, func(tmp string) error { return Rename(tmp, path) })
 }
 
 // writeViaTempFile writes data to a temporary file next to path, and then calls install to move
 // that file into place.
 func writeViaTempFile(verb, path string, data []byte, mode fs.FileMode, install func(tmp string) error) error {
-	f, err := os.CreateTemp(filepath.Dir(path), ".new-")
+	f, err := createWithMode(tempName(filepath.Dir(path), ".new-"), mode)
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", verb, path, err)
 	}
 	defer os.Remove(f.Name())
-	if mode&0o077 == 0 {
-		err = restrictToOwner(f.Name())
-	}
-	if err == nil {
-		_, err = f.Write(data)
-	}
+	_, err = f.Write(data)
 	err = errors.Join(err, f.Chmod(mode), f.Sync(), f.Close())
 	if err == nil {
 		err = install(f.Name())
@@ -62,7 +57,7 @@ func linkOrCopyExclusive(tmp, path string, data []byte, mode fs.FileMode) error 
 	if err == nil || errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	f, err := createWithMode(path, mode)
 	if err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ func (c *Client) IncrementalBackup(ctx context.Context, dir string, logKey keys.
 	if err := os.MkdirAll(filepath.Dir(dir), 0o700); err != nil {
 		return nil, err
 	}
-	tmp, err := os.MkdirTemp(filepath.Dir(dir), "."+filepath.Base(dir)+"-")
+	tmp, err := keys.MkdirPrivateTemp(filepath.Dir(dir), "."+filepath.Base(dir)+"-")
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +60,7 @@ func (c *Client) IncrementalBackup(ctx context.Context, dir string, logKey keys.
 	if err := f.finishAndWriteMetadata(build, documents); err != nil {
 		return nil, err
 	}
-	if err := os.Rename(f.dir, dir); err != nil {
+	if err := keys.Rename(f.dir, dir); err != nil {
 		return nil, err
 	}
 	return b, keys.SyncPath(filepath.Dir(dir))

@@ -13,6 +13,7 @@ import (
 	"time"
 	"unicode"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -200,7 +201,7 @@ func decryptSealedFile(sealed io.Reader, f *hotline.File, path string) (err erro
 	if err != nil {
 		return err
 	}
-	to, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	to, err := keys.CreatePrivate(path)
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"strings"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/audit/internal/judge"
 )
@@ -55,7 +56,7 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 	if err != nil {
 		return nil, err
 	}
-	tmp, err := os.MkdirTemp(opt.TempDir, "hotline-dossier-")
+	tmp, err := keys.MkdirPrivateTemp(opt.TempDir, "hotline-dossier-")
 	if err != nil {
 		return nil, fmt.Errorf("temporary directory: %w", err)
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"example.org/hotline/hotline/audit/internal/export"
@@ -56,7 +57,10 @@ func (d *builder) writePage(exports []string) error {
 }
 
 // withRelativePaths strips the temporary directory from all paths in a text, so that the text is
-// reproducible.
+// the same in every run and on every system.
 func (d *builder) withRelativePaths(text string) string {
-	return strings.ReplaceAll(text, d.dir+"/", "")
+	dir := d.dir + string(filepath.Separator)
+	return regexp.MustCompile(regexp.QuoteMeta(dir)+`\S*`).ReplaceAllStringFunc(text, func(path string) string {
+		return filepath.ToSlash(strings.ReplaceAll(path, dir, ""))
+	})
 }

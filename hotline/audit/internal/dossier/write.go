@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
@@ -193,7 +194,7 @@ func (d *builder) writeCaseExports(ctx context.Context, dirs []string) error {
 		if count[name]++; count[name] > 1 {
 			name = fmt.Sprintf("%s-%d", name, count[name])
 		}
-		if err := os.Rename(made.Dir, filepath.Join(base, name)); err != nil {
+		if err := keys.Rename(made.Dir, filepath.Join(base, name)); err != nil {
 			return err
 		}
 		d.names = append(d.names, name)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 )
@@ -25,7 +26,7 @@ func WriteExportFromBackup(dir, backupDir string, signedCheckpoint []byte) (c tl
 	if err := os.MkdirAll(parent, 0o700); err != nil {
 		return c, err
 	}
-	tmp, err := os.MkdirTemp(parent, ".export-")
+	tmp, err := keys.MkdirPrivateTemp(parent, ".export-")
 	if err != nil {
 		return c, err
 	}

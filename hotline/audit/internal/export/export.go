@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 )
@@ -227,7 +228,7 @@ func CreateDir(errorPrefix, dir string, fill func(tmp string) error) (err error)
 	if _, err := os.Lstat(dir); err == nil {
 		return fmt.Errorf("%s: %s exists already; name a directory that does not", errorPrefix, dir)
 	}
-	tmp, err := os.MkdirTemp(filepath.Dir(dir), "."+filepath.Base(dir)+"-")
+	tmp, err := keys.MkdirPrivateTemp(filepath.Dir(dir), "."+filepath.Base(dir)+"-")
 	if err != nil {
 		return fmt.Errorf("%s: %w", errorPrefix, err)
 	}
@@ -241,7 +242,7 @@ func CreateDir(errorPrefix, dir string, fill func(tmp string) error) (err error)
 	if err := fill(tmp); err != nil {
 		return fmt.Errorf("%s: %w", errorPrefix, err)
 	}
-	if err := os.Rename(tmp, dir); err != nil {
+	if err := keys.Rename(tmp, dir); err != nil {
 		return fmt.Errorf("%s: %w", errorPrefix, err)
 	}
 	return nil

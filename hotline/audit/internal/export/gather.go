@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"example.org/hotline/crypto/keys"
 )
 
 // Limits on the search for exports in what an auditor was sent.
@@ -189,7 +191,7 @@ func isOfficeDocument(name string) bool {
 
 func (s *search) newDirFor(archive string) (dir string, err error) {
 	if s.temp == "" {
-		if s.temp, err = os.MkdirTemp(s.tempDir, "hotline-unpacked-"); err != nil {
+		if s.temp, err = keys.MkdirPrivateTemp(s.tempDir, "hotline-unpacked-"); err != nil {
 			return "", fmt.Errorf("temporary directory: %w", err)
 		}
 	}

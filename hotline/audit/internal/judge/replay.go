@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"slices"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
@@ -74,7 +75,7 @@ func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 		return cmp.Or(cmp.Compare(a.Party, b.Party), cmp.Compare(a.Generation, b.Generation),
 			cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.With, b.With))
 	})
-	tmp, err := os.MkdirTemp(opt.TempDir, "hotline-audit-")
+	tmp, err := keys.MkdirPrivateTemp(opt.TempDir, "hotline-audit-")
 	if err != nil {
 		return nil, fmt.Errorf("temporary directory: %w", err)
 	}
