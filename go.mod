@@ -43,6 +43,7 @@ require (
 )
 
 require (
+	github.com/Microsoft/go-winio v0.6.3
 	github.com/elastic/go-seccomp-bpf v1.6.0
 	github.com/emersion/go-message v0.18.2
 	github.com/emiago/sipgo v1.7.4

@@ -1,6 +1,7 @@
 // Package agent holds an officer's unlocked key in a background process for a limited time (a
 // sitting), as ssh-agent does. Commands send it messages and get signatures; the key never leaves
-// it. Requests and replies are lines of JSON on a socket that only the officer can reach.
+// it. Requests and replies are lines of JSON on a socket that only the officer can reach. On
+// Windows a named pipe takes its place.
 package agent
 
 import (
@@ -16,7 +17,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"example.org/hotline/crypto/keys"
@@ -70,10 +70,7 @@ func ServeKey(ctx context.Context, home string, key keys.Signer, unlockPeriod ti
 	if err != nil {
 		return err
 	}
-	l, err := net.Listen("unix", path)
-	if errors.Is(err, syscall.EINVAL) {
-		return fmt.Errorf("the path %s is too long for a socket: move the home directory to a shorter one", path)
-	}
+	l, err := listen(path)
 	if err != nil {
 		return fmt.Errorf("open the agent's socket: %w", err)
 	}
@@ -120,7 +117,7 @@ func prepareSocketPath(home string) (string, error) {
 		return "", err
 	}
 	path := filepath.Join(dir, agentName)
-	if conn, err := net.Dial("unix", path); err == nil {
+	if conn, err := dial(path); err == nil {
 		_ = conn.Close()
 		return "", ErrRunning
 	}
@@ -196,7 +193,7 @@ type Key struct {
 
 // DialSigner connects to the agent of a home directory.
 func DialSigner(home string) (*Key, error) {
-	conn, err := net.Dial("unix", filepath.Join(home, agentDir, agentName))
+	conn, err := dial(filepath.Join(home, agentDir, agentName))
 	if err != nil {
 		return nil, err
 	}
