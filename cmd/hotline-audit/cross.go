@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline/audit"
 )
 
@@ -29,7 +30,7 @@ func newCrossCmd(code *int) *cobra.Command {
 				if asJSON {
 					return r.WriteCrossJSON(out)
 				}
-				return r.WriteCross(out, audit.Text{Colour: useColour(out)})
+				return r.WriteCross(out, audit.Text{Colour: tty.TakesColour(out)})
 			})
 		},
 	}

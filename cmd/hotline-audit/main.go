@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/ops/manual"
@@ -74,7 +75,7 @@ func newReplayCmd(code *int) *cobra.Command {
 				if asJSON {
 					return r.WriteJSON(out)
 				}
-				return r.WriteText(out, audit.Text{All: all, Colour: useColour(out)})
+				return r.WriteText(out, audit.Text{All: all, Colour: tty.TakesColour(out)})
 			})
 		},
 	}
@@ -85,12 +86,6 @@ func newReplayCmd(code *int) *cobra.Command {
 		"directory for files that prove each fork observed to others (default: none is written)")
 	in.registerFlags(c)
 	return c
-}
-
-// useColour reports whether w is a terminal and NO_COLOR is unset.
-func useColour(w io.Writer) bool {
-	f, ok := w.(*os.File)
-	return ok && os.Getenv("NO_COLOR") == "" && term.IsTerminal(int(f.Fd()))
 }
 
 // progressBar shows progress on a terminal. Without a terminal it shows nothing.

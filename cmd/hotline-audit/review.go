@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
@@ -201,5 +202,5 @@ func (f *reviewFlags) writeReview(out io.Writer, s *audit.Review, language codeb
 	case f.html != "":
 		return writeOutput(out, f.html, func(w io.Writer) error { return s.WritePage(w, language) })
 	}
-	return s.WriteText(out, audit.Text{Colour: useColour(out)})
+	return s.WriteText(out, audit.Text{Colour: tty.TakesColour(out)})
 }

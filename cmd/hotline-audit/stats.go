@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline/audit"
 )
 
@@ -31,7 +32,7 @@ func newStatsCmd(code *int) *cobra.Command {
 				if asJSON {
 					return s.WriteJSON(out)
 				}
-				return s.WriteText(out, audit.Text{Colour: useColour(out)})
+				return s.WriteText(out, audit.Text{Colour: tty.TakesColour(out)})
 			})
 		},
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 )
@@ -44,7 +45,7 @@ func newVerdictsCmd(code *int) *cobra.Command {
 				if asJSON {
 					return r.WriteVerdictsJSON(out, which.matches)
 				}
-				return r.WriteVerdicts(out, audit.Text{All: all, Colour: useColour(out)}, which.matches)
+				return r.WriteVerdicts(out, audit.Text{All: all, Colour: tty.TakesColour(out)}, which.matches)
 			})
 		},
 	}

@@ -3,13 +3,11 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
-	"os/exec"
-	"runtime"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/console"
 	"example.org/hotline/ops/officer"
@@ -73,6 +71,7 @@ func newConsoleCmd(a *app) *cobra.Command {
 		if !noBrowser {
 			openBrowser(place)
 		}
+		defer tty.KeepRunning()()
 		return c.Run(ctx)
 	}
 	return cmd
@@ -101,23 +100,4 @@ func (a *app) printAndRingBell(line string) {
 		fmt.Fprintln(a.err, a.now().Format(time.TimeOnly), line)
 	}
 	fmt.Fprint(a.err, "\a")
-}
-
-// openBrowser asks the desktop to show a file. Without a desktop nothing happens: the officer opens
-// the file by hand.
-func openBrowser(path string) {
-	var cmd *exec.Cmd
-	switch {
-	case runtime.GOOS == "darwin":
-		cmd = exec.Command("open", path)
-	case runtime.GOOS == "windows":
-		cmd = exec.Command("rundll32", "url.dll,FileProtocolHandler", path)
-	case os.Getenv("DISPLAY")+os.Getenv("WAYLAND_DISPLAY") != "":
-		cmd = exec.Command("xdg-open", path)
-	default:
-		return
-	}
-	if cmd.Start() == nil {
-		go cmd.Wait() // the browser may outlive this program
-	}
 }

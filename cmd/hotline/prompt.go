@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/term"
 
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
@@ -22,19 +23,25 @@ import (
 // promptPassphrase reads a passphrase from the terminal that started the program, without showing
 // it. Input and output may be pipes.
 func promptPassphrase(label string) ([]byte, error) {
-	tty, err := os.OpenFile("/dev/tty", os.O_RDWR, 0)
+	keyboard, err := tty.OpenKeyboard()
 	if err != nil {
 		return nil, errors.New("there is no terminal to ask on, use --passphrase file:PATH or credential:NAME")
 	}
-	defer tty.Close()
-	before, err := term.GetState(int(tty.Fd()))
+	defer keyboard.Close()
+	screen, err := tty.OpenScreen()
+	if err != nil {
+		return nil, fmt.Errorf("write to the terminal: %w", err)
+	}
+	defer screen.Close()
+	fd := int(keyboard.Fd())
+	before, err := term.GetState(fd)
 	if err != nil {
 		return nil, fmt.Errorf("read from the terminal: %w", err)
 	}
-	fmt.Fprintf(tty, "%s: ", label)
-	pass, err := readInterruptibly(func() { _ = term.Restore(int(tty.Fd()), before) },
-		func() ([]byte, error) { return term.ReadPassword(int(tty.Fd())) })
-	fmt.Fprintln(tty)
+	fmt.Fprintf(screen, "%s: ", label)
+	pass, err := readInterruptibly(func() { _ = term.Restore(fd, before) },
+		func() ([]byte, error) { return term.ReadPassword(fd) })
+	fmt.Fprintln(screen)
 	if err != nil {
 		return nil, fmt.Errorf("read from the terminal: %w", err)
 	}

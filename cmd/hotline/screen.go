@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/netip"
@@ -16,6 +17,7 @@ import (
 
 	"golang.org/x/term"
 
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -50,6 +52,7 @@ const (
 // goroutine of its own.
 type screen struct {
 	*watch
+	in   *os.File
 	out  *os.File
 	tty  *os.File // the terminal, reopened so that a blocked read can be cancelled
 	old  *term.State
@@ -88,20 +91,20 @@ type selection struct {
 }
 
 // openScreen takes over the terminal. close gives it back.
-func openScreen(ctx context.Context, w *watch, out *os.File) (*screen, error) {
-	s := &screen{watch: w, out: out, keys: make(chan string)}
+func openScreen(ctx context.Context, w *watch, in, out *os.File) (*screen, error) {
+	s := &screen{watch: w, in: in, out: out, keys: make(chan string)}
 	ctx, s.stop = context.WithCancel(ctx)
 	var err error
-	if s.tty, err = os.OpenFile("/dev/tty", os.O_RDWR, 0); err != nil {
+	if s.tty, err = tty.OpenKeyboard(); err != nil {
 		return nil, err
 	}
-	if s.old, err = term.MakeRaw(int(out.Fd())); err != nil {
-		return nil, err
+	if s.old, err = term.MakeRaw(int(in.Fd())); err != nil {
+		return nil, errors.Join(err, s.tty.Close())
 	}
 	fmt.Fprint(out, wholeScreen)
 	s.wait.Go(func() {
 		for b := make([]byte, 64); ; {
-			n, err := s.tty.Read(b)
+			n, err := tty.ReadKeys(s.tty, b)
 			if err != nil {
 				return
 			}
@@ -127,12 +130,12 @@ func (s *screen) close() {
 	s.stop()
 	if s.tty.SetReadDeadline(time.Unix(1, 0)) == nil {
 		// Wait for the keyboard reader only if its read could be interrupted. Otherwise it ends
-		// with the process.
+		// with the process, and on Windows Close would wait for the next key.
 		s.wait.Wait()
+		_ = s.tty.Close()
 	}
-	_ = s.tty.Close()
 	fmt.Fprint(s.out, backAgain)
-	_ = term.Restore(int(s.out.Fd()), s.old)
+	_ = term.Restore(int(s.in.Fd()), s.old)
 }
 
 // addRecentLine appends a line to the list of recent events.

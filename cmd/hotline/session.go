@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
@@ -201,7 +202,7 @@ func (a *app) newPrinter(w io.Writer) *terminal.Sheet {
 	p := terminal.NewSheet(w, a.readerCodebook())
 	p.Verbose = a.verbose
 	if f, ok := w.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
-		p.Colour = os.Getenv("NO_COLOR") == ""
+		p.Colour = tty.TakesColour(f)
 		p.Columns, _, _ = term.GetSize(int(f.Fd())) // 0 if the size is unknown
 		p.Zone = time.Local
 	}

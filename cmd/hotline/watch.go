@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
@@ -37,8 +37,9 @@ func newWatchCmd(a *app) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error {
 			w := &watch{session: s, tick: time.NewTicker(time.Second).C}
-			if out, ok := s.out.(*os.File); ok && s.isInteractive() && term.IsTerminal(int(out.Fd())) {
-				screen, err := openScreen(ctx, w, out)
+			defer tty.KeepRunning()()
+			if s.isInteractive() && tty.TakesEscapes(s.out) {
+				screen, err := openScreen(ctx, w, s.in.(*os.File), s.out.(*os.File))
 				if err != nil {
 					return err
 				}
