@@ -42,7 +42,6 @@ var nightActs = []struct {
 	{3, (*night).cutAllLines},
 	{3, (*night).loseNodes},
 	{8, (*night).evade},
-	{8, (*night).talkAmongOurselves},
 }
 
 func (n *night) drawAct() func(*night, *party) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -36,17 +37,21 @@ type directorCall struct {
 
 const directorEvent = "director-called"
 
-// talkAmongOurselves writes a few notes on a case that the party knows. Some name an owner, call
+// talkAmongOurselves writes a few notes on a case, at one of its parties. Some name an owner, call
 // the director or end that call.
-func (n *night) talkAmongOurselves(p *party) {
-	st := n.sentOne(func(st *hotline.Statement) bool {
-		return st.InCase() != nil && (st.Header.From == p.Code || slices.Contains(st.Header.To, p.Code))
-	})
-	if st == nil {
+func (n *night) talkAmongOurselves(dice *rand.Rand) {
+	if len(n.sent) == 0 {
 		return
 	}
-	for range 1 + n.roll(3) {
-		n.as(p, pick(n.world, deskPosts...), "write a note", func(d *atDesk) error {
+	st := n.sent[dice.IntN(len(n.sent))]
+	if st.InCase() == nil {
+		return
+	}
+	parties := append([]hotline.Party{st.Header.From}, st.Header.To...)
+	p := n.party(parties[dice.IntN(len(parties))])
+	post := func() string { return deskPosts[dice.IntN(len(deskPosts))] }
+	for range 1 + dice.IntN(3) {
+		n.as(p, post(), "write a note", func(d *atDesk) error {
 			b, err := d.Reader().Notebook(d.ctx, *st.InCase())
 			if err != nil {
 				return err
@@ -55,10 +60,10 @@ func (n *night) talkAmongOurselves(p *party) {
 			switch {
 			case b.MayEndCall(d.Self.Name):
 				note.Act, note.Call = hotline.NoteEndsCall, b.Call.Note
-			case n.chance(35):
+			case dice.IntN(3) == 0:
 				note.Act = hotline.NoteCalls
-			case n.chance(40):
-				note.Act, note.Owner = hotline.NoteAssigns, p.Name(pick(n.world, deskPosts...))
+			case dice.IntN(3) == 0:
+				note.Act, note.Owner = hotline.NoteAssigns, p.Name(post())
 			}
 			return d.writeNote(note)
 		})
@@ -68,7 +73,7 @@ func (n *night) talkAmongOurselves(p *party) {
 func (d *atDesk) writeNote(note officer.NewNote) error {
 	n, began := d.n, d.n.now()
 	m := &memo{party: d.p, in: note.Case, mark: n.newName()}
-	n.memos, note.Text = append(n.memos, m), "Between us: "+pick(n.world, m.mark.spellings...)
+	n.memos, note.Text = append(n.memos, m), "Between us: "+m.mark.String()
 	_, err := d.Signer().Note(d.ctx, note)
 	m.kept = err == nil
 	if note.Act == hotline.NoteCalls && note.Status == hotline.Actual {
@@ -95,12 +100,21 @@ func (d *atDesk) writeNote(note officer.NewNote) error {
 
 // notesStayHome checks that a note reaches its party's officers and nobody else, and that a call
 // pages somebody else than the caller until it ends.
-type notesStayHome struct{ found []breach }
+type notesStayHome struct {
+	dice  *rand.Rand
+	found []breach
+}
 
-// step reads, once the morning has come, the notes of each case at every party, and all that a
-// bridge can get.
+// step writes notes beside the other acts, so that every night has some. Once the morning has
+// come, it reads the notes of each case at every party, and all that a bridge can get.
 func (c *notesStayHome) step(n *night) {
-	if !n.over || len(n.memos) == 0 {
+	if c.dice == nil {
+		c.dice = rand.New(rand.NewPCG(n.seed, 0))
+	}
+	if !n.over {
+		if c.dice.IntN(4) == 0 {
+			n.talkAmongOurselves(c.dice)
+		}
 		return
 	}
 	for _, p := range n.parties {
