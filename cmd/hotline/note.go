@@ -94,19 +94,18 @@ func (s *session) noteCase(ctx context.Context, id string, o *noteOptions) error
 	if err := s.checkKeepsNotes(); err != nil {
 		return err
 	}
-	_, st, err := s.Connection().Find(ctx, id)
+	st, in, err := s.Reader().FindCase(ctx, id)
 	if err != nil {
 		return err
-	}
-	if st.InCase() == nil {
-		return officer.Refuse(hotline.CodeCase, "name a statement of a case", "%s %s belongs to no case",
-			st.Header.Kind, st.ID.Short())
 	}
 	b, err := s.Reader().NotebookOf(ctx, id)
+	if hotline.CodeOf(err) == hotline.CodeNotFound { // a peer's case is named by a statement that we lack
+		b, err = s.Reader().Notebook(ctx, *in)
+	}
 	if err != nil {
 		return err
 	}
-	if b.Case = *st.InCase(); *o != (noteOptions{}) {
+	if b.Case = *in; *o != (noteOptions{}) {
 		n, err := o.newNote(&b, st.Header.Status, s.Self.Name)
 		if err != nil {
 			return err
