@@ -95,7 +95,10 @@ func (s *session) exportLog(ctx context.Context, outDir string, previous *previo
 		return c, nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
-	fullLogDir := filepath.Join(tmp, "full")
+	fullLogDir, err := keys.MkdirPrivateTemp(tmp, "full-") // it leaves tmp, and must stay private
+	if err != nil {
+		return c, nil, err
+	}
 	tiles := tlog.NewArchiveWriter(fullLogDir)
 	if err := previous.copyEntries(ctx, s, tiles); err != nil {
 		return c, nil, err
