@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -75,21 +74,18 @@ func (l systemdLayout) runAsService(c *cobra.Command, cfg *config.Config, path s
 		lacks = append(lacks, more...)
 	}
 	lacks.Print(out, unit)
-	return true, errors.Join(err, serviceResult(ctx, out, unit, code, len(lacks) > 0))
-}
-
-// serviceResult returns the error for a command that ended with code as the service.
-func serviceResult(ctx context.Context, out io.Writer, unit *service.Unit, code int, lacking bool) error {
 	if unit.NeedsReload(ctx) {
 		fmt.Fprintf(out, "warning: systemd has not read the changes to %s: run systemctl daemon-reload, then restart the node\n", unit)
 	}
 	switch {
+	case err != nil:
+		return true, err
 	case code != exitOK:
-		return exitCode(code)
-	case lacking:
-		return runFailure{errors.New("the service cannot use all that the configuration names: see the lines above")}
+		return true, exitCode(code)
+	case len(lacks) > 0:
+		return true, runFailure{errors.New("the service cannot use all that the configuration names: see the lines above")}
 	}
-	return nil
+	return true, nil
 }
 
 // maxKeptOutput limits how much of a command's output is searched for paths.

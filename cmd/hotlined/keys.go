@@ -31,7 +31,7 @@ func installGroupKeys(out io.Writer, path, folder string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := redirectCredentialsToFiles(cfg, path); err != nil {
+	if err := redirectCredentialsToFiles(cfg, path); err != nil {
 		return err
 	}
 	pass, err := readPassphrase(cfg.Keys.Passphrase)

@@ -134,7 +134,7 @@ func newCheckCmd(path *string) *cobra.Command {
 
 // checkConfig reads the documents and keys as run does, and prints the result.
 func checkConfig(ctx context.Context, out io.Writer, cfg *config.Config, path string) error {
-	if _, err := redirectCredentialsToFiles(cfg, path); err != nil {
+	if err := redirectCredentialsToFiles(cfg, path); err != nil {
 		return err
 	}
 	docs, err := node.OpenDocuments(cfg)

@@ -149,7 +149,7 @@ func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, prog
 		return errors.New("--wait must be a time such as 30s or 10m")
 	}
 	j.cfg.Pages = nil // the command wakes no one, so it must not wait for the channels' secrets
-	if _, err := redirectCredentialsToFiles(j.cfg, j.path); err != nil {
+	if err := redirectCredentialsToFiles(j.cfg, j.path); err != nil {
 		return err
 	}
 	pass, err := readPassphrase(j.cfg.Keys.Passphrase)

@@ -44,7 +44,7 @@ func restoreFromBackup(out io.Writer, path, from string) error {
 		return err
 	}
 	cfg.Pages = nil // a restore wakes nobody, so it must not wait for the channels' secrets
-	if _, err := redirectCredentialsToFiles(cfg, path); err != nil {
+	if err := redirectCredentialsToFiles(cfg, path); err != nil {
 		return err
 	}
 	pass, err := readPassphrase(cfg.Keys.Passphrase)

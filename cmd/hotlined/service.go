@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -85,11 +84,11 @@ func isFileMissing(path string) bool {
 }
 
 // redirectCredentialsToFiles redirects each credential:NAME in the configuration to the file NAME
-// in the configuration's folder, where the systemd unit also finds it. It returns those files.
-// Under systemd it changes nothing.
-func redirectCredentialsToFiles(cfg *config.Config, configPath string) (secretPaths []string, err error) {
+// in the configuration's folder, where the systemd unit also finds it. Under systemd it changes
+// nothing.
+func redirectCredentialsToFiles(cfg *config.Config, configPath string) error {
 	if os.Getenv("CREDENTIALS_DIRECTORY") != "" || service.Inside() {
-		return nil, nil
+		return nil
 	}
 	for _, secret := range secretsOf(cfg) {
 		source := secret.source
@@ -99,18 +98,15 @@ func redirectCredentialsToFiles(cfg *config.Config, configPath string) (secretPa
 		}
 		file, err := filepath.Abs(filepath.Join(filepath.Dir(configPath), name))
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if isFileMissing(file) {
-			return nil, fmt.Errorf("outside the service, %s is read from %s, which does not exist: "+
+			return fmt.Errorf("outside the service, %s is read from %s, which does not exist: "+
 				"put the secret there with mode 600, or set CREDENTIALS_DIRECTORY", *source, file)
 		}
 		*source = "file:" + file
-		if !slices.Contains(secretPaths, file) {
-			secretPaths = append(secretPaths, file)
-		}
 	}
-	return secretPaths, nil
+	return nil
 }
 
 // serviceUser returns the user that the systemd unit runs as. It returns false unless the

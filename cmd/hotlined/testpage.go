@@ -39,7 +39,7 @@ func newTestPageCmd(path *string) *cobra.Command {
 				needs: pagingNeeds, needsAfterFailure: needsOfFailedCommands}); done {
 				return err
 			}
-			if _, err := redirectCredentialsToFiles(cfg, file); err != nil {
+			if err := redirectCredentialsToFiles(cfg, file); err != nil {
 				return err
 			}
 			err = sendTestPages(c.Context(), c.OutOrStdout(), cfg, names)
