@@ -74,12 +74,13 @@ func (l systemdLayout) runAsService(c *cobra.Command, cfg *config.Config, path s
 		lacks = append(lacks, more...)
 	}
 	lacks.Print(out, unit)
-	if unit.NeedsReload(ctx) {
-		fmt.Fprintf(out, "warning: systemd has not read the changes to %s: run systemctl daemon-reload, then restart the node\n", unit)
-	}
 	switch {
 	case err != nil:
 		return true, err
+	case unit.NeedsReload(ctx):
+		fmt.Fprintf(out, "systemd has not read the changes to %s, so they may not be tested: "+
+			"run systemctl daemon-reload, and this command again\n", unit)
+		return true, exitCode(max(code, exitStopped))
 	case code != exitOK:
 		return true, exitCode(code)
 	case len(lacks) > 0:

@@ -38,7 +38,7 @@ var ErrUnavailable = errors.New("cannot run as the service")
 // Inside reports whether [Unit.Run] has started this process.
 func Inside() bool { return os.Getenv(insideVariable) != "" }
 
-// Unit is an instance of hotlined@.service, with its drop-ins, as the files on disk have it.
+// Unit is an instance of hotlined@.service, with the drop-ins that systemd has read.
 type Unit struct {
 	instance string
 	settings []string // the lines of [Service] that shape a process
