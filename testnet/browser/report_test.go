@@ -91,6 +91,15 @@ func TestReport(t *testing.T) {
 			})
 		})
 	}
+	t.Run("Desk", func(t *testing.T) {
+		p := b.enter(t, "XA-L1", b.console("XA-L1"), browser.Look{})
+		for _, path := range []string{"/cases", "/shift"} {
+			p.open(path)
+			p.see(`.case-rows .badge:text-is("DISPUTED by XB")`)
+		}
+		p.see(`textarea:has-text("DISPUTED by XB")`)
+		p.looks([]string{"/case/hotline/XA/" + id})
+	})
 	t.Run("Command", func(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "report.html")
 		b.output("XA-O1", "show", id, "--report", file)
