@@ -25,8 +25,8 @@ type Needs struct {
 	// or a prefix of it; other texts are ignored.
 	Statements, Cases []string
 	// Notes names statements in the same way, for [Reader.NotebookOf].
-	Notes               []string
-	Owners, NewestNotes bool // what the methods of these names return
+	Notes       []string
+	NewestNotes bool // what Reader.NewestNotes returns
 
 	inCase *hotline.CaseID // our log may lack the statement that gave this case its id
 	lists  []*desk.Request
@@ -139,7 +139,6 @@ func (s *Reader) Expect(ctx context.Context, n Needs) {
 	for _, id := range n.Notes {
 		add(s.conn.mayBeLogged(id), &desk.Request{Notes: &desk.NotesRequest{ID: stripPartyPrefix(id)}})
 	}
-	add(n.Owners, &desk.Request{Notes: &desk.NotesRequest{}})
 	add(n.NewestNotes, &desk.Request{Notes: &desk.NotesRequest{Newest: true}})
 	for _, k := range n.Recent {
 		add(true, gather(ofKind(k, s.Time()-repeatSpan), desk.OnlyOurs, mostReports))

@@ -47,11 +47,6 @@ func (s *Reader) NotebookOf(ctx context.Context, statementID string) (view.Noteb
 	return list[0], err
 }
 
-// Owners returns the notebooks that have an owner or an open call, without their notes.
-func (s *Reader) Owners(ctx context.Context) ([]view.Notebook, error) {
-	return s.readNotebooks(ctx, &desk.NotesRequest{})
-}
-
 // NewestNotes returns all notebooks, the one with the newest note first. The first few dozen have
 // their newest text.
 func (s *Reader) NewestNotes(ctx context.Context) ([]view.Notebook, error) {
