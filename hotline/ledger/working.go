@@ -40,6 +40,9 @@ func (d *DraftItem) Expired(t hotline.Time) bool { return d.Since < t-window }
 // Triage returns the hits that wait for an operator, oldest first.
 func (s *State) Triage() []hotline.Hit { return slices.Clone(s.working.Hits) }
 
+// IsHitSettled reports whether a hit of this key was adopted or dismissed, and is now ignored.
+func (s *State) IsHitSettled(hitKey string) bool { return slices.Contains(s.working.Settled, hitKey) }
+
 // InTriage reports whether a hit of this key waits for an operator.
 func (s *State) InTriage(hitKey string) bool {
 	return slices.ContainsFunc(s.working.Hits, func(h hotline.Hit) bool { return h.Key == hitKey })

@@ -49,11 +49,13 @@ func TestFeedsInTheFormsOfOtherPrograms(t *testing.T) {
 // Promise: a truncated line loses only itself, and is reported with its line number.
 func TestCutLineCostsItself(t *testing.T) {
 	t.Parallel()
-	line := alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.23", "203.0.113.87", 22, "x", "")
-	for _, at := range []int{20, 60, len(line) - 30, len(line) - 3} {
-		r := read(t, strings.NewReader(line+line[:at]+"\n"+line), territoryXA(t), Options{})
-		if r.Events != 2 || r.Broken != 1 || r.Problems[0].Line != 2 {
-			t.Errorf("cut at %d: %d events, %d broken, %+v", at, r.Events, r.Broken, r.Problems)
+	for _, prefix := range []string{"", "@cee: ", "Nov 20 10:00:00 gw suricata[7]: ", "[12.5] ", "2026-11-20T10:00:00Z "} {
+		line := prefix + alertLine("2026-11-20T10:00:00.1Z", 1, "198.51.100.23", "203.0.113.87", 22, "x", "")
+		for at := len(prefix) + 1; at < len(line)-2; at++ {
+			r := read(t, strings.NewReader(line+line[:at]+"\n"+line), territoryXA(t), Options{})
+			if r.Events != 2 || r.Broken != 1 || r.Problems[0].Line != 2 {
+				t.Errorf("%q: %d events, %d broken, %+v", line[:at], r.Events, r.Broken, r.Problems)
+			}
 		}
 	}
 }

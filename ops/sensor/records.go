@@ -27,7 +27,7 @@ func (r *recordSplitter) addLine(line []byte, tooLong bool, found func(raw []byt
 	if r.table != nil && r.depth == 0 && r.tryAddTableLine(line, tooLong, found) {
 		return
 	}
-	if r.depth > 0 && (tooLong || r.startsNewRecord(line)) {
+	if r.depth > 0 && (tooLong || r.tooLong || r.startsNewRecord(line)) {
 		r.flush(found)
 	}
 	if r.depth == 0 {
@@ -78,8 +78,11 @@ func (r *recordSplitter) tryAddTableLine(line []byte, tooLong bool, found func(r
 // one was truncated. Some writers do not indent, so a leading brace still continues the record if
 // the previous line ends with a colon, a comma or a bracket.
 func (r *recordSplitter) startsNewRecord(line []byte) bool {
-	if len(line) == 0 || line[0] != '{' {
-		return false
+	prefix, _, opens := bytes.Cut(line, []byte("{"))
+	if !opens || len(prefix) > 0 {
+		// Within a record, only JSON's punctuation or a member's name stands before a brace.
+		prefix = bytes.TrimLeft(prefix, " \t[]},:")
+		return opens && len(prefix) > 0 && prefix[0] != '"'
 	}
 	before := bytes.TrimRight(r.part, " \t\n")
 	return isOneWholeObject(line) || len(before) == 0 || bytes.IndexByte([]byte(":,["), before[len(before)-1]) < 0

@@ -56,6 +56,7 @@ type sensorFile struct {
 	process   *process     // nil if the lines are parsed in this process
 	counted   sensor.Stats // totals already added to the metrics
 	lastError string       // last error logged, to avoid repeating it
+	queued    queuedHits
 	alarm     atomic.Pointer[string]
 	broken    string    // alarm text for the latest unparsable lines
 	since     time.Time // when unparsable lines were last seen
@@ -144,7 +145,7 @@ func openSensorFiles(cfg *config.Config,
 		if err != nil {
 			offsetErrs = append(offsetErrs, fmt.Errorf("sensor %s: %w", s.Name, err))
 		}
-		list = append(list, &sensorFile{name: s.Name, file: file, process: process})
+		list = append(list, &sensorFile{name: s.Name, file: file, process: process, queued: queuedHits{}})
 	}
 	return list, offsetErrs, lookupTableErr, nil
 }
@@ -219,7 +220,7 @@ func (f *sensorFile) logIfNewError(logger *slog.Logger, what string, err error) 
 // returns false if ctx ends first.
 func (tl *Tailer) submitHits(ctx context.Context, f *sensorFile, hits []hotline.Hit) (finished bool) {
 	for i := 0; i < len(hits) && ctx.Err() == nil; {
-		err := tl.submitHit(ctx, &hits[i])
+		err := tl.submitHit(ctx, f, hits[i])
 		switch hotline.CodeOf(err) {
 		case "":
 			tl.Hits.WithLabelValues(f.name, "taken").Inc()
@@ -231,6 +232,9 @@ func (tl *Tailer) submitHits(ctx context.Context, f *sensorFile, hits []hotline.
 			i++
 		default:
 			f.logIfNewError(tl.Log, "a sensor's hits wait: the group does not take them", err)
+			if hotline.CodeOf(err) == hotline.CodeBusy {
+				f.alarm.Store(new(fmt.Sprintf("sensor %s: its newer hits are held back: %v", f.name, err)))
+			}
 			sleep.For(ctx, sensorRetry)
 		}
 	}
@@ -239,13 +243,16 @@ func (tl *Tailer) submitHits(ctx context.Context, f *sensorFile, hits []hotline.
 
 // submitHit adds one hit to the triage queue. If the queue is full it fails without asking the
 // leader, because the ledger would count the hit as lost although we will retry it.
-func (tl *Tailer) submitHit(ctx context.Context, h *hotline.Hit) error {
+func (tl *Tailer) submitHit(ctx context.Context, f *sensorFile, h hotline.Hit) error {
 	var full bool
-	tl.Store.View(func(s *ledger.State) { full = len(s.Triage()) >= hotline.MaxTriage && !s.InTriage(h.Key) })
+	tl.Store.View(func(s *ledger.State) {
+		h.Key = f.queued.keyFor(&h, s.IsHitSettled)
+		full = len(s.Triage()) >= hotline.MaxTriage && !s.InTriage(h.Key)
+	})
 	if full {
 		return hotline.Refuse(hotline.CodeBusy, "%d hits wait in triage; adopt or dismiss some", hotline.MaxTriage)
 	}
-	return tl.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: h})
+	return tl.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: &h})
 }
 
 // updateMetrics updates the feed's metrics and alarm after a read, and logs lost or unparsable

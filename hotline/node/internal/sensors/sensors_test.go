@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -13,7 +14,8 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// Promise: a hit that the group will never accept does not block the hits behind it.
+// Promise: a hit that the group will never accept does not block the hits behind it. While a full
+// queue does, the sensor has an alarm.
 func TestMalformedHitIsSkipped(t *testing.T) {
 	s, err := store.Open(t.TempDir(), slog.New(slog.DiscardHandler), func([]ledger.Effect) {}, func() {})
 	if err != nil {
@@ -21,6 +23,7 @@ func TestMalformedHitIsSkipped(t *testing.T) {
 	}
 	defer s.Close()
 	var submitted []string
+	f := &sensorFile{name: "edge", queued: queuedHits{}}
 	fl := &Tailer{Store: s, Log: slog.New(slog.DiscardHandler),
 		Hits: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "hits"}, []string{"sensor", "outcome"}),
 		Commit: func(_ context.Context, c *ledger.Command) error {
@@ -29,8 +32,37 @@ func TestMalformedHitIsSkipped(t *testing.T) {
 			}
 			return nil
 		}}
-	done := fl.submitHits(t.Context(), &sensorFile{name: "edge"}, []hotline.Hit{{Key: "bad"}, {Key: "good"}})
+	done := fl.submitHits(t.Context(), f, []hotline.Hit{{Key: "bad"}, {Key: "good"}})
 	if !done || !slices.Equal(submitted, []string{"bad", "good"}) {
 		t.Errorf("done %t, submitted %v", done, submitted)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	fl.files, fl.Commit = []*sensorFile{f}, func(context.Context, *ledger.Command) error {
+		cancel()
+		return hotline.Refuse(hotline.CodeBusy, "the queue is full")
+	}
+	fl.submitHits(ctx, f, []hotline.Hit{{Key: "newer"}})
+	if alarms := fl.Alarms(); len(alarms) != 1 || !strings.Contains(alarms[0], "held back") {
+		t.Errorf("a full queue raises the alarms %q", alarms)
+	}
+}
+
+// Promise: a dismissed probe does not hide its source's next attack, and more of the same noise
+// wakes nobody again.
+func TestSettledHitReturnsWithANewRule(t *testing.T) {
+	q, settled := queuedHits{}, map[string]bool{}
+	keyOf := func(rules ...string) string {
+		return q.keyFor(&hotline.Hit{Key: "first", Signatures: rules}, func(key string) bool { return settled[key] })
+	}
+	if keyOf("ssh") != "first" || keyOf("ssh", "telnet") != "first" {
+		t.Fatal("a waiting hit changes its key as it grows")
+	}
+	settled["first"] = true
+	if keyOf("ssh", "telnet") != "first" {
+		t.Error("a settled hit returns without a new rule")
+	}
+	second := keyOf("ssh", "telnet", "modbus")
+	if second == "first" || keyOf("ssh", "telnet", "modbus", "dnp3") != second {
+		t.Error("new rules do not make exactly one new hit")
 	}
 }
