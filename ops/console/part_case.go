@@ -54,7 +54,8 @@ var owedKinds = map[string]hotline.Kind{"acknowledge": hotline.KindAcknowledgeme
 // owedStatementName returns the name of the statement that fulfils a duty, such as "Final report".
 func (r *request) owedStatementName(d *desk.DutyView) string {
 	name := r.Duty(d.Class)
-	if f := officer.FormFor(d.Class); f != nil {
+	// A call for consultations is answered by a reply too, but must not hide among the inquiries.
+	if f := officer.FormFor(d.Class); f != nil && d.Class != hotline.DutyConsult {
 		name = r.kindName(f.Kind)
 	} else if k, ok := owedKinds[d.Class.String()]; ok {
 		name = r.kindName(k)

@@ -39,6 +39,9 @@ func (p *page) fitSection(s *section, width float64) (height float64) {
 	if over := len(s.Lines) - s.most; over > 0 {
 		s.Lines, p.left.lines = s.Lines[:s.most], p.left.lines+over
 	}
+	if s.ID == "decide" || s.ID == "wait" { // the most urgent have stayed, and are read by their time
+		slices.SortStableFunc(s.Lines, func(a, b *line) int { return cmp.Compare(a.Time, b.Time) })
+	}
 	for _, l := range s.Lines {
 		lead := l.Lead + " · " + l.Text
 		l.Words = p.shorten(lead, l.Words, width, max(mostLinesOfItem, linesOf(lead, "", width)))

@@ -76,7 +76,7 @@ func Write(w io.Writer, r *view.Report, b *codebook.Book, links ...Link) error {
 
 func newPage(r *view.Report, b *codebook.Book, points int) *page {
 	p := &page{Formatter: &view.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
-		Points: points, report: r, Label: r.TLP.String(), Handling: b.TLP(r.TLP)}
+		Points: points, report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
 	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
 	if r.Since == 0 {
 		c := &r.Cases[0]

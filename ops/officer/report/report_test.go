@@ -17,12 +17,13 @@ func entry(index int, k hotline.Kind, text string) *view.Entry {
 		Record:    &desk.ShowView{Item: desk.InboxItem{Index: uint64(index), Time: hotline.Time(1 + index*60_000)}}}
 }
 
-// Promise: a flood of messages does not push an objection off the page, and each statement is either
-// shown or counted.
+// Promise: a flood of messages pushes neither an objection nor a corrected warning off the page, and
+// each statement is either shown or counted.
 func TestAFloodIsCounted(t *testing.T) {
 	c := &view.Case{CaseSummary: view.CaseSummary{State: view.CaseOpen, Status: hotline.Actual}}
-	c.Entries = append(c.Entries, entry(0, hotline.KindDispute, "We object."))
-	for n := 1; n < 200; n++ {
+	c.Entries = append(c.Entries, entry(0, hotline.KindDispute, "We object."), entry(1, hotline.KindAlert, "Do not restart."))
+	c.Entries[1].Retracted = true
+	for n := 2; n < 200; n++ {
 		c.Entries = append(c.Entries, entry(n, hotline.KindText, fmt.Sprintf("Message %d.", n)))
 	}
 	var page strings.Builder
@@ -31,7 +32,7 @@ func TestAFloodIsCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	shown := strings.Count(page.String(), "<q ")
-	for _, want := range []string{"We object.", "Message 199.", fmt.Sprintf("statements: %d<", 250-shown)} {
+	for _, want := range []string{"We object.", "Do not restart.", "Message 199.", fmt.Sprintf("statements: %d<", 250-shown)} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("no %q in:\n%s", want, &page)
 		}

@@ -78,7 +78,9 @@ func (p *page) saying(e *view.Entry) *saying {
 	}
 	for _, row := range p.Fields().AddSaid(h, e.Body).Rows {
 		if slices.Contains(decisions, row.Label) {
-			what = append(what, strings.ReplaceAll(row.Value, "\n", "; "))
+			what = append(what, strings.NewReplacer(".\n", ". ", "\n", "; ").Replace(row.Value))
+		} else if row.Label == "proposed" {
+			what = append(what, row.Name+" "+row.Value)
 		} else if row.Label == "translation" {
 			what = append(what, "("+row.Name+": "+strings.ReplaceAll(row.Value, "\n", " ")+")")
 		}
@@ -105,11 +107,16 @@ func (p *page) saying(e *view.Entry) *saying {
 
 func (p *page) weigh(e *view.Entry) weight {
 	switch h := &e.Header; {
-	case e.Retracted || p.statusPrefix(h.Status) != "" || !h.Kind.Rules().Delivered:
+	case e.Retracted && !isWarning(e) || p.statusPrefix(h.Status) != "" || !h.Kind.Rules().Delivered:
 		return minor
-	case slices.Contains([]hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindDispute,
-		hotline.KindConsult, hotline.KindSuspension, hotline.KindFinal, hotline.KindRetract}, h.Kind):
+	case isWarning(e) || slices.Contains([]hotline.Kind{hotline.KindDispute, hotline.KindConsult,
+		hotline.KindSuspension, hotline.KindFinal, hotline.KindRetract}, h.Kind):
 		return grave
 	}
 	return ordinary
+}
+
+// isWarning reports whether a statement is a warning. Even a retracted one has been acted on.
+func isWarning(e *view.Entry) bool {
+	return e.Header.Kind == hotline.KindAlert || e.Header.Kind == hotline.KindAutomaticAlert
 }

@@ -144,7 +144,7 @@ func join(parts ...string) string {
 func (p *page) caseLines(c *view.ReportCase) []*line {
 	lines := []*line{{Lead: p.Status(c.Status) + " " + p.Precedence(c.Precedence),
 		Text: join(p.standing(c), p.Isolate(string(c.ID.Party)+"/"+c.ID.ID.Short()))}}
-	if e := cmp.Or(c.Seen, c.Opening); e != nil {
+	if e := cmp.Or(newestAccount(c), c.Seen, c.Opening); e != nil {
 		l := &line{Time: minute(e.Time()), Text: p.Headline(&e.Header, e.Body, p.report.Party)}
 		if f := view.FactsOf(e.Body); f != nil {
 			l.Text = p.IncidentSentence(e.Header.From, f)
@@ -171,6 +171,18 @@ func (p *page) caseLines(c *view.ReportCase) []*line {
 		lines = append(lines, &line{Time: minute(q.Count.Closes), Lead: p.Text("console.case-count"), Text: p.VoteSummary(q.Count)})
 	}
 	return lines
+}
+
+// newestAccount returns the newest standing report on the event of a warning, or nil. An inquiry
+// has facts too, but they are only what its author asks about.
+func newestAccount(c *view.ReportCase) *view.Entry {
+	reports := []hotline.Kind{hotline.KindSupplement, hotline.KindFinal}
+	for _, e := range slices.Backward(c.Entries) {
+		if !e.Retracted && view.FactsOf(e.Body) != nil && (isWarning(e) || slices.Contains(reports, e.Header.Kind)) {
+			return e
+		}
+	}
+	return nil
 }
 
 // markLines says what is disputed or late in a case. The ledger adds what it knows of our own

@@ -42,7 +42,16 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 		p.Line(p.Text("console.shift-hits", "count", decimal(v.Triage)), "("+p.Isolate("hotline triage")+")")
 	}
 	p.WriteMarked(o, v.Party)
-	p.WriteTasks(p.Text("console.we-wait"), append(waits, o.Waits...), v, command)
+	var colleagues, others []view.Task
+	for _, t := range append(waits, o.Waits...) {
+		if t.Class != 0 && view.WhoOwes(t.Class) == view.Ours {
+			colleagues = append(colleagues, t)
+		} else {
+			others = append(others, t)
+		}
+	}
+	p.WriteTasks(p.Text("console.owed-by-us"), colleagues, v, command)
+	p.WriteTasks(p.Text("console.we-wait"), others, v, command)
 	p.WriteTasks(p.Text("console.due-later"), later, v, command)
 	p.writeItemsWithoutTask(v, slices.Concat(o.Alarms, o.Waits))
 	if o.More > 0 {
