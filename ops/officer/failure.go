@@ -202,7 +202,7 @@ var fileHints = map[hotline.Code]string{
 	hotline.CodeNoPart:        "leave this member out",
 	hotline.CodeWrongSender:   "draft it anew with the right signers",
 	hotline.CodeDocument:      "correct the document as the text says",
-	hotline.CodeOldNumber:     "draft it anew with the next number; in an old copy of the party's folder, first run hotline directory update",
+	hotline.CodeOldNumber:     "draft it anew with the next number; in an old copy of the party's folder, first run hotline directory update FOLDER",
 	hotline.CodeNeed:          "put the documents before it beside it, then try again",
 	hotline.CodeHeader:        "correct the field that the text names",
 }
