@@ -131,6 +131,11 @@ func (s *session) writeDraftForReview(ctx context.Context, p *terminal.Sheet, d 
 	st := d.Whole()
 	p.WriteStatement(s.Documents, st, d.Body)
 	p.WriteMeaning(&st.Header, d.Body, nil)
+	for _, part := range officer.CorrectionParts(d) {
+		p.Line()
+		writeWrappedText(p, p.Text("write.also-leaves"))
+		p.WriteStatement(s.Documents, part.Statement, part.Body)
+	}
 	s.writeMarksAtHandover(ctx, p, st.Header.Kind)
 	s.writeAudienceAndCautions(ctx, p, &st.Header, nil)
 	found, _ := s.Composer().CheckDraft(ctx, d) // the release checks again, and reports an error

@@ -32,7 +32,8 @@ func TestAddAndCorrectAddresses(t *testing.T) {
 	change("add", "observation", "198.51.100.88 -> *").Has("198.51.100.66", "198.51.100.77", "198.51.100.88")
 	b.Browser.Get(casePathOf(alert)).Has(">198.51.100.66</a></span>", ">198.51.100.88</a></span>")
 
-	change("correct", "wrong", "198.51.100.66").Has("also retracts our alert", "also retracts our supplement")
+	change("correct", "wrong", "198.51.100.66").Has("also retracts our alert", "also retracts our supplement",
+		"Your signature also sends this", "this replaces an earlier report", body.Text, "this report wrongly lists")
 	b.Browser.Get(casePathOf(alert)).Has(`>198.51.100.66</a> <b class="badge warn">retracted`,
 		">198.51.100.77</a></span>", ">198.51.100.88</a></span>", "Unblock what is retracted")
 }

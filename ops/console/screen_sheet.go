@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -19,8 +20,9 @@ type confirmationPage struct {
 	Readers  []string // who may come to read the content, and when
 	Cautions []string // warnings shown before signing
 
-	Draft       *view.Draft // the draft to release, or nil
-	Misdirected string      // see describeDraftVictimMismatch
+	Draft       *view.Draft        // the draft to release, or nil
+	Parts       []*statementLayout // the other statements of a drafted correction
+	Misdirected string             // see describeDraftVictimMismatch
 }
 
 // newConfirmationPage lays out a single statement or draft for signing.
@@ -43,6 +45,10 @@ func (r *request) newConfirmationPage(s *confirmation, button signButton) *confi
 	}
 	if d.Draft = s.draft; d.Draft != nil {
 		d.Misdirected = r.describeDraftVictimMismatch(s.in, d.Draft)
+		for _, part := range officer.CorrectionParts(d.Draft) {
+			rows := newLocalTimeFields(r.Book).AddStatement(s.in.Documents, part.Statement, part.Body).Rows
+			d.Parts = append(d.Parts, r.newStatementLayout(r.Book, &part.Statement.Header, part.Body, rows, s.in.Party()))
+		}
 		found, _ := s.in.Composer().CheckDraft(ctx, d.Draft) // the release checks again, and reports an error
 		d.Cautions = append(found.Cautions(r.Book), d.Cautions...)
 		s.pointedOut.Store(new(found.Addresses()))

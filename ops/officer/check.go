@@ -20,6 +20,8 @@ type Check struct {
 	found    check.Result
 	label    hotline.TLP      // the widest label of the statements
 	retracts []*history.Entry // what a correction retracts
+	waiting  []hotline.ID     // drafted reports that a new one does not build on
+	outdated error            // why a draft cannot be released any more
 }
 
 // Addresses returns the victims' addresses that other parties would read. The signer refuses to
@@ -44,6 +46,13 @@ func (c *Check) Cautions(b *codebook.Book) (list []string) {
 		return nil
 	}
 	say := func(name codebook.Key, args ...string) { list = append(list, b.Text(name, args...)) }
+	if c.outdated != nil {
+		what, _, _ := Explain(c.outdated).In(b)
+		list = append(list, codebook.Sentence(what))
+	}
+	for _, id := range c.waiting {
+		say("write.check-waiting", "id", id.Short())
+	}
 	for _, group := range groupByOwners(c.found.Victims) {
 		name := codebook.Key("write.check-victim")
 		if group.owners == "" {
@@ -148,7 +157,7 @@ func (s *Composer) Check(ctx context.Context, m *Message) (*Check, error) {
 	if m.TLP == m.defaultTLP {
 		m.setDefaultTLP(known.Label(m.TLP, bodies...))
 	}
-	c := &Check{label: m.TLP, retracts: m.correction.Retract}
+	c := &Check{label: m.TLP, retracts: m.correction.Retract, waiting: s.waitingReports(ctx, m)}
 	for _, part := range parts {
 		h := part.Header()
 		h.TLP = m.TLP
@@ -165,7 +174,7 @@ func (m *Message) saysSomethingAbroad() bool {
 }
 
 // CheckDraft runs the check before signing on a draft and its further parts, for the officer who
-// releases it.
+// releases it. For a draft that is out of date it returns an error, and a Check that says so.
 func (s *Composer) CheckDraft(ctx context.Context, d *view.Draft) (*Check, error) {
 	h := &d.Statement.Header
 	m := &Message{Kind: h.Kind, To: d.Whole().Header.To, Case: h.Case, Re: h.Re, Body: d.Body}
@@ -175,6 +184,9 @@ func (s *Composer) CheckDraft(ctx context.Context, d *view.Draft) (*Check, error
 	known, err := s.survey(ctx, m, d.Body)
 	if err != nil {
 		return nil, err
+	}
+	if err := checkUpToDate(known.Case, d); err != nil {
+		return &Check{outdated: err}, err
 	}
 	if err := s.verifyCorrection(m, d); err != nil {
 		return nil, err

@@ -27,8 +27,10 @@ type correction struct {
 	wrong plan.Values
 }
 
-// restatementText marks a restatement, so it is the same on every desk.
+// restatementText begins and marks a restatement, so it is the same on every desk.
 func restatementText() string { return prose.English("write.restatement") }
+
+func isRestatement(b hotline.Body) bool { return strings.HasPrefix(view.TextOf(b), restatementText()) }
 
 // maxRestatements is how many milliseconds before its supplement a restatement may be dated.
 const maxRestatements = maxDecidingPerParty
@@ -41,7 +43,7 @@ func (s *Composer) correctionParts(ctx context.Context, m *Message, issued hotli
 		if x.Kind != hotline.KindRetract {
 			// The report that was signed last has the present list, and that must be the
 			// supplement.
-			at -= hotline.Time(len(m.correction.Restate) - i)
+			at -= hotline.Time(len(parts) - len(m.correction.Retract) - i)
 		}
 		x.Status, x.Case, x.Cosigner = m.Status, m.Case, m.Cosigner
 		u, err := s.buildUnsigned(ctx, x, at)
@@ -60,11 +62,11 @@ func (s *Composer) correctionMessages(m *Message) (list []*Message, err error) {
 		if m.restates(r) {
 			continue
 		}
-		x, err := s.restatement(m, r)
+		x, err := s.restatements(m, r)
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, x)
+		list = append(list, x...)
 	}
 	for _, e := range m.correction.Retract {
 		var values []string
@@ -82,15 +84,18 @@ func (s *Composer) correctionMessages(m *Message) (list []*Message, err error) {
 var quotedValue = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
 // verifyCorrection works out the correction of m again from the values that its drafted retractions
-// name, and refuses parts that differ. The releaser reads only the supplement, so the others must
-// hold nothing of the drafter's own.
+// name, and refuses parts that differ. They keep old labels and skip the check of addresses, so they
+// must hold nothing of the drafter's own.
 func (s *Composer) verifyCorrection(m *Message, d *view.Draft) error {
-	parts := slices.DeleteFunc(slices.Clone(d.Further), func(x *view.Draft) bool { return !belongsToCorrection(d, x) })
+	parts := CorrectionParts(d)
 	if len(parts) == 0 {
 		return nil
 	}
 	var wrong plan.Values
 	for _, x := range parts {
+		if x.Statement.Header.Kind != hotline.KindRetract {
+			continue // the words of a restatement may quote anything
+		}
 		for _, quoted := range quotedValue.FindAllString(view.TextOf(x.Body), -1) {
 			value, _ := strconv.Unquote(quoted) // a text that is not ours is refused below
 			wrong = append(wrong, value)
@@ -122,7 +127,8 @@ func (s *Composer) verifyCorrection(m *Message, d *view.Draft) error {
 // restates reports whether the supplement itself says all that r would, to the same readers.
 func (m *Message) restates(r *plan.Restatement) bool {
 	facts := cmp.Or(view.IncidentFactsOf(m.Body), new(hotline.Facts))
-	return !history.IsAlert(r.Like.Kind) && r.TLP == m.TLP && hasAll(view.TrafficOf(m.Body).Rows, r.Traffic.Rows) &&
+	return !history.IsAlert(r.Like.Kind) && !r.HasWords() && r.TLP == m.TLP &&
+		hasAll(view.TrafficOf(m.Body).Rows, r.Traffic.Rows) &&
 		hasAll(facts.Indicators, r.Facts.Indicators) && hasAll(facts.Networks, r.Facts.Networks)
 }
 
@@ -130,23 +136,47 @@ func hasAll[T comparable](list, wanted []T) bool {
 	return !slices.ContainsFunc(wanted, func(x T) bool { return !slices.Contains(list, x) })
 }
 
-func (s *Composer) restatement(m *Message, r *plan.Restatement) (*Message, error) {
+// restatements returns the statement that replaces the reports of r. If that is an alert without
+// room for all their words, a supplement with the whole text follows.
+func (s *Composer) restatements(m *Message, r *plan.Restatement) ([]*Message, error) {
 	old := r.Like.Statement
+	text, language := r.Text(restatementText(), m.correction.wrong)
 	// It is as urgent as what it replaces, since an alert's precedence sets the terms.
 	x := &Message{Kind: hotline.KindSupplement, Re: m.Re, To: s.FilterAddressable(r.Like.To), TLP: r.TLP,
 		Precedence: old.Header.Precedence, Seats: old.Header.Seats,
-		Body: &hotline.Supplement{Facts: r.Facts, Language: "en", Text: restatementText()}}
+		Body: &hotline.Supplement{Facts: r.Facts, Language: language, Text: text}}
+	list := []*Message{x}
 	if p, ok := r.Like.Body.(*hotline.Progress); ok {
-		x.Kind, x.Body = hotline.KindProgress, &hotline.Progress{State: p.State, Language: "en", Text: restatementText()}
+		x.Kind, x.Body = hotline.KindProgress, &hotline.Progress{State: p.State, Language: language, Text: text,
+			Measures: m.correction.wrong.Mark(p.Measures, hotline.MaxText)}
 	}
 	if history.IsAlert(r.Like.Kind) {
-		x.Kind, x.Body = hotline.KindAlert, &hotline.Alert{Facts: r.Facts, Language: "en", Text: restatementText()}
+		short := plan.FirstWords(text, hotline.MaxAlertWords)
+		if whole := *x; short != text {
+			list = append(list, &whole)
+		}
+		x.Kind, x.Body = hotline.KindAlert, &hotline.Alert{Facts: r.Facts, Language: language, Text: short}
 		x.Re, x.Detected, x.Assessed = old.Header.Re, cmp.Or(old.Header.Detected, m.known.Case.Detected), old.Header.Assessed
 		if carried := old.Carried(); carried != nil {
 			x.Re, x.Assessed = &carried.ID, carried.Header.Assessed
 		}
 	}
-	return x, s.setTraffic(x, r.Traffic, x.To)
+	for _, x := range list {
+		if err := s.setTraffic(x, r.Traffic, x.To); err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+// CorrectionParts returns the restatements and retractions that leave with a drafted correction, in
+// the order in which they were written. It returns none for another draft.
+func CorrectionParts(d *view.Draft) []*view.Draft {
+	parts := slices.DeleteFunc(slices.Clone(d.Further), func(x *view.Draft) bool { return !belongsToCorrection(d, x) })
+	slices.SortStableFunc(parts, func(a, b *view.Draft) int {
+		return cmp.Compare(a.Statement.Header.Issued, b.Statement.Header.Issued)
+	})
+	return parts
 }
 
 // belongsToCorrection reports whether x is a restatement or a retraction that was drafted with the
@@ -154,9 +184,9 @@ func (s *Composer) restatement(m *Message, r *plan.Restatement) (*Message, error
 func belongsToCorrection(d, x *view.Draft) bool {
 	a, b := &d.Statement.Header, &x.Statement.Header
 	if a.Kind != hotline.KindSupplement || b.Case == nil || *a.Case != *b.Case || !slices.Equal(a.Authors, b.Authors) ||
-		view.TextOf(d.Body) == restatementText() {
+		isRestatement(d.Body) {
 		return false
 	}
 	return b.Kind == hotline.KindRetract && a.Issued == b.Issued ||
-		view.TextOf(x.Body) == restatementText() && b.Issued < a.Issued && a.Issued-b.Issued <= maxRestatements
+		isRestatement(x.Body) && b.Issued < a.Issued && a.Issued-b.Issued <= maxRestatements
 }

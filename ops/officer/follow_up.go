@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -174,4 +175,37 @@ func (g *Guide) fitQuestionsToCase() {
 	g.Questions = slices.DeleteFunc(g.Questions, func(q Question) bool {
 		return (q.Name == "wrong" || q.Name == "remove") && len(q.Choices) == 0
 	})
+}
+
+// waitingReports returns the drafted follow-ups that wait in the case of a new one, for some of its
+// addressees.
+func (s *Composer) waitingReports(ctx context.Context, m *Message) (ids []hotline.ID) {
+	if !isFollowUp(m.Kind) || m.Case == nil {
+		return nil
+	}
+	drafts, _ := s.reader.Drafts(ctx) // only a caution: the release checks the list
+	for _, d := range drafts {
+		if h := &d.Statement.Header; isFollowUp(h.Kind) && h.Case != nil && *h.Case == *m.Case &&
+			history.Overlap(h.To, m.To) && !isRestatement(d.Body) {
+			ids = append(ids, d.Statement.ID)
+		}
+	}
+	return ids
+}
+
+// checkUpToDate refuses a drafted report whose list would undo what we have sent since. It passes
+// the rest of an act whose release was interrupted.
+func checkUpToDate(c *history.Case, d *view.Draft) error {
+	h, id := &d.Statement.Header, d.Statement.ID
+	if c.Find(id) != nil || isRestatement(d.Body) {
+		return nil
+	}
+	// Issued is by the drafter's clock, which may be ahead. Since is after the drafter's review.
+	e := c.Outdates(history.Draft{Kind: h.Kind, To: d.Whole().Header.To, Body: d.Body,
+		Written: min(h.Issued, cmp.Or(d.Since, h.Issued)), Corrects: len(CorrectionParts(d)) > 0})
+	if e == nil {
+		return nil
+	}
+	return Say(hotline.CodeStale, "hotline withdraw "+id.Short()+" removes it; then draft it anew",
+		"outdated-draft", "id", id.Short(), "other", e.ID.Short())
 }

@@ -160,7 +160,7 @@ func (s *Signer) explainPartialSend(signed [][]byte, i int, cause error) error {
 func (u *Unsigned) Whole() *hotline.Statement {
 	st := &hotline.Statement{Header: u.Header, Signed: 1}
 	for _, part := range u.Further {
-		if part.Header.Kind == u.Header.Kind && view.TextOf(part.Body) != restatementText() {
+		if part.Header.Kind == u.Header.Kind && !isRestatement(part.Body) {
 			st.Header.To = slices.Concat(st.Header.To, part.Header.To)
 			st.Header.Notify = slices.Concat(st.Header.Notify, part.Header.Notify)
 		}

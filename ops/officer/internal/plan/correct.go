@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -54,6 +55,8 @@ type Restatement struct {
 	// retracted, another must replace it, or the parties would be left without a warning.
 	Like *history.Entry
 	history.Told
+
+	worded []hotline.Body // of the reports that have words, the oldest first
 }
 
 // Correct returns the correction of wrong values towards the parties.
@@ -72,20 +75,28 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 		}
 		r.add(e)
 		r.Told = *wrong.RemoveFrom(r.Told)
+		f := &r.Facts
+		f.Title = wrong.Mark(f.Title, hotline.MaxName)
+		f.Measures, f.Help = wrong.Mark(f.Measures, hotline.MaxText), wrong.Mark(f.Help, hotline.MaxText)
 		x.Retract, x.Restate = append(x.Retract, e), append(x.Restate, r)
 	}
 	return x
 }
 
-// add takes the facts of a newer report, and keeps the values of all.
+// add takes the facts of a newer report, and keeps the values and words of all.
 func (r *Restatement) add(e *history.Entry) {
 	if r.Like == nil || history.IsAlert(e.Kind) || !history.IsAlert(r.Like.Kind) && view.FactsOf(e.Body) != nil {
 		r.Like = e
 	}
 	r.TLP, r.Traffic = e.Label(), Merge(r.Traffic, view.TrafficOf(e.Body))
+	if view.TextOf(e.Body) != "" {
+		r.worded = append(r.worded, e.Body)
+	}
 	if facts := view.IncidentFactsOf(e.Body); facts != nil {
 		old := r.Facts
 		r.Facts = *facts
+		r.Facts.Title = cmp.Or(facts.Title, old.Title)
+		r.Facts.Measures, r.Facts.Help = cmp.Or(facts.Measures, old.Measures), cmp.Or(facts.Help, old.Help)
 		r.Facts.Indicators, r.Facts.Networks = union(old.Indicators, facts.Indicators), union(old.Networks, facts.Networks)
 		r.Facts.Typed = union(old.Typed, facts.Typed)
 	}

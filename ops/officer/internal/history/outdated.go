@@ -1,0 +1,90 @@
+package history
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Draft is a report of ours that waits for its release.
+type Draft struct {
+	Kind    hotline.Kind
+	To      []hotline.Party
+	Body    hotline.Body
+	Written hotline.Time
+	// Corrects is set if retractions leave with it. They cover only the reports that it knew.
+	Corrects bool
+}
+
+// Outdates returns a statement that we have sent the addressees of a draft since it was written, and
+// that its list would undo: a report with another list, or the retraction of one of its values.
+// It returns nil if there is none. Only a retraction outdates an alert, and nothing a first alert.
+func (c *Case) Outdates(d Draft) *Entry {
+	if !IsReport(d.Kind) || IsAlert(d.Kind) && !c.alerted(d.To) {
+		return nil
+	}
+	ours := listOf(d.Body)
+	for _, e := range slices.Backward(c.Entries) {
+		switch {
+		case e.From != c.Self || e.Time <= d.Written || !Overlap(e.To, d.To):
+		case e.Kind == hotline.KindRetract && e.Re != nil:
+			if old := c.Find(*e.Re); old != nil && IsReport(old.Kind) && (old.Body == nil || ours.shares(listOf(old.Body))) {
+				return e
+			}
+		case IsReport(e.Kind) && !IsAlert(d.Kind) && !c.Retracted(e):
+			if d.Corrects || e.Body == nil || ours.differs(listOf(e.Body)) {
+				return e
+			}
+		}
+	}
+	return nil
+}
+
+// alerted reports whether each of the parties has an alert of ours that stands.
+func (c *Case) alerted(parties []hotline.Party) bool {
+	var told []hotline.Party
+	for _, e := range c.Alerts() {
+		told = append(told, e.To...)
+	}
+	return Covers(told, parties)
+}
+
+// reportList is what one report lists.
+type reportList struct {
+	rows     []hotline.TrafficRow
+	values   []string // indicators and networks
+	hasFacts bool
+}
+
+func listOf(b hotline.Body) reportList {
+	l := reportList{rows: view.TrafficOf(b).Rows}
+	if f := view.FactsOf(b); f != nil {
+		l.values, l.hasFacts = slices.Concat(f.Indicators, f.Networks), true
+		for _, x := range f.Typed {
+			l.values = append(l.values, x.Value)
+		}
+	}
+	return l
+}
+
+func (l reportList) shares(other reportList) bool {
+	return hasAny(l.rows, other.rows) || hasAny(l.values, other.values)
+}
+
+// differs ignores what one of the reports is silent about: rows if it has none, and indicators if
+// its kind has no facts.
+func (l reportList) differs(other reportList) bool {
+	return len(l.rows) > 0 && len(other.rows) > 0 && !sameSet(l.rows, other.rows) ||
+		l.hasFacts && other.hasFacts && !sameSet(l.values, other.values)
+}
+
+func sameSet[T comparable](a, b []T) bool { return hasAll(a, b) && hasAll(b, a) }
+
+func hasAll[T comparable](list, wanted []T) bool {
+	return !slices.ContainsFunc(wanted, func(x T) bool { return !slices.Contains(list, x) })
+}
+
+func hasAny[T comparable](list, wanted []T) bool {
+	return slices.ContainsFunc(wanted, func(x T) bool { return slices.Contains(list, x) })
+}
