@@ -35,7 +35,7 @@ func TestAlarmToReceipt(t *testing.T) {
 		t.Errorf("%d at %s, %d statements sent", receipt.Status, receipt.Path, len(b.Group.Signed()))
 	}
 	b.Until("/board", "XA-L1 acknowledged a statement from XB").Has("Nothing needs you", `data-ring=""`)
-	b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Has("is acknowledged already")
+	b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Has("XA-L1 has it already")
 }
 
 // Promise: an officer gets no button for a signature that only officers of another role may give.

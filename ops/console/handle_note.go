@@ -58,7 +58,7 @@ func (r *request) postedNote() (n officer.NewNote, err error) {
 		n.Call, err = strict.ID(r.PostFormValue("call"))
 	}
 	if err != nil || n.Act == 0 {
-		return n, officer.Refuse(hotline.CodeMalformed, "open the case again", "the form names no case, act or call")
+		return n, officer.Say(hotline.CodeNotFound, "", "no-view")
 	}
 	return n, nil
 }

@@ -135,11 +135,12 @@ var faceless = map[string]string{
 	"ticket.go": "only programs and the command line give a detection a key",
 	"server.go": "before the console opens", "key.go": "commands alone use the agent",
 	"session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
-	"instruments.go": "before the console opens",
-	"suspend.go":     "only a command suspends a key",
-	"connection.go":  "the text of its code is shown",
-	"courier.go":     "hotline envelope writes and reads envelopes",
-	"answers.go":     "a body in JSON comes from a command", "watch.go": "the text of its code is shown", "failure.go": "defines them",
+	"instruments.go":    "before the console opens",
+	"printed_report.go": "the console offers notes only to those who can read them",
+	"suspend.go":        "only a command suspends a key",
+	"connection.go":     "the text of its code is shown",
+	"courier.go":        "hotline envelope writes and reads envelopes",
+	"answers.go":        "a body in JSON comes from a command", "watch.go": "the text of its code is shown", "failure.go": "defines them",
 }
 
 // Promise: each refusal that a view can show has a name in the codebook, and the codebook has no

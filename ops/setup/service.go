@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/recovery"
 )
 
 // servicePaths holds the paths that the packaged systemd unit hotlined@NAME uses.
@@ -43,11 +44,14 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 		}
 	}
 	first := hasNeverRun(cfg)
-	if err := moveRecoveredData(cfg.Data, data); err != nil {
+	there, err := exists(dir)
+	if err == nil && there && recovery.IsRecoveredOrRestored(cfg.Data) {
+		err = addDocumentsOfRecovery(cfg, dir)
+	}
+	if err != nil {
 		return err
 	}
-	there, err := exists(dir)
-	if err != nil {
+	if err := moveRecoveredData(cfg.Data, data); err != nil {
 		return err
 	}
 	if !there {
@@ -79,6 +83,21 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	}
 	n.Tell("    node %s runs as the service %s: systemctl status %s, journalctl -u %s", cfg.Node, unit, unit, unit)
 	return nil
+}
+
+// addDocumentsOfRecovery gives a service whose folder has outlived its data the documents with which
+// the data was recovered. Without them it would not know its own new generation.
+func addDocumentsOfRecovery(recovered *config.Config, serviceDir string) error {
+	service, err := config.Load(filepath.Join(serviceDir, ConfigFile))
+	if err != nil {
+		return err
+	}
+	all, err := ceremony.LoadChain([]string{recovered.Documents, service.Documents}, recovered.Pin())
+	if err != nil {
+		return fmt.Errorf("the documents of the recovery do not fit those in %s: %w: "+
+			"recover again, and add --documents %[1]s", service.Documents, err)
+	}
+	return all.Store(service.Documents)
 }
 
 // installNodeFolder copies a node's folder to the service's location, and rewrites the data and

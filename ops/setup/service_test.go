@@ -75,6 +75,20 @@ func TestNodeBecomesAService(t *testing.T) {
 		"\nsystemctl enable --now hotlined@XA-1\n"; err != nil || string(got) != want {
 		t.Errorf("%v, calls:\n%swant:\n%s", err, got, want)
 	}
+
+	// A second loss spares the service's folder, which lacks a document of the recovery.
+	documents, err := filepath.Glob(filepath.Join(places.folders, "XA-1", "documents", "directory-XA-*"))
+	if err != nil || len(documents) == 0 {
+		t.Fatalf("the service has the directories %v: %v", documents, err)
+	}
+	if err := errors.Join(os.Remove(documents[0]), os.RemoveAll(filepath.Join(places.data, "XA-1")),
+		os.MkdirAll(filepath.Join(cfg.Data, "raft"), 0o700), os.WriteFile(filepath.Join(cfg.Data, "restored"), nil, 0o600),
+		n.startService(t.Context(), cfg, places)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(documents[0]); err != nil {
+		t.Errorf("the service starts without the documents of its recovery: %v", err)
+	}
 }
 
 // Promise: the first node of a new group counts as started while it waits for the others.
