@@ -3,6 +3,7 @@ package testnet_test
 import (
 	"bytes"
 	"fmt"
+	"html"
 	"regexp"
 	"slices"
 
@@ -63,8 +64,8 @@ func (c *reportsKeepLabels) step(n *night) {
 func (c *reportsKeepLabels) print(d *atDesk, in *hotline.CaseID, made *view.Report) {
 	var page bytes.Buffer
 	d.n.must(printed.Write(&page, made, codebook.Open(codebook.English)))
-	c.pages = append(c.pages, printedPage{d.p, d.n.now(), in, string(printedLabel.FindSubmatch(page.Bytes())[1]),
-		d.n.marksIn(page.Bytes())})
+	label := html.UnescapeString(string(printedLabel.FindSubmatch(page.Bytes())[1]))
+	c.pages = append(c.pages, printedPage{d.p, d.n.now(), in, label, d.n.marksIn(page.Bytes())})
 }
 
 // judge checks that each mark on a page is from a statement that the page is about, and that the

@@ -60,8 +60,11 @@ func (r *request) pageToPrint(made *view.Report) (*response, error) {
 	if made.Notes {
 		other.Text = book.Text("report.without-notes")
 	}
+	if made.KeepsNotes {
+		links = append(links, other)
+	}
 	var page bytes.Buffer
-	err := report.Write(&page, made, book, append(links, other)...)
+	err := report.Write(&page, made, book, links...)
 	return &response{download: func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		w.Header().Set("Content-Security-Policy", report.Policy()+"; frame-ancestors 'none'")

@@ -22,7 +22,11 @@ func TestFolderFromAStick(t *testing.T) {
 		t.Skip("with systemd the folder is copied, with new permissions")
 	}
 	var told []string
-	n := Node{Dir: dir, Program: "false", Tell: func(format string, _ ...any) { told = append(told, format) }}
+	refusing := filepath.Join(t.TempDir(), "hotlined")
+	if err := os.WriteFile(refusing, []byte("#!/bin/sh\nexit 2\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	n := Node{Dir: dir, Program: refusing, Tell: func(format string, _ ...any) { told = append(told, format) }}
 	if err := n.Start(t.Context()); err == nil || !strings.HasPrefix(err.Error(), "hotlined check") || len(told) != 1 {
 		t.Fatalf("%v after %q", err, told)
 	}
