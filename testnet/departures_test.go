@@ -8,8 +8,9 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// TestDepartures defends ops/docs/THREATS.md: the exports prove each of the ten protocol violations, and
-// accuse no honest party. The same scenario without a violation gives no observation.
+// TestDepartures defends ops/docs/THREATS.md: the exports prove each of the ten protocol
+// violations, and accuse no honest party. The same scenario without a violation gives no
+// observation.
 func TestDepartures(t *testing.T) {
 	long.Test(t, "builds a modified daemon and starts three processes for each departure")
 	program, err := testnet.BuildDeparting(t.Context(), t.TempDir())

@@ -23,7 +23,8 @@ func (f *reportFlags) register(cmd *cobra.Command, about string) {
 	cmd.Flags().BoolVar(&f.notes, "with-notes", false, "with --report: include our internal notes")
 }
 
-// check refuses wrong options. otherOutput is set if an option asks for something else to be written.
+// check refuses wrong options. otherOutput is set if an option asks for something else to be
+// written.
 func (f *reportFlags) check(cmd *cobra.Command, otherOutput bool) error {
 	switch {
 	case f.file != "" && otherOutput:

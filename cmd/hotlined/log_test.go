@@ -8,7 +8,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Promise: the journal learns the priority of each line, and other readers of the log see no prefix.
+// Promise: the journal learns the priority of each line, and other readers of the log see no
+// prefix.
 func TestJournalGetsPriorities(t *testing.T) {
 	for _, c := range []struct {
 		format  string

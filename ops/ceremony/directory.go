@@ -247,8 +247,8 @@ func GroupKeysIn(d *hotline.Directory) []PublicKey {
 	return list
 }
 
-// PageWithoutKeys returns the page from which a successor of d is drafted. The caller adds the paths
-// of the public files: Group, Nodes, and Key of each officer, who are in the order of d.
+// PageWithoutKeys returns the page from which a successor of d is drafted. The caller adds the
+// paths of the public files: Group, Nodes, and Key of each officer, who are in the order of d.
 func PageWithoutKeys(d *hotline.Directory) *Page {
 	optional := func(t hotline.Time) time.Time {
 		if t == 0 {

@@ -49,7 +49,7 @@ type debt struct {
 var owedKinds = map[string]hotline.Kind{"acknowledge": hotline.KindAcknowledgement,
 	"await-acknowledgement": hotline.KindAcknowledgement, "await-supplement": hotline.KindSupplement,
 	"await-progress": hotline.KindProgress, "await-final": hotline.KindFinal, "await-reply": hotline.KindReply,
-	"await-consult": hotline.KindReply, "await-response": hotline.KindAssistanceResponse}
+	"await-response": hotline.KindAssistanceResponse}
 
 // owedStatementName returns the name of the statement that fulfils a duty, such as "Final report".
 func (r *request) owedStatementName(d *desk.DutyView) string {

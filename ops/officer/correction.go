@@ -84,8 +84,8 @@ func (s *Composer) correctionMessages(m *Message) (list []*Message, err error) {
 var quotedValue = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
 // verifyCorrection works out the correction of m again from the values that its drafted retractions
-// name, and refuses parts that differ. They keep old labels and skip the check of addresses, so they
-// must hold nothing of the drafter's own.
+// name, and refuses parts that differ. They keep old labels and skip the check of addresses, so
+// they must hold nothing of the drafter's own.
 func (s *Composer) verifyCorrection(m *Message, d *view.Draft) error {
 	parts := CorrectionParts(d)
 	if len(parts) == 0 {

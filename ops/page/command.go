@@ -39,9 +39,9 @@ func (e *CommandError) Error() string { return e.text }
 // maxStderr limits CommandError.Stderr, in bytes.
 const maxStderr = 2048
 
-// captureStderr collects the standard error of cmd. The returned function must be called once, after
-// the program has ended. The pipe is our own, because Wait would wait for every child that holds
-// one of its making.
+// captureStderr collects the standard error of cmd. The returned function must be called once,
+// after the program has ended. The pipe is our own, because Wait would wait for every child that
+// holds one of its making.
 func captureStderr(cmd *exec.Cmd) (finish func() string) {
 	r, w, err := os.Pipe()
 	if err != nil {

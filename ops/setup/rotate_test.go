@@ -72,7 +72,8 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 	}
 }
 
-// Promise: a rotation that follows another says so before it asks, and says how to finish the first.
+// Promise: a rotation that follows another says so before it asks, and says how to finish the
+// first.
 func TestSecondRotationWarns(t *testing.T) {
 	a, _ := setUp(t, false)
 	doJob(t, a, time.Now(), (*Ceremony).RotateKeys)

@@ -37,7 +37,8 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 		return fmt.Errorf("only root starts the service %s: run this command with sudo", unit)
 	}
 	dir, data := filepath.Join(places.folders, cfg.Node), filepath.Join(places.data, cfg.Node)
-	// Without the Debian package these may be missing, and the service's user must pass through them.
+	// Without the Debian package these may be missing, and the service's user must pass through
+	// them.
 	for _, parent := range []string{places.folders, places.data} {
 		if err := os.Mkdir(parent, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
 			return err
@@ -85,8 +86,8 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	return nil
 }
 
-// addDocumentsOfRecovery gives a service whose folder has outlived its data the documents with which
-// the data was recovered. Without them it would not know its own new generation.
+// addDocumentsOfRecovery gives a service whose folder has outlived its data the documents with
+// which the data was recovered. Without them it would not know its own new generation.
 func addDocumentsOfRecovery(recovered *config.Config, serviceDir string) error {
 	service, err := config.Load(filepath.Join(serviceDir, ConfigFile))
 	if err != nil {

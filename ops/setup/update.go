@@ -186,8 +186,8 @@ func (c *Ceremony) findOrRebuildGroupFolder(attic string) (string, error) {
 	return c.pathInFolder(set), nil
 }
 
-// moveAside moves a file or folder of the party's folder to attic, if it exists, and its copy in the
-// recovery kit too.
+// moveAside moves a file or folder of the party's folder to attic, if it exists, and its copy in
+// the recovery kit too.
 func (c *Ceremony) moveAside(name, attic string) error {
 	for _, name := range []string{filepath.Join(kitDir, name), name} {
 		err := os.Rename(c.pathInFolder(name), filepath.Join(attic, strings.ReplaceAll(filepath.ToSlash(name), "/", "-")))

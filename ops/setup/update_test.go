@@ -13,8 +13,8 @@ import (
 )
 
 // Promise: after one command, an old copy of the party's folder signs directories that go on from
-// the group's. No removed officer, replaced node or retired key returns, and the refused directories
-// are in no folder that leaves the machine.
+// the group's. No removed officer, replaced node or retired key returns, and the refused
+// directories are in no folder that leaves the machine.
 func TestOldCopyIsBroughtUpToDate(t *testing.T) {
 	_, current := setUp(t, false)
 	add := func(name string) func(*Ceremony) (*Changed, error) {

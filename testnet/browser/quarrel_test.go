@@ -67,7 +67,8 @@ func acknowledgeUltimatum(a *attempt) {
 	liaison.see(silent)
 }
 
-// leftToRight returns the characters of a text in #subject in the order of their places on the screen.
+// leftToRight returns the characters of a text in #subject in the order of their places on the
+// screen.
 const leftToRight = `((text) => {
 	const nodes = document.createTreeWalker(document.getElementById('subject'), NodeFilter.SHOW_TEXT);
 	while (nodes.nextNode() && !nodes.currentNode.data.includes(text));

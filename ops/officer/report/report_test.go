@@ -17,8 +17,8 @@ func entry(index int, k hotline.Kind, text string) *view.Entry {
 		Record:    &desk.ShowView{Item: desk.InboxItem{Index: uint64(index), Time: hotline.Time(1 + index*60_000)}}}
 }
 
-// Promise: a flood of messages pushes neither an objection nor a corrected warning off the page, and
-// each statement is either shown or counted.
+// Promise: a flood of messages pushes neither an objection nor a corrected warning off the page,
+// and each statement is either shown or counted.
 func TestAFloodIsCounted(t *testing.T) {
 	c := &view.Case{CaseSummary: view.CaseSummary{State: view.CaseOpen, Status: hotline.Actual}}
 	c.Entries = append(c.Entries, entry(0, hotline.KindDispute, "We object."), entry(1, hotline.KindAlert, "Do not restart."))

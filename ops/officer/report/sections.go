@@ -271,8 +271,8 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 	return lines
 }
 
-// graveKind names the statement that waits for an acknowledgement if it is grave, so that a call for
-// consultations is not counted among the messages.
+// graveKind names the statement that waits for an acknowledgement if it is grave, so that a call
+// for consultations is not counted among the messages.
 func (p *page) graveKind(t *view.Task) string {
 	for _, c := range p.report.Cases {
 		for _, e := range c.Entries {

@@ -1,5 +1,6 @@
 // Package service runs a program as systemd runs a node: with the user, the sandbox and the
-// credentials of the node's unit. systemd applies the unit's own lines, so nothing here models them.
+// credentials of the node's unit. systemd applies the unit's own lines, so nothing here models
+// them.
 //
 // [Unit.Run] runs a command in that way. [Unit.Lacks] has a probe try each [Need] of a node in that
 // way, and returns the lines that the unit lacks.
@@ -112,8 +113,8 @@ func (u *Unit) Run(ctx context.Context, in io.Reader, out, errOut io.Writer, arg
 	if err != nil {
 		return 0, fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
-	// The settings go into a drop-in, because systemd-run --property expands no specifier and merges
-	// repeated lines differently. The instance name gives %i its meaning.
+	// The settings go into a drop-in, because systemd-run --property expands no specifier and
+	// merges repeated lines differently. The instance name gives %i its meaning.
 	name := "hotlined-check-" + rand.Text()[:8] + "@" + u.instance + ".service"
 	dir := filepath.Join(runtimeUnits, name+".d")
 	defer os.RemoveAll(dir)

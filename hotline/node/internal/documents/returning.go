@@ -10,8 +10,8 @@ import (
 )
 
 // CheckReturningKeys refuses a directory of ours that brings back a key which the group has taken
-// out of use. Like the check for a lock-out, it cannot be a rule of the ledger. It ignores all other
-// faults of a document.
+// out of use. Like the check for a lock-out, it cannot be a rule of the ledger. It ignores all
+// other faults of a document.
 func (v *View) CheckReturningKeys(raw []byte) error {
 	if st, err := hotline.Parse(raw); err != nil || st.Header.Kind != hotline.KindDirectory || st.Header.From != v.Party {
 		return nil
@@ -29,8 +29,8 @@ func (v *View) CheckReturningKeys(raw []byte) error {
 }
 
 // MergeWithCache returns the documents with which a node starts: those of its folder, and those in
-// the cache of its data directory. It leaves out a directory of ours that the group would refuse for
-// bringing back a key, because the node would admit that key until its ledger has caught up.
+// the cache of its data directory. It leaves out a directory of ours that the group would refuse
+// for bringing back a key, because the node would admit that key until its ledger has caught up.
 func MergeWithCache(folder *ceremony.Documents, self hotline.Party, data string) *ceremony.Documents {
 	cache := filepath.Join(data, CacheDir)
 	all := folder.MergedWithNodeCache(cache)

@@ -17,8 +17,8 @@ type Draft struct {
 	Corrects bool
 }
 
-// Outdates returns a statement that we have sent the addressees of a draft since it was written, and
-// that its list would undo: a report with another list, or the retraction of one of its values.
+// Outdates returns a statement that we have sent the addressees of a draft since it was written,
+// and that its list would undo: a report with another list, or the retraction of one of its values.
 // It returns nil if there is none. Only a retraction outdates an alert, and nothing a first alert.
 func (c *Case) Outdates(d Draft) *Entry {
 	if !IsReport(d.Kind) || IsAlert(d.Kind) && !c.alerted(d.To) {

@@ -21,8 +21,8 @@ const (
 // HasWords reports whether any of the retracted reports has words.
 func (r *Restatement) HasWords() bool { return len(r.worded) > 0 }
 
-// Text returns heading, which is English, and then the words of the retracted reports with the wrong
-// values marked. Their readers are those of the restatement, so it tells nobody anything new.
+// Text returns heading, which is English, and then the words of the retracted reports with the
+// wrong values marked. Their readers are those of the restatement, so it tells nobody anything new.
 // language is "" if the reports have different ones.
 func (r *Restatement) Text(heading string, wrong Values) (text, language string) {
 	var words []string
