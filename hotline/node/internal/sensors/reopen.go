@@ -14,7 +14,7 @@ type queuedHits map[string]queuedHit
 
 type queuedHit struct {
 	key   string // under which the group knows the hit
-	rules int    // how many had matched when it last waited in triage
+	rules uint64 // how many had matched when it last waited in triage
 }
 
 // keyFor returns the key under which a hit is submitted. A settled hit gets a new one if further
@@ -28,7 +28,10 @@ func (q queuedHits) keyFor(h *hotline.Hit, isSettled func(key string) bool) stri
 		}
 		last = queuedHit{h.Key, 1}
 	}
-	rules := len(h.Signatures)
+	rules := uint64(len(h.Signatures))
+	if rules >= hotline.MaxHitSignatures {
+		rules += h.Count // the list is full, so any further event may be of a new rule
+	}
 	if isSettled(last.key) && rules > last.rules {
 		// Every node that follows the same file derives the same key.
 		last.key = fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%s/%d", h.Key, rules)))

@@ -65,4 +65,9 @@ func TestSettledHitReturnsWithANewRule(t *testing.T) {
 	if second == "first" || keyOf("ssh", "telnet", "modbus", "dnp3") != second {
 		t.Error("new rules do not make exactly one new hit")
 	}
+	full := &hotline.Hit{Key: "full", Signatures: make([]string, hotline.MaxHitSignatures), Count: 8}
+	q.keyFor(full, func(string) bool { return false })
+	if full.Count++; q.keyFor(full, func(string) bool { return true }) == full.Key {
+		t.Error("a full list of rules hides every further one")
+	}
 }
