@@ -125,7 +125,7 @@ var everything = ledger.Command{Type: ledger.Tick, Time: -1, Seed: []byte("s"), 
 	Voters: []string{"XA-1"}, Rules: 1, Document: []byte("d"), Hit: hit("a"), Key: "k",
 	Page: &hotline.Page{Due: 1, Key: []byte("k")}, Peer: "XB",
 	Extension: []byte("e"), Witnessed: &hotline.Witnessed{Heads: []hotline.WitnessedHead{{Party: "XB"}}}, Anchor: []byte("a"),
-	By: "XA-L1", Handed: &hotline.Handed{Statement: hotline.ID{1}, Index: 1, To: "XD", By: "XA-O1"}}
+	Note: []byte("n"), By: "XA-L1", Handed: &hotline.Handed{Statement: hotline.ID{1}, Index: 1, To: "XD", By: "XA-O1"}}
 
 // FuzzCommand: Command.Written accepts, refuses and writes the same bytes as the reflection-based
 // codec does by the field tags.
