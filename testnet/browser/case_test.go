@@ -82,6 +82,17 @@ func talk(a *attempt) {
 	}
 	reader.acknowledgeShown(bubble(answer), "XA-L1")
 	reader.see(bubble(answer) + " .delivery.read")
+	writer.click("#text")
+	writer.press("Control+a", "Delete")
+	writer.awaitKept("Half a sentence", false) // or the next task would find it
+}
+
+// awaitKept waits until the console keeps an unsent text, or no longer does.
+func (p *page) awaitKept(text string, kept bool) {
+	p.t.Helper()
+	p.must(p.Eval(fmt.Sprintf(`(async () => {
+		while ((await (await fetch('/typed')).json()).some((x) => x.text === %q) !== %v);
+	})()`, text, kept), nil))
 }
 
 // warnByCommand has XA warn XB, which acknowledges, and returns the path of the case.

@@ -181,9 +181,7 @@ func (b *bed) reloadKeepsText(t *testing.T) {
 	const path, text = "/state/hotline/XB", "Half a sentence " + hostile
 	kept := func(want bool) {
 		t.Helper()
-		p.must(p.Eval(fmt.Sprintf(`(async () => {
-			while ((await (await fetch('/typed')).json()).some((x) => x.text === %q) !== %v);
-		})()`, text, want), nil))
+		p.awaitKept(text, want)
 		p.must(p.Goto(p.origin() + path))
 	}
 	p.open(path)
