@@ -33,7 +33,7 @@ func (a NoteAct) String() string {
 	return enumName(a, "act(%d)", "note", "owner", "call", "call-ended")
 }
 
-// CaseNote is what an officer tells the own party about a case (SPEC §12.6). It is no statement: it
+// CaseNote is what an officer tells colleagues about a case (SPEC §12.6). It is not a statement: it
 // is in no log entry, and reaches no other party.
 type CaseNote struct {
 	Convention ID      `cbor:"1,keyasint"`
