@@ -21,6 +21,12 @@ const (
 	sharedNote   = "(public only for this module; use ops/client)"
 )
 
+// packageNote returns the file's package comment from after the package's name.
+func (f *sourceFile) packageNote() string {
+	comment := strings.Join(strings.Fields(f.parsed.Doc.Text()), " ")
+	return strings.TrimPrefix(comment, "Package "+f.parsed.Name.Name+" ")
+}
+
 func checkPackageComments(r *repository) []string {
 	noted := make(map[string]bool)
 	for _, f := range r.files {
@@ -29,8 +35,7 @@ func checkPackageComments(r *repository) []string {
 			strings.Contains(f.path, "/internal/") || strings.Contains(f.path, "/testdata/") {
 			continue
 		}
-		comment := strings.Join(strings.Fields(f.parsed.Doc.Text()), " ")
-		rest := strings.TrimPrefix(comment, "Package "+f.parsed.Name.Name+" ")
+		rest := f.packageNote()
 		noted[dir] = noted[dir] || strings.HasPrefix(rest, releasedNote) || strings.HasPrefix(rest, sharedNote)
 	}
 	var breaches []string

@@ -87,6 +87,12 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"ops/x/a.go": "// Package x pages. It is " + releasedNote + ".\npackage x\n"}, "ops/x: move it"},
 		{fixture{"ops/x/a.go": "package x\n"}, "ops/x: move it"},
 	},
+	"released packages gain no exported name": {
+		{fixture{"ops/client/a.go": goFile("", "func F() {}")}, ""},
+		{fixture{"ops/x/a.go": "// Package x " + releasedNote + ".\n" + goFile("", "type t struct{ F int }\n\nfunc (*t) M() {}")}, ""},
+		{fixture{"ops/x/a.go": "// Package x " + releasedNote + ".\npackage x\n",
+			"ops/x/b.go": goFile("", "type T int\n\nconst A, b = 1, 2\n\nfunc (*T) M() {}")}, "ops/x: exports 3 names, not 0"},
+	},
 	"links between documents lead somewhere": {
 		{fixture{"a/A.md": "# Top\n[x](#top) [y](../B.md#61-a-nodes-keys) [z](https://example.org)", "B.md": "## 6.1 A node's `keys`\n"}, ""},
 		{fixture{"A.md": "```\nf[T](x)\n```\n`g[T](y)`"}, ""},

@@ -81,6 +81,7 @@ var rules = []rule{
 	{"files stay short", checkFiles},
 	{"cited sections of the specification exist", checkCitations},
 	{"a public package says if it is not for other modules", checkPackageComments},
+	{"released packages gain no exported name", checkReleasedNames},
 	{"links between documents lead somewhere", checkLinks},
 }
 
