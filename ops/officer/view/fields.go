@@ -300,7 +300,7 @@ func (p *Fields) AddCase(v *desk.ShowView) *Fields {
 			// A case without an assessment, such as one that an inquiry opened, has no parties to
 			// warn.
 			if l.Stage != "NOT-TOLD" || c.Assessed != 0 {
-				words = append(words, p.caseStage(l.Stage))
+				words = append(words, p.pairStage(l.Stage))
 			}
 			for _, m := range l.Marks {
 				words = append(words, p.Word(codebook.Stages, m))

@@ -72,8 +72,16 @@ func (p *Formatter) Stage(s desk.Stage) string {
 	return p.Word(codebook.Stages, string(s))
 }
 
-// caseStage names the stage of a case, which may be one that we have received.
+// caseStage names the stage of a case as a whole. There TENDERED lasts beyond delivery.
 func (p *Formatter) caseStage(s desk.Stage) string {
+	if p.Plain && s == desk.StageTendered {
+		return p.Text("console.reached-warned")
+	}
+	return p.Word(codebook.Stages, string(s))
+}
+
+// pairStage names the stage of a case between two parties. We may be the one that received it.
+func (p *Formatter) pairStage(s desk.Stage) string {
 	if s == desk.StageTendered {
 		return p.Stage(s)
 	}
