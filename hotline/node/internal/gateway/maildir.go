@@ -64,7 +64,7 @@ func (m mailName) isUnread() bool {
 }
 
 // list returns the mails that no person has opened, and those that the node has not processed.
-func (m *maildir) list() (list []inboundFile, err error) {
+func (m *maildir) list(now time.Time) (list []inboundFile, err error) {
 	loadErr := m.loadProcessedList()
 	names, err := m.listMailFiles()
 	present := make(map[string]bool, len(names))
@@ -87,16 +87,16 @@ func (m *maildir) list() (list []inboundFile, err error) {
 		maps.DeleteFunc(m.done, func(key string, _ bool) bool { return !present[key] })
 		m.dirty = m.dirty || len(m.done) < before
 	}
-	return m.skipOldMail(list), errors.Join(loadErr, err)
+	return m.skipOldMail(list, now), errors.Join(loadErr, err)
 }
 
 // skipOldMail marks old, opened mails as done and removes them from the list: the ledger has
 // forgotten the statements that they could answer. Age is measured against the newest mail, because
-// the mail server's clock may differ from ours.
-func (m *maildir) skipOldMail(list []inboundFile) []inboundFile {
+// the mail server's clock may be behind ours. A time in the future is wrong, and is no measure.
+func (m *maildir) skipOldMail(list []inboundFile, now time.Time) []inboundFile {
 	var newest time.Time
 	for _, f := range list {
-		if t := f.info.ModTime(); t.After(newest) {
+		if t := f.info.ModTime(); t.After(newest) && !t.After(now) {
 			newest = t
 		}
 	}

@@ -22,7 +22,7 @@ import (
 // Maildir.
 type dropBox interface {
 	// list returns the files that may hold envelopes not yet imported.
-	list() ([]inboundFile, error)
+	list(now time.Time) ([]inboundFile, error)
 	// markImported removes a file from future lists once its envelopes are in the log.
 	markImported(f inboundFile) error
 	// stopTrackingIfRead reports whether a file that failed to import needs neither a retry nor
@@ -43,7 +43,7 @@ type inboundFile struct {
 // inboundDir is the dropBox for the directory "in", which an external program fills.
 type inboundDir string
 
-func (d inboundDir) list() (list []inboundFile, err error) {
+func (d inboundDir) list(time.Time) (list []inboundFile, err error) {
 	files, err := os.ReadDir(string(d))
 	for _, f := range files {
 		name := f.Name()
@@ -123,7 +123,7 @@ func (d *fileTracker) readNextImportBatch(ctx context.Context, now time.Time) (l
 
 // filesDueForImport returns the files to read now, and forgets files that are gone.
 func (d *fileTracker) filesDueForImport(now time.Time) (list []*fileImport, err error) {
-	files, err := d.list()
+	files, err := d.list(now)
 	there := make(map[string]*fileImport, len(d.stuck))
 	for _, f := range files {
 		a := d.stuck[f.key]
