@@ -257,7 +257,8 @@ var layers = []layer{
 	}},
 	{"crypto/", []string{"crypto/"}},
 	{"ops/officer/view", []string{"hotline", "hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
-		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose"}},
+		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose",
+		"ops/internal/hitrules"}},
 	{"ops/officer/report", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view"}},
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
 		"ops/officer/view", "ops/officer/internal/policy"}},
@@ -265,6 +266,7 @@ var layers = []layer{
 		"hotline/schema", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/client", []string{"hotline", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
 	{"ops/console", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
+	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/prose", []string{"hotline/codebook"}},
 	{"ops/internal/reading", []string{"hotline", "ops/strict"}},
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal

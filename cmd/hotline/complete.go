@@ -100,7 +100,8 @@ func subjectCompleter(f *officer.Form) func(context.Context, *officer.Session) (
 		if f.Kind == hotline.KindDetection || f.Kind == hotline.KindInquiry {
 			hits, _, err := s.Reader().Hits(ctx)
 			for i := range hits {
-				list = append(list, cobra.CompletionWithDesc(hits[i].Key[:12], view.OneLine(hits[i].Signatures[0])))
+				rules := view.OneLine(strings.Join(hits[i].Signatures, " | "))
+				list = append(list, cobra.CompletionWithDesc(hits[i].Key[:12], rules))
 			}
 			return list, err
 		}

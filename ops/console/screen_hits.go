@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -32,7 +33,7 @@ type hitFilter struct {
 	Instrument string
 	Tab        string // outbound, inbound, other, or "" for all
 	Words      string
-	Rule       string // if set, only the hits of this sensor rule are shown, all of them
+	Rule       string // if set, only the hits with just these rules are shown, all of them
 }
 
 // Path returns the path of the table with this filter.
@@ -52,7 +53,7 @@ type hitTab struct {
 	Current     bool
 }
 
-// hitGroup is the hits of one rule and direction.
+// hitGroup is the hits with the same rules and direction.
 type hitGroup struct {
 	Rule, Direction string
 	Outbound        bool
@@ -101,7 +102,7 @@ func hitsView(r *request) (*response, error) {
 		d.News = r.translate("hits-dismissed", "count", strconv.FormatUint(n, 10))
 	}
 	hits = slices.DeleteFunc(officer.FilterHits(hits, f.Words), func(h hotline.Hit) bool {
-		return f.Rule != "" && h.Signatures[0] != f.Rule
+		return f.Rule != "" && hitrules.Text(&h) != f.Rule
 	})
 	d.addTabs(r, hits)
 	hits = slices.DeleteFunc(hits, func(h hotline.Hit) bool { return f.Tab != "" && tabForHit(&h) != f.Tab })
@@ -142,7 +143,7 @@ func (d *hitsPage) addHitGroups(r *request, i *conventionSession, hits []hotline
 	asked := i.Reader().FindDraftInquiries(r.Context(), hits)
 	for _, list := range officer.GroupHits(hits) {
 		first := &list[0]
-		g := hitGroup{Rule: first.Signatures[0], Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
+		g := hitGroup{Rule: hitrules.Text(first), Count: len(list), Outbound: first.Direction == hotline.HitOutbound,
 			Direction: r.translateFormText("hits-" + tabForHit(first))}
 		if tabForHit(first) == "other" {
 			g.Direction = codebook.Sentence(r.Word(codebook.HitDirections, first.Direction.String()))

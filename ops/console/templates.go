@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -63,7 +64,7 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		},
 		// Some headings are also used as sentences, and lose their full stop here.
 		"heading": func(sentence string) string { return strings.TrimRight(sentence, ".。") },
-		"traffic": newTrafficTable, "hasIPv6": hasIPv6,
+		"traffic": newTrafficTable, "hasIPv6": hasIPv6, "rules": hitrules.Text,
 		"remaining": func(until, now hotline.Time) string {
 			return format.Remaining(time.Duration(until-now) * time.Millisecond)
 		},

@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/strict"
 )
@@ -48,7 +49,7 @@ func hitMatches(h *hotline.Hit, word string) bool {
 	return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(strings.ToLower(text), word) })
 }
 
-// GroupHits groups hits by direction and first rule, with the newest hit first in each group. The
+// GroupHits groups hits by direction and rules, with the newest hit first in each group. The
 // groups that may need a warning come first, then those about which a party can be asked.
 func GroupHits(hits []hotline.Hit) (groups [][]hotline.Hit) {
 	rank := func(h *hotline.Hit) int {
@@ -62,13 +63,13 @@ func GroupHits(hits []hotline.Hit) (groups [][]hotline.Hit) {
 	}
 	type groupKey struct {
 		direction hotline.HitDirection
-		rule      string
+		rules     string
 	}
 	index := map[groupKey]int{}
 	for _, h := range slices.SortedStableFunc(slices.Values(hits), func(a, b hotline.Hit) int {
 		return cmp.Or(rank(&a)-rank(&b), cmp.Compare(b.Last, a.Last))
 	}) {
-		key := groupKey{h.Direction, h.Signatures[0]}
+		key := groupKey{h.Direction, hitrules.Text(&h)}
 		if _, ok := index[key]; !ok {
 			index[key], groups = len(groups), append(groups, nil)
 		}

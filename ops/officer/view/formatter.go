@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/signers"
 	"example.org/hotline/ops/sensor"
@@ -96,7 +97,7 @@ func (p *Formatter) HitLine(h *hotline.Hit) string {
 		port += " [" + p.Isolate(h.Reporter) + "]"
 	}
 	text += " " + p.Isolate(formatFirstPlusCount(h.From, h.FromTotal)+to) + port +
-		" " + p.Isolate(fmt.Sprintf("×%d %s: %s", h.Count, h.Protocol, h.Signatures[0]))
+		" " + p.Isolate(fmt.Sprintf("×%d %s: %s", h.Count, h.Protocol, hitrules.Text(h)))
 	return strings.Join(append([]string{text}, p.hitSharingRestrictions(h)...), "; ")
 }
 
