@@ -26,10 +26,14 @@ type packetID struct {
 	at               int64
 	from, to         netip.Addr
 	fromPort, toPort uint16
+	ends             [2]netip.Addr // attacker and target, in an order that ignores which is which
 }
 
 func (o *observation) packetKey() packetID {
-	id := packetID{sensor: o.sensor, flow: o.flow, at: o.at.UnixNano()}
+	id := packetID{sensor: o.sensor, flow: o.flow, at: o.at.UnixNano(), ends: [2]netip.Addr{o.from, o.to}}
+	if o.to.Less(o.from) {
+		id.ends = [2]netip.Addr{o.to, o.from}
+	}
 	if o.flow == 0 {
 		id.from, id.to, id.fromPort, id.toPort = o.sender, o.addressee, o.fromPort, o.destPort
 	}
@@ -42,6 +46,8 @@ type event struct {
 	lines      int
 	signatures []string
 	lists      []string
+	// reverse holds the packet's rules by which attacker and target are the other way round.
+	reverse *event
 }
 
 // openHit is a hit that is still collecting events.
@@ -111,7 +117,8 @@ func (g *aggregator) addObservation(o *observation) {
 	}
 	id := o.packetKey()
 	e, waiting := g.pending[id]
-	if !waiting {
+	switch {
+	case !waiting:
 		if len(g.queue) == maxPending {
 			g.flushPendingPacket(g.queue[0])
 			g.queue = g.queue[1:]
@@ -119,7 +126,13 @@ func (g *aggregator) addObservation(o *observation) {
 		e = &event{observation: *o}
 		g.pending[id] = e
 		g.queue = append(g.queue, id)
-	} else {
+	case o.from == e.from:
+		e.mergeSamePacketAlert(o)
+	case e.reverse == nil:
+		e.reverse = &event{observation: *o}
+		e = e.reverse
+	default:
+		e = e.reverse
 		e.mergeSamePacketAlert(o)
 	}
 	e.addObservation(o)
@@ -134,19 +147,14 @@ func (e *event) addObservation(o *observation) {
 	}
 }
 
-// mergeSamePacketAlert adds another log line about the same packet to the event. Where the lines
-// disagree, their order does not matter: a rule that names attacker and target beats one that does
-// not, a rule about behaviour beats an address list, and an attack beats every other nature.
+// mergeSamePacketAlert adds another log line about the same packet to the event, whose direction
+// stays. The order of the lines does not matter: a rule that names attacker and target beats one
+// that does not, a rule about behaviour beats an address list, and an attack beats other natures.
 func (e *event) mergeSamePacketAlert(o *observation) {
 	e.notes |= o.notes &^ (noteRoles | natureNotes[o.nature])
-	switch {
-	case e.notes&noteOpposed != 0:
-	case o.named && !e.named:
-		e.from, e.sourcePort, e.to, e.port, e.named = o.from, o.sourcePort, o.to, o.port, true
+	if o.named && !e.named {
+		e.sourcePort, e.port, e.named = o.sourcePort, o.port, true
 		e.notes &^= noteRoles
-	case o.named && (o.from != e.from || o.to != e.to):
-		e.from, e.sourcePort, e.to, e.port, e.named = e.sender, e.fromPort, e.addressee, e.destPort, false
-		e.notes |= noteOpposed | noteRoles
 	}
 	if e.listed && !o.listed {
 		e.family, e.listed = o.family, false
@@ -165,7 +173,41 @@ func (e *event) setNatureAndNote(n hotline.HitNature) {
 func (g *aggregator) flushPendingPacket(id packetID) {
 	e := g.pending[id]
 	delete(g.pending, id)
+	r := e.reverse
+	if r != nil && r.named {
+		e, r = r, e
+	}
+	switch {
+	case r == nil:
+	case !e.named: // a packet and its answer, at the same time
+		g.addEvent(r)
+	case !r.named && !g.wouldRing(*r):
+		// The other rules have matched the victim's answer.
+		e.mergeSamePacketAlert(&r.observation)
+		e.lines += r.lines
+		for _, name := range r.signatures {
+			e.signatures = appendRuleName(e.signatures, name, &e.notes)
+		}
+		for _, name := range r.lists {
+			e.lists = appendRuleName(e.lists, name, &e.notes)
+		}
+	default:
+		// Either side may be right, and neither may silence the other, so each gets a hit.
+		if r.named {
+			e.named, r.named = false, false
+			e.notes |= noteRoles
+		}
+		e.notes |= noteOpposed
+		r.notes |= noteOpposed | noteRoles
+		g.addEvent(r)
+	}
 	g.addEvent(e)
+}
+
+// wouldRing reports whether an event's direction and nature belong in the triage queue.
+func (g *aggregator) wouldRing(e event) bool {
+	id := g.groupForEvent(&e)
+	return g.opt.Rings(&hotline.Hit{Direction: id.Direction, Nature: id.Nature})
 }
 
 // addEvent adds an event to its hit, creating the hit if needed. If the quota is full, the event is

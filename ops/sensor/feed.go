@@ -59,6 +59,7 @@ type Stats struct {
 type Feed struct {
 	cfg      FeedConfig
 	tail     tailer
+	presence presence
 	parser   parser
 	stats    Stats
 	unparsed lineBatch     // lines that were read while the parser could not be reached
@@ -108,6 +109,7 @@ func (f *Feed) Poll(now time.Time) (hits []hotline.Hit, more bool, err error) {
 		}
 		more, err = f.tail.read(pollBytes, f.unparsed.add)
 		f.stats.Gaps += uint64(f.tail.takeLineLossCount())
+		f.notePresence(now)
 	}
 	result, failed := f.parser.parse(f.unparsed, now)
 	if failed != nil {
@@ -123,7 +125,7 @@ func (f *Feed) Poll(now time.Time) (hits []hotline.Hit, more bool, err error) {
 // switchToPerThreadLogs switches to Suricata's per-thread log files if the configured file never
 // existed.
 func (f *Feed) switchToPerThreadLogs() {
-	if one, ok := f.tail.(*fileTailer); ok && !one.hasOpenFile() && f.saved.Position.Offset == 0 {
+	if one, ok := f.tail.(*fileTailer); ok && one.file == nil && f.saved.Position.Offset == 0 {
 		if threads := newThreadFilesTailer(f.cfg.Path); threads != nil {
 			f.tail, f.saved = threads, tailState{}
 		}
@@ -170,8 +172,9 @@ func (f *Feed) Close(now time.Time) error {
 // Discard closes the sensor's log file without saving the read position or the open hits.
 func (f *Feed) Discard() { f.tail.close() }
 
-// Living reports whether at least one of the sensor's log files is open for reading.
-func (f *Feed) Living() bool { return f.tail.hasOpenFile() }
+// Living reports whether the sensor had a log file at the last Poll. One that is removed or renamed
+// stops counting when a rotation would have replaced it.
+func (f *Feed) Living() bool { return !f.presence.gone && (f.presence.seen || f.tail.hasCurrentFile()) }
 
 // Stats returns the feed's counters since it was opened.
 func (f *Feed) Stats() Stats { return f.stats }

@@ -111,7 +111,7 @@ func (t *fileTailer) resume(old tailState) error {
 	if copied != "" {
 		return t.openFile(copied, p)
 	}
-	t.gaps++
+	t.countGapUnlessAllWasRead(p.Offset)
 	return nil
 }
 
@@ -145,8 +145,9 @@ func isRotatedName(name, base string) bool {
 		(len(mark) > 1 && strings.ContainsAny(mark[:1], ".-_") && strings.Trim(mark, "0123456789.-_:TZ") == ""))
 }
 
-// rotatedFiles returns the rotated files of path that changed after a time, oldest first.
-func (t *fileTailer) rotatedFiles(after time.Time) (found []fileWithModTime, err error) {
+// rotatedFiles returns the rotated files of path that changed after a time, oldest first. suffix is
+// what compression has added to their names, or "".
+func (t *fileTailer) rotatedFiles(suffix string, after time.Time) (found []fileWithModTime, err error) {
 	if t.alone {
 		return nil, nil
 	}
@@ -157,7 +158,7 @@ func (t *fileTailer) rotatedFiles(after time.Time) (found []fileWithModTime, err
 	base := filepath.Base(t.path)
 	for _, entry := range list {
 		name := entry.Name()
-		if !isRotatedName(name, base) {
+		if plain, ok := strings.CutSuffix(name, suffix); !ok || !isRotatedName(plain, base) {
 			continue
 		}
 		info, err := entry.Info()
@@ -172,7 +173,7 @@ func (t *fileTailer) rotatedFiles(after time.Time) (found []fileWithModTime, err
 // newestRotatedFiles returns the newest rotated versions of the log, at most maxRotatedFiles,
 // oldest first.
 func (t *fileTailer) newestRotatedFiles() ([]fileWithModTime, error) {
-	files, err := t.rotatedFiles(time.Time{})
+	files, err := t.rotatedFiles("", time.Time{})
 	return files[max(0, len(files)-maxRotatedFiles):], err
 }
 
@@ -237,7 +238,10 @@ func (t *fileTailer) takeLineLossCount() int {
 	return n
 }
 
-func (t *fileTailer) hasOpenFile() bool { return t.file != nil }
+func (t *fileTailer) hasCurrentFile() bool {
+	info, err := os.Stat(t.path)
+	return t.file != nil && err == nil && info.Mode().IsRegular()
+}
 
 func (t *fileTailer) close() {
 	if t.file != nil {
@@ -373,7 +377,7 @@ func (t *fileTailer) switchToNextFile(take func(line []byte, tooLong bool)) (mor
 // oldestRotatedFile returns the name of the oldest rotated version of the log that changed after a
 // time, or "".
 func (t *fileTailer) oldestRotatedFile(after time.Time) (string, error) {
-	files, err := t.rotatedFiles(after)
+	files, err := t.rotatedFiles("", after)
 	if err != nil || len(files) == 0 {
 		return "", err
 	}
@@ -418,6 +422,6 @@ func (t *fileTailer) resumeAfterTruncate() error {
 			return t.openFile(f.name, &p)
 		}
 	}
-	t.gaps++
+	t.countGapUnlessAllWasRead(p.Offset)
 	return t.openFile(t.path, nil)
 }

@@ -37,7 +37,7 @@ type tailer interface {
 	readOffsets() tailState
 	resume(p tailState) error
 	takeLineLossCount() int // times that lines may have been lost since the last call
-	hasOpenFile() bool
+	hasCurrentFile() bool   // whether a file is open, and the sensor's path names one
 	close()
 }
 
@@ -58,6 +58,9 @@ type globTailer struct {
 	globs []string
 	files map[string]*fileTailer
 	since time.Time // a file modified after this is new, unless it is already in files
+	// removed is the last change of the newest file that has vanished. If no other has changed
+	// since, it was the one that the sensor writes.
+	removed time.Time
 }
 
 func newGlobTailer(paths ...string) *globTailer {
@@ -139,7 +142,10 @@ func (p *globTailer) read(maxBytes int64, take func(line []byte, tooLong bool)) 
 		again, failed := p.files[name].read(maxBytes/int64(len(p.files))+1, take)
 		more, err = more || again, errors.Join(err, failed)
 		if _, gone := os.Stat(name); !again && errors.Is(gone, fs.ErrNotExist) {
-			p.files[name].close() // the sensor removed the finished file
+			if info, err := p.files[name].file.Stat(); err == nil && info.ModTime().After(p.removed) {
+				p.removed = info.ModTime()
+			}
+			p.files[name].close()
 			delete(p.files, name)
 		}
 	}
@@ -202,10 +208,10 @@ func (p *globTailer) takeLineLossCount() (n int) {
 	return n
 }
 
-// hasOpenFile reports whether any matching file is open.
-func (p *globTailer) hasOpenFile() bool {
-	for _, f := range p.files {
-		if f.hasOpenFile() {
+// hasCurrentFile reports whether a matching file is open that is no older than those that vanished.
+func (p *globTailer) hasCurrentFile() bool {
+	for name, f := range p.files {
+		if info, err := os.Stat(name); err == nil && f.file != nil && !info.ModTime().Before(p.removed) {
 			return true
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -62,7 +63,7 @@ var noteTexts = []struct {
 	{noteUnknownType, "this type of report is unknown here: look up what it means"},
 	{noteOther, "reported misuse that is no attack by this source"},
 	{noteRoles, "direction unconfirmed: the sensor names the sender of the packet, not the attacker"},
-	{noteOpposed, "two rules name opposite attackers for one packet: sender and addressee of the packet are given instead"},
+	{noteOpposed, "rules suggest opposite attackers for one packet: look at the packet before you act"},
 	{noteFlows, "flow records show connections and answers, not their content"},
 	{noteNoTerritory, "no territory is configured: the direction cannot be told"},
 	{notePrivateFrom, "the source is a private address: only the declared location of the sensor tells its side of the border"},
@@ -78,7 +79,7 @@ var noteTexts = []struct {
 	{noteUndated, "the report gives no time at all: this is the day on which it was read"},
 	{noteShifted, "the exporter's times were wrong by 2^32 ms: they are corrected by the times of the collector"},
 	{noteBlocked, "the sensor reports that it blocked at least one of these packets"},
-	{noteSignatures, "more rules or reports matched than are listed: the feed has all of them"},
+	{noteSignatures, hitrules.Unlisted},
 	{noteInexact, "totals are lower bounds: more addresses or ports took part"},
 }
 

@@ -160,7 +160,7 @@ func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report,
 		err = report.readIndicatorReports(r, g, time.Now())
 	} else {
 		lines := bufio.NewReaderSize(nil, MaxLine) // one for all files, of which there may be thousands
-		u := unpacker{take: func(name string, inArchive bool, in *bufio.Reader) error {
+		u := unpacker{records: &report.Lines, take: func(name string, inArchive bool, in *bufio.Reader) error {
 			if inArchive {
 				report.file = sanitizeForDisplay(name, maxShownName)
 			}

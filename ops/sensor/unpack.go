@@ -25,6 +25,9 @@ const (
 	// maxExpansion times is refused at once, long before it would reach maxUnpacked.
 	freeUnpacked = 32 << 20
 	maxExpansion = 200
+	// A record costs time however short it is, and a real one takes several bytes even packed.
+	// Beyond freeRecords, a file with more records than packed bytes is refused.
+	freeRecords = 200_000
 	// maxBufferedZIP limits a ZIP archive that is piped in or packed in another one. Its index is
 	// at its end, so it must be held in memory.
 	maxBufferedZIP = 32 << 20
@@ -58,6 +61,8 @@ func rejectUnsupportedArchive(head []byte) error {
 type unpacker struct {
 	// take reads one plain file. Its name is the original one, as far as that is known.
 	take func(name string, inArchive bool, in *bufio.Reader) error
+	// records is the number that take has found so far.
+	records *int
 
 	packed, unpacked int64
 	files            int
@@ -183,6 +188,8 @@ func (u *unpacker) checkSize(unpacked int64) error {
 	case unpacked > max(freeUnpacked, maxExpansion*u.packed):
 		return fmt.Errorf("the file unpacks to more than %d times its size: if you trust it, unpack it first",
 			maxExpansion)
+	case int64(*u.records) > max(freeRecords, u.packed):
+		return errors.New("the file unpacks to more records than it has bytes: if you trust it, unpack it first")
 	}
 	return nil
 }
