@@ -117,7 +117,7 @@ var usual = map[Code]Finding{
 		Fix: "read each with hotline show ID, and send it again outside its case with hotline send text; this finding ends after 7 days"},
 	WrongKeys:    {Severity: Broken, Fix: addKeys},
 	BadDocument:  {Severity: Degraded, Fix: "copy the file again or remove it, and check the disk"},
-	SensorDeaf:   {Severity: Degraded, Fix: "if the file is there but is not read, sudo hotlined check on that node prints what its service lacks"},
+	SensorDeaf:   {Severity: Degraded, Fix: "each cause has its steps in SENSORS.md, Sensor faults"},
 	GatewayFails: {Severity: Degraded, Fix: "the node's log has each cause"},
 	ProxyFails: {Severity: Degraded,
 		Fix: "repair the proxy, or correct [proxy] in hotlined.toml or its password file and restart " +

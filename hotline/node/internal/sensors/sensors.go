@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -57,44 +58,43 @@ type sensorFile struct {
 	counted   sensor.Stats // totals already added to the metrics
 	lastError string       // last error logged, to avoid repeating it
 	queued    queuedHits
-	alarm     atomic.Pointer[string]
-	broken    string    // alarm text for the latest unparsable lines
-	since     time.Time // when unparsable lines were last seen
+	losses    lossFile
+	alarms    atomic.Pointer[[]string]
 }
 
-// brokenAlarmTime is how long the alarm lasts after a sensor wrote lines that cannot be parsed.
-const brokenAlarmTime = time.Hour
-
-// updateAlarm raises the feed's alarm if its file is unreadable or missing, or recently had lines
-// that cannot be parsed, and clears it otherwise.
-func (f *sensorFile) updateAlarm(now time.Time, badLineCount uint64, badLineExample string, readErr error) {
-	if badLineCount > 0 {
-		f.since, f.broken = now,
-			fmt.Sprintf("sensor %s: %d lines cannot be read, as: %s", f.name, f.counted.Broken, badLineExample)
+// updateAlarms replaces the feed's alarms. hindrance says why it is not being read now, or is "".
+// Each text carries its own advice, because the finding's fix is the same for all.
+func (f *sensorFile) updateAlarms(hindrance string) {
+	texts := []string{hindrance, f.losses.Gap.Text, f.losses.Broken.Text}
+	if f.process.hasSetAside() {
+		// These lines count as broken too.
+		texts[2] = fmt.Sprintf("sensor %s: lines that stop its parser were set aside in %s: report them, and remove the file",
+			f.name, f.process.asidePath)
 	}
-	text := ""
+	f.alarms.Store(new(slices.DeleteFunc(texts, func(text string) bool { return text == "" })))
+}
+
+// describeReadFailure says why the last read found no file or failed, or returns "".
+func (f *sensorFile) describeReadFailure(readErr error) string {
+	const check = "sudo hotlined check on that node prints what its service lacks"
 	switch {
 	case readErr != nil:
-		text = fmt.Sprintf("sensor %s: %s", f.name, strings.ReplaceAll(readErr.Error(), "\n", "; "))
+		return fmt.Sprintf("sensor %s: %s; %s", f.name, strings.ReplaceAll(readErr.Error(), "\n", "; "), check)
 	case !f.file.Living():
-		text = "sensor " + f.name + " has no file: start the sensor, or correct its file in hotlined.toml"
-	case f.process.hasSetAside():
-		text = fmt.Sprintf("sensor %s: lines that stop its parser were set aside in %s: report them, and remove the file",
-			f.name, f.process.asidePath)
-	case now.Sub(f.since) < brokenAlarmTime:
-		text = f.broken
+		return "sensor " + f.name + " has no file: start or restart the sensor, or correct its file in hotlined.toml; " +
+			"if the file is there, " + check
 	}
-	f.alarm.Store(&text)
+	return ""
 }
 
-// Alarms describes each sensor file and lookup table that currently cannot be read.
+// Alarms describes each reason why hits may be missing, and each unreadable lookup table.
 func (tl *Tailer) Alarms() (readFailures []string) {
 	if tl.tables != nil {
 		readFailures = append(readFailures, strings.ReplaceAll(tl.tables.Error(), "\n", "; ")+"; then restart the node")
 	}
 	for _, f := range tl.files {
-		if text := f.alarm.Load(); text != nil && *text != "" {
-			readFailures = append(readFailures, *text)
+		if texts := f.alarms.Load(); texts != nil {
+			readFailures = append(readFailures, *texts...)
 		}
 	}
 	return readFailures
@@ -167,6 +167,10 @@ func (tl *Tailer) Start(spawn func(func(context.Context))) error {
 	}
 	tl.files = list
 	for _, f := range list {
+		f.losses.path = filepath.Join(tl.Config.Data, "sensor-"+f.name+".alarms")
+		if err := f.losses.load(); err != nil {
+			tl.Log.Error("a sensor's alarms from before the restart are lost", "sensor", f.name, "why", err)
+		}
 		spawn(func(ctx context.Context) { tl.tailLoop(ctx, f) })
 	}
 	return nil
@@ -186,8 +190,14 @@ func (tl *Tailer) tailLoop(ctx context.Context, f *sensorFile) {
 		if ctx.Err() != nil {
 			return
 		}
-		tl.updateMetrics(f, err)
-		f.logIfNewError(tl.Log, "a sensor's file cannot be read", err)
+		tl.countLines(f)
+		// The alarms are saved before the offset moves past their lines.
+		if failed := f.losses.expireAndSave(tl.Now()); failed != nil && err == nil {
+			f.logIfNewError(tl.Log, "a sensor's alarms cannot be saved", failed)
+		} else {
+			f.logIfNewError(tl.Log, "a sensor's file cannot be read", err)
+		}
+		f.updateAlarms(f.describeReadFailure(err))
 		if !tl.submitHits(ctx, f, hits) {
 			return
 		}
@@ -233,7 +243,7 @@ func (tl *Tailer) submitHits(ctx context.Context, f *sensorFile, hits []hotline.
 		default:
 			f.logIfNewError(tl.Log, "a sensor's hits wait: the group does not take them", err)
 			if hotline.CodeOf(err) == hotline.CodeBusy {
-				f.alarm.Store(new(fmt.Sprintf("sensor %s: its newer hits are held back: %v", f.name, err)))
+				f.updateAlarms(fmt.Sprintf("sensor %s: its newer hits are held back: %v", f.name, err))
 			}
 			sleep.For(ctx, sensorRetry)
 		}
@@ -250,14 +260,14 @@ func (tl *Tailer) submitHit(ctx context.Context, f *sensorFile, h hotline.Hit) e
 		full = len(s.Triage()) >= hotline.MaxTriage && !s.InTriage(h.Key)
 	})
 	if full {
-		return hotline.Refuse(hotline.CodeBusy, "%d hits wait in triage; adopt or dismiss some", hotline.MaxTriage)
+		return hotline.Refuse(hotline.CodeBusy, "%d hits wait: an operator must adopt or dismiss some (hotline triage)",
+			hotline.MaxTriage)
 	}
 	return tl.Commit(ctx, &ledger.Command{Type: ledger.Hit, Hit: &h})
 }
 
-// updateMetrics updates the feed's metrics and alarm after a read, and logs lost or unparsable
-// lines.
-func (tl *Tailer) updateMetrics(f *sensorFile, failed error) {
+// countLines updates the feed's metrics after a read, and records lost or unparsable lines.
+func (tl *Tailer) countLines(f *sensorFile) {
 	now, old := f.file.Stats(), f.counted
 	for what, grown := range map[string]uint64{"alert": now.Events - old.Events, "skipped": now.Skipped - old.Skipped,
 		"broken": now.Broken - old.Broken} {
@@ -268,14 +278,16 @@ func (tl *Tailer) updateMetrics(f *sensorFile, failed error) {
 	if now.Gaps > old.Gaps {
 		tl.Log.Error("lines of a sensor may be lost: its file was rotated away and the rotated file was not found",
 			"sensor", f.name)
+		f.losses.Gap = loss{fmt.Sprintf("sensor %s: lines may be lost, because its file was truncated or replaced "+
+			"and no copy was found: hand in the missing time with hotline detect", f.name), tl.Now()}
 	}
 	if now.Broken > old.Broken {
 		tl.Log.Warn("a sensor's lines cannot be used", "sensor", f.name, "lines", now.Broken-old.Broken,
 			"last", now.Problem)
+		f.losses.Broken = loss{fmt.Sprintf("sensor %s: %d lines cannot be read, as: %s", f.name, now.Broken, now.Problem),
+			tl.Now()}
 	}
-	broken := now.Broken - old.Broken
 	f.counted = now
-	f.updateAlarm(tl.Now(), broken, now.Problem, failed)
 }
 
 // DescribeRecentSensorOutput describes the newest lines of each sensor's file, by sensor name. If a

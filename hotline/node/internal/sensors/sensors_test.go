@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/store"
 )
 
@@ -42,7 +43,8 @@ func TestMalformedHitIsSkipped(t *testing.T) {
 		return hotline.Refuse(hotline.CodeBusy, "the queue is full")
 	}
 	fl.submitHits(ctx, f, []hotline.Hit{{Key: "newer"}})
-	if alarms := fl.Alarms(); len(alarms) != 1 || !strings.Contains(alarms[0], "held back") {
+	if alarms := fl.Alarms(); len(alarms) != 1 || !strings.Contains(alarms[0], "held back") ||
+		strings.Contains(alarms[0]+ready.SensorDeaf.Finding("").Fix, "hotlined check") {
 		t.Errorf("a full queue raises the alarms %q", alarms)
 	}
 }
@@ -69,5 +71,31 @@ func TestSettledHitReturnsWithANewRule(t *testing.T) {
 	q.keyFor(full, func(string) bool { return false })
 	if full.Count++; q.keyFor(full, func(string) bool { return true }) == full.Key {
 		t.Error("a full list of rules hides every further one")
+	}
+}
+
+// Promise: a settled hit returns when its rule matches against a new victim, and names that victim
+// first.
+func TestSettledHitReturnsWithANewVictim(t *testing.T) {
+	q, settled := queuedHits{}, map[string]bool{}
+	submit := func(victims ...string) (key, first string) {
+		h := &hotline.Hit{Key: "first", Signatures: []string{"modbus"}, To: victims, ToTotal: uint(len(victims))}
+		return q.keyFor(h, func(key string) bool { return settled[key] }), h.To[0]
+	}
+	submit("a", "b")
+	settled["first"] = true
+	if key, _ := submit("a", "b"); key != "first" {
+		t.Error("a settled hit returns without a new victim")
+	}
+	second, shown := submit("a", "b", "c")
+	if second == "first" || shown != "c" {
+		t.Errorf("a new victim gives the hit %.8s, which begins with %s", second, shown)
+	}
+	if key, shown := submit("a", "b", "c", "d"); key != second || shown != "c" {
+		t.Errorf("the waiting hit has become %.8s, and begins with %s", key, shown)
+	}
+	settled[second] = true
+	if key, shown := submit("a", "b", "c", "d", "e"); settled[key] || shown != "e" {
+		t.Errorf("the next victim gives the hit %.8s, which begins with %s", key, shown)
 	}
 }
