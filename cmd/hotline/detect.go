@@ -170,17 +170,17 @@ func (f *sensorFileFlags) validate() error {
 	return nil
 }
 
-// importSensorFile reads a sensor's file and queues its hits.
-func (s *session) importSensorFile(ctx context.Context, path string, flags *sensorFileFlags) error {
+// readSensorFile turns a sensor's file, or standard input, into hits.
+func (s *session) readSensorFile(path string, flags *sensorFileFlags) (sensor.Report, error) {
 	territory, err := sensor.NewPrefixes(s.Settings.Prefixes)
 	if err != nil {
-		return err
+		return sensor.Report{}, err
 	}
 	in := s.in
 	if path != "-" {
 		f, err := os.Open(path)
 		if err != nil {
-			return err
+			return sensor.Report{}, err
 		}
 		defer f.Close()
 		in = f
@@ -192,7 +192,28 @@ func (s *session) importSensorFile(ctx context.Context, path string, flags *sens
 		target = reportMemoryTarget
 	}
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(target))
-	report, err := sensor.Read(flags.from, in, territory, flags.opt)
+	return sensor.Read(flags.from, in, territory, flags.opt)
+}
+
+// findSettledHits returns those of the submitted keys that do not wait in triage. The group takes
+// a hit that was adopted or dismissed before, and ignores it. A reporter may not learn that.
+func (s *session) findSettledHits(ctx context.Context, submitted []string) (keys []string, err error) {
+	if len(submitted) == 0 || !s.Profile().MayTriage() {
+		return nil, nil
+	}
+	waiting, _, err := s.Reader().Hits(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(slices.Clone(submitted), func(key string) bool {
+		return slices.ContainsFunc(waiting, func(h hotline.Hit) bool { return h.Key == key })
+	}), nil
+}
+
+// importSensorFile reads a sensor's file and queues its hits.
+func (s *session) importSensorFile(ctx context.Context, path string, flags *sensorFileFlags) error {
+	report, err := readInterruptibly(func() { fmt.Fprintln(s.err, "hotline: interrupted: nothing was queued") },
+		func() (sensor.Report, error) { return s.readSensorFile(path, flags) })
 	if err != nil {
 		return err
 	}
@@ -207,6 +228,11 @@ func (s *session) importSensorFile(ctx context.Context, path string, flags *sens
 	for i := range receipts {
 		queued = append(queued, receipts[i].Keys...)
 	}
+	settled, err := s.findSettledHits(ctx, queued)
+	if err != nil {
+		s.printWarning(fmt.Errorf("cannot tell whether any of these hits was adopted or dismissed before: %w", err))
+		err = nil
+	}
 	if s.json {
 		err = s.printJSONOrText(map[string]any{
 			"lines": report.Lines, "alerts": report.Events, "merged": report.Merged, "skipped": report.Skipped,
@@ -214,10 +240,10 @@ func (s *session) importSensorFile(ctx context.Context, path string, flags *sens
 			"hits": view.JSONValue(report.Hits), "queued": len(queued), "left_out": len(report.Hits) - len(list),
 			"no_offset": report.NoOffset, "zone": flags.opt.Zone.String(), "problems": view.JSONValue(report.Problems),
 			"receipts": view.JSONValue(receipts), "omitted": view.JSONValue(report.Omitted),
-			"no_seconds": report.NoSeconds,
+			"no_seconds": report.NoSeconds, "settled": view.JSONValue(settled),
 		}, nil)
 	} else {
-		writeSensorReport(s.newPrinter(s.out), &report, flags, list, queued, receipts)
+		writeSensorReport(s.newPrinter(s.out), &report, flags, list, queued, settled, receipts)
 	}
 	if sendErr == nil && err == nil {
 		return checkSensorFileReadable(&report, flags.from)
@@ -243,13 +269,20 @@ func checkSensorFileReadable(r *sensor.Report, kind string) error {
 }
 
 func writeSensorReport(p *terminal.Sheet, r *sensor.Report, flags *sensorFileFlags, selected []hotline.Hit,
-	triageKeys []string, triageReceipts []client.Receipt) {
+	triageKeys, settledKeys []string, triageReceipts []client.Receipt) {
 	for i := range selected {
 		key, mark := selected[i].Key, "NOT QUEUED"
 		if i < len(triageKeys) {
 			key, mark = triageKeys[i], "queued"
 		}
+		if slices.Contains(settledKeys, key) {
+			mark = "ADOPTED OR DISMISSED BEFORE"
+		}
 		p.Line(key[:12], mark, p.Formatter().HitLine(&selected[i]))
+	}
+	if len(settledKeys) > 0 {
+		fmt.Fprintf(p, "hits that do not wait again: %d; if the file has grown since, hand in only the new lines\n",
+			len(settledKeys))
 	}
 	writeFilteredOutHits(p, r.Hits, flags)
 	printOmittedAddresses(p, r.Omitted)

@@ -48,9 +48,9 @@ func promptPassphrase(label string) ([]byte, error) {
 	return pass, nil
 }
 
-// readInterruptibly calls read, which blocks on the terminal. On an interrupt it runs onInterrupt
-// and exits the program, because a terminal read cannot be cancelled through a context.
-func readInterruptibly(onInterrupt func(), read func() ([]byte, error)) ([]byte, error) {
+// readInterruptibly calls read, which may block on a terminal or a pipe. On an interrupt it runs
+// onInterrupt and exits the program, because such a read cannot be cancelled.
+func readInterruptibly[T any](onInterrupt func(), read func() (T, error)) (T, error) {
 	broken, over := make(chan os.Signal, 1), make(chan struct{})
 	signal.Notify(broken, syscall.SIGINT, syscall.SIGTERM)
 	defer signal.Stop(broken)

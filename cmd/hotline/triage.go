@@ -56,7 +56,8 @@ func newDismissCmd(a *app) *cobra.Command {
 		Use:   "dismiss KEY... | --match WORDS",
 		Short: "Take hits out of the queue without adopting them",
 		Long: "Dismisses the hits for all officers. This cannot be undone, and the node's log names the officer.\n" +
-			"A hit returns if a further rule matches, or after its sensor's window. With --match it lists the hits and asks first.",
+			"A hit returns with a further rule or a new victim, or after its sensor's window.\n" +
+			"With --match it lists the hits and asks first.",
 		Example: "  hotline triage dismiss 3fa9c2d1 77b0e4aa\n  hotline triage dismiss --match 'scan 192.0.2.0/24' --yes",
 	}
 	match, yes := cmd.Flags().String("match", "", matchHelp), cmd.Flags().Bool("yes", false, "ask nothing")
