@@ -27,14 +27,22 @@ type segmentFile struct {
 
 // Create returns a new segment file whose name and size are already durable.
 func (s segmentFS) Create(dir, name string, size uint64) (types.WritableFile, error) {
-	f, err := s.FS.Create(dir, name, size)
+	reserve := size
+	if inMemory(dir) {
+		reserve = 0 // it would take the whole size at once, which is most of the cost of a start
+	}
+	f, err := s.FS.Create(dir, name, reserve)
 	if err != nil {
 		return nil, err
 	}
-	if err := f.Sync(); err != nil {
+	file := &f.(*fs.File).File
+	if reserve < size {
+		err = file.Truncate(int64(size))
+	}
+	if err := errors.Join(err, f.Sync()); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	return &segmentFile{File: &f.(*fs.File).File, size: int64(size)}, nil
+	return &segmentFile{File: file, size: int64(size)}, nil
 }
 
 // OpenWriter reopens the segment that was being appended to before a restart.

@@ -5,3 +5,5 @@ package replica
 import "os"
 
 func syncData(f *os.File) error { return f.Sync() }
+
+func inMemory(string) bool { return false }
