@@ -21,7 +21,7 @@ func (p *party) ListenPacket(context.Context, string, string) (net.PacketConn, e
 	p.sockets++
 	port := 5000 + p.sockets%deskPorts
 	p.mu.Unlock()
-	return p.w.net.listen(&net.UDPAddr{IP: net.IPv4(10, 0, p.code, 100), Port: port})
+	return p.w.net.Listen(&net.UDPAddr{IP: net.IPv4(10, 0, p.code, 100), Port: port})
 }
 
 // openDesk opens the session of the officer at a post, such as L1, as a command does.

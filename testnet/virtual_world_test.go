@@ -181,7 +181,7 @@ func (w *world) now() hotline.Time { return hotline.Time(w.clock().UnixMilli()) 
 func (p *party) start(s *seat) {
 	n, err := node.Open(s.cfg,
 		node.Options{Passphrase: virtualPassphrase, Logger: slog.New(&listener{p: p, node: s.cfg.Node}), Now: p.w.clock,
-			Listen: p.w.net.listen, DialPages: p.dialPages(s),
+			Listen: p.w.net.Listen, DialPages: p.dialPages(s),
 			Fatal: func(err error) { p.w.t.Errorf("%s must stop: %v", s.cfg.Node, err) }})
 	p.w.must(err)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -468,5 +468,5 @@ func (w *world) close() {
 	}
 	stopping.Wait()
 	w.acts.Wait()
-	w.net.close()
+	w.net.Close()
 }

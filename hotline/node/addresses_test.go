@@ -7,7 +7,6 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
-	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -21,71 +20,72 @@ import (
 // restart, also by one that was down. A backup keeps them. They end when the officer is removed.
 func TestAddressReachesEveryNode(t *testing.T) {
 	t.Parallel()
-	pages := make(chan string, 256)
-	phones := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body)
-		confirmTopic(w, r)
-		pages <- r.URL.Path + " " + string(body)
-	}))
-	t.Cleanup(phones.Close)
-	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	b := w.parties["XB"]
-	for _, c := range b.cfgs {
-		c.Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL}}
-		c.Officers = []config.Officer{{Name: "XB-L1", Addresses: map[string]string{"app": "written"}}}
-	}
-	w.startAll(w.parties["XA"])
-	w.startAll(b)
-	w.ready()
-	set := func(name, language, channel, address string) ([]string, error) {
-		return b.nodes[0].SetAddresses(t.Context(),
-			config.Officer{Name: name, Language: language, Addresses: map[string]string{channel: address}})
-	}
-	paged := func(i int) string {
-		officers, err := node.PagedOfficers(b.cfgs[i])
-		return fmt.Sprint(officers, err)
-	}
-	for _, bad := range [][5]string{{"XB-L9", "", "app", "topic", "no officer"}, {"XB-L2", "de", "app", "topic", "no language"},
-		{"XB-L2", "", "phone", "4711", "no page channel"}, {"XB-L2", "", "app", "a/../b", "address on app"}} {
-		if _, err := set(bad[0], bad[1], bad[2], bad[3]); err == nil || !strings.Contains(err.Error(), bad[4]) {
-			t.Errorf("%q: %v", bad, err)
+	simulate(t, func(t *testing.T) {
+		pages := make(chan string, 256)
+		phones := serveHTTP(t, func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			confirmTopic(w, r)
+			pages <- r.URL.Path + " " + string(body)
+		})
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		b := w.parties["XB"]
+		for _, c := range b.cfgs {
+			c.Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL}}
+			c.Officers = []config.Officer{{Name: "XB-L1", Addresses: map[string]string{"app": "written"}}}
 		}
-	}
-	if unconfirmed, err := set("XB-L2", "fr-CH", "app", "added"); err != nil || len(unconfirmed) > 0 {
-		t.Fatal(unconfirmed, err)
-	}
-	w.warn("XA", "XB")
-	nextPage(t, pages, "/added RÉEL")
+		w.startAll(w.parties["XA"])
+		w.startAll(b)
+		w.ready()
+		set := func(name, language, channel, address string) ([]string, error) {
+			return b.nodes[0].SetAddresses(t.Context(),
+				config.Officer{Name: name, Language: language, Addresses: map[string]string{channel: address}})
+		}
+		paged := func(i int) string {
+			officers, err := node.PagedOfficers(b.cfgs[i])
+			return fmt.Sprint(officers, err)
+		}
+		for _, bad := range [][5]string{{"XB-L9", "", "app", "topic", "no officer"}, {"XB-L2", "de", "app", "topic", "no language"},
+			{"XB-L2", "", "phone", "4711", "no page channel"}, {"XB-L2", "", "app", "a/../b", "address on app"}} {
+			if _, err := set(bad[0], bad[1], bad[2], bad[3]); err == nil || !strings.Contains(err.Error(), bad[4]) {
+				t.Errorf("%q: %v", bad, err)
+			}
+		}
+		if unconfirmed, err := set("XB-L2", "fr-CH", "app", "added"); err != nil || len(unconfirmed) > 0 {
+			t.Fatal(unconfirmed, err)
+		}
+		w.warn("XA", "XB")
+		nextPage(t, pages, "/added RÉEL")
 
-	b.stop(t, 2)
-	if unconfirmed, err := set("XB-L1", "", "app", "changed"); err != nil ||
-		!strings.HasPrefix(fmt.Sprint(unconfirmed), "[XB-3 does not answer") {
-		t.Fatal(unconfirmed, err)
-	}
-	b.nodes[2] = w.start(b.cfgs[2])
-	until(t, "the change on the node that was down", func() bool {
-		return paged(2) == "[{XB-L1  map[app:changed]} {XB-L2 fr map[app:added]}] <nil>"
-	})
-	job := node.BackupJob{Config: b.cfgs[0], Folder: t.TempDir(), Keep: 1, Log: slog.New(slog.DiscardHandler),
-		Ask: func(ctx context.Context, request []byte) (io.ReadCloser, error) {
-			var answer bytes.Buffer
-			return io.NopCloser(&answer), b.nodes[0].ServeBackup(ctx, request, &answer)
-		}}
-	var backup *node.BackupInfo
-	until(t, "a backup", func() bool {
-		backup, _ = job.Run(t.Context()) // the group may be electing
-		return backup != nil
-	})
-	restored := *b.cfgs[0]
-	restored.Data = filepath.Join(t.TempDir(), "data")
-	if _, err := node.Restore(&restored, backup.Dir, testPassphrase, job.Log); err != nil {
-		t.Fatal(err)
-	}
-	if officers, err := node.PagedOfficers(&restored); fmt.Sprint(officers, err) != paged(0) {
-		t.Errorf("after a restore: %v, %v", officers, err)
-	}
-	until(t, "a directory without the officer", func() bool {
-		_ = b.nodes[0].Import(t.Context(), b.without(2, "XB-L2"), false) // the group may be electing
-		return !strings.Contains(paged(0)+paged(1)+paged(2), "XB-L2")
+		b.stop(t, 2)
+		if unconfirmed, err := set("XB-L1", "", "app", "changed"); err != nil ||
+			!strings.HasPrefix(fmt.Sprint(unconfirmed), "[XB-3 does not answer") {
+			t.Fatal(unconfirmed, err)
+		}
+		b.nodes[2] = w.start(b.cfgs[2])
+		until(t, "the change on the node that was down", func() bool {
+			return paged(2) == "[{XB-L1  map[app:changed]} {XB-L2 fr map[app:added]}] <nil>"
+		})
+		job := node.BackupJob{Config: b.cfgs[0], Folder: t.TempDir(), Keep: 1, Log: slog.New(slog.DiscardHandler),
+			Ask: func(ctx context.Context, request []byte) (io.ReadCloser, error) {
+				var answer bytes.Buffer
+				return io.NopCloser(&answer), b.nodes[0].ServeBackup(ctx, request, &answer)
+			}}
+		var backup *node.BackupInfo
+		until(t, "a backup", func() bool {
+			backup, _ = job.Run(t.Context()) // the group may be electing
+			return backup != nil
+		})
+		restored := *b.cfgs[0]
+		restored.Data = filepath.Join(t.TempDir(), "data")
+		if _, err := node.Restore(&restored, backup.Dir, testPassphrase, job.Log); err != nil {
+			t.Fatal(err)
+		}
+		if officers, err := node.PagedOfficers(&restored); fmt.Sprint(officers, err) != paged(0) {
+			t.Errorf("after a restore: %v, %v", officers, err)
+		}
+		until(t, "a directory without the officer", func() bool {
+			_ = b.nodes[0].Import(t.Context(), b.without(2, "XB-L2"), false) // the group may be electing
+			return !strings.Contains(paged(0)+paged(1)+paged(2), "XB-L2")
+		})
 	})
 }

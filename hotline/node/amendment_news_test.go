@@ -28,28 +28,30 @@ func startWithPagesAtXA(t *testing.T) (w *network, pages *webhook) {
 // if it is dated back, and its desks show the changes. It is no finding. A restart forgets nothing.
 func TestAmendmentReachesTheAuthority(t *testing.T) {
 	t.Parallel()
-	w, pages := startWithPagesAtXA(t)
-	a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
-	findings := len(a.nodes[0].Ready().Findings)
-	next := b.Convention.Convention
-	next.Version, next.Previous, next.Terms.Assess = 2, b.Convention.Hash, 90_000
-	b.publish(t, hotlinetest.SignConvention(b.Convention, &next, b.Party, c.Party))
-	if page := pages.next(t, "amendment"); !slices.Equal(page.Targets, []string{"XA-A1"}) {
-		t.Errorf("the page goes to %v", page.Targets)
-	}
-	if r := a.nodes[0].Ready(); len(r.Findings) > findings {
-		t.Errorf("the amendment is a finding: %v", r)
-	}
-	a.stop(t, 0)
-	a.nodes[0] = w.start(a.cfgs[0])
-	until(t, "the changes in the report", func() bool {
-		text := a.nodes[0].Ready().String()
-		return strings.Contains(text, "sign for this amendment: XB, XC.") && strings.Contains(text, "log: 1 min 30 s.")
-	})
-	until(t, "the item at the desk", func() bool {
-		re, err := a.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{Attention: true}})
-		return err == nil && slices.ContainsFunc(re.Attention.Items, func(it desk.Item) bool {
-			return it.Cause == desk.CauseAmendment && it.Version == 2 && it.ValidFrom == next.ValidFrom
+	simulate(t, func(t *testing.T) {
+		w, pages := startWithPagesAtXA(t)
+		a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
+		findings := len(a.nodes[0].Ready().Findings)
+		next := b.Convention.Convention
+		next.Version, next.Previous, next.Terms.Assess = 2, b.Convention.Hash, 90_000
+		b.publish(t, hotlinetest.SignConvention(b.Convention, &next, b.Party, c.Party))
+		if page := pages.next(t, "amendment"); !slices.Equal(page.Targets, []string{"XA-A1"}) {
+			t.Errorf("the page goes to %v", page.Targets)
+		}
+		if r := a.nodes[0].Ready(); len(r.Findings) > findings {
+			t.Errorf("the amendment is a finding: %v", r)
+		}
+		a.stop(t, 0)
+		a.nodes[0] = w.start(a.cfgs[0])
+		until(t, "the changes in the report", func() bool {
+			text := a.nodes[0].Ready().String()
+			return strings.Contains(text, "sign for this amendment: XB, XC.") && strings.Contains(text, "log: 1 min 30 s.")
+		})
+		until(t, "the item at the desk", func() bool {
+			re, err := a.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{Attention: true}})
+			return err == nil && slices.ContainsFunc(re.Attention.Items, func(it desk.Item) bool {
+				return it.Cause == desk.CauseAmendment && it.Version == 2 && it.ValidFrom == next.ValidFrom
+			})
 		})
 	})
 }
@@ -59,58 +61,62 @@ func TestAmendmentReachesTheAuthority(t *testing.T) {
 // finding.
 func TestReplacedRootKeyPagesItsParty(t *testing.T) {
 	t.Parallel()
-	w, pages := startWithPagesAtXA(t)
-	a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
-	holder := *a.Party
-	holder.Root = hotlinetest.NewParty("XZ", "seed").Root
-	next := b.Convention.Convention
-	next.Version, next.Previous, next.Parties = 2, b.Convention.Hash, slices.Clone(next.Parties)
-	next.Member("XA").Root = holder.Root.Public()
-	amended := hotlinetest.Amend(b.Convention, &next, &holder, b.Party, c.Party)
-	b.publish(t, amended.Raw)
-	if page := pages.next(t, "root-key-replaced"); !slices.Contains(page.Targets, "XA-A1") || len(page.Targets) < 2 {
-		t.Errorf("the page goes to %v", page.Targets)
-	}
-	page := holder.Page(2)
-	page.Nodes, page.Issued = a.page.Nodes, now()
-	directory := holder.SignDirectory(page)
-	if got := a.nodes[0].Document(t.Context(), "XB", directory); got.Code != hotline.CodeDenied {
-		t.Errorf("a peer hands in our directory: %+v", got)
-	}
-	if finding(a.nodes[0], ready.RootKeyReplaced) == nil || finding(b.nodes[0], ready.RootKeyReplaced) != nil {
-		t.Errorf("XA: %v\nXB: %v", a.nodes[0].Ready(), b.nodes[0].Ready())
-	}
-	until(t, "XB's desks say so", func() bool {
-		return strings.Contains(b.nodes[0].Ready().String(), "root key of XA is named without its former key")
+	simulate(t, func(t *testing.T) {
+		w, pages := startWithPagesAtXA(t)
+		a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
+		holder := *a.Party
+		holder.Root = hotlinetest.NewParty("XZ", "seed").Root
+		next := b.Convention.Convention
+		next.Version, next.Previous, next.Parties = 2, b.Convention.Hash, slices.Clone(next.Parties)
+		next.Member("XA").Root = holder.Root.Public()
+		amended := hotlinetest.Amend(b.Convention, &next, &holder, b.Party, c.Party)
+		b.publish(t, amended.Raw)
+		if page := pages.next(t, "root-key-replaced"); !slices.Contains(page.Targets, "XA-A1") || len(page.Targets) < 2 {
+			t.Errorf("the page goes to %v", page.Targets)
+		}
+		page := holder.Page(2)
+		page.Nodes, page.Issued = a.page.Nodes, now()
+		directory := holder.SignDirectory(page)
+		if got := a.nodes[0].Document(t.Context(), "XB", directory); got.Code != hotline.CodeDenied {
+			t.Errorf("a peer hands in our directory: %+v", got)
+		}
+		if finding(a.nodes[0], ready.RootKeyReplaced) == nil || finding(b.nodes[0], ready.RootKeyReplaced) != nil {
+			t.Errorf("XA: %v\nXB: %v", a.nodes[0].Ready(), b.nodes[0].Ready())
+		}
+		until(t, "XB's desks say so", func() bool {
+			return strings.Contains(b.nodes[0].Ready().String(), "root key of XA is named without its former key")
+		})
+		a.publish(t, directory)
+		until(t, "the end of the finding", func() bool { return finding(a.nodes[0], ready.RootKeyReplaced) == nil })
 	})
-	a.publish(t, directory)
-	until(t, "the end of the finding", func() bool { return finding(a.nodes[0], ready.RootKeyReplaced) == nil })
 }
 
 // Promise: a desk that refuses an amendment to a later suite is a finding until it has taken it,
 // and desks that have not been seen are named.
 func TestDeskThatRefusesTheSuiteIsAFinding(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	w.ready()
-	a, b := w.parties["XA"], w.parties["XB"]
-	next := a.Convention.Convention
-	next.Version, next.Previous, next.Suite, next.ValidFrom = 2, a.Convention.Hash, hotline.Suite3, now()+7*24*3600_000
-	amendment := hotlinetest.SignConvention(a.Convention, &next, a.Party, b.Party)
-	if docs, err := node.OpenDocuments(a.cfgs[0]); err != nil || !strings.Contains(docs.SuiteWarning(amendment), "suite 3") {
-		t.Errorf("the import does not warn: %v", err)
-	}
-	a.publish(t, amendment)
-	until(t, "the advice", func() bool { return strings.Contains(a.nodes[0].Ready().String(), "not been seen to work") })
-	for i, step := range []struct {
-		holds   uint64
-		finding bool
-	}{{1, false}, {1, true}, {0, true}, {2, false}} {
-		if _, err := a.ask(t, 0, &desk.Request{Documents: &desk.DocumentsRequest{Convention: step.holds}}); err != nil {
-			t.Fatal(err)
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		next := a.Convention.Convention
+		next.Version, next.Previous, next.Suite, next.ValidFrom = 2, a.Convention.Hash, hotline.Suite3, now()+7*24*3600_000
+		amendment := hotlinetest.SignConvention(a.Convention, &next, a.Party, b.Party)
+		if docs, err := node.OpenDocuments(a.cfgs[0]); err != nil || !strings.Contains(docs.SuiteWarning(amendment), "suite 3") {
+			t.Errorf("the import does not warn: %v", err)
 		}
-		if hasFinding(a.nodes[0], ready.DeskOutdated) != step.finding {
-			t.Errorf("after request %d: %v", i+1, a.nodes[0].Ready())
+		a.publish(t, amendment)
+		until(t, "the advice", func() bool { return strings.Contains(a.nodes[0].Ready().String(), "not been seen to work") })
+		for i, step := range []struct {
+			holds   uint64
+			finding bool
+		}{{1, false}, {1, true}, {0, true}, {2, false}} {
+			if _, err := a.ask(t, 0, &desk.Request{Documents: &desk.DocumentsRequest{Convention: step.holds}}); err != nil {
+				t.Fatal(err)
+			}
+			if hasFinding(a.nodes[0], ready.DeskOutdated) != step.finding {
+				t.Errorf("after request %d: %v", i+1, a.nodes[0].Ready())
+			}
 		}
-	}
+	})
 }

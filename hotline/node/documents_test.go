@@ -22,26 +22,28 @@ func (p *party) publish(t *testing.T, raw []byte) {
 // statements and those of other peers are still accepted.
 func TestDocumentsComeAtAPace(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
-	w.ready()
-	node := w.parties["XA"].nodes[0]
-	hand := func(from hotline.Party) hotline.Code {
-		return node.Document(t.Context(), from, []byte("no document")).Code
-	}
-	if code := hand("XB"); code != hotline.CodeMalformed {
-		t.Errorf("the first is answered %q", code)
-	}
-	code := hotline.Code("")
-	for n := 0; code != hotline.CodeBusy && n < 10*hotline.DocumentBurst; n++ {
-		code = hand("XB")
-	}
-	if code != hotline.CodeBusy {
-		t.Errorf("after %d at once the answer is %q", 10*hotline.DocumentBurst, code)
-	}
-	if code := hand("XC"); code != hotline.CodeMalformed {
-		t.Errorf("another party is answered %q", code)
-	}
-	w.settled("XB", "XA")
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
+		w.ready()
+		node := w.parties["XA"].nodes[0]
+		hand := func(from hotline.Party) hotline.Code {
+			return node.Document(t.Context(), from, []byte("no document")).Code
+		}
+		if code := hand("XB"); code != hotline.CodeMalformed {
+			t.Errorf("the first is answered %q", code)
+		}
+		code := hotline.Code("")
+		for n := 0; code != hotline.CodeBusy && n < 10*hotline.DocumentBurst; n++ {
+			code = hand("XB")
+		}
+		if code != hotline.CodeBusy {
+			t.Errorf("after %d at once the answer is %q", 10*hotline.DocumentBurst, code)
+		}
+		if code := hand("XC"); code != hotline.CodeMalformed {
+			t.Errorf("another party is answered %q", code)
+		}
+		w.settled("XB", "XA")
+	})
 }
 
 // Promise: documents spread by themselves. A new party knows one other party, and only that party
@@ -49,31 +51,33 @@ func TestDocumentsComeAtAPace(t *testing.T) {
 // without officers that could import documents.
 func TestDocumentsReachEverybody(t *testing.T) {
 	t.Parallel()
-	w := prepareObserved(t, hotlinetest.Terms("crisis"), 1, []hotline.Party{"XD"}, "XA", "XB", "XC", "XD")
-	for code, lacks := range map[hotline.Party][]hotline.Party{"XA": nil, "XB": {"XD"}, "XC": {"XD"}, "XD": {"XB", "XC"}} {
-		p, folder := w.parties[code], t.TempDir()
-		if err := os.CopyFS(folder, os.DirFS(w.docs)); err != nil {
-			t.Fatal(err)
-		}
-		for _, of := range lacks {
-			if err := os.Remove(filepath.Join(folder, fmt.Sprintf("directory-%s-1.cbor", of))); err != nil {
+	simulate(t, func(t *testing.T) {
+		w := prepareObserved(t, hotlinetest.Terms("crisis"), 1, []hotline.Party{"XD"}, "XA", "XB", "XC", "XD")
+		for code, lacks := range map[hotline.Party][]hotline.Party{"XA": nil, "XB": {"XD"}, "XC": {"XD"}, "XD": {"XB", "XC"}} {
+			p, folder := w.parties[code], t.TempDir()
+			if err := os.CopyFS(folder, os.DirFS(w.docs)); err != nil {
 				t.Fatal(err)
 			}
-		}
-		p.cfgs[0].Documents = folder
-		w.startAll(p)
-	}
-	for _, p := range w.parties {
-		until(t, "lines from "+string(p.Code)+" to everybody", func() bool {
-			up := 0
-			for _, v := range p.status(t).Peers {
-				if v.Link == desk.LinkUp {
-					up++
+			for _, of := range lacks {
+				if err := os.Remove(filepath.Join(folder, fmt.Sprintf("directory-%s-1.cbor", of))); err != nil {
+					t.Fatal(err)
 				}
 			}
-			return up == len(w.parties)-1
-		})
-	}
+			p.cfgs[0].Documents = folder
+			w.startAll(p)
+		}
+		for _, p := range w.parties {
+			until(t, "lines from "+string(p.Code)+" to everybody", func() bool {
+				up := 0
+				for _, v := range p.status(t).Peers {
+					if v.Link == desk.LinkUp {
+						up++
+					}
+				}
+				return up == len(w.parties)-1
+			})
+		}
+	})
 }
 
 // Promise: a new convention and a new directory during an open case lose no statement. Statements
@@ -81,59 +85,62 @@ func TestDocumentsReachEverybody(t *testing.T) {
 // documents. A party that lacks a document gets it.
 func TestDocumentsChangeWhileStatementsAreInFlight(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	a, b := w.parties["XA"], w.parties["XB"]
-	w.startAll(a)
-	w.ready()
-	alert := w.warn("XA", "XB") // in flight: no officer has answered at XB yet
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		w.startAll(a)
+		w.ready()
+		alert := w.warn("XA", "XB") // in flight: no officer has answered at XB yet
 
-	// Revoke the author's key, renew the directory twice, and amend the terms.
-	revoked := now() + 1
-	for number := uint64(2); number <= 3; number++ {
-		page := a.Page(number)
-		page.Nodes, page.Issued = a.page.Nodes, now()
-		for i := range page.Officers {
-			if page.Officers[i].Name == "XA-O1" {
-				page.Officers[i].Revoked = revoked
+		// Revoke the author's key, renew the directory twice, and amend the terms.
+		revoked := now() + 1
+		for number := uint64(2); number <= 3; number++ {
+			page := a.Page(number)
+			page.Nodes, page.Issued = a.page.Nodes, now()
+			for i := range page.Officers {
+				if page.Officers[i].Name == "XA-O1" {
+					page.Officers[i].Revoked = revoked
+				}
 			}
+			a.publish(t, a.SignDirectory(page))
 		}
-		a.publish(t, a.SignDirectory(page))
-	}
-	next := a.Convention.Convention
-	next.Version, next.Previous, next.ValidFrom = 2, a.Convention.Hash, now()
-	next.Terms.Acknowledge[hotline.Immediate-1] = 20 * 60 * 1000
-	amended := hotlinetest.SignConvention(a.Convention, &next, a.Party, b.Party)
-	a.publish(t, amended)
+		next := a.Convention.Convention
+		next.Version, next.Previous, next.ValidFrom = 2, a.Convention.Hash, now()
+		next.Terms.Acknowledge[hotline.Immediate-1] = 20 * 60 * 1000
+		amended := hotlinetest.SignConvention(a.Convention, &next, a.Party, b.Party)
+		a.publish(t, amended)
 
-	// This statement is drafted under the old documents during the overlap, and logged under the
-	// new ones.
-	overlap := a.Text(now(), "XB", "drafted before the change", func(h *hotline.Header) { h.Authors = nil })
-	overlap = a.By(overlap.Header, &hotline.Note{Text: "drafted before the change"}, "O2")
-	a.submit(t, 0, overlap)
-	late := a.Text(now(), "XB", "signed with a revoked key")
-	if _, err := a.ask(t, 0, &desk.Request{Submit: &desk.SubmitRequest{Statement: late.Raw}}); hotline.CodeOf(err) != hotline.CodeRevoked {
-		t.Errorf("a revoked officer's statement is answered %v, want %s", err, hotline.CodeRevoked)
-	}
+		// This statement is drafted under the old documents during the overlap, and logged under the
+		// new ones.
+		overlap := a.Text(now(), "XB", "drafted before the change", func(h *hotline.Header) { h.Authors = nil })
+		overlap = a.By(overlap.Header, &hotline.Note{Text: "drafted before the change"}, "O2")
+		a.submit(t, 0, overlap)
+		until(t, "the revocation", func() bool { return now() > revoked })
+		late := a.Text(now(), "XB", "signed with a revoked key")
+		if _, err := a.ask(t, 0, &desk.Request{Submit: &desk.SubmitRequest{Statement: late.Raw}}); hotline.CodeOf(err) != hotline.CodeRevoked {
+			t.Errorf("a revoked officer's statement is answered %v, want %s", err, hotline.CodeRevoked)
+		}
 
-	seenA := a.watch(t, 0)
-	w.startAll(b)
-	for _, st := range []*hotline.Statement{alert, overlap} {
-		wait(t, seenA, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
-	}
-	re, err := b.ask(t, 0, &desk.Request{Show: &desk.ShowRequest{ID: alert.ID.String()}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if re.Show.Item.Code != "" {
-		t.Errorf("the alert is at the receiver with code %q, want accepted", re.Show.Item.Code)
-	}
-	status, err := b.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if v := status.Status; v.ConventionVersion != 2 || v.Peers[0].Directory != 3 {
-		t.Errorf("receiver holds version %d and directory %d, want 2 and 3", v.ConventionVersion, v.Peers[0].Directory)
-	}
-	b.submit(t, 0, b.Acknowledgement(now(), alert))
-	wait(t, seenA, func(e desk.Event) bool { return e.Type == desk.EventReceived && e.Kind == hotline.KindAcknowledgement })
+		seenA := a.watch(t, 0)
+		w.startAll(b)
+		for _, st := range []*hotline.Statement{alert, overlap} {
+			wait(t, seenA, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
+		}
+		re, err := b.ask(t, 0, &desk.Request{Show: &desk.ShowRequest{ID: alert.ID.String()}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if re.Show.Item.Code != "" {
+			t.Errorf("the alert is at the receiver with code %q, want accepted", re.Show.Item.Code)
+		}
+		status, err := b.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if v := status.Status; v.ConventionVersion != 2 || v.Peers[0].Directory != 3 {
+			t.Errorf("receiver holds version %d and directory %d, want 2 and 3", v.ConventionVersion, v.Peers[0].Directory)
+		}
+		b.submit(t, 0, b.Acknowledgement(now(), alert))
+		wait(t, seenA, func(e desk.Event) bool { return e.Type == desk.EventReceived && e.Kind == hotline.KindAcknowledgement })
+	})
 }

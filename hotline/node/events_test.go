@@ -34,84 +34,86 @@ func (p *party) events(t *testing.T, role hotline.Role, after string) (list []de
 
 func TestInterfaceForPrograms(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	w.ready()
-	a, b := w.parties["XA"], w.parties["XB"]
-	seenA, seenB := a.watch(t, 0), b.watch(t, 0)
-	alert := w.warn("XA", "XB")
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		seenA, seenB := a.watch(t, 0), b.watch(t, 0)
+		alert := w.warn("XA", "XB")
 
-	t.Run("a watch tells addressees, references and timers, in fields that released desks know", func(t *testing.T) {
-		e := wait(t, seenB, func(e desk.Event) bool { return e.Type == desk.EventDue && e.ID == alert.ID })
-		if e.Duty != hotline.DutyAcknowledge || e.Due == 0 || e.Status != hotline.Actual {
-			t.Errorf("due: %+v", e)
-		}
-		b.submit(t, 0, b.Acknowledgement(now(), alert))
-		e = wait(t, seenA, func(e desk.Event) bool { return e.Kind == hotline.KindAcknowledgement })
-		if e.Re == nil || *e.Re != alert.ID || !slices.Equal(e.To, []hotline.Party{"XA"}) || e.Cursor != "" || e.TLP != 0 {
-			t.Errorf("acknowledgement: %+v", e)
-		}
-	})
-	red := a.Text(now(), "XB", "secret", hotlinetest.In(*alert.InCase()), func(h *hotline.Header) { h.TLP = hotline.TLPRed })
-	a.submit(t, 0, red)
-	wait(t, seenB, func(e desk.Event) bool { return e.Type == desk.EventPage && e.ID == red.ID })
-	w.settled("XA", "XB")
-	all := b.events(t, hotline.Auditor, "")
+		step(t, "a watch tells addressees, references and timers, in fields that released desks know", func(t *testing.T) {
+			e := wait(t, seenB, func(e desk.Event) bool { return e.Type == desk.EventDue && e.ID == alert.ID })
+			if e.Duty != hotline.DutyAcknowledge || e.Due == 0 || e.Status != hotline.Actual {
+				t.Errorf("due: %+v", e)
+			}
+			b.submit(t, 0, b.Acknowledgement(now(), alert))
+			e = wait(t, seenA, func(e desk.Event) bool { return e.Kind == hotline.KindAcknowledgement })
+			if e.Re == nil || *e.Re != alert.ID || !slices.Equal(e.To, []hotline.Party{"XA"}) || e.Cursor != "" || e.TLP != 0 {
+				t.Errorf("acknowledgement: %+v", e)
+			}
+		})
+		red := a.Text(now(), "XB", "secret", hotlinetest.In(*alert.InCase()), func(h *hotline.Header) { h.TLP = hotline.TLPRed })
+		a.submit(t, 0, red)
+		wait(t, seenB, func(e desk.Event) bool { return e.Type == desk.EventPage && e.ID == red.ID })
+		w.settled("XA", "XB")
+		all := b.events(t, hotline.Auditor, "")
 
-	t.Run("each cursor leads to exactly the later events", func(t *testing.T) {
-		var types []string
-		for i, e := range all {
-			types = append(types, string(e.Type))
-			rest := b.events(t, hotline.Auditor, e.Cursor)
-			if want := all[i+1:]; len(rest) < len(want) || len(want) > 0 && !reflect.DeepEqual(rest[:len(want)], want) {
-				t.Errorf("after %s: %+v, want %+v", e.Cursor, rest, want)
-			}
-		}
-		for _, want := range []string{"published", "received", "due", "accepted", "settled"} {
-			if !slices.Contains(types, want) {
-				t.Errorf("no event %s among %v", want, types)
-			}
-		}
-	})
-	t.Run("a cursor that names no entry of this log is refused", func(t *testing.T) {
-		good := all[0].Cursor
-		for cursor, want := range map[string]hotline.Code{
-			"42": hotline.CodeMalformed, good + "0": hotline.CodeMalformed, "XB.1.x.00000000": hotline.CodeMalformed,
-			a.events(t, hotline.Auditor, "")[0].Cursor: hotline.CodeInconsistent,
-			good[:len(good)-8] + "00000000":            hotline.CodeInconsistent,
-			"XB.1.999999.00000000":                     hotline.CodeInconsistent,
-			strings.Replace(good, "XB.1.", "XB.2.", 1): hotline.CodeInconsistent,
-		} {
-			_, err := b.askAs(t, hotline.Auditor, &desk.Request{Events: &desk.EventsRequest{After: cursor}})
-			if hotline.CodeOf(err) != want {
-				t.Errorf("%s: %v, want %s", cursor, err, want)
-			}
-		}
-	})
-	t.Run("a reader sees nothing above its ceiling", func(t *testing.T) {
-		for role, visible := range map[hotline.Role][]hotline.ID{hotline.ReaderRed: {alert.ID, red.ID},
-			hotline.ReaderAmberStrict: {alert.ID}, hotline.ReaderAmber: {alert.ID}, hotline.ReaderGreen: nil} {
-			inbox, err := b.askAs(t, role, &desk.Request{Inbox: &desk.InboxRequest{Limit: 100}})
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, id := range []hotline.ID{alert.ID, red.ID} {
-				show, err := b.askAs(t, role, &desk.Request{Show: &desk.ShowRequest{ID: id.String()}})
-				read := err == nil && show.Show.Body != nil && show.Show.Case == nil
-				listed := slices.ContainsFunc(inbox.Inbox.Items, func(it desk.InboxItem) bool { return it.ID == id })
-				told := slices.ContainsFunc(b.events(t, role, ""), func(e desk.Event) bool { return e.ID == id })
-				want := slices.Contains(visible, id)
-				if read != want || listed != want || told != want || !want && hotline.CodeOf(err) != hotline.CodeDenied {
-					t.Errorf("%s, %s: read %t (%v), listed %t, event %t; want %t", role, id.Short(), read, err, listed, told, want)
+		step(t, "each cursor leads to exactly the later events", func(t *testing.T) {
+			var types []string
+			for i, e := range all {
+				types = append(types, string(e.Type))
+				rest := b.events(t, hotline.Auditor, e.Cursor)
+				if want := all[i+1:]; len(rest) < len(want) || len(want) > 0 && !reflect.DeepEqual(rest[:len(want)], want) {
+					t.Errorf("after %s: %+v, want %+v", e.Cursor, rest, want)
 				}
 			}
-		}
-		if !b.hasDuty(t, red.ID) {
-			t.Error("reading ended the duty to acknowledge")
-		}
+			for _, want := range []string{"published", "received", "due", "accepted", "settled"} {
+				if !slices.Contains(types, want) {
+					t.Errorf("no event %s among %v", want, types)
+				}
+			}
+		})
+		step(t, "a cursor that names no entry of this log is refused", func(t *testing.T) {
+			good := all[0].Cursor
+			for cursor, want := range map[string]hotline.Code{
+				"42": hotline.CodeMalformed, good + "0": hotline.CodeMalformed, "XB.1.x.00000000": hotline.CodeMalformed,
+				a.events(t, hotline.Auditor, "")[0].Cursor: hotline.CodeInconsistent,
+				good[:len(good)-8] + "00000000":            hotline.CodeInconsistent,
+				"XB.1.999999.00000000":                     hotline.CodeInconsistent,
+				strings.Replace(good, "XB.1.", "XB.2.", 1): hotline.CodeInconsistent,
+			} {
+				_, err := b.askAs(t, hotline.Auditor, &desk.Request{Events: &desk.EventsRequest{After: cursor}})
+				if hotline.CodeOf(err) != want {
+					t.Errorf("%s: %v, want %s", cursor, err, want)
+				}
+			}
+		})
+		step(t, "a reader sees nothing above its ceiling", func(t *testing.T) {
+			for role, visible := range map[hotline.Role][]hotline.ID{hotline.ReaderRed: {alert.ID, red.ID},
+				hotline.ReaderAmberStrict: {alert.ID}, hotline.ReaderAmber: {alert.ID}, hotline.ReaderGreen: nil} {
+				inbox, err := b.askAs(t, role, &desk.Request{Inbox: &desk.InboxRequest{Limit: 100}})
+				if err != nil {
+					t.Fatal(err)
+				}
+				for _, id := range []hotline.ID{alert.ID, red.ID} {
+					show, err := b.askAs(t, role, &desk.Request{Show: &desk.ShowRequest{ID: id.String()}})
+					read := err == nil && show.Show.Body != nil && show.Show.Case == nil
+					listed := slices.ContainsFunc(inbox.Inbox.Items, func(it desk.InboxItem) bool { return it.ID == id })
+					told := slices.ContainsFunc(b.events(t, role, ""), func(e desk.Event) bool { return e.ID == id })
+					want := slices.Contains(visible, id)
+					if read != want || listed != want || told != want || !want && hotline.CodeOf(err) != hotline.CodeDenied {
+						t.Errorf("%s, %s: read %t (%v), listed %t, event %t; want %t", role, id.Short(), read, err, listed, told, want)
+					}
+				}
+			}
+			if !b.hasDuty(t, red.ID) {
+				t.Error("reading ended the duty to acknowledge")
+			}
+		})
+		step(t, "a reader learns of a stricter retraction", func(t *testing.T) { checkStricterRetraction(t, w, alert) })
+		step(t, "gather shows what show does", func(t *testing.T) { checkGather(t, b, alert) })
+		step(t, "a ticket opens one case", func(t *testing.T) { checkTicketOpensOneCase(t, w, a) })
 	})
-	t.Run("a reader learns of a stricter retraction", func(t *testing.T) { checkStricterRetraction(t, w, alert) })
-	t.Run("gather shows what show does", func(t *testing.T) { checkGather(t, b, alert) })
-	t.Run("a ticket opens one case", func(t *testing.T) { checkTicketOpensOneCase(t, w, a) })
 }
 
 func checkStricterRetraction(t *testing.T, w *network, alert *hotline.Statement) {

@@ -18,64 +18,68 @@ import (
 // in one term.
 func TestWipedNodeDoesNotFoundItsGroupAgain(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	w.ready()
-	p := w.parties["XA"]
-	p.stop(t, 2)
-	if err := node.Found(p.cfgs[2]); err == nil {
-		t.Error("a data directory that is not empty may be marked as new")
-	}
-	if err := os.RemoveAll(p.cfgs[2].Data); err != nil {
-		t.Fatal(err)
-	}
-	n, err := node.Open(p.cfgs[2], node.Options{Passphrase: testPassphrase})
-	if err == nil {
-		_ = n.Close()
-		t.Fatal("a wiped node started")
-	}
-	if !strings.Contains(err.Error(), "under a new name") {
-		t.Errorf("refused with %v", err)
-	}
-	// The start was refused before it wrote any file: if the group is really new, people can follow
-	// the advice in the refusal.
-	if err := node.Found(p.cfgs[2]); err != nil {
-		t.Errorf("after a refused start the directory cannot be marked as new: %v", err)
-	}
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		w.ready()
+		p := w.parties["XA"]
+		p.stop(t, 2)
+		if err := node.Found(p.cfgs[2]); err == nil {
+			t.Error("a data directory that is not empty may be marked as new")
+		}
+		if err := os.RemoveAll(p.cfgs[2].Data); err != nil {
+			t.Fatal(err)
+		}
+		n, err := node.Open(p.cfgs[2], node.Options{Passphrase: testPassphrase})
+		if err == nil {
+			_ = n.Close()
+			t.Fatal("a wiped node started")
+		}
+		if !strings.Contains(err.Error(), "under a new name") {
+			t.Errorf("refused with %v", err)
+		}
+		// The start was refused before it wrote any file: if the group is really new, people can follow
+		// the advice in the refusal.
+		if err := node.Found(p.cfgs[2]); err != nil {
+			t.Errorf("after a refused start the directory cannot be marked as new: %v", err)
+		}
+	})
 }
 
 // Promise: if a power failure or a full disk ends the first start before the group is founded, the
 // next start founds it. Otherwise the node could never become leader.
 func TestFirstStartThatEndedEarlyFoundsAfterAll(t *testing.T) {
 	t.Parallel()
-	for _, size := range []int{1, 3} {
-		w := prepare(t, hotlinetest.Terms("crisis"), size, "XA", "XB")
-		p := w.parties["XA"]
-		for _, c := range p.cfgs {
-			log := filepath.Join(c.Data, "raft", "log")
-			n, err := node.Open(c, node.Options{Passphrase: testPassphrase, Logger: slog.New(slog.DiscardHandler),
-				Listen: func(at *net.UDPAddr) (net.PacketConn, error) {
-					// the last file that a start creates before the Raft log
-					if err := errors.Join(os.MkdirAll(filepath.Dir(log), 0o700), os.WriteFile(log, nil, 0o600)); err != nil {
-						t.Error(err)
-					}
-					return net.ListenUDP("udp", at)
-				}})
-			if err == nil {
-				_ = n.Close()
-				t.Fatal("a node started without its log")
+	simulate(t, func(t *testing.T) {
+		for _, size := range []int{1, 3} {
+			w := prepare(t, hotlinetest.Terms("crisis"), size, "XA", "XB")
+			p := w.parties["XA"]
+			for _, c := range p.cfgs {
+				log := filepath.Join(c.Data, "raft", "log")
+				n, err := node.Open(c, node.Options{Passphrase: testPassphrase, Logger: slog.New(slog.DiscardHandler),
+					Listen: func(at *net.UDPAddr) (net.PacketConn, error) {
+						// the last file that a start creates before the Raft log
+						if err := errors.Join(os.MkdirAll(filepath.Dir(log), 0o700), os.WriteFile(log, nil, 0o600)); err != nil {
+							t.Error(err)
+						}
+						return listenUDP(t, at)
+					}})
+				if err == nil {
+					_ = n.Close()
+					t.Fatal("a node started without its log")
+				}
+				if err := os.Remove(log); err != nil {
+					t.Fatal(err)
+				}
 			}
-			if err := os.Remove(log); err != nil {
-				t.Fatal(err)
+			w.startAll(p)
+			for limit := time.Now().Add(deadline); p.nodes[0].Healthy() != nil; pause(t) {
+				if time.Now().After(limit) {
+					t.Fatalf("a group of %d after a first start that ended early: %v", size, p.nodes[0].Healthy())
+				}
+			}
+			if list, err := filepath.Glob(filepath.Join(p.cfgs[0].Data, "found*")); err != nil || len(list) > 0 {
+				t.Errorf("the mark of a new group is still there: %v %v", list, err)
 			}
 		}
-		w.startAll(p)
-		for limit := time.Now().Add(deadline); p.nodes[0].Healthy() != nil; pause(t) {
-			if time.Now().After(limit) {
-				t.Fatalf("a group of %d after a first start that ended early: %v", size, p.nodes[0].Healthy())
-			}
-		}
-		if list, err := filepath.Glob(filepath.Join(p.cfgs[0].Data, "found*")); err != nil || len(list) > 0 {
-			t.Errorf("the mark of a new group is still there: %v %v", list, err)
-		}
-	}
+	})
 }

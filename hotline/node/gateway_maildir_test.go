@@ -98,34 +98,36 @@ func mailWith(files ...[]byte) []byte {
 // when a person opens the mail, and a restart does not bring it back.
 func TestMailsThatNeedAPerson(t *testing.T) {
 	t.Parallel()
-	m := newMailbox(t, t.TempDir())
-	first, answer := m.exchange()
-	ours := m.a.envelopes(t, desk.OutgoingRequest{To: "XD"})[0].Envelope
-	second, next := m.exchange()
-	m.put("new", "reply", mailWith(ours, answer))
-	m.put("new", "bounce", mailWith(ours))
-	m.put("cur", "cut:2,RS", mailWith(next, answer[:9000]))
-	m.put("cur", "letter:2,S", mailWith())
-	alarms := m.alarms()
-	for _, want := range []string{"2 mails wait", "bounce: wrong-sender: an envelope to XD came back",
-		"cut:2,R: malformed: an envelope is incomplete"} {
-		if !strings.Contains(alarms, want) {
-			t.Errorf("alarms %q lack %q", alarms, want)
+	simulate(t, func(t *testing.T) {
+		m := newMailbox(t, t.TempDir())
+		first, answer := m.exchange()
+		ours := m.a.envelopes(t, desk.OutgoingRequest{To: "XD"})[0].Envelope
+		second, next := m.exchange()
+		m.put("new", "reply", mailWith(ours, answer))
+		m.put("new", "bounce", mailWith(ours))
+		m.put("cur", "cut:2,RS", mailWith(next, answer[:9000]))
+		m.put("cur", "letter:2,S", mailWith())
+		alarms := m.alarms()
+		for _, want := range []string{"2 mails wait", "bounce: wrong-sender: an envelope to XD came back",
+			"cut:2,R: malformed: an envelope is incomplete"} {
+			if !strings.Contains(alarms, want) {
+				t.Errorf("alarms %q lack %q", alarms, want)
+			}
 		}
-	}
-	m.wantAcknowledged("next to our own envelope", first)
-	m.wantAcknowledged("next to a damaged envelope", second)
-	for from, to := range map[string]string{"new/bounce": "cur/bounce:2,S", "cur/cut:2,R": "cur/cut:2,RS"} {
-		if err := os.Rename(filepath.Join(m.dir, from), filepath.Join(m.dir, to)); err != nil {
-			t.Fatal(err)
+		m.wantAcknowledged("next to our own envelope", first)
+		m.wantAcknowledged("next to a damaged envelope", second)
+		for from, to := range map[string]string{"new/bounce": "cur/bounce:2,S", "cur/cut:2,R": "cur/cut:2,RS"} {
+			if err := os.Rename(filepath.Join(m.dir, from), filepath.Join(m.dir, to)); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	for _, when := range []string{"after the mails were opened", "after a restart"} {
-		if alarms := m.alarms(); alarms != "" {
-			t.Errorf("%s: alarms %q", when, alarms)
+		for _, when := range []string{"after the mails were opened", "after a restart"} {
+			if alarms := m.alarms(); alarms != "" {
+				t.Errorf("%s: alarms %q", when, alarms)
+			}
+			m.restart()
 		}
-		m.restart()
-	}
+	})
 }
 
 // Promise: an acknowledgement is imported whatever a person's mail program has done to the mail

@@ -67,58 +67,60 @@ func (p *party) alarmed(t *testing.T, word string) bool {
 // and raises an alarm. With the newer disk it works again.
 func TestNodeBehindItsPeersHeadRefusesToSign(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	w.ready()
-	a := w.parties["XA"]
-	data, old := a.cfgs[0].Data, t.TempDir()
-	restart := func(from, keep string) {
-		t.Helper()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a := w.parties["XA"]
+		data, old := a.cfgs[0].Data, t.TempDir()
+		restart := func(from, keep string) {
+			t.Helper()
+			a.stop(t, 0)
+			if keep != "" {
+				if err := os.Rename(data, keep); err != nil {
+					t.Fatal(err)
+				}
+				if err := os.CopyFS(data, os.DirFS(from)); err != nil {
+					t.Fatal(err)
+				}
+			}
+			a.nodes = nil
+			w.startAll(a)
+		}
 		a.stop(t, 0)
-		if keep != "" {
-			if err := os.Rename(data, keep); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.CopyFS(data, os.DirFS(from)); err != nil {
-				t.Fatal(err)
-			}
+		if err := os.CopyFS(old, os.DirFS(data)); err != nil {
+			t.Fatal(err)
 		}
 		a.nodes = nil
 		w.startAll(a)
-	}
-	a.stop(t, 0)
-	if err := os.CopyFS(old, os.DirFS(data)); err != nil {
-		t.Fatal(err)
-	}
-	a.nodes = nil
-	w.startAll(a)
-	w.ready()
-	seen := a.watch(t, 0)
-	for range 2 { // the second round makes sure that XB holds a newer head
-		st := w.warn("XA", "XB")
-		wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
-	}
-	newer := data + "-newer"
-	restart(old, newer)
-	a.untilBehind(t, true)
-	if !a.alarmed(t, "nothing is signed here") {
-		t.Error("the status shows no alarm")
-	}
-	if state := a.line(t, 0).Link; state == desk.LinkUp {
-		t.Error("the line of a node that takes no statements is up")
-	}
-	size := w.size(t)
-	a.untilBehind(t, true)
-	if after := w.size(t); after != size {
-		t.Errorf("a node that is behind wrote: its log grew from %d to %d entries", size, after)
-	}
-	if _, err := a.ask(t, 0, &desk.Request{Export: &desk.ExportRequest{}}); hotline.CodeOf(err) != hotline.CodeBehind {
-		t.Errorf("a node that is behind signs a checkpoint: %v", err)
-	}
-	restart(newer, data+"-older")
-	a.untilBehind(t, false)
-	if a.alarmed(t, "nothing is signed here") {
-		t.Error("the alarm stays")
-	}
+		w.ready()
+		seen := a.watch(t, 0)
+		for range 2 { // the second round makes sure that XB holds a newer head
+			st := w.warn("XA", "XB")
+			wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
+		}
+		newer := data + "-newer"
+		restart(old, newer)
+		a.untilBehind(t, true)
+		if !a.alarmed(t, "nothing is signed here") {
+			t.Error("the status shows no alarm")
+		}
+		if state := a.line(t, 0).Link; state == desk.LinkUp {
+			t.Error("the line of a node that takes no statements is up")
+		}
+		size := w.size(t)
+		a.untilBehind(t, true)
+		if after := w.size(t); after != size {
+			t.Errorf("a node that is behind wrote: its log grew from %d to %d entries", size, after)
+		}
+		if _, err := a.ask(t, 0, &desk.Request{Export: &desk.ExportRequest{}}); hotline.CodeOf(err) != hotline.CodeBehind {
+			t.Errorf("a node that is behind signs a checkpoint: %v", err)
+		}
+		restart(newer, data+"-older")
+		a.untilBehind(t, false)
+		if a.alarmed(t, "nothing is signed here") {
+			t.Error("the alarm stays")
+		}
+	})
 }
 
 // Promise: a head without a proof stops no node.
@@ -150,21 +152,23 @@ func TestUnprovenHeadStopsNobody(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			greeted := make(chan struct{}, 64)
-			w, s := startScriptedPeerWith(t, func(h *link.Hello) {
-				greet(h)
-				select {
-				case greeted <- struct{}{}:
-				default:
+			simulate(t, func(t *testing.T) {
+				greeted := make(chan struct{}, 64)
+				w, s := startScriptedPeerWith(t, func(h *link.Hello) {
+					greet(h)
+					select {
+					case greeted <- struct{}{}:
+					default:
+					}
+				})
+				<-greeted
+				s.deliverValid(t)
+				a := w.parties["XA"]
+				a.submit(t, 0, a.Text(now(), "XB", "words"))
+				if a.alarmed(t, "nothing is signed here") {
+					t.Error("an unproven head raises the alarm")
 				}
 			})
-			<-greeted
-			s.deliverValid(t)
-			a := w.parties["XA"]
-			a.submit(t, 0, a.Text(now(), "XB", "words"))
-			if a.alarmed(t, "nothing is signed here") {
-				t.Error("an unproven head raises the alarm")
-			}
 		})
 	}
 }
@@ -185,64 +189,68 @@ func startScriptedPeerWith(t *testing.T, greet func(*link.Hello)) (*network, *sc
 // would believe an old head.
 func TestNodeWithoutItsGroupVouchesForNothing(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	a := w.parties["XA"]
-	w.startAll(a)
-	w.startAll(w.parties["XB"])
-	w.ready()
-	w.settled("XA", "XB")
-	sure := func() bool { return !a.nodes[0].Greeting(t.Context(), "XB").Unsure }
-	until := func(want bool) {
-		t.Helper()
-		for limit := time.Now().Add(deadline); sure() != want; pause(t) {
-			if time.Now().After(limit) {
-				t.Fatalf("the node vouches for its log: %t", !want)
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		a := w.parties["XA"]
+		w.startAll(a)
+		w.startAll(w.parties["XB"])
+		w.ready()
+		w.settled("XA", "XB")
+		sure := func() bool { return !a.nodes[0].Greeting(t.Context(), "XB").Unsure }
+		until := func(want bool) {
+			t.Helper()
+			for limit := time.Now().Add(deadline); sure() != want; pause(t) {
+				if time.Now().After(limit) {
+					t.Fatalf("the node vouches for its log: %t", !want)
+				}
 			}
 		}
-	}
-	until(true)
-	a.stop(t, 1)
-	a.stop(t, 2)
-	until(false) // a former leader steps down when its lease expires
-	a.nodes[1] = w.start(a.cfgs[1])
-	until(true)
+		until(true)
+		a.stop(t, 1)
+		a.stop(t, 2)
+		until(false) // a former leader steps down when its lease expires
+		a.nodes[1] = w.start(a.cfgs[1])
+		until(true)
+	})
 }
 
 // Promise: a node that holds a head of a peer's log but cannot prove it says that it is unsure. If
 // it claimed to hold none, a rolled-back peer would fork its log.
 func TestNodeThatCannotProveAHeadVouchesForNothing(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	a := w.parties["XA"]
-	w.startStopping(a, nil) // its disk fails
-	w.startAll(w.parties["XB"])
-	w.ready()
-	w.settled("XA", "XB")
-	verified(t, a.nodes[0], w.size(t)) // no other goroutine reads the files now
-	if h := a.nodes[0].Greeting(t.Context(), "XB"); h.Unsure || h.Head == nil {
-		t.Fatalf("a sound node says of XB's log %v, unsure: %t", h.Head, h.Unsure)
-	}
-	edge := filepath.Join(a.cfgs[0].Data, "ledger", "edge", "0")
-	whole, err := os.ReadFile(edge)
-	if err != nil {
-		t.Fatal(err)
-	}
-	put := func(b []byte) {
-		t.Helper()
-		f, err := os.OpenFile(edge, os.O_WRONLY, 0)
-		if err == nil {
-			_, err = f.Write(b)
-			err = errors.Join(err, f.Close())
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		a := w.parties["XA"]
+		w.startStopping(a, nil) // its disk fails
+		w.startAll(w.parties["XB"])
+		w.ready()
+		w.settled("XA", "XB")
+		verified(t, a.nodes[0], w.size(t)) // no other goroutine reads the files now
+		if h := a.nodes[0].Greeting(t.Context(), "XB"); h.Unsure || h.Head == nil {
+			t.Fatalf("a sound node says of XB's log %v, unsure: %t", h.Head, h.Unsure)
 		}
+		edge := filepath.Join(a.cfgs[0].Data, "ledger", "edge", "0")
+		whole, err := os.ReadFile(edge)
 		if err != nil {
 			t.Fatal(err)
 		}
-	}
-	put(make([]byte, len(whole)))
-	if h := a.nodes[0].Greeting(t.Context(), "XB"); !h.Unsure || h.Head != nil {
-		t.Errorf("a node that cannot read its log says of XB's log %v, unsure: %t", h.Head, h.Unsure)
-	}
-	put(whole)
+		put := func(b []byte) {
+			t.Helper()
+			f, err := os.OpenFile(edge, os.O_WRONLY, 0)
+			if err == nil {
+				_, err = f.Write(b)
+				err = errors.Join(err, f.Close())
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		put(make([]byte, len(whole)))
+		if h := a.nodes[0].Greeting(t.Context(), "XB"); !h.Unsure || h.Head != nil {
+			t.Errorf("a node that cannot read its log says of XB's log %v, unsure: %t", h.Head, h.Unsure)
+		}
+		put(whole)
+	})
 }
 
 // pause waits between two polls.
@@ -307,27 +315,29 @@ const replayed, replayers = 3000, 40
 // a third party holds.
 func TestPeersDoNotHearOfASetBackLog(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	w.ready()
-	a, b := w.parties["XA"], w.parties["XB"]
-	w.settled("XA", "XB")
-	dir := w.backUp(a)
-	w.settled("XA", "XB")
-	w.settled("XA", "XB")
-	a.lose(t)
-	a.restore(t, dir)
-	w.startAll(a)
-	a.untilAlarmed(t, "XB holds a signed head")
-	page := b.Page(2)
-	page.Nodes, page.Issued = b.page.Nodes, now()
-	d := hotlinetest.NewJournal(b.Party, now()).Send(b.Text(now(), "XA", "words"), now())
-	for name, answer := range map[string]*link.Answer{
-		"document": a.nodes[0].Document(t.Context(), "XB", b.SignDirectory(page)),
-		"statement": a.nodes[0].Deliver(t.Context(), "XB", "XB-1",
-			&link.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}),
-	} {
-		if answer.Code != hotline.CodeBusy || strings.Contains(answer.Text, "XB") {
-			t.Errorf("%s: a peer is answered %q, %q", name, answer.Code, answer.Text)
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		w.settled("XA", "XB")
+		dir := w.backUp(a)
+		w.settled("XA", "XB")
+		w.settled("XA", "XB")
+		a.lose(t)
+		a.restore(t, dir)
+		w.startAll(a)
+		a.untilAlarmed(t, "XB holds a signed head")
+		page := b.Page(2)
+		page.Nodes, page.Issued = b.page.Nodes, now()
+		d := hotlinetest.NewJournal(b.Party, now()).Send(b.Text(now(), "XA", "words"), now())
+		for name, answer := range map[string]*link.Answer{
+			"document": a.nodes[0].Document(t.Context(), "XB", b.SignDirectory(page)),
+			"statement": a.nodes[0].Deliver(t.Context(), "XB", "XB-1",
+				&link.Delivery{Statement: d.Statement.Raw, Sender: d.Sender, Tender: d.Tender}),
+		} {
+			if answer.Code != hotline.CodeBusy || strings.Contains(answer.Text, "XB") {
+				t.Errorf("%s: a peer is answered %q, %q", name, answer.Code, answer.Text)
+			}
 		}
-	}
+	})
 }

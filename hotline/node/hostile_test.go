@@ -96,7 +96,7 @@ func startScriptedPeerOfGroup(t *testing.T, size int, change func(a, b *party)) 
 	if s.cert, err = b.Nodes["XB-1"].Certificate(); err != nil {
 		t.Fatal(err)
 	}
-	udp, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	udp, err := listenUDP(t, &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,84 +162,88 @@ func (s *scriptedPeer) deliverValid(t *testing.T) {
 // code, is not logged, and does not delay the next one.
 func TestHostileDeliveryIsRefused(t *testing.T) {
 	t.Parallel()
-	w, s := startScriptedPeer(t, nil)
-	text := func(o ...hotlinetest.Option) *hotline.Statement { return s.Text(now(), "XA", "words", o...) }
-	tampered := func(change func(d *link.Delivery)) *link.Delivery {
-		d := delivery(s.enter(text(), now()))
-		// This wastes a sequence number, and the receiver's window must tolerate the gap.
-		d.Statement = slices.Clone(d.Statement)
-		change(d)
-		return d
-	}
-	other := hotlinetest.NewParty("XB", "another network")
-	hotlinetest.Convention(hotlinetest.Terms("crisis"), other, hotlinetest.NewParty("XA", "another network"))
-	foreign := hotlinetest.NewJournal(other, now()).Send(other.Text(now(), "XA", "words"), now())
-	stolen := text()
-	cases := []struct {
-		name string
-		code hotline.Code
-		d    *link.Delivery
-	}{
-		{"random bytes", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = bytes.Repeat([]byte{0x5a, 0xc3}, 300) })},
-		{"truncated", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = d.Statement[:len(d.Statement)/2] })},
-		{"trailing bytes", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = append(d.Statement, 0) })},
-		{"deep nesting", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = bytes.Repeat([]byte{0x81}, 4000) })},
-		{"mutilated signature", hotline.CodeBadSignature, tampered(func(d *link.Delivery) { d.Statement[len(d.Statement)-1] ^= 1 })},
-		{"wrong addressee", hotline.CodeWrongAddressee, delivery(s.enter(s.Text(now(), "XC", "words"), now()))},
-		{"another convention", hotline.CodeConvention, delivery(foreign)},
-		{"tender of another statement", hotline.CodeTender, tampered(func(d *link.Delivery) { d.Statement = stolen.Raw })},
-		{"mutilated tender", hotline.CodeTender, tampered(func(d *link.Delivery) { d.Tender = flip(d.Tender) })},
-	}
-	before := w.size(t)
-	for _, c := range cases {
-		t.Run(c.name, func(t *testing.T) {
-			a := s.deliverRaw(t, c.d)
-			if a.Code != c.code || len(a.Receipt) != 0 {
-				t.Errorf("answered %q (%s), want %q", a.Code, a.Text, c.code)
-			}
-			if after := w.size(t); after != before {
-				t.Errorf("the log grew from %d to %d entries", before, after)
-			}
-			s.deliverValid(t)
-			before = w.size(t)
-		})
-	}
+	simulate(t, func(t *testing.T) {
+		w, s := startScriptedPeer(t, nil)
+		text := func(o ...hotlinetest.Option) *hotline.Statement { return s.Text(now(), "XA", "words", o...) }
+		tampered := func(change func(d *link.Delivery)) *link.Delivery {
+			d := delivery(s.enter(text(), now()))
+			// This wastes a sequence number, and the receiver's window must tolerate the gap.
+			d.Statement = slices.Clone(d.Statement)
+			change(d)
+			return d
+		}
+		other := hotlinetest.NewParty("XB", "another network")
+		hotlinetest.Convention(hotlinetest.Terms("crisis"), other, hotlinetest.NewParty("XA", "another network"))
+		foreign := hotlinetest.NewJournal(other, now()).Send(other.Text(now(), "XA", "words"), now())
+		stolen := text()
+		cases := []struct {
+			name string
+			code hotline.Code
+			d    *link.Delivery
+		}{
+			{"random bytes", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = bytes.Repeat([]byte{0x5a, 0xc3}, 300) })},
+			{"truncated", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = d.Statement[:len(d.Statement)/2] })},
+			{"trailing bytes", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = append(d.Statement, 0) })},
+			{"deep nesting", hotline.CodeMalformed, tampered(func(d *link.Delivery) { d.Statement = bytes.Repeat([]byte{0x81}, 4000) })},
+			{"mutilated signature", hotline.CodeBadSignature, tampered(func(d *link.Delivery) { d.Statement[len(d.Statement)-1] ^= 1 })},
+			{"wrong addressee", hotline.CodeWrongAddressee, delivery(s.enter(s.Text(now(), "XC", "words"), now()))},
+			{"another convention", hotline.CodeConvention, delivery(foreign)},
+			{"tender of another statement", hotline.CodeTender, tampered(func(d *link.Delivery) { d.Statement = stolen.Raw })},
+			{"mutilated tender", hotline.CodeTender, tampered(func(d *link.Delivery) { d.Tender = flip(d.Tender) })},
+		}
+		before := w.size(t)
+		for _, c := range cases {
+			step(t, c.name, func(t *testing.T) {
+				a := s.deliverRaw(t, c.d)
+				if a.Code != c.code || len(a.Receipt) != 0 {
+					t.Errorf("answered %q (%s), want %q", a.Code, a.Text, c.code)
+				}
+				if after := w.size(t); after != before {
+					t.Errorf("the log grew from %d to %d entries", before, after)
+				}
+				s.deliverValid(t)
+				before = w.size(t)
+			})
+		}
+	})
 }
 
 // Promise: an officer sees a statement's real outcome at its addressee, even after the ledger has
 // stopped waiting for an answer: a rejected statement is not shown as acknowledged.
 func TestEndOfAStatementIsToldAsItWas(t *testing.T) {
 	t.Parallel()
-	w, s := startScriptedPeer(t, nil)
-	p := w.parties["XA"]
-	stage := func(st *hotline.Statement, want desk.Stage) {
-		t.Helper()
-		_, v := p.statement(t, st.ID)
-		if got := v.Item.Addressees; len(got) != 1 || got[0].Stage != want {
-			t.Errorf("the statement is shown as %+v, want %s", got, want)
+	simulate(t, func(t *testing.T) {
+		w, s := startScriptedPeer(t, nil)
+		p := w.parties["XA"]
+		stage := func(st *hotline.Statement, want desk.Stage) {
+			t.Helper()
+			_, v := p.statement(t, st.ID)
+			if got := v.Item.Addressees; len(got) != 1 || got[0].Stage != want {
+				t.Errorf("the statement is shown as %+v, want %s", got, want)
+			}
 		}
-	}
-	send := func() (*hotline.Statement, uint64) {
-		st := p.Text(now(), "XB", "words")
-		return st, p.submit(t, 0, st).Sequences[0].N
-	}
-	seen := p.watch(t, 0)
-	taken, _ := send()
-	wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == taken.ID })
-	stage(taken, desk.StageReceived)
-	s.mu.Lock()
-	s.mute = true
-	s.mu.Unlock()
-	bad, n := send()
-	stage(bad, desk.StageTendered)
-	if a := s.send(t, s.Reject(now(), bad, n, 1, hotline.CodeBusy)); a.Code != "" {
-		t.Fatalf("the reject is answered %q (%s)", a.Code, a.Text)
-	}
-	if a := s.send(t, s.Acknowledgement(now(), taken)); a.Code != "" {
-		t.Fatalf("the acknowledgement is answered %q (%s)", a.Code, a.Text)
-	}
-	stage(bad, desk.StageRejected)
-	stage(taken, desk.StageAcknowledged)
+		send := func() (*hotline.Statement, uint64) {
+			st := p.Text(now(), "XB", "words")
+			return st, p.submit(t, 0, st).Sequences[0].N
+		}
+		seen := p.watch(t, 0)
+		taken, _ := send()
+		wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == taken.ID })
+		stage(taken, desk.StageReceived)
+		s.mu.Lock()
+		s.mute = true
+		s.mu.Unlock()
+		bad, n := send()
+		stage(bad, desk.StageTendered)
+		if a := s.send(t, s.Reject(now(), bad, n, 1, hotline.CodeBusy)); a.Code != "" {
+			t.Fatalf("the reject is answered %q (%s)", a.Code, a.Text)
+		}
+		if a := s.send(t, s.Acknowledgement(now(), taken)); a.Code != "" {
+			t.Fatalf("the acknowledgement is answered %q (%s)", a.Code, a.Text)
+		}
+		stage(bad, desk.StageRejected)
+		stage(taken, desk.StageAcknowledged)
+	})
 }
 
 func flip(b []byte) []byte {
@@ -263,58 +267,60 @@ func (p *party) size(t *testing.T) uint64 {
 // signed rejection. It consumes its sequence number and does not delay the next statement.
 func TestUnacceptableStatementIsRejectedBySignature(t *testing.T) {
 	t.Parallel()
-	w, s := startScriptedPeer(t, func(_, b *party) {
-		for i := range b.page.Officers {
-			switch o := &b.page.Officers[i]; o.Name {
-			case "XB-O2":
-				o.Revoked = now() - 1000
-			case "XB-R2":
-				o.Until = now() - 1000
+	simulate(t, func(t *testing.T) {
+		w, s := startScriptedPeer(t, func(_, b *party) {
+			for i := range b.page.Officers {
+				switch o := &b.page.Officers[i]; o.Name {
+				case "XB-O2":
+					o.Revoked = now() - 1000
+				case "XB-R2":
+					o.Until = now() - 1000
+				}
 			}
+		})
+		cases := []struct {
+			name string
+			code hotline.Code
+			make func() *hotline.Statement
+		}{
+			{"revoked officer", hotline.CodeRevoked, func() *hotline.Statement {
+				return s.By(s.Header(hotline.KindText, now(), hotlinetest.To("XA")), &hotline.Note{Text: "words"}, "O2")
+			}},
+			{"expired officer", hotline.CodeExpired, func() *hotline.Statement {
+				return s.By(s.Header(hotline.KindText, now(), hotlinetest.To("XA")), &hotline.Note{Text: "words"}, "R2")
+			}},
+			{"role that may not", hotline.CodeRole, func() *hotline.Statement {
+				return s.By(s.Header(hotline.KindText, now(), hotlinetest.To("XA")), &hotline.Note{Text: "words"}, "U1")
+			}},
+			{"acknowledgement of nothing", hotline.CodeNotOwed, func() *hotline.Statement {
+				return s.Acknowledgement(now(), w.parties["XA"].Text(now(), "XB", "never sent"))
+			}},
+			{"case of a third party that did not include the sender", hotline.CodeCase, func() *hotline.Statement {
+				c := hotline.CaseID{Party: "XC", ID: hotline.ID{7}}
+				return s.By(s.Header(hotline.KindText, now(), hotlinetest.To("XA"), hotlinetest.In(c)), &hotline.Note{Text: "words"}, "O1")
+			}},
+		}
+		for _, c := range cases {
+			step(t, c.name, func(t *testing.T) {
+				st := c.make()
+				before := w.size(t)
+				if a := s.send(t, st); a.Code != c.code || len(a.Receipt) != 0 {
+					t.Fatalf("answered %q (%s), want %q", a.Code, a.Text, c.code)
+				}
+				reject := s.next(t, hotline.KindReject)
+				if *reject.Header.Re != st.ID || reject.Header.Reason != c.code {
+					t.Errorf("reject of %s for %q, want %s for %q", reject.Header.Re.Short(), reject.Header.Reason, st.ID.Short(), c.code)
+				}
+				if err := reject.Verify(w.parties["XA"].Keys); err != nil {
+					t.Errorf("the reject does not verify: %v", err)
+				}
+				if w.size(t) <= before {
+					t.Error("the rejection is not in the log")
+				}
+				s.deliverValid(t)
+			})
 		}
 	})
-	cases := []struct {
-		name string
-		code hotline.Code
-		make func() *hotline.Statement
-	}{
-		{"revoked officer", hotline.CodeRevoked, func() *hotline.Statement {
-			return s.By(s.Header(hotline.KindText, now(), hotlinetest.To("XA")), &hotline.Note{Text: "words"}, "O2")
-		}},
-		{"expired officer", hotline.CodeExpired, func() *hotline.Statement {
-			return s.By(s.Header(hotline.KindText, now(), hotlinetest.To("XA")), &hotline.Note{Text: "words"}, "R2")
-		}},
-		{"role that may not", hotline.CodeRole, func() *hotline.Statement {
-			return s.By(s.Header(hotline.KindText, now(), hotlinetest.To("XA")), &hotline.Note{Text: "words"}, "U1")
-		}},
-		{"acknowledgement of nothing", hotline.CodeNotOwed, func() *hotline.Statement {
-			return s.Acknowledgement(now(), w.parties["XA"].Text(now(), "XB", "never sent"))
-		}},
-		{"case of a third party that did not include the sender", hotline.CodeCase, func() *hotline.Statement {
-			c := hotline.CaseID{Party: "XC", ID: hotline.ID{7}}
-			return s.By(s.Header(hotline.KindText, now(), hotlinetest.To("XA"), hotlinetest.In(c)), &hotline.Note{Text: "words"}, "O1")
-		}},
-	}
-	for _, c := range cases {
-		t.Run(c.name, func(t *testing.T) {
-			st := c.make()
-			before := w.size(t)
-			if a := s.send(t, st); a.Code != c.code || len(a.Receipt) != 0 {
-				t.Fatalf("answered %q (%s), want %q", a.Code, a.Text, c.code)
-			}
-			reject := s.next(t, hotline.KindReject)
-			if *reject.Header.Re != st.ID || reject.Header.Reason != c.code {
-				t.Errorf("reject of %s for %q, want %s for %q", reject.Header.Re.Short(), reject.Header.Reason, st.ID.Short(), c.code)
-			}
-			if err := reject.Verify(w.parties["XA"].Keys); err != nil {
-				t.Errorf("the reject does not verify: %v", err)
-			}
-			if w.size(t) <= before {
-				t.Error("the rejection is not in the log")
-			}
-			s.deliverValid(t)
-		})
-	}
 }
 
 // Promise: a statement that a peer tenders under two sequences gets one answer for each, however
@@ -322,31 +328,33 @@ func TestUnacceptableStatementIsRejectedBySignature(t *testing.T) {
 // Later statements are not delayed.
 func TestOneStatementInTwoPlacesIsTakenOnce(t *testing.T) {
 	t.Parallel()
-	_, s := startScriptedPeer(t, nil)
-	st := s.Text(now(), "XA", "words")
-	one, two := s.enter(st, now()), s.enter(st, now())
-	first := s.deliverRaw(t, delivery(one))
-	if first.Code != "" || len(first.Receipt) == 0 {
-		t.Fatalf("the first place is answered %q (%s)", first.Code, first.Text)
-	}
-	if a := s.deliverRaw(t, delivery(two)); a.Code != hotline.CodeDuplicate || len(a.Receipt) != 0 {
-		t.Errorf("the second place is answered %q (%s), with a receipt of %d bytes", a.Code, a.Text, len(a.Receipt))
-	}
-	reject := s.next(t, hotline.KindReject)
-	body, err := reject.OpenBody()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if n := body.(*hotline.Reject).Sequence; *reject.Header.Re != st.ID || reject.Header.Reason != hotline.CodeDuplicate || n != 2 {
-		t.Errorf("a reject of %s for %q under sequence %d", reject.Header.Re.Short(), reject.Header.Reason, n)
-	}
-	s.deliverValid(t)
-	if a := s.deliverRaw(t, delivery(one)); !bytes.Equal(a.Receipt, first.Receipt) {
-		t.Errorf("the first place again is answered %q (%s), not with its receipt", a.Code, a.Text)
-	}
-	if a := s.deliverRaw(t, delivery(two)); a.Code != hotline.CodeDuplicate || len(a.Receipt) != 0 {
-		t.Errorf("the second place again is answered %q (%s), with a receipt of %d bytes", a.Code, a.Text, len(a.Receipt))
-	}
+	simulate(t, func(t *testing.T) {
+		_, s := startScriptedPeer(t, nil)
+		st := s.Text(now(), "XA", "words")
+		one, two := s.enter(st, now()), s.enter(st, now())
+		first := s.deliverRaw(t, delivery(one))
+		if first.Code != "" || len(first.Receipt) == 0 {
+			t.Fatalf("the first place is answered %q (%s)", first.Code, first.Text)
+		}
+		if a := s.deliverRaw(t, delivery(two)); a.Code != hotline.CodeDuplicate || len(a.Receipt) != 0 {
+			t.Errorf("the second place is answered %q (%s), with a receipt of %d bytes", a.Code, a.Text, len(a.Receipt))
+		}
+		reject := s.next(t, hotline.KindReject)
+		body, err := reject.OpenBody()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if n := body.(*hotline.Reject).Sequence; *reject.Header.Re != st.ID || reject.Header.Reason != hotline.CodeDuplicate || n != 2 {
+			t.Errorf("a reject of %s for %q under sequence %d", reject.Header.Re.Short(), reject.Header.Reason, n)
+		}
+		s.deliverValid(t)
+		if a := s.deliverRaw(t, delivery(one)); !bytes.Equal(a.Receipt, first.Receipt) {
+			t.Errorf("the first place again is answered %q (%s), not with its receipt", a.Code, a.Text)
+		}
+		if a := s.deliverRaw(t, delivery(two)); a.Code != hotline.CodeDuplicate || len(a.Receipt) != 0 {
+			t.Errorf("the second place again is answered %q (%s), with a receipt of %d bytes", a.Code, a.Text, len(a.Receipt))
+		}
+	})
 }
 
 // next waits for a statement of a kind from the node under test.
@@ -370,64 +378,68 @@ func (s *scriptedPeer) next(t *testing.T, kind hotline.Kind) *hotline.Statement 
 // twice returns identical receipts.
 func TestMutilatedCopyDoesNotBlockTheGoodOne(t *testing.T) {
 	t.Parallel()
-	_, s := startScriptedPeer(t, nil)
-	d := delivery(s.enter(s.Text(now(), "XA", "words"), now()))
-	bad := *d
-	bad.Statement = flip(d.Statement)
-	if a := s.deliverRaw(t, &bad); a.Code != hotline.CodeBadSignature {
-		t.Fatalf("the mutilated copy is answered %q", a.Code)
-	}
-	first := s.deliverRaw(t, d)
-	again := s.deliverRaw(t, d)
-	if first.Code != "" || len(first.Receipt) == 0 || !bytes.Equal(first.Receipt, again.Receipt) {
-		t.Errorf("answers %q and %q; receipts equal: %v", first.Code, again.Code, bytes.Equal(first.Receipt, again.Receipt))
-	}
+	simulate(t, func(t *testing.T) {
+		_, s := startScriptedPeer(t, nil)
+		d := delivery(s.enter(s.Text(now(), "XA", "words"), now()))
+		bad := *d
+		bad.Statement = flip(d.Statement)
+		if a := s.deliverRaw(t, &bad); a.Code != hotline.CodeBadSignature {
+			t.Fatalf("the mutilated copy is answered %q", a.Code)
+		}
+		first := s.deliverRaw(t, d)
+		again := s.deliverRaw(t, d)
+		if first.Code != "" || len(first.Receipt) == 0 || !bytes.Equal(first.Receipt, again.Receipt) {
+			t.Errorf("answers %q and %q; receipts equal: %v", first.Code, again.Code, bytes.Equal(first.Receipt, again.Receipt))
+		}
+	})
 }
 
 // Promise: a statement signed as an exercise never passes as actual, and one signature does not
 // suffice where two are required.
 func TestStatusAndSignaturesCannotBeChanged(t *testing.T) {
 	t.Parallel()
-	_, s := startScriptedPeer(t, nil)
-	exercise := s.Text(now(), "XA", "words", hotlinetest.Status(hotline.Exercise))
-	m, err := seal.Parse(exercise.Raw, hotline.MaxStatement)
-	if err != nil {
-		t.Fatal(err)
-	}
-	h := exercise.Header
-	h.Status = hotline.Actual
-	forged, err := hotline.Sign(h, exercise.Payload, s.Officer("O1"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	fm, err := seal.Parse(forged, hotline.MaxStatement)
-	if err != nil {
-		t.Fatal(err)
-	}
-	// An ACTUAL header combined with the signature made for EXERCISE.
-	replayed := bytes.Replace(forged, fm.Signatures[0].Bytes, m.Signatures[0].Bytes, 1)
-	st, err := hotline.Parse(replayed)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if a := s.send(t, st); a.Code != hotline.CodeBadSignature {
-		t.Errorf("an exercise as actual is answered %q", a.Code)
-	}
-	s.deliverValid(t)
-	if a := s.send(t, s.Alert(now(), s.Detection(now()), []hotline.Party{"XA"})); a.Code != "" {
-		t.Errorf("an alert of two officers is answered %q (%s)", a.Code, a.Text)
-	}
-	alert := s.Alert(now(), s.Detection(now()), []hotline.Party{"XA"})
-	draft, err := hotline.Sign(alert.Header, alert.Payload, s.Officer("O1"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	half, err := hotline.Parse(draft)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if a := s.send(t, half); a.Code != hotline.CodeMissingAuthor {
-		t.Errorf("an alert without its second signature is answered %q (%s)", a.Code, a.Text)
-	}
-	s.deliverValid(t)
+	simulate(t, func(t *testing.T) {
+		_, s := startScriptedPeer(t, nil)
+		exercise := s.Text(now(), "XA", "words", hotlinetest.Status(hotline.Exercise))
+		m, err := seal.Parse(exercise.Raw, hotline.MaxStatement)
+		if err != nil {
+			t.Fatal(err)
+		}
+		h := exercise.Header
+		h.Status = hotline.Actual
+		forged, err := hotline.Sign(h, exercise.Payload, s.Officer("O1"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		fm, err := seal.Parse(forged, hotline.MaxStatement)
+		if err != nil {
+			t.Fatal(err)
+		}
+		// An ACTUAL header combined with the signature made for EXERCISE.
+		replayed := bytes.Replace(forged, fm.Signatures[0].Bytes, m.Signatures[0].Bytes, 1)
+		st, err := hotline.Parse(replayed)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if a := s.send(t, st); a.Code != hotline.CodeBadSignature {
+			t.Errorf("an exercise as actual is answered %q", a.Code)
+		}
+		s.deliverValid(t)
+		if a := s.send(t, s.Alert(now(), s.Detection(now()), []hotline.Party{"XA"})); a.Code != "" {
+			t.Errorf("an alert of two officers is answered %q (%s)", a.Code, a.Text)
+		}
+		alert := s.Alert(now(), s.Detection(now()), []hotline.Party{"XA"})
+		draft, err := hotline.Sign(alert.Header, alert.Payload, s.Officer("O1"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		half, err := hotline.Parse(draft)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if a := s.send(t, half); a.Code != hotline.CodeMissingAuthor {
+			t.Errorf("an alert without its second signature is answered %q (%s)", a.Code, a.Text)
+		}
+		s.deliverValid(t)
+	})
 }

@@ -3,7 +3,6 @@ package node_test
 import (
 	"encoding/json"
 	"net/http"
-	"net/http/httptest"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -16,57 +15,58 @@ import (
 // on-call service keeps its one incident. The acknowledgement ends the alerts of all rungs.
 func TestIncidentStaysOpenAcrossRungs(t *testing.T) {
 	t.Parallel()
-	type alert struct {
-		key, incident string
-		ended         bool
-		due           time.Time
-	}
-	posts := make(chan alert, 256)
-	s := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		var list []struct {
-			Labels      map[string]string
-			Annotations struct{ Due time.Time }
-			EndsAt      time.Time
+	simulate(t, func(t *testing.T) {
+		type alert struct {
+			key, incident string
+			ended         bool
+			due           time.Time
 		}
-		if err := json.NewDecoder(r.Body).Decode(&list); err != nil {
-			t.Error(err)
-		} else if l := list[0].Labels; l["duty"] == "acknowledge" { // the others are earlier repetitions
-			posts <- alert{l["key"], l["incident"], list[0].EndsAt.Before(time.Now()), list[0].Annotations.Due}
+		posts := make(chan alert, 256)
+		s := serveHTTP(t, func(_ http.ResponseWriter, r *http.Request) {
+			var list []struct {
+				Labels      map[string]string
+				Annotations struct{ Due time.Time }
+				EndsAt      time.Time
+			}
+			if err := json.NewDecoder(r.Body).Decode(&list); err != nil {
+				t.Error(err)
+			} else if l := list[0].Labels; l["duty"] == "acknowledge" { // the others are earlier repetitions
+				posts <- alert{l["key"], l["incident"], list[0].EndsAt.Before(time.Now()), list[0].Annotations.Due}
+			}
+		})
+		next := func() (a alert) {
+			t.Helper()
+			select {
+			case a = <-posts:
+			case <-time.After(deadline):
+				t.Fatal("no alert came")
+			}
+			return a
 		}
-	}))
-	t.Cleanup(s.Close)
-	next := func() (a alert) {
-		t.Helper()
-		select {
-		case a = <-posts:
-		case <-time.After(deadline):
-			t.Fatal("no alert came")
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		b := w.parties["XB"]
+		b.cfgs[0].Pages = []config.Page{{Name: "am", Kind: "alertmanager", URL: s.URL}}
+		var ahead atomic.Int64 // offset of XB's clock
+		w.startAll(w.parties["XA"])
+		b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
+		w.ready()
+		warning := w.warn("XA", "XB")
+		first := next()
+		open := map[string]bool{first.key: true}
+		untilPages(t, b, 0, 2)
+		ahead.Store(int64(time.Until(first.due) + time.Minute))
+		for len(open) == 1 || len(posts) > 0 {
+			a := next()
+			if open[a.key] = true; a.ended || a.incident != first.incident {
+				t.Fatalf("while the duty is open: %+v, after %+v", a, first)
+			}
+			untilPages(t, b, 0, 4)
 		}
-		return a
-	}
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	b := w.parties["XB"]
-	b.cfgs[0].Pages = []config.Page{{Name: "am", Kind: "alertmanager", URL: s.URL}}
-	var ahead atomic.Int64 // offset of XB's clock
-	w.startAll(w.parties["XA"])
-	b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
-	w.ready()
-	warning := w.warn("XA", "XB")
-	first := next()
-	open := map[string]bool{first.key: true}
-	untilPages(t, b, 0, 2)
-	ahead.Store(int64(time.Until(first.due) + time.Minute))
-	for len(open) == 1 || len(posts) > 0 {
-		a := next()
-		if open[a.key] = true; a.ended || a.incident != first.incident {
-			t.Fatalf("while the duty is open: %+v, after %+v", a, first)
+		b.submit(t, 0, b.Acknowledgement(now(), warning))
+		for len(open) > 0 {
+			if a := next(); a.ended {
+				delete(open, a.key)
+			}
 		}
-		untilPages(t, b, 0, 4)
-	}
-	b.submit(t, 0, b.Acknowledgement(now(), warning))
-	for len(open) > 0 {
-		if a := next(); a.ended {
-			delete(open, a.key)
-		}
-	}
+	})
 }

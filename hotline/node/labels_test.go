@@ -16,58 +16,60 @@ import (
 // reader and on both sides.
 func TestReferencesTakeTheLabelOfTheirStatement(t *testing.T) {
 	t.Parallel()
-	terms := hotlinetest.Terms("crisis")
-	terms.Acknowledge = allDurations(2000)
-	w := newNetwork(t, terms, 1, "XA", "XB")
-	w.ready()
-	a, b := w.parties["XA"], w.parties["XB"]
-	seen := a.watch(t, 0)
-	arrived := func(k hotline.Kind, of *hotline.Statement) {
-		wait(t, seen, func(e desk.Event) bool {
-			return e.Type == desk.EventReceived && e.Kind == k && *e.Re == of.ID
-		})
-	}
-	// escalated returns an alert that XB has escalated, and then acknowledged as TLP:AMBER.
-	escalated := func(label hotline.TLP) *hotline.Statement {
-		labelled := func(h *hotline.Header) { h.TLP = label }
-		detection := a.Detection(now(), labelled)
-		a.submit(t, 0, detection)
-		assessment := a.Assessment(now(), detection, []hotline.Party{"XB"}, labelled)
-		a.submit(t, 0, assessment)
-		alert := a.Alert(now(), assessment, []hotline.Party{"XB"}, labelled)
-		a.submit(t, 0, alert)
-		arrived(hotline.KindEscalation, alert)
-		b.submit(t, 0, b.Acknowledgement(now(), alert, func(h *hotline.Header) { h.TLP = hotline.TLPAmber }))
-		arrived(hotline.KindAcknowledgement, alert)
-		return alert
-	}
-	amber, red := escalated(hotline.TLPAmber), escalated(hotline.TLPRed)
-	w.settled("XA", "XB")
+	simulate(t, func(t *testing.T) {
+		terms := hotlinetest.Terms("crisis")
+		terms.Acknowledge = allDurations(2000)
+		w := newNetwork(t, terms, 1, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		seen := a.watch(t, 0)
+		arrived := func(k hotline.Kind, of *hotline.Statement) {
+			wait(t, seen, func(e desk.Event) bool {
+				return e.Type == desk.EventReceived && e.Kind == k && *e.Re == of.ID
+			})
+		}
+		// escalated returns an alert that XB has escalated, and then acknowledged as TLP:AMBER.
+		escalated := func(label hotline.TLP) *hotline.Statement {
+			labelled := func(h *hotline.Header) { h.TLP = label }
+			detection := a.Detection(now(), labelled)
+			a.submit(t, 0, detection)
+			assessment := a.Assessment(now(), detection, []hotline.Party{"XB"}, labelled)
+			a.submit(t, 0, assessment)
+			alert := a.Alert(now(), assessment, []hotline.Party{"XB"}, labelled)
+			a.submit(t, 0, alert)
+			arrived(hotline.KindEscalation, alert)
+			b.submit(t, 0, b.Acknowledgement(now(), alert, func(h *hotline.Header) { h.TLP = hotline.TLPAmber }))
+			arrived(hotline.KindAcknowledgement, alert)
+			return alert
+		}
+		amber, red := escalated(hotline.TLPAmber), escalated(hotline.TLPRed)
+		w.settled("XA", "XB")
 
-	for _, p := range []*party{a, b} {
-		inbox, err := p.askAs(t, hotline.ReaderAmber, &desk.Request{Inbox: &desk.InboxRequest{Limit: 100}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		events, kinds := p.events(t, hotline.ReaderAmber, ""), map[hotline.Kind]bool{}
-		for _, e := range p.events(t, hotline.ReaderRed, "") {
-			if e.Case == nil || *e.Case != *amber.InCase() && *e.Case != *red.InCase() {
-				continue
+		for _, p := range []*party{a, b} {
+			inbox, err := p.askAs(t, hotline.ReaderAmber, &desk.Request{Inbox: &desk.InboxRequest{Limit: 100}})
+			if err != nil {
+				t.Fatal(err)
 			}
-			want := *e.Case == *amber.InCase()
-			_, err := p.askAs(t, hotline.ReaderAmber, &desk.Request{Show: &desk.ShowRequest{ID: e.ID.String()}})
-			listed := slices.ContainsFunc(inbox.Inbox.Items, func(it desk.InboxItem) bool { return it.ID == e.ID })
-			told := slices.ContainsFunc(events, func(x desk.Event) bool { return x.Cursor == e.Cursor })
-			if (err == nil) != want || listed != want || told != want || (e.TLP == hotline.TLPAmber) != want {
-				t.Errorf("%s, %s %s, %s: show %v, listed %t, event %t; want %t", p.Code, e.Type, e.Kind, e.TLP, err,
-					listed, told, want)
+			events, kinds := p.events(t, hotline.ReaderAmber, ""), map[hotline.Kind]bool{}
+			for _, e := range p.events(t, hotline.ReaderRed, "") {
+				if e.Case == nil || *e.Case != *amber.InCase() && *e.Case != *red.InCase() {
+					continue
+				}
+				want := *e.Case == *amber.InCase()
+				_, err := p.askAs(t, hotline.ReaderAmber, &desk.Request{Show: &desk.ShowRequest{ID: e.ID.String()}})
+				listed := slices.ContainsFunc(inbox.Inbox.Items, func(it desk.InboxItem) bool { return it.ID == e.ID })
+				told := slices.ContainsFunc(events, func(x desk.Event) bool { return x.Cursor == e.Cursor })
+				if (err == nil) != want || listed != want || told != want || (e.TLP == hotline.TLPAmber) != want {
+					t.Errorf("%s, %s %s, %s: show %v, listed %t, event %t; want %t", p.Code, e.Type, e.Kind, e.TLP, err,
+						listed, told, want)
+				}
+				kinds[e.Kind] = kinds[e.Kind] || *e.Case == *red.InCase()
 			}
-			kinds[e.Kind] = kinds[e.Kind] || *e.Case == *red.InCase()
+			if !kinds[hotline.KindEscalation] || !kinds[hotline.KindAcknowledgement] {
+				t.Errorf("%s: the RED case has only %v", p.Code, kinds)
+			}
 		}
-		if !kinds[hotline.KindEscalation] || !kinds[hotline.KindAcknowledgement] {
-			t.Errorf("%s: the RED case has only %v", p.Code, kinds)
-		}
-	}
+	})
 }
 
 // Promise: no request decides by a statement's own label alone what a reader gets.

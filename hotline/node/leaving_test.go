@@ -50,62 +50,66 @@ func until(t *testing.T, what string, holds func() bool) {
 // other lines go on.
 func TestWhoLeftWakesNobody(t *testing.T) {
 	t.Parallel()
-	terms := hotlinetest.Terms("crisis")
-	w := prepare(t, terms, 1, "XA", "XB", "XC")
-	a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
-	var ahead atomic.Int64
-	a.nodes = append(a.nodes, w.startAt(a.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
-	w.startAll(b)
-	w.startAll(c)
-	w.ready()
-	seen := a.watch(t, 0)
-	said := map[bool]*hotline.Statement{true: c.Text(now(), "XA", "acknowledged"), false: c.Text(now(), "XA", "not acknowledged")}
-	for _, st := range said {
-		c.submit(t, 0, st)
-		wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventReceived && e.ID == st.ID })
-	}
-	a.submit(t, 0, a.Acknowledgement(now(), said[true]))
-	a.publish(t, w.without("XC", now()))
-	until(t, "version 2 at XC", func() bool { return c.status(t).ConventionVersion == 2 })
+	simulate(t, func(t *testing.T) {
+		terms := hotlinetest.Terms("crisis")
+		w := prepare(t, terms, 1, "XA", "XB", "XC")
+		a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
+		var ahead atomic.Int64
+		a.nodes = append(a.nodes, w.startAt(a.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
+		w.startAll(b)
+		w.startAll(c)
+		w.ready()
+		seen := a.watch(t, 0)
+		said := map[bool]*hotline.Statement{true: c.Text(now(), "XA", "acknowledged"), false: c.Text(now(), "XA", "not acknowledged")}
+		for _, st := range said {
+			c.submit(t, 0, st)
+			wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventReceived && e.ID == st.ID })
+		}
+		a.submit(t, 0, a.Acknowledgement(now(), said[true]))
+		a.publish(t, w.without("XC", now()))
+		until(t, "version 2 at XC", func() bool { return c.status(t).ConventionVersion == 2 })
 
-	text := c.Text(now(), "XA", "words")
-	if _, err := c.ask(t, 0,
-		&desk.Request{Submit: &desk.SubmitRequest{Statement: text.Raw}}); hotline.CodeOf(err) != hotline.CodeConvention {
-		t.Errorf("a text at the desk of who has left: %v, want %s", err, hotline.CodeConvention)
-	}
-	journal := hotlinetest.NewJournal(c.Party, now()) // a group that ignores the rules
-	d := journal.Send(text, now())
-	if got := a.nodes[0].Deliver(t.Context(), "XC", "XC-1",
-		&link.Delivery{Statement: text.Raw, Sender: d.Sender, Tender: d.Tender}); got.Code != hotline.CodeConvention {
-		t.Errorf("a text of who has left is answered %+v, want %s", got, hotline.CodeConvention)
-	}
-	if got := a.peers(t); !slices.Equal(got, []hotline.Party{"XB", "XC"}) {
-		t.Errorf("during the overlap XA has lines to %v", got)
-	}
-	ahead.Store(int64(time.Duration(a.Convention.Overlap)*time.Millisecond + time.Minute))
-	until(t, "the line to XC is closed", func() bool { return slices.Equal(a.peers(t), []hotline.Party{"XB"}) })
-	for acknowledged, st := range said {
-		until(t, "the duty to acknowledge is over", func() bool {
-			re, err := a.ask(t, 0, &desk.Request{Show: &desk.ShowRequest{ID: st.ID.String()}})
-			return err == nil && (re.Show.Item.Ack != nil) == acknowledged && (!acknowledged || re.Show.Item.Ack.Acknowledged)
-		})
-	}
+		text := c.Text(now(), "XA", "words")
+		if _, err := c.ask(t, 0,
+			&desk.Request{Submit: &desk.SubmitRequest{Statement: text.Raw}}); hotline.CodeOf(err) != hotline.CodeConvention {
+			t.Errorf("a text at the desk of who has left: %v, want %s", err, hotline.CodeConvention)
+		}
+		journal := hotlinetest.NewJournal(c.Party, now()) // a group that ignores the rules
+		d := journal.Send(text, now())
+		if got := a.nodes[0].Deliver(t.Context(), "XC", "XC-1",
+			&link.Delivery{Statement: text.Raw, Sender: d.Sender, Tender: d.Tender}); got.Code != hotline.CodeConvention {
+			t.Errorf("a text of who has left is answered %+v, want %s", got, hotline.CodeConvention)
+		}
+		if got := a.peers(t); !slices.Equal(got, []hotline.Party{"XB", "XC"}) {
+			t.Errorf("during the overlap XA has lines to %v", got)
+		}
+		ahead.Store(int64(time.Duration(a.Convention.Overlap)*time.Millisecond + time.Minute))
+		until(t, "the line to XC is closed", func() bool { return slices.Equal(a.peers(t), []hotline.Party{"XB"}) })
+		for acknowledged, st := range said {
+			until(t, "the duty to acknowledge is over", func() bool {
+				re, err := a.ask(t, 0, &desk.Request{Show: &desk.ShowRequest{ID: st.ID.String()}})
+				return err == nil && (re.Show.Item.Ack != nil) == acknowledged && (!acknowledged || re.Show.Item.Ack.Acknowledged)
+			})
+		}
+	})
 }
 
 // Promise: an entry can be proven as soon as the remaining witnesses have cosigned, whether another
 // witness has left or is just down.
 func TestProofsGoOnWithoutAWitness(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC", "XD")
-	w.ready()
-	a := w.parties["XA"]
-	proven := func(what string, witnesses int) {
-		at := a.submit(t, 0, a.Text(now(), "XB", what))
-		w.untilCosigned("XA", 0, at.Index+1, 2*witnesses, "XB", "XC", "XD")
-	}
-	proven("all are there", 3)
-	a.publish(t, w.without("XC", now()))
-	proven("XC has left", 2)
-	w.parties["XD"].stop(t, 0)
-	proven("XD is away", 1)
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC", "XD")
+		w.ready()
+		a := w.parties["XA"]
+		proven := func(what string, witnesses int) {
+			at := a.submit(t, 0, a.Text(now(), "XB", what))
+			w.untilCosigned("XA", 0, at.Index+1, 2*witnesses, "XB", "XC", "XD")
+		}
+		proven("all are there", 3)
+		a.publish(t, w.without("XC", now()))
+		proven("XC has left", 2)
+		w.parties["XD"].stop(t, 0)
+		proven("XD is away", 1)
+	})
 }

@@ -13,29 +13,31 @@ import (
 // the older one in the ledger.
 func TestGroupThatMovedFindsALeader(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	p := w.parties["XA"]
-	w.startAll(p)
-	w.ready()
-	for i := range p.nodes {
-		if err := p.nodes[i].SnapshotNow(t.Context()); err != nil {
-			// the snapshot holds the older directory
-			t.Fatal(err)
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		p := w.parties["XA"]
+		w.startAll(p)
+		w.ready()
+		for i := range p.nodes {
+			if err := p.nodes[i].SnapshotNow(t.Context()); err != nil {
+				// the snapshot holds the older directory
+				t.Fatal(err)
+			}
 		}
-	}
-	for i := range p.nodes {
-		p.stop(t, i)
-	}
-	moved := p.Page(2)
-	moved.Nodes = moved.Nodes[:len(p.page.Nodes)]
-	for i := range moved.Nodes {
-		moved.Nodes[i].Addr = freeAddr(t)
-		p.cfgs[i].Listen = moved.Nodes[i].Addr
-	}
-	w.write("directory-XA-2.cbor", p.SignDirectory(moved))
-	p.nodes = nil
-	w.startAll(p)
-	p.untilStatus(t, 0, func(s *desk.StatusView) bool { return s.Leader != "" && s.Directory == 2 })
+		for i := range p.nodes {
+			p.stop(t, i)
+		}
+		moved := p.Page(2)
+		moved.Nodes = moved.Nodes[:len(p.page.Nodes)]
+		for i := range moved.Nodes {
+			moved.Nodes[i].Addr = freeAddr(t)
+			p.cfgs[i].Listen = moved.Nodes[i].Addr
+		}
+		w.write("directory-XA-2.cbor", p.SignDirectory(moved))
+		p.nodes = nil
+		w.startAll(p)
+		p.untilStatus(t, 0, func(s *desk.StatusView) bool { return s.Leader != "" && s.Directory == 2 })
+	})
 }
 
 // untilStatus waits until a node's status satisfies fits.

@@ -14,11 +14,9 @@ import (
 	"example.org/hotline/hotline/node"
 )
 
-// tunnel is a socket that silently drops datagrams above a size, as tunnels do. QUIC runs path MTU
-// discovery on it.
+// tunnel is a socket that silently drops datagrams above a size, as tunnels do.
 type tunnel struct {
 	net.PacketConn
-	syscall.Conn
 	most *atomic.Int64 // size of the largest datagram that passes
 }
 
@@ -50,8 +48,14 @@ func (w *network) startBehindTunnels(most *atomic.Int64) {
 	for _, p := range w.parties {
 		w.startStopping(p, func(o *node.Options) {
 			o.Listen = func(a *net.UDPAddr) (net.PacketConn, error) {
-				c, err := net.ListenUDP("udp", a)
-				return &tunnel{c, c, most}, err
+				c, err := listenUDP(w.t, a)
+				if raw, ok := c.(syscall.Conn); ok { // QUIC discovers the MTU only of a real socket
+					return struct {
+						*tunnel
+						syscall.Conn
+					}{&tunnel{c, most}, raw}, err
+				}
+				return &tunnel{c, most}, err
 			}
 		})
 	}

@@ -21,8 +21,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// network is a set of parties with their nodes in one process, over real QUIC
-// on loopback.
+// network is a set of parties with their nodes in one process. They talk QUIC, through memory
+// under simulate and otherwise on loopback.
 type network struct {
 	t       *testing.T
 	parties map[hotline.Party]*party
@@ -162,6 +162,9 @@ var ownPortBlock = sync.OnceValues(func() (first int, held *net.UDPConn) {
 // is bound only later.
 func freeAddr(t *testing.T) string {
 	t.Helper()
+	if s := simulationOf(t); s != nil {
+		return s.newHost()
+	}
 	first, _ := ownPortBlock()
 	for range 300 {
 		port := first + int(portsTaken.Add(1)%300)
@@ -222,6 +225,13 @@ func (w *network) startWith(c *config.Config, opt node.Options) *node.Node {
 	}
 	opt.Passphrase, opt.Logger = testPassphrase, slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: level}))
 	opt.Fatal = func(err error) { w.t.Errorf("%s: %v", c.Node, err) }
+	return w.open(c, opt)
+}
+
+// open runs a node on the test's network until the test ends.
+func (w *network) open(c *config.Config, opt node.Options) *node.Node {
+	w.t.Helper()
+	wire(w.t, &opt)
 	n, err := node.Open(c, opt)
 	if err != nil {
 		w.t.Fatal(err)
@@ -257,7 +267,7 @@ func (p *party) submit(t *testing.T, i int, st *hotline.Statement) *desk.SubmitV
 func (p *party) commit(t *testing.T, i int, kind hotline.Kind, r *desk.Request) *desk.Reply {
 	t.Helper()
 	var err error
-	for end := time.Now().Add(deadline); time.Now().Before(end); {
+	for end := time.Now().Add(deadline); time.Now().Before(end); pause(t) {
 		var re *desk.Reply
 		if re, err = p.ask(t, i, r); err == nil {
 			return re

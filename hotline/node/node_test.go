@@ -24,7 +24,7 @@ func (w *network) warn(from, to hotline.Party) (alert *hotline.Statement) {
 }
 
 // Promise: a warning goes from one party's ledger to the other's, is
-// receipted, acknowledged by a person, and both sides know it.
+// receipted, acknowledged by a person, and both sides know it. This test uses real sockets.
 func TestWarningIsReceiptedAndAcknowledged(t *testing.T) {
 	t.Parallel()
 	for _, size := range []int{1, 3} {
@@ -56,29 +56,33 @@ func TestWarningIsReceiptedAndAcknowledged(t *testing.T) {
 // follower.
 func TestOfficerFindsWhatWasSubmitted(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	w.ready()
-	a := w.parties["XA"]
-	for i := range a.nodes {
-		d := a.Detection(now())
-		a.submit(t, i, d)
-		if _, err := a.ask(t, i, &desk.Request{Show: &desk.ShowRequest{ID: d.ID.String()}}); err != nil {
-			t.Errorf("node %d: %v", i+1, err)
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		w.ready()
+		a := w.parties["XA"]
+		for i := range a.nodes {
+			d := a.Detection(now())
+			a.submit(t, i, d)
+			if _, err := a.ask(t, i, &desk.Request{Show: &desk.ShowRequest{ID: d.ID.String()}}); err != nil {
+				t.Errorf("node %d: %v", i+1, err)
+			}
 		}
-	}
+	})
 }
 
 // Promise: a statement that finds the outbox full is delivered as soon as a slot is free.
 func TestStatementWaitsForAPlaceInTheOutbox(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	w.ready()
-	a := w.parties["XA"]
-	seen := a.watch(t, 0)
-	clear := a.nodes[0].Crowd("XB")
-	// routine, so it cannot use the slots reserved for FLASH
-	st := a.Text(now(), "XB", "words")
-	a.submit(t, 0, st)
-	clear()
-	wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a := w.parties["XA"]
+		seen := a.watch(t, 0)
+		clear := a.nodes[0].Crowd("XB")
+		// routine, so it cannot use the slots reserved for FLASH
+		st := a.Text(now(), "XB", "words")
+		a.submit(t, 0, st)
+		clear()
+		wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
+	})
 }

@@ -18,58 +18,60 @@ import (
 // can send it a statement (SPEC §5.1, §7.8).
 func TestObserverWitnessesAndHearsNothing(t *testing.T) {
 	t.Parallel()
-	terms := hotlinetest.Terms("crisis")
-	terms.LineTest = 2000
-	w := prepareObserved(t, terms, 1, []hotline.Party{"XC"}, "XA", "XB", "XC")
-	for _, p := range w.parties {
-		w.startAll(p)
-	}
-	w.ready()
-	a, c := w.parties["XA"], w.parties["XC"]
-	seen := a.watch(t, 0)
-	st := w.warn("XA", "XB")
-	e := wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
-	head := w.untilCosigned("XA", 0, e.Index+1, 4, "XB", "XC")
-	w.untilCosigned("XB", 0, 6, 4, "XA", "XC")
-	w.untilCosigned("XC", 0, 6, 4, "XA", "XB")
+	simulate(t, func(t *testing.T) {
+		terms := hotlinetest.Terms("crisis")
+		terms.LineTest = 2000
+		w := prepareObserved(t, terms, 1, []hotline.Party{"XC"}, "XA", "XB", "XC")
+		for _, p := range w.parties {
+			w.startAll(p)
+		}
+		w.ready()
+		a, c := w.parties["XA"], w.parties["XC"]
+		seen := a.watch(t, 0)
+		st := w.warn("XA", "XB")
+		e := wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
+		head := w.untilCosigned("XA", 0, e.Index+1, 4, "XB", "XC")
+		w.untilCosigned("XB", 0, 6, 4, "XA", "XC")
+		w.untilCosigned("XC", 0, 6, 4, "XA", "XB")
 
-	if got := c.cosignsFork(t, w, "XA", head); got.Code != hotline.CodeInconsistent || len(got.Cosignature) != 0 {
-		t.Errorf("a fork is answered %+v", got)
-	}
-	said := w.parties["XA"].Text(hotline.Time(time.Now().UnixMilli()), "XC", "words")
-	if _, err := a.ask(t, 0, &desk.Request{Submit: &desk.SubmitRequest{Statement: said.Raw}}); hotline.CodeOf(err) != hotline.CodeObserver {
-		t.Errorf("a statement to an observer: %v", err)
-	}
-	w.untilTested(t, "XA", "XB")
-	until(t, "the observer records a head of another log", func() bool {
-		// the first Witnessed entry in an hour holds the first cosigned head
-		ofA, _ := c.witnessedIn(t, "XA")
-		ofB, _ := c.witnessedIn(t, "XB")
-		return len(ofA)+len(ofB) > 0
-	})
-	c.holdsCommonEntriesAlone(t)
-	for end := time.Now().Add(deadline); ; <-time.After(20 * time.Millisecond) {
-		// the status of XA says that its witness is independent
-		v := a.status(t)
-		if v.Cosigned != nil && slices.ContainsFunc(v.Cosigned.By, func(w desk.WitnessView) bool { return w.Party == "XC" && w.Observer }) {
-			break
+		if got := c.cosignsFork(t, w, "XA", head); got.Code != hotline.CodeInconsistent || len(got.Cosignature) != 0 {
+			t.Errorf("a fork is answered %+v", got)
 		}
-		if time.Now().After(end) {
-			t.Fatalf("the status of XA says of its witnesses %+v", v.Cosigned)
+		said := w.parties["XA"].Text(hotline.Time(time.Now().UnixMilli()), "XC", "words")
+		if _, err := a.ask(t, 0, &desk.Request{Submit: &desk.SubmitRequest{Statement: said.Raw}}); hotline.CodeOf(err) != hotline.CodeObserver {
+			t.Errorf("a statement to an observer: %v", err)
 		}
-	}
-	for code, want := range map[hotline.Party]int{"XA": 1, "XC": 0} {
-		v := w.parties[code].status(t)
-		observers := slices.DeleteFunc(v.Peers, func(p desk.PeerView) bool { return !p.Observer })
-		if len(observers) != want || v.Observer != (code == "XC") {
-			t.Errorf("%s says of observers %+v, of itself %v", code, observers, v.Observer)
-		}
-		for _, p := range observers {
-			if p.Asked != 0 || p.Heard != 0 || p.Outbox != 0 || p.Link != desk.LinkUp {
-				t.Errorf("the line of %s to an observer: %+v", code, p)
+		w.untilTested(t, "XA", "XB")
+		until(t, "the observer records a head of another log", func() bool {
+			// the first Witnessed entry in an hour holds the first cosigned head
+			ofA, _ := c.witnessedIn(t, "XA")
+			ofB, _ := c.witnessedIn(t, "XB")
+			return len(ofA)+len(ofB) > 0
+		})
+		c.holdsCommonEntriesAlone(t)
+		for end := time.Now().Add(deadline); ; <-time.After(20 * time.Millisecond) {
+			// the status of XA says that its witness is independent
+			v := a.status(t)
+			if v.Cosigned != nil && slices.ContainsFunc(v.Cosigned.By, func(w desk.WitnessView) bool { return w.Party == "XC" && w.Observer }) {
+				break
+			}
+			if time.Now().After(end) {
+				t.Fatalf("the status of XA says of its witnesses %+v", v.Cosigned)
 			}
 		}
-	}
+		for code, want := range map[hotline.Party]int{"XA": 1, "XC": 0} {
+			v := w.parties[code].status(t)
+			observers := slices.DeleteFunc(v.Peers, func(p desk.PeerView) bool { return !p.Observer })
+			if len(observers) != want || v.Observer != (code == "XC") {
+				t.Errorf("%s says of observers %+v, of itself %v", code, observers, v.Observer)
+			}
+			for _, p := range observers {
+				if p.Asked != 0 || p.Heard != 0 || p.Outbox != 0 || p.Link != desk.LinkUp {
+					t.Errorf("the line of %s to an observer: %+v", code, p)
+				}
+			}
+		}
+	})
 }
 
 // cosignsFork asks a witness to cosign a history that conflicts with the one it knows.

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -43,100 +42,101 @@ func nextPage(t *testing.T, pages <-chan string, want string) string {
 // sensor hits and calls to a party without nodes, and reports whom it cannot reach.
 func TestOfficersArePagedInPerson(t *testing.T) {
 	t.Parallel()
-	pages := make(chan string, 256)
-	var toOperator atomic.Int32
-	phones := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if body, _ := io.ReadAll(r.Body); r.URL.Path == "/off" {
-			w.WriteHeader(http.StatusBadGateway)
-		} else {
-			if strings.Contains(string(body), "a sensor") {
-				toOperator.Add(1)
+	simulate(t, func(t *testing.T) {
+		pages := make(chan string, 256)
+		var toOperator atomic.Int32
+		phones := serveHTTP(t, func(w http.ResponseWriter, r *http.Request) {
+			if body, _ := io.ReadAll(r.Body); r.URL.Path == "/off" {
+				w.WriteHeader(http.StatusBadGateway)
+			} else {
+				if strings.Contains(string(body), "a sensor") {
+					toOperator.Add(1)
+				}
+				confirmTopic(w, r)
+				pages <- r.URL.Path + " " + string(body)
 			}
-			confirmTopic(w, r)
-			pages <- r.URL.Path + " " + string(body)
-		}
-	}))
-	t.Cleanup(phones.Close)
-	terms := hotlinetest.Terms("crisis")
-	terms.Acknowledge[0] = (2 * time.Second).Milliseconds()
-	w := prepareWithoutLog(t, terms, "XA", "XD")
-	a, d := w.parties["XA"], w.parties["XD"]
-	c := a.cfgs[0]
-	c.Hits.PageEvery.Duration = time.Hour
-	c.Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL},
-		{Name: "spare", Kind: "http", Preset: "ntfy", URL: phones.URL}}
-	c.Officers = []config.Officer{{Name: "XA-O1", Addresses: map[string]string{"app": "off", "spare": "o1"}},
-		{Name: "XA-L1", Language: "es", Addresses: map[string]string{"app": "l1"}},
-		{Name: "XA-L2", Language: "zh", Addresses: map[string]string{"spare": "l2"}}}
-	w.startAll(a)
-	w.ready()
+		})
+		terms := hotlinetest.Terms("crisis")
+		terms.Acknowledge[0] = (2 * time.Second).Milliseconds()
+		w := prepareWithoutLog(t, terms, "XA", "XD")
+		a, d := w.parties["XA"], w.parties["XD"]
+		c := a.cfgs[0]
+		c.Hits.PageEvery.Duration = time.Hour
+		c.Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL},
+			{Name: "spare", Kind: "http", Preset: "ntfy", URL: phones.URL}}
+		c.Officers = []config.Officer{{Name: "XA-O1", Addresses: map[string]string{"app": "off", "spare": "o1"}},
+			{Name: "XA-L1", Language: "es", Addresses: map[string]string{"app": "l1"}},
+			{Name: "XA-L2", Language: "zh", Addresses: map[string]string{"spare": "l2"}}}
+		w.startAll(a)
+		w.ready()
 
-	t.Run("an officer without an address is a finding", func(t *testing.T) {
-		if r := a.nodes[0].Ready(); !slices.ContainsFunc(r.Findings, func(f ready.Finding) bool {
-			return f.Code == ready.NoAddress && slices.Contains(f.About, "XA-A1") && !slices.Contains(f.About, "XA-L2")
-		}) {
-			t.Errorf("findings: %v", r.Findings)
+		step(t, "an officer without an address is a finding", func(t *testing.T) {
+			if r := a.nodes[0].Ready(); !slices.ContainsFunc(r.Findings, func(f ready.Finding) bool {
+				return f.Code == ready.NoAddress && slices.Contains(f.About, "XA-A1") && !slices.Contains(f.About, "XA-L2")
+			}) {
+				t.Errorf("findings: %v", r.Findings)
+			}
+		})
+		step(t, "one officer's success does not end the attempts for another", func(t *testing.T) {
+			text := d.Text(now(), "XA", "not for a provider", hotlinetest.Precedence(hotline.Immediate))
+			head := hotline.EnvelopeHead{From: "XD", To: "XA", Convention: a.Convention.ID, Precedence: hotline.Immediate}
+			raw, err := hotline.SealEnvelope(head, &hotline.EnvelopeContent{Statement: text.Raw}, a.Sealing.Public())
+			if err == nil {
+				_, err = a.take(t, raw)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			got := []string{nextPage(t, pages, "XD"), nextPage(t, pages, "XD")}
+			if slices.Sort(got); !strings.HasPrefix(got[0], "/l1 REAL INMEDIATO, Hotline para XA-L1: acuse recibo") ||
+				!strings.HasPrefix(got[1], "/l2 真实 特急，Hotline 致 XA-L2：请确认收到 XD") {
+				t.Errorf("pages: %q", got)
+			}
+		})
+		step(t, "a strong hit pages the operator", func(t *testing.T) {
+			hit := &hotline.Hit{Key: strings.Repeat("0", hotline.HitKeyLength), Source: "suricata", First: 1, Last: 1, Count: 1,
+				Direction: hotline.HitOutbound, Evidence: hotline.HitObserved, Nature: hotline.HitAttack,
+				From: []string{"192.0.2.1"}, FromTotal: 1, Protocol: "TCP", Signatures: []string{"scan"}}
+			if _, err := a.nodes[0].ProposeUnverified(t.Context(), &ledger.Command{Type: ledger.Hit, Hit: hit}); err != nil {
+				t.Fatal(err)
+			}
+			nextPage(t, pages, "/o1 ACTUAL IMMEDIATE, Hotline for XA-O1: a sensor has seen an attack")
+			second := *hit
+			second.Key = strings.Repeat("1", hotline.HitKeyLength)
+			if _, err := a.nodes[0].ProposeUnverified(t.Context(), &ledger.Command{Type: ledger.Hit, Hit: &second}); err != nil {
+				t.Fatal(err)
+			}
+		})
+		step(t, "a new directory leaves once for a party without nodes", func(t *testing.T) {
+			next := a.Page(2)
+			next.Nodes = a.page.Nodes
+			second := a.SignDirectory(next)
+			if _, err := a.ask(t, 0, &desk.Request{Publish: &desk.PublishRequest{Document: second}}); err != nil {
+				t.Fatal(err)
+			}
+			s := a.gateway(t)
+			s.look(t.Context())
+			path := filepath.Join(s.dir, "out", "XA-to-XD-directory-2-of-XA=hotline@XD.example.cbor")
+			if raw, err := os.ReadFile(path); err != nil || !slices.Equal(raw, second) || os.Remove(path) != nil {
+				t.Fatalf("out holds %v: %v", s.files("out"), err)
+			}
+			restarted, err := a.nodes[0].OpenGateway(config.Envelopes{Dir: s.dir})
+			if err != nil || len(restarted(t.Context())) > 0 || len(s.files("out")) > 0 {
+				t.Errorf("after a restart out holds %v: %v", s.files("out"), err)
+			}
+		})
+		step(t, "the sender is reminded to telephone", func(t *testing.T) {
+			events := a.watch(t, 0)
+			text := a.Text(now(), "XD", "urgent", hotlinetest.Precedence(hotline.Flash))
+			a.submit(t, 0, text)
+			a.envelopes(t, desk.OutgoingRequest{To: "XD", ID: text.ID.String(), Left: true})
+			nextPage(t, pages, "/l1 REAL RELÁMPAGO, Hotline para XA-L1: llame por teléfono a XD")
+			wait(t, events, func(e desk.Event) bool { return e.Type == desk.EventPage && e.ID == text.ID })
+		})
+		if n := toOperator.Load(); n != 1 {
+			t.Errorf("two hits within page_every made %d pages", n)
 		}
 	})
-	t.Run("one officer's success does not end the attempts for another", func(t *testing.T) {
-		text := d.Text(now(), "XA", "not for a provider", hotlinetest.Precedence(hotline.Immediate))
-		head := hotline.EnvelopeHead{From: "XD", To: "XA", Convention: a.Convention.ID, Precedence: hotline.Immediate}
-		raw, err := hotline.SealEnvelope(head, &hotline.EnvelopeContent{Statement: text.Raw}, a.Sealing.Public())
-		if err == nil {
-			_, err = a.take(t, raw)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		got := []string{nextPage(t, pages, "XD"), nextPage(t, pages, "XD")}
-		if slices.Sort(got); !strings.HasPrefix(got[0], "/l1 REAL INMEDIATO, Hotline para XA-L1: acuse recibo") ||
-			!strings.HasPrefix(got[1], "/l2 真实 特急，Hotline 致 XA-L2：请确认收到 XD") {
-			t.Errorf("pages: %q", got)
-		}
-	})
-	t.Run("a strong hit pages the operator", func(t *testing.T) {
-		hit := &hotline.Hit{Key: strings.Repeat("0", hotline.HitKeyLength), Source: "suricata", First: 1, Last: 1, Count: 1,
-			Direction: hotline.HitOutbound, Evidence: hotline.HitObserved, Nature: hotline.HitAttack,
-			From: []string{"192.0.2.1"}, FromTotal: 1, Protocol: "TCP", Signatures: []string{"scan"}}
-		if _, err := a.nodes[0].ProposeUnverified(t.Context(), &ledger.Command{Type: ledger.Hit, Hit: hit}); err != nil {
-			t.Fatal(err)
-		}
-		nextPage(t, pages, "/o1 ACTUAL IMMEDIATE, Hotline for XA-O1: a sensor has seen an attack")
-		second := *hit
-		second.Key = strings.Repeat("1", hotline.HitKeyLength)
-		if _, err := a.nodes[0].ProposeUnverified(t.Context(), &ledger.Command{Type: ledger.Hit, Hit: &second}); err != nil {
-			t.Fatal(err)
-		}
-	})
-	t.Run("a new directory leaves once for a party without nodes", func(t *testing.T) {
-		next := a.Page(2)
-		next.Nodes = a.page.Nodes
-		second := a.SignDirectory(next)
-		if _, err := a.ask(t, 0, &desk.Request{Publish: &desk.PublishRequest{Document: second}}); err != nil {
-			t.Fatal(err)
-		}
-		s := a.gateway(t)
-		s.look(t.Context())
-		path := filepath.Join(s.dir, "out", "XA-to-XD-directory-2-of-XA=hotline@XD.example.cbor")
-		if raw, err := os.ReadFile(path); err != nil || !slices.Equal(raw, second) || os.Remove(path) != nil {
-			t.Fatalf("out holds %v: %v", s.files("out"), err)
-		}
-		restarted, err := a.nodes[0].OpenGateway(config.Envelopes{Dir: s.dir})
-		if err != nil || len(restarted(t.Context())) > 0 || len(s.files("out")) > 0 {
-			t.Errorf("after a restart out holds %v: %v", s.files("out"), err)
-		}
-	})
-	t.Run("the sender is reminded to telephone", func(t *testing.T) {
-		events := a.watch(t, 0)
-		text := a.Text(now(), "XD", "urgent", hotlinetest.Precedence(hotline.Flash))
-		a.submit(t, 0, text)
-		a.envelopes(t, desk.OutgoingRequest{To: "XD", ID: text.ID.String(), Left: true})
-		nextPage(t, pages, "/l1 REAL RELÁMPAGO, Hotline para XA-L1: llame por teléfono a XD")
-		wait(t, events, func(e desk.Event) bool { return e.Type == desk.EventPage && e.ID == text.ID })
-	})
-	if n := toOperator.Load(); n != 1 {
-		t.Errorf("two hits within page_every made %d pages", n)
-	}
 }
 
 // Promise: if the ladder's channel fails, the node's other channels are tried at once. Readiness
@@ -145,17 +145,22 @@ func TestOfficersArePagedInPerson(t *testing.T) {
 // get it twice.
 func TestSpareChannelTakesOver(t *testing.T) {
 	t.Parallel()
-	t.Run("one leader", func(t *testing.T) { testSpareChannel(t, false) })
-	t.Run("restart", func(t *testing.T) { testSpareChannel(t, true) })
+	t.Run("one leader", func(t *testing.T) {
+		t.Parallel()
+		simulate(t, func(t *testing.T) { testSpareChannel(t, false) })
+	})
+	t.Run("restart", func(t *testing.T) {
+		t.Parallel()
+		simulate(t, func(t *testing.T) { testSpareChannel(t, true) })
+	})
 }
 
 func testSpareChannel(t *testing.T, restart bool) {
-	t.Parallel()
 	refused := make(chan string, 256)
 	pages := make(chan string, 256)
 	var repaired atomic.Bool
 	var overSpare atomic.Int32
-	phones := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	phones := serveHTTP(t, func(w http.ResponseWriter, r *http.Request) {
 		if body, _ := io.ReadAll(r.Body); r.URL.Path == "/off" && !repaired.Load() {
 			w.WriteHeader(http.StatusBadGateway)
 			refused <- string(body)
@@ -166,8 +171,7 @@ func testSpareChannel(t *testing.T, restart bool) {
 			confirmTopic(w, r)
 			pages <- r.URL.Path + " " + string(body)
 		}
-	}))
-	t.Cleanup(phones.Close)
+	})
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a, b := w.parties["XA"], w.parties["XB"]
 	b.cfgs[0].Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL},
@@ -227,15 +231,14 @@ func TestSyslogDoesNotReplaceThePhone(t *testing.T) {
 	t.Parallel()
 	pages := make(chan string, 256)
 	var failed atomic.Bool
-	phones := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	phones := serveHTTP(t, func(w http.ResponseWriter, r *http.Request) {
 		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), "FLASH") && !failed.Swap(true) {
 			w.WriteHeader(http.StatusBadGateway)
 		} else {
 			confirmTopic(w, r)
 			pages <- string(body)
 		}
-	}))
-	t.Cleanup(phones.Close)
+	})
 	syslog, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -269,89 +272,92 @@ func TestSyslogDoesNotReplaceThePhone(t *testing.T) {
 // channel's settings have changed.
 func TestRestartRemembersAFailingChannel(t *testing.T) {
 	t.Parallel()
-	var dead, hangs atomic.Bool
-	repaired := make(chan struct{})
-	var tests atomic.Int32
-	hook := newWebhook(t, func(x receivedPage) int {
-		if x.Event == "channel-test" {
-			tests.Add(1)
-		}
-		if hangs.Load() {
-			select {
-			case <-repaired:
-			case <-t.Context().Done():
+	simulate(t, func(t *testing.T) {
+		var dead, hangs atomic.Bool
+		repaired := make(chan struct{})
+		var tests atomic.Int32
+		hook := newWebhook(t, func(x receivedPage) int {
+			if x.Event == "channel-test" {
+				tests.Add(1)
 			}
+			if hangs.Load() {
+				select {
+				case <-repaired:
+				case <-t.Context().Done():
+				}
+			}
+			if dead.Load() {
+				return http.StatusBadGateway
+			}
+			return http.StatusOK
+		})
+		w := startWithChannels(t, 1, hook.channel(t, "app"))
+		a, b := w.parties["XA"], w.parties["XB"]
+		fails := func() bool { return len(findingsOf(b.nodes[0], ready.ChannelFails)) > 0 }
+		restart := func() {
+			b.stop(t, 0)
+			b.nodes[0] = w.start(b.cfgs[0])
+			w.ready()
 		}
-		if dead.Load() {
-			return http.StatusBadGateway
+		until(t, "the first test is saved", func() bool {
+			_, err := os.Stat(filepath.Join(b.cfgs[0].Data, "page-app.tested"))
+			return err == nil
+		})
+		dead.Store(true)
+		text := a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash))
+		a.submit(t, 0, text)
+		until(t, "the page fails", fails)
+		b.submit(t, 0, b.Acknowledgement(now(), text))
+		untilPages(t, b, 0, 2) // the page has ended, so only a test can try the channel again
+
+		hangs.Store(true)
+		restart()
+		if !fails() {
+			t.Fatal("the restart has cleared the finding")
 		}
-		return http.StatusOK
+		dead.Store(false)
+		close(repaired)
+		until(t, "the repair clears the finding", func() bool { return !fails() })
+
+		before := tests.Load()
+		restart()
+		if fails() || tests.Load() != before {
+			t.Errorf("a healthy node restarts with %d tests and:\n%s", tests.Load()-before, b.nodes[0].Ready())
+		}
+
+		dead.Store(true)
+		b.cfgs[0].Pages = slices.Clone(b.cfgs[0].Pages)
+		b.cfgs[0].Pages[0].URL += "/moved"
+		restart()
+		until(t, "the changed channel fails its test", fails)
 	})
-	w := startWithChannels(t, 1, hook.channel(t, "app"))
-	a, b := w.parties["XA"], w.parties["XB"]
-	fails := func() bool { return len(findingsOf(b.nodes[0], ready.ChannelFails)) > 0 }
-	restart := func() {
-		b.stop(t, 0)
-		b.nodes[0] = w.start(b.cfgs[0])
-		w.ready()
-	}
-	until(t, "the first test is saved", func() bool {
-		_, err := os.Stat(filepath.Join(b.cfgs[0].Data, "page-app.tested"))
-		return err == nil
-	})
-	dead.Store(true)
-	text := a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash))
-	a.submit(t, 0, text)
-	until(t, "the page fails", fails)
-	b.submit(t, 0, b.Acknowledgement(now(), text))
-	untilPages(t, b, 0, 2) // the page has ended, so only a test can try the channel again
-
-	hangs.Store(true)
-	restart()
-	if !fails() {
-		t.Fatal("the restart has cleared the finding")
-	}
-	dead.Store(false)
-	close(repaired)
-	until(t, "the repair clears the finding", func() bool { return !fails() })
-
-	before := tests.Load()
-	restart()
-	if fails() || tests.Load() != before {
-		t.Errorf("a healthy node restarts with %d tests and:\n%s", tests.Load()-before, b.nodes[0].Ready())
-	}
-
-	dead.Store(true)
-	b.cfgs[0].Pages = slices.Clone(b.cfgs[0].Pages)
-	b.cfgs[0].Pages[0].URL += "/moved"
-	restart()
-	until(t, "the changed channel fails its test", fails)
 }
 
 // Promise: a node that was left with an officer's old address is a finding, which shows no address.
 // Two spellings of one address are none.
 func TestNodesCompareAddresses(t *testing.T) {
 	t.Parallel()
-	phones := httptest.NewServer(http.HandlerFunc(confirmTopic))
-	t.Cleanup(phones.Close)
-	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	b := w.parties["XB"]
-	for i, topics := range [][2]string{{"topic-new", "same"}, {"topic-new", " same "}, {"topic-old", "same"}} {
-		b.cfgs[i].Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL}}
-		b.cfgs[i].Officers = []config.Officer{{Name: "XB-O1", Addresses: map[string]string{"app": topics[0]}},
-			{Name: "XB-L1", Addresses: map[string]string{"app": topics[1]}}}
-	}
-	w.startAll(w.parties["XA"])
-	w.startAll(b)
-	w.ready()
-	var found []ready.Finding
-	until(t, "XB-1 has compared all three nodes", func() bool {
-		found = findingsOf(b.nodes[0], ready.AddressDiffers)
-		return strings.Contains(fmt.Sprint(found), "for XB-O1 on the page channel app (one on XB-1, XB-2; another on XB-3)")
+	simulate(t, func(t *testing.T) {
+		phones := serveHTTP(t, confirmTopic)
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		b := w.parties["XB"]
+		for i, topics := range [][2]string{{"topic-new", "same"}, {"topic-new", " same "}, {"topic-old", "same"}} {
+			b.cfgs[i].Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL}}
+			b.cfgs[i].Officers = []config.Officer{{Name: "XB-O1", Addresses: map[string]string{"app": topics[0]}},
+				{Name: "XB-L1", Addresses: map[string]string{"app": topics[1]}}}
+		}
+		w.startAll(w.parties["XA"])
+		w.startAll(b)
+		w.ready()
+		var found []ready.Finding
+		until(t, "XB-1 has compared all three nodes", func() bool {
+			found = findingsOf(b.nodes[0], ready.AddressDiffers)
+			return strings.Contains(fmt.Sprint(found), "for XB-O1 on the page channel app (one on XB-1, XB-2; another on XB-3)")
+		})
+		if len(found) != 1 || strings.Contains(found[0].String(), "topic-") {
+			t.Errorf("findings: %v", found)
+		}
 	})
-	if len(found) != 1 || strings.Contains(found[0].String(), "topic-") {
-		t.Errorf("findings: %v", found)
-	}
 }
 
 // confirmTopic answers a message as ntfy does.

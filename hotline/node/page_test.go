@@ -8,9 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,7 +22,6 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
-	"example.org/hotline/testnet/long"
 )
 
 // receivedPage is a page as the webhook received it.
@@ -46,7 +43,7 @@ type webhook struct {
 func newWebhook(t *testing.T, answer func(receivedPage) int) *webhook {
 	t.Helper()
 	b := &webhook{got: make(chan receivedPage, 256), answer: answer}
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	s := serveHTTP(t, func(w http.ResponseWriter, r *http.Request) {
 		var x receivedPage
 		body, err := io.ReadAll(r.Body)
 		if err == nil {
@@ -61,8 +58,7 @@ func newWebhook(t *testing.T, answer func(receivedPage) int) *webhook {
 		}
 		b.got <- x
 		w.WriteHeader(status)
-	}))
-	t.Cleanup(s.Close)
+	})
 	b.url = s.URL
 	return b
 }
@@ -148,223 +144,229 @@ func untilPages(t *testing.T, p *party, i, n int) []*hotline.Page {
 // channels are told that the page is over and nobody is paged again.
 func TestPageIsIntendedDeliveredAndOver(t *testing.T) {
 	t.Parallel()
-	dead := newWebhook(t, func(x receivedPage) int {
-		if x.Event == "page" {
-			return http.StatusInternalServerError
+	simulate(t, func(t *testing.T) {
+		dead := newWebhook(t, func(x receivedPage) int {
+			if x.Event == "page" {
+				return http.StatusInternalServerError
+			}
+			return http.StatusOK
+		})
+		good := newWebhook(t, nil)
+		w := startWithChannels(t, 1, dead.channel(t, "dead"), good.channel(t, "good"))
+		b := w.parties["XB"]
+		alert := w.warn("XA", "XB")
+		first, got := dead.next(t, "page"), good.next(t, "page")
+		if first.Key != got.Key || first.ID != got.ID {
+			t.Errorf("the same page has the keys %s and %s", first.Key, got.Key)
 		}
-		return http.StatusOK
+		if got.Status != "ACTUAL" || got.Duty != "acknowledge" || got.Peer != "XA" ||
+			got.Statement != alert.ID.String() || got.Office != "desk" ||
+			strings.Join(got.Targets, " ") != "XB-L1 XB-L2" {
+			t.Errorf("the page says %+v", got)
+		}
+		pages := untilPages(t, b, 0, 2)
+		if x := pages[0]; !x.Intent() || got.Key != hex.EncodeToString(x.Key) || strings.Join(x.Routes[0].Channels, " ") != "dead good" {
+			t.Errorf("intended: %+v, the page has the key %s", x, got.Key)
+		}
+		x := pages[1]
+		if x.End != hotline.PageDelivered || x.Node != "XB-1" || len(x.Attempts) != 2 || x.Attempts[0].Result != hotline.PageRefused ||
+			x.Attempts[1].Result != hotline.PageTaken {
+			t.Errorf("came of it: %+v", x)
+		}
+		b.submit(t, 0, b.Acknowledgement(now(), alert))
+		if over := good.next(t, "over"); over.Key != got.Key {
+			t.Errorf("over is %s, the page was %s", over.Key, got.Key)
+		}
+		re, err := b.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if pages, _ := pageEntries(t, b.nodes[0], re.Status.Size); len(pages) != 2 {
+			t.Errorf("after the acknowledgement there are %d page entries", len(pages))
+		}
 	})
-	good := newWebhook(t, nil)
-	w := startWithChannels(t, 1, dead.channel(t, "dead"), good.channel(t, "good"))
-	b := w.parties["XB"]
-	alert := w.warn("XA", "XB")
-	first, got := dead.next(t, "page"), good.next(t, "page")
-	if first.Key != got.Key || first.ID != got.ID {
-		t.Errorf("the same page has the keys %s and %s", first.Key, got.Key)
-	}
-	if got.Status != "ACTUAL" || got.Duty != "acknowledge" || got.Peer != "XA" ||
-		got.Statement != alert.ID.String() || got.Office != "desk" ||
-		strings.Join(got.Targets, " ") != "XB-L1 XB-L2" {
-		t.Errorf("the page says %+v", got)
-	}
-	pages := untilPages(t, b, 0, 2)
-	if x := pages[0]; !x.Intent() || got.Key != hex.EncodeToString(x.Key) || strings.Join(x.Routes[0].Channels, " ") != "dead good" {
-		t.Errorf("intended: %+v, the page has the key %s", x, got.Key)
-	}
-	x := pages[1]
-	if x.End != hotline.PageDelivered || x.Node != "XB-1" || len(x.Attempts) != 2 || x.Attempts[0].Result != hotline.PageRefused ||
-		x.Attempts[1].Result != hotline.PageTaken {
-		t.Errorf("came of it: %+v", x)
-	}
-	b.submit(t, 0, b.Acknowledgement(now(), alert))
-	if over := good.next(t, "over"); over.Key != got.Key {
-		t.Errorf("over is %s, the page was %s", over.Key, got.Key)
-	}
-	re, err := b.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if pages, _ := pageEntries(t, b.nodes[0], re.Status.Size); len(pages) != 2 {
-		t.Errorf("after the acknowledgement there are %d page entries", len(pages))
-	}
 }
 
 // Promise: a channel that timed out may still have the page, so it is told that the page is over
 // even if another channel accepted it. Otherwise it would keep calling people for a finished duty.
 func TestTimedOutChannelIsResolved(t *testing.T) {
 	t.Parallel()
-	end := make(chan struct{})
-	slow := newWebhook(t, func(x receivedPage) int {
-		if x.Event == "page" {
-			<-end
+	simulate(t, func(t *testing.T) {
+		end := make(chan struct{})
+		slow := newWebhook(t, func(x receivedPage) int {
+			if x.Event == "page" {
+				<-end
+			}
+			return http.StatusOK
+		})
+		t.Cleanup(func() { close(end) }) // runs before the server's cleanup, which waits for handlers
+		good := newWebhook(t, nil)
+		w := startWithChannels(t, 1, slow.channel(t, "slow"), good.channel(t, "good"))
+		b := w.parties["XB"]
+		alert := w.warn("XA", "XB")
+		got := good.next(t, "page")
+		b.submit(t, 0, b.Acknowledgement(now(), alert))
+		for _, ring := range []*webhook{good, slow} {
+			if over := ring.next(t, "over"); over.Key != got.Key {
+				t.Errorf("over is %s, the page was %s", over.Key, got.Key)
+			}
 		}
-		return http.StatusOK
 	})
-	t.Cleanup(func() { close(end) }) // runs before the server's cleanup, which waits for handlers
-	good := newWebhook(t, nil)
-	w := startWithChannels(t, 1, slow.channel(t, "slow"), good.channel(t, "good"))
-	b := w.parties["XB"]
-	alert := w.warn("XA", "XB")
-	got := good.next(t, "page")
-	b.submit(t, 0, b.Acknowledgement(now(), alert))
-	for _, ring := range []*webhook{good, slow} {
-		if over := ring.next(t, "over"); over.Key != got.Key {
-			t.Errorf("over is %s, the page was %s", over.Key, got.Key)
-		}
-	}
 }
 
 // Promise: a hanging channel blocks neither the next channel, nor the ledger, nor another page.
 func TestHangingPageChannelHoldsUpNothing(t *testing.T) {
 	t.Parallel()
-	// the kernel accepts connections, but nothing answers
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = l.Close() })
-	good := newWebhook(t, nil)
-	hung := good.channel(t, "hung")
-	hung.URL = "http://" + l.Addr().String()
-	w := startWithChannels(t, 1, hung, good.channel(t, "good"))
-	var alerts []*hotline.Statement
-	for range 3 {
-		alerts = append(alerts, w.warn("XA", "XB"))
-	}
-	b := w.parties["XB"]
-	woken := map[string]bool{}
-	for len(woken) < len(alerts) {
-		woken[good.next(t, "page").Statement] = true
-	}
-	for _, st := range alerts {
-		if !woken[st.ID.String()] {
-			t.Errorf("nobody was woken for %s", st.ID.Short())
+	simulate(t, func(t *testing.T) {
+		silent := serveHTTP(t, func(http.ResponseWriter, *http.Request) { <-t.Context().Done() })
+		good := newWebhook(t, nil)
+		hung := good.channel(t, "hung")
+		hung.URL = silent.URL
+		w := startWithChannels(t, 1, hung, good.channel(t, "good"))
+		var alerts []*hotline.Statement
+		for range 3 {
+			alerts = append(alerts, w.warn("XA", "XB"))
 		}
-		b.submit(t, 0, b.Acknowledgement(now(), st))
-	}
+		b := w.parties["XB"]
+		woken := map[string]bool{}
+		for len(woken) < len(alerts) {
+			woken[good.next(t, "page").Statement] = true
+		}
+		for _, st := range alerts {
+			if !woken[st.ID.String()] {
+				t.Errorf("nobody was woken for %s", st.ID.Short())
+			}
+			b.submit(t, 0, b.Acknowledgement(now(), st))
+		}
+	})
 }
 
 // Promise: if a leader dies before its page is accepted, the next leader sends it with the same
 // key, and the log holds only one intent.
 func TestNextLeaderTakesUpThePage(t *testing.T) {
 	t.Parallel()
-	var w *network
-	dead := make(chan struct{})
-	ring := newWebhook(t, nil)
-	var first string // the node that tried first; the test reads it only after dead
-	trying := make(chan receivedPage, 16)
-	ring.answer = func(x receivedPage) int {
-		if x.Event != "page" {
-			return http.StatusOK
-		}
-		trying <- x
-		select {
-		case <-dead:
-			if x.Node != first {
+	simulate(t, func(t *testing.T) {
+		var w *network
+		dead := make(chan struct{})
+		ring := newWebhook(t, nil)
+		var first string // the node that tried first; the test reads it only after dead
+		trying := make(chan receivedPage, 16)
+		ring.answer = func(x receivedPage) int {
+			if x.Event != "page" {
 				return http.StatusOK
 			}
-		default:
+			trying <- x
+			select {
+			case <-dead:
+				if x.Node != first {
+					return http.StatusOK
+				}
+			default:
+			}
+			return http.StatusInternalServerError
 		}
-		return http.StatusInternalServerError
-	}
-	w = startWithChannels(t, 3, ring.channel(t, "ring"))
-	b := w.parties["XB"]
-	w.warn("XA", "XB")
-	x := <-trying
-	lead := b.leader(t)
-	if b.cfgs[lead].Node != x.Node {
-		t.Errorf("%s pages, the leader is %s", x.Node, b.cfgs[lead].Node)
-	}
-	first = x.Node
-	close(dead)
-	b.stop(t, lead)
-	for {
-		y := ring.next(t, "page")
-		if y.Key != x.Key || y.ID != x.ID {
-			t.Fatalf("the page was %s, then %s", x.ID, y.ID)
+		w = startWithChannels(t, 3, ring.channel(t, "ring"))
+		b := w.parties["XB"]
+		w.warn("XA", "XB")
+		x := <-trying
+		lead := b.leader(t)
+		if b.cfgs[lead].Node != x.Node {
+			t.Errorf("%s pages, the leader is %s", x.Node, b.cfgs[lead].Node)
 		}
-		if y.Node != first {
-			break
+		first = x.Node
+		close(dead)
+		b.stop(t, lead)
+		for {
+			y := ring.next(t, "page")
+			if y.Key != x.Key || y.ID != x.ID {
+				t.Fatalf("the page was %s, then %s", x.ID, y.ID)
+			}
+			if y.Node != first {
+				break
+			}
 		}
-	}
-	rest := (lead + 1) % 3
-	pages := untilPages(t, b, rest, 2)
-	if !pages[0].Intent() || pages[1].Intent() || pages[1].End != hotline.PageDelivered || pages[1].Node == first {
-		t.Errorf("the record says %+v, then %+v", pages[0], pages[1])
-	}
+		rest := (lead + 1) % 3
+		pages := untilPages(t, b, rest, 2)
+		if !pages[0].Intent() || pages[1].Intent() || pages[1].End != hotline.PageDelivered || pages[1].Node == first {
+			t.Errorf("the record says %+v, then %+v", pages[0], pages[1])
+		}
+	})
 }
 
 // Promise: every node, leader or not, tests its channels. A failure is reported over the other
 // channels, in the metrics and in the status.
 func TestFailingChannelIsAnAlarm(t *testing.T) {
-	long.Test(t, "waits twenty seconds for the pauses between tests of a channel")
 	t.Parallel()
-	good := newWebhook(t, nil)
-	broken := newWebhook(t, func(receivedPage) int { return http.StatusGone })
-	w := startWithChannels(t, 1, good.channel(t, "good"), broken.channel(t, "broken"))
-	b := w.parties["XB"]
-	if x := good.next(t, "channel-test"); x.Status != "TEST" || x.Channel != "good" {
-		t.Errorf("the test is %+v", x)
-	}
-	if x := good.next(t, "channel-fault"); x.Status != "ACTUAL" || x.Channel != "broken" || x.Node != "XB-1" {
-		t.Errorf("the fault is %+v", x)
-	}
-	re, err := b.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if list := strings.Join(re.Status.Alarms, "\n"); !strings.Contains(list, "the page channel broken of XB-1 fails") {
-		t.Errorf("alarms: %s", list)
-	}
-	families, err := b.nodes[0].Registry().Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	failing := map[string]float64{}
-	for _, f := range families {
-		if f.GetName() == "hotline_page_channel_failing" {
-			for _, m := range f.GetMetric() {
-				failing[m.GetLabel()[0].GetValue()] = m.GetGauge().GetValue()
+	simulate(t, func(t *testing.T) {
+		good := newWebhook(t, nil)
+		broken := newWebhook(t, func(receivedPage) int { return http.StatusGone })
+		w := startWithChannels(t, 1, good.channel(t, "good"), broken.channel(t, "broken"))
+		b := w.parties["XB"]
+		if x := good.next(t, "channel-test"); x.Status != "TEST" || x.Channel != "good" {
+			t.Errorf("the test is %+v", x)
+		}
+		if x := good.next(t, "channel-fault"); x.Status != "ACTUAL" || x.Channel != "broken" || x.Node != "XB-1" {
+			t.Errorf("the fault is %+v", x)
+		}
+		re, err := b.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if list := strings.Join(re.Status.Alarms, "\n"); !strings.Contains(list, "the page channel broken of XB-1 fails") {
+			t.Errorf("alarms: %s", list)
+		}
+		families, err := b.nodes[0].Registry().Gather()
+		if err != nil {
+			t.Fatal(err)
+		}
+		failing := map[string]float64{}
+		for _, f := range families {
+			if f.GetName() == "hotline_page_channel_failing" {
+				for _, m := range f.GetMetric() {
+					failing[m.GetLabel()[0].GetValue()] = m.GetGauge().GetValue()
+				}
 			}
 		}
-	}
-	if failing["broken"] != 1 || failing["good"] != 0 || len(failing) != 2 {
-		t.Errorf("figures: %v", failing)
-	}
-	b.stop(t, 0)
-	b.nodes[0] = w.start(b.cfgs[0])
-	if x := good.next(t, "channel-fault"); x.Channel != "broken" {
-		t.Errorf("after a restart the fault is %+v", x)
-	}
+		if failing["broken"] != 1 || failing["good"] != 0 || len(failing) != 2 {
+			t.Errorf("figures: %v", failing)
+		}
+		b.stop(t, 0)
+		b.nodes[0] = w.start(b.cfgs[0])
+		if x := good.next(t, "channel-fault"); x.Channel != "broken" {
+			t.Errorf("after a restart the fault is %+v", x)
+		}
+	})
 }
 
 // Promise: if a duty ends before anyone was reached, the attempts stop and the log records that.
 // Channels that may have the page are told that it is over, and nobody is paged afterwards.
 func TestCancelledPageIsLoggedAndResolved(t *testing.T) {
 	t.Parallel()
-	ring := newWebhook(t, func(x receivedPage) int {
-		if x.Event == "page" {
-			return http.StatusServiceUnavailable
+	simulate(t, func(t *testing.T) {
+		ring := newWebhook(t, func(x receivedPage) int {
+			if x.Event == "page" {
+				return http.StatusServiceUnavailable
+			}
+			return http.StatusOK
+		})
+		w := startWithChannels(t, 1, ring.channel(t, "ring"))
+		b := w.parties["XB"]
+		alert := w.warn("XA", "XB")
+		first := ring.next(t, "page")
+		b.submit(t, 0, b.Acknowledgement(now(), alert))
+		if over := ring.next(t, "over"); over.Key != first.Key {
+			t.Errorf("over is %s, the page was %s", over.Key, first.Key)
 		}
-		return http.StatusOK
+		pages := untilPages(t, b, 0, 2)
+		if x := pages[1]; x.End != hotline.PageStopped || len(x.Attempts) != 1 || !brokenOff(x.Attempts[0].Result) {
+			t.Errorf("came of it: %+v", x)
+		}
+		for len(ring.got) > 0 {
+			if x := <-ring.got; x.Event == "page" {
+				t.Errorf("after the end %s came", x.ID)
+			}
+		}
 	})
-	w := startWithChannels(t, 1, ring.channel(t, "ring"))
-	b := w.parties["XB"]
-	alert := w.warn("XA", "XB")
-	first := ring.next(t, "page")
-	b.submit(t, 0, b.Acknowledgement(now(), alert))
-	if over := ring.next(t, "over"); over.Key != first.Key {
-		t.Errorf("over is %s, the page was %s", over.Key, first.Key)
-	}
-	pages := untilPages(t, b, 0, 2)
-	if x := pages[1]; x.End != hotline.PageStopped || len(x.Attempts) != 1 || !brokenOff(x.Attempts[0].Result) {
-		t.Errorf("came of it: %+v", x)
-	}
-	for len(ring.got) > 0 {
-		if x := <-ring.got; x.Event == "page" {
-			t.Errorf("after the end %s came", x.ID)
-		}
-	}
 }
 
 // brokenOff reports whether r is a possible result of a cancelled attempt, which races with the
@@ -377,174 +379,184 @@ func brokenOff(r hotline.PageResult) bool {
 // route. If this node has none of an officer's channels, it uses all of its own.
 func TestEachOfficerIsWokenByTheirChannels(t *testing.T) {
 	t.Parallel()
-	east, west := newWebhook(t, nil), newWebhook(t, nil)
-	w := startWithChannels(t, 1, east.channel(t, "east"), west.channel(t, "west"))
-	b := w.parties["XB"]
-	ladder := b.Rungs(1)
-	ladder.Receiving[0].Targets = []string{"XB-L1", "XB-L2", "XB-A1"}
-	for _, c := range []struct{ post, channel string }{{"A1", "elsewhere"}, {"L1", "east"}, {"L2", "west"},
-		{"O1", "east"}, {"R1", "east"}} {
-		ladder.Contacts = append(ladder.Contacts, hotline.Reach{Officer: b.Name(c.post), Channels: []string{c.channel}})
-	}
-	b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
-	w.warn("XA", "XB")
-	woken := map[string]string{}
-	keys := map[string]bool{}
-	for range 2 {
-		x := east.next(t, "page")
-		woken[strings.Join(x.Targets, " ")] = "east"
+	simulate(t, func(t *testing.T) {
+		east, west := newWebhook(t, nil), newWebhook(t, nil)
+		w := startWithChannels(t, 1, east.channel(t, "east"), west.channel(t, "west"))
+		b := w.parties["XB"]
+		ladder := b.Rungs(1)
+		ladder.Receiving[0].Targets = []string{"XB-L1", "XB-L2", "XB-A1"}
+		for _, c := range []struct{ post, channel string }{{"A1", "elsewhere"}, {"L1", "east"}, {"L2", "west"},
+			{"O1", "east"}, {"R1", "east"}} {
+			ladder.Contacts = append(ladder.Contacts, hotline.Reach{Officer: b.Name(c.post), Channels: []string{c.channel}})
+		}
+		b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
+		w.warn("XA", "XB")
+		woken := map[string]string{}
+		keys := map[string]bool{}
+		for range 2 {
+			x := east.next(t, "page")
+			woken[strings.Join(x.Targets, " ")] = "east"
+			keys[x.Key] = true
+		}
+		x := west.next(t, "page")
+		woken[strings.Join(x.Targets, " ")] = "west"
 		keys[x.Key] = true
-	}
-	x := west.next(t, "page")
-	woken[strings.Join(x.Targets, " ")] = "west"
-	keys[x.Key] = true
-	if woken["XB-L1"] != "east" || woken["XB-L2"] != "west" || woken["XB-A1"] != "east" || len(woken) != 3 || len(keys) != 3 {
-		t.Errorf("woken: %v, under %d keys", woken, len(keys))
-	}
-	pages := untilPages(t, b, 0, 2)
-	if len(pages[0].Routes) != 3 || pages[1].End != hotline.PageDelivered {
-		t.Errorf("the record says %+v, then %+v", pages[0], pages[1])
-	}
+		if woken["XB-L1"] != "east" || woken["XB-L2"] != "west" || woken["XB-A1"] != "east" || len(woken) != 3 || len(keys) != 3 {
+			t.Errorf("woken: %v, under %d keys", woken, len(keys))
+		}
+		pages := untilPages(t, b, 0, 2)
+		if len(pages[0].Routes) != 3 || pages[1].End != hotline.PageDelivered {
+			t.Errorf("the record says %+v, then %+v", pages[0], pages[1])
+		}
+	})
 }
 
 // Promise: without an acknowledgement, the rung pages again under the same key as a new message.
 // The log records each repetition, and an exercise is marked as one.
 func TestRepeatedPageRingsAgain(t *testing.T) {
 	t.Parallel()
-	ring := newWebhook(t, nil)
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	a, b := w.parties["XA"], w.parties["XB"]
-	b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}
-	var ahead atomic.Int64 // offset of XB's clock
-	w.startAll(a)
-	b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
-	w.ready()
-	text := a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash), hotlinetest.Status(hotline.Exercise))
-	a.submit(t, 0, text)
-	first := ring.next(t, "page")
-	if first.Status != "EXERCISE" || first.ID != first.Key {
-		t.Errorf("the first alarm is %+v", first)
-	}
-	untilPages(t, b, 0, 2)
-	ahead.Add(int64(61 * time.Second))
-	again := ring.next(t, "page")
-	if again.Key != first.Key || again.ID != first.Key+".1" || again.Status != "EXERCISE" {
-		t.Errorf("the repeated alarm is %+v", again)
-	}
-	pages := untilPages(t, b, 0, 4)
-	if pages[2].Repeat != 1 || !pages[2].Intent() || pages[3].Repeat != 1 || pages[3].End != hotline.PageDelivered {
-		t.Errorf("the record says %+v, then %+v", pages[2], pages[3])
-	}
-	b.submit(t, 0, b.Acknowledgement(now(), text))
-	if over := ring.next(t, "over"); over.Key != first.Key {
-		t.Errorf("over is %s", over.Key)
-	}
+	simulate(t, func(t *testing.T) {
+		ring := newWebhook(t, nil)
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}
+		var ahead atomic.Int64 // offset of XB's clock
+		w.startAll(a)
+		b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
+		w.ready()
+		text := a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash), hotlinetest.Status(hotline.Exercise))
+		a.submit(t, 0, text)
+		first := ring.next(t, "page")
+		if first.Status != "EXERCISE" || first.ID != first.Key {
+			t.Errorf("the first alarm is %+v", first)
+		}
+		untilPages(t, b, 0, 2)
+		ahead.Add(int64(61 * time.Second))
+		again := ring.next(t, "page")
+		if again.Key != first.Key || again.ID != first.Key+".1" || again.Status != "EXERCISE" {
+			t.Errorf("the repeated alarm is %+v", again)
+		}
+		pages := untilPages(t, b, 0, 4)
+		if pages[2].Repeat != 1 || !pages[2].Intent() || pages[3].Repeat != 1 || pages[3].End != hotline.PageDelivered {
+			t.Errorf("the record says %+v, then %+v", pages[2], pages[3])
+		}
+		b.submit(t, 0, b.Acknowledgement(now(), text))
+		if over := ring.next(t, "over"); over.Key != first.Key {
+			t.Errorf("over is %s", over.Key)
+		}
+	})
 }
 
 // Promise: a page shows the duty's deadline, not the time of its rung, and every page after the
 // deadline is marked overdue.
 func TestPageSaysHowLateItIs(t *testing.T) {
 	t.Parallel()
-	ring := newWebhook(t, nil)
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	b := w.parties["XB"]
-	b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}
-	var ahead atomic.Int64 // offset of XB's clock
-	w.startAll(w.parties["XA"])
-	b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
-	w.ready()
-	alert := w.warn("XA", "XB")
-	first := ring.next(t, "page")
-	re, err := b.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var deadline time.Time
-	for _, d := range re.Status.Duties {
-		if d.Class == hotline.DutyAcknowledge && d.Subject == alert.ID {
-			deadline = time.UnixMilli(int64(d.Deadline)).UTC()
+	simulate(t, func(t *testing.T) {
+		ring := newWebhook(t, nil)
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		b := w.parties["XB"]
+		b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}
+		var ahead atomic.Int64 // offset of XB's clock
+		w.startAll(w.parties["XA"])
+		b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
+		w.ready()
+		alert := w.warn("XA", "XB")
+		first := ring.next(t, "page")
+		re, err := b.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	if !first.Due.Equal(deadline) || first.Overdue {
-		t.Errorf("the first page says due %v and overdue %t, the deadline is %v", first.Due, first.Overdue, deadline)
-	}
-	ahead.Store(int64(time.Until(deadline) + 18*time.Minute))
-	for x := first; x.Key == first.Key; {
-		if x = ring.next(t, "page"); x.Key != first.Key && (!x.Due.Equal(deadline) || !x.Overdue) {
-			t.Errorf("18 minutes late the page says due %v and overdue %t, the deadline was %v", x.Due, x.Overdue, deadline)
+		var deadline time.Time
+		for _, d := range re.Status.Duties {
+			if d.Class == hotline.DutyAcknowledge && d.Subject == alert.ID {
+				deadline = time.UnixMilli(int64(d.Deadline)).UTC()
+			}
 		}
-	}
+		if !first.Due.Equal(deadline) || first.Overdue {
+			t.Errorf("the first page says due %v and overdue %t, the deadline is %v", first.Due, first.Overdue, deadline)
+		}
+		ahead.Store(int64(time.Until(deadline) + 18*time.Minute))
+		for x := first; x.Key == first.Key; {
+			if x = ring.next(t, "page"); x.Key != first.Key && (!x.Due.Equal(deadline) || !x.Overdue) {
+				t.Errorf("18 minutes late the page says due %v and overdue %t, the deadline was %v", x.Due, x.Overdue, deadline)
+			}
+		}
+	})
 }
 
 // Promise: one unreachable officer does not block repeats to the others, because each repeat ends
 // the retries of the previous delivery.
 func TestDeadRouteHoldsBackNoRepeat(t *testing.T) {
 	t.Parallel()
-	// Both channels refuse pages for XB-L2, since each is a spare for the other.
-	ring, dead := &webhook{got: make(chan receivedPage, 256)}, &webhook{got: make(chan receivedPage, 256)}
-	both := newWebhook(t, func(x receivedPage) int {
-		if !slices.Contains(x.Targets, "XB-L2") {
-			ring.got <- x
-		} else if x.Event == "page" {
-			dead.got <- x
-			return http.StatusServiceUnavailable
+	simulate(t, func(t *testing.T) {
+		// Both channels refuse pages for XB-L2, since each is a spare for the other.
+		ring, dead := &webhook{got: make(chan receivedPage, 256)}, &webhook{got: make(chan receivedPage, 256)}
+		both := newWebhook(t, func(x receivedPage) int {
+			if !slices.Contains(x.Targets, "XB-L2") {
+				ring.got <- x
+			} else if x.Event == "page" {
+				dead.got <- x
+				return http.StatusServiceUnavailable
+			}
+			return http.StatusOK
+		})
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		b.cfgs[0].Pages = []config.Page{both.channel(t, "ring"), both.channel(t, "dead")}
+		var ahead atomic.Int64 // offset of XB's clock
+		w.startAll(a)
+		b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
+		w.ready()
+		ladder := b.Rungs(1)
+		ladder.Receiving[0].Targets, ladder.Receiving[0].Repeat = []string{"XB-L1", "XB-L2"}, 100
+		for _, c := range []struct{ post, channel string }{{"A1", "ring"}, {"L1", "ring"}, {"L2", "dead"}, {"O1", "ring"}, {"R1", "ring"}} {
+			ladder.Contacts = append(ladder.Contacts, hotline.Reach{Officer: b.Name(c.post), Channels: []string{c.channel}})
 		}
-		return http.StatusOK
+		b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
+		text := a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash))
+		a.submit(t, 0, text)
+		first := ring.next(t, "page")
+		dead.next(t, "page")
+		for n := range 2 {
+			ahead.Add(int64(61 * time.Second))
+			if x := ring.next(t, "page"); x.ID != fmt.Sprintf("%s.%d", first.Key, n+1) {
+				t.Errorf("%s rings as repetition %d of %s", x.ID, n+1, first.Key)
+			}
+			for x := dead.next(t, "page"); x.ID != fmt.Sprintf("%s.%d", x.Key, n+1); {
+				// skip retries of the previous delivery
+				x = dead.next(t, "page")
+			}
+		}
+		pages := untilPages(t, b, 0, 4)
+		if pages[1].End != hotline.PagePartly || pages[2].Repeat != 1 || !pages[2].Intent() || pages[3].End != hotline.PagePartly {
+			t.Errorf("the record says %+v, then %+v, then %+v", pages[1], pages[2], pages[3])
+		}
+		b.submit(t, 0, b.Acknowledgement(now(), text))
+		if over := ring.next(t, "over"); over.Key != first.Key {
+			t.Errorf("over is %s", over.Key)
+		}
 	})
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	a, b := w.parties["XA"], w.parties["XB"]
-	b.cfgs[0].Pages = []config.Page{both.channel(t, "ring"), both.channel(t, "dead")}
-	var ahead atomic.Int64 // offset of XB's clock
-	w.startAll(a)
-	b.nodes = append(b.nodes, w.startAt(b.cfgs[0], func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }))
-	w.ready()
-	ladder := b.Rungs(1)
-	ladder.Receiving[0].Targets, ladder.Receiving[0].Repeat = []string{"XB-L1", "XB-L2"}, 100
-	for _, c := range []struct{ post, channel string }{{"A1", "ring"}, {"L1", "ring"}, {"L2", "dead"}, {"O1", "ring"}, {"R1", "ring"}} {
-		ladder.Contacts = append(ladder.Contacts, hotline.Reach{Officer: b.Name(c.post), Channels: []string{c.channel}})
-	}
-	b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
-	text := a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash))
-	a.submit(t, 0, text)
-	first := ring.next(t, "page")
-	dead.next(t, "page")
-	for n := range 2 {
-		ahead.Add(int64(61 * time.Second))
-		if x := ring.next(t, "page"); x.ID != fmt.Sprintf("%s.%d", first.Key, n+1) {
-			t.Errorf("%s rings as repetition %d of %s", x.ID, n+1, first.Key)
-		}
-		for x := dead.next(t, "page"); x.ID != fmt.Sprintf("%s.%d", x.Key, n+1); {
-			// skip retries of the previous delivery
-			x = dead.next(t, "page")
-		}
-	}
-	pages := untilPages(t, b, 0, 4)
-	if pages[1].End != hotline.PagePartly || pages[2].Repeat != 1 || !pages[2].Intent() || pages[3].End != hotline.PagePartly {
-		t.Errorf("the record says %+v, then %+v, then %+v", pages[1], pages[2], pages[3])
-	}
-	b.submit(t, 0, b.Acknowledgement(now(), text))
-	if over := ring.next(t, "over"); over.Key != first.Key {
-		t.Errorf("over is %s", over.Key)
-	}
 }
 
 // Promise: a leader without channels at once closes a former leader's pages as failed, so that none
 // stays open in the log.
 func TestLeaderWithoutChannelsEndsPages(t *testing.T) {
 	t.Parallel()
-	ring := newWebhook(t, func(receivedPage) int { return http.StatusServiceUnavailable })
-	w := startWithChannels(t, 1, ring.channel(t, "ring"))
-	b := w.parties["XB"]
-	w.warn("XA", "XB")
-	ring.next(t, "page")
-	b.stop(t, 0)
-	b.cfgs[0].Pages = nil
-	b.nodes[0] = w.start(b.cfgs[0])
-	w.ready()
-	pages := untilPages(t, b, 0, 2)
-	if x := pages[1]; x.End != hotline.PageFailed || len(x.Attempts) != 1 || x.Attempts[0].Result != hotline.PageAbsent {
-		t.Errorf("came of it: %+v", x)
-	}
+	simulate(t, func(t *testing.T) {
+		ring := newWebhook(t, func(receivedPage) int { return http.StatusServiceUnavailable })
+		w := startWithChannels(t, 1, ring.channel(t, "ring"))
+		b := w.parties["XB"]
+		w.warn("XA", "XB")
+		ring.next(t, "page")
+		b.stop(t, 0)
+		b.cfgs[0].Pages = nil
+		b.nodes[0] = w.start(b.cfgs[0])
+		w.ready()
+		pages := untilPages(t, b, 0, 2)
+		if x := pages[1]; x.End != hotline.PageFailed || len(x.Attempts) != 1 || x.Attempts[0].Result != hotline.PageAbsent {
+			t.Errorf("came of it: %+v", x)
+		}
+	})
 }
 
 // logHook is a log handler that calls f before it writes a line containing these words.
@@ -569,38 +581,40 @@ func (h *logHook) Handle(_ context.Context, r slog.Record) error {
 // the acceptance and its log entry.
 func TestPageIsResolvedIfDutyEndsDuringDelivery(t *testing.T) {
 	t.Parallel()
-	ring := newWebhook(t, nil)
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	a, b := w.parties["XA"], w.parties["XB"]
-	b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}
-	taken, done := make(chan struct{}), make(chan struct{})
-	alerted := atomic.Bool{}
-	w.startAll(a)
-	w.startStopping(b, func(o *node.Options) {
-		o.Logger = slog.New(&logHook{slog.DiscardHandler, "a page channel took it", func() {
-			if alerted.CompareAndSwap(true, false) {
-				close(taken)
-				<-done
+	simulate(t, func(t *testing.T) {
+		ring := newWebhook(t, nil)
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}
+		taken, done := make(chan struct{}), make(chan struct{})
+		alerted := atomic.Bool{}
+		w.startAll(a)
+		w.startStopping(b, func(o *node.Options) {
+			o.Logger = slog.New(&logHook{slog.DiscardHandler, "a page channel took it", func() {
+				if alerted.CompareAndSwap(true, false) {
+					close(taken)
+					<-done
+				}
+			}})
+		})
+		w.ready()
+		for tested := filepath.Join(b.cfgs[0].Data, "page-ring.tested"); ; pause(t) {
+			// the channel test has been logged
+			if _, err := os.Stat(tested); err == nil || t.Context().Err() != nil {
+				break
 			}
-		}})
-	})
-	w.ready()
-	for tested := filepath.Join(b.cfgs[0].Data, "page-ring.tested"); ; pause(t) {
-		// the channel test has been logged
-		if _, err := os.Stat(tested); err == nil || t.Context().Err() != nil {
-			break
 		}
-	}
-	alerted.Store(true)
-	alert := w.warn("XA", "XB")
-	<-taken
-	b.submit(t, 0, b.Acknowledgement(now(), alert))
-	close(done)
-	page := ring.next(t, "page")
-	if over := ring.next(t, "over"); over.Key != page.Key {
-		t.Errorf("over is %s, the page was %s", over.Key, page.Key)
-	}
-	if pages := untilPages(t, b, 0, 2); pages[1].End != hotline.PageDelivered {
-		t.Errorf("came of it: %+v", pages[1])
-	}
+		alerted.Store(true)
+		alert := w.warn("XA", "XB")
+		<-taken
+		b.submit(t, 0, b.Acknowledgement(now(), alert))
+		close(done)
+		page := ring.next(t, "page")
+		if over := ring.next(t, "over"); over.Key != page.Key {
+			t.Errorf("over is %s, the page was %s", over.Key, page.Key)
+		}
+		if pages := untilPages(t, b, 0, 2); pages[1].End != hotline.PageDelivered {
+			t.Errorf("came of it: %+v", pages[1])
+		}
+	})
 }

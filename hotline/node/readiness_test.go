@@ -27,90 +27,98 @@ func finding(n *node.Node, code ready.Code) *ready.Finding {
 // leads.
 func TestEachNodeKnowsTheFaultsOfTheOthers(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	a := w.parties["XA"]
-	for _, c := range a.cfgs[:2] {
-		c.Pages = []config.Page{{Name: "radio", Kind: "command", Argv: []string{"/bin/true"}}}
-	}
-	w.startAll(a)
-	for _, n := range a.nodes {
-		until(t, "the node without channels is named", func() bool {
-			f := finding(n, ready.NoChannel)
-			return f != nil && slices.Equal(f.About, []string{"XA-3"}) && len(n.Ready().Programs) == 3
-		})
-	}
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		a := w.parties["XA"]
+		for _, c := range a.cfgs[:2] {
+			c.Pages = []config.Page{{Name: "radio", Kind: "command", Argv: []string{"/bin/true"}}}
+		}
+		w.startAll(a)
+		for _, n := range a.nodes {
+			until(t, "the node without channels is named", func() bool {
+				f := finding(n, ready.NoChannel)
+				return f != nil && slices.Equal(f.About, []string{"XA-3"}) && len(n.Ready().Programs) == 3
+			})
+		}
+	})
 }
 
 // Promise: a persistent finding pages the technicians with its code, but not its text.
 func TestFindingPagesTheTechnicians(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	bell, a := newWebhook(t, nil), w.parties["XA"]
-	a.cfgs[0].Pages = []config.Page{bell.channel(t, "mail")}
-	begun := time.Now()
-	w.startAt(a.cfgs[0], func() time.Time { return begun.Add(20 * time.Since(begun)) })
-	got := bell.next(t, "not-ready")
-	if !strings.Contains(got.Duty, string(ready.LineDown)) || got.Peer != "" || got.Office != "technician" || len(got.Targets) == 0 {
-		t.Errorf("the page says %+v", got)
-	}
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		bell, a := newWebhook(t, nil), w.parties["XA"]
+		a.cfgs[0].Pages = []config.Page{bell.channel(t, "mail")}
+		begun := time.Now()
+		w.startAt(a.cfgs[0], func() time.Time { return begun.Add(20 * time.Since(begun)) })
+		got := bell.next(t, "not-ready")
+		if !strings.Contains(got.Duty, string(ready.LineDown)) || got.Peer != "" || got.Office != "technician" || len(got.Targets) == 0 {
+			t.Errorf("the page says %+v", got)
+		}
+	})
 }
 
 // Promise: if all officers of a rung were removed, the remaining officers are paged over every
 // channel.
 func TestRungWithoutValidOfficerFallsBack(t *testing.T) {
 	t.Parallel()
-	first, second := newWebhook(t, nil), newWebhook(t, nil)
-	w := startWithChannels(t, 1, first.channel(t, "first"), second.channel(t, "second"))
-	a, b := w.parties["XA"], w.parties["XB"]
-	rungs := []hotline.Rung{{Office: "desk", Targets: []string{"XB-L1"}},
-		{Permille: hotline.Deadline, Office: "director", Targets: []string{"XB-A1"}}}
-	ladder := &hotline.Ladder{Number: 1, Owing: rungs[1:], Receiving: rungs}
-	b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
-	page := b.Page(2)
-	page.Nodes, page.Issued = b.page.Nodes, now()
-	page.OfficerByName("XB-L1").Revoked = now()
-	b.publish(t, b.SignDirectory(page))
-	if f := finding(b.nodes[0], ready.LadderStale); f == nil || !slices.Equal(f.About, []string{"XB-L1"}) {
-		t.Errorf("finding %+v", f)
-	}
-	seen := b.watch(t, 0)
-	a.submit(t, 0, a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash)))
-	event := wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventPage && e.Duty == hotline.DutyAcknowledge })
-	for _, targets := range [][]string{event.Targets, first.next(t, "page").Targets, second.next(t, "page").Targets} {
-		if !slices.Equal(targets, []string{"XB-L2"}) {
-			t.Errorf("%v are paged, want XB-L2", targets)
+	simulate(t, func(t *testing.T) {
+		first, second := newWebhook(t, nil), newWebhook(t, nil)
+		w := startWithChannels(t, 1, first.channel(t, "first"), second.channel(t, "second"))
+		a, b := w.parties["XA"], w.parties["XB"]
+		rungs := []hotline.Rung{{Office: "desk", Targets: []string{"XB-L1"}},
+			{Permille: hotline.Deadline, Office: "director", Targets: []string{"XB-A1"}}}
+		ladder := &hotline.Ladder{Number: 1, Owing: rungs[1:], Receiving: rungs}
+		b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
+		page := b.Page(2)
+		page.Nodes, page.Issued = b.page.Nodes, now()
+		page.OfficerByName("XB-L1").Revoked = now()
+		b.publish(t, b.SignDirectory(page))
+		if f := finding(b.nodes[0], ready.LadderStale); f == nil || !slices.Equal(f.About, []string{"XB-L1"}) {
+			t.Errorf("finding %+v", f)
 		}
-	}
+		seen := b.watch(t, 0)
+		a.submit(t, 0, a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash)))
+		event := wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventPage && e.Duty == hotline.DutyAcknowledge })
+		for _, targets := range [][]string{event.Targets, first.next(t, "page").Targets, second.next(t, "page").Targets} {
+			if !slices.Equal(targets, []string{"XB-L2"}) {
+				t.Errorf("%v are paged, want XB-L2", targets)
+			}
+		}
+	})
 }
 
 // Promise: a jump of one node's clock affects neither the log nor the officers, and is reported as
 // a finding while it lasts.
 func TestClockJumpStaysOutOfTheLog(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	a, b := w.parties["XA"], w.parties["XB"]
-	var jump atomic.Int64
-	var opt node.Options
-	begun := time.Now()
-	opt.ReadClocks(func() (time.Time, time.Duration) {
-		return time.Now().Round(0).Add(time.Duration(jump.Load())), time.Since(begun)
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		var jump atomic.Int64
+		var opt node.Options
+		begun := time.Now()
+		opt.ReadClocks(func() (time.Time, time.Duration) {
+			return time.Now().Round(0).Add(time.Duration(jump.Load())), time.Since(begun)
+		})
+		w.startAll(a)
+		b.nodes = append(b.nodes, w.startWith(b.cfgs[0], opt))
+		w.ready()
+		seen := b.watch(t, 0)
+		jump.Store(int64(30 * 24 * time.Hour))
+		text := a.Text(now(), "XB", "words")
+		a.submit(t, 0, text)
+		if e := wait(t, seen, received(hotline.KindText)); e.Time > now() {
+			t.Errorf("log time is %d ms ahead", e.Time-now())
+		}
+		if finding(b.nodes[0], ready.ClockJumped) == nil {
+			t.Error("the jump is no finding")
+		}
+		jump.Store(0)
+		b.submit(t, 0, b.Acknowledgement(now(), text))
+		if f := finding(b.nodes[0], ready.ClockJumped); f != nil {
+			t.Errorf("the finding stays: %v", f)
+		}
 	})
-	w.startAll(a)
-	b.nodes = append(b.nodes, w.startWith(b.cfgs[0], opt))
-	w.ready()
-	seen := b.watch(t, 0)
-	jump.Store(int64(30 * 24 * time.Hour))
-	text := a.Text(now(), "XB", "words")
-	a.submit(t, 0, text)
-	if e := wait(t, seen, received(hotline.KindText)); e.Time > now() {
-		t.Errorf("log time is %d ms ahead", e.Time-now())
-	}
-	if finding(b.nodes[0], ready.ClockJumped) == nil {
-		t.Error("the jump is no finding")
-	}
-	jump.Store(0)
-	b.submit(t, 0, b.Acknowledgement(now(), text))
-	if f := finding(b.nodes[0], ready.ClockJumped); f != nil {
-		t.Errorf("the finding stays: %v", f)
-	}
 }

@@ -13,25 +13,27 @@ import (
 // Promise: once any node has accepted a draft or statement, an officer can read it from every node.
 func TestOfficerFindsWhatAnyNodeHasTaken(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	p := w.parties["XA"]
-	w.startAll(p)
-	w.ready()
-	for i := range 12 {
-		at, other := i%3, (i+1+i/3%2)%3
-		draft := p.drafted(t)
-		p.commit(t, at, draft.Header.Kind, &desk.Request{Draft: &desk.DraftRequest{Statement: draft.Raw}})
-		re, err := p.ask(t, other, &desk.Request{Drafts: &desk.DraftsRequest{}})
-		if err != nil || re == nil || re.Draft.ID != draft.ID {
-			// the newest draft is in the last reply
-			t.Fatalf("node %d took a draft, and node %d does not have this draft: %v", at+1, other+1, err)
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		p := w.parties["XA"]
+		w.startAll(p)
+		w.ready()
+		for i := range 12 {
+			at, other := i%3, (i+1+i/3%2)%3
+			draft := p.drafted(t)
+			p.commit(t, at, draft.Header.Kind, &desk.Request{Draft: &desk.DraftRequest{Statement: draft.Raw}})
+			re, err := p.ask(t, other, &desk.Request{Drafts: &desk.DraftsRequest{}})
+			if err != nil || re == nil || re.Draft.ID != draft.ID {
+				// the newest draft is in the last reply
+				t.Fatalf("node %d took a draft, and node %d does not have this draft: %v", at+1, other+1, err)
+			}
+			st := p.By(p.Header(hotline.KindText, now(), hotlinetest.To("XB")), &hotline.Note{Text: "words"}, "O1")
+			p.submit(t, at, st)
+			if _, err := p.ask(t, other, &desk.Request{Show: &desk.ShowRequest{ID: st.ID.String()}}); err != nil {
+				t.Fatalf("node %d took a statement, and node %d says: %v", at+1, other+1, err)
+			}
 		}
-		st := p.By(p.Header(hotline.KindText, now(), hotlinetest.To("XB")), &hotline.Note{Text: "words"}, "O1")
-		p.submit(t, at, st)
-		if _, err := p.ask(t, other, &desk.Request{Show: &desk.ShowRequest{ID: st.ID.String()}}); err != nil {
-			t.Fatalf("node %d took a statement, and node %d says: %v", at+1, other+1, err)
-		}
-	}
+	})
 }
 
 // drafted returns an alert that only one of its two authors has signed.
@@ -54,43 +56,47 @@ func (p *party) drafted(t *testing.T) *hotline.Statement {
 // Promise: a desk hears at once that a draft was withdrawn, so that it stops ringing for it.
 func TestWithdrawalReachesTheWatch(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	p := w.parties["XA"]
-	w.startAll(p)
-	w.ready()
-	seen, draft := p.watch(t, 0), p.drafted(t)
-	author := desk.Officer{Name: p.Name("O1"), Key: p.Officer("O1").Public().ID(), Roles: hotline.Roles}
-	for _, r := range []*desk.Request{{Draft: &desk.DraftRequest{Statement: draft.Raw}},
-		{Withdraw: &desk.WithdrawRequest{ID: draft.ID}}} {
-		if err := p.nodes[0].Handle(t.Context(), author, r, func(*desk.Reply) error { return nil }); err != nil {
-			t.Fatal(err)
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		p := w.parties["XA"]
+		w.startAll(p)
+		w.ready()
+		seen, draft := p.watch(t, 0), p.drafted(t)
+		author := desk.Officer{Name: p.Name("O1"), Key: p.Officer("O1").Public().ID(), Roles: hotline.Roles}
+		for _, r := range []*desk.Request{{Draft: &desk.DraftRequest{Statement: draft.Raw}},
+			{Withdraw: &desk.WithdrawRequest{ID: draft.ID}}} {
+			if err := p.nodes[0].Handle(t.Context(), author, r, func(*desk.Reply) error { return nil }); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventWake && e.ID == draft.ID && e.Kind == 0 })
+		wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventWake && e.ID == draft.ID && e.Kind == 0 })
+	})
 }
 
 // Promise: a node lists the statements of one case page by page, and none of another case.
 func TestInboxListsOneCase(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	p := w.parties["XA"]
-	w.startAll(p)
-	w.ready()
-	w.warn("XA", "XB")
-	alert := w.warn("XA", "XB")
-	w.warn("XA", "XB")
-	var got []hotline.ID
-	for ask, more := (&desk.InboxRequest{Limit: 2, Case: alert.InCase()}), true; more; {
-		r, err := p.ask(t, 0, &desk.Request{Inbox: ask})
-		if err != nil {
-			t.Fatal(err)
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		p := w.parties["XA"]
+		w.startAll(p)
+		w.ready()
+		w.warn("XA", "XB")
+		alert := w.warn("XA", "XB")
+		w.warn("XA", "XB")
+		var got []hotline.ID
+		for ask, more := (&desk.InboxRequest{Limit: 2, Case: alert.InCase()}), true; more; {
+			r, err := p.ask(t, 0, &desk.Request{Inbox: ask})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, it := range r.Inbox.Items {
+				got = append(got, it.ID)
+			}
+			ask.Before, more = r.Inbox.Before, r.Inbox.More
 		}
-		for _, it := range r.Inbox.Items {
-			got = append(got, it.ID)
+		if want := []hotline.ID{alert.ID, *alert.Header.Re, alert.InCase().ID}; !slices.Equal(got, want) {
+			t.Errorf("got %v, want %v", got, want)
 		}
-		ask.Before, more = r.Inbox.Before, r.Inbox.More
-	}
-	if want := []hotline.ID{alert.ID, *alert.Header.Re, alert.InCase().ID}; !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
-	}
+	})
 }

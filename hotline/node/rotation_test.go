@@ -70,73 +70,77 @@ func hasEvent(kind desk.EventType, st *hotline.Statement) func(desk.Event) bool 
 // logged under the old keys is still delivered, and every node reads bodies under the old key.
 func TestRotationLeavesNothingStuckOrUnreadable(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	w.ready()
-	a, b := w.parties["XA"], w.parties["XB"]
-	for i := range b.nodes {
-		b.stop(t, i)
-	}
-	seen := a.watch(t, 0)
-	early := w.warn("XA", "XB")
-
-	d, give := a.nextKeys(t)
-	give(0)
-	give(1)
-	a.refuses(t, d, "XA-3 lacks them")
-	give(2)
-	a.publish(t, a.SignDirectory(d))
-
-	b.nodes = nil
-	w.startAll(b)
-	wait(t, seen, hasEvent(desk.EventSettled, early))
-	late := a.Text(now(), "XB", "under the new log key")
-	a.submit(t, 0, late)
-	wait(t, seen, hasEvent(desk.EventSettled, late))
-	seenB := b.watch(t, 0)
-	text := b.Text(now(), "XA", "sealed to the old key")
-	b.submit(t, 0, text)
-	wait(t, seenB, hasEvent(desk.EventSettled, text))
-	for i := range a.nodes {
-		if why := a.unreadable(t, i, early) + a.unreadable(t, i, text); why != "" {
-			t.Errorf("node %d: %s", i+1, why)
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		for i := range b.nodes {
+			b.stop(t, i)
 		}
-	}
+		seen := a.watch(t, 0)
+		early := w.warn("XA", "XB")
+
+		d, give := a.nextKeys(t)
+		give(0)
+		give(1)
+		a.refuses(t, d, "XA-3 lacks them")
+		give(2)
+		a.publish(t, a.SignDirectory(d))
+
+		b.nodes = nil
+		w.startAll(b)
+		wait(t, seen, hasEvent(desk.EventSettled, early))
+		late := a.Text(now(), "XB", "under the new log key")
+		a.submit(t, 0, late)
+		wait(t, seen, hasEvent(desk.EventSettled, late))
+		seenB := b.watch(t, 0)
+		text := b.Text(now(), "XA", "sealed to the old key")
+		b.submit(t, 0, text)
+		wait(t, seenB, hasEvent(desk.EventSettled, text))
+		for i := range a.nodes {
+			if why := a.unreadable(t, i, early) + a.unreadable(t, i, text); why != "" {
+				t.Errorf("node %d: %s", i+1, why)
+			}
+		}
+	})
 }
 
 // Promise: after both parties have changed keys, the group's own statements still go out and are
 // read, and a desk that missed the change gets the retired key that verifies them.
 func TestAutomaticAlertAfterRotation(t *testing.T) {
 	t.Parallel()
-	terms := hotlinetest.Terms("crisis")
-	terms.Alert = allDurations(2000)
-	w := newNetwork(t, terms, 1, "XA", "XB")
-	w.ready()
-	a, b := w.parties["XA"], w.parties["XB"]
-	for _, p := range []*party{a, b} {
-		d, give := p.nextKeys(t)
-		give(0)
-		p.publish(t, p.SignDirectory(d))
-	}
-	seen := b.watch(t, 0)
-	detection := a.Detection(now())
-	a.submit(t, 0, detection)
-	a.submit(t, 0, a.Assessment(now(), detection, []hotline.Party{"XB"}))
-	alert, v := b.statement(t, wait(t, seen, received(hotline.KindAutomaticAlert)).ID)
-	if v.Unreadable != "" || alert.Header.Authors[0] == a.Service.Public().ID() {
-		t.Errorf("signed by %v, unreadable: %q", alert.Header.Authors, v.Unreadable)
-	}
+	simulate(t, func(t *testing.T) {
+		terms := hotlinetest.Terms("crisis")
+		terms.Alert = allDurations(2000)
+		w := newNetwork(t, terms, 1, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		for _, p := range []*party{a, b} {
+			d, give := p.nextKeys(t)
+			give(0)
+			p.publish(t, p.SignDirectory(d))
+		}
+		seen := b.watch(t, 0)
+		detection := a.Detection(now())
+		a.submit(t, 0, detection)
+		a.submit(t, 0, a.Assessment(now(), detection, []hotline.Party{"XB"}))
+		alert, v := b.statement(t, wait(t, seen, received(hotline.KindAutomaticAlert)).ID)
+		if v.Unreadable != "" || alert.Header.Authors[0] == a.Service.Public().ID() {
+			t.Errorf("signed by %v, unreadable: %q", alert.Header.Authors, v.Unreadable)
+		}
 
-	third := a.Page(3)
-	third.Nodes, third.Issued = a.page.Nodes, now()
-	// The fixture's directory has the first keys again.
-	if err := a.nodes[0].Publish(t.Context(), desk.PublishRequest{Document: a.SignDirectory(third), Reinstate: true}); err != nil {
-		t.Fatal(err)
-	}
-	have := []desk.Directory{{Party: "XA", Number: 1}, {Party: "XB", Number: 2}}
-	re, err := a.ask(t, 0, &desk.Request{Documents: &desk.DocumentsRequest{Convention: 1, Have: have}})
-	if err != nil || len(re.Documents.Raw) != 2 {
-		t.Errorf("a desk with directory 1 does not get directories 2 and 3: %v", err)
-	}
+		third := a.Page(3)
+		third.Nodes, third.Issued = a.page.Nodes, now()
+		// The fixture's directory has the first keys again.
+		if err := a.nodes[0].Publish(t.Context(), desk.PublishRequest{Document: a.SignDirectory(third), Reinstate: true}); err != nil {
+			t.Fatal(err)
+		}
+		have := []desk.Directory{{Party: "XA", Number: 1}, {Party: "XB", Number: 2}}
+		re, err := a.ask(t, 0, &desk.Request{Documents: &desk.DocumentsRequest{Convention: 1, Have: have}})
+		if err != nil || len(re.Documents.Raw) != 2 {
+			t.Errorf("a desk with directory 1 does not get directories 2 and 3: %v", err)
+		}
+	})
 }
 
 // Promise: the order to destroy a key is refused while a duty needs the key. A directory that also
@@ -144,47 +148,49 @@ func TestAutomaticAlertAfterRotation(t *testing.T) {
 // the body is unreadable.
 func TestKeyIsDestroyedOnlyWhenNothingNeedsIt(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	w.ready()
-	a, b := w.parties["XA"], w.parties["XB"]
-	seen := a.watch(t, 0)
-	text := b.Text(now(), "XA", "to be forgotten")
-	b.submit(t, 0, text)
-	wait(t, seen, hasEvent(desk.EventReceived, text))
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		seen := a.watch(t, 0)
+		text := b.Text(now(), "XA", "to be forgotten")
+		b.submit(t, 0, text)
+		wait(t, seen, hasEvent(desk.EventReceived, text))
 
-	d, give := a.nextKeys(t)
-	give(0)
-	order := *d
-	order.Number, order.Prefixes = 3, []hotline.ID{hotline.DestructionMark(a.Sealing.Public().ID())}
-	a.refuses(t, &order, "in force")
-	a.publish(t, a.SignDirectory(d))
-	a.refuses(t, &order, text.ID.Short()+" needs it")
-	order.UTCOffset = 3_600_000
-	a.publish(t, a.SignDirectory(&order))
+		d, give := a.nextKeys(t)
+		give(0)
+		order := *d
+		order.Number, order.Prefixes = 3, []hotline.ID{hotline.DestructionMark(a.Sealing.Public().ID())}
+		a.refuses(t, &order, "in force")
+		a.publish(t, a.SignDirectory(d))
+		a.refuses(t, &order, text.ID.Short()+" needs it")
+		order.UTCOffset = 3_600_000
+		a.publish(t, a.SignDirectory(&order))
 
-	until := func(what string, done func() bool) {
-		t.Helper()
-		for end := time.Now().Add(deadline); !done(); time.Sleep(20 * time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatalf("never %s: %v", what, a.nodes[0].Ready())
+		until := func(what string, done func() bool) {
+			t.Helper()
+			for end := time.Now().Add(deadline); !done(); time.Sleep(20 * time.Millisecond) {
+				if time.Now().After(end) {
+					t.Fatalf("never %s: %v", what, a.nodes[0].Ready())
+				}
 			}
 		}
-	}
-	until("a finding", func() bool {
-		return slices.ContainsFunc(a.nodes[0].Ready().Findings, func(f ready.Finding) bool { return f.Code == ready.KeyNotDestroyed })
+		until("a finding", func() bool {
+			return slices.ContainsFunc(a.nodes[0].Ready().Findings, func(f ready.Finding) bool { return f.Code == ready.KeyNotDestroyed })
+		})
+		if why := a.unreadable(t, 0, text); why != "" {
+			t.Fatalf("unreadable while its duty is open: %s", why)
+		}
+		a.submit(t, 0, a.Acknowledgement(now(), text))
+		until("unreadable", func() bool { return a.unreadable(t, 0, text) != "" })
+		if why := a.unreadable(t, 0, text); !strings.Contains(why, "destroyed") || !strings.Contains(why, "directory 3") {
+			t.Errorf("the desk says %q", why)
+		}
+		if _, err := os.Stat(filepath.Join(a.cfgs[0].Keys.Dir, "sealing.key")); !os.IsNotExist(err) {
+			t.Errorf("the key's file: %v", err)
+		}
+		if why := b.unreadable(t, 0, text); why != "" {
+			t.Errorf("the sender's copy: %s", why)
+		}
 	})
-	if why := a.unreadable(t, 0, text); why != "" {
-		t.Fatalf("unreadable while its duty is open: %s", why)
-	}
-	a.submit(t, 0, a.Acknowledgement(now(), text))
-	until("unreadable", func() bool { return a.unreadable(t, 0, text) != "" })
-	if why := a.unreadable(t, 0, text); !strings.Contains(why, "destroyed") || !strings.Contains(why, "directory 3") {
-		t.Errorf("the desk says %q", why)
-	}
-	if _, err := os.Stat(filepath.Join(a.cfgs[0].Keys.Dir, "sealing.key")); !os.IsNotExist(err) {
-		t.Errorf("the key's file: %v", err)
-	}
-	if why := b.unreadable(t, 0, text); why != "" {
-		t.Errorf("the sender's copy: %s", why)
-	}
 }

@@ -20,64 +20,66 @@ func (p *party) suspend(t *testing.T, post string) error {
 // key is removed.
 func TestSuspendedKeyIsBarred(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-	w.ready()
-	a := w.parties["XA"]
-	detection := a.Detection(now())
-	a.submit(t, 0, detection)
-	assessment := a.Assessment(now(), detection, []hotline.Party{"XB"})
-	a.submit(t, 0, assessment)
-	alert := a.Alert(now(), assessment, []hotline.Party{"XB"})
-	open, err := a.connectDesk(t, "O1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ended, duties := startWatch(t, open), len(a.status(t).Duties)
-	for range 2 {
-		if err := a.suspend(t, "O1"); err != nil {
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a := w.parties["XA"]
+		detection := a.Detection(now())
+		a.submit(t, 0, detection)
+		assessment := a.Assessment(now(), detection, []hotline.Party{"XB"})
+		a.submit(t, 0, assessment)
+		alert := a.Alert(now(), assessment, []hotline.Party{"XB"})
+		open, err := a.connectDesk(t, "O1")
+		if err != nil {
 			t.Fatal(err)
 		}
-	}
-	if err := <-ended; hotline.CodeOf(err) != hotline.CodeDenied {
-		t.Errorf("the open desk ends with %v", err)
-	}
-	if got := len(a.status(t).Duties); got != duties || got == 0 {
-		t.Errorf("%d duties, before %d", got, duties)
-	}
-	if v := a.submit(t, 0, detection); !v.Existing {
-		t.Error("a repeated submission is not recognized")
-	}
-	for post, want := range map[string]hotline.Code{"O2": hotline.CodeDenied, "A1": hotline.CodeDenied, "X9": hotline.CodeNotFound} {
-		if err := a.suspend(t, post); hotline.CodeOf(err) != want {
-			t.Errorf("suspending %s: %v, want %s", post, err, want)
-		}
-	}
-	barred := func(when string) {
-		t.Helper()
-		if err := a.tryDesk(t, "O1"); hotline.CodeOf(err) != hotline.CodeDenied {
-			t.Errorf("%s, the desk: %v", when, err)
-		}
-		until(t, "a refusal "+when, func() bool {
-			_, err := a.ask(t, 0, &desk.Request{Submit: &desk.SubmitRequest{Statement: alert.Raw}})
-			if err == nil {
-				t.Fatalf("%s, the alert is taken", when)
+		ended, duties := startWatch(t, open), len(a.status(t).Duties)
+		for range 2 {
+			if err := a.suspend(t, "O1"); err != nil {
+				t.Fatal(err)
 			}
-			return hotline.CodeOf(err) == hotline.CodeRevoked && hasFinding(a.nodes[0], ready.KeySuspended)
-		})
-	}
-	barred("at once")
-	w.restartAlone(t, a)
-	barred("after a restart")
-	a.changeOfficer(t, 2, "O1", func(o *hotline.Officer) { o.Until += 1000 })
-	barred("after a renewal")
-	backup := w.backUp(a)
-	a.lose(t)
-	a.restore(t, backup)
-	a.nodes = append(a.nodes[:0], w.start(a.cfgs[0]))
-	until(t, "the restored state", func() bool { return hasFinding(a.nodes[0], ready.KeySuspended) })
-	barred("after a restore")
-	a.revoke(t, 3, "O1")
-	if hasFinding(a.nodes[0], ready.KeySuspended) {
-		t.Error("the suspension outlasts the key")
-	}
+		}
+		if err := <-ended; hotline.CodeOf(err) != hotline.CodeDenied {
+			t.Errorf("the open desk ends with %v", err)
+		}
+		if got := len(a.status(t).Duties); got != duties || got == 0 {
+			t.Errorf("%d duties, before %d", got, duties)
+		}
+		if v := a.submit(t, 0, detection); !v.Existing {
+			t.Error("a repeated submission is not recognized")
+		}
+		for post, want := range map[string]hotline.Code{"O2": hotline.CodeDenied, "A1": hotline.CodeDenied, "X9": hotline.CodeNotFound} {
+			if err := a.suspend(t, post); hotline.CodeOf(err) != want {
+				t.Errorf("suspending %s: %v, want %s", post, err, want)
+			}
+		}
+		barred := func(when string) {
+			t.Helper()
+			if err := a.tryDesk(t, "O1"); hotline.CodeOf(err) != hotline.CodeDenied {
+				t.Errorf("%s, the desk: %v", when, err)
+			}
+			until(t, "a refusal "+when, func() bool {
+				_, err := a.ask(t, 0, &desk.Request{Submit: &desk.SubmitRequest{Statement: alert.Raw}})
+				if err == nil {
+					t.Fatalf("%s, the alert is taken", when)
+				}
+				return hotline.CodeOf(err) == hotline.CodeRevoked && hasFinding(a.nodes[0], ready.KeySuspended)
+			})
+		}
+		barred("at once")
+		w.restartAlone(t, a)
+		barred("after a restart")
+		a.changeOfficer(t, 2, "O1", func(o *hotline.Officer) { o.Until += 1000 })
+		barred("after a renewal")
+		backup := w.backUp(a)
+		a.lose(t)
+		a.restore(t, backup)
+		a.nodes = append(a.nodes[:0], w.start(a.cfgs[0]))
+		until(t, "the restored state", func() bool { return hasFinding(a.nodes[0], ready.KeySuspended) })
+		barred("after a restore")
+		a.revoke(t, 3, "O1")
+		if hasFinding(a.nodes[0], ready.KeySuspended) {
+			t.Error("the suspension outlasts the key")
+		}
+	})
 }

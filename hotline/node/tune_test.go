@@ -9,8 +9,8 @@ import (
 
 // Promise: a lightly loaded node uses one CPU, and all of them during a flood.
 func TestFloodGetsAllProcessors(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 	runtime.SetDefaultGOMAXPROCS() // the environment may ask for another number
-	defer runtime.SetDefaultGOMAXPROCS()
 	all := runtime.GOMAXPROCS(0)
 	for _, step := range []struct {
 		load float64

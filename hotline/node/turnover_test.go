@@ -60,41 +60,45 @@ func hasVoters(want string) func(*desk.StatusView) bool {
 // with it, even if no file of its documents names the new node.
 func TestNewNodeAtTheSameAddress(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	w.ready()
-	p := w.parties["XA"]
-	p.stop(t, 2)
-	w.replace(p, 2, p.page.Nodes[2].Addr)
-	p.untilStatus(t, 3, hasVoters("[XA-1 XA-2 XA-4]"))
-	until(t, "a snapshot", func() bool {
-		found, _ := filepath.Glob(filepath.Join(p.cfgs[1].Data, "raft", "snapshots", "*[0-9]"))
-		return len(found) > 0
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		w.ready()
+		p := w.parties["XA"]
+		p.stop(t, 2)
+		w.replace(p, 2, p.page.Nodes[2].Addr)
+		p.untilStatus(t, 3, hasVoters("[XA-1 XA-2 XA-4]"))
+		until(t, "a snapshot", func() bool {
+			found, _ := filepath.Glob(filepath.Join(p.cfgs[1].Data, "raft", "snapshots", "*[0-9]"))
+			return len(found) > 0
+		})
+		p.stop(t, 0)
+		p.stop(t, 1)
+		if err := os.RemoveAll(filepath.Join(p.cfgs[1].Data, "accepted")); err != nil {
+			t.Fatal(err)
+		}
+		p.nodes[1] = w.start(p.cfgs[1])
+		p.untilStatus(t, 1, hasVoters("[XA-1 XA-2 XA-4]"))
 	})
-	p.stop(t, 0)
-	p.stop(t, 1)
-	if err := os.RemoveAll(filepath.Join(p.cfgs[1].Data, "accepted")); err != nil {
-		t.Fatal(err)
-	}
-	p.nodes[1] = w.start(p.cfgs[1])
-	p.untilStatus(t, 1, hasVoters("[XA-1 XA-2 XA-4]"))
 }
 
 // Promise: the leader can be replaced while another node and a peer are down. When they return,
 // both accept the new node as leader.
 func TestLeaderIsReplacedWhileOthersAreDown(t *testing.T) {
 	t.Parallel()
-	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
-	p, peer := w.parties["XA"], w.parties["XB"]
-	w.startAll(p)
-	p.untilStatus(t, 2, func(s *desk.StatusView) bool { return s.Directory == 1 })
-	p.stop(t, 2)
-	p.lead(t, 0, 1)
-	w.replace(p, 0, freeAddr(t))
-	p.untilStatus(t, 3, hasVoters("[XA-2 XA-3 XA-4]"))
-	p.stop(t, 0)
-	p.lead(t, 3, 1)
-	p.nodes[2] = w.start(p.cfgs[2])
-	w.startAll(peer)
-	p.untilStatus(t, 2, hasVoters("[XA-2 XA-3 XA-4]"))
-	peer.untilStatus(t, 0, func(s *desk.StatusView) bool { return len(s.Peers) == 1 && s.Peers[0].Directory == 2 })
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		p, peer := w.parties["XA"], w.parties["XB"]
+		w.startAll(p)
+		p.untilStatus(t, 2, func(s *desk.StatusView) bool { return s.Directory == 1 })
+		p.stop(t, 2)
+		p.lead(t, 0, 1)
+		w.replace(p, 0, freeAddr(t))
+		p.untilStatus(t, 3, hasVoters("[XA-2 XA-3 XA-4]"))
+		p.stop(t, 0)
+		p.lead(t, 3, 1)
+		p.nodes[2] = w.start(p.cfgs[2])
+		w.startAll(peer)
+		p.untilStatus(t, 2, hasVoters("[XA-2 XA-3 XA-4]"))
+		peer.untilStatus(t, 0, func(s *desk.StatusView) bool { return len(s.Peers) == 1 && s.Peers[0].Directory == 2 })
+	})
 }

@@ -90,52 +90,54 @@ func (p *party) answersByMail(t *testing.T, d *party) {
 // and another returns its officer's acknowledgement, which is logged once with the officer's name.
 func TestPartyWithoutLogAnswersByEnvelope(t *testing.T) {
 	t.Parallel()
-	w := prepareWithoutLog(t, hotlinetest.Terms("crisis"), "XA", "XD")
-	w.startAll(w.parties["XA"])
-	w.ready()
-	a, d := w.parties["XA"], w.parties["XD"]
-	text := a.Text(now(), "XD", "to be carried")
-	a.submit(t, 0, text)
-	out := a.envelopes(t, desk.OutgoingRequest{To: "XD"})
-	if len(out) != 1 || out[0].Statement.ID != text.ID {
-		t.Fatalf("envelopes for XD: %+v", out)
-	}
-	e, err := hotline.ParseEnvelope(out[0].Envelope)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if c, err := e.Open(d.Sealing); err != nil || c.Delivery == nil || len(c.Documents) == 0 {
-		t.Fatalf("the officers of XD get %+v, %v", c, err)
-	}
-	if v := a.shown(t, text.ID); len(v.Handed) > 0 {
-		t.Error("the log says that an envelope has left before anybody wrote it to a file")
-	}
-	a.envelopes(t, desk.OutgoingRequest{To: "XD", ID: text.ID.String(), Left: true})
-	handed := a.shown(t, text.ID)
-	if len(handed.Handed) != 1 || handed.Handed[0].Party != "XD" || handed.Handed[0].By != a.Name("T1") ||
-		handed.Item.Addressees[0].Stage != desk.StageHanded {
-		t.Errorf("handed over: %+v, %+v", handed.Handed, handed.Item.Addressees)
-	}
-	ack := d.Acknowledgement(now(), text)
-	head := hotline.EnvelopeHead{From: "XD", To: "XA", Convention: a.Convention.ID, Precedence: ack.Header.Precedence}
-	raw, err := hotline.SealEnvelope(head, &hotline.EnvelopeContent{Statement: ack.Raw}, a.Sealing.Public())
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, known := range []bool{false, true} {
-		if v, err := a.take(t, raw); err != nil || v.Statement.ID != ack.ID || v.Statement.Known != known || len(v.Receipt) > 0 {
-			t.Errorf("known %v: %+v, %v", known, v, err)
+	simulate(t, func(t *testing.T) {
+		w := prepareWithoutLog(t, hotlinetest.Terms("crisis"), "XA", "XD")
+		w.startAll(w.parties["XA"])
+		w.ready()
+		a, d := w.parties["XA"], w.parties["XD"]
+		text := a.Text(now(), "XD", "to be carried")
+		a.submit(t, 0, text)
+		out := a.envelopes(t, desk.OutgoingRequest{To: "XD"})
+		if len(out) != 1 || out[0].Statement.ID != text.ID {
+			t.Fatalf("envelopes for XD: %+v", out)
 		}
-	}
-	if v := a.shown(t, ack.ID); v.Item.Direction != desk.Received || v.Brought != a.Name("A1") {
-		t.Errorf("the acknowledgement: %+v, brought by %q", v.Item, v.Brought)
-	}
-	if v := a.shown(t, text.ID); v.Item.Addressees[0].Stage != desk.StageAcknowledged {
-		t.Errorf("the text is %s", v.Item.Addressees[0].Stage)
-	}
-	a.answersByMail(t, d)
-	status, err := a.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
-	if err != nil || len(status.Status.Peers) != 1 || status.Status.Peers[0].Link != desk.LinkNone || status.Status.Peers[0].Outbox != 0 {
-		t.Errorf("status: %+v, %v", status.Status.Peers, err)
-	}
+		e, err := hotline.ParseEnvelope(out[0].Envelope)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if c, err := e.Open(d.Sealing); err != nil || c.Delivery == nil || len(c.Documents) == 0 {
+			t.Fatalf("the officers of XD get %+v, %v", c, err)
+		}
+		if v := a.shown(t, text.ID); len(v.Handed) > 0 {
+			t.Error("the log says that an envelope has left before anybody wrote it to a file")
+		}
+		a.envelopes(t, desk.OutgoingRequest{To: "XD", ID: text.ID.String(), Left: true})
+		handed := a.shown(t, text.ID)
+		if len(handed.Handed) != 1 || handed.Handed[0].Party != "XD" || handed.Handed[0].By != a.Name("T1") ||
+			handed.Item.Addressees[0].Stage != desk.StageHanded {
+			t.Errorf("handed over: %+v, %+v", handed.Handed, handed.Item.Addressees)
+		}
+		ack := d.Acknowledgement(now(), text)
+		head := hotline.EnvelopeHead{From: "XD", To: "XA", Convention: a.Convention.ID, Precedence: ack.Header.Precedence}
+		raw, err := hotline.SealEnvelope(head, &hotline.EnvelopeContent{Statement: ack.Raw}, a.Sealing.Public())
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, known := range []bool{false, true} {
+			if v, err := a.take(t, raw); err != nil || v.Statement.ID != ack.ID || v.Statement.Known != known || len(v.Receipt) > 0 {
+				t.Errorf("known %v: %+v, %v", known, v, err)
+			}
+		}
+		if v := a.shown(t, ack.ID); v.Item.Direction != desk.Received || v.Brought != a.Name("A1") {
+			t.Errorf("the acknowledgement: %+v, brought by %q", v.Item, v.Brought)
+		}
+		if v := a.shown(t, text.ID); v.Item.Addressees[0].Stage != desk.StageAcknowledged {
+			t.Errorf("the text is %s", v.Item.Addressees[0].Stage)
+		}
+		a.answersByMail(t, d)
+		status, err := a.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
+		if err != nil || len(status.Status.Peers) != 1 || status.Status.Peers[0].Link != desk.LinkNone || status.Status.Peers[0].Outbox != 0 {
+			t.Errorf("status: %+v, %v", status.Status.Peers, err)
+		}
+	})
 }

@@ -90,65 +90,71 @@ func (p *party) witnessedIn(t *testing.T, of hotline.Party) (sizes []uint64, at 
 // sending.
 func TestThreePartiesWitnessEachOther(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
-	w.ready()
-	w.untilCosigned("XA", 0, 6, 4, "XB", "XC")
-	w.untilCosigned("XB", 0, 6, 4, "XA", "XC")
-	w.untilCosigned("XC", 0, 6, 4, "XA", "XB")
-	seen := w.parties["XA"].watch(t, 0)
-	st := w.warn("XA", "XB")
-	e := wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
-	c := w.untilCosigned("XA", 0, e.Index+1, 4, "XB", "XC")
-	for _, code := range []hotline.Party{"XB", "XC"} {
-		sizes, at := w.parties[code].witnessedIn(t, "XA")
-		if len(sizes) > 1 {
-			t.Errorf("%s has recorded %d heads of XA at %v within an hour", code, len(sizes), at)
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
+		w.ready()
+		w.untilCosigned("XA", 0, 6, 4, "XB", "XC")
+		w.untilCosigned("XB", 0, 6, 4, "XA", "XC")
+		w.untilCosigned("XC", 0, 6, 4, "XA", "XB")
+		seen := w.parties["XA"].watch(t, 0)
+		st := w.warn("XA", "XB")
+		e := wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
+		c := w.untilCosigned("XA", 0, e.Index+1, 4, "XB", "XC")
+		for _, code := range []hotline.Party{"XB", "XC"} {
+			sizes, at := w.parties[code].witnessedIn(t, "XA")
+			if len(sizes) > 1 {
+				t.Errorf("%s has recorded %d heads of XA at %v within an hour", code, len(sizes), at)
+			}
 		}
-	}
-	re, err := w.parties["XB"].ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, p := range re.Status.Peers {
-		// the desk puts this head into its next statement to the party
-		if p.Head == nil || p.Head.Origin != tlog.Origin(string(p.Party), 1) || p.Head.Size == 0 {
-			t.Errorf("XB names no head of %s: %+v", p.Party, p.Head)
+		re, err := w.parties["XB"].ask(t, 0, &desk.Request{Status: &desk.StatusRequest{}})
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	_, note, _ := w.parties["XA"].exported(t, 0)
-	_, again, _ := w.parties["XA"].exported(t, 0)
-	if !bytes.Equal(note, again) || c.Size == 0 {
-		t.Error("the cosigned checkpoint changes although nothing comes")
-	}
+		for _, p := range re.Status.Peers {
+			// the desk puts this head into its next statement to the party
+			if p.Head == nil || p.Head.Origin != tlog.Origin(string(p.Party), 1) || p.Head.Size == 0 {
+				t.Errorf("XB names no head of %s: %+v", p.Party, p.Head)
+			}
+		}
+		_, note, _ := w.parties["XA"].exported(t, 0)
+		_, again, _ := w.parties["XA"].exported(t, 0)
+		if !bytes.Equal(note, again) || c.Size == 0 {
+			t.Error("the cosigned checkpoint changes although nothing comes")
+		}
+	})
 }
 
 // Promise: a party that is busy cosigning other logs still retries its own witnesses, so a witness
 // that comes back cosigns.
 func TestBusyWitnessRetriesItsOwnWitnesses(t *testing.T) {
 	t.Parallel()
-	terms := hotlinetest.Terms("crisis")
-	terms.LineTest = 1000
-	w := prepareObserved(t, terms, 1, []hotline.Party{"XC"}, "XA", "XB", "XC")
-	a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
-	w.startAll(a)
-	w.startAll(c)
-	w.untilCosigned("XC", 0, 4, 2, "XA", "XB") // only XA cosigns: XB is down
-	// from now on XA and XB test their line, and XC has both logs to cosign
-	w.startAll(b)
-	w.untilTested(t, "XA", "XB")
-	w.untilCosigned("XC", 0, 6, 4, "XA", "XB")
+	simulate(t, func(t *testing.T) {
+		terms := hotlinetest.Terms("crisis")
+		terms.LineTest = 1000
+		w := prepareObserved(t, terms, 1, []hotline.Party{"XC"}, "XA", "XB", "XC")
+		a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
+		w.startAll(a)
+		w.startAll(c)
+		w.untilCosigned("XC", 0, 4, 2, "XA", "XB") // only XA cosigns: XB is down
+		// from now on XA and XB test their line, and XC has both logs to cosign
+		w.startAll(b)
+		w.untilTested(t, "XA", "XB")
+		w.untilCosigned("XC", 0, 6, 4, "XA", "XB")
+	})
 }
 
 // Promise: an unreachable witness delays nothing, and the others cosign.
 func TestAbsentWitnessDelaysNothing(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
-	w.ready()
-	w.parties["XC"].stop(t, 0)
-	seen := w.parties["XA"].watch(t, 0)
-	st := w.warn("XA", "XB")
-	e := wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
-	w.untilCosigned("XA", 0, e.Index+1, 2, "XB", "XC")
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
+		w.ready()
+		w.parties["XC"].stop(t, 0)
+		seen := w.parties["XA"].watch(t, 0)
+		st := w.warn("XA", "XB")
+		e := wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
+		w.untilCosigned("XA", 0, e.Index+1, 2, "XB", "XC")
+	})
 }
 
 // Promise: after a restart, a witness still refuses a history that conflicts with what it cosigned.
@@ -156,49 +162,51 @@ func TestAbsentWitnessDelaysNothing(t *testing.T) {
 // cosigning the known history.
 func TestWitnessRefusesAnotherHistory(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
-	w.ready()
-	c := w.untilCosigned("XA", 0, 6, 4, "XB", "XC")
-	b := w.parties["XB"]
-	b.stop(t, 0)
-	b.nodes = nil
-	w.startAll(b)
-	w.ready()
-	ask := func(old uint64, change func(*tlog.Checkpoint)) *link.Answer {
-		t.Helper()
-		forged := c
-		change(&forged)
-		return w.askWitness("XB", "XA", old, nil, forged)
-	}
-	a := ask(0, func(*tlog.Checkpoint) {})
-	if a.Code != hotline.CodeConflict || a.Head == nil || a.Head.Size < c.Size || len(a.Cosignature) != 0 {
-		t.Fatalf("a wrong old size is answered %+v", a)
-	}
-	c.Size, c.Root = a.Head.Size, a.Head.Root
-	a = ask(c.Size, func(x *tlog.Checkpoint) { x.Root[0] ^= 1 })
-	if a.Code != hotline.CodeInconsistent || len(a.Cosignature) != 0 {
-		t.Fatalf("another history is answered %+v", a)
-	}
-	if a = ask(c.Size, func(*tlog.Checkpoint) {}); a.Code != "" && a.Code != hotline.CodeConflict {
-		t.Fatalf("the history that was cosigned is answered %+v", a)
-	}
-	b.untilAlarmed(t, "contradicts the one cosigned here")
-	list, err := filepath.Glob(filepath.Join(b.cfgs[0].Data, "forks", "XA-*"))
-	if err != nil || len(list) != 3 {
-		t.Errorf("kept: %v, %v", list, err)
-	}
-	for _, name := range list {
-		if b, err := os.ReadFile(name); err != nil || len(b) == 0 {
-			t.Errorf("%s: %v", name, err)
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
+		w.ready()
+		c := w.untilCosigned("XA", 0, 6, 4, "XB", "XC")
+		b := w.parties["XB"]
+		b.stop(t, 0)
+		b.nodes = nil
+		w.startAll(b)
+		w.ready()
+		ask := func(old uint64, change func(*tlog.Checkpoint)) *link.Answer {
+			t.Helper()
+			forged := c
+			change(&forged)
+			return w.askWitness("XB", "XA", old, nil, forged)
 		}
-	}
-	if f := b.forkProof(t); f.Party != "XA" || f.Older.Size != c.Size || f.Newer.Size != c.Size {
-		t.Errorf("%+v", f)
-	}
-	b.stop(t, 0)
-	b.nodes = nil
-	w.startAll(b)
-	b.untilAlarmed(t, ".proof to the other parties and to auditors")
+		a := ask(0, func(*tlog.Checkpoint) {})
+		if a.Code != hotline.CodeConflict || a.Head == nil || a.Head.Size < c.Size || len(a.Cosignature) != 0 {
+			t.Fatalf("a wrong old size is answered %+v", a)
+		}
+		c.Size, c.Root = a.Head.Size, a.Head.Root
+		a = ask(c.Size, func(x *tlog.Checkpoint) { x.Root[0] ^= 1 })
+		if a.Code != hotline.CodeInconsistent || len(a.Cosignature) != 0 {
+			t.Fatalf("another history is answered %+v", a)
+		}
+		if a = ask(c.Size, func(*tlog.Checkpoint) {}); a.Code != "" && a.Code != hotline.CodeConflict {
+			t.Fatalf("the history that was cosigned is answered %+v", a)
+		}
+		b.untilAlarmed(t, "contradicts the one cosigned here")
+		list, err := filepath.Glob(filepath.Join(b.cfgs[0].Data, "forks", "XA-*"))
+		if err != nil || len(list) != 3 {
+			t.Errorf("kept: %v, %v", list, err)
+		}
+		for _, name := range list {
+			if b, err := os.ReadFile(name); err != nil || len(b) == 0 {
+				t.Errorf("%s: %v", name, err)
+			}
+		}
+		if f := b.forkProof(t); f.Party != "XA" || f.Older.Size != c.Size || f.Newer.Size != c.Size {
+			t.Errorf("%+v", f)
+		}
+		b.stop(t, 0)
+		b.nodes = nil
+		w.startAll(b)
+		b.untilAlarmed(t, ".proof to the other parties and to auditors")
+	})
 }
 
 // askWitness asks a witness to cosign a checkpoint that the party's real log key has signed. It
@@ -248,85 +256,89 @@ func (p *party) forkProof(t *testing.T) *hotline.Fork {
 // no fork proof is saved.
 func TestWitnessKeepsTheProofThatThePathGives(t *testing.T) {
 	t.Parallel()
-	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
-	w.ready()
-	b := w.parties["XB"]
-	known := w.untilCosigned("XA", 0, 6, 4, "XB", "XC")
-	rewritten := func(old uint64) *link.Answer {
-		var tree tlog.Frontier
-		leaves := make([]tlog.Hash, old+3)
-		for i := range leaves {
-			leaves[i] = tlog.LeafHash([]byte{byte(i)})
-			tree.Append(leaves[i])
-		}
-		var path []tlog.Hash
-		for _, r := range tlog.ConsistencyRanges(old, tree.Size) {
-			var part tlog.Frontier
-			for _, leaf := range leaves[r[0]:r[1]] {
-				part.Append(leaf)
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
+		w.ready()
+		b := w.parties["XB"]
+		known := w.untilCosigned("XA", 0, 6, 4, "XB", "XC")
+		rewritten := func(old uint64) *link.Answer {
+			var tree tlog.Frontier
+			leaves := make([]tlog.Hash, old+3)
+			for i := range leaves {
+				leaves[i] = tlog.LeafHash([]byte{byte(i)})
+				tree.Append(leaves[i])
 			}
-			path = append(path, part.Root())
+			var path []tlog.Hash
+			for _, r := range tlog.ConsistencyRanges(old, tree.Size) {
+				var part tlog.Frontier
+				for _, leaf := range leaves[r[0]:r[1]] {
+					part.Append(leaf)
+				}
+				path = append(path, part.Root())
+			}
+			if old&(old-1) == 0 {
+				path = path[1:] // RFC 9162 omits the first hash
+			}
+			return w.askWitness("XB", "XA", old, path, tlog.Checkpoint{Origin: "hotline/XA/1", Size: tree.Size, Root: tree.Root()})
 		}
-		if old&(old-1) == 0 {
-			path = path[1:] // RFC 9162 omits the first hash
+		for size := known.Size; ; {
+			a := rewritten(size)
+			if a.Code == hotline.CodeConflict {
+				size = a.Head.Size // XA's log has grown meanwhile
+				continue
+			}
+			if a.Code != hotline.CodeInconsistent {
+				t.Fatalf("another history is answered %+v", a)
+			}
+			if size&(size-1) != 0 {
+				known.Size = size
+				break
+			}
+			if list, err := filepath.Glob(filepath.Join(b.cfgs[0].Data, "forks", "*.proof")); err != nil || len(list) != 0 {
+				t.Fatalf("a proof of what the path does not show: %v, %v", list, err)
+			}
+			w.warn("XA", "XB")
+			size = w.untilCosigned("XA", 0, size+1, 4, "XB", "XC").Size
 		}
-		return w.askWitness("XB", "XA", old, path, tlog.Checkpoint{Origin: "hotline/XA/1", Size: tree.Size, Root: tree.Root()})
-	}
-	for size := known.Size; ; {
-		a := rewritten(size)
-		if a.Code == hotline.CodeConflict {
-			size = a.Head.Size // XA's log has grown meanwhile
-			continue
+		b.untilAlarmed(t, ".proof to the other parties and to auditors")
+		if f := b.forkProof(t); f.Party != "XA" || f.Older.Size != known.Size || f.Newer.Size != known.Size+3 || f.Held == f.Older.Root {
+			t.Errorf("%+v", f)
 		}
-		if a.Code != hotline.CodeInconsistent {
-			t.Fatalf("another history is answered %+v", a)
-		}
-		if size&(size-1) != 0 {
-			known.Size = size
-			break
-		}
-		if list, err := filepath.Glob(filepath.Join(b.cfgs[0].Data, "forks", "*.proof")); err != nil || len(list) != 0 {
-			t.Fatalf("a proof of what the path does not show: %v, %v", list, err)
-		}
-		w.warn("XA", "XB")
-		size = w.untilCosigned("XA", 0, size+1, 4, "XB", "XC").Size
-	}
-	b.untilAlarmed(t, ".proof to the other parties and to auditors")
-	if f := b.forkProof(t); f.Party != "XA" || f.Older.Size != known.Size || f.Newer.Size != known.Size+3 || f.Held == f.Older.Root {
-		t.Errorf("%+v", f)
-	}
+	})
 }
 
 // Promise: a statement that the group issues automatically cites the newest head of the addressee's
 // log that we cosigned, so the two logs are ordered even when no officer writes.
 func TestGroupStatementNamesCosignedHead(t *testing.T) {
 	t.Parallel()
-	terms := hotlinetest.Terms("crisis")
-	terms.LineTest = 2000
-	w := newNetwork(t, terms, 1, "XA", "XB")
-	w.ready()
-	w.untilCosigned("XB", 0, 5, 2, "XA")
-	a := w.parties["XA"]
-	for end := time.Now().Add(deadline); time.Now().Before(end); <-time.After(50 * time.Millisecond) {
-		_, _, size := a.exported(t, 0)
-		for i := range size {
-			raw, err := a.nodes[0].Entry(i)
-			if err != nil {
-				t.Fatal(err)
-			}
-			_, content, err := hotline.DecodeEntry(raw)
-			if err != nil {
-				t.Fatal(err)
-			}
-			sent, ok := content.(*hotline.Sent)
-			if !ok {
-				continue
-			}
-			if st, err := hotline.Parse(sent.Statement); err == nil && st.Header.Peer != nil &&
-				st.Header.Peer.Origin == tlog.Origin("XB", 1) {
-				return
+	simulate(t, func(t *testing.T) {
+		terms := hotlinetest.Terms("crisis")
+		terms.LineTest = 2000
+		w := newNetwork(t, terms, 1, "XA", "XB")
+		w.ready()
+		w.untilCosigned("XB", 0, 5, 2, "XA")
+		a := w.parties["XA"]
+		for end := time.Now().Add(deadline); time.Now().Before(end); <-time.After(50 * time.Millisecond) {
+			_, _, size := a.exported(t, 0)
+			for i := range size {
+				raw, err := a.nodes[0].Entry(i)
+				if err != nil {
+					t.Fatal(err)
+				}
+				_, content, err := hotline.DecodeEntry(raw)
+				if err != nil {
+					t.Fatal(err)
+				}
+				sent, ok := content.(*hotline.Sent)
+				if !ok {
+					continue
+				}
+				if st, err := hotline.Parse(sent.Statement); err == nil && st.Header.Peer != nil &&
+					st.Header.Peer.Origin == tlog.Origin("XB", 1) {
+					return
+				}
 			}
 		}
-	}
-	t.Fatal("no statement of the group names a head of XB")
+		t.Fatal("no statement of the group names a head of XB")
+	})
 }

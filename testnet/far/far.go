@@ -5,34 +5,26 @@
 package far
 
 import (
-	"context"
 	"log/slog"
 	"net"
 	"path/filepath"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/quic-go/quic-go/testutils/simnet"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/virtual"
 )
 
 const (
 	// roundTrip is that of a desk on a satellite line. Nodes are nodeDelay apart.
 	roundTrip = 600 * time.Millisecond
 	nodeDelay = time.Millisecond
-	// queueSize limits the packets on their way to one address; further ones are lost.
-	queueSize = 4096
 )
-
-// deskIP is the address of every desk. Nodes have their addresses on loopback, without sockets.
-var deskIP = net.IPv4(10, 0, 0, 1)
 
 // Network is two parties of three nodes each. XA's territory is testnet.SampleTerritory.
 type Network struct {
@@ -53,8 +45,8 @@ func Test(t *testing.T, f func(*testing.T, *Network)) {
 		w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: terms,
 			Suite: hotline.MaxSuite, Territory: testnet.SampleTerritory})
 		must(err)
-		lines := &router{hosts: map[string]simnet.PacketReceiver{}, queues: map[line]chan underWay{}}
-		t.Cleanup(func() { lines.close(); must(w.Close()) })
+		lines := virtual.NewPackets(route)
+		t.Cleanup(func() { lines.Close(); must(w.Close()) })
 		for _, p := range w.Parties {
 			for _, n := range p.Nodes {
 				c, err := config.Load(filepath.Join(filepath.Dir(n.Log), "hotlined.toml"))
@@ -62,9 +54,7 @@ func Test(t *testing.T, f func(*testing.T, *Network)) {
 				must(node.Found(c))
 				running, err := node.Open(c, node.Options{Passphrase: []byte(testnet.Passphrase),
 					Logger: slog.New(slog.DiscardHandler), Fatal: func(err error) { t.Error(err) },
-					Listen: func(a *net.UDPAddr) (net.PacketConn, error) {
-						return simnet.NewBlockingSimConn(a, lines), nil
-					}})
+					Listen: lines.Listen})
 				must(err)
 				t.Cleanup(func() { must(running.Close()) })
 			}
@@ -87,77 +77,9 @@ func Expect(t *testing.T, name string, most int, act func()) {
 	}
 }
 
-// router carries packets in memory.
-type router struct {
-	mu      sync.Mutex
-	hosts   map[string]simnet.PacketReceiver
-	queues  map[line]chan underWay // nil after close
-	desks   int
-	workers sync.WaitGroup
-}
-
-// line holds the packets to one address that have one delay, so that they stay in order.
-type line struct {
-	to    string
-	delay time.Duration
-}
-
-type underWay struct {
-	simnet.Packet
-	arrives time.Time
-}
-
-// ListenPacket opens a desk's socket.
-func (r *router) ListenPacket(context.Context, string, string) (net.PacketConn, error) {
-	r.mu.Lock()
-	r.desks++
-	port := r.desks
-	r.mu.Unlock()
-	return simnet.NewBlockingSimConn(&net.UDPAddr{IP: deskIP, Port: port}, r), nil
-}
-
-// AddNode makes router a simnet.Router.
-func (r *router) AddNode(addr net.Addr, conn simnet.PacketReceiver) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.hosts[addr.String()] = conn
-}
-
-// SendPacket makes router a simnet.Router. Like UDP it reports no lost packet.
-func (r *router) SendPacket(p simnet.Packet) error {
-	l := line{p.To.String(), nodeDelay}
-	if p.To.(*net.UDPAddr).IP.Equal(deskIP) || p.From.(*net.UDPAddr).IP.Equal(deskIP) {
-		l.delay = roundTrip / 2
+func route(from, to *net.UDPAddr) (time.Duration, bool) {
+	if from.IP.Equal(virtual.DeskIP) || to.IP.Equal(virtual.DeskIP) {
+		return roundTrip / 2, true
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	host := r.hosts[l.to]
-	if host == nil || r.queues == nil {
-		return nil
-	}
-	if r.queues[l] == nil {
-		queue := make(chan underWay, queueSize)
-		r.queues[l] = queue
-		r.workers.Go(func() {
-			for p := range queue {
-				time.Sleep(time.Until(p.arrives))
-				host.RecvPacket(p.Packet)
-			}
-		})
-	}
-	select {
-	case r.queues[l] <- underWay{p, time.Now().Add(l.delay)}:
-	default:
-	}
-	return nil
-}
-
-func (r *router) close() {
-	r.mu.Lock()
-	for _, queue := range r.queues {
-		close(queue)
-	}
-	r.queues = nil
-	r.mu.Unlock()
-	r.workers.Wait()
+	return nodeDelay, true
 }
