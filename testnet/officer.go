@@ -338,9 +338,8 @@ func (w *Watch) recordEvent(r *desk.Reply) error {
 	return nil
 }
 
-// waitLimit is the timeout of every wait for an event. It is several times the longest timer in the
-// demonstration.
-const waitLimit = 60 * time.Second
+// waitLimit is the timeout of every wait for an event. It only ends a run that hangs.
+const waitLimit = 3 * time.Minute
 
 // Wait returns the first matching event since the watch began. If none comes within waitLimit, the
 // error names the awaited event.

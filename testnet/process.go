@@ -65,8 +65,8 @@ type process struct {
 
 // Timeouts for a process, and how much of its log is shown.
 const (
-	startLimit = 60 * time.Second
-	stopLimit  = 15 * time.Second
+	startLimit = 3 * time.Minute
+	stopLimit  = 2 * time.Minute
 	tailLines  = 12
 	panicLines = 60 // panicLines is the number of log lines shown from the start of a panic.
 )

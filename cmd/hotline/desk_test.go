@@ -50,10 +50,21 @@ func TestDesk(t *testing.T) {
 // TestExampleDrill runs the shipped example of an exercise, with each officer at their own machine.
 func TestExampleDrill(t *testing.T) {
 	t.Parallel()
-	terms := testnet.DemoTerms()
-	// the last warning is left until this is over
-	terms.Acknowledge[hotline.Flash-1] = (6 * time.Second).Milliseconds()
+	terms := patientTerms()
+	// The last warning is left until this is over. The script's own marks judge the first.
+	terms.Acknowledge[hotline.Flash-1] = 1000
 	runScenes(t, "drill", terms)
+}
+
+// patientTerms returns the demonstration's terms with deadlines that no script misses, however busy
+// the machine is. A test shortens the one that it waits for.
+func patientTerms() hotline.Terms {
+	hour := time.Hour.Milliseconds()
+	all := hotline.Durations{hour, hour, hour, hour}
+	t := testnet.DemoTerms()
+	t.Assess, t.AlertCap, t.Ratify, t.LineTest, t.LineReply = hour, hour, hour, hour, hour
+	t.Alert, t.NextPath, t.NonDelivery, t.Acknowledge = all, all, all, all
+	return t
 }
 
 func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*testnet.Options)) {

@@ -71,7 +71,7 @@ func TestInterruptAtAPromptPutsTheTerminalBack(t *testing.T) {
 		}
 		shown = append(shown, b[:n]...)
 	}
-	for limit := time.Now().Add(30 * time.Second); echoes(t, tty) && time.Now().Before(limit); {
+	for limit := time.Now().Add(patience); echoes(t, tty) && time.Now().Before(limit); {
 		<-time.After(time.Millisecond)
 	}
 	if _, err := typist.Write([]byte("half a passphrase\x03")); err != nil {

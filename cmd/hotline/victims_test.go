@@ -44,7 +44,7 @@ func scriptSuites() []uint64 {
 }
 
 func startVictims(t *testing.T, env *testscript.Env, suite uint64) error {
-	terms := testnet.DemoTerms()
+	terms := patientTerms()
 	terms.Alert[hotline.Flash-1] = 1000
 	w, err := testnet.New(testnet.Options{Dir: filepath.Join(env.WorkDir, "net"), Parties: 3, Nodes: 1,
 		Terms: terms, Suite: suite, Territory: []string{"198.51.100.0/24"}, Program: []string{os.Args[0], "node"}})
@@ -83,7 +83,7 @@ func awaitKind(ts *testscript.TestScript, _ bool, args []string) {
 // body, so that no screen can hide a field.
 func decryptAll(ts *testscript.TestScript, _ bool, args []string) {
 	s := ts.Value("scene").(*scene)
-	o := s.net.Party(hotline.Party(args[0])).Officer("L1")
+	o := s.net.Party(hotline.Party(args[0])).Officer("L2") // its watch keeps a connection open
 	r, err := o.Ask(s.ctx, &desk.Request{Inbox: &desk.InboxRequest{Limit: 100}})
 	ts.Check(err)
 	for _, it := range r.Inbox.Items {

@@ -84,8 +84,10 @@ func TestRootWritesForTheService(t *testing.T) {
 	l := systemdLayout{data: t.TempDir(), user: "nobody"}
 	cfg := &config.Config{Data: filepath.Join(l.data, "XA-1")}
 	service, ok := l.serviceUser(cfg)
-	if os.Geteuid() != 0 || !ok {
-		t.Skip("needs root and the user nobody")
+	if os.Geteuid() != 0 {
+		t.Skip("only root gives files away")
+	} else if !ok {
+		t.Fatal("this machine has no user nobody")
 	}
 	home := t.TempDir()
 	if err := os.Chown(home, service.uid, service.gid); err != nil {

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	_ "example.org/hotline/testnet/quick"
 )
 
 // Promise: only a proxy that offers Basic is said to want another password.

@@ -1,9 +1,9 @@
 package page
 
 import (
-	"bufio"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -27,7 +27,7 @@ func program(t *testing.T, text string) string {
 }
 
 func run(argv ...string) config.Page {
-	return config.Page{Kind: "command", Argv: argv, Timeout: config.Duration{Duration: 2 * time.Second}}
+	return config.Page{Kind: "command", Argv: argv, Timeout: config.Duration{Duration: config.MaxPageTimeout}}
 }
 
 // Promise: a command gets the page as JSON on standard input and its arguments unchanged, without a
@@ -78,33 +78,22 @@ func TestFailedTestHasTheCommandsWords(t *testing.T) {
 // Promise: a command that hangs is killed with all its child processes after the time of one
 // attempt.
 func TestCommandThatHangsIsKilledWithItsGroup(t *testing.T) {
-	dir := t.TempDir()
-	fifo := filepath.Join(dir, "pids")
-	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	f, err := os.OpenFile(fifo, os.O_RDWR|syscall.O_NONBLOCK, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	if err := f.SetReadDeadline(time.Now().Add(patience)); err != nil {
-		t.Fatal(err)
-	}
-	p := openOne(t, run(program(t, `trap '' TERM; sleep 1000 & echo $! >"$1"; echo $$ >"$1"; wait`), fifo))
-	try(t, p, alarm(), hotline.PageTimedOut)
-	p.Close() // the channel has returned, so the kill is done
-	lines := bufio.NewScanner(f)
-	for range 2 {
-		if !lines.Scan() {
-			t.Fatal(lines.Err())
-		}
-		pid, err := strconv.Atoi(lines.Text())
+	out := write(t, "pids", nil)
+	c := run(program(t, `trap '' TERM; sleep 1000 & echo $! $$ >"$1"; wait`), out)
+	var child, shell int
+	// A busy machine may kill the command before it has started its child.
+	for c.Timeout.Duration = time.Second; shell == 0; c.Timeout.Duration *= 2 {
+		p := openOne(t, c)
+		try(t, p, alarm(), hotline.PageTimedOut)
+		p.Close() // the channel has returned, so the kill is done
+		pids, err := os.ReadFile(out)
 		if err != nil {
 			t.Fatal(err)
 		}
-		gone(t, pid)
+		_, _ = fmt.Sscan(string(pids), &child, &shell)
 	}
+	gone(t, child)
+	gone(t, shell)
 }
 
 // Promise: child processes that a command leaves running are killed.

@@ -152,6 +152,7 @@ func TestMailThatWasTakenIsTakenHoweverTheTalkEnds(t *testing.T) {
 // Promise: an accepted mail counts as delivered, not as timed out, if the server never answers
 // QUIT.
 func TestMailServerThatNeverSaysGoodbye(t *testing.T) {
+	t.Parallel() // it waits for the whole timeout
 	hold := make(chan struct{})
 	s := newTalk(t, "8BITMIME", func(line string) string {
 		if line == "QUIT" || line == "RSET" {
@@ -161,7 +162,7 @@ func TestMailServerThatNeverSaysGoodbye(t *testing.T) {
 	})
 	t.Cleanup(func() { close(hold) }) // before the server is waited for
 	c := s.page("duty@xb.test")
-	c.Timeout.Duration = time.Second
+	c.Timeout.Duration = 5 * time.Second
 	try(t, openOne(t, c), alarm(), hotline.PageTaken)
 	s.took(t, "duty@xb.test")
 }

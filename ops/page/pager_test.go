@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // fake is a channel with a Send function of the test.

@@ -101,7 +101,7 @@ func TestSyslogReachesARealReceiver(t *testing.T) {
 	for _, security := range []string{"none", "tls"} {
 		t.Run(security, func(t *testing.T) {
 			addr, lines := syslogServer(t, id, security)
-			c := config.Page{Kind: "syslog", Server: addr, TLS: security, Timeout: config.Duration{Duration: 10 * time.Second}}
+			c := config.Page{Kind: "syslog", Server: addr, TLS: security, Timeout: config.Duration{Duration: config.MaxPageTimeout}}
 			if security == "tls" {
 				c.CA = id.cert
 			}

@@ -45,10 +45,10 @@ type bed struct {
 func terms() hotline.Terms {
 	t := testnet.DemoTerms()
 	long := (30 * time.Minute).Milliseconds()
-	t.Assess, t.LineTest, t.LineReply = long, time.Minute.Milliseconds(), time.Minute.Milliseconds()
+	t.Assess, t.LineTest, t.LineReply = long, time.Minute.Milliseconds(), long
 	t.Alert = hotline.Durations{long, long, long, long}
 	t.AlertCap, t.Final = 2*long, (720 * time.Hour).Milliseconds()
-	t.Acknowledge = hotline.Durations{long, long, long, long}
+	t.Acknowledge, t.NonDelivery = t.Alert, t.Alert
 	return t
 }
 

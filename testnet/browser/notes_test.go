@@ -26,8 +26,8 @@ func talkAmongOurselves(a *attempt) {
 	liaison.fill("#note", hostile+secret)
 	a.bed.hotline("XB-O1", "note", id, "--text", "A colleague's word, "+strings.Repeat("W", 300))
 	liaison.see(`#notes .note-text:has-text("A colleague's word")`)
-	liaison.must(liaison.Eval(`setTimeout(() => location.reload(), 300), window.before = true`, nil))
 	liaison.must(liaison.Eval(`document.body.dataset.before = 'yes'`, nil))
+	liaison.must(liaison.Eval(`setTimeout(() => location.reload(), 300), window.before = true`, nil))
 	liaison.see(`body:not([data-before]) #note:valid`)
 	if kept := eval[string](liaison.page, `document.getElementById('note').value`); kept != hostile+secret {
 		a.Fatalf("after a reload the note is %q", kept)

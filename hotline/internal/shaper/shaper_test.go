@@ -9,6 +9,8 @@ import (
 
 	"github.com/quic-go/quic-go/qlog"
 	"github.com/quic-go/quic-go/qlogwriter"
+
+	_ "example.org/hotline/testnet/quick"
 )
 
 // openLine returns a connection to addr whose line has acknowledged one packet.

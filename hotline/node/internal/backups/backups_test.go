@@ -63,13 +63,16 @@ func TestPruneKeepsWhatExistsNowhereElse(t *testing.T) {
 
 // Promise: a backup does not fill the node's disk.
 func TestNoRoomIsRefused(t *testing.T) {
-	log := t.TempDir()
+	log, skip := t.TempDir(), t.Skip
+	if os.Getenv("HOTLINE_FAULTS_REQUIRED") != "" {
+		skip = t.Fatal
+	}
 	if err := Folder(log).CheckRoom(log, ""); err != nil {
-		t.Skip(err)
+		skip(err) // the disk is nearly full
 	}
 	tile := filepath.Join(log, "tile")
 	if err := errors.Join(os.WriteFile(tile, nil, 0o600), os.Truncate(tile, 8<<40)); err != nil {
-		t.Skip(err) // no sparse files here
+		skip(err) // no sparse files here
 	}
 	if err := Folder(log).CheckRoom(log, ""); err == nil || !strings.Contains(err.Error(), "make room") {
 		t.Errorf("a log of 8 TiB: %v", err)

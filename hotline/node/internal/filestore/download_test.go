@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // Promise: a file moves on a line so narrow that one piece takes longer than a time slice, and the

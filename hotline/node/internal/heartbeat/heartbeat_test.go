@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // Promise: a node that still takes itself for the leader sends nothing while its writes hang. Its

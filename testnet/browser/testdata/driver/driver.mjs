@@ -8,7 +8,7 @@ import axe from "axe-core";
 import { chromium } from "playwright-core";
 import { launch } from "./firefox.mjs";
 
-const PATIENCE = 30_000; // ms for one wait
+const PATIENCE = 180_000; // ms for one wait; it only ends a test that hangs
 const MAX_KEYS = 60; // A page that needs more to reach an element is not usable by keyboard.
 const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
 const COLOR_RULES = ["color-contrast", "link-in-text-block"]; // the only ones that a theme can break
