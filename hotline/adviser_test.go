@@ -139,6 +139,10 @@ func TestFindAddress(t *testing.T) {
 		"目标203.0.113.60被攻击": "203.0.113.60", "at [2001:db8::7]:443": "2001:db8::7", "2001:db8::7: down": "2001:db8::7",
 		"2001[:]db8[:][:]/32": "2001:db8::", "hxxps://clinic.example[.]org/a": "clinic.example.org",
 		"CLINIC.EXAMPLE": "CLINIC.EXAMPLE", "Stopped at 03:31:07.250, i.e. in time.We use 2.4.1.": "",
+		"на больница.рф идёт": "больница.рф", "БОЛЬНИЦА[.]РФ": "БОЛЬНИЦА.РФ", "à santé.fr": "santé.fr",
+		"مستشفى.مصر": "مستشفى.مصر", "医院.中国": "医院.中国", "من ٢٠٣.٠.١١٣.٦٠": "203.0.113.60",
+		"۲۰۳٫۰٫۱۱۳٫۶۰": "203.0.113.60", "２０３．０．１１３．６０": "203.0.113.60", "203.\u200f0.113.60": "203.0.113.60",
+		"已停止。我们在调查．1.请稍候": "", "В т.ч. в г.Москве, и т.д.": "",
 	} {
 		if got := FindIPOrHostName(MustMarshal(&Words{Text: text})); got != want {
 			t.Errorf("%q: found %q, want %q", text, got, want)

@@ -8,6 +8,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
+
+	"example.org/hotline/hotline/spelling"
 )
 
 // Excerpt discloses a sealed body, whole or in part, to a reader without a key (SPEC §6.18). It has
@@ -176,8 +179,8 @@ func (e *Excerpt) Address() string {
 }
 
 // FindIPOrHostName returns the first word in the texts of an encoded body that looks like an IP
-// address or a host name, defanged or not; "" if there is none. It catches slips, and proves
-// nothing: words can identify a victim in other ways.
+// address or a host name, in any script, defanged or not; "" if there is none. It catches slips,
+// and proves nothing: words can identify a victim in other ways.
 func FindIPOrHostName(body []byte) string {
 	var v any
 	if decoder.Unmarshal(body, &v) != nil {
@@ -192,9 +195,12 @@ func FindIPOrHostName(body []byte) string {
 }
 
 var (
-	defangedDot = regexp.MustCompile(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?|\\\.|[．。]`)
+	defangedDot = regexp.MustCompile(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?|\\\.`)
 	dottedName  = regexp.MustCompile(`\d{1,3}(\.\d{1,3}){3}|[A-Za-z0-9][A-Za-z0-9.-]*\.[a-z]{2,}\b|[A-Z0-9-]{2,}\.[A-Z]{2,}\b`)
 	colonWord   = regexp.MustCompile(`[0-9A-Fa-f]{1,4}(:[0-9A-Fa-f]{0,4}){2,7}`)
+	// wideName matches host names in any script.
+	wideName = regexp.MustCompile(`([\pL\pM\pN-]+\pL|\pL[\pL\pM\pN-]+)\.[\p{Ll}\p{Lo}][\p{Ll}\p{Lo}\pM]+|` +
+		`[\p{Lu}\pN-]{2,}\.\p{Lu}{2,}`)
 )
 
 func findAddressesInValue(v any) (found []string) {
@@ -206,8 +212,13 @@ func findAddressesInValue(v any) (found []string) {
 			found = append(found, findAddressesInValue(item)...)
 		}
 	case string:
-		text := strings.ReplaceAll(defangedDot.ReplaceAllString(v, "."), "[:]", ":")
-		found = dottedName.FindAllString(text, 1)
+		text := strings.ReplaceAll(defangedDot.ReplaceAllString(spelling.Plain(v), "."), "[:]", ":")
+		// An ideographic full stop is a dot only among ASCII: elsewhere it ends a sentence.
+		if found = dottedName.FindAllString(strings.ReplaceAll(text, "。", "."), 1); found == nil {
+			found = slices.DeleteFunc(wideName.FindAllString(text, -1), func(name string) bool {
+				return !strings.ContainsFunc(name, func(r rune) bool { return r > unicode.MaxASCII })
+			})
+		}
 		for _, word := range colonWord.FindAllString(text, -1) {
 			for _, word := range []string{word, strings.TrimSuffix(word, ":")} {
 				if _, err := netip.ParseAddr(word); err == nil {

@@ -232,8 +232,9 @@ var layers = []layer{
 	{"cmd", nil}, // the packages below cmd/internal
 	{"testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
-	{"hotline", []string{"crypto/", "hotline/schema"}},
+	{"hotline", []string{"crypto/", "hotline/schema", "hotline/spelling"}},
 	{"hotline/schema", nil},
+	{"hotline/spelling", nil},
 	{"hotline/cborgen", nil},
 	{"hotline/internal/paths", []string{"hotline/sleep", "hotline/tunnel", "crypto/keys", "hotline/internal/shaper"}},
 	{"hotline/tunnel", nil},
@@ -263,7 +264,7 @@ var layers = []layer{
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
 		"ops/officer/view", "ops/officer/internal/policy"}},
 	{"ops/officer", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk",
-		"hotline/schema", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
+		"hotline/schema", "hotline/spelling", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/client", []string{"hotline", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
 	{"ops/console", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
@@ -320,7 +321,7 @@ func importPath(spec *ast.ImportSpec) string {
 
 var (
 	purePackages = []string{"hotline", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
-		"ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/check"}
+		"hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/check"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)
 	clockReads    = []string{"Now", "Since", "Until", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Sleep"}
 )

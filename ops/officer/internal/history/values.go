@@ -9,9 +9,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/spelling"
 	"example.org/hotline/ops/indicators"
 )
 
@@ -53,12 +52,7 @@ var assigned = netip.MustParsePrefix("2000::/3")
 
 // addressesIn returns the IP addresses in a text, however they are spelled or defanged.
 func addressesIn(text string) (list []netip.Addr) {
-	text = strings.Map(func(r rune) rune {
-		if unicode.Is(unicode.Cf, r) {
-			return -1 // invisible, so the reader still sees the address
-		}
-		return r
-	}, norm.NFKC.String(text))
+	text = spelling.Plain(text)
 	if joinedAddress.MatchString(text) {
 		text += "\n" + joinedAddress.ReplaceAllString(text, "$1.$2.$3.$4")
 	}

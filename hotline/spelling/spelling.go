@@ -1,0 +1,32 @@
+// Package spelling (public only for this module; use ops/client) removes differences between texts
+// that a reader overlooks, so that a search for addresses finds what a reader would.
+package spelling
+
+import (
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// Plain returns text in the normal form NFKC, without invisible characters, and with the digits of
+// every script and the Arabic decimal separator as in ASCII.
+func Plain(text string) string {
+	return strings.Map(func(r rune) rune {
+		switch {
+		case r <= unicode.MaxASCII:
+		case unicode.Is(unicode.Cf, r):
+			return -1
+		case r == '\u066b':
+			return '.'
+		case unicode.IsDigit(r):
+			// Unicode encodes each set of digits in a row from 0 to 9, and some sets are adjacent.
+			zero := r
+			for unicode.IsDigit(zero - 1) {
+				zero--
+			}
+			return '0' + (r-zero)%10
+		}
+		return r
+	}, norm.NFKC.String(text))
+}
