@@ -27,7 +27,8 @@ type dossierFlags struct {
 	withhold   []string
 	despite    bool
 	asJSON     bool
-	packed     string // the dossier's folder in the archive that --check names, if it names one
+	packed     string   // the dossier's folder in the archive that --check names, if it names one
+	beside     []string // the files of that archive outside the folder
 }
 
 func newDossierCmd(code *int) *cobra.Command {
@@ -59,6 +60,11 @@ func newDossierCmd(code *int) *cobra.Command {
 				}
 				archive := r.check
 				r.check, r.packed = dir, filepath.Join(".", strings.TrimPrefix(packed.Rename(dir), archive))
+				for _, name := range packed.Skipped {
+					if !isInside(name, dir) {
+						r.beside = append(r.beside, packed.Rename(name))
+					}
+				}
 				return r.runAndPrint(cmd, args, code, archive)
 			})
 		},
@@ -86,7 +92,7 @@ func (r *dossierFlags) runAndPrint(cmd *cobra.Command, args []string, code *int,
 	if err != nil {
 		return err
 	}
-	*code, r.check = sum.Exit, shown
+	*code, r.check, sum.Beside = sum.Exit, shown, len(r.beside)
 	return r.printSummary(cmd.OutOrStdout(), sum)
 }
 
@@ -216,6 +222,10 @@ func (r *dossierFlags) remarks(sum *audit.Dossier) (lines []string) {
 	if sum.Ignored > 0 {
 		lines = append(lines, fmt.Sprintf("Files that a file manager adds, such as .DS_Store, were skipped and are not verified: %d.",
 			sum.Ignored))
+	}
+	if len(r.beside) > 0 {
+		lines = append(lines, fmt.Sprintf("Files beside the dossier's folder are no part of it, and are not verified: %d, such as %.200q.",
+			len(r.beside), r.beside[0]))
 	}
 	if r.check != "" && r.pin == "" {
 		lines = append(lines, "NOT PROVEN: that the keys are those of the states. Anybody can make keys, a convention and logs under the codes\n"+

@@ -122,7 +122,8 @@ func TestCheckApprovesNoChangedWords(t *testing.T) {
 	}
 }
 
-// Promise: the check of a packed dossier names its page in a way that a reader can follow.
+// Promise: the check of a packed dossier names its page in a way that a reader can follow, and
+// the files beside it as not verified.
 func TestPackedDossierNamesItsPage(t *testing.T) {
 	var id string
 	dir, _ := writeTestExport(t, func(j *hotlinetest.Journal) {
@@ -132,13 +133,17 @@ func TestPackedDossierNamesItsPage(t *testing.T) {
 	})
 	t.Chdir(t.TempDir())
 	runCommand("dossier", id, "--out", "d", dir)
+	if err := os.WriteFile("SUMMARY.html", []byte("Anything."), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	for folder, page := range map[string]string{".": filepath.Join("d", "REPORT.en.html"), "d": "REPORT.en.html"} {
 		var packed bytes.Buffer
 		z, name := zip.NewWriter(&packed), filepath.Join(t.TempDir(), "d.zip")
 		if err := errors.Join(z.AddFS(os.DirFS(folder)), z.Close(), os.WriteFile(name, packed.Bytes(), 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		if _, stdout, stderr := runCommand("dossier", "--check", name); !strings.HasSuffix(stdout, "Unpack "+name+", and read "+page+".\n") {
+		if _, stdout, stderr := runCommand("dossier", "--check", name); !strings.HasSuffix(stdout, "Unpack "+name+", and read "+page+".\n") ||
+			strings.Contains(stdout, "not verified: 1, such as") != (folder == ".") {
 			t.Errorf("%s%s", stdout, stderr)
 		}
 	}

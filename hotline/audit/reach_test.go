@@ -57,8 +57,11 @@ func TestAllClearOfPartialExportsSaysSo(t *testing.T) {
 		wantText(t, text, "no broken rule. The exports show only one case, so this result says nothing about any other. "+
 			"No log of XB was given. The entries end at 2026-01-02")
 	}
-	wantText(t, conclusionOf(t, audited(t, a.pair("XC"), b.export(), c.export())),
-		"no broken rule. Only a part of the log of XA was given.")
+	view, err := audited(t, caseOf(t, a.export(), alert), b.export(), c.export()).Select(Selection{Case: alert.InCase().Key()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantText(t, conclusionOf(t, view), "no broken rule. Only a part of the log of XA was given.")
 }
 
 // Promise: the report mentions all that the auditor gave, also an observer's export and the key of
@@ -115,7 +118,8 @@ func TestFurtherExportsNeverHideAnOldOne(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if found := findingsOf(got, "XA"); strings.Contains(found, "stale-export") != want || got.AllClear == want {
+		if found := findingsOf(got, "XA"); strings.Contains(found, "stale-export") != want ||
+			got.AllClear != (set&newWhole != 0) {
 			t.Errorf("exports %05b: all-clear %t with %q", set, got.AllClear, found)
 		}
 	}

@@ -56,7 +56,7 @@ func requestStory(t *testing.T) *world {
 	reply(q, hotline.Interim, hotline.ResultDone)
 	confirm(q, hotline.TrafficContinues)
 	reply(q, hotline.Conclusive, hotline.ResultDone)
-	q = ask("XB") // the confirmation was about an earlier result
+	q = ask("XB") // the confirmation stands, but contradicts no "done"
 	reply(q, hotline.Interim, hotline.ResultNotFound)
 	confirm(q, hotline.TrafficContinues)
 	reply(q, hotline.Conclusive, hotline.ResultDone)
@@ -73,7 +73,7 @@ func TestRequestsAreCountedOnce(t *testing.T) {
 	w := requestStory(t)
 	a, b := w.at("XA"), w.at("XB")
 	ofB := RequestCount{Status: "ACTUAL", Party: "XB", Asker: "XA", Request: "stop", Count: 6, Done: 3, NotOurs: 1,
-		NoOutcome: 1, Withdrawn: 1, Ended: 1, Continues: 1, Disputed: 1}
+		NoOutcome: 1, Withdrawn: 1, Ended: 1, Continues: 2, Disputed: 1}
 	ofC := RequestCount{Status: "ACTUAL", Party: "XC", Asker: "XA", Request: "stop", Count: 1, NoOutcome: 1}
 	for name, c := range map[string]struct {
 		dirs []string
@@ -90,9 +90,9 @@ func TestRequestsAreCountedOnce(t *testing.T) {
 	}
 	record, err := audited(t, a.pair("XB")).Record("XB", 1, w.now)
 	stop, done := hotline.RequestStop, hotline.ResultDone
-	want := []hotline.RequestCountRow{{Request: stop, Count: 1}, {Request: stop, Result: done, Count: 1},
+	want := []hotline.RequestCountRow{{Request: stop, Count: 1},
 		{Request: stop, Result: done, Confirms: hotline.TrafficEnded, Count: 1},
-		{Request: stop, Result: done, Confirms: hotline.TrafficContinues, Count: 1},
+		{Request: stop, Result: done, Confirms: hotline.TrafficContinues, Count: 2},
 		{Request: stop, Result: hotline.ResultNotOurs, Count: 1}}
 	if err != nil || !reflect.DeepEqual(record.Requests, want) {
 		t.Errorf("record: %+v, %v", record, err)

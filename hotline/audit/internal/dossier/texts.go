@@ -116,6 +116,13 @@ func (d *builder) writeChronology(w io.Writer) error {
 func (d *builder) writeBodyIndex(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "Statements of case %s, and whether their bodies are shown\n", d.sum.Case)
+	retractions := map[hotline.ID]judge.Retraction{}
+	for x, err := range d.report.Retractions() {
+		if err != nil {
+			return err
+		}
+		retractions[x.Of] = x
+	}
 	for _, st := range d.statements {
 		name := path.Join(export.DirBodies, st.ID.String())
 		what := "open: " + name + ".txt"
@@ -129,6 +136,9 @@ func (d *builder) writeBodyIndex(w io.Writer) error {
 			what = "sealed, not disclosed"
 		case st.Header.Kind == hotline.KindAutomaticAlert:
 			what = "open: " + name + ".txt; the facts are those of assessment " + st.Header.Re.Short()
+		}
+		if x := retractions[st.ID]; x.Party == st.Header.From {
+			what += "; RETRACTED by " + x.ID.Short()
 		}
 		fmt.Fprintf(b, "  %s  %-20s of %-8s %s\n", st.ID, st.Header.Kind, st.Header.From, what)
 	}

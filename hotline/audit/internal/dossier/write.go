@@ -41,6 +41,9 @@ type Dossier struct {
 	// Ignored counts the files of a checked dossier that a file manager has added, such as
 	// .DS_Store. They are not verified.
 	Ignored int `json:"ignored,omitempty"`
+	// Beside counts the files that the archive of a checked dossier holds outside its folder. They
+	// are not verified.
+	Beside int `json:"beside,omitempty"`
 	// Outdated is set if a checked dossier counts the positions on a question by the rules of an
 	// earlier release, and the current rules give another result (SPEC §7.12 rule 5).
 	Outdated bool `json:"outdated_count,omitempty"`

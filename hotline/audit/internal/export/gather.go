@@ -26,6 +26,8 @@ type Gathered struct {
 	// Dirs are the directories of the exports, each export once. Those that were unpacked exist
 	// until Close.
 	Dirs []string
+	// Skipped are the files outside the exports, such as letters.
+	Skipped []string
 
 	temp     string
 	unpacked []unpackedArchive
@@ -162,6 +164,7 @@ func (s *search) addFile(name string, at place) error {
 	format := formatOf(f)
 	switch {
 	case format == notPacked || at.depth > 0 && isOfficeDocument(name):
+		s.Skipped = append(s.Skipped, name)
 		return nil
 	case format == otherwisePacked:
 		return UnusableErrorf(name, "", "is packed in a form other than zip, tar and tar.gz: unpack it first")

@@ -36,6 +36,7 @@ const (
 	RetractedAlert                    // a retraction of a warning
 	RetractedOther
 	Suspended
+	Objected // a dispute that was not retracted
 )
 
 // actRow is one statement to one addressee, as one log shows it.
@@ -54,7 +55,7 @@ type actRow struct {
 func compareActRows(a, b *actRow) int { return bytes.Compare(a.Key[:], b.Key[:]) }
 
 var actKinds = []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert,
-	hotline.KindAutomaticAlert, hotline.KindReply, hotline.KindRetract, hotline.KindSuspension}
+	hotline.KindAutomaticAlert, hotline.KindReply, hotline.KindRetract, hotline.KindSuspension, hotline.KindDispute}
 
 // collectAct records the statement in a verified entry, if it is of one of actKinds.
 func (j *logAudit) collectAct(it *decodedLeaf) error {
@@ -112,6 +113,40 @@ func (r *Report) Acts() iter.Seq2[Act, error] {
 	return selected(r.selection, all, func(a *Act) (hotline.Time, string) { return a.Time, a.Case })
 }
 
+// Retraction is a statement by which Party takes back its statement Of.
+type Retraction struct {
+	ID, Of hotline.ID
+	Party  hotline.Party
+	Case   string
+	Time   hotline.Time
+}
+
+// Retractions yields each retraction that the exports show, once, whatever is selected.
+func (r *Report) Retractions() iter.Seq2[Retraction, error] {
+	return func(yield func(Retraction, error) bool) {
+		for rows, err := range r.acts.EqualRuns() {
+			if err != nil {
+				yield(Retraction{}, err)
+				return
+			}
+			told := map[hotline.ID]bool{}
+			for _, x := range sortedByTime(rows) {
+				if x.Kind != hotline.KindRetract || told[x.ID] {
+					continue
+				}
+				if told[x.ID] = true; !yield(Retraction{x.ID, x.Re, x.From, x.Case, x.Time}, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func sortedByTime(rows []*actRow) []*actRow {
+	slices.SortStableFunc(rows, func(a, b *actRow) int { return cmp.Compare(a.Time, b.Time) })
+	return rows
+}
+
 // caseFacts is what the rows of one case say about each other.
 type caseFacts struct {
 	detections  map[hotline.Party]*actRow
@@ -155,8 +190,7 @@ func (f caseFacts) mostUrgent(alert *actRow) hotline.Precedence {
 }
 
 func actsOfCase(rows []*actRow) (list []Act) {
-	slices.SortStableFunc(rows, func(a, b *actRow) int { return cmp.Compare(a.Time, b.Time) })
-	f := readCaseFacts(rows)
+	f := readCaseFacts(sortedByTime(rows))
 	type once struct {
 		kind ActKind
 		requestRowKey
@@ -164,7 +198,7 @@ func actsOfCase(rows []*actRow) (list []Act) {
 	told := map[once]bool{}
 	for _, x := range rows {
 		a := Act{Party: x.From, To: x.To, Status: x.Status.String(), Case: x.Case, Time: x.Time}
-		key := requestRowKey{id: x.ID, from: x.From}
+		key, stands := requestRowKey{id: x.ID, from: x.From}, !f.retracted[requestRowKey{x.ID, x.From, x.To}]
 		switch inquiry := (requestRowKey{x.Re, x.From, x.To}); {
 		case f.alerts[x.ID]:
 			a.Kind, a.Detected, key = Warned, x.Detected, requestRowKey{from: x.From, to: x.To}
@@ -174,7 +208,9 @@ func actsOfCase(rows []*actRow) (list []Act) {
 			}
 		case x.Kind == hotline.KindAssessment && x.Verdict == hotline.BelowThreshold:
 			a.Kind = AssessedBelow
-		case x.Kind == hotline.KindReply && !f.concluded[inquiry] && !f.retracted[requestRowKey{x.Re, x.To, x.From}]:
+		case x.Kind == hotline.KindDispute && stands:
+			a.Kind = Objected
+		case x.Kind == hotline.KindReply && stands && !f.concluded[inquiry] && !f.retracted[requestRowKey{x.Re, x.To, x.From}]:
 			a.Kind, key = OnlyInterim, inquiry
 		case x.Kind == hotline.KindRetract && f.alerts[x.Re]:
 			a.Kind = RetractedAlert

@@ -341,7 +341,7 @@ func (c *crossCheck) checkProof(holderExport int, p *proof) error {
 	if !found {
 		c.unchecked[uncheckedSignaturesKey{p.Party, p.Generation, c.logs[holderExport].Party}]++
 	}
-	c.recordUnshownEntry(p, seen)
+	c.recordUnshownEntry(p)
 	if !seen {
 		if found {
 			c.order.recordSignatureBeyondEnd(holderExport, p)

@@ -11,6 +11,7 @@ type DisclosedBody struct {
 	Kind      string
 	Party     hotline.Party
 	Signers   string
+	Issued    hotline.Time
 	Automatic string             // id of the automatic alert that embeds the statement, if any
 	Withheld  []hotline.BodyPart // parts that Body lacks
 
@@ -31,7 +32,7 @@ func (r *Report) AddDisclosedBodies(dirs, files []string) error {
 		if err != nil {
 			return err
 		}
-		given[st.ID], names[st.ID] = &DisclosedBody{st: st, Body: body, Withheld: d.Withheld()}, name
+		given[st.ID], names[st.ID] = &DisclosedBody{st: st, Body: body, Withheld: d.Withheld(), Issued: st.Header.Issued}, name
 	}
 	officers, found := export.OfficerNames{}, map[hotline.ID]bool{}
 	for _, dir := range dirs {

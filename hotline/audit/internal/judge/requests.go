@@ -23,9 +23,13 @@ type RequestState struct {
 	Request      hotline.Request
 	// Result is the outcome that the asked party stated, or 0 if the exports show none.
 	Result hotline.Result
-	// Confirms is the asker's confirmation, or 0 if none came since the result was first stated.
-	Confirms  hotline.Confirmation
-	Withdrawn bool // the inquiry was retracted, and the request has no outcome
+	// Confirms is the asker's newest confirmation, or 0. No act of the asked party ends it.
+	Confirms hotline.Confirmation
+	// DoneBefore is set if the asked party had called the request done before that confirmation,
+	// even if it has retracted that reply since.
+	DoneBefore bool
+	Withdrawn  bool // the inquiry was retracted, and the request has no outcome
+	Received   bool // the exports show that the asked party got the inquiry
 }
 
 // requestRow is one logged statement about requests, from one party to one other: an inquiry that
@@ -43,6 +47,7 @@ type requestRow struct {
 	Final    bool
 	Confirms hotline.Confirmation
 	Rejected bool
+	Received bool // the addressee logged the statement, or signed a receipt
 }
 
 func compareRequestRowsByCase(a, b *requestRow) int { return bytes.Compare(a.Case[:], b.Case[:]) }
@@ -52,6 +57,9 @@ func compareRequestRowsByCase(a, b *requestRow) int { return bytes.Compare(a.Cas
 // requests would seem unanswered.
 func (j *logAudit) collectRequestStatement(it *decodedLeaf) error {
 	st, head := it.preverified.st, &j.export.Head
+	if _, isReceipt := it.content.(*hotline.Receipted); isReceipt {
+		st = it.preverified.own
+	}
 	if st == nil || st.InCase() == nil || j.report.claims == nil {
 		return nil
 	}
@@ -61,10 +69,17 @@ func (j *logAudit) collectRequestStatement(it *decodedLeaf) error {
 	}
 	row := requestRow{Case: st.InCase().ID, ID: st.ID, Kind: h.Kind, From: h.From, Status: h.Status, Issued: h.Issued,
 		Final: h.Disposition.Concludes(), Confirms: h.Confirms, CaseKey: export.CaseKey(st.InCase())}
+	receiver := head.Party
 	switch c := it.content.(type) {
-	case *hotline.Sent, *hotline.Brought:
+	case *hotline.Sent:
+		receiver = ""
+	case *hotline.Brought:
+	case *hotline.Receipted:
+		receiver = it.preverified.proof.Party
 	case *hotline.Received:
-		row.Rejected = c.Code != ""
+		// A party that has lost the inquiry with its log rejects the confirmation, which still is
+		// the asker's word.
+		row.Rejected = c.Code != "" && (h.Confirms == 0 || c.Code != hotline.CodeReference && c.Code != hotline.CodeNotOwed)
 	default:
 		return nil
 	}
@@ -82,6 +97,7 @@ func (j *logAudit) collectRequestStatement(it *decodedLeaf) error {
 		if !slices.Contains(pair, head.Party) || head.With != "" && !slices.Contains(pair, head.With) {
 			continue
 		}
+		row.Received = row.To == receiver
 		if err := j.report.claims.Add(&row); err != nil {
 			return err
 		}
@@ -115,10 +131,11 @@ type requestRowKey struct {
 // requestsOfCase returns the requests among the rows of one case.
 func requestsOfCase(rows []*requestRow) (list []RequestState) {
 	rejected, retracted := map[requestRowKey]bool{}, map[requestRowKey]bool{}
+	received := map[requestRowKey]bool{}
 	for _, x := range rows {
-		if x.Rejected {
-			rejected[requestRowKey{x.ID, x.From, x.To}] = true
-		}
+		key := requestRowKey{x.ID, x.From, x.To}
+		rejected[key], received[key] = rejected[key] || x.Rejected, received[key] || x.Received
+		x.Received = false // so that the rows of all logs are equal
 	}
 	rows = slices.DeleteFunc(rows, func(x *requestRow) bool { return rejected[requestRowKey{x.ID, x.From, x.To}] })
 	slices.SortFunc(rows, func(a, b *requestRow) int {
@@ -137,9 +154,7 @@ func requestsOfCase(rows []*requestRow) (list []RequestState) {
 		if x.Kind == hotline.KindReply {
 			key.from, key.to = x.To, x.From
 		}
-		if !retracted[requestRowKey{x.ID, x.From, x.To}] {
-			answers[key] = append(answers[key], x)
-		}
+		answers[key] = append(answers[key], x)
 	}
 	for _, x := range rows {
 		for request, asked := range x.Codes {
@@ -148,8 +163,8 @@ func requestsOfCase(rows []*requestRow) (list []RequestState) {
 			}
 			key := requestRowKey{x.ID, x.From, x.To}
 			s := RequestState{Case: x.Case, Asker: x.From, Asked: x.To, Status: x.Status, Issued: x.Issued,
-				Request: hotline.Request(request), CaseKey: x.CaseKey}
-			s.applyRepliesAndConfirmations(answers[key])
+				Request: hotline.Request(request), CaseKey: x.CaseKey, Received: received[key]}
+			s.applyRepliesAndConfirmations(answers[key], retracted)
 			s.Withdrawn = retracted[key] && s.Result == 0
 			list = append(list, s)
 		}
@@ -157,21 +172,27 @@ func requestsOfCase(rows []*requestRow) (list []RequestState) {
 	return list
 }
 
-// applyRepliesAndConfirmations applies the replies and confirmations of an inquiry, oldest first. A
-// confirmation is about the result that stood when it was given, so a new result ends it.
-func (s *RequestState) applyRepliesAndConfirmations(rows []*requestRow) {
-	final := false
+// applyRepliesAndConfirmations applies the replies and confirmations of an inquiry, oldest first.
+func (s *RequestState) applyRepliesAndConfirmations(rows []*requestRow, retracted map[requestRowKey]bool) {
+	final, calledDone := false, false
 	for _, x := range rows {
-		result := hotline.Result(x.Codes[s.Request])
+		result, counts := hotline.Result(x.Codes[s.Request]), !retracted[requestRowKey{x.ID, x.From, x.To}]
 		switch {
-		case x.Confirms != 0:
-			s.Confirms = x.Confirms
-		case x.Kind == hotline.KindReply && !final:
-			if final = x.Final; result != 0 && result != s.Result {
-				s.Result, s.Confirms = result, 0
+		case x.Confirms != 0 && counts:
+			s.Confirms, s.DoneBefore = x.Confirms, calledDone
+		case x.Kind == hotline.KindReply:
+			s.Received, calledDone = true, calledDone || result == hotline.ResultDone
+			if counts && !final {
+				s.Result, final = cmp.Or(result, s.Result), x.Final
 			}
 		}
 	}
+}
+
+// SaidToBeStopped reports whether the asked party says that it has stopped the traffic, while the
+// asker's last word is that it continues. DoneBefore tells whether the two contradict each other.
+func (s *RequestState) SaidToBeStopped() bool {
+	return s.Request == hotline.RequestStop && s.Result == hotline.ResultDone && s.Confirms == hotline.TrafficContinues
 }
 
 // requestTitleSuffix returns the requests, outcomes or confirmation in a header as a bracketed

@@ -16,8 +16,6 @@ type UnshownEntries struct {
 	Any, Business hotline.Time
 	// Size is the largest size of the newest given log that such a signature proves, or 0.
 	Size uint64
-	// EarlierGeneration is set if the party has an older log than those that were given.
-	EarlierGeneration bool
 }
 
 // Unshown returns what other exports prove about the entries that p's exports lack.
@@ -27,6 +25,20 @@ func (r *Report) Unshown(p hotline.Party) UnshownEntries { return r.unshown[p] }
 func (r *Report) KeepsLog(p hotline.Party) bool {
 	d := r.directories[p]
 	return d == nil || d.KeepsLog()
+}
+
+// NewestGeneration returns the newest generation of p's log that an export or a directory shows,
+// and a time by which it had begun.
+func (r *Report) NewestGeneration(p hotline.Party) (generation uint64, begun hotline.Time) {
+	if d := r.directories[p]; d != nil {
+		generation, begun = d.Generation, d.Issued
+	}
+	for _, l := range r.Logs {
+		if l.Party == p && l.Generation >= generation {
+			generation, begun = l.Generation, l.First
+		}
+	}
+	return generation, begun
 }
 
 // logEnd is the place after the last entry of an export.
@@ -92,10 +104,10 @@ func (u *UnshownEntries) note(at hotline.Time, business bool) {
 	}
 }
 
-// recordUnshownEntry notes a signature if its entry lies after the end of its party's exports, or
-// if no export reaches it. A head that a statement names is only its author's word, and so must not
-// make another party's export look old.
-func (c *crossCheck) recordUnshownEntry(p *proof, reached bool) {
+// recordUnshownEntry notes a signature if its entry lies after the end of its party's exports. A
+// head that a statement names is only its author's word, and so must not make another party's
+// export look old.
+func (c *crossCheck) recordUnshownEntry(p *proof) {
 	g, given := c.given[p.Party]
 	if !given || p.Kind == headProof {
 		return
@@ -110,6 +122,5 @@ func (c *crossCheck) recordUnshownEntry(p *proof, reached bool) {
 			u.Size = max(u.Size, p.Index+1)
 		}
 	}
-	u.EarlierGeneration = u.EarlierGeneration || !reached && p.Generation < g.newest
 	c.report.unshown[p.Party] = u
 }

@@ -35,7 +35,9 @@ var leads = []struct {
 	{"audit.lead-continues", []tally.FindingCode{tally.Continues}, false},
 	{"audit.lead-unreachable", []tally.FindingCode{tally.Unreachable}, false},
 	{"audit.lead-root", []tally.FindingCode{tally.RootUnconfirmed}, false},
+	{"audit.lead-lost", []tally.FindingCode{tally.LostLog}, false},
 	{"audit.lead-missing", []tally.FindingCode{tally.NoExport}, false},
+	{"audit.lead-partial", []tally.FindingCode{tally.PartialExport}, false},
 	{"audit.lead-stale", []tally.FindingCode{tally.StaleExport}, false},
 	{"audit.lead-unjudged", []tally.FindingCode{tally.NotJudged}, false},
 }
@@ -53,13 +55,15 @@ func (w translator) limits(c *tally.Conduct) (list []string) {
 	var partial, missing []hotline.Party
 	var ends []string
 	named := partiesWhere(c, func(p *tally.PartyConduct) bool {
-		return slices.ContainsFunc(p.Findings, func(f tally.Finding) bool { return f.Code == tally.NoExport })
+		return slices.ContainsFunc(p.Findings, func(f tally.Finding) bool {
+			return f.Code == tally.NoExport || f.Code == tally.PartialExport
+		})
 	})
 	for _, x := range c.Exports {
 		switch {
 		case x.Observer, x.Uninvolved && !x.Missing:
 		case !x.Missing:
-			if ends = append(ends, x.Until, cmp.Or(x.PartUntil, x.Until)); x.Partial {
+			if ends = append(ends, x.Until, cmp.Or(x.PartUntil, x.Until)); x.Partial && !slices.Contains(named, x.Party) {
 				partial = append(partial, x.Party)
 			}
 		case !slices.Contains(named, x.Party):

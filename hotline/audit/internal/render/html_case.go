@@ -30,10 +30,10 @@ type caseTable struct {
 	Lanes     []hotline.Party
 	LanesMore int
 	Rows      []*caseRow
-	More      uint64                // number of rows that are omitted
-	Unproven  bool                  // some row's time rests only on one party's own clock
-	Within    hotline.Time          // widest proven time span among the rows that have one
-	Said      []judge.DisclosedBody // disclosed bodies, in the order of their ids
+	More      uint64       // number of rows that are omitted
+	Unproven  bool         // some row's time rests only on one party's own clock
+	Within    hotline.Time // widest proven time span among the rows that have one
+	Said      []quotation
 	Requests  []judge.RequestState
 	Timeline  *timeline // nil if the case has no act to draw
 
@@ -60,6 +60,7 @@ type caseRow struct {
 	Cells    [][]template.HTML // the row's cells, one per party column
 
 	by    hotline.Party
+	kind  string // of the statement
 	order int
 	lapse bool
 	ways  []judge.Statement // the statement's deliveries, except rejected ones
@@ -85,9 +86,6 @@ func (p *htmlReport) fillCases() error {
 	shown := map[string]*caseTable{}
 	for i, c := range p.Cases {
 		c.Number, c.sent, c.hidden = i+1, map[string]*caseRow{}, map[hotline.Party]bool{}
-		c.Said = slices.SortedFunc(slices.Values(p.DisclosedBodiesOfCase(c.Name)), func(a, b judge.DisclosedBody) int {
-			return cmp.Compare(a.Statement, b.Statement)
-		})
 		shown[c.Name] = c
 	}
 	for s, err := range p.Statements() {
@@ -111,9 +109,12 @@ func (p *htmlReport) fillCases() error {
 			}
 			c.addLineToPartyCell(row, e.Party, p.tr.joinAsList(words...))
 			p.addFirstSight(c, row, e.Party, e.Detected)
+			if row != nil {
+				c.sent[e.Statement], row.kind = row, e.Kind
+			}
 		}
 	}
-	return nil
+	return p.fillQuotations(shown)
 }
 
 // collectCases returns a table for each case in the chronology, up to maxKnownCases, and the number
@@ -165,7 +166,7 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 		if row = c.addRow(s.Tendered, s.From); row == nil {
 			return
 		}
-		c.sent[s.ID] = row
+		c.sent[s.ID], row.kind = row, s.Kind
 		p.recordProvenTimeSpan(c, row, s.From, s.Generation, s.TenderedAs)
 		c.addLineToPartyCell(row, s.From,
 			p.tr.joinAsList(p.tr.renderCode("kind", s.Kind), p.tr.renderCode("precedence", s.Precedence)))

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/human"
 	"example.org/hotline/hotline/audit/internal/judge"
 	"example.org/hotline/hotline/audit/internal/tally"
@@ -35,8 +36,11 @@ func WriteReview(s *tally.Review, w io.Writer, options TextOptions) error {
 		if len(a.Idle) > 0 {
 			fmt.Fprintf(b, "  nothing was due: %s\n", joinParties(a.Idle))
 		}
-		if len(a.Unseen) > 0 {
-			fmt.Fprintf(b, "  not shown, or not fully: %s\n", joinParties(a.Unseen))
+		if len(a.IdleSoFar) > 0 {
+			fmt.Fprintf(b, "  nothing was due until the export: %s\n", joinParties(a.IdleSoFar))
+		}
+		if unknown := unknownParties(*a); len(unknown) > 0 {
+			fmt.Fprintf(b, "  not shown, or not fully: %s\n", joinParties(unknown))
 		}
 	}
 	if s.More > 0 {
@@ -45,6 +49,11 @@ func WriteReview(s *tally.Review, w io.Writer, options TextOptions) error {
 	}
 	writeRequests(b, s.Requests, options)
 	return b.Flush()
+}
+
+// unknownParties returns the parties of which the exports do not show whether anything was due.
+func unknownParties(a tally.ArticleReview) []hotline.Party {
+	return slices.DeleteFunc(slices.Clone(a.Unseen), func(p hotline.Party) bool { return slices.Contains(a.IdleSoFar, p) })
 }
 
 func writeArticleTable(a *tally.ArticleReview, b *bufio.Writer, options TextOptions) {

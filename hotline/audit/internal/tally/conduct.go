@@ -109,19 +109,22 @@ const (
 	Continues       FindingCode = "traffic-continues"
 	Unreachable     FindingCode = "unreachable"
 	RootUnconfirmed FindingCode = "root-unconfirmed"
+	LostLog         FindingCode = "lost-log"
 	NoExport        FindingCode = "no-export"
+	PartialExport   FindingCode = "partial-export"
 	StaleExport     FindingCode = "stale-export"
 	NotJudged       FindingCode = "not-judged"
 
 	Unreached      FindingCode = "unreached"
 	KeptWaiting    FindingCode = "kept-waiting"
-	PartialExport  FindingCode = "partial-export"
 	NoLog          FindingCode = "no-log"
+	DoneSince      FindingCode = "done-since"
 	Refused        FindingCode = "refused"
 	NotOurs        FindingCode = "not-our-network"
 	NotFound       FindingCode = "not-found"
 	LeadsOn        FindingCode = "leads-on"
 	NoOutcome      FindingCode = "no-outcome"
+	Unreceived     FindingCode = "unreceived-request"
 	OnlyInterim    FindingCode = "only-interim"
 	InquiryBelow   FindingCode = "inquiry-below-threshold"
 	Below          FindingCode = "below-threshold"
@@ -129,6 +132,8 @@ const (
 	EarlierTraffic FindingCode = "earlier-traffic"
 	RetractedAlert FindingCode = "retracted-alert"
 	Retracted      FindingCode = "retracted"
+	Objected       FindingCode = "objection-sent"
+	ObjectedTo     FindingCode = "objection-received"
 	Suspended      FindingCode = "suspended"
 	RootChanged    FindingCode = "root-changed"
 	Amended        FindingCode = "amended"
@@ -140,10 +145,10 @@ const (
 // order of a report.
 var (
 	withholding = []FindingCode{Broken, BrokenByEither, NotDone, Late, Automatic, SlowWarning, Continues,
-		Unreachable, RootUnconfirmed, NoExport, StaleExport, NotJudged}
-	FindingCodes = slices.Concat(withholding, []FindingCode{Unreached, KeptWaiting, PartialExport, NoLog, Refused,
-		NotOurs, NotFound, LeadsOn, NoOutcome, OnlyInterim, InquiryBelow, Below, LessUrgent, EarlierTraffic,
-		RetractedAlert, Retracted, Suspended, RootChanged, Amended, Warned, InTime})
+		Unreachable, RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport, NotJudged}
+	FindingCodes = slices.Concat(withholding, []FindingCode{Unreached, KeptWaiting, NoLog, DoneSince, Refused,
+		NotOurs, NotFound, LeadsOn, NoOutcome, Unreceived, OnlyInterim, InquiryBelow, Below, LessUrgent, EarlierTraffic,
+		RetractedAlert, Retracted, Objected, ObjectedTo, Suspended, RootChanged, Amended, Warned, InTime})
 )
 
 // eachFinding calls change with every finding.

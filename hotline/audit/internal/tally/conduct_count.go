@@ -2,6 +2,7 @@ package tally
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -43,6 +44,7 @@ type conductCounter struct {
 	report    *judge.Report
 	selection judge.Selection
 	outages   outages
+	logEnds   map[logID]hotline.Time
 	findings  map[hotline.Party]map[findingKey]*Finding
 	// concerned holds the parties of the selected case, and waitedOut the outages that delayed it.
 	concerned map[hotline.Party]bool
@@ -59,7 +61,7 @@ func NewConduct(r *judge.Report) (*Conduct, error) {
 }
 
 func countConduct(r *judge.Report, all outages) (*Conduct, error) {
-	c := &conductCounter{report: r, selection: r.Selection(), outages: all,
+	c := &conductCounter{report: r, selection: r.Selection(), outages: all, logEnds: endsOfLogs(r),
 		findings:  map[hotline.Party]map[findingKey]*Finding{},
 		concerned: map[hotline.Party]bool{}, waitedOut: map[*outage]bool{}}
 	// Exports of one case are complete without the parties that have no part in it.
@@ -74,8 +76,7 @@ func countConduct(r *judge.Report, all outages) (*Conduct, error) {
 	}
 	c.countBrokenRules()
 	c.countOutages()
-	c.countExports()
-	if err := c.countAmendments(); err != nil {
+	if err := errors.Join(c.countExports(), c.countAmendments()); err != nil {
 		return nil, err
 	}
 	return c.conclude(), nil
@@ -162,6 +163,9 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 func (c *conductCounter) countExpiredTimer(v *judge.Verdict) {
 	c.Timers++
 	until := cmp.Or(v.Ended, v.Due)
+	if v.Outcome == judge.NotDone {
+		until = max(until, c.logEnds[logID{v.Log, v.Generation}])
+	}
 	o := c.outages.around(v.Peer, v.Opened, until)
 	if v.Class != hotline.DutyDeliver || o == nil || v.Status == hotline.Test.String() {
 		return
@@ -195,7 +199,7 @@ func (c *conductCounter) countOutages() {
 
 var actCodes = map[judge.ActKind]FindingCode{judge.Warned: Warned, judge.AssessedBelow: Below,
 	judge.OnlyInterim: OnlyInterim, judge.RetractedAlert: RetractedAlert, judge.RetractedOther: Retracted,
-	judge.Suspended: Suspended}
+	judge.Suspended: Suspended, judge.Objected: Objected}
 
 func (c *conductCounter) countActs() error {
 	for a, err := range c.report.Acts() {
@@ -211,6 +215,8 @@ func (c *conductCounter) countActs() error {
 			if a.To = c.askerOfAdoptedInquiry(a.Case); a.To != "" {
 				code = InquiryBelow
 			}
+		case code == Objected:
+			c.add(a.To, findingKey{code: ObjectedTo, status: a.Status}, a.Party, a.Case)
 		case code != OnlyInterim:
 			a.To = "" // counted once for all its addressees
 		}
@@ -285,10 +291,12 @@ func (c *conductCounter) countRequests() error {
 		if err != nil {
 			return err
 		}
+		received := s.Received || !c.report.KeepsLog(s.Asked) // a party without a log signs no receipts
 		for code, holds := range map[FindingCode]bool{Continues: s.Confirms == hotline.TrafficContinues,
-			Refused: s.Result == hotline.ResultRefused, NotOurs: s.Result == hotline.ResultNotOurs,
+			DoneSince: s.SaidToBeStopped() && !s.DoneBefore,
+			Refused:   s.Result == hotline.ResultRefused, NotOurs: s.Result == hotline.ResultNotOurs,
 			NotFound: s.Result == hotline.ResultNotFound, LeadsOn: s.Result == hotline.ResultLeadsOn,
-			NoOutcome: s.Result == 0} {
+			NoOutcome: s.Result == 0 && received, Unreceived: !received} {
 			if holds && !s.Withdrawn {
 				c.add(s.Asked, findingKey{code: code, status: s.Status.String()}, s.Asker, s.CaseKey)
 			}
@@ -329,8 +337,12 @@ func (c *conductCounter) countBrokenRules() {
 }
 
 // countExports says of each party how much of its log was given.
-func (c *conductCounter) countExports() {
+func (c *conductCounter) countExports() error {
 	r := c.report
+	covered, err := sinceCaseWasOpened(r, c.selection)
+	if err != nil {
+		return err
+	}
 	c.Exports = reachOfExports(r)
 	for i := range c.Exports {
 		c.Exports[i].Uninvolved = c.selection.Case != "" && !c.concerned[c.Exports[i].Party]
@@ -346,15 +358,15 @@ func (c *conductCounter) countExports() {
 			continue
 		}
 		c.findingsOf(p)
-		whole := slices.ContainsFunc(r.Logs, func(l judge.Log) bool {
-			return l.Party == p && (l.Kind == export.Full || l.With == "" && l.Case == c.selection.Case)
-		})
-		given := cover.Shown != ShownNothing
+		given, gaps := cover.Shown != ShownNothing, findLogGaps(r, p, covered)
+		if gaps.lost > 0 {
+			c.add(p, findingKey{code: LostLog}, "", "").Count = gaps.lost
+		}
 		for code, holds := range map[FindingCode]bool{
 			NoLog:         !given && !r.KeepsLog(p),
 			NoExport:      !given && r.KeepsLog(p),
 			StaleExport:   isStale(r, p, c.selection.Until),
-			PartialExport: given && (!whole || r.Unshown(p).EarlierGeneration),
+			PartialExport: gaps.partial,
 			NotJudged:     slices.Contains(r.AllCaveats(), judge.Caveat{Question: judge.Undecided, Party: p}),
 		} {
 			if holds {
@@ -362,6 +374,7 @@ func (c *conductCounter) countExports() {
 			}
 		}
 	}
+	return nil
 }
 
 // reachOfExports returns how far the given exports of each party reach.

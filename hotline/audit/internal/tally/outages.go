@@ -79,14 +79,7 @@ func findOutages(r *judge.Report) (outages, error) {
 	if err != nil {
 		return nil, err
 	}
-	type logID struct {
-		party      hotline.Party
-		generation uint64
-	}
-	ends := map[logID]hotline.Time{}
-	for _, l := range r.Logs {
-		ends[logID{l.Party, l.Generation}] = max(ends[logID{l.Party, l.Generation}], l.Last)
-	}
+	ends := endsOfLogs(r)
 	s := &outageSweep{found: outages{}, reached: map[hotline.Party]hotline.Time{}, runs: map[hotline.Party]*failureRun{},
 		failedUntil: map[[2]hotline.Party]hotline.Time{}}
 	if len(ends) < 2 {

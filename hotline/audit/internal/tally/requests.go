@@ -42,7 +42,7 @@ type RequestCount struct {
 	Ended     uint64 `json:"traffic_ended"`
 	Continues uint64 `json:"traffic_continues"`
 	// Disputed counts requests to stop traffic that the asked party calls done, while the asker
-	// says that the traffic continues.
+	// has said since that the traffic continues.
 	Disputed uint64 `json:"done_but_continues"`
 }
 
@@ -95,7 +95,7 @@ func (g *RequestCount) add(s *judge.RequestState) {
 		g.Ended++
 	case hotline.TrafficContinues:
 		g.Continues++
-		if s.Request == hotline.RequestStop && s.Result == hotline.ResultDone {
+		if s.SaidToBeStopped() && s.DoneBefore {
 			g.Disputed++
 		}
 	}

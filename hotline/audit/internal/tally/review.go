@@ -75,7 +75,7 @@ type Extent string
 const (
 	ShownWhole Extent = "whole" // the exports show every entry of the period
 	// ShownPart means that only some entries are shown: the exports are pair or case exports, or
-	// the log ends early, begins late or was not judged to its end.
+	// the log ends early, begins late, was begun anew or was not judged to its end.
 	ShownPart    Extent = "part"
 	ShownNothing Extent = "nothing" // no log of the party was given
 )
@@ -90,6 +90,8 @@ type ArticleReview struct {
 	// was.
 	Idle   []hotline.Party `json:"idle,omitempty"`
 	Unseen []hotline.Party `json:"unseen,omitempty"`
+	// IdleSoFar lists those of Unseen for which nothing was due until their exports end.
+	IdleSoFar []hotline.Party `json:"idle_so_far,omitempty"`
 }
 
 // ReviewCount counts the duties of one class and status that a party owed to another one. Owed is
@@ -271,12 +273,20 @@ func (c *reviewCounter) buildArticleReview(a Article, parties []Coverage) Articl
 	// Replies to line tests are judged by the logs of the testing parties, not by the log of the
 	// party that owes them.
 	replies := slices.Contains(a.Duties, hotline.DutyLineReply)
+	notWhole := func(q Coverage) bool { return q.Shown != ShownWhole }
+	notWholeSoFar := func(q Coverage) bool { return notWhole(q) && (!q.SoFar || q.Stale) }
 	for _, p := range parties {
+		logs := []Coverage{p}
+		if replies {
+			logs = parties
+		}
 		switch {
 		case counted[p.Party]:
-		case p.Shown == ShownWhole &&
-			!(replies && slices.ContainsFunc(parties, func(q Coverage) bool { return q.Shown != ShownWhole })):
+		case !slices.ContainsFunc(logs, notWhole):
 			out.Idle = append(out.Idle, p.Party)
+		case !slices.ContainsFunc(logs, notWholeSoFar):
+			out.IdleSoFar = append(out.IdleSoFar, p.Party)
+			fallthrough
 		default:
 			out.Unseen = append(out.Unseen, p.Party)
 		}
@@ -319,7 +329,8 @@ func partyCoverage(r *judge.Report, p hotline.Party, from, until hotline.Time) C
 			c.With = append(c.With, l.With)
 		}
 	}
-	broken := slices.ContainsFunc(r.AllCaveats(), func(l judge.Caveat) bool {
+	lost := findLogGaps(r, p, judge.Selection{From: from, Until: until}).lost > 0
+	broken := lost || slices.ContainsFunc(r.AllCaveats(), func(l judge.Caveat) bool {
 		return l.Party == p && l.Question == judge.Undecided
 	})
 	if begins && ends && !broken {
