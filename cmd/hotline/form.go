@@ -264,13 +264,19 @@ func isMissingAnswer(err error, answers officer.Answers) bool {
 }
 
 // checkChoices refuses answers that the local convention and directories rule out, such as an
-// unknown party.
+// unknown party. It leaves our own officers to the session: the local directory may not be in force.
 func (a *app) checkChoices(f *officer.Form, answers officer.Answers) error {
 	s, err := officer.Local(a.home, a.now)
-	if err != nil {
-		return err
+	if err == nil {
+		err = s.Composer().CheckChoices(f, answers)
 	}
-	return s.Composer().CheckChoices(f, answers)
+	if err == nil {
+		return nil
+	}
+	if failure := officer.Explain(err); failure.Field == "releaser" || failure.Code == string(hotline.CodeNeed) {
+		return nil
+	}
+	return err
 }
 
 // addFieldFlags adds a flag for each answer of a form.

@@ -326,7 +326,11 @@ func (s *Connection) streamDocuments(ctx context.Context, req *desk.DocumentsReq
 // FetchGroupDocuments returns the documents that the group holds. The group forgets its oldest
 // directories.
 func (s *Connection) FetchGroupDocuments(ctx context.Context) (list [][]byte, err error) {
-	err = s.streamDocuments(ctx, &desk.DocumentsRequest{}, func(raw []byte) error {
+	return s.fetchDocuments(ctx, &desk.DocumentsRequest{})
+}
+
+func (s *Connection) fetchDocuments(ctx context.Context, req *desk.DocumentsRequest) (list [][]byte, err error) {
+	err = s.streamDocuments(ctx, req, func(raw []byte) error {
 		if len(list) == ceremony.MaxDocumentFiles {
 			return badAnswer("too many documents")
 		}

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"example.org/hotline/crypto/keys"
@@ -104,11 +104,11 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	}
 	if !own.KeepsLog() {
 		s.Client, err = s.openArchive(&o)
-	} else {
-		s.Client, err = connect(ctx, s.Key, s.groupNodes())
-	}
-	if err != nil && own.KeepsLog() && s.addDocumentsInMemory(o.Brought) {
-		s.Client, err = connect(ctx, s.Key, s.groupNodes())
+	} else if s.Client, err = connect(ctx, s.Key, s.nodesOf(own)); err != nil {
+		s.addDocumentsInMemory(o.Brought)
+		if others := s.nodesSince(s.readAccepted().Directory); !slices.Equal(others, s.nodesOf(own)) {
+			s.Client, err = connect(ctx, s.Key, others)
+		}
 	}
 	if err != nil {
 		defer s.Close()
@@ -119,7 +119,10 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 		if err == nil {
 			s.Reader().Expect(ctx, o.Needs)
 		}
-		err = errors.Join(s.Update(ctx), s.Identify())
+		before := s.newestDocuments()
+		if err = errors.Join(s.Update(ctx), s.Identify()); len(o.Brought) == 0 {
+			s.reportNonFatalError(s.describeUnaccepted(before))
+		}
 	}
 	if err != nil {
 		defer s.Close()
@@ -174,14 +177,12 @@ func (s *Session) reportNonFatalError(err error) {
 	}
 }
 
-// addDocumentsInMemory adds the valid documents in list to the session, in memory only, and reports
-// whether our directory changed. It ignores invalid ones, which Publish reports.
-func (s *Session) addDocumentsInMemory(list [][]byte) bool {
-	before := s.Directory()
+// addDocumentsInMemory adds the valid documents in list to the session, in memory only. It ignores
+// invalid ones, which Publish reports.
+func (s *Session) addDocumentsInMemory(list [][]byte) {
 	for _, raw := range list {
 		_ = s.Documents.Add(raw)
 	}
-	return s.Directory() != before
 }
 
 // Renewed returns the session with the documents that the group has published since. Both share the
@@ -251,33 +252,6 @@ func (s *Session) Identify() error {
 			s.Settings.Key, s.Self.Name, s.Settings.Officer)
 	}
 	return nil
-}
-
-// Update gets newer documents from the group, and verifies each before it is used or stored: a
-// group cannot make a directory. Requests go to the nodes of our newest directory from then on.
-func (s *Session) Update(ctx context.Context) error {
-	req := &desk.DocumentsRequest{Convention: s.Documents.Convention().Version}
-	for _, p := range s.Documents.Parties() {
-		req.Have = append(req.Have, desk.Directory{Party: p, Number: s.Documents.Newest(p)})
-	}
-	err := s.Connection().streamDocuments(ctx, req, func(raw []byte) error {
-		if err := s.Documents.Add(raw); err != nil {
-			return fmt.Errorf("a document from the group does not fit the local ones: %w", err)
-		}
-		return s.storeDocument(raw)
-	})
-	s.Client.Use(s.groupNodes())
-	return err
-}
-
-// groupNodes returns the nodes of our group by our newest directory.
-func (s *Session) groupNodes() (list []desk.Node) {
-	own := s.Directory()
-	for i := range own.Nodes {
-		n := &own.Nodes[i]
-		list = append(list, desk.Node{Name: n.Name, Addr: s.Settings.nodeAddress(n), Key: n.Key})
-	}
-	return list
 }
 
 // storeDocument writes a verified document to the directory of documents.
