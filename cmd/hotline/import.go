@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/internal/imports"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
@@ -23,7 +24,8 @@ func newImportCmd(a *app) *cobra.Command {
 		Use:   "import PATH...",
 		Short: "Hand signed convention versions and directories to the group",
 		Long: "Hands documents to the group, conventions first and then by number, in any order of the files. Each is verified here before\n" +
-			"it is sent. One that the group knows already is no error. PATH is a file, or a directory or ZIP archive with files *.cbor.\n" +
+			"it is sent. One that the group knows already is no error, nor are older directories beside it.\n" +
+			"PATH is a file, or a directory or ZIP archive with files *.cbor.\n" +
 			"It says what each directory changes, and refuses one of our own party that leaves no officer able to act.\n\n" +
 			"If all nodes have moved, any officer imports the newest directory, and this desk finds them again.",
 		Args: cobra.MinimumNArgs(1),
@@ -80,12 +82,17 @@ func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered
 	if err != nil {
 		return err
 	}
+	isKnown := func(f ceremony.Gathered) bool {
+		return slices.ContainsFunc(alreadyPublished, func(have []byte) bool { return bytes.Equal(have, f.Statement.Raw) })
+	}
 	results, failed := []importResult{}, error(nil)
 	for _, f := range list {
 		r, err := importResult{File: f.Path}, f.Err
 		if err == nil {
-			req.Document = f.Statement.Raw
-			if err = s.publishDocument(ctx, req, alreadyPublished, &r); err != nil {
+			err = s.publishDocument(ctx, req, f.Statement, isKnown(f), &r)
+			if hotline.CodeOf(err) == hotline.CodeOldNumber && imports.Superseded(list, f, isKnown) {
+				r.Outcome, err = imports.OutcomeSuperseded, nil
+			} else if err != nil {
 				err = fmt.Errorf("%s: %w", f.Path, err)
 			}
 		}
@@ -104,18 +111,22 @@ func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered
 	return cmp.Or(s.printJSONOrText(results, func(w io.Writer) { printImportResults(w, results) }), failed)
 }
 
-func (s *session) publishDocument(ctx context.Context, req desk.PublishRequest, alreadyPublished [][]byte,
+func (s *session) publishDocument(ctx context.Context, req desk.PublishRequest, st *hotline.Statement, known bool,
 	r *importResult) (err error) {
-	raw := req.Document
+	raw := st.Raw
 	if r.Document, err = ceremony.DocumentName(raw); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(alreadyPublished, func(have []byte) bool { return bytes.Equal(have, raw) }) {
+	if known {
 		r.Outcome = "known already"
 		return s.StorePublishedDocument(raw)
 	}
 	r.Outcome, r.Warning = "published", s.Documents.SuiteWarning(raw)
-	r.preview, err = s.Import(ctx, req)
+	req.Document = raw
+	if r.preview, err = s.Import(ctx, req); err == nil && st.Header.Kind == hotline.KindDirectory &&
+		st.Header.From == s.Party() && st.Header.Directory < s.Directory().Number { // only an older node takes it
+		r.Warning = imports.NotInForce
+	}
 	return err
 }
 

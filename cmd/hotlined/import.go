@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/internal/imports"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/node"
@@ -26,14 +27,18 @@ import (
 type importResult struct {
 	File     string `json:"file"`
 	Document string `json:"document,omitempty"`
-	// Outcome is "published", "known already", "not imported", "not confirmed" or "refused".
+	// Outcome is "published", "known already", "superseded", "not imported", "not confirmed" or
+	// "refused".
 	Outcome string         `json:"outcome"`
+	Code    hotline.Code   `json:"code,omitempty"` // of a refusal
 	Why     string         `json:"why,omitempty"`
 	Warning string         `json:"warning,omitempty"`
 	Preview *ready.Preview `json:"preview,omitempty"`
 }
 
 const (
+	outcomePublished   = "published"
+	outcomeKnown       = "known already"
 	outcomeRefused     = "refused"
 	outcomeUnconfirmed = "not confirmed"
 	// importTimeout limits how long the node tries to import a document. It outlasts an election,
@@ -108,7 +113,8 @@ func importDocuments(ctx context.Context, cfg *config.Config, requestURI string,
 		var r importResult
 		err := askRunningNode(ctx, cfg.Data, http.MethodPost, requestURI, bytes.NewReader(f.Statement.Raw), &r)
 		if errors.Is(err, errNotRunning) {
-			err = fmt.Errorf("%s: %w: start it; if it needs these documents to start, copy them to %s",
+			err = fmt.Errorf("%s: %w: start it; if it needs these documents to start, copy them to %s. "+
+				"A node of testnet runs without hotlined: there a desk takes them, with hotline documents import",
 				cfg.Node, err, cfg.Documents)
 		}
 		if err != nil {
@@ -117,9 +123,26 @@ func importDocuments(ctx context.Context, cfg *config.Config, requestURI string,
 		r.File, r.Warning = f.Path, known.SuiteWarning(f.Statement.Raw)
 		// DocumentName cannot fail here: the node has already refused anything but a document.
 		r.Document, _ = ceremony.DocumentName(f.Statement.Raw)
+		if r.Outcome == outcomePublished && r.Preview == nil && f.Statement.Header.Kind == hotline.KindDirectory {
+			r.Warning = imports.NotInForce
+		}
 		results = append(results, r)
 	}
+	excuseSuperseded(list, results)
 	return results, nil
+}
+
+// excuseSuperseded takes back the refusals of old directories that came with a known later one.
+func excuseSuperseded(list []ceremony.Gathered, results []importResult) {
+	resultOf := func(f ceremony.Gathered) *importResult {
+		return &results[slices.IndexFunc(results, func(r importResult) bool { return r.File == f.Path })]
+	}
+	isKnown := func(f ceremony.Gathered) bool { return resultOf(f).Outcome == outcomeKnown }
+	for _, f := range list {
+		if r := resultOf(f); r.Code == hotline.CodeOldNumber && imports.Superseded(list, f, isKnown) {
+			r.Outcome, r.Code, r.Why = imports.OutcomeSuperseded, "", ""
+		}
+	}
 }
 
 func printImported(out io.Writer, results []importResult, asJSON bool) error {
@@ -156,11 +179,11 @@ func serveImport(n *node.Node) http.HandlerFunc {
 		}
 		given := func(flag string) bool { return req.URL.Query().Get(flag) == "true" }
 		order := desk.PublishRequest{Document: raw, LockOut: given("lock-out"), Reinstate: given("reinstate")}
-		r := importResult{Outcome: "published"}
+		r := importResult{Outcome: outcomePublished}
 		r.Preview, err = n.Preview(req.Context(), raw)
 		switch {
 		case errors.Is(err, node.ErrKnown):
-			r.Outcome, err = "known already", nil
+			r.Outcome, err = outcomeKnown, nil
 		case given("dry-run"):
 			if r.Outcome = "not imported"; r.Preview != nil && order.Reinstate {
 				err = nil
@@ -184,7 +207,7 @@ func serveImport(n *node.Node) http.HandlerFunc {
 			r.Outcome = outcomeUnconfirmed
 			r.Why = "no leader has answered: run hotlined ready, then this command again; a second import does no harm"
 		} else if err != nil {
-			r.Outcome, r.Why = outcomeRefused, err.Error()
+			r.Outcome, r.Code, r.Why = outcomeRefused, hotline.CodeOf(err), err.Error()
 		}
 		_ = json.NewEncoder(w).Encode(r) // writing fails only if the client has disconnected
 	}

@@ -94,8 +94,8 @@ func (d *Documents) WithoutDirectories(p hotline.Party, refuse func(*hotline.Sig
 
 // Reconcile merges d with the verified documents that the group of party p has accepted. The group
 // is the authority: a document of d is dropped if the group has another of that number. So is a
-// directory of p that the group lacks, if it brings back a key or follows a dropped one. What does
-// not fit for another reason is in merged.Refused.
+// directory of p that the group lacks, if it brings back a key, or follows a dropped one with none
+// of the group's between them. What does not fit for another reason is in merged.Refused.
 func (d *Documents) Reconcile(p hotline.Party, accepted [][]byte) (merged *Documents, dropped [][]byte) {
 	var found []documentFile
 	payloads := map[string]string{}
@@ -108,10 +108,12 @@ func (d *Documents) Reconcile(p hotline.Party, accepted [][]byte) (merged *Docum
 	for _, raw := range d.Raw() {
 		f := verifiedFile(raw)
 		payload, drop := payloads[f.path]
+		i := slices.IndexFunc(d.Of(p), func(x *hotline.SignedDirectory) bool { return bytes.Equal(x.Raw, raw) })
 		if payload == string(f.st.Payload) {
+			diverged = diverged && i < 0
 			continue
 		}
-		if i := slices.IndexFunc(d.Of(p), func(x *hotline.SignedDirectory) bool { return bytes.Equal(x.Raw, raw) }); i >= 0 {
+		if i >= 0 {
 			diverged = diverged || drop || len(ReturningKeys(history, &d.Of(p)[i].Directory)) > 0
 			drop = diverged
 		}

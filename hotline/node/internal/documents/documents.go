@@ -147,7 +147,7 @@ func (v *View) ValidateDocument(raw []byte) (err error) {
 		}
 		var d *hotline.SignedDirectory
 		if d, err = hotline.ProveDirectory(raw, versions); err == nil {
-			v.Store.View(func(s *ledger.State) { err = s.TakesDirectory(d, v.Now()) })
+			v.Store.View(func(s *ledger.State) { err = cmp.Or(refuseSuperseded(s, d), s.TakesDirectory(d, v.Now())) })
 		}
 		if r, ok := errors.AsType[*hotline.Refusal](err); ok && r.Code == hotline.CodeOldNumber &&
 			st.Header.From == v.Party {
@@ -157,6 +157,18 @@ func (v *View) ValidateDocument(raw []byte) (err error) {
 		err = hotline.Refuse(hotline.CodeDocument, "kind %s is no document", st.Header.Kind)
 	}
 	return err
+}
+
+// refuseSuperseded refuses a directory of ours under a number that the group has skipped. The ledger
+// takes such a directory, because a peer's statements in flight may need one. None of ours do, and
+// it would pass for a change that is in force.
+func refuseSuperseded(s *ledger.State, d *hotline.SignedDirectory) error {
+	inForce := s.Directory(s.Self())
+	if d.Party != s.Self() || inForce == nil || d.Number >= inForce.Number || s.DirectoryNumber(d.Party, d.Number) != nil {
+		return nil
+	}
+	return hotline.Refuse(hotline.CodeOldNumber, "directory %d of %s would change nothing: directory %d is in force",
+		d.Number, d.Party, inForce.Number)
 }
 
 // RefuseDuplicateDocument returns an error if the ledger already holds this exact convention or
