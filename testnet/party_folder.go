@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/setup"
@@ -31,5 +32,6 @@ func (w *Network) writeFilesForJobs(p *Party) error {
 	public := filepath.Join(p.dir, setup.PublicDir)
 	return errors.Join(writeTOML(filepath.Join(p.dir, setup.PageFile), text), os.RemoveAll(public),
 		w.Documents.Store(public),
+		os.WriteFile(filepath.Join(p.dir, setup.NetworksFile), []byte(strings.Join(p.territory, "\n")+"\n"), 0o600),
 		os.WriteFile(filepath.Join(p.dir, ceremony.GroupDir, "passphrase"), []byte(Passphrase+"\n"), 0o600))
 }

@@ -221,7 +221,8 @@ func (c *Ceremony) summarizeSignedDirectory() (*Changed, error) {
 		return r, nil
 	}
 	r.Next = []Step{{Text: "Carry " + r.File + " to the machine of a running node. The group passes it on to " +
-		"the other parties and to the desks. Run there:",
+		"the other parties and to the desks. A technician's desk takes it too, with hotline documents import, " +
+		"which is the only way in a network of testnet. On the node, run:",
 		Command: "sudo hotlined import " + file}}
 	return r, nil
 }
