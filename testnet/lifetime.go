@@ -39,7 +39,7 @@ var lifetimeJobs = []lifetimeJob{
 	{"move", "a machine is replaced at a new address, and the new node leads", (*lifetimeScenario).playNodeMove},
 	{"rotate", "the group's keys are rotated, and a retired key is destroyed", (*lifetimeScenario).rotateGroupKeys},
 	{"folder", "jobs are run in an old copy of the party's folder", (*lifetimeScenario).playOldFolder},
-	{"recover", "all disks are lost, and the backup is old", (*lifetimeScenario).recoverFromLoss},
+	{"recover", "all disks are lost, and the backup and the party's folder are old", (*lifetimeScenario).recoverFromLoss},
 	{"clock", "a single node's clock jumps 30 days ahead", (*lifetimeScenario).playClockJump},
 	{"disk", "a node's disk fills", (*lifetimeScenario).playFullDisk},
 	{"flood", "1,400 FLASH alerts hide no true FLASH of a third party", (*lifetimeScenario).playFlood},

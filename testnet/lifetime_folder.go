@@ -40,6 +40,21 @@ func (l *lifetimeScenario) playOldFolder() {
 	l.command("XA-L3", "hotline status").expectFailure("denied")
 }
 
+// loseOneJob runs a job whose directory reaches the group, the peers and the authority's desk. It
+// then puts back a copy of the party's folder from before the job.
+func (l *lifetimeScenario) loseOneJob(line string) {
+	l.copyFolder("XA", "XA-before")
+	l.command(safe, line).expectSuccess()
+	l.importDirectory()
+	for _, desk := range []string{"XA-R1", "XB-O1"} {
+		l.command(desk, "hotline documents").retryUntilSuccess(fmt.Sprintf("directory %d of XA", l.directory))
+	}
+	l.failOnError(os.RemoveAll(l.path("XA")))
+	l.failOnError(os.Rename(l.path("XA-before"), l.path("XA")))
+	l.directory--
+	l.printStep("XA's folder is lost, and a copy from before that job takes its place")
+}
+
 // copyFolder copies a folder with its files' permissions.
 func (l *lifetimeScenario) copyFolder(from, to string) {
 	l.failOnError(filepath.Walk(l.path(from), func(path string, info os.FileInfo, err error) error {

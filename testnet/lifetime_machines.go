@@ -85,7 +85,10 @@ func (l *lifetimeScenario) copyNodeSettings(node, to string) {
 // recoverFromLoss plays the runbook's section "Recover from total loss" for XA, while XB and XC run
 // and keep dialling.
 func (l *lifetimeScenario) recoverFromLoss() {
+	l.command(safe, "hotline officer add XA-U3=auditor --dir XA").expectSuccess()
+	l.importDirectory()
 	l.runbookCommand("XA-O1", "hotline backup DIR", "DIR", "old-backup").expectSuccess()
+	l.loseOneJob("hotline officer remove XA-U3 --dir XA")
 	l.exchangeFlashWarnings()
 	receipted := l.sendFlashWarning("XB", "XA")
 	l.awaitStatementAtDesk("XB-O1", receipted.id, "XA Delivered")
@@ -104,8 +107,8 @@ func (l *lifetimeScenario) recoverFromLoss() {
 		"XA-1/hotlined.toml", nodeConfigPath(first), "public", public, "BACKUP",
 		"old-backup").expectFailure("of generation 1 are lost")
 	l.awaitFinding("XB-1", ready.LineDown, "XA")
-	l.runbookCommand(safe, "hotline recover sign recovery-XA.json --dir XA").expectSuccess()
-	l.countSignedDirectory()
+	l.runbookCommand(safe, "hotline recover sign recovery-XA.json --dir XA").expectSuccess("officer XA-U3 (auditor)")
+	l.directory += 100
 	l.awaitFinding(first, ready.Recovering)
 	l.runbookCommand(first, "hotlined recover --config XA-1/hotlined.toml --documents public",
 		"XA-1/hotlined.toml", nodeConfigPath(first), "public", public).expectSuccess("Generation 2 begins")
@@ -122,7 +125,9 @@ func (l *lifetimeScenario) recoverFromLoss() {
 
 	l.awaitFinding(first, ready.LadderLost)
 	l.runbookCommand("XA-R1", "hotline recover finish recovery-XA.json").withArgs("--yes").expectSuccess("night-desk",
-		"Told: XB XC")
+		"Told: XB XC", "these keys work again: officer XA-U3")
+	l.command(safe, "hotline officer remove XA-U3 --dir XA").expectSuccess()
+	l.importDirectory("officer XA-U3 is removed")
 	l.runbookCommand("XA-O1", "hotline backup DIR", "DIR", "new-backup").expectSuccess()
 	old := filepath.Join("exports", "XA-generation-1")
 	l.runbookCommand("XA-R1", "hotline recover export BACKUP XA-generation-1", "BACKUP", "old-backup",

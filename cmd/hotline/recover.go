@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,6 +15,8 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -34,7 +38,8 @@ func newRecoverSignCmd(a *app) *cobra.Command {
 		Use: "sign FILE", Short: "Close the lost log with the root key, and open the next generation",
 		Args: cobra.ExactArgs(1),
 		Long: "Verifies the heads in the file of hotlined recover, and signs a directory that closes the log at\n" +
-			"the largest. Each party that has not answered must be confirmed with --absent.",
+			"the largest. Each party that has not answered must be confirmed with --absent. An old copy of the\n" +
+			"party's folder is first brought up to date from the file. The directory's number advances by 100.",
 	}
 	names := cmd.Flags().StringSlice("absent", nil,
 		"a party that has not answered, and for which we do not wait (repeat)")
@@ -52,8 +57,8 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 		Use: "finish FILE", Short: "Set the ladder again, and tell the other parties what was lost",
 		Args: cobra.ExactArgs(1),
 		Long: "For an authority, once the new generation runs. Shows and signs the ladders of the backup, and\n" +
-			"sends each other party a text that names the lost entries. FILE keeps the progress: after a\n" +
-			"failure, run the same command again.",
+			"sends each other party a text that names the lost entries. A party is told when it has receipted\n" +
+			"the text. FILE keeps the progress: after a failure, run the same command again.",
 	}
 	p := &prompter{app: a}
 	cmd.Flags().BoolVar(&p.yes, "yes", false, "ask nothing")
@@ -62,21 +67,84 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if !s.Self.Has(hotline.Authority) {
+			return officer.Refuse(hotline.CodeDenied, "an authority runs hotline recover finish FILE",
+				"only an authority finishes a recovery, and %s is none", s.Self.Name)
+		}
 		own := s.Directory()
 		if r.Party != own.Party || own.Generation != max(r.Opened, r.Generation+1) && own.Generation != r.Opened {
 			return officer.Refuse(hotline.CodeNeed, "run hotlined recover on the node: it prints the next step",
 				"the file is about generation %d of %s, but generation %d of %s runs", r.Generation,
 				r.Party, own.Generation, own.Party)
 		}
+		s.warnOfReturnedKeys()
 		// An outdated ladder must not prevent telling the other parties about the loss.
 		if err := errors.Join(s.restoreLadders(ctx, p, r), s.reportLostEntries(ctx, p, r, args[0])); err != nil {
 			return err
 		}
-		return s.printJSONOrTextf(map[string]any{"generation": own.Generation, "told": hotline.Strings(r.Told)},
-			"Generation %d of %s runs. Told: %s. Next: hotline ready\n",
-			own.Generation, own.Party, strings.Join(hotline.Strings(r.Told), " "))
+		waiting, err := s.awaitReceiptsOfReport(ctx, r)
+		if err = errors.Join(err, r.Write(args[0])); err != nil {
+			return err
+		}
+		text := fmt.Sprintf("Generation %d of %s runs. Told: %s. Next: hotline ready\n", own.Generation, own.Party,
+			cmp.Or(strings.Join(hotline.Strings(r.Told), " "), "nobody"))
+		for _, party := range waiting {
+			text += fmt.Sprintf("%s has not confirmed the text: telephone them. hotline show %.12s tells when it arrives.\n",
+				party, r.Sent[party])
+		}
+		return s.printJSONOrTextf(map[string]any{"generation": own.Generation, "told": hotline.Strings(r.Told),
+			"waiting": hotline.Strings(waiting)}, "%s", text)
 	})
 	return cmd
+}
+
+// warnOfReturnedKeys names the keys that work again although an earlier generation had taken them
+// out of use. A desk may hold a directory that the backup, the kit and the folder all lacked.
+func (s *session) warnOfReturnedKeys() {
+	own := s.Directory()
+	earlier := slices.DeleteFunc(slices.Clone(s.Documents.Of(own.Party)),
+		func(d *hotline.SignedDirectory) bool { return d.Generation >= own.Generation })
+	if holders := ceremony.ReturningKeys(earlier, &own.Directory); len(holders) > 0 {
+		fmt.Fprintf(s.err, "WARNING: the recovery has undone a job, and these keys work again: %s.\n"+
+			"Run hotline officer suspend NAME for each officer now, and repeat the job with the root key.\n",
+			strings.Join(holders, ", "))
+	}
+}
+
+// awaitReceiptsOfReport adds to r.Told the parties that receipt the report of the loss, and returns
+// the others. It waits only for those whose line is up.
+func (s *session) awaitReceiptsOfReport(ctx context.Context, r *recovery.Record) (waiting []hotline.Party, err error) {
+	patience, cancel := context.WithTimeout(ctx, testLineWait)
+	defer cancel()
+	for {
+		status, err := s.Connection().Status(ctx)
+		if err != nil {
+			return nil, err
+		}
+		waiting = nil
+		for _, party := range slices.Sorted(maps.Keys(r.Sent)) {
+			if slices.Contains(r.Told, party) {
+				continue
+			}
+			v, _, err := s.Connection().Find(ctx, r.Sent[party])
+			if hotline.CodeOf(err) == hotline.CodeNotFound {
+				delete(r.Sent, party) // it was in a log that is lost too, so the next run sends it again
+			}
+			if err != nil {
+				return nil, fmt.Errorf("the text to %s: %w", party, err)
+			}
+			if len(v.Receipts) > 0 {
+				r.Told = append(r.Told, party)
+			} else {
+				waiting = append(waiting, party)
+			}
+		}
+		mayCome := func(p desk.PeerView) bool { return p.Link == desk.LinkUp && slices.Contains(waiting, p.Party) }
+		if !slices.ContainsFunc(status.Peers, mayCome) || !sleep.For(patience, hotline.DeskRetry) {
+			slices.Sort(r.Told)
+			return waiting, ctx.Err()
+		}
+	}
 }
 
 func (s *session) restoreLadders(ctx context.Context, p *prompter, r *recovery.Record) error {
@@ -122,7 +190,7 @@ func (p *prompter) requireConsent(text string) error {
 }
 
 // reportLostEntries sends the range of lost log entries to each party that accepts texts and has
-// not been told yet.
+// not been sent it yet.
 func (s *session) reportLostEntries(ctx context.Context, p *prompter, r *recovery.Record, file string) error {
 	own, c := s.Directory(), s.Convention()
 	loss := r.String()
@@ -137,7 +205,7 @@ func (s *session) reportLostEntries(ctx context.Context, p *prompter, r *recover
 		h := &hotline.Header{Kind: hotline.KindText, Status: hotline.Actual, From: own.Party,
 			To: []hotline.Party{m.Party}}
 		if m.Party != own.Party && c.Excludes(m.Party, h) == "" && c.Excludes(own.Party, h) == "" &&
-			!slices.Contains(r.Told, m.Party) {
+			!slices.Contains(r.Told, m.Party) && r.Sent[m.Party] == "" {
 			to = append(to, m.Party)
 		}
 	}
@@ -148,16 +216,19 @@ func (s *session) reportLostEntries(ctx context.Context, p *prompter, r *recover
 	if err := p.requireConsent("Do you send this text to " + strings.Join(hotline.Strings(to), ", ") + "?"); err != nil {
 		return err
 	}
+	if r.Sent == nil {
+		r.Sent = map[hotline.Party]string{}
+	}
 	var failed error
 	for _, party := range to {
-		_, err := s.Signer().Deliver(ctx,
+		sent, err := s.Signer().Deliver(ctx,
 			&officer.Message{Kind: hotline.KindText, Status: hotline.Actual, Precedence: hotline.Priority,
 				To: []hotline.Party{party}, Body: &hotline.Note{Language: "en", Text: text}})
 		if err != nil {
 			failed = errors.Join(failed, fmt.Errorf("%s is not told: %w", party, err))
 			continue
 		}
-		r.Told = append(r.Told, party)
+		r.Sent[party] = sent.Statement.ID.String()
 		if err := r.Write(file); err != nil {
 			return err
 		}

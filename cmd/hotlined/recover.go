@@ -177,13 +177,24 @@ func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, prog
 func (j *recoverJob) writeRecoveryRecordCopy(r *recoverResult) error {
 	r.File = cmp.Or(j.file, "recovery-"+j.cfg.Party+".json")
 	carried := *r.Record
+	docs, err := node.OpenDocuments(j.cfg)
+	if err != nil {
+		return err
+	}
+	for _, c := range docs.Conventions {
+		carried.Documents = append(carried.Documents, c.Raw)
+	}
+	own := docs.Of(carried.Party)
+	for _, d := range own[max(0, len(own)-hotline.DirectoryMemory):] {
+		carried.Documents = append(carried.Documents, d.Raw)
+	}
 	if !isFileMissing(r.File) {
 		old, err := recovery.Read(r.File)
 		if err != nil {
 			return fmt.Errorf("%w: name another file with --out", err)
 		}
 		if old.Party == carried.Party && old.Generation == carried.Generation {
-			carried.Told = old.Told
+			carried.Sent, carried.Told = old.Sent, old.Told
 		}
 	}
 	if err := carried.Write(r.File); err != nil {

@@ -73,6 +73,7 @@ type sender struct {
 	sendingDocuments bool               // whether documents that the peer lacks are being sent
 	documentsSent    time.Time
 	refusal          amendmentRefusal
+	unverified       string // why the peer cannot verify our statements, until it receipts one
 
 	// hashes of the documents that the peer accepted in this term; used by offerDocuments only
 	accepted map[[32]byte]bool
@@ -309,6 +310,7 @@ func (x *sender) sendStatement(a link.Attempt) (out link.Outcome, leader string)
 	out = link.OutcomeOf(answer, err)
 	if answer != nil {
 		leader = answer.Leader
+		x.trackUnverified(answer)
 	}
 	switch out {
 	case link.Receipted:

@@ -169,3 +169,33 @@ func (dl *deliverer) peersRefuseAmendmentAlarm() (alarmText string) {
 	return fmt.Sprintf("%s is refused by %s; %s", readiness.DescribeAmendment(c), strings.Join(parties, ", "),
 		reasons[0])
 }
+
+// trackUnverified remembers an answer which shows that the peer checks our statements against
+// another directory than ours. Nothing else does: a peer answers the offer of a directory whose
+// number it has as if it had taken it.
+func (x *sender) trackUnverified(a *link.Answer) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	switch a.Code {
+	case "":
+		x.unverified = ""
+	case hotline.CodeTender, hotline.CodeUnknownKey, hotline.CodeBadSignature, hotline.CodeOldNumber:
+		x.unverified = fmt.Sprintf("%s, %q", a.Code, truncateUTF8(a.Text, maxLinkError))
+	}
+}
+
+// directoryDiffersAlarms returns a text for each peer that cannot verify our statements. Only the
+// leader delivers, so followers return none.
+func (dl *deliverer) directoryDiffersAlarms() (texts []string) {
+	for _, x := range dl.currentSenders() {
+		x.mu.Lock()
+		why := x.unverified
+		x.mu.Unlock()
+		if why != "" {
+			d := dl.docs.OwnDirectory()
+			texts = append(texts, fmt.Sprintf("%s refuses our statements (%s): it probably holds another directory %d "+
+				"of %s, or a later one", x.peer, why, d.Number, d.Party))
+		}
+	}
+	return texts
+}

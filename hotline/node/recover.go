@@ -153,7 +153,11 @@ func (r *recoverer) initDataDir(o recovery.Order) error {
 		}
 	}
 	if o.Backup != "" {
-		if err := r.initFromBackup(backups.Newest(o.Backup), o.Documents); err != nil {
+		dir, err := backups.Newest(o.Backup)
+		if err == nil {
+			err = r.initFromBackup(dir, o.Documents)
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -43,7 +43,10 @@ func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger
 // RestoreNewest is like Restore, and says which backup it took and how old that is. Both take the
 // newest if dir is a folder of backups.
 func RestoreNewest(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*BackupInfo, error) {
-	dir = backups.Newest(dir)
+	dir, err := backups.Newest(dir)
+	if err != nil {
+		return nil, err
+	}
 	docs, err := ceremony.OpenDocuments(cfg.Documents, cfg.Pin())
 	if err != nil {
 		return nil, fmt.Errorf("documents: %w; the backup holds a copy in %s", err,

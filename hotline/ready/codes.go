@@ -58,6 +58,7 @@ const (
 	HeartbeatMissing  Code = "heartbeat-missing"
 	RootKeyReplaced   Code = "root-key-replaced"
 	WitnessRefuses    Code = "witness-refuses"
+	DirectoryDiffers  Code = "directory-differs"
 )
 
 const (
@@ -143,6 +144,8 @@ var usual = map[Code]Finding{
 			"if not, the authority telephones every party now (KEYS.md, Root key)"},
 	DeskOutdated: {Severity: Degraded,
 		Fix: "install the new version of hotline at these desks, and run hotline status twice at each"},
+	DirectoryDiffers: {Severity: Broken,
+		Fix: "telephone them, and compare hotline documents; see RECOVERY.md, A party holds another directory"},
 	KeyNotDestroyed: {Severity: Degraded, Fix: "remove the cause; the node then destroys the key by itself"},
 	AmendmentWaits: {Severity: Degraded,
 		Fix: "before that time, have every node of that party updated, then run hotline documents import FILE there"},

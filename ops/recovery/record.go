@@ -55,8 +55,15 @@ type Record struct {
 	// Opened is the generation of the log in which the party continues, or 0 while the recovery is
 	// unfinished.
 	Opened uint64 `json:"opened,omitempty"`
-	// parties told of the loss; set only in the authority's copy
-	Told []hotline.Party `json:"told,omitempty"`
+
+	// The remaining fields are set only in the copy that people carry.
+
+	// Documents holds the convention and the party's directories as the node knows them, from the
+	// backup and the kit. The folder at the root key may be older.
+	Documents [][]byte `json:"documents,omitempty"`
+	// Sent holds the id of the text that reports the loss to each party.
+	Sent map[hotline.Party]string `json:"sent,omitempty"`
+	Told []hotline.Party          `json:"told,omitempty"` // the parties that have receipted it
 }
 
 // Ladder is a ladder that an authority had set.
@@ -193,10 +200,22 @@ func (r *Record) NextStage(d *hotline.Directory) Stage {
 		return Waiting
 	case last == nil:
 		return Opened // an empty log cannot contradict any head that a party holds
-	case d.Generation == r.Generation && last.Size == r.EntriesInBackup() && fits && !r.Diverges:
+	case d.Generation == r.Generation && last.Size == r.EntriesInBackup() && fits && !r.Diverges &&
+		len(r.partiesLeftBehind()) == 0:
 		return Resumed
 	}
 	return NeedsRoot
+}
+
+// partiesLeftBehind returns the parties that hold only a head of an earlier generation. They may
+// refuse the directory that opened this one, and then only a new generation reaches them.
+func (r *Record) partiesLeftBehind() (list []hotline.Party) {
+	for _, p := range slices.Sorted(maps.Keys(r.Heads)) {
+		if h := r.Heads[p]; h != nil && h.Generation < r.Generation {
+			list = append(list, p)
+		}
+	}
+	return list
 }
 
 // DescribeLostEntries describes which entries were lost from a generation that had
@@ -218,6 +237,9 @@ func (r *Record) String() string {
 	}
 	if r.Diverges {
 		text += ", and a party holds a head that does not match the backup"
+	}
+	if behind := r.partiesLeftBehind(); len(behind) > 0 {
+		text += "; nothing of it has reached " + strings.Join(hotline.Strings(behind), ", ")
 	}
 	if len(r.Absent) > 0 {
 		text += "; no answer from " + strings.Join(hotline.Strings(r.Absent), ", ")

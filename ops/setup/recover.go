@@ -1,6 +1,8 @@
 package setup
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -12,9 +14,14 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/recovery"
 )
+
+// recoveryGap is how far a recovery advances the directory's number. Other parties may hold
+// directories that were lost here, cannot say so, and never take a number twice.
+const recoveryGap = 100
 
 // CloseLog signs the directory that closes a lost log and opens the next generation.
 // recoveryRecordFile comes from hotlined recover. absent must name each party that has not said
@@ -22,6 +29,9 @@ import (
 func (c *Ceremony) CloseLog(recoveryRecordFile string, absent []hotline.Party) (*Changed, error) {
 	r, err := recovery.Read(recoveryRecordFile)
 	if err != nil {
+		return nil, err
+	}
+	if err := c.catchUpWithRecovery(r, recoveryRecordFile); err != nil {
 		return nil, err
 	}
 	changed, err := c.runDirectoryChange(job{name: "hotline recover sign",
@@ -32,7 +42,34 @@ func (c *Ceremony) CloseLog(recoveryRecordFile string, absent []hotline.Party) (
 	changed.Next = []Step{{Text: "Carry the folder " + c.pathInFolder(PublicDir) +
 		" to the node on which the recovery began, and run there:",
 		Command: "hotlined recover --documents " + PublicDir}}
+	changed.Next = append(changed.Next, c.stepsForMissingGroupKeys()...)
 	return changed, nil
+}
+
+// catchUpWithRecovery brings the folder up to date if the node knows a document that it lacks.
+func (c *Ceremony) catchUpWithRecovery(r *recovery.Record, file string) error {
+	if err := c.openPartyFolder(); err != nil {
+		return err
+	}
+	if r.Party != c.party {
+		return officer.Refuse(hotline.CodeDocument, "name the folder of that party with --dir",
+			"the file is about %s, not %s", r.Party, c.party)
+	}
+	known := new(ceremony.Documents)
+	err := known.Pin(c.docs.Convention().ID)
+	for _, raw := range r.Documents {
+		err = cmp.Or(err, known.Add(raw))
+	}
+	if err != nil {
+		return officer.Refuse(hotline.CodeDocument, "carry the file here again", "a document in %s: %v", file, err)
+	}
+	newest := known.Directory(c.party)
+	if newest == nil || len(known.Conventions) <= len(c.docs.Conventions) &&
+		slices.ContainsFunc(c.docs.Of(c.party), func(d *hotline.SignedDirectory) bool { return bytes.Equal(d.Raw, newest.Raw) }) {
+		return nil
+	}
+	_, err = c.followGroup(known, "This is an old copy of the party's folder. Shall "+PageFile+" follow "+file+"?")
+	return err
 }
 
 func (c *Ceremony) closeLostGeneration(r *recovery.Record, confirmedAbsent []hotline.Party) error {
@@ -59,7 +96,38 @@ func (c *Ceremony) closeLostGeneration(r *recovery.Record, confirmedAbsent []hot
 		return err
 	}
 	c.directoryFile.Generation, c.directoryFile.Closed = r.Generation+1, fmt.Sprintf("%d:%x", last.Size, last.Root)
-	return nil
+	c.directoryFile.Number = max(c.directoryFile.Number, held.Number+recoveryGap)
+	return c.confirmKeysThatWillWork(r)
+}
+
+// confirmKeysThatWillWork asks people about a job that neither the folder nor the node knows of.
+// Nobody else can tell that it is missing.
+func (c *Ceremony) confirmKeysThatWillWork(r *recovery.Record) error {
+	held := c.ourDirectory()
+	d, err := c.draftDirectory(c.currentTime())
+	if err != nil {
+		return err
+	}
+	c.People.Tell("    The newest directory known here is %d, of %s. These keys will work:", held.Number,
+		formatTime(held.Issued))
+	for _, n := range d.Nodes {
+		c.People.Tell("    node %s at %s", n.Name, n.Addr)
+	}
+	for _, o := range d.Officers {
+		if o.Revoked != 0 && o.Revoked <= c.currentTime() || o.Until <= c.currentTime() {
+			continue
+		}
+		note := ""
+		if slices.Contains(r.Suspended, o.Name) {
+			note = "; WAS SUSPENDED"
+		}
+		c.People.Tell("    officer %s (%s%s)\n        %s", o.Name, strings.Join(hotline.Strings(o.Roles), ", "), note,
+			fingerprintOnOneLine(o.Key))
+	}
+	c.People.Tell("    If hotline documents shows a later directory of %s at one of our desks or at another party, "+
+		"answer no.\n    Bring the folder documents of that desk, and run first: hotline directory update documents", c.party)
+	return c.requireConsent(fmt.Sprintf("Is directory %d the last that %s has signed, and may all these keys work?",
+		held.Number, c.party))
 }
 
 // largestVerifiedHead verifies the log heads in a recovery record, and returns the largest. The
@@ -67,9 +135,6 @@ func (c *Ceremony) closeLostGeneration(r *recovery.Record, confirmedAbsent []hot
 func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, error) {
 	held := c.ourDirectory()
 	switch {
-	case r.Party != c.party:
-		return nil, officer.Refuse(hotline.CodeDocument, "name the folder of that party with --dir",
-			"the file is about %s, not %s", r.Party, c.party)
 	case r.Generation != held.Generation && r.Generation+1 != held.Generation:
 		return nil, officer.Refuse(hotline.CodeOldNumber,
 			"use the newest file of hotlined recover, and the newest folder of the party",
@@ -86,8 +151,11 @@ func (c *Ceremony) largestVerifiedHead(r *recovery.Record) (*recovery.Head, erro
 	log = slices.Compact(log)
 	for _, h := range r.SignedHeads() {
 		if err := h.Verify(c.party, c.docs.Convention().ID, log); err != nil {
-			return nil, officer.Refuse(hotline.CodeBadSignature, "carry the file here again",
-				"the head of %d entries is not signed by the log key of %s: %v", h.Size, c.party, err)
+			return nil, officer.Refuse(hotline.CodeBadSignature,
+				"use the newest folder, or run hotline directory update with the folder documents of the node; "+
+					"if no key was rotated, carry the file here again",
+				"no log key in this folder has signed the head of %d entries: the keys of %s may have been rotated "+
+					"after its directory %d", h.Size, c.party, held.Number)
 		}
 	}
 	return r.LargestHead(), nil

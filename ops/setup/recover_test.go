@@ -2,6 +2,7 @@ package setup
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,26 +14,30 @@ import (
 	"example.org/hotline/ops/recovery"
 )
 
+// signedHead returns a head of XA's first log, signed with the log key in a folder of group keys.
+func signedHead(t *testing.T, dir, group string, size uint64) *recovery.Head {
+	t.Helper()
+	pass, err := (&Ceremony{Dir: dir}).groupPassphrase()
+	if err != nil {
+		t.Fatal(err)
+	}
+	log, err := keys.Load(filepath.Join(dir, group, "log.key"), "log", pass)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := tlog.Checkpoint{Origin: tlog.Origin("XA", 1), Size: size, Root: tlog.Hash{byte(size)}}
+	note, err := tlog.SignCheckpoint(c, log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &recovery.Head{Generation: 1, Size: size, Root: c.Root[:], Checkpoint: note}
+}
+
 // Promise: the root key closes a log only at a head that the log key signed, only when each absent
 // party is named, and once, unless a larger head turns up.
 func TestCloseLog(t *testing.T) {
 	a, _ := setUp(t, false)
-	pass, err := (&Ceremony{Dir: a}).groupPassphrase()
-	if err != nil {
-		t.Fatal(err)
-	}
-	log, err := keys.Load(filepath.Join(a, ceremony.GroupDir, "log.key"), "log", pass)
-	if err != nil {
-		t.Fatal(err)
-	}
-	head := func(size uint64) *recovery.Head {
-		c := tlog.Checkpoint{Origin: tlog.Origin("XA", 1), Size: size, Root: tlog.Hash{byte(size)}}
-		note, err := tlog.SignCheckpoint(c, log)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return &recovery.Head{Generation: 1, Size: size, Root: c.Root[:], Checkpoint: note}
-	}
+	head := func(size uint64) *recovery.Head { return signedHead(t, a, ceremony.GroupDir, size) }
 	forged := head(12)
 	forged.Size++
 	type heads = map[hotline.Party]*recovery.Head
@@ -47,9 +52,9 @@ func TestCloseLog(t *testing.T) {
 		{"forged", heads{"XB": forged}, nil, hotline.CodeBadSignature, 1, 0},
 		{"absent", heads{}, nil, hotline.CodeNeed, 1, 0},
 		{"wrong party confirmed", heads{}, []hotline.Party{"XC"}, hotline.CodeNotFound, 1, 0},
-		{"confirmed", heads{}, []hotline.Party{"XB"}, "", 2, 10},
-		{"again", heads{}, []hotline.Party{"XB"}, "", 2, 10},
-		{"it answers after all", heads{"XB": head(12)}, nil, "", 3, 12},
+		{"confirmed", heads{}, []hotline.Party{"XB"}, "", 101, 10},
+		{"again", heads{}, []hotline.Party{"XB"}, "", 101, 10},
+		{"it answers after all", heads{"XB": head(12)}, nil, "", 201, 12},
 	} {
 		file := filepath.Join(t.TempDir(), "recovery-XA.json")
 		r := &recovery.Record{Party: "XA", Generation: 1, Backup: head(10), Heads: step.heads}
@@ -65,5 +70,74 @@ func TestCloseLog(t *testing.T) {
 		if d.Number != step.number || step.size > 0 && (d.Generation != 2 || d.Closed.Size != step.size) {
 			t.Errorf("%s: directory %d of generation %d closes at %+v", step.name, d.Number, d.Generation, d.Closed)
 		}
+	}
+}
+
+// Promise: in an old copy of the party's folder, the new generation goes on from the newest
+// directory that the node knows, under a number that no lost job has used.
+func TestCloseLogInAnOldFolder(t *testing.T) {
+	current, _ := setUp(t, false)
+	doJob(t, current, time.Now(), func(c *Ceremony) (*Changed, error) { return c.AddOfficer("XA-L2=liaison", "") })
+	old := filepath.Join(t.TempDir(), "XA")
+	if err := copyTree(current, old); err != nil {
+		t.Fatal(err)
+	}
+	doJob(t, current, time.Now(), func(c *Ceremony) (*Changed, error) { return c.RemoveOfficers([]string{"XA-L2"}) })
+	doJob(t, current, time.Now(), (*Ceremony).RotateKeys)
+	known, err := ceremony.LoadDocuments(filepath.Join(current, PublicDir), hotline.ID{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	rotated, file := filepath.Join(ceremony.GroupDir, "4"), filepath.Join(t.TempDir(), "recovery-XA.json")
+	r := &recovery.Record{Party: "XA", Generation: 1,
+		Heads: map[hotline.Party]*recovery.Head{"XB": signedHead(t, current, rotated, 12)}}
+	closeLog := func(c *Ceremony) (*Changed, error) {
+		if err := r.Write(file); err != nil {
+			t.Fatal(err)
+		}
+		return c.CloseLog(file, nil)
+	}
+	_, err = closeLog(&Ceremony{Dir: old, People: &fakePeople{t: t}, Now: time.Now})
+	if err == nil || !strings.Contains(officer.Explain(err).Next, "hotline directory update") {
+		t.Errorf("with a file that has no documents: %v", err)
+	}
+
+	r.Documents = known.Raw()
+	doJob(t, old, time.Now(), closeLog)
+	signed, err := ceremony.LoadDocuments(filepath.Join(old, PublicDir), hotline.ID{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := signed.Directory("XA")
+	if back := ceremony.ReturningKeys(known.Of("XA"), &d.Directory); d.Number != 104 || d.Generation != 2 || back != nil {
+		t.Errorf("directory %d of generation %d brings back %q", d.Number, d.Generation, back)
+	}
+}
+
+// Promise: another directory under a skipped number, which an older node may have taken, costs the
+// party's folder none of its later directories.
+func TestUpdateKeepsWhatFollowsTheDirectoryInForce(t *testing.T) {
+	current, _ := setUp(t, false)
+	old := filepath.Join(t.TempDir(), "XA")
+	if err := copyTree(current, old); err != nil {
+		t.Fatal(err)
+	}
+	add := func(dir, name string) []byte {
+		r := doJob(t, dir, time.Now(), func(c *Ceremony) (*Changed, error) { return c.AddOfficer(name+"=liaison", "") })
+		raw, err := ceremony.ReadFile(r.File, hotline.MaxDocument)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return raw
+	}
+	add(old, "XA-L9")
+	add(current, "XA-L2")
+	accepted := filepath.Join(old, PublicDir)
+	if _, err := ceremony.StoreDocument(accepted, add(current, "XA-L3")); err != nil {
+		t.Fatal(err)
+	}
+	add(current, "XA-L4")
+	if r := doJob(t, current, time.Now(), func(c *Ceremony) (*Changed, error) { return c.UpdateFolder(accepted) }); r.Number != 4 {
+		t.Errorf("the folder goes on from directory %d", r.Number)
 	}
 }

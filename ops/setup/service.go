@@ -116,7 +116,7 @@ func installNodeFolder(srcDir, destDir, dataDir string) error {
 		}
 		target := filepath.Join(destDir, name)
 		if e.IsDir() {
-			if name == folderData {
+			if name == folderData || strings.HasPrefix(name, folderData+".") { // a recovery sets data aside
 				return fs.SkipDir
 			}
 			return os.MkdirAll(target, 0o700)

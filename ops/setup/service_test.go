@@ -57,7 +57,7 @@ func TestNodeBecomesAService(t *testing.T) {
 	}
 	places := servicePaths{folders: filepath.Join(dir, "etc"), data: filepath.Join(dir, "var"), user: self.Username}
 	n := Node{Dir: from, Program: filepath.Join(dir, "hotlined"), Tell: t.Logf}
-	if err := errors.Join(os.MkdirAll(filepath.Join(cfg.Data, "raft"), 0o700),
+	if err := errors.Join(os.MkdirAll(filepath.Join(cfg.Data, "raft"), 0o700), os.Mkdir(cfg.Data+".before-1", 0o700),
 		os.WriteFile(filepath.Join(cfg.Data, "restored"), nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
@@ -66,6 +66,9 @@ func TestNodeBecomesAService(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(places.data, "XA-1", "restored")); err != nil {
 		t.Errorf("the service starts without the data that was recovered in the folder: %v", err)
+	}
+	if _, err := os.Stat(filepath.Join(places.folders, "XA-1", "data.before-1")); err == nil {
+		t.Error("a copy of the old log is among the service's settings")
 	}
 	if info, err := os.Stat(places.folders); err != nil || info.Mode().Perm()&1 == 0 {
 		t.Errorf("the service's user cannot pass through %s: %v", places.folders, err)

@@ -32,12 +32,22 @@ func (c *Ceremony) UpdateFolder(from string) (*Changed, error) {
 		return nil, officer.Refuse(hotline.CodeDocument, "name a copy of the folder accepted from a node's data directory",
 			"%v", err)
 	}
+	changes, err := c.followGroup(accepted, "Is "+from+" a copy of today, and shall "+PageFile+" follow it?")
+	if err != nil {
+		return nil, err
+	}
+	return c.summarizeUpdate(changes, accepted.Newest(c.party))
+}
+
+// followGroup shows how the group's documents differ from the folder's, asks the question, and makes
+// the folder agree with them.
+func (c *Ceremony) followGroup(accepted *ceremony.Documents, question string) (changes []string, err error) {
 	merged, dropped := c.docs.Reconcile(c.party, accepted.Raw())
 	if len(merged.Refused) > 0 {
 		return nil, merged.Refused[0]
 	}
 	held, newest := c.ourDirectory(), merged.Directory(c.party)
-	changes := c.docs.Facts(c.party, c.currentTime()).Preview(&newest.Directory).Changes
+	changes = c.docs.Facts(c.party, c.currentTime()).Preview(&newest.Directory).Changes
 	c.People.Tell("    The group has directory %d. This folder has directory %d, and goes on from directory %d:",
 		accepted.Newest(c.party), held.Number, newest.Number)
 	for _, line := range changes {
@@ -47,7 +57,7 @@ func (c *Ceremony) UpdateFolder(from string) (*Changed, error) {
 		name, _ := ceremony.DocumentName(raw) // a verified document has a name
 		c.People.Tell("    %s is not the group's, and is dropped", name)
 	}
-	if err := c.requireConsent("Is " + from + " a copy of today, and shall " + PageFile + " follow it?"); err != nil {
+	if err := c.requireConsent(question); err != nil {
 		return nil, err
 	}
 	// Desks and other parties may have seen a dropped directory, and take only a higher number.
@@ -56,10 +66,7 @@ func (c *Ceremony) UpdateFolder(from string) (*Changed, error) {
 		number = max(number, held.Number+1)
 	}
 	c.docs = merged
-	if err := c.adoptNewestDirectory(number, dropped); err != nil {
-		return nil, err
-	}
-	return c.summarizeUpdate(changes, accepted.Newest(c.party))
+	return changes, c.adoptNewestDirectory(number, dropped)
 }
 
 // adoptNewestDirectory makes the folder agree with c.docs. It can be repeated after an
@@ -231,12 +238,17 @@ func (c *Ceremony) summarizeUpdate(changes []string, inGroup uint64) (*Changed, 
 	if r.Changes = changes; r.Number == inGroup {
 		r.Next = nil // there is nothing to import
 	}
-	if there, err := exists(filepath.Join(c.directoryFile.Group, "sealing"+ceremony.KeyExt)); err != nil || !there {
-		r.Next = append(r.Next, Step{Text: "The group's private keys were made in another copy of this folder. " +
-			"Jobs on officers work without them, but a new node needs them. Copy " + c.directoryFile.Group +
-			" from that copy. If it is lost, make new keys:", Command: "hotline key rotate"})
-	}
+	r.Next = append(r.Next, c.stepsForMissingGroupKeys()...)
 	r.Next = append(r.Next, Step{Text: "Repeat each job that the group has refused. Erase the other old copies " +
 		"of this folder."})
 	return r, nil
+}
+
+func (c *Ceremony) stepsForMissingGroupKeys() []Step {
+	if there, err := exists(filepath.Join(c.directoryFile.Group, "sealing"+ceremony.KeyExt)); err == nil && there {
+		return nil
+	}
+	return []Step{{Text: "The group's private keys were made in another copy of this folder. " +
+		"Jobs on officers work without them, but a new node needs them. Copy " + c.directoryFile.Group +
+		" from that copy. If it is lost, make new keys once the group runs:", Command: "hotline key rotate"}}
 }

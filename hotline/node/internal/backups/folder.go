@@ -68,13 +68,28 @@ func (k Kept) hasOurName() bool {
 	return err == nil
 }
 
-// Newest returns the newest backup in dir if that is a folder of backups, and otherwise dir.
-func Newest(dir string) string {
-	// Whoever opens dir as a backup reports why it cannot be read.
-	if list, _ := Folder(dir).List(); len(list) > 0 && !isBackup(dir) {
-		return list[len(list)-1].Dir
+// Newest returns the newest backup in dir if that is a folder of backups, and otherwise dir. It
+// refuses a folder of such folders: each node has its own, and people choose.
+func Newest(dir string) (string, error) {
+	if isBackup(dir) {
+		return dir, nil
 	}
-	return dir
+	// Whoever opens dir as a backup reports why it cannot be read.
+	if list, _ := Folder(dir).List(); len(list) > 0 {
+		return list[len(list)-1].Dir, nil
+	}
+	var options []string
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		below := filepath.Join(dir, e.Name())
+		if list, _ := Folder(below).List(); len(list) > 0 {
+			options = append(options, "--from "+below)
+		}
+	}
+	if len(options) > 0 {
+		return "", fmt.Errorf("%s has a folder of backups for each node: give %s", dir, strings.Join(options, " or "))
+	}
+	return dir, nil
 }
 
 // Scratch returns the path of the directory for unfinished work. What is in it may be removed.
