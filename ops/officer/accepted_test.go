@@ -24,7 +24,7 @@ func TestDeskFollowsItsGroupButNeverBack(t *testing.T) {
 	draft := hotlinetest.Draft(hotlinetest.Terms("crisis"), a, b)
 	first := hotlinetest.Amend(nil, draft, a, b)
 	one, two, three := a.Directory(1).Raw, a.Directory(2).Raw, a.Directory(3).Raw
-	draft.Version, draft.Previous, draft.ValidFrom = 2, &first.Hash, draft.ValidFrom+3600_000
+	draft.Version, draft.Previous, draft.ValidFrom = 2, first.Hash, draft.ValidFrom+3600_000
 	amended := hotlinetest.Amend(first, draft, a, b)
 	home := t.TempDir()
 	for _, raw := range [][]byte{first.Raw, amended.Raw, one, two, three} {
