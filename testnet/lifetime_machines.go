@@ -125,7 +125,7 @@ func (l *lifetimeScenario) recoverFromLoss() {
 
 	l.awaitFinding(first, ready.LadderLost)
 	l.runbookCommand("XA-R1", "hotline recover finish recovery-XA.json").withArgs("--yes").expectSuccess("night-desk",
-		"Told: XB XC", "these keys work again: officer XA-U3")
+		"Told: XB XC", "now they do: officer XA-U3")
 	l.command(safe, "hotline officer remove XA-U3 --dir XA").expectSuccess()
 	l.importDirectory("officer XA-U3 is removed")
 	l.runbookCommand("XA-O1", "hotline backup DIR", "DIR", "new-backup").expectSuccess()

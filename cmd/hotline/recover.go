@@ -98,16 +98,22 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// warnOfReturnedKeys names the keys that work again although an earlier generation had taken them
-// out of use. A desk may hold a directory that the backup, the kit and the folder all lacked.
+// warnOfReturnedKeys names the keys that work now, but not by this desk's last directory of the lost
+// log. A desk may hold one that the backup, the kit and the folder all lacked.
 func (s *session) warnOfReturnedKeys() {
 	own := s.Directory()
 	earlier := slices.DeleteFunc(slices.Clone(s.Documents.Of(own.Party)),
 		func(d *hotline.SignedDirectory) bool { return d.Generation >= own.Generation })
-	if holders := ceremony.ReturningKeys(earlier, &own.Directory); len(holders) > 0 {
-		fmt.Fprintf(s.err, "WARNING: the recovery has undone a job, and these keys work again: %s.\n"+
-			"Run hotline officer suspend NAME for each officer now, and repeat the job with the root key.\n",
-			strings.Join(holders, ", "))
+	if len(earlier) == 0 {
+		return
+	}
+	// A desk skips directories, so it may never have seen the keys in use. Assume that they were.
+	last, assumed := earlier[len(earlier)-1], *own
+	assumed.Number = 0
+	if holders := ceremony.ReturningKeys([]*hotline.SignedDirectory{&assumed, last}, &own.Directory); len(holders) > 0 {
+		fmt.Fprintf(s.err, "WARNING: by directory %d at this desk these keys did not work, and now they do: %s.\n"+
+			"If the recovery has undone their removal, run hotline officer suspend NAME now, and repeat that job.\n",
+			last.Number, strings.Join(holders, ", "))
 	}
 }
 
