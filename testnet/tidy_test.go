@@ -227,6 +227,7 @@ type layer struct {
 // program but the testnet: no other layer names them.
 var layers = []layer{
 	{"cmd/testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/"}},
+	{"cmd/internal/imports", []string{"hotline", "ops/ceremony"}},
 	{"cmd/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node",
 		"hotline/desk", "hotline/audit", "crypto/", "ops/", "cmd/internal/"}},
 	{"cmd", nil}, // the packages below cmd/internal
