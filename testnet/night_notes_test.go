@@ -23,7 +23,7 @@ type memo struct {
 	party *party
 	in    hotline.CaseID
 	mark  *mark
-	kept  bool // the group has confirmed it
+	kept  bool // the group has confirmed it, or has said that it has it already
 }
 
 // directorCall is an ACTUAL call for the duty director. It surely lasted for open, and may have
@@ -65,18 +65,19 @@ func (n *night) talkAmongOurselves(dice *rand.Rand) {
 			case dice.IntN(3) == 0:
 				note.Act, note.Owner = hotline.NoteAssigns, p.Name(post())
 			}
-			return d.writeNote(note)
+			return d.writeNote(note, b.Call != nil)
 		})
 	}
 }
 
-func (d *atDesk) writeNote(note officer.NewNote) error {
+// writeNote writes a note. called says that the director is being called to its case already.
+func (d *atDesk) writeNote(note officer.NewNote, called bool) error {
 	n, began := d.n, d.n.now()
 	m := &memo{party: d.p, in: note.Case, mark: n.newName()}
 	n.memos, note.Text = append(n.memos, m), "Between us: "+m.mark.String()
 	_, err := d.Signer().Note(d.ctx, note)
-	m.kept = err == nil
-	if note.Act == hotline.NoteCalls && note.Status == hotline.Actual {
+	m.kept = err == nil || officer.Explain(err).Code == string(hotline.CodeDuplicate)
+	if note.Act == hotline.NoteCalls && !called && note.Status == hotline.Actual {
 		c := &directorCall{party: d.p, in: note.Case, caller: d.Self.Name, possible: span{began, forever}}
 		if err == nil {
 			c.open = span{n.now(), forever}

@@ -97,7 +97,7 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*t
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "capture": capture,
 			"await": await, "stop": stop, "shorten": shorten, "follow": follow,
-			"attack": attack,
+			"attack": attack, "proposed": proposedReply,
 			"manual": typeManual, "typed": typedAll},
 	})
 }

@@ -29,7 +29,7 @@ func newNoteCmd(a *app) *cobra.Command {
 		Long: "ID names the case, or any statement in it. Notes are signed, and sealed to our own party. They go to no other party,\n" +
 			"and are in no log entry and no export. A note cannot be changed or taken back.\n\n" +
 			"Without options, it prints the owner and the notes. Without ID, it prints each case's owner and newest note.\n\n" +
-			"--call-director pages the officers on call at the ladder's rung \"director\", as for a FLASH, until one of them answers\n" +
+			"--call-director pages the officers on call at the ladder's rung \"director\", once a FLASH's term, until one answers\n" +
 			"or you withdraw the call, both with --end-call. --text may go with each of the other options.",
 		Args: cobra.MaximumNArgs(1),
 	}
@@ -114,6 +114,9 @@ func (s *session) noteCase(ctx context.Context, id string, o *noteOptions) error
 		if err != nil {
 			return err
 		}
+		if o.endCall && b.Call == nil {
+			fmt.Fprintln(s.err, "hotline: nobody is calling the duty director any more; your text is kept as a note")
+		}
 		if after == nil {
 			fmt.Fprintln(s.err, "hotline: the note is kept, but the node lost its leader; what follows is from before")
 			after = &b
@@ -128,6 +131,7 @@ func (o *noteOptions) newNote(b *view.Notebook, status hotline.Status, self stri
 	switch {
 	case o.call:
 		n.Act = hotline.NoteCalls
+	case o.endCall && b.Call == nil && n.Text != "": // the answer is worth keeping, however late
 	case o.endCall && b.Call == nil:
 		return n, officer.Refuse(hotline.CodeNotOwed, "", "nobody is calling the duty director to case %s", b.Case)
 	case o.endCall:

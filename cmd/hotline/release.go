@@ -173,8 +173,25 @@ func (s *session) listDrafts(ctx context.Context) error {
 			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since,
 				s.Profile().Author(english, s.Party(), d.Next())))
 			writeWrappedText(p, s.Reader().AlreadyAlertedCaution(ctx, p.Book, &d.Statement.Header))
+			writeWrappedText(p, s.whyNotReleasable(ctx, p.Book, d))
 		}
 		p.Line(p.Say("drafts", "count", strconv.Itoa(len(list))))
 		p.WriteNotice()
 	})
+}
+
+// whyNotReleasable returns why this officer's release of a drafted follow-up would be refused, or "".
+func (s *session) whyNotReleasable(ctx context.Context, b *codebook.Book, d *view.Draft) string {
+	if k := d.Statement.Header.Kind; k != hotline.KindSupplement && k != hotline.KindProgress && k != hotline.KindFinal {
+		return ""
+	}
+	whole, err := s.Reader().Draft(ctx, d.Statement.ID.String())
+	if err != nil {
+		return "" // it waits for a colleague
+	}
+	if _, err = s.Composer().CheckDraft(ctx, whole); err == nil {
+		return ""
+	}
+	why, _, _ := officer.Explain(err).In(b)
+	return why
 }

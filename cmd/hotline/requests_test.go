@@ -1,9 +1,14 @@
 package main
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
+	"github.com/rogpeppe/go-internal/testscript"
+
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet"
 )
 
@@ -14,4 +19,17 @@ func TestRequests(t *testing.T) {
 	terms := patientTerms()
 	terms.Acknowledge[hotline.Flash-1] = 2000 // a script waits until this is over
 	runScenes(t, "requests", terms, func(o *testnet.Options) { o.Parties, o.Suite = 3, hotline.Suite3 })
+}
+
+// proposed OFFICER ID prints the answers with which the form of a reply to an inquiry begins.
+func proposedReply(ts *testscript.TestScript, _ bool, args []string) {
+	ctx := ts.Value("scene").(*scene).ctx
+	s, err := officer.Open(ctx, officer.Options{Home: strings.TrimPrefix(args[0], "--home=")})
+	ts.Check(err)
+	defer s.Close()
+	g, err := s.Composer().Guide(ctx, officer.FormOf(hotline.KindReply), args[1], officer.Answers{})
+	ts.Check(err)
+	for _, q := range g.Questions {
+		fmt.Fprintln(ts.Stdout(), q.Name, q.Usual)
+	}
 }

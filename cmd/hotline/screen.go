@@ -42,6 +42,7 @@ const (
 const (
 	leastHeight = 10 // minimum height of the terminal, in lines
 	newestLines = 50 // events kept for display
+	eventLines  = 4  // lines of the alarm panel that are left to events
 	escape      = "\x1b"
 	// switches to the alternate screen, which preserves the scrollback
 	wholeScreen = escape + "[?1049h"
@@ -466,12 +467,9 @@ func (s *screen) draw() {
 	fmt.Fprint(s.out, home+view.IsolateAddresses(strings.Join(lines, clearLine+"\r\n"))+clearLine+clearBelow)
 }
 
-// renderFrame returns the lines of the screen: the time, the panel, and the keys that it takes.
-func (s *screen) renderFrame(width, height int) []string {
+// headLines returns the time, and what the officer must see whichever panel is open.
+func (s *screen) headLines(p *terminal.Sheet, width int) []string {
 	b := s.readerCodebook()
-	say := func(name string) string { return b.Text(codebook.Key("terminal." + name)) }
-	p := s.newPrinter(s.out)
-	p.Columns = width
 	head := []string{p.Short(b.Isolate(s.Settings.Officer)+"  "+b.Isolate(p.Clock(s.groupTime())), 0)}
 	if s.lost != nil {
 		head = append(head, p.Paint(hotline.Actual,
@@ -488,6 +486,14 @@ func (s *screen) renderFrame(width, height int) []string {
 			p.Short(s.statusLabel(d.Status)+"  "+b.Text("console.waits", "precedence", b.Precedence(d.Precedence),
 				"party", string(d.Peer)), 0)))
 	}
+	if s.chosen != nil && (s.panel == panelAlarm || s.panel == panelSign && s.review == nil) {
+		if mark := s.retractedMark(s.chosen.duty.Subject); mark != "" { // no scrolling may hide it
+			head = append(head, p.Paint(hotline.Actual, p.Short(p.Isolate(s.chosen.duty.Subject.Short())+mark, 0)))
+		}
+	}
+	if len(s.alarms) > 0 && (s.panel != panelAlarm || s.chosen != nil) {
+		head = append(head, p.Paint(s.alarms[0].Status, p.Short(s.alarmLine(p), 0)))
+	}
 	if len(s.drafts) > 0 && s.draft == nil {
 		head = append(head, p.Paint(s.drafts[0].Status, p.Short(s.draftStatusLine(), 0)))
 	}
@@ -497,8 +503,17 @@ func (s *screen) renderFrame(width, height int) []string {
 	if s.lastResult != "" {
 		head = append(head, terminal.Wrap(s.lastResult, width)...)
 	}
-	head = append(head, "")
-	room := height - len(head) - 2
+	return append(head, "")
+}
+
+// renderFrame returns the lines of the screen: its head, the panel, and the keys that it takes.
+func (s *screen) renderFrame(width, height int) []string {
+	b := s.readerCodebook()
+	say := func(name string) string { return b.Text(codebook.Key("terminal." + name)) }
+	p := s.newPrinter(s.out)
+	p.Columns = width
+	head := s.headLines(p, width)
+	room := max(1, height-len(head)-2)
 	s.height = room
 	var lines []string
 	var help string
@@ -566,9 +581,10 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 		if len(s.drafts) > 0 {
 			lines = slices.Concat(lines, s.draftSummaryLines(p, width), []string{""})
 		}
-		if lines == nil {
+		if lines == nil && len(s.alarms) == 0 {
 			lines = []string{p.Text("terminal.quiet"), ""}
 		}
+		lines = append(lines, s.listLines(width, room-len(lines)-eventLines)...)
 		return append(lines, newest[min(len(newest), max(0, len(newest)-room+len(lines))):]...)
 	}
 	c := s.chosen
@@ -582,12 +598,12 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 		terminal.Wrap(codebook.Sentence(p.Say("acknowledge-by", "time", p.Clock(d.Deadline)))+", "+s.formatTimeLeft(d),
 			width)...), "")
 	lines = append(lines, s.selectedStatementLines(p, width)...)
-	const events = 4
-	if keep := room - events - 1; len(lines) > keep {
+	if keep := max(2, room-eventLines-1); len(lines) > keep {
 		lines = append(lines[:keep-1], "…")
 	}
 	lines = append(lines, "")
-	return append(lines, newest[max(0, len(newest)-room+len(lines)):]...)
+	lines = append(lines, s.listLines(width, room-len(lines)-eventLines)...)
+	return append(lines, newest[min(len(newest), max(0, len(newest)-room+len(lines))):]...)
 }
 
 // selectedStatementLines returns the content of the chosen statement: its kind, its coded facts as
@@ -616,6 +632,11 @@ func (s *screen) selectedStatementLines(p *terminal.Sheet, width int) []string {
 	if text := view.TextOf(c.body); text != "" {
 		lines = append(lines, "")
 		quote(text)
+		for _, row := range p.Formatter().Fields().AddSaid(&c.st.Header, c.body).Rows {
+			if row.Label == "translation" {
+				lines = append(lines, terminal.Wrap(row.Name+": "+row.Value, width)...)
+			}
+		}
 	}
 	if c.body == nil {
 		lines = append(lines, terminal.Wrap(p.Say("hidden", "why", view.OneLine(c.view.Unreadable)), width)...)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -76,14 +75,11 @@ func (s *screen) releaseOpenDraft(ctx context.Context) {
 
 // refreshDrafts finds the drafts that wait for this officer, and rings the bell if the most urgent
 // one has changed.
-func (w *watch) refreshDrafts(ctx context.Context, status *desk.StatusView) {
+func (w *watch) refreshDrafts() {
 	old := w.drafts
-	if w.drafts = nil; status.Drafts == 0 {
-		return
-	}
-	w.agenda = w.Reader().Agenda(ctx, status, w.agenda)
+	w.drafts = nil
 	for _, t := range w.agenda.Alarms {
-		if t.Action == view.Release {
+		if t.Action == view.Release && !t.Outdated {
 			w.drafts = append(w.drafts, t)
 		}
 	}

@@ -78,7 +78,7 @@ func (s *session) printStatus(ctx context.Context) error {
 		s.Warn(err)
 	}
 	return s.printJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) {
-		o := s.Reader().Overview(ctx, v)
+		o := s.Reader().Overview(ctx, v, nil)
 		for _, err := range o.Unread {
 			s.Warn(err)
 		}
@@ -95,7 +95,7 @@ func (s *session) writeMarksAtHandover(ctx context.Context, p *terminal.Sheet, k
 	if v, err := s.Reader().StatusWithAllDuties(ctx); err != nil {
 		s.Warn(err)
 	} else {
-		p.WriteMarked(s.Reader().Overview(ctx, v), s.Party())
+		p.WriteMarked(s.Reader().Overview(ctx, v, nil), s.Party())
 	}
 }
 
@@ -107,6 +107,10 @@ func commandFor(t *view.Task) string {
 		return "hotline ack " + id
 	case t.Action == view.AcknowledgeAll:
 		return "hotline ack --from " + view.OneLine(string(t.Peer))
+	case t.Outdated:
+		return "hotline withdraw " + id
+	case t.Item.Cause == desk.CauseDirector:
+		return "hotline note " + id
 	case t.Action == view.Release:
 		return "hotline release " + id
 	case t.Action != view.FillForm:

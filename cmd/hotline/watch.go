@@ -31,7 +31,8 @@ func newWatchCmd(a *app) *cobra.Command {
 			"precedence, then what is overdue, then the newest. a shows all of it, and at its end Enter acknowledges it; o opens its case, ? shows all keys. The terminal's bell rings when a person is paged, and once a\n" +
 			"minute while a statement waits. If the node goes away the watch goes on at another one, and says so.\n\n" +
 			"A draft that waits for your signature rings in the same way. r shows it, and Enter releases it. So does an urgent\n" +
-			"statement of ours that a party has not received, acknowledged or accepted: telephone it, and press t.\n\n" +
+			"statement of ours that a party has not received, acknowledged or accepted: telephone it, and press t. A call for\n" +
+			"the duty director rings for those who are called. All else that needs a person is listed below, as in hotline status.\n\n" +
 			"Many statements of one party are one row, behind those of other parties, and ring once a minute. m reviews them together.\n\n" +
 			"Where the output is no terminal, each event of the group is one line, and --json prints one object a line.",
 		Args: cobra.NoArgs,
@@ -57,19 +58,22 @@ type watch struct {
 	tick   <-chan time.Time // ticks once a second
 	screen *screen          // nil in line mode, which prints one line per event
 
-	open   []desk.DutyView // for each element of rows, its first duty to acknowledge
-	rows   []desk.DutyRow  // statements awaiting our acknowledgement, most urgent first
-	count  uint64          // total number of statements awaiting our acknowledgement
-	drafts []view.Task     // drafts awaiting this officer's signature, most urgent first
-	agenda *view.Agenda    // the source of drafts, kept so that its statements are read only once
-	calls  []desk.Item     // what rings until somebody telephones a peer, most urgent first
-	seen   hotline.Time    // of the status that calls are from
+	open   []desk.DutyView  // for each element of rows, its first duty to acknowledge
+	rows   []desk.DutyRow   // statements awaiting our acknowledgement, most urgent first
+	count  uint64           // total number of statements awaiting our acknowledgement
+	drafts []view.Task      // drafts awaiting this officer's signature, most urgent first
+	agenda *view.Agenda     // all tasks, kept so that their statements are read only once
+	status *desk.StatusView // the source of agenda
+	alarms []view.Task      // what else rings for this officer, such as a call for the director
+	calls  []desk.Item      // what rings until somebody telephones a peer, most urgent first
+	seen   hotline.Time     // of the status that calls are from
 	phones card.PhoneBook
 	// stale is set when an event may have changed the open duties, which must be fetched again.
 	stale bool
 	drift hotline.Time // the group's time minus this machine's
 	rang  time.Time
-	lost  error // why the event stream is down; nil while it is up
+	asked time.Time // when the status was last asked for
+	lost  error     // why the event stream is down; nil while it is up
 }
 
 // run shows events until ctx ends. It keeps running when all nodes are unreachable, because ringing
@@ -105,8 +109,8 @@ func (w *watch) run(ctx context.Context) error {
 			}
 			w.lost = err
 		case <-w.tick:
-			// No event reports that a draft or a reject has expired, so refresh before ringing.
-			if w.stale || len(w.drafts)+len(w.calls) > 0 && w.Now().Sub(w.rang) >= ringEvery {
+			// No event reports a finding, or that a draft or a reject has expired.
+			if w.stale || w.lost == nil && w.Now().Sub(w.asked) >= ringEvery {
 				w.refreshWaiting(ctx)
 			}
 			w.ringIfDue()
@@ -167,8 +171,8 @@ func (w *watch) handleEvent(ctx context.Context, e *desk.Event) {
 	case desk.EventBegin, desk.EventLost, desk.EventReceived, desk.EventStop, desk.EventDue, desk.EventPage:
 		w.refreshWaiting(ctx)
 	case desk.EventWake, desk.EventAccepted:
-		// A draft may have come, or been released or withdrawn.
-		w.stale = w.stale || !e.ID.IsZero() && !needsNoAttention(e)
+		// A draft or a hit may have come, or gone.
+		w.stale = w.stale || !needsNoAttention(e)
 	}
 }
 
@@ -189,10 +193,12 @@ func needsNoAttention(e *desk.Event) bool {
 		e.Type == desk.EventStop || e.Type == desk.EventDue
 }
 
-// refreshWaiting fetches the statements that await acknowledgement and the drafts that await
-// release.
+// refreshWaiting fetches all that needs a person.
 func (w *watch) refreshWaiting(ctx context.Context) {
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
 	asked := w.Time()
+	w.asked = w.Now()
 	v, err := w.Reader().StatusWithAllDuties(ctx)
 	if err != nil {
 		w.printError("no-status", err)
@@ -203,7 +209,8 @@ func (w *watch) refreshWaiting(ctx context.Context) {
 	for _, row := range w.rows {
 		w.open = append(w.open, row.Duty)
 	}
-	w.refreshDrafts(ctx, v)
+	w.refreshAgenda(ctx, v)
+	w.refreshDrafts()
 	w.refreshCalls(ctx, v)
 	if w.screen != nil {
 		w.screen.selectMostUrgent(ctx)
@@ -229,12 +236,12 @@ func (w *watch) printReceivedWarningFacts(ctx context.Context, e *desk.Event) {
 	}
 }
 
-// ringIfDue rings the bell once a minute while a statement, a draft or a call waits, and in
+// ringIfDue rings the bell once a minute while anything waits for this officer, and in
 // full-screen mode also while the event stream is down.
 func (w *watch) ringIfDue() {
 	// without a connection to the group, no alarm can arrive
 	silent := w.screen != nil && w.lost != nil
-	if len(w.open)+len(w.drafts)+len(w.calls) == 0 && !silent || w.Now().Sub(w.rang) < ringEvery {
+	if len(w.open)+len(w.drafts)+len(w.calls)+len(w.alarms) == 0 && !silent || w.Now().Sub(w.rang) < ringEvery {
 		return
 	}
 	if w.screen == nil && len(w.open) > 0 {
@@ -242,6 +249,7 @@ func (w *watch) ringIfDue() {
 	}
 	w.printDraft()
 	w.printCall()
+	w.printAlarm()
 	w.ringBell()
 }
 
@@ -252,7 +260,7 @@ func (w *watch) countdownLine() string {
 	if d.Seat != 0 {
 		seat = b.Word(codebook.Seats, d.Seat.String()) + ": "
 	}
-	return b.Isolate(view.Clock(w.groupTime())) + "  " + w.statusLabel(d.Status) + "  " + seat +
+	return b.Isolate(view.Clock(w.groupTime())) + "  " + w.statusLabel(d.Status) + w.retractedMark(d.Subject) + "  " + seat +
 		b.Say("countdown", "count", strconv.FormatUint(w.count, 10), "precedence", b.Precedence(d.Precedence),
 			"id", d.Subject.Short(), "party", string(d.Peer), "when", w.formatTimeLeft(d), "command",
 			"hotline ack "+d.Subject.Short())

@@ -29,7 +29,7 @@ func (w *watch) callLines(p *terminal.Sheet) []string {
 	it := &w.calls[0]
 	d, f := &it.Duty, p.Formatter()
 	lines := []string{p.Paint(d.Status, w.statusLabel(d.Status)+" "+p.Precedence(d.Precedence)+"  "+
-		p.Isolate(d.Subject.Short())+"  "+f.Trouble(it))}
+		p.Isolate(d.Subject.Short())+"  "+f.Trouble(it)+w.retractedMark(d.Subject))}
 	if advice := f.Advice(it); advice != "" {
 		lines = append(lines, advice)
 	}

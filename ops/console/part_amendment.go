@@ -10,13 +10,14 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// maxChanges limits the sentences about one amendment on Now.
+// maxChanges limits the sentences about one amendment that Now shows unasked.
 const maxChanges = 8
 
 // amendment is a new version of the convention, in the reader's language.
 type amendment struct {
 	Title   string
 	Changes []string
+	Folded  bool // a part of the changes would mislead, so they are all behind one click
 }
 
 // newAmendments returns the amendments among what needs a person. Their words come from the
@@ -31,9 +32,8 @@ func newAmendments(b *codebook.Book, v *desk.StatusView, documents *ceremony.Doc
 		if a := ceremony.SignedAmendment(documents.Conventions, it.Version); a != nil {
 			x.Changes = a.Changes(b)
 		}
-		if len(x.Changes) == 0 || len(x.Changes) > maxChanges || it.Count > 1 {
-			x.Changes = append(x.Changes[:min(len(x.Changes), maxChanges)],
-				b.Text("attention.amendment-command", "command", "hotline documents"))
+		if x.Folded = len(x.Changes) > maxChanges; len(x.Changes) == 0 || it.Count > 1 {
+			x.Changes = append(x.Changes, b.Text("attention.amendment-command", "command", "hotline documents"))
 		}
 		list = append(list, x)
 	}

@@ -21,7 +21,6 @@ type task struct {
 	Act, Label string // path and text of the button; "" if it is someone else's turn
 	Report     string // what the officer has to report; "" for other tasks
 	Who        string // says who must write the report instead, or is ""
-	Retracted  bool
 
 	Trouble, Remedy string // what has gone wrong with the subject, and what to do; or ""
 	Party           string // the peer's name, if it has to be telephoned
@@ -36,7 +35,7 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 	switch {
 	case of.Header != nil:
 		t.Headline = p.Headline(of.Header, of.Body, i.Party())
-		t.Retracted = i.isRetracted(of.Case, of.Header.From, of.Subject)
+		t.Retracted = of.ShowsRetraction() && i.isRetracted(of.Case, of.Header.From, of.Subject)
 	case of.Class == hotline.DutyAcknowledge:
 		t.Headline = r.translate("from-unread", "party", p.PartyName(of.Peer))
 	default:
@@ -66,6 +65,8 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 		t.Act, t.Label = "/release/"+subject, r.translate("release")
 		if t.IsHandover() {
 			t.Label = r.translate("shift-take")
+		} else if t.Outdated {
+			t.Label, t.Remedy = r.translate("withdraw"), p.TaskName(&of)+"."
 		}
 	case view.FillForm:
 		if i.isOnlyReleaser(of.Form, of.Status) {

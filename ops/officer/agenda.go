@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -90,6 +91,12 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
 	for _, d := range bad {
 		a.Unread = append(a.Unread, d.Failure)
 	}
+	cases, toAlert := map[hotline.CaseID]*history.Case{}, map[hotline.CaseID]int{}
+	for _, t := range slices.Concat(a.Alarms, a.Tasks, a.Waits) {
+		if t.Class == hotline.DutyAlert && t.Case != nil {
+			toAlert[*t.Case]++
+		}
+	}
 	for i := range list {
 		d := &list[i]
 		if d.Expired(s.Time()) {
@@ -104,10 +111,12 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
 			t.Signer = o.Name
 		}
 		replaced := func(duty view.Task) bool {
-			if !wouldDraftFulfilDuty(h, &duty) {
+			if !s.wouldDraftFulfilDuty(ctx, h, &duty, h.Case != nil && toAlert[*h.Case] > 1) {
 				return false
 			}
-			t.Deadline, t.Overdue, t.Next = duty.Deadline, duty.Overdue, duty.Next
+			if t.Deadline == 0 || duty.Deadline < t.Deadline {
+				t.Deadline, t.Overdue, t.Next = duty.Deadline, duty.Overdue, duty.Next
+			}
 			if duty.Item.Rings {
 				t.Precedence = min(t.Precedence, duty.Precedence)
 			}
@@ -116,6 +125,7 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
 		for _, list := range []*[]view.Task{&a.Alarms, &a.Tasks, &a.Waits} {
 			*list = slices.DeleteFunc(*list, replaced)
 		}
+		t.Outdated = s.isOutdated(ctx, d, list, cases)
 		if d.Next() == s.Self.Key.ID() {
 			t.Action = view.Release
 			a.Alarms = append(a.Alarms, t)
@@ -125,10 +135,35 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
 	}
 }
 
-// wouldDraftFulfilDuty reports whether releasing a draft with this header would end a duty.
-func wouldDraftFulfilDuty(h *hotline.Header, duty *view.Task) bool {
-	return duty.Count == 1 && duty.Class.FulfilledBy() == h.Kind && h.Re != nil && *h.Re == duty.Subject &&
-		(duty.Peer == "" || slices.Contains(h.To, duty.Peer))
+// maxAgendaCases limits the cases that one call of Agenda fetches to judge their drafts.
+const maxAgendaCases = 2
+
+// isOutdated reports whether a drafted follow-up can no longer be released. cases holds those that
+// were fetched. In doubt the answer is no, since the release checks again.
+func (s *Reader) isOutdated(ctx context.Context, d *view.Draft, all []view.Draft, cases map[hotline.CaseID]*history.Case) bool {
+	d = wholeDraft(d, all)
+	h := &d.Statement.Header
+	if !isFollowUp(h.Kind) || h.Case == nil {
+		return false
+	}
+	if _, tried := cases[*h.Case]; !tried && len(cases) < maxAgendaCases {
+		cases[*h.Case], _ = s.history(ctx, *h.Case)
+	}
+	return cases[*h.Case] != nil && checkUpToDate(cases[*h.Case], d) != nil
+}
+
+// wouldDraftFulfilDuty reports whether releasing a draft with this header would end a duty. several
+// says that the case has several duties to alert.
+func (s *Reader) wouldDraftFulfilDuty(ctx context.Context, h *hotline.Header, duty *view.Task, several bool) bool {
+	if duty.Count != 1 || duty.Class.FulfilledBy() != h.Kind || h.Re == nil {
+		return false
+	}
+	if h.Kind == hotline.KindAlert && duty.Case != nil && *h.Case == *duty.Case && (several || *h.Re != duty.Subject) {
+		// An alert serves the assessments that name its addressees, whichever one it refers to.
+		_, assessment, err := s.conn.Find(ctx, duty.Subject.String())
+		return err == nil && history.Overlap(h.To, assessment.Header.Notify)
+	}
+	return *h.Re == duty.Subject && (duty.Peer == "" || slices.Contains(h.To, duty.Peer))
 }
 
 // fetchTaskStatements fetches the statement that each task is about, starting with the alarms.

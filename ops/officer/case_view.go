@@ -166,12 +166,19 @@ func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
 	case c.State == view.CaseBelow:
 		add("assessed", first(func(h *hotline.Header) bool { return h.Verdict == hotline.BelowThreshold }))
 	case warns:
-		if i := slices.IndexFunc(all, func(e *view.Entry) bool { return history.IsAlert(e.Header.Kind) }); alert != nil {
-			add("warned", all[i]) // a correction does not move the time of the warning
-		} else {
-			add("warned", nil)
+		// A correction moves neither the time of the warning nor that of its acknowledgement.
+		var warned, acknowledged *view.Entry
+		for _, e := range all {
+			if alert != nil && history.IsAlert(e.Header.Kind) {
+				warned = cmp.Or(warned, e)
+				if x := acknowledgement(e); x != nil && (acknowledged == nil || x.Time() < acknowledged.Time()) &&
+					(e == alert || slices.Equal(e.Header.To, alert.Header.To)) {
+					acknowledged = x
+				}
+			}
 		}
-		add("acknowledged", acknowledgement(alert))
+		add("warned", warned)
+		add("acknowledged", acknowledged)
 	}
 	if request != nil {
 		add("asked", request)

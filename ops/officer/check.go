@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/check"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
@@ -21,17 +22,23 @@ type Check struct {
 	label    hotline.TLP      // the widest label of the statements
 	retracts []*history.Entry // what a correction retracts
 	waiting  []hotline.ID     // drafted reports that a new one does not build on
-	outdated error            // why a draft cannot be released any more
+	outdated error            // why a draft cannot be released
+	ordered  bool             // the draft is one that a correction can overtake
+	relisted []string         // values that we have taken back as wrong
 }
 
-// Addresses returns the victims' addresses that other parties would read. The signer refuses to
-// sign unless the officer has allowed each; see [Signer.Allowing].
+// Addresses returns the victims' addresses that other parties would read, or all that may be such
+// in a case that the officer cannot read. The signer refuses to sign unless the officer has allowed
+// each; see [Signer.Allowing].
 func (c *Check) Addresses() (list []netip.Addr) {
 	if c == nil {
 		return nil
 	}
 	for _, x := range c.found.Victims {
 		list = append(list, x.Addr)
+	}
+	if c.found.CaseUnread {
+		list = append(list, c.found.Unchecked...)
 	}
 	return list
 }
@@ -78,7 +85,16 @@ func (c *Check) Cautions(b *codebook.Book) (list []string) {
 	if len(c.retracts) > 0 {
 		say("write.check-restates")
 	}
-	if c.found.Partial {
+	if len(c.relisted) > 0 {
+		say("write.check-relisted", "list", quoteSome(c.relisted))
+	}
+	var unchecked []string
+	for _, addr := range c.found.Unchecked {
+		unchecked = append(unchecked, addr.String())
+	}
+	if unchecked != nil {
+		say("write.check-unchecked", "list", strings.Join(unchecked, ", "))
+	} else if c.found.Partial {
 		say("write.check-partial")
 	}
 	return list
@@ -132,8 +148,11 @@ func (s *Signer) Admit(c *Check) error {
 	if refused == nil {
 		return nil
 	}
-	return withHint(SayWrong("", "victim-address", "list", strings.Join(refused, ", ")),
-		"leave it out, or send it on purpose with --allow-address "+strict.Shell(strings.Join(refused, ",")))
+	err := SayWrong("", "victim-address", "list", strings.Join(refused, ", "))
+	if c.found.CaseUnread {
+		err = SayWrong("", "unchecked-address", "list", strings.Join(refused, ", "))
+	}
+	return withHint(err, "leave it out, or send it on purpose with --allow-address "+strict.Shell(strings.Join(refused, ",")))
 }
 
 // Check returns what the check before signing has found in the statement and its further parts.
@@ -161,9 +180,18 @@ func (s *Composer) Check(ctx context.Context, m *Message) (*Check, error) {
 	for _, part := range parts {
 		h := part.Header()
 		h.TLP = m.TLP
-		known.Statement(&c.found, &h, part.Body)
+		c.compare(known, &h, part.Body)
 	}
 	return c, nil
+}
+
+// compare adds what the check finds in one statement.
+func (c *Check) compare(known *check.Known, h *hotline.Header, body hotline.Body) {
+	known.Statement(&c.found, h, body)
+	if history.IsReport(h.Kind) {
+		again := takenBack(known.Case).ListedIn(&hotline.Statement{Header: *h}, body)
+		c.relisted = slices.Compact(slices.Sorted(slices.Values(append(c.relisted, again...))))
+	}
 }
 
 // saysSomethingAbroad reports whether a message has readers in other parties and anything to check.
@@ -185,16 +213,23 @@ func (s *Composer) CheckDraft(ctx context.Context, d *view.Draft) (*Check, error
 	if err != nil {
 		return nil, err
 	}
-	if err := checkUpToDate(known.Case, d); err != nil {
+	var drafts []view.Draft
+	ordered := h.Case != nil && known.Case.MayOutdate(h.Kind, m.To)
+	if ordered {
+		if drafts, err = s.reader.Drafts(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if err := checkTurn(known.Case, d, drafts); err != nil {
 		return &Check{outdated: err}, err
 	}
 	if err := s.verifyCorrection(m, d); err != nil {
 		return nil, err
 	}
-	c := &Check{label: h.TLP, retracts: m.correction.Retract}
+	c := &Check{label: h.TLP, retracts: m.correction.Retract, ordered: ordered}
 	for _, part := range append([]*view.Draft{d}, d.Further...) {
 		if !belongsToCorrection(d, part) {
-			known.Statement(&c.found, &part.Statement.Header, part.Body)
+			c.compare(known, &part.Statement.Header, part.Body)
 		}
 	}
 	return c, nil
@@ -237,6 +272,7 @@ func (s *Composer) survey(ctx context.Context, m *Message, bodies ...hotline.Bod
 		return nil, err
 	}
 	known, rows, mentions := m.known, c.Rows(), false
+	known.Blind = !(&desk.Officer{Roles: s.Self.Roles}).MayRead()
 	var addresses []netip.Addr
 	for _, b := range bodies {
 		more, networks := history.Mentions(b)

@@ -83,6 +83,22 @@ func (s *Composer) correctionMessages(m *Message) (list []*Message, err error) {
 
 var quotedValue = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
+// namedAsWrong returns the values that the retraction of a correction names. It returns none for
+// an officer's own words.
+func namedAsWrong(retraction hotline.Body) (wrong plan.Values) {
+	text := view.TextOf(retraction)
+	quoted := quotedValue.FindAllString(text, -1)
+	if text != prose.English("write.wrongly-lists", "values", strings.Join(quoted, ", ")) {
+		return nil
+	}
+	for _, q := range quoted {
+		if value, err := strconv.Unquote(q); err == nil {
+			wrong = append(wrong, value)
+		}
+	}
+	return wrong
+}
+
 // verifyCorrection works out the correction of m again from the values that its drafted retractions
 // name, and refuses parts that differ. They keep old labels and skip the check of addresses, so
 // they must hold nothing of the drafter's own.
@@ -96,10 +112,7 @@ func (s *Composer) verifyCorrection(m *Message, d *view.Draft) error {
 		if x.Statement.Header.Kind != hotline.KindRetract {
 			continue // the words of a restatement may quote anything
 		}
-		for _, quoted := range quotedValue.FindAllString(view.TextOf(x.Body), -1) {
-			value, _ := strconv.Unquote(quoted) // a text that is not ours is refused below
-			wrong = append(wrong, value)
-		}
+		wrong = append(wrong, namedAsWrong(x.Body)...) // a text that is not ours is refused below
 	}
 	wrong = slices.Compact(slices.Sorted(slices.Values(wrong)))
 	m.correction = correction{plan.Correct(m.known.Case, m.To, wrong), wrong}

@@ -85,11 +85,18 @@ func (s *Reader) findDraft(ctx context.Context, id string) (*view.Draft, error) 
 	if err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(list, func(x view.Draft) bool { return belongsToCorrection(&x, d) }); i >= 0 {
-		d = &list[i] // a correction is released or withdrawn as a whole
+	return wholeDraft(d, list), nil
+}
+
+// wholeDraft returns the act of which d is a part, with its further parts among all.
+func wholeDraft(d *view.Draft, all []view.Draft) *view.Draft {
+	whole := *d
+	if i := slices.IndexFunc(all, func(x view.Draft) bool { return belongsToCorrection(&x, d) }); i >= 0 {
+		whole = all[i] // a correction is released or withdrawn as a whole
 	}
-	attachFurtherCopies(d, list)
-	return d, nil
+	whole.Further = nil
+	attachFurtherCopies(&whole, all)
+	return &whole
 }
 
 // Draft finds a draft by a prefix of its id, and checks that this officer can release it.

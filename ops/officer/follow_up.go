@@ -1,7 +1,6 @@
 package officer
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -125,7 +124,10 @@ func (m *Message) takeOutValues(a Answers, inherited hotline.Body) (Answers, hot
 	}
 	for _, name := range []string{"wrong", "remove"} {
 		for _, value := range a.nonEmptyValues(name) {
-			if m.told == nil || len(plan.Correct(m.known.Case, m.To, plan.Values{value}).Retract) == 0 {
+			if m.told == nil || !slices.ContainsFunc(plan.Correct(m.known.Case, m.To, plan.Values{value}).Retract,
+				func(e *history.Entry) bool { // what stands only in words can be wrong, but is on no list
+					return name == "wrong" || len(plan.Values{value}.ListedIn(e.Statement, e.Body)) > 0
+				}) {
 				return nil, nil, withHint(SayWrong(name, "not-listed", "text", view.OneLine(value)),
 					"hotline show "+m.Re.Short()+" lists the addresses of the case")
 			}
@@ -191,21 +193,4 @@ func (s *Composer) waitingReports(ctx context.Context, m *Message) (ids []hotlin
 		}
 	}
 	return ids
-}
-
-// checkUpToDate refuses a drafted report whose list would undo what we have sent since. It passes
-// the rest of an act whose release was interrupted.
-func checkUpToDate(c *history.Case, d *view.Draft) error {
-	h, id := &d.Statement.Header, d.Statement.ID
-	if c.Find(id) != nil || isRestatement(d.Body) {
-		return nil
-	}
-	// Issued is by the drafter's clock, which may be ahead. Since is after the drafter's review.
-	e := c.Outdates(history.Draft{Kind: h.Kind, To: d.Whole().Header.To, Body: d.Body,
-		Written: min(h.Issued, cmp.Or(d.Since, h.Issued)), Corrects: len(CorrectionParts(d)) > 0})
-	if e == nil {
-		return nil
-	}
-	return Say(hotline.CodeStale, "hotline withdraw "+id.Short()+" removes it; then draft it anew",
-		"outdated-draft", "id", id.Short(), "other", e.ID.Short())
 }

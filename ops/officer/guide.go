@@ -44,7 +44,8 @@ type Guide struct {
 	Subject *hotline.Statement // the statement that the form is about; nil means none
 	Body    hotline.Body       // body of the subject; nil if unreadable
 
-	onward Answers // default answers for an inquiry that forwards a received one; otherwise nil
+	onward   Answers // default answers for an inquiry that forwards a received one; otherwise nil
+	passBack Answers // likewise for a reply that passes a further party's result back
 }
 
 // Guide returns the questions of a form, with defaults taken from its subject. subjectID names a
@@ -70,6 +71,9 @@ func (s *Composer) Guide(ctx context.Context, f *Form, subjectID string, answers
 	if err := s.inheritStrictestTLP(ctx, g.Message); err != nil {
 		return nil, err
 	}
+	if g.passBack, err = s.reader.passBackDefaults(ctx, g, answers); err != nil && !isSingleStatementError(err) {
+		return nil, err
+	}
 	s.buildQuestions(g, subject, answers)
 	g.fitQuestionsToCase()
 	return g, nil
@@ -79,6 +83,7 @@ func (s *Composer) Guide(ctx context.Context, f *Form, subjectID string, answers
 func (s *Composer) buildQuestions(g *Guide, subject hotline.Body, answers Answers) {
 	usual := s.defaultAnswers(g, subject, answers)
 	maps.Copy(usual, g.onward)
+	maps.Copy(usual, g.passBack)
 	if list, _ := answers.parseOutcomes(); len(list) > 0 {
 		usual["disposition"] = []string{interimOrFinal(list)}
 	}

@@ -199,6 +199,13 @@ func nextStepAfterForwarding(received, forwarded *inquiry) *view.Step {
 	if ours.Final {
 		return stepIfTrafficContinues(received, ours)
 	}
+	merged := resultToPassBack(ours, theirs)
+	return &view.Step{Do: "pass-back", Party: merged.Party, Form: hotline.KindReply, About: received.ID,
+		Command: replyShellCommand(received.ID, &merged) + " --disposition final"}
+}
+
+// resultToPassBack returns our outcomes, with those of the further party where the trail led on.
+func resultToPassBack(ours *history.Progress, theirs []history.Progress) view.ReplyState {
 	merged := theirs[0].ReplyState
 	merged.Outcomes = slices.Clone(ours.Outcomes)
 	for i, o := range merged.Outcomes {
@@ -214,8 +221,47 @@ func nextStepAfterForwarding(received, forwarded *inquiry) *view.Step {
 			merged.LeadsTo = ours.LeadsTo
 		}
 	}
-	return &view.Step{Do: "pass-back", Party: merged.Party, Form: hotline.KindReply, About: received.ID,
-		Command: replyShellCommand(received.ID, &merged) + " --disposition final"}
+	return merged
+}
+
+// passBackDefaults returns the answers of a reply that passes a further party's result back, as the
+// command of that step has them. It returns nil for any other form, and if a command line has the
+// outcomes.
+func (s *Reader) passBackDefaults(ctx context.Context, g *Guide, given Answers) (Answers, error) {
+	if g.Kind != hotline.KindReply || given.Text("outcome") != "" || g.Subject == nil || len(g.Subject.Header.Requests) == 0 {
+		return nil, nil
+	}
+	received, err := s.readInquiry(ctx, g.Subject.ID)
+	if err != nil || received.in.Find(received.ID) == nil {
+		return nil, err
+	}
+	further, err := s.findOnwardInquiries(ctx, &received.in.Find(received.ID).InboxItem)
+	if err != nil || len(further) == 0 {
+		return nil, err
+	}
+	forwarded, err := s.readInquiry(ctx, further[0].ID)
+	if err != nil {
+		return nil, err
+	}
+	if step := nextStepAfterForwarding(received, forwarded); step == nil || step.Form != hotline.KindReply {
+		return nil, nil
+	}
+	r := resultToPassBack(&received.progress()[0], forwarded.progress())
+	a := Answers{"disposition": {"final"}}
+	for _, o := range r.Outcomes {
+		if o.Result != 0 {
+			a[outcomePrefix+o.Request.String()] = []string{o.Result.String()}
+		}
+		switch {
+		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:
+			a["preserved-until"] = []string{view.Clock(r.Preserved)}
+		case o.Result == hotline.ResultLeadsOn:
+			a["leads-to"] = []string{string(r.LeadsTo)}
+		case o.Result == hotline.ResultRefused:
+			a["ground"] = []string{r.Ground}
+		}
+	}
+	return a, nil
 }
 
 // replyShellCommand returns a "hotline reply" command line that answers each request of an inquiry

@@ -120,7 +120,8 @@ type NewNote struct {
 
 // Note signs a note and gives it to our group. It returns the owner and the open call of the case
 // afterwards, or nil if the node could not tell. The check before signing does not apply: the note
-// is sealed to our party alone, and is no statement.
+// is sealed to our party alone, and is no statement. If a colleague was faster to call the director,
+// or to end the call, the text is kept as a plain note.
 func (s *Signer) Note(ctx context.Context, n NewNote) (*view.Notebook, error) {
 	if !s.Directory().KeepsLog() {
 		return nil, Say(hotline.CodeDenied, "", "notes-no-nodes")
@@ -135,6 +136,15 @@ func (s *Signer) Note(ctx context.Context, n NewNote) (*view.Notebook, error) {
 	}
 	r, err := s.conn.client.Do(ctx, &desk.Request{Note: &desk.NoteRequest{Note: raw}})
 	switch code := hotline.CodeOf(err); {
+	case code == hotline.CodeDuplicate && n.Act == hotline.NoteCalls, code == hotline.CodeNotOwed && n.Act == hotline.NoteEndsCall:
+		if n.Text == "" {
+			return nil, withHint(err, "hotline note "+n.Case.ID.Short()+" shows the notes and the call")
+		}
+		b, failed := s.Note(ctx, NewNote{Case: n.Case, Status: n.Status, Act: hotline.NoteWrites, Text: n.Text})
+		if failed == nil {
+			s.warn(withHint(err, "your text is kept as a note"))
+		}
+		return b, failed
 	case code == hotline.CodeMalformed:
 		return nil, Say(hotline.CodeVersion, "update every node: node "+s.conn.client.Node()+" runs an older program",
 			"notes-too-new")

@@ -21,8 +21,11 @@ const (
 )
 
 // Overview returns the agenda for a status from StatusWithAllDuties, and the live cases that are
-// disputed or late. A case is live while it has a duty, and for a day after its last mark.
-func (s *Reader) Overview(ctx context.Context, status *desk.StatusView) *view.Overview {
+// disputed or late. A case is live while it has a duty, and for a day after its last mark. The
+// tasks say what is retracted, and who calls the director. last is as in [Reader.Agenda].
+func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Overview {
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
 	owed, since := dutiesByCase(status.Duties), s.Time()
 	for _, duties := range owed {
 		for _, d := range duties {
@@ -31,7 +34,7 @@ func (s *Reader) Overview(ctx context.Context, status *desk.StatusView) *view.Ov
 	}
 	r := desk.InboxRequest{Kinds: history.MarkKinds(), Since: max(1, since-markSpan), Limit: hotline.MaxDeskInbox}
 	s.conn.client.Expect(ctx, &desk.Request{Inbox: new(r)})
-	o := &view.Overview{Agenda: *s.Agenda(ctx, status, nil)}
+	o := &view.Overview{Agenda: *s.Agenda(ctx, status, last)}
 	statements, seen := map[hotline.CaseID][]desk.InboxItem{}, 0
 	for id := range owed {
 		statements[id] = nil
@@ -43,7 +46,10 @@ func (s *Reader) Overview(ctx context.Context, status *desk.StatusView) *view.Ov
 		}
 		return it.Time >= r.Since && seen < maxMarkStatements, nil
 	})
-	s.warn(err)
+	if err != nil {
+		o.Unread = append(o.Unread, err)
+	}
+	s.annotateTasks(ctx, &o.Agenda, statements)
 	for id, list := range statements {
 		slices.Reverse(list)
 		marks := history.Marks(s.Party(), list, owed[id])
@@ -60,6 +66,53 @@ func (s *Reader) Overview(ctx context.Context, status *desk.StatusView) *view.Ov
 	o.Marked = o.Marked[:min(len(o.Marked), maxMarkedCases)]
 	s.readMarkedStatements(ctx, o.Marked)
 	return o
+}
+
+// annotateTasks marks the tasks whose subject is retracted by one of the statements, and reads the
+// calls for the director.
+func (s *Reader) annotateTasks(ctx context.Context, a *view.Agenda, statements map[hotline.CaseID][]desk.InboxItem) {
+	calls := 0
+	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
+		for i := range list {
+			switch t := &list[i]; {
+			case t.ShowsRetraction():
+				var retractions history.Retractions
+				for _, it := range statements[*t.Case] {
+					retractions = retractions.With(&it)
+				}
+				subject := desk.InboxItem{ID: t.Subject, Case: t.Case, From: t.Peer}
+				if t.Header != nil {
+					subject.From = t.Header.From
+				}
+				t.Retracted = retractions.Of(&subject) != nil
+			case t.Item.Cause == desk.CauseDirector && t.Case != nil && calls < maxMarkedCases:
+				calls++
+				s.describeCall(ctx, t)
+			}
+		}
+	}
+}
+
+// describeCall adds the caller to a call for the director, and a statement that says what the case
+// is about: the one that gave the case its id may be the peer's own. After an error, the task still
+// says who is called.
+func (s *Reader) describeCall(ctx context.Context, t *view.Task) {
+	s.conn.expectCase(ctx, *t.Case)
+	b, _ := s.Notebook(ctx, *t.Case)
+	t.Call = b.Call
+	c, err := s.history(ctx, *t.Case)
+	if err != nil {
+		return
+	}
+	var best *history.Entry
+	for _, e := range c.Entries {
+		if e.Statement != nil && !c.Retracted(e) && (best == nil || history.IsAlert(e.Kind) && !history.IsAlert(best.Kind)) {
+			best = e
+		}
+	}
+	if best != nil {
+		t.Subject, t.Header, t.Body = best.ID, &best.Statement.Header, best.Body
+	}
 }
 
 // readMarkedStatements fetches the statement that each case's first mark is about. A case whose

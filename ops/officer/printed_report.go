@@ -29,13 +29,65 @@ func (s *Reader) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) 
 	if err := s.addReportCase(ctx, r, new(Cases), id); err != nil {
 		return nil, err
 	}
-	// In a flood, one row stands for a party's duties in all cases.
-	concerns := func(t *view.Task) bool {
-		return t.Case != nil && *t.Case == id || t.Count > 1 && slices.ContainsFunc(status.Rows.Rows, func(row desk.DutyRow) bool {
-			return row.AllCases && row.Duty.Subject == t.Subject && slices.Contains(r.Cases[0].Parties, t.Peer)
-		})
+	c := r.Cases[0].Case
+	if err := s.narrowToCase(ctx, r, status, c); err != nil {
+		return nil, err
 	}
-	return r, s.finishReport(ctx, r, s.Agenda(ctx, status, nil), concerns)
+	a := s.Agenda(ctx, status, nil)
+	for i := range a.Alarms {
+		t := &a.Alarms[i]
+		t.Retracted = t.ShowsRetraction() && t.Count == 1 &&
+			slices.ContainsFunc(c.Entries, func(e *view.Entry) bool { return e.ID == t.Subject && e.Retracted })
+	}
+	return r, s.finishReport(ctx, r, a, func(t *view.Task) bool { return t.Case != nil && *t.Case == id })
+}
+
+// narrowToCase leaves in a status only the items of one case. In a flood, one row stands for a
+// party's duties in all cases, so the case's own duties take its place.
+func (s *Reader) narrowToCase(ctx context.Context, r *view.Report, status *desk.StatusView, c *view.Case) error {
+	var items []desk.Item
+	for _, it := range status.Attention.Items {
+		row, own := it.Duty, c.Owed
+		switch {
+		case !it.AllCases || it.Cause != desk.CauseDuty:
+			if it.AllCases {
+				it.DutyRow = row.Row() // only the first is known to be of this case
+			}
+			if row.Case != nil && *row.Case == c.ID {
+				items = append(items, it)
+			}
+			continue
+		case c.MoreDuties == 0 || row.Peer != "" && !slices.Contains(c.Parties, row.Peer):
+		case row.Class != hotline.DutyAcknowledge:
+			r.Incomplete = true // the group lists only some of these
+		default:
+			all, err := s.conn.fetchOpenDuties(ctx, status, &desk.DutiesRequest{From: row.Peer})
+			if err != nil {
+				return err
+			}
+			own, r.Incomplete = nil, r.Incomplete || all.More > 0
+			for _, x := range all.Rows {
+				own = append(own, x.Duty)
+			}
+		}
+		for _, d := range own {
+			// Of two rows that differ only in their step, the first takes the duty.
+			if d.Case != nil && *d.Case == c.ID && d.Class == row.Class && d.Peer == row.Peer && d.Seat == row.Seat &&
+				d.Status == row.Status && d.Precedence == row.Precedence && !slices.ContainsFunc(items, func(x desk.Item) bool {
+				return x.Duty.Subject == d.Subject && x.Duty.Class == d.Class && x.Duty.Peer == d.Peer && x.Duty.Seat == d.Seat
+			}) {
+				it.DutyRow = d.Row()
+				items = append(items, it)
+			}
+		}
+	}
+	status.Attention.Items, status.Rows.Rows = items, nil
+	for _, it := range items {
+		if it.Cause == desk.CauseDuty {
+			status.Rows.Rows = append(status.Rows.Rows, it.DutyRow)
+		}
+	}
+	return nil
 }
 
 // PeriodReport returns the report of the watch since a time: the cases that have moved, or are
@@ -49,7 +101,7 @@ func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes boo
 	if err != nil {
 		return nil, err
 	}
-	o := s.Overview(ctx, status)
+	o := s.Overview(ctx, status, nil)
 	r := &view.Report{Since: max(1, since), Notes: notes, Incomplete: listed.More || o.MarkedCut}
 	index, cases := new(Cases), s.rankCases(listed.Items, status.Duties, o.Marked)
 	r.MoreCases = max(0, len(cases)-maxReportCases)
@@ -62,7 +114,9 @@ func (s *Reader) PeriodReport(ctx context.Context, since hotline.Time, notes boo
 	for _, it := range listed.Items {
 		if rules := it.Kind.Rules(); it.Case == nil && it.Code == "" && rules.Class == hotline.ByOfficers &&
 			(rules.OpensAck || it.Kind == hotline.KindAcknowledgement) {
-			if len(talk) < maxReportTalk {
+			// A flood of newer statements must not push out a FLASH.
+			flash := it.Precedence == hotline.Flash && it.Status == hotline.Actual && rules.OpensAck
+			if len(talk) < maxReportTalk || flash && len(talk) < 2*maxReportTalk {
 				insertEntry(&talk, &it)
 			} else if rules.OpensAck {
 				r.MoreStatements++

@@ -285,6 +285,11 @@ func (s *Signer) countersign(ctx context.Context, d *view.Draft) (signed [][]byt
 	if err = cmp.Or(err, s.Admit(found)); err != nil {
 		return nil, err
 	}
+	if found != nil && found.ordered {
+		if err := s.reader.checkTurnAgain(ctx, d); err != nil {
+			return nil, err
+		}
+	}
 	for _, part := range append([]*view.Draft{d}, d.Further...) {
 		raw, err := hotline.Countersign(part.Statement.Raw, s.key)
 		if err != nil {

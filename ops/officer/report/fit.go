@@ -13,14 +13,15 @@ import (
 // The measures of report.css. The page has no script, so this file estimates what a browser will
 // do, and errs towards a short page. Widths are in em, and heights in lines.
 const (
-	pageWidth, pageHeight = 538.0, 785.0 // points within the margins
-	lineHeight            = 1.3          // em
-	frameLines            = 13.0         // the head, the foot, and the heading of the table
-	headingLines          = 1.8
-	rowPadding            = 0.15
-	timeColumn            = 10.0 // of a list
-	otherColumns          = 18.0 // of the table, beside the text
-	mostLinesOfItem       = 2
+	pageWidth, pageHeight  = 538.0, 785.0 // points within the margins
+	lineHeight             = 1.3          // em
+	frameLines             = 13.0         // the head, the foot, and the heading of the table
+	headingLines           = 1.8
+	rowPadding             = 0.15
+	timeColumn             = 10.0 // of a list
+	otherColumns           = 18.0 // of the table, beside the text
+	mostLinesOfItem        = 2
+	mostLinesOfTranslation = 8
 )
 
 // fit shortens the page until it fits on one sheet.
@@ -65,9 +66,13 @@ func (p *page) fitSayings(width, room float64) {
 		return true
 	}
 	for _, x := range byWeight {
-		x.What = p.shorten("", x.What, width/boldWidth, 2)
+		most := mostLinesOfItem
+		if x.translated { // the reader may understand nothing else
+			most = mostLinesOfTranslation
+		}
+		x.What = p.shorten("", x.What, width/boldWidth, most)
 		day, rows := minute(x.at)[:10], max(linesOf(x.What, "", width), len(x.Read))
-		if x.weight == grave { // an ultimatum comes last
+		if x.weight >= urgent { // an ultimatum comes last
 			rows = max(rows, min(linesOf(x.What, x.Words, width), 3))
 		}
 		need := float64(rows) + rowPadding

@@ -20,9 +20,10 @@ type saying struct {
 	Read      []string // who acknowledged it, and when
 	Retracted bool
 
-	at     hotline.Time
-	weight weight
-	rows   int // lines that the page gives it
+	at         hotline.Time
+	weight     weight
+	translated bool // What ends with the translation of Words
+	rows       int  // lines that the page gives it
 }
 
 // weight says how much a reader would miss a statement, or the end of its text.
@@ -31,6 +32,7 @@ type weight uint8
 const (
 	minor    weight = iota // retracted, an exercise among real cases, or only in our own log
 	ordinary               // the conversation
+	urgent                 // a FLASH in the conversation
 	grave                  // warnings, objections, calls for consultations and the like
 )
 
@@ -83,6 +85,7 @@ func (p *page) saying(e *view.Entry) *saying {
 			what = append(what, row.Name+" "+row.Value)
 		} else if row.Label == "translation" {
 			what = append(what, "("+row.Name+": "+strings.ReplaceAll(row.Value, "\n", " ")+")")
+			x.translated = true
 		}
 	}
 	if x.Words = view.TextOf(e.Body); e.Body == nil {
@@ -112,6 +115,8 @@ func (p *page) weigh(e *view.Entry) weight {
 	case isWarning(e) || slices.Contains([]hotline.Kind{hotline.KindDispute, hotline.KindConsult,
 		hotline.KindSuspension, hotline.KindFinal, hotline.KindRetract}, h.Kind):
 		return grave
+	case h.Precedence == hotline.Flash && h.Kind.Rules().OpensAck:
+		return urgent
 	}
 	return ordinary
 }

@@ -87,6 +87,9 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 		if !t.Subject.IsZero() {
 			p.writeSubject(t.Subject, t.Header, t.Body, v.Party)
 		}
+		if t.Retracted && t.Count > 1 {
+			p.Line(indent+p.Isolate(t.Subject.Short()), p.Word(codebook.Stages, "retracted"))
+		}
 		var parts []string
 		if t.Deadline != 0 {
 			parts = append(parts, p.Say("by", "time", p.Clock(t.Deadline))+" ("+f.TimeLeft(t.Deadline, v.Clock)+")")
@@ -100,11 +103,20 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 		if parts != nil {
 			p.Line(indent + strings.Join(parts, "  "))
 		}
-		p.writeAdvice(indent, &t.Item, &told)
+		if t.Call == nil {
+			p.writeAdvice(indent, &t.Item, &told)
+			continue
+		}
+		for _, line := range f.CallLines(t.Call) {
+			p.Line(indent + line)
+		}
 	}
 }
 
 const indent = "      "
+
+// maxTranslation limits the columns of a translation in a list.
+const maxTranslation = 400
 
 // writeSubject prints what a statement is, and its title or first words. h is nil if the statement
 // was not read.
@@ -118,6 +130,14 @@ func (p *Sheet) writeSubject(id hotline.ID, h *hotline.Header, body hotline.Body
 	if view.TitleOf(body)+view.TextOf(body) != "" {
 		words := codebook.WithoutIsolates(p.Formatter().FirstWords(body))
 		p.Line(indent + `"` + p.Isolate(p.Short(words, len(indent)+3)) + `"`)
+	}
+	if h == nil || body == nil {
+		return
+	}
+	for _, row := range p.Formatter().Fields().AddSaid(h, body).Rows {
+		if row.Label == "translation" {
+			p.Line(indent + row.Name + ": " + view.Cut(strings.ReplaceAll(row.Value, "\n", " "), maxTranslation))
+		}
 	}
 }
 

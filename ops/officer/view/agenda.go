@@ -40,8 +40,21 @@ type Task struct {
 	Form      hotline.Kind
 	Signer    string // for a draft, the officer who has to sign it
 	OtherSeat bool   // officers of another seat have to acknowledge it
+	// Retracted is set if the subject's author has taken it back. See [Task.ShowsRetraction].
+	Retracted bool
+	Outdated  bool           // the draft would undo what we have sent since it was written
+	Call      *desk.CallView // the open call for the duty director, if it was read
 	// Item says why a duty or a setback is on the list, and who has taken it.
 	Item desk.Item
+}
+
+// ShowsRetraction reports whether the retraction of its subject bears on a task. The reports that
+// are owed and a call for the director belong to the case, and outlast a corrected warning.
+func (t *Task) ShowsRetraction() bool {
+	k := t.Class.FulfilledBy()
+	return t.Case != nil && t.Item.Cause != desk.CauseDirector &&
+		k != hotline.KindSupplement && k != hotline.KindProgress && k != hotline.KindFinal &&
+		t.Class != hotline.DutyAwaitSupplement && t.Class != hotline.DutyAwaitProgress && t.Class != hotline.DutyAwaitFinal
 }
 
 // Ring names the alarm sound for an item on the officer's agenda, from a chime to the FLASH alarm.

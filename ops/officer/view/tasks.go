@@ -16,13 +16,23 @@ type Overview struct {
 	MarkedCut bool         // the search for them ended early
 }
 
-// TaskName says what has to be done about a task, or has gone wrong, without its subject.
+// TaskName says what has to be done about a task, or has gone wrong, and whether its subject is
+// retracted. It does not say that of a row with several subjects.
 func (p *Formatter) TaskName(t *Task) string {
+	if t.Retracted && t.Count <= 1 {
+		return p.taskName(t) + " · " + p.Word(codebook.Stages, "retracted")
+	}
+	return p.taskName(t)
+}
+
+func (p *Formatter) taskName(t *Task) string {
 	party, seat := p.PartyName(t.Peer), p.DutySeatSuffix(t.Seat)
 	if trouble := p.Trouble(&t.Item); trouble != "" {
 		return trouble + seat
 	}
 	switch {
+	case t.Outdated:
+		return p.Text("attention.draft-outdated")
 	case t.Action == Release:
 		return p.Text("console.release")
 	case t.Signer != "":

@@ -22,6 +22,7 @@ type Known struct {
 	// HasTrail and HasRecent are set once Linked holds those cases, and Partial if something could
 	// not be fetched.
 	HasTrail, HasRecent, Partial bool
+	Blind                        bool // the officer's role reads no bodies
 
 	trail   []*history.Case
 	victims [][]netip.Addr // of each of cases(), as far as they have been worked out
@@ -52,6 +53,10 @@ type Result struct {
 	Assessed hotline.Precedence
 	// Partial is set if a part of the case could not be compared.
 	Partial bool
+	// Unchecked holds the addresses in a statement of an officer who reads no bodies. CaseUnread is
+	// set if its own case may name victims, and not only some other case.
+	Unchecked  []netip.Addr
+	CaseUnread bool
 }
 
 // Label returns the default label of a statement: the strictest of AMBER, floor, the case, and each
@@ -125,8 +130,16 @@ func (k *Known) Statement(r *Result, h *hotline.Header, body hotline.Body) {
 			r.Assessed = e.Precedence
 		}
 	}
-	if k.Owners != nil {
-		k.checkAddresses(r, readers, body)
+	if k.Owners == nil {
+		return
+	}
+	if k.checkAddresses(r, readers, body); k.Blind {
+		addresses, _ := history.Mentions(body)
+		for _, addr := range addresses {
+			if !k.Owners.Only(addr, k.Case.Self) && !slices.Contains(r.Unchecked, addr) {
+				r.Unchecked, r.CaseUnread = append(r.Unchecked, addr), k.Case.Partial
+			}
+		}
 	}
 }
 

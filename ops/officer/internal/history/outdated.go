@@ -21,7 +21,7 @@ type Draft struct {
 // and that its list would undo: a report with another list, or the retraction of one of its values.
 // It returns nil if there is none. Only a retraction outdates an alert, and nothing a first alert.
 func (c *Case) Outdates(d Draft) *Entry {
-	if !IsReport(d.Kind) || IsAlert(d.Kind) && !c.alerted(d.To) {
+	if !c.MayOutdate(d.Kind, d.To) {
 		return nil
 	}
 	ours := listOf(d.Body)
@@ -39,6 +39,11 @@ func (c *Case) Outdates(d Draft) *Entry {
 		}
 	}
 	return nil
+}
+
+// MayOutdate reports whether a draft of a kind can go out of date at all.
+func (c *Case) MayOutdate(k hotline.Kind, to []hotline.Party) bool {
+	return IsReport(k) && (!IsAlert(k) || c.alerted(to))
 }
 
 // alerted reports whether each of the parties has an alert of ours that stands.

@@ -102,13 +102,13 @@ func (c *Case) Addresses() []indicators.Listing {
 	return indicators.Listings(c.Reports(func(*hotline.Statement) bool { return true }))
 }
 
-// StandingWith returns our statements to other parties that still stand, and list something for
-// which matches is true.
-func (c *Case) StandingWith(matches func(*indicators.Listing) bool) (list []*Entry) {
-	for _, r := range c.sentReports() {
-		if r.entry.From == c.Self && r.Retracted.IsZero() && slices.ContainsFunc(
-			indicators.Listings([]indicators.Report{r.Report}), func(l indicators.Listing) bool { return matches(&l) }) {
-			list = append(list, r.entry)
+// Standing returns our statements to other parties that can be read and still stand.
+func (c *Case) Standing() (list []*Entry) {
+	reports := c.sentReports()
+	for _, e := range c.Entries {
+		if e.From == c.Self && len(e.To) > 0 && e.Body != nil && e.Kind != hotline.KindRetract && !c.Retracted(e) &&
+			!slices.ContainsFunc(reports, func(r report) bool { return r.entry == e && !r.Retracted.IsZero() }) {
+			list = append(list, e)
 		}
 	}
 	return list

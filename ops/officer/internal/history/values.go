@@ -123,3 +123,9 @@ func Words(b hotline.Body) (list []string) {
 	visitWords(b, func(word string, _ bool) { list = append(list, word) })
 	return slices.Compact(slices.Sorted(slices.Values(list)))
 }
+
+// Texts returns every text of a body.
+func Texts(b hotline.Body) (list []string) {
+	visitTexts(reflect.ValueOf(b), false, func(text string, _ bool) { list = append(list, text) })
+	return list
+}

@@ -2,7 +2,9 @@ package plan
 
 import (
 	"cmp"
+	"math"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
@@ -44,7 +46,7 @@ type Correction struct {
 	// Restate has one entry for each label and set of addressees in Retract, the newest last: a
 	// reader who may see a retraction must also see what still stands.
 	Restate []*Restatement
-	// Elsewhere holds our statements that go on listing a wrong value, because they have other
+	// Elsewhere holds our statements that go on naming a wrong value, because they have other
 	// readers or are no reports.
 	Elsewhere []*history.Entry
 }
@@ -61,9 +63,15 @@ type Restatement struct {
 
 // Correct returns the correction of wrong values towards the parties.
 func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
-	for _, e := range c.StandingWith(wrong.Match) {
-		if !history.IsReport(e.Kind) || !history.Covers(to, e.To) {
-			x.Elsewhere = append(x.Elsewhere, e)
+	for _, e := range c.Standing() {
+		if len(wrong.In(e)) == 0 {
+			continue
+		}
+		if here := history.Covers(to, e.To); !history.IsReport(e.Kind) || !here {
+			// Who reads the correction needs none for a mere remark.
+			if !here || len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
+				x.Elsewhere = append(x.Elsewhere, e)
+			}
 			continue
 		}
 		r := new(Restatement)
@@ -106,9 +114,20 @@ func union[T comparable](a, b []T) []T {
 	return slices.Concat(a, slices.DeleteFunc(slices.Clone(b), func(x T) bool { return slices.Contains(a, x) }))
 }
 
-// In returns those of the values that a report lists.
+// In returns those of the values that a statement lists, or names among its words.
 func (v Values) In(e *history.Entry) Values {
-	list := indicators.Listings([]indicators.Report{*history.ReportOf(e.Statement, e.Body)})
+	listed, words := v.ListedIn(e.Statement, e.Body), strings.Join(history.Texts(e.Body), "\n")
+	return slices.DeleteFunc(slices.Clone(v), func(value string) bool {
+		return !slices.Contains(listed, value) && Values{value}.Mark(words, math.MaxInt) == words
+	})
+}
+
+// ListedIn returns those of the values that are in the lists of a statement.
+func (v Values) ListedIn(st *hotline.Statement, body hotline.Body) Values {
+	if len(v) == 0 {
+		return nil
+	}
+	list := indicators.Listings([]indicators.Report{*history.ReportOf(st, body)})
 	return slices.DeleteFunc(slices.Clone(v), func(value string) bool {
 		return !slices.ContainsFunc(list, func(l indicators.Listing) bool { return Values{value}.Match(&l) })
 	})

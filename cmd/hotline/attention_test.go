@@ -1,0 +1,166 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"html"
+	"os"
+	"os/signal"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/testnet/far"
+)
+
+// atFarDesks runs a test with the commands of two parties, on virtual time.
+func atFarDesks(t *testing.T, test func(farDesks)) {
+	// The first use of signals starts goroutines that must not belong to a bubble.
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, os.Interrupt)
+	signal.Stop(signals)
+	far.Test(t, func(t *testing.T, w *far.Network) { test(farDesks{t, w}) })
+}
+
+// draftWarning lets XB draft a FLASH warning of XA, and returns the alert's id.
+func (d farDesks) draftWarning(more ...string) string {
+	out := d.run("XB-O1", append(strings.Fields("warn --to XA --json --yes --precedence FLASH --answer yes,yes,yes,yes "+
+		"--nature attack --category other --relation origin --state ongoing --releaser XB-R1"), more...)...)
+	ids := regexp.MustCompile(`"id": "([0-9a-f]{12})`).FindAllStringSubmatch(out, -1)
+	return ids[len(ids)-1][1]
+}
+
+// draft runs a command that leaves a draft, and returns its id.
+func (d farDesks) draft(name string, args ...string) string {
+	return regexp.MustCompile(`(?m)^draft ([0-9a-f]{12})`).FindStringSubmatch(d.run(name, args...))[1]
+}
+
+// watch returns the screen of an officer's watch after some keys, and then what the watch prints in
+// a minute without a screen.
+func (d farDesks) watch(name, language string, keys ...string) (frame, lines string) {
+	var out strings.Builder
+	a := &app{out: &out, err: &out, now: time.Now, dialer: d.Dialer}
+	root := newRootCmdOf(a)
+	root.AddCommand(&cobra.Command{Use: "look", RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error {
+		w := &watch{session: s}
+		w.screen = &screen{watch: w, out: os.Stdout}
+		w.refreshWaiting(ctx)
+		for _, key := range keys {
+			w.screen.handleInput(ctx, key)
+		}
+		frame = strings.Join(w.screen.renderFrame(79, 40), "\n")
+		w = &watch{session: s}
+		w.refreshWaiting(ctx)
+		out.Reset()
+		w.rang = time.Time{}
+		w.ringIfDue()
+		return nil
+	})})
+	root.SetArgs([]string{"--home", d.Parties[name[1]-'A'].Officer(name[3:]).Home, "--lang", language, "look"})
+	if err := root.Execute(); err != nil {
+		d.Fatal(err)
+	}
+	return frame, out.String()
+}
+
+// Promise: the watch and the status show all that needs a person, and no retracted warning as valid.
+func TestTerminalShowsAllThatNeedsAPerson(t *testing.T) {
+	atFarDesks(t, func(d farDesks) {
+		alert := d.draftWarning("--text", "A worm in the port.")
+		d.shows(d.report("XB-O1", "status"), "XB-R1", "!Write the warning")
+		d.run("XB-R1", "release", alert)
+		frame, _ := d.watch("XB-O1", "en")
+		d.shows(frame, "Send the final report", "!RETRACTED")
+
+		d.run("XA-L1", "note", alert, "--call-director")
+		d.shows(d.try(nil, "XA-L2", "note", alert, "--call-director", "--text", "It is worse."), "XA-L1 is calling", "!FAILED")
+		d.shows(d.run("XA-A1", "note", alert), "It is worse.")
+		d.shows(d.run("XA-A1", "status"), "director is called", "A worm in the port.", "hotline note", "XA-L1 is calling", "We owe")
+		frame, _ = d.watch("XA-A1", "en")
+		d.shows(frame, "director is called")
+
+		d.run("XB-R1", "release", d.draft("XB-O1", "retract", alert, "--reason", "mistaken", "--text", "No worm.",
+			"--releaser", "XB-R1", "--precedence", "ROUTINE"))
+		d.shows(d.run("XA-L1", "status"), "Acknowledge", "RETRACTED", "A worm in the port.")
+		d.shows(d.report("XA-L1", "status"), `id="decide"`, "Acknowledge", "RETRACTED", `id="marked"`)
+		frame, lines := d.watch("XA-L1", "en")
+		d.shows(frame, "RETRACTED", "A worm in the port.")
+		d.shows(lines, "RETRACTED")
+		frame, _ = d.watch("XA-L1", "en", "a")
+		d.shows(frame, "RETRACTED", "A worm in the port.", "Enter signs")
+
+		d.run("XA-L1", "ack", alert, "--case")
+		frame, lines = d.watch("XA-A1", "en")
+		d.shows(frame, "director is called", "XA-L1 is calling")
+		d.shows(lines, "director is called", "\a")
+		d.run("XA-A1", "note", alert, "--end-call")
+		_, lines = d.watch("XA-A1", "en")
+		d.shows(lines, "!\a")
+		d.shows(d.try(nil, "XA-A1", "note", alert, "--end-call", "--text", "On my way."), "!FAILED")
+		d.shows(d.run("XA-L1", "note", alert), "On my way.")
+	})
+}
+
+// Promise: a phrase is read whole in the reader's language, wherever its words are shown.
+func TestPhrasesAreTranslatedEverywhere(t *testing.T) {
+	atFarDesks(t, func(d farDesks) {
+		book := codebook.Open(codebook.French)
+		var signed, translated []string
+		for _, k := range []codebook.Key{"phrase.no-countermeasures", "phrase.ask-call", "phrase.leadership-informed"} {
+			signed, translated = append(signed, codebook.Open(codebook.English).Text(k)), append(translated, book.Text(k))
+		}
+		d.run("XB-L1", "send", "text", "--to", "XA", "--precedence", "FLASH", "--text", strings.Join(signed, "\n"))
+		frame, _ := d.watch("XA-L1", "fr")
+		for _, text := range []string{frame, d.run("XA-L1", "status", "--lang", "fr"),
+			html.UnescapeString(d.report("XA-L1", "status", "--lang", "fr"))} {
+			d.shows(strings.Join(strings.Fields(text), " "), strings.Join(strings.Fields(strings.Join(translated, " ")), " "))
+		}
+	})
+}
+
+// Promise: in a flood, the page of a case counts only what that case owes, and the page of the night
+// keeps the words of a FLASH.
+func TestReportsInAFlood(t *testing.T) {
+	atFarDesks(t, func(d farDesks) {
+		d.run("XB-L1", "send", "text", "--to", "XA", "--precedence", "FLASH", "--text", strings.Repeat("We wait. ", 12)+"Last chance.")
+		alert := d.draftWarning("--text", "A worm in the port.")
+		d.run("XB-R1", "release", alert)
+		for i := range 45 {
+			d.run("XB-L1", "send", "text", "--to", "XA", "--precedence", "PRIORITY", "--text", fmt.Sprint("Notice ", i))
+		}
+		d.shows(d.report("XA-L1", "status"), "Last chance.")
+		for range 2 {
+			d.run("XB-L1", "send", "text", "--to", "XA", "--case", alert, "--precedence", "PRIORITY", "--text", "In the case.")
+		}
+		d.shows(d.report("XA-L1", "show", alert), "×2", "!×4")
+	})
+}
+
+// Promise: whatever the order of releases, no draft lists again what a correction takes back.
+func TestNoDraftUndoesACorrection(t *testing.T) {
+	atFarDesks(t, func(d farDesks) {
+		alert := d.draftWarning("--text", "A worm.", "--indicator", "one.example", "--indicator", "two.example",
+			"--indicator", "three.example")
+		d.run("XB-R1", "release", alert)
+		followUp := func(more ...string) string {
+			return d.draft("XB-O1", append([]string{"send", "supplement", alert, "--releaser", "XB-R1", "--text"}, more...)...)
+		}
+		older := followUp("Still going on.")
+		first, second := followUp("One is innocent.", "--wrong", "one.example"), followUp("Two is.", "--wrong", "two.example")
+		// Either could be released at the same instant as the correction, on another desk.
+		for _, id := range []string{older, second} {
+			d.shows(d.try(nil, "XB-R1", "release", id, "--yes"), "FAILED", first)
+		}
+		d.run("XA-L1", "ack", alert)
+		d.run("XB-R1", "release", first)
+		d.shows(d.run("XB-R1", "release"), "Draft "+older+" was written before")
+		d.shows(d.run("XB-R1", "status"), "out of date", "hotline withdraw "+older, "!hotline release "+older)
+		d.shows(d.run("XB-O1", "status"), "Send the final report (XA)\n")
+		d.shows(d.run("XB-O1", "send", "supplement", alert, "--releaser", "XB-R1", "--text", "Again.", "--indicator", "one.example"),
+			`taken back as wrong: one.example`)
+	})
+}
