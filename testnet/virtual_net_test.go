@@ -3,7 +3,6 @@ package testnet_test
 import (
 	"net"
 	"sync"
-	"testing/synctest"
 	"time"
 
 	"example.org/hotline/testnet/virtual"
@@ -48,19 +47,6 @@ func (n *packets) severed(a, b byte) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.cut[between(a, b)]
-}
-
-// quiet waits for a moment without undelivered packets, for at most a second: while a clock is set
-// forward, no other node may read it.
-func (n *packets) quiet() bool {
-	for range 500 {
-		synctest.Wait()
-		if n.InFlight() == 0 {
-			return true
-		}
-		time.Sleep(2 * time.Millisecond)
-	}
-	return false
 }
 
 // silence drops all packets to and from an address while mute is true.

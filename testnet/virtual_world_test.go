@@ -366,7 +366,7 @@ func (w *world) pass(until hotline.Time) {
 	for waited := time.Duration(0); waited < settle && w.unsettled(); waited += 100 * time.Millisecond {
 		time.Sleep(100 * time.Millisecond)
 	}
-	quiet := w.net.quiet() && w.busy.Load() == 0 // nothing moves until this goroutine waits again
+	quiet := w.net.Quiet() && w.busy.Load() == 0 // nothing moves until this goroutine waits again
 	until = max(min(until, w.nextClock()), w.now())
 	left := time.Duration(until-w.now()) * time.Millisecond
 	if w.stride > 0 {

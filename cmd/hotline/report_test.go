@@ -24,7 +24,7 @@ type farDesks struct {
 // try runs a command as an officer, and returns all that it prints, with its failure.
 func (d farDesks) try(in io.Reader, name string, args ...string) string {
 	var out strings.Builder
-	root := newRootCmdOf(&app{in: in, out: &out, err: &out, now: time.Now, dialer: d.Dialer})
+	root := newRootCmdOf(&app{in: in, out: &out, err: &out, now: d.Now, dialer: d.Dialer})
 	root.SetArgs(append([]string{"--home", d.Parties[name[1]-'A'].Officer(name[3:]).Home}, args...))
 	if err := root.Execute(); err != nil {
 		out.WriteString("FAILED " + officer.Explain(err).Error())
@@ -94,7 +94,7 @@ func TestALateAndDisputedCase(t *testing.T) {
 		d.shows(d.run("XA-O1", "status"), "Nothing needs you", "A liaison officer must acknowledge this.")
 		d.shows(d.run("XA-L1", "search", "worm"), `"A worm in the port."`, "alert")
 
-		time.Sleep(31 * time.Minute)
+		w.Skip(t, 31*time.Minute)
 		faster := sync.OnceFunc(func() { d.run("XA-L2", "ack", alert) })
 		d.shows(d.try(answerAfter{faster, strings.NewReader("yes\n")}, "XA-L1", "ack"), "not-owed: XA-L2 has it already")
 		d.run("XA-A1", "send", "dispute", alert, "--text", "رصدنا 2001:db8:a::/48 و 198.51.100[.]45 فقط")

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -30,6 +31,23 @@ const (
 type Network struct {
 	*testnet.Network
 	Dialer desk.Dialer // opens a desk's long line
+
+	lines *virtual.Packets
+	ahead atomic.Int64 // of the nodes' clocks over the bubble's, in nanoseconds
+}
+
+// Now returns the time of the nodes.
+func (w *Network) Now() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) }
+
+// Skip sets the clocks of all nodes forward, and lets them act on the deadlines that have passed.
+// Sleeping for as long would cost every heartbeat in between.
+func (w *Network) Skip(t *testing.T, d time.Duration) {
+	t.Helper()
+	if !w.lines.Quiet() {
+		t.Fatal("the network does not come to rest")
+	}
+	w.ahead.Add(int64(d))
+	time.Sleep(10 * time.Second)
 }
 
 // Test runs f in a bubble of package synctest, once both groups have a leader.
@@ -46,6 +64,7 @@ func Test(t *testing.T, f func(*testing.T, *Network)) {
 			Suite: hotline.MaxSuite, Territory: testnet.SampleTerritory})
 		must(err)
 		lines := virtual.NewPackets(route)
+		network := &Network{Network: w, Dialer: desk.Dialer{Network: lines}, lines: lines}
 		t.Cleanup(func() { lines.Close(); must(w.Close()) })
 		for _, p := range w.Parties {
 			for _, n := range p.Nodes {
@@ -54,13 +73,13 @@ func Test(t *testing.T, f func(*testing.T, *Network)) {
 				must(node.Found(c))
 				running, err := node.Open(c, node.Options{Passphrase: []byte(testnet.Passphrase),
 					Logger: slog.New(slog.DiscardHandler), Fatal: func(err error) { t.Error(err) },
-					Listen: lines.Listen})
+					Listen: lines.Listen, Now: network.Now})
 				must(err)
 				t.Cleanup(func() { must(running.Close()) })
 			}
 		}
 		time.Sleep(10 * time.Second)
-		f(t, &Network{w, desk.Dialer{Network: lines}})
+		f(t, network)
 	})
 }
 

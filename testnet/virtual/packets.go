@@ -10,6 +10,7 @@ import (
 	"context"
 	"net"
 	"sync"
+	"testing/synctest"
 	"time"
 
 	"github.com/quic-go/quic-go/testutils/simnet"
@@ -66,11 +67,20 @@ func (n *Packets) ListenPacket(context.Context, string, string) (net.PacketConn,
 	return n.Listen(&net.UDPAddr{IP: DeskIP, Port: port})
 }
 
-// InFlight returns the number of packets that have been sent and are still to arrive.
-func (n *Packets) InFlight() int {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.inFlight
+// Quiet waits at most a second for a moment without packets on their way, and reports whether it
+// came. Until the caller waits again nothing moves, so it may set the clocks of all nodes forward.
+func (n *Packets) Quiet() bool {
+	for range 500 {
+		synctest.Wait()
+		n.mu.Lock()
+		left := n.inFlight
+		n.mu.Unlock()
+		if left == 0 {
+			return true
+		}
+		time.Sleep(2 * time.Millisecond)
+	}
+	return false
 }
 
 // Close ends the network's goroutines. Every socket must be closed before.
