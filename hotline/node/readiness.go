@@ -136,7 +136,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	}
 	add(ready.LadderLost, errorText(n.heads.CheckLostLaddersReplaced()))
 	add(ready.ClosedEarly, errorText(n.heads.CheckPreviousGenerationHeads()))
-	add(ready.DirectoryDiffers, n.peers.deliverer.directoryDiffersAlarms()...)
+	add("directory-differs", n.peers.deliverer.directoryDiffersAlarms()...)
 	add(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms()...)
 	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)
 	add(ready.WrongKeys, errorText(n.checkHoldsGroupKeys()))

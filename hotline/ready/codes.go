@@ -58,7 +58,7 @@ const (
 	HeartbeatMissing  Code = "heartbeat-missing"
 	RootKeyReplaced   Code = "root-key-replaced"
 	WitnessRefuses    Code = "witness-refuses"
-	DirectoryDiffers  Code = "directory-differs"
+	directoryDiffers  Code = "directory-differs"
 )
 
 const (
@@ -144,7 +144,7 @@ var usual = map[Code]Finding{
 			"if not, the authority telephones every party now (KEYS.md, Root key)"},
 	DeskOutdated: {Severity: Degraded,
 		Fix: "install the new version of hotline at these desks, and run hotline status twice at each"},
-	DirectoryDiffers: {Severity: Broken,
+	directoryDiffers: {Severity: Broken,
 		Fix: "telephone them, and compare hotline documents; see RECOVERY.md, A party holds another directory"},
 	KeyNotDestroyed: {Severity: Degraded, Fix: "remove the cause; the node then destroys the key by itself"},
 	AmendmentWaits: {Severity: Degraded,
