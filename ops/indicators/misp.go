@@ -45,6 +45,9 @@ type mispAttribute struct {
 	Comment      string    `json:"comment"`
 	Value        string    `json:"value"`
 	Tags         []mispTag `json:"Tag,omitempty"`
+	// Deleted is nil unless a feed has once withdrawn the attribute: false would undo an analyst's
+	// deletion.
+	Deleted *bool `json:"deleted,omitempty"`
 }
 
 type mispTag struct {

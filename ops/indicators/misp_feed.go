@@ -19,17 +19,15 @@ type FeedEvent struct {
 	// Hashes holds the event's lines of the feed's hashes.csv. Without them MISP does not look for
 	// the values within objects.
 	Hashes []byte
-	// Tags names the tags in force, each after the UUID of the event or attribute that has it.
-	Tags []string
 }
 
 // FeedOptions is what a feed adds to the reports of a case.
 type FeedOptions struct {
 	// Published marks the event as published. MISP exports only such events to sensors.
 	Published bool
-	// FormerTags holds the FeedEvent.Tags of earlier versions. MISP removes a tag only if it comes
-	// again as deleted.
-	FormerTags []string
+	// Earlier holds files of the event that MISP may have fetched. The new version withdraws what
+	// only they have, and keeps their label if that is stricter. The newest stands for all before.
+	Earlier [][]byte
 }
 
 // CaseUUID returns the UUID of a case's event in a MISP feed. id is the case's full name.
@@ -47,15 +45,34 @@ func MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, err
 	return FeedOptions{}.MergeCase(id, reports, modified)
 }
 
-// MergeCase is like the function of that name, with these options.
+// MergeCase is like the function of that name, with these options. If there is an earlier version,
+// reports may be empty.
 func (o FeedOptions) MergeCase(id string, reports []Report, modified time.Time) (*FeedEvent, error) {
+	earlier, err := decodeEarlierVersions(o.Earlier)
+	if err != nil {
+		return nil, err
+	}
+	var e mispEvent
+	if at := strconv.FormatInt(modified.Unix(), 10); len(reports) > 0 {
+		e = mergeReports(id, reports, at)
+	} else {
+		e = withdrawnEvent(id, &earlier[0], at)
+	}
+	for i := range earlier {
+		e.supersede(&earlier[i])
+	}
+	e.Published = o.Published
+	return e.feedFiles()
+}
+
+// mergeReports returns the event of a case with the timestamp at. Its first tag is its label.
+func mergeReports(id string, reports []Report, at string) mispEvent {
 	reports = withDropped(reports)
 	label := reports[0].TLP
 	var attributes []mispAttribute
 	var objects []mispObject
 	// current is the newest report that has facts, preferring reports that are not retracted.
 	var current *Report
-	at := strconv.FormatInt(modified.Unix(), 10)
 	// Retracted reports come first: where a valid report has the same indicator, its attribute then
 	// replaces the retracted one.
 	for _, retracted := range []bool{true, false} {
@@ -80,40 +97,28 @@ func (o FeedOptions) MergeCase(id string, reports []Report, modified time.Time) 
 		titled = &reports[i]
 	}
 	e.Info, e.Date, e.Author = titled.title(), first.Time.UTC().Format(time.DateOnly), mispTeamForParty(first.Party)
-	e.Tags = append([]mispTag{{Name: mispTLPTag(label)}, {Name: `hotline:case="` + id + `"`}}, e.Tags[1:]...)
+	e.Tags = append([]mispTag{{Name: mispTLPTag(label)}, mispCaseTag(id)}, e.Tags[1:]...)
 	e.Attributes = lastPerKey(attributes, func(a mispAttribute) string { return a.UUID })
 	e.Objects = lastPerKey(objects, func(o mispObject) string { return o.UUID })
-	return o.encode(e)
+	return e
 }
 
-// encode returns the files of a merged event.
-func (o FeedOptions) encode(e mispEvent) (*FeedEvent, error) {
+// feedFiles returns what a feed has of the event.
+func (e *mispEvent) feedFiles() (*FeedEvent, error) {
 	// MISP filters a feed by the tags in its manifest, so that has only those in force.
+	inForce := slices.DeleteFunc(slices.Clone(e.Tags), func(t mispTag) bool { return t.Deleted })
 	manifest, err := json.Marshal(map[string]any{"info": e.Info, "date": e.Date, "timestamp": e.Timestamp,
-		"analysis": e.Analysis, "threat_level_id": e.ThreatLevel, "Orgc": e.Author, "Tag": e.Tags})
+		"analysis": e.Analysis, "threat_level_id": e.ThreatLevel, "Orgc": e.Author, "Tag": inForce})
 	if err != nil {
 		return nil, err
 	}
-	out, former := &FeedEvent{UUID: e.UUID, Manifest: manifest}, map[string][]string{}
-	for _, tag := range o.FormerTags {
-		uuid, name, _ := strings.Cut(tag, " ")
-		former[uuid] = append(former[uuid], name)
-	}
-	withDeleted := func(uuid string, tags []mispTag) []mispTag {
-		for _, tag := range tags {
-			out.Tags = append(out.Tags, uuid+" "+tag.Name)
-		}
-		for _, name := range former[uuid] {
-			if !slices.Contains(tags, mispTag{Name: name}) {
-				tags = append(slices.Clip(tags), mispTag{Name: name, Deleted: true})
-			}
-		}
-		return tags
-	}
-	finish := func(attributes []mispAttribute) {
-		for i := range attributes {
-			a, values := &attributes[i], []string{attributes[i].Value}
-			if a.Tags = withDeleted(a.UUID, a.Tags); strings.Contains(a.Type, "|") {
+	out := &FeedEvent{UUID: e.UUID, Manifest: manifest}
+	addHashes := func(attributes []mispAttribute) {
+		for _, a := range attributes {
+			values := []string{a.Value}
+			if a.Deleted != nil && *a.Deleted {
+				continue
+			} else if strings.Contains(a.Type, "|") {
 				values = strings.SplitN(a.Value, "|", 2)
 			}
 			for _, value := range values {
@@ -121,12 +126,11 @@ func (o FeedOptions) encode(e mispEvent) (*FeedEvent, error) {
 			}
 		}
 	}
-	e.Published, e.Tags = o.Published, withDeleted(e.UUID, e.Tags)
-	finish(e.Attributes)
+	addHashes(e.Attributes)
 	for _, object := range e.Objects {
-		finish(object.Attributes)
+		addHashes(object.Attributes)
 	}
-	out.File, err = marshalIndented(mispDocument{e})
+	out.File, err = marshalIndented(mispDocument{*e})
 	return out, err
 }
 

@@ -117,9 +117,10 @@ type mispObject struct {
 	TemplateVersion string          `json:"template_version"`
 	Distribution    string          `json:"distribution"`
 	Timestamp       string          `json:"timestamp"`
-	FirstSeen       string          `json:"first_seen"`
-	LastSeen        string          `json:"last_seen"`
+	FirstSeen       string          `json:"first_seen,omitempty"`
+	LastSeen        string          `json:"last_seen,omitempty"`
 	Attributes      []mispAttribute `json:"Attribute"`
+	Deleted         *bool           `json:"deleted,omitempty"` // as for an attribute
 }
 
 // trafficRowToMISP returns a row as a network-connection object. Only its source can be flagged for

@@ -101,12 +101,8 @@ func TestFeed(t *testing.T) {
 		t.Errorf("a retraction that overtakes its alert must apply, and the strictest label too:\n%s", event)
 	}
 	f.ceiling.TLP = hotline.TLPGreen
-	if event := deliver(); bytes.Contains(event, []byte("two.example.com")) || !bytes.Contains(event, []byte("tlp:green")) {
+	if event := deliver(); bytes.Contains(event, []byte("two.example.com")) || detects(event) != 1 {
 		t.Errorf("a lowered ceiling must remove what is above it:\n%s", event)
-	}
-	f.ceiling.TLP = hotline.TLPClear
-	if event := deliver(); event != nil || len(f.manifest) != 0 {
-		t.Errorf("a case with nothing below the ceiling must leave the feed:\n%s", event)
 	}
 }
 

@@ -75,6 +75,11 @@ func (t *target) announceRetraction(ctx context.Context, e *client.Event) error 
 	if e.Kind != hotline.KindRetract || e.Re == nil {
 		return nil
 	}
+	if f, ok := t.sink.(*feed); ok {
+		if err := f.retractWithdrawn(e); err != nil {
+			return err
+		}
+	}
 	st, err := t.findIfTLPAllows(ctx, *e.Re)
 	if err != nil {
 		return err

@@ -2,12 +2,9 @@ package bridge
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"os"
@@ -23,7 +20,9 @@ import (
 )
 
 // feed keeps a MISP feed directory with one event for each case. The directory is derived from the
-// records of the cases, so it is repaired at each start.
+// records of the cases, so it is repaired at each start. An event never leaves it, because MISP
+// would keep its copy: each version withdraws what the one before had and it lacks. Both the record
+// and the directory hold that version, so either may be lost.
 type feed struct {
 	dir     string // the feed, for a web server or a MISP on this machine
 	cases   string // directory with one caseRecord for each case
@@ -32,35 +31,15 @@ type feed struct {
 
 	manifest map[string]json.RawMessage // the feed's manifest entries, by event UUID
 	hashes   map[string][]byte          // its lines of hashes.csv, by event UUID
+	// inherited has the UUIDs of the events that were published from records since removed. They
+	// stay as they are until the log has been read, or MISP could fetch a retracted value anew.
+	inherited map[string]bool
 }
 
-// caseRecord is the feed's stored copy of the statements of one case, from which it builds the
-// case's MISP event.
-type caseRecord struct {
-	Case     string              `json:"case"`
-	Modified int64               `json:"modified"` // Unix seconds; rises with every change
-	Reports  []indicators.Report `json:"reports"`
-	// the ids of the entries in Reports that come from alerts
-	Alerts      []string     `json:"alerts,omitempty"`
-	Retractions []retraction `json:"retractions,omitempty"`
-	Truncated   bool         `json:"truncated,omitempty"`
-	// Digest is that of the event's file with the timestamp Modified.
-	Digest string `json:"digest,omitempty"`
-	// Tags has each tag that the event has had, with the loosest ceiling under which it had it.
-	Tags map[string]hotline.TLP `json:"tags,omitempty"`
-}
-
-// retraction records that a report was retracted. It is stored separately because it can arrive
-// before the report.
-type retraction struct {
-	Party string    `json:"party"`
-	Of    string    `json:"of"`
-	Time  time.Time `json:"time"`
-}
-
-// maxReports limits one party's statements in a MISP event, because each new statement rewrites the
-// whole event.
-const maxReports = 128
+const (
+	manifestFile = "manifest.json"
+	hashesFile   = "hashes.csv"
+)
 
 // accepts selects the statements that parties have sent each other in a case. Our detections and
 // assessments are left out.
@@ -73,168 +52,212 @@ func (f *feed) initStorage() error {
 	if err := errors.Join(makeDir(f.cases, 0o700), makeDir(f.dir, 0o750)); err != nil {
 		return err
 	}
+	f.loadManifest()
+	if err := f.publishRecords(false); err != nil {
+		return err
+	}
+	return f.writeManifest()
+}
+
+// loadManifest takes over the entries of the events that the directory has. What cannot be read is
+// rebuilt from the records.
+func (f *feed) loadManifest() {
+	f.manifest, f.hashes, f.inherited = map[string]json.RawMessage{}, map[string][]byte{}, map[string]bool{}
+	var listed map[string]json.RawMessage
+	_ = readJSON(filepath.Join(f.dir, manifestFile), &listed)
+	names, _ := fs.Glob(os.DirFS(f.dir), "*-*.json")
+	for _, name := range names {
+		uuid := strings.TrimSuffix(name, ".json")
+		if f.inherited[uuid] = true; listed[uuid] != nil {
+			f.manifest[uuid] = listed[uuid]
+		}
+	}
+	hashes, _ := os.ReadFile(filepath.Join(f.dir, hashesFile))
+	for line := range strings.Lines(string(hashes)) {
+		if _, uuid, _ := strings.Cut(strings.TrimSpace(line), ","); f.manifest[uuid] != nil {
+			f.hashes[uuid] = append(f.hashes[uuid], line...)
+		}
+	}
+}
+
+// publishRecords brings the event of each record up to date.
+func (f *feed) publishRecords(logIsRead bool) error {
 	files, err := os.ReadDir(f.cases)
 	if err != nil {
 		return err
 	}
-	f.manifest, f.hashes = map[string]json.RawMessage{}, map[string][]byte{}
 	for _, file := range files {
 		var r caseRecord
 		path := filepath.Join(f.cases, file.Name())
 		if err := readJSON(path, &r); err != nil {
 			return err
 		}
-		if err := f.writeMISPEvent(path, &r, 0); err != nil {
+		if logIsRead || r.Modified != 0 {
+			delete(f.inherited, indicators.CaseUUID(r.Case))
+		}
+		if err := f.storeAndPublish(path, &r, false); err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+// caughtUp publishes the inherited events anew. One of which the log gave nothing is withdrawn if
+// it is above the ceiling. Otherwise it stays: a recovered log may lack old cases.
+func (f *feed) caughtUp() error {
+	if len(f.inherited) == 0 {
+		return nil
+	}
+	if err := f.publishRecords(true); err != nil {
+		return err
+	}
+	for uuid := range f.inherited {
+		p, err := f.readEvent(uuid)
+		if err == nil && p.file != nil && !f.ceiling.allows(p.label) {
+			var e *indicators.FeedEvent
+			if e, err = f.nextVersion(&caseRecord{Case: p.caseKey, Modified: p.timestamp}); err == nil {
+				err = f.writeEvent(e)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	clear(f.inherited)
 	return f.writeManifest()
 }
 
 func (f *feed) deliver(_ context.Context, it *outgoingStatement) error {
-	path := filepath.Join(f.cases, caseFileName(it.event.Case))
-	r := caseRecord{Case: it.event.Case.Key()}
-	if err := readJSON(path, &r); err != nil || !r.addStatement(it) {
+	return f.changeCase(it.event.Case, func(r *caseRecord) bool { return r.addStatement(it) })
+}
+
+// retractWithdrawn applies the retraction of a statement that the feed has had, although both are
+// above its ceiling by now.
+func (f *feed) retractWithdrawn(e *client.Event) error {
+	return f.changeCase(e.Case, func(r *caseRecord) bool {
+		return slices.Contains(r.Withdrawn, e.Re.String()) && r.addRetraction(e, time.UnixMilli(int64(e.Time)))
+	})
+}
+
+func (f *feed) changeCase(c *hotline.CaseID, change func(*caseRecord) (changed bool)) error {
+	path := filepath.Join(f.cases, caseFileName(c))
+	r := caseRecord{Case: c.Key()}
+	if err := readJSON(path, &r); err != nil || !change(&r) {
 		return err
 	}
 	// Write the manifest last, so that it never announces an event version whose file is missing.
-	if err := f.writeMISPEvent(path, &r, int64(it.event.Time)/1000); err != nil {
+	if err := f.storeAndPublish(path, &r, true); err != nil {
 		return err
 	}
 	return f.writeManifest()
 }
 
-// addStatement adds a statement to the feed's stored copy of its case, and reports whether that
-// changes the copy.
-func (r *caseRecord) addStatement(it *outgoingStatement) (changed bool) {
-	e := it.event
-	report := &indicators.Report{ID: e.ID.String(), Party: string(e.From), Time: time.UnixMilli(int64(e.Time)),
-		TLP: e.TLP, Title: fmt.Sprintf("%s %s of %s", e.Kind, e.ID.Short(), e.From), Text: it.unreadable}
-	if it.statement != nil {
-		report = it.statement.Report()
-	}
-	if e.Kind == hotline.KindRetract || e.Kind == hotline.KindAcknowledgement {
-		// Retractions and acknowledgements copy the precedence of the statement that they refer to.
-		// Drop that label, or it would outlive the retraction of that statement.
-		report.Labels = slices.DeleteFunc(report.Labels,
-			func(l string) bool { return strings.HasPrefix(l, "precedence:") })
-	}
-	if e.Kind == hotline.KindRetract && e.Re != nil && r.retractedAt(report.Party, e.Re.String()).IsZero() {
-		r.Retractions, changed = append(r.Retractions, retraction{report.Party, e.Re.String(), report.Time}), true
-	}
-	ofParty := 0
-	for i := range r.Reports {
-		if r.Reports[i].ID == report.ID {
-			return changed
-		}
-		if r.Reports[i].Party == report.Party {
-			ofParty++
-		}
-	}
-	switch {
-	case e.Kind == hotline.KindAcknowledgement && report.Text == "":
-		return false
-	case ofParty >= maxReports:
-		changed, r.Truncated = changed || !r.Truncated, true
-		return changed
-	case e.Kind == hotline.KindAlert || e.Kind == hotline.KindAutomaticAlert:
-		r.Alerts = append(r.Alerts, report.ID)
-	}
-	r.Reports = append(r.Reports, *report)
-	return true
-}
-
-// retractedAt returns when a party retracted a statement, or zero.
-func (r *caseRecord) retractedAt(party, id string) time.Time {
-	if i := slices.IndexFunc(r.Retractions, func(x retraction) bool { return x.Party == party && x.Of == id }); i >= 0 {
-		return r.Retractions[i].Time
-	}
-	return time.Time{}
-}
-
-// currentReports returns the reports within a TLP ceiling, with the retracted ones marked. A party
-// that retracts all its alerts also takes back the indicators that its other statements repeat.
-func (r *caseRecord) currentReports(c tlpCeiling) []indicators.Report {
-	list := slices.Clone(r.Reports)
-	for i := range list {
-		x := &list[i]
-		if x.Retracted = r.retractedAt(x.Party, x.ID); slices.Contains(r.Alerts, x.ID) {
-			x.Kind = cmp.Or(x.Kind, hotline.KindAlert) // older records have no kinds
-		}
-	}
-	indicators.RetractWithAlerts(list)
-	list = slices.DeleteFunc(list, func(x indicators.Report) bool { return !c.allows(x.TLP) })
-	if r.Truncated && len(list) > 0 {
-		list = append(list, indicators.Report{TLP: list[0].TLP, Title: "bridge", Text: fmt.Sprintf(
-			"This event holds only the first %d statements of each party. Hotline has the rest.", maxReports)})
-	}
-	return list
-}
-
-// writeMISPEvent stores the record of a case at recordPath, and then updates its MISP event file.
-// It removes the file if a lowered TLP ceiling now excludes every report in the case. added is the
-// time of a statement that the record has just got, in Unix seconds, or 0.
-func (f *feed) writeMISPEvent(recordPath string, r *caseRecord, added int64) error {
-	uuid := indicators.CaseUUID(r.Case)
-	path := filepath.Join(f.dir, uuid+".json")
-	e, changed, err := f.nextVersion(r, added)
-	if err == nil && changed {
-		err = writeJSON(recordPath, r)
-	}
-	if err != nil {
-		return err
-	}
-	if e == nil {
-		if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+// storeAndPublish stores a record at path if it changes or has changed, and then updates its event.
+func (f *feed) storeAndPublish(path string, r *caseRecord, changed bool) (err error) {
+	if r.Event == "" && r.Modified != 0 && len(r.Reports) > 0 {
+		// Older versions kept no copy, and may have published every report of the record.
+		all, err := indicators.MergeCase(r.Case, r.currentReports(), time.Unix(r.Modified, 0))
+		if err != nil {
 			return err
 		}
-		return nil
+		r.Event, changed = string(all.File), true
 	}
-	f.manifest[uuid], f.hashes[uuid] = e.Manifest, e.Hashes
-	return writeIfChanged(path, e.File)
+	changed = r.withdrawAbove(f.ceiling) || changed
+	var e *indicators.FeedEvent
+	if !f.inherited[indicators.CaseUUID(r.Case)] {
+		if e, err = f.nextVersion(r); err != nil {
+			return err
+		}
+	}
+	if e != nil && r.Event != string(e.File) {
+		r.Event, changed = string(e.File), true
+	}
+	if changed {
+		if err := writeJSON(path, r); err != nil {
+			return err
+		}
+	}
+	return f.writeEvent(e)
 }
 
-// nextVersion returns the event of a case, or nil if it has none, and reports whether the record
-// has changed. MISP fetches an event only if its timestamp has risen, so every change of the file
-// raises that, also one that comes from the target's settings or from a new version of Hotline.
-func (f *feed) nextVersion(r *caseRecord, added int64) (e *indicators.FeedEvent, changed bool, err error) {
-	if changed = added != 0; changed {
-		r.Modified = max(r.Modified+1, added)
-	}
-	reports := r.currentReports(f.ceiling)
-	if len(reports) == 0 {
-		return nil, changed, nil
+// nextVersion returns the event of a case, or nil if it never had one, and sets r.Modified.
+//
+// MISP fetches an event only if it is newer than its own copy, which an analyst's edit makes new.
+// So every change of the file gets the time of writing, also one that comes from the target's
+// settings or from a new version of Hotline.
+func (f *feed) nextVersion(r *caseRecord) (*indicators.FeedEvent, error) {
+	p, err := f.readEvent(indicators.CaseUUID(r.Case))
+	if err != nil {
+		return nil, err
 	}
 	options := indicators.FeedOptions{Published: f.publish}
-	for _, tag := range slices.Sorted(maps.Keys(r.Tags)) {
-		// A deleted tag still tells its fact, so one from above a lowered ceiling is not repeated.
-		if f.ceiling.allows(r.Tags[tag]) || strings.Contains(tag, " tlp:") {
-			options.FormerTags = append(options.FormerTags, tag)
+	if p.file != nil {
+		options.Earlier = append(options.Earlier, p.file)
+	}
+	if r.Event != "" && r.Event != string(p.file) {
+		options.Earlier = append(options.Earlier, []byte(r.Event))
+	}
+	reports := r.currentReports()
+	if len(reports)+len(options.Earlier) == 0 {
+		return nil, nil
+	}
+	if len(options.Earlier) > 0 {
+		e, err := options.MergeCase(r.Case, reports, time.Unix(r.Modified, 0))
+		if err != nil || bytes.Equal(e.File, options.Earlier[0]) {
+			return e, err
 		}
 	}
-	merge := func() (digest string) {
-		if e, err = options.MergeCase(r.Case, reports, time.Unix(r.Modified, 0)); err != nil {
-			return ""
+	r.Modified = 1 + max(r.Modified, p.timestamp, time.Now().Unix())
+	return options.MergeCase(r.Case, reports, time.Unix(r.Modified, 0))
+}
+
+// publishedEvent is the file of an event in the feed's directory.
+type publishedEvent struct {
+	file      []byte
+	caseKey   string
+	timestamp int64
+	label     hotline.TLP
+}
+
+// readEvent returns the zero value for a file that is missing, damaged or not the event of a case.
+func (f *feed) readEvent(uuid string) (p publishedEvent, err error) {
+	if p.file, err = os.ReadFile(filepath.Join(f.dir, uuid+".json")); errors.Is(err, fs.ErrNotExist) {
+		return p, nil
+	}
+	var d struct {
+		Event struct {
+			Timestamp int64 `json:",string"`
+			Tag       []struct{ Name string }
 		}
-		return fmt.Sprintf("%x", sha256.Sum256(e.File))
 	}
-	digest := merge()
-	if !changed && digest != r.Digest {
-		r.Modified, changed = r.Modified+1, true
-		digest = merge()
+	if err != nil || json.Unmarshal(p.file, &d) != nil {
+		return publishedEvent{}, err
 	}
-	if err != nil {
-		return nil, false, err
-	}
-	if r.Digest = digest; r.Tags == nil {
-		r.Tags = map[string]hotline.TLP{}
-	}
-	for _, tag := range e.Tags {
-		if r.Tags[tag] < f.ceiling.TLP {
-			r.Tags[tag], changed = f.ceiling.TLP, true
+	p.timestamp, p.label = d.Event.Timestamp, hotline.TLPClear
+	for _, tag := range d.Event.Tag {
+		var c tlpCeiling
+		if key, ok := strings.CutPrefix(tag.Name, "hotline:case="); ok {
+			p.caseKey = strings.Trim(key, `"`)
+		} else if c.UnmarshalText([]byte(tag.Name)) == nil {
+			p.label = min(p.label, c.TLP)
 		}
 	}
-	return e, changed, nil
+	if indicators.CaseUUID(p.caseKey) != uuid {
+		return publishedEvent{}, nil
+	}
+	return p, nil
+}
+
+// writeEvent writes the file of e, unless e is nil.
+func (f *feed) writeEvent(e *indicators.FeedEvent) error {
+	if e == nil {
+		return nil
+	}
+	if err := writeIfChanged(filepath.Join(f.dir, e.UUID+".json"), e.File); err != nil {
+		return err
+	}
+	f.manifest[e.UUID], f.hashes[e.UUID] = e.Manifest, e.Hashes
+	return nil
 }
 
 func (f *feed) writeManifest() error {
@@ -242,14 +265,14 @@ func (f *feed) writeManifest() error {
 	for _, uuid := range slices.Sorted(maps.Keys(f.hashes)) {
 		hashes = append(hashes, f.hashes[uuid]...)
 	}
-	if err := writeIfChanged(filepath.Join(f.dir, "hashes.csv"), hashes); err != nil {
+	if err := writeIfChanged(filepath.Join(f.dir, hashesFile), hashes); err != nil {
 		return err
 	}
 	data, err := json.Marshal(f.manifest)
 	if err != nil {
 		return err
 	}
-	return writeIfChanged(filepath.Join(f.dir, "manifest.json"), data)
+	return writeIfChanged(filepath.Join(f.dir, manifestFile), data)
 }
 
 // writeIfChanged replaces a file of the feed atomically, unless it has this content already.

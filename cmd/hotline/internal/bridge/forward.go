@@ -30,6 +30,7 @@ type webhook struct {
 }
 
 func (webhook) initStorage() error         { return nil }
+func (webhook) caughtUp() error            { return nil }
 func (webhook) accepts(*client.Event) bool { return true }
 
 func (w webhook) deliver(ctx context.Context, it *outgoingStatement) error {
@@ -54,6 +55,7 @@ type ticketMailer struct {
 }
 
 func (q *ticketMailer) initStorage() error { return makeDir(q.threads, 0o700) }
+func (q *ticketMailer) caughtUp() error    { return nil }
 
 // accepts leaves out routine statements outside any case, which would only clutter a ticket queue.
 func (q *ticketMailer) accepts(e *client.Event) bool {

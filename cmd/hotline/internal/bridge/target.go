@@ -30,6 +30,8 @@ type sink interface {
 	// initStorage creates the sink's folders and restores its files. It runs before the first
 	// delivery, and again after a failure.
 	initStorage() error
+	// caughtUp follows each initStorage, once the sink has got all that the log held by then.
+	caughtUp() error
 	// accepts reports whether the sink has a use for the statement of an event.
 	accepts(*client.Event) bool
 	// deliver returns nil once the statement is safe at the target. It may get one twice.
@@ -111,6 +113,9 @@ func (t *target) deliverAll(ctx context.Context,
 	}
 	// Catch up first, so that an old failure is cleared even if no statement waits.
 	if err := handle(t.client.Events(ctx, p.Cursor)); err != nil {
+		return err
+	}
+	if err := t.sink.caughtUp(); err != nil {
 		return err
 	}
 	if err := t.recordSuccess(p.Cursor); err != nil {

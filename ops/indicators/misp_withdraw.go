@@ -1,0 +1,101 @@
+package indicators
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// MISP changes only the attributes that a new version of an event has, and removes only the tags
+// that it marks as deleted. So each version withdraws by name whatever an earlier one had and it
+// lacks. A follower may skip versions, so the withdrawals stay in all later ones.
+
+// withdrawnEvent returns an event that has nothing but its case, in the place of an earlier
+// version.
+func withdrawnEvent(id string, earlier *mispEvent, unixSeconds string) mispEvent {
+	return mispEvent{UUID: CaseUUID(id), Info: "WITHDRAWN from this feed", Date: earlier.Date, Timestamp: unixSeconds,
+		ThreatLevel: mispUndefined, Analysis: mispOngoing, Distribution: mispOwnTeam, Author: earlier.Author,
+		Attributes: []mispAttribute{}, Tags: []mispTag{{Name: mispTLPTag(hotline.TLPClear)}, mispCaseTag(id)}}
+}
+
+func mispCaseTag(id string) mispTag { return mispTag{Name: `hotline:case="` + id + `"`} }
+
+func decodeEarlierVersions(files [][]byte) ([]mispEvent, error) {
+	events := make([]mispEvent, len(files))
+	for i, file := range files {
+		var d mispDocument
+		if err := json.Unmarshal(file, &d); err != nil {
+			return nil, fmt.Errorf("an earlier version of the event is damaged: %w", err)
+		}
+		events[i] = d.Event
+	}
+	return events, nil
+}
+
+// supersede adds to e the withdrawal of all that only the earlier version has. The first tag of e
+// must be its label. That never becomes looser, because MISP keeps deleted values in its history.
+func (e *mispEvent) supersede(earlier *mispEvent) {
+	for label := hotline.TLPRed; mispTLPTag(label) != e.Tags[0].Name && label < hotline.TLPClear; label++ {
+		if name := mispTLPTag(label); hasTag(earlier.Tags, name) {
+			e.Tags = slices.DeleteFunc(e.Tags, func(t mispTag) bool { return t.Name == name })
+			e.Tags[0].Name = name
+			break
+		}
+	}
+	e.Tags = supersedeTags(e.Tags, earlier.Tags)
+	e.Attributes = supersedeAttributes(e.Attributes, earlier.Attributes, e.Timestamp)
+	place := make(map[string]int, len(e.Objects))
+	for i := range e.Objects {
+		place[e.Objects[i].UUID] = i
+	}
+	for _, old := range earlier.Objects {
+		i, kept := place[old.UUID]
+		if !kept {
+			gone := old
+			gone.Timestamp, gone.FirstSeen, gone.LastSeen, gone.Attributes, gone.Deleted = e.Timestamp, "", "", nil, new(true)
+			i, e.Objects = len(e.Objects), append(e.Objects, gone)
+		}
+		o := &e.Objects[i]
+		o.Attributes = supersedeAttributes(o.Attributes, old.Attributes, e.Timestamp)
+		if o.Deleted == nil && old.Deleted != nil {
+			o.Deleted = new(false)
+		}
+	}
+}
+
+func supersedeAttributes(list, earlier []mispAttribute, unixSeconds string) []mispAttribute {
+	place := make(map[string]int, len(list))
+	for i := range list {
+		place[list[i].UUID] = i
+	}
+	for _, old := range earlier {
+		i, kept := place[old.UUID]
+		if !kept {
+			// The value is overwritten, because the feed may no longer show it.
+			i, list = len(list), append(list, mispAttribute{UUID: old.UUID, Type: "text", Relation: old.Relation,
+				Category: "Other", Distribution: mispInherit, Timestamp: unixSeconds, Value: "withdrawn " + old.UUID,
+				Deleted: new(true)})
+		}
+		a := &list[i]
+		a.Tags = supersedeTags(a.Tags, old.Tags)
+		if a.Deleted == nil && old.Deleted != nil {
+			a.Deleted = new(false)
+		}
+	}
+	return list
+}
+
+func supersedeTags(tags, earlier []mispTag) []mispTag {
+	for _, old := range earlier {
+		if !hasTag(tags, old.Name) {
+			tags = append(slices.Clip(tags), mispTag{Name: old.Name, Deleted: true})
+		}
+	}
+	return tags
+}
+
+func hasTag(tags []mispTag, name string) bool {
+	return slices.ContainsFunc(tags, func(t mispTag) bool { return t.Name == name })
+}
