@@ -91,6 +91,9 @@ func (s *session) showBridgeStatus(ctx context.Context, b *bridge.Bridge) error 
 			if t.Error != "" {
 				fmt.Fprintf(w, "; FAILS: %s", view.OneLine(t.Error))
 			}
+			if t.Refused != "" {
+				fmt.Fprintf(w, "; NOT TO ALL: %s", view.OneLine(t.Refused))
+			}
 			fmt.Fprintln(w)
 		}
 	})

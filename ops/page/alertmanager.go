@@ -1,14 +1,17 @@
 package page
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"example.org/hotline/ops/config"
@@ -37,6 +40,15 @@ type alertmanager struct {
 	client   *http.Client
 	user     string
 	password string
+
+	mu     sync.Mutex
+	firing map[string]firingAlert // by key, for the events other than Due
+}
+
+// firingAlert is the last post of an alert that is still to be resolved.
+type firingAlert struct {
+	event Event
+	at    time.Time
 }
 
 // alert is one element of POST /api/v2/alerts.
@@ -48,7 +60,8 @@ type alert struct {
 }
 
 func newAlertmanager(c *config.Page, client *http.Client) (Channel, error) {
-	a := &alertmanager{url: strings.TrimSuffix(c.URL, "/") + "/api/v2/alerts", client: client, user: c.User}
+	a := &alertmanager{url: strings.TrimSuffix(c.URL, "/") + "/api/v2/alerts", client: client, user: c.User,
+		firing: map[string]firingAlert{}}
 	if c.User != "" {
 		var err error
 		if a.password, err = readSecret("password", c.Password); err != nil {
@@ -61,7 +74,7 @@ func newAlertmanager(c *config.Page, client *http.Client) (Channel, error) {
 func (a *alertmanager) Lasting() (bool, time.Duration) { return true, alertAgain }
 
 func (a *alertmanager) Send(ctx context.Context, n *Notice) error {
-	body, err := json.Marshal(alertsForNotice(n))
+	body, err := json.Marshal(alertsForNotice(a.withFiredEvent(*n)))
 	if err != nil {
 		return err
 	}
@@ -70,6 +83,18 @@ func (a *alertmanager) Send(ctx context.Context, n *Notice) error {
 			r.SetBasicAuth(a.user, a.password)
 		}
 	})
+}
+
+// withFiredEvent adds the event of a page to its notice, since an Over notice does not say it.
+func (a *alertmanager) withFiredEvent(n Notice) *Notice {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	maps.DeleteFunc(a.firing, func(_ string, f firingAlert) bool { return n.At.Sub(f.at) > alertLife })
+	if n.Event != Over && n.Event != Due {
+		a.firing[n.Key] = firingAlert{n.Event, n.At}
+	}
+	n.fired = a.firing[n.Key].event
+	return &n
 }
 
 // alertsForNotice returns the alert of a notice, and the ended alerts of the same page's earlier
@@ -134,7 +159,7 @@ func alertForNotice(n *Notice) alert {
 	// A resolved alert keeps the summary that it had while firing, not the text of an Over notice.
 	due := *n
 	if n.Event == Over {
-		due.Event = Due
+		due.Event = cmp.Or(n.fired, Due)
 	}
 	x.Annotations["summary"] = due.Line()
 	return x

@@ -252,3 +252,21 @@ func fetchAlerts(t *testing.T, p *Pager, url string) (list []amAlert) {
 	}
 	return list
 }
+
+// Promise: a resolved alert says what it said while it fired, whatever the page was about.
+func TestResolvedAlertKeepsItsSummary(t *testing.T) {
+	url, requests := recordRequests(t)
+	p := openForOfficers(t, config.Page{Kind: "alertmanager", URL: url})
+	n, summaries := alarm(), map[string]bool{}
+	for _, n.Event = range []Event{"draft", Over} {
+		try(t, p, n, hotline.PageTaken)
+		var alerts []alert
+		if err := json.Unmarshal([]byte((<-requests).body), &alerts); err != nil {
+			t.Fatal(err)
+		}
+		summaries[alerts[0].Annotations["summary"]] = true
+	}
+	if len(summaries) != 1 {
+		t.Errorf("the summaries differ: %v", summaries)
+	}
+}

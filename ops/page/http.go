@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -115,8 +116,12 @@ func (h *httpChannel) sendToAll(ctx context.Context, t *request.Template, n *Not
 		if r.address != "" {
 			addresses = []string{r.address}
 		}
-		for _, r.address = range addresses {
-			err = errors.Join(err, h.sendToRecipient(ctx, t, n, r))
+		for _, address := range addresses {
+			failed := h.sendToRecipient(ctx, t, n, recipient{r.officers, address, r.language})
+			if answeredWith(failed, addressRefusals) {
+				failed = n.refusedAddress(r, failed)
+			}
+			err = errors.Join(err, failed)
 		}
 	}
 	return err
@@ -141,7 +146,7 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 	defer answer.Body.Close()
 	// Errors quote nothing of the answer, because a server may repeat the request with its secrets.
 	if code := answer.StatusCode; code < 200 || code > 299 {
-		err := fmt.Errorf("the server answers %d %s", code, http.StatusText(code))
+		err := statusError{code, fmt.Sprint(code, " ", http.StatusText(code))}
 		if code == http.StatusUnauthorized && t.Expired != "" {
 			return fmt.Errorf("%w: %s", err, t.Expired)
 		}
@@ -164,6 +169,27 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 	}
 	return fmt.Errorf("the answer %s %q: %s", verb, t.Expect,
 		cmp.Or(t.Unexpected, "read the server's log"))
+}
+
+// statusError is an HTTP answer that is not 2xx.
+type statusError struct {
+	code   int
+	status string
+}
+
+func (e statusError) Error() string { return "the server answers " + e.status }
+
+// The status codes with which servers refuse one address, or the content of one request.
+var (
+	addressRefusals = []int{http.StatusBadRequest, http.StatusForbidden, http.StatusNotFound, http.StatusGone,
+		http.StatusUnprocessableEntity}
+	contentRefusals = []int{http.StatusBadRequest, http.StatusForbidden, http.StatusNotAcceptable,
+		http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity}
+)
+
+func answeredWith(err error, codes []int) bool {
+	e, ok := errors.AsType[statusError](err)
+	return ok && slices.Contains(codes, e.code)
 }
 
 // redactTransportError returns the cause of a failed request without its URL. It also cuts the text

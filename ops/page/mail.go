@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/wneessen/go-mail"
 
@@ -31,6 +32,9 @@ type mailer struct {
 	domain   string
 	security *tls.Config // unused if the channel has no TLS
 	direct   bool        // TLS from the first byte (RFC 8314), not STARTTLS
+
+	// forwarded maps each address to the ID of an item that it has taken while another has not.
+	forwarded sync.Map
 }
 
 // mailAuth are the ways to authenticate, the best first. The last two show the password to the
@@ -128,7 +132,19 @@ func (m *mailer) sendToOfficer(client *mail.Client, n *Notice, r recipient) erro
 	msg.Subject(text)
 	msg.SetMessageIDWithValue(n.ID() + "." + r.officers[0] + "@" + m.domain)
 	msg.SetBodyString(mail.TypeTextPlain, text+"\r\n\r\n"+n.formatFieldLines())
-	return submitMail(client, msg)
+	if err = submitMail(client, msg); refusalAt(mail.ErrSMTPRcptTo, err) != 0 {
+		return n.refusedAddress(r, err)
+	}
+	return err
+}
+
+// refusalAt returns the code with which the server refused a mail at this step, or 0. Codes from
+// 500 on are final.
+func refusalAt(step mail.SendErrReason, err error) int {
+	if e, ok := errors.AsType[*mail.SendError](err); ok && e.Reason == step {
+		return e.ErrorCode()
+	}
+	return 0
 }
 
 // submitMail returns nil if the server accepts the mail, even if the connection fails afterwards.
@@ -192,8 +208,7 @@ func heloName(conn net.Conn) string {
 // retryAddressesSeparately retries each recipient separately after the server refused one of
 // several, in which case the library sends to none. The attempt still counts as failed.
 func (m *mailer) retryAddressesSeparately(client *mail.Client, n *Notice, firstSendErr error) {
-	var at *mail.SendError
-	if len(m.to) < 2 || !errors.As(firstSendErr, &at) || at.Reason != mail.ErrSMTPRcptTo {
+	if len(m.to) < 2 || refusalAt(mail.ErrSMTPRcptTo, firstSendErr) == 0 {
 		return
 	}
 	for _, to := range m.to {

@@ -76,6 +76,7 @@ type Notice struct {
 	At time.Time // time of this attempt; the pager sets it
 
 	recipients []recipient // who gets this attempt; the pager sets them
+	fired      Event       // for Over: the event of the page, if known and not Due
 }
 
 // ID returns the id of the message: a retry has the same id. A repeated alarm, and the end of an

@@ -116,6 +116,12 @@ func (t *telephone) Send(ctx context.Context, n *Notice) error {
 			t.answered[number] = n.ID() // so that the retry calls only the others
 		}
 	}
+	for _, r := range n.recipients {
+		if i := slices.Index(numbers, r.address); call.Refused(errs[i]) {
+			errs[i] = n.refusedAddress(r, errs[i])
+		}
+	}
+	err = errors.Join(errs...)
 	// The exchange has its own timeout, so ctx expires only after a wait for other pages' calls.
 	isFault := func(e error) bool { return e != nil && e != ctx.Err() && !call.Missed(e) }
 	if err != nil && !slices.ContainsFunc(errs, isFault) {

@@ -37,6 +37,14 @@ func startExchange(t *testing.T, transport string) *exchange {
 		t.Fatal(err)
 	}
 	addr := netip.MustParseAddrPort(freeAddr(t))
+	if transport == "udp" { // a port that is free for TCP may be taken for UDP
+		free, err := net.ListenPacket("udp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		addr = netip.MustParseAddrPort(free.LocalAddr().String())
+		_ = free.Close()
+	}
 	x := &exchange{log: write(t, "log", nil), channel: config.Page{Kind: "sip", Server: addr.String(),
 		Transport: transport, From: "4870", User: "hotline", Password: "file:" + write(t, "password", []byte("p ss\n")),
 		Timeout: config.Duration{Duration: time.Minute}, Ring: config.Duration{Duration: time.Minute}}}
@@ -119,9 +127,10 @@ func TestMissedCallIsAFailedAttempt(t *testing.T) {
 		cause  string
 		log    []string
 	}{
-		"486": {hotline.PageRefused, "busy", []string{"call 486 " + flashCall}},
-		"603": {hotline.PageRefused, "declined", []string{"call 603 " + flashCall}},
-		"180": {hotline.PageTimedOut, "nobody answered within 1s", []string{"call 180 " + flashCall, "cancel 180"}},
+		"486":  {hotline.PageRefused, "busy", []string{"call 486 " + flashCall}},
+		"603":  {hotline.PageRefused, "declined", []string{"call 603 " + flashCall}},
+		"4081": {hotline.PageRefused, "nobody answered", []string{"call 4081 " + flashCall}},
+		"180":  {hotline.PageTimedOut, "nobody answered within 1s", []string{"call 180 " + flashCall, "cancel 180"}},
 	} {
 		t.Run(number, func(t *testing.T) {
 			t.Parallel()
@@ -147,6 +156,17 @@ func TestOnlyUrgentMissedCallsAreRepeatedAtOnce(t *testing.T) {
 	failsWith(t, p, n, hotline.PageRefused, "busy")
 	failsWith(t, p, alarmFor("XB-L2"), hotline.PageRefused, "correct the officer's address")
 	x.saw(t, `call 486 ACTUAL ROUTINE Hotline" <sip:4870@`, "call 404 "+flashCall)
+	if len(p.Last()) == 0 {
+		t.Error("the channel does not count as failing")
+	}
+}
+
+// Promise: a call that times out before any telephone has rung, as on a dead outside line, is a
+// fault of the channel and not of the officer.
+func TestTimeoutWithoutRingingIsAFault(t *testing.T) {
+	x := startExchange(t, "udp")
+	p := openForOfficers(t, x.channel, "408")
+	failsWith(t, p, alarmFor("XB-L1"), hotline.PageRefused, "no telephone rang")
 	if len(p.Last()) == 0 {
 		t.Error("the channel does not count as failing")
 	}

@@ -107,7 +107,7 @@ func postJSON(ctx context.Context, client *http.Client, url string, body []byte,
 	// This read is bounded: the connection fails after maxAnswer bytes.
 	_, _ = io.Copy(io.Discard, answer.Body)
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
-		return fmt.Errorf("the server answers %s", answer.Status)
+		return statusError{answer.StatusCode, answer.Status}
 	}
 	return nil
 }

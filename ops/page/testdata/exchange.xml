@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- A SIPp scenario: an exchange behind a proxy, which both demand a login. Number 200 answers, 180
-rings for ever, 181 answers as the call is cancelled, and any other number is the status code of its
-refusal. The test replaces the words in capitals. -->
+rings for ever, 181 answers as the call is cancelled, 4081 rings and times out, and any other number
+is the status code of its refusal. The test replaces the words in capitals. -->
 <scenario name="exchange">
   <recv request="OPTIONS" optional="true" next="options"/>
   <recv request="INVITE"/>
@@ -22,6 +22,8 @@ refusal. The test replaces the words in capitals. -->
       <ereg regexp="^INVITE sip:18" search_in="msg" assign_to="rings"/>
       <ereg regexp="^INVITE sip:181" search_in="msg" assign_to="crosses"/>
       <ereg regexp="^INVITE sip:403" search_in="msg" assign_to="n403"/>
+      <ereg regexp="^INVITE sip:408" search_in="msg" assign_to="n408"/>
+      <ereg regexp="^INVITE sip:4081" search_in="msg" assign_to="ringsFirst"/>
       <ereg regexp="^INVITE sip:486" search_in="msg" assign_to="n486"/>
       <ereg regexp="^INVITE sip:603" search_in="msg" assign_to="n603"/>
       <ereg regexp="[A-Z].*@" search_in="hdr" header="From:" assign_to="from"/>
@@ -37,12 +39,21 @@ refusal. The test replaces the words in capitals. -->
   <nop test="answers" next="answer"/>
   <nop test="rings" next="ring"/>
   <nop test="n403" next="403"/>
+  <nop test="ringsFirst" next="4081"/>
+  <nop test="n408" next="408"/>
   <nop test="n486" next="486"/>
   <nop test="n603" next="603"/>
   <send next="refused"><![CDATA[SIP/2.0 404 Not Found
     HEADERS]]></send>
   <label id="403"/>
   <send next="refused"><![CDATA[SIP/2.0 403 Forbidden
+    HEADERS]]></send>
+  <label id="4081"/>
+  <send><![CDATA[SIP/2.0 180 Ringing
+    HEADERS]]></send>
+  <pause milliseconds="500"/>
+  <label id="408"/>
+  <send next="refused"><![CDATA[SIP/2.0 408 Request Timeout
     HEADERS]]></send>
   <label id="486"/>
   <send next="refused"><![CDATA[SIP/2.0 486 Busy Here

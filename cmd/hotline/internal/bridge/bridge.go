@@ -123,9 +123,10 @@ func (b *Bridge) forEachTarget(f func(*target) error) error {
 type Status struct {
 	Target  string       `json:"target"`
 	Cursor  string       `json:"cursor"`
-	Waiting int          `json:"waiting"`          // statements that the target has yet to get
-	Oldest  hotline.Time `json:"oldest,omitempty"` // when the oldest waiting statement was logged
-	Error   string       `json:"error,omitempty"`  // why the last attempt failed
+	Waiting int          `json:"waiting"`           // statements that the target has yet to get
+	Oldest  hotline.Time `json:"oldest,omitempty"`  // when the oldest waiting statement was logged
+	Error   string       `json:"error,omitempty"`   // why the last attempt failed
+	Refused string       `json:"refused,omitempty"` // which addresses the last mail has missed
 }
 
 // maxLag is how long a statement may wait before its target counts as failing, in milliseconds.
@@ -139,7 +140,7 @@ func (b *Bridge) Status(ctx context.Context) (list []Status, err error) {
 		if err != nil {
 			return nil, err
 		}
-		s := Status{Target: t.Name, Cursor: p.Cursor, Error: p.Error}
+		s := Status{Target: t.Name, Cursor: p.Cursor, Error: p.Error, Refused: p.Refused}
 		for e, err := range t.client.Events(ctx, p.Cursor) {
 			if err != nil {
 				return nil, fmt.Errorf("target %s: %w", t.Name, err)
@@ -160,6 +161,9 @@ func (s *Status) CheckHealth(now hotline.Time) error {
 	switch {
 	case s.Error != "":
 		return officer.Refuse(codeTarget, "nothing is lost: correct the cause", "target %s fails: %s", s.Target, s.Error)
+	case s.Refused != "":
+		return officer.Refuse(codeTarget, "correct or remove the address; this ends with the next mail",
+			"target %s reaches only some of its addresses: %s", s.Target, s.Refused)
 	case s.Waiting > 0 && now-s.Oldest > maxLag:
 		return officer.Refuse(codeTarget, "check that hotline bridge runs", "target %s is behind the log", s.Target)
 	}

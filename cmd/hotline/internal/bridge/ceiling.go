@@ -94,7 +94,7 @@ func (t *target) announceRetraction(ctx context.Context, e *client.Event) error 
 		return nil
 	}
 	h := &st.Header
-	return t.sink.deliver(ctx, newRetractionNotice(client.Event{Type: e.Type, ID: st.ID, From: h.From, To: h.To,
+	return t.deliver(ctx, newRetractionNotice(client.Event{Type: e.Type, ID: st.ID, From: h.From, To: h.To,
 		Case: st.InCase(), Precedence: h.Precedence, Status: h.Status, TLP: st.Label(), Cursor: e.Cursor}, e.Time))
 }
 
@@ -105,7 +105,7 @@ func (t *target) sendDeferredRetractionNotice(ctx context.Context, e *client.Eve
 	if err := readJSON(t.retractionTimestampFile(e.From, e.ID), &at); err != nil || at == 0 {
 		return err
 	}
-	return t.sink.deliver(ctx, newRetractionNotice(*e, at))
+	return t.deliver(ctx, newRetractionNotice(*e, at))
 }
 
 // retractedDir is the subdirectory of a target's state that holds the time of each retraction that

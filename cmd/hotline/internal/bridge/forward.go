@@ -1,6 +1,7 @@
 package bridge
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -73,6 +74,9 @@ func (q *ticketMailer) deliver(ctx context.Context, it *outgoingStatement) error
 		mail.Text = it.statement.Render(q.language)
 	} else {
 		mail.Text = fmt.Sprintf("%s %s\n\n%s\n", e.Kind, e.ID, hotline.Printable(it.unreadable))
+		if e.Re != nil {
+			mail.Text += fmt.Sprintf("\nIt refers to statement %s.\n", e.Re.Short())
+		}
 	}
 	if e.Case == nil {
 		mail.Subject = "Hotline: " + mail.Subject
@@ -87,8 +91,9 @@ func (q *ticketMailer) deliver(ctx context.Context, it *outgoingStatement) error
 	if first != mail.ID {
 		mail.Thread = first
 	}
-	if err := q.send(ctx, mail); err != nil || first != "" {
+	err := q.send(ctx, mail)
+	if first != "" || err != nil && !is[partialDelivery](err) {
 		return err
 	}
-	return writeJSON(path, mail.ID)
+	return cmp.Or(writeJSON(path, mail.ID), err)
 }

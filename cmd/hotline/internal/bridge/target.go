@@ -56,13 +56,16 @@ type target struct {
 	dir  string // directory of the target's stored state
 	log  *slog.Logger
 
-	pause time.Duration // delay before the next attempt; 0 while the target works
+	pause   time.Duration // delay before the next attempt; 0 while the target works
+	refused string        // see progress
 }
 
 // progress is the stored state of a target.
 type progress struct {
 	Cursor string `json:"cursor"`
 	Error  string `json:"error,omitempty"`
+	// Refused says which addresses the last mail has missed.
+	Refused string `json:"refused,omitempty"`
 }
 
 const progressFile = "cursor.json"
@@ -96,6 +99,7 @@ func (t *target) deliverAll(ctx context.Context,
 	if err != nil {
 		return err
 	}
+	t.refused = p.Refused
 	if err := t.sink.initStorage(); err != nil {
 		return err
 	}
@@ -170,7 +174,7 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 		// of it, separately.
 		st.Retracted = time.Time{}
 	}
-	if err := t.sink.deliver(ctx, it); err != nil {
+	if err := t.deliver(ctx, it); err != nil {
 		return err
 	}
 	if err := t.sendDeferredRetractionNotice(ctx, e); err != nil {
@@ -179,13 +183,51 @@ func (t *target) handleEvent(ctx context.Context, e *client.Event) error {
 	return t.recordSuccess(e.Cursor)
 }
 
+// contentRefusal and partialDelivery are the errors of page.NewForwarder that no retry would cure.
+type (
+	contentRefusal interface {
+		error
+		ContentRefused()
+	}
+	partialDelivery interface {
+		error
+		PartlyDelivered()
+	}
+)
+
+func is[E error](err error) bool {
+	_, ok := errors.AsType[E](err)
+	return ok
+}
+
+// deliver hands a statement to the sink, so that a final refusal holds up no later one. Refused
+// content is left out. If the rest is refused too, the fault is not in the statement, and it waits.
+func (t *target) deliver(ctx context.Context, it *outgoingStatement) error {
+	err := t.sink.deliver(ctx, it)
+	if id := it.event.ID.Short(); is[contentRefusal](err) && it.statement != nil {
+		t.log.Warn("the content is refused, so only the header is sent", "id", id, "why", err)
+		err = t.sink.deliver(ctx, &outgoingStatement{event: it.event,
+			unreadable: "The receiving server has refused the content. Read it with: hotline show " + id})
+	}
+	switch {
+	case is[partialDelivery](err):
+		t.log.Error("an address refuses a mail for good; the others have it", "id", it.event.ID.Short(), "why", err)
+		t.refused = hotline.Printable(err.Error())
+	case err == nil:
+		t.refused = ""
+	default:
+		return err
+	}
+	return nil
+}
+
 func (t *target) loadProgress() (p progress, err error) {
 	err = readJSON(filepath.Join(t.dir, progressFile), &p)
 	return p, err
 }
 
 func (t *target) recordSuccess(cursor string) error {
-	if err := writeJSON(filepath.Join(t.dir, progressFile), progress{Cursor: cursor}); err != nil {
+	if err := writeJSON(filepath.Join(t.dir, progressFile), progress{Cursor: cursor, Refused: t.refused}); err != nil {
 		return err
 	}
 	if t.pause > 0 {

@@ -36,10 +36,23 @@ type Exchange struct {
 
 // Errors of a login. Repeating the request soon may get this machine banned.
 var (
-	ErrPassword  = errors.New("the exchange refuses the login: correct user and password")
-	ErrForbidden = errors.New("the exchange answers 403 Forbidden: " +
+	ErrPassword error = refusedError("the exchange refuses the login: correct user and password; " +
+		"some exchanges also demand that from equals user")
+	ErrForbidden error = refusedError("the exchange answers 403 Forbidden: " +
 		"correct user and password, or let this account call the number")
 )
+
+// refusedError says why an exchange that runs did not put a call through.
+type refusedError string
+
+func (e refusedError) Error() string { return string(e) }
+
+// Refused reports whether err means that the exchange runs, but no telephone rang. A successful
+// Probe does not show that this is over.
+func Refused(err error) bool {
+	_, ok := errors.AsType[refusedError](err)
+	return ok
+}
 
 // missedError says why the person did not take a call that the exchange put through.
 type missedError struct {
@@ -74,7 +87,7 @@ func (x *Exchange) Call(ctx context.Context, number, name string, alarm bool) er
 		return err
 	}
 	defer audio.close()
-	invite := s.newRequest(sip.INVITE, x.uri(number), &sip.ToHeader{Address: x.uri(number)})
+	invite := s.newRequest(sip.INVITE, x.withPort(x.uri(number)), &sip.ToHeader{Address: x.uri(number)})
 	invite.AppendHeader(s.contact())
 	invite.AppendHeader(sip.NewHeader("Content-Type", "application/sdp"))
 	invite.SetBody(audio.offer())
@@ -83,7 +96,7 @@ func (x *Exchange) Call(ctx context.Context, number, name string, alarm bool) er
 		return err
 	}
 	if !answer.IsSuccess() {
-		return describeFailure(answer.StatusCode)
+		return describeFailure(answer.StatusCode, s.rang)
 	}
 	// The page is delivered now, whatever becomes of the tone and of the BYE.
 	s.acknowledge(invite, answer)
@@ -105,7 +118,7 @@ func (x *Exchange) Probe(ctx context.Context) error {
 	}
 	defer s.close()
 	domain := sip.Uri{Host: x.uri(x.From).Host}
-	options := s.newRequest(sip.OPTIONS, domain, &sip.ToHeader{Address: domain})
+	options := s.newRequest(sip.OPTIONS, x.withPort(domain), &sip.ToHeader{Address: domain})
 	answer, err := s.authenticated(ctx, options, s.awaitFinal)
 	if err != nil {
 		return err
@@ -114,7 +127,7 @@ func (x *Exchange) Probe(ctx context.Context) error {
 	if x.Password != "" && !hasCredentials(options) && !isServerFailure(code) {
 		// Many exchanges answer OPTIONS for anybody. A REGISTER without Contact needs the password,
 		// and changes nothing (RFC 3261, section 10.2.3).
-		register := s.newRequest(sip.REGISTER, domain, &sip.ToHeader{Address: x.uri(x.From)})
+		register := s.newRequest(sip.REGISTER, x.withPort(domain), &sip.ToHeader{Address: x.uri(x.From)})
 		if answer, err = s.authenticated(ctx, register, s.awaitFinal); err != nil {
 			return err
 		}
@@ -123,7 +136,7 @@ func (x *Exchange) Probe(ctx context.Context) error {
 		}
 	}
 	if code == sip.StatusForbidden || isServerFailure(code) {
-		return describeFailure(code)
+		return describeFailure(code, false)
 	}
 	return nil // even 404 and 405 come from an exchange that runs
 }
@@ -131,7 +144,7 @@ func (x *Exchange) Probe(ctx context.Context) error {
 func isServerFailure(code int) bool { return code/100 == 5 && code != sip.StatusNotImplemented }
 
 // describeFailure quotes nothing of the response, which may repeat the officer's number.
-func describeFailure(code int) error {
+func describeFailure(code int, rang bool) error {
 	missed := func(cause string) error { return missedError{cause: fmt.Sprintf("%s (SIP %d)", cause, code)} }
 	hint := "read its log"
 	switch code {
@@ -139,22 +152,27 @@ func describeFailure(code int) error {
 		return missed("the telephone is busy")
 	case sip.StatusGlobalDecline:
 		return missed("the call was declined")
-	case sip.StatusTemporarilyUnavailable, sip.StatusRequestTimeout, sip.StatusRequestTerminated:
+	case sip.StatusTemporarilyUnavailable:
 		return missed("nobody answered, or the telephone is off")
+	case sip.StatusRequestTimeout, sip.StatusRequestTerminated:
+		if rang {
+			return missed("nobody answered")
+		}
+		hint = "no telephone rang, so check its line to that number"
 	case sip.StatusForbidden:
 		return ErrForbidden
 	case sip.StatusNotFound, sip.StatusAddressIncomplete, sip.StatusGlobalDoesNotExistAnywhere:
-		hint = "it does not know the number, so correct the officer's address"
+		hint = "it does not know the number, so correct the officer's address, or switch the softphone on"
 	case sip.StatusNotAcceptableHere, sip.StatusGlobalNotAcceptable:
 		hint = "let this account use G.711 without SRTP"
 	}
-	return fmt.Errorf("the exchange answers %d: %s", code, hint)
+	return refusedError(fmt.Sprintf("the exchange answers %d: %s", code, hint))
 }
 
 // ring waits for the final response to an INVITE. It cancels the call when ctx ends, or when it has
 // rung long enough.
 func (s *session) ring(ctx context.Context, tx *sip.ClientTx) (*sip.Response, error) {
-	var taken, rang bool
+	taken := false
 	for deadline := s.deadline; ; {
 		r, err := s.next(ctx, tx, deadline)
 		switch {
@@ -164,17 +182,17 @@ func (s *session) ring(ctx context.Context, tx *sip.ClientTx) (*sip.Response, er
 			if !taken {
 				deadline = time.Now().Add(s.exchange.Ring)
 			}
-			taken, rang = true, rang || r.StatusCode != sip.StatusTrying
+			taken, s.rang = true, s.rang || r.StatusCode != sip.StatusTrying
 			continue
 		}
 		if r := s.cancel(ctx, tx, taken); r != nil && r.IsSuccess() {
 			return r, nil // the answer crossed the CANCEL
 		}
 		switch {
-		case errors.Is(err, errSilent) && rang:
+		case errors.Is(err, errSilent) && s.rang:
 			err = missedError{fmt.Sprintf("nobody answered within %v", s.exchange.Ring), true}
 		case errors.Is(err, errSilent) && taken:
-			err = errors.New("the exchange took the call, but no telephone rang: read its log")
+			err = refusedError("the exchange took the call, but no telephone rang: read its log")
 		}
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -36,6 +37,7 @@ type session struct {
 	id       sip.CallIDHeader
 	sequence uint32
 	deadline time.Time // for the exchange's responses
+	rang     bool      // the exchange has reported more than that it is trying
 
 	wg    sync.WaitGroup
 	ended chan struct{} // closed after a BYE, or when the connection fails
@@ -227,4 +229,17 @@ func (x *Exchange) uri(number string) sip.Uri {
 		domain, _, _ = net.SplitHostPort(x.Server) // the configuration has been validated
 	}
 	return sip.Uri{User: user, Host: domain}
+}
+
+// withPort adds an unusual port to a request's target at the exchange, which might otherwise take
+// it for another server on its host. From and To may have none (RFC 3261, section 19.1.1).
+func (x *Exchange) withPort(target sip.Uri) sip.Uri {
+	usual := "5060"
+	if x.Transport == "tls" {
+		usual = "5061"
+	}
+	if host, port, _ := net.SplitHostPort(x.Server); host == target.Host && port != usual {
+		target.Port, _ = strconv.Atoi(port) // the configuration has been validated
+	}
+	return target
 }

@@ -1,0 +1,84 @@
+package page
+
+import (
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/config"
+)
+
+// Promise: a failure that the daily test cannot find names the officer whom it concerns.
+func TestRefusedAddressNamesItsOfficer(t *testing.T) {
+	mail := newTalk(t, "8BITMIME", func(line string) string {
+		return map[string]string{"RCPT TO:<gone@xb.test>": "550 no such mailbox"}[line]
+	})
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.WriteHeader(map[string]int{"/ok": 200, "/barred": 403, "/down": 503}[r.URL.Path])
+	}))
+	defer web.Close()
+	service := config.Page{Kind: "http", Method: "POST", URL: web.URL + "/{address}?text={text}"}
+	for _, c := range []struct {
+		channel       config.Page
+		first, second string
+		want          []string
+	}{
+		{startExchange(t, "udp").channel, "486", "404", []string{"XB-L2"}},
+		{config.Page{Kind: "sip", Server: freeAddr(t), Transport: "tcp"}, "1", "2", nil},
+		{mail.page(), "duty@xb.test", "gone@xb.test", []string{"XB-L2"}},
+		{service, "ok", "barred", []string{"XB-L2"}},
+		{service, "ok", "down", nil},
+	} {
+		n := alarmFor("XB-L1", "XB-L2")
+		n.Precedence, n.Overdue, n.Due = hotline.Routine, false, n.Due.AddDate(100, 0, 0)
+		a := try(t, openForOfficers(t, c.channel, c.first, c.second), n, hotline.PageRefused)
+		var got []string
+		if e, ok := errors.AsType[interface {
+			error
+			Unreached() []string
+		}](a.Err); ok {
+			got = e.Unreached()
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: %v names %q, want %q", c.second, a.Err, got, c.want)
+		}
+	}
+}
+
+// Promise: a ticket mail reaches each address that takes it, once, however often another one defers
+// it.
+func TestForwardedMailReachesTheOtherAddresses(t *testing.T) {
+	answers := make(chan string, 1)
+	s := newTalk(t, "8BITMIME", func(line string) string {
+		if !strings.Contains(line, "gone@") {
+			return ""
+		}
+		answer := <-answers
+		answers <- answer
+		return answer
+	})
+	c := s.page("gone@xb.test", "duty@xb.test")
+	send, err := NewForwarder(&c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, step := range []struct {
+		answer string
+		done   bool
+	}{{"452 mailbox full", false}, {"452 mailbox full", false}, {"550 no such mailbox", true}} {
+		answers <- step.answer
+		err := send(t.Context(), &Item{ID: "one", Subject: "s", Text: "t"})
+		<-answers
+		if _, done := errors.AsType[interface {
+			error
+			PartlyDelivered()
+		}](err); err == nil || done != step.done {
+			t.Errorf("attempt %d: %v, done: %t", i, err, done)
+		}
+	}
+	s.took(t, "duty@xb.test")
+}
