@@ -57,7 +57,7 @@ func serveControl(data string, n *node.Node) (stop func(), err error) {
 		_ = json.NewEncoder(w).Encode(n.Ready())
 	})
 	mux.HandleFunc("POST /tested/{channel}/{passed}", func(w http.ResponseWriter, r *http.Request) {
-		n.RecordPageTest(r.PathValue("channel"), r.PathValue("passed") == "true")
+		n.RecordPageTest(r.PathValue("channel"), r.URL.Query().Get("officer"), r.PathValue("passed") == "true")
 		_ = json.NewEncoder(w).Encode(true)
 	})
 	mux.Handle("POST /import", serveImport(n))

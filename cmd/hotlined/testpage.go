@@ -53,6 +53,12 @@ func newTestPageCmd(path *string) *cobra.Command {
 // default destination.
 type testPage struct{ channel, officer string }
 
+// addressRefusal is the error of a channel whose service does not reach an officer's address.
+type addressRefusal interface {
+	error
+	Unreached() []string
+}
+
 func planTestPages(cfg *config.Config, channels *page.Pager, officerNames []string) (list []testPage, err error) {
 	for _, name := range officerNames {
 		name, before := strict.Party(name), len(list)
@@ -114,7 +120,7 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 			}
 		}
 	}
-	passed := map[string]bool{}
+	passed := map[testPage]bool{} // without an officer: all tests of the channel
 	for i, t := range tests {
 		n := page.Notice{Event: page.Test,
 			Key:   fmt.Sprintf("%s-%s-%d-%d", page.Test, cfg.Node, time.Now().UnixMilli(), i),
@@ -125,8 +131,17 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 		}
 		err := channels.Try(ctx, n, t.channel).Err
 		report(fmt.Sprintf("TEST by %s to %s", t.channel, cmp.Or(t.officer, "the channel's own destination")), err)
-		soFar, tested := passed[t.channel]
-		passed[t.channel] = err == nil && (soFar || !tested)
+		if err == nil && slices.ContainsFunc(cfg.Pages, func(p config.Page) bool {
+			return p.Name == t.channel && p.Kind == "alertmanager"
+		}) {
+			fmt.Fprintln(out, "  Alertmanager usually tells nobody of a TEST: try its route with an EXERCISE")
+		}
+		if _, refused := errors.AsType[addressRefusal](err); t.officer != "" && (refused || err == nil) {
+			passed[t] = err == nil
+		}
+		whole := testPage{channel: t.channel}
+		soFar, tested := passed[whole]
+		passed[whole] = err == nil && (soFar || !tested)
 	}
 	tellRunningNode(ctx, out, cfg, passed)
 	if heartbeat != nil && len(names) == 0 {
@@ -141,16 +156,23 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 	return nil
 }
 
-// tellRunningNode passes on which channels have passed their tests, so that ready shows a failure.
-func tellRunningNode(ctx context.Context, out io.Writer, cfg *config.Config, passed map[string]bool) {
+// tellRunningNode passes on which channels and addresses have passed their tests, so that ready
+// shows a failure.
+func tellRunningNode(ctx context.Context, out io.Writer, cfg *config.Config, passed map[testPage]bool) {
 	ctx, cancel := context.WithTimeout(ctx, changeQueryTimeout)
 	defer cancel()
-	for channel, ok := range passed {
-		route := fmt.Sprintf("/tested/%s/%t", url.PathEscape(channel), ok)
-		err := askRunningNode(ctx, cfg.Data, http.MethodPost, route, nil, new(bool))
-		if err != nil && !ok && !errors.Is(err, errNotRunning) {
-			fmt.Fprintf(out, "warning: ready may not show that %s fails, because the node could not be told: %v\n",
-				channel, err)
+	// Successes go last: one shows that a refused address is not the fault of the whole channel.
+	for _, ok := range []bool{false, true} {
+		for t := range passed {
+			if passed[t] != ok {
+				continue
+			}
+			route := fmt.Sprintf("/tested/%s/%t?officer=%s", url.PathEscape(t.channel), ok, url.QueryEscape(t.officer))
+			err := askRunningNode(ctx, cfg.Data, http.MethodPost, route, nil, new(bool))
+			if err != nil && !ok && t.officer == "" && !errors.Is(err, errNotRunning) {
+				fmt.Fprintf(out, "warning: ready may not show that %s fails, because the node could not be told: %v\n",
+					t.channel, err)
+			}
 		}
 	}
 }

@@ -47,7 +47,7 @@ func (n *Node) readinessReport() ready.Node {
 }
 
 // addPoorlyReachedOfficers adds the officers whom this node's channels reach badly or not at all to
-// r, which must already list the channels and those that fail.
+// r, which must already list the channels.
 func (n *Node) addPoorlyReachedOfficers(r *ready.Node) {
 	if len(r.Channels) == 0 {
 		return
@@ -59,7 +59,7 @@ func (n *Node) addPoorlyReachedOfficers(r *ready.Node) {
 		wakes := func(channel string) bool { return reaches(channel) && !n.local.channels.Informs(channel) }
 		canWake := slices.ContainsFunc(r.Channels, wakes)
 		works := func(channel string) bool {
-			return (wakes(channel) || !canWake && reaches(channel)) && !slices.Contains(r.Failing, channel)
+			return (wakes(channel) || !canWake && reaches(channel)) && !n.local.pager.Fails(channel, o.Name)
 		}
 		hasAddress := func(channel string) bool { return n.local.channels.HasAddress(channel, o.Name) }
 		if !slices.ContainsFunc(r.Channels, reaches) {

@@ -61,7 +61,7 @@ func (n *Node) openServices() (err error) {
 		Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes,
 		Pages: m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
-		Barrier: n.group.Barrier, Channels: n.local.channels, Failing: n.local.pager.FailingChannels}
+		Barrier: n.group.Barrier, Channels: n.local.channels, Failing: n.local.pager.DeadChannels}
 	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
 		HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})
@@ -116,8 +116,11 @@ func (n *Node) pageBeyondLadders(ctx context.Context) {
 }
 
 // RecordPageTest tells the node whether a page channel has passed a test that another process made.
+// If officer is not "", the result is that of the officer's address.
 // A failed test is a finding until the channel next works.
-func (n *Node) RecordPageTest(channel string, passed bool) { n.local.pager.RecordTest(channel, passed) }
+func (n *Node) RecordPageTest(channel, officer string, passed bool) {
+	n.local.pager.RecordTest(channel, officer, passed)
+}
 
 func (n *Node) initReadiness() {
 	n.local.backups = backups.OpenMonitor(n.cfg.Data, n.now, n.log)

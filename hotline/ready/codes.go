@@ -94,7 +94,7 @@ var usual = map[Code]Finding{
 	NoChannel:      {Severity: Degraded, Fix: addPages},
 	ChannelMissing: {Severity: Degraded, Fix: addPages},
 	ChannelFails: {Severity: Degraded,
-		Fix: "read the cause in that node's log, repair it, and restart the node; " +
+		Fix: "read the cause in that node's log, repair it, run hotlined test-page there, and restart the node; " +
 			"without a restart, a server that is back is noticed within an hour"},
 	NoAddress: {Severity: Degraded,
 		Fix: "run sudo hotlined address NAME CHANNEL=ADDRESS on a node, with a channel that the ladder names for them"},

@@ -46,8 +46,9 @@ func (pg *Pager) deliverPage(j *job, p *openPage) (hotline.PageEnd, []hotline.Pa
 		}
 		for _, order := range orders {
 			wg.Go(func() {
-				by := pg.Channels.Deliver(j.ctx, j.noRetry, p.noticeForRoute(i), order, func(a page.Attempt) {
-					pg.logAttempt(&a)
+				n := p.noticeForRoute(i)
+				by := pg.Channels.Deliver(j.ctx, j.noRetry, n, order, func(a page.Attempt) {
+					pg.recordPage(&a, n.Targets)
 					mu.Lock()
 					defer mu.Unlock()
 					attempts = tallyPageAttempt(attempts, uint64(i), &a)

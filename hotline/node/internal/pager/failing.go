@@ -15,45 +15,133 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// failingFile, in the data directory, names the channels whose last attempt failed, one on a line.
-// Without it a restart would clear the alarm of a channel that is still dead.
+// failingFile, in the data directory, names the channels whose last attempt failed, and each
+// unreached address as CHANNEL/OFFICER, one on a line. Without it a restart would clear the alarm of
+// a channel that is still dead.
 const failingFile = "page-channels.failing"
 
-// loadFailingChannels returns the channels that were failing when the node last ran. If the file
-// cannot be read, any of them may have been.
-func (pg *Pager) loadFailingChannels() []string {
+// address is that of an officer on a channel. One that the service has refused stays unreached
+// until a page or test for that officer is delivered: other successes say nothing about it.
+type address struct{ channel, officer string }
+
+// everybody stands for the officer in an address. It is unreached from any refusal until any officer
+// is reached, because the cause, such as a dead outside line, may concern them all.
+const everybody = "*"
+
+// loadFailing reads what was failing when the node last ran. If the file cannot be read, any
+// channel may have been.
+func (pg *Pager) loadFailing() {
 	b, err := os.ReadFile(filepath.Join(pg.DataDir, failingFile))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if pg.failingAtStart = strings.Fields(string(b)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		pg.Log.Error("the list of failing page channels cannot be read, so all are tested", "why", err)
-		return pg.Channels.Names()
+		pg.failingAtStart = pg.Channels.Names()
 	}
-	return strings.Fields(string(b))
+	for _, line := range pg.failingAtStart {
+		if channel, officer, ok := strings.Cut(line, "/"); ok {
+			pg.unreached[address{channel, officer}] = true
+		}
+	}
 }
 
-// FailingChannels returns the channels whose last attempt failed, even if that was before a restart
-// or a technician's test.
-func (pg *Pager) FailingChannels() []string {
+// failures returns the channels whose last attempt failed for another cause than an address, and
+// the unreached addresses. Both may date from before a restart, or from a technician's test.
+func (pg *Pager) failures() (down []string, unreached map[address]bool) {
 	last := pg.Channels.Last()
 	pg.mu.Lock()
 	defer pg.mu.Unlock()
-	return slices.DeleteFunc(pg.Channels.Names(), func(name string) bool {
+	down = slices.DeleteFunc(pg.Channels.Names(), func(name string) bool {
 		failedAt, failedTest := pg.failedTests[name]
 		if i := slices.IndexFunc(last, func(a page.Attempt) bool { return a.Channel == name }); i >= 0 {
-			return last[i].Result == hotline.PageTaken && last[i].At.After(failedAt)
+			answers := last[i].Result == hotline.PageTaken || unreachedOfficers(last[i].Err) != nil
+			return answers && last[i].At.After(failedAt)
 		}
 		return !failedTest && !slices.Contains(pg.failingAtStart, name)
 	})
+	unreached = map[address]bool{}
+	for a := range pg.unreached {
+		if all := (address{a.channel, everybody}); pg.Channels.HasAddress(a.channel, a.officer) {
+			if unreached[a] = true; pg.unreached[all] {
+				unreached[all] = true
+			}
+		}
+	}
+	return down, unreached
 }
 
-// RecordTest notes the result of a test that a technician's command has made. A success only undoes
-// an earlier test, because the command may have rights that the node lacks.
-func (pg *Pager) RecordTest(channel string, passed bool) {
+// FailingChannels returns the channels that fail for some officer, or for all.
+func (pg *Pager) FailingChannels() []string {
+	down, unreached := pg.failures()
+	for a := range unreached {
+		down = append(down, a.channel)
+	}
+	return slices.DeleteFunc(pg.Channels.Names(), func(name string) bool { return !slices.Contains(down, name) })
+}
+
+// DeadChannels returns the channels that have reached nobody since they failed.
+func (pg *Pager) DeadChannels() []string {
+	return slices.DeleteFunc(pg.Channels.Names(), func(name string) bool { return !pg.Fails(name, everybody) })
+}
+
+// Fails reports whether a channel is dead, or does not reach this officer.
+func (pg *Pager) Fails(channel, officer string) bool {
+	down, unreached := pg.failures()
+	return slices.Contains(down, channel) || unreached[address{channel, everybody}] || unreached[address{channel, officer}]
+}
+
+// unreachedOfficers returns the officers whose addresses the error of an attempt blames.
+func unreachedOfficers(err error) (officers []string) {
+	switch e := err.(type) {
+	case interface{ Unreached() []string }:
+		return e.Unreached()
+	case interface{ Unwrap() error }:
+		return unreachedOfficers(e.Unwrap())
+	case interface{ Unwrap() []error }:
+		for _, part := range e.Unwrap() {
+			officers = append(officers, unreachedOfficers(part)...)
+		}
+	}
+	return officers
+}
+
+// recordPage notes and logs an attempt to page the targets.
+func (pg *Pager) recordPage(a *page.Attempt, targets []string) {
+	if a.Result == hotline.PageTaken {
+		pg.recordAddresses(a.Channel, targets, true)
+	} else {
+		pg.recordAddresses(a.Channel, unreachedOfficers(a.Err), false)
+	}
+	pg.logAttempt(a)
+}
+
+func (pg *Pager) recordAddresses(channel string, officers []string, reached bool) {
+	pg.mu.Lock()
+	defer pg.mu.Unlock()
+	for _, officer := range officers {
+		if !pg.Channels.HasAddress(channel, officer) {
+			continue
+		}
+		for _, a := range []address{{channel, officer}, {channel, everybody}} {
+			if delete(pg.unreached, a); !reached {
+				pg.unreached[a] = true
+			}
+		}
+	}
+}
+
+// RecordTest notes the result of a test that a technician's command has made: of an officer's
+// address, or of the whole channel if officer is "". The channel's success only undoes an earlier
+// test, because the command may have rights that the node lacks.
+func (pg *Pager) RecordTest(channel, officer string, passed bool) {
+	defer signal(pg.attempted)
+	if officer != "" {
+		pg.recordAddresses(channel, []string{officer}, passed)
+		return
+	}
 	pg.mu.Lock()
 	defer pg.mu.Unlock()
 	if delete(pg.failedTests, channel); !passed && slices.Contains(pg.Channels.Names(), channel) {
 		pg.failedTests[channel] = time.Now()
 	}
-	signal(pg.attempted)
 }
 
 // SaveFailingChannels keeps failingFile up to date until ctx ends. It has its own goroutine, so
@@ -66,7 +154,11 @@ func (pg *Pager) SaveFailingChannels(ctx context.Context) {
 		case <-ctx.Done():
 			running = false
 		}
-		failing := pg.FailingChannels()
+		failing, unreached := pg.failures()
+		for a := range unreached {
+			failing = append(failing, a.channel+"/"+a.officer)
+		}
+		slices.Sort(failing)
 		if slices.Equal(failing, saved) {
 			continue
 		}

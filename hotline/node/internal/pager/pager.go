@@ -44,19 +44,21 @@ type Pager struct {
 	Config
 	nudge          chan struct{} // signals that a page has changed
 	attempted      chan struct{} // signals that an attempt has ended
-	failingAtStart []string      // channels that were failing when the node last ran
+	failingAtStart []string      // the lines of failingFile when the node started
 
 	settingsDigests map[string]uint64 // by channel
 
 	mu          sync.Mutex
 	failedTests map[string]time.Time // when each channel failed a technician's test
+	unreached   map[address]bool
 }
 
 // New returns a Pager. It delivers pages while RunLadders or RunCalls runs.
 func New(c Config) *Pager {
 	pg := &Pager{Config: c, nudge: make(chan struct{}, 1), attempted: make(chan struct{}, 1),
-		failedTests: map[string]time.Time{}}
-	pg.failingAtStart, pg.settingsDigests = pg.loadFailingChannels(), digestSettings(c.Settings)
+		failedTests: map[string]time.Time{}, unreached: map[address]bool{}}
+	pg.settingsDigests = digestSettings(c.Settings)
+	pg.loadFailing()
 	return pg
 }
 

@@ -126,8 +126,9 @@ func (pg *Pager) retryRoutes(ctx context.Context, p *openPage,
 	var wg sync.WaitGroup
 	for i, channels := range routes {
 		wg.Go(func() {
-			pg.Channels.Deliver(ctx, nil, p.noticeForRoute(int(i)), channels, func(a page.Attempt) {
-				pg.logAttempt(&a)
+			n := p.noticeForRoute(int(i))
+			pg.Channels.Deliver(ctx, nil, n, channels, func(a page.Attempt) {
+				pg.recordPage(&a, n.Targets)
 				if a.Result == hotline.PageCancelled {
 					a.Result = hotline.PageTimedOut // a lasting channel may hold the page all the same
 				}
