@@ -18,7 +18,8 @@ type pastedTable struct {
 func (d *document) scoreHeaders(headers []string) (known int) {
 	address := false
 	for _, header := range headers {
-		if f := d.fieldNamed(header); f != otherField {
+		// The flags do not count: "Flags: SA" is no header, although SA names a source too.
+		if f := d.fieldNamed(header); f != otherField && f != flagsField && f != tcpFlagsField {
 			known, address = known+1, address || f.isAddress()
 		}
 	}
@@ -39,6 +40,7 @@ func (d *document) readHeader(line string) bool {
 	// Sentences have "from" and "to" too, but hardly two in five words of this kind.
 	words := d.joinHeaderWords(fieldsDirective.ReplaceAllString(line, ""))
 	if n := d.scoreHeaders(words); !strings.ContainsAny(line, ",;|\t") && n > max(known, 1) &&
+		!strings.HasSuffix(strings.TrimSpace(line), ":") &&
 		(5*n >= 2*len(words) || n > 4 || fieldsDirective.MatchString(line)) {
 		t, known = &pastedTable{Table: &Table{Headers: words}, aligned: true}, n
 	}

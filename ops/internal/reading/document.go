@@ -65,7 +65,7 @@ var (
 )
 
 func normalize(text string) string {
-	return Refang(invisible.Replace(norm.NFKC.String(WithoutColours(text))))
+	return withPlainTimes(Refang(invisible.Replace(norm.NFKC.String(WithoutColours(text)))))
 }
 
 func readDocument(text string, into *Result) (*document, error) {
@@ -290,6 +290,7 @@ func (d *document) add(r record, text string) {
 }
 
 func (d *document) keep(r *record) {
+	r.packet.readText(r.text)
 	d.records, d.rows = append(d.records, r), d.rows+max(1, len(r.sources), len(r.targets), len(r.plain))
 }
 

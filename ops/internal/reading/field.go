@@ -24,6 +24,9 @@ const (
 	countField
 	labelField
 	statusField
+	flagsField // TCP's flags, or others
+	tcpFlagsField
+	icmpTypeField
 	// The ends after a router has translated them.
 	natSourceField
 	natTargetField
@@ -87,6 +90,9 @@ var fieldNames = []struct {
 	{natTargetPortField, anchored(translatedName(`d|dst|dest|destination|server`, `(?:transport)?port`) + `|tranport`)},
 	{labelField, anchored(`tlp`)},
 	{statusField, anchored(`status`)},
+	{flagsField, anchored(`flags?|flg`)},
+	{tcpFlagsField, anchored(`(?:tcp)+(?:flags?|controlbits)`)},
+	{icmpTypeField, anchored(`icmpv?type`)},
 }
 
 var bracketed = regexp.MustCompile(`[(\[].*[)\]]`)
@@ -103,6 +109,7 @@ func fieldNamed(name string) field {
 	if len(name) > longestName {
 		return otherField
 	}
+	name = strings.TrimPrefix(name, "FTNTFGT") // FortiGate's own names in CEF
 	// In the W3C's logs "s-" is the server. Other logs use the same letter for the source.
 	if name == "s-ip" {
 		return targetField

@@ -34,7 +34,7 @@ func (d *document) readJSON(lines []string) (n int, wrong *Problem) {
 	if rest, _ := io.ReadAll(dec.Buffered()); strings.Trim(string(rest)+in.rest, ", \t\n") != "" {
 		return 0, nil
 	}
-	d.Label = Stricter(d.Label, Label(string(raw)))
+	d.ReadRecord(raw)
 	dec = json.NewDecoder(strings.NewReader(string(raw)))
 	dec.UseNumber()
 	objects := [][]member{nil}
@@ -102,7 +102,7 @@ func flatten(dec *json.Decoder, name string, depth int, objects *[][]member) {
 			inner := name
 			if token == '{' {
 				key, _ := dec.Token()
-				if text, _ := key.(string); name == "" || name == "_source" || name == "fields" {
+				if text, _ := key.(string); name == "" || hasWord("_source fields Report", name) {
 					inner = text
 				} else {
 					inner += "." + text
@@ -127,13 +127,18 @@ func (d *document) readMembers(members []member) *Problem {
 	// Suricata's src_ip and dest_ip are those of the packet, which may be the victim's answer. Some
 	// rules name attacker and target themselves.
 	byRule, transip := has("alert.source.ip") && has("alert.target.ip"), has("transip")
-	r.answer = !byRule && slices.Contains(members, member{"direction", "to_client"})
+	r.packet.answer = !byRule && slices.Contains(members, member{"direction", "to_client"})
 	for _, m := range members {
 		f, value := d.fieldAmong(m.name, transip), Cell(m.value)
 		if byRule && (f.isAddress() || f.isPort()) {
 			f = otherField
 		} else if name, ok := strings.CutPrefix(m.name, "alert."); byRule && ok && strings.Contains(name, ".") {
 			f = d.fieldNamed(name)
+		}
+		if m.name == "timestamp" && has("first_seen") { // XARF has both, and the period counts.
+			if f = lastField; has("last_seen") {
+				f = otherField
+			}
 		}
 		all = append(all, value)
 		used, wrong := value == "", (*Problem)(nil)

@@ -20,10 +20,13 @@ type judge struct {
 	*document
 	order dateOrder
 	seen  map[string]int // how often each text has given a row
+	// opened holds the connections whose first packet the text has shown so far.
+	opened map[hotline.TrafficRow]bool
 }
 
 func (j *judge) addRows() *Problem {
-	j.seen, j.order = map[string]int{}, j.corrections.order
+	j.seen, j.opened, j.order = map[string]int{}, map[hotline.TrafficRow]bool{}, j.corrections.order
+	j.countMidnights()
 	if j.order == 0 {
 		for _, r := range j.records {
 			j.order |= r.first.order | r.last.order | r.day.order
@@ -93,33 +96,35 @@ func (j *judge) withMentions(rows, mentions []Row) []Row {
 
 // withoutReplies removes the victim's answers from a capture of both directions.
 func (j *judge) withoutReplies(rows []Row) []Row {
-	flow := func(r hotline.TrafficRow) hotline.TrafficRow {
-		return hotline.TrafficRow{Source: r.Source, SourcePort: r.SourcePort, Target: r.Target, TargetPort: r.TargetPort}
-	}
 	requests := map[hotline.TrafficRow]bool{}
 	// An answer shows which end began, whatever the territory suggests.
 	answered := map[hotline.TrafficRow]bool{}
+	// An ICMP error answers a packet of any protocol and port.
+	sent := map[string]bool{}
 	for _, row := range rows {
 		if row.answer {
-			answered[reversed(flow(row.TrafficRow))] = true
+			answered[reversed(flowOf(row.TrafficRow))] = true
+		} else {
+			sent[direction(row.Source, row.Target)] = true
 		}
 	}
 	for _, row := range rows {
-		if f := flow(row.TrafficRow); !row.answer && answered[f] && !requests[reversed(f)] && f != reversed(f) {
+		if f := flowOf(row.TrafficRow); !row.answer && answered[f] && !requests[reversed(f)] && f != reversed(f) {
 			requests[f] = true
 		}
 	}
 	for _, against := range []Guess{0, AgainstBorder} {
 		for _, row := range rows {
-			if !row.answer && row.Guessed&AgainstBorder == against && row.Source != row.Target && !requests[reversed(flow(row.TrafficRow))] &&
+			if !row.answer && row.Guessed&AgainstBorder == against && row.Source != row.Target && !requests[reversed(flowOf(row.TrafficRow))] &&
 				row.Source != "" && row.Target != "" && (row.SourcePort != 0 || strings.Contains(row.Protocol, "ICMP")) {
-				requests[flow(row.TrafficRow)] = true
+				requests[flowOf(row.TrafficRow)] = true
 			}
 		}
 	}
 	return slices.DeleteFunc(rows, func(row Row) bool {
-		reply := requests[reversed(flow(row.TrafficRow))] && !j.isExact(row.Line)
-		if reply {
+		reply := requests[reversed(flowOf(row.TrafficRow))] ||
+			row.answer && strings.Contains(row.Protocol, "ICMP") && sent[direction(row.Target, row.Source)]
+		if reply = reply && !j.isExact(row.Line); reply {
 			j.skip(row.Line)
 		}
 		return reply
@@ -130,6 +135,10 @@ func (j *judge) withoutReplies(rows []Row) []Row {
 func (j *judge) isExact(line int) bool {
 	i, ok := slices.BinarySearchFunc(j.records, line, func(r *record, line int) int { return r.line - line })
 	return ok && j.records[i].exact != nil
+}
+
+func flowOf(r hotline.TrafficRow) hotline.TrafficRow {
+	return hotline.TrafficRow{Source: r.Source, SourcePort: r.SourcePort, Target: r.Target, TargetPort: r.TargetPort}
 }
 
 func reversed(r hotline.TrafficRow) hotline.TrafficRow {
@@ -163,7 +172,7 @@ func (j *judge) rowsOf(r *record) (rows []Row, wrong *Problem) {
 		j.seen[text]++
 		row.Line, row.Key = r.line, rowKey(fmt.Sprint(j.seen[text], text))
 		// The sender of an answer is mostly the victim, but in a reflected attack it is the source.
-		if row.answer = r.answer || r.reset && row.SourcePort < row.TargetPort; row.answer {
+		if row.answer = j.isAnswer(r.packet, row); row.answer {
 			row.Guessed, row.Open = row.Guessed|GuessedRoles, problem(Direction, r.text)
 		}
 		j.checkDirection(row)
@@ -220,6 +229,8 @@ func (j *judge) withEnds(row Row, r *record) (rows []Row, wrong *Problem) {
 			if row.TargetPort = r.port; row.Target == "" && row.SourcePort == 0 {
 				row.Guessed |= GuessedPort
 			}
+		} else if r.port != 0 && r.targetPort != 0 && r.port != r.targetPort && row.SourcePort == 0 {
+			row.SourcePort, row.Guessed = r.port, row.Guessed|GuessedPort
 		}
 		if strings.Contains(row.Protocol, "ICMP") { // Logs put its type and code where ports would be.
 			row.SourcePort, row.TargetPort = 0, 0
@@ -307,6 +318,33 @@ func (j *judge) orderPair(row *Row, r *record, a, b end) (sources, targets []end
 	return []end{a}, []end{b}
 }
 
+// stampsAbove returns how many lines with a date or a time come before a record.
+func (j *judge) stampsAbove(r *record) int {
+	i, _ := slices.BinarySearchFunc(j.stamps, r.line, func(s lineStamp, line int) int { return s.line - line })
+	return i
+}
+
+// countMidnights follows the times of day below each date. A step from late evening to early
+// morning passes midnight; a longer way round is more likely a list in another order.
+func (j *judge) countMidnights() {
+	const step = 18 * time.Hour
+	var before *record
+	for _, r := range j.records {
+		if !r.first.hasClock || r.first.month != 0 || r.day.month != 0 {
+			continue
+		}
+		if before != nil && j.stampsAbove(before) == j.stampsAbove(r) {
+			switch r.daysLater = before.daysLater; {
+			case before.first.clock-r.first.clock >= step:
+				r.daysLater++
+			case r.first.clock-before.first.clock >= step && r.daysLater > 0: // lines out of order
+				r.daysLater--
+			}
+		}
+		before = r
+	}
+}
+
 // stampsOf returns the start and the end of a record, completed from the text around it.
 func (j *judge) stampsOf(r *record) (first, last stamp, g Guess) {
 	first, last = r.first, r.last
@@ -315,8 +353,7 @@ func (j *judge) stampsOf(r *record) (first, last stamp, g Guess) {
 	}
 	first.date = cmp.Or(first.date, r.day)
 	// The nearest line above counts, or the only one of the text.
-	i, _ := slices.BinarySearchFunc(j.stamps, r.line, func(s lineStamp, line int) int { return s.line - line })
-	if (i > 0 || len(j.stamps) == 1) && j.stamps[max(i-1, 0)].line != r.line {
+	if i := j.stampsAbove(r); (i > 0 || len(j.stamps) == 1) && j.stamps[max(i-1, 0)].line != r.line {
 		switch around := j.stamps[max(i-1, 0)]; {
 		case first.isZero() && around.first.hasClock:
 			first, last, g = around.first, around.last, BorrowedTime
@@ -376,6 +413,9 @@ func (j *judge) setTimes(row *Row, r *record) *Problem {
 	start, guessed, open := first.resolve(j.order, around, j.latest())
 	if open != nil && open.Cause == Unreadable {
 		return open
+	}
+	if later := start.AddDate(0, 0, r.daysLater); borrowed != 0 && !later.After(j.latest().Add(maxOffset*time.Second)) {
+		start = later
 	}
 	j.Unzoned = j.Unzoned || guessed&GuessedZone != 0 || first.zone.at == nil && j.corrections.zone.at != nil
 	row.First, row.Guessed = hotline.Time(start.UnixMilli()), row.Guessed|guessed|borrowed

@@ -145,7 +145,7 @@ func (l layout) line(r *rand.Rand, row hotline.TrafficRow, stamp, defang string)
 		"{number}", map[string]string{"TCP": "6", "UDP": "17"}[row.Protocol],
 		"{arrow}", pick(r, "->", "-->", "=>", "→", ">", "to"), "{duration}", pick(r, "0.000", "00:00:12.345", "00:45:00.000"),
 		"{packet}", map[string]string{"UDP": "UDP, length 512",
-			"TCP": "Flags [P.], seq 1:21, ack 1, win 502, options [nop,nop,TS val 1773480001 ecr 0], length 20"}[row.Protocol],
+			"TCP": "Flags [S], seq 1:21, win 502, options [nop,nop,TS val 1773480001 ecr 0], length 20"}[row.Protocol],
 	).Replace(l.row)
 }
 

@@ -23,8 +23,8 @@ var (
 	ruleText = regexp.MustCompile(`\[\*\*\].*\[\*\*\]|\[Classification:[^\]]*\]`)
 	// translated matches what a router adds about the addresses after its translation.
 	translated = regexp.MustCompile(`, NAT .*`)
-	// answerPacket matches a SYN-ACK or an echo reply as tcpdump, netfilter and routers write them.
-	answerPacket = regexp.MustCompile(`Flags \[S\.[EW]*\]|\b(?:ACK SYN|SYN[ ,]ACK)\b|ICMP6?,? echo reply|PROTO=ICMP TYPE=0 `)
+	// ciscoTranslation matches a line in which Cisco's ASA gives both names of one host.
+	ciscoTranslation = regexp.MustCompile(`\b(?:Built|Teardown) (?:dynamic|static) (?:\w+ )?translation from `)
 	// ciscoICMP matches the foreign, the global and the local address in a line of Cisco's ASA.
 	ciscoICMP = regexp.MustCompile(`(Built inbound|Built outbound|Teardown) ICMP connection for ` +
 		`faddr ([^\s/]+)/\d+(?: ?\([^)]*\))? gaddr ([^\s/]+)/\d+ laddr ([^\s/]+)/\d+`)
@@ -41,7 +41,7 @@ func (d *document) readLine(line string) *Problem {
 	switch {
 	case wrong != nil:
 		return wrong
-	case !r.hasAddress():
+	case !r.hasAddress(), ciscoTranslation.MatchString(line):
 		d.readText(line)
 		return nil
 	case r.wordy:
@@ -108,7 +108,9 @@ func (d *document) parseLine(line string) (*lineRecord, *Problem) {
 		r.aside, r.wordy = r.aside+" "+text, true
 		return " "
 	}
-	r.answer, r.reset = answerPacket.MatchString(line), strings.Contains(line, "Flags [R.]")
+	if m := flagsAfterPorts.FindStringSubmatch(line); m != nil {
+		r.packet.flags = flagsOfLetters(m[1])
+	}
 	r.readTranslations(line)
 	line = ciscoICMP.ReplaceAllStringFunc(line, func(text string) string {
 		m := ciscoICMP.FindStringSubmatch(text)
@@ -185,7 +187,7 @@ func (r *lineRecord) readNamedValues(d *document, line string) (rest string, wro
 }
 
 func (r *lineRecord) readNamedValuesAgain(d *document, line string, comma int) (string, *Problem) {
-	r.record = record{wordy: r.wordy, answer: r.answer, reset: r.reset, translations: r.translations}
+	r.record = record{wordy: r.wordy, packet: r.packet, translations: r.translations}
 	return r.readNamedValues(d, line[:comma]+strings.ReplaceAll(line[comma:], ",", " "))
 }
 
@@ -474,6 +476,10 @@ func (r *lineRecord) readNumbers() {
 			}
 			r.at(i-2).port, before.port, after.kind = port, second, usedToken
 			r.guessed |= GuessedPort
+		case before.kind == addressToken && !r.isJoined(t, after) &&
+			(r.port|r.sourcePort != 0 && r.targetPort != 0 || strings.HasPrefix(r.words[t.from+len(t.text):], ": ") &&
+				r.wordsBetween(before.mention.to, t.from) == ":"):
+			continue // Both ports have names, or this is a code, as in sshd's "from HOST: 11: Bye".
 		case isPort && before.kind == addressToken && before.port == 0:
 			if before.port = port; !r.isJoined(t, after) {
 				bare = append(bare, t)
@@ -534,7 +540,8 @@ func (r *lineRecord) readProtocol() {
 var (
 	windowsLog  = regexp.MustCompile(`\x00 (?:ALLOW|DROP) \w+ \x00+ \x00+ `)
 	ciscoBuilt  = regexp.MustCompile(`(?i)\b(built inbound|built outbound|teardown) \w+ connection \d+ for `)
-	tcpdumpFlag = regexp.MustCompile(`\x00:? Flags \[`)
+	ciscoCount  = regexp.MustCompile(`%\w+-\d-\w*ACCESSLOG.*, (\d+) packets?\b`)
+	tcpdumpFlag = regexp.MustCompile(`\x00:? Flags(?: \[|\.)`)
 )
 
 // readKnownLogs knows the few logs in which the general rules find no roles, or the wrong ones.
@@ -575,6 +582,8 @@ func (r *lineRecord) readKnownLogs(line string) {
 		}
 	} else if tcpdumpFlag.MatchString(r.words) {
 		r.protocol = cmp.Or(r.protocol, "TCP")
+	} else if m := ciscoCount.FindStringSubmatch(r.words); m != nil {
+		r.count, _ = parseWholeNumber(m[1], 53)
 	}
 }
 

@@ -11,36 +11,88 @@ import (
 // Marks is what a text says about the handling of its content.
 type Marks struct {
 	Label hotline.TLP // the strictest label, or 0
+	// UnknownLabel is the first text that looks like a label and is none, such as "TLP:PURPLE".
+	UnknownLabel string
 	// Status is EXERCISE, TEST or RETRACTED if the text says that it describes no real event.
 	Status string
 }
 
-// labelPattern matches a label of TLP 1.0 or 2.0 in a tag, a statement or a title.
+// labelPattern matches a label of TLP 1.0 or 2.0 in a tag, a statement, a title or a field of JSON.
+// The colours must not be translated, but some authors do.
 var labelPattern = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:tlp|traffic[ -]light[ -]protocol)` +
-	`(?:[ _v-]*[12](?:\.0)?)?(?:[ _-]*(?:level|label|marking|classification))?[\s:="*_\p{Pd}：]*` +
-	`(red|amber[\s:+*_\p{Pd}]*strict|amber|green|clear|white)(?:\b|_)`)
+	`(?:[ _v-]*[12](?:\.0)?)?(?:[ _-]*(?:level|label|marking|classification))?[\s:="*_\p{Pd}：\[]*` +
+	`(?:(amber[\s:+*_\p{Pd}]*strict|red|amber|green|clear|white|rot|rouge|rojo)(?:\b|_)|(красн|红|أحمر))`)
+
+// anyLabel matches what is written like a label, whatever its colour.
+var anyLabel = regexp.MustCompile(`(?:^|[^A-Za-z])((?i:tlp):\pL+|TLP ?[:：] ?\p{Lu}{3,}\b)`)
 
 var htmlTag = regexp.MustCompile(`</?[A-Za-z][^<>]*>`)
 
 var colours = map[string]hotline.TLP{
 	"red": hotline.TLPRed, "amber": hotline.TLPAmber, "green": hotline.TLPGreen,
 	"clear": hotline.TLPClear, "white": hotline.TLPClear,
+	"rot": hotline.TLPRed, "rouge": hotline.TLPRed, "rojo": hotline.TLPRed,
+	"красн": hotline.TLPRed, "红": hotline.TLPRed, "أحمر": hotline.TLPRed,
+}
+
+// mayHaveLabel is a quick test that allocates nothing, since each record of a feed takes it.
+func mayHaveLabel[T ~string | ~[]byte](text T) bool {
+	for i := 0; i+2 < len(text); i++ {
+		if text[i]|0x20 != 't' {
+			continue
+		}
+		if b, c := text[i+1]|0x20, text[i+2]|0x20; b == 'l' && c == 'p' || c == 'p' && (b == ' ' || b == '-') {
+			return true // "tlp", or the middle of "light protocol"
+		}
+	}
+	return false
 }
 
 // Label returns the strictest label in the texts, or 0.
 func Label(texts ...string) (tlp hotline.TLP) {
 	for _, text := range texts {
-		if lower := strings.ToLower(text); !strings.Contains(lower, "tlp") && !strings.Contains(lower, "light") {
+		if !mayHaveLabel(text) {
 			continue
 		}
 		if strings.Contains(text, "<") {
 			text += "\n" + htmlTag.ReplaceAllString(text, "")
 		}
 		for _, match := range labelPattern.FindAllStringSubmatch(text, -1) {
-			tlp = Stricter(tlp, cmp.Or(colours[strings.ToLower(match[1])], hotline.TLPAmberStrict))
+			tlp = Stricter(tlp, cmp.Or(colours[strings.ToLower(match[1]+match[2])], hotline.TLPAmberStrict))
 		}
 	}
 	return tlp
+}
+
+// jsonEscapes undoes the escapes that would hide a label, also in JSON within a string of JSON.
+var jsonEscapes = strings.NewReplacer(`\n`, " ", `\r`, " ", `\t`, " ", `\u002b`, "+", `\u002B`, "+", `\u00a0`, " ",
+	`\u003a`, ":", `\u003A`, ":", `\`, "")
+
+// ReadRecord adds the labels anywhere in a record as its file has it, such as an object of JSON.
+func (m *Marks) ReadRecord(raw []byte) {
+	// Overlapping pieces keep the copies small, since a record may hold a whole file.
+	const piece, overlap = 4 << 10, 128
+	for from := 0; from < len(raw); from += piece {
+		part := raw[from:min(from+piece+overlap, len(raw))]
+		if !mayHaveLabel(part) {
+			continue
+		}
+		text := jsonEscapes.Replace(string(part))
+		if m.Label = Stricter(m.Label, Label(text)); len(raw) <= piece+overlap {
+			m.readUnknownLabel(text) // In a piece, the end of a known colour may be cut off.
+		}
+	}
+}
+
+func (m *Marks) readUnknownLabel(text string) {
+	if !mayHaveLabel(text) {
+		return
+	}
+	for _, at := range anyLabel.FindAllStringSubmatchIndex(text, -1) {
+		if label := text[at[2]:at[3]]; Label(label) == 0 {
+			m.UnknownLabel = cmp.Or(m.UnknownLabel, shorten(label))
+		}
+	}
 }
 
 // Stricter returns the label with fewer readers; 0 is no label.
@@ -61,6 +113,7 @@ var (
 // ReadTitle adds the marks in a title or in other text around the observations.
 func (m *Marks) ReadTitle(text string) {
 	m.Label = Stricter(m.Label, Label(text))
+	m.readUnknownLabel(text)
 	if s := statusInText.FindStringSubmatch(text); s != nil {
 		m.Status = cmp.Or(m.Status, strings.ToUpper(s[1]+s[2]+s[3]))
 	}
@@ -69,7 +122,11 @@ func (m *Marks) ReadTitle(text string) {
 // ReadLabel adds the value of a field that holds a label, with or without "TLP:".
 func (m *Marks) ReadLabel(value string) {
 	if value != "" {
-		m.Label = Stricter(m.Label, Label("tlp:"+value))
+		if !hasPrefixFold(value, "tlp") {
+			value = "TLP:" + value
+		}
+		m.Label = Stricter(m.Label, Label(value))
+		m.readUnknownLabel(value)
 	}
 }
 
@@ -79,6 +136,17 @@ func (m *Marks) ReadStatus(value string) bool {
 	found := strings.ToUpper(statusValue.FindString(value))
 	m.Status = cmp.Or(m.Status, found)
 	return found != "" || strings.EqualFold(value, hotline.Actual.String())
+}
+
+// These lines of a signed statement say what its rows have no field for.
+const (
+	AnswerNote = "direction unconfirmed: the source answered a request of the target, so it may be the victim"
+	SampleNote = "the rows are a sample: more of your addresses may be affected"
+)
+
+// IsRowNote reports whether a line is one of the notes about rows, and so no indicator.
+func IsRowNote(line string) bool {
+	return line == AnswerNote || line == SampleNote || IsUndatedNote(line)
 }
 
 const (

@@ -17,6 +17,9 @@ func isPrivate(a netip.Addr) bool {
 
 func isPublic(a netip.Addr) bool { return a.IsGlobalUnicast() && !isPrivate(a) }
 
+// IsPublicNameOf reports whether translated is the address by which other states see addr.
+func IsPublicNameOf(translated, addr netip.Addr) bool { return isPrivate(addr) && isPublic(translated) }
+
 // PrivateSources returns the sources that mean nothing outside their own network.
 func (r *Result) PrivateSources() (list []string) {
 	for _, row := range r.Rows {
@@ -84,7 +87,7 @@ func (j *judge) usePublicEnds(r *record) {
 					public = pair[1]
 				}
 			}
-			if isPrivate(e.addr) && isPublic(public.addr) {
+			if IsPublicNameOf(public.addr, e.addr) {
 				list[i], *port = public, 0
 				addName(&j.Unused, e.address())
 			} else if public.addr != e.addr {

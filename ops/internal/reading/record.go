@@ -17,6 +17,7 @@ type record struct {
 	first, last stamp
 	day         date // a date that stands apart from the time of day
 	zone        zone // a zone that stands apart from it
+	daysLater   int  // how often the log has passed midnight since the date above it
 
 	sources, targets []end
 	plain            []end // addresses whose role is not stated, in their order
@@ -29,8 +30,7 @@ type record struct {
 	translations         [][2]end // an end, and its name on the other side of a router
 
 	guessed Guess
-	answer  bool // the packet answers one in the other direction
-	reset   bool // the packet refuses or aborts a connection
+	packet  packet
 	wordy   bool // the line has words that mean nothing here
 	named   bool // its addresses come from fields such as src=
 	twoWay  bool // the line says that its order shows no direction
@@ -142,6 +142,8 @@ func (r *record) set(f field, value string, marks *Marks) (used bool, wrong *Pro
 		}
 	case f >= natSourceField:
 		return r.setTranslated(f, value), nil
+	case f >= flagsField:
+		return r.packet.set(f, value), nil
 	case f == labelField:
 		marks.ReadLabel(value)
 	case f == statusField:

@@ -102,7 +102,7 @@ func stampsOfCell(text string) ([]stamp, *Problem) {
 		s.zone = zone{}
 		return []stamp{s}, nil
 	}
-	stamps, rest, wrong := findStamps(text)
+	stamps, rest, wrong := findStamps(withPlainTimes(text))
 	if wrong != nil {
 		return nil, wrong
 	}

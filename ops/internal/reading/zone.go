@@ -24,8 +24,8 @@ var (
 		"NPT": 5.75, "ICT": 7, "WIB": 7, "HKT": 8, "SGT": 8, "MYT": 8, "PHT": 8, "AWST": 8, "JST": 9, "KST": 9, "ACST": 9.5,
 		"AEST": 10, "AEDT": 11, "NZST": 12, "NZDT": 13, "BRT": -3, "ART": -3, "EDT": -4, "EST": -5, "MDT": -6, "MST": -7,
 		"PDT": -7, "AKDT": -8, "AKST": -9, "HST": -10}
-	doubtfulZones = "ACDT ADT AFT ALMT AMT AST AZT BOT BRST BST CDT CLST CLT COT CST CT ECT GST IDT IRDT IRST IST MMT " +
-		"MSD NDT NST PET PST PT PYT SST UYT UZT VET WIT WITA"
+	doubtfulZones = "ACDT ADT AFT ALMT AMT AST AZT BOT BRST BST CDT CLST CLT COT CST CT ECT ET GST IDT IRDT IRST IST MMT " +
+		"MSD MT NDT NST PET PST PT PYT SST UYT UZT VET WIT WITA"
 )
 
 const (
@@ -35,7 +35,11 @@ const (
 
 var (
 	zoneStart  = regexp.MustCompile(`^(?:(?i:utc|gmt) ?` + offsetPattern + `|` + offsetPattern + `|` + placePattern + `|\pL{1,4})`)
-	zoneInText = regexp.MustCompile(`(?i:utc|gmt)(?: ?` + offsetPattern + `)?|[-+−]\d\d:?\d\d|` + placePattern + `|\p{Lu}{3,4}`)
+	zoneInText = regexp.MustCompile(`(?i:utc|gmt)(?: ?` + offsetPattern + `)?|[-+−]\d\d:?\d\d|` + placePattern + `|\p{Lu}{2,4}`)
+	// dashAndHours matches "UTC - 5" after a time, where the dash may only separate two parts.
+	dashAndHours = regexp.MustCompile(`^((?i:utc|gmt) - (?:1[0-2]|0?\d))(?:$|[\s,;)\]]+(\pL*))`)
+	// ruleSet matches the start of a rule of Emerging Threats, whose "ET" is no zone.
+	ruleSet = regexp.MustCompile(`^ET ([A-Z][A-Z_\d]+)\b`)
 	// zoneInWords matches a zone such as "Pacific Time", which changes with the season.
 	zoneInWords = regexp.MustCompile(`\b(?:in|are|is):? ((?:[A-Z][a-z]+ )+[Tt]ime)\b|(\w+ (?:Standard|Daylight|Summer) Time|北京时间)`)
 )
@@ -52,6 +56,11 @@ func isAboutTime(text string) bool {
 
 // zoneAtStart returns the zone with which text begins, if any.
 func zoneAtStart(text string) zone {
+	if m := dashAndHours.FindStringSubmatch(text); m != nil && !hasWord(countUnits, strings.ToLower(m[2])) {
+		return zone{text: m[1]}
+	} else if m := ruleSet.FindStringSubmatch(text); m != nil && !isProtocol(m[1]) {
+		return zone{}
+	}
 	word := zoneStart.FindString(text)
 	if word == "" || isWordAt(text, len(word)) {
 		return zone{}
@@ -144,7 +153,7 @@ func zoneOfName(name string) (z zone, rest string) {
 
 // ZoneOfTitle returns the zone that a title names for the times below it, or nil.
 func ZoneOfTitle(text string) *time.Location {
-	_, rest, _ := findStamps(text)
+	_, rest, _ := findStamps(withPlainTimes(text))
 	return zoneOfTitle(rest).at
 }
 

@@ -1,0 +1,82 @@
+package reading
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// This file rewrites the loose spellings of offsets and of the halves of the day, so that the
+// readers of times and zones need to know only one.
+
+var (
+	// looseOffset has these groups: the time before it, its seconds, the name, the sign with its
+	// spaces, hours, minutes, a decimal fraction, and what follows.
+	looseOffset = regexp.MustCompile(`(?i)(\d:\d\d(:\d\d[.,\d]*)?(?: ?[ap]m)? *)?(utc|gmt)` +
+		`( *(?:[-+−–—‐‑]|plus|minus) *)(\d\d?)(?:[:h.]?(00|15|30|45)|[.,](5|75))?h?\b([-:./]\d| \pL+|)`)
+	// bareOffset matches an offset without a name, after a time with seconds.
+	bareOffset = regexp.MustCompile(`(\d:\d\d:\d\d[.,\d]*) *(?:(\+) +(\d\d:?\d\d)|[–‐‑](\d{4}))\b([-:./]\d|)`)
+	halfAfter  = regexp.MustCompile(`(?i)(\d:\d\d(?:[.,]\d+)?)[ \x{a0}\x{202f}]?(?:([ap])\.?[ \x{a0}\x{202f}]?m\b\.?|(ص|م)(\PL|$))`)
+	halfBefore = regexp.MustCompile(` ?(?:(上午|早上|凌晨|午前|오전)|下午|晚上|午後|오후) ?(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?)`)
+)
+
+// withPlainTimes returns text with offsets such as "UTC+2", and "AM" or "PM" after their times.
+func withPlainTimes(text string) string {
+	if !strings.ContainsAny(text, "0123456789") {
+		return text
+	}
+	replace := func(pattern *regexp.Regexp, with func(m []string) string) {
+		text = pattern.ReplaceAllStringFunc(text, func(s string) string { return with(pattern.FindStringSubmatch(s)) })
+	}
+	replace(halfBefore, func(m []string) string {
+		switch hour := cmp.Or(number(m[2]), 12); {
+		case hour > 12:
+			return " " + m[2] + m[3]
+		case m[1] != "", hour == 12 && strings.Contains(m[0], "晚上"):
+			return fmt.Sprintf(" %d%s AM", hour, m[3])
+		default:
+			return fmt.Sprintf(" %d%s PM", hour, m[3])
+		}
+	})
+	replace(halfAfter, func(m []string) string {
+		if strings.EqualFold(m[2], "a") || m[3] == "ص" {
+			return m[1] + " AM" + m[4]
+		}
+		return m[1] + " PM" + m[4]
+	})
+	replace(bareOffset, func(m []string) string {
+		if m[5] != "" { // a date or another time
+			return m[0]
+		}
+		return m[1] + " " + cmp.Or(m[2], "-") + m[3] + m[4]
+	})
+	replace(looseOffset, plainOffset)
+	return text
+}
+
+// plainOffset rewrites a match of looseOffset. After a time, a dash may also begin the end of a
+// period, or the next part of the line.
+func plainOffset(m []string) string {
+	clock, seconds, name, joint, hours, after := m[1], m[2], m[3], strings.ToLower(m[4]), m[5], m[8]
+	minutes := cmp.Or(m[6], map[string]string{"5": "30", "75": "45"}[m[7]])
+	sign := "-"
+	if strings.Contains(joint, "+") || strings.Contains(joint, "plus") {
+		sign = "+"
+	}
+	if after != "" && after[0] != ' ' {
+		return m[0] // an address, a date or a time
+	}
+	if clock != "" && sign == "-" && !hasWord("- −", strings.TrimLeft(joint, " ")) && !strings.Contains(joint, "minus") {
+		switch unit := strings.ToLower(strings.TrimSpace(after)); {
+		case minutes != "" && seconds == "", hasWord(countUnits, unit):
+			return m[0]
+		case minutes == "" && strings.HasSuffix(joint, " "):
+			return clock + name + " - " + hours + after // zoneAtStart doubts this form
+		}
+	}
+	if minutes != "" {
+		hours += ":" + minutes
+	}
+	return clock + name + sign + hours + after
+}
