@@ -3,6 +3,7 @@ package indicators
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -56,7 +57,7 @@ func (r *Report) listings() (list []listed) {
 		add(listed{row: row})
 	}
 	for _, text := range r.Indicators {
-		if !reading.IsUndatedNote(text) {
+		if !reading.IsRowNote(text) {
 			add(listed{indicator: text})
 		}
 	}
@@ -92,11 +93,17 @@ func (r *Report) speaksOf(x listed) bool {
 	switch {
 	case x.indicator != "":
 		return len(r.Typed) > 0 ||
-			slices.ContainsFunc(r.Indicators, func(text string) bool { return !reading.IsUndatedNote(text) })
+			slices.ContainsFunc(r.Indicators, func(text string) bool { return !reading.IsRowNote(text) })
 	case x.network != "":
 		return len(r.Networks) > 0
 	}
-	return len(r.Traffic.Rows) > 0 && r.Traffic.Omitted == 0
+	return len(r.Traffic.Rows) > 0 && !r.isSample()
+}
+
+// isSample reports whether rows were left out, with or without their number.
+func (r *Report) isSample() bool {
+	return r.Traffic.Omitted > 0 || slices.Contains(r.Indicators, reading.SampleNote) ||
+		strings.Contains(r.Text, reading.SampleNote)
 }
 
 // RetractWithAlerts marks as retracted the reports that a party signed before it retracted its last

@@ -465,6 +465,20 @@ func (k *trafficRecord) addProtocol(name string) {
 	k.protocol = cmp.Or(k.protocol, transports[strings.ToLower(name)])
 }
 
+// labelAnywhere is the strictest label in a JSON value, of which nothing else is kept.
+type labelAnywhere hotline.TLP
+
+func (l *labelAnywhere) UnmarshalJSON(raw []byte) error {
+	*l = labelAnywhere(labelIn(raw))
+	return nil
+}
+
+func labelIn(raw []byte) hotline.TLP {
+	var marks reading.Marks
+	marks.ReadRecord(raw)
+	return marks.Label
+}
+
 func formatTLP(t hotline.TLP) string {
 	if t == 0 {
 		return ""

@@ -12,6 +12,7 @@ import (
 	"time"
 	"unicode"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -60,6 +61,10 @@ type mispElement struct {
 	Attributes oneOrMany[rawJSON] `json:"Attribute"`
 	Proposals  oneOrMany[rawJSON] `json:"ShadowAttribute"`
 
+	Reports  labelAnywhere `json:"EventReport"`
+	Notes    labelAnywhere `json:"Note"`
+	Opinions labelAnywhere `json:"Opinion"`
+
 	// Fields of a MISP event.
 	Info   looseString `json:"info"`
 	Date   looseString `json:"date"`
@@ -82,6 +87,15 @@ type mispElement struct {
 }
 
 func (p *mispElement) tags() []string { return tagTexts(p.Tags, p.EventTags, p.AttributeTags) }
+
+// label returns the strictest label of the element itself, without those of its parts.
+func (p *mispElement) label() hotline.TLP {
+	tlp := reading.Label(append(p.tags(), string(p.Info), string(p.Comment))...)
+	for _, l := range []labelAnywhere{p.Reports, p.Notes, p.Opinions} {
+		tlp = reading.Stricter(tlp, hotline.TLP(l))
+	}
+	return tlp
+}
 
 // reasonToIgnore returns the reason to ignore the element, or "".
 func (p *mispElement) reasonToIgnore() string {
@@ -182,7 +196,7 @@ func eventMetadata(e *mispElement) reportMetadata {
 	return reportMetadata{
 		report: fmt.Sprintf("%.200s", cmp.Or(e.UUID, e.ID, e.Info)),
 		title:  string(e.Info), author: string(e.Author),
-		tlp: reading.Label(append(e.tags(), string(e.Info))...), void: e.reasonToIgnore(),
+		tlp: e.label(), void: e.reasonToIgnore(),
 		at: firstValidTime(e.Date, e.Timestamp),
 	}
 }
@@ -291,7 +305,7 @@ func (r *mispReader) buildTrafficRecords() {
 func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[looseString]bool,
 	attributes iter.Seq[*mispElement]) trafficRecord {
 	k, object := trafficRecord{reportMetadata: g.reportMetadata}, cmp.Or(g.object, new(mispElement))
-	k.tlp, k.void = reading.Stricter(k.tlp, reading.Label(append(object.tags(), string(object.Comment))...)),
+	k.tlp, k.void = reading.Stricter(k.tlp, object.label()),
 		cmp.Or(k.void, object.reasonToIgnore())
 	k.setLastModifiedTime(firstValidTime(object.Timestamp))
 	k.setActivityTime(firstValidTime(object.FirstSeen))
@@ -308,7 +322,7 @@ func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[loos
 		if len(ends) > 0 || a.Deleted.isTrue() {
 			continue
 		}
-		k.tlp = reading.Stricter(k.tlp, reading.Label(append(a.tags(), string(a.Comment), string(a.Value))...))
+		k.tlp = reading.Stricter(k.tlp, reading.Stricter(a.label(), reading.Label(string(a.Value))))
 		switch {
 		case relation.hasAnyWord("port") && !relation.hasAnyWord(sourceWords...):
 			k.addPort(string(a.Value))
@@ -422,7 +436,7 @@ func (a *mispElement) parseEndpoints(c *trafficCollector, k *trafficRecord, role
 		}
 	default:
 		if net, _ = parseAddress(value); !net.IsValid() || role == roleListed {
-			ends, tlp := addressesInText(value), reading.Label(a.tags()...)
+			ends, tlp := addressesInText(value), a.label()
 			for i := range ends {
 				ends[i].tlp = tlp
 			}
@@ -436,7 +450,7 @@ func (a *mispElement) parseEndpoints(c *trafficCollector, k *trafficRecord, role
 	// An absent to_ids flag counts as set, which is MISP's default for address, domain and URL
 	// attributes.
 	return []endpoint{{
-		net: net, port: port, role: role, tlp: reading.Label(append(a.tags(), string(a.Comment))...),
+		net: net, port: port, role: role, tlp: a.label(),
 		void:     a.reasonToIgnore(),
 		unmarked: a.ToIDS != "" && !a.ToIDS.isTrue(),
 	}}

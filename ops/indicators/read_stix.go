@@ -47,6 +47,9 @@ type stixJSON struct {
 	Start         looseString `json:"start"`
 	Value         looseString `json:"value"`
 
+	SightingOf   looseString            `json:"sighting_of_ref"`
+	ObservedData oneOrMany[looseString] `json:"observed_data_refs"`
+
 	// Observables have no labels and no author, so platforms add their own properties.
 	CustomLabels  oneOrMany[inputTag] `json:"x_labels"`
 	OpenCTILabels oneOrMany[inputTag] `json:"x_opencti_labels"`
@@ -203,6 +206,10 @@ func (r *stixReader) keep(j *stixJSON, raw rawJSON) *inputObject {
 	if o.seen = !o.at.IsZero(); !o.seen {
 		o.at = firstValidTime(j.ValidFrom, j.Created)
 	}
+	if o.Type == "sighting" {
+		o.Refs = append(j.ObservedData, j.SightingOf)
+	}
+	o.tlp = reading.Stricter(o.tlp, labelIn(raw))
 	for _, id := range j.Markings {
 		o.Markings = append(o.Markings, r.shared(id))
 	}
@@ -391,12 +398,16 @@ func (r *stixReader) applyMarkings() {
 			// marking.
 			continue
 		}
+		r.linkEndsOfRelationship(o, children)
 		for _, id := range o.Refs {
 			if r.hold(len(r.current[id]) * sizeOfLink); r.excess != nil {
 				return
 			}
 			for _, child := range r.current[id] {
-				children[o], child.parents = append(children[o], child), append(child.parents, o)
+				// A sighting passes on its marking, but does not contain what was sighted.
+				if children[o] = append(children[o], child); o.Type != "sighting" {
+					child.parents = append(child.parents, o)
+				}
 			}
 		}
 	}
@@ -412,6 +423,31 @@ func (r *stixReader) applyMarkings() {
 			tlp, unknown := reading.Stricter(child.tlp, o.tlp), child.unknown || o.unknown
 			if tlp != child.tlp || unknown != child.unknown {
 				child.tlp, child.unknown, queue = tlp, unknown, append(queue, child)
+			}
+		}
+	}
+}
+
+// linkEndsOfRelationship passes the marking of a relationship to the addresses and indicators that
+// it joins. An address also gets that of the other end, such as the infrastructure that has it.
+func (r *stixReader) linkEndsOfRelationship(o *inputObject, children map[*inputObject][]*inputObject) {
+	if o.Relationship == "" || r.isSuperseded(o) {
+		return
+	}
+	for _, ids := range [][2]looseString{{o.Source, o.Target}, {o.Target, o.Source}} {
+		ends, others := r.current[ids[0]], r.current[ids[1]]
+		if r.hold(len(ends) * (1 + len(others)) * sizeOfLink); r.excess != nil {
+			return
+		}
+		for _, end := range ends {
+			switch end.Type {
+			case "ipv4-addr", "ipv6-addr", "domain-name", "url", "network-traffic", "observed-data":
+				for _, other := range others {
+					children[other] = append(children[other], end)
+				}
+				fallthrough
+			case "indicator":
+				children[o] = append(children[o], end)
 			}
 		}
 	}

@@ -302,7 +302,7 @@ func stixAddressType(a netip.Addr) string {
 // detects. The note that a time was not observed is meant as text.
 func FilterUnrecognised(indicators []string) []string {
 	return slices.DeleteFunc(slices.Clone(indicators), func(text string) bool {
-		return parseObservables(text)[0].pattern != "" || reading.IsUndatedNote(text)
+		return parseObservables(text)[0].pattern != "" || reading.IsRowNote(text)
 	})
 }
 

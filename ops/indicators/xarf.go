@@ -144,7 +144,10 @@ func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, reporter xarfCon
 			break
 		}
 	}
-	if r.Traffic.Omitted > 0 {
+	if slices.Contains(r.Indicators, reading.AnswerNote) {
+		x.Description += " Caution, " + reading.AnswerNote + "."
+	}
+	if r.isSample() {
 		x.Description += " The observations are a sample."
 	}
 	if severity := r.valueOfLabel("severity"); severity != "" {

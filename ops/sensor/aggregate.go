@@ -86,6 +86,7 @@ type aggregator struct {
 	source    string
 	territory *Prefixes
 	opt       *Options
+	partiesOf func(netip.Addr) string // the codes of the parties that list an address
 	pending   map[packetID]*event
 	queue     []packetID
 	open      map[windowKey]*openHit
@@ -103,6 +104,7 @@ func newAggregator(source string, territory *Prefixes, opt *Options) *aggregator
 	return &aggregator{
 		source: source, territory: territory, opt: opt, quotas: [2]quota{{spare: maxDistinct}, {spare: maxDistinct}},
 		pending: make(map[packetID]*event), open: make(map[windowKey]*openHit),
+		partiesOf: opt.Parties.partiesForAddress,
 	}
 }
 
@@ -275,7 +277,7 @@ func (g *aggregator) insertHit(a *openHit) {
 func (g *aggregator) newOpenHit(id eventGroupID, e *event) *openHit {
 	at := e.at.UnixMilli()
 	return &openHit{
-		id: id, room: g.hitQuotaFor(&id), anchor: e.at,
+		id: id, room: g.hitQuotaFor(&id), anchor: e.at, sample: trafficSample{partiesOf: g.partiesOf},
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 		hit: hotline.Hit{
 			Key: id.key(g.source, at), Source: g.source, Sensor: id.Sensor, First: at, Last: at, Nature: id.Nature,
@@ -288,7 +290,7 @@ func (g *aggregator) newOpenHit(id eventGroupID, e *event) *openHit {
 
 func (g *aggregator) addToHit(a *openHit, e *event) {
 	h, at := &a.hit, e.at.UnixMilli()
-	h.First, h.Last = min(h.First, at), max(h.Last, at)
+	h.First, h.Last = min(h.First, at), max(h.Last, at, e.until.UnixMilli())
 	h.Count += uint64(max(e.attempts, 1))
 	a.lines += e.lines
 	a.dirty, a.touched = true, g.now

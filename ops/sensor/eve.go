@@ -34,6 +34,7 @@ type eveDecoder struct {
 // eveLine holds the raw members of an EVE object that the decoder uses.
 type eveLine struct {
 	timestamp, flowID, eventType, host, srcIP, srcPort, destIP, destPort, proto, alert jsonMember
+	direction                                                                          jsonMember
 	// The members below are those in which log shippers wrap Suricata's event.
 	event, message, log, journal jsonMember
 }
@@ -52,7 +53,7 @@ func newEVEDecoder(opt *Options) *eveDecoder {
 		"host": &l.host, "src_ip": &l.srcIP, "src_port": &l.srcPort,
 		"dest_ip": &l.destIP, "dest_port": &l.destPort, "proto": &l.proto, "alert": &l.alert,
 		"event": &l.event, "message": &l.message,
-		"log": &l.log, "MESSAGE": &l.journal}
+		"log": &l.log, "MESSAGE": &l.journal, "direction": &l.direction}
 	a := &d.alert
 	d.inner = memberTargets{"action": &a.action, "gid": &a.gid, "signature_id": &a.id, "signature": &a.signature,
 		"category": &a.category, "severity": &a.severity, "source": &a.source, "target": &a.target}
@@ -196,6 +197,9 @@ func (d *eveDecoder) toObservation() (*observation, error) {
 		return nil, err
 	}
 	o.from, o.to = o.sender, o.addressee
+	if string(l.direction.raw) == `"to_client"` {
+		o.notes |= noteAnswer
+	}
 	if o.sensor == "" {
 		o.sensor = l.sensorName()
 	}

@@ -263,7 +263,7 @@ func (g *aggregator) restoreHit(s *savedHit) error {
 	a := &openHit{
 		id:     s.eventGroupID,
 		anchor: s.Anchor, touched: s.Touched, told: s.Told, dirty: s.Dirty, lines: s.Lines, base: s.Totals,
-		notes: s.Remarks, hit: s.Hit,
+		notes: s.Remarks, hit: s.Hit, sample: trafficSample{partiesOf: g.partiesOf},
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 	}
 	a.room = g.hitQuotaFor(&a.id)

@@ -37,6 +37,9 @@ func (g *aggregator) groupForEvent(e *event) eventGroupID {
 		Sensor: e.sensor, Protocol: e.protocol, From: e.from, Named: e.named, Evidence: hotline.HitObserved,
 		Nature: e.nature, Measure: e.measure,
 	}
+	if e.named || e.nature != hotline.HitAttack {
+		e.notes &^= noteAnswer // A rule has named the attacker, or the hit names none.
+	}
 	if e.nature == hotline.HitReflector {
 		id.From, id.Dest = netip.Addr{}, e.to
 	}

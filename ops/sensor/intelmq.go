@@ -6,6 +6,7 @@ import (
 	"math"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -26,7 +27,7 @@ func newIntelMQDecoder(opt *Options) *intelMQDecoder {
 		"time.source", "time.observation", "feed.name", "classification.taxonomy", "classification.type",
 		"classification.identifier",
 		"source.ip", "source.port", "source.geolocation.cc", "destination.ip", "destination.port",
-		"destination.geolocation.cc", "protocol.transport", "tlp",
+		"destination.geolocation.cc", "protocol.transport", "tlp", "extra.count",
 	} {
 		d.flat[name] = new(jsonMember)
 	}
@@ -98,8 +99,14 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	if kind == "" {
 		return nil, fmt.Errorf("classification.type is missing")
 	}
-	if from == "" {
+	if from == "" && to != "" {
+		return nil, errNoSource
+	} else if from == "" {
 		return nil, errNothing
+	}
+	// Each feed fills "extra" in its own way, so a count in another form breaks no event.
+	if n, err := strconv.ParseUint(strings.Trim(string(d.flat["extra.count"].raw), `"`), 10, 32); err == nil {
+		o.attempts = uint32(n)
 	}
 	if stamp == "" {
 		stamp = observed
@@ -111,8 +118,9 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	if err := o.setAddresses(from, to); err != nil {
 		return nil, err
 	}
-	if to == "" && isDoSVictim(kind, identifier) {
-		// Shadowserver reports the attacked host as the source, and the attacker nowhere.
+	if isDoSVictim(kind, identifier) && (to == "" || containsAnyFold(identifier, "amplif")) {
+		// Shadowserver reports the attacked host as the source, and the attacker nowhere. The
+		// destination is the honeypot that got the forged query.
 		o.from, o.to, o.port = netip.IPv4Unspecified(), o.from, 0
 		o.notes |= noteNoAttacker
 	}

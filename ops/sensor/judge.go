@@ -2,6 +2,7 @@ package sensor
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -15,8 +16,11 @@ func (o *observation) setTime(text string, zone *time.Location) (err error) {
 }
 
 // judge turns what a decoder guessed into notes for the operator, and applies the label and the
-// status that the feed gave. It runs for every record of every feed.
-func (o *observation) judge(opt *Options) error {
+// status that the feed gave. It runs for every record of every feed; raw is the whole record.
+func (o *observation) judge(raw []byte, opt *Options) error {
+	if o.marks.ReadRecord(raw); o.marks.UnknownLabel != "" {
+		o.notes |= noteMarking
+	}
 	if o.marks.Status != "" {
 		return fmt.Errorf("it is marked %s, and a hit is always an actual event", o.marks.Status)
 	}
@@ -31,7 +35,8 @@ func (o *observation) judge(opt *Options) error {
 	if o.marks.Label != 0 {
 		// The label comes first, where truncation cannot remove it.
 		o.label = o.marks.Label.String()
-		o.signature, o.family = sanitizeForDisplay(o.label+" "+o.signature, hotline.MaxHitText), o.label+o.family
+		o.signature = sanitizeForDisplay(o.label+" "+strings.TrimPrefix(o.signature, o.label+" "), hotline.MaxHitText)
+		o.family = o.label + o.family
 	}
 	return nil
 }

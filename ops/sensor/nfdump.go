@@ -30,6 +30,8 @@ type flowRecord struct {
 	typ, first, received, proto, flags string
 	from, to                           string
 	fromPort, toPort                   uint16
+	natFrom                            string // the source after a router has translated it
+	natPort                            uint16
 	packets, bytes                     uint64
 }
 
@@ -40,7 +42,9 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	if err != nil {
 		return nil, err
 	}
-	if rec.typ != "FLOW" && rec.typ != "" {
+	if rec.typ == "EVENT" {
+		return nil, errFirewallEvent
+	} else if rec.typ != "FLOW" && rec.typ != "" {
 		return nil, errNothing
 	}
 	o := &d.seen
@@ -48,6 +52,9 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 		sourcePort: rec.fromPort, notes: noteFlows}
 	if o.from, err = parseAddress("source address", rec.from); err != nil {
 		return nil, err
+	}
+	if public, _ := reading.Address(rec.natFrom); reading.IsPublicNameOf(public, o.from) {
+		o.from, o.sourcePort = public, rec.natPort
 	}
 	if o.to, err = parseAddress("destination address", rec.to); err != nil {
 		return nil, err
@@ -72,9 +79,6 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	return o, nil
 }
 
-// errNoFlags marks a TCP record of an exporter that leaves the flags out.
-var errNoFlags = fmt.Errorf("%w: no TCP flags", errNothing)
-
 // markScanAttempt marks o as a TCP connection that the source opened but never completed, as in a
 // scan.
 func (o *observation) markScanAttempt() {
@@ -96,11 +100,12 @@ func (o *observation) markAmplifiedReply() {
 // milliseconds without leading zeros.
 func (d *flowDecoder) parseRecord(raw []byte) (rec flowRecord, err error) {
 	var typ, first, older, received, proto, flags, from4, from6, to4, to6, fromPort, toPort, packets, size jsonMember
+	var natFrom, natPort jsonMember
 	err = d.scan.read(raw, memberTargets{"type": &typ, "first": &first, "t_first": &older, "received": &received,
 		"proto": &proto, "tcp_flags": &flags,
 		"src4_addr": &from4, "src6_addr": &from6, "dst4_addr": &to4, "dst6_addr": &to6, "src_port": &fromPort,
 		"dst_port":   &toPort,
-		"in_packets": &packets, "in_bytes": &size})
+		"in_packets": &packets, "in_bytes": &size, "src4_xlt_ip": &natFrom, "src_xlt_port": &natPort})
 	if err != nil {
 		return rec, fmt.Errorf("not a flow record: %w", err)
 	}
@@ -110,6 +115,7 @@ func (d *flowDecoder) parseRecord(raw []byte) (rec flowRecord, err error) {
 		from:     cmp.Or(r.stringValue(&from4), r.stringValue(&from6)),
 		to:       cmp.Or(r.stringValue(&to4), r.stringValue(&to6)),
 		fromPort: uint16(r.uintValue(&fromPort, math.MaxUint16)), toPort: uint16(r.uintValue(&toPort, math.MaxUint16)),
+		natFrom: r.stringValue(&natFrom), natPort: uint16(r.uintValue(&natPort, math.MaxUint16)),
 		packets: r.uintValue(&packets, math.MaxUint64), bytes: r.uintValue(&size, math.MaxUint64)}
 	if at, ms, ok := strings.Cut(r.stringValue(&older), "."); rec.first == "" && at != "" {
 		if rec.first = at; ok && len(ms) < 3 {

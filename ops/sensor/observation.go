@@ -46,6 +46,7 @@ const (
 	noteCritical
 	noteNoSeconds
 	noteUnknownType
+	noteAnswer
 )
 
 // NoteUnknownMarking is the note of a hit whose report may be more restricted than its label says.
@@ -62,6 +63,7 @@ var noteTexts = []struct {
 	{noteExposure, "an exposure notice: a service could be abused; no abuse is reported"},
 	{noteUnknownType, "this type of report is unknown here: look up what it means"},
 	{noteOther, "reported misuse that is no attack by this source"},
+	{noteAnswer, reading.AnswerNote},
 	{noteRoles, "direction unconfirmed: the sensor names the sender of the packet, not the attacker"},
 	{noteOpposed, "rules suggest opposite attackers for one packet: look at the packet before you act"},
 	{noteFlows, "flow records show connections and answers, not their content"},
@@ -94,6 +96,7 @@ var natureNotes = map[hotline.HitNature]noteFlags{
 // is the zero value.
 type observation struct {
 	at         time.Time
+	until      time.Time // the end of a report's period, or zero
 	flow       uint64
 	sensor     string
 	from, to   netip.Addr

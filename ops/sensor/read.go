@@ -27,6 +27,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
 	"time"
 
 	"golang.org/x/text/encoding/unicode"
@@ -108,8 +109,8 @@ type Report struct {
 	// territory first. They count as Skipped.
 	Omitted []Omission
 
-	file    string // name of the archive's file that is being read, or empty
-	noFlags int    // number of TCP flow records without flags
+	file   string                // name of the archive's file that is being read, or empty
+	unread [len(unreadTexts)]int // number of records, by reason
 }
 
 // decoder makes an observation of one line or record. The error errNothing means a correct record
@@ -120,6 +121,25 @@ type decoder interface {
 }
 
 var errNothing = errors.New("nothing of interest")
+
+// unreadReason is an errNothing for a record that may describe an attack, so the reader is told.
+type unreadReason int
+
+const (
+	errNoFlags unreadReason = iota
+	errFirewallEvent
+	errNoSource
+)
+
+var unreadTexts = [...]string{
+	errNoFlags:       "TCP records have no flags: sweeps cannot be seen in them; have the exporter send TCP flags",
+	errFirewallEvent: "records are a firewall's events (NSEL, NEL) and no flows: they are not read; have it export flows",
+	errNoSource:      "events name a destination and no source: they give no hit; look at them in the file",
+}
+
+func (r unreadReason) Error() string { return unreadTexts[r] }
+
+func (unreadReason) Unwrap() error { return errNothing }
 
 // newDecoder returns the decoder for one file of a source, and the splitter that finds its records.
 // Options.Settle must have been called.
@@ -146,6 +166,10 @@ func newDecoder(g *aggregator, fileName string) (decoder, recordSplitter, error)
 // Read turns all of r, in the format of one of Sources, into hits. r may be packed with gzip, ZIP
 // or tar. If r is an *os.File, its name tells the type of a Shadowserver report.
 //
+// The rows of a hit keep a target of each party in Options.Parties. A caller that has such lists
+// and wants no hits by source party wraps r in a type with the methods Unwrap() io.Reader and
+// PartiesOf(netip.Addr) string.
+//
 // Unusable lines are counted, reported and skipped. Read fails on an unknown source, an invalid
 // option or a read error; after a read error the Report covers the lines before it. Memory use is
 // limited for any input. Reading the same lines again gives hits with the same keys.
@@ -156,6 +180,12 @@ func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report,
 		return report, err
 	}
 	g := newAggregator(source, territory, &opt)
+	if listed, ok := r.(interface {
+		Unwrap() io.Reader
+		PartiesOf(netip.Addr) string
+	}); ok {
+		r, g.partiesOf = listed.Unwrap(), listed.PartiesOf
+	}
 	if source == SourceSTIX || source == SourceMISP {
 		err = report.readIndicatorReports(r, g, time.Now())
 	} else {
@@ -243,7 +273,7 @@ func (r *Report) addRecord(line int, raw []byte, tooLong bool, d decoder, g *agg
 	}
 	o, err := d.decode(raw)
 	if err == nil {
-		err = o.judge(g.opt)
+		err = o.judge(raw, g.opt)
 	}
 	switch {
 	case err == nil:
@@ -257,8 +287,8 @@ func (r *Report) addRecord(line int, raw []byte, tooLong bool, d decoder, g *agg
 		g.addObservation(o)
 	case errors.Is(err, errNothing):
 		r.Skipped++
-		if errors.Is(err, errNoFlags) {
-			r.noFlags++
+		if reason, ok := errors.AsType[unreadReason](err); ok {
+			r.unread[reason]++
 		}
 	default:
 		r.addBrokenLine(line, err.Error())
@@ -267,7 +297,7 @@ func (r *Report) addRecord(line int, raw []byte, tooLong bool, d decoder, g *agg
 
 // reservedCaveats is the number of slots in Report.Problems reserved for caveats about the whole
 // feed.
-const reservedCaveats = 3
+const reservedCaveats = 4
 
 // addFeedWideProblem adds a problem that concerns the whole feed.
 func (r *Report) addFeedWideProblem(text string) {
@@ -301,8 +331,9 @@ func (r *Report) setHitsAndCounts(g *aggregator) {
 		r.addFeedWideProblem(fmt.Sprintf("%d events that would ring are left out: there are more than %d such hits: read the feed in parts",
 			g.lost, g.opt.MaxHits))
 	}
-	if r.noFlags > 0 {
-		r.addFeedWideProblem(fmt.Sprintf("%d TCP records have no flags: sweeps cannot be seen in them; have the exporter send TCP flags",
-			r.noFlags))
+	for reason, n := range r.unread {
+		if n > 0 {
+			r.addFeedWideProblem(fmt.Sprintf("%d %s", n, unreadTexts[reason]))
+		}
 	}
 }

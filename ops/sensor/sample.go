@@ -11,11 +11,12 @@ import (
 // notes. Its notes hold about this many.
 const maxSampleRows = 16
 
-// trafficSample keeps some of a hit's connections. It prefers those that add a network of targets,
-// then a target, then a source, so that a loud victim does not crowd out a quiet one in another
-// state.
+// trafficSample keeps some of a hit's connections. It prefers those that add a party, then a
+// network of targets, a target and a source, so that a loud victim does not crowd out a quiet one
+// in another state.
 type trafficSample struct {
-	rows []sampleRow
+	partiesOf func(netip.Addr) string // may be nil
+	rows      []sampleRow
 	// weakest is the index of the row to replace next, the one that adds least variety, and
 	// weakestGain is its score. Both are set once the sample is full.
 	weakest, weakestGain int
@@ -27,6 +28,7 @@ type sampleRow struct {
 	source, target netip.AddrPort
 	first, last    hotline.Time
 	count          uint64
+	parties        string // those that list the target
 }
 
 // addEvent counts an event. An event whose time is only that of its report gives no row: with a
@@ -36,8 +38,8 @@ func (s *trafficSample) addEvent(e *event) {
 		return
 	}
 	at := hotline.Time(e.at.UnixMilli())
-	row := sampleRow{addrPortOrZero(e.from, e.sourcePort), addrPortOrZero(e.to, e.port), at, at,
-		uint64(max(e.attempts, 1))}
+	row := sampleRow{source: addrPortOrZero(e.from, e.sourcePort), target: addrPortOrZero(e.to, e.port),
+		first: at, last: max(at, hotline.Time(e.until.UnixMilli())), count: uint64(max(e.attempts, 1))}
 	if row.source.IsValid() || row.target.IsValid() {
 		s.insertRow(row)
 	}
@@ -58,6 +60,9 @@ func (s *trafficSample) insertRow(row sampleRow) {
 			r.first, r.last, r.count = min(r.first, row.first), max(r.last, row.last), r.count+row.count
 			return
 		}
+	}
+	if s.partiesOf != nil && row.target.IsValid() {
+		row.parties = s.partiesOf(row.target.Addr())
 	}
 	switch {
 	case len(s.rows) < maxSampleRows:
@@ -84,11 +89,15 @@ const (
 	newTarget
 	newSite   // a target in a new /24 (IPv6: /48)
 	newRegion // a target in a new /16 (IPv6: /32)
+	newParty
 )
 
 // addressDiversityGain rates how much variety r adds to rows, ignoring the row at ignoredIndex.
 func (r *sampleRow) addressDiversityGain(rows []sampleRow, ignoredIndex int) int {
 	gain := newSource | newTarget | newSite | newRegion
+	if r.parties != "" {
+		gain |= newParty
+	}
 	target := r.target.Addr()
 	siteBits, regionBits := 24, 16
 	if target.Is6() {
@@ -101,6 +110,9 @@ func (r *sampleRow) addressDiversityGain(rows []sampleRow, ignoredIndex int) int
 		}
 		if rows[i].source.Addr() == r.source.Addr() {
 			gain &^= newSource
+		}
+		if rows[i].parties == r.parties {
+			gain &^= newParty
 		}
 		switch other := rows[i].target.Addr(); {
 		case other == target:
@@ -172,8 +184,8 @@ func (s *trafficSample) parseAndInsertRows(lines []string) error {
 		// ParseTrafficRow has checked that each address is valid or empty.
 		source, _ := netip.ParseAddr(r.Source)
 		target, _ := netip.ParseAddr(r.Target)
-		s.insertRow(sampleRow{addrPortOrZero(source, r.SourcePort), addrPortOrZero(target, r.TargetPort),
-			r.First, max(r.First, r.Last), r.Count})
+		s.insertRow(sampleRow{source: addrPortOrZero(source, r.SourcePort), target: addrPortOrZero(target, r.TargetPort),
+			first: r.First, last: max(r.First, r.Last), count: r.Count})
 	}
 	return nil
 }

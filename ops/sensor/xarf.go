@@ -13,13 +13,12 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
 )
 
 // xarfTypes gives the incident type for the types of XARF 4. Any other type is misuse that is no
 // attack, such as spam.
 var xarfTypes = map[string]string{
-	"ddos": "ddos", "login_attack": "brute-force", "sql_injection": "exploit",
+	"ddos": "ddos", "ddos_amplification": "ddos", "login_attack": "brute-force", "sql_injection": "exploit",
 	"port_scan": "scanner", "reconnaissance": "scanner", "vulnerability_scan": "scanner",
 	"infected_host": "infected-system", "botnet": "infected-system",
 	"compromised_server": "system-compromise", "remote_compromise": "system-compromise",
@@ -41,7 +40,7 @@ var errRetiredXARF = errors.New("the report is in a retired version of XARF: ask
 func newXARFDecoder(opt *Options) *xarfDecoder {
 	return &xarfDecoder{opt: opt, tableReader: newTable(nil, "xarf_version", "Version", "timestamp", "reporter", "type",
 		"tags", "protocol", "source_identifier", "source_port", "destination_ip", "destination_port", "attack_vector",
-		"description", "notes", "attempt_count")}
+		"attempt_count", "first_seen", "last_seen")}
 }
 
 // decode reads one report. It returns errNothing for an exercise, and for a report about a domain
@@ -73,14 +72,13 @@ func (d *xarfDecoder) decode(raw []byte) (*observation, error) {
 	o := &d.seen
 	*o = observation{named: true, sensor: cmp.Or(d.opt.Sensor, d.reporterName()), notes: severity}
 	o.readMarks(d.tableReader)
-	o.marks.Label = reading.Stricter(o.marks.Label, reading.Label(d.cellText("description"), d.cellText("notes"), d.cellText("tags")))
 	err = o.readEndpoints(d.tableReader, []string{"source_identifier"}, []string{"source_port"},
 		[]string{"destination_ip"}, []string{"destination_port"})
 	if err == nil && !o.from.IsValid() {
 		err = errors.New("source_identifier is missing")
 	}
 	if err == nil {
-		err = o.readTime(d.tableReader, "timestamp", d.opt.Zone, time.Time{})
+		err = d.readPeriod(o)
 	}
 	if err != nil {
 		return nil, err
@@ -94,6 +92,28 @@ func (d *xarfDecoder) decode(raw []byte) (*observation, error) {
 	kind := sanitizeForDisplay(strings.TrimSpace(d.cellText("type")+" "+d.cellText("attack_vector")),
 		hotline.MaxHitName)
 	return o, o.setSignatureAndNature(d.opt, cmp.Or(incident, xarfTypes[d.cellText("type")], "other"), kind, kind)
+}
+
+// readPeriod sets the times of the attack. Many reporters put the time of their report into
+// "timestamp", so that only supplies a missing end.
+func (d *xarfDecoder) readPeriod(o *observation) error {
+	first, last := "first_seen", "last_seen"
+	if d.cellText(last) == "" {
+		last = "timestamp"
+	}
+	if d.cellText(first) == "" {
+		first = last
+	}
+	var end observation
+	if err := cmp.Or(o.readTime(d.tableReader, first, d.opt.Zone, time.Time{}),
+		end.readTime(d.tableReader, last, d.opt.Zone, time.Time{})); err != nil {
+		return err
+	}
+	if end.at.Before(o.at) && last != "timestamp" {
+		return errors.New("last_seen is before first_seen")
+	}
+	o.until, o.guessed = end.at, o.guessed|end.guessed
+	return nil
 }
 
 // isNonAddressSource reports whether the source of a report is a domain, a URL or an account,
