@@ -175,7 +175,7 @@ func (s *Composer) restatements(m *Message, r *plan.Restatement) ([]*Message, er
 		}
 	}
 	for _, x := range list {
-		if err := s.setTraffic(x, r.Traffic, x.To); err != nil {
+		if err := s.setTraffic(x, r.Traffic, x.To, nil); err != nil {
 			return nil, err
 		}
 	}

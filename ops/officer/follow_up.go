@@ -107,7 +107,7 @@ func (m *Message) toldChoices() []Choice {
 		values = append(values, row.Target)
 	}
 	for _, value := range slices.Concat(values, m.told.Facts.Indicators, m.told.Facts.Networks) {
-		if value != "" && !reading.IsUndatedNote(value) && !slices.Contains(list, Choice{Answer: value}) {
+		if value != "" && !reading.IsRowNote(value) && !slices.Contains(list, Choice{Answer: value}) {
 			list = append(list, Choice{Answer: value})
 		}
 	}

@@ -1,13 +1,13 @@
 package officer
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
 	"strconv"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/view"
@@ -29,10 +29,20 @@ func (s *Composer) attachObservedTraffic(ctx context.Context, f *Form, m *Messag
 	if err != nil {
 		return err
 	}
+	if m.Kind == hotline.KindDetection || m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert {
+		m.addHitRemarks(c.Hit)
+	}
 	all, meant := m.chooseTraffic(entered, given, a, inherited)
 	readers := uniqueSortedParties(slices.Concat(m.To, m.Notify))
 	if len(readers) == 0 || !c.MayNameVictims() && !all.HasTargets() && a.Text("target") == "" {
-		return s.setTraffic(m, all, readers)
+		var owners *history.Owners
+		if len(all.Rows) > hotline.MaxTrafficRows && all.HasTargets() {
+			// A warning finds its addressees in the rows that the detection keeps.
+			if owners, err = s.reader.readAddressOwners(ctx); err != nil {
+				return err
+			}
+		}
+		return s.setTraffic(m, all, readers, owners)
 	}
 	r, err := s.audienceOf(ctx, m, all, a, readers)
 	if err != nil {
@@ -54,14 +64,14 @@ func (s *Composer) attachObservedTraffic(ctx context.Context, f *Form, m *Messag
 		}
 		t = t.WithoutTargets()
 	}
-	if err := s.setTraffic(m, hotline.Traffic{}, nil); err != nil {
+	if err := s.setTraffic(m, hotline.Traffic{}, nil, nil); err != nil {
 		return err
 	}
 	// In another party's case the check before signing finds a victim, and the officer decides.
 	if m.Case == nil || m.Case.Party == s.Party() || all.HasTargets() {
 		m.addHiddenTargetsRemark(r.Redact(m.Body, readers, soleVictim))
 	}
-	return s.setTraffic(m, t, readers)
+	return s.setTrafficFor(m, r, t, readers)
 }
 
 // chooseTraffic returns the observations that a message could hold: those that the officer entered,
@@ -144,7 +154,7 @@ func (s *Composer) splitByVictim(ctx context.Context, f *Form, m *Message, subje
 		part.remarks = nil // Remarks are reported once, on the unsplit message.
 		part.undated = m.undated
 		r.Redact(part.Body, group, false)
-		if err := s.setTraffic(part, r.TrafficFor(group...), group); err != nil {
+		if err := s.setTrafficFor(part, r, r.TrafficFor(group...), group); err != nil {
 			return err
 		}
 		m.victimBodies = append(m.victimBodies, victimBody{group, part.Body})
@@ -176,27 +186,45 @@ func (m *Message) splitByVictimParty() (list []*Message) {
 	return list
 }
 
-// setTraffic writes observations into the body. If there are too many, each target keeps one before
-// any keeps a second.
-func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.Party) error {
+// setTraffic writes observations into the body. If there are too many, each party keeps one before
+// any keeps a second, and within a party each target. owners may be nil.
+func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.Party, owners *history.Owners) error {
+	partyOf := func(row hotline.TrafficRow) string {
+		if owners == nil {
+			return ""
+		}
+		return view.JoinParties(owners.Of(history.Addr(row.Target)))
+	}
 	if len(t.Rows) > hotline.MaxTrafficRows/2 {
 		// The limit can be reached early, because before suite 3 observations count against the
 		// limit on indicators.
-		rank, seen := map[hotline.TrafficRow]int{}, map[string]int{}
-		for _, row := range t.Rows {
-			rank[row] = seen[row.Target]
-			seen[row.Target]++
-		}
-		t.Rows = slices.SortedStableFunc(slices.Values(t.Rows), func(a, b hotline.TrafficRow) int {
-			return cmp.Compare(rank[a], rank[b])
-		})
+		t.Rows = plan.InTurns(plan.InTurns(t.Rows, func(row hotline.TrafficRow) string { return row.Target }), partyOf)
 	}
 	setUndatedNotes(m.Body, t, m.undated)
 	if err := s.Convention().SetTraffic(m.Body, t, readers); err != nil {
 		return invalidBodyFailure(err)
 	}
-	if cut := len(t.Rows) - len(hotline.TrafficOf(m.Body).Rows); cut > 0 {
-		m.addRemark("rows-cut", "count", strconv.Itoa(cut))
+	kept := len(hotline.TrafficOf(m.Body).Rows)
+	if kept >= len(t.Rows) {
+		return nil
+	}
+	m.addRemark("rows-cut", "count", strconv.Itoa(len(t.Rows)-kept))
+	if m.Kind == hotline.KindDetection {
+		m.addCutTargetsRemark(t.Rows[:kept], t.Rows[kept:], partyOf)
 	}
 	return nil
+}
+
+// setTrafficFor writes the observations that an audience has chosen for some readers, with the
+// notes that they need to weigh them.
+func (s *Composer) setTrafficFor(m *Message, r *plan.Audience, t hotline.Traffic, readers []hotline.Party) error {
+	if len(t.Rows) > 0 && t.Omitted < r.Traffic.Omitted {
+		addRowNote(m.Body, reading.SampleNote)
+	}
+	if h := r.Case.Hit; sawAnswer(h) && slices.ContainsFunc(t.Rows, func(row hotline.TrafficRow) bool {
+		return slices.Contains(h.From, row.Source)
+	}) {
+		addRowNote(m.Body, reading.AnswerNote)
+	}
+	return s.setTraffic(m, t, readers, nil)
 }

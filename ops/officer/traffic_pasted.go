@@ -144,6 +144,9 @@ func (m *Message) applyPastedMarks(marks reading.Marks, a Answers) error {
 	} else if marks.Label != 0 && marks.Label < cmp.Or(m.TLP, hotline.TLPAmber) {
 		m.addRemark("rows-label-wider", "tlp", marks.Label.String())
 	}
+	if marks.UnknownLabel != "" {
+		m.addRemark("rows-label-unknown", "text", view.OneLine(marks.UnknownLabel))
+	}
 	switch {
 	case marks.Status == "" || marks.Status == m.Status.String():
 	case a.Text("status") == "" && m.Status == hotline.Actual:
@@ -176,6 +179,15 @@ func noteFields(b hotline.Body) (list *[]string, text *string) {
 		return &facts.Addr().Interface().(*hotline.Facts).Indicators, nil
 	}
 	return nil, nil
+}
+
+// addRowNote adds a note about its rows to a body, unless that has it already.
+func addRowNote(b hotline.Body, note string) {
+	if list, text := noteFields(b); list != nil && !slices.Contains(*list, note) {
+		*list = append(slices.Clone(*list), note)
+	} else if text != nil && !strings.Contains(*text, note) {
+		*text = strings.TrimPrefix(*text+"\n"+note, "\n")
+	}
 }
 
 // undatedNotes returns the notes for the pasted rows without a time, and those of earlier bodies.

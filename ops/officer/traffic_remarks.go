@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/sensor"
 )
 
 // remark is a sentence of the codebook that tells the author what happened to their input.
@@ -141,6 +142,46 @@ func (m *Message) addWithheldTargetsRemarks(r *plan.Audience, kept hotline.Traff
 			list[hotline.MaxTrafficRows] = "…"
 		}
 		m.addRemark(c.name, "list", strings.Join(list, ", "), "parties", c.parties)
+	}
+}
+
+// sawAnswer reports whether the source of a hit, which may be nil, only answered its target.
+func sawAnswer(h *hotline.Hit) bool { return h != nil && slices.Contains(h.Notes, reading.AnswerNote) }
+
+// targetsWithoutRow returns how many victims of a hit, which may be nil, are in none of its rows.
+// No list of networks is asked about those. The targets of an inquiry are all the asker's.
+func targetsWithoutRow(h *hotline.Hit) int {
+	if h == nil || h.Source == sensor.SourceInquiry || h.Direction == hotline.HitInbound || h.Nature == hotline.HitInfected {
+		return 0
+	}
+	return max(0, int(h.ToTotal)-len(history.Targets(nil, h.Traffic().Rows)))
+}
+
+// addHitRemarks tells the author how the rows of a hit, which may be nil, could mislead.
+func (m *Message) addHitRemarks(h *hotline.Hit) {
+	if sawAnswer(h) {
+		m.addRemark("rows-answer")
+	}
+	if n := targetsWithoutRow(h); n > 0 {
+		m.addRemark("targets-cut", "count", strconv.Itoa(n))
+	}
+}
+
+// addCutTargetsRemark counts the targets of cut rows whose party is unknown, or has kept no row.
+func (m *Message) addCutTargetsRemark(kept, cut []hotline.TrafficRow, partyOf func(hotline.TrafficRow) string) {
+	parties, targets, lost := map[string]bool{}, map[string]bool{"": true}, 0
+	for _, row := range kept {
+		party := partyOf(row)
+		parties[party], targets[row.Target] = party != "", true
+	}
+	for _, row := range cut {
+		if !targets[row.Target] && !parties[partyOf(row)] {
+			targets[row.Target] = true
+			lost++
+		}
+	}
+	if lost > 0 {
+		m.addRemark("targets-cut", "count", strconv.Itoa(lost))
 	}
 }
 

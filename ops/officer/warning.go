@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -577,6 +578,9 @@ func (w *Warning) DescribeTargetOwners(b *codebook.Book) (list []string) {
 			text = "write.warn-ours"
 		}
 		list = append(list, b.Text(text, "parties", parties, "list", joinTargetAddresses(claimed[parties])))
+	}
+	if n := targetsWithoutRow(w.Hit); n > 0 && len(w.Steps) == 0 { // With steps, it is among the cautions.
+		list = append(list, b.Say("targets-cut", "count", strconv.Itoa(n)))
 	}
 	switch {
 	case w.noLists && w.composer.Convention().Suite < hotline.Suite2:

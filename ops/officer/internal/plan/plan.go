@@ -80,18 +80,33 @@ func (a *Audience) Redact(b hotline.Body, readers []hotline.Party, meant bool) (
 	return x.found
 }
 
-// FilterByTarget returns the observations that have no target, or whose target keep accepts. It
-// keeps the count of omitted observations, which may concern any party, unless nothing else is
-// left.
+// FilterByTarget returns the observations that have no target, or whose target keep accepts. If it
+// removes any, the count of omitted observations goes too: it may be that of another's rows.
 func FilterByTarget(t hotline.Traffic, keep func(target netip.Addr) bool) hotline.Traffic {
 	had := len(t.Rows)
 	t.Rows = slices.DeleteFunc(slices.Clone(t.Rows), func(r hotline.TrafficRow) bool {
 		return r.Target != "" && !keep(history.Addr(r.Target))
 	})
-	if had > 0 && len(t.Rows) == 0 {
-		return hotline.Traffic{}
+	if len(t.Rows) < had {
+		t.Omitted = 0
 	}
 	return t
+}
+
+// InTurns orders rows so that each key has one before any has a second. A cut at the end of the
+// list then loses as few keys as it can.
+func InTurns(rows []hotline.TrafficRow, key func(hotline.TrafficRow) string) []hotline.TrafficRow {
+	var turns [][]hotline.TrafficRow
+	seen := map[string]int{}
+	for _, row := range rows {
+		k := key(row)
+		if seen[k] == len(turns) {
+			turns = append(turns, nil)
+		}
+		turns[seen[k]] = append(turns[seen[k]], row)
+		seen[k]++
+	}
+	return slices.Concat(turns...)
 }
 
 // AlertTraffic returns the observations for an alert: those of each addressee's own assessment. An
