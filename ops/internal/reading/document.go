@@ -307,6 +307,9 @@ func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
 	if f == otherField || value == "" || f.isAddress() && !isOnlyAddresses(value) {
 		return false, nil
 	}
+	if found, _ := findAddresses(value); len(found) > 0 && (f == labelField || f == flagsField || f == tcpFlagsField) {
+		return false, nil // A row follows, as in "TLP:RED 198.51.100.77 -> 203.0.113.60".
+	}
 	var probe record
 	if used, wrong = probe.set(f, value, &d.Marks); !used {
 		if found, _ := findAddresses(value); wrong != nil && wrong.Cause == Unreadable && (len(found) > 0) != f.isAddress() {

@@ -88,6 +88,7 @@ func TestOtherPartsOfLogs(t *testing.T) {
 		{at + "%ASA-6-305011: Built dynamic TCP translation from inside:10.0.0.5/5000 to outside:$A/40112", "unused 10.0.0.5/5000, A/40112"},
 		{"Last 10 attempts recorded from this IP:\n- " + at + "user root, peer $A", "03-14T09:26:53 A>* ?r"},
 		{`{"Version":"3","Report":{"Date":"2026-03-14T09:26:53Z","SourceIp":"$A","DestinationIp":"$B"}}`, "03-14T09:26:53 A>B"},
+		{"TLP:RED " + at + "$A -> $B", "03-14T09:26:53 A>B | TLP:RED"},
 		{"TLP:ROT\n" + at + "$A -> $B", "03-14T09:26:53 A>B | TLP:RED"},
 	})
 }
