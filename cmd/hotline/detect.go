@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gaissmai/bart"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -172,7 +171,7 @@ func (f *sensorFileFlags) validate() error {
 }
 
 // readSensorFile turns a sensor's file, or standard input, into hits.
-func (s *session) readSensorFile(path string, lists *bart.Table[string], flags *sensorFileFlags) (sensor.Report, error) {
+func (s *session) readSensorFile(path string, flags *sensorFileFlags) (sensor.Report, error) {
 	territory, err := sensor.NewPrefixes(s.Settings.Prefixes)
 	if err != nil {
 		return sensor.Report{}, err
@@ -193,7 +192,7 @@ func (s *session) readSensorFile(path string, lists *bart.Table[string], flags *
 		target = reportMemoryTarget
 	}
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(target))
-	return sensor.Read(flags.from, listedFeed{in, lists}, territory, flags.opt)
+	return sensor.Read(flags.from, in, territory, flags.opt)
 }
 
 // findSettledHits returns those of the submitted keys that do not wait in triage. The group takes
@@ -213,9 +212,9 @@ func (s *session) findSettledHits(ctx context.Context, submitted []string) (keys
 
 // importSensorFile reads a sensor's file and queues its hits.
 func (s *session) importSensorFile(ctx context.Context, path string, flags *sensorFileFlags) error {
-	lists := s.readPartyNetworks(ctx)
+	flags.opt.PartiesOf = s.readPartyNetworks(ctx).partiesOf
 	report, err := readInterruptibly(func() { fmt.Fprintln(s.err, "hotline: interrupted: nothing was queued") },
-		func() (sensor.Report, error) { return s.readSensorFile(path, lists, flags) })
+		func() (sensor.Report, error) { return s.readSensorFile(path, flags) })
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"net/netip"
 
 	"github.com/gaissmai/bart"
@@ -11,26 +10,20 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// listedFeed is a sensor's file with the parties' lists of networks. With them, sensor.Read keeps a
-// target of each party among the few rows of a hit.
-type listedFeed struct {
-	io.Reader
-	lists *bart.Table[string]
-}
+// partyNetworks holds the codes of the parties that list each network.
+type partyNetworks struct{ bart.Table[string] }
 
-func (f listedFeed) Unwrap() io.Reader { return f.Reader }
-
-func (f listedFeed) PartiesOf(addr netip.Addr) (codes string) {
-	for _, more := range f.lists.Supernets(netip.PrefixFrom(addr, addr.BitLen())) {
+func (n *partyNetworks) partiesOf(addr netip.Addr) (codes string) {
+	for _, more := range n.Supernets(netip.PrefixFrom(addr, addr.BitLen())) {
 		codes += more
 	}
 	return codes
 }
 
-// readPartyNetworks returns the codes of the parties that list each network. A reporter may not
-// read the lists, and a failure must not hold up the hits.
-func (s *session) readPartyNetworks(ctx context.Context) *bart.Table[string] {
-	table := new(bart.Table[string])
+// readPartyNetworks fetches the parties' lists. A reporter may not read them, and a failure must
+// not hold up the hits.
+func (s *session) readPartyNetworks(ctx context.Context) *partyNetworks {
+	table := new(partyNetworks)
 	if !s.Self.Has(hotline.Operator, hotline.Releaser, hotline.Authority) {
 		return table
 	}

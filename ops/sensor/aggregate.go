@@ -101,11 +101,15 @@ type aggregator struct {
 }
 
 func newAggregator(source string, territory *Prefixes, opt *Options) *aggregator {
-	return &aggregator{
+	g := &aggregator{
 		source: source, territory: territory, opt: opt, quotas: [2]quota{{spare: maxDistinct}, {spare: maxDistinct}},
 		pending: make(map[packetID]*event), open: make(map[windowKey]*openHit),
-		partiesOf: opt.Parties.partiesForAddress,
+		partiesOf: opt.PartiesOf,
 	}
+	if g.partiesOf == nil {
+		g.partiesOf = opt.Parties.partiesForAddress
+	}
+	return g
 }
 
 // addObservation takes one observation, and merges the lines of one packet. Only Suricata writes

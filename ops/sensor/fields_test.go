@@ -2,7 +2,6 @@ package sensor
 
 import (
 	"fmt"
-	"io"
 	"net/netip"
 	"slices"
 	"strings"
@@ -76,11 +75,7 @@ func TestFieldsOfRecordsAreUsed(t *testing.T) {
 	}
 }
 
-type listedFeed struct{ io.Reader }
-
-func (f listedFeed) Unwrap() io.Reader { return f.Reader }
-
-func (listedFeed) PartiesOf(addr netip.Addr) string {
+func partiesOfTarget(addr netip.Addr) string {
 	return map[string]string{"203.0.113.9": "XB", "203.0.113.10": "XC"}[addr.String()]
 }
 
@@ -98,13 +93,14 @@ func TestSampleKeepsEachParty(t *testing.T) {
 	text, parties := withAddresses.Replace(feed.String()), new(Parties)
 	parties.table.Insert(netip.MustParsePrefix("203.0.113.9/32"), "XB")
 	parties.table.Insert(netip.MustParsePrefix("203.0.113.10/32"), "XC")
-	for in, opt := range map[io.Reader]Options{strings.NewReader(text): {Parties: parties}, listedFeed{strings.NewReader(text)}: {}} {
+	for name, opt := range map[string]Options{"Parties": {Parties: parties}, "PartiesOf": {PartiesOf: partiesOfTarget}} {
+		in := strings.NewReader(text)
 		var targets []string
 		for _, row := range readFrom(t, SourceSuricata, in, mustPrefixes(t, "198.51.100.0/24"), opt).Hits[0].Traffic().Rows {
 			targets = append(targets, row.Target)
 		}
 		if !slices.Contains(targets, "203.0.113.9") || !slices.Contains(targets, "203.0.113.10") {
-			t.Errorf("%T: %v", in, targets)
+			t.Errorf("%s: %v", name, targets)
 		}
 	}
 }

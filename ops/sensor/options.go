@@ -3,6 +3,7 @@ package sensor
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -118,6 +119,9 @@ type Options struct {
 	// Parties holds the networks of other parties. All inbound attacks from one party's networks
 	// make one hit, which enters the triage queue. If it is nil, there are no such hits.
 	Parties *Parties
+	// PartiesOf returns the codes of the parties that list an address. The rows of a hit keep a
+	// target of each. If it is nil, or in the parser's process of a Feed, Parties is asked.
+	PartiesOf func(netip.Addr) string `json:"-"`
 	// PartyThreshold is the least number of events in a hit of a party; 0 means
 	// DefaultPartyThreshold.
 	PartyThreshold int

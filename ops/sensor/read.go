@@ -27,7 +27,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/netip"
 	"time"
 
 	"golang.org/x/text/encoding/unicode"
@@ -166,10 +165,6 @@ func newDecoder(g *aggregator, fileName string) (decoder, recordSplitter, error)
 // Read turns all of r, in the format of one of Sources, into hits. r may be packed with gzip, ZIP
 // or tar. If r is an *os.File, its name tells the type of a Shadowserver report.
 //
-// The rows of a hit keep a target of each party in Options.Parties. A caller that has such lists
-// and wants no hits by source party wraps r in a type with the methods Unwrap() io.Reader and
-// PartiesOf(netip.Addr) string.
-//
 // Unusable lines are counted, reported and skipped. Read fails on an unknown source, an invalid
 // option or a read error; after a read error the Report covers the lines before it. Memory use is
 // limited for any input. Reading the same lines again gives hits with the same keys.
@@ -180,12 +175,6 @@ func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report,
 		return report, err
 	}
 	g := newAggregator(source, territory, &opt)
-	if listed, ok := r.(interface {
-		Unwrap() io.Reader
-		PartiesOf(netip.Addr) string
-	}); ok {
-		r, g.partiesOf = listed.Unwrap(), listed.PartiesOf
-	}
 	if source == SourceSTIX || source == SourceMISP {
 		err = report.readIndicatorReports(r, g, time.Now())
 	} else {
