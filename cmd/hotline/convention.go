@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -210,14 +211,24 @@ func (a *app) showConventionDraft(d *ceremony.ConventionDraft, draftPath, signed
 	}
 	v := draftView{Draft: draftPath, Document: signedPath, Version: d.Convention.Version, Hash: hash.String(),
 		From: int64(d.Convention.ValidFrom), Missing: d.WaitsFor()}
+	if c := &d.Convention; c.Terms.Threshold > uint64(len(c.Questions)) {
+		fmt.Fprintf(a.err, "hotline: warning: the threshold is %d answers of yes, but there are %d questions, so the "+
+			"answers never make a case notifiable: lower the threshold, or add questions\n", c.Terms.Threshold, len(c.Questions))
+	}
 	return a.printJSONOrText(v, func(w io.Writer) {
 		fmt.Fprintf(w, "version %d, hash of the content %s\nvalid from %s\n", v.Version, v.Hash,
 			view.Clock(d.Convention.ValidFrom))
-		if signedPath != "" {
+		absent := slices.DeleteFunc(d.Convention.Voters(), func(p hotline.Party) bool {
+			return slices.ContainsFunc(d.Signers, func(s ceremony.ConventionSigner) bool { return s.Party == p })
+		})
+		switch {
+		case signedPath == "":
+			fmt.Fprintf(w, "%s waits for the signature of %s\n", draftPath, strings.Join(v.Missing, ", "))
+		case len(absent) > 0:
+			fmt.Fprintf(w, "enough parties have signed, without %s: %s\n", strings.Join(hotline.Strings(absent), ", "), signedPath)
+		default:
 			fmt.Fprintf(w, "every party has signed: %s\n", signedPath)
-			return
 		}
-		fmt.Fprintf(w, "%s waits for the signature of %s\n", draftPath, strings.Join(v.Missing, ", "))
 	})
 }
 

@@ -155,7 +155,7 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 	if err := c.storeDocument(signed.Raw); err != nil {
 		return err
 	}
-	c.People.Tell("    Every party has signed. Id of the convention: %s", signed.ID)
+	c.People.Tell("    All signatures are there. Id of the convention: %s", signed.ID)
 	return os.Remove(path)
 }
 
