@@ -17,16 +17,19 @@ func init() { nightChecks = append(nightChecks, func() nightCheck { return new(a
 // evader returns the party that evades in this night, and then keeps its log back.
 func (n *night) evader() *party { return n.parties[n.seed%uint64(len(n.parties))] }
 
-// evade lets the evading party ignore a FLASH, sit on a detection, or go off line.
+// evade lets the evading party ignore a FLASH, sit on a detection, talk away traffic that goes on,
+// or go off line.
 func (n *night) evade(*party) {
 	p := n.evader()
-	switch peer := n.peerOf(p); n.roll(5) {
+	switch peer := n.peerOf(p); n.roll(7) {
 	case 0, 1:
 		n.write(peer, hotline.KindText, "", officer.Answers{"to": {string(p.Code)}, "precedence": {"FLASH"}})
 		n.asleep[p] = max(n.asleep[p], n.now()+n.minutes(15, 40))
 		n.note("%s lets its desk wait until %s", p.Code, clockTime(n.asleep[p]))
 	case 2, 3:
 		n.warnLate(p)
+	case 4, 5:
+		n.replyAgain(p, peer)
 	default:
 		n.cutAllLines(p)
 		for _, q := range n.parties {
@@ -49,6 +52,24 @@ func (n *night) warnLate(p *party) {
 		}
 		subject, given = n.sent[before].ID.String(), nil
 	}
+}
+
+// replyAgain answers a victim's word that traffic continues with another reply.
+func (n *night) replyAgain(p, victim *party) {
+	inquiry := n.send(victim, hotline.KindInquiry, "", officer.Answers{"to": {string(p.Code)}, "request": {"stop"}})
+	if inquiry == nil {
+		return
+	}
+	id := inquiry.ID.String()
+	reply := n.send(p, hotline.KindReply, id, officer.Answers{"outcome": {"stop=done"}, "disposition": {"interim"}})
+	if reply == nil {
+		return
+	}
+	n.send(victim, hotline.KindInformation, "", officer.Answers{"re": {id}, "traffic": {"continues"}, "to": {string(p.Code)}})
+	if n.chance(50) {
+		n.send(p, hotline.KindRetract, reply.ID.String(), nil)
+	}
+	n.send(p, hotline.KindReply, id, officer.Answers{"outcome": {"stop=not-found"}, "disposition": {"final"}})
 }
 
 // auditIsFair checks that the audit blames no party for what it did not do, and reports each lapse
@@ -117,6 +138,7 @@ func (c *auditIsFair) judge(n *night) (list []breach) {
 				c.checkOtherFindings(h, p)
 			}
 			c.checkExport(h)
+			h.checkContinuingTraffic()
 		}
 		list = append(list, h.breaches...)
 	}
@@ -197,7 +219,7 @@ func (h *handIn) checkLapses(p *party, whole bool) {
 }
 
 func (c *auditIsFair) checkOtherFindings(h *handIn, p *party) {
-	if h.count(p, "broken", "broken-by-either", "not-judged", "root-unconfirmed") > 0 ||
+	if h.count(p, "broken", "broken-by-either", "not-judged", "root-unconfirmed", "lost-log") > 0 ||
 		p != h.evader() && h.count(p, "no-export", "stale-export", "partial-export") > 0 {
 		h.fail("an honest log is not doubted", p, "%+v; %q", h.findings[p.Code], h.report.NotJudged)
 	}
@@ -227,7 +249,39 @@ func (c *auditIsFair) checkOtherFindings(h *handIn, p *party) {
 	})
 }
 
-// checkExport checks that the evading party's section says what it has handed in.
+// checkContinuingTraffic checks that the evading party's section holds each victim's last word that
+// traffic continues, unless the victim has retracted something in that case.
+func (h *handIn) checkContinuingTraffic() {
+	p := h.evader()
+	for _, victim := range h.parties {
+		last, retracted := map[hotline.ID]*hotline.Statement{}, map[hotline.CaseID]bool{}
+		requests := map[hotline.ID]bool{}
+		for _, e := range h.logs[victim.Code] {
+			if _, sent := e.Content.(*hotline.Sent); !sent || !slices.Contains(e.Statement.Header.To, p.Code) {
+				continue
+			}
+			switch st := e.Statement; {
+			case len(st.Header.Requests) > 0:
+				requests[st.ID] = true
+			case st.Header.Confirms != 0 && requests[*st.Header.Re]:
+				last[*st.Header.Re] = st
+			case st.Header.Kind == hotline.KindRetract:
+				retracted[*st.InCase()] = true
+			}
+		}
+		for _, st := range last {
+			if st.Header.Confirms == hotline.TrafficContinues && !retracted[*st.InCase()] &&
+				!slices.ContainsFunc(h.findings[p.Code], func(f audit.Finding) bool {
+					return f.Code == "traffic-continues" && (f.MoreCases || slices.Contains(f.Cases, st.InCase().Key()))
+				}) {
+				h.fail("only the victim withdraws its word", p, "%s", describe(st))
+			}
+		}
+	}
+}
+
+// checkExport checks that the evading party's section says what it has handed in, and that this
+// withholds the all-clear.
 func (c *auditIsFair) checkExport(h *handIn) {
 	p, overtaken := h.evader(), false
 	h.received(p, func(_ *party, _ *hotline.Statement, tender *hotline.Receipt) {
@@ -237,7 +291,9 @@ func (c *auditIsFair) checkExport(h *handIn) {
 	if h.what == "an old log" && overtaken {
 		want = "stale-export"
 	}
-	if want != "" && h.count(p, want) == 0 {
-		h.fail("a log that is kept back is named", p, "no %s among %+v", want, h.findings[p.Code])
+	if want != "" && !slices.ContainsFunc(h.findings[p.Code], func(f audit.Finding) bool {
+		return string(f.Code) == want && f.Withholds
+	}) {
+		h.fail("a log that is kept back withholds the all-clear", p, "no %s among %+v", want, h.findings[p.Code])
 	}
 }
