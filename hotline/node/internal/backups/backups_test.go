@@ -56,8 +56,10 @@ func TestPruneKeepsWhatExistsNowhereElse(t *testing.T) {
 		t.Errorf("left %q, want %q", left, want)
 	}
 	newest := filepath.Join(string(f), "2027-01-05T000000Z")
-	if Newest(string(f)) != newest || Newest(newest) != newest {
-		t.Errorf("the newest is %s", Newest(string(f)))
+	for _, dir := range []string{string(f), newest} {
+		if got, err := Newest(dir); got != newest || err != nil {
+			t.Errorf("the newest in %s is %s, %v", dir, got, err)
+		}
 	}
 }
 
