@@ -263,7 +263,7 @@ func (r *reader) raw(line string) int {
 // Promise: the record service answers excess requests with "retry later" and closes excess
 // connections. Neither delays officers or the node's shutdown.
 func TestRecordIsBounded(t *testing.T) {
-	t.Parallel()
+	// not parallel: it must send faster than the limit
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a := w.parties["XA"]
 	r := w.publish(a, 0)
