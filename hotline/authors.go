@@ -42,7 +42,7 @@ func (d *SignedDirectory) checkOfficerAuthors(h *Header, rules *Rules, t Time) e
 			return Refuse(CodeExpired, "the key of %s is not valid at this time", o.Name)
 		}
 		for _, other := range people {
-			if other.Name == o.Name || (!o.Person.IsZero() && o.Person == other.Person) {
+			if o.IsSamePerson(other) {
 				return Refuse(CodeSameOfficer, "%s and %s are the same person: another person must sign as well",
 					other.Name, o.Name)
 			}
@@ -58,4 +58,10 @@ func (d *SignedDirectory) checkOfficerAuthors(h *Header, rules *Rules, t Time) e
 		return Refuse(CodeRole, "the authors of %s share no role of %v", rules.Name, rules.Authors[0])
 	}
 	return nil
+}
+
+// IsSamePerson reports whether two entries of a directory belong to one person, who cannot give
+// both signatures of a statement.
+func (o *Officer) IsSamePerson(other *Officer) bool {
+	return o.Name == other.Name || !o.Person.IsZero() && o.Person == other.Person
 }

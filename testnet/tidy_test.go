@@ -168,8 +168,9 @@ func loadRepository(t *testing.T) *repository {
 	return r
 }
 
+// trackedFiles lists the files that git has, and the new ones that it would add.
 func trackedFiles(root string) ([]string, error) {
-	list := exec.Command("git", "ls-files", "-z")
+	list := exec.Command("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
 	list.Dir = root
 	out, err := list.Output()
 	if err != nil {

@@ -33,17 +33,17 @@ var adviserTask = officerTask{hotline.ActInform, "give a finding (authority)", h
 // directory revokes it, whatever the date of the revocation.
 func isOfficerActive(o *hotline.Officer, t hotline.Time) bool { return o.Revoked == 0 && o.InForce(t) }
 
-// hasEnoughSigners reports whether each required signature can come from a different officer who is
-// active at t. usedOfficers holds the indexes of the officers already chosen.
+// hasEnoughSigners reports whether each required signature can come from a different person who is
+// active at t, besides those already chosen.
 func hasEnoughSigners(officers []hotline.Officer, rolesPerSignature [][]hotline.Role, t hotline.Time,
-	usedOfficers ...int) bool {
+	chosen ...*hotline.Officer) bool {
 	if len(rolesPerSignature) == 0 {
 		return true
 	}
 	for i := range officers {
 		if o := &officers[i]; isOfficerActive(o, t) && o.Has(rolesPerSignature[0]...) &&
-			!slices.Contains(usedOfficers, i) &&
-			hasEnoughSigners(officers, rolesPerSignature[1:], t, append(usedOfficers, i)...) {
+			!slices.ContainsFunc(chosen, o.IsSamePerson) &&
+			hasEnoughSigners(officers, rolesPerSignature[1:], t, append(chosen, o)...) {
 			return true
 		}
 	}
@@ -62,6 +62,22 @@ func (c *readinessChecker) tasksLackingOfficers(t hotline.Time) (list []officerT
 		if c.Convention.May(c.Directory.Party, j.act) && !hasEnoughSigners(c.Directory.Officers, j.signers, t) {
 			list = append(list, j)
 		}
+	}
+	return append(list, c.seatsLackingLiaison(t)...)
+}
+
+// seatsLackingLiaison returns the seats for which nobody can acknowledge at t, although the party
+// has a liaison. The other seat acts only for a vacant seat, and a key with a future revocation
+// keeps its seat filled while the nodes already disconnect it.
+func (c *readinessChecker) seatsLackingLiaison(t hotline.Time) (list []officerTask) {
+	var served hotline.Seats
+	for i := range c.Directory.Officers {
+		if o := &c.Directory.Officers[i]; o.Has(hotline.Liaison) && isOfficerActive(o, t) {
+			served |= o.Among(hotline.BothSeats)
+		}
+	}
+	if left := hotline.BothSeats &^ served &^ c.Directory.VacantSeats(t); served != 0 && left != 0 {
+		list = append(list, officerTask{what: "acknowledge a warning for " + left.InWords(), severity: Broken})
 	}
 	return list
 }

@@ -91,6 +91,15 @@ func TestFindings(t *testing.T) {
 			f.Directory.Officers[2].Roles = []hotline.Role{hotline.Operator, hotline.Releaser}
 			f.Directory.Officers = f.Directory.Officers[:3]
 		}, "broken no-officer", "release an alert"},
+		{"one person has two names", func(f *ready.Facts) {
+			f.Directory.Officers[2].Person, f.Directory.Officers[3].Person = hotline.ID{1}, hotline.ID{1}
+		}, "broken no-officer", "release an alert"},
+		{"a seat's only liaison revoked for next week", func(f *ready.Facts) {
+			second := f.Directory.Officers[1]
+			second.Name, second.Seat, second.Revoked = "XA-L2", hotline.Technical, now+7*day
+			f.Directory.Officers[1].Seat = hotline.Diplomatic
+			f.Directory.Officers = append(f.Directory.Officers, second)
+		}, "broken no-officer", "for the technical seat"},
 		{"an observer has no such jobs", func(f *ready.Facts) {
 			f.Convention.Parties[0].Observer, f.Directory.Officers, f.Nodes[0].Channels = true, nil, nil
 		}, "", ""},

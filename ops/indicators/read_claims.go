@@ -486,22 +486,18 @@ func formatTLP(t hotline.TLP) string {
 	return t.String()
 }
 
-// These patterns match whole tags, so that "pentest" or "server called by the victim" hide nothing.
-var (
-	exerciseTag = regexp.MustCompile(`(?i)^(exercise:.*|((hotline:)?status[:=])?"?(exercise|test)"?)$`)
-	benignTag   = regexp.MustCompile(`(?i)^(benign|false[ _-]positive(:confirmed="?true"?)?)$`)
-	victimTag   = regexp.MustCompile(`(?i)^(misp:category="?targeting data"?|(diamond-model:)?` +
-		`(victim|target|targeted[ _-](ip|host|server|system))('?s)?` +
-		`([ _-](ip|address|host|server|system|machine|network))*)$`)
-)
+// victimTag matches whole tags, so that "server called by the victim" hides nothing.
+var victimTag = regexp.MustCompile(`(?i)^(misp:category="?targeting data"?|(diamond-model:)?` +
+	`(victim|target|targeted[ _-](ip|host|server|system))('?s)?` +
+	`([ _-](ip|address|host|server|system|machine|network))*)$`)
 
 // exclusionReasonFromTags returns the reason why these tags exclude a part of a report from
 // detection, or "".
 func exclusionReasonFromTags(tags []string) string {
 	switch {
-	case slices.ContainsFunc(tags, exerciseTag.MatchString):
+	case slices.ContainsFunc(tags, reading.IsExerciseTag):
 		return whyExercise
-	case slices.ContainsFunc(tags, benignTag.MatchString):
+	case slices.ContainsFunc(tags, reading.IsBenignTag):
 		return whyBenign
 	}
 	return ""

@@ -14,8 +14,12 @@ import (
 	"example.org/hotline/ops/sensor"
 )
 
+// threatReports are the formats in which other teams report, and so restrict, an address.
+var threatReports = []string{sensor.SourceSTIX, sensor.SourceMISP, sensor.SourceXARF,
+	sensor.SourceShadowserver, sensor.SourceIntelMQ}
+
 func isFromThreatReport(h *hotline.Hit) bool {
-	return h != nil && (h.Source == sensor.SourceSTIX || h.Source == sensor.SourceMISP || h.Source == sensor.SourceXARF)
+	return h != nil && slices.Contains(threatReports, h.Source)
 }
 
 // tlpBySourceAddress maps each address to the strictest TLP label that imported reports give it. A

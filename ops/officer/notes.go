@@ -142,7 +142,7 @@ func (s *Signer) Note(ctx context.Context, n NewNote) (*view.Notebook, error) {
 		}
 		b, failed := s.Note(ctx, NewNote{Case: n.Case, Status: n.Status, Act: hotline.NoteWrites, Text: n.Text})
 		if failed == nil {
-			s.warn(withHint(err, "your text is kept as a note"))
+			s.warn(withHint(err, "your text is kept as a note: hotline note "+n.Case.ID.Short()+" shows it"))
 		}
 		return b, failed
 	case code == hotline.CodeMalformed:

@@ -279,3 +279,16 @@ func BenchmarkShadowserver(b *testing.B) {
 		})
 	}
 }
+
+// Promise: XARF's exercises and false alarms make no hit, however STIX or MISP would tag them.
+func TestFeedsSkipExercises(t *testing.T) {
+	t.Parallel()
+	for _, member := range []string{`"tags":["exercise"]`, `"tags":["test"]`, `"tags":["exercise:generic"]`,
+		`"tags":["status:exercise"]`, `"tags":["hotline:status=exercise"]`, `"tags":["false-positive"]`,
+		`"description":"EXERCISE, take no action."`} {
+		text := strings.Replace(xarfDoc, `"tags":["tlp:green","tlp:red"]`, member, 1)
+		if r, got := readNamed(t, SourceXARF, "report.json", text); len(r.Hits) > 0 {
+			t.Errorf("%s: %s", member, got)
+		}
+	}
+}

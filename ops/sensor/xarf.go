@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/reading"
 )
 
 // xarfTypes gives the incident type for the types of XARF 4. Any other type is misuse that is no
@@ -72,6 +73,7 @@ func (d *xarfDecoder) decode(raw []byte) (*observation, error) {
 	o := &d.seen
 	*o = observation{named: true, sensor: cmp.Or(d.opt.Sensor, d.reporterName()), notes: severity}
 	o.readMarks(d.tableReader)
+	o.marks.ReadTitle(d.cellText("description"))
 	err = o.readEndpoints(d.tableReader, []string{"source_identifier"}, []string{"source_port"},
 		[]string{"destination_ip"}, []string{"destination_port"})
 	if err == nil && !o.from.IsValid() {
@@ -124,7 +126,7 @@ func isNonAddressSource(source string) bool {
 }
 
 // readTags returns the incident type and the severity from an XARF report's tags, in the
-// form that Hotline writes them. It returns errNothing for an exercise or a test.
+// form that Hotline writes them. It returns errNothing for an exercise, a test or a false alarm.
 func (d *xarfDecoder) readTags() (incidentType string, severityFlag noteFlags, err error) {
 	var tags []string
 	if m := d.members["tags"]; m.kind != 0 && json.Unmarshal(m.raw, &tags) != nil {
@@ -132,7 +134,7 @@ func (d *xarfDecoder) readTags() (incidentType string, severityFlag noteFlags, e
 	}
 	for _, tag := range tags {
 		switch name, value, _ := strings.Cut(strings.ToLower(tag), ":"); {
-		case name == "status" && (value == "exercise" || value == "test"):
+		case reading.IsExerciseTag(tag), reading.IsBenignTag(tag):
 			return "", 0, errNothing
 		case name == "rsit" && value != "undetermined" && slices.Contains(hotline.FactCodes["incident"], value):
 			incidentType = value

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/internal/request"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/page"
 )
@@ -117,5 +118,14 @@ func TestSetupRecordsWhereEnvelopesGo(t *testing.T) {
 	run(t, d, given, false)
 	if settings, _, err := officer.Load(filepath.Join(d, "XD-O1")); err != nil || settings.SendTo["XA"] != "hotline@xa.test" {
 		t.Errorf("%+v, %v", settings, err)
+	}
+}
+
+// Promise: setup can configure each service that has a preset.
+func TestSetupConfiguresPagesOfEveryPreset(t *testing.T) {
+	for _, preset := range request.Presets() {
+		if services[preset] == nil {
+			t.Errorf("add the questions for %s to services", preset)
+		}
 	}
 }

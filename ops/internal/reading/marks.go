@@ -138,6 +138,18 @@ func (m *Marks) ReadStatus(value string) bool {
 	return found != "" || strings.EqualFold(value, hotline.Actual.String())
 }
 
+// These patterns match whole tags, so that "pentest" hides nothing.
+var (
+	exerciseTag = regexp.MustCompile(`(?i)^(exercise:.*|((hotline:)?status[:=])?"?(exercise|test)"?)$`)
+	benignTag   = regexp.MustCompile(`(?i)^(benign|false[ _-]positive(:confirmed="?true"?)?)$`)
+)
+
+// IsExerciseTag reports whether a tag of a report says that it describes an exercise or a test.
+func IsExerciseTag(tag string) bool { return exerciseTag.MatchString(tag) }
+
+// IsBenignTag reports whether a tag of a report says that it describes no attack.
+func IsBenignTag(tag string) bool { return benignTag.MatchString(tag) }
+
 // These lines of a signed statement say what its rows have no field for.
 const (
 	AnswerNote = "direction unconfirmed: the source answered a request of the target, so it may be the victim"

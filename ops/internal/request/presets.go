@@ -119,7 +119,8 @@ func New(preset string, overrides Template) (*Template, error) {
 	default:
 		fixed, _, _ := strings.Cut(t.URL, "{")
 		fixed, _, _ = strings.Cut(fixed, "?")
-		if strings.Contains(overrides.URL, "?") || fixed != "/" && strings.Contains(overrides.URL+"/", fixed) {
+		_, server, _ := strings.Cut(overrides.URL, "//") // so that no host is taken for the path
+		if strings.Contains(overrides.URL, "?") || fixed != "/" && strings.Contains(server+"/", fixed) {
 			return nil, fmt.Errorf("url: the preset appends %s: write only the server, like https://%s.example.org",
 				fixed, preset)
 		}
