@@ -83,6 +83,11 @@ func (c *Ceremony) openPartyFolder() error {
 // signs the directory, then refreshes the folders. The result's Next says how to import the
 // directory; callers add their own steps.
 func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
+	unlock, err := c.lock()
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
 	if err := c.openPartyFolder(); err != nil {
 		return nil, err
 	}
@@ -99,7 +104,8 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 	if err == nil && j.signed != nil {
 		err = j.signed()
 	}
-	if err != nil && !errors.Is(err, errNoChange) {
+	unchanged := errors.Is(err, errNoChange)
+	if err != nil && !unchanged {
 		return nil, err
 	}
 	if err := errors.Join(c.writeBuildInfo(), c.writeFolders()); err != nil {
@@ -114,7 +120,12 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 	if err := os.Remove(c.pathInFolder(jobFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	return c.summarizeSignedDirectory()
+	r, err := c.summarizeSignedDirectory()
+	if err == nil && unchanged {
+		r.Next[0].Text = fmt.Sprintf("Nothing new was signed, so there is nothing to do unless directory %d has not "+
+			"been imported yet. If it has not: %s", r.Number, r.Next[0].Text)
+	}
+	return r, err
 }
 
 // isJobEditSaved reports whether an earlier run of j has saved its edit.

@@ -27,6 +27,11 @@ const recoveryGap = 100
 // recoveryRecordFile comes from hotlined recover. absent must name each party that has not said
 // which head it holds.
 func (c *Ceremony) CloseLog(recoveryRecordFile string, absent []hotline.Party) (*Changed, error) {
+	unlock, err := c.lock()
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
 	r, err := recovery.Read(recoveryRecordFile)
 	if err != nil {
 		return nil, err

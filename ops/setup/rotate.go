@@ -211,6 +211,11 @@ func (c *Ceremony) OrderSealingKeyDestroyed(directoryNumber uint64) (*Changed, e
 
 // DeleteSealingKeyCopies removes a key that is ordered destroyed from the party's folder.
 func (c *Ceremony) DeleteSealingKeyCopies(directoryNumber uint64) (*Changed, error) {
+	unlock, err := c.lock()
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
 	if err := c.openPartyFolder(); err != nil {
 		return nil, err
 	}

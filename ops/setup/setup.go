@@ -113,6 +113,7 @@ type Ceremony struct {
 	away          map[string]bool // nodes and officers whose folders were moved off this machine
 	// for a party without nodes, the address to which each party's envelopes go
 	sendTo map[string]string
+	locked bool // this run holds the folder's lock
 }
 
 // Result is the state of a party after a run.
@@ -150,6 +151,17 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		}
 		c.Dir = strict.Party(c.Given.Party)
 	}
+	if there, err := exists(c.Dir); err == nil && !there {
+		if err := os.MkdirAll(c.Dir, 0o700); err != nil { // only a folder that exists can be locked
+			return r, err
+		}
+		defer os.Remove(c.Dir) // succeeds only if the run has written nothing
+	}
+	unlock, err := c.lock()
+	if err != nil {
+		return r, err
+	}
+	defer unlock()
 	if party := c.partyAwaitingKeyBackup(); party != "" {
 		r.Party, r.Next = string(party), "Return each copy of the root key to its safe."
 		return r, c.ensureRootKeyBackup()

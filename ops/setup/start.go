@@ -92,8 +92,14 @@ func (n *Node) Start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	unlock, err := lockFolder(n.Dir, n.Tell)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	answer := checkHealth(ctx, cfg)
-	if (answer == nil || errors.As(answer, new(unhealthy))) && hasNeverRun(cfg) {
+	waits := errors.As(answer, new(unhealthy))
+	if (answer == nil || waits) && hasNeverRun(cfg) {
 		return fmt.Errorf("another node answers on %s: stop the node that %s replaces, or change [metrics] listen",
 			cfg.Metrics.Listen, cfg.Node)
 	}
@@ -109,6 +115,10 @@ func (n *Node) Start(ctx context.Context) error {
 	if managed, err := exists(packaged.systemd); err != nil || managed {
 		return errors.Join(err, n.startService(ctx, cfg, packaged))
 	}
+	if waits {
+		n.Tell("    node %s runs already, and waits: %v", cfg.Node, answer)
+		return nil
+	}
 	first := hasNeverRun(cfg)
 	if first {
 		if err := n.closeSecrets(cfg); err != nil {
@@ -121,15 +131,21 @@ func (n *Node) Start(ctx context.Context) error {
 	if first {
 		n.sendTestPages(ctx, cfg, n.Dir)
 	}
+	pidPath := filepath.Join(n.Dir, pidFile)
+	earlierPID, _ := os.ReadFile(pidPath) // there is none before the first start
 	ended, err := n.spawnDaemon()
 	if err != nil {
 		return err
 	}
 	if err := n.awaitHealthy(ctx, cfg, ended); err != nil {
+		if errors.As(err, new(*exec.ExitError)) && len(earlierPID) > 0 {
+			// The cause may be the earlier process, which runs but does not answer.
+			err = errors.Join(err, os.WriteFile(pidPath, earlierPID, 0o600))
+		}
 		return fmt.Errorf("node %s does not start: %w: %s", cfg.Node, err, n.lastLogLine())
 	}
 	n.Tell("    node %s runs, log %s\n    Without systemd it is a process of yours. After a reboot: hotline node start %s. To end it: kill $(cat %s)",
-		cfg.Node, filepath.Join(n.Dir, logFile), strict.Shell(n.Dir), strict.Shell(filepath.Join(n.Dir, pidFile)))
+		cfg.Node, filepath.Join(n.Dir, logFile), strict.Shell(n.Dir), strict.Shell(pidPath))
 	return nil
 }
 

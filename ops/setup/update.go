@@ -21,6 +21,11 @@ const refusedExt = ".refused"
 // UpdateFolder brings an old copy of the party's folder up to date. from is a folder with the
 // documents that the group has accepted. It signs nothing, and destroys no key.
 func (c *Ceremony) UpdateFolder(from string) (*Changed, error) {
+	unlock, err := c.lock()
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
 	if err := c.openPartyFolder(); err != nil {
 		return nil, err
 	}
