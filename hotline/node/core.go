@@ -59,7 +59,8 @@ func (n *Node) initLeader() {
 		lock: make(chan struct{}, 1), entries: map[ticketID]uint64{}}
 	n.leader = &leader{store: n.store, group: n.group, docs: n.docs, deliverer: &n.peers.deliverer,
 		pager: n.local.pager, checker: &n.local.checker, log: n.log, now: n.now,
-		compose: n.composer.Compose, maySign: n.heads.MaySign, recordVoters: n.members.RecordVoters,
+		compose: n.composer.Compose, maySign: n.heads.MaySign, unconfirmed: n.heads.IsUnconfirmed,
+		recordVoters: n.members.RecordVoters,
 		tasks: []func(context.Context){n.members.Run, n.local.pager.RunLadders, n.pageBeyondLadders,
 			n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run,
 			n.local.collector.Outside.Run, n.local.heartbeat.Run},

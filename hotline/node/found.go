@@ -63,8 +63,10 @@ func mayBootstrap(cfg *config.Config, raftStateExists bool, groupSize int) (bool
 	case groupSize == 1:
 		return true, nil
 	}
-	return false, fmt.Errorf("data directory %s is empty and the group has %d nodes: if the group is new, start each of them once with hotline node start NODE --new-group, or run hotlined found; "+
-		"a node that lost its disk returns under a new name with join = true", cfg.Data, groupSize)
+	return false, fmt.Errorf("data directory %s is empty and the group has %d nodes: "+
+		"if this node has lost its disk, run hotline node replace %s where the root key is: it returns under a new name with join = true; "+
+		"if most nodes have, see hotlined recover --help; only if the group is new and has never run, start each node once with "+
+		"hotline node start NODE --new-group, or run hotlined found", cfg.Data, groupSize, cfg.Node)
 }
 
 // writeBootstrapMarker creates the file that allows founding the group, so that the next start may

@@ -31,6 +31,7 @@ type leader struct {
 
 	compose      composeFunc
 	maySign      func() error
+	unconfirmed  func() bool
 	recordVoters func(context.Context) error
 	// Each task runs on its own goroutine during a term, so it never delays a warning or a
 	// deadline.
@@ -149,8 +150,26 @@ func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
 			l.log.Warn("the new leader cannot commit yet, and tries again", "why", err)
 			logged = true
 		}
+		l.handOverIfRestored(ctx)
 	}
 	return false
+}
+
+// handOverIfRestored gives up the lead of a restored node that cannot sign. Such a node adds no
+// members, so if it has any, it was started beside a running group, which works without it.
+//
+// Any other leader that cannot sign stays: its successor would have the same log, might not have
+// heard of the lost entries, and would fork it.
+func (l *leader) handOverIfRestored(ctx context.Context) {
+	if !l.unconfirmed() || len(l.group.OtherNodes()) == 0 || !sleep.For(ctx, time.Second) {
+		return
+	}
+	if err := l.group.TransferLeadership(ctx); err != nil {
+		l.log.Debug("this restored node could not hand over leadership", "why", err)
+		return
+	}
+	l.log.Warn("this node was restored beside a running group, and has handed over leadership: " +
+		"stop it, and run hotline node replace where the root key is")
 }
 
 // bootstrapLedger writes what the ledger lacks: the genesis entry, the voters, and the documents of

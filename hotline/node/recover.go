@@ -26,7 +26,8 @@ import (
 
 // Recover takes a stopped node as far through the recovery from total loss as is possible now.
 // Progress is saved in the data directory, so each call resumes the previous one. It returns the
-// stage reached and the recovery record, which is nil at stage Joining.
+// stage reached and the recovery record, which is nil at stage Joining. Except to join, it refuses
+// while another node of the group runs.
 func Recover(ctx context.Context, cfg *config.Config, o recovery.Order,
 	passphrase []byte) (recovery.Stage, *recovery.Record, error) {
 	record, err := recovery.ReadFromDataDir(cfg.Data)
@@ -44,6 +45,16 @@ type recoverer struct {
 	log        *slog.Logger
 	record     *recovery.Record
 	docs       *ceremony.Documents
+	alone      bool // this run has found the group's other nodes stopped
+}
+
+// requireAlone asks once in each run whether another node of the group runs. It needs r.docs.
+func (r *recoverer) requireAlone(ctx context.Context) (err error) {
+	if !r.alone {
+		err = requireGroupStopped(ctx, r.cfg, r.ownDirectory())
+		r.alone = err == nil
+	}
+	return err
 }
 
 func (r *recoverer) ownDirectory() *hotline.SignedDirectory {
@@ -65,7 +76,10 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 	case o.NoBackup && r.record != nil && r.record.Backup != nil:
 		return "", errors.New("this recovery began with a backup: leave out --no-backup")
 	}
-	if err := r.initDataDir(o); err != nil {
+	if err := r.initDataDir(ctx, o); err != nil {
+		return "", err
+	}
+	if err := r.requireAlone(ctx); err != nil { // a node may have been started since the last run
 		return "", err
 	}
 	r.recordAbsentParties(r.record) // new documents may have added or removed a party
@@ -96,7 +110,7 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 	case recovery.Opened:
 		opened := *r.record
 		opened.Opened = r.ownDirectory().Generation
-		return stage, r.replaceDataDir(nil, &opened)
+		return stage, r.replaceDataDir(ctx, nil, &opened)
 	}
 	return stage, nil
 }
@@ -144,7 +158,7 @@ func (r *recoverer) prepareNodeToJoin(documents []string) error {
 }
 
 // initDataDir fills the data directory, unless an earlier run has done so from the same backup.
-func (r *recoverer) initDataDir(o recovery.Order) error {
+func (r *recoverer) initDataDir(ctx context.Context, o recovery.Order) error {
 	// The data directory must be empty, unless it holds a recovery in progress or a restored node.
 	// A restored node has signed nothing, so its data may be replaced.
 	if _, err := os.Stat(filepath.Join(r.cfg.Data, recovery.RestoredFile)); r.record == nil && err != nil {
@@ -155,7 +169,7 @@ func (r *recoverer) initDataDir(o recovery.Order) error {
 	if o.Backup != "" {
 		dir, err := backups.Newest(o.Backup)
 		if err == nil {
-			err = r.initFromBackup(dir, o.Documents)
+			err = r.initFromBackup(ctx, dir, o.Documents)
 		}
 		if err != nil {
 			return err
@@ -167,7 +181,7 @@ func (r *recoverer) initDataDir(o recovery.Order) error {
 	if err := CheckKeys(r.cfg, r.docs, r.passphrase); err != nil {
 		return err
 	}
-	return r.replaceDataDir(nil, r.newRecoveryRecord())
+	return r.replaceDataDir(ctx, nil, r.newRecoveryRecord())
 }
 
 func (r *recoverer) newRecoveryRecord() *recovery.Record {
@@ -190,7 +204,7 @@ func (r *recoverer) recordAbsentParties(record *recovery.Record) {
 	record.Absent = absent
 }
 
-func (r *recoverer) initFromBackup(dir string, documents []string) error {
+func (r *recoverer) initFromBackup(ctx context.Context, dir string, documents []string) error {
 	note, err := readBackupCheckpoint(dir)
 	if err != nil {
 		return fmt.Errorf("%s is no backup: %w", dir, err)
@@ -224,7 +238,7 @@ func (r *recoverer) initFromBackup(dir string, documents []string) error {
 	for _, x := range s.Suspensions() {
 		record.Suspended = append(record.Suspended, x.Officer)
 	}
-	return r.replaceDataDir(b, record)
+	return r.replaceDataDir(ctx, b, record)
 }
 
 // describeOpenDuties returns one line for each open duty about a statement. People need the list
@@ -246,7 +260,10 @@ func describeOpenDuties(s *ledger.State) (list []string) {
 
 // replaceDataDir creates the data directory of a one-node group from a backup, or with an empty log
 // if b is nil. An existing directory that holds entries is renamed, not deleted.
-func (r *recoverer) replaceDataDir(b *openedBackup, record *recovery.Record) error {
+func (r *recoverer) replaceDataDir(ctx context.Context, b *openedBackup, record *recovery.Record) error {
+	if err := r.requireAlone(ctx); err != nil {
+		return err
+	}
 	data := filepath.Clean(r.cfg.Data)
 	next := data + ".next"
 	if err := os.RemoveAll(next); err != nil { // remove what an interrupted run left behind

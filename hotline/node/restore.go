@@ -2,6 +2,7 @@ package node
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
@@ -18,6 +20,7 @@ import (
 	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/documents"
+	"example.org/hotline/hotline/node/internal/endpoint"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
@@ -31,18 +34,41 @@ import (
 //
 // The node starts a new group of one, and the other nodes of a larger group join with empty
 // directories. The node signs nothing until its peers have said which head of the log they hold
-// (SPEC §7.5), or until ConfirmWithoutPeers was called.
+// (SPEC §7.5), or until ConfirmWithoutPeers was called. Restore uses no network, so the caller must
+// know that no other node of the group runs before it starts this one.
 func Restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*hotline.Backup, error) {
-	b, err := RestoreNewest(cfg, dir, passphrase, log)
+	b, err := restore(cfg, dir, passphrase, log, func(*hotline.SignedDirectory) error { return nil })
 	if err != nil {
 		return nil, err
 	}
 	return b.Manifest, nil
 }
 
-// RestoreNewest is like Restore, and says which backup it took and how old that is. Both take the
-// newest if dir is a folder of backups.
+// RestoreNewest is like Restore, but refuses while another node of the group runs, and says which
+// backup it took and how old that is. Both take the newest if dir is a folder of backups.
 func RestoreNewest(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger) (*BackupInfo, error) {
+	return restore(cfg, dir, passphrase, log, func(own *hotline.SignedDirectory) error {
+		return requireGroupStopped(context.Background(), cfg, own)
+	})
+}
+
+// requireGroupStopped returns an error if another node of the directory runs. Its group would take
+// a restored node for the voter of that name, although that has another log and has forgotten its
+// votes. Even a single node with the old log must not meet the new group.
+func requireGroupStopped(ctx context.Context, cfg *config.Config, own *hotline.SignedDirectory) error {
+	others := slices.DeleteFunc(slices.Clone(own.Nodes), func(n hotline.Node) bool { return n.Name == cfg.Node })
+	running, err := endpoint.RunningNodes(ctx, cfg.Listen, others)
+	if err != nil || len(running) == 0 {
+		return err
+	}
+	return fmt.Errorf("other nodes of %s run (%s), and this node would have another log than they: while a majority "+
+		"of the nodes has its disk, run hotline node replace %s where the root key is; if not, stop those nodes, "+
+		"move their data away, and run this command again", cfg.Party, strings.Join(running, ", "), cfg.Node)
+}
+
+// restore writes the data directory if mayWrite accepts our newest directory.
+func restore(cfg *config.Config, dir string, passphrase []byte, log *slog.Logger,
+	mayWrite func(own *hotline.SignedDirectory) error) (*BackupInfo, error) {
 	dir, err := backups.Newest(dir)
 	if err != nil {
 		return nil, err
@@ -62,8 +88,11 @@ func RestoreNewest(cfg *config.Config, dir string, passphrase []byte, log *slog.
 	if err := requireEmptyDir(cfg.Data); err != nil {
 		return nil, err
 	}
-	if err := kept.writeTo(cfg.Data, raftServerByName(docs.Directory(hotline.Party(cfg.Party)), cfg.Node),
-		log); err != nil {
+	own := docs.Directory(hotline.Party(cfg.Party))
+	if err := mayWrite(own); err != nil {
+		return nil, err
+	}
+	if err := kept.writeTo(cfg.Data, raftServerByName(own, cfg.Node), log); err != nil {
 		return nil, fmt.Errorf("restore: %w", err)
 	}
 	return &BackupInfo{dir, kept.manifest, kept.asOf}, nil
@@ -144,6 +173,9 @@ func openBackup(dir string, docs *ceremony.Documents, own *hotline.SignedDirecto
 	own = findBackupSigningDirectory(raw, docs, own)
 	b, convention := &openedBackup{dir: dir}, docs.Conventions[0].ID
 	if b.manifest, err = hotline.OpenBackup(raw, own.Log); err != nil {
+		if s := peekAtBackupState(dir); s != nil && s.Self().Valid() && s.Self() != own.Party {
+			err = fmt.Errorf("%w: this is a backup of %s: name one of %s", err, s.Self(), own.Party)
+		}
 		return nil, fmt.Errorf("%s: %w", hotline.BackupManifest, err)
 	}
 	if m := b.manifest; m.Party == own.Party && m.Generation < own.Generation {

@@ -108,7 +108,9 @@ var usual = map[Code]Finding{
 	LogTimeAhead: {Severity: Broken, Fix: "check the clocks; log time never goes back (RUNBOOK.md, Clocks)"},
 	LineDown: {Severity: Broken,
 		Fix: "hotline line shows each path; hotline card PARTY has the telephone numbers"},
-	CannotSign: {Severity: Broken, Fix: "if this lasts, see RECOVERY.md, Recover from total loss"},
+	CannotSign: {Severity: Broken,
+		Fix: "if this lasts and a majority of the nodes can sign, stop this node and run hotline node replace; " +
+			"only if none can, see RECOVERY.md, Recover from total loss"},
 	Recovering: {Severity: Broken,
 		Fix: "stop the node if it runs, then run hotlined recover: it prints the next step"},
 	LadderLost:  {Severity: Degraded, Fix: "run hotlined recover on that node: it prints the next step"},

@@ -109,6 +109,14 @@ func (d *Dialer) Dial(ctx context.Context, t Target) (*quic.Conn, error) {
 	return conn, nil
 }
 
+// Answers reports whether the node proves its key on some path before ctx ends. It makes no
+// connection, and needs no t.Cert.
+func (d *Dialer) Answers(ctx context.Context, t Target) bool {
+	race := &dialRace{dialer: d, target: t}
+	race.run(ctx, d.Kinds())
+	return race.winner.Load() != nil
+}
+
 // dialTCPOrProxy opens the TCP connection of the path TCP or Proxy.
 func (d *Dialer) dialTCPOrProxy(ctx context.Context, kind Kind, addr net.Addr) (net.Conn, error) {
 	if kind == Proxy {

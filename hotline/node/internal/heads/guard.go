@@ -95,6 +95,14 @@ func (g *Guard) MaySign() error {
 	return waitingForPeersError(silent, nodeless)
 }
 
+// IsUnconfirmed reports whether this node's log comes from a backup or a recovery, and has not been
+// fit for signing since.
+func (g *Guard) IsUnconfirmed() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.waiting || g.Recovery.InProgress()
+}
+
 // waitingForPeersError returns the refusal of a restored node that still waits for its peers'
 // heads. Parties without nodes can never answer, so the text says how a person ends the wait for
 // them.
