@@ -17,6 +17,7 @@ import (
 func TestRequests(t *testing.T) {
 	t.Parallel()
 	terms := patientTerms()
+	terms.Reply = terms.Alert
 	terms.Acknowledge[hotline.Flash-1] = 2000 // a script waits until this is over
 	runScenes(t, "requests", terms, func(o *testnet.Options) { o.Parties, o.Suite = 3, hotline.Suite3 })
 }

@@ -118,7 +118,7 @@ func commandFor(t *view.Task) string {
 	case t.Subject.IsZero():
 		return "hotline " + cmp.Or(verb, "send "+t.Form.String())
 	default:
-		return "hotline " + cmp.Or(verb, "send "+t.Form.String()) + " " + id
+		return "hotline " + cmp.Or(verb, "send "+t.Form.String()) + " " + t.FormSubject().Short()
 	}
 }
 

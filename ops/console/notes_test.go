@@ -61,3 +61,12 @@ func TestNotesAtAnOlderOrLyingNode(t *testing.T) {
 	})
 	b.Browser.Get(page).Has("The text cannot be read here").Lacks("Do now answer.")
 }
+
+// Promise: the proposed handover tells the next shift that the duty director has been called.
+func TestHandoverNamesAnOpenCall(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	_, notes := b.openCase()
+	b.Browser.Post(notes, "do", "call", "status", "ACTUAL", "note", "They want an answer.").Has("is calling the duty director")
+	b.Until("/shift", "\n  The duty director is called to a case")
+}

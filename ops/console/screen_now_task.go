@@ -73,7 +73,7 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 			t.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Operator)))
 			break
 		}
-		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.Subject.String()
+		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.FormSubject().String()
 		if t.Label = r.translate("take-position"); of.Class == hotline.DutyAlert {
 			t.Label = r.translate("write-warning")
 		} else if of.Class != 0 {

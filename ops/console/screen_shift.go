@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 // shift is the data of shift.html, for one convention.
@@ -25,6 +26,8 @@ type shift struct {
 	Failure       *officer.Failure // why the lists may be incomplete, or nil
 	// the open cases, conversations and questions as text, proposed for the handover
 	Summary string
+
+	calls []desk.Item // the open calls for the duty director
 }
 
 // openQuestion is a question on which parties can still take a position.
@@ -77,9 +80,14 @@ func (s *shift) addCasesAndConversations(r *request, i *conventionSession, statu
 		return hotline.Urgency{Status: x.Status, Precedence: x.Precedence}.Compare(
 			hotline.Urgency{Status: y.Status, Precedence: y.Precedence})
 	})
-	// The next shift must hear of a dispute or a missed deadline, even if its case has just ended.
+	s.calls = slices.DeleteFunc(slices.Clone(view.AttentionFromStatus(status).Items),
+		func(it desk.Item) bool { return it.Cause != desk.CauseDirector })
+	// The next shift must hear of a dispute or a missed deadline, even if its case has just ended,
+	// and of any open call.
 	ended, _ := i.listCases(officer.CaseFilter{Ended: true}, hotline.MaxOpenCases)
-	ended = slices.DeleteFunc(ended, func(c caseLine) bool { return c.Marks == nil || r.now()-c.Changed > recentTalk })
+	ended = slices.DeleteFunc(ended, func(c caseLine) bool {
+		return s.callIn(c.ID) == nil && (c.Marks == nil || r.now()-c.Changed > recentTalk)
+	})
 	lines = append(lines, ended...)
 	s.Cases = r.addTitlesAndDuties(lines[:min(len(lines), maxShiftRows)])
 	s.Omitted = list.Total + len(ended) - len(s.Cases)
@@ -94,6 +102,14 @@ func (s *shift) addCasesAndConversations(r *request, i *conventionSession, statu
 		x.addLatestMessagePreview(r, i)
 		s.Conversations = append(s.Conversations, x)
 	}
+}
+
+// callIn returns the open call for the duty director in a case, or nil.
+func (s *shift) callIn(id hotline.CaseID) *desk.Item {
+	if n := slices.IndexFunc(s.calls, func(it desk.Item) bool { return it.Duty.Case != nil && *it.Duty.Case == id }); n >= 0 {
+		return &s.calls[n]
+	}
+	return nil
 }
 
 func (s *shift) addQuestionsAndDrafts(r *request, i *conventionSession, status *desk.StatusView) error {
@@ -140,7 +156,11 @@ func (s *shift) draftHandoverText(r *request) string {
 	var cases, talks, questions, drafts []string
 	p := r.formatter()
 	for _, c := range s.Cases {
-		cases = append(cases, r.summarizeCase(&c))
+		text := r.summarizeCase(&c)
+		if call := s.callIn(c.ID); call != nil {
+			text += "\n  " + p.Trouble(call) + ". " + p.Advice(call)
+		}
+		cases = append(cases, text)
 	}
 	for _, x := range s.Conversations {
 		line := p.PartyName(x.Party) + ": " + x.Words

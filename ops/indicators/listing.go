@@ -35,6 +35,8 @@ type Listing struct {
 	// TLP is the strictest label under which it was named, up to the first alert or follow-up with
 	// it.
 	TLP hotline.TLP
+	// RetractedBy is the party that has retracted it, if another party still names it in Report.
+	RetractedBy string
 
 	dropped  time.Time // when it ceased to be listed
 	reported bool      // an alert or a follow-up has named it
@@ -181,7 +183,12 @@ func Listings(reports []Report) []Listing {
 	}
 	for by, at := range retracted {
 		// A victim often quotes our rows. Our retraction must show, but cannot clear its own word.
-		if l := &list[place[by.listed]]; !stands[by] && l.State != Retracted && at.After(l.dropped) {
+		l := &list[place[by.listed]]
+		if stands[by] || l.State == Retracted {
+			continue
+		}
+		l.RetractedBy = min(cmp.Or(l.RetractedBy, by.party), by.party)
+		if at.After(l.dropped) {
 			l.State, l.dropped = NoLongerListed, at
 		}
 	}

@@ -107,11 +107,13 @@ func (r *Report) encodeXARF() ([]byte, error) {
 	if sources == nil {
 		return nil, errors.New("no observation names a source address")
 	}
+	var undated reading.Undated
+	undated.Read(r.Traffic.Rows, slices.Concat(r.Indicators, strings.Split(r.Text, "\n")))
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
 	for _, source := range sources {
-		if err := e.Encode(r.xarfReportForSource(rows[source], reporter)); err != nil {
+		if err := e.Encode(r.xarfReportForSource(rows[source], undated, reporter)); err != nil {
 			return nil, err
 		}
 	}
@@ -119,14 +121,23 @@ func (r *Report) encodeXARF() ([]byte, error) {
 }
 
 // xarfReportForSource returns the report on the rows of one source. A provider looks up port and
-// time together, so both come from one row; the evidence lists all rows.
-func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, reporter xarfContact) *xarfReport {
-	row := rows[max(0, slices.IndexFunc(rows, func(row hotline.TrafficRow) bool { return row.SourcePort != 0 }))]
-	first, last := row.First, row.First
+// time together, so both come from one row, if possible one with an observed time. The evidence
+// lists all rows.
+func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, undated reading.Undated, reporter xarfContact) *xarfReport {
 	var lines []byte
 	for _, row := range rows {
+		if lines = fmt.Append(lines, row); undated.Has(row) {
+			lines = append(lines, " (time not observed)"...)
+		}
+		lines = append(lines, '\n')
+	}
+	if observed := slices.DeleteFunc(slices.Clone(rows), undated.Has); len(observed) > 0 {
+		rows = observed
+	}
+	row := rows[max(0, slices.IndexFunc(rows, func(row hotline.TrafficRow) bool { return row.SourcePort != 0 }))]
+	first, last := row.First, row.First
+	for _, row := range rows {
 		first, last = min(first, row.First), max(last, row.First, row.Last)
-		lines = fmt.Appendln(lines, row)
 	}
 	incident := cmp.Or(r.valueOfLabel("incident"), "undetermined")
 	x := &xarfReport{Version: "4.0.0", ID: asVersion4(r.objectUUID("xarf:" + row.Source)), Timestamp: formatTimeMillis(row.First),
@@ -137,12 +148,9 @@ func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, reporter xarfCon
 			r.TLP, row.Source, incident, row),
 		Tags:     []string{mispTLPTag(r.TLP), "rsit:" + incident},
 		Evidence: []xarfEvidence{{"text/plain", "All reported observations of this source, in UTC", lines}}}
-	for _, row := range rows {
-		if note := reading.UndatedNote(row.First); slices.Contains(r.Indicators, note) || strings.Contains(r.Text, note) {
-			x.Description += " Caution, " + note + ", and identifies no subscriber."
-			x.Tags = append(x.Tags, "time:not-observed")
-			break
-		}
+	if undated.Has(row) {
+		x.Description += " Caution, " + reading.UndatedNote(row.First) + ", and identifies no subscriber."
+		x.Tags = append(x.Tags, "time:not-observed")
 	}
 	if slices.Contains(r.Indicators, reading.AnswerNote) {
 		x.Description += " Caution, " + reading.AnswerNote + "."

@@ -163,7 +163,14 @@ func (s *Reader) wouldDraftFulfilDuty(ctx context.Context, h *hotline.Header, du
 		_, assessment, err := s.conn.Find(ctx, duty.Subject.String())
 		return err == nil && history.Overlap(h.To, assessment.Header.Notify)
 	}
-	return *h.Re == duty.Subject && (duty.Peer == "" || slices.Contains(h.To, duty.Peer))
+	if duty.Peer != "" && !slices.Contains(h.To, duty.Peer) {
+		return false
+	}
+	if h.Disposition != 0 && *h.Re != duty.Subject && duty.Case != nil && *h.Case == *duty.Case {
+		_, st, err := s.conn.Find(ctx, duty.Subject.String())
+		return err == nil && *h.Re == view.ToAnswer(h.Kind, st.ID, &st.Header)
+	}
+	return *h.Re == duty.Subject
 }
 
 // fetchTaskStatements fetches the statement that each task is about, starting with the alarms.

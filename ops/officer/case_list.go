@@ -78,11 +78,14 @@ func (f *CaseFile) summarize(self hotline.Party, owed []desk.DutyView) view.Case
 		Precedence: first.Precedence, Subject: first.ID, Opened: first.Time,
 		Changed: f.Entries[len(f.Entries)-1].Time, Owed: owed, Marks: history.Marks(self, f.headers(), owed),
 		Parties: slices.DeleteFunc(slices.Clone(f.parties), func(p hotline.Party) bool { return p == self })}
-	alerted := false
+	alerted, stands := false, false
 	for _, e := range f.Entries {
 		x.Precedence = min(x.Precedence, e.Precedence)
 		if !alerted && (history.IsAlert(e.Kind) || e.verdict == hotline.Notifiable) {
 			x.Subject, alerted = e.ID, history.IsAlert(e.Kind)
+		}
+		if !stands && history.IsAlert(e.Kind) && !f.Retracted(e.from, e.ID) {
+			x.Subject, stands = e.ID, true // it may replace an alert whose title was wrong
 		}
 	}
 	return x

@@ -298,8 +298,11 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history
 	}
 	for n := range c.Owed {
 		if d := &c.Owed[n]; FormFor(d.Class) != nil {
-			s.suggestNextStatement(c, view.CaseAction{Do: "duty", Form: d.Class.FulfilledBy(), About: d.Subject,
-				Party: d.Peer, Duty: d})
+			action := view.CaseAction{Do: "duty", Form: d.Class.FulfilledBy(), About: d.Subject, Party: d.Peer, Duty: d}
+			if e := past.Find(d.Subject); e != nil && e.Statement != nil {
+				action.About = view.ToAnswer(action.Form, e.ID, &e.Statement.Header)
+			}
+			s.suggestNextStatement(c, action)
 		}
 	}
 	return nil

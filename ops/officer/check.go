@@ -18,13 +18,14 @@ import (
 // Check is the result of the check that comes before every signature. A nil Check has found
 // nothing.
 type Check struct {
-	found    check.Result
-	label    hotline.TLP      // the widest label of the statements
-	retracts []*history.Entry // what a correction retracts
-	waiting  []hotline.ID     // drafted reports that a new one does not build on
-	outdated error            // why a draft cannot be released
-	ordered  bool             // the draft is one that a correction can overtake
-	relisted []string         // values that we have taken back as wrong
+	found     check.Result
+	label     hotline.TLP      // the widest label of the statements
+	retracts  []*history.Entry // what a correction retracts
+	elsewhere []*history.Entry // our statements that go on naming what it takes back
+	waiting   []hotline.ID     // drafted reports that a new one does not build on
+	outdated  error            // why a draft cannot be released
+	ordered   bool             // the draft is one that a correction can overtake
+	relisted  []string         // values that we have taken back as wrong
 }
 
 // Addresses returns the victims' addresses that other parties would read, or all that may be such
@@ -76,6 +77,9 @@ func (c *Check) Cautions(b *codebook.Book) (list []string) {
 	if c.found.PassedBack != 0 {
 		say("write.check-passed-back", "source", c.found.PassedBack.String())
 	}
+	for _, x := range c.found.Further {
+		list = append(list, describeFurtherAnswer(b, x))
+	}
 	if c.found.Assessed != 0 {
 		say("write.check-slower", "precedence", c.found.Assessed.String())
 	}
@@ -84,6 +88,9 @@ func (c *Check) Cautions(b *codebook.Book) (list []string) {
 	}
 	if len(c.retracts) > 0 {
 		say("write.check-restates")
+	}
+	for _, e := range c.elsewhere {
+		list = append(list, codebook.Sentence(b.Say("wrong-elsewhere", "id", e.ID.Short(), "parties", view.JoinParties(e.To))))
 	}
 	if len(c.relisted) > 0 {
 		say("write.check-relisted", "list", quoteSome(c.relisted))
@@ -98,6 +105,18 @@ func (c *Check) Cautions(b *codebook.Book) (list []string) {
 		say("write.check-partial")
 	}
 	return list
+}
+
+func describeFurtherAnswer(b *codebook.Book, x check.FurtherAnswer) string {
+	outcome := view.OutcomesAsText(b, []hotline.Outcome{{Request: x.Request, Result: x.Result}}, 0)
+	sentences := []string{b.Text("write.check-further", "party", string(x.Party), "outcome", outcome)}
+	if x.Ground != "" {
+		sentences = append(sentences, b.Word("ground", x.Ground))
+	}
+	if x.Unsaid {
+		sentences = append(sentences, b.Text("write.check-further-unsaid"))
+	}
+	return strings.Join(sentences, " ")
 }
 
 type ownedAddresses struct {
@@ -176,7 +195,8 @@ func (s *Composer) Check(ctx context.Context, m *Message) (*Check, error) {
 	if m.TLP == m.defaultTLP {
 		m.setDefaultTLP(known.Label(m.TLP, bodies...))
 	}
-	c := &Check{label: m.TLP, retracts: m.correction.Retract, waiting: s.waitingReports(ctx, m)}
+	c := &Check{label: m.TLP, retracts: m.correction.Retract, elsewhere: m.correction.Elsewhere,
+		waiting: s.waitingReports(ctx, m)}
 	for _, part := range parts {
 		h := part.Header()
 		h.TLP = m.TLP
@@ -188,8 +208,8 @@ func (s *Composer) Check(ctx context.Context, m *Message) (*Check, error) {
 // compare adds what the check finds in one statement.
 func (c *Check) compare(known *check.Known, h *hotline.Header, body hotline.Body) {
 	known.Statement(&c.found, h, body)
-	if history.IsReport(h.Kind) {
-		again := takenBack(known.Case).ListedIn(&hotline.Statement{Header: *h}, body)
+	if history.IsReport(h.Kind) || h.Kind == hotline.KindInquiry {
+		again := takenBack(known.Trail()...).ListedIn(&hotline.Statement{Header: *h}, body)
 		c.relisted = slices.Compact(slices.Sorted(slices.Values(append(c.relisted, again...))))
 	}
 }
@@ -226,7 +246,10 @@ func (s *Composer) CheckDraft(ctx context.Context, d *view.Draft) (*Check, error
 	if err := s.verifyCorrection(m, d); err != nil {
 		return nil, err
 	}
-	c := &Check{label: h.TLP, retracts: m.correction.Retract, ordered: ordered}
+	if err := s.searchLinkedCases(ctx, m); err != nil {
+		return nil, err
+	}
+	c := &Check{label: h.TLP, retracts: m.correction.Retract, elsewhere: m.correction.Elsewhere, ordered: ordered}
 	for _, part := range append([]*view.Draft{d}, d.Further...) {
 		if !belongsToCorrection(d, part) {
 			c.compare(known, &part.Statement.Header, part.Body)

@@ -169,6 +169,9 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, subjectID 
 		subject = plan.AlertSource(m.known.Case, m.To, subject)
 	}
 	a, subject, err := m.takeOutValues(a, subject)
+	if err == nil {
+		err = s.searchLinkedCases(ctx, m)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -305,6 +308,11 @@ func (s *Composer) copyHeaderFromSubject(ctx context.Context, f *Form, m *Messag
 func (s *Composer) copyHeaderFromStatement(ctx context.Context, f *Form, m *Message,
 	referencedID string) (referencedBody hotline.Body, err error) {
 	v, st, body, err := s.reader.Read(ctx, stripPartyPrefix(referencedID))
+	if st != nil && st.Header.From == s.Party() {
+		if request := view.ToAnswer(f.Kind, st.ID, &st.Header); request != st.ID {
+			v, st, body, err = s.reader.Read(ctx, request.String())
+		}
+	}
 	if err == nil && isFollowUp(f.Kind) && st.InCase() != nil &&
 		(st.Header.From != s.Party() || len(st.Header.To) == 0) {
 		// The officer named the case by a statement that is not ours or has no addressees. Take the

@@ -137,6 +137,27 @@ func (s *Composer) verifyCorrection(m *Message, d *view.Draft) error {
 	return nil
 }
 
+// searchLinkedCases adds to the correction of m, if it has one, our statements that name a wrong
+// value in the cases that an inquiry ties to its own.
+func (s *Composer) searchLinkedCases(ctx context.Context, m *Message) error {
+	if len(m.correction.wrong) == 0 {
+		return nil
+	}
+	linked, err := s.reader.linkedCases(ctx, m.known.Case)
+	for _, l := range linked {
+		c, failed := s.reader.history(ctx, l.ID)
+		if err = failed; err != nil {
+			break
+		}
+		m.correction.Search(c, m.To, m.correction.wrong)
+		m.known.Partial = m.known.Partial || c.Partial
+	}
+	if isSingleStatementError(err) {
+		m.known.Partial, err = true, nil // which the check says
+	}
+	return err
+}
+
 // restates reports whether the supplement itself says all that r would, to the same readers.
 func (m *Message) restates(r *plan.Restatement) bool {
 	facts := cmp.Or(view.IncidentFactsOf(m.Body), new(hotline.Facts))
@@ -175,6 +196,7 @@ func (s *Composer) restatements(m *Message, r *plan.Restatement) ([]*Message, er
 		}
 	}
 	for _, x := range list {
+		x.undated = m.known.Case.Undated()
 		if err := s.setTraffic(x, r.Traffic, x.To, nil); err != nil {
 			return nil, err
 		}

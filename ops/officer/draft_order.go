@@ -84,10 +84,12 @@ func (s *Reader) checkTurnAgain(ctx context.Context, d *view.Draft) error {
 	return checkTurn(c, d, drafts)
 }
 
-// takenBack returns the values that our corrections in a case have named as wrong.
-func takenBack(c *history.Case) (wrong plan.Values) {
-	for _, e := range c.Ours(hotline.KindRetract) {
-		wrong = append(wrong, namedAsWrong(e.Body)...)
+// takenBack returns the values that our corrections in the cases have named as wrong.
+func takenBack(cases ...*history.Case) (wrong plan.Values) {
+	for _, c := range cases {
+		for _, e := range c.Ours(hotline.KindRetract) {
+			wrong = append(wrong, namedAsWrong(e.Body)...)
+		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(wrong)))
 }

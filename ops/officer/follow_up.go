@@ -137,7 +137,14 @@ func (m *Message) takeOutValues(a Answers, inherited hotline.Body) (Answers, hot
 		return nil, nil, SayWrong("", "no-body-to-correct")
 	}
 	rest := all.RemoveFrom(*m.told)
+	wrong.MarkFacts(&rest.Facts)
 	a = maps.Clone(a)
+	proposed := answersFromFacts(&m.told.Facts)
+	for _, name := range []string{"title", "measures", "help-offered"} {
+		if a.Text(name) == proposed.Text(name) {
+			delete(a, name) // the form has only repeated it, so it is inherited
+		}
+	}
 	for _, name := range []string{"indicator", "network"} {
 		if list, ok := a[name]; ok {
 			a[name] = slices.DeleteFunc(slices.Clone(list), func(text string) bool {
@@ -153,11 +160,7 @@ func (m *Message) takeOutValues(a Answers, inherited hotline.Body) (Answers, hot
 	}); i >= 0 && len(all) > len(wrong) {
 		m.addRemark("removal-unseen", "tlp", m.known.Case.Alerts()[i].Label().String())
 	}
-	x := plan.Correct(m.known.Case, m.To, wrong)
-	for _, e := range x.Elsewhere {
-		m.addRemark("wrong-elsewhere", "id", e.ID.Short(), "parties", view.JoinParties(e.To))
-	}
-	m.correction = correction{x, wrong}
+	m.correction = correction{plan.Correct(m.known.Case, m.To, wrong), wrong}
 	return a, rest.Body(), nil
 }
 

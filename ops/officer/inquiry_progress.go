@@ -199,29 +199,9 @@ func nextStepAfterForwarding(received, forwarded *inquiry) *view.Step {
 	if ours.Final {
 		return stepIfTrafficContinues(received, ours)
 	}
-	merged := resultToPassBack(ours, theirs)
+	merged := history.PassBack(ours, theirs)
 	return &view.Step{Do: "pass-back", Party: merged.Party, Form: hotline.KindReply, About: received.ID,
 		Command: replyShellCommand(received.ID, &merged) + " --disposition final"}
-}
-
-// resultToPassBack returns our outcomes, with those of the further party where the trail led on.
-func resultToPassBack(ours *history.Progress, theirs []history.Progress) view.ReplyState {
-	merged := theirs[0].ReplyState
-	merged.Outcomes = slices.Clone(ours.Outcomes)
-	for i, o := range merged.Outcomes {
-		n := slices.IndexFunc(theirs[0].Outcomes, func(x view.Outcome) bool { return x.Request == o.Request })
-		switch {
-		case n >= 0 && (o.Result == 0 || o.Result == hotline.ResultLeadsOn):
-			merged.Outcomes[i] = theirs[0].Outcomes[n]
-		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:
-			merged.Preserved = ours.Preserved
-		case o.Result == hotline.ResultRefused:
-			merged.Ground = ours.Ground
-		case o.Result == hotline.ResultLeadsOn:
-			merged.LeadsTo = ours.LeadsTo
-		}
-	}
-	return merged
 }
 
 // passBackDefaults returns the answers of a reply that passes a further party's result back, as the
@@ -246,7 +226,7 @@ func (s *Reader) passBackDefaults(ctx context.Context, g *Guide, given Answers) 
 	if step := nextStepAfterForwarding(received, forwarded); step == nil || step.Form != hotline.KindReply {
 		return nil, nil
 	}
-	r := resultToPassBack(&received.progress()[0], forwarded.progress())
+	r := history.PassBack(&received.progress()[0], forwarded.progress())
 	a := Answers{"disposition": {"final"}}
 	for _, o := range r.Outcomes {
 		if o.Result != 0 {

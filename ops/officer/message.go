@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/check"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
@@ -47,9 +48,9 @@ type Message struct {
 	toAll bool              // the officer addressed Everybody instead of naming parties
 	head  *hotline.PeerHead // head of the addressee's log; if nil, Prepare asks the group
 
-	asked        hotline.Traffic // all observations of an adopted inquiry; its hit may hold fewer
+	asked        hotline.Body    // the inquiry that a detection adopts, or nil
 	victimBodies []victimBody    // one body for each victim; if set, these are sent instead of Body
-	undated      []string        // the notes for the times of rows that were not observed
+	undated      reading.Undated // the rows whose time was not observed
 	remarks      []remark
 
 	known      *check.Known  // the message's case, and what else the check has fetched; see caseOf

@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -123,5 +124,6 @@ func (s *Composer) fillOnwardInquiry(ctx context.Context, m *Message, q *hotline
 	if !a.isYes("replace-observations") {
 		all.Rows, all.Omitted = slices.Concat(all.Rows, passed.Rows), all.Omitted+passed.Omitted
 	}
-	return s.Convention().SetTraffic(q, all, m.To)
+	history.ReadUndated(&m.undated, o.body)
+	return s.setTraffic(m, all, m.To, nil)
 }

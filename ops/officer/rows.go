@@ -25,7 +25,7 @@ func (s *Composer) attachObservedTraffic(ctx context.Context, f *Form, m *Messag
 		return nil
 	}
 	c := m.known.Case
-	entered, given, err := s.enteredTraffic(m, a, inherited)
+	entered, given, err := s.enteredTraffic(m, a)
 	if err != nil {
 		return err
 	}
@@ -83,8 +83,8 @@ func (m *Message) chooseTraffic(entered hotline.Traffic, given bool, a Answers,
 	case m.Kind == hotline.KindDetection && len(entered.Rows) > 0:
 		// A detection's own observations take the place of its hit's, so they must include those.
 		return plan.Merge(entered, c.Traffic), given
-	case m.Kind == hotline.KindDetection && len(m.asked.Rows) > len(c.Traffic.Rows):
-		return m.asked, given
+	case m.Kind == hotline.KindDetection && len(hotline.TrafficOf(m.asked).Rows) > len(c.Traffic.Rows):
+		return hotline.TrafficOf(m.asked), given
 	case isFollowUp(m.Kind) && len(entered.Rows) > 0 && a.Text("body") == "":
 		return plan.FollowUpTraffic(view.TrafficOf(inherited), entered), given
 	case given, m.Kind == hotline.KindDetection:
@@ -200,7 +200,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 		// limit on indicators.
 		t.Rows = plan.InTurns(plan.InTurns(t.Rows, func(row hotline.TrafficRow) string { return row.Target }), partyOf)
 	}
-	setUndatedNotes(m.Body, t, m.undated)
+	setUndatedNotes(m.Body, m.undated.Notes(t.Rows[:min(len(t.Rows), hotline.MaxTrafficRows)]))
 	if err := s.Convention().SetTraffic(m.Body, t, readers); err != nil {
 		return invalidBodyFailure(err)
 	}
@@ -208,6 +208,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 	if kept >= len(t.Rows) {
 		return nil
 	}
+	setUndatedNotes(m.Body, m.undated.Notes(t.Rows[:kept]))
 	m.addRemark("rows-cut", "count", strconv.Itoa(len(t.Rows)-kept))
 	if m.Kind == hotline.KindDetection {
 		m.addCutTargetsRemark(t.Rows[:kept], t.Rows[kept:], partyOf)

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Subject is a statement that a form can be about.
@@ -49,7 +50,12 @@ func (s *Reader) listReferableStatements(ctx context.Context, f *Form, scanLimit
 		if d.Class.FulfilledBy() != f.Kind && (f.Kind != hotline.KindLateReason || !d.Overdue) || has(d.Subject) {
 			continue
 		}
-		v, _, err := s.conn.Find(ctx, d.Subject.String())
+		v, st, err := s.conn.Find(ctx, d.Subject.String())
+		if err == nil {
+			if request := view.ToAnswer(f.Kind, st.ID, &st.Header); request != st.ID {
+				v, _, err = s.conn.Find(ctx, request.String())
+			}
+		}
 		if isSingleStatementError(err) {
 			continue // Skip a duty whose subject cannot be found, such as that of a line test.
 		}

@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
@@ -64,7 +65,7 @@ func (a Answers) parseTargets() (list []netip.Prefix, err error) {
 
 // enteredTraffic returns the observations that the officer has entered, and whether any answer
 // gives them. It also notes which times, of these or of inherited observations, were not observed.
-func (s *Composer) enteredTraffic(m *Message, a Answers, inherited hotline.Body) (_ hotline.Traffic, given bool, _ error) {
+func (s *Composer) enteredTraffic(m *Message, a Answers) (_ hotline.Traffic, given bool, _ error) {
 	c := m.known.Case
 	p, err := s.readCertainObservations(m.Kind, a, c.Detected)
 	if err != nil {
@@ -75,11 +76,14 @@ func (s *Composer) enteredTraffic(m *Message, a Answers, inherited hotline.Body)
 	}
 	m.addPastedRowsRemarks(p)
 	m.addFutureRowsRemark(plan.Merge(p.Traffic(), c.Traffic), s.Time())
-	earlier := []hotline.Body{m.Body, inherited}
-	for _, e := range c.Entries {
-		earlier = append(earlier, e.Body)
+	m.undated = c.Undated()
+	for _, row := range p.With(reading.NoTime) {
+		m.undated.Add(row.TrafficRow)
 	}
-	m.undated = undatedNotes(p, earlier)
+	history.ReadUndated(&m.undated, m.asked)
+	if a.Text("body") != "" || len(c.Entries) == 0 { // else its notes are inherited, and count other rows
+		history.ReadUndated(&m.undated, m.Body)
+	}
 	if len(a.nonEmptyValues("observation")) > 0 {
 		return p.Traffic(), true, nil
 	}

@@ -190,32 +190,10 @@ func addRowNote(b hotline.Body, note string) {
 	}
 }
 
-// undatedNotes returns the notes for the pasted rows without a time, and those of earlier bodies.
-func undatedNotes(pasted *reading.Result, earlier []hotline.Body) (notes []string) {
-	for _, row := range pasted.With(reading.NoTime) {
-		notes = append(notes, reading.UndatedNote(row.First))
-	}
-	for _, b := range earlier {
-		if list, text := noteFields(b); list != nil {
-			notes = append(notes, *list...)
-		} else if text != nil {
-			notes = append(notes, strings.Split(*text, "\n")...)
-		}
-	}
-	slices.Sort(notes)
-	return slices.DeleteFunc(slices.Compact(notes), func(line string) bool { return !reading.IsUndatedNote(line) })
-}
-
-// setUndatedNotes makes a body say which of its rows' times were not observed.
-func setUndatedNotes(b hotline.Body, t hotline.Traffic, notes []string) {
+// setUndatedNotes replaces the notes of a body that say which of its rows' times were not observed.
+func setUndatedNotes(b hotline.Body, notes []string) {
 	replace := func(lines []string) []string {
-		lines = slices.DeleteFunc(slices.Clone(lines), reading.IsUndatedNote)
-		for _, note := range notes {
-			if slices.ContainsFunc(t.Rows, func(row hotline.TrafficRow) bool { return reading.UndatedNote(row.First) == note }) {
-				lines = append(lines, note)
-			}
-		}
-		return lines
+		return append(slices.DeleteFunc(slices.Clone(lines), reading.IsUndatedNote), notes...)
 	}
 	if list, text := noteFields(b); list != nil {
 		*list = replace(*list)

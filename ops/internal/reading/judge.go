@@ -21,12 +21,14 @@ type judge struct {
 	order dateOrder
 	seen  map[string]int // how often each text has given a row
 	// opened holds the connections whose first packet the text has shown so far.
-	opened map[hotline.TrafficRow]bool
+	opened  map[hotline.TrafficRow]bool
+	undated Undated // the copied rows whose time was not observed
 }
 
 func (j *judge) addRows() *Problem {
 	j.seen, j.opened, j.order = map[string]int{}, map[hotline.TrafficRow]bool{}, j.corrections.order
 	j.countMidnights()
+	j.readUndatedNotes()
 	if j.order == 0 {
 		for _, r := range j.records {
 			j.order |= r.first.order | r.last.order | r.day.order
@@ -61,6 +63,16 @@ func (j *judge) addRows() *Problem {
 	slices.Sort(j.Skipped)
 	j.Skipped = slices.Compact(j.Skipped)
 	return nil
+}
+
+func (j *judge) readUndatedNotes() {
+	var copied []hotline.TrafficRow
+	for _, r := range j.records {
+		if r.exact != nil {
+			copied = append(copied, *r.exact)
+		}
+	}
+	j.undated.Read(copied, j.corrections.undated)
 }
 
 // isSentence reports whether a record comes from running text, such as a mail's first paragraph.
@@ -150,7 +162,7 @@ func reversed(r hotline.TrafficRow) hotline.TrafficRow {
 func (j *judge) rowsOf(r *record) (rows []Row, wrong *Problem) {
 	if r.exact != nil {
 		rows = []Row{{TrafficRow: *r.exact}}
-		if slices.Contains(j.corrections.undated, UndatedNote(r.exact.First)) {
+		if j.undated.Has(*r.exact) {
 			rows[0].Guessed = NoTime
 		}
 	} else {

@@ -160,19 +160,3 @@ const (
 func IsRowNote(line string) bool {
 	return line == AnswerNote || line == SampleNote || IsUndatedNote(line)
 }
-
-const (
-	undatedPrefix = "time not observed: "
-	undatedSuffix = " is only the time of detection"
-)
-
-// UndatedNote returns the line by which a signed statement says that rows with this time had none.
-// A row has no field for that, and released readers refuse new fields.
-func UndatedNote(at hotline.Time) string {
-	return undatedPrefix + utc(at).Format("2006-01-02T15:04:05.000Z") + undatedSuffix
-}
-
-// IsUndatedNote reports whether a line is one of [UndatedNote].
-func IsUndatedNote(line string) bool {
-	return strings.HasPrefix(line, undatedPrefix) && strings.HasSuffix(line, undatedSuffix)
-}

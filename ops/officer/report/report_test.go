@@ -50,3 +50,22 @@ func TestNoAddressIsCut(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a coded reply is printed once, with the state to which the trail leads.
+func TestCodedReplyIsPrintedOnce(t *testing.T) {
+	e := entry(0, hotline.KindReply, "")
+	e.Header.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: hotline.ResultLeadsOn}}
+	e.Body = &hotline.Reply{Language: "fr", LeadsTo: "XC",
+		Text: view.OutcomesAsText(codebook.Open(codebook.French), e.Header.Outcomes, 0)}
+	c := &view.Case{CaseSummary: view.CaseSummary{State: view.CaseOpen, Status: hotline.Actual}}
+	c.Entries = append(c.Entries, e)
+	var page strings.Builder
+	r := &view.Report{TLP: hotline.TLPAmber, Cases: []view.ReportCase{{Case: c}}}
+	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
+		t.Fatal(err)
+	}
+	if got := page.String(); !strings.Contains(got, "XC") || strings.Count(got, "stop the traffic") != 1 ||
+		strings.Contains(got, "<q ") {
+		t.Errorf("the page is:\n%s", got)
+	}
+}

@@ -88,8 +88,11 @@ func (p *page) saying(e *view.Entry) *saying {
 			x.translated = true
 		}
 	}
+	what = append(what, p.replyDetails(e.Body)...)
 	if x.Words = view.TextOf(e.Body); e.Body == nil {
 		what = append(what, p.Text("console.talk-unreadable"))
+	} else if repeatsCodes(e) {
+		x.Words = ""
 	} else if x.Words == "" {
 		x.Words = codebook.WithoutIsolates(p.FirstWords(e.Body))
 	}
@@ -106,6 +109,27 @@ func (p *page) saying(e *view.Entry) *saying {
 		x.Read[1] += "…"
 	}
 	return x
+}
+
+// replyDetails returns where the trail leads and why a request is refused, if a body says so.
+func (p *page) replyDetails(b hotline.Body) (list []string) {
+	r := hotline.AsReply(b)
+	if r.LeadsTo != "" {
+		list = append(list, p.Formatter.Label("leads-to")+" "+p.Isolate(string(r.LeadsTo)))
+	}
+	if r.Ground != 0 {
+		list = append(list, p.Fact("ground", int(r.Ground)))
+	}
+	return list
+}
+
+// repeatsCodes reports whether the text of a statement is only its outcomes or its confirmation,
+// which the author's desk has put into words.
+func repeatsCodes(e *view.Entry) bool {
+	h := &e.Header
+	language, known := codebook.ParseLanguage(view.LanguageOf(e.Body))
+	return known && (len(h.Outcomes) > 0 || h.Confirms != 0) &&
+		view.TextOf(e.Body) == view.OutcomesAsText(codebook.Open(language), h.Outcomes, h.Confirms)
 }
 
 func (p *page) weigh(e *view.Entry) weight {

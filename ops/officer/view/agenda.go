@@ -109,3 +109,17 @@ func Rungs(l *hotline.Ladder, arrival, deadline hotline.Time) (list []desk.RungV
 	}
 	return list
 }
+
+// FormSubject returns the statement that the task's form is about.
+func (t *Task) FormSubject() hotline.ID { return ToAnswer(t.Class.FulfilledBy(), t.Subject, t.Header) }
+
+// ToAnswer returns what a statement of kind k refers to if the statement id, with header h, gives
+// rise to it. That is id, unless id is itself such an answer: the duty that an interim answer renews
+// has that answer as its subject (SPEC §6.3), but the next one refers to the request again. h may be
+// nil.
+func ToAnswer(k hotline.Kind, id hotline.ID, h *hotline.Header) hotline.ID {
+	if h != nil && h.Kind == k && h.Disposition != 0 && h.Re != nil {
+		return *h.Re
+	}
+	return id
+}

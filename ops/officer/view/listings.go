@@ -41,9 +41,35 @@ func ListingText(l *indicators.Listing) string {
 // retracted.
 func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 	for _, state := range []indicators.ListingState{indicators.NoLongerListed, indicators.Retracted} {
-		if slices.ContainsFunc(list, func(l indicators.Listing) bool { return l.State == state }) {
+		if slices.ContainsFunc(list, func(l indicators.Listing) bool { return l.State == state && l.RetractedBy == "" }) {
 			advice = append(advice, p.Text(codebook.Key("write.listing-advice-"+state)))
 		}
 	}
+	type parties struct{ retracted, names string }
+	var order []parties
+	values := map[parties][]string{}
+	for _, l := range list {
+		if l.RetractedBy == "" {
+			continue
+		}
+		by := parties{l.RetractedBy, l.Report.Party}
+		if values[by] == nil {
+			order = append(order, by)
+		}
+		values[by] = append(values[by], Cut(ListingText(&l), maxAdvisedLength))
+	}
+	for _, by := range order {
+		if len(values[by]) > maxAdvised {
+			values[by] = append(values[by][:maxAdvised], "…")
+		}
+		advice = append(advice, p.Text("write.listing-advice-retracted-by-one", "party", by.retracted,
+			"list", strings.Join(values[by], "; "), "other", by.names))
+	}
 	return advice
 }
+
+// These limit the values that one piece of advice quotes.
+const (
+	maxAdvised       = 10
+	maxAdvisedLength = 200
+)

@@ -49,6 +49,8 @@ type Result struct {
 	Label    hotline.TLP
 	// PassedBack is the label of a further party's answer, if that is stricter than AMBER.
 	PassedBack hotline.TLP
+	// Further holds the answers of further parties that the officer must know of.
+	Further []FurtherAnswer
 	// Assessed is the precedence of the assessment, if the statement is a less urgent alert.
 	Assessed hotline.Precedence
 	// Partial is set if a part of the case could not be compared.
@@ -96,6 +98,9 @@ func (k *Known) LinkTrail(c *history.Case) {
 	k.Link(c)
 }
 
+// Trail returns Case and the cases that LinkTrail has added.
+func (k *Known) Trail() []*history.Case { return append([]*history.Case{k.Case}, k.trail...) }
+
 // passedBack returns the strictest label under which further parties have answered the inquiries
 // that we passed on, if it is stricter than AMBER. Even an outcome's code tells of such an answer.
 func (k *Known) passedBack() (label hotline.TLP) {
@@ -117,7 +122,7 @@ func (k *Known) Statement(r *Result, h *hotline.Header, body hotline.Body) {
 		return
 	}
 	r.Partial = r.Partial || k.Partial || k.Case.Partial
-	r.PassedBack = k.passedBack()
+	r.PassedBack, r.Further = k.passedBack(), k.furtherAnswers(h, body)
 	own := cmp.Or(h.TLP, hotline.TLPAmber)
 	for _, word := range history.Words(body) {
 		if label := k.labelOf(word); label != 0 && label < own && !slices.Contains(r.Stricter, word) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -65,7 +66,7 @@ type reportList struct {
 func listOf(b hotline.Body) reportList {
 	l := reportList{rows: view.TrafficOf(b).Rows}
 	if f := view.FactsOf(b); f != nil {
-		l.values, l.hasFacts = slices.Concat(f.Indicators, f.Networks), true
+		l.values, l.hasFacts = slices.DeleteFunc(slices.Concat(f.Indicators, f.Networks), reading.IsUndatedNote), true
 		for _, x := range f.Typed {
 			l.values = append(l.values, x.Value)
 		}

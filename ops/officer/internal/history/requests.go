@@ -84,3 +84,48 @@ func (c *Case) Origin() *hotline.ID {
 	}
 	return nil
 }
+
+// byWeight orders results by how much the party that asked needs to hear them. Work that is left
+// undone comes last, so that no success hides it.
+var byWeight = []hotline.Result{0, hotline.ResultNotOurs, hotline.ResultNotFound, hotline.ResultDone,
+	hotline.ResultLeadsOn, hotline.ResultRefused}
+
+// PassBack returns the outcomes to report once further parties have answered the requests that we
+// passed on: for each request the weightiest of all results. Our own "leads on" has been followed,
+// and so yields to any. Party is that of the first further party.
+func PassBack(ours *Progress, theirs []Progress) view.ReplyState {
+	merged := view.ReplyState{Party: theirs[0].Party}
+	for _, o := range ours.Outcomes {
+		best, weight := ours, slices.Index(byWeight, o.Result)
+		if o.Result == hotline.ResultLeadsOn {
+			weight = 0
+		}
+		for i := range theirs {
+			x := &theirs[i]
+			result := x.ResultOf(o.Request)
+			// Logs are only preserved for as long as all who hold them keep them.
+			sooner := o.Request == hotline.RequestPreserve && result == hotline.ResultDone && o.Result == result &&
+				x.Preserved != 0 && x.Preserved < best.Preserved
+			if w := slices.Index(byWeight, result); w > weight || sooner {
+				best, weight, o.Result = x, w, result
+			}
+		}
+		switch merged.Outcomes = append(merged.Outcomes, o); {
+		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:
+			merged.Preserved = best.Preserved
+		case o.Result == hotline.ResultRefused:
+			merged.Ground = best.Ground
+		case o.Result == hotline.ResultLeadsOn:
+			merged.LeadsTo = best.LeadsTo
+		}
+	}
+	return merged
+}
+
+// ResultOf returns the result of a request, or zero.
+func (x *Progress) ResultOf(r hotline.Request) hotline.Result {
+	if i := slices.IndexFunc(x.Outcomes, func(o view.Outcome) bool { return o.Request == r }); i >= 0 {
+		return x.Outcomes[i].Result
+	}
+	return 0
+}

@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
 )
@@ -38,6 +39,12 @@ func (v Values) RemoveFrom(t history.Told) *history.Told {
 	return &t
 }
 
+// MarkFacts puts a mark in place of the values in the words of f.
+func (v Values) MarkFacts(f *hotline.Facts) {
+	f.Title = v.Mark(f.Title, hotline.MaxName)
+	f.Measures, f.Help = v.Mark(f.Measures, hotline.MaxText), v.Mark(f.Help, hotline.MaxText)
+}
+
 // Correction is what it takes to clear wrong values with some parties. Only a retraction clears a
 // value, and it clears all that its report lists. So each report with a wrong value is retracted,
 // and the rest of it is said again.
@@ -47,7 +54,7 @@ type Correction struct {
 	// reader who may see a retraction must also see what still stands.
 	Restate []*Restatement
 	// Elsewhere holds our statements that go on naming a wrong value, because they have other
-	// readers or are no reports.
+	// readers, are no reports, or are in another case.
 	Elsewhere []*history.Entry
 }
 
@@ -67,11 +74,8 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 		if len(wrong.In(e)) == 0 {
 			continue
 		}
-		if here := history.Covers(to, e.To); !history.IsReport(e.Kind) || !here {
-			// Who reads the correction needs none for a mere remark.
-			if !here || len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
-				x.Elsewhere = append(x.Elsewhere, e)
-			}
+		if !history.IsReport(e.Kind) || !history.Covers(to, e.To) {
+			x.leave(e, to, wrong)
 			continue
 		}
 		r := new(Restatement)
@@ -83,12 +87,27 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 		}
 		r.add(e)
 		r.Told = *wrong.RemoveFrom(r.Told)
-		f := &r.Facts
-		f.Title = wrong.Mark(f.Title, hotline.MaxName)
-		f.Measures, f.Help = wrong.Mark(f.Measures, hotline.MaxText), wrong.Mark(f.Help, hotline.MaxText)
+		wrong.MarkFacts(&r.Facts)
 		x.Retract, x.Restate = append(x.Retract, e), append(x.Restate, r)
 	}
 	return x
+}
+
+// Search adds to Elsewhere our statements in another case that name a wrong value.
+func (x *Correction) Search(c *history.Case, to []hotline.Party, wrong Values) {
+	for _, e := range c.Standing() {
+		if len(wrong.In(e)) > 0 {
+			x.leave(e, to, wrong)
+		}
+	}
+}
+
+// leave notes a statement with a wrong value that the correction does not retract.
+func (x *Correction) leave(e *history.Entry, to []hotline.Party, wrong Values) {
+	// Who reads the correction needs none for a mere remark.
+	if !history.Covers(to, e.To) || len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
+		x.Elsewhere = append(x.Elsewhere, e)
+	}
 }
 
 // add takes the facts of a newer report, and keeps the values and words of all.
@@ -106,6 +125,8 @@ func (r *Restatement) add(e *history.Entry) {
 		r.Facts.Title = cmp.Or(facts.Title, old.Title)
 		r.Facts.Measures, r.Facts.Help = cmp.Or(facts.Measures, old.Measures), cmp.Or(facts.Help, old.Help)
 		r.Facts.Indicators, r.Facts.Networks = union(old.Indicators, facts.Indicators), union(old.Networks, facts.Networks)
+		// These notes count the rows of one report, so the restatement gets its own.
+		r.Facts.Indicators = slices.DeleteFunc(r.Facts.Indicators, reading.IsUndatedNote)
 		r.Facts.Typed = union(old.Typed, facts.Typed)
 	}
 }

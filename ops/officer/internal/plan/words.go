@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -29,7 +30,8 @@ func (r *Restatement) Text(heading string, wrong Values) (text, language string)
 	language = "en"
 	for _, b := range r.worded {
 		// The report may be the restatement of an earlier correction.
-		w := wrong.Mark(strings.TrimSpace(strings.TrimPrefix(view.TextOf(b), heading)), hotline.MaxText)
+		lines := strings.Split(strings.TrimPrefix(view.TextOf(b), heading), "\n")
+		w := wrong.Mark(strings.TrimSpace(strings.Join(slices.DeleteFunc(lines, reading.IsUndatedNote), "\n")), hotline.MaxText)
 		if w == "" {
 			continue
 		}
