@@ -41,7 +41,7 @@ var errRetiredXARF = errors.New("the report is in a retired version of XARF: ask
 func newXARFDecoder(opt *Options) *xarfDecoder {
 	return &xarfDecoder{opt: opt, tableReader: newTable(nil, "xarf_version", "Version", "timestamp", "reporter", "type",
 		"tags", "protocol", "source_identifier", "source_port", "destination_ip", "destination_port", "attack_vector",
-		"attempt_count", "first_seen", "last_seen")}
+		"attempt_count", "first_seen", "last_seen", "description")}
 }
 
 // decode reads one report. It returns errNothing for an exercise, and for a report about a domain
