@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -168,7 +169,7 @@ func (s *Reader) wouldDraftFulfilDuty(ctx context.Context, h *hotline.Header, du
 	}
 	if h.Disposition != 0 && *h.Re != duty.Subject && duty.Case != nil && *h.Case == *duty.Case {
 		_, st, err := s.conn.Find(ctx, duty.Subject.String())
-		return err == nil && *h.Re == view.ToAnswer(h.Kind, st.ID, &st.Header)
+		return err == nil && *h.Re == policy.ToAnswer(h.Kind, st.ID, &st.Header)
 	}
 	return *h.Re == duty.Subject
 }

@@ -300,7 +300,7 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history
 		if d := &c.Owed[n]; FormFor(d.Class) != nil {
 			action := view.CaseAction{Do: "duty", Form: d.Class.FulfilledBy(), About: d.Subject, Party: d.Peer, Duty: d}
 			if e := past.Find(d.Subject); e != nil && e.Statement != nil {
-				action.About = view.ToAnswer(action.Form, e.ID, &e.Statement.Header)
+				action.About = policy.ToAnswer(action.Form, e.ID, &e.Statement.Header)
 			}
 			s.suggestNextStatement(c, action)
 		}

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -309,7 +310,7 @@ func (s *Composer) copyHeaderFromStatement(ctx context.Context, f *Form, m *Mess
 	referencedID string) (referencedBody hotline.Body, err error) {
 	v, st, body, err := s.reader.Read(ctx, stripPartyPrefix(referencedID))
 	if st != nil && st.Header.From == s.Party() {
-		if request := view.ToAnswer(f.Kind, st.ID, &st.Header); request != st.ID {
+		if request := policy.ToAnswer(f.Kind, st.ID, &st.Header); request != st.ID {
 			v, st, body, err = s.reader.Read(ctx, request.String())
 		}
 	}

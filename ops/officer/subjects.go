@@ -8,7 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/officer/internal/policy"
 )
 
 // Subject is a statement that a form can be about.
@@ -52,7 +52,7 @@ func (s *Reader) listReferableStatements(ctx context.Context, f *Form, scanLimit
 		}
 		v, st, err := s.conn.Find(ctx, d.Subject.String())
 		if err == nil {
-			if request := view.ToAnswer(f.Kind, st.ID, &st.Header); request != st.ID {
+			if request := policy.ToAnswer(f.Kind, st.ID, &st.Header); request != st.ID {
 				v, _, err = s.conn.Find(ctx, request.String())
 			}
 		}

@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/policy"
 )
 
 // Agenda is what is open at an officer's desk.
@@ -111,15 +112,6 @@ func Rungs(l *hotline.Ladder, arrival, deadline hotline.Time) (list []desk.RungV
 }
 
 // FormSubject returns the statement that the task's form is about.
-func (t *Task) FormSubject() hotline.ID { return ToAnswer(t.Class.FulfilledBy(), t.Subject, t.Header) }
-
-// ToAnswer returns what a statement of kind k refers to if the statement id, with header h, gives
-// rise to it. That is id, unless id is itself such an answer: the duty that an interim answer renews
-// has that answer as its subject (SPEC §6.3), but the next one refers to the request again. h may be
-// nil.
-func ToAnswer(k hotline.Kind, id hotline.ID, h *hotline.Header) hotline.ID {
-	if h != nil && h.Kind == k && h.Disposition != 0 && h.Re != nil {
-		return *h.Re
-	}
-	return id
+func (t *Task) FormSubject() hotline.ID {
+	return policy.ToAnswer(t.Class.FulfilledBy(), t.Subject, t.Header)
 }

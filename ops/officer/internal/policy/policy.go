@@ -1,5 +1,5 @@
-// Package policy holds the rules on TLP labels and addressees that composing and display must agree
-// on.
+// Package policy holds the rules on TLP labels, addressees and references that composing and
+// display must agree on.
 package policy
 
 import (
@@ -44,4 +44,15 @@ func AddresseeLimit(k hotline.Kind, caseOrNil *hotline.CaseID) int {
 		return 1
 	}
 	return hotline.MaxAddressees
+}
+
+// ToAnswer returns what a statement of kind k refers to if the statement id, with header h, gives
+// rise to it. That is id, unless id is itself such an answer: the duty that an interim answer renews
+// has that answer as its subject (SPEC §6.3), but the next one refers to the request again. h may be
+// nil.
+func ToAnswer(k hotline.Kind, id hotline.ID, h *hotline.Header) hotline.ID {
+	if h != nil && h.Kind == k && h.Disposition != 0 && h.Re != nil {
+		return *h.Re
+	}
+	return id
 }
