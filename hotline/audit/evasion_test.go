@@ -180,7 +180,8 @@ func TestOnlyTheAskerWithdrawsItsWord(t *testing.T) {
 	}{
 		"a final reply": {0, func(s story) { s.b.replyWith(s.q, hotline.ResultNotFound) }, continues + " not-found:1", 0},
 		"done since":    {0, func(s story) { s.b.replyWith(s.q, done) }, continues + " done-since:1", 0},
-		"a retraction":  {0, func(s story) { s.b.takeBack(s.reply) }, continues + " no-outcome:1 retracted:1", 0},
+		"a retraction": {0, func(s story) { s.b.takeBack(s.reply) },
+			"answer-retracted:1 " + continues + " no-outcome:1 retracted:1", 0},
 		"done again": {done, func(s story) {
 			s.b.takeBack(s.reply)
 			s.b.replyWith(s.q, done)

@@ -97,7 +97,7 @@ func checkPage(t testing.TB, l codebook.Language, s string) {
 				cells++
 			}
 		case xml.CharData:
-			if found := regexp.MustCompile(`[a-z]{3,}`).Find(regexp.MustCompile(`/[0-9a-f]{12}`).ReplaceAll(e, nil)); found != nil && foreign == 0 && slices.Contains([]codebook.Language{codebook.Arabic, codebook.Chinese, codebook.Russian}, l) {
+			if found := regexp.MustCompile(`[a-z]{3,}`).Find(regexp.MustCompile(`[0-9a-f]{12}`).ReplaceAll(e, nil)); found != nil && foreign == 0 && slices.Contains([]codebook.Language{codebook.Arabic, codebook.Chinese, codebook.Russian}, l) {
 				t.Errorf("%s: %q is not in the language of the page", l, e)
 			}
 		case xml.EndElement:

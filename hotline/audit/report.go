@@ -111,7 +111,7 @@ func (r *Report) Record(p hotline.Party, from, until hotline.Time) (*hotline.Rec
 		done := v.Outcome == InTime || v.Outcome == DoneLate
 		duty := judge.OwedDutyClass(&v)
 		if v.Party != p || v.Status != hotline.Actual.String() || v.Due < from || v.Due >= until ||
-			!done && !v.Overdue || !duty.Recorded() {
+			!done && !v.Overdue && v.Outcome != NotDone || !duty.Recorded() {
 			continue
 		}
 		d := hotline.Recorded{Duty: duty, Subject: v.Subject, Due: v.Due, Reason: v.Reason}

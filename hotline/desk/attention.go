@@ -41,8 +41,9 @@ const (
 	StepWait        Step = "wait"      // nothing yet: it is the peer's turn
 )
 
-// Item is one thing that needs a person, or many similar ones. If it is no duty, Duty has no class,
-// and holds the subject, the peer, the urgency and the time at which the item arose.
+// Item is one thing that needs a person, or many similar ones. If it is no duty, Duty holds the
+// subject, the peer, the urgency and the time at which the item arose. It has a class then only
+// under the cause "answer-retracted": that of the duty which is owed again, without a deadline.
 type Item struct {
 	DutyRow
 	Cause Cause `cbor:"5,keyasint" json:"cause"`

@@ -376,7 +376,10 @@ func (s *State) Pair(p hotline.Party) *Pair { return s.pairs[p] }
 // Cases returns the remembered cases, sorted by opening time and name.
 func (s *State) Cases() []*Case {
 	return slices.SortedFunc(maps.Values(s.cases), func(a, b *Case) int {
-		return cmp.Or(cmp.Compare(a.Opened, b.Opened), cmp.Compare(a.ID.Key(), b.ID.Key()))
+		if a.Opened != b.Opened { // Key allocates, and a node lists its cases each second
+			return cmp.Compare(a.Opened, b.Opened)
+		}
+		return cmp.Compare(a.ID.Key(), b.ID.Key())
 	})
 }
 

@@ -149,7 +149,7 @@ func keepFirstReportPerCase(tasks []view.Task) []view.Task {
 	tasks = slices.Clone(tasks)
 	slices.SortStableFunc(tasks, func(x, y view.Task) int { return view.CompareDeadlines(&x, &y) })
 	return slices.DeleteFunc(tasks, func(t view.Task) bool {
-		if t.Case == nil || t.Count > 1 || !slices.Contains(reportDuties, t.Class) {
+		if t.Case == nil || t.Count > 1 || t.Deadline == 0 || !slices.Contains(reportDuties, t.Class) {
 			return false
 		}
 		d := debt{in: *t.Case}

@@ -16,6 +16,10 @@ func (p *Formatter) Trouble(it *desk.Item) string {
 	case desk.CauseRejected, desk.CauseUnreadable, desk.CauseRefused, desk.CauseAutomaticAlert,
 		desk.CauseDraftDropped, desk.CauseDirector:
 		key = codebook.Key("attention." + it.Cause)
+	case "answer-retracted":
+		if key = "attention.retracted-by-peer"; it.Duty.Class.Owned() {
+			key = "attention.retracted-by-us"
+		}
 	case desk.CauseDuty:
 		if it.Step != desk.StepTelephone {
 			return ""

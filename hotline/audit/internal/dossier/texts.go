@@ -153,6 +153,9 @@ func (d *builder) writeBodyIndex(w io.Writer) error {
 func (d *builder) writeReadme() error {
 	var b strings.Builder
 	fmt.Fprintf(&b, readmeHead, d.sum.Case, d.sum.Convention, hotline.Protocol, d.sum.Page)
+	if d.provesOldExport {
+		b.WriteString(readmeLonger)
+	}
 	for i, x := range d.exports {
 		h := &x.Head
 		fmt.Fprintf(&b, "  exports/%-16s log of %s, generation %d, first %d entries%s\n", d.names[i],
@@ -197,6 +200,8 @@ Read %s first, in a browser or on paper. The other files are its evidence.
 
 What is in it
 
+`
+	readmeLonger = `  longer/                  a party's own signature for a longer log than its export here: that export is old
 `
 	readmeNot = `                           each a case export: the entries of this case and what is common to all; the rest as hashes
   bodies.txt, bodies/      what the statements say, as far as it was disclosed

@@ -102,6 +102,9 @@ type builder struct {
 	names   []string // directory name of each export: PARTY-GENERATION
 	exports export.Set
 	report  *judge.Report
+	// losesEntries is set if the given exports can prove more than their case exports do.
+	losesEntries    bool
+	provesOldExport bool // the dossier has a file in export.DirLonger
 	// statements holds each statement of the case once, in the order of exports and entries.
 	statements []*hotline.Statement
 	disclosed  map[hotline.ID]*export.Disclosure
@@ -131,7 +134,15 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 	opt := d.opt
 	opt.Proofs = filepath.Join(d.dir, DirForks)
 	opt.Witnesses = nil // whom to trust is the reader's choice, and must not change the files
-	if d.report, err = judge.Replay(ctx, paths, opt); err != nil {
+	audit := func() (err error) {
+		d.closeReport()
+		d.report, err = judge.Replay(ctx, paths, opt)
+		return err
+	}
+	if err := audit(); err != nil {
+		return err
+	}
+	if err := d.keepProofsOfOldExports(ctx, dirs, audit); err != nil {
 		return err
 	}
 	d.sum.Convention, d.sum.Exports, d.sum.Exit = d.report.Convention, len(d.names), d.report.ExitCode()
@@ -169,6 +180,11 @@ func (d *builder) writeCaseExports(ctx context.Context, dirs []string) error {
 	var list []export.HashedExport
 	for i, x := range given {
 		x.BeforeEachLeaf(func() error { progress(); return ctx.Err() })
+		head, err := x.ReadLongerHead()
+		if err != nil {
+			return err
+		}
+		d.losesEntries = d.losesEntries || x.Head.Kind != export.Case || head != nil
 		to := filepath.Join(base, fmt.Sprintf("made-%d", i))
 		if err := x.WriteCaseExport(to, d.id); err != nil {
 			return err
@@ -307,6 +323,10 @@ func (d *builder) writeManifest() error {
 
 func (d *builder) close() {
 	d.exports.Close()
+	d.closeReport()
+}
+
+func (d *builder) closeReport() {
 	if d.report != nil {
 		_ = d.report.Close() // removes only temporary files, so an error loses no data
 	}

@@ -28,7 +28,32 @@ const (
 	FileQuestions  = "questions.json"
 	DirExports     = "exports"
 	DirBodies      = "bodies"
+	DirLonger      = "longer"
 )
+
+// MaxLongerHead limits a file in DirLonger, in bytes. A checkpoint may carry cosignatures.
+const MaxLongerHead = 1 << 20
+
+// LongerHeadName returns the path in a dossier of the signed head that proves an export to be old.
+func LongerHeadName(exportName string) string { return path.Join(DirLonger, exportName+".head") }
+
+// ReadLongerHead returns that file if x lies in a dossier that has one for it, and otherwise nil.
+// So every audit of the dossier's exports finds it, however they were named.
+func (x *Dir) ReadLongerHead() ([]byte, error) {
+	dir, err := filepath.Abs(x.Path)
+	if err != nil || x.Head.Kind != Case || filepath.Base(filepath.Dir(dir)) != DirExports {
+		return nil, err
+	}
+	dossier, name := &Dir{Path: filepath.Dir(filepath.Dir(dir))}, LongerHeadName(filepath.Base(dir))
+	if _, err := os.Lstat(filepath.Join(dossier.Path, name)); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if dossier.Root, err = os.OpenRoot(dossier.Path); err != nil {
+		return nil, UnusableErrorf(dossier.Path, "", "%v", err)
+	}
+	defer dossier.Root.Close()
+	return dossier.ReadFile(name, MaxLongerHead)
+}
 
 // HashedExport is an export directory with a hash of its content, by which a dossier sorts its
 // exports and drops duplicates.

@@ -36,7 +36,8 @@ const (
 	RetractedAlert                    // a retraction of a warning
 	RetractedOther
 	Suspended
-	Objected // a dispute that was not retracted
+	Objected    // a dispute that was not retracted
+	Undelivered // assistance was approved, and no statement says that it was delivered
 )
 
 // actRow is one statement to one addressee, as one log shows it.
@@ -50,12 +51,15 @@ type actRow struct {
 	Precedence     hotline.Precedence
 	Verdict        hotline.Verdict
 	Disposition    hotline.Disposition
+	Aside          bool // the export may hide other statements between these two parties
 }
 
 func compareActRows(a, b *actRow) int { return bytes.Compare(a.Key[:], b.Key[:]) }
 
 var actKinds = []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert,
-	hotline.KindAutomaticAlert, hotline.KindReply, hotline.KindRetract, hotline.KindSuspension, hotline.KindDispute}
+	hotline.KindAutomaticAlert, hotline.KindReply, hotline.KindRetract, hotline.KindSuspension, hotline.KindDispute,
+	hotline.KindInquiry, hotline.KindConsult, hotline.KindAssistanceRequest, hotline.KindAssistanceResponse,
+	hotline.KindAssistanceDelivered, hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
 
 // collectAct records the statement in a verified entry, if it is of one of actKinds.
 func (j *logAudit) collectAct(it *decodedLeaf) error {
@@ -88,6 +92,8 @@ func (j *logAudit) collectAct(it *decodedLeaf) error {
 		row.Time = h.Issued
 	}
 	for _, row.To = range to {
+		with := j.export.Head.With
+		row.Aside = with != "" && with != row.From && with != row.To
 		if err := j.report.acts.Add(&row); err != nil {
 			return err
 		}
@@ -154,11 +160,12 @@ type caseFacts struct {
 	alerts      map[hotline.ID]bool
 	retracted   map[requestRowKey]bool
 	concluded   map[requestRowKey]bool // inquiries with a final reply, in the direction of the reply
+	delivered   map[requestRowKey]bool // the same for requests with delivered assistance
 }
 
 func readCaseFacts(rows []*actRow) caseFacts {
 	f := caseFacts{map[hotline.Party]*actRow{}, map[hotline.ID]*actRow{}, map[hotline.ID]bool{},
-		map[requestRowKey]bool{}, map[requestRowKey]bool{}}
+		map[requestRowKey]bool{}, map[requestRowKey]bool{}, map[requestRowKey]bool{}}
 	for _, x := range slices.Backward(rows) { // a retraction is later than its statement
 		switch x.Kind {
 		case hotline.KindDetection:
@@ -169,6 +176,10 @@ func readCaseFacts(rows []*actRow) caseFacts {
 			f.alerts[x.ID] = true
 		case hotline.KindRetract:
 			f.retracted[requestRowKey{x.Re, x.From, x.To}] = true
+		case hotline.KindAssistanceDelivered:
+			if !f.retracted[requestRowKey{x.ID, x.From, x.To}] {
+				f.delivered[requestRowKey{x.Re, x.From, x.To}] = true
+			}
 		case hotline.KindReply:
 			if x.Disposition.Concludes() && !f.retracted[requestRowKey{x.ID, x.From, x.To}] {
 				f.concluded[requestRowKey{x.Re, x.From, x.To}] = true
@@ -212,6 +223,9 @@ func actsOfCase(rows []*actRow) (list []Act) {
 			a.Kind = Objected
 		case x.Kind == hotline.KindReply && stands && !f.concluded[inquiry] && !f.retracted[requestRowKey{x.Re, x.To, x.From}]:
 			a.Kind, key = OnlyInterim, inquiry
+		case x.Kind == hotline.KindAssistanceResponse && x.Disposition == hotline.Approved && stands &&
+			!f.delivered[inquiry] && !f.retracted[requestRowKey{x.Re, x.To, x.From}]:
+			a.Kind, key = Undelivered, inquiry
 		case x.Kind == hotline.KindRetract && f.alerts[x.Re]:
 			a.Kind = RetractedAlert
 		case x.Kind == hotline.KindRetract:

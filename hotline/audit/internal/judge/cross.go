@@ -199,6 +199,7 @@ type crossCheck struct {
 	logs   []*logAudit
 	report *Report
 	given  map[hotline.Party]givenLog
+	longer map[hotline.Party]longerLog
 	// limits the observations about logs without an export
 	limiter observationLimiter
 	// counts the signatures whose signed entry lies in none of the given exports
@@ -220,7 +221,7 @@ type crossCheck struct {
 func newCrossCheck(r *Report, forkProofDir string) *crossCheck {
 	return &crossCheck{report: r, unchecked: map[uncheckedSignaturesKey]uint64{}, forks: map[logPair]*forkEvidence{},
 		closed: map[logID]*closedGeneration{}, forked: map[logID]uint64{}, order: newEntryOrderEvidence(),
-		given:     map[hotline.Party]givenLog{},
+		given: map[hotline.Party]givenLog{}, longer: map[hotline.Party]longerLog{},
 		unreached: spill.NewSorter(r.streams.Dir, "unseen", compareBySignedIndex),
 		heads:     spill.NewSorter(r.streams.Dir, "heads", compareHeads),
 		tenders:   spill.NewSorter(r.streams.Dir, "tenders", compareTenders), proofs: forkProofDir}
@@ -306,7 +307,7 @@ func (c *crossCheck) checkAllLogs() error {
 	for m, n := range c.unchecked {
 		m.addCaveat(c.report, n)
 	}
-	return nil
+	return c.storeLongerLogs()
 }
 
 func (c *crossCheck) checkProof(holderExport int, p *proof) error {
@@ -341,7 +342,7 @@ func (c *crossCheck) checkProof(holderExport int, p *proof) error {
 	if !found {
 		c.unchecked[uncheckedSignaturesKey{p.Party, p.Generation, c.logs[holderExport].Party}]++
 	}
-	c.recordUnshownEntry(p)
+	c.recordUnshownEntry(c.logs[holderExport], p)
 	if !seen {
 		if found {
 			c.order.recordSignatureBeyondEnd(holderExport, p)

@@ -170,6 +170,10 @@ func (d *dutyTracker) applyDutyChange(it *decodedLeaf, t *ledger.DutyChange) err
 	if st := it.preverified.st; st != nil && v.Class == hotline.DutyAlert && v.Outcome == DoneLate {
 		v.Automatic = st.Header.Kind == hotline.KindAutomaticAlert
 	}
+	if st, owed := it.preverified.st, OwedDutyClass(v); st != nil && t.What == ledger.DutyDischarged &&
+		owed >= hotline.DutySupplement && owed <= hotline.DutyConsult {
+		v.DoneBy = st.ID
+	}
 	if v.Class == hotline.DutyLineReply && v.Overdue {
 		v.Said = t.Entry
 	}
@@ -362,6 +366,7 @@ func (r *Report) ComputeVerdicts() error {
 	}
 	settled := spill.NewSorter(r.streams.Dir, "verdicts", CompareVerdicts)
 	waits := spill.NewSorter(r.streams.Dir, "waits", compareByBacklogThenTime)
+	answered := spill.NewSorter(r.streams.Dir, "answered", compareAnswerRows)
 	for same, err := range r.duties.EqualRuns() {
 		if err != nil {
 			return err
@@ -377,10 +382,18 @@ func (r *Report) ComputeVerdicts() error {
 			if err := r.setProvableTimeBounds(v, alerts); err != nil {
 				return err
 			}
-			if err := settled.Add(v); err != nil {
+			if v.DoneBy.IsZero() {
+				err = settled.Add(v)
+			} else {
+				err = answered.Add(&answerRow{Case: v.Case, Verdict: v})
+			}
+			if err != nil {
 				return err
 			}
 		}
+	}
+	if err := r.markRetractedAnswers(answered, settled); err != nil {
+		return err
 	}
 	r.streams.Verdicts = settled
 	return r.findFloods(waits)

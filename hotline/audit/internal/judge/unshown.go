@@ -16,6 +16,7 @@ type UnshownEntries struct {
 	Any, Business hotline.Time
 	// Size is the largest size of the newest given log that such a signature proves, or 0.
 	Size uint64
+	Head []byte // the strongest such signature, an encoded hotline.SignedHead
 }
 
 // Unshown returns what other exports prove about the entries that p's exports lack.
@@ -84,17 +85,21 @@ func (c *crossCheck) findEndsOfExports() error {
 		if j.Generation == g.newest {
 			u.Size = max(u.Size, j.log.Size)
 		}
+		business := false
 		for e, err := range j.chronology.events.All() {
 			if err != nil {
 				return err
 			}
 			if g.end.compare(logEnd{j.Generation, e.Entry}) <= 0 {
 				u.note(e.Time, !e.Routine)
+				business = business || !e.Routine
 			}
 		}
 		c.report.unshown[j.Party] = u
+		c.noteLongerLog(j.Party, longerLog{j.end(), business,
+			func() (hotline.SignedHead, error) { return hotline.SignedHead{Note: j.export.Checkpoint}, nil }})
 	}
-	return nil
+	return c.readHeadsOfDossiers()
 }
 
 func (u *UnshownEntries) note(at hotline.Time, business bool) {
@@ -107,7 +112,7 @@ func (u *UnshownEntries) note(at hotline.Time, business bool) {
 // recordUnshownEntry notes a signature if its entry lies after the end of its party's exports. A
 // head that a statement names is only its author's word, and so must not make another party's
 // export look old.
-func (c *crossCheck) recordUnshownEntry(p *proof) {
+func (c *crossCheck) recordUnshownEntry(holder *logAudit, p *proof) {
 	g, given := c.given[p.Party]
 	if !given || p.Kind == headProof {
 		return
@@ -117,7 +122,10 @@ func (c *crossCheck) recordUnshownEntry(p *proof) {
 		at = p.Time
 	}
 	if g.end.compare(logEnd{p.Generation, p.Index}) <= 0 {
-		u.note(at, p.isTenderOrReceipt() && !isLineTest(p.What))
+		business, found := p.isTenderOrReceipt() && !isLineTest(p.What), *p
+		u.note(at, business)
+		c.noteLongerLog(p.Party, longerLog{logEnd{p.Generation, p.Index + 1}, business,
+			func() (hotline.SignedHead, error) { return holder.rereadSignedHead(&found) }})
 		if p.Generation == g.newest {
 			u.Size = max(u.Size, p.Index+1)
 		}

@@ -61,6 +61,9 @@ type Verdict struct {
 	Admitted *Admission `json:"admitted,omitempty"`
 	// Automatic is set if no officer released the alert in time, and the group sent it.
 	Automatic bool `json:"automatic,omitempty"`
+	// Retracted is set if the answer or report that ended the duty was taken back, and nothing
+	// stands in its place. The outcome is then NotDone or Running, except in a dossier's verdicts.
+	Retracted *RetractedAnswer `json:"retracted,omitempty"`
 	// view of the waiting party; absent if its log was not given
 	Awaited *Awaited `json:"awaited,omitempty"`
 	// the burst of statements awaiting acknowledgement during which the deadline was missed; set
@@ -71,6 +74,7 @@ type Verdict struct {
 	// Class and Subject hold the values that Duty and Statement give as strings.
 	Class   hotline.Duty `json:"-"`
 	Subject hotline.ID   `json:"-"`
+	DoneBy  hotline.ID   `json:"-"` // the answer or report that did the duty, if one did
 }
 
 // Awaited is the provisional view of the party that waits for the duty. The fields have the meaning
@@ -107,7 +111,7 @@ type Outcome string
 const (
 	InTime   Outcome = "in-time"
 	DoneLate Outcome = "late"
-	// NotDone means that the duty is overdue and still open at the end of the log.
+	// NotDone means that the deadline has passed, and the duty is not done at the end of the log.
 	NotDone Outcome = "not-done"
 	Running Outcome = "running" // the deadline is after the end of the log
 	// Withdrawn means that the opening statement was retracted, or the case was assessed anew.
@@ -138,6 +142,7 @@ func (v *Verdict) Routine() bool {
 func (r *Report) Verdicts() iter.Seq2[Verdict, error] {
 	return r.storedVerdicts(func(v *Verdict) bool {
 		v.completeFromOtherLogs()
+		r.reopenIfRetracted(v)
 		return r.selection.Covers(v.Due, v.Case)
 	})
 }

@@ -93,16 +93,16 @@ func (w translator) describeReach(x tally.Reach) string {
 	return w.joinSentences(list...)
 }
 
-// seeCases refers to cases. more says that there are others.
-func (w translator) seeCases(keys []string, more bool) string {
+// see refers to "cases" or "statements". more says that there are others.
+func (w translator) see(what string, keys []string, more bool) string {
 	var names []string
 	for _, key := range keys {
 		names = append(names, hotline.Printable(shortID(key)))
 	}
 	if more {
-		return w.book.Text("audit.conduct-some-cases", "cases", w.book.List(names))
+		return w.book.Text(codebook.Key("audit.conduct-some-"+what), what, w.book.List(names))
 	}
-	return w.book.Text("audit.conduct-cases", "cases", w.book.List(names))
+	return w.book.Text(codebook.Key("audit.conduct-"+what), what, w.book.List(names))
 }
 
 // longestKeys names the sentence that gives Finding.Longest.
@@ -143,8 +143,14 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	if len(reasons) > 0 {
 		say("reasons", 0)
 	}
+	if len(f.Senders) > 0 {
+		list = append(list, w.book.Text("audit.conduct-senders", "parties", w.partyNames(f.Senders)))
+	}
 	if len(f.Cases) > 0 {
-		list = append(list, w.seeCases(f.Cases, f.MoreCases))
+		list = append(list, w.see("cases", f.Cases, f.MoreCases))
+	}
+	if len(f.Statements) > 0 {
+		list = append(list, w.see("statements", f.Statements, f.MoreStatements))
 	}
 	return w.underStatus(hotline.StatusByName(f.Status), w.joinSentences(list...))
 }

@@ -31,6 +31,7 @@ var leads = []struct {
 	{"audit.lead-either", []tally.FindingCode{tally.BrokenByEither}, false},
 	{"audit.lead-missed", []tally.FindingCode{tally.NotDone, tally.Late, tally.Automatic}, false},
 	{"audit.lead-alleged", []tally.FindingCode{tally.NotDone, tally.Late}, true},
+	{"audit.lead-retracted", []tally.FindingCode{tally.AnswerRetracted}, false},
 	{"audit.lead-slow", []tally.FindingCode{tally.SlowWarning}, false},
 	{"audit.lead-continues", []tally.FindingCode{tally.Continues}, false},
 	{"audit.lead-unreachable", []tally.FindingCode{tally.Unreachable}, false},
@@ -115,7 +116,7 @@ func (w translator) leadingFindings(c *tally.Conduct, floods []judge.Flood) (lis
 	if c.Disputed > 0 {
 		text := w.book.Text("audit.lead-disputed")
 		if len(c.DisputedCases) > 0 {
-			text = w.joinSentences(text, w.seeCases(c.DisputedCases, c.MoreDisputedCases))
+			text = w.joinSentences(text, w.see("cases", c.DisputedCases, c.MoreDisputedCases))
 		}
 		list = append(list, text)
 	}

@@ -2,6 +2,7 @@ package render
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"fmt"
 	"html/template"
@@ -79,11 +80,11 @@ func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) e
 		p.Parties = append(p.Parties, l.Party)
 	}
 	p.Parties = slices.Compact(p.Parties)
-	p.First, p.Last = r.TimeSpan()
 	conduct, err := tally.NewConduct(r)
 	if err != nil {
 		return err
 	}
+	p.First, p.Last = coveredPeriod(r, conduct)
 	p.Conclusion, p.Limits = words.conclude(conduct, r.Floods), words.describeSelection(r.Selection())
 	p.fillViolations()
 	p.Notes = r.NotJudged[:min(len(r.NotJudged), maxPageNotes)]
@@ -94,6 +95,26 @@ func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) e
 		}
 	}
 	return words.executeTemplate(w, timelineSource+pageSource, p)
+}
+
+// coveredPeriod returns the period for the heading. A party that has no part in the case does not
+// extend it, and it ends with an export that is known to be old.
+func coveredPeriod(r *judge.Report, c *tally.Conduct) (first, last hotline.Time) {
+	first, end := r.TimeSpan()
+	stale := tally.PartiesWith(c, tally.StaleExport)
+	for _, x := range c.Exports {
+		var generation uint64
+		for _, l := range slices.Backward(r.Logs) {
+			if l.Party != x.Party || x.Uninvolved {
+				continue
+			}
+			last, generation = max(last, l.Last), max(generation, l.Generation)
+			if l.Generation == generation && slices.Contains(stale, l.Party) {
+				end = min(end, l.Last)
+			}
+		}
+	}
+	return first, min(cmp.Or(last, end), end)
 }
 
 // executeTemplate fills an HTML template with data. It builds the result in memory first.

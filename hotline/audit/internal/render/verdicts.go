@@ -92,6 +92,10 @@ func writeVerdict(b *bufio.Writer, v *judge.Verdict, options TextOptions) {
 		fmt.Fprintf(b, "      case %s\n", v.Case)
 	}
 	fmt.Fprintf(b, "      due %s; %s\n", human.Time(v.Due), DescribeOutcome(v))
+	if x := v.Retracted; x != nil {
+		fmt.Fprintf(b, "      statement %s, which did it, was RETRACTED at %s by %s, and nothing stands in its place\n",
+			shortID(x.Statement), human.Time(x.Time), shortID(x.Retraction))
+	}
 	if v.Flood != nil {
 		fmt.Fprintf(b, "      during a flood: %s\n", describeFlood(v.Flood))
 	}

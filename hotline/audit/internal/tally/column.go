@@ -11,7 +11,7 @@ const (
 	// columnLate holds duties that became overdue and were then done, withdrawn, lifted or no
 	// longer shown.
 	columnLate
-	// ColumnNotDone holds duties that are overdue and still open at the end of the log.
+	// ColumnNotDone holds duties past their deadline that are not done at the end of the log.
 	ColumnNotDone
 	columnRunning   // the log ends before the deadline
 	columnCancelled // the duty was withdrawn or lifted before its deadline

@@ -78,6 +78,10 @@ type Finding struct {
 	SinceAdoption hotline.Time `json:"since_adoption,omitempty"`
 	Cases         []string     `json:"cases,omitempty"` // the first few, as PARTY/ID
 	MoreCases     bool         `json:"more_cases,omitempty"`
+	// Of missed acknowledgements: whose statements they were, and the first few outside any case.
+	Senders        []hotline.Party `json:"senders,omitempty"`
+	Statements     []string        `json:"statements,omitempty"`
+	MoreStatements bool            `json:"more_statements,omitempty"`
 }
 
 // Amendment is a version of the convention after the first.
@@ -105,6 +109,7 @@ const (
 	NotDone         FindingCode = "not-done"
 	Late            FindingCode = "late"
 	Automatic       FindingCode = "automatic-alert"
+	AnswerRetracted FindingCode = "answer-retracted"
 	SlowWarning     FindingCode = "slow-warning"
 	Continues       FindingCode = "traffic-continues"
 	Unreachable     FindingCode = "unreachable"
@@ -126,6 +131,7 @@ const (
 	NoOutcome      FindingCode = "no-outcome"
 	Unreceived     FindingCode = "unreceived-request"
 	OnlyInterim    FindingCode = "only-interim"
+	Undelivered    FindingCode = "undelivered-assistance"
 	InquiryBelow   FindingCode = "inquiry-below-threshold"
 	Below          FindingCode = "below-threshold"
 	LessUrgent     FindingCode = "less-urgent"
@@ -144,12 +150,22 @@ const (
 // withholding lists the findings that withhold the all-clear, and FindingCodes all findings, in the
 // order of a report.
 var (
-	withholding = []FindingCode{Broken, BrokenByEither, NotDone, Late, Automatic, SlowWarning, Continues,
-		Unreachable, RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport, NotJudged}
+	withholding = []FindingCode{Broken, BrokenByEither, NotDone, Late, Automatic, AnswerRetracted, SlowWarning,
+		Continues, Unreachable, RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport, NotJudged}
 	FindingCodes = slices.Concat(withholding, []FindingCode{Unreached, KeptWaiting, NoLog, DoneSince, Refused,
-		NotOurs, NotFound, LeadsOn, NoOutcome, Unreceived, OnlyInterim, InquiryBelow, Below, LessUrgent, EarlierTraffic,
-		RetractedAlert, Retracted, Objected, ObjectedTo, Suspended, RootChanged, Amended, Warned, InTime})
+		NotOurs, NotFound, LeadsOn, NoOutcome, Unreceived, OnlyInterim, Undelivered, InquiryBelow, Below, LessUrgent,
+		EarlierTraffic, RetractedAlert, Retracted, Objected, ObjectedTo, Suspended, RootChanged, Amended, Warned, InTime})
 )
+
+// PartiesWith returns the parties about which there is a finding with a code.
+func PartiesWith(c *Conduct, code FindingCode) (list []hotline.Party) {
+	for _, p := range c.Parties {
+		if slices.ContainsFunc(p.Findings, func(f Finding) bool { return f.Code == code }) {
+			list = append(list, p.Party)
+		}
+	}
+	return list
+}
 
 // eachFinding calls change with every finding.
 func (c *Conduct) eachFinding(change func(*Finding)) {
@@ -162,7 +178,7 @@ func (c *Conduct) eachFinding(change func(*Finding)) {
 
 // removeCases makes the conduct fit for a review, which names no case and no place in a log.
 func (c *Conduct) removeCases() {
-	c.eachFinding(func(f *Finding) { f.Cases, f.MoreCases = nil, false })
+	c.eachFinding(func(f *Finding) { f.Cases, f.MoreCases, f.Statements, f.MoreStatements = nil, false, nil, false })
 	c.DisputedCases, c.MoreDisputedCases = nil, false
 	for i := range c.Exports {
 		x := &c.Exports[i]

@@ -119,13 +119,16 @@ func withOneOfFew[T ~string](list []T, x T, limit int) []T {
 
 func (c *conductCounter) countDuties() error {
 	for v, err := range c.report.Verdicts() {
+		if v.Retracted != nil {
+			c.add(v.Party, findingKey{code: AnswerRetracted, status: v.Status, duty: v.Duty}, v.Peer, v.Case)
+		}
 		switch column := ColumnOf(&v); {
 		case err != nil:
 			return err
 		case v.Role == judge.Clock && column.Missed():
 			c.countExpiredTimer(&v)
 		case v.Role == judge.Clock:
-		case column.Missed():
+		case column.Missed() && (v.Overdue || v.Retracted == nil):
 			c.countMissedDeadline(&v)
 		default:
 			if v.Awaited != nil && v.Awaited.Overdue {
@@ -156,6 +159,11 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 	}
 	f := c.add(v.Party, key, by, v.Case)
 	f.Longest, f.Reasons = max(f.Longest, v.Delay()), withOneOfFew(f.Reasons, v.Reason, maxFindingReasons)
+	if judge.OwedDutyClass(v) == hotline.DutyAcknowledge {
+		if f.Senders = withParty(f.Senders, v.Peer); v.Case == "" {
+			noteCase(&f.Statements, &f.MoreStatements, v.Statement)
+		}
+	}
 }
 
 // countExpiredTimer counts a timer that ran out. A late delivery goes into the section of its
@@ -199,7 +207,7 @@ func (c *conductCounter) countOutages() {
 
 var actCodes = map[judge.ActKind]FindingCode{judge.Warned: Warned, judge.AssessedBelow: Below,
 	judge.OnlyInterim: OnlyInterim, judge.RetractedAlert: RetractedAlert, judge.RetractedOther: Retracted,
-	judge.Suspended: Suspended, judge.Objected: Objected}
+	judge.Suspended: Suspended, judge.Objected: Objected, judge.Undelivered: Undelivered}
 
 func (c *conductCounter) countActs() error {
 	for a, err := range c.report.Acts() {
@@ -217,7 +225,7 @@ func (c *conductCounter) countActs() error {
 			}
 		case code == Objected:
 			c.add(a.To, findingKey{code: ObjectedTo, status: a.Status}, a.Party, a.Case)
-		case code != OnlyInterim:
+		case code != OnlyInterim && code != Undelivered:
 			a.To = "" // counted once for all its addressees
 		}
 		c.add(a.Party, findingKey{code: code, status: a.Status}, a.To, a.Case)

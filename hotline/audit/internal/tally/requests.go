@@ -41,8 +41,8 @@ type RequestCount struct {
 	// ended or continues, whatever outcome the asked party gave.
 	Ended     uint64 `json:"traffic_ended"`
 	Continues uint64 `json:"traffic_continues"`
-	// Disputed counts requests to stop traffic that the asked party calls done, while the asker
-	// has said since that the traffic continues.
+	// Disputed counts requests to stop traffic that the asked party called done, while the asker
+	// has said since that the traffic continues. Taking back the "done" changes nothing.
 	Disputed uint64 `json:"done_but_continues"`
 }
 
@@ -95,7 +95,7 @@ func (g *RequestCount) add(s *judge.RequestState) {
 		g.Ended++
 	case hotline.TrafficContinues:
 		g.Continues++
-		if s.SaidToBeStopped() && s.DoneBefore {
+		if s.Request == hotline.RequestStop && s.DoneBefore {
 			g.Disputed++
 		}
 	}

@@ -108,7 +108,7 @@ type ReviewCount struct {
 	// Late counts duties that became overdue and were then done, withdrawn, lifted or no longer
 	// shown.
 	Late uint64 `json:"late"`
-	// NotDone counts duties that are overdue and still open at the end of the log.
+	// NotDone counts duties past their deadline that are not done at the end of the log.
 	NotDone   uint64 `json:"not_done"`
 	Running   uint64 `json:"running"`   // duties whose deadline lies after the end of the log
 	Cancelled uint64 `json:"cancelled"` // duties withdrawn or no longer owed before their deadline
@@ -239,7 +239,7 @@ func (g *ReviewCount) add(v *judge.Verdict, logCoversPeriod bool) {
 			g.Reasons = map[hotline.Code]uint64{}
 		}
 		g.Reasons[v.Reason]++
-	case v.Role == judge.Owed && logCoversPeriod:
+	case v.Role == judge.Owed && logCoversPeriod && (v.Overdue || v.Retracted == nil):
 		g.NoReason++
 	}
 	if !v.Overdue && v.Awaited != nil && v.Awaited.Differs {

@@ -34,6 +34,7 @@ type Facts struct {
 	State      *ledger.State
 	Officers   []*hotline.Officer // ours, except revoked and suspended ones
 	Setbacks   []Setback
+	Retracted  []desk.DutyView // from RetractedAnswers
 	Findings   []ready.Finding
 	Amendments []ready.Amendment
 	Shared     Shared
@@ -99,7 +100,7 @@ func List(f *Facts) (items []Item) {
 	if c != nil {
 		l := &lister{Facts: f, terms: &c.Terms, staff: newStaff(f)}
 		items = slices.Concat(l.duties(), l.drafts(), l.setbacks(), l.hits(), l.suspensions(), l.amendments(),
-			l.directorCalls())
+			l.directorCalls(), l.retractedAnswers(c))
 	}
 	for _, x := range f.Findings {
 		items = append(items, Finding(&x, f.Now))

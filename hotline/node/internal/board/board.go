@@ -48,6 +48,7 @@ type Board struct {
 	reading    sync.Mutex // held while the log is read
 	setbacks   setbacks
 	amendments amendments
+	casesRead  uint64 // the size of the log when retracted was found
 
 	saving sync.Mutex // held while shared is changed and saved
 
@@ -56,7 +57,9 @@ type Board struct {
 	recent []attention.Setback
 	news   []ready.Amendment
 	calls  []attention.Call
-	fault  error // why the log could not be read
+	// retracted is changed only while reading is held too.
+	retracted []desk.DutyView
+	fault     error // why the log could not be read
 }
 
 // Open returns the board of a node.
@@ -79,7 +82,7 @@ func (b *Board) Items(findings []ready.Finding) (items []attention.Item) {
 	b.readLog()
 	f := &attention.Facts{Now: b.Now(), Officers: b.Officers(), Findings: findings, HitPause: group.Millis(b.HitPause)}
 	b.mu.Lock()
-	f.Setbacks, f.Shared, f.Amendments = b.recent, b.shared, b.news
+	f.Setbacks, f.Shared, f.Amendments, f.Retracted = b.recent, b.shared, b.news, b.retracted
 	b.mu.Unlock()
 	b.Store.View(func(s *ledger.State) {
 		f.State = s
@@ -94,9 +97,15 @@ func (b *Board) readLog() {
 	err := b.setbacks.read(b.Now())
 	b.setbacks.noticeDroppedDrafts(b.Now())
 	news, newsErr := b.amendments.read(b.Now())
+	retracted := b.retracted
+	b.Store.View(func(s *ledger.State) {
+		if s.Size() != b.casesRead {
+			retracted, b.casesRead = attention.RetractedAnswers(s), s.Size()
+		}
+	})
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.recent, b.news, b.fault = b.setbacks.list, news, cmp.Or(err, newsErr)
+	b.recent, b.news, b.retracted, b.fault = b.setbacks.list, news, retracted, cmp.Or(err, newsErr)
 }
 
 // Amendments returns the versions of the convention that have arrived lately or are not in force

@@ -1,0 +1,48 @@
+package node_test
+
+import (
+	"slices"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
+)
+
+// Promise: an inquiry whose reply was retracted is on the list of both parties until another reply
+// stands, although no duty runs.
+func TestRetractedReplyIsListedOnBothSides(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		w.startAll(a)
+		w.startAll(b)
+		w.ready()
+		q := a.By(a.Header(hotline.KindInquiry, now(), hotlinetest.To("XB")),
+			&hotline.Inquiry{Questions: []string{"Whose?"}}, "O1", "R1")
+		say := func(k hotline.Kind, re *hotline.Statement, text string, o hotlinetest.Option) *hotline.Statement {
+			st := b.By(b.Header(k, now(), hotlinetest.To("XA"), hotlinetest.In(*q.InCase()), hotlinetest.Re(re.ID), o),
+				&hotline.Words{Text: text}, "O1", "R1")
+			b.submit(t, 0, st)
+			return st
+		}
+		listed := func(want bool, cause desk.Cause, p *party, class hotline.Duty) {
+			until(t, "the list of "+string(p.Code), func() bool {
+				re, err := p.ask(t, 0, &desk.Request{Status: &desk.StatusRequest{Attention: true}})
+				return err == nil && want == slices.ContainsFunc(re.Attention.Items, func(it desk.Item) bool {
+					return it.Cause == cause && it.Duty.Subject == q.ID && it.Duty.Class == class
+				})
+			})
+		}
+		a.submit(t, 0, q)
+		listed(true, desk.CauseDuty, b, hotline.DutyReply)
+		reply := say(hotline.KindReply, q, "Ours.", hotlinetest.Disposes(hotline.Conclusive))
+		say(hotline.KindRetract, reply, "Wrong.", hotlinetest.Reason("mistaken"))
+		listed(true, "answer-retracted", b, hotline.DutyReply)
+		listed(true, "answer-retracted", a, hotline.DutyAwaitReply)
+		say(hotline.KindReply, q, "Not ours.", hotlinetest.Disposes(hotline.Conclusive))
+		listed(false, "answer-retracted", b, hotline.DutyReply)
+		listed(false, "answer-retracted", a, hotline.DutyAwaitReply)
+	})
+}
