@@ -215,6 +215,9 @@ func (a *app) showConventionDraft(d *ceremony.ConventionDraft, draftPath, signed
 		fmt.Fprintf(a.err, "hotline: warning: the threshold is %d answers of yes, but there are %d questions, so the "+
 			"answers never make a case notifiable: lower the threshold, or add questions\n", c.Terms.Threshold, len(c.Questions))
 	}
+	for _, text := range doubtfulTerms(&d.Convention.Terms) {
+		fmt.Fprintf(a.err, "hotline: warning: %s\n", text)
+	}
 	return a.printJSONOrText(v, func(w io.Writer) {
 		fmt.Fprintf(w, "version %d, hash of the content %s\nvalid from %s\n", v.Version, v.Hash,
 			view.Clock(d.Convention.ValidFrom))
@@ -354,4 +357,22 @@ func newConventionFinishCmd(a *app) *cobra.Command {
 		return a.showConventionDraft(d, args[0], document)
 	}
 	return cmd
+}
+
+// doubtfulTerms warns of each term that gives more time at one precedence than at the next lower
+// one. That is valid, but mostly a slip of the unit.
+func doubtfulTerms(t *hotline.Terms) (list []string) {
+	for _, term := range []struct {
+		name string
+		hotline.Durations
+	}{{"alert", t.Alert}, {"acknowledge", t.Acknowledge}, {"progress", t.Progress}, {"reply", t.Reply},
+		{"assist", t.Assist}} {
+		for p := hotline.Flash; p < hotline.Routine; p++ {
+			if lower := term.At(p + 1); lower != 0 && term.At(p) > lower {
+				list = append(list, fmt.Sprintf("the term %[1]s.%[2]s is longer than %[1]s.%[3]s, so the more urgent "+
+					"statement may wait longer: check the number and its unit", term.name, p, p+1))
+			}
+		}
+	}
+	return list
 }
