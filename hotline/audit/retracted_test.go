@@ -269,3 +269,26 @@ func TestMissedAcknowledgementCanBeFound(t *testing.T) {
 		t.Errorf("%v: %s", err, &b2)
 	}
 }
+
+// Promise: logs that are "preserved" for seconds draw a remark, once the reply is disclosed.
+func TestShortPreservationDrawsARemark(t *testing.T) {
+	t.Parallel()
+	for span, want := range map[hotline.Time]string{5000: "short-preservation:1", 30 * oneDay: ""} {
+		w, a, b, c := newTrio(t, terms())
+		h := a.Header(hotline.KindInquiry, w.now, hotlinetest.To("XB"))
+		h.Requests = []hotline.Request{hotline.RequestPreserve}
+		q := a.say(a.By(h, &hotline.Inquiry{Questions: []string{"Words"}}, "O1", "R1"))
+		h = b.about(hotline.KindReply, q, "XA")
+		h.Disposition = hotline.Conclusive
+		h.Outcomes = []hotline.Outcome{{Request: hotline.RequestPreserve, Result: hotline.ResultDone}}
+		reply := b.say(b.By(h, &hotline.Reply{Text: "Words", Preserved: w.now + span}, "O1", "R1"))
+		dirs := []string{a.export(), b.export(), c.export()}
+		r := audited(t, dirs...)
+		if err := r.Disclose(dirs, []string{a.disclosureOf(reply)}); err != nil {
+			t.Fatal(err)
+		}
+		if got := findingsOf(conductIn(t, r, Selection{}), "XB"); got != want {
+			t.Errorf("for %d ms: %q, want %q", span, got, want)
+		}
+	}
+}

@@ -132,6 +132,7 @@ const (
 	Unreceived     FindingCode = "unreceived-request"
 	OnlyInterim    FindingCode = "only-interim"
 	Undelivered    FindingCode = "undelivered-assistance"
+	KeptBriefly    FindingCode = "short-preservation"
 	InquiryBelow   FindingCode = "inquiry-below-threshold"
 	Below          FindingCode = "below-threshold"
 	LessUrgent     FindingCode = "less-urgent"
@@ -153,8 +154,9 @@ var (
 	withholding = []FindingCode{Broken, BrokenByEither, NotDone, Late, Automatic, AnswerRetracted, SlowWarning,
 		Continues, Unreachable, RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport, NotJudged}
 	FindingCodes = slices.Concat(withholding, []FindingCode{Unreached, KeptWaiting, NoLog, DoneSince, Refused,
-		NotOurs, NotFound, LeadsOn, NoOutcome, Unreceived, OnlyInterim, Undelivered, InquiryBelow, Below, LessUrgent,
-		EarlierTraffic, RetractedAlert, Retracted, Objected, ObjectedTo, Suspended, RootChanged, Amended, Warned, InTime})
+		NotOurs, NotFound, LeadsOn, NoOutcome, Unreceived, OnlyInterim, Undelivered, KeptBriefly, InquiryBelow, Below,
+		LessUrgent, EarlierTraffic, RetractedAlert, Retracted, Objected, ObjectedTo, Suspended, RootChanged,
+		Amended, Warned, InTime})
 )
 
 // PartiesWith returns the parties about which there is a finding with a code.

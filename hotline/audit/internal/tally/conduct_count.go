@@ -19,6 +19,8 @@ const (
 	slowWarning hotline.Time = 7 * 24 * 3_600_000
 	// earlyTraffic is how far disclosed traffic may precede the first sight without a remark.
 	earlyTraffic hotline.Time = 24 * 3_600_000
+	// shortPreservation is the least time for which logs can be preserved without a remark.
+	shortPreservation hotline.Time = 24 * 3_600_000
 	// staleAfter is how far an export may lag behind the others if it lacks only line tests and
 	// checkpoints. No two parties export at the same moment.
 	staleAfter hotline.Time = 3_600_000
@@ -304,13 +306,29 @@ func (c *conductCounter) countRequests() error {
 			DoneSince: s.SaidToBeStopped() && !s.DoneBefore,
 			Refused:   s.Result == hotline.ResultRefused, NotOurs: s.Result == hotline.ResultNotOurs,
 			NotFound: s.Result == hotline.ResultNotFound, LeadsOn: s.Result == hotline.ResultLeadsOn,
-			NoOutcome: s.Result == 0 && received, Unreceived: !received} {
+			NoOutcome: s.Result == 0 && received, Unreceived: !received, KeptBriefly: c.isPreservedBriefly(&s)} {
 			if holds && !s.Withdrawn {
 				c.add(s.Asked, findingKey{code: code, status: s.Status.String()}, s.Asker, s.CaseKey)
 			}
 		}
 	}
 	return nil
+}
+
+// isPreservedBriefly reports whether logs are called preserved, but by the newest disclosed reply
+// that gives a time, only for less than shortPreservation.
+func (c *conductCounter) isPreservedBriefly(s *judge.RequestState) bool {
+	if s.Request != hotline.RequestPreserve || s.Result != hotline.ResultDone {
+		return false
+	}
+	var issued, until hotline.Time
+	for _, said := range c.report.DisclosedBodiesOfCase(s.CaseKey) {
+		t := hotline.AsReply(said.Body).Preserved
+		if t != 0 && said.Party == s.Asked && cmp.Or(cmp.Compare(said.Issued, issued), cmp.Compare(t, until)) > 0 {
+			issued, until = said.Issued, t
+		}
+	}
+	return until != 0 && until-issued < shortPreservation
 }
 
 func (c *conductCounter) findConcernedParties() error {
