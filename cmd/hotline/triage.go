@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -114,12 +115,33 @@ func (s *session) confirmMatchingHits(ctx context.Context, match string, yes boo
 		return nil, err
 	}
 	p := s.newPrinter(s.err)
+	shown := map[string]hotline.Hit{}
 	for _, h := range officer.FilterHits(hits, match) {
-		keys = append(keys, h.Key)
+		keys, shown[h.Key] = append(keys, h.Key), h
 		p.Line(p.Isolate(h.Key[:12]), p.Formatter().HitLine(&h))
 	}
 	if yes || len(keys) == 0 {
 		return keys, nil
 	}
-	return keys, s.promptForYes(p.Text("write.dismiss-ask", "count", strconv.Itoa(len(keys))) + " [y/N] ")
+	if err := s.promptForYes(p.Text("write.dismiss-ask", "count", strconv.Itoa(len(keys))) + " [y/N] "); err != nil {
+		return nil, err
+	}
+	if hits, _, err = s.Reader().Hits(ctx); err != nil {
+		return nil, err
+	}
+	grown := slices.DeleteFunc(hits, func(h hotline.Hit) bool {
+		old, ok := shown[h.Key]
+		return !ok || len(h.Signatures) == len(old.Signatures) && h.ToTotal == old.ToTotal
+	})
+	if len(grown) > 0 {
+		p.Line(p.Text("write.dismiss-grown"))
+	}
+	for _, h := range grown {
+		keys = slices.DeleteFunc(keys, func(key string) bool { return key == h.Key })
+		p.Line(p.Isolate(h.Key[:12]), p.Formatter().HitLine(&h))
+	}
+	if len(keys) == 0 {
+		return nil, officer.Refuse(hotline.CodeStale, "hotline triage lists the hits", "no hit was dismissed")
+	}
+	return keys, nil
 }

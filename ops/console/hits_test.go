@@ -1,6 +1,9 @@
 package console
 
-import "testing"
+import (
+	"regexp"
+	"testing"
+)
 
 // Promise: every view of a hit names all its rules, and a hit with a further rule is not folded
 // into the group of its first.
@@ -17,4 +20,28 @@ func TestEveryRuleOfAHitIsShown(t *testing.T) {
 	}
 	b.Browser.Get("/hits").hasNoMarkup().Has("Modbus write", "Show all (6)")
 	b.Browser.Post("/hits", "key", grave.Key).Has("Dismiss the selected hits (1)?", "Modbus write")
+}
+
+// Promise: a rule or victim that joins a hit while the officer reads the list is not dismissed
+// unseen. More of the same holds nothing up.
+func TestGrownHitIsNotDismissedUnseen(t *testing.T) {
+	t.Parallel()
+	b, rule, victim, same := newBed(t, "O1"), outboundHit(1), outboundHit(2), outboundHit(3)
+	b.Group.Report(rule, victim, same)
+	list := b.Browser.Post("/hits", "key", rule.Key+" "+victim.Key+" "+same.Key)
+	rule.Signatures = append(rule.Signatures, "Modbus write")
+	victim.To, victim.ToTotal = append(victim.To, "203.0.113.61"), victim.ToTotal+1
+	same.Count++
+	b.Group.Report(rule, victim, same)
+	list = b.confirmDismissal(list).Has("Dismiss the selected hits (2)?", "a further rule or victim", "Modbus write")
+	b.confirmDismissal(list).Has("Dismissed for all officers: 2")
+}
+
+// confirmDismissal submits the form of a list of hits to dismiss.
+func (b *bed) confirmDismissal(list *shown) *shown {
+	form := []string{"do", "dismiss"}
+	for _, m := range regexp.MustCompile(`name="(key|seen)" value="([^"]*)"`).FindAllStringSubmatch(list.Text, -1) {
+		form = append(form, m[1], m[2])
+	}
+	return b.Browser.Post("/hits", form...)
 }

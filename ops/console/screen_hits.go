@@ -26,6 +26,7 @@ type hitsPage struct {
 	MayRead    bool
 	MayDismiss bool
 	Confirm    []string // keys of the hits that the officer is about to dismiss
+	Seen       []string // the extent of each of them as shown
 }
 
 // hitFilter selects the hits that the table shows.

@@ -138,7 +138,7 @@ func TestHitsAreDismissedByGroup(t *testing.T) {
 	b.Browser.Post(html.UnescapeString(table.Link("/hits?instrument=hotline")), "key", keys).hasNoMarkup().
 		Has("Dismiss the selected hits (20)?", "198.51.100.19")
 	b.Group.Report(outboundHit(20))
-	b.Browser.Post("/hits", "do", "dismiss", "key", keys).Has("Dismissed for all officers: 20")
+	b.confirmDismissal(b.Browser.Post("/hits", "key", keys)).Has("Dismissed for all officers: 20")
 	b.Group.holds(t, 2, 0)
 }
 
