@@ -31,12 +31,28 @@ func (s *Reader) DescribeWhoCanRead(ctx context.Context, b *codebook.Book, h *ho
 	default:
 		abroad = b.Text("write.readers-send", "parties", b.List(hotline.Strings(h.To)))
 	}
-	label := cmp.Or(h.TLP, hotline.TLPAmber).String()
-	list := []string{abroad, b.Text("write.readers-own", "tlp", label)}
+	label := cmp.Or(h.TLP, hotline.TLPAmber)
+	list := append([]string{abroad}, s.describeOwnReaders(b, label, label)...)
 	if down := s.LineDownWarning(ctx, b, h); down != "" {
 		list = append(list, down)
 	}
 	return list
+}
+
+// describeOwnReaders says who in our party can read statements that are signed together. label is
+// that of the main one, and widest the least strict of all. A program whose key begins later counts,
+// because it reads past statements too.
+func (s *Profile) describeOwnReaders(b *codebook.Book, label, widest hotline.TLP) (sentences []string) {
+	var programs []string
+	for _, o := range s.Directory().Officers {
+		if o.IsReader() && o.Revoked == 0 && s.Time() < o.Until && widest >= o.Roles[0].Ceiling() {
+			programs = append(programs, o.Name)
+		}
+	}
+	if len(programs) > 0 {
+		sentences = append(sentences, b.Text("write.readers-programs", "programs", b.List(programs)))
+	}
+	return append(sentences, b.Text("write.readers-own", "tlp", label.String()))
 }
 
 // LineDownWarning returns a sentence if h is urgent and the line to an addressee is down.

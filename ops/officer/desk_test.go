@@ -411,3 +411,27 @@ func TestHandoverCountsOmittedDuties(t *testing.T) {
 		t.Errorf("no %q at the end of %q", want, text[len(text)-100:])
 	}
 }
+
+// Promise: before signing, an officer learns which of our programs can read the statement.
+func TestReadingProgramsAreNamed(t *testing.T) {
+	l := newDeskLog(t)
+	d := l.Directory()
+	for name, role := range map[string]hotline.Role{"XA-P1": "reader-amber", "XA-P2": "reader-green", "XA-P3": "reader-red"} {
+		o := hotline.Officer{Name: name, Roles: []hotline.Role{role}, From: hotlinetest.Epoch, Until: hotlinetest.Expiry}
+		if name == "XA-P3" {
+			o.Revoked = hotlinetest.Epoch
+		}
+		d.Officers = append(d.Officers, o)
+	}
+	for label, want := range map[hotline.TLP][]string{hotline.TLPRed: nil, hotline.TLPAmber: {"XA-P1"},
+		hotline.TLPGreen: {"XA-P1", "XA-P2"}} {
+		h := l.xa.Header(hotline.KindDetection, l.Time())
+		h.TLP = label
+		got := strings.Join(l.Reader().DescribeWhoCanRead(t.Context(), english, &h), " ")
+		for _, name := range []string{"XA-P1", "XA-P2", "XA-P3"} {
+			if strings.Contains(got, name) != slices.Contains(want, name) {
+				t.Errorf("%s, want the programs %v: %s", label, want, got)
+			}
+		}
+	}
+}

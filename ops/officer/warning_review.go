@@ -53,7 +53,11 @@ func (w *Warning) describeEffectsOfSigning(p *view.Formatter) (sentences, senten
 		sentences, sentencesOnWhoIsWarned = append(sentences, text), append(sentencesOnWhoIsWarned, text)
 	}
 	if n := len(w.Steps); n > 0 {
-		say("write.readers-own", "tlp", w.Steps[n-1].Statement.Header.TLP.String())
+		var widest hotline.TLP
+		for _, step := range w.Steps {
+			widest = max(widest, step.Statement.Header.TLP)
+		}
+		sentences = append(sentences, w.composer.describeOwnReaders(p.Book, w.Steps[n-1].Statement.Header.TLP, widest)...)
 	}
 	return sentences, sentencesOnWhoIsWarned
 }
