@@ -17,6 +17,7 @@ type screen struct {
 	post  string
 	span
 	status, now []screenRow
+	alarms      int // how many of the first rows of now ring
 }
 
 // screenRow is one item, or several similar ones.
@@ -35,7 +36,7 @@ func (d *atDesk) screen() (*screen, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &screen{party: d.p, post: d.post, span: span{from, d.n.now()}}
+	s := &screen{party: d.p, post: d.post, span: span{from, d.n.now()}, alarms: len(agenda.Alarms)}
 	for _, it := range status.Attention.Items {
 		s.status = append(s.status, screenRow{DutyView: it.Duty, cause: it.Cause, count: it.Count})
 	}
@@ -90,8 +91,21 @@ func (r *partyRecord) checkScreen(s *screen) (list []breach) {
 		}
 		list = append(list, s.checkView("status", s.status, it, true)...)
 		list = append(list, s.checkView("Now", s.now, it, r.isTurnOf(s, it))...)
+		if it.sort == waitingDraft && r.wasPaged(s, it) &&
+			!slices.ContainsFunc(s.now[:s.alarms], func(row screenRow) bool { return row.draft != nil }) {
+			list = append(list, breach{"page without an alarm", s.party, s.until,
+				fmt.Sprintf("%s was paged for %s, but no draft rings at the desk", s.post, it)})
+		}
 	}
 	return list
+}
+
+// wasPaged reports whether the officer at a screen has got a page that names a draft.
+func (r *partyRecord) wasPaged(s *screen, draft *item) bool {
+	return slices.ContainsFunc(r.pages, func(x sentPage) bool {
+		return x.Event == "draft" && x.at < s.from-2*second && x.Statement == draft.subject.ID.String() &&
+			slices.Contains(x.Targets, r.Name(s.post))
+	})
 }
 
 func (s *screen) checkView(name string, rows []screenRow, it *item, ordered bool) []breach {

@@ -164,3 +164,22 @@ func TestNoDraftUndoesACorrection(t *testing.T) {
 			`taken back as wrong: one.example`)
 	})
 }
+
+// Promise: the status never tells an officer who is paged that nothing needs them.
+func TestWhoeverIsPagedSeesWhy(t *testing.T) {
+	atFarDesks(t, func(d farDesks) {
+		const calm = "!Nothing needs you"
+		alert := d.draftWarning("--text", "A worm in the port.")
+		d.shows(d.run("XB-O1", "status"), "!has not released")
+		d.Skip(d.T, time.Hour)
+		d.shows(d.run("XB-O1", "status"), calm, "XB-R1 has not released", "hotline withdraw "+alert)
+		_, lines := d.watch("XB-O1", "en")
+		d.shows(lines, "XB-R1 has not released", "\a")
+		d.shows(d.run("XB-A1", "status"), calm, "If you were paged", "!hotline withdraw")
+		d.shows(d.try(nil, "XB-A1", "withdraw", alert), "FAILED")
+		d.run("XB-R1", "release", alert)
+
+		d.shows(d.run("XA-O1", "show", alert), "!hotline ack")
+		d.shows(d.run("XA-L1", "show", alert), "hotline ack "+alert)
+	})
+}

@@ -91,7 +91,7 @@ func TestALateAndDisputedCase(t *testing.T) {
 		d.run("XB-R1", "release", alert)
 		d.shows(d.run("XA-L1", "status"), "Needs you", "FLASH  Acknowledge", "XB warns", `"A worm in the port."`, "(in 29 min",
 			"hotline ack "+alert, "Line works: XB", "!ladder 0", "!Disputed or late")
-		d.shows(d.run("XA-O1", "status"), "Nothing needs you", "A liaison officer must acknowledge this.")
+		d.shows(d.run("XA-O1", "status"), "!Nothing needs you", "If you were paged", "A liaison officer must acknowledge this.")
 		d.shows(d.run("XA-L1", "search", "worm"), `"A worm in the port."`, "alert")
 
 		w.Skip(t, 31*time.Minute)

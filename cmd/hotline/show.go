@@ -168,6 +168,7 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement, notes *
 		result["notebook"] = notebookJSON(notes)
 	}
 	return s.printJSONOrSheet(result, func(p *terminal.Sheet) {
+		p.NoAck = v.Item.Ack != nil && s.Self != nil && !s.Profile().MayAcknowledge(v.Item.Ack.Seats)
 		p.WriteEntry(s.Documents, v, st, body)
 		writeAddresses(p, st.ID, addresses)
 		writeInquiryProgress(p, requests)

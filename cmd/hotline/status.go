@@ -107,7 +107,7 @@ func commandFor(t *view.Task) string {
 		return "hotline ack " + id
 	case t.Action == view.AcknowledgeAll:
 		return "hotline ack --from " + view.OneLine(string(t.Peer))
-	case t.Outdated:
+	case t.Outdated || t.Stalled:
 		return "hotline withdraw " + id
 	case t.Item.Cause == desk.CauseDirector:
 		return "hotline note " + id

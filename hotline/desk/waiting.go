@@ -3,6 +3,7 @@ package desk
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 )
@@ -159,11 +160,16 @@ type groupingKey struct {
 	status     hotline.Status
 	precedence hotline.Precedence
 	takenBy    string
+	who        string
 }
 
 func (it *Item) groupingKey() groupingKey {
 	d := &it.Duty
-	return groupingKey{it.Cause, it.Step, d.Class, d.Peer, d.Seat, d.Status, d.Precedence, it.TakenBy}
+	k := groupingKey{it.Cause, it.Step, d.Class, d.Peer, d.Seat, d.Status, d.Precedence, it.TakenBy, ""}
+	if it.Cause == CauseDraft { // a row names only the officers of its first item
+		k.who = strings.Join(it.Who, " ")
+	}
+	return k
 }
 
 // group holds the items that are shown as one row, oldest first.

@@ -3,7 +3,9 @@ package node
 import (
 	"cmp"
 	"context"
+	"maps"
 	"path/filepath"
+	"slices"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
@@ -59,7 +61,8 @@ func (n *Node) openServices() (err error) {
 	n.local.pager = pager.New(pager.Config{Party: n.docs.Party, Node: n.cfg.Node, Channels: n.local.channels,
 		Settings: n.cfg.Pages, DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
 		Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes,
-		Pages: m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
+		Suspended: func() []string { return slices.Collect(maps.Values(n.roster.Get().Suspended)) },
+		Pages:     m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
 		Barrier: n.group.Barrier, Channels: n.local.channels, Failing: n.local.pager.DeadChannels}
 	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
@@ -155,7 +158,8 @@ func (n *Node) initDesks() {
 			Tender: n.peers.prover.signTender, Receipt: n.peers.prover.signReceipt,
 			RecordsRelays: func() bool { return conventionSupportsKind(n.store, n.now(), hotline.KindPassedOn) }},
 		Submitter: &desks.Submitter{Party: n.docs.Party, Node: n.cfg.Node, Store: n.store, Now: n.now, Group: n.group,
-			MaySign: n.heads.MaySign, ServiceKey: n.keys.ServiceKey, Refused: n.metrics.refused, Log: n.log},
+			MaySign: n.heads.MaySign, ServiceKey: n.keys.ServiceKey, Refused: n.metrics.refused, Log: n.log,
+			Board: n.local.board},
 		Status: &desks.Status{Party: n.docs.Party, Node: n.cfg.Node, Store: n.store, Now: n.now,
 			Member: n.group.Member, Ready: n.Ready, Cosigned: n.local.cosigned.CosignersView, Lines: n.peerLineStatuses,
 			PeerView: n.peers.lines.peerView, Roster: n.roster, Endpoint: n.peers.endpoint, Board: n.local.board},

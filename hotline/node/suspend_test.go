@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"slices"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -80,6 +81,38 @@ func TestSuspendedKeyIsBarred(t *testing.T) {
 		a.revoke(t, 3, "O1")
 		if hasFinding(a.nodes[0], ready.KeySuspended) {
 			t.Error("the suspension outlasts the key")
+		}
+	})
+}
+
+// Promise: a rung pages no suspended officer, and still pages the colleagues.
+func TestSuspendedOfficerIsNotPaged(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		east, west := newWebhook(t, nil), newWebhook(t, nil)
+		w := startWithChannels(t, 1, east.channel(t, "east"), west.channel(t, "west"))
+		b := w.parties["XB"]
+		ladder := b.Rungs(1)
+		ladder.Receiving[0].Targets = []string{"XB-L1", "XB-L2"}
+		for _, c := range []struct{ post, channel string }{{"A1", "east"}, {"L1", "west"}, {"L2", "east"},
+			{"O1", "east"}, {"R1", "east"}} {
+			ladder.Contacts = append(ladder.Contacts, hotline.Reach{Officer: b.Name(c.post), Channels: []string{c.channel}})
+		}
+		b.submit(t, 0, b.By(b.Header(hotline.KindLadder, now()), ladder, "A1"))
+		if err := b.suspend(t, "L1"); err != nil {
+			t.Fatal(err)
+		}
+		w.warn("XA", "XB")
+		if x := east.next(t, "page"); !slices.Equal(x.Targets, []string{"XB-L2"}) {
+			t.Errorf("%v are paged", x.Targets)
+		}
+		if end := untilPages(t, b, 0, 2)[1].End; end != hotline.PageDelivered {
+			t.Errorf("the page ends as %v", end)
+		}
+		for len(west.got) > 0 {
+			if x := <-west.got; slices.Contains(x.Targets, "XB-L1") {
+				t.Errorf("the suspended officer gets %+v", x)
+			}
 		}
 	})
 }

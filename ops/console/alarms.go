@@ -29,6 +29,9 @@ func (a *alarm) summarySentence(b *codebook.Book) string {
 	if a.Action == view.Release {
 		return b.Text("console.draft-for-you", "precedence", precedence)
 	}
+	if a.Stalled {
+		return precedence + ": " + (&view.Formatter{Book: b}).TaskName(&a.Task)
+	}
 	if a.Action == view.FillForm {
 		return precedence + ": " + dutyName(&view.Formatter{Book: b}, a.Class)
 	}
@@ -100,7 +103,7 @@ func (c *Console) currentAlarmSoundState(translations *codebook.Book) (a alarmSo
 	alarms := c.alarms()
 	for _, x := range alarms {
 		a.Causes = append(a.Causes, x.Subject.String())
-		a.Intrudes = a.Intrudes || x.Action != 0 || x.AlarmSound() == view.RingFlash
+		a.Intrudes = a.Intrudes || x.Action != 0 || x.Stalled || x.AlarmSound() == view.RingFlash
 		if x.Action != 0 || x.AlarmSound() != view.RingChime {
 			a.Waiting += x.Count
 		}

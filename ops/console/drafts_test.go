@@ -1,8 +1,12 @@
 package console
 
 import (
+	"slices"
 	"testing"
+	"time"
 
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -44,4 +48,62 @@ func TestReleaserSeesTheWrongAddressee(t *testing.T) {
 	releaser := b.Colleague("R1").Browser
 	sheet := releaser.Get("/release/hotline/" + b.Group.Drafts()[0].ID.String()).Has(notice)
 	releaser.Post(sheet.Link("/withdraw/")).Has("The draft is withdrawn")
+}
+
+// changeOfficers publishes XA's second directory, in which change has edited the named officers.
+func (b *bed) changeOfficers(change func(*hotline.Officer), names ...string) {
+	d := oneNode(b.XA, b.socket())
+	d.Number, d.Issued, d.Nodes = 2, b.Time(), b.Group.directory.Nodes
+	for n := range d.Officers {
+		if slices.Contains(names, d.Officers[n].Name) {
+			change(&d.Officers[n])
+		}
+	}
+	b.Group.Ask(&desk.Request{Publish: &desk.PublishRequest{Document: b.XA.SignDirectory(d)}})
+}
+
+// Promise: whoever is paged for a draft that nobody can release is told so, and can withdraw it.
+func TestDraftThatNobodyCanRelease(t *testing.T) {
+	t.Parallel()
+	revoke := func(o *hotline.Officer) { o.Revoked = start }
+	for name, c := range map[string]struct {
+		change func(*hotline.Officer)
+		of     []string
+		paged  string
+	}{
+		"releaser removed":    {revoke, []string{"XA-R1"}, "O1"},
+		"author removed":      {revoke, []string{"XA-O1"}, "R1"},
+		"both removed":        {revoke, []string{"XA-O1", "XA-R1"}, "O2"},
+		"releaser reassigned": {func(o *hotline.Officer) { o.Roles = []hotline.Role{hotline.Liaison} }, []string{"XA-R1"}, "O1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := newBed(t, "O1")
+			b.signWarningWithoutTargets("/warn/hotline", "precedence", "FLASH")
+			id := b.Group.Drafts()[0].ID
+			b.changeOfficers(c.change, c.of...)
+			b.Pass(time.Second)
+			paged := b.Colleague(c.paged)
+			why := c.of[len(c.of)-1] + " can no longer sign"
+			now := paged.Until("/", why).Has(`data-ring="flash"`, "Withdraw this draft").Lacks("Read and release")
+			draft := paged.Browser.Get(now.Link("/statement/hotline/" + id.String())).Has(why)
+			paged.Browser.Post(draft.Link("/withdraw/")).Has("The draft is withdrawn")
+		})
+	}
+}
+
+// Promise: the author of a draft that a suspension has dropped is told to write it again.
+func TestDraftOfASuspendedReleaser(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "O1")
+	b.signWarningWithoutTargets("/warn/hotline", "precedence", "FLASH")
+	b.Until("/", "XA-R1", `id="waits"`)
+	b.suspend("XA-R1")
+	b.Until("/", "A draft was not sent").Lacks("Nothing needs you")
+}
+
+func (b *bed) suspend(name string) {
+	authority := desk.Officer{Name: "XA-A1", Roles: []hotline.Role{hotline.Authority}}
+	b.must(b.Group.node.Handle(b.Context(), authority, &desk.Request{Suspend: &desk.SuspendRequest{Officer: name}},
+		func(*desk.Reply) error { return nil }))
 }

@@ -24,6 +24,7 @@ type nowPage struct {
 	Answers      []acknowledgementRow
 	Groups       []groupStatus
 	Unknown      bool // some group has not answered since the console started
+	ForColleague bool // see view.Agenda
 }
 
 // triageHit is a sensor's hit that waits in triage for an officer.
@@ -87,6 +88,7 @@ func (n *nowPage) addConvention(r *request, i *conventionSession, p *cachedStatu
 		n.Waits = append(n.Waits, r.newTask(i, t))
 	}
 	n.More += p.Agenda.More
+	n.ForColleague = n.ForColleague || p.Agenda.ForColleague
 	for _, err := range slices.Concat(p.Agenda.Unread, p.Failed) {
 		n.Unread = append(n.Unread, officer.Explain(err))
 	}

@@ -56,6 +56,12 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 	case hotline.DutyFinal:
 		t.Report = r.translate("owe-final")
 	}
+	if of.Stalled || of.BlockedBy != "" {
+		t.Remedy = p.TaskName(&of) + "."
+	}
+	if of.Stalled {
+		t.Act, t.Label = "/statement/"+subject, r.translate("withdraw")
+	}
 	switch of.Action {
 	case view.Acknowledge:
 		t.Act, t.Label = "/acknowledge/"+subject, r.translate("acknowledge")

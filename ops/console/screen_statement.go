@@ -20,6 +20,7 @@ type statementPage struct {
 	WaitsFor   string          // officer who must sign the draft next
 	// a notice that our group sent an automatic alert before this draft was released, or ""
 	Overtaken string
+	Stalled   string            // why the group turns to this officer about the draft, or ""
 	Mine      bool              // this officer must sign the draft next
 	Author    bool              // this officer is one of the authors of the draft
 	Owed      bool              // this officer can acknowledge the statement
@@ -124,6 +125,13 @@ func draftView(r *request, i *conventionSession, id string, errIfNoDraft error) 
 	f := &statementPage{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
 		Mine:   d.Next() == i.Self.Key.ID(),
 		Author: slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID())}
+	if a := i.currentStatus().Agenda; a != nil {
+		for _, t := range slices.Concat(a.Alarms, a.Tasks) {
+			if t.Stalled && t.Subject == d.Statement.ID {
+				f.Stalled, f.Mine = r.formatter().TaskName(&t)+".", false
+			}
+		}
+	}
 	f.File, f.Overtaken = r.attachmentProgress(i, d.Body), i.Reader().AlreadyAlertedCaution(r.Context(), r.Book,
 		&d.Statement.Header)
 	f.Letter = newStatementPanel(d.Statement.ID, &d.Statement.Header, d.Body,

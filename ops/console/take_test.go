@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -34,4 +35,16 @@ func TestUndeliveredFlashRingsUntilTaken(t *testing.T) {
 	}
 	b.Browser.Post(html.UnescapeString(form[1]))
 	b.Browser.Get("/").Has(`data-ring=""`, "Our statement has not reached XB", "XA-O1 has telephoned XB")
+}
+
+// Promise: a key that is suspended silences nothing: what its holder has taken rings again.
+func TestSuspensionEndsATake(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "O1")
+	b.Group.Take(b.XA.Text(start, "XB", "Call us.", hotlinetest.Precedence(hotline.Flash)))
+	b.Pass(5 * time.Minute)
+	b.Group.Ask(&desk.Request{Take: &desk.TakeRequest{Peer: "XB"}})
+	b.Until("/", "XA-O2 has telephoned XB")
+	b.suspend("XA-O2")
+	b.Until("/", `data-ring="flash"`).Lacks("XA-O2 has telephoned XB")
 }

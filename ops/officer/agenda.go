@@ -25,14 +25,18 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	for _, row := range waiting {
 		a.Alarms = append(a.Alarms, s.newTask(&row))
 	}
+	drafts := map[hotline.ID]desk.Item{}
 	for _, it := range view.AttentionFromStatus(status).Items {
 		t := s.newTask(&it.DutyRow)
 		t.Item = it
 		switch class := it.Duty.Class; {
 		case class == hotline.DutyAcknowledge || view.WhoOwes(class) == view.Line:
-		case it.Cause == desk.CauseDraft || it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero():
-			// Drafts follow with their text. Hits and findings have requests of their own.
-		case it.Cause == desk.CauseDirector && slices.Contains(it.Who, s.Self.Name):
+		case it.Cause == desk.CauseDraft:
+			drafts[it.Duty.Subject] = it // it follows with its text
+		case it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero():
+			// Hits and findings have requests of their own.
+			a.Named = a.Named || s.isNamedBy(&it) && isUrgent(&it.Duty)
+		case it.Cause == desk.CauseDirector && s.isNamedBy(&it):
 			a.Alarms = append(a.Alarms, t)
 		case it.Cause == desk.CauseDirector:
 			a.Waits = append(a.Waits, t)
@@ -43,18 +47,34 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 			a.Alarms = append(a.Alarms, t)
 		case it.Rings && s.maySignFormFor(class):
 			a.Alarms = append(a.Alarms, t)
-		case s.maySignFormFor(class) || it.Step == desk.StepLook && it.TakenBy == "":
+		case s.maySignFormFor(class) || it.Step == desk.StepLook && it.TakenBy == "",
+			it.Step == desk.StepTelephone && s.isNamedBy(&it):
 			a.Tasks = append(a.Tasks, t)
 		default:
 			a.Waits = append(a.Waits, t)
 		}
 	}
 	if status.Drafts > 0 {
-		s.addDrafts(ctx, a)
+		s.addDrafts(ctx, a, drafts)
 	}
+	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), func(t view.Task) bool {
+		ours := t.Signer != "" || t.Class != 0 && view.WhoOwes(t.Class) == view.Ours
+		return ours && t.Action == 0 && (t.Overdue || isUrgent(&t.DutyView))
+	})
 	slices.SortStableFunc(a.Alarms, func(x, y view.Task) int { return view.CompareUrgency(&x, &y) })
 	s.fetchTaskStatements(ctx, a, last)
 	return a
+}
+
+// isNamedBy reports whether the group turns to this officer about an item. Only the group knows
+// whom it pages, so a desk must not work that out again.
+func (s *Profile) isNamedBy(it *desk.Item) bool {
+	return it.TakenBy == "" && slices.Contains(it.Who, s.Self.Name)
+}
+
+func isUrgent(d *desk.DutyView) bool {
+	u := d.Urgency()
+	return u.Status == hotline.Actual && (u.Precedence == hotline.Flash || u.Precedence == hotline.Immediate)
 }
 
 func (s *Profile) maySignFormFor(d hotline.Duty) bool {
@@ -83,8 +103,9 @@ func (s *Profile) newTask(row *desk.DutyRow) view.Task {
 }
 
 // addDrafts adds a task for each draft. A draft replaces the duty that it fulfils and takes over
-// its deadline, so that no one writes the statement twice.
-func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
+// its deadline, so that no one writes the statement twice. items holds the group's items by draft;
+// of a folded row it has only the first.
+func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda, items map[hotline.ID]desk.Item) {
 	list, bad, err := s.StoredDrafts(ctx)
 	if err != nil && hotline.CodeOf(err) != hotline.CodeDenied {
 		a.Unread = append(a.Unread, err)
@@ -111,8 +132,12 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
 		if o := s.Directory().Officer(d.Next()); o != nil {
 			t.Signer = o.Name
 		}
+		it := items[t.Subject]
+		if it.Step == desk.StepWrite {
+			t.BlockedBy = s.lostAuthor(h, &it)
+		}
 		replaced := func(duty view.Task) bool {
-			if !s.wouldDraftFulfilDuty(ctx, h, &duty, h.Case != nil && toAlert[*h.Case] > 1) {
+			if t.BlockedBy != "" || !s.wouldDraftFulfilDuty(ctx, h, &duty, h.Case != nil && toAlert[*h.Case] > 1) {
 				return false
 			}
 			if t.Deadline == 0 || duty.Deadline < t.Deadline {
@@ -127,13 +152,26 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda) {
 			*list = slices.DeleteFunc(*list, replaced)
 		}
 		t.Outdated = s.isOutdated(ctx, d, list, cases)
-		if d.Next() == s.Self.Key.ID() {
-			t.Action = view.Release
-			a.Alarms = append(a.Alarms, t)
-		} else {
-			a.Waits = append(a.Waits, t)
+		to := &a.Waits
+		switch {
+		case d.Next() == s.Self.Key.ID() && t.BlockedBy == "":
+			t.Action, to = view.Release, &a.Alarms
+		case s.isNamedBy(&it) && it.Rings:
+			t.Stalled, to = true, &a.Alarms
+		case s.isNamedBy(&it):
+			t.Stalled, to = true, &a.Tasks
 		}
+		*to = append(*to, t)
 	}
+}
+
+// lostAuthor returns the author of a blocked draft who can no longer sign. Its item names the other.
+func (s *Profile) lostAuthor(h *hotline.Header, it *desk.Item) string {
+	last := s.OfficerName(s.Party(), h.Authors[len(h.Authors)-1])
+	if slices.Contains(it.Who, last) {
+		return s.OfficerName(s.Party(), h.Authors[0])
+	}
+	return last
 }
 
 // maxAgendaCases limits the cases that one call of Agenda fetches to judge their drafts.

@@ -34,7 +34,11 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 			mine = append(mine, t)
 		}
 	}
-	if len(mine) == 0 {
+	switch {
+	case len(mine) > 0:
+	case o.ForColleague:
+		p.Line(p.Text("attention.for-colleague"))
+	case !o.Named:
 		p.Line(p.Text("console.calm"))
 	}
 	p.WriteTasks(p.Text("console.needs-you"), mine, v, command)
@@ -53,7 +57,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	p.WriteTasks(p.Text("console.owed-by-us"), colleagues, v, command)
 	p.WriteTasks(p.Text("console.we-wait"), others, v, command)
 	p.WriteTasks(p.Text("console.due-later"), later, v, command)
-	p.writeItemsWithoutTask(v, slices.Concat(o.Alarms, o.Waits))
+	p.writeItemsWithoutTask(v, slices.Concat(o.Alarms, o.Tasks, o.Waits))
 	if o.More > 0 {
 		p.Line(p.Say("more-duties", "count", decimal(o.More)))
 	}

@@ -24,6 +24,7 @@ type Sheet struct {
 	Zone    *time.Location // zone of the local time shown after UTC; nil for UTC only
 	Verbose bool           // also print the protocol's own terms and numbers
 	Now     hotline.Time   // if not 0, a deadline also says how far away it is
+	NoAck   bool           // see view.Formatter
 
 	widths map[string]int // cached column widths, by codebook group
 	// collects rows instead of printing them; set only by the deprecated function Rows
@@ -83,7 +84,8 @@ func (p *Sheet) WriteRows(rows ...view.Row) {
 
 // Formatter returns a formatter with the sheet's language and time zone.
 func (p *Sheet) Formatter() *view.Formatter {
-	return &view.Formatter{Book: p.Book, Zone: p.Zone, Compact: p.capture == nil, Plain: !p.Verbose && p.capture == nil}
+	return &view.Formatter{Book: p.Book, Zone: p.Zone, Compact: p.capture == nil, Plain: !p.Verbose && p.capture == nil,
+		NoAck: p.NoAck}
 }
 
 // Clock returns a time in UTC, followed by the reader's local time.

@@ -15,6 +15,11 @@ type Agenda struct {
 	Waits  []Task  // what colleagues and other parties have to do
 	More   uint64  // duties that the group did not list
 	Unread []error // why some drafts are missing
+	// ForColleague is set if something urgent of ours waits that this officer cannot do. A ladder
+	// may page anybody for it.
+	ForColleague bool
+	// Named is set if this officer is paged for something urgent that is no task, such as a hit.
+	Named bool
 }
 
 // Action is what an officer can do about a task.
@@ -43,8 +48,11 @@ type Task struct {
 	OtherSeat bool   // officers of another seat have to acknowledge it
 	// Retracted is set if the subject's author has taken it back. See [Task.ShowsRetraction].
 	Retracted bool
-	Outdated  bool           // the draft would undo what we have sent since it was written
-	Call      *desk.CallView // the open call for the duty director, if it was read
+	Outdated  bool   // the draft would undo what we have sent since it was written
+	BlockedBy string // the author of a draft who can no longer sign it, or ""
+	// Stalled is set if the group turns to this officer about a draft that they cannot release.
+	Stalled bool
+	Call    *desk.CallView // the open call for the duty director, if it was read
 	// Item says why a duty or a setback is on the list, and who has taken it.
 	Item desk.Item
 }

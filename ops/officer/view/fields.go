@@ -261,6 +261,9 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 		p.addRow("", p.Isolate(string(a.Party)), stage)
 	}
 	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
+	if p.NoAck {
+		command = ""
+	}
 	if a := v.Item.Ack; a != nil && a.Seats != 0 {
 		p.addLabelledRow("seat", p.FormatAwaitedSeats(a.Seats))
 	}

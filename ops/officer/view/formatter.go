@@ -26,6 +26,7 @@ type Formatter struct {
 	Zone    *time.Location // of the local time shown after UTC; nil for UTC only
 	Compact bool           // join party codes as commands take them, without spaces
 	Plain   bool           // leave out the protocol's own terms and numbers
+	NoAck   bool           // the reader may not acknowledge, so no command for that is shown
 }
 
 // PreSigningCautions returns the warnings about a hit and a body that an officer must see before

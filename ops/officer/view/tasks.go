@@ -33,6 +33,12 @@ func (p *Formatter) taskName(t *Task) string {
 	switch {
 	case t.Outdated:
 		return p.Text("attention.draft-outdated")
+	case t.BlockedBy != "" && t.Stalled:
+		return p.Text("attention.draft-blocked", "officer", t.BlockedBy) + " · " + p.Text("attention.draft-rewrite")
+	case t.BlockedBy != "":
+		return p.Text("attention.draft-blocked", "officer", t.BlockedBy)
+	case t.Stalled:
+		return p.Text("attention.draft-late", "officer", t.Signer)
 	case t.Action == Release:
 		return p.Text("console.release")
 	case t.Signer != "":

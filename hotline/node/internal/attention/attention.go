@@ -152,7 +152,7 @@ func (l *lister) applyTake(it *Item, since hotline.Time) {
 		until = since + SetbacksKeptFor
 	}
 	switch {
-	case !ok || since > t.Seen:
+	case !ok || since > t.Seen || !l.vouchesFor(&t):
 	case l.Now < until:
 		it.TakenBy, it.TakenUntil, it.Rings, it.Pages = t.By, until, false, Pages{}
 	case it.Pages.Every > 0:
@@ -167,7 +167,8 @@ func (l *lister) applyTake(it *Item, since hotline.Time) {
 func (l *lister) predatesUpgrade(t hotline.Time) bool { return t < l.Shared.Since-day }
 
 // drafts returns the drafts that wait. A draft names its next author, so only that officer can
-// release it. The first author can withdraw it and choose another.
+// release it. The first author can withdraw it and choose another. If either can no longer sign, it
+// has to be written again. Desks take from the item whose turn it is.
 func (l *lister) drafts() (items []Item) {
 	for _, d := range l.State.Drafts() {
 		st, err := hotline.Parse(d.Raw)
@@ -180,9 +181,9 @@ func (l *lister) drafts() (items []Item) {
 		if len(h.To) > 0 {
 			it.Duty.Peer = h.To[0]
 		}
-		authors := l.staff.withKeys(h.Authors...)
-		if it.Who = l.staff.withKeys(h.Authors[st.Signed]); it.Who == nil {
-			it.Who = l.staff.orAnybody(authors)
+		authors := l.staff.ableAuthors(h)
+		if it.Who = l.staff.withKeys(h.Authors[st.Signed]); len(authors) < len(h.Authors) {
+			it.Step, it.Who = desk.StepWrite, l.staff.orAnybody(authors)
 		}
 		if isUrgent(&it.Duty) {
 			l.ring(&it, d.Since, l.staff.orAnybody(authors))

@@ -90,7 +90,7 @@ func TestTakeIsLimited(t *testing.T) {
 	} {
 		it := waiting(1, hotline.Flash, Pages{From: test.since, Every: minute})
 		it.Cause, it.Duty.Peer, it.Rings = desk.CauseDuty, test.peer, true
-		(&lister{Facts: &Facts{Now: test.now, Shared: shared}}).applyTake(&it, test.since)
+		(&lister{Facts: &Facts{Now: test.now, Shared: shared, Officers: []*hotline.Officer{{Name: "XA-O1"}}}}).applyTake(&it, test.since)
 		if it.Rings != test.rings || (it.Pages.From != 0) != test.rings || (it.TakenBy == "") != test.rings {
 			t.Errorf("%s: %+v", name, it)
 		}

@@ -20,6 +20,7 @@ type Shared struct {
 type Take struct {
 	Peer hotline.Party `json:"peer"`
 	By   string        `json:"by"`
+	Key  string        `json:"key,omitempty"` // id of the officer's key; an older node leaves it out
 	At   hotline.Time  `json:"at"`
 	Seen hotline.Time  `json:"seen"`
 }
@@ -28,6 +29,14 @@ type Take struct {
 // and must not silence anything. An ended one still dates the pages that follow it.
 func (t *Take) isCurrent(now hotline.Time) bool {
 	return t.At <= now+hotline.Time(hotline.SkewMark.Milliseconds()) && now < t.At+day
+}
+
+// vouchesFor reports whether the key that made a take is still trusted. A stolen key may have made
+// it to keep the watch asleep, and a new key under the same name does not revive it.
+func (f *Facts) vouchesFor(t *Take) bool {
+	return slices.ContainsFunc(f.Officers, func(o *hotline.Officer) bool {
+		return o.Name == t.By && (t.Key == "" || t.Key == o.Key.ID().String())
+	})
 }
 
 func (s *Shared) takeOf(p hotline.Party, now hotline.Time) (Take, bool) {
@@ -47,7 +56,7 @@ func (s Shared) Merge(other Shared, now hotline.Time) Shared {
 	takes := slices.DeleteFunc(slices.Concat(s.Takes, other.Takes), func(t Take) bool { return !t.isCurrent(now) })
 	slices.SortFunc(takes, func(a, b Take) int {
 		return cmp.Or(cmp.Compare(a.Peer, b.Peer), cmp.Compare(b.At, a.At), cmp.Compare(b.Seen, a.Seen),
-			cmp.Compare(a.By, b.By))
+			cmp.Compare(a.By, b.By), cmp.Compare(b.Key, a.Key))
 	})
 	s.Takes = slices.CompactFunc(takes, func(a, b Take) bool { return a.Peer == b.Peer })
 	return s

@@ -121,6 +121,18 @@ func (s *staff) withKeys(ids ...keys.ID) (names []string) {
 	return names
 }
 
+// ableAuthors returns the authors of a draft who still have their key and their role. The ledger
+// takes the statement only if all of them do.
+func (s *staff) ableAuthors(h *hotline.Header) (names []string) {
+	roles := h.Kind.Rules().Authors
+	for _, o := range s.inForce {
+		if i := slices.Index(h.Authors, o.Key.ID()); i >= 0 && (i >= len(roles) || o.Has(roles[i]...)) {
+			names = append(names, o.Name)
+		}
+	}
+	return names
+}
+
 // orAnybody returns names or, if there are none, the whole watch. Officers whose keys have all
 // expired can still be woken, and can telephone.
 func (s *staff) orAnybody(names []string) []string {

@@ -170,6 +170,11 @@ func pageEffects(due []attention.Call, now hotline.Time) (list []ledger.Effect) 
 func (b *Board) Take(by string, r *desk.TakeRequest) (*desk.TakeView, error) {
 	now := b.Now()
 	t := attention.Take{Peer: r.Peer, By: by, At: now, Seen: now}
+	for _, o := range b.Officers() {
+		if o.Name == by {
+			t.Key = o.Key.ID().String()
+		}
+	}
 	if r.Seen != 0 {
 		t.Seen = min(r.Seen, now)
 	}

@@ -14,6 +14,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
+	"example.org/hotline/hotline/node/internal/board"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/store"
 )
@@ -30,6 +32,7 @@ type Submitter struct {
 	Store      *store.Store
 	Now        func() hotline.Time
 	Group      *group.Group
+	Board      *board.Board
 	MaySign    func() error
 	ServiceKey func() keys.Signer
 	Refused    *prometheus.CounterVec
@@ -54,7 +57,8 @@ func (sb *Submitter) dismissHit(ctx context.Context, who *desk.Officer, key stri
 	return send(&desk.Reply{})
 }
 
-// withdrawDraft deletes a waiting draft, if the officer is one of its authors.
+// withdrawDraft deletes a waiting draft, if the officer is one of its authors or is paged for it
+// in their place.
 func (sb *Submitter) withdrawDraft(ctx context.Context, who *desk.Officer, id hotline.ID, send sendFunc) error {
 	var drafts []ledger.DraftItem
 	sb.Store.View(func(s *ledger.State) { drafts = s.Drafts() })
@@ -63,7 +67,11 @@ func (sb *Submitter) withdrawDraft(ctx context.Context, who *desk.Officer, id ho
 		return hotline.Refuse(hotline.CodeNotFound,
 			"draft %s does not wait here: it was released or withdrawn, or has expired", id.Short())
 	}
-	if st, err := hotline.Parse(drafts[i].Raw); err != nil || !slices.Contains(st.Header.Authors, who.Key) {
+	pages := func(it attention.Item) bool {
+		return it.Cause == desk.CauseDraft && it.Duty.Subject == id && slices.Contains(it.Who, who.Name)
+	}
+	if st, err := hotline.Parse(drafts[i].Raw); err != nil ||
+		!slices.Contains(st.Header.Authors, who.Key) && !slices.ContainsFunc(sb.Board.Items(nil), pages) {
 		return hotline.Refuse(hotline.CodeDenied, "%s is no author of draft %s: ask one of its two officers",
 			who.Name, id.Short())
 	}

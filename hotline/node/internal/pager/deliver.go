@@ -16,13 +16,23 @@ type openPage struct {
 	notice page.Notice // without targets
 	// substitutes are paged in place of the targets, none of whom has a valid key; otherwise nil
 	substitutes []string
+	suspended   []string // officers who get no message, although a rung names them
+}
+
+// withoutSuspended returns the officers who may be paged, or all if that leaves none.
+func (p *openPage) withoutSuspended(officers []string) []string {
+	rest := slices.DeleteFunc(slices.Clone(officers), func(name string) bool { return slices.Contains(p.suspended, name) })
+	if len(rest) == 0 {
+		return officers
+	}
+	return rest
 }
 
 // noticeForRoute builds the message for one route of a page. Each route gets its own deduplication
 // key, so that a receiving system does not merge messages for different officers.
 func (p *openPage) noticeForRoute(route int) page.Notice {
 	x := p.notice
-	if x.Targets = p.Routes[route].Targets; p.substitutes != nil {
+	if x.Targets = p.withoutSuspended(p.Routes[route].Targets); p.substitutes != nil {
 		x.Targets = p.substitutes
 	}
 	if len(p.Routes) > 1 {

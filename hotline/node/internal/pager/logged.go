@@ -59,6 +59,7 @@ func (s *loggedPages) startDue(open []ledger.Paging, now hotline.Time, start fun
 
 func (s *loggedPages) describe(p *ledger.Paging) *openPage {
 	x := &openPage{Paging: *p, notice: s.noticeOf(&p.Page), substitutes: s.Substitutes(p.Page.Duty, p.Page.Targets)}
+	x.suspended = s.Suspended()
 	x.notice.Key, x.notice.Repeat, x.notice.Waiting = hex.EncodeToString(p.Key[:]), p.Repeat, s.merge.MergedCount(p)
 	return x
 }

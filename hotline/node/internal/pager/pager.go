@@ -34,6 +34,8 @@ type Config struct {
 	// Substitutes returns the officers to page instead if none of the targets has a valid key, and
 	// nil otherwise.
 	Substitutes func(duty hotline.Duty, targets []string) []string
+	// Suspended returns the officers whose keys are suspended.
+	Suspended func() []string
 
 	Pages, Attempts, Ends *prometheus.CounterVec
 	Failing               *prometheus.GaugeVec
