@@ -2,7 +2,8 @@
 # shellcheck shell=bash
 
 # run_steps runs the named steps, or else all of STEPS. A step is a function step_NAME, and may keep
-# files in $scratch. The run's last line repeats what steps append to the file $CI_NOTES.
+# files in $scratch. The run's last line repeats what steps append to the file $CI_NOTES, and a
+# failed run ends with the start of $scratch/failures.
 run_steps() {
 	local steps=${*:-${STEPS[*]}} whole="" step begun failed=() in_progress="" notes
 	[ "$steps" != "${STEPS[*]}" ] || whole=1
@@ -38,6 +39,7 @@ run_steps() {
 
 	notes=$(awk '{ printf " %s", $0 }' "$CI_NOTES")
 	if [ "${#failed[@]}" -gt 0 ]; then
+		[ ! -s "$scratch/failures" ] || head -n 20 "$scratch/failures" | cut -c1-240
 		echo "ci: FAILED after $SECONDS s: ${failed[*]}$notes"
 		exit 1
 	fi
