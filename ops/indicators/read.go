@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/netip"
 	"strconv"
 	"strings"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/strict"
 )
 
@@ -38,6 +40,9 @@ type Finding struct {
 	Until          time.Time // end of the indicator's validity; zero if it has none
 	UnknownMarking bool      // a marking is not defined in the file, so Label may be too wide
 	FromPort       uint16    // the port that the report names with From; 0 if none
+
+	Count    uint32        // how many events the report counts for this pair and port; 0 if unknown
+	Duration time.Duration // from At to the last of the activity; 0 if unknown
 }
 
 // Omission is an address or network that a report mentions but that did not become a Finding.
@@ -220,6 +225,24 @@ func firstValidTime(texts ...looseString) time.Time {
 		}
 	}
 	return time.Time{}
+}
+
+// latestTime returns the latest of the texts that are times, or 0.
+func latestTime(texts ...looseString) (last hotline.Time) {
+	for _, text := range texts {
+		if at := firstValidTime(text); !at.IsZero() {
+			last = max(last, hotline.Time(at.UnixMilli()))
+		}
+	}
+	return last
+}
+
+// count returns the number of events in a text, or 0.
+func (l looseString) count() uint32 {
+	if n, err := strconv.ParseFloat(string(l), 64); err == nil && n >= 1 {
+		return uint32(min(n, math.MaxUint32))
+	}
+	return 0
 }
 
 // collectListElements calls accept on every element of a JSON list and reports whether it accepted

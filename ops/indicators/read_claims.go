@@ -70,8 +70,10 @@ type reportMetadata struct {
 	unknownMarking bool
 	at, until      time.Time
 	// seen is set if the time is that of the activity, rather than of the last edit.
-	seen bool
-	void string // void is the reason to ignore all addresses of the part, or "".
+	seen  bool
+	count uint32       // the number of events, or 0
+	last  hotline.Time // the end of the activity, or 0
+	void  string       // void is the reason to ignore all addresses of the part, or "".
 }
 
 // setActivityTime sets the time of the activity, unless at is zero.
@@ -285,6 +287,9 @@ func (c *trafficCollector) addFindingsAndOmissions(k *trafficRecord) {
 			c.skipAddress(k, e, whyTarget)
 		}
 	}
+	if len(sources)*max(len(to), 1)*max(len(k.ports), 1)+len(alone) > 1 {
+		k.count = 0 // The report does not say how the events are spread.
+	}
 	for _, e := range sources {
 		c.addFindingPerTarget(k, e, to)
 	}
@@ -323,6 +328,9 @@ func (c *trafficCollector) addFindingPerTarget(k *trafficRecord, source endpoint
 			At: k.at, Seen: k.seen, Until: k.until, From: source.net.Addr(), FromPort: source.port, Traffic: k.traffic,
 			Protocol: cmp.Or(k.protocol, "UNKNOWN"), Title: k.title, Author: k.author,
 			Label: formatTLP(reading.Stricter(c.known[source.net].tlp, to.tlp)), UnknownMarking: k.unknownMarking,
+		}
+		if f.Count = k.count; k.seen && int64(k.last) > k.at.UnixMilli() {
+			f.Duration = time.UnixMilli(int64(k.last)).Sub(k.at)
 		}
 		if to.net != source.net {
 			f.To = to.net.Addr()

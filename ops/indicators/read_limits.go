@@ -26,15 +26,15 @@ const (
 const (
 	maxHeld = 140_000_000
 
-	sizeOfSTIXObject  = 336
+	sizeOfSTIXObject  = 344
 	sizeOfSTIXIndex   = 80 // for each object
 	sizeOfSTIXDetails = 360
-	sizeOfMISPElement = 520
-	sizeOfMISPSet     = 220
-	sizeOfRecord      = 216
+	sizeOfMISPElement = 536
+	sizeOfMISPSet     = 228
+	sizeOfRecord      = 224
 	sizeOfEndpoint    = 64
 	sizeOfAddress     = 60 // in the table of addresses
-	sizeOfFinding     = 170
+	sizeOfFinding     = 178
 	sizeOfOmission    = 80
 	sizeOfText        = 24 // without its bytes
 	sizeOfLink        = 32 // between a STIX object and one that contains it

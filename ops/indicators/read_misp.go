@@ -47,6 +47,7 @@ type mispElement struct {
 	UUID      looseString `json:"uuid"`
 	Timestamp looseString `json:"timestamp"`
 	FirstSeen looseString `json:"first_seen"`
+	LastSeen  looseString `json:"last_seen"`
 	Deleted   looseString `json:"deleted"`
 	Comment   looseString `json:"comment"`
 	EventID   looseString `json:"event_id"`
@@ -309,6 +310,7 @@ func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[loos
 		cmp.Or(k.void, object.reasonToIgnore())
 	k.setLastModifiedTime(firstValidTime(object.Timestamp))
 	k.setActivityTime(firstValidTime(object.FirstSeen))
+	k.last = max(k.last, latestTime(object.LastSeen))
 	var began, other time.Time
 	for a := range attributes {
 		relation := splitWords(a.Relation)
@@ -316,6 +318,7 @@ func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[loos
 		if len(ends) > 0 && (len(k.ends) == 0 || ends[0].role == roleSource) {
 			k.setLastModifiedTime(firstValidTime(a.Timestamp))
 			began = earlierTime(began, firstValidTime(a.FirstSeen))
+			k.last = max(k.last, latestTime(a.LastSeen))
 		}
 		k.ends = append(k.ends, ends...)
 		c.limitAddresses(len(k.ends))
@@ -333,6 +336,10 @@ func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[loos
 		case relation.hasAnyWord("first", "start") && (a.Type.lower() == "datetime" || relation.hasAnyWord("seen")),
 			a.Relation == "time.source":
 			began = earlierTime(began, firstValidTime(a.Value))
+		case relation.hasAnyWord("last", "end") && (a.Type.lower() == "datetime" || relation.hasAnyWord("seen")):
+			k.last = max(k.last, latestTime(a.Value))
+		case slices.Contains(countRelations, a.Relation.lower()):
+			k.count = max(k.count, a.Value.count())
 		case relation.hasAnyWord("time", "timestamp", "seen") && a.Type.lower() == "datetime":
 			other = earlierTime(other, firstValidTime(a.Value))
 		}
@@ -340,7 +347,9 @@ func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[loos
 	if !k.seen {
 		k.setActivityTime(other)
 	}
-	k.setActivityTime(began)
+	if k.setActivityTime(began); !k.seen && k.last != 0 {
+		k.setActivityTime(time.UnixMilli(int64(k.last)).UTC())
+	}
 	k.traffic = slices.ContainsFunc(k.ends, func(e endpoint) bool {
 		return e.role >= roleDestination && e.void == "" && e.net.IsValid()
 	})
@@ -373,6 +382,8 @@ var (
 	sourceWords      = []string{"src", "source", "attacker"}
 	destinationWords = []string{"dst", "dest", "destination"}
 	victimWords      = []string{"victim", "victims", "target", "targets", "targeted"}
+	// countRelations count events. Other counters are about packets or bytes.
+	countRelations = []string{"count", "failures", "attempts", "extra.count"}
 	// attackTemplates are the types of MISP object that describe an attack. A destination address
 	// in one of them is a target, never an attacker's server.
 	attackTemplates = []string{"ddos", "cowrie", "fail2ban", "scan-result"}

@@ -44,6 +44,9 @@ type stixJSON struct {
 	ValidFrom     looseString `json:"valid_from"`
 	ValidUntil    looseString `json:"valid_until"`
 	FirstObserved looseString `json:"first_observed"`
+	LastObserved  looseString `json:"last_observed"`
+	Observed      looseString `json:"number_observed"`
+	End           looseString `json:"end"`
 	Start         looseString `json:"start"`
 	Value         looseString `json:"value"`
 
@@ -91,7 +94,8 @@ type inputObject struct {
 
 	mentioned          []endpoint // addresses found in any property, so that none goes unreported
 	version, at, until time.Time
-	void               string // the reason that its tags give to ignore it
+	last               hotline.Time // the end of the activity
+	void               string       // the reason that its tags give to ignore it
 	parents            []*inputObject
 	origin             *reportMetadata // cached, if the object contains others
 	misp               *mispLabels     // nil without any
@@ -102,6 +106,7 @@ type inputObject struct {
 	seen    bool // at is the time of the activity, rather than of the last edit
 
 	revoked, victim, foreignPattern bool
+	count                           uint32
 }
 
 // mispLabels holds the labels that MISP's STIX converter adds.
@@ -201,6 +206,7 @@ func (r *stixReader) keep(j *stixJSON, raw rawJSON) *inputObject {
 		Pattern: j.Pattern, Value: j.Value, Refs: j.Refs, misp: r.keepMISPLabels(tags),
 		version: firstValidTime(j.Modified, j.Created), until: firstValidTime(j.ValidUntil),
 		at: firstValidTime(j.Start, j.FirstObserved), void: exclusionReasonFromTags(tags),
+		last: latestTime(j.End, j.LastObserved), count: j.Observed.count(),
 		tlp:     reading.Stricter(reading.Label(tags...), reading.Label(string(j.Name), string(j.Description))),
 		revoked: j.Revoked.isTrue(), victim: hasVictimTag(tags...), foreignPattern: language != "" && language != "stix"}
 	if o.seen = !o.at.IsZero(); !o.seen {
@@ -516,6 +522,7 @@ func (r *stixReader) inheritedMetadata(o *inputObject, depth int) reportMetadata
 		from.author = string(author.Name)
 		break
 	}
+	from.last, from.count = max(from.last, o.last), cmp.Or(o.count, from.count)
 	if from.until = o.until; o.seen {
 		from.setActivityTime(o.at)
 	} else {

@@ -121,7 +121,10 @@ func findingToObservation(imported *indicators.Finding, opt *Options, now time.T
 		nature: hotline.HitAttack, protocol: imported.Protocol, family: reportTitle(imported.Label, imported.Title),
 		sensor: cmp.Or(opt.Sensor, sanitizeForDisplay(collapseWhitespace(imported.Author), hotline.MaxHitName)),
 		listed: !imported.Traffic,
-		label:  imported.Label, sourcePort: imported.FromPort,
+		label:  imported.Label, sourcePort: imported.FromPort, attempts: imported.Count,
+	}
+	if imported.Duration > 0 {
+		o.until = o.at.Add(imported.Duration)
 	}
 	details := ""
 	if !imported.Until.IsZero() && imported.Until.Before(now) {
