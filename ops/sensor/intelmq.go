@@ -2,6 +2,7 @@ package sensor
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"net/netip"
@@ -96,8 +97,11 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	if r.err != nil {
 		return nil, r.err
 	}
-	if kind == "" {
-		return nil, fmt.Errorf("classification.type is missing")
+	if kind == "" && from+to+stamp+observed == "" {
+		return nil, errors.New("not an IntelMQ event: it has no type, time or address")
+	} else if kind == "" {
+		kind, o.named = unknownIncident, false
+		o.notes |= noteUnknownType
 	}
 	if from == "" && to != "" {
 		return nil, errNoSource

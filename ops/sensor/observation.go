@@ -47,6 +47,7 @@ const (
 	noteNoSeconds
 	noteUnknownType
 	noteAnswer
+	noteSampled
 )
 
 // NoteUnknownMarking is the note of a hit whose report may be more restricted than its label says.
@@ -66,6 +67,7 @@ var noteTexts = []struct {
 	{noteAnswer, reading.AnswerNote},
 	{noteRoles, "direction unconfirmed: the sensor names the sender of the packet, not the attacker"},
 	{noteOpposed, "rules suggest opposite attackers for one packet: look at the packet before you act"},
+	{noteSampled, "the sensor names only a sample of the targets: more may have been attacked"},
 	{noteFlows, "flow records show connections and answers, not their content"},
 	{noteNoTerritory, "no territory is configured: the direction cannot be told"},
 	{notePrivateFrom, "the source is a private address: only the declared location of the sensor tells its side of the border"},
@@ -117,6 +119,8 @@ type observation struct {
 	label      string    // TLP label of a report
 	hint       [2]string // countries of the source and the target, as the feed reports them
 	notes      noteFlags
+
+	moreTargets []netip.Addr // further targets in the same record; each becomes an event
 
 	// A decoder sets these two, and judge acts on them.
 	guessed reading.Guess

@@ -81,7 +81,8 @@ type Problem struct {
 type Report struct {
 	// Hits are in the order of their first event.
 	Hits []hotline.Hit
-	// Lines counts all lines of the file, or all records of a format without lines.
+	// Lines counts all lines of the file, or all records of a format without lines. A line
+	// that lists several targets counts once for each.
 	Lines int
 	// Events counts usable lines with an event that may be a hit.
 	Events int
@@ -274,6 +275,10 @@ func (r *Report) addRecord(line int, raw []byte, tooLong bool, d decoder, g *agg
 			r.NoSeconds++
 		}
 		g.addObservation(o)
+		for _, o.to = range o.moreTargets {
+			r.Lines, r.Events = r.Lines+1, r.Events+1
+			g.addObservation(o)
+		}
 	case errors.Is(err, errNothing):
 		r.Skipped++
 		if reason, ok := errors.AsType[unreadReason](err); ok {

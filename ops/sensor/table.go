@@ -38,6 +38,7 @@ type tableReader struct {
 
 	cells  []string // the current row; nil if the record is a JSON object
 	object objectReader
+	raw    []byte // the current JSON object
 }
 
 func newTable(required [][]string, optional ...string) *tableReader {
@@ -52,7 +53,7 @@ func newTable(required [][]string, optional ...string) *tableReader {
 // comment or an empty row.
 func (t *tableReader) parseRecord(raw []byte) (err error) {
 	if raw[0] == '{' {
-		t.cells = nil
+		t.cells, t.raw = nil, raw
 		return t.object.read(raw, t.members)
 	}
 	switch line := string(raw); {
@@ -130,11 +131,24 @@ func (t *tableReader) hasUnpairedQuote(line []byte) bool {
 	return t.layout != nil && t.layout.HasUnpairedQuote(string(line))
 }
 
+// member returns a member of the current object. One that newTable was not told of is read now, and
+// with the others from then on.
+func (t *tableReader) member(name string) *jsonMember {
+	m := t.members[name]
+	if m == nil {
+		m = new(jsonMember)
+		if t.members[name] = m; t.cells == nil {
+			_ = t.object.read(t.raw, memberTargets{name: m}) // validated by parseRecord
+		}
+	}
+	return m
+}
+
 // cellText returns the first of the named cells that has a value.
 func (t *tableReader) cellText(names ...string) string {
 	for _, name := range names {
 		text := ""
-		if m := t.members[name]; t.cells == nil && m.kind == '"' {
+		if m := t.member(name); t.cells == nil && m.kind == '"' {
 			text = unquote(m.raw)
 		} else if t.cells == nil && m.kind != 'n' {
 			text = string(m.raw)

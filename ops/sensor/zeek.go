@@ -3,10 +3,12 @@ package sensor
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/reading"
 )
 
 // zeekNotice is the meaning of some of Zeek's notices.
@@ -66,7 +68,7 @@ type zeekDecoder struct {
 func newZeekDecoder(opt *Options) *zeekDecoder {
 	return &zeekDecoder{opt: opt, tableReader: newTable([][]string{{"note"}, {"ts"}},
 		"id.orig_h", "id.orig_p", "id.resp_h", "id.resp_p", "id_orig_h", "id_orig_p", "id_resp_h", "id_resp_p",
-		"proto", "src", "dst", "p")}
+		"proto", "src", "dst", "p", "sub")}
 }
 
 // decode reads one notice. It returns errNothing for one without an address, such as Zeek's reports
@@ -87,6 +89,9 @@ func (d *zeekDecoder) decode(raw []byte) (*observation, error) {
 	if !o.from.IsValid() {
 		return nil, errNothing
 	}
+	if err := d.readSampledServers(o); err != nil {
+		return nil, err
+	}
 	if err := o.readTime(d.tableReader, "ts", d.opt.Zone, time.Time{}); err != nil {
 		return nil, err
 	}
@@ -106,6 +111,22 @@ func (d *zeekDecoder) decode(raw []byte) (*observation, error) {
 		o.notes |= noteRoles
 	}
 	return o, err
+}
+
+// readSampledServers adds the victims of password guessing, which stand only in a sentence.
+func (d *zeekDecoder) readSampledServers(o *observation) error {
+	list, err := reading.SampledServers(d.cellText("sub"))
+	if err != nil {
+		return fmt.Errorf("sub: %w", err)
+	}
+	for _, addr := range list {
+		if o.notes |= noteSampled; !o.to.IsValid() {
+			o.to = addr
+		} else if addr != o.to {
+			o.moreTargets = append(o.moreTargets, addr)
+		}
+	}
+	return nil
 }
 
 // readEnds sets the addresses of a notice, each with the port that it has in the connection. The

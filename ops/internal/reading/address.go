@@ -3,6 +3,7 @@ package reading
 import (
 	"net/netip"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -214,4 +215,24 @@ func Protocol(text string) string {
 
 func isProtocol(word string) bool {
 	return hasWord("TCP UDP ICMP ICMP6 ICMPV6 IPV6-ICMP SCTP GRE ESP AH QUIC", strings.ToUpper(word))
+}
+
+// maxSampled limits the result of SampledServers. Zeek samples five.
+const maxSampled = 64
+
+// SampledServers returns the distinct victims that Zeek's notice of password guessing lists in its
+// field "sub", and none for any other text.
+func SampledServers(text string) (list []netip.Addr, err error) {
+	names, ok := strings.CutPrefix(text, "Sampled servers:")
+	if !ok {
+		return nil, nil
+	}
+	for name := range strings.FieldsFuncSeq(names, func(r rune) bool { return r == ',' || r == ' ' }) {
+		if addr, ok := Address(name); !ok {
+			return nil, problem(Unreadable, name)
+		} else if !slices.Contains(list, addr) && len(list) < maxSampled {
+			list = append(list, addr)
+		}
+	}
+	return list, nil
 }
