@@ -76,7 +76,7 @@ func (s *Composer) ReadObservations(k hotline.Kind, a Answers) (*PastedRows, err
 func (s *Composer) readingContext(k hotline.Kind, a Answers, detected hotline.Time) reading.Context {
 	// We warn of traffic from our territory, and ask about traffic into it.
 	inbound := k == hotline.KindInquiry
-	c := reading.Context{Now: time.UnixMilli(int64(s.Time())), LoneIsSource: inbound}
+	c := reading.Context{Now: time.UnixMilli(int64(s.Time())), Inbound: inbound}
 	if territory := s.ourNetworks(); len(territory) > 0 {
 		c.IsSource = func(addr netip.Addr) bool { return anyNetworkContains(territory, addr) != inbound }
 	}

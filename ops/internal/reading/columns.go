@@ -19,7 +19,7 @@ func (d *document) scoreHeaders(headers []string) (known int) {
 	address := false
 	for _, header := range headers {
 		// The flags do not count: "Flags: SA" is no header, although SA names a source too.
-		if f := d.fieldNamed(header); f != otherField && f != flagsField && f != tcpFlagsField {
+		if f := d.fieldNamed(header); f != otherField && f != directionField && f != flagsField && f != tcpFlagsField {
 			known, address = known+1, address || f.isAddress()
 		}
 	}
@@ -87,6 +87,9 @@ func (d *document) joinHeaderWords(line string) (headers []string) {
 func (d *document) isOneName(words []string) bool {
 	f := d.fieldNamed(strings.Join(words, " "))
 	last := words[len(words)-1]
+	if f == directionField && !hasWord("attack traffic flow packet direction", strings.ToLower(words[0])) {
+		return false
+	}
 	// "Source IP Port" is two columns, and so are "src_ip src_port" and "IP Source".
 	return f != otherField && !(f.isAddress() && strings.EqualFold(last, "port")) &&
 		!strings.ContainsAny(strings.Join(words, ""), "_.") && strings.ContainsFunc(last, isLetter)
@@ -186,7 +189,8 @@ func (d *document) readAlignedRow(line string, hasAddress bool) (n int, wrong *P
 		candidates = slices.Insert(candidates, 1, slices.Insert(slices.Clone(words), i, "")) // date and time are one word
 	}
 	for _, cells := range candidates {
-		if last := len(t.fields) - 1; len(cells) > last && t.fields[last] == otherField && len(wideSpace.FindString(line)) == 0 {
+		if last := len(t.fields) - 1; len(cells) > last && (t.fields[last] == otherField || t.fields[last] == directionField) &&
+			!wideSpace.MatchString(line) {
 			cells = append(slices.Clone(cells[:last]), strings.Join(cells[last:], " "))
 		}
 		if len(cells) == len(t.fields) && t.fits(cells) {
@@ -226,7 +230,9 @@ func (d *document) readCells(cells []string, line string) *Problem {
 	for i, cell := range cells {
 		f, value := t.fields[i], Cell(cell)
 		if arrow := strings.TrimSpace(cell); arrowPattern.FindString(arrow) == arrow && arrow != "" {
-			backward = !strings.ContainsAny(arrow, forwardHeads)
+			if backward = !strings.ContainsAny(arrow, forwardHeads); !backward && !forwardArrow.MatchString(arrow) {
+				r.way |= unclear
+			}
 			continue
 		} else if value == "" {
 			continue
@@ -280,6 +286,13 @@ func (r *record) takeUnnamed(value string) bool {
 			r.guessed |= BorrowedTime
 			return true
 		}
+	}
+	// A damaged list stays unused, and is named as that.
+	if list, _ := SampledServers(value); len(list) > 0 && len(r.sources) == 1 && len(r.targets) == 0 {
+		for _, addr := range list {
+			r.targets = append(r.targets, end{addr: addr})
+		}
+		return true
 	}
 	if addr, ok := Address(value); ok && len(r.sources)+len(r.targets)+len(r.plain) == 1 {
 		r.plain = append(r.plain, end{addr: addr})

@@ -20,6 +20,7 @@ type document struct {
 	// The text around the records may state their zone, their day or their time.
 	zones       []lineZone
 	stamps      []lineStamp
+	way         way   // the directions that belong to no record
 	sent        stamp // when the mail was sent
 	corrections corrections
 
@@ -265,7 +266,7 @@ func (d *document) noteUnused(ends ...end) {
 // readText keeps what a line without a row says about the rows.
 func (d *document) readText(line string) {
 	d.heading = otherField
-	d.Skipped = append(d.Skipped, d.line)
+	d.Skipped, d.way = append(d.Skipped, d.line), d.way|waysInText(line)
 	text := d.noteUnusedAddresses(line)
 	stamps, rest, _ := findStamps(text) // A sentence may hold anything.
 	if z := zoneOfTitle(rest); z.text != "" {
@@ -291,6 +292,7 @@ func (d *document) add(r record, text string) {
 
 func (d *document) keep(r *record) {
 	r.packet.readText(r.text)
+	r.way |= waysInText(r.text)
 	d.records, d.rows = append(d.records, r), d.rows+max(1, len(r.sources), len(r.targets), len(r.plain))
 }
 
@@ -320,7 +322,7 @@ func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
 	if f == zoneField {
 		d.zones = append(d.zones, lineZone{d.line, probe.zone})
 	}
-	if d.block != nil && d.block.has(f) && !(f.isAddress() && d.blockEndsWith(f)) {
+	if d.block != nil && (d.block.has(f) && !(f.isAddress() && d.blockEndsWith(f)) || d.block.way != 0 && f == directionField) {
 		d.endBlock()
 	}
 	if d.block == nil {
@@ -370,6 +372,7 @@ func (d *document) endBlock() {
 		d.keep(r)
 	} else if r != nil {
 		d.keepStamps(r, r.line)
+		d.way |= r.way
 		if r.protocol != "" || r.sourcePort|r.targetPort|r.port != 0 || r.count != 0 {
 			addName(&d.Unused, strings.ReplaceAll(strings.TrimSpace(r.text), "\n", ", "))
 		}

@@ -24,6 +24,7 @@ const (
 	countField
 	labelField
 	statusField
+	directionField
 	flagsField // TCP's flags, or others
 	tcpFlagsField
 	icmpTypeField
@@ -90,6 +91,8 @@ var fieldNames = []struct {
 	{natTargetPortField, anchored(translatedName(`d|dst|dest|destination|server`, `(?:transport)?port`) + `|tranport`)},
 	{labelField, anchored(`tlp`)},
 	{statusField, anchored(`status`)},
+	{directionField, anchored(`.*direction(?:ality|of(?:the)?(?:attack|traffic|flow))?|(?:if|flow|attack)?dir|` +
+		`sens|sentido|richtung|направление|方向|الاتجاه`)},
 	{flagsField, anchored(`flags?|flg`)},
 	{tcpFlagsField, anchored(`(?:tcp)+(?:flags?|controlbits)`)},
 	{icmpTypeField, anchored(`icmpv?type`)},
@@ -101,6 +104,15 @@ var bracketed = regexp.MustCompile(`[(\[].*[)\]]`)
 // underscores between its words.
 func Header(text string) string {
 	return strings.ToLower(strings.Join(strings.Fields(bracketed.ReplaceAllString(text, " ")), "_"))
+}
+
+func lettersOf(text string) string {
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsLetter(r) {
+			return -1
+		}
+		return r
+	}, text)
 }
 
 // fieldNamed returns the meaning of a name.
@@ -119,12 +131,10 @@ func fieldNamed(name string) field {
 	if z, rest := zoneOfName(name); z.at != nil && !strings.EqualFold(name, "utc offset") {
 		name = rest
 	}
-	name = strings.Map(func(r rune) rune {
-		if !unicode.IsLetter(r) {
-			return -1
-		}
-		return r
-	}, strings.TrimSuffix(Header(name), ".keyword"))
+	name = lettersOf(strings.TrimSuffix(Header(name), ".keyword"))
+	if strings.HasSuffix(name, "redirection") {
+		return otherField
+	}
 	for _, f := range fieldNames {
 		if f.MatchString(name) {
 			return f.field

@@ -140,6 +140,9 @@ func (d *document) readMembers(members []member) *Problem {
 				f = otherField
 			}
 		}
+		if byRule && m.name == "direction" {
+			continue
+		}
 		all = append(all, value)
 		used, wrong := value == "", (*Problem)(nil)
 		if !used && (!r.has(f) || f.isAddress() && len(all) > 1 && members[len(all)-2].name == m.name) {

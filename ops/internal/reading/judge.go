@@ -187,6 +187,9 @@ func (j *judge) rowsOf(r *record) (rows []Row, wrong *Problem) {
 		if row.answer = j.isAnswer(r.packet, row); row.answer {
 			row.Guessed, row.Open = row.Guessed|GuessedRoles, problem(Direction, r.text)
 		}
+		if r.exact == nil && !j.confirms(cmp.Or(r.way, j.way), row) {
+			row.Guessed, row.Open = row.Guessed|GuessedRoles, problem(Direction, r.text)
+		}
 		j.checkDirection(row)
 		if r.exact == nil {
 			row.Open = cmp.Or(row.Open, j.openTime(r))
@@ -257,7 +260,7 @@ func (j *judge) withEnds(row Row, r *record) (rows []Row, wrong *Problem) {
 	case len(plain) == 0:
 	case stated == 0 && !j.isConnection(r, plain):
 		for _, e := range plain {
-			one, source := row, j.side(e.addr) > 0 || j.IsSource == nil && j.LoneIsSource
+			one, source := row, j.side(e.addr) > 0 || j.IsSource == nil && j.Inbound
 			// A log names its client more often than itself, so its one address may be the source.
 			if one.Guessed |= GuessedRoles; !source && r.wordy && r.first.hasClock || r.twoWay {
 				one.Open = problem(Direction, r.text)

@@ -49,6 +49,9 @@ func (d *document) readLine(line string) *Problem {
 	case d.heading.isAddress() && len(r.sources)+len(r.targets) == 0 && !r.twoWay:
 		r.plain, *r.ends(d.heading) = nil, r.plain
 	}
+	if d.table != nil && slices.Contains(d.table.fields, directionField) && !r.hasArrow() {
+		r.way |= unclear // The line may be a row whose cells could not be told apart.
+	}
 	d.add(r.record, line)
 	d.noteUnusedAddresses(r.aside)
 	d.noteUnused(r.spare...)

@@ -31,6 +31,7 @@ type record struct {
 
 	guessed Guess
 	packet  packet
+	way     way
 	wordy   bool // the line has words that mean nothing here
 	named   bool // its addresses come from fields such as src=
 	twoWay  bool // the line says that its order shows no direction
@@ -144,6 +145,8 @@ func (r *record) set(f field, value string, marks *Marks) (used bool, wrong *Pro
 		return r.setTranslated(f, value), nil
 	case f >= flagsField:
 		return r.packet.set(f, value), nil
+	case f == directionField:
+		return r.setWay(value), nil
 	case f == labelField:
 		marks.ReadLabel(value)
 	case f == statusField:

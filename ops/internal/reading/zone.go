@@ -2,6 +2,7 @@ package reading
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -170,6 +171,13 @@ func hasPrefixFold(text string, prefixes ...string) bool {
 		}
 	}
 	return false
+}
+
+// containsFold reports whether text holds one of the words, which are in lower case. It spares most
+// lines a pattern, which takes a hundred times as long.
+func containsFold(text string, words ...string) bool {
+	text = strings.ToLower(text)
+	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) })
 }
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
