@@ -2,6 +2,7 @@ package reading
 
 import (
 	"cmp"
+	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,7 +17,8 @@ import (
 type document struct {
 	*Result
 	records []*record
-	rows    int // the most that the records can give
+	newest  map[netip.Addr]bool // the sources and targets of the newest record
+	rows    int                 // the most that the records can give
 	// The text around the records may state their zone, their day or their time.
 	zones       []lineZone
 	stamps      []lineStamp
@@ -208,9 +210,15 @@ func (d *document) unwrap(line string, next []string) (whole string, n int) {
 			strings.Count(line, "=") < 2 && !strings.Contains(line, " IN=") {
 			break
 		}
+		names := map[string]bool{}
+		for word := range strings.SplitSeq(line, " ") {
+			if name, _, ok := strings.Cut(word, "="); ok {
+				names[name] = true
+			}
+		}
 		for _, m := range namedValue.FindAllStringSubmatch(more, -1) {
 			// Netfilter has these names for both the packet and its content.
-			if !hasWord("LEN ID", m[1]) && strings.Contains(" "+line, " "+m[1]+"=") {
+			if !hasWord("LEN ID", m[1]) && names[m[1]] {
 				return line, n
 			}
 		}
@@ -226,7 +234,8 @@ var mistyped = regexp.MustCompile(`^\d+(?:[.,]+\d+){2,}(?::\d+)?$`)
 // such a line, since reports use that word too.
 func isMailHeader(lines []string, i int) bool {
 	is := func(i int) bool {
-		return 0 <= i && i < len(lines) && mailHeader.MatchString(strings.TrimSpace(lines[i]))
+		return 0 <= i && i < len(lines) && strings.Contains(lines[i], ":") &&
+			mailHeader.MatchString(strings.TrimSpace(lines[i]))
 	}
 	return is(i) || hasPrefixFold(strings.TrimSpace(lines[i]), "date:") && (is(i-1) || is(i+1))
 }
@@ -255,9 +264,8 @@ func (d *document) noteUnusedAddresses(text string) (rest string) {
 
 func (d *document) noteUnused(ends ...end) {
 	for _, e := range ends {
-		known := func(list []end) bool { return slices.ContainsFunc(list, func(x end) bool { return x.addr == e.addr }) }
 		// A line often repeats its own addresses, which must not fill the list.
-		if n := len(d.records); n == 0 || !known(d.records[n-1].sources) && !known(d.records[n-1].targets) {
+		if !d.newest[e.addr] {
 			addName(&d.Unused, e.address())
 		}
 	}
@@ -293,6 +301,10 @@ func (d *document) add(r record, text string) {
 func (d *document) keep(r *record) {
 	r.packet.readText(r.text)
 	r.way |= waysInText(r.text)
+	d.newest = map[netip.Addr]bool{}
+	for _, e := range slices.Concat(r.sources, r.targets) {
+		d.newest[e.addr] = true
+	}
 	d.records, d.rows = append(d.records, r), d.rows+max(1, len(r.sources), len(r.targets), len(r.plain))
 }
 

@@ -56,7 +56,7 @@ var nestedObject = regexp.MustCompile(`"(\w+)"\s*:\s*\{`)
 // opensObjectOfEnd reports whether a line of damaged JSON has an object such as "source". Read line
 // by line, its "ip" and "port" would lose their role.
 func (d *document) opensObjectOfEnd(line string) bool {
-	return slices.ContainsFunc(nestedObject.FindAllStringSubmatch(line, -1), func(m []string) bool {
+	return strings.Contains(line, "{") && slices.ContainsFunc(nestedObject.FindAllStringSubmatch(line, -1), func(m []string) bool {
 		return d.fieldNamed(m[1]).isAddress()
 	})
 }
@@ -128,6 +128,7 @@ func (d *document) readMembers(members []member) *Problem {
 	// rules name attacker and target themselves.
 	byRule, transip := has("alert.source.ip") && has("alert.target.ip"), has("transip")
 	r.packet.answer = !byRule && slices.Contains(members, member{"direction", "to_client"})
+	hasFirst, hasLast := has("first_seen"), has("last_seen")
 	for _, m := range members {
 		f, value := d.fieldAmong(m.name, transip), Cell(m.value)
 		if byRule && (f.isAddress() || f.isPort()) {
@@ -135,8 +136,8 @@ func (d *document) readMembers(members []member) *Problem {
 		} else if name, ok := strings.CutPrefix(m.name, "alert."); byRule && ok && strings.Contains(name, ".") {
 			f = d.fieldNamed(name)
 		}
-		if m.name == "timestamp" && has("first_seen") { // XARF has both, and the period counts.
-			if f = lastField; has("last_seen") {
+		if m.name == "timestamp" && hasFirst { // XARF has both, and the period counts.
+			if f = lastField; hasLast {
 				f = otherField
 			}
 		}

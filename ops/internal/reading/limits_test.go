@@ -47,3 +47,19 @@ func TestRowsAreLimited(t *testing.T) {
 		})
 	}
 }
+
+// Promise: the work for a line grows with its length, and not with the square of its parts.
+func TestLongLinesTakeLinearWork(t *testing.T) {
+	for _, part := range []string{"a=1 ", "a=1,", "May ", "(Aa) $B ", "Mar 14, 2026 9:26:53 AM ", "\nb=1 ", "111,"} {
+		n := 60_000 / len(expand.Replace(part))
+		if part == "111," {
+			n = 2000 // enough to fail, and few enough to end then
+		}
+		line := expand.Replace("$A -> $B " + strings.Repeat(part, n) + "\n")
+		greedy.Within(t, part, func() {
+			if _, err := Read(desk, line); err != nil {
+				t.Errorf("%q: %.200v", part, err)
+			}
+		})
+	}
+}

@@ -53,7 +53,7 @@ func (d *document) readLine(line string) *Problem {
 		r.way |= unclear // The line may be a row whose cells could not be told apart.
 	}
 	d.add(r.record, line)
-	d.noteUnusedAddresses(r.aside)
+	d.noteUnusedAddresses(strings.Join(r.aside, " "))
 	d.noteUnused(r.spare...)
 	for _, name := range r.unusedNames {
 		addName(&d.Fields, name)
@@ -76,9 +76,9 @@ func (d *document) readLine(line string) *Problem {
 type lineRecord struct {
 	record
 	tokens []token
-	words  string // the line without its addresses and times
-	aside  string // the parts that are not about the row itself
-	spare  []end  // addresses that are in no row
+	words  string   // the line without its addresses and times
+	aside  []string // the parts that are not about the row itself
+	spare  []end    // addresses that are in no row
 
 	unusedNames, unusedValues []string
 }
@@ -108,7 +108,7 @@ type token struct {
 func (d *document) parseLine(line string) (*lineRecord, *Problem) {
 	r := new(lineRecord)
 	setAside := func(text string) string {
-		r.aside, r.wordy = r.aside+" "+text, true
+		r.aside, r.wordy = append(r.aside, text), true
 		return " "
 	}
 	if m := flagsAfterPorts.FindStringSubmatch(line); m != nil {
@@ -153,6 +153,9 @@ func (r *lineRecord) readNamedValues(d *document, line string) (rest string, wro
 	left, repeated := []byte(line), false
 	var unknown [][]int
 	transip := strings.Contains(line, "transip=")
+	if !strings.ContainsAny(line, `="`) {
+		return line, nil
+	}
 	for _, m := range namedValue.FindAllStringSubmatchIndex(line, -1) {
 		name, value := line[m[2]:m[3]], Cell(strings.TrimRight(line[max(m[4], 0):max(m[5], 0)], ",})"))
 		if before, after, ok := strings.Cut(value, ","); ok && strings.Contains(after, "=") {
@@ -182,7 +185,7 @@ func (r *lineRecord) readNamedValues(d *document, line string) (rest string, wro
 	for _, m := range unknown {
 		// Without a named address, the row may be within a field such as msg="…".
 		if text := line[m[0]:m[1]]; r.hasAddress() || !strings.ContainsAny(text, ".:") {
-			r.unusedNames, r.aside, r.wordy = append(r.unusedNames, line[m[2]:m[3]]), r.aside+" "+text, true
+			r.unusedNames, r.aside, r.wordy = append(r.unusedNames, line[m[2]:m[3]]), append(r.aside, text), true
 			copy(left[m[0]:m[1]], strings.Repeat(" ", len(text)))
 		}
 	}
@@ -199,6 +202,7 @@ func isURLParameter(line string, i int) bool { return i > 0 && (line[i-1] == '?'
 
 func (r *lineRecord) tokenize(found []mention, stamps []stamp) {
 	depth, quoted := 0, false
+	angles, counted := 0, 0 // how many more "<" than ">" come before the byte at counted
 	for _, at := range tokenPattern.FindAllStringIndex(r.words, -1) {
 		t := token{text: strings.ToLower(r.words[at[0]:at[1]]), from: at[0], nested: depth > 0 || quoted}
 		switch {
@@ -213,14 +217,19 @@ func (r *lineRecord) tokenize(found []mention, stamps []stamp) {
 			for ; len(found) > 0 && found[0].from < at[1]; found = found[1:] {
 				t.kind, t.mention = addressToken, found[0]
 			}
-			if t.kind == stampToken && !slices.ContainsFunc(stamps, func(s stamp) bool { return s.from == at[0] }) {
+			for len(stamps) > 0 && stamps[0].from < at[0] {
+				stamps = stamps[1:]
+			}
+			if t.kind == stampToken && (len(stamps) == 0 || stamps[0].from != at[0]) {
 				t.kind = usedToken
 			}
 			r.tokens = append(r.tokens, t)
 		default:
-			if before := r.words[:t.from]; t.text == ">" && strings.Count(before, "<") > strings.Count(before, ">") {
+			before := r.words[counted:t.from]
+			angles, counted = angles+strings.Count(before, "<")-strings.Count(before, ">"), t.from
+			if t.text == ">" && angles > 0 {
 				t.kind = usedToken // It closes a syslog priority or a mail address.
-			} else if arrowPattern.MatchString(t.text) {
+			} else if !isAlphanumeric(t.text[0]) && arrowPattern.MatchString(t.text) {
 				t.kind = arrowToken
 			} else if strings.Trim(t.text, "0123456789.") == "" {
 				t.kind = numberToken
@@ -336,7 +345,7 @@ func (r *lineRecord) readNames(d *document) {
 			t.role, t.weak = targetField, true
 		}
 		if next := r.at(i + 1); t.role == otherField && next.nested && next.kind == wordToken &&
-			strings.HasPrefix(strings.ToLower(r.words[next.from:]), next.text+")") {
+			hasPrefixFold(r.words[next.from:], next.text+")") {
 			if f := d.fieldNamed(next.text); (f == sourceField || f == targetField) && !hasWord("from to", next.text) {
 				t.role, next.kind = f, usedToken // as in "198.51.100.77 (attacker)"
 			}
@@ -460,6 +469,7 @@ const (
 // readNumbers reads ports and counts that have no name.
 func (r *lineRecord) readNumbers() {
 	var bare []*token
+	hasArrow := r.hasArrow()
 	for i := range r.tokens {
 		t, before, after := &r.tokens[i], r.at(i-1), r.at(i+1)
 		port, isPort := Port(t.text)
@@ -471,7 +481,7 @@ func (r *lineRecord) readNumbers() {
 			continue
 		case r.count == 0 && r.readCount(i):
 		case isPort && before.kind == addressToken && r.at(i-2).kind == addressToken && r.at(i-2).port|before.port == 0 &&
-			after.kind == numberToken && !r.hasArrow():
+			after.kind == numberToken && !hasArrow:
 			// Firewalls that write columns without a header put both ports after both addresses.
 			second, ok := Port(after.text)
 			if !ok {
@@ -502,12 +512,17 @@ func (r *lineRecord) readNumbers() {
 
 // readCount reports whether a count such as "12,345 attempts" begins at index i, and takes it.
 func (r *lineRecord) readCount(i int) bool {
+	const mostGroups = 6 // of a number with 53 bits
 	digits, unit := r.tokens[i].text, i+1
-	for next := r.at(unit); next.kind == numberToken && len(next.text) == 3 && r.isJoinedBy(',', r.at(unit-1), next); {
+	for next := r.at(unit); unit-i < mostGroups && next.kind == numberToken && len(next.text) == 3 &&
+		r.isJoinedBy(',', r.at(unit-1), next); {
 		digits, unit, next = digits+","+next.text, unit+1, r.at(unit+1)
 	}
+	if !hasWord(countUnits, r.at(unit).text) {
+		return false
+	}
 	n, ok := parseWholeNumber(digits, 53)
-	if !ok || !hasWord(countUnits, r.at(unit).text) {
+	if !ok {
 		return false
 	}
 	r.count = n
@@ -621,8 +636,9 @@ func (r *lineRecord) collect(line string) *Problem {
 	}
 	named := [2]bool{r.has(sourceField), r.has(targetField)}
 	r.named = r.hasAddress()
-	firm := func(f field) bool {
-		return slices.ContainsFunc(addresses, func(t token) bool { return t.role == f && !t.weak })
+	firm := map[field]bool{}
+	for _, t := range addresses {
+		firm[t.role] = firm[t.role] || !t.weak
 	}
 	inOpen := r.hasAddress() || slices.ContainsFunc(addresses, func(t token) bool { return t.role != otherField || !t.nested && !t.glued })
 	for _, t := range addresses {
@@ -633,7 +649,7 @@ func (r *lineRecord) collect(line string) *Problem {
 		case t.broken:
 			r.unusedValues = append(r.unusedValues, text)
 		case t.role == otherField && t.addr.IsUnspecified(): // a column that the log has left empty
-		case t.role == sourceField && named[0], t.role == targetField && named[1], t.weak && firm(t.role),
+		case t.role == sourceField && named[0], t.role == targetField && named[1], t.weak && firm[t.role],
 			t.role == otherField && (t.nested || t.glued) && inOpen:
 			r.spare = append(r.spare, t.end)
 		case t.role == otherField || r.twoWay:

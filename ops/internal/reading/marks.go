@@ -114,6 +114,9 @@ var (
 func (m *Marks) ReadTitle(text string) {
 	m.Label = Stricter(m.Label, Label(text))
 	m.readUnknownLabel(text)
+	if !containsFold(text, "exercise", "retracted", "test") {
+		return
+	}
 	if s := statusInText.FindStringSubmatch(text); s != nil {
 		m.Status = cmp.Or(m.Status, strings.ToUpper(s[1]+s[2]+s[3]))
 	}

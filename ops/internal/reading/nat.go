@@ -79,13 +79,15 @@ func (r *record) readTranslations(line string) {
 // usePublicEnds replaces each private end of a record whose public one is known. The private port
 // goes too, even if the public one is unknown: it would lead a provider to another customer.
 func (j *judge) usePublicEnds(r *record) {
+	others := map[netip.Addr]end{}
+	for _, pair := range r.translations {
+		others[pair[0].addr] = pair[1]
+	}
 	replace := func(list []end, port *uint16, named end) {
 		for i, e := range list {
-			public := named
-			for _, pair := range r.translations {
-				if pair[0].addr == e.addr {
-					public = pair[1]
-				}
+			public, ok := others[e.addr]
+			if !ok {
+				public = named
 			}
 			if IsPublicNameOf(public.addr, e.addr) {
 				list[i], *port = public, 0

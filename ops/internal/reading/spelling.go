@@ -26,10 +26,13 @@ func withPlainTimes(text string) string {
 	if !strings.ContainsAny(text, "0123456789") {
 		return text
 	}
-	replace := func(pattern *regexp.Regexp, with func(m []string) string) {
-		text = pattern.ReplaceAllStringFunc(text, func(s string) string { return with(pattern.FindStringSubmatch(s)) })
+	// Each match of a pattern holds one of its signs.
+	replace := func(pattern *regexp.Regexp, signs string, with func(m []string) string) {
+		if containsFold(text, strings.Fields(signs)...) {
+			text = pattern.ReplaceAllStringFunc(text, func(s string) string { return with(pattern.FindStringSubmatch(s)) })
+		}
 	}
-	replace(halfBefore, func(m []string) string {
+	replace(halfBefore, "午 上 晨 오", func(m []string) string {
 		switch hour := cmp.Or(number(m[2]), 12); {
 		case hour > 12:
 			return " " + m[2] + m[3]
@@ -39,19 +42,19 @@ func withPlainTimes(text string) string {
 			return fmt.Sprintf(" %d%s PM", hour, m[3])
 		}
 	})
-	replace(halfAfter, func(m []string) string {
+	replace(halfAfter, ":", func(m []string) string {
 		if strings.EqualFold(m[2], "a") || m[3] == "ص" {
 			return m[1] + " AM" + m[4]
 		}
 		return m[1] + " PM" + m[4]
 	})
-	replace(bareOffset, func(m []string) string {
+	replace(bareOffset, "+ – ‐ ‑", func(m []string) string {
 		if m[5] != "" { // a date or another time
 			return m[0]
 		}
 		return m[1] + " " + cmp.Or(m[2], "-") + m[3] + m[4]
 	})
-	replace(looseOffset, plainOffset)
+	replace(looseOffset, "utc gmt", plainOffset)
 	return text
 }
 

@@ -76,18 +76,18 @@ func monthNamed(word string) int { return months[strings.ToLower(word)] }
 // markMonths returns text with the bytes of each month's name set to 1, because a pattern with all
 // the names is slow.
 func markMonths(text string) string {
-	start := -1
+	start, marked := -1, []byte(text)
 	for i, r := range text + " " {
 		if letter := unicode.IsLetter(r); letter && start < 0 {
 			start = i
 		} else if !letter && start >= 0 {
 			if monthNamed(text[start:i]) != 0 {
-				text = text[:start] + strings.Repeat("\x01", i-start) + text[i:]
+				copy(marked[start:], strings.Repeat("\x01", i-start))
 			}
 			start = -1
 		}
 	}
-	return text
+	return string(marked)
 }
 
 // hasWord reports whether a list of words with single spaces between them holds a word.
@@ -130,6 +130,9 @@ func blank(text []byte, from, to int) {
 
 // findStamps returns the dates and times in a text in their order, and the text without them.
 func findStamps(text string) (list []stamp, rest string, wrong *Problem) {
+	if !strings.ContainsAny(text, "0123456789") {
+		return nil, text, nil
+	}
 	left, done := []byte(text), 0
 	for next := 0; ; {
 		m := clockPattern.FindStringSubmatchIndex(text[next:])
