@@ -2,6 +2,7 @@ package indicators
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -53,6 +54,9 @@ type mispAttribute struct {
 type mispTag struct {
 	Name    string `json:"name"`
 	Deleted bool   `json:"deleted,omitempty"`
+	// Local and Relationship are set only by supersedeTags.
+	Local        bool    `json:"local,omitempty"`
+	Relationship *string `json:"relationship_type,omitempty"`
 }
 
 // Codes of the MISP core format.
@@ -81,13 +85,13 @@ func (r *Report) encodeMISP() ([]byte, error) {
 // mispEvent builds the report's MISP event with the timestamp unixSeconds. The first tag is the TLP
 // label. textComment becomes the comment on the attribute that holds the author's text.
 func (r *Report) mispEvent(unixSeconds, textComment string) mispEvent {
-	e := mispEvent{UUID: r.objectUUID("event"), Info: r.title(), Date: r.Time.UTC().Format("2006-01-02"),
+	e := mispEvent{UUID: r.objectUUID("event"), Info: mispText(r.title()), Date: r.Time.UTC().Format("2006-01-02"),
 		Timestamp: unixSeconds, ThreatLevel: cmp.Or(mispThreatLevels[r.valueOfLabel("severity")], mispUndefined),
 		Analysis: mispOngoing, Distribution: mispOwnTeam, Author: mispTeamForParty(r.Party),
 		Attributes: []mispAttribute{}, Tags: []mispTag{{Name: mispTLPTag(r.TLP)}}}
 	for _, l := range r.Labels {
 		name, word, _ := strings.Cut(l, ":")
-		e.Tags = append(e.Tags, mispTag{Name: "hotline:" + name + `="` + word + `"`})
+		e.Tags = append(e.Tags, mispTag{Name: mispText("hotline:" + name + `="` + word + `"`)})
 	}
 	if tag := r.incidentTaxonomyTag(); tag != "" {
 		e.Tags = append(e.Tags, mispTag{Name: tag})
@@ -112,12 +116,27 @@ func (r *Report) mispEvent(unixSeconds, textComment string) mispEvent {
 	for _, o := range list {
 		e.Attributes = append(e.Attributes, mispAttribute{UUID: r.objectUUID(o.kind + ":" + o.value), Type: o.kind,
 			Category: o.category, ToIDS: o.pattern != "" && marks == nil, Distribution: mispInherit,
-			Timestamp: unixSeconds, Comment: o.remark, Value: o.value, Tags: r.dropped.mispTags(o.value, marks)})
+			Timestamp: unixSeconds, Comment: mispText(o.remark), Value: o.value, Tags: r.dropped.mispTags(o.value, marks)})
 	}
 	for _, row := range r.distinctRows() {
 		e.Objects = append(e.Objects, r.trafficRowToMISP(row, unixSeconds, marks))
 	}
 	return e
+}
+
+// mispText writes each character above U+FFFF as its number. MISP's columns for titles, comments and
+// tags hold at most three bytes a character (utf8mb3), and the database refuses the whole row.
+// Values stay exact for other readers: MISP replaces such characters there by itself.
+func mispText(text string) string {
+	var b strings.Builder
+	for _, c := range text {
+		if c > 0xFFFF {
+			fmt.Fprintf(&b, "[%U]", c)
+		} else {
+			b.WriteRune(c)
+		}
+	}
+	return b.String()
 }
 
 func mispTeamForParty(party string) mispTeam {

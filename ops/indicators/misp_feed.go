@@ -96,7 +96,8 @@ func mergeReports(id string, reports []Report, at string) mispEvent {
 		!first.Retracted.IsZero() {
 		titled = &reports[i]
 	}
-	e.Info, e.Date, e.Author = titled.title(), first.Time.UTC().Format(time.DateOnly), mispTeamForParty(first.Party)
+	e.Info = mispText(titled.title())
+	e.Date, e.Author = first.Time.UTC().Format(time.DateOnly), mispTeamForParty(first.Party)
 	e.Tags = append([]mispTag{{Name: mispTLPTag(label)}, mispCaseTag(id)}, e.Tags[1:]...)
 	e.Attributes = lastPerKey(attributes, func(a mispAttribute) string { return a.UUID })
 	e.Objects = lastPerKey(objects, func(o mispObject) string { return o.UUID })

@@ -87,10 +87,17 @@ func supersedeAttributes(list, earlier []mispAttribute, unixSeconds string) []mi
 	return list
 }
 
+// supersedeTags withdraws the tags that only the earlier version has. A MISP that does not have the
+// event yet ignores deleted and attaches them, and one file must serve both. So they are also
+// local, which MISP does not pass on, and are shown as "former".
 func supersedeTags(tags, earlier []mispTag) []mispTag {
+	tags = slices.Clone(tags) // attributes share their list
 	for _, old := range earlier {
-		if !hasTag(tags, old.Name) {
-			tags = append(slices.Clip(tags), mispTag{Name: old.Name, Deleted: true})
+		switch i := slices.IndexFunc(tags, func(t mispTag) bool { return t.Name == old.Name }); {
+		case i < 0:
+			tags = append(tags, mispTag{Name: old.Name, Deleted: true, Local: true, Relationship: new("former")})
+		case !tags[i].Deleted && old.Relationship != nil:
+			tags[i].Relationship = new("") // in force again
 		}
 	}
 	return tags

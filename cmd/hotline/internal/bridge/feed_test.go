@@ -18,12 +18,19 @@ import (
 
 // mispServer keeps one event by the rules of MISP's import of feeds: it fetches only a newer
 // timestamp, changes only the attributes and fields that it is sent, removes only a tag that comes
-// as deleted, and keeps an event that leaves the manifest.
+// as deleted, and keeps an event that leaves the manifest. Its first fetch attaches every tag,
+// deleted or not. It does not pass on a local tag, and shows a tag's relationship before its name.
 type mispServer struct {
 	timestamp  int64
 	published  bool
-	tags       map[string]bool
+	tags       map[string]mispTag
 	attributes map[string]mispAttribute
+}
+
+type mispTag struct {
+	Name           string
+	Deleted, Local bool
+	Relationship   *string `json:"relationship_type"`
 }
 
 type mispAttribute struct {
@@ -46,10 +53,7 @@ func (m *mispServer) fetch(t *testing.T, dir string) {
 				Published bool
 				Attribute []mispAttribute
 				Object    []struct{ Attribute []mispAttribute }
-				Tag       []struct {
-					Name    string
-					Deleted bool
-				}
+				Tag       []mispTag
 			}
 		}
 		data, _ := os.ReadFile(filepath.Join(dir, uuid+".json"))
@@ -59,10 +63,18 @@ func (m *mispServer) fetch(t *testing.T, dir string) {
 		if listed.Timestamp <= m.timestamp {
 			continue
 		}
-		e := file.Event
+		e, first := file.Event, m.timestamp == 0
 		m.timestamp, m.published = listed.Timestamp, e.Published
 		for _, tag := range e.Tag {
-			m.tags[tag.Name] = !tag.Deleted
+			switch old, has := m.tags[tag.Name]; {
+			case tag.Deleted && !first:
+				delete(m.tags, tag.Name)
+			case !has:
+				m.tags[tag.Name] = tag
+			case tag.Relationship != nil:
+				old.Relationship = tag.Relationship
+				m.tags[tag.Name] = old
+			}
 		}
 		for _, o := range e.Object {
 			e.Attribute = append(e.Attribute, o.Attribute...)
@@ -79,9 +91,16 @@ func (m *mispServer) fetch(t *testing.T, dir string) {
 // String gives the event's label and state, the values that detect, and whether it is published.
 func (m *mispServer) String() string {
 	var list []string
-	for name, has := range m.tags {
-		if has && (strings.HasPrefix(name, "tlp:") || strings.Contains(name, "state")) {
-			list = append(list, strings.Trim(strings.TrimPrefix(name, "hotline:state="), `"`))
+	for name, tag := range m.tags {
+		if strings.HasPrefix(name, "tlp:") || strings.Contains(name, "state") {
+			name = strings.Trim(strings.TrimPrefix(name, "hotline:state="), `"`)
+			if tag.Relationship != nil && *tag.Relationship != "" {
+				name = *tag.Relationship + ":" + name
+			}
+			if tag.Local {
+				name = "(" + name + ")"
+			}
+			list = append(list, name)
 		}
 	}
 	for _, a := range m.attributes {
@@ -113,7 +132,7 @@ const (
 func followFeed(t *testing.T, story func(*followedFeed)) {
 	synctest.Test(t, func(t *testing.T) {
 		f, _ := feedOf(t, hotline.TLPAmber)
-		story(&followedFeed{T: t, feed: f, misp: &mispServer{tags: map[string]bool{}, attributes: map[string]mispAttribute{}}})
+		story(&followedFeed{T: t, feed: f, misp: &mispServer{tags: map[string]mispTag{}, attributes: map[string]mispAttribute{}}})
 	})
 }
 
@@ -217,11 +236,25 @@ func TestMISPFollowsTheFeed(t *testing.T) {
 	})
 }
 
+// Promise: a MISP that first fetches a case after a correction has the former tags only as local
+// ones that say so, and loses them with the next change.
+func TestFirstFetchAfterACorrection(t *testing.T) {
+	followFeed(t, func(x *followedFeed) {
+		x.alert(2, hotline.TLPGreen, "ongoing", greenSource)
+		x.alert(3, hotline.TLPAmber, "ended", greenSource)
+		x.expect("(former:ongoing) (former:tlp:green) " + greenSource + " ended tlp:amber")
+		x.alert(4, hotline.TLPAmber, "ongoing", greenSource)
+		x.alert(5, hotline.TLPAmber, "ongoing", amberSource) // MISP skips a version
+		x.expect("(ongoing) " + greenSource + " " + amberSource + " tlp:amber")
+	})
+}
+
 // Promise: a lowered ceiling takes back from MISP what is above it, and never lowers the label.
 func TestLoweredCeilingWithdraws(t *testing.T) {
 	for _, replay := range []bool{false, true} {
 		followFeed(t, func(x *followedFeed) {
 			x.alert(2, hotline.TLPGreen, "ongoing", greenSource)
+			x.expect(greenSource + " ongoing tlp:green")
 			x.alert(3, hotline.TLPAmber, "ended", amberSource)
 			x.expect(greenSource + " " + amberSource + " ended tlp:amber")
 			x.restart(hotline.TLPGreen, replay)
