@@ -1,11 +1,13 @@
 package page
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -78,11 +80,16 @@ func (a *alertmanager) Send(ctx context.Context, n *Notice) error {
 	if err != nil {
 		return err
 	}
-	return postJSON(ctx, a.client, a.url, body, func(r *http.Request) {
+	answer, err := postJSON(ctx, a.client, a.url, body, func(r *http.Request) {
 		if a.user != "" {
 			r.SetBasicAuth(a.user, a.password)
 		}
 	})
+	// Alertmanager's answer is empty. Other servers with its API may answer in JSON.
+	if err == nil && len(bytes.TrimSpace(answer)) > 0 && !json.Valid(answer) {
+		return errors.New("something other than Alertmanager answered, such as a login page: check the channel's url")
+	}
+	return err
 }
 
 // withFiredEvent adds the event of a page to its notice, since an Over notice does not say it.
@@ -115,6 +122,9 @@ func alertsForNotice(n *Notice) []alert {
 // incidentOf returns a name that all pages of one duty share. Their keys differ, since each rung
 // and each route has its own.
 func incidentOf(n *Notice) string {
+	if n.Channel != "" && n.Event != Test { // the key of a fault changes when the node restarts
+		return toPrintableASCII(strings.Join([]string{string(Fault), n.Node, n.Channel}, "-"))
+	}
 	if n.Statement == "" && n.Case == "" && n.Peer == "" {
 		return toPrintableASCII(n.Key)
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -269,4 +270,14 @@ func TestResolvedAlertKeepsItsSummary(t *testing.T) {
 	if len(summaries) != 1 {
 		t.Errorf("the summaries differ: %v", summaries)
 	}
+}
+
+// Promise: a login page in front of Alertmanager takes no page.
+func TestLoginPageIsNoAlertmanager(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = fmt.Fprint(w, "<!doctype html><title>Log in</title>")
+	}))
+	defer s.Close()
+	failsWith(t, openOne(t, config.Page{Kind: "alertmanager", URL: s.URL}), alarm(), hotline.PageRefused,
+		"other than Alertmanager")
 }

@@ -3,6 +3,7 @@ package page
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -28,15 +29,19 @@ type Tests struct {
 	// Tested receives the result of each test.
 	Tested func(a Attempt)
 	// Tried is called after each attempt to tell officers, over another channel, that a channel
-	// failed its test.
+	// failed its test or works again. Several goroutines may call it.
 	Tried func(a Attempt)
 }
 
 // KeepTesting tests each channel once a day until ctx ends. Each failed test is reported over the
-// other channels. Tests run one at a time, to leave capacity for real pages.
+// other channels, as one page that repeats until the channel passes. Tests run one at a time, to
+// leave capacity for real pages.
 func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 	next := make([]time.Time, len(p.channels))
+	faults := make([]*faultPage, len(p.channels))
 	for i, l := range p.channels {
+		faults[i] = &faultPage{pager: p, tests: t, channel: l.name, open: map[string]Notice{}}
+		defer faults[i].stopRefreshing()
 		if last := t.Last(l.name); last.Before(time.Now()) {
 			// A last test in the future comes from a wrong clock. It is ignored, so the channel is
 			// tested at once.
@@ -65,8 +70,11 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 		if ctx.Err() != nil {
 			return
 		}
-		next[i] = time.Now().Add(TestEvery)
-		if a.Result != hotline.PageTaken {
+		if a.Result == hotline.PageTaken {
+			faults[i].resolve(ctx)
+			next[i] = time.Now().Add(TestEvery)
+		} else {
+			faults[i].report(ctx)
 			next[i] = time.Now().Add(retestAfter)
 		}
 	}
@@ -79,24 +87,88 @@ func (l *channelState) lastFailureTime() (time.Time, bool) {
 	return l.last.At.Add(l.last.Took), l.last.Result != 0 && l.last.Result != hotline.PageTaken
 }
 
-func (p *Pager) testChannel(ctx context.Context, callbacks Tests, channel string) (a Attempt) {
+func (p *Pager) testChannel(ctx context.Context, callbacks Tests, channel string) Attempt {
+	a := retry(ctx, func() Attempt { return p.Try(ctx, callbacks.Notice(Test, channel), channel) })
+	if ctx.Err() == nil {
+		callbacks.Tested(a)
+	}
+	return a
+}
+
+// retry makes up to testAttempts attempts, and returns the last.
+func retry(ctx context.Context, attempt func() Attempt) Attempt {
 	for try := 1; ; try++ {
-		a = p.Try(ctx, callbacks.Notice(Test, channel), channel)
-		if a.Result == hotline.PageTaken || try == testAttempts || !sleep.For(ctx, testPause) {
-			break
+		if a := attempt(); a.Result == hotline.PageTaken || try == testAttempts || !sleep.For(ctx, testPause) {
+			return a
 		}
 	}
-	if ctx.Err() != nil {
-		return a
+}
+
+// faultPage is the page about one failing channel.
+type faultPage struct {
+	pager   *Pager
+	tests   Tests
+	channel string
+
+	notice *Notice           // the last report; nil while the channel works
+	open   map[string]Notice // what each channel that keeps pages open has taken
+
+	cancel     context.CancelFunc // ends the refreshers
+	refreshers sync.WaitGroup
+}
+
+// report sends the page or its next repetition, and keeps it from expiring.
+func (f *faultPage) report(ctx context.Context) {
+	f.stopRefreshing()
+	if f.notice == nil {
+		f.notice = new(f.tests.Notice(Fault, f.channel))
+	} else {
+		f.notice.Repeat++
 	}
-	callbacks.Tested(a)
-	if a.Result == hotline.PageTaken {
-		return a
-	}
-	// The failed channel is reported without retries: the log, metrics and status also show it, and
-	// the next failed test reports it again.
-	others, once := slices.DeleteFunc(p.Names(), func(s string) bool { return s == channel }), make(chan struct{})
+	// There are no retries: the log, metrics and status also show the fault, and the next failed
+	// test reports it again.
+	others, once := slices.DeleteFunc(f.pager.Names(), func(s string) bool { return s == f.channel }), make(chan struct{})
 	close(once)
-	p.Deliver(ctx, once, callbacks.Notice(Fault, channel), others, callbacks.Tried)
+	f.pager.Deliver(ctx, once, *f.notice, others, func(a Attempt) {
+		f.tests.Tried(a)
+		if lasting, _ := f.pager.Lasting(a.Channel); lasting && a.Result == hotline.PageTaken {
+			f.open[a.Channel] = *f.notice
+		}
+	})
+	ctx, f.cancel = context.WithCancel(ctx)
+	for name, n := range f.open {
+		if _, again := f.pager.Lasting(name); again > 0 {
+			f.refreshers.Go(func() {
+				for sleep.For(ctx, again) {
+					f.send(ctx, n, name)
+				}
+			})
+		}
+	}
+}
+
+// resolve ends the page, if there is one, on the channels that keep it open.
+func (f *faultPage) resolve(ctx context.Context) {
+	f.stopRefreshing()
+	for name, n := range f.open {
+		n.Event = Over
+		retry(ctx, func() Attempt { return f.send(ctx, n, name) })
+	}
+	clear(f.open)
+	f.notice = nil
+}
+
+func (f *faultPage) send(ctx context.Context, n Notice, channel string) Attempt {
+	a := f.pager.Try(ctx, n, channel)
+	if a.Result != hotline.PageCancelled {
+		f.tests.Tried(a)
+	}
 	return a
+}
+
+func (f *faultPage) stopRefreshing() {
+	if f.cancel != nil {
+		f.cancel()
+	}
+	f.refreshers.Wait()
 }

@@ -65,8 +65,12 @@ func sendHeartbeat(ctx context.Context, client *http.Client, address string) err
 		return fmt.Errorf("the server answers %d %s", code, http.StatusText(code))
 	}
 	// Healthchecks answers 200 even for a check that it lacks. Nobody would ever be alarmed then.
-	if body, _ := io.ReadAll(answer.Body); strings.HasPrefix(string(body), "OK (not found)") {
+	switch body, _ := io.ReadAll(answer.Body); {
+	case strings.HasPrefix(string(body), "OK (not found)"):
 		return errors.New("the server has no check with this address")
+	case strings.HasPrefix(string(body), "OK (rate limited)"):
+		return errors.New("the server ignores this heartbeat, because it gets too many: " +
+			"send them less often, and give each group its own check")
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -132,10 +133,27 @@ func (m *mailer) sendToOfficer(client *mail.Client, n *Notice, r recipient) erro
 	msg.Subject(text)
 	msg.SetMessageIDWithValue(n.ID() + "." + r.officers[0] + "@" + m.domain)
 	msg.SetBodyString(mail.TypeTextPlain, text+"\r\n\r\n"+n.formatFieldLines())
-	if err = submitMail(client, msg); refusalAt(mail.ErrSMTPRcptTo, err) != 0 {
+	if err = submitMail(client, msg); err == nil {
+		return nil
+	}
+	if err = (officerMailError{err, r}); refusalAt(mail.ErrSMTPRcptTo, err) != 0 {
 		return n.refusedAddress(r, err)
 	}
 	return err
+}
+
+// officerMailError names the officer where the server or the library quotes the address, which must
+// not reach the log.
+type officerMailError struct {
+	error
+	to recipient
+}
+
+func (e officerMailError) Unwrap() error { return e.error }
+
+func (e officerMailError) Error() string {
+	address := regexp.MustCompile("(?i)" + regexp.QuoteMeta(e.to.address))
+	return address.ReplaceAllLiteralString(e.error.Error(), e.to.officers[0])
 }
 
 // refusalAt returns the code with which the server refused a mail at this step, or 0. Codes from

@@ -82,3 +82,14 @@ func TestForwardedMailReachesTheOtherAddresses(t *testing.T) {
 	}
 	s.took(t, "duty@xb.test")
 }
+
+// Promise: the log names the officer whose mail was refused, and not the address.
+func TestRefusedMailQuotesNoAddress(t *testing.T) {
+	s := newTalk(t, "8BITMIME", func(line string) string {
+		return map[string]string{"RCPT TO:<gone@xb.test>": "550 <Gone@XB.test>: no such mailbox"}[line]
+	})
+	text := try(t, openForOfficers(t, s.page(), "gone@xb.test"), alarmFor("XB-L1"), hotline.PageRefused).Err.Error()
+	if strings.Contains(strings.ToLower(text), "gone@") || !strings.Contains(text, "<XB-L1>: no such mailbox") {
+		t.Error(text)
+	}
+}

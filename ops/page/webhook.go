@@ -77,18 +77,20 @@ func (w *webhook) Send(ctx context.Context, n *Notice) error {
 // post signs and sends one message.
 func (w *webhook) post(ctx context.Context, id string, at time.Time, body []byte) error {
 	stamp := strconv.FormatInt(at.Unix(), 10)
-	return postJSON(ctx, w.client, w.url, body, func(r *http.Request) {
+	_, err := postJSON(ctx, w.client, w.url, body, func(r *http.Request) {
 		r.Header.Set("Webhook-Id", id)
 		r.Header.Set("Webhook-Timestamp", stamp)
 		r.Header.Set("Webhook-Signature", w.sign([]byte(id+"."+stamp+"."+string(body))))
 	})
+	return err
 }
 
-// postJSON sends JSON and returns an error unless the answer is 2xx.
-func postJSON(ctx context.Context, client *http.Client, url string, body []byte, head func(*http.Request)) error {
+// postJSON sends JSON and returns the body of the answer, or an error unless that is 2xx.
+func postJSON(ctx context.Context, client *http.Client, url string, body []byte,
+	head func(*http.Request)) ([]byte, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Set("User-Agent", "hotlined")
@@ -99,15 +101,15 @@ func postJSON(ctx context.Context, client *http.Client, url string, body []byte,
 		// not be logged.
 		var at *neturl.Error
 		if errors.As(err, &at) {
-			return at.Err
+			return nil, at.Err
 		}
-		return err
+		return nil, err
 	}
 	defer answer.Body.Close()
 	// This read is bounded: the connection fails after maxAnswer bytes.
-	_, _ = io.Copy(io.Discard, answer.Body)
+	text, _ := io.ReadAll(answer.Body)
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
-		return statusError{answer.StatusCode, answer.Status}
+		return nil, statusError{answer.StatusCode, answer.Status}
 	}
-	return nil
+	return text, nil
 }

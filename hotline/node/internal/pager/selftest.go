@@ -86,7 +86,7 @@ func (pg *Pager) newTestNotice(e page.Event, channel string) page.Notice {
 		Duty: string(e)}
 	period := "20060102"
 	if e == page.Fault {
-		// The alarm repeats each hour, and a receiver may drop a message whose id it has seen.
+		// A fault may come back on the same day, and a receiver may drop an id that it has seen.
 		x.Status, x.Precedence, period = hotline.Actual, hotline.Priority, "2006010215"
 	}
 	x.Key = fmt.Sprintf("%s-%s-%s-%s", e, pg.Node, channel, time.UnixMilli(int64(pg.Now())).UTC().Format(period))
