@@ -21,6 +21,16 @@ func (n *Notice) refusedAddress(r recipient, err error) error {
 	return addressError{err, r.officers}
 }
 
+// pausedError is a refusal after which the channel may leave the address alone for a while. A
+// caller who learns that the address works again ends that pause.
+type pausedError struct {
+	error
+	end func()
+}
+
+func (e pausedError) Unwrap() error { return e.error }
+func (e pausedError) EndPause()     { e.end() }
+
 // contentError is a server's final refusal of what an item holds. It may take other items.
 type contentError struct{ error }
 

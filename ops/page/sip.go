@@ -117,8 +117,9 @@ func (t *telephone) Send(ctx context.Context, n *Notice) error {
 		}
 	}
 	for _, r := range n.recipients {
-		if i := slices.Index(numbers, r.address); call.Refused(errs[i]) {
-			errs[i] = n.refusedAddress(r, errs[i])
+		// A refused password blames no address: only this process can show that its own works.
+		if i := slices.Index(numbers, r.address); call.Refused(errs[i]) && !errors.Is(err, call.ErrPassword) {
+			errs[i] = n.refusedAddress(r, pausedError{errs[i], func() { t.endPause(r.address) }})
 		}
 	}
 	err = errors.Join(errs...)
@@ -206,7 +207,7 @@ func (t *telephone) unlessRefused(number string, request func() error) error {
 	switch {
 	case errors.Is(err, call.ErrPassword):
 		number = wholeAccount
-	case errors.Is(err, call.ErrForbidden):
+	case errors.Is(err, call.ErrForbidden) || errors.Is(err, call.ErrCallLogin):
 		// Perhaps only this number is barred, so the other officers are still called.
 	default:
 		return err
@@ -215,6 +216,12 @@ func (t *telephone) unlessRefused(number string, request func() error) error {
 	defer t.mu.Unlock()
 	t.refusals[number] = refusal{err, time.Now().Add(loginPause)}
 	return err
+}
+
+func (t *telephone) endPause(number string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	delete(t.refusals, number)
 }
 
 // outranks reports whether n is more urgent than other.

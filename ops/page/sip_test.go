@@ -269,8 +269,7 @@ func TestCallOverTLS(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := x.channel
-	c.Transport, c.Server = "tls", listening(t, func(conn net.Conn) {
+	relay := func(conn net.Conn) {
 		outer := tls.Server(conn, &tls.Config{Certificates: []tls.Certificate{cert}})
 		inner, err := net.Dial("tcp", x.channel.Server)
 		if cmp.Or(err, outer.Handshake()) != nil {
@@ -281,7 +280,11 @@ func TestCallOverTLS(t *testing.T) {
 		_, _ = io.Copy(inner, outer)
 		_ = inner.Close()
 		wg.Wait()
-	})
+	}
+	var relays sync.WaitGroup // a call opens a second connection to ask for the account's realm
+	t.Cleanup(relays.Wait)
+	c := x.channel
+	c.Transport, c.Server = "tls", listening(t, func(conn net.Conn) { relays.Go(func() { relay(conn) }) })
 	failsWith(t, openForOfficers(t, c, "404"), alarmFor("XB-L1"), hotline.PageRefused, "certificate")
 	c.CA = id.cert
 	failsWith(t, openForOfficers(t, c, "404"), alarmFor("XB-L1"), hotline.PageRefused, "404")

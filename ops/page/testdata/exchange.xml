@@ -4,6 +4,7 @@ rings for ever, 181 answers as the call is cancelled, 4081 rings and times out, 
 is the status code of its refusal. The test replaces the words in capitals. -->
 <scenario name="exchange">
   <recv request="OPTIONS" optional="true" next="options"/>
+  <recv request="REGISTER" optional="true" next="register"/>
   <recv request="INVITE"/>
   <send><![CDATA[SIP/2.0 407 Proxy Authentication Required
     Proxy-Authenticate: Digest realm="edge", nonce="n[call_number]"
@@ -104,7 +105,8 @@ is the status code of its refusal. The test replaces the words in capitals. -->
   <label id="options"/>
   <send><![CDATA[SIP/2.0 200 OK
     HEADERS]]></send>
-  <recv request="REGISTER"/>
+  <recv request="REGISTER"><action><ereg regexp="REGISTER" search_in="msg" assign_to="probes"/></action></recv>
+  <label id="register"/>
   <send>CHALLENGE</send>
   <recv request="REGISTER">
     <action><verifyauth assign_to="registers" username="hotline" password="p ss"/></action>
@@ -113,7 +115,7 @@ is the status code of its refusal. The test replaces the words in capitals. -->
   <nop><action><log message="wrong password"/></action></nop>
   <send next="end">CHALLENGE</send>
   <label id="login"/>
-  <nop><action><log message="login"/></action></nop>
+  <nop condexec="probes"><action><log message="login"/></action></nop>
   <send><![CDATA[SIP/2.0 200 OK
     HEADERS]]></send>
 

@@ -90,17 +90,37 @@ func (pg *Pager) Fails(channel, officer string) bool {
 
 // unreachedOfficers returns the officers whose addresses the error of an attempt blames.
 func unreachedOfficers(err error) (officers []string) {
-	switch e := err.(type) {
-	case interface{ Unreached() []string }:
-		return e.Unreached()
-	case interface{ Unwrap() error }:
-		return unreachedOfficers(e.Unwrap())
-	case interface{ Unwrap() []error }:
-		for _, part := range e.Unwrap() {
-			officers = append(officers, unreachedOfficers(part)...)
-		}
+	for _, r := range addressRefusals(err) {
+		officers = append(officers, r.Unreached()...)
 	}
 	return officers
+}
+
+// addressRefusal is the error of a service that does not reach the address of some officers.
+type addressRefusal interface {
+	error
+	Unreached() []string
+}
+
+// pause is the error of a channel that leaves a refused address alone for a while.
+type pause interface {
+	error
+	EndPause()
+}
+
+func addressRefusals(err error) (list []addressRefusal) {
+	if r, ok := err.(addressRefusal); ok {
+		list = append(list, r)
+	}
+	switch e := err.(type) {
+	case interface{ Unwrap() error }:
+		list = append(list, addressRefusals(e.Unwrap())...)
+	case interface{ Unwrap() []error }:
+		for _, part := range e.Unwrap() {
+			list = append(list, addressRefusals(part)...)
+		}
+	}
+	return list
 }
 
 // recordPage notes and logs an attempt to page the targets.
@@ -108,9 +128,22 @@ func (pg *Pager) recordPage(a *page.Attempt, targets []string) {
 	if a.Result == hotline.PageTaken {
 		pg.recordAddresses(a.Channel, targets, true)
 	} else {
+		pg.recordPauses(a)
 		pg.recordAddresses(a.Channel, unreachedOfficers(a.Err), false)
 	}
 	pg.logAttempt(a)
+}
+
+func (pg *Pager) recordPauses(a *page.Attempt) {
+	pg.mu.Lock()
+	defer pg.mu.Unlock()
+	for _, r := range addressRefusals(a.Err) {
+		if p, ok := errors.AsType[pause](r); ok {
+			for _, officer := range r.Unreached() {
+				pg.pauses[address{a.Channel, officer}] = p
+			}
+		}
+	}
 }
 
 func (pg *Pager) recordAddresses(channel string, officers []string, reached bool) {
@@ -119,6 +152,11 @@ func (pg *Pager) recordAddresses(channel string, officers []string, reached bool
 	for _, officer := range officers {
 		if !pg.Channels.HasAddress(channel, officer) {
 			continue
+		}
+		if a := (address{channel, officer}); reached && pg.pauses[a] != nil {
+			// A technician's test runs in another process, and so has passed in spite of the pause.
+			pg.pauses[a].EndPause()
+			delete(pg.pauses, a)
 		}
 		for _, a := range []address{{channel, officer}, {channel, everybody}} {
 			if delete(pg.unreached, a); !reached {

@@ -53,12 +53,13 @@ type Pager struct {
 	mu          sync.Mutex
 	failedTests map[string]time.Time // when each channel failed a technician's test
 	unreached   map[address]bool
+	pauses      map[address]pause
 }
 
 // New returns a Pager. It delivers pages while RunLadders or RunCalls runs.
 func New(c Config) *Pager {
 	pg := &Pager{Config: c, nudge: make(chan struct{}, 1), attempted: make(chan struct{}, 1),
-		failedTests: map[string]time.Time{}, unreached: map[address]bool{}}
+		failedTests: map[string]time.Time{}, unreached: map[address]bool{}, pauses: map[address]pause{}}
 	pg.settingsDigests = digestSettings(c.Settings)
 	pg.loadFailing()
 	return pg

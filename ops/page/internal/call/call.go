@@ -34,13 +34,19 @@ type Exchange struct {
 	Ring    time.Duration // from then until an unanswered call is cancelled
 }
 
-// Errors of a login. Repeating the request soon may get this machine banned.
+// Errors of a login. Repeating the request soon may get this machine banned. Only ErrPassword
+// holds for every number.
 var (
 	ErrPassword error = refusedError("the exchange refuses the login: correct user and password; " +
 		"some exchanges also demand that from equals user")
 	ErrForbidden error = refusedError("the exchange answers 403 Forbidden: " +
 		"correct user and password, or let this account call the number")
+	ErrCallLogin error = refusedError("the login is refused for this call: correct user and password, " +
+		"or, if another exchange on the way demands the login, let yours log in there")
 )
+
+const errForeignRealm = refusedError("another exchange on the way to this number demands a login, " +
+	"and gets none: let yours log in there")
 
 // refusedError says why an exchange that runs did not put a call through.
 type refusedError string
@@ -92,11 +98,13 @@ func (x *Exchange) Call(ctx context.Context, number, name string, alarm bool) er
 	invite.AppendHeader(sip.NewHeader("Content-Type", "application/sdp"))
 	invite.SetBody(audio.offer())
 	answer, err := s.authenticated(ctx, invite, s.ring)
-	if err != nil {
+	if errors.Is(err, ErrPassword) && !s.askAccount(ctx).refused {
+		return ErrCallLogin
+	} else if err != nil {
 		return err
 	}
 	if !answer.IsSuccess() {
-		return describeFailure(answer.StatusCode, s.rang)
+		return s.describeFailure(answer.StatusCode)
 	}
 	// The page is delivered now, whatever becomes of the tone and of the BYE.
 	s.acknowledge(invite, answer)
@@ -125,9 +133,7 @@ func (x *Exchange) Probe(ctx context.Context) error {
 	}
 	code := answer.StatusCode
 	if x.Password != "" && !hasCredentials(options) && !isServerFailure(code) {
-		// Many exchanges answer OPTIONS for anybody. A REGISTER without Contact needs the password,
-		// and changes nothing (RFC 3261, section 10.2.3).
-		register := s.newRequest(sip.REGISTER, x.withPort(domain), &sip.ToHeader{Address: x.uri(x.From)})
+		register := s.newRegister() // many exchanges answer OPTIONS for anybody
 		if answer, err = s.authenticated(ctx, register, s.awaitFinal); err != nil {
 			return err
 		}
@@ -136,7 +142,7 @@ func (x *Exchange) Probe(ctx context.Context) error {
 		}
 	}
 	if code == sip.StatusForbidden || isServerFailure(code) {
-		return describeFailure(code, false)
+		return s.describeFailure(code)
 	}
 	return nil // even 404 and 405 come from an exchange that runs
 }
@@ -144,7 +150,7 @@ func (x *Exchange) Probe(ctx context.Context) error {
 func isServerFailure(code int) bool { return code/100 == 5 && code != sip.StatusNotImplemented }
 
 // describeFailure quotes nothing of the response, which may repeat the officer's number.
-func describeFailure(code int, rang bool) error {
+func (s *session) describeFailure(code int) error {
 	missed := func(cause string) error { return missedError{cause: fmt.Sprintf("%s (SIP %d)", cause, code)} }
 	hint := "read its log"
 	switch code {
@@ -155,18 +161,32 @@ func describeFailure(code int, rang bool) error {
 	case sip.StatusTemporarilyUnavailable:
 		return missed("nobody answered, or the telephone is off")
 	case sip.StatusRequestTimeout, sip.StatusRequestTerminated:
-		if rang {
-			return missed("nobody answered")
+		if s.progressed {
+			return missed("nobody answered" + s.doubtOfRinging())
 		}
 		hint = "no telephone rang, so check its line to that number"
 	case sip.StatusForbidden:
+		if s.rang { // the account was allowed to call, so this comes from the telephone
+			return missed("the call was declined")
+		}
 		return ErrForbidden
+	case sip.StatusMovedPermanently, sip.StatusMovedTemporarily:
+		hint = "the number is diverted, so switch that off, or let the exchange follow diversions itself"
 	case sip.StatusNotFound, sip.StatusAddressIncomplete, sip.StatusGlobalDoesNotExistAnywhere:
 		hint = "it does not know the number, so correct the officer's address, or switch the softphone on"
 	case sip.StatusNotAcceptableHere, sip.StatusGlobalNotAcceptable:
 		hint = "let this account use G.711 without SRTP"
 	}
 	return refusedError(fmt.Sprintf("the exchange answers %d: %s", code, hint))
+}
+
+// doubtOfRinging qualifies the cause of an unanswered call. Some lines report a ringing telephone
+// only as progress, so that cannot count as a fault.
+func (s *session) doubtOfRinging() string {
+	if s.rang {
+		return ""
+	}
+	return "; the exchange reported only progress, so the telephone may not have rung"
 }
 
 // ring waits for the final response to an INVITE. It cancels the call when ctx ends, or when it has
@@ -182,15 +202,16 @@ func (s *session) ring(ctx context.Context, tx *sip.ClientTx) (*sip.Response, er
 			if !taken {
 				deadline = time.Now().Add(s.exchange.Ring)
 			}
-			taken, s.rang = true, s.rang || r.StatusCode != sip.StatusTrying
+			taken, s.progressed = true, s.progressed || r.StatusCode != sip.StatusTrying
+			s.rang = s.rang || r.StatusCode == sip.StatusRinging
 			continue
 		}
 		if r := s.cancel(ctx, tx, taken); r != nil && r.IsSuccess() {
 			return r, nil // the answer crossed the CANCEL
 		}
 		switch {
-		case errors.Is(err, errSilent) && s.rang:
-			err = missedError{fmt.Sprintf("nobody answered within %v", s.exchange.Ring), true}
+		case errors.Is(err, errSilent) && s.progressed:
+			err = missedError{fmt.Sprintf("nobody answered within %v%s", s.exchange.Ring, s.doubtOfRinging()), true}
 		case errors.Is(err, errSilent) && taken:
 			err = refusedError("the exchange took the call, but no telephone rang: read its log")
 		}

@@ -3,7 +3,9 @@ package call
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/emiago/sipgo/sip"
 	"github.com/icholy/digest"
@@ -42,7 +44,14 @@ func (s *session) authenticated(ctx context.Context, r *sip.Request,
 			return nil, errors.New("the exchange asks for a login: set user and password")
 		case challenge == nil:
 			return nil, errors.New("the exchange asks for an unknown kind of login: let it offer Digest with MD5 or SHA-256")
-		case challenges == maxChallenges || r.GetHeader(headers.credentials) != nil && !challenge.Stale:
+		}
+		if !slices.Contains(s.realms, challenge.Realm) {
+			if err := s.checkRealm(ctx, r, challenge.Realm); err != nil {
+				return nil, err
+			}
+			s.realms = append(s.realms, challenge.Realm)
+		}
+		if challenges == maxChallenges || r.GetHeader(headers.credentials) != nil && !challenge.Stale {
 			return nil, ErrPassword
 		}
 		credentials, err := digest.Digest(challenge, digest.Options{Method: string(r.Method),
@@ -54,6 +63,59 @@ func (s *session) authenticated(ctx context.Context, r *sip.Request,
 		r.AppendHeader(sip.NewHeader(headers.credentials, credentials.String()))
 		s.renumber(r)
 	}
+}
+
+// checkRealm returns an error if a new realm must get no digest, from which it could guess the
+// password. A call may pass our exchange and be challenged by any other on the way to the number.
+func (s *session) checkRealm(ctx context.Context, r *sip.Request, realm string) error {
+	switch {
+	case r.Method == sip.OPTIONS || r.Method == sip.REGISTER: // these end at our exchange
+		return nil
+	case r.Method != sip.INVITE || s.progressed:
+		return errForeignRealm
+	case len(s.realms) == 0:
+		// A proxy in front of the exchange may challenge only calls, so the account need not know
+		// its realm.
+		return nil
+	}
+	account := s.askAccount(ctx)
+	switch {
+	case account.refused:
+		return ErrPassword
+	case len(account.realms) > 0 && !slices.Contains(account.realms, realm):
+		return errForeignRealm
+	}
+	return nil
+}
+
+// account is what the exchange says to a login that involves no number. It is the zero value if the
+// exchange says nothing.
+type account struct {
+	realms  []string
+	refused bool
+}
+
+// askAccount logs in, at most once for a call. It leaves half of the remaining time to the call.
+func (s *session) askAccount(ctx context.Context) *account {
+	if s.account != nil {
+		return s.account
+	}
+	s.account = new(account)
+	ctx, cancel := context.WithTimeout(ctx, time.Until(s.deadline)/2)
+	defer cancel()
+	if login, err := s.exchange.dial(ctx, "Hotline"); err == nil {
+		defer login.close()
+		_, err = login.authenticated(ctx, login.newRegister(), login.awaitFinal)
+		*s.account = account{login.realms, errors.Is(err, ErrPassword)}
+	}
+	return s.account
+}
+
+// newRegister returns a REGISTER without Contact, which needs the password and changes nothing (RFC
+// 3261, section 10.2.3).
+func (s *session) newRegister() *sip.Request {
+	from := s.exchange.uri(s.exchange.From)
+	return s.newRequest(sip.REGISTER, s.exchange.withPort(sip.Uri{Host: from.Host}), &sip.ToHeader{Address: from})
 }
 
 // firstUsableChallenge follows the exchange's order of preference (RFC 8760, section 2.4).

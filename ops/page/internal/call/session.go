@@ -37,7 +37,11 @@ type session struct {
 	id       sip.CallIDHeader
 	sequence uint32
 	deadline time.Time // for the exchange's responses
-	rang     bool      // the exchange has reported more than that it is trying
+
+	progressed bool     // the exchange has reported more than that it is trying
+	rang       bool     // it has reported ringing; other progress may be an announcement
+	realms     []string // those that get a digest of the password
+	account    *account // see askAccount
 
 	wg    sync.WaitGroup
 	ended chan struct{} // closed after a BYE, or when the connection fails

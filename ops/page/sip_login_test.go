@@ -1,0 +1,118 @@
+package page
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/config"
+)
+
+// scriptedExchange answers each request but ACK with the responses that script gives for its text.
+// A response is a status, and perhaps further headers.
+func scriptedExchange(t *testing.T, script func(request string) []string) config.Page {
+	t.Helper()
+	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var wg sync.WaitGroup
+	t.Cleanup(func() { _ = conn.Close(); wg.Wait() })
+	copied := regexp.MustCompile(`(?m)^(Via|From|To|Call-ID|CSeq):.*\n`)
+	wg.Go(func() {
+		for buf := make([]byte, 4096); ; {
+			n, from, err := conn.ReadFrom(buf)
+			if err != nil {
+				return
+			}
+			if request := string(buf[:n]); !strings.HasPrefix(request, "ACK") {
+				for _, response := range script(request) {
+					_, _ = conn.WriteTo(fmt.Appendf(nil, "SIP/2.0 %s\r\n%sContent-Length: 0\r\n\r\n", response,
+						strings.Join(copied.FindAllString(request, -1), "")), from)
+				}
+			}
+		}
+	})
+	return config.Page{Kind: "sip", Server: conn.LocalAddr().String(), Transport: "udp", User: "hotline",
+		Password: "file:" + write(t, "password", []byte("word")), Timeout: config.Duration{Duration: time.Minute}}
+}
+
+func challenge(code int, realm string) []string {
+	header := map[int]string{401: "WWW-Authenticate", 407: "Proxy-Authenticate"}[code]
+	return []string{fmt.Sprintf("%d Login\r\n%s: Digest realm=%q, nonce=\"n\"", code, header, realm)}
+}
+
+func routineFor(officer string) Notice {
+	n := alarmFor(officer)
+	n.Precedence, n.Overdue, n.Due = hotline.Routine, false, time.Time{}
+	return n
+}
+
+// Promise: a far exchange that demands a login for one number keeps no other officer from being
+// called. It gets no digest of our password if our exchange has shown another realm.
+func TestFarExchangeThatDemandsALogin(t *testing.T) {
+	for name, c := range map[string]struct {
+		own   int // the status with which our exchange challenges a call; 0 if it does not
+		far   int
+		realm string
+	}{
+		"401 behind 407": {407, 401, "far"}, "407 behind 401": {401, 407, "far"}, "407 behind 407": {407, 407, "far"},
+		"with our realm": {407, 407, "xb"}, "behind no challenge": {0, 401, "far"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := openForOfficers(t, scriptedExchange(t, func(r string) []string {
+				if c.own != 0 && strings.Contains(r, `realm="far"`) {
+					t.Error("the far exchange gets a digest")
+				}
+				switch loggedIn := strings.Contains(r, `realm="xb"`); {
+				case strings.HasPrefix(r, "REGISTER") && !loggedIn:
+					return challenge(401, "xb")
+				case strings.HasPrefix(r, "REGISTER"):
+					return []string{"200 OK"}
+				case c.own != 0 && !loggedIn:
+					return challenge(c.own, "xb")
+				case strings.HasPrefix(r, "INVITE sip:1@"):
+					return challenge(c.far, c.realm)
+				}
+				return []string{"486 Busy Here"}
+			}), "1", "2")
+			failsWith(t, p, routineFor("XB-L1"), hotline.PageRefused, "another exchange")
+			failsWith(t, p, routineFor("XB-L2"), hotline.PageRefused, "busy")
+		})
+	}
+}
+
+// Promise: a refused password is a fault of the channel. As that of an address, a test by another
+// process would clear it, which may have read a newer password.
+func TestRefusedPasswordBlamesNoAddress(t *testing.T) {
+	p := openForOfficers(t, scriptedExchange(t, func(string) []string { return challenge(401, "xb") }), "1", "2")
+	a := try(t, p, routineFor("XB-L1"), hotline.PageRefused)
+	if _, blamed := errors.AsType[addressError](a.Err); blamed {
+		t.Errorf("%v blames the address", a.Err)
+	}
+	failsWith(t, p, routineFor("XB-L2"), hotline.PageRefused, "not tried again before")
+}
+
+// Promise: the cause of a failed call says what the exchange has reported, and no more.
+func TestCauseOfAFailedCall(t *testing.T) {
+	for responses, c := range map[string]struct {
+		cause  string
+		missed bool
+	}{
+		"183 Session Progress,408 Request Timeout": {"may not have rung", true},
+		"180 Ringing,403 Forbidden":                {"declined", true},
+		"302 Moved Temporarily":                    {"diverted", false},
+	} {
+		p := openForOfficers(t, scriptedExchange(t, func(string) []string { return strings.Split(responses, ",") }), "1")
+		a := try(t, p, routineFor("XB-L1"), hotline.PageRefused)
+		if !strings.Contains(a.Err.Error(), c.cause) || isNotReached(a.Err) != c.missed {
+			t.Errorf("%s: %v, missed: %t", responses, a.Err, isNotReached(a.Err))
+		}
+	}
+}
