@@ -3,8 +3,10 @@ package testnet_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 )
 
@@ -57,6 +59,16 @@ func (d *atDesk) sendPlain(kind hotline.Kind, subject string, given officer.Answ
 		return err
 	}
 	return d.noteSent(d.Signer().Deliver(d.ctx, m))
+}
+
+// cautionedOfRelisting reports whether the desk says that m lists a value which was taken back. An
+// officer may send it on purpose, but those of the game do not.
+func (d *atDesk) cautionedOfRelisting(m *officer.Message) bool {
+	check, err := d.Composer().Check(d.ctx, m)
+	book := codebook.Open(codebook.English)
+	return err == nil && slices.ContainsFunc(check.Cautions(book), func(line string) bool {
+		return strings.Contains(line, "lists again what we have taken back")
+	})
 }
 
 // releaseAtOneInstant checks and signs each draft before the first one reaches the log, as desks do

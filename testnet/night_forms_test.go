@@ -69,6 +69,9 @@ func (d *atDesk) sendForm(f *officer.Form, subject string, given officer.Answers
 	if err != nil {
 		return err
 	}
+	if d.cautionedOfRelisting(m) {
+		return errNothingToDo
+	}
 	sent, err := d.Signer().Deliver(d.ctx, m)
 	if err == nil && f.Kind == hotline.KindAlert && given["to"] == nil {
 		note := alertNote{sent.Statement, sent.Statement.Header.To}
