@@ -51,6 +51,7 @@ type mention struct {
 	end
 	from, to int
 	slash    string // the number after a slash: a port, or the length of a network
+	service  uint16 // the port that a name after a slash stands for, unless it is a path
 	glued    bool   // it is the tail of a word, as in "inside:203.0.113.60" or a URL
 	broken   bool   // it looks like an address, and is none
 }
@@ -62,6 +63,7 @@ var (
 	hardware   = regexp.MustCompile(`^(?:[0-9a-fA-F]{2}:){5,}[0-9a-fA-F]{2}$`)
 	portAfter  = regexp.MustCompile(`^(?:\]:|#|\]? ?\(|\[)(\d{1,5})\b[)\]]?`)
 	slashAfter = regexp.MustCompile(`^/(\d{1,5})\b(\.\d)?`)
+	nameAfter  = regexp.MustCompile(`^[/(]([a-z][a-z\d]+)(?:[ ),]|$)`)
 )
 
 // findAddresses returns the addresses in a text, and the text without them and without hardware
@@ -116,6 +118,10 @@ func (m *mention) readSuffix(text string) {
 		m.setPort(p[1])
 	} else if p := slashAfter.FindStringSubmatch(after); p != nil && p[2] == "" {
 		m.slash, m.to = p[1], m.to+len(p[0])
+	} else if p := nameAfter.FindStringSubmatch(after); p != nil && after[0] == '(' {
+		m.port = services[p[1]]
+	} else if p != nil && !strings.HasSuffix(text[:m.from], "//") {
+		m.service = services[p[1]]
 	} else if len(after) > 1 && after[0] == '-' && isDigit(after[1]) { // a range of addresses
 		m.broken, m.to = true, m.to+1+len(addressRun.FindString(after))
 	}
@@ -181,6 +187,8 @@ func settleSlashes(list []mention) {
 	for i := range list {
 		if m := &list[i]; m.slash != "" && ports {
 			m.setPort(m.slash)
+		} else if m.service != 0 && ports {
+			m.port = m.service
 		} else if m.isNetwork() {
 			m.broken = true
 		}

@@ -200,10 +200,18 @@ var zeekDirective = regexp.MustCompile(`^#(?:separator|set_separator|empty_field
 // continuation matches a line that begins with a field, perhaps after flags such as DF or SYN.
 var continuation = regexp.MustCompile(`^(?:[A-Z]{2,3} )*([A-Za-z][\w-]*=)`)
 
-// unwrap joins a line of fields with the next ones, if a mail program has wrapped it, and returns
-// how many lines that took. A name that comes again begins another row.
+// verboseHeader matches the header of IP, which tcpdump -v prints on a line before the addresses.
+var verboseHeader = regexp.MustCompile(`^(.*\bIP )\(tos .*, proto (\w+) \(\d+\), length \d+.*\)$`)
+
+// unwrap joins a line of fields with the next ones, if a mail program or tcpdump has wrapped it,
+// and returns how many lines that took. A name that comes again begins another row.
 func (d *document) unwrap(line string, next []string) (whole string, n int) {
 	const mostLines = 24
+	if strings.Contains(line, "IP (tos ") && len(next) > 0 && len(next[0]) <= maxLine && strings.Contains(next[0], " > ") {
+		if m := verboseHeader.FindStringSubmatch(line); m != nil {
+			return m[1] + m[2] + " " + strings.TrimSpace(next[0]), 2
+		}
+	}
 	for n = 1; n < mostLines && n <= len(next) && strings.Contains(line, "="); n++ {
 		more := strings.TrimSpace(next[n-1])
 		if !continuation.MatchString(more) || len(line)+len(more) > maxLine ||

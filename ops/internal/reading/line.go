@@ -21,8 +21,11 @@ var (
 	countWord    = regexp.MustCompile(`^(?:[x×](\d+)|(\d+)[x×])$`)
 	// ruleText matches the message of a Suricata or Snort rule, which is not about this packet.
 	ruleText = regexp.MustCompile(`\[\*\*\].*\[\*\*\]|\[Classification:[^\]]*\]`)
-	// translated matches what a router adds about the addresses after its translation.
-	translated = regexp.MustCompile(`, NAT .*`)
+	// otherPacket matches what a router adds about the packet after its translation, or about the
+	// one within an ICMP error.
+	otherPacket = regexp.MustCompile(`(?:, NAT |Original IP payload:).*`)
+	// syslogTag matches the program's name that follows the host in a line of syslog.
+	syslogTag = regexp.MustCompile(`^ +(?:: )?[%A-Za-z][\w./()-]*(?:\[\d+\])?: `)
 	// ciscoTranslation matches a line in which Cisco's ASA gives both names of one host.
 	ciscoTranslation = regexp.MustCompile(`\b(?:Built|Teardown) (?:dynamic|static) (?:\w+ )?translation from `)
 	// ciscoICMP matches the foreign, the global and the local address in a line of Cisco's ASA.
@@ -120,7 +123,7 @@ func (d *document) parseLine(line string) (*lineRecord, *Problem) {
 		arrow := map[string]string{"Built inbound": " -> ", "Built outbound": " <- ", "Teardown": " <-> "}[m[1]]
 		return setAside(m[4]) + "ICMP " + m[2] + arrow + m[3] + " "
 	})
-	line = translated.ReplaceAllStringFunc(ruleText.ReplaceAllStringFunc(line, setAside), setAside)
+	line = otherPacket.ReplaceAllStringFunc(ruleText.ReplaceAllStringFunc(line, setAside), setAside)
 	line, wrong := r.readNamedValues(d, line)
 	if wrong != nil {
 		return nil, wrong
@@ -142,6 +145,7 @@ func (d *document) parseLine(line string) (*lineRecord, *Problem) {
 	r.readNumbers()
 	r.readProtocol()
 	r.readKnownLogs(line)
+	r.readSyslogHost()
 	if z := zoneOfTitle(rest); z.at != nil || isAboutTime(rest) && !r.first.hasClock {
 		r.zone = cmp.Or(r.zone, z)
 	}
@@ -602,6 +606,31 @@ func (r *lineRecord) readKnownLogs(line string) {
 		r.protocol = cmp.Or(r.protocol, "TCP")
 	} else if m := ciscoCount.FindStringSubmatch(r.words); m != nil {
 		r.count, _ = parseWholeNumber(m[1], 53)
+	}
+}
+
+// readSyslogHost keeps the machine that wrote a line of syslog from becoming its source. It is the
+// target if the line names only one other host, and not as the target.
+func (r *lineRecord) readSyslogHost() {
+	i := slices.IndexFunc(r.tokens, func(t token) bool { return t.kind == addressToken })
+	host := r.at(i)
+	if i < 0 || r.at(i-1).kind != stampToken || host.role != otherField || host.port != 0 ||
+		!syslogTag.MatchString(r.words[host.mention.to:]) {
+		return
+	}
+	var others []*token
+	for j := i + 1; j < len(r.tokens); j++ {
+		t := &r.tokens[j]
+		if t.kind == addressToken && t.address() != "" && (t.role != otherField || !t.nested && !t.glued) {
+			others = append(others, t)
+		}
+	}
+	switch {
+	case r.has(sourceField) && !r.has(targetField) && len(others) == 0:
+	case !r.hasAddress() && len(others) == 1 && others[0].role != targetField:
+		others[0].role = sourceField
+	default:
+		host.kind, r.spare = usedToken, append(r.spare, host.end)
 	}
 }
 

@@ -58,3 +58,39 @@ func TestWholeLogs(t *testing.T) {
 		{`$A - - [14/Mar/2026:09:26:53 +0000] "GET / HTTP/1.1" 404 9 "-" "Chrome/120.0.0.0"`, "03-14T09:26:53 A>*"},
 	})
 }
+
+// Promise: the less usual lines of the supported logs give the right ends, ports and roles.
+func TestRarerLines(t *testing.T) {
+	const fast = "03/14/2026-09:26:53.000000  [**] [1:2100498:7] GPL ATTACK_RESPONSE id check returned root [**] [Priority: 2] {TCP} "
+	check(t, desk, [][2]string{
+		{fast + "$A:80 -> $B:40112", "line 1 asked: direction"},
+		{at + `%ASA-4-106023: Deny tcp src inside:$A/40112 dst outside:$B/ssh by access-group "out"`, ssh},
+		{at + "%ASA-2-106001: Inbound TCP connection denied from $A/40112 to $B/ssh flags SYN on interface outside", ssh},
+		{at + "%ASA-6-106100: access-list out denied tcp inside/$A(40112) -> outside/$B(ssh) hit-cnt 1", ssh + " x1"},
+		{at + "%ASA-6-302013: Built outbound TCP connection 7 for outside:$B/ssh ($B/ssh) to inside:10.0.0.5/5000 ($A/40112)",
+			ssh + " | unused 10.0.0.5"},
+		{at + "%ASA-4-313005: No matching connection for ICMP error message: icmp src inside:$A dst outside:$B (type 3, code 3) " +
+			"on inside interface.  Original IP payload: udp src $B/53 dst $A/40112.\n#! direction $A -> $B",
+			"03-14T09:26:53 ICMP A>B | unused B/53, A/40112"},
+		{at + "%ASA-6-302014: Teardown TCP connection 7 for outside:$B/22 to inside:$A/40112 duration 0:00:30 bytes 9 TCP FINs from inside", ssh + " ?r"},
+		{at + "%ASA-6-302014: Teardown TCP connection 7 for outside:$B/ssh to inside:$A/40112 duration 1:02:30 bytes 9 TCP Reset-O", ssh + " ?r"},
+		{at + "%ASA-6-302016: Teardown UDP connection 7 for outside:$B/53 to inside:$A/40112 duration 0:02:01 bytes 90",
+			"03-14T09:26:53 UDP A:40112>B:53 ?r"},
+		{at + "%ASA-6-302014: Teardown TCP connection 7 for outside:$B/40112 to inside:$A/22 duration 0:00:30 bytes 9", "line 1 asked: direction"},
+		{at + "IP (tos 0x0, ttl 64, id 4711, offset 0, flags [DF], proto TCP (6), length 60)\n" +
+			"    $A.40112 > $B.22: Flags [S], cksum 0x1c2d (correct), seq 1, win 64240, length 0\n" +
+			"2026-03-14 09:26:54Z IP (tos 0x0, ttl 64, id 4712, offset 0, flags [none], proto UDP (17), length 60)\n" +
+			"    $A.40112 > $B.53: 4711+ A? a.example. (27)", ssh + " | 03-14T09:26:54 UDP A:40112>B:53"},
+		{"Mar 14 09:26:53 $B sshd[7]: Failed password for root from $A port 40112 ssh2", "03-14T09:26:53 A:40112>B ?rzd"},
+		{"Mar 14 09:26:53 $C sshd[7]: Failed password for root from $A port 40112 ssh2", "line 1 asked: direction"},
+		{"Mar 14 09:26:53 $C sshd[7]: Connection closed by authenticating user git $A port 40112", "line 1 asked: direction"},
+		{"Mar 14 09:26:53 $A sshd[7]: Disconnected from invalid user git $B port 40112", "line 1 asked: direction"},
+		{"Mar 14 09:26:53 $A sshd[7]: Server listening on :: port 22.", "unused A"},
+		{"Mar 14 09:26:53 $B sshd[7]: Connection closed by authenticating user git $A port 40112", "03-14T09:26:53 A:40112>B ?rzd"},
+		{"Mar 14 09:26:53 $A kernel: blocked a connection to $B", "03-14T09:26:53 *>B ?zd | unused A"},
+		{"Mar 14 09:26:53 $C fw: TCP $A:40112 $B:22", ssh + " ?rzd | unused C"},
+		{at + "$A:40112 -> $B GET http://$D/ssh", "03-14T09:26:53 A:40112>B | unused D"},
+		{"#fields\tts\tnote\tsub\tsrc\tdst\n1773480413.0\tSSH::Password_Guessing\tSampled servers:  $B, $D, $B\t$A\t-",
+			"03-14T09:26:53 A>B | 03-14T09:26:53 A>D"},
+	})
+}

@@ -25,6 +25,7 @@ type packet struct {
 	flags    tcpFlags
 	icmpType string // in decimal; it counts only if the protocol is ICMP
 	answer   bool   // the record says so in words
+	alert    bool   // a rule matched the packet, which either end may have sent
 }
 
 func flagsOfLetters(letters string) (f tcpFlags) {
@@ -98,6 +99,7 @@ func (p *packet) readText(text string) {
 	if p.flags == 0 {
 		p.flags = flagsInText(text)
 	}
+	p.alert = strings.Contains(text, "[**]")
 	if !strings.Contains(strings.ToLower(text), "icmp") {
 		return
 	}
@@ -116,6 +118,8 @@ func (j *judge) isAnswer(p packet, row *Row) bool {
 		return slices.Contains([]string{"1", "2", "3", "4", "129"}, p.icmpType)
 	case strings.Contains(row.Protocol, "ICMP"):
 		return slices.Contains([]string{"0", "3", "4", "5", "11", "12", "14"}, p.icmpType)
+	case p.alert && p.flags == 0 && row.Protocol == "TCP":
+		return 0 < row.SourcePort && row.SourcePort < firstClientPort && row.TargetPort >= firstClientPort
 	case p.flags == syn:
 		j.opened[flowOf(row.TrafficRow)] = true
 	}
