@@ -35,6 +35,9 @@ func classifyFailure(cmd *cobra.Command, err error) (*officer.Failure, int) {
 	if isRequestOutcomeField(f.Field) {
 		f.Field = "outcome" // The --outcome-REQUEST flags are hidden, so name the documented one.
 	}
+	if f.Field == "observation" && cmd.Flags().Changed(trafficFileFlag) {
+		f.Field = trafficFileFlag
+	}
 	if f.Field != "" {
 		f.Text = "--" + f.Field + ": " + f.Text
 	}

@@ -248,6 +248,9 @@ func Explain(err error) *Failure {
 	case errors.Is(err, desk.ErrKeyRefused):
 		return keyRefusedFailure("the group does not accept this key: it was suspended, removed or replaced, has ended, " +
 			"or its directory is not imported yet")
+	case errors.Is(err, context.Canceled): // A request that was stopped reached no node either.
+		return &Failure{Code: string(CodeStopped), Text: "stopped",
+			Next: "hotline inbox shows the statements that were entered"}
 	case errors.Is(err, desk.ErrNoAnswer):
 		return &Failure{Effect: Unreachable, Code: string(codeUnreachable), Text: view.OneLine(err.Error()),
 			name: "no-answer",
@@ -258,9 +261,6 @@ func Explain(err error) *Failure {
 	case errors.Is(err, desk.ErrAnswer):
 		return &Failure{Effect: Unreachable, Code: string(codeAnswer), Text: view.OneLine(err.Error()),
 			Next: "tell a technician"}
-	case errors.Is(err, context.Canceled):
-		return &Failure{Code: string(CodeStopped), Text: "stopped",
-			Next: "hotline inbox shows the statements that were entered"}
 	case refused && groupHints[r.Code] != "":
 		return &Failure{Code: string(r.Code), Text: view.OneLine(strings.Replace(err.Error(), r.Error(), r.Text, 1)),
 			Next: groupHints[r.Code]}
