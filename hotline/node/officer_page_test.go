@@ -368,3 +368,24 @@ func confirmTopic(w http.ResponseWriter, r *http.Request) {
 func findingsOf(n *node.Node, code ready.Code) []ready.Finding {
 	return slices.DeleteFunc(n.Ready().Findings, func(f ready.Finding) bool { return f.Code != code })
 }
+
+// Promise: an address in a chat does not hide that no telephone rings for an officer.
+func TestChatAddressWakesNobody(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		phones := serveHTTP(t, confirmTopic)
+		w := prepareWithoutLog(t, hotlinetest.Terms("crisis"), "XA", "XD")
+		a := w.parties["XA"]
+		a.cfgs[0].Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL, To: []string{"tests"}},
+			{Name: "chat", Kind: "http", Preset: "mattermost", URL: phones.URL}}
+		a.cfgs[0].Officers = []config.Officer{{Name: "XA-L1", Addresses: map[string]string{"app": "l1"}},
+			{Name: "XA-O1", Addresses: map[string]string{"chat": "@o1"}}}
+		w.startAll(a)
+		w.ready()
+		if r := a.nodes[0].Ready(); !slices.ContainsFunc(r.Findings, func(f ready.Finding) bool {
+			return f.Code == ready.NoAddress && slices.Contains(f.About, "XA-O1") && !slices.Contains(f.About, "XA-L1")
+		}) {
+			t.Errorf("findings: %v", r.Findings)
+		}
+	})
+}

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -31,7 +30,7 @@ func (n *Node) readinessReport() ready.Node {
 	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), digestAddresses(n.cfg.Pages, n.local.addresses.Officers())
 	r.AddressBook, r.Desks = n.local.addresses.Digest(), n.local.desks.Progress.Report()
 	r.Paged, r.Attention = n.local.checker.Technicians.Paged(n.now()), n.local.board.Report()
-	n.addPoorlyReachedOfficers(&r)
+	n.local.pager.ReportReach(&r, n.roster.Get().Officers)
 	// Unlike peerLineStatuses, this does not blame the lines for a fault of this node.
 	lines := n.peers.line.Status()
 	n.store.View(func(s *ledger.State) {
@@ -44,38 +43,6 @@ func (n *Node) readinessReport() ready.Node {
 	})
 	r.Clock = n.now()
 	return r
-}
-
-// addPoorlyReachedOfficers adds the officers whom this node's channels reach badly or not at all to
-// r, which must already list the channels.
-func (n *Node) addPoorlyReachedOfficers(r *ready.Node) {
-	if len(r.Channels) == 0 {
-		return
-	}
-	personal := slices.ContainsFunc(n.local.addresses.Officers(), func(o config.Officer) bool { return len(o.Addresses) > 0 })
-	present := func(channel string) bool { return slices.Contains(r.Channels, channel) }
-	for _, o := range n.roster.Get().Officers {
-		reaches := func(channel string) bool { return n.local.channels.Reaches(channel, o.Name) }
-		wakes := func(channel string) bool { return reaches(channel) && !n.local.channels.Informs(channel) }
-		canWake := slices.ContainsFunc(r.Channels, wakes)
-		works := func(channel string) bool {
-			return (wakes(channel) || !canWake && reaches(channel)) && !n.local.pager.Fails(channel, o.Name)
-		}
-		hasAddress := func(channel string) bool { return n.local.channels.HasAddress(channel, o.Name) }
-		if !slices.ContainsFunc(r.Channels, reaches) {
-			r.Unreachable = append(r.Unreachable, o.Name)
-			continue
-		}
-		if !slices.ContainsFunc(r.Channels, works) {
-			r.CutOff = append(r.CutOff, o.Name)
-		}
-		var named []string
-		n.store.View(func(s *ledger.State) { named = s.Channels(o.Name) })
-		if !canWake || personal && !slices.ContainsFunc(r.Channels, hasAddress) ||
-			slices.ContainsFunc(named, present) && !slices.ContainsFunc(named, reaches) {
-			r.Unaddressed = append(r.Unaddressed, o.Name)
-		}
-	}
 }
 
 // digestAddresses returns the value of ready.Node.AddressDigests. Nodes of different versions

@@ -64,7 +64,7 @@ func (n *Node) openServices() (err error) {
 		Suspended: func() []string { return slices.Collect(maps.Values(n.roster.Get().Suspended)) },
 		Pages:     m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
-		Barrier: n.group.Barrier, Channels: n.local.channels, Failing: n.local.pager.DeadChannels}
+		Barrier: n.group.Barrier, CanWake: func() bool { return n.local.pager.WakesAny(n.roster.Get().Officers) }}
 	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
 		HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})

@@ -119,12 +119,12 @@ func (c *readinessChecker) checkNode(n *Node) {
 			format = "the page channels %s of %s fail"
 		}
 		f := c.addFinding(ChannelFails, about, format, joinNames(n.Failing), n.Name)
-		cutOff := c.officersOnLadders(n.CutOff)
+		cutOff := c.pagedOfficers(n.CutOff)
 		if len(cutOff) > 0 {
 			f.Text += ", and no other channel reaches " + joinNames(cutOff)
 		}
 		if n.Name == c.Leader && (len(n.Failing) == len(n.Channels) ||
-			len(cutOff) > 0 && c.hasRungOfOnly(slices.Concat(n.CutOff, n.Unreachable))) {
+			len(cutOff) > 0 && c.hasPageForOnly(slices.Concat(n.CutOff, n.Unreachable))) {
 			f.Severity = Broken
 		}
 	}
@@ -141,16 +141,16 @@ func (c *readinessChecker) checkNode(n *Node) {
 	}
 }
 
-// checkOfficerAddresses reports the officers on a ladder whose address a node lacks.
+// checkOfficerAddresses reports the officers who would be paged, and whose address a node lacks.
 func (c *readinessChecker) checkOfficerAddresses(n *Node) {
-	if names := c.officersOnLadders(n.Unreachable); len(names) > 0 {
+	if names := c.pagedOfficers(n.Unreachable); len(names) > 0 {
 		f := c.addFinding(NoAddress, append([]string{n.Name}, names...),
-			"the ladder names %s, whom no page channel of %s can reach", joinNames(names), n.Name)
-		if n.Name == c.Leader && c.hasRungOfOnly(n.Unreachable) {
+			"pages would go to %s, whom no page channel of %s can reach", joinNames(names), n.Name)
+		if n.Name == c.Leader && c.hasPageForOnly(n.Unreachable) {
 			f.Severity = Broken
 		}
 	}
-	if names := c.officersOnLadders(n.Unaddressed); len(names) > 0 {
+	if names := c.pagedOfficers(n.Unaddressed); len(names) > 0 {
 		c.addFinding(NoAddress, append([]string{n.Name}, names...),
 			"%s lacks an address for %s: no phone rings for them, unless a shared address or a spare "+
 				"channel leads to one; syslog and chats wake nobody by themselves", n.Name, joinNames(names))
@@ -201,8 +201,9 @@ func (c *readinessChecker) groupNodesByAddress(channel, officer string) (sides [
 	return sides
 }
 
-// officersOnLadders returns those of the officers whom a ladder names, sorted.
-func (c *readinessChecker) officersOnLadders(officers []string) (names []string) {
+// pagedOfficers returns those of the officers whom a ladder names or who are alone in a role, sorted.
+func (c *readinessChecker) pagedOfficers(officers []string) (names []string) {
+	names = c.soleHolders(officers)
 	for _, l := range c.Ladders {
 		for _, r := range slices.Concat(l.Owing, l.Receiving) {
 			for _, name := range l.People(r.Targets) {
@@ -215,8 +216,28 @@ func (c *readinessChecker) officersOnLadders(officers []string) (names []string)
 	return uniqueNames(names)
 }
 
-// hasRungOfOnly reports whether some rung would now page none but these officers.
-func (c *readinessChecker) hasRungOfOnly(officers []string) bool {
+// soleHolders returns those of the officers who have a role for warnings that nobody else has. What
+// needs that role pages them, whether or not a ladder names them.
+func (c *readinessChecker) soleHolders(officers []string) (names []string) {
+	if c.Directory == nil || !c.Convention.May(c.Directory.Party, hotline.ActAlert) {
+		return nil
+	}
+	for _, role := range []hotline.Role{hotline.Liaison, hotline.Operator, hotline.Releaser} {
+		var holders []string
+		for i := range c.Directory.Officers {
+			if o := &c.Directory.Officers[i]; o.Has(role) && isOfficerActive(o, c.Now) {
+				holders = append(holders, o.Name)
+			}
+		}
+		if !slices.ContainsFunc(holders, func(name string) bool { return !slices.Contains(officers, name) }) {
+			names = append(names, holders...)
+		}
+	}
+	return names
+}
+
+// hasPageForOnly reports whether some rung or role would now page none but these officers.
+func (c *readinessChecker) hasPageForOnly(officers []string) bool {
 	other := func(name string) bool { return !slices.Contains(officers, name) }
 	for _, l := range c.Ladders {
 		for _, r := range slices.Concat(l.Owing, l.Receiving) {
@@ -225,7 +246,7 @@ func (c *readinessChecker) hasRungOfOnly(officers []string) bool {
 			}
 		}
 	}
-	return false
+	return len(c.soleHolders(officers)) > 0
 }
 
 // checkLinesToPeers reports failed lines to other parties: first the leader's, since it sends every

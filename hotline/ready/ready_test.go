@@ -120,8 +120,14 @@ func TestFindings(t *testing.T) {
 		}, "broken no-address", "XA-L1"},
 		{"an officer outside the ladder has no address", func(f *ready.Facts) {
 			ladder("XA-L1", 0)(f)
-			f.Nodes[2].Unreachable = []string{"XA-R1"}
+			second := f.Directory.Officers[3]
+			second.Name = "XA-R2"
+			f.Directory.Officers, f.Nodes[0].Unreachable = append(f.Directory.Officers, second), []string{"XA-R1"}
 		}, "", ""},
+		{"the only releaser is outside the ladder, and has no address", func(f *ready.Facts) {
+			ladder("XA-L1", 0)(f)
+			f.Nodes[0].Unreachable = []string{"XA-R1"}
+		}, "broken no-address", "XA-R1, whom no page channel of XA-1"},
 		{"peer's keys ended", func(f *ready.Facts) { f.Others[0].Officers[1].Until = now }, "broken peer-no-liaison", "XB"},
 		{"peer's directory missing", func(f *ready.Facts) { f.Others = nil }, "broken no-directory", "XB"},
 		{"contacts", func(f *ready.Facts) {
@@ -153,7 +159,7 @@ func TestFindings(t *testing.T) {
 		{"only a shared address for an officer", func(f *ready.Facts) {
 			ladder("XA-L1", 0)(f)
 			f.Nodes[0].Unaddressed = []string{"XA-L1", "XA-R1"}
-		}, "degraded no-address", "XA-1 lacks an address for XA-L1: no phone rings"},
+		}, "degraded no-address", "XA-1 lacks an address for XA-L1, XA-R1: no phone rings"},
 		{"one node has an old address", addresses("app", "new", "new", "old"), "degraded address-differs",
 			"for XA-L1, XA-O1 on the page channel app (one on XA-1, XA-2; another on XA-3)"},
 		{"the same addresses", addresses("app", "new", "new", "new"), "", ""},

@@ -10,13 +10,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
-	"example.org/hotline/ops/page"
 )
 
 const (
@@ -31,10 +29,9 @@ type Sender struct {
 	Every time.Duration
 	// Barrier returns nil once a quorum has stored an empty Raft entry, which the ledger never
 	// sees.
-	Barrier  func(context.Context) error
-	Channels *page.Pager
-	Failing  func() (channels []string)
-	Log      *slog.Logger
+	Barrier func(context.Context) error
+	CanWake func() bool // whether a page would wake any officer
+	Log     *slog.Logger
 
 	alarm atomic.Pointer[string]
 }
@@ -69,10 +66,8 @@ func (s *Sender) Run(ctx context.Context) {
 }
 
 func (s *Sender) beat(ctx context.Context) error {
-	failing := s.Failing()
-	wakes := func(name string) bool { return !s.Channels.Informs(name) && !slices.Contains(failing, name) }
-	if !slices.ContainsFunc(s.Channels.Names(), wakes) {
-		return errors.New("no page channel that wakes people works; chats and syslog do not count")
+	if !s.CanWake() {
+		return errors.New("no page channel that wakes people works and has an officer's address; chats and syslog do not count")
 	}
 	commitCtx, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
 	defer cancel()

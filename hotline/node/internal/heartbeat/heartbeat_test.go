@@ -8,8 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"example.org/hotline/ops/config"
-	"example.org/hotline/ops/page"
 	_ "example.org/hotline/testnet/quick"
 )
 
@@ -17,12 +15,8 @@ import (
 // alarm ends with its term.
 func TestNoHeartbeatWhileWritesHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		channels, err := page.Open([]config.Page{{Name: "bell", Kind: "command"}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		s := &Sender{Every: time.Minute, Channels: channels, Log: slog.New(slog.DiscardHandler),
-			Failing: func() []string { return nil },
+		s := &Sender{Every: time.Minute, Log: slog.New(slog.DiscardHandler),
+			CanWake: func() bool { return true },
 			Barrier: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
 			Send:    func(context.Context) error { t.Error("a heartbeat was sent"); return nil }}
 		ctx, endTerm := context.WithCancel(t.Context())

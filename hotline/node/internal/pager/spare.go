@@ -39,7 +39,7 @@ func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
 	var own, others []string
 	for _, name := range route.Channels {
 		switch {
-		case !pg.Channels.Reaches(name, officer) || pg.Channels.Informs(name):
+		case !pg.wakes(name, officer):
 		case slices.Contains(named, name):
 			own = append(own, name)
 		default:

@@ -1,0 +1,62 @@
+package pager
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/ready"
+)
+
+// This file decides whom the node can wake, for the retries, the readiness check and the heartbeat.
+
+// wakes reports whether a page over the channel would make a sound for the officer.
+func (pg *Pager) wakes(channel, officer string) bool {
+	return pg.Channels.Reaches(channel, officer) && !pg.Channels.Informs(channel)
+}
+
+// WakesAny reports whether a channel that is not dead wakes one of the officers.
+func (pg *Pager) WakesAny(officers []*hotline.Officer) bool {
+	dead := pg.DeadChannels()
+	return slices.ContainsFunc(pg.Channels.Names(), func(channel string) bool {
+		return !slices.Contains(dead, channel) &&
+			slices.ContainsFunc(officers, func(o *hotline.Officer) bool { return pg.wakes(channel, o.Name) })
+	})
+}
+
+// ReportReach adds to r the officers whom this node's channels reach badly or not at all.
+func (pg *Pager) ReportReach(r *ready.Node, officers []*hotline.Officer) {
+	channels := pg.Channels.Names()
+	if len(channels) == 0 {
+		return
+	}
+	present := func(channel string) bool { return slices.Contains(channels, channel) }
+	// An address in a chat does not count, since the officer's telephone stays silent.
+	isWokenInPerson := func(o *hotline.Officer) bool {
+		return slices.ContainsFunc(channels, func(channel string) bool {
+			return pg.wakes(channel, o.Name) && pg.Channels.HasAddress(channel, o.Name)
+		})
+	}
+	personal := slices.ContainsFunc(officers, isWokenInPerson)
+	for _, o := range officers {
+		reaches := func(channel string) bool { return pg.Channels.Reaches(channel, o.Name) }
+		wakes := func(channel string) bool { return pg.wakes(channel, o.Name) }
+		canWake := slices.ContainsFunc(channels, wakes)
+		works := func(channel string) bool {
+			return (wakes(channel) || !canWake && reaches(channel)) && !pg.Fails(channel, o.Name)
+		}
+		if !slices.ContainsFunc(channels, reaches) {
+			r.Unreachable = append(r.Unreachable, o.Name)
+			continue
+		}
+		if !slices.ContainsFunc(channels, works) {
+			r.CutOff = append(r.CutOff, o.Name)
+		}
+		var named []string
+		pg.Store.View(func(s *ledger.State) { named = s.Channels(o.Name) })
+		if !canWake || personal && !isWokenInPerson(o) ||
+			slices.ContainsFunc(named, present) && !slices.ContainsFunc(named, reaches) {
+			r.Unaddressed = append(r.Unaddressed, o.Name)
+		}
+	}
+}
