@@ -62,6 +62,7 @@ type openHit struct {
 	ports  map[uint16]struct{}
 	hints  map[netip.Addr]string // the country that the feed gives for each address
 	notes  noteFlags
+	label  string // the strictest TLP label of its events
 	sample trafficSample
 
 	// The fields from here on are used only while following a sensor's log file, not in a one-off
@@ -146,6 +147,7 @@ func (g *aggregator) addObservation(o *observation) {
 
 func (e *event) addObservation(o *observation) {
 	e.lines++
+	e.label = stricterLabel(e.label, o.label)
 	if o.listed {
 		e.lists = appendRuleName(e.lists, o.signature, &e.notes)
 	} else {
@@ -180,8 +182,11 @@ func (g *aggregator) flushPendingPacket(id packetID) {
 	e := g.pending[id]
 	delete(g.pending, id)
 	r := e.reverse
-	if r != nil && r.named {
-		e, r = r, e
+	if r != nil {
+		e.label = stricterLabel(e.label, r.label)
+		if r.label = e.label; r.named {
+			e, r = r, e
+		}
 	}
 	switch {
 	case r == nil:
@@ -309,6 +314,7 @@ func (g *aggregator) addToHit(a *openHit, e *event) {
 		h.Flows = appendUnique(h.Flows, e.flow, hotline.MaxHitFlows)
 	}
 	a.notes |= e.notes
+	a.label = stricterLabel(a.label, e.label)
 	a.sample.addEvent(e)
 	h.From = a.addAddress(h.From, a.from, e.from, e.hint[0])
 	if e.to.IsValid() {
@@ -403,6 +409,7 @@ func (g *aggregator) buildHit(a *openHit) hotline.Hit {
 	h := a.hit
 	h.From, h.To, h.Signatures, h.Flows = slices.Clone(h.From), slices.Clone(h.To), slices.Clone(h.Signatures),
 		slices.Clone(h.Flows)
+	showLabel(&h, a.label)
 	sources, targets, ports := a.distinctCounts()
 	h.FromTotal, h.ToTotal, h.PortTotal = max(sources, uint(len(h.From))), max(targets, uint(len(h.To))), ports
 	if h.Port = 0; h.PortTotal == 1 && len(a.ports) == 1 && a.notes&noteInexact == 0 {

@@ -240,5 +240,5 @@ func (f *Feed) loadState() error {
 		ext := filepath.Ext(one.path)
 		f.tail = newGlobTailer(one.path, strings.TrimSuffix(one.path, ext)+".[0-9]*"+ext)
 	}
-	return f.tail.resume(st.tailState)
+	return errors.Join(f.tail.resume(st.tailState), f.resumeTables(&st.parserState))
 }

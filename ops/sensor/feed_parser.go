@@ -2,7 +2,6 @@ package sensor
 
 import (
 	"cmp"
-	"encoding/binary"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -37,64 +36,30 @@ func (s *Stats) add(more Stats) {
 // parserState is what a parser needs to go on after a restart.
 type parserState struct {
 	Hits []savedHit `json:"hits"`
-	// Header is the header line of a CSV or TSV log. It is saved because it lies before the read
-	// position and is not read again.
+	// Tables is by the name of the file.
+	Tables map[string]savedTable `json:"tables,omitempty"`
+	// Header is all that earlier releases save and read of the tables.
 	Header string `json:"header,omitempty"`
-}
-
-// lineBatch holds lines, each after its length. A line that was too long has only its mark.
-type lineBatch []byte
-
-const tooLongMark = 1<<32 - 1
-
-func (b *lineBatch) add(line []byte, tooLong bool) {
-	if tooLong {
-		*b = binary.BigEndian.AppendUint32(*b, tooLongMark)
-		return
-	}
-	*b = append(binary.BigEndian.AppendUint32(*b, uint32(len(line))), line...)
-}
-
-func (b lineBatch) all(yield func(line []byte, tooLong bool) bool) {
-	for len(b) > 0 {
-		size := binary.BigEndian.Uint32(b)
-		tooLong := size == tooLongMark
-		if tooLong {
-			size = 0
-		}
-		if !yield(b[4:4+size], tooLong) {
-			return
-		}
-		b = b[4+size:]
-	}
-}
-
-// text returns the lines as a file holds them.
-func (b lineBatch) text() (text []byte, count uint64) {
-	for line := range b.all {
-		text, count = append(append(text, line...), '\n'), count+1
-	}
-	return text, count
 }
 
 // lineParser is the parser in this process. Its methods fail only for a state that is not its own.
 type lineParser struct {
-	g       *aggregator
-	d       decoder
-	records recordSplitter
-	told    []*openHit // returned by parse, and not yet confirmed
+	g      *aggregator
+	shared decoder // serves all files, unless they are tables
+	files  map[string]*followedFile
+	told   []*openHit // returned by parse, and not yet confirmed
 }
 
 // newLineParser returns a parser without open hits. Options.Settle must have been called.
-func newLineParser(c *FeedConfig) (p *lineParser, err error) {
-	p = &lineParser{g: newAggregator(c.Source, c.Territory, &c.Options)}
+func newLineParser(c *FeedConfig) (*lineParser, error) {
+	p := &lineParser{g: newAggregator(c.Source, c.Territory, &c.Options), files: map[string]*followedFile{}}
 	p.g.follow = true
-	if p.d, p.records, err = newDecoder(p.g, ""); err != nil {
+	d, records, err := newDecoder(p.g, "")
+	if err != nil {
 		return nil, err
 	}
-	if t := p.records.table; t != nil {
-		// A live log has no title lines, so any row before the header counts as broken.
-		t.preamble = maxPreamble
+	if records.table == nil {
+		p.shared = d
 	}
 	return p, nil
 }
@@ -102,11 +67,7 @@ func newLineParser(c *FeedConfig) (p *lineParser, err error) {
 func (p *lineParser) parse(lines lineBatch, now time.Time) (result parsed, _ error) {
 	p.g.now = now
 	var r Report
-	for line, tooLong := range lines.all {
-		p.records.addLine(line, tooLong, func(raw []byte, tooLong bool) {
-			r.addRecord(p.records.first, raw, tooLong, p.d, p.g)
-		})
-	}
+	p.addLines(lines, &r)
 	p.g.pendingPacketsToEvents()
 	p.told = p.hitsToCommit(now)
 	for _, a := range p.told {
@@ -219,15 +180,14 @@ type savedHit struct {
 	Totals  [3]uint     `json:"totals"`
 	Ports   []uint16    `json:"ports"` // null if there are no ports, or too many to save
 	Remarks noteFlags   `json:"remarks"`
+	Label   string      `json:"label,omitempty"`
 	Hit     hotline.Hit `json:"hit"`
 	Rows    []string    `json:"rows,omitempty"`
 }
 
 func (p *lineParser) state() (parserState, error) {
 	st := parserState{Hits: []savedHit{}}
-	if t := p.records.table; t != nil {
-		st.Header = t.header
-	}
+	st.Tables, st.Header = p.saveTables()
 	for _, a := range p.g.all {
 		var ports []uint16
 		if len(a.ports) <= hotline.MaxHitAddresses {
@@ -236,7 +196,7 @@ func (p *lineParser) state() (parserState, error) {
 		sources, targets, portCount := a.distinctCounts()
 		st.Hits = append(st.Hits, savedHit{eventGroupID: a.id, Anchor: a.anchor, Touched: a.touched, Told: a.told,
 			Dirty: a.dirty, Lines: a.lines, Totals: [3]uint{sources, targets, portCount}, Ports: ports,
-			Remarks: a.notes, Hit: a.hit, Rows: a.sample.formatRows()})
+			Remarks: a.notes, Label: a.label, Hit: a.hit, Rows: a.sample.formatRows()})
 	}
 	return st, nil
 }
@@ -252,9 +212,7 @@ func (p *lineParser) restore(st parserState) error {
 	for _, a := range p.g.all {
 		a.room = p.g.hitQuotaFor(&a.id)
 	}
-	if t := p.records.table; t != nil && st.Header != "" {
-		t.readHeader(st.Header)
-	}
+	p.restoreTables(st.Tables)
 	return nil
 }
 
@@ -263,7 +221,7 @@ func (g *aggregator) restoreHit(s *savedHit) error {
 	a := &openHit{
 		id:     s.eventGroupID,
 		anchor: s.Anchor, touched: s.Touched, told: s.Told, dirty: s.Dirty, lines: s.Lines, base: s.Totals,
-		notes: s.Remarks, hit: s.Hit, sample: trafficSample{partiesOf: g.partiesOf},
+		notes: s.Remarks, label: s.Label, hit: s.Hit, sample: trafficSample{partiesOf: g.partiesOf},
 		from: make(map[netip.Addr]struct{}), to: make(map[netip.Addr]struct{}), ports: make(map[uint16]struct{}),
 	}
 	a.room = g.hitQuotaFor(&a.id)

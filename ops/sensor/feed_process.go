@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"slices"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -133,7 +134,7 @@ func newRemoteParser(c *FeedConfig) *remoteParser {
 }
 
 func (p *remoteParser) restore(s parserState) error {
-	// Only the hits are tried here. The header is a line of the feed.
+	// Only the hits are tried here. The tables hold lines of the feed.
 	trial, err := newLineParser(p.cfg)
 	if err == nil {
 		err = trial.restore(parserState{Hits: s.Hits})
@@ -216,16 +217,25 @@ func (p *remoteParser) parse(lines lineBatch, now time.Time) (parsed, error) {
 // the rest. It leaves no trace in the hits.
 func (p *remoteParser) findCulprits(lines lineBatch, now time.Time) (rest, culprits lineBatch, err error) {
 	defer func() { p.known = 0 }()
-	for line, tooLong := range lines.all {
+	var mark lineBatch // names the file of the line
+	for kind, line := range lines.all {
+		if kind.isMark() {
+			rest.add(kind, line)
+			if mark = mark[:0]; kind == fileBegins {
+				kind = fileContinues // or each line would be the first
+			}
+			mark.add(kind, line)
+			continue
+		}
 		now = now.Add(updateInterval) // so that each line's hit is built
-		r := parserRequest{Parse: true, Confirm: true, Now: now}
-		r.lines.add(line, tooLong)
+		r := parserRequest{Parse: true, Confirm: true, Now: now, lines: slices.Clone(mark)}
+		r.lines.add(kind, line)
 		if _, crash, err := p.callTwice(&r); err != nil {
 			return nil, nil, err
 		} else if crash != nil {
-			culprits.add(line, tooLong)
+			culprits.add(kind, line)
 		} else {
-			rest.add(line, tooLong)
+			rest.add(kind, line)
 		}
 	}
 	return rest, culprits, nil
@@ -259,7 +269,7 @@ func (p *remoteParser) call(r *parserRequest) (reply *parserReply, crash, err er
 // forgetHits gives up the open hits, if they are what crashes the process. The group has those that
 // ring, except for their newest events.
 func (p *remoteParser) forgetHits(crash error) error {
-	p.beginJournal(parserState{Header: p.journal[0].Start.State.Header}, 0)
+	p.beginJournal(parserState{Tables: p.journal[0].Start.State.Tables}, 0)
 	return fmt.Errorf("%w; the counts of its open hits begin anew", crash)
 }
 

@@ -232,6 +232,8 @@ func (t *fileTailer) openFile(name string, p *Position) error {
 
 func (t *fileTailer) readOffsets() tailState { return tailState{Position: t.position()} }
 
+func (t *fileTailer) followed() map[string]*fileTailer { return map[string]*fileTailer{t.path: t} }
+
 func (t *fileTailer) takeLineLossCount() int {
 	n := t.gaps
 	t.gaps = 0
@@ -264,7 +266,7 @@ func (t *fileTailer) position() Position {
 // read calls take for each new line, reading about maxBytes, and moves on to the next file at the
 // end of a rotated one. more reports whether more lines may be ready. A missing file is not an
 // error, because the sensor may not have started yet.
-func (t *fileTailer) read(maxBytes int64, take func(line []byte, tooLong bool)) (more bool, err error) {
+func (t *fileTailer) read(maxBytes int64, take lineSink) (more bool, err error) {
 	if t.file == nil {
 		if err := t.openFile(t.path, nil); errors.Is(err, fs.ErrNotExist) {
 			return false, nil
@@ -302,23 +304,41 @@ func (t *fileTailer) read(maxBytes int64, take func(line []byte, tooLong bool)) 
 
 // emitLines calls take for each complete line in b, and advances the read position past them. It
 // reports whether the position moved.
-func (t *fileTailer) emitLines(b []byte, take func(line []byte, tooLong bool)) (advanced bool) {
+func (t *fileTailer) emitLines(b []byte, take lineSink) (advanced bool) {
 	last := bytes.LastIndexByte(b, '\n')
 	if last < 0 {
 		if len(b) < len(t.buf) {
 			return false
 		}
+		t.markFile(take)
 		t.tooLong = true
 		t.advancePosition(b)
 		return true
 	}
+	t.markFile(take)
 	t.advancePosition(b[:last+1])
 	for rest := b[:last+1]; len(rest) > 0; {
 		line, after, _ := bytes.Cut(rest, []byte{'\n'})
-		take(bytes.TrimRight(line, "\r"), t.tooLong)
+		take(t.lineKind(), bytes.TrimRight(line, "\r"))
 		t.tooLong, rest = false, after
 	}
 	return true
+}
+
+// markFile tells take whose lines come next. A rotated file keeps the name that is followed.
+func (t *fileTailer) markFile(take lineSink) {
+	if t.at == 0 {
+		take(fileBegins, []byte(t.path))
+	} else {
+		take(fileContinues, []byte(t.path))
+	}
+}
+
+func (t *fileTailer) lineKind() entryKind {
+	if t.tooLong {
+		return longLine
+	}
+	return wholeLine
 }
 
 // advancePosition advances the position over read bytes, and updates head, tail and digest from
@@ -336,7 +356,7 @@ func (t *fileTailer) advancePosition(b []byte) {
 // elsewhere: the current path has content, or a newer rotated file exists. Another thread may still
 // be writing here, so it reads once more and only then takes the modification time; an older time
 // would make the finished file look unread.
-func (t *fileTailer) switchToNextFile(take func(line []byte, tooLong bool)) (more bool, err error) {
+func (t *fileTailer) switchToNextFile(take lineSink) (more bool, err error) {
 	live, err := os.Stat(t.path)
 	if err == nil && os.SameFile(live, t.info) {
 		return false, nil
@@ -362,7 +382,8 @@ func (t *fileTailer) switchToNextFile(take func(line []byte, tooLong bool)) (mor
 		return false, nil
 	}
 	if n > 0 {
-		take(bytes.TrimSpace(t.buf[:n]), t.tooLong) // a final line without a newline
+		t.markFile(take)
+		take(t.lineKind(), bytes.TrimSpace(t.buf[:n])) // a final line without a newline
 	}
 	t.since = info.ModTime()
 	if found, err := t.openNextRotatedFile(); found || err != nil {

@@ -387,7 +387,10 @@ func TestFollowStoppedInAReading(t *testing.T) {
 			s.write(n)
 			f, lines := newFileTailer(s.path), 0
 			read := func(during func()) error {
-				_, err := f.read(pollBytes, func([]byte, bool) {
+				_, err := f.read(pollBytes, func(kind entryKind, _ []byte) {
+					if kind.isMark() {
+						return
+					}
 					lines++
 					during()
 					during = func() {}

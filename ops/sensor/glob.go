@@ -33,11 +33,12 @@ func isGlobPattern(path string) bool {
 // (globTailer).
 type tailer interface {
 	startWithoutSavedPosition(now time.Time) error
-	read(maxBytes int64, take func(line []byte, tooLong bool)) (more bool, err error)
+	read(maxBytes int64, take lineSink) (more bool, err error)
 	readOffsets() tailState
 	resume(p tailState) error
-	takeLineLossCount() int // times that lines may have been lost since the last call
-	hasCurrentFile() bool   // whether a file is open, and the sensor's path names one
+	takeLineLossCount() int           // times that lines may have been lost since the last call
+	hasCurrentFile() bool             // whether a file is open, and the sensor's path names one
+	followed() map[string]*fileTailer // by the name that marks their lines
 	close()
 }
 
@@ -127,7 +128,7 @@ func (p *globTailer) filesChangedSince(after time.Time) (found []fileWithModTime
 
 // read calls take for each new line of every matching file, including files that have just
 // appeared. Beyond MaxFiles files it stops following the least recently modified one.
-func (p *globTailer) read(maxBytes int64, take func(line []byte, tooLong bool)) (more bool, err error) {
+func (p *globTailer) read(maxBytes int64, take lineSink) (more bool, err error) {
 	found, err := p.filesChangedSince(p.since)
 	if err != nil {
 		return false, err
@@ -147,17 +148,18 @@ func (p *globTailer) read(maxBytes int64, take func(line []byte, tooLong bool)) 
 			}
 			p.files[name].close()
 			delete(p.files, name)
+			take(fileEnds, []byte(name))
 		}
 	}
 	for len(p.files) > MaxFiles && !more {
-		p.dropOldestFile()
+		p.dropOldestFile(take)
 	}
 	return more, err
 }
 
 // dropOldestFile stops following the file with the oldest change. Only files with a later change
 // are new from then on.
-func (p *globTailer) dropOldestFile() {
+func (p *globTailer) dropOldestFile(take lineSink) {
 	oldest, at := "", time.Time{}
 	for name := range p.files {
 		changed := time.Time{}
@@ -170,6 +172,7 @@ func (p *globTailer) dropOldestFile() {
 	}
 	p.files[oldest].close()
 	delete(p.files, oldest)
+	take(fileEnds, []byte(oldest))
 	if at.After(p.since) {
 		p.since = at
 	}
@@ -200,6 +203,8 @@ func (p *globTailer) resume(old tailState) error {
 	}
 	return nil
 }
+
+func (p *globTailer) followed() map[string]*fileTailer { return p.files }
 
 func (p *globTailer) takeLineLossCount() (n int) {
 	for _, f := range p.files {

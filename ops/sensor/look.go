@@ -2,7 +2,6 @@ package sensor
 
 import (
 	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -47,30 +46,48 @@ func NewestFile(path string) (string, error) {
 	return found[len(found)-1].name, nil
 }
 
+// readNewestLines uses the parser of a Feed, which unlike Read neither unpacks nor converts a file.
 func readNewestLines(name string, c *FeedConfig) (r Report, err error) {
+	p, err := newLineParser(c)
+	if err != nil {
+		return r, err
+	}
+	p.g.follow = false // so that no hit is evicted before it is counted
 	f, info, err := openRegularFile(name)
 	if err != nil {
 		return r, err
 	}
 	defer f.Close()
-	in := bufio.NewReader(f)
-	var header []byte
-	if from := info.Size() - lookAt; from > 0 {
-		for first, _ := in.Peek(1); string(first) == "#" && len(header) < MaxLine; first, _ = in.Peek(1) {
-			// Keep the leading comment lines, in which Zeek names its columns.
-			line, _ := in.ReadSlice('\n')
-			header = append(header, line...)
-		}
-		in.Reset(f)
-		if _, err := f.Seek(from, io.SeekStart); err != nil {
-			return r, err
-		}
-		if _, err := in.ReadSlice('\n'); err != nil && !errors.Is(err, bufio.ErrBufferFull) {
-			// The seek usually lands inside a line, and the rest of that line could not be skipped.
-			return r, err
+	var start [2]byte
+	if _, err := f.ReadAt(start[:], 0); err == nil && (start == [2]byte{0xff, 0xfe} || start == [2]byte{0xfe, 0xff}) {
+		return r, fmt.Errorf("%s is in UTF-16, which the node cannot follow: have the sensor write UTF-8", name)
+	}
+	var lines lineBatch
+	from := max(0, info.Size()-lookAt)
+	if err := lines.recall(name, f, from); err != nil {
+		return r, err
+	}
+	lines.add(fileContinues, []byte(name))
+	in := bufio.NewReaderSize(io.NewSectionReader(f, from, lookAt), MaxLine)
+	if from > 0 {
+		_, _, err = nextLine(in) // The offset is usually inside a line.
+	}
+	for err == nil {
+		var line []byte
+		var tooLong bool
+		if line, tooLong, err = nextLine(in); tooLong {
+			lines.add(longLine, nil)
+		} else if err == nil || len(line) > 0 {
+			lines.add(wholeLine, line)
 		}
 	}
-	return Read(c.Source, io.MultiReader(bytes.NewReader(header), in), c.Territory, c.Options)
+	if !errors.Is(err, io.EOF) {
+		return r, err
+	}
+	lines.add(fileEnds, []byte(name))
+	p.addLines(lines, &r)
+	r.setHitsAndCounts(p.g)
+	return r, nil
 }
 
 // summary returns the content of the newest lines of a feed, for people.

@@ -35,6 +35,8 @@ type tableReader struct {
 	// Titles and headers may give a label or a status to the rows, and a zone to their times.
 	marks reading.Marks
 	zone  *time.Location
+	// zoneTitle is the text that named the zone. A feed saves it, since most zones have no name.
+	zoneTitle string
 
 	cells  []string // the current row; nil if the record is a JSON object
 	object objectReader
@@ -77,7 +79,9 @@ func (t *tableReader) parseRecord(raw []byte) (err error) {
 func (t *tableReader) readTitle(line string) {
 	line = line[:min(len(line), maxTitle)]
 	t.marks.ReadTitle(line)
-	t.zone = cmp.Or(reading.ZoneOfTitle(line), t.zone)
+	if zone := reading.ZoneOfTitle(line); zone != nil {
+		t.zone, t.zoneTitle = zone, line
+	}
 }
 
 // isComment reports whether a line is a comment or a directive such as Zeek's "#path". A row that
