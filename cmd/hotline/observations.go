@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -12,6 +14,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/strict"
 )
 
 // trafficFileFlag is the name of the flag that takes a file of observed attack traffic.
@@ -48,8 +51,21 @@ func readObservationsFile(cmd *cobra.Command, in io.Reader) error {
 	case len(text) > maxRowsText:
 		return fmt.Errorf("--observations: %s is larger than %d bytes: keep only the rows that matter", path, maxRowsText)
 	}
-	return cmd.Flags().Set("observation", string(text))
+	return cmd.Flags().Set("observation", withFileName(text, path))
 }
+
+// withFileName adds its name to the text of a table, because only the name of a Shadowserver report
+// says which column is the victim.
+func withFileName(text []byte, path string) string {
+	name := strings.Join(strings.Fields(filepath.Base(path)), " ")
+	plain, err := strict.Text(text)
+	if err != nil || !datedReport.MatchString(name) {
+		return string(text) // The reader of the rows reports a wrong encoding.
+	}
+	return strings.TrimRight(string(plain), "\n") + "\n#! file " + name
+}
+
+var datedReport = regexp.MustCompile(`(?i)\d{4}-\d\d-\d\d-\w.*\.[ct]sv$`)
 
 // promptObservations reads pasted lines up to an empty one, so that none of them is taken as the
 // answer to the next question.

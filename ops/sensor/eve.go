@@ -34,7 +34,7 @@ type eveDecoder struct {
 // eveLine holds the raw members of an EVE object that the decoder uses.
 type eveLine struct {
 	timestamp, flowID, eventType, host, srcIP, srcPort, destIP, destPort, proto, alert jsonMember
-	direction                                                                          jsonMember
+	direction, status                                                                  jsonMember
 	// The members below are those in which log shippers wrap Suricata's event.
 	event, message, log, journal jsonMember
 }
@@ -53,7 +53,7 @@ func newEVEDecoder(opt *Options) *eveDecoder {
 		"host": &l.host, "src_ip": &l.srcIP, "src_port": &l.srcPort,
 		"dest_ip": &l.destIP, "dest_port": &l.destPort, "proto": &l.proto, "alert": &l.alert,
 		"event": &l.event, "message": &l.message,
-		"log": &l.log, "MESSAGE": &l.journal, "direction": &l.direction}
+		"log": &l.log, "MESSAGE": &l.journal, "direction": &l.direction, "status": &l.status}
 	a := &d.alert
 	d.inner = memberTargets{"action": &a.action, "gid": &a.gid, "signature_id": &a.id, "signature": &a.signature,
 		"category": &a.category, "severity": &a.severity, "source": &a.source, "target": &a.target}
@@ -197,6 +197,7 @@ func (d *eveDecoder) toObservation() (*observation, error) {
 		return nil, err
 	}
 	o.from, o.to = o.sender, o.addressee
+	o.readStatus(&l.status)
 	if string(l.direction.raw) == `"to_client"` {
 		o.notes |= noteAnswer
 	}

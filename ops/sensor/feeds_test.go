@@ -36,6 +36,7 @@ const (
 )
 
 // readNamed reads text as a file with this name, and returns the hits and the problems in short.
+// It also checks that the text has the same roles when it is pasted.
 func readNamed(t *testing.T, source, name, text string) (Report, string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
@@ -52,6 +53,7 @@ func readNamed(t *testing.T, source, name, text string) (Report, string) {
 		return r, err.Error()
 	}
 	checkReport(t, r)
+	comparePasted(t, r, name, text)
 	var parts []string
 	for _, h := range r.Hits {
 		for _, row := range h.Traffic().Rows {

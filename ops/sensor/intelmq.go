@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/reading"
 )
 
 // intelMQDecoder decodes IntelMQ events (data harmonisation, "Data Format"), flat or nested
@@ -28,7 +28,7 @@ func newIntelMQDecoder(opt *Options) *intelMQDecoder {
 		"time.source", "time.observation", "feed.name", "classification.taxonomy", "classification.type",
 		"classification.identifier",
 		"source.ip", "source.port", "source.geolocation.cc", "destination.ip", "destination.port",
-		"destination.geolocation.cc", "protocol.transport", "tlp", "extra.count",
+		"destination.geolocation.cc", "protocol.transport", "tlp", "status", "extra.count",
 	} {
 		d.flat[name] = new(jsonMember)
 	}
@@ -71,8 +71,8 @@ func (m *jsonMember) readNestedMembers(wanted memberTargets) error {
 	return nil
 }
 
-// decode reads one event. It returns errNothing for an event without a source address: about a
-// domain or a web page.
+// decode reads one event. It returns errNothing for a test, and for an event without a source
+// address: about a domain or a web page.
 func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	if err := d.parseJSONFields(raw); err != nil {
 		return nil, fmt.Errorf("not an IntelMQ event: %w", err)
@@ -94,6 +94,7 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	o.hint = [2]string{countryCodeOrEmpty(text("source.geolocation.cc")),
 		countryCodeOrEmpty(text("destination.geolocation.cc"))}
 	o.marks.ReadLabel(text("tlp"))
+	o.readStatus(d.flat["status"])
 	if r.err != nil {
 		return nil, r.err
 	}
@@ -102,6 +103,9 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	} else if kind == "" {
 		kind, o.named = unknownIncident, false
 		o.notes |= noteUnknownType
+	}
+	if reading.StatusOfEvent(kind) != "" && !slices.Contains(d.opt.Attacks, kind) {
+		return nil, errNothing
 	}
 	if from == "" && to != "" {
 		return nil, errNoSource
@@ -122,12 +126,7 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 	if err := o.setAddresses(from, to); err != nil {
 		return nil, err
 	}
-	if isDoSVictim(kind, identifier) && (to == "" || containsAnyFold(identifier, "amplif")) {
-		// Shadowserver reports the attacked host as the source, and the attacker nowhere. The
-		// destination is the honeypot that got the forged query.
-		o.from, o.to, o.port = netip.IPv4Unspecified(), o.from, 0
-		o.notes |= noteNoAttacker
-	}
+	o.setEnds(reading.EventEnds(kind, identifier, o.ends()))
 	identifier = sanitizeForDisplay(identifier, hotline.MaxHitName)
 	return o, o.setSignatureAndNature(d.opt, sanitizeForDisplay(kind, hotline.MaxHitName), identifier, identifier)
 }
@@ -139,11 +138,6 @@ func (o *observation) setAddresses(from, to string) (err error) {
 	}
 	o.to, err = parseAddress("destination.ip", to)
 	return err
-}
-
-// isDoSVictim reports whether an event is about the target of a denial of service.
-func isDoSVictim(kind, identifier string) bool {
-	return (kind == "ddos" || kind == "dos") && containsAnyFold(identifier, "victim")
 }
 
 func countryCodeOrEmpty(text string) string {

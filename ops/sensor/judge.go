@@ -2,6 +2,7 @@ package sensor
 
 import (
 	"fmt"
+	"net/netip"
 	"strings"
 	"time"
 
@@ -13,6 +14,26 @@ import (
 func (o *observation) setTime(text string, zone *time.Location) (err error) {
 	o.at, o.guessed, err = reading.MachineTime(text, zone)
 	return err
+}
+
+func (o *observation) ends() reading.Ends {
+	return reading.Ends{From: o.from, To: o.to, FromPort: o.fromPort, ToPort: o.port}
+}
+
+// setEnds sets attacker and victim. A victim alone gets the address that stands for an unknown one.
+func (o *observation) setEnds(e reading.Ends) {
+	o.from, o.to, o.fromPort, o.sourcePort, o.port = e.From, e.To, e.FromPort, e.FromPort, e.ToPort
+	if !e.From.IsValid() && e.To.IsValid() {
+		o.from = netip.IPv4Unspecified()
+		o.notes |= noteNoAttacker
+	}
+}
+
+// readStatus reads a record's own member "status", unless that is no text.
+func (o *observation) readStatus(m *jsonMember) {
+	if m.kind == '"' {
+		o.marks.ReadStatus(reading.Cell(unquote(m.raw)))
+	}
 }
 
 // judge turns what a decoder guessed into notes for the operator, and applies the label and the

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/reading"
 )
 
 var (
@@ -69,8 +70,8 @@ func TestSharedShadowserverTypes(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines, ours := strings.Split(strings.TrimSpace(string(list)), "\n")[1:], 0
-	for _, kind := range shadowserverTypes {
-		ours += len(strings.Fields(kind.names))
+	for _, kind := range reading.ShadowserverTypes {
+		ours += len(strings.Fields(kind.Names))
 	}
 	if ours != len(lines) {
 		t.Errorf("the table has %d types, and Shadowserver lists %d", ours, len(lines))
@@ -86,7 +87,7 @@ func TestSharedShadowserverTypes(t *testing.T) {
 		}
 		text := strings.Join(row, ",")
 		got := meaning(t, SourceShadowserver, reportNamed(name), cells[3]+"\n"+text)
-		switch kind := shadowserverTypeNamed(name); {
+		switch kind := reading.ShadowserverTypeNamed(name); {
 		case kind == nil:
 			t.Errorf("%s is not in the table", name)
 		case !strings.Contains(text, "$A"):
@@ -94,8 +95,8 @@ func TestSharedShadowserverTypes(t *testing.T) {
 				t.Errorf("%s: %s", name, got)
 			}
 		case !strings.Contains(got, " A"), strings.HasPrefix(got, "attack") != slices.Contains(DefaultAttacks(), class),
-			slices.Contains(hotline.FactCodes["incident"], class) && class != "other" && class != "undetermined" && kind.incident != class:
-			t.Errorf("%s of class %s: %s, as %s", name, class, got, kind.incident)
+			slices.Contains(hotline.FactCodes["incident"], class) && class != "other" && class != "undetermined" && kind.Incident != class:
+			t.Errorf("%s of class %s: %s, as %s", name, class, got, kind.Incident)
 		}
 	}
 }
@@ -105,7 +106,7 @@ func TestZeekNoticesKeepTheirMeaning(t *testing.T) {
 	t.Parallel()
 	for _, c := range [][3]string{
 		{"HTTP::SQL_Injection_Victim", `"src":"$A","dst":"$B"`, "attack A -> B rings"},
-		{"HTTP::SQL_Injection_Victim", `"src":"$A"`, "other A -> *"},
+		{"HTTP::SQL_Injection_Victim", `"src":"$A"`, "attack * -> A"},
 		{"Signatures::Sensitive_Signature", `"id.orig_h":"$B","id.orig_p":40112,"id.resp_h":"$A","id.resp_p":31337,` +
 			`"src":"$A","dst":"$B","p":31337`, "attack A:31337 -> B:40112 rings"},
 		{"FTP::Site_Exec_Success", `"id_orig_h":"$A","id_orig_p":40112,"id_resp_h":"$B","id_resp_p":21,"src":"$A"`,

@@ -33,6 +33,7 @@ type flowRecord struct {
 	natFrom                            string // the source after a router has translated it
 	natPort                            uint16
 	packets, bytes                     uint64
+	status                             jsonMember
 }
 
 // decode reads one record. It returns errNothing for ordinary traffic and for traffic from outside,
@@ -50,6 +51,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	o := &d.seen
 	*o = observation{sensor: d.g.opt.Sensor, fromPort: rec.fromPort, port: rec.toPort,
 		sourcePort: rec.fromPort, notes: noteFlows}
+	o.readStatus(&rec.status)
 	if o.from, err = parseAddress("source address", rec.from); err != nil {
 		return nil, err
 	}
@@ -100,17 +102,17 @@ func (o *observation) markAmplifiedReply() {
 // milliseconds without leading zeros.
 func (d *flowDecoder) parseRecord(raw []byte) (rec flowRecord, err error) {
 	var typ, first, older, received, proto, flags, from4, from6, to4, to6, fromPort, toPort, packets, size jsonMember
-	var natFrom, natPort jsonMember
+	var natFrom, natPort, status jsonMember
 	err = d.scan.read(raw, memberTargets{"type": &typ, "first": &first, "t_first": &older, "received": &received,
 		"proto": &proto, "tcp_flags": &flags,
 		"src4_addr": &from4, "src6_addr": &from6, "dst4_addr": &to4, "dst6_addr": &to6, "src_port": &fromPort,
 		"dst_port":   &toPort,
-		"in_packets": &packets, "in_bytes": &size, "src4_xlt_ip": &natFrom, "src_xlt_port": &natPort})
+		"in_packets": &packets, "in_bytes": &size, "src4_xlt_ip": &natFrom, "src_xlt_port": &natPort, "status": &status})
 	if err != nil {
 		return rec, fmt.Errorf("not a flow record: %w", err)
 	}
 	var r memberReader
-	rec = flowRecord{typ: r.stringValue(&typ), first: r.stringValue(&first), received: r.stringValue(&received),
+	rec = flowRecord{status: status, typ: r.stringValue(&typ), first: r.stringValue(&first), received: r.stringValue(&received),
 		proto: transportProtocolName(&proto, &r), flags: r.stringValue(&flags),
 		from:     cmp.Or(r.stringValue(&from4), r.stringValue(&from6)),
 		to:       cmp.Or(r.stringValue(&to4), r.stringValue(&to6)),

@@ -45,7 +45,8 @@ type tableReader struct {
 
 func newTable(required [][]string, optional ...string) *tableReader {
 	t := &tableReader{required: required, members: memberTargets{}}
-	for _, name := range slices.Concat(slices.Concat(required...), optional, []string{"tlp", "tz", "timezone", "time_zone"}) {
+	for _, name := range slices.Concat(slices.Concat(required...), optional,
+		[]string{"tlp", "status", "tz", "timezone", "time_zone"}) {
 		t.members[name] = new(jsonMember)
 	}
 	return t
@@ -209,6 +210,7 @@ func (o *observation) readTime(t *tableReader, column string, fallback *time.Loc
 func (o *observation) readMarks(t *tableReader) {
 	o.marks = t.marks
 	o.marks.ReadLabel(t.cellText("tlp"))
+	o.marks.ReadStatus(t.cellText("status"))
 }
 
 // setProtocol sets the protocol from its name or number.

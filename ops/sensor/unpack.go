@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/packed"
+	"example.org/hotline/ops/internal/reading"
 )
 
 const (
@@ -116,7 +117,7 @@ func (u *unpacker) openByMagic(name string, r io.Reader, depth int) error {
 			return damagedArchiveError(err)
 		}
 		// A download's own name, such as "download.tmp", must not hide the type of a report.
-		if !shadowserverName.MatchString(strings.ToLower(name)) || shadowserverName.MatchString(strings.ToLower(z.Name)) {
+		if reading.ShadowserverFileNamed(name).Report == "" || reading.ShadowserverFileNamed(z.Name).Report != "" {
 			name = cmp.Or(z.Name, name)
 		}
 		return u.openByMagic(name, u.limitUnpackedSize(gzipMembers(z, in)), depth+1)

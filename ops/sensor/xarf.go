@@ -134,7 +134,7 @@ func (d *xarfDecoder) readTags() (incidentType string, severityFlag noteFlags, e
 	}
 	for _, tag := range tags {
 		switch name, value, _ := strings.Cut(strings.ToLower(tag), ":"); {
-		case reading.IsExerciseTag(tag), reading.IsBenignTag(tag):
+		case reading.StatusOfTag(tag) != "":
 			return "", 0, errNothing
 		case name == "rsit" && value != "undetermined" && slices.Contains(hotline.FactCodes["incident"], value):
 			incidentType = value

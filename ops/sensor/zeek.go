@@ -23,7 +23,7 @@ type zeekNotice struct {
 var zeekNotices = []zeekNotice{
 	{"scanner", true, "Scan::Address_Scan Scan::Port_Scan Scan::Random_Scan Traceroute::Detected"},
 	{"brute-force", true, "SSH::Password_Guessing SSH::Login_By_Password_Guesser FTP::Bruteforcing"},
-	{"exploit", true, "FTP::Site_Exec_Success HTTP::SQL_Injection_Attacker " + zeekInjectionVictim},
+	{"exploit", true, "FTP::Site_Exec_Success HTTP::SQL_Injection_Attacker HTTP::SQL_Injection_Victim"},
 	// These name the end that opened the connection or sent the packet, which may be the victim.
 	{"exploit", false, `Heartbleed::SSL_Heartbeat_Attack Heartbleed::SSL_Heartbeat_Attack_Success
 		Heartbleed::SSL_Heartbeat_Odd_Length Heartbleed::SSL_Heartbeat_Many_Requests`},
@@ -43,10 +43,6 @@ var zeekNotices = []zeekNotice{
 		SSL::Old_Version SSL::Weak_Cipher Software::Software_Version_Change
 		Spicy::Spicy_Max_File_Depth_Exceeded Weird::Activity`},
 }
-
-// zeekInjectionVictim names attacker and victim since Zeek 8.0. Before, it had no "dst", and "src"
-// was the victim.
-const zeekInjectionVictim = "HTTP::SQL_Injection_Victim"
 
 var zeekNoticeByName = func() map[string]zeekNotice {
 	byName := map[string]zeekNotice{}
@@ -83,7 +79,7 @@ func (d *zeekDecoder) decode(raw []byte) (*observation, error) {
 	}
 	o := &d.seen
 	*o = observation{sensor: d.opt.Sensor}
-	if err := d.readEnds(o); err != nil {
+	if err := d.readEnds(o, note); err != nil {
 		return nil, err
 	}
 	if !o.from.IsValid() {
@@ -101,8 +97,6 @@ func (d *zeekDecoder) decode(raw []byte) (*observation, error) {
 	if !known {
 		n.incident = unknownIncident
 		o.notes |= noteUnknownType
-	} else if note == zeekInjectionVictim && d.cellText("dst") == "" {
-		n = zeekNotice{incident: "other"}
 	}
 	o.named = n.named
 	err := o.setSignatureAndNature(d.opt, n.incident, note, note)
@@ -129,32 +123,14 @@ func (d *zeekDecoder) readSampledServers(o *observation) error {
 	return nil
 }
 
-// readEnds sets the addresses of a notice, each with the port that it has in the connection. The
-// host that a notice names in "src" may be the one that answered.
-func (d *zeekDecoder) readEnds(o *observation) error {
-	// Shippers of logs write id_orig_h, because a dot would nest the name.
-	id := func(name string) []string { return []string{"id." + name, "id_" + name} }
+// readEnds sets the addresses and ports of a notice.
+func (d *zeekDecoder) readEnds(o *observation, note string) error {
 	var conn observation
-	if err := cmp.Or(conn.readEndpoints(d.tableReader, id("orig_h"), id("orig_p"), id("resp_h"), id("resp_p")),
-		o.readEndpoints(d.tableReader, []string{"src"}, nil, []string{"dst"}, []string{"p"})); err != nil {
+	id, hosts := reading.NoticeConnection, reading.NoticeHosts
+	if err := cmp.Or(conn.readEndpoints(d.tableReader, id.From, id.FromPort, id.To, id.ToPort),
+		o.readEndpoints(d.tableReader, hosts.From, nil, hosts.To, hosts.ToPort)); err != nil {
 		return err
 	}
-	switch o.from = cmp.Or(o.from, conn.from); {
-	case !conn.from.IsValid():
-	case o.from == conn.from:
-		if o.to, o.fromPort = cmp.Or(o.to, conn.to), conn.fromPort; o.to == conn.to {
-			o.port = cmp.Or(o.port, conn.port)
-		}
-	case o.from == conn.to:
-		if o.to == o.from || !o.to.IsValid() {
-			o.to = conn.from
-		}
-		if o.fromPort, o.port = conn.port, 0; o.to == conn.from {
-			o.port = conn.fromPort
-		}
-	default:
-		o.to, o.port = cmp.Or(o.to, conn.to), cmp.Or(o.port, conn.port)
-	}
-	o.sourcePort = o.fromPort
+	o.setEnds(reading.NoticeEnds(note, conn.ends(), o.ends()))
 	return nil
 }

@@ -11,7 +11,8 @@ import (
 type pastedTable struct {
 	*Table
 	fields  []field
-	aligned bool // only spaces separate the cells
+	names   []string // the headers as Header returns them
+	aligned bool     // only spaces separate the cells
 }
 
 // scoreHeaders counts the known columns of a table that has one for addresses.
@@ -54,6 +55,7 @@ func (d *document) readHeader(line string) bool {
 		return true
 	}
 	for _, header := range t.Headers {
+		t.names = append(t.names, Header(header))
 		t.fields = append(t.fields, d.fieldAmong(header, slices.Contains(t.Headers, "transip")))
 	}
 	for i, f := range t.fields {
@@ -179,7 +181,10 @@ func (d *document) readAlignedRow(line string, hasAddress bool) (n int, wrong *P
 	// The words of a time stay together, because rest has fillers in place of their spaces.
 	var words []string
 	for _, at := range nonSpace.FindAllStringIndex(rest, -1) {
-		if word := line[at[0]:at[1]]; !forwardArrow.MatchString(word) {
+		word, n := line[at[0]:at[1]], len(words)
+		if n > 0 && hasWord("M G T", word) && scaledNumber.MatchString(words[n-1]) {
+			words[n-1] += " " + word
+		} else if !forwardArrow.MatchString(word) {
 			words = append(words, word)
 		}
 	}
@@ -204,6 +209,9 @@ func (d *document) readAlignedRow(line string, hasAddress bool) (n int, wrong *P
 	return 0, nil
 }
 
+// scaledNumber matches the number of a size as nfdump shortens it: 1.2 M.
+var scaledNumber = regexp.MustCompile(`^\d+\.\d$`)
+
 var nonSpace = regexp.MustCompile(`\S+`)
 
 // fits reports whether each cell holds what its column names.
@@ -227,6 +235,11 @@ func (d *document) readCells(cells []string, line string) *Problem {
 	var r record
 	var unknown []int
 	backward := false
+	values := make(namedValues, len(cells))
+	for i, cell := range cells {
+		values[i] = member{t.names[i], cell}
+	}
+	d.readFormat(&r, values)
 	for i, cell := range cells {
 		f, value := t.fields[i], Cell(cell)
 		if arrow := strings.TrimSpace(cell); arrowPattern.FindString(arrow) == arrow && arrow != "" {
@@ -235,6 +248,10 @@ func (d *document) readCells(cells []string, line string) *Problem {
 			}
 			continue
 		} else if value == "" {
+			continue
+		}
+		f, held := r.fieldBesideFormat(f, value)
+		if held {
 			continue
 		}
 		if f == portField && i > 0 && t.fields[i-1] == addressField && len(r.plain) > 0 {
@@ -294,7 +311,7 @@ func (r *record) takeUnnamed(value string) bool {
 		}
 		return true
 	}
-	if addr, ok := Address(value); ok && len(r.sources)+len(r.targets)+len(r.plain) == 1 {
+	if addr, ok := Address(value); ok && r.byFormat == nil && len(r.sources)+len(r.targets)+len(r.plain) == 1 {
 		r.plain = append(r.plain, end{addr: addr})
 		return true
 	}

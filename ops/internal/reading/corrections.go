@@ -18,6 +18,9 @@ const (
 	MonthFirst = correctionPrefix + " month first"
 )
 
+// filePrefix begins the correction that names the file from which a text comes.
+const filePrefix = correctionPrefix + " file "
+
 // SetZone returns the correction that gives a zone to the times that have no certain one.
 func SetZone(zone string) string { return correctionPrefix + " zone " + zone }
 

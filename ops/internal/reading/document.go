@@ -25,6 +25,7 @@ type document struct {
 	way         way   // the directions that belong to no record
 	sent        stamp // when the mail was sent
 	corrections corrections
+	file        ShadowserverFile // what the name of the text's file says
 
 	line      int
 	table     *pastedTable
@@ -96,6 +97,11 @@ func readDocument(text string, into *Result) (*document, error) {
 		}
 	}
 	d := &document{Result: into, fields: map[string]field{}}
+	for _, line := range lines {
+		if name, ok := strings.CutPrefix(line, filePrefix); ok {
+			d.file = ShadowserverFileNamed(name)
+		}
+	}
 	for i := 0; i < len(lines); {
 		d.line = i + 1
 		n, wrong := d.readLines(lines, i)
@@ -145,6 +151,8 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 			d.add(record{exact: &row}, line)
 		}
 		return 1, nil
+	case strings.HasPrefix(lines[i], filePrefix):
+		return 1, nil
 	case strings.HasPrefix(line, correctionPrefix):
 		d.Corrected = true
 		return 1, d.corrections.read(line)
@@ -159,6 +167,9 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 	}
 	if n, wrong := d.readJSON(lines[i:]); n > 0 {
 		return n, wrong
+	}
+	if strings.Contains(line, `"`) && memberOfFormat.MatchString(line) {
+		return 1, d.readWrappedRecord(line)
 	}
 	if d.opensObjectOfEnd(line) {
 		return 1, problem(Unreadable, line)

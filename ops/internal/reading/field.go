@@ -61,7 +61,7 @@ func portName(role string) string {
 }
 
 func translatedName(role, what string) string {
-	const nat = `(?:nat|postnapt|postnat|translated|xlate|tran)`
+	const nat = `(?:nat|postnapt|postnat|translated|xlate|xlt|tran)`
 	return `(?:` + nat + `(?:` + role + `)|(?:` + role + `)` + nat + `)` + what
 }
 
@@ -132,7 +132,7 @@ func fieldNamed(name string) field {
 		name = rest
 	}
 	name = lettersOf(strings.TrimSuffix(Header(name), ".keyword"))
-	if strings.HasSuffix(name, "redirection") {
+	if strings.HasSuffix(name, "redirection") || name == "tos" { // IP's type of service is no plural of "to"
 		return otherField
 	}
 	for _, f := range fieldNames {

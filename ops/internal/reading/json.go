@@ -129,6 +129,7 @@ func (d *document) readMembers(members []member) *Problem {
 	byRule, transip := has("alert.source.ip") && has("alert.target.ip"), has("transip")
 	r.packet.answer = !byRule && slices.Contains(members, member{"direction", "to_client"})
 	hasFirst, hasLast := has("first_seen"), has("last_seen")
+	d.readFormat(&r, members)
 	for _, m := range members {
 		f, value := d.fieldAmong(m.name, transip), Cell(m.value)
 		if byRule && (f.isAddress() || f.isPort()) {
@@ -146,6 +147,9 @@ func (d *document) readMembers(members []member) *Problem {
 		}
 		all = append(all, value)
 		used, wrong := value == "", (*Problem)(nil)
+		if !used {
+			f, used = r.fieldBesideFormat(f, value)
+		}
 		if !used && (!r.has(f) || f.isAddress() && len(all) > 1 && members[len(all)-2].name == m.name) {
 			if used, wrong = r.set(f, value, &d.Marks); wrong != nil && (f.isAddress() || wrong.Cause != Unreadable) {
 				return wrong

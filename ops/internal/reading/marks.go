@@ -13,7 +13,8 @@ type Marks struct {
 	Label hotline.TLP // the strictest label, or 0
 	// UnknownLabel is the first text that looks like a label and is none, such as "TLP:PURPLE".
 	UnknownLabel string
-	// Status is EXERCISE, TEST or RETRACTED if the text says that it describes no real event.
+	// Status is EXERCISE, TEST, RETRACTED or FALSE-POSITIVE if the text says that it describes no
+	// real event.
 	Status string
 }
 
@@ -136,6 +137,9 @@ func (m *Marks) ReadLabel(value string) {
 // ReadStatus adds the value of a field that holds a status. It reports whether the value is one of
 // Hotline's, and not, say, that of an HTTP request.
 func (m *Marks) ReadStatus(value string) bool {
+	if value == "" {
+		return false
+	}
 	found := strings.ToUpper(statusValue.FindString(value))
 	m.Status = cmp.Or(m.Status, found)
 	return found != "" || strings.EqualFold(value, hotline.Actual.String())

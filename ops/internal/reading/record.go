@@ -36,6 +36,8 @@ type record struct {
 	named   bool // its addresses come from fields such as src=
 	twoWay  bool // the line says that its order shows no direction
 	exact   *hotline.TrafficRow
+
+	byFormat *Ends // the ends, if the format of a sensor has decided them
 }
 
 func (r *record) hasAddress() bool { return len(r.sources)+len(r.targets)+len(r.plain) > 0 }

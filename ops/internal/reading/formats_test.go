@@ -1,0 +1,41 @@
+package reading
+
+import "testing"
+
+// Promise: a sensor's record has the roles and ports that its format means, and a table that only
+// resembles one keeps its own.
+func TestFormatsOfSensors(t *testing.T) {
+	const (
+		notice  = "ts,id.orig_h,id.orig_p,id.resp_h,id.resp_p,proto,note,src,dst,p\n" + at + ",$B,22,$A,40112,tcp,FTP::Site_Exec_Success,"
+		flood   = "timestamp,protocol,src_ip,src_port,dst_ip,dst_port,tag\n" + at + ",udp,$A,80,$B,123,ntp"
+		victim  = "03-14T09:26:53 UDP *>A ?a | unused B"
+		event   = `{"time.source":"` + at + `","source.ip":"$A","classification.type":"DDoS","classification.identifier":"victim"`
+		refused = "line 2 asked: direction"
+	)
+	check(t, desk, [][2]string{
+		{notice + "$A,$B,40112", ssh},
+		{notice + "$A:40112,$B,40112", refused},
+		{"ts,proto,src,sport,dst,dport,note\n" + at + ",tcp,$A,40112,$B,22,blocked", ssh},
+		{"ts,proto,src,sport,dst,dport,note\n" + at + ",tcp,$A,40112,$B,22,Scan::Port_Scan", ssh},
+		{"<13>host intelmq: @cee: " + event + "}", "03-14T09:26:53 *>A ?a"},
+		{event + ",}", "line 1 refused: unreadable"},
+		{flood, refused},
+		{flood + "\n#! direction $A -> $B", "03-14T09:26:53 UDP A:80>B:123"},
+		{flood + "\n#! file 2026-03-14-event4_honeypot_ddos_amp-xa-geo.csv", victim},
+		{flood + "\n#! file 2026-03-14-event4_ddos_participant-xa-geo.csv", "03-14T09:26:53 UDP A:80>B:123"},
+	})
+}
+
+// Promise: a row of nfdump keeps its number of flows, whatever the columns before it hold.
+func TestNfdumpCountsFlows(t *testing.T) {
+	const (
+		header = "Date first seen          Duration Proto      Src IP Addr:Port          Dst IP Addr:Port   Flags Tos  Packets    Bytes Flows\n"
+		newer  = "Date first seen             Duration     Proto      Src IP Addr:Port          Dst IP Addr:Port     Flags Tos  Packets    Bytes Flows\n"
+		ends   = " TCP      $A:40112 ->      $B:22    "
+	)
+	check(t, desk, [][2]string{
+		{header + "2026-03-14 09:26:53.000     0.000" + ends + "....S.   0        3      180     3", ssh + " x3 ?z"},
+		{header + "2026-03-14 09:26:53.000     0.000" + ends + "....S.   0    1.2 M   72.0 M    40", ssh + " x40 ?z"},
+		{newer + "2026-03-14 09:26:53.000     00:00:00.000" + ends + "......S.   0        3      180     3", ssh + " x3 ?z"},
+	})
+}
