@@ -197,6 +197,7 @@ func (s *Composer) fillBody(ctx context.Context, f *Form, m *Message, subjectID 
 	if err := s.attachObservedTraffic(ctx, f, m, subjectID, a, subject); err != nil {
 		return nil, err
 	}
+	m.readTypedMarks(a)
 	if err := s.completeInquiryOrReply(ctx, m, a); err != nil {
 		return nil, err
 	}

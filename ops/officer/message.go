@@ -51,6 +51,7 @@ type Message struct {
 	asked        hotline.Body    // the inquiry that a detection adopts, or nil
 	victimBodies []victimBody    // one body for each victim; if set, these are sent instead of Body
 	undated      reading.Undated // the rows whose time was not observed
+	typedMarks   reading.Marks   // the label and the status that the author's words name
 	remarks      []remark
 
 	known      *check.Known  // the message's case, and what else the check has fetched; see caseOf

@@ -157,6 +157,35 @@ func (m *Message) applyPastedMarks(marks reading.Marks, a Answers) error {
 	return nil
 }
 
+// readTypedMarks notes a label or a status in the author's words. They change nothing and refuse
+// nothing, because a sentence may speak of another text's label or of an earlier exercise.
+func (m *Message) readTypedMarks(a Answers) {
+	for _, text := range slices.Concat(a["text"], a["note"], a["indicator"]) {
+		for line := range strings.Lines(text) {
+			m.typedMarks.ReadTitle(strings.TrimSpace(line))
+		}
+	}
+}
+
+// allRemarks returns the remarks, with those on typed marks that the header contradicts. They are
+// made last, because the check before signing may narrow the label.
+func (m *Message) allRemarks() []remark {
+	list := slices.Clone(m.remarks)
+	add := func(name string, args ...string) {
+		if !slices.ContainsFunc(list, func(r remark) bool { return r.name == name && slices.Equal(r.args, args) }) {
+			list = append(list, remark{name, args})
+		}
+	}
+	if label := m.typedMarks.Label; label != 0 && label < cmp.Or(m.TLP, hotline.TLPAmber) {
+		add("rows-label-wider", "tlp", label.String())
+	}
+	// Authors write RETRACTED when they correct an actual statement.
+	if status := m.typedMarks.Status; status != "" && status != "RETRACTED" && m.Status == hotline.Actual {
+		add("rows-status-other", "status", status, "own", m.Status.String())
+	}
+	return list
+}
+
 // noteFields returns the field of a body that has the notes about its rows: the one in which
 // earlier suites have the rows themselves.
 func noteFields(b hotline.Body) (list *[]string, text *string) {

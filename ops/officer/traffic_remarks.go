@@ -30,7 +30,7 @@ func (m *Message) addRemark(name string, args ...string) {
 // ObservationCautions returns what the author must know about the message's observations before
 // signing: what was assumed, who gets which targets, and what goes to nobody.
 func (m *Message) ObservationCautions(b *codebook.Book) (list []string) {
-	for _, r := range m.remarks {
+	for _, r := range m.allRemarks() {
 		list = append(list, b.Say(r.name, r.args...))
 	}
 	return list

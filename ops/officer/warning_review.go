@@ -109,7 +109,7 @@ func (s *Reader) PreSigningCautions(ctx context.Context, p *view.Formatter, w *W
 		}
 		add(u.check.Cautions(p.Book)...)
 		add(p.PreSigningCautions(m.Hit, typed)...)
-		for _, r := range m.remarks {
+		for _, r := range m.allRemarks() {
 			if r.name != "rows-listed" || !w.proposed {
 				// Skip the remark on listed targets in a form, which shows DescribeTargetOwners
 				// next to the addressees.
