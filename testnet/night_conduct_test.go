@@ -250,7 +250,8 @@ func (c *auditIsFair) checkOtherFindings(h *handIn, p *party) {
 }
 
 // checkContinuingTraffic checks that the evading party's section holds each victim's last word that
-// traffic continues, unless the victim has retracted something in that case.
+// traffic continues after a request to stop it, unless the victim has retracted something in that
+// case.
 func (h *handIn) checkContinuingTraffic() {
 	p := h.evader()
 	for _, victim := range h.parties {
@@ -261,7 +262,7 @@ func (h *handIn) checkContinuingTraffic() {
 				continue
 			}
 			switch st := e.Statement; {
-			case len(st.Header.Requests) > 0:
+			case slices.Contains(st.Header.Requests, hotline.RequestStop):
 				requests[st.ID] = true
 			case st.Header.Confirms != 0 && requests[*st.Header.Re]:
 				last[*st.Header.Re] = st

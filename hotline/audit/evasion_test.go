@@ -185,7 +185,7 @@ func TestOnlyTheAskerWithdrawsItsWord(t *testing.T) {
 		"done again": {done, func(s story) {
 			s.b.takeBack(s.reply)
 			s.b.replyWith(s.q, done)
-		}, continues + " retracted:1", 1},
+		}, continues + " done-but-continues:1 retracted:1", 1},
 		"it has ended":       {done, func(s story) { s.a.confirm(s.q, hotline.TrafficEnded) }, "", 0},
 		"the asker retracts": {done, func(s story) { s.a.takeBack(s.confirmation) }, "", 0},
 	} {

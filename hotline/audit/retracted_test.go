@@ -263,6 +263,10 @@ func TestMissedAcknowledgementCanBeFound(t *testing.T) {
 	b.tick()
 	r := audited(t, b.export())
 	wantText(t, conclusionOf(t, r), "The statements came from XA.", "Outside any case, see "+text.ID.Short())
+	if _, err := FindCase([]string{b.export()}, text.ID.Short()); err == nil ||
+		!strings.Contains(err.Error(), "belongs to no case") {
+		t.Errorf("a statement outside any case: %v", err)
+	}
 	var b2 strings.Builder
 	review, err := r.Review(Articles(), 0, hotline.LastTime)
 	if err != nil || review.WriteJSON(&b2) != nil || strings.Contains(b2.String(), text.ID.Short()) {

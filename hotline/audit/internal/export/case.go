@@ -107,6 +107,7 @@ func FindCase(dirs []string, name string) (hotline.CaseID, error) {
 				name, hotline.MinIDDigits)
 	}
 	var found, byStatement []hotline.CaseID
+	var outside *hotline.Statement // one that has the id, but no case
 	note := func(list *[]hotline.CaseID, c *hotline.CaseID, id hotline.ID) {
 		if c != nil && strings.HasPrefix(id.String(), digits) && (party == "" || string(c.Party) == party) &&
 			len(*list) < 2 && !slices.Contains(*list, *c) {
@@ -119,7 +120,15 @@ func FindCase(dirs []string, name string) (hotline.CaseID, error) {
 			return hotline.CaseID{}, err
 		}
 		err = x.scanLeavesAndCheckRoot(func(_ Leaf, e *hotline.Entry, content any) error {
-			if e == nil || e.Scope.Case == nil {
+			if e == nil {
+				return nil
+			}
+			if e.Scope.Case == nil {
+				if len(found)+len(byStatement) == 0 && outside == nil {
+					if st := StatementOf(content); st != nil && st.InCase() == nil && strings.HasPrefix(st.ID.String(), digits) {
+						outside = st
+					}
+				}
 				return nil
 			}
 			note(&found, e.Scope.Case, e.Scope.Case.ID)
@@ -138,6 +147,10 @@ func FindCase(dirs []string, name string) (hotline.CaseID, error) {
 	}
 	switch len(found) {
 	case 0:
+		if outside != nil {
+			return hotline.CaseID{}, fmt.Errorf("%s %s of %s belongs to no case: look for its id in the output of "+
+				"hotline-audit verdicts or replay", outside.Header.Kind, outside.ID.Short(), outside.Header.From)
+		}
 		return hotline.CaseID{},
 			fmt.Errorf("no case in these exports is called %s: see the chronology of hotline-audit replay", name)
 	case 1:

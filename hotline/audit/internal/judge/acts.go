@@ -36,8 +36,11 @@ const (
 	RetractedAlert                    // a retraction of a warning
 	RetractedOther
 	Suspended
-	Objected    // a dispute that was not retracted
-	Undelivered // assistance was approved, and no statement says that it was delivered
+	Objected        // a dispute that was not retracted
+	Undelivered     // assistance was approved, and no statement says that it was delivered
+	Denied          // assistance was denied
+	DenialRetracted // assistance was denied, and that answer was retracted
+	OnlyPending     // a request for assistance has only answers that put the decision off
 )
 
 // actRow is one statement to one addressee, as one log shows it.
@@ -159,7 +162,7 @@ type caseFacts struct {
 	assessments map[hotline.ID]*actRow
 	alerts      map[hotline.ID]bool
 	retracted   map[requestRowKey]bool
-	concluded   map[requestRowKey]bool // inquiries with a final reply, in the direction of the reply
+	concluded   map[requestRowKey]bool // requests with a final answer, in the direction of the answer
 	delivered   map[requestRowKey]bool // the same for requests with delivered assistance
 }
 
@@ -180,7 +183,7 @@ func readCaseFacts(rows []*actRow) caseFacts {
 			if !f.retracted[requestRowKey{x.ID, x.From, x.To}] {
 				f.delivered[requestRowKey{x.Re, x.From, x.To}] = true
 			}
-		case hotline.KindReply:
+		case hotline.KindReply, hotline.KindAssistanceResponse:
 			if x.Disposition.Concludes() && !f.retracted[requestRowKey{x.ID, x.From, x.To}] {
 				f.concluded[requestRowKey{x.Re, x.From, x.To}] = true
 			}
@@ -200,6 +203,27 @@ func (f caseFacts) mostUrgent(alert *actRow) hotline.Precedence {
 	return p
 }
 
+// actOfAnswer returns what an answer to a request tells by its disposition, or 0. The outcomes in a
+// reply are in RequestStates.
+func (f caseFacts) actOfAnswer(x *actRow, stands bool) ActKind {
+	request := requestRowKey{x.Re, x.From, x.To}
+	switch {
+	case x.Disposition == hotline.Denied && stands:
+		return Denied
+	case x.Disposition == hotline.Denied:
+		return DenialRetracted
+	case !stands || f.retracted[requestRowKey{x.Re, x.To, x.From}]:
+		return 0
+	case x.Disposition == hotline.Approved && !f.delivered[request]:
+		return Undelivered
+	case f.concluded[request]:
+		return 0
+	case x.Kind == hotline.KindAssistanceResponse:
+		return OnlyPending
+	}
+	return OnlyInterim
+}
+
 func actsOfCase(rows []*actRow) (list []Act) {
 	f := readCaseFacts(sortedByTime(rows))
 	type once struct {
@@ -210,7 +234,7 @@ func actsOfCase(rows []*actRow) (list []Act) {
 	for _, x := range rows {
 		a := Act{Party: x.From, To: x.To, Status: x.Status.String(), Case: x.Case, Time: x.Time}
 		key, stands := requestRowKey{id: x.ID, from: x.From}, !f.retracted[requestRowKey{x.ID, x.From, x.To}]
-		switch inquiry := (requestRowKey{x.Re, x.From, x.To}); {
+		switch {
 		case f.alerts[x.ID]:
 			a.Kind, a.Detected, key = Warned, x.Detected, requestRowKey{from: x.From, to: x.To}
 			a.Precedence, a.MostUrgent = x.Precedence, f.mostUrgent(x)
@@ -221,11 +245,8 @@ func actsOfCase(rows []*actRow) (list []Act) {
 			a.Kind = AssessedBelow
 		case x.Kind == hotline.KindDispute && stands:
 			a.Kind = Objected
-		case x.Kind == hotline.KindReply && stands && !f.concluded[inquiry] && !f.retracted[requestRowKey{x.Re, x.To, x.From}]:
-			a.Kind, key = OnlyInterim, inquiry
-		case x.Kind == hotline.KindAssistanceResponse && x.Disposition == hotline.Approved && stands &&
-			!f.delivered[inquiry] && !f.retracted[requestRowKey{x.Re, x.To, x.From}]:
-			a.Kind, key = Undelivered, inquiry
+		case x.Kind == hotline.KindReply || x.Kind == hotline.KindAssistanceResponse:
+			a.Kind, key = f.actOfAnswer(x, stands), requestRowKey{x.Re, x.From, x.To}
 		case x.Kind == hotline.KindRetract && f.alerts[x.Re]:
 			a.Kind = RetractedAlert
 		case x.Kind == hotline.KindRetract:

@@ -108,7 +108,7 @@ func newOpenDelivery(st *hotline.Statement, to hotline.Party,
 		Statement: Statement{ID: st.ID.String(), Kind: h.Kind.String(), Status: h.Status.String(),
 			Precedence: h.Precedence.String(), From: h.From, To: to, Sequence: sequence,
 			Generation: senderGeneration, TenderedAs: senderIndex, Case: export.CaseKey(st.InCase()),
-			Detected: h.Detected}}
+			Detected: h.Detected, Disposition: h.Disposition}}
 }
 
 // acknowledge records an acknowledgement by some seats. The statement counts as acknowledged once

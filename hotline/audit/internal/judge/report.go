@@ -197,7 +197,8 @@ type Statement struct {
 	Acknowledged hotline.Time  `json:"acknowledged,omitempty"`
 	Rejected     hotline.Code  `json:"rejected,omitempty"`
 
-	Detected hotline.Time `json:"-"` // the first sight that the statement gives, or 0
+	Detected    hotline.Time        `json:"-"` // the first sight that the statement gives, or 0
+	Disposition hotline.Disposition `json:"-"`
 }
 
 // Chronology yields the events of all logs in the order of their times. It may be called until

@@ -28,8 +28,12 @@ type RequestState struct {
 	// DoneBefore is set if the asked party had called the request done before that confirmation,
 	// even if it has retracted that reply since.
 	DoneBefore bool
-	Withdrawn  bool // the inquiry was retracted, and the request has no outcome
-	Received   bool // the exports show that the asked party got the inquiry
+	// RefusalRetracted is set if a retracted reply refused the request.
+	RefusalRetracted bool
+	// First marks one request of each inquiry: that to stop the traffic, if it has one.
+	First     bool
+	Withdrawn bool // the inquiry was retracted, and the request has no outcome
+	Received  bool // the exports show that the asked party got the inquiry
 }
 
 // requestRow is one logged statement about requests, from one party to one other: an inquiry that
@@ -163,7 +167,8 @@ func requestsOfCase(rows []*requestRow) (list []RequestState) {
 			}
 			key := requestRowKey{x.ID, x.From, x.To}
 			s := RequestState{Case: x.Case, Asker: x.From, Asked: x.To, Status: x.Status, Issued: x.Issued,
-				Request: hotline.Request(request), CaseKey: x.CaseKey, Received: received[key]}
+				Request: hotline.Request(request), CaseKey: x.CaseKey, Received: received[key],
+				First: slices.Index(x.Codes[:], 1) == request}
 			s.applyRepliesAndConfirmations(answers[key], retracted)
 			s.Withdrawn = retracted[key] && s.Result == 0
 			list = append(list, s)
@@ -182,6 +187,7 @@ func (s *RequestState) applyRepliesAndConfirmations(rows []*requestRow, retracte
 			s.Confirms, s.DoneBefore = x.Confirms, calledDone
 		case x.Kind == hotline.KindReply:
 			s.Received, calledDone = true, calledDone || result == hotline.ResultDone
+			s.RefusalRetracted = s.RefusalRetracted || !counts && result == hotline.ResultRefused
 			if counts && !final {
 				s.Result, final = cmp.Or(result, s.Result), x.Final
 			}

@@ -35,6 +35,7 @@ var leads = []struct {
 	{"audit.lead-slow", []tally.FindingCode{tally.SlowWarning}, false},
 	{"audit.lead-continues", []tally.FindingCode{tally.Continues}, false},
 	{"audit.lead-unreachable", []tally.FindingCode{tally.Unreachable}, false},
+	{"audit.lead-wait", []tally.FindingCode{tally.UnexplainedWait}, false},
 	{"audit.lead-root", []tally.FindingCode{tally.RootUnconfirmed}, false},
 	{"audit.lead-lost", []tally.FindingCode{tally.LostLog}, false},
 	{"audit.lead-missing", []tally.FindingCode{tally.NoExport}, false},

@@ -170,6 +170,9 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 		p.recordProvenTimeSpan(c, row, s.From, s.Generation, s.TenderedAs)
 		c.addLineToPartyCell(row, s.From,
 			p.tr.joinAsList(p.tr.renderCode("kind", s.Kind), p.tr.renderCode("precedence", s.Precedence)))
+		if s.Kind == hotline.KindAssistanceResponse.String() {
+			c.addLineToPartyCell(row, s.From, p.tr.joinAsList(p.tr.renderCode("disposition", s.Disposition.String())))
+		}
 		if slices.Contains(warningKinds, s.Kind) {
 			p.addFirstSight(c, row, s.From, s.Detected)
 		}

@@ -113,6 +113,7 @@ const (
 	SlowWarning     FindingCode = "slow-warning"
 	Continues       FindingCode = "traffic-continues"
 	Unreachable     FindingCode = "unreachable"
+	UnexplainedWait FindingCode = "unexplained-wait"
 	RootUnconfirmed FindingCode = "root-unconfirmed"
 	LostLog         FindingCode = "lost-log"
 	NoExport        FindingCode = "no-export"
@@ -120,41 +121,48 @@ const (
 	StaleExport     FindingCode = "stale-export"
 	NotJudged       FindingCode = "not-judged"
 
-	Unreached      FindingCode = "unreached"
-	KeptWaiting    FindingCode = "kept-waiting"
-	NoLog          FindingCode = "no-log"
-	DoneSince      FindingCode = "done-since"
-	Refused        FindingCode = "refused"
-	NotOurs        FindingCode = "not-our-network"
-	NotFound       FindingCode = "not-found"
-	LeadsOn        FindingCode = "leads-on"
-	NoOutcome      FindingCode = "no-outcome"
-	Unreceived     FindingCode = "unreceived-request"
-	OnlyInterim    FindingCode = "only-interim"
-	Undelivered    FindingCode = "undelivered-assistance"
-	KeptBriefly    FindingCode = "short-preservation"
-	InquiryBelow   FindingCode = "inquiry-below-threshold"
-	Below          FindingCode = "below-threshold"
-	LessUrgent     FindingCode = "less-urgent"
-	EarlierTraffic FindingCode = "earlier-traffic"
-	RetractedAlert FindingCode = "retracted-alert"
-	Retracted      FindingCode = "retracted"
-	Objected       FindingCode = "objection-sent"
-	ObjectedTo     FindingCode = "objection-received"
-	Suspended      FindingCode = "suspended"
-	RootChanged    FindingCode = "root-changed"
-	Amended        FindingCode = "amended"
-	Warned         FindingCode = "warned"
-	InTime         FindingCode = "in-time"
+	Unreached        FindingCode = "unreached"
+	KeptWaiting      FindingCode = "kept-waiting"
+	NoLog            FindingCode = "no-log"
+	DoneSince        FindingCode = "done-since"
+	Contradicted     FindingCode = "done-but-continues"
+	ContinuesUnasked FindingCode = "continues-unasked"
+	Refused          FindingCode = "refused"
+	RefusalRetracted FindingCode = "refusal-retracted"
+	NotOurs          FindingCode = "not-our-network"
+	NotFound         FindingCode = "not-found"
+	LeadsOn          FindingCode = "leads-on"
+	NoOutcome        FindingCode = "no-outcome"
+	Unreceived       FindingCode = "unreceived-request"
+	OnlyInterim      FindingCode = "only-interim"
+	Denied           FindingCode = "denied-assistance"
+	Pending          FindingCode = "pending-assistance"
+	Undelivered      FindingCode = "undelivered-assistance"
+	KeptBriefly      FindingCode = "short-preservation"
+	InquiryBelow     FindingCode = "inquiry-below-threshold"
+	Below            FindingCode = "below-threshold"
+	LessUrgent       FindingCode = "less-urgent"
+	EarlierTraffic   FindingCode = "earlier-traffic"
+	RetractedAlert   FindingCode = "retracted-alert"
+	Retracted        FindingCode = "retracted"
+	Objected         FindingCode = "objection-sent"
+	ObjectedTo       FindingCode = "objection-received"
+	Suspended        FindingCode = "suspended"
+	RootChanged      FindingCode = "root-changed"
+	Amended          FindingCode = "amended"
+	Warned           FindingCode = "warned"
+	InTime           FindingCode = "in-time"
 )
 
 // withholding lists the findings that withhold the all-clear, and FindingCodes all findings, in the
 // order of a report.
 var (
 	withholding = []FindingCode{Broken, BrokenByEither, NotDone, Late, Automatic, AnswerRetracted, SlowWarning,
-		Continues, Unreachable, RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport, NotJudged}
-	FindingCodes = slices.Concat(withholding, []FindingCode{Unreached, KeptWaiting, NoLog, DoneSince, Refused,
-		NotOurs, NotFound, LeadsOn, NoOutcome, Unreceived, OnlyInterim, Undelivered, KeptBriefly, InquiryBelow, Below,
+		Continues, Unreachable, UnexplainedWait, RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport,
+		NotJudged}
+	FindingCodes = slices.Concat(withholding, []FindingCode{Unreached, KeptWaiting, NoLog, Contradicted, DoneSince,
+		ContinuesUnasked, Refused, RefusalRetracted, NotOurs, NotFound, LeadsOn, NoOutcome, Unreceived, OnlyInterim,
+		Denied, Pending, Undelivered, KeptBriefly, InquiryBelow, Below,
 		LessUrgent, EarlierTraffic, RetractedAlert, Retracted, Objected, ObjectedTo, Suspended, RootChanged,
 		Amended, Warned, InTime})
 )

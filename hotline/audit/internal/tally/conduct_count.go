@@ -169,19 +169,26 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 }
 
 // countExpiredTimer counts a timer that ran out. A late delivery goes into the section of its
-// addressee only if nobody reached that party.
+// addressee only if nobody reached that party, or if the exports cannot tell.
 func (c *conductCounter) countExpiredTimer(v *judge.Verdict) {
 	c.Timers++
 	until := cmp.Or(v.Ended, v.Due)
 	if v.Outcome == judge.NotDone {
 		until = max(until, c.logEnds[logID{v.Log, v.Generation}])
 	}
-	o := c.outages.around(v.Peer, v.Opened, until)
-	if v.Class != hotline.DutyDeliver || o == nil || v.Status == hotline.Test.String() {
+	if v.Class != hotline.DutyDeliver || v.Status == hotline.Test.String() {
 		return
 	}
-	c.waitedOut[o] = true
-	f := c.add(v.Peer, findingKey{code: KeptWaiting, status: v.Status, precedence: v.Precedence}, v.Party, v.Case)
+	key := findingKey{code: KeptWaiting, status: v.Status, precedence: v.Precedence}
+	switch o := c.outages.around(v.Peer, v.Opened, until); {
+	case o != nil:
+		c.waitedOut[o] = true
+	case mayHideOutage(c.report, v.Party, v.Peer):
+		key.code = UnexplainedWait
+	default:
+		return
+	}
+	f := c.add(v.Peer, key, v.Party, v.Case)
 	if until-v.Opened > f.Longest {
 		f.Longest, f.Term = until-v.Opened, v.Due-v.Opened
 	}
@@ -209,7 +216,8 @@ func (c *conductCounter) countOutages() {
 
 var actCodes = map[judge.ActKind]FindingCode{judge.Warned: Warned, judge.AssessedBelow: Below,
 	judge.OnlyInterim: OnlyInterim, judge.RetractedAlert: RetractedAlert, judge.RetractedOther: Retracted,
-	judge.Suspended: Suspended, judge.Objected: Objected, judge.Undelivered: Undelivered}
+	judge.Suspended: Suspended, judge.Objected: Objected, judge.Undelivered: Undelivered,
+	judge.Denied: Denied, judge.DenialRetracted: RefusalRetracted, judge.OnlyPending: Pending}
 
 func (c *conductCounter) countActs() error {
 	for a, err := range c.report.Acts() {
@@ -227,7 +235,7 @@ func (c *conductCounter) countActs() error {
 			}
 		case code == Objected:
 			c.add(a.To, findingKey{code: ObjectedTo, status: a.Status}, a.Party, a.Case)
-		case code != OnlyInterim && code != Undelivered:
+		case code == RetractedAlert || code == Retracted || code == Suspended:
 			a.To = "" // counted once for all its addressees
 		}
 		c.add(a.Party, findingKey{code: code, status: a.Status}, a.To, a.Case)
@@ -302,9 +310,11 @@ func (c *conductCounter) countRequests() error {
 			return err
 		}
 		received := s.Received || !c.report.KeepsLog(s.Asked) // a party without a log signs no receipts
-		for code, holds := range map[FindingCode]bool{Continues: s.Confirms == hotline.TrafficContinues,
-			DoneSince: s.SaidToBeStopped() && !s.DoneBefore,
-			Refused:   s.Result == hotline.ResultRefused, NotOurs: s.Result == hotline.ResultNotOurs,
+		continues, stop := s.Confirms == hotline.TrafficContinues, s.Request == hotline.RequestStop
+		for code, holds := range map[FindingCode]bool{Continues: continues && stop,
+			ContinuesUnasked: continues && !stop && s.First, Contradicted: continues && stop && s.DoneBefore,
+			DoneSince: s.SaidToBeStopped() && !s.DoneBefore, RefusalRetracted: s.RefusalRetracted,
+			Refused: s.Result == hotline.ResultRefused, NotOurs: s.Result == hotline.ResultNotOurs,
 			NotFound: s.Result == hotline.ResultNotFound, LeadsOn: s.Result == hotline.ResultLeadsOn,
 			NoOutcome: s.Result == 0 && received, Unreceived: !received, KeptBriefly: c.isPreservedBriefly(&s)} {
 			if holds && !s.Withdrawn {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/audit/internal/judge"
 	"example.org/hotline/hotline/audit/internal/spill"
 )
@@ -43,6 +44,29 @@ func (all outages) around(p hotline.Party, first, last hotline.Time) *outage {
 		return &list[i]
 	}
 	return nil
+}
+
+// mayHideOutage reports whether more logs could prove that nobody reached addressee while sender
+// failed to. That takes the whole logs of the sender and of a third party, if there is one.
+func mayHideOutage(r *judge.Report, sender, addressee hotline.Party) bool {
+	isWhole := func(p hotline.Party) bool {
+		return slices.ContainsFunc(r.Logs, func(l judge.Log) bool { return l.Party == p && l.Kind == export.Full })
+	}
+	if !slices.ContainsFunc(r.Logs, func(l judge.Log) bool { return l.Party == addressee }) {
+		return false // its section already says that its log is missing
+	}
+	hasThird := false
+	for _, v := range r.ConventionVersions() {
+		for _, m := range v.Parties {
+			if p := m.Party; p != sender && p != addressee && !v.Observes(p) && r.KeepsLog(p) {
+				if isWhole(p) {
+					return !isWhole(sender)
+				}
+				hasThird = true
+			}
+		}
+	}
+	return hasThird
 }
 
 // attempt is one party's word that it reached another at Time or, if FailedUntil is set, that it
