@@ -173,3 +173,30 @@ func TestUnpackingHasLimits(t *testing.T) {
 		}
 	}
 }
+
+// Promise: no result rests on an older export while a newer one lies unread beside it. What can hold
+// an export is refused, and every other skipped file is named.
+func TestNothingIsSkippedInSilence(t *testing.T) {
+	story := t.TempDir()
+	writeStoryExports(t, story)
+	good := filesOf(t, filepath.Join(story, "XA"), "XA/")
+	const mail = "From: XB\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n"
+	for _, x := range []struct {
+		packed
+		want    string
+		refused bool
+	}{
+		{packed{"got", []byte("PK\x07\x08PK\x03\x04")}, "split archive", true},
+		{packed{"XB.z02", []byte("the middle")}, "split archive", true},
+		{packed{"XB.ZIP", nil}, "named like an archive", true},
+		{packed{"XB.eml", []byte(mail + "Content-Disposition: attachment; filename=XB.zip\r\n")}, "attachments", true},
+		{packed{"XB/tile/entries/000", nil}, "export.json: is missing", true},
+		{packed{"letter.eml", []byte(mail + "\r\nSir,")}, "letter.eml", false},
+		{packed{"more.zip", zipOf(packed{"XB.gpg", []byte("sealed")})}, filepath.Join("more.zip", "XB.gpg"), false},
+	} {
+		code, _, errs := runCommand("report", inbox(t, append(good, x.packed)...))
+		if (code == 2) != x.refused || !strings.Contains(errs, x.want) {
+			t.Errorf("%s: exit code %d and %q, want %q", x.name, code, errs, x.want)
+		}
+	}
+}

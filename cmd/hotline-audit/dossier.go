@@ -51,7 +51,7 @@ func newDossierCmd(code *int) *cobra.Command {
 			if info, err := os.Stat(r.check); err != nil || info.IsDir() {
 				return r.runAndPrint(cmd, args, code, r.check)
 			}
-			return r.withExports(cmd, []string{r.check}, func(packed *audit.Gathered) error {
+			return r.withGathered(cmd, []string{r.check}, func(packed *audit.Gathered) error {
 				// A dossier keeps its exports two folders down.
 				dir := filepath.Dir(filepath.Dir(packed.Dirs[0]))
 				if !strings.HasPrefix(packed.Rename(dir), r.check) ||

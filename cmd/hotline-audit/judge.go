@@ -51,8 +51,33 @@ func parseConventionID(text string) (id hotline.ID, err error) {
 }
 
 // withExports calls use with the directories of the exports in paths, which may be archives or
-// parent folders.
+// parent folders. It names the skipped files on standard error, because the result must not depend
+// on what lies beside the exports.
 func (in *auditFlags) withExports(cmd *cobra.Command, paths []string, use func(*audit.Gathered) error) error {
+	return in.withGathered(cmd, paths, func(exports *audit.Gathered) error {
+		writeSkipped(cmd.ErrOrStderr(), exports)
+		return use(exports)
+	})
+}
+
+// maxNamedSkipped limits the skipped files that are named.
+const maxNamedSkipped = 20
+
+func writeSkipped(w io.Writer, exports *audit.Gathered) {
+	if len(exports.Skipped) == 0 {
+		return
+	}
+	fmt.Fprintln(w, "NOT READ: these files are no exports. If one holds an export, unpack it and run this again.")
+	for _, name := range exports.Skipped[:min(len(exports.Skipped), maxNamedSkipped)] {
+		fmt.Fprintf(w, "  %s\n", strings.ReplaceAll(hotline.Printable(exports.Rename(name)), "\n", " "))
+	}
+	if more := len(exports.Skipped) - maxNamedSkipped; more > 0 {
+		fmt.Fprintf(w, "  and %d more\n", more)
+	}
+}
+
+// withGathered is withExports for a caller that reports the skipped files itself.
+func (in *auditFlags) withGathered(cmd *cobra.Command, paths []string, use func(*audit.Gathered) error) error {
 	exports, err := audit.Gather(cmd.Context(), paths, in.temp)
 	if err != nil {
 		return err

@@ -84,7 +84,7 @@ func buildDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disc
 	return d, err
 }
 
-// rewordedError is an error whose text names no temporary directory.
+// rewordedError is an error with a text of its own, such as one that names no temporary directory.
 type rewordedError struct {
 	text  string
 	cause error
@@ -249,7 +249,7 @@ func (d *builder) readDisclosures(files []string) error {
 			return err
 		}
 		if given, err = given.Without(d.opt.Withhold, d.opt.DespiteAddresses); err != nil {
-			return export.UnusableErrorf(name, "", "%v", err)
+			return rewordedError{hotline.Printable(fmt.Sprintf("disclosed body %s: %v", name, err)), export.ErrUnusable}
 		}
 		// Parse the reduced disclosure again, so that the dossier's texts show no more than its
 		// file does.
@@ -293,8 +293,8 @@ func (d *builder) writeBodyFiles() error {
 			}
 		} else if a := hotline.FindIPOrHostName(st.Payload); a != "" && !d.opt.DespiteAddresses &&
 			slices.Contains(d.opt.Withhold, hotline.PartObservations) {
-			return fmt.Errorf("%w: %s %s is not sealed and holds %q, which looks like an address: "+
-				"give --despite-addresses if it may be seen", export.ErrUnusable, st.Header.Kind, st.ID.Short(), a)
+			return rewordedError{fmt.Sprintf("%s %s is not sealed and holds %q, which looks like an address: "+
+				"give --despite-addresses if it may be seen", st.Header.Kind, st.ID.Short(), a), export.ErrUnusable}
 		}
 		if err != nil {
 			return fmt.Errorf("%w: the body of statement %s: %w", export.ErrUnusable, st.ID.Short(), err)

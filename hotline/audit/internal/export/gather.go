@@ -1,13 +1,16 @@
 package export
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -126,8 +129,8 @@ func (s *search) add(name string, kind fs.FileMode, at place) error {
 }
 
 func (s *search) addFolder(dir string, at place) error {
-	// A folder with a checkpoint is an export too, though a damaged one.
-	for _, name := range []string{FileHead, FileCheckpoint} {
+	// A folder with any other part of an export is one too, though a damaged one.
+	for _, name := range []string{FileHead, FileCheckpoint, FilePair, FileCase, filepath.Join("tile", "entries")} {
 		if _, err := os.Lstat(filepath.Join(dir, name)); err == nil {
 			return s.addExport(dir)
 		}
@@ -150,7 +153,8 @@ func (s *search) addFolder(dir string, at place) error {
 	return nil
 }
 
-// addFile unpacks and searches an archive. Any other file, such as a covering letter, is skipped.
+// addFile unpacks and searches an archive. It refuses what can hold an export in a form that it
+// cannot read, and skips any other file, such as a covering letter.
 func (s *search) addFile(name string, at place) error {
 	f, err := os.Open(name)
 	if err != nil {
@@ -163,6 +167,12 @@ func (s *search) addFile(name string, at place) error {
 	}
 	format := formatOf(f)
 	switch {
+	case format == split || format == notPacked && splitPart.MatchString(name):
+		return UnusableErrorf(name, "", "is a part of a split archive: unpack it first, and take the parts out")
+	case format == notPacked && archiveName.MatchString(name):
+		return UnusableErrorf(name, "", "is named like an archive, but is empty or damaged: ask for it again")
+	case format == notPacked && mailName.MatchString(name) && mayHaveAttachments(f):
+		return UnusableErrorf(name, "", "is a mail with attachments: save them, and take the mail out")
 	case format == notPacked || at.depth > 0 && isOfficeDocument(name):
 		s.Skipped = append(s.Skipped, name)
 		return nil
@@ -181,6 +191,24 @@ func (s *search) addFile(name string, at place) error {
 		return UnusableErrorf(name, "", "%v", err)
 	}
 	return s.addFolder(dir, place{nesting: at.nesting + 1, allowance: at.allowance})
+}
+
+// Names of files that can hold an export although their first bytes don't say so. Skipping one
+// could leave an older export in the place of a newer one.
+var (
+	splitPart   = regexp.MustCompile(`(?i)\.(z\d\d+|(zip|7z|tar|gz|tgz)\.\d+)$`)
+	archiveName = regexp.MustCompile(`(?i)\.(zip|tar|gz|tgz|bz2|xz|zst|7z|rar)$`)
+	mailName    = regexp.MustCompile(`(?i)\.(eml|mbox|msg)$`)
+	attachment  = regexp.MustCompile(`(?i)filename|application/|__attach_`)
+)
+
+// maxLetter is the size of the largest mail that is searched for attachments, in bytes.
+const maxLetter = 1 << 20
+
+func mayHaveAttachments(mail io.Reader) bool {
+	text, err := io.ReadAll(io.LimitReader(mail, maxLetter+1))
+	// Outlook writes the names of a mail's parts in UTF-16.
+	return err != nil || len(text) > maxLetter || attachment.Match(bytes.ReplaceAll(text, []byte{0}, nil))
 }
 
 // isOfficeDocument reports whether a file is a letter or table, which is a zip archive too.

@@ -57,6 +57,7 @@ const (
 	zipped
 	tarred
 	gzipped
+	split // the first part of a split zip archive
 	otherwisePacked
 )
 
@@ -68,6 +69,8 @@ func formatOf(f io.ReaderAt) packing {
 	switch {
 	case begins("PK\x03\x04"):
 		return zipped
+	case begins("PK\x07\x08"), begins("PK00PK"):
+		return split
 	case begins("\x1f\x8b"):
 		return gzipped
 	case string(head[257:262]) == "ustar":
