@@ -192,6 +192,9 @@ func (s *Composer) Check(ctx context.Context, m *Message) (*Check, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := checkAnswerIsOwed(known.Case, m); err != nil {
+		return nil, err
+	}
 	if m.TLP == m.defaultTLP {
 		m.setDefaultTLP(known.Label(m.TLP, bodies...))
 	}

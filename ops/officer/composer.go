@@ -137,6 +137,9 @@ func (s *Composer) fill(ctx context.Context, f *Form, subjectID string, a Answer
 	if err := errors.Join(f.fillHeader(m, a), a.checkTimes(s.Time())); err != nil {
 		return nil, err
 	}
+	if m.asked != nil && m.Status != m.askedStatus {
+		m.addRemark("adopted-status", "status", m.askedStatus.String(), "own", m.Status.String())
+	}
 	if int(m.TLP) > len(labels) {
 		return nil, invalidChoiceError("tlp", a.Text("tlp"), labels)
 	}

@@ -112,7 +112,7 @@ func (s *Composer) adoptInquiry(ctx context.Context, m *Message, inquiryID strin
 		return err
 	}
 	m.Hit = sensor.FromInquiry(st.Header.From, st.ID, v.Item.Time, q, territory)
-	m.asked = q
+	m.asked, m.askedStatus = q, st.Header.Status
 	m.Status, m.TLP = st.Header.Status, policy.StricterTLP(st.Header.TLP, hotline.TLPAmber)
 	return nil
 }

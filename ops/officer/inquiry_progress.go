@@ -84,7 +84,9 @@ func (s *Reader) nextStepAsAsker(ctx context.Context, q *inquiry) (*view.Step, e
 	list := q.progress()
 	for _, x := range list {
 		if x.Final && x.Traffic != hotline.TrafficEnded {
-			return confirmStep("confirm", q, x.Party, "ended|continues"), nil
+			step := confirmStep("confirm", q, x.Party, "ended|continues")
+			step.Told = x.Traffic == hotline.TrafficContinues
+			return step, nil
 		}
 	}
 	return stepIfReplyOutstanding(q.ID, list), nil

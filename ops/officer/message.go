@@ -48,6 +48,7 @@ type Message struct {
 	toAll bool              // the officer addressed Everybody instead of naming parties
 	head  *hotline.PeerHead // head of the addressee's log; if nil, Prepare asks the group
 
+	askedStatus  hotline.Status  // the status of the inquiry in asked
 	asked        hotline.Body    // the inquiry that a detection adopts, or nil
 	victimBodies []victimBody    // one body for each victim; if set, these are sent instead of Body
 	undated      reading.Undated // the rows whose time was not observed

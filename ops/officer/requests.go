@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -229,6 +230,29 @@ func (s *Composer) completeInquiryOrReply(ctx context.Context, m *Message, a Ans
 	}
 	if m.Confirms != 0 && m.Re == nil {
 		return SayWrong("re", "not-own-inquiry")
+	}
+	return nil
+}
+
+// checkAnswerIsOwed refuses an answer to a request that is retracted or has its final answer. The
+// ledger would do so too, but only after a second officer has been called.
+func checkAnswerIsOwed(c *history.Case, m *Message) error {
+	if m.Kind != hotline.KindReply && m.Kind != hotline.KindAssistanceResponse || m.Re == nil {
+		return nil
+	}
+	request, last := c.Find(*m.Re), c.FinalAnswer(m.Kind, *m.Re)
+	if request == nil || request.From == c.Self {
+		return nil
+	}
+	id := request.ID.Short()
+	switch {
+	case c.Retracted(request):
+		return Say(hotline.CodeNotOwed, "hotline send text says it in your words", "request-retracted",
+			"party", request.From, "id", id)
+	case last != nil:
+		answer := last.ID.Short()
+		return Say(hotline.CodeNotOwed, "hotline send text --to "+string(request.From)+" --re "+id+" adds to it; "+
+			"hotline retract "+answer+" takes it back", "answered", "id", id, "answer", answer)
 	}
 	return nil
 }

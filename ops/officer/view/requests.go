@@ -48,6 +48,7 @@ type Step struct {
 	Command string        `json:"command"`
 	Form    hotline.Kind  `json:"-"` // the form that takes the step; 0 for waiting
 	About   hotline.ID    `json:"-"` // the statement that Form is about
+	Told    bool          `json:"-"` // of confirm: we have said that the traffic continues
 }
 
 // addRequestCodes adds the requests, outcomes, confirmation and duty of a header.
@@ -127,7 +128,11 @@ func (p *Fields) AddRequests(r *Requests) *Fields {
 
 // NextActionText returns the next step as a sentence.
 func (p *Formatter) NextActionText(s *Step) string {
-	return p.Say("step-"+s.Do, "party", string(s.Party))
+	do := s.Do
+	if s.Told {
+		do = "confirm-end"
+	}
+	return p.Say("step-"+do, "party", string(s.Party))
 }
 
 // OutcomesAsText returns outcomes and a confirmation in words. It is the text of a statement to

@@ -37,6 +37,17 @@ func (c *Case) Progress(inquiry *hotline.Statement) []Progress {
 	return list
 }
 
+// FinalAnswer returns our standing final answer of a kind to a request, or nil.
+func (c *Case) FinalAnswer(kind hotline.Kind, request hotline.ID) *Entry {
+	for _, e := range c.Entries {
+		if e.Kind == kind && e.From == c.Self && e.Code == "" && e.Re != nil && *e.Re == request &&
+			e.Statement != nil && e.Statement.Header.Disposition.Concludes() && !c.Retracted(e) {
+			return e
+		}
+	}
+	return nil
+}
+
 // update applies the next reply or confirmation (SPEC §6.17 rules 2 and 5).
 func (x *Progress) update(e *Entry) {
 	h := &e.Statement.Header
