@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
 )
 
 func newConventionCmd(a *app) *cobra.Command {
@@ -267,6 +268,11 @@ func (f *conventionOutputFlags) writeDocument(d *ceremony.ConventionDraft, draft
 	before, err := verifyEarlierVersions(f.before)
 	if err != nil {
 		return "", err
+	}
+	if before == nil && d.Convention.Version > 1 && len(d.Missing()) == 0 {
+		return "", officer.Refuse(hotline.CodeNeed, "name their folder: hotline convention finish "+strict.Shell(draft)+" --before DIR",
+			"%s has every signature, but no document was written: version %d needs the versions before it",
+			draft, d.Convention.Version)
 	}
 	c, err := d.Finish(before)
 	if err != nil {

@@ -29,7 +29,11 @@ func Articles(b *codebook.Book, c *hotline.Convention) []Article {
 	}
 	w.add("clocks")
 	w.add("assess", "span", w.span(t.Assess))
-	w.add("questions", "count", w.count(t.Threshold))
+	if t.Threshold == 0 {
+		w.add("questions-open")
+	} else {
+		w.add("questions", "count", w.count(t.Threshold))
+	}
 	w.addAgreedTexts(c, c.Questions, func(t *hotline.Translation) []string { return t.Questions })
 	w.add("always")
 	w.addAgreedTexts(c, c.Always, func(t *hotline.Translation) []string { return t.Always })

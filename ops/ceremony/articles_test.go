@@ -106,3 +106,12 @@ func TestAmendmentNamesAReplacedRoot(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a threshold of 0 cannot be read as a duty to notify every case.
+func TestNoThresholdSaysThatAnswersDecideNothing(t *testing.T) {
+	c := hotlinetest.Draft(hotlinetest.Terms("crisis"), hotlinetest.NewParty("XA", "seed"), hotlinetest.NewParty("XB", "seed"))
+	c.Terms.Threshold = 0
+	if text := fmt.Sprint(ceremony.Articles(codebook.Open(codebook.English), c)); !strings.Contains(text, "do not decide") {
+		t.Error(text)
+	}
+}
