@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/recovery"
 )
 
@@ -119,7 +120,7 @@ func TestLateReceiptOfALostLogEndsNoDelivery(t *testing.T) {
 
 	order, page := recovery.Order{NoBackup: true}, *a.page
 	last := a.recover(t, order, recovery.NeedsRoot).LargestHead()
-	page.Number, page.Generation = 2, 2
+	page.Number, page.Generation, page.Issued = 2, 2, now()
 	page.Closed = &hotline.ClosedLog{Size: last.Size, Root: hotline.ID(last.Root)}
 	w.write("directory-XA-2.cbor", a.SignDirectory(&page))
 	a.recover(t, order, recovery.Opened)
@@ -129,6 +130,15 @@ func TestLateReceiptOfALostLogEndsNoDelivery(t *testing.T) {
 	}
 	w.startAll(a)
 	until(t, "the text in the new generation", func() bool { return a.hasDuty(t, text.ID) })
+
+	// A new leader delivers again whatever is not acknowledged, but the loss took only the first text.
+	seen, later := b.watch(t, 0), b.Text(now(), "XA", "after the recovery")
+	b.submit(t, 0, later)
+	wait(t, seen, hasEvent(desk.EventSettled, later))
+	a.stop(t, 0)
+	b.stop(t, 0)
+	b.nodes[0] = w.start(b.cfgs[0])
+	awaitFindingText(t, b.nodes[0], ready.PeerLostLog, "delivered again: 1")
 }
 
 // Promise: a recovery waits for a party that does not answer, and goes on in the same generation

@@ -40,10 +40,17 @@ type redelivery struct {
 	refused           []hotline.ID
 }
 
-func (r *redelivery) setProgress(firstOfGeneration *hotline.SignedDirectory, statementsLeft int, refused []hotline.ID) {
+// setProgress counts the statements that the loss may have taken. Later ones are delivered again
+// too, in case the directory's date is wrong, but are no reason for an alarm.
+func (r *redelivery) setProgress(firstOfGeneration *hotline.SignedDirectory, left []ledger.Sent, refused []hotline.ID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.firstOfGeneration, r.waiting, r.refused = firstOfGeneration, statementsLeft, refused
+	r.firstOfGeneration, r.waiting, r.refused = firstOfGeneration, 0, refused
+	for i := range left {
+		if left[i].Time <= firstOfGeneration.Issued {
+			r.waiting++
+		}
+	}
 }
 
 func (x *sender) redeliver() {
@@ -100,7 +107,7 @@ func (x *sender) redeliverAll(firstOfGeneration *hotline.SignedDirectory, list [
 	}
 	var refused []hotline.ID
 	for {
-		x.redelivery.setProgress(firstOfGeneration, len(list), refused)
+		x.redelivery.setProgress(firstOfGeneration, list, refused)
 		reachable := true
 		list = slices.DeleteFunc(list, func(o ledger.Sent) bool {
 			if !reachable {
@@ -113,7 +120,7 @@ func (x *sender) redeliverAll(firstOfGeneration *hotline.SignedDirectory, list [
 			reachable = out != link.Failed
 			return out == link.Receipted || out == link.Refused
 		})
-		x.redelivery.setProgress(firstOfGeneration, len(list), refused)
+		x.redelivery.setProgress(firstOfGeneration, list, refused)
 		if len(list) == 0 || !sleep.For(x.pool.ctx, redeliverPause) {
 			return
 		}
