@@ -52,7 +52,7 @@ func (n *Node) initLeader() {
 	n.rotation = &keyring.Rotation{Self: n.cfg.Node, Keys: n.keys, Docs: n.docs, Store: n.store, Group: n.group,
 		Log: n.log, Now: n.now, Lines: n.peers.line.Status, LinkState: n.peers.lines.linkState}
 	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
-		Line: n.peers.line, Log: n.log}
+		Line: n.peers.line, Log: n.log, LacksKeys: n.lacksKeysOfAnotherVoter}
 	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,
 		checker: &n.local.checker, maySign: n.heads.MaySign, anchor: n.local.collector.AnchorForNextStatement}
 	n.commands.tickets = &ticketIndex{store: n.store, keys: n.keys, propose: n.commands.propose,

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -151,6 +152,24 @@ func (n *Node) checkHoldsGroupKeys() error {
 	d := n.docs.OwnDirectory()
 	if err := n.keys.CheckHoldsKeys(keyring.GroupKeyIDs(d)); err != nil {
 		return fmt.Errorf("the group's keys in %s differ from those in directory %d: %w", n.cfg.Keys.Dir, d.Number, err)
+	}
+	return nil
+}
+
+// lacksKeysOfAnotherVoter returns the error of checkHoldsGroupKeys if another voter could do
+// better. Otherwise the lead would only go round.
+func (n *Node) lacksKeysOfAnotherVoter() error {
+	err := n.checkHoldsGroupKeys()
+	if err == nil {
+		return nil
+	}
+	var voters []string
+	n.store.View(func(s *ledger.State) { voters = slices.Clone(s.Voters()) })
+	lacks := func(f ready.Finding) bool { return f.Code == ready.WrongKeys }
+	for _, x := range n.local.poller.Reports() {
+		if x.Name != n.cfg.Node && x.Silent == 0 && slices.Contains(voters, x.Name) && !slices.ContainsFunc(x.Faults, lacks) {
+			return err
+		}
 	}
 	return nil
 }

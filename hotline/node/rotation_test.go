@@ -105,6 +105,32 @@ func TestRotationLeavesNothingStuckOrUnreadable(t *testing.T) {
 	})
 }
 
+// Promise: a node that lacks the group's keys leaves the lead to one that has them.
+func TestLeaderWithoutKeysHandsOver(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		w.ready()
+		a := w.parties["XA"]
+		d, give := a.nextKeys(t)
+		for i := range a.nodes {
+			give(i)
+		}
+		a.publish(t, a.SignDirectory(d))
+		a.stop(t, 0)
+		for _, purpose := range []string{keys.PurposeLog, keys.PurposeService} {
+			if err := os.Remove(filepath.Join(a.cfgs[0].Keys.Dir, "next-"+purpose+".key")); err != nil {
+				t.Fatal(err)
+			}
+		}
+		a.nodes[0] = w.start(a.cfgs[0])
+		a.lead(t, 0, 1, 2)
+		seen, text := a.watch(t, 1), a.Text(now(), "XB", "words")
+		a.submit(t, 1, text)
+		wait(t, seen, hasEvent(desk.EventSettled, text))
+	})
+}
+
 // Promise: after both parties have changed keys, the group's own statements still go out and are
 // read, and a desk that missed the change gets the retired key that verifies them.
 func TestAutomaticAlertAfterRotation(t *testing.T) {

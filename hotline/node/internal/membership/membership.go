@@ -33,6 +33,8 @@ type Manager struct {
 	Roster *roster.Tracker
 	Line   *link.Line
 	Log    *slog.Logger
+	// LacksKeys returns an error if this node lacks the group's keys and another voter has them.
+	LacksKeys func() error
 }
 
 // Run works while this node leads. It reconciles the members with the directory, records the
@@ -58,6 +60,9 @@ const handOverPause = 30 * time.Second
 // whyUnfitToLead says why another node should lead, or returns "".
 func (m *Manager) whyUnfitToLead() string {
 	if err := m.Store.Complete(); err != nil {
+		return err.Error()
+	}
+	if err := m.LacksKeys(); err != nil {
 		return err.Error()
 	}
 	if m.Group.IsClockWrong() {
