@@ -79,7 +79,7 @@ func newNodeStartCmd(a *app) *cobra.Command {
 		Short: "Check the folder of a node on its machine, and start the node",
 		Long: "DIR is the folder of a node that hotline setup has filled. Where systemd runs, the folder becomes /etc/hotline/NAME and the node the\n" +
 			"service hotlined@NAME; this needs root. Elsewhere the node runs in the folder, as a process of this user that outlives the terminal.\n" +
-			"A node that runs already stays as it is.",
+			"Secrets that are open to other users are closed. A node that runs already goes on running.",
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().BoolVar(&newGroup, "new-group", false,

@@ -124,6 +124,7 @@ func newCheckCmd(path *string) *cobra.Command {
 			}
 			if !service.Inside() {
 				packaged.warnAboutServiceAccess(c.OutOrStdout(), cfg, file)
+				warnAboutOpenSecrets(c.OutOrStdout(), cfg, file)
 			}
 			if done, err := packaged.runAsService(c, cfg, file, serviceRun{args: []string{"check"}, needs: nodeNeeds}); done {
 				return err

@@ -8,11 +8,13 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 
 	"example.org/hotline/cmd/hotlined/internal/service"
+	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/strict"
 )
@@ -211,6 +213,31 @@ func (l systemdLayout) warnAboutServiceAccess(out io.Writer, cfg *config.Config,
 		report(top, read)
 	}
 	report(cfg.Data, readWrite)
+}
+
+// warnAboutOpenSecrets names the keys and credentials to which other users have access. The node
+// starts with them all the same: systemd hands it a closed copy of each credential.
+func warnAboutOpenSecrets(out io.Writer, cfg *config.Config, path string) {
+	var open []string
+	note := func(name string) {
+		if info, err := os.Stat(name); err == nil && info.Mode().Perm()&0o077 != 0 && !slices.Contains(open, name) {
+			open = append(open, name)
+		}
+	}
+	folder, _ := filepath.Abs(filepath.Dir(path)) // the configuration was read from there
+	for _, n := range credentialNeeds(secretsOf(cfg), folder) {
+		note(n.Path)
+	}
+	_ = fs.WalkDir(os.DirFS(cfg.Keys.Dir), ".", func(name string, _ fs.DirEntry, _ error) error {
+		if filepath.Ext(name) == ceremony.KeyExt {
+			note(filepath.Join(cfg.Keys.Dir, name))
+		}
+		return nil // the check of the keys reports files that it cannot read
+	})
+	if len(open) > 0 {
+		fmt.Fprintf(out, "warning: secrets are open to other users of this machine: %s: "+
+			"run chmod 600 on them, or hotline node start %s\n", strings.Join(open, ", "), strict.Shell(folder))
+	}
 }
 
 // firstInaccessibleFile returns the first file in a tree whose mode denies the user the needed

@@ -31,7 +31,7 @@ func readFile(t *testing.T, path string) string {
 }
 
 // Promise: check and restore work in a shell on a node whose secrets are credentials of its
-// service.
+// service, and check names secrets that other users can read.
 func TestCredentialsOutsideTheService(t *testing.T) {
 	t.Setenv("CREDENTIALS_DIRECTORY", "")
 	path := prepared(t)
@@ -56,6 +56,16 @@ func TestCredentialsOutsideTheService(t *testing.T) {
 	expect("manifest", "restore", "--from", t.TempDir()) // the keys are open by then
 	writeFile(t, filepath.Join(folder, "hook"), "whsec_"+strings.Repeat("A", 32))
 	expect("people are woken by hook", "check")
+	for _, secret := range []string{filepath.Join(folder, "hook"), filepath.Join(cfg.Keys.Dir, "log.key")} {
+		if err := os.Chmod(secret, 0o755); err != nil {
+			t.Fatal(err)
+		}
+		expect(secret, "check")
+		expect("open to other users", "check")
+		if err := os.Chmod(secret, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
 	expect("start the service with systemctl", "run") // root's files would stop the service later
 }
 

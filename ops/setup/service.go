@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/ops/ceremony"
@@ -66,6 +68,9 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 			return err
 		}
 	}
+	if cfg, err := config.Load(filepath.Join(dir, ConfigFile)); err == nil { // or else hotlined check says why
+		n.warnOf(n.closeSecrets(dir, cfg))
+	}
 	// No second chown is needed: hotlined makes the service user the owner of what it writes.
 	if err := n.checkFolderAndInitGroup(ctx, dir); err != nil {
 		return err
@@ -73,8 +78,12 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	if first {
 		n.sendTestPages(ctx, cfg, dir)
 	}
-	if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); err != nil {
-		return fmt.Errorf("systemctl enable --now %s: %s", unit, strings.TrimSpace(string(out)))
+	began := time.Now()
+	if out, err := exec.CommandContext(ctx, "systemctl", "enable", "--now", unit).CombinedOutput(); ctx.Err() != nil {
+		return errStartInterrupted
+	} else if err != nil {
+		return fmt.Errorf("systemctl enable --now %s: %s", unit,
+			cmp.Or(lastErrorInJournal(ctx, unit, began), strings.TrimSpace(string(out))))
 	}
 	if cfg, err = config.Load(filepath.Join(dir, ConfigFile)); err != nil {
 		return err
@@ -85,6 +94,20 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 	n.Tell("    node %s runs as the service %s: systemctl status %s, journalctl -u %s", cfg.Node, unit, unit, unit)
 	return nil
 }
+
+// lastErrorInJournal returns the error with which hotlined has ended since a time, or "". systemctl
+// itself only says that the unit failed.
+func lastErrorInJournal(ctx context.Context, unit string, since time.Time) string {
+	ctx, cancel := context.WithTimeout(ctx, journalTimeout)
+	defer cancel()
+	_ = exec.CommandContext(ctx, "journalctl", "--sync").Run() // without it the line may only be missing
+	out, _ := exec.CommandContext(ctx, "journalctl", "--quiet", "--unit", unit, "--identifier", "hotlined",
+		"--priority", "err", "--since", fmt.Sprintf("@%d", since.Unix()), "--output", "cat").Output()
+	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
+	return lines[len(lines)-1]
+}
+
+const journalTimeout = 30 * time.Second
 
 // addDocumentsOfRecovery gives a service whose folder has outlived its data the documents with
 // which the data was recovered. Without them it would not know its own new generation.

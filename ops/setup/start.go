@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,6 +22,7 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 )
 
@@ -73,6 +75,8 @@ type Node struct {
 	Program  string // path of hotlined; by default it is found next to this program, or in PATH
 	NewGroup bool   // set for the first start of a group of several nodes
 	Tell     func(format string, args ...any)
+
+	runs bool // the node answered before this start, so it has founded its group or needs none
 }
 
 // Files of a node that runs in its folder, without systemd.
@@ -86,7 +90,7 @@ const startTimeout = 2 * time.Minute
 
 // Start checks the folder, starts the node, and waits until the node is healthy. With systemd the
 // node becomes the service hotlined@NAME; elsewhere it runs as a process of this user. A node that
-// runs already stays as it is.
+// runs already goes on running. Secrets that are open to other users are closed in any case.
 func (n *Node) Start(ctx context.Context) error {
 	cfg, err := config.Load(filepath.Join(n.Dir, ConfigFile))
 	if err != nil {
@@ -104,9 +108,11 @@ func (n *Node) Start(ctx context.Context) error {
 			cfg.Metrics.Listen, cfg.Node)
 	}
 	if answer == nil {
+		n.warnOf(n.closeSecretsOfRunningNode(cfg))
 		n.Tell("    node %s runs already", cfg.Node)
 		return nil
 	}
+	n.runs = waits
 	if n.Program == "" {
 		if n.Program, err = findDaemon(); err != nil {
 			return err
@@ -115,15 +121,14 @@ func (n *Node) Start(ctx context.Context) error {
 	if managed, err := exists(packaged.systemd); err != nil || managed {
 		return errors.Join(err, n.startService(ctx, cfg, packaged))
 	}
+	first := hasNeverRun(cfg)
+	if err = n.closeSecrets(n.Dir, cfg); err != nil && first {
+		return err
+	}
+	n.warnOf(err)
 	if waits {
 		n.Tell("    node %s runs already, and waits: %v", cfg.Node, answer)
 		return nil
-	}
-	first := hasNeverRun(cfg)
-	if first {
-		if err := n.closeSecrets(cfg); err != nil {
-			return err
-		}
 	}
 	if err := n.checkFolderAndInitGroup(ctx, n.Dir); err != nil {
 		return err
@@ -171,10 +176,12 @@ func findDaemon() (string, error) {
 	return path, nil
 }
 
+var errStartInterrupted = officer.Refuse(officer.CodeStopped, "run the same command again", "the start was interrupted")
+
 // checkFolderAndInitGroup has hotlined check the folder and, if requested, declare a new group.
 func (n *Node) checkFolderAndInitGroup(ctx context.Context, dir string) error {
 	verbs := []string{"check"}
-	if n.NewGroup {
+	if n.NewGroup && !n.runs {
 		verbs = append(verbs, "found")
 	}
 	for _, verb := range verbs {
@@ -182,10 +189,13 @@ func (n *Node) checkFolderAndInitGroup(ctx context.Context, dir string) error {
 		cmd.Env = append(os.Environ(), "CREDENTIALS_DIRECTORY="+dir)
 		out, err := cmd.CombinedOutput()
 		text := strings.TrimSpace(string(out))
+		if ctx.Err() != nil {
+			return errStartInterrupted
+		}
 		// With 1, check has found something that the service lacks but can start without, such as a
 		// sensor's file. Receiving warnings comes first.
 		if err != nil && (verb != "check" || cmd.ProcessState.ExitCode() != 1) {
-			return fmt.Errorf("hotlined %s: %s", verb, text)
+			return fmt.Errorf("hotlined %s: %s", verb, cmp.Or(text, err.Error()))
 		}
 		n.Tell("    %s", strings.ReplaceAll(text, "\n", "\n    "))
 	}
