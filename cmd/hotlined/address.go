@@ -122,6 +122,24 @@ func printAddresses(out io.Writer, cfg *config.Config, name string) error {
 	return nil
 }
 
+// warnOfLaterAddresses says what a recovery undoes without a trace, and prints the result: only the
+// lost nodes knew of a later change, and a page to an old address still succeeds.
+func warnOfLaterAddresses(out io.Writer, cfg *config.Config) {
+	fmt.Fprintln(out, "Officers are paged as the backup and this configuration say. An address that was changed later "+
+		"is the old one again: compare these with today's, and correct them with hotlined address once the node runs.")
+	if err := printAddresses(out, cfg, ""); err != nil {
+		fmt.Fprintf(out, "warning: the addresses cannot be read: %v\n", err)
+	}
+}
+
+// withoutPageChannels returns cfg for a command that wakes nobody, and so must not wait for the
+// channels' secrets.
+func withoutPageChannels(cfg *config.Config) *config.Config {
+	quiet := *cfg
+	quiet.Pages = nil
+	return &quiet
+}
+
 // usePagedOfficers gives cfg the addresses with which the node pages, and says where they differ
 // from the file, so that nobody edits it in vain.
 func usePagedOfficers(out io.Writer, cfg *config.Config) {

@@ -95,14 +95,19 @@ func wantBackups(t *testing.T, n int) {
 
 // Promise: a node is backed up without a key, and a limited number of backups stay. After the loss
 // of everything else, the kit, those backups and the root key bring the party back, and people are
-// told how old the backup is.
+// told how old the backup is, and at which addresses officers are paged from now on.
 func TestRecoveryFromKitAndBackup(t *testing.T) {
 	t.Chdir(t.TempDir())
 	setUpParties(t)
 	const backup = "backup --config XA/XA-1/hotlined.toml --to backups --keep 2"
 	wantOutput(t, backup, exitStopped, "the node does not run")
 	wantOutput(t, backup+" --keep 0", exitUsage, "at least 1")
+	for _, path := range []string{"XA/XA-1/hotlined.toml", "XA/recovery-kit/XA-1/hotlined.toml"} {
+		writeFile(t, path, strings.Replace(readFile(t, path), "page = []", "", 1)+
+			"\n[[page]]\nname = 'sms'\nkind = 'command'\nargv = ['/bin/true']\n")
+	}
 	stop := runUntilBackedUp(t, "XA/XA-1/hotlined.toml")
+	wantOutput(t, "address XA-R1 sms=4711 --config XA/XA-1/hotlined.toml", exitOK, "sms=4711")
 	if err := os.Remove("XA/XA-1/passphrase"); err != nil {
 		t.Fatal(err)
 	}
@@ -120,14 +125,15 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	dated := fmt.Sprintf("as of %d-", time.Now().UTC().Year())
-	wantOutput(t, "restore --config kit/XA-1/hotlined.toml --from backups/XA-1", exitOK, dated, "suspended later")
+	wantOutput(t, "restore --config kit/XA-1/hotlined.toml --from backups/XA-1", exitOK, dated, "suspended later",
+		"changed later", "sms=4711")
 	const again = "recover --config kit/XA-1/hotlined.toml --documents kit/public --wait 1ms"
 	wantOutput(t, again+" --from backups/XA-1", exitStopped, dated, "suspended later", "no answer from XB")
 	if _, err := newCeremony("kit", setup.Answers{RootKey: "root.key"}).CloseLog("recovery-XA.json",
 		[]hotline.Party{"XB"}); err != nil {
 		t.Fatal(err)
 	}
-	wantOutput(t, again, exitOK, "Generation 2 begins")
+	wantOutput(t, again, exitOK, "Generation 2 begins", "changed later", "sms=4711", "hotlined test-page")
 	runUntilBackedUp(t, "kit/XA-1/hotlined.toml")
 	for range 2 {
 		wantOutput(t, "backup --config kit/XA-1/hotlined.toml --to backups --keep 1", exitOK, "the restore is tested")

@@ -149,18 +149,18 @@ func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, prog
 	if j.order.Wait <= 0 {
 		return errors.New("--wait must be a time such as 30s or 10m")
 	}
-	j.cfg.Pages = nil // the command wakes no one, so it must not wait for the channels' secrets
-	if err := redirectCredentialsToFiles(j.cfg, j.path); err != nil {
+	quiet := withoutPageChannels(j.cfg)
+	if err := redirectCredentialsToFiles(quiet, j.path); err != nil {
 		return err
 	}
-	pass, err := readPassphrase(j.cfg.Keys.Passphrase)
+	pass, err := readPassphrase(quiet.Keys.Passphrase)
 	if err != nil {
 		return err
 	}
 	j.order.Asking = func() { fmt.Fprintf(progress, "The other parties have up to %v to answer.\n", j.order.Wait) }
 	// files written as root must be handed to the service's user even after a failure
 	var failed error
-	err = packaged.writeDataAndChown(j.cfg, func(cfg *config.Config) error {
+	err = packaged.writeDataAndChown(quiet, func(cfg *config.Config) error {
 		if r.Stage, r.Record, failed = node.Recover(ctx, cfg, j.order, pass); isFileMissing(cfg.Data) {
 			return failed
 		}
@@ -227,6 +227,9 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 		"hotlined keys add FOLDER):", "hotlined recover --join --documents PUBLIC"}
 	check := step{"When all nodes run, check the party:",
 		"hotlined ready --config " + strict.Shell(j.installedConfigPath())}
+	pages := step{"Set each address again that was changed after the backup (hotlined address OFFICER CHANNEL=ADDRESS). " +
+		"Then send a TEST, and ask each officer whether it came:",
+		"hotlined test-page --config " + strict.Shell(j.installedConfigPath())}
 	file := strict.Shell(filepath.Base(r.File))
 	sign := []step{
 		{"Carry " + r.File + " to the root key, and run in the party's folder:", "hotline recover sign " + file},
@@ -236,7 +239,7 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 	case recovery.Joining:
 		return []step{start, check}
 	case recovery.Resumed:
-		return []step{start, join, check}
+		return []step{start, join, pages, check}
 	case recovery.NeedsRoot:
 		return sign
 	case recovery.Waiting:
@@ -263,7 +266,7 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 		list = append(list, step{"The authority submits the ladder's file. If the party never had one, run " +
 			"hotlined recover --no-ladder here instead:", "hotline ladder submit FILE"})
 	}
-	return append(list, check, step{"Take a backup of the new generation, unless the packaged timer does:",
+	return append(list, pages, check, step{"Take a backup of the new generation, unless the packaged timer does:",
 		"hotline backup DIR"})
 }
 
@@ -291,6 +294,9 @@ func (r *recoverResult) print(w io.Writer, cfg *config.Config) {
 		}
 	case recovery.Joining:
 		fmt.Fprintf(w, "%s will join the node that has recovered.\n", cfg.Node)
+	}
+	if r.Stage == recovery.Resumed || r.Stage == recovery.Opened {
+		warnOfLaterAddresses(w, cfg)
 	}
 	for i, s := range r.Next {
 		fmt.Fprintf(w, "\n%d. %s\n\n    %s\n", i+1, s.Text, s.Command)

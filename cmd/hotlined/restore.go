@@ -39,11 +39,11 @@ func newRestoreCmd(path *string) *cobra.Command {
 }
 
 func restoreFromBackup(out io.Writer, path, from string) error {
-	cfg, path, err := packaged.findAndLoadConfig(path)
+	whole, path, err := packaged.findAndLoadConfig(path)
 	if err != nil {
 		return err
 	}
-	cfg.Pages = nil // a restore wakes nobody, so it must not wait for the channels' secrets
+	cfg := withoutPageChannels(whole)
 	if err := redirectCredentialsToFiles(cfg, path); err != nil {
 		return err
 	}
@@ -62,6 +62,7 @@ func restoreFromBackup(out io.Writer, path, from string) error {
 	fmt.Fprintf(out, "%s holds %d entries of %s, root %s; the node signs after every other party has reported which entries of this log it holds\n",
 		cfg.Data, b.Manifest.Size, b.Manifest.Party, hotline.ID(b.Manifest.Root).Short())
 	warnOfLaterSuspensions(out, b.AsOf)
+	warnOfLaterAddresses(out, whole)
 	packaged.warnAboutServiceAccess(out, cfg, path)
 	return nil
 }
