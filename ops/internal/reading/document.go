@@ -318,8 +318,9 @@ func (d *document) add(r record, text string) {
 }
 
 func (d *document) keep(r *record) {
-	r.packet.readText(r.text)
-	r.way |= waysInText(r.text)
+	own := cmp.Or(r.ownText, r.text)
+	r.packet.readText(own)
+	r.way |= waysInText(own)
 	d.newest = map[netip.Addr]bool{}
 	for _, e := range slices.Concat(r.sources, r.targets) {
 		d.newest[e.addr] = true
@@ -330,8 +331,14 @@ func (d *document) keep(r *record) {
 // blockLine matches a line with one name and its value.
 var blockLine = regexp.MustCompile(`^([\pL@_][\pL\d ()+/._-]{0,40}?)\s*(?::\s+|:|\t|=|\s{2,})\s*(\S.*)$`)
 
+// kibanaLine matches a name and its value in Kibana's view of one document.
+var kibanaLine = regexp.MustCompile(`^(?:@timestamp|[a-z]+(?:\.[a-z_]+)+) [^\s:=]`)
+
 // readBlockLine reads a line of a form that has one value on each line.
 func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
+	if kibanaLine.MatchString(line) {
+		line = strings.Replace(line, " ", ": ", 1)
+	}
 	m := blockLine.FindStringSubmatch(line)
 	if m == nil {
 		return false, nil

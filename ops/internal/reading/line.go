@@ -110,10 +110,8 @@ type token struct {
 
 func (d *document) parseLine(line string) (*lineRecord, *Problem) {
 	r := new(lineRecord)
-	setAside := func(text string) string {
-		r.aside, r.wordy = append(r.aside, text), true
-		return " "
-	}
+	line = r.withoutCymruExtras(r.withoutClientsText(line))
+	r.ownText = line
 	if m := flagsAfterPorts.FindStringSubmatch(line); m != nil {
 		r.packet.flags = flagsOfLetters(m[1])
 	}
@@ -121,11 +119,14 @@ func (d *document) parseLine(line string) (*lineRecord, *Problem) {
 	line = ciscoICMP.ReplaceAllStringFunc(line, func(text string) string {
 		m := ciscoICMP.FindStringSubmatch(text)
 		arrow := map[string]string{"Built inbound": " -> ", "Built outbound": " <- ", "Teardown": " <-> "}[m[1]]
-		return setAside(m[4]) + "ICMP " + m[2] + arrow + m[3] + " "
+		return r.setAside(m[4]) + "ICMP " + m[2] + arrow + m[3] + " "
 	})
-	line = otherPacket.ReplaceAllStringFunc(ruleText.ReplaceAllStringFunc(line, setAside), setAside)
-	line, wrong := r.readNamedValues(d, line)
+	line = otherPacket.ReplaceAllStringFunc(ruleText.ReplaceAllStringFunc(line, r.setAside), r.setAside)
+	line, wrong := withWholePorts(r.withoutQuotations(d, line))
 	if wrong != nil {
+		return nil, wrong
+	}
+	if line, wrong = r.readNamedValues(d, line); wrong != nil {
 		return nil, wrong
 	}
 	found, rest := findAddresses(line)
@@ -197,7 +198,7 @@ func (r *lineRecord) readNamedValues(d *document, line string) (rest string, wro
 }
 
 func (r *lineRecord) readNamedValuesAgain(d *document, line string, comma int) (string, *Problem) {
-	r.record = record{wordy: r.wordy, packet: r.packet, translations: r.translations}
+	r.record = record{wordy: r.wordy, packet: r.packet, translations: r.translations, ownText: r.ownText}
 	return r.readNamedValues(d, line[:comma]+strings.ReplaceAll(line[comma:], ",", " "))
 }
 
@@ -479,7 +480,7 @@ func (r *lineRecord) readNumbers() {
 		port, isPort := Port(t.text)
 		isPort = isPort && t.kind == numberToken && !strings.Contains(t.text, ".")
 		switch m := countWord.FindStringSubmatch(t.text); {
-		case m != nil && r.count == 0 && (before.kind != wordToken || isProtocol(before.text)):
+		case m != nil && r.count == 0 && (before.kind != wordToken || isProtocol(before.text)) && r.standsAlone(i):
 			r.count, _ = parseWholeNumber(m[1]+m[2], 53)
 		case t.kind != numberToken, hasWord(otherUnits, after.text):
 			continue
@@ -512,6 +513,13 @@ func (r *lineRecord) readNumbers() {
 	if len(bare) == 1 {
 		r.guessed |= GuessedPort
 	}
+}
+
+// standsAlone reports whether the token at index i is no name, and no piece of one, as in \x16.
+func (r *lineRecord) standsAlone(i int) bool {
+	from := r.tokens[i].from
+	return !r.isName(i) && (from == 0 || !strings.Contains(`\/<=%-.`, r.words[from-1:from])) &&
+		!(r.tokens[i].nested && r.words[from] == 'X') // a browser's "(X11; Linux)"
 }
 
 // readCount reports whether a count such as "12,345 attempts" begins at index i, and takes it.
@@ -551,7 +559,7 @@ func (r *lineRecord) readProtocol() {
 	first := slices.IndexFunc(r.tokens, func(t token) bool { return t.kind == addressToken && t.role != otherField })
 	named, distance := r.protocol != "", len(r.tokens)+1
 	for i := range r.tokens {
-		if t := &r.tokens[i]; t.kind == wordToken && isProtocol(t.text) {
+		if t := &r.tokens[i]; t.kind == wordToken && isProtocol(t.text) && !r.isName(i) {
 			if t.kind = usedToken; !named && max(i-first, first-i) < distance {
 				r.protocol, distance = Protocol(t.text), max(i-first, first-i)
 			}

@@ -13,6 +13,8 @@ import (
 type record struct {
 	line int
 	text string
+	// ownText is text without what a client has written, if that is known.
+	ownText string
 
 	first, last stamp
 	day         date // a date that stands apart from the time of day

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// This file rewrites the loose spellings of offsets and of the halves of the day, so that the
-// readers of times and zones need to know only one.
+// This file rewrites the loose spellings of offsets and of the halves of the day, and ports with
+// a thousands comma, so that the readers need to know only one.
 
 var (
 	// looseOffset has these groups: the time before it, its seconds, the name, the sign with its
@@ -82,4 +82,40 @@ func plainOffset(m []string) string {
 		hours += ":" + minutes
 	}
 	return clock + name + sign + hours + after
+}
+
+var (
+	// groupedPort has these groups: what announces a port, its digits around the comma, and the
+	// next word.
+	groupedPort = regexp.MustCompile(`(?i)(port:? +|port:|\.\d+\.\d+(?:[:/]| +)|\]:|\t)([1-9]\d?),(\d{3})\b(,\S|\.\d| \pL+\b|)`)
+	kibanaText  = regexp.MustCompile(`\d @ \d|\b(?:source|destination|client|server)\.port\b`)
+)
+
+// withWholePorts removes the thousands comma from ports. "22,443" may also be a list of two, so it
+// is refused unless it is Kibana's, a cell of its own, or has a zero after the comma.
+func withWholePorts(line string) (_ string, wrong *Problem) {
+	if !strings.Contains(line, ",") {
+		return line, nil
+	}
+	kibana := kibanaText.MatchString(line)
+	var whole strings.Builder
+	done := 0
+	for from := 0; ; {
+		m := groupedPort.FindStringSubmatchIndex(line[from:])
+		if m == nil {
+			return whole.String() + line[done:], nil
+		}
+		rest := line[from:]
+		port, after := rest[m[4]:m[7]], strings.ToLower(rest[m[8]:m[9]])
+		_, isPort := Port(port)
+		switch {
+		case !isPort, after != "" && (after[0] != ' ' || hasWord(countUnits+" "+otherUnits, after[1:])):
+		case kibana, rest[m[2]] == '\t', rest[m[6]] == '0':
+			whole.WriteString(line[done : from+m[5]])
+			done = from + m[6]
+		default:
+			return "", problem(Unreadable, port)
+		}
+		from += m[7]
+	}
 }
