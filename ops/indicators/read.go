@@ -34,11 +34,12 @@ type Finding struct {
 	Label    string // the strictest TLP label that applies, such as "TLP:AMBER"
 	Author   string
 	Traffic  bool // the report describes traffic from From to To, not just an address
+	Answer   bool // the traffic answers a request of To, so From may be the victim
 
 	// Seen is set if At is the time of the activity, rather than of the report's last edit.
 	Seen           bool
 	Until          time.Time // end of the indicator's validity; zero if it has none
-	UnknownMarking bool      // a marking is not defined in the file, so Label may be too wide
+	UnknownMarking bool      // a marking or a TLP colour is unknown, so Label may be too wide
 	FromPort       uint16    // the port that the report names with From; 0 if none
 
 	Count    uint32        // how many events the report counts for this pair and port; 0 if unknown

@@ -97,6 +97,7 @@ type trafficRecord struct {
 	ports      []uint16
 	sourcePort uint16
 	protocol   string
+	packet     *reading.Packet // nil unless the report gives flags or a type of ICMP
 	traffic    bool
 	weak       bool // A weak record is used only if no other traffic record has the same address.
 }
@@ -125,9 +126,10 @@ type trafficCollector struct {
 
 // knownAddress is what all traffic records together say about an address.
 type knownAddress struct {
-	tlp          hotline.TLP
-	named        bool // a record that is not weak has it
-	told, target bool // it is the source of a finding or has an omission; it is the target of a finding
+	tlp            hotline.TLP
+	unknownMarking bool
+	named          bool // a record that is not weak has it
+	told, target   bool // it is the source of a finding or has an omission; it is the target of a finding
 }
 
 func (c *trafficCollector) note(net netip.Prefix, change func(*knownAddress)) {
@@ -191,6 +193,7 @@ func (c *trafficCollector) indexAddresses() {
 			c.note(e.net, func(a *knownAddress) {
 				if a.named = a.named || !k.weak && e.void != whyMentioned; counts {
 					a.tlp = reading.Stricter(a.tlp, reading.Stricter(k.tlp, e.tlp))
+					a.unknownMarking = a.unknownMarking || k.unknownMarking
 				}
 			})
 			if counts && e.role == roleVictim && k.void == "" && e.void == "" {
@@ -327,7 +330,8 @@ func (c *trafficCollector) addFindingPerTarget(k *trafficRecord, source endpoint
 		f := Finding{
 			At: k.at, Seen: k.seen, Until: k.until, From: source.net.Addr(), FromPort: source.port, Traffic: k.traffic,
 			Protocol: cmp.Or(k.protocol, "UNKNOWN"), Title: k.title, Author: k.author,
-			Label: formatTLP(reading.Stricter(c.known[source.net].tlp, to.tlp)), UnknownMarking: k.unknownMarking,
+			Label:          formatTLP(reading.Stricter(c.known[source.net].tlp, to.tlp)),
+			UnknownMarking: k.unknownMarking || c.known[source.net].unknownMarking,
 		}
 		if f.Count = k.count; k.seen && int64(k.last) > k.at.UnixMilli() {
 			f.Duration = time.UnixMilli(int64(k.last)).Sub(k.at)
@@ -339,6 +343,8 @@ func (c *trafficCollector) addFindingPerTarget(k *trafficRecord, source endpoint
 			f.FromPort = cmp.Or(f.FromPort, k.sourcePort)
 		}
 		for _, f.Port = range ports {
+			f.Answer = k.packet != nil &&
+				k.packet.IsAnswer(k.protocol, reading.Ends{From: f.From, FromPort: cmp.Or(f.FromPort, k.sourcePort), ToPort: f.Port})
 			c.Findings = append(c.Findings, f)
 		}
 	}
@@ -473,18 +479,44 @@ func (k *trafficRecord) addProtocol(name string) {
 	k.protocol = cmp.Or(k.protocol, transports[strings.ToLower(name)])
 }
 
-// labelAnywhere is the strictest label in a JSON value, of which nothing else is kept.
-type labelAnywhere hotline.TLP
+// addPacket adds the TCP flags or the type of ICMP that the report gives, if any.
+func (k *trafficRecord) addPacket(flags, icmpType string) {
+	if flags+icmpType != "" {
+		had := cmp.Or(k.packet, new(reading.Packet))
+		k.packet = &reading.Packet{Flags: fmt.Sprintf("%.40s", strings.TrimSpace(had.Flags+" "+flags)),
+			ICMPType: fmt.Sprintf("%.8s", cmp.Or(had.ICMPType, icmpType))}
+	}
+}
 
-func (l *labelAnywhere) UnmarshalJSON(raw []byte) error {
-	*l = labelAnywhere(labelIn(raw))
+// marking is what the labels of a part say. As JSON it takes those anywhere in a value.
+type marking struct {
+	tlp     hotline.TLP // the strictest
+	unknown bool        // a label has an unknown colour
+}
+
+func (m *marking) UnmarshalJSON(raw []byte) error {
+	*m = markingIn(raw)
 	return nil
 }
 
-func labelIn(raw []byte) hotline.TLP {
+func (m marking) and(other marking) marking {
+	return marking{reading.Stricter(m.tlp, other.tlp), m.unknown || other.unknown}
+}
+
+func markingIn(raw []byte) marking {
 	var marks reading.Marks
 	marks.ReadRecord(raw)
-	return marks.Label
+	return marking{marks.Label, marks.UnknownLabel != ""}
+}
+
+func markingOf(texts ...string) marking {
+	var marks reading.Marks
+	marks.ReadLabels(texts...)
+	return marking{marks.Label, marks.UnknownLabel != ""}
+}
+
+func (o *reportMetadata) mark(m marking) {
+	o.tlp, o.unknownMarking = reading.Stricter(o.tlp, m.tlp), o.unknownMarking || m.unknown
 }
 
 func formatTLP(t hotline.TLP) string {

@@ -11,9 +11,6 @@ import (
 	"strings"
 	"time"
 	"unicode"
-
-	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
 )
 
 // inputTag is a tag in any of its forms: a text, an object with a name or value, or a link to one.
@@ -62,9 +59,9 @@ type mispElement struct {
 	Attributes oneOrMany[rawJSON] `json:"Attribute"`
 	Proposals  oneOrMany[rawJSON] `json:"ShadowAttribute"`
 
-	Reports  labelAnywhere `json:"EventReport"`
-	Notes    labelAnywhere `json:"Note"`
-	Opinions labelAnywhere `json:"Opinion"`
+	Reports  marking `json:"EventReport"`
+	Notes    marking `json:"Note"`
+	Opinions marking `json:"Opinion"`
 
 	// Fields of a MISP event.
 	Info   looseString `json:"info"`
@@ -89,13 +86,9 @@ type mispElement struct {
 
 func (p *mispElement) tags() []string { return tagTexts(p.Tags, p.EventTags, p.AttributeTags) }
 
-// label returns the strictest label of the element itself, without those of its parts.
-func (p *mispElement) label() hotline.TLP {
-	tlp := reading.Label(append(p.tags(), string(p.Info), string(p.Comment))...)
-	for _, l := range []labelAnywhere{p.Reports, p.Notes, p.Opinions} {
-		tlp = reading.Stricter(tlp, hotline.TLP(l))
-	}
-	return tlp
+// label returns the marking of the element itself, without those of its parts.
+func (p *mispElement) label() marking {
+	return markingOf(append(p.tags(), string(p.Info), string(p.Comment))...).and(p.Reports).and(p.Notes).and(p.Opinions)
 }
 
 // reasonToIgnore returns the reason to ignore the element, or "".
@@ -194,10 +187,11 @@ func (c *trafficCollector) decodeMISPElements(what string, list []rawJSON) iter.
 }
 
 func eventMetadata(e *mispElement) reportMetadata {
+	label := e.label()
 	return reportMetadata{
 		report: fmt.Sprintf("%.200s", cmp.Or(e.UUID, e.ID, e.Info)),
 		title:  string(e.Info), author: string(e.Author),
-		tlp: e.label(), void: e.reasonToIgnore(),
+		tlp: label.tlp, unknownMarking: label.unknown, void: e.reasonToIgnore(),
 		at: firstValidTime(e.Date, e.Timestamp),
 	}
 }
@@ -265,7 +259,8 @@ func (r *mispReader) addAttribute(o reportMetadata, event, a *mispElement, raw r
 		if known := r.found[key]; known != nil && known.event == event {
 			known.attributes = append(known.attributes, raw)
 			r.hold(sizeOfText)
-			known.tlp, known.void = reading.Stricter(known.tlp, o.tlp), cmp.Or(known.void, o.void)
+			known.mark(marking{o.tlp, o.unknownMarking})
+			known.void = cmp.Or(known.void, o.void)
 			return
 		}
 		r.found[key], g.object = g, new(mispElement)
@@ -306,8 +301,8 @@ func (r *mispReader) buildTrafficRecords() {
 func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[looseString]bool,
 	attributes iter.Seq[*mispElement]) trafficRecord {
 	k, object := trafficRecord{reportMetadata: g.reportMetadata}, cmp.Or(g.object, new(mispElement))
-	k.tlp, k.void = reading.Stricter(k.tlp, object.label()),
-		cmp.Or(k.void, object.reasonToIgnore())
+	k.mark(object.label())
+	k.void = cmp.Or(k.void, object.reasonToIgnore())
 	k.setLastModifiedTime(firstValidTime(object.Timestamp))
 	k.setActivityTime(firstValidTime(object.FirstSeen))
 	k.last = max(k.last, latestTime(object.LastSeen))
@@ -325,8 +320,12 @@ func (g *mispAttributeSet) toTrafficRecord(c *trafficCollector, victims map[loos
 		if len(ends) > 0 || a.Deleted.isTrue() {
 			continue
 		}
-		k.tlp = reading.Stricter(k.tlp, reading.Stricter(a.label(), reading.Label(string(a.Value))))
+		k.mark(a.label().and(markingOf(string(a.Value))))
 		switch {
+		case relation.hasAnyWord("tcp") && relation.hasAnyWord("flags", "flag"):
+			k.addPacket(string(a.Value), "")
+		case relation.hasAnyWord("icmp") && relation.hasAnyWord("type"):
+			k.addPacket("", string(a.Value))
 		case relation.hasAnyWord("port") && !relation.hasAnyWord(sourceWords...):
 			k.addPort(string(a.Value))
 		case relation.hasAnyWord("port"):
@@ -447,21 +446,23 @@ func (a *mispElement) parseEndpoints(c *trafficCollector, k *trafficRecord, role
 		}
 	default:
 		if net, _ = parseAddress(value); !net.IsValid() || role == roleListed {
-			ends, tlp := addressesInText(value), a.label()
+			ends, label := addressesInText(value), a.label()
 			for i := range ends {
-				ends[i].tlp = tlp
+				ends[i].tlp = label.tlp
 			}
-			k.tlp = reading.Stricter(k.tlp, tlp)
+			k.mark(label)
 			return ends
 		}
 	}
 	if n, err := strconv.ParseUint(strings.TrimSpace(second), 10, 16); err == nil {
 		port = uint16(n)
 	}
+	label := a.label()
+	k.mark(marking{unknown: label.unknown})
 	// An absent to_ids flag counts as set, which is MISP's default for address, domain and URL
 	// attributes.
 	return []endpoint{{
-		net: net, port: port, role: role, tlp: a.label(),
+		net: net, port: port, role: role, tlp: label.tlp,
 		void:     a.reasonToIgnore(),
 		unmarked: a.ToIDS != "" && !a.ToIDS.isTrue(),
 	}}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -66,6 +67,7 @@ type stixDetails struct {
 	SourcePort   looseString            `json:"src_port"`
 	Port         looseString            `json:"dst_port"`
 	Protocols    oneOrMany[looseString] `json:"protocols"`
+	Packet       stixPacket             `json:"extensions"`
 	Relationship looseString            `json:"relationship_type"`
 	Source       looseString            `json:"source_ref"`
 	Target       looseString            `json:"target_ref"`
@@ -80,6 +82,25 @@ type stixDetails struct {
 	ToIDS          looseString        `json:"to_ids"`
 
 	labels oneOrMany[inputTag] // of an attribute from MISP
+}
+
+// stixPacket is what the extensions of traffic say about its packets, or nil.
+type stixPacket struct{ *reading.Packet }
+
+func (p *stixPacket) UnmarshalJSON(raw []byte) error {
+	var v struct {
+		TCP struct {
+			Flags looseString `json:"src_flags_hex"`
+		} `json:"tcp-ext"`
+		ICMP struct {
+			Type looseString `json:"icmp_type_hex"`
+		} `json:"icmp-ext"`
+	}
+	// Extensions of another form say nothing about packets, and must not make the object unreadable.
+	if json.Unmarshal(raw, &v) == nil && v.TCP.Flags+v.ICMP.Type != "" {
+		p.Packet = &reading.Packet{Flags: fmt.Sprintf("0x%.8s", v.TCP.Flags), ICMPType: fmt.Sprintf("0x%.8s", v.ICMP.Type)}
+	}
+	return nil
 }
 
 // noDetails is shared by the objects that have none. Nothing changes it.
@@ -185,6 +206,9 @@ func (r *stixReader) collectFromJSON(raw rawJSON, depth int) (formatMatches bool
 	return true
 }
 
+// colourProperty matches where a marking definition gives its TLP colour.
+var colourProperty = regexp.MustCompile(`"tlp(?:_2_0)?"\s*:`)
+
 // unescape undoes the JSON escapes that would hide a label or an address from a search.
 var unescape = strings.NewReplacer(
 	`\n`, " ", `\r`, " ", `\t`, " ", `\"`, " ", `\/`, "/", `\u002b`, "+", `\u002B`, "+")
@@ -207,7 +231,6 @@ func (r *stixReader) keep(j *stixJSON, raw rawJSON) *inputObject {
 		version: firstValidTime(j.Modified, j.Created), until: firstValidTime(j.ValidUntil),
 		at: firstValidTime(j.Start, j.FirstObserved), void: exclusionReasonFromTags(tags),
 		last: latestTime(j.End, j.LastObserved), count: j.Observed.count(),
-		tlp:     reading.Stricter(reading.Label(tags...), reading.Label(string(j.Name), string(j.Description))),
 		revoked: j.Revoked.isTrue(), victim: hasVictimTag(tags...), foreignPattern: language != "" && language != "stix"}
 	if o.seen = !o.at.IsZero(); !o.seen {
 		o.at = firstValidTime(j.ValidFrom, j.Created)
@@ -215,7 +238,8 @@ func (r *stixReader) keep(j *stixJSON, raw rawJSON) *inputObject {
 	if o.Type == "sighting" {
 		o.Refs = append(j.ObservedData, j.SightingOf)
 	}
-	o.tlp = reading.Stricter(o.tlp, labelIn(raw))
+	label := markingOf(tags...).and(markingOf(string(j.Name), string(j.Description))).and(markingIn(raw))
+	o.tlp, o.unknown = label.tlp, label.unknown
 	for _, id := range j.Markings {
 		o.Markings = append(o.Markings, r.shared(id))
 	}
@@ -237,6 +261,7 @@ func (r *stixReader) keep(j *stixJSON, raw rawJSON) *inputObject {
 		// The label may be in the name, a statement, an extension or a custom property.
 		text := unescape.Replace(string(raw[:min(len(raw), maxJSONText)]))
 		o.tlp = reading.Label(strings.ReplaceAll(text, `"tlp_2_0"`, "tlp"))
+		o.unknown = o.unknown || o.tlp == 0 && colourProperty.MatchString(text)
 	}
 	r.hold(sizeOfSTIXObject + len(o.ID) + len(o.Name) + len(o.Value) + sizeOfTexts(o.Pattern) + sizeOfTexts(o.Refs...) +
 		cap(o.Markings)*sizeOfText + cap(o.mentioned)*sizeOfEndpoint)
@@ -387,8 +412,10 @@ func (r *stixReader) applyMarkings() {
 	for tlp, id := range stixMarkings {
 		defined[looseString(id)] = tlp
 	}
+	unknown := map[looseString]bool{}
 	for _, o := range r.objects {
 		if id := looseString(o.ID.lower()); o.Type == "marking-definition" {
+			unknown[id] = unknown[id] || o.unknown && defined[id] == 0
 			defined[id] = reading.Stricter(defined[id], o.tlp)
 		}
 	}
@@ -397,7 +424,8 @@ func (r *stixReader) applyMarkings() {
 		for _, id := range o.Markings {
 			tlp, ok := defined[looseString(id.lower())]
 			o.tlp = reading.Stricter(o.tlp, reading.Stricter(tlp, reading.Label(string(id))))
-			o.unknown = o.unknown || !ok && id != "" && reading.Label(string(id)) == 0
+			o.unknown = o.unknown || unknown[looseString(id.lower())] ||
+				!ok && id != "" && reading.Label(string(id)) == 0
 		}
 		if o.Type == "note" || o.Type == "opinion" {
 			// Notes and opinions only comment on the objects that they refer to, so they pass on no
@@ -576,7 +604,7 @@ func (r *stixReader) endpointOfObservable(o *inputObject, role trafficRole) endp
 }
 
 func (r *stixReader) addTraffic(o *inputObject) {
-	k := trafficRecord{reportMetadata: r.inheritedMetadata(o, 0), traffic: true}
+	k := trafficRecord{reportMetadata: r.inheritedMetadata(o, 0), traffic: true, packet: o.Packet.Packet}
 	k.addPort(string(o.Port))
 	k.sourcePort = parsePortOrZero(string(o.SourcePort))
 	for _, p := range o.Protocols {

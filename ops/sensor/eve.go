@@ -11,6 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/reading"
 )
 
 // maxCached limits the cache of classified Suricata rules. A full cache is cleared.
@@ -34,7 +35,7 @@ type eveDecoder struct {
 // eveLine holds the raw members of an EVE object that the decoder uses.
 type eveLine struct {
 	timestamp, flowID, eventType, host, srcIP, srcPort, destIP, destPort, proto, alert jsonMember
-	direction, status                                                                  jsonMember
+	direction, flow, icmpType, status                                                  jsonMember
 	// The members below are those in which log shippers wrap Suricata's event.
 	event, message, log, journal jsonMember
 }
@@ -53,7 +54,8 @@ func newEVEDecoder(opt *Options) *eveDecoder {
 		"host": &l.host, "src_ip": &l.srcIP, "src_port": &l.srcPort,
 		"dest_ip": &l.destIP, "dest_port": &l.destPort, "proto": &l.proto, "alert": &l.alert,
 		"event": &l.event, "message": &l.message,
-		"log": &l.log, "MESSAGE": &l.journal, "direction": &l.direction, "status": &l.status}
+		"log": &l.log, "MESSAGE": &l.journal, "direction": &l.direction, "status": &l.status,
+		"flow": &l.flow, "icmp_type": &l.icmpType}
 	a := &d.alert
 	d.inner = memberTargets{"action": &a.action, "gid": &a.gid, "signature_id": &a.id, "signature": &a.signature,
 		"category": &a.category, "severity": &a.severity, "source": &a.source, "target": &a.target}
@@ -63,6 +65,7 @@ func newEVEDecoder(opt *Options) *eveDecoder {
 var (
 	wordEventType = []byte(`"event_type"`)
 	wordAlert     = []byte(`"alert"`)
+	wordSource    = []byte(`"src_ip"`)
 	wordEscape    = []byte(`\u`)
 )
 
@@ -198,14 +201,25 @@ func (d *eveDecoder) toObservation() (*observation, error) {
 	}
 	o.from, o.to = o.sender, o.addressee
 	o.readStatus(&l.status)
-	if string(l.direction.raw) == `"to_client"` {
-		o.notes |= noteAnswer
-	}
 	if o.sensor == "" {
 		o.sensor = l.sensorName()
 	}
 	o.protocol = cmp.Or(sanitizeForDisplay(strings.ToUpper(protocol), hotline.MaxHitName), "UNKNOWN")
+	if l.packet().IsAnswer(o.protocol, o.ends()) {
+		o.notes |= noteAnswer
+	}
 	return o, d.parseAlert(o)
+}
+
+// packet returns what tells a request from an answer. A member of another type tells nothing.
+func (l *eveLine) packet() reading.Packet {
+	p := reading.Packet{Alert: true, ICMPType: string(l.icmpType.raw)}
+	if p.Direction, _ = l.direction.stringValue(); p.Direction == "" && bytes.Contains(l.flow.raw, wordSource) {
+		var client jsonMember
+		_ = l.flow.readObject(memberTargets{"src_ip": &client})
+		p.Client, _ = client.stringValue()
+	}
+	return p
 }
 
 // sensorName returns the text of "host", or its member "name": Filebeat writes an object there.

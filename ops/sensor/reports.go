@@ -142,6 +142,10 @@ func findingToObservation(imported *indicators.Finding, opt *Options, now time.T
 	case !imported.Seen:
 		o.notes |= noteReported
 	}
+	if imported.Answer {
+		o.named = false
+		o.notes |= noteAnswer
+	}
 	if imported.UnknownMarking {
 		o.notes |= noteMarking
 	}

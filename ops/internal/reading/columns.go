@@ -20,7 +20,8 @@ func (d *document) scoreHeaders(headers []string) (known int) {
 	address := false
 	for _, header := range headers {
 		// The flags do not count: "Flags: SA" is no header, although SA names a source too.
-		if f := d.fieldNamed(header); f != otherField && f != directionField && f != flagsField && f != tcpFlagsField {
+		if f := d.fieldNamed(header); f != otherField && f != directionField && f != flagsField && f != tcpFlagsField &&
+			f != historyField && f != stateField {
 			known, address = known+1, address || f.isAddress()
 		}
 	}

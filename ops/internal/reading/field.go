@@ -28,6 +28,8 @@ const (
 	flagsField // TCP's flags, or others
 	tcpFlagsField
 	icmpTypeField
+	historyField // Zeek's letters for the packets of a connection
+	stateField   // Zeek's summary of them
 	// The ends after a router has translated them.
 	natSourceField
 	natTargetField
@@ -96,6 +98,8 @@ var fieldNames = []struct {
 	{flagsField, anchored(`flags?|flg`)},
 	{tcpFlagsField, anchored(`(?:tcp)+(?:flags?|controlbits)`)},
 	{icmpTypeField, anchored(`icmpv?type`)},
+	{historyField, anchored(`(?:zeek)?(?:conn|connection)?history`)},
+	{stateField, anchored(`(?:zeek)?conn(?:ection)?state`)},
 }
 
 var bracketed = regexp.MustCompile(`[(\[].*[)\]]`)

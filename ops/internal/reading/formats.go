@@ -124,6 +124,7 @@ var eventFields = &Columns{From: []string{"source.ip"}, To: []string{"destinatio
 // readFormat gives a record the roles and the status that the format of a sensor defines, if the
 // values are in one.
 func (d *document) readFormat(r *record, v namedValues) {
+	r.packet.icmpType = v.get(NoticeConnection.FromPort...) // Zeek writes it in place of the port.
 	switch note, kind := v.get("note"), v.get("classification.type"); {
 	case v.get("xarf_version") != "":
 		d.ReadTitle(v.get("description"))

@@ -118,6 +118,8 @@ func flatten(dec *json.Decoder, name string, depth int, objects *[][]member) {
 	}
 }
 
+var alertFields = &Columns{From: []string{"src_ip"}, To: []string{"dest_ip"}}
+
 func (d *document) readMembers(members []member) *Problem {
 	var r record
 	var all, rest []string
@@ -127,7 +129,9 @@ func (d *document) readMembers(members []member) *Problem {
 	// Suricata's src_ip and dest_ip are those of the packet, which may be the victim's answer. Some
 	// rules name attacker and target themselves.
 	byRule, transip := has("alert.source.ip") && has("alert.target.ip"), has("transip")
-	r.packet.answer = !byRule && slices.Contains(members, member{"direction", "to_client"})
+	if v := namedValues(members); !byRule && (v.get("alert.signature", "alert.signature_id") != "" || v.get("direction") == "to_client") {
+		r.packet.setAlert(v.get("direction"), v.get("flow.src_ip"), v.ends(alertFields))
+	}
 	hasFirst, hasLast := has("first_seen"), has("last_seen")
 	d.readFormat(&r, members)
 	for _, m := range members {

@@ -94,3 +94,32 @@ func TestRarerLines(t *testing.T) {
 			"03-14T09:26:53 A>B | 03-14T09:26:53 A>D"},
 	})
 }
+
+// Promise: the rule on answers holds for Zeek's connections and Suricata's alerts in every layout.
+func TestAnswersInRecordsOfSensors(t *testing.T) {
+	const (
+		conn  = `{"ts":1773480413.0,"id.orig_h":"$A","id.resp_h":"$B",`
+		back  = conn + `"id.orig_p":443,"id.resp_p":40112,"proto":"tcp",`
+		forth = conn + `"id.orig_p":40112,"id.resp_p":22,"proto":"tcp",`
+		eve   = `{"timestamp":"2026-03-14T09:26:53Z","src_ip":"$A","dest_ip":"$B","proto":"TCP","alert":{"signature":"x"},`
+		asked = "line 1 asked: direction"
+	)
+	check(t, desk, [][2]string{
+		{back + `"conn_state":"RSTOS0","history":"R"}`, asked},
+		{back + `"conn_state":"OTH"}`, asked},
+		{forth + `"conn_state":"SHR","history":"^h"}`, asked},
+		{forth + `"history":"HR"}`, asked},
+		{forth + `"conn_state":"SF","history":"ShADadFf"}`, ssh},
+		{forth + `"conn_state":"OTH","history":"DdA"}`, ssh},
+		{back + `"conn_state":"S0","history":"S"}`, "03-14T09:26:53 TCP A:443>B:40112"},
+		{conn + `"id.orig_p":0,"id.resp_p":8,"proto":"icmp"}`, asked},
+		{conn + `"id.orig_p":8,"id.resp_p":0,"proto":"icmp","conn_state":"OTH"}`, "03-14T09:26:53 ICMP A>B"},
+		{"#fields\tts\tid.orig_h\tid.orig_p\tid.resp_h\tid.resp_p\tproto\thistory\n1773480413.0\t$A\t443\t$B\t40112\ttcp\tH",
+			"line 2 asked: direction"},
+		{at + "src=$A spt=443 dst=$B dpt=40112 proto=tcp history=H", asked},
+		{"1773480413.0\tC1\t$A\t40112\t$B\t22\ttcp\t-\t-\t-\t-\tOTH\t-\t-\t0\tH\t1\t44", asked},
+		{eve + `"src_port":8080,"dest_port":1063,"flow":{"src_ip":"$B","dest_ip":"$A"}}`, asked},
+		{eve + `"src_port":80,"dest_port":40112}`, asked},
+		{eve + `"src_port":80,"dest_port":40112,"flow":{"src_ip":"$A"}}`, "03-14T09:26:53 TCP A:80>B:40112"},
+	})
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"example.org/hotline/hotline"
 )
@@ -79,9 +80,11 @@ func (m *Marks) ReadRecord(raw []byte) {
 			continue
 		}
 		text := jsonEscapes.Replace(string(part))
-		if m.Label = Stricter(m.Label, Label(text)); len(raw) <= piece+overlap {
-			m.readUnknownLabel(text) // In a piece, the end of a known colour may be cut off.
+		m.Label = Stricter(m.Label, Label(text))
+		if from+len(part) < len(raw) { // The end of a known colour may be cut off.
+			text = strings.TrimRightFunc(text, func(r rune) bool { return isLetter(r) || r == utf8.RuneError })
 		}
+		m.readUnknownLabel(text)
 	}
 }
 
@@ -111,10 +114,17 @@ var (
 	statusValue = regexp.MustCompile(`(?i)^(retracted|exercise|test)\b`)
 )
 
+// ReadLabels adds the labels in texts, of known and of unknown colours.
+func (m *Marks) ReadLabels(texts ...string) {
+	m.Label = Stricter(m.Label, Label(texts...))
+	for _, text := range texts {
+		m.readUnknownLabel(text)
+	}
+}
+
 // ReadTitle adds the marks in a title or in other text around the observations.
 func (m *Marks) ReadTitle(text string) {
-	m.Label = Stricter(m.Label, Label(text))
-	m.readUnknownLabel(text)
+	m.ReadLabels(text)
 	if !containsFold(text, "exercise", "retracted", "test") {
 		return
 	}
@@ -129,8 +139,7 @@ func (m *Marks) ReadLabel(value string) {
 		if !hasPrefixFold(value, "tlp") {
 			value = "TLP:" + value
 		}
-		m.Label = Stricter(m.Label, Label(value))
-		m.readUnknownLabel(value)
+		m.ReadLabels(value)
 	}
 }
 

@@ -1,10 +1,13 @@
 package reading
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"example.org/hotline/hotline"
 )
 
 // This file decides, for every layout, whether a packet answers one in the other direction.
@@ -26,6 +29,8 @@ type packet struct {
 	icmpType string // in decimal; it counts only if the protocol is ICMP
 	answer   bool   // the record says so in words
 	alert    bool   // a rule matched the packet, which either end may have sent
+
+	history, state string // Zeek's, which count only if the protocol is TCP
 }
 
 func flagsOfLetters(letters string) (f tcpFlags) {
@@ -37,6 +42,8 @@ func flagsOfLetters(letters string) (f tcpFlags) {
 	return f
 }
 
+const zeekStates = `S[0-3FH]|REJ|RST[OR]|RSTOS0|RSTRH|SHR|OTH`
+
 var (
 	// tcpdumpFlags also matches "Flags [.]" after Refang has taken its brackets.
 	tcpdumpFlags = regexp.MustCompile(`Flags(?: \[([FSRPUEW.]+)\]|(\.)(?:,|$))`)
@@ -46,6 +53,11 @@ var (
 	// flagsAfterPorts matches both ports, the size and the flags in a firewall's line without names.
 	flagsAfterPorts = regexp.MustCompile(`(?:[ ,]\d+){3}[ ,]([FSRPAUEW]{1,6})(?:$|[ ,])`)
 	flagLetters     = regexp.MustCompile(`^[FSRPAUEWC*-]{1,9}$`)
+
+	zeekHistory = anchored(`[ShHaAdDfFrRcCgGtTwWiIqQxXs^]+`)
+	zeekState   = anchored(zeekStates)
+	// zeekColumns matches both in a line of conn.log without its header.
+	zeekColumns = regexp.MustCompile(`\s(` + zeekStates + `)\s+(?:[TF-]\s+){1,2}\d+\s+(\S+)`)
 
 	icmpAnswer = regexp.MustCompile(`(?i)\bicmp.*(?:echo.reply|unreachable|time.exceeded|packet.too.big)`)
 	// icmpTypeInText matches a type by its name, and as Cisco's IOS and nfdump write it with its code.
@@ -80,7 +92,11 @@ func (p *packet) set(f field, value string) (used bool) {
 	switch flags := flagsInText(strings.ToUpper(value)); {
 	case f == icmpTypeField && err == nil:
 		p.icmpType = strconv.Itoa(int(n))
-	case f == icmpTypeField:
+	case f == historyField && zeekHistory.MatchString(value):
+		p.history = value
+	case f == stateField && zeekState.MatchString(value):
+		p.state = value
+	case f == icmpTypeField, f == historyField, f == stateField:
 		return false
 	case f == tcpFlagsField && err == nil: // Other flags than TCP's are numbers too.
 		p.flags |= tcpFlags(n) & (fin | syn | rst | psh | ack)
@@ -99,7 +115,11 @@ func (p *packet) readText(text string) {
 	if p.flags == 0 {
 		p.flags = flagsInText(text)
 	}
-	p.alert = strings.Contains(text, "[**]")
+	p.alert = p.alert || strings.Contains(text, "[**]")
+	if m := zeekColumns.FindStringSubmatch(text); m != nil && p.state+p.history == "" {
+		p.set(stateField, m[1])
+		p.set(historyField, m[2])
+	}
 	if !strings.Contains(strings.ToLower(text), "icmp") {
 		return
 	}
@@ -109,8 +129,76 @@ func (p *packet) readText(text string) {
 	}
 }
 
+// flagsOfOriginator returns the flags with which a connection began for Zeek. It calls the sender
+// of the first packet that it sees the originator, and writes that end's letters as capitals.
+func (p packet) flagsOfOriginator() tcpFlags {
+	switch letters := strings.TrimLeft(p.history, "^"); {
+	case strings.Contains(letters, "S"):
+		return syn
+	case strings.Contains(letters, "H"), p.state == "SHR", p.state == "RSTRH",
+		strings.HasPrefix(letters, "h") && strings.ToLower(letters) == letters:
+		return syn | ack // If only the responder has sent, the originator's address may be forged.
+	case strings.HasPrefix(letters, "R"), letters == "" && p.state == "RSTOS0":
+		return rst
+	case letters != "", p.state == "OTH":
+		return ack
+	}
+	return 0
+}
+
 // isAnswer reports whether a row of a record shows an answer. It must see the rows in their order.
 func (j *judge) isAnswer(p packet, row *Row) bool {
+	if row.Protocol == "TCP" || row.Protocol == "" && strings.Trim(p.history, "Dd^") != "" {
+		p.flags = cmp.Or(p.flagsOfOriginator(), p.flags)
+	}
+	flow := flowOf(row.TrafficRow)
+	if p.flags == syn {
+		j.opened[flow] = true
+	}
+	return p.isAnswer(row.TrafficRow, j.opened[flow])
+}
+
+// Packet is what a feed or a report says about the kind of a packet, as it writes it.
+type Packet struct {
+	Flags, ICMPType string
+	// Alert is set for an alert of Suricata, which may have a Direction, and the Client of its flow.
+	Alert             bool
+	Direction, Client string
+}
+
+// IsAnswer reports whether the packet answers one in the other direction.
+func (p Packet) IsAnswer(protocol string, e Ends) bool {
+	var read packet
+	if p.Flags != "" {
+		read.set(tcpFlagsField, p.Flags)
+	}
+	if p.ICMPType != "" {
+		read.set(icmpTypeField, p.ICMPType)
+	}
+	if p.Alert {
+		read.setAlert(p.Direction, p.Client, e)
+	}
+	row := hotline.TrafficRow{Protocol: protocol, SourcePort: e.FromPort, TargetPort: e.ToPort}
+	if read.icmpType != "" {
+		row.Protocol, row.Source = cmp.Or(protocol, "ICMP"), e.From.String()
+	}
+	return read.isAnswer(row, false)
+}
+
+// setAlert notes which end sent the packet of an alert of Suricata. Older versions write no
+// direction, and still older ones no client of the flow.
+func (p *packet) setAlert(direction, client string, e Ends) {
+	if direction != "" {
+		p.answer = direction == "to_client"
+	} else if addr, ok := Address(client); ok {
+		p.answer = addr == e.To && addr != e.From
+	} else {
+		p.alert = true
+	}
+}
+
+// isAnswer is the one rule on answers. opened tells that the row's source began the connection.
+func (p packet) isAnswer(row hotline.TrafficRow, opened bool) bool {
 	switch {
 	case p.answer, p.flags == syn|ack:
 		return true
@@ -120,10 +208,8 @@ func (j *judge) isAnswer(p packet, row *Row) bool {
 		return slices.Contains([]string{"0", "3", "4", "5", "11", "12", "14"}, p.icmpType)
 	case p.alert && p.flags == 0 && row.Protocol == "TCP":
 		return 0 < row.SourcePort && row.SourcePort < firstClientPort && row.TargetPort >= firstClientPort
-	case p.flags == syn:
-		j.opened[flowOf(row.TrafficRow)] = true
 	}
-	if p.flags&(ack|rst) == 0 || j.opened[flowOf(row.TrafficRow)] {
+	if p.flags&(ack|rst) == 0 || opened {
 		return false
 	}
 	// Both ends send the later packets of a connection. The one with the lower port is the server.
