@@ -2,6 +2,7 @@ package setup
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -248,7 +249,11 @@ func (c *Ceremony) confirmAndSign() (*hotline.SignedDirectory, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ceremony.SignDirectory(d, c.docs, root)
+	signed, err := ceremony.SignDirectory(d, c.docs, root)
+	if r, ok := errors.AsType[*hotline.Refusal](err); ok && r.Code == hotline.CodeExtraAuthor {
+		return nil, officer.Refuse(r.Code, "name the right key with --root-key", "%s: %s", c.rootKeyPath(), r.Text)
+	}
+	return signed, err
 }
 
 // rejectEditWithOldNumber refuses a party.toml that was edited without raising its number, since

@@ -76,6 +76,7 @@ func (c *Ceremony) openPartyFolder() error {
 		return officer.Refuse(hotline.CodeNeed, "finish hotline setup "+strict.Shell(c.Dir)+" first",
 			"%s has no signed directory yet", c.party)
 	}
+	c.useCopiedGroupKeys()
 	return nil
 }
 

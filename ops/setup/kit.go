@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 )
 
@@ -53,6 +54,15 @@ func (c *Ceremony) writeKit() error {
 	}
 	if err := replaceIfChanged(filepath.Join(kit, "README.txt"), readme); err != nil {
 		return err
+	}
+	lacks := func(n hotline.Node) bool {
+		there, _ := exists(filepath.Join(kit, n.Name, ConfigFile))
+		return !there
+	}
+	if !hasPrivateKeys(c.currentKeysDir()) || slices.ContainsFunc(d.Nodes, lacks) {
+		c.People.Tell("    WARNING: %s: the recovery kit lacks a node or the group's private keys. "+
+			"Keep the earlier one in the safe until this one is complete.", kit)
+		return nil
 	}
 	c.People.Tell("    %s: the recovery kit. Put a copy in its safe, in place of any earlier one.", kit)
 	return nil

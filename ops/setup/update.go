@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,9 +11,11 @@ import (
 	"strconv"
 	"strings"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/strict"
 )
 
 // refusedExt ends the name of a dropped document in replacedDir, so that no import finds it.
@@ -166,21 +169,8 @@ func (c *Ceremony) findOrRebuildGroupFolder(attic string) (string, error) {
 	d, own := c.ourDirectory(), c.docs.Of(c.party)
 	first := own[slices.IndexFunc(own, func(x *hotline.SignedDirectory) bool { return x.Sealing == d.Sealing })]
 	set := filepath.Join(ceremony.GroupDir, strconv.FormatUint(first.Number, 10))
-	others, err := fs.Glob(os.DirFS(c.Dir), ceremony.GroupDir+"/[0-9]*")
-	if err != nil {
-		return "", err
-	}
-	dirs := []string{c.directoryFile.Group, c.pathInFolder(ceremony.GroupDir)}
-	for _, name := range others {
-		dirs = append(dirs, c.pathInFolder(name))
-	}
-	for _, dir := range dirs {
-		group, err := ceremony.LoadGroup(dir)
-		if err == nil && !slices.ContainsFunc(ceremony.GroupKeysIn(&d.Directory), func(k ceremony.PublicKey) bool {
-			return group[k.Purpose].Signing != k.Signing || group[k.Purpose].Sealing != k.Sealing
-		}) {
-			return dir, nil
-		}
+	if dir := c.findGroupFolder(ceremony.GroupKeysIn(&d.Directory)); dir != "" {
+		return dir, nil
 	}
 	if !d.KeepsLog() {
 		return "", officer.Refuse(hotline.CodeNeed, "copy "+set+" from the folder in which the key was rotated",
@@ -196,6 +186,52 @@ func (c *Ceremony) findOrRebuildGroupFolder(attic string) (string, error) {
 		}
 	}
 	return c.pathInFolder(set), nil
+}
+
+// findGroupFolder returns the folder of these keys of the group, or "". It prefers one that has the
+// private keys. A folder's number says nothing: two copies of the party's folder may give the same
+// keys different ones.
+func (c *Ceremony) findGroupFolder(want []ceremony.PublicKey) (found string) {
+	dirs := []string{c.directoryFile.Group, c.pathInFolder(ceremony.GroupDir)}
+	others, _ := fs.Glob(os.DirFS(c.Dir), ceremony.GroupDir+"/[0-9]*") // the pattern is valid
+	for _, name := range others {
+		dirs = append(dirs, c.pathInFolder(name))
+	}
+	for _, dir := range dirs {
+		group, err := ceremony.LoadGroup(dir)
+		if err != nil || slices.ContainsFunc(want, func(k ceremony.PublicKey) bool {
+			return group[k.Purpose].Signing != k.Signing || group[k.Purpose].Sealing != k.Sealing
+		}) {
+			continue
+		}
+		if hasPrivateKeys(dir) {
+			return dir
+		}
+		found = cmp.Or(found, dir)
+	}
+	return found
+}
+
+// useCopiedGroupKeys makes the jobs use private keys that were brought from another copy of the
+// party's folder after an update.
+func (c *Ceremony) useCopiedGroupKeys() {
+	if hasPrivateKeys(c.directoryFile.Group) {
+		return
+	}
+	group, err := ceremony.LoadGroup(c.directoryFile.Group)
+	if err != nil {
+		return // the job that needs the keys reports it
+	}
+	var want []ceremony.PublicKey
+	for _, k := range group {
+		want = append(want, *k)
+	}
+	c.directoryFile.Group = cmp.Or(c.findGroupFolder(want), c.directoryFile.Group)
+}
+
+func hasPrivateKeys(groupDir string) bool {
+	there, err := exists(filepath.Join(groupDir, keys.PurposeSealing+ceremony.KeyExt))
+	return err == nil && there
 }
 
 // moveAside moves a file or folder of the party's folder to attic, if it exists, and its copy in
@@ -244,16 +280,30 @@ func (c *Ceremony) summarizeUpdate(changes []string, inGroup uint64) (*Changed, 
 		r.Next = nil // there is nothing to import
 	}
 	r.Next = append(r.Next, c.stepsForMissingGroupKeys()...)
+	r.Next = append(r.Next, c.stepsForDestroyedKeys()...)
 	r.Next = append(r.Next, Step{Text: "Repeat each job that the group has refused. Erase the other old copies " +
 		"of this folder."})
 	return r, nil
 }
 
 func (c *Ceremony) stepsForMissingGroupKeys() []Step {
-	if there, err := exists(filepath.Join(c.directoryFile.Group, "sealing"+ceremony.KeyExt)); err == nil && there {
+	if hasPrivateKeys(c.directoryFile.Group) {
 		return nil
 	}
 	return []Step{{Text: "The group's private keys were made in another copy of this folder. " +
-		"Jobs on officers work without them, but a new node needs them. Copy " + c.directoryFile.Group +
-		" from that copy. If it is lost, make new keys once the group runs:", Command: "hotline key rotate"}}
+		"Jobs on officers work without them, but a new node needs them. Copy the numbered folders in that copy's " +
+		ceremony.GroupDir + " to " + c.pathInFolder(ceremony.GroupDir) + ", and run this command again. " +
+		"If that copy is lost, make new keys once the group runs:", Command: "hotline key rotate"}}
+}
+
+// stepsForDestroyedKeys names each key that this folder still holds against an order to destroy it.
+func (c *Ceremony) stepsForDestroyedKeys() (steps []Step) {
+	held := ceremony.OpenKeyring(c.pathInFolder(ceremony.GroupDir), nil).IDs(keys.PurposeSealing, false)
+	for _, k := range c.retiredKeys() {
+		if c.ourDirectory().Destroys(k.id) && slices.Contains(held, k.id) {
+			steps = append(steps, Step{Text: "This folder still holds a sealing key that is ordered destroyed. Remove it:",
+				Command: fmt.Sprintf("hotline key destroy %d --finish --dir %s", k.first, strict.Shell(c.Dir))})
+		}
+	}
+	return steps
 }

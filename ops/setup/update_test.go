@@ -1,6 +1,8 @@
 package setup
 
 import (
+	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,6 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
 )
 
 // Promise: after one command, an old copy of the party's folder signs directories that go on from
@@ -89,5 +92,52 @@ func TestReinstatementNamesItsOption(t *testing.T) {
 	})
 	if !strings.HasSuffix(r.Next[0].Command, " --reinstate") {
 		t.Errorf("the next step is %q", r.Next[0].Command)
+	}
+}
+
+// Promise: an old copy finds the group's keys under the number that the newest copy gave them, also
+// if the group no longer has that directory. It says what it lacks, and what it must not keep.
+func TestOldCopyTakesTheKeysOfTheNewest(t *testing.T) {
+	_, current := setUp(t, false)
+	old, accepted := filepath.Join(t.TempDir(), "XB"), filepath.Join(t.TempDir(), "accepted")
+	if err := copyTree(current, old); err != nil {
+		t.Fatal(err)
+	}
+	doJob(t, current, time.Now(), (*Ceremony).RotateKeys)
+	doJob(t, current, time.Now(), func(c *Ceremony) (*Changed, error) { return c.OrderSealingKeyDestroyed(1) })
+	if err := errors.Join(copyTree(filepath.Join(current, PublicDir), accepted),
+		os.Remove(filepath.Join(accepted, "directory-XB-2.cbor"))); err != nil {
+		t.Fatal(err)
+	}
+	c, people := heard(t, old, Answers{})
+	c.People = consenting{people}
+	r, err := c.UpdateFolder(accepted)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if next := fmt.Sprint(r.Next); strings.Contains(next, "group/3") || !strings.Contains(next, "key destroy 1 --finish") {
+		t.Errorf("the next steps are %s", next)
+	}
+	if strings.Contains(fmt.Sprint(people.told), "in place of any earlier") {
+		t.Error("a kit without the group's keys is to replace the one in the safe")
+	}
+	if err := copyTree(filepath.Join(current, "group", "2"), filepath.Join(old, "group", "2")); err != nil {
+		t.Fatal(err)
+	}
+	doJob(t, old, time.Now(), func(c *Ceremony) (*Changed, error) {
+		return c.ReplaceNode(Replacement{Node: "XB-2", Address: "192.0.2.9:4000", WithoutChannels: true})
+	})
+}
+
+type consenting struct{ *listeners }
+
+func (consenting) Agree(string) (bool, error) { return true, nil }
+
+// Promise: a job with another party's root key asks for the right one.
+func TestJobWithAnotherRootKey(t *testing.T) {
+	a, b := setUp(t, false)
+	_, err := staying(t, a, Answers{RootKey: filepath.Join(b, ceremony.RootKeyFile)}).AddOfficer("XA-L2=liaison", "")
+	if err == nil || !strings.Contains(officer.Explain(err).Next, "--root-key") {
+		t.Errorf("the job ends with %v", err)
 	}
 }
