@@ -90,7 +90,8 @@ func (s *session) publishDocuments(ctx context.Context, list []ceremony.Gathered
 		r, err := importResult{File: f.Path}, f.Err
 		if err == nil {
 			err = s.publishDocument(ctx, req, f.Statement, isKnown(f), &r)
-			if hotline.CodeOf(err) == hotline.CodeOldNumber && imports.Superseded(list, f, isKnown) {
+			if hotline.CodeOf(err) == hotline.CodeOldNumber &&
+				(imports.Superseded(list, f, isKnown) || imports.OvertakenByPeer(list, f, s.Party(), s.Documents)) {
 				r.Outcome, err = imports.OutcomeSuperseded, nil
 			} else if err != nil {
 				err = fmt.Errorf("%s: %w", f.Path, err)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -77,7 +78,7 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 				"the file is about generation %d of %s, but generation %d of %s runs", r.Generation,
 				r.Party, own.Generation, own.Party)
 		}
-		s.warnOfReturnedKeys()
+		s.warnOfReturnedKeys(r)
 		// An outdated ladder must not prevent telling the other parties about the loss.
 		if err := errors.Join(s.restoreLadders(ctx, p, r), s.reportLostEntries(ctx, p, r, args[0])); err != nil {
 			return err
@@ -100,21 +101,39 @@ func newRecoverFinishCmd(a *app) *cobra.Command {
 
 // warnOfReturnedKeys names the keys that work now, but not by this desk's last directory of the lost
 // log. A desk may hold one that the backup, the kit and the folder all lacked.
-func (s *session) warnOfReturnedKeys() {
+func (s *session) warnOfReturnedKeys(r *recovery.Record) {
 	own := s.Directory()
-	earlier := slices.DeleteFunc(slices.Clone(s.Documents.Of(own.Party)),
-		func(d *hotline.SignedDirectory) bool { return d.Generation >= own.Generation })
-	if len(earlier) == 0 {
-		return
+	var recovered []*hotline.SignedDirectory
+	for _, raw := range r.Documents {
+		if d, err := hotline.ProveDirectory(raw, s.Documents.Conventions); err == nil && d.Party == own.Party {
+			recovered = append(recovered, d)
+		}
 	}
-	// A desk skips directories, so it may never have seen the keys in use. Assume that they were.
-	last, assumed := earlier[len(earlier)-1], *own
-	assumed.Number = 0
-	if holders := ceremony.ReturningKeys([]*hotline.SignedDirectory{&assumed, last}, &own.Directory); len(holders) > 0 {
+	if last, holders := returnedKeys(own, s.Documents.Of(own.Party), recovered); len(holders) > 0 {
 		fmt.Fprintf(s.err, "WARNING: by directory %d at this desk these keys did not work, and now they do: %s.\n"+
 			"If the recovery has undone their removal, run hotline officer suspend NAME now, and repeat that job.\n",
 			last.Number, strings.Join(holders, ", "))
 	}
+}
+
+// returnedKeys compares own with the desk's last directory of an earlier generation. If the recovery
+// knew that directory or a later one, the desk is merely behind, and keys that it lacks are new.
+func returnedKeys(own *hotline.SignedDirectory, atDesk, recovered []*hotline.SignedDirectory) (
+	last *hotline.SignedDirectory, holders []string) {
+	for _, d := range atDesk {
+		if d.Generation < own.Generation {
+			last = d
+		}
+	}
+	if last == nil || slices.ContainsFunc(recovered, func(d *hotline.SignedDirectory) bool {
+		return d.Generation < own.Generation && (d.Number > last.Number || bytes.Equal(d.Raw, last.Raw))
+	}) {
+		return nil, nil
+	}
+	// A desk skips directories, so it may never have seen the keys in use. Assume that they were.
+	assumed := *own
+	assumed.Number = 0
+	return last, ceremony.ReturningKeys([]*hotline.SignedDirectory{&assumed, last}, &own.Directory)
 }
 
 // awaitReceiptsOfReport adds to r.Told the parties that receipt the report of the loss, and returns

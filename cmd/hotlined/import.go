@@ -126,6 +126,9 @@ func importDocuments(ctx context.Context, cfg *config.Config, requestURI string,
 		if r.Outcome == outcomePublished && r.Preview == nil && f.Statement.Header.Kind == hotline.KindDirectory {
 			r.Warning = imports.NotInForce
 		}
+		if r.Code == hotline.CodeOldNumber && imports.OvertakenByPeer(list, f, hotline.Party(cfg.Party), known) {
+			r.Outcome, r.Code, r.Why = imports.OutcomeSuperseded, "", ""
+		}
 		results = append(results, r)
 	}
 	excuseSuperseded(list, results)
