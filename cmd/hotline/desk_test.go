@@ -96,7 +96,7 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*t
 			return s.setup(env)
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "capture": capture,
-			"await": await, "stop": stop, "shorten": shorten, "follow": follow,
+			"await": await, "halt": halt, "shorten": shorten, "follow": follow,
 			"attack": attack, "proposed": proposedReply,
 			"manual": typeManual, "typed": typedAll},
 	})
@@ -172,8 +172,8 @@ func attack(ts *testscript.TestScript, _ bool, _ []string) {
 	ts.Check(err)
 }
 
-// stop PARTY ends the party's nodes.
-func stop(ts *testscript.TestScript, _ bool, args []string) {
+// halt PARTY ends the party's nodes. "stop" is taken: it ends the script as passed.
+func halt(ts *testscript.TestScript, _ bool, args []string) {
 	for _, n := range ts.Value("scene").(*scene).net.Party(hotline.Party(args[0])).Nodes {
 		ts.Check(n.Stop())
 	}
