@@ -90,6 +90,9 @@ func (d *document) joinHeaderWords(line string) (headers []string) {
 func (d *document) isOneName(words []string) bool {
 	f := d.fieldNamed(strings.Join(words, " "))
 	last := words[len(words)-1]
+	if len(words) == 2 && hasWord("In Out", words[0]) && hasWord("Byte Pkt", last) { // nfdump's counters
+		return true
+	}
 	if f == directionField && !hasWord("attack traffic flow packet direction", strings.ToLower(words[0])) {
 		return false
 	}

@@ -68,7 +68,13 @@ var (
 		`(?:subject|objet|asunto|betreff|тема|received|message-id|x-[\w-]+|sent): )|\b(?:wrote|a écrit|escribió) ?:$`)
 )
 
+// emphasised matches an address between stars, which would otherwise stand for withheld digits.
+var emphasised = regexp.MustCompile(`\B\*{1,2}(\d+(?:\.\d+){3}(?::\d+)?)\*{1,2}\B`)
+
 func normalize(text string) string {
+	if strings.Contains(text, "*") {
+		text = emphasised.ReplaceAllString(text, "$1")
+	}
 	return withPlainTimes(Refang(invisible.Replace(norm.NFKC.String(WithoutColours(text)))))
 }
 

@@ -87,8 +87,8 @@ var fieldNames = []struct {
 	{protocolField, anchored(`(?:ip|l|network)?(?:protocol|proto|transport)(?:transport|name|number|id|identifier)?|pr|prot|` +
 		`protocole|protocolo|protokoll|протокол|协议|البروتوكول`)},
 	{countField, anchored(`(?:event|hit|repeat|attempt)?(?:count|cnt)|events|hits|flows|attempts|countofrecords`)},
-	{natSourceField, anchored(translatedName(`src|source|client`, addressWords+`*`) + `|transip`)},
-	{natTargetField, anchored(translatedName(`dst|dest|destination|server`, addressWords+`*`) + `|tranip`)},
+	{natSourceField, anchored(translatedName(`src|source|client`, addressWords+`*`) + `|transip|xsrcipaddrport`)},
+	{natTargetField, anchored(translatedName(`dst|dest|destination|server`, addressWords+`*`) + `|tranip|xdstipaddrport`)},
 	{natSourcePortField, anchored(translatedName(`s|src|source|client`, `(?:transport)?port`))},
 	{natTargetPortField, anchored(translatedName(`d|dst|dest|destination|server`, `(?:transport)?port`) + `|tranport`)},
 	{labelField, anchored(`tlp`)},

@@ -39,3 +39,21 @@ func TestNfdumpCountsFlows(t *testing.T) {
 		{newer + "2026-03-14 09:26:53.000     00:00:00.000" + ends + "......S.   0        3      180     3", ssh + " x3 ?z"},
 	})
 }
+
+// Promise: a firewall's flows in nfdump's text are read, with the public end if they have one.
+func TestNfdumpOfFirewalls(t *testing.T) {
+	const start = "Date first seen          Event  XEvent Proto      Src IP Addr:Port          Dst IP Addr:Port     " +
+		"X-Src IP Addr:Port        X-Dst IP Addr:Port   In Byte Out Byte\n2026-03-14 09:26:53.000 CREATE  Ignore TCP      "
+	check(t, desk, [][2]string{
+		{start + "$A:40112 ->     $B:22       0.0.0.0:0     ->      0.0.0.0:0      120        0", ssh + " ?z"},
+		{start + "10.0.0.5:5000 ->     $B:22       $A:40112     ->      $B:22      120        0", ssh + " ?z | unused 10.0.0.5"},
+	})
+}
+
+// Promise: stars for emphasis do not hide an address.
+func TestEmphasisedAddresses(t *testing.T) {
+	check(t, desk, [][2]string{
+		{at + "from *$A* to **$B**.", "03-14T09:26:53 A>B"},
+		{at + "$A -> 203.0.113.*", "03-14T09:26:53 A>*"},
+	})
+}
