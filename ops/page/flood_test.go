@@ -39,7 +39,6 @@ func TestServerThatFloodsIsCutOff(t *testing.T) {
 		channel     config.Page
 	}{
 		{"mail", "220 ", config.Page{Kind: "smtp", TLS: "none", From: "a@xb.test", To: []string{"b@xb.test"}}},
-		{"syslog", "", config.Page{Kind: "syslog", TLS: "none"}},
 		{"webhook", "HTTP/1.1 500 X\r\nX-Long: ", config.Page{Kind: "webhook", Secret: source}},
 	}
 	for _, c := range cases {

@@ -85,13 +85,16 @@ func (s *syslog) Send(ctx context.Context, n *Notice) error {
 	if err := stream.CloseWrite(); err != nil {
 		return err
 	}
-	if _, err := io.Copy(io.Discard, stream); err != nil {
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
+	switch _, err := io.ReadFull(stream, make([]byte, 1)); {
+	case err == io.EOF:
+		return nil
+	case err == nil:
+		return errors.New("the server answers, so it is no syslog receiver: check the port in server, and tls")
+	case ctx.Err() != nil:
+		return ctx.Err()
+	default:
 		return errors.Join(errors.New("the receiver did not close the stream as one that has read it"), err)
 	}
-	return nil
 }
 
 // Severities of RFC 5424 §6.2.1.

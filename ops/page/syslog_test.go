@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -189,5 +191,15 @@ func TestSyslogThatIsNotReadHasFailed(t *testing.T) {
 	for _, security := range []string{"none", "tls"} {
 		c := config.Page{Kind: "syslog", Server: silent(t), TLS: security, Timeout: config.Duration{Duration: time.Second}}
 		try(t, openOne(t, c), alarm(), hotline.PageTimedOut)
+	}
+}
+
+// Promise: a page is not delivered to the port of another service, which reads it and closes too.
+func TestServerThatAnswersIsNoSyslogReceiver(t *testing.T) {
+	web := httptest.NewServer(http.NotFoundHandler())
+	defer web.Close()
+	for _, server := range []string{web.Listener.Addr().String(), flooding(t, "", false)} {
+		p := openOne(t, config.Page{Kind: "syslog", Server: server, TLS: "none"})
+		failsWith(t, p, alarm(), hotline.PageRefused, "no syslog receiver")
 	}
 }
