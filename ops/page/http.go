@@ -177,7 +177,13 @@ type statusError struct {
 	status string
 }
 
-func (e statusError) Error() string { return "the server answers " + e.status }
+func (e statusError) Error() string {
+	text := "the server answers " + e.status
+	if e.code == http.StatusTooManyRequests {
+		text += ": exempt this machine from its rate limit"
+	}
+	return text
+}
 
 // The status codes with which servers refuse one address, or the content of one request.
 var (

@@ -42,13 +42,14 @@ type channelState struct {
 	slots   chan struct{}
 	flash   chan struct{}
 
-	mu   sync.Mutex
-	last Attempt
+	mu      sync.Mutex
+	last    Attempt
+	limited map[*Notice]bool // the pages that wait for the service's rate limit; see limit.go
 }
 
 func newChannelState(name string, c Channel, timeout time.Duration) *channelState {
 	l := &channelState{name: name, channel: c, timeout: timeout, slots: make(chan struct{}, attemptsAtOnce),
-		flash: make(chan struct{}, flashAtOnce)}
+		flash: make(chan struct{}, flashAtOnce), limited: map[*Notice]bool{}}
 	l.book.Store(new(addressBook))
 	return l
 }
@@ -101,6 +102,7 @@ func (p *Pager) Last() []Attempt {
 // may be nil, ends it after the current round.
 func (p *Pager) Deliver(ctx context.Context, stopRetrying <-chan struct{}, n Notice, channelNames []string,
 	onAttempt func(Attempt)) (deliveringChannel string) {
+	defer p.forgetRateLimits(&n)
 	wait := initialBackoff
 	for round := 1; ; round++ {
 		usable, informed := false, ""
@@ -109,6 +111,9 @@ func (p *Pager) Deliver(ctx context.Context, stopRetrying <-chan struct{}, n Not
 				return informed
 			}
 			a := p.Try(ctx, n, name)
+			if l := p.findChannel(name); l != nil {
+				l.noteRateLimit(&n, &a)
+			}
 			onAttempt(a)
 			if a.Result == hotline.PageTaken && !p.Informs(name) {
 				return name
@@ -148,7 +153,11 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		a.Result, a.Err = hotline.PageCancelled, ctx.Err()
 		return a
 	}
-	releaseSlot := l.acquireSlot(ctx, n.Status == hotline.Actual && n.Precedence == hotline.Flash)
+	if l.mustStandBack(&n) {
+		a.Result, a.Err = hotline.PageBusy, errStandsBack
+		return a
+	}
+	releaseSlot := l.acquireSlot(ctx, n.isActualFlash())
 	switch {
 	case releaseSlot == nil && ctx.Err() != nil:
 		a.Result, a.Err = hotline.PageCancelled, ctx.Err()
@@ -170,6 +179,10 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		l.mu.Unlock()
 	}
 	return a
+}
+
+func (n *Notice) isActualFlash() bool {
+	return n.Status == hotline.Actual && n.Precedence == hotline.Flash
 }
 
 // acquireSlot acquires a slot of the channel and returns the function that releases it, or nil on
