@@ -24,8 +24,8 @@ const failingFile = "page-channels.failing"
 // until a page or test for that officer is delivered: other successes say nothing about it.
 type address struct{ channel, officer string }
 
-// everybody stands for the officer in an address. It is unreached from any refusal until any officer
-// is reached, because the cause, such as a dead outside line, may concern them all.
+// everybody stands for the officer in an address. It is unreached from a new refusal until any
+// officer is reached, because the cause, such as a dead outside line, may concern them all.
 const everybody = "*"
 
 // loadFailing reads what was failing when the node last ran. If the file cannot be read, any
@@ -157,6 +157,9 @@ func (pg *Pager) recordAddresses(channel string, officers []string, reached bool
 			// A technician's test runs in another process, and so has passed in spite of the pause.
 			pg.pauses[a].EndPause()
 			delete(pg.pauses, a)
+		}
+		if !reached && pg.unreached[address{channel, officer}] {
+			continue // a known refusal says nothing new about the other officers
 		}
 		for _, a := range []address{{channel, officer}, {channel, everybody}} {
 			if delete(pg.unreached, a); !reached {

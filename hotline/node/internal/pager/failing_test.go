@@ -70,6 +70,8 @@ func TestRefusedAddressOutlastsOtherSuccesses(t *testing.T) {
 	send("XA-O1", 200)
 	restart()
 	expect("another officer is reached", "[sms] [] true")
+	send("XA-O2", 404)
+	expect("the retry is refused too", "[sms] [] true")
 	send("XA-O2", 200)
 	expect("the officer is reached", "[] [] false")
 	send("XA-O2", 404)
