@@ -180,7 +180,12 @@ func (t *telephone) place(ctx context.Context, c *sharedCall, number string) {
 	if n.Event == Test {
 		name = n.Status.String() + " Hotline"
 	}
-	dial := func() error { return t.exchange.Call(ctx, number, name, n.Status == hotline.Actual) }
+	dial := func() error {
+		if err := t.exchange.AwaitTurn(ctx, n.isActualFlash()); err != nil {
+			return err
+		}
+		return t.exchange.Call(ctx, number, name, n.Status == hotline.Actual)
+	}
 	c.err = t.unlessRefused(number, dial)
 	if call.Missed(c.err) && n.urgencyLevel() == "5" && sleep.For(ctx, redialPause) {
 		c.err = t.unlessRefused(number, dial)

@@ -116,3 +116,49 @@ func TestCauseOfAFailedCall(t *testing.T) {
 		}
 	}
 }
+
+// Promise: neither the calls to many officers nor their CANCELs reach the exchange in one burst,
+// for which it may ban the node. Load can only lengthen the times that are compared.
+func TestCallsAndCancelsAreSpreadOut(t *testing.T) {
+	t.Parallel()
+	const officers = 6
+	var mu sync.Mutex
+	seen := map[string]time.Time{} // by the first line of a request
+	c := scriptedExchange(t, func(request string) []string {
+		mu.Lock()
+		defer mu.Unlock()
+		line, _, _ := strings.Cut(request, "\r")
+		seen[line] = time.Now()
+		if strings.HasPrefix(line, "CANCEL") {
+			return []string{"200 OK"}
+		}
+		return []string{"180 Ringing"}
+	})
+	c.Name, c.Ring.Duration = "one", time.Second
+	var list []config.Officer
+	n := routineFor("")
+	n.Targets = nil
+	for i := range officers {
+		n.Targets = append(n.Targets, fmt.Sprint("XB-L", i))
+		list = append(list, config.Officer{Name: n.Targets[i], Addresses: map[string]string{"one": fmt.Sprint(200 + i)}})
+	}
+	p, err := OpenWithOfficers([]config.Page{c}, list)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Close()
+	begun := time.Now()
+	failsWith(t, p, n, hotline.PageTimedOut, "nobody answered")
+	await(t, func() bool { mu.Lock(); defer mu.Unlock(); return len(seen) == 2*officers })
+	mu.Lock()
+	defer mu.Unlock()
+	early := 0
+	for _, at := range seen {
+		if at.Sub(begun) < 2*time.Second {
+			early++
+		}
+	}
+	if early > 5 {
+		t.Errorf("%d calls and CANCELs came within two seconds", early)
+	}
+}

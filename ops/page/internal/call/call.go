@@ -32,6 +32,8 @@ type Exchange struct {
 
 	Timeout time.Duration // until the exchange has taken or refused a request
 	Ring    time.Duration // from then until an unanswered call is cancelled
+
+	turns turns
 }
 
 // Errors of a login. Repeating the request soon may get this machine banned. Only ErrPassword
@@ -75,9 +77,9 @@ func Missed(err error) bool {
 	return ok
 }
 
-// LongestCall returns the time within which Call returns.
+// LongestCall returns the time within which AwaitTurn and Call return.
 func (x *Exchange) LongestCall() time.Duration {
-	return x.Timeout + x.Ring + toneLength + 2*hangUpTimeout
+	return x.Timeout + x.Ring + toneLength + 2*hangUpTimeout + 2*maxTurnWait
 }
 
 // Call rings a number, and returns nil if the call was answered. The telephone shows name, which
@@ -222,6 +224,11 @@ func (s *session) ring(ctx context.Context, tx *sip.ClientTx) (*sip.Response, er
 // cancel ends an INVITE, and returns its final response, or nil if none comes. A CANCEL may only
 // follow a provisional response (RFC 3261, section 9.1); taken says whether there was one.
 func (s *session) cancel(ctx context.Context, tx *sip.ClientTx, taken bool) *sip.Response {
+	if taken {
+		if r := s.ringUntilTurn(tx); r != nil {
+			return r
+		}
+	}
 	ctx, deadline := context.WithoutCancel(ctx), time.Now().Add(hangUpTimeout)
 	for sent := false; ; taken = true {
 		if taken && !sent {

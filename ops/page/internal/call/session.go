@@ -24,8 +24,8 @@ const (
 	maxRead    = 256 << 10 // bytes that one session reads
 )
 
-var errSilent = fmt.Errorf("the exchange does not answer: check server, transport and the firewall: %w",
-	os.ErrDeadlineExceeded)
+var errSilent = fmt.Errorf("the exchange does not answer: check server, transport and the firewall, "+
+	"and that its flood protection has not banned this machine: %w", os.ErrDeadlineExceeded)
 
 // session is the connection of one call or probe, with its transactions. Every request goes to the
 // configured exchange, whatever host it names.
