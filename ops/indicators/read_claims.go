@@ -531,11 +531,13 @@ var victimTag = regexp.MustCompile(`(?i)^(misp:category="?targeting data"?|(diam
 	`(victim|target|targeted[ _-](ip|host|server|system))('?s)?` +
 	`([ _-](ip|address|host|server|system|machine|network))*)$`)
 
-// exclusionReasonFromTags returns the reason why these tags exclude a part of a report from
+// exclusionReason returns the reason why its title or its tags exclude a part of a report from
 // detection, or "".
-func exclusionReasonFromTags(tags []string) string {
-	switch {
-	case slices.ContainsFunc(tags, reading.IsExerciseTag):
+func exclusionReason(title string, tags []string) string {
+	switch status := reading.StatusOfTitle(title); {
+	case status == "RETRACTED":
+		return whyWithdrawn
+	case status != "", slices.ContainsFunc(tags, reading.IsExerciseTag):
 		return whyExercise
 	case slices.ContainsFunc(tags, reading.IsBenignTag):
 		return whyBenign

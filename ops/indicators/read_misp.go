@@ -96,7 +96,7 @@ func (p *mispElement) reasonToIgnore() string {
 	if p.Deleted.isTrue() {
 		return whyWithdrawn
 	}
-	return exclusionReasonFromTags(p.tags())
+	return exclusionReason(string(p.Info), p.tags())
 }
 
 // mispAttributeSet is an object with its attributes, or an attribute that belongs to no object.

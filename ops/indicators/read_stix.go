@@ -229,7 +229,7 @@ func (r *stixReader) keep(j *stixJSON, raw rawJSON) *inputObject {
 	o := &inputObject{Type: r.shared(j.Type), ID: j.ID, Name: j.Name, Author: r.shared(cmp.Or(j.CreatedBy, j.OpenCTIAuthor)),
 		Pattern: j.Pattern, Value: j.Value, Refs: j.Refs, misp: r.keepMISPLabels(tags),
 		version: firstValidTime(j.Modified, j.Created), until: firstValidTime(j.ValidUntil),
-		at: firstValidTime(j.Start, j.FirstObserved), void: exclusionReasonFromTags(tags),
+		at: firstValidTime(j.Start, j.FirstObserved), void: exclusionReason(string(j.Name), tags),
 		last: latestTime(j.End, j.LastObserved), count: j.Observed.count(),
 		revoked: j.Revoked.isTrue(), victim: hasVictimTag(tags...), foreignPattern: language != "" && language != "stix"}
 	if o.seen = !o.at.IsZero(); !o.seen {

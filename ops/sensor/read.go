@@ -167,7 +167,7 @@ func newDecoder(g *aggregator, fileName string) (decoder, recordSplitter, error)
 // or tar. If r is an *os.File, its name tells the type of a Shadowserver report.
 //
 // Unusable lines are counted, reported and skipped. Read fails on an unknown source, an invalid
-// option or a read error; after a read error the Report covers the lines before it. Memory use is
+// option, a read error, or a label below the rows of a table; then the Report covers the lines before it. Memory use is
 // limited for any input. Reading the same lines again gives hits with the same keys.
 func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report, error) {
 	var report Report
@@ -205,12 +205,16 @@ func (r *Report) readFile(name string, in *bufio.Reader, g *aggregator) error {
 	if err != nil {
 		return fmt.Errorf("sensor feed: line %d: %w", records.line+1, err)
 	}
-	if t := records.table; t != nil && t.preamble > 0 {
+	t := records.table
+	if t == nil {
+		return nil
+	}
+	if t.preamble > 0 {
 		// The file has no header, so the lines that were skipped as titles count as broken.
 		r.Skipped, r.Broken = r.Skipped-t.preamble, r.Broken+t.preamble
 		r.addProblem(1, t.noHeaderError().Error())
 	}
-	return nil
+	return t.checkFooter()
 }
 
 // stickyReader repeats its first error, which bufio.Reader.Peek would otherwise consume.

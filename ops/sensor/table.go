@@ -3,6 +3,7 @@ package sensor
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -30,11 +31,14 @@ type tableReader struct {
 	header   string         // the header line; empty until it is found
 	layout   *reading.Table // nil until the header is found
 	columns  map[string]int // the index of each column
+	labels   []int          // the columns that hold a label
 	preamble int            // lines of text that were skipped before the header
 
 	// Titles and headers may give a label or a status to the rows, and a zone to their times.
 	marks reading.Marks
 	zone  *time.Location
+	// marksOfRows is what marks was at the newest row, or nil before the first.
+	marksOfRows *reading.Marks
 	// zoneTitle is the text that named the zone. A feed saves it, since most zones have no name.
 	zoneTitle string
 
@@ -118,7 +122,11 @@ func (t *tableReader) readHeader(line string) bool {
 		return false
 	}
 	t.header, t.layout, t.columns, t.preamble = line, layout, map[string]int{}, 0
+	t.labels = nil
 	for i, header := range slices.Backward(layout.Headers) {
+		if reading.IsLabelColumn(header) {
+			t.labels = append(t.labels, i)
+		}
 		if t.columns[reading.Header(header)] = i; strings.ContainsAny(header, "([") {
 			t.readTitle(header)
 		}
@@ -208,9 +216,26 @@ func (o *observation) readTime(t *tableReader, column string, fallback *time.Loc
 
 // readMarks takes the label and the status of the table's titles and of the current row.
 func (o *observation) readMarks(t *tableReader) {
-	o.marks = t.marks
+	if t.marksOfRows == nil {
+		t.marksOfRows = new(reading.Marks)
+	}
+	o.marks, *t.marksOfRows = t.marks, t.marks
 	o.marks.ReadLabel(t.cellText("tlp"))
+	for _, i := range t.labels {
+		if i < len(t.cells) {
+			o.marks.ReadLabel(reading.Cell(t.cells[i]))
+		}
+	}
 	o.marks.ReadStatus(t.cellText("status"))
+}
+
+// checkFooter returns an error if a label or a status follows the last row. The rows have become
+// hits by then, without it.
+func (t *tableReader) checkFooter() error {
+	if t.marksOfRows == nil || *t.marksOfRows == t.marks {
+		return nil
+	}
+	return errors.New("a label or a status stands below the last row: move that line above the header, and read the file again")
 }
 
 // setProtocol sets the protocol from its name or number.

@@ -91,7 +91,7 @@ var fieldNames = []struct {
 	{natTargetField, anchored(translatedName(`dst|dest|destination|server`, addressWords+`*`) + `|tranip|xdstipaddrport`)},
 	{natSourcePortField, anchored(translatedName(`s|src|source|client`, `(?:transport)?port`))},
 	{natTargetPortField, anchored(translatedName(`d|dst|dest|destination|server`, `(?:transport)?port`) + `|tranport`)},
-	{labelField, anchored(`tlp`)},
+	{labelField, anchored(`(?:tlp|trafficlightprotocol)(?:level|label|marking|classification|colou?r)?`)},
 	{statusField, anchored(`status`)},
 	{directionField, anchored(`.*direction(?:ality|of(?:the)?(?:attack|traffic|flow))?|(?:if|flow|attack)?dir|` +
 		`sens|sentido|richtung|направление|方向|الاتجاه`)},

@@ -125,12 +125,23 @@ func (m *Marks) ReadLabels(texts ...string) {
 // ReadTitle adds the marks in a title or in other text around the observations.
 func (m *Marks) ReadTitle(text string) {
 	m.ReadLabels(text)
+	m.Status = cmp.Or(m.Status, StatusOfTitle(text))
+}
+
+// StatusOfTitle returns the status that a title gives to what follows it, or "".
+func StatusOfTitle(text string) string {
 	if !containsFold(text, "exercise", "retracted", "test") {
-		return
+		return ""
 	}
 	if s := statusInText.FindStringSubmatch(text); s != nil {
-		m.Status = cmp.Or(m.Status, strings.ToUpper(s[1]+s[2]+s[3]))
+		return strings.ToUpper(s[1] + s[2] + s[3])
 	}
+	return ""
+}
+
+// IsLabelColumn reports whether a column with this header holds a label.
+func IsLabelColumn(header string) bool {
+	return mayHaveLabel(header) && fieldNamed(header) == labelField
 }
 
 // ReadLabel adds the value of a field that holds a label, with or without "TLP:".
