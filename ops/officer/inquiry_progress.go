@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -187,8 +188,10 @@ func nextStepAfterForwarding(received, forwarded *inquiry) *view.Step {
 			Command: "hotline retract " + forwarded.ID.Short() + " --reason mistaken --text TEXT"}
 	}
 	ours, theirs := &received.progress()[0], forwarded.progress()
-	if step := stepIfReplyOutstanding(forwarded.ID, theirs); step != nil {
-		return step
+	if wait := stepIfReplyOutstanding(forwarded.ID, theirs); wait != nil && ours.Final {
+		return cmp.Or(stepIfTrafficContinues(received, ours), wait)
+	} else if wait != nil {
+		return wait
 	}
 	for _, x := range theirs {
 		switch {
