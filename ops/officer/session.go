@@ -172,7 +172,8 @@ func (s *Session) Time() hotline.Time { return s.Profile().Time() }
 func (s *Session) Convention() *hotline.SignedConvention { return s.Profile().Convention() }
 
 func (s *Session) reportNonFatalError(err error) {
-	if err != nil && s.Warn != nil {
+	// Whoever has stopped the work, as by leaving a page, needs no word about that.
+	if err != nil && s.Warn != nil && !errors.Is(err, context.Canceled) {
 		s.Warn(err)
 	}
 }
