@@ -116,14 +116,21 @@ func TestLeaderWithoutKeysHandsOver(t *testing.T) {
 		for i := range a.nodes {
 			give(i)
 		}
-		a.publish(t, a.SignDirectory(d))
+		// A node that knows of the new keys does not start without them, so XA-1 gets its old disk back.
+		before := *a.cfgs[0]
+		before.Data = t.TempDir()
 		a.stop(t, 0)
-		for _, purpose := range []string{keys.PurposeLog, keys.PurposeService} {
-			if err := os.Remove(filepath.Join(a.cfgs[0].Keys.Dir, "next-"+purpose+".key")); err != nil {
-				t.Fatal(err)
-			}
+		if err := os.CopyFS(before.Data, os.DirFS(a.cfgs[0].Data)); err != nil {
+			t.Fatal(err)
 		}
 		a.nodes[0] = w.start(a.cfgs[0])
+		a.lead(t, 1, 0, 2)
+		a.publish(t, a.SignDirectory(d))
+		a.stop(t, 0)
+		if err := os.Remove(filepath.Join(before.Keys.Dir, "next-"+keys.PurposeLog+".key")); err != nil {
+			t.Fatal(err)
+		}
+		a.nodes[0] = w.start(&before)
 		a.lead(t, 0, 1, 2)
 		seen, text := a.watch(t, 1), a.Text(now(), "XB", "words")
 		a.submit(t, 1, text)
