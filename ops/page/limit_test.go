@@ -51,3 +51,36 @@ func TestLesserPagesStandBackAtARateLimit(t *testing.T) {
 		})
 	}
 }
+
+// Promise: at a rate limit, a repetition for an officer who has the page waits for an officer who
+// has had none, but not without end.
+func TestRepetitionStandsBackForAFirstPage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := &fake{}
+		p := fakes(f)
+		defer p.Close()
+		once := make(chan struct{})
+		close(once)
+		limits := func(context.Context, *Notice) error { return statusError{http.StatusTooManyRequests, "429"} }
+		send := func(key string, repeat uint64, answer func(context.Context, *Notice) error, want hotline.PageResult) {
+			t.Helper()
+			n := alarm()
+			n.Key, n.Repeat, f.send = key, repeat, answer
+			p.Deliver(t.Context(), once, n, []string{"a"}, func(a Attempt) {
+				if a.Result != want {
+					t.Errorf("%s is %s, want %s", n.ID(), a.Result, want)
+				}
+			})
+		}
+		send("missed", 0, limits, hotline.PageRefused)
+		send("reached", 0, takes, hotline.PageTaken)
+		send("reached", 1, takes, hotline.PageBusy)
+		send("missed", 1, takes, hotline.PageTaken)
+		send("reached", 1, takes, hotline.PageTaken)
+
+		send("barred", 0, limits, hotline.PageRefused)
+		time.Sleep(2 * maxBackoff)
+		send("barred", 2, limits, hotline.PageRefused)
+		send("reached", 2, takes, hotline.PageTaken)
+	})
+}

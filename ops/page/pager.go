@@ -44,12 +44,13 @@ type channelState struct {
 
 	mu      sync.Mutex
 	last    Attempt
-	limited map[*Notice]bool // the pages that wait for the service's rate limit; see limit.go
+	limited map[*Notice]bool   // the pages that wait for the service's rate limit; see limit.go
+	missed  map[string]*Notice // by key: first pages that the limit has lately kept out
 }
 
 func newChannelState(name string, c Channel, timeout time.Duration) *channelState {
 	l := &channelState{name: name, channel: c, timeout: timeout, slots: make(chan struct{}, attemptsAtOnce),
-		flash: make(chan struct{}, flashAtOnce), limited: map[*Notice]bool{}}
+		flash: make(chan struct{}, flashAtOnce), limited: map[*Notice]bool{}, missed: map[string]*Notice{}}
 	l.book.Store(new(addressBook))
 	return l
 }
