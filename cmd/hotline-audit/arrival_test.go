@@ -174,8 +174,8 @@ func TestUnpackingHasLimits(t *testing.T) {
 	}
 }
 
-// Promise: no result rests on an older export while a newer one lies unread beside it. What can hold
-// an export is refused, and every other skipped file is named.
+// Promise: no result rests on an older export while a newer one lies unread beside it. What can
+// hold an export is refused, and every other skipped file is named.
 func TestNothingIsSkippedInSilence(t *testing.T) {
 	story := t.TempDir()
 	writeStoryExports(t, story)

@@ -116,8 +116,9 @@ func (s *session) warnOfReturnedKeys(r *recovery.Record) {
 	}
 }
 
-// returnedKeys compares own with the desk's last directory of an earlier generation. If the recovery
-// knew that directory or a later one, the desk is merely behind, and keys that it lacks are new.
+// returnedKeys compares own with the desk's last directory of an earlier generation. If the
+// recovery knew that directory or a later one, the desk is merely behind, and keys that it lacks
+// are new.
 func returnedKeys(own *hotline.SignedDirectory, atDesk, recovered []*hotline.SignedDirectory) (
 	last *hotline.SignedDirectory, holders []string) {
 	for _, d := range atDesk {

@@ -40,8 +40,8 @@ func TestPartsOfLogsDoNotClearAPartyThatWasWaitedFor(t *testing.T) {
 	}
 }
 
-// Promise: assistance that is denied or put off is in the section of the party that was asked, and a
-// retraction does not erase a denial.
+// Promise: assistance that is denied or put off is in the section of the party that was asked, and
+// a retraction does not erase a denial.
 func TestAnswersToRequestsForAssistanceAreInTheSection(t *testing.T) {
 	t.Parallel()
 	const retract, pending, denied = hotline.Disposition(0), hotline.Pending, hotline.Denied

@@ -131,7 +131,8 @@ func TestLateReceiptOfALostLogEndsNoDelivery(t *testing.T) {
 	w.startAll(a)
 	until(t, "the text in the new generation", func() bool { return a.hasDuty(t, text.ID) })
 
-	// A new leader delivers again whatever is not acknowledged, but the loss took only the first text.
+	// A new leader delivers again whatever is not acknowledged, but the loss took only the first
+	// text.
 	seen, later := b.watch(t, 0), b.Text(now(), "XA", "after the recovery")
 	b.submit(t, 0, later)
 	wait(t, seen, hasEvent(desk.EventSettled, later))

@@ -116,7 +116,8 @@ func TestLeaderWithoutKeysHandsOver(t *testing.T) {
 		for i := range a.nodes {
 			give(i)
 		}
-		// A node that knows of the new keys does not start without them, so XA-1 gets its old disk back.
+		// A node that knows of the new keys does not start without them, so XA-1 gets its old disk
+		// back.
 		before := *a.cfgs[0]
 		before.Data = t.TempDir()
 		a.stop(t, 0)

@@ -201,7 +201,8 @@ func (c *readinessChecker) groupNodesByAddress(channel, officer string) (sides [
 	return sides
 }
 
-// pagedOfficers returns those of the officers whom a ladder names or who are alone in a role, sorted.
+// pagedOfficers returns those of the officers whom a ladder names or who are alone in a role,
+// sorted.
 func (c *readinessChecker) pagedOfficers(officers []string) (names []string) {
 	names = c.soleHolders(officers)
 	for _, l := range c.Ladders {

@@ -124,8 +124,8 @@ func (r *Report) mispEvent(unixSeconds, textComment string) mispEvent {
 	return e
 }
 
-// mispText writes each character above U+FFFF as its number. MISP's columns for titles, comments and
-// tags hold at most three bytes a character (utf8mb3), and the database refuses the whole row.
+// mispText writes each character above U+FFFF as its number. MISP's columns for titles, comments
+// and tags hold at most three bytes a character (utf8mb3), and the database refuses the whole row.
 // Values stay exact for other readers: MISP replaces such characters there by itself.
 func mispText(text string) string {
 	var b strings.Builder

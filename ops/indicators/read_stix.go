@@ -96,7 +96,8 @@ func (p *stixPacket) UnmarshalJSON(raw []byte) error {
 			Type looseString `json:"icmp_type_hex"`
 		} `json:"icmp-ext"`
 	}
-	// Extensions of another form say nothing about packets, and must not make the object unreadable.
+	// Extensions of another form say nothing about packets, and must not make the object
+	// unreadable.
 	if json.Unmarshal(raw, &v) == nil && v.TCP.Flags+v.ICMP.Type != "" {
 		p.Packet = &reading.Packet{Flags: fmt.Sprintf("0x%.8s", v.TCP.Flags), ICMPType: fmt.Sprintf("0x%.8s", v.ICMP.Type)}
 	}

@@ -165,7 +165,8 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda, items map[hotlin
 	}
 }
 
-// lostAuthor returns the author of a blocked draft who can no longer sign. Its item names the other.
+// lostAuthor returns the author of a blocked draft who can no longer sign. Its item names the
+// other.
 func (s *Profile) lostAuthor(h *hotline.Header, it *desk.Item) string {
 	last := s.OfficerName(s.Party(), h.Authors[len(h.Authors)-1])
 	if slices.Contains(it.Who, last) {

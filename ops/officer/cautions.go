@@ -40,8 +40,8 @@ func (s *Reader) DescribeWhoCanRead(ctx context.Context, b *codebook.Book, h *ho
 }
 
 // describeOwnReaders says who in our party can read statements that are signed together. label is
-// that of the main one, and widest the least strict of all. A program whose key begins later counts,
-// because it reads past statements too.
+// that of the main one, and widest the least strict of all. A program whose key begins later
+// counts, because it reads past statements too.
 func (s *Profile) describeOwnReaders(b *codebook.Book, label, widest hotline.TLP) (sentences []string) {
 	var programs []string
 	for _, o := range s.Directory().Officers {

@@ -167,8 +167,9 @@ func newDecoder(g *aggregator, fileName string) (decoder, recordSplitter, error)
 // or tar. If r is an *os.File, its name tells the type of a Shadowserver report.
 //
 // Unusable lines are counted, reported and skipped. Read fails on an unknown source, an invalid
-// option, a read error, or a label below the rows of a table; then the Report covers the lines before it. Memory use is
-// limited for any input. Reading the same lines again gives hits with the same keys.
+// option, a read error, or a label below the rows of a table; then the Report covers the lines
+// before it. Memory use is limited for any input. Reading the same lines again gives hits with the
+// same keys.
 func Read(source string, r io.Reader, territory *Prefixes, opt Options) (Report, error) {
 	var report Report
 	err := opt.Settle()

@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// openSecrets returns the keys and other secrets in a node's folder to which other users have access.
-// A folder that came on a stick with FAT has lost its permissions.
+// openSecrets returns the keys and other secrets in a node's folder to which other users have
+// access. A folder that came on a stick with FAT has lost its permissions.
 func openSecrets(dir string, cfg *config.Config) (open []string, err error) {
 	if runtime.GOOS == "windows" {
 		return nil, nil // modes mean nothing there

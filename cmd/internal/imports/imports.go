@@ -27,8 +27,8 @@ func Superseded(list []ceremony.Gathered, f ceremony.Gathered, isKnown func(cere
 }
 
 // OvertakenByPeer reports whether f came among other documents, and is another party's directory
-// below the newest that the group has. No job of ours is lost with it, and a party's folder does not
-// hear of its peers' later directories.
+// below the newest that the group has. No job of ours is lost with it, and a party's folder does
+// not hear of its peers' later directories.
 func OvertakenByPeer(list []ceremony.Gathered, f ceremony.Gathered, self hotline.Party, docs *ceremony.Documents) bool {
 	h := &f.Statement.Header
 	return len(list) > 1 && h.Kind == hotline.KindDirectory && h.From != self && docs.Newest(h.From) > h.Directory

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Promise: a stated direction is never passed over. It confirms the roles, or a person is asked.
+// Promise: a stated direction is never ignored. It confirms the roles, or a person is asked.
 func TestStatedDirection(t *testing.T) {
 	const (
 		ips   = at + `type="utm" subtype="ips" srcip=$A srcport=40112 dstip=$B dstport=22 proto=6 `

@@ -162,7 +162,8 @@ func withNoise(r *rand.Rand, rows, zoneNote, source string) string {
 }
 
 // Promise: known rows come back exactly from every layout, spelling and zone, whatever surrounds
-// them. Only a date that can be read in two ways, and an alert on a server's packet, are asked about.
+// them. Only a date that can be read in two ways, and an alert on a server's packet, are asked
+// about.
 func TestLayoutsAreReadBack(t *testing.T) {
 	for i, l := range layouts {
 		for seed := range *seeds {

@@ -161,7 +161,8 @@ func (j *judge) isAnswer(p packet, row *Row) bool {
 // Packet is what a feed or a report says about the kind of a packet, as it writes it.
 type Packet struct {
 	Flags, ICMPType string
-	// Alert is set for an alert of Suricata, which may have a Direction, and the Client of its flow.
+	// Alert is set for an alert of Suricata, which may have a Direction, and the Client of its
+	// flow.
 	Alert             bool
 	Direction, Client string
 }

@@ -27,8 +27,8 @@ type Context struct {
 	// IsSource reports whether an address is on the side from which the traffic is expected. It is
 	// nil if no territory is known.
 	IsSource func(netip.Addr) bool
-	// Inbound is set if the traffic is expected to enter the territory. An address by itself is then
-	// a source, if IsSource is nil.
+	// Inbound is set if the traffic is expected to enter the territory. An address by itself is
+	// then a source, if IsSource is nil.
 	Inbound bool
 }
 

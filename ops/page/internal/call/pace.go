@@ -26,7 +26,8 @@ type turns struct {
 	taken [turnsAtOnce]time.Time
 }
 
-// take takes a turn and returns 0, or returns when to ask again. since is the time of the first try.
+// take takes a turn and returns 0, or returns when to ask again. since is the time of the first
+// try.
 func (t *turns) take(since time.Time, urgent bool) (wait time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -54,8 +55,8 @@ func (x *Exchange) AwaitTurn(ctx context.Context, urgent bool) error {
 	return ctx.Err()
 }
 
-// ringUntilTurn waits for the turn of a CANCEL. It returns the INVITE's final response if that comes
-// first.
+// ringUntilTurn waits for the turn of a CANCEL. It returns the INVITE's final response if that
+// comes first.
 func (s *session) ringUntilTurn(tx *sip.ClientTx) *sip.Response {
 	for since := time.Now(); ; {
 		wait := s.exchange.turns.take(since, false)
