@@ -67,3 +67,42 @@ func wantAlarm(t *testing.T, p *party, want string) {
 		t.Errorf("alarms %q, want %q", re.Status.Alarms, want)
 	}
 }
+
+// Promise: a node that restarts pages nobody about a duty that was open in its last snapshot, and
+// has been done since. What is still open pages again once the group has a leader.
+func TestOldSnapshotPagesNobody(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		seen := b.watch(t, 0)
+		flash := hotlinetest.Precedence(hotline.Flash)
+		done, open := a.Text(now(), "XB", "done", flash), a.Text(now(), "XB", "open", flash)
+		for _, st := range []*hotline.Statement{done, open} {
+			a.submit(t, 0, st)
+			wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventPage && e.ID == st.ID })
+		}
+		if err := b.nodes[0].SnapshotNow(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		b.submit(t, 0, b.Acknowledgement(now(), done))
+		wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventStop && e.ID == done.ID })
+		for i := range b.nodes {
+			a.stop(t, i)
+			b.stop(t, i)
+		}
+		time.Sleep(time.Hour)
+
+		b.nodes[0] = w.start(b.cfgs[0])
+		seen = b.watch(t, 0)
+		time.Sleep(3 * time.Minute) // alone, the node cannot replay its log
+		b.nodes[1] = w.start(b.cfgs[1])
+		wait(t, seen, func(e desk.Event) bool {
+			if e.Type == desk.EventPage && e.ID == done.ID {
+				t.Errorf("what was acknowledged pages again: %+v", e)
+			}
+			return e.Type == desk.EventPage && e.ID == open.ID && e.Text == string(desk.CauseDuty)
+		})
+	})
+}

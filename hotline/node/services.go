@@ -23,6 +23,7 @@ import (
 	"example.org/hotline/hotline/node/internal/record"
 	"example.org/hotline/hotline/node/internal/sensors"
 	"example.org/hotline/hotline/node/internal/witness"
+	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
@@ -93,9 +94,9 @@ func (n *Node) startServices() {
 	n.startGoroutine(n.local.scrubber.Run)
 	n.startGoroutine(func(ctx context.Context) { n.local.pager.TestChannels(ctx, n.fatal) })
 	n.startGoroutine(n.local.pager.SaveFailingChannels)
-	n.startGoroutine((&pager.Repeater{Pager: n.local.pager, Notify: n.local.watchers.Notify,
+	n.startAfterReplay((&pager.Repeater{Pager: n.local.pager, Notify: n.local.watchers.Notify,
 		Leading: n.group.Leading.Load}).Run)
-	n.startGoroutine(n.local.board.Run)
+	n.startAfterReplay(n.local.board.Run)
 	n.startGoroutine(func(ctx context.Context) {
 		t := &n.local.checker.Technicians
 		n.local.pager.RunCalls(ctx, pager.Calls{Open: t.Calls, Woke: t.Woke})
@@ -110,6 +111,20 @@ func (n *Node) startServices() {
 			n.local.board.Learn(n.local.poller.Reports())
 			n.local.addresses.Sync(ctx, n.local.poller.Reports())
 		})
+	})
+}
+
+// startAfterReplay starts a loop that pages from the state, once this node has caught up with its
+// group. Until then the state is that of the last snapshot, whose duties may have been done months
+// ago.
+func (n *Node) startAfterReplay(loop func(context.Context)) {
+	n.startGoroutine(func(ctx context.Context) {
+		for n.group.CatchUp(ctx) != nil {
+			if !sleep.Second(ctx) {
+				return
+			}
+		}
+		loop(ctx)
 	})
 }
 
