@@ -72,8 +72,16 @@ func (c *reportsKeepLabels) print(d *atDesk, in *hotline.CaseID, made *view.Repo
 // page is labelled as strictly as that. So an internal note, or another case, is a breach too.
 func (c *reportsKeepLabels) judge(n *night) (list []breach) {
 	for _, x := range c.pages {
+		// The night's page also lists each statement that was rejected, with its first words.
+		log := n.logs[x.party.Code]
+		if x.in != nil {
+			log = acceptedStatements(log)
+		}
 		var statements []*hotline.Statement
-		for _, e := range acceptedStatements(n.logs[x.party.Code]) {
+		for _, e := range log {
+			if e.Statement == nil {
+				continue
+			}
 			if in := e.Statement.InCase(); e.Entry.Time <= x.at && (x.in == nil || in != nil && *in == *x.in) {
 				statements = append(statements, e.Statement)
 			}

@@ -73,10 +73,10 @@ func dutiesByCase(duties []desk.DutyView) map[hotline.CaseID][]desk.DutyView {
 
 // summarize describes a case from the viewpoint of the party self. f must have at least one entry.
 func (f *CaseFile) summarize(self hotline.Party, owed []desk.DutyView) view.CaseSummary {
-	first := &f.Entries[0]
+	first, headers := &f.Entries[0], f.headers()
 	x := view.CaseSummary{ID: f.ID, State: f.currentState(self, owed), Status: first.Status,
-		Precedence: first.Precedence, Subject: first.ID, Opened: first.Time,
-		Changed: f.Entries[len(f.Entries)-1].Time, Owed: owed, Marks: history.Marks(self, f.headers(), owed),
+		Precedence: first.Precedence, Subject: headers[history.Opening(headers)].ID, Opened: first.Time,
+		Changed: f.Entries[len(f.Entries)-1].Time, Owed: owed, Marks: history.Marks(self, headers, owed),
 		Parties: slices.DeleteFunc(slices.Clone(f.parties), func(p hotline.Party) bool { return p == self })}
 	alerted, stands := false, false
 	for _, e := range f.Entries {

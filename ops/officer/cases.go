@@ -234,7 +234,7 @@ func (c *Cases) indexStatements(items []desk.InboxItem) {
 // applyStatement updates the case's parties, reports and retractions for a new statement. Copies of
 // a CaseFile share these slices, so they are only appended to or replaced.
 func (f *CaseFile) applyStatement(it *desk.InboxItem) {
-	f.state, f.Complete = "", f.Complete || it.ID == f.ID.ID
+	f.state, f.Complete = "", f.Complete || history.NothingPrecedes(it)
 	f.parties = uniqueSortedParties(slices.Concat(f.parties, it.To, []hotline.Party{it.From}))
 	switch {
 	case it.Kind == hotline.KindRetract:

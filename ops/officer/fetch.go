@@ -35,19 +35,31 @@ func (s *Connection) fetchCase(ctx context.Context, id hotline.CaseID, self hotl
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
 	s.expectCase(ctx, id)
+	list, err := s.listCase(ctx, id)
 	var entries []*history.Entry
-	err := s.scanLog(ctx, desk.InboxRequest{Kinds: kindsAllowedInCase(), Case: &id},
-		func(it *desk.InboxItem) (bool, error) {
-			if isInCase(it, &id) {
-				entries = append(entries, &history.Entry{InboxItem: *it})
-			}
-			return it.ID != id.ID, nil
-		})
+	for _, it := range list {
+		if it.Code == "" {
+			entries = append(entries, &history.Entry{InboxItem: it})
+		}
+	}
 	if err == nil {
 		err = s.openEntries(ctx, entriesToOpen(entries, id, self))
 	}
 	slices.Reverse(entries)
 	return entries, err
+}
+
+// listCase returns the statements of a case, rejected ones too, the newest first.
+func (s *Connection) listCase(ctx context.Context, id hotline.CaseID) (list []desk.InboxItem, err error) {
+	r := desk.InboxRequest{Kinds: kindsAllowedInCase(), Case: &id}
+	err = s.scanLog(ctx, r, func(it *desk.InboxItem) (more bool, err error) {
+		if it.Case == nil || *it.Case != id {
+			return true, nil
+		}
+		list = append(list, *it)
+		return !history.NothingPrecedes(it), nil
+	})
+	return list, err
 }
 
 // entriesToOpen chooses the statements of a case whose bodies are fetched. The newest come first in

@@ -38,6 +38,8 @@ func (l *shortLog) Handle(_ context.Context, _ desk.Officer, r *desk.Request, se
 	switch {
 	case r.Status != nil:
 		return send(&desk.Reply{Status: &desk.StatusView{Duties: l.duties}})
+	case r.Notes != nil:
+		return nil
 	case r.Triage != nil:
 		return send(&desk.Reply{Triage: &desk.TriageView{Hits: l.hits}})
 	case r.Show != nil:

@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Promise: an accepted retraction by the author marks a statement, in any order of arrival. No
@@ -47,5 +48,30 @@ func TestOnlyItsAuthorRetractsAStatement(t *testing.T) {
 				t.Errorf("%+v, %v", v.Item.Retracted, err)
 			}
 		})
+	}
+}
+
+// Promise: a case is whole, and shows as retracted, also if the retraction has overtaken the
+// statement that opens it.
+func TestRetractionOvertakesTheOpeningOfItsCase(t *testing.T) {
+	l, at := newDeskLog(t), hotlinetest.Epoch
+	notice := l.xb.By(l.xb.Header(hotline.KindInformation, at, hotlinetest.To("XA")), &hotline.Note{Text: "Seen."}, "O1")
+	h := l.xb.Header(hotline.KindRetract, at+1000, hotlinetest.To("XA"), hotlinetest.In(*notice.InCase()))
+	h.Re, h.Reason = &notice.ID, hotline.RetractReasons[0]
+	l.take(at+2000, "", l.xb.By(h, &hotline.Note{Text: "Wrong."}, "O1", "R1"))
+	l.take(at+3000, "", notice)
+
+	c, err := l.Reader().Case(t.Context(), new(Cases), *notice.InCase(), 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(c.Entries) != 2 || !c.Entries[1].Retracted {
+		t.Error("the notice does not show as retracted")
+	}
+	if c.State != view.CaseRetracted || c.Subject != notice.ID {
+		t.Errorf("the case is %s and about %s, want it retracted and about %s", c.State, c.Subject.Short(), notice.ID.Short())
+	}
+	if list, err := l.Reader().StatementsInCase(t.Context(), c.Latest); err != nil || len(list) != 2 {
+		t.Errorf("the case has %d statements, error %v", len(list), err)
 	}
 }

@@ -189,20 +189,10 @@ func kindsAllowedInCase() (list []hotline.Kind) {
 
 // StatementsInCase returns all statements in the case of a shown statement, the newest first.
 func (s *Reader) StatementsInCase(ctx context.Context, v *desk.ShowView) (list []desk.InboxItem, err error) {
-	in, r := v.Item.Case, desk.InboxRequest{Kinds: kindsAllowedInCase(), Case: v.Item.Case}
-	if in == nil {
+	if v.Item.Case == nil {
 		return nil, nil
 	}
-	if v.Case != nil {
-		r.Since = v.Case.Opened
-	}
-	err = s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
-		if it.Case != nil && *it.Case == *in {
-			list = append(list, *it)
-		}
-		return it.ID != in.ID && it.Time >= r.Since, nil
-	})
-	return list, err
+	return s.conn.listCase(ctx, *v.Item.Case)
 }
 
 // keepOldestPerCase keeps the oldest subject of each case in a list that begins with the newest

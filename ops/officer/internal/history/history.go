@@ -124,14 +124,26 @@ func (r Retractions) Of(it *desk.InboxItem) *desk.InboxItem {
 }
 
 // TakenBack reports whether each alert among the statements of a case is retracted. In a case
-// without alerts, the first statement decides.
+// without alerts, the opening statement decides.
 func (r Retractions) TakenBack(statements []desk.InboxItem) bool {
 	alerts := slices.DeleteFunc(slices.Clone(statements), func(it desk.InboxItem) bool { return !IsAlert(it.Kind) })
-	if len(alerts) == 0 {
-		alerts = statements[:min(1, len(statements))]
+	if len(alerts) == 0 && len(statements) > 0 {
+		alerts = append(alerts, statements[Opening(statements)])
 	}
 	return len(alerts) > 0 && !slices.ContainsFunc(alerts, func(it desk.InboxItem) bool { return r.Of(&it) == nil })
 }
+
+// Opening returns the place of the statement that opens a case among its statements, or 0 if they
+// lack it. Another party's need not be the first in our log, because its retraction can overtake it
+// (SPEC §6.9).
+func Opening(statements []desk.InboxItem) int {
+	return max(0, slices.IndexFunc(statements, func(it desk.InboxItem) bool { return opens(&it) }))
+}
+
+// NothingPrecedes reports whether our log can have no earlier statement in the case of a statement.
+func NothingPrecedes(it *desk.InboxItem) bool { return opens(it) && it.Direction != desk.Received }
+
+func opens(it *desk.InboxItem) bool { return it.Case != nil && it.Case.ID == it.ID }
 
 // Overlap reports whether two lists have a party in common.
 func Overlap(a, b []hotline.Party) bool {

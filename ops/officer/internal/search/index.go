@@ -89,10 +89,12 @@ func (r *Record) caseOrStatementID() string { return cmp.Or(r.Case, r.ID) }
 
 // summarizeSearchResult summarises the statements of one result, which are in log order.
 func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
-	first := recordsOfCase[0]
+	statements, retractions := headersOf(recordsOfCase)
+	first := recordsOfCase[history.Opening(statements)]
 	m := view.Match{Case: first.Case, Statement: first.ID, Kind: first.Kind, From: first.From, Status: first.Status,
-		Precedence: first.Precedence, First: first.Time, Last: recordsOfCase[len(recordsOfCase)-1].Time,
-		Statements: len(recordsOfCase), Retracted: allAlertsRetracted(recordsOfCase)}
+		Precedence: first.Precedence, First: recordsOfCase[0].Time, Last: recordsOfCase[len(recordsOfCase)-1].Time,
+		Statements: len(recordsOfCase), Retracted: retractions.TakenBack(statements),
+		Title: first.Title, Opening: first.Opening}
 	for _, r := range recordsOfCase {
 		m.Title, m.Opening = cmp.Or(m.Title, r.Title), cmp.Or(m.Opening, r.Opening)
 		if r.Nature != 0 {
@@ -122,17 +124,18 @@ func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
 	return m
 }
 
-// allAlertsRetracted reports whether the case of the records was taken back as a whole.
-func allAlertsRetracted(records []*Record) bool {
-	var statements []desk.InboxItem
-	var retractions history.Retractions
+// headersOf returns the records of one case in the form that package history reads.
+func headersOf(records []*Record) (statements []desk.InboxItem, retractions history.Retractions) {
+	_, opener, _ := strings.Cut(records[0].Case, "/")
+	in, _ := strict.ID(opener)
 	for _, r := range records {
 		id, _ := strict.ID(r.ID)
 		re, _ := strict.ID(r.Retracts)
-		statements = append(statements, desk.InboxItem{ID: id, Kind: r.Kind, From: r.From, Case: new(hotline.CaseID), Re: new(hotline.ID(re))})
+		statements = append(statements, desk.InboxItem{ID: id, Kind: r.Kind, From: r.From,
+			Case: &hotline.CaseID{ID: in}, Re: new(hotline.ID(re))})
 		retractions = retractions.With(&statements[len(statements)-1])
 	}
-	return retractions.TakenBack(statements)
+	return statements, retractions
 }
 
 // excerpt returns the place where the term matches the body of a record.
