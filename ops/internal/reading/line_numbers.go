@@ -1,0 +1,113 @@
+package reading
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// This file reads the ports, counts and protocol that have no name in a line.
+
+var countWord = regexp.MustCompile(`^(?:[x×](\d+)|(\d+)[x×])$`)
+
+const (
+	countUnits = "times hits events attempts connections requests flows"
+	otherUnits = "bytes byte packets packet pkts pps bps kb mb gb kbps mbps gbps ms s sec seconds minutes hours"
+)
+
+// readNumbers reads ports and counts that have no name.
+func (r *lineRecord) readNumbers() {
+	var bare []*token
+	hasArrow := r.hasArrow()
+	for i := range r.tokens {
+		t, before, after := &r.tokens[i], r.at(i-1), r.at(i+1)
+		port, isPort := Port(t.text)
+		isPort = isPort && t.kind == numberToken && !strings.Contains(t.text, ".")
+		switch m := countWord.FindStringSubmatch(t.text); {
+		case m != nil && r.count == 0 && (before.kind != wordToken || isProtocol(before.text)) && r.standsAlone(i):
+			r.count, _ = parseWholeNumber(m[1]+m[2], 53)
+		case t.kind != numberToken, hasWord(otherUnits, after.text):
+			continue
+		case r.count == 0 && r.readCount(i):
+		case isPort && before.kind == addressToken && r.at(i-2).kind == addressToken && r.at(i-2).port|before.port == 0 &&
+			after.kind == numberToken && !hasArrow:
+			// Firewalls that write columns without a header put both ports after both addresses.
+			second, ok := Port(after.text)
+			if !ok {
+				continue
+			}
+			r.at(i-2).port, before.port, after.kind = port, second, usedToken
+			r.guessed |= GuessedPort
+		case before.kind == addressToken && !r.isJoined(t, after) &&
+			(r.port|r.sourcePort != 0 && r.targetPort != 0 || strings.HasPrefix(r.words[t.from+len(t.text):], ": ") &&
+				r.wordsBetween(before.mention.to, t.from) == ":"):
+			continue // Both ports have names, or this is a code, as in sshd's "from HOST: 11: Bye".
+		case isPort && before.kind == addressToken && before.port == 0:
+			if before.port = port; !r.isJoined(t, after) {
+				bare = append(bare, t)
+			}
+		case isPort && r.targetPort == 0 && (r.isJoined(t, after) && isProtocol(after.text) ||
+			r.isJoined(before, t) && isProtocol(before.text)):
+			r.port = cmp.Or(r.port, port)
+		default:
+			continue
+		}
+		t.kind = usedToken
+	}
+	if len(bare) == 1 {
+		r.guessed |= GuessedPort
+	}
+}
+
+// standsAlone reports whether the token at index i is no name, and no piece of one, as in \x16.
+func (r *lineRecord) standsAlone(i int) bool {
+	from := r.tokens[i].from
+	return !r.isName(i) && (from == 0 || !strings.Contains(`\/<=%-.`, r.words[from-1:from])) &&
+		!(r.tokens[i].nested && r.words[from] == 'X') // a browser's "(X11; Linux)"
+}
+
+// readCount reports whether a count such as "12,345 attempts" begins at index i, and takes it.
+func (r *lineRecord) readCount(i int) bool {
+	const mostGroups = 6 // of a number with 53 bits
+	digits, unit := r.tokens[i].text, i+1
+	for next := r.at(unit); unit-i < mostGroups && next.kind == numberToken && len(next.text) == 3 &&
+		r.isJoinedBy(',', r.at(unit-1), next); {
+		digits, unit, next = digits+","+next.text, unit+1, r.at(unit+1)
+	}
+	if !hasWord(countUnits, r.at(unit).text) {
+		return false
+	}
+	n, ok := parseWholeNumber(digits, 53)
+	if !ok {
+		return false
+	}
+	r.count = n
+	r.use(i, unit+1)
+	return true
+}
+
+// isJoined reports whether only a slash separates two tokens, as in 443/tcp.
+func (r *lineRecord) isJoined(a, b *token) bool { return r.isJoinedBy('/', a, b) }
+
+func (r *lineRecord) isJoinedBy(sign byte, a, b *token) bool {
+	end := a.from + len(a.text)
+	return a.text != "" && b.from == end+1 && end < len(r.words) && r.words[end] == sign
+}
+
+func (r *lineRecord) hasArrow() bool {
+	return slices.ContainsFunc(r.tokens, func(t token) bool { return t.kind == arrowToken })
+}
+
+// readProtocol takes the protocol that is nearest to the first address with a role.
+func (r *lineRecord) readProtocol() {
+	first := slices.IndexFunc(r.tokens, func(t token) bool { return t.kind == addressToken && t.role != otherField })
+	named, distance := r.protocol != "", len(r.tokens)+1
+	for i := range r.tokens {
+		if t := &r.tokens[i]; t.kind == wordToken && isProtocol(t.text) && !r.isName(i) {
+			if t.kind = usedToken; !named && max(i-first, first-i) < distance {
+				r.protocol, distance = Protocol(t.text), max(i-first, first-i)
+			}
+		}
+	}
+}
