@@ -60,7 +60,11 @@ var causeOfSort = map[string]desk.Cause{refused: desk.CauseRejected, unreadable:
 // shows reports whether a row stands for an item.
 func (row *screenRow) shows(it *item) bool {
 	if row.draft != nil && it.sort == overdueDuty { // the draft that would do the duty
-		return row.draft.Re != nil && *row.draft.Re == it.subject.ID
+		request := it.subject.ID
+		if it.subject.Header.Disposition != 0 { // an interim answer opened the duty
+			request = *it.subject.Header.Re
+		}
+		return row.draft.Re != nil && *row.draft.Re == request
 	}
 	similar := row.count > 1 && row.Precedence == it.precedence && row.Status == hotline.Actual
 	return (row.Subject == it.subject.ID || similar) && row.Class == it.duty && slices.Contains(it.peers, row.Peer) &&

@@ -99,9 +99,12 @@ func (r *partyRecord) taken(it *item, since hotline.Time) (list []span) {
 }
 
 // lastPage returns the time of the last page until t that covers an item, or 0.
-func (r *partyRecord) lastPage(it *item, t hotline.Time) (last hotline.Time) {
+func (r *partyRecord) lastPage(it *item, t hotline.Time) hotline.Time { return r.lastPageOf("", it, t) }
+
+// lastPageOf is lastPage for one event, or for any if that is "".
+func (r *partyRecord) lastPageOf(event string, it *item, t hotline.Time) (last hotline.Time) {
 	for _, x := range r.pages {
-		if x.at <= t && x.atLeast(it.precedence) && slices.Contains(it.peers, x.Peer) &&
+		if x.at <= t && (event == "" || x.Event == event) && x.atLeast(it.precedence) && slices.Contains(it.peers, x.Peer) &&
 			slices.ContainsFunc(x.Targets, func(o string) bool { return it.canAct(o, x.at) || it.canAct(o, x.at-slack) }) {
 			last = x.at
 		}
@@ -204,9 +207,11 @@ func (r *partyRecord) explains(it *item, x *sentPage) bool {
 	case it.pagesOnce() && r.followsSpare(x):
 		return true
 	case it.pagesOnce():
-		// It pages once, but a new leader can't know that its predecessor has done so.
-		return r.lastPage(it, recent.from) < it.open.from || slices.ContainsFunc(r.leaders,
-			func(l leadership) bool { return l.from <= x.at && r.lastPage(it, recent.from) < l.from })
+		// It pages once, but a new leader can't know that its predecessor has done so. A page for
+		// another reason does not tell the officers of it.
+		last := r.lastPageOf(x.Event, it, recent.from)
+		return last < it.open.from || slices.ContainsFunc(r.leaders,
+			func(l leadership) bool { return l.from <= x.at && last < l.from })
 	}
 	return !slices.ContainsFunc(r.taken(it, it.open.from+second), func(s span) bool {
 		return s.from <= recent.from && recent.until <= s.until
