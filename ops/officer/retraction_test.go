@@ -1,6 +1,7 @@
 package officer
 
 import (
+	"slices"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -73,5 +74,9 @@ func TestRetractionOvertakesTheOpeningOfItsCase(t *testing.T) {
 	}
 	if list, err := l.Reader().StatementsInCase(t.Context(), c.Latest); err != nil || len(list) != 2 {
 		t.Errorf("the case has %d statements, error %v", len(list), err)
+	}
+	offered, err := l.Reader().Subjects(t.Context(), FormOf(hotline.KindDispute))
+	if err != nil || slices.ContainsFunc(offered, func(x Subject) bool { return x.ID == notice.ID }) {
+		t.Errorf("a form offers the retracted notice, error %v", err)
 	}
 }

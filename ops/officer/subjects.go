@@ -97,8 +97,8 @@ func (s *Reader) scanReferableStatements(ctx context.Context, f *Form, duties []
 		recent = s.Time() - recordPeriod // a question can stay open for months
 	}
 	recent = max(recent, 0)
-	// live maps each case to one of its statements, or to zero once the search has reached the
-	// statement that opened the case.
+	// live maps each case to one of its statements, or to zero once the search has surely reached
+	// its first.
 	live := map[hotline.CaseID]hotline.ID{}
 	for i := range duties {
 		if d := &duties[i]; d.Case != nil {
@@ -110,10 +110,10 @@ func (s *Reader) scanReferableStatements(ctx context.Context, f *Form, duties []
 		if _, ok := live[*it.Case]; !ok && it.Time < recent {
 			return
 		}
-		if live[*it.Case] = it.ID; it.ID == it.Case.ID {
+		if live[*it.Case] = it.ID; history.NothingPrecedes(it) {
 			live[*it.Case] = hotline.ID{}
 		}
-		if retractions = retractions.With(it); retractions.Of(it) == nil && f.canReferTo(it, it.From == s.Party()) {
+		if retractions = retractions.With(it); f.canReferTo(it, it.From == s.Party()) {
 			list = append(list, *it)
 		}
 	}
@@ -135,14 +135,14 @@ func (s *Reader) scanReferableStatements(ctx context.Context, f *Form, duties []
 	if err := walk(kindsAllowedInCase(), recent); err != nil {
 		return nil, false, err
 	}
+	var since hotline.Time
 	if truncated {
 		err = walk(append(kinds, hotline.KindRetract), recent)
-		return list, true, err
-	}
-	since, err := s.oldestCaseTime(ctx, live, recent)
-	if err == nil && since < recent {
+	} else if since, err = s.oldestCaseTime(ctx, live, recent); err == nil && since < recent {
 		err = walk(kindsAllowedInCase(), since)
 	}
+	// Only now are all retractions known: one may have overtaken its statement.
+	list = slices.DeleteFunc(list, func(it desk.InboxItem) bool { return retractions.Of(&it) != nil })
 	return list, truncated, err
 }
 
