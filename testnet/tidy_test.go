@@ -229,12 +229,14 @@ type layer struct {
 var layers = []layer{
 	{"cmd/testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/"}},
 	{"cmd/internal/imports", []string{"hotline", "ops/ceremony"}},
-	{"cmd/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node",
+	{"cmd/", []string{"hotline", "hotline/casefile",
+		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node",
 		"hotline/desk", "hotline/audit", "crypto/", "ops/", "cmd/internal/"}},
 	{"cmd", nil}, // the packages below cmd/internal
 	{"testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"hotline", []string{"crypto/", "hotline/schema", "hotline/spelling"}},
+	{"hotline/casefile", []string{"hotline", "crypto/keys"}},
 	{"hotline/schema", nil},
 	{"hotline/spelling", nil},
 	{"hotline/cborgen", nil},
@@ -251,31 +253,37 @@ var layers = []layer{
 	{"hotline/desk", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/",
 		"hotline/internal/paths"}},
 	{"hotline/replica", []string{"hotline/sleep", "crypto/keys"}},
-	{"hotline/audit", []string{"hotline", "hotline/schema", "hotline/codebook", "hotline/ledger", "hotline/packed", "crypto/",
+	{"hotline/audit", []string{"hotline", "hotline/casefile",
+		"hotline/schema", "hotline/codebook", "hotline/ledger", "hotline/packed", "crypto/",
 		"hotline/internal/standing"}},
 	{"hotline/files", []string{"hotline"}},
 	{"hotline/store", []string{"hotline", "hotline/ledger", "hotline/replica", "crypto/"}},
 	{"hotline/node", []string{
 		"hotline", "hotline/codebook", "hotline/ledger", "hotline/store", "hotline/files", "hotline/replica",
 		"hotline/link", "hotline/desk", "hotline/sleep", "crypto/",
-		"hotline/ready", "hotline/internal/", "ops/",
+		"hotline/ready", "hotline/casefile", "hotline/internal/", "ops/",
 	}},
 	{"crypto/", []string{"crypto/"}},
-	{"ops/officer/view", []string{"hotline", "hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
+	{"ops/officer/view", []string{"hotline", "hotline/casefile",
+		"hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
 		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose",
 		"ops/internal/hitrules"}},
-	{"ops/officer/report", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view"}},
+	{"ops/officer/report", []string{"hotline", "hotline/casefile",
+		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view"}},
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
 		"ops/officer/view", "ops/officer/internal/policy"}},
-	{"ops/officer", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk",
+	{"ops/officer", []string{"hotline", "hotline/casefile",
+		"hotline/ready", "hotline/codebook", "hotline/desk",
 		"hotline/schema", "hotline/spelling", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/client", []string{"hotline", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
-	{"ops/console", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
+	{"ops/console", []string{"hotline", "hotline/casefile",
+		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/prose", []string{"hotline/codebook"}},
 	{"ops/internal/reading", []string{"hotline", "ops/strict"}},
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
-	{"ops/", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/tunnel",
+	{"ops/", []string{"hotline", "hotline/casefile",
+		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/tunnel",
 		"hotline/packed", "hotline/schema", "crypto/", "ops/"}},
 }
 
@@ -324,7 +332,7 @@ func importPath(spec *ast.ImportSpec) string {
 }
 
 var (
-	purePackages = []string{"hotline", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
+	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
 		"hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/check",
 		"hotline/internal/standing"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)

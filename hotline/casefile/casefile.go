@@ -1,0 +1,210 @@
+// Package casefile (public only for this module) turns the statements of a case into its
+// state: what stands, what is owed, its stage, which statement names it, and what a party should do
+// next. Desks, nodes, the bridge and the auditor all ask it. Only the ledger has rules of its own,
+// because a running log cannot change them. The package is pure.
+//
+// Two orders matter. Duties follow the order of the log, as in the ledger (SPEC §6.9). What an
+// author last said follows the time of signing, because statements overtake each other on the way
+// (SPEC §6.17). A peer can fill a case, so [New] indexes it once.
+package casefile
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+)
+
+// Statement is what a caller knows of an accepted statement. A field that it does not know stays
+// zero, and nothing is concluded from it.
+type Statement struct {
+	ID, Re     hotline.ID
+	Kind       hotline.Kind
+	From       hotline.Party
+	To         []hotline.Party
+	Index      uint64       // in the log; only linked cases need it
+	Time       hotline.Time // when it was logged
+	Status     hotline.Status
+	Precedence hotline.Precedence
+	Verdict    hotline.Verdict
+
+	Issued      hotline.Time
+	Authors     []keys.ID
+	TLP         hotline.TLP
+	Notify      []hotline.Party
+	Disposition hotline.Disposition
+	Requests    []hotline.Request
+	Outcomes    []hotline.Outcome
+	Confirms    hotline.Confirmation
+
+	Body hotline.Body // of an automatic alert: the assessment that it carries
+
+	at int // position in the file, from 1
+}
+
+// Of describes a statement that was logged at the given time. body may be nil.
+func Of(st *hotline.Statement, logged hotline.Time, body hotline.Body) Statement {
+	h := &st.Header
+	x := Statement{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Time: logged, Status: h.Status,
+		Precedence: h.Precedence, Verdict: h.Verdict, Issued: h.Issued, Authors: h.Authors,
+		TLP: h.TLP, Notify: h.Notify, Disposition: h.Disposition, Requests: h.Requests, Outcomes: h.Outcomes,
+		Confirms: h.Confirms, Body: body}
+	if h.Re != nil {
+		x.Re = *h.Re
+	}
+	return x
+}
+
+// Signed returns when the statement was signed, or else when it was logged.
+func (x *Statement) Signed() hotline.Time { return cmp.Or(x.Issued, x.Time) }
+
+// position returns 0 for no statement, which is so before all others.
+func (x *Statement) position() int {
+	if x == nil {
+		return 0
+	}
+	return x.at
+}
+
+func inLogOrder(a, b *Statement) int { return cmp.Compare(a.at, b.at) }
+
+func bySigning(a, b *Statement) int { return cmp.Compare(a.Signed(), b.Signed()) }
+
+// inIssuedOrder breaks ties alike in every log.
+func inIssuedOrder(a, b *Statement) int {
+	if a.Issued == 0 || b.Issued == 0 {
+		return inLogOrder(a, b)
+	}
+	return cmp.Or(bySigning(a, b), bytes.Compare(a.ID[:], b.ID[:]))
+}
+
+// IsAlert reports whether a kind is an alert, by officers or automatic.
+func IsAlert(k hotline.Kind) bool { return k == hotline.KindAlert || k == hotline.KindAutomaticAlert }
+
+// IsReport reports whether a kind is an alert or one of the reports that follow it.
+func IsReport(k hotline.Kind) bool {
+	return IsAlert(k) || k == hotline.KindSupplement || k == hotline.KindProgress || k == hotline.KindFinal
+}
+
+// Retractable reports whether statements of a kind can be retracted (SPEC §4.21).
+func Retractable(k hotline.Kind) bool {
+	return k.Rules() != nil && k.Rules().OpensAck && k != hotline.KindRetract
+}
+
+// KindsFor returns the kinds that a caller must collect to learn which statements of the given
+// kinds stand.
+func KindsFor(kinds ...hotline.Kind) []hotline.Kind {
+	return append(slices.Clip(kinds), hotline.KindRetract)
+}
+
+// File is the state of one case. It does not change, and is safe for concurrent use.
+type File struct {
+	ID         hotline.CaseID
+	Statements []*Statement // in the order of the log
+
+	byID        map[hotline.ID]*Statement
+	retractions map[authored]*Statement
+	about       map[hotline.ID][]*Statement // by Re
+	lines       map[direction]*line
+	requests    []*Request
+	requestsOf  map[hotline.ID][]*Request
+}
+
+// authored names a statement with its author, since nobody retracts that of another party.
+type authored struct {
+	id   hotline.ID
+	from hotline.Party
+}
+
+// New returns the file of a case. list is in the order of the log. A statement may be given several
+// times, as from several logs or once for each addressee: the first counts, with all addressees.
+func New(id hotline.CaseID, list []Statement) *File {
+	f := &File{ID: id, byID: map[hotline.ID]*Statement{}, retractions: map[authored]*Statement{},
+		about: map[hotline.ID][]*Statement{}, lines: map[direction]*line{}, requestsOf: map[hotline.ID][]*Request{}}
+	for _, x := range list {
+		if first := f.byID[x.ID]; first != nil {
+			first.To = sortedSet(slices.Concat(first.To, x.To))
+			continue
+		}
+		x.at = len(f.Statements) + 1
+		f.Statements, f.byID[x.ID] = append(f.Statements, &x), &x
+		if !x.Re.IsZero() {
+			f.about[x.Re] = append(f.about[x.Re], &x)
+		}
+		if of := (authored{x.Re, x.From}); x.Kind == hotline.KindRetract && f.retractions[of] == nil {
+			f.retractions[of] = &x
+		}
+	}
+	f.indexLines()
+	f.indexRequests()
+	return f
+}
+
+// Find returns the statement with an id, or nil.
+func (f *File) Find(id hotline.ID) *Statement { return f.byID[id] }
+
+// Retraction returns the statement by which an author took back one of its own, or nil. The file
+// need not have the retracted one, since a retraction can overtake it.
+func (f *File) Retraction(author hotline.Party, id hotline.ID) *Statement {
+	return f.retractions[authored{id, author}]
+}
+
+// Retracted reports whether the author of a statement has retracted it.
+func (f *File) Retracted(x *Statement) bool { return f.Retraction(x.From, x.ID) != nil }
+
+// Retractions returns the retractions that count, in the order of the log.
+func (f *File) Retractions() []*Statement {
+	return f.filter(func(x *Statement) bool { return f.Retraction(x.From, x.Re) == x })
+}
+
+// Standing returns the statements of the given kinds that are not retracted.
+func (f *File) Standing(kinds ...hotline.Kind) []*Statement {
+	return f.filter(func(x *Statement) bool { return slices.Contains(kinds, x.Kind) && !f.Retracted(x) })
+}
+
+func (f *File) filter(keep func(*Statement) bool) (list []*Statement) {
+	for _, x := range f.Statements {
+		if keep(x) {
+			list = append(list, x)
+		}
+	}
+	return list
+}
+
+// Opening returns the statement that opened the case, or else the first, or nil.
+func (f *File) Opening() *Statement {
+	if len(f.Statements) == 0 {
+		return nil
+	}
+	return cmp.Or(f.byID[f.ID.ID], f.Statements[0])
+}
+
+// Subject returns the statement whose title or first words name the case, or nil. An alert that
+// stands comes first, because it may replace one whose title was wrong.
+func (f *File) Subject() *Statement {
+	var retracted, assessment *Statement
+	for _, x := range f.Statements {
+		switch {
+		case IsAlert(x.Kind) && !f.Retracted(x):
+			return x
+		case IsAlert(x.Kind):
+			retracted = cmp.Or(retracted, x)
+		case x.Verdict == hotline.Notifiable:
+			assessment = x
+		}
+	}
+	return cmp.Or(retracted, assessment, f.Opening())
+}
+
+// TakenBack reports whether each alert of the case is retracted. In a case without alerts, the
+// opening statement decides.
+func (f *File) TakenBack() bool {
+	x := f.Subject()
+	return x != nil && f.Retracted(x)
+}
+
+func sortedSet[T cmp.Ordered](list []T) []T {
+	return slices.Compact(slices.Sorted(slices.Values(list)))
+}

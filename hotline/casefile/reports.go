@@ -1,0 +1,135 @@
+package casefile
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+type direction struct{ from, to hotline.Party }
+
+// line is what one party has sent another in a case.
+type line struct {
+	alerts []*Statement
+	alert  *Statement // the first that stands
+	// ends holds the retractions that left no alert standing, by the time of signing. since is the
+	// position of the last one that did so in the log.
+	ends  []*Statement
+	since int
+
+	// The newest statements that stand. Reports count only after since.
+	supplement, progress, final *Statement
+	confirmation                *Statement
+	words                       *Statement // anything that officers wrote, except a retraction
+}
+
+func (f *File) line(from, to hotline.Party) *line {
+	if l := f.lines[direction{from, to}]; l != nil {
+		return l
+	}
+	return new(line)
+}
+
+func (f *File) indexLines() {
+	for _, x := range f.Statements {
+		for _, to := range x.To {
+			l := f.line(x.From, to)
+			if f.lines[direction{x.From, to}] = l; IsAlert(x.Kind) {
+				l.alerts = append(l.alerts, x)
+			}
+		}
+	}
+	for _, l := range f.lines {
+		l.ends = f.endsOf(l.alerts, bySigning)
+		if ends := f.endsOf(l.alerts, inLogOrder); len(ends) > 0 {
+			l.since = ends[len(ends)-1].at
+		}
+	}
+	for _, x := range f.Statements {
+		for _, to := range x.To {
+			if !f.Retracted(x) {
+				f.line(x.From, to).add(x)
+			}
+		}
+	}
+}
+
+// endsOf returns the retractions after which none of the alerts stood, in the given order.
+func (f *File) endsOf(alerts []*Statement, order func(a, b *Statement) int) (ends []*Statement) {
+	for _, x := range slices.SortedStableFunc(slices.Values(alerts), order) {
+		end := f.Retraction(x.From, x.ID)
+		if n := len(ends) - 1; n >= 0 && order(x, ends[n]) <= 0 {
+			// The alert came before that end, and so puts it off.
+			if end != nil && order(end, ends[n]) < 0 {
+				end = ends[n]
+			}
+			ends = ends[:n]
+		}
+		if end == nil {
+			break
+		}
+		ends = append(ends, end)
+	}
+	return ends
+}
+
+func (l *line) add(x *Statement) {
+	if Retractable(x.Kind) && x.Kind.Rules().Class == hotline.ByOfficers {
+		l.words = x
+	}
+	switch {
+	case IsAlert(x.Kind) && l.alert == nil:
+		l.alert = x
+	case x.Confirms != 0:
+		l.confirmation = newer(l.confirmation, x)
+	case x.at <= l.since:
+	case x.Kind == hotline.KindSupplement:
+		l.supplement = x
+	case x.Kind == hotline.KindProgress:
+		l.progress = x
+	case x.Kind == hotline.KindFinal:
+		l.final = x
+	}
+}
+
+// newer returns the statement that was signed later. old may be nil.
+func newer(old, x *Statement) *Statement {
+	if old != nil && inIssuedOrder(x, old) < 0 {
+		return old
+	}
+	return x
+}
+
+// Withdrawal returns the retraction that takes back what a statement lists, or nil. That is its
+// own, or a later one that left its readers without an alert: it belonged to that alert (SPEC §6.9).
+func (f *File) Withdrawal(x *Statement) (by *Statement) {
+	if own := f.Retraction(x.From, x.ID); own != nil {
+		return own
+	}
+	for _, to := range x.To {
+		l := f.line(x.From, to)
+		if i := slices.IndexFunc(l.ends, func(end *Statement) bool { return bySigning(x, end) < 0 }); i >= 0 {
+			by = newer(by, l.ends[i])
+		} else if l.alerts != nil {
+			return nil
+		}
+	}
+	return by
+}
+
+// Notified returns the parties that a party's assessments in force name. A verdict below the
+// threshold ends all earlier ones. A party drops out when its last alert is retracted; no other
+// retraction changes who must be told (SPEC §6.9).
+func (f *File) Notified(by hotline.Party) (parties []hotline.Party) {
+	for _, x := range f.Standing(hotline.KindAssessment) {
+		if x.From == by && x.Verdict == hotline.BelowThreshold {
+			parties = nil
+		}
+		for _, p := range x.Notify {
+			if x.From == by && f.line(by, p).since < x.at {
+				parties = append(parties, p)
+			}
+		}
+	}
+	return sortedSet(parties)
+}

@@ -1,0 +1,124 @@
+package casefile
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// Request is an inquiry, a call for consultations or a request for assistance, with what one of its
+// addressees has answered (SPEC §6.17). All of it is the parties' own claims.
+type Request struct {
+	*Statement
+	Asked hotline.Party
+	// Answers holds all answers in the order of signing, retracted ones too.
+	Answers []*Statement
+	// Answer is the last answer that stands, or else the newest interim one, or nil.
+	Answer *Statement
+	// Confirmation is the asker's newest word on the traffic that stands, or nil.
+	Confirmation *Statement
+
+	file *File
+}
+
+// answerDuties gives the duty to answer each kind of request.
+var answerDuties = map[hotline.Kind]hotline.Duty{hotline.KindInquiry: hotline.DutyReply,
+	hotline.KindConsult: hotline.DutyConsult, hotline.KindAssistanceRequest: hotline.DutyAssist}
+
+func (f *File) indexRequests() {
+	for _, x := range f.Statements {
+		if answerDuties[x.Kind] == 0 {
+			continue
+		}
+		about := slices.SortedStableFunc(slices.Values(f.about[x.ID]), inIssuedOrder)
+		for _, asked := range x.To {
+			q := &Request{Statement: x, Asked: asked, file: f}
+			for _, y := range about {
+				q.add(y)
+			}
+			f.requests, f.requestsOf[x.ID] = append(f.requests, q), append(f.requestsOf[x.ID], q)
+		}
+	}
+}
+
+func (q *Request) add(x *Statement) {
+	switch stands := !q.file.Retracted(x); {
+	case x.Kind == answerDuties[q.Kind].FulfilledBy() && x.From == q.Asked && slices.Contains(x.To, q.From):
+		if q.Answers = append(q.Answers, x); stands && !q.Concluded() {
+			q.Answer = x
+		}
+	case x.Confirms != 0 && stands && x.From == q.From && slices.Contains(x.To, q.Asked):
+		q.Confirmation = x
+	}
+}
+
+// Requests returns each request of the case once for each addressee, retracted ones too.
+func (f *File) Requests() []*Request { return f.requests }
+
+// RequestsOf returns the requests of one statement that a party has made or received.
+func (f *File) RequestsOf(id hotline.ID, p hotline.Party) []*Request {
+	return slices.DeleteFunc(slices.Clone(f.requestsOf[id]), func(q *Request) bool { return q.From != p && q.Asked != p })
+}
+
+// Withdrawn reports whether the asker has retracted the request.
+func (q *Request) Withdrawn() bool { return q.file.Retracted(q.Statement) }
+
+// Concluded reports whether a last answer stands.
+func (q *Request) Concluded() bool {
+	return q.Answer != nil && q.Answer.Disposition != 0 && q.Answer.Disposition.Concludes()
+}
+
+// Result returns the outcome that counts for one thing asked, and the reply that states it, or zero.
+func (q *Request) Result(r hotline.Request) (hotline.Result, *Statement) {
+	for _, x := range slices.Backward(q.Answers[:slices.Index(q.Answers, q.Answer)+1]) {
+		for _, o := range x.Outcomes {
+			if o.Request == r && !q.file.Retracted(x) {
+				return o.Result, x
+			}
+		}
+	}
+	return 0, nil
+}
+
+// Details returns what the newest reply whose result counts says beside it, such as where the trail
+// leads. It is empty if there is no such reply, or its body is not known.
+func (q *Request) Details(result hotline.Result) hotline.Reply {
+	var reply *Statement
+	for _, r := range q.Requests {
+		if got, x := q.Result(r); got == result {
+			reply = newer(reply, x)
+		}
+	}
+	if reply == nil {
+		return hotline.Reply{}
+	}
+	return hotline.AsReply(reply.Body)
+}
+
+// Traffic returns what the asker last said about the traffic of this request, or 0.
+func (q *Request) Traffic() hotline.Confirmation {
+	if q.Confirmation == nil {
+		return 0
+	}
+	return q.Confirmation.Confirms
+}
+
+// Continues reports whether the asker's last word to the asked party, about any request of the
+// case, is that the traffic of this one continues. Only the asker ends that.
+func (q *Request) Continues() bool {
+	return q.Traffic() == hotline.TrafficContinues && !q.Withdrawn() &&
+		q.file.line(q.From, q.Asked).confirmation == q.Confirmation
+}
+
+// unconfirmed reports whether the asker has had a last answer, and has still to say that the
+// traffic has ended. Its word about a later request speaks for this one too.
+func (q *Request) unconfirmed() bool {
+	last := q.file.line(q.From, q.Asked).confirmation
+	return len(q.Requests) > 0 && q.Concluded() && !q.Withdrawn() &&
+		(q.Continues() || q.Confirmation == nil && last.position() < q.Answer.at)
+}
+
+// heardSince reports whether officers of the asked party have written to the asker after x.
+func (q *Request) heardSince(x *Statement) bool {
+	return q.file.line(q.Asked, q.From).words.position() > x.position()
+}

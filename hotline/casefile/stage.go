@@ -1,0 +1,64 @@
+package casefile
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+)
+
+// Stage says whether a case is open, or how it ended.
+type Stage string
+
+// The stages of a case.
+const (
+	Open        Stage = "open"              // something is owed or awaited, or the traffic continues
+	Closed      Stage = "closed"            // each warned party has acknowledged the final report
+	Retracted   Stage = "retracted"         // see [File.TakenBack]
+	Below       Stage = "below-threshold"   // nobody had to be warned
+	Settled     Stage = "settled"           // there was no alert, and nothing is left to do
+	Unconfirmed Stage = "end-not-confirmed" // it fell silent while a step was left
+)
+
+// Stage returns the stage of a case for one party. running holds the duties in the case whose
+// deadlines run in that party's ledger, which alone knows of rejections, seats and former parties.
+func (f *File) Stage(v Viewpoint, running []hotline.Duty) Stage {
+	stage := f.stageOfReports(v.Self)
+	// A retracted case does not open again just for a receipt or an acknowledgement.
+	keepsOpen := func(d hotline.Duty) bool {
+		return stage != Retracted || d != hotline.DutyDeliver && d != hotline.DutyAcknowledge && d != hotline.DutyAwait
+	}
+	switch {
+	case stage == Open || slices.ContainsFunc(running, keepsOpen):
+		return Open
+	case f.Steps(v) == nil:
+		return stage
+	case v.Now > f.Statements[len(f.Statements)-1].Time+Silence:
+		return Unconfirmed
+	}
+	return Open
+}
+
+func (f *File) stageOfReports(self hotline.Party) Stage {
+	alerted := false
+	for d, l := range f.lines {
+		if l.alert == nil {
+			continue
+		}
+		alerted = true
+		closed := l.final.position() > l.supplement.position() && f.acknowledged(l.final, d.to)
+		if !closed && (d.from == self || d.to == self) {
+			return Open
+		}
+	}
+	switch {
+	case alerted:
+		return Closed
+	case f.TakenBack():
+		return Retracted
+	case len(f.Statements) == 0 || f.Opening().Kind != hotline.KindDetection:
+		return Settled
+	case f.verdict() == hotline.BelowThreshold:
+		return Below
+	}
+	return Open
+}

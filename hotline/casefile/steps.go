@@ -1,0 +1,263 @@
+package casefile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+)
+
+// Viewpoint is a party that looks at a case, with what it knows beyond the statements.
+type Viewpoint struct {
+	Self       hotline.Party
+	Now        hotline.Time
+	Convention *hotline.SignedConvention
+	// An inquiry that is passed on opens a case of its own. Linked holds the file of the inquiry
+	// that this case passes on, and those that pass on one of its own, the newest first.
+	Linked []*File
+}
+
+// speaks reports whether anything can be owed by or to a party.
+func (v *Viewpoint) speaks(p hotline.Party) bool {
+	return v.Convention.Member(p) != nil && !v.Convention.Observes(p)
+}
+
+// demands reports whether the terms demand a report. An answer is owed even without a term.
+func (v *Viewpoint) demands(d hotline.Duty, p hotline.Precedence) bool {
+	switch t := &v.Convention.Terms; d {
+	case hotline.DutySupplement:
+		return t.Supplement != 0
+	case hotline.DutyProgress:
+		return t.Progress.At(p) != 0
+	case hotline.DutyFinal:
+		return t.Final != 0
+	}
+	return true
+}
+
+// Action names a next step.
+type Action string
+
+// The next steps.
+const (
+	Reply         Action = "reply"
+	Wait          Action = "wait"             // for a last answer
+	Confirm       Action = "confirm"          // say whether the traffic has ended
+	ConfirmEnd    Action = "confirm-end"      // we have said that it continues: say when it ends
+	LookAgain     Action = "look-again"       // the asker says that it continues
+	AwaitEnd      Action = "await-end"        // it continues, and it is not our turn
+	Onward        Action = "onward"           // ask the party that the trail leads to
+	AskPermission Action = "ask-permission"   // the label forbids that
+	PassBack      Action = "pass-back"        // tell the asker what the further party said
+	Relay         Action = "relay"            // tell the further party that it continues
+	TakeBack      Action = "take-back"        // the inquiry that we passed on was retracted
+	Replace       Action = "answer-retracted" // fill a [Gap], or wait for the peer to
+	Correct       Action = "correct"          // a party still has what we corrected towards another
+)
+
+var forms = map[Action]hotline.Kind{Reply: hotline.KindReply, Confirm: hotline.KindInformation,
+	ConfirmEnd: hotline.KindInformation, Relay: hotline.KindInformation, LookAgain: hotline.KindText,
+	AskPermission: hotline.KindText, PassBack: hotline.KindText, Onward: hotline.KindInquiry,
+	TakeBack: hotline.KindRetract, Correct: hotline.KindSupplement, Wait: 0, AwaitEnd: 0, Replace: 0}
+
+// Form returns the kind of statement that usually takes a step, or 0, and whether a is a step.
+func (a Action) Form() (k hotline.Kind, known bool) {
+	k, known = forms[a]
+	return k, known
+}
+
+// Step is what a party should do next.
+type Step struct {
+	Do    Action
+	Party hotline.Party
+	Form  hotline.Kind // the statement that takes the step; 0 for waiting
+	About *Statement   // what Form refers to; it may be in a linked case
+	Duty  hotline.Duty // of Replace: what we owe or await
+}
+
+func newStep(do Action, p hotline.Party, about *Statement) *Step {
+	return &Step{Do: do, Party: p, Form: forms[do], About: about}
+}
+
+// Silence is how long after its last statement a case without deadlines ends. The ledger forgets
+// it then.
+const Silence = hotline.Time(hotline.SettledMemory / time.Millisecond)
+
+// Steps returns a party's next steps for which no deadline runs, so that the ledger does not know
+// them.
+func (f *File) Steps(v Viewpoint) (steps []Step) {
+	if len(f.Statements) == 0 || f.Opening().Status == hotline.Test || !v.speaks(v.Self) {
+		return nil
+	}
+	seen := map[Step]bool{}
+	add := func(s *Step) {
+		if s != nil && !seen[*s] && v.speaks(s.Party) {
+			seen[*s], steps = true, append(steps, *s)
+		}
+	}
+	for _, g := range f.Gaps() {
+		add(g.step(&v))
+	}
+	for _, q := range f.requests {
+		if len(q.Requests) == 0 || q.From != v.Self && q.Asked != v.Self {
+			continue
+		}
+		switch s := q.next(&v); {
+		case s != nil && s.Do != Wait && s.Form != hotline.KindReply && f.byID[s.About.ID] != nil:
+			add(s)
+		case q.Continues() && q.From == v.Self:
+			add(newStep(ConfirmEnd, q.Asked, q.Statement))
+		case q.Continues():
+			add(newStep(AwaitEnd, q.From, q.Statement))
+		}
+	}
+	for _, s := range f.uncorrected(v.Self) {
+		add(s)
+	}
+	return steps
+}
+
+var awaitedDuties = map[hotline.Duty]hotline.Duty{
+	hotline.DutySupplement: hotline.DutyAwaitSupplement, hotline.DutyProgress: hotline.DutyAwaitProgress,
+	hotline.DutyFinal: hotline.DutyAwaitFinal, hotline.DutyReply: hotline.DutyAwaitReply,
+	hotline.DutyAssist: hotline.DutyAwaitAssist, hotline.DutyConsult: hotline.DutyAwaitConsult,
+}
+
+func (g *Gap) step(v *Viewpoint) *Step {
+	for _, d := range g.Duties {
+		switch {
+		case !v.demands(d, g.Subject.Precedence):
+		case g.Retracted.From == v.Self:
+			return &Step{Do: Replace, Party: g.To, Form: d.FulfilledBy(), About: g.Subject, Duty: d}
+		case g.To == v.Self:
+			return &Step{Do: Replace, Party: g.Retracted.From, About: g.Subject, Duty: awaitedDuties[d]}
+		}
+	}
+	return nil
+}
+
+// uncorrected returns a step for each party whose reports list what we have called wrong towards
+// another. The value may be right there, so a later final report ends the step too.
+func (f *File) uncorrected(self hotline.Party) (steps []*Step) {
+	for _, c := range f.Corrections() {
+		if c.Supplement.From != self {
+			continue
+		}
+		wrong, _ := c.Wrong()
+		for _, x := range f.Statements {
+			if x.From != self || !IsReport(x.Kind) || f.Withdrawal(x) != nil || !overlap(wrong, Listed(x.Body)) {
+				continue
+			}
+			for _, to := range x.To {
+				if l := f.line(self, to); l.alert != nil && l.final.position() < c.Supplement.at {
+					steps = append(steps, newStep(Correct, to, l.alert))
+				}
+			}
+		}
+	}
+	return steps
+}
+
+// Next returns a party's next step about one inquiry, or nil.
+func (f *File) Next(v Viewpoint, inquiry hotline.ID) (wait *Step) {
+	for _, q := range f.RequestsOf(inquiry, v.Self) {
+		s := q.next(&v)
+		if s != nil && s.Do != Wait {
+			return s
+		}
+		wait = cmp.Or(wait, s)
+	}
+	return wait
+}
+
+// Origin returns the id of the received inquiry that a party passes on with this case, or zero.
+func (f *File) Origin(self hotline.Party) (id hotline.ID) {
+	if x := f.byID[f.ID.ID]; x != nil && x.From == self && x.Kind == hotline.KindInquiry {
+		return x.Re
+	}
+	return id
+}
+
+func (q *Request) next(v *Viewpoint) *Step {
+	if q.From == v.Self {
+		return q.nextOfAsker(v)
+	}
+	for _, further := range v.Linked {
+		if further.Origin(v.Self) == q.ID && !further.Retracted(further.Opening()) {
+			return q.nextAfterForwarding(further.requestsOf[further.ID.ID])
+		}
+	}
+	to := q.Details(hotline.ResultLeadsOn).LeadsTo
+	switch leadsOn := to != "" && to != q.From && v.Convention.Member(to) != nil && q.Traffic() != hotline.TrafficEnded; {
+	case q.Withdrawn():
+		return nil
+	case leadsOn && q.TLP >= hotline.TLPAmber:
+		return newStep(Onward, to, q.Answer)
+	case leadsOn && !q.heardSince(q.Answer):
+		return newStep(AskPermission, q.From, q.Statement)
+	case q.Concluded():
+		return q.lookAgain()
+	}
+	return newStep(Reply, q.From, q.Statement)
+}
+
+func (q *Request) nextOfAsker(v *Viewpoint) *Step {
+	if q.Withdrawn() {
+		return nil
+	}
+	for _, first := range v.Linked {
+		for _, received := range first.requestsOf[q.Re] {
+			if q.ID == q.file.ID.ID && received.Asked == v.Self && (len(received.Requests) > 0 || received.Withdrawn()) {
+				return received.nextAfterForwarding(q.file.requestsOf[q.ID])
+			}
+		}
+	}
+	switch {
+	case !q.Concluded():
+		return newStep(Wait, q.Asked, q.Statement)
+	case q.Continues():
+		return newStep(ConfirmEnd, q.Asked, q.Statement)
+	case q.unconfirmed():
+		return newStep(Confirm, q.Asked, q.Statement)
+	}
+	return nil
+}
+
+// lookAgain returns a step if the asker says after our last answer that the traffic continues, and
+// has not heard from us since.
+func (q *Request) lookAgain() *Step {
+	if !q.Concluded() || !q.Continues() || q.heardSince(q.Confirmation) {
+		return nil
+	}
+	return newStep(LookAgain, q.From, q.Statement)
+}
+
+// nextAfterForwarding returns the next step about an inquiry that we have passed on. The further
+// parties' results go back in our reply, or as a text if that was final already.
+func (q *Request) nextAfterForwarding(further []*Request) *Step {
+	if len(further) == 0 {
+		return nil
+	}
+	if q.Withdrawn() {
+		return newStep(TakeBack, further[0].Asked, further[0].Statement)
+	}
+	if i := slices.IndexFunc(further, func(x *Request) bool { return !x.Concluded() }); i >= 0 {
+		return cmp.Or(q.lookAgain(), newStep(Wait, further[i].Asked, further[i].Statement))
+	}
+	for _, x := range further {
+		switch {
+		case q.Continues() && loggedAfter(q.Confirmation, x.Answer) && loggedAfter(q.Confirmation, x.Confirmation):
+			return newStep(Relay, x.Asked, x.Statement)
+		case q.Concluded() && !loggedAfter(q.file.line(q.Asked, q.From).words, x.Answer):
+			return newStep(PassBack, x.Asked, q.Statement)
+		}
+	}
+	if q.Concluded() {
+		return q.lookAgain()
+	}
+	return &Step{Do: PassBack, Party: further[0].Asked, Form: hotline.KindReply, About: q.Statement}
+}
+
+// loggedAfter compares statements of different cases in one log. b may be nil.
+func loggedAfter(a, b *Statement) bool { return b == nil || a.Index > b.Index }
