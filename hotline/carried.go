@@ -31,7 +31,7 @@ func (s *Statement) SealedPart() *Statement {
 // an automatic alert if that is stricter.
 func (s *Statement) Label() TLP {
 	if in := s.Carried(); in != nil {
-		return min(s.Header.TLP, in.Header.TLP)
+		return StrictestTLP(s.Header.TLP, in.Header.TLP)
 	}
 	return s.Header.TLP
 }

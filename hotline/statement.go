@@ -139,6 +139,17 @@ func (t TLP) String() string {
 	return enumName(t, "tlp(%d)", "TLP:RED", "TLP:AMBER+STRICT", "TLP:AMBER", "TLP:GREEN", "TLP:CLEAR")
 }
 
+// StrictestTLP returns the label of a text that quotes sources with these labels: the one that
+// allows the fewest readers. Zero means no label, and is returned only if no source has one.
+func StrictestTLP(sources ...TLP) (label TLP) {
+	for _, t := range sources {
+		if label == 0 || t != 0 && t < label {
+			label = t
+		}
+	}
+	return label
+}
+
 // Verdict is the outcome of an assessment.
 type Verdict uint8
 

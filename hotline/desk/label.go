@@ -15,7 +15,7 @@ const maxReferences = 8
 func LabelOf(st *hotline.Statement, find func(hotline.ID) (*hotline.Statement, error)) (hotline.TLP, error) {
 	label := hotline.TLPClear
 	for range maxReferences {
-		label = min(label, st.Label())
+		label = hotline.StrictestTLP(label, st.Label())
 		subject := subjectOf(st)
 		if subject == nil {
 			return label, nil

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
 	"net/http"
@@ -46,7 +45,7 @@ func (r *request) confirmationForPostedText(i *conventionSession) (*confirmation
 		return nil, err
 	}
 	// The box showed the strictest label of the whole case, which the officer relies on.
-	m.TLP = min(cmp.Or(m.TLP, hotline.TLPAmber), r.tlpFromForm())
+	m.TLP = hotline.StrictestTLP(m.TLP, r.tlpFromForm())
 	u, err := i.Composer().Prepare(r.Context(), m)
 	if err != nil {
 		return nil, err

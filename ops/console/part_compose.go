@@ -75,7 +75,7 @@ func (r *request) newComposeBox(i *conventionSession, t *thread, parties []hotli
 		if h := &e.Header; e.ID.String() == r.FormValue("re") && slices.Contains(parties, h.From) {
 			c.Re, c.To, c.Status, c.Focus = e.ID.String(), h.From, h.Status, true
 			c.Quote = cmp.Or(r.formatter().FirstWords(e.Body), r.formatter().Headline(h, nil, i.Party()))
-			c.TLP = min(c.TLP, cmp.Or(h.TLP, c.TLP))
+			c.TLP = hotline.StrictestTLP(c.TLP, e.Label())
 		}
 	}
 	return c

@@ -125,7 +125,7 @@ func (s *trafficSummary) addAddresses(r *request, i *conventionSession, c *view.
 			sources, targets = append(sources, value(l.Row.Source)), append(targets, value(cells.Target))
 			s.First, s.Last = min(cmp.Or(s.First, l.Row.First), l.Row.First), max(s.Last, l.Row.First, l.Row.Last)
 		}
-		switch label = min(label, l.TLP); {
+		switch label = hotline.StrictestTLP(label, l.TLP); {
 		case l.State != indicators.Added:
 			others = append(others, value("").Mark+": "+view.ListingText(&l))
 		case text != "":
@@ -137,7 +137,7 @@ func (s *trafficSummary) addAddresses(r *request, i *conventionSession, c *view.
 	s.Sources, s.Targets, s.Indicators = newTruncatedList(sources), newTruncatedList(targets), newTruncatedList(signs)
 	standing.Omitted = s.Omitted
 	if lines = slices.Concat(r.formatter().TrafficLines(standing), lines, others); len(lines) > 0 {
-		s.Copy = c.Status.String() + " " + min(label, s.Label()).String() + "\n" + strings.Join(lines, "\n")
+		s.Copy = c.Status.String() + " " + hotline.StrictestTLP(label, s.Label()).String() + "\n" + strings.Join(lines, "\n")
 	}
 }
 

@@ -158,7 +158,7 @@ func Listings(reports []Report) []Listing {
 			}
 			l := &list[n]
 			if !l.reported { // repeating a value under a stricter label makes no secret of it
-				l.TLP, l.reported = min(l.TLP, r.TLP), r.holdsPresentList()
+				l.TLP, l.reported = hotline.StrictestTLP(l.TLP, r.TLP), r.holdsPresentList()
 			}
 			if by := (namedBy{x, r.Party}); r.Retracted.IsZero() {
 				stands[by] = true

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"example.org/hotline/hotline"
 )
 
 // FeedEvent is one event of a MISP feed directory.
@@ -81,7 +83,7 @@ func mergeReports(id string, reports []Report, at string) mispEvent {
 				continue
 			}
 			// All reports take the case's ID, so that equal values in them get equal UUIDs.
-			r.ID, label = id, min(label, r.TLP)
+			r.ID, label = id, hotline.StrictestTLP(label, r.TLP)
 			e := r.mispEvent(at, r.title())
 			attributes, objects = append(attributes, e.Attributes...), append(objects, e.Objects...)
 			if current == nil || r.valueOfLabel("nature") != "" {

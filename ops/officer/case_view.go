@@ -90,7 +90,7 @@ func viewEntry(past *history.Case, e *history.Entry) *view.Entry {
 func summarizeCaseEntries(c *view.Case, caseEntries []*view.Entry) {
 	var others []*view.Entry
 	for _, e := range caseEntries {
-		c.TLP, c.Latest = policy.StricterTLP(c.TLP, e.Header.TLP), e.Record
+		c.TLP, c.Latest = hotline.StrictestTLP(c.TLP, e.Label()), e.Record
 		if e.Retracted {
 			continue
 		}

@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
-	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -65,7 +64,7 @@ func (s *Composer) inheritTold(ctx context.Context, m *Message, fallback hotline
 	if m.told = c.Told(m.To, m.chosenTLP); m.told == nil {
 		return fallback, nil
 	}
-	if m.TLP = policy.StricterTLP(m.TLP, m.told.TLP); m.told.Withheld {
+	if m.TLP = hotline.StrictestTLP(m.TLP, m.told.TLP); m.told.Withheld {
 		m.addRemark("stricter-left-out")
 	}
 	return m.told.Body(), nil

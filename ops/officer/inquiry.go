@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/internal/plan"
-	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
@@ -113,7 +112,7 @@ func (s *Composer) adoptInquiry(ctx context.Context, m *Message, inquiryID strin
 	}
 	m.Hit = sensor.FromInquiry(st.Header.From, st.ID, v.Item.Time, q, territory)
 	m.asked, m.askedStatus = q, st.Header.Status
-	m.Status, m.TLP = st.Header.Status, policy.StricterTLP(st.Header.TLP, hotline.TLPAmber)
+	m.Status, m.TLP = st.Header.Status, hotline.StrictestTLP(st.Header.TLP, hotline.TLPAmber)
 	return nil
 }
 

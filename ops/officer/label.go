@@ -30,7 +30,7 @@ func (l tlpBySourceAddress) recordHitTLP(h *hotline.Hit) {
 	if isFromThreatReport(h) {
 		label := policy.HitLabel(h)
 		for _, address := range h.From {
-			l[address] = policy.StricterTLP(l[address], label)
+			l[address] = hotline.StrictestTLP(l[address], label)
 		}
 	}
 }
@@ -44,7 +44,7 @@ func (l tlpBySourceAddress) applyStrictestTLP(h *hotline.Hit) {
 	own := cmp.Or(policy.HitLabel(h), hotline.TLPAmber)
 	label := own
 	for _, address := range h.From {
-		label = policy.StricterTLP(label, l[address])
+		label = hotline.StrictestTLP(label, l[address])
 	}
 	if label != own {
 		h.Notes = slices.Insert(slices.Clone(h.Notes), 0, policy.StricterNote+label.String())
@@ -93,7 +93,7 @@ func (m *Message) allowedTLPLabels() []string {
 	if m.Kind != hotline.KindDetection {
 		return policy.TLPWords
 	}
-	return policy.TLPWords[:policy.StricterTLP(m.TLP, hotline.TLPAmber)]
+	return policy.TLPWords[:hotline.StrictestTLP(m.TLP, hotline.TLPAmber)]
 }
 
 // sourceLabel returns the strictest label of the material behind a statement: its hit, its case,
@@ -103,7 +103,7 @@ func (s *Composer) sourceLabel(ctx context.Context, m *Message) (hotline.TLP, er
 	if err != nil {
 		return 0, err
 	}
-	label := policy.StricterTLP(c.Label(), policy.HitLabel(m.Hit))
+	label := hotline.StrictestTLP(c.Label(), policy.HitLabel(m.Hit))
 	if m.Re == nil {
 		return label, nil
 	}
@@ -114,7 +114,7 @@ func (s *Composer) sourceLabel(ctx context.Context, m *Message) (hotline.TLP, er
 			return 0, err
 		}
 	}
-	return policy.StricterTLP(label, e.Label()), nil
+	return hotline.StrictestTLP(label, e.Label()), nil
 }
 
 // inheritStrictestTLP gives a message its default label, as far as it is known without the body.
@@ -122,7 +122,7 @@ func (s *Composer) sourceLabel(ctx context.Context, m *Message) (hotline.TLP, er
 func (s *Composer) inheritStrictestTLP(ctx context.Context, m *Message) error {
 	label, err := s.sourceLabel(ctx, m)
 	if err == nil {
-		m.setDefaultTLP(m.known.Label(policy.StricterTLP(m.TLP, label)))
+		m.setDefaultTLP(m.known.Label(hotline.StrictestTLP(m.TLP, label)))
 	}
 	return err
 }

@@ -108,7 +108,7 @@ func (s *Composer) fillOnwardInquiry(ctx context.Context, m *Message, q *hotline
 		m.Status = o.st.Header.Status
 	}
 	if a.Text("tlp") == "" {
-		m.setDefaultTLP(min(o.st.Header.TLP, hotline.TLPAmber))
+		m.setDefaultTLP(hotline.StrictestTLP(o.st.Header.TLP, hotline.TLPAmber))
 	}
 	q.Incident, q.Severity = cmp.Or(q.Incident, o.body.Incident), cmp.Or(q.Severity, o.body.Severity)
 	theirs, all := hotline.TrafficOf(o.body), hotline.TrafficOf(q)

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -200,22 +199,22 @@ func (s *Reader) finishReport(ctx context.Context, r *view.Report, a *view.Agend
 	entries := slices.Clone(r.Talk)
 	for _, c := range r.Cases {
 		entries = append(append(entries, c.Entries...), c.Opening, c.Seen)
-		r.TLP = policy.StricterTLP(r.TLP, c.TLP)
+		r.TLP = hotline.StrictestTLP(r.TLP, c.TLP)
 		for _, l := range c.Addresses {
-			r.TLP = policy.StricterTLP(r.TLP, l.TLP)
+			r.TLP = hotline.StrictestTLP(r.TLP, l.TLP)
 		}
 	}
 	for _, e := range entries {
 		if e == nil {
 			continue
 		}
-		r.TLP = policy.StricterTLP(r.TLP, (&history.Entry{Statement: e.Statement, Body: e.Body}).Label())
+		r.TLP = hotline.StrictestTLP(r.TLP, (&history.Entry{Statement: e.Statement, Body: e.Body}).Label())
 		if e.Header.Kind.Rules().Class == hotline.ByOfficers && s.Verify(e.Statement) != nil {
 			r.Unproven = append(r.Unproven, e.ID)
 		}
 	}
 	if r.Notes {
-		r.TLP = policy.StricterTLP(r.TLP, hotline.TLPAmberStrict) // notes never leave our own party
+		r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmberStrict) // notes never leave our own party
 	}
 	r.Stale = CheckCurrent(ctx) != nil
 	return nil
@@ -234,6 +233,6 @@ func (s *Reader) tightenByTask(ctx context.Context, r *view.Report, t *view.Task
 			return err
 		}
 	}
-	r.TLP = policy.StricterTLP(r.TLP, (&history.Entry{Statement: st, Body: t.Body}).Label())
+	r.TLP = hotline.StrictestTLP(r.TLP, (&history.Entry{Statement: st, Body: t.Body}).Label())
 	return nil
 }

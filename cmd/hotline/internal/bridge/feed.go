@@ -239,7 +239,7 @@ func (f *feed) readEvent(uuid string) (p publishedEvent, err error) {
 		if key, ok := strings.CutPrefix(tag.Name, "hotline:case="); ok {
 			p.caseKey = strings.Trim(key, `"`)
 		} else if c.UnmarshalText([]byte(tag.Name)) == nil {
-			p.label = min(p.label, c.TLP)
+			p.label = hotline.StrictestTLP(p.label, c.TLP)
 		}
 	}
 	if indicators.CaseUUID(p.caseKey) != uuid {

@@ -9,7 +9,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -64,11 +63,10 @@ type Result struct {
 // Label returns the default label of a statement: the strictest of AMBER, floor, the case, and each
 // value of the bodies. floor is the label of the statement that it answers or copies from.
 func (k *Known) Label(floor hotline.TLP, bodies ...hotline.Body) hotline.TLP {
-	label := policy.StricterTLP(policy.StricterTLP(hotline.TLPAmber, floor), k.Case.Label())
-	label = policy.StricterTLP(label, k.passedBack())
+	label := hotline.StrictestTLP(hotline.TLPAmber, floor, k.Case.Label(), k.passedBack())
 	for _, b := range bodies {
 		for _, word := range history.Words(b) {
-			label = policy.StricterTLP(label, k.labelOf(word))
+			label = hotline.StrictestTLP(label, k.labelOf(word))
 		}
 	}
 	return label
@@ -81,7 +79,7 @@ func (k *Known) labelOf(word string) hotline.TLP {
 			for value, label := range c.Labels() {
 				// Another case shares sentences by chance, but no addresses.
 				if c == k.Case || slices.Contains(k.trail, c) || history.Addr(value).IsValid() {
-					k.labels[value] = policy.StricterTLP(k.labels[value], label)
+					k.labels[value] = hotline.StrictestTLP(k.labels[value], label)
 				}
 			}
 		}
@@ -108,7 +106,7 @@ func (k *Known) passedBack() (label hotline.TLP) {
 		for _, e := range c.Entries {
 			if c.Origin() != nil && k.Case.Find(*c.Origin()) != nil && e.From != c.Self && e.Label() < hotline.TLPAmber &&
 				e.Kind != hotline.KindAcknowledgement {
-				label = policy.StricterTLP(label, e.Label())
+				label = hotline.StrictestTLP(label, e.Label())
 			}
 		}
 	}
@@ -126,7 +124,7 @@ func (k *Known) Statement(r *Result, h *hotline.Header, body hotline.Body) {
 	own := cmp.Or(h.TLP, hotline.TLPAmber)
 	for _, word := range history.Words(body) {
 		if label := k.labelOf(word); label != 0 && label < own && !slices.Contains(r.Stricter, word) {
-			r.Stricter, r.Label = append(r.Stricter, word), policy.StricterTLP(r.Label, label)
+			r.Stricter, r.Label = append(r.Stricter, word), hotline.StrictestTLP(r.Label, label)
 		}
 	}
 	for _, p := range h.To {

@@ -17,7 +17,7 @@ func (e *Entry) Label() (label hotline.TLP) {
 		label = own
 	}
 	if d, ok := e.Body.(*hotline.Detection); ok {
-		label = policy.StricterTLP(label, policy.HitLabel(d.Hit))
+		label = hotline.StrictestTLP(label, policy.HitLabel(d.Hit))
 	}
 	return label
 }
@@ -49,7 +49,7 @@ func (c *Case) Labels() map[string]hotline.TLP {
 		}
 		visitWords(e.Body, func(word string, telling bool) {
 			if telling && !reported[word] {
-				labels[word], reported[word] = policy.StricterTLP(labels[word], label), IsReport(e.Kind)
+				labels[word], reported[word] = hotline.StrictestTLP(labels[word], label), IsReport(e.Kind)
 			}
 		})
 	}

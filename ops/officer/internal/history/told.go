@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -94,7 +93,7 @@ func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 		if facts := view.FactsOf(r.entry.Body); facts != nil {
 			t = &Told{Facts: *facts, TLP: r.TLP, Traffic: cmp.Or(t, new(Told)).Traffic}
 		} else if p, ok := r.entry.Body.(*hotline.Progress); ok && t != nil && p.State != t.Facts.State {
-			t.Facts.State, t.TLP = p.State, policy.StricterTLP(t.TLP, r.TLP)
+			t.Facts.State, t.TLP = p.State, hotline.StrictestTLP(t.TLP, r.TLP)
 		}
 		if t != nil && (len(r.Traffic.Rows) > 0 || r.Traffic.Omitted > 0) {
 			t.Traffic.Omitted = r.Traffic.Omitted
@@ -120,7 +119,7 @@ func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 	t.Withheld = withheld
 	labels := c.Labels()
 	for _, value := range Words(t.Body()) {
-		t.TLP = policy.StricterTLP(t.TLP, labels[value])
+		t.TLP = hotline.StrictestTLP(t.TLP, labels[value])
 	}
 	return t
 }

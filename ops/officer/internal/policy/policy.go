@@ -3,7 +3,6 @@
 package policy
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 
@@ -17,9 +16,6 @@ var TLPWords = []string{"RED", "AMBER+STRICT", "AMBER", "GREEN", "CLEAR"}
 // released nodes refuse unknown fields: the label is part of the hit's texts.
 var labelPattern = regexp.MustCompile(`\bTLP:(RED|AMBER\+STRICT|AMBER|GREEN|CLEAR)\b`)
 
-// StricterTLP returns the label that allows fewer readers. Zero means no label.
-func StricterTLP(a, b hotline.TLP) hotline.TLP { return min(cmp.Or(a, b), cmp.Or(b, a)) }
-
 // HitLabel returns the strictest label in a hit, or zero. h may be nil.
 func HitLabel(h *hotline.Hit) (label hotline.TLP) {
 	if h == nil {
@@ -27,7 +23,7 @@ func HitLabel(h *hotline.Hit) (label hotline.TLP) {
 	}
 	for _, text := range slices.Concat(h.Signatures, h.Notes) {
 		for _, m := range labelPattern.FindAllStringSubmatch(text, -1) {
-			label = StricterTLP(label, hotline.TLP(slices.Index(TLPWords, m[1])+1))
+			label = hotline.StrictestTLP(label, hotline.TLP(slices.Index(TLPWords, m[1])+1))
 		}
 	}
 	return label
