@@ -69,6 +69,12 @@ func parseCDDL(src string) cddl {
 	rules := cddl{}
 	for len(p.tokens) > 0 {
 		name := p.take()
+		if p.peek(0) == "/" { // "/=" adds alternatives
+			p.take()
+			p.want("=")
+			rules[name].typ = &cddlType{form: '/', list: []*cddlType{rules[name].typ, p.choice()}}
+			continue
+		}
 		p.want("=")
 		if rules[name] != nil {
 			panic("cddl: rule " + name + " stands twice")

@@ -1,6 +1,7 @@
 package hotline_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"go/ast"
@@ -8,6 +9,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -22,22 +24,22 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 )
 
-var update = flag.Bool("update", false, "rewrite the generated parts of SPEC.md and testdata/vectors")
+var update = flag.Bool("update", false, "rewrite testdata/vectors and the generated parts of CORE.md and SPEC.md")
 
-func readSpec(t testing.TB) string {
-	t.Helper()
-	b, err := os.ReadFile("SPEC.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(b)
-}
+func readDocument(name string) string { return string(must(os.ReadFile(name))) }
 
-// specRules are the CDDL blocks of SPEC.md taken together.
+// readSpec returns both parts of the specification.
+func readSpec() string { return readDocument("CORE.md") + readDocument("SPEC.md") }
+
+// specRules are the CDDL blocks of the specification taken together.
 func specRules(t testing.TB) cddl {
 	t.Helper()
+	return rulesIn(readSpec())
+}
+
+func rulesIn(document string) cddl {
 	var all strings.Builder
-	for _, m := range regexp.MustCompile("(?s)```cddl\n(.*?)```").FindAllStringSubmatch(readSpec(t), -1) {
+	for _, m := range regexp.MustCompile("(?s)```cddl\n(.*?)```").FindAllStringSubmatch(document, -1) {
 		all.WriteString(m[1])
 	}
 	return parseCDDL(all.String())
@@ -222,12 +224,21 @@ func TestEveryEntryMatchesSpec(t *testing.T) {
 
 var marker = regexp.MustCompile(`(?s)(<!-- generated: (\w+) -->\n).*?(<!-- end -->)`)
 
-// TestGeneratedTables: the tables of SPEC §4, §5.1 and §11 agree with the code. Run with -update to
-// write them.
+// TestGeneratedTables: both tables of contents are whole, and the tables of SPEC §4, §5.1 and §11
+// agree with the code. Run with -update to write them.
 func TestGeneratedTables(t *testing.T) {
-	old := readSpec(t)
-	tables := map[string]string{"kinds": kindsTable(), "limits": limitsTable(t), "members": membersTable()}
-	found := 0
+	core, spec := readDocument("CORE.md"), readDocument("SPEC.md")
+	coreProse, specProse := marker.ReplaceAllString(core, ""), marker.ReplaceAllString(spec, "")
+	inCore := func(limit string) bool { return strings.Contains(coreProse, "`"+limit+"`") }
+	onlyInSpec := func(limit string) bool { return strings.Contains(specProse, "`"+limit+"`") && !inCore(limit) }
+	checkTables(t, "CORE.md", map[string]string{"contents": tableOfContents(core), "limits": limitsTable(t, inCore),
+		"kinds": kindsTable(), "members": membersTable()})
+	checkTables(t, "SPEC.md", map[string]string{"contents": tableOfContents(spec), "limits": limitsTable(t, onlyInSpec)})
+}
+
+func checkTables(t *testing.T, name string, tables map[string]string) {
+	t.Helper()
+	old, found := readDocument(name), 0
 	text := marker.ReplaceAllStringFunc(old, func(s string) string {
 		m := marker.FindStringSubmatch(s)
 		if tables[m[2]] != "" {
@@ -236,17 +247,38 @@ func TestGeneratedTables(t *testing.T) {
 		return m[1] + tables[m[2]] + m[3]
 	})
 	if found != len(tables) {
-		t.Fatalf("SPEC.md has places for %d of %d tables", found, len(tables))
+		t.Fatalf("%s has places for %d of %d tables", name, found, len(tables))
 	}
 	if text == old {
 		return
 	}
 	if !*update {
-		t.Fatal("the generated tables of SPEC.md are not those of the code: run go test -run GeneratedTables -update ./hotline")
+		t.Fatalf("the generated tables of %s are outdated: run go test ./hotline -run GeneratedTables -update", name)
 	}
-	if err := os.WriteFile("SPEC.md", []byte(text), 0o644); err != nil {
+	if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
+}
+
+var sectionHeading = regexp.MustCompile(`(?m)^##+ (\d+(?:\.\d+)?)\.? (.*)$`)
+
+func tableOfContents(document string) string {
+	anchor := strings.NewReplacer(" ", "-", ".", "", ",", "")
+	var lines []string
+	for _, m := range sectionHeading.FindAllStringSubmatch(document, -1) {
+		title := m[1] + " " + m[2]
+		link := fmt.Sprintf("[%s](#%s)", title, anchor.Replace(strings.ToLower(title)))
+		switch last := len(lines) - 1; {
+		case !strings.Contains(m[1], "."):
+			lines = append(lines, "- **"+link+"**")
+		case len(lines[last])+len(link) < 98:
+			lines[last] += ", " + link
+		default:
+			lines[last] += ","
+			lines = append(lines, "  "+link)
+		}
+	}
+	return strings.Join(lines, "\n") + "\n"
 }
 
 func kindsTable() string {
@@ -337,8 +369,8 @@ func dispositions(r *Rules) Presence {
 	return Never
 }
 
-// limitsTable evaluates limits.go with the compiler's own type checker.
-func limitsTable(t *testing.T) string {
+// limitsTable evaluates limits.go with the compiler's own type checker, and lists the wanted limits.
+func limitsTable(t *testing.T, wanted func(name string) bool) string {
 	t.Helper()
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, "limits.go", nil, parser.ParseComments)
@@ -350,21 +382,24 @@ func limitsTable(t *testing.T) string {
 		t.Fatal(err)
 	}
 	var b strings.Builder
+	b.WriteString("| limit | value | |\n|---|---|---|\n")
 	for _, decl := range file.Decls {
 		block, ok := decl.(*ast.GenDecl)
 		if !ok || block.Tok != token.CONST {
 			continue
 		}
-		fmt.Fprintf(&b, "\n%s\n\n| limit | value | |\n|---|---|---|\n", strings.Join(strings.Fields(block.Doc.Text()), " "))
 		for _, spec := range block.Specs {
 			v := spec.(*ast.ValueSpec)
 			for _, name := range v.Names {
+				if !wanted(name.Name) {
+					continue
+				}
 				fmt.Fprintf(&b, "| `%s` | %s | %s |\n", name.Name, limit(pkg.Scope().Lookup(name.Name).(*types.Const)),
 					strings.Join(strings.Fields(v.Doc.Text()+v.Comment.Text()), " "))
 			}
 		}
 	}
-	return b.String()[1:] + "\n"
+	return b.String()
 }
 
 func limit(c *types.Const) string {
@@ -412,7 +447,7 @@ func TestEveryRefusalCodeIsExplained(t *testing.T) {
 		}
 		return true
 	})
-	section := regexp.MustCompile(`(?s)\n### 10\.1 .*?\n### `).FindString(readSpec(t))
+	section := regexp.MustCompile(`(?s)\n### 10\.1 .*?\n### `).FindString(readSpec())
 	var spec []string
 	for _, m := range regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\| \\S.* \\| \\S.* \\|$").FindAllStringSubmatch(section, -1) {
 		spec = append(spec, m[1])
@@ -424,15 +459,69 @@ func TestEveryRefusalCodeIsExplained(t *testing.T) {
 	}
 }
 
-// TestCitedSectionsExist: a cited section of SPEC exists.
-func TestCitedSectionsExist(t *testing.T) {
-	sections := map[string]bool{}
-	for _, m := range regexp.MustCompile(`(?m)^##+ (\d+(?:\.\d+)?)\.? `).FindAllStringSubmatch(readSpec(t), -1) {
-		if sections[m[1]] {
-			t.Errorf("section %s stands twice", m[1])
+// numberedParts returns the sections of a document, such as "5.3", and their rules: "5.3 rule 10".
+func numberedParts(t *testing.T, document string) map[string]bool {
+	t.Helper()
+	parts, section := map[string]bool{}, ""
+	rule := regexp.MustCompile(`^(\d+)\. `)
+	for line := range strings.Lines(document) {
+		if m := sectionHeading.FindStringSubmatch(line); m != nil {
+			if section = m[1]; parts[section] {
+				t.Errorf("section %s stands twice", section)
+			}
+			parts[section] = true
+		} else if m := rule.FindStringSubmatch(line); m != nil {
+			parts[section+" rule "+m[1]] = true
 		}
-		sections[m[1]] = true
 	}
+	return parts
+}
+
+// TestCoreStandsAlone: CORE is short, has every section, rule and structure that it names, and
+// shares no rule with SPEC.
+func TestCoreStandsAlone(t *testing.T) {
+	core := readDocument("CORE.md")
+	words := strings.Fields(core)
+	if len(words) > 20_000 {
+		t.Errorf("CORE has %d words", len(words))
+	}
+	if m := regexp.MustCompile(`SPEC|\w+\.(go|md)\b`).FindString(core); m != "" {
+		t.Errorf("CORE sends its reader to %s", m)
+	}
+	parts := numberedParts(t, core)
+	cited := regexp.MustCompile(`((?:RFC|FIPS|SEC) \d+ )?§(\d+(?:\.\d+)?(?: rule \d+)?)`)
+	for _, m := range cited.FindAllStringSubmatch(strings.Join(words, " "), -1) {
+		if m[1] == "" && !parts[m[2]] {
+			t.Errorf("CORE cites §%s, which it lacks", m[2])
+		}
+	}
+	for part := range numberedParts(t, readDocument("SPEC.md")) {
+		if parts[part] && strings.Contains(part, "rule") {
+			t.Errorf("§%s is in both documents", part)
+		}
+	}
+	own, all := rulesIn(core), specRules(t)
+	var walk func(*cddlType)
+	walk = func(x *cddlType) {
+		if x.form == 'n' && own[x.text] == nil && all[x.text] != nil {
+			t.Errorf("CORE uses the structure %s, which it lacks", x.text)
+		}
+		for _, inner := range x.list {
+			walk(inner)
+		}
+		for _, e := range x.entries {
+			walk(e.typ)
+		}
+	}
+	for _, r := range own {
+		walk(cmp.Or(r.typ, &cddlType{entries: r.group}))
+	}
+}
+
+// TestCitedSectionsExist: a cited section of the specification exists.
+func TestCitedSectionsExist(t *testing.T) {
+	sections := numberedParts(t, readDocument("CORE.md"))
+	maps.Copy(sections, numberedParts(t, readDocument("SPEC.md")))
 	files, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)
@@ -458,7 +547,7 @@ func TestCitedSectionsExist(t *testing.T) {
 
 // TestProfilesAreThoseOfSpec: the table of §6.4 shows the terms that ship.
 func TestProfilesAreThoseOfSpec(t *testing.T) {
-	spec := readSpec(t)
+	spec := readSpec()
 	crisis, standard := hotlinetest.Terms("crisis"), hotlinetest.Terms("standard")
 	for _, row := range []struct{ name, crisis, standard string }{
 		{"assess", span(crisis.Assess), span(standard.Assess)},

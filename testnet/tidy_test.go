@@ -25,6 +25,7 @@ const (
 	maxFunctionSize = 80  // lines of one function that is not a test
 	maxFileSize     = 750 // lines of one Go file
 	specification   = "hotline/SPEC.md"
+	coreOfSpec      = "hotline/CORE.md" // shares its section numbers
 )
 
 // sourceFile is one tracked file. Only Go files are parsed.
@@ -52,8 +53,8 @@ type repository struct {
 
 // add takes one file. The rule of form reports a file that does not parse; the other rules skip it.
 func (r *repository) add(name string, text []byte) {
-	if name == specification {
-		r.spec = string(text)
+	if name == specification || name == coreOfSpec {
+		r.spec += string(text)
 	}
 	r.paths = append(r.paths, name)
 	if path.Ext(name) == ".md" {
@@ -425,7 +426,7 @@ func checkFiles(r *repository) []string {
 }
 
 var (
-	citation = regexp.MustCompile(`SPEC §(\d+(?:\.\d+)*)`)
+	citation = regexp.MustCompile(`(?:SPEC|CORE) §(\d+(?:\.\d+)*)`)
 	heading  = regexp.MustCompile(`(?m)^#+[ \t]+§?(\d+(?:\.\d+)*)\.?(?:[ \t]|$)`)
 )
 

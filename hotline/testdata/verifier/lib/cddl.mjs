@@ -1,7 +1,8 @@
 // Structures are not written down here a second time: they are read from the
-// blocks marked cddl, and the kinds from the table, of SPEC.md itself. This is
+// blocks marked cddl, and the kinds from the table, of CORE.md and SPEC.md. This is
 // the part of CDDL (RFC 8610) in which SPEC is written.
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { decode, refuse, Refusal } from './cbor.mjs'
 
 const token = /(?:\s|;[^\n]*(?:\n|$))*(?:(#6\.\d+)|(\.\.)|(\.[a-z]+)|("[^"]*")|(-?\d+)|([A-Za-z][A-Za-z0-9]*(?:-[A-Za-z0-9]+)*)|([={}[\](),:?*+/]))/y
@@ -9,7 +10,8 @@ const token = /(?:\s|;[^\n]*(?:\n|$))*(?:(#6\.\d+)|(\.\.)|(\.[a-z]+)|("[^"]*")|(
 // Spec is what SPEC.md says: its rules by name and its kinds by number.
 export class Spec {
   constructor (file) {
-    const text = readFileSync(file, 'utf8')
+    const core = join(dirname(file), 'CORE.md') // older copies of SPEC.md stand alone
+    const text = (existsSync(core) ? readFileSync(core, 'utf8') : '') + readFileSync(file, 'utf8')
     const blocks = [...text.matchAll(/^```cddl\n(.*?)^```/gms)].map(m => m[1])
     this.rules = parse(blocks.join('\n'))
     this.kinds = parseKinds(text)
@@ -41,6 +43,12 @@ function parse (src) {
   const rules = {}
   while (p.i < tokens.length) {
     const name = tokens[p.i++]
+    if (tokens[p.i] === '/') { // "/=" adds alternatives
+      p.i++
+      want(p, '=')
+      rules[name] = { t: 'choice', list: [rules[name], choice(p)].flatMap(x => x.t === 'choice' ? x.list : x) }
+      continue
+    }
     want(p, '=')
     if (rules[name]) throw new Error(`SPEC defines ${name} twice`)
     rules[name] = tokens[p.i] === '(' ? { t: 'group', entries: (p.i++, group(p, ')')) } : choice(p)
