@@ -267,6 +267,11 @@ func makeVectors(t *testing.T) map[string]*vectorFile {
 		Form: "convention", Vectors: translationVectors(x.world)}
 	maps.Copy(files, adviserVectors(t, x.world, files["statements"]))
 	maps.Copy(files, readerVectors())
+	for _, name := range []string{"statements", "statements-suite3", "statements-parts", "conventions", "directories"} {
+		if f := signedVectors(x.world, name, files[name]); len(f.Vectors) > 0 {
+			files[name+"-signed"] = f
+		}
+	}
 	return files
 }
 
