@@ -19,6 +19,9 @@ import (
 // agreeOnConvention signs the open draft of the convention, or starts one with all parties whose
 // root keys we have. The step is complete when a signed version names our party.
 func (c *Ceremony) agreeOnConvention() error {
+	if err := c.refuseUsedKeys(); err != nil {
+		return err
+	}
 	path := c.pathInFolder(PublicDir, DraftFile)
 	if draft, err := c.openDraft(); err != nil || draft != nil {
 		if err == nil {
@@ -201,7 +204,7 @@ func (c *Ceremony) signDirectory() error {
 		}
 	}
 	c.People.Tell("    directory %d of %s is signed", c.ourDirectory().Number, c.party)
-	return nil
+	return c.markKeysUsed()
 }
 
 // draftDirectory returns the directory that c.directoryFile describes at a time.

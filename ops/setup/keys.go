@@ -100,6 +100,8 @@ func (c *Ceremony) initTokenAndGroupKeys(party hotline.Party, groupKeysPassphras
 	defer clear(pin)
 	c.root, err = ceremony.CreateInToken(c.Given.RootKey, 0, pin)
 	if errors.Is(err, token.ErrExists) {
+		c.People.Tell("    WARNING: the token has this key already. If it has served another convention, " +
+			"begin again in a new folder, with another key.")
 		c.root, err = ceremony.OpenExistingTokenKey(c.Given.RootKey, pin)
 	}
 	if err != nil {

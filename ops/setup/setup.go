@@ -7,7 +7,7 @@
 //
 //	root.key, root.pub   the root key
 //	spare/               its spare copy, until it is moved to a second medium
-//	group/               the group's keys and their passphrase
+//	group/               the group's keys, their passphrase, and the id of their convention
 //	party.toml           the nodes and officers of the next directory
 //	listed/              public files of nodes and officers whose folders were moved away
 //	networks.txt         the party's networks

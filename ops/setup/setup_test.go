@@ -3,6 +3,7 @@ package setup
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -346,5 +347,27 @@ func TestAdviserWithDirectoryIsNotMissing(t *testing.T) {
 	}}
 	if got, want := c.partiesWithoutDirectory(), []string{"XC (adviser)"}; !slices.Equal(got, want) {
 		t.Errorf("parties without a directory: %q, want %q", got, want)
+	}
+}
+
+// Promise: keys that have served one convention serve no other, even if its documents are removed.
+// A peer could otherwise replay a checkpoint of the first, and stop the node.
+func TestKeysServeOneConvention(t *testing.T) {
+	a, b := setUp(t, false)
+	other := filepath.Join(t.TempDir(), "XC")
+	run(t, other, Answers{Party: "XC", Nodes: []string{"192.0.2.9"}}, false)
+	// XA's nodes and officers have left with their settings. XB's folder is an older release's.
+	for dir, gone := range map[string]string{a: "XA-*/*.toml", b: "group/*.toml"} {
+		files, _ := fs.Glob(os.DirFS(dir), gone)
+		for _, name := range append(files, PublicDir) {
+			if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		c := Ceremony{Dir: dir, Given: Answers{From: []string{other}, NoStart: true}, People: &fakePeople{t: t},
+			Now: time.Now, Cost: keys.TestnetCost()}
+		if _, err := c.Run(t.Context()); hotline.CodeOf(err) != hotline.CodeConvention {
+			t.Errorf("without %s: %v", gone, err)
+		}
 	}
 }
