@@ -69,7 +69,8 @@ func newSetupCmd(a *app) *cobra.Command {
 	flags.StringArrayVar(&given.SendTo, "send-to", nil,
 		"PARTY=ADDRESS: where a party without nodes sends its envelopes (repeat)")
 	flags.StringSliceVar(&given.Wake, "wake", nil,
-		"how officers are woken, in order: phone, ntfy, kannel, mattermost, slack, matrix, mail, or none; also heartbeat")
+		"how officers are woken, in order: phone, ntfy, pushover, kannel, opsgenie, pagerduty, "+
+			"mattermost, slack, matrix, mail, or none; also heartbeat")
 	flags.StringArrayVar(&given.WakeSet, "wake-set", nil,
 		"KEY=VALUE: a setting of a service, or of an officer (repeat)")
 	flags.BoolVar(&given.LockOut, "lock-out", false, lockOutHelp)

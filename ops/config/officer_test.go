@@ -55,6 +55,7 @@ addresses.phone = "4711"
 	}
 	for _, c := range [][3]string{{":5060", "", "server: "}, {"pbx.", "pbx>", "server: "},
 		{`transport = "udp"`, "", "write tls, tcp, udp"}, {"#more", `ring = "5m"`, "ring: "},
+		{"#more", `secret = "file:client.pem"`, "needs TLS"},
 		{"#more", `ca = "ca.pem"`, "without TLS"}, {"#more", `from = "the desk"`, "from: write one number"},
 		{"#more", "user = 'a b'\npassword = 'file:p'", "user: "}, {"#more", `to = ["1"]`, "to: has no meaning"},
 		{"addresses.phone", "#", "nobody would be called"}} {

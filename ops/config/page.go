@@ -181,7 +181,7 @@ func (p *Page) checkOver() (errText string) {
 		return ""
 	}
 	if p.Preset != "" {
-		return "over_method, over_url, over_body: the service of a preset keeps no page open: remove them"
+		return "over_method, over_url, over_body: a preset decides how its pages end: remove them"
 	}
 	if over.URL != "" {
 		if text := (&Page{URL: over.URL}).checkURL(); text != "" {

@@ -87,7 +87,7 @@ func TestPageRulesHaveTheirMessages(t *testing.T) {
 		{onCall, func(p *Page) { p.OverURL += "/{kye}" }, "over_body: {kye} is not a placeholder"},
 		{onCall, func(p *Page) { p.OverMethod = "END" }, `over_method: "END" is not known`},
 		{onCall, func(p *Page) { p.Preset, p.URL, p.To = "ntfy", "https://x.example.org", []string{"a"} },
-			"the service of a preset keeps no page open"},
+			"a preset decides how its pages end"},
 		{command, func(p *Page) { p.Argv[0] = "bell" }, "argv: write the program as an absolute path"},
 		{command, func(p *Page) { p.Argv[1] = "a\x00b" }, "argv: holds a zero byte"},
 		{command, func(p *Page) { p.Argv = make([]string, MaxPageArgv+1); p.Argv[0] = "/x" }, "argv: write"},

@@ -54,6 +54,8 @@ func (p *Page) checkSIP(hasOfficerAddresses bool) (errText string) {
 	}
 	_, badFrom := normalizeSIPAddress(cmp.Or(p.From, p.User, "hotline"))
 	switch {
+	case p.Secret != "" && p.Transport != "tls":
+		return `secret: a client certificate needs TLS: write transport = "tls", or remove it`
 	case p.CA != "" && p.Transport != "tls":
 		return "ca: has no meaning without TLS: remove it, or write transport = \"tls\""
 	case strings.ContainsFunc(p.User, func(r rune) bool { return r <= ' ' || r > unicode.MaxASCII }):

@@ -35,7 +35,7 @@ func newHTTPChannel(c *config.Page, client *http.Client) (*httpChannel, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &httpChannel{template: t, client: client, from: c.From, user: c.User}
+	h := &httpChannel{template: t, over: t.End, client: client, from: c.From, user: c.User}
 	for _, text := range c.To {
 		address, err := c.NormalizeAddress(text)
 		if err != nil {
@@ -132,8 +132,9 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 	// reader.
 	id := sha256.Sum256(fmt.Append(nil, n.ID(), to))
 	address, mention := t.Address.Split(to.address)
-	r, err := t.Build(ctx, request.Values{"address": address, "mention": mention, "text": n.formatSentence(to),
-		"priority": n.urgencyLevel(), "id": fmt.Sprintf("%x", id[:16]), "key": n.Key,
+	text := n.formatSentence(to)
+	r, err := t.Build(ctx, request.Values{"address": address, "mention": mention, "text": text, "title": request.Title(text),
+		"priority": t.Priority(n.urgencyLevel()), "id": fmt.Sprintf("%x", id[:16]), "key": n.Key,
 		"from": h.from, "user": h.user, "password": h.password, "secret": h.secret})
 	if err != nil {
 		return err
@@ -212,14 +213,14 @@ func redactTransportError(err error) error {
 
 // urgencyLevel returns how loudly a telephone should ring, from 1 (not at all) to 5. A test
 // that names officers rings as a real page does, so that they can check their settings.
-func (n *Notice) urgencyLevel() (oneToFive string) {
+func (n *Notice) urgencyLevel() int {
 	switch {
 	case n.Event == Test && len(n.Targets) == 0:
-		return "1"
+		return 1
 	case n.Event == Test || n.Overdue || n.Precedence <= hotline.Immediate:
-		return "5"
+		return 5
 	case n.Precedence == hotline.Priority:
-		return "4"
+		return 4
 	}
-	return "3"
+	return 3
 }

@@ -12,6 +12,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -37,6 +38,9 @@ func recordRequests(t *testing.T) (string, <-chan seenRequest) {
 			_, _ = io.WriteString(w, "ok")
 		case "_matrix":
 			_, _ = io.WriteString(w, `{"event_id":"$1"}`)
+		case "v2", "1":
+			_, _ = io.WriteString(w, map[string]string{"/v2/enqueue": `{"status":"success","dedup_key":"k"}`,
+				"/v2/alerts": `{"took":0.3,"requestId":"r"}`, "/1/messages.json": `{"status":1,"request":"r"}`}[r.URL.Path])
 		default:
 			_, _ = fmt.Fprintf(w, `{"topic":%q}`, first) // as ntfy does
 		}
@@ -107,12 +111,42 @@ func TestChatPresets(t *testing.T) {
 	}
 }
 
+const pushoverUser = "u12345678901234567890123456789"
+
+// Promise: an on-call service gets a FLASH at the top of its own scale and the daily test at the
+// bottom, and is told when a page is over.
+func TestOnCallPresets(t *testing.T) {
+	server, got := recordRequests(t)
+	for _, c := range []struct{ preset, address, flash, daily, over string }{
+		{"opsgenie", "", `^/v2/alerts GenieKey key {"message": "ACTUAL FLASH[^"]{117}…", .*"alias": "k", "priority": "P1"`,
+			`"P5"`, `^/v2/alerts/k/close\?identifierType=alias GenieKey key {`},
+		{"pagerduty", "", `^/v2/enqueue  {"routing_key": "key", "event_action": "trigger", "dedup_key": "k".*"critical"`,
+			`"info"`, `^/v2/enqueue  {"routing_key": "key", "event_action": "resolve", "dedup_key": "k"}`},
+		{"pushover", pushoverUser, `^/1/messages.json  token=key&user=u1.*&priority=2&retry=\d+&expire=\d+&tags=k$`,
+			`&priority=-2&`, `^/1/receipts/cancel_by_tag/k.json  token=key$`},
+	} {
+		p := openForOfficers(t, config.Page{Kind: "http", Preset: c.preset, URL: server,
+			Secret: "file:" + write(t, "secret", []byte("key"))}, strings.Fields(c.address)...)
+		n := alarmFor("XB-L1", "XB-L2", "XB-L3", "XB-L4", "XB-L5")
+		n.Key = "k"
+		try(t, p, n, hotline.PageTaken)
+		try(t, p, Notice{Key: "k", Event: Test}, hotline.PageTaken)
+		for _, want := range []string{c.flash, c.daily, c.over} {
+			r := <-got
+			text := r.RequestURI + " " + r.Header.Get("Authorization") + " " + r.body
+			if !regexp.MustCompile(want).MatchString(text) {
+				t.Errorf("got %s, want %s", text, want)
+			}
+		}
+	}
+}
+
 // Promise: with every preset, a page has failed if something else than the service answers with
 // success, as the login page of a reverse proxy does.
 func TestOnlyTheServiceTakesAPage(t *testing.T) {
 	secret := "file:" + write(t, "secret", []byte("key"))
 	addresses := map[string]string{"ntfy": "topic", "kannel": "+9995550101", "mattermost": "@l1", "slack": "U01",
-		"matrix": "!a:xb.test"}
+		"matrix": "!a:xb.test", "pushover": pushoverUser}
 	for _, answer := range []string{"", "<!doctype html><title>Log in</title>", "okta", "{}", `{"event_id":null}`} {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			_, _ = io.WriteString(w, answer)
@@ -123,7 +157,7 @@ func TestOnlyTheServiceTakesAPage(t *testing.T) {
 			if preset == "kannel" {
 				c.User, c.Password, c.Secret = "u", secret, ""
 			}
-			a := openForOfficers(t, c, addresses[preset]).Try(t.Context(), alarmFor("XB-L1"), "one")
+			a := openForOfficers(t, c, strings.Fields(addresses[preset])...).Try(t.Context(), alarmFor("XB-L1"), "one")
 			if a.Result != hotline.PageRefused {
 				t.Errorf("%s, answered with %q: %v, %v", preset, answer, a.Result, a.Err)
 			}

@@ -79,6 +79,7 @@ func openChannelWithAddresses(c *config.Page, officers []config.Officer, proxy c
 	l := newChannelState(c.Name, channel, c.AttemptTimeout())
 	l.informs = onlyInforms(c)
 	if t, ok := channel.(*telephone); ok {
+		l.calls = true
 		t.widenLimits(l)
 	}
 	return l, l.setOfficers(c, officers)
@@ -149,6 +150,28 @@ func loadCertPool(path string) (*x509.CertPool, error) {
 // that name.
 func tlsConfig(trust *x509.CertPool, host string) *tls.Config {
 	return &tls.Config{RootCAs: trust, ServerName: host, MinVersion: tls.VersionTLS12}
+}
+
+// clientTLSConfig returns the TLS settings for a channel's server. The channel's secret, if it has
+// one, holds a client certificate, its chain and its key.
+func clientTLSConfig(c *config.Page, trust *x509.CertPool) (*tls.Config, error) {
+	host, _, err := net.SplitHostPort(c.Server)
+	settings := tlsConfig(trust, host)
+	if err != nil || c.Secret == "" {
+		return settings, err
+	}
+	text, err := readSecret("secret", c.Secret)
+	if err != nil {
+		return nil, err
+	}
+	cert, err := tls.X509KeyPair([]byte(text), []byte(text))
+	if err != nil {
+		return nil, fmt.Errorf("secret: %w: put the client certificate and its unencrypted key into this file, in PEM", err)
+	}
+	// With Certificates, crypto/tls would silently send none to a server that names other
+	// authorities.
+	settings.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &cert, nil }
+	return settings, nil
 }
 
 // maxAnswer limits the bytes that one attempt reads from the other side, so a server that sends

@@ -38,6 +38,7 @@ type channelState struct {
 	channel Channel
 	book    atomic.Pointer[addressBook]
 	informs bool // see Pager.Informs
+	calls   bool // the channel is a telephone
 	timeout time.Duration
 	slots   chan struct{}
 	flash   chan struct{}
@@ -98,40 +99,49 @@ func (p *Pager) Last() []Attempt {
 // notice, and returns the name of that channel. If only channels that inform have taken it by the
 // end of a round, it returns the first of those. After a round without any success it pauses and
 // tries all channels again, up to maxRounds rounds. It calls onAttempt after each attempt.
-// Deliver returns "" if every round failed or ctx ended. It gives up after the first round if none
-// of the channels exists on this node and has an address for a target. Closing stopRetrying, which
-// may be nil, ends it after the current round.
+//
+// A machine may answer a call. So an urgent notice then goes on over the other channels, and the
+// call counts only if none of them wakes anybody.
+//
+// Deliver returns "" if no channel took the notice. It gives up when ctx ends, or when no channel
+// is left that exists on this node, has an address for a target, and may ring again. Closing
+// stopRetrying, which may be nil, ends it after the current round.
 func (p *Pager) Deliver(ctx context.Context, stopRetrying <-chan struct{}, n Notice, channelNames []string,
 	onAttempt func(Attempt)) (deliveringChannel string) {
 	defer p.forgetRateLimits(&n)
 	wait := initialBackoff
+	var answered []string
 	for round := 1; ; round++ {
-		usable, informed := false, ""
+		usable, informed := false, false
 		for _, name := range channelNames {
-			if ctx.Err() != nil {
-				return informed
+			if ctx.Err() != nil || slices.Contains(answered, name) {
+				continue
 			}
-			a := p.Try(ctx, n, name)
-			if l := p.findChannel(name); l != nil {
+			a, l := p.Try(ctx, n, name), p.findChannel(name)
+			if l != nil {
 				l.noteRateLimit(&n, &a)
 			}
 			onAttempt(a)
-			if a.Result == hotline.PageTaken && !p.Informs(name) {
+			switch {
+			case a.Result != hotline.PageTaken:
+				usable = usable || a.Result != hotline.PageAbsent && a.Err != errCalledOnce
+			case l.informs:
+				informed, deliveringChannel = true, cmp.Or(deliveringChannel, name)
+			case l.calls && n.isUrgent():
+				answered, deliveringChannel = append(answered, name), name
+			default:
 				return name
-			} else if a.Result == hotline.PageTaken {
-				informed = cmp.Or(informed, name)
 			}
-			usable = usable || a.Result != hotline.PageAbsent
 		}
-		if informed != "" || round == maxRounds || !usable {
-			return informed
+		if informed || round == maxRounds || !usable {
+			return deliveringChannel
 		}
 		select {
 		case <-time.After(wait):
 		case <-stopRetrying:
-			return ""
+			return deliveringChannel
 		case <-ctx.Done():
-			return ""
+			return deliveringChannel
 		}
 		wait = min(2*wait, maxBackoff)
 	}
@@ -180,6 +190,10 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		l.mu.Unlock()
 	}
 	return a
+}
+
+func (n *Notice) isUrgent() bool {
+	return n.Status == hotline.Actual && n.Precedence <= hotline.Immediate
 }
 
 func (n *Notice) isActualFlash() bool {

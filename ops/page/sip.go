@@ -21,6 +21,9 @@ const (
 	// loginPause is how long the exchange is left alone after it has refused the login. Exchanges
 	// ban an address after a few failed logins.
 	loginPause = 5 * time.Minute
+	// urgentPause replaces loginPause for an urgent page if another call risks no ban.
+	urgentPause = 30 * time.Second
+	maxRung     = 4096 // calls that are remembered; a forgotten one may ring again
 	// pagesOnCalls replaces a channel's usual number of slots. An attempt takes a minute, but most
 	// only wait for another page's call: each number gets one call at a time.
 	pagesOnCalls = 1024
@@ -34,6 +37,8 @@ type telephone struct {
 	mu       sync.Mutex
 	calls    map[string]*sharedCall // in progress, by number
 	answered map[string]string      // by number: the notice that it took while another number did not
+	rung     []ringing              // the calls of pages that ring only once, the oldest first
+	worked   time.Time              // when the exchange last put a call through
 	refusals map[string]refusal     // by number; "" is the test, and wholeAccount every number
 }
 
@@ -42,9 +47,15 @@ const wholeAccount = " "
 
 // refusal is a login that the exchange has refused.
 type refusal struct {
-	err   error
-	until time.Time
+	err error
+	at  time.Time
 }
+
+// ringing identifies the one call that a page may make to a number.
+type ringing struct{ page, number string }
+
+var errCalledOnce error = notReachedError{errors.New("not called again, because the page is not urgent: " +
+	"give the officer a second channel for its repetitions")}
 
 // sharedCall is the call of one page, whose result also counts for other pages to that number.
 type sharedCall struct {
@@ -71,10 +82,13 @@ func isNotReached(err error) bool {
 
 func newTelephone(c *config.Page, trust *x509.CertPool) (t *telephone, err error) {
 	t = &telephone{calls: map[string]*sharedCall{}, answered: map[string]string{}, refusals: map[string]refusal{},
-		exchange: call.Exchange{Server: c.Server, Transport: c.Transport, Trust: trust, User: c.User,
+		exchange: call.Exchange{Server: c.Server, Transport: c.Transport, User: c.User,
 			Timeout: c.AttemptTimeout(), Ring: cmp.Or(c.Ring.Duration, config.DefaultRing)}}
 	if t.exchange.From, err = c.NormalizeAddress(cmp.Or(c.From, c.User, "hotline")); err != nil {
 		return nil, fmt.Errorf("from: %w", err)
+	}
+	if t.exchange.TLS, err = clientTLSConfig(c, trust); err != nil {
+		return nil, err
 	}
 	if c.Password != "" {
 		t.exchange.Password, err = readSecret("password", c.Password)
@@ -91,7 +105,7 @@ func (t *telephone) widenLimits(l *channelState) {
 func (t *telephone) Send(ctx context.Context, n *Notice) error {
 	switch {
 	case n.Event == Test && len(n.Targets) == 0:
-		return t.unlessRefused("", func() error { return t.exchange.Probe(ctx) })
+		return t.unlessRefused(n, "", func() error { return t.exchange.Probe(ctx) })
 	case n.Event == Fault:
 		// It would wake the first officer every hour, and could not say which channel fails.
 		return notReachedError{errors.New("nobody is called for the test of another channel")}
@@ -105,9 +119,12 @@ func (t *telephone) Send(ctx context.Context, n *Notice) error {
 	errs := make([]error, len(numbers))
 	var wg sync.WaitGroup
 	for i, number := range numbers {
-		wg.Go(func() { errs[i] = t.callOrJoin(ctx, n, number) })
+		wg.Go(func() { errs[i] = t.callIfDue(ctx, n, number) })
 	}
 	wg.Wait()
+	if !slices.ContainsFunc(errs, func(e error) bool { return e != errCalledOnce }) {
+		return errCalledOnce
+	}
 	err := errors.Join(errs...)
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -124,9 +141,34 @@ func (t *telephone) Send(ctx context.Context, n *Notice) error {
 	}
 	err = errors.Join(errs...)
 	// The exchange has its own timeout, so ctx expires only after a wait for other pages' calls.
-	isFault := func(e error) bool { return e != nil && e != ctx.Err() && !call.Missed(e) }
+	isFault := func(e error) bool { return e != nil && e != ctx.Err() && e != errCalledOnce && !call.Missed(e) }
 	if err != nil && !slices.ContainsFunc(errs, isFault) {
 		return notReachedError{err}
+	}
+	return err
+}
+
+// callIfDue calls a number, unless it has answered this notice, or the page is not urgent and has
+// had its one call.
+func (t *telephone) callIfDue(ctx context.Context, n *Notice, number string) error {
+	once := ringing{n.ID(), number}
+	if n.Event == Due {
+		once.page = n.Key // a rung has one key for all its repetitions
+	}
+	t.mu.Lock()
+	id, answered := t.answered[number]
+	rung := slices.Contains(t.rung, once)
+	t.mu.Unlock()
+	if answered && id == n.ID() {
+		return nil
+	} else if rung && !n.isUrgent() {
+		return errCalledOnce
+	}
+	err := t.callOrJoin(ctx, n, number)
+	if !n.isUrgent() && call.MayHaveRung(err) {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.rung = append(t.rung[max(0, len(t.rung)+1-maxRung):], once)
 	}
 	return err
 }
@@ -138,10 +180,6 @@ func (t *telephone) callOrJoin(ctx context.Context, n *Notice, number string) er
 	for ctx.Err() == nil {
 		t.mu.Lock()
 		c := t.calls[number]
-		if id, ok := t.answered[number]; ok && id == n.ID() {
-			t.mu.Unlock()
-			return nil
-		}
 		if c == nil {
 			callCtx, hangUp := context.WithCancel(ctx)
 			c = &sharedCall{notice: n, hangUp: hangUp, done: make(chan struct{})}
@@ -172,8 +210,8 @@ func (t *telephone) callOrJoin(ctx context.Context, n *Notice, number string) er
 	return ctx.Err()
 }
 
-// place makes the call. For an urgent page it calls twice, because telephones let a second call
-// from one number through do-not-disturb.
+// place makes the call. For an urgent page, and to test that, it calls twice, because telephones
+// let a second call from one number through do-not-disturb.
 func (t *telephone) place(ctx context.Context, c *sharedCall, number string) {
 	n := c.notice
 	name := n.Status.String() + " " + n.Precedence.String() + " Hotline"
@@ -186,40 +224,48 @@ func (t *telephone) place(ctx context.Context, c *sharedCall, number string) {
 		}
 		return t.exchange.Call(ctx, number, name, n.Status == hotline.Actual)
 	}
-	c.err = t.unlessRefused(number, dial)
-	if call.Missed(c.err) && n.urgencyLevel() == "5" && sleep.For(ctx, redialPause) {
-		c.err = t.unlessRefused(number, dial)
+	c.err = t.unlessRefused(n, number, dial)
+	if call.Missed(c.err) && (n.isUrgent() || n.Event == Test) && sleep.For(ctx, redialPause) {
+		c.err = t.unlessRefused(n, number, dial)
 	}
 	c.abandoned = c.err != nil && ctx.Err() != nil
 	c.hangUp()
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	if call.MayHaveRung(c.err) {
+		t.worked = time.Now()
+	}
 	delete(t.calls, number)
 	close(c.done)
 }
 
 // unlessRefused runs request, unless the exchange has lately refused the login for this number.
-func (t *telephone) unlessRefused(number string, request func() error) error {
+func (t *telephone) unlessRefused(n *Notice, number string, request func() error) error {
 	t.mu.Lock()
-	earlier := []refusal{t.refusals[wholeAccount], t.refusals[number]}
+	earlier, worked := []refusal{t.refusals[wholeAccount], t.refusals[number]}, t.worked
 	t.mu.Unlock()
 	for _, r := range earlier {
-		if time.Now().Before(r.until) {
-			return fmt.Errorf("%w (not tried again before %s)", r.err, r.until.UTC().Format("15:04 UTC"))
+		until := r.at.Add(loginPause)
+		loginWorks := errors.Is(r.err, call.ErrForbidden) && worked.After(r.at)
+		if n.isUrgent() && (loginWorks || errors.Is(r.err, call.ErrForbiddenForNow)) {
+			until = r.at.Add(urgentPause)
+		}
+		if time.Now().Before(until) {
+			return fmt.Errorf("%w (not tried again before %s)", r.err, until.UTC().Format("15:04:05 UTC"))
 		}
 	}
 	err := request()
 	switch {
 	case errors.Is(err, call.ErrPassword):
 		number = wholeAccount
-	case errors.Is(err, call.ErrForbidden) || errors.Is(err, call.ErrCallLogin):
+	case errors.Is(err, call.ErrForbidden) || errors.Is(err, call.ErrForbiddenForNow) || errors.Is(err, call.ErrCallLogin):
 		// Perhaps only this number is barred, so the other officers are still called.
 	default:
 		return err
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.refusals[number] = refusal{err, time.Now().Add(loginPause)}
+	t.refusals[number] = refusal{err, time.Now()}
 	return err
 }
 

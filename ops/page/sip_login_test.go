@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -26,12 +27,14 @@ func scriptedExchange(t *testing.T, script func(request string) []string) config
 	t.Cleanup(func() { _ = conn.Close(); wg.Wait() })
 	copied := regexp.MustCompile(`(?m)^(Via|From|To|Call-ID|CSeq):.*\n`)
 	wg.Go(func() {
+		seen := map[string]bool{} // a slow machine retransmits
 		for buf := make([]byte, 4096); ; {
 			n, from, err := conn.ReadFrom(buf)
 			if err != nil {
 				return
 			}
-			if request := string(buf[:n]); !strings.HasPrefix(request, "ACK") {
+			if request := string(buf[:n]); !strings.HasPrefix(request, "ACK") && !seen[request] {
+				seen[request] = true
 				for _, response := range script(request) {
 					_, _ = conn.WriteTo(fmt.Appendf(nil, "SIP/2.0 %s\r\n%sContent-Length: 0\r\n\r\n", response,
 						strings.Join(copied.FindAllString(request, -1), "")), from)
@@ -160,5 +163,82 @@ func TestCallsAndCancelsAreSpreadOut(t *testing.T) {
 	}
 	if early > 5 {
 		t.Errorf("%d calls and CANCELs came within two seconds", early)
+	}
+}
+
+// Promise: below ACTUAL FLASH and IMMEDIATE a telephone rings once for a rung, however the call
+// ends. A call that was not put through is retried.
+func TestLesserPageCallsOnceForARung(t *testing.T) {
+	for responses, want := range map[string]int32{"603 Decline": 2, "200 OK": 2, "183 Progress,500 Error": 2,
+		"503 Unavailable": 4} {
+		var calls atomic.Int32
+		c := scriptedExchange(t, func(r string) []string {
+			if strings.HasPrefix(r, "INVITE") {
+				calls.Add(1)
+			}
+			return strings.Split(responses, ",")
+		})
+		p, n := openForOfficers(t, c, "1"), alarmFor("XB-L1")
+		n.Precedence = hotline.Priority
+		for _, n.Repeat = range []uint64{0, 0, 1} {
+			p.Try(t.Context(), n, "one")
+		}
+		n.Key = "next rung"
+		if p.Try(t.Context(), n, "one"); calls.Load() != want {
+			t.Errorf("%s: %d calls, want %d", responses, calls.Load(), want)
+		}
+	}
+}
+
+// Promise: an announcement that answers an urgent call does not keep the page from the next
+// channel, which is retried without another call.
+func TestUrgentPageGoesOnAfterAnAnswer(t *testing.T) {
+	t.Parallel()
+	for want, n := range map[string]Notice{"one taken, a refused, a taken": alarmFor("XB-L1"),
+		"one taken": routineFor("XB-L1")} {
+		p := openForOfficers(t, scriptedExchange(t, func(string) []string { return []string{"200 OK"} }), "1")
+		app := &fake{send: refuses}
+		p.channels = append(p.channels, fakes(app).channels...)
+		var tried []string
+		by := p.Deliver(t.Context(), nil, n, []string{"one", "a"}, func(a Attempt) {
+			if note(&tried)(a); a.Channel == "a" {
+				app.send = takes
+			}
+		})
+		if got := strings.Join(tried, ", "); by == "" || got != want {
+			t.Errorf("taken by %q after %s, want %s", by, got, want)
+		}
+	}
+}
+
+// Promise: after a 403 an urgent page soon calls again, unless that would pile up failed logins.
+func TestUrgentCallAfterForbidden(t *testing.T) {
+	for register, want := range map[string]string{"200 OK": "INVITE REGISTER INVITE INVITE INVITE",
+		"403 Forbidden": "INVITE REGISTER INVITE", challenge(401, "xb")[0]: "INVITE REGISTER"} {
+		var mu sync.Mutex
+		var logins []string
+		p := openForOfficers(t, scriptedExchange(t, func(r string) []string {
+			if !strings.Contains(r, `realm="xb"`) {
+				return challenge(401, "xb")
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			if logins = append(logins, strings.Fields(r)[0]); strings.HasPrefix(r, "REGISTER") {
+				return []string{register}
+			}
+			return []string{"403 Forbidden"}
+		}), "1")
+		refusals := p.channels[0].channel.(*telephone).refusals
+		for range 4 {
+			try(t, p, alarmFor("XB-L1"), hotline.PageRefused)
+			for number, r := range refusals { // a minute passes
+				refusals[number] = refusal{r.err, r.at.Add(-time.Minute)}
+			}
+		}
+		mu.Lock()
+		if got := strings.Join(logins, " "); got != want {
+			t.Errorf("REGISTER gets %q: the logins are %s, want %s", register, got, want)
+		}
+		mu.Unlock()
 	}
 }

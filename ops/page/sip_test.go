@@ -261,8 +261,8 @@ func TestRetryCallsOnlyThoseWhoHaveNotAnswered(t *testing.T) {
 	}
 }
 
-// Promise: over TLS only an exchange with a trusted certificate is called. Debian's SIPp has no
-// TLS, so a relay adds it.
+// Promise: over TLS only an exchange with a trusted certificate is called, and it can demand ours.
+// Debian's SIPp has no TLS, so a relay adds it.
 func TestCallOverTLS(t *testing.T) {
 	x, id := startExchange(t, "tcp"), newIdentity(t)
 	cert, err := tls.LoadX509KeyPair(id.cert, id.key)
@@ -270,7 +270,7 @@ func TestCallOverTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	relay := func(conn net.Conn) {
-		outer := tls.Server(conn, &tls.Config{Certificates: []tls.Certificate{cert}})
+		outer := tls.Server(conn, &tls.Config{Certificates: []tls.Certificate{cert}, ClientAuth: tls.RequireAnyClientCert})
 		inner, err := net.Dial("tcp", x.channel.Server)
 		if cmp.Or(err, outer.Handshake()) != nil {
 			return
@@ -286,7 +286,9 @@ func TestCallOverTLS(t *testing.T) {
 	c := x.channel
 	c.Transport, c.Server = "tls", listening(t, func(conn net.Conn) { relays.Go(func() { relay(conn) }) })
 	failsWith(t, openForOfficers(t, c, "404"), alarmFor("XB-L1"), hotline.PageRefused, "certificate")
-	c.CA = id.cert
+	certPEM, _ := os.ReadFile(id.cert)
+	keyPEM, _ := os.ReadFile(id.key)
+	c.CA, c.Secret = id.cert, "file:"+write(t, "client.pem", append(certPEM, keyPEM...))
 	failsWith(t, openForOfficers(t, c, "404"), alarmFor("XB-L1"), hotline.PageRefused, "404")
 	x.saw(t, "call 404 "+flashCall)
 }

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -28,37 +27,12 @@ type syslog struct {
 func newSyslog(c *config.Page, trust *x509.CertPool) (Channel, error) {
 	s := &syslog{server: c.Server, facility: cmp.Or(c.Facility, config.DefaultFacility)}
 	if c.TLS == "tls" {
-		host, _, err := net.SplitHostPort(c.Server)
-		if err != nil {
+		var err error
+		if s.security, err = clientTLSConfig(c, trust); err != nil {
 			return nil, err
-		}
-		s.security = tlsConfig(trust, host)
-		if c.Secret != "" {
-			cert, err := readClientCertificate(c.Secret)
-			if err != nil {
-				return nil, err
-			}
-			// With Certificates, crypto/tls would silently send none to a receiver that names
-			// other authorities.
-			s.security.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-				return &cert, nil
-			}
 		}
 	}
 	return s, nil
-}
-
-// readClientCertificate reads a secret that holds a certificate, its chain and its key.
-func readClientCertificate(source string) (tls.Certificate, error) {
-	text, err := readSecret("secret", source)
-	if err != nil {
-		return tls.Certificate{}, err
-	}
-	cert, err := tls.X509KeyPair([]byte(text), []byte(text))
-	if err != nil {
-		return cert, fmt.Errorf("secret: %w: put the client certificate and its unencrypted key into this file, in PEM", err)
-	}
-	return cert, nil
 }
 
 func (s *syslog) Send(ctx context.Context, n *Notice) error {

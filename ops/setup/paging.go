@@ -182,8 +182,9 @@ type setting struct {
 }
 
 var (
-	serverURL = setting{"url", "Address of the server, like https://HOST", false}
-	hookURL   = setting{"secret", "File that holds the URL of the incoming webhook", false}
+	serverURL      = setting{"url", "Address of the server, like https://HOST", false}
+	integrationKey = setting{"secret", "File that holds the key of the integration", false}
+	hookURL        = setting{"secret", "File that holds the URL of the incoming webhook", false}
 )
 
 // services holds the questions about each way of waking people. All but phone and mail are
@@ -197,6 +198,10 @@ var services = map[string][]setting{
 	"kannel": {serverURL, {"user", "Name of the sendsms-user", false},
 		{"password", "File that holds its password", false},
 		{"from", "Sender's number, unless Kannel has one", true}},
+	"pushover": {{"url", "Address of the service, like https://api.pushover.net", false},
+		{"secret", "File that holds the application's token", false}},
+	"opsgenie":   {{"url", "Address of the service, like https://api.opsgenie.com", false}, integrationKey},
+	"pagerduty":  {{"url", "Address of the service, like https://events.pagerduty.com", false}, integrationKey},
 	"mattermost": {serverURL, hookURL},
 	"slack":      {serverURL, hookURL},
 	"matrix":     {serverURL, {"secret", "File that holds the access token of the sending account", false}},
@@ -240,7 +245,7 @@ func (p *pagingPlan) askAllQuestions() error {
 		Question{Flag: "wake", Usual: none, Optional: true,
 			Check: func(answer string) error { _, _, err := parsePagingServiceNames(answer); return err },
 			Text: "How are officers woken? Name, in the order to try: phone (a call through your SIP exchange), " +
-				"ntfy (an app), kannel (SMS), mattermost, slack, matrix, mail. " +
+				"ntfy or pushover (apps), kannel (SMS), opsgenie, pagerduty, mattermost, slack, matrix, mail. " +
 				"Include mail if another party has no nodes: its envelopes then leave by mail. " +
 				"Add heartbeat, and an outside service raises the alarm when all nodes are down"})
 	if err != nil {
@@ -301,9 +306,12 @@ func (p *pagingPlan) askChannel(name string) (channel config.Page, err error) {
 		t, channel = table{"name": name, "kind": kind}, config.Page{Name: name, Kind: kind}
 	}
 	list := services[name]
+	// Few parties need their own CA or a client certificate, so these are never prompted for.
 	if p.given[name+".ca"] != "" {
-		// Few parties need their own CA, so it is accepted as a flag but never prompted for.
 		list = append(slices.Clone(list), setting{key: "ca"})
+	}
+	if channel.Kind == "sip" && p.given[name+".secret"] != "" {
+		list = append(slices.Clone(list), setting{key: "secret"})
 	}
 	for _, s := range list {
 		if s.key == "password" && t["user"] == nil {
@@ -425,6 +433,8 @@ func (p *pagingPlan) askMaildir() error {
 }
 
 func (p *pagingPlan) promptOfficerPagingSettings(channels []config.Page) (err error) {
+	// An on-call service takes no address: it knows whom to wake.
+	personal := slices.DeleteFunc(slices.Clone(channels), func(c config.Page) bool { return addressFormatHint(c.Name) == "" })
 	var officers []config.Officer
 	for _, x := range p.directoryFile.Officers {
 		if slices.Equal(x.Roles, []string{string(hotline.Reporter)}) {
@@ -438,7 +448,7 @@ func (p *pagingPlan) promptOfficerPagingSettings(channels []config.Page) (err er
 			}); err != nil {
 			return err
 		}
-		for _, channel := range channels {
+		for _, channel := range personal {
 			if _, err := p.askSetting(o.Name+"."+channel.Name,
 				o.Name+": Address on "+channel.Name+", "+addressFormatHint(channel.Name),
 				none, func(answer string) error {
@@ -451,7 +461,7 @@ func (p *pagingPlan) promptOfficerPagingSettings(channels []config.Page) (err er
 				return err
 			}
 		}
-		if len(o.Addresses) == 0 {
+		if len(o.Addresses) == 0 && len(personal) == len(channels) {
 			p.People.Tell("    WARNING: %s has no address", o.Name)
 		}
 		if slices.Contains(x.Roles, string(hotline.Technician)) {

@@ -22,7 +22,8 @@ func TestSetupConfiguresPagesAndMail(t *testing.T) {
 	if err := os.WriteFile(secret, []byte("secret\r\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	given := Answers{NoStart: true, Wake: []string{"Kannel", "mail"}, WakeSet: []string{
+	given := Answers{NoStart: true, Wake: []string{"Kannel", "mail", "pagerduty"}, WakeSet: []string{
+		"pagerduty.url=http://127.0.0.1:1", "pagerduty.secret=" + secret,
 		"kannel.url=http://127.0.0.1:13013", "kannel.user=hotline", "kannel.password=" + secret,
 		"mail.server=127.0.0.1:25", "mail.from=hotline@xb.test", "mail.to=duty@xb.test",
 		"xb-o1.language=ru", "XB-O1.kannel=+999 555 0101"}}
@@ -51,7 +52,7 @@ func TestSetupConfiguresPagesAndMail(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if strings.Join(channels.Names(), " ") != "kannel mail" || !channels.HasAddress("kannel", "XB-O1") ||
+		if strings.Join(channels.Names(), " ") != "kannel mail pagerduty" || !channels.HasAddress("kannel", "XB-O1") ||
 			channels.Reaches("kannel", "XB-R1") || cfg.Officers[0].Language != "ru" || cfg.Envelopes.Dir != envelopes {
 			t.Errorf("%s: %+v", dir, cfg)
 		}

@@ -76,6 +76,26 @@ var presets = map[string]Template{
 		Expect: "0:", Unexpected: "Kannel has at most queued the SMS: check its link to the SMS centre",
 		Address: AddressForm{Like: "one telephone number, like +999 555 0101",
 			pattern: regexp.MustCompile(`^\+?\d{3,15}$`), ignored: regexp.MustCompile(`[\p{Zs}\p{Pd}.()]`)}},
+	// Priority 2 sounds again until the officer confirms it in the app, or its tag is cancelled.
+	"pushover": {Method: http.MethodPost, URL: "/1/messages.json", Confirmation: "request",
+		Headers:    map[string]string{"Content-Type": "application/x-www-form-urlencoded"},
+		Body:       "token={secret}&user={address}&message={text}&priority={priority}&retry=60&expire=300&tags={key}",
+		priorities: [5]string{"-2", "-1", "0", "1", "2"},
+		End:        &Template{URL: "/1/receipts/cancel_by_tag/{key}.json", Body: "token={secret}"},
+		Address: AddressForm{Like: "a user or group key of 30 letters and digits",
+			pattern: regexp.MustCompile(`^[A-Za-z0-9]{30}$`)}},
+	"opsgenie": {Method: http.MethodPost, URL: "/v2/alerts", Confirmation: "requestId",
+		Headers:    map[string]string{"Content-Type": jsonType, "Authorization": "GenieKey {secret}"},
+		Body:       `{"message": "{title}", "description": "{text}", "alias": "{key}", "priority": "{priority}"}`,
+		priorities: [5]string{"P5", "P4", "P3", "P2", "P1"},
+		End:        &Template{URL: "/v2/alerts/{key}/close?identifierType=alias", Body: "{}"}},
+	"pagerduty": {Method: http.MethodPost, URL: "/v2/enqueue", Confirmation: "dedup_key",
+		Headers: map[string]string{"Content-Type": jsonType},
+		Body: `{"routing_key": "{secret}", "event_action": "trigger", "dedup_key": "{key}", ` +
+			`"payload": {"summary": "{text}", "source": "Hotline", "severity": "{priority}"}}`,
+		priorities: [5]string{"info", "info", "warning", "error", "critical"},
+		End: &Template{URL: "/v2/enqueue",
+			Body: `{"routing_key": "{secret}", "event_action": "resolve", "dedup_key": "{key}"}`}},
 	// By default Mattermost pushes only direct messages and mentions to a telephone.
 	"mattermost": {Method: http.MethodPost, URL: "/hooks/{secret}", chat: true,
 		Expect: "ok", ExpectWhole: true, Unexpected: notAWebhook,
@@ -138,5 +158,9 @@ func New(preset string, overrides Template) (*Template, error) {
 		headers[http.CanonicalHeaderKey(name)] = value
 	}
 	t.Headers = headers
-	return &t, t.Check()
+	err := t.Check()
+	if err == nil && t.End != nil {
+		t.End, err = t.Over(Template{URL: strings.TrimRight(overrides.URL, "/") + t.End.URL, Body: t.End.Body})
+	}
+	return &t, err
 }

@@ -16,6 +16,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"golang.org/x/net/http/httpguts"
@@ -38,8 +39,28 @@ type Template struct {
 	Confirmation    string
 	ConfirmsAddress bool
 
-	chat        bool   // the service is a chat, which may show a message without a sound
-	mentionBody string // replaces Body for an address that names a person to mention
+	// End is the request with which a preset ends a page, or nil if its service keeps none open.
+	End *Template
+
+	priorities  [5]string // the service's own words for the priorities 1 to 5
+	chat        bool      // the service is a chat, which may show a message without a sound
+	mentionBody string    // replaces Body for an address that names a person to mention
+}
+
+// Priority returns the value of {priority} for a level from 1 (silent) to 5.
+func (t *Template) Priority(level int) string {
+	return cmp.Or(t.priorities[level-1], strconv.Itoa(level))
+}
+
+// maxTitle is Opsgenie's limit, in characters.
+const maxTitle = 130
+
+// Title returns the value of {title}: the beginning of text.
+func Title(text string) string {
+	if r := []rune(text); len(r) > maxTitle {
+		return string(r[:maxTitle-1]) + "…"
+	}
+	return text
 }
 
 // IsExpected reports whether a response body matches Expect.
@@ -70,8 +91,8 @@ type Values map[string]string
 
 var (
 	placeholder  = regexp.MustCompile(`\{\w+\}`)
-	placeholders = []string{"{address}", "{mention}", "{text}", "{priority}", "{id}", "{key}", "{from}", "{user}",
-		"{password}", "{secret}"}
+	placeholders = []string{"{address}", "{mention}", "{text}", "{title}", "{priority}", "{id}", "{key}", "{from}",
+		"{user}", "{password}", "{secret}"}
 	methods = []string{http.MethodGet, http.MethodPost, http.MethodPut}
 )
 

@@ -22,7 +22,7 @@ var table = []kind{
 	{name: "command", keys: []string{"argv"}},
 	{name: "http", keys: []string{"preset", "url", "ca", "proxy", "method", "headers", "body", "expect", "from", "to",
 		"user", "password", "secret", "over_method", "over_url", "over_body"}},
-	{name: "sip", keys: []string{"server", "transport", "ca", "from", "user", "password", "ring"}},
+	{name: "sip", keys: []string{"server", "transport", "ca", "from", "user", "password", "secret", "ring"}},
 }
 
 // Informs reports whether channels of a kind only inform, and wake nobody by themselves.

@@ -8,7 +8,7 @@ package call
 
 import (
 	"context"
-	"crypto/x509"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"slices"
@@ -25,7 +25,7 @@ const hangUpTimeout = 2 * time.Second
 type Exchange struct {
 	Server    string // host and port
 	Transport string // udp, tcp or tls
-	Trust     *x509.CertPool
+	TLS       *tls.Config
 	From      string // the caller's number
 
 	User, Password string
@@ -34,6 +34,7 @@ type Exchange struct {
 	Ring    time.Duration // from then until an unanswered call is cancelled
 
 	turns turns
+	login loginCheck
 }
 
 // Errors of a login. Repeating the request soon may get this machine banned. Only ErrPassword
@@ -46,6 +47,10 @@ var (
 	ErrCallLogin error = refusedError("the login is refused for this call: correct user and password, " +
 		"or, if another exchange on the way demands the login, let yours log in there")
 )
+
+// ErrForbiddenForNow is a 403 that may pass, and after which another call risks no ban.
+var ErrForbiddenForNow error = refusedError("the exchange answers 403 Forbidden: " +
+	"let this account call the number, and check its password and its limit of concurrent calls")
 
 const errForeignRealm = refusedError("another exchange on the way to this number demands a login, " +
 	"and gets none: let yours log in there")
@@ -77,6 +82,17 @@ func Missed(err error) bool {
 	return ok
 }
 
+// progressedError is the failure of a call that the exchange had begun to put through.
+type progressedError struct{ error }
+
+func (e progressedError) Unwrap() error { return e.error }
+
+// MayHaveRung reports whether a call with this result may have disturbed the person.
+func MayHaveRung(err error) bool {
+	_, progressed := errors.AsType[progressedError](err)
+	return err == nil || progressed || Missed(err)
+}
+
 // LongestCall returns the time within which AwaitTurn and Call return.
 func (x *Exchange) LongestCall() time.Duration {
 	return x.Timeout + x.Ring + toneLength + 2*hangUpTimeout + 2*maxTurnWait
@@ -100,13 +116,19 @@ func (x *Exchange) Call(ctx context.Context, number, name string, alarm bool) er
 	invite.AppendHeader(sip.NewHeader("Content-Type", "application/sdp"))
 	invite.SetBody(audio.offer())
 	answer, err := s.authenticated(ctx, invite, s.ring)
-	if errors.Is(err, ErrPassword) && !s.askAccount(ctx).refused {
-		return ErrCallLogin
+	if err == nil && !answer.IsSuccess() {
+		err = s.describeFailure(answer.StatusCode)
+	}
+	switch {
+	case errors.Is(err, ErrPassword) && !s.askAccount(ctx).refused:
+		err = ErrCallLogin
+	case errors.Is(err, ErrForbidden):
+		err = s.explainForbidden(ctx, invite)
+	}
+	if err != nil && s.progressed {
+		return progressedError{err}
 	} else if err != nil {
 		return err
-	}
-	if !answer.IsSuccess() {
-		return s.describeFailure(answer.StatusCode)
 	}
 	// The page is delivered now, whatever becomes of the tone and of the BYE.
 	s.acknowledge(invite, answer)

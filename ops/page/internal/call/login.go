@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
@@ -91,8 +92,8 @@ func (s *session) checkRealm(ctx context.Context, r *sip.Request, realm string) 
 // account is what the exchange says to a login that involves no number. It is the zero value if the
 // exchange says nothing.
 type account struct {
-	realms  []string
-	refused bool
+	realms            []string
+	accepted, refused bool
 }
 
 // askAccount logs in, at most once for a call. It leaves half of the remaining time to the call.
@@ -105,10 +106,42 @@ func (s *session) askAccount(ctx context.Context) *account {
 	defer cancel()
 	if login, err := s.exchange.dial(ctx, "Hotline"); err == nil {
 		defer login.close()
-		_, err = login.authenticated(ctx, login.newRegister(), login.awaitFinal)
-		*s.account = account{login.realms, errors.Is(err, ErrPassword)}
+		register := login.newRegister()
+		answer, err := login.authenticated(ctx, register, login.awaitFinal)
+		*s.account = account{realms: login.realms, refused: errors.Is(err, ErrPassword),
+			accepted: err == nil && answer.IsSuccess() && hasCredentials(register)}
 	}
 	return s.account
+}
+
+// loginCheck holds what a 403 means, so that not each one costs a further login.
+type loginCheck struct {
+	mu      sync.Mutex
+	meaning error
+	until   time.Time
+}
+
+// explainForbidden returns the error for a 403 to a call. Some exchanges answer a wrong password
+// so, and others a barred number or a limit of concurrent calls.
+func (s *session) explainForbidden(ctx context.Context, invite *sip.Request) error {
+	if s.progressed || !hasCredentials(invite) {
+		return ErrForbiddenForNow
+	}
+	c := &s.exchange.login
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if time.Now().Before(c.until) {
+		return c.meaning
+	}
+	account := s.askAccount(ctx)
+	c.meaning, c.until = ErrForbidden, time.Now().Add(time.Hour)
+	if account.refused {
+		return ErrPassword
+	} else if account.accepted {
+		c.meaning, c.until = ErrForbiddenForNow, time.Now().Add(time.Minute)
+	}
+	// A trunk may accept no REGISTER at all, so one call in an hour has the benefit of the doubt.
+	return ErrForbiddenForNow
 }
 
 // newRegister returns a REGISTER without Contact, which needs the password and changes nothing (RFC

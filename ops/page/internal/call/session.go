@@ -58,7 +58,7 @@ func (x *Exchange) dial(ctx context.Context, name string) (s *session, err error
 	s.from.Params.Add("tag", rand.Text())
 	d := &net.Dialer{Deadline: s.deadline}
 	if x.Transport == "tls" {
-		secure := tls.Dialer{NetDialer: d, Config: &tls.Config{RootCAs: x.Trust, MinVersion: tls.VersionTLS12}}
+		secure := tls.Dialer{NetDialer: d, Config: x.TLS}
 		s.Conn, err = secure.DialContext(ctx, "tcp", x.Server)
 	} else {
 		s.Conn, err = d.DialContext(ctx, x.Transport, x.Server)
