@@ -264,8 +264,8 @@ func (h *handIn) checkContinuingTraffic() {
 			switch st := e.Statement; {
 			case slices.Contains(st.Header.Requests, hotline.RequestStop):
 				requests[st.ID] = true
-			case st.Header.Confirms != 0 && requests[*st.Header.Re]:
-				last[*st.Header.Re] = st
+			case st.Header.Confirms == hotline.TrafficEnded || st.Header.Confirms != 0 && requests[*st.Header.Re]:
+				last[st.InCase().ID] = st
 			case st.Header.Kind == hotline.KindRetract:
 				retracted[*st.InCase()] = true
 			}

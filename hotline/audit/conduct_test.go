@@ -132,8 +132,8 @@ func TestLateWarningWithholdsTheAllClear(t *testing.T) {
 	b.acknowledge(late)
 	r := audited(t, a.export(), b.export(), c.export())
 	wantText(t, wantConduct(t, r, ExitClean, "warned:1", "", "slow-warning:1 warned:1"),
-		"A warning by XC came more than seven days after the time that its sender gave as first sight. "+
-			"That can be the time of the traffic, and is no lapse.", "the first sight that it gave: 20 d.", "no lapse of XA and XB.")
+		"A warning came more than seven days after the time that its sender gave as first sight; see that party's section. "+
+			"That can be the time of the traffic, and is no lapse.", "the first sight that it gave: 20 d.", "no lapse of XA, XB and XC.")
 	wantText(t, pageOf(t, r), "first seen 2026-01-12 00:00:00")
 	wantConduct(t, audited(t, b.export()), ExitClean, "no-export:1 warned:1", "", "slow-warning:1 no-export:1 warned:1")
 
@@ -428,7 +428,7 @@ func TestSentencesAboutWarningsCanBeQuoted(t *testing.T) {
 	b.acknowledge(a.say(a.warn("XB", w.now)))
 	b.acknowledge(c.say(c.warn("XB", w.now-8*oneDay)))
 	wantText(t, conclusionOf(t, audited(t, a.export(), b.export(), c.export())), ", among others.",
-		"XA and XC each sent a warning more than seven days after")
+		"XA warned XB more than seven days after", "XC warned XB more than seven days after")
 }
 
 // Promise: disclosed traffic from long before the first sight that a party gave is a fact in its

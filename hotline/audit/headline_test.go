@@ -43,7 +43,7 @@ func TestHeadlineIsSafeToQuote(t *testing.T) {
 		"both logs": {[]string{unanswered.at("XA").export(), unanswered.at("XB").export()},
 			"Deadlines were missed by XB. These logs show no lapse of XA."},
 		"waiting party": {[]string{unanswered.at("XA").export()},
-			"According to the waiting party's log alone, deadlines were missed by XB. No log of XB was given."},
+			"According to the log of XA alone, deadlines were missed by XB. No log of XB was given."},
 		"undelivered": {[]string{unacknowledgedStory(t, false).at("XA").export()},
 			"Time limits for delivery, line tests or contact data ran out; by itself that is no party's lapse."},
 		"nothing": {[]string{quiet.at("XA").export(), quiet.at("XB").export()},
@@ -135,4 +135,103 @@ func TestReviewAddsUpAndAgreesWithStats(t *testing.T) {
 			}
 		}
 	}
+}
+
+// headlineOf returns the sentences of the headline, without the last, which dates it.
+func headlineOf(t *testing.T, r *Report) string {
+	t.Helper()
+	headline, _, _ := strings.Cut(strings.Split(conclusionOf(t, r), "\n\n")[1], "The entries end")
+	return strings.TrimSpace(headline)
+}
+
+// Promise: the headline says whose word each claim is, and names who refused or stalled a request,
+// even beside the all-clear. A party that gave a true old date of detection is not named for it.
+func TestHeadlineAttributesClaimsAndNamesRefusals(t *testing.T) {
+	t.Parallel()
+	w, a, b, c := newTrio(t, terms())
+	w.pass(30 * oneDay)
+	about := func(p, to *peer, k hotline.Kind, of *hotline.Statement) hotline.Header {
+		w.pass(1000)
+		return p.Header(k, w.now, hotlinetest.To(to.Code), hotlinetest.In(hotlinetest.CaseOf(of)), hotlinetest.Re(of.ID))
+	}
+	askToStop := func(asker, asked *peer, result hotline.Result) *hotline.Statement {
+		h := asker.Header(hotline.KindInquiry, w.now, hotlinetest.To(asked.Code))
+		h.Requests = []hotline.Request{hotline.RequestStop}
+		q := asker.say(asker.By(h, &hotline.Inquiry{Questions: []string{"Is this yours?"}}, "O1", "R1"))
+		asked.acknowledge(q)
+		h = about(asked, asker, hotline.KindReply, q)
+		if h.Disposition = hotline.Interim; result != 0 {
+			h.Disposition, h.Outcomes = hotline.Conclusive, []hotline.Outcome{{Request: hotline.RequestStop, Result: result}}
+		}
+		asker.acknowledge(asked.say(asked.By(h, &hotline.Words{Text: "Our answer."}, "O1", "R1")))
+		return q
+	}
+	askToStop(a, b, hotline.ResultRefused)
+	askToStop(a, b, 0)
+	const refused, stalled = "XB declined a request by XA.", "By the end of the entries, XB had given no final answer to a request by XA."
+	wantText(t, headlineOf(t, audited(t, a.export(), b.export(), c.export())), "no broken rule. "+refused+" "+stalled)
+
+	h := about(b, c, hotline.KindInformation, askToStop(b, c, hotline.ResultDone))
+	h.Confirms = hotline.TrafficContinues
+	c.acknowledge(b.say(b.By(h, &hotline.Information{Text: "It goes on."}, "O1")))
+	a.acknowledge(c.say(c.warn("XA", w.now-10*oneDay)))
+	r := audited(t, a.export(), b.export(), c.export())
+	wantText(t, wantConduct(t, r, ExitClean, "", "refused:1 no-outcome:1 only-interim:1",
+		"slow-warning:1 traffic-continues:1 done-but-continues:1 warned:1"), "XC warned XA more than seven days after")
+	want := refused + "\n" + stalled + "\nXB says that traffic continues after its request to XC. " +
+		"The logs cannot show whether that is true.\nThese logs show no lapse of XA."
+	if got := headlineOf(t, r); got != want {
+		t.Errorf("the headline is\n%s\nwant\n%s", got, want)
+	}
+
+	powerCut := lineStory(t, func(from, _ hotline.Party) bool { return from == "XC" })
+	wantText(t, headlineOf(t, audited(t, powerCut...)),
+		"XA and XB say that for a time they reached each other, but not XC. That can be a technical fault.")
+}
+
+// Promise: many parties' claims do not make the headline long, and it still names whom they concern.
+func TestHeadlineLimitsClaims(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, terms(), "XA", "XB", "XC", "XD", "XE", "XF")
+	waits := map[hotline.Party]hotline.Party{"XA": "XE", "XB": "XE", "XC": "XE", "XD": "XF"}
+	for from, to := range waits {
+		w.at(from).say(w.at(from).Text(w.now, to, "Is this yours?"))
+	}
+	w.pass(4 * 60 * minute)
+	var dirs []string
+	for from := range waits {
+		w.at(from).tick()
+		dirs = append(dirs, w.at(from).export())
+	}
+	wantText(t, headlineOf(t, audited(t, dirs...)),
+		"According to the log of XC alone, deadlines were missed by XE.\nMore findings of this kind concern XF.")
+}
+
+// Promise: a warning that its addressee could not read is not reported as a warning in time, by
+// either log. A second warning ends that, and the delay stays on record.
+func TestUnreadableWarningIsNoWarningInTime(t *testing.T) {
+	t.Parallel()
+	w, a, b, c := newTrio(t, terms())
+	cause := uint64(len(b.entries)) + 1
+	alert := a.say(a.warn("XB", w.now))
+	b.say(b.Unreadable(w.now, alert, cause))
+	b.acknowledge(alert)
+	const claim = "XB says that it could not read a warning by XA"
+	r := audited(t, a.export(), b.export(), c.export())
+	wantText(t, wantConduct(t, r, ExitClean, "unreadable-warning:1", "", ""), "XA did duties in time (times: 1)")
+	wantText(t, headlineOf(t, r), claim, "no lapse of XB and XC.")
+	wantText(t, headlineOf(t, audited(t, a.export())), claim)
+	wantText(t, headlineOf(t, audited(t, b.export())), claim)
+	var verdicts strings.Builder
+	if err := r.WriteVerdicts(&verdicts, Text{}, nil); err != nil {
+		t.Fatal(err)
+	}
+	wantText(t, verdicts.String(), claim)
+
+	w.pass(20 * minute)
+	h := alert.Header
+	h.Issued = w.now
+	b.acknowledge(a.say(a.By(h, hotlinetest.AlertBody(), "O1", "R1")))
+	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), ExitClean, "warned-again:1 warned:1", "", ""),
+		"no broken rule", "The longest gap was 20 min.")
 }

@@ -11,6 +11,7 @@ package casefile
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"slices"
 
 	"example.org/hotline/crypto/keys"
@@ -31,6 +32,7 @@ type Statement struct {
 	Verdict    hotline.Verdict
 
 	Issued      hotline.Time
+	Detected    hotline.Time
 	Authors     []keys.ID
 	TLP         hotline.TLP
 	Notify      []hotline.Party
@@ -50,11 +52,18 @@ func Of(st *hotline.Statement, logged hotline.Time, body hotline.Body) Statement
 	x := Statement{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Time: logged, Status: h.Status,
 		Precedence: h.Precedence, Verdict: h.Verdict, Issued: h.Issued, Authors: h.Authors,
 		TLP: h.TLP, Notify: h.Notify, Disposition: h.Disposition, Requests: h.Requests, Outcomes: h.Outcomes,
-		Confirms: h.Confirms, Body: body}
+		Confirms: h.Confirms, Detected: h.Detected, Body: body}
 	if h.Re != nil {
 		x.Re = *h.Re
 	}
 	return x
+}
+
+// RetractionAt stands in for a retraction of x of which a caller may know only the time. Its id
+// follows from that of x, and so reveals nothing.
+func (x *Statement) RetractionAt(t hotline.Time) Statement {
+	return Statement{ID: sha256.Sum256([]byte("hotline:retracted:" + x.ID.String())), Re: x.ID,
+		Kind: hotline.KindRetract, From: x.From, To: x.To, Time: t, Issued: t}
 }
 
 // Signed returns when the statement was signed, or else when it was logged.

@@ -99,7 +99,7 @@ func (f *File) Gaps() (gaps []Gap) {
 func (f *File) leftUndone(x *Statement, to hotline.Party) (subject *Statement, duties []hotline.Duty) {
 	for _, q := range f.requestsOf[x.Re] {
 		if duty := answerDuties[q.Kind]; duty.FulfilledBy() == x.Kind && q.Asked == x.From && q.From == to &&
-			!q.Withdrawn() && !q.Concluded() && q.Answer.position() < x.at {
+			!q.Withdrawn() && !q.Concluded() && q.answered < x.at {
 			return q.Statement, []hotline.Duty{duty}
 		}
 	}

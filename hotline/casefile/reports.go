@@ -117,6 +117,48 @@ func (f *File) Withdrawal(x *Statement) (by *Statement) {
 	return by
 }
 
+// Warning is what became of the alerts of one party to another, retracted ones too. That an alert
+// could not be read is only its addressee's word.
+type Warning struct {
+	First *Statement
+	To    hotline.Party
+	Read  bool // at least one of them could be read
+	// Unread begins the last run of alerts that could not be read, and Again ends it. Each may be nil.
+	Unread, Again *Statement
+}
+
+// Unreadable reports whether an alert could not be read, and none has replaced it.
+func (w *Warning) Unreadable() bool { return w.Unread != nil && w.Again == nil }
+
+// Warnings returns one warning for each pair of parties with an alert.
+func (f *File) Warnings() (list []Warning) {
+	for _, x := range f.Statements {
+		for _, to := range x.To {
+			if alerts := f.line(x.From, to).alerts; alerts != nil && alerts[0] == x {
+				list = append(list, f.warning(alerts, to))
+			}
+		}
+	}
+	return list
+}
+
+func (f *File) warning(alerts []*Statement, to hotline.Party) Warning {
+	w := Warning{First: alerts[0], To: to}
+	complains := func(y *Statement) bool { return y.Kind == hotline.KindUnreadable && y.From == to }
+	for _, x := range alerts {
+		switch read := !slices.ContainsFunc(f.about[x.ID], complains); {
+		case read && w.Unreadable():
+			w.Read, w.Again = true, x
+		case read:
+			w.Read = true
+		case w.Unreadable(), w.Read && f.Retracted(x):
+		default:
+			w.Unread, w.Again = x, nil
+		}
+	}
+	return w
+}
+
 // Notified returns the parties that a party's assessments in force name. A verdict below the
 // threshold ends all earlier ones. A party drops out when its last alert is retracted; no other
 // retraction changes who must be told (SPEC §6.9).

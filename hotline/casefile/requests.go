@@ -17,8 +17,11 @@ type Request struct {
 	Answer *Statement
 	// Confirmation is the asker's newest word on the traffic that stands, or nil.
 	Confirmation *Statement
+	// Delivered is set if a statement that stands says that the assistance was delivered.
+	Delivered bool
 
-	file *File
+	file     *File
+	answered int // position of the answer that stands and was logged last
 }
 
 // answerDuties gives the duty to answer each kind of request.
@@ -45,10 +48,12 @@ func (q *Request) add(x *Statement) {
 	switch stands := !q.file.Retracted(x); {
 	case x.Kind == answerDuties[q.Kind].FulfilledBy() && x.From == q.Asked && slices.Contains(x.To, q.From):
 		if q.Answers = append(q.Answers, x); stands && !q.Concluded() {
-			q.Answer = x
+			q.Answer, q.answered = x, max(q.answered, x.at)
 		}
 	case x.Confirms != 0 && stands && x.From == q.From && slices.Contains(x.To, q.Asked):
 		q.Confirmation = x
+	case x.Kind == hotline.KindAssistanceDelivered && stands && x.From == q.Asked && slices.Contains(x.To, q.From):
+		q.Delivered = true
 	}
 }
 
@@ -80,6 +85,20 @@ func (q *Request) Result(r hotline.Request) (hotline.Result, *Statement) {
 	return 0, nil
 }
 
+// Stating returns the replies that give one thing asked a result, retracted ones too.
+func (q *Request) Stating(r hotline.Request, result hotline.Result) []*Statement {
+	return slices.DeleteFunc(slices.Clone(q.Answers), func(x *Statement) bool {
+		return !slices.Contains(x.Outcomes, hotline.Outcome{Request: r, Result: result})
+	})
+}
+
+// DoneBeforeConfirmation reports whether a reply called r done before the asker's newest word on the
+// traffic. Retracting that reply changes nothing.
+func (q *Request) DoneBeforeConfirmation(r hotline.Request) bool {
+	done := q.Stating(r, hotline.ResultDone)
+	return len(done) > 0 && q.Confirmation != nil && inIssuedOrder(done[0], q.Confirmation) < 0
+}
+
 // Details returns what the newest reply whose result counts says beside it, such as where the trail
 // leads. It is empty if there is no such reply, or its body is not known.
 func (q *Request) Details(result hotline.Result) hotline.Reply {
@@ -103,11 +122,17 @@ func (q *Request) Traffic() hotline.Confirmation {
 	return q.Confirmation.Confirms
 }
 
+// NotEnded reports whether the asker has said that the traffic of this request continues, and its
+// last word to the asked party in the case is still that traffic continues.
+func (q *Request) NotEnded() bool {
+	return q.Traffic() == hotline.TrafficContinues && !q.Withdrawn() &&
+		q.file.line(q.From, q.Asked).confirmation.Confirms == hotline.TrafficContinues
+}
+
 // Continues reports whether the asker's last word to the asked party, about any request of the
 // case, is that the traffic of this one continues. Only the asker ends that.
 func (q *Request) Continues() bool {
-	return q.Traffic() == hotline.TrafficContinues && !q.Withdrawn() &&
-		q.file.line(q.From, q.Asked).confirmation == q.Confirmation
+	return q.NotEnded() && q.file.line(q.From, q.Asked).confirmation == q.Confirmation
 }
 
 // unconfirmed reports whether the asker has had a last answer, and has still to say that the

@@ -2,11 +2,13 @@ package indicators
 
 import (
 	"cmp"
+	"encoding/binary"
 	"slices"
 	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -72,15 +74,8 @@ func (r *Report) listings() (list []listed) {
 	return list
 }
 
-func (r *Report) isAlert() bool {
-	return r.Kind == hotline.KindAlert || r.Kind == hotline.KindAutomaticAlert
-}
-
 // holdsPresentList reports whether the report's kind lists all that its author knows by now.
-func (r *Report) holdsPresentList() bool {
-	return r.isAlert() || r.Kind == hotline.KindSupplement || r.Kind == hotline.KindProgress ||
-		r.Kind == hotline.KindFinal
-}
+func (r *Report) holdsPresentList() bool { return casefile.IsReport(r.Kind) }
 
 // sharesLineWith reports whether two reports have the same author and an addressee in common.
 // Reports that older programs stored have no addressees, and count as going to all.
@@ -111,23 +106,26 @@ func (r *Report) isSample() bool {
 // RetractWithAlerts marks as retracted the reports that a party signed before it retracted its last
 // standing alert to their readers: they belonged to that alert (SPEC §6.9).
 func RetractWithAlerts(reports []Report) {
-	var alerts []Report
+	everybody := []hotline.Party{""} // the readers of a report that was stored without addressees
 	for _, r := range reports {
-		if r.isAlert() {
-			alerts = append(alerts, r)
+		everybody = append(everybody, r.To...)
+	}
+	everybody = slices.Compact(slices.Sorted(slices.Values(everybody)))
+	var statements, retractions []casefile.Statement
+	for i, r := range reports {
+		x := casefile.Statement{Kind: r.Kind, From: hotline.Party(r.Party), To: r.To, Issued: hotline.Time(r.Time.UnixMilli())}
+		binary.BigEndian.PutUint64(x.ID[:], uint64(i+1)) // a caller need not give ids
+		if r.To == nil {
+			x.To = everybody
+		}
+		if statements = append(statements, x); !r.Retracted.IsZero() {
+			retractions = append(retractions, x.RetractionAt(hotline.Time(r.Retracted.UnixMilli())))
 		}
 	}
+	f := casefile.New(hotline.CaseID{}, append(statements, retractions...))
 	for i := range reports {
-		r := &reports[i]
-		for _, gone := range alerts {
-			stood := func(a Report) bool {
-				return a.sharesLineWith(r) && !a.Time.After(gone.Retracted) &&
-					(a.Retracted.IsZero() || a.Retracted.After(gone.Retracted))
-			}
-			if r.Retracted.IsZero() && gone.sharesLineWith(r) && r.Time.Before(gone.Retracted) &&
-				!slices.ContainsFunc(alerts, stood) {
-				r.Retracted = gone.Retracted
-			}
+		if by := f.Withdrawal(f.Statements[i]); by != nil && reports[i].Retracted.IsZero() {
+			reports[i].Retracted = time.UnixMilli(int64(by.Issued))
 		}
 	}
 }

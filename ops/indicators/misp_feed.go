@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 )
 
 // FeedEvent is one event of a MISP feed directory.
@@ -94,7 +95,7 @@ func mergeReports(id string, reports []Report, at string) mispEvent {
 	current.Labels = mergeLabels(reports, current.Retracted.IsZero())
 	e, first := current.mispEvent(at, ""), &reports[0]
 	titled := first // the case is retracted only if no alert stands
-	if i := slices.IndexFunc(reports, func(r Report) bool { return r.isAlert() && r.Retracted.IsZero() }); i >= 0 &&
+	if i := slices.IndexFunc(reports, func(r Report) bool { return casefile.IsAlert(r.Kind) && r.Retracted.IsZero() }); i >= 0 &&
 		!first.Retracted.IsZero() {
 		titled = &reports[i]
 	}

@@ -2,12 +2,12 @@ package bridge
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"path/filepath"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/officer"
@@ -120,8 +120,8 @@ func (t *target) retractionTimestampFile(author hotline.Party, retracted hotline
 // the time of the retraction, so its id is derived from the retracted statement's id.
 func newRetractionNotice(e client.Event, retractedAt hotline.Time) *outgoingStatement {
 	of := e.ID
-	e.ID, e.Kind, e.Re, e.Time = sha256.Sum256([]byte("hotline:retracted:"+of.String())),
-		hotline.KindRetract, &of, retractedAt
+	x := (&casefile.Statement{ID: of}).RetractionAt(retractedAt)
+	e.ID, e.Kind, e.Re, e.Time = x.ID, x.Kind, &of, x.Time
 	return &outgoingStatement{event: &e, unreadable: fmt.Sprintf(
 		"%s has retracted statement %s. The retraction has a stricter label, and is not shown.", e.From, of.Short())}
 }

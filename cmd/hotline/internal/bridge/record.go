@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/indicators"
 )
@@ -71,7 +72,7 @@ func (r *caseRecord) addStatement(it *outgoingStatement) (changed bool) {
 	case ofParty >= maxReports:
 		changed, r.Truncated = changed || !r.Truncated, true
 		return changed
-	case e.Kind == hotline.KindAlert || e.Kind == hotline.KindAutomaticAlert:
+	case casefile.IsAlert(e.Kind):
 		r.Alerts = append(r.Alerts, report.ID)
 	}
 	r.Reports = append(r.Reports, *report)

@@ -128,7 +128,7 @@ func compareWithRebuiltDossier(storedDir, rebuiltDir string,
 
 // laterFields are fields of chronology.json and verdicts.json that a dossier of an earlier release
 // lacks.
-var laterFields = []string{"carries", "retracted"}
+var laterFields = []string{"carries", "retracted", "unreadable"}
 
 // compareJSONRows compares two JSON files row by row, ignoring the human-readable "text" field.
 func compareJSONRows(storedPath, regeneratedPath string) error {

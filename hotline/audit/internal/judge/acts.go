@@ -1,13 +1,12 @@
 package judge
 
 import (
-	"bytes"
 	"cmp"
 	"iter"
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/casefile"
 )
 
 // Act is something that a party signed, and that tells of its conduct although no deadline judges
@@ -24,6 +23,8 @@ type Act struct {
 	// Of a warning: its precedence, and the most urgent one of itself, its detection and its
 	// assessment, as far as the exports show them.
 	Precedence, MostUrgent hotline.Precedence
+	// Of WarnedAgain: the time since the warning that could not be read.
+	Gap hotline.Time
 }
 
 // ActKind says what an Act is.
@@ -36,90 +37,18 @@ const (
 	RetractedAlert                    // a retraction of a warning
 	RetractedOther
 	Suspended
-	Objected        // a dispute that was not retracted
-	Undelivered     // assistance was approved, and no statement says that it was delivered
-	Denied          // assistance was denied
-	DenialRetracted // assistance was denied, and that answer was retracted
-	OnlyPending     // a request for assistance has only answers that put the decision off
+	Objected         // a dispute that was not retracted
+	Undelivered      // assistance was approved, and no statement says that it was delivered
+	Denied           // assistance was denied
+	DenialRetracted  // assistance was denied, and that answer was retracted
+	OnlyPending      // a request for assistance has only answers that put the decision off
+	WarnedUnreadably // the addressee says that it could not read a warning, and none replaces that
+	WarnedAgain      // one does
 )
-
-// actRow is one statement to one addressee, as one log shows it.
-type actRow struct {
-	Key, ID, Re    hotline.ID // Key is the id of the case, or else of the statement
-	Case           string
-	Kind           hotline.Kind
-	From, To       hotline.Party
-	Status         hotline.Status
-	Time, Detected hotline.Time // Time is that of the sender's entry
-	Precedence     hotline.Precedence
-	Verdict        hotline.Verdict
-	Disposition    hotline.Disposition
-	Aside          bool // the export may hide other statements between these two parties
-}
-
-func compareActRows(a, b *actRow) int { return bytes.Compare(a.Key[:], b.Key[:]) }
-
-var actKinds = []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert,
-	hotline.KindAutomaticAlert, hotline.KindReply, hotline.KindRetract, hotline.KindSuspension, hotline.KindDispute,
-	hotline.KindInquiry, hotline.KindConsult, hotline.KindAssistanceRequest, hotline.KindAssistanceResponse,
-	hotline.KindAssistanceDelivered, hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
-
-// collectAct records the statement in a verified entry, if it is of one of actKinds.
-func (j *logAudit) collectAct(it *decodedLeaf) error {
-	st := it.preverified.st
-	if st == nil || j.report.acts == nil || !slices.Contains(actKinds, st.Header.Kind) {
-		return nil
-	}
-	h := &st.Header
-	row := actRow{Key: st.ID, ID: st.ID, Case: export.CaseKey(st.InCase()), Kind: h.Kind, From: h.From, Status: h.Status,
-		Time: it.entry.Time, Detected: h.Detected, Verdict: h.Verdict, Disposition: h.Disposition,
-		Precedence: h.Precedence}
-	if in := st.InCase(); in != nil {
-		row.Key = in.ID
-	}
-	if h.Re != nil {
-		row.Re = *h.Re
-	}
-	to := []hotline.Party{j.Party}
-	switch c := it.content.(type) {
-	case *hotline.Sent:
-		if to = h.To; len(to) == 0 {
-			to = []hotline.Party{""}
-		}
-	case *hotline.Received:
-		if c.Code == hotline.CodeRevoked || c.Code == hotline.CodeExpired || it.preverified.sender == nil {
-			return nil
-		}
-		row.Time = it.preverified.sender.Time
-	case *hotline.Brought:
-		row.Time = h.Issued
-	}
-	for _, row.To = range to {
-		with := j.export.Head.With
-		row.Aside = with != "" && with != row.From && with != row.To
-		if err := j.report.acts.Add(&row); err != nil {
-			return err
-		}
-	}
-	return nil
-}
 
 // Acts yields each act that the exports show, once, however many logs hold it.
 func (r *Report) Acts() iter.Seq2[Act, error] {
-	all := func(yield func(Act, error) bool) {
-		for rows, err := range r.acts.EqualRuns() {
-			if err != nil {
-				yield(Act{}, err)
-				return
-			}
-			for _, a := range actsOfCase(rows) {
-				if !yield(a, nil) {
-					return
-				}
-			}
-		}
-	}
-	return selected(r.selection, all, func(a *Act) (hotline.Time, string) { return a.Time, a.Case })
+	return selected(r.selection, fromCases(r, actsOfCase), func(a *Act) (hotline.Time, string) { return a.Time, a.Case })
 }
 
 // Retraction is a statement by which Party takes back its statement Of.
@@ -132,132 +61,101 @@ type Retraction struct {
 
 // Retractions yields each retraction that the exports show, once, whatever is selected.
 func (r *Report) Retractions() iter.Seq2[Retraction, error] {
-	return func(yield func(Retraction, error) bool) {
-		for rows, err := range r.acts.EqualRuns() {
-			if err != nil {
-				yield(Retraction{}, err)
-				return
-			}
-			told := map[hotline.ID]bool{}
-			for _, x := range sortedByTime(rows) {
-				if x.Kind != hotline.KindRetract || told[x.ID] {
-					continue
-				}
-				if told[x.ID] = true; !yield(Retraction{x.ID, x.Re, x.From, x.Case, x.Time}, nil) {
-					return
-				}
-			}
+	return fromCases(r, func(rows caseRows) (list []Retraction) {
+		for _, x := range rows.tendered().Retractions() {
+			list = append(list, Retraction{x.ID, x.Re, x.From, rows[0].Case, x.Time})
+		}
+		return list
+	})
+}
+
+func (rows caseRows) newAct(kind ActKind, x *casefile.Statement, to hotline.Party) Act {
+	return Act{Kind: kind, Party: x.From, To: to, Status: x.Status.String(), Case: rows[0].Case, Time: x.Time}
+}
+
+func actsOfCase(rows caseRows) (list []Act) {
+	f := rows.tendered()
+	for _, w := range f.Warnings() {
+		if w.Unreadable() {
+			list = append(list, rows.newAct(WarnedUnreadably, w.Unread, w.To))
+		} else if w.Unread != nil {
+			again := rows.newAct(WarnedAgain, w.Again, w.To)
+			again.Gap = w.Again.Time - w.Unread.Time
+			list = append(list, again)
+		}
+		if w.Read {
+			list = append(list, rows.actOfWarning(f, w))
 		}
 	}
-}
-
-func sortedByTime(rows []*actRow) []*actRow {
-	slices.SortStableFunc(rows, func(a, b *actRow) int { return cmp.Compare(a.Time, b.Time) })
-	return rows
-}
-
-// caseFacts is what the rows of one case say about each other.
-type caseFacts struct {
-	detections  map[hotline.Party]*actRow
-	assessments map[hotline.ID]*actRow
-	alerts      map[hotline.ID]bool
-	retracted   map[requestRowKey]bool
-	concluded   map[requestRowKey]bool // requests with a final answer, in the direction of the answer
-	delivered   map[requestRowKey]bool // the same for requests with delivered assistance
-}
-
-func readCaseFacts(rows []*actRow) caseFacts {
-	f := caseFacts{map[hotline.Party]*actRow{}, map[hotline.ID]*actRow{}, map[hotline.ID]bool{},
-		map[requestRowKey]bool{}, map[requestRowKey]bool{}, map[requestRowKey]bool{}}
-	for _, x := range slices.Backward(rows) { // a retraction is later than its statement
-		switch x.Kind {
-		case hotline.KindDetection:
-			f.detections[x.From] = x
-		case hotline.KindAssessment:
-			f.assessments[x.ID] = x
-		case hotline.KindAlert, hotline.KindAutomaticAlert:
-			f.alerts[x.ID] = true
-		case hotline.KindRetract:
-			f.retracted[requestRowKey{x.Re, x.From, x.To}] = true
-		case hotline.KindAssistanceDelivered:
-			if !f.retracted[requestRowKey{x.ID, x.From, x.To}] {
-				f.delivered[requestRowKey{x.Re, x.From, x.To}] = true
-			}
-		case hotline.KindReply, hotline.KindAssistanceResponse:
-			if x.Disposition.Concludes() && !f.retracted[requestRowKey{x.ID, x.From, x.To}] {
-				f.concluded[requestRowKey{x.Re, x.From, x.To}] = true
-			}
+	for _, x := range f.Statements {
+		if kind := actOfStatement(f, x); kind != 0 {
+			list = append(list, rows.newAct(kind, x, x.To[0]))
 		}
 	}
-	return f
-}
-
-// mostUrgent returns the most urgent precedence among an alert, its detection and its assessment.
-func (f caseFacts) mostUrgent(alert *actRow) hotline.Precedence {
-	p := alert.Precedence
-	for _, before := range []*actRow{f.detections[alert.From], f.assessments[alert.Re]} {
-		if before != nil {
-			p = min(p, before.Precedence)
+	for _, q := range f.Requests() {
+		if kind := actOfAnswer(q); kind != 0 {
+			// A party that stalls has done so since its first answer.
+			i := slices.IndexFunc(q.Answers, func(x *casefile.Statement) bool {
+				return x.Disposition == q.Answer.Disposition && !f.Retracted(x)
+			})
+			list = append(list, rows.newAct(kind, q.Answers[i], q.From))
 		}
-	}
-	return p
-}
-
-// actOfAnswer returns what an answer to a request tells by its disposition, or 0. The outcomes in a
-// reply are in RequestStates.
-func (f caseFacts) actOfAnswer(x *actRow, stands bool) ActKind {
-	request := requestRowKey{x.Re, x.From, x.To}
-	switch {
-	case x.Disposition == hotline.Denied && stands:
-		return Denied
-	case x.Disposition == hotline.Denied:
-		return DenialRetracted
-	case !stands || f.retracted[requestRowKey{x.Re, x.To, x.From}]:
-		return 0
-	case x.Disposition == hotline.Approved && !f.delivered[request]:
-		return Undelivered
-	case f.concluded[request]:
-		return 0
-	case x.Kind == hotline.KindAssistanceResponse:
-		return OnlyPending
-	}
-	return OnlyInterim
-}
-
-func actsOfCase(rows []*actRow) (list []Act) {
-	f := readCaseFacts(sortedByTime(rows))
-	type once struct {
-		kind ActKind
-		requestRowKey
-	}
-	told := map[once]bool{}
-	for _, x := range rows {
-		a := Act{Party: x.From, To: x.To, Status: x.Status.String(), Case: x.Case, Time: x.Time}
-		key, stands := requestRowKey{id: x.ID, from: x.From}, !f.retracted[requestRowKey{x.ID, x.From, x.To}]
-		switch {
-		case f.alerts[x.ID]:
-			a.Kind, a.Detected, key = Warned, x.Detected, requestRowKey{from: x.From, to: x.To}
-			a.Precedence, a.MostUrgent = x.Precedence, f.mostUrgent(x)
-			if d := f.detections[x.From]; d != nil {
-				a.Detected, a.Adopted = min(d.Detected, cmp.Or(x.Detected, d.Detected)), d.Time
-			}
-		case x.Kind == hotline.KindAssessment && x.Verdict == hotline.BelowThreshold:
-			a.Kind = AssessedBelow
-		case x.Kind == hotline.KindDispute && stands:
-			a.Kind = Objected
-		case x.Kind == hotline.KindReply || x.Kind == hotline.KindAssistanceResponse:
-			a.Kind, key = f.actOfAnswer(x, stands), requestRowKey{x.Re, x.From, x.To}
-		case x.Kind == hotline.KindRetract && f.alerts[x.Re]:
-			a.Kind = RetractedAlert
-		case x.Kind == hotline.KindRetract:
-			a.Kind = RetractedOther
-		case x.Kind == hotline.KindSuspension && x.Disposition == hotline.Suspended:
-			a.Kind = Suspended
-		}
-		if a.Kind != 0 && !told[once{a.Kind, key}] {
-			told[once{a.Kind, key}] = true
-			list = append(list, a)
+		if i := slices.IndexFunc(q.Answers, func(x *casefile.Statement) bool {
+			return x.Disposition == hotline.Denied && f.Retracted(x)
+		}); i >= 0 {
+			list = append(list, rows.newAct(DenialRetracted, q.Answers[i], q.From))
 		}
 	}
 	return list
+}
+
+// actOfWarning compares the first alert to a party with its detection and its assessment.
+func (rows caseRows) actOfWarning(f *casefile.File, w casefile.Warning) Act {
+	x, a := w.First, rows.newAct(Warned, w.First, w.To)
+	a.Detected, a.Precedence, a.MostUrgent = x.Detected, x.Precedence, x.Precedence
+	if d := f.Opening(); d.Kind == hotline.KindDetection && d.From == x.From {
+		a.Detected, a.Adopted = min(d.Detected, cmp.Or(x.Detected, d.Detected)), d.Time
+		a.MostUrgent = min(a.MostUrgent, d.Precedence)
+	}
+	if assessment := f.Find(x.Re); assessment != nil && assessment.Kind == hotline.KindAssessment {
+		a.MostUrgent = min(a.MostUrgent, assessment.Precedence)
+	}
+	return a
+}
+
+// actOfStatement returns what a statement tells by itself, or 0.
+func actOfStatement(f *casefile.File, x *casefile.Statement) ActKind {
+	switch retracts, subject := f.Retraction(x.From, x.Re) == x, f.Find(x.Re); {
+	case retracts && subject != nil && casefile.IsAlert(subject.Kind):
+		return RetractedAlert
+	case retracts:
+		return RetractedOther
+	case x.Kind == hotline.KindAssessment && x.Verdict == hotline.BelowThreshold:
+		return AssessedBelow
+	case x.Kind == hotline.KindDispute && !f.Retracted(x):
+		return Objected
+	case x.Kind == hotline.KindSuspension && x.Disposition == hotline.Suspended:
+		return Suspended
+	}
+	return 0
+}
+
+// actOfAnswer returns what the answer that counts tells by its disposition, or 0. The outcomes in a
+// reply are in RequestStates.
+func actOfAnswer(q *casefile.Request) ActKind {
+	switch {
+	case q.Answer == nil:
+		return 0
+	case q.Answer.Disposition == hotline.Denied:
+		return Denied
+	case q.Withdrawn():
+		return 0
+	case q.Answer.Disposition == hotline.Approved && !q.Delivered:
+		return Undelivered
+	case q.Concluded():
+		return 0
+	case q.Kind == hotline.KindAssistanceRequest:
+		return OnlyPending
+	}
+	return OnlyInterim
 }

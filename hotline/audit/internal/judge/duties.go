@@ -382,7 +382,7 @@ func (r *Report) ComputeVerdicts() error {
 			if err := r.setProvableTimeBounds(v, alerts); err != nil {
 				return err
 			}
-			if v.DoneBy.IsZero() {
+			if v.DoneBy.IsZero() && v.Class != hotline.DutyAlert {
 				err = settled.Add(v)
 			} else {
 				err = answered.Add(&answerRow{Case: v.Case, Verdict: v})

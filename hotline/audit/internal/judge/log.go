@@ -289,10 +289,7 @@ func (j *logAudit) collectCrossCheckInputs(it *decodedLeaf) error {
 	}
 	j.checkStatementInArchive(it)
 	j.collectStatementForQuestionCount(it)
-	if err := j.collectRequestStatement(it); err != nil {
-		return err
-	}
-	if err := j.collectAct(it); err != nil {
+	if err := j.collectCaseRows(it); err != nil {
 		return err
 	}
 	return j.collectCrossLogProofs(it)

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/casefile"
 )
 
 // maxCountInputs limits the statements about questions that one log keeps in memory, with their
@@ -61,14 +62,15 @@ func (j *logAudit) collectStatementForQuestionCount(it *decodedLeaf) {
 	}
 }
 
+var questionKinds = casefile.KindsFor(hotline.KindQuestion, hotline.KindTally)
+
 // affectsQuestionCount reports whether a statement can change the count of positions on a question.
 // An acknowledgement counts only if it refers to a question seen earlier in this log.
 func (j *logAudit) affectsQuestionCount(h *hotline.Header) bool {
 	if h.Kind == hotline.KindAcknowledgement {
 		return h.Re != nil && j.asked[*h.Re]
 	}
-	return h.Kind == hotline.KindQuestion || h.Kind.IsPosition() || h.Kind == hotline.KindRetract ||
-		h.Kind == hotline.KindTally
+	return h.Kind.IsPosition() || slices.Contains(questionKinds, h.Kind)
 }
 
 // CountFunc counts the parties' positions on a question, as hotline.CountPositions does.

@@ -122,8 +122,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 	cross := newCrossCheck(r, opt.Proofs)
 	defer cross.close()
 	rows := newDutyRows(r.streams.Dir)
-	r.duties, r.claims = rows.all, spill.NewSorter(r.streams.Dir, "claims", compareRequestRowsByCase)
-	r.acts = spill.NewSorter(r.streams.Dir, "acts", compareActRows)
+	r.duties, r.cases = rows.all, spill.NewSorter(r.streams.Dir, "cases", compareCaseRows)
 	var sides *spill.Sorter[exchangeSide]
 	if opt.Cross {
 		sides = spill.NewSorter(r.streams.Dir, "sides", compareByStatementID)

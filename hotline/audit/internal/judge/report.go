@@ -43,8 +43,7 @@ type Report struct {
 	streams     Streams
 	bounds      *timeBounds
 	duties      *spill.Sorter[dutyRow]
-	claims      *spill.Sorter[requestRow]
-	acts        *spill.Sorter[actRow]
+	cases       *spill.Sorter[caseRow]
 	gaps        *spill.Sorter[Gap]
 	outside     []tlog.Cosigner            // Options.Witnesses
 	said        map[string][]DisclosedBody // disclosed bodies by case, for the HTML report

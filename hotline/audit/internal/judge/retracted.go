@@ -2,11 +2,9 @@ package judge
 
 import (
 	"cmp"
-	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/spill"
-	"example.org/hotline/hotline/internal/standing"
 )
 
 // A duty is not done by a statement that its author takes back (SPEC §10.6 rule 8). The ledger
@@ -20,7 +18,7 @@ type RetractedAnswer struct {
 	Time       hotline.Time `json:"time"`       // of the retraction, by the log of its sender
 }
 
-// answerRow is a verdict that an answer or report ended, or a gap in its case.
+// answerRow is a verdict that an alert, answer or report ended, or a gap in its case.
 type answerRow struct {
 	Case    string
 	Verdict *Verdict
@@ -36,13 +34,13 @@ type gapKey struct {
 
 func compareAnswerRows(a, b *answerRow) int { return cmp.Compare(a.Case, b.Case) }
 
-// markRetractedAnswers moves the verdicts in rows to settled, and sets Retracted where it applies.
+// markRetractedAnswers moves the verdicts in rows to settled, and sets Retracted and Unreadable.
 func (r *Report) markRetractedAnswers(rows *spill.Sorter[answerRow], settled *spill.Sorter[Verdict]) error {
-	for acts, err := range r.acts.EqualRuns() {
-		if err != nil {
-			return err
+	for row, err := range fromCases(r, gapsOfCase) {
+		if err == nil {
+			err = rows.Add(&row)
 		}
-		if err := addGaps(rows, acts); err != nil {
+		if err != nil {
 			return err
 		}
 	}
@@ -50,15 +48,20 @@ func (r *Report) markRetractedAnswers(rows *spill.Sorter[answerRow], settled *sp
 		if err != nil {
 			return err
 		}
-		gaps := map[gapKey]*RetractedAnswer{}
+		gaps, unreadable := map[gapKey]*RetractedAnswer{}, map[hotline.Party]hotline.Party{}
 		for _, row := range same {
-			if row.Verdict == nil {
+			if g := row.Gap; g.Duty == hotline.DutyAlert {
+				unreadable[g.From] = cmp.Or(unreadable[g.From], g.To)
+			} else if row.Verdict == nil {
 				gaps[row.Gap] = &row.Answer
 			}
 		}
 		for _, row := range same {
 			if v := row.Verdict; v != nil {
 				v.Retracted = gaps[gapKey{v.DoneBy, v.Party, v.Peer, OwedDutyClass(v)}]
+				if v.Class == hotline.DutyAlert {
+					v.Unreadable = unreadable[v.Party]
+				}
 				if err := settled.Add(v); err != nil {
 					return err
 				}
@@ -68,30 +71,23 @@ func (r *Report) markRetractedAnswers(rows *spill.Sorter[answerRow], settled *sp
 	return nil
 }
 
-// addGaps adds a row for each duty that a retraction in one case leaves undone.
-func addGaps(rows *spill.Sorter[answerRow], acts []*actRow) error {
-	if !slices.ContainsFunc(acts, func(x *actRow) bool { return x.Kind == hotline.KindRetract }) {
-		return nil
-	}
-	var list []standing.Statement
-	seen := map[requestRowKey]bool{}
-	for _, x := range sortedByTime(acts) {
-		if key := (requestRowKey{x.ID, x.From, x.To}); !x.Aside && !seen[key] {
-			seen[key] = true
-			list = append(list, standing.Statement{ID: x.ID, Re: x.Re, Kind: x.Kind, From: x.From, To: x.To,
-				Time: x.Time, Disposition: x.Disposition})
-		}
-	}
-	for _, g := range standing.Gaps(list) {
+// gapsOfCase returns a row for each duty that a retraction leaves undone, and for each party that
+// could read no warning.
+func gapsOfCase(rows caseRows) (list []answerRow) {
+	f := rows.file(func(x *caseRow) bool { return x.Tendered && !x.Aside })
+	for _, g := range f.Gaps() {
 		x := g.Retracted
 		for _, duty := range g.Duties {
-			if err := rows.Add(&answerRow{Case: acts[0].Case, Gap: gapKey{x.ID, x.From, x.To, duty},
-				Answer: RetractedAnswer{x.ID.String(), g.Retraction.ID.String(), g.Retraction.Time}}); err != nil {
-				return err
-			}
+			list = append(list, answerRow{Case: rows[0].Case, Gap: gapKey{x.ID, x.From, g.To, duty},
+				Answer: RetractedAnswer{x.ID.String(), g.Retraction.ID.String(), g.Retraction.Time}})
 		}
 	}
-	return nil
+	for _, w := range f.Warnings() {
+		if !w.Read {
+			list = append(list, answerRow{Case: rows[0].Case, Gap: gapKey{w.Unread.ID, w.Unread.From, w.To, hotline.DutyAlert}})
+		}
+	}
+	return list
 }
 
 // reopenIfRetracted gives a duty the outcome that it has without its retracted answer. Overdue

@@ -64,6 +64,9 @@ type Verdict struct {
 	// Retracted is set if the answer or report that ended the duty was taken back, and nothing
 	// stands in its place. The outcome is then NotDone or Running, except in a dossier's verdicts.
 	Retracted *RetractedAnswer `json:"retracted,omitempty"`
+	// Unreadable is set on a duty to alert. It is the first party that says that it could read no
+	// warning of the case. The outcome stays that of the log.
+	Unreadable hotline.Party `json:"unreadable,omitempty"`
 	// view of the waiting party; absent if its log was not given
 	Awaited *Awaited `json:"awaited,omitempty"`
 	// the burst of statements awaiting acknowledgement during which the deadline was missed; set

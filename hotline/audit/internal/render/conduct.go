@@ -108,7 +108,7 @@ func (w translator) see(what string, keys []string, more bool) string {
 // longestKeys names the sentence that gives Finding.Longest.
 var longestKeys = map[tally.FindingCode]string{tally.Late: "delay", tally.Unreachable: "outage",
 	tally.Unreached: "outage", tally.KeptWaiting: "wait", tally.Warned: "since-sight", tally.SlowWarning: "since-sight",
-	tally.EarlierTraffic: "gap", tally.UnexplainedWait: "wait"}
+	tally.EarlierTraffic: "gap", tally.WarnedAgain: "gap", tally.UnexplainedWait: "wait"}
 
 // describeFinding returns the fact, its figures, its source and its cases.
 func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,41 +16,108 @@ import (
 )
 
 // The headline is the result of an audit in a few sentences. People quote it without what stands
-// below it, so it names each party about which there is a finding that withholds the all-clear.
+// below it, and suspect whom it names. So it says whose word each claim is, names who refused or
+// stalled a request, and does not name a party for an old date of detection that it gave itself.
 
-// maxHeadlineFloods limits the floods that a headline names.
-const maxHeadlineFloods = 3
+// maxOfKind limits the sentences of one kind in a headline.
+const maxOfKind = 3
 
-// leads are the sentences of a headline, the most severe first, each with the findings that it sums
-// up.
-var leads = []struct {
-	key     codebook.Key
+// lead is a sentence of the headline, with the findings that it sums up.
+type lead struct {
+	name    string
 	codes   []tally.FindingCode
-	alleged bool // the findings rest on the word of others alone
-}{
-	{"audit.lead-broken", []tally.FindingCode{tally.Broken}, false},
-	{"audit.lead-either", []tally.FindingCode{tally.BrokenByEither}, false},
-	{"audit.lead-missed", []tally.FindingCode{tally.NotDone, tally.Late, tally.Automatic}, false},
-	{"audit.lead-alleged", []tally.FindingCode{tally.NotDone, tally.Late}, true},
-	{"audit.lead-retracted", []tally.FindingCode{tally.AnswerRetracted}, false},
-	{"audit.lead-slow", []tally.FindingCode{tally.SlowWarning}, false},
-	{"audit.lead-continues", []tally.FindingCode{tally.Continues}, false},
-	{"audit.lead-unreachable", []tally.FindingCode{tally.Unreachable}, false},
-	{"audit.lead-wait", []tally.FindingCode{tally.UnexplainedWait}, false},
-	{"audit.lead-root", []tally.FindingCode{tally.RootUnconfirmed}, false},
-	{"audit.lead-lost", []tally.FindingCode{tally.LostLog}, false},
-	{"audit.lead-missing", []tally.FindingCode{tally.NoExport}, false},
-	{"audit.lead-partial", []tally.FindingCode{tally.PartialExport}, false},
-	{"audit.lead-stale", []tally.FindingCode{tally.StaleExport}, false},
-	{"audit.lead-unjudged", []tally.FindingCode{tally.NotJudged}, false},
+	others  naming
+	alleged bool // missed deadlines that rest on the word of others alone
+}
+
+// naming says how a lead names the other parties of its findings.
+type naming uint8
+
+const (
+	unnamed naming = iota
+	singly         // each has a sentence of its own
+	jointly
+)
+
+// leads has what parties signed themselves first, then what others say, then gaps in the evidence.
+var leads = []lead{
+	{name: "broken", codes: []tally.FindingCode{tally.Broken}},
+	{name: "either", codes: []tally.FindingCode{tally.BrokenByEither}},
+	{name: "missed", codes: []tally.FindingCode{tally.NotDone, tally.Late, tally.Automatic}},
+	{name: "retracted", codes: []tally.FindingCode{tally.AnswerRetracted}},
+	{name: "refused", codes: []tally.FindingCode{tally.Refused, tally.Denied}, others: singly},
+	{name: "unanswered", codes: []tally.FindingCode{tally.NoOutcome, tally.OnlyInterim, tally.Pending}, others: singly},
+	{name: "alleged", codes: []tally.FindingCode{tally.NotDone, tally.Late}, others: singly, alleged: true},
+	{name: "unreadable", codes: []tally.FindingCode{tally.Unreadable}, others: singly},
+	{name: "continues", codes: []tally.FindingCode{tally.Continues}, others: singly},
+	{name: "unreachable", codes: []tally.FindingCode{tally.Unreachable}, others: jointly},
+	{name: "wait", codes: []tally.FindingCode{tally.UnexplainedWait}, others: singly},
+	{name: "root", codes: []tally.FindingCode{tally.RootUnconfirmed}},
+	{name: "lost", codes: []tally.FindingCode{tally.LostLog}},
+	{name: "missing", codes: []tally.FindingCode{tally.NoExport}},
+	{name: "partial", codes: []tally.FindingCode{tally.PartialExport}},
+	{name: "stale", codes: []tally.FindingCode{tally.StaleExport}},
+	{name: "unjudged", codes: []tally.FindingCode{tally.NotJudged}},
+}
+
+func (l *lead) sumsUp(f tally.Finding) bool {
+	return slices.Contains(l.codes, f.Code) && l.alleged == (f.Source == tally.OthersWord)
 }
 
 // headline returns the sentences of the headline. floods may be nil.
-func (w translator) headline(c *tally.Conduct, floods []judge.Flood) []string {
-	if c.AllClear { // one line, so that nobody quotes it without its limits
-		return []string{w.joinSentences(append([]string{w.book.Text("audit.kept")}, w.limits(c)...)...)}
+func (w translator) headline(c *tally.Conduct, floods []judge.Flood) (list []string) {
+	for _, l := range leads {
+		// Exercises are never added to real events.
+		for _, status := range []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test} {
+			for _, sentence := range w.leadSentences(c, &l, status) {
+				list = append(list, w.underStatus(status, sentence))
+			}
+		}
 	}
-	return append(w.leadingFindings(c, floods), w.limits(c)...)
+	if c.AllClear { // one line, so that nobody quotes it without its limits
+		return []string{w.joinSentences(slices.Concat([]string{w.book.Text("audit.kept")}, list, w.limits(c))...)}
+	}
+	return slices.Concat(list, w.floodSentences(floods), w.blameless(c, len(list) > 0), w.limits(c))
+}
+
+// leadSentences returns what one lead says about the findings of one status.
+func (w translator) leadSentences(c *tally.Conduct, l *lead, status hotline.Status) (list []string) {
+	concerned := map[string][]hotline.Party{} // by the names of the others
+	for _, p := range c.Parties {
+		for _, f := range p.Findings {
+			if !l.sumsUp(f) || cmp.Or(hotline.StatusByName(f.Status), hotline.Actual) != status {
+				continue
+			}
+			for _, others := range l.others.groups(f.Others) {
+				names := w.partyNames(others)
+				concerned[names] = slices.Compact(append(concerned[names], p.Party))
+			}
+		}
+	}
+	var more []hotline.Party
+	for _, others := range slices.Sorted(maps.Keys(concerned)) {
+		if len(list) == maxOfKind {
+			more = append(more, concerned[others]...)
+			continue
+		}
+		list = append(list, w.book.Text(codebook.Key("audit.lead-"+l.name), "others", others,
+			"parties", w.partyNames(concerned[others])))
+	}
+	if slices.Sort(more); len(more) > 0 {
+		list = append(list, w.book.Text("audit.lead-more", "parties", w.partyNames(slices.Compact(more))))
+	}
+	return list
+}
+
+// groups returns the others that each sentence names.
+func (n naming) groups(others []hotline.Party) [][]hotline.Party {
+	switch n {
+	case singly:
+		return slices.Collect(slices.Chunk(others, 1))
+	case jointly:
+		return [][]hotline.Party{others}
+	}
+	return [][]hotline.Party{nil}
 }
 
 // limits says what the exports leave out, and when they end.
@@ -93,27 +161,9 @@ func (w translator) limits(c *tally.Conduct) (list []string) {
 	return append(list, w.book.Text("audit.lead-ends", "first", first, "last", last))
 }
 
-// leadingFindings sums up why there is no all-clear.
-func (w translator) leadingFindings(c *tally.Conduct, floods []judge.Flood) (list []string) {
-	for _, lead := range leads {
-		// Exercises are never added to real events.
-		for _, status := range []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test} {
-			parties := partiesWhere(c, func(p *tally.PartyConduct) bool {
-				return slices.ContainsFunc(p.Findings, func(f tally.Finding) bool {
-					return slices.Contains(lead.codes, f.Code) && lead.alleged == (f.Source == tally.OthersWord) &&
-						cmp.Or(hotline.StatusByName(f.Status), hotline.Actual) == status
-				})
-			})
-			key := lead.key
-			if key == "audit.lead-slow" && len(parties) > 1 { // they did not warn jointly
-				key = "audit.lead-slow-each"
-			}
-			if len(parties) > 0 {
-				list = append(list, w.underStatus(status, w.book.Text(key, "parties", w.partyNames(parties))))
-			}
-		}
-	}
-	list = append(list, w.floodSentences(floods)...)
+// blameless says what withholds the all-clear and is nobody's lapse, and clears the parties that no
+// lead names. A slow warning is mentioned only if nothing else explains the missing all-clear.
+func (w translator) blameless(c *tally.Conduct, hasLeads bool) (list []string) {
 	if c.Disputed > 0 {
 		text := w.book.Text("audit.lead-disputed")
 		if len(c.DisputedCases) > 0 {
@@ -124,7 +174,13 @@ func (w translator) leadingFindings(c *tally.Conduct, floods []judge.Flood) (lis
 	if c.Timers > 0 {
 		list = append(list, w.book.Text("audit.lead-timers"))
 	}
-	if parties := partiesWhere(c, func(p *tally.PartyConduct) bool { return p.Clear }); len(parties) > 0 {
+	if !hasLeads && len(list) == 0 {
+		list = append(list, w.book.Text("audit.lead-slow"))
+	}
+	parties := partiesWhere(c, func(p *tally.PartyConduct) bool {
+		return !slices.ContainsFunc(leads, func(l lead) bool { return slices.ContainsFunc(p.Findings, l.sumsUp) })
+	})
+	if len(parties) > 0 {
 		list = append(list, w.book.Text("audit.lead-clear", "parties", w.partyNames(parties)))
 	}
 	return list
@@ -143,12 +199,12 @@ func partiesWhere(c *tally.Conduct, holds func(*tally.PartyConduct) bool) (list 
 func (w translator) floodSentences(floods []judge.Flood) (list []string) {
 	floods = slices.DeleteFunc(slices.Clone(floods), func(f judge.Flood) bool { return f.Missed == 0 })
 	slices.SortStableFunc(floods, func(a, b judge.Flood) int { return cmp.Compare(b.Missed, a.Missed) })
-	for _, f := range floods[:min(len(floods), maxHeadlineFloods)] {
+	for _, f := range floods[:min(len(floods), maxOfKind)] {
 		list = append(list, w.book.Text("audit.lead-flood", "party", string(f.Party), "peer", string(f.From),
 			"day", human.Day(f.Began), "status", noIsolates.Replace(w.statusBadge(f.Status).Word),
 			"count", formatCount(f.Peak), "missed", formatCount(f.Missed)))
 	}
-	if more := len(floods) - maxHeadlineFloods; more > 0 {
+	if more := len(floods) - maxOfKind; more > 0 {
 		list = append(list, w.book.Text("audit.lead-floods", "count", formatCount(uint64(more))))
 	}
 	return list

@@ -177,6 +177,8 @@ func drawDutyBar(v *judge.Verdict, scale timeScale, tr translator) drawnDuty {
 		} else if v.Late != 0 {
 			d.Result = tr.joinAsList(tr.renderCode("outcome", v.Outcome), tr.renderDuration(v.Late))
 		}
+	case v.Unreadable != "":
+		d.Until, d.Result = d.Ended, tr.translateAuditText("lead-unreadable", "others", v.Unreadable, "parties", v.Party)
 	case v.Outcome == judge.InTime:
 		d.Class, d.Until = "good", d.Ended
 	default:

@@ -96,6 +96,10 @@ func writeVerdict(b *bufio.Writer, v *judge.Verdict, options TextOptions) {
 		fmt.Fprintf(b, "      statement %s, which did it, was RETRACTED at %s by %s, and nothing stands in its place\n",
 			shortID(x.Statement), human.Time(x.Time), shortID(x.Retraction))
 	}
+	if v.Unreadable != "" {
+		fmt.Fprintf(b, "      %s says that it could not read a warning by %s in this case, and no readable one is shown\n",
+			v.Unreadable, v.Party)
+	}
 	if v.Flood != nil {
 		fmt.Fprintf(b, "      during a flood: %s\n", describeFlood(v.Flood))
 	}

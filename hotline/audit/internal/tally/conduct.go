@@ -110,6 +110,7 @@ const (
 	Late            FindingCode = "late"
 	Automatic       FindingCode = "automatic-alert"
 	AnswerRetracted FindingCode = "answer-retracted"
+	Unreadable      FindingCode = "unreadable-warning"
 	SlowWarning     FindingCode = "slow-warning"
 	Continues       FindingCode = "traffic-continues"
 	Unreachable     FindingCode = "unreachable"
@@ -141,6 +142,7 @@ const (
 	KeptBriefly      FindingCode = "short-preservation"
 	InquiryBelow     FindingCode = "inquiry-below-threshold"
 	Below            FindingCode = "below-threshold"
+	WarnedAgain      FindingCode = "warned-again"
 	LessUrgent       FindingCode = "less-urgent"
 	EarlierTraffic   FindingCode = "earlier-traffic"
 	RetractedAlert   FindingCode = "retracted-alert"
@@ -157,12 +159,12 @@ const (
 // withholding lists the findings that withhold the all-clear, and FindingCodes all findings, in the
 // order of a report.
 var (
-	withholding = []FindingCode{Broken, BrokenByEither, NotDone, Late, Automatic, AnswerRetracted, SlowWarning,
-		Continues, Unreachable, UnexplainedWait, RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport,
-		NotJudged}
+	withholding = []FindingCode{Broken, BrokenByEither, NotDone, Late, Automatic, AnswerRetracted, Unreadable,
+		SlowWarning, Continues, Unreachable, UnexplainedWait, RootUnconfirmed, LostLog, NoExport, PartialExport,
+		StaleExport, NotJudged}
 	FindingCodes = slices.Concat(withholding, []FindingCode{Unreached, KeptWaiting, NoLog, Contradicted, DoneSince,
 		ContinuesUnasked, Refused, RefusalRetracted, NotOurs, NotFound, LeadsOn, NoOutcome, Unreceived, OnlyInterim,
-		Denied, Pending, Undelivered, KeptBriefly, InquiryBelow, Below,
+		Denied, Pending, Undelivered, KeptBriefly, InquiryBelow, Below, WarnedAgain,
 		LessUrgent, EarlierTraffic, RetractedAlert, Retracted, Objected, ObjectedTo, Suspended, RootChanged,
 		Amended, Warned, InTime})
 )

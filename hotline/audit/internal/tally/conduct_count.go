@@ -137,7 +137,7 @@ func (c *conductCounter) countDuties() error {
 				c.Disputed++
 				noteCase(&c.DisputedCases, &c.MoreDisputedCases, v.Case)
 			}
-			if column == ColumnInTime {
+			if column == ColumnInTime && v.Unreadable == "" {
 				c.add(v.Party, findingKey{code: InTime, status: v.Status}, "", "")
 			}
 		}
@@ -217,7 +217,8 @@ func (c *conductCounter) countOutages() {
 var actCodes = map[judge.ActKind]FindingCode{judge.Warned: Warned, judge.AssessedBelow: Below,
 	judge.OnlyInterim: OnlyInterim, judge.RetractedAlert: RetractedAlert, judge.RetractedOther: Retracted,
 	judge.Suspended: Suspended, judge.Objected: Objected, judge.Undelivered: Undelivered,
-	judge.Denied: Denied, judge.DenialRetracted: RefusalRetracted, judge.OnlyPending: Pending}
+	judge.Denied: Denied, judge.DenialRetracted: RefusalRetracted, judge.OnlyPending: Pending,
+	judge.WarnedUnreadably: Unreadable, judge.WarnedAgain: WarnedAgain}
 
 func (c *conductCounter) countActs() error {
 	for a, err := range c.report.Acts() {
@@ -238,7 +239,8 @@ func (c *conductCounter) countActs() error {
 		case code == RetractedAlert || code == Retracted || code == Suspended:
 			a.To = "" // counted once for all its addressees
 		}
-		c.add(a.Party, findingKey{code: code, status: a.Status}, a.To, a.Case)
+		f := c.add(a.Party, findingKey{code: code, status: a.Status}, a.To, a.Case)
+		f.Longest = max(f.Longest, a.Gap)
 	}
 	return nil
 }
@@ -310,7 +312,7 @@ func (c *conductCounter) countRequests() error {
 			return err
 		}
 		received := s.Received || !c.report.KeepsLog(s.Asked) // a party without a log signs no receipts
-		continues, stop := s.Confirms == hotline.TrafficContinues, s.Request == hotline.RequestStop
+		continues, stop := s.Continues, s.Request == hotline.RequestStop
 		for code, holds := range map[FindingCode]bool{Continues: continues && stop,
 			ContinuesUnasked: continues && !stop && s.First, Contradicted: continues && stop && s.DoneBefore,
 			DoneSince: s.SaidToBeStopped() && !s.DoneBefore, RefusalRetracted: s.RefusalRetracted,
