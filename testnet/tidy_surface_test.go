@@ -46,7 +46,7 @@ var releasedNames = map[string]int{
 	"ops/sensor":             79,
 	"ops/setup":              30,
 	"ops/strict":             22,
-	"testnet":                106,
+	"testnet":                107,
 	"testnet/browser":        30,
 	"testnet/long":           3,
 	"testnet/xarftest":       1,

@@ -238,6 +238,7 @@ var layers = []layer{
 	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"hotline", []string{"crypto/", "hotline/schema", "hotline/spelling"}},
 	{"hotline/casefile", []string{"hotline", "crypto/keys"}},
+	{"hotline/testdata/", nil}, // the second implementation
 	{"hotline/schema", nil},
 	{"hotline/spelling", nil},
 	{"hotline/cborgen", nil},

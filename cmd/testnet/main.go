@@ -100,7 +100,7 @@ func newRootCmd() *cobra.Command {
 		root.AddCommand(&cobra.Command{Use: role.use, Short: role.short, Args: cobra.ExactArgs(1), Hidden: true,
 			RunE: func(_ *cobra.Command, args []string) error { return role.run(args[0]) }})
 	}
-	root.AddCommand(cmd, newPartnerCmd(), newFaultsCmd(), newDeparturesCmd(), newLifetimeCmd(), newBenchCmd())
+	root.AddCommand(cmd, newPartnerCmd(), newConformCmd(), newFaultsCmd(), newDeparturesCmd(), newLifetimeCmd(), newBenchCmd())
 	return root
 }
 

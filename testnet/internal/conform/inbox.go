@@ -1,0 +1,136 @@
+package conform
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/testnet/internal/light"
+)
+
+// maxQuestions limits the inbox. A peer that keeps to the terms needs hours to fill it.
+const maxQuestions = 1 << 13
+
+// inbox holds every question that the peer has asked.
+type inbox struct {
+	abort context.CancelCauseFunc
+
+	mu       sync.Mutex
+	list     []*light.Exchange
+	grown    chan struct{}               // closed and replaced with each question
+	replaced map[hotline.ID]*link.Answer // see replaceAnswer
+}
+
+func newInbox(abort context.CancelCauseFunc) *inbox {
+	return &inbox{abort: abort, grown: make(chan struct{}), replaced: map[hotline.ID]*link.Answer{}}
+}
+
+func (in *inbox) observe(x *light.Exchange) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if len(in.list) == maxQuestions {
+		in.abort(fmt.Errorf("the node has asked more than %d questions: look for a retry without a pause", maxQuestions))
+		return
+	}
+	if st := x.Statement; st != nil && st.Header.Re != nil {
+		if a, ok := in.replaced[*st.Header.Re]; ok {
+			x.Answer = a
+			delete(in.replaced, *st.Header.Re)
+		}
+	}
+	in.list = append(in.list, x)
+	close(in.grown)
+	in.grown = make(chan struct{})
+}
+
+// replaceAnswer makes a the answer to the next delivery that refers to re. A nil answer is lost.
+func (in *inbox) replaceAnswer(re hotline.ID, a *link.Answer) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.replaced[re] = a
+}
+
+// questions returns the questions so far, and a channel that the next one closes.
+func (in *inbox) questions() ([]*light.Exchange, <-chan struct{}) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.list, in.grown
+}
+
+// await returns the first question that matches, among those that came after the given one, or
+// among all if that is nil. A match that broke a rule is an error.
+func (s *session) await(ctx context.Context, what string, after *light.Exchange,
+	matches func(*light.Exchange) bool) (*light.Exchange, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.Wait)
+	defer cancel()
+	missing := fmt.Errorf("none within %v", s.Wait)
+	for seen := 0; ; {
+		list, grown := s.inbox.questions()
+		for _, x := range list[seen:] {
+			switch {
+			case x == after:
+				after = nil
+			case after != nil:
+			case matches(x):
+				return x, expected(what, x.Err)
+			case x.Err != nil: // it may be the awaited one, too broken to be recognized
+				missing = fmt.Errorf("none within %v; the last question that the tester refused: %w", s.Wait, x.Err)
+			}
+		}
+		seen = len(list)
+		select {
+		case <-grown:
+		case <-ctx.Done():
+			return nil, expected(what, missing)
+		}
+	}
+}
+
+// delivers matches the deliveries of a kind that refer to re, or all of them if re is nil.
+func delivers(kind hotline.Kind, re *hotline.Statement) func(*light.Exchange) bool {
+	return func(x *light.Exchange) bool {
+		if x.Statement == nil || x.Statement.Header.Kind != kind {
+			return false
+		}
+		return re == nil || x.Statement.Header.Re != nil && *x.Statement.Header.Re == re.ID
+	}
+}
+
+// awaitStatement returns the peer's first statement of a kind, with its body. If re is not nil, the
+// statement refers to it and must have its status.
+func (s *session) awaitStatement(ctx context.Context, kind hotline.Kind,
+	re *hotline.Statement) (*hotline.Statement, hotline.Body, error) {
+	what := "a statement of the kind " + kind.String()
+	if re != nil {
+		what += " that refers to " + re.ID.Short()
+	}
+	x, err := s.await(ctx, what, nil, delivers(kind, re))
+	if err != nil {
+		return nil, nil, err
+	}
+	body, err := s.us.Read(x.Statement)
+	if err != nil {
+		return nil, nil, expected(what+", with a readable body", err)
+	}
+	if re != nil {
+		err = same(what+", with the status", re.Header.Status, x.Statement.Header.Status)
+	}
+	return x.Statement, body, err
+}
+
+// questions judges what no other check waited for. Checkpoints belong to the level record.
+func (s *session) questions(context.Context) error {
+	list, _ := s.inbox.questions()
+	for _, x := range list {
+		switch {
+		case x.Err == nil || x.Question.Checkpoint != nil:
+		case x.Statement != nil:
+			return expected(fmt.Sprintf("a valid delivery of %s %s", x.Statement.Header.Kind, x.Statement.ID.Short()), x.Err)
+		default:
+			return expected("a valid question", x.Err)
+		}
+	}
+	return nil
+}
