@@ -28,6 +28,8 @@ type Departure struct {
 	// Shown lists the codes that the audit must report when it is given the exports of all three
 	// parties, including the one that XB chooses to show.
 	Shown []audit.Code
+	// ownProgram replaces Shown, where it differs, in an audit with --own-program XB.
+	ownProgram []audit.Code
 }
 
 // Departures lists all simulated protocol violations. The environment variable violationEnv selects
@@ -41,22 +43,25 @@ var Departures = []Departure{
 		Others: []audit.Code{audit.Fork}, Shown: []audit.Code{audit.Fork}},
 	{Name: "backdate", Did: "logs an alert with a time an hour before it was sent",
 		Proof:  "XB's log key: the alert's tender has an earlier time than receipts and tenders for earlier entries",
-		Others: []audit.Code{audit.TimeContradiction}, Shown: []audit.Code{audit.DecisionDiffers}},
+		Others: []audit.Code{audit.TimeContradiction}, Shown: []audit.Code{audit.DecisionDiffers},
+		ownProgram: []audit.Code{audit.TimeContradiction}},
 	{Name: "unlogged", Did: "receipts a statement of XA and leaves it out of its log",
 		Proof: "XB's log key, under the receipt in XA's log",
 		Shown: []audit.Code{audit.ReceiptNotInLog, audit.Fork}},
 	{Name: "silent", Did: "leaves out that its duty to acknowledge was overdue, and every rung behind that",
 		Proof: "XB's log key, under its own checkpoint: the convention's terms make the entries, and they are not there",
-		Shown: []audit.Code{audit.DeadlineOmitted}},
+		Shown: []audit.Code{audit.DeadlineOmitted}, ownProgram: []audit.Code{audit.AcknowledgeOverdue}},
 	{Name: "undetected", Did: "leaves its detection out of its log, and answers XA's inquiry about the case",
 		Proof: "XB's log key, under the receipt in XA's log for an inquiry in a case that XB's log never opens",
-		Shown: []audit.Code{audit.OpeningNotInLog, audit.DecisionDiffers}},
+		Shown: []audit.Code{audit.OpeningNotInLog, audit.DecisionDiffers}, ownProgram: []audit.Code{audit.OpeningNotInLog}},
 	{Name: "forge", Did: "presents an acknowledgement in the name of XB-L1, who never signed it",
-		Proof: "XB's log key, under its own checkpoint, beside XB-L1's key in its directory, under which the signature does not verify",
-		Shown: []audit.Code{audit.SignatureInvalid}},
+		Proof:      "XB's log key, under its own checkpoint, beside XB-L1's key in its directory, under which the signature does not verify",
+		Shown:      []audit.Code{audit.SignatureInvalid},
+		ownProgram: []audit.Code{audit.SignatureInvalid, audit.AcknowledgeOverdue}},
 	{Name: "revoked", Did: "sends a statement that XB-L2 signed with a key that its own directory has revoked",
 		Proof:  "XB's log key, under the tender in XA's log, and XB's root key, under the directory that the tendered entry names",
-		Others: []audit.Code{audit.KeyNotInForce}, Shown: []audit.Code{audit.KeyNotInForce, audit.DecisionDiffers}},
+		Others: []audit.Code{audit.KeyNotInForce}, Shown: []audit.Code{audit.KeyNotInForce, audit.DecisionDiffers},
+		ownProgram: []audit.Code{audit.KeyNotInForce}},
 	{Name: "carrier", Did: "claims to XA that its log holds the record of an envelope that it passed on to XC",
 		Proof:  "XB's log key: the tender of the claim in XA's log, and the receipt in XC's log for the entry at that index",
 		Others: []audit.Code{audit.Fork}, Shown: []audit.Code{audit.TenderNotInLog, audit.Fork}},
@@ -165,7 +170,8 @@ func (d *Departure) loglessArchiveForAudit(w *Network) (archiveDir string, err e
 	return shown, nil
 }
 
-// auditExports audits the exports of XA and XC, then the exports of all three parties.
+// auditExports audits the exports of XA and XC, then the exports of all three parties, with and
+// without a replay of XB's.
 func (d *Departure) auditExports(ctx context.Context, w *Network, logf func(string, ...any)) error {
 	var others, shown []string
 	for _, p := range w.Parties {
@@ -185,22 +191,27 @@ func (d *Departure) auditExports(ctx context.Context, w *Network, logf func(stri
 		}
 		shown = append(shown, dir)
 	}
+	unreplayed := d.ownProgram
+	if unreplayed == nil {
+		unreplayed = d.Shown
+	}
 	return errors.Join(
 		d.auditAndExpectCodes(ctx, w, logf, "the exports of XA and XC alone", others, d.Others),
-		d.auditAndExpectCodes(ctx, w, logf, "with what XB shows", shown, d.Shown))
+		d.auditAndExpectCodes(ctx, w, logf, "with what XB shows", shown, d.Shown),
+		d.auditAndExpectCodes(ctx, w, logf, "with --own-program XB", shown, unreplayed, violatingParty))
 }
 
 // auditAndExpectCodes audits exports and returns an error unless the observed codes are the
 // expected ones.
 func (d *Departure) auditAndExpectCodes(ctx context.Context, w *Network, logf func(string, ...any), label string,
-	dirs []string, want []audit.Code) error {
+	dirs []string, want []audit.Code, ownProgram ...hotline.Party) error {
 	archive, err := d.loglessArchiveForAudit(w)
 	if err != nil {
 		return err
 	}
 	convention, proofs := w.Documents.Convention().ID, filepath.Join(w.Dir, "proofs")
 	found, err := audit.Replay(ctx, dirs, audit.Options{Convention: convention, TempDir: w.Dir, Proofs: proofs,
-		Archives: map[hotline.Party][]string{w.Offline.Code: {archive}}})
+		Archives: map[hotline.Party][]string{w.Offline.Code: {archive}}, OwnProgram: ownProgram})
 	if err != nil {
 		return fmt.Errorf("%s: audit: %w", label, err)
 	}
@@ -208,7 +219,7 @@ func (d *Departure) auditAndExpectCodes(ctx context.Context, w *Network, logf fu
 	var errs []error
 	var codes []audit.Code
 	for _, o := range found.Observations {
-		if o.Class != audit.Protocol {
+		if o.Class != audit.Protocol && (o.Party != d.Party() || !slices.Contains(want, o.Code)) {
 			continue
 		}
 		codes = append(codes, o.Code)

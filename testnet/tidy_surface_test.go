@@ -20,7 +20,7 @@ var releasedNames = map[string]int{
 	"hotline/desk":           208,
 	"hotline/files":          16,
 	"hotline/hotlinetest":    81,
-	"hotline/ledger":         206,
+	"hotline/ledger":         208,
 	"hotline/link":           108,
 	"hotline/node":           44,
 	"hotline/ready":          75,

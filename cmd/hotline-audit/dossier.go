@@ -99,7 +99,7 @@ func (r *dossierFlags) runAndPrint(cmd *cobra.Command, args []string, code *int,
 func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, error) {
 	bar := newProgressBar(cmd.ErrOrStderr())
 	defer bar.clear()
-	opt := audit.Options{Workers: r.workers, TempDir: r.temp, Progress: bar.show}
+	opt := audit.Options{Workers: r.workers, TempDir: r.temp, Progress: bar.show, OwnProgram: r.ownProgram}
 	var err error
 	if opt.Convention, err = parseConventionID(r.pin); err != nil {
 		return nil, err
@@ -117,7 +117,7 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 	if r.check != "" {
 		if len(args) > 0 || r.out != "" || len(r.disclosed) > 0 || r.withhold != nil || r.despite {
 			return nil, fmt.Errorf("--check takes a dossier and nothing else but --convention, --html, --lang, --json, --temp, " +
-				"--witness and --workers")
+				"--own-program, --witness and --workers")
 		}
 		return audit.CheckDossier(cmd.Context(), r.check, opt)
 	}

@@ -17,6 +17,7 @@ type auditFlags struct {
 	pin, temp, proofs string
 	workers           int
 	archives          []string // archive directories of parties without a log, as XD=DIR
+	ownProgram        partyList
 	witnesses         witnessKeys
 	cross             bool // look up each statement between two parties in both logs
 }
@@ -32,7 +33,26 @@ func (in *auditFlags) registerFlags(c *cobra.Command) {
 	f.StringArrayVar(&in.archives, "archive", nil,
 		"archive that a party without a log shows, as XD=DIR; may be given again")
 	f.Var(&in.witnesses, "witness", "verifier key of an outside witness to count, as NAME+HASH+KEY; may be given again")
+	f.Var(&in.ownProgram, "own-program",
+		"party that you know to run another program: judge what other parties can see, without a replay; may be given again")
 	f.IntVar(&in.workers, "workers", 0, "goroutines that verify signatures (default: one for each processor)")
+}
+
+// partyList is a flag that takes codes of parties.
+type partyList []hotline.Party
+
+func (*partyList) String() string { return "" }
+func (*partyList) Type() string   { return "PARTY" }
+
+func (l *partyList) Set(text string) error {
+	for code := range strings.SplitSeq(text, ",") {
+		p := hotline.Party(strings.ToUpper(strings.TrimSpace(code)))
+		if !p.Valid() {
+			return errors.New("this is no code of a party: write it like XB")
+		}
+		*l = append(*l, p)
+	}
+	return nil
 }
 
 // parseConventionID parses the value of --convention. The zero id means that the flag was not
@@ -99,7 +119,8 @@ func (in *auditFlags) withAuditReport(cmd *cobra.Command, paths []string, exitCo
 
 func (in *auditFlags) audit(cmd *cobra.Command, exports *audit.Gathered, exitCode *int,
 	write func(io.Writer, *audit.Report) error) error {
-	opt := audit.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross, Witnesses: in.witnesses}
+	opt := audit.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross, Witnesses: in.witnesses,
+		OwnProgram: in.ownProgram}
 	var err error
 	if opt.Convention, err = parseConventionID(in.pin); err != nil {
 		return err

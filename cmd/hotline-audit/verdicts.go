@@ -52,7 +52,7 @@ func newVerdictsCmd(code *int) *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&which.inCase, "case", "", "only the duties of this case: PARTY/ID or ID, or the beginning of either")
 	f.StringVar(&which.party, "party", "", "only duties that this party owed, or waited for")
-	f.BoolVar(&which.late, "late", false, "only duties that are overdue by their own log")
+	f.BoolVar(&which.late, "late", false, "only duties that are overdue")
 	f.BoolVar(&asJSON, "json", false, "print one JSON object")
 	f.BoolVar(&all, "all", false, "show the clocks of the line too")
 	in.registerFlags(c)

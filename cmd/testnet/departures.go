@@ -23,8 +23,9 @@ func newDeparturesCmd() *cobra.Command {
 		Short: "have one party depart from the protocol, and see what the auditor observes",
 		Args:  cobra.ArbitraryArgs,
 		Long: "departures builds a daemon that departs from the protocol in one of the ways below (it needs the go command and runs in a checkout),\n" +
-			"has XB run it through one day with XA, XC, and XD, which keeps no log, and audits what XA and XC hold, and then also what XB shows. The same day of the same\n" +
-			"daemon without a departure is the control. Exit code 0 only if each is shown, the control is clean, and nobody else is accused.\n\n" + availableViolationsHelp(),
+			"has XB run it through one day with XA, XC, and XD, which keeps no log, and audits what XA and XC hold, and then also what XB shows, with and without\n" +
+			"--own-program XB. The same day of the same daemon without a departure is the control.\n" +
+			"Exit code 0 only if each is shown, the control is clean, and nobody else is accused.\n\n" + availableViolationsHelp(),
 		RunE: func(c *cobra.Command, names []string) error {
 			return runProtocolViolations(c.Context(), c.OutOrStdout(), dir, names)
 		},

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -353,4 +354,66 @@ func TestWitnessOfAnAnchorThatContradictsItselfIsNamedAlone(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Promise: the audit explains a difference of clocks and times each deadline by both. Neither
+// direction, nor the word of its officers, gets an evader a better result than being late openly.
+func TestDeadlinesWhileClocksDiffer(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		atReceipt, atAnswer hotline.Time // errors of XB's clock
+		after               hotline.Time // the true delay; the term is 10 minutes
+		findings, says      string
+	}{
+		"accident": {0, 15 * minute, 20 * second, "late/own-log:1 officers-earlier:1 in-time-by-other:1",
+			"the clock of XB was 15m0s ahead of that of XA; by the clock of XA: due"},
+		"late, feigns an accident": {0, 15 * minute, 12 * minute, "late/own-log:1 officers-earlier:1 late-by-other:1", "2m0s late"},
+		"late, receipts ahead":     {15 * minute, 0, 20 * minute, "late-by-other:1", "10m0s late"},
+		"late, answers behind":     {0, -15 * minute, 20 * minute, "late-by-other:1", "the clock of XA was 15m0s ahead of that of XB"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, a, b, third := newTrio(t, terms())
+			var receipt, tender []byte
+			st := a.submit(a.Text(w.now, "XB", "Please call.", hotlinetest.Precedence(hotline.Flash)))
+			w.withClockOffset(c.atReceipt, func() { receipt, tender = a.deliver(st, "XB") })
+			a.do(&ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: tender})
+			w.pass(c.after)
+			ack := b.Acknowledgement(w.now, st)
+			w.withClockOffset(c.atAnswer, func() { b.submit(ack) })
+			receipt, tender = b.deliver(ack, "XA")
+			w.withClockOffset(c.atAnswer, func() { b.do(&ledger.Command{Type: ledger.Receipt, Receipt: receipt, Tender: tender}) })
+			dirs := []string{a.export(), b.export(), third.export()}
+			r := audited(t, dirs...)
+			wantText(t, wantConduct(t, r, ExitProtocol, "broken-by-either:1", "broken-by-either:1 "+c.findings, ""),
+				"The clocks of XA and XB differed.", "The difference reached 15")
+			wantText(t, text(t, r), c.says)
+			wantConduct(t, auditedAsOwnProgram(t, "XB", dirs...), ExitProtocol, "broken-by-either:1",
+				"broken-by-either:1 "+strings.Replace(c.findings, "own-log", "computed", 1)+" own-program:1", "")
+			// Nor does it help to keep the log back.
+			alone := findingsOf(conductIn(t, audited(t, dirs[0]), Selection{}), "XB")
+			if !strings.Contains(alone, "late/") || strings.Contains(alone, "in-time-by-other") != (name == "accident") {
+				t.Errorf("by the log of XA alone: %s", alone)
+			}
+		})
+	}
+}
+
+// Promise: a party that corrects its clock, and then cosigns by it, is not said to have broken a
+// rule. The exit code stays, and later duties are not in doubt.
+func TestCorrectedClockIsExplained(t *testing.T) {
+	t.Parallel()
+	w, a, b, c := newTrio(t, terms())
+	st := b.Text(w.now, "XA", "Please call.")
+	w.withClockOffset(15*minute, func() { b.submit(st) })
+	b.send(st, "XA")
+	a.acknowledge(st)
+	note := a.cosignedBy(len(a.entries), "XB")
+	w.pass(oneDay)
+	b.acknowledge(a.say(a.Text(w.now, "XB", "Thank you.")))
+	r := audited(t, addCosigned(t, a.export(), note), b.export(), c.export())
+	said := wantConduct(t, r, ExitProtocol, "broken-by-either:2", "broken-by-either:2 clock-set-back:1 officers-earlier:1", "")
+	if strings.Contains(said, "broken") || len(r.Clocks) != 1 {
+		t.Errorf("%+v\n%s", r.Clocks, said)
+	}
+	wantVerdicts(t, verdictsOf(t, r, func(v *Verdict) bool { return owed(v) && v.Clocks != nil }), "XA: owed acknowledge in-time")
 }

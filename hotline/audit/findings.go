@@ -47,6 +47,9 @@ type Verdict = judge.Verdict
 // Awaited is the waiting party's provisional view of a duty.
 type Awaited = judge.Awaited
 
+// ClockDifference is a period in which the signed times of two parties contradict each other.
+type ClockDifference = judge.ClockDifference
+
 // Admission is a statement in which a party itself signed that it missed a deadline.
 type Admission = judge.Admission
 

@@ -93,12 +93,12 @@ func (r *Replay) replayPartialLogEntry(index uint64, e *hotline.Entry, content a
 	err := r.applyCommand(c, loggedSequences)
 	undo()
 	if err != nil {
-		return r.doubtIfGuessed(&Difference{Index: index, Text: err.Error()}, e.Scope.Case)
+		return r.doubtIfGuessed(r.refusedEntry(index, e, err), e.Scope.Case)
 	}
 	for _, added := range r.s.conventions[len(r.s.appliedSince):] {
 		r.s.appliedSince = append(r.s.appliedSince, max(added.ValidFrom, e.Time))
 	}
-	return r.doubtIfGuessed(r.matchNextEntry(index, e), e.Scope.Case)
+	return r.doubtIfGuessed(r.matchNextEntry(index, e, content), e.Scope.Case)
 }
 
 // maxGuessed limits the cases that are noted as guessed. Beyond it, every case counts as guessed.
@@ -192,7 +192,7 @@ func (r *Replay) replayDueEntry(index uint64, e *hotline.Entry, due *hotline.Due
 			r.s.time = run.t
 			return nil
 		}
-		misplaced := &Difference{Index: index, Text: "no clock of what is shown is due here in this order"}
+		misplaced := &Difference{Index: index, Bookkeeping: true, Text: "no clock of what is shown is due here in this order"}
 		if !ok || next > run.t {
 			return r.doubtIfGuessed(misplaced, e.Scope.Case)
 		}
@@ -204,7 +204,7 @@ func (r *Replay) replayDueEntry(index uint64, e *hotline.Entry, due *hotline.Due
 	run.fireNextClock(ref.duty, map[*Duty]int{})
 	r.queueExpectedEntries(run)
 	r.s.evictExpired(run.t)
-	return r.doubtIfGuessed(r.matchNextEntry(index, e), e.Scope.Case)
+	return r.doubtIfGuessed(r.matchNextEntry(index, e, due), e.Scope.Case)
 }
 
 // matchesDueEntry reports whether a due entry records the firing of this timer.

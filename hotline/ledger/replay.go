@@ -66,6 +66,9 @@ type Difference struct {
 	// Uncertain is set if the replay had to guess what the ledger knew, because of hidden entries
 	// or of commands without an entry. The log may then be honest, and only cannot be judged.
 	Uncertain bool
+	// Bookkeeping is set if the difference lies in clocks, rungs, pages or voters, which another
+	// program need not log.
+	Bookkeeping bool
 
 	unverified bool // a signature or proof does not hold, which no guess can excuse
 }
@@ -124,7 +127,7 @@ func (r *Replay) beginEntry(index uint64, e *hotline.Entry) error {
 
 func (r *Replay) replayEntry(index uint64, e *hotline.Entry, content any, verify func(*Command) error) error {
 	if len(r.pending) > 0 {
-		return r.matchNextEntry(index, e)
+		return r.matchNextEntry(index, e, content)
 	}
 	if r.s.part != nil {
 		err := r.replayPartialLogEntry(index, e, content, verify)
@@ -154,14 +157,14 @@ func (r *Replay) replayFullLogEntry(index uint64, e *hotline.Entry, content any,
 		r.s.size-- // the clock entry was already counted, and the command will make it again
 	}
 	if err := r.applyCommand(c, loggedSequences); err != nil {
-		return &Difference{Index: index, Text: err.Error()}
+		return r.refusedEntry(index, e, err)
 	}
 	if clock != nil {
-		if err := r.matchNextEntry(index-1, clock); err != nil {
+		if err := r.matchNextEntry(index-1, clock, nil); err != nil {
 			return err
 		}
 	}
-	return r.matchNextEntry(index, e)
+	return r.matchNextEntry(index, e, content)
 }
 
 // replayHeldClockEntry replays a held-back clock entry, just before index, whose command made no
@@ -177,7 +180,7 @@ func (r *Replay) replayHeldClockEntry(index uint64) error {
 	if err := r.applyCommand(c, nil); err != nil {
 		return &Difference{Index: index - 1, Text: err.Error()}
 	}
-	if err := r.matchNextEntry(index-1, clock); err != nil {
+	if err := r.matchNextEntry(index-1, clock, nil); err != nil {
 		return err
 	}
 	if len(r.pending) > 0 {
@@ -216,9 +219,10 @@ func (r *Replay) queueExpectedEntries(run *commandRun) {
 }
 
 // matchNextEntry compares a logged entry with the next expected one, ignoring the salt.
-func (r *Replay) matchNextEntry(index uint64, e *hotline.Entry) error {
+func (r *Replay) matchNextEntry(index uint64, e *hotline.Entry, found any) error {
 	if len(r.pending) == 0 {
-		return &Difference{Index: index, Text: "the decisions make no entry here"}
+		return &Difference{Index: index, Bookkeeping: isBookkeeping(e.Type),
+			Text: "the decisions make no entry here; found " + describeEntry(e, found)}
 	}
 	want, content := r.pending[0].entry, r.pending[0].content
 	r.pending[0] = expectedEntry{} // let the entry's content be garbage collected
@@ -226,28 +230,54 @@ func (r *Replay) matchNextEntry(index uint64, e *hotline.Entry) error {
 	if r.s.part.filtersByParty() {
 		content = copyClockNumber(&want, content, e)
 	}
+	d := &Difference{Index: index, Bookkeeping: isBookkeeping(e.Type) || isBookkeeping(want.Type)}
 	switch {
 	case want.Type != e.Type:
-		return &Difference{Index: index, Missing: want.Type, Text: describeMismatch(e, &want, content)}
+		d.Missing, d.Text = want.Type, "type differs"
 	case want.Time != e.Time:
-		return &Difference{Index: index,
-			Text: fmt.Sprintf("bears time %d; the decisions make it at %d", e.Time, want.Time)}
+		d.Text, d.Bookkeeping = "time differs", e.Time > want.Time // a later time only lacks a clock entry
 	case want.Cause != e.Cause || !sameScope(want.Scope, e.Scope):
-		return &Difference{Index: index, Text: "scope or cause differ from the decisions"}
+		d.Text = "scope or cause differ"
 	case !hotline.Encodes(content, e.Content):
-		return &Difference{Index: index, Text: "content differs from the decisions"}
+		d.Text = "content differs"
+	default:
+		return nil
 	}
-	return nil
+	d.Text += " from the decisions: expected " + describeEntry(&want, content) + "; found " + describeEntry(e, found)
+	return d
 }
 
-// describeMismatch describes how entry e differs from the expected one.
-func describeMismatch(e, want *hotline.Entry, content any) string {
-	text := fmt.Sprintf("is of type %d; the decisions make one of type %d here", e.Type, want.Type)
-	if d, ok := content.(*hotline.Due); ok {
-		text += fmt.Sprintf(": the clock at %d permille of the duty to %s for statement %s, due at %d",
-			d.Permille, d.Duty, d.Subject.Short(), d.Due)
+// refusedEntry returns the difference for an entry whose command the ledger refuses.
+func (r *Replay) refusedEntry(index uint64, e *hotline.Entry, err error) *Difference {
+	return &Difference{Index: index, Text: err.Error(), Bookkeeping: isBookkeeping(e.Type) || len(r.s.voters) == 0}
+}
+
+// isBookkeeping reports whether entries of a type only record how this program keeps its time and
+// wakes its people.
+func isBookkeeping(t hotline.EntryType) bool {
+	return t == hotline.EntryDue || t == hotline.EntryClock || t == hotline.EntryMembers || t == hotline.EntryRules ||
+		t == hotline.EntryPage
+}
+
+// describeEntry shows the parts of an entry that a ledger decides.
+func describeEntry(e *hotline.Entry, content any) string {
+	text := fmt.Sprintf("type %d, time %d, cause %d, parties %v", e.Type, e.Time, e.Cause, e.Scope.Parties)
+	if e.Scope.Case != nil {
+		text += ", case " + e.Scope.Case.String()
 	}
-	return text
+	switch c := content.(type) {
+	case *hotline.Sent:
+		text += fmt.Sprintf(": sent with sequences %v, directory %d, convention %d, marks %d, voters %d, %d bytes of anchor",
+			c.Sequences, c.Directory, c.Convention, c.Marks, c.Voters, len(c.Anchor))
+	case *hotline.Received:
+		text += fmt.Sprintf(": received with code %q, marks %d, voters %d", c.Code, c.Marks, c.Voters)
+	case *hotline.Receipted:
+		text += fmt.Sprintf(": receipt for statement %s in entry %d", c.Statement.Short(), c.Index)
+	case *hotline.Due:
+		text += fmt.Sprintf(": clock %d at %d permille of the duty to %s for statement %s, peer %q, seat %d, due at %d, overdue %t, office %q, targets %q",
+			c.Clock, c.Permille, c.Duty, c.Subject.Short(), c.Peer, c.Seat, c.Due, c.Overdue, c.Office, c.Targets)
+	}
+	return "{" + text + "}"
 }
 
 func sameScope(a, b hotline.Scope) bool {

@@ -111,7 +111,8 @@ func compareWithRebuiltDossier(storedDir, rebuiltDir string,
 		case storedHashes[name] == rebuiltHashes[name]:
 		case name == export.FileChronology || name == export.FileVerdicts:
 			if err := compareJSONRows(filepath.Join(storedDir, name), filepath.Join(rebuiltDir, name)); err != nil {
-				return "", export.UnusableErrorf(storedDir, name, "%v", err)
+				return "", export.UnusableErrorf(storedDir, name,
+					"%v: it was changed, or made with another choice of --own-program, which README.txt would show", err)
 			}
 			texts = append(texts, name)
 		case path.Dir(name) == export.DirBodies && path.Ext(name) == ".txt":

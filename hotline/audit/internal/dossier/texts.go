@@ -167,10 +167,19 @@ func (d *builder) writeReadme() error {
 	}
 	fmt.Fprintf(&b, readmeNot, d.sum.Statements, d.sum.Sealed+d.sum.Disclosed, d.sum.Sealed, withheld)
 	all := "exports/" + strings.Join(d.names, " exports/")
-	fmt.Fprintf(&b, readmeCheck, d.sum.Convention, all)
+	own := ""
+	for _, l := range d.report.Logs {
+		if l.OwnProgram {
+			own += " --own-program " + string(l.Party)
+		}
+	}
+	fmt.Fprintf(&b, readmeCheck, d.sum.Convention+own, all)
 	for _, name := range d.names {
 		fmt.Fprintf(&b, "    node $HOTLINE/hotline/testdata/verifier/verify.mjs export exports/%s --convention %s\n",
 			name, d.sum.Convention)
+	}
+	if own != "" {
+		b.WriteString(readmeOwnProgram)
 	}
 	b.WriteString(readmeEnd)
 	return export.WriteFile(d.dir, "README.txt", []byte(b.String()))
@@ -250,6 +259,10 @@ Run what follows in this folder.
 
 4. Once more by a second program that shares no code with the first (JavaScript; node 20.19 or later):
     npm ci --ignore-scripts --prefix $HOTLINE/hotline/testdata/verifier
+`
+	readmeOwnProgram = `
+The maker of this folder chose --own-program: that party's decisions are not made again. Accept this only if you know
+from elsewhere that it runs its own program. The second program lacks the option, and cannot judge that party's log.
 `
 	readmeEnd = `
 Exit codes of both: 0 nothing to observe, 1 only lapses that the logs record (terms), 3 a rule or a proof is broken

@@ -24,6 +24,7 @@ const (
 	unwitnessed        CaveatKind = "unwitnessed"
 	newestUnwitnessed  CaveatKind = "newest"
 	Undecided          CaveatKind = "undecided"
+	notReplayed        CaveatKind = "own-program"
 	unjudgedSignatures CaveatKind = "signatures"
 )
 

@@ -25,18 +25,29 @@ func isMisorderedBeyondSkew(later, earlier hotline.Time) bool { return later+max
 
 var maxSkew = hotline.Time(hotline.SkewMark.Milliseconds())
 
-// oneIsFalse ends the text of an observation about two parties whose signed times contradict each
-// other.
-const oneIsFalse = "one of these two times is false, and nothing here shows which"
+// reportClockDifference completes and queues an observation that the fact behind provably follows
+// the fact ahead, and bears an earlier time.
+func (j *logAudit) reportClockDifference(o Observation, behind, ahead timedEntry) {
+	if behind.party != ahead.party {
+		if o.Other, o.Skew = ahead.party, ahead.time-behind.time; o.Party == ahead.party {
+			o.Other = behind.party
+		}
+		o.Text += ", so the two clocks differed by at least that much"
+		j.report.clockPeriods.add(behind, ahead)
+	}
+	o.Text += ": one of these two times is false, and nothing here shows which"
+	j.deferClockSkewObservation(o)
+}
 
 // checkTimeOrder reports a clock conflict if an entry is dated well before an entry of another log
 // that provably preceded it. The text is the same whichever log finds it.
 func (j *logAudit) checkTimeOrder(id hotline.ID, later, earlier timedEntry) {
 	if isMisorderedBeyondSkew(later.time, earlier.time) {
-		j.deferClockSkewObservation(TimeContradiction, later.party, later.entry, earlier.party,
-			"statement %s: entry %d of %s, at %s, follows entry %d of %s, at %s, and bears a time %s before it: %s",
+		o := NewObservation(TimeContradiction, later.party, later.entry,
+			"statement %s: entry %d of %s, at %s, follows entry %d of %s, at %s, and bears a time %s before it",
 			id.Short(), later.entry, later.party, human.Time(later.time), earlier.entry, earlier.party,
-			human.Time(earlier.time), human.Duration(earlier.time-later.time), oneIsFalse)
+			human.Time(earlier.time), human.Duration(earlier.time-later.time))
+		j.reportClockDifference(o, later, earlier)
 	}
 }
 
@@ -59,9 +70,11 @@ func (j *logAudit) checkWitnessSelfContradiction(witnessEntry timedEntry, lastIn
 	if !isMisorderedBeyondSkew(end, witnessEntry.time) {
 		return false
 	}
-	j.deferClockSkewObservation(TimeContradiction, s.by, witnessEntry.entry, "",
-		"%s cosigned the log of %s at %s, and that log held by then this entry of %s, at %s, %s later: both times are its own word",
+	o := NewObservation(TimeContradiction, s.by, witnessEntry.entry,
+		"%s cosigned the log of %s at %s, and that log held by then this entry of %s, at %s, %s later: both times are its own word, as after a clock is set back",
 		s.by, j.Party, human.Time(s.time), s.by, human.Time(witnessEntry.time), human.Duration(witnessEntry.time-end))
+	o.Skew = witnessEntry.time - end
+	j.deferClockSkewObservation(o)
 	if isMisorderedBeyondSkew(witnessEntry.time, lastLeaf.time) {
 		j.reportBackdatedCosignature(lastIndex, lastLeaf, s)
 	}
@@ -165,12 +178,7 @@ func (c *crossCheck) setBoundFromCosignature(cosignedExport int,
 
 // deferClockSkewObservation queues an observation about two clocks. It is reported after forks,
 // because a peer with a wrong clock causes one per statement, and those must not crowd out a fork.
-func (j *logAudit) deferClockSkewObservation(code Code, party hotline.Party, entry uint64, other hotline.Party,
-	format string, args ...any) {
-	o := NewObservation(code, party, entry, format, args...)
-	if other != party {
-		o.Other = other
-	}
+func (j *logAudit) deferClockSkewObservation(o Observation) {
 	if !j.clockLimiter.allow(&o) {
 		j.more[Protocol]++
 		return

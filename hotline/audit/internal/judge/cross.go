@@ -139,11 +139,11 @@ func (j *logAudit) proofInEntry(it *decodedLeaf) proof {
 	switch c := it.content.(type) {
 	case *hotline.Received:
 		p.Kind, p.Sequence, p.Rejected = tenderProof, f.sender.Sent.SequenceFor(j.Party), c.Code
-		p.OwnUnproven, p.Unproven = isTimeUnproven(c.Marks), isTimeUnproven(f.sender.Sent.Marks)
+		p.OwnUnproven, p.Unproven = j.isTimeUnproven(it), j.report.isMarkedUnproven(p.Party, f.sent.Marks)
 	case *hotline.Receipted:
 		// A receipted entry has no mark for an unproven time. Its time counts as unproven if it is
 		// the latest that the ledger permitted.
-		p.Kind, p.Unproven = receiptProof, isTimeUnproven(f.proof.Of.Marks)
+		p.Kind, p.Unproven = receiptProof, j.report.isReceptionUnproven(p.Party, f.proof.Of.Marks, f)
 		p.OwnUnproven = j.isTimeUnproven(it)
 		p.Stated, p.Tendered = f.proof.Of.Index, f.tendered
 	}
@@ -303,6 +303,9 @@ func (c *crossCheck) checkAllLogs() error {
 		return err
 	}
 	c.reportClockConflicts()
+	if err := c.listClockDifferences(); err != nil {
+		return err
+	}
 	c.reportOverdueDisagreements()
 	for m, n := range c.unchecked {
 		m.addCaveat(c.report, n)

@@ -12,6 +12,8 @@
 // logAudit.collectCrossCheckInputs. A party's own signatures in other logs prove lapses
 // (admission.go) and tell of its conduct (acts.go).
 //
+// The log of a party with its own program is checked without a replay (own_program.go).
+//
 // Package audit aliases most exported types, so their exported fields and methods are public API.
 // Report, Inclusion and ForkProof share only their fields.
 package judge

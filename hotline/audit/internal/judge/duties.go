@@ -19,6 +19,7 @@ type dutyTracker struct {
 	rows     *dutyRows
 	open     map[dutyID]*Verdict
 	receipts map[dutyID]signedReceipt // of the open duties that await an acknowledgement
+	computed bool                     // the duties come from computeDuties, whatever the log records of them
 }
 
 // dutyRows collects the rows of all logs. Notifications, and lapses with their admissions, are also
@@ -70,7 +71,7 @@ func compareDutyRows(a, b *dutyRow) int { return cmp.Compare(a.sortKey(), b.sort
 // processEntry applies one entry and the duty changes that it caused. signaturesValid means that
 // the entry's signatures are valid.
 func (d *dutyTracker) processEntry(it *decodedLeaf, signaturesValid bool, changes []ledger.DutyChange) error {
-	if due, ok := it.content.(*hotline.Due); ok && due.Overdue {
+	if due, ok := it.content.(*hotline.Due); ok && due.Overdue && !d.computed {
 		if err := d.recordOverdue(it, due); err != nil {
 			return err
 		}
@@ -97,10 +98,10 @@ func (d *dutyTracker) recordStatement(it *decodedLeaf, st *hotline.Statement) er
 	received, _ := it.content.(*hotline.Received)
 	alert := h.Kind == hotline.KindAlert || h.Kind == hotline.KindAutomaticAlert
 	switch {
-	case own && explainsLateness(h.Kind) && h.Re != nil && h.Cause != 0:
+	case own && !d.computed && explainsLateness(h.Kind) && h.Re != nil && h.Cause != 0:
 		row.RowKind, row.Subject, row.Said, row.Reason, row.ReasonEntry = rowReason, *h.Re, h.Cause-1,
 			h.Reason, it.Index
-	case h.Kind == hotline.KindExplanation && received != nil && received.Code == "":
+	case h.Kind == hotline.KindExplanation && (own && d.computed || received != nil && received.Code == ""):
 		row.RowKind, row.Subject, row.Party, row.Class = rowExplanation, *h.Re, h.From, h.Duty
 		row.Reason, row.ReasonEntry = h.Reason, it.Index
 	case own && alert:
@@ -347,11 +348,15 @@ func attachWaitingPartyView(v *Verdict, same []*Verdict) bool {
 		return false
 	}
 	if owed.Awaited == nil {
-		owed.Awaited = &Awaited{Party: v.Log, Generation: v.Generation, Due: v.Due, Outcome: v.Outcome,
-			Overdue: v.Overdue, Said: v.Said, Ended: v.Ended, Entry: v.Entry,
-			Differs: owed.isTimelinessKnown() && v.isTimelinessKnown() && owed.Overdue != v.Overdue}
+		owed.Awaited = v.asAwaited()
+		owed.Awaited.Differs = owed.isTimelinessKnown() && v.isTimelinessKnown() && owed.Overdue != v.Overdue
 	}
 	return true
+}
+
+func (v *Verdict) asAwaited() *Awaited {
+	return &Awaited{Party: v.Log, Generation: v.Generation, Due: v.Due, Outcome: v.Outcome,
+		Overdue: v.Overdue, Said: v.Said, Ended: v.Ended, Entry: v.Entry}
 }
 
 // isTimelinessKnown reports whether the log shows if the deadline was met.

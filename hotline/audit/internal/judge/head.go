@@ -27,9 +27,9 @@ func (j *logAudit) collectHeadCitedByStatement(it *decodedLeaf) error {
 		Generation: generation,
 		Index:      peer.Size - 1, Root: peer.Root, By: f.st.Header.From, Stated: it.Index}
 	if f.sender != nil {
-		p.OwnTime, p.OwnUnproven, p.Stated = f.sender.Time, isTimeUnproven(f.sender.Sent.Marks), f.proof.Index
+		p.OwnTime, p.OwnUnproven, p.Stated = f.sender.Time, j.report.isMarkedUnproven(p.By, f.sent.Marks), f.proof.Index
 	} else if sent, ok := it.content.(*hotline.Sent); ok {
-		p.OwnUnproven = isTimeUnproven(sent.Marks)
+		p.OwnUnproven = j.report.isMarkedUnproven(p.By, sent.Marks)
 	}
 	return j.proofs.Add(&p)
 }
@@ -64,11 +64,11 @@ func (c *crossCheck) checkHeadAgainstExport(holderExport, signerExport int, p *p
 	if p.Kind == witnessProof {
 		party, entry, what = by.Party, p.Own, "the cosigned checkpoint"
 	}
-	by.deferClockSkewObservation(BackDated, party, entry, of.Party,
-		"%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later: %s",
+	o := NewObservation(BackDated, party, entry,
+		"%s was logged by %s at %s, but names a checkpoint of %s whose last entry, %d, is of %s, %s later",
 		what, party, human.Time(p.OwnTime), of.Party, p.Index, human.Time(lastLeaf.time),
-		human.Duration(lastLeaf.time-p.OwnTime),
-		oneIsFalse)
+		human.Duration(lastLeaf.time-p.OwnTime))
+	by.reportClockDifference(o, timedEntry{party, entry, p.OwnTime}, timedEntry{of.Party, p.Index, lastLeaf.time})
 	return nil
 }
 

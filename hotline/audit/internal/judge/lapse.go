@@ -62,11 +62,14 @@ func (j *logAudit) trackMissedDeadlines(it *decodedLeaf, signaturesValid bool) {
 		key := dutyID{e.Duty, e.ID, e.Peer, e.Seat}
 		if n, ok := j.lapses[key]; ok {
 			delete(j.lapses, key)
-			o := &j.observations[n]
-			o.Done = e.Time
-			o.Text += fmt.Sprintf("; it was done at %s, %s late", human.Time(e.Time), human.Duration(e.Time-o.Due))
+			j.observations[n].noteDone(e.Time)
 		}
 	}
+}
+
+func (o *Observation) noteDone(t hotline.Time) {
+	o.Done = t
+	o.Text += fmt.Sprintf("; it was done at %s, %s late", human.Time(t), human.Duration(t-o.Due))
 }
 
 // explainsLateness reports whether a kind explains an overdue duty of its sender (SPEC §4.43).

@@ -40,12 +40,14 @@ type logAudit struct {
 	export      *export.Dir
 	preverifier *preverifier
 	replay      *ledger.Replay
+	own         *ownProgramLog // nil unless the party runs its own program
 	docs        *documents
 	tree        tlog.Frontier
 
 	leaves     *spill.Array[leafInfo]
 	sequences  map[hotline.Party]*spill.Array[sentStatementRef]
 	proofs     *spill.Spool[proof]
+	early      *spill.Spool[earlySignature]
 	chronology *chronology
 	duties     *dutyTracker
 	// nil unless logs are cross-checked (Options.Cross)
@@ -72,7 +74,7 @@ type logAudit struct {
 	reasoned map[uint64]bool
 	overdues overdueDuties
 	// replayStopped is set once the replay has found a difference between the log and the ledger's
-	// decision.
+	// decision, and from the start for a party with its own program.
 	replayStopped bool
 	// a case of this party that its log uses but never opens; zero if none
 	caseWithoutOpening hotline.CaseID
@@ -109,6 +111,7 @@ func newLogAudit(x *export.Dir, r *Report, rows *dutyRows, isExported entryExpor
 		leaves:    newLeafInfoArray(tmp),
 		sequences: map[hotline.Party]*spill.Array[sentStatementRef]{},
 		proofs:    spill.NewSpool[proof](tmp, "proofs"),
+		early:     spill.NewSpool[earlySignature](tmp, "early"),
 		duties:    &dutyTracker{head: h, rows: rows, open: map[dutyID]*Verdict{}, receipts: map[dutyID]signedReceipt{}},
 		log: Log{Dir: x.Path, Kind: h.Kind, Party: h.Party, With: h.With, Case: h.Case,
 			Generation: h.Generation, Size: h.Size},
@@ -126,6 +129,9 @@ func newLogAudit(x *export.Dir, r *Report, rows *dutyRows, isExported entryExpor
 		sent: sentCache{at: map[uint64]*sentEntry{}}, reread: j.rereadEntry}
 	j.duties.docs = j.docs
 	j.chronology = newChronology(j.docs, h, tmp, isExported)
+	if r.runsOwnProgram(h.Party) {
+		j.skipReplay()
+	}
 	return j
 }
 
@@ -232,7 +238,9 @@ func (j *logAudit) processLeaf(it *decodedLeaf) error {
 			return err
 		}
 	}
-	j.trackMissedDeadlines(it, signaturesValid)
+	if j.own == nil {
+		j.trackMissedDeadlines(it, signaturesValid)
+	}
 	if err := j.trackDuties(it, signaturesValid); err != nil {
 		return err
 	}
@@ -292,7 +300,10 @@ func (j *logAudit) collectCrossCheckInputs(it *decodedLeaf) error {
 	if err := j.collectCaseRows(it); err != nil {
 		return err
 	}
-	return j.collectCrossLogProofs(it)
+	if err := j.collectCrossLogProofs(it); err != nil {
+		return err
+	}
+	return errors.Join(j.collectLoggedStatement(it), j.collectEarlySignature(it))
 }
 
 // isInEarlierExport reports whether another export of this log, read before, shows the entry in
@@ -313,11 +324,14 @@ func (j *logAudit) isInEarlierExport(index uint64, k leafInfo) (bool, error) {
 // marks say so themselves. Any other entry is unproven if its time is the latest that the ledger
 // permitted (SPEC §6.1), or if the replay has stopped and that limit is unknown.
 func (j *logAudit) isTimeUnproven(it *decodedLeaf) bool {
+	if j.own != nil {
+		return false
+	}
 	switch c := it.content.(type) {
 	case *hotline.Sent:
 		return isTimeUnproven(c.Marks)
 	case *hotline.Received:
-		return isTimeUnproven(c.Marks)
+		return j.report.isReceptionUnproven(j.Party, c.Marks, &it.preverified)
 	case *hotline.Brought:
 		return isTimeUnproven(c.Marks)
 	}
@@ -372,6 +386,9 @@ func (j *logAudit) checkGenesis(it *decodedLeaf) error {
 // replayEntry feeds the entry to the ledger and compares the decision. Once the replay has stopped
 // it only checks signatures. It reports whether they are valid.
 func (j *logAudit) replayEntry(it *decodedLeaf) (signaturesValid bool) {
+	if j.own != nil {
+		return j.checkOwnProgramEntry(it)
+	}
 	if j.replayStopped || j.checkSequenceGap(it) {
 		return j.verifySignaturesOnly(it)
 	}
@@ -496,6 +513,9 @@ func (j *logAudit) reportReplayMismatch(index uint64, err, refused error) {
 			j.Party, index, text)
 		return
 	}
+	if d.Bookkeeping || d.Missing == hotline.EntryDue {
+		text += fmt.Sprintf("; only bookkeeping differs here: if you know that %[1]s runs its own program, audit with --own-program %[1]s", j.Party)
+	}
 	j.addObservation(NewObservation(codeOfReplayDifference(d, refused), j.Party, index, "%s", text))
 	j.stopReplay(index)
 }
@@ -555,7 +575,7 @@ func andPeerSuffix(peer hotline.Party) string {
 // close closes the temporary files. Files of the report stay readable.
 func (j *logAudit) close() {
 	j.leaves.Close()
-	for _, s := range []interface{ Finish() error }{j.proofs, j.chronology.events, j.chronology.rows,
+	for _, s := range []interface{ Finish() error }{j.proofs, j.early, j.chronology.events, j.chronology.rows,
 		j.chronology.ladder.rungs, j.chronology.lines.tests} {
 		_ = s.Finish() // An error in finishing a temporary file is reported when the file is read.
 	}

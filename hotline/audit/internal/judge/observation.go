@@ -119,6 +119,8 @@ type Observation struct {
 	// done. Done is 0 if the log does not show it.
 	Due  hotline.Time `json:"due,omitempty"`
 	Done hotline.Time `json:"done,omitempty"`
+	// Skew is set if a wrong clock can explain the observation: the least error, in milliseconds.
+	Skew hotline.Time `json:"skew,omitempty"`
 	// Proof is the name of the file, in Options.Proofs, that proves a fork to others.
 	Proof string `json:"proof,omitempty"`
 }

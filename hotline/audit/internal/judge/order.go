@@ -98,19 +98,20 @@ func (c *crossCheck) checkHeadPredatesEntry(holderExport int, p *proof) {
 	if newest == nil || p.Kind == headProof || p.isTenderOrReceipt() && !p.Unproven {
 		return
 	}
-	party, entry, other := by.Party, p.Own, p.Party
+	party, entry, behind := by.Party, p.Own, by.Party
 	t, unproven, what := p.OwnTime, p.OwnUnproven,
 		fmt.Sprintf("entry %d of %s, at %s,", p.Own, party, human.Time(p.OwnTime))
 	if p.Kind == anchorProof {
-		party, entry, other = p.Party, newest.Index, p.By
+		party, entry, behind = p.Party, newest.Index, p.By
 		t, unproven, what = p.Time+wholeSecond, false,
 			fmt.Sprintf("a cosignature of %s, at %s,", p.By, human.Time(p.Time))
 	}
 	if unproven || !isMisorderedBeyondSkew(t, newest.Time) {
 		return
 	}
-	by.deferClockSkewObservation(TimeContradiction, party, entry, other,
-		"%s has a tree of %d entries of %s, of which entry %d, at %s, is one by the log that %s shows, %s later: %s",
+	o := NewObservation(TimeContradiction, party, entry,
+		"%s has a tree of %d entries of %s, of which entry %d, at %s, is one by the log that %s shows, %s later",
 		what, p.Index+1, p.Party, newest.Index, human.Time(newest.Time), p.Party,
-		human.Duration(newest.Time-t), oneIsFalse)
+		human.Duration(newest.Time-t))
+	by.reportClockDifference(o, timedEntry{party: behind, time: t}, timedEntry{p.Party, newest.Index, newest.Time})
 }

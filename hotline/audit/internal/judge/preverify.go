@@ -35,6 +35,7 @@ type preverification struct {
 	proof  *hotline.Receipt // the tender of a received entry, or the receipt of a receipted one
 	// place is the leaf in the other party's log that the tender or receipt signs.
 	place    *signedLeaf
+	sent     *hotline.Sent      // received and receipted entries: the numbers and marks of the sender
 	sentTime hotline.Time       // receipted entries only: when the statement was sent
 	own      *hotline.Statement // receipted entries only: the statement that was sent
 	log      keys.Public        // log key under which the proof verifies
@@ -268,7 +269,7 @@ func (x *preverifier) verifyStatement(st *hotline.Statement) bool {
 
 func (x *preverifier) preverifyReceived(f *preverification, e *hotline.Entry, c *hotline.Received) {
 	var err error
-	f.sender, f.proof = e.Parts.Sender, e.Parts.Tender
+	f.sender, f.sent, f.proof = e.Parts.Sender, &e.Parts.Sender.Sent, e.Parts.Tender
 	if f.st, err = hotline.Parse(c.Statement); err != nil {
 		return
 	}
@@ -289,10 +290,10 @@ func (x *preverifier) preverifyReceipted(f *preverification, index uint64, e *ho
 	if err != nil {
 		return
 	}
-	f.sentTime, f.own = o.entry.Time, o.st
+	f.sentTime, f.own, f.sent = o.entry.Time, o.st, o.content.(*hotline.Sent)
 	// The error is ignored: the root is then zero, which matches no tree.
 	f.tendered, _ = e.Parts.Tender.Root(tlog.LeafHash(o.raw))
-	r, s := f.proof, hotline.SenderEntryOf(o.entry, o.content.(*hotline.Sent))
+	r, s := f.proof, hotline.SenderEntryOf(o.entry, f.sent)
 	leaf, err := hotline.ReceiptedLeaf(r, r.Party, o.st, r.Of.Index, x.generation, s, hotline.MustMarshal(s), c.Tender)
 	if err != nil {
 		return

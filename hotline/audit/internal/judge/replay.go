@@ -3,6 +3,7 @@ package judge
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -24,6 +25,9 @@ type Options struct {
 	Convention hotline.ID
 	// Witnesses are the keys of outside witnesses that the auditor trusts; see tlog.ParseCosigner.
 	Witnesses []tlog.Cosigner
+	// OwnProgram lists the parties that the auditor knows to run another program. Their logs are not
+	// replayed, but judged by what other parties can see (SPEC §10.9).
+	OwnProgram []hotline.Party
 	// Cross adds Report.Exchanges and Report.Gaps: each statement and receipt is looked up in the
 	// log of the other side.
 	Cross bool
@@ -80,7 +84,7 @@ func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 		return nil, fmt.Errorf("temporary directory: %w", err)
 	}
 	report := NewReport(Streams{Dir: tmp})
-	report.outside = opt.Witnesses
+	report.outside, report.ownProgram = opt.Witnesses, opt.OwnProgram
 	report.Convention, report.Pinned = open[0].Convention.String(), !opt.Convention.IsZero()
 	if err := report.judgeExports(ctx, open, opt); err != nil {
 		report.Close()
@@ -123,6 +127,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 	defer cross.close()
 	rows := newDutyRows(r.streams.Dir)
 	r.duties, r.cases = rows.all, spill.NewSorter(r.streams.Dir, "cases", compareCaseRows)
+	r.logged = spill.NewSorter(r.streams.Dir, "logged", compareLoggedRows)
 	var sides *spill.Sorter[exchangeSide]
 	if opt.Cross {
 		sides = spill.NewSorter(r.streams.Dir, "sides", compareByStatementID)
@@ -134,6 +139,10 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 		if err := j.auditSingleLog(ctx, workers, progress); err != nil {
 			return err
 		}
+		r.addDocuments(j.docs)
+	}
+	if err := errors.Join(r.checkOwnProgramParties(), cross.computeDuties()); err != nil {
+		return err
 	}
 	r.bounds = newTimeBounds(r.streams.Dir, cross.logs)
 	cross.bounds = r.bounds
@@ -159,6 +168,18 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 	return err
 }
 
+// addDocuments keeps those of one log that are newer than the report's.
+func (r *Report) addDocuments(docs *documents) {
+	if len(docs.conventions) > len(r.conventions) {
+		r.conventions = docs.conventions
+	}
+	for p := range docs.directories {
+		if d, known := docs.newestDirectory(p), r.directories[p]; known == nil || d.Number > known.Number {
+			r.directories[p] = d
+		}
+	}
+}
+
 // addLogFindings adds the findings of one log to the report.
 func (r *Report) addLogFindings(j *logAudit) error {
 	if err := j.chronology.flush(); err != nil {
@@ -170,14 +191,6 @@ func (r *Report) addLogFindings(j *logAudit) error {
 	r.streams.Tests = append(r.streams.Tests, j.chronology.lines.tests)
 	r.Logs = append(r.Logs, j.log)
 	r.countInputs = append(r.countInputs, j.countInputs...)
-	if len(j.docs.conventions) > len(r.conventions) {
-		r.conventions = j.docs.conventions
-	}
-	for p := range j.docs.directories {
-		if d, known := j.docs.newestDirectory(p), r.directories[p]; known == nil || d.Number > known.Number {
-			r.directories[p] = d
-		}
-	}
 	r.Observations = append(r.Observations, j.observations...)
 	r.MoreProtocol += j.more[Protocol]
 	r.MoreTerms += j.more[Terms]

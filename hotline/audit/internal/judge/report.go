@@ -32,6 +32,8 @@ type Report struct {
 	MoreTerms    uint64 `json:"more_terms,omitempty"`
 	// duties that the logs of both sides judge differently
 	Views []View `json:"views,omitempty"`
+	// Clocks lists the periods in which the clocks of two parties differed, oldest first.
+	Clocks []ClockDifference `json:"clocks,omitempty"`
 	// Exchanges has one element for each direction between two parties, if Options.Cross was set.
 	Exchanges []Exchange `json:"exchanges,omitempty"`
 	// Floods is sorted oldest first, and is filled by the first call of Verdicts.
@@ -53,6 +55,10 @@ type Report struct {
 	directories map[hotline.Party]*hotline.SignedDirectory // the newest of each party in any log
 	unshown     map[hotline.Party]UnshownEntries
 	selection   Selection
+
+	ownProgram   []hotline.Party // Options.OwnProgram
+	logged       *spill.Sorter[loggedRow]
+	clockPeriods clockPeriods
 }
 
 // Streams are the parts of a report that grow with the logs, and so are kept in temporary files.
@@ -68,7 +74,7 @@ type Streams struct {
 
 // NewReport returns a report without findings that reads its rows from s.
 func NewReport(s Streams) *Report {
-	return &Report{streams: s, Observations: []Observation{}, NotJudged: []string{},
+	return &Report{streams: s, Observations: []Observation{}, NotJudged: []string{}, clockPeriods: clockPeriods{},
 		directories: map[hotline.Party]*hotline.SignedDirectory{}, unshown: map[hotline.Party]UnshownEntries{}}
 }
 
@@ -112,6 +118,8 @@ type Log struct {
 	Shown      uint64 `json:"shown"`   // number of entries that the export discloses
 	Decided    uint64 `json:"decided"` // number of entries that the replay reproduced
 	Root       string `json:"root"`    // the checkpoint's root hash, in hexadecimal
+	// OwnProgram is set if the auditor chose not to replay the log; see Options.OwnProgram.
+	OwnProgram bool `json:"own_program,omitempty"`
 	// First and Last are the times of the first and the last entry shown, in Unix milliseconds.
 	First hotline.Time `json:"first"`
 	Last  hotline.Time `json:"last"`

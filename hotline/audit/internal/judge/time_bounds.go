@@ -185,10 +185,11 @@ func (c *documents) witnessPartiesAndTimes(found []tlog.Cosignature) (list []cos
 func (j *logAudit) reportBackdatedCosignature(index uint64, lastCovered leafInfo, s cosignature) {
 	end := s.time + wholeSecond
 	if isCosignatureTooEarly(lastCovered, s) {
-		j.deferClockSkewObservation(TimeContradiction, j.Party, index, s.by,
-			"%s cosigned the log of %s at %s, %s before the time of the last entry that it covers, %s: %s",
+		o := NewObservation(TimeContradiction, j.Party, index,
+			"%s cosigned the log of %s at %s, %s before the time of the last entry that it covers, %s",
 			s.by, j.Party, human.Time(s.time), human.Duration(lastCovered.time-end),
-			human.Time(lastCovered.time), oneIsFalse)
+			human.Time(lastCovered.time))
+		j.reportClockDifference(o, timedEntry{party: s.by, time: end}, timedEntry{j.Party, index, lastCovered.time})
 	}
 }
 
@@ -222,15 +223,15 @@ func (j *logAudit) recordAnchorCosignatures(it *decodedLeaf) error {
 		return err
 	}
 	p.Party, p.Generation, p.Index, p.Root, p.OwnUnproven = a.Party, a.Generation, a.Checkpoint.Size-1,
-		a.Checkpoint.Root, isTimeUnproven(sent.Marks)
+		a.Checkpoint.Root, j.report.isMarkedUnproven(from, sent.Marks)
 	for _, s := range j.docs.witnessPartiesAndTimes(found) {
 		p.By, p.Time = s.by, s.time
 		if !p.OwnUnproven && isMisorderedBeyondSkew(p.OwnTime, p.Time) {
 			// Blame only the sender: whether or not the witness's time is right, the sender's
 			// ledger had to leave out an anchor from the future (SPEC §7.13 rule 3).
-			j.deferClockSkewObservation(BackDated, from, index, "",
+			j.deferClockSkewObservation(NewObservation(BackDated, from, index,
 				"statement %s was logged at %s, but stands on a cosignature of %s of %s, which a ledger that keeps the rules leaves out",
-				f.st.ID.Short(), human.Time(p.OwnTime), s.by, human.Time(p.Time))
+				f.st.ID.Short(), human.Time(p.OwnTime), s.by, human.Time(p.Time)))
 		}
 		if err := j.proofs.Add(&p); err != nil {
 			return err

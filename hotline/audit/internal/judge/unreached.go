@@ -185,13 +185,13 @@ func (j *logAudit) recordCaseWithoutOpening(it *decodedLeaf) {
 	st := it.preverified.st
 	if st == nil || st.Header.Case == nil || st.Header.Case.Party != j.Party ||
 		j.export.Head.Kind != export.Full ||
-		j.replayStopped {
+		j.replayStopped && j.own == nil {
 		return
 	}
 	if rec, ok := it.content.(*hotline.Received); ok && rec.Code != "" {
 		return
 	}
-	if in := *st.Header.Case; j.replay.State().Case(in) == nil {
+	if in := *st.Header.Case; j.replay.State().Case(in) == nil && (j.own == nil || !j.own.opened[in.ID]) {
 		j.caseWithoutOpening = in
 	}
 }

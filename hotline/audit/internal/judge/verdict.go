@@ -59,6 +59,13 @@ type Verdict struct {
 	// Admitted is set if Party itself signed that it missed the deadline, and no export of its own
 	// says so.
 	Admitted *Admission `json:"admitted,omitempty"`
+	// Computed is set if Party runs its own program. Due and Overdue then follow from the times that
+	// it signed, and Said is 0.
+	Computed bool `json:"computed,omitempty"`
+	// Clocks is set if the clock of Party differed from another while the duty ran. ByOtherClock is
+	// then the duty as the waiting party timed it, if that log was given. A dossier has neither.
+	Clocks       *ClockDifference `json:"clocks,omitempty"`
+	ByOtherClock *Awaited         `json:"by_other_clock,omitempty"`
 	// Automatic is set if no officer released the alert in time, and the group sent it.
 	Automatic bool `json:"automatic,omitempty"`
 	// Retracted is set if the answer or report that ended the duty was taken back, and nothing
@@ -144,6 +151,7 @@ func (v *Verdict) Routine() bool {
 // Close.
 func (r *Report) Verdicts() iter.Seq2[Verdict, error] {
 	return r.storedVerdicts(func(v *Verdict) bool {
+		r.addClockDifference(v)
 		v.completeFromOtherLogs()
 		r.reopenIfRetracted(v)
 		return r.selection.Covers(v.Due, v.Case)
@@ -187,13 +195,13 @@ func (v *Verdict) setDerivedFields() {
 		v.Statement = v.Subject.String()
 	}
 	if v.Outcome == DoneLate {
-		v.Late = v.Ended - v.Due
+		v.Late = max(v.Ended-v.Due, 0) // an admitted lapse can be in time by the clock of Log
 	}
 	if v.Overdue {
 		v.Code = lapseCodes[v.Class]
 	}
 	if v.Log != v.Party {
-		v.Role = Provisional
+		v.Role, v.Computed = Provisional, false
 		if v.Code = ""; v.Admitted != nil {
 			v.Code = lapseCodes[OwedDutyClass(v)]
 		}

@@ -50,7 +50,7 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood) *conclusion
 		for i := range p.Findings {
 			f := &p.Findings[i]
 			s.Findings = append(s.Findings, findingText{w.describeFinding(p.Party, f), f.Withholds})
-			if f.Code == tally.Broken || f.Code == tally.BrokenByEither {
+			if f.Code == tally.Broken || f.Code == tally.BrokenByEither || f.Code == tally.ClockSetBack {
 				out.Class = "bad"
 			}
 		}
@@ -108,7 +108,8 @@ func (w translator) see(what string, keys []string, more bool) string {
 // longestKeys names the sentence that gives Finding.Longest.
 var longestKeys = map[tally.FindingCode]string{tally.Late: "delay", tally.Unreachable: "outage",
 	tally.Unreached: "outage", tally.KeptWaiting: "wait", tally.Warned: "since-sight", tally.SlowWarning: "since-sight",
-	tally.EarlierTraffic: "gap", tally.WarnedAgain: "gap", tally.UnexplainedWait: "wait"}
+	tally.EarlierTraffic: "gap", tally.WarnedAgain: "gap", tally.UnexplainedWait: "wait", tally.BrokenByEither: "skew",
+	tally.ClockSetBack: "skew", tally.OfficersEarlier: "skew"}
 
 // describeFinding returns the fact, its figures, its source and its cases.
 func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {

@@ -43,7 +43,9 @@ const (
 var leads = []lead{
 	{name: "broken", codes: []tally.FindingCode{tally.Broken}},
 	{name: "either", codes: []tally.FindingCode{tally.BrokenByEither}},
+	{name: "set-back", codes: []tally.FindingCode{tally.ClockSetBack}},
 	{name: "missed", codes: []tally.FindingCode{tally.NotDone, tally.Late, tally.Automatic}},
+	{name: "other-clock", codes: []tally.FindingCode{tally.InTimeByOther}},
 	{name: "retracted", codes: []tally.FindingCode{tally.AnswerRetracted}},
 	{name: "refused", codes: []tally.FindingCode{tally.Refused, tally.Denied}, others: singly},
 	{name: "unanswered", codes: []tally.FindingCode{tally.NoOutcome, tally.OnlyInterim, tally.Pending}, others: singly},
@@ -139,6 +141,9 @@ func (w translator) limits(c *tally.Conduct) (list []string) {
 		case !slices.Contains(named, x.Party):
 			missing = append(missing, x.Party)
 		}
+	}
+	if own := tally.PartiesWith(c, tally.OwnProgram); len(own) > 0 {
+		list = append(list, w.book.Text("audit.lead-own-program", "parties", w.partyNames(own)))
 	}
 	if c.EmptyPeriod {
 		list = append(list, w.book.Text("audit.lead-empty"))

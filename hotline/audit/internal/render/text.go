@@ -81,6 +81,9 @@ func WriteOverview(r *judge.Report, b *bufio.Writer, options TextOptions) error 
 	}
 	writeAuditedLogSummaries(r, b)
 	writeStatementFloods(r, b, options)
+	if err := writeClockDifferences(r, b, options); err != nil {
+		return err
+	}
 	writeObservations(r, b, lead, options)
 	writeOverdueDisagreements(r, b)
 	writeCaveats(r, b)
@@ -124,6 +127,9 @@ func writeAuditedLogSummaries(r *judge.Report, b *bufio.Writer) {
 		}
 		if l.With != "" {
 			kind += " with " + string(l.With)
+		}
+		if l.OwnProgram {
+			kind += ", by its own program"
 		}
 		fmt.Fprintf(b, "  %s generation %d, %s: %d entries, %d shown, %d decided again; %s to %s\n",
 			l.Party, l.Generation, kind, l.Size, l.Shown, l.Decided, human.Time(l.First), human.Time(l.Last))

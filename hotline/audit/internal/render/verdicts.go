@@ -30,6 +30,35 @@ func writeStatementFloods(r *judge.Report, w io.Writer, options TextOptions) {
 	}
 }
 
+func describeClockDifference(d *judge.ClockDifference) string {
+	text := fmt.Sprintf("between %s and %s the clock of %s was ahead of that of %s, by %s or more", human.Time(d.From),
+		human.Time(d.Until), d.Ahead, d.Behind, human.Duration(d.By))
+	if d.OfficersEarlier > 0 {
+		text += fmt.Sprintf("; officers of %s signed times up to %s earlier than its entries bear", d.Ahead, human.Duration(d.OfficersEarlier))
+	}
+	return text
+}
+
+// writeClockDifferences writes when clocks differed, and each duty that ran meanwhile.
+func writeClockDifferences(r *judge.Report, b *bufio.Writer, options TextOptions) error {
+	if len(r.Clocks) == 0 {
+		return nil
+	}
+	fmt.Fprintf(b, "\nClocks that differed, and the duties of that time (nothing proves which clock was right, so no verdict changes)\n")
+	for i := range r.Clocks {
+		fmt.Fprintf(b, "  - %s\n", describeClockDifference(&r.Clocks[i]))
+	}
+	for v, err := range r.Verdicts() {
+		if err != nil {
+			return err
+		}
+		if v.Clocks != nil && v.Role != judge.Clock {
+			writeVerdict(b, &v, options)
+		}
+	}
+	return nil
+}
+
 // WriteDossierVerdicts writes the verdicts.txt of a dossier. It leaves out floods, because earlier
 // releases check dossiers too, byte for byte.
 func WriteDossierVerdicts(r *judge.Report, w io.Writer, keep func(*judge.Verdict) bool) error {
@@ -119,7 +148,13 @@ func writeVerdict(b *bufio.Writer, v *judge.Verdict, options TextOptions) {
 		fmt.Fprintf(b, "      notification, entry %d of %s at %s: %s\n", n.Entry, n.Party, human.Time(n.Time),
 			n.Provable.Words())
 	}
-	if a := v.Awaited; a != nil && a.Differs {
+	if d := v.Clocks; d != nil {
+		other := "no other log that was given timed this duty"
+		if a := v.ByOtherClock; a != nil {
+			other = fmt.Sprintf("by the clock of %s: due %s, %s", a.Party, human.Time(a.Due), describeWaitingPartyView(a))
+		}
+		fmt.Fprintf(b, "      meanwhile the clock of %s was %s ahead of that of %s; %s\n", d.Ahead, human.Duration(d.By), d.Behind, other)
+	} else if a := v.Awaited; a != nil && a.Differs {
 		fmt.Fprintf(b, "      %s sees it differently (provisional): due %s, %s\n", a.Party,
 			human.Time(a.Due), describeWaitingPartyView(a))
 	}
@@ -160,7 +195,9 @@ func DescribeOutcome(v *judge.Verdict) string {
 	default:
 		text = "not judged up to the end of the log"
 	}
-	if v.Overdue {
+	if v.Overdue && v.Computed {
+		text += fmt.Sprintf("; overdue by the signed times (%s)", v.Code)
+	} else if v.Overdue {
 		text += fmt.Sprintf("; entry %d says overdue", v.Said)
 		if v.Code != "" {
 			text += fmt.Sprintf(" (%s)", v.Code)

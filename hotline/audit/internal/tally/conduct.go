@@ -97,6 +97,7 @@ type Source string
 const (
 	OwnLog       Source = "own-log"
 	OwnSignature Source = "own-signature" // in the log of another party
+	Computed     Source = "computed"      // from signed times, for a party with its own program
 	OthersWord   Source = "others-word"
 )
 
@@ -106,6 +107,7 @@ type FindingCode string
 const (
 	Broken          FindingCode = "broken"
 	BrokenByEither  FindingCode = "broken-by-either"
+	ClockSetBack    FindingCode = "clock-set-back"
 	NotDone         FindingCode = "not-done"
 	Late            FindingCode = "late"
 	Automatic       FindingCode = "automatic-alert"
@@ -122,6 +124,11 @@ const (
 	StaleExport     FindingCode = "stale-export"
 	NotJudged       FindingCode = "not-judged"
 
+	OfficersEarlier  FindingCode = "officers-earlier"
+	InTimeByOther    FindingCode = "in-time-by-other"
+	LateByOther      FindingCode = "late-by-other"
+	OwnProgram       FindingCode = "own-program"
+	OwnRejections    FindingCode = "own-rejections"
 	Unreached        FindingCode = "unreached"
 	KeptWaiting      FindingCode = "kept-waiting"
 	NoLog            FindingCode = "no-log"
@@ -159,10 +166,11 @@ const (
 // withholding lists the findings that withhold the all-clear, and FindingCodes all findings, in the
 // order of a report.
 var (
-	withholding = []FindingCode{Broken, BrokenByEither, NotDone, Late, Automatic, AnswerRetracted, Unreadable,
+	withholding = []FindingCode{Broken, BrokenByEither, ClockSetBack, NotDone, Late, Automatic, AnswerRetracted, Unreadable,
 		SlowWarning, Continues, Unreachable, UnexplainedWait, RootUnconfirmed, LostLog, NoExport, PartialExport,
 		StaleExport, NotJudged}
-	FindingCodes = slices.Concat(withholding, []FindingCode{Unreached, KeptWaiting, NoLog, Contradicted, DoneSince,
+	FindingCodes = slices.Concat(withholding, []FindingCode{OfficersEarlier, InTimeByOther, LateByOther, OwnProgram,
+		OwnRejections, Unreached, KeptWaiting, NoLog, Contradicted, DoneSince,
 		ContinuesUnasked, Refused, RefusalRetracted, NotOurs, NotFound, LeadsOn, NoOutcome, Unreceived, OnlyInterim,
 		Denied, Pending, Undelivered, KeptBriefly, InquiryBelow, Below, WarnedAgain,
 		LessUrgent, EarlierTraffic, RetractedAlert, Retracted, Objected, ObjectedTo, Suspended, RootChanged,

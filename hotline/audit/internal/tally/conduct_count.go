@@ -71,7 +71,7 @@ func countConduct(r *judge.Report, all outages) (*Conduct, error) {
 		c.selection.Case, c.OneCase = cmp.Or(c.selection.Case, r.Logs[0].Case), r.Logs[0].Case != ""
 	}
 	for _, count := range []func() error{c.countDuties, c.countActs, c.countRequests, c.findConcernedParties,
-		c.findEmptyPeriod} {
+		c.findEmptyPeriod, c.countOwnRejections} {
 		if err := count(); err != nil {
 			return nil, err
 		}
@@ -124,6 +124,7 @@ func (c *conductCounter) countDuties() error {
 		if v.Retracted != nil {
 			c.add(v.Party, findingKey{code: AnswerRetracted, status: v.Status, duty: v.Duty}, v.Peer, v.Case)
 		}
+		c.countByOtherClock(&v)
 		switch column := ColumnOf(&v); {
 		case err != nil:
 			return err
@@ -145,6 +146,38 @@ func (c *conductCounter) countDuties() error {
 	return nil
 }
 
+// countByOtherClock says how the waiting party timed a duty while clocks differed, unless it is in
+// time by both, or that party's word is all there is.
+func (c *conductCounter) countByOtherClock(v *judge.Verdict) {
+	switch other := v.ByOtherClock; {
+	case other == nil || v.Role == judge.Provisional && v.Admitted == nil:
+	case other.Overdue:
+		c.add(v.Party, findingKey{code: LateByOther, status: v.Status, duty: v.Duty}, other.Party, v.Case)
+	case v.Overdue && other.Outcome == judge.InTime:
+		c.add(v.Party, findingKey{code: InTimeByOther, status: v.Status, duty: v.Duty}, other.Party, v.Case)
+	}
+}
+
+func (c *conductCounter) runsOwnProgram(p hotline.Party) bool {
+	return slices.ContainsFunc(c.report.Logs, func(l judge.Log) bool { return l.Party == p && l.OwnProgram })
+}
+
+// countOwnRejections counts the rejections that no replay has checked. Each spares its party a duty.
+func (c *conductCounter) countOwnRejections() error {
+	for s, err := range c.report.Statements() {
+		if err != nil {
+			return err
+		}
+		if s.Rejected == "" || !c.runsOwnProgram(s.To) {
+			continue
+		}
+		if f := c.add(s.To, findingKey{code: OwnRejections, status: s.Status}, s.From, s.Case); s.Case == "" {
+			noteCase(&f.Statements, &f.MoreStatements, s.ID)
+		}
+	}
+	return nil
+}
+
 func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 	key, by := findingKey{code: Late, status: v.Status, duty: v.Duty, source: OwnLog}, hotline.Party("")
 	switch {
@@ -152,6 +185,8 @@ func (c *conductCounter) countMissedDeadline(v *judge.Verdict) {
 		key.source, by = OwnSignature, v.Admitted.Log
 	case v.Role == judge.Provisional:
 		key.source, by = OthersWord, v.Log
+	case v.Computed:
+		key.source = Computed
 	}
 	switch {
 	case v.Automatic:
@@ -362,14 +397,25 @@ func (c *conductCounter) findConcernedParties() error {
 
 // countBrokenRules counts them whatever is selected, because they put a whole log in doubt.
 func (c *conductCounter) countBrokenRules() {
+	addSkew := func(p hotline.Party, code FindingCode, other hotline.Party, skew hotline.Time) {
+		f := c.add(p, findingKey{code: code}, other, "")
+		f.Longest = max(f.Longest, skew)
+	}
+	for _, d := range c.report.Clocks {
+		if d.OfficersEarlier > 0 {
+			addSkew(d.Ahead, OfficersEarlier, "", d.OfficersEarlier)
+		}
+	}
 	for _, o := range c.report.Observations {
 		switch {
 		case o.Class != judge.Protocol:
+		case o.Other == "" && o.Skew > 0:
+			addSkew(o.Party, ClockSetBack, "", o.Skew)
 		case o.Other == "":
 			c.add(o.Party, findingKey{code: Broken}, "", "")
 		default:
-			c.add(o.Party, findingKey{code: BrokenByEither}, o.Other, "")
-			c.add(o.Other, findingKey{code: BrokenByEither}, o.Party, "")
+			addSkew(o.Party, BrokenByEither, o.Other, o.Skew)
+			addSkew(o.Other, BrokenByEither, o.Party, o.Skew)
 		}
 	}
 }
@@ -404,6 +450,7 @@ func (c *conductCounter) countExports() error {
 			NoLog:         !given && !r.KeepsLog(p),
 			NoExport:      !given && r.KeepsLog(p),
 			StaleExport:   isStale(r, p, c.selection.Until),
+			OwnProgram:    c.runsOwnProgram(p),
 			PartialExport: gaps.partial,
 			NotJudged:     slices.Contains(r.AllCaveats(), judge.Caveat{Question: judge.Undecided, Party: p}),
 		} {
