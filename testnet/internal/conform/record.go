@@ -117,7 +117,7 @@ func (s *session) export(ctx context.Context) error {
 // breaches.
 func (s *session) audit(ctx context.Context, dir string) error {
 	report, err := audit.Replay(ctx, []string{dir},
-		audit.Options{Convention: s.documents.Convention().ID, TempDir: s.Dir})
+		audit.Options{Convention: s.documents.Convention().ID, OwnProgram: []hotline.Party{s.peer}, TempDir: s.Dir})
 	if err != nil {
 		return err
 	}
