@@ -273,7 +273,7 @@ var layers = []layer{
 	{"ops/officer/report", []string{"hotline", "hotline/casefile",
 		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view"}},
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
-		"ops/officer/view", "ops/officer/internal/policy"}},
+		"ops/officer/view", "ops/officer/internal/policy", "ops/internal/prose"}},
 	{"ops/officer", []string{"hotline", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/desk",
 		"hotline/schema", "hotline/spelling", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
@@ -281,7 +281,7 @@ var layers = []layer{
 	{"ops/console", []string{"hotline", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
-	{"ops/internal/prose", []string{"hotline/codebook"}},
+	{"ops/internal/prose", []string{"hotline/casefile", "hotline/codebook"}},
 	{"ops/internal/reading", []string{"hotline", "ops/strict"}},
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
 	{"ops/", []string{"hotline", "hotline/casefile",

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
@@ -26,18 +27,20 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*drill
 			"give another script: hotline drill check FILE names the parties", "%s takes no part in the exercise %s",
 			s.Party(), x.Name)
 	}
-	gone := map[hotline.ID]hotline.Kind{} // statements that were later retracted or disputed
+	later := map[hotline.CaseID][]casefile.Statement{} // disputes and retractions
+	var file *casefile.File
 	var found desk.InboxItem
 	var n *drillAnnouncement
 	err := s.Connection().ForEachStatement(ctx, func(it *desk.InboxItem) (more bool, err error) {
-		if it.Re != nil && it.Code == "" && (it.Kind == hotline.KindRetract || it.Kind == hotline.KindDispute) &&
-			gone[it.ID] != hotline.KindRetract && gone[*it.Re] != hotline.KindRetract {
-			gone[*it.Re] = it.Kind
-		}
-		if it.Kind == hotline.KindAdvanceNotice && it.From == x.Lead && it.Code == "" &&
-			it.Status == hotline.Actual && gone[it.ID] != hotline.KindRetract {
-			found = *it
-			n, err = s.readIfAnnouncesScript(ctx, it, x)
+		switch {
+		case it.Case == nil || it.Code != "":
+		case it.Re != nil && slices.Contains(casefile.KindsFor(hotline.KindDispute), it.Kind):
+			later[*it.Case] = append(later[*it.Case], casefile.Statement{ID: it.ID, Re: *it.Re, Kind: it.Kind, From: it.From})
+		case it.Kind == hotline.KindAdvanceNotice && it.From == x.Lead && it.Status == hotline.Actual:
+			if file = casefile.New(*it.Case, later[*it.Case]); file.Retraction(it.From, it.ID) == nil {
+				found = *it
+				n, err = s.readIfAnnouncesScript(ctx, it, x)
+			}
 		}
 		return n == nil, err
 	})
@@ -49,7 +52,7 @@ func (s *session) findAnnouncement(ctx context.Context, x *drill.Script) (*drill
 			"ask an operator of "+string(x.Lead)+" to announce it: hotline drill announce FILE",
 			"no announcement of this exact script (SHA-256 %x) is in the log", x.Digest)
 	}
-	if gone[found.ID] == hotline.KindDispute {
+	if slices.ContainsFunc(file.Standing(hotline.KindDispute), func(d *casefile.Statement) bool { return d.Re == found.ID }) {
 		return nil, officer.Refuse(codeConsent, "settle the dispute first: hotline inbox --kind dispute lists it",
 			"the announcement %s is disputed", found.ID.Short())
 	}

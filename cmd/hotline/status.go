@@ -3,10 +3,12 @@ package main
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
@@ -86,8 +88,8 @@ func (s *session) printStatus(ctx context.Context) error {
 	})
 }
 
-// writeMarksAtHandover shows both officers of a handover what is disputed or late, whatever its
-// text says.
+// writeMarksAtHandover shows both officers of a handover what is disputed or late, and the next
+// steps of cases, whatever its text says.
 func (s *session) writeMarksAtHandover(ctx context.Context, p *terminal.Sheet, k hotline.Kind) {
 	if k != hotline.KindHandover {
 		return
@@ -95,7 +97,12 @@ func (s *session) writeMarksAtHandover(ctx context.Context, p *terminal.Sheet, k
 	if v, err := s.Reader().StatusWithAllDuties(ctx); err != nil {
 		s.Warn(err)
 	} else {
-		p.WriteMarked(s.Reader().Overview(ctx, v, nil), s.Party())
+		o := s.Reader().Overview(ctx, v, nil)
+		p.WriteMarked(o, s.Party())
+		p.WriteTasks(p.Text("console.step-next"), slices.DeleteFunc(slices.Concat(o.Tasks, o.Waits), func(t view.Task) bool {
+			_, step := casefile.Action(t.Item.Cause).Form()
+			return !step && !t.Stop
+		}), v, commandFor)
 	}
 }
 
@@ -103,6 +110,12 @@ func (s *session) writeMarksAtHandover(ctx context.Context, p *terminal.Sheet, k
 func commandFor(t *view.Task) string {
 	id := t.Subject.Short()
 	switch verb := topLevelCommands[t.Form]; {
+	case t.Command != "":
+		return t.Command
+	case t.Correction != nil && t.Action != 0:
+		return "hotline ack " + id + " --case"
+	case t.Class == 0 && t.Item.Step == desk.StepWrite:
+		return "hotline show " + id
 	case t.Action == view.Acknowledge:
 		return "hotline ack " + id
 	case t.Action == view.AcknowledgeAll:

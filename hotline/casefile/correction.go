@@ -44,7 +44,10 @@ func (f *File) Corrections() (list []*Correction) {
 		}
 		retracts := func(y *Statement) bool {
 			old := f.byID[y.Re]
-			return f.Retraction(y.From, y.Re) == y && old != nil && old != x && old.From == y.From && IsReport(old.Kind)
+			return f.Retraction(y.From, y.Re) == y && old != nil && old != x && old.From == y.From && IsReport(old.Kind) &&
+				!slices.ContainsFunc(old.To, func(p hotline.Party) bool { // that takes back the whole warning
+					return slices.Contains(f.line(y.From, p).ends, y)
+				})
 		}
 		if !slices.ContainsFunc(signed[moment{x.From, x.Issued}], retracts) {
 			continue
@@ -68,6 +71,9 @@ func (f *File) Corrections() (list []*Correction) {
 func (c *Correction) Parts() []*Statement {
 	return slices.Concat([]*Statement{c.Supplement}, c.Restatements, c.Retractions)
 }
+
+// Stands reports whether the supplement has not been taken back since.
+func (c *Correction) Stands() bool { return c.file.Withdrawal(c.Supplement) == nil }
 
 // Wrong returns what the retracted reports listed, and no report to the same readers that stands
 // does. known is false if one of their bodies is missing.

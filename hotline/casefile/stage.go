@@ -16,11 +16,22 @@ const (
 	Retracted   Stage = "retracted"         // see [File.TakenBack]
 	Below       Stage = "below-threshold"   // nobody had to be warned
 	Settled     Stage = "settled"           // there was no alert, and nothing is left to do
-	Unconfirmed Stage = "end-not-confirmed" // it fell silent while a step was left
+	Unconfirmed Stage = "end-not-confirmed" // it fell silent while it was open
 )
+
+// Continues returns the parties whose last word, to or by self, is that the traffic continues.
+func (f *File) Continues(self hotline.Party) (askers []hotline.Party) {
+	for _, q := range f.requests {
+		if q.Continues() && (q.From == self || q.Asked == self) {
+			askers = append(askers, q.From)
+		}
+	}
+	return sortedSet(askers)
+}
 
 // Stage returns the stage of a case for one party. running holds the duties in the case whose
 // deadlines run in that party's ledger, which alone knows of rejections, seats and former parties.
+// The stage depends on no body and no other case, so lists can show it.
 func (f *File) Stage(v Viewpoint, running []hotline.Duty) Stage {
 	stage := f.stageOfReports(v.Self)
 	// A retracted case does not open again just for a receipt or an acknowledgement.
@@ -30,7 +41,7 @@ func (f *File) Stage(v Viewpoint, running []hotline.Duty) Stage {
 	switch {
 	case stage == Open || slices.ContainsFunc(running, keepsOpen):
 		return Open
-	case f.Steps(v) == nil:
+	case f.Continues(v.Self) == nil && !slices.ContainsFunc(f.Steps(v), func(s Step) bool { return s.Do == Replace }):
 		return stage
 	case v.Now > f.Statements[len(f.Statements)-1].Time+Silence:
 		return Unconfirmed

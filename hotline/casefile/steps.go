@@ -73,11 +73,12 @@ type Step struct {
 	Party hotline.Party
 	Form  hotline.Kind // the statement that takes the step; 0 for waiting
 	About *Statement   // what Form refers to; it may be in a linked case
+	Since hotline.Time // when the step arose
 	Duty  hotline.Duty // of Replace: what we owe or await
 }
 
-func newStep(do Action, p hotline.Party, about *Statement) *Step {
-	return &Step{Do: do, Party: p, Form: forms[do], About: about}
+func newStep(do Action, p hotline.Party, about, cause *Statement) *Step {
+	return &Step{Do: do, Party: p, Form: forms[do], About: about, Since: cause.Time}
 }
 
 // Silence is how long after its last statement a case without deadlines ends. The ledger forgets
@@ -92,24 +93,27 @@ func (f *File) Steps(v Viewpoint) (steps []Step) {
 	}
 	seen := map[Step]bool{}
 	add := func(s *Step) {
-		if s != nil && !seen[*s] && v.speaks(s.Party) {
-			seen[*s], steps = true, append(steps, *s)
+		if s == nil || !v.speaks(s.Party) {
+			return
+		}
+		if key := (Step{Do: s.Do, Party: s.Party, About: s.About, Duty: s.Duty}); !seen[key] {
+			seen[key], steps = true, append(steps, *s)
 		}
 	}
 	for _, g := range f.Gaps() {
 		add(g.step(&v))
 	}
 	for _, q := range f.requests {
-		if len(q.Requests) == 0 || q.From != v.Self && q.Asked != v.Self {
+		if q.Kind != hotline.KindInquiry || q.From != v.Self && q.Asked != v.Self {
 			continue
 		}
 		switch s := q.next(&v); {
 		case s != nil && s.Do != Wait && s.Form != hotline.KindReply && f.byID[s.About.ID] != nil:
 			add(s)
 		case q.Continues() && q.From == v.Self:
-			add(newStep(ConfirmEnd, q.Asked, q.Statement))
+			add(newStep(ConfirmEnd, q.Asked, q.Statement, q.Confirmation))
 		case q.Continues():
-			add(newStep(AwaitEnd, q.From, q.Statement))
+			add(newStep(AwaitEnd, q.From, q.Statement, q.Confirmation))
 		}
 	}
 	for _, s := range f.uncorrected(v.Self) {
@@ -129,9 +133,11 @@ func (g *Gap) step(v *Viewpoint) *Step {
 		switch {
 		case !v.demands(d, g.Subject.Precedence):
 		case g.Retracted.From == v.Self:
-			return &Step{Do: Replace, Party: g.To, Form: d.FulfilledBy(), About: g.Subject, Duty: d}
+			return &Step{Do: Replace, Party: g.To, Form: d.FulfilledBy(), About: g.Subject, Duty: d,
+				Since: g.Retraction.Time}
 		case g.To == v.Self:
-			return &Step{Do: Replace, Party: g.Retracted.From, About: g.Subject, Duty: awaitedDuties[d]}
+			return &Step{Do: Replace, Party: g.Retracted.From, About: g.Subject, Duty: awaitedDuties[d],
+				Since: g.Retraction.Time}
 		}
 	}
 	return nil
@@ -151,7 +157,7 @@ func (f *File) uncorrected(self hotline.Party) (steps []*Step) {
 			}
 			for _, to := range x.To {
 				if l := f.line(self, to); l.alert != nil && l.final.position() < c.Supplement.at {
-					steps = append(steps, newStep(Correct, to, l.alert))
+					steps = append(steps, newStep(Correct, to, l.alert, c.Supplement))
 				}
 			}
 		}
@@ -179,12 +185,28 @@ func (f *File) Origin(self hotline.Party) (id hotline.ID) {
 	return id
 }
 
+// Link returns the value of [Viewpoint.Linked] for each file. files has the newest first.
+func Link(files []*File, self hotline.Party) map[*File][]*File {
+	asked, links := map[hotline.ID]*File{}, map[*File][]*File{}
+	for _, f := range files {
+		for _, q := range f.requests {
+			asked[q.ID] = f
+		}
+	}
+	for _, f := range files {
+		if first := asked[f.Origin(self)]; first != nil {
+			links[f], links[first] = append(links[f], first), append(links[first], f)
+		}
+	}
+	return links
+}
+
 func (q *Request) next(v *Viewpoint) *Step {
 	if q.From == v.Self {
 		return q.nextOfAsker(v)
 	}
 	for _, further := range v.Linked {
-		if further.Origin(v.Self) == q.ID && !further.Retracted(further.Opening()) {
+		if len(q.Requests) > 0 && further.Origin(v.Self) == q.ID && !further.Retracted(further.Opening()) {
 			return q.nextAfterForwarding(further.requestsOf[further.ID.ID])
 		}
 	}
@@ -193,13 +215,13 @@ func (q *Request) next(v *Viewpoint) *Step {
 	case q.Withdrawn():
 		return nil
 	case leadsOn && q.TLP >= hotline.TLPAmber:
-		return newStep(Onward, to, q.Answer)
+		return newStep(Onward, to, q.Answer, q.Answer)
 	case leadsOn && !q.heardSince(q.Answer):
-		return newStep(AskPermission, q.From, q.Statement)
+		return newStep(AskPermission, q.From, q.Statement, q.Answer)
 	case q.Concluded():
 		return q.lookAgain()
 	}
-	return newStep(Reply, q.From, q.Statement)
+	return newStep(Reply, q.From, q.Statement, q.Statement)
 }
 
 func (q *Request) nextOfAsker(v *Viewpoint) *Step {
@@ -215,11 +237,11 @@ func (q *Request) nextOfAsker(v *Viewpoint) *Step {
 	}
 	switch {
 	case !q.Concluded():
-		return newStep(Wait, q.Asked, q.Statement)
+		return newStep(Wait, q.Asked, q.Statement, q.Statement)
 	case q.Continues():
-		return newStep(ConfirmEnd, q.Asked, q.Statement)
+		return newStep(ConfirmEnd, q.Asked, q.Statement, q.Confirmation)
 	case q.unconfirmed():
-		return newStep(Confirm, q.Asked, q.Statement)
+		return newStep(Confirm, q.Asked, q.Statement, q.Answer)
 	}
 	return nil
 }
@@ -230,7 +252,7 @@ func (q *Request) lookAgain() *Step {
 	if !q.Concluded() || !q.Continues() || q.heardSince(q.Confirmation) {
 		return nil
 	}
-	return newStep(LookAgain, q.From, q.Statement)
+	return newStep(LookAgain, q.From, q.Statement, q.Confirmation)
 }
 
 // nextAfterForwarding returns the next step about an inquiry that we have passed on. The further
@@ -240,17 +262,17 @@ func (q *Request) nextAfterForwarding(further []*Request) *Step {
 		return nil
 	}
 	if q.Withdrawn() {
-		return newStep(TakeBack, further[0].Asked, further[0].Statement)
+		return newStep(TakeBack, further[0].Asked, further[0].Statement, q.file.Retraction(q.From, q.ID))
 	}
 	if i := slices.IndexFunc(further, func(x *Request) bool { return !x.Concluded() }); i >= 0 {
-		return cmp.Or(q.lookAgain(), newStep(Wait, further[i].Asked, further[i].Statement))
+		return cmp.Or(q.lookAgain(), newStep(Wait, further[i].Asked, further[i].Statement, q.Statement))
 	}
 	for _, x := range further {
 		switch {
 		case q.Continues() && loggedAfter(q.Confirmation, x.Answer) && loggedAfter(q.Confirmation, x.Confirmation):
-			return newStep(Relay, x.Asked, x.Statement)
+			return newStep(Relay, x.Asked, x.Statement, q.Confirmation)
 		case q.Concluded() && !loggedAfter(q.file.line(q.Asked, q.From).words, x.Answer):
-			return newStep(PassBack, x.Asked, q.Statement)
+			return newStep(PassBack, x.Asked, q.Statement, x.Answer)
 		}
 	}
 	if q.Concluded() {
@@ -259,5 +281,5 @@ func (q *Request) nextAfterForwarding(further []*Request) *Step {
 	return &Step{Do: PassBack, Party: further[0].Asked, Form: hotline.KindReply, About: q.Statement}
 }
 
-// loggedAfter compares statements of different cases in one log. b may be nil.
-func loggedAfter(a, b *Statement) bool { return b == nil || a.Index > b.Index }
+// loggedAfter compares statements of different cases in one log. Each may be nil.
+func loggedAfter(a, b *Statement) bool { return a != nil && (b == nil || a.Index > b.Index) }

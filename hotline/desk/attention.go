@@ -7,13 +7,13 @@ import (
 // Cause says why an item needs a person. A desk must expect causes that it does not know.
 type Cause string
 
-// The causes of items (SPEC §6.19).
+// The causes of items (SPEC §6.19). The next step of a case has its casefile.Action as its cause.
 const (
 	CauseDuty       Cause = "duty"       // a duty is open
 	CauseDraft      Cause = "draft"      // a draft waits for its next signature
 	CauseRejected   Cause = "rejected"   // the peer rejected our statement
 	CauseUnreadable Cause = "unreadable" // the peer cannot read our statement
-	CauseRefused    Cause = "refused"    // we rejected the peer's statement
+	CauseRefused    Cause = "refused"    // we rejected the peer's statement, or cannot read it
 	// a draft was dropped, because the key of one of its authors was suspended
 	CauseDraftDropped Cause = "draft-dropped"
 	// nobody released an alert in time, so our group sent the automatic one

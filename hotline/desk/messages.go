@@ -61,6 +61,9 @@ type Request struct {
 type StatusRequest struct {
 	// Attention asks for Reply.Attention too. An older node refuses it with CodeMalformed.
 	Attention bool `cbor:"50,keyasint,omitempty"`
+	// Steps adds the next steps of cases to it, which an older desk would misname. An older node
+	// refuses it too.
+	Steps bool `cbor:"51,keyasint,omitempty"`
 }
 
 // DocumentsRequest requests the documents that the client lacks: in order, every convention version
@@ -150,6 +153,8 @@ type InboxRequest struct {
 	// Case limits the list to the statements of one case. An older node refuses the field with
 	// CodeMalformed.
 	Case *hotline.CaseID `cbor:"37,keyasint,omitempty"`
+	// Answers asks for the fields that tell how far requests are answered. An older node refuses it.
+	Answers bool `cbor:"38,keyasint,omitempty"`
 }
 
 // ShowRequest requests one statement. ID is a prefix of its id, 8 to 64 lower-case hexadecimal

@@ -202,6 +202,10 @@ type InboxItem struct {
 	Verdict    hotline.Verdict `cbor:"15,keyasint,omitempty" json:"verdict,omitempty"`
 	// Seats are the seats named in the statement's header; absent means the party as a whole.
 	Seats hotline.Seats `cbor:"16,keyasint,omitempty" json:"seats,omitempty"`
+	// These are sent only for InboxRequest.Answers.
+	Issued      hotline.Time         `cbor:"17,keyasint,omitempty" json:"-"`
+	Disposition hotline.Disposition  `cbor:"18,keyasint,omitempty" json:"-"`
+	Confirms    hotline.Confirmation `cbor:"19,keyasint,omitempty" json:"-"`
 	// Retracted is never sent. The desk sets it from the retractions in the log.
 	Retracted *Retraction `cbor:"-" json:"retracted,omitempty"`
 	// Title is never sent either. The desk sets it from the opened body.

@@ -3,6 +3,7 @@ package node_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"example.org/hotline/crypto/keys"
@@ -34,7 +35,7 @@ func (p *party) statement(t *testing.T, id hotline.ID) (*hotline.Statement, *des
 }
 
 // Promise: a statement whose body we cannot decrypt still gets a receipt, and a signed statement
-// tells the sender that it is unreadable.
+// tells the sender that it is unreadable. Our own status says so too.
 func TestUnreadableBodyIsToldToTheSender(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
@@ -67,6 +68,12 @@ func TestUnreadableBodyIsToldToTheSender(t *testing.T) {
 		}
 		if err := told.Verify(w.parties["XA"].Keys); err != nil {
 			t.Errorf("unreadable does not verify: %v", err)
+		}
+		re, err := w.parties["XA"].ask(t, 0, &desk.Request{Status: &desk.StatusRequest{Attention: true}})
+		if err != nil || !slices.ContainsFunc(re.Attention.Items, func(it desk.Item) bool {
+			return it.Duty.Subject == st.ID && it.Reason == hotline.CodeUnreadable
+		}) {
+			t.Errorf("our status does not say that we cannot read it: %v", err)
 		}
 		s.deliverValid(t)
 	})

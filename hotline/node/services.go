@@ -68,7 +68,7 @@ func (n *Node) openServices() (err error) {
 		Barrier: n.group.Barrier, CanWake: func() bool { return n.local.pager.WakesAny(n.roster.Get().Officers) }}
 	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
-		HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})
+		Keys:     n.keys, HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
 	n.local.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,

@@ -128,7 +128,7 @@ func (p *cachedStatus) splitTasksByUrgency(now hotline.Time) (soon, later []view
 		switch {
 		case t.Form == hotline.KindPosition && t.Deadline <= now:
 			// The question has closed.
-		case t.Deadline-now > hotline.Time(dueSoon.Milliseconds()):
+		case t.Deadline-now > hotline.Time(dueSoon.Milliseconds()) && !t.Stop:
 			later = append(later, t)
 		default:
 			soon = append(soon, t)

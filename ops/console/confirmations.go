@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -23,15 +24,16 @@ const (
 // confirmation is a statement, draft or review that waits for this officer's signature, exactly as
 // it will be signed.
 type confirmation struct {
-	Key    string // random id, used in URLs
-	Says   string // one sentence that says what the officer is about to sign
-	in     *conventionSession
-	made   time.Time
-	hit    *hotline.Hit      // the sensor hit that the statement is about, or nil
-	after  func()            // if set, runs once when the statement is sent
-	fresh  *officer.Unsigned // a new statement; nil for a draft or review
-	draft  *view.Draft       // another officer's draft to release, or nil
-	review *officer.Review   // statements to acknowledge together, or nil
+	Key         string // random id, used in URLs
+	Says        string // one sentence that says what the officer is about to sign
+	in          *conventionSession
+	made        time.Time
+	hit         *hotline.Hit           // the sensor hit that the statement is about, or nil
+	after       func()                 // if set, runs once when the statement is sent
+	fresh       *officer.Unsigned      // a new statement; nil for a draft or review
+	draft       *view.Draft            // another officer's draft to release, or nil
+	review      *officer.Review        // statements to acknowledge together, or nil
+	corrections []*casefile.Correction // those in review
 
 	subject *decryptedStatement // the statement that fresh acknowledges, if its body can be read
 	back    string              // where a review leads once it is signed; "" for Now

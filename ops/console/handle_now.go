@@ -39,7 +39,13 @@ func prepareCaseAcknowledgement(r *request, i *conventionSession) (*response, er
 	if err != nil {
 		return nil, err
 	}
-	return r.storeConfirmationAndRedirect(&confirmation{in: i, review: review, back: i.caseURL(in)}), nil
+	s := &confirmation{in: i, review: review, back: i.caseURL(in)}
+	for _, a := range r.console.alarms() {
+		if a.Correction != nil && *a.Case == in {
+			s.corrections = append(s.corrections, a.Correction)
+		}
+	}
+	return r.storeConfirmationAndRedirect(s), nil
 }
 
 // prepareBulkAcknowledgement loads a party's waiting statements and redirects to their confirmation

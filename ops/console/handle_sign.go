@@ -31,7 +31,12 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	switch {
 	case s.review != nil:
 		v.Name, v.Title = "review", r.translate("review")
-		v.Data = &reviewPage{s.in.Profile().DescribeBulkAck(*r.formatter(), s.review), button}
+		page := &reviewPage{ReviewText: s.in.Profile().DescribeBulkAck(*r.formatter(), s.review), signButton: button}
+		for _, c := range s.corrections {
+			heading, lines := r.describeCorrection(c)
+			page.Corrections = append(page.Corrections, message{Heading: heading, Corrects: lines})
+		}
+		v.Data = page
 	case s.warning != nil:
 		v.Name, v.Title = "warn-review", r.translateFormText("warn-review")
 		v.Data = r.newWarningReview(s, button)

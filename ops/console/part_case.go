@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
@@ -101,6 +102,7 @@ type caseLine struct {
 	Title, With    string
 	WeOwe, TheyOwe []debt
 	Notes          notesSummary
+	Steps          []string // the next steps without a deadline
 
 	in *conventionSession
 }
@@ -111,6 +113,21 @@ func (i *conventionSession) openDuties() []desk.DutyView {
 		return status.Duties
 	}
 	return nil
+}
+
+// stepsIn returns the next steps of a case that its duties do not tell, as of the cached status.
+func (i *conventionSession) stepsIn(id hotline.CaseID) (steps []view.Task) {
+	a := cmp.Or(i.currentStatus().Agenda, new(view.Agenda))
+	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
+		for n := range list {
+			if t := &list[n]; t.Case != nil && *t.Case == id {
+				if _, step := casefile.Action(t.Item.Cause).Form(); step || t.Stop {
+					steps = append(steps, *t)
+				}
+			}
+		}
+	}
+	return steps
 }
 
 // listCases returns the newest cases that match a filter. addTitlesAndDuties adds their titles.
@@ -141,6 +158,9 @@ func (r *request) addTitlesAndDuties(lines []caseLine) []caseLine {
 				c.Path, c.Title, c.With = c.in.caseURL(c.ID), r.caseTitle(c.in, c.Subject),
 					r.formatter().PartyNames(c.Parties)
 				c.WeOwe, c.TheyOwe = r.owedStatements(&c.CaseSummary)
+				for _, t := range c.in.stepsIn(c.ID) {
+					c.Steps = append(c.Steps, r.formatter().TaskName(&t))
+				}
 				c.Notes = r.summarizeNotes(c.in, c.ID, c.Status)
 			}
 		})

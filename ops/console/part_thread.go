@@ -5,8 +5,10 @@ import (
 	"strconv"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -42,6 +44,11 @@ type message struct {
 	File      *downloadProgress
 
 	Acknowledgements []proofList
+
+	// The supplement of a correction says what it corrects, and holds the other parts.
+	Corrects []string
+	Parts    []*message
+	Folded   bool // it is one of those
 
 	Acknowledge bool // this officer can acknowledge it
 	Reply       bool
@@ -85,6 +92,27 @@ func (r *request) newThread(i *conventionSession, c *view.Conversation, path, ti
 		t.NewerPath = path + "?skip=" + strconv.Itoa(max(0, c.Newer-c.Size))
 	}
 	return t
+}
+
+// foldCorrections shows each correction as one message. A part that came after its supplement was
+// acknowledged stays in sight.
+func (t *thread) foldCorrections(r *request, f *casefile.File) {
+	byID := map[hotline.ID]*message{}
+	for _, m := range t.Messages {
+		byID[m.ID] = m
+	}
+	for _, c := range f.Corrections() {
+		first := byID[c.Supplement.ID]
+		if first == nil {
+			continue
+		}
+		first.Heading, first.Corrects = r.describeCorrection(c)
+		for _, x := range c.Parts()[1:] {
+			if m := byID[x.ID]; m != nil && !m.Unproven && (first.Acknowledge || !m.Acknowledge) {
+				m.Folded, first.Parts = true, append(first.Parts, m)
+			}
+		}
+	}
 }
 
 // topAlarmInThread returns the id of the most urgent alarm if the thread shows its statement, and
@@ -133,7 +161,7 @@ func (r *request) newMessage(i *conventionSession, e *view.Entry) *message {
 		m.Unread = r.translate("talk-unreadable")
 		m.Details = append(m.Details, view.Row{Name: r.translate("detail"), Value: view.OneLine(e.Record.Unreadable)})
 	}
-	if of := e.Answers; of != nil && (h.Kind == hotline.KindText || h.Kind == hotline.KindRetract) {
+	if of := e.Answers; of != nil && (h.Kind == hotline.KindText || h.Reason != "" && !m.Minor) {
 		m.Quote = r.formatter().FirstWords(of.Body)
 	}
 	// The browser leaves out the row "acknowledge", which shows a terminal command.
@@ -282,4 +310,9 @@ func (t *thread) addDrafts(r *request, i *conventionSession, drafts []view.Draft
 		m.Waits = r.translate("draft-waits", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
 		t.Messages = append(t.Messages, m)
 	}
+}
+
+// describeCorrection returns the heading of a correction, and what was wrong and still holds.
+func (r *request) describeCorrection(c *casefile.Correction) (heading string, lines []string) {
+	return r.Text("attention.correction", "party", r.formatter().PartyName(c.Supplement.From)), prose.Correction(r.Book, c)
 }

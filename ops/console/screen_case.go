@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
@@ -26,6 +27,7 @@ type casePage struct {
 	Composer   *composeBox // nil if this officer cannot write in the case
 	Report     *reportForm // replaces the compose box while the officer writes a report
 	NextSteps  []nextStep
+	Waits      []string // Awaited, in words
 	Received   *receivedWarning
 	Reports    []link // follow-up, final report and retraction
 	Further    []link
@@ -66,6 +68,10 @@ func caseView(r *request, i *conventionSession) (*response, error) {
 		With: r.formatter().PartyNames(c.Parties), Ending: r.describeCaseEnding(c.State), Steps: r.labelMilestones(c)}
 	p.Thread = r.newThread(i, &c.Conversation, p.Path, p.Title)
 	p.Thread.Several, p.Thread.ReviewPath = len(c.Parties) > 1, "/review/"+i.Name+"/"+in.Key()
+	p.Thread.foldCorrections(r, c.File)
+	for _, it := range c.Awaited {
+		p.Waits = append(p.Waits, r.formatter().Trouble(&it))
+	}
 	p.Thread.addDrafts(r, i, c.Drafts)
 	p.addActions(r, i)
 	p.Received = r.newReceivedWarning(c)
@@ -94,7 +100,8 @@ func caseView(r *request, i *conventionSession) (*response, error) {
 func (r *request) describeCaseEnding(s view.CaseState) string {
 	return map[view.CaseState]string{view.CaseClosed: r.translate("case-closed-means"),
 		view.CaseRetracted: r.translate("case-retracted-means"), view.CaseBelow: r.translate("case-below-means"),
-		view.CaseSettled: r.translate("case-settled-means")}[s]
+		view.CaseSettled:                     r.translate("case-settled-means"),
+		view.CaseState(casefile.Unconfirmed): r.translate("case-unconfirmed-means")}[s]
 }
 
 // labelMilestones labels the progress bar. The current segment is the first that is not reached.
@@ -193,6 +200,9 @@ func (p *casePage) linkToForm(r *request, a view.CaseAction) link {
 		r.translateFormText("does-" + kind)}
 	if slices.Contains(shortForms, a.Form) {
 		x.Path = p.Path + "?write=" + kind + "&about=" + a.About.String()
+	}
+	if a.Do == string(casefile.Correct) {
+		x.Path += "&change=correct"
 	}
 	switch a.Form {
 	case hotline.KindSupplement, hotline.KindFinal:

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/view"
 )
@@ -71,6 +72,8 @@ func (r *request) explainSuggestedForm(a *view.CaseAction) string {
 	switch a.Do {
 	case "confirm":
 		return r.translate("step-confirm", "party", party)
+	case string(casefile.Replace):
+		return r.Text("attention.retracted-by-us", "party", party)
 	case "duty", "position":
 		return r.translateFormText("does-" + a.Form.String())
 	}

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -60,9 +61,11 @@ func (r *request) jobsOf(i *conventionSession) []link {
 
 // formGroupOf returns the position of a kind's group: reports, questions, or the rest.
 func formGroupOf(k hotline.Kind) int {
+	if slices.Contains(shortForms, k) {
+		return 0
+	}
 	switch k {
-	case hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert, hotline.KindRatification,
-		hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal, hotline.KindRetract:
+	case hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert, hotline.KindRatification:
 		return 0
 	case hotline.KindText, hotline.KindInformation, hotline.KindAdvanceNotice, hotline.KindThirdPartyReport,
 		hotline.KindInquiry, hotline.KindReply, hotline.KindEvidence:

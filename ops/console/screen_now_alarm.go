@@ -41,7 +41,12 @@ func (r *request) newAlarmCard(i *conventionSession, t task) alarmCard {
 		c.Author = i.Profile().OfficerName(i.Party(), t.Header.Authors[0])
 	}
 	c.InCase = r.linkToCase(i, t.Header, i.currentStatus().Subjects[t.Subject])
-	if t.Header.Kind == hotline.KindRetract {
+	if x := t.Correction; x != nil {
+		c.Header = new(*t.Header) // the card quotes from all parts
+		for _, part := range x.Parts() {
+			c.Header.TLP = hotline.StrictestTLP(c.Header.TLP, part.TLP)
+		}
+	} else if t.Header.Reason != "" {
 		c.Reason = r.Word(codebook.Reasons, string(t.Header.Reason))
 	}
 	if f := view.IncidentFactsOf(t.Body); f != nil {

@@ -16,11 +16,12 @@ type task struct {
 	view.Task
 	Instrument string
 	Headline   string
-	Words      string // the first words of the subject
-	Link       string // path of the subject's case, or of the subject
-	Act, Label string // path and text of the button; "" if it is someone else's turn
-	Report     string // what the officer has to report; "" for other tasks
-	Who        string // says who must write the report instead, or is ""
+	Corrects   []string // see describeCorrection
+	Words      string   // the first words of the subject
+	Link       string   // path of the subject's case, or of the subject
+	Act, Label string   // path and text of the button; "" if it is someone else's turn
+	Report     string   // what the officer has to report; "" for other tasks
+	Who        string   // says who must write the report instead, or is ""
 
 	Trouble, Remedy string // what has gone wrong with the subject, and what to do; or ""
 	Party           string // the peer's name, if it has to be telephoned
@@ -56,6 +57,9 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 	case hotline.DutyFinal:
 		t.Report = r.translate("owe-final")
 	}
+	if of.Stop {
+		t.Report = p.TaskName(&of)
+	}
 	if of.Stalled || of.BlockedBy != "" {
 		t.Remedy = p.TaskName(&of) + "."
 	}
@@ -79,11 +83,21 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 			t.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Operator)))
 			break
 		}
+		if of.Class == 0 && of.Item.Step == desk.StepWrite { // its case has the buttons
+			t.Act, t.Label = t.Link, r.translate("open-case")
+			break
+		}
 		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.FormSubject().String()
 		if t.Label = r.translate("take-position"); of.Class == hotline.DutyAlert {
 			t.Label = r.translate("write-warning")
 		} else if of.Class != 0 {
 			t.Label = codebook.Sentence(dutyName(p, of.Class))
+		}
+	}
+	if c := of.Correction; c != nil {
+		t.Headline, t.Corrects = r.describeCorrection(c)
+		if t.Retracted = !c.Stands(); t.Act != "" {
+			t.Act, t.Label = "/review/"+i.Name+"/"+of.Case.Key(), r.translate("acknowledge")
 		}
 	}
 	return t

@@ -65,6 +65,7 @@ func (r *request) newConfirmationPage(s *confirmation, button signButton) *confi
 type reviewPage struct {
 	*view.ReviewText
 	signButton
+	Corrections []message // only Heading and Corrects
 }
 
 // ownersWait limits the search for the owners of targets, which must not hold up a release.

@@ -83,10 +83,10 @@ func (s *shift) addCasesAndConversations(r *request, i *conventionSession, statu
 	s.calls = slices.DeleteFunc(slices.Clone(view.AttentionFromStatus(status).Items),
 		func(it desk.Item) bool { return it.Cause != desk.CauseDirector })
 	// The next shift must hear of a dispute or a missed deadline, even if its case has just ended,
-	// and of any open call.
+	// and of any open call or next step.
 	ended, _ := i.listCases(officer.CaseFilter{Ended: true}, hotline.MaxOpenCases)
 	ended = slices.DeleteFunc(ended, func(c caseLine) bool {
-		return s.callIn(c.ID) == nil && (c.Marks == nil || r.now()-c.Changed > recentTalk)
+		return s.callIn(c.ID) == nil && i.stepsIn(c.ID) == nil && (c.Marks == nil || r.now()-c.Changed > recentTalk)
 	})
 	lines = append(lines, ended...)
 	s.Cases = r.addTitlesAndDuties(lines[:min(len(lines), maxShiftRows)])
@@ -213,7 +213,7 @@ func (r *request) summarizeCase(c *caseLine) string {
 		about = append(about, c.With)
 	}
 	text := c.Title + " (" + r.List(about) + ")"
-	for _, mark := range r.formatter().Marks(c.Marks) {
+	for _, mark := range append(r.formatter().Marks(c.Marks), c.Steps...) {
 		text += "\n  " + mark
 	}
 	addDebts := func(heading string, debts []debt) {

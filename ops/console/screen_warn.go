@@ -41,7 +41,7 @@ type warnPage struct {
 }
 
 // mainOrder lists the main questions in the order of warn.html.
-var mainOrder = []string{"observation", "text", "to", "target", "precedence", "status", "releaser", "answer",
+var mainOrder = []string{"observation", "title", "text", "to", "target", "precedence", "status", "releaser", "answer",
 	"always", "verdict"}
 
 // conventionsOpenToWarnings returns the names of the conventions under which the officer can begin

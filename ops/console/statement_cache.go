@@ -4,25 +4,18 @@ import (
 	"context"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 )
 
-// readCaseTitleSource returns the statement that gives a header's case its title: the first alert,
-// or else the first statement. It returns nil if the header needs no such title, or the statement
-// is unknown.
+// readCaseTitleSource returns the statement that gives a header's case its title. It returns nil if
+// the header needs no such title, or the statement is unknown.
 func (i *conventionSession) readCaseTitleSource(ctx context.Context, h *hotline.Header) *decryptedStatement {
-	isAlert := func(k hotline.Kind) bool { return k == hotline.KindAlert || k == hotline.KindAutomaticAlert }
-	if h == nil || h.Case == nil || isAlert(h.Kind) {
+	if h == nil || h.Case == nil || casefile.IsAlert(h.Kind) {
 		return nil
 	}
-	entries := i.cases.File(*h.Case).Entries
-	for _, e := range entries {
-		if isAlert(e.Kind) {
-			return i.cachedStatement(ctx, e.ID)
-		}
-	}
-	switch {
-	case len(entries) > 0:
-		return i.cachedStatement(ctx, entries[0].ID)
+	switch subject := i.cases.File(*h.Case).Subject; {
+	case !subject.IsZero():
+		return i.cachedStatement(ctx, subject)
 	case h.Re != nil:
 		// While the case index is incomplete, fall back on the statement that h refers to.
 		return i.cachedStatement(ctx, *h.Re)

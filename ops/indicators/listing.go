@@ -97,6 +97,14 @@ func (r *Report) speaksOf(x listed) bool {
 	return len(r.Traffic.Rows) > 0 && !r.isSample()
 }
 
+// corrects reports whether r is the supplement of a correction that retracts a list which had left
+// out x. That removal holds, even if the correction leaves r with nothing to list.
+func (r *Report) corrects(earlier []*Report, x listed) bool {
+	return r.Kind == hotline.KindSupplement && !r.isSample() && slices.ContainsFunc(earlier, func(old *Report) bool {
+		return old.Retracted.Equal(r.Time) && old.sharesLineWith(r) && old.speaksOf(x) && !slices.Contains(old.listings(), x)
+	})
+}
+
 // isSample reports whether rows were left out, with or without their number.
 func (r *Report) isSample() bool {
 	return r.Traffic.Omitted > 0 || slices.Contains(r.Indicators, reading.SampleNote) ||
@@ -172,7 +180,8 @@ func Listings(reports []Report) []Listing {
 			// Only the next list counts here. If it names x again, its own turn decides. A list
 			// for more readers cannot name it.
 			next := slices.IndexFunc(later, func(j int) bool {
-				return ordered[j].speaksOf(x) && (ordered[j].TLP <= l.TLP || slices.Contains(named[j], x))
+				return (ordered[j].speaksOf(x) || ordered[j].corrects(ordered[:j], x)) &&
+					(ordered[j].TLP <= l.TLP || slices.Contains(named[j], x))
 			})
 			if l.State = Added; next >= 0 {
 				l.State, l.dropped = NoLongerListed, ordered[later[next]].Time

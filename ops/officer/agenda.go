@@ -1,10 +1,12 @@
 package officer
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
@@ -21,14 +23,15 @@ const maxAgendaReads = 16
 // statement cannot be read stays on the agenda.
 func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Agenda {
 	a := &view.Agenda{More: view.DutiesFromStatus(status).More}
-	waiting, _ := view.WaitingRows(status)
-	for _, row := range waiting {
+	rows, _ := view.WaitingRows(status)
+	for _, row := range rows {
 		a.Alarms = append(a.Alarms, s.newTask(&row))
 	}
 	drafts := map[hotline.ID]desk.Item{}
 	for _, it := range view.AttentionFromStatus(status).Items {
 		t := s.newTask(&it.DutyRow)
 		t.Item = it
+		form, _ := casefile.Action(it.Cause).Form()
 		switch class := it.Duty.Class; {
 		case class == hotline.DutyAcknowledge || view.WhoOwes(class) == view.Line:
 		case it.Cause == desk.CauseDraft:
@@ -36,6 +39,9 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 		case it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero():
 			// Hits and findings have requests of their own.
 			a.Named = a.Named || s.isNamedBy(&it) && isUrgent(&it.Duty)
+		case form != 0 && s.MaySign(FormOf(form)):
+			t.Action, t.Form = view.FillForm, form
+			a.Tasks = append(a.Tasks, t)
 		case it.Cause == desk.CauseDirector && s.isNamedBy(&it):
 			a.Alarms = append(a.Alarms, t)
 		case it.Cause == desk.CauseDirector:
@@ -57,13 +63,71 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	if status.Drafts > 0 {
 		s.addDrafts(ctx, a, drafts)
 	}
-	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), func(t view.Task) bool {
-		ours := t.Signer != "" || t.Class != 0 && view.WhoOwes(t.Class) == view.Ours
-		return ours && t.Action == 0 && (t.Overdue || isUrgent(&t.DutyView))
-	})
 	slices.SortStableFunc(a.Alarms, func(x, y view.Task) int { return view.CompareUrgency(&x, &y) })
+	waiting := waitingByCase(status)
+	for _, in := range casesOfCorrections(a.Alarms, waiting, last) {
+		s.conn.expectCase(ctx, in)
+	}
 	s.fetchTaskStatements(ctx, a, last)
+	s.foldCorrections(ctx, a, waiting, last)
+	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
+		for i := range list {
+			history.DescribeTask(&list[i])
+		}
+	}
+	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), func(t view.Task) bool {
+		ours := t.Signer != "" || t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
+		return ours && t.Action == 0 && (t.Overdue || t.Stop || isUrgent(&t.DutyView))
+	})
 	return a
+}
+
+// waitingByCase returns the duties to acknowledge.
+func waitingByCase(status *desk.StatusView) map[hotline.CaseID][]desk.DutyView {
+	return dutiesByCase(slices.DeleteFunc(slices.Clone(status.Duties),
+		func(d desk.DutyView) bool { return d.Class != hotline.DutyAcknowledge }))
+}
+
+// casesOfCorrections guesses which cases foldCorrections will read, to save a first agenda a round
+// trip. A later one has most statements already.
+func casesOfCorrections(alarms []view.Task, waiting map[hotline.CaseID][]desk.DutyView,
+	last *view.Agenda) (list []hotline.CaseID) {
+	for _, t := range alarms {
+		if n := len(waiting[*cmp.Or(t.Case, new(hotline.CaseID))]); last == nil && n > 1 && n <= maxAgendaReads &&
+			len(list) < maxAgendaCases && !slices.Contains(list, *t.Case) {
+			list = append(list, *t.Case)
+		}
+	}
+	return list
+}
+
+// foldCorrections makes one alarm of each correction. The parts of one whose case it cannot read
+// now stay single.
+func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting map[hotline.CaseID][]desk.DutyView,
+	last *view.Agenda) {
+	a.Files = history.Files{}
+	reads := 0
+	for _, t := range a.Alarms {
+		if !history.MayCorrect(&t) || a.Files[*t.Case] != nil || t.Count > uint64(len(waiting[*t.Case])) ||
+			t.Count > maxAgendaReads { // a flood
+			continue
+		}
+		f := cmp.Or(last, a).Files[*t.Case]
+		if f == nil || slices.ContainsFunc(waiting[f.ID], func(d desk.DutyView) bool { return f.Find(d.Subject) == nil }) {
+			if reads++; reads > maxAgendaCases {
+				continue
+			}
+			c, err := s.history(ctx, *t.Case)
+			if err != nil {
+				return
+			}
+			f = c.File
+		}
+		a.Files[f.ID] = f
+		for _, c := range f.Corrections() {
+			a.Alarms = history.FoldCorrection(a.Alarms, c, waiting[f.ID])
+		}
+	}
 }
 
 // isNamedBy reports whether the group turns to this officer about an item. Only the group knows
@@ -175,7 +239,7 @@ func (s *Profile) lostAuthor(h *hotline.Header, it *desk.Item) string {
 	return last
 }
 
-// maxAgendaCases limits the cases that one call of Agenda fetches to judge their drafts.
+// maxAgendaCases limits the cases that one call of Agenda fetches for drafts, and for corrections.
 const maxAgendaCases = 2
 
 // isOutdated reports whether a drafted follow-up can no longer be released. cases holds those that
@@ -218,8 +282,10 @@ func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *view.A
 	known := map[hotline.ID]view.Task{}
 	if cached != nil {
 		for _, t := range slices.Concat(cached.Alarms, cached.Tasks, cached.Waits) {
-			if t.Header != nil {
-				known[t.Subject] = t
+			for _, part := range append(slices.Clip(t.Parts), t) {
+				if part.Header != nil {
+					known[part.Subject] = part
+				}
 			}
 		}
 	}

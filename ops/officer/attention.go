@@ -11,7 +11,10 @@ import (
 // statusWithAttention returns the status with the list of what needs a person. An older node keeps
 // no such list, so it is made from the duties.
 func (s *Connection) statusWithAttention(ctx context.Context) (*desk.StatusView, error) {
-	r, err := s.client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{Attention: true}})
+	r, err := s.client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{Attention: true, Steps: true}})
+	if hotline.CodeOf(err) == hotline.CodeMalformed {
+		r, err = s.client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{Attention: true}})
+	}
 	if err == nil && r.Status != nil && r.Attention != nil {
 		r.Status.Attention = r.Attention
 		return r.Status, nil

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/policy"
@@ -25,16 +26,16 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 		return nil, err
 	}
 	file := index.File(id)
-	if len(file.Entries) == 0 {
-		return nil, Say(hotline.CodeNotFound, "", "unknown-case", "case", id)
-	}
-	s.OwnSeatFirst(status.Duties)
-	c := &view.Case{CaseSummary: file.summarize(s.Party(), dutiesByCase(status.Duties)[id]), TLP: hotline.TLPAmber,
-		MoreDuties: status.MoreDuties}
 	past, err := s.history(ctx, id)
 	if err != nil {
 		return nil, err
 	}
+	if len(past.Entries) == 0 {
+		return nil, Say(hotline.CodeNotFound, "", "unknown-case", "case", id)
+	}
+	s.OwnSeatFirst(status.Duties)
+	c := &view.Case{CaseSummary: summarize(past.File, s.viewpoint(), dutiesByCase(status.Duties)[id]),
+		TLP: hotline.TLPAmber, MoreDuties: status.MoreDuties}
 	c.Addresses, c.AddressesCut = past.Addresses(), past.Partial
 	if c.Conversation, err = s.readConversation(ctx, &file, past, skip); err != nil {
 		return nil, err
@@ -94,12 +95,12 @@ func summarizeCaseEntries(c *view.Case, caseEntries []*view.Entry) {
 		if e.Retracted {
 			continue
 		}
-		if e.Ours && history.IsAlert(e.Header.Kind) {
+		if e.Ours && casefile.IsAlert(e.Header.Kind) {
 			c.Alerts = append(c.Alerts, e)
 		}
 		switch {
 		case !FormOf(hotline.KindRetract).canReferTo(&e.Record.Item, e.Ours):
-		case history.IsAlert(e.Header.Kind):
+		case casefile.IsAlert(e.Header.Kind):
 			c.Retractable = append(c.Retractable, e)
 		default:
 			others = append(others, e)
@@ -169,7 +170,7 @@ func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
 		// A correction moves neither the time of the warning nor that of its acknowledgement.
 		var warned, acknowledged *view.Entry
 		for _, e := range all {
-			if alert != nil && history.IsAlert(e.Header.Kind) {
+			if alert != nil && casefile.IsAlert(e.Header.Kind) {
 				warned = cmp.Or(warned, e)
 				if x := acknowledgement(e); x != nil && (acknowledged == nil || x.Time() < acknowledged.Time()) &&
 					(e == alert || slices.Equal(e.Header.To, alert.Header.To)) {
@@ -189,7 +190,9 @@ func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
 			return h.Re != nil && *h.Re == request.ID && h.Disposition != 0 && h.Disposition.Concludes()
 		}))
 		if len(request.Header.Requests) > 0 {
-			add("confirmed", first(func(h *hotline.Header) bool { return h.Confirms == hotline.TrafficEnded }))
+			add("confirmed", first(func(h *hotline.Header) bool {
+				return h.Confirms == hotline.TrafficEnded && c.Continues == nil
+			}))
 		}
 	}
 	if warns {
@@ -200,18 +203,18 @@ func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
 		add("final", final)
 		add("closed", nil)
 	}
-	return endMilestonesIfClosed(c, list, ofKind(hotline.KindRetract))
+	return endMilestonesIfClosed(c, list)
 }
 
 // endMilestonesIfClosed removes the milestones that a closed or retracted case will never reach,
 // and adds its end.
-func endMilestonesIfClosed(c *view.Case, list []view.Milestone, retraction *view.Entry) []view.Milestone {
+func endMilestonesIfClosed(c *view.Case, list []view.Milestone) []view.Milestone {
 	if c.State != view.CaseClosed && c.State != view.CaseRetracted || list == nil {
 		return list
 	}
 	end := view.Milestone{Name: string(c.State), Reached: c.Changed}
-	if c.State == view.CaseRetracted && retraction != nil {
-		end.Reached = retraction.Time()
+	if all := c.File.Retractions(); c.State == view.CaseRetracted {
+		end.Reached = all[len(all)-1].Time
 	}
 	for _, e := range c.Entries {
 		if c.State == view.CaseClosed && e.Header.Kind == hotline.KindFinal && len(e.ReadBy) > 0 {
@@ -274,6 +277,15 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history
 		c.Next = append(c.Next, view.CaseAction{Do: "release", About: d.Statement.ID,
 			Allowed: d.Next() == s.Self.Key.ID()})
 	}
+	for _, x := range past.File.Steps(s.viewpoint()) {
+		switch { // the steps about inquiries follow, with their linked cases
+		case x.Form == 0:
+			c.Awaited = append(c.Awaited, desk.Item{Cause: desk.Cause(x.Do),
+				DutyRow: desk.DutyRow{Duty: desk.DutyView{Class: x.Duty, Peer: x.Party}}})
+		case x.Do == casefile.Replace || x.Do == casefile.Correct:
+			s.suggestNextStatement(c, view.CaseAction{Do: string(x.Do), Form: x.Form, About: x.About.ID, Party: x.Party})
+		}
+	}
 	looked := 0
 	for _, e := range slices.Backward(all) {
 		if len(e.Header.Requests) == 0 || e.Retracted || looked == maxRequestSteps {
@@ -319,7 +331,7 @@ func (s *Reader) suggestNextStatement(c *view.Case, action view.CaseAction) {
 	}
 	for n := range c.Next {
 		if x := &c.Next[n]; x.Form == action.Form && x.About == action.About {
-			if x.Duty == nil {
+			if x.Duty == nil && x.Do != string(casefile.Correct) {
 				x.Duty = action.Duty
 			}
 			return
@@ -368,7 +380,7 @@ func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
 	// Most objections are to the warning, however much was said since.
 	disputable := func(e *view.Entry) bool { return FormOf(hotline.KindDispute).canReferTo(&e.Record.Item, e.Ours) }
 	add(hotline.KindDispute, cmp.Or(
-		newest(func(e *view.Entry) bool { return disputable(e) && history.IsAlert(e.Header.Kind) }),
+		newest(func(e *view.Entry) bool { return disputable(e) && casefile.IsAlert(e.Header.Kind) }),
 		newest(func(e *view.Entry) bool { return disputable(e) && e.Header.Kind != hotline.KindText }),
 		newest(disputable)))
 	add(hotline.KindQuestion, shared)

@@ -8,9 +8,9 @@ import (
 	"sync"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/view"
 )
 
 // Cases lists the cases in our log with their statements, and the texts exchanged outside any case,
@@ -30,35 +30,32 @@ type CaseFile struct {
 	ID       hotline.CaseID
 	Entries  []CaseEntry // the case's statements, oldest first
 	Complete bool        // no older statement is missing
+	Subject  hotline.ID  // the statement that names the case; set by [Cases.File]
 
-	retractions history.Retractions
-	reports     []report        // alerts, supplements and final reports
-	parties     []hotline.Party // authors and addressees, sorted
-	state       view.CaseState  // cached result of deriveStateFromStatements; "" after a change
+	parties []hotline.Party // authors and addressees, sorted; copies share it
+	ended   bool            // see isOpen
 }
 
 // Retracted reports whether a statement of the case was retracted by its author.
 func (f *CaseFile) Retracted(author hotline.Party, id hotline.ID) bool {
-	return f.retractions.Of(&desk.InboxItem{ID: id, From: author, Case: &f.ID}) != nil
-}
-
-// allAlertsRetracted reports whether the case as a whole was taken back.
-func (f *CaseFile) allAlertsRetracted() bool {
-	return len(f.retractions) > 0 && f.retractions.TakenBack(f.headers())
-}
-
-// headers returns what the index knows of each statement, in the form that package history reads.
-func (f *CaseFile) headers() []desk.InboxItem {
-	list := make([]desk.InboxItem, len(f.Entries))
-	for i := range f.Entries {
-		e := &f.Entries[i]
-		list[i] = desk.InboxItem{ID: e.ID, Time: e.Time, Kind: e.Kind, From: e.from, Case: &f.ID, Status: e.Status,
-			Precedence: e.Precedence}
-		if !e.re.IsZero() {
-			list[i].Re = &e.re
+	var about CaseFile
+	for _, e := range f.Entries {
+		if e.re == id {
+			about.Entries = append(about.Entries, e)
 		}
 	}
-	return list
+	return about.read().Retraction(author, id) != nil
+}
+
+// read returns the state of the case, as far as it follows without bodies.
+func (f *CaseFile) read() *casefile.File {
+	list := make([]casefile.Statement, len(f.Entries))
+	for i, e := range f.Entries {
+		list[i] = casefile.Statement{ID: e.ID, Re: e.re, Kind: e.Kind, From: e.from, To: *cmp.Or(e.to, new([]hotline.Party)),
+			Time: e.Time, Status: e.Status, Precedence: e.Precedence, Verdict: e.verdict, Issued: e.issued,
+			Disposition: e.disposition, Confirms: e.confirms}
+	}
+	return casefile.New(f.ID, list)
 }
 
 // CaseEntry locates one statement of a case in the log.
@@ -70,25 +67,28 @@ type CaseEntry struct {
 	Precedence hotline.Precedence
 	Status     hotline.Status
 
-	from    hotline.Party
-	re      hotline.ID
-	verdict hotline.Verdict
+	from        hotline.Party
+	re          hotline.ID
+	to          *[]hotline.Party // a pointer, so that entries stay comparable
+	verdict     hotline.Verdict
+	issued      hotline.Time
+	disposition hotline.Disposition
+	confirms    hotline.Confirmation
 }
 
 // insertEntry adds a statement to a list in the order of the log, and reports whether it was new.
 func insertEntry(list *[]CaseEntry, it *desk.InboxItem) (isNew bool) {
 	n, found := slices.BinarySearchFunc(*list, it.Index,
 		func(e CaseEntry, index uint64) int { return cmp.Compare(e.Index, index) })
-	if found {
-		return false
+	if !found {
+		*list = slices.Insert(*list, n, CaseEntry{Index: it.Index, Time: it.Time, ID: it.ID, Kind: it.Kind,
+			Precedence: it.Precedence, Status: it.Status, from: it.From, re: *cmp.Or(it.Re, new(hotline.ID)),
+			to: new(it.To), verdict: it.Verdict})
 	}
-	e := CaseEntry{Index: it.Index, Time: it.Time, ID: it.ID, Kind: it.Kind, Precedence: it.Precedence,
-		Status: it.Status, from: it.From, verdict: it.Verdict}
-	if it.Re != nil {
-		e.re = *it.Re
+	if e := &(*list)[n]; it.Issued != 0 { // not every list has these
+		e.issued, e.disposition, e.confirms = it.Issued, it.Disposition, it.Confirms
 	}
-	*list = slices.Insert(*list, n, e)
-	return true
+	return !found
 }
 
 // maxCaseEntries limits the index in memory. In a longer log the oldest cases are left out.
@@ -163,7 +163,7 @@ func (c *Cases) indexStatementsBackwards(ctx context.Context, conn *Connection, 
 	downTo uint64) (logRange, error) {
 	read := logRange{from: before, until: before}
 	for {
-		r := &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Before: read.from, NoLineTests: true}
+		r := &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Before: read.from, NoLineTests: true, Answers: true}
 		if read.from == 0 && downTo > 0 {
 			r.Limit = newStatementsPage
 		}
@@ -226,21 +226,9 @@ func (c *Cases) indexStatements(items []desk.InboxItem) {
 		}
 		if insertEntry(&f.Entries, it) {
 			c.size++
-			f.applyStatement(it)
 		}
-	}
-}
-
-// applyStatement updates the case's parties, reports and retractions for a new statement. Copies of
-// a CaseFile share these slices, so they are only appended to or replaced.
-func (f *CaseFile) applyStatement(it *desk.InboxItem) {
-	f.state, f.Complete = "", f.Complete || history.NothingPrecedes(it)
-	f.parties = uniqueSortedParties(slices.Concat(f.parties, it.To, []hotline.Party{it.From}))
-	switch {
-	case it.Kind == hotline.KindRetract:
-		f.retractions = f.retractions.With(it)
-	case history.IsAlert(it.Kind), it.Kind == hotline.KindSupplement, it.Kind == hotline.KindFinal:
-		f.reports = append(f.reports, report{it.Index, it.ID, it.Kind, it.From, it.To})
+		f.ended, f.Subject, f.Complete = false, hotline.ID{}, f.Complete || history.NothingPrecedes(it)
+		f.parties = uniqueSortedParties(slices.Concat(f.parties, it.To, []hotline.Party{it.From}))
 	}
 }
 
@@ -251,6 +239,9 @@ func (c *Cases) File(id hotline.CaseID) CaseFile {
 	f := c.files[id]
 	if f == nil {
 		return CaseFile{ID: id}
+	}
+	if f.Subject.IsZero() {
+		f.Subject = f.read().Subject().ID
 	}
 	copied := *f
 	copied.Entries, copied.Complete = slices.Clone(f.Entries), f.Complete || c.from == 0

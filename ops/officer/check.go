@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/check"
@@ -211,7 +212,7 @@ func (s *Composer) Check(ctx context.Context, m *Message) (*Check, error) {
 // compare adds what the check finds in one statement.
 func (c *Check) compare(known *check.Known, h *hotline.Header, body hotline.Body) {
 	known.Statement(&c.found, h, body)
-	if history.IsReport(h.Kind) || h.Kind == hotline.KindInquiry {
+	if casefile.IsReport(h.Kind) || h.Kind == hotline.KindInquiry {
 		again := takenBack(known.Trail()...).ListedIn(&hotline.Statement{Header: *h}, body)
 		c.relisted = slices.Compact(slices.Sorted(slices.Values(append(c.relisted, again...))))
 	}
@@ -278,7 +279,8 @@ func (s *Composer) caseOf(ctx context.Context, m *Message) (*history.Case, error
 		if c, err = s.reader.history(ctx, *m.Case); isSingleStatementError(err) {
 			// A warning without the earlier rows is better than none. The check says what it
 			// lacked.
-			c = &history.Case{ID: *m.Case, Self: s.Party(), Partial: true}
+			c = history.New(*m.Case, s.Party(), nil)
+			c.Partial = true
 		} else if err != nil {
 			return nil, err
 		}

@@ -133,6 +133,9 @@ func (s *Composer) fill(ctx context.Context, f *Form, subjectID string, a Answer
 	if err := s.inheritStrictestTLP(ctx, m); err != nil {
 		return nil, err
 	}
+	if a.Text("request") != "" {
+		m.followCase()
+	}
 	labels := m.allowedTLPLabels()
 	if err := errors.Join(f.fillHeader(m, a), a.checkTimes(s.Time())); err != nil {
 		return nil, err

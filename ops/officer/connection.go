@@ -186,6 +186,10 @@ func (s *Connection) Inbox(ctx context.Context, limit, before uint64) (*desk.Inb
 
 func (s *Connection) fetchInboxPage(ctx context.Context, r *desk.InboxRequest) (*desk.InboxView, error) {
 	v, err := sendRequest(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
+	if err != nil && r.Answers && Explain(err).Code == string(hotline.CodeVersion) {
+		r.Answers = false
+		return s.fetchInboxPage(ctx, r)
+	}
 	if err != nil && (r.NoLineTests || r.InCases || r.Case != nil) && Explain(err).Code == string(hotline.CodeVersion) {
 		// An older node rejects the filters for line tests and cases. Ask without them; the caller
 		// must then filter the items itself.

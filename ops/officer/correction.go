@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/internal/prose"
-	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/view"
 )
@@ -27,10 +27,9 @@ type correction struct {
 	wrong plan.Values
 }
 
-// restatementText begins and marks a restatement, so it is the same on every desk.
-func restatementText() string { return prose.English("write.restatement") }
-
-func isRestatement(b hotline.Body) bool { return strings.HasPrefix(view.TextOf(b), restatementText()) }
+func isRestatement(b hotline.Body) bool {
+	return strings.HasPrefix(view.TextOf(b), prose.Restatement())
+}
 
 // maxRestatements is how many milliseconds before its supplement a restatement may be dated.
 const maxRestatements = maxDecidingPerParty
@@ -161,7 +160,7 @@ func (s *Composer) searchLinkedCases(ctx context.Context, m *Message) error {
 // restates reports whether the supplement itself says all that r would, to the same readers.
 func (m *Message) restates(r *plan.Restatement) bool {
 	facts := cmp.Or(view.IncidentFactsOf(m.Body), new(hotline.Facts))
-	return !history.IsAlert(r.Like.Kind) && !r.HasWords() && r.TLP == m.TLP &&
+	return !casefile.IsAlert(r.Like.Kind) && !r.HasWords() && r.TLP == m.TLP &&
 		hasAll(view.TrafficOf(m.Body).Rows, r.Traffic.Rows) &&
 		hasAll(facts.Indicators, r.Facts.Indicators) && hasAll(facts.Networks, r.Facts.Networks)
 }
@@ -174,7 +173,7 @@ func hasAll[T comparable](list, wanted []T) bool {
 // room for all their words, a supplement with the whole text follows.
 func (s *Composer) restatements(m *Message, r *plan.Restatement) ([]*Message, error) {
 	old := r.Like.Statement
-	text, language := r.Text(restatementText(), m.correction.wrong)
+	text, language := r.Text(prose.Restatement(), m.correction.wrong)
 	// It is as urgent as what it replaces, since an alert's precedence sets the terms.
 	x := &Message{Kind: hotline.KindSupplement, Re: m.Re, To: s.FilterAddressable(r.Like.To), TLP: r.TLP,
 		Precedence: old.Header.Precedence, Seats: old.Header.Seats,
@@ -184,7 +183,7 @@ func (s *Composer) restatements(m *Message, r *plan.Restatement) ([]*Message, er
 		x.Kind, x.Body = hotline.KindProgress, &hotline.Progress{State: p.State, Language: language, Text: text,
 			Measures: m.correction.wrong.Mark(p.Measures, hotline.MaxText)}
 	}
-	if history.IsAlert(r.Like.Kind) {
+	if casefile.IsAlert(r.Like.Kind) {
 		short := plan.FirstWords(text, hotline.MaxAlertWords)
 		if whole := *x; short != text {
 			list = append(list, &whole)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
@@ -55,7 +56,7 @@ func (s *Reader) CountQuestion(ctx context.Context,
 	about := []hotline.ID{st.ID}
 	// A position may arrive before its question, because the two come from different parties.
 	since := min(st.Header.Issued, v.Item.Time) - submitWindow
-	kinds := []hotline.Kind{hotline.KindPosition, hotline.KindRetract}
+	kinds := casefile.KindsFor(hotline.KindPosition)
 	if s.Convention().Suite >= hotline.Suite3 { // older nodes don't know these kinds
 		kinds = append(kinds, hotline.KindQuietPosition, hotline.KindTally)
 	}
@@ -107,7 +108,9 @@ func (s *Reader) NoVotingRightCaution(ctx context.Context, b *codebook.Book, h *
 
 // TakesSides reports whether a kind of statement can change the count of a question. Positions and
 // retractions do.
-func TakesSides(k hotline.Kind) bool { return k.IsPosition() || k == hotline.KindRetract }
+func TakesSides(k hotline.Kind) bool {
+	return slices.Contains(casefile.KindsFor(hotline.KindPosition, hotline.KindQuietPosition), k)
+}
 
 // CountPositions counts the positions on a question. relatedIDs holds the ids of the related
 // statements that hotline.CountPositions needs.

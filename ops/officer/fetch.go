@@ -7,6 +7,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
@@ -65,9 +66,10 @@ func (s *Connection) listCase(ctx context.Context, id hotline.CaseID) (list []de
 // entriesToOpen chooses the statements of a case whose bodies are fetched. The newest come first in
 // entries.
 func entriesToOpen(entries []*history.Entry, id hotline.CaseID, self hotline.Party) (chosen []*history.Entry) {
+	first := casefile.KindsFor(history.DecidingKinds...)
 	deciding, ofOthers, rest := map[hotline.Party]int{}, 0, 0
 	for _, e := range entries {
-		switch decides := history.Decides(e.Kind) || e.Kind == hotline.KindRetract; {
+		switch decides := slices.Contains(first, e.Kind); {
 		case e.ID == id.ID:
 		case decides && deciding[e.From] < maxDecidingPerParty && (e.From == self || ofOthers < maxDecidingOfOthers):
 			if deciding[e.From]++; e.From != self {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/history"
@@ -18,7 +19,7 @@ import (
 // addressees were told, and a value leaves that list only if the officer names it.
 
 // isFollowUp reports whether a kind is one of the reports that follow an alert.
-func isFollowUp(k hotline.Kind) bool { return history.IsReport(k) && !history.IsAlert(k) }
+func isFollowUp(k hotline.Kind) bool { return casefile.IsReport(k) && !casefile.IsAlert(k) }
 
 // followUpFields returns the form fields that take values out of a report.
 func followUpFields(k hotline.Kind) (list []Field) {

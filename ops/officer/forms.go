@@ -229,6 +229,8 @@ func (f *Form) describeDefaultPrecedence() string {
 		return "that of the detection"
 	case f.Kind == hotline.KindAlert:
 		return "that of the assessment"
+	case f.Kind == hotline.KindInquiry:
+		return "PRIORITY, or for requests in a case that of the case if higher"
 	case f.To == Chosen:
 		return hotline.Priority.String()
 	case usual == hotline.Flash:

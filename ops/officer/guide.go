@@ -71,6 +71,7 @@ func (s *Composer) Guide(ctx context.Context, f *Form, subjectID string, answers
 	if err := s.inheritStrictestTLP(ctx, g.Message); err != nil {
 		return nil, err
 	}
+	g.Message.followCase()
 	if g.passBack, err = s.reader.passBackDefaults(ctx, g, answers); err != nil && !isSingleStatementError(err) {
 		return nil, err
 	}

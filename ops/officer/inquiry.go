@@ -159,3 +159,10 @@ func (s *Signer) dismissHitsAskedAbout(ctx context.Context, releasedInquiry *vie
 		}
 	}
 }
+
+// followCase makes an inquiry in a case as urgent as what the case is about.
+func (m *Message) followCase() {
+	if x := m.known.Case.File.Subject(); x != nil && m.Kind == hotline.KindInquiry {
+		m.Precedence = min(m.Precedence, x.Precedence)
+	}
+}

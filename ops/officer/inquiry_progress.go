@@ -1,13 +1,13 @@
 package officer
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
@@ -48,165 +48,79 @@ func (s *Reader) readInquiry(ctx context.Context, id hotline.ID) (*inquiry, erro
 	return &inquiry{st, c}, err
 }
 
-func (q *inquiry) progress() []history.Progress { return q.in.Progress(q.Statement) }
+func (q *inquiry) progress() []view.ReplyState { return q.in.Progress(q.Statement) }
 
-func (q *inquiry) isRetracted() bool {
-	e := q.in.Find(q.ID)
-	return e != nil && q.in.Retracted(e)
-}
-
-func (s *Reader) requestsOf(ctx context.Context, q *inquiry) (r *view.Requests, err error) {
-	r = &view.Requests{Inquiry: q.ID}
-	for _, x := range q.progress() {
-		r.Parties = append(r.Parties, x.ReplyState)
+func (s *Reader) requestsOf(ctx context.Context, q *inquiry) (*view.Requests, error) {
+	r := &view.Requests{Inquiry: q.ID, Parties: q.progress()}
+	step, reply, err := s.nextStep(ctx, q)
+	if step == nil {
+		return r, err
 	}
-	e := q.in.Find(q.ID)
-	switch {
-	case e == nil || q.isRetracted() && e.From == s.Party():
-	case e.From == s.Party():
-		r.Next, err = s.nextStepAsAsker(ctx, q)
-	default:
-		r.Next, err = s.nextStepAsAddressee(ctx, q, e)
+	r.Next = &view.Step{Do: string(step.Do), Party: step.Party, Form: step.Form, About: step.About.ID,
+		Command: history.Command(step)}
+	if step.Do == casefile.ConfirmEnd {
+		r.Next.Do, r.Next.Told = string(casefile.Confirm), true
 	}
-	return r, err
-}
-
-// nextStepAsAsker returns the next step for our own inquiry: pass a result back, confirm, or wait.
-func (s *Reader) nextStepAsAsker(ctx context.Context, q *inquiry) (*view.Step, error) {
-	if origin := q.in.Origin(); origin != nil && q.in.ID.ID == q.ID {
-		first, err := s.readInquiry(ctx, *origin)
-		if err != nil && !isSingleStatementError(err) {
-			return nil, err
-		}
-		if err == nil && (len(first.Header.Requests) > 0 || first.isRetracted()) && first.Header.From != s.Party() {
-			return nextStepAfterForwarding(first, q), nil
+	if reply != nil {
+		r.Next.Command = replyShellCommand(step.About.ID, reply)
+		// A trail that still leads on does so to a state that we cannot ask.
+		if step.Do == casefile.PassBack || reply.AnyRequestHasResult(hotline.ResultLeadsOn) {
+			r.Next.Command += " --disposition final"
 		}
 	}
-	list := q.progress()
-	for _, x := range list {
-		if x.Final && x.Traffic != hotline.TrafficEnded {
-			step := confirmStep("confirm", q, x.Party, "ended|continues")
-			step.Told = x.Traffic == hotline.TrafficContinues
-			return step, nil
+	return r, nil
+}
+
+// nextStep returns our next step about an inquiry, or nil. If that is a reply, it also returns the
+// outcomes to propose.
+func (s *Reader) nextStep(ctx context.Context, q *inquiry) (*casefile.Step, *view.ReplyState, error) {
+	e, v := q.in.Find(q.ID), s.viewpoint()
+	received, forwarded := q, q
+	var err error
+	switch origin := q.in.Origin(); {
+	case e == nil:
+		return nil, nil, nil
+	case e.From != s.Party():
+		var further []desk.InboxItem
+		if further, err = s.findOnwardInquiries(ctx, &e.InboxItem); err == nil && len(further) > 0 {
+			forwarded, err = s.readInquiry(ctx, further[0].ID)
+		}
+	case origin != nil && q.in.ID.ID == q.ID:
+		if received, err = s.readInquiry(ctx, *origin); isSingleStatementError(err) {
+			received, err = q, nil
 		}
 	}
-	return stepIfReplyOutstanding(q.ID, list), nil
-}
-
-func confirmStep(do string, q *inquiry, p hotline.Party, traffic string) *view.Step {
-	to := ""
-	if len(q.Header.To) > 1 {
-		to = " --to " + string(p)
+	if err != nil {
+		return nil, nil, err
 	}
-	return &view.Step{Do: do, Party: p, Form: hotline.KindInformation, About: q.ID,
-		Command: "hotline confirm " + q.ID.Short() + to + " --traffic " + traffic}
-}
-
-// stepIfReplyOutstanding returns the next step "wait" for the first party that has not sent a final
-// reply, or nil if all have.
-func stepIfReplyOutstanding(inquiry hotline.ID, list []history.Progress) *view.Step {
-	i := slices.IndexFunc(list, func(x history.Progress) bool { return !x.Final })
-	if i < 0 {
-		return nil
+	v.Linked = []*casefile.File{received.in.File, forwarded.in.File}
+	step := q.in.File.Next(v, q.ID)
+	if step == nil || step.Form != hotline.KindReply {
+		return step, nil, nil
 	}
-	return &view.Step{Do: "wait", Party: list[i].Party, About: inquiry, Command: "hotline show " + inquiry.Short()}
-}
-
-// nextStepAsAddressee returns the next step for a received inquiry: reply, ask further, wait, or
-// pass the further party's result back.
-func (s *Reader) nextStepAsAddressee(ctx context.Context, q *inquiry, e *history.Entry) (*view.Step, error) {
-	id, ours := q.ID, &q.progress()[0]
-	leadsOn := ours.LeadsTo != "" && ours.LeadsTo != e.From && s.Convention().Member(ours.LeadsTo) != nil
-	further, err := s.findOnwardInquiries(ctx, &e.InboxItem)
-	switch {
-	case err != nil:
-		return nil, err
-	case len(further) > 0:
-		next, err := s.readInquiry(ctx, further[0].ID)
-		if err != nil {
-			return nil, err
-		}
-		return nextStepAfterForwarding(q, next), nil
-	case q.isRetracted():
-		return nil, nil
-	case leadsOn && e.Label() < hotline.TLPAmber && !q.in.WroteSince(e.From, ours.Replied):
-		return textStep("ask-permission", q, e.From), nil
-	case leadsOn && e.Label() >= hotline.TLPAmber:
-		return &view.Step{Do: "onward", Party: ours.LeadsTo, Form: hotline.KindInquiry, About: *ours.Reply,
-			Command: "hotline inquire --onward " + id.Short()}, nil
-	case ours.Final:
-		return stepIfTrafficContinues(q, ours), nil
+	reply := received.progress()[0]
+	if step.Do == casefile.PassBack {
+		reply = history.PassBack(&reply, forwarded.progress())
 	}
-	command := replyShellCommand(id, &ours.ReplyState)
-	if ours.AnyRequestHasResult(hotline.ResultLeadsOn) {
-		// The trail leads to a state that we cannot ask, so our reply is the last one.
-		command += " --disposition final"
-	}
-	return &view.Step{Do: "reply", Party: e.From, Form: hotline.KindReply, About: id, Command: command}, nil
-}
-
-// stepIfTrafficContinues returns a step if the party that asked us says that the traffic continues,
-// and has not heard from us since. No duty runs then, so nothing else would show it.
-func stepIfTrafficContinues(received *inquiry, ours *history.Progress) *view.Step {
-	if ours.Traffic != hotline.TrafficContinues || received.in.WroteSince(received.Header.From, ours.Confirmed) {
-		return nil
-	}
-	return textStep("look-again", received, received.Header.From)
-}
-
-// textStep returns a step that writes to the sender of a received inquiry, after our final reply.
-func textStep(do string, received *inquiry, about hotline.Party) *view.Step {
-	return &view.Step{Do: do, Party: about, Form: hotline.KindText, About: received.ID,
-		Command: fmt.Sprintf("hotline send text --to %s --re %s --text TEXT", received.Header.From, received.ID.Short())}
+	return step, &reply, nil
 }
 
 // findOnwardInquiries returns our standing inquiries that pass a received one on, the newest first.
 func (s *Reader) findOnwardInquiries(ctx context.Context, received *desk.InboxItem) (list []desk.InboxItem, err error) {
-	var retractions history.Retractions
+	var all []desk.InboxItem
 	err = s.conn.scanLog(ctx, *onwardInquiriesSince(received.Time), func(it *desk.InboxItem) (more bool, err error) {
-		retractions = retractions.With(it)
-		if it.From == s.Party() && it.Re != nil && *it.Re == received.ID && it.Case != nil && it.Case.ID == it.ID &&
-			retractions.Of(it) == nil {
+		all = append(all, *it)
+		if it.From == s.Party() && it.Re != nil && *it.Re == received.ID && it.Case != nil && it.Case.ID == it.ID {
 			list = append(list, *it)
 		}
 		return it.Time >= received.Time, nil
 	})
-	return list, err
+	return slices.DeleteFunc(list, history.FilesOf(all...).Retracted), err
 }
 
 func onwardInquiriesSince(t hotline.Time) *desk.InboxRequest {
 	return &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Since: t,
-		Kinds: []hotline.Kind{hotline.KindInquiry, hotline.KindRetract}}
-}
-
-// nextStepAfterForwarding returns the next step after we have forwarded an inquiry. Once the
-// further party has sent its final reply, its results replace our "leads on" in the reply to the
-// original inquiry. If that reply was final already, they go back as a text.
-func nextStepAfterForwarding(received, forwarded *inquiry) *view.Step {
-	if received.isRetracted() {
-		return &view.Step{Do: "take-back", Party: forwarded.Header.To[0], Form: hotline.KindRetract, About: forwarded.ID,
-			Command: "hotline retract " + forwarded.ID.Short() + " --reason mistaken --text TEXT"}
-	}
-	ours, theirs := &received.progress()[0], forwarded.progress()
-	if wait := stepIfReplyOutstanding(forwarded.ID, theirs); wait != nil && ours.Final {
-		return cmp.Or(stepIfTrafficContinues(received, ours), wait)
-	} else if wait != nil {
-		return wait
-	}
-	for _, x := range theirs {
-		switch {
-		case ours.Traffic == hotline.TrafficContinues && ours.Confirmed > max(x.Replied, x.Confirmed):
-			return confirmStep("relay", forwarded, x.Party, "continues")
-		case ours.Final && !received.in.WroteSince(received.Header.From, x.Replied):
-			return textStep("pass-back", received, x.Party)
-		}
-	}
-	if ours.Final {
-		return stepIfTrafficContinues(received, ours)
-	}
-	merged := history.PassBack(ours, theirs)
-	return &view.Step{Do: "pass-back", Party: merged.Party, Form: hotline.KindReply, About: received.ID,
-		Command: replyShellCommand(received.ID, &merged) + " --disposition final"}
+		Kinds: casefile.KindsFor(hotline.KindInquiry)}
 }
 
 // passBackDefaults returns the answers of a reply that passes a further party's result back, as the
@@ -217,21 +131,13 @@ func (s *Reader) passBackDefaults(ctx context.Context, g *Guide, given Answers) 
 		return nil, nil
 	}
 	received, err := s.readInquiry(ctx, g.Subject.ID)
-	if err != nil || received.in.Find(received.ID) == nil {
-		return nil, err
-	}
-	further, err := s.findOnwardInquiries(ctx, &received.in.Find(received.ID).InboxItem)
-	if err != nil || len(further) == 0 {
-		return nil, err
-	}
-	forwarded, err := s.readInquiry(ctx, further[0].ID)
 	if err != nil {
 		return nil, err
 	}
-	if step := nextStepAfterForwarding(received, forwarded); step == nil || step.Form != hotline.KindReply {
-		return nil, nil
+	step, r, err := s.nextStep(ctx, received)
+	if r == nil || step.Do != casefile.PassBack {
+		return nil, err
 	}
-	r := history.PassBack(&received.progress()[0], forwarded.progress())
 	a := Answers{"disposition": {"final"}}
 	for _, o := range r.Outcomes {
 		if o.Result != 0 {

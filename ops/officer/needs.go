@@ -99,7 +99,7 @@ func (f *Form) Needs(subject string, a Answers) Needs {
 // Needs returns what [Reader.Case] reads for a case, as far as the index can tell.
 func (c *Cases) Needs(id hotline.CaseID, self hotline.Party) Needs {
 	n := Needs{Status: true, Drafts: true, inCase: &id,
-		lists: []*desk.Request{{Inbox: &desk.InboxRequest{Limit: newStatementsPage, NoLineTests: true}},
+		lists: []*desk.Request{{Inbox: &desk.InboxRequest{Limit: newStatementsPage, NoLineTests: true, Answers: true}},
 			{Notes: &desk.NotesRequest{Case: &id}}}}
 	entries := c.File(id).Entries
 	if i := slices.IndexFunc(entries, func(e CaseEntry) bool {
@@ -121,7 +121,7 @@ func (s *Reader) Expect(ctx context.Context, n Needs) {
 		}
 	}
 	add(n.Status, &desk.Request{Status: &desk.StatusRequest{}})
-	add(n.Attention, &desk.Request{Status: &desk.StatusRequest{Attention: true}})
+	add(n.Attention, &desk.Request{Status: &desk.StatusRequest{Attention: true, Steps: true}})
 	add(n.Readiness, &desk.Request{Ready: &desk.ReadyRequest{}})
 	add(n.Readiness, &desk.Request{Build: &desk.BuildRequest{}})
 	add(n.Drafts, &desk.Request{Drafts: &desk.DraftsRequest{}})

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
@@ -35,24 +36,23 @@ func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *vi
 	r := desk.InboxRequest{Kinds: history.MarkKinds(), Since: max(1, since-markSpan), Limit: hotline.MaxDeskInbox}
 	s.conn.client.Expect(ctx, &desk.Request{Inbox: new(r)})
 	o := &view.Overview{Agenda: *s.Agenda(ctx, status, last)}
-	statements, seen := map[hotline.CaseID][]desk.InboxItem{}, 0
-	for id := range owed {
-		statements[id] = nil
-	}
+	var seen []desk.InboxItem
 	err := s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		if it.Time >= r.Since && it.Code == "" && it.Case != nil && slices.Contains(r.Kinds, it.Kind) {
-			statements[*it.Case] = append(statements[*it.Case], *it)
-			seen++
+			seen = append(seen, *it)
 		}
-		return it.Time >= r.Since && seen < maxMarkStatements, nil
+		return it.Time >= r.Since && len(seen) < maxMarkStatements, nil
 	})
 	if err != nil {
 		o.Unread = append(o.Unread, err)
 	}
-	s.annotateTasks(ctx, &o.Agenda, statements)
-	for id, list := range statements {
-		slices.Reverse(list)
-		marks := history.Marks(s.Party(), list, owed[id])
+	files := history.FilesOf(seen...)
+	for id := range owed {
+		files[id] = cmp.Or(files[id], new(casefile.File))
+	}
+	s.annotateTasks(ctx, &o.Agenda, files)
+	for id, f := range files {
+		marks := history.Marks(s.Party(), f, owed[id])
 		if slices.ContainsFunc(marks, func(m view.CaseMark) bool { return owed[id] != nil || m.Time > s.Time()-oneDay }) {
 			o.Marked = append(o.Marked, view.MarkedCase{ID: id, Marks: marks})
 		}
@@ -62,29 +62,25 @@ func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *vi
 		return cmp.Or(cmp.Compare(x.Status, y.Status), cmp.Compare(x.Kind, y.Kind), cmp.Compare(x.Precedence, y.Precedence),
 			cmp.Compare(y.Time, x.Time))
 	})
-	o.MarkedCut = err != nil || seen == maxMarkStatements || len(o.Marked) > maxMarkedCases
+	o.MarkedCut = err != nil || len(seen) == maxMarkStatements || len(o.Marked) > maxMarkedCases
 	o.Marked = o.Marked[:min(len(o.Marked), maxMarkedCases)]
 	s.readMarkedStatements(ctx, o.Marked)
 	return o
 }
 
-// annotateTasks marks the tasks whose subject is retracted by one of the statements, and reads the
+// annotateTasks marks the tasks whose subject is retracted in one of the files, and reads the
 // calls for the director.
-func (s *Reader) annotateTasks(ctx context.Context, a *view.Agenda, statements map[hotline.CaseID][]desk.InboxItem) {
+func (s *Reader) annotateTasks(ctx context.Context, a *view.Agenda, files history.Files) {
 	calls := 0
 	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
 		for i := range list {
 			switch t := &list[i]; {
 			case t.ShowsRetraction():
-				var retractions history.Retractions
-				for _, it := range statements[*t.Case] {
-					retractions = retractions.With(&it)
-				}
 				subject := desk.InboxItem{ID: t.Subject, Case: t.Case, From: t.Peer}
 				if t.Header != nil {
 					subject.From = t.Header.From
 				}
-				t.Retracted = retractions.Of(&subject) != nil
+				t.Retracted = files.Retracted(subject)
 			case t.Item.Cause == desk.CauseDirector && t.Case != nil && calls < maxMarkedCases:
 				calls++
 				s.describeCall(ctx, t)
@@ -101,16 +97,10 @@ func (s *Reader) describeCall(ctx context.Context, t *view.Task) {
 	b, _ := s.Notebook(ctx, *t.Case)
 	t.Call = b.Call
 	c, err := s.history(ctx, *t.Case)
-	if err != nil {
+	if err != nil || len(c.Entries) == 0 {
 		return
 	}
-	var best *history.Entry
-	for _, e := range c.Entries {
-		if e.Statement != nil && !c.Retracted(e) && (best == nil || history.IsAlert(e.Kind) && !history.IsAlert(best.Kind)) {
-			best = e
-		}
-	}
-	if best != nil {
+	if best := c.Find(c.File.Subject().ID); best.Statement != nil {
 		t.Subject, t.Header, t.Body = best.ID, &best.Statement.Header, best.Body
 	}
 }

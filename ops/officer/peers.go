@@ -41,12 +41,12 @@ func (c *Cases) indexCaselessStatement(it *desk.InboxItem) {
 // Peers summarizes our exchanges with each other party, in the order of status.Peers. It reads only
 // the in-memory index.
 func (s *Profile) Peers(c *Cases, status *desk.StatusView) []view.Peer {
-	owed := dutiesByCase(status.Duties)
+	owed, v := dutiesByCase(status.Duties), s.viewpoint()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	open := map[hotline.Party]int{}
 	for _, f := range c.files {
-		if f.currentState(s.Party(), owed[f.ID]) == view.CaseOpen {
+		if f.isOpen(v, owed[f.ID]) {
 			for _, p := range f.parties {
 				open[p]++
 			}

@@ -190,7 +190,7 @@ func (s *Reader) finishReport(ctx context.Context, r *view.Report, a *view.Agend
 		} else if err := s.tightenByTask(ctx, r, &t); err != nil {
 			return err
 		}
-		if view.WhoOwes(t.Class) == view.Theirs && t.Item.Step != desk.StepTelephone {
+		if view.WhoOwes(t.Class) == view.Theirs && t.Item.Step != desk.StepTelephone || t.Item.Step == desk.StepWait {
 			r.Theirs = append(r.Theirs, t)
 		} else {
 			r.Ours = append(r.Ours, t)

@@ -240,17 +240,16 @@ func checkAnswerIsOwed(c *history.Case, m *Message) error {
 	if m.Kind != hotline.KindReply && m.Kind != hotline.KindAssistanceResponse || m.Re == nil {
 		return nil
 	}
-	request, last := c.Find(*m.Re), c.FinalAnswer(m.Kind, *m.Re)
-	if request == nil || request.From == c.Self {
+	asked := c.File.RequestsOf(*m.Re, c.Self)
+	if len(asked) == 0 || asked[0].From == c.Self {
 		return nil
 	}
-	id := request.ID.Short()
-	switch {
-	case c.Retracted(request):
+	switch request, id := asked[0], m.Re.Short(); {
+	case request.Withdrawn():
 		return Say(hotline.CodeNotOwed, "hotline send text says it in your words", "request-retracted",
 			"party", request.From, "id", id)
-	case last != nil:
-		answer := last.ID.Short()
+	case request.Concluded():
+		answer := request.Answer.ID.Short()
 		return Say(hotline.CodeNotOwed, "hotline send text --to "+string(request.From)+" --re "+id+" adds to it; "+
 			"hotline retract "+answer+" takes it back", "answered", "id", id, "answer", answer)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
 )
@@ -25,12 +26,13 @@ func (s *Reader) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) er
 	for _, it := range items {
 		since = min(since, it.Time)
 	}
-	request := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindRetract}}
+	request := desk.InboxRequest{Kinds: casefile.KindsFor()}
 	if len(items) == 1 {
 		request.Case = items[0].Case // which the act may have fetched
 	} else {
 		// This reaches far enough back unless a statement was on its way for over an hour.
-		s.conn.client.Expect(ctx, gather(ofKind(hotline.KindRetract, max(0, since-2*clockMargin)), 0, uint64(len(items))))
+		request.Since = max(0, since-2*clockMargin)
+		s.conn.client.Expect(ctx, gather(request, 0, uint64(len(items))))
 	}
 	for _, it := range items {
 		if it.Direction != desk.Received {
@@ -51,9 +53,9 @@ func (s *Reader) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) er
 			return false, Say(hotline.CodeTooLarge, "hotline send text asks the author whether it still holds",
 				"retraction-unsearched", "most", searchDepth)
 		}
-		found := history.Retractions{}.With(by)
+		found := history.FilesOf(*by)
 		for _, it := range items {
-			if found.Of(it) == nil {
+			if !found.Retracted(*it) {
 				continue
 			}
 			it.Retracted = &desk.Retraction{ID: by.ID, Issued: by.Time}
@@ -69,5 +71,5 @@ func (s *Reader) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) er
 }
 
 func mayBeRetracted(it *desk.InboxItem) bool {
-	return it.Case != nil && it.Kind.Rules().OpensAck && it.Kind != hotline.KindRetract
+	return it.Case != nil && casefile.Retractable(it.Kind)
 }

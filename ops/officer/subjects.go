@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/policy"
@@ -105,7 +106,7 @@ func (s *Reader) scanReferableStatements(ctx context.Context, f *Form, duties []
 			live[*d.Case] = d.Subject
 		}
 	}
-	var retractions history.Retractions
+	var all []desk.InboxItem
 	consider := func(it *desk.InboxItem) {
 		if _, ok := live[*it.Case]; !ok && it.Time < recent {
 			return
@@ -113,7 +114,7 @@ func (s *Reader) scanReferableStatements(ctx context.Context, f *Form, duties []
 		if live[*it.Case] = it.ID; history.NothingPrecedes(it) {
 			live[*it.Case] = hotline.ID{}
 		}
-		if retractions = retractions.With(it); f.canReferTo(it, it.From == s.Party()) {
+		if all = append(all, *it); f.canReferTo(it, it.From == s.Party()) {
 			list = append(list, *it)
 		}
 	}
@@ -137,12 +138,12 @@ func (s *Reader) scanReferableStatements(ctx context.Context, f *Form, duties []
 	}
 	var since hotline.Time
 	if truncated {
-		err = walk(append(kinds, hotline.KindRetract), recent)
+		err = walk(casefile.KindsFor(kinds...), recent)
 	} else if since, err = s.oldestCaseTime(ctx, live, recent); err == nil && since < recent {
 		err = walk(kindsAllowedInCase(), since)
 	}
 	// Only now are all retractions known: one may have overtaken its statement.
-	list = slices.DeleteFunc(list, func(it desk.InboxItem) bool { return retractions.Of(&it) != nil })
+	list = slices.DeleteFunc(list, history.FilesOf(all...).Retracted)
 	return list, truncated, err
 }
 
@@ -217,7 +218,7 @@ func (f *Form) canReferTo(statement *desk.InboxItem, sentByUs bool) bool {
 	case hotline.KindAlert:
 		return sentByUs && statement.Verdict == hotline.Notifiable
 	case hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal:
-		return sentByUs && history.IsAlert(statement.Kind)
+		return sentByUs && casefile.IsAlert(statement.Kind)
 	case hotline.KindReply:
 		return !sentByUs && (statement.Kind == hotline.KindInquiry || statement.Kind == hotline.KindConsult)
 	case hotline.KindAssistanceResponse, hotline.KindAssistanceDelivered:
@@ -236,7 +237,7 @@ func (f *Form) canReferTo(statement *desk.InboxItem, sentByUs bool) bool {
 		return !sentByUs && statement.Case != nil && statement.Kind.Rules().OpensAck
 	case hotline.KindRetract:
 		return sentByUs && mayBeRetracted(statement) &&
-			(statement.Kind.Rules().Class == hotline.ByOfficers || history.IsAlert(statement.Kind))
+			(statement.Kind.Rules().Class == hotline.ByOfficers || casefile.IsAlert(statement.Kind))
 	}
 	return false
 }

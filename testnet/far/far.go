@@ -27,7 +27,7 @@ const (
 	nodeDelay = time.Millisecond
 )
 
-// Network is two parties of three nodes each. XA's territory is testnet.SampleTerritory.
+// Network is the parties of a test. XA's territory is testnet.SampleTerritory.
 type Network struct {
 	*testnet.Network
 	Dialer desk.Dialer // opens a desk's long line
@@ -50,8 +50,11 @@ func (w *Network) Skip(t *testing.T, d time.Duration) {
 	time.Sleep(10 * time.Second)
 }
 
-// Test runs f in a bubble of package synctest, once both groups have a leader.
-func Test(t *testing.T, f func(*testing.T, *Network)) {
+// Test runs f in a bubble of package synctest, once two groups of three nodes have leaders.
+func Test(t *testing.T, f func(*testing.T, *Network)) { TestOf(t, 2, 3, f) }
+
+// TestOf is Test with any number of parties, and of nodes in each.
+func TestOf(t *testing.T, parties, nodes int, f func(*testing.T, *Network)) {
 	synctest.Test(t, func(t *testing.T) {
 		must := func(err error) {
 			t.Helper()
@@ -60,7 +63,7 @@ func Test(t *testing.T, f func(*testing.T, *Network)) {
 			}
 		}
 		terms, _ := hotline.Profile("standard")
-		w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: 2, Nodes: 3, Terms: terms,
+		w, err := testnet.New(testnet.Options{Dir: t.TempDir(), Parties: parties, Nodes: nodes, Terms: terms,
 			Suite: hotline.MaxSuite, Territory: testnet.SampleTerritory})
 		must(err)
 		lines := virtual.NewPackets(route)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
@@ -88,7 +89,8 @@ func (p *page) statusPrefix(s hotline.Status) string {
 }
 
 var stateNames = map[view.CaseState]codebook.Key{view.CaseOpen: "console.case-open", view.CaseClosed: "console.case-closed",
-	view.CaseRetracted: "console.case-retracted", view.CaseBelow: "console.case-below", view.CaseSettled: "console.case-settled"}
+	view.CaseRetracted: "console.case-retracted", view.CaseBelow: "console.case-below", view.CaseSettled: "console.case-settled",
+	view.CaseState(casefile.Unconfirmed): "console.case-unconfirmed"}
 
 // standing returns the parties of a case, its state and its owner.
 func (p *page) standing(c *view.ReportCase) string {

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -28,7 +29,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 		}
 	}
 	for _, t := range o.Tasks {
-		if t.Deadline > v.Clock+soon {
+		if t.Deadline > v.Clock+soon && !t.Stop {
 			later = append(later, t)
 		} else {
 			mine = append(mine, t)
@@ -48,7 +49,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	p.WriteMarked(o, v.Party)
 	var colleagues, others []view.Task
 	for _, t := range append(waits, o.Waits...) {
-		if t.Class != 0 && view.WhoOwes(t.Class) == view.Ours {
+		if t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite {
 			colleagues = append(colleagues, t)
 		} else {
 			others = append(others, t)
@@ -90,6 +91,9 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 		p.Line(head)
 		if !t.Subject.IsZero() {
 			p.writeSubject(t.Subject, t.Header, t.Body, v.Party)
+		}
+		for _, line := range prose.Correction(f.Book, t.Correction) {
+			p.Line(indent + view.OneLine(line))
 		}
 		if t.Retracted && t.Count > 1 {
 			p.Line(indent+p.Isolate(t.Subject.Short()), p.Word(codebook.Stages, "retracted"))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/policy"
 )
@@ -20,6 +21,7 @@ type Agenda struct {
 	ForColleague bool
 	// Named is set if this officer is paged for something urgent that is no task, such as a hit.
 	Named bool
+	Files map[hotline.CaseID]*casefile.File // the cases that were read for corrections
 }
 
 // Action is what an officer can do about a task.
@@ -54,7 +56,13 @@ type Task struct {
 	Stalled bool
 	Call    *desk.CallView // the open call for the duty director, if it was read
 	// Item says why a duty or a setback is on the list, and who has taken it.
-	Item desk.Item
+	Item    desk.Item
+	Command string // takes the next step of a case; "" for other tasks
+	// Stop is set if we are asked to stop traffic. That cannot wait for the deadline of the reply.
+	Stop bool
+	// Correction is set if the task stands for Parts, the waiting statements of one correction.
+	Correction *casefile.Correction
+	Parts      []Task
 }
 
 // ShowsRetraction reports whether the retraction of its subject bears on a task. The reports that

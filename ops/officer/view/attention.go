@@ -4,19 +4,22 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 )
 
-// Trouble says what has gone wrong with a statement, or returns "" if the item is about something
-// else.
+// Trouble says what has gone wrong with a statement, or what a case needs next. It returns "" if
+// the item is about something else.
 func (p *Formatter) Trouble(it *desk.Item) string {
 	var key codebook.Key
 	switch it.Cause {
 	case desk.CauseRejected, desk.CauseUnreadable, desk.CauseRefused, desk.CauseAutomaticAlert,
 		desk.CauseDraftDropped, desk.CauseDirector:
-		key = codebook.Key("attention." + it.Cause)
-	case "answer-retracted":
+		if key = codebook.Key("attention." + it.Cause); cannotRead(it) {
+			key = "attention.cannot-read"
+		}
+	case desk.Cause(casefile.Replace):
 		if key = "attention.retracted-by-peer"; it.Duty.Class.Owned() {
 			key = "attention.retracted-by-us"
 		}
@@ -28,9 +31,16 @@ func (p *Formatter) Trouble(it *desk.Item) string {
 			key = "attention.undelivered"
 		}
 	default:
-		return ""
+		if _, step := casefile.Action(it.Cause).Form(); !step {
+			return ""
+		}
+		key = codebook.Key("say.step-" + it.Cause)
 	}
 	return p.Text(key, "party", p.PartyName(it.Duty.Peer))
+}
+
+func cannotRead(it *desk.Item) bool {
+	return it.Cause == desk.CauseRefused && it.Reason == hotline.CodeUnreadable
 }
 
 // Advice returns the sentences that follow Trouble: why it happened, what to do, and who has
@@ -38,7 +48,9 @@ func (p *Formatter) Trouble(it *desk.Item) string {
 func (p *Formatter) Advice(it *desk.Item) string {
 	var parts []string
 	party := p.PartyName(it.Duty.Peer)
-	if it.Reason != "" && it.Cause != desk.CauseUnreadable {
+	if cannotRead(it) {
+		parts = append(parts, p.Text("attention.ask-again"))
+	} else if it.Reason != "" && it.Cause != desk.CauseUnreadable {
 		parts = append(parts, p.Text("attention.reason", "reason", p.Refusal(hotline.Code(OneLine(string(it.Reason))))))
 	}
 	if it.Cause == desk.CauseRejected || it.Cause == desk.CauseUnreadable {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 )
@@ -11,9 +12,9 @@ import (
 // CaseState says whether a case is open, or how it ended.
 type CaseState string
 
-// The states of a case.
+// The states of a case are those of [casefile.Stage], which has one more.
 const (
-	// a duty is open, or an alert awaits its final report
+	// something is owed or awaited, or the traffic continues
 	CaseOpen CaseState = "open"
 	// each warned party has acknowledged the final report
 	CaseClosed    CaseState = "closed"
@@ -35,7 +36,9 @@ type CaseSummary struct {
 	// Owed holds the open duties of both sides, the most urgent first.
 	Owed []desk.DutyView
 	// Marks holds what is disputed or late, the gravest first. [Formatter.Marks] names them.
-	Marks []CaseMark
+	Marks     []CaseMark
+	Continues []hotline.Party // who says that the traffic continues
+	File      *casefile.File  `json:"-"` // in a list, without bodies
 }
 
 // Case is a case with its conversation and with what this officer can do in it.
@@ -48,6 +51,7 @@ type Case struct {
 	Notebook   Notebook // our owner and internal notes
 	Questions  []Counted
 	Next       []CaseAction // what the case needs from our party, the most urgent first
+	Awaited    []desk.Item  // what we wait for without a deadline
 	More       []CaseAction // what else this officer may do
 	// Alerts holds our alerts that are not retracted. A report follows one of them.
 	Alerts []*Entry

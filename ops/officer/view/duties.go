@@ -133,7 +133,7 @@ func handoverLine(b *codebook.Book, it *desk.Item) string {
 	case desk.CauseDraft:
 		parts = append(parts, d.Subject.Short(), b.Text("attention.draft", "officers", strings.Join(it.Who, " ")))
 	default:
-		parts = append(parts, d.Subject.Short(), p.Trouble(it)+".")
+		parts = append(parts, d.Subject.Short(), strings.TrimSuffix(p.Trouble(it), ".")+".")
 	}
 	if it.Count > 1 {
 		parts = append(parts, "("+p.FormatFoldedDutyCount(&it.DutyRow)+")")

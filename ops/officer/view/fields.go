@@ -122,7 +122,7 @@ func (p *Fields) addVerdictAndDisposition(docs *ceremony.Documents, h *hotline.H
 	p.addRequestCodes(h)
 	switch {
 	case h.Reason == "":
-	case h.Kind == hotline.KindRetract || h.Kind == hotline.KindLateReason || h.Kind == hotline.KindExplanation:
+	case h.Kind.Rules().Class == hotline.ByOfficers:
 		p.addLabelledRow("reason", p.Word(codebook.Reasons, string(h.Reason)))
 	default:
 		p.addLabelledRow("reason", p.formatRefusal(h.Reason))

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/hitrules"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/signers"
 	"example.org/hotline/ops/sensor"
@@ -132,7 +133,7 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 	}
 	text := TitleOf(body)
 	if _, judges := body.(*hotline.Assessment); text == "" && !judges {
-		text = TextOf(body)
+		text = prose.OwnWords(TextOf(body))
 	}
 	if facts := FactsOf(body); text == "" && facts != nil {
 		return codebook.Sentence(p.incidentName(facts))

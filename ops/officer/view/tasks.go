@@ -31,6 +31,10 @@ func (p *Formatter) taskName(t *Task) string {
 		return trouble + seat
 	}
 	switch {
+	case t.Stop:
+		return p.Text("attention.stop", "party", party)
+	case t.Correction != nil:
+		return codebook.Sentence(p.Duty(t.Class)) + " · " + p.Text("attention.correction", "party", party) + seat
 	case t.Outdated:
 		return p.Text("attention.draft-outdated")
 	case t.BlockedBy != "" && t.Stalled:

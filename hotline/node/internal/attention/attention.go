@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/ready"
@@ -34,7 +35,8 @@ type Facts struct {
 	State      *ledger.State
 	Officers   []*hotline.Officer // ours, except revoked and suspended ones
 	Setbacks   []Setback
-	Retracted  []desk.DutyView // from RetractedAnswers
+	Steps      []CaseStep
+	Files      map[hotline.CaseID]*casefile.File // of the cases with an inquiry or a retraction
 	Findings   []ready.Finding
 	Amendments []ready.Amendment
 	Shared     Shared
@@ -100,7 +102,7 @@ func List(f *Facts) (items []Item) {
 	if c != nil {
 		l := &lister{Facts: f, terms: &c.Terms, staff: newStaff(f)}
 		items = slices.Concat(l.duties(), l.drafts(), l.setbacks(), l.hits(), l.suspensions(), l.amendments(),
-			l.directorCalls(), l.retractedAnswers(c))
+			l.directorCalls(), l.caseSteps())
 	}
 	for _, x := range f.Findings {
 		items = append(items, Finding(&x, f.Now))
@@ -229,29 +231,31 @@ func (l *lister) setbacks() (items []Item) {
 	return items
 }
 
-// isSettledInCase reports whether we have retracted the statement of a setback, or have followed up
-// its alert. Another statement of any other kind settles nothing: it may be about something else.
+// isSettledInCase reports whether its author has retracted the statement of a setback, or has
+// followed up its alert. A statement of any other kind settles nothing: it may be about something
+// else.
 func (l *lister) isSettledInCase(x *Setback) bool {
-	if x.Case == nil || x.Cause == desk.CauseRefused {
+	from, to := l.State.Self(), x.Peer
+	if x.Case == nil || x.Cause == desk.CauseRefused && x.Reason != hotline.CodeUnreadable {
 		return false
+	} else if x.Cause == desk.CauseRefused {
+		from, to = to, from
 	}
-	k := l.State.Case(*x.Case)
-	return k != nil && slices.ContainsFunc(k.Known, func(y ledger.Known) bool {
-		retracts := y.Kind == hotline.KindRetract && y.Re == x.Subject
-		return y.From == l.State.Self() && (retracts || x.isFollowedUpBy(&y))
-	})
+	k, f := l.State.Case(*x.Case), l.Files[*x.Case]
+	return f != nil && f.Retraction(from, x.Subject) != nil ||
+		k != nil && slices.ContainsFunc(k.Known, func(y ledger.Known) bool { return y.From == from && x.isFollowedUpBy(&y, to) })
 }
 
-// isFollowedUpBy reports whether a statement of ours in the same case does the job of the setback's
+// isFollowedUpBy reports whether a later statement in the same case does the job of the setback's
 // alert.
-func (x *Setback) isFollowedUpBy(y *ledger.Known) bool {
+func (x *Setback) isFollowedUpBy(y *ledger.Known, to hotline.Party) bool {
 	switch {
 	case y.Index < x.Index || x.Kind != hotline.KindAlert && x.Kind != hotline.KindAutomaticAlert:
 		return false
 	case x.Cause == desk.CauseAutomaticAlert:
 		return y.Kind == hotline.KindAlert || y.Kind == hotline.KindSupplement
 	}
-	return y.Kind == hotline.KindAlert && slices.Contains(y.To, x.Peer) && y.Precedence <= x.Precedence
+	return y.Kind == hotline.KindAlert && slices.Contains(y.To, to) && y.Precedence <= x.Precedence
 }
 
 // seatOfCase returns our seat that handles a case; 0 is the party as a whole.

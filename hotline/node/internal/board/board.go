@@ -17,10 +17,12 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
@@ -33,6 +35,7 @@ const sharedFile = "attention.json"
 type Config struct {
 	DataDir  string
 	Store    *store.Store
+	Keys     *keyring.Keyring
 	Log      *slog.Logger
 	Now      func() hotline.Time
 	Officers func() []*hotline.Officer
@@ -48,7 +51,7 @@ type Board struct {
 	reading    sync.Mutex // held while the log is read
 	setbacks   setbacks
 	amendments amendments
-	casesRead  uint64 // the size of the log when retracted was found
+	cases      cases
 
 	saving sync.Mutex // held while shared is changed and saved
 
@@ -57,14 +60,15 @@ type Board struct {
 	recent []attention.Setback
 	news   []ready.Amendment
 	calls  []attention.Call
-	// retracted is changed only while reading is held too.
-	retracted []desk.DutyView
-	fault     error // why the log could not be read
+	steps  []attention.CaseStep
+	files  map[hotline.CaseID]*casefile.File
+	fault  error // why the log could not be read
 }
 
 // Open returns the board of a node.
 func Open(c Config) *Board {
 	b := &Board{Config: c, due: make(chan struct{}, 1), setbacks: setbacks{store: c.Store},
+		cases:      cases{store: c.Store, keys: c.Keys},
 		amendments: amendments{store: c.Store, recent: map[uint64]*ready.Amendment{}}}
 	raw, err := os.ReadFile(filepath.Join(c.DataDir, sharedFile))
 	if err == nil {
@@ -82,7 +86,7 @@ func (b *Board) Items(findings []ready.Finding) (items []attention.Item) {
 	b.readLog()
 	f := &attention.Facts{Now: b.Now(), Officers: b.Officers(), Findings: findings, HitPause: group.Millis(b.HitPause)}
 	b.mu.Lock()
-	f.Setbacks, f.Shared, f.Amendments, f.Retracted = b.recent, b.shared, b.news, b.retracted
+	f.Setbacks, f.Shared, f.Amendments, f.Steps, f.Files = b.recent, b.shared, b.news, b.steps, b.files
 	b.mu.Unlock()
 	b.Store.View(func(s *ledger.State) {
 		f.State = s
@@ -97,15 +101,11 @@ func (b *Board) readLog() {
 	err := b.setbacks.read(b.Now())
 	b.setbacks.noticeDroppedDrafts(b.Now())
 	news, newsErr := b.amendments.read(b.Now())
-	retracted := b.retracted
-	b.Store.View(func(s *ledger.State) {
-		if s.Size() != b.casesRead {
-			retracted, b.casesRead = attention.RetractedAnswers(s), s.Size()
-		}
-	})
+	casesErr := b.cases.read()
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.recent, b.news, b.retracted, b.fault = b.setbacks.list, news, retracted, cmp.Or(err, newsErr)
+	b.recent, b.news, b.fault = b.setbacks.list, news, cmp.Or(err, newsErr, casesErr)
+	b.steps, b.files = b.cases.steps, b.cases.files
 }
 
 // Amendments returns the versions of the convention that have arrived lately or are not in force
@@ -123,7 +123,8 @@ func (b *Board) Alarm() string {
 	if b.fault == nil {
 		return ""
 	}
-	return fmt.Sprintf("this node cannot tell which statements were rejected, or which amendments are new: %v", b.fault)
+	return fmt.Sprintf("this node cannot tell which statements were rejected, which amendments are new, "+
+		"or what a case needs next: %v", b.fault)
 }
 
 // Calls returns the open pages beyond the ladders, at most a second old.

@@ -132,7 +132,7 @@ func (s *setbacks) setbackAt(index uint64) (*attention.Setback, error) {
 	switch received, theirs := content.(*hotline.Received); {
 	case !theirs && h.Kind == hotline.KindAutomaticAlert:
 		x.Cause, x.Peer = desk.CauseAutomaticAlert, h.To[0]
-	case !theirs && h.Kind == hotline.KindReject:
+	case !theirs: // we have rejected it, or cannot read it
 		x.Cause, x.Peer = desk.CauseRefused, h.To[0]
 		subject, _, _, err = s.store.Statement(h.Cause - 1)
 	case theirs && received.Code == "" && h.Kind != hotline.KindAutomaticAlert:

@@ -70,7 +70,11 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 		if visible, err := mayLearnOf(rd.Store, who, st, received == nil || received.Code == ""); err != nil {
 			return err
 		} else if visible {
-			view.Items = append(view.Items, rd.buildInboxItem(log.EntriesWithContentAfter(i), i, st, e, content))
+			it := rd.buildInboxItem(log.EntriesWithContentAfter(i), i, st, e, content)
+			if h := &st.Header; r.Answers && who.Ceiling() == 0 {
+				it.Issued, it.Disposition, it.Confirms = h.Issued, h.Disposition, h.Confirms
+			}
+			view.Items = append(view.Items, it)
 		}
 	}
 	return send(&desk.Reply{Inbox: view})

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
@@ -43,7 +44,9 @@ func (st *Status) sendStatus(r *desk.StatusRequest, send sendFunc) error {
 	}
 	var all []desk.Item
 	for _, it := range st.Board.Items(findings) {
-		all = append(all, it.Item)
+		if _, step := casefile.Action(it.Cause).Form(); r.Steps || !step || it.Duty.Class != 0 {
+			all = append(all, it.Item)
+		}
 	}
 	TrimStatus(reply.Status, attentionReserve)
 	room := hotline.MaxDeskMessage - statusReserve - len(hotline.MustMarshal(reply.Status))

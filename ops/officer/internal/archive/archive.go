@@ -464,7 +464,8 @@ func (a *archive) inboxItem(number int) desk.InboxItem {
 	h := &x.st.Header
 	it := desk.InboxItem{Index: uint64(number), Time: x.At, ID: x.st.ID, Kind: h.Kind, From: h.From,
 		To: h.To, Case: x.st.InCase(), Re: h.Re,
-		Precedence: h.Precedence, Status: h.Status, Direction: desk.Kept, Verdict: h.Verdict}
+		Precedence: h.Precedence, Status: h.Status, Direction: desk.Kept, Verdict: h.Verdict, Issued: h.Issued,
+		Disposition: h.Disposition, Confirms: h.Confirms}
 	switch {
 	case h.From != a.Party:
 		it.Direction = desk.Received

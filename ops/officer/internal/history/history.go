@@ -1,12 +1,13 @@
-// Package history turns the statements of a case into what is known about it: what is retracted,
-// who is still to be told, what each party was told, the label of each value, and whose each target
-// is. Forms, screens, exports and the check before signing all ask it. It is pure.
+// Package history adds to a case file what the bodies tell a desk: what each party was told, the
+// label of each value, and whose each target is. Forms, screens, exports and the check before
+// signing all ask it. It is pure.
 package history
 
 import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 )
 
@@ -33,25 +34,27 @@ type Case struct {
 	Traffic  hotline.Traffic
 	Detected hotline.Time
 
-	retractions Retractions
+	File *casefile.File
 }
 
 // New returns the history of a case. entries are in the order of the log.
 func New(id hotline.CaseID, self hotline.Party, entries []*Entry) *Case {
 	c := &Case{ID: id, Self: self, Entries: entries}
+	var list []casefile.Statement
 	for _, e := range entries {
-		c.retractions = c.retractions.With(&e.InboxItem)
+		list = append(list, e.describe())
 		c.Partial = c.Partial || e.Body == nil && Decides(e.Kind)
 		if d, ok := e.Body.(*hotline.Detection); ok {
 			c.Hit, c.Traffic, c.Detected = d.Hit, hotline.TrafficOf(d), e.Statement.Header.Detected
 		}
 	}
+	c.File = casefile.New(id, list)
 	return c
 }
 
 // OfHit returns the history of a case that a statement about hit is going to open. hit may be nil.
 func OfHit(self hotline.Party, hit *hotline.Hit) *Case {
-	c := &Case{Self: self, Hit: hit}
+	c := &Case{Self: self, Hit: hit, File: new(casefile.File)}
 	if hit != nil {
 		c.Traffic, c.Detected = hit.Traffic(), hotline.Time(hit.First)
 	}
@@ -60,22 +63,12 @@ func OfHit(self hotline.Party, hit *hotline.Hit) *Case {
 
 // Decides reports whether statements of a kind shape a case's addresses or its next steps. These
 // are fetched first if a case is too large to be fetched whole.
-func Decides(k hotline.Kind) bool {
-	switch k {
-	case hotline.KindDetection, hotline.KindAssessment, hotline.KindInquiry, hotline.KindReply,
-		hotline.KindInformation, hotline.KindThirdPartyReport, hotline.KindEvidence:
-		return true
-	}
-	return IsReport(k)
-}
+func Decides(k hotline.Kind) bool { return slices.Contains(DecidingKinds, k) }
 
-// IsAlert reports whether a kind is an alert, by officers or automatic.
-func IsAlert(k hotline.Kind) bool { return k == hotline.KindAlert || k == hotline.KindAutomaticAlert }
-
-// IsReport reports whether a kind is an alert or one of the reports that follow it.
-func IsReport(k hotline.Kind) bool {
-	return IsAlert(k) || k == hotline.KindSupplement || k == hotline.KindProgress || k == hotline.KindFinal
-}
+// DecidingKinds holds the kinds of which Decides is true.
+var DecidingKinds = []hotline.Kind{hotline.KindDetection, hotline.KindAssessment, hotline.KindInquiry,
+	hotline.KindReply, hotline.KindInformation, hotline.KindThirdPartyReport, hotline.KindEvidence, hotline.KindAlert,
+	hotline.KindAutomaticAlert, hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
 
 // Find returns the statement with an id, or nil.
 func (c *Case) Find(id hotline.ID) *Entry {
@@ -86,7 +79,7 @@ func (c *Case) Find(id hotline.ID) *Entry {
 }
 
 // Retracted reports whether the author of a statement has retracted it.
-func (c *Case) Retracted(e *Entry) bool { return c.retractions.Of(&e.InboxItem) != nil }
+func (c *Case) Retracted(e *Entry) bool { return c.File.Retraction(e.From, e.ID) != nil }
 
 // Ours returns our statements of the given kinds that are not retracted, the oldest first.
 func (c *Case) Ours(kinds ...hotline.Kind) (list []*Entry) {
@@ -101,49 +94,10 @@ func (c *Case) Ours(kinds ...hotline.Kind) (list []*Entry) {
 // Alerts returns our alerts that are not retracted, the oldest first.
 func (c *Case) Alerts() []*Entry { return c.Ours(hotline.KindAlert, hotline.KindAutomaticAlert) }
 
-// Retractions holds retractions. Lists that only have the headers of statements use it too.
-type Retractions []desk.InboxItem
-
-// With returns the retractions with it added, if it is an accepted retraction.
-func (r Retractions) With(it *desk.InboxItem) Retractions {
-	if it.Kind != hotline.KindRetract || it.Code != "" || it.Re == nil || it.Case == nil {
-		return r
-	}
-	return append(r, *it)
-}
-
-// Of returns the retraction of a statement, or nil. Only its author can retract a statement, and
-// only within its case (SPEC §4.21).
-func (r Retractions) Of(it *desk.InboxItem) *desk.InboxItem {
-	for i := range r {
-		if by := &r[i]; *by.Re == it.ID && by.From == it.From && it.Case != nil && *by.Case == *it.Case {
-			return by
-		}
-	}
-	return nil
-}
-
-// TakenBack reports whether each alert among the statements of a case is retracted. In a case
-// without alerts, the opening statement decides.
-func (r Retractions) TakenBack(statements []desk.InboxItem) bool {
-	alerts := slices.DeleteFunc(slices.Clone(statements), func(it desk.InboxItem) bool { return !IsAlert(it.Kind) })
-	if len(alerts) == 0 && len(statements) > 0 {
-		alerts = append(alerts, statements[Opening(statements)])
-	}
-	return len(alerts) > 0 && !slices.ContainsFunc(alerts, func(it desk.InboxItem) bool { return r.Of(&it) == nil })
-}
-
-// Opening returns the place of the statement that opens a case among its statements, or 0 if they
-// lack it. Another party's need not be the first in our log, because its retraction can overtake it
-// (SPEC §6.9).
-func Opening(statements []desk.InboxItem) int {
-	return max(0, slices.IndexFunc(statements, func(it desk.InboxItem) bool { return opens(&it) }))
-}
-
 // NothingPrecedes reports whether our log can have no earlier statement in the case of a statement.
-func NothingPrecedes(it *desk.InboxItem) bool { return opens(it) && it.Direction != desk.Received }
-
-func opens(it *desk.InboxItem) bool { return it.Case != nil && it.Case.ID == it.ID }
+func NothingPrecedes(it *desk.InboxItem) bool {
+	return it.Case != nil && it.Case.ID == it.ID && it.Direction != desk.Received
+}
 
 // Overlap reports whether two lists have a party in common.
 func Overlap(a, b []hotline.Party) bool {

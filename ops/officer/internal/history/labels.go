@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/internal/policy"
 )
 
@@ -49,7 +50,7 @@ func (c *Case) Labels() map[string]hotline.TLP {
 		}
 		visitWords(e.Body, func(word string, telling bool) {
 			if telling && !reported[word] {
-				labels[word], reported[word] = hotline.StrictestTLP(labels[word], label), IsReport(e.Kind)
+				labels[word], reported[word] = hotline.StrictestTLP(labels[word], label), casefile.IsReport(e.Kind)
 			}
 		})
 	}

@@ -5,23 +5,20 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
 )
 
 // MarkKinds returns the kinds of statement that Marks reads.
 func MarkKinds() []hotline.Kind {
-	return []hotline.Kind{hotline.KindDispute, hotline.KindRetract, hotline.KindEscalation, hotline.KindAutomaticAlert}
+	return casefile.KindsFor(hotline.KindDispute, hotline.KindEscalation, hotline.KindAutomaticAlert)
 }
 
 // Marks returns what is disputed or late in a case: the disputes first, then the missed deadlines
 // by precedence. It needs only the headers of the accepted statements, and the open duties, so it
 // also serves lists, and cases that the ledger has forgotten.
-func Marks(self hotline.Party, statements []desk.InboxItem, owed []desk.DutyView) (marks []view.CaseMark) {
-	var retractions Retractions
-	for i := range statements {
-		retractions = retractions.With(&statements[i])
-	}
+func Marks(self hotline.Party, f *casefile.File, owed []desk.DutyView) (marks []view.CaseMark) {
 	type key struct {
 		kind  view.MarkKind
 		party hotline.Party
@@ -33,12 +30,12 @@ func Marks(self hotline.Party, statements []desk.InboxItem, owed []desk.DutyView
 			seen[k], marks = true, append(marks, m)
 		}
 	}
-	for i := range statements {
-		switch it := &statements[i]; {
-		case it.Kind == hotline.KindDispute && it.Re != nil && retractions.Of(it) == nil:
-			add(view.CaseMark{Kind: view.Disputed, Party: it.From, About: *it.Re, Status: it.Status, Time: it.Time})
-		case it.Kind == hotline.KindEscalation && it.Re != nil:
-			add(view.CaseMark{Kind: view.Missed, Party: it.From, About: *it.Re, Precedence: it.Precedence,
+	for _, it := range f.Statements {
+		switch {
+		case it.Kind == hotline.KindDispute && !f.Retracted(it):
+			add(view.CaseMark{Kind: view.Disputed, Party: it.From, About: it.Re, Status: it.Status, Time: it.Time})
+		case it.Kind == hotline.KindEscalation:
+			add(view.CaseMark{Kind: view.Missed, Party: it.From, About: it.Re, Precedence: it.Precedence,
 				Status: it.Status, Time: it.Time})
 		case it.Kind == hotline.KindAutomaticAlert:
 			add(view.CaseMark{Kind: view.Missed, Party: it.From, About: it.ID, Precedence: it.Precedence,

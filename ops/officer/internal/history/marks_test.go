@@ -1,10 +1,12 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
@@ -40,7 +42,7 @@ func TestMarks(t *testing.T) {
 		"undelivered":      {owed: overdue(hotline.DutyDeliver)},
 	} {
 		p := &view.Formatter{Book: codebook.Open(codebook.English)}
-		if got := p.Marks(Marks("XA", c.statements, c.owed)); !slices.Equal(got, c.want) {
+		if got := p.Marks(Marks("XA", cmp.Or(FilesOf(c.statements...)[*in], new(casefile.File)), c.owed)); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}

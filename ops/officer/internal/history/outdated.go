@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/view"
 )
@@ -25,15 +26,15 @@ func (c *Case) Outdates(d Draft) *Entry {
 	if !c.MayOutdate(d.Kind, d.To) {
 		return nil
 	}
-	ours := listOf(d.Body)
+	ours, retractions := listOf(d.Body), c.File.Retractions()
 	for _, e := range slices.Backward(c.Entries) {
 		switch {
 		case e.From != c.Self || e.Time <= d.Written || !Overlap(e.To, d.To):
-		case e.Kind == hotline.KindRetract && e.Re != nil:
-			if old := c.Find(*e.Re); old != nil && IsReport(old.Kind) && (old.Body == nil || ours.shares(listOf(old.Body))) {
+		case slices.Contains(retractions, c.File.Find(e.ID)):
+			if old := c.Find(*e.Re); old != nil && casefile.IsReport(old.Kind) && (old.Body == nil || ours.shares(listOf(old.Body))) {
 				return e
 			}
-		case IsReport(e.Kind) && !IsAlert(d.Kind) && !c.Retracted(e):
+		case casefile.IsReport(e.Kind) && !casefile.IsAlert(d.Kind) && !c.Retracted(e):
 			if d.Corrects || e.Body == nil || ours.differs(listOf(e.Body)) {
 				return e
 			}
@@ -44,7 +45,7 @@ func (c *Case) Outdates(d Draft) *Entry {
 
 // MayOutdate reports whether a draft of a kind can go out of date at all.
 func (c *Case) MayOutdate(k hotline.Kind, to []hotline.Party) bool {
-	return IsReport(k) && (!IsAlert(k) || c.alerted(to))
+	return casefile.IsReport(k) && (!casefile.IsAlert(k) || c.alerted(to))
 }
 
 // alerted reports whether each of the parties has an alert of ours that stands.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/view"
@@ -36,26 +37,16 @@ type report struct {
 // sentReports returns the reports of the statements with facts or rows that parties sent each
 // other.
 func (c *Case) sentReports() (list []report) {
-	var reports []indicators.Report
-	var entries []*Entry
 	for _, e := range c.Entries {
-		if len(e.To) == 0 || e.Statement == nil || !Decides(e.Kind) || e.Kind == hotline.KindReply {
+		if len(e.To) == 0 || e.Body == nil || !Decides(e.Kind) || e.Kind == hotline.KindReply {
 			continue
 		}
-		// An alert that cannot be read still takes part: it decides whether other reports stand.
 		r := ReportOf(e.Statement, e.Body)
-		if by := c.retractions.Of(&e.InboxItem); by != nil {
-			r.Retracted = time.UnixMilli(int64(by.Time))
-			if st := c.Find(by.ID).Statement; st != nil {
-				r.Retracted = time.UnixMilli(int64(st.Header.Issued))
-			}
+		if by := c.File.Withdrawal(c.File.Find(e.ID)); by != nil {
+			r.Retracted = time.UnixMilli(int64(by.Signed()))
 		}
-		reports, entries = append(reports, *r), append(entries, e)
-	}
-	indicators.RetractWithAlerts(reports)
-	for i, e := range entries {
-		if view.IncidentFactsOf(e.Body) != nil || len(reports[i].Traffic.Rows) > 0 || e.Body != nil && IsReport(e.Kind) {
-			list = append(list, report{reports[i], e})
+		if view.IncidentFactsOf(e.Body) != nil || len(r.Traffic.Rows) > 0 || casefile.IsReport(e.Kind) {
+			list = append(list, report{*r, e})
 		}
 	}
 	return list
@@ -106,7 +97,7 @@ func (c *Case) Addresses() []indicators.Listing {
 func (c *Case) Standing() (list []*Entry) {
 	reports := c.sentReports()
 	for _, e := range c.Entries {
-		if e.From == c.Self && len(e.To) > 0 && e.Body != nil && e.Kind != hotline.KindRetract && !c.Retracted(e) &&
+		if e.From == c.Self && len(e.To) > 0 && e.Body != nil && casefile.Retractable(e.Kind) && !c.Retracted(e) &&
 			!slices.ContainsFunc(reports, func(r report) bool { return r.entry == e && !r.Retracted.IsZero() }) {
 			list = append(list, e)
 		}

@@ -4,94 +4,47 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/view"
 )
 
-// Progress is how far one party has answered the requests of an inquiry.
-type Progress struct {
-	view.ReplyState
-	// Replied and Confirmed are the log indexes of the reply and the confirmation that count.
-	Replied, Confirmed uint64
-}
-
 // Progress returns how far each party that we asked has answered an inquiry's requests. For a
 // received inquiry it returns only our own progress.
-func (c *Case) Progress(inquiry *hotline.Statement) []Progress {
-	asked := inquiry.Header.To
-	if inquiry.Header.From != c.Self {
-		asked = []hotline.Party{c.Self}
-	}
-	list := make([]Progress, len(asked))
-	for i, p := range asked {
-		list[i].Party = p
-		for _, r := range inquiry.Header.Requests {
-			list[i].Outcomes = append(list[i].Outcomes, view.Outcome{Request: r})
+func (c *Case) Progress(inquiry *hotline.Statement) (list []view.ReplyState) {
+	f := c.File
+	if x := f.Find(inquiry.ID); x == nil || x.Issued == 0 { // it was rejected, or not fetched
+		all := []casefile.Statement{casefile.Of(inquiry, 0, nil)}
+		for _, y := range f.Statements {
+			all = append(all, *y)
 		}
-		for _, e := range c.Entries {
-			// The codes are in the header, and so count even if the body cannot be read.
-			if e.Statement != nil && e.Re != nil && *e.Re == inquiry.ID && !c.Retracted(e) {
-				list[i].update(e)
+		f = casefile.New(c.ID, all)
+	}
+	for _, q := range f.RequestsOf(inquiry.ID, c.Self) {
+		x := view.ReplyState{Party: q.Asked, Final: q.Concluded(), Traffic: q.Traffic(),
+			LeadsTo: q.Details(hotline.ResultLeadsOn).LeadsTo}
+		if q.Answer != nil {
+			x.Reply = &q.Answer.ID
+		}
+		if n := q.Details(hotline.ResultRefused).Ground; n != 0 {
+			x.Ground = hotline.FactCodes["ground"][n-1]
+		}
+		for _, r := range q.Requests {
+			result, reply := q.Result(r)
+			x.Outcomes = append(x.Outcomes, view.Outcome{Request: r, Result: result})
+			if r == hotline.RequestPreserve && reply != nil {
+				x.Preserved = hotline.AsReply(reply.Body).Preserved
 			}
 		}
+		list = append(list, x)
 	}
 	return list
-}
-
-// FinalAnswer returns our standing final answer of a kind to a request, or nil.
-func (c *Case) FinalAnswer(kind hotline.Kind, request hotline.ID) *Entry {
-	for _, e := range c.Entries {
-		if e.Kind == kind && e.From == c.Self && e.Code == "" && e.Re != nil && *e.Re == request &&
-			e.Statement != nil && e.Statement.Header.Disposition.Concludes() && !c.Retracted(e) {
-			return e
-		}
-	}
-	return nil
-}
-
-// update applies the next reply or confirmation (SPEC §6.17 rules 2 and 5).
-func (x *Progress) update(e *Entry) {
-	h := &e.Statement.Header
-	if h.Confirms != 0 && h.To[0] == x.Party {
-		x.Traffic, x.Confirmed = h.Confirms, e.Index
-	}
-	if h.Kind != hotline.KindReply || h.From != x.Party || x.Final {
-		return
-	}
-	x.Reply, x.Final, x.Replied = &e.ID, h.Disposition.Concludes(), e.Index
-	for _, o := range h.Outcomes {
-		if i := slices.IndexFunc(x.Outcomes, func(have view.Outcome) bool { return have.Request == o.Request }); i >= 0 {
-			x.Outcomes[i].Result = o.Result
-		}
-	}
-	r := hotline.AsReply(e.Body)
-	if slices.Contains(h.Answered(), hotline.RequestPreserve) {
-		x.Preserved = r.Preserved
-	}
-	if r.LeadsTo != "" || !x.AnyRequestHasResult(hotline.ResultLeadsOn) {
-		x.LeadsTo = r.LeadsTo
-	}
-	if r.Ground != 0 {
-		x.Ground = hotline.FactCodes["ground"][r.Ground-1]
-	} else if !x.AnyRequestHasResult(hotline.ResultRefused) {
-		x.Ground = ""
-	}
-}
-
-// WroteSince reports whether our officers have sent p more than an acknowledgement in the case
-// after an entry of the log.
-func (c *Case) WroteSince(p hotline.Party, index uint64) bool {
-	return slices.ContainsFunc(c.Entries, func(e *Entry) bool {
-		r := e.Kind.Rules()
-		return e.From == c.Self && e.Index > index && slices.Contains(e.To, p) && r.Class == hotline.ByOfficers &&
-			r.OpensAck && e.Kind != hotline.KindRetract && !c.Retracted(e)
-	})
 }
 
 // Origin returns the id of the received inquiry that this case of ours passes on, or nil. Such an
 // inquiry opens a case of its own, because the id of the first case would name the victim.
 func (c *Case) Origin() *hotline.ID {
-	if first := c.Find(c.ID.ID); first != nil && first.From == c.Self && first.Kind == hotline.KindInquiry {
-		return first.Re
+	if id := c.File.Origin(c.Self); !id.IsZero() {
+		return &id
 	}
 	return nil
 }
@@ -104,7 +57,7 @@ var byWeight = []hotline.Result{0, hotline.ResultNotOurs, hotline.ResultNotFound
 // PassBack returns the outcomes to report once further parties have answered the requests that we
 // passed on: for each request the weightiest of all results. Our own "leads on" has been followed,
 // and so yields to any. Party is that of the first further party.
-func PassBack(ours *Progress, theirs []Progress) view.ReplyState {
+func PassBack(ours *view.ReplyState, theirs []view.ReplyState) view.ReplyState {
 	merged := view.ReplyState{Party: theirs[0].Party}
 	for _, o := range ours.Outcomes {
 		best, weight := ours, slices.Index(byWeight, o.Result)
@@ -113,7 +66,11 @@ func PassBack(ours *Progress, theirs []Progress) view.ReplyState {
 		}
 		for i := range theirs {
 			x := &theirs[i]
-			result := x.ResultOf(o.Request)
+			n := slices.IndexFunc(x.Outcomes, func(their view.Outcome) bool { return their.Request == o.Request })
+			if n < 0 {
+				continue
+			}
+			result := x.Outcomes[n].Result
 			// Logs are only preserved for as long as all who hold them keep them.
 			sooner := o.Request == hotline.RequestPreserve && result == hotline.ResultDone && o.Result == result &&
 				x.Preserved != 0 && x.Preserved < best.Preserved
@@ -131,12 +88,4 @@ func PassBack(ours *Progress, theirs []Progress) view.ReplyState {
 		}
 	}
 	return merged
-}
-
-// ResultOf returns the result of a request, or zero.
-func (x *Progress) ResultOf(r hotline.Request) hotline.Result {
-	if i := slices.IndexFunc(x.Outcomes, func(o view.Outcome) bool { return o.Request == r }); i >= 0 {
-		return x.Outcomes[i].Result
-	}
-	return 0
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/view"
 )
@@ -29,35 +30,8 @@ func (c *Case) AssessmentFor(parties ...hotline.Party) *Entry {
 	return nil
 }
 
-// Notified returns the parties that our assessments in force name. A verdict below the threshold
-// ends all earlier ones. A party drops out when its last alert is retracted; no other retraction
-// changes who must be told (SPEC §6.9).
-func (c *Case) Notified() (parties []hotline.Party) {
-	var alerts []*Entry
-	for _, e := range c.Entries {
-		switch {
-		case e.From != c.Self:
-		case e.Verdict == hotline.BelowThreshold:
-			parties = nil
-		case e.Kind == hotline.KindAssessment && e.Statement != nil:
-			parties = append(parties, e.Statement.Header.Notify...)
-		case IsAlert(e.Kind):
-			alerts = append(alerts, e)
-		case e.Kind == hotline.KindRetract:
-			i := slices.IndexFunc(alerts, func(alert *Entry) bool { return e.Re != nil && alert.ID == *e.Re })
-			if i < 0 {
-				continue
-			}
-			told := alerts[i].To
-			alerts = slices.Delete(alerts, i, i+1)
-			parties = slices.DeleteFunc(parties, func(p hotline.Party) bool {
-				return slices.Contains(told, p) &&
-					!slices.ContainsFunc(alerts, func(alert *Entry) bool { return slices.Contains(alert.To, p) })
-			})
-		}
-	}
-	return sortedParties(parties)
-}
+// Notified returns the parties that our assessments in force name.
+func (c *Case) Notified() []hotline.Party { return c.File.Notified(c.Self) }
 
 // Told is what our reports have told some parties so far. The next report begins with it.
 type Told struct {
@@ -82,7 +56,13 @@ func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 	sent := c.sentReports()
 	slices.SortStableFunc(sent, func(a, b report) int { return a.Time.Compare(b.Time) })
 	for _, r := range sent {
-		if r.Party != string(c.Self) || !IsReport(r.Kind) || !Covers(r.To, parties) || !r.Retracted.IsZero() {
+		if r.Party != string(c.Self) || !casefile.IsReport(r.Kind) || !Covers(r.To, parties) {
+			continue
+		}
+		if !r.Retracted.IsZero() {
+			if r.TLP >= chosen { // what it removed may stay removed
+				reports = append(reports, r.Report)
+			}
 			continue
 		}
 		if r.TLP < chosen {

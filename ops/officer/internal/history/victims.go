@@ -9,6 +9,7 @@ import (
 	"github.com/gaissmai/bart"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
@@ -130,7 +131,7 @@ func (c *Case) Victims(o *Owners) []netip.Addr {
 		case e.From != c.Self || c.Retracted(e):
 		case len(e.Statement.Header.Notify) == 1:
 			o.Settle(e.Statement.Header.Notify[0], targets...)
-		case IsReport(e.Kind) && len(e.To) == 1:
+		case casefile.IsReport(e.Kind) && len(e.To) == 1:
 			o.Settle(e.To[0], slices.DeleteFunc(targets, func(addr netip.Addr) bool { return o.Only(addr, c.Self) })...)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/history"
@@ -74,7 +75,7 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 		if len(wrong.In(e)) == 0 {
 			continue
 		}
-		if !history.IsReport(e.Kind) || !history.Covers(to, e.To) {
+		if !casefile.IsReport(e.Kind) || !history.Covers(to, e.To) {
 			x.leave(e, to, wrong)
 			continue
 		}
@@ -112,7 +113,7 @@ func (x *Correction) leave(e *history.Entry, to []hotline.Party, wrong Values) {
 
 // add takes the facts of a newer report, and keeps the values and words of all.
 func (r *Restatement) add(e *history.Entry) {
-	if r.Like == nil || history.IsAlert(e.Kind) || !history.IsAlert(r.Like.Kind) && view.FactsOf(e.Body) != nil {
+	if r.Like == nil || casefile.IsAlert(e.Kind) || !casefile.IsAlert(r.Like.Kind) && view.FactsOf(e.Body) != nil {
 		r.Like = e
 	}
 	r.TLP, r.Traffic = e.Label(), Merge(r.Traffic, view.TrafficOf(e.Body))

@@ -43,7 +43,7 @@ func (c *codec) readOrWriteRecord(r *Record) {
 	for _, n := range []*uint8{&r.Nature, &r.Incident, &r.State} {
 		readOrWriteNumber(c, n)
 	}
-	for _, s := range []*string{&r.ID, &r.Case, &r.Retracts, &r.Title, &r.Opening, &r.Text, &r.Normalized} {
+	for _, s := range []*string{&r.ID, &r.Case, &r.Re, &r.Title, &r.Opening, &r.Text, &r.Normalized} {
 		readOrWriteText(c, s)
 	}
 	readOrWriteText(c, &r.From)

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -89,11 +89,11 @@ func (r *Record) caseOrStatementID() string { return cmp.Or(r.Case, r.ID) }
 
 // summarizeSearchResult summarises the statements of one result, which are in log order.
 func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
-	statements, retractions := headersOf(recordsOfCase)
-	first := recordsOfCase[history.Opening(statements)]
+	file := fileOf(recordsOfCase)
+	first := recordsOfCase[file.Opening().Index]
 	m := view.Match{Case: first.Case, Statement: first.ID, Kind: first.Kind, From: first.From, Status: first.Status,
 		Precedence: first.Precedence, First: recordsOfCase[0].Time, Last: recordsOfCase[len(recordsOfCase)-1].Time,
-		Statements: len(recordsOfCase), Retracted: retractions.TakenBack(statements),
+		Statements: len(recordsOfCase), Retracted: file.TakenBack(),
 		Title: first.Title, Opening: first.Opening}
 	for _, r := range recordsOfCase {
 		m.Title, m.Opening = cmp.Or(m.Title, r.Title), cmp.Or(m.Opening, r.Opening)
@@ -103,10 +103,8 @@ func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
 		m.Precedence = min(m.Precedence, r.Precedence)
 		m.Parties = append(append(m.Parties, r.From), r.To...)
 	}
-	// The list of cases also takes its title from the first alert.
-	if i := slices.IndexFunc(recordsOfCase, func(r *Record) bool { return history.IsAlert(r.Kind) }); i >= 0 {
-		m.Title, m.Opening = cmp.Or(recordsOfCase[i].Title, m.Title), cmp.Or(recordsOfCase[i].Opening, m.Opening)
-	}
+	subject := recordsOfCase[file.Subject().Index]
+	m.Title, m.Opening = cmp.Or(subject.Title, m.Title), cmp.Or(prose.OwnWords(subject.Opening), m.Opening)
 	slices.Sort(m.Parties)
 	m.Parties = slices.Compact(m.Parties)
 	for n := range q {
@@ -124,18 +122,17 @@ func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
 	return m
 }
 
-// headersOf returns the records of one case in the form that package history reads.
-func headersOf(records []*Record) (statements []desk.InboxItem, retractions history.Retractions) {
+// fileOf returns the state of the records of one case. Index is the place among the records.
+func fileOf(records []*Record) *casefile.File {
 	_, opener, _ := strings.Cut(records[0].Case, "/")
 	in, _ := strict.ID(opener)
-	for _, r := range records {
+	var list []casefile.Statement
+	for i, r := range records {
 		id, _ := strict.ID(r.ID)
-		re, _ := strict.ID(r.Retracts)
-		statements = append(statements, desk.InboxItem{ID: id, Kind: r.Kind, From: r.From,
-			Case: &hotline.CaseID{ID: in}, Re: new(hotline.ID(re))})
-		retractions = retractions.With(&statements[len(statements)-1])
+		re, _ := strict.ID(r.Re)
+		list = append(list, casefile.Statement{ID: id, Re: re, Kind: r.Kind, From: r.From, Index: uint64(i)})
 	}
-	return statements, retractions
+	return casefile.New(hotline.CaseID{ID: in}, list)
 }
 
 // excerpt returns the place where the term matches the body of a record.

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -22,7 +23,7 @@ type Record struct {
 	Time       hotline.Time
 	ID         string // statement id in hexadecimal, as people type it
 	Case       string // PARTY/ID; empty outside a case
-	Retracts   string // the id of the statement that this one retracts
+	Re         string // the id of the statement that this one refers to
 	Kind       hotline.Kind
 	Precedence hotline.Precedence
 	Status     hotline.Status
@@ -47,8 +48,7 @@ type Record struct {
 // out, because every address of a party would match them.
 func IndexedKinds() (kinds []hotline.Kind) {
 	for _, r := range hotline.Kinds() {
-		if r.Sealed && r.Kind != hotline.KindNetworks || r.Kind == hotline.KindAutomaticAlert ||
-			r.Kind == hotline.KindRetract {
+		if r.Sealed && r.Kind != hotline.KindNetworks || r.Kind == hotline.KindAutomaticAlert {
 			kinds = append(kinds, r.Kind)
 		}
 	}
@@ -64,8 +64,8 @@ func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotlin
 	if in := st.InCase(); in != nil {
 		r.Case = in.Key()
 	}
-	if h.Kind == hotline.KindRetract && h.Re != nil {
-		r.Retracts = h.Re.String()
+	if h.Re != nil {
+		r.Re = h.Re.String()
 	}
 	r.addObserved(h.Detected, 0)
 	if body == nil {
@@ -74,7 +74,7 @@ func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotlin
 	for _, row := range hotline.TrafficOf(body).Rows {
 		r.addObserved(row.First, row.Last)
 	}
-	opening, _, _ := strings.Cut(strings.TrimSpace(view.TextOf(body)), "\n")
+	opening, _, _ := strings.Cut(prose.OwnWords(view.TextOf(body)), "\n")
 	r.Title, r.Opening = view.TitleOf(body), truncateWithEllipsis(view.OneLine(opening), excerptLength)
 	var lines, normalized []string
 	seen := map[string]bool{"": true}

@@ -1,0 +1,70 @@
+package casefile
+
+import (
+	"slices"
+	"testing"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+)
+
+// said returns statement number n between XA and XB, which refers to number re.
+func said(n byte, from hotline.Party, k hotline.Kind, re byte, issued hotline.Time, listed ...string) Statement {
+	to := map[hotline.Party]hotline.Party{"XA": "XB", "XB": "XA"}[from]
+	return Statement{ID: hotline.ID{n}, Re: hotline.ID{re}, Kind: k, From: from, To: []hotline.Party{to}, Time: issued,
+		Issued: issued, Status: hotline.Actual, Body: &hotline.Supplement{Facts: hotline.Facts{Indicators: listed}}}
+}
+
+// Promise: only the asker's last word ends "the traffic continues", or else 30 days of silence.
+func TestTheAskerHasTheLastWord(t *testing.T) {
+	convention := new(hotline.SignedConvention)
+	convention.Parties = []hotline.Member{{Party: "XA"}, {Party: "XB"}}
+	ask := func(n byte, word hotline.Confirmation) []Statement {
+		at := hotline.Time(n)
+		list := []Statement{said(n, "XB", hotline.KindInquiry, 0, at), said(n+1, "XA", hotline.KindReply, n, at+1),
+			said(n+2, "XB", hotline.KindInformation, n, at+2)}
+		list[0].Requests, list[1].Disposition, list[2].Confirms = []hotline.Request{hotline.RequestStop}, hotline.Conclusive, word
+		return list
+	}
+	for name, c := range map[string]struct {
+		then []Statement
+		now  hotline.Time
+		want Stage
+	}{
+		"29 days later":              {nil, Silence / 30 * 29, Open},
+		"31 days later":              {nil, Silence / 30 * 31, Unconfirmed},
+		"retracted by the other":     {[]Statement{said(4, "XA", hotline.KindRetract, 3, 4)}, 9, Open},
+		"retracted by the asker":     {[]Statement{said(4, "XB", hotline.KindRetract, 3, 4)}, 9, Settled},
+		"ended after another demand": {ask(4, hotline.TrafficEnded), 9, Settled},
+	} {
+		f := New(hotline.CaseID{Party: "XB", ID: hotline.ID{1}}, append(ask(1, hotline.TrafficContinues), c.then...))
+		for _, self := range []hotline.Party{"XA", "XB"} {
+			if got := f.Stage(Viewpoint{Self: self, Now: c.now, Convention: convention}, nil); got != c.want {
+				t.Errorf("%s: %s for %s, want %s", name, got, self, c.want)
+			}
+		}
+	}
+}
+
+// Promise: the parts of a correction are grouped in any order of arrival. A retraction that takes
+// back the whole warning, or has other authors, is never passed off as one.
+func TestCorrectionsAreGroupedByTheirHeaders(t *testing.T) {
+	alert, again := said(1, "XA", hotline.KindAlert, 0, 10, "a", "b"), said(2, "XA", hotline.KindAlert, 0, 99, "a")
+	supplement, retraction := said(3, "XA", hotline.KindSupplement, 1, 100, "a"), said(4, "XA", hotline.KindRetract, 1, 100)
+	for _, list := range [][]Statement{{alert, again, supplement, retraction}, {retraction, supplement, alert, again}} {
+		found := New(hotline.CaseID{}, list).Corrections()
+		if len(found) != 1 || len(found[0].Parts()) != 3 || !found[0].Stands() {
+			t.Fatalf("corrections: %+v", found)
+		}
+		if wrong, known := found[0].Wrong(); !known || !slices.Equal(wrong, []string{"b"}) {
+			t.Errorf("wrong: %q, known: %v", wrong, known)
+		}
+	}
+	byOthers := retraction
+	byOthers.Authors = []keys.ID{{1}}
+	for _, list := range [][]Statement{{alert, supplement, retraction}, {alert, again, supplement, byOthers}} {
+		if found := New(hotline.CaseID{}, list).Corrections(); found != nil {
+			t.Errorf("grouped: %+v", found[0])
+		}
+	}
+}

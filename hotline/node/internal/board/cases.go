@@ -1,0 +1,114 @@
+package board
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
+	"example.org/hotline/hotline/node/internal/keyring"
+	"example.org/hotline/hotline/store"
+)
+
+// cases follows the remembered cases that can have a next step. The ledger's state lacks some
+// fields of their statements, so it reads those from the log, each once.
+type cases struct {
+	store *store.Store
+	keys  *keyring.Keyring
+	size  uint64 // of the log at the last read
+	files map[hotline.CaseID]*casefile.File
+	steps []attention.CaseStep
+	fault error // of the last read
+}
+
+// read takes in the new entries. After an error the steps follow from what could be read, and it
+// tries again with the next entry.
+func (c *cases) read() (failed error) {
+	if c.store.Complete() != nil {
+		return nil // a node that lacks history has the finding node-lags
+	}
+	var v casefile.Viewpoint
+	var list []ledger.Case
+	c.store.View(func(s *ledger.State) {
+		if s.Size() == c.size {
+			return
+		}
+		c.size, v = s.Size(), casefile.Viewpoint{Self: s.Self(), Convention: s.Convention(s.Time())}
+		for _, k := range slices.Backward(s.Cases()) {
+			if slices.ContainsFunc(k.Known, func(x ledger.Known) bool { return slices.Contains(stepKinds, x.Kind) }) {
+				list = append(list, ledger.Case{ID: k.ID, Status: k.Status, Known: remembered(k.Known, v.Self)})
+			}
+		}
+	})
+	if v.Convention == nil {
+		return c.fault
+	}
+	files, ordered := map[hotline.CaseID]*casefile.File{}, []*casefile.File{}
+	for i := range list {
+		f, err := c.fileOf(&list[i], v.Self)
+		files[f.ID], ordered, failed = f, append(ordered, f), cmp.Or(failed, err)
+	}
+	c.files, c.steps, c.fault = files, nil, failed
+	links := casefile.Link(ordered, v.Self)
+	for _, f := range ordered {
+		v.Linked = links[f]
+		for _, s := range f.Steps(v) {
+			c.steps = append(c.steps, attention.CaseStep{Step: s, In: f})
+		}
+	}
+	return failed
+}
+
+// stepKinds holds the kinds without which a case has no step.
+var stepKinds = casefile.KindsFor(hotline.KindInquiry)
+
+// remembered returns a copy of the statements, with the addressees for which they still count.
+func remembered(known []ledger.Known, self hotline.Party) []ledger.Known {
+	known = slices.Clone(known)
+	for i, x := range known {
+		known[i].To = slices.DeleteFunc(slices.Clone(x.To), func(p hotline.Party) bool {
+			return slices.Contains(x.Past, p) || p != self && x.From != self
+		})
+	}
+	return known
+}
+
+func (c *cases) fileOf(k *ledger.Case, self hotline.Party) (_ *casefile.File, failed error) {
+	old := cmp.Or(c.files[k.ID], new(casefile.File))
+	if n := len(k.Known); c.fault == nil && len(old.Statements) == n && old.Statements[n-1].ID == k.Known[n-1].ID {
+		return old, nil
+	}
+	var list []casefile.Statement
+	for _, y := range k.Known {
+		x := casefile.Statement{ID: y.ID, Re: y.Re, Kind: y.Kind, From: y.From, Time: y.Time, Status: k.Status,
+			Precedence: y.Precedence, Disposition: y.Disposition, Requests: y.Requests}
+		if before := old.Find(y.ID); before != nil && before.Issued != 0 {
+			x = *before
+		} else if y.Kind.Rules().OpensAck && y.Kind != hotline.KindText {
+			st, _, _, err := c.store.Statement(y.Index)
+			if failed = cmp.Or(failed, err); err == nil {
+				x = casefile.Of(st, y.Time, c.bodyOf(st, self))
+			}
+		}
+		x.Index, x.To = y.Index, y.To
+		list = append(list, x)
+	}
+	return casefile.New(k.ID, list), failed
+}
+
+// bodyOf opens our own reports and replies, which say what we have listed and where a trail leads.
+// It returns nil if the key is missing, which is a finding of its own.
+func (c *cases) bodyOf(st *hotline.Statement, self hotline.Party) hotline.Body {
+	h, sealed := &st.Header, st.SealedPart()
+	if h.From != self || sealed == nil || !casefile.IsReport(h.Kind) && len(h.Outcomes) == 0 {
+		return nil
+	}
+	blind, plain, err := c.keys.OpenStatement(sealed)
+	if err != nil {
+		return nil
+	}
+	body, _ := sealed.Disclose(blind, plain) // OpenStatement has checked it
+	return body
+}

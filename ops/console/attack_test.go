@@ -1,0 +1,244 @@
+package console
+
+import (
+	"html"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/testnet/far"
+)
+
+// watch is the operator and the liaison of one party. They play exercises, which need no releaser.
+type watch struct {
+	*farBrowser
+	liaison *farBrowser
+}
+
+const anyTrips = 100
+
+func playAttack(t *testing.T, parties int, play func(xa, xb *watch)) {
+	t.Parallel()
+	far.TestOf(t, parties, 1, func(t *testing.T, w *far.Network) {
+		open := func(n int) *watch { return &watch{openFarConsole(t, w, n, "O1"), openFarConsole(t, w, n, "L1")} }
+		play(open(0), open(1))
+	})
+}
+
+func (b *farBrowser) session() *conventionSession { return b.console.conventionSessions()[0] }
+
+func (b *farBrowser) must(err error) {
+	if b.Helper(); err != nil {
+		b.Fatal(err)
+	}
+}
+
+// answersOf reads answers of the form name=value.
+func answersOf(pairs ...string) officer.Answers {
+	a := officer.Answers{"status": {"EXERCISE"}}
+	for _, pair := range pairs {
+		name, value, _ := strings.Cut(pair, "=")
+		a[name] = append(a[name], value)
+	}
+	return a
+}
+
+func (b *farBrowser) send(k hotline.Kind, about *hotline.Statement, pairs ...string) *hotline.Statement {
+	b.Helper()
+	s, form, id := b.session(), officer.FormOf(k), ""
+	if about != nil {
+		id = about.ID.String()
+	}
+	a, err := s.Composer().FillDefaultAnswers(b.Context(), form, id, answersOf(pairs...))
+	b.must(err)
+	m, err := s.Composer().Fill(b.Context(), form, id, a)
+	b.must(err)
+	sent, err := s.Signer().Deliver(b.Context(), m)
+	b.must(err)
+	time.Sleep(5 * time.Second)
+	return sent.Statement
+}
+
+// warn sends one IMMEDIATE alert to each party, in one case.
+func (b *farBrowser) warn(parties []string, lists ...string) (alerts []*hotline.Statement) {
+	b.Helper()
+	detection := b.send(hotline.KindDetection, nil, "text=Seen.", "detected="+time.Now().UTC().Format(time.RFC3339))
+	for _, p := range parties {
+		assessment := b.send(hotline.KindAssessment, detection, "verdict=notifiable", "notify="+p, "answer=yes",
+			"answer=yes", "answer=yes", "answer=yes", "nature=attack", "category=other", "relation=origin", "state=ongoing")
+		alerts = append(alerts, b.send(hotline.KindAlert, assessment, append(lists, "to="+p, "text=A worm in clinics.")...))
+	}
+	return alerts
+}
+
+func (w *watch) acknowledge(in *hotline.Statement) {
+	w.Helper()
+	w.liaison.do("review", anyTrips, "/review/hotline/"+in.InCase().Key()).do("sign", anyTrips, w.liaison.next, "do", "sign")
+	time.Sleep(5 * time.Second)
+}
+
+// shows checks a page, or what the command "status" prints. A text that begins with ! must be absent.
+func (b *farBrowser) shows(path string, texts ...string) {
+	b.Helper()
+	var out strings.Builder
+	if r := b.session().Reader(); path == "status" {
+		v, err := r.StatusWithAllDuties(b.Context())
+		b.must(err)
+		terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, r.Overview(b.Context(), v, nil),
+			func(*view.Task) string { return "" })
+	} else {
+		out.WriteString(html.UnescapeString(b.do(path, anyTrips, path).page))
+	}
+	page := strings.Join(strings.Fields(codebook.WithoutIsolates(out.String())), " ")
+	for _, text := range texts {
+		if words, absent := strings.CutPrefix(text, "!"); strings.Contains(page, words) == absent {
+			b.Errorf("%s of %s: want %q in\n%s", path, b.session().Self.Name, text, page)
+		}
+	}
+}
+
+// hasStep checks that a next step is on Now, on Shift, in the handover and in the status.
+func (b *farBrowser) hasStep(text string) {
+	b.Helper()
+	b.shows("/", text)
+	b.shows("status", text)
+	b.shows("/shift", "!Nothing is open")
+	if list, handover, _ := strings.Cut(b.page, "<textarea"); !strings.Contains(list, text) || !strings.Contains(handover, text) {
+		b.Errorf("Shift or the handover lacks %q:\n%s", text, b.page)
+	}
+}
+
+func stopAndReply(xa, xb *watch) (inquiry, reply *hotline.Statement) {
+	inquiry = xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=A flood of packets.")
+	xa.acknowledge(inquiry)
+	return inquiry, xa.send(hotline.KindReply, inquiry, "outcome=stop=done")
+}
+
+// Promise: while the victim says that the traffic continues, the case is open on both sides, with a
+// next step.
+func TestCaseIsOpenWhileTheTrafficContinues(t *testing.T) {
+	playAttack(t, 2, func(xa, xb *watch) {
+		q, _ := stopAndReply(xa, xb)
+		xb.acknowledge(q)
+		xb.hasStep("whether the traffic has ended")
+		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=continues")
+		xa.acknowledge(q)
+		for side, step := range map[*watch]string{xa: "Look again", xb: "Tell it when the traffic has ended"} {
+			side.hasStep(step)
+			side.shows("/", "!Nothing needs you")
+			side.shows("/cases?show=open", "A flood of packets.", "says that the traffic continues")
+			side.shows("/print/hotline/"+q.InCase().Key(), step)
+		}
+		xa.send(hotline.KindText, nil, "re="+q.ID.String(), "to=XB", "text=We have blocked another host.")
+		xb.acknowledge(q)
+		xa.hasStep("Wait until it confirms the end")
+
+		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended")
+		xa.acknowledge(q)
+		for _, side := range []*watch{xa, xb} {
+			side.shows("/shift", "Nothing is open")
+			side.shows("status", "Nothing needs you")
+		}
+	})
+}
+
+// Promise: a request to stop traffic needs the operator now, however long the term to reply, and is
+// as urgent as its case. The form of a warning asks for the title that names the case.
+func TestRequestToStopIsNotDueLater(t *testing.T) {
+	playAttack(t, 2, func(xa, xb *watch) {
+		xa.acknowledge(xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=A flood of packets."))
+		for _, path := range []string{"/", "status"} {
+			xa.shows(path, "asks us to stop the traffic", "!Nothing needs you", "!Due later")
+		}
+		alert := xa.warn([]string{"XB"})[0]
+		g, err := xb.session().Composer().Guide(xb.Context(), officer.FormOf(hotline.KindInquiry), alert.ID.String(), nil)
+		xb.must(err)
+		q := xb.send(hotline.KindInquiry, nil, "re="+alert.ID.String(), "to=XA", "request=stop", "question=Stop it.")
+		if g.Message.Precedence != hotline.Immediate || q.Header.Precedence != hotline.Immediate {
+			xb.Errorf("the form proposes %s, and the command sends %s", g.Message.Precedence, q.Header.Precedence)
+		}
+		if !strings.Contains(xa.do("form", anyTrips, "/warn/hotline").find(`(?s)(id="seen".*?id="address")`), `name="title"`) {
+			xa.Error("the warning's title is folded away")
+		}
+	})
+}
+
+// Promise: a case whose last answer was retracted is open on both sides.
+func TestRetractedReplyKeepsItsCaseOpen(t *testing.T) {
+	playAttack(t, 2, func(xa, xb *watch) {
+		q, reply := stopAndReply(xa, xb)
+		xa.send(hotline.KindRetract, reply, "reason=mistaken", "text=Another host.")
+		xb.acknowledge(q)
+		for _, side := range []*watch{xa, xb} {
+			side.hasStep("nothing stands in its place")
+			side.shows("/cases?show=open", "A flood of packets.")
+			side.shows(casePathOf(q), "nothing stands in its place", "!Nothing owed")
+		}
+		xa.shows(casePathOf(q), "/reply?about="+q.ID.String())
+	})
+}
+
+// Promise: a correction is one card with what was wrong and what holds, takes one signature, and
+// leaves the case its name.
+func TestCorrectionIsOneCard(t *testing.T) {
+	playAttack(t, 2, func(xa, xb *watch) {
+		alert := xa.warn([]string{"XB"}, "indicator=192.0.2.90", "indicator=192.0.2.91")[0]
+		xa.send(hotline.KindSupplement, alert, "text=It spreads.")
+		xb.acknowledge(alert)
+		xa.send(hotline.KindSupplement, alert, "wrong=192.0.2.91", "text=A typing error.")
+		says := []string{"Correction from", "Wrong, and taken back: 192.0.2.91", "The rest still holds: 192.0.2.90"}
+		xb.shows(casePathOf(alert), says...)
+		for _, side := range []*watch{xa, xb} {
+			side.shows("/cases", "A worm in clinics.", "!this replaces")
+		}
+		l := xb.liaison
+		l.shows("status", append(says, "!Retraction")...)
+		if l.shows("/", append(says, "!Retraction")...); strings.Count(l.page, `class="card alarm`) != 1 {
+			l.Fatalf("%d cards", strings.Count(l.page, `class="card alarm`))
+		}
+		sheet := l.do("review", anyTrips, l.find(`href="(/review/[^"]+)"`)).next
+		l.shows(sheet, says...)
+		xa.send(hotline.KindSupplement, alert, "text=Not yet shown.")
+		l.do("sign", anyTrips, sheet, "do", "sign")
+		l.shows("status", "Not yet shown.", "!Correction from", "!Retraction")
+	})
+}
+
+// Promise: after a correction to one victim, the desk says that the other still has the address.
+func TestCorrectionIsOwedToEachVictim(t *testing.T) {
+	playAttack(t, 3, func(xa, _ *watch) {
+		const step = "still lists what we have corrected"
+		alerts := xa.warn([]string{"XB", "XC"}, "indicator=192.0.2.90", "indicator=192.0.2.91")
+		xa.send(hotline.KindSupplement, alerts[0], "wrong=192.0.2.91")
+		xa.hasStep(step)
+		xa.shows(casePathOf(alerts[0]), step, alerts[1].ID.String()+"&change=correct")
+		xa.send(hotline.KindSupplement, alerts[1], "wrong=192.0.2.91")
+		xa.shows("/", "!"+step)
+	})
+}
+
+// Promise: a correction does not list again what was removed before it.
+func TestCorrectionKeepsARemoval(t *testing.T) {
+	playAttack(t, 2, func(xa, xb *watch) {
+		for _, format := range []string{"indicator=%", "observation=%:4000->*:443"} {
+			alert := xa.warn([]string{"XB"}, strings.Replace(format, "%", "192.0.2.90", 1))[0]
+			for _, change := range []string{strings.Replace(format, "%", "192.0.2.91", 1), "remove=192.0.2.90", "wrong=192.0.2.91"} {
+				xa.send(hotline.KindSupplement, alert, change)
+			}
+			for _, text := range []string{"Nothing new.", "Still nothing."} {
+				c, err := xb.session().Reader().Case(xb.Context(), new(officer.Cases), *alert.InCase(), 0)
+				xb.must(err)
+				if a := c.Addresses; len(a) != 2 || a[0].State != indicators.NoLongerListed || a[1].State != indicators.Retracted {
+					xb.Errorf("%s: the receiver has %+v", format, a)
+				}
+				xa.send(hotline.KindSupplement, alert, "text="+text)
+			}
+		}
+	})
+}

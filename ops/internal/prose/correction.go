@@ -1,0 +1,40 @@
+package prose
+
+import (
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+)
+
+// maxValues limits the values in one sentence about a correction.
+const maxValues = 8
+
+// Correction says what was wrong and what still holds. The values are their author's text. It
+// returns nil if c is nil.
+func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
+	if c == nil {
+		return nil
+	}
+	say := func(key, without codebook.Key, values []string) {
+		if n := len(values) - maxValues; n > 0 {
+			values = append(values[:maxValues], "+"+strconv.Itoa(n))
+		} else if len(values) == 0 {
+			key = without
+		}
+		lines = append(lines, b.Text(key, "values", strings.Join(values, ", ")))
+	}
+	wrong, _ := c.Wrong()
+	say("attention.corrected-wrong", "attention.corrected-words", wrong)
+	if c.Stands() {
+		say("attention.corrected-holds", "attention.corrected-stands", casefile.Listed(c.Supplement.Body))
+	}
+	return lines
+}
+
+// Restatement begins and marks a report that a correction says again. It is the same on every desk.
+func Restatement() string { return English("write.restatement") }
+
+// OwnWords returns a text without that mark, which must never name a case.
+func OwnWords(text string) string { return strings.TrimSpace(strings.TrimPrefix(text, Restatement())) }

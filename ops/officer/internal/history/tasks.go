@@ -1,0 +1,88 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Command returns the command line that takes a step other than a reply.
+func Command(s *casefile.Step) string {
+	id := s.About.ID.Short()
+	switch s.Form {
+	case hotline.KindInformation:
+		if len(s.About.To) > 1 {
+			id += " --to " + string(s.Party)
+		}
+		if s.Do == casefile.Relay {
+			return "hotline confirm " + id + " --traffic continues"
+		}
+		return "hotline confirm " + id + " --traffic ended|continues"
+	case hotline.KindText:
+		return fmt.Sprintf("hotline send text --to %s --re %s --text TEXT", s.About.From, id)
+	case hotline.KindInquiry:
+		return "hotline inquire --onward " + s.About.Re.Short()
+	case hotline.KindSupplement:
+		return "hotline send supplement " + id + " --wrong VALUE"
+	}
+	if s.Do == casefile.TakeBack {
+		return "hotline retract " + id + " --reason mistaken --text TEXT"
+	}
+	return "hotline show " + id
+}
+
+// MayCorrect reports whether an alarm may be about a part of a correction, so that its case is
+// worth reading.
+func MayCorrect(t *view.Task) bool {
+	return t.Class == hotline.DutyAcknowledge && t.Case != nil && t.Header != nil &&
+		(t.Header.Reason == "mistaken" || t.Count > 1 && casefile.IsReport(t.Header.Kind))
+}
+
+// FoldCorrection turns the alarms about the parts of a correction into one, at the place of the
+// first. waiting holds the duties to acknowledge in its case.
+func FoldCorrection(alarms []view.Task, c *casefile.Correction, waiting []desk.DutyView) (list []view.Task) {
+	parts := map[hotline.ID]bool{}
+	for _, x := range c.Parts() {
+		parts[x.ID] = true
+	}
+	at := -1
+	for _, t := range alarms {
+		alike := uint64(0) // a row of several must hide no other statement
+		for _, d := range waiting {
+			if parts[d.Subject] && d.Precedence == t.Precedence && d.Seat == t.Seat {
+				alike++
+			}
+		}
+		if t.Class != hotline.DutyAcknowledge || !parts[t.Subject] || t.Count > max(1, alike) {
+			list = append(list, t)
+			continue
+		}
+		if at < 0 {
+			at, list = len(list), append(list, t)
+		}
+		one := &list[at]
+		one.Correction, one.Parts, one.Count = c, append(one.Parts, t), 1
+		one.Deadline, one.Overdue = min(one.Deadline, t.Deadline), one.Overdue || t.Overdue
+		if t.Subject == c.Supplement.ID {
+			one.Subject, one.Header, one.Body = t.Subject, t.Header, t.Body
+		}
+	}
+	return list
+}
+
+// DescribeTask adds to a task what follows from the header of its subject.
+func DescribeTask(t *view.Task) {
+	if t.Header == nil {
+		return
+	}
+	t.Stop = t.Class == hotline.DutyReply && slices.Contains(t.Header.Requests, hotline.RequestStop)
+	do := casefile.Action(t.Item.Cause)
+	if form, _ := do.Form(); form != 0 && t.Action != 0 {
+		about := casefile.Of(&hotline.Statement{ID: t.Subject, Header: *t.Header}, 0, nil)
+		t.Command = Command(&casefile.Step{Do: do, Party: t.Peer, Form: form, About: &about})
+	}
+}
