@@ -104,10 +104,11 @@ func (b *farBrowser) shows(path string, texts ...string) {
 }
 
 // hasStep checks that a next step is on Now, on Shift, in the handover and in the status.
-func (b *farBrowser) hasStep(text string) {
-	b.Helper()
-	b.shows("/", text)
-	b.shows("status", text)
+func (w *watch) hasStep(text string) {
+	w.Helper()
+	w.shows("/", text)
+	w.shows("status", text)
+	b := w.liaison // who has a successor
 	b.shows("/shift", "!Nothing is open")
 	if list, handover, _ := strings.Cut(b.page, "<textarea"); !strings.Contains(list, text) || !strings.Contains(handover, text) {
 		b.Errorf("Shift or the handover lacks %q:\n%s", text, b.page)
