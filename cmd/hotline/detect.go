@@ -88,6 +88,11 @@ func newDetectCmd(a *app) *cobra.Command {
 
 // submitDetectionOnce enters a detection, unless one with the same key is in the log.
 func (s *session) submitDetectionOnce(ctx context.Context, idempotencyKey string, answers officer.Answers) error {
+	if s.isInteractive() {
+		if err := s.settleObservations(hotline.KindDetection, answers); err != nil {
+			return err
+		}
+	}
 	m, err := s.Composer().Fill(ctx, officer.FormOf(hotline.KindDetection), "", answers)
 	if err != nil {
 		return err
@@ -95,6 +100,11 @@ func (s *session) submitDetectionOnce(ctx context.Context, idempotencyKey string
 	p := s.newPrinter(s.err)
 	p.WritePreSigningCautions(nil, m.Body)
 	writeWrappedText(p, m.ObservationCautions(p.Book)...)
+	if s.isInteractive() && answers.Text("observation") != "" {
+		if _, err := s.confirmStatement(ctx, m); err != nil {
+			return err
+		}
+	}
 	sent, err := s.Signer().SubmitDetectionOnce(ctx, m, idempotencyKey)
 	if err != nil {
 		return err

@@ -196,7 +196,8 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, subjectID strin
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
 	}
-	if s.isInteractive() && (len(cautions) > 0 || officer.SingleSignerCaution(p.Book, &h)+
+	pasted := f.Kind == hotline.KindDetection && answers.Text("observation") != ""
+	if s.isInteractive() && (pasted || len(cautions) > 0 || officer.SingleSignerCaution(p.Book, &h)+
 		s.Reader().UnassessedAddresseeWarning(ctx, p.Book, &h) != "") {
 		return s.confirmAndSendRisky(ctx, m)
 	}
@@ -218,21 +219,28 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, subjectID strin
 }
 
 // confirmAndSendRisky shows a statement that has no second signer, goes to a party that no
-// assessment names, or in which the check has found something. It sends it if the officer agrees.
+// assessment names, has pasted rows, or in which the check has found something.
+// It sends it if the officer agrees.
 func (s *session) confirmAndSendRisky(ctx context.Context, m *officer.Message) error {
 	if err := s.Courier().SendFile(ctx, m); err != nil {
 		return err
 	}
-	u, err := s.Composer().Prepare(ctx, m)
+	u, err := s.confirmStatement(ctx, m)
 	if err != nil {
 		return err
 	}
+	return s.sendConfirmedStatement(ctx, u, m.Hit)
+}
+
+// confirmStatement shows the statement of a message, and fails unless the officer agrees.
+func (s *session) confirmStatement(ctx context.Context, m *officer.Message) (*officer.Unsigned, error) {
+	u, err := s.Composer().Prepare(ctx, m)
+	if err != nil {
+		return nil, err
+	}
 	p := s.newPrinter(s.err)
 	s.writeStatementForReview(ctx, p, u, m.Hit)
-	if err := s.promptForYes(p.Say("confirm", "kind", p.Kind(m.Kind), "officer", s.Self.Name) + " "); err != nil {
-		return err
-	}
-	return s.sendConfirmedStatement(ctx, u, m.Hit)
+	return u, s.promptForYes(p.Say("confirm", "kind", p.Kind(m.Kind), "officer", s.Self.Name) + " ")
 }
 
 // mayAssumeOngoingState reports whether err is only about a missing --state, in a command for
@@ -295,6 +303,8 @@ func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
 		}
 		if x.Name == "observation" {
 			flags.String(trafficFileFlag, "", "file with rows, addresses, log lines, a table or a mail; -: standard input")
+			flags.StringArray(mapFlag, nil, "roles of the observations' fields, as source=FIELD,target=FIELD; also source-port, "+
+				"target-port, time, protocol, end, count; may be given again for other records")
 		}
 		// Users give all outcomes with --outcome, so the flag for each single request is hidden.
 		flags.Lookup(x.Name).Hidden = isRequestOutcomeField(x.Name)
@@ -315,6 +325,7 @@ func answersFromFlags(cmd *cobra.Command) officer.Answers {
 	})
 	// readObservationsFile has already copied the file's text to --observation.
 	delete(answers, trafficFileFlag)
+	delete(answers, mapFlag)
 	delete(answers, allowFlag)
 	return answers
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
@@ -54,6 +55,32 @@ func readObservationsFile(cmd *cobra.Command, in io.Reader) error {
 	return cmd.Flags().Set("observation", withFileName(text, path))
 }
 
+// mapFlag is the name of the flag that gives roles to the fields of observations.
+const mapFlag = "map"
+
+// addMappings adds each --map to the texts of --observation, as the line that a desk would add.
+func addMappings(cmd *cobra.Command) error {
+	if !cmd.Flags().Changed(mapFlag) {
+		return nil
+	}
+	given := cmd.Flags().Lookup("observation").Value.(pflag.SliceValue)
+	texts := given.GetSlice()
+	if len(texts) == 0 {
+		return errors.New("--map applies to observations: give --observations FILE")
+	}
+	for i := range texts {
+		plain, err := strict.Text([]byte(texts[i]))
+		if err != nil {
+			continue // The reader of the rows reports a wrong encoding.
+		}
+		texts[i] = strings.TrimRight(string(plain), "\n")
+		for _, mapping := range cmd.Flags().Lookup(mapFlag).Value.(pflag.SliceValue).GetSlice() {
+			texts[i] += "\n#! map " + strings.Join(strings.Fields(mapping), " ")
+		}
+	}
+	return given.Replace(texts)
+}
+
 // withFileName adds its name to the text of a table, because only the name of a Shadowserver report
 // says which column is the victim.
 func withFileName(text []byte, path string) string {
@@ -88,7 +115,7 @@ func (s *session) settleObservations(k hotline.Kind, answers officer.Answers) er
 	p := s.newPrinter(s.err)
 	return s.Composer().SettleObservations(p.Book, k, answers, func(question string, choices []officer.Choice) (string, error) {
 		fmt.Fprintln(p)
-		writeWrappedText(p, question)
+		writeWrappedText(p, strings.Split(question, "\n")...)
 		for i, c := range choices {
 			fmt.Fprintf(p, "  %2d  %s\n", i+1, choiceLabel(p, c))
 		}

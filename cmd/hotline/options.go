@@ -62,7 +62,7 @@ func flagValueNormalizer(flagName string) func(string) (string, error) {
 // normalizeFlagValues normalises the value of every flag that is set. "--text -" is read from
 // stdin. For each time without a zone, it writes the assumed zone to warnings.
 func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer) error {
-	all := []error{readObservationsFile(cmd, stdin)}
+	all := []error{readObservationsFile(cmd, stdin), addMappings(cmd)}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		canonicalize := flagValueNormalizer(f.Name)
 		if canonicalize == nil || f.Name == "from" && cmd.Name() == "detect" {

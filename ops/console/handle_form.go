@@ -19,7 +19,7 @@ func submitForm(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if review, err := r.saveForm(u, f.Fields()); !review {
+	if review, err := r.saveForm(i, u, f.Fields()); !review {
 		return redirect(u.URL()), err
 	}
 	m, err := i.Composer().Fill(r.Context(), f, u.About, r.withLanguage(f.Kind, u.Answers))

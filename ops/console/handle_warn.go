@@ -22,14 +22,14 @@ func submitWarning(r *request) (*response, error) {
 	if r.isAutosave() {
 		r.continueFormAct(i)
 	}
-	if s := r.findPreviewedWarning(u); s != nil {
+	if s := r.findPreviewedWarning(i, u); s != nil {
 		r.console.lock.unlockForConvention(i.Name)
 		return signWarning(r, s)
 	}
 	if h := r.rememberedHit(i, u); h != nil {
 		u.Hit = hotline.MustMarshal(h)
 	}
-	switch review, err := r.saveForm(u, officer.WarningFields()); {
+	switch review, err := r.saveForm(i, u, officer.WarningFields()); {
 	case err == nil && !review && r.isAutosave():
 		defer r.keepAnswersForAutosave(i)
 		return r.renderWarning(i, cmp.Or(r.console.unsent.findSavedVersion(u), u), false, nil)
@@ -52,11 +52,11 @@ func submitWarning(r *request) (*response, error) {
 // findPreviewedWarning returns the warning that the form showed when the officer pressed its button
 // to sign. It returns nil if an answer has changed since, or the plan is old or needs the
 // passphrase. The officer then gets a review of the new plan, so that nothing is signed unseen.
-func (r *request) findPreviewedWarning(u *unsentForm) *confirmation {
+func (r *request) findPreviewedWarning(i *conventionSession, u *unsentForm) *confirmation {
 	s, err := r.console.previewedWarnings.find(r.PostForm.Get("sign"))
 	if err != nil || s.warning.form.URL() != u.URL() || r.console.lock.isLockedForConvention(u.Instrument) ||
 		r.console.Now().Sub(s.made) > confirmationLifetime ||
-		!maps.EqualFunc(s.warning.form.Answers, readAnswers(officer.WarningFields(), r.PostForm), slices.Equal) {
+		!maps.EqualFunc(s.warning.form.Answers, r.postedAnswers(i, officer.WarningFields()), slices.Equal) {
 		return nil
 	}
 	return s

@@ -298,6 +298,13 @@ type pastedTable struct {
 	More      int      // rows that are not shown
 	Zones     []string // offsets to choose from, if a time has no certain zone
 	Corrected bool
+	Question  string // set if the officer must give the fields their roles
+	Roles     []pastedRole
+}
+
+type pastedRole struct {
+	Name    string
+	Options []option
 }
 
 type pastedRow struct {

@@ -65,11 +65,11 @@ func (r *request) newUnsentForm(i *conventionSession, kind string) (*unsentForm,
 
 // saveForm stores the posted answers in u and on disk, or deletes the stored form if the officer
 // cleared it. It reports whether the officer asked to review and sign.
-func (r *request) saveForm(u *unsentForm, fields []officer.Field) (review bool, err error) {
+func (r *request) saveForm(i *conventionSession, u *unsentForm, fields []officer.Field) (review bool, err error) {
 	if r.PostForm.Get("do") == "clear" {
 		return false, r.console.unsent.remove(u)
 	}
-	u.Answers = readAnswers(fields, r.PostForm)
+	u.Answers = r.postedAnswers(i, fields)
 	if u.Preview, _ = codebook.ParseLanguage(r.PostForm.Get("preview")); u.Preview == r.Language() ||
 		!slices.Contains(codebook.Languages, u.Preview) {
 		u.Preview = "" // the preview follows the language of the desk

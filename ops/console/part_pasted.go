@@ -1,7 +1,10 @@
 package console
 
 import (
+	"cmp"
+	"strconv"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/reading"
@@ -24,10 +27,16 @@ func (r *request) newPastedTable(i *conventionSession, k hotline.Kind, x *field)
 		return nil
 	}
 	read, err := i.Composer().ReadObservations(k, officer.Answers{x.Name: {x.Value}})
-	if err != nil || len(read.Rows) == 0 {
+	if err != nil || len(read.Rows) == 0 && read.Unassigned == nil {
 		return nil
 	}
 	t := &pastedTable{Corrected: read.Corrected}
+	if q := cmp.Or(read.Unassigned, read.Assigned); q != nil {
+		t.Roles = r.newPastedRoles(q)
+	}
+	if q := read.Unassigned; q != nil {
+		t.Question = r.translateFormText("rows-assign", "line", strconv.Itoa(q.Line))
+	}
 	if read.Unzoned {
 		t.Zones = zoneOffsets
 	}
@@ -42,9 +51,45 @@ func (r *request) newPastedTable(i *conventionSession, k hotline.Kind, x *field)
 	return t
 }
 
+func (r *request) newPastedRoles(q *reading.Question) (list []pastedRole) {
+	for _, role := range reading.Roles {
+		x, chosen := pastedRole{Name: "role-" + string(role)}, q.Proposed(role)
+		if r.PostForm.Has(x.Name) { // The form is saved and shown again while the officer chooses.
+			chosen = r.PostForm.Get(x.Name)
+		}
+		for _, f := range q.For(role) {
+			x.Options = append(x.Options, option{Value: f.Name, Text: view.OneLine(f.String()), Chosen: f.Name == chosen})
+		}
+		if x.Options != nil {
+			list = append(list, x)
+		}
+	}
+	return list
+}
+
+// postedAnswers returns the answers of the posted form. A pasted text gets the roles that the
+// officer has just given to its fields, or gave to the same fields before.
+func (r *request) postedAnswers(i *conventionSession, fields []officer.Field) officer.Answers {
+	a, memory, c := readAnswers(fields, r.PostForm), reading.Memory(i.Settings.Home), reading.Context{Now: time.UnixMilli(int64(r.now()))}
+	for n, text := range a["observation"] {
+		if r.PostForm.Has("rows-assign") {
+			text = memory.Complete(c, text)
+			if read, err := reading.Read(c, text); err == nil && cmp.Or(read.Unassigned, read.Assigned) != nil {
+				roles := reading.Assignment{}
+				for _, role := range reading.Roles {
+					roles[role] = r.PostForm.Get("role-" + string(role))
+				}
+				text = memory.Assign(c, text, cmp.Or(read.Unassigned, read.Assigned), roles)
+			}
+		}
+		a["observation"][n] = memory.Complete(c, text)
+	}
+	return a
+}
+
 func (r *request) newPastedRow(row *reading.Row) pastedRow {
 	const (
-		ofTime  = reading.GuessedZone | reading.GuessedDay | reading.BorrowedTime | reading.NoTime
+		ofTime  = reading.GuessedZone | reading.GuessedDay | reading.NoTime
 		ofRoles = reading.GuessedRoles | reading.AgainstBorder
 	)
 	has := func(g reading.Guess) bool { return row.Guessed&g != 0 }
@@ -65,6 +110,11 @@ func (r *request) newPastedRow(row *reading.Row) pastedRow {
 	if row.Open != nil && row.Open.Cause == reading.DayOrMonth {
 		offer(reading.DayFirst, "row-day-first")
 		offer(reading.MonthFirst, "row-month-first")
+	}
+	if row.Open != nil && row.Open.Cause == reading.TimeElsewhere {
+		x.Time.Guessed = true
+		offer(row.Open.UseTime(), "row-use-time")
+		offer(row.Open.IgnoreTime(), "row-ignore-time")
 	}
 	if has(ofRoles) || row.Open != nil && row.Open.Cause == reading.Direction {
 		offer(row.Confirm(), "row-confirm")

@@ -56,7 +56,9 @@ func (p *Paste) Read(text string) error {
 	} else if err != nil {
 		return err
 	}
-	if row := read.FirstOpen(); row != nil {
+	if q := read.Unassigned; q != nil {
+		return &PasteError{Line: q.Line, Text: q.Text}
+	} else if row := read.FirstOpen(); row != nil {
 		return newPasteError(row.Open)
 	}
 	p.Traffic.Rows, p.Traffic.Omitted = append(p.Traffic.Rows, read.Traffic().Rows...), p.Traffic.Omitted+read.Omitted

@@ -192,7 +192,7 @@ func (c *trafficCollector) indexAddresses() {
 			counts := k.void != whySuperseded && e.net.IsValid()
 			c.note(e.net, func(a *knownAddress) {
 				if a.named = a.named || !k.weak && e.void != whyMentioned; counts {
-					a.tlp = reading.Stricter(a.tlp, reading.Stricter(k.tlp, e.tlp))
+					a.tlp = hotline.StrictestTLP(a.tlp, hotline.StrictestTLP(k.tlp, e.tlp))
 					a.unknownMarking = a.unknownMarking || k.unknownMarking
 				}
 			})
@@ -330,7 +330,7 @@ func (c *trafficCollector) addFindingPerTarget(k *trafficRecord, source endpoint
 		f := Finding{
 			At: k.at, Seen: k.seen, Until: k.until, From: source.net.Addr(), FromPort: source.port, Traffic: k.traffic,
 			Protocol: cmp.Or(k.protocol, "UNKNOWN"), Title: k.title, Author: k.author,
-			Label:          formatTLP(reading.Stricter(c.known[source.net].tlp, to.tlp)),
+			Label:          formatTLP(hotline.StrictestTLP(c.known[source.net].tlp, to.tlp)),
 			UnknownMarking: k.unknownMarking || c.known[source.net].unknownMarking,
 		}
 		if f.Count = k.count; k.seen && int64(k.last) > k.at.UnixMilli() {
@@ -354,7 +354,7 @@ func (c *trafficCollector) skipAddress(k *trafficRecord, e endpoint, why string)
 	if e.net.IsValid() && c.counting {
 		c.omissions++
 	} else if e.net.IsValid() {
-		label := formatTLP(reading.Stricter(c.known[e.net].tlp, reading.Stricter(k.tlp, e.tlp)))
+		label := formatTLP(hotline.StrictestTLP(c.known[e.net].tlp, hotline.StrictestTLP(k.tlp, e.tlp)))
 		c.Omitted = append(c.Omitted, Omission{e.net, why, k.title, label})
 	}
 }
@@ -500,7 +500,7 @@ func (m *marking) UnmarshalJSON(raw []byte) error {
 }
 
 func (m marking) and(other marking) marking {
-	return marking{reading.Stricter(m.tlp, other.tlp), m.unknown || other.unknown}
+	return marking{hotline.StrictestTLP(m.tlp, other.tlp), m.unknown || other.unknown}
 }
 
 func markingIn(raw []byte) marking {
@@ -516,7 +516,7 @@ func markingOf(texts ...string) marking {
 }
 
 func (o *reportMetadata) mark(m marking) {
-	o.tlp, o.unknownMarking = reading.Stricter(o.tlp, m.tlp), o.unknownMarking || m.unknown
+	o.tlp, o.unknownMarking = hotline.StrictestTLP(o.tlp, m.tlp), o.unknownMarking || m.unknown
 }
 
 func formatTLP(t hotline.TLP) string {

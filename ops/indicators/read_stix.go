@@ -417,14 +417,14 @@ func (r *stixReader) applyMarkings() {
 	for _, o := range r.objects {
 		if id := looseString(o.ID.lower()); o.Type == "marking-definition" {
 			unknown[id] = unknown[id] || o.unknown && defined[id] == 0
-			defined[id] = reading.Stricter(defined[id], o.tlp)
+			defined[id] = hotline.StrictestTLP(defined[id], o.tlp)
 		}
 	}
 	children := map[*inputObject][]*inputObject{}
 	for _, o := range r.objects {
 		for _, id := range o.Markings {
 			tlp, ok := defined[looseString(id.lower())]
-			o.tlp = reading.Stricter(o.tlp, reading.Stricter(tlp, reading.Label(string(id))))
+			o.tlp = hotline.StrictestTLP(o.tlp, hotline.StrictestTLP(tlp, reading.Label(string(id))))
 			o.unknown = o.unknown || unknown[looseString(id.lower())] ||
 				!ok && id != "" && reading.Label(string(id)) == 0
 		}
@@ -455,7 +455,7 @@ func (r *stixReader) applyMarkings() {
 	for queue := slices.Clone(r.objects); len(queue) > 0; queue = queue[1:] {
 		o := queue[0]
 		for _, child := range children[o] {
-			tlp, unknown := reading.Stricter(child.tlp, o.tlp), child.unknown || o.unknown
+			tlp, unknown := hotline.StrictestTLP(child.tlp, o.tlp), child.unknown || o.unknown
 			if tlp != child.tlp || unknown != child.unknown {
 				child.tlp, child.unknown, queue = tlp, unknown, append(queue, child)
 			}

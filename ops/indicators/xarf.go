@@ -108,7 +108,7 @@ func (r *Report) encodeXARF() ([]byte, error) {
 		return nil, errors.New("no observation names a source address")
 	}
 	var undated reading.Undated
-	undated.Read(r.Traffic.Rows, slices.Concat(r.Indicators, strings.Split(r.Text, "\n")))
+	undated.Read(r.Traffic.Rows, append([]string{r.Text}, r.Indicators...))
 	var b bytes.Buffer
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
@@ -152,7 +152,7 @@ func (r *Report) xarfReportForSource(rows []hotline.TrafficRow, undated reading.
 		x.Description += " Caution, " + reading.UndatedNote(row.First) + ", and identifies no subscriber."
 		x.Tags = append(x.Tags, "time:not-observed")
 	}
-	if slices.Contains(r.Indicators, reading.AnswerNote) {
+	if reading.HasNote(reading.AnswerNote, r.Indicators, r.Text) {
 		x.Description += " Caution, " + reading.AnswerNote + "."
 	}
 	if r.isSample() {

@@ -200,7 +200,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 		// limit on indicators.
 		t.Rows = plan.InTurns(plan.InTurns(t.Rows, func(row hotline.TrafficRow) string { return row.Target }), partyOf)
 	}
-	setUndatedNotes(m.Body, m.undated.Notes(t.Rows[:min(len(t.Rows), hotline.MaxTrafficRows)]))
+	reading.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:min(len(t.Rows), hotline.MaxTrafficRows)]))
 	if err := s.Convention().SetTraffic(m.Body, t, readers); err != nil {
 		return invalidBodyFailure(err)
 	}
@@ -208,7 +208,7 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 	if kept >= len(t.Rows) {
 		return nil
 	}
-	setUndatedNotes(m.Body, m.undated.Notes(t.Rows[:kept]))
+	reading.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:kept]))
 	m.addRemark("rows-cut", "count", strconv.Itoa(len(t.Rows)-kept))
 	if m.Kind == hotline.KindDetection {
 		m.addCutTargetsRemark(t.Rows[:kept], t.Rows[kept:], partyOf)
@@ -220,12 +220,12 @@ func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.P
 // notes that they need to weigh them.
 func (s *Composer) setTrafficFor(m *Message, r *plan.Audience, t hotline.Traffic, readers []hotline.Party) error {
 	if len(t.Rows) > 0 && t.Omitted < r.Traffic.Omitted {
-		addRowNote(m.Body, reading.SampleNote)
+		reading.AddRowNote(m.Body, reading.SampleNote)
 	}
 	if h := r.Case.Hit; sawAnswer(h) && slices.ContainsFunc(t.Rows, func(row hotline.TrafficRow) bool {
 		return slices.Contains(h.From, row.Source)
 	}) {
-		addRowNote(m.Body, reading.AnswerNote)
+		reading.AddRowNote(m.Body, reading.AnswerNote)
 	}
 	return s.setTraffic(m, t, readers, nil)
 }

@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"errors"
 	"net/netip"
-	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/settle"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -38,6 +37,12 @@ func pasteFailure(p *reading.Problem) error {
 		return SayWrong("observation", "row-mail", args...)
 	case reading.MailParts:
 		return SayWrong("observation", "row-mail-parts", args...)
+	case reading.UnknownDate:
+		return SayWrong("observation", "row-date-unknown", args...)
+	case reading.TimeElsewhere:
+		return SayWrong("observation", "row-time-elsewhere", append(args, "use", p.UseTime(), "ignore", p.IgnoreTime())...)
+	case reading.WrongMapping:
+		return SayWrong("observation", "rows-map", "text", view.OneLine(p.Text))
 	case reading.TooManyRows:
 		return SayWrong("observation", "rows-too-many", "line", p.Line)
 	}
@@ -55,6 +60,8 @@ func (a Answers) readObservations(c reading.Context) (*reading.Result, error) {
 		return nil, pasteFailure(wrong)
 	} else if err != nil {
 		return nil, SayWrong("observation", "rows-encoding")
+	} else if read.Unassigned != nil {
+		return read, nil
 	} else if len(read.Rows) == 0 && read.Omitted == 0 && len(read.Attached) > 0 {
 		return nil, SayWrong("observation", "rows-only-attached", "list", view.OneLine(strings.Join(read.Attached, ", ")))
 	} else if len(read.Rows) == 0 && read.Omitted == 0 {
@@ -91,7 +98,11 @@ func (s *Composer) readingContext(k hotline.Kind, a Answers, detected hotline.Ti
 // readCertainObservations refuses a row that could be read in two ways.
 func (s *Composer) readCertainObservations(k hotline.Kind, a Answers, detected hotline.Time) (*reading.Result, error) {
 	read, err := a.readObservations(s.readingContext(k, a, detected))
-	if err == nil && read.FirstOpen() != nil {
+	if err == nil && read.Unassigned != nil {
+		q := read.Unassigned
+		return nil, withHint(SayWrong("observation", "row-fields", "line", q.Line, "list", view.OneLine(q.String())),
+			"--map "+q.Template())
+	} else if err == nil && read.FirstOpen() != nil {
 		return nil, pasteFailure(read.FirstOpen().Open)
 	}
 	return read, err
@@ -102,33 +113,16 @@ func (s *Composer) readCertainObservations(k hotline.Kind, a Answers, detected h
 func (s *Composer) SettleObservations(b *codebook.Book, k hotline.Kind, a Answers,
 	ask func(question string, choices []Choice) (string, error)) error {
 	for i := range a["observation"] {
-		for text := &a["observation"][i]; ; {
-			read, err := s.ReadObservations(k, Answers{"observation": {*text}})
-			if err != nil || read.FirstOpen() == nil {
-				break // Fill reports the error.
-			}
-			row := read.FirstOpen()
-			question, choices := b.Text("write.row-ask-zone", "line", strconv.Itoa(row.Line), "text", view.OneLine(row.Open.Text)), []Choice(nil)
-			switch row.Open.Cause {
-			case reading.Direction:
-				choices = []Choice{{Answer: row.Confirm(), Words: row.Direction(false)},
-					{Answer: row.Swap(), Words: row.Direction(true)}, {Answer: row.Drop(), Text: "write.row-drop"}}
-			case reading.DayOrMonth:
-				choices = []Choice{{Answer: reading.DayFirst, Text: "write.row-day-first"},
-					{Answer: reading.MonthFirst, Text: "write.row-month-first"}}
-			}
-			if choices != nil {
-				question = b.Text("write.row-ask", "line", strconv.Itoa(row.Line), "text", view.OneLine(row.Open.Text))
-			}
-			answer, err := ask(question, choices)
-			if err != nil {
-				return err
-			}
-			if choices != nil {
-				*text = reading.Correct(*text, answer)
-			} else if reading.IsZone(answer) {
-				*text = reading.Correct(*text, reading.SetZone(answer))
-			}
+		d := settle.Dialogue{Book: b, Context: s.readingContext(k, a, 0), Memory: reading.Memory(s.Settings.Home),
+			Ask: func(question string, options []settle.Option) (string, error) {
+				var choices []Choice
+				for _, o := range options {
+					choices = append(choices, Choice{Answer: o.Answer, Words: o.Words})
+				}
+				return ask(question, choices)
+			}}
+		if err := d.Settle(&a["observation"][i]); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -138,7 +132,7 @@ func (s *Composer) SettleObservations(b *codebook.Book, k hotline.Kind, a Answer
 // default. A status is never taken from the text, which an attacker may have shaped: the author
 // must give it.
 func (m *Message) applyPastedMarks(marks reading.Marks, a Answers) error {
-	if own := reading.Stricter(m.TLP, hotline.TLPAmber); marks.Label != 0 && a.Text("tlp") == "" && marks.Label < own {
+	if own := hotline.StrictestTLP(m.TLP, hotline.TLPAmber); marks.Label != 0 && a.Text("tlp") == "" && marks.Label < own {
 		m.TLP = marks.Label
 		m.addRemark("rows-label", "tlp", marks.Label.String())
 	} else if marks.Label != 0 && marks.Label < cmp.Or(m.TLP, hotline.TLPAmber) {
@@ -184,51 +178,4 @@ func (m *Message) allRemarks() []remark {
 		add("rows-status-other", "status", status, "own", m.Status.String())
 	}
 	return list
-}
-
-// noteFields returns the field of a body that has the notes about its rows: the one in which
-// earlier suites have the rows themselves.
-func noteFields(b hotline.Body) (list *[]string, text *string) {
-	switch b := b.(type) {
-	case *hotline.Detection:
-		return nil, &b.Text
-	case *hotline.Progress:
-		return nil, &b.Text
-	case *hotline.Inquiry:
-		return &b.Indicators, nil
-	case *hotline.Information:
-		if b.Facts == nil {
-			return nil, &b.Text
-		}
-		return &b.Facts.Indicators, nil
-	case nil:
-		return nil, nil
-	}
-	if facts := reflect.ValueOf(b).Elem().FieldByName("Facts"); facts.IsValid() && facts.Type() == reflect.TypeFor[hotline.Facts]() {
-		return &facts.Addr().Interface().(*hotline.Facts).Indicators, nil
-	}
-	return nil, nil
-}
-
-// addRowNote adds a note about its rows to a body, unless that has it already.
-func addRowNote(b hotline.Body, note string) {
-	if list, text := noteFields(b); list != nil && !slices.Contains(*list, note) {
-		*list = append(slices.Clone(*list), note)
-	} else if text != nil && !strings.Contains(*text, note) {
-		*text = strings.TrimPrefix(*text+"\n"+note, "\n")
-	}
-}
-
-// setUndatedNotes replaces the notes of a body that say which of its rows' times were not observed.
-func setUndatedNotes(b hotline.Body, notes []string) {
-	replace := func(lines []string) []string {
-		return append(slices.DeleteFunc(slices.Clone(lines), reading.IsUndatedNote), notes...)
-	}
-	if list, text := noteFields(b); list != nil {
-		*list = replace(*list)
-	} else if text != nil && *text == "" {
-		*text = strings.Join(replace(nil), "\n")
-	} else if text != nil {
-		*text = strings.Join(replace(strings.Split(*text, "\n")), "\n")
-	}
 }

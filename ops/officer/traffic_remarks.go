@@ -50,7 +50,7 @@ func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 		guess reading.Guess
 		show  func(reading.Row) string
 	}{
-		{"rows-day", reading.GuessedDay | reading.BorrowedTime, func(row reading.Row) string {
+		{"rows-day", reading.GuessedDay, func(row reading.Row) string {
 			return time.UnixMilli(int64(row.First)).UTC().Format(time.DateOnly)
 		}},
 		{"rows-roles", reading.GuessedRoles, direction},

@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/hotline"
 )
 
 // entryKind says what an entry of a lineBatch holds: a line, or a mark with the name of a file.
@@ -93,7 +93,7 @@ func (f *followedFile) addLine(line []byte, tooLong bool, found func(raw []byte,
 		case f.before != nil && f.before.layout.IsWholeRow(text):
 			own := t.marks.Label
 			t.restore(f.before.save())
-			t.marks.Label = reading.Stricter(t.marks.Label, own)
+			t.marks.Label = hotline.StrictestTLP(t.marks.Label, own)
 		case f.records.line < maxPreamble && f.records.depth == 0:
 			t.readTitle(text) // The line also counts as broken, since it may be a row.
 		}

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/internal/reading"
 )
 
 // cutLabel returns the TLP label that is the first word of a text, or 0, and the rest of the text.
@@ -24,7 +23,7 @@ func cutLabel(text string) (_ hotline.TLP, rest string) {
 // stricterLabel returns the label with fewer readers; "" is no label.
 func stricterLabel(a, b string) string {
 	first, _ := cutLabel(a)
-	if second, _ := cutLabel(b); reading.Stricter(first, second) != first {
+	if second, _ := cutLabel(b); hotline.StrictestTLP(first, second) != first {
 		return b
 	}
 	return a
@@ -41,7 +40,7 @@ func showLabel(h *hotline.Hit, strictest string) {
 	var shown hotline.TLP
 	for _, rule := range h.Signatures {
 		own, _ := cutLabel(rule)
-		shown = reading.Stricter(shown, own)
+		shown = hotline.StrictestTLP(shown, own)
 	}
 	if label < cmp.Or(shown, hotline.TLPAmber) {
 		_, rule := cutLabel(h.Signatures[0])

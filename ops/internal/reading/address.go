@@ -2,7 +2,6 @@ package reading
 
 import (
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,15 +9,15 @@ import (
 
 // refangs undo the usual ways of defanging an address, such as "[.]" for a dot.
 var refangs = []struct {
-	*regexp.Regexp
+	pattern
 	with string
 }{
-	{regexp.MustCompile(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?`), "."},
-	{regexp.MustCompile(`(?i) ?[\[({] ?(@|at) ?[\])}] ?`), "@"},
-	{regexp.MustCompile(`[\[({](://|:|/)[\])}]`), "$1"},
-	{regexp.MustCompile(`(?i)\bh(?:xx|xt|tx|\*\*|__|\[(?:tt|xx)\])p(s?)://`), "http$1://"},
-	{regexp.MustCompile(`(?i)\bfxp(s?)://`), "ftp$1://"},
-	{regexp.MustCompile(`(\w)\\\.(\w)`), "$1.$2"},
+	{lazy(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?`), "."},
+	{lazy(`(?i) ?[\[({] ?(@|at) ?[\])}] ?`), "@"},
+	{lazy(`[\[({](://|:|/)[\])}]`), "$1"},
+	{lazy(`(?i)\bh(?:xx|xt|tx|\*\*|__|\[(?:tt|xx)\])p(s?)://`), "http$1://"},
+	{lazy(`(?i)\bfxp(s?)://`), "ftp$1://"},
+	{lazy(`(\w)\\\.(\w)`), "$1.$2"},
 }
 
 // Refang returns text with its defanged addresses, names and URLs in their usual form.
@@ -27,7 +26,7 @@ func Refang(text string) string {
 		return text
 	}
 	for _, r := range refangs {
-		text = r.ReplaceAllString(text, r.with)
+		text = r.pattern().ReplaceAllString(text, r.with)
 	}
 	return text
 }
@@ -57,36 +56,38 @@ type mention struct {
 }
 
 var (
-	addressRun = regexp.MustCompile(`[\w*][\w.:%*]*|::[\w.:%]+`)
-	dotted     = regexp.MustCompile(`^((?:[\dxX*]{1,4}\.){3}[\dxX*]{1,4}|\*)(?:([.:])(\w+))?([.:].*)?$`)
-	hexGroups  = regexp.MustCompile(`^[0-9a-fA-F:.]+(?:%\w+)?$`)
-	hardware   = regexp.MustCompile(`^(?:[0-9a-fA-F]{2}:){5,}[0-9a-fA-F]{2}$`)
-	portAfter  = regexp.MustCompile(`^(?:\]:|#|\]? ?\(|\[)(\d{1,5})\b[)\]]?`)
-	slashAfter = regexp.MustCompile(`^/(\d{1,5})\b(\.\d)?`)
-	nameAfter  = regexp.MustCompile(`^[/(]([a-z][a-z\d]+)(?:[ ),]|$)`)
+	dotted     = lazy(`^((?:[\dxX*]{1,4}\.){3}[\dxX*]{1,4}|\*)(?:([.:])(\w+))?([.:].*)?$`)
+	hexGroups  = lazy(`^[0-9a-fA-F:.]+(?:%\w+)?$`)
+	hardware   = lazy(`^(?:[0-9a-fA-F]{2}:){5,}[0-9a-fA-F]{2}$`)
+	portAfter  = lazy(`^(?:\]:|#|\]? ?\(|\[)(\d{1,5})\b[)\]]?`)
+	slashAfter = lazy(`^/(\d{1,5})\b(\.\d)?`)
+	nameAfter  = lazy(`^[/(]([a-z][a-z\d]+)(?:[ ),]|$)`)
 )
 
 // findAddresses returns the addresses in a text, and the text without them and without hardware
 // addresses.
 func findAddresses(text string) (list []mention, rest string) {
+	if !mayBeAddress(text) {
+		return nil, text
+	}
 	left, done := []byte(text), 0
-	for _, run := range addressRun.FindAllStringIndex(text, -1) {
-		word := text[run[0]:run[1]]
-		if run[0] < done || !strings.ContainsAny(word, ".:") {
+	for from, to := nextRun(text, 0); from < to; from, to = nextRun(text, to) {
+		word := text[from:to]
+		if from < done || !mayBeAddress(word) {
 			continue
 		}
 		m, ok := parseRun(word)
-		if label, tail, _ := strings.Cut(word, ":"); !ok && !hexGroups.MatchString(label) {
+		if label, tail, _ := strings.Cut(word, ":"); !ok && !hexGroups().MatchString(label) {
 			m, ok = parseRun(tail)
 			m.from, m.to, m.glued, word = m.from+len(label)+1, m.to+len(label)+1, true, tail
 		}
-		if hardware.MatchString(strings.TrimRight(word, ".:")) {
-			blank(left, run[1]-len(word), run[1])
+		if hardware().MatchString(strings.TrimRight(word, ".:")) {
+			blank(left, to-len(word), to)
 			continue
 		} else if !ok {
 			continue
 		}
-		m.from, m.to = m.from+run[0], m.to+run[0]
+		m.from, m.to = m.from+from, m.to+from
 		if isVersion(text, m) {
 			blank(left, m.from, m.to)
 			continue
@@ -99,11 +100,27 @@ func findAddresses(text string) (list []mention, rest string) {
 	return list, string(left)
 }
 
-var browser = regexp.MustCompile(`(?:Chrome|Chromium|CriOS|Edg[A-Za-z]*|OPR|Opera|Firefox|Safari|Vivaldi|Version|Browser)/$`)
+func mayBeAddress(text string) bool {
+	return strings.Count(text, ".") > 1 || strings.Count(text, ":") > 4 || strings.Contains(text, "::") || strings.Contains(text, "*:")
+}
+
+// nextRun returns the next word from i on that has only the characters of addresses and ports.
+func nextRun(text string, i int) (from, to int) {
+	opens := func(c byte) bool { return isAlphanumeric(c) || c == '_' || c == '*' }
+	for from = i; from < len(text) && !opens(text[from]) && !strings.HasPrefix(text[from:], "::"); {
+		from++
+	}
+	for to = from; to < len(text) && (opens(text[to]) || text[to] == '.' || text[to] == ':' || text[to] == '%'); {
+		to++
+	}
+	return from, to
+}
+
+var browser = lazy(`(?:Chrome|Chromium|CriOS|Edg[A-Za-z]*|OPR|Opera|Firefox|Safari|Vivaldi|Version|Browser)/$`)
 
 // isVersion reports whether what looks like an address is a browser's version: Chrome/120.0.0.0.
 func isVersion(text string, m mention) bool {
-	return m.from > 0 && text[m.from-1] == '/' && browser.MatchString(text[max(m.from-16, 0):m.from])
+	return m.from > 0 && text[m.from-1] == '/' && browser().MatchString(text[max(m.from-16, 0):m.from])
 }
 
 // readSuffix reads a port that follows an address in other ways than after a colon or a dot.
@@ -112,18 +129,19 @@ func (m *mention) readSuffix(text string) {
 	if m.port != 0 {
 		return
 	}
-	if p := portAfter.FindStringSubmatch(after); p != nil &&
+	if p := portAfter().FindStringSubmatch(after); p != nil &&
 		strings.ContainsAny(p[0], "([") == strings.ContainsAny(p[0][1:], ")]") {
 		m.to += len(p[0])
 		m.setPort(p[1])
-	} else if p := slashAfter.FindStringSubmatch(after); p != nil && p[2] == "" {
+	} else if p := slashAfter().FindStringSubmatch(after); p != nil && p[2] == "" {
 		m.slash, m.to = p[1], m.to+len(p[0])
-	} else if p := nameAfter.FindStringSubmatch(after); p != nil && after[0] == '(' {
+	} else if p := nameAfter().FindStringSubmatch(after); p != nil && after[0] == '(' {
 		m.port = services[p[1]]
 	} else if p != nil && !strings.HasSuffix(text[:m.from], "//") {
 		m.service = services[p[1]]
 	} else if len(after) > 1 && after[0] == '-' && isDigit(after[1]) { // a range of addresses
-		m.broken, m.to = true, m.to+1+len(addressRun.FindString(after))
+		_, m.to = nextRun(text, m.to)
+		m.broken = true
 	}
 }
 
@@ -137,8 +155,10 @@ func parseRun(word string) (m mention, ok bool) {
 	if !strings.HasSuffix(word, "::") {
 		word = strings.TrimRight(word, ".:")
 	}
-	m.to = len(word)
-	if p := dotted.FindStringSubmatch(word); p != nil {
+	if m.to = len(word); hasPrefixFold(word, "::ffff:") && strings.Contains(word, ".") {
+		word = word[len("::ffff:"):]
+	}
+	if p := dotted().FindStringSubmatch(word); p != nil {
 		if p[2] == "." && strings.HasPrefix(p[4], ".") || p[1] == "*" && p[2] != ":" {
 			return m, false // a host name or an object identifier
 		}
@@ -158,10 +178,10 @@ func parseRun(word string) (m mention, ok bool) {
 		i := strings.LastIndexByte(word, ':')
 		host, port = word[:i], word[i+1:] // as Suricata writes it
 	}
-	if !hexGroups.MatchString(host) || !strings.ContainsAny(host, "0123456789") ||
+	if !hexGroups().MatchString(host) || !strings.ContainsAny(host, "0123456789") ||
 		!strings.Contains(host, "::") && strings.Count(host, ":") < 6 {
 		// nfdump shortens an address with two dots, unless it runs with -6.
-		m.broken = strings.Contains(host, "..") && strings.Contains(host, ":") && hexGroups.MatchString(host)
+		m.broken = strings.Contains(host, "..") && strings.Contains(host, ":") && hexGroups().MatchString(host)
 		return m, m.broken
 	}
 	addr, err := netip.ParseAddr(host)
@@ -209,8 +229,9 @@ var services = map[string]uint16{"ftp": 21, "ssh": 22, "telnet": 23, "smtp": 25,
 	"www": 80, "pop3": 110, "ntp": 123, "imap": 143, "snmp": 161, "bgp": 179, "ldap": 389, "https": 443,
 	"isakmp": 500, "imaps": 993, "mysql": 3306, "rdp": 3389, "sip": 5060}
 
+// protocolNumbers also has the letters of Azure's flow logs.
 var protocolNumbers = map[string]string{"1": "ICMP", "6": "TCP", "17": "UDP", "47": "GRE", "50": "ESP", "51": "AH",
-	"58": "IPV6-ICMP", "132": "SCTP"}
+	"58": "IPV6-ICMP", "132": "SCTP", "T": "TCP", "U": "UDP"}
 
 // Protocol returns the name of a protocol that is given by name or number.
 func Protocol(text string) string {

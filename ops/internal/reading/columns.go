@@ -2,8 +2,8 @@ package reading
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -11,8 +11,7 @@ import (
 type pastedTable struct {
 	*Table
 	fields  []field
-	names   []string // the headers as Header returns them
-	aligned bool     // only spaces separate the cells
+	aligned bool // only spaces separate the cells
 }
 
 // scoreHeaders counts the known columns of a table that has one for addresses.
@@ -31,20 +30,25 @@ func (d *document) scoreHeaders(headers []string) (known int) {
 	return known
 }
 
-var wideSpace = regexp.MustCompile(`\s{2,}|\t`)
+var wideSpace = lazy(`\s{2,}|\t`)
 
 // readHeader reports whether a line without addresses is the header of a table or a list.
-func (d *document) readHeader(line string) bool {
+func (d *document) readHeader(line string, next []string) bool {
 	t, known := &pastedTable{Table: FindHeader(line, d.scoreHeaders)}, 0
 	if t.Table != nil {
 		known = d.scoreHeaders(t.Headers)
 	}
 	// Sentences have "from" and "to" too, but hardly two in five words of this kind.
-	words := d.joinHeaderWords(fieldsDirective.ReplaceAllString(line, ""))
+	words := d.joinHeaderWords(fieldsDirective().ReplaceAllString(line, ""))
 	if n := d.scoreHeaders(words); !strings.ContainsAny(line, ",;|\t") && n > max(known, 1) &&
 		!strings.HasSuffix(strings.TrimSpace(line), ":") &&
-		(5*n >= 2*len(words) || n > 4 || fieldsDirective.MatchString(line)) {
+		(5*n >= 2*len(words) || n > 4 || fieldsDirective().MatchString(line)) {
 		t, known = &pastedTable{Table: &Table{Headers: words}, aligned: true}, n
+	}
+	if known == 0 {
+		if t.Table = unknownHeader(line, next); t.Table != nil {
+			known = 1
+		}
 	}
 	if known == 0 || d.table != nil && !d.table.aligned && known == 1 && len(t.Headers) > 1 &&
 		len(t.Headers) == len(d.table.Headers) {
@@ -56,8 +60,7 @@ func (d *document) readHeader(line string) bool {
 		return true
 	}
 	for _, header := range t.Headers {
-		t.names = append(t.names, Header(header))
-		t.fields = append(t.fields, d.fieldAmong(header, slices.Contains(t.Headers, "transip")))
+		t.fields = append(t.fields, d.fieldNamed(header))
 	}
 	for i, f := range t.fields {
 		if z, _ := zoneOfName(t.Headers[i]); z.text != "" && (f == firstField || f == lastField || t.aligned) {
@@ -69,16 +72,37 @@ func (d *document) readHeader(line string) bool {
 	return true
 }
 
+// unknownHeader returns the table whose header has only unknown names, or nil. The row below it
+// must have as many cells, and an address in one.
+func unknownHeader(line string, next []string) *Table {
+	i := slices.IndexFunc(next[:min(len(next), 2)], func(row string) bool { return !IsRule(row) })
+	if i < 0 || !strings.ContainsAny(line, "\t,;|") || strings.Contains(line, ", ") || strings.ContainsAny(line, ":=") {
+		return nil
+	}
+	t := FindHeader(line, func(headers []string) int {
+		if slices.ContainsFunc(headers, func(h string) bool { return h != "" && isDigit(h[0]) }) {
+			return 0
+		}
+		return len(slices.DeleteFunc(slices.Clone(headers), func(h string) bool { return h == "" })) - 1
+	})
+	if t != nil {
+		if cells := t.split(next[i]); len(cells) == len(t.Headers) && slices.ContainsFunc(cells, isWholeAddress) {
+			return t
+		}
+	}
+	return nil
+}
+
 // joinHeaderWords splits a header at its spaces, but keeps names such as "Source IP" together.
 func (d *document) joinHeaderWords(line string) (headers []string) {
 	const mostWords = 4
-	for _, part := range wideSpace.Split(strings.TrimSpace(line), -1) {
+	for _, part := range wideSpace().Split(strings.TrimSpace(line), -1) {
 		for words := strings.Fields(part); len(words) > 0; {
 			n := min(mostWords, len(words))
 			for n > 1 && !d.isOneName(words[:n]) {
 				n--
 			}
-			if name := strings.Join(words[:n], " "); !arrowPattern.MatchString(name) {
+			if name := strings.Join(words[:n], " "); lengthOfArrow(name) == 0 {
 				headers = append(headers, name)
 			}
 			words = words[n:]
@@ -170,7 +194,7 @@ func (t *pastedTable) hasAddressCell(cells []string) bool {
 	return false
 }
 
-var weekday = regexp.MustCompile(`(?i)\b(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? +\x00`)
+var weekday = lazy(`(?i)\b(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? +\x00`)
 
 // readAlignedRow reads a row whose cells only spaces separate. An empty cell would shift the cells
 // after it, so a row counts only with as many cells as the header has.
@@ -181,25 +205,25 @@ func (d *document) readAlignedRow(line string, hasAddress bool) (n int, wrong *P
 	t := d.table
 	_, rest := findAddresses(line)
 	stamps, rest, _ := findStamps(rest)
-	rest = weekday.ReplaceAllStringFunc(rest, func(day string) string { return strings.Repeat("\x00", len(day)) })
+	rest = weekday().ReplaceAllStringFunc(rest, func(day string) string { return strings.Repeat("\x00", len(day)) })
 	// The words of a time stay together, because rest has fillers in place of their spaces.
 	var words []string
-	for _, at := range nonSpace.FindAllStringIndex(rest, -1) {
+	for _, at := range nonSpace().FindAllStringIndex(rest, -1) {
 		word, n := line[at[0]:at[1]], len(words)
-		if n > 0 && hasWord("M G T", word) && scaledNumber.MatchString(words[n-1]) {
+		if n > 0 && hasWord("M G T", word) && scaledNumber().MatchString(words[n-1]) {
 			words[n-1] += " " + word
-		} else if !forwardArrow.MatchString(word) {
+		} else if !forwardArrow().MatchString(word) {
 			words = append(words, word)
 		}
 	}
-	candidates := [][]string{wideSpace.Split(strings.TrimSpace(line), -1), words}
+	candidates := [][]string{wideSpace().Split(strings.TrimSpace(line), -1), words}
 	if i := slices.Index(t.fields, firstField); i >= 0 && i < len(words) && i+1 < len(t.fields) && t.fields[i+1] == firstField &&
 		len(stamps) > 0 {
 		candidates = slices.Insert(candidates, 1, slices.Insert(slices.Clone(words), i, "")) // date and time are one word
 	}
 	for _, cells := range candidates {
 		if last := len(t.fields) - 1; len(cells) > last && (t.fields[last] == otherField || t.fields[last] == directionField) &&
-			!wideSpace.MatchString(line) {
+			!wideSpace().MatchString(line) {
 			cells = append(slices.Clone(cells[:last]), strings.Join(cells[last:], " "))
 		}
 		if len(cells) == len(t.fields) && t.fits(cells) {
@@ -214,9 +238,9 @@ func (d *document) readAlignedRow(line string, hasAddress bool) (n int, wrong *P
 }
 
 // scaledNumber matches the number of a size as nfdump shortens it: 1.2 M.
-var scaledNumber = regexp.MustCompile(`^\d+\.\d$`)
+var scaledNumber = lazy(`^\d+\.\d$`)
 
-var nonSpace = regexp.MustCompile(`\S+`)
+var nonSpace = lazy(`\S+`)
 
 // fits reports whether each cell holds what its column names.
 func (t *pastedTable) fits(cells []string) bool {
@@ -232,92 +256,15 @@ func (t *pastedTable) fits(cells []string) bool {
 	return true
 }
 
-// readCells makes a record of a row. A column with an unknown name supplies an address or a time
-// only if the known ones lack it.
+// readCells makes a record of a row. An arrow in a cell that does not point forward is asked about.
 func (d *document) readCells(cells []string, line string) *Problem {
-	t := d.table
-	var r record
-	var unknown []int
-	backward := false
-	values := make(namedValues, len(cells))
+	v := &fields{text: line, table: true, list: make([]member, 0, len(cells))}
 	for i, cell := range cells {
-		values[i] = member{t.names[i], cell}
-	}
-	d.readFormat(&r, values)
-	for i, cell := range cells {
-		f, value := t.fields[i], Cell(cell)
-		if arrow := strings.TrimSpace(cell); arrowPattern.FindString(arrow) == arrow && arrow != "" {
-			if backward = !strings.ContainsAny(arrow, forwardHeads); !backward && !forwardArrow.MatchString(arrow) {
-				r.way |= unclear
-			}
-			continue
-		} else if value == "" {
-			continue
+		m := newMember(cmp.Or(d.table.Headers[i], strconv.Itoa(i+1)), cell, d.table.fields[i])
+		if arrow := strings.TrimSpace(cell); arrow != "" && lengthOfArrow(arrow) == len(arrow) {
+			m.value, m.field = arrow, directionField
 		}
-		f, held := r.fieldBesideFormat(f, value)
-		if held {
-			continue
-		}
-		if f == portField && i > 0 && t.fields[i-1] == addressField && len(r.plain) > 0 {
-			if port, ok := Port(value); ok {
-				r.plain[len(r.plain)-1].port = port
-				continue
-			}
-		}
-		used, wrong := false, (*Problem)(nil)
-		if f == addressField || !r.has(f) {
-			if used, wrong = r.set(f, value, &d.Marks); wrong != nil {
-				return wrong
-			}
-		}
-		if !used {
-			unknown = append(unknown, i)
-		}
+		v.add(m)
 	}
-	if backward {
-		r.sources, r.targets, r.sourcePort, r.targetPort = r.targets, r.sources, r.targetPort, r.sourcePort
-	}
-	var rest []string
-	for _, i := range unknown {
-		if value := Cell(cells[i]); !r.takeUnnamed(value) {
-			rest = append(rest, value)
-			addName(&d.Fields, cmp.Or(t.Headers[i], value))
-		}
-	}
-	if r.hasAddress() {
-		d.add(r, line)
-	} else {
-		d.Skipped = append(d.Skipped, d.line)
-	}
-	d.noteUnusedAddresses(strings.Join(rest, " "))
-	return nil
-}
-
-// takeUnnamed uses a value whose name is unknown, if it is a time, a zone or an address that the
-// record lacks.
-func (r *record) takeUnnamed(value string) bool {
-	if z := zoneAtStart(value); z.text == value && len(value) > 2 && r.first.zone.text+r.zone.text == "" &&
-		(z.at != nil || !strings.ContainsAny(value, "+-")) {
-		r.zone = z
-		return true
-	}
-	if !r.has(firstField) && strings.ContainsAny(value, "-/.:") {
-		if stamps, _ := stampsOfCell(value); len(stamps) > 0 && stamps[0].month != 0 {
-			r.addStampsOfCell(firstField, stamps)
-			r.guessed |= BorrowedTime
-			return true
-		}
-	}
-	// A damaged list stays unused, and is named as that.
-	if list, _ := SampledServers(value); len(list) > 0 && len(r.sources) == 1 && len(r.targets) == 0 {
-		for _, addr := range list {
-			r.targets = append(r.targets, end{addr: addr})
-		}
-		return true
-	}
-	if addr, ok := Address(value); ok && r.byFormat == nil && len(r.sources)+len(r.targets)+len(r.plain) == 1 {
-		r.plain = append(r.plain, end{addr: addr})
-		return true
-	}
-	return false
+	return d.readFields(v)
 }

@@ -24,6 +24,12 @@ const filePrefix = correctionPrefix + " file "
 // SetZone returns the correction that gives a zone to the times that have no certain one.
 func SetZone(zone string) string { return correctionPrefix + " zone " + zone }
 
+// UseTime returns the correction that gives the time of a problem [TimeElsewhere] to its rows.
+func (p *Problem) UseTime() string { return correctionPrefix + " use " + p.Text }
+
+// IgnoreTime returns the opposite of [Problem.UseTime].
+func (p *Problem) IgnoreTime() string { return correctionPrefix + " ignore " + p.Text }
+
 // Drop returns the correction that leaves the row out.
 func (r *Row) Drop() string { return correctionPrefix + " drop " + r.Key }
 
@@ -41,10 +47,13 @@ func (r *Row) Confirm() string { return correctionPrefix + " direction " + r.Dir
 // Swap returns the correction that reverses the direction between the row's addresses.
 func (r *Row) Swap() string { return correctionPrefix + " direction " + r.Direction(true) }
 
-// Correct returns a pasted text that ends with a correction. A zone replaces the one chosen before.
+// Correct returns a pasted text that ends with a correction. A zone or a mapping replaces the one
+// chosen before.
 func Correct(text, correction string) string {
+	_, layout, isMapping := strings.Cut(correction, ",layout=")
 	lines := slices.DeleteFunc(strings.Split(strings.TrimRight(text, "\r\n"), "\n"), func(line string) bool {
-		return line == correction || strings.HasPrefix(line, SetZone("")) && strings.HasPrefix(correction, SetZone(""))
+		return line == correction || strings.HasPrefix(line, SetZone("")) && strings.HasPrefix(correction, SetZone("")) ||
+			isMapping && strings.HasPrefix(line, mapPrefix) && strings.HasSuffix(line, layout)
 	})
 	return strings.Join(append(lines, correction), "\n")
 }
@@ -64,12 +73,13 @@ type corrections struct {
 	order      dateOrder
 	directions map[string]bool
 	dropped    map[string]bool
-	undated    []string // the notes of a statement whose rows were copied
+	times      map[string]bool // whether a time in another line is that of the rows
+	undated    []string        // the notes of a statement whose rows were copied
 }
 
 func (c *corrections) read(line string) *Problem {
 	if c.dropped == nil {
-		c.directions, c.dropped = map[string]bool{}, map[string]bool{}
+		c.directions, c.dropped, c.times = map[string]bool{}, map[string]bool{}, map[string]bool{}
 	}
 	words := strings.Fields(strings.TrimPrefix(line, correctionPrefix))
 	switch plain := correctionPrefix + " " + strings.Join(words, " "); {
@@ -82,6 +92,9 @@ func (c *corrections) read(line string) *Problem {
 			return problem(UnknownZone, words[1])
 		}
 		c.zone = zoneAtStart(words[1])
+	case strings.HasPrefix(line, mapPrefix): // It was read before the records.
+	case len(words) > 0 && hasWord("use ignore", words[0]):
+		c.times[strings.Join(words[1:], " ")] = words[0] == "use"
 	case len(words) == 2 && words[0] == "drop":
 		c.dropped[words[1]] = true
 	case len(words) == 4 && words[0] == "direction" && words[2] == "->":

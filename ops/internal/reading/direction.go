@@ -3,7 +3,6 @@ package reading
 import (
 	"cmp"
 	"net/netip"
-	"regexp"
 	"strings"
 )
 
@@ -24,7 +23,7 @@ const (
 // "outgoing" is an attack by its client, and "incoming" one by its server, wherever the two are.
 func wayOf(value string) way {
 	switch word := strings.ToLower(lettersOf(value)); {
-	case forwardArrow.MatchString(value),
+	case forwardArrow().MatchString(value),
 		hasWord("outgoing toserver clienttoserver cs forward original request internal external", word):
 		return forward
 	case hasWord("outbound out egress", word):
@@ -36,11 +35,11 @@ func wayOf(value string) way {
 }
 
 // directionInText matches the directions that need no field of their own to be recognised.
-var directionInText = regexp.MustCompile(`(?i)\bserver[_-]to[_-]client\b|\bdirection\W{1,4}(in(?:coming|bound)|outbound)\b`)
+var directionInText = lazy(`(?i)\bserver[_-]to[_-]client\b|\bdirection\W{1,4}(in(?:coming|bound)|outbound)\b`)
 
 func waysInText(text string) (w way) {
 	if containsFold(text, "direction", "client") {
-		for _, m := range directionInText.FindAllStringSubmatch(text, -1) {
+		for _, m := range directionInText().FindAllStringSubmatch(text, -1) {
 			w |= wayOf(m[1])
 		}
 	}

@@ -3,9 +3,9 @@ package reading
 import (
 	"cmp"
 	"net/netip"
-	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -22,9 +22,11 @@ type document struct {
 	// The text around the records may state their zone, their day or their time.
 	zones       []lineZone
 	stamps      []lineStamp
+	unreadDate  *Problem
 	way         way   // the directions that belong to no record
 	sent        stamp // when the mail was sent
 	corrections corrections
+	mappings    []*mapping       // of a person
 	file        ShadowserverFile // what the name of the text's file says
 
 	line      int
@@ -33,7 +35,12 @@ type document struct {
 	block     *record         // the record that lines such as "Source: 198.51.100.77" are filling
 	blockText strings.Builder // the lines of block, which may be thousands
 	fields    map[string]field
-	notJSON   int // how often a text began like JSON and was none
+	notJSON   int  // how often a text began like JSON and was none
+	copied    int  // see maxCopied
+	wrapped   bool // the line is the value of a field
+
+	assigned     *fields // the newest record that a person's mapping has read
+	assignedLine int
 }
 
 type lineZone struct {
@@ -47,33 +54,41 @@ type lineStamp struct {
 	ofRow            bool // the day is that of a row, and only completes a time of day
 }
 
+// String returns the time as a correction names it.
+func (s lineStamp) String() string {
+	if !s.first.hasClock {
+		return strings.Join(strings.Fields(s.day.text), " ")
+	}
+	return strings.Join(strings.Fields(s.day.text+time.Time{}.Add(s.first.clock).Format(" 15:04:05 ")+s.first.zone.text), " ")
+}
+
 // invisible removes the zero-width and directional characters that text copied from a web page or a
 // chat may contain, and undoes the entities and lines that it may have.
 var invisible = strings.NewReplacer("\u200b", "", "\u200e", "", "\u200f", "", "\u2060", "", "\u2066", "",
 	"\u2067", "", "\u2068", "", "\u2069", "", "\ufeff", "", "\u00ad", "", "\u202a", "", "\u202b", "", "\u202c", "",
 	"\x00", " ", "&gt;", ">", "&lt;", "<", "&nbsp;", " ", "│", "|", "“", `"`, "”", `"`)
 
-var colourCode = regexp.MustCompile(`\x1b\[[\d;]*[mK]`)
+var colourCode = lazy(`\x1b\[[\d;]*[mK]`)
 
 // WithoutColours removes the codes with which programs colour their output for a terminal.
-func WithoutColours(text string) string { return colourCode.ReplaceAllString(text, "") }
+func WithoutColours(text string) string { return colourCode().ReplaceAllString(text, "") }
 
 // maxLine limits a pasted line in bytes.
 const maxLine = 64 << 10
 
 var (
-	mailQuote  = regexp.MustCompile(`^(?: {0,3}>)+ ?`)
-	listNumber = regexp.MustCompile(`^\s*(?:#\d+[.:)]?|\d{1,3}[.)]|\[\d{1,3}\]|[-*•])\s+`)
-	mailHeader = regexp.MustCompile(`(?i)^(?:(?:from|to|cc|reply-to|return-path|de|von): .*@|` +
+	mailQuote  = lazy(`^(?: {0,3}>)+ ?`)
+	listNumber = lazy(`^\s*(?:#\d+[.:)]?|\d{1,3}[.)]|\[\d{1,3}\]|[-*•])\s+`)
+	mailHeader = lazy(`(?i)^(?:(?:from|to|cc|reply-to|return-path|de|von): .*@|` +
 		`(?:subject|objet|asunto|betreff|тема|received|message-id|x-[\w-]+|sent): )|\b(?:wrote|a écrit|escribió) ?:$`)
 )
 
 // emphasised matches an address between stars, which would otherwise stand for withheld digits.
-var emphasised = regexp.MustCompile(`\B\*{1,2}(\d+(?:\.\d+){3}(?::\d+)?)\*{1,2}\B`)
+var emphasised = lazy(`\B\*{1,2}(\d+(?:\.\d+){3}(?::\d+)?)\*{1,2}\B`)
 
 func normalize(text string) string {
 	if strings.Contains(text, "*") {
-		text = emphasised.ReplaceAllString(text, "$1")
+		text = emphasised().ReplaceAllString(text, "$1")
 	}
 	return withPlainTimes(Refang(invisible.Replace(norm.NFKC.String(WithoutColours(text)))))
 }
@@ -96,16 +111,21 @@ func readDocument(text string, into *Result) (*document, error) {
 		}
 	}
 	for i := range lines {
-		lines[i] = mailQuote.ReplaceAllString(lines[i], "")
+		lines[i] = mailQuote().ReplaceAllString(lines[i], "")
 		// A correction that only decoding shows is the sender's, and nobody here has seen it.
 		if line := strings.TrimSpace(lines[i]); written != nil && !written[line] && strings.HasPrefix(line, correctionPrefix) {
 			lines[i] = "# " + line
 		}
 	}
 	d := &document{Result: into, fields: map[string]field{}}
-	for _, line := range lines {
+	for i, line := range lines {
 		if name, ok := strings.CutPrefix(line, filePrefix); ok {
 			d.file = ShadowserverFileNamed(name)
+		} else if text, ok := strings.CutPrefix(strings.TrimSpace(line), mapPrefix); ok {
+			if wrong := d.readMapping(text); wrong != nil {
+				wrong.Line = i + 1
+				return nil, wrong
+			}
 		}
 	}
 	for i := 0; i < len(lines); {
@@ -154,7 +174,7 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 	case len(rest) == 0:
 		d.Omitted += t.Omitted
 		for _, row := range t.Rows {
-			d.add(record{exact: &row}, line)
+			d.add(&record{exact: &row}, line)
 		}
 		return 1, nil
 	case strings.HasPrefix(lines[i], filePrefix):
@@ -165,7 +185,7 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 	case IsUndatedNote(line):
 		d.corrections.undated = append(d.corrections.undated, line)
 		return 1, nil
-	case zeekDirective.MatchString(line):
+	case zeekDirective().MatchString(line):
 		return 1, nil
 	case isMailHeader(lines, i):
 		d.readMailHeader(line)
@@ -174,17 +194,14 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 	if n, wrong := d.readJSON(lines[i:]); n > 0 {
 		return n, wrong
 	}
-	if strings.Contains(line, `"`) && memberOfFormat.MatchString(line) {
-		return 1, d.readWrappedRecord(line)
-	}
-	if d.opensObjectOfEnd(line) {
+	if strings.Contains(line, `":`) && memberOfFormat().MatchString(line) || d.opensObjectOfEnd(line) {
 		return 1, problem(Unreadable, line)
 	}
 	found, _ := findAddresses(line)
-	if len(found) == 0 && d.readHeader(lines[i]) {
+	if len(found) == 0 && d.readHeader(lines[i], lines[i+1:]) {
 		return 1, nil
 	}
-	if strings.HasPrefix(line, "#") && !listNumber.MatchString(line) && !strings.HasPrefix(line, "##") {
+	if strings.HasPrefix(line, "#") && !listNumber().MatchString(line) && !strings.HasPrefix(line, "##") {
 		d.readText(line)
 		return 1, nil
 	}
@@ -193,7 +210,7 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 			return n, wrong
 		}
 	}
-	line = listNumber.ReplaceAllString(line, "")
+	line = listNumber().ReplaceAllString(line, "")
 	if whole, n := d.unwrap(line, lines[i+1:]); n > 1 {
 		d.ReadTitle(whole)
 		return n, d.readLine(whole)
@@ -204,7 +221,7 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 	if len(found) > 0 {
 		return 1, d.readLine(line)
 	}
-	if stamps, _, _ := findStamps(line); len(stamps) == 0 && mistyped.MatchString(line) {
+	if mistyped().MatchString(line) && !isTime(line) {
 		return 1, problem(Unreadable, line)
 	}
 	d.readText(line)
@@ -212,26 +229,26 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 }
 
 // zeekDirective matches the lines around a Zeek log, except the one that names its columns.
-var zeekDirective = regexp.MustCompile(`^#(?:separator|set_separator|empty_field|unset_field|path|open|close|types)\s`)
+var zeekDirective = lazy(`^#(?:separator|set_separator|empty_field|unset_field|path|open|close|types)\s`)
 
 // continuation matches a line that begins with a field, perhaps after flags such as DF or SYN.
-var continuation = regexp.MustCompile(`^(?:[A-Z]{2,3} )*([A-Za-z][\w-]*=)`)
+var continuation = lazy(`^(?:[A-Z]{2,3} )*([A-Za-z][\w-]*=)`)
 
 // verboseHeader matches the header of IP, which tcpdump -v prints on a line before the addresses.
-var verboseHeader = regexp.MustCompile(`^(.*\bIP )\(tos .*, proto (\w+) \(\d+\), length \d+.*\)$`)
+var verboseHeader = lazy(`^(.*\bIP )\(tos .*, proto (\w+) \(\d+\), length \d+.*\)$`)
 
 // unwrap joins a line of fields with the next ones, if a mail program or tcpdump has wrapped it,
 // and returns how many lines that took. A name that comes again begins another row.
 func (d *document) unwrap(line string, next []string) (whole string, n int) {
 	const mostLines = 24
 	if strings.Contains(line, "IP (tos ") && len(next) > 0 && len(next[0]) <= maxLine && strings.Contains(next[0], " > ") {
-		if m := verboseHeader.FindStringSubmatch(line); m != nil {
+		if m := verboseHeader().FindStringSubmatch(line); m != nil {
 			return m[1] + m[2] + " " + strings.TrimSpace(next[0]), 2
 		}
 	}
 	for n = 1; n < mostLines && n <= len(next) && strings.Contains(line, "="); n++ {
 		more := strings.TrimSpace(next[n-1])
-		if !continuation.MatchString(more) || len(line)+len(more) > maxLine ||
+		if !continuation().MatchString(more) || len(line)+len(more) > maxLine ||
 			strings.Count(line, "=") < 2 && !strings.Contains(line, " IN=") {
 			break
 		}
@@ -241,9 +258,9 @@ func (d *document) unwrap(line string, next []string) (whole string, n int) {
 				names[name] = true
 			}
 		}
-		for _, m := range namedValue.FindAllStringSubmatch(more, -1) {
+		for word := range strings.SplitSeq(more, " ") {
 			// Netfilter has these names for both the packet and its content.
-			if !hasWord("LEN ID", m[1]) && names[m[1]] {
+			if name, _, ok := strings.Cut(word, "="); ok && !hasWord("LEN ID", name) && names[name] {
 				return line, n
 			}
 		}
@@ -253,14 +270,14 @@ func (d *document) unwrap(line string, next []string) (whole string, n int) {
 }
 
 // mistyped matches a line that holds nothing but most of an address.
-var mistyped = regexp.MustCompile(`^\d+(?:[.,]+\d+){2,}(?::\d+)?$`)
+var mistyped = lazy(`^\d+(?:[.,]+\d+){2,}(?::\d+)?$`)
 
 // isMailHeader reports whether a line belongs to the head of a mail. "Date:" does so only next to
 // such a line, since reports use that word too.
 func isMailHeader(lines []string, i int) bool {
 	is := func(i int) bool {
 		return 0 <= i && i < len(lines) && strings.Contains(lines[i], ":") &&
-			mailHeader.MatchString(strings.TrimSpace(lines[i]))
+			mailHeader().MatchString(strings.TrimSpace(lines[i]))
 	}
 	return is(i) || hasPrefixFold(strings.TrimSpace(lines[i]), "date:") && (is(i-1) || is(i+1))
 }
@@ -296,12 +313,20 @@ func (d *document) noteUnused(ends ...end) {
 	}
 }
 
+var link = lazy(`(?:://|\.\pL+/)\S*`)
+
 // readText keeps what a line without a row says about the rows.
 func (d *document) readText(line string) {
 	d.heading = otherField
 	d.Skipped, d.way = append(d.Skipped, d.line), d.way|waysInText(line)
 	text := d.noteUnusedAddresses(line)
-	stamps, rest, _ := findStamps(text) // A sentence may hold anything.
+	if strings.Contains(text, "/") {
+		text = link().ReplaceAllString(text, " ")
+	}
+	stamps, rest, wrong := findStamps(text)
+	if wrong != nil && wrong.Cause == UnknownDate { // Otherwise, a sentence may hold anything.
+		wrong.Line, d.unreadDate = d.line, wrong
+	}
 	if z := zoneOfTitle(rest); z.text != "" {
 		d.zones = append(d.zones, lineZone{d.line, z})
 	}
@@ -317,10 +342,10 @@ func (d *document) keepStamps(r *record, line int) {
 	}
 }
 
-func (d *document) add(r record, text string) {
+func (d *document) add(r *record, text string) {
 	d.endBlock()
 	r.line, r.text = cmp.Or(r.line, d.line), text
-	d.keep(&r)
+	d.keep(r)
 }
 
 func (d *document) keep(r *record) {
@@ -335,17 +360,17 @@ func (d *document) keep(r *record) {
 }
 
 // blockLine matches a line with one name and its value.
-var blockLine = regexp.MustCompile(`^([\pL@_][\pL\d ()+/._-]{0,40}?)\s*(?::\s+|:|\t|=|\s{2,})\s*(\S.*)$`)
+var blockLine = lazy(`^([\pL@_][\pL\d ()+/._-]{0,40}?)\s*(?::\s+|:|\t|=|\s{2,})\s*(\S.*)$`)
 
 // kibanaLine matches a name and its value in Kibana's view of one document.
-var kibanaLine = regexp.MustCompile(`^(?:@timestamp|[a-z]+(?:\.[a-z_]+)+) [^\s:=]`)
+var kibanaLine = lazy(`^(?:@timestamp|[a-z]+(?:\.[a-z_]+)+) [^\s:=]`)
 
 // readBlockLine reads a line of a form that has one value on each line.
 func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
-	if kibanaLine.MatchString(line) {
+	if kibanaLine().MatchString(line) {
 		line = strings.Replace(line, " ", ": ", 1)
 	}
-	m := blockLine.FindStringSubmatch(line)
+	m := blockLine().FindStringSubmatch(line)
 	if m == nil {
 		return false, nil
 	}
@@ -370,7 +395,7 @@ func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
 		d.endBlock()
 	}
 	if d.block == nil {
-		d.block = &record{line: d.line}
+		d.block = &record{line: d.line, named: true}
 		d.blockText.Reset()
 	}
 	if f == portField && d.block.hasAddress() { // "Port" belongs to the address above it.
@@ -387,7 +412,7 @@ func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
 // lastField returns the field of the newest line of a block.
 func (r *record) lastField(d *document) field {
 	text := strings.TrimSuffix(r.text, "\n")
-	return d.fieldNamed(blockLine.FindStringSubmatch(text[strings.LastIndexByte(text, '\n')+1:])[1])
+	return d.fieldNamed(blockLine().FindStringSubmatch(text[strings.LastIndexByte(text, '\n')+1:])[1])
 }
 
 // blockEndsWith reports whether the block's newest line has this field, as in a list of targets.
@@ -403,11 +428,15 @@ func (r *record) portFieldOfLastLine(d *document, port uint16) field {
 	return portField
 }
 
-var besideAddress = regexp.MustCompile(`(?i)^(?:[\x00\s,;\[\]]|and|\([^()\x00]*\)|(?:port:? ?)?\d{1,5}(?:/(?:tcp|udp))?$)*$`)
+var besideAddress = lazy(`(?i)^(?:[\x00\s,;\[\]]|and|\([^()\x00]*\)|(?:port:? ?)?\d{1,5}(?:/(?:tcp|udp))?$)*$`)
 
 func isOnlyAddresses(value string) bool {
 	_, rest := findAddresses(value)
-	return besideAddress.MatchString(rest)
+	return isBesideAddresses(rest)
+}
+
+func isBesideAddresses(rest string) bool {
+	return strings.Trim(rest, "\x00") == "" || besideAddress().MatchString(rest)
 }
 
 func (d *document) endBlock() {

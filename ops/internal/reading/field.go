@@ -1,7 +1,6 @@
 package reading
 
 import (
-	"regexp"
 	"strings"
 	"unicode"
 )
@@ -43,16 +42,16 @@ func (f field) isPort() bool { return sourcePortField <= f && f <= portField }
 
 // Names are compared in lower case and with letters only. These are their parts.
 const (
-	sourceWords = `src|source|from|attacker|attacking|attack|attacksource|client|orig|origin|originator|offender|` +
-		`offending|initiator|abuser|origen|quelle|quell|источник|источника|源|来源|المصدر`
-	targetWords = `dst|dest|destination|target|targeted|to|victim|attacked|resp|responder|cible|destino|ziel|` +
+	sourceWords = `src|source|from|attacker|attacking|attacksource|client|offender|offending|initiator|` +
+		`origen|quelle|quell|источник|источника|源|来源|المصدر`
+	targetWords = `dst|dest|destination|target|targeted|to|victim|attacked|responder|cible|destino|ziel|` +
 		`назначение|назначения|цель|目的|目标|الوجهة|الهدف`
 	addressWords = `(?:(?:ipv?|ips|address|addresses|addr|adresse|dirección|host|hosts|адрес|地址|عنوان)(?:de)?)`
 	portWords    = `(?:(?:port|pt|puerto|порт|端口|منفذ)(?:de|number)?)`
 	timeWords    = `time|timestamp|date|datetime|day|seen`
 )
 
-func anchored(pattern string) *regexp.Regexp { return regexp.MustCompile(`^(?:` + pattern + `)$`) }
+func anchored(expr string) pattern { return lazy(`^(?:` + expr + `)$`) }
 
 func addressName(role string) string {
 	return addressWords + `*(?:` + role + `)s?(?:` + addressWords + `+(?:(?:` + role + `)?port)?)?`
@@ -70,10 +69,10 @@ func translatedName(role, what string) string {
 // fieldNames is searched in order.
 var fieldNames = []struct {
 	field field
-	*regexp.Regexp
+	pattern
 }{
-	{sourceField, anchored(addressName(sourceWords) + `|sa|saddr|sip|cip|idorigh|rhost|rip|remoteaddr|sourcenetworkaddress|sourceidentifier`)},
-	{targetField, anchored(addressName(targetWords) + `|da|daddr|dip|lip|idresph|serverip|serveraddress`)},
+	{sourceField, anchored(addressName(sourceWords) + `|sa|saddr|idorigh|rhost|remoteaddr|sourcenetworkaddress|sourceidentifier`)},
+	{targetField, anchored(addressName(targetWords) + `|da|daddr|idresph|serverip|serveraddress`)},
 	{sourcePortField, anchored(portName(sourceWords) + `|sport|spt|sp|idorigp`)},
 	{targetPortField, anchored(portName(targetWords+`|server|service`) + `|dport|dpt|dp|idrespp`)},
 	{addressField, anchored(`(?:local|remote|foreign|peer|your|our)?` + addressWords + `+(?:port)?`)},
@@ -87,10 +86,10 @@ var fieldNames = []struct {
 	{protocolField, anchored(`(?:ip|l|network)?(?:protocol|proto|transport)(?:transport|name|number|id|identifier)?|pr|prot|` +
 		`protocole|protocolo|protokoll|протокол|协议|البروتوكول`)},
 	{countField, anchored(`(?:event|hit|repeat|attempt)?(?:count|cnt)|events|hits|flows|attempts|countofrecords`)},
-	{natSourceField, anchored(translatedName(`src|source|client`, addressWords+`*`) + `|transip|xsrcipaddrport`)},
-	{natTargetField, anchored(translatedName(`dst|dest|destination|server`, addressWords+`*`) + `|tranip|xdstipaddrport`)},
+	{natSourceField, anchored(translatedName(`src|source|client`, addressWords+`*`) + `|xsrcipaddrport`)},
+	{natTargetField, anchored(translatedName(`dst|dest|destination|server`, addressWords+`*`) + `|xdstipaddrport`)},
 	{natSourcePortField, anchored(translatedName(`s|src|source|client`, `(?:transport)?port`))},
-	{natTargetPortField, anchored(translatedName(`d|dst|dest|destination|server`, `(?:transport)?port`) + `|tranport`)},
+	{natTargetPortField, anchored(translatedName(`d|dst|dest|destination|server`, `(?:transport)?port`))},
 	{labelField, anchored(`(?:tlp|trafficlightprotocol)(?:level|label|marking|classification|colou?r)?`)},
 	{statusField, anchored(`status`)},
 	{directionField, anchored(`.*direction(?:ality|of(?:the)?(?:attack|traffic|flow))?|(?:if|flow|attack)?dir|` +
@@ -102,12 +101,12 @@ var fieldNames = []struct {
 	{stateField, anchored(`(?:zeek)?conn(?:ection)?state`)},
 }
 
-var bracketed = regexp.MustCompile(`[(\[].*[)\]]`)
+var bracketed = lazy(`[(\[].*[)\]]`)
 
 // Header returns the name of a column without what follows in brackets, in lower case and with
 // underscores between its words.
 func Header(text string) string {
-	return strings.ToLower(strings.Join(strings.Fields(bracketed.ReplaceAllString(text, " ")), "_"))
+	return strings.ToLower(strings.Join(strings.Fields(bracketed().ReplaceAllString(text, " ")), "_"))
 }
 
 func lettersOf(text string) string {
@@ -127,10 +126,15 @@ func fieldNamed(name string) field {
 	}
 	name = strings.TrimPrefix(name, "FTNTFGT") // FortiGate's own names in CEF
 	// In the W3C's logs "s-" is the server. Other logs use the same letter for the source.
-	if name == "s-ip" {
+	switch name {
+	case "c-ip":
+		return sourceField
+	case "s-ip":
 		return targetField
-	} else if name == "s-port" {
+	case "s-port":
 		return targetPortField
+	case "s_port", "sPort", "S_Port", "S_PORT":
+		return otherField
 	}
 	if z, rest := zoneOfName(name); z.at != nil && !strings.EqualFold(name, "utc offset") {
 		name = rest
@@ -140,7 +144,7 @@ func fieldNamed(name string) field {
 		return otherField
 	}
 	for _, f := range fieldNames {
-		if f.MatchString(name) {
+		if f.pattern().MatchString(name) {
 			return f.field
 		}
 	}

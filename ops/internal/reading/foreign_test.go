@@ -20,14 +20,14 @@ func TestTextOfOthersStaysText(t *testing.T) {
 			{at + "[core:error] [client $A:40112] AH00126: Invalid URI in request " + text, login},
 			{sshd + "Invalid user " + text + " from $A port 40112", login},
 			{sshd + "Failed password for invalid user " + text + " from $A port 40112 ssh2", login},
-			{sshd + "Connection closed by invalid user " + text + " $A port 40112 [preauth]", login + " ?r"},
+			{sshd + "Connection closed by invalid user " + text + " $A port 40112 [preauth]", login},
 			{sshd + "Received disconnect from $A port 40112:11: " + text, login},
 			{sshd + "Bad protocol version identification '" + text + "' from $A port 40112", login},
 		})
 	}
 	check(t, desk, [][2]string{
-		{web + `"GET /udp/$D:1234 HTTP/1.1" 400 5`, client + " | unused D"},
-		{sshd + "Invalid user a from $D port 22 from $A port 40112", login + " | unused D"},
+		{web + `"GET /udp/$D:1234 HTTP/1.1" 400 5`, client},
+		{sshd + "Invalid user a from $D port 22 from $A port 40112", login},
 		{at + `ftpd: unknown command "udp 500 times dport=22" from $A`, client},
 		{at + `login from $A agent="Mozilla/5.0 (X11; udp)"`, client},
 		{at + "x230 sshd[7]: Failed password for root from $A port 40112 ssh2", login},
@@ -59,7 +59,7 @@ func TestPortsWithCommas(t *testing.T) {
 func TestTeamCymru(t *testing.T) {
 	const start = "bruteforce|$A|64500|2026-03-14 09:26:53|"
 	check(t, desk, [][2]string{
-		{start + "destination_port_numbers: 22;port: 40112;protocol: 6;|EXAMPLE, XA", "03-14T09:26:53 TCP A:40112>*:22 ?rz"},
-		{start + "ssh;|ESP, XA", "03-14T09:26:53 A>* ?rz"},
+		{start + "destination_port_numbers: 22;port: 40112;protocol: 6;|EXAMPLE, XA", "03-14T09:26:53 TCP A:40112>*:22 ?z"},
+		{start + "ssh;|ESP, XA", "03-14T09:26:53 A>* ?z"},
 	})
 }

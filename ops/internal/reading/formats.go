@@ -1,231 +1,162 @@
 package reading
 
 import (
-	"cmp"
-	"net/netip"
 	"regexp"
-	"slices"
 	"strings"
+	"sync"
 )
 
-// This file decides who attacks whom in the formats where the names of the fields mislead. The
-// decoders of sensors and the reader of pasted text both ask here, so that they cannot disagree.
-
-// Ends is the attacker and the victim of a record. An end that it does not name is the zero value.
-type Ends struct {
-	From, To         netip.Addr
-	FromPort, ToPort uint16
+// namedFormat is a format whose records have named fields.
+type namedFormat struct {
+	name string
+	// marks are the fields that show the format. In JSON they may all lie within another object.
+	marks string
+	// roles is a mapping as a person writes it. Of "a|b", the first that has a value counts.
+	roles string
+	// eitherWay is set if the format logs requests and answers alike.
+	eitherWay bool
 }
 
-// NoticeEnds returns the ends of a notice of Zeek, each with the port that it has in the
-// connection. conn holds the fields "id", and named "src", "dst" and "p". The host in "src" may be
-// the one that answered.
-func NoticeEnds(note string, conn, named Ends) Ends {
-	e := named
-	switch e.From = cmp.Or(e.From, conn.From); {
-	case !conn.From.IsValid():
-	case e.From == conn.From:
-		if e.To, e.FromPort = cmp.Or(e.To, conn.To), conn.FromPort; e.To == conn.To {
-			e.ToPort = cmp.Or(e.ToPort, conn.ToPort)
-		}
-	case e.From == conn.To:
-		if e.To == e.From || !e.To.IsValid() {
-			e.To = conn.From
-		}
-		if e.FromPort, e.ToPort = conn.ToPort, 0; e.To == conn.From {
-			e.ToPort = conn.FromPort
-		}
-	default:
-		e.To, e.ToPort = cmp.Or(e.To, conn.To), cmp.Or(e.ToPort, conn.ToPort)
-	}
-	if !e.From.IsValid() {
-		return Ends{}
-	}
-	// Before Zeek 8.0 this notice had no "dst", and "src" was the victim.
-	if note == "HTTP::SQL_Injection_Victim" && named.From.IsValid() && !named.To.IsValid() {
-		return Ends{To: named.From}
-	}
-	return e
-}
-
-// EventEnds returns the ends of an event of IntelMQ with this type and identifier. named holds its
-// "source" and "destination".
-func EventEnds(kind, identifier string, named Ends) Ends {
-	// Shadowserver reports the attacked host as the source, and the attacker nowhere. The
-	// destination is the honeypot that got the forged query.
-	if (isType(kind, "ddos") || isType(kind, "dos")) && named.From.IsValid() && containsFold(identifier, "victim") &&
-		(!named.To.IsValid() || containsFold(identifier, "amplif")) {
-		return Ends{To: named.From}
-	}
-	return named
-}
-
-func isType(kind, name string) bool {
-	return strings.EqualFold(strings.TrimRight(Cell(kind), "."), name)
-}
-
-// StatusOfEvent returns the status that the type of an event of IntelMQ stands for, or "".
-func StatusOfEvent(kind string) string {
-	if isType(kind, "test") {
-		return "TEST"
-	}
-	return ""
-}
-
-// StatusOfTag returns the status that a tag of an XARF report stands for, or "".
-func StatusOfTag(tag string) string {
-	switch {
-	case IsBenignTag(tag):
-		return "FALSE-POSITIVE"
-	case !IsExerciseTag(tag):
-		return ""
-	case containsFold(tag, "exercise"):
-		return "EXERCISE"
-	}
-	return "TEST"
-}
-
-// namedValues is a pasted row or object. The names of columns are as Header returns them.
-type namedValues []member
-
-// get returns the first of the named values that is not empty.
-func (v namedValues) get(names ...string) string {
-	for _, name := range names {
-		for _, m := range v {
-			if m.name != name {
-				continue
-			} else if value := Cell(m.value); value != "" {
-				return value
-			}
-		}
-	}
-	return ""
-}
-
-// ends returns the addresses and ports in the named values. One that is malformed is left out.
-func (v namedValues) ends(c *Columns) (e Ends) {
-	e.From, _ = Address(v.get(c.From...))
-	e.To, _ = Address(v.get(c.To...))
-	e.FromPort, _ = Port(v.get(c.FromPort...))
-	e.ToPort, _ = Port(v.get(c.ToPort...))
-	return e
-}
-
-// The fields of a notice of Zeek. Shippers of logs write id_orig_h, because a dot would nest the
-// name.
-var (
-	NoticeConnection = &Columns{[]string{"id.orig_h", "id_orig_h"}, []string{"id.orig_p", "id_orig_p"},
-		[]string{"id.resp_h", "id_resp_h"}, []string{"id.resp_p", "id_resp_p"}}
-	NoticeHosts = &Columns{From: []string{"src"}, To: []string{"dst"}, ToPort: []string{"p"}}
+const (
+	cefEnds       = "source=src|c6a2,source-port=spt,target=dst|c6a3,target-port=dpt,protocol=proto,count=cnt,"
+	fortiGateEnds = "source=srcip,target=dstip,protocol=proto,nat-source=transip,nat-source-port=transport," +
+		"nat-target=tranip,nat-target-port=tranport,"
 )
 
-var eventFields = &Columns{From: []string{"source.ip"}, To: []string{"destination.ip"}}
+// namedFormats is searched in order. The splitters of CEF and LEEF add a field with that name.
+var namedFormats = []namedFormat{
+	{name: "FortiGate's IPS in CEF", marks: "CEF FTNTFGTattackid", roles: cefEnds + "time=FTNTFGTeventtime|rt"},
+	{name: "CEF", marks: "CEF", roles: cefEnds + "time=FTNTFGTeventtime|rt|start|end,direction="},
+	{name: "LEEF", marks: "LEEF", roles: "source=src,source-port=srcPort,target=dst,target-port=dstPort,time=devTime," +
+		"nat-source=srcPostNAT,nat-source-port=srcPostNATPort,nat-target=dstPostNAT,nat-target-port=dstPostNATPort"},
+	{name: "Check Point", marks: "origin src dst", roles: "source=src,source-port=s_port|spt,target=dst," +
+		"target-port=service|dpt,protocol=proto,time=time,direction=,flags="},
+	{name: "conntrack", marks: "src dst sport src+2 dst+2", roles: "source=src,source-port=sport,target=dst,target-port=dport"},
+	{name: "netfilter's ICMP", marks: "SRC DST PROTO TYPE CODE", roles: "source=SRC,target=DST,protocol=PROTO,icmp-type=TYPE"},
+	{name: "netfilter", marks: "SRC DST IN OUT", roles: "source=SRC,source-port=SPT,target=DST,target-port=DPT,protocol=PROTO"},
+	{name: "FortiGate", marks: "srcip logid", roles: fortiGateEnds + "time=eventtime|time"},
+	{name: "FortiGate's NAT", marks: "srcip transip", roles: fortiGateEnds + "time=eventtime|time"},
+	{name: "Palo Alto's export", marks: "Source_address Destination_address Generate_Time",
+		roles: "source=Source_address,target=Destination_address,time=Generate_Time,flags="},
+	{name: "W3C", marks: "c-ip cs-method", roles: "source=c-ip,source-port=c-port,target=s-ip,target-port=s-port"},
+	{name: "Dovecot", marks: "rip lip", roles: "source=rip,source-port=rport,target=lip,target-port=lport"},
+	{name: "SiLK", marks: "sIP dIP", roles: "source=sIP,source-port=sPort,target=dIP,target-port=dPort"},
+	// src_ip and dest_ip are those of the packet, which may be the victim's answer.
+	{name: "Suricata's rule with a target", marks: "alert.source.ip alert.target.ip", roles: "source=alert.source.ip," +
+		"source-port=alert.source.port,target=alert.target.ip,target-port=alert.target.port,protocol=proto,time=timestamp,direction="},
+	{name: "Suricata", marks: "event_type src_ip dest_ip timestamp",
+		roles: "source=src_ip,source-port=src_port,target=dest_ip,target-port=dest_port,protocol=proto,time=timestamp"},
+	{name: "Zeek", marks: "id.orig_h id.resp_h", roles: "source=id.orig_h,target=id.resp_h,time=ts"},
+	{name: "IntelMQ", marks: "classification.type", roles: "source=source.ip,target=destination.ip,time=time.source"},
+	{name: "XARF's period", marks: "source_identifier first_seen",
+		roles: "source=source_identifier,target=destination_ip,time=first_seen,end=last_seen|timestamp"},
+	{name: "XARF", marks: "source_identifier", roles: "source=source_identifier,target=destination_ip,time=timestamp"},
+	{name: "Wazuh", marks: "data.srcip rule.level", roles: "source=data.srcip,target=data.dstip,time=timestamp"},
+	{name: "Elastic Common Schema", marks: "source.ip destination.ip @timestamp",
+		roles: "source=source.ip,target=destination.ip,time=@timestamp"},
+	{name: "AWS flow log", marks: "srcaddr dstaddr start", eitherWay: true,
+		roles: "source=pkt-srcaddr|srcaddr,source-port=srcport,target=pkt-dstaddr|dstaddr,target-port=dstport," +
+			"time=start,end=end,direction=,tcp-flags="},
+	{name: "Google Cloud's flow log", marks: "connection.src_ip connection.dest_ip start_time", eitherWay: true,
+		roles: "source=connection.src_ip,target=connection.dest_ip,time=start_time,end=end_time"},
+}
 
-// readFormat gives a record the roles and the status that the format of a sensor defines, if the
-// values are in one.
-func (d *document) readFormat(r *record, v namedValues) {
-	r.packet.icmpType = v.get(NoticeConnection.FromPort...) // Zeek writes it in place of the port.
-	switch note, kind := v.get("note"), v.get("classification.type"); {
-	case v.get("xarf_version") != "":
-		d.ReadTitle(v.get("description"))
-		for _, m := range v {
-			if m.name == "tags" {
-				d.Status = cmp.Or(d.Status, StatusOfTag(m.value))
+var namedMappings = sync.OnceValue(func() (list []*mapping) {
+	for _, f := range namedFormats {
+		m, wrong := parseMapping(f.roles)
+		if wrong != nil {
+			panic(f.name + ": " + wrong.Error())
+		}
+		m.marks = strings.Fields(keyOf(f.marks))
+		list = append(list, m)
+	}
+	return list
+})
+
+// wrappers are the fields in which shippers of logs, and Azure, keep whole records as text.
+var wrappers = []string{"event.original", "message", "log", "raw", "flowtuples", "flow.0"}
+
+// lineFormat is a format without names. Only a header of syslog may come before its pattern.
+type lineFormat struct {
+	name string
+	sign string // a text that each such line has, which spares the others the pattern
+	// pattern has a group for each role. The group "packet" holds words about the packet's kind.
+	// Whatever else the line has is not read, since a client may have written it.
+	pattern   pattern
+	eitherWay bool
+}
+
+const (
+	filterlog = `\b\d*,\d*,[^,\s]*,\w*,[\w.-]+,[\w-]+,\w+,(?:in|out),(?:4,(?:[^,]*,){6}{protocol},[^,]*|6,(?:[^,]*,){4}{protocol}),` +
+		`\d+,{source},{target}`
+	paloAlto = `,[^,]*,[^,]*,(?P<time>[^,]+),{source},{target},{nat_source}?,{nat_target}?,(?:{cell},){11}\d+,\d+,` +
+		`{source_port},{target_port},{nat_source_port},{nat_target_port},\w*,(?P<protocol>[A-Za-z][\w-]*),`
+	asaSource = `[\w-]+:{source}/{source_port} \({nat_source}/{nat_source_port}\)(?: ?\([^)]*\))?`
+	asaTarget = `[\w-]+:{target}/{target_port} \({nat_target}/{nat_target_port}\)(?: ?\([^)]*\))?`
+	sshClient = `{source}(?: port {source_port})?`
+)
+
+// lineFormats is searched in order. Those with a client's text come first, and reach to the last
+// address in it, because that text may imitate anything.
+var lineFormats = []lineFormat{
+	{name: "access log", sign: `] "`, pattern: groups(`(?:^|[ :]){source} [\pL-]+ [^"]+ \[(?P<time>\d\d/\w+/\d{4}:[^\]]+)\] "`)},
+	{name: "nginx's errors", sign: ", client: ", pattern: groups(`\[\w+\] \d+#\d+: (?:[^"]|"[^"]*")*?, client: {source}(?:,|$)`)},
+	{name: "Apache's errors", sign: "[client ", pattern: groups(`\[client {source}\] `)},
+	{name: "sshd's farewell", sign: "Received disconnect", pattern: groups(`Received disconnect from ` + sshClient + `:`)},
+	{name: "sshd's offer", sign: "Unable to negotiate", pattern: groups(`Unable to negotiate with ` + sshClient + `:`)},
+	{name: "sshd's login", sign: " from ", pattern: groups(`(?:(?:Invalid|Illegal) user|(?:Failed|Accepted|Postponed) \S+ for|` +
+		`exceeded for|Bad protocol version identification) .* from {source}(?: port {source_port}|$)`)},
+	{name: "sshd's end", sign: " user ", pattern: groups(`(?:by|from|Disconnecting) (?:invalid|authenticating) user .* {source} port {source_port}`)},
+	{name: "postscreen", sign: "PREGREET ", pattern: groups(`PREGREET \d+ after \S+ from {source}: `)},
+	{name: "Exim", sign: " authenticator failed", pattern: groups(`authenticator failed for (?:\S+ )?(?:\(\S*\) )?{source}: 535 `)},
+	{name: "AWS load balancer", sign: " app/", pattern: groups(`^\w+ (?P<time>\S+Z) app/\S+ {source} (?:{target}|-) `)},
+	{name: "fast.log", sign: "[**]", eitherWay: true, pattern: groups(`\[\*\*\].*\{(?P<protocol>[\w-]+)\} {source} -> {target}$`)},
+	{name: "filterlog", sign: ",0x", pattern: groups(filterlog + `(?:,(?P<source_port>\d+),(?P<target_port>\d+),\d+(?:,(?P<flags>[A-Z]+))?|` +
+		`,(?P<icmp_type>[a-z]+)|,|$)`)},
+	{name: "Palo Alto's traffic", sign: ",TRAFFIC,", pattern: groups(`,TRAFFIC` + paloAlto)},
+	{name: "Palo Alto's threat", sign: ",THREAT,", pattern: groups(`,THREAT` + paloAlto + `(?:{cell},){5}(?P<direction>[^,]*)`)},
+	{name: "AWS flow log", sign: " eni-", eitherWay: true, pattern: groups(`\b\d \w+ eni-\w+ {source} {target} {source_port} {target_port} ` +
+		`{protocol} \d+ \d+ (?P<time>\d{10}) (?P<end>\d{10}) (?:ACCEPT|REJECT) OK`)},
+	{name: "Azure's flow log", sign: ",", pattern: groups(`^(?P<time>\d{10,13}),{source},{target},{source_port},{target_port},{protocol},[IO],[A-E]\b`)},
+	{name: "Zeek's conn.log", sign: "\tC", pattern: groups(`^(?P<time>\d{10}\.\d+)\tC\w+\t{source}\t(?P<icmp_type>{source_port})\t{target}\t` +
+		`{target_port}\t{protocol}\t(?:\S+\t){4}{zeek_state}\t(?:[TF-]\t){1,2}\d+\t(?P<zeek_history>\S+)`)},
+	{name: "Windows firewall", sign: " - ", pattern: groups(` (?:ALLOW|DROP) {protocol} {source} {target} (?:{source_port} {target_port}|- -) ` +
+		`\d+ (?P<flags>\S+) \S+ \S+ \S+ (?P<icmp_type>\S+) `)},
+	{name: "ASA inbound", sign: "Built in", pattern: groups(`Built inbound {protocol} connection \d+ for ` + asaSource + ` to ` + asaTarget)},
+	{name: "ASA outbound", sign: "Built out", pattern: groups(`Built outbound {protocol} connection \d+ for ` + asaTarget + ` to ` + asaSource)},
+	{name: "ASA's ICMP", sign: " faddr ", pattern: groups(`Built (?P<packet>(?:inbound {protocol} connection for faddr {source}/\S+ gaddr {target}|` +
+		`outbound {protocol} connection for faddr {target}/\S+ gaddr {source})/.*)`)},
+	{name: "ASA's ICMP error", sign: "ICMP error", pattern: groups(`ICMP error message: {protocol} src [\w-]+:{source} dst [\w-]+:{target} ` +
+		`\(type (?P<icmp_type>\d+)`)},
+	// This line has the outer end first, whichever began the connection.
+	{name: "ASA's teardown", sign: "Teardown ", pattern: groups(`Teardown {protocol} connection \d+ for [\w-]+:{address}/{port}\S* to [\w-]+:{address}/{port}`)},
+	{name: "ASA's translation", sign: " translation from ", pattern: groups(`(?:Built|Teardown) (?:dynamic|static) (?:\w+ )?translation from `)},
+	{name: "Cisco IOS", sign: "ACCESSLOG", pattern: groups(`list \S+ \w+ {protocol} {source}(?:\({source_port}\))? (?:\([^)]*\) )?-> ` +
+		`{target}(?:\({target_port}\)| \((?P<icmp_type>\d+)/\d+\))?, (?P<count>\d+) packet`)},
+	{name: "MikroTik's NAT", sign: ", NAT ", pattern: groups(`proto (?P<packet>{protocol}(?: \([^)]*\))?), {source}->{target}, NAT ` +
+		`(?:\({nat_source}->{nat_source}\)|[^\s>]+)->(?:\({nat_target}->{nat_target}\))?`)},
+	{name: "Team Cymru", sign: "|", pattern: groups(`^\w+\|{source}\|\d+\|(?P<time>\d{4}-[^|]+)\|(?: ?(?:port: {source_port}|protocol: {protocol}|` +
+		`dest_addr: {target}|(?:dest_port|destination_port_numbers): {target_port}|[^;|]*);)*`)},
+}
+
+// groups returns a pattern in which {ROLE} stands for a group with that role's kind of value, and
+// {cell} for any cell of CSV.
+func groups(expr string) pattern {
+	return sync.OnceValue(func() *regexp.Regexp {
+		for role, f := range roleNames {
+			name, value := strings.ReplaceAll(role, "-", "_"), `\w+`
+			if f.isAddress() || f == natSourceField || f == natTargetField {
+				value = `(?:\[[\da-fA-F.:]+\]|\d+\.\d+\.\d+\.\d+)(?::\d+)?|[\da-fA-F]*:[\da-fA-F]*:[\da-fA-F.:]*`
 			}
+			expr = strings.ReplaceAll(expr, "{"+name+"}", "(?P<"+name+">"+value+")")
 		}
-	case kind != "":
-		d.Status = cmp.Or(d.Status, StatusOfEvent(kind))
-		named := v.ends(eventFields)
-		if e := EventEnds(kind, v.get("classification.identifier"), named); e != named {
-			r.setEnds(e)
-		}
-	case note != "" && (v.get(NoticeConnection.From...) != "" || noticeName.MatchString(note)):
-		named := v.ends(NoticeHosts)
-		// A table of one's own may quote a notice, and have other names for its ports.
-		if e := NoticeEnds(note, v.ends(NoticeConnection), named); e != named || v.get("p", "id.orig_h", "id_orig_h") != "" {
-			r.setEnds(e)
-		}
-	case slices.ContainsFunc(v, member.wrapsRoles):
-		r.way |= unclear
-	case v.get("timestamp") != "":
-		d.readShadowserverRow(r, v)
-	}
+		return regexp.MustCompile(strings.ReplaceAll(expr, "{cell}", `(?:"[^"]*"|[^,"]*)`))
+	})
 }
 
-// memberOfFormat matches a member of JSON that only these formats have.
-var memberOfFormat = regexp.MustCompile(`"(?:xarf_version|classification\.type)"\s*:|"classification"\s*:\s*\{|"note"\s*:\s*"\w+::`)
+// pattern is a regular expression that is compiled at its first use. Most runs read no log.
+type pattern func() *regexp.Regexp
 
-// readWrappedRecord reads a line with a record of a sensor that readJSON did not take, such as one
-// behind a header of syslog. Read as a free line, it would lose its roles and its status.
-func (d *document) readWrappedRecord(line string) *Problem {
-	if i := strings.IndexByte(line, '{'); i > 0 {
-		if n, wrong := d.readJSON([]string{line[i:]}); n > 0 {
-			d.noteUnusedAddresses(line[:i])
-			return wrong
-		}
-	}
-	return problem(Unreadable, line)
-}
-
-var noticeName = anchored(`\w+::\w+`)
-
-// wrapsRoles reports whether a member belongs to an alert of Suricata whose rule names the target,
-// and which a shipper of logs has wrapped. The shipper's own fields are those of the packet.
-func (m member) wrapsRoles() bool {
-	return strings.HasSuffix(m.name, ".alert.target.ip") ||
-		strings.Contains(m.value, `"alert":`) && strings.Contains(m.value, `"target":`)
-}
-
-// readShadowserverRow reads a row by the type of its report. Without the file's name the type is
-// mostly unknown, and a row that some type would read otherwise is left to a person.
-func (d *document) readShadowserverRow(r *record, v namedValues) {
-	infection := v.get("infection")
-	_, kind := d.file.TypeOfRow(infection)
-	switch protocol := Protocol(v.get("protocol")); {
-	case kind != nil && kind.Columns == EventColumns && v.get("src_ip") != "" && v.get("dst_ip") == "":
-		// The source is as it seems, and the target may have another name.
-	case kind != nil && kind.Columns != nil:
-		if e := v.ends(kind.Columns); e.From.IsValid() || kind.Columns.MayLackAttacker() {
-			r.setEnds(e)
-		}
-	case v.get("http_referer_ip") != "":
-		r.setEnds(v.ends(refererColumns))
-	case v.get("ip") != "" && v.get("asn") != "" && v.get("geo") != "" && v.get("dst_ip") == "":
-		r.setEnds(v.ends(hostColumns))
-		r.guessed |= GuessedRoles
-	case infection == "" && v.get("src_ip") != "" &&
-		(protocol != "TCP" && v.get("src_geo", "src_naics") != "" || protocol == "UDP" && v.get("tag") != ""):
-		r.way |= unclear // In a report of amplification, src_ip is the victim.
-	}
-}
-
-// setEnds gives a record its final addresses and ports, unless e has no address.
-func (r *record) setEnds(e Ends) {
-	if e.From.IsValid() {
-		r.sources, r.sourcePort = []end{{addr: e.From}}, e.FromPort
-	}
-	if e.To.IsValid() {
-		r.targets = []end{{addr: e.To}}
-	}
-	if r.hasAddress() {
-		r.byFormat, r.targetPort = &e, e.ToPort
-	}
-}
-
-// fieldBesideFormat returns what a value still means after setEnds, and whether the ends hold it.
-func (r *record) fieldBesideFormat(f field, value string) (_ field, held bool) {
-	e := r.byFormat
-	if e == nil || f != otherField && !f.isAddress() && !f.isPort() {
-		return f, false
-	}
-	if addr, ok := Address(value); ok {
-		return otherField, addr == e.From || addr == e.To
-	}
-	if port, ok := Port(value); ok {
-		return otherField, port != 0 && (port == e.FromPort || port == e.ToPort)
-	}
-	if f.isAddress() { // a list, or a mistyped address
-		r.way |= unclear
-	}
-	return otherField, false
+func lazy(expr string) pattern {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
 }

@@ -70,9 +70,9 @@ func TestLooseTimes(t *testing.T) {
 		{"03/14/2026 09:26:53 p. m." + ends, "03-14T21:26:53 A>B ?z"},
 		{"2026-03-14 下午 09:26:53" + ends, "03-14T21:26:53 A>B ?z"},
 		{"Time,Source,Target\n2026/3/14 上午12:26:53,$A,$B", "03-14T00:26:53 A>B ?z"},
-		{"2026-03-14\n23:59:58Z" + ends + "\n00:00:03Z" + ends + "\n23:59:59Z" + ends,
-			"03-14T23:59:58 A>B ?b | 03-15T00:00:03 A>B ?b | 03-14T23:59:59 A>B ?b"},
-		{"2026-03-14\n22:00:00Z" + ends + "\n08:00:00Z" + ends, "03-14T22:00:00 A>B ?b | 03-14T08:00:00 A>B ?b"},
+		{"#! use 2026-03-14\n2026-03-14\n23:59:58Z" + ends + "\n00:00:03Z" + ends + "\n23:59:59Z" + ends,
+			"03-14T23:59:58 A>B | 03-15T00:00:03 A>B | 03-14T23:59:59 A>B"},
+		{"#! use 2026-03-14\n2026-03-14\n22:00:00Z" + ends + "\n08:00:00Z" + ends, "03-14T22:00:00 A>B | 03-14T08:00:00 A>B"},
 		{`{"timestamp":"2026-03-14T11:00:00Z","source_identifier":"$A","first_seen":"2026-03-14T09:10:00Z",` +
 			`"last_seen":"2026-03-14T09:45:00Z"}`, "03-14T09:10:00/03-14T09:45:00 A>*"},
 	})
@@ -82,10 +82,10 @@ func TestLooseTimes(t *testing.T) {
 func TestOtherPartsOfLogs(t *testing.T) {
 	check(t, desk, [][2]string{
 		{at + "sshd[7]: Received disconnect from $A: 11: Bye Bye [preauth]", "03-14T09:26:53 A>*"},
-		{"bot|$A|64496|" + at + "|dest_addr: $B; dest_port: 22;port: 40112;protocol: 6;", ssh + " ?rp"},
+		{"bot|$A|64496|" + at + "|dest_addr: $B; dest_port: 22;port: 40112;protocol: 6;", ssh},
 		{at + "%SEC-6-IPACCESSLOGP: list 101 denied tcp $A(40112) -> $B(22), 15 packets", ssh + " x15"},
-		{"Mar 14 10:26:53 fw CEF:0|F|G|7|13|close|3|FTNTFGTtz=+0100 src=$A spt=40112 dst=$B dpt=22 proto=6", ssh + " ?d"},
-		{at + "%ASA-6-305011: Built dynamic TCP translation from inside:10.0.0.5/5000 to outside:$A/40112", "unused 10.0.0.5/5000, A/40112"},
+		{"Mar 14 10:26:53 fw CEF:0|F|G|7|13|close|3|FTNTFGTtz=+0100 src=$A spt=40112 dst=$B dpt=22 proto=6", ssh},
+		{at + "%ASA-6-305011: Built dynamic TCP translation from inside:10.0.0.5/5000 to outside:$A/40112", ""},
 		{"Last 10 attempts recorded from this IP:\n- " + at + "user root, peer $A", "03-14T09:26:53 A>* ?r"},
 		{`{"Version":"3","Report":{"Date":"2026-03-14T09:26:53Z","SourceIp":"$A","DestinationIp":"$B"}}`, "03-14T09:26:53 A>B"},
 		{"TLP:RED " + at + "$A -> $B", "03-14T09:26:53 A>B | TLP:RED"},

@@ -1,7 +1,6 @@
 package reading
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -9,8 +8,8 @@ import (
 )
 
 var (
-	htmlStart = regexp.MustCompile(`(?i)^\s*<(?:!doctype html|html|body|table|div|p|pre)[\s>]`)
-	htmlSpace = regexp.MustCompile(`\s+`)
+	htmlStart = lazy(`(?i)^\s*<(?:!doctype html|html|body|table|div|p|pre)[\s>]`)
+	htmlSpace = lazy(`\s+`)
 )
 
 // textOfHTML returns the text that a browser shows, with tabs between the cells of a table.
@@ -31,7 +30,7 @@ func textOfHTML(source string) string {
 		switch t := z.Token(); {
 		case kind == html.TextToken:
 			if !pre {
-				t.Data = htmlSpace.ReplaceAllString(t.Data, " ")
+				t.Data = htmlSpace().ReplaceAllString(t.Data, " ")
 			}
 			if hidden || struck && strings.ContainsAny(t.Data, "0123456789") || t.Data == " " && (pending || fresh) {
 				continue

@@ -1,62 +1,96 @@
 package reading
 
 import (
+	"bytes"
 	"encoding/json"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
 )
 
 // maxDepth limits the nesting of pasted JSON.
 const maxDepth = 16
 
-// maxJSONName limits the joined names of a member, in bytes.
-const maxJSONName = 256
+// maxName limits the name of a field in bytes. In JSON it repeats the names around it.
+const maxName = 256
 
-// member is a value of a JSON object, with the names that lead to it joined by dots.
-type member struct{ name, value string }
+// maxCopied limits the fields that the records of lists inherit from the objects around them.
+const maxCopied = 100_000
 
-// readJSON reads a JSON object or array that starts in the first line, and returns how many lines
-// it has. It returns 0 if there is none.
-func (d *document) readJSON(lines []string) (n int, wrong *Problem) {
-	if start := strings.TrimSpace(lines[0]); d.notJSON > maxDepth || start != "[" && start != "{" &&
-		!strings.HasPrefix(strings.TrimLeft(start, "[ "), `{"`) && !strings.HasPrefix(strings.TrimLeft(start, "[ "), `{ "`) {
-		return 0, nil
+// splitJSON returns the records of a JSON value that starts in the first line, perhaps after a
+// header of syslog, and how many lines it has. That is 0 if there is none.
+func (d *document) splitJSON(lines []string) (list []*fields, n int) {
+	first := strings.TrimSpace(lines[0])
+	start := strings.IndexByte(first, '{')
+	if first != "[" && start < 0 || d.notJSON > maxDepth {
+		return nil, 0
+	} else if after := strings.TrimSpace(first[start+1:]); start >= 0 && after != "" && after[0] != '"' {
+		return nil, 0
+	} else if start < 0 || strings.Trim(first[:start], "[ ") == "" {
+		start = 0
 	}
 	var raw json.RawMessage
-	in := &lineReader{lines: lines}
+	in := &lineReader{lines: lines, taken: 1, rest: first[start:] + "\n"}
 	dec := json.NewDecoder(in)
-	if dec.Decode(&raw) != nil {
-		d.notJSON++ // Each attempt may read to the end of the text.
-		return 0, nil
+	if !isHeader(first[:start]) {
+		return nil, 0
+	} else if dec.Decode(&raw) != nil {
+		d.notJSON += min(in.taken-1, 1) // Each attempt may read to the end of the text.
+		return nil, 0
 	}
 	if rest, _ := io.ReadAll(dec.Buffered()); strings.Trim(string(rest)+in.rest, ", \t\n") != "" {
-		return 0, nil
+		return nil, 0
 	}
 	d.ReadRecord(raw)
-	dec = json.NewDecoder(strings.NewReader(string(raw)))
-	dec.UseNumber()
-	objects := [][]member{nil}
-	flatten(dec, "", 0, &objects)
-	before := len(d.records)
-	for _, members := range objects {
-		if wrong := d.readMembers(members); wrong != nil {
-			return in.taken, wrong
+	shared, records := d.flatten(jsontext.NewDecoder(bytes.NewBuffer(raw), jsontext.AllowDuplicateNames(true)), "", 0)
+	if len(records) == 0 {
+		shared, records = nil, [][]member{shared}
+	}
+	for _, members := range d.inherit(shared, records) {
+		v := &fields{around: first[:start]}
+		v.add(members...)
+		values := make([]string, len(members))
+		for i, m := range members {
+			values[i] = m.value
 		}
+		v.text, list = strings.Join(values, " "), append(list, v)
 	}
-	if len(d.records) == before {
-		d.Skipped = append(d.Skipped, d.line)
-	}
-	return in.taken, nil
+	return list, in.taken
 }
 
-var nestedObject = regexp.MustCompile(`"(\w+)"\s*:\s*\{`)
+// readJSON reads a JSON value that starts in the first line, and returns how many lines it has.
+func (d *document) readJSON(lines []string) (n int, wrong *Problem) {
+	list, n := d.splitJSON(lines)
+	if d.copied > maxCopied {
+		return 1, problem(TooManyRows, lines[0])
+	}
+	for i, v := range list {
+		before := len(d.records)
+		if wrong := d.readFields(v); wrong != nil {
+			return n, wrong
+		}
+		// A list of other things, such as answers of DNS, repeats the record around it.
+		if i > 0 && before > 0 && len(d.records) == before+1 && !strings.HasPrefix(lines[0], "[") && d.records[before].repeats(d.records[before-1]) {
+			d.records = d.records[:before]
+		}
+	}
+	return n, nil
+}
+
+func (r *record) repeats(o *record) bool {
+	return r.hasAddress() && slices.Equal(r.sources, o.sources) && slices.Equal(r.targets, o.targets) && r.line == o.line &&
+		r.sourcePort == o.sourcePort && r.targetPort == o.targetPort && r.protocol == o.protocol &&
+		r.first.date == o.first.date && r.first.clock == o.first.clock && r.count == o.count
+}
+
+var nestedObject = lazy(`"(\w+)"\s*:\s*\{`)
 
 // opensObjectOfEnd reports whether a line of damaged JSON has an object such as "source". Read line
 // by line, its "ip" and "port" would lose their role.
 func (d *document) opensObjectOfEnd(line string) bool {
-	return strings.Contains(line, "{") && slices.ContainsFunc(nestedObject.FindAllStringSubmatch(line, -1), func(m []string) bool {
+	return strings.Contains(line, "{") && slices.ContainsFunc(nestedObject().FindAllStringSubmatch(line, -1), func(m []string) bool {
 		return d.fieldNamed(m[1]).isAddress()
 	})
 }
@@ -80,98 +114,82 @@ func (r *lineReader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// flatten adds the members of the next value, which is valid JSON, to the last of objects. Each
-// element of the outermost array, or of a search result's "hits", is an object of its own.
-func flatten(dec *json.Decoder, name string, depth int, objects *[][]member) {
+// flatten returns the fields of the next value, which is valid JSON, named by their paths. If a
+// list in it has several objects with addresses, each of those is a record, and shares the rest.
+func (d *document) flatten(dec *jsontext.Decoder, path string, depth int) (shared []member, records [][]member) {
 	if depth > maxDepth {
-		_ = dec.Decode(new(json.RawMessage))
-		return
+		_ = dec.SkipValue()
+		return nil, nil
 	}
-	token, _ := dec.Token()
-	add := func(value string) {
-		last := &(*objects)[len(*objects)-1]
-		*last = append(*last, member{name, value})
-	}
-	switch token := token.(type) {
-	case string:
-		add(token)
-	case json.Number:
-		add(token.String())
-	case json.Delim:
-		for dec.More() {
-			inner := name
-			if token == '{' {
-				key, _ := dec.Token()
-				if text, _ := key.(string); name == "" || hasWord("_source fields Report", name) {
-					inner = text
-				} else {
-					inner += "." + text
-				}
-				// Each member repeats the names around it, and no name that long has a meaning.
-				inner = strings.ToValidUTF8(inner[:min(len(inner), maxJSONName)], "")
-			} else if name == "" || name == "hits.hits" {
-				inner, *objects = "", append(*objects, nil)
+	token, _ := dec.ReadToken()
+	switch token.Kind() {
+	case '"', '0':
+		return []member{d.jsonMember(path, token.String())}, nil
+	case '[':
+		return d.flattenList(dec, path, depth)
+	case '{':
+		for dec.PeekKind() == '"' {
+			key, _ := dec.ReadToken()
+			name := key.String()
+			if path != "" && !hasWord("_source fields hits.hits._source hits.hits.fields", path) {
+				name = path + "." + name
 			}
-			flatten(dec, inner, depth+1, objects)
+			own, inner := d.flatten(dec, name[:min(len(name), maxName)], depth+1)
+			shared, records = append(shared, own...), append(records, inner...)
 		}
-		_, _ = dec.Token() // the closing bracket
+		_, _ = dec.ReadToken() // the closing bracket
 	}
+	return shared, records
 }
 
-var alertFields = &Columns{From: []string{"src_ip"}, To: []string{"dest_ip"}}
+// flattenList is flatten for the rest of a list. Plain values become one, with a line for each.
+func (d *document) flattenList(dec *jsontext.Decoder, path string, depth int) (shared []member, records [][]member) {
+	var values []string
+	for kind := dec.PeekKind(); kind != ']' && kind != 0; kind = dec.PeekKind() {
+		if kind == '"' || kind == '0' {
+			token, _ := dec.ReadToken()
+			values = append(values, token.String())
+		} else if own, inner := d.flatten(dec, path, depth+1); len(inner) > 0 {
+			records = append(records, d.inherit(own, inner)...)
+		} else if slices.ContainsFunc(own, member.hasAddress) {
+			records = append(records, own)
+		} else {
+			shared = append(shared, own...)
+		}
+	}
+	_, _ = dec.ReadToken() // the closing bracket
+	if len(records) == 1 {
+		shared, records = records[0], nil
+	} else if len(records) > 1 {
+		shared = nil // These are records without an address.
+	}
+	if values != nil {
+		shared = append(shared, d.jsonMember(path, strings.Join(values, "\n")))
+	}
+	return shared, records
+}
 
-func (d *document) readMembers(members []member) *Problem {
-	var r record
-	var all, rest []string
-	has := func(name string) bool {
-		return slices.ContainsFunc(members, func(m member) bool { return m.name == name })
+// inherit adds the shared fields to each record.
+func (d *document) inherit(shared []member, records [][]member) [][]member {
+	for _, m := range shared {
+		d.copied += len(records) * (1 + len(m.value)/16)
 	}
-	// Suricata's src_ip and dest_ip are those of the packet, which may be the victim's answer. Some
-	// rules name attacker and target themselves.
-	byRule, transip := has("alert.source.ip") && has("alert.target.ip"), has("transip")
-	if v := namedValues(members); !byRule && (v.get("alert.signature", "alert.signature_id") != "" || v.get("direction") == "to_client") {
-		r.packet.setAlert(v.get("direction"), v.get("flow.src_ip"), v.ends(alertFields))
+	for i := 0; i < len(records) && d.copied <= maxCopied; i++ {
+		records[i] = append(records[i], shared...)
 	}
-	hasFirst, hasLast := has("first_seen"), has("last_seen")
-	d.readFormat(&r, members)
-	for _, m := range members {
-		f, value := d.fieldAmong(m.name, transip), Cell(m.value)
-		if byRule && (f.isAddress() || f.isPort()) {
-			f = otherField
-		} else if name, ok := strings.CutPrefix(m.name, "alert."); byRule && ok && strings.Contains(name, ".") {
-			f = d.fieldNamed(name)
-		}
-		if m.name == "timestamp" && hasFirst { // XARF has both, and the period counts.
-			if f = lastField; hasLast {
-				f = otherField
-			}
-		}
-		if byRule && m.name == "direction" {
-			continue
-		}
-		all = append(all, value)
-		used, wrong := value == "", (*Problem)(nil)
-		if !used {
-			f, used = r.fieldBesideFormat(f, value)
-		}
-		if !used && (!r.has(f) || f.isAddress() && len(all) > 1 && members[len(all)-2].name == m.name) {
-			if used, wrong = r.set(f, value, &d.Marks); wrong != nil && (f.isAddress() || wrong.Cause != Unreadable) {
-				return wrong
-			}
-		}
-		if !used {
-			rest = append(rest, value)
-			addName(&d.Fields, m.name)
+	return records
+}
+
+// jsonMember returns a field with the meaning of the last names in its path.
+func (d *document) jsonMember(path, value string) member {
+	const mostNames = 3 // as in source.nat.ip
+	m := newMember(path, value, otherField)
+	for n, end := 0, len(path); n < mostNames && end > 0; n++ {
+		end = strings.LastIndexByte(path[:end], '.')
+		// Within another object, "ip" and "status" may be those of anything.
+		if f := d.fieldNamed(path[end+1:]); f != otherField && (end < 0 || f != addressField && f != portField && f != statusField) {
+			m.field, m.object = f, path[:end+1]
 		}
 	}
-	if r.hasAddress() {
-		for _, value := range rest {
-			if _, isAddress := Address(value); !isAddress {
-				r.takeUnnamed(value)
-			}
-		}
-		d.add(r, strings.Join(all, " "))
-	}
-	d.noteUnusedAddresses(strings.Join(rest, " "))
-	return nil
+	return m
 }

@@ -41,18 +41,25 @@ func (j *judge) addRows() *Problem {
 			j.skip(r.line, r.plain...)
 			continue
 		}
+		if r.unassigned != nil {
+			j.ask(r)
+			continue
+		}
 		list, wrong := j.rowsOf(r)
 		if wrong != nil {
-			wrong.Line = r.line
+			wrong.Line = cmp.Or(wrong.Line, r.line)
 			return wrong
 		}
-		if hasData && r.isSentence() {
+		if r.isSentence() && (hasData || !r.logged && r.day.month == 0) {
 			mentions = append(mentions, list...)
 		} else {
 			rows = append(rows, list...)
 		}
 	}
 	rows = j.withoutReplies(j.withMentions(rows, mentions))
+	if j.assigned != nil {
+		j.Assigned = newQuestion(j.assigned, j.assignedLine)
+	}
 	used := map[string]bool{}
 	for _, row := range rows {
 		if used[row.Source], used[row.Target] = true, true; !j.corrections.dropped[row.Key] {
@@ -63,6 +70,16 @@ func (j *judge) addRows() *Problem {
 	slices.Sort(j.Skipped)
 	j.Skipped = slices.Compact(j.Skipped)
 	return nil
+}
+
+// ask makes the question about the first record whose fields have no certain roles.
+func (j *judge) ask(r *record) {
+	if v := r.unassigned; j.Unassigned == nil {
+		if v.list == nil {
+			v = splitPositions(v.text)
+		}
+		j.Unassigned = newQuestion(j.withParts(v), r.line)
+	}
 }
 
 func (j *judge) readUndatedNotes() {
@@ -82,6 +99,12 @@ func (r *record) isSentence() bool {
 		!slices.ContainsFunc(r.plain, hasPort) && len(strings.Fields(r.text)) > len(r.plain)+2
 }
 
+// isUnknownField reports whether a record is a line such as "Gateway: 198.51.100.1".
+func (r *record) isUnknownField() bool {
+	return r.wordy && !r.first.hasClock && (strings.Contains(r.text, "</") || strings.Contains(r.text, `":`) ||
+		len(r.plain) == 1 && strings.HasSuffix(strings.TrimRight(r.text, "0123456789. \t"), ":") && r.plain[0].port == 0)
+}
+
 func (j *judge) skip(line int, ends ...end) {
 	j.Skipped = append(j.Skipped, line)
 	for _, e := range ends {
@@ -99,7 +122,7 @@ func (j *judge) withMentions(rows, mentions []Row) []Row {
 		if known[direction(m.Source, m.Target)] || m.Guessed&GuessedRoles != 0 && known[direction(m.Target, m.Source)] {
 			j.skip(m.Line)
 		} else {
-			rows = append(rows, m)
+			rows, known[direction(m.Source, m.Target)] = append(rows, m), m.TargetPort == 0
 		}
 	}
 	slices.SortStableFunc(rows, func(a, b Row) int { return a.Line - b.Line })
@@ -262,7 +285,7 @@ func (j *judge) withEnds(row Row, r *record) (rows []Row, wrong *Problem) {
 		for _, e := range plain {
 			one, source := row, j.side(e.addr) > 0 || j.IsSource == nil && j.Inbound
 			// A log names its client more often than itself, so its one address may be the source.
-			if one.Guessed |= GuessedRoles; !source && r.wordy && r.first.hasClock || r.twoWay {
+			if one.Guessed |= GuessedRoles; !source && r.logged || r.twoWay || r.isUnknownField() {
 				one.Open = problem(Direction, r.text)
 			}
 			if source {
@@ -282,8 +305,7 @@ func (j *judge) withEnds(row Row, r *record) (rows []Row, wrong *Problem) {
 		} else {
 			targets = plain
 		}
-		// The other end is the one without a role, if the territory puts it across the border.
-		if j.IsSource != nil && r.wordy && j.side(sources[0].addr) == j.side(targets[0].addr) || r.wordy && len(plain) > 1 {
+		if r.wordy || r.named { // Only in a typed row is the rest surely the other end.
 			row.Open = problem(Direction, r.text)
 		}
 	}
@@ -324,7 +346,7 @@ func (j *judge) orderPair(row *Row, r *record, a, b end) (sources, targets []end
 		ports = cmp.Compare(a.port, b.port)
 	}
 	sure := border > 0 && ports >= 0 || border < 0 && ports < 0 || j.IsSource == nil && ports > 0
-	if row.Guessed |= GuessedRoles; !sure || r.twoWay && ports == 0 {
+	if row.Guessed |= GuessedRoles; !sure || r.wordy || r.named || r.twoWay && ports == 0 {
 		row.Open = problem(Direction, r.text)
 	}
 	if sure && border < 0 {
@@ -360,21 +382,24 @@ func (j *judge) countMidnights() {
 	}
 }
 
-// stampsOf returns the start and the end of a record, completed from the text around it.
-func (j *judge) stampsOf(r *record) (first, last stamp, g Guess) {
+// stampsOf returns the start and the end of a record, and the time in another line that has
+// completed them, if any. That is only a proposal until a person accepts it.
+func (j *judge) stampsOf(r *record) (first, last stamp, from *lineStamp) {
 	first, last = r.first, r.last
 	if !first.hasClock && last.hasClock {
 		first, last = last, stamp{}
 	}
 	first.date = cmp.Or(first.date, r.day)
 	// The nearest line above counts, or the only one of the text.
-	if i := j.stampsAbove(r); (i > 0 || len(j.stamps) == 1) && j.stamps[max(i-1, 0)].line != r.line {
-		switch around := j.stamps[max(i-1, 0)]; {
+	if i := j.stampsAbove(r); first.month == 0 && (i > 0 || len(j.stamps) == 1) && j.stamps[max(i-1, 0)].line != r.line {
+		around := &j.stamps[max(i-1, 0)]
+		switch use, decided := j.corrections.times[around.String()]; {
+		case decided && !use:
 		case first.isZero() && around.first.hasClock:
-			first, last, g = around.first, around.last, BorrowedTime
+			first, last, from = around.first, around.last, around
 			first.date = around.day.date
-		case first.month == 0 && around.day.month != 0 && (first.hasClock || !around.ofRow):
-			first.date, g = around.day.date, BorrowedTime
+		case around.day.month != 0 && (first.hasClock || !around.ofRow):
+			first.date, from = around.day.date, around
 		}
 	}
 	if !first.hasClock && first.month != 0 { // A day by itself is the whole day.
@@ -382,7 +407,7 @@ func (j *judge) stampsOf(r *record) (first, last stamp, g Guess) {
 	}
 	first.zone = cmp.Or(first.zone, last.zone, r.zone)
 	last.zone = cmp.Or(last.zone, first.zone)
-	return first, last, g
+	return first, last, from
 }
 
 // zoneAround returns the zone that a person chose, or that the text states for a line.
@@ -407,7 +432,10 @@ func (j *judge) latest() time.Time {
 
 // openTime returns what a person must settle about the time of a record, or nil.
 func (j *judge) openTime(r *record) *Problem {
-	first, last, _ := j.stampsOf(r)
+	first, last, from := j.stampsOf(r)
+	if from != nil && !j.corrections.times[from.String()] {
+		return problem(TimeElsewhere, from.String())
+	}
 	for _, s := range []stamp{first, last} {
 		if !s.isZero() {
 			if _, _, open := s.resolve(j.order, j.zoneAround(r.line), j.latest()); open != nil {
@@ -419,8 +447,10 @@ func (j *judge) openTime(r *record) *Problem {
 }
 
 func (j *judge) setTimes(row *Row, r *record) *Problem {
-	first, last, borrowed := j.stampsOf(r)
-	if first.isZero() {
+	first, last, from := j.stampsOf(r)
+	if first.month == 0 && j.unreadDate != nil {
+		return j.unreadDate
+	} else if first.isZero() {
 		row.Guessed |= NoTime
 		return nil
 	}
@@ -429,11 +459,11 @@ func (j *judge) setTimes(row *Row, r *record) *Problem {
 	if open != nil && open.Cause == Unreadable {
 		return open
 	}
-	if later := start.AddDate(0, 0, r.daysLater); borrowed != 0 && !later.After(j.latest().Add(maxOffset*time.Second)) {
+	if later := start.AddDate(0, 0, r.daysLater); from != nil && !later.After(j.latest().Add(maxOffset*time.Second)) {
 		start = later
 	}
 	j.Unzoned = j.Unzoned || guessed&GuessedZone != 0 || first.zone.at == nil && j.corrections.zone.at != nil
-	row.First, row.Guessed = hotline.Time(start.UnixMilli()), row.Guessed|guessed|borrowed
+	row.First, row.Guessed = hotline.Time(start.UnixMilli()), row.Guessed|guessed
 	if !last.hasClock {
 		return nil
 	}

@@ -2,44 +2,49 @@ package reading
 
 import (
 	"cmp"
-	"regexp"
+	"iter"
+	"net/netip"
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
-// This file reads a line outside a table: a row that a person typed, a sentence, or a line of a
-// log. Named values count first, then arrows, then words such as "from".
+// This file reads a line outside a table. One without a known format or named fields is a row that
+// a person typed, a sentence, or a line of an unknown log. Arrows and words such as "from" give its
+// addresses their roles.
 
 const forwardHeads = ">→⇒⟶➔➜↔"
 
 var (
-	arrowPattern = regexp.MustCompile(`<?[-=–—]+>+|<[-=–—]+|<>|>+|[→⇒⟶➔➜←⇐⟵↔]`)
-	forwardArrow = regexp.MustCompile(`^(?:[-=–—]*>+|[→⇒⟶➔➜])$`)
-	namedValue   = regexp.MustCompile(`"?([A-Za-z_@][\w.-]*)(?:"\s*:\s*|=)("[^"]*"|'[^']*'|[^\s,;|>"][^\s;|"]*)?`)
-	tokenPattern = regexp.MustCompile(`\x00+|` + arrowPattern.String() + `|×\d+|\d+×|[\pL\d_]+(?:[-.][\pL\d_]+)*|[()"]`)
-	// ruleText matches the message of a Suricata or Snort rule, which is not about this packet.
-	ruleText = regexp.MustCompile(`\[\*\*\].*\[\*\*\]|\[Classification:[^\]]*\]`)
-	// otherPacket matches what a router adds about the packet after its translation, or about the
-	// one within an ICMP error.
-	otherPacket = regexp.MustCompile(`(?:, NAT |Original IP payload:).*`)
-	// ciscoTranslation matches a line in which Cisco's ASA gives both names of one host.
-	ciscoTranslation = regexp.MustCompile(`\b(?:Built|Teardown) (?:dynamic|static) (?:\w+ )?translation from `)
-	// ciscoICMP matches the foreign, the global and the local address in a line of Cisco's ASA.
-	ciscoICMP = regexp.MustCompile(`(Built inbound|Built outbound|Teardown) ICMP connection for ` +
-		`faddr ([^\s/]+)/\d+(?: ?\([^)]*\))? gaddr ([^\s/]+)/\d+ laddr ([^\s/]+)/\d+`)
-	periodGap = regexp.MustCompile(`(?i)^\s*(?:[-–—/~]|\.\.|to|until|till|through|and|bis|à|et|до)\s*` +
+	forwardArrow = lazy(`^(?:[-=–—]*>+|[→⇒⟶➔➜])$`)
+	periodGap    = lazy(`(?i)^\s*(?:[-–—/~]|\.\.|to|until|till|through|and|bis|à|et|до)\s*` +
 		`(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? )?$`)
 )
 
 func isLetter(r rune) bool { return unicode.IsLetter(r) }
 
 func (d *document) readLine(line string) *Problem {
+	if n, wrong := d.readJSON([]string{line}); n > 0 {
+		return wrong
+	}
+	pairs := d.splitPairs(line)
+	// A format's pattern must not match within the value of a field.
+	if v, format := splitFormat(line); v != nil && (pairs == nil || strings.HasPrefix(pairs.around, v.around)) {
+		return d.readFormatted(v, format)
+	} else if pairs != nil {
+		return d.readFields(pairs)
+	}
 	r, wrong := d.parseLine(line)
+	if len(d.mappings) > 0 && (wrong != nil || r.wordy || len(r.plain) > 0 || r.unassigned != nil) {
+		if done, wrong := d.readMapped(splitPositions(line)); done {
+			return wrong
+		}
+	}
 	switch {
 	case wrong != nil:
 		return wrong
-	case !r.hasAddress(), ciscoTranslation.MatchString(line):
+	case !r.hasAddress():
 		d.readText(line)
 		return nil
 	case r.wordy:
@@ -53,14 +58,11 @@ func (d *document) readLine(line string) *Problem {
 	d.add(r.record, line)
 	d.noteUnusedAddresses(strings.Join(r.aside, " "))
 	d.noteUnused(r.spare...)
-	for _, name := range r.unusedNames {
-		addName(&d.Fields, name)
-	}
 	for _, text := range r.unusedValues {
 		addName(&d.Unused, text)
 	}
 	if !r.first.hasClock && r.wordy { // a sentence, which may speak of the rows around it
-		d.keepStamps(&r.record, d.line)
+		d.keepStamps(r.record, d.line)
 	} else if r.wordy && r.first.month != 0 {
 		d.stamps = append(d.stamps, lineStamp{line: d.line, day: stamp{date: r.first.date}, ofRow: true})
 	}
@@ -72,13 +74,15 @@ func (d *document) readLine(line string) *Problem {
 
 // lineRecord is a record while its line is read.
 type lineRecord struct {
-	record
+	*record
 	tokens []token
 	words  string   // the line without its addresses and times
 	aside  []string // the parts that are not about the row itself
 	spare  []end    // addresses that are in no row
 
-	unusedNames, unusedValues []string
+	unusedValues []string
+	// doubtful is set if a number or a time was read in a way that only a typed row allows.
+	doubtful bool
 }
 
 type tokenKind uint8
@@ -100,28 +104,12 @@ type token struct {
 
 	mention
 	role field
-	weak bool // role comes from a word with other meanings, such as "on"
 }
 
 func (d *document) parseLine(line string) (*lineRecord, *Problem) {
-	r := new(lineRecord)
-	line = r.withoutCymruExtras(r.withoutClientsText(line))
-	r.ownText = line
-	if m := flagsAfterPorts.FindStringSubmatch(line); m != nil {
-		r.packet.flags = flagsOfLetters(m[1])
-	}
-	r.readTranslations(line)
-	line = ciscoICMP.ReplaceAllStringFunc(line, func(text string) string {
-		m := ciscoICMP.FindStringSubmatch(text)
-		arrow := map[string]string{"Built inbound": " -> ", "Built outbound": " <- ", "Teardown": " <-> "}[m[1]]
-		return r.setAside(m[4]) + "ICMP " + m[2] + arrow + m[3] + " "
-	})
-	line = otherPacket.ReplaceAllStringFunc(ruleText.ReplaceAllStringFunc(line, r.setAside), r.setAside)
+	r, whole := &lineRecord{record: new(record)}, line
 	line, wrong := withWholePorts(r.withoutQuotations(d, line))
 	if wrong != nil {
-		return nil, wrong
-	}
-	if line, wrong = r.readNamedValues(d, line); wrong != nil {
 		return nil, wrong
 	}
 	found, rest := findAddresses(line)
@@ -132,79 +120,98 @@ func (d *document) parseLine(line string) (*lineRecord, *Problem) {
 	}
 	r.words = rest
 	r.tokenize(found, stamps)
-	if len(stamps) == 0 && !r.first.hasClock {
+	if len(stamps) == 0 {
 		stamps = r.takeUnixTimes()
 	}
 	r.unusedValues = append(r.unusedValues, r.addStamps(line, stamps)...)
+	r.doubtful = r.doubtful || slices.ContainsFunc(stamps, func(s stamp) bool { return s != r.last && !s.agrees(r.start()) })
+	r.readSyslogHost(line)
 	r.readNames(d)
 	r.readArrows()
 	r.readNumbers()
 	r.readProtocol()
-	r.readKnownLogs(line)
-	r.readSyslogHost()
 	if z := zoneOfTitle(rest); z.at != nil || isAboutTime(rest) && !r.first.hasClock {
 		r.zone = cmp.Or(r.zone, z)
 	}
-	return r, r.collect(line)
+	if wrong = r.collect(line); wrong == nil && !r.isOnlyReading(whole) {
+		r.unassigned = &fields{text: whole}
+	}
+	return r, wrong
 }
 
-// readNamedValues reads fields such as src=198.51.100.77, and returns the rest of the line.
-func (r *lineRecord) readNamedValues(d *document, line string) (rest string, wrong *Problem) {
-	left, repeated := []byte(line), false
-	var unknown [][]int
-	transip := strings.Contains(line, "transip=")
-	if !strings.ContainsAny(line, `="`) {
-		return line, nil
+// isOnlyReading reports whether a line of an unknown log leaves no doubt: it has one address, or
+// says of each what it is. The judge decides about typed rows and sentences.
+func (r *lineRecord) isOnlyReading(line string) bool {
+	if !r.logged {
+		return r.wordy || len(r.plain) < 2 || len(r.unusedValues) == 0
 	}
-	for _, m := range namedValue.FindAllStringSubmatchIndex(line, -1) {
-		name, value := line[m[2]:m[3]], Cell(strings.TrimRight(line[max(m[4], 0):max(m[5], 0)], ",})"))
-		if before, after, ok := strings.Cut(value, ","); ok && strings.Contains(after, "=") {
-			// Commas separate the fields. The rest of the line is read with spaces in their place.
-			return r.readNamedValuesAgain(d, line, m[4]+len(before))
+	isList := strings.Contains(r.words, "\x00, \x00") || strings.Contains(r.words, "\x00 and \x00")
+	return !r.doubtful && r.guessed&GuessedPort == 0 && (r.port == 0 || r.has(targetField)) && len(r.spare) == 0 &&
+		(len(r.plain) == 0 || len(r.plain)+len(r.sources)+len(r.targets) == 1 && splitCells(line) == nil) &&
+		(isList || len(r.sources) < 2 && len(r.targets) < 2)
+}
+
+// readSyslogHost keeps the machine that wrote a line of syslog out of its row.
+func (r *lineRecord) readSyslogHost(line string) {
+	i := slices.IndexFunc(r.tokens, func(t token) bool { return t.kind == addressToken })
+	if host := r.at(i); r.at(i-1).kind == stampToken && host.port == 0 && syslogTag().MatchString(r.words[host.mention.to:]) {
+		host.kind = usedToken
+		r.setAside(line[host.mention.from:host.mention.to])
+	}
+}
+
+// lengthOfArrow returns the length of the arrow with which a text begins, or 0.
+func lengthOfArrow(text string) int {
+	const longest = 24
+	text = text[:min(len(text), longest)]
+	if r, n := utf8.DecodeRuneInString(text); r >= utf8.RuneSelf && strings.ContainsRune("→⇒⟶➔➜←⇐⟵↔", r) {
+		return n
+	}
+	shaft, back := strings.CutPrefix(text, "<")
+	head := strings.TrimLeft(shaft, "-=–—")
+	if rest := strings.TrimLeft(head, ">"); rest != head || back && head != shaft {
+		return len(text) - len(rest)
+	}
+	return 0
+}
+
+// tokensOf yields the start and the end of each word, arrow, bracket, quote and run of fillers.
+func tokensOf(text string) iter.Seq2[int, int] {
+	inWord := func(i int) int {
+		if r, n := utf8.DecodeRuneInString(text[i:]); isLetter(r) || '0' <= r && r <= '9' || r == '_' || r == '×' {
+			return n
 		}
-		f, used := d.fieldAmong(name, transip), false
-		// After a second source come the reply or the packet within an ICMP message.
-		if _, isAddress := Address(value); isAddress && f != addressField && f.isAddress() && r.has(f) {
-			repeated = true
-		}
-		if value != "" && !repeated && (f == firstField || !r.has(f)) && !isURLParameter(line, m[2]) {
-			used, wrong = r.set(f, strings.TrimRight(value, "]"), &d.Marks)
-			if wrong != nil && (f.isAddress() || wrong.Cause != Unreadable || f.isPort() && isDigit(value[0])) {
-				return "", wrong
+		return 0
+	}
+	return func(yield func(int, int) bool) {
+		for from, to := 0, 0; from < len(text); from = max(to, from+1) {
+			switch to = from; {
+			case text[from] == ' ':
+			case text[from] == filler:
+				to = len(text) - len(strings.TrimLeft(text[from:], "\x00"))
+			case strings.IndexByte(`()"`, text[from]) >= 0:
+				to++
+			case inWord(from) > 0:
+				for n := inWord(to); n > 0; n = inWord(to) {
+					if to += n; to < len(text) && (text[to] == '-' || text[to] == '.') && inWord(to+1) > 0 {
+						to++
+					}
+				}
+			default:
+				to += lengthOfArrow(text[from:])
+			}
+			if to > from && !yield(from, to) {
+				return
 			}
 		}
-		if f == firstField && !used && !r.first.hasClock {
-			m[1] = m[3] + 1 // The time has spaces, so it is read with the rest of the line.
-		}
-		if used || f == firstField && !r.first.hasClock {
-			copy(left[m[0]:m[1]], strings.Repeat(" ", m[1]-m[0]))
-		} else {
-			unknown = append(unknown, m)
-		}
 	}
-	for _, m := range unknown {
-		// Without a named address, the row may be within a field such as msg="…".
-		if text := line[m[0]:m[1]]; r.hasAddress() || !strings.ContainsAny(text, ".:") {
-			r.unusedNames, r.aside, r.wordy = append(r.unusedNames, line[m[2]:m[3]]), append(r.aside, text), true
-			copy(left[m[0]:m[1]], strings.Repeat(" ", len(text)))
-		}
-	}
-	return string(left), nil
 }
-
-func (r *lineRecord) readNamedValuesAgain(d *document, line string, comma int) (string, *Problem) {
-	r.record = record{wordy: r.wordy, packet: r.packet, translations: r.translations, ownText: r.ownText}
-	return r.readNamedValues(d, line[:comma]+strings.ReplaceAll(line[comma:], ",", " "))
-}
-
-// isURLParameter reports whether the name at i is a parameter of a URL, which the attacker chose.
-func isURLParameter(line string, i int) bool { return i > 0 && (line[i-1] == '?' || line[i-1] == '&') }
 
 func (r *lineRecord) tokenize(found []mention, stamps []stamp) {
 	depth, quoted := 0, false
 	angles, counted := 0, 0 // how many more "<" than ">" come before the byte at counted
-	for _, at := range tokenPattern.FindAllStringIndex(r.words, -1) {
-		t := token{text: strings.ToLower(r.words[at[0]:at[1]]), from: at[0], nested: depth > 0 || quoted}
+	for from, to := range tokensOf(r.words) {
+		t := token{text: strings.ToLower(r.words[from:to]), from: from, nested: depth > 0 || quoted}
 		switch {
 		case t.text == "(":
 			depth++
@@ -214,13 +221,13 @@ func (r *lineRecord) tokenize(found []mention, stamps []stamp) {
 			quoted = !quoted
 		case t.text[0] == filler:
 			t.kind = stampToken
-			for ; len(found) > 0 && found[0].from < at[1]; found = found[1:] {
+			for ; len(found) > 0 && found[0].from < to; found = found[1:] {
 				t.kind, t.mention = addressToken, found[0]
 			}
-			for len(stamps) > 0 && stamps[0].from < at[0] {
+			for len(stamps) > 0 && stamps[0].from < from {
 				stamps = stamps[1:]
 			}
-			if t.kind == stampToken && (len(stamps) == 0 || stamps[0].from != at[0]) {
+			if t.kind == stampToken && (len(stamps) == 0 || stamps[0].from != from) {
 				t.kind = usedToken
 			}
 			r.tokens = append(r.tokens, t)
@@ -229,7 +236,7 @@ func (r *lineRecord) tokenize(found []mention, stamps []stamp) {
 			angles, counted = angles+strings.Count(before, "<")-strings.Count(before, ">"), t.from
 			if t.text == ">" && angles > 0 {
 				t.kind = usedToken // It closes a syslog priority or a mail address.
-			} else if !isAlphanumeric(t.text[0]) && arrowPattern.MatchString(t.text) {
+			} else if !isAlphanumeric(t.text[0]) && lengthOfArrow(t.text) > 0 {
 				t.kind = arrowToken
 			} else if strings.Trim(t.text, "0123456789.") == "" {
 				t.kind = numberToken
@@ -255,7 +262,7 @@ func (r *lineRecord) takeUnixTimes() (stamps []stamp) {
 		if s, ok := unixStamp(t.text); ok && (before.kind != wordToken || isProtocol(before.text) ||
 			hasWord("at time ts timestamp", before.text)) {
 			s.from, s.to, t.kind = t.from, t.from+len(t.text), stampToken
-			stamps = append(stamps, s)
+			stamps, r.doubtful = append(stamps, s), r.doubtful || !hasWord("at time ts timestamp", before.text)
 		}
 	}
 	return stamps
@@ -283,7 +290,7 @@ func (r *record) addStamps(line string, stamps []stamp) (unused []string) {
 func endsPeriod(first, second stamp, line string) bool {
 	gap := line[first.to:second.from]
 	switch {
-	case periodGap.MatchString(gap):
+	case periodGap().MatchString(gap):
 		return true
 	case strings.Trim(gap, " \t,;|\"") != "":
 		return false
@@ -307,7 +314,7 @@ func (r *lineRecord) collect(line string) *Problem {
 			}
 			r.wordy = r.wordy || !hasWord(harmless, t.text)
 		case numberToken:
-			if mistyped.MatchString(t.text) && (r.at(i-1).kind == arrowToken || r.at(i+1).kind == arrowToken ||
+			if mistyped().MatchString(t.text) && (r.at(i-1).kind == arrowToken || r.at(i+1).kind == arrowToken ||
 				hasWord("from to", r.at(i-1).text)) {
 				return problem(Unreadable, t.text)
 			}
@@ -317,37 +324,36 @@ func (r *lineRecord) collect(line string) *Problem {
 		}
 	}
 	if !r.wordy {
-		if i := slices.IndexFunc(numbers, mistyped.MatchString); i >= 0 {
+		if i := slices.IndexFunc(numbers, mistyped().MatchString); i >= 0 {
 			return problem(Unreadable, numbers[i])
 		}
 		r.unusedValues = append(r.unusedValues, numbers...)
 	}
-	named := [2]bool{r.has(sourceField), r.has(targetField)}
-	r.named = r.hasAddress()
-	firm := map[field]bool{}
+	r.logged = r.wordy && (r.first.hasClock || r.doubtful || strings.ContainsAny(r.words, "0123456789=|") ||
+		slices.ContainsFunc(addresses, func(t token) bool { return t.port != 0 }))
+	// Logs repeat an address, as in "host [address]". Its mention with a role, or a port, counts.
+	rank := func(t token) int { return 2*min(int(t.role), 1) + min(int(t.port), 1) }
+	best := map[netip.Addr]int{}
 	for _, t := range addresses {
-		firm[t.role] = firm[t.role] || !t.weak
+		best[t.addr] = max(best[t.addr], rank(t))
 	}
-	inOpen := r.hasAddress() || slices.ContainsFunc(addresses, func(t token) bool { return t.role != otherField || !t.nested && !t.glued })
+	inOpen := slices.ContainsFunc(addresses, func(t token) bool { return t.role != otherField || !t.nested && !t.glued })
 	for _, t := range addresses {
 		text := line[t.mention.from:t.mention.to]
 		switch {
 		case t.broken && (!r.wordy || t.role != otherField && !t.isNetwork() || len(addresses) == 1 && r.first.hasClock):
 			return problem(Unreadable, text)
-		case t.broken:
+		case t.broken, t.role == otherField && inOpen && strings.HasSuffix(line[:t.mention.from], "://"):
 			r.unusedValues = append(r.unusedValues, text)
-		case t.role == otherField && t.addr.IsUnspecified(): // a column that the log has left empty
-		case t.role == sourceField && named[0], t.role == targetField && named[1], t.weak && firm[t.role],
-			t.role == otherField && (t.nested || t.glued) && inOpen:
+		case t.role == otherField && (t.addr.IsUnspecified() || r.wordy && rank(t) < best[t.addr]):
+		case t.role == otherField && (t.nested || t.glued) && inOpen:
 			r.spare = append(r.spare, t.end)
 		case t.role == otherField || r.twoWay:
 			r.plain = append(r.plain, t.end)
 		default:
 			*r.ends(t.role) = append(*r.ends(t.role), t.end)
-			if t.weak {
-				r.guessed |= GuessedRoles
-			}
 		}
 	}
+	r.sources, r.targets, r.plain = slices.Compact(r.sources), slices.Compact(r.targets), slices.Compact(r.plain)
 	return nil
 }

@@ -2,14 +2,13 @@ package reading
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 )
 
 // This file reads the ports, counts and protocol that have no name in a line.
 
-var countWord = regexp.MustCompile(`^(?:[x×](\d+)|(\d+)[x×])$`)
+var countWord = lazy(`^(?:[x×](\d+)|(\d+)[x×])$`)
 
 const (
 	countUnits = "times hits events attempts connections requests flows"
@@ -24,7 +23,7 @@ func (r *lineRecord) readNumbers() {
 		t, before, after := &r.tokens[i], r.at(i-1), r.at(i+1)
 		port, isPort := Port(t.text)
 		isPort = isPort && t.kind == numberToken && !strings.Contains(t.text, ".")
-		switch m := countWord.FindStringSubmatch(t.text); {
+		switch m := countWord().FindStringSubmatch(t.text); {
 		case m != nil && r.count == 0 && (before.kind != wordToken || isProtocol(before.text)) && r.standsAlone(i):
 			r.count, _ = parseWholeNumber(m[1]+m[2], 53)
 		case t.kind != numberToken, hasWord(otherUnits, after.text):
@@ -39,10 +38,6 @@ func (r *lineRecord) readNumbers() {
 			}
 			r.at(i-2).port, before.port, after.kind = port, second, usedToken
 			r.guessed |= GuessedPort
-		case before.kind == addressToken && !r.isJoined(t, after) &&
-			(r.port|r.sourcePort != 0 && r.targetPort != 0 || strings.HasPrefix(r.words[t.from+len(t.text):], ": ") &&
-				r.wordsBetween(before.mention.to, t.from) == ":"):
-			continue // Both ports have names, or this is a code, as in sshd's "from HOST: 11: Bye".
 		case isPort && before.kind == addressToken && before.port == 0:
 			if before.port = port; !r.isJoined(t, after) {
 				bare = append(bare, t)
@@ -55,7 +50,7 @@ func (r *lineRecord) readNumbers() {
 		}
 		t.kind = usedToken
 	}
-	if len(bare) == 1 {
+	if r.doubtful = r.doubtful || len(bare) == 1 || len(bare) > 1 && !hasArrow; len(bare) == 1 {
 		r.guessed |= GuessedPort
 	}
 }
@@ -99,15 +94,20 @@ func (r *lineRecord) hasArrow() bool {
 	return slices.ContainsFunc(r.tokens, func(t token) bool { return t.kind == arrowToken })
 }
 
-// readProtocol takes the protocol that is nearest to the first address with a role.
+// readProtocol takes the protocol that the line names. With two, it has none.
 func (r *lineRecord) readProtocol() {
-	first := slices.IndexFunc(r.tokens, func(t token) bool { return t.kind == addressToken && t.role != otherField })
-	named, distance := r.protocol != "", len(r.tokens)+1
+	var named []string
 	for i := range r.tokens {
 		if t := &r.tokens[i]; t.kind == wordToken && isProtocol(t.text) && !r.isName(i) {
-			if t.kind = usedToken; !named && max(i-first, first-i) < distance {
-				r.protocol, distance = Protocol(t.text), max(i-first, first-i)
-			}
+			t.kind, named = usedToken, append(named, Protocol(t.text))
 		}
+	}
+	if strings.Contains(r.words, "\x00: Flags") { // tcpdump
+		named = append(named, "TCP")
+	}
+	if named = slices.Compact(named); len(named) == 1 {
+		r.protocol = cmp.Or(r.protocol, named[0])
+	} else if r.protocol == "" {
+		r.unusedValues = append(r.unusedValues, named...)
 	}
 }

@@ -1,19 +1,16 @@
 package reading
 
 import (
+	"slices"
 	"strings"
 )
 
 // This file tells source from target in a line, by its words and arrows.
 
-// These words give a role to the address after them, though not for certain.
 const (
-	weakSourceWords = "by de desde depuis von от с"
-	weakTargetWords = "on at against towards toward onto into attacks attacking attacked targeting targeted scanning " +
-		"scanned hit hitting vers contre sur hacia contra nach auf gegen на к"
 	// between holds the words that may stand between a role and its address.
 	between = "the our your their a an its host hosts server servers address addresses ip ips system machine " +
-		"following is was are invalid authenticating user root tcp udp"
+		"following is was are tcp udp"
 	listWords = "and or et y und и"
 	// harmless holds the words that a typed row may have.
 	harmless = "observed seen from to at on port ports ip and"
@@ -21,6 +18,7 @@ const (
 
 // readNames gives addresses and numbers the meaning of the words before them.
 func (r *lineRecord) readNames(d *document) {
+	hasFrom := slices.ContainsFunc(r.tokens, func(t token) bool { return t.text == "from" })
 	for i := range r.tokens {
 		t := &r.tokens[i]
 		if t.kind != addressToken && t.kind != numberToken {
@@ -45,17 +43,16 @@ func (r *lineRecord) readNames(d *document) {
 		}
 		word := r.at(last)
 		switch {
+		case word.text == "attacking" && last == i-1: // a verb here, unlike in "Attacking IP"
 		case f == sourceField || f == targetField:
 			t.role = f
 			r.use(last-n+1, last+1)
-		case word.kind == wordToken && hasWord(weakSourceWords, word.text):
-			t.role, t.weak = sourceField, true
-		case word.kind == wordToken && hasWord(weakTargetWords, word.text):
-			t.role, t.weak = targetField, true
-		}
-		// "attacking B" names a target, although the header "Attacking IP" names a source.
-		if word.text == "attacking" && last == i-1 {
-			t.role, t.weak = targetField, true
+			if before := r.at(last - 1); word.text == "to" && !hasFrom && before.kind == addressToken && before.role == otherField &&
+				!before.glued && before.port != 0 && t.port != 0 {
+				before.role = sourceField
+			}
+		case hasFrom && hasWord("on against", word.text):
+			t.role = targetField
 		}
 		if next := r.at(i + 1); t.role == otherField && next.nested && next.kind == wordToken &&
 			hasPrefixFold(r.words[next.from:], next.text+")") {
@@ -95,9 +92,9 @@ func (r *lineRecord) readNamedNumber(f field, i, n int) {
 	switch {
 	case f == portField && isPort && before.kind == addressToken && before.port == 0:
 		before.port = port
-	case f == portField && isPort && before.kind == wordToken && hasWord(weakTargetWords, before.text) && r.targetPort == 0:
+	case f == portField && isPort && hasWord("on to against", before.text) && r.targetPort == 0:
 		r.targetPort = port
-	case f.isPort() && isPort && !r.has(f), (f == countField || f == protocolField) && !r.has(f):
+	case f.isPort() && isPort && !r.has(f), (f == countField || f == protocolField && isIPProtocol(t.text)) && !r.has(f):
 		if used, _ := r.set(f, t.text, nil); !used {
 			return
 		}
@@ -142,8 +139,8 @@ func (r *lineRecord) readArrows() {
 		for step, role := range map[int]field{-1: left, 1: right} {
 			if j := r.neighbour(i, step); j >= 0 {
 				// An address between two arrows is a relay, which a row cannot describe.
-				r.twoWay = r.twoWay || r.tokens[j].role != otherField && r.tokens[j].role != role && !r.tokens[j].weak
-				r.tokens[j].role, r.tokens[j].weak = role, false
+				r.twoWay = r.twoWay || r.tokens[j].role != otherField && r.tokens[j].role != role
+				r.tokens[j].role = role
 				r.extendRole(j, step)
 			}
 		}
@@ -167,7 +164,7 @@ func (r *lineRecord) extendRole(i, step int) {
 		case step < 0 && r.at(j-1).kind == stampToken && r.wordsBetween(a, b) == "" && t.port == 0 && from.port != 0:
 			return // the machine that wrote the line
 		default:
-			t.role, t.weak, i = from.role, from.weak, j
+			t.role, i = from.role, j
 		}
 	}
 }

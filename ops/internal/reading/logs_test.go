@@ -37,7 +37,7 @@ func TestTranslatedAddresses(t *testing.T) {
 			`"destination":{"ip":"$B","port":22},"network":{"transport":"tcp"}}`, public},
 		{"time,proto,src,sport,dst,dport,NAT Source IP,NAT Source Port\n" + at + ",tcp,10.0.0.5,5000,$B,22,$A,40112", public},
 		{at + "%ASA-6-302020: Built outbound ICMP connection for faddr $B/0 gaddr $A/1 laddr 10.0.0.5/1 type 8 code 0",
-			"03-14T09:26:53 ICMP A>B | unused 10.0.0.5"},
+			"03-14T09:26:53 ICMP A>B"},
 	})
 	read, err := Read(desk, expand.Replace("100.64.0.5 -> $B\n$A -> 10.0.0.5"))
 	if err != nil || !slices.Equal(read.PrivateSources(), []string{"100.64.0.5"}) {
@@ -71,7 +71,7 @@ func TestRarerLines(t *testing.T) {
 			ssh + " | unused 10.0.0.5"},
 		{at + "%ASA-4-313005: No matching connection for ICMP error message: icmp src inside:$A dst outside:$B (type 3, code 3) " +
 			"on inside interface.  Original IP payload: udp src $B/53 dst $A/40112.\n#! direction $A -> $B",
-			"03-14T09:26:53 ICMP A>B | unused B/53, A/40112"},
+			"03-14T09:26:53 ICMP A>B"},
 		{at + "%ASA-6-302014: Teardown TCP connection 7 for outside:$B/22 to inside:$A/40112 duration 0:00:30 bytes 9 TCP FINs from inside", ssh + " ?r"},
 		{at + "%ASA-6-302014: Teardown TCP connection 7 for outside:$B/ssh to inside:$A/40112 duration 1:02:30 bytes 9 TCP Reset-O", ssh + " ?r"},
 		{at + "%ASA-6-302016: Teardown UDP connection 7 for outside:$B/53 to inside:$A/40112 duration 0:02:01 bytes 90",
@@ -81,14 +81,14 @@ func TestRarerLines(t *testing.T) {
 			"    $A.40112 > $B.22: Flags [S], cksum 0x1c2d (correct), seq 1, win 64240, length 0\n" +
 			"2026-03-14 09:26:54Z IP (tos 0x0, ttl 64, id 4712, offset 0, flags [none], proto UDP (17), length 60)\n" +
 			"    $A.40112 > $B.53: 4711+ A? a.example. (27)", ssh + " | 03-14T09:26:54 UDP A:40112>B:53"},
-		{"Mar 14 09:26:53 $B sshd[7]: Failed password for root from $A port 40112 ssh2", "03-14T09:26:53 A:40112>B ?rzd"},
-		{"Mar 14 09:26:53 $C sshd[7]: Failed password for root from $A port 40112 ssh2", "line 1 asked: direction"},
-		{"Mar 14 09:26:53 $C sshd[7]: Connection closed by authenticating user git $A port 40112", "line 1 asked: direction"},
-		{"Mar 14 09:26:53 $A sshd[7]: Disconnected from invalid user git $B port 40112", "line 1 asked: direction"},
+		{"Mar 14 09:26:53 $B sshd[7]: Failed password for root from $A port 40112 ssh2", "03-14T09:26:53 A:40112>* ?z"},
+		{"Mar 14 09:26:53 $C sshd[7]: Failed password for root from $A port 40112 ssh2", "03-14T09:26:53 A:40112>* ?z"},
+		{"Mar 14 09:26:53 $C sshd[7]: Connection closed by authenticating user git $A port 40112", "03-14T09:26:53 A:40112>* ?z"},
+		{"Mar 14 09:26:53 $A sshd[7]: Disconnected from invalid user git $B port 40112", "03-14T09:26:53 B:40112>* ?za"},
 		{"Mar 14 09:26:53 $A sshd[7]: Server listening on :: port 22.", "unused A"},
-		{"Mar 14 09:26:53 $B sshd[7]: Connection closed by authenticating user git $A port 40112", "03-14T09:26:53 A:40112>B ?rzd"},
-		{"Mar 14 09:26:53 $A kernel: blocked a connection to $B", "03-14T09:26:53 *>B ?zd | unused A"},
-		{"Mar 14 09:26:53 $C fw: TCP $A:40112 $B:22", ssh + " ?rzd | unused C"},
+		{"Mar 14 09:26:53 $B sshd[7]: Connection closed by authenticating user git $A port 40112", "03-14T09:26:53 A:40112>* ?z"},
+		{"Mar 14 09:26:53 $A kernel: blocked a connection to $B", "03-14T09:26:53 *>B ?z | unused A"},
+		{"Mar 14 09:26:53 $C fw: TCP $A:40112 $B:22", "line 1 asked: fields"},
 		{at + "$A:40112 -> $B GET http://$D/ssh", "03-14T09:26:53 A:40112>B | unused D"},
 		{"#fields\tts\tnote\tsub\tsrc\tdst\n1773480413.0\tSSH::Password_Guessing\tSampled servers:  $B, $D, $B\t$A\t-",
 			"03-14T09:26:53 A>B | 03-14T09:26:53 A>D"},
@@ -101,7 +101,7 @@ func TestAnswersInRecordsOfSensors(t *testing.T) {
 		conn  = `{"ts":1773480413.0,"id.orig_h":"$A","id.resp_h":"$B",`
 		back  = conn + `"id.orig_p":443,"id.resp_p":40112,"proto":"tcp",`
 		forth = conn + `"id.orig_p":40112,"id.resp_p":22,"proto":"tcp",`
-		eve   = `{"timestamp":"2026-03-14T09:26:53Z","src_ip":"$A","dest_ip":"$B","proto":"TCP","alert":{"signature":"x"},`
+		eve   = `{"timestamp":"2026-03-14T09:26:53Z","src_ip":"$A","dest_ip":"$B","proto":"TCP","event_type":"alert","alert":{"signature":"x"},`
 		asked = "line 1 asked: direction"
 	)
 	check(t, desk, [][2]string{

@@ -10,12 +10,12 @@ import (
 	"mime/multipart"
 	"mime/quotedprintable"
 	"net/textproto"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/text/encoding/htmlindex"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/strict"
 )
 
@@ -29,16 +29,16 @@ const (
 )
 
 var (
-	headerLine  = regexp.MustCompile(`^([A-Za-z][\w-]*):(?:\s|$|=\?)`)
-	encodedWord = regexp.MustCompile(`=\?[\w*:.-]+\?[BbQq]\?[^?]*\?=`)
-	quotedHead  = regexp.MustCompile(`(?im)^>[> ]*(?:content-transfer-encoding:|subject:.*=\?)`)
-	quoteMarks  = regexp.MustCompile(`(?m)^(?: {0,3}>)+ ?`)
-	nextMail    = regexp.MustCompile(`(?m)^From \S+ +\w{3} \w{3} [ \d]\d \d\d:`) // in an mbox file
-	base64Lines = regexp.MustCompile(`^\s*(?:[A-Za-z0-9+/]+[ \t]*(?:\n|$))*(?:[A-Za-z0-9+/]*={1,2}[ \t]*(?:\n|$))?`)
+	headerLine  = lazy(`^([A-Za-z][\w-]*):(?:\s|$|=\?)`)
+	encodedWord = lazy(`=\?[\w*:.-]+\?[BbQq]\?[^?]*\?=`)
+	quotedHead  = lazy(`(?im)^>[> ]*(?:content-transfer-encoding:|subject:.*=\?)`)
+	quoteMarks  = lazy(`(?m)^(?: {0,3}>)+ ?`)
+	nextMail    = lazy(`(?m)^From \S+ +\w{3} \w{3} [ \d]\d \d\d:`) // in an mbox file
+	base64Lines = lazy(`^\s*(?:[A-Za-z0-9+/]+[ \t]*(?:\n|$))*(?:[A-Za-z0-9+/]*={1,2}[ \t]*(?:\n|$))?`)
 	// plainField matches a field such as SRC=203.0.113.9, of which decoding would make 3.0.113.9.
-	plainField = regexp.MustCompile(`[A-Za-z]=(?:[0-7]\d[\d.:]|[13-7]\d|2[1-9])`)
+	plainField = lazy(`[A-Za-z]=(?:[0-7]\d[\d.:]|[13-7]\d|2[1-9])`)
 	// softBreak matches an address that quoted-printable has cut in two.
-	softBreak = regexp.MustCompile(`[\d.]*\d[.:][\da-f]*=\n[\d.:]`)
+	softBreak = lazy(`[\d.]*\d[.:][\da-f]*=\n[\d.:]`)
 )
 
 type mailDecoder struct {
@@ -60,7 +60,7 @@ func decodeMail(text string, into *Result) (string, *Problem) {
 	decoded, wrong := (&mailDecoder{Result: into}).text(text[:end], 0)
 	if wrong != nil {
 		return "", wrong
-	} else if at := softBreak.FindStringIndex(decoded); at != nil {
+	} else if at := softBreak().FindStringIndex(decoded); at != nil {
 		return "", &Problem{strings.Count(decoded[:at[0]], "\n") + 1, shorten(decoded[at[0] : at[1]-2]), MailEncoding}
 	} else if end < len(text) {
 		decoded = strings.TrimSuffix(decoded, "\n") + "\n" + text[end:]
@@ -70,7 +70,7 @@ func decodeMail(text string, into *Result) (string, *Problem) {
 
 // text decodes each mail in a text, and keeps what is around them.
 func (m *mailDecoder) text(text string, depth int) (string, *Problem) {
-	if htmlStart.MatchString(text) && strings.HasSuffix(strings.TrimSpace(text), ">") {
+	if htmlStart().MatchString(text) && strings.HasSuffix(strings.TrimSpace(text), ">") {
 		return m.html(text), nil
 	}
 	var out strings.Builder
@@ -78,7 +78,7 @@ func (m *mailDecoder) text(text string, depth int) (string, *Problem) {
 		header, shown, after := readHead(rest)
 		if !isMIME(header, len(rest) == len(text)) {
 			if len(header) == 0 {
-				if line, _, _ := strings.Cut(rest, "\n"); quotedHead.MatchString(line) {
+				if line, _, _ := strings.Cut(rest, "\n"); quotedHead().MatchString(line) {
 					before := text[:len(text)-len(rest)]
 					return m.unquoted(before, rest, depth)
 				}
@@ -90,8 +90,8 @@ func (m *mailDecoder) text(text string, depth int) (string, *Problem) {
 		}
 		line := strings.Count(text[:len(text)-len(rest)], "\n") + 1
 		body := after
-		if rest = ""; nextMail.MatchString(after) {
-			at := nextMail.FindStringIndex(after)[0]
+		if rest = ""; nextMail().MatchString(after) {
+			at := nextMail().FindStringIndex(after)[0]
 			body, rest = after[:at], "X-Mailbox: "+after[at:]
 			text = text[:len(text)-len(after)+at] + rest
 		}
@@ -110,7 +110,7 @@ func (m *mailDecoder) unquoted(before, rest string, depth int) (string, *Problem
 	if depth > maxMailDepth {
 		return "", &Problem{strings.Count(before, "\n") + 1, ">", MailParts}
 	}
-	return m.text(quoteMarks.ReplaceAllString(before+rest, ""), depth+1)
+	return m.text(quoteMarks().ReplaceAllString(before+rest, ""), depth+1)
 }
 
 // readHead returns the headers at the start of a text, their names in order, and what follows.
@@ -118,7 +118,7 @@ func (m *mailDecoder) unquoted(before, rest string, depth int) (string, *Problem
 func readHead(text string) (header textproto.MIMEHeader, names []string, rest string) {
 	for rest = text; ; {
 		line, after, _ := strings.Cut(rest, "\n")
-		found := headerLine.FindStringSubmatch(line)
+		found := headerLine().FindStringSubmatch(line)
 		if found == nil {
 			return header, names, rest
 		}
@@ -164,7 +164,7 @@ func showHead(header textproto.MIMEHeader, names []string) (string, *Problem) {
 		if err != nil {
 			value = raw
 		}
-		if name == "Subject" && encodedWord.MatchString(value) { // It may hide a label.
+		if name == "Subject" && encodedWord().MatchString(value) { // It may hide a label.
 			return "", problem(MailEncoding, name+": "+raw)
 		}
 		// A form such as "Source: 198.51.100.77" may follow the head without an empty line.
@@ -209,7 +209,7 @@ func (m *mailDecoder) entity(header textproto.MIMEHeader, names []string, body s
 	switch content := string(plain); {
 	case err != nil && isText:
 		return "", problem(MailEncoding, name+" ("+cmp.Or(params["charset"], "UTF-8")+")")
-	case err != nil, !isText && strings.Contains(content, "\x00"), notText.MatchString(kind), notText.MatchString(content):
+	case err != nil, !isText && strings.Contains(content, "\x00"), notText().MatchString(kind), notText().MatchString(content):
 		addName(&m.Attached, name)
 		body = ""
 	case kind == "text/html":
@@ -224,7 +224,7 @@ func (m *mailDecoder) entity(header textproto.MIMEHeader, names []string, body s
 }
 
 // notText matches the types and the beginnings of files that may be valid UTF-8 and yet no text.
-var notText = regexp.MustCompile(`^(?:(?:image|audio|video)/|application/(?:pdf|pgp-|(?:x-)?pkcs7)|%PDF-|\{\\rtf|\s*-----BEGIN PGP MESSAGE)`)
+var notText = lazy(`^(?:(?:image|audio|video)/|application/(?:pdf|pgp-|(?:x-)?pkcs7)|%PDF-|\{\\rtf|\s*-----BEGIN PGP MESSAGE)`)
 
 // decodeBody undoes the transfer encoding and the character set. It also returns the text that
 // follows base64, such as a mailing list's footer.
@@ -233,12 +233,12 @@ func decodeBody(transfer, charset, body string) (content []byte, after string, e
 	case "", "7bit", "8bit", "binary":
 		return []byte(body), "", nil // The whole text is UTF-8 already.
 	case "quoted-printable":
-		if !strings.Contains(body, "=3D") && plainField.MatchString(body) {
+		if !strings.Contains(body, "=3D") && plainField().MatchString(body) {
 			return nil, "", errors.New("decoded already")
 		}
 		content, err = io.ReadAll(quotedprintable.NewReader(strings.NewReader(body)))
 	case "base64":
-		encoded := base64Lines.FindString(body)
+		encoded := base64Lines().FindString(body)
 		if after = body[len(encoded):]; strings.TrimSpace(after) != "" &&
 			(strings.TrimSpace(encoded) == "" || after[0] != '\n' && !strings.Contains(encoded, "=")) {
 			return nil, "", errors.New("not base64")
@@ -327,6 +327,6 @@ func (m *mailDecoder) fullest(versions []string) (best string) {
 
 func (m *mailDecoder) html(source string) string {
 	text := textOfHTML(source)
-	m.Label = Stricter(m.Label, Label(normalize(text))) // Its words may be in two paragraphs.
+	m.Label = hotline.StrictestTLP(m.Label, Label(normalize(text))) // Its words may be in two paragraphs.
 	return text
 }

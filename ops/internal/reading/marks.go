@@ -2,7 +2,6 @@ package reading
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -21,14 +20,14 @@ type Marks struct {
 
 // labelPattern matches a label of TLP 1.0 or 2.0 in a tag, a statement, a title or a field of JSON.
 // The colours must not be translated, but some authors do.
-var labelPattern = regexp.MustCompile(`(?i)(?:^|[^a-z])(?:tlp|traffic[ -]light[ -]protocol)` +
+var labelPattern = lazy(`(?i)(?:^|[^a-z])(?:tlp|traffic[ -]light[ -]protocol)` +
 	`(?:[ _v-]*[12](?:\.0)?)?(?:[ _-]*(?:level|label|marking|classification))?[\s:="*_\p{Pd}：\[]*` +
 	`(?:(amber[\s:+*_\p{Pd}]*strict|red|amber|green|clear|white|rot|rouge|rojo)(?:\b|_)|(красн|红|أحمر))`)
 
 // anyLabel matches what is written like a label, whatever its colour.
-var anyLabel = regexp.MustCompile(`(?:^|[^A-Za-z])((?i:tlp):\pL+|TLP ?[:：] ?\p{Lu}{3,}\b)`)
+var anyLabel = lazy(`(?:^|[^A-Za-z])((?i:tlp):\pL+|TLP ?[:：] ?\p{Lu}{3,}\b)`)
 
-var htmlTag = regexp.MustCompile(`</?[A-Za-z][^<>]*>`)
+var htmlTag = lazy(`</?[A-Za-z][^<>]*>`)
 
 var colours = map[string]hotline.TLP{
 	"red": hotline.TLPRed, "amber": hotline.TLPAmber, "green": hotline.TLPGreen,
@@ -57,10 +56,10 @@ func Label(texts ...string) (tlp hotline.TLP) {
 			continue
 		}
 		if strings.Contains(text, "<") {
-			text += "\n" + htmlTag.ReplaceAllString(text, "")
+			text += "\n" + htmlTag().ReplaceAllString(text, "")
 		}
-		for _, match := range labelPattern.FindAllStringSubmatch(text, -1) {
-			tlp = Stricter(tlp, cmp.Or(colours[strings.ToLower(match[1]+match[2])], hotline.TLPAmberStrict))
+		for _, match := range labelPattern().FindAllStringSubmatch(text, -1) {
+			tlp = hotline.StrictestTLP(tlp, cmp.Or(colours[strings.ToLower(match[1]+match[2])], hotline.TLPAmberStrict))
 		}
 	}
 	return tlp
@@ -80,7 +79,7 @@ func (m *Marks) ReadRecord(raw []byte) {
 			continue
 		}
 		text := jsonEscapes.Replace(string(part))
-		m.Label = Stricter(m.Label, Label(text))
+		m.Label = hotline.StrictestTLP(m.Label, Label(text))
 		if from+len(part) < len(raw) { // The end of a known colour may be cut off.
 			text = strings.TrimRightFunc(text, func(r rune) bool { return isLetter(r) || r == utf8.RuneError })
 		}
@@ -92,31 +91,23 @@ func (m *Marks) readUnknownLabel(text string) {
 	if !mayHaveLabel(text) {
 		return
 	}
-	for _, at := range anyLabel.FindAllStringSubmatchIndex(text, -1) {
+	for _, at := range anyLabel().FindAllStringSubmatchIndex(text, -1) {
 		if label := text[at[2]:at[3]]; Label(label) == 0 {
 			m.UnknownLabel = cmp.Or(m.UnknownLabel, shorten(label))
 		}
 	}
 }
 
-// Stricter returns the label with fewer readers; 0 is no label.
-func Stricter(a, b hotline.TLP) hotline.TLP {
-	if a == 0 || b != 0 && b < a {
-		return b
-	}
-	return a
-}
-
 var (
 	// In running text only capitals count, and TEST only as a heading: logs are full of that word.
-	statusInText = regexp.MustCompile(`\b(EXERCISE|RETRACTED)\b|^\W*(TEST|[Ee]xercise)\W*$|` +
+	statusInText = lazy(`\b(EXERCISE|RETRACTED)\b|^\W*(TEST|[Ee]xercise)\W*$|` +
 		`(?i:this is (?:only )?an? (exercise|test)\b)`)
-	statusValue = regexp.MustCompile(`(?i)^(retracted|exercise|test)\b`)
+	statusValue = lazy(`(?i)^(retracted|exercise|test)\b`)
 )
 
 // ReadLabels adds the labels in texts, of known and of unknown colours.
 func (m *Marks) ReadLabels(texts ...string) {
-	m.Label = Stricter(m.Label, Label(texts...))
+	m.Label = hotline.StrictestTLP(m.Label, Label(texts...))
 	for _, text := range texts {
 		m.readUnknownLabel(text)
 	}
@@ -133,7 +124,7 @@ func StatusOfTitle(text string) string {
 	if !containsFold(text, "exercise", "retracted", "test") {
 		return ""
 	}
-	if s := statusInText.FindStringSubmatch(text); s != nil {
+	if s := statusInText().FindStringSubmatch(text); s != nil {
 		return strings.ToUpper(s[1] + s[2] + s[3])
 	}
 	return ""
@@ -160,30 +151,19 @@ func (m *Marks) ReadStatus(value string) bool {
 	if value == "" {
 		return false
 	}
-	found := strings.ToUpper(statusValue.FindString(value))
+	found := strings.ToUpper(statusValue().FindString(value))
 	m.Status = cmp.Or(m.Status, found)
 	return found != "" || strings.EqualFold(value, hotline.Actual.String())
 }
 
 // These patterns match whole tags, so that "pentest" hides nothing.
 var (
-	exerciseTag = regexp.MustCompile(`(?i)^(exercise:.*|((hotline:)?status[:=])?"?(exercise|test)"?)$`)
-	benignTag   = regexp.MustCompile(`(?i)^(benign|false[ _-]positive(:confirmed="?true"?)?)$`)
+	exerciseTag = lazy(`(?i)^(exercise:.*|((hotline:)?status[:=])?"?(exercise|test)"?)$`)
+	benignTag   = lazy(`(?i)^(benign|false[ _-]positive(:confirmed="?true"?)?)$`)
 )
 
 // IsExerciseTag reports whether a tag of a report says that it describes an exercise or a test.
-func IsExerciseTag(tag string) bool { return exerciseTag.MatchString(tag) }
+func IsExerciseTag(tag string) bool { return exerciseTag().MatchString(tag) }
 
 // IsBenignTag reports whether a tag of a report says that it describes no attack.
-func IsBenignTag(tag string) bool { return benignTag.MatchString(tag) }
-
-// These lines of a signed statement say what its rows have no field for.
-const (
-	AnswerNote = "direction unconfirmed: the source answered a request of the target, so it may be the victim"
-	SampleNote = "the rows are a sample: more of your addresses may be affected"
-)
-
-// IsRowNote reports whether a line is one of the notes about rows, and so no indicator.
-func IsRowNote(line string) bool {
-	return line == AnswerNote || line == SampleNote || IsUndatedNote(line)
-}
+func IsBenignTag(tag string) bool { return benignTag().MatchString(tag) }

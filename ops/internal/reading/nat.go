@@ -3,8 +3,6 @@ package reading
 import (
 	"cmp"
 	"net/netip"
-	"regexp"
-	"strings"
 )
 
 // This file handles address translation (NAT). Another state sees only the public address and port.
@@ -30,15 +28,6 @@ func (r *Result) PrivateSources() (list []string) {
 	return list
 }
 
-// fieldAmong returns the meaning of a name. Beside FortiGate's "transip", "transport" is the
-// translated port and no protocol.
-func (d *document) fieldAmong(name string, transip bool) field {
-	if transip && name == "transport" {
-		return natSourcePortField
-	}
-	return d.fieldNamed(name)
-}
-
 // setTranslated gives a value to one of the fields for translated ends.
 func (r *record) setTranslated(f field, value string) (used bool) {
 	e := &r.natSource
@@ -49,50 +38,21 @@ func (r *record) setTranslated(f field, value string) (used bool) {
 		if port, ok := Port(value); ok {
 			e.port, used = port, true
 		}
-	} else if list, _ := findAddresses(value); len(list) == 1 && !list[0].broken {
+	} else if list, _ := findAddresses(value); len(list) == 1 && !list[0].broken && !isPublic(e.addr) {
 		e.addr, e.port, used = list[0].addr, cmp.Or(list[0].port, e.port), true
 	}
 	return used
 }
 
-// translation matches both names of one end, as Cisco's ASA and MikroTik write them.
-var translation = regexp.MustCompile(`[\w.:]+/\d+ \([\da-fA-F.:]+/\d+\)|\([\da-fA-F.:\[\]]+->[\da-fA-F.:\[\]]+\)`)
-
-func (r *record) readTranslations(line string) {
-	if !strings.Contains(line, ", NAT ") && !strings.Contains(line, "Built ") {
-		return
-	}
-	for _, text := range translation.FindAllString(line, -1) {
-		if list, _ := findAddresses(text); len(list) == 2 {
-			for i := range list {
-				if list[i].slash != "" {
-					list[i].setPort(list[i].slash)
-				}
-			}
-			if a, b := list[0], list[1]; !a.broken && !b.broken {
-				r.translations = append(r.translations, [2]end{a.end, b.end}, [2]end{b.end, a.end})
-			}
-		}
-	}
-}
-
 // usePublicEnds replaces each private end of a record whose public one is known. The private port
 // goes too, even if the public one is unknown: it would lead a provider to another customer.
 func (j *judge) usePublicEnds(r *record) {
-	others := map[netip.Addr]end{}
-	for _, pair := range r.translations {
-		others[pair[0].addr] = pair[1]
-	}
-	replace := func(list []end, port *uint16, named end) {
+	replace := func(list []end, port *uint16, public end) {
 		for i, e := range list {
-			public, ok := others[e.addr]
-			if !ok {
-				public = named
-			}
 			if IsPublicNameOf(public.addr, e.addr) {
 				list[i], *port = public, 0
 				addName(&j.Unused, e.address())
-			} else if public.addr != e.addr {
+			} else if public.addr != e.addr && isPublic(public.addr) {
 				addName(&j.Unused, public.address())
 			}
 		}

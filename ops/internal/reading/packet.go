@@ -2,7 +2,6 @@ package reading
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,37 +45,33 @@ const zeekStates = `S[0-3FH]|REJ|RST[OR]|RSTOS0|RSTRH|SHR|OTH`
 
 var (
 	// tcpdumpFlags also matches "Flags [.]" after Refang has taken its brackets.
-	tcpdumpFlags = regexp.MustCompile(`Flags(?: \[([FSRPUEW.]+)\]|(\.)(?:,|$))`)
-	flowFlags    = regexp.MustCompile(`(?:^|[\s,;|"])((?:[C.][E.])?[U.][A.][P.][R.][S.][F.])(?:$|[\s,;|"])`)
+	tcpdumpFlags = lazy(`Flags(?: \[([FSRPUEW.]+)\]|(\.)(?:,|$))`)
+	flowFlags    = lazy(`(?:^|[\s,;|"])((?:[C.][E.])?[U.][A.][P.][R.][S.][F.])(?:$|[\s,;|"])`)
 	// flagWord leaves out netfilter's ACK=7, which is a sequence number.
-	flagWord = regexp.MustCompile(`\b(?:(?i:(syn|rst)[ ,/_+-]{0,2}ack)|(FIN|SYN|RST|PSH|ACK))\b=?`)
-	// flagsAfterPorts matches both ports, the size and the flags in a firewall's line without names.
-	flagsAfterPorts = regexp.MustCompile(`(?:[ ,]\d+){3}[ ,]([FSRPAUEW]{1,6})(?:$|[ ,])`)
-	flagLetters     = regexp.MustCompile(`^[FSRPAUEWC*-]{1,9}$`)
+	flagWord    = lazy(`\b(?:(?i:(syn|rst)[ ,/_+-]{0,2}ack)|(FIN|SYN|RST|PSH|ACK))\b=?`)
+	flagLetters = lazy(`^[FSRPAUEWC*-]{1,9}$`)
 
 	zeekHistory = anchored(`[ShHaAdDfFrRcCgGtTwWiIqQxXs^]+`)
 	zeekState   = anchored(zeekStates)
-	// zeekColumns matches both in a line of conn.log without its header.
-	zeekColumns = regexp.MustCompile(`\s(` + zeekStates + `)\s+(?:[TF-]\s+){1,2}\d+\s+(\S+)`)
 
-	icmpAnswer = regexp.MustCompile(`(?i)\bicmp.*(?:echo.reply|unreachable|time.exceeded|packet.too.big)`)
+	icmpAnswer = lazy(`(?i)\bicmp.*(?:echo.reply|unreachable|time.exceeded|packet.too.big)`)
 	// icmpTypeInText matches a type by its name, and as Cisco's IOS and nfdump write it with its code.
-	icmpTypeInText = regexp.MustCompile(`(?i)\bicmp.*?(?:\btype[ =:]+(\d+)|\((\d+)/\d+\)|[:.]0 +-> +\S+[:.](\d+)\.\d+(?:\s|$))`)
+	icmpTypeInText = lazy(`(?i)\bicmp.*?(?:\btype[ =:]+(\d+)|\((\d+)/\d+\)|[:.]0 +-> +\S+[:.](\d+)\.\d+(?:\s|$))`)
 )
 
 // flagsInText returns the flags in the forms that need no name to be recognised.
 func flagsInText(text string) (f tcpFlags) {
-	if m := tcpdumpFlags.FindStringSubmatch(text); m != nil {
+	if m := tcpdumpFlags().FindStringSubmatch(text); m != nil {
 		return flagsOfLetters(strings.ReplaceAll(m[1]+m[2], ".", "A"))
 	}
-	if m := flowFlags.FindStringSubmatch(text); m != nil && strings.Trim(m[1], ".") != "" {
+	if m := flowFlags().FindStringSubmatch(text); m != nil && strings.Trim(m[1], ".") != "" {
 		// A flow has the flags of all its packets, so the client's has SYN and ACK too.
 		if f = flagsOfLetters(m[1]); f&ack != 0 {
 			f &^= syn
 		}
 		return f
 	}
-	for _, m := range flagWord.FindAllStringSubmatch(text, -1) {
+	for _, m := range flagWord().FindAllStringSubmatch(text, -1) {
 		if m[1] != "" {
 			f |= flagsOfLetters(strings.ToUpper(m[1][:1])) | ack
 		} else if !strings.HasSuffix(m[0], "=") {
@@ -92,9 +87,11 @@ func (p *packet) set(f field, value string) (used bool) {
 	switch flags := flagsInText(strings.ToUpper(value)); {
 	case f == icmpTypeField && err == nil:
 		p.icmpType = strconv.Itoa(int(n))
-	case f == historyField && zeekHistory.MatchString(value):
+	case f == icmpTypeField && containsFold(value, "reply", "unreach", "timex", "needfrag"): // pf's words
+		p.answer = true
+	case f == historyField && zeekHistory().MatchString(value):
 		p.history = value
-	case f == stateField && zeekState.MatchString(value):
+	case f == stateField && zeekState().MatchString(value):
 		p.state = value
 	case f == icmpTypeField, f == historyField, f == stateField:
 		return false
@@ -102,7 +99,7 @@ func (p *packet) set(f field, value string) (used bool) {
 		p.flags |= tcpFlags(n) & (fin | syn | rst | psh | ack)
 	case flags != 0:
 		p.flags |= flags
-	case flagLetters.MatchString(value):
+	case flagLetters().MatchString(value):
 		p.flags |= flagsOfLetters(value)
 	default:
 		return false
@@ -116,15 +113,11 @@ func (p *packet) readText(text string) {
 		p.flags = flagsInText(text)
 	}
 	p.alert = p.alert || strings.Contains(text, "[**]")
-	if m := zeekColumns.FindStringSubmatch(text); m != nil && p.state+p.history == "" {
-		p.set(stateField, m[1])
-		p.set(historyField, m[2])
-	}
 	if !strings.Contains(strings.ToLower(text), "icmp") {
 		return
 	}
-	p.answer = p.answer || icmpAnswer.MatchString(text)
-	if m := icmpTypeInText.FindStringSubmatch(text); m != nil && p.icmpType == "" {
+	p.answer = p.answer || icmpAnswer().MatchString(text)
+	if m := icmpTypeInText().FindStringSubmatch(text); m != nil && p.icmpType == "" {
 		p.icmpType = m[1] + m[2] + m[3]
 	}
 }

@@ -1,14 +1,21 @@
 // Package reading finds out what observed traffic a text describes, and how sure that is. It holds
 // the rules that pasted text and the feeds of sensors share: tables, times, addresses and labels.
 //
-// [Read] works in two steps. The readers of tables, named fields and free lines only note what a
-// text states, as records. One judge then supplies what is missing, from the rest of the text, the
-// territory and the clock, and marks each such field as a [Guess]. Where two readings remain, the
-// row has a [Problem] that a person must settle with a correction.
+// [Read] works in three steps.
+//
+//  1. A record is split into fields by its syntax: a table, JSON, CEF, LEEF, pairs or positions.
+//  2. The fields get their roles from a person's mapping, from a known format (formats.go), or from
+//     their names if those allow only one reading. Vendors give one name opposite meanings, so
+//     anything else becomes a [Question]: asking costs a minute, and a false row is signed for ever.
+//  3. One judge makes rows. It supplies what is missing from the territory and the clock, and marks
+//     that as a [Guess]. Where two readings remain, the row has a [Problem].
+//
+// A person settles questions and problems with corrections, which are lines of the text.
 package reading
 
 import (
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -40,7 +47,6 @@ const (
 	GuessedPort                     // a bare number was taken as a port
 	GuessedZone                     // the time has no zone
 	GuessedDay                      // the time has no day, or no year
-	BorrowedTime                    // the time comes from another line or an unknown column
 	NoTime                          // the row has the time of detection
 	NoSeconds                       // the time ends at the minute
 	AgainstBorder                   // the stated direction is the opposite of the expected one
@@ -62,7 +68,7 @@ type Result struct {
 	Rows    []Row
 	Omitted uint64
 	Marks
-	// Fields names the columns and fields for which a row has no place.
+	// Fields names the columns for which a row has no place.
 	Fields []string
 	// Unused holds the addresses, times and numbers that are in no row.
 	Unused []string
@@ -74,6 +80,13 @@ type Result struct {
 	Unzoned bool
 	// Corrected is set if the text has a correction.
 	Corrected bool
+	// Unassigned asks about the first record that gave no row because its fields have no certain
+	// roles. Nothing may be signed while it is set.
+	Unassigned *Question
+	// Assigned shows a record that a person's mapping has read, so that they can change it.
+	Assigned *Question
+
+	matched map[string]bool // for each field in a script's mapping, whether a record has it
 }
 
 // Traffic returns the rows as a statement holds them.
@@ -108,10 +121,13 @@ const (
 	UnknownZone          // the zone has several meanings, or none
 	PeriodOrOffset       // as in 03:00-05:00
 	EndBeforeStart
-	Misaligned   // the cells do not match the header
-	MailEncoding // a part of a mail is damaged, or in an unknown encoding
-	MailParts    // a mail has too many parts, or levels of them
-	TooManyRows  // the texts give more than maxRows
+	Misaligned    // the cells do not match the header
+	MailEncoding  // a part of a mail is damaged, or in an unknown encoding
+	MailParts     // a mail has too many parts, or levels of them
+	TooManyRows   // the texts give more than maxRows
+	UnknownDate   // as in 09 Mar 26
+	TimeElsewhere // the row lacks a day or a time, and another line has one
+	WrongMapping  // a mapping is malformed, or does not fit the records
 )
 
 // Problem names the part of a line that cannot be read without guessing.
@@ -133,6 +149,9 @@ func (p *Problem) Error() string {
 		MailEncoding:   "the mail's encoding is damaged or unknown at %q",
 		MailParts:      "the mail has too many parts at %q",
 		TooManyRows:    "the text has too many rows at %q: keep only those that matter",
+		UnknownDate:    "%q is no certain date: save dates as YYYY-MM-DD",
+		TimeElsewhere:  "the time %q is in another line than the row",
+		WrongMapping:   "the mapping does not fit at %q",
 	}[p.Cause], p.Text)
 }
 
@@ -168,7 +187,7 @@ func addName(list *[]string, name string) {
 // Read returns the observations in texts. The error is a *Problem for a line that cannot be read at
 // all, or says that a text is in no known encoding.
 func Read(c Context, texts ...string) (*Result, error) {
-	result := new(Result)
+	result := &Result{matched: map[string]bool{}}
 	for _, text := range texts {
 		d, err := readDocument(text, result)
 		if err != nil {
@@ -176,6 +195,11 @@ func Read(c Context, texts ...string) (*Result, error) {
 		}
 		if wrong := (&judge{Context: c, document: d}).addRows(); wrong != nil {
 			return nil, wrong
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(result.matched)) {
+		if !result.matched[key] && result.Unassigned == nil {
+			return nil, problem(WrongMapping, key)
 		}
 	}
 	result.dateUndatedRows(c)

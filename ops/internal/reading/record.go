@@ -2,7 +2,6 @@ package reading
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -28,18 +27,22 @@ type record struct {
 	protocol                     string
 	count                        uint64
 
-	natSource, natTarget end      // what fields such as transip= say
-	translations         [][2]end // an end, and its name on the other side of a router
+	natSource, natTarget end // what fields such as transip= say
 
-	guessed Guess
-	packet  packet
-	way     way
-	wordy   bool // the line has words that mean nothing here
-	named   bool // its addresses come from fields such as src=
-	twoWay  bool // the line says that its order shows no direction
-	exact   *hotline.TrafficRow
+	guessed   Guess
+	packet    packet
+	way       way
+	wordy     bool // the line has words that mean nothing here
+	named     bool // its addresses come from fields such as src=
+	logged    bool // it is wordy, and has a time or numbers too
+	formatted bool // it is in one of lineFormats
+	twoWay    bool // the line says that its order shows no direction
+	exact     *hotline.TrafficRow
 
 	byFormat *Ends // the ends, if the format of a sensor has decided them
+	// unassigned is set if a person must give the fields their roles. For a line without names, it
+	// has only the text.
+	unassigned *fields
 }
 
 func (r *record) hasAddress() bool { return len(r.sources)+len(r.targets)+len(r.plain) > 0 }
@@ -76,14 +79,16 @@ func (r *record) has(f field) bool {
 		f == lastField && !r.last.isZero() || f == protocolField && r.protocol != "" || f == countField && r.count != 0
 }
 
+// start returns the first time with the day and the zone that stand apart from it.
+func (r *record) start() stamp {
+	s := r.first
+	s.date, s.zone = cmp.Or(s.date, r.day), cmp.Or(s.zone, r.zone)
+	return s
+}
+
 // addStamp adds a date or a time to the start or the end of the record. Of two starts, the one that
 // leaves less to guess is kept.
 func (r *record) addStamp(f field, s stamp) {
-	had := r.first
-	if had.month == 0 {
-		had.date = r.day
-	}
-	had.zone = cmp.Or(had.zone, r.zone)
 	switch {
 	case f == lastField && !s.hasClock:
 		r.last.date = s.date
@@ -92,7 +97,7 @@ func (r *record) addStamp(f field, s stamp) {
 		r.last = s
 	case !s.hasClock:
 		r.day = cmp.Or(r.day, s.date)
-	case s.completeness() > had.completeness():
+	case s.completeness() > r.start().completeness():
 		r.first = s
 	}
 }
@@ -108,9 +113,15 @@ func (r *record) addStampsOfCell(f field, stamps []stamp) {
 }
 
 var (
-	portValue     = regexp.MustCompile(`(?i)^(?:(tcp|udp)[/ :-](\d+)|(\d+) ?(?:/ ?(tcp|udp)|\([\w -]+\))|[\w-]+ ?\((\d+)\))$`)
-	protocolValue = regexp.MustCompile(`^(?:\d+ ?\()?([A-Za-z0-9][A-Za-z0-9-]{0,15})\)?(?: ?\(.*\)|/[\w-]+)?$`)
+	portValue     = lazy(`(?i)^(?:(tcp|udp)[/ :-](\d+)|(\d+) ?(?:/ ?(tcp|udp)|\([\w -]+\))|[\w-]+ ?\((\d+)\))$`)
+	protocolValue = lazy(`^(?:\d+ ?\()?([A-Za-z0-9][A-Za-z0-9-]{0,15})\)?(?: ?\(.*\)|/[\w-]+)?$`)
 )
+
+// isIPProtocol tells TCP and 6 from HTTP and TLS, which logs also call protocols.
+func isIPProtocol(value string) bool {
+	m := protocolValue().FindStringSubmatch(value)
+	return m != nil && (isProtocol(Protocol(m[1])) || 0 < number(m[1]) && number(m[1]) < 255)
+}
 
 // set gives a field its value, and reports whether it was of use. A value that is meant for the
 // field and cannot be read is a problem.
@@ -119,7 +130,7 @@ func (r *record) set(f field, value string, marks *Marks) (used bool, wrong *Pro
 	case f.isAddress():
 		return r.setAddresses(f, value)
 	case f.isPort():
-		if m := portValue.FindStringSubmatch(value); m != nil {
+		if m := portValue().FindStringSubmatch(value); m != nil {
 			value, r.protocol = m[2]+m[3]+m[5], cmp.Or(r.protocol, Protocol(m[1]+m[4]))
 		}
 		port, ok := Port(value)
@@ -136,7 +147,7 @@ func (r *record) set(f field, value string, marks *Marks) (used bool, wrong *Pro
 	case f == zoneField:
 		r.zone = cmp.Or(r.zone, zoneOfValue(value))
 	case f == protocolField:
-		m := protocolValue.FindStringSubmatch(value)
+		m := protocolValue().FindStringSubmatch(value)
 		if m == nil {
 			return false, nil
 		}
@@ -161,7 +172,7 @@ func (r *record) set(f field, value string, marks *Marks) (used bool, wrong *Pro
 	return true, nil
 }
 
-var portInValue = regexp.MustCompile(`(?i)^[\x00\s,\]\[]*(?:port:? ?)?(\d{1,5})(?:/(tcp|udp))?$`)
+var portInValue = lazy(`(?i)^[\x00\s,\]\[]*(?:port:? ?)?(\d{1,5})(?:/(tcp|udp))?$`)
 
 // setAddresses reads a value with one address or a list of them. A name such as "source" is also
 // used for other things, so a value without any address is no problem.
@@ -174,7 +185,7 @@ func (r *record) setAddresses(f field, value string) (used bool, wrong *Problem)
 	if i := slices.IndexFunc(list, func(m mention) bool { return m.broken }); i >= 0 {
 		return false, problem(Unreadable, value[list[i].from:list[i].to])
 	}
-	if m := portInValue.FindStringSubmatch(rest); m != nil && len(list) == 1 && list[0].port == 0 {
+	if m := portInValue().FindStringSubmatch(rest); m != nil && len(list) == 1 && list[0].port == 0 {
 		list[0].setPort(m[1])
 		r.protocol = cmp.Or(r.protocol, Protocol(m[2]))
 	}

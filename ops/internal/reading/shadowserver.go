@@ -1,7 +1,6 @@
 package reading
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -95,7 +94,7 @@ func ShadowserverTypeNamed(name string) *ShadowserverType {
 
 // shadowserverName matches the date and the type in a name such as
 // 2026-01-31-event4_ddos_participant-xa-geo.csv.
-var shadowserverName = regexp.MustCompile(`(\d{4}-\d\d-\d\d)-([a-z0-9_]+)`)
+var shadowserverName = lazy(`(\d{4}-\d\d-\d\d)-([a-z0-9_]+)`)
 
 // ShadowserverFile is what the name of a report's file says. Only that tells what the rows mean: a
 // host that called a sinkhole and one that attacked have the same columns.
@@ -107,7 +106,7 @@ type ShadowserverFile struct {
 
 // ShadowserverFileNamed reads the name of a file.
 func ShadowserverFileNamed(name string) (f ShadowserverFile) {
-	if m := shadowserverName.FindStringSubmatch(strings.ToLower(name)); m != nil {
+	if m := shadowserverName().FindStringSubmatch(strings.ToLower(name)); m != nil {
 		f.Date, _ = time.Parse(time.DateOnly, m[1])
 		f.Report, f.Type = m[2], ShadowserverTypeNamed(m[2])
 	}

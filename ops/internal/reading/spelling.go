@@ -3,7 +3,6 @@ package reading
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
 )
 
@@ -13,12 +12,12 @@ import (
 var (
 	// looseOffset has these groups: the time before it, its seconds, the name, the sign with its
 	// spaces, hours, minutes, a decimal fraction, and what follows.
-	looseOffset = regexp.MustCompile(`(?i)(\d:\d\d(:\d\d[.,\d]*)?(?: ?[ap]m)? *)?(utc|gmt)` +
+	looseOffset = lazy(`(?i)(\d:\d\d(:\d\d[.,\d]*)?(?: ?[ap]m)? *)?(utc|gmt)` +
 		`( *(?:[-+−–—‐‑]|plus|minus) *)(\d\d?)(?:[:h.]?(00|15|30|45)|[.,](5|75))?h?\b([-:./]\d| \pL+|)`)
 	// bareOffset matches an offset without a name, after a time with seconds.
-	bareOffset = regexp.MustCompile(`(\d:\d\d:\d\d[.,\d]*) *(?:(\+) +(\d\d:?\d\d)|[–‐‑](\d{4}))\b([-:./]\d|)`)
-	halfAfter  = regexp.MustCompile(`(?i)(\d:\d\d(?:[.,]\d+)?)[ \x{a0}\x{202f}]?(?:([ap])\.?[ \x{a0}\x{202f}]?m\b\.?|(ص|م)(\PL|$))`)
-	halfBefore = regexp.MustCompile(` ?(?:(上午|早上|凌晨|午前|오전)|下午|晚上|午後|오후) ?(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?)`)
+	bareOffset = lazy(`(\d:\d\d:\d\d[.,\d]*) *(?:(\+) +(\d\d:?\d\d)|[–‐‑](\d{4}))\b([-:./]\d|)`)
+	halfAfter  = lazy(`(?i)(\d:\d\d(?:[.,]\d+)?)[ \x{a0}\x{202f}]?(?:([ap])\.?[ \x{a0}\x{202f}]?m\b\.?|(ص|م)(\PL|$))`)
+	halfBefore = lazy(` ?(?:(上午|早上|凌晨|午前|오전)|下午|晚上|午後|오후) ?(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?)`)
 )
 
 // withPlainTimes returns text with offsets such as "UTC+2", and "AM" or "PM" after their times.
@@ -27,9 +26,9 @@ func withPlainTimes(text string) string {
 		return text
 	}
 	// Each match of a pattern holds one of its signs.
-	replace := func(pattern *regexp.Regexp, signs string, with func(m []string) string) {
+	replace := func(p pattern, signs string, with func(m []string) string) {
 		if containsFold(text, strings.Fields(signs)...) {
-			text = pattern.ReplaceAllStringFunc(text, func(s string) string { return with(pattern.FindStringSubmatch(s)) })
+			text = p().ReplaceAllStringFunc(text, func(s string) string { return with(p().FindStringSubmatch(s)) })
 		}
 	}
 	replace(halfBefore, "午 上 晨 오", func(m []string) string {
@@ -87,8 +86,8 @@ func plainOffset(m []string) string {
 var (
 	// groupedPort has these groups: what announces a port, its digits around the comma, and the
 	// next word.
-	groupedPort = regexp.MustCompile(`(?i)(port:? +|port:|\.\d+\.\d+(?:[:/]| +)|\]:|\t)([1-9]\d?),(\d{3})\b(,\S|\.\d| \pL+\b|)`)
-	kibanaText  = regexp.MustCompile(`\d @ \d|\b(?:source|destination|client|server)\.port\b`)
+	groupedPort = lazy(`(?i)(port:? +|port:|\.\d+\.\d+(?:[:/]| +)|\]:|\t)([1-9]\d?),(\d{3})\b(,\S|\.\d| \pL+\b|)`)
+	kibanaText  = lazy(`\d @ \d|\b(?:source|destination|client|server)\.port\b`)
 )
 
 // withWholePorts removes the thousands comma from ports. "22,443" may also be a list of two, so it
@@ -97,11 +96,11 @@ func withWholePorts(line string) (_ string, wrong *Problem) {
 	if !strings.Contains(line, ",") {
 		return line, nil
 	}
-	kibana := kibanaText.MatchString(line)
+	kibana := kibanaText().MatchString(line)
 	var whole strings.Builder
 	done := 0
 	for from := 0; ; {
-		m := groupedPort.FindStringSubmatchIndex(line[from:])
+		m := groupedPort().FindStringSubmatchIndex(line[from:])
 		if m == nil {
 			return whole.String() + line[done:], nil
 		}

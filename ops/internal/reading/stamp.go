@@ -1,7 +1,7 @@
 package reading
 
 import (
-	"regexp"
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -43,6 +43,26 @@ func (s stamp) completeness() (n int) {
 		}
 	}
 	return n
+}
+
+// agrees reports whether two stamps can mean the same moment, as far as they go.
+func (s stamp) agrees(o stamp) bool {
+	const delay = 10 * time.Second // of a relay
+	if s == o {
+		return true
+	}
+	s.date, o.date = cmp.Or(s.date, o.date), cmp.Or(o.date, s.date)
+	s.year, o.year = cmp.Or(s.year, o.year, 2000), cmp.Or(o.year, s.year, 2000)
+	if !s.hasClock || !o.hasClock {
+		return s.year == o.year && s.month == o.month && s.day == o.day
+	}
+	a, _, _ := s.resolve(dayFirst, zone{}, time.Time{})
+	b, _, _ := o.resolve(dayFirst, zone{}, time.Time{})
+	apart := a.Sub(b).Abs()
+	if (s.zone.at == nil) != (o.zone.at == nil) && apart <= maxOffset*time.Second {
+		apart = (apart - apart.Round(15*time.Minute)).Abs()
+	}
+	return apart <= delay
 }
 
 func stampOf(t time.Time) stamp {
@@ -106,17 +126,21 @@ var (
 	datePattern  = `\d{4}[-/.年]\d\d?[-/.月]\d\d?日?|\d\d?[-/.]\d\d?[-/.]\d{4}|(?:19|20)\d\d[- ]` + monthPattern + `[- ]+\d\d?|` +
 		dayPattern + `\.?(?:[-/ ]| de | of )` + monthPattern + `(?:(?:[-/]|,? | de )(?:19|20)\d\d)?|` +
 		monthPattern + `(?:[-/]| +)` + dayPattern + `(?:(?:[-/]|,? +)(?:19|20)\d\d)?`
-	dateAnywhere = regexp.MustCompile(`(?i)` + datePattern)
+	dateAnywhere = lazy(`(?i)` + datePattern)
 	// Before a time of day, shorter forms are dates too: 6/15/26, Snort's 06/15, and 20260615.
-	dateBeforeClock = regexp.MustCompile(`(?i)(?:^|[^\pL\d.\x01])(` + datePattern + `|\d\d?[/.]\d\d?[/.]\d\d|\d\d?-` + monthPattern +
-		`-\d\d|\d\d[-/]\d\d|20\d\d[01]\d[0-3]\d)([-T:_;]|,|,?\s+(?:(?:@|at|-|à|um|в|a las)\s+)?)$`)
-	dateParts = regexp.MustCompile(`\d+|\pL{3,}`)
+	dateBeforeClock = lazy(`(?i)(?:^|[^\pL\d.\x01])(` + datePattern + `|\d\d?[/.]\d\d?[/.]\d\d|\d\d?-` + monthPattern +
+		`-\d\d|\d{4}:\d\d:\d\d|\d\d[-/]\d\d|20\d\d[01]\d[0-3]\d)([-T:_;]|,|,?\s+(?:(?:@|at|-|à|um|в|a las)\s+)?)$`)
+	// shortDate matches the dates before a time in which any end may be the year, or a number that
+	// only stands before the date. unknownDate matches what else may be a date there.
+	shortDate   = lazy(`(?:^|[\s|,;"(\[=])(\d\d \x01+ \d\d|\d\d-\d\d-\d\d)[ ,T]+$`)
+	unknownDate = lazy(`(\d+[-/._ ]\d\d?[-/._ ]\d+|\b\d{6}|\d+\pL{3}\d+|\b[A-Z]\d{4})[-\sT_,]+$`)
+	dateParts   = lazy(`\d+|\pL{3,}`)
 	// A comma starts a fraction of a second only before exactly three digits. Otherwise it
 	// separates the fields of a list.
-	clockPattern = regexp.MustCompile(`(\d\d?):(\d\d)(?::(\d\d)(\.\d{1,9}|,\d{3}\b)?)?(?: ?([AaPp])\.?[Mm]\b\.?)?`)
-	yearAfter    = regexp.MustCompile(`^ +((?:19|20)\d\d)(?:$|[^\w.:]|[.:](?:$|\s))`)
-	notATime     = regexp.MustCompile(`(?i)\b(?:duration|elapsed|uptime|seq|sack|lasted)\W{1,3}$`)
-	unixPattern  = regexp.MustCompile(`^(1\d{9}|2[01]\d{8})(?:[.,](\d{1,9})\d*|(\d{3}|\d{6}|\d{9}))?$`)
+	clockPattern = lazy(`(\d\d?):(\d\d)(?::(\d\d)(\.\d{1,9}|,\d{3}\b)?)?(?: ?([AaPp])\.?[Mm]\b\.?)?`)
+	yearAfter    = lazy(`^ +((?:19|20)\d\d)(?:$|[^\w.:]|[.:](?:$|\s))`)
+	notATime     = lazy(`(?i)\b(?:duration|elapsed|uptime|seq|sack|lasted)\W{1,3}$`)
+	unixPattern  = lazy(`^(1\d{9}|2[01]\d{8})(?:[.,](\d{1,9})\d*|(\d{3}|\d{6}|\d{9}))?$`)
 )
 
 // filler replaces the parts of a line that have been read, so that the rest keeps its place.
@@ -135,7 +159,7 @@ func findStamps(text string) (list []stamp, rest string, wrong *Problem) {
 	}
 	left, done := []byte(text), 0
 	for next := 0; ; {
-		m := clockPattern.FindStringSubmatchIndex(text[next:])
+		m := clockPattern().FindStringSubmatchIndex(text[next:])
 		if m == nil {
 			break
 		}
@@ -155,10 +179,10 @@ func findStamps(text string) (list []stamp, rest string, wrong *Problem) {
 		}
 	}
 	if !slices.ContainsFunc(list, func(s stamp) bool { return s.month != 0 }) {
-		for _, m := range dateAnywhere.FindAllStringIndex(markMonths(string(left)), -1) {
+		for _, m := range dateAnywhere().FindAllStringIndex(markMonths(string(left)), -1) {
 			d, ok := parseDate(text[m[0]:m[1]])
 			// Without a year, "may 5" is more often a verb.
-			if isWordBefore(text, m[0]) || isWordAt(text, m[1]) || d.year == 0 && d.text == strings.ToLower(d.text) {
+			if isPartOfName(text, m[0], m[1]) || d.year > 2099 || d.year == 0 && d.text == strings.ToLower(d.text) {
 				continue
 			} else if !ok {
 				return nil, text, problem(Unreadable, d.text)
@@ -171,6 +195,13 @@ func findStamps(text string) (list []stamp, rest string, wrong *Problem) {
 	return list, string(left), nil
 }
 
+// isPartOfName reports whether a piece of a text belongs to a version, a path or a file's name.
+func isPartOfName(text string, from, to int) bool {
+	return isWordBefore(text, from) || isWordAt(text, to) ||
+		from > 1 && strings.Contains("._@/-", text[from-1:from]) && isWordBefore(text, from-1) && !isDigit(text[from-2]) ||
+		to < len(text) && strings.Contains("._", text[to:to+1]) && isWordAt(text, to+1)
+}
+
 // readStamp reads a match of clockPattern with the date before it, which starts at or after done,
 // and the zone and year after it. The stamp is zero if the match is something else.
 func readStamp(text string, done int, m []int) (s stamp, wrong *Problem) {
@@ -178,7 +209,10 @@ func readStamp(text string, done int, m []int) (s stamp, wrong *Problem) {
 	const longestDate = 48
 	start, joint := max(done, m[0]-longestDate), ""
 	s.from, s.to = m[0], m[1]
-	if d := dateBeforeClock.FindStringSubmatchIndex(markMonths(text[start:m[0]])); d != nil {
+	marked := markMonths(text[start:m[0]])
+	if d := shortDate().FindStringSubmatchIndex(marked); d != nil {
+		return s, problem(UnknownDate, text[start+d[2]:start+d[3]])
+	} else if d := dateBeforeClock().FindStringSubmatchIndex(marked); d != nil {
 		var ok bool
 		s.from, joint = start+d[2], text[start+d[4]:m[0]]
 		if s.date, ok = parseDate(text[s.from : start+d[3]]); !ok {
@@ -189,11 +223,13 @@ func readStamp(text string, done int, m []int) (s stamp, wrong *Problem) {
 			s.month, s.day, s.either = s.day, s.month, false
 		}
 	} else if before := strings.TrimSuffix(text[start:m[0]], ":"); isWordBefore(text, m[0]) ||
-		before != "" && isDigit(before[len(before)-1]) || notATime.MatchString(text[start:m[0]]) {
+		before != "" && isDigit(before[len(before)-1]) || notATime().MatchString(text[start:m[0]]) {
 		return stamp{}, nil
 	} else if sign := strings.TrimRight(before, "+-−"); sign != before && part(3) == "" &&
 		(done == 0 || strings.TrimSpace(sign) != "") {
 		return stamp{}, nil // an offset, as in UTC+05:30
+	} else if d := unknownDate().FindStringSubmatch(before); d != nil && done == 0 {
+		return s, problem(UnknownDate, d[1]) // Else the row would get today's date.
 	}
 	hour, minute, second, half := number(part(1)), number(part(2)), number(part(3)), strings.ToLower(part(5))
 	if after := strings.TrimPrefix(text[m[1]:], ":"); hour > 23 || minute > 59 || second > 59 ||
@@ -211,7 +247,7 @@ func readStamp(text string, done int, m []int) (s stamp, wrong *Problem) {
 	if wrong := s.readZone(text, joint == "T"); wrong != nil {
 		return s, wrong
 	}
-	if y := yearAfter.FindStringSubmatchIndex(text[s.to:]); y != nil && s.month != 0 && s.year == 0 {
+	if y := yearAfter().FindStringSubmatchIndex(text[s.to:]); y != nil && s.month != 0 && s.year == 0 {
 		s.year, s.to = number(text[s.to+y[2]:s.to+y[3]]), s.to+y[3]
 	}
 	return s, nil
@@ -266,7 +302,7 @@ func fraction(digits string) time.Duration {
 // parseDate reads a match of the patterns for dates, and reports whether the calendar has that day.
 func parseDate(text string) (d date, ok bool) {
 	d.text = text
-	parts := append(dateParts.FindAllString(text, 3), "", "")
+	parts := append(dateParts().FindAllString(text, 3), "", "")
 	a, b, c := number(parts[0]), number(parts[1]), number(parts[2])
 	if len(parts[2]) == 2 && len(parts[0]) <= 2 {
 		c += 2000
@@ -297,7 +333,7 @@ func parseDate(text string) (d date, ok bool) {
 
 // unixStamp reads seconds since 1970, or thousandths, millionths or billionths of them.
 func unixStamp(text string) (stamp, bool) {
-	m := unixPattern.FindStringSubmatch(text)
+	m := unixPattern().FindStringSubmatch(text)
 	if m == nil {
 		return stamp{}, false
 	}

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"encoding/csv"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,12 +23,12 @@ type Table struct {
 }
 
 // fieldsDirective matches what comes before the names in the header of a Zeek or Windows log.
-var fieldsDirective = regexp.MustCompile(`^"?#[Ff]ields"?:?[\t,;| ]`)
+var fieldsDirective = lazy(`^"?#[Ff]ields"?:?[\t,;| ]`)
 
 // FindHeader returns the table whose header is line, or nil. It tries each separator, and takes the
 // one whose headers get the highest score above 0.
 func FindHeader(line string, score func(headers []string) int) (best *Table) {
-	names, most := fieldsDirective.ReplaceAllString(line, ""), 0
+	names, most := fieldsDirective().ReplaceAllString(line, ""), 0
 	for _, separator := range []byte("\t,;|") {
 		t := &Table{separator: separator, quoted: true}
 		for _, header := range t.split(names) {
@@ -102,14 +101,14 @@ func Cell(text string) string {
 
 // wholeNumber matches a whole number as a spreadsheet may format it. Ports and counts have no
 // fractions, so three digits after a dot or a comma are thousands.
-var wholeNumber = regexp.MustCompile(`^\+?(\d+|[1-9]\d{0,2}(?:[,.'’\pZ]\d{3})+)(?:[.,]00?)?$`)
+var wholeNumber = lazy(`^\+?(\d+|[1-9]\d{0,2}(?:[,.'’\pZ]\d{3})+)(?:[.,]00?)?$`)
 
 func parseWholeNumber(text string, bits int) (uint64, bool) {
 	n, err := strconv.ParseUint(text, 10, bits)
 	if err == nil {
 		return n, true
 	}
-	m := wholeNumber.FindStringSubmatch(text)
+	m := wholeNumber().FindStringSubmatch(text)
 	if m == nil {
 		return 0, false
 	}

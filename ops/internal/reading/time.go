@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -82,10 +81,10 @@ func Time(text string, now time.Time) (time.Time, Guess, *Problem) {
 
 var (
 	// unixExponent demands all ten digits, because a spreadsheet's 1.77E+09 may be off by weeks.
-	unixExponent = regexp.MustCompile(`^[12][.,]\d{9,}[Ee]\+0?9$`)
-	serialDays   = regexp.MustCompile(`^[3-7]\d{4}[.,]\d{5,}$`)
+	unixExponent = lazy(`^[12][.,]\d{9,}[Ee]\+0?9$`)
+	serialDays   = lazy(`^[3-7]\d{4}[.,]\d{5,}$`)
 	// besideTime matches what may stand around and between the stamps of a cell.
-	besideTime = regexp.MustCompile(`(?i)^(?:[\x00\s,.@()\[\]/–—~-]|(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*|` +
+	besideTime = lazy(`(?i)^(?:[\x00\s,.@()\[\]/–—~-]|(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*|` +
 		`at|on|to|until|from|between|and)*$`)
 )
 
@@ -95,9 +94,9 @@ func stampsOfCell(text string) ([]stamp, *Problem) {
 	n, _ := strconv.ParseFloat(strings.Replace(text, ",", ".", 1), 64)
 	if s, ok := unixStamp(text); ok {
 		return []stamp{s}, nil
-	} else if unixExponent.MatchString(text) {
+	} else if unixExponent().MatchString(text) {
 		return []stamp{stampOf(time.UnixMicro(int64(math.Round(n * 1e6))))}, nil
-	} else if serialDays.MatchString(text) { // Spreadsheets count days from the end of 1899.
+	} else if serialDays().MatchString(text) { // Spreadsheets count days from the end of 1899.
 		s = stampOf(time.Date(1899, 12, 30, 0, 0, int(math.Round(n*86400)), 0, time.UTC))
 		s.zone = zone{}
 		return []stamp{s}, nil
@@ -107,16 +106,27 @@ func stampsOfCell(text string) ([]stamp, *Problem) {
 		return nil, wrong
 	}
 	if n := len(stamps); n > 0 && stamps[n-1].zone.text != "" {
-		rest = rest[:stamps[n-1].to] + nameOfOffset.ReplaceAllString(rest[stamps[n-1].to:], "")
+		rest = rest[:stamps[n-1].to] + nameOfOffset().ReplaceAllString(rest[stamps[n-1].to:], "")
 	}
-	if len(stamps) == 0 || !besideTime.MatchString(rest) {
+	if len(stamps) == 0 || !besideTime().MatchString(rest) {
 		return nil, problem(Unreadable, text)
 	}
 	return stamps, nil
 }
 
+func isTime(text string) bool {
+	if len(text) < len("3:04") || len(text) > maxQuoted {
+		return false
+	}
+	stamps, _ := stampsOfCell(text)
+	return len(stamps) > 0
+}
+
 // nameOfOffset matches the name after an offset, as in "+0200 CEST".
-var nameOfOffset = regexp.MustCompile(`^ \(?[A-Z]{3,4}\)?$`)
+var nameOfOffset = lazy(`^ \(?[A-Z]{3,4}\)?$`)
+
+// recent is the age up to which a line without a year is plainly of this year.
+const recent = 7 * 24 * time.Hour
 
 // resolve returns the moment that a stamp means. fallback is the zone of a stamp that has none; it
 // counts as stated if it has a text. A missing day or year is the last one that is not after
@@ -152,8 +162,11 @@ func (s stamp) resolve(order dateOrder, fallback zone, latest time.Time) (at tim
 		}
 	case s.year == 0:
 		// An unknown zone may be ahead of UTC, which must not move today's line to last year.
-		if at, g = on(year, time.Month(s.month), s.day), g|GuessedDay; at.After(latest.Add(maxOffset * time.Second)) {
+		if at = on(year, time.Month(s.month), s.day); at.After(latest.Add(maxOffset * time.Second)) {
 			at = on(year-1, time.Month(s.month), s.day)
+		}
+		if latest.Sub(at) > recent {
+			g |= GuessedDay
 		}
 	default:
 		at = on(s.year, time.Month(s.month), s.day)

@@ -1,7 +1,6 @@
 package reading
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -35,14 +34,14 @@ const (
 )
 
 var (
-	zoneStart  = regexp.MustCompile(`^(?:(?i:utc|gmt) ?` + offsetPattern + `|` + offsetPattern + `|` + placePattern + `|\pL{1,4})`)
-	zoneInText = regexp.MustCompile(`(?i:utc|gmt)(?: ?` + offsetPattern + `)?|[-+−]\d\d:?\d\d|` + placePattern + `|\p{Lu}{2,4}`)
+	zoneStart  = lazy(`^(?:(?i:utc|gmt) ?` + offsetPattern + `|` + offsetPattern + `|` + placePattern + `|\pL{1,4})`)
+	zoneInText = lazy(`(?i:utc|gmt)(?: ?` + offsetPattern + `)?|[-+−]\d\d:?\d\d|` + placePattern + `|\p{Lu}{2,4}`)
 	// dashAndHours matches "UTC - 5" after a time, where the dash may only separate two parts.
-	dashAndHours = regexp.MustCompile(`^((?i:utc|gmt) - (?:1[0-2]|0?\d))(?:$|[\s,;)\]]+(\pL*))`)
+	dashAndHours = lazy(`^((?i:utc|gmt) - (?:1[0-2]|0?\d))(?:$|[\s,;)\]]+(\pL*))`)
 	// ruleSet matches the start of a rule of Emerging Threats, whose "ET" is no zone.
-	ruleSet = regexp.MustCompile(`^ET ([A-Z][A-Z_\d]+)\b`)
+	ruleSet = lazy(`^ET ([A-Z][A-Z_\d]+)\b`)
 	// zoneInWords matches a zone such as "Pacific Time", which changes with the season.
-	zoneInWords = regexp.MustCompile(`\b(?:in|are|is):? ((?:[A-Z][a-z]+ )+[Tt]ime)\b|(\w+ (?:Standard|Daylight|Summer) Time|北京时间)`)
+	zoneInWords = lazy(`\b(?:in|are|is):? ((?:[A-Z][a-z]+ )+[Tt]ime)\b|(\w+ (?:Standard|Daylight|Summer) Time|北京时间)`)
 )
 
 func isAboutTime(text string) bool {
@@ -57,12 +56,12 @@ func isAboutTime(text string) bool {
 
 // zoneAtStart returns the zone with which text begins, if any.
 func zoneAtStart(text string) zone {
-	if m := dashAndHours.FindStringSubmatch(text); m != nil && !hasWord(countUnits, strings.ToLower(m[2])) {
+	if m := dashAndHours().FindStringSubmatch(text); m != nil && !hasWord(countUnits, strings.ToLower(m[2])) {
 		return zone{text: m[1]}
-	} else if m := ruleSet.FindStringSubmatch(text); m != nil && !isProtocol(m[1]) {
+	} else if m := ruleSet().FindStringSubmatch(text); m != nil && !isProtocol(m[1]) {
 		return zone{}
 	}
-	word := zoneStart.FindString(text)
+	word := zoneStart().FindString(text)
 	if word == "" || isWordAt(text, len(word)) {
 		return zone{}
 	}
@@ -120,7 +119,7 @@ func zoneOfValue(value string) zone {
 // zoneOfTitle returns the zone that a header or a sentence such as "all times are UTC+3" names.
 func zoneOfTitle(text string) (found zone) {
 	about := isAboutTime(text)
-	for _, at := range zoneInText.FindAllStringIndex(text, -1) {
+	for _, at := range zoneInText().FindAllStringIndex(text, -1) {
 		z := zoneAtStart(text[at[0]:])
 		alone := len(strings.Trim(text, " #()[].:*")) == len(z.text)
 		if z.text == "" || isWordBefore(text, at[0]) || !about && !alone && !hasPrefixFold(z.text, "utc", "gmt") {
@@ -134,7 +133,7 @@ func zoneOfTitle(text string) (found zone) {
 	if !about || found.text != "" {
 		return found
 	}
-	if m := zoneInWords.FindStringSubmatch(text); m != nil && !hasPrefixFold(m[1], "local", "universal", "coordinated") {
+	if m := zoneInWords().FindStringSubmatch(text); m != nil && !hasPrefixFold(m[1], "local", "universal", "coordinated") {
 		return zone{text: m[1] + m[2]}
 	}
 	return found

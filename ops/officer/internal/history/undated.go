@@ -1,8 +1,6 @@
 package history
 
 import (
-	"strings"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/view"
@@ -19,6 +17,6 @@ func (c *Case) Undated() (u reading.Undated) {
 // ReadUndated adds to u the rows of a body whose time it says was not observed. b may be nil.
 func ReadUndated(u *reading.Undated, b hotline.Body) {
 	if rows := view.TrafficOf(b).Rows; len(rows) > 0 {
-		u.Read(rows, strings.Split(strings.Join(Texts(b), "\n"), "\n"))
+		u.Read(rows, Texts(b))
 	}
 }

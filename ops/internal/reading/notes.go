@@ -2,12 +2,35 @@ package reading
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
 )
+
+// This file alone writes and reads the notes in signed text that say what rows have no field for.
+// Released versions wrote them, so their words are fixed. Add none: a new fact needs a field.
+
+// The notes about all rows of a statement.
+const (
+	AnswerNote = "direction unconfirmed: the source answered a request of the target, so it may be the victim"
+	SampleNote = "the rows are a sample: more of your addresses may be affected"
+)
+
+// IsRowNote reports whether a line is one of the notes about rows, and so no indicator.
+func IsRowNote(line string) bool {
+	return line == AnswerNote || line == SampleNote || IsUndatedNote(line)
+}
+
+func linesOf(texts []string) []string { return strings.Split(strings.Join(texts, "\n"), "\n") }
+
+// HasNote reports whether a statement has a note in its indicators or its text. A note is a whole
+// line: a sentence that quotes it is none.
+func HasNote(note string, indicators []string, text string) bool {
+	return slices.Contains(linesOf(append([]string{text}, indicators...)), note)
+}
 
 // A row has no field to say that its time was not observed, and released readers refuse new fields.
 // So a signed statement says it in a note for each such time. If observed rows have that time too,
@@ -55,11 +78,11 @@ func (u Undated) Has(row hotline.TrafficRow) bool {
 	return has || u.rows[row]
 }
 
-// Read adds those rows of one statement that the notes among its lines mean. If a note counts other
+// Read adds those rows of one statement that the notes in its texts mean. If a note counts other
 // rows than these, it means all with its time: a doubt is better than a guess given as fact.
-func (u *Undated) Read(rows []hotline.TrafficRow, lines []string) {
+func (u *Undated) Read(rows []hotline.TrafficRow, texts []string) {
 	meant := map[string][]string{} // the numbers of the rows for each note; nil for all
-	for _, line := range lines {
+	for _, line := range linesOf(texts) {
 		if !IsUndatedNote(line) {
 			continue
 		}
@@ -97,4 +120,51 @@ func (u Undated) Notes(rows []hotline.TrafficRow) (notes []string) {
 	}
 	slices.Sort(notes)
 	return notes
+}
+
+// noteFields returns the field of a body that has the notes about its rows: the one in which
+// earlier suites have the rows themselves.
+func noteFields(b hotline.Body) (list *[]string, text *string) {
+	switch b := b.(type) {
+	case *hotline.Detection:
+		return nil, &b.Text
+	case *hotline.Progress:
+		return nil, &b.Text
+	case *hotline.Inquiry:
+		return &b.Indicators, nil
+	case *hotline.Information:
+		if b.Facts == nil {
+			return nil, &b.Text
+		}
+		return &b.Facts.Indicators, nil
+	case nil:
+		return nil, nil
+	}
+	if facts := reflect.ValueOf(b).Elem().FieldByName("Facts"); facts.IsValid() && facts.Type() == reflect.TypeFor[hotline.Facts]() {
+		return &facts.Addr().Interface().(*hotline.Facts).Indicators, nil
+	}
+	return nil, nil
+}
+
+// AddRowNote adds a note about its rows to a body, unless that has it already.
+func AddRowNote(b hotline.Body, note string) {
+	if list, text := noteFields(b); list != nil && !slices.Contains(*list, note) {
+		*list = append(slices.Clone(*list), note)
+	} else if text != nil && !HasNote(note, nil, *text) {
+		*text = strings.TrimPrefix(*text+"\n"+note, "\n")
+	}
+}
+
+// SetUndatedNotes replaces the notes of a body that say which of its rows' times were not observed.
+func SetUndatedNotes(b hotline.Body, notes []string) {
+	replace := func(lines []string) []string {
+		return append(slices.DeleteFunc(slices.Clone(lines), IsUndatedNote), notes...)
+	}
+	if list, text := noteFields(b); list != nil {
+		*list = replace(*list)
+	} else if text != nil && *text == "" {
+		*text = strings.Join(replace(nil), "\n")
+	} else if text != nil {
+		*text = strings.Join(replace(strings.Split(*text, "\n")), "\n")
+	}
 }

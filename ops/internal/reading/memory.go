@@ -1,0 +1,74 @@
+package reading
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/crypto/keys"
+)
+
+// Memory is the folder in which a desk keeps the roles that its officer has given to named fields.
+// Its file has a line for each set of names, and no values.
+type Memory string
+
+const (
+	memoryFile    = "fields.txt"
+	maxRemembered = 200
+)
+
+func (m Memory) lines() ([]string, error) {
+	text, err := os.ReadFile(filepath.Join(string(m), memoryFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	return strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' }), err
+}
+
+// Recall returns the correction that has answered a question about the same fields, or "".
+func (m Memory) Recall(q *Question) string {
+	lines, _ := m.lines() // The officer is then asked again.
+	for _, line := range lines {
+		if text, ok := strings.CutPrefix(line, q.names+" "); ok {
+			if known, wrong := parseMapping(text); wrong == nil && known.layout == q.layout {
+				return mapPrefix + text
+			}
+		}
+	}
+	return ""
+}
+
+// Complete returns a text with the remembered answers to its questions.
+func (m Memory) Complete(c Context, text string) string {
+	if lines, _ := m.lines(); len(lines) == 0 {
+		return text
+	}
+	for range maxMappings {
+		read, err := Read(c, text)
+		if err != nil || read.Unassigned == nil || m.Recall(read.Unassigned) == "" {
+			break
+		}
+		text = Correct(text, m.Recall(read.Unassigned))
+	}
+	return text
+}
+
+// Assign returns a text with the answer to its question, and remembers an answer that works. It
+// never remembers positions, which mean other things in the next product's line.
+func (m Memory) Assign(c Context, text string, q *Question, a Assignment) string {
+	text = Correct(text, q.Answer(a))
+	_, unread := Read(c, text)
+	lines, err := m.lines()
+	if m == "" || unread != nil || err != nil || a["source"]+a["target"] == "" ||
+		slices.ContainsFunc(Roles, func(r Role) bool { return a[r] != "" && isPosition(a[r]) }) {
+		return text
+	}
+	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, q.names) })
+	lines = append(lines[max(len(lines)-maxRemembered+1, 0):], q.names+" "+strings.TrimPrefix(q.Answer(a), mapPrefix), "")
+	// A full disk must not hold up a warning. The officer is then asked again next time.
+	_ = keys.Replace(filepath.Join(string(m), memoryFile), []byte(strings.Join(lines, "\n")), 0o600)
+	return text
+}
