@@ -10,14 +10,15 @@ import (
 // refangs undo the usual ways of defanging an address, such as "[.]" for a dot.
 var refangs = []struct {
 	pattern
-	with string
+	with  string
+	signs string // each match has one of these, apart from spaces
 }{
-	{lazy(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?`), "."},
-	{lazy(`(?i) ?[\[({] ?(@|at) ?[\])}] ?`), "@"},
-	{lazy(`[\[({](://|:|/)[\])}]`), "$1"},
-	{lazy(`(?i)\bh(?:xx|xt|tx|\*\*|__|\[(?:tt|xx)\])p(s?)://`), "http$1://"},
-	{lazy(`(?i)\bfxp(s?)://`), "ftp$1://"},
-	{lazy(`(\w)\\\.(\w)`), "$1.$2"},
+	{lazy(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?`), ".", "[. (. {. [dot (dot {dot"},
+	{lazy(`(?i) ?[\[({] ?(@|at) ?[\])}] ?`), "@", "[@ (@ {@ [at (at {at"},
+	{lazy(`[\[({](://|:|/)[\])}]`), "$1", "[: (: {: [/ (/ {/"},
+	{lazy(`(?i)\bh(?:xx|xt|tx|\*\*|__|\[(?:tt|xx)\])p(s?)://`), "http$1://", "hx htx h* h_ h["},
+	{lazy(`(?i)\bfxp(s?)://`), "ftp$1://", "fxp"},
+	{lazy(`(\w)\\\.(\w)`), "$1.$2", "\\."},
 }
 
 // Refang returns text with its defanged addresses, names and URLs in their usual form.
@@ -25,8 +26,11 @@ func Refang(text string) string {
 	if !strings.ContainsAny(text, `[({\`) && !strings.Contains(text, "://") {
 		return text
 	}
+	tight := strings.ToLower(strings.ReplaceAll(text, " ", ""))
 	for _, r := range refangs {
-		text = r.pattern().ReplaceAllString(text, r.with)
+		if containsFold(tight, strings.Fields(r.signs)...) {
+			text = r.pattern().ReplaceAllString(text, r.with)
+		}
 	}
 	return text
 }
@@ -81,7 +85,7 @@ func findAddresses(text string) (list []mention, rest string) {
 			m, ok = parseRun(tail)
 			m.from, m.to, m.glued, word = m.from+len(label)+1, m.to+len(label)+1, true, tail
 		}
-		if hardware().MatchString(strings.TrimRight(word, ".:")) {
+		if strings.Count(word, ":") > 4 && hardware().MatchString(strings.TrimRight(word, ".:")) {
 			blank(left, to-len(word), to)
 			continue
 		} else if !ok {
@@ -125,8 +129,8 @@ func isVersion(text string, m mention) bool {
 
 // readSuffix reads a port that follows an address in other ways than after a colon or a dot.
 func (m *mention) readSuffix(text string) {
-	after := text[m.to:]
-	if m.port != 0 {
+	after := text[m.to:min(m.to+maxQuoted, len(text))]
+	if m.port != 0 || !strings.ContainsAny(after[:min(len(after), 2)], "]#([/-") {
 		return
 	}
 	if p := portAfter().FindStringSubmatch(after); p != nil &&
@@ -158,7 +162,10 @@ func parseRun(word string) (m mention, ok bool) {
 	if m.to = len(word); hasPrefixFold(word, "::ffff:") && strings.Contains(word, ".") {
 		word = word[len("::ffff:"):]
 	}
-	if p := dotted().FindStringSubmatch(word); p != nil {
+	if addr, err := netip.ParseAddr(word); err == nil && addr.Is4() {
+		m.addr = addr
+		return m, true
+	} else if p := dotted().FindStringSubmatch(word); p != nil {
 		if p[2] == "." && strings.HasPrefix(p[4], ".") || p[1] == "*" && p[2] != ":" {
 			return m, false // a host name or an object identifier
 		}

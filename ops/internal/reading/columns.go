@@ -39,8 +39,11 @@ func (d *document) readHeader(line string, next []string) bool {
 		known = d.scoreHeaders(t.Headers)
 	}
 	// Sentences have "from" and "to" too, but hardly two in five words of this kind.
-	words := d.joinHeaderWords(fieldsDirective().ReplaceAllString(line, ""))
-	if n := d.scoreHeaders(words); !strings.ContainsAny(line, ",;|\t") && n > max(known, 1) &&
+	var words []string
+	if !strings.ContainsAny(line, ",;|\t") && (line[0] == '#' || slices.ContainsFunc(next[:min(len(next), 4)], mayBeAddress)) {
+		words = d.joinHeaderWords(fieldsDirective().ReplaceAllString(line, ""))
+	}
+	if n := d.scoreHeaders(words); n > max(known, 1) &&
 		!strings.HasSuffix(strings.TrimSpace(line), ":") &&
 		(5*n >= 2*len(words) || n > 4 || fieldsDirective().MatchString(line)) {
 		t, known = &pastedTable{Table: &Table{Headers: words}, aligned: true}, n
@@ -187,7 +190,7 @@ func (d *document) readRow(lines []string, hasAddress bool) (n int, wrong *Probl
 
 func (t *pastedTable) hasAddressCell(cells []string) bool {
 	for i, cell := range cells {
-		if cell = Cell(cell); t.fields[i].isAddress() && cell != "" && isOnlyAddresses(cell) {
+		if cell = Cell(cell); t.fields[i].isAddress() && cell != "" && isWholeAddress(cell) {
 			return true
 		}
 	}
@@ -249,7 +252,7 @@ func (t *pastedTable) fits(cells []string) bool {
 		if value == "" || f == otherField || f >= statusField {
 			continue
 		}
-		if used, _ := new(record).set(f, value, new(Marks)); !used || f.isAddress() && !isOnlyAddresses(value) {
+		if used, _ := new(record).set(f, value, new(Marks)); !used || f.isAddress() && !isWholeAddress(value) {
 			return false
 		}
 	}

@@ -1,6 +1,7 @@
 package reading
 
 import (
+	"bytes"
 	"cmp"
 	"net/netip"
 	"slices"
@@ -29,15 +30,16 @@ type document struct {
 	mappings    []*mapping       // of a person
 	file        ShadowserverFile // what the name of the text's file says
 
-	line      int
-	table     *pastedTable
-	heading   field           // the role that a line such as "Targets:" gives to the addresses below it
-	block     *record         // the record that lines such as "Source: 198.51.100.77" are filling
-	blockText strings.Builder // the lines of block, which may be thousands
-	fields    map[string]field
-	notJSON   int  // how often a text began like JSON and was none
-	copied    int  // see maxCopied
-	wrapped   bool // the line is the value of a field
+	line        int
+	table       *pastedTable
+	heading     field   // the role that a line such as "Targets:" gives to the addresses below it
+	block       *record // the record that lines such as "Source: 198.51.100.77" are filling
+	blockFields *fields
+	wrongBlock  *Problem // why a mapping could not read a block
+	fields      map[string]field
+	notJSON     int  // how often a text began like JSON and was none
+	copied      int  // see maxCopied
+	wrapped     bool // the line is the value of a field
 
 	assigned     *fields // the newest record that a person's mapping has read
 	assignedLine int
@@ -73,14 +75,21 @@ var colourCode = lazy(`\x1b\[[\d;]*[mK]`)
 // WithoutColours removes the codes with which programs colour their output for a terminal.
 func WithoutColours(text string) string { return colourCode().ReplaceAllString(text, "") }
 
+// maxLines limits the lines of a text, since even the shortest costs time.
+const maxLines = 2 * maxRows
+
 // maxLine limits a pasted line in bytes.
 const maxLine = 64 << 10
+
+// maxHeader limits the header of a table in bytes.
+const maxHeader = 16 << 10
 
 var (
 	mailQuote  = lazy(`^(?: {0,3}>)+ ?`)
 	listNumber = lazy(`^\s*(?:#\d+[.:)]?|\d{1,3}[.)]|\[\d{1,3}\]|[-*•])\s+`)
 	mailHeader = lazy(`(?i)^(?:(?:from|to|cc|reply-to|return-path|de|von): .*@|` +
-		`(?:subject|objet|asunto|betreff|тема|received|message-id|x-[\w-]+|sent): )|\b(?:wrote|a écrit|escribió) ?:$`)
+		`(?:subject|objet|asunto|betreff|тема|received|message-id|x-[\w-]+|sent): )`)
+	quoteOpener = lazy(`(?i)\b(?:wrote|a écrit|escribió) ?:$`)
 )
 
 // emphasised matches an address between stars, which would otherwise stand for withheld digits.
@@ -98,6 +107,9 @@ func readDocument(text string, into *Result) (*document, error) {
 	if err != nil {
 		return nil, err
 	}
+	if bytes.Count(plain, []byte("\n")) > maxLines {
+		return nil, &Problem{Line: maxLines, Cause: TooManyRows}
+	}
 	text, wrong := decodeMail(string(plain), into)
 	if wrong != nil {
 		return nil, wrong
@@ -111,7 +123,9 @@ func readDocument(text string, into *Result) (*document, error) {
 		}
 	}
 	for i := range lines {
-		lines[i] = mailQuote().ReplaceAllString(lines[i], "")
+		if strings.HasPrefix(strings.TrimLeft(lines[i], " "), ">") {
+			lines[i] = mailQuote().ReplaceAllString(lines[i], "")
+		}
 		// A correction that only decoding shows is the sender's, and nobody here has seen it.
 		if line := strings.TrimSpace(lines[i]); written != nil && !written[line] && strings.HasPrefix(line, correctionPrefix) {
 			lines[i] = "# " + line
@@ -134,7 +148,7 @@ func readDocument(text string, into *Result) (*document, error) {
 		if i+n >= len(lines) {
 			d.endBlock()
 		}
-		if wrong == nil && len(d.Rows)+d.rows > maxRows {
+		if wrong = cmp.Or(d.wrongBlock, wrong); wrong == nil && len(d.Rows)+d.rows > maxRows {
 			wrong = problem(TooManyRows, lines[i])
 		}
 		if wrong != nil {
@@ -185,7 +199,7 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 	case IsUndatedNote(line):
 		d.corrections.undated = append(d.corrections.undated, line)
 		return 1, nil
-	case zeekDirective().MatchString(line):
+	case line[0] == '#' && zeekDirective().MatchString(line):
 		return 1, nil
 	case isMailHeader(lines, i):
 		d.readMailHeader(line)
@@ -194,11 +208,11 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 	if n, wrong := d.readJSON(lines[i:]); n > 0 {
 		return n, wrong
 	}
-	if strings.Contains(line, `":`) && memberOfFormat().MatchString(line) || d.opensObjectOfEnd(line) {
+	if containsFold(line, `"xarf_`, `"classification`, `"note"`) && memberOfFormat().MatchString(line) || d.opensObjectOfEnd(line) {
 		return 1, problem(Unreadable, line)
 	}
 	found, _ := findAddresses(line)
-	if len(found) == 0 && d.readHeader(lines[i], lines[i+1:]) {
+	if len(found) == 0 && len(line) <= maxHeader && d.readHeader(lines[i], lines[i+1:]) {
 		return 1, nil
 	}
 	if strings.HasPrefix(line, "#") && !listNumber().MatchString(line) && !strings.HasPrefix(line, "##") {
@@ -276,8 +290,12 @@ var mistyped = lazy(`^\d+(?:[.,]+\d+){2,}(?::\d+)?$`)
 // such a line, since reports use that word too.
 func isMailHeader(lines []string, i int) bool {
 	is := func(i int) bool {
-		return 0 <= i && i < len(lines) && strings.Contains(lines[i], ":") &&
-			mailHeader().MatchString(strings.TrimSpace(lines[i]))
+		if i < 0 || i >= len(lines) {
+			return false
+		}
+		line := strings.TrimSpace(lines[i])
+		return strings.Contains(line, ": ") && mailHeader().MatchString(line) ||
+			strings.HasSuffix(line, ":") && quoteOpener().MatchString(line[max(len(line)-16, 0):])
 	}
 	return is(i) || hasPrefixFold(strings.TrimSpace(lines[i]), "date:") && (is(i-1) || is(i+1))
 }
@@ -320,7 +338,7 @@ func (d *document) readText(line string) {
 	d.heading = otherField
 	d.Skipped, d.way = append(d.Skipped, d.line), d.way|waysInText(line)
 	text := d.noteUnusedAddresses(line)
-	if strings.Contains(text, "/") {
+	if strings.Contains(text, "/") && strings.Contains(text, ".") {
 		text = link().ReplaceAllString(text, " ")
 	}
 	stamps, rest, wrong := findStamps(text)
@@ -367,23 +385,30 @@ var kibanaLine = lazy(`^(?:@timestamp|[a-z]+(?:\.[a-z_]+)+) [^\s:=]`)
 
 // readBlockLine reads a line of a form that has one value on each line.
 func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
-	if kibanaLine().MatchString(line) {
+	const longest = 4 << 10
+	if len(line) > longest || line == "" || isDigit(line[0]) {
+		return false, nil
+	} else if kibanaLine().MatchString(line) {
 		line = strings.Replace(line, " ", ": ", 1)
 	}
 	m := blockLine().FindStringSubmatch(line)
-	if m == nil {
+	if m == nil || isDigit(m[1][len(m[1])-1]) && isDigit(m[2][0]) && line == m[1]+":"+m[2] { // the colon of a time
 		return false, nil
 	}
-	f, value := d.fieldNamed(m[1]), Cell(strings.TrimRight(m[2], ",;"))
-	if f == otherField || value == "" || f.isAddress() && !isOnlyAddresses(value) {
+	x := newMember(m[1], strings.TrimRight(m[2], ",;"), d.fieldNamed(m[1]))
+	f, value := x.field, x.value
+	if f == otherField && x.whole && strings.HasPrefix(line[len(m[1]):], ": ") {
+		d.addToBlock(x) // as in "Gateway: 198.51.100.1"
+		return true, nil
+	} else if f == otherField || value == "" || f.isAddress() && !x.whole {
 		return false, nil
 	}
-	if found, _ := findAddresses(value); len(found) > 0 && (f == labelField || f == flagsField || f == tcpFlagsField) {
+	if x.hasAddress() && (f == labelField || f == flagsField || f == tcpFlagsField) {
 		return false, nil // A row follows, as in "TLP:RED 198.51.100.77 -> 203.0.113.60".
 	}
 	var probe record
 	if used, wrong = probe.set(f, value, &d.Marks); !used {
-		if found, _ := findAddresses(value); wrong != nil && wrong.Cause == Unreadable && (len(found) > 0) != f.isAddress() {
+		if wrong != nil && wrong.Cause == Unreadable && x.hasAddress() != f.isAddress() {
 			wrong = nil // The line goes on, or is a sentence.
 		}
 		return false, wrong
@@ -391,63 +416,67 @@ func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
 	if f == zoneField {
 		d.zones = append(d.zones, lineZone{d.line, probe.zone})
 	}
-	if d.block != nil && (d.block.has(f) && !(f.isAddress() && d.blockEndsWith(f)) || d.block.way != 0 && f == directionField) {
-		d.endBlock()
+	above := d.addToBlock(x)
+	switch r := d.block; {
+	case f == portField && above == targetField: // "Port" belongs to the address above it.
+		f = targetPortField
+	case f == portField && above == sourceField && probe.port >= firstClientPort:
+		f, r.guessed = sourcePortField, r.guessed|GuessedPort
+	case f == firstField, f == lastField:
+		r.zone = cmp.Or(r.zone, zoneOfTitle(m[1]))
+	case f.isAddress() && r.has(f) && d.blockFields.seen[x.key] == 1: // two names for one role
+		r.unassigned = d.blockFields
 	}
-	if d.block == nil {
-		d.block = &record{line: d.line, named: true}
-		d.blockText.Reset()
-	}
-	if f == portField && d.block.hasAddress() { // "Port" belongs to the address above it.
-		f = d.block.portFieldOfLastLine(d, probe.port)
-	}
-	if f == firstField || f == lastField {
-		d.block.zone = cmp.Or(d.block.zone, zoneOfTitle(m[1]))
-	}
-	d.blockText.WriteString(line + "\n")
-	d.block.text = d.blockText.String()
 	return d.block.set(f, value, &d.Marks)
 }
 
-// lastField returns the field of the newest line of a block.
-func (r *record) lastField(d *document) field {
-	text := strings.TrimSuffix(r.text, "\n")
-	return d.fieldNamed(blockLine().FindStringSubmatch(text[strings.LastIndexByte(text, '\n')+1:])[1])
-}
-
-// blockEndsWith reports whether the block's newest line has this field, as in a list of targets.
-func (d *document) blockEndsWith(f field) bool { return d.block.lastField(d) == f }
-
-func (r *record) portFieldOfLastLine(d *document, port uint16) field {
-	if last := r.lastField(d); last == targetField {
-		return targetPortField
-	} else if last == sourceField && port >= firstClientPort {
-		r.guessed |= GuessedPort
-		return sourcePortField
+// addToBlock adds a line to the form, and returns the role of the line above it. A field that comes
+// again begins the next form, except in a list of addresses.
+func (d *document) addToBlock(x member) (above field) {
+	if r, v := d.block, d.blockFields; r != nil {
+		above = v.list[len(v.list)-1].field
+		if x.whole && v.seen[x.key] > 0 && (above != x.field || above == otherField) || !x.whole && r.has(x.field) ||
+			r.way != 0 && x.field == directionField {
+			d.endBlock()
+		}
 	}
-	return portField
+	if d.block == nil {
+		d.block, d.blockFields, above = &record{line: d.line, named: true}, &fields{table: true}, otherField
+	}
+	d.blockFields.add(x)
+	return above
 }
 
 var besideAddress = lazy(`(?i)^(?:[\x00\s,;\[\]]|and|\([^()\x00]*\)|(?:port:? ?)?\d{1,5}(?:/(?:tcp|udp))?$)*$`)
-
-func isOnlyAddresses(value string) bool {
-	_, rest := findAddresses(value)
-	return isBesideAddresses(rest)
-}
 
 func isBesideAddresses(rest string) bool {
 	return strings.Trim(rest, "\x00") == "" || besideAddress().MatchString(rest)
 }
 
 func (d *document) endBlock() {
-	r := d.block
-	if d.block = nil; r != nil && r.hasAddress() {
+	r, v := d.block, d.blockFields
+	if d.block = nil; r == nil {
+		return
+	}
+	var lines []string
+	var found []mention
+	for _, m := range v.list {
+		lines, found = append(lines, m.name+": "+m.value), append(found, m.found...)
+	}
+	v.text = strings.Join(lines, ", ")
+	switch mapped, wrong := d.readMapped(v); {
+	case mapped:
+		d.wrongBlock = cmp.Or(d.wrongBlock, wrong)
+	case len(found) > 0:
+		if r.text = v.text; r.lacksAny(found) || len(r.plain) > 0 && len(r.sources)+len(r.targets) > 0 {
+			r.unassigned = v
+		}
 		d.keep(r)
-	} else if r != nil {
+	default:
 		d.keepStamps(r, r.line)
 		d.way |= r.way
 		if r.protocol != "" || r.sourcePort|r.targetPort|r.port != 0 || r.count != 0 {
-			addName(&d.Unused, strings.ReplaceAll(strings.TrimSpace(r.text), "\n", ", "))
+			addName(&d.Unused, v.text)
 		}
 	}
 }

@@ -92,7 +92,7 @@ var fieldNames = []struct {
 	{natTargetPortField, anchored(translatedName(`d|dst|dest|destination|server`, `(?:transport)?port`))},
 	{labelField, anchored(`(?:tlp|trafficlightprotocol)(?:level|label|marking|classification|colou?r)?`)},
 	{statusField, anchored(`status`)},
-	{directionField, anchored(`.*direction(?:ality|of(?:the)?(?:attack|traffic|flow))?|(?:if|flow|attack)?dir|` +
+	{directionField, anchored(`direction(?:ality|of(?:the)?(?:attack|traffic|flow))?|(?:if|flow|attack)?dir|` +
 		`sens|sentido|richtung|направление|方向|الاتجاه`)},
 	{flagsField, anchored(`flags?|flg`)},
 	{tcpFlagsField, anchored(`(?:tcp)+(?:flags?|controlbits)`)},
@@ -106,7 +106,10 @@ var bracketed = lazy(`[(\[].*[)\]]`)
 // Header returns the name of a column without what follows in brackets, in lower case and with
 // underscores between its words.
 func Header(text string) string {
-	return strings.ToLower(strings.Join(strings.Fields(bracketed().ReplaceAllString(text, " ")), "_"))
+	if strings.ContainsAny(text, "([") {
+		text = bracketed().ReplaceAllString(text, " ")
+	}
+	return strings.ToLower(strings.Join(strings.Fields(text), "_"))
 }
 
 func lettersOf(text string) string {
@@ -142,6 +145,9 @@ func fieldNamed(name string) field {
 	name = lettersOf(strings.TrimSuffix(Header(name), ".keyword"))
 	if strings.HasSuffix(name, "redirection") || name == "tos" { // IP's type of service is no plural of "to"
 		return otherField
+	}
+	if strings.Contains(name, "direction") { // Any word may come before this one.
+		name = name[strings.LastIndex(name, "direction"):]
 	}
 	for _, f := range fieldNames {
 		if f.pattern().MatchString(name) {

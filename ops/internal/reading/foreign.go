@@ -16,7 +16,6 @@ var (
 	// path matches the target of a request, the path of a URL, and a path that stands alone.
 	path = lazy(`\b(?:GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH) (/\S*)|://[^\s/"]+(/[^\s,;|"\x00]+)|` +
 		`[^\d\s\x00] +(/\pL[^\s,;|"\x00]*)(?:\s|$)`)
-	nameOfQuotation = lazy(`([\pL_@][\pL\d_.-]*)"?[\s:=]+$`)
 )
 
 // setAside keeps a part of the line that is not about the row, so that its addresses are named.
@@ -46,14 +45,15 @@ func (r *lineRecord) withoutQuotations(d *document, line string) string {
 	done := 0
 	for _, m := range quotation().FindAllStringIndex(line, -1) {
 		before, text := line[max(done, m[0]-longestName):m[0]], strings.Trim(line[m[0]:m[1]], `"`)
-		name := nameOfQuotation().FindStringSubmatch(line[max(0, m[0]-longestName):m[0]])
+		name := strings.TrimRight(line[max(0, m[0]-longestName):m[0]], " \t:=\"")
+		name = name[strings.LastIndexAny(name, " \t,;|([{\"")+1:]
 		isCell := !strings.Contains(text, " ") && (m[0] == 0 || strings.TrimRight(before, ",;|\t") != before)
-		if text == "" || isCell || name != nil && d.fieldNamed(name[1]) != otherField ||
+		if text == "" || isCell || d.fieldNamed(name) != otherField ||
 			strings.HasPrefix(strings.TrimLeft(line[m[1]:], " "), ":") {
 			continue
 		}
 		found, _ := findAddresses(text)
-		if stamps, _ := stampsOfCell(text); len(found)+len(stamps) == 0 {
+		if len(found) == 0 && !isTime(text) {
 			r.setAside(text)
 			left.WriteString(line[done:m[0]] + `""`)
 			done = m[1]

@@ -99,12 +99,6 @@ func (r *record) isSentence() bool {
 		!slices.ContainsFunc(r.plain, hasPort) && len(strings.Fields(r.text)) > len(r.plain)+2
 }
 
-// isUnknownField reports whether a record is a line such as "Gateway: 198.51.100.1".
-func (r *record) isUnknownField() bool {
-	return r.wordy && !r.first.hasClock && (strings.Contains(r.text, "</") || strings.Contains(r.text, `":`) ||
-		len(r.plain) == 1 && strings.HasSuffix(strings.TrimRight(r.text, "0123456789. \t"), ":") && r.plain[0].port == 0)
-}
-
 func (j *judge) skip(line int, ends ...end) {
 	j.Skipped = append(j.Skipped, line)
 	for _, e := range ends {
@@ -285,7 +279,8 @@ func (j *judge) withEnds(row Row, r *record) (rows []Row, wrong *Problem) {
 		for _, e := range plain {
 			one, source := row, j.side(e.addr) > 0 || j.IsSource == nil && j.Inbound
 			// A log names its client more often than itself, so its one address may be the source.
-			if one.Guessed |= GuessedRoles; !source && r.logged || r.twoWay || r.isUnknownField() {
+			// A piece of XML or JSON may have any address.
+			if one.Guessed |= GuessedRoles; !source && r.logged || r.twoWay || r.wordy && containsFold(r.text, "</", `":`) {
 				one.Open = problem(Direction, r.text)
 			}
 			if source {

@@ -76,6 +76,7 @@ func (d *document) readLine(line string) *Problem {
 type lineRecord struct {
 	*record
 	tokens []token
+	beyond token    // see at
 	words  string   // the line without its addresses and times
 	aside  []string // the parts that are not about the row itself
 	spare  []end    // addresses that are in no row
@@ -208,6 +209,7 @@ func tokensOf(text string) iter.Seq2[int, int] {
 }
 
 func (r *lineRecord) tokenize(found []mention, stamps []stamp) {
+	r.tokens = make([]token, 0, len(r.words)/3)
 	depth, quoted := 0, false
 	angles, counted := 0, 0 // how many more "<" than ">" come before the byte at counted
 	for from, to := range tokensOf(r.words) {
@@ -249,7 +251,8 @@ func (r *lineRecord) tokenize(found []mention, stamps []stamp) {
 // at returns the token at index i, or a used one beyond the ends of the line.
 func (r *lineRecord) at(i int) *token {
 	if i < 0 || i >= len(r.tokens) {
-		return &token{kind: usedToken}
+		r.beyond = token{kind: usedToken}
+		return &r.beyond
 	}
 	return &r.tokens[i]
 }
@@ -314,7 +317,7 @@ func (r *lineRecord) collect(line string) *Problem {
 			}
 			r.wordy = r.wordy || !hasWord(harmless, t.text)
 		case numberToken:
-			if mistyped().MatchString(t.text) && (r.at(i-1).kind == arrowToken || r.at(i+1).kind == arrowToken ||
+			if strings.Contains(t.text, ".") && mistyped().MatchString(t.text) && (r.at(i-1).kind == arrowToken || r.at(i+1).kind == arrowToken ||
 				hasWord("from to", r.at(i-1).text)) {
 				return problem(Unreadable, t.text)
 			}

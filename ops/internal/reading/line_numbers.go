@@ -21,6 +21,9 @@ func (r *lineRecord) readNumbers() {
 	hasArrow := r.hasArrow()
 	for i := range r.tokens {
 		t, before, after := &r.tokens[i], r.at(i-1), r.at(i+1)
+		if t.kind != numberToken && !strings.ContainsAny(t.text, "x×") {
+			continue
+		}
 		port, isPort := Port(t.text)
 		isPort = isPort && t.kind == numberToken && !strings.Contains(t.text, ".")
 		switch m := countWord().FindStringSubmatch(t.text); {

@@ -60,7 +60,12 @@ func decodeMail(text string, into *Result) (string, *Problem) {
 	decoded, wrong := (&mailDecoder{Result: into}).text(text[:end], 0)
 	if wrong != nil {
 		return "", wrong
-	} else if at := softBreak().FindStringIndex(decoded); at != nil {
+	}
+	var at []int
+	if strings.Contains(decoded, "=\n") {
+		at = softBreak().FindStringIndex(decoded)
+	}
+	if at != nil {
 		return "", &Problem{strings.Count(decoded[:at[0]], "\n") + 1, shorten(decoded[at[0] : at[1]-2]), MailEncoding}
 	} else if end < len(text) {
 		decoded = strings.TrimSuffix(decoded, "\n") + "\n" + text[end:]
@@ -78,7 +83,7 @@ func (m *mailDecoder) text(text string, depth int) (string, *Problem) {
 		header, shown, after := readHead(rest)
 		if !isMIME(header, len(rest) == len(text)) {
 			if len(header) == 0 {
-				if line, _, _ := strings.Cut(rest, "\n"); quotedHead().MatchString(line) {
+				if line, _, _ := strings.Cut(rest, "\n"); strings.HasPrefix(line, ">") && quotedHead().MatchString(line) {
 					before := text[:len(text)-len(rest)]
 					return m.unquoted(before, rest, depth)
 				}

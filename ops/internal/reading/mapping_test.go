@@ -51,7 +51,8 @@ func TestKnownFormats(t *testing.T) {
 // have one, is asked about.
 func TestOnlyOneReadingIsTaken(t *testing.T) {
 	for _, text := range []string{
-		"source=$C src_ip=$A dst_ip=$B", "src=$A dst=$B peer=$C", "origin=$A dst=$B", "source=$A", "host=$A", "src=$A port=22",
+		"source=$C src_ip=$A dst_ip=$B", "src=$A dst=$B peer=$C", "origin=$A dst=$B", "source=$A n=1", "host=$A n=1", "source: $C\nsrc_ip: $A", "Source: $A\nGateway: $C",
+		"Gateway: $C", "src=$A port=22",
 		"src=$A dst=$B s_port=443", "src=$A dst=$B via $C", `{"client_ip":"$A, $C"}`, `{"a":{"ip":"$A"},"b":{"ip":"$B"}}`,
 		`{"src":"$A","time":1773480413,"timestamp":1773484013}`, `{"src":"$A","expires":"2026-03-01T00:00:00Z"}`,
 		at + "mail: greeting from $A: HELO $B", at + "relay $B:25 $A:40112", at + "ban $A 600", "7,1000000103,drop,in,$A,x",
@@ -84,6 +85,7 @@ func TestMappings(t *testing.T) {
 		{table + "sauce=b", "line 4 refused: mapping"},
 		{table + "source=b,target=p", "line 2 refused: unreadable"},
 		{at + "source=$C src_ip=$A src_port=40112 dst=$B dpt=22 proto=6\n#! map source=src_ip,target=dst", ssh},
+		{"Far: $A\nNear: $B\nFar: $C\nNear: $B\n#! map source=Far,target=Near", undated + "A>B ?t | " + undated + "C>B ?t"},
 		{at + "src=$B spt=22 dst=$A\n#! map source=dst,target=src", "03-14T09:26:53 A>B"},
 		{at + "accept $B $A\n" + at + "dial $A $B\n#! map source=4,target=3,time=1", "line 2 asked: fields"},
 		{`{"note":"relay $B $A"}` + "\n#! map source=note.3,target=note.2", undated + "A>B ?t"},

@@ -46,10 +46,8 @@ const zeekStates = `S[0-3FH]|REJ|RST[OR]|RSTOS0|RSTRH|SHR|OTH`
 var (
 	// tcpdumpFlags also matches "Flags [.]" after Refang has taken its brackets.
 	tcpdumpFlags = lazy(`Flags(?: \[([FSRPUEW.]+)\]|(\.)(?:,|$))`)
-	flowFlags    = lazy(`(?:^|[\s,;|"])((?:[C.][E.])?[U.][A.][P.][R.][S.][F.])(?:$|[\s,;|"])`)
-	// flagWord leaves out netfilter's ACK=7, which is a sequence number.
-	flagWord    = lazy(`\b(?:(?i:(syn|rst)[ ,/_+-]{0,2}ack)|(FIN|SYN|RST|PSH|ACK))\b=?`)
-	flagLetters = lazy(`^[FSRPAUEWC*-]{1,9}$`)
+	flowFlags    = anchored(`(?:[C.][E.])?[U.][A.][P.][R.][S.][F.]`)
+	flagLetters  = lazy(`^[FSRPAUEWC*-]{1,9}$`)
 
 	zeekHistory = anchored(`[ShHaAdDfFrRcCgGtTwWiIqQxXs^]+`)
 	zeekState   = anchored(zeekStates)
@@ -64,19 +62,24 @@ func flagsInText(text string) (f tcpFlags) {
 	if m := tcpdumpFlags().FindStringSubmatch(text); m != nil {
 		return flagsOfLetters(strings.ReplaceAll(m[1]+m[2], ".", "A"))
 	}
-	if m := flowFlags().FindStringSubmatch(text); m != nil && strings.Trim(m[1], ".") != "" {
-		// A flow has the flags of all its packets, so the client's has SYN and ACK too.
-		if f = flagsOfLetters(m[1]); f&ack != 0 {
-			f &^= syn
+	previous := ""
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return r > 'z' || !isAlphanumeric(byte(r)) && r != '.' && r != '=' }) {
+		switch bare := strings.Trim(word[strings.IndexByte(word, '=')+1:], "."); {
+		case bare == "" || isDigit(bare[0]):
+		case (len(word) == 6 || len(word) == 8) && flowFlags().MatchString(word):
+			// A flow has the flags of all its packets, so the client's has SYN and ACK too.
+			if f = flagsOfLetters(word); f&ack != 0 {
+				f &^= syn
+			}
+			return f
+		case len(bare) == 6 && hasPrefixFold(bare, "synack", "rstack"):
+			f |= flagsOfLetters(strings.ToUpper(bare[:1])) | ack
+		case len(previous) == 3 && strings.EqualFold(bare, "ack") && hasPrefixFold(previous, "syn", "rst"):
+			f |= flagsOfLetters(strings.ToUpper(previous[:1])) | ack
+		case len(bare) == 3 && hasWord("FIN SYN RST PSH ACK", bare): // Netfilter's ACK=7 is a number.
+			f |= flagsOfLetters(bare[:1])
 		}
-		return f
-	}
-	for _, m := range flagWord().FindAllStringSubmatch(text, -1) {
-		if m[1] != "" {
-			f |= flagsOfLetters(strings.ToUpper(m[1][:1])) | ack
-		} else if !strings.HasSuffix(m[0], "=") {
-			f |= flagsOfLetters(m[2][:1])
-		}
+		previous = word[strings.IndexByte(word, '=')+1:]
 	}
 	return f
 }
@@ -116,7 +119,7 @@ func (p *packet) readText(text string) {
 	if !strings.Contains(strings.ToLower(text), "icmp") {
 		return
 	}
-	p.answer = p.answer || icmpAnswer().MatchString(text)
+	p.answer = p.answer || containsFold(text, "reply", "unreach", "exceeded", "big") && icmpAnswer().MatchString(text)
 	if m := icmpTypeInText().FindStringSubmatch(text); m != nil && p.icmpType == "" {
 		p.icmpType = m[1] + m[2] + m[3]
 	}

@@ -41,7 +41,7 @@ func withPlainTimes(text string) string {
 			return fmt.Sprintf(" %d%s PM", hour, m[3])
 		}
 	})
-	replace(halfAfter, ":", func(m []string) string {
+	replace(halfAfter, "m. ص م", func(m []string) string {
 		if strings.EqualFold(m[2], "a") || m[3] == "ص" {
 			return m[1] + " AM" + m[4]
 		}
@@ -87,13 +87,14 @@ var (
 	// groupedPort has these groups: what announces a port, its digits around the comma, and the
 	// next word.
 	groupedPort = lazy(`(?i)(port:? +|port:|\.\d+\.\d+(?:[:/]| +)|\]:|\t)([1-9]\d?),(\d{3})\b(,\S|\.\d| \pL+\b|)`)
+	thousands   = lazy(`,\d{3}\b`)
 	kibanaText  = lazy(`\d @ \d|\b(?:source|destination|client|server)\.port\b`)
 )
 
 // withWholePorts removes the thousands comma from ports. "22,443" may also be a list of two, so it
 // is refused unless it is Kibana's, a cell of its own, or has a zero after the comma.
 func withWholePorts(line string) (_ string, wrong *Problem) {
-	if !strings.Contains(line, ",") {
+	if !strings.Contains(line, ",") || !thousands().MatchString(line) {
 		return line, nil
 	}
 	kibana := kibanaText().MatchString(line)

@@ -112,9 +112,14 @@ func markMonths(text string) string {
 
 // hasWord reports whether a list of words with single spaces between them holds a word.
 func hasWord(list, word string) bool {
-	for candidate := range strings.SplitSeq(list, " ") {
-		if candidate == word {
-			return true
+	for from := 0; word != ""; from++ {
+		i := strings.Index(list[from:], word)
+		if i < 0 {
+			break
+		}
+		from += i
+		if to := from + len(word); (from == 0 || list[from-1] == ' ') && (to == len(list) || list[to] == ' ') {
+			return !strings.Contains(word, " ")
 		}
 	}
 	return false
@@ -137,7 +142,7 @@ var (
 	dateParts   = lazy(`\d+|\pL{3,}`)
 	// A comma starts a fraction of a second only before exactly three digits. Otherwise it
 	// separates the fields of a list.
-	clockPattern = lazy(`(\d\d?):(\d\d)(?::(\d\d)(\.\d{1,9}|,\d{3}\b)?)?(?: ?([AaPp])\.?[Mm]\b\.?)?`)
+	clockPattern = lazy(`^(\d\d?):(\d\d)(?::(\d\d)(\.\d{1,9}|,\d{3}\b)?)?(?: ?([AaPp])\.?[Mm]\b\.?)?`)
 	yearAfter    = lazy(`^ +((?:19|20)\d\d)(?:$|[^\w.:]|[.:](?:$|\s))`)
 	notATime     = lazy(`(?i)\b(?:duration|elapsed|uptime|seq|sack|lasted)\W{1,3}$`)
 	unixPattern  = lazy(`^(1\d{9}|2[01]\d{8})(?:[.,](\d{1,9})\d*|(\d{3}|\d{6}|\d{9}))?$`)
@@ -152,16 +157,39 @@ func blank(text []byte, from, to int) {
 	}
 }
 
+// maxStamps limits the times that are read in one line.
+const maxStamps = 32
+
+// withDates returns markMonths(text), or "" if the text has neither a month's name nor a year.
+func withDates(text string) string {
+	if marked := markMonths(text); marked != text || strings.Contains(text, "20") || strings.Contains(text, "19") {
+		return marked
+	}
+	return ""
+}
+
 // findStamps returns the dates and times in a text in their order, and the text without them.
 func findStamps(text string) (list []stamp, rest string, wrong *Problem) {
 	if !strings.ContainsAny(text, "0123456789") {
 		return nil, text, nil
 	}
 	left, done := []byte(text), 0
-	for next := 0; ; {
-		m := clockPattern().FindStringSubmatchIndex(text[next:])
-		if m == nil {
+	for next := 0; len(list) < maxStamps; {
+		colon := strings.IndexByte(text[next:], ':')
+		if colon < 0 {
 			break
+		} else if colon += next; colon == next || !isDigit(text[colon-1]) {
+			next = colon + 1
+			continue
+		}
+		const longestClock = 32
+		if next = max(next, colon-2); !isDigit(text[next]) {
+			next++
+		}
+		m := clockPattern().FindStringSubmatchIndex(text[next:min(next+longestClock, len(text))])
+		if m == nil {
+			next = colon + 1
+			continue
 		}
 		for i := range m {
 			if m[i] >= 0 {
@@ -179,7 +207,7 @@ func findStamps(text string) (list []stamp, rest string, wrong *Problem) {
 		}
 	}
 	if !slices.ContainsFunc(list, func(s stamp) bool { return s.month != 0 }) {
-		for _, m := range dateAnywhere().FindAllStringIndex(markMonths(string(left)), -1) {
+		for _, m := range dateAnywhere().FindAllStringIndex(withDates(string(left)), maxStamps) {
 			d, ok := parseDate(text[m[0]:m[1]])
 			// Without a year, "may 5" is more often a verb.
 			if isPartOfName(text, m[0], m[1]) || d.year > 2099 || d.year == 0 && d.text == strings.ToLower(d.text) {

@@ -1,7 +1,6 @@
 package reading
 
 import (
-	"bufio"
 	"encoding/csv"
 	"fmt"
 	"slices"
@@ -30,6 +29,9 @@ var fieldsDirective = lazy(`^"?#[Ff]ields"?:?[\t,;| ]`)
 func FindHeader(line string, score func(headers []string) int) (best *Table) {
 	names, most := fieldsDirective().ReplaceAllString(line, ""), 0
 	for _, separator := range []byte("\t,;|") {
+		if separator != '\t' && strings.IndexByte(names, separator) < 0 {
+			continue
+		}
 		t := &Table{separator: separator, quoted: true}
 		for _, header := range t.split(names) {
 			t.Headers = append(t.Headers, Cell(strings.Trim(header, "\ufeff")))
@@ -46,7 +48,7 @@ func FindHeader(line string, score func(headers []string) int) (best *Table) {
 func (t *Table) split(row string) []string {
 	if t.quoted && strings.Contains(row, `"`) {
 		if t.csv == nil {
-			t.csv = csv.NewReader(bufio.NewReader(&t.line))
+			t.csv = csv.NewReader(&t.line)
 			t.csv.Comma, t.csv.TrimLeadingSpace = rune(t.separator), t.separator != '\t'
 			t.csv.FieldsPerRecord, t.csv.LazyQuotes, t.csv.ReuseRecord = -1, true, true
 		}
@@ -93,7 +95,8 @@ func IsRule(line string) bool {
 func Cell(text string) string {
 	// Spreadsheets mark a cell as text with ' or ="".
 	text = strings.TrimSpace(strings.Trim(strings.TrimSpace(norm.NFKC.String(text)), "'=\"`"))
-	if len(text) <= len("(empty)") && hasWord("- -- * — n/a na null none (empty) unknown", strings.ToLower(text)) {
+	switch strings.ToLower(text[:min(len(text), len("(empty)")+1)]) {
+	case "-", "--", "*", "—", "n/a", "na", "null", "none", "(empty)", "unknown":
 		return ""
 	}
 	return text

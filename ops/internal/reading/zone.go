@@ -44,19 +44,15 @@ var (
 	zoneInWords = lazy(`\b(?:in|are|is):? ((?:[A-Z][a-z]+ )+[Tt]ime)\b|(\w+ (?:Standard|Daylight|Summer) Time|北京时间)`)
 )
 
-func isAboutTime(text string) bool {
-	text = strings.ToLower(text)
-	for word := range strings.FieldsSeq("time zone tz offset date heure horaire hora zeit uhr hrs врем пояс 时间 时区 توقيت") {
-		if strings.Contains(text, word) {
-			return true
-		}
-	}
-	return false
-}
+var wordsAboutTime = strings.Fields("time zone tz offset date heure horaire hora zeit uhr hrs врем пояс 时间 时区 توقيت")
+
+func isAboutTime(text string) bool { return containsFold(text, wordsAboutTime...) }
 
 // zoneAtStart returns the zone with which text begins, if any.
 func zoneAtStart(text string) zone {
-	if m := dashAndHours().FindStringSubmatch(text); m != nil && !hasWord(countUnits, strings.ToLower(m[2])) {
+	if text = text[:min(len(text), maxQuoted)]; text == "" || isDigit(text[0]) {
+		return zone{}
+	} else if m := dashAndHours().FindStringSubmatch(text); m != nil && !hasWord(countUnits, strings.ToLower(m[2])) {
 		return zone{text: m[1]}
 	} else if m := ruleSet().FindStringSubmatch(text); m != nil && !isProtocol(m[1]) {
 		return zone{}
@@ -118,10 +114,14 @@ func zoneOfValue(value string) zone {
 
 // zoneOfTitle returns the zone that a header or a sentence such as "all times are UTC+3" names.
 func zoneOfTitle(text string) (found zone) {
-	about := isAboutTime(text)
-	for _, at := range zoneInText().FindAllStringIndex(text, -1) {
+	const mostZones = 64
+	about, bare := isAboutTime(text), strings.Trim(text, " #()[].:*")
+	if !about && (len(bare) < 2 || strings.Contains(bare, " ")) && !containsFold(text, "utc", "gmt") {
+		return found
+	}
+	for _, at := range zoneInText().FindAllStringIndex(text, mostZones) {
 		z := zoneAtStart(text[at[0]:])
-		alone := len(strings.Trim(text, " #()[].:*")) == len(z.text)
+		alone := len(bare) == len(z.text)
 		if z.text == "" || isWordBefore(text, at[0]) || !about && !alone && !hasPrefixFold(z.text, "utc", "gmt") {
 			continue
 		}
