@@ -315,3 +315,27 @@ func TestWarnAtATerminal(t *testing.T) {
 	s.see("on its way to XB")
 	end()
 }
+
+// Promise: at a terminal the officer picks the fields of an unknown format once, and sees the rows
+// of a detection before it is signed.
+func TestFieldsAreAssignedAtATerminal(t *testing.T) {
+	t.Parallel()
+	xa := startParties(t, 3).Party("XA")
+	program := filepath.Join(t.TempDir(), "hotline")
+	must(t, os.Symlink(os.Args[0], program))
+	s := newTerminalSession(t, program, xa.Officer("O1"))
+	end := s.start("detect", "--observation", "near=203.0.113.9 far=198.51.100.7")
+	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("2  far = 198.51.100.7", "2\n")
+	s.press("Target (victim)", "1\n")
+	s.see("→ 203.0.113.9")
+	s.press("[y/N]", "y\n")
+	end()
+
+	end = s.start("detect", "--key", "7", "--observation", "near=203.0.113.10 far=198.51.100.8")
+	s.press("1  As last time", "1\n")
+	s.see("→ 203.0.113.10")
+	s.press("[y/N]", "y\n")
+	end()
+	s.start("lock")()
+}

@@ -48,7 +48,7 @@ func (s *shown) hasGuesses(want string) *shown {
 }
 
 // Promise: the desk shows what it understood of pasted cells and marks each guess. The operator
-// swaps a row, sets the zone and drops a row, and exactly the result is signed.
+// picks the fields once, swaps a row, sets the zone and drops a row, and exactly the result is signed.
 func TestPastedRowsAreCorrectedInATable(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "O1")
@@ -64,8 +64,13 @@ func TestPastedRowsAreCorrectedInATable(t *testing.T) {
 	if got := page.pasted(); got != cells {
 		t.Fatalf("the field holds %q", got)
 	}
-	page = post(page.pasted(), "rows-correction", page.correction("Drop", 3))
-	page = post(page.pasted(), "rows-correction", page.correction("Keep", 2)).
+	page.Has("The format of line 2 is not known", "IP = 203.0.113.9")
+	page = post(page.pasted(), "rows-assign", "yes", "role-source", "IP", "role-source-port", "Port",
+		"role-target", "IP+2", "role-target-port", "Port+2", "role-time", "Time")
+	if again := post(cells).pasted(); again != page.pasted() {
+		t.Errorf("the desk has not remembered the fields: %q", again)
+	}
+	page = post(page.pasted(), "rows-correction", page.correction("Drop", 3)).
 		hasGuesses("2025-03-14 12:26:53, 203.0.113.9:40112, 198.51.100.7:53")
 	page = post(page.pasted(), "rows-correction", page.correction("Swap", 1)).hasGuesses("2025-03-14 12:26:53")
 	page = post(page.pasted(), "rows-zone", "+02:00").hasGuesses("").Has(`id="rows-zone"`, "Delete the line to undo")

@@ -25,6 +25,8 @@ const (
 // the real heap, so that every machine accepts the same reports.
 const (
 	maxHeld = 140_000_000
+	// A large report may hold more, so that a real one of MaxDocument is read.
+	heldPerByte = 12
 
 	sizeOfSTIXObject  = 344
 	sizeOfSTIXIndex   = 80 // for each object
@@ -45,7 +47,7 @@ var errTooMuchHeld = errors.New("the report has too many objects and addresses f
 // hold charges bytes, or returns them if n is negative. After the first excess the report is
 // refused, so readers stop when they see it.
 func (c *trafficCollector) hold(n int) {
-	if c.held += n; c.held > maxHeld && c.excess == nil {
+	if c.held += n; c.held > max(maxHeld, heldPerByte*c.input) && c.excess == nil {
 		c.excess = errTooMuchHeld
 	}
 }

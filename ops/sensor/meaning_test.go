@@ -151,6 +151,8 @@ func TestFeedsShareTheirRules(t *testing.T) {
 		{SourceShadowserver, reportNamed("event4_sinkhole") + ".gz", gzipped("part.tmp", "timestamp,src_ip\n$T,$A"), "infected A -> *"},
 		{SourceZeek, "a.gz", gzipped("", notice[:9]) + gzipped("", notice[9:]) + strings.Repeat("\x00", 40), "attack A -> B rings"},
 		{SourceZeek, "a.gz", gzipped("", notice) + "and something else", "damaged"},
+		{SourceZeek, "a.gz", gzipped("", notice) + "\r\n", "attack A -> B rings"},
+		{SourceXARF, "report.txt", "Category: abuse\nReported-From: desk@cert.example\nSource: $A", "line 1: the report is in a retired version"},
 		{SourceZeek, "a.zip", deflate64.String(), "packed with another method"},
 	} {
 		if got := meaning(t, c[0], c[1], c[2]); !strings.Contains(got, c[3]) {

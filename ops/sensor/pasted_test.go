@@ -92,7 +92,30 @@ func TestPastedRecordsKeepTheirRoles(t *testing.T) {
 	}
 }
 
-// Promise: the same holds for the recorded output of sensors.
+// Promise: an alert of Suricata gives the same time, ports and protocol pasted as in a feed, whatever
+// a shipper has put around it.
+func TestPastedAlertsEqualTheFeed(t *testing.T) {
+	t.Parallel()
+	for _, rule := range []string{"", `,"source":{"ip":"$B","port":22},"target":{"ip":"$A","port":40112}`} {
+		alert := withAddresses.Replace(`{"timestamp":"$TZ","event_type":"alert","src_ip":"$A","src_port":40112,"dest_ip":"$B",` +
+			`"dest_port":22,"proto":"TCP","flow":{"start":"2020-01-01T00:00:00Z"},"alert":{"signature":"x"` + rule + `}}`)
+		for _, wrapper := range []string{`%s`, `{"event":%s}`, `{"message":%q}`, `{"MESSAGE":%q}`,
+			`{"log":%q,"time":"2026-12-01T00:00:00Z"}`, `{"event":{"original":%q}}`} {
+			text := fmt.Sprintf(wrapper, alert)
+			r, err := Read(SourceSuricata, strings.NewReader(text), territoryXA(t), Options{})
+			read := paste(t, "", text)
+			if err != nil || len(r.Hits) != 1 || read == nil || len(read.Rows) != 1 {
+				t.Fatalf("%s: %v, as a feed %+v, pasted %+v", text, err, r, read)
+			}
+			want := r.Hits[0].Traffic().Rows[0]
+			if want.Count = 0; read.Rows[0].TrafficRow != want || read.FirstOpen() != nil {
+				t.Errorf("%s: pasted %v, as a feed %v", text, read.Rows[0], want)
+			}
+		}
+	}
+}
+
+// Promise: roles agree also in the recorded output of sensors.
 func TestSharedRecordsKeepTheirRolesWhenPasted(t *testing.T) {
 	t.Parallel()
 	for _, c := range [][2]string{

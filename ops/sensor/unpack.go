@@ -141,14 +141,14 @@ func (u *unpacker) openByMagic(name string, r io.Reader, depth int) error {
 }
 
 // gzipMembers reads all members of a gzip file. Like gunzip, it ignores zeros after them, with
-// which tapes and some downloads fill a block.
+// which tapes and some downloads fill a block, and the line break that some servers add.
 func gzipMembers(z *gzip.Reader, in *bufio.Reader) io.Reader {
 	z.Multistream(false)
 	return readerFunc(func(p []byte) (int, error) {
 		n, err := z.Read(p)
 		for n == 0 && errors.Is(err, io.EOF) {
 			var next byte
-			for err = nil; err == nil && next == 0; {
+			for err = nil; err == nil && (next == 0 || next == '\r' || next == '\n'); {
 				next, err = in.ReadByte()
 			}
 			if err != nil {

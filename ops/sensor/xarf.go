@@ -36,7 +36,11 @@ type xarfDecoder struct {
 	old  bool // the file is a report in X-ARF 0.1 or 0.2
 }
 
-var errRetiredXARF = errors.New("the report is in a retired version of XARF: ask for version 4")
+// retiredXARFNames are the fields of X-ARF 0.2, of which any may come first.
+var retiredXARFNames = strings.Fields(`reported-from category report-type report-id schema-url version service
+	source source-type destination destination-type port occurrences attachment x-arf x-xarf`)
+
+var errRetiredXARF = errors.New("the report is in a retired version of XARF, such as X-ARF 0.2: ask for version 4")
 
 func newXARFDecoder(opt *Options) *xarfDecoder {
 	return &xarfDecoder{opt: opt, tableReader: newTable(nil, "xarf_version", "Version", "timestamp", "reporter", "type",
@@ -47,7 +51,8 @@ func newXARFDecoder(opt *Options) *xarfDecoder {
 // decode reads one report. It returns errNothing for an exercise, and for a report about a domain
 // or an account.
 func (d *xarfDecoder) decode(raw []byte) (*observation, error) {
-	if d.old = d.old || bytes.HasPrefix(raw, []byte("Reported-From:")); d.old && raw[0] != '{' {
+	name, _, _ := bytes.Cut(raw, []byte(":"))
+	if d.old = d.old || slices.Contains(retiredXARFNames, string(bytes.ToLower(name))); d.old && raw[0] != '{' {
 		return nil, errRetiredXARF
 	} else if string(raw) == "---" {
 		return nil, errNothing // It opens the YAML of the first versions.

@@ -25,6 +25,7 @@ func (b *bed) warningTasks(t *testing.T) {
 	t.Run("FromHit", func(t *testing.T) { b.task(t, effort{actions: 10, screens: 4}, warnFromHit) })
 	t.Run("WithoutHit", func(t *testing.T) { b.task(t, effort{actions: 14, screens: 4}, warnWithoutHit) })
 	t.Run("Pasted", func(t *testing.T) { b.task(t, effort{actions: 5, screens: 3}, correctPastedCells) })
+	t.Run("Fields", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 3}, assignPastedFields) })
 	t.Run("Triage", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 2}, dismissScans) })
 	t.Run("Form", func(t *testing.T) { b.task(t, effort{actions: 8, screens: 5}, signGenericForm) })
 }
@@ -87,6 +88,24 @@ func correctPastedCells(a *attempt) {
 		!strings.HasSuffix(text, "\n#! zone -12:00") {
 		a.Errorf("the field holds %q", text)
 	}
+	operator.activate(`[name=do][value=clear]`)
+	operator.gone("#pasted")
+}
+
+// Promise: the officer picks the fields of an unknown format, and sees the row that they give.
+func assignPastedFields(a *attempt) {
+	operator := a.desk("XA-O1")
+	operator.activate("#nav-warn")
+	operator.fill("#f-observation", "2026-01-31T12:00:00Z,deny,100.30.0.7,198.51.100.9,wan")
+	operator.see("#rows-question")
+	operator.accessible("fields")
+	operator.reach("#role-source")
+	operator.press("End")
+	operator.reach("#role-target")
+	operator.press("ArrowDown")
+	operator.picture("fields")
+	operator.activate("[name=rows-assign]")
+	operator.see(`#pasted tr:has-text("100.30.0.7"):has([id$=source]:has-text("198.51.100.9"))`)
 	operator.activate(`[name=do][value=clear]`)
 	operator.gone("#pasted")
 }

@@ -71,6 +71,8 @@ func (r *lineRecord) nameBefore(d *document, last int) (f field, words int) {
 		name = strings.TrimSpace(r.at(last-n+1).text + " " + name)
 		if longer := d.fieldNamed(name); longer != otherField && !(longer.isAddress() && f.isPort()) {
 			f, words = longer, n
+		} else if n == 1 && name != "number" {
+			break
 		}
 	}
 	return f, words

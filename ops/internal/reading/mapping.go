@@ -236,9 +236,12 @@ func (q *Question) For(role Role) []Field {
 	})
 }
 
-// Proposed returns the only field that has a role by its name or by a mapping, or "".
+// Proposed returns the only field that has a role by its name or by a mapping, or the only time.
 func (q *Question) Proposed(role Role) string {
 	list := slices.DeleteFunc(q.For(role), func(x Field) bool { return x.field != roleNames[string(role)] })
+	if role == "time" && len(list) == 0 { // A bare number is too often something else.
+		list = slices.DeleteFunc(q.For(role), func(x Field) bool { return !strings.Contains(x.Sample, ":") })
+	}
 	if len(list) != 1 {
 		return ""
 	}

@@ -27,7 +27,7 @@ func withPlainTimes(text string) string {
 	}
 	// Each match of a pattern holds one of its signs.
 	replace := func(p pattern, signs string, with func(m []string) string) {
-		if containsFold(text, strings.Fields(signs)...) {
+		if containsFold(text, strings.Split(signs, " ")...) {
 			text = p().ReplaceAllStringFunc(text, func(s string) string { return with(p().FindStringSubmatch(s)) })
 		}
 	}
@@ -41,7 +41,7 @@ func withPlainTimes(text string) string {
 			return fmt.Sprintf(" %d%s PM", hour, m[3])
 		}
 	})
-	replace(halfAfter, "m. ص م", func(m []string) string {
+	replace(halfAfter, "ص م \u00a0 \u202f", func(m []string) string {
 		if strings.EqualFold(m[2], "a") || m[3] == "ص" {
 			return m[1] + " AM" + m[4]
 		}

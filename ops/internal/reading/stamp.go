@@ -142,7 +142,7 @@ var (
 	dateParts   = lazy(`\d+|\pL{3,}`)
 	// A comma starts a fraction of a second only before exactly three digits. Otherwise it
 	// separates the fields of a list.
-	clockPattern = lazy(`^(\d\d?):(\d\d)(?::(\d\d)(\.\d{1,9}|,\d{3}\b)?)?(?: ?([AaPp])\.?[Mm]\b\.?)?`)
+	clockPattern = lazy(`^(\d\d?):(\d\d)(?::(\d\d)(\.\d{1,9}|,\d{3}\b)?)?(?: ?([AaPp])\.? ?[Mm]\b\.?)?`)
 	yearAfter    = lazy(`^ +((?:19|20)\d\d)(?:$|[^\w.:]|[.:](?:$|\s))`)
 	notATime     = lazy(`(?i)\b(?:duration|elapsed|uptime|seq|sack|lasted)\W{1,3}$`)
 	unixPattern  = lazy(`^(1\d{9}|2[01]\d{8})(?:[.,](\d{1,9})\d*|(\d{3}|\d{6}|\d{9}))?$`)

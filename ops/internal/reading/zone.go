@@ -116,7 +116,7 @@ func zoneOfValue(value string) zone {
 func zoneOfTitle(text string) (found zone) {
 	const mostZones = 64
 	about, bare := isAboutTime(text), strings.Trim(text, " #()[].:*")
-	if !about && (len(bare) < 2 || strings.Contains(bare, " ")) && !containsFold(text, "utc", "gmt") {
+	if !about && (strings.Contains(bare, " ") || !strings.ContainsAny(bare, "+-−/") && bare == strings.ToLower(bare)) && !containsFold(text, "utc", "gmt") {
 		return found
 	}
 	for _, at := range zoneInText().FindAllStringIndex(text, mostZones) {
