@@ -216,6 +216,10 @@ func (r *dossierFlags) remarks(sum *audit.Dossier) (lines []string) {
 	if sum.Exit == audit.ExitProtocol {
 		lines = append(lines, "A RULE OR A PROOF IS BROKEN in these exports, so a statement in them may not be genuine: the page says which.")
 	}
+	if sum.TLP != "" {
+		lines = append(lines, fmt.Sprintf("It holds words that %s wrote under %s. Pass it beyond that label only if the author agrees.",
+			strings.ReplaceAll(sum.LabelledBy, " ", ", "), sum.TLP))
+	}
 	if sum.InPart > 0 {
 		lines = append(lines, fmt.Sprintf("Parts of %d disclosed bodies are withheld: bodies.txt names them.", sum.InPart))
 	}

@@ -28,14 +28,15 @@ func newQuestionCmd(code *int) *cobra.Command {
 				return err
 			}
 			return in.withAuditReport(cmd, exports, code, func(out io.Writer, r *audit.Report) error {
-				counts, unread, err := r.Questions(append(bodies, disclosed...))
+				bodies := append(bodies, disclosed...)
+				counts, unread, err := r.Questions(bodies)
 				if err != nil {
 					return err
 				}
 				if asJSON {
 					return audit.WriteQuestionsJSON(out, counts, unread)
 				}
-				return errors.Join(audit.WriteQuestions(out, counts, unread), r.WriteProtocol(out))
+				return errors.Join(writeLabel(out, bodies), audit.WriteQuestions(out, counts, unread), r.WriteProtocol(out))
 			})
 		},
 	}

@@ -17,11 +17,15 @@ const bridgeHelp = `Copies statements to the targets in bridge.toml, in the home
 has its own cursor: one that is down delays no other, and gets everything once it is back. After a
 crash a statement may arrive twice, with the same id. The bridge never acknowledges.
 
+Add a feed to MISP by importing bridge/NAME/misp-feed.json, which each start writes. MISP's form
+"Add Feed" proposes a distribution under which every organisation reads it.
+
   [[target]]
   name = "misp"
   kind = "misp"            # a feed directory with one event for each case
   tlp = "AMBER"            # the strictest label that this target may get
   dir = "feed"
+  url = "https://feeds.example.org/hotline"   # optional: where MISP fetches dir from your web server
   publish = false          # true: MISP hands the indicators to its sensors without review
 
   [[target]]

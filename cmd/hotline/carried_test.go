@@ -101,7 +101,7 @@ func TestAutomaticAlertIsDisclosed(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
 	alert, assessment, result := automatic(t, a)
 	file := filepath.Join(t.TempDir(), "shown.json")
-	if err := s.writeDisclosure(result, alert, file, new(redactionFlags)); err != nil {
+	if err := s.writeDisclosure(result, alert, file, true, new(redactionFlags)); err != nil {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(file)

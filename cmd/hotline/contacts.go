@@ -47,7 +47,7 @@ func newContactsFetchCmd(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 	}
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		found, err := s.Reader().Contacts(ctx)
+		found, err := s.Reader().ContactsUpTo(ctx, card.Label)
 		if err != nil {
 			return err
 		}

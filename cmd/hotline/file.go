@@ -57,6 +57,7 @@ func newFileSaveCmd(a *app) *cobra.Command {
 		return s.printJSONOrSheet(view.JSONValue(f), func(p *terminal.Sheet) {
 			fmt.Fprintln(p, p.Say("file-saved", "file", p.Isolate(f.Path), "size", view.Bytes(f.Size),
 				"party", p.Isolate(string(f.From)), "id", f.Statement.Short()))
+			fmt.Fprintln(p, s.describeLabel(f.From, f.TLP)) // the signed bytes cannot bear it
 		})
 	})
 	return save

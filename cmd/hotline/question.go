@@ -29,13 +29,14 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 	}
 	disclose := show.Flags().String("disclose", "",
 		"write the question, its positions and its tally into this new folder, for hotline-audit")
+	yes := show.Flags().Bool("yes", false, "with --disclose: do not ask")
 	show.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		_, st, asks, count, err := s.Reader().CountQuestion(ctx, args[0])
 		if err != nil {
 			return err
 		}
 		if *disclose != "" {
-			return s.discloseQuestionAndPositions(ctx, count, *disclose)
+			return s.discloseQuestionAndPositions(ctx, count, *disclose, *yes)
 		}
 		view := map[string]any{"header": view.JSONValue(st.Header), "body": view.BodyJSONValue(asks),
 			"signatures": s.Profile().SignatureStatus(st), "count": count}
@@ -52,7 +53,7 @@ func newQuestionCmd(a *app, ask *cobra.Command) *cobra.Command {
 
 // discloseQuestionAndPositions writes the decrypted bodies of a question and of the positions on it
 // into a new folder, so that an outsider can count the positions again.
-func (s *session) discloseQuestionAndPositions(ctx context.Context, n *hotline.Count, dir string) error {
+func (s *session) discloseQuestionAndPositions(ctx context.Context, n *hotline.Count, dir string, yes bool) error {
 	ids := []string{n.Question}
 	for _, x := range n.Positions {
 		if x.Position != nil {
@@ -62,19 +63,27 @@ func (s *session) discloseQuestionAndPositions(ctx context.Context, n *hotline.C
 	for _, t := range n.Tallies {
 		ids = append(ids, t.Statement)
 	}
-	if err := os.Mkdir(dir, 0o700); err != nil {
-		return err
-	}
-	for _, id := range ids {
+	statements, files := make([]*hotline.Statement, len(ids)), make([][]byte, len(ids))
+	for i, id := range ids {
 		v, st, err := s.Connection().Find(ctx, id)
-		if err == nil {
-			err = keys.Write(filepath.Join(dir, id+".json"), audit.Disclose(st.Raw, v.Blind, v.Body).Encode())
-		}
 		if err != nil {
 			return err
 		}
+		statements[i], files[i] = st, audit.Disclose(st.Raw, v.Blind, v.Body).Encode()
 	}
-	return s.printJSONOrTextf(map[string]any{"disclosed": ids, "folder": dir},
+	label, err := s.confirmDisclosure(dir, yes, statements...)
+	if err != nil {
+		return err
+	}
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return err
+	}
+	for i, id := range ids {
+		if err := keys.Write(filepath.Join(dir, id+".json"), files[i]); err != nil {
+			return err
+		}
+	}
+	return s.printJSONOrTextf(map[string]any{"disclosed": ids, "folder": dir, "tlp": label.String()},
 		"%s holds the texts of %d statements; hotline-audit question EXPORT --disclose %s counts them\n",
 		dir, len(ids), strict.Shell(dir))
 }

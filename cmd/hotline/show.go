@@ -8,23 +8,20 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 const showHelp = "ID is the whole id, or at least 8 of its first digits if no other statement's id begins so; the group resolves it.\n\n" +
 	"--report writes one page about the statement's case for a director: what happened, who said what, what is disputed or\n" +
 	"late, and what must be decided. The page bears the strictest label of the case.\n\n" +
 	"--disclose writes the opened body with its blind to a file, which proves the text of this one statement to a reader without a\n" +
-	"key. --disclosed checks such a file: that this is the body that the author committed to, and, if there are documents, that\n" +
+	"key. It names the author and the label first, and asks at a terminal.\n" +
+	"--disclosed checks such a file: that this is the body that the author committed to, and, if there are documents, that\n" +
 	"the author signed it. It asks no node and needs no key. Under suite 3, --withhold leaves parts out of the file: the\n" +
 	"observations (traffic, indicators, networks, files), the text (with title and ticket number), or both.\n\n" +
 	"--format prints the indicators, facts and text of an alert as a STIX 2.1 bundle or a MISP event, with its TLP label.\n" +
@@ -35,7 +32,7 @@ const showHelp = "ID is the whole id, or at least 8 of its first digits if no ot
 
 func newShowCmd(a *app) *cobra.Command {
 	var disclose, disclosed, documents, format string
-	var wholeCase bool
+	var wholeCase, yes bool
 	var abuse abuseOptions
 	var withhold redactionFlags
 	var printed reportFlags
@@ -48,6 +45,7 @@ func newShowCmd(a *app) *cobra.Command {
 	cmd.PreRunE = normalizeAndCheckIDs
 	cmd.ValidArgsFunction = a.newIDCompleter(newestIDs)
 	cmd.Flags().StringVar(&disclose, "disclose", "", "write the body and its proof to this file")
+	cmd.Flags().BoolVar(&yes, "yes", false, "with --disclose: do not ask")
 	withhold.register(cmd)
 	printed.register(cmd, "the case")
 	cmd.Flags().StringVar(&disclosed, "disclosed", "", "check the body in this file")
@@ -67,7 +65,7 @@ func newShowCmd(a *app) *cobra.Command {
 			return err
 		}
 		if disclose != "" {
-			return s.writeDisclosure(v, st, disclose, &withhold)
+			return s.writeDisclosure(v, st, disclose, yes, &withhold)
 		}
 		if wholeCase || format == indicators.CSV {
 			return s.writeCaseExport(ctx, st, format)
@@ -176,72 +174,5 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement, notes *
 			p.Line()
 			writeNotebooks(p, *notes)
 		}
-	})
-}
-
-// writeDisclosure writes a file with which a third person can verify this statement's body.
-func (s *session) writeDisclosure(v *desk.ShowView, st *hotline.Statement, path string,
-	withhold *redactionFlags) error {
-	if len(v.Blind) != 32 {
-		return officer.Refuse(hotline.CodeUnreadable,
-			"ask an officer whose role reads bodies: hotline documents lists the roles",
-			"there is no sealed body to disclose: %s", view.OneLine(v.Unreadable))
-	}
-	if _, err := view.OpenBody(st, v.Body, v.Blind); err != nil {
-		return err
-	}
-	sealed := st.SealedPart()
-	d, err := audit.Disclose(sealed.Raw, v.Blind, v.Body).Without(withhold.parts, withhold.despite)
-	if err != nil {
-		return newUsageError("%v", err)
-	}
-	if err := keys.Write(path, d.Encode()); err != nil {
-		return err
-	}
-	result, what := map[string]any{"disclosed": sealed.ID.String(), "file": path}, "the text of %s %s"
-	if parts := d.Withheld(); parts != nil {
-		result["withheld"], what = view.JSONValue(parts), "%s %s without its "+audit.JoinParts(parts)
-	}
-	return s.printJSONOrTextf(result,
-		"%s holds "+what+"; hotline show --disclosed %s checks it\n", path,
-		sealed.Header.Kind, sealed.ID.Short(), strict.Shell(path))
-}
-
-// checkDisclosure verifies a disclosed body without a key.
-func (a *app) checkDisclosure(path, documentsPath string) error {
-	text, err := ceremony.ReadFile(path, audit.MaxDisclosure)
-	if err != nil {
-		return err
-	}
-	d, st, body, err := audit.ParseDisclosure(text)
-	if err != nil {
-		return err
-	}
-	s := &officer.Session{Documents: new(ceremony.Documents)}
-	proof := "not checked: there are no documents; give --documents"
-	if documentsPath != "" {
-		if s.Documents, err = ceremony.LoadDocuments(documentsPath, st.Header.Convention); err != nil {
-			return err
-		}
-		if err := s.Profile().Verify(st); err != nil {
-			return err
-		}
-		proof = view.Verified
-	}
-	result := map[string]any{"header": view.JSONValue(st.Header), "id": st.ID.String(),
-		"body": view.BodyJSONValue(body), "signatures": proof, "commitment": "verified"}
-	if parts := d.Withheld(); parts != nil {
-		result["withheld"] = view.JSONValue(parts)
-	}
-	return a.printJSONOrSheet(result, func(p *terminal.Sheet) {
-		p.WriteStatement(s.Documents, st, body)
-		p.WriteRows(p.Formatter().Fields().AddWithheld(d.Withheld()).Rows...)
-		p.Field("commitment", p.Say("committed"))
-		if documentsPath == "" {
-			p.Field("signatures", p.Say("unchecked", "documents", "--documents"))
-		} else {
-			p.WriteProof(proof)
-		}
-		p.WriteMeaning(&st.Header, body, nil)
 	})
 }

@@ -27,6 +27,10 @@ const ContactsFile = "contacts.toml"
 // parties.
 const receivedFile = "contacts-received.toml"
 
+// Label is that of the cards and the file with other parties' numbers. Hotline sends numbers under
+// it too.
+const Label = hotline.TLPAmber
+
 // Limits of a contacts file. A card holds as many numbers as fit on one A4 page.
 const (
 	maxContacts  = 1 << 18 // size limit of the contacts file, in bytes
@@ -183,7 +187,7 @@ func Keep(home string, found map[hotline.Party]*hotline.Contacts) (list []Contac
 	if err != nil {
 		return nil, fmt.Errorf("contacts: %w", err)
 	}
-	return list, ceremony.ReplaceDraft(filepath.Join(home, receivedFile), text)
+	return list, ceremony.ReplaceDraft(filepath.Join(home, receivedFile), fmt.Appendf(nil, "# %s\n%s", Label, text))
 }
 
 // contactsOfPoints returns the numbers that parties sent, cut to fit a card.

@@ -68,7 +68,7 @@ func (d *Deck) plainTextOutageCard(p hotline.Party) Card {
 		fmt.Sprintf("     hotline envelope write %s DIR", p),
 		"",
 		fmt.Sprintf("2. CALL %s, in this order, at these numbers only. If they call you: hang up", p),
-		"   and call back here. Never a number that the caller gives.")
+		"   and call back here. Never a number that the caller gives. "+Label.String())
 	lines = append(lines, d.phoneNumberLines(p)...)
 	lines = append(lines, d.formatAuthorizedOfficers(p)...)
 	lines = append(lines,

@@ -123,7 +123,8 @@ func (d *Deck) lineOutageCard(b *codebook.Book, p hotline.Party) *cardLayout {
 		fields = append(fields, b.Label(name))
 	}
 	s := &cardLayout{
-		Title: say("outage", "party", party), Headline: say("dead"), Printed: d.formatDateAndVersions(b),
+		Title:    say("outage", "party", party) + " · " + b.Isolate(Label.String()),
+		Headline: say("dead"), Printed: d.formatDateAndVersions(b),
 		Voice: say("voices", "party", party),
 		Steps: []step{
 			{say("which"), []string{"hotline status", "hotline line " + party}},

@@ -29,6 +29,7 @@ type confirmation struct {
 	in          *conventionSession
 	made        time.Time
 	hit         *hotline.Hit           // the sensor hit that the statement is about, or nil
+	quoted      hotline.TLP            // the label of the text that the desk proposed, or zero
 	after       func()                 // if set, runs once when the statement is sent
 	fresh       *officer.Unsigned      // a new statement; nil for a draft or review
 	draft       *view.Draft            // another officer's draft to release, or nil

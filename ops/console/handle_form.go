@@ -37,11 +37,17 @@ func submitForm(r *request) (*response, error) {
 func handleHandover(r *request, i *conventionSession) (*response, error) {
 	to := r.PostFormValue("to")
 	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
-		officer.Answers{"releaser": {to}, "text": {officer.Typed(r.PostFormValue("text"))}})
+		officer.Answers{"releaser": {to}, "text": {officer.Typed(r.PostFormValue("text"))},
+			"tlp": {r.tlpFromForm("tlp").String()}})
 	if err != nil {
 		return nil, err
 	}
-	return r.redirectToConfirmation(i, m, r.translate("sign-handover", "officer", i.Self.Name, "successor", to), nil)
+	u, err := i.Composer().Prepare(r.Context(), m)
+	if err != nil {
+		return nil, err
+	}
+	return r.storeConfirmationAndRedirect(&confirmation{in: i, fresh: u, quoted: r.tlpFromForm("quoted"),
+		Says: r.translate("sign-handover", "officer", i.Self.Name, "successor", to)}), nil
 }
 
 // handleSendWeeklyCounts counts our events of a week, and asks the officer to confirm sending them.

@@ -45,7 +45,7 @@ func (r *request) confirmationForPostedText(i *conventionSession) (*confirmation
 		return nil, err
 	}
 	// The box showed the strictest label of the whole case, which the officer relies on.
-	m.TLP = hotline.StrictestTLP(m.TLP, r.tlpFromForm())
+	m.TLP = hotline.StrictestTLP(m.TLP, r.tlpFromForm("tlp"))
 	u, err := i.Composer().Prepare(r.Context(), m)
 	if err != nil {
 		return nil, err
@@ -55,21 +55,11 @@ func (r *request) confirmationForPostedText(i *conventionSession) (*confirmation
 		&confirmation{in: i, Says: r.signingSummary(i, m), fresh: u, form: string(sum[:])}), nil
 }
 
-// tlpFromForm returns the TLP label that the compose box showed, which is never wider than AMBER.
-func (r *request) tlpFromForm() hotline.TLP {
-	for _, label := range []hotline.TLP{hotline.TLPRed, hotline.TLPAmberStrict} {
-		if label.String() == r.PostFormValue("tlp") {
-			return label
-		}
-	}
-	return hotline.TLPAmber
-}
-
 // renderRefusedText shows a refused message in a compose box on a page of its own, so that the text
 // survives even if our group is unreachable.
 func (r *request) renderRefusedText(i *conventionSession, failure *officer.Failure) *response {
 	c := &composeBox{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue("to")),
-		Case: r.PostFormValue("case"), Re: r.PostFormValue("re"), Status: hotline.Actual, TLP: r.tlpFromForm(),
+		Case: r.PostFormValue("case"), Re: r.PostFormValue("re"), Status: hotline.Actual, TLP: r.tlpFromForm("tlp"),
 		Precedence: r.PostFormValue("precedence"), Text: r.PostFormValue("text"), Focus: true, Failure: failure}
 	c.Parties, c.Phrases = []hotline.Party{c.To}, r.phrases()
 	for _, status := range []hotline.Status{hotline.Exercise, hotline.Test} {

@@ -104,7 +104,8 @@ type caseLine struct {
 	Notes          notesSummary
 	Steps          []string // the next steps without a deadline
 
-	in *conventionSession
+	in    *conventionSession
+	label hotline.TLP // of Title
 }
 
 // openDuties returns the open duties as of the last cached status.
@@ -155,7 +156,11 @@ func (r *request) addTitlesAndDuties(lines []caseLine) []caseLine {
 		wg.Go(func() {
 			for n := range part {
 				c := &part[n]
-				c.Path, c.Title, c.With = c.in.caseURL(c.ID), r.caseTitle(c.in, c.Subject),
+				subject := c.in.cachedStatement(r.Context(), c.Subject)
+				if subject != nil {
+					c.label = subject.Label()
+				}
+				c.Path, c.Title, c.With = c.in.caseURL(c.ID), r.caseTitleFromStatement(c.in, subject),
 					r.formatter().PartyNames(c.Parties)
 				c.WeOwe, c.TheyOwe = r.owedStatements(&c.CaseSummary)
 				for _, t := range c.in.stepsIn(c.ID) {

@@ -87,3 +87,16 @@ func (c *composeBox) setCase(statementInCase hotline.ID, status hotline.Status, 
 		c.Case, c.Status, c.TLP = statementInCase.String(), status, label
 	}
 }
+
+// narrowLabels are the labels that a message or a handover can have at the desk.
+var narrowLabels = []hotline.TLP{hotline.TLPRed, hotline.TLPAmberStrict, hotline.TLPAmber}
+
+// tlpFromForm returns the label in a posted field, which is never wider than AMBER.
+func (r *request) tlpFromForm(field string) hotline.TLP {
+	for _, label := range narrowLabels {
+		if label.String() == r.PostFormValue(field) {
+			return label
+		}
+	}
+	return hotline.TLPAmber
+}

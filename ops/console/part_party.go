@@ -12,6 +12,8 @@ type partyRow struct {
 	Instrument string
 	Path       string
 	Words      string // first words of the newest text
+
+	label hotline.TLP // of Words
 }
 
 // LinkCSSClass returns the CSS class of the dot that shows whether the line to the party works.
@@ -47,7 +49,7 @@ func (s *partyRow) addLatestMessagePreview(r *request, i *conventionSession) {
 		return
 	}
 	if o := i.cachedStatement(r.Context(), s.LastText); o != nil {
-		s.Words = r.formatter().FirstWords(o.Body)
+		s.Words, s.label = r.formatter().FirstWords(o.Body), o.Label()
 	}
 }
 

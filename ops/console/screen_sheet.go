@@ -43,6 +43,9 @@ func (r *request) newConfirmationPage(s *confirmation, button signButton) *confi
 		Cautions: r.capitalizeAndShortenTimes(append(l.Remarks, reader.AlreadyAlertedCaution(ctx, r.Book, h),
 			reader.LooserTLPCaution(ctx, r.Book, h, s.hit), reader.NoVotingRightCaution(ctx, r.Book, h))),
 	}
+	if hotline.StrictestTLP(s.quoted, h.TLP) != h.TLP {
+		d.Cautions = append(d.Cautions, r.Text("write.wider", "tlp", h.TLP.String(), "source", s.quoted.String()))
+	}
 	if d.Draft = s.draft; d.Draft != nil {
 		d.Misdirected = r.describeDraftVictimMismatch(s.in, d.Draft)
 		for _, part := range officer.CorrectionParts(d.Draft) {

@@ -26,6 +26,7 @@ type shift struct {
 	Failure       *officer.Failure // why the lists may be incomplete, or nil
 	// the open cases, conversations and questions as text, proposed for the handover
 	Summary string
+	TLP     hotline.TLP // the strictest label of what Summary draws on, and at least AMBER
 
 	calls []desk.Item // the open calls for the duty director
 }
@@ -59,7 +60,7 @@ func shiftView(r *request) (*response, error) {
 			continue
 		}
 		s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
-			Hits: p.Status.Triage}
+			Hits: p.Status.Triage, TLP: hotline.TLPAmber}
 		s.addCasesAndConversations(r, i, p.Status)
 		err := p.Lost
 		if err == nil {
@@ -90,6 +91,9 @@ func (s *shift) addCasesAndConversations(r *request, i *conventionSession, statu
 	})
 	lines = append(lines, ended...)
 	s.Cases = r.addTitlesAndDuties(lines[:min(len(lines), maxShiftRows)])
+	for _, c := range s.Cases {
+		s.quote(c.label)
+	}
 	s.Omitted = list.Total + len(ended) - len(s.Cases)
 	for _, x := range i.listPartyRows(status) {
 		if !x.hasActiveConversation(r.now()) {
@@ -100,9 +104,16 @@ func (s *shift) addCasesAndConversations(r *request, i *conventionSession, statu
 			continue
 		}
 		x.addLatestMessagePreview(r, i)
+		s.quote(x.label)
 		s.Conversations = append(s.Conversations, x)
 	}
 }
+
+// quote notes that the proposed text has words of a statement with this label.
+func (s *shift) quote(label hotline.TLP) { s.TLP = hotline.StrictestTLP(s.TLP, label) }
+
+// Labels returns the labels that a handover can have.
+func (*shift) Labels() []hotline.TLP { return narrowLabels }
 
 // callIn returns the open call for the duty director in a case, or nil.
 func (s *shift) callIn(id hotline.CaseID) *desk.Item {
@@ -115,6 +126,7 @@ func (s *shift) callIn(id hotline.CaseID) *desk.Item {
 func (s *shift) addQuestionsAndDrafts(r *request, i *conventionSession, status *desk.StatusView) error {
 	questions, err := i.Reader().QuestionsOpenForVoting(r.Context(), &i.cases)
 	for _, e := range questions {
+		s.quote(e.Label())
 		s.Questions = append(s.Questions, openQuestion{i.caseURL(*e.InCase()), r.formatter().FirstWords(e.Body),
 			e.Header.From, e.Body.(*hotline.Question).Closes})
 	}
@@ -127,6 +139,9 @@ func (s *shift) addQuestionsAndDrafts(r *request, i *conventionSession, status *
 	for n := range drafts {
 		if d := &drafts[n]; !d.Expired(i.Time()) {
 			h := &d.Whole().Header
+			if h.Kind != hotline.KindHandover {
+				s.quote(h.TLP)
+			}
 			s.Drafts = append(s.Drafts, shiftDraft{d.Statement.ID, r.formatter().Headline(h, d.Body, i.Party()),
 				i.Profile().OfficerName(i.Party(), d.Next()), h.Kind == hotline.KindHandover,
 				d.Next() == i.Self.Key.ID()})

@@ -166,6 +166,8 @@ func (f *Form) Fields() []Field {
 			"label of the case: RED, AMBER+STRICT or AMBER; a stricter label of the hit or inquiry replaces the default")
 		add(true, "detected", "",
 			"time of the first sight, as 2026-01-31T12:00:00Z; default: the earliest observation, or now")
+	case f.Kind == hotline.KindHandover:
+		add(true, "tlp", "AMBER", "RED, AMBER+STRICT or AMBER: the strictest label of what the text quotes")
 	case f.Kind == hotline.KindText:
 		add(true, "precedence", "PRIORITY", precedence)
 	case f.To != OwnLog || judges:

@@ -88,9 +88,9 @@ func (s *Reader) inheritTLPFromDetections(ctx context.Context, h *hotline.Hit) {
 }
 
 // allowedTLPLabels returns the labels that an officer may give a message, the strictest first. The
-// label of a detection is that of its case, and can only be narrowed.
+// label of a detection or a handover is that of its case, and can only be narrowed.
 func (m *Message) allowedTLPLabels() []string {
-	if m.Kind != hotline.KindDetection {
+	if m.Kind != hotline.KindDetection && m.Kind != hotline.KindHandover {
 		return policy.TLPWords
 	}
 	return policy.TLPWords[:hotline.StrictestTLP(m.TLP, hotline.TLPAmber)]

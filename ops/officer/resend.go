@@ -14,7 +14,7 @@ func (s *Signer) ResendContactsAndNetworks(ctx context.Context, to []hotline.Par
 		// Only these roles may both read and sign lists of contacts and of networks.
 		return nil, Say(hotline.CodeRole, "hotline documents lists the roles", "resend-role")
 	}
-	contacts, err := s.reader.contactsByParty(ctx)
+	contacts, _, err := s.reader.contactsByParty(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -40,8 +40,12 @@ fetch('/typed').then((answer) => answer.json()).then((list) => {
 
 document.addEventListener('input', ({ target }) => {
   if (!target.matches('[data-unsent]') || texts.get(boxOf(target)) === target.value) return;
-  texts.set(boxOf(target), target.value);
-  store(boxOf(target));
+  // A form is kept whole, so that an older text never returns under a newer, wider label.
+  for (const area of target.form.querySelectorAll('[data-unsent]')) {
+    if ((texts.get(boxOf(area)) ?? '') === area.value && area !== target) continue;
+    texts.set(boxOf(area), area.value);
+    store(boxOf(area));
+  }
 });
 
 document.addEventListener('forget', () => texts.clear());

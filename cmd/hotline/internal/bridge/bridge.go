@@ -27,6 +27,7 @@ const stateDir = "bridge"
 // Bridge is the set of targets in one home directory.
 type Bridge struct {
 	dir     string
+	party   hotline.Party
 	targets []*target
 }
 
@@ -46,7 +47,7 @@ func Open(s *officer.Session, language string, log *slog.Logger) (*Bridge, error
 		return nil, officer.Refuse(hotline.CodeDenied, "give the bridge a key with a role such as reader-amber",
 			"%s may not read the content of statements", s.Self.Name)
 	}
-	b, c := &Bridge{dir: filepath.Join(home, stateDir)}, client.New(s)
+	b, c := &Bridge{dir: filepath.Join(home, stateDir), party: s.Party()}, client.New(s)
 	find := func(ctx context.Context, id hotline.ID) (*hotline.Statement, error) {
 		_, st, err := s.Connection().Find(ctx, id.String())
 		return st, err
@@ -109,6 +110,14 @@ func (b *Bridge) forEachTarget(f func(*target) error) error {
 	defer lock.Close()
 	if err := tryLock(lock); err != nil {
 		return officer.Refuse(hotline.CodeBusy, "stop it first", "another bridge uses %s: %v", b.dir, err)
+	}
+	for _, t := range b.targets {
+		if t.Kind != kindFeed {
+			continue
+		}
+		if err := t.offerDefinition(b.party); err != nil {
+			t.log.Error("the feed's definition was not written: correct the cause, and start again", "err", err)
+		}
 	}
 	errs := make([]error, len(b.targets))
 	var wg sync.WaitGroup

@@ -116,8 +116,10 @@ func (t *targetConfig) validateAndResolve(home string) error {
 		return errors.New("publish: only a target of kind misp has it")
 	case t.Kind != kindFeed:
 		return t.ValidateAndResolvePaths(home)
-	case !reflect.DeepEqual(t.Page, config.Page{Name: t.Name, Kind: t.Kind}):
-		return errors.New("a target of kind misp has only the keys name, kind, tlp, dir, since and publish")
+	case !reflect.DeepEqual(t.Page, config.Page{Name: t.Name, Kind: t.Kind, URL: t.URL}):
+		return errors.New("a target of kind misp has only the keys name, kind, tlp, dir, url, since and publish")
+	case t.URL != "" && !strings.HasPrefix(t.URL, "https://") && !strings.HasPrefix(t.URL, "http://"):
+		return errors.New("url: write the https:// address at which your web server serves dir, or leave it out")
 	}
 	t.Dir = filepath.Clean(strict.Path(home, t.Dir))
 	if rel, err := filepath.Rel(t.Dir, home); err == nil && filepath.IsLocal(rel) {

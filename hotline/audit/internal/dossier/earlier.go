@@ -21,8 +21,8 @@ var addresseeLine = regexp.MustCompile(`(?m)^to: (\S+)$`)
 func hashEarlierBodyTexts(p export.OfficerNames, st *hotline.Statement, body hotline.Body,
 	withheld string) (hashes []string) {
 	third := render.BodyTextWithJSONRows(p, st, body)
-	texts := []string{third + withheld}
-	if withheld == "" { // the first two releases withheld nothing
+	texts := []string{third + withheld, render.BodyText(p, st, body) + withheld} // the fourth had no label
+	if withheld == "" {                                                          // the first two releases withheld nothing
 		texts = append(texts, string(export.IndentedJSON(body)), addresseeLine.ReplaceAllString(third, `to: "$1"`))
 	}
 	for _, text := range texts {

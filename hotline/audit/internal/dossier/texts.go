@@ -92,7 +92,7 @@ func (d *builder) writeAuditResultFiles() error {
 		if err := t.write(&b); err != nil {
 			return err
 		}
-		if err := export.WriteFile(d.dir, t.name, []byte(d.withRelativePaths(b.String()))); err != nil {
+		if err := d.writeDerived(t.name, d.withRelativePaths(b.String())); err != nil {
 			return err
 		}
 	}
@@ -182,7 +182,7 @@ func (d *builder) writeReadme() error {
 		b.WriteString(readmeOwnProgram)
 	}
 	b.WriteString(readmeEnd)
-	return export.WriteFile(d.dir, "README.txt", []byte(b.String()))
+	return d.writeDerived("README.txt", b.String())
 }
 
 // describeExportRecipient names the party for which a partial export was made, or returns "".

@@ -33,6 +33,10 @@ type Dossier struct {
 	Sealed     int `json:"sealed"`     // number of bodies that stay sealed
 	// InPart counts the disclosed bodies of which parts are withheld.
 	InPart int `json:"disclosed_in_part,omitempty"`
+	// TLP is the strictest label of the disclosed bodies, and LabelledBy lists, separated by spaces,
+	// the parties that gave it. Both are empty if no body is disclosed.
+	TLP        string `json:"tlp,omitempty"`
+	LabelledBy string `json:"labelled_by,omitempty"`
 	// Page names the file of the dossier that a person reads first. Older dossiers have none.
 	Page string `json:"page,omitempty"`
 	// Reworded lists, separated by spaces, the files of a checked dossier whose words are not
@@ -72,7 +76,7 @@ func buildDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disc
 	opt judge.Options) (*builder, error) {
 	d := &builder{id: id, opt: opt, disclosed: map[hotline.ID]*export.Disclosure{},
 		shown: map[hotline.ID]hotline.Body{}, earlierBodies: map[string][]string{},
-		officers: export.OfficerNames{}, sum: Dossier{Case: id.Key()}}
+		officers: export.OfficerNames{}, authors: map[hotline.TLP][]hotline.Party{}, sum: Dossier{Case: id.Key()}}
 	defer d.close()
 	err := export.CreateDir("dossier", out, func(tmp string) error {
 		d.dir = tmp
@@ -111,6 +115,8 @@ type builder struct {
 	shown      map[hotline.ID]hotline.Body // disclosed bodies by statement ID
 	officers   export.OfficerNames
 	sum        Dossier
+	label      hotline.TLP                     // the strictest of the disclosed bodies
+	authors    map[hotline.TLP][]hotline.Party // of the disclosed bodies, by label
 
 	// SHA-256, in hexadecimal, of each variant of the file FileQuestions that an earlier release
 	// would have written
@@ -281,6 +287,7 @@ func (d *builder) writeBodyFiles() error {
 				continue
 			}
 			d.sum.Disclosed++
+			d.noteLabel(st)
 			if err := export.WriteFile(d.dir, path.Join(export.DirBodies, st.ID.String()+".json"),
 				given.Encode()); err != nil {
 				return err
@@ -301,7 +308,7 @@ func (d *builder) writeBodyFiles() error {
 		}
 		name, text := path.Join(export.DirBodies, st.ID.String()+".txt"), render.BodyText(d.officers, st, says)
 		d.earlierBodies[name] = hashEarlierBodyTexts(d.officers, st, says, withheld)
-		if err := export.WriteFile(d.dir, name, []byte(text+withheld)); err != nil {
+		if err := export.WriteFile(d.dir, name, []byte(labelLine(st.Label())+text+withheld)); err != nil {
 			return err
 		}
 	}

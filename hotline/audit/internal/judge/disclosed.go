@@ -19,6 +19,9 @@ type DisclosedBody struct {
 	Body hotline.Body
 }
 
+// Label returns the label that the author gave the body.
+func (b DisclosedBody) Label() hotline.TLP { return b.st.Label() }
+
 // AddDisclosedBodies adds disclosed bodies (SPEC §3.6) for the HTML report. dirs are the report's
 // exports, and files come from `hotline show --disclose`. A body that belongs to no case in these
 // exports is refused with its file name.

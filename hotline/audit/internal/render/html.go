@@ -42,7 +42,8 @@ var partsSource string // template parts that all HTML reports share
 type htmlReport struct {
 	*judge.Report
 	Language    codebook.Language
-	Direction   string // text direction: "ltr" or "rtl"
+	Direction   string      // text direction: "ltr" or "rtl"
+	TLP         hotline.TLP // the strictest label of the quoted bodies; zero without any
 	Notices     []string
 	Conclusion  *conclusion
 	Limits      []string        // what the report is limited to

@@ -26,7 +26,7 @@ func (p *htmlReport) fillQuotations(cases map[string]*caseTable) error {
 			if row := c.sent[body.Statement]; row != nil {
 				q.Time = row.Time
 			}
-			c.Said = append(c.Said, q)
+			c.Said, p.TLP = append(c.Said, q), hotline.StrictestTLP(p.TLP, body.Label())
 		}
 		slices.SortFunc(c.Said, func(a, b quotation) int {
 			return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Statement, b.Statement))
@@ -58,3 +58,6 @@ func (p *htmlReport) markRetraction(c *caseTable, x judge.Retraction) {
 	c.addLineToPartyCell(c.sent[x.ID.String()], x.Party,
 		p.tr.translateAuditText("retracts", "statement", rendered(what))+code)
 }
+
+// Handling says what the label of the page allows.
+func (p *htmlReport) Handling() string { return p.tr.book.TLP(p.TLP) }
