@@ -14,12 +14,13 @@ import (
 
 // reportFlags are the options with which show and status write a page to print.
 type reportFlags struct {
-	file  string
-	notes bool
+	file, summary string
+	notes         bool
 }
 
 func (f *reportFlags) register(cmd *cobra.Command, about string) {
 	cmd.Flags().StringVar(&f.file, "report", "", "write one page to print about "+about+" to this HTML file, in the language of --lang")
+	cmd.Flags().StringVar(&f.summary, "summary", "", "with --report: your own words, printed first")
 	cmd.Flags().BoolVar(&f.notes, "with-notes", false, "with --report: include our internal notes")
 }
 
@@ -31,6 +32,8 @@ func (f *reportFlags) check(cmd *cobra.Command, otherOutput bool) error {
 		return newUsageError("--report writes only the page to print: ask for the other output separately")
 	case f.file == "" && cmd.Flags().Changed("report"):
 		return newUsageError("--report: name the file to write, as report.html")
+	case f.file == "" && f.summary != "":
+		return newUsageError("--summary applies only to --report FILE: leave it out")
 	case f.file == "" && f.notes:
 		return newUsageError("--with-notes applies only to --report FILE: leave it out")
 	}
@@ -47,7 +50,7 @@ func (s *session) writeCaseReport(ctx context.Context, statement string, f *repo
 	if err != nil {
 		return err
 	}
-	return s.saveReport(r, f.file)
+	return s.saveReport(r, f)
 }
 
 func (s *session) writePeriodReport(ctx context.Context, since hotline.Time, f *reportFlags) error {
@@ -55,17 +58,18 @@ func (s *session) writePeriodReport(ctx context.Context, since hotline.Time, f *
 	if err != nil {
 		return err
 	}
-	return s.saveReport(r, f.file)
+	return s.saveReport(r, f)
 }
 
-func (s *session) saveReport(r *view.Report, path string) error {
+func (s *session) saveReport(r *view.Report, f *reportFlags) error {
+	r.Summary = f.summary
 	var page bytes.Buffer
 	if err := report.Write(&page, r, s.readerCodebook()); err != nil {
 		return err
 	}
-	if err := keys.Write(path, page.Bytes()); err != nil {
+	if err := keys.Write(f.file, page.Bytes()); err != nil {
 		return err
 	}
-	return s.printJSONOrTextf(map[string]string{"file": path, "tlp": r.TLP.String()},
-		"%s holds the report, under %s; print it from a browser\n", view.OneLine(path), r.TLP)
+	return s.printJSONOrTextf(map[string]string{"file": f.file, "tlp": r.TLP.String()},
+		"%s holds the report, under %s; print it from a browser\n", view.OneLine(f.file), r.TLP)
 }

@@ -42,6 +42,7 @@ func printShift(r *request, i *conventionSession) (*response, error) {
 // the desk's, so its links change the language of that page alone.
 func (r *request) pageToPrint(made *view.Report) (*response, error) {
 	book := r.Book
+	made.Summary = r.PostFormValue("summary") // posted, so that it stays out of the browser's history
 	if l, ok := codebook.ParseLanguage(r.FormValue("in")); ok {
 		book = codebook.Open(l)
 	}

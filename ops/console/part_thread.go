@@ -194,7 +194,7 @@ func proofRowsSayVerified(b *codebook.Book, proofs []view.Row) bool {
 func (r *request) layOutStatement(i *conventionSession, st *hotline.Statement, body hotline.Body) *message {
 	h := &st.Header
 	card := newStatementPanel(st.ID, h, body,
-		newLocalTimeFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
+		newCardFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
 	m := &message{statementPanel: card, Ours: h.From == i.Party(), Points: r.headerBulletPoints(h),
 		File: r.attachmentProgress(i, body)}
 	if h.Kind != hotline.KindText {

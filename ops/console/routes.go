@@ -10,6 +10,8 @@ func (c *Console) routes() map[string]viewFunc {
 		"GET /case/{instrument}/{party}/{id}":    withConventionSession(caseView),
 		"GET /print/{instrument}/{party}/{id}":   withConventionSession(printCase),
 		"GET /print/{instrument}":                withConventionSession(printShift),
+		"POST /print/{instrument}/{party}/{id}":  withConventionSession(printCase),
+		"POST /print/{instrument}":               withConventionSession(printShift),
 		"GET /search":                            searchView,
 		"GET /picture":                           weeklyCountsView,
 		"POST /picture/{instrument}":             withConventionSession(handleSendWeeklyCounts),

@@ -15,7 +15,7 @@ type acknowledgementPage struct {
 
 func (r *request) newAcknowledgementPage(s *confirmation, button signButton) *acknowledgementPage {
 	h, body := &s.subject.Header, s.subject.Body
-	rows := newLocalTimeFields(r.Book).AddStatement(s.in.Documents, s.subject.Statement, body).Rows
+	rows := newCardFields(r.Book).AddStatement(s.in.Documents, s.subject.Statement, body).Rows
 	s.pointedOut.Store(new(s.fresh.Check().Addresses()))
 	return &acknowledgementPage{signButton: button, Says: s.Says,
 		Subject:   r.newStatementLayout(r.Book, h, body, rows, s.in.Party()),

@@ -29,7 +29,13 @@ func (p *page) fit() {
 	size := float64(p.Points)
 	width, room := pageWidth/size, pageHeight/size/lineHeight-frameLines-float64(len(p.Warnings))
 	p.Title = p.shorten("", p.Title, width/1.5, 1)
+	if p.Summary != "" {
+		room -= headingLines + float64(linesOf("", p.Summary, width))
+	}
 	for _, s := range p.Sections {
+		if s.Account != "" {
+			room -= float64(linesOf("", s.Account, width)) + rowPadding
+		}
 		room -= headingLines + p.fitSection(s, width-timeColumn)
 	}
 	p.fitSayings(width-otherColumns, room)

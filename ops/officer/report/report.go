@@ -10,6 +10,7 @@ import (
 	"html/template"
 	"io"
 	"strconv"
+	"strings"
 	"sync"
 
 	"example.org/hotline/hotline"
@@ -26,10 +27,11 @@ var (
 	pageTemplate = sync.OnceValue(func() *template.Template { return template.Must(template.New("").Parse(layout)) })
 )
 
-// Policy returns the page's content security policy, which allows nothing but its own style.
+// Policy returns the page's content security policy, which allows nothing but its own style, and
+// the form for the summary.
 func Policy() string {
 	sum := sha256.Sum256([]byte(style))
-	return "default-src 'none'; base-uri 'none'; form-action 'none'; style-src 'sha256-" +
+	return "default-src 'none'; base-uri 'none'; form-action 'self'; style-src 'sha256-" +
 		base64.StdEncoding.EncodeToString(sum[:]) + "'"
 }
 
@@ -49,6 +51,7 @@ type page struct {
 
 	Label, Handling, Kind, Title, Made string
 	Exercise                           string // set if the one case is not ACTUAL
+	Summary, SummaryBy                 string
 	Sections                           []*section
 	Said                               []*saying
 	LeftOut                            string
@@ -61,8 +64,17 @@ type page struct {
 // leftOut counts what the page does not show.
 type leftOut struct{ statements, texts, lines int }
 
+// maxSummary limits an officer's summary in characters, so that the record still fits on the page.
+const maxSummary = 600
+
+// MaxSummary gives the limit to the page's form.
+func (*page) MaxSummary() int { return maxSummary }
+
 // Write writes the page in the language of b.
 func Write(w io.Writer, r *view.Report, b *codebook.Book, links ...Link) error {
+	if n := len([]rune(strings.Join(strings.Fields(r.Summary), " "))); n > maxSummary {
+		return hotline.Refuse(hotline.CodeTooLarge, "the summary has %d characters: shorten it to %d", n, maxSummary)
+	}
 	var p *page
 	// Small type is the price of a whole record, so it is used only where the record needs it.
 	for _, points := range []int{10, 9, 8} {
@@ -78,6 +90,8 @@ func newPage(r *view.Report, b *codebook.Book, points int) *page {
 	p := &page{Formatter: &view.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
 		Points: points, report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
 	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
+	p.Summary = view.OneLine(strings.Join(strings.Fields(r.Summary), " "))
+	p.SummaryBy = p.Text("report.summary", "officer", r.Officer)
 	if r.Since == 0 {
 		c := &r.Cases[0]
 		p.Kind, p.Title = p.Text("report.case"), p.title(c)

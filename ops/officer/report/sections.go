@@ -17,6 +17,7 @@ import (
 // section is a heading with a list.
 type section struct {
 	ID, Heading string
+	Account     string // sentences above the lines
 	Lines       []*line
 	most        int // lines that the section may have
 }
@@ -37,13 +38,17 @@ func (p *page) sections() []*section {
 	for i := range r.Cases {
 		c := &r.Cases[i]
 		if r.Since == 0 {
-			happened.Lines = p.caseLines(c)
+			happened.Account, happened.Lines = p.account(c), p.caseLines(c)
 		} else {
 			happened.Lines = append(happened.Lines, &line{Time: minute(c.Opened), Words: p.title(c),
 				Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence),
 				Text: join(p.standing(c), p.incident(c))})
 		}
 		marked.Lines = append(marked.Lines, p.markLines(c)...)
+	}
+	if r.Since != 0 && len(r.Cases) > 0 { // there is room only for the gravest case
+		c := &r.Cases[0]
+		happened.Account = p.number(&c.ID) + p.statusPrefix(c.Status) + p.account(c)
 	}
 	list := []*section{happened,
 		{ID: "decide", Heading: p.Text("report.decide"), Lines: p.taskLines(r.Ours), most: 8}, marked}
@@ -142,20 +147,10 @@ func join(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
 }
 
-// caseLines says what happened in one case.
+// caseLines gives the parties, addresses and votes of one case.
 func (p *page) caseLines(c *view.ReportCase) []*line {
 	lines := []*line{{Lead: p.Status(c.Status) + " " + p.Precedence(c.Precedence),
 		Text: join(p.standing(c), p.Isolate(string(c.ID.Party)+"/"+c.ID.ID.Short()))}}
-	if e := cmp.Or(newestAccount(c), c.Seen, c.Opening); e != nil {
-		l := &line{Time: minute(e.Time()), Text: p.Headline(&e.Header, e.Body, p.report.Party)}
-		if f := view.FactsOf(e.Body); f != nil {
-			l.Text = p.IncidentSentence(e.Header.From, f)
-		}
-		if e.Retracted {
-			l.Lead = p.Word(codebook.Stages, "retracted")
-		}
-		lines = append(lines, l)
-	}
 	for _, state := range []indicators.ListingState{indicators.Added, indicators.NoLongerListed, indicators.Retracted} {
 		var values []string
 		for _, l := range c.Addresses {
@@ -173,18 +168,6 @@ func (p *page) caseLines(c *view.ReportCase) []*line {
 		lines = append(lines, &line{Time: minute(q.Count.Closes), Lead: p.Text("console.case-count"), Text: p.VoteSummary(q.Count)})
 	}
 	return lines
-}
-
-// newestAccount returns the newest standing report on the event of a warning, or nil. An inquiry
-// has facts too, but they are only what its author asks about.
-func newestAccount(c *view.ReportCase) *view.Entry {
-	reports := []hotline.Kind{hotline.KindSupplement, hotline.KindFinal}
-	for _, e := range slices.Backward(c.Entries) {
-		if !e.Retracted && view.FactsOf(e.Body) != nil && (isWarning(e) || slices.Contains(reports, e.Header.Kind)) {
-			return e
-		}
-	}
-	return nil
 }
 
 // markLines says what is disputed or late in a case. The ledger adds what it knows of our own

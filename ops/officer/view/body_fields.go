@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/options"
+	"example.org/hotline/ops/officer/internal/policy"
 )
 
 // AddContent adds the body of a statement. A position shows the words of the chosen option.
@@ -91,7 +92,9 @@ func (p *Fields) addValue(name, language string, value any) {
 	case []hotline.Party:
 		p.addLabelledRow(name, p.Parties(v))
 	case uint8:
-		p.addLabelledRow(name, p.codeText(name, int(v)))
+		if !p.Brief || !policy.SaysNothing(name, v) {
+			p.addLabelledRow(name, p.codeText(name, int(v)))
+		}
 	case []uint16:
 		p.addLabelledRow(name, p.codeListText(name, v))
 	case []hotline.Indicator:

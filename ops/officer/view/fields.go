@@ -17,6 +17,9 @@ import (
 type Fields struct {
 	*Formatter
 	Rows []Row
+	// Brief leaves out the facts that only say "not assessed", "other" or "unknown". A signer must
+	// see them, since they are signed.
+	Brief bool
 }
 
 // Fields returns an empty builder, whose Add methods append labelled rows.

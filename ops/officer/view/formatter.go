@@ -120,8 +120,11 @@ func (p *Formatter) hitSharingRestrictions(h *hotline.Hit) (list []string) {
 // IncidentSentence describes in one sentence the incident that a party reports: its nature,
 // category, relation and state.
 func (p *Formatter) IncidentSentence(from hotline.Party, f *hotline.Facts) string {
-	return p.Text("console.facts", "party", string(from), "nature", p.Fact("nature", int(f.Nature)),
-		"category", p.Fact("category", int(f.Category)),
+	key := codebook.Key("console.facts")
+	if policy.SaysNothing("relation", f.Relation) {
+		key = "console.facts-no-role"
+	}
+	return p.Text(key, "party", string(from), "what", p.incidentName(f),
 		"relation", p.Fact("relation", int(f.Relation)), "state", p.Fact("state", int(f.State)))
 }
 
@@ -153,10 +156,10 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 // "not assessed".
 func (p *Formatter) incidentName(f *hotline.Facts) string {
 	var words []string
-	if factCodeName("nature", int(f.Nature)) != "not-assessed" {
+	if !policy.SaysNothing("nature", f.Nature) {
 		words = append(words, p.Fact("nature", int(f.Nature)))
 	}
-	if factCodeName("category", int(f.Category)) != "other" {
+	if !policy.SaysNothing("category", f.Category) {
 		words = append(words, p.Fact("category", int(f.Category)))
 	}
 	if words == nil {

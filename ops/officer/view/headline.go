@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/internal/policy"
 )
 
 // Headline says in one sentence what a statement is, such as "XA warns: attack on your health
@@ -53,12 +54,10 @@ var colons = map[codebook.Language]string{codebook.Chinese: "：", codebook.Fren
 func (p *Formatter) DescribeIncident(f *hotline.Facts, readerIsVictim bool) string {
 	nature := factCodeName("nature", int(f.Nature))
 	what := p.Fact("nature", int(f.Nature))
-	if nature == "not-assessed" {
+	if policy.SaysNothing("nature", f.Nature) {
 		what = p.Text("console.headline-incident")
 	}
-	typed := f.Incident != 0 &&
-		!slices.Contains([]string{"other", "undetermined"}, factCodeName("incident", int(f.Incident)))
-	if typed {
+	if !policy.SaysNothing("incident", f.Incident) {
 		what = p.Fact("incident", int(f.Incident))
 	}
 	sectors := p.TranslateCodes("sector", f.Sectors)

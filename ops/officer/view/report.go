@@ -10,6 +10,7 @@ import (
 type Report struct {
 	Party   hotline.Party
 	Officer string
+	Summary string // the officer's own words, printed above all else
 	Made    hotline.Time
 	Since   hotline.Time // when the period begins; 0 in the report of one case
 	// TLP is the strictest label of all that the report draws on, and at least AMBER.

@@ -90,6 +90,9 @@ func (b *browser) open(path string, values url.Values) *page {
 	p := &page{path: answer.Request.URL.Path, text: string(text)}
 	if answer.Header.Get("Content-Disposition") != "" || strings.HasPrefix(path, "/print/") {
 		b.c.checkShowsLabel(path, p.text)
+		if strings.HasPrefix(path, "/print/") {
+			p.forms = []form{{path, url.Values{"summary": {"Noted"}}}}
+		}
 		return p
 	}
 	root, err := html.Parse(strings.NewReader(p.text))
