@@ -41,7 +41,15 @@ func (d *atDesk) screen() (*screen, error) {
 		s.status = append(s.status, screenRow{DutyView: it.Duty, cause: it.Cause, count: it.Count})
 	}
 	for _, t := range slices.Concat(agenda.Alarms, agenda.Tasks, agenda.Waits) {
-		s.now = append(s.now, rowOfTask(&t))
+		parts := t.Parts // one card shows those of a correction, at the place of the most urgent
+		if parts == nil {
+			parts = []view.Task{t}
+		}
+		for _, part := range parts {
+			part.Precedence = t.Precedence
+			s.now = append(s.now, rowOfTask(&part))
+		}
+		s.alarms += len(parts) - 1
 	}
 	return s, nil
 }

@@ -226,7 +226,8 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 		t.Fatal(err)
 	}
 	calls := 0
-	for _, name := range slices.Concat(files, shared, below, []string{"../../ops/officer/internal/signers/signers.go"}) {
+	for _, name := range slices.Concat(files, shared, below, []string{"../../ops/officer/internal/signers/signers.go",
+		"../../hotline/casefile/steps.go"}) {
 		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -49,7 +50,7 @@ const maxReportSubjects = 12
 func (r *request) newReportForm(i *conventionSession, c *view.Case) (*reportForm, error) {
 	kind, _ := hotline.KindByName(r.FormValue("write"))
 	subjects := c.Alerts
-	if kind == hotline.KindRetract {
+	if !casefile.IsReport(kind) { // a report follows an alert
 		subjects = c.Retractable
 	}
 	if !slices.Contains(shortForms, kind) || len(subjects) == 0 || !i.maySign(kind) {

@@ -232,7 +232,8 @@ func (d *warnPage) addFields(r *request, i *conventionSession, w *officer.Warnin
 			continue
 		}
 		x := r.newWarningField(i, w, q, d.Unsent.Answers)
-		if topic := officer.WarningFormSection(q.Name); topic == "" || q.Name == "releaser" && len(q.Choices) > 1 {
+		if topic := officer.WarningFormSection(q.Name); topic == "" || q.Name == "title" ||
+			q.Name == "releaser" && len(q.Choices) > 1 {
 			d.Main[q.Name] = x
 		} else {
 			topics[topic] = append(topics[topic], x)

@@ -88,7 +88,7 @@ var WarningTopics = []codebook.Key{"write.topic-event", "write.topic-advice", "w
 // field in the form's main section.
 func WarningFormSection(fieldName string) (heading codebook.Key) {
 	switch fieldName {
-	case "observation", "title", "text", "to", "target", "precedence", "status", "answer", "always", "verdict":
+	case "observation", "text", "to", "target", "precedence", "status", "answer", "always", "verdict":
 		return ""
 	case "advice", "taken", "measures", "help-offered", "indicator", "network":
 		return "write.topic-advice"
