@@ -2,7 +2,10 @@ package hotline
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/fxamacker/cbor/v2"
 )
@@ -93,16 +96,57 @@ func Unmarshal(b []byte, v any, max int) error {
 // compares the bytes to refuse non-canonical input.
 func unmarshalByReflection(b []byte, v any) error {
 	if err := decoder.Unmarshal(b, v); err != nil {
-		return Refuse(CodeMalformed, "not strict cbor: %v", err)
+		return Refuse(CodeMalformed, "not strict cbor: %s", explainDecodeError(err, b, v))
 	}
 	again, err := encoder.Marshal(v)
 	if err != nil {
 		return Refuse(CodeMalformed, "cannot encode again: %v", err)
 	}
 	if !bytes.Equal(again, b) {
-		return Refuse(CodeMalformed, "not the one encoding of its value (SPEC §2)")
+		return Refuse(CodeMalformed, "not the one encoding of its value (SPEC §2): %s", describeDifference(b, again))
 	}
 	return nil
+}
+
+// explainDecodeError returns the text of an error from decoding b into v. It names an unknown field
+// by its key, where the decoder gives only its position in some map.
+func explainDecodeError(err error, b []byte, v any) string {
+	if errors.As(err, new(*cbor.UnknownFieldError)) {
+		if known, err := encoder.Marshal(v); err == nil {
+			return describeDifference(b, known)
+		}
+	}
+	return err.Error()
+}
+
+// describeDifference names the first field in which an input differs from its canonical encoding.
+func describeDifference(input, canonical []byte) string {
+	switch {
+	case input == nil:
+		return "it is absent"
+	case canonical == nil:
+		return "it is unknown, or present and empty"
+	}
+	got, noun := splitMembers(input)
+	want, _ := splitMembers(canonical)
+	all := slices.AppendSeq(slices.Collect(maps.Keys(got)), maps.Keys(want))
+	slices.Sort(all)
+	for _, key := range all {
+		if !bytes.Equal(got[key], want[key]) {
+			return fmt.Sprintf("%s %d: %s", noun, key, describeDifference(got[key], want[key]))
+		}
+	}
+	return "its length, order or form is wrong"
+}
+
+// splitMembers returns the members of the map or array at the start of b, and what they are called.
+func splitMembers(b []byte) (members map[int]cbor.RawMessage, noun string) {
+	if _, err := decoder.UnmarshalFirst(b, &members); err == nil {
+		return members, "field"
+	}
+	var list []cbor.RawMessage
+	_, _ = decoder.UnmarshalFirst(b, &list) // any other value has no members
+	return maps.Collect(slices.All(list)), "element"
 }
 
 // prefixError prefixes an error with context and preserves its code.

@@ -6,6 +6,6 @@
 // Start with [Parse], which decodes a signed [Statement], and [Sign], which creates one. The kinds
 // of statement are defined in the files kind_*.go. [DecodeEntry] decodes one log entry.
 // [ParseConvention] and [ParseDirectory] verify the documents that list the keys. Errors are of
-// type [Refusal] and carry a [Code]. SPEC.md specifies every format, and limits.go lists the
-// limits.
+// type [Refusal] and carry a [Code]. CORE.md and SPEC.md specify every format, and limits.go lists
+// the limits.
 package hotline

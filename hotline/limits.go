@@ -132,10 +132,10 @@ const (
 	PassedOnBurst = 64
 	// minimum interval between records of forwarded envelopes after a burst
 	PassedOnPause  = 10 * time.Minute
-	LinkBurst      = 1000
-	LinkStreams    = 256 // most concurrent streams per connection to a peer
-	LinkInFlight   = 64  // deliveries to one peer at a time; FLASH has FlashInFlight more
-	FlashInFlight  = 16  // deliveries in flight that are reserved for FLASH
+	LinkBurst      = 1000 // only for a link without its own; the daemon sets peer_burst
+	LinkStreams    = 256  // most concurrent streams per connection to a peer
+	LinkInFlight   = 64   // deliveries to one peer at a time; FLASH has FlashInFlight more
+	FlashInFlight  = 16   // deliveries in flight that are reserved for FLASH
 	LinkKeepAlive  = 10 * time.Second
 	LinkIdle       = 35 * time.Second // idle timeout of a connection to a peer
 	LinkExchange   = 10 * time.Second // timeout of one request and its answer

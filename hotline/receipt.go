@@ -90,7 +90,12 @@ func (r *Receipt) Verify(leaf tlog.Hash, convention ID, log keys.Public) (tlog.H
 	if err != nil {
 		return tlog.Hash{}, err
 	}
-	return root, r.VerifyRoot(root, convention, log)
+	if r.VerifyRoot(root, convention, log) != nil {
+		return root, Refuse(CodeReceipt,
+			"signature does not verify for entry %d, rebuilt with leaf hash %x: compare the entry, its path and the log key",
+			r.Index, leaf[:8])
+	}
+	return root, nil
 }
 
 // Root computes the root of the tree of size Index+1 from the leaf and the inclusion proof. Use

@@ -443,7 +443,8 @@ func (h *Header) check() error {
 	case len(h.Authors) > MaxAuthors:
 		return Refuse(CodeExtraAuthor, "%d authors, at most %d", len(h.Authors), MaxAuthors)
 	case h.Issued <= 0 || h.Detected < 0 || h.Assessed < 0:
-		return Refuse(CodeHeader, "times must be positive")
+		return Refuse(CodeHeader, "times must be positive: issued %d, detected %d, assessed %d",
+			h.Issued, h.Detected, h.Assessed)
 	case h.Reason != "" && !h.Reason.isWellFormed():
 		return Refuse(CodeHeader, "reason is not 1 to 32 lower-case letters, digits and hyphens")
 	case h.Disposition > Resumed || len(h.Answers) > maxQuestions || h.Always > maxAlways:
@@ -458,7 +459,7 @@ func (h *Header) check() error {
 		return Refuse(CodeHeader, "case names no party or no statement")
 	case h.Re != nil && h.Re.IsZero(), h.Supersedes != nil && h.Supersedes.IsZero(),
 		h.Digest != nil && h.Digest.IsZero():
-		return Refuse(CodeHeader, "reference to the zero id")
+		return Refuse(CodeHeader, "re, supersedes or digest is the zero id")
 	}
 	if err := h.checkRequestsAndOutcomes(); err != nil {
 		return err

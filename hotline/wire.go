@@ -2,6 +2,7 @@ package hotline
 
 import (
 	"bytes"
+	"fmt"
 	"math"
 	"sync"
 	"unicode/utf8"
@@ -272,6 +273,7 @@ type Fields struct {
 	w     *Wire
 	pairs uint64 // map pairs written so far, or still to be read
 	start int    // offset of the CBOR head of the map being written
+	key   int64  // of the field being read, for errors; 0 before the first
 }
 
 // Fields starts reading or writing a CBOR map. The caller must call End on the result.
@@ -283,12 +285,19 @@ func (w *Wire) Fields() Fields {
 	return Fields{w: w, pairs: w.readWriteCBORHead(majorMap, 0)}
 }
 
-// End writes the number of fields into the map's head. When reading, it fails if a field is left.
+// End writes the number of fields into the map's head. When reading, it fails if a field is left,
+// and adds to an error the key of the field in which it arose.
 func (f *Fields) End() {
 	switch {
 	case !f.w.writing:
-		if f.pairs > 0 {
-			f.w.recordDecodeFailure("a field is unknown, out of order, or present and empty")
+		if f.pairs > 0 && f.w.fault == "" {
+			var key int64
+			_, _ = decoder.UnmarshalFirst(f.w.b, &key) // a key that is no integer goes unnamed
+			f.key = key
+			f.w.recordDecodeFailure("it is unknown or out of order")
+		}
+		if f.w.fault != "" && f.key != 0 {
+			f.w.fault = fmt.Sprintf("field %d: %s", f.key, f.w.fault)
 		}
 	case f.pairs < 24:
 		f.w.b[f.start] |= byte(f.pairs)
@@ -316,15 +325,16 @@ func (f *Fields) readWriteOptionalKey(key int64, present bool) bool {
 	if f.pairs == 0 || !bytes.HasPrefix(f.w.b, name) {
 		return false
 	}
-	f.w.b = f.w.b[len(name):]
+	f.w.b, f.key = f.w.b[len(name):], key
 	f.pairs--
 	return true
 }
 
 // readWriteRequiredKey writes or reads the key of a field that is always present.
 func (f *Fields) readWriteRequiredKey(key int64) *Wire {
-	if !f.readWriteOptionalKey(key, true) {
-		f.w.recordDecodeFailure("a field is absent or out of order")
+	if !f.readWriteOptionalKey(key, true) && f.w.fault == "" {
+		f.key = key
+		f.w.recordDecodeFailure("it is absent or out of order")
 	}
 	return f.w
 }
@@ -332,7 +342,7 @@ func (f *Fields) readWriteRequiredKey(key int64) *Wire {
 // failUnlessNonEmpty fails the read of an optional field that is present but empty.
 func (f *Fields) failUnlessNonEmpty(ok bool) {
 	if !ok {
-		f.w.recordDecodeFailure("a field is present and empty")
+		f.w.recordDecodeFailure("it is present and empty")
 	}
 }
 
@@ -449,12 +459,12 @@ func readWriteByReflection(v any, w *Wire) {
 	}
 	rest, err := decoder.UnmarshalFirst(w.b, v)
 	if err != nil {
-		w.recordDecodeFailure(err.Error())
+		w.recordDecodeFailure(explainDecodeError(err, w.b, v))
 		return
 	}
 	item := w.b[:len(w.b)-len(rest)]
 	if again, err := encoder.Marshal(v); err != nil || !bytes.Equal(again, item) {
-		w.recordDecodeFailure("a part is not the one encoding of its value")
+		w.recordDecodeFailure(describeDifference(item, again))
 		return
 	}
 	w.b = rest

@@ -34,7 +34,7 @@ type PathView struct {
 	Tested hotline.Time `cbor:"3,keyasint,omitempty" json:"tested,omitempty"`
 	// Cause says why the path fails (SPEC §12).
 	Cause string `cbor:"4,keyasint,omitempty" json:"cause,omitempty"`
-	// Detail describes the failure for technicians, in English.
+	// Detail describes the failure, or the key exchange of the path in use, in English.
 	Detail string `cbor:"5,keyasint,omitempty" json:"detail,omitempty"`
 }
 

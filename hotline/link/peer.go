@@ -3,6 +3,7 @@ package link
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -244,6 +245,10 @@ func (t *peerNode) setConnReady(c *peerConn, ready bool) {
 		return
 	}
 	l.log.Info("path changed", "peer", t.peer.party, "node", t.node.Name, "up", up)
+	if group := c.conn.ConnectionState().TLS.CurveID; up && group != tls.X25519MLKEM768 {
+		l.log.Warn("the key exchange is not post-quantum: ask the peer to offer X25519MLKEM768",
+			"peer", t.peer.party, "node", t.node.Name, "group", group.String())
+	}
 	if l.cfg.Changed != nil && index >= 0 {
 		l.cfg.Changed(t.peer.party, index, up)
 	}
@@ -270,6 +275,8 @@ type NodeStatus struct {
 	LastError string        // reason for the state down, cleaned by Sanitize; empty while up
 	Answered  time.Time     // last answer to a hello of this node; zero: none on this connection
 	Heard     time.Time     // last valid hello from the peer; zero: none on this connection
+	// KeyExchange is the TLS group of the connections, the weaker one if they differ; 0 while down.
+	KeyExchange tls.CurveID
 }
 
 // PeerStatus is the state of the paths to one peer, in their order.
@@ -306,6 +313,9 @@ func (t *peerNode) status(now time.Time) NodeStatus {
 		if s.State == StateDown {
 			s.State = StateSilent
 			s.RTT = c.conn.ConnectionStats().SmoothedRTT
+		}
+		if s.KeyExchange == 0 || s.KeyExchange == tls.X25519MLKEM768 {
+			s.KeyExchange = c.conn.ConnectionState().TLS.CurveID
 		}
 		declined = declined || c.declined
 		if now.Sub(c.answered) <= c.helloInterval(HelloInterval)+exchangeTimeout(c.conn, shaper.Hello) {

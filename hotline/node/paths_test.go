@@ -54,6 +54,13 @@ func TestLineTestsExerciseTheUnusedPath(t *testing.T) {
 	})
 }
 
+// Promise: a technician sees whether a line's key exchange is post-quantum.
+func TestPathInUseNamesItsKeyExchange(t *testing.T) {
+	awaitPaths(t, startWithTCP(t, 1, true), func(udp, _ desk.PathView) bool {
+		return udp.Detail == "TLS X25519MLKEM768"
+	})
+}
+
 // Promise: groups of three elect leaders and exchange statements without any UDP.
 func TestGroupsWorkOverTCPAlone(t *testing.T) {
 	awaitPaths(t, startWithTCP(t, 3, false), func(udp, tcp desk.PathView) bool {

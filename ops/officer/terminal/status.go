@@ -185,9 +185,13 @@ func (p *Sheet) transportLabel(transport string) string {
 
 func (p *Sheet) describePathState(x desk.PathView) string {
 	name, at := p.transportLabel(x.Path), p.Clock(x.Tested)
+	detail := ""
+	if x.Detail != "" {
+		detail = " (" + p.bidiIsolatedLine(x.Detail) + ")"
+	}
 	switch x.State {
 	case desk.PathInUse:
-		return p.Say("path-in-use", "path", name)
+		return p.Say("path-in-use", "path", name) + detail
 	case desk.PathWorks:
 		return p.Say("path-works", "path", name, "time", at)
 	case desk.PathFails:
@@ -195,10 +199,7 @@ func (p *Sheet) describePathState(x desk.PathView) string {
 		if slices.Contains(pathCauses, x.Cause) {
 			cause = p.Say("path-cause-" + x.Cause)
 		}
-		if x.Detail != "" {
-			cause += " (" + p.bidiIsolatedLine(x.Detail) + ")"
-		}
-		return p.Say("path-fails", "path", name, "time", at) + " " + cause
+		return p.Say("path-fails", "path", name, "time", at) + " " + cause + detail
 	}
 	return p.Say("path-untested", "path", name)
 }

@@ -163,6 +163,14 @@ func (st *Status) listDuties(r *desk.DutiesRequest, send sendFunc) error {
 
 // listNetworkPaths sends the state of the paths to each node of the peers.
 func (st *Status) listNetworkPaths(r *desk.PathsRequest, send sendFunc) error {
+	keyExchange := map[string]string{}
+	for _, p := range st.Lines() {
+		for _, n := range p.Nodes {
+			if n.KeyExchange != 0 {
+				keyExchange[n.Node] = "TLS " + n.KeyExchange.String()
+			}
+		}
+	}
 	for _, p := range st.Roster.Get().Peers {
 		if r.Party != "" && r.Party != p.Party {
 			continue
@@ -171,7 +179,13 @@ func (st *Status) listNetworkPaths(r *desk.PathsRequest, send sendFunc) error {
 			if r.Test {
 				st.Endpoint.RequestPathTest(n)
 			}
-			if err := send(&desk.Reply{Paths: st.Endpoint.Paths(n)}); err != nil {
+			v := st.Endpoint.Paths(n)
+			for i, path := range v.Paths {
+				if path.State == desk.PathInUse {
+					v.Paths[i].Detail = keyExchange[n.Name]
+				}
+			}
+			if err := send(&desk.Reply{Paths: v}); err != nil {
 				return err
 			}
 		}
