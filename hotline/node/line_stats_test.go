@@ -27,3 +27,14 @@ func TestReasonOfADeadPathCanBeRead(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a peer that leaves its clock out of an answer has no clock offset.
+func TestAnswerWithoutAClockShowsNoOffset(t *testing.T) {
+	t.Parallel()
+	lines := newLineStats(func() hotline.Time { return 1_800_000_000_000 })
+	lines.recordHello("XB", "XB-1", &link.Answer{}, 0)
+	v := lines.nodeViews(link.PeerStatus{Party: "XB", Nodes: []link.NodeStatus{{Node: "XB-1"}}})[0]
+	if v.Ahead != 0 || v.Greeted != 0 {
+		t.Errorf("ahead by %d ms, measured at %d", v.Ahead, v.Greeted)
+	}
+}

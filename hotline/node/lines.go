@@ -77,6 +77,9 @@ func (b *lineStats) pruneUnknownNodes(peers []link.Peer) {
 // recordHello estimates the peer's clock offset from its answer to a hello, assuming that it
 // answered halfway through the round trip.
 func (b *lineStats) recordHello(p hotline.Party, name string, a *link.Answer, roundTrip time.Duration) {
+	if a.Time == 0 { // the field is optional
+		return
+	}
 	now := b.now()
 	b.updateNodeStats(p, name, func(x *nodeStats) {
 		x.ahead, x.greeted = a.Time-(now-group.Millis(roundTrip)/2), now
