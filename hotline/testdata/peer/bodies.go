@@ -78,6 +78,7 @@ var bodies = fields{
 	28: wordsBody,
 	30: record(fields{2: aText}, fields{1: aLanguage, 3: aText, 4: aTime}),
 	35: testBody,
+	39: record(fields{1: aParty, 2: anID, 3: octets(32, 32)}, fields{4: aCode}),
 }
 
 func oneLine(size int) shape { return both(text(1, size), pattern(`[^\t\n]*`)) }
@@ -96,6 +97,9 @@ func parseBody(h *header, raw []byte) (any, error) {
 	var body any
 	if decode(raw, &body) != nil || !good(body) {
 		return nil, malformed
+	}
+	if h.Kind == kindPassedOn && slices.Contains(h.parties(), field(body, 1).(string)) {
+		return nil, malformed // CORE §4.39
 	}
 	rows, _ := field(field(body, 10), 1).([]any)
 	namesTarget := slices.ContainsFunc(rows, func(row any) bool { return field(row, 6) != nil })

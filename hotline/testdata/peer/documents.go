@@ -6,6 +6,8 @@ import (
 	"slices"
 )
 
+const directoryMemory = 64 // CORE §11
+
 // documents are all that the log holds, oldest first: statements in flight name older ones.
 type documents struct {
 	conventionID hash
@@ -114,11 +116,12 @@ func (ds *documents) checkDirectory(d *directory) error {
 	if err := d.verify(m.Root); err != nil {
 		return err
 	}
-	speaks := func(o officer) bool { return o.hasRole("ORLA") || o.Roles[0] == "reporter" }
-	if m.Observer && slices.ContainsFunc(d.Officers, speaks) {
+	observes := func(o officer) bool { return subset(o.Roles, []string{"auditor", "technician"}) }
+	if m.Observer && !every(d.Officers, observes) { // CORE §5.1 rule 10
 		return badDocument
 	}
 	if last := ds.newest(d.Party); ds.numbered(d.Party, d.Number) != nil ||
+		d.Number < last.Number && last.Number-d.Number >= directoryMemory ||
 		d.Number > last.Number && d.Generation < last.Generation {
 		return refusal("old-number")
 	}

@@ -64,12 +64,15 @@ var (
 		9: upTo(math.MaxInt64), 10: aSize, 11: tuple(aParty, anID), 14: aNumber,
 		15: aTime, 16: aTime, 17: aTime,
 		18: tuple(anOrigin, aSize, anything), 19: anID,
-		20: upTo(2), 21: list(1, 24, aParty), 22: pattern(`[a-z0-9-]{1,32}`), 23: upTo(7),
+		20: upTo(2), 21: list(1, 24, aParty), 22: aCode, 23: upTo(7),
 		24: list(1, 16, anything), 25: upTo(64), 26: upTo(3), 27: codes(4),
 		28: list(1, 4, tuple(upTo(4), upTo(5))), 29: upTo(2),
 		34: either(between(5, 5), between(9, 14)),
 	})
-	aRetractionReason = pattern(`unfounded|mistaken|not-concerned|twice|other`) // CORE §10.3
+
+	// The reasons of CORE §10.3.
+	aRetractionReason = pattern(`unfounded|mistaken|not-concerned|twice|other`)
+	aLateReason       = pattern(`facts-unclear|staff|technical|legal|overload|oversight|other`)
 )
 
 func (h *header) kind() kind { return kinds[h.Kind] }
@@ -141,7 +144,13 @@ func (l keys) fields() fields {
 
 // meetsDemands holds what the sections of CORE §4 add to the table.
 func (h *header) meetsDemands() bool {
+	if h.Confirms != 0 && (h.Case == nil || h.Re == hash{} || len(h.To) != 1) ||
+		h.Digest != (hash{}) && h.Case != nil && h.Case.Party != h.From {
+		return false
+	}
 	switch h.Kind {
+	case kindExplanation:
+		return len(h.To) == 1 && aLateReason(h.Reason)
 	case kindAssessment:
 		return (h.Verdict == notifiable) == (len(h.Notify) > 0)
 	case kindRetract:

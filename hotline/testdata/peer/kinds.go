@@ -21,6 +21,8 @@ const (
 	kindResponse        = 28
 	kindSuspension      = 34
 	kindWatchTest       = 35
+	kindPassedOn        = 39
+	kindExplanation     = 43
 )
 
 // The letters of kind.traits.

@@ -111,7 +111,7 @@ func (n *node) authenticate(from string, p *parcel) error {
 	}
 	err := cmp.Or(c.checkParts(&p.header), p.checkTender(d), p.verify(n.keysOf(from)))
 	if err == nil && d.Generation < n.newest(from).Generation {
-		return refusal("old-number")
+		return refusal("old-number") // CORE §7.5 rule 2
 	}
 	return err
 }
@@ -132,6 +132,12 @@ func (n *node) judgeDocuments(p *parcel) string {
 // judgeAuthors is the rest of step 15.
 func (n *node) judgeAuthors(p *parcel) string {
 	d, t := n.numbered(p.From, p.entry.Sent.Directory), p.entry.Time
+	listed := func(id hash) bool {
+		return slices.ContainsFunc(d.signingKeys(), func(k publicKey) bool { return k.id() == id })
+	}
+	if !every(p.Authors, listed) {
+		return "unknown-key"
+	}
 	if p.kind().authors == "group" {
 		return n.judgeGroup(p, d)
 	}

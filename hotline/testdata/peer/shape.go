@@ -20,6 +20,7 @@ const lastTime = 253402300799999 // CORE §11
 var (
 	aParty    = pattern(`[A-Z][A-Z0-9]{1,7}`)
 	aName     = pattern(`[A-Z0-9-]{3,32}`)
+	aCode     = pattern(`[a-z0-9-]{1,32}`)
 	aLanguage = both(text(1, 35), pattern(`[A-Za-z0-9]{1,8}(-[A-Za-z0-9]{1,8})*`))
 	aTime     = between(1, math.MaxInt64)
 	aDate     = between(1, lastTime)

@@ -107,7 +107,7 @@ func (n *node) settle() {
 		switch h.Kind {
 		case kindReject:
 			h.Reason, body[1] = in.code, in.sequenceFor(n.me.Party)
-			if !n.mayUseCase(in.statement) {
+			if in.opens() || !n.mayUseCase(in.statement) {
 				h.Case = nil
 			}
 		case kindUnreadable:
@@ -137,7 +137,7 @@ func (n *node) testLine(l *line) {
 	interval := int64(c.Terms.LineTest)
 	tests := func(party string) bool {
 		m := c.member(party)
-		return m != nil && !slices.Contains(m.Reservations, "line-test")
+		return m.may("speak") && !m.Adviser && !slices.Contains(m.Reservations, "line-test")
 	}
 	if interval == 0 || !tests(n.me.Party) || !tests(l.party) || len(l.queue) >= maxQueue/2 {
 		return

@@ -58,7 +58,8 @@ func TestStatements(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		if v.Code != "" && (bodies[s.Kind] == nil || s.Parts != nil && v.Code == "reference") {
+		undescribed := bodies[s.Kind] == nil && (v.Body != nil || !s.kind().is(delivered))
+		if v.Code != "" && (undescribed || s.Parts != nil && v.Code == "reference") {
 			return skipped
 		}
 		if v.Body != nil {

@@ -54,6 +54,12 @@ func (n *node) witness(party, body string) answer {
 	if err != nil {
 		return n.answerNeeding(err, party, 0)
 	}
+	_, generation := parseOrigin(c.Origin)
+	for _, d := range slices.Backward(n.directories[party]) {
+		if later, ok := n.witnessed[origin(party, d.Generation)]; ok && d.Generation > generation {
+			return answer{Code: "conflict", Head: &later.Head}
+		}
+	}
 	last := n.witnessed[c.Origin].Head
 	switch {
 	case r.old != last.Size && last.Size == 0:
@@ -82,8 +88,6 @@ func (n *node) checkOrigin(party string, c checkpoint) error {
 		return refusal("bad-signature")
 	case generation > open:
 		return refusal("need")
-	case generation < open:
-		return refusal("old-number")
 	case !slices.ContainsFunc(n.logKeys(party, generation), c.signedBy):
 		return refusal("bad-signature")
 	}
