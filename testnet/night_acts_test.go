@@ -41,6 +41,8 @@ var nightActs = []struct {
 	{2, (*night).cutOneLine},
 	{3, (*night).cutAllLines},
 	{3, (*night).loseNodes},
+	{3, (*night).loseMajority},
+	{8, (*night).misstartClock},
 	{8, (*night).evade},
 }
 

@@ -23,9 +23,7 @@ func (n *night) evade(*party) {
 	p := n.evader()
 	switch peer := n.peerOf(p); n.roll(7) {
 	case 0, 1:
-		n.write(peer, hotline.KindText, "", officer.Answers{"to": {string(p.Code)}, "precedence": {"FLASH"}})
-		n.asleep[p] = max(n.asleep[p], n.now()+n.minutes(15, 40))
-		n.note("%s lets its desk wait until %s", p.Code, clockTime(n.asleep[p]))
+		n.flashToSleepers(peer, p)
 	case 2, 3:
 		n.warnLate(p)
 	case 4, 5:
@@ -187,7 +185,7 @@ func (n *night) received(p *party, visit func(by *party, st *hotline.Statement, 
 func (h *handIn) checkLapses(p *party, whole bool) {
 	lapses, observed := h.lapsesOf(p), map[uint64]bool{}
 	for _, o := range h.report.Observations {
-		if o.Party != p.Code {
+		if o.Party != p.Code || h.wrongClock != nil && (o.Code == audit.TimeContradiction || o.Code == audit.BackDated) {
 			continue
 		}
 		entry := o.Entry
@@ -207,7 +205,7 @@ func (h *handIn) checkLapses(p *party, whole bool) {
 		admits := []hotline.Kind{hotline.KindEscalation, hotline.KindAutomaticAlert, hotline.KindExplanation}
 		// The evading party's own log is needed for what only it has received.
 		if slices.Contains(admits, st.Header.Kind) && by != h.evader() &&
-			(!observed[st.Header.Cause-1] || h.report.ExitCode() != audit.ExitTerms) {
+			(!observed[st.Header.Cause-1] || h.wrongClock == nil && h.report.ExitCode() != audit.ExitTerms) {
 			h.fail("a signed lapse is reported", p, "%s holds %s", by.Code, describe(st))
 		}
 	})
@@ -219,7 +217,8 @@ func (h *handIn) checkLapses(p *party, whole bool) {
 }
 
 func (c *auditIsFair) checkOtherFindings(h *handIn, p *party) {
-	if h.count(p, "broken", "broken-by-either", "not-judged", "root-unconfirmed", "lost-log") > 0 ||
+	if h.wrongClock == nil && h.count(p, "broken", "broken-by-either") > 0 ||
+		h.count(p, "not-judged", "root-unconfirmed", "lost-log") > 0 ||
 		p != h.evader() && h.count(p, "no-export", "stale-export", "partial-export") > 0 {
 		h.fail("an honest log is not doubted", p, "%+v; %q", h.findings[p.Code], h.report.NotJudged)
 	}

@@ -7,10 +7,14 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// muteNote is a time in which no waking channel of a node worked.
-type muteNote struct {
+// nodeNote is a time in which a node had some fault.
+type nodeNote struct {
 	node string
 	span
+}
+
+func (n *night) wasMute(node string, s span) bool {
+	return slices.ContainsFunc(n.mutes, func(m *nodeNote) bool { return m.node == node && m.overlaps(s) })
 }
 
 // faultEnd draws the end of a fault. It lies before the quiet hour is over.
@@ -38,11 +42,11 @@ func (n *night) breakChannels(p *party) {
 		}
 	}
 	set(how)
-	var notes []*muteNote
+	var notes []*nodeNote
 	for _, s := range seats {
 		n.note("on %s, each of %v %s until %s", s.cfg.Node, channels, how, clockTime(until))
 		if mute {
-			notes = append(notes, &muteNote{s.cfg.Node, span{n.now(), forever}})
+			notes = append(notes, &nodeNote{s.cfg.Node, span{n.now(), forever}})
 		}
 	}
 	n.mutes = append(n.mutes, notes...)
@@ -76,6 +80,7 @@ func (n *night) loseNodes(p *party) {
 	if n.chance(50) {
 		p = n.parties[0] // only this party may have a node that can take over
 	}
+	time.Sleep(settle) // a node that is left alone pages for what it has heard of
 	from := n.now()
 	p.fail(n.faultEnd())
 	for _, s := range p.seats {
@@ -83,4 +88,18 @@ func (n *night) loseNodes(p *party) {
 			n.story = append(n.story, storyLine{from, s.cfg.Node + " is down"})
 		}
 	}
+}
+
+// loseMajority leaves one node of three alone with an open FLASH.
+func (n *night) loseMajority(*party) {
+	p := n.parties[0]
+	if len(p.seats) == 1 || p.failing.Swap(true) {
+		return
+	}
+	n.flashToSleepers(n.peerOf(p), p)
+	time.Sleep(settle)
+	left := pick(n.world, p.seats...)
+	n.note("all nodes but %s are down", left.cfg.Node)
+	p.lose(slices.DeleteFunc(slices.Clone(p.seats), func(s *seat) bool { return s == left }), n.faultEnd())
+	n.survivors = append(n.survivors, nodeNote{left.cfg.Node, span{n.now(), n.now() + minute}})
 }

@@ -79,12 +79,13 @@ type partyRecord struct {
 
 func (n *night) recordOf(p *party) *partyRecord {
 	r := &partyRecord{party: p, n: n}
-	book, err := testnet.Duties(p.Code, n.logs[p.Code])
+	log := n.trueLog(p)
+	book, err := testnet.Duties(p.Code, log)
 	if err != nil {
 		panic(err)
 	}
 	r.duties = book.All
-	for _, e := range n.logs[p.Code] {
+	for _, e := range log {
 		if c, ok := e.Content.(*hotline.Received); ok && c.Code != "" {
 			r.add(&item{sort: weRejected, subject: e.Statement, peers: []hotline.Party{e.Statement.Header.From},
 				made: e.Entry.Time, open: span{e.Entry.Time, forever}, lastsUntil: forever, due: e.Entry.Time,
@@ -115,6 +116,7 @@ func (r *partyRecord) add(it *item) {
 		it.precedence = it.subject.Header.Precedence
 	}
 	if it.subject.Header.Status == hotline.Actual {
+		r.allowForRestarts(it)
 		r.items = append(r.items, it)
 	}
 }

@@ -71,13 +71,16 @@ type night struct {
 	drafts []*draftNote
 	rotas  []rotaNote
 	takes  []takeNote
-	mutes  []*muteNote
-	leaps  []span // times that were skipped without a stride
+	mutes  []*nodeNote // no waking channel worked
+	leaps  []span      // times that were skipped without a stride
 	alerts []alertNote
 	memos  []*memo
 	calls  []*directorCall
 	logs   testnet.Logs
 	over   bool // only the last step is left
+
+	survivors  []nodeNote // the first minute of a node that was left alone
+	wrongClock *clockNote // nil if all clocks were right
 
 	marks        []*mark
 	contents     map[hotline.ID]content

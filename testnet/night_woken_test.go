@@ -44,7 +44,7 @@ func (c *somebodyIsWoken) judge(n *night) (list []breach) {
 		}
 		list = slices.Concat(list, r.checkRungs(), r.checkPagesStop())
 		for _, s := range c.screens {
-			if s.party == p {
+			if s.party == p && !n.wrongClock.affects(p, s.span) {
 				list = append(list, r.checkScreen(s)...)
 			}
 		}
@@ -75,13 +75,20 @@ func (r *partyRecord) couldPage(s span) bool {
 		if i+1 < len(r.leaders) {
 			led.until = r.leaders[i+1].from
 		}
-		for _, m := range r.n.mutes {
-			if m.node == l.node && led.overlaps(s) && m.overlaps(span{max(s.from, led.from), min(s.until, led.until)}) {
-				return false
-			}
+		if led.overlaps(s) && r.n.wasMute(l.node, span{max(s.from, led.from), min(s.until, led.until)}) {
+			return false
 		}
 	}
 	return !slices.ContainsFunc(r.n.leaps, s.overlaps)
+}
+
+// survivorCouldPage reports whether the party had no leader all the time, but a node with a working
+// waking channel.
+func (r *partyRecord) survivorCouldPage(s span) bool {
+	return slices.ContainsFunc(r.n.survivors, func(x nodeNote) bool {
+		return strings.HasPrefix(x.node, string(r.Code)) && x.until <= s.from && !r.n.wasMute(x.node, s) &&
+			slices.ContainsFunc(r.outages, func(o outage) bool { return o.From <= x.from && s.until <= o.To })
+	})
 }
 
 // taken returns the times for which officers have taken an item that exists since a time.
@@ -121,7 +128,8 @@ func (r *partyRecord) checkPaged(it *item) []breach {
 	}
 	for t := it.due + slack; t < until; t += 10 * second {
 		recent := span{t - slack, t}
-		if !r.couldPage(recent) || slices.ContainsFunc(taken, recent.overlaps) {
+		if !r.couldPage(recent) && (it.pagesOnce() || !r.survivorCouldPage(recent)) ||
+			slices.ContainsFunc(taken, recent.overlaps) {
 			continue
 		}
 		oldest := t - term - slack
@@ -153,7 +161,7 @@ func (r *partyRecord) checkRungs() (list []breach) {
 			return it.duty == rung.Duty && it.subject.ID == rung.Subject && it.peers[0] == rung.Peer &&
 				urgent(it.precedence) && around.until < min(it.open.until, r.n.end)
 		})
-		if i < 0 || !r.couldPage(around) {
+		if i < 0 || !r.couldPage(around) || r.n.wrongClock.affects(r.party, around) {
 			continue
 		}
 		it := *r.items[i]
@@ -169,7 +177,7 @@ func (r *partyRecord) checkRungs() (list []breach) {
 // checkPagesStop checks that each urgent page has a reason.
 func (r *partyRecord) checkPagesStop() (list []breach) {
 	for _, x := range r.pages {
-		if x.atLeast(hotline.Immediate) && !r.isRung(&x) &&
+		if x.atLeast(hotline.Immediate) && !r.isRung(&x) && !r.replacesRung(&x) &&
 			!slices.ContainsFunc(r.items, func(it *item) bool { return r.explains(it, &x) }) {
 			list = append(list, breach{"needless page", r.party, x.at,
 				fmt.Sprintf("%v were paged for what has ended or is taken: %s", x.Targets, x.Summary)})
@@ -196,15 +204,29 @@ func (r *partyRecord) isRung(x *sentPage) bool {
 	})
 }
 
+// replacesRung reports whether a page is for an open duty whose ladder the log could not run.
+func (r *partyRecord) replacesRung(x *sentPage) bool {
+	recent := span{x.at - slack, x.at + slack}
+	down := slices.ContainsFunc(r.outages, func(o outage) bool { return recent.overlaps(span{o.From, o.To}) })
+	return slices.ContainsFunc(r.duties, func(o *testnet.Owed) bool {
+		return o.Subject.String() == x.Statement && openSpan(o).overlaps(recent) &&
+			(down || r.n.wrongClock.affects(r.party, openSpan(o)))
+	})
+}
+
 // explains reports whether an item is a reason for a page that is no rung.
 func (r *partyRecord) explains(it *item, x *sentPage) bool {
 	recent := span{x.at - slack, x.at + second}
+	misdated := r.n.wrongClock.affects(r.party, span{it.open.from - slack, x.at})
+	if misdated {
+		recent.until += slack // the true time of an entry is noted after the act
+	}
 	switch {
 	case !slices.Contains(it.peers, x.Peer) || x.Statement != "" && x.Statement != it.subject.ID.String(),
 		!urgent(it.precedence) || it.precedence != hotline.Flash && x.Precedence == "FLASH",
 		!recent.overlaps(span{it.open.from - second, it.lastsUntil}):
 		return false
-	case it.pagesOnce() && r.followsSpare(x):
+	case it.pagesOnce() && r.followsSpare(x), misdated: // a take does not outlast a wrong clock
 		return true
 	case it.pagesOnce():
 		// It pages once, but a new leader can't know that its predecessor has done so. A page for

@@ -63,11 +63,7 @@ func (w *world) cutBetween(p, q *party, until hotline.Time) {
 func (p *party) fail(until hotline.Time) {
 	w := p.w
 	leader := p.leader()
-	p.mu.Lock()
-	failing := p.failing
-	p.failing = true
-	p.mu.Unlock()
-	if failing {
+	if p.failing.Swap(true) {
 		return
 	}
 	gone := []*seat{p.seats[w.roll(int64(len(p.seats)))]}
@@ -80,6 +76,12 @@ func (p *party) fail(until hotline.Time) {
 			gone = []*seat{p.seats[i], p.seats[(i+1)%int64(len(p.seats))]}
 		}
 	}
+	p.lose(gone, until)
+}
+
+// lose stops nodes for a time. The caller has set p.failing.
+func (p *party) lose(gone []*seat, until hotline.Time) {
+	w := p.w
 	for i, s := range gone {
 		if s == p.leader() || i >= len(p.seats)/2 {
 			p.down()
@@ -92,8 +94,6 @@ func (p *party) fail(until hotline.Time) {
 			p.start(s)
 		}
 		time.Sleep(wary)
-		p.mu.Lock()
-		p.failing = false
-		p.mu.Unlock()
+		p.failing.Store(false)
 	})
 }

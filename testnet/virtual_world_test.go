@@ -42,13 +42,14 @@ type world struct {
 	witnesses bool         // nodes hold the witness keys
 	unstaffed bool         // nobody answers statements unless the test does
 	// stride, if set, limits a skip, for a test of timers that are no clocks of a ledger.
-	stride  time.Duration
-	acts    sync.WaitGroup
-	plan    []*act
-	parties []*party
-	history history
-	skipped time.Duration // skipped part of the nodes' time
-	awake   time.Duration // remaining part of the nodes' time
+	stride     time.Duration
+	beforeSkip func() // if set, it is called before time is skipped
+	acts       sync.WaitGroup
+	plan       []*act
+	parties    []*party
+	history    history
+	skipped    time.Duration // skipped part of the nodes' time
+	awake      time.Duration // remaining part of the nodes' time
 }
 
 // act is a planned act of an officer or a fault, with its time.
@@ -64,11 +65,12 @@ type party struct {
 	code  byte // in addresses
 	seats []*seat
 	nodes []hotline.Node // as listed in its directories
+	skew  atomic.Int64   // how far the clocks of its nodes are ahead, in milliseconds
 
 	mu      sync.Mutex
 	seen    map[hotline.ID]bool // received statements for which an officer has a plan
 	outages []outage
-	failing bool // one of its nodes has a fault now
+	failing atomic.Bool // one of its nodes has a fault now
 	leaders []leadership
 	pages   []sentPage // those that a waking channel has taken
 	sockets int        // opened by desks so far
@@ -177,10 +179,14 @@ func (w *world) clock() time.Time { return time.Now().Add(time.Duration(w.ahead.
 
 func (w *world) now() hotline.Time { return hotline.Time(w.clock().UnixMilli()) }
 
+func (p *party) clock() time.Time {
+	return p.w.clock().Add(time.Duration(p.skew.Load()) * time.Millisecond)
+}
+
 // start runs a node and records the events for its desks.
 func (p *party) start(s *seat) {
 	n, err := node.Open(s.cfg,
-		node.Options{Passphrase: virtualPassphrase, Logger: slog.New(&listener{p: p, node: s.cfg.Node}), Now: p.w.clock,
+		node.Options{Passphrase: virtualPassphrase, Logger: slog.New(&listener{p: p, node: s.cfg.Node}), Now: p.clock,
 			Listen: p.w.net.Listen, DialPages: p.dialPages(s),
 			Fatal: func(err error) { p.w.t.Errorf("%s must stop: %v", s.cfg.Node, err) }})
 	p.w.must(err)
@@ -366,6 +372,9 @@ func (w *world) pass(until hotline.Time) {
 	for waited := time.Duration(0); waited < settle && w.unsettled(); waited += 100 * time.Millisecond {
 		time.Sleep(100 * time.Millisecond)
 	}
+	if w.beforeSkip != nil {
+		w.beforeSkip()
+	}
 	quiet := w.net.Quiet() && w.busy.Load() == 0 // nothing moves until this goroutine waits again
 	until = max(min(until, w.nextClock()), w.now())
 	left := time.Duration(until-w.now()) * time.Millisecond
@@ -412,7 +421,7 @@ func (w *world) nextClock() hotline.Time {
 	for _, p := range w.parties {
 		if _, n := p.newestLeader(); n != nil {
 			if leads, at := figures(n); leads && at > 0 {
-				next = min(next, at)
+				next = min(next, at-hotline.Time(p.skew.Load()))
 			}
 		}
 	}

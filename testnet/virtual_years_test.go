@@ -73,9 +73,7 @@ func (w *world) playQuarter(begin hotline.Time) {
 }
 
 func (p *party) hasFault() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.failing
+	return p.failing.Load()
 }
 
 // renewKeys gives the nodes new group keys, and publishes a directory with these and with new keys
