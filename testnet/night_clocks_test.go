@@ -52,6 +52,7 @@ func (n *night) misstartClock(p *party) {
 
 func (n *night) restartWithClock(p *party, skew hotline.Time) {
 	n.note("%s restarts with its clock %d minutes ahead", p.Code, skew/minute)
+	n.wrongClock.dateEntries()
 	p.down()
 	p.stop(p.seats[0], false)
 	p.skew.Store(int64(skew))
@@ -98,7 +99,7 @@ func (n *night) trueLog(p *party) []testnet.Logged {
 func (r *partyRecord) allowForRestarts(it *item) {
 	c, due := r.n.wrongClock, it.due
 	for _, l := range r.leaders {
-		if arose := min(it.open.from, max(it.made, it.subject.Header.Issued)); arose < l.from+minute &&
+		if arose := min(it.open.from, max(it.made, it.subject.Header.Issued)); arose <= l.from &&
 			c.affects(r.party, span{arose, l.from}) {
 			it.due = max(due, l.from) + c.by
 		}

@@ -74,7 +74,7 @@ func (s *screen) listLines(width, room int) []string {
 	p.Columns, now.Clock = width, s.groupTime()
 	p.WriteTasks(p.Text("console.needs-you"), slices.Concat(s.alarms, s.agenda.Tasks), &now, commandFor)
 	for _, it := range view.AttentionFromStatus(&now).Items {
-		if it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() {
+		if it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() && it.Step != desk.StepTelephone {
 			p.Line(lineOfItemWithoutSubject(p, &it))
 		}
 	}

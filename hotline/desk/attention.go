@@ -1,6 +1,8 @@
 package desk
 
 import (
+	"time"
+
 	"example.org/hotline/hotline"
 )
 
@@ -62,6 +64,8 @@ type Item struct {
 	ValidFrom hotline.Time `cbor:"13,keyasint,omitempty" json:"valid_from,omitempty"`
 	// Telephone holds the peer's numbers, if the step is to telephone. The desk fills it in.
 	Telephone []string `cbor:"-" json:"telephone,omitempty"`
+	// Age is the time from the date of a received statement to its arrival. The desk fills it in.
+	Age time.Duration `cbor:"-" json:"-"`
 }
 
 // ItemOfDuty returns the item of a duty, as far as it follows from the duty alone.

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -86,18 +85,23 @@ func (b *lineStats) recordHello(p hotline.Party, name string, a *link.Answer, ro
 	})
 }
 
-// clockOffsets returns how far each peer's clock is ahead of ours, for the peers that answered a
-// hello since the given time.
-func (b *lineStats) clockOffsets(since hotline.Time) []time.Duration {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	byParty := map[hotline.Party]time.Duration{}
-	for key, x := range b.nodes {
-		if x.greeted >= since {
-			byParty[key.party] = time.Duration(x.ahead) * time.Millisecond
+// clockOffsets returns how far each peer's clock is ahead of ours, by its connected nodes that have
+// stated a time since the given one. The node that is closest to our time speaks for its party.
+func (b *lineStats) clockOffsets(lines []link.PeerStatus, since hotline.Time) map[hotline.Party]time.Duration {
+	offsets := map[hotline.Party]time.Duration{}
+	for _, p := range lines {
+		for _, node := range p.Nodes {
+			x := b.statsOfNode(p.Party, node.Node)
+			if node.Answered.IsZero() || x.greeted == 0 || x.greeted < since {
+				continue
+			}
+			ahead := time.UnixMilli(int64(x.ahead)).Sub(time.UnixMilli(0)) // which cannot overflow
+			if other, ok := offsets[p.Party]; !ok || ahead.Abs() < other.Abs() {
+				offsets[p.Party] = ahead
+			}
 		}
 	}
-	return slices.Collect(maps.Values(byParty))
+	return offsets
 }
 
 func (b *lineStats) recordReceipt(p hotline.Party) {

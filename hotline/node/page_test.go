@@ -30,6 +30,7 @@ type receivedPage struct {
 	Targets                                                              []string
 	Due                                                                  time.Time
 	Overdue                                                              bool
+	Summary                                                              string
 }
 
 // webhook is a test server for the webhook channel. It records each page, and responds when its

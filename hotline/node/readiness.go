@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -42,6 +43,13 @@ func (n *Node) readinessReport() ready.Node {
 			}
 		}
 	})
+	r.PeersAhead = n.peers.lines.clockOffsets(lines, 0)
+	for p, ahead := range r.PeersAhead {
+		if ahead.Abs() <= hotline.SkewMark {
+			delete(r.PeersAhead, p)
+			r.PeersOnTime++
+		}
+	}
 	r.Clock = n.now()
 	return r
 }
@@ -226,7 +234,7 @@ func (n *Node) acceptConfirmedClockJump() {
 	if jump == 0 {
 		return
 	}
-	leads := n.peers.lines.clockOffsets(n.now() - group.Millis(age))
+	leads := slices.Collect(maps.Values(n.peers.lines.clockOffsets(n.peers.line.Status(), n.now()-group.Millis(age))))
 	for _, x := range n.local.poller.Reports() {
 		if x.Name != n.cfg.Node && x.Silent == 0 && !x.Unreported {
 			leads = append(leads, x.Ahead)

@@ -258,6 +258,17 @@ func describeOpenDuties(s *ledger.State) (list []string) {
 	return list
 }
 
+// newLoss returns the loss of the former log if this start begins a new one, and else the zero value.
+func (n *Node) newLoss() (x attention.Loss) {
+	if r := n.heads.Recovery; r != nil && !r.InProgress() && n.store.Size() == 0 {
+		x.Generation, x.At = r.Opened, n.now()
+		for _, m := range n.docs.Folder.Convention().Parties {
+			x.Uncalled = append(x.Uncalled, m.Party)
+		}
+	}
+	return x.Without(n.docs.Party)
+}
+
 // replaceDataDir creates the data directory of a one-node group from a backup, or with an empty log
 // if b is nil. An existing directory that holds entries is renamed, not deleted.
 func (r *recoverer) replaceDataDir(ctx context.Context, b *openedBackup, record *recovery.Record) error {

@@ -3,6 +3,7 @@ package node_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -40,7 +41,8 @@ func (p *party) hasDuty(t *testing.T, id hotline.ID) bool {
 
 // Promise: a party that lost entries opens a new generation while its peer is connected, with or
 // without a backup. Unacknowledged warnings are delivered again, the sender is told of those that
-// cannot be, and a lost ladder is a finding.
+// cannot be, and a lost ladder is a finding. Its own warnings are no longer watched, so its
+// officers are asked to telephone the peer until one has.
 func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 	t.Parallel()
 	for name, backup := range map[string]bool{"backup": true, "none": false} {
@@ -92,6 +94,18 @@ func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 				t.Errorf("alarms stay:\n%s", alarms)
 			}
 			w.settled("XA", "XB")
+
+			for _, listed := range []bool{true, false} { // restarts neither end the item nor revive it
+				a.stop(t, 0)
+				a.nodes[0] = w.start(a.cfgs[0])
+				until(t, "the log", func() bool { return a.hasDuty(t, waiting.ID) })
+				items := a.commit(t, 0, 0, &desk.Request{Status: &desk.StatusRequest{Attention: true}}).Attention.Items
+				if slices.ContainsFunc(items, func(it desk.Item) bool { return it.Cause == "log-lost" && it.Duty.Peer == "XB" }) != listed {
+					t.Errorf("XB has to be telephoned: %v, but the items are %+v", listed, items)
+				} else if listed {
+					a.commit(t, 0, 0, &desk.Request{Take: &desk.TakeRequest{Peer: "XB"}})
+				}
+			}
 		})
 	}
 }

@@ -66,7 +66,8 @@ func (n *Node) openServices() (err error) {
 		Pages:     m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
 		Barrier: n.group.Barrier, CanWake: func() bool { return n.local.pager.WakesAny(n.roster.Get().Officers) }}
-	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
+	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Clock: n.clock,
+		LacksLeader: n.lacksLeader, LacksClockQuorum: n.group.LacksClockQuorum, Loss: n.newLoss(),
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
 		Keys:     n.keys, HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
@@ -98,6 +99,9 @@ func (n *Node) startServices() {
 		Leading: n.group.Leading.Load}).Run)
 	n.startAfterReplay(n.local.board.Run)
 	n.startGoroutine(func(ctx context.Context) {
+		n.local.pager.RunCalls(ctx, pager.Calls{Open: n.local.board.CallsWithoutLeader, Stale: true})
+	})
+	n.startGoroutine(func(ctx context.Context) {
 		t := &n.local.checker.Technicians
 		n.local.pager.RunCalls(ctx, pager.Calls{Open: t.Calls, Woke: t.Woke})
 	})
@@ -126,6 +130,13 @@ func (n *Node) startAfterReplay(loop func(context.Context)) {
 		}
 		loop(ctx)
 	})
+}
+
+// lacksLeader reports whether this node should have a leader, and has none. One that has left the
+// directory never will.
+func (n *Node) lacksLeader() bool {
+	_, known := n.group.Leader()
+	return !known && n.docs.NewestOwnDirectory().Node(n.cfg.Node) != nil
 }
 
 // pageBeyondLadders delivers the board's calls until ctx ends. Only the leader runs it.

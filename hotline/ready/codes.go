@@ -59,6 +59,8 @@ const (
 	RootKeyReplaced   Code = "root-key-replaced"
 	WitnessRefuses    Code = "witness-refuses"
 	directoryDiffers  Code = "directory-differs"
+	clockContradicted Code = "clock-contradicted"
+	peerClock         Code = "peer-clock"
 )
 
 const (
@@ -105,6 +107,10 @@ var usual = map[Code]Finding{
 	ClockWrong:    {Severity: Degraded, Fix: "check the time service (timedatectl) of these machines"},
 	ClockJumped: {Severity: Degraded,
 		Fix: "correct the machine's clock; if its new time is right, restart the node"},
+	clockContradicted: {Severity: Degraded,
+		Fix: "compare it with a clock that you trust; if it is wrong, correct it and restart the node; " +
+			"in either case telephone them (RUNBOOK.md, Clocks)"},
+	peerClock:    {Severity: Degraded, Fix: "tell them: hotline card PARTY has the numbers (RUNBOOK.md, Clocks)"},
 	LogTimeAhead: {Severity: Broken, Fix: "check the clocks; log time never goes back (RUNBOOK.md, Clocks)"},
 	LineDown: {Severity: Broken,
 		Fix: "hotline line shows each path; hotline card PARTY has the telephone numbers"},

@@ -138,6 +138,10 @@ type Node struct {
 	AddressBook string `json:"address_book,omitempty"`
 	// Desks holds the last request of each officer since the convention has had a later suite.
 	Desks map[string]Desk `json:"desks,omitempty"`
+	// PeersAhead holds how far the clocks of other parties are ahead of the node's, where they differ
+	// by more than hotline.SkewMark. PeersOnTime counts the others that state a time.
+	PeersAhead  map[hotline.Party]time.Duration `json:"peers_ahead,omitempty"`
+	PeersOnTime int                             `json:"peers_on_time,omitempty"`
 
 	NoTCP bool `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
 	// Heartbeat says whether the node sends a heartbeat when it leads; nil from an older release.
@@ -194,6 +198,7 @@ func Check(f *Facts) Report {
 	if len(f.Nodes) > 0 {
 		c.checkGroupHealth()
 		c.checkLinesToPeers()
+		c.comparePeerClocks()
 		c.reportNodeFaults()
 	}
 	slices.SortStableFunc(c.found, func(a, b Finding) int {

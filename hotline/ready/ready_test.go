@@ -76,6 +76,12 @@ func TestFindings(t *testing.T) {
 		says   string
 	}{
 		{"sound", func(*ready.Facts) {}, "", ""},
+		{"all peers contradict a node's clock", func(f *ready.Facts) {
+			f.Nodes[0].PeersAhead = map[hotline.Party]time.Duration{"XB": -15 * time.Minute}
+		}, "degraded clock-contradicted", "XA-1: XB is 15m0s behind"},
+		{"one peer of two has another time", func(f *ready.Facts) {
+			f.Nodes[1].PeersAhead, f.Nodes[1].PeersOnTime = map[hotline.Party]time.Duration{"XB": time.Hour}, 1
+		}, "degraded peer-clock", "XB is 1h0m0s ahead"},
 		{"49 statements wait", func(f *ready.Facts) { f.Waiting = map[hotline.Party]int{"XB": 49, "XC": 49} }, "", ""},
 		{"a flood", func(f *ready.Facts) { f.Waiting = map[hotline.Party]int{"XB": 1400, "XC": 1} }, "degraded flood",
 			"1400 statements of XB wait"},

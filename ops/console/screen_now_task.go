@@ -112,8 +112,8 @@ func (r *request) addTrouble(i *conventionSession, t *task) {
 	if t.Header == nil {
 		t.Headline, t.Link = "", "/statement/"+i.Name+"/"+t.Subject.String()
 	}
-	if t.Item.Cause == desk.CauseDraftDropped {
-		t.Link = "/write" // the draft is gone
+	if t.Item.Cause == desk.CauseDraftDropped || t.Subject.IsZero() {
+		t.Link = "/write" // the draft is gone, or the whole log
 	}
 	if t.Item.TakenBy != "" || t.Item.Step != desk.StepTelephone && t.Item.Cause != desk.CauseRefused {
 		return

@@ -48,3 +48,26 @@ func TestSuspensionEndsATake(t *testing.T) {
 	b.suspend("XA-O2")
 	b.Until("/", `data-ring="flash"`).Lacks("XA-O2 has telephoned XB")
 }
+
+// Promise: an old warning does not pass for a fresh one.
+func TestNowSaysTheAgeOfAnOldStatement(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	issued := start - hotline.Time(3*time.Hour.Milliseconds())
+	b.Group.Take(b.XB.Text(issued, "XA", "Call us.", hotlinetest.Precedence(hotline.Flash)))
+	b.Until("/", "The statement is dated 3 h before it arrived")
+}
+
+// Promise: after the loss of our log, Now says whom to telephone, although no statement is known.
+func TestNowAsksForCallsAfterARecovery(t *testing.T) {
+	t.Parallel()
+	b := newFaultyBed(t, "O1", "hotline")
+	lost := desk.DutyView{Peer: "XB", Status: hotline.Actual, Precedence: hotline.Immediate, Opened: start}
+	b.Group.Alter(func(_ *desk.Request, r *desk.Reply) {
+		if r.Attention != nil {
+			r.Attention.Items = []desk.Item{{DutyRow: lost.Row(), Cause: "log-lost", Step: desk.StepTelephone, Who: []string{"XA-O1"}}}
+		}
+	})
+	b.Pass(time.Minute)
+	b.Until("/", "are no longer watched").Has(`id="tasks"`, "Ask what they have received", "I have telephoned XB")
+}

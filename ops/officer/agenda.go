@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -36,7 +37,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 		case class == hotline.DutyAcknowledge || view.WhoOwes(class) == view.Line:
 		case it.Cause == desk.CauseDraft:
 			drafts[it.Duty.Subject] = it // it follows with its text
-		case it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero():
+		case it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() && it.Step != desk.StepTelephone:
 			// Hits and findings have requests of their own.
 			a.Named = a.Named || s.isNamedBy(&it) && isUrgent(&it.Duty)
 		case form != 0 && s.MaySign(FormOf(form)):
@@ -69,6 +70,11 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 		s.conn.expectCase(ctx, in)
 	}
 	s.fetchTaskStatements(ctx, a, last)
+	for i, t := range a.Alarms {
+		if t.Class == hotline.DutyAcknowledge && t.Header != nil {
+			a.Alarms[i].Item.Age = time.UnixMilli(int64(t.Opened)).Sub(time.UnixMilli(int64(t.Header.Issued)))
+		}
+	}
 	s.foldCorrections(ctx, a, waiting, last)
 	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
 		for i := range list {
@@ -291,7 +297,7 @@ func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *view.A
 	}
 	var unknown Needs
 	for _, t := range slices.Concat(agenda.Alarms, agenda.Tasks, agenda.Waits) {
-		if t.Header == nil && known[t.Subject].Header == nil && len(unknown.Statements) < maxAgendaReads {
+		if t.Header == nil && !t.Subject.IsZero() && known[t.Subject].Header == nil && len(unknown.Statements) < maxAgendaReads {
 			unknown.Statements = append(unknown.Statements, t.Subject.String())
 		}
 	}
@@ -300,7 +306,7 @@ func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *view.A
 	for _, list := range [][]view.Task{agenda.Alarms, agenda.Tasks, agenda.Waits} {
 		for i := range list {
 			t := &list[i]
-			if t.Header != nil {
+			if t.Header != nil || t.Subject.IsZero() {
 				continue
 			}
 			if old, ok := known[t.Subject]; ok {

@@ -73,6 +73,9 @@ type Notice struct {
 	Channel   string    // the channel that failed, if the page reports a fault
 	Waiting   int       // for a merged page: the number of similar open duties, including this one
 
+	Age   time.Duration // from the date of a received statement to its arrival
+	Stale bool          // the node has no leader, so the duty may be done
+
 	At time.Time // time of this attempt; the pager sets it
 
 	recipients []recipient // who gets this attempt; the pager sets them
@@ -100,7 +103,7 @@ func (n *Notice) Line() string {
 	if id := n.shortID(); id != "" {
 		line += " (id " + id + ")"
 	}
-	return toPrintableASCII(line)
+	return toPrintableASCII(n.withRemarks(codebook.Open(codebook.English), line))
 }
 
 // describeEvent returns the notice's one-line message without the leading status, such as EXERCISE.

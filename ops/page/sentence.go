@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // formatSentence returns the notice as one sentence for a person. Status and precedence come first,
@@ -35,8 +36,25 @@ func (n *Notice) formatSentence(r recipient) string {
 	if n.Waiting > 1 {
 		what = b.Text("page.waiting", "what", what, "count", strconv.Itoa(n.Waiting))
 	}
+	what = n.withRemarks(b, what)
 	// Simple telephones show the bidirectional isolates as boxes.
 	return codebook.WithoutIsolates(b.Text("page.sentence", "mark", mark, "who", who, "what", what))
+}
+
+// withRemarks adds to a text why the notice may not be news.
+func (n *Notice) withRemarks(b *codebook.Book, text string) string {
+	add := func(remark string) {
+		if remark != "" && n.Event != Over {
+			text = b.Text("page.remark", "what", text, "remark", remark)
+		}
+	}
+	if n.Stale && n.Peer != "" {
+		add(b.Text("page.stale-towards", "peer", string(n.Peer)))
+	} else if n.Stale {
+		add(b.Text("page.stale"))
+	}
+	add(prose.Age(b, n.Age))
+	return text
 }
 
 // shortID returns the statement's id as desks show it, or "". Without it, the page for a second

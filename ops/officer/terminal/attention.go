@@ -40,6 +40,8 @@ func (p *Sheet) itemLine(it *desk.Item, now hotline.Time) string {
 	case it.Version != 0:
 		return p.Text("attention.amendment", "version", decimal(it.Version), "time", p.Clock(it.ValidFrom)) + "  " +
 			p.Text("attention.amendment-command", "command", "hotline documents")
+	case trouble != "" && it.Duty.Subject.IsZero():
+		return trouble
 	case trouble != "":
 		return p.itemMarks(it) + "  " + trouble + ",  " + p.Clock(it.Duty.Opened)
 	}

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // Trouble says what has gone wrong with a statement, or what a case needs next. It returns "" if
@@ -15,7 +16,7 @@ func (p *Formatter) Trouble(it *desk.Item) string {
 	var key codebook.Key
 	switch it.Cause {
 	case desk.CauseRejected, desk.CauseUnreadable, desk.CauseRefused, desk.CauseAutomaticAlert,
-		desk.CauseDraftDropped, desk.CauseDirector:
+		desk.CauseDraftDropped, desk.CauseDirector, "log-lost":
 		if key = codebook.Key("attention." + it.Cause); cannotRead(it) {
 			key = "attention.cannot-read"
 		}
@@ -55,6 +56,12 @@ func (p *Formatter) Advice(it *desk.Item) string {
 	}
 	if it.Cause == desk.CauseRejected || it.Cause == desk.CauseUnreadable {
 		parts = append(parts, p.Text("attention.send-again"))
+	}
+	if it.Cause == "log-lost" {
+		parts = append(parts, p.Text("attention.ask-what-arrived"))
+	}
+	if age := prose.Age(p.Book, it.Age); age != "" {
+		parts = append(parts, codebook.Sentence(age))
 	}
 	if it.Cause == desk.CauseDirector {
 		parts = append(parts, p.Text("attention.director-paged", "officers", OneLine(strings.Join(it.Who, " "))))

@@ -23,7 +23,7 @@ func (l *lister) amendments() (items []Item) {
 			it.Who = union(it.Who, l.staff.callers(0).first)
 		}
 		if l.Now-a.Arrived < day {
-			it.Pages.From = a.Arrived
+			it.Pages.From = l.arose(&it)
 		}
 		items = append(items, it)
 	}

@@ -42,6 +42,11 @@ type Facts struct {
 	Shared     Shared
 	// HitPause is the shortest time between two pages about sensor hits; 0 means no such pages.
 	HitPause hotline.Time
+
+	Leads        *Leads       // kept from one call of List to the next
+	Jumped       hotline.Time // the sum of the jumps that Now has made
+	Leaderless   bool         // the node has had no leader for longer than an election takes
+	TimeUnproven bool         // no quorum of clocks confirms Now
 }
 
 // Setback is a recent event that needs a person but leaves no duty in the ledger.
@@ -66,11 +71,16 @@ type Item struct {
 	Pages Pages
 	// AwaitedSince is when we began to wait for the peer. It is 0 if the item cannot be taken.
 	AwaitedSince hotline.Time
+
+	rung       *Item  // pages for the rung that the log is too late for, or nil
+	rungOffice string // set in such a rung
 }
 
 // office returns the title under which the item's officers are paged.
 func (it *Item) office() string {
 	switch {
+	case it.rungOffice != "":
+		return it.rungOffice
 	case it.Step == desk.StepTelephone || it.Cause == desk.CauseRefused:
 		return "voice"
 	case it.Cause == desk.CauseDraft:
@@ -98,11 +108,12 @@ type Pages struct {
 // List returns all that needs a person now or may do so later, in no particular order.
 // desk.NewAttentionView folds and orders it.
 func List(f *Facts) (items []Item) {
-	c := f.State.Convention(f.Now)
+	f.Leads.before, f.Leads.listed = f.Leads.listed, map[leadKey]hotline.Time{}
+	c := f.State.Convention(max(f.Now, f.State.Time()))
 	if c != nil {
 		l := &lister{Facts: f, terms: &c.Terms, staff: newStaff(f)}
 		items = slices.Concat(l.duties(), l.drafts(), l.setbacks(), l.hits(), l.suspensions(), l.amendments(),
-			l.directorCalls(), l.caseSteps())
+			l.directorCalls(), l.unwatchedPeers(c), l.caseSteps())
 	}
 	for _, x := range f.Findings {
 		items = append(items, Finding(&x, f.Now))
@@ -188,9 +199,9 @@ func (l *lister) drafts() (items []Item) {
 			it.Step, it.Who = desk.StepWrite, l.staff.orAnybody(authors)
 		}
 		if isUrgent(&it.Duty) {
-			l.ring(&it, d.Since, l.staff.orAnybody(authors))
+			l.ring(&it, l.arose(&it), l.staff.orAnybody(authors))
 		} else if isPressing(h.Precedence) {
-			it.Pages.From = d.Since // an exercise shows the page, but keeps nobody awake
+			it.Pages.From = l.arose(&it) // an exercise shows the page, but keeps nobody awake
 		}
 		items = append(items, it)
 	}
@@ -206,9 +217,9 @@ func (l *lister) setbacks() (items []Item) {
 		it := newItem(x.Cause, desk.StepLook, desk.DutyView{Subject: x.Subject, Case: x.Case, Peer: x.Peer,
 			Status: x.Status, Precedence: x.Precedence, Opened: x.Time})
 		it.Reason = x.Reason
-		seat := l.seatOfCase(x.Case)
+		seat, since := l.seatOfCase(x.Case), l.arose(&it)
 		if x.Cause != desk.CauseRefused && x.Cause != desk.CauseDraftDropped || isUrgent(&it.Duty) {
-			it.Pages.From = x.Time
+			it.Pages.From = since
 		}
 		switch x.Cause {
 		case desk.CauseAutomaticAlert:
@@ -218,13 +229,13 @@ func (l *lister) setbacks() (items []Item) {
 		case desk.CauseRefused:
 			it.Who = l.staff.callers(seat).first
 			it.Pages.MergeFor = l.term(&it) // the peer decides how many there are
-			l.applyTake(&it, x.Time)
+			l.applyTake(&it, since)
 		default:
 			senders := l.staff.senders(seat)
 			if it.Step, it.Who = desk.StepTelephone, senders.first; isUrgent(&it.Duty) {
-				l.ring(&it, x.Time, senders.wider)
+				l.ring(&it, since, senders.wider)
 			}
-			l.applyTake(&it, x.Time)
+			l.applyTake(&it, since)
 		}
 		items = append(items, it)
 	}
@@ -294,7 +305,7 @@ func (l *lister) suspensions() (items []Item) {
 		it := newItem(desk.CauseSuspension, desk.StepLook, desk.DutyView{Status: hotline.Actual,
 			Precedence: hotline.Immediate, Opened: x.Since})
 		it.Name, it.Who = x.Officer, l.State.Authorities()
-		it.Pages = Pages{From: x.Since, MergeFor: 1000} // each may be an abuse, so none waits
+		it.Pages = Pages{From: l.arose(&it), MergeFor: 1000} // each may be an abuse, so none waits
 		items = append(items, it)
 	}
 	return items

@@ -55,9 +55,9 @@ func (l *lister) directorCalls() (items []Item) {
 			able = first
 		}
 		if it.Name, it.Who = b.Call.Note.String(), first; isUrgent(&it.Duty) {
-			l.ring(&it, b.Call.At, able)
+			l.ring(&it, l.arose(&it), able)
 		} else {
-			it.Pages.From = b.Call.At // an exercise shows the page, but keeps nobody awake
+			it.Pages.From = l.arose(&it) // an exercise shows the page, but keeps nobody awake
 		}
 		items = append(items, it)
 	}

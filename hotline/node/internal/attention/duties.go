@@ -61,7 +61,7 @@ func (l *lister) duties() (items []Item) {
 		}
 		v := dutyView(d)
 		it := Item{Item: desk.ItemOfDuty(v.Row())}
-		switch {
+		switch d := l.byElapsedTime(&it, d); {
 		case d.Class == hotline.DutyDeliver || d.Class == hotline.DutyAwait:
 			dl.awaitPeer(&it, d)
 		case d.Class.Owned():
@@ -72,22 +72,27 @@ func (l *lister) duties() (items []Item) {
 	return items
 }
 
+func (l *lister) ladderOf(d *ledger.Duty) *hotline.Ladder {
+	return l.State.LadderOf(cmp.Or(d.Seat, l.seatOfCase(d.Case)))
+}
+
 // owe completes the item of a duty that our officers owe.
 func (l *dutyLister) owe(it *Item, d *ledger.Duty) {
 	var a *audience
-	if ladder := l.State.LadderOf(cmp.Or(d.Seat, l.seatOfCase(d.Case))); d.Class == hotline.DutyAcknowledge {
+	if ladder := l.ladderOf(d); d.Class == hotline.DutyAcknowledge {
 		a = l.staff.audience(ladder, receiving, d.Seat, hotline.Liaison)
 	} else {
 		a = l.staff.audience(ladder, owing, 0, d.Class.FulfilledBy().Rules().Authors[0]...)
 	}
 	it.Who = a.wider
 	// Before their deadline, other duties than acknowledging have hours, and the ladder sets the
-	// pace.
-	if !isUrgent(&it.Duty) || d.Class != hotline.DutyAcknowledge && !d.Overdue || l.predatesUpgrade(d.Deadline) {
+	// pace while there is a leader to run it.
+	paced := d.Class != hotline.DutyAcknowledge && !(l.Leaderless && d.Next > 0)
+	if !isUrgent(&it.Duty) || paced && !d.Overdue || l.predatesUpgrade(it.Duty.Deadline) {
 		return
 	}
 	from := l.ladderEnds(it, d, a.able)
-	if d.Class != hotline.DutyAcknowledge {
+	if paced {
 		from = max(from, d.Deadline)
 	}
 	l.ring(it, from, a.wider)
@@ -101,26 +106,28 @@ func (l *dutyLister) awaitPeer(it *Item, d *ledger.Duty) {
 		return
 	}
 	callers := l.staff.callers(l.seatOfCase(d.Case))
+	lead := l.lead(it)
+	sentAt := sent.Time - lead
 	late := min(d.Deadline, d.Opened+l.term(it))
 	// No page wakes a party without nodes, and the ledger waits for it as long as for a courier
 	// (SPEC §5.5). So our officers telephone it early.
 	byCourier := d.Class == hotline.DutyAwait && !l.State.KeepsLog(d.Peer) && d.Precedence != hotline.Routine
 	if byCourier {
-		late = sent.Time + hotline.Time(l.terms.Acknowledge.At(d.Precedence))/2
+		late = sentAt + hotline.Time(l.terms.Acknowledge.At(d.Precedence))/2
 	}
 	if l.Now >= late {
 		it.Step, it.Who = desk.StepTelephone, callers.first
 		switch {
-		case l.predatesUpgrade(late):
+		case l.predatesUpgrade(late + lead):
 		case isUrgent(&it.Duty) && !d.Overdue:
 			l.ring(it, late, callers.wider)
 		case isUrgent(&it.Duty):
 			l.ring(it, l.ladderEnds(it, d, callers.first), callers.wider)
 		case byCourier && l.Now < d.Deadline:
-			it.Pages.From = sent.Time + lastDoubling(late-sent.Time, l.Now-sent.Time)
+			it.Pages.From = sentAt + lastDoubling(late-sentAt, l.Now-sentAt)
 		}
 	}
-	l.applyTake(it, sent.Time)
+	l.applyTake(it, sentAt)
 }
 
 // lastDoubling returns the largest of first, twice first, four times first and so on that does not
@@ -135,6 +142,9 @@ func lastDoubling(first, age hotline.Time) hotline.Time {
 // ladderEnds returns when a duty's ladder stops doing its job, as far as its rungs have fired: at
 // the first rung that pages none of the able officers, or a term after it last paged one.
 func (l *dutyLister) ladderEnds(it *Item, d *ledger.Duty, able []string) hotline.Time {
+	if l.Leaderless {
+		return d.Opened
+	}
 	reaches := func(targets []string) bool {
 		return slices.ContainsFunc(targets, func(name string) bool { return slices.Contains(able, name) })
 	}

@@ -125,7 +125,13 @@ func (s *Schedule) Update(items []Item, now hotline.Time) (open, due []Call) {
 // sortIntoQueues returns the items whose first page is due, by queue.
 func (s *Schedule) sortIntoQueues(items []Item, now hotline.Time) map[queueKey][]*Item {
 	paging, told := map[queueKey][]*Item{}, map[singlePage][]string{}
+	var rungs []Item
 	for _, it := range items {
+		if it.rung != nil {
+			rungs = append(rungs, *it.rung)
+		}
+	}
+	for _, it := range append(rungs, items...) {
 		if it.Pages.From == 0 || it.Pages.From > now {
 			continue
 		}

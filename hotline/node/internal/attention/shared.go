@@ -9,11 +9,12 @@ import (
 
 // Shared is what the nodes of a group tell each other about the list. It travels in their readiness
 // reports and not through Raft, because released nodes stop at a command that they do not know.
-// Losing it is safe: the officers are paged again.
+// Losing a take is safe: the officers are paged again.
 type Shared struct {
 	// Since is when the first node of the group began to page beyond the ladders.
 	Since hotline.Time `json:"since"`
 	Takes []Take       `json:"takes,omitempty"` // the newest for each peer, by peer
+	Loss  Loss         `json:"loss,omitzero"`
 }
 
 // Take says that an officer has telephoned a peer about the items that had arisen by Seen.
@@ -53,6 +54,7 @@ func (s Shared) Merge(other Shared, now hotline.Time) Shared {
 	if other.Since > 0 && (s.Since == 0 || other.Since < s.Since) {
 		s.Since = other.Since
 	}
+	s.Loss = s.Loss.merge(other.Loss)
 	takes := slices.DeleteFunc(slices.Concat(s.Takes, other.Takes), func(t Take) bool { return !t.isCurrent(now) })
 	slices.SortFunc(takes, func(a, b Take) int {
 		return cmp.Or(cmp.Compare(a.Peer, b.Peer), cmp.Compare(b.At, a.At), cmp.Compare(b.Seen, a.Seen),
@@ -64,7 +66,8 @@ func (s Shared) Merge(other Shared, now hotline.Time) Shared {
 
 // Equal reports whether both say the same.
 func (s Shared) Equal(other Shared) bool {
-	return s.Since == other.Since && slices.Equal(s.Takes, other.Takes)
+	return s.Since == other.Since && slices.Equal(s.Takes, other.Takes) &&
+		s.Loss.Generation == other.Loss.Generation && slices.Equal(s.Loss.Uncalled, other.Loss.Uncalled)
 }
 
 // TakesNotIn returns the takes that other lacks.

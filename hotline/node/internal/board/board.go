@@ -23,6 +23,7 @@ import (
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/keyring"
+	"example.org/hotline/hotline/node/internal/steady"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
@@ -37,10 +38,13 @@ type Config struct {
 	Store    *store.Store
 	Keys     *keyring.Keyring
 	Log      *slog.Logger
-	Now      func() hotline.Time
+	Clock    *steady.Clock
 	Officers func() []*hotline.Officer
 	HitPause time.Duration
 	Notify   func([]ledger.Effect) // tells the desks that watch this node
+
+	LacksLeader, LacksClockQuorum func() bool
+	Loss                          attention.Loss // set at the first start after a recovery that began a new log
 }
 
 // Board is safe for concurrent use.
@@ -52,6 +56,7 @@ type Board struct {
 	setbacks   setbacks
 	amendments amendments
 	cases      cases
+	leads      attention.Leads
 
 	saving sync.Mutex // held while shared is changed and saved
 
@@ -63,6 +68,9 @@ type Board struct {
 	steps  []attention.CaseStep
 	files  map[hotline.CaseID]*casefile.File
 	fault  error // why the log could not be read
+
+	leaderless bool
+	loneCalls  []attention.Call
 }
 
 // Open returns the board of a node.
@@ -77,27 +85,39 @@ func Open(c Config) *Board {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		c.Log.Warn("the list of taken items cannot be read, so they may page again", "why", err)
 	}
-	b.merge(attention.Shared{Since: c.Now()})
+	b.merge(attention.Shared{Since: b.Now(), Loss: c.Loss})
 	return b
 }
 
+// Now returns the time of the node's clock.
+func (b *Board) Now() hotline.Time { return hotline.Time(b.Clock.Now().UnixMilli()) }
+
 // Items returns the list as of now. The caller passes the findings, which only it may know.
-func (b *Board) Items(findings []ready.Finding) (items []attention.Item) {
-	b.readLog()
-	f := &attention.Facts{Now: b.Now(), Officers: b.Officers(), Findings: findings, HitPause: group.Millis(b.HitPause)}
-	b.mu.Lock()
-	f.Setbacks, f.Shared, f.Amendments, f.Steps, f.Files = b.recent, b.shared, b.news, b.steps, b.files
-	b.mu.Unlock()
-	b.Store.View(func(s *ledger.State) {
-		f.State = s
-		items = attention.List(f)
-	})
+func (b *Board) Items(findings []ready.Finding) []attention.Item {
+	items, _ := b.list(findings)
 	return items
 }
 
-func (b *Board) readLog() {
+// list returns the items, and the facts from which they follow.
+func (b *Board) list(findings []ready.Finding) (items []attention.Item, f *attention.Facts) {
 	b.reading.Lock()
 	defer b.reading.Unlock()
+	b.readLog()
+	f = &attention.Facts{Officers: b.Officers(), Findings: findings, HitPause: group.Millis(b.HitPause),
+		Leads: &b.leads, TimeUnproven: b.LacksClockQuorum()}
+	b.mu.Lock()
+	f.Leaderless = b.leaderless
+	f.Setbacks, f.Shared, f.Amendments, f.Steps, f.Files = b.recent, b.shared, b.news, b.steps, b.files
+	b.mu.Unlock()
+	b.Store.View(func(s *ledger.State) {
+		now, jumped := b.Clock.NowAndJumps()
+		f.State, f.Now, f.Jumped = s, hotline.Time(now.UnixMilli()), group.Millis(jumped)
+		items = attention.List(f)
+	})
+	return items, f
+}
+
+func (b *Board) readLog() {
 	err := b.setbacks.read(b.Now())
 	b.setbacks.noticeDroppedDrafts(b.Now())
 	news, newsErr := b.amendments.read(b.Now())
@@ -127,30 +147,55 @@ func (b *Board) Alarm() string {
 		"or what a case needs next: %v", b.fault)
 }
 
-// Calls returns the open pages beyond the ladders, at most a second old.
+// Calls returns the open pages beyond the ladders, for the leader. They are at most a second old.
 func (b *Board) Calls() []attention.Call {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.calls
 }
 
+// CallsWithoutLeader returns the pages that this node sends because it has no leader.
+func (b *Board) CallsWithoutLeader() []attention.Call {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.loneCalls
+}
+
 // Due signals that a page among Calls has become due.
 func (b *Board) Due() <-chan struct{} { return b.due }
 
-// Run keeps Calls up to date until ctx ends.
+// leaderWait is how long a node waits for a leader before it pages by itself.
+const leaderWait hotline.Time = 60_000
+
+// Run keeps Calls and CallsWithoutLeader up to date until ctx ends.
 func (b *Board) Run(ctx context.Context) {
-	var schedule attention.Schedule
-	for sleep.Second(ctx) {
-		open, due := schedule.Update(b.Items(nil), b.Now())
+	var usual, lone attention.Schedule
+	var jumped hotline.Time
+	for led := b.Now(); sleep.Second(ctx); {
+		items, f := b.list(nil)
+		if f.Jumped != jumped { // the times of the earlier pages mean nothing now
+			usual, lone = attention.Schedule{}, attention.Schedule{}
+			led, jumped = led+f.Jumped-jumped, f.Jumped
+		}
+		var calls, loneCalls, due []attention.Call
+		if f.Leaderless {
+			loneCalls, due = lone.Update(attention.WithoutLeader(items), f.Now)
+		} else {
+			calls, due = usual.Update(items, f.Now)
+			lone = attention.Schedule{}
+		}
+		if !b.LacksLeader() {
+			led = f.Now
+		}
 		b.mu.Lock()
-		b.calls = open
+		b.calls, b.loneCalls, b.leaderless = calls, loneCalls, f.Now-led >= leaderWait
 		b.mu.Unlock()
 		if len(due) > 0 {
 			select {
 			case b.due <- struct{}{}:
 			default:
 			}
-			b.Notify(pageEffects(due, b.Now()))
+			b.Notify(pageEffects(due, f.Now))
 		}
 	}
 }
@@ -180,7 +225,8 @@ func (b *Board) Take(by string, r *desk.TakeRequest) (*desk.TakeView, error) {
 		t.Seen = min(r.Seen, now)
 	}
 	v := &desk.TakeView{Until: now + attention.TakenFor}
-	for _, it := range b.Items(nil) {
+	items, f := b.list(nil)
+	for _, it := range items {
 		if it.Duty.Peer == r.Peer && it.AwaitedSince != 0 && it.AwaitedSince <= t.Seen {
 			v.Count++
 		}
@@ -189,7 +235,7 @@ func (b *Board) Take(by string, r *desk.TakeRequest) (*desk.TakeView, error) {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "no statement waits for %s to receive or acknowledge it", r.Peer)
 	}
 	b.Log.Warn("an officer has telephoned a peer, so its items pause", "officer", by, "peer", r.Peer, "items", v.Count)
-	b.merge(attention.Shared{Takes: []attention.Take{t}})
+	b.merge(attention.Shared{Takes: []attention.Take{t}, Loss: f.Shared.Loss.Without(r.Peer)})
 	return v, nil
 }
 

@@ -21,6 +21,8 @@ type Calls struct {
 	Woke func(key string)
 	// Due, if set, signals that a page has become due. Otherwise that is seen within a second.
 	Due <-chan struct{}
+	// Stale says that the calls come from a node without a leader.
+	Stale bool
 }
 
 // RunCalls delivers calls until ctx ends. It begins with one page for each open call, because it
@@ -111,6 +113,7 @@ func (s *unloggedPages) describe(p *ledger.Paging) *openPage {
 	c := s.pages[p.Page.Index].call
 	s.mu.Unlock()
 	n := s.noticeOf(&p.Page)
+	n.Stale = s.calls.Stale
 	if n.Key, n.Repeat = c.Key, p.Repeat; c.Count > 1 || c.Item.Cause == desk.CauseHit {
 		n.Waiting = c.Count
 	}

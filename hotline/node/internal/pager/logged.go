@@ -86,7 +86,21 @@ func (pg *Pager) noticeOf(e *ledger.Effect) page.Notice {
 	if e.Case != nil {
 		x.Case = e.Case.String()
 	}
+	if e.Duty == hotline.DutyAcknowledge {
+		x.Age = pg.ageOnArrival(e.ID)
+	}
 	return x
+}
+
+// ageOnArrival returns the age of a received statement, or 0 if it cannot be read: no page waits
+// for that.
+func (pg *Pager) ageOnArrival(id hotline.ID) time.Duration {
+	if index, found, _ := pg.Store.Find(id); found {
+		if st, e, _, err := pg.Store.Statement(index); err == nil {
+			return time.UnixMilli(int64(e.Time)).Sub(time.UnixMilli(int64(st.Header.Issued)))
+		}
+	}
+	return 0
 }
 
 // record commits a page entry, and reports whether the log holds it.

@@ -32,11 +32,25 @@ const (
 	lastDays = 14 * 24 * time.Hour
 )
 
+// Other parties can cause these findings by lying about the time.
+const (
+	peerClock         ready.Code = "peer-clock"
+	clockContradicted ready.Code = "clock-contradicted"
+	// maxClockPages limits the pages about clockContradicted, until it has been absent for
+	// clockPagesRenewed. A wrong clock comes with a start of the node, which renews them too.
+	maxClockPages     = 3
+	clockPagesRenewed = 7 * 24 * time.Hour
+)
+
 // Schedule remembers which readiness findings were paged, and when. The zero value is ready to use.
 type Schedule struct {
 	known  map[string]*history
 	last   time.Time    // time of the last page
 	broken []ready.Code // findings of severity Broken in the last page
+
+	checked    time.Time // of the last call of DueFindings
+	clockPages int
+	clockSeen  time.Time // when clockContradicted was last found
 }
 
 // history holds when one finding was seen and is paged next. It is kept for usualGap after the
@@ -57,11 +71,13 @@ func findingKey(f *ready.Finding) string {
 // is due. A page names every finding that has lasted long enough, so that their later reminders
 // coincide.
 func (s *Schedule) DueFindings(current []ready.Finding, now time.Time) (toPage []ready.Finding) {
-	if s.known == nil {
-		s.known = map[string]*history{}
+	// A clock that was set back must not put off the next page.
+	if s.known == nil || s.checked.Sub(now) > urgentGap {
+		*s = Schedule{known: map[string]*history{}}
 	}
+	s.checked = now
 	due, gap := false, usualGap
-	for _, f := range current {
+	for _, f := range s.thatPage(current, now) {
 		h := cmp.Or(s.known[findingKey(&f)], &history{})
 		s.known[findingKey(&f)] = h
 		if h.seen = now; h.since.IsZero() {
@@ -90,6 +106,26 @@ func (s *Schedule) DueFindings(current []ready.Finding, now time.Time) (toPage [
 	return toPage
 }
 
+// thatPage returns the findings that may page, worst first, with the severity that sets their pace.
+func (s *Schedule) thatPage(current []ready.Finding, now time.Time) (list []ready.Finding) {
+	if now.Sub(s.clockSeen) >= clockPagesRenewed {
+		s.clockPages = 0
+	}
+	for _, f := range current {
+		switch f.Code {
+		case peerClock:
+		case clockContradicted:
+			if s.clockSeen = now; s.clockPages < maxClockPages {
+				f.Severity = ready.Broken // warnings work, but each entry gets a wrong time for good
+				list = slices.Insert(list, 0, f)
+			}
+		default:
+			list = append(list, f)
+		}
+	}
+	return list
+}
+
 // RecordPage records that the findings which DueFindings has just returned are being paged.
 func (s *Schedule) RecordPage(findings []ready.Finding, now time.Time) {
 	s.last = now
@@ -104,5 +140,8 @@ func (s *Schedule) RecordPage(findings []ready.Finding, now time.Time) {
 		if f.Severity == ready.Broken {
 			s.broken = append(s.broken, f.Code)
 		}
+	}
+	if slices.Contains(s.broken, clockContradicted) {
+		s.clockPages++
 	}
 }

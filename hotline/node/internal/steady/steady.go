@@ -18,11 +18,12 @@ const maxStep = 10 * time.Second
 type Clock struct {
 	read func() (wall time.Time, uptime time.Duration)
 
-	mu     sync.Mutex
-	wall   time.Time     // wall time of the last trusted clock reading
-	uptime time.Duration // uptime at the last trusted clock reading
-	jump   time.Duration // the clock jump being withheld; 0 if none
-	since  time.Duration // uptime at which the jump was first seen
+	mu       sync.Mutex
+	wall     time.Time     // wall time of the last trusted clock reading
+	uptime   time.Duration // uptime at the last trusted clock reading
+	jump     time.Duration // the clock jump being withheld; 0 if none
+	since    time.Duration // uptime at which the jump was first seen
+	accepted time.Duration // the sum of the confirmed jumps
 }
 
 // New returns a Clock that trusts the wall time of its first reading.
@@ -44,10 +45,16 @@ func WallAndUptime(now func() time.Time) func() (time.Time, time.Duration) {
 
 // Now returns the wall time, without any jump that is being held back.
 func (c *Clock) Now() time.Time {
+	now, _ := c.NowAndJumps()
+	return now
+}
+
+// NowAndJumps returns Now, and the sum of the confirmed jumps that it includes.
+func (c *Clock) NowAndJumps() (now time.Time, jumped time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now, _ := c.readAndDetectJump()
-	return now
+	now, _ = c.readAndDetectJump()
+	return now, c.accepted
 }
 
 func (c *Clock) readAndDetectJump() (now time.Time, uptime time.Duration) {
@@ -102,6 +109,6 @@ func (c *Clock) ConfirmJump(otherClockOffsets []time.Duration) (acceptedJump tim
 		return 0
 	}
 	jump := c.jump
-	c.wall, c.jump = c.wall.Add(jump), 0
+	c.wall, c.jump, c.accepted = c.wall.Add(jump), 0, c.accepted+jump
 	return jump
 }
