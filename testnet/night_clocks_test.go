@@ -17,6 +17,7 @@ type clockNote struct {
 	party *party
 	span
 	by      hotline.Time            // in either direction
+	stands  span                    // the log waits for the corrected clock
 	size    uint64                  // of the log, when last seen
 	written map[uint64]hotline.Time // the true time of the entries of that span, by index
 }
@@ -46,7 +47,9 @@ func (n *night) misstartClock(p *party) {
 	n.wait(n.minutes(1, 20))
 	n.restartWithClock(p, 0)
 	c.until = n.now() + max(skew, 0)
+	c.stands = span{n.now(), c.until}
 	p.failing.Store(false)
+	delete(n.asleep, peer)
 	n.flashToSleepers(peer, p)
 }
 
@@ -104,6 +107,19 @@ func (r *partyRecord) allowForRestarts(it *item) {
 			it.due = max(due, l.from) + c.by
 		}
 	}
+}
+
+// checkRepeated checks that the default ladder pages again within a minute for a FLASH that arrives
+// while the log's time stands still.
+func (r *partyRecord) checkRepeated(it *item) []breach {
+	c, s := r.n.wrongClock, span{it.open.from + 20*second, it.open.from + minute + slack}
+	if it.sort != toAcknowledge || it.precedence != hotline.Flash || !c.affects(r.party, s) ||
+		it.open.from < c.stands.from || min(it.open.until, c.stands.until) < s.until || !r.couldPage(s) ||
+		slices.ContainsFunc(r.n.rotas, func(x rotaNote) bool { return x.party == r.party }) ||
+		r.lastPageOf("page", it, s.until) >= s.from {
+		return nil
+	}
+	return []breach{{"silence after a clock was corrected", r.party, s.until, "no page was repeated for " + it.String()}}
 }
 
 func (c *clockNote) pagedTechnician() bool {

@@ -39,7 +39,7 @@ func (c *somebodyIsWoken) judge(n *night) (list []breach) {
 		r := n.recordOf(p)
 		for _, it := range r.items {
 			if urgent(it.precedence) {
-				list = append(list, r.checkPaged(it)...)
+				list = slices.Concat(list, r.checkPaged(it), r.checkRepeated(it))
 			}
 		}
 		list = slices.Concat(list, r.checkRungs(), r.checkPagesStop())

@@ -144,3 +144,26 @@ func TestNodeWithoutLeaderPages(t *testing.T) {
 		bell.ends(t, list[1])
 	})
 }
+
+// Promise: a wrong clock does not let a telephone call silence a FLASH that was sent after it.
+func TestWrongClockExtendsNoTake(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		a := w.parties["XA"]
+		bell := w.startPaged(a)
+		w.startAll(w.parties["XB"])
+		w.ready()
+		a.submit(t, 0, a.Text(now(), "XB", "before", flash))
+		a.commit(t, 0, 0, &desk.Request{Take: &desk.TakeRequest{Peer: "XB"}})
+		time.Sleep(time.Second)
+		after := a.Text(now(), "XB", "after", flash)
+		a.submit(t, 0, after)
+		for _, ahead := range []time.Duration{time.Hour, 0} {
+			bell.during(5*time.Second, "")
+			a.stop(t, 0)
+			a.nodes[0] = w.startAt(a.cfgs[0], func() time.Time { return time.Now().Add(ahead) })
+		}
+		bell.wakes(t, "telephone", "XA-L1", after)
+	})
+}

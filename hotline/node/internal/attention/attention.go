@@ -108,7 +108,7 @@ type Pages struct {
 // List returns all that needs a person now or may do so later, in no particular order.
 // desk.NewAttentionView folds and orders it.
 func List(f *Facts) (items []Item) {
-	f.Leads.before, f.Leads.listed = f.Leads.listed, map[leadKey]hotline.Time{}
+	f.Leads.before, f.Leads.listed = f.Leads.listed, map[leadKey]firstSight{}
 	c := f.State.Convention(max(f.Now, f.State.Time()))
 	if c != nil {
 		l := &lister{Facts: f, terms: &c.Terms, staff: newStaff(f)}
@@ -159,13 +159,17 @@ func (l *lister) ring(it *Item, from hotline.Time, wider []string) {
 // A setback stays silent, because no answer of the peer can end it.
 func (l *lister) applyTake(it *Item, since hotline.Time) {
 	it.AwaitedSince = since
+	if _, listed := l.firstListed(it); l.lead(it) > 0 {
+		// Subtracting the lead could date the item before a call that was not about it.
+		it.AwaitedSince = min(since, listed)
+	}
 	t, ok := l.Shared.takeOf(it.Duty.Peer, l.Now)
 	until := t.At + TakenFor
 	if it.Cause != desk.CauseDuty {
 		until = since + SetbacksKeptFor
 	}
 	switch {
-	case !ok || since > t.Seen || !l.vouchesFor(&t):
+	case !ok || it.AwaitedSince > t.Seen || !l.vouchesFor(&t):
 	case l.Now < until:
 		it.TakenBy, it.TakenUntil, it.Rings, it.Pages = t.By, until, false, Pages{}
 	case it.Pages.Every > 0:
@@ -229,13 +233,13 @@ func (l *lister) setbacks() (items []Item) {
 		case desk.CauseRefused:
 			it.Who = l.staff.callers(seat).first
 			it.Pages.MergeFor = l.term(&it) // the peer decides how many there are
-			l.applyTake(&it, since)
+			l.applyTake(&it, x.Time)
 		default:
 			senders := l.staff.senders(seat)
 			if it.Step, it.Who = desk.StepTelephone, senders.first; isUrgent(&it.Duty) {
 				l.ring(&it, since, senders.wider)
 			}
-			l.applyTake(&it, since)
+			l.applyTake(&it, x.Time)
 		}
 		items = append(items, it)
 	}

@@ -127,7 +127,7 @@ func (l *dutyLister) awaitPeer(it *Item, d *ledger.Duty) {
 			it.Pages.From = sentAt + lastDoubling(late-sentAt, l.Now-sentAt)
 		}
 	}
-	l.applyTake(it, sentAt)
+	l.applyTake(it, sent.Time)
 }
 
 // lastDoubling returns the largest of first, twice first, four times first and so on that does not

@@ -18,9 +18,7 @@ var minLead = hotline.Time(hotline.MaxClockStep.Milliseconds())
 // Leads remembers how far the dates of each item were ahead of the node's clock when the item was
 // first listed, so that it ages from then on. The zero value is ready to use.
 type Leads struct {
-	// The leads of this call of List and of the one before, each with the Facts.Jumped of its time
-	// added.
-	listed, before map[leadKey]hotline.Time
+	listed, before map[leadKey]firstSight // in this call of List, and in the one before
 }
 
 type leadKey struct {
@@ -29,18 +27,30 @@ type leadKey struct {
 	peer  hotline.Party
 }
 
-// lead returns what has to be subtracted from an item's dates to get times of the node's clock.
-func (l *lister) lead(it *Item) hotline.Time {
+// firstSight is the moment at which an item was first listed, on two scales.
+type firstSight struct {
+	logged hotline.Time // the date that an entry would have got
+	clock  hotline.Time // the node's time, without its jumps
+}
+
+// firstListed returns when an item was first listed, by the log and by the clock as it is set now.
+func (l *lister) firstListed(it *Item) (logged, clock hotline.Time) {
 	key := leadKey{it.key(), it.Duty.Class, it.Duty.Peer}
-	lead, known := l.Leads.before[key]
+	x, known := l.Leads.before[key]
 	if !known {
-		lead = max(l.State.Time(), it.Duty.Opened, l.Now) - l.Now + l.Jumped
+		x = firstSight{max(l.State.Time(), it.Duty.Opened, l.Now), l.Now - l.Jumped}
 	}
-	l.Leads.listed[key] = lead
-	if lead -= l.Jumped; lead < minLead {
-		return 0
+	l.Leads.listed[key] = x
+	return x.logged, x.clock + l.Jumped
+}
+
+// lead returns what has to be subtracted from an item's dates to get times of the node's clock. It
+// is too much for an item from before the clock went wrong, which then pages early.
+func (l *lister) lead(it *Item) hotline.Time {
+	if logged, clock := l.firstListed(it); logged-clock >= minLead {
+		return logged - clock
 	}
-	return lead
+	return 0
 }
 
 // arose returns when an item arose by the node's clock.

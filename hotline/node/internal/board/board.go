@@ -176,6 +176,7 @@ func (b *Board) Run(ctx context.Context) {
 		if f.Jumped != jumped { // the times of the earlier pages mean nothing now
 			usual, lone = attention.Schedule{}, attention.Schedule{}
 			led, jumped = led+f.Jumped-jumped, f.Jumped
+			b.merge(attention.Shared{}) // drops the takes that are now in the future
 		}
 		var calls, loneCalls, due []attention.Call
 		if f.Leaderless {
