@@ -214,7 +214,8 @@ func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
 // remarks returns the limits of the result, and then which page to read.
 func (r *dossierFlags) remarks(sum *audit.Dossier) (lines []string) {
 	if sum.Exit == audit.ExitProtocol {
-		lines = append(lines, "A RULE OR A PROOF IS BROKEN in these exports, so a statement in them may not be genuine: the page says which.")
+		lines = append(lines, "A RULE OR A PROOF IS BROKEN in these exports, or two clocks differed, so a statement or a time\n"+
+			"in them may not be genuine: the page says which.")
 	}
 	if sum.TLP != "" {
 		lines = append(lines, fmt.Sprintf("It holds words that %s wrote under %s. Pass it beyond that label only if the author agrees.",

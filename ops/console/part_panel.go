@@ -99,3 +99,10 @@ func indicatorTexts(texts []string, typed []hotline.Indicator) []string {
 	}
 	return texts
 }
+
+// newCardFields is newLocalTimeFields for a statement that is read, and not signed.
+func newCardFields(b *codebook.Book) *view.Fields {
+	fields := newLocalTimeFields(b)
+	fields.Brief = true
+	return fields
+}

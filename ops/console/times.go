@@ -72,10 +72,3 @@ func (r *request) capitalizeAndShortenTimes(texts []string) (list []string) {
 func (r *request) formatDeadline(t hotline.Time) string {
 	return r.Say("by", "time", strings.Replace(view.Clock(t)[:len("2006-01-02T15:04")], "T", " ", 1)+" UTC")
 }
-
-// newCardFields is newLocalTimeFields for a statement that is read, and not signed.
-func newCardFields(b *codebook.Book) *view.Fields {
-	fields := newLocalTimeFields(b)
-	fields.Brief = true
-	return fields
-}

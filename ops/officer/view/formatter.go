@@ -120,12 +120,11 @@ func (p *Formatter) hitSharingRestrictions(h *hotline.Hit) (list []string) {
 // IncidentSentence describes in one sentence the incident that a party reports: its nature,
 // category, relation and state.
 func (p *Formatter) IncidentSentence(from hotline.Party, f *hotline.Facts) string {
-	key := codebook.Key("console.facts")
+	args := []string{"party", string(from), "what", p.incidentName(f), "state", p.Fact("state", int(f.State))}
 	if policy.SaysNothing("relation", f.Relation) {
-		key = "console.facts-no-role"
+		return p.Text("console.facts-no-role", args...)
 	}
-	return p.Text(key, "party", string(from), "what", p.incidentName(f),
-		"relation", p.Fact("relation", int(f.Relation)), "state", p.Fact("state", int(f.State)))
+	return p.Text("console.facts", append(args, "relation", p.Fact("relation", int(f.Relation)))...)
 }
 
 // FirstWords returns the beginning of a body: of its title, else of its text, else of its first
