@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/binary"
 	"slices"
-	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -107,8 +106,7 @@ func (r *Report) corrects(earlier []*Report, x listed) bool {
 
 // isSample reports whether rows were left out, with or without their number.
 func (r *Report) isSample() bool {
-	return r.Traffic.Omitted > 0 || slices.Contains(r.Indicators, reading.SampleNote) ||
-		strings.Contains(r.Text, reading.SampleNote)
+	return r.Traffic.Omitted > 0 || reading.HasNote(reading.SampleNote, r.Indicators, r.Text)
 }
 
 // RetractWithAlerts marks as retracted the reports that a party signed before it retracted its last

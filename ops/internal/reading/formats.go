@@ -18,7 +18,7 @@ type namedFormat struct {
 }
 
 const (
-	cefEnds       = "source=src|c6a2,source-port=spt,target=dst|c6a3,target-port=dpt,protocol=proto,count=cnt,"
+	cefEnds       = "source=src|c6a2,source-port=spt,target=dst|c6a3,target-port=dpt,protocol=proto,count=cnt,zone=dtz,"
 	fortiGateEnds = "source=srcip,target=dstip,protocol=proto,nat-source=transip,nat-source-port=transport," +
 		"nat-target=tranip,nat-target-port=tranport,"
 )
@@ -99,6 +99,8 @@ const (
 // lineFormats is searched in order. Those with a client's text come first, and reach to the last
 // address in it, because that text may imitate anything.
 var lineFormats = []lineFormat{
+	// Only a person knows whether the first address is a proxy, or the client has made up the last.
+	{name: "forwarded request", sign: `" "`, pattern: groups(`(?:^|[ :]){source} - [^"]+ \[(?P<time>[^\]]+)\] ".*" "{source}(?:,[^"]*)?"`)},
 	{name: "access log", sign: `] "`, pattern: groups(`(?:^|[ :]){source} [\pL-]+ [^"]+ \[(?P<time>\d\d/\w+/\d{4}:[^\]]+)\] "`)},
 	{name: "nginx's errors", sign: ", client: ", pattern: groups(`\[\w+\] \d+#\d+: (?:[^"]|"[^"]*")*?, client: {source}(?:,|$)`)},
 	{name: "Apache's errors", sign: "[client ", pattern: groups(`\[client {source}\] `)},

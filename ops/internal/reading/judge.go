@@ -207,7 +207,7 @@ func (j *judge) rowsOf(r *record) (rows []Row, wrong *Problem) {
 		if r.exact == nil && !j.confirms(cmp.Or(r.way, j.way), row) {
 			row.Guessed, row.Open = row.Guessed|GuessedRoles, problem(Direction, r.text)
 		}
-		j.checkDirection(row)
+		j.checkDirection(row, r)
 		if r.exact == nil {
 			row.Open = cmp.Or(row.Open, j.openTime(r))
 		}
@@ -223,7 +223,7 @@ func (j *judge) rowsOf(r *record) (rows []Row, wrong *Problem) {
 }
 
 // checkDirection applies a person's correction, or else compares the roles with the territory.
-func (j *judge) checkDirection(row *Row) {
+func (j *judge) checkDirection(row *Row, r *record) {
 	if keep, corrected := j.corrections.directions[direction(row.Source, row.Target)]; corrected {
 		if row.Guessed, row.Open, row.answer = row.Guessed&^GuessedRoles, nil, false; !keep {
 			row.TrafficRow = reversed(row.TrafficRow)
@@ -233,7 +233,8 @@ func (j *judge) checkDirection(row *Row) {
 	source, _ := netip.ParseAddr(row.Source)
 	target, _ := netip.ParseAddr(row.Target)
 	if j.side(source) < 0 && j.side(target) >= 0 || j.side(target) > 0 && j.side(source) == 0 {
-		if row.Guessed |= AgainstBorder; row.Guessed&GuessedRoles != 0 {
+		// In an unknown log, "to" and arrows may describe the answer to an attack.
+		if row.Guessed |= AgainstBorder; row.Guessed&GuessedRoles != 0 || r.logged && r.packet.flags != syn {
 			row.Open = problem(Direction, direction(row.Source, row.Target))
 		}
 	}
@@ -279,8 +280,7 @@ func (j *judge) withEnds(row Row, r *record) (rows []Row, wrong *Problem) {
 		for _, e := range plain {
 			one, source := row, j.side(e.addr) > 0 || j.IsSource == nil && j.Inbound
 			// A log names its client more often than itself, so its one address may be the source.
-			// A piece of XML or JSON may have any address.
-			if one.Guessed |= GuessedRoles; !source && r.logged || r.twoWay || r.wordy && containsFold(r.text, "</", `":`) {
+			if one.Guessed |= GuessedRoles; !source && r.logged || r.twoWay {
 				one.Open = problem(Direction, r.text)
 			}
 			if source {

@@ -134,7 +134,10 @@ func (d *document) parseLine(line string) (*lineRecord, *Problem) {
 	if z := zoneOfTitle(rest); z.at != nil || isAboutTime(rest) && !r.first.hasClock {
 		r.zone = cmp.Or(r.zone, z)
 	}
-	if wrong = r.collect(line); wrong == nil && !r.isOnlyReading(whole) {
+	wrong = r.collect(line)
+	if day := r.first.text; r.logged && r.first.order == dayFirst && len(day) == len("26/01/31") && day[5] == '/' {
+		return nil, problem(UnknownDate, day) // Some programs put the year first.
+	} else if wrong == nil && !r.isOnlyReading(whole) {
 		r.unassigned = &fields{text: whole}
 	}
 	return r, wrong
@@ -143,7 +146,9 @@ func (d *document) parseLine(line string) (*lineRecord, *Problem) {
 // isOnlyReading reports whether a line of an unknown log leaves no doubt: it has one address, or
 // says of each what it is. The judge decides about typed rows and sentences.
 func (r *lineRecord) isOnlyReading(line string) bool {
-	if !r.logged {
+	if len(r.plain) > 0 && containsFold(line, "</", `":`) {
+		return false // A piece of XML or JSON may have any address.
+	} else if !r.logged {
 		return r.wordy || len(r.plain) < 2 || len(r.unusedValues) == 0
 	}
 	isList := strings.Contains(r.words, "\x00, \x00") || strings.Contains(r.words, "\x00 and \x00")

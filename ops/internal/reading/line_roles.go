@@ -96,7 +96,7 @@ func (r *lineRecord) readNamedNumber(f field, i, n int) {
 		before.port = port
 	case f == portField && isPort && hasWord("on to against", before.text) && r.targetPort == 0:
 		r.targetPort = port
-	case f.isPort() && isPort && !r.has(f), (f == countField || f == protocolField && isIPProtocol(t.text)) && !r.has(f):
+	case f.isPort() && isPort && !r.has(f), (f == countField && (before.kind != wordToken || r.at(i-n).text != "count") || f == protocolField && isIPProtocol(t.text)) && !r.has(f):
 		if used, _ := r.set(f, t.text, nil); !used {
 			return
 		}

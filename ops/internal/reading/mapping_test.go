@@ -56,6 +56,8 @@ func TestOnlyOneReadingIsTaken(t *testing.T) {
 		"src=$A dst=$B s_port=443", "src=$A dst=$B via $C", `{"client_ip":"$A, $C"}`, `{"a":{"ip":"$A"},"b":{"ip":"$B"}}`,
 		`{"src":"$A","time":1773480413,"timestamp":1773484013}`, `{"src":"$A","expires":"2026-03-01T00:00:00Z"}`,
 		at + "mail: greeting from $A: HELO $B", at + "relay $B:25 $A:40112", at + "ban $A 600", "7,1000000103,drop,in,$A,x",
+		`{"date":"2026-03-14","hms":"09:26:53","src":"$A"}`, at + "$A GET dst=$B", "<peer>$A</peer>",
+		`$C - - [14/Mar/2026:09:26:53 +0000] "GET /" 200 5 "-" "curl" "$A"`,
 		at + "ban from $A ends 2026-03-15 10:00:00Z",
 	} {
 		check(t, desk, [][2]string{{text, askedFields}})
@@ -69,6 +71,9 @@ func TestOnlyOneReadingIsTaken(t *testing.T) {
 		{"Seen " + at + "\n$A -> $B\n#! use 2026-03-14 09:26:53 Z", "03-14T09:26:53 A>B"},
 		{"Seen " + at + "\n$A -> $B\n#! ignore 2026-03-14 09:26:53 Z", undated + "A>B ?t"},
 		{"14 Mar 26 09:26 UTC $A -> $B", "line 1 refused: date"},
+		{"26/03/14 09:26:53 login from $A", "line 1 refused: date"},
+		{at + "app: sent an error to $A", "line 1 asked: direction"},
+		{at + "login from $A, retry count 3", "03-14T09:26:53 A>*"},
 		{"260314 09:26:53 login from $A", "line 1 refused: date"},
 	})
 }

@@ -37,7 +37,8 @@ func (d *document) readFields(v *fields) *Problem {
 	switch {
 	case !r.hasAddress() && (!slices.ContainsFunc(v.list, member.hasAddress) || v.hasEmptyEnds()):
 		d.Skipped = append(d.Skipped, d.line)
-	case !certain, !known && !r.isOnlyReading(roles), r.lacksTimeIn(roles), r.lacksAny(addressesAround(v.around)):
+	case !certain, !known && !r.isOnlyReading(roles), r.lacksTimeIn(roles), r.lacksAny(addressesAround(v.around)),
+		!r.has(sourceField) && r.lacksAny(newMember("", v.around, otherField).found):
 		d.add(&record{named: true, unassigned: v}, v.text)
 		return nil
 	default:
@@ -139,8 +140,13 @@ func (d *document) isKnownFormat(line string) bool {
 // readFormatted adds the record of a line in one of lineFormats.
 func (d *document) readFormatted(v *fields, f *lineFormat) *Problem {
 	r := &record{ownText: cmp.Or(v.get("packet"), "-"), formatted: true, packet: packet{alert: f.eitherWay}}
-	if _, wrong := d.fill(r, v); wrong != nil {
+	if certain, wrong := d.fill(r, v); wrong != nil {
 		return wrong
+	} else if !certain {
+		if done, wrong := d.readMapped(splitPositions(v.text)); done {
+			return wrong
+		}
+		d.add(&record{unassigned: &fields{text: v.text}}, v.text)
 	} else if r.hasAddress() {
 		d.add(r, v.text)
 	} else {
@@ -252,9 +258,10 @@ func (r *record) complete(v *fields) *Problem {
 	return nil
 }
 
-// lacksTimeIn reports whether a record has no day, although a field without a role has one.
+// lacksTimeIn reports whether a record lacks its day or its time, although a field without a role
+// has one.
 func (r *record) lacksTimeIn(v *fields) bool {
-	return cmp.Or(r.start().month, r.last.month) == 0 && slices.ContainsFunc(v.list, func(m member) bool {
+	return !r.has(firstField) && r.last.month == 0 && slices.ContainsFunc(v.list, func(m member) bool {
 		// Many identifiers look like seconds since 1970.
 		return m.field == otherField && (strings.ContainsAny(m.value, "-/.: ") || isAboutTime(m.key) || isPosition(m.key)) && isTime(m.value)
 	})

@@ -2,6 +2,7 @@ package reading
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -196,11 +197,18 @@ func splitPositions(line string) *fields {
 	if cells != nil {
 		v.around = cells[0]
 	} else {
-		_, rest := findAddresses(line)
+		found, rest := findAddresses(line)
+		settleSlashes(found) // Only the whole line tells a port from the length of a network.
+		withPort := map[int]string{}
+		for _, m := range found {
+			if m.slash != "" && m.port != 0 {
+				withPort[m.from] = netip.AddrPortFrom(m.addr, m.port).String()
+			}
+		}
 		_, rest, _ = findStamps(rest)
 		for from, to := range tokensOf(rest) {
 			if word := line[from:to]; !strings.Contains(`()"`, word) {
-				cells = append(cells, word)
+				cells = append(cells, cmp.Or(withPort[from], word))
 			}
 		}
 	}

@@ -227,7 +227,7 @@ func findStamps(text string) (list []stamp, rest string, wrong *Problem) {
 func isPartOfName(text string, from, to int) bool {
 	return isWordBefore(text, from) || isWordAt(text, to) ||
 		from > 1 && strings.Contains("._@/-", text[from-1:from]) && isWordBefore(text, from-1) && !isDigit(text[from-2]) ||
-		to < len(text) && strings.Contains("._", text[to:to+1]) && isWordAt(text, to+1)
+		to < len(text) && strings.Contains("._-", text[to:to+1]) && isWordAt(text, to+1)
 }
 
 // readStamp reads a match of clockPattern with the date before it, which starts at or after done,
