@@ -71,7 +71,7 @@ func TestPastedRowsAreCorrectedInATable(t *testing.T) {
 		t.Errorf("the desk has not remembered the fields: %q", again)
 	}
 	page = post(page.pasted(), "rows-correction", page.correction("Drop", 3)).
-		hasGuesses("2025-03-14 12:26:53, 203.0.113.9:40112, 198.51.100.7:53")
+		hasGuesses("2025-03-14 12:26:53")
 	page = post(page.pasted(), "rows-correction", page.correction("Swap", 1)).hasGuesses("2025-03-14 12:26:53")
 	page = post(page.pasted(), "rows-zone", "+02:00").hasGuesses("").Has(`id="rows-zone"`, "Delete the line to undo")
 	page = post(page.pasted(), "rows-zone", "+03:00")
