@@ -332,13 +332,8 @@ func (s *Composer) copyHeaderFromStatement(ctx context.Context, f *Form, m *Mess
 		return nil, err
 	}
 	h := &st.Header
-	if f.Kind == hotline.KindRatification && (h.Kind != hotline.KindAlert || h.From != s.Party()) {
-		return nil, Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts",
-			"not-own-alert", "id", st.ID.Short(), "kind", h.Kind, "party", h.From)
-	}
-	if f.Kind == hotline.KindRetract && st.InCase() != nil && !f.canReferTo(&v.Item, h.From == s.Party()) {
-		return nil, Say(hotline.CodeReference, "hotline send text says it in your words", "not-retractable",
-			"id", st.ID.Short(), "kind", h.Kind, "party", h.From)
+	if err := f.checkOwnSubject(st, &v.Item, h.From == s.Party()); err != nil {
+		return nil, err
 	}
 	m.Re, m.Case, m.Status, m.Precedence, m.TLP = &st.ID, st.InCase(), h.Status,
 		hotline.UsualPrecedence(f.Kind, h.Precedence), st.Label()

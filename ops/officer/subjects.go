@@ -241,3 +241,16 @@ func (f *Form) canReferTo(statement *desk.InboxItem, sentByUs bool) bool {
 	}
 	return false
 }
+
+// checkOwnSubject refuses a subject that is not ours to ratify or to retract.
+func (f *Form) checkOwnSubject(st *hotline.Statement, it *desk.InboxItem, sentByUs bool) error {
+	switch h := &st.Header; {
+	case f.Kind == hotline.KindRatification && (h.Kind != hotline.KindAlert || !sentByUs):
+		return Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts",
+			"not-own-alert", "id", st.ID.Short(), "kind", h.Kind, "party", h.From)
+	case f.Kind == hotline.KindRetract && st.InCase() != nil && !f.canReferTo(it, sentByUs):
+		return Say(hotline.CodeReference, "hotline send text says it in your words", "not-retractable",
+			"id", st.ID.Short(), "kind", h.Kind, "party", h.From)
+	}
+	return nil
+}
