@@ -35,7 +35,7 @@ func (s *Reader) Case(ctx context.Context, index *Cases, id hotline.CaseID, skip
 	}
 	s.OwnSeatFirst(status.Duties)
 	c := &view.Case{CaseSummary: summarize(past.File, s.viewpoint(), dutiesByCase(status.Duties)[id]),
-		TLP: hotline.TLPAmber, MoreDuties: status.MoreDuties}
+		TLP: past.StrictestLabel(), MoreDuties: status.MoreDuties}
 	c.Addresses, c.AddressesCut = past.Addresses(), past.Partial
 	if c.Conversation, err = s.readConversation(ctx, &file, past, skip); err != nil {
 		return nil, err

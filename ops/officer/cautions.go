@@ -33,6 +33,9 @@ func (s *Reader) DescribeWhoCanRead(ctx context.Context, b *codebook.Book, h *ho
 	}
 	label := cmp.Or(h.TLP, hotline.TLPAmber)
 	list := append([]string{abroad}, s.describeOwnReaders(b, label, label)...)
+	if label < hotline.TLPAmber && (len(h.Requests)+len(h.Outcomes) > 0 || h.Confirms != 0) {
+		list = append(list, b.Text("write.readers-codes"))
+	}
 	if down := s.LineDownWarning(ctx, b, h); down != "" {
 		list = append(list, down)
 	}

@@ -321,13 +321,17 @@ func (s *Composer) survey(ctx context.Context, m *Message, bodies ...hotline.Bod
 	for _, row := range rows {
 		observed = append(observed, history.Addr(row.Source))
 	}
+	newInquiry := m.Case == nil && m.Re == nil && m.Kind == hotline.KindInquiry
+	if newInquiry {
+		observed = c.Sources() // typed rows may come out of another case, with its label
+	}
 	if !known.HasRecent && slices.ContainsFunc(addresses, func(addr netip.Addr) bool {
 		return !slices.Contains(observed, addr) && !known.Owners.Only(addr, s.Party())
 	}) {
 		// Other cases are a second line of defence, which must not hold up a warning.
 		ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
 		defer cancel()
-		recent, err := s.reader.recentCases(ctx, c.ID)
+		recent, err := s.reader.recentCases(ctx, c.ID, newInquiry)
 		known.Link(recent...)
 		known.HasRecent, known.Partial = true, known.Partial || err != nil
 	}

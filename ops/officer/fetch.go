@@ -120,15 +120,15 @@ const (
 )
 
 // recentCases returns the cases other than except, each with only its recent statements that may
-// name victims.
-func (s *Reader) recentCases(ctx context.Context, except hotline.CaseID) (list []*history.Case, err error) {
+// name victims. With received it adds the warnings of others, for their labels.
+func (s *Reader) recentCases(ctx context.Context, except hotline.CaseID, received bool) (list []*history.Case, err error) {
 	r := desk.InboxRequest{Since: max(0, s.Time()-recentVictimsSpan), Kinds: []hotline.Kind{hotline.KindDetection,
 		hotline.KindAssessment, hotline.KindAlert, hotline.KindSupplement, hotline.KindInquiry}}
 	s.conn.client.Expect(ctx, gather(r, desk.OnlyOurs, maxRecentStatements))
 	var entries []*history.Entry
 	err = s.conn.scanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
 		if slices.Contains(r.Kinds, it.Kind) && it.Code == "" && it.Case != nil && *it.Case != except &&
-			it.Time >= r.Since && (it.From == s.Party()) != (it.Kind == hotline.KindInquiry) {
+			it.Time >= r.Since && ((it.From == s.Party()) != (it.Kind == hotline.KindInquiry) || received && it.From != s.Party()) {
 			entries = append(entries, &history.Entry{InboxItem: *it})
 		}
 		return it.Time >= r.Since && len(entries) < maxRecentStatements, nil

@@ -121,10 +121,16 @@ func (s *Composer) sourceLabel(ctx context.Context, m *Message) (hotline.TLP, er
 // Composer.Check narrows it by the values in the body.
 func (s *Composer) inheritStrictestTLP(ctx context.Context, m *Message) error {
 	label, err := s.sourceLabel(ctx, m)
-	if err == nil {
-		m.setDefaultTLP(m.known.Label(hotline.StrictestTLP(m.TLP, label)))
+	if err != nil {
+		return err
 	}
-	return err
+	// In the conversation, an officer may put anything of the case into other words. A report keeps
+	// the label of its alert, or one RED message would hide all later addresses from the sensors.
+	if f := FormOf(m.Kind); f != nil && (f.To == Chosen || f.To == Sender || m.Kind == hotline.KindEvidence) {
+		label = hotline.StrictestTLP(label, m.known.Case.StrictestLabel())
+	}
+	m.setDefaultTLP(m.known.Label(hotline.StrictestTLP(m.TLP, label)))
+	return nil
 }
 
 // setDefaultTLP sets a label that the officer has not chosen. A file with the message's label

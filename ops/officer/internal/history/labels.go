@@ -38,6 +38,16 @@ func (c *Case) Label() hotline.TLP {
 	return policy.HitLabel(c.Hit)
 }
 
+// StrictestLabel returns the label of whatever speaks of the case as a whole, which is at least
+// AMBER.
+func (c *Case) StrictestLabel() hotline.TLP {
+	label := hotline.TLPAmber
+	for _, e := range c.Entries {
+		label = hotline.StrictestTLP(label, e.Label())
+	}
+	return label
+}
+
 // Labels returns the strictest label under which the case has each address, indicator, name or
 // sentence. Its keys are spelled as by Words. Once a report has named a value, repeating or quoting
 // it under a stricter label makes no secret of it.
