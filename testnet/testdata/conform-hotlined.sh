@@ -30,7 +30,7 @@ start)
 	;;
 stop)
 	kill -KILL "$(cat node.pid)"
-	while [ -e "/proc/$(cat node.pid)/exe" ]; do sleep 0.1; done
+	while compgen -G "/proc/$(cat node.pid)/task/*/fd/*" >/dev/null; do sleep 0.1; done
 	;;
 acknowledge) as O1 ack "$2" ;;
 alert)
