@@ -115,7 +115,7 @@ func (r *partyRecord) checkRepeated(it *item) []breach {
 	c, s := r.n.wrongClock, span{it.open.from + 20*second, it.open.from + minute + slack}
 	if it.sort != toAcknowledge || it.precedence != hotline.Flash || !c.affects(r.party, s) ||
 		it.open.from < c.stands.from || min(it.open.until, c.stands.until) < s.until || !r.couldPage(s) ||
-		slices.ContainsFunc(r.n.rotas, func(x rotaNote) bool { return x.party == r.party }) ||
+		slices.ContainsFunc(r.n.rotas, func(x rotaNote) bool { return x.party == r.party && x.since < s.until }) ||
 		r.lastPageOf("page", it, s.until) >= s.from {
 		return nil
 	}
