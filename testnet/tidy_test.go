@@ -243,7 +243,6 @@ var layers = []layer{
 	{"hotline/spelling", nil},
 	{"hotline/cborgen", nil},
 	{"hotline/internal/paths", []string{"hotline/sleep", "hotline/tunnel", "crypto/keys", "hotline/internal/shaper"}},
-	{"hotline/internal/standing", []string{"hotline"}},
 	{"hotline/tunnel", nil},
 	{"hotline/sleep", nil},
 	{"hotline/packed", nil},
@@ -256,8 +255,7 @@ var layers = []layer{
 		"hotline/internal/paths"}},
 	{"hotline/replica", []string{"hotline/sleep", "crypto/keys"}},
 	{"hotline/audit", []string{"hotline", "hotline/casefile",
-		"hotline/schema", "hotline/codebook", "hotline/ledger", "hotline/packed", "crypto/",
-		"hotline/internal/standing"}},
+		"hotline/schema", "hotline/codebook", "hotline/ledger", "hotline/packed", "crypto/"}},
 	{"hotline/files", []string{"hotline"}},
 	{"hotline/store", []string{"hotline", "hotline/ledger", "hotline/replica", "crypto/"}},
 	{"hotline/node", []string{
@@ -335,8 +333,7 @@ func importPath(spec *ast.ImportSpec) string {
 
 var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
-		"hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/check",
-		"hotline/internal/standing"}
+		"hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/check"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)
 	clockReads    = []string{"Now", "Since", "Until", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Sleep"}
 )

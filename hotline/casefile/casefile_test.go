@@ -35,6 +35,7 @@ func TestTheAskerHasTheLastWord(t *testing.T) {
 		"31 days later":              {nil, Silence / 30 * 31, Unconfirmed},
 		"retracted by the other":     {[]Statement{said(4, "XA", hotline.KindRetract, 3, 4)}, 9, Open},
 		"retracted by the asker":     {[]Statement{said(4, "XB", hotline.KindRetract, 3, 4)}, 9, Settled},
+		"another demand retracted":   {append(ask(4, hotline.TrafficContinues), said(7, "XB", hotline.KindRetract, 4, 7)), 9, Open},
 		"ended after another demand": {ask(4, hotline.TrafficEnded), 9, Settled},
 	} {
 		f := New(hotline.CaseID{Party: "XB", ID: hotline.ID{1}}, append(ask(1, hotline.TrafficContinues), c.then...))

@@ -47,7 +47,8 @@ func (f *File) indexLines() {
 	}
 	for _, x := range f.Statements {
 		for _, to := range x.To {
-			if !f.Retracted(x) {
+			// A word on the traffic goes with its request, and must not hide that on another.
+			if !f.Retracted(x) && (x.Confirms == 0 || f.Retraction(x.From, x.Re) == nil) {
 				f.line(x.From, to).add(x)
 			}
 		}

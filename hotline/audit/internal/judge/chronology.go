@@ -162,9 +162,6 @@ func statementTitle(st *hotline.Statement) string {
 	if h.Re != nil && h.Kind.Rules().Class == hotline.ByOfficers {
 		text += ", about " + h.Re.Short()
 	}
-	if h.Kind == hotline.KindRetract {
-		text += ", " + string(h.Reason)
-	}
 	return text + requestTitleSuffix(h)
 }
 

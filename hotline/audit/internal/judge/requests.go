@@ -64,7 +64,7 @@ func (s *RequestState) SaidToBeStopped() bool {
 	return s.Request == hotline.RequestStop && s.Result == hotline.ResultDone && s.Continues
 }
 
-// requestTitleSuffix returns the requests, outcomes or confirmation in a header as a bracketed
+// requestTitleSuffix returns the requests, outcomes, confirmation or reason in a header as a
 // suffix for the statement's title, or "".
 func requestTitleSuffix(h *hotline.Header) string {
 	var words []string
@@ -83,6 +83,8 @@ func requestTitleSuffix(h *hotline.Header) string {
 		return " [the sender claims: traffic " + h.Confirms.String() + "]"
 	case h.Kind == hotline.KindExplanation:
 		return fmt.Sprintf(" [reason for the late duty %s: %s; it stays overdue]", h.Duty, h.Reason)
+	case h.Reason != "" && h.Kind.Rules().OpensAck:
+		return ", " + string(h.Reason)
 	}
 	return ""
 }

@@ -1,0 +1,295 @@
+package console
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/testnet/long"
+)
+
+var firstCaseSeed = flag.Uint64("cases.first", 1, "first seed of TestReadersOfACaseAgree")
+
+// casesPerSeed is so low that the text of a handover has room for all.
+const casesPerSeed = 5
+
+// Promise: whatever the parties report, correct, retract, request and confirm, show, status, the
+// desk's lists, the handover, the report, the exports and the auditor tell the same of a case, and
+// none lacks an open duty of the ledger. A long run plays 1,000 cases.
+func TestReadersOfACaseAgree(t *testing.T) {
+	t.Parallel()
+	seeds := uint64(4)
+	if long.Asked() {
+		seeds = 1000 / casesPerSeed
+	}
+	for seed := *firstCaseSeed; seed < *firstCaseSeed+seeds; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			b := newParties(t, hotline.Suite3)
+			b.Group = b.startGroup()
+			g := &caseGame{bed: b, dice: rand.New(rand.NewPCG(seed, 0)), operator: b.session(b.Group, "O1"),
+				releaser: b.session(b.Group, "R1")}
+			var cases []*playedCase
+			var ids []string
+			for i := range casesPerSeed {
+				cases = append(cases, g.playCase(fmt.Sprint("Worm", i)))
+				ids = append(ids, cases[i].id.Key())
+			}
+			g.operator.Settings.Name = "hotline"
+			b.run(g.operator)
+			b.Until("/cases?show=all", ids...)
+			all := overviews{shift: b.Until("/shift", "<textarea").Text, open: b.Browser.Get("/cases?show=open").Text, audit: g.audit()}
+			var err error
+			all.status, err = g.operator.Reader().StatusWithAllDuties(t.Context())
+			b.must(err)
+			for _, c := range cases {
+				c.check(&all)
+			}
+		})
+	}
+}
+
+// overviews holds what tells of all cases at once.
+type overviews struct {
+	status      *desk.StatusView
+	shift, open string
+	audit       *audit.Report
+}
+
+func (g *caseGame) audit() *audit.Report {
+	log, err := tlog.Open(filepath.Join(g.TempDir(), "log"))
+	g.must(err)
+	defer log.Close()
+	replies := g.Group.Ask(&desk.Request{Export: &desk.ExportRequest{}})
+	for _, r := range replies {
+		g.must(log.Append(r.Export.Entries...))
+	}
+	dir, last := filepath.Join(g.TempDir(), "export"), replies[len(replies)-1].Export
+	g.must(audit.WriteFull(dir, log, last.Checkpoint, last.Cosigned))
+	r, err := audit.Replay(g.Context(), []string{dir}, audit.Options{TempDir: g.TempDir()})
+	g.must(err)
+	g.Cleanup(func() { g.must(r.Close()) })
+	return r
+}
+
+func (c *playedCase) want(what string, got, want any) {
+	c.Helper()
+	if got != want {
+		c.Errorf("%s: %v, want %v, in %s:%s", what, got, want, c.name, c.story())
+	}
+}
+
+func (c *playedCase) check(all *overviews) {
+	ctx, act := desk.BeginAct(c.Context()) // as in a command, nothing is fetched twice
+	defer act.End()
+	report, err := c.operator.Reader().CaseReport(ctx, c.id, false)
+	c.must(err)
+	selected, err := all.audit.Select(audit.Selection{Case: c.id.Key()})
+	c.must(err)
+	conduct, err := selected.Conduct()
+	c.must(err)
+	findings := map[string]int{}
+	for _, p := range conduct.Parties {
+		for _, f := range p.Findings {
+			findings[string(f.Code)] += int(f.Count)
+		}
+	}
+	page := report.Cases[0].Case
+	c.checkRetractions(ctx, page, findings)
+	unfinished := c.checkRequests(ctx, findings)
+	c.checkAddresses(ctx, page)
+	c.checkDuties(all.status, report)
+	c.checkStage(all, report, unfinished || findings["answer-retracted"] > 0)
+}
+
+func (c *playedCase) checkRetractions(ctx context.Context, page *view.Case, findings map[string]int) {
+	var items []*desk.InboxItem
+	for _, m := range c.moves {
+		i := slices.IndexFunc(page.Entries, func(e *view.Entry) bool { return e.ID == m.ID })
+		if i < 0 {
+			c.Fatalf("the case lacks %s:%s", m.ID.Short(), c.story())
+		}
+		c.want("retracted on the desk", page.Entries[i].Retracted, m.retracted)
+		items = append(items, new(page.Entries[i].Record.Item))
+	}
+	c.must(c.operator.Reader().MarkRetracted(ctx, items...))
+	for i, m := range c.moves {
+		c.want("retracted in show", items[i].Retracted != nil, m.retracted)
+	}
+	c.want("retractions in the audit", findings["retracted"]+findings["retracted-alert"], len(c.standing(hotline.KindRetract)))
+}
+
+// checkRequests reports whether a request lacks its final reply, or the traffic continues.
+func (c *playedCase) checkRequests(ctx context.Context, findings map[string]int) (unfinished bool) {
+	results := map[hotline.Result]int{}
+	var lastWord hotline.Header
+	for _, q := range c.moves {
+		if q.Header.Kind != hotline.KindInquiry {
+			continue
+		}
+		var result hotline.Result
+		for _, m := range c.standing(hotline.KindReply) {
+			if *m.Header.Re == q.ID && len(m.Header.Outcomes) > 0 {
+				result = m.Header.Outcomes[0].Result
+			}
+		}
+		if result != 0 || !q.retracted {
+			results[result]++
+		}
+		if q.retracted {
+			continue
+		}
+		final, word := c.newestAbout(q, hotline.KindReply).Disposition == hotline.Conclusive, c.newestAbout(q, hotline.KindInformation)
+		if unfinished = unfinished || !final; word.Issued > lastWord.Issued {
+			lastWord = word
+		}
+		shown, err := c.operator.Reader().InquiryRequestProgress(ctx, q.Statement)
+		c.must(err)
+		c.want("result in show", shown.Parties[0].Outcomes[0].Result, result)
+		c.want("final reply in show", shown.Parties[0].Final, final)
+		c.want("traffic in show", shown.Parties[0].Traffic, word.Confirms)
+	}
+	for code, result := range map[string]hotline.Result{"no-outcome": 0, "not-found": hotline.ResultNotFound,
+		"not-our-network": hotline.ResultNotOurs} {
+		c.want(code+" in the audit", findings[code], results[result])
+	}
+	continues := lastWord.Confirms == hotline.TrafficContinues
+	c.want("traffic continues in the audit", findings["traffic-continues"] > 0, continues)
+	return unfinished || continues
+}
+
+func (c *playedCase) checkAddresses(ctx context.Context, page *view.Case) {
+	if c.detection == nil {
+		return
+	}
+	holds := map[string]bool{}
+	for _, m := range c.moves {
+		for _, a := range m.lists {
+			holds[a] = holds[a] || !m.void
+		}
+	}
+	reports, err := c.operator.Reader().CaseReports(ctx, c.id)
+	c.must(err)
+	export := func(format string) []byte {
+		data, err := indicators.WriteCase(format, c.id.Key(), reports)
+		c.must(err)
+		return data
+	}
+	detected, table := c.detectedBy(export(indicators.STIX), export(indicators.MISP)), export(indicators.CSV)
+	states := map[string]indicators.ListingState{}
+	for _, l := range page.Addresses {
+		states[l.Indicator] = l.State
+	}
+	c.want("number of addresses", len(states), len(holds))
+	for _, a := range slices.Sorted(maps.Keys(holds)) {
+		c.want(a+" holds on the desk", states[a] != indicators.Retracted, holds[a])
+		c.want(a+" is the same in CSV", regexp.MustCompile(a+",.*,"+string(states[a])+",").Match(table), true)
+		for _, format := range []string{indicators.STIX, indicators.MISP} {
+			c.want(a+" detects in "+format, strings.Contains(detected[format], a), holds[a])
+		}
+	}
+	for _, a := range c.listed() {
+		c.want(a+" of the newest list", states[a], indicators.Added)
+	}
+	for _, a := range c.wrong {
+		c.want(a+" was wrong", states[a], indicators.Retracted)
+	}
+	for _, a := range c.removed {
+		c.want(a+" was removed, and is listed again", states[a] == indicators.Added, false)
+	}
+}
+
+// detectedBy returns, by format, the patterns and values that a sensor would look for.
+func (g *caseGame) detectedBy(stix, misp []byte) map[string]string {
+	var both struct {
+		Objects []struct {
+			Pattern string
+			Revoked bool
+		}
+		Event struct {
+			Attribute []struct {
+				Value string
+				IDS   bool `json:"to_ids"`
+			}
+		}
+	}
+	g.must(json.Unmarshal(stix, &both))
+	g.must(json.Unmarshal(misp, &both))
+	values := map[string]string{}
+	for _, o := range both.Objects {
+		if !o.Revoked {
+			values[indicators.STIX] += " " + o.Pattern
+		}
+	}
+	for _, a := range both.Event.Attribute {
+		if a.IDS {
+			values[indicators.MISP] += " " + a.Value
+		}
+	}
+	return values
+}
+
+// checkDuties looks for each open duty of the ledger in the case file, on the desk and in the report.
+func (c *playedCase) checkDuties(status *desk.StatusView, report *view.Report) {
+	awaited := map[hotline.Duty]hotline.Duty{hotline.DutyAwait: hotline.DutyAcknowledge, hotline.DutyAwaitReply: hotline.DutyReply,
+		hotline.DutyAwaitSupplement: hotline.DutySupplement, hotline.DutyAwaitProgress: hotline.DutyProgress,
+		hotline.DutyAwaitFinal: hotline.DutyFinal}
+	page := report.Cases[0].Case
+	for _, d := range status.Duties {
+		if d.Case == nil || *d.Case != c.id {
+			continue
+		}
+		name := "duty " + d.Class.String()
+		c.want(name+" in the case file", slices.ContainsFunc(page.File.Owed(), func(x casefile.Debt) bool {
+			return x.By == "XA" && x.Duty == d.Class || x.By == "XB" && x.Duty == awaited[d.Class]
+		}), true)
+		c.want(name+" on the desk", slices.ContainsFunc(page.Owed, func(x desk.DutyView) bool {
+			return x.Class == d.Class && x.Subject == d.Subject
+		}), true)
+		c.want(name+" in the report", slices.ContainsFunc(slices.Concat(report.Ours, report.Theirs),
+			func(t view.Task) bool { return t.Class == d.Class }), true)
+	}
+}
+
+// checkStage checks that an unfinished case is open, and that a case is open everywhere or nowhere.
+func (c *playedCase) checkStage(all *overviews, report *view.Report, unfinished bool) {
+	open := report.Cases[0].State == view.CaseOpen
+	tasks := slices.Concat(report.Ours, report.Theirs)
+	work := slices.ContainsFunc(tasks, func(t view.Task) bool {
+		return t.Class != hotline.DutyAcknowledge && t.Class != hotline.DutyAwait
+	})
+	reported := len(c.standing(hotline.KindAlert)) == 0 || len(c.standing(hotline.KindFinal)) > 0
+	// A supplement after the final report opens the case again, but no duty (SPEC §6.9).
+	reports := c.standing(hotline.KindSupplement, hotline.KindFinal)
+	reopened := len(reports) > 0 && reports[len(reports)-1].Header.Kind == hotline.KindSupplement
+	if unfinished || !reported {
+		c.want("the report has something to do or await", work, true)
+		c.want("in status", slices.ContainsFunc(all.status.Attention.Items, func(it desk.Item) bool {
+			return it.AllCases || it.Duty.Case != nil && *it.Duty.Case == c.id
+		}), true)
+	}
+	// A next step alone, such as to confirm, leaves a case ended, but is handed over.
+	owed := slices.ContainsFunc(tasks, func(t view.Task) bool { return t.Class != 0 })
+	if unfinished || !reported || !owed && !reopened {
+		c.want("open", open, unfinished || !reported)
+	}
+	rows, handover, _ := strings.Cut(all.shift, "<textarea")
+	c.want("in the list of open cases", strings.Contains(all.open, `cover" href="/case/hotline/`+c.id.Key()), open)
+	c.want("on Shift", strings.Contains(rows, `cover" href="/case/hotline/`+c.id.Key()), open || work)
+	c.want("named in the handover", strings.Contains(handover, c.name), open || work)
+}

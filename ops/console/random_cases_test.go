@@ -1,0 +1,328 @@
+package console
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// caseGame plays random cases between XA's real group and XB.
+type caseGame struct {
+	*bed
+	dice               *rand.Rand
+	operator, releaser *officer.Session
+	addresses          int // how many were made up
+}
+
+// playedCase is one case, with what its players meant. It keeps that up to date act by act, and so
+// shares no rule with package casefile.
+type playedCase struct {
+	*caseGame
+	id             hotline.CaseID
+	name           string
+	origin, victim *hotlinetest.Party
+	detection      *hotline.Statement // nil if the victim opened the case
+	moves          []*move
+	delayed        *hotline.Statement // of XB; its next statement overtakes it
+	wrong, removed []string
+}
+
+// move is a statement to the other party.
+type move struct {
+	*hotline.Statement
+	lists     []string
+	retracted bool
+	void      bool // retracted, or a report that went with the last alert
+}
+
+var reportKinds = []hotline.Kind{hotline.KindAlert, hotline.KindSupplement, hotline.KindFinal}
+
+// playCase opens a case in which either party is the victim, and draws its acts. An act that does
+// not fit the case does nothing.
+func (g *caseGame) playCase(name string) *playedCase {
+	c := &playedCase{caseGame: g, name: name, origin: g.XA, victim: g.XB}
+	if g.chance(50) {
+		c.origin, c.victim = g.XB, g.XA
+	}
+	acts := []func(){c.ask, c.reply, c.reply, c.reply, c.confirm, c.confirm, c.confirm, c.retractAny, c.retractAny}
+	if g.chance(50) {
+		c.ask()
+	} else {
+		c.detection = c.origin.Detection(c.tick())
+		c.id = *c.detection.InCase()
+		c.keep(c.detection)
+		c.warn()
+		acts = append(acts, c.ask, c.warn, c.add, c.add, c.remove, c.correct, c.correct, c.finish, c.finish)
+	}
+	for range 2 + g.dice.IntN(10) {
+		acts[g.dice.IntN(len(acts))]()
+	}
+	c.catchUp()
+	for _, m := range c.moves {
+		if g.chance(95) {
+			c.deliver(c.otherThan(m.Header.From).Acknowledgement(c.tick(), m.Statement))
+		}
+	}
+	return c
+}
+
+func (g *caseGame) chance(percent int) bool { return g.dice.IntN(100) < percent }
+
+func (g *caseGame) tick() hotline.Time {
+	g.Pass(50 * time.Millisecond)
+	return g.Time()
+}
+
+func (g *caseGame) newAddress() string {
+	g.addresses++
+	return fmt.Sprint("198.51.100.", 100+g.addresses)
+}
+
+func (g *caseGame) otherThan(p hotline.Party) *hotlinetest.Party {
+	if p == "XA" {
+		return g.XB
+	}
+	return g.XA
+}
+
+// keep logs a statement that stays with its party.
+func (g *caseGame) keep(st *hotline.Statement) {
+	if st.Header.From == "XA" {
+		g.Group.Take(st)
+	}
+}
+
+func (g *caseGame) deliver(st *hotline.Statement) {
+	if g.Group.Take(st); st.Header.From == "XA" {
+		g.Group.Receipt(st.ID)
+	}
+}
+
+func (c *playedCase) catchUp() {
+	if c.delayed != nil {
+		c.deliver(c.delayed)
+	}
+	c.delayed = nil
+}
+
+// standing returns the moves of some kinds that are not void, oldest first.
+func (c *playedCase) standing(kinds ...hotline.Kind) []*move {
+	return slices.DeleteFunc(slices.Clone(c.moves), func(m *move) bool { return m.void || !slices.Contains(kinds, m.Header.Kind) })
+}
+
+// newestAbout returns the header of the newest standing move of a kind about q, or an empty one.
+func (c *playedCase) newestAbout(q *move, kind hotline.Kind) hotline.Header {
+	for _, m := range slices.Backward(c.standing(kind)) {
+		if *m.Header.Re == q.ID {
+			return m.Header
+		}
+	}
+	return hotline.Header{}
+}
+
+func (c *playedCase) anyOf(kinds ...hotline.Kind) *move {
+	if list := c.standing(kinds...); len(list) > 0 {
+		return list[c.dice.IntN(len(list))]
+	}
+	return nil
+}
+
+// listed returns what the newest report lists.
+func (c *playedCase) listed() []string {
+	if list := c.standing(reportKinds...); len(list) > 0 {
+		return slices.Clone(slices.MaxFunc(list, func(a, b *move) int { return int(a.Header.Issued - b.Header.Issued) }).lists)
+	}
+	return nil
+}
+
+func (c *playedCase) header(p *hotlinetest.Party, kind hotline.Kind, options ...hotlinetest.Option) hotline.Header {
+	h := p.Header(kind, c.tick(), append(options, hotlinetest.To(c.otherThan(p.Code).Code))...)
+	if !c.id.ID.IsZero() {
+		h.Case = &c.id
+	}
+	return h
+}
+
+func (c *playedCase) send(st *hotline.Statement) {
+	c.note(st)
+	switch h := &st.Header; {
+	case h.From == "XA":
+		c.catchUp()
+		c.deliver(st)
+	case c.delayed == nil && (h.Kind == hotline.KindReply || h.Confirms != 0) && c.chance(40):
+		c.delayed = st
+	default:
+		c.deliver(st)
+		c.catchUp()
+	}
+}
+
+func (c *playedCase) note(st *hotline.Statement) {
+	blind, plain, err := st.OpenSealed(c.XB.Sealing)
+	c.must(err)
+	body, err := view.OpenBody(st, plain, blind[:])
+	c.must(err)
+	added := &move{Statement: st}
+	if facts := view.FactsOf(body); facts != nil {
+		added.lists = facts.Indicators
+	}
+	c.id, c.moves = *st.InCase(), append(c.moves, added)
+	for _, m := range c.moves {
+		if st.Header.Kind == hotline.KindRetract && m.ID == *st.Header.Re {
+			m.retracted, m.void = true, true
+		}
+	}
+	if len(c.standing(hotline.KindAlert)) == 0 {
+		for _, m := range c.standing(reportKinds...) {
+			m.void = true
+		}
+	}
+}
+
+func (c *playedCase) report(h hotline.Header, lists []string) {
+	facts := hotlinetest.Facts()
+	facts.Indicators = lists
+	body := map[hotline.Kind]hotline.Body{hotline.KindAlert: &hotline.Alert{Facts: facts, Text: c.name},
+		hotline.KindSupplement: &hotline.Supplement{Facts: facts}, hotline.KindFinal: &hotline.Final{Facts: facts, Text: "Over."}}
+	c.send(c.origin.By(h, body[h.Kind], "O1", "R1"))
+}
+
+func (c *playedCase) warn() {
+	if c.anyOf(hotline.KindAlert) == nil {
+		assessment := c.origin.Assessment(c.tick(), c.detection, []hotline.Party{c.victim.Code})
+		c.keep(assessment)
+		c.report(c.header(c.origin, hotline.KindAlert, hotlinetest.Re(assessment.ID)), []string{c.newAddress(), c.newAddress()})
+	}
+}
+
+func (c *playedCase) finish() {
+	if c.anyOf(hotline.KindAlert) != nil && c.anyOf(hotline.KindFinal) == nil {
+		c.report(c.header(c.origin, hotline.KindFinal), c.listed())
+	}
+}
+
+func (c *playedCase) add() {
+	if c.anyOf(hotline.KindAlert) != nil {
+		c.report(c.header(c.origin, hotline.KindSupplement), append(c.listed(), c.newAddress()))
+	}
+}
+
+func (c *playedCase) remove() {
+	if list := c.listed(); len(list) > 1 {
+		c.removed = append(c.removed, list[0])
+		c.report(c.header(c.origin, hotline.KindSupplement), list[1:])
+	}
+}
+
+// correct takes back one address. XA's officers use their desks. XB restates its reports singly,
+// as another program may.
+func (c *playedCase) correct() {
+	list := c.listed()
+	if len(list) == 0 || c.origin == c.XB && len(list) == 1 {
+		return
+	}
+	wrong := list[c.dice.IntN(len(list))]
+	if c.wrong = append(c.wrong, wrong); c.origin == c.XA {
+		c.correctAtTheDesk(wrong)
+		return
+	}
+	rest := slices.DeleteFunc(list, func(a string) bool { return a == wrong })
+	for _, m := range c.standing(reportKinds...) {
+		if h := m.Header; slices.Contains(m.lists, wrong) {
+			h.Issued = c.tick()
+			c.report(h, rest)
+			c.retract(m)
+		}
+	}
+}
+
+func (c *playedCase) correctAtTheDesk(wrong string) {
+	c.catchUp()
+	c.tick()
+	ctx, act := desk.BeginAct(c.Context())
+	defer act.End()
+	m, err := c.operator.Composer().Fill(ctx, officer.FormOf(hotline.KindSupplement), c.anyOf(hotline.KindAlert).ID.String(),
+		officer.Answers{"text": {"We erred."}, "wrong": {wrong}, "releaser": {"XA-R1"}})
+	c.must(err)
+	sent, err := c.operator.Signer().Deliver(ctx, m)
+	c.must(err)
+	ctx, release := desk.BeginAct(c.Context())
+	defer release.End()
+	draft, err := c.releaser.Reader().Draft(ctx, sent.Statement.ID.String())
+	c.must(err)
+	sent, err = c.releaser.Signer().Release(ctx, draft)
+	c.must(err)
+	for _, part := range append([]*view.Sent{sent}, sent.Further...) {
+		c.note(part.Statement)
+		c.Group.Receipt(part.Statement.ID)
+	}
+}
+
+func (c *playedCase) retractAny() {
+	if m := c.anyOf(append(reportKinds, hotline.KindInquiry, hotline.KindReply, hotline.KindInformation)...); m != nil {
+		c.removed = nil // an older list may count again
+		c.retract(m)
+	}
+}
+
+func (c *playedCase) retract(m *move) {
+	author := c.otherThan(m.Header.To[0])
+	h := c.header(author, hotline.KindRetract, hotlinetest.Re(m.ID), hotlinetest.Reason("mistaken"))
+	c.send(author.By(h, &hotline.Words{Text: "A mistake."}, "O1", "R1"))
+}
+
+func (c *playedCase) ask() {
+	h := c.header(c.victim, hotline.KindInquiry)
+	h.Requests = []hotline.Request{hotline.RequestStop}
+	c.send(c.victim.By(h, &hotline.Inquiry{Questions: []string{c.name}}, "O1", "R1"))
+}
+
+func (c *playedCase) reply() {
+	q := c.anyOf(hotline.KindInquiry)
+	if q == nil || c.newestAbout(q, hotline.KindReply).Disposition == hotline.Conclusive {
+		return
+	}
+	h := c.header(c.origin, hotline.KindReply, hotlinetest.Re(q.ID), hotlinetest.Disposes(hotline.Conclusive))
+	results := []hotline.Result{hotline.ResultDone, hotline.ResultDone, hotline.ResultNotFound, hotline.ResultNotOurs}
+	h.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: results[c.dice.IntN(len(results))]}}
+	if c.chance(35) {
+		h.Disposition, h.Outcomes = hotline.Interim, h.Outcomes[:c.dice.IntN(2)]
+	}
+	c.send(c.origin.By(h, &hotline.Words{Text: "Our answer."}, "O1", "R1"))
+}
+
+func (c *playedCase) confirm() {
+	q := c.anyOf(hotline.KindInquiry)
+	if q == nil || c.newestAbout(q, hotline.KindReply).Kind == 0 {
+		return
+	}
+	h := c.header(c.victim, hotline.KindInformation, hotlinetest.Re(q.ID))
+	if h.Confirms = hotline.TrafficEnded; c.chance(50) {
+		h.Confirms = hotline.TrafficContinues
+	}
+	c.send(c.victim.By(h, &hotline.Information{Text: "We have looked."}, "O1"))
+}
+
+func (c *playedCase) story() (text string) {
+	for _, m := range c.moves {
+		h := &m.Header
+		text += fmt.Sprintf("\n  %s %s %s %v %v", m.ID.Short(), h.From, h.Kind, m.lists, h.Outcomes)
+		if h.Re != nil {
+			text += " about " + h.Re.Short()
+		}
+		if h.Disposition != 0 {
+			text += " " + h.Disposition.String()
+		}
+		if h.Confirms != 0 {
+			text += " " + h.Confirms.String()
+		}
+	}
+	return text
+}
