@@ -269,7 +269,7 @@ var layers = []layer{
 		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose",
 		"ops/internal/hitrules"}},
 	{"ops/officer/report", []string{"hotline", "hotline/casefile",
-		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view"}},
+		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view", "ops/officer/internal/policy"}},
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
 		"ops/officer/view", "ops/officer/internal/policy", "ops/internal/prose"}},
 	{"ops/officer", []string{"hotline", "hotline/casefile",
@@ -280,7 +280,7 @@ var layers = []layer{
 		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/prose", []string{"hotline/casefile", "hotline/codebook"}},
-	{"ops/internal/reading", []string{"hotline", "ops/strict"}},
+	{"ops/internal/reading", []string{"hotline", "crypto/keys", "ops/strict"}},
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
 	{"ops/", []string{"hotline", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/tunnel",

@@ -8,6 +8,7 @@ import (
 	"crypto/hpke"
 	"encoding/hex"
 	"math/big"
+	"slices"
 	"strings"
 
 	"filippo.io/edwards25519"
@@ -81,9 +82,14 @@ func (k publicKey) verify(message, sig []byte) bool {
 func verifyES256(key []byte, sum hash, sig []byte) bool {
 	curve := elliptic.P256()
 	x, y := elliptic.UnmarshalCompressed(curve, key)
+	if x == nil {
+		return false
+	}
+	point := slices.Concat([]byte{4}, x.FillBytes(make([]byte, 32)), y.FillBytes(make([]byte, 32)))
+	public, err := ecdsa.ParseUncompressedPublicKey(curve, point)
 	r, s := new(big.Int).SetBytes(sig[:32]), new(big.Int).SetBytes(sig[32:])
-	return x != nil && s.Cmp(new(big.Int).Rsh(curve.Params().N, 1)) <= 0 &&
-		ecdsa.Verify(&ecdsa.PublicKey{Curve: curve, X: x, Y: y}, sum[:], r, s)
+	return err == nil && s.Cmp(new(big.Int).Rsh(curve.Params().N, 1)) <= 0 &&
+		ecdsa.Verify(public, sum[:], r, s)
 }
 
 // fingerprint is what people read to each other (CORE §5.6).
