@@ -31,6 +31,9 @@ func newConfirmCmd(a *app) *cobra.Command {
 	flags.String("to", "", "the party that replied, if you asked several")
 	flags.String("text", "", "your words; default: the confirmation as a sentence")
 	flags.String("language", "", "language of the text, as en or fr-CA")
+	flags.String("precedence", "", "FLASH, IMMEDIATE, PRIORITY or ROUTINE; default: PRIORITY, "+
+		"or that of a more urgent inquiry if the traffic continues")
+	flags.String("tlp", "", "RED, AMBER+STRICT, AMBER, GREEN or CLEAR; default: AMBER, or the stricter label of the case")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		given := answersFromFlags(cmd)
 		if given.Text("traffic") == "" {

@@ -69,3 +69,43 @@ func TestCorrectionsAreGroupedByTheirHeaders(t *testing.T) {
 		}
 	}
 }
+
+// Promise: we are told to retract what we passed back, if the further party no longer says it.
+func TestARetractedResultGoesBackAlongTheTrail(t *testing.T) {
+	reply := func(n byte, from hotline.Party, re byte, result hotline.Result) Statement {
+		x := said(n, from, hotline.KindReply, re, hotline.Time(n))
+		x.Disposition, x.Outcomes = hotline.Conclusive, []hotline.Outcome{{Request: hotline.RequestStop, Result: result}}
+		return x
+	}
+	file := func(list ...Statement) *File {
+		list[0].Requests = []hotline.Request{hotline.RequestStop}
+		for i := range list {
+			if list[i].Index = uint64(list[i].ID[0]); list[i].From == "XC" {
+				list[i].To = []hotline.Party{"XA"}
+			}
+		}
+		return New(hotline.CaseID{ID: list[0].ID}, list)
+	}
+	onward, done := said(3, "XA", hotline.KindInquiry, 1, 3), reply(5, "XA", 1, hotline.ResultDone)
+	onward.To = []hotline.Party{"XC"}
+	asked := said(1, "XB", hotline.KindInquiry, 0, 1)
+	theirs := []Statement{onward, reply(4, "XC", 3, hotline.ResultDone), said(6, "XC", hotline.KindRetract, 4, 6)}
+	for name, c := range map[string]struct {
+		ours *File
+		then []Statement
+		want Action
+	}{
+		"in a reply":       {file(asked, done), nil, RetractResult},
+		"in a text":        {file(asked, reply(2, "XA", 1, hotline.ResultLeadsOn), said(5, "XA", hotline.KindText, 1, 5)), nil, RetractResult},
+		"another result":   {file(asked, done), []Statement{reply(7, "XC", 3, hotline.ResultRefused)}, RetractResult},
+		"the same again":   {file(asked, done), []Statement{reply(7, "XC", 3, hotline.ResultDone)}, PassBack},
+		"retracted by us":  {file(asked, done, said(7, "XA", hotline.KindRetract, 5, 7)), nil, Wait},
+		"our own, earlier": {file(asked, reply(2, "XA", 1, hotline.ResultDone)), nil, Wait},
+		"our own, later":   {file(asked, reply(7, "XA", 1, hotline.ResultDone)), nil, Wait},
+	} {
+		s := c.ours.Next(Viewpoint{Self: "XA", Linked: []*File{file(slices.Concat(theirs, c.then)...)}}, asked.ID)
+		if s == nil || s.Do != c.want || s.Do == RetractResult && s.About.ID != done.ID {
+			t.Errorf("%s: %+v, want %s", name, s, c.want)
+		}
+	}
+}

@@ -52,6 +52,7 @@ const (
 	PassBack      Action = "pass-back"        // tell the asker what the further party said
 	Relay         Action = "relay"            // tell the further party that it continues
 	TakeBack      Action = "take-back"        // the inquiry that we passed on was retracted
+	RetractResult Action = "retract-result"   // the result that we passed back was retracted
 	Replace       Action = "answer-retracted" // fill a [Gap], or wait for the peer to
 	Correct       Action = "correct"          // a party still has what we corrected towards another
 )
@@ -59,7 +60,8 @@ const (
 var forms = map[Action]hotline.Kind{Reply: hotline.KindReply, Confirm: hotline.KindInformation,
 	ConfirmEnd: hotline.KindInformation, Relay: hotline.KindInformation, LookAgain: hotline.KindText,
 	AskPermission: hotline.KindText, PassBack: hotline.KindText, Onward: hotline.KindInquiry,
-	TakeBack: hotline.KindRetract, Correct: hotline.KindSupplement, Wait: 0, AwaitEnd: 0, Replace: 0}
+	TakeBack: hotline.KindRetract, RetractResult: hotline.KindRetract, Correct: hotline.KindSupplement,
+	Wait: 0, AwaitEnd: 0, Replace: 0}
 
 // Form returns the kind of statement that usually takes a step, or 0, and whether a is a step.
 func (a Action) Form() (k hotline.Kind, known bool) {
@@ -264,6 +266,18 @@ func (q *Request) nextAfterForwarding(further []*Request) *Step {
 	if q.Withdrawn() {
 		return newStep(TakeBack, further[0].Asked, further[0].Statement, q.file.Retraction(q.From, q.ID))
 	}
+	for _, x := range further {
+		for _, answer := range x.Answers {
+			by := x.file.Retraction(answer.From, answer.ID)
+			if by == nil {
+				continue
+			}
+			// What we say after the retraction is our own word.
+			if ours := q.restingOn(answer, further); ours != nil && loggedAfter(by, ours) {
+				return newStep(RetractResult, q.From, ours, by)
+			}
+		}
+	}
 	if i := slices.IndexFunc(further, func(x *Request) bool { return !x.Concluded() }); i >= 0 {
 		return cmp.Or(q.lookAgain(), newStep(Wait, further[i].Asked, further[i].Statement, q.Statement))
 	}
@@ -279,6 +293,26 @@ func (q *Request) nextAfterForwarding(further []*Request) *Step {
 		return q.lookAgain()
 	}
 	return &Step{Do: PassBack, Party: further[0].Asked, Form: hotline.KindReply, About: q.Statement}
+}
+
+// restingOn returns our standing statement that passed back a result of an answer, if no further
+// party gives that result any more. After our last reply, that is our newest text about the inquiry.
+func (q *Request) restingOn(answer *Statement, further []*Request) *Statement {
+	words := q.file.line(q.Asked, q.From).words
+	for _, o := range answer.Outcomes {
+		gives := func(x *Request) bool {
+			result, _ := x.Result(o.Request)
+			return result == o.Result
+		}
+		switch result, reply := q.Result(o.Request); {
+		case slices.ContainsFunc(further, gives):
+		case result == o.Result && loggedAfter(reply, answer):
+			return reply
+		case q.Concluded() && loggedAfter(answer, q.Answer) && loggedAfter(words, answer) && words.Re == q.ID:
+			return words
+		}
+	}
+	return nil
 }
 
 // loggedAfter compares statements of different cases in one log. Each may be nil.

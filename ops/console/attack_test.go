@@ -243,3 +243,14 @@ func TestCorrectionKeepsARemoval(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a supplement that was taken back with its alert is offered to no provider.
+func TestWithdrawnSupplementOffersNoAbuseReport(t *testing.T) {
+	playAttack(t, 2, func(xa, xb *watch) {
+		alert := xa.warn([]string{"XB"}, "observation=198.51.100.9 -> 203.0.113.60")[0]
+		xa.send(hotline.KindSupplement, alert, "text=More.", "observation=198.51.100.8 -> 203.0.113.60")
+		xb.shows(casePathOf(alert), "Set reporter")
+		xa.send(hotline.KindRetract, alert, "reason=mistaken", "text=Innocent.")
+		xb.shows(casePathOf(alert), "!Set reporter")
+	})
+}

@@ -99,7 +99,7 @@ func (r *request) newTrafficSummary(i *conventionSession, c *view.Case) *traffic
 			s.Changes = append(s.Changes, link{"correct-address", form + "&change=correct", r.translate("seen-correct")})
 		}
 	}
-	s.addFormats(i)
+	s.addFormats(i, c)
 	return s
 }
 
@@ -143,7 +143,7 @@ func (s *trafficSummary) addAddresses(r *request, i *conventionSession, c *view.
 
 // addFormats adds the downloads. All hold the whole case, except the abuse report: it goes to a
 // provider, on the word of one statement.
-func (s *trafficSummary) addFormats(i *conventionSession) {
+func (s *trafficSummary) addFormats(i *conventionSession, c *view.Case) {
 	e := s.Entry
 	if i.Reader().SignatureStatus(e.Statement) != view.Verified {
 		return
@@ -159,7 +159,8 @@ func (s *trafficSummary) addFormats(i *conventionSession) {
 	if s.Copy != "" {
 		add(indicators.CSV, "?case")
 	}
-	if e.Retracted || view.IncidentFactsOf(e.Body) == nil || len(view.TrafficOf(e.Body).Rows) == 0 {
+	if x := c.File.Find(e.ID); x == nil || c.File.Withdrawal(x) != nil ||
+		view.IncidentFactsOf(e.Body) == nil || len(view.TrafficOf(e.Body).Rows) == 0 {
 		return
 	}
 	if _, err := i.encodeXARF(officer.IndicatorReportOf(e.Statement, e.Body)); err == nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/history"
@@ -13,7 +14,8 @@ import (
 )
 
 // IndicatorReport prepares an inquiry, or a statement with facts, for export to another tool. It
-// refuses a statement that does not verify or that our group rejected. It sets v.Item.Retracted.
+// refuses a statement that does not verify or that our group rejected. It sets v.Item.Retracted,
+// also for a statement that was taken back with its alert.
 func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotline.Statement) (*indicators.Report, error) {
 	if proof := s.SignatureStatus(st); proof != view.Verified {
 		return nil, Say(hotline.CodeBadSignature, "settle that first: hotline show "+st.ID.Short(),
@@ -34,6 +36,16 @@ func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotl
 		return nil, Say(hotline.CodeUnreadable,
 			"hotline inbox --kind alert,assessment,supplement lists statements with facts",
 			"no-facts", "kind", st.Header.Kind, "id", st.ID.Short())
+	}
+	if v.Item.Retracted == nil && st.Header.Case != nil && !casefile.IsAlert(st.Header.Kind) {
+		c, err := s.history(ctx, *st.Header.Case)
+		if err != nil {
+			return nil, err
+		}
+		x := casefile.Of(st, v.Item.Time, nil)
+		if by := c.File.Withdrawal(&x); by != nil {
+			v.Item.Retracted = &desk.Retraction{ID: by.ID, Issued: by.Signed()}
+		}
 	}
 	r := IndicatorReportOf(st, body)
 	if by := v.Item.Retracted; by != nil {

@@ -231,6 +231,12 @@ func (s *Composer) completeInquiryOrReply(ctx context.Context, m *Message, a Ans
 	if m.Confirms != 0 && m.Re == nil {
 		return SayWrong("re", "not-own-inquiry")
 	}
+	// That the traffic continues is as urgent as the inquiry. Its end need not wake anyone.
+	if m.Confirms == hotline.TrafficContinues && a.Text("precedence") == "" {
+		if inquiry := m.known.Case.File.Find(*m.Re); inquiry != nil {
+			m.Precedence = min(m.Precedence, inquiry.Precedence)
+		}
+	}
 	return nil
 }
 

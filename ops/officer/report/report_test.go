@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
@@ -66,6 +67,33 @@ func TestCodedReplyIsPrintedOnce(t *testing.T) {
 	}
 	if got := page.String(); !strings.Contains(got, "XC") || strings.Count(got, "stop the traffic") != 1 ||
 		strings.Contains(got, "<q ") {
+		t.Errorf("the page is:\n%s", got)
+	}
+}
+
+// Promise: the routine parts of a correction push neither a request nor the officers' own words off
+// the page.
+func TestACorrectionLeavesRoom(t *testing.T) {
+	c := &view.Case{CaseSummary: view.CaseSummary{State: view.CaseOpen, Status: hotline.Actual}}
+	var list []casefile.Statement
+	add := func(k hotline.Kind, text string, issued hotline.Time, re *hotline.ID) *view.Entry {
+		e := entry(len(list), k, text)
+		e.ID, e.Header.Issued, e.Header.Re, e.Header.Status = hotline.ID{byte(len(list) + 1)}, issued, re, hotline.Actual
+		c.Entries, list = append(c.Entries, e), append(list, casefile.Of(e.Statement, e.Time(), nil))
+		return e
+	}
+	add(hotline.KindInquiry, "Stop it.", 1, nil).Header.Requests = []hotline.Request{hotline.RequestStop}
+	add(hotline.KindSupplement, "A typing error.", 9, nil)
+	for range 60 {
+		add(hotline.KindRetract, "Corrected.", 9, &add(hotline.KindProgress, "Wrong.", 2, nil).ID)
+	}
+	c.File = casefile.New(c.ID, list)
+	var page strings.Builder
+	r := &view.Report{TLP: hotline.TLPAmber, Cases: []view.ReportCase{{Case: c}}}
+	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
+		t.Fatal(err)
+	}
+	if got := page.String(); !strings.Contains(got, "Stop it.") || !strings.Contains(got, "A typing error.") {
 		t.Errorf("the page is:\n%s", got)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer/view"
 )
@@ -33,7 +34,7 @@ const (
 	minor    weight = iota // retracted, an exercise among real cases, or only in our own log
 	ordinary               // the conversation
 	urgent                 // a FLASH in the conversation
-	grave                  // warnings, objections, calls for consultations and the like
+	grave                  // warnings, requests and their outcomes, objections and the like
 )
 
 // decisions are the labels of the coded fields that say what a statement decides.
@@ -43,15 +44,26 @@ var decisions = []string{"verdict", "disposition", "reason", "choice", "confirms
 // their statements, and escalations among the missed deadlines.
 func (p *page) sayings() (list []*saying) {
 	entries := slices.Clone(p.report.Talk)
+	ofCorrection := map[hotline.ID]weight{} // only its supplement has the officers' own words
 	for _, c := range p.report.Cases {
 		entries = append(entries, c.Entries...)
+		for _, correction := range cmp.Or(c.File, new(casefile.File)).Corrections() {
+			for _, x := range correction.Parts() {
+				ofCorrection[x.ID] = ordinary
+			}
+			ofCorrection[correction.Supplement.ID] = grave
+		}
 	}
 	slices.SortStableFunc(entries, func(a, b *view.Entry) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
 	for _, e := range entries {
 		k := e.Header.Kind
 		if e.Time() >= p.report.Since && k != hotline.KindEscalation &&
 			(k != hotline.KindAcknowledgement || view.TextOf(e.Body) != "") {
-			list = append(list, p.saying(e))
+			x := p.saying(e)
+			if w, isPart := ofCorrection[e.ID]; isPart && x.weight != minor {
+				x.weight = w
+			}
+			list = append(list, x)
 		}
 	}
 	return list
@@ -136,7 +148,7 @@ func (p *page) weigh(e *view.Entry) weight {
 	switch h := &e.Header; {
 	case e.Retracted && !isWarning(e) || p.statusPrefix(h.Status) != "" || !h.Kind.Rules().Delivered:
 		return minor
-	case isWarning(e) || slices.Contains([]hotline.Kind{hotline.KindDispute, hotline.KindConsult,
+	case isWarning(e) || len(h.Requests)+len(h.Outcomes) > 0 || slices.Contains([]hotline.Kind{hotline.KindDispute, hotline.KindConsult,
 		hotline.KindSuspension, hotline.KindFinal, hotline.KindRetract}, h.Kind):
 		return grave
 	case h.Precedence == hotline.Flash && h.Kind.Rules().OpensAck:

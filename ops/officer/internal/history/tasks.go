@@ -28,8 +28,7 @@ func Command(s *casefile.Step) string {
 		return "hotline inquire --onward " + s.About.Re.Short()
 	case hotline.KindSupplement:
 		return "hotline send supplement " + id + " --wrong VALUE"
-	}
-	if s.Do == casefile.TakeBack {
+	case hotline.KindRetract:
 		return "hotline retract " + id + " --reason mistaken --text TEXT"
 	}
 	return "hotline show " + id
