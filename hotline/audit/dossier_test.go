@@ -500,6 +500,7 @@ func TestDossierShowsRowsReadably(t *testing.T) {
 	text := string(mustRead(t, dir, name))
 	wantText(t, string(mustRead(t, dir, "REPORT.en.html")), row+"rows left out: 2")
 	wantText(t, text, row+"  rows left out: 2")
+	text = strings.TrimPrefix(text, "TLP:AMBER\n\n") // earlier releases wrote no label
 	for target, genuine := range map[string]bool{"192.0.2.61": true, "192.0.2.62": false} {
 		earlier := strings.Replace(text, row+"  rows left out: 2", `{"rows":[{"first":1767225600000,"last":1767312000000,`+
 			`"protocol":"TCP","source":"198.51.100.9","source_port":5000,"target":"`+target+`","target_port":502,"count":3}],"omitted":2}`, 1)

@@ -79,3 +79,15 @@ func TestShiftExplainsAMissingHandover(t *testing.T) {
 	t.Parallel()
 	newBed(t, "R1").Until("/shift", "You have no handover to sign")
 }
+
+// Promise: an officer who gives a handover a wider label than the proposed text had is told so.
+func TestWiderHandoverGetsACaution(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	form := b.Until("/shift", "Hand over the desk").Link("/shift/")
+	post := func(label string) *shown {
+		return b.Browser.Post(form, "to", "XA-L2", "text", "Quiet.", "quoted", "TLP:RED", "tlp", label)
+	}
+	post("TLP:RED").Has("TLP:RED").Lacks("allows more readers")
+	post("TLP:AMBER").Has("TLP:AMBER allows more readers than TLP:RED")
+}
