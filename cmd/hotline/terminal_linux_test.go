@@ -339,3 +339,26 @@ func TestFieldsAreAssignedAtATerminal(t *testing.T) {
 	end()
 	s.start("lock")()
 }
+
+// Promise: at a terminal, nothing is disclosed before the officer has seen the author and the label.
+func TestDisclosureAsksAtATerminal(t *testing.T) {
+	t.Parallel()
+	o := startParties(t, 3).Party("XA").Officer("O1")
+	st, _, err := o.Say(t.Context(), testnet.Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
+		TLP: hotline.TLPRed, To: []hotline.Party{"XB"}, Body: &hotline.Note{Text: "Secret."}})
+	must(t, err)
+	program, file := filepath.Join(t.TempDir(), "hotline"), filepath.Join(t.TempDir(), "shown.json")
+	must(t, os.Symlink(os.Args[0], program))
+	s := newTerminalSession(t, program, o)
+	end := s.start("show", st.ID.String(), "--disclose", file)
+	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.see("XA wrote this under TLP:RED")
+	s.see("[y/N]")
+	if _, err := os.Stat(file); err == nil {
+		t.Error("the file was written before the answer")
+	}
+	s.press("[y/N]", "y\n")
+	end()
+	_, err = os.Stat(file)
+	must(t, err)
+}
