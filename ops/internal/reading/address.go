@@ -105,7 +105,8 @@ func findAddresses(text string) (list []mention, rest string) {
 }
 
 func mayBeAddress(text string) bool {
-	return strings.Count(text, ".") > 1 || strings.Count(text, ":") > 4 || strings.Contains(text, "::") || strings.Contains(text, "*:")
+	return len(text) > 1 && (strings.Count(text, ".") > 1 || strings.Count(text, ":") > 4 ||
+		strings.Contains(text, "::") || strings.Contains(text, "*:"))
 }
 
 // nextRun returns the next word from i on that has only the characters of addresses and ports.

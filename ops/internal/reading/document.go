@@ -174,7 +174,11 @@ func (d *document) fieldNamed(name string) field {
 func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 	line := strings.TrimSpace(lines[i])
 	d.ReadTitle(line)
-	switch t, rest := hotline.SplitTraffic([]string{line}); {
+	t, rest := hotline.Traffic{}, []string{line}
+	if strings.Contains(line, "observ") { // Each other line would cost an error's text.
+		t, rest = hotline.SplitTraffic(rest)
+	}
+	switch {
 	case len(line) > maxLine:
 		return 1, problem(Unreadable, line)
 	case IsRule(line):
@@ -386,7 +390,7 @@ var kibanaLine = lazy(`^(?:@timestamp|[a-z]+(?:\.[a-z_]+)+) [^\s:=]`)
 // readBlockLine reads a line of a form that has one value on each line.
 func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
 	const longest = 4 << 10
-	if len(line) > longest || line == "" || isDigit(line[0]) {
+	if len(line) > longest || line == "" || isDigit(line[0]) || !containsFold(line, ":", "=", ".", "@", "\t", "  ") {
 		return false, nil
 	} else if kibanaLine().MatchString(line) {
 		line = strings.Replace(line, " ", ": ", 1)

@@ -81,7 +81,7 @@ type lineFormat struct {
 	name string
 	sign string // a text that each such line has, which spares the others the pattern
 	// pattern has a group for each role. The group "packet" holds words about the packet's kind.
-	// Whatever else the line has is not read, since a client may have written it.
+	// The rest is not read, since a client may have written it, but addresses in "aside" are named.
 	pattern   pattern
 	eitherWay bool
 }
@@ -102,7 +102,7 @@ var lineFormats = []lineFormat{
 	// Only a person knows whether the first address is a proxy, or the client has made up the last.
 	{name: "forwarded request", sign: `" "`, pattern: groups(`(?:^|[ :]){source} - [^"]+ \[(?P<time>[^\]]+)\] ".*" "{source}(?:,[^"]*)?"`)},
 	{name: "access log", sign: `] "`, pattern: groups(`(?:^|[ :]){source} [\pL-]+ [^"]+ \[(?P<time>\d\d/\w+/\d{4}:[^\]]+)\] "`)},
-	{name: "nginx's errors", sign: ", client: ", pattern: groups(`\[\w+\] \d+#\d+: (?:[^"]|"[^"]*")*?, client: {source}(?:,|$)`)},
+	{name: "nginx's errors", sign: ", client: ", pattern: groups(`\[\w+\] \d+#\d+: (?P<aside>(?:[^"]|"[^"]*")*?), client: {source}(?:,|$)`)},
 	{name: "Apache's errors", sign: "[client ", pattern: groups(`\[client {source}\] `)},
 	{name: "sshd's farewell", sign: "Received disconnect", pattern: groups(`Received disconnect from ` + sshClient + `:`)},
 	{name: "sshd's offer", sign: "Unable to negotiate", pattern: groups(`Unable to negotiate with ` + sshClient + `:`)},
@@ -113,6 +113,7 @@ var lineFormats = []lineFormat{
 	{name: "Exim", sign: " authenticator failed", pattern: groups(`authenticator failed for (?:\S+ )?(?:\(\S*\) )?{source}: 535 `)},
 	{name: "AWS load balancer", sign: " app/", pattern: groups(`^\w+ (?P<time>\S+Z) app/\S+ {source} (?:{target}|-) `)},
 	{name: "fast.log", sign: "[**]", eitherWay: true, pattern: groups(`\[\*\*\].*\{(?P<protocol>[\w-]+)\} {source} -> {target}$`)},
+	{name: "psad", sign: "scan detected", pattern: groups(`: {source} -> {target} {protocol}: \[{target_port}\](?P<packet>[^\[]*)$`)},
 	{name: "filterlog", sign: ",0x", pattern: groups(filterlog + `(?:,(?P<source_port>\d+),(?P<target_port>\d+),\d+(?:,(?P<flags>[A-Z]+))?|` +
 		`,(?P<icmp_type>[a-z]+)|,|$)`)},
 	{name: "Palo Alto's traffic", sign: ",TRAFFIC,", pattern: groups(`,TRAFFIC` + paloAlto)},

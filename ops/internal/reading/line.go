@@ -214,7 +214,7 @@ func tokensOf(text string) iter.Seq2[int, int] {
 }
 
 func (r *lineRecord) tokenize(found []mention, stamps []stamp) {
-	r.tokens = make([]token, 0, len(r.words)/3)
+	r.tokens = make([]token, 0, strings.Count(r.words, " ")+4)
 	depth, quoted := 0, false
 	angles, counted := 0, 0 // how many more "<" than ">" come before the byte at counted
 	for from, to := range tokensOf(r.words) {
@@ -317,7 +317,7 @@ func (r *lineRecord) collect(line string) *Problem {
 		case addressToken:
 			addresses = append(addresses, t)
 		case wordToken:
-			if hasWord("port ports", r.at(i-1).text) && isDigit(t.text[0]) { // a range
+			if hasWord("port ports tcp udp", r.at(i-1).text) && isDigit(t.text[0]) { // a range
 				r.unusedValues = append(r.unusedValues, t.text)
 			}
 			r.wordy = r.wordy || !hasWord(harmless, t.text)
@@ -326,7 +326,9 @@ func (r *lineRecord) collect(line string) *Problem {
 				hasWord("from to", r.at(i-1).text)) {
 				return problem(Unreadable, t.text)
 			}
-			if r.at(i-1).kind != wordToken && i > 0 {
+			if n := len(addresses); hasWord("tcp udp", r.at(i-1).text) && n > 0 && addresses[n-1].port == 0 { // perhaps its port
+				r.unusedValues = append(r.unusedValues, t.text)
+			} else if r.at(i-1).kind != wordToken && i > 0 {
 				numbers = append(numbers, t.text)
 			}
 		}

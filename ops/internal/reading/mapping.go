@@ -205,12 +205,12 @@ func newQuestion(v *fields, line int) *Question {
 	keys, offered := []string{q.layout}, map[field]int{}
 	for _, m := range v.list {
 		kind := otherField
-		switch port, _ := Port(m.value); {
+		switch port, isPort := Port(m.value); {
 		case m.whole:
 			kind = addressField
 		case isProtocol(m.value):
 			kind = protocolField
-		case port != 0:
+		case isPort && port != 0:
 			kind = portField
 		case isTime(m.value):
 			kind = firstField
@@ -248,20 +248,33 @@ func (q *Question) Proposed(role Role) string {
 	return list[0].Name
 }
 
-// String lists the fields with their samples.
+// String lists the fields with their samples, as many as an error has room for. Mere numbers come last.
 func (q *Question) String() string {
-	var list []string
+	const room = 200 - len(", …") // An officer's error cuts a longer value.
+	var list, numbers []string
 	for _, x := range q.Fields {
-		list = append(list, x.String())
+		if x.kind == portField && x.field == otherField && !containsFold(x.Name, "port") {
+			numbers = append(numbers, x.String())
+		} else {
+			list = append(list, x.String())
+		}
 	}
-	return strings.Join(list, ", ")
+	text := strings.Join(append(list, numbers...), ", ")
+	if len(text) > room {
+		return text[:strings.LastIndexByte(text[:room], ',')+1] + " …"
+	}
+	return text
 }
 
 // Template returns a mapping with FIELD in the places that a person must fill.
 func (q *Question) Template() string {
 	var pairs []string
+	spare := Role("target") // One address is only one end.
+	if q.Proposed(spare) != "" {
+		spare = "source"
+	}
 	for _, role := range Roles {
-		if len(q.For(role)) > 0 {
+		if n := len(q.For(role)); n > 1 || n == 1 && role != spare {
 			pairs = append(pairs, string(role)+"="+cmp.Or(q.Proposed(role), "FIELD"))
 		}
 	}

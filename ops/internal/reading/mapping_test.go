@@ -121,7 +121,8 @@ func BenchmarkMebibyte(b *testing.B) {
 	for _, part := range []string{"a ", "a,", "$A ", "1:11 ", "a=1 ", "Mar 1 ", `"a" `, "src ", "UTC+1 ", "::1 ", "[.] ", "tlp: ", "a: ", "/a 1 ",
 		at + "IN=a OUT= SRC=$A DST=$B PROTO=TCP SPT=40112 DPT=22 SYN ", at + "login from $A port 40112 ", `{"src":"$A","a":[1]} `} {
 		part = expand.Replace(part)
-		for name, line := range map[string]string{"short": part, "long": expand.Replace("$A -> $B ") + strings.Repeat(part, 60_000/len(part))} {
+		for name, line := range map[string]string{"short": strings.Repeat(part, 1+12/len(part)),
+			"long": expand.Replace("$A -> $B ") + strings.Repeat(part, 60_000/len(part))} {
 			text := strings.Repeat(line+"\n", 1<<20/(len(line)+1))
 			b.Run(name+"/"+part[max(len(part)-12, 0):], func(b *testing.B) {
 				for b.Loop() {
@@ -130,4 +131,47 @@ func BenchmarkMebibyte(b *testing.B) {
 			})
 		}
 	}
+}
+
+// Promise: a question offers each field for what it can be, and a refusal names what is missing.
+func TestQuestionsLeadToAnAnswer(t *testing.T) {
+	const epoch = "1773480413: client from $A on port 8883"
+	for text, want := range map[string]string{
+		epoch:            "source=FIELD,source-port=FIELD,target-port=FIELD,time=FIELD",
+		"dst=$B port=22": "source-port=FIELD,target=dst,target-port=FIELD",
+		"Mar 14 09:26:53 gw src=$A dst=$B time=2026-03-14T12:26:53": "source=src,target=dst,time=FIELD",
+	} {
+		if read, err := Read(desk, expand.Replace(text)); err != nil || read.Unassigned == nil {
+			t.Errorf("%s: no question, %v", text, err)
+		} else if got := read.Unassigned.Template(); got != want {
+			t.Errorf("%s: %s, want %s", text, got, want)
+		}
+	}
+	if _, err := Read(desk, expand.Replace(epoch+"\n#! map source=4")); err == nil || !strings.Contains(err.Error(), "time=? [1 = 1773480413]") {
+		t.Errorf("%v, want the field that may be the time", err)
+	}
+	read, err := Read(desk, expand.Replace(strings.Repeat("size=500 ", 30)+"peer=$A"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if list := read.Unassigned.String(); len(list) > 200 || !strings.HasPrefix(list, "peer = ") || !strings.HasSuffix(list, " = 500, …") {
+		t.Errorf("%s, want the address, whole fields and an ellipsis", list)
+	}
+}
+
+// Promise: no second time, port or server of a line is dropped without a word.
+func TestNothingIsDroppedSilently(t *testing.T) {
+	const line = "Mar 14 09:26:53 gw src=$A dst=$B date=2026-03-14 time="
+	check(t, desk, [][2]string{
+		{line + "12:26:53", askedFields},
+		{line + "12:26:53\n#! map source=src,target=dst", "line 1 refused: mapping"},
+		{line + "12:26:53\n#! map source=src,target=dst,time=header", "03-14T09:26:53 A>B ?z"},
+		{line + "12:26:53\n#! map source=src,target=dst,time=time", "03-14T12:26:53 A>B ?z"},
+		{line + "12:26:53 tz=+0300", "03-14T09:26:53 A>B"},
+		{line + "09:26:52", "03-14T09:26:52 A>B ?z"},
+		{at + "psad: scan detected: $A -> $B udp: [53] udp pkts: 4", "03-14T09:26:53 UDP A>B:53"},
+		{at + "psad: scan detected: $A -> $B udp: [53-69] udp pkts: 4", "03-14T09:26:53 UDP A>B | unused 53-69"},
+		{at + "probe $A -> $B tcp (23)", "03-14T09:26:53 TCP A>B | unused 23"},
+		{at + "[error] 7#7: *5 NAXSI_FMT: ip=$A&server=$B&uri=/, client: $A, server: www", "03-14T09:26:53 A>* | unused B"},
+	})
 }

@@ -2,6 +2,7 @@ package reading
 
 import (
 	"cmp"
+	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
@@ -80,7 +81,9 @@ func (d *document) readMapped(v *fields) (done bool, wrong *Problem) {
 	case wrong != nil:
 	case !r.hasAddress():
 		d.Skipped = append(d.Skipped, d.line)
-	case !certain, !hasTime && r.lacksTimeIn(v):
+	case !hasTime && (r.lacksTimeIn(v) || !certain && v.get(headerTime) != ""):
+		wrong = problem(WrongMapping, fmt.Sprint("time=? ", newQuestion(v, d.line).For("time")))
+	case !certain:
 		wrong = problem(WrongMapping, m.text+" ("+newQuestion(v, d.line).Template()+")")
 	default:
 		d.add(r, v.text)
@@ -149,6 +152,7 @@ func (d *document) readFormatted(v *fields, f *lineFormat) *Problem {
 		d.add(&record{unassigned: &fields{text: v.text}}, v.text)
 	} else if r.hasAddress() {
 		d.add(r, v.text)
+		d.noteUnusedAddresses(v.get("aside"))
 	} else {
 		d.Skipped = append(d.Skipped, d.line)
 	}
@@ -267,6 +271,24 @@ func (r *record) lacksTimeIn(v *fields) bool {
 	})
 }
 
+// headerTime names the result of rivalTime in a mapping.
+const headerTime = "header"
+
+// rivalTime returns the time before the fields if it contradicts theirs, which has no zone, or "".
+func (v *fields) rivalTime() string {
+	var r record
+	stamps, _, _ := findStamps(v.around)
+	for _, m := range v.list {
+		if len(stamps) > 0 && (m.field == firstField || m.field == zoneField) {
+			_, _ = r.set(m.field, m.value, nil) // fill reports what cannot be read.
+		}
+	}
+	if !r.has(firstField) || r.start().zone.at != nil || stamps[0].month == 0 || stamps[0].agrees(r.start()) {
+		return ""
+	}
+	return v.around[stamps[0].from:stamps[0].to]
+}
+
 // lacksAny reports whether one of some addresses is neither end of the record.
 func (r *record) lacksAny(found []mention) bool {
 	if len(found) == 0 {
@@ -312,6 +334,7 @@ func (r *record) isOnlyReading(v *fields) bool {
 		}
 	}
 	// A table with one column of addresses is a list, and one "Port" beside a target is its port.
-	return r.hasAddress() && !r.lacksAny(left) && r.unusedPort(v) == "" && (len(r.plain) == 0 || v.table && columns == 1) &&
+	return r.hasAddress() && !r.lacksAny(left) && r.unusedPort(v) == "" && v.rivalTime() == "" &&
+		(len(r.plain) == 0 || v.table && columns == 1) &&
 		(r.port == 0 || v.table && r.has(targetField) && r.targetPort == 0)
 }

@@ -224,6 +224,9 @@ func splitPositions(line string) *fields {
 // withParts returns the fields, and the parts of each text in them that holds an address.
 func (d *document) withParts(v *fields) *fields {
 	all := &fields{text: v.text, around: v.around, table: v.table}
+	if rival := v.rivalTime(); rival != "" {
+		all.add(newMember(headerTime, rival, firstField))
+	}
 	all.add(v.list...)
 	for _, m := range append(slices.Clip(v.list), newMember("text", v.around, otherField)) {
 		if m.hasAddress() && (!m.whole || len(m.found) > 1 || m.key == "text") {
