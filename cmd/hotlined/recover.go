@@ -287,6 +287,7 @@ func (r *recoverResult) print(w io.Writer, cfg *config.Config) {
 	switch r.Stage {
 	case recovery.Resumed:
 		fmt.Fprintf(w, "Nothing is lost: generation %d goes on.\n", r.Record.Generation)
+		fmt.Fprintln(w, "Ask the officers for statements since the backup that had reached no peer: they must send those again.")
 	case recovery.Opened:
 		fmt.Fprintf(w, "Generation %d begins with an empty log.\n", r.Record.Opened)
 		for _, duty := range r.Record.Open {

@@ -136,6 +136,11 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 		}) {
 			fmt.Fprintln(out, "  Alertmanager usually tells nobody of a TEST: try its route with an EXERCISE")
 		}
+		if err == nil && t.officer == "" && slices.ContainsFunc(cfg.Pages, func(p config.Page) bool {
+			return p.Name == t.channel && p.Preset != ""
+		}) {
+			fmt.Fprintln(out, "  a TEST to no officer has the lowest priority: try with an EXERCISE FLASH that somebody wakes")
+		}
 		if _, refused := errors.AsType[addressRefusal](err); t.officer != "" && (refused || err == nil) {
 			passed[t] = err == nil
 		}

@@ -341,3 +341,30 @@ func TestPeersDoNotHearOfASetBackLog(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a node whose disk was rolled back still pages for the FLASH that it holds.
+func TestNodeBehindItsPeersHeadPages(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		w.startAll(a)
+		bell := w.startPaged(b)
+		w.ready()
+		older := t.TempDir()
+		for _, move := range [][2]string{{b.cfgs[0].Data, older}, {older, b.cfgs[0].Data}} {
+			st := a.Text(now(), "XB", "urgent", flash)
+			a.submit(t, 0, st)
+			until(t, "the FLASH at XB", func() bool { return b.hasDuty(t, st.ID) })
+			bell.during(5*time.Second, "")
+			b.stop(t, 0)
+			if err := errors.Join(os.RemoveAll(move[1]), os.CopyFS(move[1], os.DirFS(move[0]))); err != nil {
+				t.Fatal(err)
+			}
+			b.nodes[0] = w.start(b.cfgs[0])
+		}
+		if len(bell.during(2*time.Minute, "may be out of date: telephone XA")) == 0 {
+			t.Error("nobody is paged")
+		}
+	})
+}

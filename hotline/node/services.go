@@ -133,9 +133,12 @@ func (n *Node) startAfterReplay(loop func(context.Context)) {
 }
 
 // lacksLeader reports whether this node should have a leader, and has none. One that has left the
-// directory never will.
+// directory never will. A leader whose disk was rolled back commits nothing, and is as good as none.
 func (n *Node) lacksLeader() bool {
-	_, known := n.group.Leader()
+	leader, known := n.group.Leader()
+	if leader == n.cfg.Node && hotline.CodeOf(n.heads.MaySign()) == hotline.CodeBehind {
+		return !n.heads.IsUnconfirmed() // a restore or a recovery has people at work
+	}
 	return !known && n.docs.NewestOwnDirectory().Node(n.cfg.Node) != nil
 }
 
