@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ledger"
 )
 
 const minute hotline.Time = 60_000
@@ -90,7 +91,9 @@ func TestTakeIsLimited(t *testing.T) {
 	} {
 		it := waiting(1, hotline.Flash, Pages{From: test.since, Every: minute})
 		it.Cause, it.Duty.Peer, it.Rings = desk.CauseDuty, test.peer, true
-		(&lister{Facts: &Facts{Now: test.now, Shared: shared, Officers: []*hotline.Officer{{Name: "XA-O1"}}}}).applyTake(&it, test.since)
+		l := &lister{Facts: &Facts{Now: test.now, Shared: shared, Officers: []*hotline.Officer{{Name: "XA-O1"}},
+			State: ledger.New(), Leads: &Leads{listed: map[leadKey]firstSight{}}}}
+		l.applyTake(&it, test.since)
 		if it.Rings != test.rings || (it.Pages.From != 0) != test.rings || (it.TakenBy == "") != test.rings {
 			t.Errorf("%s: %+v", name, it)
 		}
