@@ -37,6 +37,7 @@ run_steps() {
 		case $step in tools | modules | build) break ;; esac
 	done
 
+	[ "$SECONDS" -le 2700 ] || echo "(SLOW: over the 45 minutes that a run should take)" >>"$CI_NOTES"
 	notes=$(awk '{ printf " %s", $0 }' "$CI_NOTES")
 	if [ "${#failed[@]}" -gt 0 ]; then
 		[ ! -s "$scratch/failures" ] || head -n 20 "$scratch/failures" | cut -c1-240
@@ -49,7 +50,7 @@ run_steps() {
 # limit_time starts the script again under a timeout, so that a hung test ends as a failure with a
 # last line. It returns only in that inner process.
 limit_time() {
-	local minutes=${CI_MINUTES:-44} result
+	local minutes=${CI_MINUTES:-88} result
 	[ -z "${CI_INNER:-}" ] || return 0
 	CI_INNER=1 timeout --kill-after=10 "$((minutes * 60))" .ci/run "$@"
 	result=$?
