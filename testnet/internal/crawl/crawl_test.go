@@ -89,6 +89,7 @@ func TestLabelFollowsTheWords(t *testing.T) {
 	}
 	for _, s := range all {
 		c.play(s, writingFiles)
+		c.desk("XB-L1").acknowledge(s["ALERT"])
 	}
 	for _, party := range [][]string{{"XB-L1", "XB-O1", "XB-A1"}, {"XA-O1"}} {
 		seen := map[string]bool{}

@@ -141,7 +141,8 @@ func readForm(f *html.Node) (list []form) {
 		switch {
 		case n.Type != html.ElementNode || has(n, "disabled") || kind == "button" || kind == "file":
 		case n.Data == "button":
-			if x := [2]string{name, value}; (name != "do" || value == "review") && !slices.Contains(buttons, x) {
+			goesOn := name != "do" || value == "review" || strings.HasPrefix(attribute(f, "action"), "/note/")
+			if x := [2]string{name, value}; goesOn && !slices.Contains(buttons, x) {
 				buttons = append(buttons, x)
 			}
 		case n.Data == "option":
@@ -162,7 +163,7 @@ func readForm(f *html.Node) (list []form) {
 				first[name] = cmp.Or(first[name], value)
 			}
 		case n.Data == "textarea" || n.Data == "input":
-			if values.Add(name, cmp.Or(value, textOf(n))); name == "text" || has(n, "aria-required") {
+			if values.Add(name, cmp.Or(value, textOf(n))); name == "text" || name == "note" || has(n, "aria-required") {
 				first[name] = "Noted"
 			}
 		}
@@ -214,6 +215,18 @@ func (b *browser) handOver(word string) {
 		}
 		return false
 	})
+}
+
+// acknowledge signs for one statement, and then for the rest of its case. With many waiting, the
+// desk's own links lead only to all at once.
+func (b *browser) acknowledge(id string) {
+	s := b.c.session(b.name)
+	_, st, err := s.Connection().Find(b.c.Context(), id)
+	b.c.must(err)
+	in := s.Settings.Instrument() + "/"
+	for _, path := range []string{"/acknowledge/" + in + st.ID.String(), "/review/" + in + st.InCase().Key()} {
+		b.open(b.open(path, nil).path, url.Values{})
+	}
 }
 
 var ids = regexp.MustCompile(`[0-9a-f]{12,}|[A-Z0-9]{26}|\d{4}-[-W\d]+`)
