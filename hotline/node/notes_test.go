@@ -155,6 +155,7 @@ func TestNotesFollowTheSealingKeys(t *testing.T) {
 		}
 		order := *d
 		order.Number, order.Prefixes = 3, []hotline.ID{hotline.DestructionMark(old)}
+		until(t, "the line, without which no key is destroyed", func() bool { return a.line(t, 0).Link == desk.LinkUp })
 		a.publish(t, a.SignDirectory(&order))
 		v := a.notebook(t, 0, n.Case)
 		for end := time.Now().Add(deadline); !v.Notes[0].Destroyed && time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
