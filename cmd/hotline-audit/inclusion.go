@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/chain"
 )
 
 // inclusionFlags holds the flags for checking an inclusion proof, which needs no exported log.
@@ -63,14 +63,14 @@ func (o *inclusionFlags) verifyProofFile(file string) (*audit.Inclusion, error) 
 		if leaf, err = audit.ParseID(o.leaf); err != nil {
 			return nil, fmt.Errorf("--leaf: %w", err)
 		}
-	} else if entry, err = ceremony.ReadFile(o.entry, hotline.MaxEntry); err != nil {
+	} else if entry, err = chain.ReadFile(o.entry, hotline.MaxEntry); err != nil {
 		return nil, err
 	}
-	proof, err := ceremony.ReadFile(file, tlog.MaxProof)
+	proof, err := chain.ReadFile(file, tlog.MaxProof)
 	if err != nil {
 		return nil, err
 	}
-	docs, err := ceremony.LoadDocuments(o.documents, pin)
+	docs, err := chain.Load(o.documents, pin)
 	if err != nil {
 		return nil, err
 	}

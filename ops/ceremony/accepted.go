@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/chain"
 )
 
 // MergedWithNodeCache returns d merged with the documents in nodeCacheDir, where a node stores
@@ -16,15 +17,15 @@ import (
 // error: the node writes it again.
 func (d *Documents) MergedWithNodeCache(nodeCacheDir string) *Documents {
 	id := d.Conventions[0].ID
-	found, _, _ := readDocuments(nodeCacheDir)
+	found, _, _ := chain.ReadDir(nodeCacheDir)
 	if len(found) == 0 {
 		return d
 	}
 	accepted := map[string]*hotline.Statement{}
-	found = slices.DeleteFunc(found, func(f documentFile) bool {
-		name, err := DocumentName(f.st.Raw)
+	found = slices.DeleteFunc(found, func(f chain.File) bool {
+		name, err := DocumentName(f.Statement.Raw)
 		if err == nil {
-			accepted[name] = f.st
+			accepted[name] = f.Statement
 		}
 		return err != nil
 	})
@@ -34,12 +35,12 @@ func (d *Documents) MergedWithNodeCache(nodeCacheDir string) *Documents {
 		name, _ := DocumentName(raw)
 		switch other := accepted[name]; {
 		case other == nil:
-			found = append(found, documentFile{name, st})
+			found = append(found, chain.File{Path: name, Statement: st})
 		case !bytes.Equal(other.Payload, st.Payload):
 			refused = append(refused, fmt.Errorf("%s: the group has accepted another document of this number", name))
 		}
 	}
-	all := verifyDocumentFiles(found, id)
+	all := documentsOf(chain.Verify(found, id))
 	if len(all.Conventions) < len(d.Conventions) || slices.ContainsFunc(d.Parties(), func(p hotline.Party) bool {
 		return all.Newest(p) < d.Newest(p)
 	}) {

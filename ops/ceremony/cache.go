@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/chain"
 )
 
 // knownSet is the verification cache on disk: a set of documents that OpenDocuments has accepted.
@@ -79,11 +80,11 @@ func loadCachedDocuments(dir string, pin hotline.ID, known string) *Documents {
 	if json.Unmarshal(text, &set) != nil || set.Build != hotline.ThisBuild() || set.Pin != pin.String() {
 		return nil
 	}
-	paths, err := documentPaths(dir)
+	paths, err := chain.Paths(dir)
 	if err != nil {
 		return nil
 	}
-	d := &Documents{pin: pin,
+	d := &Documents{bounds: chain.Bounds{Pin: pin},
 		unread: &lazyDirectories{files: map[hotline.Party][]lazyDirectory{},
 			read: map[hotline.Party][]*hotline.SignedDirectory{}}}
 	conventions, left := map[uint64][]byte{}, maps.Clone(set.Files)
@@ -174,15 +175,15 @@ func (d *Documents) runSkippedVerification() error {
 			raws = append(raws, x.raw)
 		}
 	}
-	var found []documentFile
+	var found []chain.File
 	for i, raw := range raws {
 		st, err := hotline.Parse(raw)
 		if err != nil {
 			return err
 		}
-		found = append(found, documentFile{fmt.Sprintf("document %d", i+1), st})
+		found = append(found, chain.File{Path: fmt.Sprintf("document %d", i+1), Statement: st})
 	}
-	all := verifyDocumentFiles(found, d.pin)
+	all := documentsOf(chain.Verify(found, d.bounds.Pin))
 	if len(all.Refused) > 0 {
 		return all.Refused[0]
 	}

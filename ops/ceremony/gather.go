@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/packed"
+	"example.org/hotline/ops/chain"
 )
 
 // maxGathered limits the files and directories that GatherDocuments looks at.
@@ -42,8 +43,8 @@ func GatherDocuments(name string) ([]Gathered, error) {
 		return gatherDocumentsFS(name, os.DirFS(name))
 	}
 	if !info.Mode().IsRegular() || !strings.EqualFold(filepath.Ext(name), ".zip") {
-		f, err := readDocument(name)
-		return []Gathered{{name, f.st, err}}, nil
+		f, err := chain.Read(name)
+		return []Gathered{{name, f.Statement, err}}, nil
 	}
 	f, err := os.Open(name)
 	if err != nil {

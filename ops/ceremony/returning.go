@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/chain"
 )
 
 // OldFolderHint says what to do about a directory that was signed in an old copy of the party's
@@ -97,19 +98,19 @@ func (d *Documents) WithoutDirectories(p hotline.Party, refuse func(*hotline.Sig
 // directory of p that the group lacks, if it brings back a key, or follows a dropped one with none
 // of the group's between them. What does not fit for another reason is in merged.Refused.
 func (d *Documents) Reconcile(p hotline.Party, accepted [][]byte) (merged *Documents, dropped [][]byte) {
-	var found []documentFile
+	var found []chain.File
 	payloads := map[string]string{}
 	for _, raw := range accepted {
 		f := verifiedFile(raw)
-		found, payloads[f.path] = append(found, f), string(f.st.Payload)
+		found, payloads[f.Path] = append(found, f), string(f.Statement.Payload)
 	}
-	history := verifyDocumentFiles(slices.Clone(found), d.pin).Of(p)
+	history := documentsOf(chain.Verify(slices.Clone(found), d.bounds.Pin)).Of(p)
 	diverged := false
 	for _, raw := range d.Raw() {
 		f := verifiedFile(raw)
-		payload, drop := payloads[f.path]
+		payload, drop := payloads[f.Path]
 		i := slices.IndexFunc(d.Of(p), func(x *hotline.SignedDirectory) bool { return bytes.Equal(x.Raw, raw) })
-		if payload == string(f.st.Payload) {
+		if payload == string(f.Statement.Payload) {
 			diverged = diverged && i < 0
 			continue
 		}
@@ -123,22 +124,22 @@ func (d *Documents) Reconcile(p hotline.Party, accepted [][]byte) (merged *Docum
 			found = append(found, f)
 		}
 	}
-	return verifyDocumentFiles(found, d.pin), dropped
+	return documentsOf(chain.Verify(found, d.bounds.Pin)), dropped
 }
 
 // verifiedFile parses a verified document, which cannot fail, and names it by DocumentName.
-func verifiedFile(raw []byte) documentFile {
+func verifiedFile(raw []byte) chain.File {
 	name, _ := DocumentName(raw)
 	st, _ := hotline.Parse(raw)
-	return documentFile{name, st}
+	return chain.File{Path: name, Statement: st}
 }
 
 // RemoveDocuments deletes the files in dir that hold one of these documents, whatever their names.
 func RemoveDocuments(dir string, documents [][]byte) error {
-	found, _, err := readDocuments(dir)
+	found, _, err := chain.ReadDir(dir)
 	for _, f := range found {
-		if slices.ContainsFunc(documents, func(raw []byte) bool { return bytes.Equal(raw, f.st.Raw) }) {
-			err = errors.Join(err, os.Remove(f.path))
+		if slices.ContainsFunc(documents, func(raw []byte) bool { return bytes.Equal(raw, f.Statement.Raw) }) {
+			err = errors.Join(err, os.Remove(f.Path))
 		}
 	}
 	return err
