@@ -369,7 +369,8 @@ func dispositions(r *Rules) Presence {
 	return Never
 }
 
-// limitsTable evaluates limits.go with the compiler's own type checker, and lists the wanted limits.
+// limitsTable evaluates limits.go with the compiler's own type checker, and lists the wanted
+// limits.
 func limitsTable(t *testing.T, wanted func(name string) bool) string {
 	t.Helper()
 	fset := token.NewFileSet()

@@ -51,8 +51,8 @@ type resigner struct {
 	published map[string]string
 }
 
-// sign returns the bytes of v with a valid signature by each author. What the fault makes unreadable
-// is taken from the good header.
+// sign returns the bytes of v with a valid signature by each author. What the fault makes
+// unreadable is taken from the good header.
 func (r *resigner) sign(v vector, good *Header) []byte {
 	raw := unhex(v.Bytes)
 	message, _ := lenient(bytes.TrimPrefix(raw, []byte{0xd8, 98}))

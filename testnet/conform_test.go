@@ -20,8 +20,8 @@ import (
 // peerModule is the second implementation, from the root of this module.
 const peerModule = "hotline/testdata/peer"
 
-// plantedFaults are mistakes that an implementer might make. Each is named after the check that must
-// catch it, and is active when $PEER_FAULT has that name.
+// plantedFaults are mistakes that an implementer might make. Each is named after the check that
+// must catch it, and is active when $PEER_FAULT has that name.
 var plantedFaults = []struct {
 	check, got string
 	edit

@@ -340,7 +340,8 @@ func TestFieldsAreAssignedAtATerminal(t *testing.T) {
 	s.start("lock")()
 }
 
-// Promise: at a terminal, nothing is disclosed before the officer has seen the author and the label.
+// Promise: at a terminal, nothing is disclosed before the officer has seen the author and the
+// label.
 func TestDisclosureAsksAtATerminal(t *testing.T) {
 	t.Parallel()
 	o := startParties(t, 3).Party("XA").Officer("O1")

@@ -189,7 +189,8 @@ func TestHeadlineAttributesClaimsAndNamesRefusals(t *testing.T) {
 		"XA and XB say that for a time they reached each other, but not XC. That can be a technical fault.")
 }
 
-// Promise: many parties' claims do not make the headline long, and it still names whom they concern.
+// Promise: many parties' claims do not make the headline long, and it still names whom they
+// concern.
 func TestHeadlineLimitsClaims(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC", "XD", "XE", "XF")

@@ -14,7 +14,8 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// stranger is a party with the smallest log that CORE allows: genesis, documents, sent and received.
+// stranger is a party with the smallest log that CORE allows: genesis, documents, sent and
+// received.
 type stranger struct {
 	*peer
 	sequence uint64

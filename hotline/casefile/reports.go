@@ -102,7 +102,8 @@ func newer(old, x *Statement) *Statement {
 }
 
 // Withdrawal returns the retraction that takes back what a statement lists, or nil. That is its
-// own, or a later one that left its readers without an alert: it belonged to that alert (SPEC §6.9).
+// own, or a later one that left its readers without an alert: it belonged to that alert
+// (SPEC §6.9).
 func (f *File) Withdrawal(x *Statement) (by *Statement) {
 	if own := f.Retraction(x.From, x.ID); own != nil {
 		return own
@@ -124,7 +125,8 @@ type Warning struct {
 	First *Statement
 	To    hotline.Party
 	Read  bool // at least one of them could be read
-	// Unread begins the last run of alerts that could not be read, and Again ends it. Each may be nil.
+	// Unread begins the last run of alerts that could not be read, and Again ends it. Each may be
+	// nil.
 	Unread, Again *Statement
 }
 

@@ -73,7 +73,8 @@ func (q *Request) Concluded() bool {
 	return q.Answer != nil && q.Answer.Disposition != 0 && q.Answer.Disposition.Concludes()
 }
 
-// Result returns the outcome that counts for one thing asked, and the reply that states it, or zero.
+// Result returns the outcome that counts for one thing asked, and the reply that states it, or
+// zero.
 func (q *Request) Result(r hotline.Request) (hotline.Result, *Statement) {
 	for _, x := range slices.Backward(q.Answers[:slices.Index(q.Answers, q.Answer)+1]) {
 		for _, o := range x.Outcomes {
@@ -92,8 +93,8 @@ func (q *Request) Stating(r hotline.Request, result hotline.Result) []*Statement
 	})
 }
 
-// DoneBeforeConfirmation reports whether a reply called r done before the asker's newest word on the
-// traffic. Retracting that reply changes nothing.
+// DoneBeforeConfirmation reports whether a reply called r done before the asker's newest word on
+// the traffic. Retracting that reply changes nothing.
 func (q *Request) DoneBeforeConfirmation(r hotline.Request) bool {
 	done := q.Stating(r, hotline.ResultDone)
 	return len(done) > 0 && q.Confirmation != nil && inIssuedOrder(done[0], q.Confirmation) < 0

@@ -296,7 +296,8 @@ func (q *Request) nextAfterForwarding(further []*Request) *Step {
 }
 
 // restingOn returns our standing statement that passed back a result of an answer, if no further
-// party gives that result any more. After our last reply, that is our newest text about the inquiry.
+// party gives that result any more. After our last reply, that is our newest text about the
+// inquiry.
 func (q *Request) restingOn(answer *Statement, further []*Request) *Statement {
 	words := q.file.line(q.Asked, q.From).words
 	for _, o := range answer.Outcomes {

@@ -153,7 +153,8 @@ type InboxRequest struct {
 	// Case limits the list to the statements of one case. An older node refuses the field with
 	// CodeMalformed.
 	Case *hotline.CaseID `cbor:"37,keyasint,omitempty"`
-	// Answers asks for the fields that tell how far requests are answered. An older node refuses it.
+	// Answers asks for the fields that tell how far requests are answered. An older node refuses
+	// it.
 	Answers bool `cbor:"38,keyasint,omitempty"`
 }
 

@@ -1,15 +1,3 @@
-// Package ledger (public only because it was released; use ops/client) is the deterministic state
-// machine behind one party's log (SPEC §6, §7).
-//
-// [State.Apply] takes a [Command] and returns log entries, and effects for the node to carry out.
-// [Replay] re-executes a stored log, and [Judge] verifies the signatures in committed entries.
-// Start with apply.go; own_statement.go and receive.go dispatch on the kind of statement. A "local"
-// statement is one that this party made. A "clock" is one timer of a [Duty].
-//
-// The package uses no system clock, network, file, randomness or goroutine, so the leader, its
-// followers and an auditor all reach the same result. An entry depends only on earlier entries and
-// on its own command (the record state). The working state, such as the triage queue, may cause a
-// command to be refused but never affects the content of an entry.
 package ledger
 
 import (

@@ -15,6 +15,7 @@
 //	heads/        whether this node may sign without forking the log
 //	membership/   adds, promotes and removes nodes
 //	composer/     statements that the group makes without an officer
+//	steady/       holds back jumps of the wall clock
 //	commands.go   the leader's checks before it proposes
 //	leader.go     carries out effects and commits deadlines
 //
@@ -25,19 +26,56 @@
 //	receive.go    commits a peer's statements and documents
 //	receipt.go    signs tenders, receipts and checkpoints
 //	envelope.go   statements that travel without a line
-//	relay.go      envelopes by way of a third party
+//	relay.go      envelopes by way of a third party; relay_recorder.go tells their sender
 //	gateway/      envelopes as files and mail
 //	filestore/    sealed files
 //
 // services.go wires what serves our own people and checks our log:
 //
 //	desks/        answers officers' requests
-//	pager/        wakes people
-//	sensors/      turns sensor output into hits
-//	readiness/    whether the party can warn and be warned
+//	attention/    who must act now; board/ gathers its facts and keeps the time
+//	pager/        wakes people; merge/ picks the pages in a flood
+//	addresses/    officers' addresses that were set while the group ran
+//	heartbeat/    tells an outside service that the group can wake somebody
+//	sensors/      turns sensor output into hits; confine/ runs the parsers
+//	readiness/    whether the party can warn and be warned; reminder/ times its pages
 //	witness/      cosigns peers' checkpoints, and collects cosignatures of ours
 //	record/       serves the log over HTTP
 //	integrity/    verifies signatures and files in the background
+//	logscan/      searches the stored log
+//	backups/      the node's own backups
 //
 // [Found], [Restore] and [Recover] prepare the data directory of a stopped node.
+//
+// # Delivery
+//
+// The first attempt goes to the leader. Any node takes a peer's statement, but only the leader
+// commits. So an answer names the leader, and the next first attempt goes there, which saves two
+// hops. The name is a hint: a node that lies about it slows its own party.
+//
+// The leader offers each statement that has waited too long to the other parties in turn. The
+// addressee gets the same envelope as from a courier, and the answer brings the receipt. Under
+// suite 2, the group that passes an envelope on then tells the sender in a statement. A FLASH whose
+// line is down does not wait.
+//
+// The leader opens each received body, and tells the sender if no officer could read it
+// (body_checker.go). Like verification in package integrity, this yields to live traffic.
+//
+// # Recovery
+//
+// recover.go and redeliver.go bring a party back after the total loss of its log.
+//
+//   - Recovery runs the ordinary node with a record that forbids signing. So the peers' hellos
+//     bring their heads over the usual line, and two recovering parties do not wait for each other.
+//   - A directory of the next generation is the root key's confirmation of absent parties, so no
+//     new form is needed.
+//   - One node starts alone and the others join, which needs no change to their configurations.
+//   - Peers deliver again outside the ledger, because delivery is idempotent.
+//
+// # Tuning
+//
+// A calm node uses one processor (tune.go). Go would wake a second one for each short step of a
+// delivery. A node whose work fills more than three quarters of one processor gets all.
+//
+// GOGC is not raised: a larger heap costs memory, and its page faults delay deliveries.
 package node

@@ -258,7 +258,8 @@ func describeOpenDuties(s *ledger.State) (list []string) {
 	return list
 }
 
-// newLoss returns the loss of the former log if this start begins a new one, and else the zero value.
+// newLoss returns the loss of the former log if this start begins a new one, and else the zero
+// value.
 func (n *Node) newLoss() (x attention.Loss) {
 	if r := n.heads.Recovery; r != nil && !r.InProgress() && n.store.Size() == 0 {
 		x.Generation, x.At = r.Opened, n.now()

@@ -133,7 +133,8 @@ func (n *Node) startAfterReplay(loop func(context.Context)) {
 }
 
 // lacksLeader reports whether this node should have a leader, and has none. One that has left the
-// directory never will. A leader whose disk was rolled back commits nothing, and is as good as none.
+// directory never will. A leader whose disk was rolled back commits nothing, and is as good as
+// none.
 func (n *Node) lacksLeader() bool {
 	leader, known := n.group.Leader()
 	if leader == n.cfg.Node && hotline.CodeOf(n.heads.MaySign()) == hotline.CodeBehind {

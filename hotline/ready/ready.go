@@ -138,8 +138,8 @@ type Node struct {
 	AddressBook string `json:"address_book,omitempty"`
 	// Desks holds the last request of each officer since the convention has had a later suite.
 	Desks map[string]Desk `json:"desks,omitempty"`
-	// PeersAhead holds how far the clocks of other parties are ahead of the node's, where they differ
-	// by more than hotline.SkewMark. PeersOnTime counts the others that state a time.
+	// PeersAhead holds how far the clocks of other parties are ahead of the node's, where they
+	// differ by more than hotline.SkewMark. PeersOnTime counts the others that state a time.
 	PeersAhead  map[hotline.Party]time.Duration `json:"peers_ahead,omitempty"`
 	PeersOnTime int                             `json:"peers_on_time,omitempty"`
 

@@ -1,11 +1,3 @@
-// Package store (public only because it was released; use ops/client) keeps the ledger on this
-// node's disk: its state, and the log files and index derived from it. It makes no decisions and
-// sends nothing.
-//
-// Start with [Store]. Raft calls its Apply, Snapshot and Restore methods (apply.go). When a
-// snapshot puts the state ahead of the files, the missing entries are fetched from another node
-// (history.go). An index finds statements by id and kind (index.go), and recent commands are cached
-// in memory (recent.go).
 package store
 
 import (

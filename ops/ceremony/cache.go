@@ -38,7 +38,8 @@ const maxKnown = 256 * MaxDocumentFiles
 
 // LoadKnown is like OpenDocuments, but caches the verification result in the file known, for
 // programs that start often. While dir holds the same documents, later calls skip the convention's
-// signatures and parse directories lazily; the field Directories is then nil.
+// signatures and parse directories lazily; the field Directories is then nil. The directories of
+// 193 parties hold thousands of signatures.
 //
 // An attacker who can write the cache can add documents. Store it next to the settings that hold
 // the pin, which need the same protection.

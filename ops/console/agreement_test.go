@@ -244,7 +244,8 @@ func (g *caseGame) detectedBy(stix, misp []byte) map[string]string {
 	return values
 }
 
-// checkDuties looks for each open duty of the ledger in the case file, on the desk and in the report.
+// checkDuties looks for each open duty of the ledger in the case file, on the desk and in the
+// report.
 func (c *playedCase) checkDuties(status *desk.StatusView, report *view.Report) {
 	awaited := map[hotline.Duty]hotline.Duty{hotline.DutyAwait: hotline.DutyAcknowledge, hotline.DutyAwaitReply: hotline.DutyReply,
 		hotline.DutyAwaitSupplement: hotline.DutySupplement, hotline.DutyAwaitProgress: hotline.DutyProgress,

@@ -83,7 +83,8 @@ func (w *watch) acknowledge(in *hotline.Statement) {
 	time.Sleep(5 * time.Second)
 }
 
-// shows checks a page, or what the command "status" prints. A text that begins with ! must be absent.
+// shows checks a page, or what the command "status" prints. A text that begins with ! must be
+// absent.
 func (b *farBrowser) shows(path string, texts ...string) {
 	b.Helper()
 	var out strings.Builder

@@ -48,7 +48,8 @@ func (s *shown) hasGuesses(want string) *shown {
 }
 
 // Promise: the desk shows what it understood of pasted cells and marks each guess. The operator
-// picks the fields once, swaps a row, sets the zone and drops a row, and exactly the result is signed.
+// picks the fields once, swaps a row, sets the zone and drops a row, and exactly the result is
+// signed.
 func TestPastedRowsAreCorrectedInATable(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "O1")

@@ -92,8 +92,8 @@ func TestPastedRecordsKeepTheirRoles(t *testing.T) {
 	}
 }
 
-// Promise: an alert of Suricata gives the same time, ports and protocol pasted as in a feed, whatever
-// a shipper has put around it.
+// Promise: an alert of Suricata gives the same time, ports and protocol pasted as in a feed,
+// whatever a shipper has put around it.
 func TestPastedAlertsEqualTheFeed(t *testing.T) {
 	t.Parallel()
 	for _, rule := range []string{"", `,"source":{"ip":"$B","port":22},"target":{"ip":"$A","port":40112}`} {

@@ -1,23 +1,3 @@
-// Package setup (public only because it was released; use ops/client) guides two people through
-// setting up a party: keys, convention, directory, the folders of nodes and officers, the first
-// start of a node, and a line test. The entry point is [Ceremony.Run].
-//
-// All state is in the party's folder, and every step is idempotent. A run can therefore stop
-// anywhere and be resumed, even on another machine:
-//
-//	root.key, root.pub   the root key
-//	spare/               its spare copy, until it is moved to a second medium
-//	group/               the group's keys, their passphrase, and the id of their convention
-//	party.toml           the nodes and officers of the next directory
-//	listed/              public files of nodes and officers whose folders were moved away
-//	networks.txt         the party's networks
-//	pages.toml           how people are woken; page-* hold the secrets of the channels
-//	public/              what the parties exchange: root keys (XA.pub), a draft
-//	                     (convention.toml), signed documents, version.json
-//	XA-1/                everything that a node's machine needs
-//	XA-O1/               an officer's home
-//	recovery-kit/        a copy of this folder without the root key and the officers
-//	checklist.txt        the record that both people sign
 package setup
 
 import (

@@ -248,7 +248,8 @@ func (q *Question) Proposed(role Role) string {
 	return list[0].Name
 }
 
-// String lists the fields with their samples, as many as an error has room for. Mere numbers come last.
+// String lists the fields with their samples, as many as an error has room for. Mere numbers come
+// last.
 func (q *Question) String() string {
 	const room = 200 - len(", …") // An officer's error cuts a longer value.
 	var list, numbers []string

@@ -6,7 +6,8 @@
 //  1. A record is split into fields by its syntax: a table, JSON, CEF, LEEF, pairs or positions.
 //  2. The fields get their roles from a person's mapping, from a known format (formats.go), or from
 //     their names if those allow only one reading. Vendors give one name opposite meanings, so
-//     anything else becomes a [Question]: asking costs a minute, and a false row is signed for ever.
+//     anything else becomes a [Question]: asking costs a minute, and a false row is signed for
+//     ever.
 //  3. One judge makes rows. It supplies what is missing from the territory and the clock, and marks
 //     that as a [Guess]. Where two readings remain, the row has a [Problem].
 //

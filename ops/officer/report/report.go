@@ -1,6 +1,10 @@
 // Package report (public only for this module; use ops/client) lays out a [view.Report] as one A4
 // page of HTML, for the command and the console. It is not for other modules. What does not fit is
 // left out, and the page counts it.
+//
+// A report derives nothing of its own. It is the case's view and the agenda on one page. The page
+// has no script, so that it can be kept as a file; fit.go estimates the lines from the widths of a
+// wide font, and counts what it leaves out.
 package report
 
 import (

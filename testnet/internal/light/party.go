@@ -1,7 +1,7 @@
-// Package light is a party that fits in a few goroutines. It connects, keeps a Merkle log in memory,
-// verifies and receipts statements, answers line tests, and cosigns checkpoints. It has no ledger,
-// deadlines or disk, and signs whatever its owner asks for, so the owner can make it break rules.
-// It does not follow a peer into a new generation of its log.
+// Package light is a party that fits in a few goroutines. It connects, keeps a Merkle log in
+// memory, verifies and receipts statements, answers line tests, and cosigns checkpoints. It has no
+// ledger, deadlines or disk, and signs whatever its owner asks for, so the owner can make it break
+// rules. It does not follow a peer into a new generation of its log.
 //
 // Make a [Party] with [New], put its root key into a convention, and call [Party.SignDirectory],
 // [Party.Join] and [Party.Serve]. As in hotlinetest, a statement of our own that cannot be built is

@@ -4,6 +4,10 @@
 //
 // [Unit.Run] runs a command in that way. [Unit.Lacks] has a probe try each [Need] of a node in that
 // way, and returns the lines that the unit lacks.
+//
+// The commands check and test-page start themselves so, as a transient unit. systemd decides what
+// fails; file modes only choose the advice. The running node is not asked to do it, since it may be
+// down or have older limits.
 package service
 
 import (

@@ -33,8 +33,8 @@ type Dossier struct {
 	Sealed     int `json:"sealed"`     // number of bodies that stay sealed
 	// InPart counts the disclosed bodies of which parts are withheld.
 	InPart int `json:"disclosed_in_part,omitempty"`
-	// TLP is the strictest label of the disclosed bodies, and LabelledBy lists, separated by spaces,
-	// the parties that gave it. Both are empty if no body is disclosed.
+	// TLP is the strictest label of the disclosed bodies, and LabelledBy lists, separated by
+	// spaces, the parties that gave it. Both are empty if no body is disclosed.
 	TLP        string `json:"tlp,omitempty"`
 	LabelledBy string `json:"labelled_by,omitempty"`
 	// Page names the file of the dossier that a person reads first. Older dossiers have none.

@@ -3,4 +3,7 @@
 //
 // All input is untrusted. The package checks form, sizes and hashes, and reports a failure as
 // [ErrUnusable]. Signatures and decisions are left to package judge.
+//
+// A new file format, or a way to disclose a body, belongs here; for a dossier also in
+// dossier/write.go.
 package export

@@ -100,8 +100,8 @@ func (c *crossCheck) listClockDifferences() error {
 	return nil
 }
 
-// addClockDifference marks a duty that ran while its party's clock differed from another, preferably
-// from that of its peer. It must see the verdict as the logs tell it.
+// addClockDifference marks a duty that ran while its party's clock differed from another,
+// preferably from that of its peer. It must see the verdict as the logs tell it.
 func (r *Report) addClockDifference(v *Verdict) {
 	for i := range r.Clocks {
 		d := &r.Clocks[i]

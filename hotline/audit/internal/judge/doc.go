@@ -16,4 +16,13 @@
 //
 // Package audit aliases most exported types, so their exported fields and methods are public API.
 // Report, Inclusion and ForkProof share only their fields.
+//
+// An export that ends early cannot hide what it contradicts (unreached.go, order.go; SPEC §10.2
+// rule 5). A party may have signed for indexes beyond the end of its export. The auditor compares
+// these signatures with the times of the visible entries, and with the entries of the other log
+// that they rest on: an entry that proves the other log up to a signed index came after that
+// signature. Several exports of one log are read separately and reported together (merge.go).
+//
+// Reports are made of streams (Report.Chronology, Statements, Verdicts, Ladders, LineTests). They
+// are kept in temporary files, and can be read several times.
 package judge

@@ -12,7 +12,8 @@ import (
 )
 
 // loggedRow is a statement between a party with its own program and one peer, at its place in the
-// former's log. Rows come from the logs of both, so an old export neither hides a duty nor an answer.
+// former's log. Rows come from the logs of both, so an old export neither hides a duty nor an
+// answer.
 type loggedRow struct {
 	Log  logID
 	Peer hotline.Party
@@ -76,7 +77,8 @@ func (j *logAudit) collectLoggedStatement(it *decodedLeaf) error {
 	return nil
 }
 
-// computeDuties stores the verdicts of the parties with their own program, and reports their lapses.
+// computeDuties stores the verdicts of the parties with their own program, and reports their
+// lapses.
 func (c *crossCheck) computeDuties() error {
 	conventions := c.report.conventions
 	for rows, err := range c.report.logged.EqualRuns() {

@@ -25,8 +25,8 @@ type Options struct {
 	Convention hotline.ID
 	// Witnesses are the keys of outside witnesses that the auditor trusts; see tlog.ParseCosigner.
 	Witnesses []tlog.Cosigner
-	// OwnProgram lists the parties that the auditor knows to run another program. Their logs are not
-	// replayed, but judged by what other parties can see (SPEC §10.9).
+	// OwnProgram lists the parties that the auditor knows to run another program. Their logs are
+	// not replayed, but judged by what other parties can see (SPEC §10.9).
 	OwnProgram []hotline.Party
 	// Cross adds Report.Exchanges and Report.Gaps: each statement and receipt is looked up in the
 	// log of the other side.

@@ -22,7 +22,8 @@ type RequestState struct {
 	Result hotline.Result
 	// Confirms is the asker's newest confirmation, or 0. No act of the asked party ends it.
 	Confirms hotline.Confirmation
-	// Continues is set if that says that the traffic continues, and the asker has not ended it since.
+	// Continues is set if that says that the traffic continues, and the asker has not ended it
+	// since.
 	Continues bool
 	// DoneBefore is set if the asked party had called the request done before that confirmation,
 	// even if it has retracted that reply since.

@@ -59,8 +59,8 @@ type Verdict struct {
 	// Admitted is set if Party itself signed that it missed the deadline, and no export of its own
 	// says so.
 	Admitted *Admission `json:"admitted,omitempty"`
-	// Computed is set if Party runs its own program. Due and Overdue then follow from the times that
-	// it signed, and Said is 0.
+	// Computed is set if Party runs its own program. Due and Overdue then follow from the times
+	// that it signed, and Said is 0.
 	Computed bool `json:"computed,omitempty"`
 	// Clocks is set if the clock of Party differed from another while the duty ran. ByOtherClock is
 	// then the duty as the waiting party timed it, if that log was given. A dossier has neither.

@@ -3,4 +3,14 @@
 //
 // Text output is English; the HTML reports (html*.go) are translated through the codebook. Text
 // from parties is untrusted, and is escaped for each format.
+//
+// html.go keeps no more in memory than the limits at its top, and its template has no rules.
+//
+// The report's summary counts duties and alerts by party, so its length does not depend on the
+// logs. Percentiles are still exact, because spill.Sorter sorts in temporary files.
+//
+// All text from parties passes html/template and then hotline.Printable, which escapes every
+// character that could reverse or hide the text around it.
+//
+// A new output format also needs a method in package audit.
 package render

@@ -162,7 +162,8 @@ func (c *conductCounter) runsOwnProgram(p hotline.Party) bool {
 	return slices.ContainsFunc(c.report.Logs, func(l judge.Log) bool { return l.Party == p && l.OwnProgram })
 }
 
-// countOwnRejections counts the rejections that no replay has checked. Each spares its party a duty.
+// countOwnRejections counts the rejections that no replay has checked. Each spares its party a
+// duty.
 func (c *conductCounter) countOwnRejections() error {
 	for s, err := range c.report.Statements() {
 		if err != nil {

@@ -5,4 +5,12 @@
 // add a number to a review, extend [ReviewCount] and its add method. Package render prints both.
 //
 // Package audit aliases the row types, so their exported fields and methods are public API.
+//
+// One conclusion serves every output (conduct.go; SPEC §10.8). It is a list of findings for each
+// party, and render only words it. What a party signed counts in whichever log it is found
+// (audit/internal/judge/admission.go, audit/internal/judge/acts.go), so withholding a log hides
+// little. A dossier keeps each log's own verdicts, because every release compares them.
+//
+// A new finding needs its code in conduct.go, its count in conduct_count.go, the sentence
+// audit.conduct-CODE in the codebook, and a row in SPEC §10.8.
 package tally

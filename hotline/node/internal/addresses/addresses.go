@@ -3,6 +3,9 @@
 //
 // The nodes pass them to each other directly, and the newest setting wins. They are in no directory
 // and no log, so they reach no other party, and a node of an older release can stay in the group.
+//
+// Older nodes could not read them in the ledger's state. An exchange starts when the digests in the
+// nodes' readiness reports differ.
 package addresses
 
 import (

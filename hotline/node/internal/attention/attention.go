@@ -3,6 +3,9 @@
 // [List] turns [Facts] into items. The pager, the desks and the metrics all show this list, so they
 // cannot disagree. A [Schedule] turns the items into the pages that the ledger's ladders do not
 // send. The package is pure: package board gathers the facts and keeps the time.
+//
+// While log time stands still, this package runs the ladders by elapsed time, without entries. Each
+// item ages from when the node first listed it, since the log gives them all one date.
 package attention
 
 import (

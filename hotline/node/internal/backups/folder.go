@@ -1,6 +1,20 @@
 // Package backups holds the parts of a node's own backups: the folder that keeps them, the stream
 // over which a process without keys fetches one from the running node, and the node's memory of
 // the last good one.
+//
+// A backup holds entries and a snapshot of exactly their size, both signed with the log key.
+// replica.Seed turns it into the start of a new group. The mark "restored" keeps the node from
+// signing until every peer has answered.
+//
+// A backup or export takes the full bundles of the previous one as hard links (tlog.ArchiveWriter),
+// and fetches the rest. It hashes every entry again, so the one new signature verifies all. The
+// result has the usual form: no chain of increments can break, and every release reads it.
+//
+//   - "hotlined backup" is a process of its own, without keys. It speaks the desk's messages over
+//     the control socket, so one client verifies every backup, and the node's unit needs no further
+//     path.
+//   - A node expects backups only after its first good one. An upgrade starts the timer everywhere,
+//     and a party that backs up from a desk must not be paged for it.
 package backups
 
 import (

@@ -1,6 +1,14 @@
 // Package board keeps a node's list of what needs a person. It gathers the facts for package
 // attention, and each second finds the pages that are due beyond the ladders. Every node keeps a
 // board and tells its own desks, so a new leader needs no handover.
+//
+// Every node keeps the list and its schedule, from replicated state and the index. So a follower's
+// desks ring, and a new leader sends each open page once.
+//
+// Takes travel in the readiness reports, not through Raft. A released node stops at a command that
+// it does not know, so a replicated take would be refused during an upgrade, or while a node is
+// down whose version is unknown, and would bar the way back. Each node keeps the newest take for
+// each peer in attention.json. A lost take costs one more page.
 package board
 
 import (

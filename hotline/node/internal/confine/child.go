@@ -3,6 +3,20 @@
 //
 // A [Child] sends requests over a pipe, and the program's main function calls [Serve] to answer
 // them. Whatever a child returns is as untrusted as its input.
+//
+// hotlined starts itself again, with an empty environment, for each sensor and for arriving files.
+// The node reads the files and keeps the offsets; the child gets bytes, and returns hits or
+// envelopes. Other callers of node.Open parse in their own process unless they set ConfineParsers.
+//
+//   - One seccomp filter lists the calls that are allowed. It has no call that opens anything, so
+//     Landlock would add nothing. The child has 768 MiB, and 20 seconds for a request.
+//   - A sensor's child has state: the open hits. The node keeps their last copy and the lines
+//     since, and so rebuilds it after a crash. It then tries the batch line by line, and sets aside
+//     the lines that crash a child twice.
+//   - A file gets a second. After that, or after a crash, a second child tries it in the background
+//     while the others go on.
+//
+// The benchmarks of package sensors (-bench Feed) give the price in processor time.
 package confine
 
 import (

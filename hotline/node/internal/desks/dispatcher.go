@@ -1,6 +1,9 @@
 // Package desks answers the requests of officers' desks. Package desk defines the protocol, and has
 // checked a request's form and the officer's role before it arrives here. Every node answers
 // requests, and forwards changes to the leader.
+//
+// No desk says which suites it speaks. A node notices one that refuses an amendment because it asks
+// for that version again (progress.go).
 package desks
 
 import (

@@ -2,6 +2,14 @@
 // officers and the other nodes of our group share the sockets: ALPN selects the protocol, and the
 // caller's TLS key must be on the roster for that protocol. TLS names, certificate chains and
 // session tickets are ignored (SPEC §9.3).
+//
+// A new roster closes the connections of the keys that it drops. Unfinished handshakes are limited,
+// and half of the slots are reserved for known addresses. A node that has just started knows no
+// officer's address, so one address or IPv6 /64 gets only a few slots.
+//
+// With listen_tcp the same packets also arrive over TCP. An idle TCP connection holds a slot at no
+// cost, so TCP may take only a part of them. internal/paths chooses the path of each connection
+// that a node or a desk dials.
 package endpoint
 
 import (

@@ -3,6 +3,12 @@
 // Each tender and receipt proves a head of our log to a peer, and each hello carries the newest one
 // back (SPEC §7.5). If a node's log does not extend such a head, it has lost entries that the party
 // has signed. It must then sign and write nothing, or it would start a second history.
+//
+// Apply keeps the newest proven head of each pair (ledger.Head). The node rebuilds the leaf under
+// that head and sends it in its hellos. By the size of its leader's log, a node knows whether it
+// may have missed a head (Group.AwaitLog).
+//
+// A claim without proof has no effect, or any peer could silence a party.
 package heads
 
 import (

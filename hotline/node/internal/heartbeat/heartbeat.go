@@ -3,6 +3,10 @@
 //
 // Nothing here may depend on lines, peers or readiness findings: another party must not be able to
 // raise that alarm.
+//
+// For the same reason a missed call fails its attempt but not the channel: a peer's FLASH to a
+// sleeper would stop the heartbeat. Each beat follows a Raft barrier, which proves a quorum of
+// disks and adds nothing to the log.
 package heartbeat
 
 import (

@@ -1,5 +1,18 @@
 // Package integrity checks the committed log in the background, and stops the process if it finds
 // a bad signature or a damaged file.
+//
+//   - Verification (verify.go). After the commit, each node verifies every statement, tender and
+//     receipt that it did not verify before a proposal, with the documents in its state
+//     (ledger.Judge). Apply never waits for it. A slow node catches up later, and its position
+//     survives a restart. An entry whose directory is no longer among the 64 remembered ones is
+//     skipped with a warning.
+//   - The scrub (scrub.go) reads the tile files again once a day, and at once when a reader meets
+//     damage. Both checks stop the process on a mismatch, because it could no longer prove its
+//     signatures.
+//
+// Verification and the opening of received bodies yield to live traffic: both wait for a tenth of a
+// second without a commit, but ten seconds at most. So a burst of statements gets its receipts
+// first.
 package integrity
 
 import (

@@ -1,5 +1,16 @@
 // Package keyring holds a node's private keys, picks the ones in force, and guards their rotation
 // and destruction. It never holds an officer's key.
+//
+// # Rotation
+//
+//   - A node holds retired, current and next keys, and finds each by its id. The directory in the
+//     log selects among them, so all nodes change over at one entry and none restarts.
+//   - The leader asks every node for the keys before it proposes such a directory.
+//   - A key is decrypted at its first use, so years of rotation do not slow a start.
+//   - The order to destroy a key is a mark in the directory's list of opaque hashes. It needs no
+//     new form, and it reaches every node, also one that joins later.
+//   - Each later directory repeats the mark, and may revoke a stolen key. So only a directory that
+//     does nothing else is refused while the key is needed.
 package keyring
 
 import (

@@ -2,6 +2,16 @@
 // page (jobs.go), with one set of rules for routes, retries and spares. Pages come from two
 // sources: the ledger, which logs the intent and the outcome of each (logged.go), and the list of
 // what needs a person (calls.go). The channels themselves are in ops/page.
+//
+// Pages of rungs leave only after their record. State.Pagings returns the open pages, and the
+// leader compares them with its running attempts after each change and every second. The leader
+// keeps no other memory that matters: a new leader finds the intents without a result and tries
+// them again under the same key. Each channel has its own limited slots, so a hanging channel does
+// not stop the others. A node keeps the names of its failing channels in its data directory,
+// outside the ledger (failing.go), so that a restart does not clear their alarm.
+//
+// The ledger keeps the state of its own pages, and calls.go keeps the same state in memory for the
+// others. So routes, retries, spares and resolving cannot differ.
 package pager
 
 import (

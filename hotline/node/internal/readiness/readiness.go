@@ -1,5 +1,16 @@
 // Package readiness gathers the facts that ready.Check judges, from the ledger and from all nodes
 // of the group, and reminds technicians of findings that persist.
+//
+// Each node asks every other for its report, not only the leader: the answer is needed most when
+// there is none.
+//
+// Reports are JSON, because strict CBOR would let no later version add a fact.
+//
+// Reports hold a digest of each officer's address, so that nodes can compare them without sending
+// one. The digests stay among the nodes.
+//
+// "hotlined ready" asks over a socket in the data directory (cmd/hotlined/control.go): the
+// officers' keys may be what is broken.
 package readiness
 
 import (

@@ -1,5 +1,7 @@
 // Package record serves the newest cosigned checkpoint of our log, and the hash tiles under it, to
 // anyone over HTTP (SPEC §7.9). It never serves entries.
+//
+// The service has its own TCP listener, so strangers take no slot from a peer or an officer.
 package record
 
 import (

@@ -2,6 +2,9 @@
 //
 // Log time never goes back. A node that believed a clock 30 days ahead for ten seconds would fire
 // every deadline early, and refuse its officers' statements as stale for a month.
+//
+// A node takes no time from a peer: that is unsigned, and a log that lagged because of a lie would
+// later fire its deadlines at once.
 package steady
 
 import (

@@ -1,6 +1,22 @@
 // Package witness implements both sides of log witnessing (SPEC §7.8). A Witness cosigns the
 // checkpoints of other parties' logs and saves evidence of forks. A Collector runs on the leader
 // and gathers cosignatures for our log. A HeadCache gives any node the newest result.
+//
+// When an entry calls for a checkpoint, the leader makes one and asks the witnesses at once. It
+// keeps their answers in its file "cosigned", not in the ledger. No statement waits for a witness.
+//
+// As a witness, the group commits a checkpoint to the working state before it cosigns. Once an hour
+// one entry records the newest ones: an entry for each would make two idle logs write about each
+// other for ever. Apply verifies the consistency proof itself, since two proofs that are both good
+// against one old head may contradict each other.
+//
+// Every node shows the gathered cosignatures: in the status, in proofs for outsiders and, if the
+// party wants it, to the public over HTTP. All three use one cached copy of the leader's newest
+// cosigned checkpoint. The copy never goes back, and its root was compared with the node's files,
+// so the tiles always cover it.
+//
+// Cosignatures of outside witnesses go into exports alone. Otherwise anchors, proofs and the status
+// would have to wait for a stranger's server, or name signers that other parties can't verify.
 package witness
 
 import (
