@@ -42,15 +42,15 @@ func TestPageRepeatsUntilAcknowledged(t *testing.T) {
 		a.submit(t, 0, second)
 		wait(t, seen, page(second.ID, ""))
 
-		ahead.Add(int64(61 * time.Second))
+		// Time passes here, and does not jump: the node may not have begun to repeat pages yet.
 		if e := wait(t, seen, page(first.ID, "repeat 1")); e.Office != "desk" || strings.Join(e.Targets, " ") != "XB-L1" ||
 			e.Duty != hotline.DutyAcknowledge {
 			t.Errorf("the repeated page: %+v", e)
 		}
 		b.submit(t, 0, b.Acknowledgement(now(), first))
 		wait(t, seen, func(e desk.Event) bool { return e.Type == desk.EventStop && e.ID == first.ID })
-		ahead.Add(int64(61 * time.Second))
 		wait(t, seen, page(second.ID, "repeat 2"))
+		wait(t, seen, page(second.ID, "")) // the next rung; a repeat of the first would precede it
 
 		ahead.Add(int64(3 * time.Hour))
 		wantAlarm(t, b, "the ladder's rotas ended at ")
