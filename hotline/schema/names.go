@@ -1,0 +1,75 @@
+package schema
+
+// The names of the form fields that code treats singly. Each is at once a flag, an input of the
+// desk and a key of an officer's answers, and is spelled only here.
+const (
+	// The header.
+	To          = "to"
+	Notify      = "notify"
+	Status      = "status"
+	Precedence  = "precedence"
+	TLP         = "tlp"
+	Seat        = "seat"
+	Case        = "case"
+	Re          = "re"
+	Releaser    = "releaser"
+	Reason      = "reason"
+	Disposition = "disposition"
+	Verdict     = "verdict"
+	Answer      = "answer"
+	Always      = "always"
+	Detected    = "detected"
+
+	// Observations, and what a follow-up takes out.
+	Observation = "observation"
+	Target      = "target"
+	Wrong       = "wrong"
+	Remove      = "remove"
+
+	// Requests and their outcomes.
+	Request             = "request"
+	PassOn              = "pass-on"
+	Onward              = "onward"
+	ReplaceObservations = "replace-observations"
+	Outcome             = "outcome"
+	PreservedUntil      = "preserved-until"
+	LeadsTo             = "leads-to"
+	Ground              = "ground"
+	Traffic             = "traffic"
+	Tell                = "tell"
+
+	// Rows of [Table].
+	Nature      = "nature"
+	Category    = "category"
+	Relation    = "relation"
+	Actor       = "actor"
+	State       = "state"
+	Title       = "title"
+	Incident    = "incident"
+	Severity    = "severity"
+	Ticket      = "ticket"
+	Indicator   = "indicator"
+	Network     = "network"
+	Measures    = "measures"
+	HelpOffered = "help-offered"
+	Advice      = "advice"
+	Taken       = "taken"
+	Text        = "text"
+	Note        = "note"
+	Language    = "language"
+	Ended       = "ended"
+	Activity    = "activity"
+	Concerned   = "concerned"
+	Question    = "question"
+	Option      = "option"
+	Share       = "share"
+	Record      = "record"
+	Choice      = "choice"
+	Attached    = "attached"
+	Adviser     = "adviser"
+
+	// What else shapes a body. WholeBody is one in JSON, and replaces all other answers about it.
+	Named     = "named"
+	Withhold  = "withhold"
+	WholeBody = "body"
+)
