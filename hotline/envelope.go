@@ -3,11 +3,11 @@ package hotline
 import (
 	"bytes"
 	"crypto/sha256"
-	"regexp"
 	"slices"
 	"strings"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline/lazy"
 )
 
 // Delivery carries one statement, the sender's entry without the statement, and the tender (SPEC
@@ -235,13 +235,13 @@ func (f EnvelopeFile) WithAddressInName(address string) EnvelopeFile {
 	// Limit the address, so that the name fits the length limit of every file system.
 	const most = 128
 	if dot := strings.LastIndexByte(f.Name, '.'); dot >= 0 && address != "" {
-		address = unsafeInName.ReplaceAllString(address, "_")
+		address = unsafeInName().ReplaceAllString(address, "_")
 		f.Name = f.Name[:dot] + "=" + address[:min(len(address), most)] + f.Name[dot:]
 	}
 	return f
 }
 
-var unsafeInName = regexp.MustCompile(`[^\w@.+-]`)
+var unsafeInName = lazy.Regexp(`[^\w@.+-]`)
 
 // SealReceipts returns envelopes with receipts of one party for another, at most EnvelopeReceipts
 // in each. The same receipts get the same names.

@@ -5,11 +5,11 @@ import (
 	"maps"
 	"net/netip"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/hotline/spelling"
 )
 
@@ -195,11 +195,11 @@ func FindIPOrHostName(body []byte) string {
 }
 
 var (
-	defangedDot = regexp.MustCompile(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?|\\\.`)
-	dottedName  = regexp.MustCompile(`\d{1,3}(\.\d{1,3}){3}|[A-Za-z0-9][A-Za-z0-9.-]*\.[a-z]{2,}\b|[A-Z0-9-]{2,}\.[A-Z]{2,}\b`)
-	colonWord   = regexp.MustCompile(`[0-9A-Fa-f]{1,4}(:[0-9A-Fa-f]{0,4}){2,7}`)
+	defangedDot = lazy.Regexp(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?|\\\.`)
+	dottedName  = lazy.Regexp(`\d{1,3}(\.\d{1,3}){3}|[A-Za-z0-9][A-Za-z0-9.-]*\.[a-z]{2,}\b|[A-Z0-9-]{2,}\.[A-Z]{2,}\b`)
+	colonWord   = lazy.Regexp(`[0-9A-Fa-f]{1,4}(:[0-9A-Fa-f]{0,4}){2,7}`)
 	// wideName matches host names in any script.
-	wideName = regexp.MustCompile(`([\pL\pM\pN-]+\pL|\pL[\pL\pM\pN-]+)\.[\p{Ll}\p{Lo}][\p{Ll}\p{Lo}\pM]+|` +
+	wideName = lazy.Regexp(`([\pL\pM\pN-]+\pL|\pL[\pL\pM\pN-]+)\.[\p{Ll}\p{Lo}][\p{Ll}\p{Lo}\pM]+|` +
 		`[\p{Lu}\pN-]{2,}\.\p{Lu}{2,}`)
 )
 
@@ -212,14 +212,14 @@ func findAddressesInValue(v any) (found []string) {
 			found = append(found, findAddressesInValue(item)...)
 		}
 	case string:
-		text := strings.ReplaceAll(defangedDot.ReplaceAllString(spelling.Plain(v), "."), "[:]", ":")
+		text := strings.ReplaceAll(defangedDot().ReplaceAllString(spelling.Plain(v), "."), "[:]", ":")
 		// An ideographic full stop is a dot only among ASCII: elsewhere it ends a sentence.
-		if found = dottedName.FindAllString(strings.ReplaceAll(text, "。", "."), 1); found == nil {
-			found = slices.DeleteFunc(wideName.FindAllString(text, -1), func(name string) bool {
+		if found = dottedName().FindAllString(strings.ReplaceAll(text, "。", "."), 1); found == nil {
+			found = slices.DeleteFunc(wideName().FindAllString(text, -1), func(name string) bool {
 				return !strings.ContainsFunc(name, func(r rune) bool { return r > unicode.MaxASCII })
 			})
 		}
-		for _, word := range colonWord.FindAllString(text, -1) {
+		for _, word := range colonWord().FindAllString(text, -1) {
 			for _, word := range []string{word, strings.TrimSuffix(word, ":")} {
 				if _, err := netip.ParseAddr(word); err == nil {
 					return append(found, word)

@@ -244,6 +244,7 @@ var layers = []layer{
 	{"hotline/cborgen", nil},
 	{"hotline/internal/paths", []string{"hotline/sleep", "hotline/tunnel", "crypto/keys", "hotline/internal/shaper"}},
 	{"hotline/tunnel", nil},
+	{"hotline/lazy", nil},
 	{"hotline/sleep", nil},
 	{"hotline/packed", nil},
 	{"hotline/ready", []string{"hotline", "crypto/keys"}},
@@ -312,7 +313,7 @@ func checkImports(r *repository) []string {
 		}
 		for _, spec := range f.parsed.Imports {
 			target, ours := strings.CutPrefix(importPath(spec), modulePath+"/")
-			if ours && strings.HasPrefix(target, dir+"/internal/") {
+			if ours && (strings.HasPrefix(target, dir+"/internal/") || target == "hotline/lazy") {
 				continue
 			}
 			if ours && !slices.ContainsFunc(layers[i].allow, func(name string) bool { return covers(name, target) }) {

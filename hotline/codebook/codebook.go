@@ -10,6 +10,7 @@
 package codebook
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"embed"
 	"encoding/hex"
@@ -19,7 +20,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/pelletier/go-toml/v2"
+	"github.com/pelletier/go-toml/v2/unstable"
 )
 
 //go:embed text/*.toml
@@ -62,8 +63,8 @@ type Key string
 type Book struct {
 	language Language
 	texts    map[Key]string
-	keys     []Key  // sorted
-	reviewed string // digest that a reviewer recorded in the translation file
+	keys     func() []Key // sorted
+	reviewed string       // digest that a reviewer recorded in the translation file
 }
 
 var books = func() map[Language]func() *Book {
@@ -97,40 +98,43 @@ func loadBook(l Language) *Book {
 }
 
 // parseBook reads one text file: the digest of the reviewed texts, and one table for each group.
+// Every command reads one, and toml.Unmarshal would build each table a second time.
 func parseBook(l Language, b []byte) (*Book, error) {
-	var file map[string]any
-	if err := toml.Unmarshal(b, &file); err != nil {
-		return nil, err
-	}
-	book := &Book{language: l, texts: map[Key]string{}}
-	for name, value := range file {
-		switch v := value.(type) {
-		case string:
-			if name != "reviewed" {
-				return nil, fmt.Errorf("%s is not in a group", name)
-			}
-			book.reviewed = v
-		case map[string]any:
-			for code, text := range v {
-				s, ok := text.(string)
-				if !ok {
-					return nil, fmt.Errorf("%s.%s is no text", name, code)
-				}
-				book.texts[Key(name+"."+code)] = s
-			}
-		default:
+	book := &Book{language: l, texts: make(map[Key]string, bytes.Count(b, []byte("\n")))}
+	book.keys = sync.OnceValue(func() []Key { return slices.Sorted(maps.Keys(book.texts)) })
+	var p unstable.Parser
+	group := ""
+	for p.Reset(b); p.NextExpression(); {
+		line := p.Expression()
+		parts := line.Key()
+		parts.Next()
+		name := parts.Node().Data
+		key := Key(group + string(name))
+		switch _, taken := book.texts[key]; {
+		case !parts.IsLast() || line.Kind == unstable.ArrayTable:
 			return nil, fmt.Errorf("%s is neither a group nor a text", name)
+		case line.Kind == unstable.Table:
+			group = string(name) + "."
+		case line.Value().Kind != unstable.String:
+			return nil, fmt.Errorf("%s is no text", key)
+		case key == "reviewed":
+			book.reviewed = string(line.Value().Data)
+		case group == "":
+			return nil, fmt.Errorf("%s is not in a group", key)
+		case taken:
+			return nil, fmt.Errorf("%s has two texts", key)
+		default:
+			book.texts[key] = string(line.Value().Data)
 		}
 	}
-	book.keys = slices.Sorted(maps.Keys(book.texts))
-	return book, nil
+	return book, p.Error()
 }
 
 // Language returns the language of the book.
 func (b *Book) Language() Language { return b.language }
 
 // Keys returns the keys of all texts, sorted.
-func (b *Book) Keys() []Key { return slices.Clone(b.keys) }
+func (b *Book) Keys() []Key { return slices.Clone(b.keys()) }
 
 // Digest returns the SHA-256, in hexadecimal, of every key and text in the order of Keys, with a
 // zero byte after each. After a review by a native legal reader, the digest is entered as reviewed

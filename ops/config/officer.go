@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"maps"
 	"net/mail"
-	"regexp"
 	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/request"
 	"example.org/hotline/ops/strict"
 )
@@ -30,7 +30,7 @@ func (o *Officer) normalize() {
 	o.Language, _, _ = strings.Cut(strings.ReplaceAll(strings.ToLower(strict.Bare(o.Language)), "_", "-"), "-")
 }
 
-var roleName = regexp.MustCompile(`^[A-Z0-9-]{3,32}$`)
+var roleName = lazy.Regexp(`^[A-Z0-9-]{3,32}$`)
 
 func checkOfficers(c *Config) (errText string) {
 	return checkNamedTOMLTables("officer", hotline.MaxOfficers, c.Officers,
@@ -38,7 +38,7 @@ func checkOfficers(c *Config) (errText string) {
 }
 
 func (o *Officer) check(c *Config) (errText string) {
-	if !roleName.MatchString(o.Name) {
+	if !roleName().MatchString(o.Name) {
 		return fmt.Sprintf("name: write the officer's role name as in the directory, like %s-O1", c.Party)
 	}
 	if text := checkOneOf(cmp.Or(o.Language, "en"), hotline.Strings(codebook.Languages)...); text != "" {

@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +18,7 @@ import (
 
 	"golang.org/x/net/idna"
 
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/request"
 	"example.org/hotline/ops/ladder"
 	"example.org/hotline/ops/page/kinds"
@@ -37,7 +37,7 @@ const (
 	MaxFacility        = 23
 )
 
-var pageName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)
+var pageName = lazy.Regexp(`^[a-z][a-z0-9-]{1,31}$`)
 
 func checkPages(c *Config) (errText string) {
 	return checkNamedTOMLTables("channel", MaxPages, c.Pages,
@@ -71,7 +71,7 @@ func checkNamedTOMLTables[T any](tableKind string, maxTables int, list []T,
 // any officer has an address on the channel.
 func (p *Page) check(hasOfficerAddresses bool) (problem string) {
 	switch {
-	case !pageName.MatchString(p.Name):
+	case !pageName().MatchString(p.Name):
 		return fmt.Sprintf("name: %q is no name of a channel: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter", p.Name)
 	case !slices.Contains(ladder.ChannelTypes, p.Kind):
 		return "kind: " + checkOneOf(p.Kind, ladder.ChannelTypes...)

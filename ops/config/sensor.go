@@ -66,7 +66,7 @@ func (s *Sensor) Options() (sensor.Options, error) {
 
 func (s *Sensor) check() (problem string) {
 	switch {
-	case !pageName.MatchString(s.Name):
+	case !pageName().MatchString(s.Name):
 		return fmt.Sprintf("name: %q is no name of a sensor: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter", s.Name)
 	case s.Kind == sensor.SourceNfdump || s.Kind == sensor.SourceShadowserver || s.Kind == sensor.SourceXARF:
 		return "kind: " + s.Kind + " files do not grow: read them with hotline detect"

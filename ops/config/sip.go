@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
 
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/strict"
 )
 
@@ -18,10 +18,10 @@ import (
 const DefaultRing = 30 * time.Second
 
 var (
-	numberSeparators = regexp.MustCompile(`[\p{Zs}\p{Pd}.()]`)
-	dialledNumber    = regexp.MustCompile(`^\+?[\d*]{1,32}$`)
-	sipAddress       = regexp.MustCompile(`^[\w+*][\w+*.-]{0,63}(@` + hostName + `)?$`)
-	sipHost          = regexp.MustCompile(`^(` + hostName + `|[\da-fA-F:.]+)$`)
+	numberSeparators = lazy.Regexp(`[\p{Zs}\p{Pd}.()]`)
+	dialledNumber    = lazy.Regexp(`^\+?[\d*]{1,32}$`)
+	sipAddress       = lazy.Regexp(`^[\w+*][\w+*.-]{0,63}(@` + hostName + `)?$`)
+	sipHost          = lazy.Regexp(`^(` + hostName + `|[\da-fA-F:.]+)$`)
 )
 
 const hostName = `[a-zA-Z\d][a-zA-Z\d.-]{0,252}`
@@ -31,11 +31,11 @@ const hostName = `[a-zA-Z\d][a-zA-Z\d.-]{0,252}`
 func normalizeSIPAddress(text string) (string, error) {
 	text = strings.TrimPrefix(strict.Bare(text), "sip:")
 	// "(0)" is dialled only within the country, so it is refused instead of being guessed at.
-	number := numberSeparators.ReplaceAllString(text, "")
+	number := numberSeparators().ReplaceAllString(text, "")
 	switch {
-	case dialledNumber.MatchString(number) && !strings.Contains(text, "(0)"):
+	case dialledNumber().MatchString(number) && !strings.Contains(text, "(0)"):
 		return number, nil
-	case sipAddress.MatchString(text):
+	case sipAddress().MatchString(text):
 		return text, nil
 	}
 	return "", errors.New("write one number as the exchange dials it, like 4711 or +999 555 0101, or NAME@DOMAIN")
@@ -43,7 +43,7 @@ func normalizeSIPAddress(text string) (string, error) {
 
 func (p *Page) checkSIP(hasOfficerAddresses bool) (errText string) {
 	host, port, _ := net.SplitHostPort(p.Server)
-	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 || !sipHost.MatchString(host) {
+	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 || !sipHost().MatchString(host) {
 		return fmt.Sprintf("server: %q is no host with a port: write it like pbx.example.org:5061", p.Server)
 	}
 	if text := checkOneOf(p.Transport, "tls", "tcp", "udp"); text != "" {

@@ -46,7 +46,7 @@ func (r *scriptReader) parseHeader() {
 	in, out := &r.in, r.out
 	out.Name, out.Language, out.Scenario, out.Lead = in.Name, in.Language, in.Scenario,
 		hotline.Party(strict.Party(in.Lead))
-	if !plainName.MatchString(in.Name) {
+	if !plainName().MatchString(in.Name) {
 		r.Fault("name", "name %q is not 1 to 32 of a-z, 0-9 and -, beginning with a letter", in.Name)
 	}
 	if n := len(strings.TrimSpace(in.Scenario)); n == 0 || n > maxScenario {
@@ -126,7 +126,7 @@ func (r *scriptReader) parseSteps() {
 func (r *scriptReader) checkStep(path string, i int, x *Step) {
 	known, ok := actions[x.Do]
 	switch {
-	case !stepName.MatchString(x.ID):
+	case !stepName().MatchString(x.ID):
 		r.Fault(path+".id", "id %q is not 1 to 16 of a-z, 0-9 and -, beginning with a letter", x.ID)
 	case r.out.Step(x.ID) != nil:
 		r.Fault(path+".id", "there is a step %s already", x.ID)

@@ -7,12 +7,12 @@ package drill
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/strict"
 )
 
@@ -221,8 +221,8 @@ type passFile struct {
 }
 
 var (
-	plainName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,31}$`)
-	stepName  = regexp.MustCompile(`^[a-z][a-z0-9-]{0,15}$`)
+	plainName = lazy.Regexp(`^[a-z][a-z0-9-]{0,31}$`)
+	stepName  = lazy.Regexp(`^[a-z][a-z0-9-]{0,15}$`)
 )
 
 // Read returns the script in a TOML text. Unknown keys are refused. The error is strict.Faults,
@@ -251,7 +251,7 @@ func Read(text []byte) (*Script, error) {
 }
 
 // marker matches the "[drill …]" mark that ends every exercise text and names its script and step.
-var marker = regexp.MustCompile(`\[drill ([0-9a-f]{12})/([a-z][a-z0-9-]{0,15})\]$`)
+var marker = lazy.Regexp(`\[drill ([0-9a-f]{12})/([a-z][a-z0-9-]{0,15})\]$`)
 
 // Mark returns a statement's text with the mark of script and step at its end.
 func (s *Script) Mark(text, step string) string {
@@ -264,7 +264,7 @@ func (s *Script) Short() string { return hex.EncodeToString(s.Digest[:6]) }
 
 // ReadMark returns script and step from the mark at the end of a text; ok is false without a mark.
 func ReadMark(text string) (script, step string, ok bool) {
-	m := marker.FindStringSubmatch(text)
+	m := marker().FindStringSubmatch(text)
 	if m == nil {
 		return "", "", false
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"unicode"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -527,7 +527,7 @@ func formatTLP(t hotline.TLP) string {
 }
 
 // victimTag matches whole tags, so that "server called by the victim" hides nothing.
-var victimTag = regexp.MustCompile(`(?i)^(misp:category="?targeting data"?|(diamond-model:)?` +
+var victimTag = lazy.Regexp(`(?i)^(misp:category="?targeting data"?|(diamond-model:)?` +
 	`(victim|target|targeted[ _-](ip|host|server|system))('?s)?` +
 	`([ _-](ip|address|host|server|system|machine|network))*)$`)
 
@@ -545,7 +545,7 @@ func exclusionReason(title string, tags []string) string {
 	return ""
 }
 
-func hasVictimTag(tags ...string) bool { return slices.ContainsFunc(tags, victimTag.MatchString) }
+func hasVictimTag(tags ...string) bool { return slices.ContainsFunc(tags, victimTag().MatchString) }
 
 // Relationship types that mark their target, or their source, as a victim.
 var (

@@ -5,12 +5,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -208,7 +208,7 @@ func (r *stixReader) collectFromJSON(raw rawJSON, depth int) (formatMatches bool
 }
 
 // colourProperty matches where a marking definition gives its TLP colour.
-var colourProperty = regexp.MustCompile(`"tlp(?:_2_0)?"\s*:`)
+var colourProperty = lazy.Regexp(`"tlp(?:_2_0)?"\s*:`)
 
 // unescape undoes the JSON escapes that would hide a label or an address from a search.
 var unescape = strings.NewReplacer(
@@ -262,7 +262,7 @@ func (r *stixReader) keep(j *stixJSON, raw rawJSON) *inputObject {
 		// The label may be in the name, a statement, an extension or a custom property.
 		text := unescape.Replace(string(raw[:min(len(raw), maxJSONText)]))
 		o.tlp = reading.Label(strings.ReplaceAll(text, `"tlp_2_0"`, "tlp"))
-		o.unknown = o.unknown || o.tlp == 0 && colourProperty.MatchString(text)
+		o.unknown = o.unknown || o.tlp == 0 && colourProperty().MatchString(text)
 	}
 	r.hold(sizeOfSTIXObject + len(o.ID) + len(o.Name) + len(o.Value) + sizeOfTexts(o.Pattern) + sizeOfTexts(o.Refs...) +
 		cap(o.Markings)*sizeOfText + cap(o.mentioned)*sizeOfEndpoint)

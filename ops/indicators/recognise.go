@@ -5,7 +5,6 @@ import (
 	"net/mail"
 	"net/netip"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"golang.org/x/net/publicsuffix"
 	"golang.org/x/text/width"
 
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/strict"
 )
@@ -37,19 +37,19 @@ func Refang(text string) string { return reading.Refang(text) }
 
 var (
 	// listItem matches the first item of a list: an optional label, a value, an optional remark.
-	listItem = regexp.MustCompile(`(?i)^(?:(md5|sha-?(?:1|256|512)|hash|ip(?:v[46])?|url|domain|host(?:name)?|` +
+	listItem = lazy.Regexp(`(?i)^(?:(md5|sha-?(?:1|256|512)|hash|ip(?:v[46])?|url|domain|host(?:name)?|` +
 		`e-?mail|mailto|file(?:name)?)(?: ?[:=] ?| ))?(\S+)(?:\s+(?:\(([^()]*)\)|(?:#|//) ?(.*)))?[\s,;]*`)
 	// accusation matches a remark that says the value belongs to the attacker, such as "c2". Any
 	// other remark keeps the value from being blocked, because it might mean "victim" in some
 	// language.
-	accusation = regexp.MustCompile(`(?i)^(relay|proxy|attacker|(attack )?source|origin|scanner|bot(net)?|` +
+	accusation = lazy.Regexp(`(?i)^(relay|proxy|attacker|(attack )?source|origin|scanner|bot(net)?|` +
 		`malicious|malware|ransomware|phishing|spam|dropper|loader|payload|implant|backdoor|web ?shell|` +
 		`c2|c&c|cnc|command[ -]and[ -]control)( (server|host|domain|site|page|url|sender|node|file))?$`)
 	// withTransport matches a host and a port with their protocol: host:53/udp or udp://host:53.
-	withTransport = regexp.MustCompile(`(?i)^(?:(tcp|udp|sctp)://([^/]+)/?|([^/]+)/(tcp|udp|sctp)(?:/\d+)?)$`)
-	hexOnly       = regexp.MustCompile(`^[0-9a-fA-F]+$`)
-	hostname      = regexp.MustCompile(`^([a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9])?\.)+[a-z][a-z0-9-]{1,62}$`)
-	fileName      = regexp.MustCompile(`(?i)^[\pL\pN_][\pL\pN_.+~-]*\.(exe|dll|sys|scr|msi|bat|cmd|ps1|vb[se]|js|hta|lnk|` +
+	withTransport = lazy.Regexp(`(?i)^(?:(tcp|udp|sctp)://([^/]+)/?|([^/]+)/(tcp|udp|sctp)(?:/\d+)?)$`)
+	hexOnly       = lazy.Regexp(`^[0-9a-fA-F]+$`)
+	hostname      = lazy.Regexp(`^([a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9])?\.)+[a-z][a-z0-9-]{1,62}$`)
+	fileName      = lazy.Regexp(`(?i)^[\pL\pN_][\pL\pN_.+~-]*\.(exe|dll|sys|scr|msi|bat|cmd|ps1|vb[se]|js|hta|lnk|` +
 		`jar|apk|elf|bin|iso|img|rar|7z|gz|tgz|tar|pdf|rtf|(doc|xls|ppt)[xm]?|php|aspx?|jsp|html?|txt|dat|tmp)$`)
 	// toASCII converts international domain names to ASCII. It accepts underscores, which occur in
 	// names that malware resolves.
@@ -70,7 +70,7 @@ func parseObservables(text string) []observable {
 	defanged := rest != tidy
 	var all []observable
 	for {
-		m := listItem.FindStringSubmatch(rest)
+		m := listItem().FindStringSubmatch(rest)
 		var found []observable
 		if m != nil && remarkAllowsBlocklisting(m[3]+m[4]) {
 			found = parseWordObservables(m[2], strings.ToLower(m[1]), defanged)
@@ -92,7 +92,7 @@ func parseObservables(text string) []observable {
 // of attacker roles such as "c2" or "scanner".
 func remarkAllowsBlocklisting(authorRemark string) bool {
 	for part := range strings.SplitSeq(authorRemark, ",") {
-		if part = strings.Trim(part, " ;"); part != "" && !accusation.MatchString(part) {
+		if part = strings.Trim(part, " ;"); part != "" && !accusation().MatchString(part) {
 			return false
 		}
 	}
@@ -156,7 +156,7 @@ func parseObservable(v, label string, defanged bool) (observable, bool) {
 		v = strings.Trim(v, "\"'`<>“”‘’«»")
 	}
 	label = strings.ReplaceAll(label, "-", "")
-	if name, ok := hashNames[len(v)]; ok && hexOnly.MatchString(v) {
+	if name, ok := hashNames[len(v)]; ok && hexOnly().MatchString(v) {
 		kind := strings.ToLower(strings.ReplaceAll(name, "-", ""))
 		if name != "MD5" {
 			name = quoteSTIXString(name)
@@ -164,7 +164,7 @@ func parseObservable(v, label string, defanged bool) (observable, bool) {
 		return newObservable("file:hashes."+name, kind, payloadDelivery, strings.ToLower(v)),
 			label == "" || label == "hash" || label == kind
 	}
-	if fileName.MatchString(v) {
+	if fileName().MatchString(v) {
 		return newObservable("file:name", "filename", payloadDelivery, v), true
 	}
 	if strings.HasPrefix(label, "file") {
@@ -185,7 +185,7 @@ func parseObservable(v, label string, defanged bool) (observable, bool) {
 	} else if kind != "" {
 		return newObservable(kind+":value", "ip-src", networkActivity, host), true
 	}
-	if m := withTransport.FindStringSubmatch(v); m != nil {
+	if m := withTransport().FindStringSubmatch(v); m != nil {
 		o, ok := parseHostPort(m[2] + m[3])
 		o.remark = strings.ToLower(m[1] + m[4])
 		return o, ok
@@ -209,7 +209,7 @@ func parseHost(v string, allowFileLikeName bool) (host, stixType string) {
 		return a.Unmap().String(), stixAddressType(a.Unmap())
 	}
 	host, err := toASCII.ToASCII(v)
-	if err != nil || len(host) > 253 || !hostname.MatchString(host) {
+	if err != nil || len(host) > 253 || !hostname().MatchString(host) {
 		return "", ""
 	}
 	tld := host[strings.LastIndexByte(host, '.')+1:]

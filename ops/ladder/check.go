@@ -2,14 +2,13 @@ package ladder
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
-
 	_ "time/tzdata" // embeds time zones for machines without a zone database
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/page/kinds"
 	"example.org/hotline/ops/strict"
 )
@@ -19,9 +18,9 @@ import (
 var ChannelTypes = kinds.Names()
 
 var (
-	plainName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)
-	roleName  = regexp.MustCompile(`^[A-Z0-9-]{3,32}$`)
-	wallTime  = regexp.MustCompile(`^([01][0-9]|2[0-3]):[0-5][0-9]$|^24:00$`)
+	plainName = lazy.Regexp(`^[a-z][a-z0-9-]{1,31}$`)
+	roleName  = lazy.Regexp(`^[A-Z0-9-]{3,32}$`)
+	wallTime  = lazy.Regexp(`^([01][0-9]|2[0-3]):[0-5][0-9]$|^24:00$`)
 )
 
 // weekdays lists the day names that a shift in a ladder file may use.
@@ -49,7 +48,7 @@ func (r *ladderReader) checkChannels() {
 	for name, c := range r.Channels {
 		path := "channels." + name
 		switch {
-		case !plainName.MatchString(name):
+		case !plainName().MatchString(name):
 			r.Fault(path, "channel %q: a name is 2 to 32 of a-z, 0-9 and hyphen, a letter first", name)
 		case c.Type == "":
 			r.Fault(path, "channel %s has no type: write one of %s", name, strings.Join(ChannelTypes, ", "))
@@ -89,7 +88,7 @@ func (r *ladderReader) checkOfficers() {
 // not.
 func (r *ladderReader) checkOfficerName(path, name string) (ours bool) {
 	switch {
-	case !roleName.MatchString(name):
+	case !roleName().MatchString(name):
 		r.Fault(path, "%q is no officer's role name, as %s-L1", name, r.Party)
 	case !strings.HasPrefix(name, r.Party+"-"):
 		r.Fault(path, "%s is no officer of %s", name, r.Party)
@@ -137,7 +136,7 @@ func (r *ladderReader) checkRota(i int) {
 	if x.Weeks == 0 && !r.Has(path+".weeks") {
 		x.Weeks = 1
 	}
-	if !plainName.MatchString(x.Name) {
+	if !plainName().MatchString(x.Name) {
 		r.Fault(path+".name", "rota %q: a name is 2 to 32 of a-z, 0-9 and hyphen, a letter first", x.Name)
 	} else if j := slices.IndexFunc(r.Rotas[:i], func(y rotaFile) bool { return y.Name == x.Name }); j >= 0 {
 		r.Fault(path+".name", "rota %s stands on line %d already", x.Name, r.Line(fmt.Sprintf("rota[%d]", j)))
@@ -195,7 +194,7 @@ func (r *ladderReader) checkAndMeasureShift(x *rotaFile, tomlKey string, s *shif
 	}
 	good := true
 	for _, t := range []struct{ key, text string }{{"from", s.From}, {"until", s.Until}} {
-		if !wallTime.MatchString(t.text) || t.key == "from" && t.text == "24:00" {
+		if !wallTime().MatchString(t.text) || t.key == "from" && t.text == "24:00" {
 			r.Fault(tomlKey+"."+t.key, "%s is %q: write hours and minutes, as 06:30", t.key, t.text)
 			good = false
 		}

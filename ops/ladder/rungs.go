@@ -170,7 +170,7 @@ func (s *rungList) checkTargets(i int) {
 			continue
 		}
 		people = append(people, name)
-		if plainName.MatchString(name) {
+		if plainName().MatchString(name) {
 			s.reportError(i, "targets", "there is no rota %s", name)
 		} else {
 			s.r.checkOfficerPageable(s.fieldPath(i, "targets"), name)

@@ -3,12 +3,13 @@ package strict
 import (
 	"encoding"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/pelletier/go-toml/v2/unstable"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 var (
@@ -46,7 +47,7 @@ func (f *File) rewriteTimesAndIntegers(tomlText []byte, into reflect.Type) (rewr
 				v.text = `"` + v.text + `"`
 				edits = append(edits, v)
 			}
-		case v.kind == unstable.String && isInteger(t.Kind()) && wholeNumber.MatchString(strings.TrimSpace(v.text)):
+		case v.kind == unstable.String && isInteger(t.Kind()) && wholeNumber().MatchString(strings.TrimSpace(v.text)):
 			v.text = strings.TrimSpace(v.text)
 			edits = append(edits, v)
 		}
@@ -62,7 +63,7 @@ func (f *File) rewriteTimesAndIntegers(tomlText []byte, into reflect.Type) (rewr
 
 // wholeNumber matches an integer without separators, which are ambiguous: 1.000 may be one or a
 // thousand.
-var wholeNumber = regexp.MustCompile(`^(0|[1-9][0-9]{0,17})$`)
+var wholeNumber = lazy.Regexp(`^(0|[1-9][0-9]{0,17})$`)
 
 func isInteger(k reflect.Kind) bool { return k >= reflect.Int && k <= reflect.Uint64 }
 

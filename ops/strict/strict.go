@@ -13,12 +13,13 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
 	"github.com/pelletier/go-toml/v2/unstable"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // Fault is one error in a file, with its 1-based line number.
@@ -62,13 +63,13 @@ type value struct {
 }
 
 // wrongType matches the decoder's error for a value of the wrong type.
-var wrongType = regexp.MustCompile(`^cannot decode TOML ([\w ]+?) into .* of type (\S+)$`)
+var wrongType = lazy.Regexp(`^cannot decode TOML ([\w ]+?) into .* of type (\S+)$`)
 
 // strayLetter, strayKey and strayRest match the decoder's errors for an unexpected character.
 var (
-	strayLetter = regexp.MustCompile(`^unexpected character U\+\w+ '(.+)' at start of value$`)
-	strayKey    = regexp.MustCompile(`^invalid character at start of key: U\+\w+ '(.+)'$`)
-	strayRest   = regexp.MustCompile(`^expected newline but got U\+\w+ '(.+)'$`)
+	strayLetter = lazy.Regexp(`^unexpected character U\+\w+ '(.+)' at start of value$`)
+	strayKey    = lazy.Regexp(`^invalid character at start of key: U\+\w+ '(.+)'$`)
+	strayRest   = lazy.Regexp(`^expected newline but got U\+\w+ '(.+)'$`)
 )
 
 // Read decodes a TOML text into a struct. maxBytes limits its size; its depth, keys and values have
@@ -134,7 +135,7 @@ func tomlErrorToFaults(err error, unknownKeyHint func(key string) string) error 
 	case errors.As(err, &broken):
 		line, _ := broken.Position()
 		text := strings.TrimPrefix(broken.Error(), "toml: ")
-		if m := wrongType.FindStringSubmatch(text); m != nil {
+		if m := wrongType().FindStringSubmatch(text); m != nil {
 			wanted := m[2] + " is wanted"
 			switch {
 			case m[2] == "string":
@@ -149,11 +150,11 @@ func tomlErrorToFaults(err error, unknownKeyHint func(key string) string) error 
 				wanted = `a list is wanted: write it like ["one", "two"]`
 			}
 			text = fmt.Sprintf("%s is a %s, where %s", strings.Join(broken.Key(), "."), m[1], wanted)
-		} else if m := strayLetter.FindStringSubmatch(text); m != nil {
+		} else if m := strayLetter().FindStringSubmatch(text); m != nil {
 			text = fmt.Sprintf("the value begins with %s: write text in quotes", m[1])
-		} else if m := strayKey.FindStringSubmatch(text); m != nil {
+		} else if m := strayKey().FindStringSubmatch(text); m != nil {
 			text = fmt.Sprintf("the line begins with %s, and no key does: remove the line, or write # before a remark", m[1])
-		} else if m := strayRest.FindStringSubmatch(text); m != nil {
+		} else if m := strayRest().FindStringSubmatch(text); m != nil {
 			text = fmt.Sprintf("%s stands behind the value: end the line before it, or write # before a remark", m[1])
 		}
 		return Faults{{line, text}}

@@ -5,12 +5,13 @@ import (
 	"fmt"
 	"net/netip"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // Bare trims text, converts inner spaces to ASCII and normalises it to Unicode NFC, so that strings
@@ -48,14 +49,14 @@ var spokenUnits = strings.NewReplacer("days", "d", "day", "d", "hours", "h", "ho
 	"seconds", "s", "second", "s", "sec", "s")
 
 // days matches whole days at the beginning of a duration.
-var days = regexp.MustCompile(`^([0-9]{1,5})d`)
+var days = lazy.Regexp(`^([0-9]{1,5})d`)
 
 // Duration reads 90s, 15m, 1h30m or 2d, with or without spaces. A number without a unit is an
 // error.
 func Duration(text string) (time.Duration, error) {
 	s := spokenUnits.Replace(strings.ToLower(strings.ReplaceAll(Bare(text), " ", "")))
 	var whole time.Duration
-	if m := days.FindStringSubmatch(s); m != nil {
+	if m := days().FindStringSubmatch(s); m != nil {
 		n, _ := time.ParseDuration(m[1] + "h")
 		if whole, s = 24*n, s[len(m[0]):]; s == "" {
 			return whole, nil

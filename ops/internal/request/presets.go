@@ -5,22 +5,22 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/strict"
 )
 
 // AddressForm describes the addresses of a service. The zero value accepts any line of text.
 type AddressForm struct {
 	Like    string // describes a valid address in words, with an example
-	pattern *regexp.Regexp
-	ignored *regexp.Regexp // separators that people write and the service does not accept
+	pattern lazy.Pattern
+	ignored lazy.Pattern // separators that people write and the service does not accept
 	// mention matches the person to mention, who may follow the address after a space. It is nil if
 	// the service has no mentions.
-	mention *regexp.Regexp
+	mention lazy.Pattern
 }
 
 // maxAddress limits an address, in bytes.
@@ -32,12 +32,12 @@ func (f AddressForm) Normalize(address string) (string, error) {
 	address = strict.Bare(address)
 	if f.ignored != nil {
 		// "(0)" is dialled only within the country, so it is refused instead of being guessed at.
-		address = f.ignored.ReplaceAllString(strings.ReplaceAll(address, "(0)", "?"), "")
+		address = f.ignored().ReplaceAllString(strings.ReplaceAll(address, "(0)", "?"), "")
 	}
 	address, person := f.Split(address)
 	// An address of dots alone would name another directory in the path of a URL.
 	if strings.Trim(address, ".") == "" || len(address) > maxAddress ||
-		strings.ContainsFunc(address, unicode.IsControl) || f.pattern != nil && !f.pattern.MatchString(address) {
+		strings.ContainsFunc(address, unicode.IsControl) || f.pattern != nil && !f.pattern().MatchString(address) {
 		return "", fmt.Errorf("write %s", cmp.Or(f.Like, "one line of text"))
 	}
 	if person != "" {
@@ -49,7 +49,7 @@ func (f AddressForm) Normalize(address string) (string, error) {
 // Split separates an address from the person to mention there, who is "" if it names none.
 func (f AddressForm) Split(text string) (address, person string) {
 	if words := strings.Fields(text); f.mention != nil && len(words) == 2 &&
-		len(words[1]) <= maxAddress && f.mention.MatchString(words[1]) {
+		len(words[1]) <= maxAddress && f.mention().MatchString(words[1]) {
 		return words[0], words[1]
 	}
 	return text, ""
@@ -69,13 +69,13 @@ var presets = map[string]Template{
 		Headers: map[string]string{"Content-Type": "text/plain; charset=utf-8", "X-Title": "Hotline",
 			"X-Priority": "{priority}"},
 		Address: AddressForm{Like: "a topic of up to 64 letters, digits, - and _",
-			pattern: regexp.MustCompile(`^[\w-]{1,64}$`)}},
+			pattern: lazy.Regexp(`^[\w-]{1,64}$`)}},
 	"kannel": {Method: http.MethodGet,
 		URL: "/cgi-bin/sendsms?username={user}&password={password}&from={from}&to={address}" +
 			"&charset=UTF-8&coding=2&text={text}",
 		Expect: "0:", Unexpected: "Kannel has at most queued the SMS: check its link to the SMS centre",
 		Address: AddressForm{Like: "one telephone number, like +999 555 0101",
-			pattern: regexp.MustCompile(`^\+?\d{3,15}$`), ignored: regexp.MustCompile(`[\p{Zs}\p{Pd}.()]`)}},
+			pattern: lazy.Regexp(`^\+?\d{3,15}$`), ignored: lazy.Regexp(`[\p{Zs}\p{Pd}.()]`)}},
 	// Priority 2 sounds again until the officer confirms it in the app, or its tag is cancelled.
 	"pushover": {Method: http.MethodPost, URL: "/1/messages.json", Confirmation: "request",
 		Headers:    map[string]string{"Content-Type": "application/x-www-form-urlencoded"},
@@ -83,7 +83,7 @@ var presets = map[string]Template{
 		priorities: [5]string{"-2", "-1", "0", "1", "2"},
 		End:        &Template{URL: "/1/receipts/cancel_by_tag/{key}.json", Body: "token={secret}"},
 		Address: AddressForm{Like: "a user or group key of 30 letters and digits",
-			pattern: regexp.MustCompile(`^[A-Za-z0-9]{30}$`)}},
+			pattern: lazy.Regexp(`^[A-Za-z0-9]{30}$`)}},
 	"opsgenie": {Method: http.MethodPost, URL: "/v2/alerts", Confirmation: "requestId",
 		Headers:    map[string]string{"Content-Type": jsonType, "Authorization": "GenieKey {secret}"},
 		Body:       `{"message": "{title}", "description": "{text}", "alias": "{key}", "priority": "{priority}"}`,
@@ -102,12 +102,12 @@ var presets = map[string]Template{
 		Headers: map[string]string{"Content-Type": jsonType}, Body: `{"channel": "{address}", "text": "{text}"}`,
 		mentionBody: `{"channel": "{address}", "text": "{text} {mention}"}`,
 		Address: AddressForm{Like: "@user, or the name of a channel and then @user",
-			pattern: regexp.MustCompile(`^[@#]?[\w.-]+$`), mention: regexp.MustCompile(`^@[\w.-]+$`)}},
+			pattern: lazy.Regexp(`^[@#]?[\w.-]+$`), mention: lazy.Regexp(`^@[\w.-]+$`)}},
 	// A Slack webhook belongs to one channel, so the page mentions the officer there.
 	"slack": {Method: http.MethodPost, URL: "/services/{secret}", chat: true,
 		Expect: "ok", ExpectWhole: true, Unexpected: notAWebhook,
 		Headers: map[string]string{"Content-Type": jsonType}, Body: `{"text": "{text} <@{address}>"}`,
-		Address: AddressForm{Like: "a member ID, like U0123ABCD", pattern: regexp.MustCompile(`^[UW][A-Z0-9]+$`)}},
+		Address: AddressForm{Like: "a member ID, like U0123ABCD", pattern: lazy.Regexp(`^[UW][A-Z0-9]+$`)}},
 	// In a room of more than two, Matrix's default push rules sound only for a mention. Servers
 	// before Matrix 1.7 look for it in the body.
 	"matrix": {Method: http.MethodPut, URL: "/_matrix/client/v3/rooms/{address}/send/m.room.message/{id}", chat: true,
@@ -117,7 +117,7 @@ var presets = map[string]Template{
 			"get a lasting one, as with mas-cli manage issue-compatibility-token",
 		mentionBody: `{"msgtype": "m.text", "body": "{text} {mention}", "m.mentions": {"user_ids": ["{mention}"]}}`,
 		Address: AddressForm{Like: "a room ID, like !abc:example.org, and then the user to mention, like @o1:example.org",
-			pattern: regexp.MustCompile(`^!\S+$`), mention: regexp.MustCompile(`^@[!-9;-~]+:[\w.:\[\]-]+$`)}},
+			pattern: lazy.Regexp(`^!\S+$`), mention: lazy.Regexp(`^@[!-9;-~]+:[\w.:\[\]-]+$`)}},
 }
 
 // IsChat reports whether a preset is that of a chat service.

@@ -14,12 +14,13 @@ import (
 	"mime"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"golang.org/x/net/http/httpguts"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // Template describes the request that delivers one page to one address.
@@ -90,7 +91,7 @@ func (t *Template) CheckConfirmation(response []byte, address string) error {
 type Values map[string]string
 
 var (
-	placeholder  = regexp.MustCompile(`\{\w+\}`)
+	placeholder  = lazy.Regexp(`\{\w+\}`)
 	placeholders = []string{"{address}", "{mention}", "{text}", "{title}", "{priority}", "{id}", "{key}", "{from}",
 		"{user}", "{password}", "{secret}"}
 	methods = []string{http.MethodGet, http.MethodPost, http.MethodPut}
@@ -172,7 +173,7 @@ func (t *Template) Over(changes Template) (*Template, error) {
 // checkSyntax returns the first fault in the form of the template. The configuration keys of its
 // method, URL and body begin with prefix.
 func (t *Template) checkSyntax(prefix string) error {
-	for _, name := range placeholder.FindAllString(strings.Join(t.textsWithPlaceholders(), " "), -1) {
+	for _, name := range placeholder().FindAllString(strings.Join(t.textsWithPlaceholders(), " "), -1) {
 		if !slices.Contains(placeholders, name) {
 			return fmt.Errorf("%surl, headers, %[1]sbody: %s is not a placeholder: write %s", prefix, name,
 				strings.Join(placeholders, ", "))
@@ -190,7 +191,7 @@ func (t *Template) checkSyntax(prefix string) error {
 		return fmt.Errorf("headers: a body needs a Content-Type: write one of %s",
 			strings.Join(slices.Sorted(maps.Keys(bodyEscapers)), ", "))
 	case t.Body != "" && t.mediaType() == "application/json" &&
-		!json.Valid([]byte(placeholder.ReplaceAllString(t.Body, "x"))):
+		!json.Valid([]byte(placeholder().ReplaceAllString(t.Body, "x"))):
 		return errors.New(prefix +
 			`body: is not valid JSON: put each placeholder inside quotation marks, like {"text": "{text}"}`)
 	}
@@ -200,7 +201,7 @@ func (t *Template) checkSyntax(prefix string) error {
 // Build returns the request with the values filled in. The template must have passed Check.
 func (t *Template) Build(ctx context.Context, v Values) (*http.Request, error) {
 	fill := func(text string, escape func(string) string) string {
-		return placeholder.ReplaceAllStringFunc(text, func(name string) string {
+		return placeholder().ReplaceAllStringFunc(text, func(name string) string {
 			return escape(v[strings.Trim(name, "{}")])
 		})
 	}

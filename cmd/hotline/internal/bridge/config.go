@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
@@ -64,7 +64,7 @@ func (s *startTime) UnmarshalText(text []byte) (err error) {
 }
 
 // targetName matches valid target names, which are also used as directory names.
-var targetName = regexp.MustCompile(`^[a-z][a-z0-9-]{1,31}$`)
+var targetName = lazy.Regexp(`^[a-z][a-z0-9-]{1,31}$`)
 
 // loadConfig reads and checks the targets. Relative paths start at home.
 func loadConfig(home string) ([]targetConfig, error) {
@@ -104,7 +104,7 @@ func loadConfig(home string) ([]targetConfig, error) {
 // validateAndResolve checks a target and resolves its paths.
 func (t *targetConfig) validateAndResolve(home string) error {
 	switch {
-	case !targetName.MatchString(t.Name):
+	case !targetName().MatchString(t.Name):
 		return errors.New("name: write 2 to 32 lower-case letters, digits and hyphens, beginning with a letter")
 	case t.Kind != kindFeed && t.Kind != kindMail && t.Kind != kindWebhook:
 		return fmt.Errorf("kind: %q is unknown: write %s, %s or %s", t.Kind, kindFeed, kindMail, kindWebhook)

@@ -10,11 +10,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline/lazy"
 )
 
 // Limits on the search for exports in what an auditor was sent.
@@ -167,11 +167,11 @@ func (s *search) addFile(name string, at place) error {
 	}
 	format := formatOf(f)
 	switch {
-	case format == split || format == notPacked && splitPart.MatchString(name):
+	case format == split || format == notPacked && splitPart().MatchString(name):
 		return UnusableErrorf(name, "", "is a part of a split archive: unpack it first, and take the parts out")
-	case format == notPacked && archiveName.MatchString(name):
+	case format == notPacked && archiveName().MatchString(name):
 		return UnusableErrorf(name, "", "is named like an archive, but is empty or damaged: ask for it again")
-	case format == notPacked && mailName.MatchString(name) && mayHaveAttachments(f):
+	case format == notPacked && mailName().MatchString(name) && mayHaveAttachments(f):
 		return UnusableErrorf(name, "", "is a mail with attachments: save them, and take the mail out")
 	case format == notPacked || at.depth > 0 && isOfficeDocument(name):
 		s.Skipped = append(s.Skipped, name)
@@ -196,10 +196,10 @@ func (s *search) addFile(name string, at place) error {
 // Names of files that can hold an export although their first bytes don't say so. Skipping one
 // could leave an older export in the place of a newer one.
 var (
-	splitPart   = regexp.MustCompile(`(?i)\.(z\d\d+|(zip|7z|tar|gz|tgz)\.\d+)$`)
-	archiveName = regexp.MustCompile(`(?i)\.(zip|tar|gz|tgz|bz2|xz|zst|7z|rar)$`)
-	mailName    = regexp.MustCompile(`(?i)\.(eml|mbox|msg)$`)
-	attachment  = regexp.MustCompile(`(?i)filename|application/|__attach_`)
+	splitPart   = lazy.Regexp(`(?i)\.(z\d\d+|(zip|7z|tar|gz|tgz)\.\d+)$`)
+	archiveName = lazy.Regexp(`(?i)\.(zip|tar|gz|tgz|bz2|xz|zst|7z|rar)$`)
+	mailName    = lazy.Regexp(`(?i)\.(eml|mbox|msg)$`)
+	attachment  = lazy.Regexp(`(?i)filename|application/|__attach_`)
 )
 
 // maxLetter is the size of the largest mail that is searched for attachments, in bytes.
@@ -208,7 +208,7 @@ const maxLetter = 1 << 20
 func mayHaveAttachments(mail io.Reader) bool {
 	text, err := io.ReadAll(io.LimitReader(mail, maxLetter+1))
 	// Outlook writes the names of a mail's parts in UTF-16.
-	return err != nil || len(text) > maxLetter || attachment.Match(bytes.ReplaceAll(text, []byte{0}, nil))
+	return err != nil || len(text) > maxLetter || attachment().Match(bytes.ReplaceAll(text, []byte{0}, nil))
 }
 
 // isOfficeDocument reports whether a file is a letter or table, which is a zip archive too.

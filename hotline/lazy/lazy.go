@@ -1,0 +1,16 @@
+// Package lazy (public only for this module) compiles regular expressions at their first use. Every
+// command pays for the package variables of all others, and most need none of their patterns.
+package lazy
+
+import (
+	"regexp"
+	"sync"
+)
+
+// Pattern returns a compiled regular expression. It is safe for concurrent use.
+type Pattern func() *regexp.Regexp
+
+// Regexp is like regexp.MustCompile, but compiles, or panics, at the first use.
+func Regexp(expr string) Pattern {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
+}
