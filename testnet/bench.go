@@ -2,20 +2,24 @@ package testnet
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/config"
 )
 
 // BenchSections names the parts of the benchmark in the order in which they run. The floor (the
 // machine's baseline costs) is always measured.
-var BenchSections = []string{"idle", "load", "failover", "audit", "single", "restart", "age", "lines", "desk"}
+var BenchSections = []string{"idle", "load", "failover", "audit", "single", "restart", "age", "lines", "desk", "everyone"}
 
 // BenchOptions choose the measurements. A zero number means the default.
 type BenchOptions struct {
@@ -25,13 +29,13 @@ type BenchOptions struct {
 	// Repeats is how often each measurement is repeated, default 3. The report has the median,
 	// minimum and maximum.
 	Repeats int
-	// Only names the sections to run, of BenchSections; empty: all but age, lines and desk. The
-	// name "lines:TEXT" runs those rows of lines whose names contain TEXT.
+	// Only names the sections to run, of BenchSections; empty: all but age, lines, desk and
+	// everyone. The name "lines:TEXT" runs those rows of lines whose names contain TEXT.
 	Only []string
 	// Entries lists the log lengths for the section "age"; empty: 600,000 and 6,000,000.
 	Entries []uint64
-	// Programs is the directory that holds hotline and hotlined for the sections "age" and "desk".
-	// If it is empty, they are built from source.
+	// Programs is the directory that holds hotline and hotlined for the sections "age", "desk" and
+	// "everyone". If it is empty, they are built from source.
 	Programs string
 	// Quick shrinks every count so that the benchmark takes seconds. The results are meaningless.
 	Quick bool
@@ -99,6 +103,7 @@ type benchCounts struct {
 	small, large uint64 // sizes, in entries, of the logs used to measure restarts
 	failovers    int
 	atDesk       int      // statements that a desk sends to each node of its group
+	receivers    int      // of a warning to everyone
 	aged         []uint64 // sizes, in entries, of the logs used to measure ageing
 }
 
@@ -110,10 +115,10 @@ const benchOutstanding = 256
 var (
 	fullCounts = benchCounts{syncs: 1500, signatures: 4000, trips: 4000, idle: 10 * time.Second,
 		alone: 200, crowd: 1536, small: 1000, large: 100_000, failovers: 30, atDesk: 30,
-		aged: []uint64{600_000, 6_000_000}}
+		receivers: 192, aged: []uint64{600_000, 6_000_000}}
 	quickCounts = benchCounts{syncs: 20, signatures: 20, trips: 20, idle: 300 * time.Millisecond,
 		alone: 4, crowd: 24, small: 60, large: 200, failovers: 1, atDesk: 2,
-		aged: []uint64{minAged}}
+		receivers: hotline.MaxAddressees + 2, aged: []uint64{minAged}}
 )
 
 // bench is the state of one call of Bench.
@@ -122,9 +127,9 @@ type bench struct {
 	count  benchCounts
 	report *BenchReport
 	floor  map[string]float64 // medians of the baseline measurements, by name
-	// bare is the median latency in µs of one message over Raft and QUIC alone, or 0 if it was not
-	// measured.
-	bare float64
+	// bare is the median latency in µs of one message over Raft and QUIC alone, and bareRate their
+	// messages a second under load. Both are 0 if they were not measured.
+	bare, bareRate float64
 }
 
 // Bench measures this machine's baseline costs, then networks of real processes. An error means
@@ -161,7 +166,8 @@ func Bench(ctx context.Context, opt BenchOptions) (*BenchReport, error) {
 	}
 	for _, step := range []func(context.Context) error{b.measureUnavoidableCosts, b.measureBaselineGroups,
 		b.measureThreeNodeGroups,
-		b.measureSingleNodeGroups, b.measureRestart, b.measureAgedLogs, b.measureLines, b.measureDesks} {
+		b.measureSingleNodeGroups, b.measureRestart, b.measureAgedLogs, b.measureLines, b.measureDesks,
+		b.measureEveryone} {
 		if err := step(ctx); err != nil {
 			return nil, err
 		}
@@ -225,10 +231,6 @@ func (f *BenchFigure) limitRatioToBaseline(maxRatio float64) {
 
 func (f *BenchFigure) setUpperLimit(most float64) {
 	f.Promise = &BenchPromise{Of: "median", Most: most, Kept: f.Median <= most}
-}
-
-func (f *BenchFigure) setLowerLimit(least float64) {
-	f.Promise = &BenchPromise{Of: "median", Least: least, Kept: f.Median >= least}
 }
 
 // quantile returns the q-quantile of values by the nearest-rank method.
@@ -333,7 +335,7 @@ func (b *bench) measureIdle(ctx context.Context, w *Network) error {
 		}
 		memory, processor = append(memory, most), append(processor, spent)
 	}
-	b.addMemoryFigure("memory of an idle node", memory).setUpperLimit(32)
+	b.addMemoryFigure("memory of an idle node", memory).limitRatioToBaseline(1.2)
 	b.add("processor time of an idle node", "% of a core", 1, processor).setUpperLimit(1)
 	return nil
 }
@@ -363,4 +365,32 @@ func (w *Network) resourceUsageByNode() (map[string]usage, error) {
 		}
 	}
 	return all, nil
+}
+
+// processorTimes returns the processor time that each process spends while work runs, in
+// milliseconds. After an error the values mean nothing.
+func processorTimes(work func() error, pids ...int) ([]float64, error) {
+	spent := make([]float64, len(pids))
+	add := func(sign float64) error {
+		for i, pid := range pids {
+			u, err := readProcessUsage(pid)
+			if err != nil {
+				return err
+			}
+			spent[i] += sign * toMilliseconds(u.processor)
+		}
+		return nil
+	}
+	return spent, errors.Join(add(-1), work(), add(1))
+}
+
+// runCommand runs the program hotline as this officer, and returns its output and processor time.
+func (o *Officer) runCommand(ctx context.Context, program string, args ...string) (out []byte, millis float64, err error) {
+	cmd := exec.CommandContext(ctx, program, append([]string{"--home", o.Home}, args...)...)
+	var complaints strings.Builder
+	cmd.Stderr = &complaints
+	if out, err = cmd.Output(); err != nil {
+		return nil, 0, fmt.Errorf("hotline %s: %w: %s", strings.Join(args, " "), err, &complaints)
+	}
+	return out, toMilliseconds(cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()), nil
 }

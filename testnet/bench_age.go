@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -169,21 +168,13 @@ func (r *agedLogBench) measureRestarts(ctx context.Context, figureName string, s
 // program and node together.
 func (r *agedLogBench) runHotline(ctx context.Context, officerPost string,
 	args ...string) (out []byte, wallMillis, cpuMillis float64, err error) {
-	cmd := exec.CommandContext(ctx, filepath.Join(r.programs, "hotline"), args...)
-	var trouble bytes.Buffer
-	cmd.Env, cmd.Stderr = append(os.Environ(), "HOTLINE_HOME="+r.node.party.Officer(officerPost).Home), &trouble
-	before, err := readProcessUsage(r.node.PID())
-	if err != nil {
-		return nil, 0, 0, err
-	}
-	began := time.Now()
-	if out, err = cmd.Output(); err != nil {
-		return nil, 0, 0, fmt.Errorf("hotline %v: %w: %s", args, err, &trouble)
-	}
-	wallMillis = toMilliseconds(time.Since(began))
-	after, err := readProcessUsage(r.node.PID())
-	spent := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime() + after.processor - before.processor
-	return out, wallMillis, toMilliseconds(spent), err
+	node, err := processorTimes(func() (err error) {
+		began := time.Now()
+		out, cpuMillis, err = r.node.party.Officer(officerPost).runCommand(ctx, filepath.Join(r.programs, "hotline"), args...)
+		wallMillis = toMilliseconds(time.Since(began))
+		return err
+	}, r.node.PID())
+	return out, wallMillis, cpuMillis + node[0], err
 }
 
 func (r *agedLogBench) measureCommands(ctx context.Context) error {

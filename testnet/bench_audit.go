@@ -58,7 +58,7 @@ func (b *bench) measureAudit(ctx context.Context, w *Network) error {
 		b.floor["Ed25519 verify on all cores"])
 	f.limitRatioToBaseline(1 / 0.85)
 	b.add("audit: entries replayed", "1/s", size, lines)
-	b.addMemoryFigure("audit: memory, with that of the bench itself", memory).setUpperLimit(150)
+	b.addMemoryFigure("audit: memory, with that of the bench itself", memory).limitRatioToBaseline(5.5)
 	return nil
 }
 

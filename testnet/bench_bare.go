@@ -291,7 +291,7 @@ func (g *baselineGroups) start(ctx context.Context, b *bench) error {
 	if _, err := senders.readLine(); err != nil {
 		return fmt.Errorf("the groups do not meet: %w", err)
 	}
-	g.conn, err = dialBenchServer(ctx, senders.addr)
+	g.conn, err = dialBenchServer(ctx, senders.addr, replica.QUICConfig())
 	return err
 }
 
@@ -421,6 +421,8 @@ func (b *bench) addBaselineResults(part loadLevel, s *loadSeries) {
 		b.bare = f.Median
 		f.setBaseline(b.criticalPathTime(floorOfGroups, "QUIC round trip"))
 	}
-	b.add(name+"throughput", "1/s", part.count, s.rate)
+	if f := b.add(name+"throughput", "1/s", part.count, s.rate); part.concurrency == benchOutstanding {
+		b.bareRate = f.Median
+	}
 	b.add(name+"processor time of all nodes a statement", "us", part.count, s.all)
 }

@@ -1,13 +1,12 @@
 package testnet
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -32,8 +31,7 @@ type deskAct struct {
 
 // deskActs are run in this order.
 var deskActs = []deskAct{
-	{"warn", "XA", "O1", "warn --yes --json --to XB --text Attack-NUMBER --precedence FLASH --answer yes,yes,yes,yes " +
-		"--nature attack --category other --relation origin --state ongoing", 5, 6},
+	{"warn", "XA", "O1", flashWarning + " --to XB --text Attack-NUMBER", 5, 6},
 	{"release", "XA", "R1", "release --yes ALERT", 3, 6},
 	{"inbox", "XB", "L1", "inbox", 2, 5},
 	{"status", "XB", "L1", "status", 2, 5},
@@ -136,26 +134,19 @@ func (b *bench) measureFarDesk(ctx context.Context, w *Network, program string) 
 		for _, act := range deskActs {
 			b.logf("hotline %s on a long line", act.name)
 			line := strings.NewReplacer("ALERT", alert, "NUMBER", fmt.Sprint(n)).Replace(act.line)
-			home := w.Party(hotline.Party(act.party)).Officer(act.post).Home
-			cmd := exec.CommandContext(ctx, program, append([]string{"--home", home}, strings.Fields(line)...)...)
-			var complaints strings.Builder
-			cmd.Stderr = &complaints
 			began := time.Now()
-			out, err := cmd.Output()
+			out, _, err := w.Party(hotline.Party(act.party)).Officer(act.post).runCommand(ctx, program, strings.Fields(line)...)
 			if err != nil {
-				return fmt.Errorf("hotline %s: %w: %s", line, err, &complaints)
+				return err
 			}
 			times[act.name] = append(times[act.name], toMilliseconds(time.Since(began)))
-			var warned struct{ Statements []struct{ ID string } }
-			if json.Unmarshal(out, &warned) == nil && len(warned.Statements) > 0 {
-				alert = warned.Statements[len(warned.Statements)-1].ID
-			}
+			alert = cmp.Or(draftedAlert(out), alert)
 		}
 	}
 	for _, act := range deskActs {
 		b.add("desk: "+act.name+" on the long line", "ms", 1, times[act.name]).
 			setBaseline(fmt.Sprintf("%d round trips", act.least), float64(act.least)*trip).
-			setUpperLimit(float64(act.most) * trip)
+			limitRatioToBaseline(float64(act.most) / float64(act.least))
 	}
 	return nil
 }

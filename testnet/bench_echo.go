@@ -17,6 +17,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/replica"
 )
 
@@ -53,19 +54,28 @@ func listenEcho(addr string) (*quic.Listener, error) {
 	return quic.ListenAddr(addr, keys.ServerTLS(cert, []string{floorALPN}, acceptAnyKey), replica.QUICConfig())
 }
 
-// serveEcho serves one connection until it ends.
+// serveEcho serves connections until ln is closed, and they or ctx have ended.
 func serveEcho(ctx context.Context, ln *quic.Listener) {
-	conn, err := ln.Accept(ctx)
-	if err != nil {
-		return
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	for range hotline.MaxParties {
+		conn, err := ln.Accept(ctx)
+		if err != nil {
+			return
+		}
+		wg.Go(func() { echoStreams(ctx, conn) })
 	}
+}
+
+// echoStreams answers each message with its first floorBytes.
+func echoStreams(ctx context.Context, conn *quic.Conn) {
 	for {
 		s, err := conn.AcceptStream(ctx)
 		if err != nil {
 			return
 		}
-		if msg, err := io.ReadAll(io.LimitReader(s, floorBytes+1)); err == nil {
-			_, _ = s.Write(msg) // If this write fails, the client reports the missing echo.
+		if msg, err := io.ReadAll(io.LimitReader(s, hotline.MaxFrame+1)); err == nil {
+			_, _ = s.Write(msg[:min(len(msg), floorBytes)]) // If this fails, the client reports the missing echo.
 		}
 		_ = s.Close()
 	}
@@ -163,35 +173,37 @@ func (h *helperProcess) stop() error {
 
 // dialBenchServer connects to an echo server or to a process of the bare run. It accepts any server
 // key.
-func dialBenchServer(ctx context.Context, addr string) (*quic.Conn, error) {
+func dialBenchServer(ctx context.Context, addr string, config *quic.Config) (*quic.Conn, error) {
 	cert, err := echoCertificate()
 	if err != nil {
 		return nil, err
 	}
-	return quic.DialAddr(ctx, addr, keys.ClientTLS(cert, floorALPN, func(keys.Public) error { return nil }),
-		replica.QUICConfig())
+	return quic.DialAddr(ctx, addr, keys.ClientTLS(cert, floorALPN, func(keys.Public) error { return nil }), config)
 }
 
 // timeRoundTrips times n exchanges with the echo at addr.
 func timeRoundTrips(ctx context.Context, addr string, n int, rest time.Duration) ([]float64, error) {
-	conn, err := dialBenchServer(ctx, addr)
+	conn, err := dialBenchServer(ctx, addr, replica.QUICConfig())
 	if err != nil {
 		return nil, err
 	}
 	// closing the connection also stops the echo server
 	defer func() { _ = conn.CloseWithError(0, "") }()
 	msg := make([]byte, floorBytes)
-	return timeRuns(ctx, n, rest, func() error {
-		s, err := sendOnNewStream(ctx, conn, msg)
-		if err != nil {
-			return err
-		}
-		back, err := io.ReadAll(s)
-		if err == nil && len(back) != len(msg) {
-			err = fmt.Errorf("%d bytes came back of %d", len(back), len(msg))
-		}
+	return timeRuns(ctx, n, rest, func() error { return askEcho(ctx, conn, msg) })
+}
+
+// askEcho sends at least floorBytes to an echo, and waits for the answer.
+func askEcho(ctx context.Context, conn *quic.Conn, msg []byte) error {
+	s, err := sendOnNewStream(ctx, conn, msg)
+	if err != nil {
 		return err
-	})
+	}
+	back, err := io.ReadAll(s)
+	if err == nil && len(back) != floorBytes {
+		err = fmt.Errorf("%d bytes came back of %d", len(back), floorBytes)
+	}
+	return err
 }
 
 // sendOnNewStream sends msg on a new stream and returns the stream, from which the caller reads the

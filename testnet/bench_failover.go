@@ -44,7 +44,7 @@ func (b *bench) measureFailover(ctx context.Context, w *Network) error {
 	timeout := toMilliseconds(config.Default().Group.Election.Duration)
 	b.add("failover: kill -9 of the leader to the next commit", "ms", 1, group).setBaseline(on, timeout)
 	b.add("failover: the same, p99", "ms", len(group), []float64{quantile(group, 0.99)}).setBaseline(on,
-		timeout).setUpperLimit(2000)
+		timeout).limitRatioToBaseline(5)
 	b.add("failover: a request made at that moment, until its answer", "ms", 1, caller).setBaseline(on, timeout)
 	return nil
 }

@@ -25,8 +25,7 @@ type benchLoad struct {
 	desks    []*Officer // officers connected to the sending party's leader
 	answers  []*Officer // liaison officers connected to the receiving party's leader
 	ears     *Officer   // the officer who watches for events at the sending party's leader
-	deaf     context.CancelFunc
-	wg       sync.WaitGroup
+	deaf     func()     // ends the watch
 
 	mu      sync.Mutex
 	waiting map[hotline.ID]chan time.Time
@@ -46,33 +45,36 @@ func (l *benchLoad) connect(ctx context.Context) (err error) {
 	for _, post := range []string{"L1", "L2"} {
 		l.answers = append(l.answers, l.to.Officer(post).cloneConnectedTo(l.far))
 	}
-	return l.watchReceipts(ctx)
+	l.ears = l.from.Officer("U1").cloneConnectedTo(l.leader)
+	l.deaf, err = l.ears.watchSettled(ctx, l.recordReceiptTime)
+	return err
 }
 
-// watchReceipts starts to record when the sender commits the peer's receipt for each statement.
-func (l *benchLoad) watchReceipts(ctx context.Context) (err error) {
-	l.ears = l.from.Officer("U1").cloneConnectedTo(l.leader)
-	ctx, l.deaf = context.WithCancel(ctx)
+// watchSettled calls settled whenever the officer's group commits a receipt, until stop is called.
+func (o *Officer) watchSettled(ctx context.Context, settled func(hotline.ID)) (stop func(), err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	var wg sync.WaitGroup
+	stop = func() { cancel(); wg.Wait() }
 	begun, ended := make(chan struct{}), make(chan error, 1)
-	l.wg.Go(func() {
-		ended <- l.ears.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {
+	wg.Go(func() {
+		ended <- o.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {
 			switch {
 			case r.Event == nil:
 				return errors.New("a watch yields events alone")
 			case r.Event.Type == desk.EventBegin:
 				close(begun)
 			case r.Event.Type == desk.EventSettled:
-				l.recordReceiptTime(r.Event.ID)
+				settled(r.Event.ID)
 			}
 			return nil
 		})
 	})
 	select {
 	case <-begun:
-		return nil
-	case err := <-ended:
-		return err
+	case err = <-ended:
+		stop()
 	}
+	return stop, err
 }
 
 func (l *benchLoad) recordReceiptTime(id hotline.ID) {
@@ -95,7 +97,6 @@ func (l *benchLoad) notifyOnReceipt(id hotline.ID) <-chan time.Time {
 
 func (l *benchLoad) close() {
 	l.deaf()
-	l.wg.Wait()
 	for _, o := range append(l.desks, l.answers...) {
 		o.close()
 	}
@@ -389,10 +390,11 @@ func (b *bench) addLoadResults(prefix string, concurrency, count, nodes int,
 		}
 	}
 	crypto := b.totalSignatureMicros(minimumOps)
-	f = add("throughput", "1/s", s.rate).compareWithMaximum(
+	add("throughput", "1/s", s.rate).compareWithMaximum(
 		fmt.Sprintf("the signatures alone on %d cores", b.report.Cores), float64(b.report.Cores)*1e6/crypto)
 	if concurrency == benchOutstanding && nodes == 6 {
-		f.setLowerLimit(1500)
+		add("the same throughput beside Raft and QUIC alone", "1/s", s.rate).
+			compareWithMaximum(strings.TrimSuffix(bareName, ", "), b.bareRate).limitRatioToBaseline(1.28)
 	}
 	add("processor time of all nodes a statement", "us", s.all).setBaseline("the signatures alone", crypto)
 	for _, role := range benchRoles {

@@ -26,6 +26,7 @@ var benchFigures = []string{
 	"3+3 processes, Raft and QUIC alone, 256 outstanding: throughput",
 	"3+3 processes, Raft and QUIC alone, 256 outstanding: processor time of all nodes a statement",
 	"3+3 nodes, 1 outstanding: the same p50 beside Raft and QUIC alone",
+	"3+3 nodes, 256 outstanding: the same throughput beside Raft and QUIC alone",
 	"memory of an idle node", "processor time of an idle node",
 	"audit: signatures verified", "audit: entries replayed", "audit: memory, with that of the bench itself",
 	"failover: kill -9 of the leader to the next commit", "failover: the same, p99",

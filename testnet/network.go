@@ -33,6 +33,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/sensor"
+	"example.org/hotline/testnet/internal/light"
 )
 
 // MaxParties limits the size of a network, because every node is a separate process.
@@ -83,6 +84,8 @@ type Options struct {
 	// addrs holds each node's address for the directories. If it is nil, free ports on loopback are
 	// used.
 	addrs []string
+	// guests are further members of the convention, which the caller runs.
+	guests []*light.Party
 }
 
 // Network is a set of parties under one convention. The caller must call Close.
@@ -94,6 +97,7 @@ type Network struct {
 
 	passphraseFile string
 	sensor         bool
+	guests         []*light.Party
 	reader         hotline.Role
 	program        []string
 	tune           func(*config.Config)
@@ -129,7 +133,7 @@ var posts = []post{
 // New returns a network with keys, a convention signed by every party, a directory for each, and
 // the configuration of every node. It starts no process.
 func New(opt Options) (*Network, error) {
-	if opt.Parties < 2 || opt.Parties > MaxParties {
+	if opt.Parties+len(opt.guests) < 2 || opt.Parties > MaxParties {
 		return nil, fmt.Errorf("%d parties: choose 2 to %d", opt.Parties, MaxParties)
 	}
 	if !slices.Contains([]int{1, 3, 5}, opt.Nodes) {
@@ -143,7 +147,7 @@ func New(opt Options) (*Network, error) {
 		return nil, err
 	}
 	w := &Network{Dir: dir, passphraseFile: filepath.Join(dir, "passphrase"), sensor: opt.Sensor,
-		reader: opt.Reader, tune: opt.Tune, failed: make(chan error, 1)}
+		guests: opt.guests, reader: opt.Reader, tune: opt.Tune, failed: make(chan error, 1)}
 	if w.program, err = nodeProgram(opt.Program); err != nil {
 		return nil, err
 	}
@@ -341,6 +345,9 @@ func (w *Network) writeDocumentsAndConfigs(terms hotline.Terms, suite uint64, va
 	for _, p := range w.allParties() {
 		c.Parties = append(c.Parties, hotline.Member{Party: p.Code, Root: p.root.Public()})
 	}
+	for _, p := range w.guests {
+		c.Parties = append(c.Parties, hotline.Member{Party: p.Code, Root: p.Root().Public()})
+	}
 	if err := w.signDocuments(c, validFrom); err != nil {
 		return err
 	}
@@ -369,6 +376,11 @@ func (w *Network) signDocuments(c hotline.Convention, at hotline.Time) error {
 			return fmt.Errorf("directory of %s: %w", p.Code, err)
 		}
 	}
+	for _, p := range w.guests {
+		if err := w.Documents.Add(p.SignDirectory(signed, nil)); err != nil {
+			return fmt.Errorf("directory of %s: %w", p.Code, err)
+		}
+	}
 	dir := filepath.Join(w.Dir, "documents")
 	return errors.Join(os.RemoveAll(dir), w.Documents.Store(dir))
 }
@@ -382,6 +394,11 @@ func (w *Network) signConvention(c hotline.Convention,
 	}
 	for _, p := range w.allParties() {
 		if err := ceremony.SignConvention(draft, p.root); err != nil {
+			return nil, fmt.Errorf("%s: %w", p.Code, err)
+		}
+	}
+	for _, p := range w.guests {
+		if err := ceremony.SignConvention(draft, p.Root()); err != nil {
 			return nil, fmt.Errorf("%s: %w", p.Code, err)
 		}
 	}

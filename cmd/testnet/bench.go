@@ -38,12 +38,12 @@ func newBenchCmd() *cobra.Command {
 	f.BoolVar(&b.keep, "keep", false, "leave the networks' directory as it is")
 	f.IntVar(&b.repeats, "repeats", 3, "how often each figure is taken, 1 to 100")
 	f.StringSliceVar(&b.only, "only", nil,
-		"sections to run (default all but age, lines and desk), or lines:TEXT for the rows with TEXT in their name; the floor is always measured")
+		"sections to run (default all but age, lines, desk and everyone), or lines:TEXT for the rows with TEXT in their name; the floor is always measured")
 	f.StringVar(&b.dir, "dir", "",
 		"directory for the networks, on the disk that is to be measured; must be empty or not exist (default a temporary one)")
 	f.UintSliceVar(&b.entries, "entries", nil,
 		"lengths of log for the section age (default 600000,6000000, which need 6 GB)")
-	f.StringVar(&b.programs, "programs", "", "directory with the programs for the sections age and desk (default: build them)")
+	f.StringVar(&b.programs, "programs", "", "directory with the programs for the sections age, desk and everyone (default: build them)")
 	return cmd
 }
 

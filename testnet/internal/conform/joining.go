@@ -179,5 +179,6 @@ func (s *session) start(ctx context.Context) error {
 		return err
 	}
 	s.us.Join(&s.documents)
+	s.us.LogDocuments()
 	return s.operator.do(ctx, askStart, s.path("documents"))
 }

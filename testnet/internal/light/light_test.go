@@ -51,6 +51,7 @@ func serve(t *testing.T, codes ...hotline.Party) (parties []*light.Party) {
 	}
 	for _, p := range parties {
 		p.Join(documents)
+		p.LogDocuments()
 		check(t, p.Serve())
 	}
 	return parties

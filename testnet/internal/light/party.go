@@ -43,6 +43,7 @@ type Party struct {
 	mu        sync.Mutex
 	keys      *hotlinetest.Party
 	documents *ceremony.Documents // replaced, never changed, so many parties can share one
+	raw       [][]byte            // of documents
 	log       *hotlinetest.Journal
 	peers     map[hotline.Party]*peer
 }
@@ -104,14 +105,21 @@ func (p *Party) SignDirectory(c *hotline.SignedConvention, edit func(*hotline.Di
 
 const keyLife = 365 * 24 * time.Hour
 
-// Join begins the log with the documents, which include the party's own directory.
+// Join begins the log under the documents, which include the party's own directory.
 func (p *Party) Join(documents *ceremony.Documents) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.documents = documents
+	p.documents, p.raw = documents, documents.Raw()
 	p.log = hotlinetest.NewJournal(p.keys, Now())
 	p.log.Voters = 1
-	for _, raw := range documents.Raw() {
+}
+
+// LogDocuments logs the documents of Join. An auditor needs them, but no peer does, and hundreds of
+// parties in one process would each hold a copy.
+func (p *Party) LogDocuments() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, raw := range p.raw {
 		p.logDocument(raw)
 	}
 }
@@ -131,14 +139,14 @@ func (p *Party) AddDocument(raw []byte) error {
 }
 
 func (p *Party) addDocument(raw []byte) error {
-	if slices.ContainsFunc(p.documents.Raw(), func(held []byte) bool { return bytes.Equal(held, raw) }) {
+	if slices.ContainsFunc(p.raw, func(held []byte) bool { return bytes.Equal(held, raw) }) {
 		return nil
 	}
 	next, err := p.documents.With(raw)
 	if err != nil {
 		return err
 	}
-	p.documents = next
+	p.documents, p.raw = next, next.Raw()
 	p.keys.Convention, p.keys.Number = next.Convention(), next.Newest(p.Code)
 	p.logDocument(raw)
 	return nil

@@ -1,0 +1,191 @@
+package testnet
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/sleep"
+)
+
+const everyoneNote = "everyone: the sender is the real hotline program, with keys that open at once, and one node; the " +
+	"receivers verify and receipt in the process of the bench, without ledger or disk, on the sender's cores; a " +
+	"receipt counts when the sender has committed it; half of the dead parties are silent, and half have hung up"
+
+// everyoneBench times a FLASH of one real party to all others.
+type everyoneBench struct {
+	*bench
+	sender    *Party
+	receivers *receivers
+	program   string
+	receipts  chan time.Time
+	warnings  int
+}
+
+// shares is the cost of one command and of the deliveries that it causes, in milliseconds.
+type shares struct {
+	elapsed                  float64
+	command, node, receivers float64 // processor time
+}
+
+// warningCost is the cost of the two officers' acts.
+type warningCost struct{ draft, release shares }
+
+// measureEveryone runs only when it is named, because it builds the officers' program.
+func (b *bench) measureEveryone(ctx context.Context) error {
+	if !slices.Contains(b.opt.Only, "everyone") {
+		return nil
+	}
+	b.report.Notes = append(b.report.Notes, everyoneNote)
+	programs, err := b.buildPrograms(ctx)
+	if err != nil {
+		return err
+	}
+	b.logf("a convention of %d parties", b.count.receivers+1)
+	others, err := newReceivers(b.count.receivers)
+	if err != nil {
+		return err
+	}
+	defer others.close()
+	w, err := New(Options{Dir: filepath.Join(b.opt.Dir, "everyone"), Parties: 1, Nodes: 1, Suite: hotline.MaxSuite,
+		Terms: termsWithoutAutomaticTraffic(), Program: b.opt.Program, Tune: useProductionSettings, guests: others.parties})
+	if err != nil {
+		return err
+	}
+	e := &everyoneBench{bench: b, sender: w.Parties[0], receivers: others, program: filepath.Join(programs, "hotline"),
+		receipts: make(chan time.Time, b.count.receivers)}
+	if err = errors.Join(others.serve(w.Documents), w.Start(ctx)); err == nil {
+		err = w.runWhileNodesUp(ctx, e.run)
+	}
+	return w.closeAndAttachLogTails(err)
+}
+
+func (e *everyoneBench) run(ctx context.Context) (err error) {
+	e.logf("the sender offers its documents to everyone")
+	if err := e.receivers.awaitDocuments(ctx); err != nil {
+		return err
+	}
+	stop, err := e.sender.Officer("U1").watchSettled(ctx, func(hotline.ID) {
+		select {
+		case e.receipts <- time.Now():
+		default:
+		}
+	})
+	if err != nil {
+		return err
+	}
+	defer stop()
+	floor, err := e.openWarningFloor(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, floor.close()) }()
+	// The first round only warms the caches. Warnings and floors take turns, so that both meet the
+	// machine at the same speed.
+	all, floors := make([]warningCost, 1+e.opt.Repeats), make([]floorCost, 1+e.opt.Repeats)
+	for i := range all {
+		if all[i], err = e.warn(ctx, e.count.receivers); err != nil {
+			return err
+		}
+		if floors[i], err = floor.measure(ctx, e.receivers.delivery.Load()); err != nil {
+			return fmt.Errorf("floor: %w", err)
+		}
+	}
+	dead, some := e.count.receivers/10, make([]warningCost, e.opt.Repeats)
+	e.receivers.kill(dead)
+	for i := range some {
+		if some[i], err = e.warn(ctx, e.count.receivers-dead); err != nil {
+			return fmt.Errorf("with %d dead parties: %w", dead, err)
+		}
+	}
+	e.addResults(all[1:], some, floors[1:])
+	return nil
+}
+
+// warn has an operator draft a FLASH to all, and a releaser send it, with one command each.
+func (e *everyoneBench) warn(ctx context.Context, alive int) (c warningCost, err error) {
+	e.warnings++
+	e.logf("warning %d, to %d living parties", e.warnings, alive)
+	var out []byte
+	line := fmt.Sprintf("%s --to all --text Worm-%d", flashWarning, e.warnings)
+	if out, c.draft, err = e.timeCommand(ctx, "O1", line, 0); err != nil {
+		return c, err
+	}
+	_, c.release, err = e.timeCommand(ctx, "R1", "release --yes "+draftedAlert(out), alive)
+	return c, err
+}
+
+// flashWarning is the command that drafts a FLASH alert, without addressees and text.
+const flashWarning = "warn --yes --json --precedence FLASH --answer yes,yes,yes,yes " +
+	"--nature attack --category other --relation origin --state ongoing"
+
+// draftedAlert returns the id of the alert in the output of flashWarning, or "".
+func draftedAlert(out []byte) string {
+	var warned struct{ Statements []struct{ ID string } }
+	if json.Unmarshal(out, &warned) != nil || len(warned.Statements) == 0 {
+		return ""
+	}
+	return warned.Statements[len(warned.Statements)-1].ID
+}
+
+// timeCommand runs an officer's command, and waits for a number of receipts.
+func (e *everyoneBench) timeCommand(ctx context.Context, post, line string, receipts int) (out []byte, s shares, err error) {
+	defer sleep.For(ctx, e.count.idle/10) // so that the next measurement finds the node at rest
+	spent, err := processorTimes(func() (err error) {
+		began := time.Now()
+		if out, s.command, err = e.sender.Officer(post).runCommand(ctx, e.program, strings.Fields(line)...); err != nil {
+			return err
+		}
+		last, limit := time.Now(), time.After(waitLimit)
+		for i := range receipts {
+			select {
+			case last = <-e.receipts:
+			case <-limit:
+				return fmt.Errorf("%d of %d receipts after %v", i, receipts, waitLimit)
+			case <-ctx.Done():
+				return context.Cause(ctx)
+			}
+		}
+		s.elapsed = toMilliseconds(last.Sub(began))
+		return nil
+	}, e.sender.Nodes[0].PID(), os.Getpid())
+	s.node, s.receivers = spent[0], spent[1]
+	return out, s, err
+}
+
+func column[T any](rows []T, value func(T) float64) (values []float64) {
+	for _, row := range rows {
+		values = append(values, value(row))
+	}
+	return values
+}
+
+func (e *everyoneBench) addResults(all, withDead []warningCost, floors []floorCost) {
+	e.report.Statement = len(e.receivers.delivery.Load().Deliver.Statement)
+	add := func(name string, values []float64) *BenchFigure { return e.add("everyone: "+name, "ms", 1, values) }
+	const on = "its signatures, sealing, syncs and packets alone"
+	addAct := func(name string, costs []shares, floors []float64) *BenchFigure {
+		add(name+", processor time of the command", column(costs, func(s shares) float64 { return s.command }))
+		add(name+", processor time of the node", column(costs, func(s shares) float64 { return s.node }))
+		return add(name+", processor time of the sender", column(costs, func(s shares) float64 { return s.command + s.node })).
+			setBaseline(on, quantile(floors, 0.5))
+	}
+	var drafts, releases []shares
+	for _, c := range all {
+		drafts, releases = append(drafts, c.draft), append(releases, c.release)
+	}
+	addAct("draft", drafts, column(floors, func(f floorCost) float64 { return f.draft })).limitRatioToBaseline(2)
+	addAct("release", releases, column(floors, func(f floorCost) float64 { return f.release })).limitRatioToBaseline(2)
+	add("release, processor time of all receivers", column(releases, func(s shares) float64 { return s.receivers }))
+	elapsed := func(c warningCost) float64 { return c.release.elapsed }
+	alive := add("release to the last receipt", column(all, elapsed)).Median
+	add("the same while a tenth are dead", column(withDead, elapsed)).
+		setBaseline("the same with all alive", alive).limitRatioToBaseline(1.2)
+}

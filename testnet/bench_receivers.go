@@ -1,0 +1,86 @@
+package testnet
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"sync/atomic"
+
+	"github.com/quic-go/quic-go"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/testnet/internal/light"
+)
+
+// receivers are light parties in this process, each with a socket of its own. They dial nobody.
+type receivers struct {
+	parties    []*light.Party
+	transports []*quic.Transport
+	offered    atomic.Int64                  // documents, to all of them
+	delivery   atomic.Pointer[link.Question] // the newest to the first party
+}
+
+// newReceivers returns the parties XAA, XAB and so on. The caller must close them.
+func newReceivers(count int) (*receivers, error) {
+	r := new(receivers)
+	for i := range count {
+		socket, err := net.ListenUDP("udp", loopback)
+		if err != nil {
+			r.close()
+			return nil, err
+		}
+		transport := &quic.Transport{Conn: socket}
+		p := light.New(hotline.Party([]byte{'X', byte('A' + i/26), byte('A' + i%26)}), transport)
+		p.Observe = func(x *light.Exchange) {
+			if x.Question.Document != nil {
+				r.offered.Add(1)
+			} else if i == 0 && x.Question.Deliver != nil {
+				r.delivery.Store(&x.Question)
+			}
+		}
+		r.parties, r.transports = append(r.parties, p), append(r.transports, transport)
+	}
+	return r, nil
+}
+
+func (r *receivers) serve(documents *ceremony.Documents) error {
+	for _, p := range r.parties {
+		p.Join(documents)
+		if err := p.Serve(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// awaitDocuments waits until a new leader has offered each party the convention and the directories
+// of all others.
+func (r *receivers) awaitDocuments(ctx context.Context) error {
+	return pollUntil(ctx, "all documents are offered", func() error {
+		if got, want := int(r.offered.Load()), len(r.parties)*(len(r.parties)+1); got < want {
+			return fmt.Errorf("%d of %d offers", got, want)
+		}
+		return nil
+	})
+}
+
+// kill ends some parties, evenly spread. Every other one hangs up, and the rest fall silent.
+func (r *receivers) kill(count int) {
+	for n := range count {
+		i := n * len(r.parties) / count
+		if n%2 == 1 {
+			r.parties[i].Close()
+		}
+		_ = r.transports[i].Close() // tells no peer
+	}
+}
+
+func (r *receivers) close() {
+	for i, p := range r.parties {
+		p.Close()
+		_ = r.transports[i].Close()
+		_ = r.transports[i].Conn.Close()
+	}
+}
