@@ -1,6 +1,10 @@
 package ledger
 
-import "example.org/hotline/hotline"
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+)
 
 // FillCases opens cases of a party until n are open. Signing as many statements would take minutes.
 func (s *State) FillCases(opener hotline.Party, n int) {
@@ -86,3 +90,34 @@ func (r *Replay) PossibleStates(t hotline.Time) []*State {
 	}
 	return states
 }
+
+// FillTold adds our statements to p to a case until it has n.
+func (s *State) FillTold(id hotline.CaseID, p hotline.Party, n int, receipted bool) {
+	told := Told{Party: p, Stage: ToldTendered}
+	if receipted {
+		told.Stage = ToldReceived
+	}
+	for k := s.cases[id.Key()]; len(k.Told) < n; {
+		k.Told = append(k.Told, told)
+	}
+}
+
+// FillCasesAt opens cases of ours, each with one statement to p, until there are n such cases.
+func (s *State) FillCasesAt(p hotline.Party, n int, receipted bool) {
+	for i := range n {
+		if id := (hotline.CaseID{Party: s.self, ID: hotline.ID{6, byte(i), byte(i >> 8)}}); s.caseByID(&id) == nil {
+			s.addCase(&Case{ID: id, Known: []Known{{From: s.self, To: []hotline.Party{p}, Time: s.time}}})
+			s.FillTold(id, p, 1, receipted)
+		}
+	}
+}
+
+// ReceiptOutbox marks every statement to p as receipted.
+func (s *State) ReceiptOutbox(p hotline.Party) {
+	for _, sent := range s.pairs[p].Sent {
+		sent.Receipted = true
+	}
+}
+
+// FillDrafts replaces the waiting drafts by n copies of the first.
+func (s *State) FillDrafts(n int) { s.working.Drafts = slices.Repeat(s.working.Drafts[:1], n) }

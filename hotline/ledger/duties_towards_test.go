@@ -1,0 +1,67 @@
+package ledger_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+)
+
+// Promise: a party with its own program is held to the same duties and deadlines as one that runs
+// the ledger, and a statement that the ledger refuses ends none of them.
+func TestDutiesTowardsAgreeWithTheLedger(t *testing.T) {
+	const day = 24 * 3600 * 1000
+	w, a, b := pairWorld(t, nil)
+	w.send(a, "detect as=d")
+	w.send(a, "assess d XB as=s")
+	classes := []hotline.Duty{hotline.DutyAcknowledge, hotline.DutySupplement, hotline.DutyProgress,
+		hotline.DutyFinal, hotline.DutyReply}
+	describe := func(duties []*ledger.Duty) (lines []string) {
+		for _, d := range duties {
+			if slices.Contains(classes, d.Class) {
+				lines = append(lines, fmt.Sprint(d.Class, " ", w.called(d.Subject), " ", clock(d.Deadline), " ", d.Overdue))
+			}
+		}
+		return slices.Sorted(slices.Values(lines))
+	}
+	var log []ledger.Logged
+	for i, step := range []struct {
+		after   hotline.Time
+		by      *member
+		line    string
+		refused bool
+	}{
+		{by: a, line: "alert s as=alert"},
+		{by: b, line: "inquiry to=XA as=first"},
+		{by: b, line: "inquiry to=XA as=second"},
+		{by: a, line: "ack first"},
+		{by: a, line: "reply first final status=exercise", refused: true},
+		{by: a, line: "reply first final re=alert", refused: true},
+		{by: a, line: "reply first interim"},
+		{by: a, line: "supplement alert", after: 2 * day},
+		{by: b, line: "retract second"},
+		{by: a, line: "reply first final"},
+	} {
+		w.now += step.after
+		var st *hotline.Statement
+		if !step.refused {
+			st = w.send(step.by, step.line)
+		} else if st = w.statement(a, step.line); w.submit(a, st).Code == "" {
+			t.Fatalf("%s: the ledger takes it", step.line)
+		}
+		log = append(log, ledger.Logged{Statement: st, Index: uint64(i), Time: w.now, Conventions: a.state.Conventions()})
+		var open []*ledger.Duty
+		for _, c := range ledger.DutiesTowards(a.state.Directory("XA"), "XB", a.state.Conventions(), log, w.now) {
+			if c.What == ledger.DutyOpened {
+				open = append(open, c.Duty)
+			} else {
+				open = slices.DeleteFunc(open, func(d *ledger.Duty) bool { return d == c.Duty })
+			}
+		}
+		if got, want := describe(open), describe(a.state.OpenDuties()); len(want) == 0 || !slices.Equal(got, want) {
+			t.Errorf("after %s:\ngot  %q\nwant %q", step.line, got, want)
+		}
+	}
+}
