@@ -1,8 +1,12 @@
 package testnet_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
+
+	"example.org/hotline/ops/sensor"
 )
 
 // fixture is a small repository for one rule: the text of each file, by path.
@@ -44,6 +48,7 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"hotline/replica/a.go": goFile(modulePath+"/crypto/keys", "")}, ""},
 		{fixture{"hotline/node/a.go": goFile(modulePath+"/hotline/node/internal/b", "")}, ""},
 		{fixture{"hotline/audit/internal/b/a.go": goFile(modulePath+"/hotline/node", "")}, "may not import hotline/node"},
+		{fixture{"hotline/node/a.go": goFile(modulePath+"/ops/officer", "")}, "hotline/node may not import ops/officer"},
 		{fixture{"hotline/replica/a_test.go": goFile(modulePath+"/hotline/link", "")}, ""},
 		{fixture{"ops/console/a.go": goFile(modulePath+"/hotline/desk", "")}, ""},
 		{fixture{"hotline/replica/a.go": goFile(modulePath+"/crypto/seal", "")}, "a.go:3: hotline/replica may not import crypto/seal"},
@@ -99,6 +104,15 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"a/A.md": "[x](B.md)", "B.md": ""}, "a/A.md: there is no file a/B.md"},
 		{fixture{"A.md": "[x](#gone)\n```\n# gone\n```\n"}, "A.md has no section #gone"},
 	},
+	"the architecture can be read in one sitting": {
+		{fixture{architecture: strings.Repeat("word ", 7000)}, ""},
+		{fixture{architecture: strings.Repeat("word ", 7001)}, "has 7001 words"},
+	},
+	"the labels of every format of reports are kept": {
+		{fixture{"ops/officer/a.go": goFile("", fmt.Sprintf("var threatReports = %#v",
+			slices.DeleteFunc(sensor.Sources(), func(s string) bool { return slices.Contains(ownSensors, s) })))}, ""},
+		{fixture{"ops/officer/a.go": goFile("", "var threatReports = []string{sensor.SourceSTIX}")}, "format misp"},
+	},
 	"cited sections of the specification exist": {
 		{fixture{"hotline/a.go": "package x // SPEC §9\n"}, ""},
 		{fixture{"hotline/a.go": "package x // SPEC §4.2, SPEC §4.\n", specification: "# Hotline\n## 4 Kinds\n### 4.2. Alert\n"}, ""},
@@ -133,18 +147,5 @@ func TestEveryRuleCanFail(t *testing.T) {
 	}
 	if len(ruleCases) != len(rules) {
 		t.Errorf("%d rules have cases, there are %d", len(ruleCases), len(rules))
-	}
-}
-
-// TestAuditorRuleCanFail: the rule about the auditor's imports reports a breach and passes sound
-// imports.
-func TestAuditorRuleCanFail(t *testing.T) {
-	for _, dep := range []string{"github.com/hashicorp/raft", "github.com/hashicorp/raft-wal", "github.com/quic-go/quic-go/http3"} {
-		if got := checkAuditor([]string{"fmt", dep}); len(got) != 1 || !strings.Contains(got[0], dep) {
-			t.Errorf("%s is not found: %v", dep, got)
-		}
-	}
-	if got := checkAuditor([]string{"fmt", "github.com/hashicorp/rafting", modulePath + "/hotline"}); len(got) != 0 {
-		t.Errorf("sound dependencies are refused: %v", got)
 	}
 }

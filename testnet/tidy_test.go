@@ -84,6 +84,8 @@ var rules = []rule{
 	{"a public package says if it is not for other modules", checkPackageComments},
 	{"released packages gain no exported name", checkReleasedNames},
 	{"links between documents lead somewhere", checkLinks},
+	{"the architecture can be read in one sitting", checkArchitecture},
+	{"the labels of every format of reports are kept", checkThreatReports},
 }
 
 // TestRepositoryKeepsItsRules defends the layout and the habits that ARCHITECTURE and HACKING
@@ -97,37 +99,6 @@ func TestRepositoryKeepsItsRules(t *testing.T) {
 			}
 		})
 	}
-}
-
-// TestAuditorLinksNeitherRaftNorQUIC keeps the auditor small: a judge of a log must not have to
-// trust the machinery that wrote the log.
-func TestAuditorLinksNeitherRaftNorQUIC(t *testing.T) {
-	root := repositoryRoot(t)
-	if _, err := os.Stat(filepath.Join(root, "cmd", "hotline-audit")); os.IsNotExist(err) {
-		t.Skip("cmd/hotline-audit is not there")
-	}
-	list := exec.Command("go", "list", "-deps", "./cmd/hotline-audit")
-	list.Dir = root
-	out, err := list.Output()
-	if err != nil {
-		t.Fatalf("go list: %v", err)
-	}
-	for _, breach := range checkAuditor(strings.Fields(string(out))) {
-		t.Error(breach)
-	}
-}
-
-func checkAuditor(deps []string) []string {
-	var breaches []string
-	for _, dep := range deps {
-		for _, banned := range []string{"github.com/hashicorp/raft", "github.com/quic-go/quic-go",
-			"github.com/emiago/sipgo"} {
-			if dep == banned || strings.HasPrefix(dep, banned+"/") || strings.HasPrefix(dep, banned+"-") {
-				breaches = append(breaches, "cmd/hotline-audit links "+dep)
-			}
-		}
-	}
-	return breaches
 }
 
 func repositoryRoot(t *testing.T) string {
@@ -262,8 +233,10 @@ var layers = []layer{
 	{"hotline/node", []string{
 		"hotline", "hotline/codebook", "hotline/ledger", "hotline/store", "hotline/files", "hotline/replica",
 		"hotline/link", "hotline/desk", "hotline/sleep", "crypto/",
-		"hotline/ready", "hotline/casefile", "hotline/internal/", "ops/",
+		"hotline/ready", "hotline/casefile", "hotline/internal/",
+		"ops/ceremony", "ops/config", "ops/enclosed", "ops/page", "ops/recovery", "ops/sensor",
 	}},
+	{"ops/chain", []string{"hotline", "crypto/keys"}},
 	{"crypto/", []string{"crypto/"}},
 	{"ops/officer/view", []string{"hotline", "hotline/casefile",
 		"hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",

@@ -294,3 +294,24 @@ func TestFeedsSkipExercises(t *testing.T) {
 		}
 	}
 }
+
+// Promise: forms propose the incident type of every format that states one.
+func TestFeedsPassOnTheirIncidentTypes(t *testing.T) {
+	t.Parallel()
+	withoutTypes := []string{SourceSuricata, SourceNfdump, SourceSTIX, SourceMISP}
+	samples := samplesBySource(t)
+	for _, source := range Sources() {
+		proposed := false
+		for _, text := range samples[source] {
+			text = withAddresses.Replace(longAddresses.Replace(text))
+			r, _ := Read(source, strings.NewReader(text), territoryXA(t), Options{})
+			for _, h := range r.Hits {
+				incident, _ := Classify(&h)
+				proposed = proposed || incident != ""
+			}
+		}
+		if !proposed && !slices.Contains(withoutTypes, source) {
+			t.Errorf("no sample of %s has an incident type: list the format in Classify, or in withoutTypes", source)
+		}
+	}
+}

@@ -50,10 +50,9 @@ func comparePasted(t *testing.T, r Report, name, text string) (agreed int) {
 	return agreed
 }
 
-// Promise: a record names the same attacker and victim whether it is pasted or read as a feed, or a
-// person is asked. readNamed compares the samples of the other tests too.
-func TestPastedRecordsKeepTheirRoles(t *testing.T) {
-	t.Parallel()
+// samplesBySource returns records of every format, with placeholders for addresses and times.
+func samplesBySource(t *testing.T) map[string][]string {
+	t.Helper()
 	const (
 		victim = `"classification.type":"ddos","classification.identifier":"amplification-ddos-victim"}`
 		byRule = eveAlertStart + `"alert":{"signature":"x","source":{"ip":"$B"},"target":{"ip":"$A"}}}`
@@ -78,6 +77,14 @@ func TestPastedRecordsKeepTheirRoles(t *testing.T) {
 	for _, text := range sampleReports() {
 		samples[SourceSTIX], samples[SourceMISP] = append(samples[SourceSTIX], text), append(samples[SourceMISP], text)
 	}
+	return samples
+}
+
+// Promise: a record names the same attacker and victim whether it is pasted or read as a feed, or a
+// person is asked. readNamed compares the samples of the other tests too.
+func TestPastedRecordsKeepTheirRoles(t *testing.T) {
+	t.Parallel()
+	samples := samplesBySource(t)
 	for _, source := range Sources() {
 		hits, agreed := 0, 0
 		for _, text := range samples[source] {
