@@ -250,8 +250,8 @@ func TestWithdrawnSupplementOffersNoAbuseReport(t *testing.T) {
 	playAttack(t, 2, func(xa, xb *watch) {
 		alert := xa.warn([]string{"XB"}, "observation=198.51.100.9 -> 203.0.113.60")[0]
 		xa.send(hotline.KindSupplement, alert, "text=More.", "observation=198.51.100.8 -> 203.0.113.60")
-		xb.shows(casePathOf(alert), "Set reporter")
+		xb.shows(casePathOf(alert), "XARF")
 		xa.send(hotline.KindRetract, alert, "reason=mistaken", "text=Innocent.")
-		xb.shows(casePathOf(alert), "!Set reporter")
+		xb.shows(casePathOf(alert), "!XARF")
 	})
 }

@@ -140,10 +140,8 @@ func TestCaseExportsWhatWasSeen(t *testing.T) {
 		",'=1+1,", ",a;'@SUM(A1),")
 	b.Browser.Get(page.Link(export+"stix")).Has(`"bundle"`, "bad.example")
 	b.Browser.Get(page.Link(export+"misp")).Has(`"Event"`, "198.51.100.77")
-	page.Has("must name our team", "to pass to a technician", "Set reporter").Lacks(export + "xarf")
-	b.Browser.Get(export + "xarf").Has("must name our team")
+	b.Browser.Get(page.Lacks("must name our team").Link(export+"xarf")).Has("must name our team", "set reporter")
 	b.Console.Sessions[0].Settings.Reporter = "CERT XA <abuse@cert.example>"
-	page = b.Browser.Get(casePathOf(alert)).Lacks("must name our team")
 	b.Browser.Get(page.Link(export+"xarf")).Has("198.51.100.77", "abuse@cert.example").Lacks("203.0.113.60")
 	if s := b.Browser.Get(export + "exe"); s.Status != 404 {
 		t.Errorf("an unknown format gets status %d", s.Status)

@@ -37,12 +37,12 @@ type confirmation struct {
 	corrections []*casefile.Correction // those in review
 
 	subject *decryptedStatement // the statement that fresh acknowledges, if its body can be read
-	back    string              // where a review leads once it is signed; "" for Now
+	back    string              // where signing leads; "" for the usual place
 
 	warning *plannedWarning // a warning of several statements, or nil
 
 	// form is the hash of the posted message that made this confirmation, or "". It lets
-	// handleSendText recognise a repeated post.
+	// sendText recognise a repeated post.
 	form string
 
 	// outcome is the path of the page that shows the result, or nil until all is signed. It is read

@@ -76,12 +76,17 @@ func handleSignAndSend(r *request) (*response, error) {
 		s.in.noteSigning()
 		return s.markSignedAndRedirect(cmp.Or(s.back, "/")), nil
 	}
+	return r.sendConfirmed(s), nil
+}
+
+// sendConfirmed signs and sends a statement or draft, and redirects to the result.
+func (r *request) sendConfirmed(s *confirmation) *response {
 	sent, err := s.send(r.Context(), r.console.Now())
 	if err != nil {
-		return renderConfirmation(r, s, officer.Explain(err)), nil
+		return renderConfirmation(r, s, officer.Explain(err))
 	}
 	s.in.noteSigning(sent)
-	return s.markSignedAndRedirect(pathAfterSigning(r.Context(), s.in, sent.Statement)), nil
+	return s.markSignedAndRedirect(cmp.Or(s.back, pathAfterSigning(r.Context(), s.in, sent.Statement)))
 }
 
 // signWarning signs the steps of a reviewed warning. If that stops midway, the officer is back at

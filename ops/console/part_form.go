@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -14,15 +15,17 @@ import (
 
 // commonFormData is what every form shows besides its questions.
 type commonFormData struct {
-	Unsent  *unsentForm
-	Stored  bool // the form is on disk
-	Preview preview
-	Failure *officer.Failure // why the last attempt failed; nil if the error is shown at a field
+	Unsent   *unsentForm
+	Stored   bool // the form is on disk
+	LeftOpen bool // its answers could be taken for those of a new, ACTUAL event
+	Preview  preview
+	Failure  *officer.Failure // why the last attempt failed; nil if the error is shown at a field
 }
 
 func (r *request) newCommonFormData(u *unsentForm) commonFormData {
 	return commonFormData{Unsent: u, Stored: r.console.unsent.findSavedVersion(u) != nil,
-		Preview: preview{Heading: r.translateFormText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
+		LeftOpen: r.Method == http.MethodGet && (u.Status() != hotline.Actual || r.now()-u.At > abandonedAfter),
+		Preview:  preview{Heading: r.translateFormText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
 }
 
 // collapsibleSection is a group of questions that is collapsed unless one of them needs the

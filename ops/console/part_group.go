@@ -23,6 +23,8 @@ type groupStatus struct {
 	Spokes     []spoke
 	Amendments []amendment
 	Share      bool // the convention provides for sharing weekly counts
+	MayTest    bool
+	Tests      map[hotline.Party]deliveryTick // see lineTestResult
 
 	documents *ceremony.Documents
 }

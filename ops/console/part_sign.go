@@ -1,6 +1,7 @@
 package console
 
 import (
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 )
 
@@ -37,10 +38,12 @@ type signButton struct {
 	Instrument string
 	Locked     bool             // the signature needs the passphrase
 	Failure    *officer.Failure // why the last attempt failed, or nil
+	Status     hotline.Status   // of a statement that the officer writes or releases, or zero
 }
 
 func (r *request) newSignButton(s *confirmation, failure *officer.Failure) signButton {
-	return signButton{s.Key, s.in.Name, r.console.lock.isLockedForConvention(s.in.Name), failure}
+	return signButton{Key: s.Key, Instrument: s.in.Name, Failure: failure,
+		Locked: r.console.lock.isLockedForConvention(s.in.Name)}
 }
 
 // signingSummary names the act of signing a message in one sentence.

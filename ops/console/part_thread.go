@@ -19,6 +19,7 @@ type thread struct {
 	Path       string // of the page that shows the thread
 	Several    bool   // more than one other party takes part
 	Messages   []*message
+	Records    []*message // the detection and assessments among Messages, folded into one line
 	// ReviewPath leads to the acknowledgement of all that waits here.
 	ReviewPath string
 	OlderPath  string
@@ -48,7 +49,7 @@ type message struct {
 	// The supplement of a correction says what it corrects, and holds the other parts.
 	Corrects []string
 	Parts    []*message
-	Folded   bool // it is one of those
+	Folded   bool // it is one of those, or of thread.Records
 
 	Acknowledge bool // this officer can acknowledge it
 	Reply       bool
@@ -83,6 +84,9 @@ func (r *request) newThread(i *conventionSession, c *view.Conversation, path, ti
 		if m.Title == title {
 			m.Title = ""
 		}
+		if k := e.Header.Kind; (k == hotline.KindDetection || k == hotline.KindAssessment) && !m.Unproven {
+			m.Folded, t.Records = true, append(t.Records, m)
+		}
 		t.Messages = append(t.Messages, m)
 	}
 	if c.Older > 0 {
@@ -108,7 +112,7 @@ func (t *thread) foldCorrections(r *request, f *casefile.File) {
 		}
 		first.Heading, first.Corrects = r.describeCorrection(c)
 		for _, x := range c.Parts()[1:] {
-			if m := byID[x.ID]; m != nil && !m.Unproven && (first.Acknowledge || !m.Acknowledge) {
+			if m := byID[x.ID]; m != nil && !m.Folded && !m.Unproven && (first.Acknowledge || !m.Acknowledge) {
 				m.Folded, first.Parts = true, append(first.Parts, m)
 			}
 		}
@@ -275,10 +279,9 @@ func (r *request) deliveryTicks(i *conventionSession, e *view.Entry) (list []del
 	for _, ack := range e.ReadBy {
 		readers = append(readers, i.Profile().AuthorName(ack.Statement))
 	}
-	read := deliveryTick{"✓✓", r.translate("mark-read"), "read"}
+	read := r.stageTick(desk.StageAcknowledged)
 	if n := len(readers); n > 0 && n <= 2 {
-		read.Text = r.translate("mark-read-by", "officer", r.List(readers), "time",
-			localTime(e.ReadBy[n-1].Time(), r.now()))
+		read = r.readTick(r.List(readers), e.ReadBy[n-1].Time())
 	}
 	if !e.Ours {
 		if len(readers) > 0 {
@@ -286,19 +289,32 @@ func (r *request) deliveryTicks(i *conventionSession, e *view.Entry) (list []del
 		}
 		return nil
 	}
-	marks := map[desk.Stage]deliveryTick{desk.StageTendered: {"…", r.translate("mark-sending"), ""},
-		desk.StageHanded:      {"→", r.translate("mark-handed"), ""},
-		desk.StageReceived:    {"✓", r.translate("mark-delivered"), ""},
-		desk.StageUndelivered: {"!", r.translate("mark-undelivered"), "failed"}, desk.StageAcknowledged: read,
-		desk.StageRejected: {"!", r.translate("mark-rejected"), "failed"}}
 	for _, d := range e.Deliveries() {
-		m := marks[d.Stage]
+		m := read
+		if d.Stage != desk.StageAcknowledged {
+			m = r.stageTick(d.Stage)
+		}
 		if len(e.Header.To) > 1 {
 			m.Text += " · " + r.formatter().PartyNames(d.Parties)
 		}
 		list = append(list, m)
 	}
 	return list
+}
+
+func (r *request) stageTick(stage desk.Stage) deliveryTick {
+	return map[desk.Stage]deliveryTick{
+		desk.StageTendered:     {"…", r.translate("mark-sending"), ""},
+		desk.StageHanded:       {"→", r.translate("mark-handed"), ""},
+		desk.StageReceived:     {"✓", r.translate("mark-delivered"), ""},
+		desk.StageAcknowledged: {"✓✓", r.translate("mark-read"), "read"},
+		desk.StageUndelivered:  {"!", r.translate("mark-undelivered"), "failed"},
+		desk.StageRejected:     {"!", r.translate("mark-rejected"), "failed"},
+	}[stage]
+}
+
+func (r *request) readTick(officers string, at hotline.Time) deliveryTick {
+	return deliveryTick{"✓✓", r.translate("mark-read-by", "officer", officers, "time", localTime(at, r.now())), "read"}
 }
 
 // addDrafts appends the drafts that wait for a second signature.

@@ -127,6 +127,7 @@ func (r *request) newWarningReview(s *confirmation, button signButton) *warningR
 	var to []hotline.Party
 	for n, text := range w.TextsToReview(p) {
 		h := text.Header
+		d.Status = h.Status
 		if h.Kind == hotline.KindAlert {
 			to = append(to, h.To...)
 			heading := r.translateFormText("will-read", "parties", p.PartyNames(h.To))

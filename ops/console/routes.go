@@ -6,6 +6,7 @@ func (c *Console) routes() map[string]viewFunc {
 		"GET /{$}":                               nowView,
 		"GET /board":                             nowView,
 		"GET /system":                            systemView,
+		"POST /test/{instrument}":                withConventionSession(handleLineTest),
 		"GET /cases":                             casesView,
 		"GET /case/{instrument}/{party}/{id}":    withConventionSession(caseView),
 		"GET /print/{instrument}/{party}/{id}":   withConventionSession(printCase),

@@ -8,7 +8,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -25,10 +24,6 @@ type trafficSummary struct {
 	Copy                         string   // the addresses and indicators as plain text
 	Changes                      []link   // Add and Correct
 	Formats                      []link
-	// for a technician: how to add the setting without which XARF cannot be exported, or ""
-	Setting string
-	// why the observed traffic cannot be exported as an XARF abuse report for an internet provider
-	NoXARF *officer.Failure
 }
 
 // listedValue is an address or an indicator with its state.
@@ -163,11 +158,7 @@ func (s *trafficSummary) addFormats(i *conventionSession, c *view.Case) {
 		view.IncidentFactsOf(e.Body) == nil || len(view.TrafficOf(e.Body).Rows) == 0 {
 		return
 	}
-	if _, err := i.encodeXARF(officer.IndicatorReportOf(e.Statement, e.Body)); err == nil {
-		add(indicators.XARF, "")
-	} else if s.NoXARF = officer.Explain(err); s.NoXARF.Code == string(officer.CodeFile) {
-		s.Setting = `Set reporter = "TEAM <MAIL ADDRESS>" in ` + officer.SettingsFile + ", then restart the console."
-	}
+	add(indicators.XARF, "") // If the label or a missing setting forbids it, the download says so.
 }
 
 // linksToCases returns the links to the cases that an inquiry ties to c.

@@ -41,7 +41,13 @@ func (r *request) newConfirmationPage(s *confirmation, button signButton) *confi
 		InCase:  r.linkToCase(s.in, h, s.in.readCaseTitleSource(ctx, h)),
 		Readers: r.capitalizeAndShortenTimes(reader.DescribeWhoCanRead(ctx, r.Book, h)),
 		Cautions: r.capitalizeAndShortenTimes(append(l.Remarks, reader.AlreadyAlertedCaution(ctx, r.Book, h),
-			reader.LooserTLPCaution(ctx, r.Book, h, s.hit), reader.NoVotingRightCaution(ctx, r.Book, h))),
+			reader.LooserTLPCaution(ctx, r.Book, h, s.hit), reader.NoVotingRightCaution(ctx, r.Book, h),
+			reader.LineDownWarning(ctx, r.Book, h))),
+	}
+	d.Status = h.Status
+	// The readers are folded away, except for what the officer would not expect.
+	if len(h.Notify) > 0 {
+		l.Meaning, d.Readers = append(l.Meaning, d.Readers[0]), d.Readers[1:]
 	}
 	if hotline.StrictestTLP(s.quoted, h.TLP) != h.TLP {
 		d.Cautions = append(d.Cautions, r.Text("write.wider", "tlp", h.TLP.String(), "source", s.quoted.String()))

@@ -40,9 +40,10 @@ type warnPage struct {
 	fields []*field // all fields, in the order in which the page shows them
 }
 
-// mainOrder lists the main questions in the order of warn.html.
-var mainOrder = []string{"observation", "title", "text", "to", "target", "precedence", "status", "releaser", "answer",
-	"always", "verdict"}
+// mainOrder lists the main questions in the order of warn.html. They include each required
+// question that may lack a proposal.
+var mainOrder = []string{"observation", "title", "text", "state", "to", "target", "precedence", "status", "releaser",
+	"answer", "always", "verdict"}
 
 // conventionsOpenToWarnings returns the names of the conventions under which the officer can begin
 // a warning.
@@ -232,10 +233,10 @@ func (d *warnPage) addFields(r *request, i *conventionSession, w *officer.Warnin
 			continue
 		}
 		x := r.newWarningField(i, w, q, d.Unsent.Answers)
-		if topic := officer.WarningFormSection(q.Name); topic == "" || q.Name == "title" ||
-			q.Name == "releaser" && len(q.Choices) > 1 {
+		if slices.Contains(mainOrder, q.Name) && (q.Name != "releaser" || len(q.Choices) > 1) {
 			d.Main[q.Name] = x
 		} else {
+			topic := officer.WarningFormSection(q.Name)
 			topics[topic] = append(topics[topic], x)
 		}
 	}

@@ -73,6 +73,8 @@ type state struct {
 	acks []hotline.ID
 	// news holds the statements that were logged since the cached status was asked for.
 	news []hotline.ID
+	// lineTests holds the newest test of each line since the console started, as it was sent.
+	lineTests map[hotline.Party]lineTest
 	// Refreshes are numbered as they begin, so that an older status never replaces a newer one.
 	// begun is the newest, shown the one in cached, and afterSigning the first that begins after
 	// this officer's last signature.
@@ -88,7 +90,7 @@ type cachedStatus struct {
 	Status  *desk.StatusView        // the group's status; nil before its first answer
 	Drift   hotline.Time            // how far this machine's clock is behind the group's
 	Agenda  *view.Agenda            // set whenever Status is
-	Answers []recentAcknowledgement // our acknowledgements since the console started, the newest first
+	Answers []recentAcknowledgement // the last of each officer to each party, the newest first
 	// the newest pages that call this officer for a duty other than an acknowledgement
 	Calls []desk.Event
 	Lost  error // why no node gives a current answer; nil while one does
@@ -104,6 +106,7 @@ type backgroundData struct {
 	Asked     map[string]*view.Draft             // the drafts of inquiries, by the key of their hit
 	Numbers   map[hotline.Party][]string         // of the parties to telephone
 	Notebooks []view.Notebook                    // each with its newest text at most
+	LineTests map[hotline.Party]lineTest
 	Ladder    *hotline.Ladder
 	Findings  []ready.Finding
 	Failed    []error // why parts are missing
@@ -117,6 +120,13 @@ type recentAcknowledgement struct {
 	From    hotline.Party
 }
 
+// lineTest is a TEST text of ours, from this desk or another.
+type lineTest struct {
+	ID    hotline.ID
+	At    hotline.Time
+	Stage desk.Stage
+}
+
 func newConventionSession(s *officer.Session, changed func()) *atomic.Pointer[conventionSession] {
 	current := new(atomic.Pointer[conventionSession])
 	current.Store(&conventionSession{s, newState(s.Settings.Instrument(), changed, current)})
@@ -125,7 +135,8 @@ func newConventionSession(s *officer.Session, changed func()) *atomic.Pointer[co
 
 func newState(name string, changed func(), current *atomic.Pointer[conventionSession]) *state {
 	return &state{Name: name, changed: changed, current: current, stale: make(chan struct{}, 1),
-		grown: make(chan struct{}, 1), refreshed: make(chan struct{}, 1), searched: make(chan struct{}, 1)}
+		grown: make(chan struct{}, 1), refreshed: make(chan struct{}, 1), searched: make(chan struct{}, 1),
+		lineTests: map[hotline.Party]lineTest{}}
 }
 
 func (i *conventionSession) currentStatus() cachedStatus {

@@ -3,11 +3,13 @@ package console
 import (
 	"cmp"
 	"context"
+	"maps"
 	"reflect"
 	"slices"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer/view"
 )
@@ -89,6 +91,9 @@ func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedSt
 	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, view.PartiesToTelephone(p.Status)); err != nil {
 		b.Failed = append(b.Failed, err)
 	}
+	if b.LineTests, err = i.fetchLineTests(ctx, p.LineTests); err != nil {
+		b.Failed = append(b.Failed, err)
+	}
 	if len(p.Status.Alarms) > 0 {
 		if report, err := i.Client.Ready(ctx); err == nil {
 			// If the readiness report is unavailable, the views show the status's alarm sentences
@@ -120,6 +125,30 @@ func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedSt
 		}
 	}
 	return b
+}
+
+// fetchLineTests returns the newest test of each line, with how far it has come.
+func (i *conventionSession) fetchLineTests(ctx context.Context,
+	known map[hotline.Party]lineTest) (map[hotline.Party]lineTest, error) {
+	i.mu.Lock()
+	tests := maps.Clone(i.lineTests)
+	i.mu.Unlock()
+	for party, t := range tests {
+		if old := known[party]; old.ID == t.ID {
+			t = old
+		}
+		if t.Stage == desk.StageTendered || t.Stage == desk.StageUndelivered {
+			v, _, err := i.Connection().Find(ctx, t.ID.String())
+			if err != nil {
+				return known, err
+			}
+			for _, a := range v.Item.Addressees { // a text has one
+				t.Stage = a.Stage
+			}
+		}
+		tests[party] = t
+	}
+	return tests, nil
 }
 
 // prefetchCaseTitleSources prefetches the statements that give the cases of the first alarms their

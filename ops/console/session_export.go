@@ -15,19 +15,16 @@ func (i *conventionSession) exportStatement(ctx context.Context, v *desk.ShowVie
 	switch {
 	case err != nil:
 		return nil, err
-	case format == indicators.XARF:
-		return i.encodeXARF(report)
+	case format != indicators.XARF:
+		return indicators.Write(format, report)
 	}
-	return indicators.Write(format, report)
-}
-
-// encodeXARF returns a report as a file for a provider, or the reason why there can be none.
-func (i *conventionSession) encodeXARF(report *indicators.Report) ([]byte, error) {
 	if err := officer.CheckShareableWithISP(report); err != nil {
 		return nil, err
 	}
 	if report.Reporter = i.Settings.Reporter; report.Reporter == "" {
-		return nil, officer.Say(officer.CodeFile, "", "no-reporter")
+		f := officer.Explain(officer.Say(officer.CodeFile, "", "no-reporter"))
+		f.Text += ` (set reporter = "TEAM <MAIL ADDRESS>" in ` + officer.SettingsFile + ", then restart the console)"
+		return nil, f
 	}
 	return indicators.Write(indicators.XARF, report)
 }

@@ -74,6 +74,11 @@ func (i *conventionSession) onEvent(e *desk.Event) {
 		i.acks = i.acks[max(0, len(i.acks)-maxRecentEvents):]
 		i.mu.Unlock()
 	}
+	if e.Type == desk.EventAccepted && e.Kind == hotline.KindText && e.Status == hotline.Test && len(e.To) == 1 {
+		i.mu.Lock()
+		i.lineTests[e.To[0]] = lineTest{e.ID, e.Time, desk.StageTendered}
+		i.mu.Unlock()
+	}
 	if e.Type == desk.EventAccepted || e.Type == desk.EventReceived {
 		i.addNews(e.ID)
 	}
@@ -158,9 +163,9 @@ func (i *conventionSession) findAcknowledgementSigners(ctx context.Context, acks
 		if err != nil || st.Header.Re == nil || len(st.Header.To) == 0 {
 			continue
 		}
-		next.Answers = slices.Insert(slices.Clone(next.Answers), 0,
-			recentAcknowledgement{By: i.Profile().AuthorName(st), At: v.Item.Time, Subject: *st.Header.Re,
-				From: st.Header.To[0]})
+		a := recentAcknowledgement{i.Profile().AuthorName(st), v.Item.Time, *st.Header.Re, st.Header.To[0]}
+		readsAlike := func(old recentAcknowledgement) bool { return old.By == a.By && old.From == a.From }
+		next.Answers = slices.Insert(slices.DeleteFunc(slices.Clone(next.Answers), readsAlike), 0, a)
 	}
 	next.Answers = next.Answers[:min(len(next.Answers), maxRecentEvents)]
 }

@@ -96,3 +96,28 @@ func TestManyStates(t *testing.T) {
 		t.Errorf("%d states are listed", n)
 	}
 }
+
+// Promise: one button tests a line, once however often it is pressed, and every desk follows the
+// result. A locked desk asks for the passphrase first.
+func TestLineTestShowsItsResult(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	action := b.Until("/system", "XB").Link("/test/")
+	for range 2 {
+		b.Browser.Post(action, "to", "XB")
+	}
+	if h := b.newestHeader(); len(b.Group.Signed()) != 1 || h.Status != hotline.Test || h.Precedence != hotline.Routine {
+		t.Fatalf("%d statements were sent, the last with the header %+v", len(b.Group.Signed()), h)
+	}
+	b.Until("/system", "Not delivered yet")
+	b.Group.Receipt(b.Group.Signed()[0].ID)
+	b.Until("/system", "Delivered")
+
+	colleague := b.Colleague("O1").Browser
+	colleague.Post("/lock")
+	sheet := colleague.Post(action, "to", "XB").Has("Passphrase")
+	if s := colleague.Post(sheet.Link("/sheet/"), "passphrase", passphrase); s.Path != "/system" {
+		t.Errorf("signing leads to %s", s.Path)
+	}
+	b.Until("/system", "Not delivered yet")
+}

@@ -27,6 +27,8 @@ const (
 	maxUnsent = 32       // most unsent forms kept; a new one evicts the oldest
 
 	maxUnsentFile = 8 * maxForm // JSON escaping can turn one byte into six
+
+	abandonedAfter = hotline.Time(5 * 60 * 1000) // without a change, a form then counts as left open
 )
 
 // unsentForm is a form that an officer has started. It is stored once per kind and subject, so that
@@ -61,6 +63,14 @@ func (u *unsentForm) URL() string {
 
 // Excerpt returns the first words of the form, or "".
 func (u *unsentForm) Excerpt() string { return view.Cut(view.OneLine(u.typedText()), 60) }
+
+// Status returns the status that the officer has chosen.
+func (u *unsentForm) Status() hotline.Status { return statusNamed(u.Answers.Text("status")) }
+
+// statusNamed returns the status with this name, or else ACTUAL.
+func statusNamed(name string) hotline.Status {
+	return cmp.Or(map[string]hotline.Status{"EXERCISE": hotline.Exercise, "TEST": hotline.Test}[name], hotline.Actual)
+}
 
 // typedText returns the free text that the officer has typed into the form.
 func (u *unsentForm) typedText() string {

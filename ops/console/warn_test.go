@@ -305,3 +305,16 @@ func TestWarningWithoutTargetsOffersTheSources(t *testing.T) {
 		b.Browser.Post(place, append(answers, "indicator", "198.51.100.1\n")...).Has(`id="sign"`).Lacks("add-sources")
 	}
 }
+
+// Promise: a form that was left as an EXERCISE says so at its top and on each button that signs it.
+func TestAbandonedExerciseIsNoticed(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "O1")
+	answers := append([]string{"status", "EXERCISE", "text", "A worm."}, allYes...)
+	sheet := b.Browser.Post("/warn/hotline", append(answers, "do", "review")...)
+	form := b.Browser.Get("/warn").Has("EXERCISE</b> <b>This form still has your answers")
+	for _, page := range []*shown{form, sheet} {
+		page.Has("EXERCISE</b> Sign the warning to XB")
+	}
+	b.Browser.Post("/warn/hotline", "do", "clear").Has(`value="ACTUAL" checked`).Lacks("still has your answers")
+}

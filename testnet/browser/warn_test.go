@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/browser"
 )
 
 // sendNetworks tells XA which targets are in XB.
@@ -26,6 +27,7 @@ func (b *bed) warningTasks(t *testing.T) {
 	t.Run("WithoutHit", func(t *testing.T) { b.task(t, effort{actions: 14, screens: 4}, warnWithoutHit) })
 	t.Run("Pasted", func(t *testing.T) { b.task(t, effort{actions: 5, screens: 3}, correctPastedCells) })
 	t.Run("Fields", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 3}, assignPastedFields) })
+	t.Run("Laptop", b.warnOnLaptop)
 	t.Run("Triage", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 2}, dismissScans) })
 	t.Run("Form", func(t *testing.T) { b.task(t, effort{actions: 8, screens: 5}, signGenericForm) })
 }
@@ -108,6 +110,34 @@ func assignPastedFields(a *attempt) {
 	operator.see(`#pasted tr:has-text("100.30.0.7"):has([id$=source]:has-text("198.51.100.9"))`)
 	operator.activate(`[name=do][value=clear]`)
 	operator.gone("#pasted")
+}
+
+// Promise: the question that an old event raises is in sight, and so is the sign button, at both
+// ends of the form on a small screen.
+func (b *bed) warnOnLaptop(t *testing.T) {
+	p := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{Width: 1280, Height: 600})
+	p.open("/warn")
+	p.write("#f-observation", "2026-01-31T12:00:00Z 198.51.100.9 -> 100.20.0.7:22")
+	p.see(`.missing [href="#q-state"]`)
+	p.click(`[name=state][value=ended]`)
+	p.click(`[name=status][value=EXERCISE]`)
+	for n := range testnet.DemoQuestions() {
+		p.click(fmt.Sprintf("#answer-%d-yes", n))
+	}
+	p.see(`#sign:has-text("EXERCISE")`)
+	p.open("/warn")
+	for _, width := range widths {
+		p.must(p.Size(width, 600))
+		if !eval[bool](p, `['seen', 'topic-handling'].every((id) => {
+			document.getElementById(id).scrollIntoView();
+			const r = document.getElementById('sign').getBoundingClientRect();
+			return document.elementFromPoint(r.x + r.width / 2, r.bottom - 2)?.id === 'sign';
+		})`) {
+			t.Errorf("at a width of %d the sign button leaves the screen", width)
+		}
+	}
+	p.click("#left-open button")
+	p.see(`[name=status][value=ACTUAL]:checked`)
 }
 
 // finishWarning answers the questions and signs. The releaser sends the alert, and XB reads target.

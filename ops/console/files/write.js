@@ -35,6 +35,8 @@ async function save(form, change) {
   const answer = await fetch(form.getAttribute('action'), { method: 'POST', body });
   const fresh = new DOMParser().parseFromString(await answer.text(), 'text/html').getElementById('form');
   if (!fresh || change !== changes || !form.isConnected) return; // A later answer brings the newer form.
+  // An answer can make a folded question required, or wrong. patch leaves folds as they are.
+  for (const { id } of fresh.querySelectorAll('details[open][id]')) document.getElementById(id)?.setAttribute('open', '');
   patch(form, fresh);
   showAnswers(form);
 }
