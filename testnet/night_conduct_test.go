@@ -217,7 +217,7 @@ func (h *handIn) checkLapses(p *party, whole bool) {
 }
 
 func (c *auditIsFair) checkOtherFindings(h *handIn, p *party) {
-	if h.wrongClock == nil && h.count(p, "broken", "broken-by-either") > 0 ||
+	if h.wrongClock == nil && h.count(p, "broken", "broken-by-either", "clock-set-back") > 0 ||
 		h.count(p, "not-judged", "root-unconfirmed", "lost-log") > 0 ||
 		p != h.evader() && h.count(p, "no-export", "stale-export", "partial-export") > 0 {
 		h.fail("an honest log is not doubted", p, "%+v; %q", h.findings[p.Code], h.report.NotJudged)
