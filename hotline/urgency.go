@@ -15,6 +15,10 @@ func (u Urgency) Compare(v Urgency) int {
 	return cmp.Or(cmp.Compare(u.sortKey(), v.sortKey()), cmp.Compare(v.Since, u.Since))
 }
 
+// IsUrgent reports whether the item is an ACTUAL FLASH or IMMEDIATE, which pages until a person
+// ends it.
+func (u Urgency) IsUrgent() bool { return u.sortKey() <= int(Immediate) }
+
 // sortKey is 1 for ACTUAL FLASH and increases as urgency decreases.
 func (u Urgency) sortKey() int {
 	p := int(u.Precedence)

@@ -193,7 +193,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 }
 
 func (n *Notice) isUrgent() bool {
-	return n.Status == hotline.Actual && n.Precedence <= hotline.Immediate
+	return hotline.Urgency{Status: n.Status, Precedence: n.Precedence}.IsUrgent()
 }
 
 func (n *Notice) isActualFlash() bool {

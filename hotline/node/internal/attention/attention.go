@@ -135,12 +135,6 @@ func newItem(cause desk.Cause, step desk.Step, d desk.DutyView) Item {
 	return Item{Item: desk.Item{DutyRow: d.Row(), Cause: cause, Step: step}}
 }
 
-// isUrgent reports whether an item must page until a person ends it.
-func isUrgent(d *desk.DutyView) bool {
-	u := d.Urgency()
-	return u.Status == hotline.Actual && isPressing(u.Precedence)
-}
-
 func isPressing(p hotline.Precedence) bool { return p == hotline.Flash || p == hotline.Immediate }
 
 // term returns the time that the convention gives a person to react at an item's precedence.
@@ -205,7 +199,7 @@ func (l *lister) drafts() (items []Item) {
 		if it.Who = l.staff.withKeys(h.Authors[st.Signed]); len(authors) < len(h.Authors) {
 			it.Step, it.Who = desk.StepWrite, l.staff.orAnybody(authors)
 		}
-		if isUrgent(&it.Duty) {
+		if it.Duty.Urgency().IsUrgent() {
 			l.ring(&it, l.arose(&it), l.staff.orAnybody(authors))
 		} else if isPressing(h.Precedence) {
 			it.Pages.From = l.arose(&it) // an exercise shows the page, but keeps nobody awake
@@ -225,7 +219,7 @@ func (l *lister) setbacks() (items []Item) {
 			Status: x.Status, Precedence: x.Precedence, Opened: x.Time})
 		it.Reason = x.Reason
 		seat, since := l.seatOfCase(x.Case), l.arose(&it)
-		if x.Cause != desk.CauseRefused && x.Cause != desk.CauseDraftDropped || isUrgent(&it.Duty) {
+		if x.Cause != desk.CauseRefused && x.Cause != desk.CauseDraftDropped || it.Duty.Urgency().IsUrgent() {
 			it.Pages.From = since
 		}
 		switch x.Cause {
@@ -239,7 +233,7 @@ func (l *lister) setbacks() (items []Item) {
 			l.applyTake(&it, x.Time)
 		default:
 			senders := l.staff.senders(seat)
-			if it.Step, it.Who = desk.StepTelephone, senders.first; isUrgent(&it.Duty) {
+			if it.Step, it.Who = desk.StepTelephone, senders.first; it.Duty.Urgency().IsUrgent() {
 				l.ring(&it, since, senders.wider)
 			}
 			l.applyTake(&it, x.Time)

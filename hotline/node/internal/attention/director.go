@@ -54,7 +54,7 @@ func (l *lister) directorCalls() (items []Item) {
 			first = l.staff.orAnybody(nil)
 			able = first
 		}
-		if it.Name, it.Who = b.Call.Note.String(), first; isUrgent(&it.Duty) {
+		if it.Name, it.Who = b.Call.Note.String(), first; it.Duty.Urgency().IsUrgent() {
 			l.ring(&it, l.arose(&it), able)
 		} else {
 			it.Pages.From = l.arose(&it) // an exercise shows the page, but keeps nobody awake

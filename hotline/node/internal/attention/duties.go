@@ -88,7 +88,7 @@ func (l *dutyLister) owe(it *Item, d *ledger.Duty) {
 	// Before their deadline, other duties than acknowledging have hours, and the ladder sets the
 	// pace while there is a leader to run it.
 	paced := d.Class != hotline.DutyAcknowledge && !(l.Leaderless && d.Next > 0)
-	if !isUrgent(&it.Duty) || paced && !d.Overdue || l.predatesUpgrade(it.Duty.Deadline) {
+	if !it.Duty.Urgency().IsUrgent() || paced && !d.Overdue || l.predatesUpgrade(it.Duty.Deadline) {
 		return
 	}
 	from := l.ladderEnds(it, d, a.able)
@@ -119,9 +119,9 @@ func (l *dutyLister) awaitPeer(it *Item, d *ledger.Duty) {
 		it.Step, it.Who = desk.StepTelephone, callers.first
 		switch {
 		case l.predatesUpgrade(late + lead):
-		case isUrgent(&it.Duty) && !d.Overdue:
+		case it.Duty.Urgency().IsUrgent() && !d.Overdue:
 			l.ring(it, late, callers.wider)
-		case isUrgent(&it.Duty):
+		case it.Duty.Urgency().IsUrgent():
 			l.ring(it, l.ladderEnds(it, d, callers.first), callers.wider)
 		case byCourier && l.Now < d.Deadline:
 			it.Pages.From = sentAt + lastDoubling(late-sentAt, l.Now-sentAt)

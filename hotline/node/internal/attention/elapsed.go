@@ -66,7 +66,7 @@ func (f *Facts) logStands() bool {
 // of it, because that pages each rung twice.
 func (l *lister) byElapsedTime(it *Item, logged *ledger.Duty) *ledger.Duty {
 	lead := l.lead(it)
-	if !l.logStands() && (lead == 0 || !isUrgent(&it.Duty)) {
+	if !l.logStands() && (lead == 0 || !it.Duty.Urgency().IsUrgent()) {
 		return logged
 	}
 	d := *logged
