@@ -138,5 +138,9 @@ func TestRecoveryFromKitAndBackup(t *testing.T) {
 	for range 2 {
 		wantOutput(t, "backup --config kit/XA-1/hotlined.toml --to backups --keep 1", exitOK, "the restore is tested")
 	}
+	if kept, _ := filepath.Glob("backups/XA-1/*/attention.json"); len(kept) == 0 ||
+		!strings.Contains(readFile(t, kept[len(kept)-1]), `"uncalled":["XB"]`) {
+		t.Errorf("a second recovery would forget the call to XB: %v", kept)
+	}
 	wantBackups(t, 2) // the closed generation's last backup stays
 }

@@ -297,6 +297,7 @@ func (r *recoverResult) print(w io.Writer, cfg *config.Config) {
 		fmt.Fprintf(w, "%s will join the node that has recovered.\n", cfg.Node)
 	}
 	if r.Stage == recovery.Resumed || r.Stage == recovery.Opened {
+		fmt.Fprintln(w, "If an on-call service has incidents from after the backup, close them there: no node knows of them.")
 		warnOfLaterAddresses(w, cfg)
 	}
 	for i, s := range r.Next {

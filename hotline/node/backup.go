@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -15,6 +16,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/node/internal/addresses"
 	"example.org/hotline/hotline/node/internal/backups"
+	"example.org/hotline/hotline/node/internal/board"
+	"example.org/hotline/hotline/node/internal/pager"
+	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 )
@@ -64,7 +68,7 @@ func (j *BackupJob) Run(ctx context.Context) (_ *BackupInfo, err error) {
 	if err := j.fetch(ctx, folder, fetched); err != nil {
 		return nil, err
 	}
-	if err := addresses.Copy(j.Config.Data, fetched); err != nil {
+	if err := copyUnloggedState(j.Config.Data, fetched); err != nil {
 		return nil, err
 	}
 	info, err := j.testRestore(fetched, filepath.Join(folder.Scratch(), "data"))
@@ -155,4 +159,22 @@ func (j *BackupJob) testRestore(dir, data string) (*BackupInfo, error) {
 	}
 	err = b.writeTo(data, raftServerByName(own, j.Config.Node), slog.New(slog.DiscardHandler))
 	return &BackupInfo{dir, b.manifest, b.asOf}, err
+}
+
+// copyUnloggedState copies, between a data directory and a backup, what the nodes of a group share
+// outside their log.
+func copyUnloggedState(fromDir, toDir string) error {
+	for _, name := range []string{addresses.File, board.SharedFile, pager.IncidentsFile} {
+		raw, err := os.ReadFile(filepath.Join(fromDir, name))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err == nil {
+			err = store.Replace(filepath.Join(toDir, name), raw, true)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

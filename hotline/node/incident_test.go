@@ -3,10 +3,12 @@ package node_test
 import (
 	"encoding/json"
 	"net/http"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/config"
 )
@@ -67,6 +69,61 @@ func TestIncidentStaysOpenAcrossRungs(t *testing.T) {
 			if a := next(); a.ended {
 				delete(open, a.key)
 			}
+		}
+	})
+}
+
+// Promise: an incident ends after its page, and not before, whatever becomes of the node that
+// opened it.
+func TestIncidentsOutliveTheirNode(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		var down atomic.Bool
+		var open sync.Map
+		service := newWebhook(t, func(x receivedPage) int {
+			if down.Load() {
+				return http.StatusServiceUnavailable
+			}
+			if open.Store(x.Key, x); x.Event == "over" || x.Statement == "" {
+				open.Delete(x.Key)
+			}
+			return http.StatusOK
+		})
+		w := startWithChannels(t, 3, service.channel(t, "on-call"))
+		a, b := w.parties["XA"], w.parties["XB"]
+		urgent, slow := a.Text(now(), "XB", "urgent", flash), a.Text(now(), "XB", "can wait", routine)
+		for _, st := range []*hotline.Statement{urgent, slow} {
+			a.submit(t, 0, st)
+			service.wakes(t, "page", "XB-L1", st)
+		}
+		for i := range a.nodes {
+			a.stop(t, i)
+		}
+
+		// The leader cannot end the first rung's incident, and dies.
+		down.Store(true)
+		service.during(190*time.Second, "")
+		dead := b.leader(t)
+		lone, other := (dead+1)%3, (dead+2)%3
+		b.stop(t, dead)
+		b.stop(t, other)
+		down.Store(false)
+
+		// The last node pages by itself, and is restarted.
+		if service.during(90*time.Second, "may be out of date") == nil {
+			t.Fatal("the last node does not page")
+		}
+		b.stop(t, lone)
+		b.nodes[lone], b.nodes[other] = w.start(b.cfgs[lone]), w.start(b.cfgs[other])
+		service.during(10*time.Second, "")
+		b.submit(t, lone, b.Acknowledgement(now(), urgent))
+		service.during(2*time.Minute, "")
+		var left []receivedPage
+		for _, x := range open.Range {
+			left = append(left, x.(receivedPage))
+		}
+		if len(left) != 1 || left[0].Statement != slow.ID.String() {
+			t.Errorf("want only the incident of what is not acknowledged: %+v", left)
 		}
 	})
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -8,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
+	"example.org/hotline/hotline/node/internal/reminder"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 )
@@ -148,8 +150,8 @@ func (m *metrics) registerGauges(n *Node) {
 	gauge("healthy", "1 while /healthz of this node answers 200.", func() float64 {
 		return boolGauge(n.Healthy() == nil)
 	})
-	gauge("alarms", "Alarms in the status of this node.", func() float64 {
-		return float64(len(n.Ready().Findings))
+	gauge("alarms", "Alarms in the status of this node, except another party's wrong clock.", func() float64 {
+		return float64(len(slices.DeleteFunc(slices.Clone(n.Ready().Findings), reminder.PagesNobody)))
 	})
 	gauge("leader", "1 while this node leads its group.", func() float64 {
 		return boolGauge(n.group.IsLeader())

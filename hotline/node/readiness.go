@@ -32,6 +32,7 @@ func (n *Node) readinessReport() ready.Node {
 	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), digestAddresses(n.cfg.Pages, n.local.addresses.Officers())
 	r.AddressBook, r.Desks = n.local.addresses.Digest(), n.local.desks.Progress.Report()
 	r.Paged, r.Attention = n.local.checker.Technicians.Paged(n.now()), n.local.board.Report()
+	r.Incidents = n.local.pager.ReportIncidents()
 	n.local.pager.ReportReach(&r, n.roster.Get().Officers)
 	// Unlike peerLineStatuses, this does not blame the lines for a fault of this node.
 	lines := n.peers.line.Status()

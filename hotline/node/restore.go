@@ -16,7 +16,6 @@ import (
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
-	"example.org/hotline/hotline/node/internal/addresses"
 	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/documents"
@@ -270,7 +269,7 @@ func (b *openedBackup) writeTo(data string, self replica.Server, log *slog.Logge
 			return err
 		}
 	}
-	if err := addresses.Copy(b.dir, tmp); err != nil {
+	if err := copyUnloggedState(b.dir, tmp); err != nil {
 		return err
 	}
 	if err := replica.Seed(filepath.Join(tmp, "raft"), self, bytes.NewReader(b.state), log); err != nil {

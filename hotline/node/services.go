@@ -94,7 +94,10 @@ func (n *Node) startServices() {
 	n.startGoroutine(n.local.verifier.Run)
 	n.startGoroutine(n.local.scrubber.Run)
 	n.startGoroutine(func(ctx context.Context) { n.local.pager.TestChannels(ctx, n.fatal) })
-	n.startGoroutine(n.local.pager.SaveFailingChannels)
+	n.startGoroutine(n.local.pager.Save)
+	n.startGoroutine(func(ctx context.Context) {
+		n.local.pager.EndOrphanedIncidents(ctx, n.local.poller.Reports, n.group.Leader)
+	})
 	n.startAfterReplay((&pager.Repeater{Pager: n.local.pager, Notify: n.local.watchers.Notify,
 		Leading: n.group.Leading.Load}).Run)
 	n.startAfterReplay(n.local.board.Run)

@@ -155,6 +155,8 @@ type Node struct {
 	Paged []string `json:"paged,omitempty"`
 	// Attention is what the node shares about the list of what needs a person (SPEC §6.19).
 	Attention json.RawMessage `json:"attention,omitempty"`
+	// Incidents is what the node has opened at services that keep a page until it is ended.
+	Incidents json.RawMessage `json:"incidents,omitempty"`
 	// Notes is set if the node knows the command and the state of notes (SPEC §12.6).
 	Notes bool `json:"notes,omitempty"`
 

@@ -148,7 +148,7 @@ func (b *Book) merge(other settings) error {
 	if slices.Equal(after, before) {
 		return nil
 	}
-	if err := store.Replace(filepath.Join(b.Node.Data, fileName), after.encode(), true); err != nil {
+	if err := store.Replace(filepath.Join(b.Node.Data, File), after.encode(), true); err != nil {
 		return err
 	}
 	return b.use(after)

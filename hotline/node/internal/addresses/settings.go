@@ -12,12 +12,11 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
 )
 
-// fileName, in the data directory, holds the settings.
-const fileName = "addresses.json"
+// File, in the data directory, holds the settings.
+const File = "addresses.json"
 
 // setting is an officer's address on one channel, or their language.
 type setting struct {
@@ -108,7 +107,7 @@ func (s settings) encode() []byte {
 }
 
 func load(data string) (s settings, err error) {
-	path := filepath.Join(data, fileName)
+	path := filepath.Join(data, File)
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -126,17 +125,4 @@ func load(data string) (s settings, err error) {
 func Saved(cfg *config.Config) ([]config.Officer, error) {
 	s, err := load(cfg.Data)
 	return s.over(cfg), err
-}
-
-// Copy copies the saved settings, if there are any, between a data directory and a backup. The
-// configuration in a recovery kit may be years older than they are.
-func Copy(fromDir, toDir string) error {
-	raw, err := os.ReadFile(filepath.Join(fromDir, fileName))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	return store.Replace(filepath.Join(toDir, fileName), raw, true)
 }

@@ -37,8 +37,8 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// sharedFile, in the data directory, holds attention.Shared.
-const sharedFile = "attention.json"
+// SharedFile, in the data directory, holds attention.Shared.
+const SharedFile = "attention.json"
 
 // Config is what a Board needs.
 type Config struct {
@@ -86,7 +86,7 @@ func Open(c Config) *Board {
 	b := &Board{Config: c, due: make(chan struct{}, 1), setbacks: setbacks{store: c.Store},
 		cases:      cases{store: c.Store, keys: c.Keys},
 		amendments: amendments{store: c.Store, recent: map[uint64]*ready.Amendment{}}}
-	raw, err := os.ReadFile(filepath.Join(c.DataDir, sharedFile))
+	raw, err := os.ReadFile(filepath.Join(c.DataDir, SharedFile))
 	if err == nil {
 		err = json.Unmarshal(raw, &b.shared)
 	}
@@ -282,7 +282,7 @@ func (b *Board) merge(other attention.Shared) {
 		b.Notify([]ledger.Effect{{Type: ledger.Stop, Peer: t.Peer, Time: t.At, Duty: hotline.DutyAwait,
 			Text: "taken by " + t.By}})
 	}
-	if err := store.Replace(filepath.Join(b.DataDir, sharedFile), b.Report(), true); err != nil {
+	if err := store.Replace(filepath.Join(b.DataDir, SharedFile), b.Report(), true); err != nil {
 		b.Log.Error("the list of taken items cannot be saved, so they may page again after a restart", "why", err)
 	}
 }

@@ -58,6 +58,7 @@ func (pg *Pager) deliverPage(j *job, p *openPage) (hotline.PageEnd, []hotline.Pa
 			wg.Go(func() {
 				n := p.noticeForRoute(i)
 				by := pg.Channels.Deliver(j.ctx, j.noRetry, n, order, func(a page.Attempt) {
+					pg.recordIncident(p, n, &a)
 					pg.recordPage(&a, n.Targets)
 					mu.Lock()
 					defer mu.Unlock()
@@ -96,8 +97,7 @@ func tallyPageAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt)
 	return list
 }
 
-// logAttempt writes a delivery attempt to the daemon's log and the metrics, and wakes
-// SaveFailingChannels.
+// logAttempt writes a delivery attempt to the daemon's log and the metrics, and wakes Save.
 func (pg *Pager) logAttempt(a *page.Attempt) {
 	signal(pg.attempted)
 	pg.Attempts.WithLabelValues(a.Channel, a.Result.String()).Inc()

@@ -185,10 +185,20 @@ func (pg *Pager) RecordTest(channel, officer string, passed bool) {
 	}
 }
 
-// SaveFailingChannels keeps failingFile up to date until ctx ends. It has its own goroutine, so
+// Save keeps failingFile and IncidentsFile up to date until ctx ends. It has its own goroutine, so
 // that a page never waits for the disk on its way to the next channel.
-func (pg *Pager) SaveFailingChannels(ctx context.Context) {
-	saved := pg.failingAtStart
+func (pg *Pager) Save(ctx context.Context) {
+	saved := map[string]string{failingFile: strings.Join(pg.failingAtStart, "\n"), IncidentsFile: pg.incidentsAtStart}
+	save := func(file, content string) {
+		if content == saved[file] {
+			return
+		}
+		if err := store.Replace(filepath.Join(pg.DataDir, file), []byte(content), true); err != nil {
+			pg.Log.Error("the state of the page channels cannot be saved", "file", file, "why", err)
+			return
+		}
+		saved[file] = content
+	}
 	for running := true; running; {
 		select {
 		case <-pg.attempted:
@@ -200,14 +210,7 @@ func (pg *Pager) SaveFailingChannels(ctx context.Context) {
 			failing = append(failing, a.channel+"/"+a.officer)
 		}
 		slices.Sort(failing)
-		if slices.Equal(failing, saved) {
-			continue
-		}
-		err := store.Replace(filepath.Join(pg.DataDir, failingFile), []byte(strings.Join(failing, "\n")), true)
-		if err != nil {
-			pg.Log.Error("the list of failing page channels cannot be saved", "why", err)
-			continue
-		}
-		saved = failing
+		save(failingFile, strings.Join(failing, "\n"))
+		save(IncidentsFile, string(pg.incidents.encodeAll()))
 	}
 }

@@ -35,7 +35,7 @@ func TestRefusedAddressOutlastsOtherSuccesses(t *testing.T) {
 	var pg *Pager
 	restart := func() {
 		if pg != nil {
-			pg.SaveFailingChannels(ended)
+			pg.Save(ended)
 		}
 		channels, err := page.OpenWithOfficers(settings, officers)
 		if err != nil {

@@ -39,6 +39,7 @@ func (pg *Pager) run(ctx context.Context, from source, changed <-chan struct{}) 
 		jobs: map[uint64]*job{}, unresolved: map[uint64]*unresolvedPage{},
 		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{}}
 	defer d.wg.Wait() // the jobs stop because ctx has ended
+	defer pg.incidents.setOpen(from, nil)
 	for ctx.Err() == nil {
 		// Reading the pages locks the ledger's state, so the pause grows with their number.
 		sleep.For(ctx, time.Duration(d.reconcileJobs(ctx))*pausePerPage)
@@ -151,6 +152,7 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
 			delete(d.unresolved, due)
 		}
 	}
+	d.incidents.setOpen(d.source, open)
 	return len(open)
 }
 

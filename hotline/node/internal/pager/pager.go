@@ -60,6 +60,9 @@ type Pager struct {
 
 	settingsDigests map[string]uint64 // by channel
 
+	incidents        incidents
+	incidentsAtStart string // as encodeAll returned them
+
 	mu          sync.Mutex
 	failedTests map[string]time.Time // when each channel failed a technician's test
 	unreached   map[address]bool
@@ -72,6 +75,8 @@ func New(c Config) *Pager {
 		failedTests: map[string]time.Time{}, unreached: map[address]bool{}, pauses: map[address]pause{}}
 	pg.settingsDigests = digestSettings(c.Settings)
 	pg.loadFailing()
+	pg.loadIncidents()
+	pg.incidentsAtStart = string(pg.incidents.encodeAll())
 	return pg
 }
 

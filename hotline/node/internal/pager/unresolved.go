@@ -137,12 +137,20 @@ func (d *pageJobs) refreshOrResolveNotice(ctx context.Context, r unresolvedNotic
 	r.notice.Event = e
 	d.wg.Go(func() {
 		for try := 1; ctx.Err() == nil; try++ {
-			a := d.Channels.Try(ctx, r.notice, r.channel)
-			d.logAttempt(&a)
-			if a.Result == hotline.PageTaken || try == tries {
+			if d.tell(ctx, r.notice, r.channel) || try == tries {
 				return
 			}
 			sleep.For(ctx, time.Duration(try)*5*time.Second)
 		}
 	})
+}
+
+// tell makes one attempt to refresh or resolve a page, and reports whether the channel took it.
+func (pg *Pager) tell(ctx context.Context, n page.Notice, channel string) bool {
+	a := pg.Channels.Try(ctx, n, channel)
+	if a.Result == hotline.PageTaken && n.Event == page.Over {
+		pg.incidents.forget(channel, n.Key)
+	}
+	pg.logAttempt(&a)
+	return a.Result == hotline.PageTaken
 }

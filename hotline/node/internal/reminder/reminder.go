@@ -45,6 +45,9 @@ const (
 	clockPagesRenewed = 7 * 24 * time.Hour
 )
 
+// PagesNobody reports whether a finding is only shown, because another party can raise it at will.
+func PagesNobody(f ready.Finding) bool { return f.Code == peerClock }
+
 // Schedule remembers which readiness findings were paged, and when. The zero value is ready to use.
 type Schedule struct {
 	known  map[string]*history
@@ -115,9 +118,9 @@ func (s *Schedule) thatPage(current []ready.Finding, now time.Time) (list []read
 		s.clockPages = 0
 	}
 	for _, f := range current {
-		switch f.Code {
-		case peerClock:
-		case clockContradicted:
+		switch {
+		case PagesNobody(f):
+		case f.Code == clockContradicted:
 			if s.clockSeen = now; s.clockPages < maxClockPages {
 				f.Severity = ready.Broken // warnings work, but each entry gets a wrong time for good
 				list = slices.Insert(list, 0, f)

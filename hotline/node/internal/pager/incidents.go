@@ -1,0 +1,194 @@
+package pager
+
+import (
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"maps"
+	"math/bits"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/page"
+)
+
+// An on-call service keeps an incident until it is told to end it, and the node that opened it may
+// not live to do so. So nodes save their incidents and report them to each other, and the leader
+// ends each whose page no running node has open. Ending one twice does no harm.
+
+// IncidentsFile, in the data directory, holds the incidents that the node knows of.
+const IncidentsFile = "incidents.json"
+
+const (
+	maxIncidents  = 256 // of one node, so that its report stays small
+	incidentRound = 5 * time.Second
+	// The leader tries to end an incident after firstEnd rounds, when a new leader has resumed its
+	// pages and the usual attempts are over. It then doubles the pause, for about a day.
+	firstEnd, lastEnd = 1 << 4, 1 << 14
+)
+
+// incident is a notice that a channel has taken, or may have, and that does not expire there.
+type incident struct {
+	page.Notice
+	Seat uint8  // hides that of Notice, whose zero value JSON cannot read back
+	Via  string // the channel
+	Page string // the key of the page, which may have several notices
+	Idle uint   // for how many rounds the page has not been open at this node
+}
+
+func (x incident) is(other incident) bool { return x.Via == other.Via && x.Key == other.Key }
+
+// incidents holds what this node knows of open incidents. The callers of add hold mu.
+type incidents struct {
+	mu    sync.Mutex
+	own   []incident
+	heard map[string][]incident // from the last report of each other node
+	open  map[source][]ledger.Paging
+}
+
+// add makes incidents this node's own. Beyond the limit they displace the oldest.
+func (b *incidents) add(list ...incident) {
+	for _, x := range list {
+		if x.Idle = 0; !slices.ContainsFunc(b.own, x.is) {
+			b.own = append(b.own[max(0, len(b.own)+1-maxIncidents):], x)
+		}
+	}
+}
+
+func (b *incidents) forget(channel, key string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.own = slices.DeleteFunc(b.own, incident{Notice: page.Notice{Key: key}, Via: channel}.is)
+}
+
+func (b *incidents) setOpen(from source, pages []ledger.Paging) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.open[from] = pages; pages == nil {
+		delete(b.open, from)
+	}
+}
+
+// learn takes in the reports of the other nodes. The leader takes over what they no longer look
+// after, and they forget it when they see that. A leader of an older release takes nothing.
+func (b *incidents) learn(reports []ready.Node, self, leader string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	running := map[string]bool{}
+	for _, r := range reports {
+		var list []incident
+		if json.Unmarshal(r.Incidents, &list) == nil {
+			b.heard[r.Name], running[r.Name] = list, true
+		}
+	}
+	if leader != self {
+		b.own = slices.DeleteFunc(b.own, func(x incident) bool {
+			return x.Idle > 0 && slices.ContainsFunc(b.heard[leader], x.is)
+		})
+		return
+	}
+	for node, list := range b.heard {
+		for _, x := range list {
+			if x.Idle > 0 || !running[node] {
+				b.add(x)
+			} else if i := slices.IndexFunc(b.own, x.is); i >= 0 {
+				b.own[i].Idle = 0 // its page is open at that node
+			}
+		}
+		if !running[node] {
+			delete(b.heard, node)
+		}
+	}
+}
+
+// age counts a round, and returns the incidents to end in it.
+func (b *incidents) age(leading bool) (due []incident) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	open := map[string]bool{}
+	for _, pages := range b.open {
+		for i := range pages {
+			open[hex.EncodeToString(pages[i].Key[:])] = true
+		}
+	}
+	for i := range b.own {
+		x := &b.own[i]
+		switch x.Idle++; {
+		case open[x.Page]:
+			x.Idle = 0
+		case !leading:
+			x.Idle = 1
+		case x.Idle >= firstEnd && bits.OnesCount(x.Idle) == 1:
+			due = append(due, *x)
+		}
+	}
+	b.own = slices.DeleteFunc(b.own, func(x incident) bool { return x.Idle >= lastEnd })
+	return due
+}
+
+// encodeAll returns the content of IncidentsFile. It includes the incidents of the other nodes,
+// because the backup of any node may be all that is left of the group.
+func (b *incidents) encodeAll() []byte {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	var all incidents
+	for _, node := range slices.Sorted(maps.Keys(b.heard)) {
+		all.add(b.heard[node]...)
+	}
+	all.add(b.own...)
+	raw, _ := json.Marshal(all.own) // plain data
+	return raw
+}
+
+func (pg *Pager) loadIncidents() {
+	pg.incidents.heard, pg.incidents.open = map[string][]incident{}, map[source][]ledger.Paging{}
+	raw, err := os.ReadFile(filepath.Join(pg.DataDir, IncidentsFile))
+	if err == nil {
+		err = json.Unmarshal(raw, &pg.incidents.own)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		pg.Log.Error("the list of open incidents cannot be read: close them at the on-call service", "why", err)
+	}
+}
+
+// recordIncident notes the incident that an attempt may have opened.
+func (pg *Pager) recordIncident(p *openPage, n page.Notice, a *page.Attempt) {
+	lasting, again := pg.Channels.Lasting(a.Channel)
+	if lasting && again == 0 &&
+		slices.Contains([]hotline.PageResult{hotline.PageTaken, hotline.PageTimedOut, hotline.PageCancelled}, a.Result) {
+		pg.incidents.mu.Lock()
+		defer pg.incidents.mu.Unlock()
+		pg.incidents.add(incident{Notice: n, Seat: uint8(n.Seat), Via: a.Channel, Page: hex.EncodeToString(p.Key[:])})
+	}
+}
+
+// ReportIncidents returns the value of ready.Node.Incidents.
+func (pg *Pager) ReportIncidents() json.RawMessage {
+	pg.incidents.mu.Lock()
+	defer pg.incidents.mu.Unlock()
+	raw, _ := json.Marshal(pg.incidents.own) // plain data
+	return raw
+}
+
+// EndOrphanedIncidents does this node's part in ending the incidents that have outlived their
+// pages, until ctx ends.
+func (pg *Pager) EndOrphanedIncidents(ctx context.Context, reports func() []ready.Node, leader func() (string, bool)) {
+	for sleep.For(ctx, incidentRound) {
+		name, _ := leader()
+		pg.incidents.learn(reports(), pg.Node, name)
+		for _, x := range pg.incidents.age(name == pg.Node) {
+			x.Event, x.Notice.Seat = page.Over, hotline.Seats(x.Seat)
+			pg.tell(ctx, x.Notice, x.Via)
+		}
+		signal(pg.attempted)
+	}
+}
