@@ -8,13 +8,18 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
+	"os/signal"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/node"
+	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
 	"example.org/hotline/ops/strict"
@@ -26,8 +31,9 @@ func newTestPageCmd(path *string) *cobra.Command {
 		Short: "send a TEST to the officers over each page channel",
 		Long: "Sends a TEST to each address of these officers, in their language, and prints each result. Without names it\n" +
 			"tests every [[officer]], and each channel's own destination, and sends one heartbeat. A channel of kind sip\n" +
-			"really calls. The node need not run; if it does, ready shows a failure. On a packaged node it runs\n" +
-			"as the service, as check does. Exit code 1: a test failed.",
+			"really calls. An on-call service rings only for a named officer, and its incident is ended after a minute.\n" +
+			"The node need not run; if it does, ready shows a failure. On a packaged node it runs as the service, as\n" +
+			"check does. Exit code 1: a test failed.",
 		RunE: func(c *cobra.Command, names []string) error {
 			cfg, file, err := packaged.findAndLoadConfig(*path)
 			if err != nil {
@@ -42,7 +48,9 @@ func newTestPageCmd(path *string) *cobra.Command {
 			if err := redirectCredentialsToFiles(cfg, file); err != nil {
 				return err
 			}
-			err = sendTestPages(c.Context(), c.OutOrStdout(), cfg, names)
+			ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+			defer stop()
+			err = sendTestPages(ctx, c.OutOrStdout(), cfg, names)
 			warnAboutRunningNode(c.Context(), c.OutOrStdout(), cfg)
 			return err
 		},
@@ -59,11 +67,37 @@ type addressRefusal interface {
 	Unreached() []string
 }
 
+// opensIncidents reports whether a TEST for an officer stays open on a channel until it is ended.
+// At Pushover it expires.
+func opensIncidents(cfg *config.Config, channels *page.Pager, name string) bool {
+	lasting, _ := channels.Lasting(name)
+	return lasting && slices.ContainsFunc(cfg.Pages, func(p config.Page) bool {
+		return p.Name == name && p.Kind == "http" && p.Preset != "pushover"
+	})
+}
+
+// checkOfficer keeps a mistyped name from ringing a service that takes any.
+func checkOfficer(cfg *config.Config, name string) error {
+	docs, err := node.OpenDocuments(cfg)
+	if err != nil {
+		return err
+	}
+	if d := docs.Directory(hotline.Party(cfg.Party)); d == nil || d.OfficerByName(name) == nil {
+		return fmt.Errorf("the directory has no officer %q: check the name", name)
+	}
+	return nil
+}
+
 func planTestPages(cfg *config.Config, channels *page.Pager, officerNames []string) (list []testPage, err error) {
 	for _, name := range officerNames {
 		name, before := strict.Party(name), len(list)
 		for _, p := range cfg.Pages {
 			if channels.HasAddress(p.Name, name) {
+				list = append(list, testPage{p.Name, name})
+			} else if opensIncidents(cfg, channels, p.Name) && channels.Reaches(p.Name, name) {
+				if err := checkOfficer(cfg, name); err != nil {
+					return nil, err
+				}
 				list = append(list, testPage{p.Name, name})
 			}
 		}
@@ -121,6 +155,7 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 		}
 	}
 	passed := map[testPage]bool{} // without an officer: all tests of the channel
+	var incidents []page.Notice
 	for i, t := range tests {
 		n := page.Notice{Event: page.Test,
 			Key:   fmt.Sprintf("%s-%s-%d-%d", page.Test, cfg.Node, time.Now().UnixMilli(), i),
@@ -129,17 +164,17 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 		if t.officer != "" {
 			n.Targets = []string{t.officer}
 		}
-		err := channels.Try(ctx, n, t.channel).Err
-		report(fmt.Sprintf("TEST by %s to %s", t.channel, cmp.Or(t.officer, "the channel's own destination")), err)
-		if err == nil && slices.ContainsFunc(cfg.Pages, func(p config.Page) bool {
-			return p.Name == t.channel && p.Kind == "alertmanager"
-		}) {
-			fmt.Fprintln(out, "  Alertmanager usually tells nobody of a TEST: try its route with an EXERCISE")
+		a := channels.Try(ctx, n, t.channel)
+		if t.officer != "" && a.Result != hotline.PageRefused && opensIncidents(cfg, channels, t.channel) {
+			incidents = append(incidents, n)
 		}
-		if err == nil && t.officer == "" && slices.ContainsFunc(cfg.Pages, func(p config.Page) bool {
-			return p.Name == t.channel && p.Preset != ""
-		}) {
-			fmt.Fprintln(out, "  a TEST to no officer has the lowest priority: try with an EXERCISE FLASH that somebody wakes")
+		err := a.Err
+		report(fmt.Sprintf("TEST by %s to %s", t.channel, cmp.Or(t.officer, "the channel's own destination")), err)
+		if ctx.Err() != nil {
+			break // an interrupted test says nothing about the channel
+		}
+		if err == nil {
+			explainSilentTest(out, cfg, channels, t)
 		}
 		if _, refused := errors.AsType[addressRefusal](err); t.officer != "" && (refused || err == nil) {
 			passed[t] = err == nil
@@ -153,12 +188,40 @@ func sendTestPages(ctx context.Context, out io.Writer, cfg *config.Config, names
 		count++
 		report("heartbeat", heartbeat(ctx))
 	}
+	count += len(incidents)
+	endTestIncidents(ctx, out, channels, incidents, report)
 	if failed > 0 {
 		return runFailure{fmt.Errorf("%d of %d tests failed: check the channel's server, its secret and the address",
 			failed, count)}
 	}
 	fmt.Fprintln(out, "ask each officer whether the TEST has arrived, and would wake them")
 	return nil
+}
+
+// explainSilentTest says if a delivered TEST wakes nobody, and what would.
+func explainSilentTest(out io.Writer, cfg *config.Config, channels *page.Pager, t testPage) {
+	switch p := cfg.Pages[slices.Index(channels.Names(), t.channel)]; {
+	case p.Kind == "alertmanager":
+		fmt.Fprintln(out, "  Alertmanager usually tells nobody of a TEST: try its route with an EXERCISE")
+	case t.officer == "" && opensIncidents(cfg, channels, t.channel):
+		fmt.Fprintln(out, "  a TEST to no officer is ended at once: make it ring with hotlined test-page OFFICER")
+	case t.officer == "" && p.Preset != "":
+		fmt.Fprintln(out, "  a TEST to no officer has the lowest priority: try with an EXERCISE FLASH that somebody wakes")
+	}
+}
+
+// endTestIncidents gives on-call services the time to ring, and ends the incidents before they
+// escalate, also if ctx has ended.
+func endTestIncidents(ctx context.Context, out io.Writer, channels *page.Pager, list []page.Notice,
+	report func(string, error)) {
+	if len(list) > 0 {
+		fmt.Fprintln(out, "the on-call service rings whoever is on call there: its incident ends in a minute, or with Ctrl-C")
+		sleep.For(ctx, time.Minute)
+	}
+	for _, n := range list {
+		n.Event = page.Over
+		report("end of the TEST by "+n.Channel, channels.Try(context.WithoutCancel(ctx), n, n.Channel).Err)
+	}
 }
 
 // tellRunningNode passes on which channels and addresses have passed their tests, so that ready

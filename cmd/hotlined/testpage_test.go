@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -46,5 +48,36 @@ func TestFailedTestPageIsAFinding(t *testing.T) {
 	}
 	if out, _ := daemonCommand("ready", "--config", path).Output(); strings.Contains(string(out), "channel-fails") {
 		t.Errorf("ready after the repair:\n%s", out)
+	}
+}
+
+// Promise: a TEST for an officer rings an on-call service, and leaves no incident even after Ctrl-C.
+func TestTestPageRingsAnOnCallService(t *testing.T) {
+	path, got := prepared(t), make(chan string, 8)
+	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		got <- string(body)
+		fmt.Fprint(w, `{"dedup_key": "k"}`)
+	}))
+	defer service.Close()
+	writeFile(t, filepath.Join(filepath.Dir(path), "routing"), "key")
+	writeFile(t, path, strings.Replace(readFile(t, path), "page = []", "", 1)+fmt.Sprintf(
+		"\n[[page]]\nname = 'duty'\nkind = 'http'\npreset = 'pagerduty'\nsecret = 'file:routing'\nurl = %q\n", service.URL))
+	wantOutput(t, "test-page XA-01 --config "+path, exitUsage, "no officer")
+	cmd := daemonCommand("test-page", "XA-O1", "--config", path)
+	out, err := cmd.StdoutPipe()
+	if err != nil || cmd.Start() != nil {
+		t.Fatal("test-page does not start", err)
+	}
+	for lines := bufio.NewScanner(out); lines.Scan(); {
+		if strings.Contains(lines.Text(), "Ctrl-C") {
+			_ = cmd.Process.Signal(os.Interrupt)
+		}
+	}
+	if err := cmd.Wait(); err != nil || len(got) != 2 {
+		t.Fatalf("%d requests: %v", len(got), err)
+	}
+	if ring, end := <-got, <-got; !strings.Contains(ring, `"critical"`) || !strings.Contains(end, `"resolve"`) {
+		t.Errorf("%s, then %s", ring, end)
 	}
 }
