@@ -101,7 +101,7 @@ func (s *session) writeMarksAtHandover(ctx context.Context, p *terminal.Sheet, k
 		p.WriteMarked(o, s.Party())
 		p.WriteTasks(p.Text("console.step-next"), slices.DeleteFunc(slices.Concat(o.Tasks, o.Waits), func(t view.Task) bool {
 			_, step := casefile.Action(t.Item.Cause).Form()
-			return !step && !t.Stop
+			return !step && !t.Stop && t.Item.Cause != "log-lost"
 		}), v, commandFor)
 	}
 }

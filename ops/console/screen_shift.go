@@ -22,6 +22,7 @@ type shift struct {
 	Questions     []openQuestion
 	Drafts        []shiftDraft
 	Hits          uint64
+	Unwatched     []string         // for each peer that nobody has telephoned since our log was lost
 	Omitted       int              // open cases and conversations beyond the limits
 	Failure       *officer.Failure // why the lists may be incomplete, or nil
 	// the open cases, conversations and questions as text, proposed for the handover
@@ -62,6 +63,11 @@ func shiftView(r *request) (*response, error) {
 		s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
 			Hits: p.Status.Triage, TLP: hotline.TLPAmber}
 		s.addCasesAndConversations(r, i, p.Status)
+		for _, it := range view.AttentionFromStatus(p.Status).Items {
+			if it.Cause == "log-lost" {
+				s.Unwatched = append(s.Unwatched, r.formatter().Trouble(&it)+". "+r.formatter().Advice(&it))
+			}
+		}
 		err := p.Lost
 		if err == nil {
 			err = s.addQuestionsAndDrafts(r, i, p.Status)
@@ -150,11 +156,11 @@ func (s *shift) addQuestionsAndDrafts(r *request, i *conventionSession, status *
 	return err
 }
 
-// NothingToHandOver reports whether the next shift inherits no case, conversation, question, draft
-// or hit.
+// NothingToHandOver reports whether the next shift inherits no case, conversation, question, draft,
+// hit or telephone call.
 func (s *shift) NothingToHandOver() bool {
 	return len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.NonHandoverDrafts()) == 0 && s.Hits == 0 &&
-		s.Failure == nil
+		s.Unwatched == nil && s.Failure == nil
 }
 
 // NonHandoverDrafts returns the drafts that are not handovers.
@@ -209,6 +215,7 @@ func (s *shift) draftHandoverText(r *request) string {
 	addSection(r.translate("shift-talks"), talks)
 	addSection(r.translate("shift-questions"), questions)
 	addSection(r.translate("shift-drafts"), drafts)
+	addSection(r.translate("step-next"), s.Unwatched)
 	if s.Hits > 0 {
 		b.WriteString("\n" + r.translate("shift-hits", "count", strconv.FormatUint(s.Hits, 10)) + "\n")
 	}

@@ -70,4 +70,5 @@ func TestNowAsksForCallsAfterARecovery(t *testing.T) {
 	})
 	b.Pass(time.Minute)
 	b.Until("/", "are no longer watched").Has(`id="tasks"`, "Ask what they have received", "I have telephoned XB")
+	b.Until("/shift", "- Our record was lost")
 }
