@@ -53,12 +53,14 @@ addresses.phone = "4711"
 			t.Errorf("%q: got %q, %v", typed, got, err)
 		}
 	}
+	if _, err := Parse([]byte(strings.Replace(byCall, "addresses.phone", "#", 1))); err != nil {
+		t.Errorf("hotlined address could not set the first number: %v", err)
+	}
 	for _, c := range [][3]string{{":5060", "", "server: "}, {"pbx.", "pbx>", "server: "},
 		{`transport = "udp"`, "", "write tls, tcp, udp"}, {"#more", `ring = "5m"`, "ring: "},
 		{"#more", `secret = "file:client.pem"`, "needs TLS"},
 		{"#more", `ca = "ca.pem"`, "without TLS"}, {"#more", `from = "the desk"`, "from: write one number"},
-		{"#more", "user = 'a b'\npassword = 'file:p'", "user: "}, {"#more", `to = ["1"]`, "to: has no meaning"},
-		{"addresses.phone", "#", "nobody would be called"}} {
+		{"#more", "user = 'a b'\npassword = 'file:p'", "user: "}, {"#more", `to = ["1"]`, "to: has no meaning"}} {
 		if _, err := Parse([]byte(strings.Replace(byCall, c[0], c[1], 1))); err == nil || !strings.Contains(err.Error(), c[2]) {
 			t.Errorf("%q: got %v, want %q", c[1], err, c[2])
 		}

@@ -99,7 +99,7 @@ func (p *Page) check(hasOfficerAddresses bool) (problem string) {
 	case p.Kind == "http":
 		return cmp.Or(p.checkURL(), p.checkHTTP(hasOfficerAddresses), p.checkOver())
 	case p.Kind == "sip":
-		return p.checkSIP(hasOfficerAddresses)
+		return p.checkSIP()
 	case p.Kind == "syslog" && p.Secret != "" && p.TLS == "none":
 		return `secret: a client certificate needs TLS: write tls = "tls", or remove it`
 	case p.Kind == "webhook" && p.Secret == "":

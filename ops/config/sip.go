@@ -41,7 +41,7 @@ func normalizeSIPAddress(text string) (string, error) {
 	return "", errors.New("write one number as the exchange dials it, like 4711 or +999 555 0101, or NAME@DOMAIN")
 }
 
-func (p *Page) checkSIP(hasOfficerAddresses bool) (errText string) {
+func (p *Page) checkSIP() (errText string) {
 	host, port, _ := net.SplitHostPort(p.Server)
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 || !sipHost().MatchString(host) {
 		return fmt.Sprintf("server: %q is no host with a port: write it like pbx.example.org:5061", p.Server)
@@ -62,8 +62,6 @@ func (p *Page) checkSIP(hasOfficerAddresses bool) (errText string) {
 		return "user: write the account's name in ASCII, without spaces"
 	case badFrom != nil:
 		return "from: " + badFrom.Error()
-	case !hasOfficerAddresses:
-		return "nobody would be called: give an [[officer]] an address on this channel"
 	}
 	return ""
 }
