@@ -77,7 +77,7 @@ var presets = map[string]Template{
 		Address: AddressForm{Like: "one telephone number, like +999 555 0101",
 			pattern: lazy.Regexp(`^\+?\d{3,15}$`), ignored: lazy.Regexp(`[\p{Zs}\p{Pd}.()]`)}},
 	// Priority 2 sounds again until the officer confirms it in the app, or its tag is cancelled.
-	"pushover": {Method: http.MethodPost, URL: "/1/messages.json", Confirmation: "request",
+	"pushover": {Method: http.MethodPost, URL: "/1/messages.json", Confirmation: "request", Unreached: "no active devices",
 		Headers:    map[string]string{"Content-Type": "application/x-www-form-urlencoded"},
 		Body:       "token={secret}&user={address}&message={text}&priority={priority}&retry=60&expire=300&tags={key}",
 		priorities: [5]string{"-2", "-1", "0", "1", "2"},

@@ -34,6 +34,7 @@ type Template struct {
 	ExpectWhole bool   // Expect is the whole body
 	Unexpected  string // what a response without the Expect prefix usually means
 	Expired     string // what the status 401 usually means; "" if nothing special is known
+	Unreached   string // words with which a successful response says that nobody got the message
 	Address     AddressForm
 	// Confirmation is the field of a JSON response that the service fills once it has the message,
 	// or "" if there is none. If ConfirmsAddress is set, it names the address that got the message.
