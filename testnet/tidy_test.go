@@ -78,6 +78,7 @@ var rules = []rule{
 	{"Go files parse and have the form of gofmt", checkForm},
 	{"packages import only what the layout allows", checkImports},
 	{"pure files use no clock, network, files, randomness or goroutines", checkPurity},
+	{"the officer's steps depend one way, and stay small", checkOfficerSteps},
 	{"functions can be read without scrolling", checkFunctions},
 	{"files stay short", checkFiles},
 	{"cited sections of the specification exist", checkCitations},
@@ -201,7 +202,7 @@ type layer struct {
 var layers = []layer{
 	{"cmd/testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/"}},
 	{"cmd/internal/imports", []string{"hotline", "ops/ceremony"}},
-	{"cmd/", []string{"hotline", "hotline/casefile",
+	{"cmd/", []string{"hotline", "hotline/schema", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node",
 		"hotline/desk", "hotline/audit", "crypto/", "ops/", "cmd/internal/"}},
 	{"cmd", nil}, // the packages below cmd/internal
@@ -249,8 +250,8 @@ var layers = []layer{
 	{"ops/officer", []string{"hotline", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/desk",
 		"hotline/schema", "hotline/spelling", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
-	{"ops/client", []string{"hotline", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
-	{"ops/console", []string{"hotline", "hotline/casefile",
+	{"ops/client", []string{"hotline", "hotline/schema", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
+	{"ops/console", []string{"hotline", "hotline/schema", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/prose", []string{"hotline/casefile", "hotline/codebook"}},
@@ -307,7 +308,8 @@ func importPath(spec *ast.ImportSpec) string {
 
 var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
-		"hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/check"}
+		"hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/check",
+		"ops/officer/internal/compose", "ops/officer/internal/guide", "ops/officer/internal/draft", "ops/officer/internal/needs"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)
 	clockReads    = []string{"Now", "Since", "Until", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Sleep"}
 )

@@ -112,7 +112,7 @@ func commandsIn(root *cobra.Command, text string) (lines []string) {
 func nextMoves(t *testing.T) map[string]string {
 	t.Helper()
 	moves := map[string]string{}
-	for _, dir := range []string{".", "../../ops/officer", "../../ops/officer/terminal", "../../ops/officer/internal/archive"} {
+	for _, dir := range []string{".", "../../ops/officer", "../../ops/officer/terminal", "../../ops/officer/internal/*"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {
 			t.Fatal(dir, err)
@@ -127,7 +127,7 @@ func nextMoves(t *testing.T) map[string]string {
 			if err != nil {
 				t.Fatal(err)
 			}
-			parsed[filepath.Base(name)] = f
+			parsed[name] = f
 			ast.Inspect(f, func(n ast.Node) bool {
 				if v, ok := n.(*ast.ValueSpec); ok && len(v.Values) == 1 {
 					if text := textOf(v.Values[0], nil); text != "" && text != "ID" {
@@ -144,7 +144,7 @@ func nextMoves(t *testing.T) map[string]string {
 						moves[move.text] = move.table
 					}
 					if moves[move.text] == "" {
-						moves[move.text] = name
+						moves[move.text] = filepath.Base(name)
 					}
 				}
 				return true
@@ -172,12 +172,12 @@ func movesAt(n ast.Node, texts map[string]string) (list []found) {
 		case *ast.Ident:
 			name = f.Name
 		case *ast.SelectorExpr:
-			if of, ok := f.X.(*ast.Ident); ok && (of.Name == "officer" || of.Name == "a") {
+			if of, ok := f.X.(*ast.Ident); ok && (of.Name == "officer" || of.Name == "failure" || of.Name == "a") {
 				// a is the archive
 				name = f.Sel.Name
 			}
 		}
-		if (name == "Refuse" || name == "Say") && len(n.Args) > 2 || (name == "add" || name == "withHint") && len(n.Args) == 2 {
+		if (name == "Refuse" || name == "Say") && len(n.Args) > 2 || (name == "add" || name == "WithHint") && len(n.Args) == 2 {
 			add(n.Args[1], "")
 		}
 		if name == "findByPrefix" && len(n.Args) == 4 {

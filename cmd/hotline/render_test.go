@@ -213,21 +213,16 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	bodyLabels(reflect.TypeFor[hotline.TrafficRow](), literals)
 	bodyLabels(reflect.TypeFor[hotline.Traffic](), literals)
 	bodyLabels(reflect.TypeFor[hotline.Header](), literals)
-	files, err := filepath.Glob("*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	shared, err := filepath.Glob("../../ops/officer/*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	below, err := filepath.Glob("../../ops/officer/*/*.go")
-	if err != nil {
-		t.Fatal(err)
+	files := []string{"../../hotline/casefile/steps.go", "../../hotline/schema/names.go"}
+	for _, dir := range []string{".", "../../ops/officer", "../../ops/officer/*", "../../ops/officer/internal/*"} {
+		found, err := filepath.Glob(dir + "/*.go")
+		if err != nil {
+			t.Fatal(err)
+		}
+		files = append(files, found...)
 	}
 	calls := 0
-	for _, name := range slices.Concat(files, shared, below, []string{"../../ops/officer/internal/signers/signers.go",
-		"../../hotline/casefile/steps.go"}) {
+	for _, name := range files {
 		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}

@@ -35,7 +35,7 @@ func TestNoTextJudgesAParty(t *testing.T) {
 		}
 	}
 	for _, dir := range []string{"../audit", "../../cmd/hotline-audit", "../../cmd/hotline", "../../ops/officer",
-		"../../ops/officer/view", "../../ops/officer/terminal", "../../ops/officer/internal/archive", "../../ops/console"} {
+		"../../ops/officer/view", "../../ops/officer/terminal", "../../ops/officer/internal/*", "../../ops/console"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s: %v", dir, err)

@@ -132,15 +132,15 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 // faceless lists the files that may refuse in English only, because the console never shows their
 // text.
 var faceless = map[string]string{
-	"ticket.go": "only programs and the command line give a detection a key",
-	"server.go": "before the console opens", "key.go": "commands alone use the agent",
+	"signer.go": "only programs and the command line give a detection a key",
+	"server.go": "before the console opens", "unlock.go": "commands alone use the agent",
 	"session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
-	"instruments.go":    "before the console opens",
-	"printed_report.go": "the console offers notes only to those who can read them",
-	"suspend.go":        "only a command suspends a key",
-	"connection.go":     "the text of its code is shown",
-	"courier.go":        "hotline envelope writes and reads envelopes",
-	"answers.go":        "a body in JSON comes from a command", "watch.go": "the text of its code is shown", "failure.go": "defines them",
+	"instruments.go": "before the console opens",
+	"report.go":      "the console offers notes only to those who can read them",
+	"key.go":         "only a command suspends a key",
+	"connection.go":  "the text of its code is shown",
+	"courier.go":     "hotline envelope writes and reads envelopes",
+	"answers.go":     "a body in JSON comes from a command", "released.go": "forwards them", "failure.go": "defines them",
 }
 
 // Promise: each refusal that a view can show has a name in the codebook, and the codebook has no
@@ -151,7 +151,7 @@ func TestEveryRefusalHasAName(t *testing.T) {
 		"token-pin", "token-gone", "unfit", "too-long", "hidden-character", "no-language", "few-options"} {
 		named[code] = true // package officer sets these names without calling Say
 	}
-	for _, pattern := range []string{"*.go", "../officer/*.go"} {
+	for _, pattern := range []string{"*.go", "../officer/*.go", "../officer/internal/*/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatal(pattern, err)
@@ -207,7 +207,7 @@ func refusalOf(n ast.Node) (*ast.CallExpr, string) {
 	case *ast.Ident:
 		name = f.Name
 	case *ast.SelectorExpr:
-		if of, ok := f.X.(*ast.Ident); ok && of.Name == "officer" || f.Sel.Name == "writeRefusal" {
+		if of, ok := f.X.(*ast.Ident); ok && (of.Name == "officer" || of.Name == "failure") || f.Sel.Name == "writeRefusal" {
 			name = f.Sel.Name
 		}
 	}

@@ -127,8 +127,7 @@ func (r *request) planWarningFromForm(i *conventionSession, u *unsentForm) (*off
 	return r.planWarning(i, u, u.Answers)
 }
 
-// planWarning plans a warning. It leaves out each refused answer and plans again, so that the form
-// keeps all its questions. The failure is the first refusal that the officer can act on.
+// planWarning plans a warning. The plan has all its questions even if an answer is refused.
 func (r *request) planWarning(i *conventionSession, u *unsentForm,
 	typed officer.Answers) (*officer.Warning, *officer.Failure) {
 	given := officer.Answers{}
@@ -141,29 +140,16 @@ func (r *request) planWarning(i *conventionSession, u *unsentForm,
 			delete(given, name) // An emptied field counts as unanswered.
 		}
 	}
-	var refused []*officer.Failure
-	for {
-		w, err := i.Composer().WithFallbackHit(u.dismissed).PlanWarningWithDefaults(r.Context(), u.hitOrStatementID(), given,
-			i.releaserOnDuty())
-		if err != nil {
-			f := *officer.Explain(err)
-			if _, own := given["note"]; f.Field == "note" && !own {
-				// The assessment's note is a copy of the officer's text, so show the error at the
-				// text.
-				f.Field = "text"
-			}
-			refused = append(refused, &f)
-			if _, ok := given[f.Field]; ok {
-				delete(given, f.Field)
-				continue
-			}
-		}
-		// Ignore a refused answer about targets if the present addressees no longer raise that
-		// question.
-		asked := slices.ContainsFunc(w.Questions, func(q officer.Question) bool { return q.Name == "target" })
-		refused = slices.DeleteFunc(refused, func(f *officer.Failure) bool { return f.Field == "target" && !asked })
-		return w, cmp.Or(refused...)
+	w, err := i.Composer().WithFallbackHit(u.dismissed).PlanWarningWithDefaults(r.Context(), u.hitOrStatementID(), given,
+		i.releaserOnDuty())
+	if err == nil {
+		return w, nil
 	}
+	f := *officer.Explain(err)
+	if _, own := given["note"]; f.Field == "note" && !own {
+		f.Field = "text" // the assessment's note is a copy of the officer's text
+	}
+	return w, &f
 }
 
 // releaserOnDuty returns the releaser who took over the desk last, or "".

@@ -95,6 +95,19 @@ func TestWarningKeepsItsAnswersAfterAFault(t *testing.T) {
 	newBed(t, "L1").Browser.Get("/warn").Has("An operator begins a warning", "XA-O1")
 }
 
+// Promise: whichever statement refuses an answer, the form keeps its hit, its proposals and its
+// later questions.
+func TestRefusedAnswerCostsNoQuestion(t *testing.T) {
+	t.Parallel()
+	b, hit := newBed(t, "O1"), outboundHit(1)
+	b.Group.Report(hit)
+	for _, name := range []string{"observation", "language", "network"} {
+		b.Browser.Post("/warn/hotline?about="+hit.Key, append([]string{name, "no such thing"}, allYes...)...).
+			Has(`id="e-`+name+`"><p class="error">`, `name="target" value="203.0.113.60"`, `name="releaser"`,
+				"&lt;img src=x&gt;").Lacks(`id="sign"`)
+	}
+}
+
 // Promise: a warning that stops midway goes on in the same case, also with other words.
 func TestInterruptedWarningResumes(t *testing.T) {
 	t.Parallel()

@@ -16,6 +16,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/profile"
 )
 
 // A home may hold a convention or a directory of ours that is signed, but that the group never got
@@ -61,7 +63,7 @@ func (s *Session) Update(ctx context.Context) (err error) {
 	}
 	confirmed := known == s.newestDocuments()
 	if confirmed || !held.KeepsLog() {
-		err = s.Connection().streamDocuments(ctx, req, s.addDocumentOfGroup)
+		err = s.connection().StreamDocuments(ctx, req, s.addDocumentOfGroup)
 	} else {
 		confirmed, err = s.compareWithGroup(ctx, req, known)
 	}
@@ -90,7 +92,7 @@ func (s *Session) compareWithGroup(ctx context.Context, req *desk.DocumentsReque
 	if req.Convention > inForce.Version {
 		req.Convention = 0 // any other older version would count as a desk that refuses the amendment
 	}
-	sent, err := s.Connection().fetchDocuments(ctx, req)
+	sent, err := s.connection().FetchDocuments(ctx, req)
 	if err != nil {
 		return false, err
 	}
@@ -98,7 +100,7 @@ func (s *Session) compareWithGroup(ctx context.Context, req *desk.DocumentsReque
 	for _, raw := range sent {
 		st, err := hotline.Parse(raw)
 		if err != nil {
-			return false, badAnswer("%w", err)
+			return false, failure.BadAnswer("%w", err)
 		}
 		name, _ := ceremony.DocumentName(raw) // Add refuses what is no document
 		payloads[name] = st.Payload
@@ -192,7 +194,7 @@ func (s *Session) nodesOf(directories ...*hotline.SignedDirectory) (list []desk.
 	for _, d := range directories {
 		for i := range d.Nodes {
 			n := &d.Nodes[i]
-			if node := (desk.Node{Name: n.Name, Addr: s.Settings.nodeAddress(n), Key: n.Key}); !slices.Contains(list, node) {
+			if node := (desk.Node{Name: n.Name, Addr: profile.NodeAddress(s.Settings, n), Key: n.Key}); !slices.Contains(list, node) {
 				list = append(list, node)
 			}
 		}

@@ -15,6 +15,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/internal/guide"
+	"example.org/hotline/ops/officer/internal/plan"
 )
 
 // deskLog is a shortLog that answers in pages, as a node does, with an operator of XA at its desk.
@@ -71,11 +73,14 @@ func (l *deskLog) add(st *hotline.Statement) *hotline.Statement {
 	v := l.list[len(l.list)-1]
 	v.Item.Verdict = st.Header.Verdict
 	if in := st.InCase(); in != nil {
-		i := slices.IndexFunc(l.list, func(x *desk.ShowView) bool { return isInCase(&x.Item, in) })
+		i := slices.IndexFunc(l.list, func(x *desk.ShowView) bool { return x.Item.Case != nil && *x.Item.Case == *in })
 		v.Case = &desk.CaseView{ID: *in, Opened: l.list[i].Item.Time}
 	}
 	return st
 }
+
+// Codes of the state of an event.
+const ongoing, ended = 1, 3
 
 var toXB = []hotline.Party{"XB"}
 
@@ -270,7 +275,7 @@ func TestFactsNeedAState(t *testing.T) {
 	}
 	given["state"] = []string{"ended"}
 	got := FactsOf(l.fill(t, hotline.KindInformation, "", given).Body)
-	if got.State != stateEnded || !slices.Equal(got.Indicators, given["indicator"]) {
+	if got.State != ended || !slices.Equal(got.Indicators, given["indicator"]) {
 		t.Errorf("%+v", got)
 	}
 }
@@ -299,7 +304,7 @@ func TestReportsAssumeNothing(t *testing.T) {
 	if q := g.Questions[slices.IndexFunc(g.Questions, func(q Question) bool { return q.Name == "state" })]; !q.Must || q.Usual != nil {
 		t.Errorf("the form proposes %v, needed: %v", q.Usual, q.Must)
 	}
-	for want, a := range map[uint8]Answers{stateOngoing: {"state": {"ongoing"}}, stateEnded: {"ended": past}} {
+	for want, a := range map[uint8]Answers{ongoing: {"state": {"ongoing"}}, ended: {"ended": past}} {
 		if got := FactsOf(l.fill(t, hotline.KindFinal, about, with(a)).Body).State; got != want {
 			t.Errorf("%v: state %d", a, got)
 		}
@@ -311,16 +316,6 @@ func TestReportsAssumeNothing(t *testing.T) {
 		if got.State != 2 || got.Actor != 2 {
 			t.Errorf("final report about the %s: %+v", named.Header.Kind, got)
 		}
-	}
-}
-
-// Promise: an answer that the officer has emptied does not come back from the assessment.
-func TestEmptiedAnswerStaysEmpty(t *testing.T) {
-	alert := hotlinetest.AlertBody()
-	alert.Facts.Indicators, alert.Facts.Actor = []string{"secret.example.org"}, 3
-	b, err := FormOf(hotline.KindAlert).bodyFromAnswers(Answers{"indicator": {}, "actor": {""}}, alert)
-	if got := FactsOf(b); err != nil || got.Indicators != nil || got.Actor != 1 {
-		t.Errorf("%+v, %v", got, err)
 	}
 }
 
@@ -354,9 +349,9 @@ func TestCutListOfSourcesSaysSo(t *testing.T) {
 	}
 	l.hits = []hotline.Hit{h}
 	m := l.fill(t, hotline.KindInquiry, h.Key,
-		Answers{"to": {"XB"}, "question": {"Yours?"}, "network": hostPrefixes(h.From), "releaser": {"XA-R1"}})
+		Answers{"to": {"XB"}, "question": {"Yours?"}, "network": plan.HostPrefixes(h.From), "releaser": {"XA-R1"}})
 	proposed := Answers{}
-	proposed.addHitDefaults(&h)
+	guide.AddHitDefaults(proposed, &h)
 	for _, text := range []string{TextOf(m.Body), proposed.Text("note")} {
 		if !strings.Contains(text, "it holds 16 of 20") {
 			t.Errorf("%q", text)

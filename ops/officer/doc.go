@@ -19,21 +19,31 @@
 //	...
 //	sent, err := s.Signer().Deliver(ctx, m)
 //
-// Behind these parts, a statement takes five steps: fetch, history, plan, check and sign. The three
-// in the middle are pure packages below internal. [Check] is the result of the fourth.
+// This package holds the session and the released names, and calls the packages below internal in
+// their order. [Composer.Fill] and [Signer.Deliver] show it:
+//
+//  1. form parses the answers, once.
+//  2. query fetches all that the form builds on, as one value.
+//  3. compose makes the message from these two.
+//  4. check compares it with its case, and with what query finds about the addresses in it.
+//  5. sign seals it, signs it and submits it.
+//
+// The third and the fourth are pure, as is guide, which says what is still to be asked.
 //
 // [Explain] turns any error into a [Failure], which has a code and a hint.
 //
 // # Where new code goes
 //
-//   - A kind of statement: a row in [Forms]. Its command, flags and browser form follow from it.
+//   - A kind of statement: a row in form.Forms. Its command, flags and browser form follow from it.
 //   - A field of a body: a row in the table of package schema. Flags, forms, JSON, exports and
-//     defaults follow from it. A field of a new Go type also needs a case in Answers.setField and
-//     in package view.
+//     defaults follow from it. A field of a new Go type also needs a case in form's setField and in
+//     package view.
+//   - An answer that is no field of a body: its name in package schema, and a field of form.Input.
+//   - Something that compose must know: a field of history.Material, which query.Gatherer fills.
 //   - Something that follows from the statements of a case: a method of history.Case.
-//   - A desk request: a method of Connection.
-//   - A screen: its model in package view, a method of Reader that builds it, and its rendering in
-//     package terminal or console.
+//   - A desk request: a method of group.Connection.
+//   - A screen: its model in package view, a method in package agenda or cases that builds it, its
+//     line in parts.go, and its rendering in package terminal or console.
 //   - An act of several statements: Composer prepares them all for review, then Signer sends them.
 //     [Warning] is one.
 //   - Something for other programs: package client, which is built on these parts.

@@ -13,6 +13,9 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -23,7 +26,7 @@ func TestEveryCodedFieldAppearsEverywhere(t *testing.T) {
 	for i := range Forms {
 		f := &Forms[i]
 		types := []reflect.Type{reflect.TypeOf(f.Kind.Rules().Body()).Elem()}
-		if factsField(f.Kind.Rules().Body()).IsValid() {
+		if form.FactsField(f.Kind.Rules().Body()).IsValid() {
 			types = append(types, reflect.TypeFor[hotline.Facts]())
 		}
 		for depth, owner := range types {
@@ -55,8 +58,8 @@ func checkCodedField(t *testing.T, f *Form, name string, inFacts bool) {
 	s, _ := guided(t, "O1", f.Kind, nil)
 	s.Convention().Suite = max(hotline.Suite3, row.Suite)
 	question := func(subject hotline.Body) (q Question) {
-		g := &Guide{Form: f, Message: f.newMessage()}
-		s.Composer().buildQuestions(g, subject, nil)
+		g := &Guide{Form: f, Message: compose.NewMessage(f)}
+		s.Composer().guide(history.Material{}).BuildQuestions(g, subject, nil)
 		if i := slices.IndexFunc(g.Questions, func(q Question) bool { return q.Name == row.Flag }); i >= 0 {
 			q = g.Questions[i]
 		}
@@ -73,7 +76,7 @@ func checkCodedField(t *testing.T, f *Form, name string, inFacts bool) {
 	given["language"], given["attached"], given["record"] = nil, nil, nil
 	given["until"] = []string{"2026-03-02T12:00:00Z"}
 	given["option"], given[row.Flag] = []string{"Yes", "No"}, []string{word}
-	body, err := f.bodyFromAnswers(given, nil)
+	body, err := form.BodyFromAnswers(f, given, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +86,7 @@ func checkCodedField(t *testing.T, f *Form, name string, inFacts bool) {
 	object, values := view.BodyJSONValue(body).(map[string]any), schema.Values(body)
 	if inFacts {
 		object = object["facts"].(map[string]any)
-		values = schema.Values(reflect.Indirect(factsField(body)).Addr().Interface())
+		values = schema.Values(reflect.Indirect(form.FactsField(body)).Addr().Interface())
 	}
 	v := values[slices.IndexFunc(values, func(v schema.Value) bool { return v.Field == row })]
 
@@ -95,7 +98,7 @@ func checkCodedField(t *testing.T, f *Form, name string, inFacts bool) {
 		t.Errorf("JSON has %s, want %s", got, want)
 	}
 	text, _ := json.Marshal(view.BodyJSONValue(body))
-	if again, err := f.bodyFromAnswers(Answers{"body": {string(text)}}, nil); err != nil || !reflect.DeepEqual(again, body) {
+	if again, err := form.BodyFromAnswers(f, Answers{"body": {string(text)}}, nil); err != nil || !reflect.DeepEqual(again, body) {
 		t.Errorf("--body reads %s as %+v: %v", text, again, err)
 	}
 	if view.IncidentFactsOf(body) != nil && !v.Numeric {
@@ -122,5 +125,34 @@ func checkCodedField(t *testing.T, f *Form, name string, inFacts bool) {
 	}
 	if err := body.Validate(); hotline.CodeOf(err) != hotline.CodeMalformed {
 		t.Errorf("Validate accepts an unknown code: call checkCodes there (%v)", err)
+	}
+}
+
+// TestPlainNamesWhatIsCoded: --json output can be read without this program: ids are digits, codes
+// are words.
+func TestPlainNamesWhatIsCoded(t *testing.T) {
+	party := hotlinetest.NewParty("XA", "plain")
+	hotlinetest.Convention(hotlinetest.Terms("crisis"), party, hotlinetest.NewParty("XB", "plain"))
+	st := party.Detection(hotlinetest.Epoch + 1)
+	got := Plain(st.Header).(map[string]any)
+	for name, want := range map[string]any{"kind": "detection", "status": "ACTUAL", "precedence": "IMMEDIATE",
+		"tlp": "TLP:AMBER", "from": "XA",
+		"issued": hotlinetest.Epoch + 1, "convention": party.Convention.ID.String()} {
+		if got[name] != want {
+			t.Errorf("%s: %v, want %v", name, got[name], want)
+		}
+	}
+	authors, ok := got["authors"].([]any)
+	if !ok || len(authors) != 1 || authors[0] != party.Officer("O1").Public().ID().String() {
+		t.Errorf("authors: %v", got["authors"])
+	}
+	if b := Plain([]byte{1, 0xab}); b != "01ab" {
+		t.Errorf("bytes: %v", b)
+	}
+	facts := hotlinetest.Facts()
+	facts.Sectors = []uint16{1, 5}
+	body := PlainBody(&hotline.Alert{Facts: facts}).(map[string]any)["facts"].(map[string]any)
+	if body["category"] != "critical-infrastructure" || strings.Join(body["sectors"].([]string), " ") != "health energy" {
+		t.Errorf("facts: %v", body)
 	}
 }

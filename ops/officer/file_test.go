@@ -5,12 +5,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/form"
 )
 
 // Promise: a courier carries the sealed file next to the envelope of its evidence, also from and to
@@ -34,7 +34,7 @@ func TestCourierCarriesTheFile(t *testing.T) {
 		To: []hotline.Party{"XA"}, Case: &in, File: path,
 		Body: &hotline.Evidence{Obtained: 1, Text: "Packets"}}
 	var err error
-	if m.Body.(*hotline.Evidence).File, err = hashLocalFile("attached", path); err != nil {
+	if m.Body.(*hotline.Evidence).File, err = form.HashLocalFile("attached", path); err != nil {
 		t.Fatal(err)
 	}
 	m.Body.(*hotline.Evidence).File.TLP = hotline.TLPRed
@@ -62,28 +62,5 @@ func TestCourierCarriesTheFile(t *testing.T) {
 	}
 	if _, err := liaison.Courier().SaveFile(ctx, id, dir); !errors.Is(err, fs.ErrExist) {
 		t.Errorf("a second time: %v", err)
-	}
-}
-
-// Promise: a file of any name can be evidence. Its statement holds a plain form of the name, with
-// the type at the end.
-func TestEveryNameFitsAStatement(t *testing.T) {
-	for name, want := range map[string]string{
-		"trace.pcap": "trace.pcap", "a\nb\x1b[2J.txt": "a b⟨U+001B⟩[2J.txt", "bad\xff.bin": "bad⟨FF⟩.bin",
-		strings.Repeat("é", 120) + ".png": strings.Repeat("é", 98) + ".png",
-	} {
-		path := filepath.Join(t.TempDir(), name)
-		if err := os.WriteFile(path, []byte("x"), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		f, err := hashLocalFile("attached", path)
-		if err != nil || f.Name != want {
-			t.Errorf("%q: %+v, %v", name, f, err)
-			continue
-		}
-		f.TLP = hotline.TLPRed
-		if err := (&hotline.Evidence{Obtained: 1, Text: "x", File: f}).Validate(); err != nil {
-			t.Errorf("%q: %v", name, err)
-		}
 	}
 }

@@ -1,7 +1,6 @@
 package officer
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -10,9 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/form"
 )
 
 // sampleOf returns an answer that a field accepts.
@@ -26,22 +24,23 @@ func sampleOf(f *Form, x Field) string {
 	switch {
 	case samples[x.Name] != "", x.Name == "outcome":
 		return samples[x.Name]
-	case strings.HasPrefix(x.Name, outcomePrefix):
+	case strings.HasPrefix(x.Name, form.OutcomePrefix):
 		return "done"
 	case x.Body && schema.ByFlag(x.Name).Codes != nil:
 		return strings.ToUpper(schema.ByFlag(x.Name).Codes[0])
 	case strings.Contains(x.Help, "T12:00:00Z"), x.Name == "until", x.Name == "wanted", x.Name == "proposed":
 		return "2026-03-01T12:00:00Z"
 	case x.Name == "reason":
-		return reasonChoices(f.Kind)[0]
+		return form.ReasonChoices(f.Kind)[0]
 	case x.Name == "disposition":
-		return dispositionChoices(f.Kind.Rules())[0]
+		return form.DispositionChoices(f.Kind.Rules())[0]
 	}
 	return "words"
 }
 
-// unasked lists the struct fields of a body that have no form field of their own.
-var unasked = []string{"Traffic", "PassOn", "Typed", "Salt", "Rows", "Hit", "Excerpts"}
+// unasked lists the struct fields of a body that have no form field of their own, and the file,
+// which form.Parse reads.
+var unasked = []string{"Traffic", "PassOn", "Typed", "Salt", "Rows", "Hit", "Excerpts", "File"}
 
 // Promise: a form can set every field of its kind's body, and names each answer once, with a hint.
 func TestFormsFillTheWholeBody(t *testing.T) {
@@ -58,7 +57,7 @@ func TestFormsFillTheWholeBody(t *testing.T) {
 			t.Errorf("%s: %v", f.Kind, err)
 			continue
 		}
-		body, err := f.bodyFromAnswers(given, nil)
+		body, err := form.BodyFromAnswers(f, given, nil)
 		if err != nil {
 			t.Errorf("%s: %v", f.Kind, err)
 			continue
@@ -69,58 +68,6 @@ func TestFormsFillTheWholeBody(t *testing.T) {
 				t.Errorf("%s: no answer sets %s", f.Kind, field.Name)
 			}
 		}
-	}
-}
-
-// Promise: each kind that officers sign has a form, or a command that is more than a form.
-func TestEveryKindOfOfficersHasAForm(t *testing.T) {
-	for _, r := range hotline.Kinds() {
-		other := slices.Contains([]hotline.Kind{hotline.KindAcknowledgement, hotline.KindLadder,
-			hotline.KindContacts, hotline.KindPicture, hotline.KindNetworks, hotline.KindExplanation,
-			hotline.KindQuietPosition}, r.Kind)
-		if r.Class == hotline.ByOfficers && (FormOf(r.Kind) == nil) != other {
-			t.Errorf("%s: form %v", r.Name, FormOf(r.Kind))
-		}
-	}
-}
-
-// Promise: a wrong answer is refused with its name, before a key is opened.
-func TestWrongAnswerIsNamed(t *testing.T) {
-	for name, given := range map[string]Answers{
-		"to":          {"text": {"words"}},
-		"text":        {"to": {"XB"}},
-		"precedence":  {"to": {"XB"}, "text": {"words"}, "precedence": {"FAST"}},
-		"tlp":         {"to": {"XB"}, "text": {"words"}, "tlp": {"PINK"}},
-		"status":      {"to": {"XB"}, "text": {"words"}, "status": {"REAL"}},
-		"disposition": nil,
-	} {
-		f := FormOf(hotline.KindText)
-		if given == nil {
-			f = FormOf(hotline.KindReply)
-		}
-		var failed *Failure
-		if err := f.Check("", given); !errors.As(err, &failed) || failed.Field != name || failed.Effect != Invalid {
-			t.Errorf("%s: %v", name, err)
-		}
-	}
-}
-
-// Promise: facts that an officer does not give are those of the named statement, and without one
-// they are not assessed.
-func TestFactsComeFromTheNamedStatement(t *testing.T) {
-	alert := &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 4, Relation: 1, Sectors: []uint16{1},
-		Actor: 1, State: 1, Measures: "Two hosts are isolated."}}
-	f := FormOf(hotline.KindFinal)
-	b, err := f.bodyFromAnswers(Answers{"text": {"Over."}, "state": {"ended"}}, alert)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := b.(*hotline.Final); got.Facts.Category != 4 || got.Facts.State == 1 ||
-		got.Facts.Measures != alert.Facts.Measures || got.Measures != "" {
-		t.Errorf("%+v", got)
-	}
-	if b, err = f.bodyFromAnswers(Answers{"text": {"Over."}}, nil); err != nil || b.(*hotline.Final).Facts.Nature != 3 {
-		t.Errorf("%+v, %v", b, err)
 	}
 }
 
@@ -148,46 +95,5 @@ func TestPackageKnowsNoTerminal(t *testing.T) {
 				t.Errorf("%s uses %s", name, m)
 			}
 		}
-	}
-}
-
-// Promise: no question closes before it is asked, no help is wanted for yesterday, and no reported
-// event is still to come.
-func TestTimesLieOnTheirSideOfNow(t *testing.T) {
-	now, err := ceremony.ParseTime("2026-12-24T03:40:00Z")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, coming := range map[string]bool{"closes": true, "proposed": true, "until": true,
-		"wanted": true, "began": false, "detected": false, "ended": false} {
-		before, after := Answers{name: {"2026-12-24 01:00"}}.checkTimes(now), Answers{name: {"2026-12-24 18:00"}}.checkTimes(now)
-		if (before != nil) != coming || (after != nil) == coming {
-			t.Errorf("%s: before now %v, after now %v", name, before, after)
-		}
-	}
-	for i := range Forms {
-		for _, v := range schema.Values(Forms[i].Kind.Rules().Body()) {
-			if v.Value.Type() == reflect.TypeFor[hotline.Time]() && v.When == 0 {
-				t.Errorf("%s: say whether the time --%s lies in the past", Forms[i].Kind, v.Flag)
-			}
-		}
-	}
-}
-
-// Promise: an authority answers a question with the number of an option or with its words, and a
-// refusal shows both.
-func TestPositionTakesTheWordsOfAnOption(t *testing.T) {
-	f, of := FormOf(hotline.KindPosition), &hotline.Question{Options: []string{"Yes", "Not now"}}
-	for answer, want := range map[string]uint8{"2": 2, "not now": 2, "YES": 1} {
-		given := Answers{"choice": {answer}, "confidence": {"high"}}
-		if _, err := f.bodyFromAnswers(given, nil); err != nil {
-			t.Errorf("%q before the question is known: %v", answer, err)
-		}
-		if b, err := f.bodyFromAnswers(given, of); err != nil || b.(*hotline.Position).Choice != want {
-			t.Errorf("%q: %+v, %v, want option %d", answer, b, err, want)
-		}
-	}
-	if _, err := f.bodyFromAnswers(Answers{"choice": {"3"}}, of); err == nil || !strings.Contains(err.Error(), "1 (Yes), 2 (Not now)") {
-		t.Errorf("an option that the question does not have: %v", err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/history"
 )
 
 // guided returns the questions of a form for an officer of XA, under a convention in which two
@@ -30,7 +31,7 @@ func guided(t *testing.T, post string, k hotline.Kind, given Answers) (*Session,
 		t.Fatal(err)
 	}
 	g := &Guide{Form: FormOf(k), Message: &Message{Kind: k, Status: hotline.Actual, Precedence: hotline.Priority}}
-	s.Composer().buildQuestions(g, nil, given)
+	s.Composer().guide(history.Material{}).BuildQuestions(g, nil, given)
 	list := map[string]Question{}
 	for _, q := range g.Questions {
 		list[q.Name] = q
@@ -116,21 +117,5 @@ func TestGuideNamesReleasers(t *testing.T) {
 	}
 	if _, q = guided(t, "O1", hotline.KindInquiry, Answers{"status": {"EXERCISE"}}); q["releaser"].Must {
 		t.Error("an exercise needs one officer")
-	}
-}
-
-// Promise: a sensor's hit proposes only facts that it supports.
-func TestHitProposesFacts(t *testing.T) {
-	a := Answers{}
-	a.addHitDefaults(&hotline.Hit{Nature: hotline.HitAttack, Direction: hotline.HitOutbound,
-		From: []string{"198.51.100.7"}, Signatures: []string{"ET SCAN"}})
-	if a.Text("nature") != "attack" || a.Text("relation") != "origin" || a.Text("network") != "198.51.100.7/32" ||
-		a.Text("indicator") != "ET SCAN" || a["category"] != nil {
-		t.Errorf("%v", a)
-	}
-	a = Answers{}
-	a.addHitDefaults(&hotline.Hit{Direction: hotline.HitInbound, From: []string{"203.0.113.7"}, Signatures: []string{"ET SCAN"}})
-	if a["nature"] != nil || a["relation"] != nil || a["network"] != nil {
-		t.Errorf("an attack from abroad proposes %v", a)
 	}
 }

@@ -10,6 +10,9 @@ import (
 	"strings"
 
 	"example.org/hotline/crypto/token"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/unlock"
 )
 
 // Homes returns the directories with the settings of an officer: rootDir itself, and each directory
@@ -38,12 +41,12 @@ func Homes(rootDir string) ([]string, error) {
 // conventionNameFromDir derives the short name of a convention from its directory.
 func conventionNameFromDir(dir string) string {
 	name := strings.Map(func(r rune) rune {
-		if strings.ContainsRune(instrumentLetters, r) {
+		if strings.ContainsRune(profile.InstrumentLetters, r) {
 			return r
 		}
 		return '-'
 	}, strings.ToLower(filepath.Base(dir)))
-	return name[:min(len(name), maxInstrument)]
+	return name[:min(len(name), profile.MaxInstrument)]
 }
 
 // Closed is the error for one of an officer's several conventions for which no [Session] could be
@@ -56,6 +59,7 @@ type Closed struct {
 func (c *Closed) Error() string {
 	return "the instrument in " + c.Name + " is closed: " + Explain(c.Err).Error()
 }
+
 func (c *Closed) Unwrap() error { return c.Err }
 
 // OpenAll opens a session for each convention of an officer. A typed passphrase is tried for the
@@ -67,23 +71,23 @@ func OpenAll(ctx context.Context, o Options) (open []*Session, failed []error, e
 	if err != nil {
 		return nil, nil, err
 	}
-	typed := secretCache{}
-	defer typed.eraseAll()
+	typed := unlock.SecretCache{}
+	defer typed.EraseAll()
 	for _, home := range homes {
-		one, in := o, configuredHardwareToken(home)
-		one.Home, one.Ask = home, typed.cachingPrompt(in, o.Ask)
+		one, in := o, unlock.ConfiguredHardwareToken(home)
+		one.Home, one.Ask = home, typed.CachingPrompt(in, o.Ask)
 		if in != (token.Address{}) && o.Passphrase != "" && o.Passphrase != "prompt" &&
-			slices.ContainsFunc(homes, func(other string) bool { return configuredHardwareToken(other) != in }) {
+			slices.ContainsFunc(homes, func(other string) bool { return unlock.ConfiguredHardwareToken(other) != in }) {
 			one.Passphrase = ""
 			if o.Warn != nil {
-				o.Warn(Refuse(codePassphrase, "its PIN comes from passphrase in "+filepath.Join(home, SettingsFile),
+				o.Warn(Refuse(failure.CodePassphrase, "its PIN comes from passphrase in "+filepath.Join(home, SettingsFile),
 					"--passphrase is not tried on the token %q, since it may belong to another key", in.Token))
 			}
 		}
 		s, err := Open(ctx, one)
 		if err != nil {
 			if errors.Is(err, token.ErrPIN) {
-				typed.eraseAll() // one typo must not use up two of the token's attempts
+				typed.EraseAll() // one typo must not use up two of the token's attempts
 			}
 			failed = append(failed, &Closed{filepath.Base(home), err})
 			continue

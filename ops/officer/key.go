@@ -1,210 +1,67 @@
 package officer
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 
-	"example.org/hotline/crypto/keys"
-	"example.org/hotline/crypto/token"
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/officer/internal/agent"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/unlock"
+	"example.org/hotline/ops/officer/view"
 )
-
-// passphraseAttempts is the number of times that an officer may type a passphrase.
-const passphraseAttempts = 3
-
-// openKey returns the officer's key from a token, a running agent or the key file. If the
-// passphrase was typed, it starts an agent so that later commands need not ask again.
-func openKey(settings *Settings, o *Options) (keys.Signer, error) {
-	source := cmp.Or(o.Passphrase, settings.Passphrase)
-	if token.IsAddress(settings.Key) {
-		return openToken(settings.Key, source, o.Ask)
-	}
-	kept := source == "prompt" && o.Keep != nil && settings.sitting > 0
-	if kept {
-		if key := keyFromAgent(settings); key != nil {
-			return key, nil
-		}
-	}
-	key, pass, err := unlockKeyFile(settings.Key, source, o.Ask)
-	defer clear(pass)
-	if err != nil {
-		return nil, err // a literal nil: a nil *Private would make a non-nil interface
-	}
-	if !kept {
-		return key, nil
-	}
-	err = o.Keep(pass)
-	if held := keyFromAgent(settings); held != nil {
-		return held, nil
-	}
-	if o.Warn != nil {
-		o.Warn(fmt.Errorf("no agent holds the key, so each command asks for the passphrase: %w", err))
-	}
-	return key, nil
-}
-
-// openToken opens a key in a token. It asks for the PIN once, since a token locks itself after a
-// few wrong ones, and no agent holds such a key.
-func openToken(tokenURI, pinSource string, ask func(string) ([]byte, error)) (keys.Signer, error) {
-	a, err := token.ParseAddress(tokenURI)
-	if err != nil {
-		return nil, err
-	}
-	var askPIN func(string) ([]byte, error)
-	if ask != nil { // an officer with several secrets must see which one is wanted
-		askPIN = func(string) ([]byte, error) { return ask(fmt.Sprintf("PIN of the token %q", a.Token)) }
-	}
-	pin, err := keys.Passphrase(pinSource, askPIN)
-	if err != nil {
-		return nil, err
-	}
-	defer clear(pin)
-	return ceremony.OpenKey(tokenURI, keys.PurposeOfficer, pin)
-}
-
-// configuredHardwareToken returns the token with the key of a home directory, as an address without
-// an object. It is zero for a key file, and for settings that Open will refuse.
-func configuredHardwareToken(home string) token.Address {
-	settings, err := loadSettings(home)
-	if err != nil || !token.IsAddress(settings.Key) {
-		return token.Address{}
-	}
-	a, _ := token.ParseAddress(settings.Key)
-	a.Object = ""
-	return a
-}
-
-// secretCache holds what an officer has typed while several conventions are opened. A token
-// locks itself after a few wrong PINs, so it is offered only what was typed for it.
-type secretCache map[secretFor][]byte
-
-type secretFor struct {
-	token token.Address // the hardware token; zero means key files
-	label string
-}
-
-// cachingPrompt returns a function that answers its first question with an earlier answer to the
-// same question for the same token, and passes all others to ask.
-func (t secretCache) cachingPrompt(in token.Address, ask func(string) ([]byte, error)) func(string) ([]byte, error) {
-	if ask == nil {
-		return nil
-	}
-	first := true
-	return func(label string) ([]byte, error) {
-		key := secretFor{in, label}
-		reuse := first && t[key] != nil
-		first = false
-		if reuse {
-			return bytes.Clone(t[key]), nil
-		}
-		secret, err := ask(label)
-		clear(t[key])
-		t[key] = bytes.Clone(secret)
-		return secret, err
-	}
-}
-
-// eraseAll overwrites the cached secrets and empties the cache.
-func (t secretCache) eraseAll() {
-	for _, secret := range t {
-		clear(secret)
-	}
-	clear(t)
-}
-
-// unlockKeyFile opens a key file. After a wrong passphrase it asks again.
-func unlockKeyFile(path, passphraseSource string, ask func(string) ([]byte, error)) (key *keys.Private, pass []byte, err error) {
-	for range passphraseAttempts {
-		if pass, err = keys.Passphrase(passphraseSource, ask); err != nil {
-			return nil, nil, err
-		}
-		if key, err = keys.Load(path, keys.PurposeOfficer, pass); !errors.Is(err, keys.ErrDecrypt) ||
-			passphraseSource != "prompt" {
-			break
-		}
-	}
-	return key, pass, err
-}
-
-// keyFromAgent returns the key that an agent holds, or nil if none holds the key of the settings.
-func keyFromAgent(settings *Settings) keys.Signer {
-	key, err := agent.DialSigner(settings.Home)
-	if err != nil {
-		return nil
-	}
-	if file, _, err := ceremony.InspectKey(settings.Key); err != nil || file.Signing != key.Public() {
-		_ = key.Close()
-		return nil
-	}
-	return agentKey{key}
-}
-
-// HoldKey unlocks the officer's key in a home directory and signs with it for other commands. It
-// returns when Settings.Sitting has elapsed, Lock is called, ctx ends, or the socket is removed.
-// ready is called once commands can connect.
-func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) error {
-	settings, err := loadSettings(home)
-	if err != nil {
-		return err
-	}
-	key, err := keys.Load(settings.Key, keys.PurposeOfficer, passphrase)
-	clear(passphrase)
-	if err != nil {
-		return err
-	}
-	return agentFailure(agent.ServeKey(ctx, home, key, settings.sitting, ready))
-}
-
-// CodeLocked means that the key's unlock period has ended, so the agent signs no more statements.
-const CodeLocked hotline.Code = "locked"
 
 // CheckPassphrase refuses a passphrase or PIN that does not open the officer's key. If the agent's
 // unlock period has ended, the right one unlocks this session again.
-func (s *Session) CheckPassphrase(pass []byte) error {
-	key, err := ceremony.OpenKey(s.Settings.Key, keys.PurposeOfficer, pass)
-	if err != nil {
-		return ExplainFile(err)
+func (s *Session) CheckPassphrase(pass []byte) error { return unlock.Again(s.Key, s.Settings, pass) }
+
+// explainKeyRefusal adds the cause to a node's refusal of the key, if the local documents show one.
+// The node itself tells such a key nothing.
+func (s *Session) explainKeyRefusal(err error) error {
+	if !errors.Is(err, desk.ErrKeyRefused) {
+		return err
 	}
-	if inToken, ok := key.(io.Closer); ok {
-		defer inToken.Close()
+	own := s.Directory()
+	cause := whyKeyUnusable(own.Officer(s.Key.Public().ID()), s.Time())
+	if cause == "" {
+		return err
 	}
-	if key.Public().ID() != s.Key.Public().ID() {
-		return Say(CodeKey, "start again", "other-key", "file", s.Settings.Key)
-	}
-	held, byAgent := s.Key.(agentKey)
-	if own, inFile := key.(*keys.Private); byAgent && inFile {
-		held.Local.Store(own)
-	}
-	return nil
+	text := fmt.Sprintf("the key of %s %s, by directory %d", s.Settings.Officer, cause, own.Number)
+	return fmt.Errorf("%w: %w", failure.KeyRefused(text), err)
 }
 
-// Lock makes the agent of a home directory stop signing. It reports whether an agent held the key.
-func Lock(home string) (bool, error) {
-	held, err := agent.StopSigning(home)
-	return held, agentFailure(err)
-}
-
-// agentKey is a key in an agent whose errors are failures with a hint.
-type agentKey struct{ *agent.Key }
-
-func (k agentKey) Sign(msg []byte) ([]byte, error) {
-	signature, err := k.Key.Sign(msg)
-	return signature, agentFailure(err)
-}
-
-// agentFailure adds a code and a hint to the agent's errors.
-func agentFailure(err error) error {
+// whyKeyUnusable returns why an officer, who is nil if not listed in the directory, cannot sign at
+// the time now. It returns "" if they can.
+func whyKeyUnusable(o *hotline.Officer, now hotline.Time) string {
 	switch {
-	case errors.Is(err, agent.ErrGone), errors.Is(err, agent.ErrLocked):
-		return Refuse(CodeLocked, "run the command again and give the passphrase", "%v", err)
-	case errors.Is(err, agent.ErrRunning):
-		return Refuse(codeExists, "hotline lock ends it", "%v", err)
+	case o == nil:
+		return "is not listed"
+	case o.Revoked != 0:
+		return "is revoked"
+	case now >= o.Until:
+		return "ended at " + view.Clock(o.Until)
+	case now < o.From:
+		return "is not valid before " + view.Clock(o.From)
+	}
+	return ""
+}
+
+// Suspend bars an officer's key in our group until a directory revokes or replaces it.
+func (s *Session) Suspend(ctx context.Context, name string) error {
+	const withRoot = "with the root key, run hotline officer renew NAME --new-key or hotline officer remove NAME"
+	if !s.Directory().KeepsLog() {
+		return Refuse(hotline.CodeDenied, withRoot, "%s has no nodes that could enforce a suspension", s.Party())
+	}
+	_, err := s.Client.Do(ctx, &desk.Request{Suspend: &desk.SuspendRequest{Officer: name}})
+	switch code := hotline.CodeOf(err); {
+	case code == hotline.CodeMalformed && name != "":
+		return Refuse(hotline.CodeVersion, "upgrade it; or "+withRoot,
+			"node %s runs an older version, which cannot suspend a key", s.Client.Node())
+	case code == hotline.CodeNotFound:
+		return failure.WithHint(err, "hotline documents lists the officers")
+	case code == hotline.CodeDenied && s.Self.Has(hotline.Authority):
+		return failure.WithHint(err, withRoot)
 	}
 	return err
 }

@@ -6,10 +6,14 @@ import (
 	"slices"
 	"strconv"
 
+	"golang.org/x/sync/errgroup"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/agenda"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/view"
-	"golang.org/x/sync/errgroup"
 )
 
 const (
@@ -17,8 +21,6 @@ const (
 	maxContents = 200
 	// maxCauses limits the statements for which a review says why it leaves them out.
 	maxCauses = 5
-	// reviewWorkers is the number of concurrent requests, so that the group commits many at once.
-	reviewWorkers = 16
 )
 
 // Review holds the waiting statements of one party or one case, grouped by content, so that an
@@ -64,11 +66,11 @@ func (r *Review) statementCount() (n int) {
 // leaves out those whose body cannot be read or whose signatures fail. ackNote goes into each
 // acknowledgement.
 func (s *Composer) PrepareBulkAck(ctx context.Context, from hotline.Party, ackNote *hotline.Note) (*Review, error) {
-	v, err := s.conn.Status(ctx)
+	v, err := s.query.Conn.Status(ctx)
 	if err != nil {
 		return nil, err
 	}
-	waiting, err := s.conn.fetchOpenDuties(ctx, v, &desk.DutiesRequest{From: from})
+	waiting, err := s.query.Conn.FetchOpenDuties(ctx, v, &desk.DutiesRequest{From: from})
 	if err != nil {
 		return nil, err
 	}
@@ -82,7 +84,7 @@ func (s *Composer) PrepareBulkAck(ctx context.Context, from hotline.Party, ackNo
 // PrepareCaseAck is like PrepareBulkAck for the statements of one case, from any party. They keep
 // the order of the conversation.
 func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNote *hotline.Note) (*Review, error) {
-	v, err := s.reader.StatusWithAllDuties(ctx)
+	v, err := (&agenda.Reader{Log: s.query.Log}).StatusWithAllDuties(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +106,7 @@ func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNot
 	slices.Sort(senders)
 	all := new(desk.DutiesView)
 	for _, from := range slices.Compact(senders) {
-		waiting, err := s.conn.fetchOpenDuties(ctx, v, &desk.DutiesRequest{From: from})
+		waiting, err := s.query.Conn.FetchOpenDuties(ctx, v, &desk.DutiesRequest{From: from})
 		if err != nil {
 			return nil, err
 		}
@@ -138,11 +140,11 @@ func (s *Composer) prepareReview(ctx context.Context, waiting *desk.DutiesView, 
 	slices.SortStableFunc(duties, func(a, b desk.DutyView) int { return cmp.Compare(a.Opened, b.Opened) })
 	read, causes := make([]*contentGroup, len(duties)), make([]error, len(duties))
 	g, reading := errgroup.WithContext(ctx)
-	g.SetLimit(reviewWorkers)
+	g.SetLimit(group.ReviewWorkers)
 	for i := range duties {
 		g.Go(func() (err error) {
 			if read[i], err = s.readUnacknowledgedStatement(reading, &duties[i], ackNote); read[i] != nil ||
-				err != nil && !isSingleStatementError(err) {
+				err != nil && !failure.IsSingleStatementError(err) {
 				return err
 			}
 			id := duties[i].Subject.Short()
@@ -153,7 +155,7 @@ func (s *Composer) prepareReview(ctx context.Context, waiting *desk.DutiesView, 
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
-	s.warn(s.setRetractedFlags(ctx, read))
+	s.query.Warn(s.setRetractedFlags(ctx, read))
 	causes = slices.DeleteFunc(causes, func(err error) bool { return err == nil })
 	r := &Review{contents: mergeEqualContents(read), causes: causes[:min(len(causes), maxCauses)]}
 	slices.SortStableFunc(r.contents, order)
@@ -179,7 +181,7 @@ func (s *Composer) prepareReview(ctx context.Context, waiting *desk.DutiesView, 
 // read or verified.
 func (s *Composer) readUnacknowledgedStatement(ctx context.Context, d *desk.DutyView,
 	ackNote *hotline.Note) (*contentGroup, error) {
-	v, st, body, err := s.reader.Read(ctx, d.Subject.String())
+	v, st, body, err := s.query.Read(ctx, d.Subject.String())
 	if st == nil {
 		return nil, err
 	}
@@ -207,7 +209,7 @@ func (s *Composer) setRetractedFlags(ctx context.Context, groups []*contentGroup
 		it.Time, it.Direction = min(it.Time, c.issued), ""
 		items = append(items, &it)
 	}
-	err := s.reader.MarkRetracted(ctx, items...)
+	err := s.query.MarkRetracted(ctx, items...)
 	for i, c := range groups {
 		c.item.Retracted = items[i].Retracted
 	}
@@ -278,16 +280,18 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 	acks = slices.DeleteFunc(acks, func(a *ack) bool { return a.done })
 	heads := map[hotline.Party]*hotline.PeerHead{} // fetched once: a status is costly during a flood
 	for _, p := range r.senders {
-		head, err := s.conn.newestPeerHead(ctx, []hotline.Party{p})
+		head, err := s.log.Conn.NewestPeerHead(ctx, []hotline.Party{p})
 		if err != nil {
 			return nil, err
 		}
 		heads[p] = head
 	}
+	signer := *s
+	signer.composer.sealer.Heads = heads
 	signed := make([]bool, len(acks))
 	// An error starts no further request, but cancels none: its outcome would be unknown.
 	g, failed := errgroup.WithContext(ctx)
-	g.SetLimit(reviewWorkers)
+	g.SetLimit(group.ReviewWorkers)
 	if s.Offline() {
 		g.SetLimit(1) // one at a time, because all write envelopes into one folder
 	}
@@ -296,8 +300,7 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 			if err := failed.Err(); err != nil {
 				return err
 			}
-			a.message.head = heads[a.message.To[0]]
-			_, err := s.Deliver(ctx, a.message)
+			_, err := signer.Deliver(ctx, a.message)
 			if signed[i] = err == nil; hotline.CodeOf(err) == hotline.CodeNotOwed {
 				// another officer acknowledged the statement first
 				err = nil

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/search"
 	"example.org/hotline/ops/officer/view"
 )
@@ -23,8 +23,6 @@ const (
 	// The cache is rewritten after saveEvery new records while the log is first being indexed, and
 	// after saveAfter new records once the index is complete.
 	saveEvery, saveAfter = 10_000, 100
-	// showsAtOnce limits the concurrent requests to a node that cannot send bodies in bulk.
-	showsAtOnce = 4
 )
 
 // Searcher searches the bodies in our log on this machine, so that no node learns a query or keeps
@@ -86,7 +84,7 @@ func (x *Searcher) isIndexingDone() bool { return x.index.Before == 0 || x.full 
 // updateIndex drops the index if the group's keys or log have changed, and adds the newest
 // statements.
 func (x *Searcher) updateIndex(ctx context.Context, s *Session) error {
-	key, err := s.Connection().fetchSearchCacheKey(ctx)
+	key, err := s.connection().FetchSearchCacheKey(ctx)
 	if err != nil {
 		return err
 	}
@@ -106,7 +104,7 @@ func (x *Searcher) updateIndex(ctx context.Context, s *Session) error {
 	var newer []search.Record
 	for before, more := uint64(0), true; more; more = before != 0 {
 		var page []search.Record
-		if page, before, err = x.readPage(ctx, s.Connection(), top.Index, before); err != nil {
+		if page, before, err = x.readPage(ctx, s.connection(), top.Index, before); err != nil {
 			return err
 		}
 		newer = append(newer, page...)
@@ -124,7 +122,7 @@ func (x *Searcher) updateIndex(ctx context.Context, s *Session) error {
 // indexPrecedingBatch indexes the page below the indexed part of the log, or the newest page if
 // nothing is indexed yet.
 func (x *Searcher) indexPrecedingBatch(ctx context.Context, s *Session) error {
-	page, before, err := x.readPage(ctx, s.Connection(), 0, x.index.Before)
+	page, before, err := x.readPage(ctx, s.connection(), 0, x.index.Before)
 	if err != nil {
 		return err
 	}
@@ -152,23 +150,23 @@ func (x *Searcher) capAndSaveIndex(s *Session, newRecords, minUnsavedRecords int
 
 // readPage returns one page of search records for the log indexes in [from, before), newest first.
 // It also returns the value of before for the next page, which is 0 after the last.
-func (x *Searcher) readPage(ctx context.Context, c *Connection, from, before uint64) ([]search.Record, uint64, error) {
-	read := c.fetchBodies
+func (x *Searcher) readPage(ctx context.Context, c *group.Connection, from, before uint64) ([]search.Record, uint64, error) {
+	read := c.FetchBodies
 	if x.key == nil {
-		read = c.fetchBodiesOneByOne
+		read = c.FetchBodiesOneByOne
 	}
 	page, err := read(ctx, &desk.BodiesRequest{Kinds: search.IndexedKinds(), From: from, Before: before})
 	if err != nil {
 		return nil, 0, err
 	}
 	if before != 0 && page.Before >= before {
-		return nil, 0, badAnswer("the list of statements does not advance")
+		return nil, 0, failure.BadAnswer("the list of statements does not advance")
 	}
 	records := make([]search.Record, len(page.Items))
 	for i, item := range page.Items {
 		st, err := hotline.Parse(item.Raw)
 		if err != nil {
-			return nil, 0, badAnswer("%w", err)
+			return nil, 0, failure.BadAnswer("%w", err)
 		}
 		body, err := view.OpenBody(st, item.Body, item.Blind)
 		if err != nil || st.SealedPart() != nil && item.Body == nil {
@@ -177,60 +175,4 @@ func (x *Searcher) readPage(ctx context.Context, c *Connection, from, before uin
 		records[i] = search.NewRecord(item.Index, item.Time, st, body)
 	}
 	return records, page.Before, nil
-}
-
-// fetchSearchCacheKey returns the key of this officer's search cache. It returns nil if the node is
-// too old, the officer may not read all bodies, or the party has no nodes.
-func (s *Connection) fetchSearchCacheKey(ctx context.Context) ([]byte, error) {
-	v, err := sendRequest(ctx, s, &desk.Request{CacheKey: &desk.CacheKeyRequest{}},
-		func(r *desk.Reply) *desk.CacheKeyView { return r.CacheKey })
-	if err == nil {
-		return v.Key, nil
-	}
-	switch hotline.Code(Explain(err).Code) {
-	case hotline.CodeVersion, hotline.CodeDenied, hotline.CodeNotFound:
-		return nil, nil
-	}
-	return nil, err
-}
-
-func (s *Connection) fetchBodies(ctx context.Context, r *desk.BodiesRequest) (*desk.BodiesView, error) {
-	return sendRequest(ctx, s, &desk.Request{Bodies: r}, func(r *desk.Reply) *desk.BodiesView { return r.Bodies })
-}
-
-// fetchBodiesOneByOne emulates a BodiesRequest with inbox and show requests, which every node
-// supports.
-func (s *Connection) fetchBodiesOneByOne(ctx context.Context, r *desk.BodiesRequest) (*desk.BodiesView, error) {
-	page := new(desk.BodiesView)
-	var items []desk.InboxItem
-	seen := 0
-	err := s.scanLog(ctx, desk.InboxRequest{Kinds: r.Kinds, Before: r.Before},
-		func(it *desk.InboxItem) (bool, error) {
-			if it.Index < r.From {
-				return false, nil
-			}
-			if it.Code == "" && slices.Contains(r.Kinds, it.Kind) {
-				items = append(items, *it)
-			}
-			if seen++; seen == hotline.MaxDeskInbox {
-				page.Before = it.Index
-			}
-			return seen < hotline.MaxDeskInbox, nil
-		})
-	if err != nil {
-		return nil, err
-	}
-	page.Items = make([]desk.BodyView, len(items))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(showsAtOnce)
-	for i, it := range items {
-		group.Go(func() error {
-			v, _, err := s.Find(ctx, it.ID.String())
-			if err == nil {
-				page.Items[i] = desk.BodyView{Index: it.Index, Time: it.Time, Raw: v.Raw, Body: v.Body, Blind: v.Blind}
-			}
-			return err
-		})
-	}
-	return page, group.Wait()
 }

@@ -14,6 +14,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/archive"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/unlock"
 )
 
 // missingDirectory is the hint for a machine that lacks our party's directory.
@@ -72,7 +75,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	o.setDefaults()
 	s := &Session{Now: o.Now, Warn: o.Warn}
 	var err error
-	if s.Settings, err = loadSettings(o.Home); err != nil {
+	if s.Settings, err = profile.LoadSettings(o.Home); err != nil {
 		return nil, err
 	}
 	if o.Known {
@@ -91,9 +94,9 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	}
 	dialer := o.Dialer
 	if dialer.Proxy, err = s.Settings.Proxy.Open(); err != nil {
-		return nil, Refuse(CodeFile, correctSettings, "%s: %v", filepath.Join(o.Home, SettingsFile), err)
+		return nil, Refuse(CodeFile, profile.CorrectSettings, "%s: %v", filepath.Join(o.Home, SettingsFile), err)
 	}
-	if s.Key, err = openKey(s.Settings, &o); err != nil {
+	if s.Key, err = unlock.Key(s.Settings, unlock.Prompts{Passphrase: o.Passphrase, Ask: o.Ask, Keep: o.Keep, Warn: o.Warn}); err != nil {
 		return nil, err
 	}
 	connect := dialer.Connect
@@ -129,34 +132,6 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 		return nil, s.explainKeyRefusal(err)
 	}
 	return s, nil
-}
-
-// Profile returns the officer's identity and rights.
-func (s *Session) Profile() *Profile {
-	return &Profile{s.Settings, s.Documents, s.Self, s.Now, s.reportNonFatalError}
-}
-
-// Connection returns the transport to our group.
-func (s *Session) Connection() *Connection {
-	return &Connection{client: s.Client, warn: s.reportNonFatalError}
-}
-
-// Reader returns the part that queries the log.
-func (s *Session) Reader() *Reader { return &Reader{*s.Profile(), s.Connection()} }
-
-// Composer returns the part that drafts statements.
-func (s *Session) Composer() *Composer {
-	return &Composer{Profile: *s.Profile(), conn: s.Connection(), reader: s.Reader(), record: s.Record}
-}
-
-// Courier returns the part that moves envelopes and files.
-func (s *Session) Courier() *Courier {
-	return &Courier{*s.Profile(), s.Connection(), s.Reader(), s.Update}
-}
-
-// Signer returns the part that signs and submits statements.
-func (s *Session) Signer() *Signer {
-	return &Signer{*s.Profile(), s.Key, s.Connection(), s.Reader(), s.Composer(), s.Courier(), nil}
 }
 
 // Party returns our party.
@@ -200,7 +175,7 @@ func (s *Session) Renewed(ctx context.Context) (*Session, error) {
 // Load reads the settings and the documents in an officer's home directory. It needs neither key
 // nor network.
 func Load(home string) (*Settings, *ceremony.Documents, error) {
-	settings, err := loadSettings(home)
+	settings, err := profile.LoadSettings(home)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -244,12 +219,12 @@ func (s *Session) Identify() error {
 	own := s.Directory()
 	s.Self = own.ActingOfficer(own.Officer(s.Key.Public().ID()), s.Time())
 	if s.Self == nil {
-		return Refuse(hotline.CodeUnknownKey, groupHints[hotline.CodeUnknownKey],
+		return Refuse(hotline.CodeUnknownKey, failure.GroupHints[hotline.CodeUnknownKey],
 			"directory %d of %s does not hold the key in %s",
 			own.Number, own.Party, s.Settings.Key)
 	}
 	if s.Self.Name != s.Settings.Officer {
-		return Refuse(CodeKey, correctSettings, "the key in %s belongs to %s, the settings say %s",
+		return Refuse(CodeKey, profile.CorrectSettings, "the key in %s belongs to %s, the settings say %s",
 			s.Settings.Key, s.Self.Name, s.Settings.Officer)
 	}
 	return nil
@@ -265,7 +240,7 @@ func (s *Session) storeDocument(raw []byte) error {
 func (s *Session) openArchive(o *Options) (*desk.Client, error) {
 	settings := s.Settings
 	if settings.Sealing == "" {
-		return nil, Refuse(CodeKey, correctSettings,
+		return nil, Refuse(CodeKey, profile.CorrectSettings,
 			"%s keeps no log, and sealing is missing in the settings: the path of the party's sealing key", s.Party())
 	}
 	pass, err := keys.Passphrase(settings.SealingPassphrase, o.Ask)

@@ -2,17 +2,14 @@ package officer
 
 import (
 	"cmp"
-	"context"
 	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
-
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/hitrules"
+	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/strict"
 )
@@ -33,7 +30,7 @@ func hitMatches(h *hotline.Hit, word string) bool {
 	}
 	if networks, err := strict.Networks(word); err == nil {
 		return slices.ContainsFunc(addresses, func(text string) bool {
-			return anyNetworkContains(networks, history.Addr(text))
+			return compose.AnyNetworkContains(networks, history.Addr(text))
 		})
 	}
 	if direction := hotline.HitDirectionByName(word); direction != 0 {
@@ -76,30 +73,4 @@ func GroupHits(hits []hotline.Hit) (groups [][]hotline.Hit) {
 		groups[index[key]] = append(groups[index[key]], h)
 	}
 	return groups
-}
-
-// DismissHits takes hits out of the group's triage queue, for all officers and for good. It returns
-// the keys that this call has taken out, also after an error. A hit that has left the queue
-// meanwhile is no error.
-func (s *Connection) DismissHits(ctx context.Context, keys []string) (dismissed []string, err error) {
-	done := make([]string, len(keys))
-	// An error starts no further request, but cancels none: its outcome would be unknown.
-	g, failed := errgroup.WithContext(ctx)
-	g.SetLimit(reviewWorkers)
-	for i, key := range keys {
-		g.Go(func() error {
-			if err := failed.Err(); err != nil {
-				return err
-			}
-			_, err := s.client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: key}})
-			if err == nil {
-				done[i] = key
-			} else if isNotFound(err) {
-				return nil
-			}
-			return err
-		})
-	}
-	err = g.Wait()
-	return slices.DeleteFunc(done, func(key string) bool { return key == "" }), err
 }

@@ -8,7 +8,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/officer/internal/failure"
 )
 
 // Trial is the result of testing the line: we sent a TEST text, and the other party receipted it.
@@ -31,7 +33,7 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 			"%s has no nodes, and so no line", to)
 	}
 	for {
-		v, err := s.conn.Status(ctx)
+		v, err := s.log.Conn.Status(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -39,39 +41,39 @@ func (s *Signer) TryLine(ctx context.Context, to hotline.Party) (*Trial, error) 
 			break
 		}
 		if !sleep.For(ctx, trialPause) {
-			return nil, Refuse(codeUnreachable,
+			return nil, Refuse(failure.CodeUnreachable,
 				"hotline line shows why each path fails: check its nodes, both firewalls, and the proxy if you use one",
 				"the line to %s is down, and no test was sent", to)
 		}
 	}
 	m, err := s.composer.Fill(ctx, FormOf(hotline.KindText), "",
-		Answers{"to": {string(to)}, "status": {"TEST"}, "precedence": {"ROUTINE"},
-			"text": {"Test of the line. Please acknowledge."}})
+		Answers{schema.To: {string(to)}, schema.Status: {"TEST"}, schema.Precedence: {"ROUTINE"},
+			schema.Text: {"Test of the line. Please acknowledge."}})
 	if err != nil {
 		return nil, err
 	}
-	begin := s.now()
+	begin := s.clock()
 	sent, err := s.Deliver(ctx, m)
 	if err != nil {
 		return nil, err
 	}
 	t := &Trial{Party: to, ID: sent.Statement.ID}
 	for {
-		v, _, err := s.conn.Find(ctx, t.ID.String())
+		v, _, err := s.log.Conn.Find(ctx, t.ID.String())
 		if err != nil {
 			return nil, err
 		}
 		for i := range v.Receipts {
 			if v.Receipts[i].Party == to {
-				t.Receipt, t.Took = v.Receipts[i].Index, s.now().Sub(begin)
+				t.Receipt, t.Took = v.Receipts[i].Index, s.clock().Sub(begin)
 				return t, nil
 			}
 		}
 		// The pause inflates the measured time, so keep it a small fraction of the time so far.
 		// Waiting for an event would be less exact: a follower emits it only after the leader's
 		// next heartbeat.
-		if !sleep.For(ctx, min(max(s.now().Sub(begin)/20, time.Millisecond), trialPause)) {
-			return nil, Refuse(codeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
+		if !sleep.For(ctx, min(max(s.clock().Sub(begin)/20, time.Millisecond), trialPause)) {
+			return nil, Refuse(failure.CodeUnreachable, "hotline show "+t.ID.Short()+" tells when it arrives",
 				"%s has not confirmed the test yet", to)
 		}
 	}

@@ -1,13 +1,22 @@
 package officer
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"net/netip"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/internal/caution"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -45,7 +54,7 @@ func (w *Warning) describeEffectsOfSigning(p *view.Formatter) (sentences, senten
 		if h.Kind == hotline.KindAlert || h.Verdict == hotline.BelowThreshold {
 			sentencesOnWhoIsWarned = append(sentencesOnWhoIsWarned, sentences[len(sentences)-1])
 		}
-		if term := w.composer.Convention().Terms.Acknowledge.At(h.Precedence); h.Kind == hotline.KindAlert && term > 0 {
+		if term := w.profile.Convention().Terms.Acknowledge.At(h.Precedence); h.Kind == hotline.KindAlert && term > 0 {
 			say("write.warn-acknowledge", "parties", to, "length", p.Length(time.Duration(term)*time.Millisecond))
 		}
 	}
@@ -57,7 +66,7 @@ func (w *Warning) describeEffectsOfSigning(p *view.Formatter) (sentences, senten
 		for _, step := range w.Steps {
 			widest = max(widest, step.Statement.Header.TLP)
 		}
-		sentences = append(sentences, w.composer.describeOwnReaders(p.Book, w.Steps[n-1].Statement.Header.TLP, widest)...)
+		sentences = append(sentences, caution.DescribeOwnReaders(w.profile, p.Book, w.Steps[n-1].Statement.Header.TLP, widest)...)
 	}
 	return sentences, sentencesOnWhoIsWarned
 }
@@ -73,7 +82,7 @@ func (w *Warning) DescribeAutomaticDelivery(p *view.Formatter) string {
 	case notify == "":
 	case !w.Automatic:
 		return p.Text("write.readers-sealed", "parties", notify)
-	case w.Due <= w.composer.Time():
+	case w.Due <= w.profile.Time():
 		return p.Text("write.readers-automatic-now", "parties", notify)
 	case w.Steps[len(w.Steps)-1].WaitsFor != nil:
 		return p.Text("write.readers-automatic", "parties", notify, "time", p.Clock(w.Due))
@@ -84,7 +93,7 @@ func (w *Warning) DescribeAutomaticDelivery(p *view.Formatter) string {
 // joinPartyNames lists parties by name. A review leaves none of them out.
 func joinPartyNames(p *view.Formatter, parties []hotline.Party) string {
 	var names []string
-	for _, party := range uniqueSortedParties(parties) {
+	for _, party := range history.SortedParties(parties) {
 		names = append(names, p.PartyName(party))
 	}
 	return p.List(names)
@@ -100,27 +109,22 @@ func (s *Reader) PreSigningCautions(ctx context.Context, p *view.Formatter, w *W
 			}
 		}
 	}
-	planned := w.composer.reader
+	c := w.from.Case
 	for _, u := range w.unsigned {
 		m, h := u.message, &u.Whole().Header
 		var typed hotline.Body // only indicators that the officer gave are theirs to correct
-		if len(w.source.given.nonEmptyValues("indicator")) > 0 {
+		if len(form.NonEmptyValues(w.source.Given, schema.Indicator)) > 0 {
 			typed = m.Body
 		}
-		add(u.check.Cautions(p.Book)...)
+		add(u.Check().Cautions(p.Book)...)
 		add(p.PreSigningCautions(m.Hit, typed)...)
-		for _, r := range m.allRemarks() {
-			if r.name != "rows-listed" || !w.proposed {
-				// Skip the remark on listed targets in a form, which shows DescribeTargetOwners
-				// next to the addressees.
-				add(p.Say(r.name, r.args...))
-			}
-		}
-		add(planned.LooserTLPCaution(ctx, p.Book, h, m.Hit))
-		if w.source.in != nil {
+		// A form shows DescribeTargetOwners next to the addressees.
+		add(compose.Remarks(m, p.Book, !w.proposed)...)
+		add(caution.LooserLabel(p.Book, h, c.SourceLabel(m.Hit, c.Find(*cmp.Or(h.Re, new(hotline.ID))))))
+		if w.source.In != nil {
 			add(s.AlreadyAlertedCaution(ctx, p.Book, h))
 		}
-		add(planned.UnassessedAddresseeWarning(ctx, p.Book, h), s.LineDownWarning(ctx, p.Book, h))
+		add(caution.Unassessed(p.Book, h, c.Notified()), s.LineDownWarning(ctx, p.Book, h))
 		if first := s.CheckNotAlreadyReported(ctx, &u.Header, u.Body); first != nil {
 			text, _, _ := Explain(first).In(p.Book)
 			add(text)
@@ -132,37 +136,9 @@ func (s *Reader) PreSigningCautions(ctx context.Context, p *view.Formatter, w *W
 // Addresses returns those of [Check.Addresses] for all steps. PreSigningCautions names each.
 func (w *Warning) Addresses() (list []netip.Addr) {
 	for _, u := range w.unsigned {
-		list = append(list, u.check.Addresses()...)
+		list = append(list, u.Check().Addresses()...)
 	}
 	return list
-}
-
-// UnassessedAddresseeWarning returns a sentence if h is an alert to a party that no assessment of
-// its case names. Otherwise it returns "".
-func (s *Reader) UnassessedAddresseeWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string {
-	if h.Kind != hotline.KindAlert || h.Case == nil {
-		return ""
-	}
-	ctx, cancel := context.WithTimeout(ctx, advisoryTimeout)
-	defer cancel()
-	var named []hotline.Party
-	c, err := s.history(ctx, *h.Case)
-	if s.warn(err); err == nil { // the parties that were not found count as unnamed
-		named = c.Notified()
-	}
-	if others := subtractParties(h.To, named); len(others) > 0 {
-		return b.Text("write.unnamed", "parties", b.List(hotline.Strings(others)))
-	}
-	return ""
-}
-
-// SingleSignerCaution returns a sentence if a statement that usually takes two officers leaves with
-// one signature. Otherwise it returns "".
-func SingleSignerCaution(b *codebook.Book, h *hotline.Header) string {
-	if rules := h.Kind.Rules(); len(h.Authors) > 1 || len(rules.Authors) < 2 || !rules.Delivered {
-		return ""
-	}
-	return b.Text("write.alone")
 }
 
 // WarningText is one statement in the review of a warning.
@@ -175,7 +151,7 @@ type WarningText struct {
 // TextsToReview returns the steps in the language of p, without ids and without saying anything
 // twice: an assessment leaves out what the alert to the same parties repeats.
 func (w *Warning) TextsToReview(p *view.Formatter) (list []WarningText) {
-	docs := w.composer.Documents
+	docs := w.profile.Documents
 	rowsOf := func(x WarningStep) []view.Row {
 		return slices.DeleteFunc(p.Fields().AddStatement(docs, x.Statement, x.Body).Rows, func(r view.Row) bool {
 			return slices.Contains([]string{"codes", "from", "to", "notify", "signed-by", "waits-for", "case", "re",
@@ -218,4 +194,52 @@ func (w *Warning) TextsToReview(p *view.Formatter) (list []WarningText) {
 		list = append(list, text)
 	}
 	return list
+}
+
+// DescribeTargetOwners returns sentences that tell the officer, who chooses the addressees, which
+// party's list of networks contains each target.
+func (w *Warning) DescribeTargetOwners(b *codebook.Book) (list []string) {
+	if w.Victims == nil {
+		return nil
+	}
+	for _, v := range w.Victims.Proposed {
+		list = append(list, b.Text("write.warn-listed", "party", (&view.Formatter{Book: b}).PartyName(v.Party),
+			"list", joinTargetAddresses(v.Traffic.Rows)))
+	}
+	claimed := map[string][]hotline.TrafficRow{}
+	for _, x := range w.Victims.Unassigned {
+		parties := view.JoinParties(x.Claimants)
+		claimed[parties] = append(claimed[parties], x.Row)
+	}
+	for _, parties := range slices.Sorted(maps.Keys(claimed)) {
+		text := codebook.Key("write.warn-contested")
+		switch parties {
+		case "":
+			text = "write.warn-unlisted"
+		case string(w.profile.Party()):
+			text = "write.warn-ours"
+		}
+		list = append(list, b.Text(text, "parties", parties, "list", joinTargetAddresses(claimed[parties])))
+	}
+	if n := compose.TargetsWithoutRow(w.Hit); n > 0 && len(w.Steps) == 0 { // With steps, it is among the cautions.
+		list = append(list, b.Say("targets-cut", "count", strconv.Itoa(n)))
+	}
+	switch noLists := w.from.Owners.Lists() == 1 && len(w.Victims.Proposed) == 0; { // ours always counts
+	case noLists && w.profile.Convention().Suite < hotline.Suite2:
+		list = append(list, b.Text("write.warn-lists-never"))
+	case noLists:
+		list = append(list, b.Text("write.warn-lists-none", "command", "hotline networks send"))
+	}
+	return list
+}
+
+// joinTargetAddresses lists the target addresses of observations, each once.
+func joinTargetAddresses(rows []hotline.TrafficRow) string {
+	var list []string
+	for _, row := range rows {
+		if row.Target != "" && !slices.Contains(list, row.Target) {
+			list = append(list, row.Target)
+		}
+	}
+	return strings.Join(list, ", ")
 }

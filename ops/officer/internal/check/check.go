@@ -1,5 +1,9 @@
 // Package check finds what an officer must see before signing a statement of any kind: another
 // party's victims, and values under a stricter label. It is pure.
+//
+// It walks every text of a body by reflection, so a new field cannot be missed. It reads the names
+// of files, and not their content. A technician reads no bodies, so it finds no victim for one: it
+// says so, and in a case treats each address that is not ours as a victim's.
 package check
 
 import (
@@ -11,24 +15,6 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
 )
-
-// Known is what a statement is compared with.
-type Known struct {
-	Case *history.Case // the statement's own case; never nil
-	// Linked holds the cases on the trail of an inquiry in Case, and recent cases.
-	Linked []*history.Case
-	Owners *history.Owners // nil if the statement holds no address
-	// HasTrail and HasRecent are set once Linked holds those cases, and Partial if something could
-	// not be fetched.
-	HasTrail, HasRecent, Partial bool
-	Blind                        bool // the officer's role reads no bodies
-
-	trail   []*history.Case
-	victims [][]netip.Addr // of each of cases(), as far as they have been worked out
-	labels  map[string]hotline.TLP
-}
-
-func (k *Known) cases() []*history.Case { return append([]*history.Case{k.Case}, k.Linked...) }
 
 // Address is an address in a statement that belongs to a party that does not read it, or not alone.
 type Address struct {
@@ -60,70 +46,17 @@ type Result struct {
 	CaseUnread bool
 }
 
-// Label returns the default label of a statement: the strictest of AMBER, floor, the case, and each
-// value of the bodies. floor is the label of the statement that it answers or copies from.
-func (k *Known) Label(floor hotline.TLP, bodies ...hotline.Body) hotline.TLP {
-	label := hotline.StrictestTLP(hotline.TLPAmber, floor, k.Case.Label(), k.passedBack())
-	for _, b := range bodies {
-		for _, word := range history.Words(b) {
-			label = hotline.StrictestTLP(label, k.labelOf(word))
-		}
-	}
-	return label
-}
-
-func (k *Known) labelOf(word string) hotline.TLP {
-	if k.labels == nil {
-		k.labels = map[string]hotline.TLP{}
-		for _, c := range k.cases() {
-			for value, label := range c.Labels() {
-				// Another case shares sentences by chance, but no addresses.
-				if c == k.Case || slices.Contains(k.trail, c) || history.Addr(value).IsValid() {
-					k.labels[value] = hotline.StrictestTLP(k.labels[value], label)
-				}
-			}
-		}
-	}
-	return k.labels[word]
-}
-
-// Link adds cases to compare with.
-func (k *Known) Link(cases ...*history.Case) { k.Linked, k.labels = append(k.Linked, cases...), nil }
-
-// LinkTrail adds a case that passes on an inquiry of Case, or whose inquiry Case passes on.
-func (k *Known) LinkTrail(c *history.Case) {
-	k.trail = append(k.trail, c)
-	k.Link(c)
-}
-
-// Trail returns Case and the cases that LinkTrail has added.
-func (k *Known) Trail() []*history.Case { return append([]*history.Case{k.Case}, k.trail...) }
-
-// passedBack returns the strictest label under which further parties have answered the inquiries
-// that we passed on, if it is stricter than AMBER. Even an outcome's code tells of such an answer.
-func (k *Known) passedBack() (label hotline.TLP) {
-	for _, c := range k.trail {
-		for _, e := range c.Entries {
-			if c.Origin() != nil && k.Case.Find(*c.Origin()) != nil && e.From != c.Self && e.Label() < hotline.TLPAmber &&
-				e.Kind != hotline.KindAcknowledgement {
-				label = hotline.StrictestTLP(label, e.Label())
-			}
-		}
-	}
-	return label
-}
-
-// Statement checks one statement, and adds to r what it finds.
-func (k *Known) Statement(r *Result, h *hotline.Header, body hotline.Body) {
+// Compare checks one statement, and adds to r what it finds.
+func (r *Result) Compare(k *history.Known, h *hotline.Header, body hotline.Body) {
 	readers := slices.Concat(h.To, h.Notify)
 	if len(readers) == 0 {
 		return
 	}
 	r.Partial = r.Partial || k.Partial || k.Case.Partial
-	r.PassedBack, r.Further = k.passedBack(), k.furtherAnswers(h, body)
+	r.PassedBack, r.Further = k.PassedBack(), furtherAnswers(k, h, body)
 	own := cmp.Or(h.TLP, hotline.TLPAmber)
 	for _, word := range history.Words(body) {
-		if label := k.labelOf(word); label != 0 && label < own && !slices.Contains(r.Stricter, word) {
+		if label := k.LabelOf(word); label != 0 && label < own && !slices.Contains(r.Stricter, word) {
 			r.Stricter, r.Label = append(r.Stricter, word), hotline.StrictestTLP(r.Label, label)
 		}
 	}
@@ -136,7 +69,7 @@ func (k *Known) Statement(r *Result, h *hotline.Header, body hotline.Body) {
 	if k.Owners == nil {
 		return
 	}
-	if k.checkAddresses(r, readers, body); k.Blind {
+	if r.checkAddresses(k, readers, body); k.Blind {
 		addresses, _ := history.Mentions(body)
 		for _, addr := range addresses {
 			if !k.Owners.Only(addr, k.Case.Self) && !slices.Contains(r.Unchecked, addr) {
@@ -146,7 +79,7 @@ func (k *Known) Statement(r *Result, h *hotline.Header, body hotline.Body) {
 	}
 }
 
-func (k *Known) checkAddresses(r *Result, readers []hotline.Party, body hotline.Body) {
+func (r *Result) checkAddresses(k *history.Known, readers []hotline.Party, body hotline.Body) {
 	addresses, networks := history.Mentions(body)
 	rows := view.TrafficOf(body).Rows
 	sources := k.Case.Sources()
@@ -156,14 +89,14 @@ func (k *Known) checkAddresses(r *Result, readers []hotline.Party, body hotline.
 	for _, network := range networks {
 		// A network that also holds a source describes the origin of the attack.
 		if !slices.ContainsFunc(sources, network.Contains) {
-			addresses = append(addresses, slices.DeleteFunc(k.allVictims(), func(addr netip.Addr) bool {
+			addresses = append(addresses, slices.DeleteFunc(k.AllVictims(), func(addr netip.Addr) bool {
 				return !network.Contains(addr)
 			})...)
 		}
 	}
 	shared := make([][]netip.Addr, len(readers))
 	for _, addr := range addresses {
-		victim, owners := k.isVictim(addr, readers), k.Owners.Of(addr)
+		victim, owners := k.IsVictim(addr, readers), k.Owners.Of(addr)
 		// The rows of a statement hold a target only if an officer or the lists gave it to the
 		// reader.
 		given := !k.Owners.Settled(addr) && slices.Contains(history.Targets(nil, rows), addr)
@@ -172,7 +105,7 @@ func (k *Known) checkAddresses(r *Result, readers []hotline.Party, body hotline.
 		}
 		for i, p := range readers {
 			if shared[i] == nil {
-				shared[i] = k.sharedWith(p)
+				shared[i] = k.SharedWith(p)
 			}
 			if k.Owners.Only(addr, p) || slices.Contains(shared[i], addr) {
 				continue
@@ -188,46 +121,43 @@ func (k *Known) checkAddresses(r *Result, readers []hotline.Party, body hotline.
 	}
 }
 
-// SetOwners sets Owners, and takes victims as those of Case. A caller that has settled the case's
-// victims uses it, so that they are not settled again over an officer's decision.
-func (k *Known) SetOwners(o *history.Owners, victims []netip.Addr) {
-	k.Owners, k.victims = o, [][]netip.Addr{victims}
+// FurtherAnswer is a further party's result for a request that we passed on.
+type FurtherAnswer struct {
+	Party hotline.Party
+	view.Outcome
+	Ground string // of a refusal
+	Unsaid bool   // our reply gives another result or ground
 }
 
-// victimsOf returns the victims of each of cases().
-func (k *Known) victimsOf() [][]netip.Addr {
-	if len(k.victims) == 0 {
-		k.victims = append(k.victims, k.Case.Victims(k.Owners))
+// furtherAnswers returns what further parties have answered to the inquiry that a reply or a text
+// refers to: each refusal, and each result that the reply states otherwise.
+func furtherAnswers(k *history.Known, h *hotline.Header, body hotline.Body) (list []FurtherAnswer) {
+	if h.Re == nil || h.Kind != hotline.KindReply && h.Kind != hotline.KindText {
+		return nil
 	}
-	for _, c := range k.cases()[len(k.victims):] {
-		k.Owners.Fix() // what the statement's own case has settled, no other case changes
-		k.victims = append(k.victims, c.Victims(k.Owners))
+	ground := ""
+	if n := hotline.AsReply(body).Ground; n != 0 {
+		ground = hotline.FactCodes["ground"][n-1]
 	}
-	return k.victims
-}
-
-func (k *Known) allVictims() []netip.Addr { return slices.Concat(k.victimsOf()...) }
-
-// isVictim reports whether a case names an address as a victim's. A target that no party claims
-// counts only where it may be the target of somebody who is not the only reader.
-func (k *Known) isVictim(addr netip.Addr, readers []hotline.Party) bool {
-	victims := k.victimsOf()
-	for i, c := range k.cases() {
-		if !slices.Contains(victims[i], addr) || c.IsController(addr) {
+	for _, c := range k.Trail()[1:] {
+		onward := c.Find(c.ID.ID)
+		if c.Origin() == nil || *c.Origin() != *h.Re || onward.Statement == nil || c.Retracted(onward) {
 			continue
 		}
-		if len(k.Owners.Of(addr)) > 0 || c.NotifiesOthersThan(readers) || c == k.Case && len(readers) > 1 && c.Detected != 0 {
-			return true
+		for _, theirs := range c.Progress(onward.Statement) {
+			for _, o := range theirs.Outcomes {
+				x, refused := FurtherAnswer{Party: theirs.Party, Outcome: o}, o.Result == hotline.ResultRefused
+				if refused {
+					x.Ground = theirs.Ground
+				}
+				x.Unsaid = o.Result != 0 && slices.ContainsFunc(h.Outcomes, func(ours hotline.Outcome) bool {
+					return ours.Request == o.Request && (ours.Result != o.Result || refused && ground != x.Ground)
+				})
+				if refused || x.Unsaid {
+					list = append(list, x)
+				}
+			}
 		}
-	}
-	return false
-}
-
-// sharedWith returns the addresses that p has or may have already. The result is never nil.
-func (k *Known) sharedWith(p hotline.Party) []netip.Addr {
-	list := []netip.Addr{}
-	for _, c := range k.cases() {
-		list = append(list, c.Shared(p)...)
 	}
 	return list
 }

@@ -61,6 +61,20 @@ func OfHit(self hotline.Party, hit *hotline.Hit) *Case {
 	return c
 }
 
+// With returns the case as it will be once a planned statement of ours is logged. An id does not
+// depend on signatures, so what is planned and reviewed is exactly what is signed.
+func (c *Case) With(st *hotline.Statement, body hotline.Body) *Case {
+	h := &st.Header
+	it := desk.InboxItem{Time: h.Issued, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Case: st.InCase(),
+		Re: h.Re, Precedence: h.Precedence, Status: h.Status, Verdict: h.Verdict, Seats: h.Seats}
+	return New(*it.Case, c.Self, append(slices.Clip(c.Entries), &Entry{it, st, &desk.ShowView{Item: it}, body}))
+}
+
+// Unread returns the history of a case that could not be fetched.
+func Unread(id hotline.CaseID, self hotline.Party) *Case {
+	return &Case{ID: id, Self: self, Partial: true, File: casefile.New(id, nil)}
+}
+
 // Decides reports whether statements of a kind shape a case's addresses or its next steps. These
 // are fetched first if a case is too large to be fetched whole.
 func Decides(k hotline.Kind) bool { return slices.Contains(DecidingKinds, k) }
@@ -104,11 +118,18 @@ func Overlap(a, b []hotline.Party) bool {
 	return slices.ContainsFunc(a, func(p hotline.Party) bool { return slices.Contains(b, p) })
 }
 
-// Covers reports whether list has every party of wanted.
-func Covers(list, wanted []hotline.Party) bool {
-	return !slices.ContainsFunc(wanted, func(p hotline.Party) bool { return !slices.Contains(list, p) })
+// Covers reports whether list has every element of wanted.
+func Covers[E comparable](list, wanted []E) bool {
+	return !slices.ContainsFunc(wanted, func(e E) bool { return !slices.Contains(list, e) })
 }
 
-func sortedParties(list []hotline.Party) []hotline.Party {
+// SortedParties returns the parties of a list once each, sorted.
+func SortedParties(list []hotline.Party) []hotline.Party {
 	return slices.Compact(slices.Sorted(slices.Values(list)))
+}
+
+// SubtractParties returns the parties of list that are in none of the others.
+func SubtractParties(list []hotline.Party, others ...[]hotline.Party) []hotline.Party {
+	all := slices.Concat(others...)
+	return slices.DeleteFunc(slices.Clone(list), func(p hotline.Party) bool { return slices.Contains(all, p) })
 }

@@ -38,6 +38,12 @@ func (c *Case) Label() hotline.TLP {
 	return policy.HitLabel(c.Hit)
 }
 
+// SourceLabel returns the strictest label of the material behind a new statement: its case, its hit,
+// and the statement that it refers to. Both may be nil. Zero means that none has a label.
+func (c *Case) SourceLabel(hit *hotline.Hit, re *Entry) hotline.TLP {
+	return hotline.StrictestTLP(c.Label(), policy.HitLabel(hit), re.Label())
+}
+
 // StrictestLabel returns the label of whatever speaks of the case as a whole, which is at least
 // AMBER.
 func (c *Case) StrictestLabel() hotline.TLP {

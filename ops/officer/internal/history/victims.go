@@ -16,7 +16,7 @@ import (
 
 // Owners records which parties say that an IP address is theirs. Its zero value knows none.
 type Owners struct {
-	lists   bart.Table[[]hotline.Party]
+	lists   *bart.Table[[]hotline.Party]
 	listing []hotline.Party // the parties that have a list
 	// Addresses whose party an officer or the victim has named. They override the lists.
 	settled map[netip.Addr]hotline.Party
@@ -25,6 +25,7 @@ type Owners struct {
 
 // AddList adds the networks that a party lists as its own.
 func (o *Owners) AddList(party hotline.Party, networks []netip.Prefix) {
+	o.lists = cmp.Or(o.lists, new(bart.Table[[]hotline.Party]))
 	for _, network := range networks {
 		o.lists.Modify(network, func(parties []hotline.Party, _ bool) ([]hotline.Party, bool) {
 			return append(parties, party), false
@@ -32,6 +33,12 @@ func (o *Owners) AddList(party hotline.Party, networks []netip.Prefix) {
 	}
 	o.listing = append(o.listing, party)
 }
+
+// Lists returns the number of parties that have a list.
+func (o *Owners) Lists() int { return len(o.listing) }
+
+// Unsettled returns owners that share the lists of o, and know nothing else.
+func (o *Owners) Unsettled() *Owners { return &Owners{lists: o.lists, listing: o.listing} }
 
 // Settle gives addresses to a party, whatever the lists say.
 func (o *Owners) Settle(party hotline.Party, addresses ...netip.Addr) {
@@ -55,13 +62,13 @@ func (o *Owners) Of(addr netip.Addr) (parties []hotline.Party) {
 	if o.Settled(addr) {
 		return []hotline.Party{o.settled[addr]}
 	}
-	if !addr.IsValid() {
+	if !addr.IsValid() || o.lists == nil {
 		return nil
 	}
 	for _, more := range o.lists.Supernets(netip.PrefixFrom(addr, addr.BitLen())) {
 		parties = append(parties, more...)
 	}
-	return sortedParties(parties)
+	return SortedParties(parties)
 }
 
 // Only reports whether p, and no other party, claims an address.

@@ -2,7 +2,8 @@
 //
 // An [Index] holds a [Record] for each statement, and [Index.Find] scans them all. Ten years of
 // cases take a few tens of megabytes, and a scan needs no word boundaries, which Chinese lacks. On
-// disk the index is sealed under a key that only the group can produce (SPEC §12.3).
+// disk the index is sealed under a key that only the group can produce (SPEC §12.3), so nodes keep
+// no plaintext, and a stolen laptop yields nothing after a revocation.
 package search
 
 import (

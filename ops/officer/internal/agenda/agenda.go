@@ -1,0 +1,421 @@
+// Package agenda builds the models of what waits for an officer: the agenda, the overview and the
+// inbox.
+package agenda
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/draft"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/group"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Reader builds the lists of what waits.
+type Reader struct{ *query.Log }
+
+// maxAgendaReads limits the statements that one call of Agenda fetches, so that a flood does not
+// delay an alarm. The next call fetches more.
+const maxAgendaReads = 16
+
+// Agenda sorts the items from StatusWithAllDuties by who must act next, and reads the drafts among
+// them. It reuses the statements in the previous agenda last, which may be nil. A task whose
+// statement cannot be read stays on the agenda.
+func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view.Agenda) *view.Agenda {
+	a := &view.Agenda{More: view.DutiesFromStatus(status).More}
+	rows, _ := view.WaitingRows(status)
+	for _, row := range rows {
+		a.Alarms = append(a.Alarms, s.newTask(&row))
+	}
+	drafts := map[hotline.ID]desk.Item{}
+	for _, it := range view.AttentionFromStatus(status).Items {
+		t := s.newTask(&it.DutyRow)
+		t.Item = it
+		kind, _ := casefile.Action(it.Cause).Form()
+		switch class := it.Duty.Class; {
+		case class == hotline.DutyAcknowledge || view.WhoOwes(class) == view.Line:
+		case it.Cause == desk.CauseDraft:
+			drafts[it.Duty.Subject] = it // it follows with its text
+		case it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() && it.Step != desk.StepTelephone:
+			// Hits and findings have requests of their own.
+			a.Named = a.Named || s.isNamedBy(&it) && isUrgent(&it.Duty)
+		case kind != 0 && s.MaySign(form.Of(kind)):
+			t.Action, t.Form = view.FillForm, kind
+			a.Tasks = append(a.Tasks, t)
+		case it.Cause == desk.CauseDirector && s.isNamedBy(&it):
+			a.Alarms = append(a.Alarms, t)
+		case it.Cause == desk.CauseDirector:
+			a.Waits = append(a.Waits, t)
+		case it.Step == desk.StepTelephone && it.Rings:
+			if s.MayTake() {
+				t.Action = view.Telephone
+			}
+			a.Alarms = append(a.Alarms, t)
+		case it.Rings && s.maySignFormFor(class):
+			a.Alarms = append(a.Alarms, t)
+		case s.maySignFormFor(class) || it.Step == desk.StepLook && it.TakenBy == "",
+			it.Step == desk.StepTelephone && s.isNamedBy(&it):
+			a.Tasks = append(a.Tasks, t)
+		default:
+			a.Waits = append(a.Waits, t)
+		}
+	}
+	if status.Drafts > 0 {
+		s.addDrafts(ctx, a, drafts)
+	}
+	slices.SortStableFunc(a.Alarms, func(x, y view.Task) int { return view.CompareUrgency(&x, &y) })
+	waiting := waitingByCase(status)
+	for _, in := range casesOfCorrections(a.Alarms, waiting, last) {
+		s.Conn.ExpectCase(ctx, in)
+	}
+	s.fetchTaskStatements(ctx, a, last)
+	for i, t := range a.Alarms {
+		if t.Class == hotline.DutyAcknowledge && t.Header != nil {
+			a.Alarms[i].Item.Age = time.UnixMilli(int64(t.Opened)).Sub(time.UnixMilli(int64(t.Header.Issued)))
+		}
+	}
+	s.foldCorrections(ctx, a, waiting, last)
+	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
+		for i := range list {
+			history.DescribeTask(&list[i])
+		}
+	}
+	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), func(t view.Task) bool {
+		ours := t.Signer != "" || t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
+		return ours && t.Action == 0 && (t.Overdue || t.Stop || isUrgent(&t.DutyView))
+	})
+	return a
+}
+
+// waitingByCase returns the duties to acknowledge.
+func waitingByCase(status *desk.StatusView) map[hotline.CaseID][]desk.DutyView {
+	return DutiesByCase(slices.DeleteFunc(slices.Clone(status.Duties),
+		func(d desk.DutyView) bool { return d.Class != hotline.DutyAcknowledge }))
+}
+
+// casesOfCorrections guesses which cases foldCorrections will read, to save a first agenda a round
+// trip. A later one has most statements already.
+func casesOfCorrections(alarms []view.Task, waiting map[hotline.CaseID][]desk.DutyView,
+	last *view.Agenda) (list []hotline.CaseID) {
+	for _, t := range alarms {
+		if n := len(waiting[*cmp.Or(t.Case, new(hotline.CaseID))]); last == nil && n > 1 && n <= maxAgendaReads &&
+			len(list) < maxAgendaCases && !slices.Contains(list, *t.Case) {
+			list = append(list, *t.Case)
+		}
+	}
+	return list
+}
+
+// foldCorrections makes one alarm of each correction. The parts of one whose case it cannot read
+// now stay single.
+func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting map[hotline.CaseID][]desk.DutyView,
+	last *view.Agenda) {
+	a.Files = history.Files{}
+	reads := 0
+	for _, t := range a.Alarms {
+		if !history.MayCorrect(&t) || a.Files[*t.Case] != nil || t.Count > uint64(len(waiting[*t.Case])) ||
+			t.Count > maxAgendaReads { // a flood
+			continue
+		}
+		f := cmp.Or(last, a).Files[*t.Case]
+		if f == nil || slices.ContainsFunc(waiting[f.ID], func(d desk.DutyView) bool { return f.Find(d.Subject) == nil }) {
+			if reads++; reads > maxAgendaCases {
+				continue
+			}
+			c, err := s.History(ctx, *t.Case)
+			if err != nil {
+				return
+			}
+			f = c.File
+		}
+		a.Files[f.ID] = f
+		for _, c := range f.Corrections() {
+			a.Alarms = history.FoldCorrection(a.Alarms, c, waiting[f.ID])
+		}
+	}
+}
+
+// isNamedBy reports whether the group turns to this officer about an item. Only the group knows
+// whom it pages, so a desk must not work that out again.
+func (s *Reader) isNamedBy(it *desk.Item) bool {
+	return it.TakenBy == "" && slices.Contains(it.Who, s.Self.Name)
+}
+
+func isUrgent(d *desk.DutyView) bool {
+	u := d.Urgency()
+	return u.Status == hotline.Actual && (u.Precedence == hotline.Flash || u.Precedence == hotline.Immediate)
+}
+
+func (s *Reader) maySignFormFor(d hotline.Duty) bool {
+	f := form.For(d)
+	return f != nil && s.MaySign(f)
+}
+
+func (s *Reader) newTask(row *desk.DutyRow) view.Task {
+	d := &row.Duty
+	t := view.Task{DutyView: *d, Count: row.Count, Late: row.Overdue, OtherSeat: s.OwnSeatFirstRank(d) > 0}
+	switch mine := d.Class == hotline.DutyAcknowledge && s.MayAcknowledge(d.Seat); {
+	case mine && row.Count > 1:
+		t.Action = view.AcknowledgeAll
+	case mine:
+		t.Action = view.Acknowledge
+	case s.maySignFormFor(d.Class):
+		t.Action, t.Form = view.FillForm, form.For(d.Class).Kind
+	}
+	return t
+}
+
+// addDrafts adds a task for each draft. A draft replaces the duty that it fulfils and takes over
+// its deadline, so that no one writes the statement twice. items holds the group's items by draft;
+// of a folded row it has only the first.
+func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda, items map[hotline.ID]desk.Item) {
+	list, bad, err := s.StoredDrafts(ctx)
+	if err != nil && hotline.CodeOf(err) != hotline.CodeDenied {
+		a.Unread = append(a.Unread, err)
+	}
+	for _, d := range bad {
+		a.Unread = append(a.Unread, d.Failure)
+	}
+	cases, toAlert := map[hotline.CaseID]*history.Case{}, map[hotline.CaseID]int{}
+	for _, t := range slices.Concat(a.Alarms, a.Tasks, a.Waits) {
+		if t.Class == hotline.DutyAlert && t.Case != nil {
+			toAlert[*t.Case]++
+		}
+	}
+	for i := range list {
+		d := &list[i]
+		if d.Expired(s.Time()) {
+			continue
+		}
+		h := &d.Statement.Header
+		t := view.Task{Count: 1, Header: h, Body: d.Body,
+			Signer: s.Author(codebook.Open(codebook.English), s.Party(), d.Next()),
+			DutyView: desk.DutyView{Subject: d.Statement.ID, Case: h.Case, Precedence: h.Precedence,
+				Status: h.Status, Opened: d.Since}}
+		if o := s.Directory().Officer(d.Next()); o != nil {
+			t.Signer = o.Name
+		}
+		it := items[t.Subject]
+		if it.Step == desk.StepWrite {
+			t.BlockedBy = s.lostAuthor(h, &it)
+		}
+		replaced := func(duty view.Task) bool {
+			if t.BlockedBy != "" || !s.wouldDraftFulfilDuty(ctx, h, &duty, h.Case != nil && toAlert[*h.Case] > 1) {
+				return false
+			}
+			if t.Deadline == 0 || duty.Deadline < t.Deadline {
+				t.Deadline, t.Overdue, t.Next = duty.Deadline, duty.Overdue, duty.Next
+			}
+			if duty.Item.Rings {
+				t.Precedence = min(t.Precedence, duty.Precedence)
+			}
+			return true
+		}
+		for _, list := range []*[]view.Task{&a.Alarms, &a.Tasks, &a.Waits} {
+			*list = slices.DeleteFunc(*list, replaced)
+		}
+		t.Outdated = s.isOutdated(ctx, d, list, cases)
+		to := &a.Waits
+		switch {
+		case d.Next() == s.Self.Key.ID() && t.BlockedBy == "":
+			t.Action, to = view.Release, &a.Alarms
+		case s.isNamedBy(&it) && it.Rings:
+			t.Stalled, to = true, &a.Alarms
+		case s.isNamedBy(&it):
+			t.Stalled, to = true, &a.Tasks
+		}
+		*to = append(*to, t)
+	}
+}
+
+// lostAuthor returns the author of a blocked draft who can no longer sign. Its item names the
+// other.
+func (s *Reader) lostAuthor(h *hotline.Header, it *desk.Item) string {
+	last := s.OfficerName(s.Party(), h.Authors[len(h.Authors)-1])
+	if slices.Contains(it.Who, last) {
+		return s.OfficerName(s.Party(), h.Authors[0])
+	}
+	return last
+}
+
+// maxAgendaCases limits the cases that one call of Agenda fetches for drafts, and for corrections.
+const maxAgendaCases = 2
+
+// isOutdated reports whether a drafted follow-up can no longer be released. cases holds those that
+// were fetched. In doubt the answer is no, since the release checks again.
+func (s *Reader) isOutdated(ctx context.Context, d *view.Draft, all []view.Draft, cases map[hotline.CaseID]*history.Case) bool {
+	d = draft.Whole(d, all)
+	h := &d.Statement.Header
+	if !form.IsFollowUp(h.Kind) || h.Case == nil {
+		return false
+	}
+	if _, tried := cases[*h.Case]; !tried && len(cases) < maxAgendaCases {
+		cases[*h.Case], _ = s.History(ctx, *h.Case)
+	}
+	return cases[*h.Case] != nil && draft.CheckUpToDate(cases[*h.Case], d) != nil
+}
+
+// wouldDraftFulfilDuty reports whether releasing a draft with this header would end a duty. several
+// says that the case has several duties to alert.
+func (s *Reader) wouldDraftFulfilDuty(ctx context.Context, h *hotline.Header, duty *view.Task, several bool) bool {
+	if duty.Count != 1 || duty.Class.FulfilledBy() != h.Kind || h.Re == nil {
+		return false
+	}
+	if h.Kind == hotline.KindAlert && duty.Case != nil && *h.Case == *duty.Case && (several || *h.Re != duty.Subject) {
+		// An alert serves the assessments that name its addressees, whichever one it refers to.
+		_, assessment, err := s.Conn.Find(ctx, duty.Subject.String())
+		return err == nil && history.Overlap(h.To, assessment.Header.Notify)
+	}
+	if duty.Peer != "" && !slices.Contains(h.To, duty.Peer) {
+		return false
+	}
+	if h.Disposition != 0 && *h.Re != duty.Subject && duty.Case != nil && *h.Case == *duty.Case {
+		_, st, err := s.Conn.Find(ctx, duty.Subject.String())
+		return err == nil && *h.Re == policy.ToAnswer(h.Kind, st.ID, &st.Header)
+	}
+	return *h.Re == duty.Subject
+}
+
+// fetchTaskStatements fetches the statement that each task is about, starting with the alarms.
+func (s *Reader) fetchTaskStatements(ctx context.Context, agenda, cached *view.Agenda) {
+	known := map[hotline.ID]view.Task{}
+	if cached != nil {
+		for _, t := range slices.Concat(cached.Alarms, cached.Tasks, cached.Waits) {
+			for _, part := range append(slices.Clip(t.Parts), t) {
+				if part.Header != nil {
+					known[part.Subject] = part
+				}
+			}
+		}
+	}
+	var unknown needs.Needs
+	for _, t := range slices.Concat(agenda.Alarms, agenda.Tasks, agenda.Waits) {
+		if t.Header == nil && !t.Subject.IsZero() && known[t.Subject].Header == nil && len(unknown.Statements) < maxAgendaReads {
+			unknown.Statements = append(unknown.Statements, t.Subject.String())
+		}
+	}
+	s.Expect(ctx, unknown)
+	reads := 0
+	for _, list := range [][]view.Task{agenda.Alarms, agenda.Tasks, agenda.Waits} {
+		for i := range list {
+			t := &list[i]
+			if t.Header != nil || t.Subject.IsZero() {
+				continue
+			}
+			if old, ok := known[t.Subject]; ok {
+				t.Header, t.Body = old.Header, old.Body
+			} else if reads++; reads <= maxAgendaReads {
+				_, st, body, err := s.Read(ctx, t.Subject.String())
+				if st != nil {
+					t.Header, t.Body = &st.Header, body
+					known[t.Subject] = *t
+				} else if !failure.IsSingleStatementError(err) {
+					// Stop fetching: each further request would wait for the same unresponsive
+					// node.
+					reads = maxAgendaReads
+				}
+			}
+		}
+	}
+}
+
+// maxOpenQuestions is how many of the newest questions put to a vote OpenQuestions examines.
+const maxOpenQuestions = 20
+
+// OpenQuestions returns a task for each question on which this officer can still give our party's
+// first position.
+func (s *Reader) OpenQuestions(ctx context.Context) ([]view.Task, error) {
+	if !s.MaySign(form.Of(hotline.KindPosition)) {
+		return nil, nil
+	}
+	questions, err := s.Questions(ctx, maxOpenQuestions)
+	var list []view.Task
+	for _, q := range questions {
+		answered := slices.ContainsFunc(q.Count.Positions, func(p hotline.Stand) bool { return p.Party == s.Party() })
+		if answered || q.Retracted != nil || s.Time() >= q.Count.Closes {
+			continue
+		}
+		list = append(list, view.Task{Count: 1, Action: view.FillForm, Form: hotline.KindPosition, Body: q.Asks,
+			Header: &hotline.Header{Kind: q.Kind, From: q.From, To: q.To},
+			DutyView: desk.DutyView{Subject: q.ID, Case: q.Case, Peer: q.From, Precedence: q.Precedence,
+				Status: q.Status, Opened: q.Time, Deadline: q.Count.Closes}})
+	}
+	return list, err
+}
+
+// Needs returns the statements that [Reader.Agenda] is likely to read for a status.
+func Needs(status *desk.StatusView) (n needs.Needs) {
+	for _, it := range view.AttentionFromStatus(status).Items {
+		if it.Cause != desk.CauseDraft && view.WhoOwes(it.Duty.Class) != view.Line && !it.Duty.Subject.IsZero() &&
+			len(n.Statements) < maxAgendaReads {
+			n.Statements = append(n.Statements, it.Duty.Subject.String())
+		}
+	}
+	return n
+}
+
+// DutiesByCase groups duties by their case, skipping those that concern the line itself.
+func DutiesByCase(duties []desk.DutyView) map[hotline.CaseID][]desk.DutyView {
+	owed := map[hotline.CaseID][]desk.DutyView{}
+	for _, d := range duties {
+		if d.Case != nil && view.WhoOwes(d.Class) != view.Line {
+			owed[*d.Case] = append(owed[*d.Case], d)
+		}
+	}
+	return owed
+}
+
+// Questions returns the newest questions in the log, at most limit, each with the count of its
+// positions. It skips, with a warning, those that this officer cannot read.
+func (s *Reader) Questions(ctx context.Context, limit uint64) ([]view.Counted, error) {
+	v, err := s.Conn.List(ctx, &group.Filter{Kinds: []hotline.Kind{hotline.KindQuestion}}, limit, 0)
+	if err != nil {
+		return nil, err
+	}
+	list := make([]view.Counted, 0, len(v.Items))
+	for _, it := range v.Items {
+		if it.Code != "" || s.mergeSplitQuestion(ctx, list, &it) {
+			continue
+		}
+		_, _, asks, count, err := s.CountQuestion(ctx, it.ID.String())
+		switch {
+		case err == nil:
+			list = append(list, view.Counted{InboxItem: it, Asks: asks, Count: count})
+		case failure.IsSingleStatementError(err):
+			s.Warn(failure.Skipped(it.Kind, it.ID, it.From, err))
+		default:
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+// mergeSplitQuestion reports whether a statement is another part of a question to all that is
+// already in questions. If so, it replaces that element: questions runs from new to old, and the
+// asker quotes the oldest part.
+func (s *Reader) mergeSplitQuestion(ctx context.Context, questions []view.Counted, it *desk.InboxItem) (merged bool) {
+	for i := range questions {
+		q := &questions[i]
+		if q.Count.Digest == "" || it.Case == nil || *q.Case != *it.Case {
+			continue
+		}
+		_, st, err := s.Conn.Find(ctx, it.ID.String())
+		if err == nil && st.Header.Digest != nil && st.Header.Digest.String() == q.Count.Digest {
+			q.InboxItem, q.Count.Question = *it, it.ID.String()
+			return true
+		}
+	}
+	return false
+}

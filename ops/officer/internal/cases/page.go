@@ -1,0 +1,490 @@
+// Package cases builds the models of cases: their index, their pages, their exports and the printed
+// reports.
+package cases
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/agenda"
+	"example.org/hotline/ops/officer/internal/draft"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Reader builds the pages of cases and conversations.
+type Reader struct{ *query.Log }
+
+// Case reads a case, with a page of its conversation that leaves out the newest skip statements.
+func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip int) (*view.Case, error) {
+	status, err := s.Conn.Status(ctx)
+	if err == nil {
+		err = index.indexNewStatements(ctx, s.Conn)
+	}
+	if err == nil && !index.File(id).Complete {
+		err = index.indexCase(ctx, s.Conn, id)
+	}
+	if err != nil {
+		return nil, err
+	}
+	file := index.File(id)
+	past, err := s.History(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if len(past.Entries) == 0 {
+		return nil, failure.Say(hotline.CodeNotFound, "", "unknown-case", "case", id)
+	}
+	s.OwnSeatFirst(status.Duties)
+	c := &view.Case{CaseSummary: summarize(past.File, profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties)[id]),
+		TLP: past.StrictestLabel(), MoreDuties: status.MoreDuties}
+	c.Addresses, c.AddressesCut = past.Addresses(), past.Partial
+	if c.Conversation, err = s.readConversation(ctx, &file, past, skip); err != nil {
+		return nil, err
+	}
+	if c.Notebook, err = s.Notebook(ctx, id); err != nil {
+		return nil, err
+	}
+	if c.Linked, err = s.LinkedCases(ctx, past); err != nil {
+		return nil, err
+	}
+	all := withDecidingEntries(&c.Conversation, past)
+	if status.Drafts > 0 {
+		// Ignore errors: an officer who may not see drafts gets none, and the agenda reports
+		// unreadable drafts.
+		drafts, _, _ := s.StoredDrafts(ctx)
+		c.Drafts = slices.DeleteFunc(drafts, func(d view.Draft) bool {
+			return d.Expired(s.Time()) || d.Statement.Header.Case == nil || *d.Statement.Header.Case != id
+		})
+	}
+	summarizeCaseEntries(c, all)
+	c.Milestones = milestonesOf(c, all)
+	if c.Questions, err = s.countQuestionsIn(ctx, &c.Conversation, all); err != nil {
+		return nil, err
+	}
+	if err := s.addNextActions(ctx, c, past, all); err != nil {
+		return nil, err
+	}
+	s.offerOptionalForms(c, all)
+	return c, nil
+}
+
+// withDecidingEntries returns the statements on one page of a case, together with those on other
+// pages that decide what to do next.
+func withDecidingEntries(page *view.Conversation, past *history.Case) []*view.Entry {
+	all := slices.Clone(page.Entries)
+	for _, e := range past.Entries {
+		if e.Statement != nil && (history.Decides(e.Kind) || e.ID == past.ID.ID) &&
+			!slices.ContainsFunc(page.Entries, func(x *view.Entry) bool { return x.ID == e.ID }) {
+			all = append(all, viewEntry(past, e))
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *view.Entry) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
+	return all
+}
+
+func viewEntry(past *history.Case, e *history.Entry) *view.Entry {
+	return &view.Entry{Statement: e.Statement, Body: e.Body, Record: e.Record, Ours: e.From == past.Self,
+		Retracted: past.Retracted(e)}
+}
+
+// summarizeCaseEntries derives from a case's statements its TLP label, our alerts, what we can
+// retract, and the statement that best describes the event.
+func summarizeCaseEntries(c *view.Case, caseEntries []*view.Entry) {
+	var others []*view.Entry
+	for _, e := range caseEntries {
+		c.TLP, c.Latest = hotline.StrictestTLP(c.TLP, e.Label()), e.Record
+		if e.Retracted {
+			continue
+		}
+		if e.Ours && casefile.IsAlert(e.Header.Kind) {
+			c.Alerts = append(c.Alerts, e)
+		}
+		switch {
+		case !form.CanReferTo(form.Of(hotline.KindRetract), &e.Record.Item, e.Ours):
+		case casefile.IsAlert(e.Header.Kind):
+			c.Retractable = append(c.Retractable, e)
+		default:
+			others = append(others, e)
+		}
+	}
+	slices.Reverse(others)
+	c.Retractable = append(c.Retractable, others...)
+	best := 0
+	for _, e := range caseEntries {
+		if n := rankByIncidentDetail(e); n > 0 && n >= best {
+			c.Seen, best = e, n
+		}
+	}
+}
+
+// rankByIncidentDetail ranks how well a statement describes the observed event; 0 means that it has
+// no facts. A retracted statement still counts, because exporting it revokes its indicators.
+func rankByIncidentDetail(e *view.Entry) int {
+	f := view.IncidentFactsOf(e.Body)
+	switch {
+	case f == nil:
+		return 0
+	case len(view.TrafficOf(e.Body).Rows)+len(f.Indicators)+len(f.Networks)+len(f.Typed) == 0:
+		return 1
+	case !e.Header.Kind.Rules().Delivered:
+		return 2
+	case e.Retracted:
+		return 3
+	}
+	return 4
+}
+
+// milestonesOf returns the usual course of a case, and how far the case has come.
+func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
+	first := func(matches func(h *hotline.Header) bool) *view.Entry {
+		for _, e := range all {
+			if matches(&e.Header) && (!e.Retracted || c.State == view.CaseRetracted) {
+				return e
+			}
+		}
+		return nil
+	}
+	ofKind := func(kinds ...hotline.Kind) *view.Entry {
+		return first(func(h *hotline.Header) bool { return slices.Contains(kinds, h.Kind) })
+	}
+	add := func(name string, e *view.Entry) {
+		list = append(list, view.Milestone{Name: name})
+		if e != nil {
+			list[len(list)-1].Reached = e.Time()
+		}
+	}
+	acknowledgement := func(e *view.Entry) *view.Entry {
+		return first(func(h *hotline.Header) bool {
+			return e != nil && h.Kind == hotline.KindAcknowledgement && *h.Re == e.ID
+		})
+	}
+	detection, alert := ofKind(hotline.KindDetection), ofKind(hotline.KindAlert, hotline.KindAutomaticAlert)
+	request := ofKind(hotline.KindInquiry, hotline.KindConsult, hotline.KindAssistanceRequest)
+	warns := alert != nil || detection != nil && c.State != view.CaseBelow
+	if detection != nil {
+		add("detected", detection)
+	}
+	switch {
+	case c.State == view.CaseBelow:
+		add("assessed", first(func(h *hotline.Header) bool { return h.Verdict == hotline.BelowThreshold }))
+	case warns:
+		// A correction moves neither the time of the warning nor that of its acknowledgement.
+		var warned, acknowledged *view.Entry
+		for _, e := range all {
+			if alert != nil && casefile.IsAlert(e.Header.Kind) {
+				warned = cmp.Or(warned, e)
+				if x := acknowledgement(e); x != nil && (acknowledged == nil || x.Time() < acknowledged.Time()) &&
+					(e == alert || slices.Equal(e.Header.To, alert.Header.To)) {
+					acknowledged = x
+				}
+			}
+		}
+		add("warned", warned)
+		add("acknowledged", acknowledged)
+	}
+	if request != nil {
+		add("asked", request)
+		if !warns {
+			add("acknowledged", acknowledgement(request))
+		}
+		add("answered", first(func(h *hotline.Header) bool {
+			return h.Re != nil && *h.Re == request.ID && h.Disposition != 0 && h.Disposition.Concludes()
+		}))
+		if len(request.Header.Requests) > 0 {
+			add("confirmed", first(func(h *hotline.Header) bool {
+				return h.Confirms == hotline.TrafficEnded && c.Continues == nil
+			}))
+		}
+	}
+	if warns {
+		final := ofKind(hotline.KindFinal)
+		if slices.ContainsFunc(c.Owed, func(d desk.DutyView) bool { return d.Class.FulfilledBy() == hotline.KindFinal }) {
+			final = nil // another addressee has not had one
+		}
+		add("final", final)
+		add("closed", nil)
+	}
+	return endMilestonesIfClosed(c, list)
+}
+
+// endMilestonesIfClosed removes the milestones that a closed or retracted case will never reach,
+// and adds its end.
+func endMilestonesIfClosed(c *view.Case, list []view.Milestone) []view.Milestone {
+	if c.State != view.CaseClosed && c.State != view.CaseRetracted || list == nil {
+		return list
+	}
+	end := view.Milestone{Name: string(c.State), Reached: c.Changed}
+	if all := c.File.Retractions(); c.State == view.CaseRetracted {
+		end.Reached = all[len(all)-1].Time
+	}
+	for _, e := range c.Entries {
+		if c.State == view.CaseClosed && e.Header.Kind == hotline.KindFinal && len(e.ReadBy) > 0 {
+			end.Reached = e.ReadBy[len(e.ReadBy)-1].Time()
+		}
+	}
+	return append(slices.DeleteFunc(list, func(m view.Milestone) bool { return m.Reached == 0 }), end)
+}
+
+// countQuestionsIn counts the positions on each question among the entries of a case.
+func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
+	all []*view.Entry) (list []view.Counted, err error) {
+	var said []hotline.Said
+	for _, e := range all {
+		if k := e.Header.Kind; k == hotline.KindQuestion || k == hotline.KindAcknowledgement ||
+			k == hotline.KindTally || query.TakesSides(k) {
+			said = append(said, s.LocateStatementInLogs(e.Record, e.Statement, e.Body))
+		}
+	}
+	var counted []*hotline.Statement
+	for _, e := range all {
+		asks, ok := e.Body.(*hotline.Question)
+		if !ok || slices.ContainsFunc(counted, e.SameQuestion) {
+			continue
+		}
+		counted = append(counted, e.Statement)
+		x := view.Counted{InboxItem: e.Record.Item, Asks: asks}
+		if page.Incomplete || page.Older+page.Newer > 0 {
+			_, _, _, x.Count, err = s.CountQuestion(ctx, e.ID.String())
+		} else {
+			x.Count, err = s.CountSaid(e.Statement, asks, said)
+		}
+		if err == nil {
+			list = append(list, x)
+		} else if !failure.IsSingleStatementError(err) {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+// addNextActions sets what a case needs from our party: acknowledgements and releases first, then
+// answers, then reports.
+func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history.Case, all []*view.Entry) error {
+	for n := range c.Owed {
+		if d := &c.Owed[n]; d.Class == hotline.DutyAcknowledge {
+			c.Next = append(c.Next, view.CaseAction{Do: "acknowledge", About: d.Subject, Party: d.Peer, Duty: d,
+				Allowed: s.MayAcknowledge(d.Seat)})
+		}
+	}
+	for n := range c.Drafts {
+		d := &c.Drafts[n]
+		if slices.ContainsFunc(c.Drafts, func(x view.Draft) bool { return draft.BelongsToCorrection(&x, d) }) {
+			continue // it is released with its correction
+		}
+		c.Next = append(c.Next, view.CaseAction{Do: "release", About: d.Statement.ID,
+			Allowed: d.Next() == s.Self.Key.ID()})
+	}
+	for _, x := range past.File.Steps(profile.Viewpoint(&s.Profile)) {
+		switch { // the steps about inquiries follow, with their linked cases
+		case x.Form == 0:
+			c.Awaited = append(c.Awaited, desk.Item{Cause: desk.Cause(x.Do),
+				DutyRow: desk.DutyRow{Duty: desk.DutyView{Class: x.Duty, Peer: x.Party}}})
+		case x.Do == casefile.Replace || x.Do == casefile.Correct:
+			s.suggestNextStatement(c, view.CaseAction{Do: string(x.Do), Form: x.Form, About: x.About.ID, Party: x.Party})
+		}
+	}
+	looked := 0
+	for _, e := range slices.Backward(all) {
+		if len(e.Header.Requests) == 0 || e.Retracted || looked == query.MaxRequestSteps {
+			continue
+		}
+		looked++
+		r, err := s.requestsOf(ctx, &query.Inquiry{Statement: e.Statement, Case: past})
+		if err != nil && !failure.IsSingleStatementError(err) {
+			return err
+		}
+		if r != nil && r.Next != nil && r.Next.Form != 0 {
+			s.suggestNextStatement(c, view.CaseAction{Do: r.Next.Do, Form: r.Next.Form, About: r.Next.About,
+				Party: r.Next.Party})
+		}
+	}
+	for _, q := range c.Questions {
+		if s.Time() < q.Count.Closes && !slices.ContainsFunc(all, func(e *view.Entry) bool {
+			return e.Ours && !e.Retracted && e.Header.Kind.IsPosition()
+		}) {
+			s.suggestNextStatement(c, view.CaseAction{Do: "position", Form: hotline.KindPosition, About: q.ID, Party: q.From})
+		}
+	}
+	for n := range c.Owed {
+		if d := &c.Owed[n]; form.For(d.Class) != nil {
+			action := view.CaseAction{Do: "duty", Form: d.Class.FulfilledBy(), About: d.Subject, Party: d.Peer, Duty: d}
+			if e := past.Find(d.Subject); e != nil && e.Statement != nil {
+				action.About = policy.ToAnswer(action.Form, e.ID, &e.Statement.Header)
+			}
+			s.suggestNextStatement(c, action)
+		}
+	}
+	return nil
+}
+
+// suggestNextStatement adds an action to c.Next, unless a waiting draft already covers it. If
+// c.Next has an action with the same form and subject, that action only gains the duty.
+func (s *Reader) suggestNextStatement(c *view.Case, action view.CaseAction) {
+	if slices.ContainsFunc(c.Drafts, func(d view.Draft) bool {
+		to := d.Whole().Header.To
+		return d.Statement.Header.Kind == action.Form && (action.Party == "" || slices.Contains(to, action.Party))
+	}) {
+		return
+	}
+	for n := range c.Next {
+		if x := &c.Next[n]; x.Form == action.Form && x.About == action.About {
+			if x.Duty == nil && x.Do != string(casefile.Correct) {
+				x.Duty = action.Duty
+			}
+			return
+		}
+	}
+	action.Allowed = s.MaySign(form.Of(action.Form))
+	c.Next = append(c.Next, action)
+}
+
+// offerOptionalForms sets the forms that this officer may use in a case without being obliged to.
+func (s *Reader) offerOptionalForms(c *view.Case, caseEntries []*view.Entry) {
+	newest := func(accepts func(*view.Entry) bool) *view.Entry {
+		for _, e := range slices.Backward(caseEntries) {
+			if !e.Retracted && accepts(e) {
+				return e
+			}
+		}
+		return nil
+	}
+	add := func(k hotline.Kind, about *view.Entry) {
+		if about != nil && s.MaySign(form.Of(k)) {
+			c.More = append(c.More, view.CaseAction{Do: "form", Form: k, About: about.ID, Allowed: true})
+		}
+	}
+	addAboutSubject := func(kinds ...hotline.Kind) {
+		for _, k := range kinds {
+			add(k, newest(func(e *view.Entry) bool { return form.CanReferTo(form.Of(k), &e.Record.Item, e.Ours) }))
+		}
+	}
+	addAboutSubject(hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal)
+	if len(c.Retractable) > 0 {
+		add(hotline.KindRetract, c.Retractable[0])
+	}
+	if c.State == view.CaseBelow || c.State == view.CaseRetracted {
+		addAboutSubject(hotline.KindAssessment)
+	}
+	add(hotline.KindDetection, newest(func(e *view.Entry) bool { return s.Adoptable(e.Statement) }))
+	// Inquiries, assistance requests and consultations take their addressees and case from the
+	// statement that they refer to.
+	shared := newest(func(e *view.Entry) bool { return e.Header.Kind.Rules().OpensAck })
+	for _, k := range []hotline.Kind{hotline.KindInquiry, hotline.KindAssistanceRequest, hotline.KindConsult} {
+		add(k, shared)
+	}
+	addAboutSubject(hotline.KindEvidence, hotline.KindAssistanceDelivered, hotline.KindAdmission, hotline.KindFinding,
+		hotline.KindPosition, hotline.KindTally)
+	// Most objections are to the warning, however much was said since.
+	disputable := func(e *view.Entry) bool { return form.CanReferTo(form.Of(hotline.KindDispute), &e.Record.Item, e.Ours) }
+	add(hotline.KindDispute, cmp.Or(
+		newest(func(e *view.Entry) bool { return disputable(e) && casefile.IsAlert(e.Header.Kind) }),
+		newest(func(e *view.Entry) bool { return disputable(e) && e.Header.Kind != hotline.KindText }),
+		newest(disputable)))
+	add(hotline.KindQuestion, shared)
+	if c.Latest == nil {
+		return
+	}
+	if n := slices.IndexFunc(c.Latest.Late, func(l desk.LateView) bool { return l.Reason == "" }); n >= 0 {
+		add(hotline.KindLateReason, newest(func(e *view.Entry) bool { return e.ID == c.Latest.Late[n].Subject }))
+	}
+}
+
+// maxQuestionsToRead is how many of the newest questions put to a vote QuestionsOpenForVoting
+// reads.
+const maxQuestionsToRead = 30
+
+// QuestionsOpenForVoting returns those of the newest questions on which parties can still take a
+// position, one for each case.
+func (s *Reader) QuestionsOpenForVoting(ctx context.Context, index *Index) ([]*view.Entry, error) {
+	var indexed []CaseEntry
+	index.mu.Lock()
+	for _, f := range index.files {
+		for _, e := range slices.Backward(f.Entries) {
+			if e.Kind == hotline.KindQuestion && !f.Retracted(e.from, e.ID) {
+				indexed = append(indexed, e)
+				break
+			}
+		}
+	}
+	index.mu.Unlock()
+	slices.SortFunc(indexed, func(x, y CaseEntry) int { return cmp.Compare(y.Index, x.Index) })
+	list, err := s.readAndLinkEntries(ctx, new(CaseFile), new(history.Case), indexed[:min(len(indexed), maxQuestionsToRead)])
+	return slices.DeleteFunc(list, func(e *view.Entry) bool {
+		q, ok := e.Body.(*hotline.Question)
+		return !ok || q.Closes <= s.Time()
+	}), err
+}
+
+// InquiryRequestProgress returns the progress of an inquiry's requests, and what our party should
+// do next. st is the inquiry, a reply with outcomes or a confirmation; for any other statement the
+// result is nil.
+func (s *Reader) InquiryRequestProgress(ctx context.Context, st *hotline.Statement) (*view.Requests, error) {
+	id := st.ID
+	if h := &st.Header; len(h.Outcomes) > 0 || h.Confirms != 0 {
+		id = *h.Re
+	} else if len(h.Requests) == 0 {
+		return nil, nil
+	}
+	q, err := s.ReadInquiry(ctx, id)
+	if err != nil || len(q.Header.Requests) == 0 {
+		return nil, err
+	}
+	return s.requestsOf(ctx, q)
+}
+
+func (s *Reader) requestsOf(ctx context.Context, q *query.Inquiry) (*view.Requests, error) {
+	r := &view.Requests{Inquiry: q.ID, Parties: q.Progress()}
+	step, reply, err := s.NextStep(ctx, q)
+	if step == nil {
+		return r, err
+	}
+	r.Next = &view.Step{Do: string(step.Do), Party: step.Party, Form: step.Form, About: step.About.ID,
+		Command: history.Command(step)}
+	if step.Do == casefile.ConfirmEnd {
+		r.Next.Do, r.Next.Told = string(casefile.Confirm), true
+	}
+	if reply != nil {
+		r.Next.Command = replyShellCommand(step.About.ID, reply)
+		// A trail that still leads on does so to a state that we cannot ask.
+		if step.Do == casefile.PassBack || reply.AnyRequestHasResult(hotline.ResultLeadsOn) {
+			r.Next.Command += " --disposition final"
+		}
+	}
+	return r, nil
+}
+
+// replyShellCommand returns a "hotline reply" command line that answers each request of an inquiry
+// with the outcome that reply holds for it.
+func replyShellCommand(inquiry hotline.ID, reply *view.ReplyState) string {
+	var b strings.Builder
+	b.WriteString("hotline reply " + inquiry.Short())
+	for _, o := range reply.Outcomes {
+		result := "RESULT"
+		if o.Result != 0 {
+			result = o.Result.String()
+		}
+		fmt.Fprintf(&b, " --outcome %s=%s", o.Request, result)
+		if o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone {
+			b.WriteString(" --preserved-until " + view.Clock(reply.Preserved))
+		}
+	}
+	if reply.AnyRequestHasResult(hotline.ResultLeadsOn) {
+		b.WriteString(" --leads-to " + string(reply.LeadsTo))
+	}
+	if reply.AnyRequestHasResult(hotline.ResultRefused) {
+		b.WriteString(" --ground " + reply.Ground)
+	}
+	return b.String()
+}

@@ -1,0 +1,249 @@
+package cases
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/agenda"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/group"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Limits on what the report of a period fetches. One page holds less than this.
+const (
+	maxReportCases  = 8
+	maxReportTalk   = 40
+	maxReportListed = 20 * hotline.MaxDeskInbox
+)
+
+// Reporter builds the printed reports, from the pages of cases and the agenda.
+type Reporter struct {
+	*Reader
+	Now *agenda.Reader
+}
+
+// CaseReport returns the report of one case. It shows our internal notes only if notes is set.
+func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool) (*view.Report, error) {
+	status, err := s.Now.StatusWithAllDuties(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r := &view.Report{Notes: notes}
+	if err := s.addReportCase(ctx, r, new(Index), id); err != nil {
+		return nil, err
+	}
+	c := r.Cases[0].Case
+	if err := s.narrowToCase(ctx, r, status, c); err != nil {
+		return nil, err
+	}
+	a := s.Now.Agenda(ctx, status, nil)
+	for i := range a.Alarms {
+		t := &a.Alarms[i]
+		t.Retracted = t.ShowsRetraction() && t.Count == 1 &&
+			slices.ContainsFunc(c.Entries, func(e *view.Entry) bool { return e.ID == t.Subject && e.Retracted })
+	}
+	return r, s.finishReport(ctx, r, a, func(t *view.Task) bool { return t.Case != nil && *t.Case == id })
+}
+
+// narrowToCase leaves in a status only the items of one case. In a flood, one row stands for a
+// party's duties in all cases, so the case's own duties take its place.
+func (s *Reporter) narrowToCase(ctx context.Context, r *view.Report, status *desk.StatusView, c *view.Case) error {
+	var items []desk.Item
+	for _, it := range status.Attention.Items {
+		row, own := it.Duty, c.Owed
+		switch {
+		case !it.AllCases || it.Cause != desk.CauseDuty:
+			if it.AllCases {
+				it.DutyRow = row.Row() // only the first is known to be of this case
+			}
+			if row.Case != nil && *row.Case == c.ID {
+				items = append(items, it)
+			}
+			continue
+		case c.MoreDuties == 0 || row.Peer != "" && !slices.Contains(c.Parties, row.Peer):
+		case row.Class != hotline.DutyAcknowledge:
+			r.Incomplete = true // the group lists only some of these
+		default:
+			all, err := s.Conn.FetchOpenDuties(ctx, status, &desk.DutiesRequest{From: row.Peer})
+			if err != nil {
+				return err
+			}
+			own, r.Incomplete = nil, r.Incomplete || all.More > 0
+			for _, x := range all.Rows {
+				own = append(own, x.Duty)
+			}
+		}
+		for _, d := range own {
+			// Of two rows that differ only in their step, the first takes the duty.
+			if d.Case != nil && *d.Case == c.ID && d.Class == row.Class && d.Peer == row.Peer && d.Seat == row.Seat &&
+				d.Status == row.Status && d.Precedence == row.Precedence && !slices.ContainsFunc(items, func(x desk.Item) bool {
+				return x.Duty.Subject == d.Subject && x.Duty.Class == d.Class && x.Duty.Peer == d.Peer && x.Duty.Seat == d.Seat
+			}) {
+				it.DutyRow = d.Row()
+				items = append(items, it)
+			}
+		}
+	}
+	status.Attention.Items, status.Rows.Rows = items, nil
+	for _, it := range items {
+		if it.Cause == desk.CauseDuty {
+			status.Rows.Rows = append(status.Rows.Rows, it.DutyRow)
+		}
+	}
+	return nil
+}
+
+// PeriodReport returns the report of the watch since a time: the cases that have moved, or are
+// disputed or late, what was said outside cases, and all that is open now.
+func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*view.Report, error) {
+	status, err := s.Now.StatusWithAllDuties(ctx)
+	if err != nil {
+		return nil, err
+	}
+	listed, err := s.Conn.List(ctx, &group.Filter{Since: since}, maxReportListed, 0)
+	if err != nil {
+		return nil, err
+	}
+	o := s.Now.Overview(ctx, status, nil)
+	r := &view.Report{Since: max(1, since), Notes: notes, Incomplete: listed.More || o.MarkedCut}
+	index, cases := new(Index), s.rankCases(listed.Items, status.Duties, o.Marked)
+	r.MoreCases = max(0, len(cases)-maxReportCases)
+	for _, id := range cases[:len(cases)-r.MoreCases] {
+		if err := s.addReportCase(ctx, r, index, id); err != nil {
+			return nil, err
+		}
+	}
+	var talk []CaseEntry
+	for _, it := range listed.Items {
+		if rules := it.Kind.Rules(); it.Case == nil && it.Code == "" && rules.Class == hotline.ByOfficers &&
+			(rules.OpensAck || it.Kind == hotline.KindAcknowledgement) {
+			// A flood of newer statements must not push out a FLASH.
+			flash := it.Precedence == hotline.Flash && it.Status == hotline.Actual && rules.OpensAck
+			if len(talk) < maxReportTalk || flash && len(talk) < 2*maxReportTalk {
+				insertEntry(&talk, &it)
+			} else if rules.OpensAck {
+				r.MoreStatements++
+			}
+		}
+	}
+	if r.Talk, err = s.readAndLinkEntries(ctx, new(CaseFile), new(history.Case), talk); err != nil {
+		return nil, err
+	}
+	r.Incomplete = r.Incomplete || len(r.Talk) < len(talk)
+	return r, s.finishReport(ctx, r, &o.Agenda, func(*view.Task) bool { return true })
+}
+
+// rankCases returns the cases of some statements together with the marked ones: ACTUAL first, then
+// the marked, then by precedence, then the newest.
+func (s *Reporter) rankCases(items []desk.InboxItem, duties []desk.DutyView, marked []view.MarkedCase) (ids []hotline.CaseID) {
+	var index Index
+	index.indexStatements(items)
+	list := index.List(profile.Viewpoint(&s.Profile), CaseFilter{}, duties, len(items)).Cases
+	for _, m := range marked {
+		i := slices.IndexFunc(list, func(c view.CaseSummary) bool { return c.ID == m.ID })
+		if i < 0 {
+			i, list = len(list), append(list, view.CaseSummary{ID: m.ID, Status: m.Marks[0].Status, Precedence: hotline.Routine})
+		}
+		list[i].Marks = m.Marks
+	}
+	slices.SortStableFunc(list, func(a, b view.CaseSummary) int {
+		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(min(1, len(b.Marks)), min(1, len(a.Marks))),
+			cmp.Compare(a.Precedence, b.Precedence))
+	})
+	for _, c := range list {
+		ids = append(ids, c.ID)
+	}
+	return ids
+}
+
+func (s *Reporter) addReportCase(ctx context.Context, r *view.Report, index *Index, id hotline.CaseID) error {
+	c, err := s.Case(ctx, index, id, 0)
+	if err != nil {
+		return err
+	}
+	x := view.ReportCase{Case: c}
+	if v, st, body, err := s.Read(ctx, c.Subject.String()); st != nil {
+		x.Opening = &view.Entry{Statement: st, Body: body, Record: v}
+	} else if !failure.IsSingleStatementError(err) {
+		return err
+	}
+	if len(c.Entries) > 0 && c.Entries[0].Time() >= r.Since {
+		r.MoreStatements += c.Older
+	}
+	r.Cases, r.Incomplete = append(r.Cases, x), r.Incomplete || c.Incomplete || c.AddressesCut
+	return nil
+}
+
+// finishReport adds the tasks that concern a report, and then its label.
+func (s *Reporter) finishReport(ctx context.Context, r *view.Report, a *view.Agenda, concerns func(*view.Task) bool) error {
+	questions, err := s.Now.OpenQuestions(ctx)
+	if err != nil && !failure.IsSingleStatementError(err) {
+		return err
+	}
+	r.Party, r.Officer, r.Made, r.TLP = s.Party(), s.Self.Name, s.Time(), hotline.TLPAmber
+	if r.KeepsNotes = s.MayKeepNotes(); r.Notes && !r.KeepsNotes {
+		return failure.Refuse(hotline.CodeDenied, "make the report without notes", "%s cannot read notes", s.Self.Name)
+	}
+	r.MoreDuties, r.Incomplete = int(a.More), r.Incomplete || err != nil || len(a.Unread) > 0
+	for _, t := range slices.Concat(a.Alarms, a.Tasks, questions, a.Waits) {
+		if !concerns(&t) {
+			continue
+		}
+		if r.Since == 0 {
+			t.Header, t.Body = nil, nil // the page has the case's own statements
+		} else if err := s.tightenByTask(ctx, r, &t); err != nil {
+			return err
+		}
+		if view.WhoOwes(t.Class) == view.Theirs && t.Item.Step != desk.StepTelephone || t.Item.Step == desk.StepWait {
+			r.Theirs = append(r.Theirs, t)
+		} else {
+			r.Ours = append(r.Ours, t)
+		}
+	}
+	entries := slices.Clone(r.Talk)
+	for _, c := range r.Cases {
+		entries = append(append(entries, c.Entries...), c.Opening, c.Seen)
+		r.TLP = hotline.StrictestTLP(r.TLP, c.TLP)
+		for _, l := range c.Addresses {
+			r.TLP = hotline.StrictestTLP(r.TLP, l.TLP)
+		}
+	}
+	for _, e := range entries {
+		if e == nil {
+			continue
+		}
+		r.TLP = hotline.StrictestTLP(r.TLP, (&history.Entry{Statement: e.Statement, Body: e.Body}).Label())
+		if e.Header.Kind.Rules().Class == hotline.ByOfficers && s.Verify(e.Statement) != nil {
+			r.Unproven = append(r.Unproven, e.ID)
+		}
+	}
+	if r.Notes {
+		r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmberStrict) // notes never leave our own party
+	}
+	r.Stale = query.CheckCurrent(ctx) != nil
+	return nil
+}
+
+// tightenByTask makes a report's label as strict as that of the statement or draft of a task.
+func (s *Reporter) tightenByTask(ctx context.Context, r *view.Report, t *view.Task) error {
+	if t.Header == nil {
+		return nil
+	}
+	st := &hotline.Statement{Header: *t.Header}
+	if t.Signer == "" {
+		// The header of a task may lack the label, and never has that of a carried assessment.
+		var err error
+		if _, st, err = s.Conn.Find(ctx, t.Subject.String()); err != nil {
+			return err
+		}
+	}
+	r.TLP = hotline.StrictestTLP(r.TLP, (&history.Entry{Statement: st, Body: t.Body}).Label())
+	return nil
+}

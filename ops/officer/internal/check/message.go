@@ -1,0 +1,243 @@
+package check
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/draft"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+// Check is the result of the check that comes before every signature. A nil Check has found
+// nothing.
+type Check struct {
+	found     Result
+	label     hotline.TLP      // the widest label of the statements
+	retracts  []*history.Entry // what a correction retracts
+	elsewhere []*history.Entry // our statements that go on naming what it takes back
+	waiting   []hotline.ID     // drafted reports that a new one does not build on
+	outdated  error            // why a draft cannot be released
+	relisted  []string         // values that we have taken back as wrong
+}
+
+// Addresses returns the victims' addresses that other parties would read, or all that may be such
+// in a case that the officer cannot read. The signer refuses to sign unless the officer has allowed
+// each; see [Signer.Allowing].
+func (c *Check) Addresses() (list []netip.Addr) {
+	if c == nil {
+		return nil
+	}
+	for _, x := range c.found.Victims {
+		list = append(list, x.Addr)
+	}
+	if c.found.CaseUnread {
+		list = append(list, c.found.Unchecked...)
+	}
+	return list
+}
+
+// maxCautioned limits the values that one caution quotes. Victims' addresses are all named, because
+// the officer answers for each.
+const maxCautioned = 5
+
+// Cautions returns what the officer must read before signing.
+func (c *Check) Cautions(b *codebook.Book) (list []string) {
+	if c == nil {
+		return nil
+	}
+	say := func(name codebook.Key, args ...string) { list = append(list, b.Text(name, args...)) }
+	if c.outdated != nil {
+		what, _, _ := failure.Explain(c.outdated).In(b)
+		list = append(list, codebook.Sentence(what))
+	}
+	for _, id := range c.waiting {
+		say("write.check-waiting", "id", id.Short())
+	}
+	for _, group := range groupByOwners(c.found.Victims) {
+		name := codebook.Key("write.check-victim")
+		if group.owners == "" {
+			name = "write.check-victim-unknown"
+		}
+		say(name, "list", strings.Join(group.addresses, ", "), "parties", group.owners)
+	}
+	for _, group := range groupByOwners(c.found.Foreign) {
+		say("write.check-foreign", "list", quoteSome(group.addresses), "parties", group.owners)
+	}
+	if c.found.Label != 0 {
+		say("write.check-stricter", "list", quoteSome(c.found.Stricter), "source", c.found.Label.String(), "tlp", c.label.String())
+	}
+	if c.found.PassedBack != 0 {
+		say("write.check-passed-back", "source", c.found.PassedBack.String())
+	}
+	for _, x := range c.found.Further {
+		list = append(list, describeFurtherAnswer(b, x))
+	}
+	if c.found.Assessed != 0 {
+		say("write.check-slower", "precedence", c.found.Assessed.String())
+	}
+	for _, e := range c.retracts {
+		say("write.check-retracts", "kind", b.Kind(e.Kind), "id", e.ID.Short())
+	}
+	if len(c.retracts) > 0 {
+		say("write.check-restates")
+	}
+	for _, e := range c.elsewhere {
+		list = append(list, codebook.Sentence(b.Say("wrong-elsewhere", "id", e.ID.Short(), "parties", view.JoinParties(e.To))))
+	}
+	if len(c.relisted) > 0 {
+		say("write.check-relisted", "list", quoteSome(c.relisted))
+	}
+	var unchecked []string
+	for _, addr := range c.found.Unchecked {
+		unchecked = append(unchecked, addr.String())
+	}
+	if unchecked != nil {
+		say("write.check-unchecked", "list", strings.Join(unchecked, ", "))
+	} else if c.found.Partial {
+		say("write.check-partial")
+	}
+	return list
+}
+
+func describeFurtherAnswer(b *codebook.Book, x FurtherAnswer) string {
+	outcome := view.OutcomesAsText(b, []hotline.Outcome{{Request: x.Request, Result: x.Result}}, 0)
+	sentences := []string{b.Text("write.check-further", "party", string(x.Party), "outcome", outcome)}
+	if x.Ground != "" {
+		sentences = append(sentences, b.Word("ground", x.Ground))
+	}
+	if x.Unsaid {
+		sentences = append(sentences, b.Text("write.check-further-unsaid"))
+	}
+	return strings.Join(sentences, " ")
+}
+
+type ownedAddresses struct {
+	owners    string
+	addresses []string
+}
+
+func groupByOwners(list []Address) (groups []ownedAddresses) {
+	for _, x := range list {
+		owners := view.JoinParties(x.Owners)
+		i := slices.IndexFunc(groups, func(g ownedAddresses) bool { return g.owners == owners })
+		if i < 0 {
+			i, groups = len(groups), append(groups, ownedAddresses{owners: owners})
+		}
+		groups[i].addresses = append(groups[i].addresses, x.Addr.String())
+	}
+	return groups
+}
+
+func quoteSome(values []string) string {
+	var list []string
+	for _, value := range values[:min(len(values), maxCautioned)] {
+		list = append(list, view.Cut(view.OneLine(value), 50))
+	}
+	if len(values) > maxCautioned {
+		list = append(list, "…")
+	}
+	return strings.Join(list, ", ")
+}
+
+// Admit refuses a statement with a victim's address that is not among those allowed.
+func Admit(c *Check, allowed []netip.Addr) error {
+	var refused []string
+	for _, addr := range c.Addresses() {
+		if !slices.Contains(allowed, addr) {
+			refused = append(refused, addr.String())
+		}
+	}
+	if refused == nil {
+		return nil
+	}
+	err := failure.SayWrong("", "victim-address", "list", strings.Join(refused, ", "))
+	if c.found.CaseUnread {
+		err = failure.SayWrong("", "unchecked-address", "list", strings.Join(refused, ", "))
+	}
+	return failure.WithHint(err, "leave it out, or send it on purpose with --allow-address "+strict.Shell(strings.Join(refused, ",")))
+}
+
+// OfMessage compares a message with what is known of it. drafts are those that wait, if it is a
+// follow-up.
+func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
+	known, x := compose.KnownOf(m), compose.CorrectionOf(m)
+	if err := checkAnswerIsOwed(known.Case, m); err != nil {
+		return nil, err
+	}
+	c := &Check{label: m.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts)}
+	for _, part := range compose.SplitByAddressees(m) {
+		c.compare(known, new(part.Header()), part.Body)
+	}
+	return c, nil
+}
+
+// compare adds what the check finds in one statement.
+func (c *Check) compare(known *history.Known, h *hotline.Header, body hotline.Body) {
+	c.found.Compare(known, h, body)
+	if casefile.IsReport(h.Kind) || h.Kind == hotline.KindInquiry {
+		again := draft.TakenBack(known.Trail()...).ListedIn(&hotline.Statement{Header: *h}, body)
+		c.relisted = slices.Compact(slices.Sorted(slices.Values(append(c.relisted, again...))))
+	}
+}
+
+// OfDraft is OfMessage for the officer who releases a draft, whose message is m. For a draft that
+// is out of date it returns an error, and a Check that says so.
+func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []view.Draft) (*Check, error) {
+	known, x := compose.KnownOf(m), compose.CorrectionOf(m)
+	if err := draft.CheckTurn(known.Case, d, drafts); err != nil {
+		return &Check{outdated: err}, err
+	}
+	if err := s.VerifyCorrection(m, d); err != nil {
+		return nil, err
+	}
+	c := &Check{label: d.Statement.Header.TLP, retracts: x.Retract, elsewhere: x.Elsewhere}
+	for _, part := range append([]*view.Draft{d}, d.Further...) {
+		if !draft.BelongsToCorrection(d, part) {
+			c.compare(known, &part.Statement.Header, part.Body)
+		}
+	}
+	return c, nil
+}
+
+// checkAnswerIsOwed refuses an answer to a request that is retracted or has its final answer. The
+// ledger would do so too, but only after a second officer has been called.
+func checkAnswerIsOwed(c *history.Case, m *compose.Message) error {
+	if m.Kind != hotline.KindReply && m.Kind != hotline.KindAssistanceResponse || m.Re == nil {
+		return nil
+	}
+	asked := c.File.RequestsOf(*m.Re, c.Self)
+	if len(asked) == 0 || asked[0].From == c.Self {
+		return nil
+	}
+	switch request, id := asked[0], m.Re.Short(); {
+	case request.Withdrawn():
+		return failure.Say(hotline.CodeNotOwed, "hotline send text says it in your words", "request-retracted",
+			"party", request.From, "id", id)
+	case request.Concluded():
+		answer := request.Answer.ID.Short()
+		return failure.Say(hotline.CodeNotOwed, "hotline send text --to "+string(request.From)+" --re "+id+" adds to it; "+
+			"hotline retract "+answer+" takes it back", "answered", "id", id, "answer", answer)
+	}
+	return nil
+}
+
+// waitingReports returns the drafted follow-ups that wait in the case of a new one, for some of its
+// addressees.
+func waitingReports(m *compose.Message, drafts []view.Draft) (ids []hotline.ID) {
+	for _, d := range drafts {
+		if h := &d.Statement.Header; form.IsFollowUp(h.Kind) && h.Case != nil && *h.Case == *m.Case &&
+			history.Overlap(h.To, m.To) && !draft.IsRestatement(d.Body) {
+			ids = append(ids, d.Statement.ID)
+		}
+	}
+	return ids
+}

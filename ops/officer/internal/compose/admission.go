@@ -1,0 +1,125 @@
+package compose
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/view"
+)
+
+// codeWithheld is the error code of the non-fatal errors that tell the officer which content is
+// withheld from an adviser.
+const codeWithheld hotline.Code = "withheld"
+
+// addAdviserAndExcerpts adds the adviser to the addressees of an admission, and excerpts of the
+// case's statements to its body. It warns about each statement that it omits, or cuts further than
+// the officer asked.
+func (s *Composer) addAdviserAndExcerpts(m *Message, b *hotline.Admission, in *form.Input) error {
+	if !s.Convention().IsAdviser(b.Adviser) {
+		return failure.SayWrong(schema.Adviser, "no-adviser", "party", b.Adviser)
+	}
+	if m.Case == nil {
+		return failure.Say(hotline.CodeCase, "hotline inbox lists the statements with their cases", "no-case-to-admit")
+	}
+	m.To = append(m.To, b.Adviser)
+	if in.WholeBody {
+		return nil // The officer gave the whole body as JSON, including its excerpts.
+	}
+	earlier, passed := sealedStatementsIn(m.known.Case, b.Adviser)
+	h := &hotline.Header{From: s.Party(), To: m.To, Case: m.Case, Status: m.Status,
+		TLP: cmp.Or(m.TLP, hotline.TLPAmber), Convention: s.Convention().ID}
+	room, more := maxSealableBodySize(len(m.To)+1), 0
+	for _, x := range earlier {
+		e := s.excerptForAdviser(h, b, x, in.Withhold)
+		// Skip a statement of which the adviser has already seen at least as much.
+		if e == nil || slices.ContainsFunc(passed[x.st.ID],
+			func(old hotline.Excerpt) bool { return history.Covers(e.Withheld(), old.Withheld()) }) {
+			continue
+		}
+		alone, with := *b, *b
+		alone.Excerpts, with.Excerpts = []hotline.Excerpt{*e}, append(slices.Clone(b.Excerpts), *e)
+		switch {
+		case len(hotline.MustMarshal(&alone)) > room:
+			s.Warn(failure.Say(codeWithheld, "hand it over as a file: hotline show ID --disclose FILE", "too-large-to-pass",
+				"kind", x.st.Header.Kind, "id", x.st.ID.Short()))
+		case len(hotline.MustMarshal(&with)) > room:
+			more++
+		default:
+			*b = with
+		}
+	}
+	if more > 0 {
+		s.Warn(failure.Say(codeWithheld, "", "more-to-pass", "count", more))
+	}
+	return nil
+}
+
+// maxSealableBodySize returns the size of the largest body that fits in a statement sealed to this
+// many readers (SPEC §3.6).
+func maxSealableBodySize(readerCount int) int {
+	const headerAndSignatures, sealedKey, sizeClass, blindAndPadding = 2048, 1250, 4096, 64
+	return (hotline.MaxStatement-headerAndSignatures-readerCount*sealedKey)/sizeClass*sizeClass - blindAndPadding
+}
+
+// excerptForAdviser returns the excerpt of a statement that an admission may show the adviser. If
+// there is none, it warns and returns nil.
+func (s *Composer) excerptForAdviser(h *hotline.Header, b *hotline.Admission, x sealedStatement,
+	withheld []hotline.BodyPart) *hotline.Excerpt {
+	if x.whole == nil || b.CheckDisclosable(h, x.st) != nil {
+		s.Warn(failure.Say(codeWithheld, "", "not-passed", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
+		return nil
+	}
+	e, err := x.whole.Without(withheld...)
+	if err == nil && slices.Contains(withheld, hotline.PartObservations) {
+		if address := e.Address(); address != "" {
+			if e, err = e.Without(hotline.PartText); err == nil {
+				s.Warn(failure.Say(codeWithheld, "", "text-withheld",
+					"kind", x.st.Header.Kind, "id", x.st.ID.Short(), "address", address))
+			}
+		}
+	}
+	if err != nil {
+		s.Warn(failure.Say(codeWithheld, "", "only-whole", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
+		return nil
+	}
+	return e
+}
+
+// sealedStatement is a statement with its whole body, which is nil if we can't read it.
+type sealedStatement struct {
+	st    *hotline.Statement
+	whole *hotline.Excerpt
+}
+
+// sealedStatementsIn returns the sealed statements of a case, oldest first. alreadyShown holds, by
+// statement, the excerpts that earlier admissions showed the adviser.
+func sealedStatementsIn(c *history.Case,
+	adviser hotline.Party) (list []sealedStatement, alreadyShown map[hotline.ID][]hotline.Excerpt) {
+	alreadyShown = map[hotline.ID][]hotline.Excerpt{}
+	for _, it := range c.Entries {
+		v, st := it.Record, it.Statement
+		body, _ := view.OpenBody(st, v.Body, v.Blind) // a faulty body is not passed on
+		x := sealedStatement{st: st.SealedPart()}
+		if a, ok := body.(*hotline.Admission); ok && a.Adviser == adviser {
+			for _, e := range a.Excerpts {
+				if in, err := hotline.Parse(e.Statement); err == nil {
+					alreadyShown[in.ID] = append(alreadyShown[in.ID], e)
+				}
+			}
+		}
+		if x.st == nil || it.Kind == hotline.KindAdmission ||
+			slices.ContainsFunc(list, func(y sealedStatement) bool { return y.st.ID == x.st.ID }) {
+			continue
+		}
+		if body != nil && len(v.Blind) > 0 {
+			x.whole = &hotline.Excerpt{Statement: x.st.Raw, Blind: v.Blind, Body: v.Body}
+		}
+		list = append(list, x)
+	}
+	return list, alreadyShown
+}

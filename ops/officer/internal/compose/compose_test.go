@@ -1,0 +1,139 @@
+package compose_test
+
+import (
+	"bytes"
+	"errors"
+	"net/netip"
+	"slices"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/profile"
+)
+
+const ofXB, ofXC = "203.0.113.1", "192.0.2.1"
+
+// assessed returns the composer of an operator of XA, in a case that has been assessed for two
+// victims. There is no group: the case is made of values.
+func assessed(t *testing.T, label string) *compose.Composer {
+	t.Helper()
+	var parties []*hotlinetest.Party
+	for _, code := range []hotline.Party{"XA", "XB", "XC"} {
+		parties = append(parties, hotlinetest.NewParty(code, "compose"))
+	}
+	c, docs := hotlinetest.Draft(hotlinetest.Terms("crisis"), parties...), new(ceremony.Documents)
+	c.Suite = hotline.Suite3
+	err := docs.Add(hotlinetest.Amend(nil, c, parties...).Raw)
+	for _, p := range parties {
+		err = errors.Join(err, docs.Add(p.Directory(1).Raw))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)).Add(time.Hour) }
+	s := &compose.Composer{From: history.Material{Case: history.OfHit("XA", nil), Owners: new(history.Owners)},
+		Profile: profile.New(&profile.Settings{Party: "XA"}, docs, docs.Directory("XA").OfficerByName("XA-O1"), now, nil)}
+	s.From.Owners.AddList("XB", []netip.Prefix{netip.MustParsePrefix("203.0.113.0/24")})
+	s.From.Owners.AddList("XC", []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")})
+	plan(t, s, hotline.KindDetection, form.Answers{"tlp": {label},
+		"observation": {"198.51.100.7 -> " + ofXB, "198.51.100.7 -> " + ofXC}})
+	s.From.Subject = s.From.Case.Entries[0]
+	plan(t, s, hotline.KindAssessment, form.Answers{"verdict": {"notifiable"}, "notify": {"all"}, "nature": {"attack"},
+		"category": {"other"}, "relation": {"origin"}, "state": {"ongoing"},
+		"answer": slices.Repeat([]string{"yes"}, len(c.Questions))})
+	return s
+}
+
+func fill(s *compose.Composer, k hotline.Kind, a form.Answers) (*compose.Message, error) {
+	in, err := form.Parse(form.Of(k), "", a, s.Convention(), s.Time())
+	if err != nil {
+		return nil, err
+	}
+	return s.Compose(in)
+}
+
+// plan composes a message, and adds its parts to the case.
+func plan(t *testing.T, s *compose.Composer, k hotline.Kind, a form.Answers) []*compose.Message {
+	t.Helper()
+	m, err := fill(s, k, a)
+	if err != nil {
+		t.Fatal(k, err)
+	}
+	parts := compose.SplitByAddressees(m)
+	for _, part := range parts {
+		n := len(s.From.Case.Entries) + 1
+		st := &hotline.Statement{ID: hotline.ID{byte(n)}, Header: part.Header()}
+		st.Header.From, st.Header.Issued = "XA", s.Time()+hotline.Time(n)
+		s.From.Case = s.From.Case.With(st, part.Body)
+	}
+	return parts
+}
+
+func holds(m *compose.Message, text string) bool {
+	return bytes.Contains(hotline.MustMarshal(m.Body), []byte(text))
+}
+
+// Promise: each victim gets its own address and no other's, in the rows and in the words, under the
+// label of the case.
+func TestEachVictimGetsItsOwnAlert(t *testing.T) {
+	parts := plan(t, assessed(t, "RED"), hotline.KindAlert,
+		form.Answers{"releaser": {"XA-R1"}, "text": {"It hit " + ofXB + " and " + ofXC + " at night."}})
+	if len(parts) != 2 {
+		t.Fatalf("%d alerts", len(parts))
+	}
+	for _, m := range parts {
+		if len(m.To) != 1 || holds(m, ofXB) != (m.To[0] == "XB") || holds(m, ofXC) != (m.To[0] == "XC") || m.TLP != hotline.TLPRed {
+			t.Errorf("to %v, %s: %+v", m.To, m.TLP, m.Body)
+		}
+	}
+}
+
+// Promise: composing changes nothing in its material, so a decision in one form leaves no trace in
+// the next.
+func TestComposingLeavesItsMaterialAlone(t *testing.T) {
+	s := assessed(t, "AMBER")
+	m, err := fill(s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}, "to": {"XB"}, "target": {ofXC}})
+	if err != nil || !holds(m, ofXC) {
+		t.Fatalf("the officer's decision is not followed: %+v, %v", m, err)
+	}
+	if s.From.Owners.Settled(history.Addr(ofXC)) {
+		t.Error("the decision is in the material")
+	}
+}
+
+// Promise: without the lists of networks no target is given to anybody on a guess. A statement
+// without targets still leaves.
+func TestTargetsNeedTheListsOfNetworks(t *testing.T) {
+	s := assessed(t, "AMBER")
+	s.From.Owners, s.From.OwnersErr = nil, errors.New("no answer")
+	if _, err := fill(s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}}); !errors.Is(err, s.From.OwnersErr) {
+		t.Errorf("an alert with targets: %v", err)
+	}
+	if _, err := fill(s, hotline.KindText, form.Answers{"to": {"XB"}, "text": {"Please call."}}); err != nil {
+		t.Errorf("a text: %v", err)
+	}
+}
+
+// Promise: a follow-up adds to what its addressee was told, and a correction retracts only that
+// addressee's reports of the wrong value.
+func TestFollowUpBuildsOnWhatWasTold(t *testing.T) {
+	s := assessed(t, "AMBER")
+	plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
+	s.From.Subject = s.From.Case.Alerts()[0]
+	a := form.Answers{"releaser": {"XA-R1"}, "text": {"More."}, "observation": {"198.51.100.8 -> " + ofXB}}
+	m, err := fill(s, hotline.KindSupplement, a)
+	if err != nil || !holds(m, "198.51.100.7") || !holds(m, "198.51.100.8") {
+		t.Fatalf("the follow-up: %+v, %v", m, err)
+	}
+	a["wrong"] = []string{"198.51.100.7"}
+	if m, err = fill(s, hotline.KindSupplement, a); err != nil || holds(m, "198.51.100.7") ||
+		!slices.Equal(compose.CorrectionOf(m).Retract, []*history.Entry{s.From.Subject}) {
+		t.Errorf("the correction: %+v, %v", m, err)
+	}
+}

@@ -1,0 +1,206 @@
+package compose
+
+import (
+	"bytes"
+	"cmp"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/internal/draft"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/view"
+)
+
+// A report's rows are its sender's whole present list. So a follow-up begins with what its
+// addressees were told, and a value leaves that list only if the officer names it. Desks of earlier
+// releases drop rows when they add one, so an omission proves nothing: indicators.Listings keeps
+// such a row as no longer listed, and only a retraction clears it.
+
+// inheritTold returns a body with the facts and rows that the addressees of a follow-up were last
+// told, so that it does not undo a correction. If they were told nothing, it returns fallback.
+func (m *Message) inheritTold(chosen hotline.TLP, fallback hotline.Body) hotline.Body {
+	if m.told = m.known.Case.Told(m.To, chosen); m.told == nil {
+		return fallback
+	}
+	if m.TLP = hotline.StrictestTLP(m.TLP, m.told.TLP); m.told.Withheld {
+		m.addRemark("stricter-left-out")
+	}
+	return m.told.Body()
+}
+
+// takeOutValues removes the values under "wrong" and "remove" from what a follow-up inherits and
+// from the lists among its answers, and plans the retractions that clear the wrong ones.
+func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.Input, hotline.Body, error) {
+	wrong := plan.Values(slices.Compact(slices.Sorted(slices.Values(in.Wrong))))
+	all := slices.Concat(wrong, in.Remove)
+	if len(all) == 0 {
+		return in, inherited, nil
+	}
+	for i, value := range all {
+		name := schema.Remove
+		if i < len(wrong) {
+			name = schema.Wrong
+		}
+		if m.told == nil || !slices.ContainsFunc(plan.Correct(m.known.Case, m.To, plan.Values{value}).Retract,
+			func(e *history.Entry) bool { // what stands only in words can be wrong, but is on no list
+				return name == schema.Wrong || len(plan.Values{value}.ListedIn(e.Statement, e.Body)) > 0
+			}) {
+			return nil, nil, failure.WithHint(failure.SayWrong(name, "not-listed", "text", view.OneLine(value)),
+				"hotline show "+m.Re.Short()+" lists the addresses of the case")
+		}
+	}
+	if in.WholeBody {
+		return nil, nil, failure.SayWrong("", "no-body-to-correct")
+	}
+	rest := all.RemoveFrom(*m.told)
+	wrong.MarkFacts(&rest.Facts)
+	in = in.Without(&m.told.Facts, func(text string) bool { return all.Match(&indicators.Listing{Indicator: text}) })
+	if len(wrong) == 0 && len(rest.Traffic.Rows) == 0 && len(m.told.Traffic.Rows) > 0 && len(in.Observations) == 0 {
+		m.addRemark("rows-all-removed")
+	}
+	if i := slices.IndexFunc(m.known.Case.Alerts(), func(e *history.Entry) bool {
+		return history.Overlap(e.To, m.To) && e.Label() > m.TLP
+	}); i >= 0 && len(all) > len(wrong) {
+		m.addRemark("removal-unseen", "tlp", m.known.Case.Alerts()[i].Label().String())
+	}
+	m.correction = correction{plan.Correct(m.known.Case, m.To, wrong), wrong}
+	return in, rest.Body(), nil
+}
+
+// A correction is one act of several statements: the officer's supplement, the restatements, and
+// the retractions. The program writes the last two from what their readers have already, so they
+// keep the labels of what they replace. The officer's own words stay in the supplement.
+// Under a stricter label, a reader would get the retraction and lose the rest. A restatement repeats
+// the words of what it replaces, to the same readers, with the wrong values marked.
+
+// correction is the part of a message that takes back wrong values.
+type correction struct {
+	plan.Correction
+	wrong plan.Values
+}
+
+// CorrectionMessages returns the restatements and then the retractions, so that the addressees are
+// never without a warning.
+func (s *Composer) CorrectionMessages(m *Message) (list []*Message, err error) {
+	for _, r := range m.correction.Restate {
+		if m.restates(r) {
+			continue
+		}
+		x, err := s.restatements(m, r)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, x...)
+	}
+	for _, e := range m.correction.Retract {
+		var values []string
+		for _, value := range m.correction.wrong.In(e) {
+			values = append(values, strconv.Quote(value))
+		}
+		text := prose.English("write.wrongly-lists", "values", strings.Join(values, ", "))
+		list = append(list, &Message{Kind: hotline.KindRetract, Re: &e.ID, To: s.FilterAddressable(e.To), TLP: e.Label(),
+			Precedence: hotline.UsualPrecedence(hotline.KindRetract, e.Precedence), Reason: "mistaken",
+			Body: &hotline.Words{Language: "en", Text: text}})
+	}
+	return list, nil
+}
+
+// VerifyCorrection works out the correction of m again from the values that its drafted retractions
+// name, and refuses parts that differ. They keep old labels and skip the check of addresses, so
+// they must hold nothing of the drafter's own.
+func (s *Composer) VerifyCorrection(m *Message, d *view.Draft) error {
+	parts := draft.CorrectionParts(d)
+	if len(parts) == 0 {
+		return nil
+	}
+	var wrong plan.Values
+	for _, x := range parts {
+		if x.Statement.Header.Kind != hotline.KindRetract {
+			continue // the words of a restatement may quote anything
+		}
+		wrong = append(wrong, draft.NamedAsWrong(x.Body)...) // a text that is not ours is refused below
+	}
+	wrong = slices.Compact(slices.Sorted(slices.Values(wrong)))
+	m.correction = correction{plan.Correct(m.known.Case, m.To, wrong), wrong}
+	right, err := s.CorrectionMessages(m)
+	if err != nil {
+		return err
+	}
+	m.correction.Retract = nil
+	for _, x := range parts {
+		h := &x.Statement.Header
+		if x.Body == nil || !slices.ContainsFunc(right, func(r *Message) bool {
+			return r.Kind == h.Kind && r.TLP == h.TLP && slices.Equal(r.To, h.To) && reflect.DeepEqual(r.Re, h.Re) &&
+				bytes.Equal(hotline.MustMarshal(r.Body), hotline.MustMarshal(x.Body))
+		}) {
+			return failure.Say(hotline.CodeStale, "hotline withdraw "+d.Statement.ID.Short()+" removes it; then draft it anew",
+				"correction-differs", "id", d.Statement.ID.Short())
+		}
+		if h.Kind == hotline.KindRetract {
+			m.correction.Retract = append(m.correction.Retract, m.known.Case.Find(*h.Re))
+		}
+	}
+	s.searchLinkedCases(m)
+	return nil
+}
+
+// searchLinkedCases adds to the correction of m, if it has one, our statements that name a wrong
+// value in the cases that an inquiry ties to its own.
+func (s *Composer) searchLinkedCases(m *Message) {
+	for _, c := range s.From.Linked {
+		m.correction.Search(c, m.To, m.correction.wrong)
+		m.known.Partial = m.known.Partial || c.Partial
+	}
+}
+
+// restates reports whether the supplement itself says all that r would, to the same readers.
+func (m *Message) restates(r *plan.Restatement) bool {
+	facts := cmp.Or(view.IncidentFactsOf(m.Body), new(hotline.Facts))
+	return !casefile.IsAlert(r.Like.Kind) && !r.HasWords() && r.TLP == m.TLP &&
+		history.Covers(view.TrafficOf(m.Body).Rows, r.Traffic.Rows) &&
+		history.Covers(facts.Indicators, r.Facts.Indicators) && history.Covers(facts.Networks, r.Facts.Networks)
+}
+
+// restatements returns the statement that replaces the reports of r. If that is an alert without
+// room for all their words, a supplement with the whole text follows.
+func (s *Composer) restatements(m *Message, r *plan.Restatement) ([]*Message, error) {
+	old := r.Like.Statement
+	text, language := r.Text(prose.Restatement(), m.correction.wrong)
+	// It is as urgent as what it replaces, since an alert's precedence sets the terms.
+	x := &Message{Kind: hotline.KindSupplement, Re: m.Re, To: s.FilterAddressable(r.Like.To), TLP: r.TLP,
+		Precedence: old.Header.Precedence, Seats: old.Header.Seats,
+		Body: &hotline.Supplement{Facts: r.Facts, Language: language, Text: text}}
+	list := []*Message{x}
+	if p, ok := r.Like.Body.(*hotline.Progress); ok {
+		x.Kind, x.Body = hotline.KindProgress, &hotline.Progress{State: p.State, Language: language, Text: text,
+			Measures: m.correction.wrong.Mark(p.Measures, hotline.MaxText)}
+	}
+	if casefile.IsAlert(r.Like.Kind) {
+		short := plan.FirstWords(text, hotline.MaxAlertWords)
+		if whole := *x; short != text {
+			list = append(list, &whole)
+		}
+		x.Kind, x.Body = hotline.KindAlert, &hotline.Alert{Facts: r.Facts, Language: language, Text: short}
+		x.Re, x.Detected, x.Assessed = old.Header.Re, cmp.Or(old.Header.Detected, m.known.Case.Detected), old.Header.Assessed
+		if carried := old.Carried(); carried != nil {
+			x.Re, x.Assessed = &carried.ID, carried.Header.Assessed
+		}
+	}
+	for _, x := range list {
+		x.undated = m.known.Case.Undated()
+		if err := s.setTraffic(x, r.Traffic, x.To, nil); err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}

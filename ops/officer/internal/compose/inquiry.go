@@ -1,0 +1,130 @@
+package compose
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/view"
+)
+
+// completeInquiryOrReply adds the parts of a body that belong to requests, and checks the codes
+// against the inquiry that they refer to.
+func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
+	switch b := m.Body.(type) {
+	case *hotline.Inquiry:
+		b.PassOn = b.PassOn || in.PassOn
+		return s.fillOnwardInquiry(m, b, in)
+	case *hotline.Words:
+		if m.Kind != hotline.KindReply {
+			return nil
+		}
+		r := in.Details
+		if r.LeadsTo == s.Party() {
+			return failure.SayWrong(schema.LeadsTo, "own-party", "party", s.Party())
+		}
+		if r.Language, r.Text = b.Language, b.Text; r != hotline.AsReply(b) {
+			m.Body = &r
+		}
+		return checkOutcomes(m, s.From.Find(*m.Re).Statement.Header.Requests)
+	}
+	if m.Confirms != 0 && m.Re == nil {
+		return failure.SayWrong(schema.Re, "not-own-inquiry")
+	}
+	// That the traffic continues is as urgent as the inquiry. Its end need not wake anyone.
+	if m.Confirms == hotline.TrafficContinues && in.Precedence == 0 {
+		if inquiry := m.known.Case.File.Find(*m.Re); inquiry != nil {
+			m.Precedence = min(m.Precedence, inquiry.Precedence)
+		}
+	}
+	return nil
+}
+
+// checkOutcomes refuses what the ledger would refuse, but before a second officer is called, and
+// names the answer to correct.
+func checkOutcomes(m *Message, requests []hotline.Request) error {
+	h := m.Header()
+	for _, r := range h.Answered() {
+		if !slices.Contains(requests, r) {
+			return failure.SayWrong(schema.Outcome, "not-requested", "request", r.String())
+		}
+	}
+	for _, r := range requests {
+		if m.Disposition.Concludes() && !slices.Contains(h.Answered(), r) {
+			return failure.WithHint(failure.SayWrong(form.OutcomePrefix+r.String(), "outcome-missing", "request", r.String()),
+				"add --outcome "+r.String()+"=RESULT, or give --disposition interim")
+		}
+	}
+	return nil
+}
+
+// fillOnwardInquiry copies the observations and coded facts of a received inquiry into q,
+// which forwards it.
+//
+// The new inquiry opens its own case, because the id of the first case would name the victim. It
+// refers to the first inquiry only by its hash, by which we find that inquiry again when the
+// further party replies.
+func (s *Composer) fillOnwardInquiry(m *Message, q *hotline.Inquiry, in *form.Input) error {
+	if s.From.Onward == nil {
+		if in.ReplaceObservations {
+			return failure.SayWrong(schema.ReplaceObservations, "only-onward")
+		}
+		return nil
+	}
+	st, asked := s.From.Onward.Statement, s.From.Onward.Body.(*hotline.Inquiry)
+	if m.Re != nil || m.Case != nil || m.Hit != nil {
+		return failure.SayWrong(schema.Onward, "onward-alone")
+	}
+	if m.Re = &st.ID; in.Status == 0 {
+		m.Status = st.Header.Status
+	}
+	if in.TLP == 0 {
+		m.setDefaultTLP(hotline.StrictestTLP(st.Header.TLP, hotline.TLPAmber))
+	}
+	q.Incident, q.Severity = cmp.Or(q.Incident, asked.Incident), cmp.Or(q.Severity, asked.Severity)
+	theirs, all := hotline.TrafficOf(asked), hotline.TrafficOf(q)
+	if len(all.Rows) == 0 {
+		m.addRemark("onward-no-address", "parties", view.JoinParties(m.To))
+	}
+	passed := theirs
+	if !asked.PassOn {
+		passed = theirs.WithoutTargets()
+	} else if len(q.Typed) == 0 {
+		q.Typed = asked.Typed
+	}
+	if !in.ReplaceObservations {
+		all.Rows, all.Omitted = slices.Concat(all.Rows, passed.Rows), all.Omitted+passed.Omitted
+	}
+	history.ReadUndated(&m.undated, asked)
+	return s.setTraffic(m, all, m.To, nil)
+}
+
+// TruncatedAddressListNote returns a sentence if a hit lists only some of its source addresses,
+// else "".
+func TruncatedAddressListNote(h *hotline.Hit, language string) string {
+	if h.FromTotal <= uint(len(h.From)) {
+		return ""
+	}
+	text := form.CodebookFor(language).Text("write.seen-some", "listed", strconv.Itoa(len(h.From)),
+		"total", strconv.FormatUint(uint64(h.FromTotal), 10))
+	return codebook.WithoutIsolates(text)
+}
+
+// appendTruncationNote tells the reader of an inquiry about a hit that its list of addresses is
+// incomplete, unless the officer has replaced that list.
+func (m *Message) appendTruncationNote() {
+	q, ok := m.Body.(*hotline.Inquiry)
+	if !ok || m.Hit == nil || !slices.Equal(q.Networks, plan.HostPrefixes(m.Hit.From)) {
+		return
+	}
+	if text := TruncatedAddressListNote(m.Hit, q.Language); text != "" && len(q.Questions) > 0 {
+		q.Questions = append(q.Questions, text)
+	}
+}

@@ -1,0 +1,213 @@
+package compose
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Message holds the choices of an officer for a statement. Prepare adds the rest of the header.
+type Message struct {
+	Kind        hotline.Kind
+	Status      hotline.Status
+	Precedence  hotline.Precedence
+	TLP         hotline.TLP // the TLP label; 0 means AMBER
+	To          []hotline.Party
+	Notify      []hotline.Party
+	Case        *hotline.CaseID
+	Re          *hotline.ID
+	Detected    hotline.Time
+	Assessed    hotline.Time
+	Verdict     hotline.Verdict
+	Answers     []bool // answers to the decision questions of an assessment
+	Always      uint64 // number of the always-notifiable item, in an assessment; 0 means none
+	Reason      hotline.Code
+	Disposition hotline.Disposition
+	// Seats are the addressed seats, or those that the last author acts for; 0 means the whole
+	// party.
+	Seats    hotline.Seats
+	Cause    uint64           // index of the log entry whose lateness is explained
+	Cosigner *hotline.Officer // signs after this officer; nil means one signature is enough
+	Hit      *hotline.Hit     // sensor hit that the message is about: it leaves triage
+	Body     hotline.Body
+	File     string // path of the file that follows the evidence; "" means none
+
+	Requests []hotline.Request    // what an inquiry asks its addressee to do
+	Outcomes []hotline.Outcome    // in a reply, the result of each request
+	Confirms hotline.Confirmation // whether the traffic ended after the reply to our inquiry
+	Duty     hotline.Duty         // the overdue duty that an explanation is about
+
+	toAll bool // the officer addressed Everybody instead of naming parties
+
+	asked        hotline.Body    // the inquiry that a detection adopts, or nil
+	victimBodies []victimBody    // one body for each victim; if set, these are sent instead of Body
+	undated      reading.Undated // the rows whose time was not observed
+	typedMarks   reading.Marks   // the label and the status that the author's words name
+	remarks      []remark
+
+	known      *history.Known // the message's case, and what else the check has fetched
+	defaultTLP hotline.TLP    // equals TLP unless the officer has chosen the label
+	told       *history.Told  // what the addressees of a follow-up have been told, or nil
+	correction correction
+
+	digest *hotline.ID // identifies the question to all that this message is a part or the tally of
+}
+
+// Header returns the header fields that the officer has chosen. Prepare fills in the rest.
+func (m *Message) Header() hotline.Header {
+	return hotline.Header{Kind: m.Kind, Status: m.Status, Precedence: m.Precedence, TLP: m.TLP,
+		To: history.SortedParties(m.To), Notify: history.SortedParties(m.Notify), Case: m.Case, Re: m.Re,
+		Detected: m.Detected, Verdict: m.Verdict, Answers: m.Answers, Always: m.Always, Reason: m.Reason,
+		Disposition: m.Disposition, Seats: m.Seats, Requests: m.Requests, Outcomes: m.Outcomes, Confirms: m.Confirms,
+		Digest: m.digest}
+}
+
+// SaysSomethingAbroad reports whether a message has readers in other parties and anything to check.
+// An acknowledgement without a note has nothing, and so never waits for the case to be fetched.
+func SaysSomethingAbroad(m *Message) bool {
+	return len(m.To)+len(m.Notify) > 0 && m.Kind != hotline.KindNetworks &&
+		(m.Kind != hotline.KindAcknowledgement || view.TextOf(m.Body) != "")
+}
+
+// Message is a released type, so what the later steps need of it are functions, and no methods.
+
+// KnownOf returns what has been fetched about a message. It returns nil for one that was made by
+// hand, or whose case or hit has changed since.
+func KnownOf(m *Message) *history.Known {
+	if m.known == nil || m.known.Case.ID != *cmp.Or(m.Case, new(hotline.CaseID)) || m.Case == nil && m.known.Case.Hit != m.Hit {
+		return nil
+	}
+	return m.known
+}
+
+// SetCase gives a message the history of its case, and forgets what else was known.
+func SetCase(m *Message, c *history.Case) { m.known = &history.Known{Case: c} }
+
+// ToldOf returns what the addressees of a follow-up have been told, or nil.
+func ToldOf(m *Message) *history.Told { return m.told }
+
+// CorrectionOf returns what a message takes back.
+func CorrectionOf(m *Message) *plan.Correction { return &m.correction.Correction }
+
+// NotifiesAll reports whether m is an assessment in which the officer has named Everybody.
+func NotifiesAll(m *Message) bool { return m.toAll && len(m.Notify) > 0 }
+
+// IsSplitByVictim reports whether the parts of a message have different bodies.
+func IsSplitByVictim(m *Message) bool { return len(m.victimBodies) > 0 }
+
+// JoinQuestion makes m a part of a question to all. in is nil for the first part.
+func JoinQuestion(m *Message, q *hotline.Question, in *hotline.CaseID) {
+	m.Body, m.Case, m.digest = q, in, new(q.Digest())
+}
+
+// Bodies returns the body of each part of a message.
+func Bodies(m *Message) (list []hotline.Body) {
+	for _, part := range SplitByAddressees(m) {
+		list = append(list, part.Body)
+	}
+	return list
+}
+
+// NarrowLabel narrows a label that the officer has not chosen to that of the strictest value in the
+// message.
+func NarrowLabel(m *Message) {
+	if m.TLP == m.defaultTLP {
+		m.setDefaultTLP(m.known.Label(m.TLP, Bodies(m)...))
+	}
+}
+
+// Fingerprint returns a hash of the content and the addressees of a message. It is the same when the
+// officer repeats the command.
+func (s *Composer) Fingerprint(m *Message) hotline.ID {
+	h := m.Header()
+	if m.toAll { // "all" may expand to other parties on a retry
+		h.To, h.Notify = nil, nil
+	}
+	h.Authors = append(h.Authors, s.Self.Key.ID())
+	if m.Cosigner != nil {
+		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
+	}
+	body := m.Body
+	if q := AsQuestionToAll(m); q != nil {
+		// Leave out of the hash the fields that differ each time the command runs.
+		same := *q
+		same.Salt, same.Closes, same.Record = nil, 0, nil
+		body, h.ConventionVersion = &same, s.Convention().Version
+	}
+	content := append(hotline.MustMarshal(&h), hotline.MustMarshal(body)...)
+	for _, x := range m.victimBodies {
+		content = append(content, hotline.MustMarshal(x.body)...)
+	}
+	return sha256.Sum256(content)
+}
+
+// A statement has at most hotline.MaxAddressees addressees. A message to more parties is sent as
+// several statements with the same content.
+
+// ExpandEverybodyToParties replaces Everybody by all parties that can be addressed with the
+// message's status. A party without a directory is skipped with a warning.
+func (s *Composer) ExpandEverybodyToParties(m *Message) {
+	list := &m.To
+	if slices.Contains(m.Notify, form.Everybody) {
+		list = &m.Notify
+	}
+	if !slices.Contains(*list, form.Everybody) {
+		return
+	}
+	*list, m.toAll = nil, true
+	for _, c := range profile.AddresseeChoices(&s.Profile, m.Kind) {
+		p := hotline.Party(c.Answer)
+		if s.Convention().Excludes(p, &hotline.Header{Kind: m.Kind, Status: m.Status, To: []hotline.Party{p}}) != "" {
+			continue
+		}
+		if s.Documents.Directory(p) != nil {
+			*list = append(*list, p)
+		} else {
+			s.Warn(failure.Say(hotline.CodeWrongAddressee, "hotline documents import FILE adds it", "no-directory", "party", p))
+		}
+	}
+}
+
+// NewRoutinePrecedenceMessage returns an ACTUAL, ROUTINE message outside any case. to may be
+// Everybody.
+func (s *Composer) NewRoutinePrecedenceMessage(k hotline.Kind, to []hotline.Party, body hotline.Body) *Message {
+	m := &Message{Kind: k, Status: hotline.Actual, Precedence: hotline.Routine, To: to, Body: body}
+	s.ExpandEverybodyToParties(m)
+	return m
+}
+
+// SplitByAddressees divides a message into copies whose addressees, or parties to notify, each fit
+// in one statement.
+func SplitByAddressees(m *Message) (list []*Message) {
+	if len(m.victimBodies) > 0 {
+		return m.splitByVictimParty()
+	}
+	if notify := history.SortedParties(m.Notify); len(notify) > hotline.MaxAddressees {
+		for some := range slices.Chunk(notify, hotline.MaxAddressees) {
+			part := *m
+			part.Notify = some
+			list = append(list, &part)
+		}
+		return list
+	}
+	to, most := history.SortedParties(m.To), policy.AddresseeLimit(m.Kind, m.Case)
+	if len(to) <= most {
+		return []*Message{m}
+	}
+	for some := range slices.Chunk(to, most) {
+		part := *m
+		part.To = some
+		list = append(list, &part)
+	}
+	return list
+}

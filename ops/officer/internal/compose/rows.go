@@ -1,0 +1,317 @@
+package compose
+
+import (
+	"cmp"
+	"errors"
+	"net/netip"
+	"slices"
+	"strconv"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/view"
+)
+
+// This file decides which observations (rows of observed traffic) a statement holds (SPEC §6.16).
+// Forms offer no default for them, because the right rows depend on the addressee. Fill takes them
+// from the hit or the case, and the officer sees them in the review.
+
+// attachObservedTraffic sets the observations of a filled message. A target address may go only to
+// the party that owns it, so a message for several victims is either split or holds no targets.
+func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited hotline.Body) error {
+	if !form.HasTrafficField(m.Kind) {
+		return nil
+	}
+	c := m.known.Case
+	entered, given, err := s.enteredTraffic(m, in)
+	if err != nil {
+		return err
+	}
+	if m.Kind == hotline.KindDetection || m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert {
+		m.addHitRemarks(c.Hit)
+	}
+	all, meant := m.chooseTraffic(entered, given, in, inherited)
+	readers := history.SortedParties(slices.Concat(m.To, m.Notify))
+	if len(readers) == 0 || !c.MayNameVictims() && !all.HasTargets() && in.Targets == nil {
+		var owners *history.Owners
+		if len(all.Rows) > hotline.MaxTrafficRows && all.HasTargets() {
+			// A warning finds its addressees in the rows that the detection keeps.
+			if owners, err = s.From.Owners, s.From.OwnersErr; err != nil {
+				return err
+			}
+		}
+		return s.setTraffic(m, all, readers, owners)
+	}
+	r, err := s.audienceOf(m, all, in.Targets, readers)
+	if err != nil {
+		return err
+	}
+	perVictim := m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert
+	// With more than one victim, an address that no party claims may belong to another victim.
+	soleVictim := in.Targets == nil && !c.NotifiesOthersThan(readers) && (!perVictim || len(readers) == 1)
+	r.Meant = meant && soleVictim
+	t := r.TrafficFor(readers...)
+	m.addWithheldTargetsRemarks(r, t)
+	if len(readers) > 1 && t.HasTargets() {
+		if m.Kind == hotline.KindAlert || perVictim && s.Convention().Suite >= hotline.Suite2 {
+			if err := s.splitByVictim(m, in, r, readers); err != nil {
+				return err
+			}
+		} else {
+			m.addRemark("rows-shared", "parties", view.JoinParties(readers))
+		}
+		t = t.WithoutTargets()
+	}
+	if err := s.setTraffic(m, hotline.Traffic{}, nil, nil); err != nil {
+		return err
+	}
+	// In another party's case the check before signing finds a victim, and the officer decides.
+	if m.Case == nil || m.Case.Party == s.Party() || all.HasTargets() {
+		m.addHiddenTargetsRemark(r.Redact(m.Body, readers, soleVictim))
+	}
+	return s.setTrafficFor(m, r, t, readers)
+}
+
+// chooseTraffic returns the observations that a message could hold: those that the officer entered,
+// and those inherited from the hit or the case. meant is as in plan.Audience.
+func (m *Message) chooseTraffic(entered hotline.Traffic, given bool, in *form.Input,
+	inherited hotline.Body) (_ hotline.Traffic, meant bool) {
+	c := m.known.Case
+	switch {
+	case m.Kind == hotline.KindDetection && len(entered.Rows) > 0:
+		// A detection's own observations take the place of its hit's, so they must include those.
+		return plan.Merge(entered, c.Traffic), given
+	case m.Kind == hotline.KindDetection && len(hotline.TrafficOf(m.asked).Rows) > len(c.Traffic.Rows):
+		return hotline.TrafficOf(m.asked), given
+	case form.IsFollowUp(m.Kind) && len(entered.Rows) > 0 && !in.WholeBody:
+		return plan.FollowUpTraffic(view.TrafficOf(inherited), entered), given
+	case given, m.Kind == hotline.KindDetection:
+	case m.Kind == hotline.KindInquiry && m.Hit != nil:
+		return c.Traffic, m.Hit.Direction == hotline.HitInbound
+	case m.Kind == hotline.KindAssessment && len(m.Notify) > 0:
+		return c.Traffic, false
+	case m.Kind == hotline.KindAlert:
+		return plan.AlertTraffic(c, m.To, in.Targets != nil), false
+	case m.Kind == hotline.KindSupplement, m.Kind == hotline.KindFinal:
+		return view.TrafficOf(inherited), false
+	}
+	return entered, given
+}
+
+// audienceOf determines which party owns each target. It starts from the parties' lists of
+// networks, and applies the officers' decisions on top, the newest last.
+func (s *Composer) audienceOf(m *Message, t hotline.Traffic, networks []netip.Prefix,
+	readers []hotline.Party) (*plan.Audience, error) {
+	if s.From.Owners == nil {
+		return nil, cmp.Or(s.From.OwnersErr, errors.New("the lists of networks were not fetched"))
+	}
+	owners := s.From.Owners.Unsettled()
+	r := plan.NewAudience(m.known.Case, owners, t)
+	if form.IsFollowUp(m.Kind) && len(readers) == 1 {
+		if told := r.Case.Told(readers, 0); told != nil {
+			// The reader has these targets already, whoever claims them now.
+			owners.Settle(readers[0], history.Targets(nil, told.Traffic.Rows)...)
+		}
+	}
+	if len(networks) > 0 && len(readers) > 1 {
+		return nil, failure.SayWrong(schema.Target, "target-one-party")
+	}
+	for _, network := range networks {
+		found := false
+		for _, addr := range r.Victims {
+			if network.Contains(addr) {
+				owners.Settle(readers[0], addr)
+				found = true
+			}
+		}
+		if !found {
+			return nil, failure.SayWrong(schema.Target, "target-unseen", "network", network)
+		}
+	}
+	m.known.SetOwners(owners, r.Victims)
+	return r, nil
+}
+
+// splitByVictim fills the form again for each victim, and once for all other readers.
+func (s *Composer) splitByVictim(m *Message, in *form.Input, r *plan.Audience, readers []hotline.Party) error {
+	for _, group := range r.Groups(readers) {
+		own := *in
+		if own.Observations = []string{form.NoRows}; m.Kind == hotline.KindAssessment {
+			own.Notify = group
+		} else {
+			own.To = group
+		}
+		part, err := s.Compose(&own)
+		if err != nil {
+			return err
+		}
+		part.remarks = nil // Remarks are reported once, on the unsplit message.
+		part.undated = m.undated
+		r.Redact(part.Body, group, false)
+		if err := s.setTrafficFor(part, r, r.TrafficFor(group...), group); err != nil {
+			return err
+		}
+		m.victimBodies = append(m.victimBodies, victimBody{group, part.Body})
+		m.remarks = append(m.remarks, part.remarks...)
+	}
+	return nil
+}
+
+// victimBody is one version of a message's body, with the parties that get it. A message about
+// several victims has one for each, so that none sees another's addresses.
+type victimBody struct {
+	readers []hotline.Party
+	body    hotline.Body
+}
+
+// splitByVictimParty is SplitByAddressees for a message that has one body for each victim. It skips
+// readers that are no longer among the message's addressees.
+func (m *Message) splitByVictimParty() (list []*Message) {
+	for _, x := range m.victimBodies {
+		other := func(p hotline.Party) bool { return !slices.Contains(x.readers, p) }
+		part := *m
+		part.Body, part.victimBodies = x.body, nil
+		part.To, part.Notify = slices.DeleteFunc(slices.Clone(m.To), other),
+			slices.DeleteFunc(slices.Clone(m.Notify), other)
+		if len(part.To)+len(part.Notify) > 0 {
+			list = append(list, SplitByAddressees(&part)...)
+		}
+	}
+	return list
+}
+
+// setTraffic writes observations into the body. If there are too many, each party keeps one before
+// any keeps a second, and within a party each target. owners may be nil.
+func (s *Composer) setTraffic(m *Message, t hotline.Traffic, readers []hotline.Party, owners *history.Owners) error {
+	partyOf := func(row hotline.TrafficRow) string {
+		if owners == nil {
+			return ""
+		}
+		return view.JoinParties(owners.Of(history.Addr(row.Target)))
+	}
+	if len(t.Rows) > hotline.MaxTrafficRows/2 {
+		// The limit can be reached early, because before suite 3 observations count against the
+		// limit on indicators.
+		t.Rows = plan.InTurns(plan.InTurns(t.Rows, func(row hotline.TrafficRow) string { return row.Target }), partyOf)
+	}
+	reading.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:min(len(t.Rows), hotline.MaxTrafficRows)]))
+	if err := s.Convention().SetTraffic(m.Body, t, readers); err != nil {
+		return failure.InvalidBody(err)
+	}
+	kept := len(hotline.TrafficOf(m.Body).Rows)
+	if kept >= len(t.Rows) {
+		return nil
+	}
+	reading.SetUndatedNotes(m.Body, m.undated.Notes(t.Rows[:kept]))
+	m.addRemark("rows-cut", "count", strconv.Itoa(len(t.Rows)-kept))
+	if m.Kind == hotline.KindDetection {
+		m.addCutTargetsRemark(t.Rows[:kept], t.Rows[kept:], partyOf)
+	}
+	return nil
+}
+
+// setTrafficFor writes the observations that an audience has chosen for some readers, with the
+// notes that they need to weigh them.
+func (s *Composer) setTrafficFor(m *Message, r *plan.Audience, t hotline.Traffic, readers []hotline.Party) error {
+	if len(t.Rows) > 0 && t.Omitted < r.Traffic.Omitted {
+		reading.AddRowNote(m.Body, reading.SampleNote)
+	}
+	if h := r.Case.Hit; sawAnswer(h) && slices.ContainsFunc(t.Rows, func(row hotline.TrafficRow) bool {
+		return slices.Contains(h.From, row.Source)
+	}) {
+		reading.AddRowNote(m.Body, reading.AnswerNote)
+	}
+	return s.setTraffic(m, t, readers, nil)
+}
+
+// enteredTraffic returns the observations that the officer has entered, and whether any answer
+// gives them. It also notes which times, of these or of inherited observations, were not observed.
+func (s *Composer) enteredTraffic(m *Message, in *form.Input) (_ hotline.Traffic, given bool, _ error) {
+	c := m.known.Case
+	p, err := s.readCertainObservations(in)
+	if err != nil {
+		return hotline.Traffic{}, false, err
+	}
+	if err := m.applyPastedMarks(p.Marks, in); err != nil {
+		return hotline.Traffic{}, false, err
+	}
+	m.addPastedRowsRemarks(p)
+	m.addFutureRowsRemark(plan.Merge(p.Traffic(), c.Traffic), s.Time())
+	m.undated = c.Undated()
+	for _, row := range p.With(reading.NoTime) {
+		m.undated.Add(row.TrafficRow)
+	}
+	history.ReadUndated(&m.undated, m.asked)
+	if in.WholeBody || len(c.Entries) == 0 { // else its notes are inherited, and count other rows
+		history.ReadUndated(&m.undated, m.Body)
+	}
+	if len(in.Observations) > 0 {
+		return p.Traffic(), true, nil
+	}
+	// The body may hold observations already, if it came from a file or has them among its
+	// indicators.
+	t := hotline.TrafficOf(m.Body)
+	return t, len(t.Rows) > 0 || in.WholeBody, nil
+}
+
+func AnyNetworkContains(networks []netip.Prefix, addr netip.Addr) bool {
+	return slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Contains(addr) })
+}
+
+// ReadingContext returns what helps to read pasted rows. detected is the case's time, or 0.
+func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading.Context {
+	// We warn of traffic from our territory, and ask about traffic into it.
+	inbound := k == hotline.KindInquiry
+	c := reading.Context{Now: time.UnixMilli(int64(s.Time())), Inbound: inbound}
+	if territory := profile.OurNetworks(&s.Profile); len(territory) > 0 {
+		c.IsSource = func(addr netip.Addr) bool { return AnyNetworkContains(territory, addr) != inbound }
+	}
+	if detected != 0 {
+		c.Detected = time.UnixMilli(int64(detected))
+	}
+	return c
+}
+
+// readCertainObservations refuses a row that could be read in two ways.
+func (s *Composer) readCertainObservations(in *form.Input) (*reading.Result, error) {
+	detected := cmp.Or(in.Detected, min(s.From.Case.Detected, s.Time()))
+	read, err := form.ReadObservations(in.Observations, s.ReadingContext(in.Kind, detected))
+	if err == nil && read.Unassigned != nil {
+		q := read.Unassigned
+		return nil, failure.WithHint(failure.SayWrong(schema.Observation, "row-fields", "line", q.Line, "list", view.OneLine(q.String())),
+			"--map "+q.Template())
+	} else if err == nil && read.FirstOpen() != nil {
+		return nil, form.PasteFailure(read.FirstOpen().Open)
+	}
+	return read, err
+}
+
+// applyPastedMarks keeps the label and the status that a pasted text has. A label narrows the
+// default. A status is never taken from the text, which an attacker may have shaped: the author
+// must give it.
+func (m *Message) applyPastedMarks(marks reading.Marks, in *form.Input) error {
+	if own := hotline.StrictestTLP(m.TLP, hotline.TLPAmber); marks.Label != 0 && in.TLP == 0 && marks.Label < own {
+		m.TLP = marks.Label
+		m.addRemark("rows-label", "tlp", marks.Label.String())
+	} else if marks.Label != 0 && marks.Label < cmp.Or(m.TLP, hotline.TLPAmber) {
+		m.addRemark("rows-label-wider", "tlp", marks.Label.String())
+	}
+	if marks.UnknownLabel != "" {
+		m.addRemark("rows-label-unknown", "text", view.OneLine(marks.UnknownLabel))
+	}
+	switch {
+	case marks.Status == "" || marks.Status == m.Status.String():
+	case in.Status == 0 && m.Status == hotline.Actual:
+		return failure.SayWrong(schema.Status, "rows-status", "status", marks.Status)
+	default:
+		m.addRemark("rows-status-other", "status", marks.Status, "own", m.Status.String())
+	}
+	return nil
+}

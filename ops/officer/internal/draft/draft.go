@@ -1,0 +1,173 @@
+// Package draft knows which waiting drafts form one act, and in which order they may leave. It is
+// pure.
+package draft
+
+import (
+	"cmp"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/view"
+)
+
+// The ledger takes any report, and two desks may release at one instant. So the desks agree on an
+// order from what the group holds: a correction leaves before any draft that lists what it takes
+// back. Until its last retraction is logged it is among the drafts, and afterwards in the case.
+
+// CheckUpToDate refuses a drafted report whose list would undo what we have sent since. It passes
+// the rest of an act whose release was interrupted. A first alert always leaves.
+func CheckUpToDate(c *history.Case, d *view.Draft) error {
+	h, id := &d.Statement.Header, d.Statement.ID
+	if c.Find(id) != nil || IsRestatement(d.Body) {
+		return nil
+	}
+	// Issued is by the drafter's clock, which may be ahead. Since is after the drafter's review.
+	e := c.Outdates(history.Draft{Kind: h.Kind, To: d.Whole().Header.To, Body: d.Body,
+		Written: min(h.Issued, cmp.Or(d.Since, h.Issued)), Corrects: len(CorrectionParts(d)) > 0})
+	if e == nil {
+		return nil
+	}
+	return failure.Say(hotline.CodeStale, "hotline withdraw "+id.Short()+" removes it; then draft it anew",
+		"outdated-draft", "id", id.Short(), "other", e.ID.Short())
+}
+
+// CheckTurn refuses a drafted report that is out of date, or lists what a waiting correction takes
+// back. Of two corrections, the older one goes first. c must have been read after drafts.
+func CheckTurn(c *history.Case, d *view.Draft, drafts []view.Draft) error {
+	h, to := &d.Statement.Header, d.Whole().Header.To
+	if err := CheckUpToDate(c, d); err != nil || !c.MayOutdate(h.Kind, to) || c.Find(d.Statement.ID) != nil ||
+		IsRestatement(d.Body) {
+		return err
+	}
+	for i := range drafts {
+		x := &drafts[i].Statement.Header
+		if x.Kind != hotline.KindRetract || *x.Case != c.ID || !history.Overlap(x.To, to) {
+			continue
+		}
+		other := Whole(&drafts[i], drafts)
+		begun := other.Statement.Header.Kind == hotline.KindRetract // its supplement has left
+		if other.Statement.ID == d.Statement.ID || CheckUpToDate(c, other) != nil ||
+			!begun && len(CorrectionParts(d)) > 0 && isOlder(d, other) {
+			continue
+		}
+		if wrong := NamedAsWrong(drafts[i].Body); slices.ContainsFunc(append([]*view.Draft{d}, d.Further...),
+			func(part *view.Draft) bool { return len(wrong.ListedIn(part.Statement, part.Body)) > 0 }) {
+			return failure.Say(hotline.CodeBusy, "hotline release lists the drafts that wait", "correction-waits",
+				"id", d.Statement.ID.Short(), "other", other.Statement.ID.Short())
+		}
+	}
+	return nil
+}
+
+func isOlder(a, b *view.Draft) bool {
+	return cmp.Or(cmp.Compare(a.Since, b.Since), slices.Compare(a.Statement.ID[:], b.Statement.ID[:])) < 0
+}
+
+func IsRestatement(b hotline.Body) bool {
+	return strings.HasPrefix(view.TextOf(b), prose.Restatement())
+}
+
+// MaxRestatements is how many milliseconds before its supplement a restatement may be dated. It
+// is the most reports of one party that the history of a case holds.
+const MaxRestatements = 128
+
+var quotedValue = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+
+// NamedAsWrong returns the values that the retraction of a correction names. It returns none for
+// an officer's own words.
+func NamedAsWrong(retraction hotline.Body) (wrong plan.Values) {
+	text := view.TextOf(retraction)
+	quoted := quotedValue.FindAllString(text, -1)
+	if text != prose.English("write.wrongly-lists", "values", strings.Join(quoted, ", ")) {
+		return nil
+	}
+	for _, q := range quoted {
+		if value, err := strconv.Unquote(q); err == nil {
+			wrong = append(wrong, value)
+		}
+	}
+	return wrong
+}
+
+// CorrectionParts returns the restatements and retractions that leave with a drafted correction, in
+// the order in which they were written. It returns none for another draft.
+func CorrectionParts(d *view.Draft) []*view.Draft {
+	parts := slices.DeleteFunc(slices.Clone(d.Further), func(x *view.Draft) bool { return !BelongsToCorrection(d, x) })
+	slices.SortStableFunc(parts, func(a, b *view.Draft) int {
+		return cmp.Compare(a.Statement.Header.Issued, b.Statement.Header.Issued)
+	})
+	return parts
+}
+
+// BelongsToCorrection reports whether x is a restatement or a retraction that was drafted with the
+// supplement d.
+func BelongsToCorrection(d, x *view.Draft) bool {
+	a, b := &d.Statement.Header, &x.Statement.Header
+	if a.Kind != hotline.KindSupplement || b.Case == nil || *a.Case != *b.Case || !slices.Equal(a.Authors, b.Authors) ||
+		IsRestatement(d.Body) {
+		return false
+	}
+	return b.Kind == hotline.KindRetract && a.Issued == b.Issued ||
+		IsRestatement(x.Body) && b.Issued < a.Issued && a.Issued-b.Issued <= MaxRestatements
+}
+
+// Whole returns the act of which d is a part, with its further parts among all.
+func Whole(d *view.Draft, all []view.Draft) *view.Draft {
+	whole := *d
+	if i := slices.IndexFunc(all, func(x view.Draft) bool { return BelongsToCorrection(&x, d) }); i >= 0 {
+		whole = all[i] // a correction is released or withdrawn as a whole
+	}
+	whole.Further = nil
+	attachFurtherCopies(&whole, all)
+	return &whole
+}
+
+// attachFurtherCopies finds a draft's copies for further addressees: drafts by the same authors
+// with the same content. It adds the other parts of a correction.
+func attachFurtherCopies(d *view.Draft, allDrafts []view.Draft) {
+	for i := range allDrafts {
+		if x := &allDrafts[i]; x.Statement.ID != d.Statement.ID && (differsOnlyInAddressees(d, x) || BelongsToCorrection(d, x)) {
+			d.Further = append(d.Further, x)
+		}
+	}
+}
+
+// HasSameContent reports whether a draft differs from a statement only in the time of signing, and
+// in the fields that follow from that time.
+func HasSameContent(d *view.Draft, h *hotline.Header, body hotline.Body) bool {
+	a := d.Statement.Header
+	a.Issued, a.Detected, a.Commitment, a.Peer, a.Directory = h.Issued, h.Detected, h.Commitment, h.Peer, h.Directory
+	a.Parts = h.Parts
+	return reflect.DeepEqual(&a, h) && reflect.DeepEqual(d.Body, body)
+}
+
+// differsOnlyInAddressees reports whether two drafts differ only in their addressees, and in the
+// fields that follow from the addressees.
+func differsOnlyInAddressees(d *view.Draft, x *view.Draft) bool {
+	a, b := d.Statement.Header, x.Statement.Header
+	a.To, a.Commitment, a.Parts, a.Peer = b.To, b.Commitment, b.Parts, b.Peer
+	return len(a.To) > 0 && d.Statement.Signed == x.Statement.Signed && reflect.DeepEqual(a, b) &&
+		reflect.DeepEqual(d.Body, x.Body)
+}
+
+func IsAlertInCase(h *hotline.Header, in *hotline.CaseID) bool {
+	return h.Kind == hotline.KindAlert && h.Case != nil && *h.Case == *in
+}
+
+// TakenBack returns the values that our corrections in the cases have named as wrong.
+func TakenBack(cases ...*history.Case) (wrong plan.Values) {
+	for _, c := range cases {
+		for _, e := range c.Ours(hotline.KindRetract) {
+			wrong = append(wrong, NamedAsWrong(e.Body)...)
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(wrong)))
+}

@@ -1,0 +1,96 @@
+package form
+
+import (
+	"errors"
+	"net/netip"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+// NoRows is the value of the field "observation" that omits the observations of the hit or the
+// case.
+const NoRows = "none"
+
+// parseTraffic refuses observations and target addresses that cannot be parsed.
+func (in *Input) parseTraffic(a Answers) error {
+	// Use a leap year, so that a date without a year is valid even on 29 February.
+	now := time.Date(2096, time.December, 31, 0, 0, 0, 0, time.UTC)
+	in.Observations = NonEmptyValues(a, schema.Observation)
+	read, err := ReadObservations(in.Observations, reading.Context{Now: now})
+	if err != nil {
+		return err
+	}
+	in.Rows = len(read.Rows)
+	in.Targets, err = ParseTargets(a)
+	return err
+}
+
+// ParseTargets parses the values of the field "target" as networks.
+func ParseTargets(a Answers) (list []netip.Prefix, err error) {
+	for _, text := range NonEmptyValues(a, schema.Target) {
+		networks, err := strict.Networks(text)
+		if err != nil {
+			return nil, failure.SayWrong(schema.Target, "target-unread", "text", view.Cut(view.OneLine(text), 50))
+		}
+		list = append(list, networks...)
+	}
+	return list, nil
+}
+
+// PasteFailure returns the refusal that names the cause of a problem.
+func PasteFailure(p *reading.Problem) error {
+	args := []any{"line", p.Line, "text", view.OneLine(p.Text)}
+	switch p.Cause {
+	case reading.DayOrMonth:
+		return failure.SayWrong(schema.Observation, "row-date", args...)
+	case reading.Direction:
+		return failure.SayWrong(schema.Observation, "row-direction", args...)
+	case reading.UnknownZone:
+		return failure.SayWrong(schema.Observation, "row-zone", args...)
+	case reading.PeriodOrOffset:
+		return failure.SayWrong(schema.Observation, "row-period", args...)
+	case reading.EndBeforeStart:
+		return failure.SayWrong(schema.Observation, "row-end", args...)
+	case reading.Misaligned:
+		return failure.SayWrong(schema.Observation, "row-cells", args...)
+	case reading.MailEncoding:
+		return failure.SayWrong(schema.Observation, "row-mail", args...)
+	case reading.MailParts:
+		return failure.SayWrong(schema.Observation, "row-mail-parts", args...)
+	case reading.UnknownDate:
+		return failure.SayWrong(schema.Observation, "row-date-unknown", args...)
+	case reading.TimeElsewhere:
+		return failure.SayWrong(schema.Observation, "row-time-elsewhere", append(args, "use", p.UseTime(), "ignore", p.IgnoreTime())...)
+	case reading.WrongMapping:
+		return failure.SayWrong(schema.Observation, "rows-map", "text", view.OneLine(p.Text))
+	case reading.TooManyRows:
+		return failure.SayWrong(schema.Observation, "rows-too-many", "line", p.Line)
+	}
+	return failure.SayWrong(schema.Observation, "row-unread", args...)
+}
+
+// ReadObservations reads the field "observation". Its rows may still need a person's decision.
+func ReadObservations(given []string, c reading.Context) (*reading.Result, error) {
+	if len(given) == 0 || len(given) == 1 && strings.EqualFold(strings.TrimSpace(given[0]), NoRows) {
+		return new(reading.Result), nil
+	}
+	read, err := reading.Read(c, given...)
+	if wrong, ok := errors.AsType[*reading.Problem](err); ok {
+		return nil, PasteFailure(wrong)
+	} else if err != nil {
+		return nil, failure.SayWrong(schema.Observation, "rows-encoding")
+	} else if read.Unassigned != nil {
+		return read, nil
+	} else if len(read.Rows) == 0 && read.Omitted == 0 && len(read.Attached) > 0 {
+		return nil, failure.SayWrong(schema.Observation, "rows-only-attached", "list", view.OneLine(strings.Join(read.Attached, ", ")))
+	} else if len(read.Rows) == 0 && read.Omitted == 0 {
+		return nil, failure.SayWrong(schema.Observation, "no-rows")
+	}
+	return read, nil
+}

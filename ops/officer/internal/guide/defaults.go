@@ -1,0 +1,183 @@
+package guide
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/sensor"
+)
+
+// defaultAnswers returns the proposed answers of a form, by name.
+func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answers) form.Answers {
+	m, a := g.Message, form.Answers{}
+	a[schema.Status], a[schema.Precedence] = []string{m.Status.String()}, []string{m.Precedence.String()}
+	if m.TLP != 0 {
+		a[schema.TLP] = tlpAsFormAnswer(m.TLP)
+	}
+	if st := g.Subject; st != nil && g.About == "" {
+		a[schema.Re], a[schema.Status] = []string{st.ID.String()}, []string{st.Header.Status.String()}
+		for _, p := range append([]hotline.Party{st.Header.From}, st.Header.To...) {
+			if p != s.Party() {
+				a[schema.To] = append(a[schema.To], string(p))
+			}
+		}
+		if g.Kind == hotline.KindText {
+			a[schema.To] = a[schema.To][:min(len(a[schema.To]), 1)]
+		}
+	}
+	for _, p := range m.To {
+		a[schema.To] = append(a[schema.To], string(p))
+	}
+	if f := view.FactsOf(subject); f != nil {
+		maps.Copy(a, form.AnswersFromFacts(f))
+	}
+	if g.Kind == hotline.KindFinal {
+		adjustFinalReportDefaults(a, answers)
+	}
+	if note, ok := subject.(*hotline.Assessment); ok {
+		// The assessment's note was written for the parties to notify, so it is the default text.
+		setUnlessEmpty(a, schema.Text, note.Note)
+	}
+	if d, ok := g.Body.(*hotline.Detection); ok && d.Hit != nil && g.Kind == hotline.KindAssessment {
+		AddHitDefaults(a, d.Hit)
+		addClassificationDefaults(a, d.Hit)
+	}
+	if h := m.Hit; h != nil && g.Kind == hotline.KindInquiry {
+		AddInquiryDefaults(a, h, answers.Text(schema.Language))
+		addClassificationDefaults(a, h)
+	}
+	return a
+}
+
+// tlpAsFormAnswer formats a TLP label as the value of the form field "tlp".
+func tlpAsFormAnswer(t hotline.TLP) []string { return []string{strings.TrimPrefix(t.String(), "TLP:")} }
+
+// adjustFinalReportDefaults removes the defaults that would mean something else in a final report:
+// the state "ongoing", and the initial measures, which would read as measures against a recurrence.
+func adjustFinalReportDefaults(a form.Answers, answers form.Answers) {
+	delete(a, schema.Measures)
+	if answers.Text(schema.Ended) != "" {
+		a[schema.State] = []string{"ended"}
+	} else if a.Text(schema.State) == "ongoing" {
+		delete(a, schema.State)
+	}
+}
+
+// AddHitDefaults adds the answers that a sensor's hit supports. The officer judges the rest.
+func AddHitDefaults(a form.Answers, h *hotline.Hit) {
+	a[schema.Indicator] = plan.RuleTexts(h)
+	if h.Source == sensor.SourceInquiry {
+		a[schema.Notify] = []string{h.Sensor} // propose notifying the party that asked
+	}
+	if h.Nature == hotline.HitAttack {
+		a[schema.Nature] = []string{"attack"}
+	}
+	if h.Direction != hotline.HitOutbound {
+		return
+	}
+	a[schema.Relation], a[schema.Network] = []string{"origin"}, plan.HostPrefixes(h.From)
+	setUnlessEmpty(a, schema.Note, compose.TruncatedAddressListNote(h, ""))
+}
+
+// addClassificationDefaults adds the incident type and severity that the hit's source reports, as
+// default answers.
+func addClassificationDefaults(a form.Answers, h *hotline.Hit) {
+	incident, severity := sensor.Classify(h)
+	setUnlessEmpty(a, schema.Incident, incident)
+	setUnlessEmpty(a, schema.Severity, severity)
+}
+
+// AddInquiryDefaults adds the default answers for an inquiry about a sensor hit: the addressee,
+// indicators, source networks and question. Fill adds the observations.
+func AddInquiryDefaults(a form.Answers, h *hotline.Hit, language string) {
+	if from := h.SeenFrom(); len(from) == 1 {
+		a[schema.To] = []string{string(from[0])}
+	}
+	a[schema.Indicator], a[schema.Network] = append(plan.RuleTexts(h), plan.SensorEventsInHit(h).String()), plan.HostPrefixes(h.From)
+	b := form.CodebookFor(language)
+	traffic := h.Protocol
+	if h.Port != 0 {
+		traffic += " " + b.Say("hit-port", "port", strconv.Itoa(int(h.Port)))
+	}
+	question := b.Text("write.seen-question", "first", view.Clock(hotline.Time(h.First)), "last",
+		view.Clock(hotline.Time(h.Last)),
+		"count", strconv.FormatUint(h.Count, 10), "sources", strconv.FormatUint(uint64(h.FromTotal), 10),
+		"traffic", traffic)
+	a[schema.Question], a[schema.Language] = []string{codebook.WithoutIsolates(question)}, []string{string(b.Language())}
+}
+
+// onwardInquiryDefaults returns the default answers for forwarding an inquiry. Free text may name
+// the victim, so the original questions are never copied, and the indicators only with the victim's
+// permission.
+func (s *Asker) onwardInquiryDefaults(language string) form.Answers {
+	st, asked := s.From.Onward.Statement, s.From.Onward.Body.(*hotline.Inquiry)
+	h, b := &st.Header, form.CodebookFor(language)
+	a := form.Answers{schema.Onward: {st.ID.String()}, schema.Status: {h.Status.String()}, schema.Precedence: {h.Precedence.String()},
+		schema.Question: {codebook.WithoutIsolates(b.Text("write.onward-question"))}, schema.Language: {string(b.Language())}}
+	for _, r := range h.Requests {
+		a[schema.Request] = append(a[schema.Request], r.String())
+	}
+	if asked.PassOn {
+		_, a[schema.Indicator] = hotline.SplitTraffic(asked.Indicators)
+		a[schema.Network] = asked.Networks
+	}
+	setUnlessEmpty(a, schema.To, string(s.From.LeadsTo))
+	return a
+}
+
+// passBackDefaults returns the answers of a reply that passes a further party's result back, as the
+// command of that step has them.
+func passBackDefaults(r *view.ReplyState) form.Answers {
+	a := form.Answers{schema.Disposition: {"final"}}
+	for _, o := range r.Outcomes {
+		if o.Result != 0 {
+			a[form.OutcomePrefix+o.Request.String()] = []string{o.Result.String()}
+		}
+		switch {
+		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:
+			a[schema.PreservedUntil] = []string{view.Clock(r.Preserved)}
+		case o.Result == hotline.ResultLeadsOn:
+			a[schema.LeadsTo] = []string{string(r.LeadsTo)}
+		case o.Result == hotline.ResultRefused:
+			a[schema.Ground] = []string{r.Ground}
+		}
+	}
+	return a
+}
+
+// AddToEarlierLists returns the answers of a command line with the indicators and networks that the
+// addressees of a follow-up have already. A form shows these for editing, but a flag only adds.
+func (s *Asker) AddToEarlierLists(f *form.Form, a form.Answers) (form.Answers, error) {
+	var chosen hotline.TLP
+	_ = form.ParseTLPInto(a, &chosen) // the form refuses a bad label
+	m, _, err := s.CopyHeaderFromSubject(f, chosen)
+	told := compose.ToldOf(m)
+	if err != nil || told == nil {
+		return a, err
+	}
+	a = maps.Clone(a)
+	for name, earlier := range (form.Answers{schema.Indicator: told.Facts.Indicators, schema.Network: told.Facts.Networks}) {
+		if given := form.NonEmptyValues(a, name); len(given) > 0 {
+			a[name] = slices.Concat(earlier, slices.DeleteFunc(given, func(text string) bool {
+				return slices.Contains(earlier, text)
+			}))
+		}
+	}
+	return a, nil
+}
+
+// setUnlessEmpty makes text the only answer of a field, unless it is "".
+func setUnlessEmpty(a form.Answers, name, text string) {
+	if text != "" {
+		a[name] = []string{text}
+	}
+}

@@ -1,0 +1,414 @@
+// Package guide says what an officer is still to be asked: the questions of a form with their
+// choices and defaults, and those of a warning, which is three forms. It is pure.
+package guide
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/profile"
+)
+
+// Question is a field of a form with all that an officer needs to answer it.
+type Question struct {
+	form.Field
+	Label     codebook.Key  // the question in words
+	Choices   []form.Choice // possible answers that fit the other answers; nil means free text
+	Usual     []string      // the answers offered as defaults
+	Must      bool          // the statement needs an answer
+	Prominent bool          // the answer is optional, but the officer is always asked for it
+	Time      bool          // the answer is a time
+	Words     int           // word limit; 0 means none
+	Asks      []string      // the convention's decision questions, for the field "answer"
+}
+
+// Guide holds the questions of a form, with choices and defaults, for interactive use.
+type Guide struct {
+	*form.Form
+	Questions []Question
+	// Message holds what the new statement inherits from its subject: case, status, precedence and
+	// addressees.
+	Message *compose.Message
+	Subject *hotline.Statement // the statement that the form is about; nil means none
+	Body    hotline.Body       // body of the subject; nil if unreadable
+
+	onward   form.Answers // default answers for an inquiry that forwards a received one; otherwise nil
+	passBack form.Answers // likewise for a reply that passes a further party's result back
+}
+
+// Asker works out the questions of forms from the material of its composer.
+type Asker struct{ *compose.Composer }
+
+// Guide returns the questions of a form, with defaults taken from its subject. The answers given so
+// far narrow the choices of other questions.
+func (s *Asker) Guide(f *form.Form, answers form.Answers) (*Guide, error) {
+	m, subject, err := s.CopyHeaderFromSubject(form.ExplanationFormIfRequested(f, answers), 0)
+	if err != nil {
+		return nil, err
+	}
+	g := &Guide{Form: f, Message: m}
+	// The default status and TLP label come from the statement that is being answered.
+	if e := s.From.Subject; f.About == "" && e != nil {
+		m.Re, m.Case = &e.ID, e.Statement.InCase()
+	}
+	if e := s.From.Onward; e != nil {
+		m.Re, m.Status, g.onward = &e.ID, e.Statement.Header.Status, s.onwardInquiryDefaults(answers.Text(schema.Language))
+	} else if m.Re != nil {
+		e := cmp.Or(s.From.Find(*m.Re), s.From.Subject)
+		g.Subject, g.Body = e.Statement, e.Body
+	}
+	s.JoinCase(m)
+	compose.FollowCase(m)
+	if s.From.PassBack != nil && answers.Text(schema.Outcome) == "" { // a command line has its own
+		g.passBack = passBackDefaults(s.From.PassBack)
+	}
+	s.BuildQuestions(g, subject, answers)
+	g.fitQuestionsToCase()
+	return g, nil
+}
+
+// ContextOfRows returns what helps to read the rows in the answers to a form of kind k.
+func (s *Asker) ContextOfRows(k hotline.Kind, a form.Answers) reading.Context {
+	detected, _ := form.ParseTime(a, schema.Detected) // the form refuses a bad time
+	return s.ReadingContext(k, detected)
+}
+
+// ReadRows returns the rows in the answers, those that could be read in two ways too.
+func (s *Asker) ReadRows(k hotline.Kind, a form.Answers) (*reading.Result, error) {
+	return form.ReadObservations(form.NonEmptyValues(a, schema.Observation), s.ContextOfRows(k, a))
+}
+
+// BuildQuestions sets g.Questions. The defaults for the coded facts come from subject.
+func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answers) {
+	usual := s.defaultAnswers(g, subject, answers)
+	maps.Copy(usual, g.onward)
+	maps.Copy(usual, g.passBack)
+	if list, _ := form.ParseOutcomes(answers); len(list) > 0 {
+		usual[schema.Disposition] = []string{form.InterimOrFinal(list)}
+	}
+	for _, field := range g.Fields() {
+		if g.Kind == hotline.KindInquiry && field.Name == schema.Text {
+			// An inquiry needs no prompt for "text", because its field "question" takes several
+			// values.
+			continue
+		}
+		if schema.ByFlag(field.Name).Suite > s.Convention().Suite {
+			continue
+		}
+		q := Question{Field: field, Label: questionLabel(g.Kind, field.Name), Usual: usual[field.Name]}
+		if q.Usual == nil && field.Default != "" {
+			q.Usual = []string{field.Default}
+		}
+		if form.IsRequestedActionField(g.Kind, q.Name) {
+			s.setRequestedActionChoices(g, &q, answers)
+		} else {
+			s.setLimits(g, &q, answers)
+			s.setChoices(g, &q, answers)
+		}
+		if q.Must && len(q.Choices) == 1 {
+			q.Usual = []string{q.Choices[0].Answer}
+		}
+		if q.Must || q.Choices == nil || len(q.Choices) > 0 {
+			g.Questions = append(g.Questions, q)
+		}
+	}
+}
+
+// questionLabel returns the codebook key of the prompt for a form field, in a statement of kind k.
+func questionLabel(k hotline.Kind, name string) codebook.Key {
+	switch {
+	case k == hotline.KindQuestion && name == schema.Text:
+		return "write.ask-one-question"
+	case k == hotline.KindHandover && (name == schema.Case || name == schema.Seat):
+		return codebook.Key("write.ask-passed-" + name)
+	}
+	return codebook.Key("write.ask-" + name)
+}
+
+// saysBelowThreshold reports whether the answers give the verdict that no one must be told.
+func saysBelowThreshold(answers form.Answers) bool {
+	return strings.EqualFold(answers.Text(schema.Verdict), form.VerdictWords[hotline.BelowThreshold-1])
+}
+
+// setLimits sets whether a question must be answered, and what form the answer must have.
+func (s *Asker) setLimits(g *Guide, q *Question, answers form.Answers) {
+	q.Must, q.Time = form.IsFieldRequired(g.Kind, q.Name), form.WhenOf(q.Name) != 0
+	switch q.Name {
+	case schema.To, schema.Notify:
+		q.Must = !saysBelowThreshold(answers) && (q.Name == schema.Notify || g.To == form.Chosen)
+	case schema.Releaser:
+		q.Must = !s.oneSignerSuffices(g, answers)
+	case schema.Answer:
+		q.Must = len(s.Convention().Questions) > 0
+	case schema.Text:
+		q.Must = q.Must && !g.canCodesReplaceText(answers)
+		if g.Kind == hotline.KindAlert {
+			q.Words = hotline.MaxAlertWords
+		}
+	default:
+		if g.Kind == hotline.KindAssessment && slices.Contains(form.FieldsRequiredIfNotifiable, q.Name) {
+			q.Must = !saysBelowThreshold(answers)
+		}
+	}
+}
+
+// setChoices sets the answers that a question offers.
+func (s *Asker) setChoices(g *Guide, q *Question, answers form.Answers) {
+	switch q.Name {
+	case schema.To, schema.Notify:
+		s.setAddresseeChoices(g, q, answers)
+	case schema.Status:
+		q.Choices = codeChoices("status", form.StatusWords)
+		if g.Subject != nil {
+			// all statements of a case have the same status
+			q.Choices = codeChoices("status", q.Usual)
+		}
+	case schema.Precedence:
+		q.Choices = codeChoices("precedence", form.PrecedenceWords)
+	case schema.Case, schema.Seat:
+		s.setSeatChoices(g, q, answers)
+	case schema.TLP:
+		for _, word := range compose.AllowedTLPLabels(g.Message) {
+			q.Choices = append(q.Choices,
+				form.Choice{Answer: word, Text: codebook.Key("tlp.tlp-" +
+					strings.ToLower(strings.ReplaceAll(word, "+", "-")))})
+		}
+	case schema.Releaser:
+		q.Choices = profile.ReleaserChoices(&s.Profile, g.Kind.Rules())
+	case schema.Reason:
+		q.Choices = codeChoices("reason", form.ReasonChoices(g.Kind))
+	case schema.Disposition:
+		q.Choices = codeChoices("disposition", form.DispositionChoices(g.Kind.Rules()))
+	case schema.Verdict:
+		q.Choices = codeChoices("verdict", form.VerdictWords)
+		if s.IsNotifiableByAnswers(answers) {
+			q.Choices = q.Choices[:1]
+		}
+	case schema.Answer:
+		q.Asks, q.Choices = s.Convention().Questions,
+			[]form.Choice{{Answer: "yes", Text: "say.yes"}, {Answer: "no", Text: "say.no"}}
+	case schema.Choice:
+		if of, ok := g.Body.(*hotline.Question); ok {
+			q.Choices = form.QuestionOptions(of)
+		}
+	case schema.Adviser:
+		q.Choices = profile.AdviserChoices(&s.Profile)
+	case schema.Withhold:
+		q.Usual = form.WithholdWords[:1]
+		q.Choices = append(codeChoices("label", form.WithholdWords[:2]),
+			form.Choice{Answer: form.WithholdWords[2], Text: "write.nothing"})
+	case schema.Always:
+		q.Choices = []form.Choice{}
+		for _, item := range s.Convention().Always {
+			q.Choices = append(q.Choices, form.Choice{Answer: item})
+		}
+	default:
+		if f := schema.ByFlag(q.Name); f.Codes != nil {
+			q.Choices = codeChoices(f.Group, choicesConsistentWithAnswers(q.Name, f.Codes, answers))
+		}
+	}
+}
+
+// setAddresseeChoices offers the parties that the statement may go to.
+func (s *Asker) setAddresseeChoices(g *Guide, q *Question, answers form.Answers) {
+	q.Choices = profile.AddresseeChoices(&s.Profile, g.Kind)
+	if saysBelowThreshold(answers) {
+		q.Choices = []form.Choice{}
+	}
+	if q.Many && len(q.Choices) > 2 {
+		q.Choices = append(q.Choices, form.Choice{Answer: form.Everybody, Text: "write.everybody"})
+	}
+	if h := g.Message.Hit; h != nil && len(h.SeenFrom()) > 0 {
+		from := h.SeenFrom()
+		q.Choices = slices.DeleteFunc(q.Choices, func(c form.Choice) bool {
+			return !slices.Contains(from, hotline.Party(c.Answer))
+		})
+	}
+}
+
+// setSeatChoices sets the choices of a seat. Without seats (before suite 2) a handover can pass
+// only the whole desk, not a case.
+func (s *Asker) setSeatChoices(g *Guide, q *Question, answers form.Answers) {
+	passes := g.Kind == hotline.KindHandover
+	switch {
+	case s.Convention().Suite < hotline.Suite2 && (passes || q.Name == schema.Seat):
+		q.Choices = []form.Choice{}
+	case q.Name == schema.Seat:
+		q.Choices, q.Must = codeChoices("seat", form.SeatWords), passes && answers.Text(schema.Case) != ""
+	}
+}
+
+// codeChoices returns a choice for each word, labelled with the word's text in a codebook group.
+func codeChoices(group string, codeNames []string) []form.Choice {
+	list := []form.Choice{}
+	for _, word := range codeNames {
+		list = append(list, form.Choice{Answer: word, Text: codebook.Key(group + "." + strings.ToLower(word))})
+	}
+	return list
+}
+
+// choicesConsistentWithAnswers leaves out the codes that contradict the other answers: an accident
+// has no actor, and is neither a crime nor terrorism.
+func choicesConsistentWithAnswers(fieldName string, choices []string, answers form.Answers) []string {
+	if answers.Text(schema.Nature) != "accident" {
+		return choices
+	}
+	switch fieldName {
+	case schema.Actor:
+		return choices[:1]
+	case schema.Category:
+		return slices.DeleteFunc(slices.Clone(choices), func(w string) bool {
+			return w == "terrorist-use" || w == "cybercrime"
+		})
+	}
+	return choices
+}
+
+// IsNotifiableByAnswers reports whether the answers make a case notifiable by the convention, with
+// any verdict.
+func (s *Asker) IsNotifiableByAnswers(a form.Answers) bool {
+	yes := uint64(0)
+	for _, answer := range a[schema.Answer] {
+		if answer == "yes" {
+			yes++
+		}
+	}
+	threshold := s.Convention().Terms.Threshold
+	return a.Text(schema.Always) != "" || threshold != 0 && yes >= threshold
+}
+
+// oneSignerSuffices reports whether one officer suffices for the statement as answered so far.
+func (s *Asker) oneSignerSuffices(formGuide *Guide, answers form.Answers) bool {
+	m := *formGuide.Message
+	if form.ParseCodeInto(answers, schema.Status, form.StatusWords, &m.Status) != nil ||
+		form.ParseCodeInto(answers, schema.Precedence, form.PrecedenceWords, &m.Precedence) != nil {
+		return false
+	}
+	return s.RequireSecondOfficer(&m) == nil
+}
+
+// Choices returns the questions of a form, each with the answers that the convention and
+// directories allow. Unlike Guide, it reads no statement from the log.
+func (s *Asker) Choices(f *form.Form, answers form.Answers) []Question {
+	g := &Guide{Form: f, Message: compose.NewMessage(f)}
+	s.BuildQuestions(g, nil, answers)
+	return g.Questions
+}
+
+// CheckChoices refuses a given answer that is none of the choices of its question. It needs neither
+// key nor network.
+func (s *Asker) CheckChoices(f *form.Form, answers form.Answers) error {
+	for _, q := range s.Choices(f, answers) {
+		if len(q.Choices) == 0 || form.IsRequestedActionField(f.Kind, q.Name) {
+			// Fields about an inquiry's requested actions also accept abbreviated values, so
+			// Form.Check validates them instead.
+			continue
+		}
+		var words []string
+		for _, c := range q.Choices {
+			words = append(words, c.Answer)
+		}
+		for _, answer := range answers[q.Name] {
+			plain := strings.TrimPrefix(strings.ToUpper(strings.TrimSpace(answer)), "TLP:")
+			if plain != "" && !slices.ContainsFunc(words, func(w string) bool { return strings.EqualFold(w, plain) }) {
+				return failure.InvalidChoice(q.Name, answer, words)
+			}
+		}
+	}
+	return nil
+}
+
+// setRequestedActionChoices sets the choices of a question of requestFields. A question that does
+// not apply gets an empty list of choices, which removes it.
+func (s *Asker) setRequestedActionChoices(g *Guide, prompt *Question, answers form.Answers) {
+	var requests []hotline.Request
+	if g.Subject != nil {
+		requests = g.Subject.Header.Requests
+	}
+	outcomes, _ := form.ParseOutcomes(answers)
+	request, forOne := strings.CutPrefix(prompt.Name, form.OutcomePrefix)
+	applies := true
+	prompt.Time = form.WhenOf(prompt.Name) != 0
+	switch {
+	case prompt.Switch:
+		prompt.Choices = []form.Choice{{Answer: "no", Text: "say.no"}, {Answer: "yes", Text: "say.yes"}}
+		applies = prompt.Name != schema.ReplaceObservations || g.onward != nil
+	case prompt.Name == schema.Request:
+		prompt.Choices = codeChoices("request", form.RequestWords)
+	case prompt.Name == schema.Onward:
+		applies = g.onward != nil
+	case prompt.Name == schema.Traffic:
+		prompt.Choices, applies = codeChoices("confirmation", form.TrafficWords), profile.IsOwnInquiry(&s.Profile, g.Subject)
+	case prompt.Name == schema.Outcome:
+		applies = false
+	case forOne:
+		listed, _ := form.ParseOutcomes(form.Answers{schema.Outcome: answers[schema.Outcome]})
+		prompt.Choices = codeChoices("result", form.ResultWords)
+		applies = slices.ContainsFunc(requests, func(r hotline.Request) bool { return r.String() == request }) &&
+			!slices.ContainsFunc(listed, func(o hotline.Outcome) bool { return o.Request.String() == request })
+	default: // A detail of a reply, which only some outcomes require.
+		prompt.Must, applies = form.FieldsRequiredByOutcomes(outcomes)[prompt.Name], len(requests) > 0
+		if prompt.Name == schema.Ground {
+			prompt.Choices = codeChoices("ground", form.GroundWords)
+		}
+	}
+	if !applies || s.Convention().Suite < hotline.Suite3 {
+		prompt.Choices, prompt.Must = []form.Choice{}, false
+	}
+}
+
+// canCodesReplaceText reports whether the codes of a statement can replace its text; see
+// withAnswersFromOutcomes.
+func (g *Guide) canCodesReplaceText(answers form.Answers) bool {
+	outcomes, _ := form.ParseOutcomes(answers)
+	return g.Kind == hotline.KindReply && len(outcomes) > 0 || answers.Text(schema.Traffic) != ""
+}
+
+// fitQuestionsToCase offers a follow-up's own values for taking out, and asks of an inquiry that is
+// passed on for the address to which the trail leads.
+func (g *Guide) fitQuestionsToCase() {
+	for i := range g.Questions {
+		switch q := &g.Questions[i]; {
+		case q.Name == schema.Wrong || q.Name == schema.Remove:
+			q.Choices = toldChoices(compose.ToldOf(g.Message))
+		case q.Name == schema.Observation && g.onward != nil:
+			q.Label, q.Prominent = "write.ask-onward-observation", true
+		case q.Name == schema.Observation && form.IsFollowUp(g.Kind):
+			q.Label = "write.ask-further-observation"
+		}
+	}
+	g.Questions = slices.DeleteFunc(g.Questions, func(q Question) bool {
+		return (q.Name == schema.Wrong || q.Name == schema.Remove) && len(q.Choices) == 0
+	})
+}
+
+// toldChoices returns the addresses and indicators that a follow-up would repeat.
+func toldChoices(told *history.Told) []form.Choice {
+	list := []form.Choice{}
+	if told == nil {
+		return list
+	}
+	var values []string
+	for _, row := range told.Traffic.Rows {
+		values = append(values, row.Source)
+	}
+	for _, row := range told.Traffic.Rows {
+		values = append(values, row.Target)
+	}
+	for _, value := range slices.Concat(values, told.Facts.Indicators, told.Facts.Networks) {
+		if value != "" && !reading.IsRowNote(value) && !slices.Contains(list, form.Choice{Answer: value}) {
+			list = append(list, form.Choice{Answer: value})
+		}
+	}
+	return list
+}

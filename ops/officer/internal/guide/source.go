@@ -1,0 +1,157 @@
+package guide
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/internal/draft"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Source holds what a warning is about, and which of its steps are already in the log.
+type Source struct {
+	About string
+	Named bool // the officer named an existing case, not a hit or an inquiry
+	Given form.Answers
+
+	In       *hotline.CaseID  // nil before the detection
+	From     history.Material // the case and its detection
+	Done     []WarningStep
+	newest   *hotline.Header // the newest assessment, or nil
+	facts    *hotline.Facts  // the facts of the newest assessment, or nil
+	notified []hotline.Party // parties that the assessments in force notify
+	alerted  []hotline.Party // parties that have an unretracted alert, or a draft of one
+}
+
+// WarningStep is one of the statements that make up a [Warning]: its detection, an assessment or an
+// alert.
+type WarningStep struct {
+	Statement *hotline.Statement
+	Body      hotline.Body     // nil for a step in Warning.Done
+	WaitsFor  *hotline.Officer // the releaser of a draft, or nil
+}
+
+// FindProgress works out which steps are done, from the case and the drafts that wait.
+func (src *Source) FindProgress(own *hotline.SignedDirectory, drafts []view.Draft) error {
+	c := src.From.Case
+	for _, e := range c.Ours(form.WarningKinds...) {
+		if e.Statement == nil {
+			return failure.Say(hotline.CodeUnreadable, "hotline show "+e.ID.Short()+" says why", "unread-assessment", "id", e.ID.Short())
+		}
+		src.Done, src.alerted = append(src.Done, WarningStep{Statement: e.Statement}), append(src.alerted, e.To...)
+		if e.Kind == hotline.KindAssessment {
+			src.newest, src.facts = &e.Statement.Header, view.FactsOf(e.Body)
+		}
+	}
+	if src.notified = c.Notified(); len(src.notified) == 0 && src.newest != nil && src.newest.Verdict == hotline.Notifiable {
+		// All alerts were retracted, so the ledger requires a new assessment before the next one.
+		src.newest, src.facts = nil, nil
+	}
+	for _, d := range drafts {
+		logged := c.Find(d.Statement.ID) != nil
+		if h := &d.Statement.Header; draft.IsAlertInCase(h, src.In) && !logged {
+			src.Done = append(src.Done, WarningStep{Statement: d.Statement, WaitsFor: own.Officer(d.Next())})
+			src.alerted = append(src.alerted, h.To...)
+		}
+	}
+	return nil
+}
+
+// checkAnswersMatchDetection refuses an answer that contradicts the detection in the log.
+func (src *Source) checkAnswersMatchDetection(a form.Answers) error {
+	opening := &src.From.Subject.Statement.Header
+	status := opening.Status
+	if err := form.ParseCodeInto(a, schema.Status, form.StatusWords, &status); err != nil {
+		return err
+	}
+	if status != opening.Status {
+		return failure.SayWrong(schema.Status, "signed-before", "id", src.In.ID.Short())
+	}
+	if a.Text(schema.Detected) == "" {
+		return nil
+	}
+	t, err := form.ParseTime(a, schema.Detected)
+	if err == nil && t != opening.Detected {
+		err = failure.SayWrong(schema.Detected, "signed-before", "id", src.In.ID.Short())
+	}
+	return err
+}
+
+// answersFromAssessment returns the decisions and coded facts of the assessment in force, so that
+// one for further parties need not ask again. Free text stays out, as it may describe another
+// victim.
+func (src *Source) answersFromAssessment(c *hotline.SignedConvention) form.Answers {
+	a := form.Answers{}
+	if len(src.notified) == 0 || src.facts == nil || src.newest.ConventionVersion != c.Version {
+		return a
+	}
+	for name, list := range form.AnswersFromFacts(src.facts) {
+		if schema.ByFlag(name).Codes != nil {
+			a[name] = list
+		}
+	}
+	for _, yes := range src.newest.Answers {
+		a[schema.Answer] = append(a[schema.Answer], map[bool]string{true: "yes", false: "no"}[yes])
+	}
+	if n := src.newest.Always; n > 0 && n <= uint64(len(c.Always)) {
+		a[schema.Always] = c.Always[n-1:][:1]
+	}
+	a[schema.Precedence] = []string{src.newest.Precedence.String()}
+	return a
+}
+
+// Victims proposes which party owns each observed target address. It relies on the networks that
+// parties claim for themselves, so an officer must confirm it.
+//
+// To act on it, fill an assessment and an alert for each party in Proposed: [Composer.Fill] gives
+// each party its own observations from the case. To assign a target in Unassigned, or to override a
+// proposal, give the address in the field "target" of that party's assessment.
+type Victims struct {
+	Proposed   []Victim // sorted by party
+	Unassigned []UnassignedRow
+}
+
+// Victim is a party with the observations whose targets it alone claims, and those without a
+// target.
+type Victim struct {
+	Party   hotline.Party
+	Traffic hotline.Traffic
+}
+
+// UnassignedRow is an observation whose target could not be assigned to one other party.
+type UnassignedRow struct {
+	Row hotline.TrafficRow
+	// Claimants is empty if no party lists the target. It holds several parties if the target is
+	// contested, and our own if the target is in our territory.
+	Claimants []hotline.Party
+}
+
+// GroupByVictim splits observations by the owners of their targets. sourceHit may be nil.
+func GroupByVictim(self hotline.Party, c *history.Owners, observations hotline.Traffic, sourceHit *hotline.Hit) *Victims {
+	in := history.OfHit(self, sourceHit)
+	in.Traffic = observations
+	in.Victims(c)
+	v, parties := new(Victims), map[hotline.Party]bool{}
+	for _, row := range observations.Rows {
+		switch owners := c.Of(history.Addr(row.Target)); {
+		case row.Target == "":
+		case len(owners) == 1 && owners[0] != self:
+			parties[owners[0]] = true
+		default:
+			v.Unassigned = append(v.Unassigned, UnassignedRow{row, owners})
+		}
+	}
+	for _, p := range slices.Sorted(maps.Keys(parties)) {
+		v.Proposed = append(v.Proposed, Victim{p, plan.FilterByTarget(observations, func(target netip.Addr) bool {
+			return c.Only(target, p)
+		})})
+	}
+	return v
+}

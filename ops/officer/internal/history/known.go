@@ -1,0 +1,159 @@
+package history
+
+import (
+	"net/netip"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Material is all that was fetched for one form. A part that the form does not need is zero.
+type Material struct {
+	Case *Case // the case of the new statement, or [OfHit] if it has none yet
+	Hit  *hotline.Hit
+	// Subject is what the form is about: for an assessment the detection, for a follow-up our alert,
+	// and for a detection the inquiry that it adopts.
+	Subject *Entry
+	Re      *Entry             // the statement that the officer has chosen to answer
+	InCase  *hotline.Statement // the statement by which the officer has chosen a case
+
+	Onward   *Entry           // a received inquiry that is passed on
+	LeadsTo  hotline.Party    // where we have said that its trail leads
+	PassBack *view.ReplyState // a further party's result, for the party that asked us
+
+	// OwnersErr says why Owners is nil. It stops only a statement whose rows depend on them.
+	Owners    *Owners
+	OwnersErr error
+
+	Linked []*Case         // the cases that a correction searches too
+	Count  *hotline.Count  // the positions, for a tally
+	Record *hotline.Record // a party's duties, for a question about its lapses
+}
+
+// Find returns the fetched statement with an id, or nil.
+func (m *Material) Find(id hotline.ID) *Entry {
+	for _, e := range []*Entry{m.Subject, m.Re, m.Onward} {
+		if e != nil && e.ID == id {
+			return e
+		}
+	}
+	return m.Case.Find(id)
+}
+
+// Known is what a statement is compared with.
+type Known struct {
+	Case *Case // the statement's own case; never nil
+	// Linked holds the cases on the trail of an inquiry in Case, and recent cases.
+	Linked []*Case
+	Owners *Owners // nil if the statement holds no address
+	// HasTrail and HasRecent are set once Linked holds those cases, and Partial if something could
+	// not be fetched.
+	HasTrail, HasRecent, Partial bool
+	Blind                        bool // the officer's role reads no bodies
+
+	trail   []*Case
+	victims [][]netip.Addr // of each of cases(), as far as they have been worked out
+	labels  map[string]hotline.TLP
+}
+
+func (k *Known) cases() []*Case { return append([]*Case{k.Case}, k.Linked...) }
+
+// Label returns the default label of a statement: the strictest of AMBER, floor, the case, and each
+// value of the bodies. floor is the label of the statement that it answers or copies from.
+func (k *Known) Label(floor hotline.TLP, bodies ...hotline.Body) hotline.TLP {
+	label := hotline.StrictestTLP(hotline.TLPAmber, floor, k.Case.Label(), k.PassedBack())
+	for _, b := range bodies {
+		for _, word := range Words(b) {
+			label = hotline.StrictestTLP(label, k.LabelOf(word))
+		}
+	}
+	return label
+}
+
+// LabelOf returns the strictest label under which a word of [Words] is known, or zero.
+func (k *Known) LabelOf(word string) hotline.TLP {
+	if k.labels == nil {
+		k.labels = map[string]hotline.TLP{}
+		for _, c := range k.cases() {
+			for value, label := range c.Labels() {
+				// Another case shares sentences by chance, but no addresses.
+				if c == k.Case || slices.Contains(k.trail, c) || Addr(value).IsValid() {
+					k.labels[value] = hotline.StrictestTLP(k.labels[value], label)
+				}
+			}
+		}
+	}
+	return k.labels[word]
+}
+
+// Link adds cases to compare with.
+func (k *Known) Link(cases ...*Case) { k.Linked, k.labels = append(k.Linked, cases...), nil }
+
+// LinkTrail adds a case that passes on an inquiry of Case, or whose inquiry Case passes on.
+func (k *Known) LinkTrail(c *Case) {
+	k.trail = append(k.trail, c)
+	k.Link(c)
+}
+
+// Trail returns Case and the cases that LinkTrail has added.
+func (k *Known) Trail() []*Case { return append([]*Case{k.Case}, k.trail...) }
+
+// PassedBack returns the strictest label under which further parties have answered the inquiries
+// that we passed on, if it is stricter than AMBER. Even an outcome's code tells of such an answer.
+func (k *Known) PassedBack() (label hotline.TLP) {
+	for _, c := range k.trail {
+		for _, e := range c.Entries {
+			if c.Origin() != nil && k.Case.Find(*c.Origin()) != nil && e.From != c.Self && e.Label() < hotline.TLPAmber &&
+				e.Kind != hotline.KindAcknowledgement {
+				label = hotline.StrictestTLP(label, e.Label())
+			}
+		}
+	}
+	return label
+}
+
+// SetOwners sets Owners, and takes victims as those of Case. A caller that has settled the case's
+// victims uses it, so that they are not settled again over an officer's decision.
+func (k *Known) SetOwners(o *Owners, victims []netip.Addr) {
+	k.Owners, k.victims = o, [][]netip.Addr{victims}
+}
+
+// victimsOf returns the victims of each of cases().
+func (k *Known) victimsOf() [][]netip.Addr {
+	if len(k.victims) == 0 {
+		k.victims = append(k.victims, k.Case.Victims(k.Owners))
+	}
+	for _, c := range k.cases()[len(k.victims):] {
+		k.Owners.Fix() // what the statement's own case has settled, no other case changes
+		k.victims = append(k.victims, c.Victims(k.Owners))
+	}
+	return k.victims
+}
+
+// AllVictims returns the victims of all known cases.
+func (k *Known) AllVictims() []netip.Addr { return slices.Concat(k.victimsOf()...) }
+
+// IsVictim reports whether a case names an address as a victim's. A target that no party claims
+// counts only where it may be the target of somebody who is not the only reader.
+func (k *Known) IsVictim(addr netip.Addr, readers []hotline.Party) bool {
+	victims := k.victimsOf()
+	for i, c := range k.cases() {
+		if !slices.Contains(victims[i], addr) || c.IsController(addr) {
+			continue
+		}
+		if len(k.Owners.Of(addr)) > 0 || c.NotifiesOthersThan(readers) || c == k.Case && len(readers) > 1 && c.Detected != 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// SharedWith returns the addresses that p has or may have already. The result is never nil.
+func (k *Known) SharedWith(p hotline.Party) []netip.Addr {
+	list := []netip.Addr{}
+	for _, c := range k.cases() {
+		list = append(list, c.Shared(p)...)
+	}
+	return list
+}

@@ -1,0 +1,188 @@
+// Package needs names what an act is about to read, so that all of it takes one round trip. It also
+// reads the ids by which officers name statements. It is pure.
+package needs
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+// Needs names what an act is about to read, so that all of it takes one round trip. It changes no
+// result: what is left out is fetched when it is read, and what is named in vain costs only bytes.
+type Needs struct {
+	Status    bool // the lines and the duties
+	Attention bool // the status with all that needs a person
+	Readiness bool // the findings, and the version of the node
+	Drafts    bool
+	Hits      bool
+	Networks  bool // the newest list of each party
+	// Recent names kinds of which our recent statements are read, as by CheckNotAlreadyReported.
+	Recent []hotline.Kind
+	// Statements are read alone, and Cases with their whole case. Each is named by a statement's id
+	// or a prefix of it; other texts are ignored.
+	Statements, Cases []string
+	// Notes names statements in the same way, for [Reader.NotebookOf].
+	Notes       []string
+	NewestNotes bool // what Reader.NewestNotes returns
+
+	inCase *hotline.CaseID // our log may lack the statement that gave this case its id
+	lists  []*desk.Request
+}
+
+// ToSign returns what the checks before signing a statement read. If only its kind is known so
+// far, body is nil.
+func ToSign(h *hotline.Header, body hotline.Body) Needs {
+	n := Needs{Status: true, Drafts: len(h.Authors) > 1, Networks: mentionsAddresses(body)}
+	if slices.Contains(Reports, h.Kind) {
+		n.Drafts, n.Recent = true, []hotline.Kind{h.Kind}
+	}
+	if h.Re != nil {
+		n.Statements = []string{h.Re.String()}
+	}
+	if h.Kind != hotline.KindAcknowledgement || view.TextOf(body) != "" {
+		n.inCase = h.Case
+	}
+	return n
+}
+
+func mentionsAddresses(body hotline.Body) bool {
+	if body == nil {
+		return false
+	}
+	addresses, networks := history.Mentions(body)
+	return len(addresses)+len(networks) > 0
+}
+
+// OfWarning returns what the plan of a warning reads. about is as in [Composer.PlanWarning].
+func OfWarning(about string) Needs {
+	// The case is left out, because it must be read after the drafts: a draft that is released in
+	// between is then found in the log.
+	return Needs{Status: true, Drafts: true, Hits: about != "", Networks: true, Statements: []string{about},
+		Recent: []hotline.Kind{hotline.KindDetection, hotline.KindAlert}}
+}
+
+// OfCase returns what the page of a case reads. asked is when another party first sent an inquiry
+// in it, or 0: the page looks for what became of that.
+func OfCase(id hotline.CaseID, asked hotline.Time) Needs {
+	n := Needs{Status: true, Drafts: true, inCase: &id,
+		lists: []*desk.Request{{Inbox: &desk.InboxRequest{Limit: NewStatementsPage, NoLineTests: true, Answers: true}},
+			{Notes: &desk.NotesRequest{Case: &id}}}}
+	if asked != 0 {
+		n.lists = append(n.lists, &desk.Request{Inbox: OnwardInquiriesSince(asked)},
+			Gather(ofKind(hotline.KindDetection, asked), desk.OnlyOurs, MostReports))
+	}
+	return n
+}
+
+// WholeCase returns the request for the list of a case together with its newest statements.
+func WholeCase(id hotline.CaseID) *desk.Request {
+	return Gather(*desk.InboxOfCase(id), 0, ConversationPage)
+}
+
+// Requests returns the requests for all that n names.
+func Requests(n Needs, now hotline.Time) (list []*desk.Request) {
+	add := func(wanted bool, r *desk.Request) {
+		if wanted {
+			list = append(list, r)
+		}
+	}
+	add(n.Status, &desk.Request{Status: &desk.StatusRequest{}})
+	add(n.Attention, &desk.Request{Status: &desk.StatusRequest{Attention: true, Steps: true}})
+	add(n.Readiness, &desk.Request{Ready: &desk.ReadyRequest{}})
+	add(n.Readiness, &desk.Request{Build: &desk.BuildRequest{}})
+	add(n.Drafts, &desk.Request{Drafts: &desk.DraftsRequest{}})
+	add(n.Hits, &desk.Request{Triage: &desk.TriageRequest{}})
+	if n.inCase != nil {
+		add(true, WholeCase(*n.inCase))
+	}
+	for _, id := range n.Cases {
+		add(CheckID(id) == nil,
+			&desk.Request{Gather: &desk.GatherRequest{ID: StripPartyPrefix(id), Most: ConversationPage}})
+	}
+	for _, id := range n.Statements {
+		add(CheckID(id) == nil, &desk.Request{Show: &desk.ShowRequest{ID: StripPartyPrefix(id)}})
+	}
+	for _, id := range n.Notes {
+		add(CheckID(id) == nil, &desk.Request{Notes: &desk.NotesRequest{ID: StripPartyPrefix(id)}})
+	}
+	add(n.NewestNotes, &desk.Request{Notes: &desk.NotesRequest{Newest: true}})
+	for _, k := range n.Recent {
+		add(true, Gather(ofKind(k, now-RepeatSpan), desk.OnlyOurs, MostReports))
+	}
+	add(n.Networks, Gather(ofKind(hotline.KindNetworks, 0), desk.OnlyLatest, 0))
+	return append(list, n.lists...)
+}
+
+func ofKind(k hotline.Kind, since hotline.Time) desk.InboxRequest {
+	return desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since}
+}
+
+// Gather returns the request for what ScanLog lists for r, with at most most of the statements.
+func Gather(r desk.InboxRequest, only desk.Selection, most uint64) *desk.Request {
+	r.Limit = hotline.MaxDeskInbox
+	return &desk.Request{Gather: &desk.GatherRequest{Inbox: &r, Only: only, Most: most}}
+}
+
+// ConversationPage is the most statements that one page of a conversation holds.
+const ConversationPage = 200
+
+// NewStatementsPage is the size of the first request for new statements. Usually there are few.
+const NewStatementsPage = 8
+
+// Limits of the search for a duplicate report.
+const (
+	RepeatSpan  = SubmitWindow // how far back it looks
+	MostReports = 64           // how many statements it opens, newest first
+)
+
+// Reports lists the kinds that report an event, where a duplicate would look like a second event.
+var Reports = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.KindInquiry}
+
+// SubmitWindow is how long after signing the ledger still takes a statement.
+const SubmitWindow = hotline.Time(hotline.SubmitWindow / time.Millisecond)
+
+func OnwardInquiriesSince(t hotline.Time) *desk.InboxRequest {
+	return &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Since: t,
+		Kinds: casefile.KindsFor(hotline.KindInquiry)}
+}
+
+func IsLowerHex(s string) bool { return strings.Trim(s, "0123456789abcdef") == "" }
+
+// StripPartyPrefix returns the id in PARTY/ID, or name itself.
+func StripPartyPrefix(name string) string {
+	if _, id, ok := strings.Cut(name, "/"); ok {
+		return id
+	}
+	return name
+}
+
+// PlainID normalises a typed id or PARTY/ID: it removes spaces and a trailing ellipsis, and
+// lowercases the digits.
+func PlainID(typedID string) string {
+	s := strings.ReplaceAll(strict.Bare(typedID), " ", "")
+	s = strings.TrimRight(s, "….")
+	party, id, ok := strings.Cut(s, "/")
+	if !ok {
+		return strings.ToLower(s)
+	}
+	return strict.Party(party) + "/" + strings.ToLower(id)
+}
+
+// CheckID refuses a text that is not an id, a long enough prefix of one, or PARTY/ID.
+func CheckID(text string) error {
+	id := StripPartyPrefix(text)
+	if n := len(id); n < hotline.MinIDDigits || n > 2*len(hotline.ID{}) || !IsLowerHex(id) {
+		return failure.WithHint(failure.SayWrong("", "no-id", "answer", id, "least", hotline.MinIDDigits, "most", 2*len(hotline.ID{})),
+			"hotline inbox lists the ids")
+	}
+	return nil
+}

@@ -1,0 +1,175 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/sensor"
+)
+
+func (s *Gatherer) addHitToAdopt(ctx context.Context, from *history.Material, name string) (err error) {
+	if from.Hit, err = s.Hit(ctx, name); failure.IsNotFound(err) {
+		if other := s.adoptInquiry(ctx, from, name); !failure.IsNotFound(other) {
+			return other
+		}
+		if first := s.checkHitNotAdopted(ctx, name); first != nil {
+			return first
+		}
+		if s.fallbackHitHasPrefix(name) {
+			from.Hit, err = new(*s.FallbackHit), nil
+		}
+	}
+	s.inheritTLPFromDetections(ctx, from.Hit)
+	return err
+}
+
+// adoptInquiry bases a detection on another party's inquiry. That becomes a hit, so that the
+// assessment and the alert are filled from it as from a sensor's.
+func (s *Gatherer) adoptInquiry(ctx context.Context, from *history.Material, inquiryID string) error {
+	v, st, body, err := s.Read(ctx, inquiryID)
+	if st == nil {
+		return err
+	}
+	q, ok := body.(*hotline.Inquiry)
+	if !ok || st.Header.From == s.Party() {
+		return failure.NotAdoptable(st)
+	}
+	territory, err := sensor.NewPrefixes(s.Settings.Prefixes)
+	if err != nil {
+		return err
+	}
+	from.Hit = sensor.FromInquiry(st.Header.From, st.ID, v.Item.Time, q, territory)
+	from.Subject = newEntry(v, st, body)
+	return nil
+}
+
+// checkHitNotAdopted returns a failure that names the detection which adopted the hit with this
+// key; nil means there is none.
+func (s *Gatherer) checkHitNotAdopted(ctx context.Context, key string) error {
+	return s.CheckNotRecentlyReported(ctx, hotline.KindDetection, func(h *hotline.Header, body hotline.Body) bool {
+		d, ok := body.(*hotline.Detection)
+		return ok && h.Status == hotline.Actual && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key)
+	})
+}
+
+func (s *Gatherer) fallbackHitHasPrefix(hitKeyPrefix string) bool {
+	return s.FallbackHit != nil && strings.HasPrefix(s.FallbackHit.Key, hitKeyPrefix)
+}
+
+// FindCaseDetection returns the detection of the case that a hit, an inquiry or a statement belongs
+// to. It is zero for a hit or an inquiry that no one has adopted. isCaseStatement is set if the id
+// names a statement of the case.
+func (s *Gatherer) FindCaseDetection(ctx context.Context, hitOrStatementID string,
+	answers form.Answers) (detection hotline.ID, isCaseStatement bool, err error) {
+	since, key, status := s.Time()-needs.RepeatSpan, hitOrStatementID, hotline.Actual
+	_, noHit := s.Hit(ctx, needs.StripPartyPrefix(hitOrStatementID))
+	if !failure.IsNotFound(noHit) {
+		return detection, false, noHit // a hit leaves triage when it is adopted
+	}
+	v, st, err := s.Conn.Find(ctx, needs.StripPartyPrefix(hitOrStatementID))
+	switch {
+	case failure.IsNotFound(err):
+	case err != nil:
+		return detection, false, err
+	case s.Adoptable(st):
+		key = inquiryHitKey(&v.Item)
+		since, status, noHit = v.Item.Time, st.Header.Status, nil
+	case st.InCase() != nil && st.InCase().Party == s.Party():
+		return st.InCase().ID, true, nil
+	default:
+		return detection, false, failure.NotAdoptable(st)
+	}
+	if err := form.ParseCodeInto(answers, schema.Status, form.StatusWords, &status); err != nil {
+		return detection, false, err
+	}
+	adoption, err := s.findAdoption(ctx, key, since, status)
+	if adoption != nil {
+		return adoption.ID, false, err
+	}
+	if err == nil && !s.fallbackHitHasPrefix(hitOrStatementID) {
+		err = noHit
+	}
+	return detection, false, err
+}
+
+// threatReports are the formats in which other teams report, and so restrict, an address.
+var threatReports = []string{sensor.SourceSTIX, sensor.SourceMISP, sensor.SourceXARF,
+	sensor.SourceShadowserver, sensor.SourceIntelMQ}
+
+func isFromThreatReport(h *hotline.Hit) bool {
+	return h != nil && slices.Contains(threatReports, h.Source)
+}
+
+// tlpBySourceAddress maps each address to the strictest TLP label that imported reports give it. A
+// report reissued with another label creates new hits while the old ones still wait.
+type tlpBySourceAddress map[string]hotline.TLP
+
+func (l tlpBySourceAddress) recordHitTLP(h *hotline.Hit) {
+	if isFromThreatReport(h) {
+		label := policy.HitLabel(h)
+		for _, address := range h.From {
+			l[address] = hotline.StrictestTLP(l[address], label)
+		}
+	}
+}
+
+// applyStrictestTLP adds a note to the hit of an imported report if another report gives one of its
+// sources a stricter TLP label. The hit's case then takes that label.
+func (l tlpBySourceAddress) applyStrictestTLP(h *hotline.Hit) {
+	if !isFromThreatReport(h) {
+		return
+	}
+	own := cmp.Or(policy.HitLabel(h), hotline.TLPAmber)
+	label := own
+	for _, address := range h.From {
+		label = hotline.StrictestTLP(label, l[address])
+	}
+	if label != own {
+		h.Notes = slices.Insert(slices.Clone(h.Notes), 0, policy.StricterNote+label.String())
+		if len(h.Notes) > hotline.MaxHitNotes {
+			// Re-encode the observations to free a note if possible; dropped ones are counted as
+			// omitted.
+			_ = h.SetTraffic(h.Traffic())
+		}
+		h.Notes = h.Notes[:min(len(h.Notes), hotline.MaxHitNotes)]
+	}
+}
+
+// tightenTLPByAddress gives each waiting hit the strictest TLP label that an imported report among
+// hits puts on one of its source addresses.
+func tightenTLPByAddress(hits []hotline.Hit) {
+	labels := tlpBySourceAddress{}
+	for i := range hits {
+		labels.recordHitTLP(&hits[i])
+	}
+	for i := range hits {
+		labels.applyStrictestTLP(&hits[i])
+	}
+}
+
+// inheritTLPFromDetections tightens the TLP label of an imported hit if a recent detection adopted
+// a hit with the same source and a stricter label.
+func (s *Gatherer) inheritTLPFromDetections(ctx context.Context, h *hotline.Hit) {
+	if !isFromThreatReport(h) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
+	defer cancel()
+	labels := tlpBySourceAddress{}
+	_ = s.CheckNotRecentlyReported(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
+		if d, ok := body.(*hotline.Detection); ok {
+			labels.recordHitTLP(d.Hit)
+		}
+		return false
+	})
+	labels.applyStrictestTLP(h)
+}

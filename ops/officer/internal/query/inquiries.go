@@ -1,0 +1,166 @@
+package query
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/sensor"
+)
+
+// Inquiry is an inquiry with the history of its case.
+type Inquiry struct {
+	*hotline.Statement
+	Case *history.Case
+}
+
+func (s *Log) ReadInquiry(ctx context.Context, id hotline.ID) (*Inquiry, error) {
+	_, st, err := s.Conn.Find(ctx, id.String())
+	if err != nil {
+		return nil, err
+	}
+	if st.InCase() == nil {
+		return &Inquiry{st, history.OfHit(s.Party(), nil)}, nil
+	}
+	c, err := s.History(ctx, *st.InCase())
+	return &Inquiry{st, c}, err
+}
+
+func (q *Inquiry) Progress() []view.ReplyState { return q.Case.Progress(q.Statement) }
+
+// NextStep returns our next step about an inquiry, or nil. If that is a reply, it also returns the
+// outcomes to propose.
+func (s *Log) NextStep(ctx context.Context, q *Inquiry) (*casefile.Step, *view.ReplyState, error) {
+	e, v := q.Case.Find(q.ID), profile.Viewpoint(&s.Profile)
+	received, forwarded := q, q
+	var err error
+	switch origin := q.Case.Origin(); {
+	case e == nil:
+		return nil, nil, nil
+	case e.From != s.Party():
+		var further []desk.InboxItem
+		if further, err = s.findOnwardInquiries(ctx, &e.InboxItem); err == nil && len(further) > 0 {
+			forwarded, err = s.ReadInquiry(ctx, further[0].ID)
+		}
+	case origin != nil && q.Case.ID.ID == q.ID:
+		if received, err = s.ReadInquiry(ctx, *origin); failure.IsSingleStatementError(err) {
+			received, err = q, nil
+		}
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	v.Linked = []*casefile.File{received.Case.File, forwarded.Case.File}
+	step := q.Case.File.Next(v, q.ID)
+	if step == nil || step.Form != hotline.KindReply {
+		return step, nil, nil
+	}
+	reply := received.Progress()[0]
+	if step.Do == casefile.PassBack {
+		reply = history.PassBack(&reply, forwarded.Progress())
+	}
+	return step, &reply, nil
+}
+
+// findOnwardInquiries returns our standing inquiries that pass a received one on, the newest first.
+func (s *Log) findOnwardInquiries(ctx context.Context, received *desk.InboxItem) (list []desk.InboxItem, err error) {
+	var all []desk.InboxItem
+	err = s.Conn.ScanLog(ctx, *needs.OnwardInquiriesSince(received.Time), func(it *desk.InboxItem) (more bool, err error) {
+		all = append(all, *it)
+		if it.From == s.Party() && it.Re != nil && *it.Re == received.ID && it.Case != nil && it.Case.ID == it.ID {
+			list = append(list, *it)
+		}
+		return it.Time >= received.Time, nil
+	})
+	return slices.DeleteFunc(list, history.FilesOf(all...).Retracted), err
+}
+
+// MaxRequestSteps is the most inquiries in one case for which we work out what our party should do
+// next.
+const MaxRequestSteps = 8
+
+// LinkedCases returns the cases that an inquiry ties to c: the one that c passes on or adopts, and
+// those that pass on or adopt an inquiry in c.
+func (s *Log) LinkedCases(ctx context.Context, c *history.Case) (list []view.LinkedCase, err error) {
+	add := func(how string, it *desk.InboxItem, parties ...hotline.Party) {
+		list = append(list, view.LinkedCase{ID: *it.Case, How: how, Parties: parties})
+	}
+	if origin := c.Origin(); origin != nil {
+		if v, _, err := s.Conn.Find(ctx, origin.String()); err == nil && v.Item.Case != nil {
+			add("passes-on", &v.Item, v.Item.From)
+		} else if err != nil && !failure.IsSingleStatementError(err) {
+			return nil, err
+		}
+	}
+	if h := c.Hit; h != nil && h.Source == sensor.SourceInquiry {
+		r := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindInquiry}, Since: hotline.Time(h.First)}
+		err := s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
+			if it.Kind == hotline.KindInquiry && it.Case != nil && inquiryHitKey(it) == h.Key {
+				add("adopts", it, it.From)
+			}
+			return it.Time >= r.Since, nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	looked := 0
+	for _, e := range c.Entries {
+		if e.Kind != hotline.KindInquiry || e.From == s.Party() || looked == MaxRequestSteps {
+			continue
+		}
+		looked++
+		further, err := s.findOnwardInquiries(ctx, &e.InboxItem)
+		if err != nil {
+			return nil, err
+		}
+		for i := range further {
+			add("passed-on", &further[i], further[i].To...)
+		}
+		adoption, err := s.findAdoption(ctx, inquiryHitKey(&e.InboxItem), e.Time, e.Status)
+		if err != nil {
+			return nil, err
+		}
+		if adoption != nil {
+			add("adopted", adoption, e.From)
+		}
+	}
+	return list, nil
+}
+
+// inquiryHitKey returns the key of the hit that adopting an inquiry makes.
+func inquiryHitKey(it *desk.InboxItem) string {
+	nowhere, _ := sensor.NewPrefixes(nil) // an empty list is valid
+	return sensor.FromInquiry(it.From, it.ID, it.Time, new(hotline.Inquiry), nowhere).Key
+}
+
+// findAdoption returns our newest detection since a time whose hit's key begins with key, or nil.
+// If status is ACTUAL, it skips practice. It fails if it cannot read the log, since a miss would
+// open a second case.
+func (s *Log) findAdoption(ctx context.Context, key string, since hotline.Time,
+	status hotline.Status) (found *desk.InboxItem, err error) {
+	err = s.Conn.ScanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindDetection}, Since: since},
+		func(it *desk.InboxItem) (bool, error) {
+			practice := status == hotline.Actual && it.Status != hotline.Actual
+			if it.Kind != hotline.KindDetection || it.From != s.Party() || practice {
+				return it.Time >= since, nil
+			}
+			_, _, body, err := s.Read(ctx, it.ID.String())
+			if d, ok := body.(*hotline.Detection); ok && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key) {
+				found = it
+			}
+			if err != nil && !failure.IsSingleStatementError(err) {
+				return false, err
+			}
+			return found == nil && it.Time >= since, nil
+		})
+	return found, err
+}

@@ -1,0 +1,276 @@
+package query
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Gatherer fetches what a new statement is made from, and what it is compared with.
+type Gatherer struct {
+	*Log
+	FallbackHit *hotline.Hit // a hit that can still be adopted after it has left triage, or nil
+	// Record returns the duties that a party owed us in a period. It may be nil.
+	Record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
+}
+
+// ForInput fetches the material of a filled form.
+func (s *Gatherer) ForInput(ctx context.Context, in *form.Input) (from history.Material, err error) {
+	id, err := s.addSubject(ctx, &from, in.Form, in.Refers.Subject)
+	if err == nil {
+		id, err = s.addReferences(ctx, &from, in.Refers, id)
+	}
+	if err == nil {
+		from.Case, err = s.CaseOf(ctx, id, from.Hit)
+	}
+	if err != nil {
+		return from, err
+	}
+	if mayNeedOwners(in, &from) {
+		from.Owners, from.OwnersErr = s.ReadAddressOwners(ctx)
+	}
+	switch {
+	case len(in.Wrong) > 0:
+		from.Linked, err = s.LinkedHistories(ctx, from.Case)
+	case in.Kind == hotline.KindInquiry && in.Refers.Onward != "":
+		from.Onward, err = s.readInquiryToForward(ctx, in.Refers.Onward)
+	case in.Kind == hotline.KindTally:
+		_, _, _, from.Count, err = s.CountQuestion(ctx, from.Subject.ID.String())
+	case in.Kind == hotline.KindQuestion:
+		body, _ := in.Body(nil) // Parse has built it once
+		from.Record, err = s.fetchRecord(ctx, body.(*hotline.Question))
+	case in.Kind == hotline.KindAdmission:
+		for _, e := range from.Case.Entries {
+			if e.Statement == nil && err == nil { // the history of a large case lacks some
+				e.Record, e.Statement, err = s.Conn.Find(ctx, e.ID.String())
+			}
+		}
+	}
+	return from, err
+}
+
+// mayNeedOwners reports whether the rows of a statement can depend on the lists of networks. Those
+// of a detection do only if some must be cut.
+func mayNeedOwners(in *form.Input, from *history.Material) bool {
+	if in.Kind == hotline.KindDetection {
+		return in.Rows+len(from.Case.Traffic.Rows) > hotline.MaxTrafficRows
+	}
+	return form.HasTrafficField(in.Kind) &&
+		(in.Rows+len(in.Observations)+len(in.Targets) > 0 || from.Case.Partial || from.Case.MayNameVictims())
+}
+
+// ForQuestions fetches the material of a form that is still being filled in. For a form that needs
+// no subject, r.Subject names the statement to reply to.
+func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.References) (from history.Material, err error) {
+	id, err := s.addSubject(ctx, &from, f, r.Subject)
+	if err == nil && f.About == "" && from.Hit == nil && r.Subject != "" {
+		if from.Subject, err = s.Entry(ctx, needs.StripPartyPrefix(r.Subject)); err == nil {
+			id = from.Subject.Statement.InCase()
+		}
+	}
+	if err == nil && f.Kind == hotline.KindInquiry {
+		if err = s.addOnward(ctx, &from, r.Onward); from.Onward != nil {
+			// Or the form would default to the victim's case and party.
+			from.Subject, id = nil, nil
+		}
+	}
+	if err == nil && f.Kind == hotline.KindReply && len(from.Subject.Statement.Header.Requests) > 0 {
+		if from.PassBack, err = s.resultToPassBack(ctx, from.Subject.ID); failure.IsSingleStatementError(err) {
+			err = nil
+		}
+	}
+	if err != nil {
+		return from, err
+	}
+	id, _ = s.addReferences(ctx, &from, r, id) // ForInput refuses a wrong id, and names the cause
+	from.Case, err = s.CaseOf(ctx, id, from.Hit)
+	return from, err
+}
+
+// addSubject fetches the hit or the statement that a form is about, and returns its case or nil.
+func (s *Gatherer) addSubject(ctx context.Context, from *history.Material, f *form.Form, name string) (in *hotline.CaseID, err error) {
+	switch {
+	case f.Kind == hotline.KindDetection:
+		if name != "" {
+			err = s.addHitToAdopt(ctx, from, name)
+		}
+	case f.Kind == hotline.KindInquiry && name != "":
+		if from.Hit, err = s.Hit(ctx, name); failure.IsNotFound(err) {
+			err = nil // not a hit, so name refers to a statement
+		}
+	case f.Kind == hotline.KindAssessment || f.To == form.Assessed:
+		if _, in, err = s.FindCase(ctx, name); err == nil && f.Kind == hotline.KindAssessment {
+			from.Subject, err = s.Entry(ctx, in.ID.String())
+		}
+	case f.About != "":
+		if from.Subject, err = s.readSubject(ctx, f.Kind, name); err == nil {
+			in = from.Subject.Statement.InCase()
+		}
+	}
+	return in, err
+}
+
+// readSubject reads the statement that one of kind k refers to, if the officer has given name.
+func (s *Gatherer) readSubject(ctx context.Context, k hotline.Kind, name string) (*history.Entry, error) {
+	v, st, body, err := s.Read(ctx, needs.StripPartyPrefix(name))
+	if st != nil && st.Header.From == s.Party() {
+		if request := policy.ToAnswer(k, st.ID, &st.Header); request != st.ID {
+			v, st, body, err = s.Read(ctx, request.String())
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if !form.IsFollowUp(k) || st.InCase() == nil || st.Header.From == s.Party() && len(st.Header.To) > 0 {
+		return newEntry(v, st, body), nil
+	}
+	// The officer named the case by a statement that is not ours or has no addressees. Take the
+	// report's addressees from our alert instead.
+	c, err := s.CaseOf(ctx, st.InCase(), nil)
+	if err != nil {
+		return nil, err
+	}
+	alert, err := alertToFollow(c)
+	if err != nil {
+		return nil, err
+	}
+	return s.Entry(ctx, alert.ID.String())
+}
+
+// addReferences fetches the statement and the case that the officer has chosen. It returns their
+// case, or else in.
+func (s *Gatherer) addReferences(ctx context.Context, from *history.Material, r form.References,
+	in *hotline.CaseID) (_ *hotline.CaseID, err error) {
+	if r.Re != "" {
+		if from.Re, err = s.Entry(ctx, r.Re); err != nil {
+			return in, err
+		}
+		in = from.Re.Statement.InCase()
+	}
+	var named *hotline.CaseID
+	if r.Case != "" {
+		from.InCase, named, err = s.FindCase(ctx, r.Case)
+	}
+	return cmp.Or(named, in), err
+}
+
+// addOnward fetches the received inquiry, if any, that a form forwards. That is id, or else the one
+// to which our reply, the form's subject, gave the result "leads on".
+func (s *Gatherer) addOnward(ctx context.Context, from *history.Material, id string) (err error) {
+	if e := from.Subject; id == "" && e != nil && e.Statement.Header.From == s.Party() &&
+		form.HasOutcomeWithResult(e.Statement.Header.Outcomes, hotline.ResultLeadsOn) {
+		id = e.Statement.Header.Re.String()
+	}
+	if id == "" {
+		return nil
+	}
+	if from.Onward, err = s.readInquiryToForward(ctx, id); err != nil {
+		return err
+	}
+	q, err := s.ReadInquiry(ctx, from.Onward.ID)
+	if err == nil {
+		from.LeadsTo = q.Progress()[0].LeadsTo
+	}
+	return err
+}
+
+// resultToPassBack returns the reply to a received inquiry that passes a further party's result
+// back, or nil if that is not the next step.
+func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (*view.ReplyState, error) {
+	received, err := s.ReadInquiry(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	step, r, err := s.NextStep(ctx, received)
+	if r == nil || step.Do != casefile.PassBack {
+		return nil, err
+	}
+	return r, nil
+}
+
+// LinkedHistories returns the cases that an inquiry ties to c. What cannot be read is marked
+// as partial, which the check then says.
+func (s *Gatherer) LinkedHistories(ctx context.Context, c *history.Case) (list []*history.Case, err error) {
+	linked, err := s.LinkedCases(ctx, c)
+	if failure.IsSingleStatementError(err) {
+		return []*history.Case{history.Unread(hotline.CaseID{}, s.Party())}, nil
+	}
+	list = make([]*history.Case, len(linked))
+	for i := 0; i < len(list) && err == nil; i++ {
+		list[i], err = s.CaseOf(ctx, &linked[i].ID, nil)
+	}
+	return list, err
+}
+
+// alertToFollow returns our newest standing alert in a case. It refuses if our alerts went to
+// different parties, because each may hold addresses that the others must not get.
+func alertToFollow(c *history.Case) (*history.Entry, error) {
+	var alerts []*history.Entry
+	var choices []string
+	for _, e := range slices.Backward(c.Alerts()) {
+		if !slices.ContainsFunc(alerts, func(newer *history.Entry) bool { return slices.Equal(newer.To, e.To) }) {
+			alerts, choices = append(alerts, e), append(choices, e.ID.Short()+" ("+view.JoinParties(e.To)+")")
+		}
+	}
+	switch len(alerts) {
+	case 0:
+		return nil, failure.Say(hotline.CodeReference, "hotline inbox --kind alert lists the alerts", "no-alert", "case", &c.ID)
+	case 1:
+		return alerts[0], nil
+	}
+	return nil, failure.Say(hotline.CodeReference, "hotline case lists the alerts: give the id of one",
+		"several-alerts", "list", strings.Join(choices, ", "))
+}
+
+// readInquiryToForward reads a received inquiry, and refuses it if its TLP label forbids
+// forwarding.
+func (s *Gatherer) readInquiryToForward(ctx context.Context, id string) (*history.Entry, error) {
+	v, st, body, err := s.Read(ctx, needs.StripPartyPrefix(needs.PlainID(id)))
+	if err != nil {
+		return nil, err
+	}
+	q, ok := body.(*hotline.Inquiry)
+	if !ok || st.Header.From == s.Party() {
+		return nil, failure.WithHint(failure.SayWrong(schema.Onward, "not-onward", "id", st.ID.Short()),
+			"hotline inbox --kind inquiry lists the inquiries")
+	}
+	if st.Header.TLP < hotline.TLPAmber && !q.PassOn {
+		return nil, failure.Say(hotline.CodeReference, "hotline send text asks "+string(st.Header.From)+" for permission",
+			"onward-label", "label", st.Header.TLP.String())
+	}
+	return newEntry(v, st, body), nil
+}
+
+// RecordPeriod is the default period, in milliseconds, that a question's record of a party's duties
+// covers.
+const RecordPeriod = 90 * 86400_000
+
+// fetchRecord returns, for a question about a party's repeated lapses, the record of that party's
+// duties from our log. Otherwise it returns nil. The ledger forgets what is settled, so the record
+// comes from an audit on this machine.
+func (s *Gatherer) fetchRecord(ctx context.Context, q *hotline.Question) (*hotline.Record, error) {
+	if q.Matter != hotline.RepeatedLapses || len(q.Concerned) != 1 || s.Record == nil ||
+		q.Record != nil && len(q.Record.Duties) > 0 {
+		return nil, nil
+	}
+	until := s.Time()
+	from := until - RecordPeriod
+	if q.Record != nil {
+		from = q.Record.From
+	}
+	if from >= until {
+		return nil, failure.SayWrong(schema.Record, "future", "time", view.Clock(from))
+	}
+	return s.Record(ctx, q.Concerned[0], from, until)
+}

@@ -1,0 +1,198 @@
+package query
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/view"
+)
+
+// ignoreSkip is the skip function of a caller that does not report skipped statements.
+func ignoreSkip(*desk.InboxItem, error) {}
+
+// ForEachRecent calls take for each accepted, verified statement of a kind logged since a time,
+// newest first. Once take returns true, statements that the same party signed earlier are skipped.
+// Signing time decides, because an envelope can deliver an old statement late. It calls skip for
+// each statement that was rejected or cannot be read.
+func (s *Log) ForEachRecent(ctx context.Context, k hotline.Kind, since hotline.Time,
+	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool),
+) error {
+	// For each party, when the newest statement that this scan has accepted was signed.
+	signed := map[hotline.Party]hotline.Time{}
+	return s.Conn.ScanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
+		func(it *desk.InboxItem) (bool, error) {
+			if it.Time < since {
+				return false, nil
+			}
+			if it.Kind != k || it.Time < signed[it.From] {
+				// Skip other kinds, and statements that were logged before the party's newest
+				// accepted one was signed: they cannot be newer.
+				return true, nil
+			}
+			if it.Code != "" {
+				skip(it, fmt.Errorf("our group rejected it: %s", it.Code))
+				return true, nil
+			}
+			v, st, body, err := s.Read(ctx, it.ID.String())
+			if err == nil {
+				err = s.Verify(st)
+			}
+			unreadable := err == nil && body == nil
+			if unreadable {
+				err = errors.New(view.OneLine(v.Unreadable))
+			}
+			if unreadable || failure.IsSingleStatementError(err) {
+				skip(it, err)
+				s.Warn(failure.Skipped(it.Kind, it.ID, it.From, err))
+				return true, nil
+			}
+			if err != nil {
+				return false, err
+			}
+			if st.Header.Issued > signed[it.From] && take(it, body) {
+				signed[it.From] = st.Header.Issued
+			}
+			return true, nil
+		})
+}
+
+// Contacts returns the newest contact points that each other party has sent. It verifies the
+// signature of each statement.
+func (s *Log) Contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error) {
+	found, _, err := s.ContactsByParty(ctx)
+	delete(found, s.Party())
+	return found, err
+}
+
+// ContactsUpTo is like Contacts, for a file with the label ceiling. It leaves out the numbers under a
+// stricter one, with a warning.
+func (s *Log) ContactsUpTo(ctx context.Context, ceiling hotline.TLP) (map[hotline.Party]*hotline.Contacts, error) {
+	found, ids, err := s.ContactsByParty(ctx)
+	if err != nil {
+		return nil, err
+	}
+	delete(found, s.Party())
+	for p := range found {
+		_, st, err := s.Conn.Find(ctx, ids[p].String())
+		if err != nil {
+			return nil, err
+		}
+		if hotline.StrictestTLP(ceiling, st.Label()) != ceiling {
+			delete(found, p)
+			s.Warn(failure.Skipped(hotline.KindContacts, st.ID, p, fmt.Errorf("it is %s, and a card only %s", st.Label(), ceiling)))
+		}
+	}
+	return found, nil
+}
+
+// ContactsByParty is like Contacts, but includes our party, and the id of each statement.
+func (s *Log) ContactsByParty(ctx context.Context) (map[hotline.Party]*hotline.Contacts, map[hotline.Party]hotline.ID, error) {
+	found, ids := map[hotline.Party]*hotline.Contacts{}, map[hotline.Party]hotline.ID{}
+	err := s.ForEachRecent(ctx, hotline.KindContacts, 0, ignoreSkip, func(it *desk.InboxItem, body hotline.Body) bool {
+		found[it.From], ids[it.From] = body.(*hotline.Contacts), it.ID
+		return true
+	})
+	return found, ids, err
+}
+
+// NetworkList is the newest complete list of networks of a party.
+type NetworkList struct {
+	Sent     hotline.Time        `json:"sent"` // when we logged the newest part of the list
+	Networks hotline.NetworkText `json:"networks"`
+}
+
+// Networks returns the newest complete list that each other party has sent. It verifies the
+// signature of each statement.
+func (s *Log) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
+	found, err := s.NetworksByParty(ctx)
+	delete(found, s.Party())
+	return found, err
+}
+
+// NetworksByParty is like Networks, but includes our party.
+func (s *Log) NetworksByParty(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
+	type list struct {
+		from hotline.Party
+		id   hotline.ID
+	}
+	found := map[hotline.Party]*NetworkList{}
+	parts, newest := map[list]map[uint64]hotline.NetworkText{}, map[list]hotline.Time{}
+	err := s.ForEachRecent(ctx, hotline.KindNetworks, 0, ignoreSkip, func(it *desk.InboxItem, body hotline.Body) bool {
+		n := body.(*hotline.Networks)
+		of := list{it.From, n.List}
+		if parts[of] == nil {
+			parts[of], newest[of] = map[uint64]hotline.NetworkText{}, it.Time
+		}
+		parts[of][n.Part] = n.Networks
+		text, whole := assembleNetworkList(parts[of], n)
+		if whole {
+			found[it.From] = &NetworkList{newest[of], text}
+		}
+		return whole
+	})
+	return found, err
+}
+
+// assembleNetworkList returns the whole list to which a part belongs; false means parts are
+// missing, or do not fit together.
+func assembleNetworkList(textByPartNumber map[uint64]hotline.NetworkText, anyPart *hotline.Networks) (list hotline.NetworkText, hashMatches bool) {
+	if uint64(len(textByPartNumber)) < anyPart.Parts {
+		return "", false
+	}
+	var text strings.Builder
+	for i := range anyPart.Parts {
+		text.WriteString(string(textByPartNumber[i+1]))
+	}
+	return hotline.NetworkText(text.String()), sha256.Sum256([]byte(text.String())) == anyPart.List
+}
+
+// ReadAddressOwners returns the owners of addresses by the parties' lists of networks, and ours.
+func (s *Log) ReadAddressOwners(ctx context.Context) (*history.Owners, error) {
+	lists, err := s.Networks(ctx)
+	if err != nil {
+		return nil, err
+	}
+	o := new(history.Owners)
+	for party, list := range lists {
+		networks, err := list.Networks.Prefixes()
+		if err != nil {
+			return nil, err
+		}
+		o.AddList(party, networks)
+	}
+	o.AddList(s.Party(), profile.OurNetworks(&s.Profile))
+	return o, nil
+}
+
+// CheckNotRecentlyReported returns a failure that names our newest statement of a kind for which
+// same returns true.
+func (s *Log) CheckNotRecentlyReported(ctx context.Context, k hotline.Kind,
+	same func(*hotline.Header, hotline.Body) bool) (found error) {
+	opened, since := 0, s.Time()-needs.RepeatSpan
+	_ = s.Conn.ScanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
+		func(it *desk.InboxItem) (bool, error) {
+			if it.Kind != k || it.From != s.Party() {
+				return it.Time >= since, nil
+			}
+			opened++
+			_, st, body, err := s.Read(ctx, it.ID.String())
+			if err == nil && same(&st.Header, body) {
+				found = AlreadyReportedError("hotline show "+it.ID.Short()+" shows the first one", k, it.ID, it.Time)
+			}
+			return found == nil && opened < needs.MostReports && it.Time >= since, nil
+		})
+	return found
+}
+
+func AlreadyReportedError(hint string, k hotline.Kind, id hotline.ID, t hotline.Time) error {
+	return failure.Say(failure.CodeRepeated, hint, "reported-already", "kind", k, "id", id.Short(), "time", view.Clock(t))
+}

@@ -1,0 +1,123 @@
+package sign
+
+import (
+	"context"
+	"net/netip"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/check"
+	"example.org/hotline/ops/officer/internal/courier"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Signer signs statements and submits them. It stores each submission on disk until the outcome
+// is known, so that a retry is idempotent.
+type Signer struct {
+	*query.Log
+	Key     keys.Signer
+	Courier *courier.Courier
+	Allowed []netip.Addr // victims' addresses that the officer lets other parties see
+}
+
+// Admit refuses a statement with a victim's address that the officer has not allowed. Signing does
+// so too.
+func (s *Signer) Admit(c *check.Check) error { return check.Admit(c, s.Allowed) }
+
+// Sign signs a statement with this officer's key, unless its check has found a victim's address
+// that the officer has not allowed.
+func (s *Signer) Sign(u *Unsigned) ([]byte, error) {
+	if u.signed != nil {
+		return u.signed, nil
+	}
+	if err := s.Admit(u.check); err != nil {
+		return nil, err
+	}
+	return hotline.Sign(u.Header, u.payload, s.Key)
+}
+
+// SignAll signs a statement and its copies for further addressees. It records the batch on disk, so
+// that preparing the same message again resumes it.
+func (s *Signer) SignAll(u *Unsigned) (signed [][]byte, err error) {
+	for _, part := range append([]*Unsigned{u}, u.Further...) {
+		raw, err := s.Sign(part)
+		if err != nil {
+			return nil, err
+		}
+		signed = append(signed, raw)
+	}
+	if u.act != nil {
+		err = u.act.save(signed)
+	}
+	return signed, err
+}
+
+// Countersign is Sign for a draft with all its parts. found is the result of its check.
+func (s *Signer) Countersign(d *view.Draft, found *check.Check) (signed [][]byte, err error) {
+	if err := s.Admit(found); err != nil {
+		return nil, err
+	}
+	for _, part := range append([]*view.Draft{d}, d.Further...) {
+		raw, err := hotline.Countersign(part.Statement.Raw, s.Key)
+		if err != nil {
+			return nil, err
+		}
+		signed = append(signed, raw)
+	}
+	return signed, nil
+}
+
+// NewNote is a note that an officer is about to sign. The fields are those of [hotline.CaseNote].
+type NewNote struct {
+	Case   hotline.CaseID
+	Status hotline.Status
+	Act    hotline.NoteAct
+	Owner  string
+	Call   hotline.ID
+	Text   string
+}
+
+// Note signs a note and gives it to our group. It returns the owner and the open call of the case
+// afterwards, or nil if the node could not tell. The check before signing does not apply: the note
+// is sealed to our party alone, and is no statement. If a colleague was faster to call the director,
+// or to end the call, the text is kept as a plain note.
+func (s *Signer) Note(ctx context.Context, n NewNote) (*view.Notebook, error) {
+	if !s.Directory().KeepsLog() {
+		return nil, failure.Say(hotline.CodeDenied, "", "notes-no-nodes")
+	}
+	if len(n.Text) > hotline.MaxNoteText {
+		return nil, failure.Say(hotline.CodeTooLarge, "", "note-too-long", "size", len(n.Text), "most", hotline.MaxNoteText)
+	}
+	raw, err := hotline.SignCaseNote(hotline.CaseNote{Convention: s.Convention().ID, Case: n.Case, Status: n.Status,
+		Issued: s.Time(), Act: n.Act, Owner: n.Owner, Call: n.Call}, n.Text, &s.Directory().Directory, s.Key)
+	if err != nil {
+		return nil, err
+	}
+	r, err := s.Conn.Client.Do(ctx, &desk.Request{Note: &desk.NoteRequest{Note: raw}})
+	switch code := hotline.CodeOf(err); {
+	case code == hotline.CodeDuplicate && n.Act == hotline.NoteCalls, code == hotline.CodeNotOwed && n.Act == hotline.NoteEndsCall:
+		if n.Text == "" {
+			return nil, failure.WithHint(err, "hotline note "+n.Case.ID.Short()+" shows the notes and the call")
+		}
+		b, failed := s.Note(ctx, NewNote{Case: n.Case, Status: n.Status, Act: hotline.NoteWrites, Text: n.Text})
+		if failed == nil {
+			s.Warn(failure.WithHint(err, "your text is kept as a note: hotline note "+n.Case.ID.Short()+" shows it"))
+		}
+		return b, failed
+	case code == hotline.CodeMalformed:
+		return nil, failure.Say(hotline.CodeVersion, "update every node: node "+s.Conn.Client.Node()+" runs an older program",
+			"notes-too-new")
+	case code == hotline.CodeVersion:
+		return nil, failure.Say(code, failure.Explain(err).Text, "notes-too-new")
+	case code == hotline.CodeLadder:
+		return nil, failure.Say(code, "telephone a superior; an authority can name a director with hotline ladder", "no-director")
+	case code == hotline.CodeUnknown:
+		return nil, failure.WithHint(err, "read the notes of the case before you write this one again")
+	case err != nil || r.Notebook == nil:
+		return nil, err
+	}
+	return new(query.NotebookWithoutNotes(r.Notebook)), nil
+}

@@ -1,0 +1,222 @@
+// Package unlock opens an officer's key: in a file, in a token, or in the agent that holds it for a
+// sitting.
+package unlock
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/token"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/agent"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/profile"
+)
+
+// passphraseAttempts is the number of times that an officer may type a passphrase.
+const passphraseAttempts = 3
+
+// Prompts says how a secret reaches this package. The fields are those of officer.Options.
+type Prompts struct {
+	Passphrase string
+	Ask        func(label string) ([]byte, error)
+	Keep       func(passphrase []byte) error
+	Warn       func(error)
+}
+
+// Key returns the officer's key from a token, a running agent or the key file. If the
+// passphrase was typed, it starts an agent so that later commands need not ask again.
+func Key(settings *profile.Settings, o Prompts) (keys.Signer, error) {
+	source := cmp.Or(o.Passphrase, settings.Passphrase)
+	if token.IsAddress(settings.Key) {
+		return openToken(settings.Key, source, o.Ask)
+	}
+	kept := source == "prompt" && o.Keep != nil && profile.SittingOf(settings) > 0
+	if kept {
+		if key := keyFromAgent(settings); key != nil {
+			return key, nil
+		}
+	}
+	key, pass, err := unlockKeyFile(settings.Key, source, o.Ask)
+	defer clear(pass)
+	if err != nil {
+		return nil, err // a literal nil: a nil *Private would make a non-nil interface
+	}
+	if !kept {
+		return key, nil
+	}
+	err = o.Keep(pass)
+	if held := keyFromAgent(settings); held != nil {
+		return held, nil
+	}
+	if o.Warn != nil {
+		o.Warn(fmt.Errorf("no agent holds the key, so each command asks for the passphrase: %w", err))
+	}
+	return key, nil
+}
+
+// openToken opens a key in a token. It asks for the PIN once, since a token locks itself after a
+// few wrong ones, and no agent holds such a key.
+func openToken(tokenURI, pinSource string, ask func(string) ([]byte, error)) (keys.Signer, error) {
+	a, err := token.ParseAddress(tokenURI)
+	if err != nil {
+		return nil, err
+	}
+	var askPIN func(string) ([]byte, error)
+	if ask != nil { // an officer with several secrets must see which one is wanted
+		askPIN = func(string) ([]byte, error) { return ask(fmt.Sprintf("PIN of the token %q", a.Token)) }
+	}
+	pin, err := keys.Passphrase(pinSource, askPIN)
+	if err != nil {
+		return nil, err
+	}
+	defer clear(pin)
+	return ceremony.OpenKey(tokenURI, keys.PurposeOfficer, pin)
+}
+
+// ConfiguredHardwareToken returns the token with the key of a home directory, as an address without
+// an object. It is zero for a key file, and for settings that Open will refuse.
+func ConfiguredHardwareToken(home string) token.Address {
+	settings, err := profile.LoadSettings(home)
+	if err != nil || !token.IsAddress(settings.Key) {
+		return token.Address{}
+	}
+	a, _ := token.ParseAddress(settings.Key)
+	a.Object = ""
+	return a
+}
+
+// SecretCache holds what an officer has typed while several conventions are opened. A token
+// locks itself after a few wrong PINs, so it is offered only what was typed for it.
+type SecretCache map[secretFor][]byte
+
+type secretFor struct {
+	token token.Address // the hardware token; zero means key files
+	label string
+}
+
+// CachingPrompt returns a function that answers its first question with an earlier answer to the
+// same question for the same token, and passes all others to ask.
+func (t SecretCache) CachingPrompt(in token.Address, ask func(string) ([]byte, error)) func(string) ([]byte, error) {
+	if ask == nil {
+		return nil
+	}
+	first := true
+	return func(label string) ([]byte, error) {
+		key := secretFor{in, label}
+		reuse := first && t[key] != nil
+		first = false
+		if reuse {
+			return bytes.Clone(t[key]), nil
+		}
+		secret, err := ask(label)
+		clear(t[key])
+		t[key] = bytes.Clone(secret)
+		return secret, err
+	}
+}
+
+// EraseAll overwrites the cached secrets and empties the cache.
+func (t SecretCache) EraseAll() {
+	for _, secret := range t {
+		clear(secret)
+	}
+	clear(t)
+}
+
+// unlockKeyFile opens a key file. After a wrong passphrase it asks again.
+func unlockKeyFile(path, passphraseSource string, ask func(string) ([]byte, error)) (key *keys.Private, pass []byte, err error) {
+	for range passphraseAttempts {
+		if pass, err = keys.Passphrase(passphraseSource, ask); err != nil {
+			return nil, nil, err
+		}
+		if key, err = keys.Load(path, keys.PurposeOfficer, pass); !errors.Is(err, keys.ErrDecrypt) ||
+			passphraseSource != "prompt" {
+			break
+		}
+	}
+	return key, pass, err
+}
+
+// keyFromAgent returns the key that an agent holds, or nil if none holds the key of the settings.
+func keyFromAgent(settings *profile.Settings) keys.Signer {
+	key, err := agent.DialSigner(settings.Home)
+	if err != nil {
+		return nil
+	}
+	if file, _, err := ceremony.InspectKey(settings.Key); err != nil || file.Signing != key.Public() {
+		_ = key.Close()
+		return nil
+	}
+	return agentKey{key}
+}
+
+// HoldKey unlocks the officer's key in a home directory and signs with it for other commands. It
+// returns when Settings.Sitting has elapsed, Lock is called, ctx ends, or the socket is removed.
+// ready is called once commands can connect.
+func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) error {
+	settings, err := profile.LoadSettings(home)
+	if err != nil {
+		return err
+	}
+	key, err := keys.Load(settings.Key, keys.PurposeOfficer, passphrase)
+	clear(passphrase)
+	if err != nil {
+		return err
+	}
+	return agentFailure(agent.ServeKey(ctx, home, key, profile.SittingOf(settings), ready))
+}
+
+// CodeLocked means that the key's unlock period has ended, so the agent signs no more statements.
+const CodeLocked hotline.Code = "locked"
+
+// Again opens the key of the settings, and refuses it unless it is inUse. If an agent held that, it
+// signs from then on without the agent.
+func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
+	key, err := ceremony.OpenKey(settings.Key, keys.PurposeOfficer, pass)
+	if err != nil {
+		return failure.ExplainFile(err)
+	}
+	if inToken, ok := key.(io.Closer); ok {
+		defer inToken.Close()
+	}
+	if key.Public().ID() != inUse.Public().ID() {
+		return failure.Say(failure.CodeKey, "start again", "other-key", "file", settings.Key)
+	}
+	held, byAgent := inUse.(agentKey)
+	if own, inFile := key.(*keys.Private); byAgent && inFile {
+		held.Local.Store(own)
+	}
+	return nil
+}
+
+// Lock makes the agent of a home directory stop signing. It reports whether an agent held the key.
+func Lock(home string) (bool, error) {
+	held, err := agent.StopSigning(home)
+	return held, agentFailure(err)
+}
+
+// agentKey is a key in an agent whose errors are failures with a hint.
+type agentKey struct{ *agent.Key }
+
+func (k agentKey) Sign(msg []byte) ([]byte, error) {
+	signature, err := k.Key.Sign(msg)
+	return signature, agentFailure(err)
+}
+
+// agentFailure adds a code and a hint to the agent's errors.
+func agentFailure(err error) error {
+	switch {
+	case errors.Is(err, agent.ErrGone), errors.Is(err, agent.ErrLocked):
+		return failure.Refuse(CodeLocked, "run the command again and give the passphrase", "%v", err)
+	case errors.Is(err, agent.ErrRunning):
+		return failure.Refuse(failure.CodeExists, "hotline lock ends it", "%v", err)
+	}
+	return err
+}

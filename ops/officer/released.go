@@ -1,0 +1,196 @@
+package officer
+
+import (
+	"context"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/internal/agenda"
+	"example.org/hotline/ops/officer/internal/cases"
+	"example.org/hotline/ops/officer/internal/caution"
+	"example.org/hotline/ops/officer/internal/check"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/courier"
+	"example.org/hotline/ops/officer/internal/draft"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/group"
+	"example.org/hotline/ops/officer/internal/guide"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/picture"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/sign"
+	"example.org/hotline/ops/officer/internal/unlock"
+	"example.org/hotline/ops/officer/view"
+)
+
+// These types are documented where they are defined.
+type (
+	CaseEntry     = cases.CaseEntry
+	CaseFile      = cases.CaseFile
+	CaseFilter    = cases.CaseFilter
+	CaseList      = cases.CaseList
+	Subject       = cases.Subject
+	Check         = check.Check
+	Message       = compose.Message
+	SavedFile     = courier.SavedFile
+	Effect        = failure.Effect
+	Failure       = failure.Failure
+	Addressing    = form.Addressing
+	Answers       = form.Answers
+	Choice        = form.Choice
+	Field         = form.Field
+	Form          = form.Form
+	Filter        = group.Filter
+	Guide         = guide.Guide
+	Question      = guide.Question
+	UnassignedRow = guide.UnassignedRow
+	Victim        = guide.Victim
+	Victims       = guide.Victims
+	WarningStep   = guide.WarningStep
+	Needs         = needs.Needs
+	Settings      = profile.Settings
+	BadDraft      = query.BadDraft
+	NetworkList   = query.NetworkList
+	NewNote       = sign.NewNote
+	Unsigned      = sign.Unsigned
+)
+
+// These constants are documented where they are defined.
+const (
+	CodeFile         = failure.CodeFile
+	CodeKey          = failure.CodeKey
+	CodeRepeated     = failure.CodeRepeated
+	CodeStopped      = failure.CodeStopped
+	CodeUsage        = failure.CodeUsage
+	Invalid          = failure.Invalid
+	Refused          = failure.Refused
+	Unknown          = failure.Unknown
+	Unreachable      = failure.Unreachable
+	Assessed         = form.Assessed
+	Chosen           = form.Chosen
+	Everybody        = form.Everybody
+	Everyone         = form.Everyone
+	OwnLog           = form.OwnLog
+	Same             = form.Same
+	Sender           = form.Sender
+	ConversationPage = needs.ConversationPage
+	SettingsFile     = profile.SettingsFile
+	CodeLocked       = unlock.CodeLocked
+)
+
+// These tables are documented where they are defined.
+var (
+	Forms         = form.Forms
+	WarningTopics = guide.WarningTopics
+)
+
+// NeedsOfAgenda calls [agenda.Needs].
+func NeedsOfAgenda(status *desk.StatusView) (n Needs) { return agenda.Needs(status) }
+
+// NeedsOfFirstWords calls [agenda.NeedsOfFirstWords].
+func NeedsOfFirstWords(items []desk.InboxItem) (n Needs) { return agenda.NeedsOfFirstWords(items) }
+
+// CheckShareableWithISP calls [cases.CheckShareableWithISP].
+func CheckShareableWithISP(r *indicators.Report) error { return cases.CheckShareableWithISP(r) }
+
+// IndicatorReportOf calls [history.ReportOf].
+func IndicatorReportOf(st *hotline.Statement, body hotline.Body) *indicators.Report {
+	return history.ReportOf(st, body)
+}
+
+// SingleSignerCaution calls [caution.SingleSignerCaution].
+func SingleSignerCaution(b *codebook.Book, h *hotline.Header) string {
+	return caution.SingleSignerCaution(b, h)
+}
+
+// SafeName calls [courier.SafeName].
+func SafeName(st *hotline.Statement, f *hotline.File) string { return courier.SafeName(st, f) }
+
+// CorrectionParts calls [draft.CorrectionParts].
+func CorrectionParts(d *view.Draft) []*view.Draft { return draft.CorrectionParts(d) }
+
+// Explain calls [failure.Explain].
+func Explain(err error) *Failure { return failure.Explain(err) }
+
+// ExplainFile calls [failure.ExplainFile].
+func ExplainFile(err error) *Failure { return failure.ExplainFile(err) }
+
+// Refuse calls [failure.Refuse].
+func Refuse(code hotline.Code, hint, format string, args ...any) error {
+	return failure.Refuse(code, hint, format, args...)
+}
+
+// Say calls [failure.Say].
+func Say(code hotline.Code, hint, textKey string, args ...any) error {
+	return failure.Say(code, hint, textKey, args...)
+}
+
+// SayWrong calls [failure.SayWrong].
+func SayWrong(formField, textKey string, args ...any) error {
+	return failure.SayWrong(formField, textKey, args...)
+}
+
+// Wrong calls [failure.Wrong].
+func Wrong(field, format string, args ...any) error { return failure.Wrong(field, format, args...) }
+
+// FormFor calls [form.For].
+func FormFor(d hotline.Duty) *Form { return form.For(d) }
+
+// FormOf calls [form.Of].
+func FormOf(k hotline.Kind) *Form { return form.Of(k) }
+
+// ParsePartsToWithhold calls [form.ParsePartsToWithhold].
+func ParsePartsToWithhold(partNames []string) (parts []hotline.BodyPart, err error) {
+	return form.ParsePartsToWithhold(partNames)
+}
+
+// ParsePrecedence calls [form.ParsePrecedence].
+func ParsePrecedence(word string) (hotline.Precedence, error) { return form.ParsePrecedence(word) }
+
+// Typed calls [form.Typed].
+func Typed(formInput string) string { return form.Typed(formInput) }
+
+// WarningFields calls [guide.WarningFields].
+func WarningFields() (list []Field) { return guide.WarningFields() }
+
+// WarningFormSection calls [guide.WarningFormSection].
+func WarningFormSection(fieldName string) (heading codebook.Key) {
+	return guide.WarningFormSection(fieldName)
+}
+
+// CheckID calls [needs.CheckID].
+func CheckID(text string) error { return needs.CheckID(text) }
+
+// NeedsOfWarning calls [needs.OfWarning].
+func NeedsOfWarning(about string) Needs { return needs.OfWarning(about) }
+
+// NeedsToSign calls [needs.ToSign].
+func NeedsToSign(h *hotline.Header, body hotline.Body) Needs { return needs.ToSign(h, body) }
+
+// PlainID calls [needs.PlainID].
+func PlainID(typedID string) string { return needs.PlainID(typedID) }
+
+// WeekOf calls [picture.WeekOf].
+func WeekOf(day string, now hotline.Time) (hotline.Time, error) { return picture.WeekOf(day, now) }
+
+// CheckCurrent calls [query.CheckCurrent].
+func CheckCurrent(ctx context.Context) error { return query.CheckCurrent(ctx) }
+
+// DoubtIfStale calls [query.DoubtIfStale].
+func DoubtIfStale(ctx context.Context, err error) error { return query.DoubtIfStale(ctx, err) }
+
+// TakesSides calls [query.TakesSides].
+func TakesSides(k hotline.Kind) bool { return query.TakesSides(k) }
+
+// HoldKey calls [unlock.HoldKey].
+func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) error {
+	return unlock.HoldKey(ctx, home, passphrase, ready)
+}
+
+// Lock calls [unlock.Lock].
+func Lock(home string) (bool, error) { return unlock.Lock(home) }
