@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -27,16 +28,16 @@ func newConfirmCmd(a *app) *cobra.Command {
 	cmd.ValidArgsFunction = a.newIDCompleter(newestIDs)
 	a.addAllowFlag(cmd)
 	flags := cmd.Flags()
-	flags.String("traffic", "", "what you see now: ended or continues")
-	flags.String("to", "", "the party that replied, if you asked several")
-	flags.String("text", "", "your words; default: the confirmation as a sentence")
-	flags.String("language", "", "language of the text, as en or fr-CA")
-	flags.String("precedence", "", "FLASH, IMMEDIATE, PRIORITY or ROUTINE; default: PRIORITY, "+
+	flags.String(schema.Traffic, "", "what you see now: ended or continues")
+	flags.String(schema.To, "", "the party that replied, if you asked several")
+	flags.String(schema.Text, "", "your words; default: the confirmation as a sentence")
+	flags.String(schema.Language, "", "language of the text, as en or fr-CA")
+	flags.String(schema.Precedence, "", "FLASH, IMMEDIATE, PRIORITY or ROUTINE; default: PRIORITY, "+
 		"or that of a more urgent inquiry if the traffic continues")
-	flags.String("tlp", "", "RED, AMBER+STRICT, AMBER, GREEN or CLEAR; default: AMBER, or the stricter label of the case")
+	flags.String(schema.TLP, "", "RED, AMBER+STRICT, AMBER, GREEN or CLEAR; default: AMBER, or the stricter label of the case")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		given := answersFromFlags(cmd)
-		if given.Text("traffic") == "" {
+		if given.Text(schema.Traffic) == "" {
 			return newUsageError("give --traffic ended or --traffic continues")
 		}
 		return a.withSession(func(ctx context.Context, s *session, args []string) error {

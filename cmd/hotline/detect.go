@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/client"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
@@ -62,14 +63,14 @@ func newDetectCmd(a *app) *cobra.Command {
 				return newUsageError("--%s applies only to a feed: leave it out, or give --from and a file", name)
 			case name == "key" && f.from != "":
 				return newUsageError("--key does not apply to a feed, whose hits have keys of their own: leave it out")
-			case ofText[name] && name != "text" && f.from != "":
+			case ofText[name] && name != schema.Text && f.from != "":
 				return newUsageError("--%s does not apply to a feed: give it to hotline adopt KEY", name)
 			}
 		}
 		switch {
-		case f.from == "" && len(args) == 0 && given.Text("text")+given.Text("observation") != "":
+		case f.from == "" && len(args) == 0 && given.Text(schema.Text)+given.Text(schema.Observation) != "":
 			return form.Check("", given)
-		case f.from == "" || given.Text("text") != "" || len(args) != 1:
+		case f.from == "" || given.Text(schema.Text) != "" || len(args) != 1:
 			return newUsageError("give either --text, or --from and a file")
 		}
 		return f.validate()
@@ -100,7 +101,7 @@ func (s *session) submitDetectionOnce(ctx context.Context, idempotencyKey string
 	p := s.newPrinter(s.err)
 	p.WritePreSigningCautions(nil, m.Body)
 	writeWrappedText(p, m.ObservationCautions(p.Book)...)
-	if s.isInteractive() && answers.Text("observation") != "" {
+	if s.isInteractive() && answers.Text(schema.Observation) != "" {
 		if _, err := s.confirmStatement(ctx, m); err != nil {
 			return err
 		}

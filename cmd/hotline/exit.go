@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 )
 
@@ -33,9 +34,9 @@ func classifyFailure(cmd *cobra.Command, err error) (*officer.Failure, int) {
 		f.Next = "see " + cmd.CommandPath() + " --help"
 	}
 	if isRequestOutcomeField(f.Field) {
-		f.Field = "outcome" // The --outcome-REQUEST flags are hidden, so name the documented one.
+		f.Field = schema.Outcome // The --outcome-REQUEST flags are hidden, so name the documented one.
 	}
-	if f.Field == "observation" && cmd.Flags().Changed(trafficFileFlag) {
+	if f.Field == schema.Observation && cmd.Flags().Changed(trafficFileFlag) {
 		f.Field = trafficFileFlag
 	}
 	if f.Field != "" {

@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 )
@@ -79,17 +80,17 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 	var answers officer.Answers
 	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
 		answers = answersFromFlags(cmd)
-		for _, name := range []string{"attached", "named"} {
+		for _, name := range []string{schema.Attached, schema.Named} {
 			// Refuse an empty file name, as from an unset shell variable, or the evidence would be
 			// sent without its file.
 			if list, set := answers[name]; set && list[0] == "" {
 				return newUsageError("--%s names no file", name)
 			}
 		}
-		if v := answers.Text("verdict"); below && v != "" && !strings.EqualFold(v, "below-threshold") {
+		if v := answers.Text(schema.Verdict); below && v != "" && !strings.EqualFold(v, "below-threshold") {
 			return newUsageError("--below contradicts --verdict %s", v)
 		} else if below {
-			answers["verdict"] = []string{"below-threshold"}
+			answers[schema.Verdict] = []string{"below-threshold"}
 		}
 		for _, x := range f.Fields() {
 			if file != "" && x.Body && answers.Text(x.Name) != "" {
@@ -108,7 +109,7 @@ func newFormCmd(a *app, verb string, f *officer.Form) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			answers["body"] = []string{string(text)}
+			answers[schema.WholeBody] = []string{string(text)}
 		}
 		err := f.Check(strings.Join(args, ""), answers) // Validate before asking for a passphrase.
 		if a.isInteractive() && file == "" && (err == nil || isMissingAnswer(err, answers)) {
@@ -176,9 +177,9 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, subjectID strin
 		return err
 	}
 	m, err := s.Composer().Fill(ctx, f, subjectID, answers)
-	assumed := f.Kind == hotline.KindAssessment && answers.Text("state") == ""
+	assumed := f.Kind == hotline.KindAssessment && answers.Text(schema.State) == ""
 	if !s.isInteractive() && mayAssumeOngoingState(f, answers, err) {
-		answers["state"], assumed = []string{"ongoing"}, true
+		answers[schema.State], assumed = []string{"ongoing"}, true
 		m, err = s.Composer().Fill(ctx, f, subjectID, answers)
 	}
 	if err != nil {
@@ -196,7 +197,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, subjectID strin
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
 	}
-	pasted := f.Kind == hotline.KindDetection && answers.Text("observation") != ""
+	pasted := f.Kind == hotline.KindDetection && answers.Text(schema.Observation) != ""
 	if s.isInteractive() && (pasted || len(cautions) > 0 || officer.SingleSignerCaution(p.Book, &h)+
 		s.Reader().UnassessedAddresseeWarning(ctx, p.Book, &h) != "") {
 		return s.confirmAndSendRisky(ctx, m)
@@ -248,14 +249,14 @@ func (s *session) confirmStatement(ctx context.Context, m *officer.Message) (*of
 // instead of a refusal.
 func mayAssumeOngoingState(f *officer.Form, answers officer.Answers, err error) bool {
 	var wrong *officer.Failure
-	if !errors.As(err, &wrong) || wrong.Field != "state" || answers.Text("state") != "" {
+	if !errors.As(err, &wrong) || wrong.Field != schema.State || answers.Text(schema.State) != "" {
 		return false
 	}
 	switch f.Kind {
 	case hotline.KindThirdPartyReport:
 		return true
 	case hotline.KindInformation, hotline.KindEvidence:
-		return answers.Text("nature")+answers.Text("category")+answers.Text("relation") != ""
+		return answers.Text(schema.Nature)+answers.Text(schema.Category)+answers.Text(schema.Relation) != ""
 	}
 	return false
 }
@@ -268,7 +269,7 @@ func isMissingAnswer(err error, answers officer.Answers) bool {
 		return false
 	}
 	return f.Effect == officer.Invalid && answers.Text(f.Field) == "" ||
-		f.Code == string(hotline.CodeMissingAuthor) && answers.Text("releaser") == ""
+		f.Code == string(hotline.CodeMissingAuthor) && answers.Text(schema.Releaser) == ""
 }
 
 // checkChoices refuses answers that the local convention and directories rule out, such as an
@@ -281,7 +282,7 @@ func (a *app) checkChoices(f *officer.Form, answers officer.Answers) error {
 	if err == nil {
 		return nil
 	}
-	if failure := officer.Explain(err); failure.Field == "releaser" || failure.Code == string(hotline.CodeNeed) {
+	if failure := officer.Explain(err); failure.Field == schema.Releaser || failure.Code == string(hotline.CodeNeed) {
 		return nil
 	}
 	return err
@@ -301,7 +302,7 @@ func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
 		default:
 			flags.String(x.Name, x.Default, x.Help)
 		}
-		if x.Name == "observation" {
+		if x.Name == schema.Observation {
 			flags.String(trafficFileFlag, "", "file with rows, addresses, log lines, a table or a mail; -: standard input")
 			flags.StringArray(mapFlag, nil, "roles of the observations' fields, as source=FIELD,target=FIELD; also source-port, "+
 				"target-port, time, protocol, end, count; may be given again for other records")

@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -149,9 +150,9 @@ func (s *session) buildStatement(ctx context.Context, g *officer.Guide, subjectI
 // isAlwaysAsked reports whether the officer is prompted for q even when optional questions are
 // skipped.
 func isAlwaysAsked(g *officer.Guide, q *officer.Question) bool {
-	return q.Must || q.Prominent || q.Name == "text" || q.Name == "note" || q.Name == "precedence" && g.Subject == nil ||
-		q.Name == "case" && g.Kind == hotline.KindHandover ||
-		q.Name == "request" || q.Name == "tell" || isRequestOutcomeField(q.Name)
+	return q.Must || q.Prominent || q.Name == schema.Text || q.Name == schema.Note || q.Name == schema.Precedence && g.Subject == nil ||
+		q.Name == schema.Case && g.Kind == hotline.KindHandover ||
+		q.Name == schema.Request || q.Name == schema.Tell || isRequestOutcomeField(q.Name)
 }
 
 // promptQuestion prompts for the answer to q until it is valid.
@@ -165,7 +166,7 @@ func (s *session) promptQuestion(p *terminal.Sheet, q *officer.Question) ([]stri
 	fmt.Fprintln(p)
 	fmt.Fprintln(p, p.Text(q.Label))
 	for i, c := range q.Choices {
-		if q.Name == "always" {
+		if q.Name == schema.Always {
 			c.Words = view.TranslateDecisionText(p.Book, &s.Convention().Convention, c.Answer)
 		}
 		fmt.Fprintf(p, "  %2d  %s\n", i+1, choiceLabel(p, c))
@@ -175,7 +176,7 @@ func (s *session) promptQuestion(p *terminal.Sheet, q *officer.Question) ([]stri
 		if err != nil {
 			return nil, err
 		}
-		if q.Name == "observation" && answer != "" {
+		if q.Name == schema.Observation && answer != "" {
 			return s.promptObservations(answer)
 		}
 		list, wrong := parseAnswer(q, answer)

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 )
@@ -32,7 +33,7 @@ func readObservationsFile(cmd *cobra.Command, in io.Reader) error {
 		return nil
 	}
 	path := flag.Value.String()
-	if text := cmd.Flags().Lookup("text"); path == "-" && text != nil && text.Value.String() == "-" {
+	if text := cmd.Flags().Lookup(schema.Text); path == "-" && text != nil && text.Value.String() == "-" {
 		return errors.New("--text and --observations cannot both read standard input: name a file for the rows")
 	}
 	if path != "-" {
@@ -52,7 +53,7 @@ func readObservationsFile(cmd *cobra.Command, in io.Reader) error {
 	case len(text) > maxRowsText:
 		return fmt.Errorf("--observations: %s is larger than %d bytes: keep only the rows that matter", path, maxRowsText)
 	}
-	return cmd.Flags().Set("observation", withFileName(text, path))
+	return cmd.Flags().Set(schema.Observation, withFileName(text, path))
 }
 
 // mapFlag is the name of the flag that gives roles to the fields of observations.
@@ -63,7 +64,7 @@ func addMappings(cmd *cobra.Command) error {
 	if !cmd.Flags().Changed(mapFlag) {
 		return nil
 	}
-	given := cmd.Flags().Lookup("observation").Value.(pflag.SliceValue)
+	given := cmd.Flags().Lookup(schema.Observation).Value.(pflag.SliceValue)
 	texts := given.GetSlice()
 	if len(texts) == 0 {
 		return errors.New("--map applies to observations: give --observations FILE")

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 )
@@ -20,20 +21,20 @@ import (
 // values in files, or nil if the flag is taken verbatim.
 func flagValueNormalizer(flagName string) func(string) (string, error) {
 	switch flagName {
-	case "to", "notify":
+	case schema.To, schema.Notify:
 		return func(s string) (string, error) {
 			if strings.EqualFold(strings.TrimSpace(s), officer.Everybody) {
 				return officer.Everybody, nil
 			}
 			return strict.Party(s), nil
 		}
-	case "releaser", "concerned", "remove", "observer", "full-party", "secretariat", "depositary", "signers",
-		"leads-to":
+	case schema.Releaser, schema.Concerned, schema.Remove, "observer", "full-party", "secretariat", "depositary", "signers",
+		schema.LeadsTo:
 		return func(s string) (string, error) { return strict.Party(s), nil }
-	case "case", "re":
+	case schema.Case, schema.Re:
 		return func(s string) (string, error) { return officer.PlainID(s), nil }
-	case "detected", "from", "until", "at", "valid-from", "confirmed", "began", "ended", "begins",
-		"closes", "proposed", "wanted", "record", "preserved-until":
+	case schema.Detected, "from", "until", "at", "valid-from", "confirmed", "began", schema.Ended, "begins",
+		"closes", "proposed", "wanted", schema.Record, schema.PreservedUntil:
 		return func(s string) (string, error) {
 			t, _, err := strict.Time(s)
 			if err != nil {
@@ -42,7 +43,7 @@ func flagValueNormalizer(flagName string) func(string) (string, error) {
 			}
 			return t.Format(time.RFC3339Nano), nil
 		}
-	case "network":
+	case schema.Network:
 		return func(s string) (string, error) {
 			p, err := strict.Network(s)
 			if err != nil {
@@ -50,7 +51,7 @@ func flagValueNormalizer(flagName string) func(string) (string, error) {
 			}
 			return p.String(), nil
 		}
-	case "text", "note", "question", "measures", "help-offered":
+	case schema.Text, schema.Note, schema.Question, schema.Measures, schema.HelpOffered:
 		return func(s string) (string, error) {
 			text, err := strict.Text([]byte(s))
 			return strings.TrimRight(string(text), "\n"), err
@@ -94,7 +95,7 @@ func normalizeFlagValue(f *pflag.Flag, canonicalize func(string) (string, error)
 	if raw == "" {
 		return nil
 	}
-	if f.Name == "text" {
+	if f.Name == schema.Text {
 		var err error
 		if raw, err = readTextFlag(raw, stdin); err != nil {
 			return err

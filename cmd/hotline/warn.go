@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -87,7 +88,7 @@ func (s *session) planWarning(ctx context.Context, subjectID string,
 	}
 	p := s.newPrinter(s.err)
 	var claims []string
-	if answers.Text("to") == "" && len(w.Done) == 0 {
+	if answers.Text(schema.To) == "" && len(w.Done) == 0 {
 		claims = w.DescribeTargetOwners(p.Book)
 	}
 	switch err := w.Err(); {
@@ -110,7 +111,7 @@ func (s *session) planWarning(ctx context.Context, subjectID string,
 func (s *session) promptWarning(ctx context.Context, subjectID string,
 	answers officer.Answers) (*officer.Warning, error) {
 	p := s.newPrinter(s.err)
-	if subjectID == "" && answers.Text("text") == "" && answers.Text("observation") == "" {
+	if subjectID == "" && answers.Text(schema.Text) == "" && answers.Text(schema.Observation) == "" {
 		var err error
 		if subjectID, err = s.promptWarningSubject(ctx, p); err != nil {
 			return nil, err
@@ -150,7 +151,7 @@ func (s *session) promptWarning(ctx context.Context, subjectID string,
 			}
 		}
 		for _, q := range ask {
-			if q.Name == "to" && w.Victims != nil {
+			if q.Name == schema.To && w.Victims != nil {
 				fmt.Fprintln(p)
 				writeWrappedText(p, w.DescribeTargetOwners(p.Book)...)
 			}

@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
@@ -44,20 +45,20 @@ func (c *Client) Detect(ctx context.Context, d Detection) (id hotline.CaseID, op
 func (c *Client) submitDetection(ctx context.Context, d *Detection) (*view.Sent, error) {
 	text, err := strict.Text([]byte(d.Text)) // ticket systems end lines with CR LF
 	if err != nil {
-		return nil, officer.Wrong("text", "%v", err)
+		return nil, officer.Wrong(schema.Text, "%v", err)
 	}
-	given := officer.Answers{"text": {string(text)}, "observation": d.Observations}
+	given := officer.Answers{schema.Text: {string(text)}, schema.Observation: d.Observations}
 	if !d.Time.IsZero() {
-		given["detected"] = []string{d.Time.Format(time.RFC3339Nano)}
+		given[schema.Detected] = []string{d.Time.Format(time.RFC3339Nano)}
 	}
 	if d.Status != 0 {
-		given["status"] = []string{d.Status.String()}
+		given[schema.Status] = []string{d.Status.String()}
 	}
 	if d.Precedence != 0 {
-		given["precedence"] = []string{d.Precedence.String()}
+		given[schema.Precedence] = []string{d.Precedence.String()}
 	}
 	if d.TLP != 0 {
-		given["tlp"] = []string{d.TLP.String()}
+		given[schema.TLP] = []string{d.TLP.String()}
 	}
 	s, err := c.refreshDocuments(ctx, documentsMaxAge)
 	if err != nil {

@@ -2,6 +2,7 @@ package console
 
 import (
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -35,10 +36,10 @@ func submitForm(r *request) (*response, error) {
 
 // handleHandover prepares the handover of the desk. The other officer signs the same text.
 func handleHandover(r *request, i *conventionSession) (*response, error) {
-	to := r.PostFormValue("to")
+	to := r.PostFormValue(schema.To)
 	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
-		officer.Answers{"releaser": {to}, "text": {officer.Typed(r.PostFormValue("text"))},
-			"tlp": {r.tlpFromForm("tlp").String()}})
+		officer.Answers{schema.Releaser: {to}, schema.Text: {officer.Typed(r.PostFormValue(schema.Text))},
+			schema.TLP: {r.tlpFromForm(schema.TLP).String()}})
 	if err != nil {
 		return nil, err
 	}

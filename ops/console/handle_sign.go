@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -116,7 +117,7 @@ func signWarning(r *request, s *confirmation) (*response, error) {
 		// second case.
 		moved := *w.form
 		moved.About, moved.Answers, moved.hitGone = w.Case.ID.String(), maps.Clone(moved.Answers), false
-		delete(moved.Answers, "observation") // The signed detection already holds the observations.
+		delete(moved.Answers, schema.Observation) // The signed detection already holds the observations.
 		if err := r.console.unsent.put(&moved); err != nil {
 			return nil, err
 		}

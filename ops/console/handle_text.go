@@ -7,13 +7,14 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 )
 
 // handleSendText signs and sends the text of a compose box.
 func handleSendText(r *request, i *conventionSession) (*response, error) {
-	a := officer.Answers{"text": {officer.Typed(r.PostFormValue("text"))}}
-	for _, name := range []string{"to", "case", "re", "precedence", "status"} {
+	a := officer.Answers{schema.Text: {officer.Typed(r.PostFormValue(schema.Text))}}
+	for _, name := range []string{schema.To, schema.Case, schema.Re, schema.Precedence, schema.Status} {
 		if value := r.PostFormValue(name); value != "" {
 			a[name] = []string{value}
 		}
@@ -27,8 +28,8 @@ func handleSendText(r *request, i *conventionSession) (*response, error) {
 
 // handleLineTest sends a TEST text, and returns to the table of lines, which follows its delivery.
 func handleLineTest(r *request, i *conventionSession) (*response, error) {
-	s, err := r.prepareText(i, officer.Answers{"to": {r.PostFormValue("to")}, "status": {"TEST"},
-		"precedence": {"ROUTINE"}, "text": {"Test of the line. Please acknowledge."}})
+	s, err := r.prepareText(i, officer.Answers{schema.To: {r.PostFormValue(schema.To)}, schema.Status: {"TEST"},
+		schema.Precedence: {"ROUTINE"}, schema.Text: {"Test of the line. Please acknowledge."}})
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +56,7 @@ func (r *request) prepareText(i *conventionSession, a officer.Answers) (*confirm
 		return nil, err
 	}
 	// The box showed the strictest label of the whole case, which the officer relies on.
-	m.TLP = hotline.StrictestTLP(m.TLP, r.tlpFromForm("tlp"))
+	m.TLP = hotline.StrictestTLP(m.TLP, r.tlpFromForm(schema.TLP))
 	u, err := i.Composer().Prepare(r.Context(), m)
 	if err != nil {
 		return nil, err
@@ -67,10 +68,10 @@ func (r *request) prepareText(i *conventionSession, a officer.Answers) (*confirm
 // renderRefusedText shows a refused message in a compose box on a page of its own, so that the text
 // survives even if our group is unreachable.
 func (r *request) renderRefusedText(i *conventionSession, failure *officer.Failure) *response {
-	c := &composeBox{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue("to")),
-		Case: r.PostFormValue("case"), Re: r.PostFormValue("re"), TLP: r.tlpFromForm("tlp"),
-		Precedence: r.PostFormValue("precedence"), Text: r.PostFormValue("text"), Focus: true, Failure: failure}
-	c.Parties, c.Phrases, c.Status = []hotline.Party{c.To}, r.phrases(), statusNamed(r.PostFormValue("status"))
+	c := &composeBox{Instrument: i.Name, Path: "/states", Form: rand.Text(), To: hotline.Party(r.PostFormValue(schema.To)),
+		Case: r.PostFormValue(schema.Case), Re: r.PostFormValue(schema.Re), TLP: r.tlpFromForm(schema.TLP),
+		Precedence: r.PostFormValue(schema.Precedence), Text: r.PostFormValue(schema.Text), Focus: true, Failure: failure}
+	c.Parties, c.Phrases, c.Status = []hotline.Party{c.To}, r.phrases(), statusNamed(r.PostFormValue(schema.Status))
 	if back := r.PostFormValue("back"); strings.HasPrefix(back, "/case/") || strings.HasPrefix(back, "/state/") {
 		c.Path = back
 	}

@@ -14,6 +14,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -57,16 +58,16 @@ const (
 
 var (
 	// always lists the questions that have a value in every statement, and so no empty choice.
-	always = []string{"status", "precedence", "tlp"}
+	always = []string{schema.Status, schema.Precedence, schema.TLP}
 	// brief lists the free-text fields that get a one-line input box instead of a text area.
-	brief = []string{"case", "re", "language", "means", "share", "onward", "leads-to", "title", "ticket"}
+	brief = []string{schema.Case, schema.Re, schema.Language, "means", schema.Share, schema.Onward, schema.LeadsTo, schema.Title, schema.Ticket}
 )
 
 // newField makes the field of a question.
 func (r *request) newField(i *conventionSession, q *officer.Question, answer []string) *field {
 	x := &field{Question: *q, Label: r.Text(q.Label), Value: strings.Join(answer, "\n")}
 	switch {
-	case q.Name == "answer":
+	case q.Name == schema.Answer:
 		x.Shape = "answers"
 		answer = slices.Concat(answer, make([]string, len(q.Asks)))
 		for n, text := range q.Asks {
@@ -82,7 +83,7 @@ func (r *request) newField(i *conventionSession, q *officer.Question, answer []s
 		x.Shape = "file"
 	case q.Time:
 		x.Shape, x.Hint, x.Example = "line", r.translateFormText("utc"), "2026-01-31 03:31"
-	case q.Name == "observation":
+	case q.Name == schema.Observation:
 		x.Shape, x.Example = "lines", "03:31:07 TCP 198.51.100.77:51877 -> 203.0.113.60:443"
 	case q.Many:
 		x.Shape, x.Hint = "lines", r.translateFormText("lines")
@@ -99,7 +100,7 @@ func (r *request) newField(i *conventionSession, q *officer.Question, answer []s
 
 // chooseInputControl picks the control for a field with choices.
 func (x *field) chooseInputControl() {
-	switch wordy := x.Name == "tlp" || x.Name == "category" || x.Name == "choice"; {
+	switch wordy := x.Name == schema.TLP || x.Name == schema.Category || x.Name == schema.Choice; {
 	case x.Many:
 		x.Shape = "chips"
 	case x.EmptyChoiceTextKey() != "none" && len(x.Options) <= maxSegments && !wordy:
@@ -140,7 +141,7 @@ func (r *request) summarizeChoices(x *field) string {
 
 func (x *field) isPartyField() bool { return slices.Contains(partyFields, x.Name) }
 
-var partyFields = []string{"to", "notify", "adviser"}
+var partyFields = []string{schema.To, schema.Notify, schema.Adviser}
 
 // EmptyChoiceTextKey returns the text key of a menu's empty choice, or "" if the field always has a
 // value.
@@ -161,13 +162,13 @@ func (r *request) translatedChoices(i *conventionSession, q *officer.Question, a
 		o := option{Value: c.Answer, Text: c.Answer,
 			Chosen: slices.ContainsFunc(answer, func(a string) bool { return strings.EqualFold(a, c.Answer) })}
 		switch {
-		case q.Name == "tlp":
+		case q.Name == schema.TLP:
 			o.Text = c.Answer + ": " + r.Text(c.Text)
 		case c.Text != "":
 			o.Text = codebook.Sentence(r.Text(c.Text))
 		case c.Words != "":
 			o.Text = c.Answer + ": " + r.Isolate(c.Words)
-		case q.Name == "always":
+		case q.Name == schema.Always:
 			o.Text = codebook.Sentence(view.TranslateDecisionText(r.Book, &i.Convention().Convention, c.Answer))
 		case parties:
 			o.Text = r.formatter().PartyName(hotline.Party(c.Answer))
@@ -238,7 +239,7 @@ func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
 		list, ok := readAnswer(q, sent)
 		proposed, marked := sent["proposed-"+q.Name]
 		sorted := func(list []string) []string { return slices.Sorted(slices.Values(list)) }
-		if q.Name == "answer" {
+		if q.Name == schema.Answer {
 			// Order matters here: the nth value answers the convention's nth question.
 			sorted = slices.Clone
 		}
@@ -252,10 +253,10 @@ func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
 
 // readAnswer returns the values of one field, and whether the form has the field.
 func readAnswer(q officer.Field, sent url.Values) (list []string, ok bool) {
-	if q.Name != "answer" {
+	if q.Name != schema.Answer {
 		return nonBlankValues(q, sent[q.Name]), sent.Has(q.Name)
 	}
-	list = sent["answer"]
+	list = sent[schema.Answer]
 	for n := 0; sent.Has("answer-" + strconv.Itoa(n)); n++ {
 		list = append(list, cmp.Or(sent["answer-"+strconv.Itoa(n)]...))
 	}
@@ -267,7 +268,7 @@ func readAnswer(q officer.Field, sent url.Values) (list []string, ok bool) {
 func nonBlankValues(q officer.Field, values []string) []string {
 	list := []string{}
 	for _, value := range values {
-		if q.Name == "observation" { // a pasted table stays one text
+		if q.Name == schema.Observation { // a pasted table stays one text
 			if text := pastedText(value); text != "" {
 				list = append(list, text)
 			}
@@ -337,10 +338,10 @@ func pastedText(value string) string {
 
 // addPastedCorrections adds what the officer has chosen in the table to the pasted text.
 func addPastedCorrections(a officer.Answers, sent url.Values) {
-	if len(a["observation"]) == 0 {
+	if len(a[schema.Observation]) == 0 {
 		return
 	}
-	text := &a["observation"][len(a["observation"])-1]
+	text := &a[schema.Observation][len(a[schema.Observation])-1]
 	if zone := sent.Get("rows-zone"); zone != "" {
 		*text = reading.Correct(*text, reading.SetZone(zone))
 	}

@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 )
@@ -46,9 +47,9 @@ func (f collapsibleSection) Open() bool {
 // section is collapsed.
 func (f collapsibleSection) SelectionSummary() (list []string) {
 	for _, x := range f.Fields {
-		if x.Name == "tlp" {
+		if x.Name == schema.TLP {
 			list = append(list, "TLP:"+x.Value)
-		} else if x.Name != "actor" && x.summary != "" {
+		} else if x.Name != schema.Actor && x.summary != "" {
 			list = append(list, x.summary)
 		}
 	}
@@ -102,12 +103,12 @@ func (r *request) rememberedHit(i *conventionSession, u *unsentForm) *hotline.Hi
 func (r *request) withLanguage(k hotline.Kind, answers officer.Answers) officer.Answers {
 	a := officer.Answers{}
 	maps.Copy(a, answers)
-	words := strings.Join(slices.Concat(a["text"], a["question"]), "\n")
-	switch tag := a.Text("language"); {
+	words := strings.Join(slices.Concat(a[schema.Text], a[schema.Question]), "\n")
+	switch tag := a.Text(schema.Language); {
 	case tag == "" && words == "" && (k == hotline.KindReply || k == hotline.KindInformation):
-		a["language"] = []string{string(r.Language())}
+		a[schema.Language] = []string{string(r.Language())}
 	case prose.LanguageOf(words, tag) != tag:
-		delete(a, "language")
+		delete(a, schema.Language)
 	}
 	return a
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -23,7 +24,7 @@ var zoneOffsets = strings.Fields(`-12:00 -11:00 -10:00 -09:30 -09:00 -08:00 -07:
 // newPastedTable returns the rows in a field of a form of this kind. It returns nil for other
 // fields than "observation", and for a text that cannot be read, which the form reports itself.
 func (r *request) newPastedTable(i *conventionSession, k hotline.Kind, x *field) *pastedTable {
-	if x.Name != "observation" {
+	if x.Name != schema.Observation {
 		return nil
 	}
 	read, err := i.Composer().ReadObservations(k, officer.Answers{x.Name: {x.Value}})
@@ -71,7 +72,7 @@ func (r *request) newPastedRoles(q *reading.Question) (list []pastedRole) {
 // officer has just given to its fields, or gave to the same fields before.
 func (r *request) postedAnswers(i *conventionSession, fields []officer.Field) officer.Answers {
 	a, memory, c := readAnswers(fields, r.PostForm), reading.Memory(i.Settings.Home), reading.Context{Now: time.UnixMilli(int64(r.now()))}
-	for n, text := range a["observation"] {
+	for n, text := range a[schema.Observation] {
 		if r.PostForm.Has("rows-assign") {
 			text = memory.Complete(c, text)
 			if read, err := reading.Read(c, text); err == nil && cmp.Or(read.Unassigned, read.Assigned) != nil {
@@ -82,7 +83,7 @@ func (r *request) postedAnswers(i *conventionSession, fields []officer.Field) of
 				text = memory.Assign(c, text, cmp.Or(read.Unassigned, read.Assigned), roles)
 			}
 		}
-		a["observation"][n] = memory.Complete(c, text)
+		a[schema.Observation][n] = memory.Complete(c, text)
 	}
 	return a
 }

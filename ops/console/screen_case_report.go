@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -84,17 +85,17 @@ func (r *request) newReportForm(i *conventionSession, c *view.Case) (*reportForm
 		stored, f.Text = u.Answers, u.typedText()
 	}
 	f.addAddressChanges(r, g, change, stored)
-	for _, name := range []string{"state", "reason", "releaser"} {
+	for _, name := range []string{schema.State, schema.Reason, schema.Releaser} {
 		for _, q := range g.Questions {
-			f.Required = f.Required || q.Name == "text" && q.Must
-			if q.Name == name && (q.Must || name == "state") {
+			f.Required = f.Required || q.Name == schema.Text && q.Must
+			if q.Name == name && (q.Must || name == schema.State) {
 				answer := cmp.Or(stored.Text(name), preselectedChoice(i, kind, about, &q))
 				f.Fields = append(f.Fields, r.newShortFormField(&q, answer))
 			}
 		}
 	}
 	for _, q := range g.Questions {
-		if (q.Name == "advice" || q.Name == "taken") && len(q.Usual)+len(stored[q.Name]) > 0 {
+		if (q.Name == schema.Advice || q.Name == schema.Taken) && len(q.Usual)+len(stored[q.Name]) > 0 {
 			f.Fields = append(f.Fields, r.newCarriedOverField(kind, q, stored))
 		}
 	}
@@ -110,10 +111,10 @@ func (f *reportForm) addAddressChanges(r *request, g *officer.Guide, change stri
 		f.Title = r.translate("seen-correct-title")
 	}
 	for _, q := range g.Questions {
-		if q.Name == "observation" {
+		if q.Name == schema.Observation {
 			f.Rows, f.RowsText = r.Text(q.Label), stored.Text(q.Name)
 		}
-		if change == "correct" && (q.Name == "wrong" || q.Name == "remove") {
+		if change == "correct" && (q.Name == schema.Wrong || q.Name == schema.Remove) {
 			x := r.newShortFormField(&q, stored[q.Name]...)
 			x.Several, x.Values = true, true
 			f.Changes = append(f.Changes, x)
@@ -125,7 +126,7 @@ func (f *reportForm) addAddressChanges(r *request, g *officer.Guide, change stri
 // none is sent unseen. A final report repeats advice only if the officer chooses it.
 func (r *request) newCarriedOverField(kind hotline.Kind, q officer.Question, stored officer.Answers) shortField {
 	chosen, answered := stored[q.Name]
-	if !answered && (kind != hotline.KindFinal || q.Name != "advice") {
+	if !answered && (kind != hotline.KindFinal || q.Name != schema.Advice) {
 		chosen = q.Usual
 	}
 	f := r.newShortFormField(&q, chosen...)
@@ -139,11 +140,11 @@ func (r *request) newCarriedOverField(kind hotline.Kind, q officer.Question, sto
 // preselectedChoice returns the choice that a short form shows as chosen, or "".
 func preselectedChoice(i *conventionSession, kind hotline.Kind, about *view.Entry, q *officer.Question) string {
 	switch {
-	case q.Name == "state" && kind == hotline.KindFinal:
+	case q.Name == schema.State && kind == hotline.KindFinal:
 		return "ended"
 	case len(q.Usual) > 0:
 		return q.Usual[0]
-	case q.Name != "releaser":
+	case q.Name != schema.Releaser:
 		return ""
 	}
 	// As releaser, preselect the last signer of the statement that the form refers to, who already

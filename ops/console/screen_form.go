@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 )
 
@@ -26,8 +27,8 @@ type formPage struct {
 func (r *request) renderForm(i *conventionSession, f *officer.Form, u *unsentForm,
 	failure *officer.Failure) (*response, error) {
 	given := officer.Answers{}
-	if _, answered := u.Answers["language"]; !answered {
-		given["language"] = []string{string(r.Language())} // for the texts that the guide proposes
+	if _, answered := u.Answers[schema.Language]; !answered {
+		given[schema.Language] = []string{string(r.Language())} // for the texts that the guide proposes
 	}
 	for name, values := range u.Answers {
 		if len(values) > 0 {
@@ -98,14 +99,14 @@ func (d *formPage) addPreview(r *request, i *conventionSession, answers officer.
 }
 
 // prominent lists the optional questions that are shown among the required ones.
-var prominent = []string{"to", "status", "precedence", "releaser", "text", "note", "question", "state",
-	"always", "began", "impact", "outlook", "ended", "cause", "attached", "request", "pass-on", "traffic", "tell",
-	"outcome-stop", "outcome-preserve-logs", "outcome-trace", "outcome-inform-owner", "preserved-until", "leads-to",
-	"ground", "title"}
+var prominent = []string{schema.To, schema.Status, schema.Precedence, schema.Releaser, schema.Text, schema.Note, schema.Question, schema.State,
+	schema.Always, "began", "impact", "outlook", schema.Ended, "cause", schema.Attached, schema.Request, schema.PassOn, schema.Traffic, schema.Tell,
+	"outcome-stop", "outcome-preserve-logs", "outcome-trace", "outcome-inform-owner", schema.PreservedUntil, schema.LeadsTo,
+	schema.Ground, schema.Title}
 
 // ranks holds the sort keys of questions: the addressee first, then the content (0, the default),
 // then status, precedence and releaser.
-var ranks = map[string]int{"to": -1, "status": 1, "precedence": 2, "releaser": 3}
+var ranks = map[string]int{schema.To: -1, schema.Status: 1, schema.Precedence: 2, schema.Releaser: 3}
 
 // formFromURL returns the form that the path names, for a subject in the field about.
 func (r *request) formFromURL() (*conventionSession, *officer.Form, *unsentForm, error) {

@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -42,8 +43,8 @@ type warnPage struct {
 
 // mainOrder lists the main questions in the order of warn.html. They include each required
 // question that may lack a proposal.
-var mainOrder = []string{"observation", "title", "text", "state", "to", "target", "precedence", "status", "releaser",
-	"answer", "always", "verdict"}
+var mainOrder = []string{schema.Observation, schema.Title, schema.Text, schema.State, schema.To, schema.Target, schema.Precedence, schema.Status, schema.Releaser,
+	schema.Answer, schema.Always, schema.Verdict}
 
 // conventionsOpenToWarnings returns the names of the conventions under which the officer can begin
 // a warning.
@@ -85,7 +86,7 @@ func warningFormView(r *request) (*response, error) {
 	if to := r.URL.Query().Get("to"); to != "" { // the officer comes from the page of that state
 		answers := officer.Answers{}
 		maps.Copy(answers, u.Answers)
-		answers["to"], u.Answers = []string{to}, answers
+		answers[schema.To], u.Answers = []string{to}, answers
 	}
 	return r.renderWarning(i, u, false, nil)
 }
@@ -107,7 +108,7 @@ func (r *request) renderOperatorRequiredPage(i *conventionSession) *response {
 // needsUnlistedTargetsAnswer reports whether q is the unanswered question whether unlisted targets
 // belong to the addressee. Going on without an answer would silently withhold those targets.
 func needsUnlistedTargetsAnswer(q officer.Question) bool {
-	return q.Name == "target" && len(q.Usual) == 0
+	return q.Name == schema.Target && len(q.Usual) == 0
 }
 
 // planWarningFromForm plans the warning of a form. If its hit has left the queue, the form goes on
@@ -132,10 +133,10 @@ func (r *request) planWarning(i *conventionSession, u *unsentForm,
 	typed officer.Answers) (*officer.Warning, *officer.Failure) {
 	given := officer.Answers{}
 	maps.Copy(given, typed)
-	if slices.Contains(given["answer"], "") {
-		delete(given, "answer") // the verdict is open until every question has its answer
+	if slices.Contains(given[schema.Answer], "") {
+		delete(given, schema.Answer) // the verdict is open until every question has its answer
 	}
-	for _, name := range []string{"observation", "text"} {
+	for _, name := range []string{schema.Observation, schema.Text} {
 		if len(given[name]) == 0 {
 			delete(given, name) // An emptied field counts as unanswered.
 		}
@@ -146,8 +147,8 @@ func (r *request) planWarning(i *conventionSession, u *unsentForm,
 		return w, nil
 	}
 	f := *officer.Explain(err)
-	if _, own := given["note"]; f.Field == "note" && !own {
-		f.Field = "text" // the assessment's note is a copy of the officer's text
+	if _, own := given[schema.Note]; f.Field == schema.Note && !own {
+		f.Field = schema.Text // the assessment's note is a copy of the officer's text
 	}
 	return w, &f
 }
@@ -213,23 +214,23 @@ func (d *warnPage) addFields(r *request, i *conventionSession, w *officer.Warnin
 	d.Main = map[string]*field{}
 	topics := map[codebook.Key][]*field{}
 	for _, q := range w.Questions {
-		if q.Name == "note" || q.Name == "answer" && len(q.Asks) == 0 {
+		if q.Name == schema.Note || q.Name == schema.Answer && len(q.Asks) == 0 {
 			// The form has no field for the assessment's note: the officer's text serves as the
 			// note too.
 			continue
 		}
 		x := r.newWarningField(i, w, q, d.Unsent.Answers)
-		if slices.Contains(mainOrder, q.Name) && (q.Name != "releaser" || len(q.Choices) > 1) {
+		if slices.Contains(mainOrder, q.Name) && (q.Name != schema.Releaser || len(q.Choices) > 1) {
 			d.Main[q.Name] = x
 		} else {
 			topic := officer.WarningFormSection(q.Name)
 			topics[topic] = append(topics[topic], x)
 		}
 	}
-	if x, answers := d.Main["verdict"], d.Main["answer"]; x != nil &&
+	if x, answers := d.Main[schema.Verdict], d.Main[schema.Answer]; x != nil &&
 		(len(x.Choices) < 2 || answers != nil && answers.isUnanswered()) {
 		// Ask for a verdict only if the answers to the convention's questions leave a choice.
-		delete(d.Main, "verdict")
+		delete(d.Main, schema.Verdict)
 	}
 	for _, name := range mainOrder {
 		if x := d.Main[name]; x != nil {
@@ -248,9 +249,9 @@ func (d *warnPage) addFields(r *request, i *conventionSession, w *officer.Warnin
 			d.Missing = append(d.Missing, x)
 		}
 	}
-	first := d.Main["text"]
+	first := d.Main[schema.Text]
 	if d.Hit == nil {
-		first = d.Main["observation"]
+		first = d.Main[schema.Observation]
 	}
 	if first != nil {
 		first.Focus = true
@@ -264,16 +265,16 @@ func (r *request) newWarningField(i *conventionSession, w *officer.Warning, q of
 		answer = q.Usual
 	}
 	switch q.Name {
-	case "observation":
+	case schema.Observation:
 		q.Label = "write.warn-paste"
-	case "text":
+	case schema.Text:
 		q.Words = hotline.MaxAlertWords
-	case "verdict":
+	case schema.Verdict:
 		if len(q.Choices) == 2 { // the question is "Must others be told?"
 			q.Choices = []officer.Choice{{Answer: q.Choices[0].Answer, Text: "say.yes"},
 				{Answer: q.Choices[1].Answer, Text: "say.no"}}
 		}
-	case "target":
+	case schema.Target:
 		if q.Must = true; answered && len(answer) == 0 {
 			answer = []string{""} // The empty value stands for the answer "no".
 		}
@@ -283,12 +284,12 @@ func (r *request) newWarningField(i *conventionSession, w *officer.Warning, q of
 	x.Proposed = !answered && (x.Shape != "segments" || len(answer) > 0)
 	for n := range x.Options {
 		switch o := &x.Options[n]; q.Name {
-		case "precedence":
+		case schema.Precedence:
 			if term := i.Convention().Terms.Acknowledge[n]; term > 0 {
 				o.Note = r.formatter().Length(time.Duration(term) * time.Millisecond)
 			}
 			x.Hint = r.translateFormText("warn-term")
-		case "to":
+		case schema.To:
 			if w.Victims != nil && slices.ContainsFunc(w.Victims.Proposed, func(v officer.Victim) bool {
 				return string(v.Party) == o.Value
 			}) {
@@ -318,10 +319,10 @@ func (d *warnPage) showFailureAtField(failure *officer.Failure, submitted bool) 
 // addAlertPreview adds a preview of the alert, and the consequences of signing. While the
 // convention's questions are unanswered, it assumes that every answer is yes.
 func (d *warnPage) addAlertPreview(r *request, i *conventionSession, w *officer.Warning) error {
-	if x := d.Main["answer"]; x != nil && x.isUnanswered() {
+	if x := d.Main[schema.Answer]; x != nil && x.isUnanswered() {
 		given := officer.Answers{}
 		maps.Copy(given, d.Unsent.Answers)
-		given["answer"] = slices.Repeat([]string{"yes"}, len(x.Asks))
+		given[schema.Answer] = slices.Repeat([]string{"yes"}, len(x.Asks))
 		w, _ = r.planWarning(i, d.Unsent, given)
 	}
 	if len(w.Steps) == 0 {

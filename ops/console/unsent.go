@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -65,7 +66,7 @@ func (u *unsentForm) URL() string {
 func (u *unsentForm) Excerpt() string { return view.Cut(view.OneLine(u.typedText()), 60) }
 
 // Status returns the status that the officer has chosen.
-func (u *unsentForm) Status() hotline.Status { return statusNamed(u.Answers.Text("status")) }
+func (u *unsentForm) Status() hotline.Status { return statusNamed(u.Answers.Text(schema.Status)) }
 
 // statusNamed returns the status with this name, or else ACTUAL.
 func statusNamed(name string) hotline.Status {
@@ -74,7 +75,7 @@ func statusNamed(name string) hotline.Status {
 
 // typedText returns the free text that the officer has typed into the form.
 func (u *unsentForm) typedText() string {
-	return cmp.Or(u.Answers.Text("text"), u.Answers.Text("question"))
+	return cmp.Or(u.Answers.Text(schema.Text), u.Answers.Text(schema.Question))
 }
 
 // unsentForms stores the forms that the officer has started, in files that only the officer can

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -93,4 +94,4 @@ func storeUpload(dir string, part *multipart.Part) (path string, err error) {
 }
 
 // fileFields lists the fields whose answer is the path of a file.
-var fileFields = []string{"attached", "named"}
+var fileFields = []string{schema.Attached, schema.Named}
