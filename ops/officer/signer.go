@@ -157,7 +157,8 @@ func (s *Signer) SubmitDetectionOnce(ctx context.Context, m *Message, ticket str
 // SendContacts tells parties how to reach our party by voice. to may be Everybody.
 func (s *Signer) SendContacts(ctx context.Context, points []hotline.ContactPoint,
 	to []hotline.Party) (*view.Sent, error) {
-	return s.Deliver(ctx, s.composer.compose(history.Material{}).NewRoutinePrecedenceMessage(hotline.KindContacts, to, &hotline.Contacts{Points: points}))
+	return s.Deliver(ctx, s.composer.compose(history.Material{}).NewRoutinePrecedenceMessage(hotline.KindContacts, to,
+		&hotline.Contacts{Points: points}))
 }
 
 // SendNetworks tells parties the networks of our party, with as many statements as the list takes.

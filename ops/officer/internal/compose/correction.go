@@ -79,9 +79,9 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 
 // A correction is one act of several statements: the officer's supplement, the restatements, and
 // the retractions. The program writes the last two from what their readers have already, so they
-// keep the labels of what they replace. The officer's own words stay in the supplement.
-// Under a stricter label, a reader would get the retraction and lose the rest. A restatement repeats
-// the words of what it replaces, to the same readers, with the wrong values marked.
+// keep the labels of what they replace. The officer's own words stay in the supplement. Under a
+// stricter label, a reader would get the retraction and lose the rest. A restatement repeats the
+// words of what it replaces, to the same readers, with the wrong values marked.
 
 // correction is the part of a message that takes back wrong values.
 type correction struct {

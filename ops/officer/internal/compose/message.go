@@ -126,8 +126,8 @@ func NarrowLabel(m *Message) {
 	}
 }
 
-// Fingerprint returns a hash of the content and the addressees of a message. It is the same when the
-// officer repeats the command.
+// Fingerprint returns a hash of the content and the addressees of a message. It is the same when
+// the officer repeats the command.
 func (s *Composer) Fingerprint(m *Message) hotline.ID {
 	h := m.Header()
 	if m.toAll { // "all" may expand to other parties on a retry

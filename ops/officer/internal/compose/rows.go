@@ -261,6 +261,7 @@ func (s *Composer) enteredTraffic(m *Message, in *form.Input) (_ hotline.Traffic
 	return t, len(t.Rows) > 0 || in.WholeBody, nil
 }
 
+// AnyNetworkContains reports whether addr lies in one of the networks.
 func AnyNetworkContains(networks []netip.Prefix, addr netip.Addr) bool {
 	return slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Contains(addr) })
 }

@@ -71,6 +71,7 @@ func isOlder(a, b *view.Draft) bool {
 	return cmp.Or(cmp.Compare(a.Since, b.Since), slices.Compare(a.Statement.ID[:], b.Statement.ID[:])) < 0
 }
 
+// IsRestatement reports whether the program wrote a body to replace corrected reports.
 func IsRestatement(b hotline.Body) bool {
 	return strings.HasPrefix(view.TextOf(b), prose.Restatement())
 }
@@ -158,6 +159,7 @@ func differsOnlyInAddressees(d *view.Draft, x *view.Draft) bool {
 		reflect.DeepEqual(d.Body, x.Body)
 }
 
+// IsAlertInCase reports whether h is that of an officer's alert in a case.
 func IsAlertInCase(h *hotline.Header, in *hotline.CaseID) bool {
 	return h.Kind == hotline.KindAlert && h.Case != nil && *h.Case == *in
 }

@@ -220,6 +220,7 @@ var fileHints = map[hotline.Code]string{
 	hotline.CodeHeader:        "correct the field that the text names",
 }
 
+// SecondOfficer is the hint for a statement that lacks its releaser.
 const SecondOfficer = "name a second officer with --releaser: hotline documents lists the officers"
 
 // GroupHints maps the code of a refusal by our group to a hint.
@@ -340,6 +341,7 @@ func BadAnswer(format string, args ...any) error {
 	return fmt.Errorf("%w: %w", desk.ErrAnswer, fmt.Errorf(format, args...))
 }
 
+// KeyRefused returns the failure of a key that the group does not accept.
 func KeyRefused(text string) *Failure {
 	return &Failure{Code: string(hotline.CodeDenied), Text: text,
 		Next: "tell a technician: hotlined ready on a node shows ended and suspended keys, and " +
@@ -371,6 +373,7 @@ func Skipped(k hotline.Kind, id hotline.ID, from hotline.Party, cause error) err
 	return fmt.Errorf("%s %s of %s is left out: %w", k, id.Short(), from, cause)
 }
 
+// NotAdoptable refuses to open a case from a statement.
 func NotAdoptable(st *hotline.Statement) error {
 	return Say(hotline.CodeReference, "hotline triage lists the hits", "not-adoptable", "kind",
 		st.Header.Kind, "id", st.ID.Short())

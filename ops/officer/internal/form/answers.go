@@ -81,6 +81,7 @@ func ParseParties(a Answers, name string) ([]hotline.Party, error) {
 	return list, nil
 }
 
+// ParseTime parses the value of a field as a time.
 func ParseTime(a Answers, name string) (hotline.Time, error) {
 	t, err := ceremony.ParseTime(a.Text(name))
 	if err != nil {

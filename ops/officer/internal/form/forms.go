@@ -256,6 +256,7 @@ func (f *Form) describeDefaultPrecedence() string {
 	}
 }
 
+// ReasonChoices returns the reasons that a retraction, or a late reason, can give.
 func ReasonChoices(k hotline.Kind) []string {
 	if k == hotline.KindRetract {
 		return hotline.Strings(hotline.RetractReasons)
@@ -263,6 +264,7 @@ func ReasonChoices(k hotline.Kind) []string {
 	return hotline.Strings(hotline.LateReasons)
 }
 
+// DispositionChoices returns the words of a kind's dispositions.
 func DispositionChoices(r *hotline.Rules) (words []string) {
 	for _, d := range r.Dispositions {
 		words = append(words, strings.ToLower(d.String()))
@@ -300,6 +302,7 @@ func followUpFields(k hotline.Kind) (list []Field) {
 	return list
 }
 
+// HasTrafficField reports whether the body of a kind can hold observations.
 func HasTrafficField(k hotline.Kind) bool {
 	_, ok := reflect.TypeOf(k.Rules().Body()).Elem().FieldByName("Traffic")
 	return ok
@@ -385,6 +388,7 @@ func CanReferTo(f *Form, statement *desk.InboxItem, sentByUs bool) bool {
 	return false
 }
 
+// MayBeRetracted reports whether a retraction can refer to a statement.
 func MayBeRetracted(it *desk.InboxItem) bool {
 	return it.Case != nil && casefile.Retractable(it.Kind)
 }

@@ -158,6 +158,7 @@ func (f *Form) setRequestedActionCodes(h *hotline.Header, a Answers) (err error)
 	return err
 }
 
+// HasOutcomeWithResult reports whether any request has the result r.
 func HasOutcomeWithResult(list []hotline.Outcome, r hotline.Result) bool {
 	return slices.ContainsFunc(list, func(o hotline.Outcome) bool { return o.Result == r })
 }

@@ -135,6 +135,7 @@ func (s *Connection) FetchSearchCacheKey(ctx context.Context) ([]byte, error) {
 	return nil, err
 }
 
+// FetchBodies returns one page of statements with their bodies.
 func (s *Connection) FetchBodies(ctx context.Context, r *desk.BodiesRequest) (*desk.BodiesView, error) {
 	return SendRequest(ctx, s, &desk.Request{Bodies: r}, func(r *desk.Reply) *desk.BodiesView { return r.Bodies })
 }

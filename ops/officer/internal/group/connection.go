@@ -66,6 +66,7 @@ const uploadTries = 10
 // can hold for one party.
 const maxDutyRows = 16 * hotline.MaxUnanswered
 
+// StreamOutgoingEnvelopes calls take for each envelope that r asks for.
 func (s *Connection) StreamOutgoingEnvelopes(ctx context.Context, r *desk.OutgoingRequest,
 	take func(*desk.OutgoingView) error) error {
 	err := s.Client.Stream(ctx, &desk.Request{Outgoing: r}, func(reply *desk.Reply) error {
@@ -184,6 +185,7 @@ func (s *Connection) Inbox(ctx context.Context, limit, before uint64) (*desk.Inb
 	return s.FetchInboxPage(ctx, &desk.InboxRequest{Limit: limit, Before: before})
 }
 
+// FetchInboxPage returns one page of the log. It clears in r what the node is too old for.
 func (s *Connection) FetchInboxPage(ctx context.Context, r *desk.InboxRequest) (*desk.InboxView, error) {
 	v, err := SendRequest(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
 	if err != nil && r.Answers && failure.Explain(err).Code == string(hotline.CodeVersion) {
@@ -306,6 +308,7 @@ func (s *Connection) FetchOpenDuties(ctx context.Context, v *desk.StatusView,
 	return all, r.Answer(v.Duties, add)
 }
 
+// StreamDocuments calls take for each document that req asks for. The caller must verify it.
 func (s *Connection) StreamDocuments(ctx context.Context, req *desk.DocumentsRequest,
 	take func(raw []byte) error) error {
 	return s.Client.Stream(ctx, &desk.Request{Documents: req}, func(r *desk.Reply) error {
@@ -327,6 +330,7 @@ func (s *Connection) FetchGroupDocuments(ctx context.Context) (list [][]byte, er
 	return s.FetchDocuments(ctx, &desk.DocumentsRequest{})
 }
 
+// FetchDocuments is StreamDocuments into a list.
 func (s *Connection) FetchDocuments(ctx context.Context, req *desk.DocumentsRequest) (list [][]byte, err error) {
 	err = s.StreamDocuments(ctx, req, func(raw []byte) error {
 		if len(list) == ceremony.MaxDocumentFiles {

@@ -79,7 +79,8 @@ type Planner struct {
 	*Asker
 	Source *Source
 	Given  form.Answers
-	// Proposes is set for a desk that shows every default. It gets all questions even after a refusal.
+	// Proposes is set for a desk that shows every default. It gets all questions even after a
+	// refusal.
 	Proposes        bool
 	DefaultReleaser string // the releaser to propose, or ""
 
@@ -96,8 +97,9 @@ type Planner struct {
 	assessed bool     // the plan includes a new assessment
 }
 
-// Next adds the questions of the next of the three forms, and returns its answers. It returns nil if
-// that statement is not needed, or cannot be made yet. The material of s has the earlier statements.
+// Next adds the questions of the next of the three forms, and returns its answers. It returns nil
+// if that statement is not needed, or cannot be made yet. The material of s has the earlier
+// statements.
 func (p *Planner) Next(k hotline.Kind, s *Asker) (a form.Answers) {
 	goesOn := func() bool { return p.Refused == nil || p.Proposes }
 	if p.Asker = s; goesOn() && k == hotline.KindAssessment {

@@ -12,8 +12,8 @@ import (
 type Material struct {
 	Case *Case // the case of the new statement, or [OfHit] if it has none yet
 	Hit  *hotline.Hit
-	// Subject is what the form is about: for an assessment the detection, for a follow-up our alert,
-	// and for a detection the inquiry that it adopts.
+	// Subject is what the form is about: for an assessment the detection, for a follow-up our
+	// alert, and for a detection the inquiry that it adopts.
 	Subject *Entry
 	Re      *Entry             // the statement that the officer has chosen to answer
 	InCase  *hotline.Statement // the statement by which the officer has chosen a case

@@ -38,8 +38,8 @@ func (c *Case) Label() hotline.TLP {
 	return policy.HitLabel(c.Hit)
 }
 
-// SourceLabel returns the strictest label of the material behind a new statement: its case, its hit,
-// and the statement that it refers to. Both may be nil. Zero means that none has a label.
+// SourceLabel returns the strictest label of the material behind a new statement: its case, its
+// hit, and the statement that it refers to. Both may be nil. Zero means that none has a label.
 func (c *Case) SourceLabel(hit *hotline.Hit, re *Entry) hotline.TLP {
 	return hotline.StrictestTLP(c.Label(), policy.HitLabel(hit), re.Label())
 }

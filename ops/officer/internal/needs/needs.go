@@ -150,11 +150,13 @@ var Reports = []hotline.Kind{hotline.KindDetection, hotline.KindAlert, hotline.K
 // SubmitWindow is how long after signing the ledger still takes a statement.
 const SubmitWindow = hotline.Time(hotline.SubmitWindow / time.Millisecond)
 
+// OnwardInquiriesSince returns the request that finds the inquiries which we have passed on.
 func OnwardInquiriesSince(t hotline.Time) *desk.InboxRequest {
 	return &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Since: t,
 		Kinds: casefile.KindsFor(hotline.KindInquiry)}
 }
 
+// IsLowerHex reports whether s has only the digits of an id.
 func IsLowerHex(s string) bool { return strings.Trim(s, "0123456789abcdef") == "" }
 
 // StripPartyPrefix returns the id in PARTY/ID, or name itself.

@@ -21,6 +21,7 @@ type EventCount struct {
 // sensor events. Logs hold such texts (SPEC §4.42), so later versions must still parse it.
 const eventCountFormat = "sensor events: %d %s since %s"
 
+// SensorEventsInHit returns what the picture counts of a hit.
 func SensorEventsInHit(h *hotline.Hit) EventCount {
 	return EventCount{h.Count, h.Nature, hotline.Time(h.First - h.First%1000)}
 }

@@ -254,6 +254,7 @@ func (s *Profile) PossibleOwners() (names []string) {
 	return names
 }
 
+// Viewpoint returns our party's view of cases, now.
 func Viewpoint(s *Profile) casefile.Viewpoint {
 	return casefile.Viewpoint{Self: s.Party(), Now: s.Time(), Convention: s.Convention()}
 }
@@ -327,6 +328,7 @@ func OurNetworks(p *Profile) (list []netip.Prefix) {
 	return list
 }
 
+// IsOwnInquiry reports whether st, which may be nil, is an inquiry of our party.
 func IsOwnInquiry(s *Profile, st *hotline.Statement) bool {
 	return st != nil && st.Header.Kind == hotline.KindInquiry && st.Header.From == s.Party()
 }

@@ -22,6 +22,7 @@ import (
 // SettingsFile is the name of the settings in an officer's home directory.
 const SettingsFile = "profile.toml"
 
+// CorrectSettings is the hint for a fault in the settings.
 const CorrectSettings = "correct the settings: hotline help profile shows their form"
 
 // maxSettings limits the size of the settings file, leaving room for a long list of prefixes.

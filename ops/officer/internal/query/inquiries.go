@@ -22,6 +22,7 @@ type Inquiry struct {
 	Case *history.Case
 }
 
+// ReadInquiry fetches an inquiry with its case.
 func (s *Log) ReadInquiry(ctx context.Context, id hotline.ID) (*Inquiry, error) {
 	_, st, err := s.Conn.Find(ctx, id.String())
 	if err != nil {
@@ -34,6 +35,7 @@ func (s *Log) ReadInquiry(ctx context.Context, id hotline.ID) (*Inquiry, error) 
 	return &Inquiry{st, c}, err
 }
 
+// Progress returns what each addressee has replied.
 func (q *Inquiry) Progress() []view.ReplyState { return q.Case.Progress(q.Statement) }
 
 // NextStep returns our next step about an inquiry, or nil. If that is a reply, it also returns the

@@ -23,7 +23,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// Log reads statements, cases, drafts and hits from our group, and verifies them. It changes nothing.
+// Log reads statements, cases, drafts and hits from our group, and verifies them. It changes
+// nothing.
 type Log struct {
 	profile.Profile
 	Conn *group.Connection

@@ -63,6 +63,7 @@ func (s *Log) readNotebooks(ctx context.Context, r *desk.NotesRequest) (list []v
 	return list, err
 }
 
+// NotebookWithoutNotes returns the owner, the call and the number of notes in v.
 func NotebookWithoutNotes(v *desk.NotebookView) view.Notebook {
 	return view.Notebook{Case: v.Case, Owner: v.Owner, Call: v.Call, Count: int(v.Count)}
 }

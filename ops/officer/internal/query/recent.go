@@ -73,8 +73,8 @@ func (s *Log) Contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts
 	return found, err
 }
 
-// ContactsUpTo is like Contacts, for a file with the label ceiling. It leaves out the numbers under a
-// stricter one, with a warning.
+// ContactsUpTo is like Contacts, for a file with the label ceiling. It leaves out the numbers under
+// a stricter one, with a warning.
 func (s *Log) ContactsUpTo(ctx context.Context, ceiling hotline.TLP) (map[hotline.Party]*hotline.Contacts, error) {
 	found, ids, err := s.ContactsByParty(ctx)
 	if err != nil {
@@ -193,6 +193,7 @@ func (s *Log) CheckNotRecentlyReported(ctx context.Context, k hotline.Kind,
 	return found
 }
 
+// AlreadyReportedError names an earlier report of the same event.
 func AlreadyReportedError(hint string, k hotline.Kind, id hotline.ID, t hotline.Time) error {
 	return failure.Say(failure.CodeRepeated, hint, "reported-already", "kind", k, "id", id.Short(), "time", view.Clock(t))
 }

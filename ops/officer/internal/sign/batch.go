@@ -215,7 +215,8 @@ func (s *Sealer) savedDetectionIDPath(answers form.Answers) string {
 	return s.actPath(sha256.Sum256(hotline.MustMarshal(seen)))
 }
 
-// ReadSavedDetectionID returns the detection that these answers have made, if it is recent and in the log.
+// ReadSavedDetectionID returns the detection that these answers have made, if it is recent and in
+// the log.
 func (s *Sealer) ReadSavedDetectionID(ctx context.Context, answers form.Answers) (none hotline.ID, err error) {
 	before, err := s.readResumableSendBatch(s.savedDetectionIDPath(answers))
 	if before == nil || len(before.Statements) == 0 {

@@ -82,8 +82,8 @@ type NewNote struct {
 
 // Note signs a note and gives it to our group. It returns the owner and the open call of the case
 // afterwards, or nil if the node could not tell. The check before signing does not apply: the note
-// is sealed to our party alone, and is no statement. If a colleague was faster to call the director,
-// or to end the call, the text is kept as a plain note.
+// is sealed to our party alone, and is no statement. If a colleague was faster to call the
+// director, or to end the call, the text is kept as a plain note.
 func (s *Signer) Note(ctx context.Context, n NewNote) (*view.Notebook, error) {
 	if !s.Directory().KeepsLog() {
 		return nil, failure.Say(hotline.CodeDenied, "", "notes-no-nodes")
