@@ -43,6 +43,12 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"hotline/a.go": "package  x\n"}, "hotline/a.go: gofmt would change it"},
 		{fixture{"hotline/a.go": "package"}, "hotline/a.go: does not parse"},
 	},
+	"the officer's steps depend one way, and stay small": {
+		{fixture{officerInternal + "sign/a.go": goFile(modulePath+"/"+officerInternal+"check", "")}, ""},
+		{fixture{officerInternal + "query/a.go": goFile(modulePath+"/"+officerInternal+"compose", "")}, "may not import"},
+		{fixture{officerInternal + "compose/a.go": goFile(modulePath+"/"+officerInternal+"query", "")}, "may not import"},
+		{fixture{officerInternal + "query/a.go": goFile("", strings.Repeat("func (T) f() {}\n", maxMethods+1))}, "divide it"},
+	},
 	"packages import only what the layout allows": {
 		{fixture{"hotline/node/a.go": goFile(modulePath+"/hotline/ledger", "")}, ""},
 		{fixture{"hotline/replica/a.go": goFile(modulePath+"/crypto/keys", "")}, ""},

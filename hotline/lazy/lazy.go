@@ -1,5 +1,5 @@
-// Package lazy (public only for this module) compiles regular expressions at their first use. Every
-// command pays for the package variables of all others, and most need none of their patterns.
+// Package lazy (public only for this module; use ops/client) compiles regular expressions at their
+// first use. Every command pays for the package variables of all others, and needs few of them.
 package lazy
 
 import (
