@@ -276,7 +276,11 @@ func (d *document) unwrap(line string, next []string) (whole string, n int) {
 				names[name] = true
 			}
 		}
-		for word := range strings.SplitSeq(more, " ") {
+		own, _, _ := strings.Cut(more, "[SRC=") // An ICMP error quotes a packet, with the same names.
+		if strings.LastIndex(line, "[SRC=") > strings.LastIndex(line, "]") && !strings.Contains(own, "SRC=") {
+			own = ""
+		}
+		for word := range strings.SplitSeq(own, " ") {
 			// Netfilter has these names for both the packet and its content.
 			if name, _, ok := strings.Cut(word, "="); ok && !hasWord("LEN ID", name) && names[name] {
 				return line, n
@@ -370,7 +374,14 @@ func (d *document) add(r *record, text string) {
 	d.keep(r)
 }
 
+// repeated matches what rsyslog puts between the program's name and a message that came again.
+var repeated = lazy(`^message repeated (\d{1,9}) times: \[`)
+
 func (d *document) keep(r *record) {
+	header, message, _ := strings.Cut(r.text, ": ")
+	if m := repeated().FindStringSubmatch(message); m != nil && r.count == 0 && isHeader(header) {
+		r.count = uint64(number(m[1]))
+	}
 	own := cmp.Or(r.ownText, r.text)
 	r.packet.readText(own)
 	r.way |= waysInText(own)

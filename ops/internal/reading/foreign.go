@@ -12,7 +12,7 @@ import (
 var (
 	quotation = lazy(`"(?:[^"\\]|\\.)*(?:"|\\?$)`)
 	// syslogTag matches the program's name that follows the host in a line of syslog.
-	syslogTag = lazy(`^ +(?:: )?[%A-Za-z][\w./()-]*(?:\[\d+\])?: `)
+	syslogTag = lazy(`^ +(?:: )?[%A-Za-z][\w.,/()-]*(?:\[\d+\])?: `)
 	// path matches the target of a request, the path of a URL, and a path that stands alone.
 	path = lazy(`\b(?:GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH) (/\S*)|://[^\s/"]+(/[^\s,;|"\x00]+)|` +
 		`[^\d\s\x00] +(/\pL[^\s,;|"\x00]*)(?:\s|$)`)

@@ -82,6 +82,7 @@ type lineFormat struct {
 	sign string // a text that each such line has, which spares the others the pattern
 	// pattern has a group for each role. The group "packet" holds words about the packet's kind.
 	// The rest is not read, since a client may have written it, but addresses in "aside" are named.
+	// The group "connection" has the number that joins the start of one with its end.
 	pattern   pattern
 	eitherWay bool
 }
@@ -100,7 +101,7 @@ const (
 // address in it, because that text may imitate anything.
 var lineFormats = []lineFormat{
 	// Only a person knows whether the first address is a proxy, or the client has made up the last.
-	{name: "forwarded request", sign: `" "`, pattern: groups(`(?:^|[ :]){source} - [^"]+ \[(?P<time>[^\]]+)\] ".*" "{source}(?:,[^"]*)?"`)},
+	{name: "forwarded request", sign: `" "`, pattern: groups(`(?:^|[ :]){source} - [^"]+ \[(?P<time>[^\]]+)\] ".*" "{source}(?:,(?P<aside>[^"]*))?"`)},
 	{name: "access log", sign: `] "`, pattern: groups(`(?:^|[ :]){source} [\pL-]+ [^"]+ \[(?P<time>\d\d/\w+/\d{4}:[^\]]+)\] "`)},
 	{name: "nginx's errors", sign: ", client: ", pattern: groups(`\[\w+\] \d+#\d+: (?P<aside>(?:[^"]|"[^"]*")*?), client: {source}(?:,|$)`)},
 	{name: "Apache's errors", sign: "[client ", pattern: groups(`\[client {source}\] `)},
@@ -109,6 +110,7 @@ var lineFormats = []lineFormat{
 	{name: "sshd's login", sign: " from ", pattern: groups(`(?:(?:Invalid|Illegal) user|(?:Failed|Accepted|Postponed) \S+ for|` +
 		`exceeded for|Bad protocol version identification) .* from {source}(?: port {source_port}|$)`)},
 	{name: "sshd's end", sign: " user ", pattern: groups(`(?:by|from|Disconnecting) (?:invalid|authenticating) user .* {source} port {source_port}`)},
+	{name: "sshd's start", sign: "Server listening", pattern: groups(`Server listening on \S+ port \d+\.$`)},
 	{name: "postscreen", sign: "PREGREET ", pattern: groups(`PREGREET \d+ after \S+ from {source}: `)},
 	{name: "Exim", sign: " authenticator failed", pattern: groups(`authenticator failed for (?:\S+ )?(?:\(\S*\) )?{source}: 535 `)},
 	{name: "AWS load balancer", sign: " app/", pattern: groups(`^\w+ (?P<time>\S+Z) app/\S+ {source} (?:{target}|-) `)},
@@ -125,14 +127,14 @@ var lineFormats = []lineFormat{
 		`{target_port}\t{protocol}\t(?:\S+\t){4}{zeek_state}\t(?:[TF-]\t){1,2}\d+\t(?P<zeek_history>\S+)`)},
 	{name: "Windows firewall", sign: " - ", pattern: groups(` (?:ALLOW|DROP) {protocol} {source} {target} (?:{source_port} {target_port}|- -) ` +
 		`\d+ (?P<flags>\S+) \S+ \S+ \S+ (?P<icmp_type>\S+) `)},
-	{name: "ASA inbound", sign: "Built in", pattern: groups(`Built inbound {protocol} connection \d+ for ` + asaSource + ` to ` + asaTarget)},
-	{name: "ASA outbound", sign: "Built out", pattern: groups(`Built outbound {protocol} connection \d+ for ` + asaTarget + ` to ` + asaSource)},
+	{name: "ASA inbound", sign: "Built in", pattern: groups(`Built inbound {protocol} connection (?P<connection>\d+) for ` + asaSource + ` to ` + asaTarget)},
+	{name: "ASA outbound", sign: "Built out", pattern: groups(`Built outbound {protocol} connection (?P<connection>\d+) for ` + asaTarget + ` to ` + asaSource)},
 	{name: "ASA's ICMP", sign: " faddr ", pattern: groups(`Built (?P<packet>(?:inbound {protocol} connection for faddr {source}/\S+ gaddr {target}|` +
 		`outbound {protocol} connection for faddr {target}/\S+ gaddr {source})/.*)`)},
 	{name: "ASA's ICMP error", sign: "ICMP error", pattern: groups(`ICMP error message: {protocol} src [\w-]+:{source} dst [\w-]+:{target} ` +
 		`\(type (?P<icmp_type>\d+)`)},
 	// This line has the outer end first, whichever began the connection.
-	{name: "ASA's teardown", sign: "Teardown ", pattern: groups(`Teardown {protocol} connection \d+ for [\w-]+:{address}/{port}\S* to [\w-]+:{address}/{port}`)},
+	{name: "ASA's teardown", sign: "Teardown ", pattern: groups(`Teardown {protocol} connection (?P<connection>\d+) for [\w-]+:{address}/{port}\S* to [\w-]+:{address}/{port}`)},
 	{name: "ASA's translation", sign: " translation from ", pattern: groups(`(?:Built|Teardown) (?:dynamic|static) (?:\w+ )?translation from `)},
 	{name: "Cisco IOS", sign: "ACCESSLOG", pattern: groups(`list \S+ \w+ {protocol} {source}(?:\({source_port}\))? (?:\([^)]*\) )?-> ` +
 		`{target}(?:\({target_port}\)| \((?P<icmp_type>\d+)/\d+\))?, (?P<count>\d+) packet`)},

@@ -11,8 +11,11 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// firstClientPort is the port from which on a number is more likely a client's than a service's.
-const firstClientPort = 10000
+const (
+	firstUserPort      = 1024  // lower ports are reserved for services
+	firstClientPort    = 10000 // from here on, a port is more likely a client's than a service's
+	firstEphemeralPort = 32768 // from here on, systems give ports to their clients
+)
 
 // judge makes rows of the records of one document.
 type judge struct {
@@ -29,6 +32,7 @@ func (j *judge) addRows() *Problem {
 	j.seen, j.opened, j.order = map[string]int{}, map[hotline.TrafficRow]bool{}, j.corrections.order
 	j.countMidnights()
 	j.readUndatedNotes()
+	j.skipTeardowns()
 	if j.order == 0 {
 		for _, r := range j.records {
 			j.order |= r.first.order | r.last.order | r.day.order
@@ -92,6 +96,28 @@ func (j *judge) readUndatedNotes() {
 	j.undated.Read(copied, j.corrections.undated)
 }
 
+// skipTeardowns leaves out the end of each connection whose start, which has the roles, is there.
+func (j *judge) skipTeardowns() {
+	type connection struct {
+		number string
+		a, b   netip.Addr
+	}
+	built := map[connection]bool{}
+	for _, r := range j.records {
+		if r.connection != "" && r.has(sourceField) && r.has(targetField) {
+			a, b := r.sources[0].addr, r.targets[0].addr
+			built[connection{r.connection, a, b}], built[connection{r.connection, b, a}] = true, true
+		}
+	}
+	j.records = slices.DeleteFunc(j.records, func(r *record) bool {
+		ended := len(r.plain) == 2 && built[connection{r.connection, r.plain[0].addr, r.plain[1].addr}]
+		if ended {
+			j.skip(r.line)
+		}
+		return ended
+	})
+}
+
 // isSentence reports whether a record comes from running text, such as a mail's first paragraph.
 func (r *record) isSentence() bool {
 	hasPort := func(e end) bool { return e.port != 0 }
@@ -130,7 +156,12 @@ func (j *judge) withoutReplies(rows []Row) []Row {
 	answered := map[hotline.TrafficRow]bool{}
 	// An ICMP error answers a packet of any protocol and port.
 	sent := map[string]bool{}
-	for _, row := range rows {
+	// firstLine has the flows as the text writes them.
+	firstLine := map[hotline.TrafficRow]int{}
+	for _, row := range slices.Backward(rows) {
+		if !row.swapped {
+			firstLine[flowOf(row.TrafficRow)] = row.Line
+		}
 		if row.answer {
 			answered[reversed(flowOf(row.TrafficRow))] = true
 		} else {
@@ -150,8 +181,19 @@ func (j *judge) withoutReplies(rows []Row) []Row {
 			}
 		}
 	}
+	// If the ports, or else the order, make the chosen row the reply, its source is a victim or a
+	// reflector. Only a person knows which.
+	for i, row := range rows {
+		f := flowOf(row.TrafficRow)
+		if back := firstLine[reversed(f)]; back > 0 && requests[f] && !answered[f] && !j.opened[f] && !j.isExact(row.Line) &&
+			cmp.Or(portRank(f.SourcePort)-portRank(f.TargetPort), back-firstLine[f]) < 0 {
+			rows[i].Guessed |= GuessedRoles
+			rows[i].Open = &Problem{Line: row.Line, Text: row.Direction(false), Cause: Direction}
+		}
+	}
 	return slices.DeleteFunc(rows, func(row Row) bool {
-		reply := requests[reversed(flowOf(row.TrafficRow))] ||
+		f := flowOf(row.TrafficRow)
+		reply := requests[reversed(f)] || row.swapped && requests[f] && firstLine[f] > 0 ||
 			row.answer && strings.Contains(row.Protocol, "ICMP") && sent[direction(row.Target, row.Source)]
 		if reply = reply && !j.isExact(row.Line); reply {
 			j.skip(row.Line)
@@ -201,7 +243,7 @@ func (j *judge) rowsOf(r *record) (rows []Row, wrong *Problem) {
 		j.seen[text]++
 		row.Line, row.Key = r.line, rowKey(fmt.Sprint(j.seen[text], text))
 		// The sender of an answer is mostly the victim, but in a reflected attack it is the source.
-		if row.answer = j.isAnswer(r.packet, row); row.answer {
+		if row.answer = j.isAnswer(r, row); row.answer {
 			row.Guessed, row.Open = row.Guessed|GuessedRoles, problem(Direction, r.text)
 		}
 		if r.exact == nil && !j.confirms(cmp.Or(r.way, j.way), row) {
@@ -226,7 +268,7 @@ func (j *judge) rowsOf(r *record) (rows []Row, wrong *Problem) {
 func (j *judge) checkDirection(row *Row, r *record) {
 	if keep, corrected := j.corrections.directions[direction(row.Source, row.Target)]; corrected {
 		if row.Guessed, row.Open, row.answer = row.Guessed&^GuessedRoles, nil, false; !keep {
-			row.TrafficRow = reversed(row.TrafficRow)
+			row.TrafficRow, row.swapped = reversed(row.TrafficRow), true
 		}
 		return
 	}
@@ -324,6 +366,9 @@ func (j *judge) withEnds(row Row, r *record) (rows []Row, wrong *Problem) {
 func (j *judge) isConnection(r *record, list []end) bool {
 	if len(list) != 2 {
 		return false
+	}
+	if r.connection != "" {
+		return true
 	}
 	a, b := list[0], list[1]
 	if across := j.side(a.addr) != j.side(b.addr); across {

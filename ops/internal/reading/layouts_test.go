@@ -162,8 +162,7 @@ func withNoise(r *rand.Rand, rows, zoneNote, source string) string {
 }
 
 // Promise: known rows come back exactly from every layout, spelling and zone, whatever surrounds
-// them. Only a date that can be read in two ways, and an alert on a server's packet, are asked
-// about.
+// them. Only a date that can be read in two ways, and TCP from a server's port, are asked about.
 func TestLayoutsAreReadBack(t *testing.T) {
 	for i, l := range layouts {
 		for seed := range *seeds {
@@ -182,7 +181,8 @@ func TestLayoutsAreReadBack(t *testing.T) {
 			if ambiguous && open != nil && open.Open.Cause == DayOrMonth {
 				continue
 			}
-			if open != nil && open.Open.Cause == Direction && l.name == "fast.log" && open.SourcePort < open.TargetPort {
+			if open != nil && open.Open.Cause == Direction && open.Protocol == "TCP" && !strings.Contains(text, "[S]") &&
+				open.SourcePort < firstClientPort && open.TargetPort >= firstClientPort {
 				if open = nil; ambiguous {
 					continue
 				}

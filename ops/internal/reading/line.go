@@ -119,7 +119,9 @@ func (d *document) parseLine(line string) (*lineRecord, *Problem) {
 	if wrong != nil {
 		return nil, wrong
 	}
-	r.words = rest
+	if r.words = rest; len(found) == 1 {
+		found = r.withNamedEnd(found[0])
+	}
 	r.tokenize(found, stamps)
 	if len(stamps) == 0 {
 		stamps = r.takeUnixTimes()

@@ -105,7 +105,7 @@ func (r *lineRecord) readProtocol() {
 			t.kind, named = usedToken, append(named, Protocol(t.text))
 		}
 	}
-	if strings.Contains(r.words, "\x00: Flags") { // tcpdump
+	if strings.Contains(r.words, "\x00: Flags") || r.hasArrow() && strings.Contains(r.words, ": Flags [") { // tcpdump
 		named = append(named, "TCP")
 	}
 	if named = slices.Compact(named); len(named) == 1 {

@@ -106,6 +106,36 @@ func (r *lineRecord) readNamedNumber(f field, i, n int) {
 	r.use(i-n, i+1)
 }
 
+const hostAndPort = `([\w.-]*[A-Za-z][\w.-]*[.:][\w-]+)`
+
+// namedEnd matches a host's name across an arrow from an address, for which fillers stand.
+var namedEnd = lazy(`\x00 *(?:[-=]*>|→| to ) *` + hostAndPort + `[.:,;]?(?: |$)|(?:^| )` + hostAndPort + ` *(?:[-=]*>|→) *\x00`)
+
+// withNamedEnd returns the one address of a line, and the other end if that is a name with a port.
+// A row has no place for the name.
+func (r *lineRecord) withNamedEnd(known mention) []mention {
+	m := namedEnd().FindStringSubmatchIndex(r.words)
+	if m == nil || m[0] != known.to-1 && m[1] != known.from+1 {
+		return []mention{known}
+	}
+	from, to := max(m[2], m[4]), max(m[3], m[5])
+	name := r.words[from:to]
+	i := strings.LastIndexAny(name, ".:")
+	other, _ := parseRun("*:" + name[i+1:])
+	// Only tcpdump puts a dot before a port. A single word before a colon may name any value.
+	isDump := known.port != 0 && strings.Contains(r.words[m[0]:m[1]], " > ")
+	if other.port == 0 || other.broken || !isDump && (name[i] == '.' || !strings.Contains(name, ".")) {
+		r.unusedValues = append(r.unusedValues, name)
+		return []mention{known}
+	}
+	r.unusedValues, r.wordy = append(r.unusedValues, name[:i]), true
+	r.words = r.words[:from] + strings.Repeat("\x00", len(name)) + r.words[to:]
+	if other.from, other.to = from, to; from < known.from {
+		return []mention{other, known}
+	}
+	return []mention{known, other}
+}
+
 // neighbour returns the index of the address next to the token at i in one direction, or -1.
 // Ports, protocols, interfaces and a host name with the address in brackets may come between.
 func (r *lineRecord) neighbour(i, step int) int {

@@ -85,7 +85,9 @@ func TestRarerLines(t *testing.T) {
 		{"Mar 14 09:26:53 $C sshd[7]: Failed password for root from $A port 40112 ssh2", "03-14T09:26:53 A:40112>* ?z"},
 		{"Mar 14 09:26:53 $C sshd[7]: Connection closed by authenticating user git $A port 40112", "03-14T09:26:53 A:40112>* ?z"},
 		{"Mar 14 09:26:53 $A sshd[7]: Disconnected from invalid user git $B port 40112", "03-14T09:26:53 B:40112>* ?za"},
-		{"Mar 14 09:26:53 $A sshd[7]: Server listening on :: port 22.", "unused A"},
+		{"Mar 14 09:26:53 $A sshd[7]: Received signal 15; terminating.", "unused A"},
+		{"Mar 14 09:26:53 h sshd[7]: Server listening on $A port 22.", ""},
+		{at + "10.0.0.1 firewall,info: input: proto TCP (SYN), $A:40112->$B:22", ssh + " | unused 10.0.0.1"},
 		{"Mar 14 09:26:53 $B sshd[7]: Connection closed by authenticating user git $A port 40112", "03-14T09:26:53 A:40112>* ?z"},
 		{"Mar 14 09:26:53 $A kernel: blocked a connection to $B", "03-14T09:26:53 *>B ?z | unused A"},
 		{"Mar 14 09:26:53 $C fw: TCP $A:40112 $B:22", "line 1 asked: fields"},
@@ -121,5 +123,69 @@ func TestAnswersInRecordsOfSensors(t *testing.T) {
 		{eve + `"src_port":8080,"dest_port":1063,"flow":{"src_ip":"$B","dest_ip":"$A"}}`, asked},
 		{eve + `"src_port":80,"dest_port":40112}`, asked},
 		{eve + `"src_port":80,"dest_port":40112,"flow":{"src_ip":"$A"}}`, "03-14T09:26:53 TCP A:80>B:40112"},
+	})
+}
+
+// Promise: without flags, the border alone never makes an attack of a server's answer.
+func TestAnswersWithoutFlags(t *testing.T) {
+	const (
+		request, answer = at + "TCP $B:40112 -> $A:22\n", at + "TCP $A:22 -> $B:40112\n"
+		query, reply    = at + "UDP $B:4000 -> $A:123\n", at + "UDP $A:123 -> $B:4000 x90\n"
+		inbound         = "03-14T09:26:53 TCP B:40112>A:22"
+		reflected       = "03-14T09:26:53 UDP A:123>B:4000 x90"
+	)
+	check(t, desk, [][2]string{
+		{request + answer, inbound + " ?a"},
+		{answer + request, inbound + " ?a"},
+		{request + answer + "#! direction $B -> $A", inbound},
+		{answer, "line 1 asked: direction"},
+		{"proto,src,sport,dst,dport\ntcp,$A,3389,$B,50000", "line 2 asked: direction"},
+		{at + "TCP $A:8000 -> $B:10001", "03-14T09:26:53 TCP A:8000>B:10001"},
+		{"observed 2026-03-14T09:26:53.000Z TCP $A:22 -> $B:40112", "03-14T09:26:53 TCP A:22>B:40112"},
+		{reply, reflected},
+		{query + reply, "line 2 asked: direction"},
+		{reply + query, "line 1 asked: direction"},
+		{query + reply + "#! direction $A -> $B", reflected},
+		{"UDP $B:5060 -> $A:5060\nUDP $A:5060 -> $B:5060", "line 2 asked: direction"},
+		{"UDP $A:5060 -> $B:5060\nUDP $B:5060 -> $A:5060", undated + "UDP A:5060>B:5060 ?t"},
+	})
+}
+
+// Promise: a connection that a firewall logs at its start and at its end is one row.
+func TestStartAndEndOfConnection(t *testing.T) {
+	const (
+		built = at + "%ASA-6-302013: Built outbound TCP connection 7 for outside:$B/22 ($B/22) to inside:10.0.0.5/5000 ($A/40112)\n"
+		ended = at + "%ASA-6-302014: Teardown TCP connection "
+		ends  = " for outside:$B/22 to inside:10.0.0.5/5000 duration 0:00:30 bytes 9\n"
+	)
+	check(t, desk, [][2]string{
+		{built + ended + "7" + ends, ssh + " | unused 10.0.0.5"},
+		{ended + "7" + ends + built, ssh + " | unused 10.0.0.5"},
+		{built + ended + "8" + ends, "line 2 asked: direction"},
+		{built + ended + "7 for outside:$D/22 to inside:10.0.0.5/5000", "line 2 asked: direction"},
+	})
+}
+
+// Promise: what a line says about its ends and its count is used or named.
+func TestNothingIsLostSilently(t *testing.T) {
+	const repeated = ": message repeated 4 times: [ "
+	check(t, desk, [][2]string{
+		{`{"timestamp":"` + at + `","agent":{"ip":"$B"},"rule":{"level":5},"data":{"srcip":"$A"}}`, "03-14T09:26:53 A>* | unused B"},
+		{at + "IP $A.40112 > gate.ssh: Flags [S]\n" + at + "IP gate.ssh > $A.40112: Flags [S.]", "03-14T09:26:53 TCP A:40112>*:22 | unused gate"},
+		{at + "from $A to mx.example:25", "03-14T09:26:53 A>*:25 | unused mx.example"},
+		{at + "$A -> build.24", "03-14T09:26:53 A>* | unused build.24"},
+		{at + "h sshd[7]" + repeated + "Failed password for git from $A port 40112 ssh2]", "03-14T09:26:53 A:40112>* x4"},
+		{at + "h sshd[7]: Invalid user x" + repeated + " from $A", "03-14T09:26:53 A>*"},
+		{at + "IN= OUT=eth0 SRC=$A DST=$B\nPROTO=ICMP TYPE=3 CODE=1 [SRC=$B DST=$A\nPROTO=UDP SPT=7 DPT=9 ]", "line 1 asked: direction"},
+	})
+}
+
+// Promise: one choice of fields serves a proxy's log, whatever its clients have written.
+func TestForwardedRequests(t *testing.T) {
+	const start = `10.0.0.5 - - [14/Mar/2026:09:26:53 +0000] "GET /`
+	check(t, desk, [][2]string{
+		{start + `" 200 5 "-" "curl" "$A"` + "\n" + start + `a/b" 404 5 "-" "X Chrome/99.0.0.0" "$C"` + "\n#! map source=3,time=2",
+			"03-14T09:26:53 A>* | 03-14T09:26:53 C>*"},
+		{start + `" 200 5 "-" "curl" "$C, $A"` + "\n#! map source=4,time=2", "03-14T09:26:53 A>*"},
 	})
 }

@@ -27,7 +27,8 @@ type packet struct {
 	flags    tcpFlags
 	icmpType string // in decimal; it counts only if the protocol is ICMP
 	answer   bool   // the record says so in words
-	alert    bool   // a rule matched the packet, which either end may have sent
+	alert    bool   // either end may have sent the packet, as when a rule has matched it
+	oriented bool   // the record says which end is the client, or the attacker
 
 	history, state string // Zeek's, which count only if the protocol is TCP
 }
@@ -143,15 +144,31 @@ func (p packet) flagsOfOriginator() tcpFlags {
 }
 
 // isAnswer reports whether a row of a record shows an answer. It must see the rows in their order.
-func (j *judge) isAnswer(p packet, row *Row) bool {
+func (j *judge) isAnswer(r *record, row *Row) bool {
+	p := r.packet
 	if row.Protocol == "TCP" || row.Protocol == "" && strings.Trim(p.history, "Dd^") != "" {
 		p.flags = cmp.Or(p.flagsOfOriginator(), p.flags)
 	}
 	flow := flowOf(row.TrafficRow)
-	if p.flags == syn {
+	if p.flags == syn || r.connection != "" && len(r.plain) == 0 {
 		j.opened[flow] = true
 	}
+	// Any log may hold packets of both directions, but it takes ports far apart to suspect that.
+	if !p.oriented && !j.opened[flow] && r.exact == nil && r.byFormat == nil {
+		p.alert = p.alert || row.SourcePort < firstUserPort || row.TargetPort >= firstEphemeralPort
+	}
 	return p.isAnswer(row.TrafficRow, j.opened[flow])
+}
+
+// portRank is the higher, the more likely a port is a client's.
+func portRank(port uint16) int {
+	switch {
+	case port < firstUserPort:
+		return 0
+	case port < firstClientPort:
+		return 1
+	}
+	return 2
 }
 
 // Packet is what a feed or a report says about the kind of a packet, as it writes it.

@@ -61,7 +61,8 @@ type Row struct {
 	Guessed Guess
 	Open    *Problem // what a person must settle, or nil
 
-	answer bool // the line shows an answer, and nobody has said which end is the source
+	answer  bool // the line shows an answer, and nobody has said which end is the source
+	swapped bool // a person has reversed the direction of the line
 }
 
 // Result is what texts say.

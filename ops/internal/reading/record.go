@@ -29,15 +29,16 @@ type record struct {
 
 	natSource, natTarget end // what fields such as transip= say
 
-	guessed   Guess
-	packet    packet
-	way       way
-	wordy     bool // the line has words that mean nothing here
-	named     bool // its addresses come from fields such as src=
-	logged    bool // it is wordy, and has a time or numbers too
-	formatted bool // it is in one of lineFormats
-	twoWay    bool // the line says that its order shows no direction
-	exact     *hotline.TrafficRow
+	connection string // the number that a firewall has given it
+	guessed    Guess
+	packet     packet
+	way        way
+	wordy      bool // the line has words that mean nothing here
+	named      bool // its addresses come from fields such as src=
+	logged     bool // it is wordy, and has a time or numbers too
+	formatted  bool // it is in one of lineFormats
+	twoWay     bool // the line says that its order shows no direction
+	exact      *hotline.TrafficRow
 
 	byFormat *Ends // the ends, if the format of a sensor has decided them
 	// unassigned is set if a person must give the fields their roles. For a line without names, it

@@ -50,6 +50,8 @@ func (d *document) readFields(v *fields) *Problem {
 			if d.noteUnusedAddresses(m.value); v.table {
 				addName(&d.Fields, m.name)
 			}
+		} else if m.field == otherField && m.whole && !(r.has(sourceField) && r.has(targetField)) {
+			d.noteUnusedAddresses(m.value) // It may be the end that the record lacks.
 		}
 	}
 	return nil
@@ -143,13 +145,19 @@ func (d *document) isKnownFormat(line string) bool {
 // readFormatted adds the record of a line in one of lineFormats.
 func (d *document) readFormatted(v *fields, f *lineFormat) *Problem {
 	r := &record{ownText: cmp.Or(v.get("packet"), "-"), formatted: true, packet: packet{alert: f.eitherWay}}
+	r.connection = v.get("connection")
 	if certain, wrong := d.fill(r, v); wrong != nil {
 		return wrong
 	} else if !certain {
-		if done, wrong := d.readMapped(splitPositions(v.text)); done {
+		// The groups have the same numbers in each line. Its words do not, since a client adds some.
+		numbered := &fields{text: v.text}
+		for i, m := range v.list {
+			numbered.add(newMember(fmt.Sprint(i+1), m.value, otherField))
+		}
+		if done, wrong := d.readMapped(numbered); done {
 			return wrong
 		}
-		d.add(&record{unassigned: &fields{text: v.text}}, v.text)
+		d.add(&record{unassigned: numbered}, v.text)
 	} else if r.hasAddress() {
 		d.add(r, v.text)
 		d.noteUnusedAddresses(v.get("aside"))

@@ -149,8 +149,9 @@ var noticeName = anchored(`\w+::\w+`)
 // target. within is the path to the alert's record.
 func (r *record) readAlert(v *fields, within string) {
 	get := func(name string) string { return v.get(within + name) }
-	if (get("alert.signature")+get("alert.signature_id") != "" || get("direction") == "to_client") &&
-		(get("alert.source.ip") == "" || get("alert.target.ip") == "") {
+	hasTarget := get("alert.source.ip") != "" && get("alert.target.ip") != ""
+	r.packet.oriented = hasTarget || get("flow.src_ip") != "" || get("direction") == "to_server"
+	if (get("alert.signature")+get("alert.signature_id") != "" || get("direction") == "to_client") && !hasTarget {
 		r.packet.setAlert(get("direction"), get("flow.src_ip"),
 			v.ends(&Columns{From: []string{within + "src_ip"}, To: []string{within + "dest_ip"}}))
 	}
