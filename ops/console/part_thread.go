@@ -84,7 +84,7 @@ func (r *request) newThread(i *conventionSession, c *view.Conversation, path, ti
 		if m.Title == title {
 			m.Title = ""
 		}
-		if k := e.Header.Kind; (k == hotline.KindDetection || k == hotline.KindAssessment) && !m.Unproven {
+		if k := e.Header.Kind; (k == hotline.KindDetection || k == hotline.KindAssessment) && m.Ours && !m.Unproven {
 			m.Folded, t.Records = true, append(t.Records, m)
 		}
 		t.Messages = append(t.Messages, m)

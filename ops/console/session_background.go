@@ -143,7 +143,7 @@ func (i *conventionSession) fetchLineTests(ctx context.Context,
 				return known, err
 			}
 			for _, a := range v.Item.Addressees { // a text has one
-				t.Stage = a.Stage
+				t.At, t.Stage = v.Item.Time, a.Stage
 			}
 		}
 		tests[party] = t

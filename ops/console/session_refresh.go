@@ -74,10 +74,8 @@ func (i *conventionSession) onEvent(e *desk.Event) {
 		i.acks = i.acks[max(0, len(i.acks)-maxRecentEvents):]
 		i.mu.Unlock()
 	}
-	if e.Type == desk.EventAccepted && e.Kind == hotline.KindText && e.Status == hotline.Test && len(e.To) == 1 {
-		i.mu.Lock()
-		i.lineTests[e.To[0]] = lineTest{e.ID, e.Time, desk.StageTendered}
-		i.mu.Unlock()
+	if e.Type == desk.EventAccepted {
+		i.noteLineTest(e.ID, &hotline.Header{Kind: e.Kind, Status: e.Status, To: e.To})
 	}
 	if e.Type == desk.EventAccepted || e.Type == desk.EventReceived {
 		i.addNews(e.ID)
@@ -177,11 +175,21 @@ func (i *conventionSession) addNews(id hotline.ID) {
 	i.news = append(i.news[max(0, len(i.news)+1-maxRecentEvents):], id)
 }
 
+// noteLineTest remembers a statement of ours if it tests a line.
+func (i *conventionSession) noteLineTest(id hotline.ID, h *hotline.Header) {
+	if h.Kind == hotline.KindText && h.Status == hotline.Test && len(h.To) == 1 {
+		i.mu.Lock()
+		defer i.mu.Unlock()
+		i.lineTests[h.To[0]] = lineTest{ID: id, Stage: desk.StageTendered}
+	}
+}
+
 // noteSigning makes the next view wait for a newer status, so that it does not still ring for the
 // statement that the officer has just answered.
 func (i *conventionSession) noteSigning(sent ...*view.Sent) {
 	for _, x := range sent {
 		i.addNews(x.Statement.ID) // its event may come after the next view
+		i.noteLineTest(x.Statement.ID, &x.Statement.Header)
 	}
 	i.mu.Lock()
 	i.afterSigning = i.begun + 1

@@ -63,6 +63,7 @@ func (b *bed) releaseAndAcknowledge(t *testing.T) {
 		liaison.activate(`form[action^="/sheet/"] #act`)
 		liaison.see(fmt.Sprintf(`%s[data-path^="/case/"] main:has-text(%q)`, silent, words))
 		other.see(silent + ` #answers:has-text("XB-L1")`)
+		other.gone(`#answers li:has-text("XB-L1") ~ li:has-text("XB-L1")`)
 		releaser.see(`.steps .acknowledged`)
 		releaser.picture("statement")
 		other.picture("now-ordinary")
