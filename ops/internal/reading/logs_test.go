@@ -129,7 +129,7 @@ func TestAnswersInRecordsOfSensors(t *testing.T) {
 // Promise: without flags, the border alone never makes an attack of a server's answer.
 func TestAnswersWithoutFlags(t *testing.T) {
 	const (
-		request, answer = at + "TCP $B:40112 -> $A:22\n", at + "TCP $A:22 -> $B:40112\n"
+		request, answer = at + "TCP $B:40112 > $A:22\n", at + "TCP $A:22 > $B:40112\n"
 		query, reply    = at + "UDP $B:4000 -> $A:123\n", at + "UDP $A:123 -> $B:4000 x90\n"
 		inbound         = "03-14T09:26:53 TCP B:40112>A:22"
 		reflected       = "03-14T09:26:53 UDP A:123>B:4000 x90"
@@ -142,6 +142,8 @@ func TestAnswersWithoutFlags(t *testing.T) {
 		{"proto,src,sport,dst,dport\ntcp,$A,3389,$B,50000", "line 2 asked: direction"},
 		{at + "TCP $A:8000 -> $B:10001", "03-14T09:26:53 TCP A:8000>B:10001"},
 		{"observed 2026-03-14T09:26:53.000Z TCP $A:22 -> $B:40112", "03-14T09:26:53 TCP A:22>B:40112"},
+		{at + "TCP $A:22 -> $B:40112", "03-14T09:26:53 TCP A:22>B:40112"},
+		{at + "TCP $B:40112 -> $A:22\n" + at + "TCP $A:22 -> $B:40112", "line 2 asked: direction"},
 		{reply, reflected},
 		{query + reply, "line 2 asked: direction"},
 		{reply + query, "line 1 asked: direction"},

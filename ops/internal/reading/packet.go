@@ -143,6 +143,9 @@ func (p packet) flagsOfOriginator() tcpFlags {
 	return 0
 }
 
+// typedRow matches a row as the help writes it. Its arrow is its author's word, as scripts expect.
+var typedRow = lazy(`(?i)^[\d\s:.+/TZ-]*TCP \S+ -> \S+(?: x\d+)?\s*$`)
+
 // isAnswer reports whether a row of a record shows an answer. It must see the rows in their order.
 func (j *judge) isAnswer(r *record, row *Row) bool {
 	p := r.packet
@@ -154,7 +157,7 @@ func (j *judge) isAnswer(r *record, row *Row) bool {
 		j.opened[flow] = true
 	}
 	// Any log may hold packets of both directions, but it takes ports far apart to suspect that.
-	if !p.oriented && !j.opened[flow] && r.exact == nil && r.byFormat == nil {
+	if !p.oriented && !j.opened[flow] && r.exact == nil && r.byFormat == nil && !typedRow().MatchString(r.text) {
 		p.alert = p.alert || row.SourcePort < firstUserPort || row.TargetPort >= firstEphemeralPort
 	}
 	return p.isAnswer(row.TrafficRow, j.opened[flow])
