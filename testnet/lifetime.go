@@ -237,7 +237,7 @@ func (l *lifetimeScenario) installParties() {
 		"XB --from XA/public", "XC --from XB/public", "XB --from XC/public",
 		"XA --from XB/public", "XB --from XA/public", "XC --from XA/public",
 	} {
-		l.command(safe, "hotline setup --no-start "+args).runWithoutEcho()
+		l.command(safe, "hotline setup --no-start --telephone +00-0-0100 "+args).runWithoutEcho()
 	}
 	l.printStep("hotline setup has made XA, XB and XC")
 	l.xa = []string{"XA-1", "XA-2", "XA-3"}
@@ -254,6 +254,10 @@ func (l *lifetimeScenario) installParties() {
 		l.runbookCommand(node, "hotline node start XA-1 --new-group", "XA-1", nodeFolder(node)).expectSuccess()
 	}
 	l.awaitLeaderAndVoters()
+	l.awaitFinding("XA-1", "no-lists", "telephone numbers")
+	for _, officer := range []string{"XA-O1", "XB-O1", "XC-O1"} {
+		l.runbookCommand(officer, "hotline contacts send").expectSuccess()
+	}
 	l.setLadder("XA-O1")
 }
 

@@ -21,7 +21,7 @@ import (
 
 const setupHelp = `Leads two people through the ceremony of a party, step by step: the root key and the keys of the group, officers, nodes, the
 convention with other parties, the signed directory, how people are woken, the settings of every machine, a checklist to sign, the first
-start of a node with a test page to each officer, and a test of the line.
+start of a node with a test page to each officer, a test of the line, and the sending of your telephone number and networks.
 
 DIR is the folder of the party, by default named like its code. It holds the whole state: leave at any question, and run the same command again to go on. The root key is
 made there, so begin on a machine without a network. DIR/public holds no secret: it is all that other parties need, and their public
@@ -54,6 +54,8 @@ func newSetupCmd(a *app) *cobra.Command {
 	flags.StringArrayVar(&given.Nodes, "node", nil, "IP:port of a node, as other parties reach it (repeat)")
 	flags.StringVar(&given.Post, "post", "", "address for envelopes, of a party with officers and without nodes")
 	flags.StringSliceVar(&given.Networks, "network", nil, "network of the party, like 198.51.100.0/24 (repeat)")
+	flags.StringVar(&given.Telephone, "telephone", "",
+		"number of the duty desk; setup sends it to the other parties, with the networks")
 	flags.StringArrayVar(&given.Officers, "officer", nil, "NAME=ROLE,ROLE: an officer with their roles (repeat)")
 	flags.StringArrayVar(&given.From, "from", nil, "public folder of another party (repeat)")
 	flags.StringVar(&given.Name, "name", "", "name of a new convention")

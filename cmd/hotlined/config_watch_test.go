@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"example.org/hotline/ops/config"
@@ -39,6 +40,24 @@ page = [
 			writeFile(t, filepath.Join(dir, name), secret)
 			if got := changed(); got != (secret == "new") {
 				t.Errorf("%s holds %q: changed is %t", name, secret, got)
+			}
+		}
+	}
+}
+
+// Promise: a disabled unit and a lost passphrase are found before the reboot.
+func TestRestartFaults(t *testing.T) {
+	t.Setenv("CREDENTIALS_DIRECTORY", "/run/credentials/hotlined@XA-1.service")
+	dir := t.TempDir()
+	secret, link := filepath.Join(dir, "passphrase"), filepath.Join(dir, "hotlined@XA-1.service")
+	for _, source := range []string{"file:" + secret, "credential:passphrase"} {
+		writeFile(t, secret, "words")
+		writeFile(t, link, "")
+		cfg := &config.Config{Keys: config.Keys{Passphrase: source}, Proxy: config.Proxy{Password: "credential:elsewhere"}}
+		faults := watchRestart(cfg, filepath.Join(dir, "hotlined.toml"), filepath.Dir(dir))
+		for i, file := range []string{secret, link} {
+			if err := os.Remove(file); err != nil || len(faults()) != i+1 || !strings.Contains(faults()[i], filepath.Base(file)) {
+				t.Errorf("%s, without %s: %q, %v", source, file, faults(), err)
 			}
 		}
 	}

@@ -363,7 +363,8 @@ func run(path string) error {
 	}
 	log := newLogger(cfg.Log)
 	n, err := node.Open(cfg, node.Options{Passphrase: pass, Logger: log, ConfigChanged: changed, ConfineParsers: true,
-		Fatal: func(err error) { exitFatal(log, err, os.Exit) }})
+		RestartFaults: watchRestart(cfg, path, enabledUnits),
+		Fatal:         func(err error) { exitFatal(log, err, os.Exit) }})
 	if err != nil {
 		return err
 	}

@@ -178,6 +178,8 @@ func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 		t.Errorf("healthz: %d %s", code, body)
 	}
 	wantNotReady(t, path, `"code": "line-down"`) // the other party was not started
+	wantNotReady(t, path, `"oldest_release": "e95e8a1"`)
+	wantNotReady(t, path, "no recovery kit")
 	if body, _ := get(t, "http://"+addr+"/metrics"); !strings.Contains(body, "hotline_leader 1") ||
 		!strings.Contains(body, "hotline_ledger_entries") {
 		t.Errorf("metrics:\n%s", body)

@@ -7,18 +7,21 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/recovery"
+	"example.org/hotline/ops/strict"
 )
 
 func newReadyCmd(path *string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "ready", Short: "say whether a FLASH would work now, and still in 90 days", Args: cobra.NoArgs,
 		Long: "ready asks the node that runs on this machine about its whole party, and prints each finding with its fix.\n" +
+			"It also says which earlier release could still start on the node's data.\n" +
 			"It needs no key. The exit code is 0 without findings, and 1 otherwise.",
 	}
 	asJSON := cmd.Flags().Bool("json", false, "print one JSON value instead of text")
@@ -43,13 +46,21 @@ func newReadyCmd(path *string) *cobra.Command {
 	return cmd
 }
 
+// kitMark is the file that hotline setup leaves in the folder of a node that is in the recovery kit.
+const kitMark = "in-recovery-kit"
+
 func fetchReadiness(ctx context.Context, path string) (*ready.Report, error) {
-	cfg, _, err := packaged.findAndLoadConfig(path)
+	cfg, path, err := packaged.findAndLoadConfig(path)
 	if err != nil {
 		return nil, err
 	}
 	report := new(ready.Report)
 	err = askRunningNode(ctx, cfg.Data, http.MethodGet, "/ready", nil, report)
+	// Only advice, since a node cannot see into a safe, and earlier releases left no mark.
+	if mark := filepath.Join(filepath.Dir(path), kitMark); isFileMissing(mark) {
+		report.Advice = append(report.Advice, "no recovery kit is on record here, and backups cannot be opened without "+
+			"its keys: make one (RECOVERY.md, The recovery kit); when it is in its safe, run touch "+strict.Shell(mark))
+	}
 	if err == nil || errors.Is(err, fs.ErrPermission) {
 		return report, err
 	}

@@ -43,6 +43,9 @@ type Options struct {
 	// ConfigChanged reports whether the configuration's file now differs from what the node was
 	// opened with. It is called concurrently, for each readiness report; nil means never.
 	ConfigChanged func() bool
+	// RestartFaults says what would keep the node from starting after a reboot. It is called like
+	// ConfigChanged; nil means nothing.
+	RestartFaults func() []string
 	// ConfineParsers has sensor feeds and mail parsed in child processes. The program must then
 	// call ServeParser first in its main function.
 	ConfineParsers bool

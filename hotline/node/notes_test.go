@@ -166,3 +166,33 @@ func TestNotesFollowTheSealingKeys(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a new node that has not started holds up neither the first call nor a later one, and
+// ready says when notes have closed the way back.
+func TestNotesDoNotWaitForANewNode(t *testing.T) {
+	t.Parallel()
+	for _, notesBefore := range []int{0, 1} {
+		simulate(t, func(t *testing.T) {
+			w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+			a := w.parties["XA"]
+			w.startAll(a)
+			detection := a.Detection(now())
+			a.submit(t, 0, detection)
+			note := func(act hotline.NoteAct) {
+				if _, err := a.note(t, 0, "O1", a.page, hotline.CaseNote{Case: hotlinetest.CaseOf(detection), Act: act}, "x"); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if got := a.nodes[0].Ready().OldestRelease; got != "e95e8a1" {
+				t.Errorf("before any note, the oldest release is %q", got)
+			}
+			for range notesBefore {
+				note(hotline.NoteWrites)
+			}
+			w.listReplacement(a, 2, "127.0.0.1:9")
+			until(t, "the old node has left", func() bool { return len(a.status(t).Voters) == 2 })
+			note(hotline.NoteCalls)
+			until(t, "the way back is closed", func() bool { return a.nodes[0].Ready().OldestRelease == "dbb40289" })
+		})
+	}
+}

@@ -27,7 +27,7 @@ func (n *Node) readinessReport() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite, Notes: true,
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
-	r.FirstBackupFails = n.local.backups.FirstFailure()
+	r.FirstBackupFails, r.CertificatesEnd = n.local.backups.FirstFailure(), n.local.pager.CertificatesEnd()
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
 	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), digestAddresses(n.cfg.Pages, n.local.addresses.Officers())
 	r.AddressBook, r.Desks = n.local.addresses.Digest(), n.local.desks.Progress.Report()
@@ -110,6 +110,9 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 		add(ready.ConfigChanged,
 			"the configuration has changed, or a password file that it names has changed or is gone, "+
 				"but the node still runs with the old settings")
+	}
+	if n.opt.RestartFaults != nil {
+		add("no-restart", n.opt.RestartFaults()...)
 	}
 	add(ready.LadderLost, errorText(n.heads.CheckLostLaddersReplaced()))
 	add(ready.ClosedEarly, errorText(n.heads.CheckPreviousGenerationHeads()))

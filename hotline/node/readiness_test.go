@@ -1,6 +1,19 @@
 package node_test
 
 import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"net/netip"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -120,5 +133,71 @@ func TestClockJumpStaysOutOfTheLog(t *testing.T) {
 		if f := finding(b.nodes[0], ready.ClockJumped); f != nil {
 			t.Errorf("the finding stays: %v", f)
 		}
+	})
+}
+
+// Promise: a party is not ready until it has sent its numbers, and knows whose numbers it lacks.
+func TestMissingNumbersAreReported(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepareChanged(t, hotlinetest.Terms("crisis"), 1, func(c *hotline.Convention) { c.Suite = hotline.Suite2 }, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		a.cfgs[0].MustSend = []string{"contacts"}
+		w.startAll(a)
+		w.startAll(b)
+		w.ready()
+		lacks := func() bool { return strings.Contains(b.nodes[0].Ready().String(), "no telephone numbers of XA") }
+		until(t, "both miss them", func() bool { return finding(a.nodes[0], "no-lists") != nil && lacks() })
+		h := a.Header(hotline.KindContacts, now())
+		h.To = []hotline.Party{"XB"}
+		a.submit(t, 0, a.By(h, &hotline.Contacts{Points: []hotline.ContactPoint{{Office: "desk", Number: "0"}}}, "L1"))
+		until(t, "neither does", func() bool { return finding(a.nodes[0], "no-lists") == nil && !lacks() })
+	})
+}
+
+// Promise: the end of a page server's certificate is known beforehand, across restarts, and a test
+// finds the dead channel when it comes. Renewal ends the finding, even with short-lived ones.
+func TestCertificateOfAPageServerEnds(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		cfg := w.parties["XA"].cfgs[0]
+		var current atomic.Pointer[tls.Certificate]
+		server := &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}),
+			ErrorLog: log.New(io.Discard, "", 0)}
+		l := tls.NewListener(simulationOf(t).listen(), &tls.Config{
+			GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return current.Load(), nil }})
+		go server.Serve(l)
+		defer server.Close()
+		cfg.Pages = []config.Page{(&webhook{url: "https://" + l.Addr().String()}).channel(t, "bell")}
+		cfg.Pages[0].CA = filepath.Join(t.TempDir(), "ca.pem")
+		issue := func(life time.Duration) {
+			key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+			c := &x509.Certificate{NotAfter: time.Now().Add(life),
+				IPAddresses: []net.IP{netip.MustParseAddrPort(l.Addr().String()).Addr().AsSlice()}}
+			der, err := x509.CreateCertificate(rand.Reader, c, c, key.Public(), key)
+			text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
+			if err := errors.Join(err, os.WriteFile(cfg.Pages[0].CA, text, 0o600)); err != nil {
+				t.Fatal(err)
+			}
+			current.Store(&tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key})
+		}
+		issue(time.Minute)
+		n := w.start(cfg)
+		restart := func() {
+			if err := n.Close(); err != nil {
+				t.Fatal(err)
+			}
+			n = w.start(cfg)
+		}
+		until(t, "the end is announced", func() bool { return finding(n, "certificate-ends") != nil })
+		time.Sleep(time.Minute)
+		until(t, "the channel fails", func() bool { return finding(n, ready.ChannelFails) != nil })
+		if restart(); finding(n, "certificate-ends") == nil {
+			t.Error("a restart forgets the certificate")
+		}
+		issue(12 * time.Hour)
+		restart()
+		until(t, "the renewal is seen", func() bool { return finding(n, "certificate-ends") == nil })
 	})
 }

@@ -164,7 +164,7 @@ func (n *Node) initReadiness() {
 		Up: n.metrics.nodeUp}
 	n.local.checker = readiness.Checker{Node: n.cfg.Node, Docs: n.docs, Store: n.store, Log: n.log, Now: n.now,
 		Member: n.group.Member, Poller: &n.local.poller, Self: n.readinessReport, Amendments: n.local.board.Amendments,
-		OnCall: func() []string { return n.roster.Get().Technicians(n.now()) }}
+		OnCall: func() []string { return n.roster.Get().Technicians(n.now()) }, MustSend: n.cfg.MustSend}
 }
 
 func (n *Node) openWitnessServices() error {

@@ -11,11 +11,19 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/config"
 )
 
 // replace imports directory 2, in which XA-4 at addr replaces node old, and starts XA-4. Only XA-4
 // has that directory in its documents folder.
 func (w *network) replace(p *party, old int, addr string) {
+	w.t.Helper()
+	c := w.listReplacement(p, old, addr)
+	p.cfgs, p.nodes = append(p.cfgs, c), append(p.nodes, w.start(c))
+}
+
+// listReplacement is replace without the start.
+func (w *network) listReplacement(p *party, old int, addr string) *config.Config {
 	w.t.Helper()
 	p.Nodes["XA-4"] = p.Key(keys.Ed25519, "node XA-4")
 	added := hotline.Node{Name: "XA-4", Addr: addr, Key: p.Nodes["XA-4"].Public()}
@@ -37,7 +45,7 @@ func (w *network) replace(p *party, old int, addr string) {
 		re, err := p.ask(w.t, 1, &desk.Request{Status: &desk.StatusRequest{}})
 		return err == nil && re.Status.Directory == 2
 	})
-	p.cfgs, p.nodes = append(p.cfgs, c), append(p.nodes, w.start(c))
+	return c
 }
 
 // lead transfers leadership until node i has it.

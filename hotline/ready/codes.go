@@ -61,6 +61,9 @@ const (
 	directoryDiffers  Code = "directory-differs"
 	clockContradicted Code = "clock-contradicted"
 	peerClock         Code = "peer-clock"
+	noLists           Code = "no-lists"
+	certificateEnds   Code = "certificate-ends"
+	noRestart         Code = "no-restart"
 )
 
 const (
@@ -154,6 +157,10 @@ var usual = map[Code]Finding{
 		Fix: "install the new version of hotline at these desks, and run hotline status twice at each"},
 	directoryDiffers: {Severity: Broken,
 		Fix: "telephone them, and compare hotline documents; see RECOVERY.md, A party holds another directory"},
+	noLists: {Severity: Degraded}, // the fix depends on the list
+	certificateEnds: {Severity: Soon,
+		Fix: "renew it; the node sees a server's new certificate at its daily test, and any after a restart"},
+	noRestart:       {Severity: Degraded, Fix: "do not stop this node until that is done and sudo hotlined check passes"},
 	KeyNotDestroyed: {Severity: Degraded, Fix: "remove the cause; the node then destroys the key by itself"},
 	AmendmentWaits: {Severity: Degraded,
 		Fix: "before that time, have every node of that party updated, then run hotline documents import FILE there"},

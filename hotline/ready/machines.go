@@ -1,6 +1,7 @@
 package ready
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -31,6 +32,7 @@ func (c *readinessChecker) checkGroupHealth() {
 		default:
 			builds = append(builds, n.Name+" runs "+n.Build.String())
 			c.checkNode(n)
+			c.checkCertificates(n)
 			c.checkOfficerAddresses(n)
 			if len(n.Channels) == 0 {
 				mute = append(mute, n.Name)
@@ -138,6 +140,22 @@ func (c *readinessChecker) checkNode(n *Node) {
 	if len(absent) > 0 && len(n.Channels) > 0 {
 		c.addFinding(ChannelMissing, about, "the ladder names the page channel %s, which %s lacks",
 			joinNames(absent), n.Name)
+	}
+}
+
+func (c *readinessChecker) checkCertificates(n *Node) {
+	for _, channel := range slices.Sorted(maps.Keys(n.CertificatesEnd)) {
+		end := n.CertificatesEnd[channel]
+		text := fmt.Sprintf("the page channel %s of %s needs a certificate that is valid only until %s",
+			channel, n.Name, formatDate(end))
+		switch {
+		case end <= c.Now: // channel-fails says what follows from that
+			c.addFinding(certificateEnds, []string{n.Name}, "%s", text).Severity = Degraded
+		case end <= c.Now+certificateWarning:
+			c.addFinding(certificateEnds, []string{n.Name}, "%s", text).Date = end
+		case end <= c.Now+horizon:
+			c.advice = append(c.advice, text+": see that it is renewed")
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package ready
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -225,6 +226,26 @@ func (c *readinessChecker) checkOtherPartiesStaffing() {
 	if len(old) > 0 {
 		c.addFinding(ContactsOld, old, "the contact data of %s were not confirmed in the last %d days",
 			joinNames(old), term/day)
+	}
+}
+
+// checkList reports the parties of which our log lacks a list. Only ours can be a finding: another
+// party may decline to send one, or have given it to our desks on paper.
+func (c *readinessChecker) checkList(kind hotline.Kind, lacking []hotline.Party, what, purpose string) {
+	own, fix := c.Directory.Party, fmt.Sprintf("run hotline %s send", kind)
+	others := slices.DeleteFunc(hotline.Strings(lacking), func(p string) bool { return p == string(own) })
+	switch {
+	case len(others) == len(lacking):
+	case slices.Contains(c.MustSend, kind.String()) && c.Directory.Generation <= 1: // else a closed log may hold it
+		f := c.addFinding(noLists, nil, "we have not sent our %s, which other parties need %s", what, purpose)
+		f.Fix = fix + " at a technician's or liaison's desk (INSTALL.md, Numbers and networks)"
+	default:
+		c.advice = append(c.advice, fmt.Sprintf("our log holds no %s of ours, which other parties need %s: %s",
+			what, purpose, fix))
+	}
+	if len(others) > 0 {
+		c.advice = append(c.advice, fmt.Sprintf("our log holds no %s of %s, which we need %s: ask them to %s",
+			what, joinNames(others), purpose, fix))
 	}
 }
 

@@ -12,7 +12,7 @@ func (r Report) String() string {
 	var b strings.Builder
 	switch {
 	case r.Ready:
-		fmt.Fprintf(&b, "%s is ready, and nothing ends in the next %d days.\n", r.Party, horizon/day)
+		fmt.Fprintf(&b, "%s is ready, and no officer's key ends in the next %d days.\n", r.Party, horizon/day)
 	case len(r.Findings) > 0 && r.Findings[0].Severity == Broken:
 		fmt.Fprintf(&b, "%s is NOT READY.\n", r.Party)
 	default:
@@ -28,6 +28,14 @@ func (r Report) String() string {
 	}
 	for _, text := range r.Advice {
 		fmt.Fprintf(&b, "\nadvice: %s\n", printableSingleLine(text))
+	}
+	if r.OldestRelease != "" {
+		earlier := "can too, unless an officer has tried a note that was refused"
+		if r.OldestRelease == lastRelease {
+			earlier = "CANNOT, because the group has stored a note, an owner or a call"
+		}
+		fmt.Fprintf(&b, "\ngoing back: the last release, %s, can start on this data.\n  %s %s.\n"+
+			"  First remove newer keys from hotlined.toml (MACHINES.md, New version).\n", lastRelease, releaseBeforeNotes, earlier)
 	}
 	return b.String()
 }

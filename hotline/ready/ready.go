@@ -60,6 +60,9 @@ type Report struct {
 	// Advice holds improvements that a party may decline, and amendments to read. They do not
 	// count against Ready, and page no technician.
 	Advice []string `cbor:"6,keyasint,omitempty" json:"advice,omitempty"`
+	// OldestRelease names the oldest release that is known to read the node's data. Desks do not get
+	// it, because released ones refuse a field that they do not know.
+	OldestRelease string `cbor:"-" json:"oldest_release,omitempty"`
 }
 
 // Program is the software version that a node runs.
@@ -85,6 +88,11 @@ type Facts struct {
 	Waiting    map[hotline.Party]int // statements without our acknowledgement, by sender
 	// parties that joined after we last sent our contacts or networks
 	Joined []hotline.Party
+	// NoContacts and NoNetworks name the parties, ours too, that could have sent such a list, and of
+	// which our log holds none.
+	NoContacts, NoNetworks []hotline.Party
+	MustSend               []string // the kinds of list that our party means to send
+	HasNotes               bool     // the group has stored a note
 
 	Amendments []Amendment
 	// RootReplacedBy is the version of the convention that has named a root key for us without our
@@ -123,6 +131,8 @@ type Node struct {
 	Channels []string `json:"channels,omitempty"`
 	Failing  []string `json:"failing,omitempty"` // channels whose last attempt failed
 	Lines    []Line   `json:"lines,omitempty"`   // only the lines that are not up
+	// CertificatesEnd holds, by channel, when the first of the certificates that it needs expires.
+	CertificatesEnd map[string]hotline.Time `json:"certificates_end,omitempty"`
 	// Unreachable lists the officers who have no address on any of the node's channels.
 	Unreachable []string `json:"unreachable,omitempty"`
 	// CutOff lists the officers for whom every channel that reaches them fails.
@@ -179,10 +189,19 @@ const (
 	// horizon is how far ahead Check looks for expiring keys. It leaves time to get two people and
 	// the root key into one room.
 	horizon = 90 * day
+	// certificateWarning is shorter, because certificates of 90 days are renewed in their last 30.
+	certificateWarning = 14 * day
 	// maxFindings and maxNamed limit the findings in a report and the names in a finding, so that a
 	// report fits one desk message.
 	maxFindings = 100
 	maxNamed    = 16
+)
+
+// The releases to which a node can go back. A new Raft command or snapshot field closes that way,
+// so it needs a fact like Facts.HasNotes.
+const (
+	lastRelease        = "dbb40289"
+	releaseBeforeNotes = "e95e8a1"
 )
 
 // Check returns the findings, worst first. A party without findings is ready.
@@ -193,6 +212,8 @@ func Check(f *Facts) Report {
 		c.checkOfficers()
 		c.checkLadders()
 		c.checkOtherPartiesStaffing()
+		c.checkList(hotline.KindContacts, f.NoContacts, "telephone numbers", "to call after an unanswered FLASH")
+		c.checkList(hotline.KindNetworks, f.NoNetworks, "networks", "to see whose address is attacked")
 		c.checkDesks()
 	}
 	c.checkRootKey()
@@ -212,7 +233,13 @@ func Check(f *Facts) Report {
 		c.addFinding(More, nil, "%d more findings are not shown", more)
 	}
 	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found,
-		Advice: slices.Concat(c.describeAmendments(), c.adviceToEnableTCP(), c.adviceOnBackups())}
+		Advice: slices.Concat(c.describeAmendments(), c.adviceToEnableTCP(), c.adviceOnBackups(), c.advice)}
+	if f.Self != "" {
+		r.OldestRelease = releaseBeforeNotes
+		if f.HasNotes {
+			r.OldestRelease = lastRelease
+		}
+	}
 	for _, n := range f.Nodes {
 		if n.Suite != 0 {
 			r.Programs = append(r.Programs, Program{n.Name, n.Build, n.Suite})
@@ -226,7 +253,8 @@ func Check(f *Facts) Report {
 
 type readinessChecker struct {
 	*Facts
-	found []Finding
+	found  []Finding
+	advice []string
 }
 
 // addFinding records a finding with the usual severity and fix of its code. The caller may adjust

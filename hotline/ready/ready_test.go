@@ -52,6 +52,10 @@ func ladder(target string, until hotline.Time, channels ...string) func(*ready.F
 	}
 }
 
+func certificate(end hotline.Time) func(*ready.Facts) {
+	return func(f *ready.Facts) { f.Nodes[0].CertificatesEnd = map[string]hotline.Time{"mail": end} }
+}
+
 // addresses gives each node its digest, unless that is empty, for two officers and for one who has
 // left the directory.
 func addresses(channel string, digests ...string) func(*ready.Facts) {
@@ -82,6 +86,14 @@ func TestFindings(t *testing.T) {
 		{"one peer of two has another time", func(f *ready.Facts) {
 			f.Nodes[1].PeersAhead, f.Nodes[1].PeersOnTime = map[hotline.Party]time.Duration{"XB": time.Hour}, 1
 		}, "degraded peer-clock", "XB is 1h0m0s ahead"},
+		{"our numbers are not sent", func(f *ready.Facts) {
+			f.NoContacts, f.MustSend = []hotline.Party{"XA"}, []string{"contacts"}
+		}, "degraded no-lists", "hotline contacts send"},
+		{"an upgrade demands no list", func(f *ready.Facts) { f.NoNetworks = []hotline.Party{"XA"} }, "", "no networks of ours"},
+		{"a certificate ends in 15 days", certificate(now + 15*day), "", "advice: the page channel mail of XA-1"},
+		{"a certificate ends in 14 days", certificate(now + 14*day), "soon certificate-ends", "until 2024-10-18"},
+		{"a certificate has ended", certificate(now), "degraded certificate-ends", "mail of XA-1"},
+		{"notes close the way back", func(f *ready.Facts) { f.HasNotes = true }, "", "e95e8a1 CANNOT"},
 		{"49 statements wait", func(f *ready.Facts) { f.Waiting = map[hotline.Party]int{"XB": 49, "XC": 49} }, "", ""},
 		{"a flood", func(f *ready.Facts) { f.Waiting = map[hotline.Party]int{"XB": 1400, "XC": 1} }, "degraded flood",
 			"1400 statements of XB wait"},

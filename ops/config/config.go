@@ -38,6 +38,8 @@ type Config struct {
 	ListenTCP  string `toml:"listen_tcp,omitempty"`
 	Documents  string `toml:"documents"`
 	Convention string `toml:"convention"`
+	// MustSend names the lists, "contacts" and "networks", without which the party is not ready.
+	MustSend []string `toml:"must_send,omitempty"`
 
 	Keys      Keys      `toml:"keys"`
 	Proxy     Proxy     `toml:"proxy,omitempty"`
@@ -161,9 +163,10 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil
 // node, documents and keys.dir in its file.
 func Default() *Config {
 	return &Config{
-		Data:   "/var/lib/hotline",
-		Listen: "[::]:4870",
-		Keys:   Keys{Passphrase: "prompt"},
+		Data:     "/var/lib/hotline",
+		Listen:   "[::]:4870",
+		MustSend: []string{},
+		Keys:     Keys{Passphrase: "prompt"},
 		Group: Group{Heartbeat: Duration{400 * time.Millisecond}, Election: Duration{400 * time.Millisecond},
 			DiskWait: Duration{2 * time.Second}, SnapshotEvery: 1024},
 		Limits: Limits{PeerRate: 200, PeerBurst: 400},

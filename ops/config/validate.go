@@ -58,6 +58,14 @@ var rules = []rule{
 		}
 		return ""
 	}},
+	{"must_send", func(c *Config) string {
+		for _, list := range c.MustSend {
+			if list != "contacts" && list != "networks" {
+				return fmt.Sprintf(`%q is not a list: write "contacts" or "networks"`, list)
+			}
+		}
+		return ""
+	}},
 	{"keys.dir", func(c *Config) string {
 		if token.IsAddress(c.Keys.Dir) {
 			return "the keys of a group must be in files, since tokens lack their algorithms: write the directory of the key files; officers' and root keys may be in tokens"

@@ -2,7 +2,6 @@ package page
 
 import (
 	"context"
-	"crypto/x509"
 	"errors"
 	"net"
 	"net/http"
@@ -18,13 +17,13 @@ const maxLoginPause = 2 * time.Minute
 
 // httpClient returns a client without proxy, redirects and cookies: a page goes to the configured
 // address and nowhere else.
-func httpClient(trust *x509.CertPool) *http.Client { return newHTTPClient(trust, dialWithReadLimit) }
+func httpClient(trust *certificates) *http.Client { return newHTTPClient(trust, dialWithReadLimit) }
 
 // OpenClient returns the client with which a node calls an outside server. It trusts the
 // authorities in the file ca, or the machine's if that is empty, follows no redirect, and limits
 // the answer.
 func OpenClient(cfg *config.Config, ca string, useProxy bool) (*http.Client, error) {
-	trust, err := loadCertPool(ca)
+	trust, err := loadCertificates(ca)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +35,7 @@ func OpenClient(cfg *config.Config, ca string, useProxy bool) (*http.Client, err
 
 // proxiedHTTPClient is like httpClient, but reaches every server through a tunnel of the proxy,
 // which also resolves the server's name.
-func proxiedHTTPClient(trust *x509.CertPool, settings config.Proxy) (*http.Client, error) {
+func proxiedHTTPClient(trust *certificates, settings config.Proxy) (*http.Client, error) {
 	proxy, err := settings.Open()
 	if err != nil {
 		return nil, err
@@ -56,10 +55,10 @@ func proxiedHTTPClient(trust *x509.CertPool, settings config.Proxy) (*http.Clien
 	}), nil
 }
 
-func newHTTPClient(trust *x509.CertPool, dial func(context.Context, string, string) (net.Conn, error)) *http.Client {
+func newHTTPClient(trust *certificates, dial func(context.Context, string, string) (net.Conn, error)) *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
-			DialContext: dial, TLSClientConfig: tlsConfig(trust, ""), TLSHandshakeTimeout: config.MaxPageTimeout,
+			DialContext: dial, TLSClientConfig: trust.tlsConfig(""), TLSHandshakeTimeout: config.MaxPageTimeout,
 			// Connections are not reused: pages are rare, and a connection that died while idle
 			// would fail the attempt.
 			DisableKeepAlives: true, ForceAttemptHTTP2: true,

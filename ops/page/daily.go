@@ -73,6 +73,10 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 		if a.Result == hotline.PageTaken {
 			faults[i].resolve(ctx)
 			next[i] = time.Now().Add(TestEvery)
+			// A test, and not a FLASH, should find that a certificate was not renewed.
+			if end := a.CertificateEnds; end.After(a.At) && end.Before(next[i]) {
+				next[i] = end.Add(testPause)
+			}
 		} else {
 			faults[i].report(ctx)
 			next[i] = time.Now().Add(retestAfter)

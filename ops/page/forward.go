@@ -29,7 +29,11 @@ type Item struct {
 // returns nil once the server has accepted the item. An error that no retry would cure has the
 // method ContentRefused, or PartlyDelivered if some of the addresses have the item.
 func NewForwarder(c *config.Page) (func(context.Context, *Item) error, error) {
-	channel, err := openChannel(c, config.Proxy{})
+	trust, err := loadCertificates(c.CA)
+	if err != nil {
+		return nil, err
+	}
+	channel, err := openChannel(c, trust, config.Proxy{})
 	if err != nil {
 		return nil, err
 	}

@@ -369,7 +369,7 @@ func TestPageReachesARealNtfy(t *testing.T) {
 }
 
 func get(url string) (string, error) {
-	r, err := httpClient(nil).Get(url)
+	r, err := httpClient(new(certificates)).Get(url)
 	if err != nil {
 		return "", err
 	}

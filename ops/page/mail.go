@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
@@ -43,7 +42,7 @@ type mailer struct {
 var mailAuth = []mail.SMTPAuthType{mail.SMTPAuthSCRAMSHA256, mail.SMTPAuthSCRAMSHA1, mail.SMTPAuthPlain,
 	mail.SMTPAuthLogin}
 
-func newMailer(c *config.Page, trust *x509.CertPool) (Channel, error) {
+func newMailer(c *config.Page, trust *certificates) (Channel, error) {
 	host, port, err := net.SplitHostPort(c.Server)
 	if err != nil {
 		return nil, err
@@ -52,7 +51,7 @@ func newMailer(c *config.Page, trust *x509.CertPool) (Channel, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &mailer{server: c.Server, host: host, security: tlsConfig(trust, host), direct: c.TLS == "tls"}
+	m := &mailer{server: c.Server, host: host, security: trust.tlsConfig(host), direct: c.TLS == "tls"}
 	if m.from, err = config.MailAddress(c.From); err != nil {
 		return nil, err
 	}

@@ -3,11 +3,9 @@ package page
 import (
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"slices"
 	"strings"
 
@@ -72,12 +70,16 @@ func Unseen(channels []config.Page) (externalSettingWarnings []string) {
 }
 
 func openChannelWithAddresses(c *config.Page, officers []config.Officer, proxy config.Proxy) (*channelState, error) {
-	channel, err := openChannel(c, proxy)
+	trust, err := loadCertificates(c.CA)
+	if err != nil {
+		return nil, err
+	}
+	channel, err := openChannel(c, trust, proxy)
 	if err != nil {
 		return nil, err
 	}
 	l := newChannelState(c.Name, channel, c.AttemptTimeout())
-	l.informs = onlyInforms(c)
+	l.informs, l.trust = onlyInforms(c), trust
 	if t, ok := channel.(*telephone); ok {
 		l.calls = true
 		t.widenLimits(l)
@@ -85,11 +87,7 @@ func openChannelWithAddresses(c *config.Page, officers []config.Officer, proxy c
 	return l, l.setOfficers(c, officers)
 }
 
-func openChannel(c *config.Page, proxy config.Proxy) (Channel, error) {
-	trust, err := loadCertPool(c.CA)
-	if err != nil {
-		return nil, err
-	}
+func openChannel(c *config.Page, trust *certificates, proxy config.Proxy) (_ Channel, err error) {
 	client := httpClient(trust)
 	if c.Proxy {
 		if client, err = proxiedHTTPClient(trust, proxy); err != nil {
@@ -129,34 +127,11 @@ func readSecret(key, source string) (string, error) {
 	return strings.Trim(string(b), "\n"), nil
 }
 
-// loadCertPool returns the certificate authorities in a PEM file. An empty path gives nil, which
-// means the system roots.
-func loadCertPool(path string) (*x509.CertPool, error) {
-	if path == "" {
-		return nil, nil
-	}
-	b, err := os.ReadFile(path)
-	if err != nil {
-		return nil, fmt.Errorf("ca: %w", err)
-	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(b) {
-		return nil, fmt.Errorf("ca: %s holds no certificate in PEM", path)
-	}
-	return pool, nil
-}
-
-// tlsConfig returns the TLS settings for a connection to host. The certificate must be valid for
-// that name.
-func tlsConfig(trust *x509.CertPool, host string) *tls.Config {
-	return &tls.Config{RootCAs: trust, ServerName: host, MinVersion: tls.VersionTLS12}
-}
-
 // clientTLSConfig returns the TLS settings for a channel's server. The channel's secret, if it has
 // one, holds a client certificate, its chain and its key.
-func clientTLSConfig(c *config.Page, trust *x509.CertPool) (*tls.Config, error) {
+func clientTLSConfig(c *config.Page, trust *certificates) (*tls.Config, error) {
 	host, _, err := net.SplitHostPort(c.Server)
-	settings := tlsConfig(trust, host)
+	settings := trust.tlsConfig(host)
 	if err != nil || c.Secret == "" {
 		return settings, err
 	}
@@ -168,6 +143,7 @@ func clientTLSConfig(c *config.Page, trust *x509.CertPool) (*tls.Config, error) 
 	if err != nil {
 		return nil, fmt.Errorf("secret: %w: put the client certificate and its unencrypted key into this file, in PEM", err)
 	}
+	trust.own = cert.Leaf
 	// With Certificates, crypto/tls would silently send none to a server that names other
 	// authorities.
 	settings.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &cert, nil }

@@ -282,6 +282,9 @@ type Attempt struct {
 	At      time.Time
 	Took    time.Duration
 	Err     error // cause of the failure; only for this node's log
+	// CertificateEnds is when the first certificate of the channel's last good TLS handshake
+	// expires; zero if there was none.
+	CertificateEnds time.Time
 }
 
 // errAbsent is the error of an attempt over a channel that this node lacks.

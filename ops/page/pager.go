@@ -36,6 +36,7 @@ type Pager struct {
 type channelState struct {
 	name    string
 	channel Channel
+	trust   *certificates
 	book    atomic.Pointer[addressBook]
 	informs bool // see Pager.Informs
 	calls   bool // the channel is a telephone
@@ -50,8 +51,9 @@ type channelState struct {
 }
 
 func newChannelState(name string, c Channel, timeout time.Duration) *channelState {
-	l := &channelState{name: name, channel: c, timeout: timeout, slots: make(chan struct{}, attemptsAtOnce),
-		flash: make(chan struct{}, flashAtOnce), limited: map[*Notice]bool{}, missed: map[string]*Notice{}}
+	l := &channelState{name: name, channel: c, timeout: timeout, trust: new(certificates),
+		slots: make(chan struct{}, attemptsAtOnce), flash: make(chan struct{}, flashAtOnce),
+		limited: map[*Notice]bool{}, missed: map[string]*Notice{}}
 	l.book.Store(new(addressBook))
 	return l
 }
@@ -183,7 +185,7 @@ func (p *Pager) Try(ctx context.Context, n Notice, name string) Attempt {
 		a.Result = resultFromError(ctx, a.Err)
 		a.Err = truncateError(a.Err)
 	}
-	a.Took = time.Since(a.At)
+	a.Took, a.CertificateEnds = time.Since(a.At), l.trust.firstEnd()
 	if a.Result != hotline.PageCancelled && !isNotReached(a.Err) { // these say nothing about the channel
 		l.mu.Lock()
 		l.last = a

@@ -16,7 +16,7 @@ type Post struct{ mailer *mailer }
 
 // NewPost returns a sender that mails files through the server of an smtp channel.
 func NewPost(smtpChannel *config.Page) (fileMailer *Post, err error) {
-	trust, err := loadCertPool(smtpChannel.CA)
+	trust, err := loadCertificates(smtpChannel.CA)
 	if err != nil {
 		return nil, err
 	}

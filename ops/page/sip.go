@@ -3,7 +3,6 @@ package page
 import (
 	"cmp"
 	"context"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"slices"
@@ -80,7 +79,7 @@ func isNotReached(err error) bool {
 	return ok
 }
 
-func newTelephone(c *config.Page, trust *x509.CertPool) (t *telephone, err error) {
+func newTelephone(c *config.Page, trust *certificates) (t *telephone, err error) {
 	t = &telephone{calls: map[string]*sharedCall{}, answered: map[string]string{}, refusals: map[string]refusal{},
 		exchange: call.Exchange{Server: c.Server, Transport: c.Transport, User: c.User,
 			Timeout: c.AttemptTimeout(), Ring: cmp.Or(c.Ring.Duration, config.DefaultRing)}}

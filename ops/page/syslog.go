@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -24,7 +23,7 @@ type syslog struct {
 	security *tls.Config // TLS settings; nil means no TLS
 }
 
-func newSyslog(c *config.Page, trust *x509.CertPool) (Channel, error) {
+func newSyslog(c *config.Page, trust *certificates) (Channel, error) {
 	s := &syslog{server: c.Server, facility: cmp.Or(c.Facility, config.DefaultFacility)}
 	if c.TLS == "tls" {
 		var err error

@@ -11,6 +11,7 @@
 //	party.toml           the nodes and officers of the next directory
 //	listed/              public files of nodes and officers whose folders were moved away
 //	networks.txt         the party's networks
+//	contacts.toml        its telephone numbers; lists-sent says that setup has sent both
 //	pages.toml           how people are woken; page-* hold the secrets of the channels
 //	public/              what the parties exchange: root keys (XA.pub), a draft
 //	                     (convention.toml), signed documents, version.json

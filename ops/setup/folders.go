@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/sensor"
 )
 
 // ConfigFile is the name of a node's configuration in its folder.
@@ -34,6 +35,7 @@ type nodeConfigTOML struct {
 	ListenTCP  string         `toml:"listen_tcp" comment:"For callers whose network blocks UDP."`
 	Documents  string         `toml:"documents"`
 	Convention string         `toml:"convention"`
+	MustSend   []string       `toml:"must_send,omitempty" comment:"The party is not ready until it has sent these lists to others."`
 	Keys       config.Keys    `toml:"keys"`
 	Group      *groupText     `toml:"group,omitempty" comment:"The node was added to a group that exists."`
 	Metrics    config.Metrics `toml:"metrics" comment:"Health and metrics, for this machine alone."`
@@ -108,6 +110,13 @@ func (c *Ceremony) writeNodeFolder(publicKeyPath string) error {
 	}
 	if settings.Territory.Prefixes, err = c.readPartyNetworks(); err != nil {
 		return err
+	}
+	if settings.Group == nil {
+		settings.MustSend = []string{"contacts"}
+		// Networks for local use are never sent. The file was read without an error just now.
+		if own, _ := sensor.ReadNetworksOf(c.pathInFolder(NetworksFile), c.party); len(sensor.Summarise(own)) > 0 {
+			settings.MustSend = append(settings.MustSend, "networks")
+		}
 	}
 	if err := writeTOML(filepath.Join(dir, ConfigFile), nodeHead, settings, createIfMissing); err != nil {
 		return err

@@ -19,6 +19,9 @@ import (
 // key. It is itself a party's folder, so the usual commands run in it.
 const kitDir = "recovery-kit"
 
+// kitMark is an empty file in a node's folder. It tells hotlined ready that a kit was made.
+const kitMark = "in-recovery-kit"
+
 const kitReadme = `RECOVERY KIT OF %s, directory %d
 
 This folder holds the keys of the group and of its nodes, with their passphrase. Keep it in a safe,
@@ -63,6 +66,16 @@ func (c *Ceremony) writeKit() error {
 		c.People.Tell("    WARNING: %s: the recovery kit lacks a node or the group's private keys. "+
 			"Keep the earlier one in the safe until this one is complete.", kit)
 		return nil
+	}
+	for _, n := range d.Nodes {
+		for _, dir := range []string{c.pathInFolder(n.Name), filepath.Join(kit, n.Name)} {
+			if here, _ := exists(filepath.Join(dir, ConfigFile)); !here {
+				continue
+			}
+			if err := createIfMissing(filepath.Join(dir, kitMark), nil); err != nil {
+				return err
+			}
+		}
 	}
 	c.People.Tell("    %s: the recovery kit. Put a copy in its safe, in place of any earlier one.", kit)
 	return nil

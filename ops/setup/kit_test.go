@@ -25,7 +25,8 @@ func TestKitFollowsTheKeys(t *testing.T) {
 		}
 		return err
 	})
-	if err := errors.Join(err, os.RemoveAll(filepath.Join(a, "XA-1"))); err != nil {
+	_, unmarked := os.Stat(filepath.Join(a, "XA-1", kitMark))
+	if err := errors.Join(err, unmarked, os.RemoveAll(filepath.Join(a, "XA-1"))); err != nil {
 		t.Fatal(err)
 	}
 	holds := func(want ...keys.ID) {

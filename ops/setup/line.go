@@ -48,7 +48,7 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 			lines[0])
 		return nil
 	}
-	home, err := c.operatorHome()
+	home, err := c.homeOf(hotline.Operator) // who may send a TEST, and begin a case
 	if err != nil {
 		return err
 	}
@@ -56,9 +56,7 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 		c.People.Tell("    No operator's key is here. Any officer tests the line: hotline --home HOME line PARTY --test")
 		return nil
 	}
-	s, err := officer.Open(ctx, officer.Options{Home: home, Now: c.Now, Ask: func(label string) ([]byte, error) {
-		return c.People.Secret(label+" of officer "+roleNameFromPath(home), false)
-	}})
+	s, err := c.openDesk(ctx, home)
 	if err != nil {
 		return err
 	}
@@ -117,11 +115,16 @@ func (c *Ceremony) testLine(ctx context.Context, s *officer.Session, p hotline.P
 	return nil
 }
 
-// operatorHome returns the home of the first operator with a key, or "". An operator may send a
-// TEST and begin a case.
-func (c *Ceremony) operatorHome() (string, error) {
+func (c *Ceremony) openDesk(ctx context.Context, home string) (*officer.Session, error) {
+	return officer.Open(ctx, officer.Options{Home: home, Now: c.Now, Ask: func(label string) ([]byte, error) {
+		return c.People.Secret(label+" of officer "+roleNameFromPath(home), false)
+	}})
+}
+
+// homeOf returns the home of the first officer with this role whose key is here, or "".
+func (c *Ceremony) homeOf(role hotline.Role) (string, error) {
 	for _, o := range c.directoryFile.Officers {
-		if !slices.Contains(o.Roles, string(hotline.Operator)) {
+		if !slices.Contains(o.Roles, string(role)) || c.away[roleNameFromPath(o.Key)] {
 			continue
 		}
 		home := c.pathInFolder(roleNameFromPath(o.Key))

@@ -75,6 +75,8 @@ type Answers struct {
 	Wake    []string // the services that wake people, in the order to try them
 	SendTo  []string // for a party without nodes, where its envelopes go, each as PARTY=ADDRESS
 	WakeSet []string // answers about these services and the officers' addresses, each as KEY=VALUE
+
+	Telephone string // the number at which other parties reach the duty desk
 }
 
 // Ceremony is the setup of one party.
@@ -151,7 +153,12 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		do    func() error
 	}{
 		{"Keys of the party", c.makeRootAndGroupKeys},
-		{"Officers and nodes", c.makeOfficersAndNodes},
+		{"Officers and nodes", func() error {
+			if err := c.makeOfficersAndNodes(); err != nil {
+				return err
+			}
+			return c.saveTelephone(c.Given.Telephone)
+		}},
 		{"Other parties", c.importPeerPublicFolders},
 		{"Convention", func() error {
 			err := c.agreeOnConvention()
@@ -166,6 +173,7 @@ func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
 		{"Checklist", c.writeChecklist},
 		{"Start", func() error { return c.startSingleNode(ctx, r) }},
 		{"Line test", func() error { return c.testLines(ctx, r) }},
+		{"Numbers and networks", func() error { return c.sendLists(ctx, r) }},
 	}
 	for i, step := range steps {
 		c.People.Tell("\n%d/%d %s", i+1, len(steps), step.title)

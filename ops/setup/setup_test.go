@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/officer"
@@ -131,6 +132,24 @@ func TestEachStepCanBeLeftAndTakenUp(t *testing.T) {
 				t.Error(err)
 			}
 		})
+	}
+}
+
+// Promise: a party whose nodes start elsewhere gets its number into each home, is told to send its
+// lists, and is not ready until then. A second number is not silently dropped.
+func TestSetupPreparesTheLists(t *testing.T) {
+	a, _ := setUp(t, false)
+	if r := run(t, a, Answers{Telephone: "+00 0 0100"}, false); !strings.Contains(r.Next, "contacts send") {
+		t.Errorf("setup goes on with %q", r.Next)
+	}
+	if points, err := card.OwnPoints(filepath.Join(a, "XA-O1"), "XA"); err != nil || points[0].Number != "+00 0 0100" {
+		t.Errorf("%v, %v", points, err)
+	}
+	if cfg, err := config.Load(filepath.Join(a, "XA-1", ConfigFile)); err != nil || len(cfg.MustSend) != 2 {
+		t.Errorf("%+v, %v", cfg, err)
+	}
+	if err := (&Ceremony{Dir: a, party: "XA"}).saveTelephone("+00 0 0199"); err == nil {
+		t.Error("another number is taken, and not used")
 	}
 }
 
@@ -275,7 +294,7 @@ func TestServiceHasThePlacesOfItsUnit(t *testing.T) {
 	if cfg.Data != "/var/lib/hotline/XA-1" || cfg.Keys.Passphrase != "credential:passphrase" {
 		t.Errorf("data %s, passphrase %s", cfg.Data, cfg.Keys.Passphrase)
 	}
-	if got := names(t, to); !slices.Equal(got, []string{documentsDir, ConfigFile, keysDir, passphraseFile}) {
+	if got := names(t, to); !slices.Equal(got, []string{documentsDir, ConfigFile, kitMark, keysDir, passphraseFile}) {
 		t.Errorf("the folder holds %v", got)
 	}
 	info, err := os.Stat(filepath.Join(to, passphraseFile))

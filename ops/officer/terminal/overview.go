@@ -72,7 +72,6 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	p.writeNode(v)
 	p.writeAlarms(v)
 	p.Line(p.Say("verbose", "flag", "hotline status --verbose"))
-	p.WriteNotice()
 }
 
 // WriteTasks prints tasks below a heading, or nothing if there are none.

@@ -98,7 +98,6 @@ func (p *Sheet) writePeersAndDuties(v *desk.StatusView) {
 	p.writePosts(v)
 	p.writeAttention(v)
 	p.writeAlarms(v)
-	p.WriteNotice()
 }
 
 func (p *Sheet) writePosts(v *desk.StatusView) {
@@ -146,7 +145,6 @@ func (p *Sheet) WriteLines(v *view.Lines) {
 	}
 	p.writeTable(rows)
 	p.writePaths(v.Paths)
-	p.WriteNotice()
 }
 
 // tableHeadings returns the codebook's text for each name.

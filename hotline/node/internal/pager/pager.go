@@ -67,6 +67,8 @@ type Pager struct {
 	failedTests map[string]time.Time // when each channel failed a technician's test
 	unreached   map[address]bool
 	pauses      map[address]pause
+
+	certificates map[string]certificate // by channel; guarded by mu
 }
 
 // New returns a Pager. It delivers pages while RunLadders or RunCalls runs.
@@ -77,6 +79,7 @@ func New(c Config) *Pager {
 	pg.loadFailing()
 	pg.loadIncidents()
 	pg.incidentsAtStart = string(pg.incidents.encodeAll())
+	pg.loadCertificates()
 	return pg
 }
 

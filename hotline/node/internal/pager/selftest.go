@@ -20,8 +20,8 @@ import (
 
 // TestChannels tests each page channel once a day until ctx ends, and saves the times in the data
 // directory. Followers test too; otherwise a dead channel would be noticed only when it is needed.
-// A channel is tested at once if it was failing when the node last ran, or its settings have
-// changed since its last test.
+// A channel is tested at once if it was failing when the node last ran, its settings have changed
+// since its last test, or its certificate may have been renewed.
 func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 	last := func(channel string) *store.Number {
 		return store.OpenNumber(filepath.Join(pg.DataDir, "page-"+channel+".tested"))
@@ -33,8 +33,8 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 		Notice: pg.newTestNotice,
 		Last: func(channel string) time.Time {
 			digest := testedSettings(channel).Load() // 0 after an update from a version that kept none
-			changed := digest != 0 && digest != pg.settingsDigests[channel]
-			if ms := last(channel).Load(); ms > 0 && !changed && !slices.Contains(pg.failingAtStart, channel) {
+			due := digest != 0 && digest != pg.settingsDigests[channel] || pg.certificateOf(channel).endsSoon()
+			if ms := last(channel).Load(); ms > 0 && !due && !slices.Contains(pg.failingAtStart, channel) {
 				return time.UnixMilli(int64(ms))
 			}
 			return time.Time{}
@@ -53,7 +53,7 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 			tested, settings := last(a.Channel), testedSettings(a.Channel)
 			settings.Store(pg.settingsDigests[a.Channel])
 			tested.Store(uint64(a.At.UnixMilli()))
-			if err := errors.Join(settings.Save(), tested.Save()); err != nil {
+			if err := errors.Join(pg.saveCertificate(&a), settings.Save(), tested.Save()); err != nil {
 				fatal(err)
 			}
 		},

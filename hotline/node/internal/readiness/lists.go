@@ -9,105 +9,131 @@ import (
 	"example.org/hotline/hotline/store"
 )
 
-// listBatches limits the index lookups for one kind of statement in one refresh. Lookups are slow
-// while the store rebuilds its index, because they then read entries.
+// listBatches limits the index lookups in one search. Lookups are slow while the store rebuilds its
+// index, because they then read entries.
 const listBatches = 64
 
 // listKinds are the kinds of statement, our lists of contacts and networks, that a party which
 // joins later should be sent too.
 var listKinds = [...]hotline.Kind{hotline.KindContacts, hotline.KindNetworks}
 
-// contactAndNetworkLists finds when we last sent our lists of contacts and networks. It searches
-// the log incrementally.
+// contactAndNetworkLists finds each party's newest lists of contacts and networks in our log.
 type contactAndNetworkLists struct {
-	searches [len(listKinds)]backwardLogSearch // only searchForNewestLists uses them
+	// A search runs backward from index top to done, and has got as far as rest. Only search uses
+	// these.
+	done, rest, top uint64
 
-	mu     sync.Mutex
-	newest [len(listKinds)]sentList
+	mu       sync.Mutex
+	newest   map[listOf]sentList
+	searched bool // the whole log was searched once, so a list that newest lacks is absent
 }
 
-// sentList says when we last sent our list of contacts or networks. The zero value means never.
+type listOf struct {
+	party hotline.Party
+	kind  hotline.Kind
+}
+
+// sentList says when a list was sent. The zero value means never.
 type sentList struct {
+	index   uint64
 	version uint64 // version of the convention under which the list was sent
 	time    hotline.Time
 }
 
-// backwardLogSearch is the position of a backward search through the log. The search runs from
-// index top down to done, and has got as far as rest.
-type backwardLogSearch struct{ done, rest, top uint64 }
-
-// searchForNewestLists continues the search of the log for our newest lists of contacts and
-// networks. Calls must not overlap.
-func (l *contactAndNetworkLists) searchForNewestLists(s *store.Store) {
+// search reads a limited part of the log that it has not read yet. Calls must not overlap. After an
+// error, the next call tries the same entries again; the scrubber reports a damaged log.
+func (l *contactAndNetworkLists) search(s *store.Store) {
 	if s.Complete() != nil {
 		return
 	}
-	for i, kind := range listKinds {
-		if found, ok := l.searches[i].findNewlySentList(s, kind); ok {
-			l.mu.Lock()
-			l.newest[i] = found
-			l.mu.Unlock()
-		}
+	if l.rest <= l.done {
+		l.done, l.top = l.top, s.Size()
+		l.rest = l.top
 	}
-}
-
-// findNewlySentList searches a limited part of the log for a list of contacts or networks that we
-// sent since the last finished search. After an error, the next call tries the same entries again;
-// the scrubber reports a damaged log.
-func (x *backwardLogSearch) findNewlySentList(s *store.Store, listKind hotline.Kind) (found sentList, ok bool) {
-	if x.rest <= x.done {
-		x.done, x.top = x.top, s.Size()
-		x.rest = x.top
-	}
-	for n := 0; n < listBatches && x.rest > x.done; n++ {
-		indexes, rest, err := s.NewestOfKinds([]hotline.Kind{listKind}, false, x.rest)
+	for n := 0; n < listBatches && l.rest > l.done; n++ {
+		indexes, rest, err := s.NewestOfKinds(listKinds[:], false, l.rest)
 		if err != nil {
-			return found, false
+			return
 		}
 		for _, i := range indexes {
-			if i < x.done {
+			if i < l.done {
 				break
 			}
 			st, e, content, err := s.Statement(i)
 			if err != nil {
-				return found, false
+				return
 			}
-			if _, ours := content.(*hotline.Sent); ours {
-				x.rest = 0
-				return sentList{st.Header.ConventionVersion, e.Time}, true
+			if r, ok := content.(*hotline.Received); ok && r.Code != "" {
+				continue // rejected
 			}
+			l.record(listOf{st.Header.From, st.Header.Kind}, sentList{i, st.Header.ConventionVersion, e.Time})
 		}
-		x.rest = rest
+		l.rest = rest
 	}
-	return found, false
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.searched = l.searched || l.rest <= l.done
+}
+
+func (l *contactAndNetworkLists) record(of listOf, sent sentList) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.newest == nil {
+		l.newest = map[listOf]sentList{}
+	}
+	if sent.index > l.newest[of].index {
+		l.newest[of] = sent
+	}
+}
+
+// exchanges reports whether a convention lets a party send and get a kind of list.
+func exchanges(c *hotline.SignedConvention, p hotline.Party, kind hotline.Kind) bool {
+	h := &hotline.Header{Kind: kind, Status: hotline.Actual, To: []hotline.Party{p}}
+	return c != nil && c.Suite >= kind.Rules().Suite && c.Member(p) != nil && c.Excludes(p, h) == ""
+}
+
+// listPartners returns the other parties with which we can exchange a kind of list.
+func listPartners(s *ledger.State, now hotline.Time, kind hotline.Kind) []hotline.Party {
+	c := s.Convention(now)
+	if !exchanges(c, s.Self(), kind) {
+		return nil
+	}
+	return slices.DeleteFunc(c.Speakers(), func(p hotline.Party) bool {
+		return p == s.Self() || !exchanges(c, p, kind) || s.Directory(p) == nil
+	})
+}
+
+// partiesWithout returns the parties, ours too, whose list of this kind our log lacks.
+func (l *contactAndNetworkLists) partiesWithout(s *ledger.State, now hotline.Time, kind hotline.Kind) []hotline.Party {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	partners := listPartners(s, now, kind)
+	if !l.searched || len(partners) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(append(partners, s.Self()), func(p hotline.Party) bool {
+		return l.newest[listOf{p, kind}] != sentList{}
+	})
 }
 
 // newPartiesLackingOurLists returns the parties that could not be addressed when we last sent our
 // contacts or networks, and can be now. A party that we left out on purpose is not among them.
 func (l *contactAndNetworkLists) newPartiesLackingOurLists(s *ledger.State, now hotline.Time) (late []hotline.Party) {
 	l.mu.Lock()
-	newest := l.newest
-	l.mu.Unlock()
-	c, versions := s.Convention(now), s.Conventions()
-	for i, sent := range newest {
-		h := &hotline.Header{Kind: listKinds[i], Status: hotline.Actual, To: []hotline.Party{s.Self()}}
-		takes := func(c *hotline.SignedConvention, p hotline.Party) bool {
-			return c.Member(p) != nil && c.Excludes(p, h) == ""
-		}
-		if c == nil || sent.version == 0 || sent.version > uint64(len(versions)) || !takes(c, s.Self()) {
+	defer l.mu.Unlock()
+	versions := s.Conventions()
+	for _, kind := range listKinds {
+		sent := l.newest[listOf{s.Self(), kind}]
+		if sent.version == 0 || sent.version > uint64(len(versions)) {
 			continue
 		}
-		for _, m := range c.Parties {
-			p := m.Party
-			if p == s.Self() || !takes(c, p) || s.Directory(p) == nil || slices.Contains(late, p) {
-				continue
-			}
+		for _, p := range listPartners(s, now, kind) {
 			first := s.DirectoryNumber(p, 1)
-			if !takes(versions[sent.version-1], p) || first != nil && first.Issued > sent.time {
+			if !exchanges(versions[sent.version-1], p, kind) || first != nil && first.Issued > sent.time {
 				late = append(late, p)
 			}
 		}
 	}
 	slices.Sort(late)
-	return late
+	return slices.Compact(late)
 }

@@ -10,51 +10,50 @@ import (
 	"example.org/hotline/hotline/ledger"
 )
 
-// CheckNodesKnowNotes returns the nodes of our directory and of the Raft group, if each has
-// reported that it knows notes. An older node would stop at the command (SPEC §12.6). The state
-// remembers the reports, so that a node that is down does not keep the director from being called.
+// CheckNodesKnowNotes returns the nodes that know notes. It refuses the first note while that could
+// stop a node of an older release (SPEC §12.6). A new node that has never answered does not count:
+// it has no vote, and gets none unless it can read the log. After the first note no older node can
+// follow, so none is asked, and none can keep the director from being called.
 func (ch *Checker) CheckNodesKnowNotes(ctx context.Context) (nodes []string, err error) {
-	nodes = ch.Poller.Group.OtherNodes()
-	for _, n := range ch.Docs.OwnDirectory().Nodes {
-		nodes = append(nodes, n.Name)
+	ch.Store.View(func(s *ledger.State) { nodes = s.NodesKnowingNotes() })
+	if len(nodes) > 0 {
+		return nodes, nil
 	}
-	slices.Sort(nodes)
-	nodes = slices.Compact(nodes)
-	var known []string
-	ch.Store.View(func(s *ledger.State) { known = s.NodesKnowingNotes() })
-	doubts := make([]string, len(nodes))
+	members, _ := ch.Member.Members() // Raft answers from memory and cannot fail
+	answered, knows := make([]bool, len(members)), make([]bool, len(members))
 	var wg sync.WaitGroup
-	for i, name := range nodes {
-		if name != ch.Node && !slices.Contains(known, name) {
-			wg.Go(func() { doubts[i] = ch.Poller.doubtAboutNotes(ctx, name) })
+	for i, m := range members {
+		if m.ID != ch.Node {
+			wg.Go(func() { answered[i], knows[i] = ch.Poller.askAboutNotes(ctx, m.ID) })
 		}
 	}
 	wg.Wait()
-	if doubts = slices.DeleteFunc(doubts, func(d string) bool { return d == "" }); len(doubts) > 0 {
+	var doubts []string
+	for i, m := range members {
+		switch {
+		case knows[i] || m.ID == ch.Node:
+			nodes = append(nodes, m.ID)
+		case answered[i]:
+			doubts = append(doubts, "node "+m.ID+" runs an older one")
+		case m.Voter:
+			doubts = append(doubts, "node "+m.ID+" has not said which it runs")
+		}
+	}
+	if len(doubts) > 0 {
 		return nil, hotline.Refuse(hotline.CodeVersion, "notes need the same program on every node of %s, but %s",
 			ch.Docs.Party, strings.Join(doubts, ", "))
 	}
+	slices.Sort(nodes)
 	return nodes, nil
 }
 
-// doubtAboutNotes asks a node for its report, and says why it may not know notes, or returns "".
-// For an unreachable node, its last answer counts.
-func (p *Poller) doubtAboutNotes(ctx context.Context, name string) string {
-	var answered, knows bool
+// askAboutNotes asks a node whether it knows notes. For an unreachable node, its last answer counts.
+func (p *Poller) askAboutNotes(ctx context.Context, name string) (answered, knows bool) {
 	if r := p.fetchReport(ctx, name); r != nil {
-		answered, knows = true, r.Notes
-	} else {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		if x := p.nodes[name]; x != nil {
-			answered, knows = x.answered, x.notes
-		}
+		return true, r.Notes
 	}
-	switch {
-	case !answered:
-		return "node " + name + " has not said which it runs"
-	case !knows:
-		return "node " + name + " runs an older one"
-	}
-	return ""
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	x := p.nodes[name]
+	return x != nil && x.answered, x != nil && x.notes
 }

@@ -43,6 +43,7 @@ type Checker struct {
 	OnCall func() []string   // returns the technicians to page
 	// Amendments returns the versions of the convention that the authority should read.
 	Amendments func() []ready.Amendment
+	MustSend   []string // see config.Config
 
 	Technicians reminder.Technicians
 
@@ -63,7 +64,7 @@ func (ch *Checker) Check() ready.Report {
 func (ch *Checker) collectFacts() *ready.Facts {
 	own := ch.Self()
 	f := &ready.Facts{Now: ch.Now(), Self: ch.Node, Nodes: ch.Poller.reportsGivenOwnLines(own.Lines)}
-	f.Amendments = ch.Amendments()
+	f.Amendments, f.MustSend = ch.Amendments(), ch.MustSend
 	f.Leader, _ = ch.Member.Leader()
 	members, _ := ch.Member.Members() // Raft answers from memory and cannot fail
 	f.Unjoined, f.Removed = len(members) == 0, ch.Docs.NewestOwnDirectory().Node(ch.Node) == nil
@@ -77,6 +78,9 @@ func (ch *Checker) collectFacts() *ready.Facts {
 		f.Suspended = officerKeySuspensions(s)
 		f.Waiting, f.RootReplacedBy = countUnacknowledged(s), documents.RootReplacedBy(s)
 		f.Joined = ch.lists.newPartiesLackingOurLists(s, f.Now)
+		f.NoContacts = ch.lists.partiesWithout(s, f.Now, hotline.KindContacts)
+		f.NoNetworks = ch.lists.partiesWithout(s, f.Now, hotline.KindNetworks)
+		f.HasNotes = len(s.NodesKnowingNotes()) > 0
 		if c := s.Convention(f.Now); c != nil {
 			f.Convention = &c.Convention
 		}
@@ -97,8 +101,9 @@ func compareNodesByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name
 // RemindTechniciansLoop logs the findings that persist, and hands them to Technicians, until ctx
 // ends.
 func (ch *Checker) RemindTechniciansLoop(ctx context.Context) {
+	ch.lists.search(ch.Store)
 	for sleep.For(ctx, PollInterval) {
-		ch.lists.searchForNewestLists(ch.Store)
+		ch.lists.search(ch.Store)
 		facts := ch.collectFacts()
 		for _, f := range ch.Technicians.Update(facts, ready.Check(facts).Findings, ch.OnCall()) {
 			ch.Log.Warn("not ready", "code", f.Code, "severity", f.Severity, "what", f.Text, "fix", f.Fix)

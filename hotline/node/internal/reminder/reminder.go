@@ -46,7 +46,7 @@ const (
 )
 
 // PagesNobody reports whether a finding is only shown, because another party can raise it at will.
-func PagesNobody(f ready.Finding) bool { return f.Code == peerClock }
+func PagesNobody(f ready.Finding) bool { return f.Code == peerClock || f.Code == "no-lists" }
 
 // Schedule remembers which readiness findings were paged, and when. The zero value is ready to use.
 type Schedule struct {
