@@ -193,6 +193,7 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, subjectID strin
 	cautions := found.Cautions(p.Book)
 	p.WritePreSigningCautions(m.Hit, m.Body)
 	writeWrappedText(p, m.ObservationCautions(p.Book)...)
+	s.reportKeptRows(ctx, f, subjectID, answers, m.Body)
 	writeWrappedText(p, s.Reader().NoVotingRightCaution(ctx, p.Book, &h))
 	if m.Cosigner != nil {
 		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
