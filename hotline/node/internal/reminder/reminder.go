@@ -45,7 +45,8 @@ const (
 	clockPagesRenewed = 7 * 24 * time.Hour
 )
 
-// PagesNobody reports whether a finding is only shown, because another party can raise it at will.
+// PagesNobody reports whether a finding is only shown, because another party can raise it at
+// will, or it is a step of the installation.
 func PagesNobody(f ready.Finding) bool { return f.Code == peerClock || f.Code == "no-lists" }
 
 // Schedule remembers which readiness findings were paged, and when. The zero value is ready to use.
