@@ -261,7 +261,7 @@ func (b *browser) crawl(seen map[string]bool) {
 		for _, f := range p.forms {
 			key := fmt.Sprint(likeness(f.action, p.text), slices.Sorted(maps.Keys(f.values)))
 			switch {
-			case seen[key] || notCrawled["POST "+f.action] != "":
+			case seen[key] || notCrawled["POST "+f.action] != "" || strings.HasPrefix(f.action, "/test/"):
 			case strings.HasPrefix(f.action, "/sheet/"): // the desk keeps only a few of these
 				b.submit(f)
 			case strings.Contains(f.action, "/retract") || strings.Contains(f.action, "/final"):
