@@ -259,12 +259,12 @@ func (x *sender) startDueAttempts() {
 
 // attemptDelivery sends one statement to one node of the peer, and reports the outcome to the
 // outbox.
-func (x *sender) attemptDelivery(a link.Attempt) {
+func (x *sender) attemptDelivery(a link.Attempt) link.Outcome {
 	key := attemptKey{a.ID, a.Path}
 	if !x.tryMarkAttemptRunning(key) {
-		return // an earlier attempt is still running; the outbox retries if that one fails
+		return link.Busy // an earlier attempt is still running; the outbox retries if it fails
 	}
-	out, leader := x.sendStatement(a)
+	out, leader := x.sendInOrder(a)
 	x.countLineTestOutcome(a, out)
 	x.mu.Lock()
 	if x.sending[key]--; x.sending[key] == 0 {
@@ -277,6 +277,7 @@ func (x *sender) attemptDelivery(a link.Attempt) {
 	}
 	x.mu.Unlock()
 	signalWithoutBlocking(x.wake)
+	return out
 }
 
 // tryMarkAttemptRunning counts an attempt as running. It returns false instead if the same

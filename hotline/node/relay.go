@@ -75,7 +75,7 @@ func (rl *relay) run(ctx context.Context) {
 			slots <- struct{}{}
 			wg.Go(func() {
 				defer func() { <-slots }()
-				rl.sendViaThirdParties(ctx, o, d.attempts)
+				rl.sendInOrder(ctx, o, d.attempts)
 			})
 			wait := min(o.wait<<min(d.attempts, 10), group.Millis(link.RetryMax))
 			waiting[o.addressedID] = relayBackoff{d.attempts + 1, rl.now() + wait}
@@ -137,11 +137,11 @@ const (
 
 // sendViaThirdParties asks third parties in turn to forward a statement, until one returns the
 // receipt. Each attempt starts after the parties that the previous one asked, and skips those that
-// we are not connected to.
-func (rl *relay) sendViaThirdParties(ctx context.Context, o unreceiptedStatement, attempt int) {
+// we are not connected to. It reports whether another attempt could help.
+func (rl *relay) sendViaThirdParties(ctx context.Context, o unreceiptedStatement, attempt int) (retry bool) {
 	raw, err := rl.envelopes.Seal(o.to, o.index, false)
 	if err != nil || len(raw) > link.MaxEnvelope { // too large to relay; wait for the direct line
-		return
+		return false
 	}
 	q := &link.Question{Envelope: raw}
 	if conventionSupportsKind(rl.store, rl.now(), hotline.KindPassedOn) && !rl.isAdviserInConvention(rl.party) {
@@ -163,16 +163,17 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o unreceiptedStatement
 			continue
 		}
 		if err == nil && a.Code == "" && rl.acceptReceipt(ctx, o, by, a.Envelope) {
-			return
+			return false
 		}
 		if err != nil || a.Code != "" {
 			rl.log.Info("relaying returned no receipt", "peer", o.to, "by", by, "id", o.id.Short(),
 				"why", describeFailedAnswer(a, err))
 		}
 		if asked++; asked == partiesPerAttempt || ctx.Err() != nil {
-			return
+			break
 		}
 	}
+	return true
 }
 
 // forwardingTimeout returns how long to wait for a third party to relay a statement. Envelopes are

@@ -2,7 +2,9 @@ package node_test
 
 import (
 	"slices"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -45,4 +47,43 @@ func TestRetractedReplyIsListedOnBothSides(t *testing.T) {
 		listed(false, "answer-retracted", b, hotline.DutyReply)
 		listed(false, "answer-retracted", a, hotline.DutyAwaitReply)
 	})
+}
+
+// Promise: a retraction does not overtake the less urgent alert that replaces its subject, on the
+// line or through a third party. The addressee would await reports that the sender does not owe.
+func TestRetractionFollowsItsReplacement(t *testing.T) {
+	t.Parallel()
+	for _, parties := range [][]hotline.Party{{"XA", "XB"}, {"XA", "XB", "XC"}} {
+		simulate(t, func(t *testing.T) {
+			w, cut := prepare(t, hotlinetest.Terms("crisis"), 1, parties...), new(atomic.Bool)
+			w.startWithoutLine(cut)
+			w.ready()
+			a, atB, to := w.parties["XA"], w.parties["XB"].watch(t, 0), parties[1:2]
+			submit := func(st *hotline.Statement) *hotline.Statement {
+				a.submit(t, 0, st)
+				return st
+			}
+			arrival := func() desk.Event {
+				return wait(t, atB, func(e desk.Event) bool {
+					return e.Type == desk.EventReceived && (e.Kind == hotline.KindAlert || e.Kind == hotline.KindRetract)
+				})
+			}
+			assessment := submit(a.Assessment(now(), submit(a.Detection(now())), to))
+			wrong := submit(a.Alert(now(), assessment, to))
+			arrival()
+
+			cut.Store(true)
+			right := submit(a.Alert(now(), assessment, to, hotlinetest.Precedence(hotline.Immediate)))
+			retraction := submit(a.By(a.Header(hotline.KindRetract, now(), hotlinetest.To("XB"),
+				hotlinetest.In(*wrong.InCase()), hotlinetest.Re(wrong.ID), hotlinetest.Reason("mistaken"),
+				hotlinetest.Precedence(hotline.Flash)), &hotline.Words{Text: "Wrong."}, "O1", "R1"))
+			if len(parties) == 2 {
+				time.Sleep(2 * time.Minute)
+				cut.Store(false)
+			}
+			if first, second := arrival(), arrival(); first.ID != right.ID || second.ID != retraction.ID {
+				t.Errorf("%d parties: XB logged the %s before the %s", len(parties), first.Kind, second.Kind)
+			}
+		})
+	}
 }
