@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -45,9 +46,7 @@ func (f *File) Corrections() (list []*Correction) {
 		retracts := func(y *Statement) bool {
 			old := f.byID[y.Re]
 			return f.Retraction(y.From, y.Re) == y && old != nil && old != x && old.From == y.From && IsReport(old.Kind) &&
-				!slices.ContainsFunc(old.To, func(p hotline.Party) bool { // that takes back the whole warning
-					return slices.Contains(f.line(y.From, p).ends, y)
-				})
+				!f.EndsWarning(y)
 		}
 		if !slices.ContainsFunc(signed[moment{x.From, x.Issued}], retracts) {
 			continue
@@ -65,6 +64,13 @@ func (f *File) Corrections() (list []*Correction) {
 		}
 	}
 	return list
+}
+
+// EndsWarning reports whether a retraction left an addressee of its subject without an alert.
+func (f *File) EndsWarning(retraction *Statement) bool {
+	return slices.ContainsFunc(cmp.Or(f.byID[retraction.Re], retraction).To, func(p hotline.Party) bool {
+		return slices.Contains(f.line(retraction.From, p).ends, retraction)
+	})
 }
 
 // Parts returns all statements of the correction, the supplement first.

@@ -44,6 +44,8 @@ const (
 	OnlyPending      // a request for assistance has only answers that put the decision off
 	WarnedUnreadably // the addressee says that it could not read a warning, and none replaces that
 	WarnedAgain      // one does
+	WarningRejected  // the addressee rejected every warning of the case
+	Corrected        // a warning was corrected or replaced, and went on standing
 )
 
 // Acts yields each act that the exports show, once, however many logs hold it.
@@ -74,8 +76,18 @@ func (rows caseRows) newAct(kind ActKind, x *casefile.Statement, to hotline.Part
 }
 
 func actsOfCase(rows caseRows) (list []Act) {
-	f := rows.tendered()
-	for _, w := range f.Warnings() {
+	rejected := rows.copiesWhere(func(x *caseRow) bool { return x.Undelivered })
+	f := rows.file(func(x *caseRow) bool {
+		return x.Tendered && !(casefile.IsAlert(x.Kind) && rejected[addressed{x.ID, x.To}])
+	})
+	arrived := f.Warnings()
+	for _, sent := range rows.tendered().Warnings() {
+		i := slices.IndexFunc(arrived, func(w casefile.Warning) bool { return w.First.From == sent.First.From && w.To == sent.To })
+		if i < 0 {
+			list = append(list, rows.newAct(WarningRejected, sent.First, sent.To))
+			continue
+		}
+		w := arrived[i]
 		if w.Unreadable() {
 			list = append(list, rows.newAct(WarnedUnreadably, w.Unread, w.To))
 		} else if w.Unread != nil {
@@ -87,8 +99,15 @@ func actsOfCase(rows caseRows) (list []Act) {
 			list = append(list, rows.actOfWarning(f, w))
 		}
 	}
+	corrects := map[*casefile.Statement]bool{}
+	for _, c := range f.Corrections() {
+		list = append(list, rows.newAct(Corrected, c.Supplement, ""))
+		for _, x := range c.Retractions {
+			corrects[x] = true
+		}
+	}
 	for _, x := range f.Statements {
-		if kind := actOfStatement(f, x); kind != 0 {
+		if kind := actOfStatement(f, x); kind != 0 && !corrects[x] {
 			list = append(list, rows.newAct(kind, x, x.To[0]))
 		}
 	}
@@ -127,6 +146,9 @@ func (rows caseRows) actOfWarning(f *casefile.File, w casefile.Warning) Act {
 func actOfStatement(f *casefile.File, x *casefile.Statement) ActKind {
 	switch retracts, subject := f.Retraction(x.From, x.Re) == x, f.Find(x.Re); {
 	case retracts && subject != nil && casefile.IsAlert(subject.Kind):
+		if !f.EndsWarning(x) {
+			return Corrected
+		}
 		return RetractedAlert
 	case retracts:
 		return RetractedOther

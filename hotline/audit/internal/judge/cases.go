@@ -32,6 +32,8 @@ type caseRow struct {
 	Received bool // the addressee logged the statement, or signed a receipt
 	Rejected bool
 	Aside    bool // the export may hide other statements between these two parties
+	// Undelivered marks a row that holds no statement, and only says that this copy was rejected.
+	Undelivered bool
 }
 
 func compareCaseRows(a, b *caseRow) int {
@@ -81,6 +83,22 @@ func (j *logAudit) collectCaseRows(it *decodedLeaf) error {
 		with := j.export.Head.With
 		row.Aside = with != "" && with != row.From && with != row.To
 		if err := j.report.cases.Add(&row); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// collectRejections marks what was rejected by the log of either side. A reject need not name the
+// case, so this comes from the record of deliveries.
+func (r *Report) collectRejections() error {
+	for s, err := range r.Statements() {
+		if err == nil && s.Rejected != "" && s.Rejected != hotline.CodeDuplicate && s.Case != "" {
+			in, _ := export.ParseCase(s.Case) // the audit wrote both
+			id, _ := export.ParseID(s.ID)
+			err = r.cases.Add(&caseRow{Key: in.ID, Case: s.Case, ID: id, To: s.To, Aside: true, Undelivered: true})
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -160,7 +160,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 			return err
 		}
 	}
-	if err := r.mergeStatements(cross.logs); err != nil {
+	if err := cmp.Or(r.mergeStatements(cross.logs), r.collectRejections()); err != nil {
 		return err
 	}
 	r.sortFindings()

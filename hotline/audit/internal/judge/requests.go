@@ -1,12 +1,15 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/spill"
+	"example.org/hotline/hotline/casefile"
 )
 
 // RequestState is one request of an inquiry to one party, with what the two parties claim about it
@@ -17,6 +20,7 @@ type RequestState struct {
 	Asker, Asked hotline.Party
 	Status       hotline.Status
 	Issued       hotline.Time // Issued is when the inquiry was issued.
+	Answered     hotline.Time // when the reply that counts was logged, or 0
 	Request      hotline.Request
 	// Result is the outcome that the asked party stated, or 0 if the exports show none.
 	Result hotline.Result
@@ -34,6 +38,9 @@ type RequestState struct {
 	First     bool
 	Withdrawn bool // the inquiry was retracted, and the request has no outcome
 	Received  bool // the exports show that the asked party got the inquiry
+	LedOn     bool // a reply that stands says that the trail leads on, whatever followed it
+	// Origin is the inquiry that the asker passes on with this one, or zero.
+	Inquiry, Origin hotline.ID
 }
 
 // RequestStates yields each request that the exports show, once, however many logs hold it.
@@ -51,12 +58,53 @@ func requestsOfCase(rows caseRows) (list []RequestState) {
 				DoneBefore:       q.DoneBeforeConfirmation(request),
 				RefusalRetracted: slices.ContainsFunc(q.Stating(request, hotline.ResultRefused), f.Retracted),
 				Received:         received[addressed{q.ID, q.Asked}] || len(q.Answers) > 0}
+			s.Inquiry, s.Origin = q.ID, f.Origin(q.From)
+			s.LedOn = len(slices.DeleteFunc(q.Stating(request, hotline.ResultLeadsOn), f.Retracted)) > 0
+			s.Answered = cmp.Or(q.Answer, new(casefile.Statement)).Time
 			s.Result, _ = q.Result(request)
 			s.Withdrawn = q.Withdrawn() && s.Result == 0
 			list = append(list, s)
 		}
 	}
 	return list
+}
+
+// Trails calls visit with each selected request, and those by which the asked party passed it on.
+// They are in cases of their own, and count whatever is selected.
+func (r *Report) Trails(visit func(s *RequestState, further []*RequestState)) error {
+	type row struct {
+		Key     string
+		Further bool
+		State   RequestState
+	}
+	rows := spill.NewSorter(r.streams.Dir, "trails", func(a, b *row) int { return strings.Compare(a.Key, b.Key) })
+	for s, err := range fromCases(r, requestsOfCase) {
+		if err == nil && !s.Origin.IsZero() && !s.Withdrawn {
+			err = rows.Add(&row{fmt.Sprint(s.Origin, s.Asker, s.Request, s.Status), true, s})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for s, err := range r.RequestStates() {
+		if err := cmp.Or(err, rows.Add(&row{fmt.Sprint(s.Inquiry, s.Asked, s.Request, s.Status), false, s})); err != nil {
+			return err
+		}
+	}
+	for same, err := range rows.EqualRuns() {
+		if err != nil {
+			return err
+		}
+		var further []*RequestState
+		for _, x := range same { // in the order in which they were added
+			if x.Further {
+				further = append(further, &x.State)
+			} else {
+				visit(&x.State, further)
+			}
+		}
+	}
+	return nil
 }
 
 // SaidToBeStopped reports whether the asked party says that it has stopped the traffic, while the

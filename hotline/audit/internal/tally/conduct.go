@@ -113,6 +113,7 @@ const (
 	Automatic       FindingCode = "automatic-alert"
 	AnswerRetracted FindingCode = "answer-retracted"
 	Unreadable      FindingCode = "unreadable-warning"
+	RejectedWarning FindingCode = "rejected-warning"
 	SlowWarning     FindingCode = "slow-warning"
 	Continues       FindingCode = "traffic-continues"
 	Unreachable     FindingCode = "unreachable"
@@ -140,6 +141,10 @@ const (
 	NotOurs          FindingCode = "not-our-network"
 	NotFound         FindingCode = "not-found"
 	LeadsOn          FindingCode = "leads-on"
+	PassedOn         FindingCode = "passed-on"
+	NotPassedOn      FindingCode = "not-passed-on"
+	RefusedFurther   FindingCode = "refused-further"
+	RefusalOnTrail   FindingCode = "refusal-on-trail"
 	NoOutcome        FindingCode = "no-outcome"
 	Unreceived       FindingCode = "unreceived-request"
 	OnlyInterim      FindingCode = "only-interim"
@@ -154,6 +159,7 @@ const (
 	EarlierTraffic   FindingCode = "earlier-traffic"
 	RetractedAlert   FindingCode = "retracted-alert"
 	Retracted        FindingCode = "retracted"
+	Corrected        FindingCode = "corrected"
 	Objected         FindingCode = "objection-sent"
 	ObjectedTo       FindingCode = "objection-received"
 	Suspended        FindingCode = "suspended"
@@ -167,14 +173,14 @@ const (
 // order of a report.
 var (
 	withholding = []FindingCode{Broken, BrokenByEither, ClockSetBack, NotDone, Late, Automatic, AnswerRetracted, Unreadable,
-		SlowWarning, Continues, Unreachable, UnexplainedWait, RootUnconfirmed, LostLog, NoExport, PartialExport,
-		StaleExport, NotJudged}
+		RejectedWarning, SlowWarning, Continues, Unreachable, UnexplainedWait, RootUnconfirmed, LostLog, NoExport,
+		PartialExport, StaleExport, NotJudged}
 	FindingCodes = slices.Concat(withholding, []FindingCode{OfficersEarlier, InTimeByOther, LateByOther, OwnProgram,
 		OwnRejections, Unreached, KeptWaiting, NoLog, Contradicted, DoneSince,
-		ContinuesUnasked, Refused, RefusalRetracted, NotOurs, NotFound, LeadsOn, NoOutcome, Unreceived, OnlyInterim,
-		Denied, Pending, Undelivered, KeptBriefly, InquiryBelow, Below, WarnedAgain,
-		LessUrgent, EarlierTraffic, RetractedAlert, Retracted, Objected, ObjectedTo, Suspended, RootChanged,
-		Amended, Warned, InTime})
+		ContinuesUnasked, Refused, RefusalOnTrail, RefusalRetracted, NotOurs, NotFound, LeadsOn, PassedOn, NotPassedOn,
+		RefusedFurther, NoOutcome, Unreceived, OnlyInterim, Denied, Pending, Undelivered, KeptBriefly, InquiryBelow, Below,
+		WarnedAgain, LessUrgent, EarlierTraffic, RetractedAlert, Retracted, Corrected, Objected, ObjectedTo, Suspended,
+		RootChanged, Amended, Warned, InTime})
 )
 
 // PartiesWith returns the parties about which there is a finding with a code.

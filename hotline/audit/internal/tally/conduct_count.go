@@ -254,7 +254,8 @@ var actCodes = map[judge.ActKind]FindingCode{judge.Warned: Warned, judge.Assesse
 	judge.OnlyInterim: OnlyInterim, judge.RetractedAlert: RetractedAlert, judge.RetractedOther: Retracted,
 	judge.Suspended: Suspended, judge.Objected: Objected, judge.Undelivered: Undelivered,
 	judge.Denied: Denied, judge.DenialRetracted: RefusalRetracted, judge.OnlyPending: Pending,
-	judge.WarnedUnreadably: Unreadable, judge.WarnedAgain: WarnedAgain}
+	judge.WarnedUnreadably: Unreadable, judge.WarnedAgain: WarnedAgain, judge.WarningRejected: RejectedWarning,
+	judge.Corrected: Corrected}
 
 func (c *conductCounter) countActs() error {
 	for a, err := range c.report.Acts() {
@@ -272,7 +273,7 @@ func (c *conductCounter) countActs() error {
 			}
 		case code == Objected:
 			c.add(a.To, findingKey{code: ObjectedTo, status: a.Status}, a.Party, a.Case)
-		case code == RetractedAlert || code == Retracted || code == Suspended:
+		case code == RetractedAlert || code == Retracted || code == Corrected || code == Suspended:
 			a.To = "" // counted once for all its addressees
 		}
 		f := c.add(a.Party, findingKey{code: code, status: a.Status}, a.To, a.Case)
@@ -342,25 +343,36 @@ func (c *conductCounter) askerOfAdoptedInquiry(inCase string) hotline.Party {
 	return ""
 }
 
-func (c *conductCounter) countRequests() error {
-	for s, err := range c.report.RequestStates() {
-		if err != nil {
-			return err
-		}
-		received := s.Received || !c.report.KeepsLog(s.Asked) // a party without a log signs no receipts
-		continues, stop := s.Continues, s.Request == hotline.RequestStop
-		for code, holds := range map[FindingCode]bool{Continues: continues && stop,
-			ContinuesUnasked: continues && !stop && s.First, Contradicted: continues && stop && s.DoneBefore,
-			DoneSince: s.SaidToBeStopped() && !s.DoneBefore, RefusalRetracted: s.RefusalRetracted,
-			Refused: s.Result == hotline.ResultRefused, NotOurs: s.Result == hotline.ResultNotOurs,
-			NotFound: s.Result == hotline.ResultNotFound, LeadsOn: s.Result == hotline.ResultLeadsOn,
-			NoOutcome: s.Result == 0 && received, Unreceived: !received, KeptBriefly: c.isPreservedBriefly(&s)} {
-			if holds && !s.Withdrawn {
-				c.add(s.Asked, findingKey{code: code, status: s.Status.String()}, s.Asker, s.CaseKey)
-			}
+func (c *conductCounter) countRequests() error { return c.report.Trails(c.countRequest) }
+
+// countRequest counts a request, and those by which the asked party passed it on.
+func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.RequestState) {
+	// Only a whole log shows that its party asked nobody, or that nobody refused it. A refusal is
+	// the party's own unless it may come from further along the trail.
+	whole := slices.ContainsFunc(c.report.Logs, func(l judge.Log) bool {
+		return l.Party == s.Asked && l.Kind == export.Full && l.Last >= s.Answered
+	})
+	refused, onTrail := s.Result == hotline.ResultRefused, s.LedOn && !whole
+	for _, x := range further {
+		c.add(s.Asked, findingKey{code: PassedOn, status: s.Status.String()}, x.Asked, x.CaseKey)
+		if x.Result == hotline.ResultRefused {
+			c.add(s.Asked, findingKey{code: RefusedFurther, status: s.Status.String()}, x.Asked, x.CaseKey)
+			onTrail = true
 		}
 	}
-	return nil
+	received := s.Received || !c.report.KeepsLog(s.Asked) // a party without a log signs no receipts
+	continues, stop := s.Continues, s.Request == hotline.RequestStop
+	for code, holds := range map[FindingCode]bool{Continues: continues && stop,
+		ContinuesUnasked: continues && !stop && s.First, Contradicted: continues && stop && s.DoneBefore,
+		DoneSince: s.SaidToBeStopped() && !s.DoneBefore, RefusalRetracted: s.RefusalRetracted,
+		Refused: refused && !onTrail, RefusalOnTrail: refused && onTrail, NotOurs: s.Result == hotline.ResultNotOurs,
+		NotFound: s.Result == hotline.ResultNotFound, LeadsOn: s.LedOn,
+		NotPassedOn: s.LedOn && whole && further == nil && s.Result != hotline.ResultDone,
+		NoOutcome:   s.Result == 0 && received, Unreceived: !received, KeptBriefly: c.isPreservedBriefly(s)} {
+		if holds && !s.Withdrawn {
+			c.add(s.Asked, findingKey{code: code, status: s.Status.String()}, s.Asker, s.CaseKey)
+		}
+	}
 }
 
 // isPreservedBriefly reports whether logs are called preserved, but by the newest disclosed reply

@@ -1,0 +1,111 @@
+package audit
+
+import (
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
+)
+
+// Promise: a party that passes a request on, and the refusal back, is not called the refuser. One
+// that only says that the trail leads on gains nothing by it.
+func TestRefusalIsFollowedAlongTheTrail(t *testing.T) {
+	t.Parallel()
+	const declined = "XC declined a request by XA."
+	for _, x := range []struct {
+		further          hotline.Result // of XB; 0 if it is not asked
+		xb, xc, headline string
+	}{
+		{hotline.ResultRefused, "refused:1", "refusal-on-trail:1 leads-on:1 passed-on:1 refused-further:1",
+			"XB declined a request that XC had passed on."},
+		{hotline.ResultNotFound, "not-found:1", "refused:1 leads-on:1 passed-on:1", declined},
+		{0, "", "refused:1 leads-on:1 not-passed-on:1", declined},
+	} {
+		_, a, b, c := newTrio(t, terms())
+		q := a.askToStop("XC")
+		h := c.about(hotline.KindReply, q, "XA")
+		h.Disposition = hotline.Interim
+		h.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: hotline.ResultLeadsOn}}
+		c.tell(h, &hotline.Reply{Text: "Leased.", LeadsTo: "XB"}, "O1", "R1")
+		refuse := func(p *peer, q *hotline.Statement) {
+			h := p.about(hotline.KindReply, q, q.Header.From)
+			h.Disposition = hotline.Conclusive
+			h.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: hotline.ResultRefused}}
+			p.tell(h, &hotline.Reply{Text: "No.", Ground: 1}, "O1", "R1")
+		}
+		if x.further != 0 {
+			h = c.about(hotline.KindInquiry, q, "XB")
+			h.Case, h.Requests = nil, q.Header.Requests
+			onward := c.tell(h, &hotline.Inquiry{Questions: []string{"Yours?"}}, "O1", "R1")
+			if x.further == hotline.ResultRefused {
+				refuse(b, onward)
+			} else {
+				b.replyWith(onward, x.further)
+			}
+		}
+		refuse(c, q)
+		r := audited(t, a.export(), b.export(), c.export())
+		text := wantConduct(t, r, ExitClean, "", x.xb, x.xc)
+		if wantText(t, text, x.headline); x.headline != declined && strings.Contains(text, declined) {
+			t.Errorf("XC is called the refuser:\n%s", text)
+		}
+		if got := findingsOf(conductIn(t, r, Selection{Case: q.InCase().Key()}), "XC"); got != x.xc {
+			t.Errorf("the first case alone: %q, want %q", got, x.xc)
+		}
+		// The exports of the first case cannot show whether the request was passed on.
+		r = audited(t, caseOf(t, a.export(), q), caseOf(t, c.export(), q))
+		if got := findingsOf(conductIn(t, r, Selection{}), "XC"); got != "refusal-on-trail:1 leads-on:1" {
+			t.Errorf("a dossier: %q", got)
+		}
+	}
+}
+
+// Promise: a correction counts once, and does not read like the withdrawal of a warning.
+func TestCorrectionIsNoWithdrawal(t *testing.T) {
+	t.Parallel()
+	w, a, b, c := newTrio(t, terms())
+	want := func(findings string) {
+		t.Helper()
+		wantConduct(t, audited(t, a.export(), b.export(), c.export()), ExitClean, "", findings, "")
+	}
+	restate := func() *hotline.Statement {
+		w.pass(second)
+		return b.say(b.Alert(w.now, sentOf(t, b, hotline.KindAssessment), []hotline.Party{"XA"}))
+	}
+	first := b.say(b.warn("XA", w.now))
+	supplement := b.respond(hotline.KindSupplement, first, "XA", 0)
+	corrected := restate()
+	h := b.about(hotline.KindSupplement, corrected, "XA")
+	b.tell(h, &hotline.Supplement{Facts: hotlinetest.Facts()}, "O1", "R1")
+	for _, wrong := range []*hotline.Statement{first, supplement} {
+		h.Kind, h.Re, h.Reason = hotline.KindRetract, &wrong.ID, "mistaken"
+		b.tell(h, &hotline.Words{Text: "A mistake."}, "O1", "R1")
+	}
+	want("corrected:1 warned:1")
+	replacement := restate()
+	b.retract(corrected)
+	want("corrected:2 warned:1")
+	b.retract(replacement)
+	want("retracted-alert:1 corrected:2 warned:1")
+}
+
+// Promise: an alert that its addressee rejected has warned nobody.
+func TestRejectedAlertIsNoWarning(t *testing.T) {
+	t.Parallel()
+	w, a, b, _ := newTrio(t, terms())
+	alert := b.warn("XA", w.now)
+	h := alert.Header
+	h.Case = &hotline.CaseID{Party: "XC", ID: h.Case.ID}
+	stray := b.By(h, &hotline.Alert{Facts: hotlinetest.Facts()}, "O1", "R1")
+	b.sendUnchecked(stray, 1, "XA")
+	if receipt, _ := b.deliver(stray, "XA"); receipt != nil {
+		t.Fatal("XA accepts an alert in a case of XC that it does not know")
+	}
+	for _, dirs := range [][]string{{a.export()}, {a.export(), b.export()}} {
+		got := findingsOf(conductIn(t, audited(t, dirs...), Selection{}), "XB")
+		if !strings.Contains(got, "rejected-warning:1") || strings.Contains(got, "warned") {
+			t.Errorf("of %d exports: %q", len(dirs), got)
+		}
+	}
+}
