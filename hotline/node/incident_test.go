@@ -127,3 +127,26 @@ func TestIncidentsOutliveTheirNode(t *testing.T) {
 		}
 	})
 }
+
+// Promise: the incident about a failing channel lasts until a restart with repaired settings.
+func TestRepairEndsTheIncidentOfAChannel(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		var repaired atomic.Bool
+		service := newWebhook(t, func(x receivedPage) int {
+			if x.Event == "over" && x.Channel == "app" && !repaired.Load() {
+				t.Error("the incident ends before the repair")
+			}
+			return http.StatusOK
+		})
+		dead := newWebhook(t, func(receivedPage) int { return http.StatusBadGateway })
+		w := startWithChannels(t, 1, service.channel(t, "on-call"), dead.channel(t, "app"))
+		b, fault := w.parties["XB"], service.next(t, "channel-fault")
+		service.during(2*time.Minute, "")
+		b.stop(t, 0)
+		repaired.Store(true)
+		b.cfgs[0].Pages[1] = service.channel(t, "app")
+		b.nodes[0] = w.start(b.cfgs[0])
+		service.ends(t, fault)
+	})
+}

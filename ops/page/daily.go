@@ -31,6 +31,8 @@ type Tests struct {
 	// Tried is called after each attempt to tell officers, over another channel, that a channel
 	// failed its test or works again. Several goroutines may call it.
 	Tried func(a Attempt)
+	// Reported, if set, is called before Tried when the attempt reports a failed test.
+	Reported func(n Notice, a Attempt)
 }
 
 // KeepTesting tests each channel once a day until ctx ends. Each failed test is reported over the
@@ -134,6 +136,9 @@ func (f *faultPage) report(ctx context.Context) {
 	others, once := slices.DeleteFunc(f.pager.Names(), func(s string) bool { return s == f.channel }), make(chan struct{})
 	close(once)
 	f.pager.Deliver(ctx, once, *f.notice, others, func(a Attempt) {
+		if f.tests.Reported != nil {
+			f.tests.Reported(*f.notice, a)
+		}
 		f.tests.Tried(a)
 		if lasting, _ := f.pager.Lasting(a.Channel); lasting && a.Result == hotline.PageTaken {
 			f.open[a.Channel] = *f.notice

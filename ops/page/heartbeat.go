@@ -71,6 +71,8 @@ func sendHeartbeat(ctx context.Context, client *http.Client, address string) err
 	case strings.HasPrefix(string(body), "OK (rate limited)"):
 		return errors.New("the server ignores this heartbeat, because it gets too many: " +
 			"send them less often, and give each group its own check")
+	case strings.HasPrefix(http.DetectContentType(body), "text/html"):
+		return errors.New("a web page answers, such as a login or a dashboard: use the address that the check gives for pings")
 	}
 	return nil
 }

@@ -19,6 +19,8 @@ func TestHeartbeatKeepsItsAddressSecret(t *testing.T) {
 			_, _ = io.WriteString(w, "OK (not found)")
 		case "/s3cret/often":
 			_, _ = io.WriteString(w, "OK (rate limited)")
+		case "/s3cret/login":
+			_, _ = io.WriteString(w, "<!doctype html><title>Log in</title>")
 		case "/s3cret/moved":
 			http.Redirect(w, r, "/s3cret", http.StatusFound)
 		}
@@ -26,7 +28,7 @@ func TestHeartbeatKeepsItsAddressSecret(t *testing.T) {
 	defer s.Close()
 	for address, want := range map[string]string{s.URL + "/s3cret\r\n": "", s.URL + "/s3cret/deleted": "no check",
 		s.URL + "/s3cret/moved": "302", "http://" + freeAddr(t) + "/s3cret": "refused", "s3cret": "holds no address",
-		"https://u:s3cret@127.0.0.1/": "without user", s.URL + "/s3cret/often": "too many"} {
+		"https://u:s3cret@127.0.0.1/": "without user", s.URL + "/s3cret/often": "too many", s.URL + "/s3cret/login": "web page"} {
 		send, err := OpenHeartbeat(&config.Config{Heartbeat: config.Heartbeat{URL: "file:" + write(t, "url", []byte(address))}})
 		if err == nil {
 			err = send(t.Context())

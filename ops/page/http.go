@@ -118,7 +118,7 @@ func (h *httpChannel) sendToAll(ctx context.Context, t *request.Template, n *Not
 		}
 		for _, address := range addresses {
 			failed := h.sendToRecipient(ctx, t, n, recipient{r.officers, address, r.language})
-			if answeredWith(failed, addressRefusals) {
+			if failed == errNoDevice || answeredWith(failed, addressRefusals) {
 				failed = n.refusedAddress(r, failed)
 			}
 			err = errors.Join(err, failed)
@@ -159,6 +159,8 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 	// The body cannot fill the memory, because the connection is a readLimitedConn.
 	body, err := io.ReadAll(answer.Body)
 	switch {
+	case t.Unreached != "" && strings.Contains(string(body), t.Unreached):
+		return errNoDevice
 	case t.IsExpected(body):
 		return t.CheckConfirmation(body, address)
 	case err != nil:
@@ -171,6 +173,8 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 	return fmt.Errorf("the answer %s %q: %s", verb, t.Expect,
 		cmp.Or(t.Unexpected, "read the server's log"))
 }
+
+var errNoDevice = errors.New("the service has no active device for this address: enable the telephone in its account")
 
 // statusError is an HTTP answer that is not 2xx.
 type statusError struct {

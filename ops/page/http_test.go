@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"encoding/xml"
+	"errors"
 	"fmt"
 	"io"
 	"mime"
@@ -385,5 +386,17 @@ func await(t *testing.T, done func() bool) {
 		if time.Now().After(end) {
 			t.Fatal("the program does not reach the wanted state")
 		}
+	}
+}
+
+// Promise: a page that Pushover accepts for a user without a device is a refused address.
+func TestPushoverWithoutADevice(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `{"info":"no active devices to send to","status":1,"request":"r"}`)
+	}))
+	defer s.Close()
+	c := config.Page{Kind: "http", Preset: "pushover", URL: s.URL, Secret: "file:" + write(t, "secret", []byte("key"))}
+	if a := openForOfficers(t, c, pushoverUser).Try(t.Context(), alarmFor("XB-L1"), "one"); !errors.As(a.Err, new(addressError)) {
+		t.Errorf("%v: %v", a.Result, a.Err)
 	}
 }

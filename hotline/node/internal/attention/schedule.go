@@ -22,7 +22,7 @@ type Call struct {
 	Key    string
 	Repeat uint64       // rises with each page of the call
 	Since  hotline.Time // when the call began
-	Item   Item         // the item that the newest page names
+	Item   Item         // the item that its pages name
 	Count  int          // how many items the call stands for
 	Codes  []string     // of readiness findings
 }
@@ -170,7 +170,10 @@ func (q *queue) update(k queueKey, list []*Item, now hotline.Time) (due bool) {
 	for _, x := range list {
 		q.covered[x.key()] = true
 	}
-	if q.call.Item = *it; q.call.Key != "" {
+	// A page about another item is a new call: on-call services ring only for a new key, and
+	// Alertmanager resolves an alert only under the labels that it began with.
+	same := q.call.Key != "" && q.call.Item.key() == it.key()
+	if q.call.Item = *it; same {
 		q.call.Repeat++
 		return true
 	}

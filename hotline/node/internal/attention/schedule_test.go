@@ -109,3 +109,13 @@ func TestNodesAgreeOnTakes(t *testing.T) {
 		t.Errorf("%+v and %+v, want %+v", x, y, want)
 	}
 }
+
+// Promise: a second item rings at an on-call service that has the incident of the first.
+func TestNewItemGetsANewKey(t *testing.T) {
+	items := []Item{waiting(1, hotline.Flash, Pages{From: minute}), waiting(2, hotline.Flash, Pages{From: 2 * minute})}
+	var s Schedule
+	first, _ := s.Update(items, minute)
+	if open, _ := s.Update(items, 2*minute); len(open) != 1 || open[0].Key == first[0].Key || open[0].Count != 2 {
+		t.Errorf("%+v follows %+v", open, first)
+	}
+}

@@ -2,7 +2,6 @@ package pager
 
 import (
 	"context"
-	"crypto/sha256"
 	"slices"
 	"strings"
 	"sync"
@@ -89,8 +88,7 @@ func (s *unloggedPages) open(now hotline.Time) (list []ledger.Paging) {
 // call may have only one.
 func (x *callState) paging(number uint64, now hotline.Time) ledger.Paging {
 	p := ledger.Paging{Stage: ledger.PageRest, Page: x.call.Effect(), Repeat: x.repeat, Routes: x.routes, Taken: x.taken}
-	sum := sha256.Sum256([]byte(x.call.Key))
-	p.Page.Index, p.Key = number, hotline.PageKey(sum[:])
+	p.Page.Index, p.Key = number, pageKeyOf(x.call.Key)
 	again := x.call.Repeat != x.repeat
 	switch {
 	case x.routes != nil && x.endedAt == 0:

@@ -58,7 +58,7 @@ func (pg *Pager) deliverPage(j *job, p *openPage) (hotline.PageEnd, []hotline.Pa
 			wg.Go(func() {
 				n := p.noticeForRoute(i)
 				by := pg.Channels.Deliver(j.ctx, j.noRetry, n, order, func(a page.Attempt) {
-					pg.recordIncident(p, n, &a)
+					pg.recordIncident(p.Key, n, &a)
 					pg.recordPage(&a, n.Targets)
 					mu.Lock()
 					defer mu.Unlock()

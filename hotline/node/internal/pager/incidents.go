@@ -2,6 +2,7 @@ package pager
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -49,10 +50,11 @@ func (x incident) is(other incident) bool { return x.Via == other.Via && x.Key =
 
 // incidents holds what this node knows of open incidents. The callers of add hold mu.
 type incidents struct {
-	mu    sync.Mutex
-	own   []incident
-	heard map[string][]incident // from the last report of each other node
-	open  map[source][]ledger.Paging
+	mu     sync.Mutex
+	own    []incident
+	heard  map[string][]incident // from the last report of each other node
+	open   map[source][]ledger.Paging
+	faults map[hotline.PageKey]bool // whether the page about a channel is open
 }
 
 // add makes incidents this node's own. Beyond the limit they displace the oldest.
@@ -76,6 +78,18 @@ func (b *incidents) setOpen(from source, pages []ledger.Paging) {
 	if b.open[from] = pages; pages == nil {
 		delete(b.open, from)
 	}
+}
+
+func (b *incidents) setFault(key hotline.PageKey, fails bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.faults[key] = fails
+}
+
+// pageKeyOf returns a key for a page that the ledger does not know.
+func pageKeyOf(name string) hotline.PageKey {
+	sum := sha256.Sum256([]byte(name))
+	return hotline.PageKey(sum[:])
 }
 
 // learn takes in the reports of the other nodes. The leader takes over what they no longer look
@@ -115,6 +129,9 @@ func (b *incidents) age(leading bool) (due []incident) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	open := map[string]bool{}
+	for key, fails := range b.faults {
+		open[hex.EncodeToString(key[:])] = fails
+	}
 	for _, pages := range b.open {
 		for i := range pages {
 			open[hex.EncodeToString(pages[i].Key[:])] = true
@@ -151,6 +168,7 @@ func (b *incidents) encodeAll() []byte {
 
 func (pg *Pager) loadIncidents() {
 	pg.incidents.heard, pg.incidents.open = map[string][]incident{}, map[source][]ledger.Paging{}
+	pg.incidents.faults = map[hotline.PageKey]bool{}
 	raw, err := os.ReadFile(filepath.Join(pg.DataDir, IncidentsFile))
 	if err == nil {
 		err = json.Unmarshal(raw, &pg.incidents.own)
@@ -161,13 +179,13 @@ func (pg *Pager) loadIncidents() {
 }
 
 // recordIncident notes the incident that an attempt may have opened.
-func (pg *Pager) recordIncident(p *openPage, n page.Notice, a *page.Attempt) {
+func (pg *Pager) recordIncident(key hotline.PageKey, n page.Notice, a *page.Attempt) {
 	lasting, again := pg.Channels.Lasting(a.Channel)
 	if lasting && again == 0 &&
 		slices.Contains([]hotline.PageResult{hotline.PageTaken, hotline.PageTimedOut, hotline.PageCancelled}, a.Result) {
 		pg.incidents.mu.Lock()
 		defer pg.incidents.mu.Unlock()
-		pg.incidents.add(incident{Notice: n, Seat: uint8(n.Seat), Via: a.Channel, Page: hex.EncodeToString(p.Key[:])})
+		pg.incidents.add(incident{Notice: n, Seat: uint8(n.Seat), Via: a.Channel, Page: hex.EncodeToString(key[:])})
 	}
 }
 

@@ -29,6 +29,7 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 	testedSettings := func(channel string) *store.Number {
 		return store.OpenNumber(filepath.Join(pg.DataDir, "page-"+channel+".settings"))
 	}
+	faultKey := func(channel string) hotline.PageKey { return pageKeyOf(pg.Node + " " + channel) }
 	pg.Channels.KeepTesting(ctx, page.Tests{
 		Notice: pg.newTestNotice,
 		Last: func(channel string) time.Time {
@@ -41,6 +42,7 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 		},
 		Tested: func(a page.Attempt) {
 			pg.logAttempt(&a)
+			pg.incidents.setFault(faultKey(a.Channel), a.Result != hotline.PageTaken)
 			failing := 0.0
 			if a.Result != hotline.PageTaken {
 				failing = 1
@@ -57,7 +59,8 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 				fatal(err)
 			}
 		},
-		Tried: func(a page.Attempt) { pg.logAttempt(&a) },
+		Reported: func(n page.Notice, a page.Attempt) { pg.recordIncident(faultKey(n.Channel), n, &a) },
+		Tried:    func(a page.Attempt) { pg.logAttempt(&a) },
 	})
 }
 

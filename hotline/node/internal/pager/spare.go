@@ -128,7 +128,7 @@ func (pg *Pager) retryRoutes(ctx context.Context, p *openPage,
 		wg.Go(func() {
 			n := p.noticeForRoute(int(i))
 			pg.Channels.Deliver(ctx, nil, n, channels, func(a page.Attempt) {
-				pg.recordIncident(p, n, &a)
+				pg.recordIncident(p.Key, n, &a)
 				pg.recordPage(&a, n.Targets)
 				if a.Result == hotline.PageCancelled {
 					a.Result = hotline.PageTimedOut // a lasting channel may hold the page all the same
