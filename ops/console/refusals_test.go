@@ -133,7 +133,7 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 // text.
 var faceless = map[string]string{
 	"signer.go": "only programs and the command line give a detection a key",
-	"server.go": "before the console opens", "unlock.go": "commands alone use the agent",
+	"server.go": "before the console opens", "agent.go": "commands alone use the agent",
 	"session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
 	"instruments.go": "before the console opens",
 	"report.go":      "the console offers notes only to those who can read them",

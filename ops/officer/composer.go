@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"maps"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -268,17 +269,16 @@ func (s *Composer) ReadObservations(k hotline.Kind, a Answers) (*PastedRows, err
 func (s *Composer) SettleObservations(b *codebook.Book, k hotline.Kind, a Answers,
 	ask func(question string, choices []Choice) (string, error)) error {
 	for i := range a[schema.Observation] {
-		d := settle.Dialogue{Book: b, Context: s.guide(history.Material{}).ContextOfRows(k, a), Memory: reading.Memory(s.Settings.Home),
-			Ask: func(question string, options []settle.Option) (string, error) {
-				var choices []Choice
-				for _, o := range options {
-					choices = append(choices, Choice{Answer: o.Answer, Words: o.Words})
-				}
-				return ask(question, choices)
-			}}
+		d := settle.Dialogue{Book: b, Context: s.guide(history.Material{}).ContextOfRows(k, a),
+			Memory: reading.Memory(s.Settings.Home), Ask: ask}
 		if err := d.Settle(&a[schema.Observation][i]); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// Typed returns the text that an officer has typed into a form, with the line ends of the protocol.
+func Typed(formInput string) string {
+	return strings.TrimSpace(strings.ReplaceAll(formInput, "\r\n", "\n"))
 }

@@ -8,8 +8,8 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/agenda"
+	"example.org/hotline/ops/officer/internal/agent"
 	"example.org/hotline/ops/officer/internal/cases"
-	"example.org/hotline/ops/officer/internal/caution"
 	"example.org/hotline/ops/officer/internal/check"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/courier"
@@ -64,6 +64,7 @@ type (
 const (
 	CodeFile         = failure.CodeFile
 	CodeKey          = failure.CodeKey
+	CodeLocked       = failure.CodeLocked
 	CodeRepeated     = failure.CodeRepeated
 	CodeStopped      = failure.CodeStopped
 	CodeUsage        = failure.CodeUsage
@@ -80,7 +81,6 @@ const (
 	Sender           = form.Sender
 	ConversationPage = needs.ConversationPage
 	SettingsFile     = profile.SettingsFile
-	CodeLocked       = unlock.CodeLocked
 )
 
 // These tables are documented where they are defined.
@@ -101,11 +101,6 @@ func CheckShareableWithISP(r *indicators.Report) error { return cases.CheckShare
 // IndicatorReportOf calls [history.ReportOf].
 func IndicatorReportOf(st *hotline.Statement, body hotline.Body) *indicators.Report {
 	return history.ReportOf(st, body)
-}
-
-// SingleSignerCaution calls [caution.SingleSignerCaution].
-func SingleSignerCaution(b *codebook.Book, h *hotline.Header) string {
-	return caution.SingleSignerCaution(b, h)
 }
 
 // SafeName calls [courier.SafeName].
@@ -152,9 +147,6 @@ func ParsePartsToWithhold(partNames []string) (parts []hotline.BodyPart, err err
 // ParsePrecedence calls [form.ParsePrecedence].
 func ParsePrecedence(word string) (hotline.Precedence, error) { return form.ParsePrecedence(word) }
 
-// Typed calls [form.Typed].
-func Typed(formInput string) string { return form.Typed(formInput) }
-
 // WarningFields calls [guide.WarningFields].
 func WarningFields() (list []Field) { return guide.WarningFields() }
 
@@ -165,9 +157,6 @@ func WarningFormSection(fieldName string) (heading codebook.Key) {
 
 // CheckID calls [needs.CheckID].
 func CheckID(text string) error { return needs.CheckID(text) }
-
-// NeedsOfWarning calls [needs.OfWarning].
-func NeedsOfWarning(about string) Needs { return needs.OfWarning(about) }
 
 // NeedsToSign calls [needs.ToSign].
 func NeedsToSign(h *hotline.Header, body hotline.Body) Needs { return needs.ToSign(h, body) }
@@ -192,5 +181,5 @@ func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) 
 	return unlock.HoldKey(ctx, home, passphrase, ready)
 }
 
-// Lock calls [unlock.Lock].
-func Lock(home string) (bool, error) { return unlock.Lock(home) }
+// Lock calls [agent.StopSigning].
+func Lock(home string) (bool, error) { return agent.StopSigning(home) }

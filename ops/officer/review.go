@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/internal/agenda"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/group"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -74,11 +75,8 @@ func (s *Composer) PrepareBulkAck(ctx context.Context, from hotline.Party, ackNo
 	if err != nil {
 		return nil, err
 	}
-	r, err := s.prepareReview(ctx, waiting, ackNote, rarestFirst)
-	if err == nil && r == nil {
-		err = Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits", "party", from)
-	}
-	return r, err
+	none := Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits", "party", from)
+	return s.prepareReview(ctx, waiting, ackNote, rarestFirst, none)
 }
 
 // PrepareCaseAck is like PrepareBulkAck for the statements of one case, from any party. They keep
@@ -115,10 +113,8 @@ func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNot
 			slices.DeleteFunc(waiting.Rows, func(x desk.DutyRow) bool { return !inCase(&x.Duty) })...)
 	}
 	inLogOrder := func(a, b *contentGroup) int { return cmp.Compare(a.item.Index, b.item.Index) }
-	r, err := s.prepareReview(ctx, all, ackNote, inLogOrder)
-	if err == nil && r == nil {
-		err = Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits-in-case")
-	}
+	none := Say(hotline.CodeNotOwed, "hotline inbox lists the statements", "none-waits-in-case")
+	r, err := s.prepareReview(ctx, all, ackNote, inLogOrder, none)
 	if err != nil {
 		return nil, err
 	}
@@ -126,10 +122,10 @@ func (s *Composer) PrepareCaseAck(ctx context.Context, in hotline.CaseID, ackNot
 	return r, nil
 }
 
-// prepareReview reads the statements of the duties that this officer can do. It returns nil if
-// there are none.
+// prepareReview reads the statements of the duties that this officer can do. If there are
+// no such duties, it returns the error none.
 func (s *Composer) prepareReview(ctx context.Context, waiting *desk.DutiesView, ackNote *hotline.Note,
-	order func(a, b *contentGroup) int) (*Review, error) {
+	order func(a, b *contentGroup) int, none error) (*Review, error) {
 	var duties []desk.DutyView
 	seen := map[hotline.ID]bool{} // a statement to two seats has two duties
 	for _, row := range waiting.Rows {
@@ -155,24 +151,20 @@ func (s *Composer) prepareReview(ctx context.Context, waiting *desk.DutiesView, 
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
+	read, causes = seq.Without(read, nil), seq.Without(causes, nil)
 	s.query.Warn(s.setRetractedFlags(ctx, read))
-	causes = slices.DeleteFunc(causes, func(err error) bool { return err == nil })
 	r := &Review{contents: mergeEqualContents(read), causes: causes[:min(len(causes), maxCauses)]}
 	slices.SortStableFunc(r.contents, order)
 	r.contents = r.contents[:min(len(r.contents), maxContents)]
 	r.later = waiting.More + uint64(len(duties)-r.statementCount())
-	for _, c := range r.contents {
-		if from := c.statement.Header.From; !slices.Contains(r.senders, from) {
-			r.senders = append(r.senders, from)
-		}
-	}
+	r.senders = seq.Unique(seq.Map(r.contents, func(c *contentGroup) hotline.Party { return c.statement.Header.From }))
 	switch {
 	case len(r.senders) == 1:
 		r.From = r.senders[0]
 	case len(r.senders) == 0 && len(causes) > 0:
 		return nil, causes[0]
 	case len(r.senders) == 0:
-		return nil, nil
+		return nil, none
 	}
 	return r, nil
 }
@@ -200,7 +192,6 @@ func (s *Composer) readUnacknowledgedStatement(ctx context.Context, d *desk.Duty
 
 // setRetractedFlags marks the statements that their author has retracted.
 func (s *Composer) setRetractedFlags(ctx context.Context, groups []*contentGroup) error {
-	groups = slices.DeleteFunc(slices.Clone(groups), func(c *contentGroup) bool { return c == nil })
 	var items []*desk.InboxItem
 	for _, c := range groups {
 		// Passing the signing time and no direction saves MarkRetracted from fetching each
@@ -243,19 +234,14 @@ func (c *contentGroup) contentKey() string {
 	return string(append(key, hotline.MustMarshal(c.body)...))
 }
 
-// mergeEqualContents merges equal contents, skipping nil.
+// mergeEqualContents merges equal contents into the first of each.
 func mergeEqualContents(read []*contentGroup) (list []*contentGroup) {
-	byKey := map[string]*contentGroup{}
-	for _, c := range read {
-		if c == nil {
-			continue
+	for _, same := range seq.Group(read, (*contentGroup).contentKey) {
+		first := same[0]
+		for _, c := range same[1:] {
+			first.acks, first.last = append(first.acks, c.acks...), c.last
 		}
-		key := c.contentKey()
-		if same := byKey[key]; same != nil {
-			same.acks, same.last = append(same.acks, c.acks...), c.last
-		} else {
-			byKey[key], list = c, append(list, c)
-		}
+		list = append(list, first)
 	}
 	return list
 }
@@ -288,35 +274,20 @@ func (s *Signer) AcknowledgeAll(ctx context.Context, r *Review) ([]hotline.ID, e
 	}
 	signer := *s
 	signer.composer.sealer.Heads = heads
-	signed := make([]bool, len(acks))
-	// An error starts no further request, but cancels none: its outcome would be unknown.
-	g, failed := errgroup.WithContext(ctx)
-	g.SetLimit(group.ReviewWorkers)
+	workers := group.ReviewWorkers
 	if s.Offline() {
-		g.SetLimit(1) // one at a time, because all write envelopes into one folder
+		workers = 1 // all write envelopes into one folder
 	}
-	for i, a := range acks {
-		g.Go(func() error {
-			if err := failed.Err(); err != nil {
-				return err
-			}
-			_, err := signer.Deliver(ctx, a.message)
-			if signed[i] = err == nil; hotline.CodeOf(err) == hotline.CodeNotOwed {
-				// another officer acknowledged the statement first
-				err = nil
-			}
-			a.done = err == nil
-			return err
-		})
-	}
-	err := g.Wait()
-	var ids []hotline.ID
-	for i, a := range acks {
-		if signed[i] {
-			ids = append(ids, *a.message.Re)
+	signed, err := group.ChangeEach(ctx, workers, acks, func(a *ack) (bool, error) {
+		_, err := signer.Deliver(ctx, a.message)
+		// If it is not owed, another officer acknowledged the statement first.
+		if err != nil && hotline.CodeOf(err) != hotline.CodeNotOwed {
+			return false, err
 		}
-	}
-	return ids, err
+		a.done = true
+		return err == nil, nil
+	})
+	return seq.Map(signed, func(a *ack) hotline.ID { return *a.message.Re }), err
 }
 
 // DescribeBulkAck returns, in the language of p, the texts that an officer reads before

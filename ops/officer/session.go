@@ -108,7 +108,9 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 	if !own.KeepsLog() {
 		s.Client, err = s.openArchive(&o)
 	} else if s.Client, err = connect(ctx, s.Key, s.nodesOf(own)); err != nil {
-		s.addDocumentsInMemory(o.Brought)
+		for _, raw := range o.Brought {
+			_ = s.Documents.Add(raw) // in memory only; Publish reports an invalid one
+		}
 		if others := s.nodesSince(s.readAccepted().Directory); !slices.Equal(others, s.nodesOf(own)) {
 			s.Client, err = connect(ctx, s.Key, others)
 		}
@@ -150,14 +152,6 @@ func (s *Session) reportNonFatalError(err error) {
 	// Whoever has stopped the work, as by leaving a page, needs no word about that.
 	if err != nil && s.Warn != nil && !errors.Is(err, context.Canceled) {
 		s.Warn(err)
-	}
-}
-
-// addDocumentsInMemory adds the valid documents in list to the session, in memory only. It ignores
-// invalid ones, which Publish reports.
-func (s *Session) addDocumentsInMemory(list [][]byte) {
-	for _, raw := range list {
-		_ = s.Documents.Add(raw)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/strict"
 )
 
@@ -48,7 +49,7 @@ func hitMatches(h *hotline.Hit, word string) bool {
 
 // GroupHits groups hits by direction and rules, with the newest hit first in each group. The
 // groups that may need a warning come first, then those about which a party can be asked.
-func GroupHits(hits []hotline.Hit) (groups [][]hotline.Hit) {
+func GroupHits(hits []hotline.Hit) [][]hotline.Hit {
 	rank := func(h *hotline.Hit) int {
 		switch {
 		case h.Direction == hotline.HitOutbound:
@@ -62,15 +63,8 @@ func GroupHits(hits []hotline.Hit) (groups [][]hotline.Hit) {
 		direction hotline.HitDirection
 		rules     string
 	}
-	index := map[groupKey]int{}
-	for _, h := range slices.SortedStableFunc(slices.Values(hits), func(a, b hotline.Hit) int {
+	sorted := slices.SortedStableFunc(slices.Values(hits), func(a, b hotline.Hit) int {
 		return cmp.Or(rank(&a)-rank(&b), cmp.Compare(b.Last, a.Last))
-	}) {
-		key := groupKey{h.Direction, hitrules.Text(&h)}
-		if _, ok := index[key]; !ok {
-			index[key], groups = len(groups), append(groups, nil)
-		}
-		groups[index[key]] = append(groups[index[key]], h)
-	}
-	return groups
+	})
+	return seq.Group(sorted, func(h hotline.Hit) groupKey { return groupKey{h.Direction, hitrules.Text(&h)} })
 }

@@ -235,3 +235,11 @@ func (s *Reader) GroupTrafficByVictim(ctx context.Context, observations hotline.
 	}
 	return guide.GroupByVictim(s.Party(), c, observations, sourceHit), nil
 }
+
+// NeedsOfWarning returns what the plan of a warning reads. about is as in [Composer.PlanWarning].
+func NeedsOfWarning(about string) Needs {
+	// The case is left out, because it must be read after the drafts: a draft that is released in
+	// between is then found in the log.
+	return Needs{Status: true, Drafts: true, Hits: about != "", Networks: true, Statements: []string{about},
+		Recent: []hotline.Kind{hotline.KindDetection, hotline.KindAlert}}
+}

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -92,23 +93,13 @@ func (w *Warning) DescribeAutomaticDelivery(p *view.Formatter) string {
 
 // joinPartyNames lists parties by name. A review leaves none of them out.
 func joinPartyNames(p *view.Formatter, parties []hotline.Party) string {
-	var names []string
-	for _, party := range history.SortedParties(parties) {
-		names = append(names, p.PartyName(party))
-	}
-	return p.List(names)
+	return p.List(seq.Map(history.SortedParties(parties), p.PartyName))
 }
 
 // PreSigningCautions returns what the officer must know about the steps before signing: what became
 // of their input, and earlier reports of the same event.
 func (s *Reader) PreSigningCautions(ctx context.Context, p *view.Formatter, w *Warning) (list []string) {
-	add := func(texts ...string) {
-		for _, text := range texts {
-			if text != "" && !slices.Contains(list, text) {
-				list = append(list, text)
-			}
-		}
-	}
+	add := func(texts ...string) { list = append(list, seq.Without(texts, "")...) }
 	c := w.from.Case
 	for _, u := range w.unsigned {
 		m, h := u.message, &u.Whole().Header
@@ -130,7 +121,7 @@ func (s *Reader) PreSigningCautions(ctx context.Context, p *view.Formatter, w *W
 			add(text)
 		}
 	}
-	return list
+	return seq.Unique(list)
 }
 
 // Addresses returns those of [Check.Addresses] for all steps. PreSigningCautions names each.
@@ -235,11 +226,15 @@ func (w *Warning) DescribeTargetOwners(b *codebook.Book) (list []string) {
 
 // joinTargetAddresses lists the target addresses of observations, each once.
 func joinTargetAddresses(rows []hotline.TrafficRow) string {
-	var list []string
-	for _, row := range rows {
-		if row.Target != "" && !slices.Contains(list, row.Target) {
-			list = append(list, row.Target)
-		}
+	targets := seq.Map(rows, func(row hotline.TrafficRow) string { return row.Target })
+	return strings.Join(seq.Unique(seq.Without(targets, "")), ", ")
+}
+
+// SingleSignerCaution returns a sentence if a statement that usually takes two officers leaves with
+// one signature. Otherwise it returns "".
+func SingleSignerCaution(b *codebook.Book, h *hotline.Header) string {
+	if rules := h.Kind.Rules(); len(h.Authors) > 1 || len(rules.Authors) < 2 || !rules.Delivered {
+		return ""
 	}
-	return strings.Join(list, ", ")
+	return b.Text("write.alone")
 }

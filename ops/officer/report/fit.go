@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"strings"
 	"unicode"
 
@@ -117,9 +118,7 @@ func (p *page) shorten(lead, text string, width float64, lines int) string {
 	}
 	p.left.texts++
 	runes := []rune(codebook.WithoutIsolates(text))
-	n, _ := slices.BinarySearchFunc(prefixes(len(runes)), lines+1, func(n, limit int) int {
-		return cmp.Compare(linesOf(lead, string(runes[:n])+" …", width), limit)
-	})
+	n := sort.Search(len(runes)+1, func(n int) bool { return linesOf(lead, string(runes[:n])+" …", width) > lines })
 	n = max(0, min(n, len(runes))-1)
 	begin, end := n, n
 	for begin > 0 && isASCIIWord(runes[begin-1]) {
@@ -138,15 +137,6 @@ func (p *page) shorten(lead, text string, width float64, lines int) string {
 const longestAddress = 60
 
 func isASCIIWord(r rune) bool { return r > ' ' && r <= '~' }
-
-// prefixes returns the lengths from 0 to n.
-func prefixes(n int) []int {
-	list := make([]int, n+1)
-	for i := range list {
-		list[i] = i
-	}
-	return list
-}
 
 // boldWidth is how much wider bold type is.
 const boldWidth = 1.13

@@ -145,19 +145,15 @@ func repeatsCodes(e *view.Entry) bool {
 }
 
 func (p *page) weigh(e *view.Entry) weight {
+	warns := casefile.IsAlert(e.Header.Kind) // even a retracted warning has been acted on
 	switch h := &e.Header; {
-	case e.Retracted && !isWarning(e) || p.statusPrefix(h.Status) != "" || !h.Kind.Rules().Delivered:
+	case e.Retracted && !warns || p.statusPrefix(h.Status) != "" || !h.Kind.Rules().Delivered:
 		return minor
-	case isWarning(e) || len(h.Requests)+len(h.Outcomes) > 0 || slices.Contains([]hotline.Kind{hotline.KindDispute, hotline.KindConsult,
+	case warns || len(h.Requests)+len(h.Outcomes) > 0 || slices.Contains([]hotline.Kind{hotline.KindDispute, hotline.KindConsult,
 		hotline.KindSuspension, hotline.KindFinal, hotline.KindRetract}, h.Kind):
 		return grave
 	case h.Precedence == hotline.Flash && h.Kind.Rules().OpensAck:
 		return urgent
 	}
 	return ordinary
-}
-
-// isWarning reports whether a statement is a warning. Even a retracted one has been acted on.
-func isWarning(e *view.Entry) bool {
-	return e.Header.Kind == hotline.KindAlert || e.Header.Kind == hotline.KindAutomaticAlert
 }

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/seq"
 )
 
 // Side is the party that must act on a duty.
@@ -84,11 +85,7 @@ func AttentionFromStatus(v *desk.StatusView) *desk.AttentionView {
 		return v.Attention
 	}
 	duties := DutiesFromStatus(v)
-	all := &desk.AttentionView{More: duties.More}
-	for _, row := range duties.Rows {
-		all.Items = append(all.Items, desk.ItemOfDuty(row))
-	}
-	return all
+	return &desk.AttentionView{Items: seq.Map(duties.Rows, desk.ItemOfDuty), More: duties.More}
 }
 
 // OpenWork returns what needs a person as text for a handover, a line each, the most urgent first:

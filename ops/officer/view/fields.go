@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -411,4 +412,12 @@ func (p *Fields) addTranslation(language, text string) {
 	if translated := prose.Translate(p.Book, text, language); translated != "" {
 		p.addLabelledRow("translation", translated)
 	}
+}
+
+// TranslateDecisionText returns a decision question or an always-notifiable item of a convention in
+// the language of b. The convention's own translation comes first. The codebook translates the
+// default wording, which also serves conventions before suite 3. Any other text stays as it was
+// agreed.
+func TranslateDecisionText(b *codebook.Book, c *hotline.Convention, agreedText string) string {
+	return cmp.Or(c.Translate(agreedText, string(b.Language())), b.DefaultInstrument(agreedText))
 }

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/internal/seq"
 )
 
 // AddListings adds the addresses of a case in three groups: added, no longer listed and retracted.
@@ -24,7 +25,7 @@ func (p *Fields) AddListings(list []indicators.Listing) *Fields {
 		}
 	}
 	for _, text := range p.ListingAdvice(list) {
-		p.Rows = append(p.Rows, Row{Label: "mark", Name: p.Label("mark"), Value: text})
+		p.addLabelledRow("mark", text)
 	}
 	return p
 }
@@ -45,25 +46,12 @@ func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 			advice = append(advice, p.Text(codebook.Key("write.listing-advice-"+state)))
 		}
 	}
-	type parties struct{ retracted, names string }
-	var order []parties
-	values := map[parties][]string{}
-	for _, l := range list {
-		if l.RetractedBy == "" {
-			continue
-		}
-		by := parties{l.RetractedBy, l.Report.Party}
-		if values[by] == nil {
-			order = append(order, by)
-		}
-		values[by] = append(values[by], Cut(ListingText(&l), maxAdvisedLength))
-	}
-	for _, by := range order {
-		if len(values[by]) > maxAdvised {
-			values[by] = append(values[by][:maxAdvised], "…")
-		}
-		advice = append(advice, p.Text("write.listing-advice-retracted-by-one", "party", by.retracted,
-			"list", strings.Join(values[by], "; "), "other", by.names))
+	disputed := slices.DeleteFunc(slices.Clone(list), func(l indicators.Listing) bool { return l.RetractedBy == "" })
+	parties := func(l indicators.Listing) [2]string { return [2]string{l.RetractedBy, l.Report.Party} }
+	for _, same := range seq.Group(disputed, parties) {
+		values := seq.Map(same, func(l indicators.Listing) string { return Cut(ListingText(&l), maxAdvisedLength) })
+		advice = append(advice, p.Text("write.listing-advice-retracted-by-one", "party", same[0].RetractedBy,
+			"list", strings.Join(seq.Abridge(values, maxAdvised), "; "), "other", same[0].Report.Party))
 	}
 	return advice
 }

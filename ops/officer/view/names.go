@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/internal/seq"
 )
 
 // dictionaries lists each language's country names explicitly, so that the linker leaves out all
@@ -41,10 +42,7 @@ func (p *Formatter) PartyName(party hotline.Party) string {
 // PartyNames lists states by name. Beyond three, it gives only the number of the others.
 func (p *Formatter) PartyNames(list []hotline.Party) string {
 	const most = 3
-	var names []string
-	for _, party := range list[:min(most, len(list))] {
-		names = append(names, p.PartyName(party))
-	}
+	names := seq.Map(list[:min(most, len(list))], p.PartyName)
 	if len(list) > most {
 		return p.List(names) + " (+" + strconv.Itoa(len(list)-most) + ")"
 	}

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/internal/seq"
 )
 
 // Requests holds the progress of the requests in an inquiry. Each result is a party's own claim.
@@ -103,9 +104,7 @@ func (p *Fields) AddRequests(r *Requests) *Fields {
 	}
 	for _, x := range r.Parties {
 		lines := []string{p.Say("stated-by", "party", string(x.Party))}
-		for _, o := range x.Outcomes {
-			lines = append(lines, p.outcomeLine(o))
-		}
+		lines = append(lines, seq.Map(x.Outcomes, p.outcomeLine)...)
 		if x.Preserved != 0 {
 			lines = append(lines, p.Label("preserved")+" "+p.Isolate(p.Clock(x.Preserved)))
 		}

@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -50,7 +51,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 			drafts[it.Duty.Subject] = it // it follows with its text
 		case it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() && it.Step != desk.StepTelephone:
 			// Hits and findings have requests of their own.
-			a.Named = a.Named || s.isNamedBy(&it) && isUrgent(&it.Duty)
+			a.Named = a.Named || s.isNamedBy(&it) && it.Duty.Urgency().IsUrgent()
 		case kind != 0 && s.MaySign(form.Of(kind)):
 			t.Action, t.Form = view.FillForm, kind
 			a.Tasks = append(a.Tasks, t)
@@ -94,7 +95,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	}
 	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), func(t view.Task) bool {
 		ours := t.Signer != "" || t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
-		return ours && t.Action == 0 && (t.Overdue || t.Stop || isUrgent(&t.DutyView))
+		return ours && t.Action == 0 && (t.Overdue || t.Stop || t.Urgency().IsUrgent())
 	})
 	return a
 }
@@ -151,11 +152,6 @@ func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting ma
 // whom it pages, so a desk must not work that out again.
 func (s *Reader) isNamedBy(it *desk.Item) bool {
 	return it.TakenBy == "" && slices.Contains(it.Who, s.Self.Name)
-}
-
-func isUrgent(d *desk.DutyView) bool {
-	u := d.Urgency()
-	return u.Status == hotline.Actual && (u.Precedence == hotline.Flash || u.Precedence == hotline.Immediate)
 }
 
 func (s *Reader) maySignFormFor(d hotline.Duty) bool {
@@ -276,7 +272,7 @@ func (s *Reader) wouldDraftFulfilDuty(ctx context.Context, h *hotline.Header, du
 	if h.Kind == hotline.KindAlert && duty.Case != nil && *h.Case == *duty.Case && (several || *h.Re != duty.Subject) {
 		// An alert serves the assessments that name its addressees, whichever one it refers to.
 		_, assessment, err := s.Conn.Find(ctx, duty.Subject.String())
-		return err == nil && history.Overlap(h.To, assessment.Header.Notify)
+		return err == nil && seq.Overlap(h.To, assessment.Header.Notify)
 	}
 	if duty.Peer != "" && !slices.Contains(h.To, duty.Peer) {
 		return false

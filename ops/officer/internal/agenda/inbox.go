@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -77,7 +78,7 @@ func rowIncludesStatement(row *desk.DutyRow, it *desk.InboxItem) bool {
 	return row.Count > 1 && it.Ack != nil && !it.Ack.Acknowledged &&
 		it.From == d.Peer && it.Status == d.Status && it.Precedence == d.Precedence &&
 		(it.Ack.Seats == d.Seat || it.Ack.Seats&d.Seat != 0) &&
-		(row.AllCases || d.Case != nil && isInCase(it, d.Case))
+		(row.AllCases || d.Case != nil && it.Code == "" && it.Case != nil && *it.Case == *d.Case)
 }
 
 // Waiting returns the received statements that wait for an acknowledgement, in the order of
@@ -145,11 +146,6 @@ func inboxItemFromDuty(d *desk.DutyView) desk.InboxItem {
 		Ack: &desk.AckView{Deadline: d.Deadline, Overdue: d.Overdue, Seats: d.Seat}}
 }
 
-// isInCase reports whether an accepted statement belongs to a case.
-func isInCase(it *desk.InboxItem, in *hotline.CaseID) bool {
-	return it.Code == "" && it.Case != nil && *it.Case == *in
-}
-
 // AddTitles sets the title of each item whose body has one that this officer may read. If the
 // lookup fails, it warns and leaves the remaining items without a title.
 func (s *Reader) AddTitles(ctx context.Context, items ...*desk.InboxItem) {
@@ -157,15 +153,22 @@ func (s *Reader) AddTitles(ctx context.Context, items ...*desk.InboxItem) {
 		return
 	}
 	s.ExpectListed(ctx, items)
+	wanted := func(it *desk.InboxItem) bool { return it.Code == "" && query.MayHaveTitle(it.Kind) }
+	s.setTitles(ctx, items, wanted, view.TitleOf)
+}
+
+// setTitles reads the body of each wanted item, and gives the item the title of that.
+func (s *Reader) setTitles(ctx context.Context, items []*desk.InboxItem, wanted func(*desk.InboxItem) bool,
+	title func(hotline.Body) string) {
 	ctx, cancel := context.WithTimeout(ctx, query.AdvisoryTimeout)
 	defer cancel()
 	for _, it := range items {
-		if it.Code != "" || !query.MayHaveTitle(it.Kind) {
+		if !wanted(it) {
 			continue
 		}
 		_, _, body, err := s.Read(ctx, it.ID.String())
 		if err == nil {
-			it.Title = view.TitleOf(body)
+			it.Title = title(body)
 		} else if !failure.IsSingleStatementError(err) {
 			s.Warn(err)
 			return
@@ -176,20 +179,11 @@ func (s *Reader) AddTitles(ctx context.Context, items ...*desk.InboxItem) {
 // AddFirstWords gives each row without a title the first words of its statement, for people to
 // read. If the lookup fails, it warns and leaves the remaining rows as they are.
 func (s *Reader) AddFirstWords(ctx context.Context, p *view.Formatter, rows []view.InboxRow) {
-	ctx, cancel := context.WithTimeout(ctx, query.AdvisoryTimeout)
-	defer cancel()
-	for _, r := range rows {
-		if r.Item.Title != "" || !mayHaveWords(r.Item) {
-			continue
-		}
-		_, _, body, err := s.Read(ctx, r.Item.ID.String())
-		if err == nil {
-			r.Item.Title = cmp.Or(view.TitleOf(body), codebook.WithoutIsolates(p.FirstWords(body)))
-		} else if !failure.IsSingleStatementError(err) {
-			s.Warn(err)
-			return
-		}
-	}
+	items := seq.Map(rows, func(r view.InboxRow) *desk.InboxItem { return r.Item })
+	wanted := func(it *desk.InboxItem) bool { return it.Title == "" && mayHaveWords(it) }
+	s.setTitles(ctx, items, wanted, func(body hotline.Body) string {
+		return cmp.Or(view.TitleOf(body), codebook.WithoutIsolates(p.FirstWords(body)))
+	})
 }
 
 func mayHaveWords(it *desk.InboxItem) bool {

@@ -21,14 +21,13 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/internal/failure"
 )
 
-// Errors of an agent.
-var (
-	ErrGone    = errors.New("the key is locked: the agent that held it has ended")
-	ErrLocked  = errors.New("the key is locked: the sitting is over")
-	ErrRunning = errors.New("an agent holds the key already")
-)
+// locked returns the failure of a key that the agent no longer signs with.
+func locked(why string) error {
+	return failure.Refuse(failure.CodeLocked, "run the command again and give the passphrase", "the key is locked: %s", why)
+}
 
 const (
 	agentDir  = "agent" // subdirectory of the home directory, with mode 0700
@@ -119,7 +118,7 @@ func prepareSocketPath(home string) (string, error) {
 	path := filepath.Join(dir, agentName)
 	if conn, err := dial(path); err == nil {
 		_ = conn.Close()
-		return "", ErrRunning
+		return "", failure.Refuse(failure.CodeExists, "hotline lock ends it", "an agent holds the key already")
 	}
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return "", err
@@ -217,7 +216,7 @@ func (k *Key) callAgent(r agentRequest) (*agentReply, error) {
 	if err := errors.Join(k.conn.SetDeadline(time.Now().Add(requestTimeout)),
 		json.NewEncoder(k.conn).Encode(r)); err != nil ||
 		!k.lines.Scan() {
-		return nil, ErrGone
+		return nil, locked("the agent that held it has ended")
 	}
 	if err := json.Unmarshal(k.lines.Bytes(), &reply); err != nil {
 		return nil, err
@@ -240,7 +239,7 @@ func (k *Key) Sign(msg []byte) ([]byte, error) {
 		return nil, err
 	}
 	if reply.Locked {
-		return nil, ErrLocked
+		return nil, locked("the sitting is over")
 	}
 	return reply.Signature, nil
 }

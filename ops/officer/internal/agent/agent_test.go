@@ -2,7 +2,6 @@ package agent
 
 import (
 	"context"
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -63,7 +62,7 @@ func TestAgentLocks(t *testing.T) {
 	if open, err := StopSigning(home); !open || err != nil {
 		t.Errorf("lock: %v, %v", open, err)
 	}
-	if err := signs(statement); !errors.Is(err, ErrLocked) {
+	if err := signs(statement); err == nil || err.Error() != locked("the sitting is over").Error() {
 		t.Errorf("a locked key signs a statement: %v", err)
 	}
 	if err := signs(handshake); err != nil {

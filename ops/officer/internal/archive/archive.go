@@ -17,7 +17,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/files"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/internal/signers"
 	"example.org/hotline/ops/officer/view"
 )
@@ -236,10 +238,7 @@ func (a *archive) buildStatus(who *desk.Officer) (*desk.Reply, error) {
 		return nil, err
 	}
 	c := a.docs.ConventionAt(now)
-	var alarms []string
-	for _, f := range a.checkReadiness().Findings {
-		alarms = append(alarms, f.String())
-	}
+	alarms := seq.Map(a.checkReadiness().Findings, ready.Finding.String)
 	v := &desk.StatusView{Alarms: alarms, Party: a.Party, Node: who.Name, Role: "leader", Leader: who.Name,
 		Size: uint64(len(a.list)), Drafts: uint64(drafts), Time: now, Clock: now, Convention: c.ID,
 		ConventionVersion: c.Version, Directory: a.docs.Directory(a.Party).Number, Parties: uint64(len(c.Parties))}
@@ -531,4 +530,20 @@ func statementScope(st *hotline.Statement) hotline.Scope {
 		return hotline.PairScope(parties[0], parties[1])
 	}
 	return hotline.Common()
+}
+
+// checkReadiness checks a party without nodes, which has only its documents and its archive.
+func (a *archive) checkReadiness() *ready.Report {
+	report := ready.Check(a.docs.Facts(a.Party, a.Now()))
+	if n := len(a.damaged); n > 0 {
+		f := ready.BadDocument.Finding(fmt.Sprintf("%d files of the archive are damaged; the first is %s",
+			n, a.damaged[0]))
+		f.Fix = "bring them back from a copy"
+		after := slices.IndexFunc(report.Findings, func(f ready.Finding) bool { return f.Severity != ready.Broken })
+		if after < 0 {
+			after = len(report.Findings)
+		}
+		report.Ready, report.Findings = false, slices.Insert(report.Findings, after, f)
+	}
+	return &report
 }

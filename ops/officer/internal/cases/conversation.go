@@ -1,9 +1,11 @@
 package cases
 
 import (
+	"cmp"
 	"context"
 	"slices"
-	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -13,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -33,38 +36,34 @@ func (s *Reader) readConversation(ctx context.Context, file *CaseFile, past *his
 // leaves out those that the group does not show.
 func (s *Reader) readAndLinkEntries(ctx context.Context, file *CaseFile, past *history.Case,
 	indexed []CaseEntry) ([]*view.Entry, error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
 	list := make([]*view.Entry, len(indexed))
-	slots := make(chan struct{}, group.ReadsAtOnce)
-	var wg sync.WaitGroup
-	for n := 0; n < len(indexed) && ctx.Err() == nil; n++ {
+	g, reading := errgroup.WithContext(ctx)
+	g.SetLimit(group.ReadsAtOnce)
+	for n := 0; n < len(indexed) && reading.Err() == nil; n++ {
 		// Read gives a position the words of its option.
 		if e := past.Find(indexed[n].ID); e != nil && e.Statement != nil && history.Decides(e.Kind) {
 			list[n] = viewEntry(past, e)
 			continue
 		}
-		slots <- struct{}{}
-		wg.Go(func() {
-			defer func() { <-slots }()
-			v, st, body, err := s.Read(ctx, indexed[n].ID.String())
-			if st == nil {
-				if !failure.IsSingleStatementError(err) {
-					cancel(err)
-				}
-				return
+		g.Go(func() error {
+			v, st, body, err := s.Read(reading, indexed[n].ID.String())
+			if st == nil && failure.IsSingleStatementError(err) {
+				return nil
+			} else if st == nil {
+				return err
 			}
 			if err != nil {
 				body, v.Unreadable = nil, err.Error()
 			}
 			list[n] = &view.Entry{Statement: st, Body: body, Record: v, Ours: st.Header.From == s.Party(),
 				Retracted: file.Retracted(st.Header.From, st.ID)}
+			return nil
 		})
 	}
-	wg.Wait()
-	list = slices.DeleteFunc(list, func(e *view.Entry) bool { return e == nil })
+	err := g.Wait()
+	list = seq.Without(list, nil)
 	linkRepliesAndAcks(list)
-	return list, context.Cause(ctx)
+	return list, cmp.Or(context.Cause(ctx), err)
 }
 
 // linkRepliesAndAcks points each entry to the statement that it answers, and lists each statement's

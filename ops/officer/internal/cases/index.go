@@ -34,7 +34,7 @@ type CaseFile struct {
 	ID       hotline.CaseID
 	Entries  []CaseEntry // the case's statements, oldest first
 	Complete bool        // no older statement is missing
-	Subject  hotline.ID  // the statement that names the case; set by [Cases.File]
+	Subject  hotline.ID  // the statement that names the case; set by [Index.File]
 
 	parties []hotline.Party // authors and addressees, sorted; copies share it
 	ended   bool            // see isOpen

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -187,19 +188,10 @@ func (s *Reader) UnassessedAddresseeWarning(ctx context.Context, b *codebook.Boo
 
 // Unassessed is UnassessedAddresseeWarning for a case whose assessments name these parties.
 func Unassessed(b *codebook.Book, h *hotline.Header, named []hotline.Party) string {
-	if others := history.SubtractParties(h.To, named); len(others) > 0 && h.Kind == hotline.KindAlert {
+	if others := seq.Without(h.To, named...); len(others) > 0 && h.Kind == hotline.KindAlert {
 		return b.Text("write.unnamed", "parties", b.List(hotline.Strings(others)))
 	}
 	return ""
-}
-
-// SingleSignerCaution returns a sentence if a statement that usually takes two officers leaves with
-// one signature. Otherwise it returns "".
-func SingleSignerCaution(b *codebook.Book, h *hotline.Header) string {
-	if rules := h.Kind.Rules(); len(h.Authors) > 1 || len(rules.Authors) < 2 || !rules.Delivered {
-		return ""
-	}
-	return b.Text("write.alone")
 }
 
 // NoVotingRightCaution returns a sentence if h is a position of a member that has no vote on its
@@ -255,8 +247,7 @@ func (s *Reader) CheckNotAlreadyReported(ctx context.Context, h *hotline.Header,
 // audiencesOverlap reports whether two statements have the same status and seats, and either have
 // an addressee in common or h has none.
 func audiencesOverlap(x, h *hotline.Header) bool {
-	return x.Status == h.Status && x.Seats == h.Seats &&
-		(len(h.To) == 0 || slices.ContainsFunc(x.To, func(p hotline.Party) bool { return slices.Contains(h.To, p) }))
+	return x.Status == h.Status && x.Seats == h.Seats && (len(h.To) == 0 || seq.Overlap(x.To, h.To))
 }
 
 // isSameEvent reports whether two statements probably report the same event. That is so for the
@@ -284,6 +275,6 @@ func (s *Reader) isSameEvent(earlier *hotline.Header, earlierBody hotline.Body, 
 // listsAllOf reports whether an alert has every row and indicator of an earlier one.
 func listsAllOf(later *hotline.Alert, earlierBody hotline.Body) bool {
 	earlier, ok := earlierBody.(*hotline.Alert)
-	return !ok || history.Covers(hotline.TrafficOf(later).Rows, hotline.TrafficOf(earlier).Rows) &&
-		history.Covers(later.Facts.Indicators, earlier.Facts.Indicators) && history.Covers(later.Facts.Networks, earlier.Facts.Networks)
+	return !ok || seq.Covers(hotline.TrafficOf(later).Rows, hotline.TrafficOf(earlier).Rows) &&
+		seq.Covers(later.Facts.Indicators, earlier.Facts.Indicators) && seq.Covers(later.Facts.Networks, earlier.Facts.Networks)
 }

@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -82,10 +83,7 @@ func (r *Result) Compare(k *history.Known, h *hotline.Header, body hotline.Body)
 func (r *Result) checkAddresses(k *history.Known, readers []hotline.Party, body hotline.Body) {
 	addresses, networks := history.Mentions(body)
 	rows := view.TrafficOf(body).Rows
-	sources := k.Case.Sources()
-	for _, row := range rows {
-		sources = append(sources, history.Addr(row.Source))
-	}
+	sources := k.Case.Sources(rows...)
 	for _, network := range networks {
 		// A network that also holds a source describes the origin of the attack.
 		if !slices.ContainsFunc(sources, network.Contains) {
@@ -100,7 +98,7 @@ func (r *Result) checkAddresses(k *history.Known, readers []hotline.Party, body 
 		// The rows of a statement hold a target only if an officer or the lists gave it to the
 		// reader.
 		given := !k.Owners.Settled(addr) && slices.Contains(history.Targets(nil, rows), addr)
-		if given || k.Owners.Only(addr, k.Case.Self) || !victim && (len(owners) == 0 || history.Overlap(owners, readers)) {
+		if given || k.Owners.Only(addr, k.Case.Self) || !victim && (len(owners) == 0 || seq.Overlap(owners, readers)) {
 			continue
 		}
 		for i, p := range readers {

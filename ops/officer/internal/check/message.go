@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -31,7 +32,7 @@ type Check struct {
 
 // Addresses returns the victims' addresses that other parties would read, or all that may be such
 // in a case that the officer cannot read. The signer refuses to sign unless the officer has allowed
-// each; see [Signer.Allowing].
+// each; see officer.Signer.Allowing.
 func (c *Check) Addresses() (list []netip.Addr) {
 	if c == nil {
 		return nil
@@ -62,15 +63,15 @@ func (c *Check) Cautions(b *codebook.Book) (list []string) {
 	for _, id := range c.waiting {
 		say("write.check-waiting", "id", id.Short())
 	}
-	for _, group := range groupByOwners(c.found.Victims) {
+	for _, group := range seq.Group(c.found.Victims, Address.owners) {
 		name := codebook.Key("write.check-victim")
-		if group.owners == "" {
+		if group[0].owners() == "" {
 			name = "write.check-victim-unknown"
 		}
-		say(name, "list", strings.Join(group.addresses, ", "), "parties", group.owners)
+		say(name, "list", strings.Join(seq.Map(group, Address.text), ", "), "parties", group[0].owners())
 	}
-	for _, group := range groupByOwners(c.found.Foreign) {
-		say("write.check-foreign", "list", quoteSome(group.addresses), "parties", group.owners)
+	for _, group := range seq.Group(c.found.Foreign, Address.owners) {
+		say("write.check-foreign", "list", quoteSome(seq.Map(group, Address.text)), "parties", group[0].owners())
 	}
 	if c.found.Label != 0 {
 		say("write.check-stricter", "list", quoteSome(c.found.Stricter), "source", c.found.Label.String(), "tlp", c.label.String())
@@ -96,11 +97,7 @@ func (c *Check) Cautions(b *codebook.Book) (list []string) {
 	if len(c.relisted) > 0 {
 		say("write.check-relisted", "list", quoteSome(c.relisted))
 	}
-	var unchecked []string
-	for _, addr := range c.found.Unchecked {
-		unchecked = append(unchecked, addr.String())
-	}
-	if unchecked != nil {
+	if unchecked := seq.Map(c.found.Unchecked, netip.Addr.String); unchecked != nil {
 		say("write.check-unchecked", "list", strings.Join(unchecked, ", "))
 	} else if c.found.Partial {
 		say("write.check-partial")
@@ -120,42 +117,21 @@ func describeFurtherAnswer(b *codebook.Book, x FurtherAnswer) string {
 	return strings.Join(sentences, " ")
 }
 
-type ownedAddresses struct {
-	owners    string
-	addresses []string
-}
+func (x Address) text() string { return x.Addr.String() }
 
-func groupByOwners(list []Address) (groups []ownedAddresses) {
-	for _, x := range list {
-		owners := view.JoinParties(x.Owners)
-		i := slices.IndexFunc(groups, func(g ownedAddresses) bool { return g.owners == owners })
-		if i < 0 {
-			i, groups = len(groups), append(groups, ownedAddresses{owners: owners})
-		}
-		groups[i].addresses = append(groups[i].addresses, x.Addr.String())
-	}
-	return groups
-}
+func (x Address) owners() string { return view.JoinParties(x.Owners) }
 
 func quoteSome(values []string) string {
 	var list []string
-	for _, value := range values[:min(len(values), maxCautioned)] {
+	for _, value := range seq.Abridge(values, maxCautioned) {
 		list = append(list, view.Cut(view.OneLine(value), 50))
-	}
-	if len(values) > maxCautioned {
-		list = append(list, "…")
 	}
 	return strings.Join(list, ", ")
 }
 
 // Admit refuses a statement with a victim's address that is not among those allowed.
 func Admit(c *Check, allowed []netip.Addr) error {
-	var refused []string
-	for _, addr := range c.Addresses() {
-		if !slices.Contains(allowed, addr) {
-			refused = append(refused, addr.String())
-		}
-	}
+	refused := seq.Map(seq.Without(c.Addresses(), allowed...), netip.Addr.String)
 	if refused == nil {
 		return nil
 	}
@@ -235,7 +211,7 @@ func checkAnswerIsOwed(c *history.Case, m *compose.Message) error {
 func waitingReports(m *compose.Message, drafts []view.Draft) (ids []hotline.ID) {
 	for _, d := range drafts {
 		if h := &d.Statement.Header; form.IsFollowUp(h.Kind) && h.Case != nil && *h.Case == *m.Case &&
-			history.Overlap(h.To, m.To) && !draft.IsRestatement(d.Body) {
+			seq.Overlap(h.To, m.To) && !draft.IsRestatement(d.Body) {
 			ids = append(ids, d.Statement.ID)
 		}
 	}

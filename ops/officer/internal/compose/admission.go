@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -38,7 +39,7 @@ func (s *Composer) addAdviserAndExcerpts(m *Message, b *hotline.Admission, in *f
 		e := s.excerptForAdviser(h, b, x, in.Withhold)
 		// Skip a statement of which the adviser has already seen at least as much.
 		if e == nil || slices.ContainsFunc(passed[x.st.ID],
-			func(old hotline.Excerpt) bool { return history.Covers(e.Withheld(), old.Withheld()) }) {
+			func(old hotline.Excerpt) bool { return seq.Covers(e.Withheld(), old.Withheld()) }) {
 			continue
 		}
 		alone, with := *b, *b

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -236,7 +237,7 @@ func (m *Message) inheritFromAssessment() (hotline.Body, error) {
 // dropAlreadyNotified removes, from an assessment that notifies "all", the parties named by earlier
 // assessments of the case, unless that would leave none.
 func (m *Message) dropAlreadyNotified() {
-	if others := history.SubtractParties(m.Notify, m.known.Case.Notified()); m.toAll && len(others) > 0 {
+	if others := seq.Without(m.Notify, m.known.Case.Notified()...); m.toAll && len(others) > 0 {
 		m.Notify = others
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -69,7 +70,7 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 		m.addRemark("rows-all-removed")
 	}
 	if i := slices.IndexFunc(m.known.Case.Alerts(), func(e *history.Entry) bool {
-		return history.Overlap(e.To, m.To) && e.Label() > m.TLP
+		return seq.Overlap(e.To, m.To) && e.Label() > m.TLP
 	}); i >= 0 && len(all) > len(wrong) {
 		m.addRemark("removal-unseen", "tlp", m.known.Case.Alerts()[i].Label().String())
 	}
@@ -103,10 +104,7 @@ func (s *Composer) CorrectionMessages(m *Message) (list []*Message, err error) {
 		list = append(list, x...)
 	}
 	for _, e := range m.correction.Retract {
-		var values []string
-		for _, value := range m.correction.wrong.In(e) {
-			values = append(values, strconv.Quote(value))
-		}
+		values := seq.Map(m.correction.wrong.In(e), strconv.Quote)
 		text := prose.English("write.wrongly-lists", "values", strings.Join(values, ", "))
 		list = append(list, &Message{Kind: hotline.KindRetract, Re: &e.ID, To: s.FilterAddressable(e.To), TLP: e.Label(),
 			Precedence: hotline.UsualPrecedence(hotline.KindRetract, e.Precedence), Reason: "mistaken",
@@ -167,8 +165,8 @@ func (s *Composer) searchLinkedCases(m *Message) {
 func (m *Message) restates(r *plan.Restatement) bool {
 	facts := cmp.Or(view.IncidentFactsOf(m.Body), new(hotline.Facts))
 	return !casefile.IsAlert(r.Like.Kind) && !r.HasWords() && r.TLP == m.TLP &&
-		history.Covers(view.TrafficOf(m.Body).Rows, r.Traffic.Rows) &&
-		history.Covers(facts.Indicators, r.Facts.Indicators) && history.Covers(facts.Networks, r.Facts.Networks)
+		seq.Covers(view.TrafficOf(m.Body).Rows, r.Traffic.Rows) &&
+		seq.Covers(facts.Indicators, r.Facts.Indicators) && seq.Covers(facts.Networks, r.Facts.Networks)
 }
 
 // restatements returns the statement that replaces the reports of r. If that is an alert without

@@ -52,7 +52,7 @@ func (s *Composer) checkAndSaltQuestion(m *Message, q *hotline.Question) error {
 	votes := 0
 	for _, p := range history.SortedParties(append(slices.Clone(to), s.Party())) {
 		if c.Member(p) == nil {
-			return nil // Prepare names the unknown party
+			return nil // sealing names the unknown party
 		}
 		if c.May(p, hotline.ActVote) {
 			votes++

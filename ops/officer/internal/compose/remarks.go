@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
@@ -65,37 +66,19 @@ func (m *Message) addPastedRowsRemarks(p *reading.Result) {
 			return strconv.Itoa(int(cmp.Or(row.TargetPort, row.SourcePort)))
 		}},
 	} {
-		var list []string
-		for _, row := range p.With(x.guess) {
-			list = append(list, x.show(row))
-		}
-		m.addListRemark(x.name, list)
+		m.addListRemark(x.name, seq.Map(p.With(x.guess), x.show))
 	}
 	m.addListRemark("rows-private", p.PrivateSources())
 	m.addListRemark("rows-attached", p.Attached)
 	m.addListRemark("rows-columns", p.Fields)
 	m.addListRemark("rows-unused", p.Unused)
-	var lines []string
-	for _, line := range p.Skipped {
-		lines = append(lines, strconv.Itoa(line))
-	}
-	m.addListRemark("rows-skipped", lines)
+	m.addListRemark("rows-skipped", seq.Map(p.Skipped, strconv.Itoa))
 }
 
 // addListRemark adds a remark with the first distinct items of a list, unless that is empty.
 func (m *Message) addListRemark(name string, items []string) {
 	const most = 24
-	var list []string
-	for _, item := range items {
-		if slices.Contains(list, item) {
-			continue
-		} else if len(list) == most {
-			list = append(list, "…")
-			break
-		}
-		list = append(list, item)
-	}
-	if list != nil {
+	if list := seq.Abridge(seq.Unique(items), most); list != nil {
 		m.addRemark(name, "list", view.OneLine(strings.Join(list, ", ")))
 	}
 }
@@ -138,15 +121,10 @@ func (m *Message) addWithheldTargetsRemarks(r *plan.Audience, kept hotline.Traff
 		if targets[c] == nil {
 			order = append(order, c)
 		}
-		if list := targets[c]; len(list) <= hotline.MaxTrafficRows && !slices.Contains(list, row.Target) {
-			targets[c] = append(list, row.Target)
-		}
+		targets[c] = append(targets[c], row.Target)
 	}
 	for _, c := range order {
-		list := targets[c]
-		if len(list) > hotline.MaxTrafficRows {
-			list[hotline.MaxTrafficRows] = "…"
-		}
+		list := seq.Abridge(seq.Unique(targets[c]), hotline.MaxTrafficRows)
 		m.addRemark(c.name, "list", strings.Join(list, ", "), "parties", c.parties)
 	}
 }
@@ -188,12 +166,6 @@ func (m *Message) addCutTargetsRemark(kept, cut []hotline.TrafficRow, partyOf fu
 	}
 	if lost > 0 {
 		m.addRemark("targets-cut", "count", strconv.Itoa(lost))
-	}
-}
-
-func (m *Message) addHiddenTargetsRemark(hidden []string) {
-	if len(hidden) > 0 {
-		m.addRemark("targets-hidden", "list", strings.Join(hidden, ", "))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -20,8 +21,8 @@ import (
 )
 
 // This file decides which observations (rows of observed traffic) a statement holds (SPEC §6.16).
-// Forms offer no default for them, because the right rows depend on the addressee. Fill takes them
-// from the hit or the case, and the officer sees them in the review.
+// Forms offer no default for them, because the right rows depend on the addressee. Compose takes
+// them from the hit or the case, and the officer sees them in the review.
 
 // attachObservedTraffic sets the observations of a filled message. A target address may go only to
 // the party that owns it, so a message for several victims is either split or holds no targets.
@@ -74,7 +75,9 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 	}
 	// In another party's case the check before signing finds a victim, and the officer decides.
 	if m.Case == nil || m.Case.Party == s.Party() || all.HasTargets() {
-		m.addHiddenTargetsRemark(r.Redact(m.Body, readers, soleVictim))
+		if hidden := r.Redact(m.Body, readers, soleVictim); len(hidden) > 0 {
+			m.addRemark("targets-hidden", "list", strings.Join(hidden, ", "))
+		}
 	}
 	return s.setTrafficFor(m, r, t, readers)
 }

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -49,7 +50,7 @@ func CheckTurn(c *history.Case, d *view.Draft, drafts []view.Draft) error {
 	}
 	for i := range drafts {
 		x := &drafts[i].Statement.Header
-		if x.Kind != hotline.KindRetract || *x.Case != c.ID || !history.Overlap(x.To, to) {
+		if x.Kind != hotline.KindRetract || *x.Case != c.ID || !seq.Overlap(x.To, to) {
 			continue
 		}
 		other := Whole(&drafts[i], drafts)
@@ -120,25 +121,21 @@ func BelongsToCorrection(d, x *view.Draft) bool {
 		IsRestatement(x.Body) && b.Issued < a.Issued && a.Issued-b.Issued <= MaxRestatements
 }
 
-// Whole returns the act of which d is a part, with its further parts among all.
+// Whole returns the act of which d is a part, with its further parts among all: the copies for
+// further addressees, and the other parts of a correction.
 func Whole(d *view.Draft, all []view.Draft) *view.Draft {
 	whole := *d
 	if i := slices.IndexFunc(all, func(x view.Draft) bool { return BelongsToCorrection(&x, d) }); i >= 0 {
 		whole = all[i] // a correction is released or withdrawn as a whole
 	}
 	whole.Further = nil
-	attachFurtherCopies(&whole, all)
-	return &whole
-}
-
-// attachFurtherCopies finds a draft's copies for further addressees: drafts by the same authors
-// with the same content. It adds the other parts of a correction.
-func attachFurtherCopies(d *view.Draft, allDrafts []view.Draft) {
-	for i := range allDrafts {
-		if x := &allDrafts[i]; x.Statement.ID != d.Statement.ID && (differsOnlyInAddressees(d, x) || BelongsToCorrection(d, x)) {
-			d.Further = append(d.Further, x)
+	for i := range all {
+		x := &all[i]
+		if x.Statement.ID != whole.Statement.ID && (differsOnlyInAddressees(&whole, x) || BelongsToCorrection(&whole, x)) {
+			whole.Further = append(whole.Further, x)
 		}
 	}
+	return &whole
 }
 
 // HasSameContent reports whether a draft differs from a statement only in the time of signing, and

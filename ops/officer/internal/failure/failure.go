@@ -196,6 +196,7 @@ const (
 	CodeKey         hotline.Code = "key"
 	CodeStopped     hotline.Code = "stopped"
 	CodeRepeated    hotline.Code = "repeated" // a likely duplicate; asking again sends it anyway
+	CodeLocked      hotline.Code = "locked"   // the sitting is over, so the agent signs no statement
 	CodeExists      hotline.Code = "exists"
 	CodePassphrase  hotline.Code = "passphrase"
 	CodeUnreachable hotline.Code = "unreachable"

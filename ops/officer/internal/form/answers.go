@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -233,9 +234,7 @@ func flagsWhere(keep func(*schema.Field) bool) (names []string) {
 }
 
 // NonEmptyValues returns the values of a field, without the empty ones.
-func NonEmptyValues(a Answers, name string) []string {
-	return slices.DeleteFunc(slices.Clone(a[name]), func(s string) bool { return s == "" })
-}
+func NonEmptyValues(a Answers, name string) []string { return seq.Without(a[name], "") }
 
 // setField sets one field of a body to its answer. An empty answer clears an inherited value.
 func (a Answers) setField(field *schema.Value) (err error) {
@@ -363,11 +362,6 @@ func replaceWordsWithCodes(object map[string]any) error {
 	return nil
 }
 
-// Typed returns the text that an officer has typed into a form, with the line ends of the protocol.
-func Typed(formInput string) string {
-	return strings.TrimSpace(strings.ReplaceAll(formInput, "\r\n", "\n"))
-}
-
 // WithholdWords are the choices for which part of a body to withhold from an adviser. The first is
 // the default.
 var WithholdWords = []string{"observations", "text", "nothing"}
@@ -426,8 +420,8 @@ func (a Answers) replaceOptionWithNumber(question hotline.Body) (Answers, error)
 	return nil, failure.InvalidChoice(schema.Choice, answer, options)
 }
 
-// parseDutyRecordStart parses the time from which a question's record of duties begins. Fill
-// computes the record itself.
+// parseDutyRecordStart parses the time from which a question's record of duties begins. Package
+// query fetches the record itself.
 func (a Answers) parseDutyRecordStart(name string) (*hotline.Record, error) {
 	from, err := ParseTime(a, name)
 	return &hotline.Record{From: from, Until: from + 1}, err

@@ -166,10 +166,8 @@ func (f *Form) Fields() []Field {
 	add(f.Kind == hotline.KindAdmission, schema.Withhold, "",
 		"parts that the adviser does not get: observations (the default), text, both, or nothing")
 	add(chosen, schema.Status, "", status+"; default: that of the case, or ACTUAL")
-	if f.To != OwnLog {
-		add(true, schema.TLP, "AMBER",
-			"RED, AMBER+STRICT, AMBER, GREEN or CLEAR; a stricter label of the case replaces the default")
-	}
+	add(f.To != OwnLog, schema.TLP, "AMBER",
+		"RED, AMBER+STRICT, AMBER, GREEN or CLEAR; a stricter label of the case replaces the default")
 	switch {
 	case f.Kind == hotline.KindDetection:
 		add(true, schema.Status, "ACTUAL", status)
@@ -188,7 +186,9 @@ func (f *Form) Fields() []Field {
 	add(chosen && rules.Case == hotline.May, schema.Case, "", "id of any statement of the case it belongs to")
 	add(f.Kind == hotline.KindHandover, schema.Case, "",
 		"id of any statement of the case to pass to the other seat; default: none, the desk passes")
-	add(rules.Seats != hotline.Never, schema.Seat, "", seatFieldHelp(f.Kind))
+	add(f.Kind == hotline.KindHandover, schema.Seat, "", "seat that takes the case: diplomatic, technical or both")
+	add(f.Kind != hotline.KindHandover && rules.Seats != hotline.Never, schema.Seat, "",
+		"seat that it addresses: diplomatic, technical or both; default: the party as a whole")
 	add(chosen && rules.Re == hotline.May, schema.Re, "", "id of the statement it answers")
 	add(len(rules.Authors) == 2, schema.Releaser, "", "role name of the officer who signs after you")
 	add(rules.Reason == hotline.Must, schema.Reason, "", "one of "+strings.Join(ReasonChoices(f.Kind), ", "))
@@ -199,13 +199,6 @@ func (f *Form) Fields() []Field {
 	add(judges, schema.Verdict, "", strings.Join(VerdictWords, " or "))
 	add(judges, schema.Notify, "", "party that must be told, may be given again; or all")
 	return append(appendBodyFields(rules.Body(), list), observationFormFields(f.Kind)...)
-}
-
-func seatFieldHelp(k hotline.Kind) string {
-	if k == hotline.KindHandover {
-		return "seat that takes the case: diplomatic, technical or both"
-	}
-	return "seat that it addresses: diplomatic, technical or both; default: the party as a whole"
 }
 
 // appendBodyFields appends the form fields of a body: those of its facts, then its own, skipping

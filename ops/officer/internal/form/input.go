@@ -2,10 +2,15 @@ package form
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"maps"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -204,7 +209,7 @@ func (f *Form) checkAnswers(subjectID string, a Answers) error {
 // checkAnswersFitVerdict refuses a NOTIFIABLE assessment that lacks a required answer, and a
 // BELOW-THRESHOLD one that names parties to notify.
 func checkAnswersFitVerdict(a Answers) error {
-	if strings.EqualFold(a.Text(schema.Verdict), VerdictWords[hotline.BelowThreshold-1]) {
+	if SaysBelowThreshold(a) {
 		if len(a[schema.Notify]) > 0 {
 			return failure.SayWrong(schema.Notify, "notifies-none")
 		}
@@ -388,4 +393,47 @@ func (in *Input) fillSuite3IncidentFields(body hotline.Body) error {
 	f := reflect.Indirect(FactsField(body)).Addr().Interface().(*hotline.Facts)
 	complete(&f.Title, &f.Ticket, f.Indicators, &f.Typed)
 	return nil
+}
+
+// SaysBelowThreshold reports whether the answers give the verdict that no one must be told.
+func SaysBelowThreshold(answers Answers) bool {
+	return strings.EqualFold(answers.Text(schema.Verdict), VerdictWords[hotline.BelowThreshold-1])
+}
+
+// HashLocalFile returns the name, the hash and the size of a file on this machine.
+func HashLocalFile(formField, path string) (*hotline.File, error) {
+	f, err := OpenRegularFile(path)
+	if err != nil {
+		return nil, failure.SayWrong(formField, "no-file", "file", path)
+	}
+	defer f.Close()
+	h := sha256.New()
+	size, err := io.Copy(h, io.LimitReader(f, hotline.MaxFile+1))
+	switch {
+	case err != nil:
+		return nil, failure.SayWrong(formField, "no-file", "file", path)
+	case size == 0 || size > hotline.MaxFile:
+		return nil, failure.SayWrong(formField, "file-size", "file", path, "most", view.Bytes(hotline.MaxFile))
+	}
+	return &hotline.File{Name: sanitizeFileName(path), Hash: hotline.ID(h.Sum(nil)), Size: uint64(size)}, nil
+}
+
+// OpenRegularFile opens a file of a disk. A pipe or a device could make the officer wait for ever.
+func OpenRegularFile(path string) (*os.File, error) {
+	if about, err := os.Stat(path); err != nil {
+		return nil, err
+	} else if !about.Mode().IsRegular() {
+		return nil, &fs.PathError{Op: "open", Path: path, Err: fs.ErrInvalid}
+	}
+	return os.Open(path)
+}
+
+// sanitizeFileName returns a file's base name as a statement may hold it: one line of visible
+// characters, truncated at the front if it is too long.
+func sanitizeFileName(path string) string {
+	name := []rune(view.OneLine(filepath.Base(path)))
+	for len(string(name)) > hotline.MaxName {
+		name = name[1:]
+	}
+	return string(name)
 }

@@ -2,7 +2,6 @@ package form
 
 import (
 	"net/netip"
-	"slices"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
@@ -12,6 +11,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -81,10 +81,7 @@ func normalizeTime(text string) string {
 // splitList splits a text at the separators of a list in any of the desk's languages.
 func splitList(text string) []string {
 	parts := strings.FieldsFunc(norm.NFKC.String(text), func(r rune) bool { return strings.ContainsRune(",;\n،؛、", r) })
-	for i := range parts {
-		parts[i] = strict.Bare(parts[i])
-	}
-	return slices.DeleteFunc(parts, func(s string) bool { return s == "" })
+	return seq.Without(seq.Map(parts, strict.Bare), "")
 }
 
 // refang undoes the marks with which reports keep an address from becoming a link.
@@ -117,12 +114,8 @@ func parseNetworkList(text string) (list []string, err error) {
 				return nil, asMalformedFailure(failure.SayWrong(schema.Network, "target-unread", "text",
 					view.Cut(view.OneLine(word), 50)))
 			}
-			for _, network := range networks {
-				if !slices.Contains(list, network.String()) {
-					list = append(list, network.String())
-				}
-			}
+			list = append(list, seq.Map(networks, netip.Prefix.String)...)
 		}
 	}
-	return list, nil
+	return seq.Unique(list), nil
 }

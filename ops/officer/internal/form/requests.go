@@ -163,10 +163,6 @@ func HasOutcomeWithResult(list []hotline.Outcome, r hotline.Result) bool {
 	return slices.ContainsFunc(list, func(o hotline.Outcome) bool { return o.Result == r })
 }
 
-func hasLogsPreservedOutcome(list []hotline.Outcome) bool {
-	return slices.Contains(list, hotline.Outcome{Request: hotline.RequestPreserve, Result: hotline.ResultDone})
-}
-
 // InterimOrFinal returns "interim" if an outcome says that the trail leads on to a further
 // party, and otherwise "final". An interim reply keeps the inquiry open, so that the further
 // party's result can be passed back.
@@ -211,7 +207,8 @@ func CheckSuiteAllowsRequests(c *hotline.SignedConvention, f *Form, a Answers) e
 // FieldsRequiredByOutcomes maps each detail field of a reply, such as "preserved-until", to whether
 // the outcomes require it.
 func FieldsRequiredByOutcomes(outcomes []hotline.Outcome) (requiredByFieldName map[string]bool) {
-	return map[string]bool{schema.PreservedUntil: hasLogsPreservedOutcome(outcomes),
+	preserved := hotline.Outcome{Request: hotline.RequestPreserve, Result: hotline.ResultDone}
+	return map[string]bool{schema.PreservedUntil: slices.Contains(outcomes, preserved),
 		schema.LeadsTo: HasOutcomeWithResult(outcomes, hotline.ResultLeadsOn),
 		schema.Ground:  HasOutcomeWithResult(outcomes, hotline.ResultRefused)}
 }

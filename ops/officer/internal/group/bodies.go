@@ -17,7 +17,7 @@ import (
 )
 
 // FetchCase returns the accepted statements of a case in the order of the log. Within the limits
-// above they have their bodies. It takes one request, except at an older node.
+// below they have their bodies. It takes one request, except at an older node.
 func (s *Connection) FetchCase(ctx context.Context, id hotline.CaseID, self hotline.Party) ([]*history.Entry, error) {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()

@@ -1,5 +1,5 @@
-// Package group is the only way from the officer's side to our group. It knows the requests, and
-// what to ask an older node instead.
+// Package group sends the requests of the officer's side to our group, and knows what to ask an
+// older node instead.
 package group
 
 import (
@@ -22,6 +22,7 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -265,10 +266,8 @@ func (s *Connection) Find(ctx context.Context, id string) (*desk.ShowView, *hotl
 // DismissHit takes a hit out of triage after a statement other than a detection has been sent about
 // it.
 func (s *Connection) DismissHit(ctx context.Context, key string) {
-	_, err := s.Client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: key}})
-	if !failure.IsNotFound(err) {
-		s.Warn(err)
-	}
+	_, err := s.DismissHits(ctx, []string{key})
+	s.Warn(err)
 }
 
 // NewestPeerHead returns the newest cosigned head of an addressee's log that the group knows, or
@@ -487,24 +486,34 @@ const ReviewWorkers = 16
 // the keys that this call has taken out, also after an error. A hit that has left the queue
 // meanwhile is no error.
 func (s *Connection) DismissHits(ctx context.Context, keys []string) (dismissed []string, err error) {
-	done := make([]string, len(keys))
-	// An error starts no further request, but cancels none: its outcome would be unknown.
+	return ChangeEach(ctx, ReviewWorkers, keys, func(key string) (bool, error) {
+		_, err := s.Client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: key}})
+		if failure.IsNotFound(err) {
+			return false, nil
+		}
+		return err == nil, err
+	})
+}
+
+// ChangeEach calls change concurrently for the items, and returns those that it has changed. An
+// error starts no further call, but cancels none: its outcome would be unknown. No item may be
+// the zero value.
+func ChangeEach[E comparable](ctx context.Context, workers int, items []E, change func(E) (bool, error)) ([]E, error) {
+	done := make([]E, len(items))
 	g, failed := errgroup.WithContext(ctx)
-	g.SetLimit(ReviewWorkers)
-	for i, key := range keys {
+	g.SetLimit(workers)
+	for i, item := range items {
 		g.Go(func() error {
 			if err := failed.Err(); err != nil {
 				return err
 			}
-			_, err := s.Client.Do(ctx, &desk.Request{Dismiss: &desk.DismissRequest{Key: key}})
-			if err == nil {
-				done[i] = key
-			} else if failure.IsNotFound(err) {
-				return nil
+			changed, err := change(item)
+			if changed {
+				done[i] = item
 			}
 			return err
 		})
 	}
-	err = g.Wait()
-	return slices.DeleteFunc(done, func(key string) bool { return key == "" }), err
+	err := g.Wait()
+	return seq.Without(done, *new(E)), err
 }

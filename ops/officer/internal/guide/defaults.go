@@ -2,7 +2,6 @@ package guide
 
 import (
 	"maps"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
@@ -34,9 +34,7 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 			a[schema.To] = a[schema.To][:min(len(a[schema.To]), 1)]
 		}
 	}
-	for _, p := range m.To {
-		a[schema.To] = append(a[schema.To], string(p))
-	}
+	a[schema.To] = append(a[schema.To], hotline.Strings(m.To)...)
 	if f := view.FactsOf(subject); f != nil {
 		maps.Copy(a, form.AnswersFromFacts(f))
 	}
@@ -97,7 +95,7 @@ func addClassificationDefaults(a form.Answers, h *hotline.Hit) {
 }
 
 // AddInquiryDefaults adds the default answers for an inquiry about a sensor hit: the addressee,
-// indicators, source networks and question. Fill adds the observations.
+// indicators, source networks and question. Compose adds the observations.
 func AddInquiryDefaults(a form.Answers, h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a[schema.To] = []string{string(from[0])}
@@ -123,9 +121,7 @@ func (s *Asker) onwardInquiryDefaults(language string) form.Answers {
 	h, b := &st.Header, form.CodebookFor(language)
 	a := form.Answers{schema.Onward: {st.ID.String()}, schema.Status: {h.Status.String()}, schema.Precedence: {h.Precedence.String()},
 		schema.Question: {codebook.WithoutIsolates(b.Text("write.onward-question"))}, schema.Language: {string(b.Language())}}
-	for _, r := range h.Requests {
-		a[schema.Request] = append(a[schema.Request], r.String())
-	}
+	a[schema.Request] = seq.Map(h.Requests, hotline.Request.String)
 	if asked.PassOn {
 		_, a[schema.Indicator] = hotline.SplitTraffic(asked.Indicators)
 		a[schema.Network] = asked.Networks
@@ -167,9 +163,7 @@ func (s *Asker) AddToEarlierLists(f *form.Form, a form.Answers) (form.Answers, e
 	a = maps.Clone(a)
 	for name, earlier := range (form.Answers{schema.Indicator: told.Facts.Indicators, schema.Network: told.Facts.Networks}) {
 		if given := form.NonEmptyValues(a, name); len(given) > 0 {
-			a[name] = slices.Concat(earlier, slices.DeleteFunc(given, func(text string) bool {
-				return slices.Contains(earlier, text)
-			}))
+			a[name] = seq.Union(earlier, given)
 		}
 	}
 	return a, nil

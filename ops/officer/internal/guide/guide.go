@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/seq"
 )
 
 // Question is a field of a form with all that an officer needs to answer it.
@@ -135,17 +136,12 @@ func questionLabel(k hotline.Kind, name string) codebook.Key {
 	return codebook.Key("write.ask-" + name)
 }
 
-// saysBelowThreshold reports whether the answers give the verdict that no one must be told.
-func saysBelowThreshold(answers form.Answers) bool {
-	return strings.EqualFold(answers.Text(schema.Verdict), form.VerdictWords[hotline.BelowThreshold-1])
-}
-
 // setLimits sets whether a question must be answered, and what form the answer must have.
 func (s *Asker) setLimits(g *Guide, q *Question, answers form.Answers) {
 	q.Must, q.Time = form.IsFieldRequired(g.Kind, q.Name), form.WhenOf(q.Name) != 0
 	switch q.Name {
 	case schema.To, schema.Notify:
-		q.Must = !saysBelowThreshold(answers) && (q.Name == schema.Notify || g.To == form.Chosen)
+		q.Must = !form.SaysBelowThreshold(answers) && (q.Name == schema.Notify || g.To == form.Chosen)
 	case schema.Releaser:
 		q.Must = !s.oneSignerSuffices(g, answers)
 	case schema.Answer:
@@ -157,7 +153,7 @@ func (s *Asker) setLimits(g *Guide, q *Question, answers form.Answers) {
 		}
 	default:
 		if g.Kind == hotline.KindAssessment && slices.Contains(form.FieldsRequiredIfNotifiable, q.Name) {
-			q.Must = !saysBelowThreshold(answers)
+			q.Must = !form.SaysBelowThreshold(answers)
 		}
 	}
 }
@@ -222,7 +218,7 @@ func (s *Asker) setChoices(g *Guide, q *Question, answers form.Answers) {
 // setAddresseeChoices offers the parties that the statement may go to.
 func (s *Asker) setAddresseeChoices(g *Guide, q *Question, answers form.Answers) {
 	q.Choices = profile.AddresseeChoices(&s.Profile, g.Kind)
-	if saysBelowThreshold(answers) {
+	if form.SaysBelowThreshold(answers) {
 		q.Choices = []form.Choice{}
 	}
 	if q.Many && len(q.Choices) > 2 {
@@ -298,7 +294,7 @@ func (s *Asker) oneSignerSuffices(formGuide *Guide, answers form.Answers) bool {
 }
 
 // Choices returns the questions of a form, each with the answers that the convention and
-// directories allow. Unlike Guide, it reads no statement from the log.
+// directories allow. Unlike Guide, it needs no material.
 func (s *Asker) Choices(f *form.Form, answers form.Answers) []Question {
 	g := &Guide{Form: f, Message: compose.NewMessage(f)}
 	s.BuildQuestions(g, nil, answers)
@@ -314,10 +310,7 @@ func (s *Asker) CheckChoices(f *form.Form, answers form.Answers) error {
 			// Form.Check validates them instead.
 			continue
 		}
-		var words []string
-		for _, c := range q.Choices {
-			words = append(words, c.Answer)
-		}
+		words := seq.Map(q.Choices, func(c form.Choice) string { return c.Answer })
 		for _, answer := range answers[q.Name] {
 			plain := strings.TrimPrefix(strings.ToUpper(strings.TrimSpace(answer)), "TLP:")
 			if plain != "" && !slices.ContainsFunc(words, func(w string) bool { return strings.EqualFold(w, plain) }) {
@@ -328,7 +321,7 @@ func (s *Asker) CheckChoices(f *form.Form, answers form.Answers) error {
 	return nil
 }
 
-// setRequestedActionChoices sets the choices of a question of requestFields. A question that does
+// setRequestedActionChoices sets the choices of a question about requests. A question that does
 // not apply gets an empty list of choices, which removes it.
 func (s *Asker) setRequestedActionChoices(g *Guide, prompt *Question, answers form.Answers) {
 	var requests []hotline.Request
@@ -367,8 +360,8 @@ func (s *Asker) setRequestedActionChoices(g *Guide, prompt *Question, answers fo
 	}
 }
 
-// canCodesReplaceText reports whether the codes of a statement can replace its text; see
-// withAnswersFromOutcomes.
+// canCodesReplaceText reports whether the codes of a statement can replace its text, which
+// [form.Parse] then writes.
 func (g *Guide) canCodesReplaceText(answers form.Answers) bool {
 	outcomes, _ := form.ParseOutcomes(answers)
 	return g.Kind == hotline.KindReply && len(outcomes) > 0 || answers.Text(schema.Traffic) != ""

@@ -30,7 +30,7 @@ type Source struct {
 	alerted  []hotline.Party // parties that have an unretracted alert, or a draft of one
 }
 
-// WarningStep is one of the statements that make up a [Warning]: its detection, an assessment or an
+// WarningStep is one of the statements that make up a warning: its detection, an assessment or an
 // alert.
 type WarningStep struct {
 	Statement *hotline.Statement
@@ -110,7 +110,7 @@ func (src *Source) answersFromAssessment(c *hotline.SignedConvention) form.Answe
 // Victims proposes which party owns each observed target address. It relies on the networks that
 // parties claim for themselves, so an officer must confirm it.
 //
-// To act on it, fill an assessment and an alert for each party in Proposed: [Composer.Fill] gives
+// To act on it, fill an assessment and an alert for each party in Proposed: the composer gives
 // each party its own observations from the case. To assign a target in Unassigned, or to override a
 // proposal, give the address in the field "target" of that party's assessment.
 type Victims struct {

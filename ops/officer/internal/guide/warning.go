@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -182,17 +183,13 @@ func (p *Planner) givenAnswersForForm(f *form.Form) form.Answers {
 
 // promptsForForm returns the questions of a form, with the proposals of the case if there is one
 // yet.
-func (p *Planner) promptsForForm(f *form.Form, a form.Answers) ([]Question, error) {
+func (p *Planner) promptsForForm(f *form.Form, a form.Answers) (*Guide, error) {
 	if !p.detected() || f.Kind == hotline.KindAlert && (Unanswered(p.Missing) != nil || p.assessed && p.Refused != nil) {
 		g := &Guide{Form: f, Message: compose.NewMessage(f), Body: &hotline.Detection{Hit: p.Hit}}
 		p.BuildQuestions(g, nil, a)
-		return g.Questions, nil
+		return g, nil
 	}
-	g, err := p.Guide(f, a)
-	if err != nil {
-		return nil, err
-	}
-	return g.Questions, nil
+	return p.Guide(f, a)
 }
 
 func (p *Planner) planDetection() (form.Answers, error) {
@@ -257,7 +254,7 @@ func (p *Planner) chooseAddressees() error {
 		m.Status = p.From.Subject.Statement.Header.Status
 	}
 	p.ExpandEverybodyToParties(m)
-	if p.to = history.SortedParties(m.To); len(p.to) == 1 && !below && len(history.SubtractParties(p.to, src.notified)) == 1 {
+	if p.to = history.SortedParties(m.To); len(p.to) == 1 && !below && len(seq.Without(p.to, src.notified...)) == 1 {
 		p.promptForUnclaimedAddresses()
 	}
 	if p.Proposes && p.targets == nil && !p.givenTargetsApply() {
@@ -299,24 +296,17 @@ func (p *Planner) givenTargetsApply() bool {
 	})
 }
 
-// unclaimedVictimAddresses returns the attacked addresses that are in no party's list of networks.
-func (p *Planner) unclaimedVictimAddresses() (list []string) {
-	if p.Victims == nil {
-		return nil
-	}
-	for _, x := range p.Victims.Unassigned {
-		if len(x.Claimants) == 0 && !slices.Contains(list, x.Row.Target) {
-			list = append(list, x.Row.Target)
-		}
-	}
-	return list
-}
-
 // promptForUnclaimedAddresses asks whether the targets that no party claims belong to the only
 // addressee. The default is yes only if the officer has entered both the observations and the
 // addressee.
 func (p *Planner) promptForUnclaimedAddresses() {
-	unlisted := strings.Join(p.unclaimedVictimAddresses(), ",")
+	var unclaimed []string
+	for _, x := range cmp.Or(p.Victims, new(Victims)).Unassigned {
+		if len(x.Claimants) == 0 {
+			unclaimed = append(unclaimed, x.Row.Target)
+		}
+	}
+	unlisted := strings.Join(seq.Unique(unclaimed), ",")
 	if unlisted == "" {
 		return
 	}
@@ -352,7 +342,7 @@ func (p *Planner) givenOrDerivedVerdict() (v hotline.Verdict) {
 
 func (p *Planner) planAssessment() (form.Answers, error) {
 	src, f, verdict := p.Source, form.Of(hotline.KindAssessment), p.givenOrDerivedVerdict()
-	notify := history.SubtractParties(p.to, src.notified, src.alerted)
+	notify := seq.Without(p.to, slices.Concat(src.notified, src.alerted)...)
 	p.Below = verdict == hotline.BelowThreshold
 	switch {
 	case p.Below && p.IsNotifiableByAnswers(p.Given):
@@ -372,11 +362,11 @@ func (p *Planner) planAssessment() (form.Answers, error) {
 	if !p.Below {
 		a[schema.Notify] = hotline.Strings(notify)
 	}
-	questions, err := p.promptsForForm(f, a)
+	g, err := p.promptsForForm(f, a)
 	if err != nil {
 		return nil, err
 	}
-	for _, q := range questions {
+	for _, q := range g.Questions {
 		if p.Proposes && q.Must && len(q.Usual) == 0 {
 			q.Usual = p.neutralDefaultAnswer(q.Name)
 		}
@@ -431,7 +421,7 @@ func (p *Planner) neutralDefaultAnswer(fieldName string) []string {
 
 func (p *Planner) planAlert() (form.Answers, error) {
 	f := form.Of(hotline.KindAlert)
-	to := history.SubtractParties(p.to, p.Source.alerted)
+	to := seq.Without(p.to, p.Source.alerted...)
 	if p.Below || len(to) == 0 && len(p.to) > 0 {
 		return nil, nil
 	}
@@ -439,11 +429,11 @@ func (p *Planner) planAlert() (form.Answers, error) {
 	if a[schema.To] = hotline.Strings(to); p.assessed {
 		delete(a, schema.Target) // The assessment has already assigned the targets to parties.
 	}
-	questions, err := p.promptsForForm(f, a)
+	g, err := p.promptsForForm(f, a)
 	if err != nil {
 		return nil, err
 	}
-	for _, q := range questions {
+	for _, q := range g.Questions {
 		switch q.Name {
 		case schema.Releaser: // Sending without a second officer is never the default.
 			if q.Must = q.Must || len(q.Choices) > 0; len(q.Choices) == 1 {

@@ -4,11 +4,14 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Entry is an accepted statement of a case.
@@ -40,15 +43,13 @@ type Case struct {
 // New returns the history of a case. entries are in the order of the log.
 func New(id hotline.CaseID, self hotline.Party, entries []*Entry) *Case {
 	c := &Case{ID: id, Self: self, Entries: entries}
-	var list []casefile.Statement
 	for _, e := range entries {
-		list = append(list, e.describe())
 		c.Partial = c.Partial || e.Body == nil && Decides(e.Kind)
 		if d, ok := e.Body.(*hotline.Detection); ok {
 			c.Hit, c.Traffic, c.Detected = d.Hit, hotline.TrafficOf(d), e.Statement.Header.Detected
 		}
 	}
-	c.File = casefile.New(id, list)
+	c.File = casefile.New(id, seq.Map(entries, (*Entry).describe))
 	return c
 }
 
@@ -113,23 +114,49 @@ func NothingPrecedes(it *desk.InboxItem) bool {
 	return it.Case != nil && it.Case.ID == it.ID && it.Direction != desk.Received
 }
 
-// Overlap reports whether two lists have a party in common.
-func Overlap(a, b []hotline.Party) bool {
-	return slices.ContainsFunc(a, func(p hotline.Party) bool { return slices.Contains(b, p) })
-}
-
-// Covers reports whether list has every element of wanted.
-func Covers[E comparable](list, wanted []E) bool {
-	return !slices.ContainsFunc(wanted, func(e E) bool { return !slices.Contains(list, e) })
-}
-
 // SortedParties returns the parties of a list once each, sorted.
 func SortedParties(list []hotline.Party) []hotline.Party {
 	return slices.Compact(slices.Sorted(slices.Values(list)))
 }
 
-// SubtractParties returns the parties of list that are in none of the others.
-func SubtractParties(list []hotline.Party, others ...[]hotline.Party) []hotline.Party {
-	all := slices.Concat(others...)
-	return slices.DeleteFunc(slices.Clone(list), func(p hotline.Party) bool { return slices.Contains(all, p) })
+// Describe returns what a list says about a statement.
+func Describe(it *desk.InboxItem) casefile.Statement {
+	return casefile.Statement{ID: it.ID, Re: *cmp.Or(it.Re, new(hotline.ID)), Kind: it.Kind, From: it.From, To: it.To,
+		Index: it.Index, Time: it.Time, Status: it.Status, Precedence: it.Precedence, Verdict: it.Verdict,
+		Issued: it.Issued, Disposition: it.Disposition, Confirms: it.Confirms}
+}
+
+func (e *Entry) describe() casefile.Statement {
+	if e.Statement == nil {
+		return Describe(&e.InboxItem)
+	}
+	x := casefile.Of(e.Statement, e.Time, e.Body)
+	if b, ok := e.Body.(*view.CarriedBody); ok {
+		x.Body = &hotline.Assessment{Facts: b.Facts, Note: b.Note, Traffic: b.Traffic}
+	}
+	x.ID, x.Index, x.TLP = e.ID, e.Index, e.Statement.Label()
+	return x
+}
+
+// Files holds the cases of a list of statements.
+type Files map[hotline.CaseID]*casefile.File
+
+// FilesOf sorts the accepted statements of a list, which has the newest first, into their cases.
+func FilesOf(items ...desk.InboxItem) Files {
+	lists := map[hotline.CaseID][]casefile.Statement{}
+	for _, it := range slices.Backward(items) {
+		if it.Case != nil && it.Code == "" {
+			lists[*it.Case] = append(lists[*it.Case], Describe(&it))
+		}
+	}
+	files := Files{}
+	for id, list := range lists {
+		files[id] = casefile.New(id, list)
+	}
+	return files
+}
+
+// Retracted reports whether the list has the retraction of a statement.
+func (f Files) Retracted(it desk.InboxItem) bool {
+	return it.Case != nil && f[*it.Case] != nil && f[*it.Case].Retraction(it.From, it.ID) != nil
 }

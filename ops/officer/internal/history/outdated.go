@@ -6,6 +6,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -29,7 +30,7 @@ func (c *Case) Outdates(d Draft) *Entry {
 	ours, retractions := listOf(d.Body), c.File.Retractions()
 	for _, e := range slices.Backward(c.Entries) {
 		switch {
-		case e.From != c.Self || e.Time <= d.Written || !Overlap(e.To, d.To):
+		case e.From != c.Self || e.Time <= d.Written || !seq.Overlap(e.To, d.To):
 		case slices.Contains(retractions, c.File.Find(e.ID)):
 			if old := c.Find(*e.Re); old != nil && casefile.IsReport(old.Kind) && (old.Body == nil || ours.shares(listOf(old.Body))) {
 				return e
@@ -43,18 +44,14 @@ func (c *Case) Outdates(d Draft) *Entry {
 	return nil
 }
 
-// MayOutdate reports whether a draft of a kind can go out of date at all.
+// MayOutdate reports whether a draft of a kind can go out of date at all. An alert can only if
+// each of its addressees has one of ours that stands.
 func (c *Case) MayOutdate(k hotline.Kind, to []hotline.Party) bool {
-	return casefile.IsReport(k) && (!casefile.IsAlert(k) || c.alerted(to))
-}
-
-// alerted reports whether each of the parties has an alert of ours that stands.
-func (c *Case) alerted(parties []hotline.Party) bool {
-	var told []hotline.Party
+	var alerted []hotline.Party
 	for _, e := range c.Alerts() {
-		told = append(told, e.To...)
+		alerted = append(alerted, e.To...)
 	}
-	return Covers(told, parties)
+	return casefile.IsReport(k) && (!casefile.IsAlert(k) || seq.Covers(alerted, to))
 }
 
 // reportList is what one report lists.
@@ -76,7 +73,7 @@ func listOf(b hotline.Body) reportList {
 }
 
 func (l reportList) shares(other reportList) bool {
-	return hasAny(l.rows, other.rows) || hasAny(l.values, other.values)
+	return seq.Overlap(l.rows, other.rows) || seq.Overlap(l.values, other.values)
 }
 
 // differs ignores what one of the reports is silent about: rows if it has none, and indicators if
@@ -86,12 +83,4 @@ func (l reportList) differs(other reportList) bool {
 		l.hasFacts && other.hasFacts && !sameSet(l.values, other.values)
 }
 
-func sameSet[T comparable](a, b []T) bool { return hasAll(a, b) && hasAll(b, a) }
-
-func hasAll[T comparable](list, wanted []T) bool {
-	return !slices.ContainsFunc(wanted, func(x T) bool { return !slices.Contains(list, x) })
-}
-
-func hasAny[T comparable](list, wanted []T) bool {
-	return slices.ContainsFunc(wanted, func(x T) bool { return slices.Contains(list, x) })
-}
+func sameSet[T comparable](a, b []T) bool { return seq.Covers(a, b) && seq.Covers(b, a) }

@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -23,7 +24,7 @@ func (c *Case) Assessments() (list []*Entry) {
 // AssessmentFor returns the newest of Assessments that names all the parties, or nil.
 func (c *Case) AssessmentFor(parties ...hotline.Party) *Entry {
 	for _, e := range c.Assessments() {
-		if Covers(e.Statement.Header.Notify, parties) {
+		if seq.Covers(e.Statement.Header.Notify, parties) {
 			return e
 		}
 	}
@@ -47,7 +48,7 @@ type Told struct {
 func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 	withheld := false
 	for _, e := range c.Alerts() {
-		if Covers(e.To, parties) {
+		if seq.Covers(e.To, parties) {
 			chosen = min(chosen, e.Label())
 		}
 	}
@@ -56,7 +57,7 @@ func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 	sent := c.sentReports()
 	slices.SortStableFunc(sent, func(a, b report) int { return a.Time.Compare(b.Time) })
 	for _, r := range sent {
-		if r.Party != string(c.Self) || !casefile.IsReport(r.Kind) || !Covers(r.To, parties) {
+		if r.Party != string(c.Self) || !casefile.IsReport(r.Kind) || !seq.Covers(r.To, parties) {
 			continue
 		}
 		if !r.Retracted.IsZero() {

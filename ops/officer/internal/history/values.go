@@ -12,6 +12,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/spelling"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/view"
 )
 
 // visitTexts calls visit for every text of a body, with those of its excerpts. It walks all fields,
@@ -128,4 +130,19 @@ func Words(b hotline.Body) (list []string) {
 func Texts(b hotline.Body) (list []string) {
 	visitTexts(reflect.ValueOf(b), false, func(text string, _ bool) { list = append(list, text) })
 	return list
+}
+
+// Undated returns the rows of the case whose time was not observed.
+func (c *Case) Undated() (u reading.Undated) {
+	for _, e := range c.Entries {
+		ReadUndated(&u, e.Body)
+	}
+	return u
+}
+
+// ReadUndated adds to u the rows of a body whose time it says was not observed. b may be nil.
+func ReadUndated(u *reading.Undated, b hotline.Body) {
+	if rows := view.TrafficOf(b).Rows; len(rows) > 0 {
+		u.Read(rows, Texts(b))
+	}
 }

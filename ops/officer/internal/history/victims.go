@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
@@ -85,9 +86,7 @@ func Addr(text string) netip.Addr {
 // Targets returns the distinct targets of a hit, which may be nil, and of rows, sorted.
 func Targets(h *hotline.Hit, rows []hotline.TrafficRow) (list []netip.Addr) {
 	if h != nil {
-		for _, text := range h.To {
-			list = append(list, Addr(text))
-		}
+		list = seq.Map(h.To, Addr)
 	}
 	for _, row := range rows {
 		list = append(list, Addr(row.Target))
@@ -165,16 +164,14 @@ func (c *Case) settleAsker(o *Owners, asker hotline.Party, q *hotline.Inquiry) (
 	return own
 }
 
-// Sources returns the sources of all observations of the case, and those of its hit if they lie in
-// our territory.
-func (c *Case) Sources() (list []netip.Addr) {
-	for _, row := range c.Rows() {
+// Sources returns the sources of all observations of the case and of more, and those of its hit if
+// they lie in our territory.
+func (c *Case) Sources(more ...hotline.TrafficRow) (list []netip.Addr) {
+	for _, row := range append(c.Rows(), more...) {
 		list = append(list, Addr(row.Source))
 	}
 	if c.Hit != nil && c.Hit.Direction == hotline.HitOutbound {
-		for _, text := range c.Hit.From {
-			list = append(list, Addr(text))
-		}
+		list = append(list, seq.Map(c.Hit.From, Addr)...)
 	}
 	return sortedAddresses(list)
 }
@@ -188,7 +185,7 @@ func (c *Case) IsController(addr netip.Addr) bool {
 // NotifiesOthersThan reports whether an assessment names a party that is not among readers. A
 // target that no party claims may then be that party's.
 func (c *Case) NotifiesOthersThan(readers []hotline.Party) bool {
-	return slices.ContainsFunc(c.Assessments(), func(e *Entry) bool { return !Covers(readers, e.Statement.Header.Notify) })
+	return slices.ContainsFunc(c.Assessments(), func(e *Entry) bool { return !seq.Covers(readers, e.Statement.Header.Notify) })
 }
 
 // Shared returns the addresses that p may have: those that it has written or been sent in the case,

@@ -30,9 +30,9 @@ type Needs struct {
 	// Statements are read alone, and Cases with their whole case. Each is named by a statement's id
 	// or a prefix of it; other texts are ignored.
 	Statements, Cases []string
-	// Notes names statements in the same way, for [Reader.NotebookOf].
+	// Notes names statements in the same way, for query.Log.NotebookOf.
 	Notes       []string
-	NewestNotes bool // what Reader.NewestNotes returns
+	NewestNotes bool // what query.Log.NewestNotes returns
 
 	inCase *hotline.CaseID // our log may lack the statement that gave this case its id
 	lists  []*desk.Request
@@ -41,7 +41,8 @@ type Needs struct {
 // ToSign returns what the checks before signing a statement read. If only its kind is known so
 // far, body is nil.
 func ToSign(h *hotline.Header, body hotline.Body) Needs {
-	n := Needs{Status: true, Drafts: len(h.Authors) > 1, Networks: mentionsAddresses(body)}
+	addresses, networks := history.Mentions(body)
+	n := Needs{Status: true, Drafts: len(h.Authors) > 1, Networks: len(addresses)+len(networks) > 0}
 	if slices.Contains(Reports, h.Kind) {
 		n.Drafts, n.Recent = true, []hotline.Kind{h.Kind}
 	}
@@ -52,22 +53,6 @@ func ToSign(h *hotline.Header, body hotline.Body) Needs {
 		n.inCase = h.Case
 	}
 	return n
-}
-
-func mentionsAddresses(body hotline.Body) bool {
-	if body == nil {
-		return false
-	}
-	addresses, networks := history.Mentions(body)
-	return len(addresses)+len(networks) > 0
-}
-
-// OfWarning returns what the plan of a warning reads. about is as in [Composer.PlanWarning].
-func OfWarning(about string) Needs {
-	// The case is left out, because it must be read after the drafts: a draft that is released in
-	// between is then found in the log.
-	return Needs{Status: true, Drafts: true, Hits: about != "", Networks: true, Statements: []string{about},
-		Recent: []hotline.Kind{hotline.KindDetection, hotline.KindAlert}}
 }
 
 // OfCase returns what the page of a case reads. asked is when another party first sent an inquiry

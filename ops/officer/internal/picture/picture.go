@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
 )
@@ -173,9 +174,5 @@ func summarizeHit(h *hotline.Hit) hitSummary {
 // summarizesSameHit reports whether two summaries are of one hit. Its count may have grown in
 // between.
 func (a hitSummary) summarizesSameHit(b hitSummary) bool {
-	if a.First != b.First || a.Nature != b.Nature {
-		return false
-	}
-	return len(a.sources) == 0 ||
-		slices.ContainsFunc(a.sources, func(n string) bool { return slices.Contains(b.sources, n) })
+	return a.First == b.First && a.Nature == b.Nature && (len(a.sources) == 0 || seq.Overlap(a.sources, b.sources))
 }

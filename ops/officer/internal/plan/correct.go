@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -75,7 +76,7 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 		if len(wrong.In(e)) == 0 {
 			continue
 		}
-		if !casefile.IsReport(e.Kind) || !history.Covers(to, e.To) {
+		if !casefile.IsReport(e.Kind) || !seq.Covers(to, e.To) {
 			x.leave(e, to, wrong)
 			continue
 		}
@@ -106,7 +107,7 @@ func (x *Correction) Search(c *history.Case, to []hotline.Party, wrong Values) {
 // leave notes a statement with a wrong value that the correction does not retract.
 func (x *Correction) leave(e *history.Entry, to []hotline.Party, wrong Values) {
 	// Who reads the correction needs none for a mere remark.
-	if !history.Covers(to, e.To) || len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
+	if !seq.Covers(to, e.To) || len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
 		x.Elsewhere = append(x.Elsewhere, e)
 	}
 }
@@ -125,15 +126,11 @@ func (r *Restatement) add(e *history.Entry) {
 		r.Facts = *facts
 		r.Facts.Title = cmp.Or(facts.Title, old.Title)
 		r.Facts.Measures, r.Facts.Help = cmp.Or(facts.Measures, old.Measures), cmp.Or(facts.Help, old.Help)
-		r.Facts.Indicators, r.Facts.Networks = union(old.Indicators, facts.Indicators), union(old.Networks, facts.Networks)
+		r.Facts.Indicators, r.Facts.Networks = seq.Union(old.Indicators, facts.Indicators), seq.Union(old.Networks, facts.Networks)
 		// These notes count the rows of one report, so the restatement gets its own.
 		r.Facts.Indicators = slices.DeleteFunc(r.Facts.Indicators, reading.IsUndatedNote)
-		r.Facts.Typed = union(old.Typed, facts.Typed)
+		r.Facts.Typed = seq.Union(old.Typed, facts.Typed)
 	}
-}
-
-func union[T comparable](a, b []T) []T {
-	return slices.Concat(a, slices.DeleteFunc(slices.Clone(b), func(x T) bool { return slices.Contains(a, x) }))
 }
 
 // In returns those of the values that a statement lists, or names among its words.

@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/seq"
 )
 
 // Audience decides which readers of a statement may see each target.
@@ -66,10 +67,7 @@ func (a *Audience) Groups(readers []hotline.Party) (groups [][]hotline.Party) {
 // returns the addresses that it found. meant is set if the officer wrote the body for just these
 // readers.
 func (a *Audience) Redact(b hotline.Body, readers []hotline.Party, meant bool) (removed []string) {
-	x := &redactor{sources: a.Case.Sources()}
-	for _, row := range a.Traffic.Rows {
-		x.sources = append(x.sources, history.Addr(row.Source))
-	}
+	x := &redactor{sources: a.Case.Sources(a.Traffic.Rows...)}
 	for _, addr := range a.Victims {
 		if !a.Case.IsController(addr) && !a.Owners.Only(addr, a.Case.Self) &&
 			(len(readers) > 1 || !a.maySee(readers[0], addr, meant)) {
@@ -152,11 +150,5 @@ func FollowUpTraffic(earlier, added hotline.Traffic) hotline.Traffic {
 
 // Merge merges two samples of the same traffic, without duplicate observations.
 func Merge(a, b hotline.Traffic) hotline.Traffic {
-	t := hotline.Traffic{Rows: slices.Clone(a.Rows), Omitted: max(a.Omitted, b.Omitted)}
-	for _, row := range b.Rows {
-		if !slices.Contains(a.Rows, row) {
-			t.Rows = append(t.Rows, row)
-		}
-	}
-	return t
+	return hotline.Traffic{Rows: seq.Union(a.Rows, b.Rows), Omitted: max(a.Omitted, b.Omitted)}
 }

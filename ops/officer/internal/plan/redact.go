@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/seq"
 )
 
 // hiddenTarget replaces the address of a target in a text that others than its victim read.
@@ -16,16 +17,13 @@ const hiddenTarget = "[target]"
 // RuleTexts returns the texts of the sensor rules that matched a hit, with target addresses hidden.
 // A rule may quote a target, which only its own party may see.
 func RuleTexts(h *hotline.Hit) []string {
-	list := slices.Clone(h.Signatures)
-	if h.Nature != hotline.HitInfected {
+	if h.Nature == hotline.HitInfected {
 		// The target of an infected host is its controller, which is no victim and need not be
 		// hidden.
-		x := &redactor{hide: history.Targets(h, h.Traffic().Rows)}
-		for i := range list {
-			list[i] = x.redactText(list[i])
-		}
+		return slices.Clone(h.Signatures)
 	}
-	return list
+	x := &redactor{hide: history.Targets(h, h.Traffic().Rows)}
+	return seq.Map(h.Signatures, x.redactText)
 }
 
 // redactor walks all fields of a value, so that a field added later cannot leak.

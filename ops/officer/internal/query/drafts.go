@@ -10,9 +10,9 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
-	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -169,7 +169,7 @@ func DraftAsksAboutHit(d *view.Draft, h *hotline.Hit) bool {
 	q, ok := d.Body.(*hotline.Inquiry)
 	from := h.SeenFrom()
 	return ok && d.Statement.Header.Status == hotline.Actual && len(from) > 0 &&
-		history.Covers(from, d.Statement.Header.To) && history.Covers(q.Networks, plan.HostPrefixes(h.From))
+		seq.Covers(from, d.Statement.Header.To) && seq.Covers(q.Networks, plan.HostPrefixes(h.From))
 }
 
 // FindDraftInquiries returns the draft inquiries about the given hits, by hit key. Such a hit

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -38,10 +39,7 @@ func (s *Gatherer) Survey(ctx context.Context, known *history.Known, h *hotline.
 			return err
 		}
 	}
-	observed := slices.Concat(c.Sources(), history.Targets(c.Hit, c.Rows()))
-	for _, row := range rows {
-		observed = append(observed, history.Addr(row.Source))
-	}
+	observed := slices.Concat(c.Sources(rows...), history.Targets(c.Hit, c.Rows()))
 	newInquiry := h.Case == nil && h.Re == nil && h.Kind == hotline.KindInquiry
 	if newInquiry {
 		observed = c.Sources() // typed rows may come out of another case, with its label
@@ -120,15 +118,9 @@ func (s *Gatherer) recentCases(ctx context.Context, except hotline.CaseID, recei
 	if err == nil {
 		err = s.Conn.OpenEntries(ctx, entries)
 	}
-	byCase, order := map[hotline.CaseID][]*history.Entry{}, []hotline.CaseID{}
-	for _, e := range entries {
-		if byCase[*e.Case] == nil {
-			order = append(order, *e.Case)
-		}
-		byCase[*e.Case] = slices.Insert(byCase[*e.Case], 0, e)
-	}
-	for _, id := range order {
-		list = append(list, history.New(id, s.Party(), byCase[id]))
+	for _, inCase := range seq.Group(entries, func(e *history.Entry) hotline.CaseID { return *e.Case }) {
+		slices.Reverse(inCase)
+		list = append(list, history.New(*inCase[0].Case, s.Party(), inCase))
 	}
 	return list, err
 }

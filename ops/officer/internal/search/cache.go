@@ -3,7 +3,9 @@ package search
 import (
 	"crypto/aes"
 	"crypto/cipher"
+	"encoding/binary"
 	"errors"
+	"net/netip"
 	"os"
 
 	"example.org/hotline/crypto/keys"
@@ -49,4 +51,106 @@ func Load(path string, key []byte) (Index, error) {
 		return Index{}, os.Remove(path)
 	}
 	return x, nil
+}
+
+// codec writes or reads the plaintext of the cache. One list of fields serves both directions.
+//
+// Every run of hotline search loads the whole cache, and encoding/gob spent most of that time
+// allocating. Here all texts of a loaded index share one allocation.
+type codec struct {
+	reading bool
+	data    []byte // the output so far, or the input that is left
+	input   string // a copy of the whole input, of which the texts are substrings
+	failed  bool
+}
+
+func (x *Index) encode() []byte {
+	c := new(codec)
+	c.readOrWriteIndex(x)
+	return c.data
+}
+
+// decode reports whether data is a whole index.
+func (x *Index) decode(data []byte) bool {
+	c := &codec{reading: true, data: data, input: string(data)}
+	c.readOrWriteIndex(x)
+	return !c.failed && len(c.data) == 0
+}
+
+func (c *codec) readOrWriteIndex(x *Index) {
+	readOrWriteNumber(c, &x.Before)
+	readOrWriteList(c, &x.Records, (*codec).readOrWriteRecord)
+}
+
+func (c *codec) readOrWriteRecord(r *Record) {
+	readOrWriteNumber(c, &r.Index)
+	readOrWriteNumber(c, &r.Time)
+	readOrWriteNumber(c, &r.Kind)
+	readOrWriteNumber(c, &r.Precedence)
+	readOrWriteNumber(c, &r.Status)
+	for _, n := range []*uint8{&r.Nature, &r.Incident, &r.State} {
+		readOrWriteNumber(c, n)
+	}
+	for _, s := range []*string{&r.ID, &r.Case, &r.Re, &r.Title, &r.Opening, &r.Text, &r.Normalized} {
+		readOrWriteText(c, s)
+	}
+	readOrWriteText(c, &r.From)
+	readOrWriteList(c, &r.To, readOrWriteText)
+	readOrWriteList(c, &r.Observed, readOrWriteNumber)
+	readOrWriteList(c, &r.Sectors, readOrWriteNumber)
+	readOrWriteList(c, &r.Networks, (*codec).readOrWriteNetwork)
+	var unreadable uint8
+	if r.Unreadable {
+		unreadable = 1
+	}
+	readOrWriteNumber(c, &unreadable)
+	r.Unreadable = unreadable == 1
+}
+
+func (c *codec) readOrWriteNetwork(p *netip.Prefix) {
+	if !c.reading {
+		raw, _ := p.MarshalBinary() // it cannot fail
+		c.readOrWriteLength(len(raw))
+		c.data = append(c.data, raw...)
+		return
+	}
+	n := c.readOrWriteLength(0)
+	c.failed = p.UnmarshalBinary(c.data[:n]) != nil || c.failed
+	c.data = c.data[n:]
+}
+
+// readOrWriteLength writes n, or reads a length that does not exceed the input that is left.
+func (c *codec) readOrWriteLength(n int) int {
+	if readOrWriteNumber(c, &n); c.reading && (n < 0 || n > len(c.data)) {
+		c.failed = true
+		return 0
+	}
+	return n
+}
+
+func readOrWriteNumber[T ~int | ~int64 | ~uint8 | ~uint16 | ~uint32 | ~uint64](c *codec, v *T) {
+	if !c.reading {
+		c.data = binary.AppendUvarint(c.data, uint64(*v))
+	} else if n, size := binary.Uvarint(c.data); size > 0 {
+		*v, c.data = T(n), c.data[size:]
+	} else {
+		c.failed = true
+	}
+}
+
+func readOrWriteText[T ~string](c *codec, v *T) {
+	if n := c.readOrWriteLength(len(*v)); c.reading {
+		*v, c.data = T(c.input[len(c.input)-len(c.data):][:n]), c.data[n:]
+	} else {
+		c.data = append(c.data, *v...)
+	}
+}
+
+func readOrWriteList[T any](c *codec, list *[]T, item func(*codec, *T)) {
+	if n := c.readOrWriteLength(len(*list)); c.reading && n > 0 {
+		*list = make([]T, n)
+	}
+	for i := range *list {
+		item(c, &(*list)[i])
+	}
 }

@@ -8,11 +8,9 @@ import (
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/view"
 )
-
-// Option is an answer, and how the officer sees it.
-type Option struct{ Answer, Words string }
 
 // Dialogue is a conversation with one officer.
 type Dialogue struct {
@@ -20,7 +18,7 @@ type Dialogue struct {
 	Context reading.Context
 	Memory  reading.Memory
 	// Ask returns the answer of one of the options, or any text if there are none.
-	Ask func(question string, options []Option) (string, error)
+	Ask func(question string, options []form.Choice) (string, error)
 }
 
 // Settle adds corrections to a text until no question is left. It leaves a text that cannot be read
@@ -43,7 +41,8 @@ func (d *Dialogue) assign(text *string, q *reading.Question) error {
 	b := d.Book
 	intro := b.Text("write.rows-assign", "line", strconv.Itoa(q.Line)) + " " + view.OneLine(q.Text) + "\n"
 	if known := d.Memory.Recall(q); known != "" {
-		answer, err := d.Ask(intro, []Option{{known, b.Text("write.rows-as-before") + " " + view.OneLine(known)}, {"", b.Text("write.pick")}})
+		answer, err := d.Ask(intro, []form.Choice{option(known, b.Text("write.rows-as-before")+" "+view.OneLine(known)),
+			option("", b.Text("write.pick"))})
 		if err != nil || answer != "" {
 			*text = reading.Correct(*text, answer)
 			return err
@@ -52,16 +51,16 @@ func (d *Dialogue) assign(text *string, q *reading.Question) error {
 	}
 	a := reading.Assignment{}
 	for _, role := range reading.Roles {
-		var options []Option
+		var options []form.Choice
 		for _, x := range q.For(role) {
 			if !slices.Contains(slices.Collect(maps.Values(a)), x.Name) {
-				options = append(options, Option{x.Name, view.OneLine(x.String())})
+				options = append(options, option(x.Name, view.OneLine(x.String())))
 			}
 		}
 		if options == nil {
 			continue
 		}
-		answer, err := d.Ask(intro+b.Text(codebook.Key("write.role-"+role)), append(options, Option{"", b.Text("write.role-none")}))
+		answer, err := d.Ask(intro+b.Text(codebook.Key("write.role-"+role)), append(options, option("", b.Text("write.role-none"))))
 		if err != nil {
 			return err
 		}
@@ -73,14 +72,17 @@ func (d *Dialogue) assign(text *string, q *reading.Question) error {
 
 func (d *Dialogue) correct(text *string, row *reading.Row) error {
 	b, question := d.Book, codebook.Key("write.row-ask")
-	var options []Option
+	var options []form.Choice
 	switch row.Open.Cause {
 	case reading.Direction:
-		options = []Option{{row.Confirm(), row.Direction(false)}, {row.Swap(), row.Direction(true)}, {row.Drop(), b.Text("write.row-drop")}}
+		options = []form.Choice{option(row.Confirm(), row.Direction(false)), option(row.Swap(), row.Direction(true)),
+			option(row.Drop(), b.Text("write.row-drop"))}
 	case reading.DayOrMonth:
-		options = []Option{{reading.DayFirst, b.Text("write.row-day-first")}, {reading.MonthFirst, b.Text("write.row-month-first")}}
+		options = []form.Choice{option(reading.DayFirst, b.Text("write.row-day-first")),
+			option(reading.MonthFirst, b.Text("write.row-month-first"))}
 	case reading.TimeElsewhere:
-		options = []Option{{row.Open.UseTime(), b.Text("write.row-use-time")}, {row.Open.IgnoreTime(), b.Text("write.row-ignore-time")}}
+		options = []form.Choice{option(row.Open.UseTime(), b.Text("write.row-use-time")),
+			option(row.Open.IgnoreTime(), b.Text("write.row-ignore-time"))}
 	default:
 		question = "write.row-ask-zone"
 	}
@@ -92,3 +94,6 @@ func (d *Dialogue) correct(text *string, row *reading.Row) error {
 	}
 	return err
 }
+
+// option returns an answer with the words in which the officer sees it.
+func option(answer, words string) form.Choice { return form.Choice{Answer: answer, Words: words} }

@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -65,7 +66,7 @@ func (a *sendBatch) messageForRemainingParties(m *compose.Message) *compose.Mess
 		known = append(known, u.Header.Notify...)
 	}
 	part := *m
-	part.To, part.Notify = history.SubtractParties(m.To, known), history.SubtractParties(m.Notify, known)
+	part.To, part.Notify = seq.Without(m.To, known...), seq.Without(m.Notify, known...)
 	if len(part.To)+len(part.Notify) == 0 {
 		return nil
 	}

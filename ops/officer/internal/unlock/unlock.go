@@ -12,7 +12,6 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/token"
-	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer/internal/agent"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -154,7 +153,7 @@ func keyFromAgent(settings *profile.Settings) keys.Signer {
 		_ = key.Close()
 		return nil
 	}
-	return agentKey{key}
+	return key
 }
 
 // HoldKey unlocks the officer's key in a home directory and signs with it for other commands. It
@@ -170,11 +169,8 @@ func HoldKey(ctx context.Context, home string, passphrase []byte, ready func()) 
 	if err != nil {
 		return err
 	}
-	return agentFailure(agent.ServeKey(ctx, home, key, profile.SittingOf(settings), ready))
+	return agent.ServeKey(ctx, home, key, profile.SittingOf(settings), ready)
 }
-
-// CodeLocked means that the key's unlock period has ended, so the agent signs no more statements.
-const CodeLocked hotline.Code = "locked"
 
 // Again opens the key of the settings, and refuses it unless it is inUse. If an agent held that, it
 // signs from then on without the agent.
@@ -189,34 +185,9 @@ func Again(inUse keys.Signer, settings *profile.Settings, pass []byte) error {
 	if key.Public().ID() != inUse.Public().ID() {
 		return failure.Say(failure.CodeKey, "start again", "other-key", "file", settings.Key)
 	}
-	held, byAgent := inUse.(agentKey)
+	held, byAgent := inUse.(*agent.Key)
 	if own, inFile := key.(*keys.Private); byAgent && inFile {
 		held.Local.Store(own)
 	}
 	return nil
-}
-
-// Lock makes the agent of a home directory stop signing. It reports whether an agent held the key.
-func Lock(home string) (bool, error) {
-	held, err := agent.StopSigning(home)
-	return held, agentFailure(err)
-}
-
-// agentKey is a key in an agent whose errors are failures with a hint.
-type agentKey struct{ *agent.Key }
-
-func (k agentKey) Sign(msg []byte) ([]byte, error) {
-	signature, err := k.Key.Sign(msg)
-	return signature, agentFailure(err)
-}
-
-// agentFailure adds a code and a hint to the agent's errors.
-func agentFailure(err error) error {
-	switch {
-	case errors.Is(err, agent.ErrGone), errors.Is(err, agent.ErrLocked):
-		return failure.Refuse(CodeLocked, "run the command again and give the passphrase", "%v", err)
-	case errors.Is(err, agent.ErrRunning):
-		return failure.Refuse(failure.CodeExists, "hotline lock ends it", "%v", err)
-	}
-	return err
 }

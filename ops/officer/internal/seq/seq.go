@@ -1,0 +1,63 @@
+// Package seq holds the operations on lists that package slices lacks. Each keeps the order of its
+// input, and leaves that unchanged.
+package seq
+
+import "slices"
+
+// Overlap reports whether two lists have an element in common.
+func Overlap[E comparable](a, b []E) bool {
+	return slices.ContainsFunc(a, func(e E) bool { return slices.Contains(b, e) })
+}
+
+// Covers reports whether list has every element of wanted.
+func Covers[E comparable](list, wanted []E) bool {
+	return !slices.ContainsFunc(wanted, func(e E) bool { return !slices.Contains(list, e) })
+}
+
+// Without returns the elements of list that are none of the others.
+func Without[E comparable](list []E, others ...E) []E {
+	return slices.DeleteFunc(slices.Clone(list), func(e E) bool { return slices.Contains(others, e) })
+}
+
+// Union returns a, followed by the elements of b that it lacks.
+func Union[E comparable](a, b []E) []E { return slices.Concat(a, Without(b, a...)) }
+
+// Map returns the result of f for each element, or nil if there are none.
+func Map[E, R any](list []E, f func(E) R) (results []R) {
+	for _, e := range list {
+		results = append(results, f(e))
+	}
+	return results
+}
+
+// Unique returns the first occurrence of each element.
+func Unique[E comparable](list []E) (first []E) {
+	seen := map[E]bool{}
+	for _, e := range list {
+		if !seen[e] {
+			seen[e], first = true, append(first, e)
+		}
+	}
+	return first
+}
+
+// Group returns the elements with equal keys together. No group is empty.
+func Group[E any, K comparable](list []E, key func(E) K) (groups [][]E) {
+	index := map[K]int{}
+	for _, e := range list {
+		k := key(e)
+		if _, ok := index[k]; !ok {
+			index[k], groups = len(groups), append(groups, nil)
+		}
+		groups[index[k]] = append(groups[index[k]], e)
+	}
+	return groups
+}
+
+// Abridge returns at most limit texts, followed by an ellipsis if there are more.
+func Abridge(texts []string, limit int) []string {
+	if len(texts) > limit {
+		return append(texts[:limit:limit], "…")
+	}
+	return texts
+}
