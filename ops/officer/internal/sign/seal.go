@@ -212,10 +212,10 @@ func (s *Sealer) correctionParts(ctx context.Context, m *compose.Message, issued
 	parts, err := s.composer().CorrectionMessages(m)
 	for i, x := range parts {
 		at := issued
-		if x.Kind != hotline.KindRetract {
+		if restatements := len(parts) - len(compose.CorrectionOf(m).Retract); i < restatements {
 			// The report that was signed last has the present list, and that must be the
 			// supplement.
-			at -= hotline.Time(len(parts) - len(compose.CorrectionOf(m).Retract) - i)
+			at -= hotline.Time(restatements - i)
 		}
 		x.Status, x.Case, x.Cosigner = m.Status, m.Case, m.Cosigner
 		u, err := s.buildUnsigned(ctx, x, at)
