@@ -22,11 +22,11 @@
 // This package holds the session and the released names, and calls the packages below internal in
 // their order. [Composer.Fill] and [Signer.Deliver] show it:
 //
-//  1. form parses the answers, once.
+//  1. form parses the answers. It alone knows them by name, and so also fills the body.
 //  2. query fetches all that the form builds on, as one value.
 //  3. compose makes the message from these two.
 //  4. check compares it with its case, and with what query finds about the addresses in it.
-//  5. sign seals it, signs it and submits it.
+//  5. sign seals it, signs it and submits it. An attached file goes ahead, through courier.
 //
 // The third and the fourth are pure, as is guide, which says what is still to be asked.
 //

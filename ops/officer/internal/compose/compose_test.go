@@ -3,6 +3,7 @@ package compose_test
 import (
 	"bytes"
 	"errors"
+	"maps"
 	"net/netip"
 	"slices"
 	"testing"
@@ -135,5 +136,31 @@ func TestFollowUpBuildsOnWhatWasTold(t *testing.T) {
 	if m, err = fill(s, hotline.KindSupplement, a); err != nil || holds(m, "198.51.100.7") ||
 		!slices.Equal(compose.CorrectionOf(m).Retract, []*history.Entry{s.From.Subject}) {
 		t.Errorf("the correction: %+v, %v", m, err)
+	}
+}
+
+// Promise: a correction says again all that was right in the reports that it retracts. A final
+// report stays one, so that it is not owed again.
+func TestCorrectionLosesNoDetail(t *testing.T) {
+	const wrong = "198.51.100.7"
+	s := assessed(t, "AMBER")
+	plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
+	s.From.Subject = s.From.Case.Alerts()[0]
+	details := map[hotline.Kind]string{hotline.KindSupplement: "impact", hotline.KindProgress: "measures", hotline.KindFinal: "cause"}
+	for _, k := range slices.Sorted(maps.Keys(details)) {
+		plan(t, s, k, form.Answers{"releaser": {"XA-R1"}, "text": {"News."}, "state": {"ended"},
+			details[k]: {"The " + details[k] + " of " + wrong}})
+	}
+	m, err := fill(s, hotline.KindSupplement, form.Answers{"releaser": {"XA-R1"}, "text": {"Sorry."}, "wrong": {wrong}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	parts, err := s.CorrectionMessages(m)
+	for k, name := range details {
+		if !slices.ContainsFunc(parts, func(x *compose.Message) bool {
+			return x.Kind == k && holds(x, "The "+name+" of [wrong]") && !holds(x, wrong) && x.Body.Validate() == nil
+		}) {
+			t.Errorf("no %s says the %s again; error %v", k, name, err)
+		}
 	}
 }

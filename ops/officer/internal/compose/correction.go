@@ -64,7 +64,7 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 		return nil, nil, failure.SayWrong("", "no-body-to-correct")
 	}
 	rest := all.RemoveFrom(*m.told)
-	wrong.MarkFacts(&rest.Facts)
+	wrong.MarkFields(&rest.Facts)
 	in = in.Without(&m.told.Facts, func(text string) bool { return all.Match(&indicators.Listing{Indicator: text}) })
 	if len(wrong) == 0 && len(rest.Traffic.Rows) == 0 && len(m.told.Traffic.Rows) > 0 && len(in.Observations) == 0 {
 		m.addRemark("rows-all-removed")
@@ -164,35 +164,45 @@ func (s *Composer) searchLinkedCases(m *Message) {
 // restates reports whether the supplement itself says all that r would, to the same readers.
 func (m *Message) restates(r *plan.Restatement) bool {
 	facts := cmp.Or(view.IncidentFactsOf(m.Body), new(hotline.Facts))
-	return !casefile.IsAlert(r.Like.Kind) && !r.HasWords() && r.TLP == m.TLP &&
+	return !casefile.IsAlert(r.Like.Kind) && !r.HasWords() && len(r.Details) == 0 && r.TLP == m.TLP &&
 		seq.Covers(view.TrafficOf(m.Body).Rows, r.Traffic.Rows) &&
 		seq.Covers(facts.Indicators, r.Facts.Indicators) && seq.Covers(facts.Networks, r.Facts.Networks)
 }
 
-// restatements returns the statement that replaces the reports of r. If that is an alert without
-// room for all their words, a supplement with the whole text follows.
-func (s *Composer) restatements(m *Message, r *plan.Restatement) ([]*Message, error) {
+// restatements returns the statements that replace the reports of r: one like the main report, and
+// one of each kind whose details would otherwise be lost. If an alert has no room for all their
+// words, a supplement has the whole text.
+func (s *Composer) restatements(m *Message, r *plan.Restatement) (list []*Message, _ error) {
 	old := r.Like.Statement
 	text, language := r.Text(prose.Restatement(), m.correction.wrong)
-	// It is as urgent as what it replaces, since an alert's precedence sets the terms.
-	x := &Message{Kind: hotline.KindSupplement, Re: m.Re, To: s.FilterAddressable(r.Like.To), TLP: r.TLP,
-		Precedence: old.Header.Precedence, Seats: old.Header.Seats,
-		Body: &hotline.Supplement{Facts: r.Facts, Language: language, Text: text}}
-	list := []*Message{x}
-	if p, ok := r.Like.Body.(*hotline.Progress); ok {
-		x.Kind, x.Body = hotline.KindProgress, &hotline.Progress{State: p.State, Language: language, Text: text,
-			Measures: m.correction.wrong.Mark(p.Measures, hotline.MaxText)}
+	add := func(k hotline.Kind, body hotline.Body) *Message {
+		// It is as urgent as what it replaces, since an alert's precedence sets the terms.
+		list = append(list, &Message{Kind: k, Re: m.Re, To: s.FilterAddressable(r.Like.To), TLP: r.TLP,
+			Precedence: old.Header.Precedence, Seats: old.Header.Seats, Body: body})
+		return list[len(list)-1]
 	}
+	short := text
 	if casefile.IsAlert(r.Like.Kind) {
-		short := plan.FirstWords(text, hotline.MaxAlertWords)
-		if whole := *x; short != text {
-			list = append(list, &whole)
-		}
-		x.Kind, x.Body = hotline.KindAlert, &hotline.Alert{Facts: r.Facts, Language: language, Text: short}
+		short = plan.FirstWords(text, hotline.MaxAlertWords)
+		x := add(hotline.KindAlert, &hotline.Alert{Facts: r.Facts, Language: language, Text: short})
 		x.Re, x.Detected, x.Assessed = old.Header.Re, cmp.Or(old.Header.Detected, m.known.Case.Detected), old.Header.Assessed
 		if carried := old.Carried(); carried != nil {
 			x.Re, x.Assessed = &carried.ID, carried.Header.Assessed
 		}
+	}
+	if b, ok := r.Details[hotline.KindSupplement].(*hotline.Supplement); ok || short != text || r.Like.Kind == hotline.KindSupplement {
+		b = cmp.Or(b, new(hotline.Supplement))
+		b.Facts, b.Language, b.Text = r.Facts, language, text
+		add(hotline.KindSupplement, new(*b))
+	}
+	// The state alone is among the facts of the others.
+	if b, ok := r.Details[hotline.KindProgress].(*hotline.Progress); ok && (b.Measures != "" || r.Like.Kind == hotline.KindProgress) {
+		b.Language, b.Text = language, text
+		add(hotline.KindProgress, new(*b))
+	}
+	if b, ok := r.Details[hotline.KindFinal].(*hotline.Final); ok {
+		b.Facts, b.Language, b.Text = r.Facts, language, text
+		add(hotline.KindFinal, new(*b))
 	}
 	for _, x := range list {
 		x.undated = m.known.Case.Undated()

@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/history"
@@ -41,10 +42,18 @@ func (v Values) RemoveFrom(t history.Told) *history.Told {
 	return &t
 }
 
-// MarkFacts puts a mark in place of the values in the words of f.
-func (v Values) MarkFacts(f *hotline.Facts) {
-	f.Title = v.Mark(f.Title, hotline.MaxName)
-	f.Measures, f.Help = v.Mark(f.Measures, hotline.MaxText), v.Mark(f.Help, hotline.MaxText)
+// MarkFields marks the values in each text of a body, or of its facts, that has a row in the table
+// of fields. So a field that is added later cannot repeat a wrong value.
+func (v Values) MarkFields(body hotline.Body) {
+	for _, field := range schema.Values(body) {
+		limit := hotline.MaxText
+		if field.Flag == schema.Title || field.Flag == schema.Ticket {
+			limit = hotline.MaxName
+		}
+		if text, ok := field.Value.Addr().Interface().(*string); ok {
+			*text = v.Mark(*text, limit)
+		}
+	}
 }
 
 // Correction is what it takes to clear wrong values with some parties. Only a retraction clears a
@@ -67,7 +76,9 @@ type Restatement struct {
 	Like *history.Entry
 	history.Told
 
-	worded []hotline.Body // of the reports that have words, the oldest first
+	// Details holds, by kind of follow-up, what the reports said beside their facts, rows and text.
+	Details map[hotline.Kind]hotline.Body
+	worded  []hotline.Body // of the reports that have words, the oldest first
 }
 
 // Correct returns the correction of wrong values towards the parties.
@@ -80,7 +91,7 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 			x.leave(e, to, wrong)
 			continue
 		}
-		r := new(Restatement)
+		r := &Restatement{Details: map[hotline.Kind]hotline.Body{}}
 		if i := slices.IndexFunc(x.Restate, func(r *Restatement) bool {
 			return r.TLP == e.Label() && slices.Equal(r.Like.To, e.To)
 		}); i >= 0 {
@@ -88,8 +99,9 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 			x.Restate = slices.Delete(x.Restate, i, i+1)
 		}
 		r.add(e)
+		r.addDetails(e, wrong)
 		r.Told = *wrong.RemoveFrom(r.Told)
-		wrong.MarkFacts(&r.Facts)
+		wrong.MarkFields(&r.Facts)
 		x.Retract, x.Restate = append(x.Retract, e), append(x.Restate, r)
 	}
 	return x
@@ -130,6 +142,25 @@ func (r *Restatement) add(e *history.Entry) {
 		// These notes count the rows of one report, so the restatement gets its own.
 		r.Facts.Indicators = slices.DeleteFunc(r.Facts.Indicators, reading.IsUndatedNote)
 		r.Facts.Typed = seq.Union(old.Typed, facts.Typed)
+	}
+}
+
+// addDetails keeps the fields that only the kind of e has, such as an impact. A newer value replaces
+// an older one.
+func (r *Restatement) addDetails(e *history.Entry, wrong Values) {
+	if casefile.IsAlert(e.Kind) {
+		return
+	}
+	details := cmp.Or(r.Details[e.Kind], e.Kind.Rules().Body())
+	needed := e.Kind == hotline.KindFinal // or it would be owed again
+	for i, field := range schema.Values(e.Body) {
+		if !field.Empty() && field.Flag != schema.Text && field.Flag != schema.Language {
+			schema.Values(details)[i].Value.Set(field.Value)
+			needed = true
+		}
+	}
+	if wrong.MarkFields(details); needed {
+		r.Details[e.Kind] = details
 	}
 }
 
