@@ -68,7 +68,8 @@ var Forms = []Form{
 		"The state is the one that the addressees were told last, unless you give another.", Same},
 	{hotline.KindFinal, "ALERT", "The known facts at the end of a case",
 		"The coded facts are those that the addressees were told last, unless you give others. A final report closes the case, so it never\n" +
-			"assumes that the event goes on: give --state, or --ended, which means the state ended.", Same},
+			"assumes that the event goes on: give --state, or --ended, which means the state ended.\n" +
+			"--measures replaces the measures taken, and also stands as the measures against a recurrence.", Same},
 	{hotline.KindInformation, "", "A notice without obligation; opens a case, or says more in one", "", Chosen},
 	{hotline.KindAdvanceNotice, "",
 		"Announce an activity that looks like an attack: a scan, a takedown, an exercise, with its window", "", Chosen},
