@@ -19,9 +19,7 @@ func newCrossCmd(code *int) *cobra.Command {
 		Long: "cross audits the exports like replay, and looks for every statement, receipt, acknowledgement and reject\n" +
 			"of each side in the log of the other. It names each entry that one side left out, with the signature that proves it:\n" +
 			"a tender or a receipt names a place in the log of its signer. An entry beyond the end of an export is\n" +
-			"not yet shown, an entry that an export hides is not shown, and without a signature nothing is proven.\n\n" +
-			exitCodes,
-		Args: cobra.MinimumNArgs(1),
+			"not yet shown, an entry that an export hides is not shown, and without a signature nothing is proven.",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
 				if len(r.Logs) < 2 && len(dirs) < 2 {
@@ -35,6 +33,5 @@ func newCrossCmd(code *int) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
-	in.registerFlags(c)
-	return c
+	return in.overExports(c)
 }

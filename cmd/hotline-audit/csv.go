@@ -19,8 +19,7 @@ func newCSVCmd(code *int) *cobra.Command {
 		Short: "statements, chronology, verdicts or observations as a table for other programs",
 		Long: "csv audits the exports in these directories together, and prints one table as CSV (RFC 4180) with a header line.\n" +
 			"Times are UTC, RFC 3339; an empty cell means that the material does not show the value. A cell that a spreadsheet would take\n" +
-			"for a formula begins with an apostrophe.\n\n" + exitCodes,
-		Args: cobra.MinimumNArgs(1),
+			"for a formula begins with an apostrophe.",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			if !slices.Contains(audit.Tables, what) {
 				return fmt.Errorf("--what %q is no table: choose one of %s", what, strings.Join(audit.Tables, ", "))
@@ -30,6 +29,5 @@ func newCSVCmd(code *int) *cobra.Command {
 		},
 	}
 	c.Flags().StringVar(&what, "what", audit.Tables[0], "which table: "+strings.Join(audit.Tables, ", "))
-	in.registerFlags(c)
-	return c
+	return in.overExports(c)
 }

@@ -97,9 +97,9 @@ func (r *dossierFlags) runAndPrint(cmd *cobra.Command, args []string, code *int,
 }
 
 func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, error) {
-	bar := newProgressBar(cmd.ErrOrStderr())
-	defer bar.clear()
-	opt := audit.Options{Workers: r.workers, TempDir: r.temp, Progress: bar.show, OwnProgram: r.ownProgram}
+	showProgress, hideProgress := newProgressBar(cmd.ErrOrStderr())
+	defer hideProgress()
+	opt := audit.Options{Workers: r.workers, TempDir: r.temp, Progress: showProgress, OwnProgram: r.ownProgram}
 	var err error
 	if opt.Convention, err = parseConventionID(r.pin); err != nil {
 		return nil, err

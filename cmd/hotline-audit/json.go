@@ -12,19 +12,13 @@ import (
 
 func newJSONCmd(code *int) *cobra.Command {
 	in := auditFlags{cross: true}
-	c := &cobra.Command{
+	return in.overExports(&cobra.Command{
 		Use:   "json DIR...",
 		Short: "everything that is found, as one JSON object for other programs",
 		Long: "json audits the exports in these directories together, and prints one JSON object whose parts are what `replay`, `verdicts`, `cross` and `stats` print\n" +
-			"with --json, under these names. The first two also have the statements between the parties.\n\n" +
-			exitCodes,
-		Args: cobra.MinimumNArgs(1),
-		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withAuditReport(cmd, dirs, code, writeFullJSON)
-		},
-	}
-	in.registerFlags(c)
-	return c
+			"with --json, under these names. The first two also have the statements between the parties.",
+		RunE: in.runAudit(code, writeFullJSON),
+	})
 }
 
 func writeFullJSON(out io.Writer, r *audit.Report) error {

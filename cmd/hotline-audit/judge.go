@@ -25,6 +25,19 @@ type auditFlags struct {
 // exitCodes is the help text about exit codes for all commands that audit exports.
 const exitCodes = "Exit codes: 0 nothing to observe, 1 lapses only (terms), 2 unusable input, 3 a rule or proof is broken (protocol)."
 
+// overExports completes a command whose arguments are exports.
+func (in *auditFlags) overExports(c *cobra.Command) *cobra.Command {
+	c.Args = cobra.MinimumNArgs(1)
+	c.Long += "\n\n" + exitCodes
+	in.registerFlags(c)
+	return c
+}
+
+// runAudit returns the RunE of a command that only writes the report.
+func (in *auditFlags) runAudit(code *int, write func(io.Writer, *audit.Report) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, paths []string) error { return in.withAuditReport(cmd, paths, code, write) }
+}
+
 func (in *auditFlags) registerFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVar(&in.pin, "convention", "", "the convention's id, known from elsewhere: 64 hexadecimal digits")
@@ -128,10 +141,10 @@ func (in *auditFlags) audit(cmd *cobra.Command, exports *audit.Gathered, exitCod
 	if opt.Archives, err = parseLoglessPartyArchives(in.archives); err != nil {
 		return err
 	}
-	bar := newProgressBar(cmd.ErrOrStderr())
-	opt.Progress = bar.show
+	showProgress, hideProgress := newProgressBar(cmd.ErrOrStderr())
+	opt.Progress = showProgress
 	report, err := audit.Replay(cmd.Context(), exports.Dirs, opt)
-	bar.clear()
+	hideProgress()
 	if err != nil {
 		return err
 	}

@@ -68,52 +68,39 @@ func newReplayCmd(code *int) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "replay DIR...",
 		Short: "audit the exports in these directories together",
-		Long:  "replay audits what `hotline export` wrote, full, pair or case exports, together.\n\n" + exitCodes,
-		Args:  cobra.MinimumNArgs(1),
-		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
-				if asJSON {
-					return r.WriteJSON(out)
-				}
-				return r.WriteText(out, audit.Text{All: all, Colour: tty.TakesColour(out)})
-			})
-		},
+		Long:  "replay audits what `hotline export` wrote, full, pair or case exports, together.",
+		RunE: in.runAudit(code, func(out io.Writer, r *audit.Report) error {
+			if asJSON {
+				return r.WriteJSON(out)
+			}
+			return r.WriteText(out, audit.Text{All: all, Colour: tty.TakesColour(out)})
+		}),
 	}
 	f := c.Flags()
 	f.BoolVar(&asJSON, "json", false, "print one JSON object")
 	f.BoolVar(&all, "all", false, "show routine too: line tests, clocks, members")
 	f.StringVar(&in.proofs, "proofs", "",
 		"directory for files that prove each fork observed to others (default: none is written)")
-	in.registerFlags(c)
-	return c
+	return in.overExports(c)
 }
 
-// progressBar shows progress on a terminal. Without a terminal it shows nothing.
-type progressBar struct{ p *progressbar.ProgressBar }
-
-func newProgressBar(w io.Writer) *progressBar {
+// newProgressBar shows progress on a terminal, and nothing elsewhere. An error of the bar must not
+// stop the audit.
+func newProgressBar(w io.Writer) (show func(done, total uint64), hide func()) {
 	f, ok := w.(*os.File)
 	if !ok || !term.IsTerminal(int(f.Fd())) {
-		return &progressBar{}
+		return func(_, _ uint64) {}, func() {}
 	}
-	return &progressBar{progressbar.NewOptions64(-1, progressbar.OptionSetWriter(f),
+	bar := progressbar.NewOptions64(-1, progressbar.OptionSetWriter(f),
 		progressbar.OptionSetDescription("entries"),
 		progressbar.OptionShowCount(), progressbar.OptionShowIts(), progressbar.OptionSetItsString("entries"),
 		progressbar.OptionSetPredictTime(true),
-		progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())}
-}
-
-func (b *progressBar) show(done, total uint64) {
-	if b.p != nil {
-		b.p.ChangeMax64(int64(total))
-		_ = b.p.Set64(int64(done)) // an error of the bar must not stop the audit
+		progressbar.OptionThrottle(100*time.Millisecond), progressbar.OptionClearOnFinish())
+	show = func(done, total uint64) {
+		bar.ChangeMax64(int64(total))
+		_ = bar.Set64(int64(done))
 	}
-}
-
-func (b *progressBar) clear() {
-	if b.p != nil {
-		_ = b.p.Clear() // failing to clear the progress bar must not stop the audit
-	}
+	return show, func() { _ = bar.Clear() }
 }
 
 func version() string {

@@ -19,9 +19,7 @@ func newQuestionCmd(code *int) *cobra.Command {
 		Long: "question audits the exports like replay and counts the positions on each question (SPEC §6.14): who was asked, every position\n" +
 			"with its proof, dissent, silence, and whether the proposal has its share. DIR is an export, or a dossier with its disclosed\n" +
 			"bodies. --disclose takes files that `hotline show --disclose` wrote: a question or a position without one is not counted.\n" +
-			"Observations of class protocol follow the counts: they show a party that denies a position, or signed two for one place.\n\n" +
-			exitCodes,
-		Args: cobra.MinimumNArgs(1),
+			"Observations of class protocol follow the counts: they show a party that denies a position, or signed two for one place.",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			exports, bodies, err := audit.Inputs(dirs)
 			if err != nil {
@@ -42,6 +40,5 @@ func newQuestionCmd(code *int) *cobra.Command {
 	}
 	c.Flags().Var((*disclosures)(&disclosed), "disclose", disclosuresHelp)
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
-	in.registerFlags(c)
-	return c
+	return in.overExports(c)
 }

@@ -36,8 +36,7 @@ func newReportCmd(code *int) *cobra.Command {
 			"whom, who was late, and what cannot be said. Then come the cases and the evidence. The same exports make the same page.\n" +
 			"--disclose takes files that `hotline show --disclose` wrote, and shows what those statements say. The page names officers by\n" +
 			"role, cases and statements: it is as confidential as the logs, and only this user may read it. stats is for publication.\n\n" +
-			"--case, --from and --to choose what is shown. Broken rules and the exit code are those of the whole audit.\n\n" + exitCodes,
-		Args: cobra.MinimumNArgs(1),
+			"--case, --from and --to choose what is shown. Broken rules and the exit code are those of the whole audit.",
 		RunE: func(cmd *cobra.Command, paths []string) error { return in.run(cmd, paths, code) },
 	}
 	f := c.Flags()
@@ -48,8 +47,7 @@ func newReportCmd(code *int) *cobra.Command {
 	f.StringVar(&in.to, "to", "", "only before this day, as 2027-01-01")
 	f.Var((*disclosures)(&in.disclosed), "disclose",
 		"file of a disclosed body to show in its case, or a folder of them; may be given several times")
-	in.registerFlags(c)
-	return c
+	return in.overExports(c)
 }
 
 func (in *reportFlags) run(cmd *cobra.Command, paths []string, code *int) (err error) {

@@ -37,8 +37,7 @@ func newReviewCmd(code *int) *cobra.Command {
 			"--articles FILE gives the articles of the convention, each with its duties:\n\n" +
 			"  [[article]]\n  name = \"Article 7: warning\"\n  duties = [\"assess\", \"alert\", \"ratify\"]\n\n" +
 			"Without FILE each duty of SPEC §6.3 is an article of its own. The duties are: " +
-			dutyNames() + ".\n\n" + exitCodes,
-		Args: cobra.MinimumNArgs(1),
+			dutyNames() + ".",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			from, until, err := flags.parseClosedPeriod()
 			if err != nil {
@@ -71,8 +70,7 @@ func newReviewCmd(code *int) *cobra.Command {
 	f.BoolVar(&flags.csv, "csv", false, "print a table for a spreadsheet")
 	f.BoolVar(&flags.json, "json", false, "print one JSON object")
 	c.MarkFlagsMutuallyExclusive("html", "csv", "json")
-	in.registerFlags(c)
-	return c
+	return in.overExports(c)
 }
 
 // dutyNames lists the duties that an article can demand.

@@ -20,23 +20,19 @@ func newStatsCmd(code *int) *cobra.Command {
 			"median and 95th percentile of how long they took, by status and precedence, line tests and how available the line was.\n\n"+
 			"It leaves out every text, every id of a case, statement or convention, the names of officers, nodes and directories, places in logs, and every time but\n"+
 			"the first day and the last day of each log. Of fewer than %d duties that were done it tells the counts alone, of fewer than %d no 95th percentile.\n"+
-			"Which parties there are, and how many statements of each kind they sent, it does tell: the parties decide whether to publish that.\n\n",
-			audit.MinSample, audit.MinTail) + exitCodes,
-		Args: cobra.MinimumNArgs(1),
-		RunE: func(cmd *cobra.Command, dirs []string) error {
-			return in.withAuditReport(cmd, dirs, code, func(out io.Writer, r *audit.Report) error {
-				s, err := r.Statistics()
-				if err != nil {
-					return err
-				}
-				if asJSON {
-					return s.WriteJSON(out)
-				}
-				return s.WriteText(out, audit.Text{Colour: tty.TakesColour(out)})
-			})
-		},
+			"Which parties there are, and how many statements of each kind they sent, it does tell: the parties decide whether to publish that.",
+			audit.MinSample, audit.MinTail),
+		RunE: in.runAudit(code, func(out io.Writer, r *audit.Report) error {
+			s, err := r.Statistics()
+			if err != nil {
+				return err
+			}
+			if asJSON {
+				return s.WriteJSON(out)
+			}
+			return s.WriteText(out, audit.Text{Colour: tty.TakesColour(out)})
+		}),
 	}
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
-	in.registerFlags(c)
-	return c
+	return in.overExports(c)
 }

@@ -34,9 +34,7 @@ func newVerdictsCmd(code *int) *cobra.Command {
 		Long: "verdicts audits the exports like replay and tells of every duty of SPEC §6.3, once, under the party that\n" +
 			"owed it, by its own log. What the other side waited for is provisional and stands beside it where the two\n" +
 			"differ. Beside the times of the logs stands what is provable by signatures of other parties alone.\n" +
-			"--case, --party and --late choose what is shown; the exit code is that of the whole audit.\n\n" +
-			exitCodes,
-		Args: cobra.MinimumNArgs(1),
+			"--case, --party and --late choose what is shown; the exit code is that of the whole audit.",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			if p := hotline.Party(which.party); p != "" && !p.Valid() {
 				return fmt.Errorf("--party: %q is no code of a party", which.party)
@@ -55,6 +53,5 @@ func newVerdictsCmd(code *int) *cobra.Command {
 	f.BoolVar(&which.late, "late", false, "only duties that are overdue")
 	f.BoolVar(&asJSON, "json", false, "print one JSON object")
 	f.BoolVar(&all, "all", false, "show the clocks of the line too")
-	in.registerFlags(c)
-	return c
+	return in.overExports(c)
 }
