@@ -125,8 +125,8 @@ type Expectation struct {
 
 // Pass holds the criteria for passing the exercise.
 type Pass struct {
-	OnTime  int `json:"on_time"` // percentage of the expectations that must be met in time
-	Missing int `json:"missing"` // most expected events that may fail to happen
+	OnTime  int `json:"on_time" toml:"on_time"` // percentage of the expectations that must be met in time
+	Missing int `json:"missing" toml:"missing"` // most expected events that may fail to happen
 }
 
 // Script is an exercise that several parties agreed on.
@@ -184,7 +184,7 @@ type file struct {
 	Facts      factsFile         `toml:"facts"`
 	Steps      []stepFile        `toml:"step"`
 	Expect     []expectationFile `toml:"expect"`
-	Pass       passFile          `toml:"pass"`
+	Pass       Pass              `toml:"pass"`
 }
 
 type factsFile struct {
@@ -215,11 +215,6 @@ type expectationFile struct {
 	Precedence string `toml:"precedence"`
 }
 
-type passFile struct {
-	OnTime  int `toml:"on_time"`
-	Missing int `toml:"missing"`
-}
-
 var (
 	plainName = lazy.Regexp(`^[a-z][a-z0-9-]{0,31}$`)
 	stepName  = lazy.Regexp(`^[a-z][a-z0-9-]{0,15}$`)
@@ -237,7 +232,7 @@ func Read(text []byte) (*Script, error) {
 	r.parseScenarioFacts()
 	r.parseSteps()
 	r.parseExpectations()
-	r.out.Pass = Pass(r.in.Pass)
+	r.out.Pass = r.in.Pass
 	if p := &r.out.Pass; !r.Has("pass.on_time") {
 		p.OnTime = 100
 	} else if p.OnTime < 0 || p.OnTime > 100 {
