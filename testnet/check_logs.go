@@ -50,6 +50,16 @@ func ReadLog(entries [][]byte) ([]Logged, error) {
 	return list, nil
 }
 
+// contentsOf returns the contents of a log's entries of one type.
+func contentsOf[T any](log []Logged) (list []T) {
+	for _, e := range log {
+		if c, ok := e.Content.(T); ok {
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
 // exportAndAudit exports the log of every node into dir, checks that the nodes of a party agree,
 // audits all logs, and returns the longest log of each party. All exports must be of one moment:
 // otherwise a statement sent after the peer's export would seem lost.
@@ -62,7 +72,11 @@ func (w *Network) exportAndAudit(ctx context.Context, dir string) (Logs, error) 
 		if err != nil {
 			return nil, err
 		}
-		grown, err := w.anyLogGrew(ctx, all)
+		grown := false
+		err = w.awaitEachStatus(ctx, "%s says how long its log is", func(p *Party, s *desk.StatusView) error {
+			grown = grown || s.Size > uint64(len(all[p.Code]))
+			return nil
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -103,20 +117,6 @@ func (w *Network) exportAll(ctx context.Context, dir string) (all Logs, dirs []s
 		}
 	}
 	return all, slices.Sorted(maps.Values(longest)), nil
-}
-
-// anyLogGrew reports whether the log of any party has grown since its export.
-func (w *Network) anyLogGrew(ctx context.Context, all Logs) (grown bool, err error) {
-	for _, p := range w.Parties {
-		err = p.awaitStatus(ctx, string(p.Code)+" says how long its log is", func(s *desk.StatusView) error {
-			grown = grown || s.Size > uint64(len(all[p.Code]))
-			return nil
-		})
-		if err != nil {
-			return false, err
-		}
-	}
-	return grown, nil
 }
 
 // exportLog writes a full export of the log from this node alone.

@@ -15,7 +15,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/hotline/link"
 	"example.org/hotline/ops/config"
 )
 
@@ -33,9 +32,8 @@ func useFrequentSnapshots(c *config.Config) { c.Group.SnapshotEvery = flipSnapsh
 // bitFlipTrial counts the outcomes of all flips by kind of file.
 type bitFlipTrial struct {
 	*faultTrial
-	knocked []Logged // receipted statements from XA to XB
-	logs    Logs
-	came    map[string]map[string]int
+	logs Logs // from before the first flip
+	came map[string]map[string]int
 }
 
 // testBitFlip flips one bit in a file of a stopped node of XB, a different bit each round, and
@@ -52,10 +50,14 @@ func testBitFlip(ctx context.Context, x *faultTrial) error {
 	if err := x.awaitHealthy(ctx); err != nil {
 		return err
 	}
-	f := &bitFlipTrial{faultTrial: x, came: map[string]map[string]int{}}
-	if err := f.exportLogsAndStopNode(ctx); err != nil {
+	logs, err := x.w.exportAndAudit(ctx, filepath.Join(x.Dir, "exports"))
+	if err != nil {
 		return err
 	}
+	if err := x.xa.Nodes[2].Stop(); err != nil { // so that the test can pose as this node
+		return err
+	}
+	f := &bitFlipTrial{faultTrial: x, logs: logs, came: map[string]map[string]int{}}
 	for i := 0; i < x.Rounds; i += flipsPerStop {
 		n := x.xb.Nodes[x.chance.IntN(len(x.xb.Nodes))]
 		if err := f.runRounds(ctx, n, i, min(i+flipsPerStop, x.Rounds)); err != nil {
@@ -72,22 +74,8 @@ func testBitFlip(ctx context.Context, x *faultTrial) error {
 }
 
 func (x *faultTrial) submitTextFromXA(ctx context.Context) error {
-	_, err := x.submitLetter(ctx, unsignedText(hotline.Routine, x.xb.Code, "Are you there?"))
+	_, err := x.xa.Officer("O1").sayWithRetry(ctx, unsignedText(hotline.Routine, x.xb.Code, "Are you there?"))
 	return err
-}
-
-// exportLogsAndStopNode exports both parties' logs as the reference for later checks, and stops one
-// node of XA so that the test can impersonate it.
-func (f *bitFlipTrial) exportLogsAndStopNode(ctx context.Context) (err error) {
-	if f.logs, err = f.w.exportAndAudit(ctx, filepath.Join(f.Dir, "exports")); err != nil {
-		return err
-	}
-	for _, e := range f.logs[f.xa.Code] {
-		if _, ok := e.Content.(*hotline.Receipted); ok {
-			f.knocked = append(f.knocked, e)
-		}
-	}
-	return f.xa.Nodes[2].Stop()
 }
 
 // flip identifies the file, byte and bit that a round corrupts.
@@ -115,7 +103,7 @@ func (f *bitFlipTrial) runRounds(ctx context.Context, n *Node, firstRound, endRo
 		return err
 	}
 	for i := firstRound; i < endRound; i++ {
-		if err := f.runRound(ctx, n); err != nil {
+		if err := f.runRound(ctx, n, sound); err != nil {
 			return fmt.Errorf("round %d: %w", i+1, err)
 		}
 		if err := restoreFileTree(n.dataDir(), sound); err != nil {
@@ -125,13 +113,13 @@ func (f *bitFlipTrial) runRounds(ctx context.Context, n *Node, firstRound, endRo
 	if err := n.Start(ctx); err != nil {
 		return fmt.Errorf("%s does not start with sound files: %w", n.Name, err)
 	}
-	return pollUntil(ctx, n.Name+" has caught up", func() error { return f.checkLogsEqual(ctx, f.xb.Nodes...) })
+	return pollUntil(ctx, n.Name+" has caught up", func() error { return checkLogsEqual(ctx, f.xb.Nodes, hasLeader) })
 }
 
 // savedFile is a file or directory in memory. Its content lacks the zeros at the end, which are
 // nearly all of the 64 MiB of Raft's log.
 type savedFile struct {
-	path    string
+	path    string // relative to the root of the tree
 	info    fs.FileInfo
 	content []byte
 }
@@ -143,36 +131,32 @@ func readFileTree(dir string) (files []savedFile, err error) {
 		if err == nil && !info.IsDir() {
 			content, err = os.ReadFile(path)
 		}
-		files = append(files, savedFile{path, info, bytes.Clone(bytes.TrimRight(content, "\x00"))})
+		files = append(files, savedFile{strings.TrimPrefix(path[len(dir):], "/"), info, bytes.Clone(bytes.TrimRight(content, "\x00"))})
 		return err
 	})
 	return files, err
 }
 
-// restoreFileTree replaces dir by the files that readFileTree read from it.
+// restoreFileTree replaces dir by the files that readFileTree has read.
 func restoreFileTree(dir string, files []savedFile) error {
 	errs := []error{os.RemoveAll(dir)}
 	for _, f := range files {
-		if f.info.IsDir() {
-			errs = append(errs, os.Mkdir(f.path, f.info.Mode().Perm()))
+		if path := filepath.Join(dir, f.path); f.info.IsDir() {
+			errs = append(errs, os.Mkdir(path, f.info.Mode().Perm()))
 		} else {
-			errs = append(errs, os.WriteFile(f.path, f.content, f.info.Mode()), os.Truncate(f.path, f.info.Size()))
+			errs = append(errs, os.WriteFile(path, f.content, f.info.Mode()), os.Truncate(path, f.info.Size()))
 		}
 	}
 	return errors.Join(errs...)
 }
 
 // runRound corrupts a stopped node, checks its behaviour, and kills it.
-func (f *bitFlipTrial) runRound(ctx context.Context, n *Node) error {
-	p, err := f.flipBit(n.dataDir())
+func (f *bitFlipTrial) runRound(ctx context.Context, n *Node, sound []savedFile) error {
+	p, err := f.flipBit(n.dataDir(), sound)
 	if err != nil {
 		return err
 	}
-	logged, err := n.outputSize()
-	if err != nil {
-		return err
-	}
-	came, err := f.observeDamagedNode(ctx, n, logged)
+	came, err := f.observeDamagedNode(ctx, n)
 	if err != nil {
 		return fmt.Errorf("%s: %s: %w", n.Name, p, err)
 	}
@@ -186,30 +170,24 @@ func (f *bitFlipTrial) runRound(ctx context.Context, n *Node) error {
 	// The other nodes must have all entries that the damaged node helped to commit, before the
 	// damaged node gets its old files back.
 	return pollUntil(ctx, "the others have one log", func() error {
-		return f.checkLogsEqual(ctx, f.xb.otherNodes(n)...)
+		return checkLogsEqual(ctx, f.xb.otherNodes(n), hasLeader)
 	})
 }
 
 // flipBit flips one bit of a byte that is not zero, since unwritten bytes are never read. Each kind
 // of file is equally likely.
-func (f *bitFlipTrial) flipBit(dir string) (p flip, err error) {
+func (f *bitFlipTrial) flipBit(dir string, files []savedFile) (p flip, err error) {
 	kinds := map[string][]string{}
-	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.Type().IsRegular() {
-			if info, err := d.Info(); err == nil && info.Size() > 0 {
-				kind := dataFileKind(strings.TrimPrefix(path, dir+"/"))
-				kinds[kind] = append(kinds[kind], path)
-			}
+	for _, file := range files {
+		if kind := dataFileKind(file.path); file.info.Mode().IsRegular() && file.info.Size() > 0 {
+			kinds[kind] = append(kinds[kind], file.path)
 		}
-		return err
-	})
-	if err != nil {
-		return p, err
 	}
 	names := slices.Sorted(maps.Keys(kinds))
 	p.kind = names[f.chance.IntN(len(names))]
 	list := kinds[p.kind]
-	path := list[f.chance.IntN(len(list))]
+	p.file = list[f.chance.IntN(len(list))]
+	path := filepath.Join(dir, p.file)
 	b, err := os.ReadFile(path)
 	if err != nil {
 		return p, err
@@ -220,7 +198,7 @@ func (f *bitFlipTrial) flipBit(dir string) (p flip, err error) {
 			break // The file holds only zeros, so any byte will do.
 		}
 	}
-	p.file, p.bit = strings.TrimPrefix(path, dir+"/"), f.chance.IntN(8)
+	p.bit = f.chance.IntN(8)
 	b[p.at] ^= 1 << p.bit
 	return p, os.WriteFile(path, b, 0o600)
 }
@@ -240,10 +218,9 @@ func dataFileKind(path string) string {
 // observeDamagedNode starts a corrupted node and classifies its behaviour: it either exits with a
 // reason, or runs and serves only correct data. In the second case only its log output tells a
 // repaired flip from one in bytes that were never read.
-func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node,
-	outputOffset int64) (outcome string, err error) {
+func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node) (outcome string, err error) {
 	if err := n.Start(ctx); err != nil {
-		output, err := n.readOutputFrom(outputOffset)
+		output, err := n.output()
 		if err == nil && (strings.TrimSpace(output) == "" || strings.Contains(output, "goroutine ")) {
 			err = fmt.Errorf("it ends by a panic, or does not say why:\n%s", output)
 		}
@@ -259,7 +236,7 @@ func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node,
 		case <-ends:
 			return nil
 		default:
-			return f.checkLogsEqual(ctx, n, f.xb.otherNode(n))
+			return checkLogsEqual(ctx, []*Node{n, f.xb.otherNode(n)}, hasLeader)
 		}
 	})
 	if err == nil {
@@ -272,7 +249,7 @@ func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node,
 		case <-time.After(waitLimit):
 		}
 	}
-	output, readErr := n.readOutputFrom(outputOffset)
+	output, readErr := n.output()
 	select {
 	case <-ends:
 		if !strings.Contains(output, "must stop") || strings.Contains(output, "goroutine ") {
@@ -292,14 +269,11 @@ func (f *bitFlipTrial) observeDamagedNode(ctx context.Context, n *Node,
 	return "runs on, and all that it serves is right", nil
 }
 
-// checkLogsEqual returns an error unless the nodes have a leader and the same log.
-func (f *bitFlipTrial) checkLogsEqual(ctx context.Context, nodes ...*Node) error {
-	return checkLogsEqual(ctx, nodes, func(s *desk.StatusView) error {
-		if s.Leader == "" {
-			return errors.New("it has no leader")
-		}
-		return nil
-	})
+func hasLeader(s *desk.StatusView) error {
+	if s.Leader == "" {
+		return errors.New("it has no leader")
+	}
+	return nil
 }
 
 // checkServedData fetches the whole log and some receipts from a corrupted node and compares them
@@ -329,25 +303,9 @@ func (f *bitFlipTrial) checkServedData(ctx context.Context, n *Node) error {
 	if err != nil {
 		return err
 	}
-	return f.checkReceipts(ctx, n)
-}
-
-// checkReceipts requests some receipts again from one node.
-func (f *bitFlipTrial) checkReceipts(ctx context.Context, n *Node) error {
-	k, err := newFakePeer(f.xa.Nodes[2])
-	if err != nil {
-		return err
+	all, asked := contentsOf[*hotline.Receipted](f.logs[f.xa.Code]), make([]*hotline.Receipted, flipAsked)
+	for i := range asked {
+		asked[i] = all[f.chance.IntN(len(all))]
 	}
-	defer k.close()
-
-	directory := f.w.Documents.Directory(f.xb.Code)
-	at := slices.IndexFunc(directory.Nodes, func(d hotline.Node) bool { return d.Name == n.Name })
-	k.line.SetPeers([]link.Peer{{Party: f.xb.Code, Nodes: directory.Nodes[at : at+1]}})
-	for range flipAsked {
-		e := f.knocked[f.chance.IntN(len(f.knocked))]
-		if err := f.redeliver(ctx, k.line, 0, n, f.logs[f.xa.Code], e.Content.(*hotline.Receipted)); err != nil {
-			return err
-		}
-	}
-	return nil
+	return f.redeliver(ctx, f.xa.Nodes[2], []*Node{n}, f.logs[f.xa.Code], asked)
 }

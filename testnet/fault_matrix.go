@@ -172,24 +172,22 @@ func (m *matrixRound) injectFault(ctx context.Context, s *step) (faultRemoved ch
 }
 
 func (m *matrixRound) submitDetection(ctx context.Context) (err error) {
-	m.detection, err = m.submitLetter(ctx, unsignedDetection(hotline.Flash, "Told by telephone."))
+	m.detection, err = m.xa.Officer("O1").sayWithRetry(ctx, unsignedDetection(hotline.Flash, "Told by telephone."))
 	return err
 }
 
 func (m *matrixRound) submitAssessment(ctx context.Context) (err error) {
-	m.assessment, err = m.submitLetter(ctx, unsignedAssessment(m.detection, sampleFacts, "", m.xb.Code))
+	m.assessment, err = m.xa.Officer("O1").sayWithRetry(ctx, unsignedAssessment(m.detection, sampleFacts, "", m.xb.Code))
 	return err
 }
 
 // submitDraft stores the alert in XA's group as a draft, with its first author's signature.
-func (m *matrixRound) submitDraft(ctx context.Context) error {
-	st, err := m.draftAlert(m.detection, m.assessment)
-	if err != nil {
+func (m *matrixRound) submitDraft(ctx context.Context) (err error) {
+	if m.alert, err = m.draftAlert(m.detection, m.assessment); err != nil {
 		return err
 	}
-	m.alert = st
 	return pollUntil(ctx, "the draft is with the group", func() error {
-		_, err := m.xa.Officer("O1").Ask(ctx, &desk.Request{Draft: &desk.DraftRequest{Statement: st.Raw}})
+		_, err := m.xa.Officer("O1").Ask(ctx, &desk.Request{Draft: &desk.DraftRequest{Statement: m.alert.Raw}})
 		if hotline.CodeOf(err) == hotline.CodeDuplicate {
 			err = nil // The group already stored the draft in an earlier attempt.
 		}
@@ -222,12 +220,8 @@ func (m *matrixRound) acknowledge(ctx context.Context) error {
 	if _, err := m.xb.awaitStatement(ctx, m.alert); err != nil {
 		return err
 	}
-	l := m.xb.Officer("L1")
-	ack, err := l.Sign(unsignedAcknowledgement(m.alert))
-	if err != nil {
-		return err
-	}
-	return l.submitWithRetry(ctx, ack)
+	_, err := m.xb.Officer("L1").sayWithRetry(ctx, unsignedAcknowledgement(m.alert))
+	return err
 }
 
 // awaitDeputyPaged waits until XB's deputy is woken, shortly before the deadline.

@@ -1,6 +1,7 @@
 package testnet
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -82,10 +83,7 @@ func (x *faultTrial) timeAlertAcrossLeaderKill(ctx context.Context,
 		_, err = w.Wait(ctx, "XA has XB's receipt", eventMatcher(desk.EventSettled, st.ID))
 	}
 	took = time.Since(begin)
-	if died := <-killed; err == nil {
-		err = died
-	}
-	if err != nil {
+	if err := cmp.Or(err, <-killed); err != nil {
 		return took, err
 	}
 	return took, x.restartNode(ctx, leader)

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"path/filepath"
+	"slices"
 
 	"github.com/quic-go/quic-go"
 
@@ -27,48 +28,46 @@ func (x *faultTrial) redeliverAll(ctx context.Context, l Logs) (int, error) {
 			return 0, err
 		}
 	}
-	k, err := newFakePeer(x.xa.Nodes[0])
-	if err != nil {
-		return 0, err
-	}
-	defer k.close()
-	k.line.SetPeers([]link.Peer{{Party: x.xb.Code, Nodes: x.w.Documents.Directory(x.xb.Code).Nodes}})
-	asked := 0
-	for _, e := range l[x.xa.Code] {
-		r, ok := e.Content.(*hotline.Receipted)
-		if !ok {
-			continue
-		}
-		for i, n := range x.xb.Nodes {
-			if err := x.redeliver(ctx, k.line, i, n, l[x.xa.Code], r); err != nil {
-				return asked, err
-			}
-			asked++
-		}
-	}
-	return asked, nil
+	receipts := contentsOf[*hotline.Receipted](l[x.xa.Code])
+	return len(receipts) * len(x.xb.Nodes), x.redeliver(ctx, x.xa.Nodes[0], x.xb.Nodes, l[x.xa.Code], receipts)
 }
 
-// redeliver delivers an already receipted statement to the node n again, and checks that the
+// redeliver poses as a stopped node of XA, and asks these nodes of XB for each receipt again.
+func (x *faultTrial) redeliver(ctx context.Context, as *Node, to []*Node, senderLog []Logged,
+	receipts []*hotline.Receipted) error {
+	k, err := newFakePeer(as)
+	if err != nil {
+		return err
+	}
+	defer k.close()
+	listed := slices.DeleteFunc(slices.Clone(x.w.Documents.Directory(x.xb.Code).Nodes),
+		func(d hotline.Node) bool { return !slices.Contains(to, x.xb.node(d.Name)) })
+	k.line.SetPeers([]link.Peer{{Party: x.xb.Code, Nodes: listed}})
+	for _, r := range receipts {
+		for i, n := range to {
+			if err := k.checkReceipt(ctx, i, n, senderLog[r.Index], r); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// checkReceipt delivers an already receipted statement to the node n again, and checks that the
 // receipt is the same as before.
-func (x *faultTrial) redeliver(ctx context.Context, line *link.Line, nodeIndex int, n *Node, senderLog []Logged,
-	r *hotline.Receipted) error {
-	own := senderLog[r.Index]
+func (k *fakePeer) checkReceipt(ctx context.Context, nodeIndex int, n *Node, own Logged, r *hotline.Receipted) error {
 	sent := own.Content.(*hotline.Sent)
 	q := &link.Question{Deliver: &link.Delivery{Statement: sent.Statement,
 		Sender: hotline.MustMarshal(hotline.SenderEntryOf(own.Entry, sent)), Tender: r.Tender}}
-	var receipt []byte
-	err := pollUntil(ctx, "the receipt comes again from "+n.Name, func() error {
-		a, err := line.Ask(ctx, x.xb.Code, nodeIndex, false, q)
+	var a *link.Answer
+	err := pollUntil(ctx, "the receipt comes again from "+n.Name, func() (err error) {
+		a, err = k.line.Ask(ctx, n.party.Code, nodeIndex, false, q)
 		if err == nil && a.Code != "" {
 			err = fmt.Errorf("%s: %s", a.Code, a.Text)
 		}
-		if err == nil {
-			receipt = a.Receipt
-		}
 		return err
 	})
-	if err == nil && !bytes.Equal(receipt, r.Receipt) {
+	if err == nil && !bytes.Equal(a.Receipt, r.Receipt) {
 		err = fmt.Errorf("%s answers %s with another receipt than before", n.Name, r.Statement.Short())
 	}
 	return err
@@ -94,9 +93,7 @@ func newFakePeer(n *Node) (*fakePeer, error) {
 	if k.cert, err = key.Certificate(); err != nil {
 		return nil, err
 	}
-	if _, err := rand.Read(k.nonce[:]); err != nil {
-		return nil, err
-	}
+	rand.Read(k.nonce[:])
 	socket, err := net.ListenUDP("udp", loopback)
 	if err != nil {
 		return nil, err

@@ -41,19 +41,15 @@ func testDiskStall(ctx context.Context, x *faultTrial) error {
 }
 
 func (x *faultTrial) stallLeader(ctx context.Context, n *Node, d *disk) error {
-	logged, err := n.outputSize()
-	if err != nil {
-		return err
-	}
 	ends := n.expectExit()
 	if err := d.stall(); err != nil {
 		return err
 	}
-	err = x.commitViaOtherNode(ctx, n)
+	err := x.commitViaOtherNode(ctx, n)
 	if err == nil {
 		err = pollUntil(ctx, n.Name+" says that it stops", func() error {
 			const want = "the process must stop"
-			got, err := n.readOutputFrom(logged)
+			got, err := n.output()
 			if err == nil && !strings.Contains(got, want) {
 				err = fmt.Errorf("the log of %s does not say %q", n.Name, want)
 			}
@@ -101,20 +97,8 @@ func (n *Node) expectExit() <-chan struct{} {
 	return n.running.done
 }
 
-// outputSize returns the size of the node's log output, in bytes.
-func (n *Node) outputSize() (int64, error) {
-	f, err := os.Stat(n.Log)
-	if err != nil {
-		return 0, err
-	}
-	return f.Size(), nil
-}
-
-// readOutputFrom returns the node's log output after an offset.
-func (n *Node) readOutputFrom(at int64) (string, error) {
+// output returns what the node has logged since its last start.
+func (n *Node) output() (string, error) {
 	b, err := os.ReadFile(n.Log)
-	if err != nil {
-		return "", err
-	}
-	return string(b[min(at, int64(len(b))):]), nil
+	return string(b[min(n.logStart, int64(len(b))):]), err
 }

@@ -276,11 +276,11 @@ func (x *faultTrial) runDuringSubmit(ctx context.Context, st *hotline.Statement,
 // prepareAlert submits a detection and an assessment, and returns an alert from XA to XB that two
 // officers have signed and that is not submitted.
 func (x *faultTrial) prepareAlert(ctx context.Context, p hotline.Precedence) (*hotline.Statement, error) {
-	detection, err := x.submitLetter(ctx, unsignedDetection(p, "Told by telephone."))
+	detection, err := x.xa.Officer("O1").sayWithRetry(ctx, unsignedDetection(p, "Told by telephone."))
 	if err != nil {
 		return nil, err
 	}
-	assessment, err := x.submitLetter(ctx, unsignedAssessment(detection, sampleFacts, "", x.xb.Code))
+	assessment, err := x.xa.Officer("O1").sayWithRetry(ctx, unsignedAssessment(detection, sampleFacts, "", x.xb.Code))
 	if err != nil {
 		return nil, err
 	}
@@ -291,9 +291,8 @@ func (x *faultTrial) prepareAlert(ctx context.Context, p hotline.Precedence) (*h
 	return countersign(st.Raw, x.xa.Officer("R1"))
 }
 
-// submitLetter has XA's operator sign a letter, and submit it until it is accepted or refused.
-func (x *faultTrial) submitLetter(ctx context.Context, l Letter) (*hotline.Statement, error) {
-	o := x.xa.Officer("O1")
+// sayWithRetry signs a letter, and submits it until it is accepted or refused.
+func (o *Officer) sayWithRetry(ctx context.Context, l Letter) (*hotline.Statement, error) {
 	st, err := o.Sign(l)
 	if err != nil {
 		return nil, err
@@ -335,19 +334,16 @@ func eventMatcher(t desk.EventType, id hotline.ID) func(*desk.Event) bool {
 
 // checkInvariants waits until every due timer has fired, and checks the logs of all nodes.
 func (x *faultTrial) checkInvariants(ctx context.Context) error {
-	for _, p := range x.w.Parties {
-		what := fmt.Sprintf("every clock of %s that is due has fired", p.Code)
-		err := p.awaitStatus(ctx, what, func(s *desk.StatusView) error {
-			for _, d := range s.Duties {
-				if !d.Overdue && d.Deadline < now()+hotline.Time(2*flashTerm.Milliseconds()) {
-					return fmt.Errorf("the deadline of a duty to %s is at hand", d.Class)
-				}
+	err := x.w.awaitEachStatus(ctx, "every clock of %s that is due has fired", func(_ *Party, s *desk.StatusView) error {
+		for _, d := range s.Duties {
+			if !d.Overdue && d.Deadline < now()+hotline.Time(2*flashTerm.Milliseconds()) {
+				return fmt.Errorf("the deadline of a duty to %s is at hand", d.Class)
 			}
-			return nil
-		})
-		if err != nil {
-			return err
 		}
+		return nil
+	})
+	if err != nil {
+		return err
 	}
 	if err := x.awaitHealthy(ctx); err != nil {
 		return err
@@ -387,10 +383,8 @@ func (x *faultTrial) checkAlertCounts(l Logs) error {
 			}
 		}
 	}
-	for _, e := range l[x.xa.Code] {
-		if c, ok := e.Content.(*hotline.Receipted); ok {
-			receipted[c.Statement]++
-		}
+	for _, c := range contentsOf[*hotline.Receipted](l[x.xa.Code]) {
+		receipted[c.Statement]++
 	}
 	var errs []error
 	for _, id := range x.alerts {
@@ -410,11 +404,7 @@ func (x *faultTrial) checkAlertCounts(l Logs) error {
 func (x *faultTrial) printSummary(l Logs, refetchedReceipts int) {
 	due := 0
 	for _, log := range l {
-		for _, e := range log {
-			if _, ok := e.Content.(*hotline.Due); ok {
-				due++
-			}
-		}
+		due += len(contentsOf[*hotline.Due](log))
 	}
 	x.Tell("%d rounds: %d alerts, each stored and receipted once; %d receipts asked for again, the same to the byte; %d clocks fired once and not early; logs of %d and %d entries agree on all nodes and with the auditor",
 		x.Rounds, len(x.alerts), refetchedReceipts, due, len(l[x.xa.Code]), len(l[x.xb.Code]))

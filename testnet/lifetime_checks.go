@@ -143,18 +143,21 @@ func (l *lifetimeScenario) readinessReport(node string) (ready.Report, error) {
 
 // awaitFinding waits until a node has a finding whose text has all the words.
 func (l *lifetimeScenario) awaitFinding(node string, code ready.Code, wantText ...string) {
-	var found ready.Finding
-	l.awaitCondition(fmt.Sprintf("%s finds %s %q", node, code, wantText), func() error {
-		r, err := l.readinessReport(node)
-		for _, found = range r.Findings {
-			if found.Code == code &&
-				!slices.ContainsFunc(wantText, func(w string) bool { return !strings.Contains(found.Text, w) }) {
-				return nil
-			}
-		}
-		return errors.Join(err, fmt.Errorf("it finds %v", r.Findings))
+	l.awaitFindingFunc(node, fmt.Sprintf("%s finds %s %q", node, code, wantText), func(f ready.Finding) bool {
+		return f.Code == code && !slices.ContainsFunc(wantText, func(w string) bool { return !strings.Contains(f.Text, w) })
 	})
-	l.printStep("%s is not ready: %s (%s)", node, code, found.Severity)
+}
+
+func (l *lifetimeScenario) awaitFindingFunc(node, description string, matches func(ready.Finding) bool) {
+	l.awaitCondition(description, func() error {
+		r, err := l.readinessReport(node)
+		i := slices.IndexFunc(r.Findings, matches)
+		if i < 0 {
+			return errors.Join(err, fmt.Errorf("it finds %v", r.Findings))
+		}
+		l.printStep("%s is not ready: %s (%s)", node, r.Findings[i].Code, r.Findings[i].Severity)
+		return nil
+	})
 }
 
 // awaitAllReady waits until no node of any party has a finding, and asks at a desk too.

@@ -57,18 +57,9 @@ func (l *lifetimeScenario) loseOneJob(line string) {
 
 // copyFolder copies a folder with its files' permissions.
 func (l *lifetimeScenario) copyFolder(from, to string) {
-	l.failOnError(filepath.Walk(l.path(from), func(path string, info os.FileInfo, err error) error {
-		if err != nil {
-			return err
-		}
-		target := l.path(to) + path[len(l.path(from)):]
-		if info.IsDir() {
-			return os.Mkdir(target, info.Mode().Perm())
-		}
-		data, err := os.ReadFile(path)
-		if err != nil {
-			return err
-		}
-		return os.WriteFile(target, data, info.Mode().Perm())
-	}))
+	files, err := readFileTree(l.path(from))
+	if err == nil {
+		err = restoreFileTree(l.path(to), files)
+	}
+	l.failOnError(err)
 }

@@ -172,16 +172,9 @@ func (l *lifetimeScenario) playFullDisk() {
 	l.failOnError(l.disk.fill(l.path("disk", "rest"), 0))
 	l.printStep("the disk of %s is full", node)
 	l.exchangeFlashWarnings()
-	l.awaitCondition(asked+" knows that "+node+" cannot work", func() error {
-		r, err := l.readinessReport(asked)
-		for _, f := range r.Findings {
-			if slices.Contains(f.About, node) &&
-				(f.Code == ready.NodeSilent || f.Code == ready.DiskFull && f.Severity == ready.Broken) {
-				l.printStep("%s is not ready: %s (%s)", asked, f.Code, f.Severity)
-				return nil
-			}
-		}
-		return errors.Join(err, fmt.Errorf("it finds %v", r.Findings))
+	l.awaitFindingFunc(asked, asked+" knows that "+node+" cannot work", func(f ready.Finding) bool {
+		return slices.Contains(f.About, node) &&
+			(f.Code == ready.NodeSilent || f.Code == ready.DiskFull && f.Severity == ready.Broken)
 	})
 
 	l.failOnError(errors.Join(os.Remove(l.path("disk", "most")), os.Remove(l.path("disk", "rest"))))

@@ -382,10 +382,13 @@ func (w *Network) startAndAwaitReady(ctx context.Context) error {
 // Ready waits until every party has a leader, all its voters, and the directories of and lines to
 // all others.
 func (w *Network) Ready(ctx context.Context) error {
+	return w.awaitEachStatus(ctx, "%s is ready", w.whyNotReady)
+}
+
+// awaitEachStatus calls awaitStatus for each party. The description has a %s for the party's code.
+func (w *Network) awaitEachStatus(ctx context.Context, description string, check func(*Party, *desk.StatusView) error) error {
 	for _, p := range w.Parties {
-		err := p.awaitStatus(ctx, string(p.Code)+" is ready", func(s *desk.StatusView) error {
-			return w.whyNotReady(p, s)
-		})
+		err := p.awaitStatus(ctx, fmt.Sprintf(description, p.Code), func(s *desk.StatusView) error { return check(p, s) })
 		if err != nil {
 			return err
 		}

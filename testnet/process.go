@@ -38,6 +38,8 @@ type Node struct {
 	program []string // program, if not nil, is run instead of the network's program.
 	env     []string // env holds extra environment variables for the node's process.
 
+	logStart int64 // the size of Log at the last start
+
 	mu      sync.Mutex // guards running
 	running *process   // running is the node's current process, or nil if the node is stopped.
 }
@@ -104,6 +106,9 @@ func (n *Node) spawn() (*process, error) {
 		return nil, err
 	}
 	defer log.Close() // The child process has its own handle of the log file.
+	if n.logStart, err = log.Seek(0, io.SeekEnd); err != nil {
+		return nil, err
+	}
 	program := n.network.program
 	if n.program != nil {
 		program = n.program
@@ -283,14 +288,10 @@ func newProcessStarter() *processStarter {
 	return s
 }
 
-func (s *processStarter) runOnLockedThread(startProcess func() error) (err error) {
-	finished := make(chan struct{})
-	s.work <- func() {
-		defer close(finished)
-		err = startProcess()
-	}
-	<-finished
-	return err
+func (s *processStarter) runOnLockedThread(startProcess func() error) error {
+	result := make(chan error)
+	s.work <- func() { result <- startProcess() }
+	return <-result
 }
 
 func (s *processStarter) close() {

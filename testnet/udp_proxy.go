@@ -105,26 +105,31 @@ func (r *udpProxies) nodeByAddress(a netip.AddrPort) *Node {
 	return r.nodes[a]
 }
 
+// readDatagrams calls use with each datagram until the socket is closed. Any other error only means
+// that an earlier datagram was undeliverable.
+func readDatagrams(c *net.UDPConn, use func(b []byte, from netip.AddrPort)) {
+	for b := make([]byte, maxDatagram); ; {
+		switch n, from, err := c.ReadFromUDPAddrPort(b); {
+		case err == nil:
+			use(b[:n], from)
+		case errors.Is(err, net.ErrClosed):
+			return
+		}
+	}
+}
+
 // forwardToNode passes datagrams to the node until the proxy is closed.
 func (x *udpProxy) forwardToNode() {
 	later, stop := x.delayLine()
 	defer stop()
-	b := make([]byte, maxDatagram)
-	for {
-		n, from, err := x.public.ReadFromUDPAddrPort(b)
-		if errors.Is(err, net.ErrClosed) {
-			return
-		}
-		if err != nil {
-			continue // A UDP read error only means that an earlier datagram was undeliverable.
-		}
+	readDatagrams(x.public, func(b []byte, from netip.AddrPort) {
 		from = netip.AddrPortFrom(from.Addr().Unmap(), from.Port())
 		flow := x.socketFor(from)
 		if flow != nil && x.of.allowsTraffic(x.of.nodeByAddress(from), x.node) {
 			// If the node is down, the datagram is lost, as on a real network.
-			later(b[:n], func(b []byte) { _, _ = flow.Write(b) })
+			later(b, func(b []byte) { _, _ = flow.Write(b) })
 		}
-	}
+	})
 }
 
 // socketFor returns the socket that forwards one sender's datagrams to the node, opening it if
@@ -148,19 +153,11 @@ func (x *udpProxy) socketFor(from netip.AddrPort) *net.UDPConn {
 func (x *udpProxy) forwardFromNode(f *net.UDPConn, to netip.AddrPort) {
 	later, stop := x.delayLine()
 	defer stop()
-	b := make([]byte, maxDatagram)
-	for {
-		n, err := f.Read(b)
-		if errors.Is(err, net.ErrClosed) {
-			return
-		}
-		if err != nil {
-			continue // A UDP read error means that the node is down; it may come back.
-		}
+	readDatagrams(f, func(b []byte, _ netip.AddrPort) {
 		if x.of.allowsTraffic(x.node, x.of.nodeByAddress(to)) {
-			later(b[:n], func(b []byte) { _, _ = x.public.WriteToUDPAddrPort(b, to) })
+			later(b, func(b []byte) { _, _ = x.public.WriteToUDPAddrPort(b, to) })
 		}
-	}
+	})
 }
 
 // delayLine returns a function that writes datagrams in their order, each after the proxies' delay.
