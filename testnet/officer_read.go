@@ -49,21 +49,6 @@ func (o *Officer) Read(view *desk.ShowView, st *hotline.Statement) (string, erro
 	return strings.Join(said, "; "), nil
 }
 
-// deliveryStatus returns one of our statements as the group shows it, and its delivery status for
-// the first addressee.
-func (o *Officer) deliveryStatus(ctx context.Context,
-	id hotline.ID) (view *desk.ShowView, partyAndStage string, err error) {
-	view, _, err = o.Show(ctx, id)
-	if err != nil {
-		return nil, "", err
-	}
-	if len(view.Item.Addressees) == 0 {
-		return nil, "", fmt.Errorf("%s shows no addressee of %s", o.Name, id.Short())
-	}
-	a := view.Item.Addressees[0]
-	return view, fmt.Sprintf("%s %s", a.Party, a.Stage), nil
-}
-
 // countDetections returns the number of detections in the group's log.
 func (o *Officer) countDetections(ctx context.Context) (n int, err error) {
 	r, err := o.Ask(ctx, &desk.Request{Inbox: &desk.InboxRequest{Limit: hotline.MaxDeskInbox}})

@@ -108,9 +108,6 @@ var practiceAttacks = []struct {
 // submitPracticeHits puts a hit for each of practiceAttacks into XA's triage, and returns the key
 // of the first.
 func (s *demoScenario) submitPracticeHits(ctx context.Context) (firstHitKey string, err error) {
-	const line = `{"timestamp":%q,"flow_id":%d,"event_type":"alert","src_ip":%[3]q,"src_port":%[4]d,"dest_ip":%[5]q,` +
-		`"dest_port":%[6]d,"proto":"TCP","alert":{"signature":%[7]q,"category":%[8]q,` +
-		`"source":{"ip":%[3]q,"port":%[4]d},"target":{"ip":%[5]q,"port":%[6]d}}}` + "\n"
 	territory, err := sensor.NewPrefixes(SampleTerritory)
 	if err != nil {
 		return "", err
@@ -120,7 +117,7 @@ func (s *demoScenario) submitPracticeHits(ctx context.Context) (firstHitKey stri
 		var feed strings.Builder
 		for i := range a.events {
 			at := time.Now().UTC().Add(time.Duration(i-a.events) * 5 * time.Second)
-			fmt.Fprintf(&feed, line, at.Format(eveTime), 1000*n+i+1, fmt.Sprint("198.51.100.", a.source), 52000+i%2,
+			fmt.Fprintf(&feed, eveAlert, at.Format(eveTime), 1000*n+i+1, fmt.Sprint("198.51.100.", a.source), 52000+i%2,
 				fmt.Sprint("203.0.113.", a.target+i%2), a.port, a.signature, a.category)
 		}
 		found, err := sensor.ReadSuricata(strings.NewReader(feed.String()), territory, sensor.Options{})

@@ -214,7 +214,8 @@ func (w *Network) exportAndReport(ctx context.Context, r *Report) error {
 			r.Nodes = append(r.Nodes, NodeLine{n.Name, p.Code, n.Addr, n.PID(), n.Log})
 		}
 	}
-	return r.addStatementsAndRungs(logs)
+	r.addStatementsAndRungs(logs)
+	return nil
 }
 
 // addresseeCopy identifies a statement at one addressee.
@@ -224,9 +225,10 @@ type addresseeCopy struct {
 }
 
 // addStatementsAndRungs fills the report's Statements and Rungs from the entries of all logs.
-func (r *Report) addStatementsAndRungs(logs Logs) error {
+func (r *Report) addStatementsAndRungs(logs Logs) {
 	r.Statements, r.Rungs = []StatementLine{}, []RungLine{}
 	received, acknowledged := map[addresseeCopy]hotline.Time{}, map[addresseeCopy]hotline.Time{}
+	var sent []*Logged
 	_ = logs.forEachEntry(func(party hotline.Party, e *Logged) error {
 		// The callback never fails, so there is no error to handle.
 		switch c := e.Content.(type) {
@@ -234,7 +236,7 @@ func (r *Report) addStatementsAndRungs(logs Logs) error {
 			if h := &e.Statement.Header; h.Kind == hotline.KindAcknowledgement {
 				acknowledged[addresseeCopy{*h.Re, party}] = e.Entry.Time
 			}
-			r.Statements = append(r.Statements, reportLinesForStatement(party, e)...)
+			sent = append(sent, e)
 		case *hotline.Received:
 			if c.Code == "" {
 				received[addresseeCopy{e.Statement.ID, party}] = e.Entry.Time
@@ -249,13 +251,8 @@ func (r *Report) addStatementsAndRungs(logs Logs) error {
 		}
 		return nil
 	})
-	for i := range r.Statements {
-		s := &r.Statements[i]
-		id, err := audit.ParseID(s.ID)
-		if err != nil {
-			return err
-		}
-		s.Received, s.Acknowledged = received[addresseeCopy{id, s.To}], acknowledged[addresseeCopy{id, s.To}]
+	for _, e := range sent {
+		r.Statements = append(r.Statements, reportLinesForStatement(e, received, acknowledged)...)
 	}
 	slices.SortFunc(r.Statements, func(a, b StatementLine) int {
 		return cmp.Or(cmp.Compare(a.Tendered, b.Tendered), cmp.Compare(a.From, b.From), cmp.Compare(a.Entry, b.Entry))
@@ -263,14 +260,13 @@ func (r *Report) addStatementsAndRungs(logs Logs) error {
 	slices.SortFunc(r.Rungs, func(a, b RungLine) int {
 		return cmp.Or(cmp.Compare(a.Due, b.Due), cmp.Compare(a.Party, b.Party), cmp.Compare(a.Entry, b.Entry))
 	})
-	return nil
 }
 
 // reportLinesForStatement returns one line for each addressee of a local statement, and one for a
 // statement without addressees.
-func reportLinesForStatement(party hotline.Party, e *Logged) (list []StatementLine) {
+func reportLinesForStatement(e *Logged, received, acknowledged map[addresseeCopy]hotline.Time) (list []StatementLine) {
 	st, h := e.Statement, &e.Statement.Header
-	line := StatementLine{ID: st.ID.String(), Kind: h.Kind.String(), From: party, Tendered: e.Entry.Time,
+	line := StatementLine{ID: st.ID.String(), Kind: h.Kind.String(), From: h.From, Tendered: e.Entry.Time,
 		Entry: e.Index, Precedence: h.Precedence.String()}
 	if in := st.InCase(); in != nil {
 		line.Case = in.String()
@@ -279,7 +275,8 @@ func reportLinesForStatement(party hotline.Party, e *Logged) (list []StatementLi
 		return []StatementLine{line}
 	}
 	for _, to := range h.To {
-		line.To = to
+		at := addresseeCopy{st.ID, to}
+		line.To, line.Received, line.Acknowledged = to, received[at], acknowledged[at]
 		list = append(list, line)
 	}
 	return list

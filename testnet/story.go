@@ -191,14 +191,6 @@ func formatInterval(from, at hotline.Time) string {
 	return (time.Duration(at-from) * time.Millisecond).String()
 }
 
-// openSensorEvents opens the sensor's feed.
-func (s *demoScenario) openSensorEvents() (io.ReadCloser, error) {
-	if s.Detections == "" {
-		return io.NopCloser(bytes.NewReader(sampleFeedWithRecentTimes(time.Now()))), nil
-	}
-	return os.Open(s.Detections)
-}
-
 var sampleTime = regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:]{8}\.\d{6}`)
 
 // sampleFeedWithRecentTimes returns the bundled feed with its times moved, so that it ends a minute
@@ -224,11 +216,15 @@ const maxTriage = 256
 // submitFeedHits reads the sensor's feed and submits its hits for triage. It returns the outbound
 // ones, strongest evidence first.
 func (s *demoScenario) submitFeedHits(ctx context.Context) ([]hotline.Hit, error) {
-	in, err := s.openSensorEvents()
-	if err != nil {
-		return nil, fmt.Errorf("sensor feed: %w", err)
+	var in io.Reader = bytes.NewReader(sampleFeedWithRecentTimes(time.Now()))
+	if s.Detections != "" {
+		f, err := os.Open(s.Detections)
+		if err != nil {
+			return nil, fmt.Errorf("sensor feed: %w", err)
+		}
+		defer f.Close()
+		in = f
 	}
-	defer in.Close()
 	territory, err := sensor.NewPrefixes(s.xa.territory)
 	if err != nil {
 		return nil, err
@@ -363,17 +359,20 @@ func (s *demoScenario) awaitDelivery(ctx context.Context, st *hotline.Statement,
 	if err != nil {
 		return err
 	}
-	view, stage, err := s.xa.Officer("U1").deliveryStatus(ctx, st.ID)
+	view, _, err := s.xa.Officer("U1").Show(ctx, st.ID)
 	if err != nil {
 		return err
+	}
+	if len(view.Item.Addressees) == 0 {
+		return fmt.Errorf("XA-U1 shows no addressee of %s", st.ID.Short())
 	}
 	if len(view.Receipts) != 1 {
 		return fmt.Errorf("XA holds %d receipts of %s, not one", len(view.Receipts), st.ID.Short())
 	}
-	r := view.Receipts[0]
+	r, to := view.Receipts[0], view.Item.Addressees[0]
 	s.addStep(s.xb, fmt.Sprintf("XB has it after %s, and gives a receipt", formatInterval(tendered, e.Time)),
-		fmt.Sprintf("entry %d of XB, on a majority of %d: %d signed bytes with the body sealed; XA shows: %s",
-			r.Index, r.Voters, len(st.Raw), stage),
+		fmt.Sprintf("entry %d of XB, on a majority of %d: %d signed bytes with the body sealed; XA shows: %s %s",
+			r.Index, r.Voters, len(st.Raw), to.Party, to.Stage),
 		"XB verified XA's signatures and tender; XA can prove with XB's own signature that XB has it, and where")
 	return nil
 }

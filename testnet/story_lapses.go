@@ -168,14 +168,12 @@ func (s *demoScenario) acknowledgeLate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, watch := range []*Watch{s.watchA, s.watchB} {
-		_, err := watch.Wait(ctx, "the late acknowledgement is in both logs", func(e *desk.Event) bool {
-			return e.ID == ack.ID && (watch == s.watchA && e.Type == desk.EventReceived ||
-				watch == s.watchB && e.Type == desk.EventSettled)
-		})
-		if err != nil {
-			return err
-		}
+	const logged = "the late acknowledgement is in both logs"
+	if _, err := s.watchA.Wait(ctx, logged, eventMatcher(desk.EventReceived, ack.ID)); err != nil {
+		return err
+	}
+	if _, err := s.watchB.Wait(ctx, logged, eventMatcher(desk.EventSettled, ack.ID)); err != nil {
+		return err
 	}
 	stop, err := s.watchB.Wait(ctx, "the pages for the late alert stop",
 		eventMatcher(desk.EventStop, s.unread.ID))

@@ -23,16 +23,19 @@ import (
 // eveTime is the layout of times in Suricata's EVE log.
 const eveTime = "2006-01-02T15:04:05.000000-0700"
 
+// eveAlert is an alert that names its attacker. Its arguments are the time, the flow, address and
+// port of the source and of the target, the signature and the category.
+const eveAlert = `{"timestamp":%q,"flow_id":%d,"event_type":"alert","src_ip":%[3]q,"src_port":%[4]d,"dest_ip":%[5]q,` +
+	`"dest_port":%[6]d,"proto":"TCP","alert":{"signature":%[7]q,"category":%[8]q,` +
+	`"source":{"ip":%[3]q,"port":%[4]d},"target":{"ip":%[5]q,"port":%[6]d}}}` + "\n"
+
 // Attack writes alerts of the second party's sensor: traffic from eight addresses of
 // 198.51.100.0/24 into VictimTerritory, as many as one hit needs.
 func (w *Network) Attack() error {
 	var lines strings.Builder
 	for i := range sensor.DefaultPartyThreshold {
-		fmt.Fprintf(&lines, `{"timestamp":%q,"flow_id":%d,"event_type":"alert","src_ip":"198.51.100.%d","src_port":%d,"dest_ip":"203.0.113.%d","dest_port":445,"proto":"TCP",`+
-			`"alert":{"signature":"SMB service scan","category":"Attempted Administrator Privilege Gain",`+
-			`"source":{"ip":"198.51.100.%d","port":%d},"target":{"ip":"203.0.113.%d","port":445}}}`+"\n",
-			time.Now().UTC().Format(eveTime), i+1, 20+i%8, 40000+i, 1+i%50,
-			20+i%8, 40000+i, 1+i%50)
+		fmt.Fprintf(&lines, eveAlert, time.Now().UTC().Format(eveTime), i+1, fmt.Sprint("198.51.100.", 20+i%8), 40000+i,
+			fmt.Sprint("203.0.113.", 1+i%50), 445, "SMB service scan", "Attempted Administrator Privilege Gain")
 	}
 	return w.appendToFeed(lines.String())
 }

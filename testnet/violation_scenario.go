@@ -55,24 +55,37 @@ func (w *Network) playProtocolViolation(ctx context.Context, violation string) e
 	return nil
 }
 
-// awaitReceipt waits until a party has the receipt for its own statement from another.
-func (d *violationScenario) awaitReceipt(ctx context.Context, st *hotline.Statement, by *Party) error {
-	_, err := d.watches[st.Header.From].Wait(ctx,
-		fmt.Sprintf("%s has receipted %s %s", by.Code, st.Header.Kind, st.ID.Short()), func(e *desk.Event) bool {
-			return e.Type == desk.EventSettled && e.ID == st.ID && e.Peer == by.Code
-		})
-	return err
+// awaitReceipts waits until the sender of a statement has the receipt of each addressee.
+func (d *violationScenario) awaitReceipts(ctx context.Context, st *hotline.Statement) error {
+	for _, by := range st.Header.To {
+		_, err := d.watches[st.Header.From].Wait(ctx,
+			fmt.Sprintf("%s has receipted %s %s", by, st.Header.Kind, st.ID.Short()), func(e *desk.Event) bool {
+				return e.Type == desk.EventSettled && e.ID == st.ID && e.Peer == by
+			})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// sendText sends a text and waits for its receipt.
-func (d *violationScenario) sendText(ctx context.Context, from, to *Party,
-	precedence hotline.Precedence) (*hotline.Statement, error) {
-	o := from.Officer("O1")
-	st, _, err := o.Say(ctx, unsignedText(precedence, to.Code, "a text of "+o.Name))
+// send has the authors of a letter sign and submit it, and waits for its receipts.
+func (d *violationScenario) send(ctx context.Context, o *Officer, l Letter) (st *hotline.Statement, err error) {
+	if l.With == nil {
+		st, _, err = o.Say(ctx, l)
+	} else {
+		st, err = o.submitWithTwoSignatures(ctx, l)
+	}
 	if err != nil {
 		return nil, err
 	}
-	return st, d.awaitReceipt(ctx, st, to)
+	return st, d.awaitReceipts(ctx, st)
+}
+
+func (d *violationScenario) sendText(ctx context.Context, from, to *Party,
+	precedence hotline.Precedence) (*hotline.Statement, error) {
+	o := from.Officer("O1")
+	return d.send(ctx, o, unsignedText(precedence, to.Code, "a text of "+o.Name))
 }
 
 // exchangeTexts sends a text between XB and each other party, in both directions, so that XB signs
@@ -107,18 +120,11 @@ func (d *violationScenario) sendAndAcknowledgeAlert(ctx context.Context) error {
 		// The officers put the same false time on the alert as their modified node puts in its log.
 		letter.Issued = now() - hotline.Time(time.Hour.Milliseconds())
 	}
-	if d.alert, err = o.submitWithTwoSignatures(ctx, letter); err != nil {
+	if d.alert, err = d.send(ctx, o, letter); err != nil {
 		return err
 	}
 	for _, p := range []*Party{d.xa, d.xc} {
-		if err := d.awaitReceipt(ctx, d.alert, p); err != nil {
-			return err
-		}
-		ack, _, err := p.Officer("L1").Acknowledge(ctx, d.alert)
-		if err != nil {
-			return err
-		}
-		if err := d.awaitReceipt(ctx, ack, d.xb); err != nil {
+		if _, err := d.send(ctx, p.Officer("L1"), unsignedAcknowledgement(d.alert)); err != nil {
 			return err
 		}
 	}
@@ -128,7 +134,7 @@ func (d *violationScenario) sendAndAcknowledgeAlert(ctx context.Context) error {
 // exchangeInquiryAndReply lets XA ask about the case, by its name and by the observed attack, and
 // XB reply.
 func (d *violationScenario) exchangeInquiryAndReply(ctx context.Context) error {
-	inquiry, err := d.xa.Officer("O1").submitWithTwoSignatures(ctx,
+	inquiry, err := d.send(ctx, d.xa.Officer("O1"),
 		Letter{Kind: hotline.KindInquiry, Precedence: hotline.Priority, To: []hotline.Party{d.xb.Code},
 			Case: d.alert.InCase(), Re: &d.alert.ID, With: d.xa.Officer("R1"),
 			Body: &hotline.Inquiry{Questions: []string{"Since when was this seen?"},
@@ -136,17 +142,11 @@ func (d *violationScenario) exchangeInquiryAndReply(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := d.awaitReceipt(ctx, inquiry, d.xb); err != nil {
-		return err
-	}
-	reply, err := d.xb.Officer("O1").submitWithTwoSignatures(ctx,
+	_, err = d.send(ctx, d.xb.Officer("O1"),
 		Letter{Kind: hotline.KindReply, Precedence: hotline.Priority, To: []hotline.Party{d.xa.Code},
 			Case: d.alert.InCase(), Re: &inquiry.ID, With: d.xb.Officer("R1"), Disposition: hotline.Conclusive,
 			Body: &hotline.Words{Text: "Since this morning."}})
-	if err != nil {
-		return err
-	}
-	return d.awaitReceipt(ctx, reply, d.xa)
+	return err
 }
 
 // sendTextViaRelay cuts the line between XA and XC, so that a text of XA and its receipt are
@@ -262,11 +262,8 @@ func (d *violationScenario) playLateAck(ctx context.Context) error {
 		// A forging XB has already logged an acknowledgement, so it sends no late one.
 		return err
 	}
-	ack, _, err := l.Acknowledge(ctx, st)
-	if err != nil {
-		return err
-	}
-	return d.awaitReceipt(ctx, ack, d.xa)
+	_, err = d.send(ctx, l, unsignedAcknowledgement(st))
+	return err
 }
 
 // submitInvalidStatement submits a statement that an honest node must refuse with the given code,
@@ -309,5 +306,5 @@ func (d *violationScenario) playRevocation(ctx context.Context) error {
 		return err
 	}
 	// The wait ends even if XA rejects the statement, because a reject also settles a delivery.
-	return d.awaitReceipt(ctx, st, d.xa)
+	return d.awaitReceipts(ctx, st)
 }
