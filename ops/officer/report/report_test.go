@@ -97,3 +97,22 @@ func TestACorrectionLeavesRoom(t *testing.T) {
 		t.Errorf("the page is:\n%s", got)
 	}
 }
+
+// Promise: neither tests nor distant deadlines push an overdue FLASH off a crowded page.
+func TestOverdueWarningStaysOnThePage(t *testing.T) {
+	r := &view.Report{TLP: hotline.TLPAmber, Since: 1, Made: 1000}
+	for n := range 21 {
+		d := desk.DutyView{Class: hotline.DutyAcknowledge, Peer: "XB", Case: &hotline.CaseID{ID: hotline.ID{byte(n)}},
+			Status: hotline.Actual, Precedence: hotline.Flash, Deadline: 2000}
+		if n < 10 {
+			d.Status, d.Deadline = hotline.Test, 1
+		} else if n == 20 {
+			d.Peer, d.Deadline = "XC", 500
+		}
+		r.Ours = append(r.Ours, view.Task{DutyView: d, Count: 1})
+	}
+	var page strings.Builder
+	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil || !strings.Contains(page.String(), "XC") {
+		t.Errorf("%v:\n%s", err, &page)
+	}
+}

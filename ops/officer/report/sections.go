@@ -221,7 +221,8 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 	}
 	first, count := map[key]*view.Task{}, map[key]uint64{}
 	var order []key
-	for _, t := range tasks {
+	// A full page cuts the list at its end.
+	for _, t := range slices.SortedStableFunc(slices.Values(tasks), func(a, b view.Task) int { return p.rank(&a) - p.rank(&b) }) {
 		if t.Action == view.Release {
 			t.Action = 0 // the reader need not be the officer who signs
 		}
@@ -254,6 +255,17 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 		lines = append(lines, l)
 	}
 	return lines
+}
+
+// rank puts first what is urgent and overdue, and last what is only practice.
+func (p *page) rank(t *view.Task) int {
+	switch {
+	case t.Status > hotline.Actual:
+		return 2
+	case t.Urgency().IsUrgent() && t.Deadline != 0 && t.Deadline < p.report.Made:
+		return 0
+	}
+	return 1
 }
 
 // graveKind names the statement that waits for an acknowledgement if it is grave, so that a call

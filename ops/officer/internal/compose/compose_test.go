@@ -164,3 +164,23 @@ func TestCorrectionLosesNoDetail(t *testing.T) {
 		}
 	}
 }
+
+// Promise: taking back a target clears no source. The reader would unblock a real attacker.
+func TestWrongTargetKeepsItsSources(t *testing.T) {
+	s := assessed(t, "AMBER")
+	plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
+	s.From.Subject = s.From.Case.Alerts()[0]
+	m, err := fill(s, hotline.KindSupplement, form.Answers{"releaser": {"XA-R1"}, "text": {"Mistyped."}, "wrong": {ofXB}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	parts, err := s.CorrectionMessages(m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, x := range []*compose.Message{m, parts[0]} {
+		if !holds(x, "198.51.100.7") || holds(x, ofXB) {
+			t.Errorf("the %s has %+v", x.Kind, hotline.TrafficOf(x.Body))
+		}
+	}
+}

@@ -63,8 +63,7 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 	if in.WholeBody {
 		return nil, nil, failure.SayWrong("", "no-body-to-correct")
 	}
-	rest := all.RemoveFrom(*m.told)
-	wrong.MarkFields(&rest.Facts)
+	rest := all.RemoveFrom(*wrong.TakeBack(*m.told))
 	in = in.Without(&m.told.Facts, func(text string) bool { return all.Match(&indicators.Listing{Indicator: text}) })
 	if len(wrong) == 0 && len(rest.Traffic.Rows) == 0 && len(m.told.Traffic.Rows) > 0 && len(in.Observations) == 0 {
 		m.addRemark("rows-all-removed")

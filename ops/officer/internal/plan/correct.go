@@ -42,9 +42,24 @@ func (v Values) RemoveFrom(t history.Told) *history.Told {
 	return &t
 }
 
-// MarkFields marks the values in each text of a body, or of its facts, that has a row in the table
+// TakeBack is RemoveFrom for values that were wrong. A source whose only target was wrong stays
+// without a target, or its reader would take it for innocent.
+func (v Values) TakeBack(t history.Told) *history.Told {
+	rest := v.RemoveFrom(t)
+	kept := rest.Traffic.Rows
+	for _, row := range t.Traffic.Rows {
+		if row.Target = ""; row.Source != "" && !v.name(row.Source) &&
+			!slices.ContainsFunc(kept, func(r hotline.TrafficRow) bool { return r.Source == row.Source }) {
+			rest.Traffic = Merge(rest.Traffic, hotline.Traffic{Rows: []hotline.TrafficRow{row}})
+		}
+	}
+	v.markFields(&rest.Facts)
+	return rest
+}
+
+// markFields marks the values in each text of a body, or of its facts, that has a row in the table
 // of fields. So a field that is added later cannot repeat a wrong value.
-func (v Values) MarkFields(body hotline.Body) {
+func (v Values) markFields(body hotline.Body) {
 	for _, field := range schema.Values(body) {
 		limit := hotline.MaxText
 		if field.Flag == schema.Title || field.Flag == schema.Ticket {
@@ -100,8 +115,7 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 		}
 		r.add(e)
 		r.addDetails(e, wrong)
-		r.Told = *wrong.RemoveFrom(r.Told)
-		wrong.MarkFields(&r.Facts)
+		r.Told = *wrong.TakeBack(r.Told)
 		x.Retract, x.Restate = append(x.Retract, e), append(x.Restate, r)
 	}
 	return x
@@ -159,7 +173,7 @@ func (r *Restatement) addDetails(e *history.Entry, wrong Values) {
 			needed = true
 		}
 	}
-	if wrong.MarkFields(details); needed {
+	if wrong.markFields(details); needed {
 		r.Details[e.Kind] = details
 	}
 }
