@@ -211,7 +211,7 @@ func (s *Signer) ResendContactsAndNetworks(ctx context.Context, to []hotline.Par
 	if err != nil {
 		return nil, err
 	}
-	networks, err := s.log.NetworksByParty(ctx)
+	networks, _, err := s.log.NetworksByParty(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -184,3 +184,33 @@ func TestWrongTargetKeepsItsSources(t *testing.T) {
 		}
 	}
 }
+
+// Promise: adopting a RED inquiry is no way around its label. Its indicators go back to the party
+// that asked, and to no other.
+func TestAdoptedInquiryKeepsItsIndicators(t *testing.T) {
+	const name = "plant.xb.example"
+	for _, label := range []string{"RED", "AMBER"} {
+		s := assessed(t, label)
+		s.From.Case.Hit = &hotline.Hit{Source: "inquiry", Sensor: "XB", Signatures: []string{"seen at " + name}}
+		for _, m := range plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}, "indicator": s.From.Case.Hit.Signatures}) {
+			if holds(m, name) != (m.To[0] == "XB" || label == "AMBER") {
+				t.Errorf("%s to %v: %+v", label, m.To, m.Body)
+			}
+		}
+	}
+}
+
+// Promise: while a party's list of networks cannot be read, a target that may be in it goes to no
+// other party by default.
+func TestUnreadListProtectsItsParty(t *testing.T) {
+	const unlisted = "198.18.0.1"
+	s := assessed(t, "AMBER")
+	s.From.Case, s.From.Owners.Unread = history.OfHit("XA", nil), []hotline.Party{"XC"}
+	for to, want := range map[string]bool{"XB": false, "XC": true} {
+		m, err := fill(s, hotline.KindInformation,
+			form.Answers{"to": {to}, "text": {"Seen."}, "observation": {"198.51.100.7 -> " + unlisted}})
+		if err != nil || holds(m, unlisted) != want {
+			t.Errorf("to %s: %+v, %v", to, m, err)
+		}
+	}
+}

@@ -312,7 +312,8 @@ func (p *Planner) promptForUnclaimedAddresses() {
 	}
 	q := Question{Field: form.Field{Name: schema.Target}, Label: "write.warn-ask-target",
 		Choices: []form.Choice{{Answer: unlisted, Text: "say.yes", Words: "y"}, {Text: "say.no", Words: "n"}}}
-	if len(form.NonEmptyValues(p.Given, schema.Observation)) > 0 && p.Given.Text(schema.To) != "" {
+	if len(form.NonEmptyValues(p.Given, schema.Observation)) > 0 && p.Given.Text(schema.To) != "" &&
+		p.From.Owners.KnowsAllBut(p.to[0]) {
 		q.Usual = []string{unlisted}
 	}
 	p.addQuestion(q, true)

@@ -17,6 +17,9 @@ import (
 
 // Owners records which parties say that an IP address is theirs. Its zero value knows none.
 type Owners struct {
+	// Unread holds the parties whose list cannot be read, as after the destruction of a key.
+	Unread []hotline.Party
+
 	lists   *bart.Table[[]hotline.Party]
 	listing []hotline.Party // the parties that have a list
 	// Addresses whose party an officer or the victim has named. They override the lists.
@@ -39,7 +42,13 @@ func (o *Owners) AddList(party hotline.Party, networks []netip.Prefix) {
 func (o *Owners) Lists() int { return len(o.listing) }
 
 // Unsettled returns owners that share the lists of o, and know nothing else.
-func (o *Owners) Unsettled() *Owners { return &Owners{lists: o.lists, listing: o.listing} }
+func (o *Owners) Unsettled() *Owners {
+	return &Owners{Unread: o.Unread, lists: o.lists, listing: o.listing}
+}
+
+// KnowsAllBut reports whether no list is unread, except perhaps that of p. Otherwise an address that
+// no party claims may be a third party's.
+func (o *Owners) KnowsAllBut(p hotline.Party) bool { return seq.Covers([]hotline.Party{p}, o.Unread) }
 
 // Settle gives addresses to a party, whatever the lists say.
 func (o *Owners) Settle(party hotline.Party, addresses ...netip.Addr) {

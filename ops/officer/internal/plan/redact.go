@@ -29,6 +29,7 @@ func RuleTexts(h *hotline.Hit) []string {
 // redactor walks all fields of a value, so that a field added later cannot leak.
 type redactor struct {
 	hide    []netip.Addr // the addresses to hide, sorted
+	entries []string     // a victim's indicators, which are taken out of lists
 	sources []netip.Addr
 	found   []string
 }
@@ -45,13 +46,17 @@ func (x *redactor) redactText(s string) string {
 	return indicators.ReplaceAddresses(s, hiddenTarget, x.matchAndRecordAddress)
 }
 
-// revealsVictimAddress reports whether a list entry is a hidden address, or a network that contains
-// one. A network that also contains a source describes the attack's origin, and is kept.
-func (x *redactor) revealsVictimAddress(addressOrNetwork string) bool {
-	if addr, err := netip.ParseAddr(addressOrNetwork); err == nil {
+// revealsVictim reports whether a list entry is hidden, or is a network with a hidden
+// address. A network that also contains a source describes the attack's origin, and is kept.
+func (x *redactor) revealsVictim(entry string) bool {
+	if slices.Contains(x.entries, entry) {
+		x.found = seq.Unique(append(x.found, entry))
+		return true
+	}
+	if addr, err := netip.ParseAddr(entry); err == nil {
 		return x.matchAndRecordAddress(addr)
 	}
-	network, err := netip.ParsePrefix(addressOrNetwork)
+	network, err := netip.ParsePrefix(entry)
 	if err != nil || !network.IsSingleIP() && slices.ContainsFunc(x.sources, network.Contains) {
 		return false
 	}
@@ -84,7 +89,7 @@ func (x *redactor) redactSlice(v reflect.Value) {
 	case *[]string:
 		var kept []string
 		for _, entry := range *list {
-			if !x.revealsVictimAddress(entry) {
+			if !x.revealsVictim(entry) {
 				kept = append(kept, x.redactText(entry))
 			}
 		}
@@ -93,7 +98,7 @@ func (x *redactor) redactSlice(v reflect.Value) {
 		// Drop a typed indicator entirely, because a placeholder is not a valid value of its type.
 		var kept []hotline.Indicator
 		for _, entry := range *list {
-			if !x.revealsVictimAddress(entry.Value) && x.redactText(entry.Value) == entry.Value {
+			if !x.revealsVictim(entry.Value) && x.redactText(entry.Value) == entry.Value {
 				kept = append(kept, entry)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -113,20 +114,22 @@ type NetworkList struct {
 // Networks returns the newest complete list that each other party has sent. It verifies the
 // signature of each statement.
 func (s *Log) Networks(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
-	found, err := s.NetworksByParty(ctx)
+	found, _, err := s.NetworksByParty(ctx)
 	delete(found, s.Party())
 	return found, err
 }
 
-// NetworksByParty is like Networks, but includes our party.
-func (s *Log) NetworksByParty(ctx context.Context) (map[hotline.Party]*NetworkList, error) {
+// NetworksByParty is like Networks, but includes our party. unread holds the other parties that
+// have sent lists, of which none can be read.
+func (s *Log) NetworksByParty(ctx context.Context) (_ map[hotline.Party]*NetworkList, unread []hotline.Party, _ error) {
 	type list struct {
 		from hotline.Party
 		id   hotline.ID
 	}
 	found := map[hotline.Party]*NetworkList{}
 	parts, newest := map[list]map[uint64]hotline.NetworkText{}, map[list]hotline.Time{}
-	err := s.ForEachRecent(ctx, hotline.KindNetworks, 0, ignoreSkip, func(it *desk.InboxItem, body hotline.Body) bool {
+	skip := func(it *desk.InboxItem, _ error) { unread = append(unread, it.From) }
+	err := s.ForEachRecent(ctx, hotline.KindNetworks, 0, skip, func(it *desk.InboxItem, body hotline.Body) bool {
 		n := body.(*hotline.Networks)
 		of := list{it.From, n.List}
 		if parts[of] == nil {
@@ -139,7 +142,7 @@ func (s *Log) NetworksByParty(ctx context.Context) (map[hotline.Party]*NetworkLi
 		}
 		return whole
 	})
-	return found, err
+	return found, slices.DeleteFunc(unread, func(p hotline.Party) bool { return found[p] != nil || p == s.Party() }), err
 }
 
 // assembleNetworkList returns the whole list to which a part belongs; false means parts are
@@ -157,11 +160,12 @@ func assembleNetworkList(textByPartNumber map[uint64]hotline.NetworkText, anyPar
 
 // ReadAddressOwners returns the owners of addresses by the parties' lists of networks, and ours.
 func (s *Log) ReadAddressOwners(ctx context.Context) (*history.Owners, error) {
-	lists, err := s.Networks(ctx)
+	lists, unread, err := s.NetworksByParty(ctx)
 	if err != nil {
 		return nil, err
 	}
-	o := new(history.Owners)
+	delete(lists, s.Party()) // ours come from the settings
+	o := &history.Owners{Unread: unread}
 	for party, list := range lists {
 		networks, err := list.Networks.Prefixes()
 		if err != nil {
