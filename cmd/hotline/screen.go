@@ -310,31 +310,37 @@ func (s *screen) handleSignKey(ctx context.Context, key string) {
 
 // signAndSendPending signs and sends the statement. A locked key needs the passphrase first.
 func (s *screen) signAndSendPending(ctx context.Context) {
+	sign := s.deliverPending
 	if s.review != nil {
-		s.acknowledgeReviewed(ctx)
-		return
+		sign = s.acknowledgeReviewed
+	} else if s.draft != nil {
+		sign = s.releaseOpenDraft
 	}
-	if s.draft != nil {
-		s.releaseOpenDraft(ctx)
-		return
-	}
-	sent, err := s.Signer().Deliver(ctx, s.pending)
-	switch {
-	case err == nil && s.pending.Kind == hotline.KindDetection:
-		s.lastResult = s.readerCodebook().Kind(s.pending.Kind) + " " + sent.Statement.ID.Short() + ": " +
-			s.readerCodebook().Text("console.step-logged", "index", strconv.FormatUint(sent.Place.Index, 10))
+	switch done, err := sign(ctx); {
 	case err == nil:
-		s.lastResult = s.readerCodebook().Text("terminal.acknowledged", "id", s.chosen.duty.Subject.Short(), "party",
-			string(s.chosen.duty.Peer), "index",
-			strconv.FormatUint(sent.Place.Index, 10), "time", s.newPrinter(s.out).Clock(sent.Place.Time))
+		s.lastResult = done
 	case officer.Explain(err).Code == string(officer.CodeLocked):
 		s.panel = panelUnlock
 		return
 	default:
-		s.showError(err)
+		s.lastResult = strings.TrimPrefix(done+" "+officer.Explain(err).Error(), " ")
 	}
-	s.pending, s.panel = nil, panelAlarm
+	s.panel, s.pending, s.review, s.draft = panelAlarm, nil, nil, nil
 	s.refreshWaiting(ctx)
+}
+
+// deliverPending sends the acknowledgement or detection, and says what was done.
+func (s *screen) deliverPending(ctx context.Context) (string, error) {
+	sent, err := s.Signer().Deliver(ctx, s.pending)
+	if err != nil {
+		return "", err
+	}
+	b, index := s.readerCodebook(), strconv.FormatUint(sent.Place.Index, 10)
+	if s.pending.Kind == hotline.KindDetection {
+		return b.Kind(s.pending.Kind) + " " + sent.Statement.ID.Short() + ": " + b.Text("console.step-logged", "index", index), nil
+	}
+	return b.Text("terminal.acknowledged", "id", s.chosen.duty.Subject.Short(), "party", string(s.chosen.duty.Peer),
+		"index", index, "time", s.newPrinter(s.out).Clock(sent.Place.Time)), nil
 }
 
 // handlePassphraseInput collects the typed passphrase, and sends the pending statement once it is
@@ -371,7 +377,7 @@ func (s *screen) handlePassphraseInput(ctx context.Context, typed string) {
 // handleScrollKey handles a key in the pager.
 func (s *screen) handleScrollKey(ctx context.Context, key string) {
 	if key == "\r" && s.draft != nil { // Enter does not scroll here, or holding it down would sign.
-		if s.isOnLastDraftPage() {
+		if s.isOnLastPage() {
 			s.signAndSendPending(ctx)
 		}
 		return
@@ -453,6 +459,9 @@ func (s *screen) terminalSize() (width, height int) {
 	return width, max(height, leastHeight)
 }
 
+// isOnLastPage reports whether the officer has paged to the end. No key skips a page.
+func (s *screen) isOnLastPage() bool { return s.from+s.pageSize() >= len(s.pages) }
+
 func (s *screen) panelWidth() int {
 	width, _ := s.terminalSize()
 	return width - 1
@@ -530,7 +539,7 @@ func (s *screen) renderFrame(width, height int) []string {
 		lines, help = s.pages[min(s.from, len(s.pages)):], say("keys-pages")
 		if s.isOnLastReviewPage() {
 			help = say("keys-reviewed")
-		} else if s.isOnLastDraftPage() {
+		} else if s.draft != nil && s.isOnLastPage() {
 			help = say("keys-sign")
 		}
 	case panelTake:
@@ -567,13 +576,10 @@ func (s *screen) alarmKeys(say func(name string) string) string {
 }
 
 // alarmLines returns the chosen statement in full words, and below it the newest events.
-func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
-	newest := make([]string, 0, newestLines)
-	for _, line := range s.newest {
-		newest = append(newest, p.Short(line, 0))
-	}
-	if s.chosen == nil {
-		var lines []string
+func (s *screen) alarmLines(p *terminal.Sheet, width, room int) (lines []string) {
+	if s.chosen != nil {
+		lines = s.chosenLines(p, width, room)
+	} else {
 		if len(s.calls) > 0 {
 			call := s.callLines(p)
 			lines = slices.Concat([]string{p.Short(call[0], 0)}, terminal.Wrap(strings.Join(call[1:], "\n"), width), []string{""})
@@ -584,13 +590,18 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 		if lines == nil && len(s.alarms) == 0 {
 			lines = []string{p.Text("terminal.quiet"), ""}
 		}
-		lines = append(lines, s.listLines(width, room-len(lines)-eventLines)...)
-		return append(lines, newest[min(len(newest), max(0, len(newest)-room+len(lines))):]...)
 	}
-	c := s.chosen
-	d := &c.duty
-	title := p.Isolate(codebook.MarkOf(d.Status).Sign) + " " + p.Status(d.Status) + " " +
-		p.Precedence(d.Precedence) + " " + p.Say("of", "party", string(d.Peer)) +
+	lines = append(lines, s.listLines(width, room-len(lines)-eventLines)...)
+	for _, line := range s.newest[min(len(s.newest), max(0, len(s.newest)-room+len(lines))):] {
+		lines = append(lines, p.Short(line, 0))
+	}
+	return lines
+}
+
+// chosenLines returns the chosen statement with its deadline, cut to leave room for events.
+func (s *screen) chosenLines(p *terminal.Sheet, width, room int) []string {
+	d := &s.chosen.duty
+	title := s.statusLabel(d.Status) + " " + p.Precedence(d.Precedence) + " " + p.Say("of", "party", string(d.Peer)) +
 		"  " + p.Isolate(d.Subject.Short()) + "  " +
 		p.Isolate(fmt.Sprintf("%d/%d", s.indexOfWaitingStatement(d.Subject)+1, len(s.open)))
 	lines := append([]string{p.Paint(d.Status, p.Short(title, 0))}, s.multiStatementRowLines(p)...)
@@ -601,9 +612,7 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) []string {
 	if keep := max(2, room-eventLines-1); len(lines) > keep {
 		lines = append(lines[:keep-1], "…")
 	}
-	lines = append(lines, "")
-	lines = append(lines, s.listLines(width, room-len(lines)-eventLines)...)
-	return append(lines, newest[min(len(newest), max(0, len(newest)-room+len(lines))):]...)
+	return append(lines, "")
 }
 
 // selectedStatementLines returns the content of the chosen statement: its kind, its coded facts as

@@ -6,7 +6,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -37,26 +36,15 @@ func (s *screen) pageSize() int {
 	return height - 4
 }
 
-// isOnLastReviewPage reports whether the officer has paged to the end of a review. No key skips a
-// page.
+// isOnLastReviewPage reports whether the officer has paged to the end of a review.
 func (s *screen) isOnLastReviewPage() bool {
-	return s.review != nil && s.from+s.pageSize() >= len(s.pages)
+	return s.review != nil && s.isOnLastPage()
 }
 
-// acknowledgeReviewed acknowledges the statements of the review. A locked key needs the passphrase
-// first.
-func (s *screen) acknowledgeReviewed(ctx context.Context) {
+// acknowledgeReviewed acknowledges the statements of the review, and says how many are done.
+func (s *screen) acknowledgeReviewed(ctx context.Context) (string, error) {
 	ids, err := s.Signer().AcknowledgeAll(ctx, s.review)
-	if err != nil && officer.Explain(err).Code == string(officer.CodeLocked) {
-		s.panel = panelUnlock
-		return
-	}
-	s.lastResult = s.formatAcknowledgedCount(s.review, ids)
-	if err != nil {
-		s.lastResult += " " + officer.Explain(err).Error()
-	}
-	s.review, s.panel = nil, panelAlarm
-	s.refreshWaiting(ctx)
+	return s.formatAcknowledgedCount(s.review, ids), err
 }
 
 // selectedMultiStatementRow returns the selected statement's row if that row aggregates several

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"example.org/hotline/ops/officer"
@@ -51,38 +52,22 @@ func (s *screen) showMostUrgentDraft(ctx context.Context) {
 	s.pages = s.wrapForPanel(out.String())
 }
 
-// isOnLastDraftPage reports whether the officer has paged to the end of a draft.
-func (s *screen) isOnLastDraftPage() bool {
-	return s.draft != nil && s.from+s.pageSize() >= len(s.pages)
-}
-
-// releaseOpenDraft releases the draft. A locked key needs the passphrase first.
-func (s *screen) releaseOpenDraft(ctx context.Context) {
+// releaseOpenDraft releases the draft, and says what was done.
+func (s *screen) releaseOpenDraft(ctx context.Context) (string, error) {
 	sent, err := s.signer(s.pointedOut...).Release(ctx, s.draft)
-	switch b := s.readerCodebook(); {
-	case err == nil:
-		s.lastResult = b.Text("terminal.released", "kind", b.Kind(sent.Statement.Header.Kind),
-			"id", sent.Statement.ID.Short())
-	case officer.Explain(err).Code == string(officer.CodeLocked):
-		s.panel = panelUnlock
-		return
-	default:
-		s.showError(err)
+	if err != nil {
+		return "", err
 	}
-	s.draft, s.panel = nil, panelAlarm
-	s.refreshWaiting(ctx)
+	b := s.readerCodebook()
+	return b.Text("terminal.released", "kind", b.Kind(sent.Statement.Header.Kind), "id", sent.Statement.ID.Short()), nil
 }
 
 // refreshDrafts finds the drafts that wait for this officer, and rings the bell if the most urgent
 // one has changed.
 func (w *watch) refreshDrafts() {
 	old := w.drafts
-	w.drafts = nil
-	for _, t := range w.agenda.Alarms {
-		if t.Action == view.Release && !t.Outdated {
-			w.drafts = append(w.drafts, t)
-		}
-	}
+	w.drafts = slices.DeleteFunc(slices.Clone(w.agenda.Alarms),
+		func(t view.Task) bool { return t.Action != view.Release || t.Outdated })
 	if len(w.drafts) > 0 && (len(old) == 0 || old[0].Subject != w.drafts[0].Subject) {
 		w.printDraft()
 		w.ringBell()

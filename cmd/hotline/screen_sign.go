@@ -17,7 +17,7 @@ func (s *screen) showsWholeStatement() bool {
 
 // hasUnreadPages reports whether the statement on the signing panel goes on below the screen.
 func (s *screen) hasUnreadPages() bool {
-	return s.showsWholeStatement() && s.from+s.pageSize() < len(s.pages)
+	return s.showsWholeStatement() && !s.isOnLastPage()
 }
 
 // acknowledgementPages returns all that the chosen statement says, and then what the officer signs.

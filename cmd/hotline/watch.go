@@ -66,7 +66,6 @@ type watch struct {
 	status *desk.StatusView // the source of agenda
 	alarms []view.Task      // what else rings for this officer, such as a call for the director
 	calls  []desk.Item      // what rings until somebody telephones a peer, most urgent first
-	seen   hotline.Time     // of the status that calls are from
 	phones card.PhoneBook
 	// stale is set when an event may have changed the open duties, which must be fetched again.
 	stale bool
@@ -290,10 +289,9 @@ func (w *watch) formatTimeLeft(d *desk.DutyView) string {
 
 func (w *watch) ringBell() {
 	w.rang = w.Now()
-	if w.json {
-		return // no bell in output that a program reads
+	if !w.json { // no bell in output that a program reads
+		fmt.Fprint(w.out, "\a")
 	}
-	fmt.Fprint(w.out, "\a")
 }
 
 // printLine prints one line, or puts it among the newest lines of the screen.

@@ -16,7 +16,7 @@ func (w *watch) refreshCalls(ctx context.Context, status *desk.StatusView) {
 		w.printError("no-status", err)
 	}
 	old := w.calls
-	w.seen, w.calls = status.Clock, slices.DeleteFunc(slices.Clone(status.Attention.Items),
+	w.calls = slices.DeleteFunc(slices.Clone(status.Attention.Items),
 		func(it desk.Item) bool { return it.Step != desk.StepTelephone || !it.Rings })
 	if len(w.calls) > 0 && (len(old) == 0 || old[0].Duty.Subject != w.calls[0].Duty.Subject) {
 		w.printCall()
@@ -50,7 +50,7 @@ func (w *watch) printCall() {
 // askToTake asks whether the officer has telephoned the peer of the most urgent item.
 func (s *screen) askToTake() {
 	if len(s.calls) > 0 && s.Profile().MayTake() {
-		s.panel, s.taking, s.takingSeen = panelTake, s.calls[0], s.seen
+		s.panel, s.taking, s.takingSeen = panelTake, s.calls[0], s.status.Clock
 	}
 }
 
