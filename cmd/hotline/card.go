@@ -1,8 +1,6 @@
 package main
 
 import (
-	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -45,14 +43,11 @@ func newCardCmd(a *app) *cobra.Command {
 		if *page && !a.json {
 			return d.WriteSheets(a.out, cards, a.readerCodebook())
 		}
-		return a.printJSONOrText(cards, func(w io.Writer) {
-			for i, c := range cards {
-				if i > 0 {
-					fmt.Fprint(w, "\f")
-				}
-				fmt.Fprint(w, strings.Join(c.Lines, "\n")+"\n")
-			}
-		})
+		var pages []string
+		for _, c := range cards {
+			pages = append(pages, strings.Join(c.Lines, "\n")+"\n")
+		}
+		return a.printJSONOrTextf(cards, "%s", strings.Join(pages, "\f"))
 	}
 	return cmd
 }

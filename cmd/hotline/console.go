@@ -88,10 +88,8 @@ func (a *app) printConsoleAccess(c *console.Console) (pathOrURL string, err erro
 		})
 	}
 	address, user, password := c.Login()
-	return address, a.printJSONOrText(map[string]string{"address": address, "user": user, "password": password},
-		func(w io.Writer) {
-			fmt.Fprintln(w, b.Text("terminal.console-login", "address", address, "user", user, "password", password))
-		})
+	return address, a.printJSONOrTextf(map[string]string{"address": address, "user": user, "password": password},
+		"%s\n", b.Text("terminal.console-login", "address", address, "user", user, "password", password))
 }
 
 // printAndRingBell prints line with the time, unless line is empty, and rings the terminal's bell.

@@ -113,23 +113,18 @@ func (f *proposalFlags) toProposal(cmd *cobra.Command) (*ceremony.Proposal, erro
 	if cmd.Flags().Changed("witnesses") {
 		p.Witnesses = &f.witnesses
 	}
-	return p, f.parseTimeFlags(p)
-}
-
-func (f *proposalFlags) parseTimeFlags(p *ceremony.Proposal) error {
 	if f.overlap != "" {
 		ms, err := ceremony.ParseDuration(f.overlap)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		p.Overlap = &ms
 	}
-	if f.validFrom == "" {
-		return nil
-	}
 	var err error
-	p.ValidFrom, err = ceremony.ParseTime(f.validFrom)
-	return err
+	if f.validFrom != "" {
+		p.ValidFrom, err = ceremony.ParseTime(f.validFrom)
+	}
+	return p, err
 }
 
 func partyCodes(list []string) []hotline.Party {

@@ -6,8 +6,6 @@ import (
 	"net/netip"
 
 	"github.com/gaissmai/bart"
-
-	"example.org/hotline/hotline"
 )
 
 // partyNetworks holds the codes of the parties that list each network.
@@ -24,7 +22,7 @@ func (n *partyNetworks) partiesOf(addr netip.Addr) (codes string) {
 // not hold up the hits.
 func (s *session) readPartyNetworks(ctx context.Context) *partyNetworks {
 	table := new(partyNetworks)
-	if !s.Self.Has(hotline.Operator, hotline.Releaser, hotline.Authority) {
+	if !s.Profile().MayTriage() {
 		return table
 	}
 	lists, err := s.Reader().Networks(ctx)

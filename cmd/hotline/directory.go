@@ -2,9 +2,7 @@ package main
 
 import (
 	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -33,11 +31,10 @@ func newDirectoryUpdateCmd(a *app) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	p := &prompter{app: a}
-	c := &setup.Ceremony{People: p}
+	c := &setup.Ceremony{People: p, Now: a.now}
 	cmd.Flags().StringVar(&c.Dir, "dir", ".", "the party's folder, as hotline setup made it")
 	cmd.Flags().BoolVar(&p.yes, "yes", false, "ask nothing")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
-		c.Now = a.now
 		if c.Given.Source, err = a.passphraseFlagValue(cmd); err != nil {
 			return err
 		}
@@ -45,10 +42,7 @@ func newDirectoryUpdateCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.printJSONOrText(r, func(w io.Writer) {
-			fmt.Fprintf(w, "\nThe folder of %s is up to date with directory %d. Next:\n", r.Party, r.Number)
-			p.printSteps(w, r.Next)
-		})
+		return p.printSteps(r, fmt.Sprintf("The folder of %s is up to date with directory %d.", r.Party, r.Number))
 	}
 	return cmd
 }
@@ -237,8 +231,7 @@ func directoryPayloadHash(d *hotline.Directory) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	sum := sha256.Sum256(payload)
-	return hex.EncodeToString(sum[:]), nil
+	return fmt.Sprintf("%x", sha256.Sum256(payload)), nil
 }
 
 func newDirectorySignCmd(a *app) *cobra.Command {
@@ -320,9 +313,9 @@ func newDirectoryVerifyCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.showVerifiedDocument(verificationResult{File: args[0], Kind: "directory", Party: string(d.Party),
-			Number:     d.Number,
-			Convention: known.Convention().ID.String(), Hash: hash})
+		v := verificationResult{File: args[0], Kind: "directory", Party: string(d.Party), Number: d.Number,
+			Convention: known.Convention().ID.String(), Hash: hash}
+		return a.printJSONOrTextf(v, "%s: good: directory %d of %s\nconvention %s\n", v.File, v.Number, v.Party, v.Convention)
 	}
 	return cmd
 }
@@ -341,17 +334,14 @@ func newDirectoryShowCmd(a *app) *cobra.Command {
 			var d *hotline.Directory
 			if v.Draft {
 				d, err = ceremony.ParseDirectoryDraft(data)
-			} else {
-				d, err = ceremony.InspectDirectory(data)
+			} else if d, err = ceremony.InspectDirectory(data); err == nil {
+				v.Signed = []string{string(d.Party)}
 			}
 			if err != nil {
 				return fmt.Errorf("%s: %w", args[0], err)
 			}
 			if v.Hash, err = directoryPayloadHash(d); err != nil {
 				return err
-			}
-			if !v.Draft {
-				v.Signed = []string{string(d.Party)}
 			}
 			if err := v.setContentFromTOML(ceremony.DirectoryContent(d)); err != nil {
 				return err

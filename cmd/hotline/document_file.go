@@ -171,8 +171,10 @@ func newConventionVerifyCmd(a *app) *cobra.Command {
 			i = len(earlier.Conventions) - 1
 		}
 		c := earlier.Conventions[i]
-		return a.showVerifiedDocument(verificationResult{File: args[0], Kind: "convention", Convention: c.ID.String(),
-			Number: c.Version, Hash: c.Hash.String()})
+		v := verificationResult{File: args[0], Kind: "convention", Convention: c.ID.String(),
+			Number: c.Version, Hash: c.Hash.String()}
+		return a.printJSONOrTextf(v, "%s: good: version %d\nconvention %s\nhash of the content %s\n",
+			v.File, v.Number, v.Convention, v.Hash)
 	}
 	return cmd
 }
@@ -203,15 +205,4 @@ type verificationResult struct {
 	Number     uint64 `json:"number"`
 	Convention string `json:"convention"`
 	Hash       string `json:"hash,omitempty"`
-}
-
-func (a *app) showVerifiedDocument(v verificationResult) error {
-	return a.printJSONOrText(v, func(w io.Writer) {
-		if v.Kind == "directory" {
-			fmt.Fprintf(w, "%s: good: directory %d of %s\nconvention %s\n", v.File, v.Number, v.Party, v.Convention)
-			return
-		}
-		fmt.Fprintf(w, "%s: good: version %d\nconvention %s\nhash of the content %s\n", v.File,
-			v.Number, v.Convention, v.Hash)
-	})
 }

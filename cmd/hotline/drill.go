@@ -103,10 +103,9 @@ func describeExpectation(x *drill.Expectation) string {
 	if x.Is == drill.Replied || x.Is == drill.Escalated {
 		line = fmt.Sprintf("%s to be %s by %s", x.Of, x.Is, x.From)
 	}
-	switch {
-	case x.Within > 0:
+	if x.Within > 0 {
 		line += fmt.Sprintf(" within %s", x.Within)
-	default:
+	} else {
 		line += " as the terms say"
 	}
 	if x.Precedence != 0 {
@@ -192,10 +191,9 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 			"Exit codes: 0 everything expected was met, 1 not everything, 2 this script or case cannot be judged.",
 	}
 	cmd.Flags().StringVar(&file, "script", "", "the script by which it is judged; default: the terms")
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		var x *drill.Script
 		if file != "" {
-			var err error
 			if x, err = loadScript(file); err != nil {
 				return err
 			}

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -104,18 +102,16 @@ func dirOrParent(path string) string {
 // none.
 func refusedEnvelopesError(list []view.EnvelopeOutcome) error {
 	var names []string
-	var first view.EnvelopeOutcome
-	for _, o := range list {
-		if o.Result != view.EnvelopeRefused && o.Result != view.EnvelopeUnknown {
-			continue
-		}
-		if names = append(names, filepath.Base(o.File)); len(names) == 1 {
-			first = o
-		}
+	refused := slices.DeleteFunc(slices.Clone(list), func(o view.EnvelopeOutcome) bool {
+		return o.Result != view.EnvelopeRefused && o.Result != view.EnvelopeUnknown
+	})
+	for _, o := range refused {
+		names = append(names, filepath.Base(o.File))
 	}
 	if len(names) == 0 {
 		return nil
 	}
+	first := refused[0]
 	next := "ask the sender to write it again"
 	switch {
 	case first.Code == hotline.CodeBusy || first.Result == view.EnvelopeUnknown:
@@ -144,11 +140,9 @@ func newEnvelopeStatusCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			peers := v.Peers
-			if len(args) == 1 {
-				if peers = filterPeersByParty(v.Peers, hotline.Party(strict.Party(args[0]))); len(peers) == 0 {
-					return officer.Refuse(hotline.CodeNotFound, "see hotline line", "there is no line to %q", args[0])
-				}
+			peers, err := selectLines(v.Peers, args, "see hotline line")
+			if err != nil {
+				return err
 			}
 			all := []any{}
 			var text strings.Builder
@@ -165,7 +159,7 @@ func newEnvelopeStatusCmd(a *app) *cobra.Command {
 					"waiting": view.JSONValue(list)})
 				p.WriteOutgoing(peers[i].Party, list, s.Time())
 			}
-			return s.printJSONOrText(all, func(w io.Writer) { fmt.Fprint(w, text.String()) })
+			return s.printJSONOrTextf(all, "%s", text.String())
 		}),
 	}
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -112,11 +111,10 @@ func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *offic
 			continue
 		}
 		u, hit, err := s.buildStatement(ctx, g, subjectID, fromFlags, afterPrompts)
-		var wrong *officer.Failure
-		if !errors.As(err, &wrong) ||
-			!slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == wrong.Field }) {
+		if promptsToRepeat(g.Questions, err) == nil {
 			return u, hit, err
 		}
+		wrong := officer.Explain(err)
 		fmt.Fprintln(p, wrong.Text)
 		refused = wrong.Field
 	}
@@ -276,8 +274,7 @@ func (s *session) promptDecisionQuestions(p *terminal.Sheet, q *officer.Question
 			if err != nil {
 				return nil, err
 			}
-			if word := map[string]string{"y": "yes", "yes": "yes", "n": "no",
-				"no": "no"}[strings.ToLower(answer)]; word != "" {
+			if word := yesOrNo[strings.ToLower(answer)]; word != "" {
 				list = append(list, word)
 				break
 			}

@@ -18,8 +18,8 @@ before it signs. If it is interrupted, run the same command again. It ends with 
 // that all jobs share, and prints the result of do with the next steps.
 func (a *app) configureSetupJobCmd(cmd *cobra.Command,
 	do func(c *setup.Ceremony, args []string) (*setup.Changed, error)) *cobra.Command {
-	c := &setup.Ceremony{}
 	p := &prompter{app: a}
+	c := &setup.Ceremony{People: p, Now: a.now}
 	flags := cmd.Flags()
 	flags.StringVar(&c.Dir, "dir", ".", "the party's folder, as hotline setup made it")
 	flags.StringVar(&c.Given.RootKey, "root-key", "", "file or token of the root key, if it is not DIR/root.key")
@@ -29,7 +29,6 @@ func (a *app) configureSetupJobCmd(cmd *cobra.Command,
 	cost := addKDFFlag(cmd)
 	cmd.Long += jobHelp
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
-		c.People, c.Now = p, a.now
 		if c.Cost, err = cost(); err != nil {
 			return err
 		}
@@ -40,21 +39,20 @@ func (a *app) configureSetupJobCmd(cmd *cobra.Command,
 		if err != nil {
 			return err
 		}
-		return a.printJSONOrText(result, func(w io.Writer) { p.printChanges(w, result) })
+		return p.printSteps(result, fmt.Sprintf("Directory %d of %s is signed.", result.Number, result.Party))
 	}
 	return cmd
 }
 
-func (p *prompter) printChanges(w io.Writer, r *setup.Changed) {
-	fmt.Fprintf(w, "\nDirectory %d of %s is signed. Next:\n", r.Number, r.Party)
-	p.printSteps(w, r.Next)
-}
-
-func (p *prompter) printSteps(w io.Writer, steps []setup.Step) {
-	for i, step := range steps {
-		fmt.Fprintf(w, "\n%s\n", p.wrapToTerminal(fmt.Sprintf("%d. %s", i+1, step.Text)))
-		if step.Command != "" {
-			fmt.Fprintf(w, "\n    %s\n", step.Command)
+// printSteps prints what a job has done, and what people do next.
+func (p *prompter) printSteps(r *setup.Changed, done string) error {
+	return p.printJSONOrText(r, func(w io.Writer) {
+		fmt.Fprintf(w, "\n%s Next:\n", done)
+		for i, step := range r.Next {
+			fmt.Fprintf(w, "\n%s\n", p.wrapToTerminal(fmt.Sprintf("%d. %s", i+1, step.Text)))
+			if step.Command != "" {
+				fmt.Fprintf(w, "\n    %s\n", step.Command)
+			}
 		}
-	}
+	})
 }

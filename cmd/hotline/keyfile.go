@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -32,24 +31,25 @@ func newKeyView(k *ceremony.PublicKey) keyView {
 		Fingerprint: k.Fingerprint(), Key: id.String()}
 }
 
-// print prints the key and its fingerprint, which two people compare by reading it aloud.
-func (v keyView) print(w io.Writer) {
-	place := v.Purpose
-	if v.Name != "" {
-		place = v.Name + " " + place
+// describeKeys returns each key with its fingerprint, which two people compare by reading it aloud.
+func describeKeys(views ...keyView) (text string) {
+	for _, v := range views {
+		place := v.Purpose
+		if v.Name != "" {
+			place = v.Name + " " + place
+		}
+		if v.Address != "" {
+			place += " at " + v.Address
+		}
+		text += fmt.Sprintf("%s (%s)\n  %s\n", place, v.Algorithm, v.Fingerprint)
 	}
-	if v.Address != "" {
-		place += " at " + v.Address
-	}
-	fmt.Fprintf(w, "%s (%s)\n  %s\n", place, v.Algorithm, v.Fingerprint)
+	return text
 }
 
 // showNewKey prints a newly generated key and what its owner should do next.
 func (a *app) showNewKey(k *ceremony.PublicKey, hintFormat string, args ...any) error {
-	return a.printJSONOrText(newKeyView(k), func(w io.Writer) {
-		newKeyView(k).print(w)
-		fmt.Fprintf(w, "\n"+hintFormat, args...)
-	})
+	v := newKeyView(k)
+	return a.printJSONOrTextf(v, "%s\n%s", describeKeys(v), fmt.Sprintf(hintFormat, args...))
 }
 
 // addKDFFlag adds --kdf, and returns a function for its value.
@@ -82,15 +82,7 @@ func newKeyShowCmd(a *app) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			views := []keyView{}
 			for _, path := range args {
-				if token.IsAddress(path) {
-					k, err := readTokenKey(path)
-					if err != nil {
-						return err
-					}
-					views = append(views, k)
-					continue
-				}
-				k, private, err := ceremony.InspectKey(path)
+				k, private, err := inspectKey(path)
 				if err != nil {
 					return err
 				}
@@ -98,28 +90,22 @@ func newKeyShowCmd(a *app) *cobra.Command {
 				v.Private = private
 				views = append(views, v)
 			}
-			return a.printJSONOrText(views, func(w io.Writer) {
-				for _, v := range views {
-					v.print(w)
-				}
-			})
+			return a.printJSONOrTextf(views, "%s", describeKeys(views...))
 		},
 	}
 }
 
-// readTokenKey reads the public key at a PKCS#11 URI from the hardware token.
-func readTokenKey(address string) (keyView, error) {
-	a, err := token.ParseAddress(address)
+// inspectKey reads the public part of a key file, or of the key at a PKCS#11 URI.
+func inspectKey(path string) (k *ceremony.PublicKey, private bool, err error) {
+	if !token.IsAddress(path) {
+		return ceremony.InspectKey(path)
+	}
+	a, err := token.ParseAddress(path)
 	if err != nil {
-		return keyView{}, err
+		return nil, false, err
 	}
 	public, err := token.Inspect(a)
-	if err != nil {
-		return keyView{}, err
-	}
-	v := newKeyView(&ceremony.PublicKey{Signing: public, Purpose: fmt.Sprintf("key %q in token %q", a.Object, a.Token)})
-	v.Private = true
-	return v, nil
+	return &ceremony.PublicKey{Signing: public, Purpose: fmt.Sprintf("key %q in token %q", a.Object, a.Token)}, true, err
 }
 
 func newKeyPassphraseCmd(a *app) *cobra.Command {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -41,15 +42,11 @@ func newLineCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			lines := view.Lines{Node: v.Node, Clock: v.Clock, Lines: v.Peers}
-			var only hotline.Party
-			if len(args) == 1 {
-				only = hotline.Party(strict.Party(args[0]))
-				if lines.Lines = filterPeersByParty(v.Peers, only); len(lines.Lines) == 0 {
-					return officer.Refuse(hotline.CodeNotFound, "hotline line lists the lines",
-						"there is no line to %q", args[0])
-				}
+			lines := view.Lines{Node: v.Node, Clock: v.Clock}
+			if lines.Lines, err = selectLines(v.Peers, args, "hotline line lists the lines"); err != nil {
+				return err
 			}
+			only := hotline.Party(strict.Party(strings.Join(args, "")))
 			if lines.Paths, err = s.Client.Paths(ctx, desk.PathsRequest{Party: only}); err != nil {
 				return err
 			}
@@ -134,11 +131,13 @@ func hasWorkingPath(n desk.PathsView) bool {
 		slices.ContainsFunc(n.Paths, func(p desk.PathView) bool { return p.State == desk.PathInUse })
 }
 
-func filterPeersByParty(peers []desk.PeerView, p hotline.Party) []desk.PeerView {
-	for i := range peers {
-		if peers[i].Party == p {
-			return peers[i : i+1]
-		}
+// selectLines returns the line to the party that args names, or without args all lines.
+func selectLines(peers []desk.PeerView, args []string, hint string) ([]desk.PeerView, error) {
+	if len(args) == 0 {
+		return peers, nil
 	}
-	return nil
+	if i := slices.IndexFunc(peers, func(p desk.PeerView) bool { return string(p.Party) == strict.Party(args[0]) }); i >= 0 {
+		return peers[i : i+1], nil
+	}
+	return nil, officer.Refuse(hotline.CodeNotFound, hint, "there is no line to %q", args[0])
 }

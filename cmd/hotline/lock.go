@@ -30,13 +30,11 @@ func newLockCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.printJSONOrText(map[string]bool{"was_open": open}, func(w io.Writer) {
-				if open {
-					fmt.Fprintln(w, "the key is locked")
-				} else {
-					fmt.Fprintln(w, "the key was locked already")
-				}
-			})
+			text := "the key was locked already"
+			if open {
+				text = "the key is locked"
+			}
+			return a.printJSONOrTextf(map[string]bool{"was_open": open}, "%s\n", text)
 		},
 	}
 }

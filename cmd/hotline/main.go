@@ -75,16 +75,10 @@ func newRootCmd() *cobra.Command {
 }
 
 func newRootCmdOf(a *app) *cobra.Command {
-	root := &cobra.Command{
-		Use:   "hotline",
-		Short: "Warn another party, be warned, and keep a record that both can prove",
-		Long:  introduction,
-		Version: fmt.Sprintf("hotline %s, protocol %d, %s", hotline.ThisBuild(), hotline.Protocol,
-			hotline.FormatSuiteList(hotline.MaxSuite)),
-		SilenceErrors: true, SilenceUsage: true,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
+	root := newParentCmd("hotline", "Warn another party, be warned, and keep a record that both can prove")
+	root.Long, root.SilenceErrors, root.SilenceUsage = introduction, true, true
+	root.Version = fmt.Sprintf("hotline %s, protocol %d, %s", hotline.ThisBuild(), hotline.Protocol,
+		hotline.FormatSuiteList(hotline.MaxSuite))
 	root.SetVersionTemplate("{{.Version}}\n")
 	flags := root.PersistentFlags()
 	flags.BoolVar(&a.json, "json", false, "print one JSON value instead of text")

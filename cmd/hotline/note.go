@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -54,6 +53,9 @@ func newNoteCmd(a *app) *cobra.Command {
 		return officer.Needs{Statements: args, Notes: args, NewestNotes: len(args) == 0}
 	}
 	cmd.RunE = a.withAct(needs, func(ctx context.Context, s *session, args []string) error {
+		if err := s.checkKeepsNotes(); err != nil {
+			return err
+		}
 		if len(args) == 0 {
 			return s.printNewestNotes(ctx)
 		}
@@ -75,9 +77,6 @@ func (s *session) checkKeepsNotes() error {
 }
 
 func (s *session) printNewestNotes(ctx context.Context) error {
-	if err := s.checkKeepsNotes(); err != nil {
-		return err
-	}
 	list, err := s.Reader().NewestNotes(ctx)
 	if err != nil {
 		return err
@@ -91,9 +90,6 @@ func (s *session) printNewestNotes(ctx context.Context) error {
 
 // noteCase prints the notebook of a statement's case, or adds the note that the options describe.
 func (s *session) noteCase(ctx context.Context, id string, o *noteOptions) error {
-	if err := s.checkKeepsNotes(); err != nil {
-		return err
-	}
 	st, in, err := s.Reader().FindCase(ctx, id)
 	if err != nil {
 		return err
@@ -229,19 +225,14 @@ type noteOutput struct {
 }
 
 func notebookJSON(b *view.Notebook) notebookOutput {
-	out := notebookOutput{Case: b.Case.Key(), Owner: b.Owner, Call: callJSON(b.Call), Count: b.Count,
-		Notes: make([]noteOutput, len(b.Notes))}
+	out := notebookOutput{Case: b.Case.Key(), Owner: b.Owner, Count: b.Count, Notes: make([]noteOutput, len(b.Notes))}
+	if c := b.Call; c != nil {
+		out.Call = &callOutput{c.By, c.At, c.Who, c.Unpaged}
+	}
 	for i, n := range b.Notes {
 		out.Notes[i] = noteOutput{n.ID.String(), n.By, n.At, n.Act.String(), n.Owner, n.Text, n.Unread, !n.Unproven}
 	}
 	return out
-}
-
-func callJSON(c *desk.CallView) *callOutput {
-	if c == nil {
-		return nil
-	}
-	return &callOutput{c.By, c.At, c.Who, c.Unpaged}
 }
 
 // maxHandoverNotebooks limits the cases whose notes are shown with a handover.

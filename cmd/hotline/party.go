@@ -2,8 +2,6 @@ package main
 
 import (
 	"cmp"
-	"fmt"
-	"io"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -52,14 +50,9 @@ func newPartyInitCmd(a *app) *cobra.Command {
 		for _, k := range keys {
 			views = append(views, newKeyView(k))
 		}
-		return a.printJSONOrText(views, func(w io.Writer) {
-			for _, v := range views {
-				v.print(w)
-			}
-			fmt.Fprintf(w, "\nKeep %s offline; hand on %s. The keys in %s go to the nodes (hotline node new).\n",
-				filepath.Join(*dir, ceremony.RootKeyFile), filepath.Join(*dir, "root"+ceremony.PublicExt),
-				filepath.Join(*dir, ceremony.GroupDir))
-		})
+		return a.printJSONOrTextf(views, "%s\nKeep %s offline; hand on %s. The keys in %s go to the nodes (hotline node new).\n",
+			describeKeys(views...), filepath.Join(*dir, ceremony.RootKeyFile), filepath.Join(*dir, "root"+ceremony.PublicExt),
+			filepath.Join(*dir, ceremony.GroupDir))
 	}
 	return cmd
 }

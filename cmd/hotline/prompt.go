@@ -110,9 +110,12 @@ func (a *app) promptForYes(question string) error {
 	return requireYes(answer)
 }
 
+// yesOrNo has the meaning of each answer to a yes-or-no question.
+var yesOrNo = map[string]string{"y": "yes", "yes": "yes", "n": "no", "no": "no"}
+
 // requireYes returns an error unless the answer is y or yes.
 func requireYes(answer string) error {
-	if answer = strings.ToLower(answer); answer != "y" && answer != "yes" {
+	if yesOrNo[strings.ToLower(answer)] != "yes" {
 		return officer.Refuse(officer.CodeStopped, "nothing was signed", "not confirmed")
 	}
 	return nil

@@ -80,26 +80,21 @@ func (s *session) fetchProof(ctx context.Context, id string, wait bool) (*desk.P
 // to standard output, the explanation for people goes to standard error.
 func (s *session) writeProofFiles(v *desk.ProofView, log *officer.VerifiedLog, f *proofFile) error {
 	head, leaf := log.Checkpoint, tlog.LeafHash(v.Entry)
-	for _, file := range []struct {
-		path string
-		b    []byte
-	}{{f.entry, v.Entry}, {f.out, v.Proof}} {
-		if file.path == "" {
-			continue
-		}
-		if err := keys.Write(file.path, file.b); err != nil {
+	if f.entry != "" {
+		if err := keys.Write(f.entry, v.Entry); err != nil {
 			return err
 		}
 	}
-	words, proof := s.out, io.Discard
-	if f.out == "" {
-		words, proof = s.err, s.out
-	}
-	if s.json {
-		proof = io.Discard
-	}
-	if _, err := proof.Write(v.Proof); err != nil {
-		return err
+	words := s.out
+	if f.out != "" {
+		if err := keys.Write(f.out, v.Proof); err != nil {
+			return err
+		}
+	} else if !s.json {
+		words = s.err
+		if _, err := s.out.Write(v.Proof); err != nil {
+			return err
+		}
 	}
 	told := map[string]any{"origin": head.Origin, "index": v.Index, "size": head.Size,
 		"leaf": hex.EncodeToString(leaf[:]), "witnesses": view.JSONValue(log.Witnesses), "proof": string(v.Proof)}

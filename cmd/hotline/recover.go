@@ -268,7 +268,11 @@ func newRecoverExportCmd(a *app) *cobra.Command {
 		Long: "Writes the entries of a backup to DIR, which must not exist, as hotline export does. It needs no\n" +
 			"node and no key, so a closed generation stays open to audits. hotline-audit verifies the signatures.",
 		RunE: func(_ *cobra.Command, args []string) error {
-			c, err := exportBackup(args[0], args[1])
+			note, err := ceremony.ReadFile(filepath.Join(args[0], hotline.BackupCheckpoint), tlog.MaxCheckpoint)
+			if err != nil {
+				return err
+			}
+			c, err := audit.WriteFromBackup(args[1], args[0], note)
 			if err != nil {
 				return err
 			}
@@ -277,12 +281,4 @@ func newRecoverExportCmd(a *app) *cobra.Command {
 				hotline.ID(c.Root).Short())
 		},
 	}
-}
-
-func exportBackup(backup, dir string) (tlog.Checkpoint, error) {
-	note, err := ceremony.ReadFile(filepath.Join(backup, hotline.BackupCheckpoint), tlog.MaxCheckpoint)
-	if err != nil {
-		return tlog.Checkpoint{}, err
-	}
-	return audit.WriteFromBackup(dir, backup, note)
 }

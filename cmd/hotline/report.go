@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/crypto/keys"
-	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/view"
 )
@@ -47,14 +46,6 @@ func (s *session) writeCaseReport(ctx context.Context, statement string, f *repo
 		return err
 	}
 	r, err := s.Reader().CaseReport(ctx, *in, f.notes)
-	if err != nil {
-		return err
-	}
-	return s.saveReport(r, f)
-}
-
-func (s *session) writePeriodReport(ctx context.Context, since hotline.Time, f *reportFlags) error {
-	r, err := s.Reader().PeriodReport(ctx, since, f.notes)
 	if err != nil {
 		return err
 	}

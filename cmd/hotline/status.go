@@ -54,10 +54,14 @@ func newStatusCmd(a *app) *cobra.Command {
 				return err
 			}
 		}
-		if printed.file != "" {
-			return s.writePeriodReport(ctx, begin, &printed)
+		if printed.file == "" {
+			return s.printStatus(ctx)
 		}
-		return s.printStatus(ctx)
+		r, err := s.Reader().PeriodReport(ctx, begin, printed.notes)
+		if err != nil {
+			return err
+		}
+		return s.saveReport(r, &printed)
 	})
 	return cmd
 }

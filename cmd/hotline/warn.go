@@ -128,7 +128,7 @@ func (s *session) promptWarning(ctx context.Context, subjectID string,
 		}
 		ask := w.Missing[:min(len(w.Missing), 1)]
 		if err != nil {
-			if ask = promptsToRepeat(w, err); ask == nil {
+			if ask = promptsToRepeat(w.Questions, err); ask == nil {
 				return nil, err
 			}
 			text, _, _ := officer.Explain(err).In(p.Book)
@@ -166,16 +166,16 @@ func (s *session) promptWarning(ctx context.Context, subjectID string,
 }
 
 // promptsToRepeat returns the question whose answer caused err, or nil.
-func promptsToRepeat(w *officer.Warning, err error) []officer.Question {
+func promptsToRepeat(questions []officer.Question, err error) []officer.Question {
 	var wrong *officer.Failure
 	if !errors.As(err, &wrong) {
 		return nil
 	}
-	i := slices.IndexFunc(w.Questions, func(q officer.Question) bool { return q.Name == wrong.Field })
+	i := slices.IndexFunc(questions, func(q officer.Question) bool { return q.Name == wrong.Field })
 	if i < 0 {
 		return nil
 	}
-	return w.Questions[i : i+1]
+	return questions[i : i+1]
 }
 
 // promptAnswersToChange asks which answers the officer wants to change or add. The first menu has
