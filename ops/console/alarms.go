@@ -22,23 +22,21 @@ type alarm struct {
 // summarySentence returns a sentence that says which alarm waits, without any of the statement's
 // content.
 func (a *alarm) summarySentence(b *codebook.Book) string {
-	precedence := b.Precedence(a.Precedence)
+	f, precedence := &view.Formatter{Book: b}, b.Precedence(a.Precedence)
 	if a.Status != hotline.Actual {
 		precedence = b.Status(a.Status) + " " + precedence
 	}
-	if a.Action == view.Release {
+	switch trouble := f.Trouble(&a.Item); {
+	case a.Action == view.Release:
 		return b.Text("console.draft-for-you", "precedence", precedence)
-	}
-	if a.Stalled {
-		return precedence + ": " + (&view.Formatter{Book: b}).TaskName(&a.Task)
-	}
-	if a.Action == view.FillForm {
-		return precedence + ": " + dutyName(&view.Formatter{Book: b}, a.Class)
-	}
-	if trouble := (&view.Formatter{Book: b}).Trouble(&a.Item); trouble != "" {
+	case a.Stalled:
+		return precedence + ": " + f.TaskName(&a.Task)
+	case a.Action == view.FillForm:
+		return precedence + ": " + dutyName(f, a.Class)
+	case trouble != "":
 		return precedence + ": " + trouble
 	}
-	return b.Text("console.waits", "precedence", precedence, "party", (&view.Formatter{Book: b}).PartyName(a.Peer))
+	return b.Text("console.waits", "precedence", precedence, "party", f.PartyName(a.Peer))
 }
 
 // alarms returns the alarms of all conventions, the most urgent first.
@@ -107,17 +105,14 @@ func (c *Console) currentAlarmSoundState(translations *codebook.Book) (a alarmSo
 		if x.Action != 0 || x.AlarmSound() != view.RingChime {
 			a.Waiting += x.Count
 		}
-	}
-	if len(alarms) == 0 {
-		return a
-	}
-	a.Urgent, a.Waits = &alarms[0], alarms[0].summarySentence(translations)
-	for _, x := range alarms {
 		// Ring for the loudest alarm, not the first: an actual ROUTINE report sorts before an
 		// exercise's FLASH, and must not mute it.
 		if a.Ring == "" || bellPauses[x.AlarmSound()] < bellPauses[a.Ring] {
 			a.Ring, a.Reason = x.AlarmSound(), x.summarySentence(translations)
 		}
+	}
+	if len(alarms) > 0 {
+		a.Urgent, a.Waits = &alarms[0], alarms[0].summarySentence(translations)
 	}
 	return a
 }

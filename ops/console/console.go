@@ -2,6 +2,7 @@ package console
 
 import (
 	"net"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -67,12 +68,9 @@ func (c *Console) Login() (address, user, password string) {
 
 // isKeyRefused reports whether the group of a convention refuses the officer's key.
 func (c *Console) isKeyRefused(conventionName string) bool {
-	for _, i := range c.conventionSessions() {
-		if i.Name == conventionName {
-			return i.refused.Load()
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.conventionSessions(), func(i *conventionSession) bool {
+		return i.Name == conventionName && i.refused.Load()
+	})
 }
 
 // deleteForm deletes the stored form of a sent statement.

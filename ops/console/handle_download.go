@@ -22,23 +22,20 @@ func downloadFile(r *request, i *conventionSession) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	f, err := i.Courier().SaveFile(r.Context(), r.PathValue("id"), dir)
+	saved, err := i.Courier().SaveFile(r.Context(), r.PathValue("id"), dir)
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
-	return &response{download: func(w http.ResponseWriter, r *http.Request) { sendFile(w, r, f.Path) }}, nil
-}
-
-// sendFile sends a saved file as a download, and removes its directory.
-func sendFile(w http.ResponseWriter, r *http.Request, path string) {
-	defer os.RemoveAll(filepath.Dir(path))
-	f, err := os.Open(path)
-	if err != nil {
-		http.Error(w, http.StatusText(http.StatusInternalServerError), http.StatusInternalServerError)
-		return
-	}
-	defer f.Close()
-	sendAttachment(w, r, filepath.Base(path), f)
+	return &response{download: func(w http.ResponseWriter, r *http.Request) {
+		defer os.RemoveAll(dir)
+		f, err := os.Open(saved.Path)
+		if err != nil {
+			http.Error(w, http.StatusText(http.StatusInternalServerError), http.StatusInternalServerError)
+			return
+		}
+		defer f.Close()
+		sendAttachment(w, r, filepath.Base(saved.Path), f)
+	}}, nil
 }
 
 // sendAttachment sends a download, which no browser shows or runs.

@@ -3,7 +3,6 @@ package console
 import (
 	"crypto/sha256"
 	"maps"
-	"net/http"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -53,8 +52,7 @@ func handleNote(r *request, i *conventionSession) (*response, error) {
 func (r *request) postedNote() (n officer.NewNote, err error) {
 	n = officer.NewNote{Act: noteActs[r.PostFormValue("do")].act, Owner: r.PostFormValue("owner"),
 		Status: hotline.StatusByName(r.PostFormValue("status")), Text: officer.Typed(r.PostFormValue("note"))}
-	n.Case.Party = hotline.Party(r.PathValue("party"))
-	if n.Case.ID, err = strict.ID(r.PathValue("id")); err == nil && n.Act == hotline.NoteEndsCall {
+	if n.Case, err = r.caseFromURL(); err == nil && n.Act == hotline.NoteEndsCall {
 		n.Call, err = strict.ID(r.PostFormValue("call"))
 	}
 	if err != nil || n.Act == 0 {
@@ -73,9 +71,5 @@ func (r *request) renderHeldNote(i *conventionSession, n *officer.NewNote, failu
 		r.summarizeNotes(i, n.Case, n.Status).Call != n.Call {
 		h.Label = r.Text("notes.withdraw")
 	}
-	v := &response{Name: "note", Title: r.Text("notes.heading"), Data: h}
-	if failure != nil {
-		v.Status = http.StatusUnprocessableEntity
-	}
-	return v
+	return &response{Name: "note", Title: r.Text("notes.heading"), Refused: failure != nil, Data: h}
 }

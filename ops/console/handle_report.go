@@ -11,16 +11,14 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/report"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/strict"
 )
 
 // printCase shows the page to print about a case.
 func printCase(r *request, i *conventionSession) (*response, error) {
-	id, err := strict.ID(r.PathValue("id"))
+	in, err := r.caseFromURL()
 	if err != nil {
 		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 	}
-	in := hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}
 	made, err := i.Reader().CaseReport(r.Context(), in, r.FormValue("notes") == "yes")
 	if err != nil {
 		return nil, err

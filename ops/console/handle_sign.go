@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"maps"
-	"net/http"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
@@ -28,7 +27,7 @@ func confirmationView(r *request) (*response, error) {
 // renderConfirmation shows what the officer is about to sign. failure is why the last attempt
 // failed, or nil.
 func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *response {
-	v, button := new(response), r.newSignButton(s, failure)
+	v, button := &response{Refused: failure != nil}, r.newSignButton(s, failure)
 	switch {
 	case s.review != nil:
 		v.Name, v.Title = "review", r.translate("review")
@@ -47,9 +46,6 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 	default:
 		v.Name, v.Title = "sheet", r.translate("sign")
 		v.Data = r.newConfirmationPage(s, button)
-	}
-	if failure != nil {
-		v.Status = http.StatusUnprocessableEntity
 	}
 	return v
 }

@@ -3,7 +3,6 @@ package console
 import (
 	"crypto/rand"
 	"crypto/sha256"
-	"net/http"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -75,5 +74,5 @@ func (r *request) renderRefusedText(i *conventionSession, failure *officer.Failu
 	if back := r.PostFormValue("back"); strings.HasPrefix(back, "/case/") || strings.HasPrefix(back, "/state/") {
 		c.Path = back
 	}
-	return &response{Name: "talk", Title: r.translate("refused"), Status: http.StatusUnprocessableEntity, Data: c}
+	return &response{Name: "talk", Title: r.translate("refused"), Refused: true, Data: c}
 }

@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -116,7 +115,8 @@ func (c *Console) newBaseLayout(r *request, v *response) *baseLayout {
 		f.MayWarn, f.mayTriage = f.MayWarn || i.maySign(hotline.KindAssessment), f.mayTriage || i.Profile().MayTriage()
 		p := i.currentStatus()
 		if p.Status != nil {
-			cases, hits = cases+i.countOpenCases(), hits+p.Status.Triage
+			_, open := i.listCases(officer.CaseFilter{Open: true}, 0)
+			cases, hits = cases+uint64(open.Total), hits+p.Status.Triage
 		}
 		if p.Drift != 0 && f.Drift == 0 {
 			// Measure this machine's clock drift against one group only: the groups of all
@@ -169,8 +169,4 @@ func formatRoleList(b *codebook.Book, roles []hotline.Role) string {
 		words = append(words, b.Word(codebook.Roles, string(role)))
 	}
 	return b.List(words)
-}
-
-func (t templates) write(w io.Writer, f *baseLayout) error {
-	return t[f.Name].ExecuteTemplate(w, "base.html", f)
 }

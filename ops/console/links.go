@@ -2,6 +2,8 @@ package console
 
 import (
 	"context"
+	"maps"
+	"net/url"
 	"slices"
 	"strconv"
 
@@ -58,4 +60,10 @@ func pathAfterSigning(ctx context.Context, i *conventionSession, st *hotline.Sta
 		return conversation()
 	}
 	return "/statement/" + i.Name + "/" + st.ID.String()
+}
+
+// encodeQuery encodes the parameters that are not empty.
+func encodeQuery(q url.Values) string {
+	maps.DeleteFunc(q, func(name string, _ []string) bool { return q.Get(name) == "" })
+	return q.Encode()
 }

@@ -13,14 +13,8 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// caseTitle returns the title of a case: the title or the first words of its subject.
-func (r *request) caseTitle(i *conventionSession, subject hotline.ID) string {
-	return r.caseTitleFromStatement(i, i.cachedStatement(r.Context(), subject))
-}
-
-// caseTitleFromStatement returns the title of the case whose subject is o, which is nil if it could
-// not be read.
-func (r *request) caseTitleFromStatement(i *conventionSession, o *decryptedStatement) string {
+// caseTitle returns the title of the case whose subject is o, which is nil if it could not be read.
+func (r *request) caseTitle(i *conventionSession, o *decryptedStatement) string {
 	if o == nil {
 		return r.translate("case-untitled")
 	}
@@ -33,7 +27,7 @@ func (r *request) linkToCase(i *conventionSession, h *hotline.Header, titleSourc
 	if titleSource == nil || h.Case == nil {
 		return nil
 	}
-	return &link{Path: i.caseURL(*h.Case), Label: r.caseTitleFromStatement(i, titleSource)}
+	return &link{Path: i.caseURL(*h.Case), Label: r.caseTitle(i, titleSource)}
 }
 
 // debt is a statement that one or several parties still owe in a case.
@@ -108,14 +102,6 @@ type caseLine struct {
 	label hotline.TLP // of Title
 }
 
-// openDuties returns the open duties as of the last cached status.
-func (i *conventionSession) openDuties() []desk.DutyView {
-	if status := i.currentStatus().Status; status != nil {
-		return status.Duties
-	}
-	return nil
-}
-
 // stepsIn returns the next steps of a case that its duties do not tell, as of the cached status.
 func (i *conventionSession) stepsIn(id hotline.CaseID) (steps []view.Task) {
 	a := cmp.Or(i.currentStatus().Agenda, new(view.Agenda))
@@ -133,18 +119,12 @@ func (i *conventionSession) stepsIn(id hotline.CaseID) (steps []view.Task) {
 
 // listCases returns the newest cases that match a filter. addTitlesAndDuties adds their titles.
 func (i *conventionSession) listCases(f officer.CaseFilter, limit int) ([]caseLine, officer.CaseList) {
-	list := i.Profile().ListCases(&i.cases, f, i.openDuties(), limit)
+	list := i.Profile().ListCases(&i.cases, f, i.knownStatus().Duties, limit)
 	lines := make([]caseLine, len(list.Cases))
 	for n, c := range list.Cases {
 		lines[n] = caseLine{CaseSummary: c, Instrument: i.Name, in: i}
 	}
 	return lines, list
-}
-
-// countOpenCases returns the number of cases in the list of open ones.
-func (i *conventionSession) countOpenCases() uint64 {
-	_, list := i.listCases(officer.CaseFilter{Open: true}, 0)
-	return uint64(list.Total)
 }
 
 // addTitlesAndDuties adds titles and open duties to a page of cases. It reads one statement for
@@ -160,7 +140,7 @@ func (r *request) addTitlesAndDuties(lines []caseLine) []caseLine {
 				if subject != nil {
 					c.label = subject.Label()
 				}
-				c.Path, c.Title, c.With = c.in.caseURL(c.ID), r.caseTitleFromStatement(c.in, subject),
+				c.Path, c.Title, c.With = c.in.caseURL(c.ID), r.caseTitle(c.in, subject),
 					r.formatter().PartyNames(c.Parties)
 				c.WeOwe, c.TheyOwe = r.owedStatements(&c.CaseSummary)
 				for _, t := range c.in.stepsIn(c.ID) {

@@ -108,7 +108,7 @@ func (x *field) chooseInputControl() {
 	default:
 		x.Shape = "select"
 	}
-	if x.Many && x.isPartyField() && len(x.Options) > maxParties {
+	if x.Many && slices.Contains(partyFields, x.Name) && len(x.Options) > maxParties {
 		proposed := func(o option) bool { return slices.Contains(x.Usual, o.Value) }
 		x.Others = slices.DeleteFunc(slices.Clone(x.Options), proposed)
 		x.Options = slices.DeleteFunc(x.Options, func(o option) bool { return !proposed(o) })
@@ -138,8 +138,6 @@ func (r *request) summarizeChoices(x *field) string {
 	}
 	return chosen
 }
-
-func (x *field) isPartyField() bool { return slices.Contains(partyFields, x.Name) }
 
 var partyFields = []string{schema.To, schema.Notify, schema.Adviser}
 

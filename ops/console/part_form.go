@@ -101,8 +101,7 @@ func (r *request) rememberedHit(i *conventionSession, u *unsentForm) *hotline.Hi
 // about the officer's own words; it is that of a text which the program writes from outcomes. A
 // proposed text comes with its language, which lapses if the officer rewrites it in another script.
 func (r *request) withLanguage(k hotline.Kind, answers officer.Answers) officer.Answers {
-	a := officer.Answers{}
-	maps.Copy(a, answers)
+	a := copyAnswers(answers)
 	words := strings.Join(slices.Concat(a[schema.Text], a[schema.Question]), "\n")
 	switch tag := a.Text(schema.Language); {
 	case tag == "" && words == "" && (k == hotline.KindReply || k == hotline.KindInformation):
@@ -112,3 +111,6 @@ func (r *request) withLanguage(k hotline.Kind, answers officer.Answers) officer.
 	}
 	return a
 }
+
+// copyAnswers returns a copy that can be added to, even if answers is nil.
+func copyAnswers(answers officer.Answers) officer.Answers { return maps.Collect(maps.All(answers)) }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -110,9 +109,4 @@ type heldNote struct {
 	Instrument            string
 	Locked                bool
 	Failure               *officer.Failure
-}
-
-// notesText returns the template function for the codebook's group "notes".
-func notesText(b *codebook.Book) func(name string, args ...string) string {
-	return func(name string, args ...string) string { return b.Text(codebook.Key("notes."+name), args...) }
 }

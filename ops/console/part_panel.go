@@ -10,17 +10,30 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
+// wording is what the author of a statement says in sentences.
+type wording struct {
+	Title    string
+	Advice   []string // the coded advice
+	Words    string   // free text
+	Language string   // of Words
+}
+
+func newWording(format *view.Formatter, body hotline.Body) wording {
+	w := wording{Title: view.TitleOf(body), Words: strings.TrimSpace(view.TextOf(body)), Language: view.LanguageOf(body)}
+	if f := view.FactsOf(body); f != nil {
+		w.Advice = format.TranslateCodes("advice", f.Advice)
+	}
+	return w
+}
+
 // statementPanel is a statement laid out for reading.
 type statementPanel struct {
-	Header   *hotline.Header
-	ID       hotline.ID // the statement's id; zero until it is signed
-	Facts    *hotline.Facts
-	Title    string   // the title that the author wrote
-	Advice   []string // the author's coded advice, as sentences
-	Words    string   // free text of the author
-	Language string   // language of Words
-	Fields   []view.Row
-	Meaning  []string // remarks on what the statement does not imply
+	wording
+	Header  *hotline.Header
+	ID      hotline.ID // the statement's id; zero until it is signed
+	Facts   *hotline.Facts
+	Fields  []view.Row
+	Meaning []string // remarks on what the statement does not imply
 
 	Retracted bool
 }
@@ -32,11 +45,7 @@ func newLocalTimeFields(b *codebook.Book) *view.Fields {
 
 // newStatementPanel lays out a statement and its fields.
 func newStatementPanel(id hotline.ID, h *hotline.Header, body hotline.Body, b *view.Fields) *statementPanel {
-	l := &statementPanel{Header: h, ID: id, Facts: view.FactsOf(body), Words: strings.TrimSpace(view.TextOf(body)),
-		Language: view.LanguageOf(body), Title: view.TitleOf(body)}
-	if f := l.Facts; f != nil {
-		l.Advice = b.TranslateCodes("advice", f.Advice)
-	}
+	l := &statementPanel{Header: h, ID: id, Facts: view.FactsOf(body), wording: newWording(b.Formatter, body)}
 	for _, row := range b.Rows {
 		if row.Name == "" {
 			l.Meaning = append(l.Meaning, row.Value)

@@ -13,12 +13,9 @@ import (
 // statementLayout is a statement laid out for forms and confirmation pages. The template "reading"
 // renders it.
 type statementLayout struct {
+	wording
 	Header   *hotline.Header
 	Headline string
-	Title    string
-	Advice   []string
-	Words    string
-	Language string // of Words
 	Traffic  view.TrafficTable
 	Rows     []view.Row // the rest of the content
 	Protocol []view.Row // ids, signers and times of issue
@@ -31,11 +28,7 @@ type statementLayout struct {
 func (r *request) newStatementLayout(b *codebook.Book, h *hotline.Header, body hotline.Body, rows []view.Row,
 	reader hotline.Party) *statementLayout {
 	format := &view.Formatter{Book: b}
-	x := &statementLayout{Header: h, Headline: format.Headline(h, body, reader), Title: view.TitleOf(body),
-		Words: strings.TrimSpace(view.TextOf(body)), Language: view.LanguageOf(body)}
-	if f := view.FactsOf(body); f != nil {
-		x.Advice = format.TranslateCodes("advice", f.Advice)
-	}
+	x := &statementLayout{Header: h, Headline: format.Headline(h, body, reader), wording: newWording(format, body)}
 	// A statement that is split by victim has rows for each part, and body is only the first part.
 	split := len(slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool { return row.Label != "from" })) > 1
 	if split {

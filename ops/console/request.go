@@ -19,7 +19,8 @@ import (
 type response struct {
 	Name     string // name of the template
 	Title    string // page title in the reader's language
-	Status   int    // HTTP status; 0 means 200
+	Status   int    // HTTP status of an error page
+	Refused  bool   // the page is a form, shown again because what it posted was refused
 	Data     any
 	About    hotline.ID       // the statement or draft that the page shows, if it is only one
 	location string           // if set, redirect to this path

@@ -7,7 +7,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/strict"
 )
 
 // fetchAhead asks in one round trip for what a view is about to read, and for a newer status if the
@@ -28,8 +27,8 @@ func (r *request) needs(i *conventionSession) officer.Needs {
 	id := r.PathValue("id")
 	switch r.Pattern {
 	case "GET /case/{instrument}/{party}/{id}":
-		if id, err := strict.ID(id); err == nil {
-			return i.cases.Needs(hotline.CaseID{Party: hotline.Party(r.PathValue("party")), ID: id}, i.Party())
+		if in, err := r.caseFromURL(); err == nil {
+			return i.cases.Needs(in, i.Party())
 		}
 	case "GET /statement/{instrument}/{id}", "GET /export/{instrument}/{id}/{format}":
 		return officer.Needs{Cases: []string{id}}

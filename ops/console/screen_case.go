@@ -64,7 +64,7 @@ func caseView(r *request, i *conventionSession) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &casePage{Case: c, Instrument: i.Name, Path: i.caseURL(in), Title: r.caseTitle(i, c.Subject),
+	p := &casePage{Case: c, Instrument: i.Name, Path: i.caseURL(in), Title: r.caseTitle(i, i.cachedStatement(r.Context(), c.Subject)),
 		With: r.formatter().PartyNames(c.Parties), Ending: r.describeCaseEnding(c.State), Steps: r.labelMilestones(c)}
 	p.Thread = r.newThread(i, &c.Conversation, p.Path, p.Title)
 	p.Thread.Several, p.Thread.ReviewPath = len(c.Parties) > 1, "/review/"+i.Name+"/"+in.Key()

@@ -36,7 +36,7 @@ func (r *request) missedDeadlines(i *conventionSession, c *view.Case) (list []mi
 			m.Explain = link{Path: "/write/" + i.Name + "/late-reason?about=" + l.Subject.String(),
 				Label: r.translate("late-explain")}
 		default:
-			m.Who = r.translate("late-operators", "officers", r.List(i.operators()))
+			m.Who = r.translate("late-operators", "officers", r.List(i.officersWith(hotline.Operator)))
 			if i.maySign(hotline.KindText) && slices.Contains(c.Parties, l.Peer) {
 				m.Explain = link{Path: i.caseURL(c.ID) + "?write=text&phrase=late&to=" + string(l.Peer) + "&re=" +
 					l.Subject.String(), Label: r.translate("late-tell", "party", r.formatter().PartyName(l.Peer))}

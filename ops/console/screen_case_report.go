@@ -33,14 +33,9 @@ type reportForm struct {
 // shortField is a group of radio buttons or checkboxes in a form on the case page.
 type shortField struct {
 	Name, Label string
-	Choices     []shortChoice
+	Choices     []option
 	Several     bool // any number of choices can be chosen, also none
 	Values      bool // the choices are addresses or indicators
-}
-
-type shortChoice struct {
-	Value, Label string
-	Chosen       bool
 }
 
 // maxReportSubjects limits the statements that the short form offers. The full form has them all.
@@ -131,7 +126,7 @@ func (r *request) newCarriedOverField(kind hotline.Kind, q officer.Question, sto
 	}
 	f := r.newShortFormField(&q, chosen...)
 	f.Several = true
-	f.Choices = slices.DeleteFunc(f.Choices, func(c shortChoice) bool {
+	f.Choices = slices.DeleteFunc(f.Choices, func(c option) bool {
 		return !c.Chosen && !slices.Contains(q.Usual, c.Value)
 	})
 	return f
@@ -159,9 +154,9 @@ func preselectedChoice(i *conventionSession, kind hotline.Kind, about *view.Entr
 func (r *request) newShortFormField(q *officer.Question, chosen ...string) shortField {
 	f := shortField{Name: q.Name, Label: r.Text(q.Label)}
 	for _, c := range q.Choices {
-		x := shortChoice{c.Answer, c.Answer, slices.Contains(chosen, c.Answer)}
+		x := option{Value: c.Answer, Text: c.Answer, Chosen: slices.Contains(chosen, c.Answer)}
 		if c.Text != "" {
-			x.Label = codebook.Sentence(r.Text(c.Text))
+			x.Text = codebook.Sentence(r.Text(c.Text))
 		}
 		f.Choices = append(f.Choices, x)
 	}

@@ -31,12 +31,7 @@ func casesView(r *request) (*response, error) {
 	l := &caseList{Show: r.FormValue("show"),
 		Statuses: []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test}}
 	l.Filter = officer.CaseFilter{Open: l.Show == "open", Ended: l.Show == "ended",
-		Party: hotline.Party(r.FormValue("party"))}
-	for _, s := range l.Statuses {
-		if s.String() == r.FormValue("status") {
-			l.Filter.Status = s
-		}
-	}
+		Party: hotline.Party(r.FormValue("party")), Status: hotline.StatusByName(r.FormValue("status"))}
 	skip := r.paginationOffset()
 	for _, i := range r.console.conventionSessions() {
 		lines, list := i.listCases(l.Filter, skip+casesPerView)
@@ -68,15 +63,9 @@ func casesView(r *request) (*response, error) {
 
 // caseListURL returns the path of another tab or page of the list, with the same filters.
 func (r *request) caseListURL(tab string, offset int) string {
-	q := url.Values{}
-	for name, value := range map[string]string{"show": tab, "party": r.FormValue("party"),
-		"status": r.FormValue("status")} {
-		if value != "" {
-			q.Set(name, value)
-		}
-	}
+	q := url.Values{"show": {tab}, "party": {r.FormValue("party")}, "status": {r.FormValue("status")}}
 	if offset > 0 {
 		q.Set("skip", strconv.Itoa(offset))
 	}
-	return (&url.URL{Path: "/cases", RawQuery: q.Encode()}).String()
+	return (&url.URL{Path: "/cases", RawQuery: encodeQuery(q)}).String()
 }

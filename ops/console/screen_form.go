@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"net/http"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -60,11 +59,11 @@ func (r *request) renderForm(i *conventionSession, f *officer.Form, u *unsentFor
 		}
 	}
 	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
-	v := &response{Name: "form", Title: codebook.Sentence(r.kindName(f.Kind)), Data: d}
+	v := &response{Name: "form", Title: codebook.Sentence(r.kindName(f.Kind)), Refused: failure != nil, Data: d}
 	if failure == nil {
 		return v, d.addPreview(r, i, shown)
 	}
-	if v.Status = http.StatusUnprocessableEntity; !markInvalidFields(slices.Concat(d.First, d.More.Fields), failure) {
+	if !markInvalidFields(slices.Concat(d.First, d.More.Fields), failure) {
 		d.Failure = failure
 	}
 	return v, nil

@@ -39,13 +39,7 @@ type hitFilter struct {
 
 // Path returns the path of the table with this filter.
 func (f hitFilter) Path() string {
-	query := url.Values{}
-	for name, value := range map[string]string{"instrument": f.Instrument, "tab": f.Tab, "q": f.Words, "rule": f.Rule} {
-		if value != "" {
-			query.Set(name, value)
-		}
-	}
-	return "/hits?" + query.Encode()
+	return "/hits?" + encodeQuery(url.Values{"instrument": {f.Instrument}, "tab": {f.Tab}, "q": {f.Words}, "rule": {f.Rule}})
 }
 
 type hitTab struct {
@@ -72,7 +66,7 @@ func (r *request) sessionAndHitFilter() (*conventionSession, hitFilter, error) {
 	f := hitFilter{r.FormValue("instrument"), r.FormValue("tab"), r.FormValue("q"), r.FormValue("rule")}
 	sessions := r.console.conventionSessions()
 	for _, i := range sessions {
-		if status := i.currentStatus().Status; status != nil && status.Triage > 0 {
+		if i.knownStatus().Triage > 0 {
 			f.Instrument = cmp.Or(f.Instrument, i.Name)
 		}
 	}
@@ -88,7 +82,7 @@ func hitsView(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &hitsPage{hitFilter: f, MayRead: i.Self.Has(hotline.Operator, hotline.Releaser, hotline.Authority),
+	d := &hitsPage{hitFilter: f, MayRead: i.Profile().MayTriage(),
 		MayDismiss: i.Self.Has(hotline.Operator, hotline.Releaser)}
 	v := &response{Name: "hits", Title: r.translate("nav-hits"), Data: d}
 	if !d.MayRead {

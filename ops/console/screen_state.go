@@ -36,10 +36,9 @@ func stateView(r *request, i *conventionSession) (*response, error) {
 	p := &statePage{partyRow: partyRow{Instrument: i.Name, Path: i.partyURL(party)},
 		MayWarn: i.maySign(hotline.KindDetection)}
 	p.Party = party
-	if status := i.currentStatus().Status; status != nil {
-		if n := slices.IndexFunc(status.Peers, func(x desk.PeerView) bool { return x.Party == party }); n >= 0 {
-			p.PeerView = status.Peers[n]
-		}
+	peers := i.knownStatus().Peers
+	if n := slices.IndexFunc(peers, func(x desk.PeerView) bool { return x.Party == party }); n >= 0 {
+		p.PeerView = peers[n]
 	}
 	if d := i.Documents.Directory(party); d != nil {
 		p.Post = d.Post

@@ -2,8 +2,6 @@ package console
 
 import (
 	"cmp"
-	"maps"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -79,15 +77,16 @@ func warningFormView(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Contains(r.console.conventionsOpenToWarnings(), i.Name) {
-		return r.renderOperatorRequiredPage(i), nil
+	if !i.maySign(hotline.KindAssessment) {
+		d := &operatorRequiredPage{Instrument: i.Name, MayWrite: i.maySign(hotline.KindText),
+			Operators: i.officersWith(hotline.Operator)}
+		return &response{Name: "operators", Title: r.translate("nav-warn"), Data: d}, nil
 	}
 	u = cmp.Or(r.console.unsent.findSavedVersion(u), u)
 	defer r.keepAnswersForAutosave(i)
 	if to := r.URL.Query().Get("to"); to != "" { // the officer comes from the page of that state
-		answers := officer.Answers{}
-		maps.Copy(answers, u.Answers)
-		answers[schema.To], u.Answers = []string{to}, answers
+		u.Answers = copyAnswers(u.Answers)
+		u.Answers[schema.To] = []string{to}
 	}
 	return r.renderWarning(i, u, false, nil)
 }
@@ -98,12 +97,6 @@ type operatorRequiredPage struct {
 	Instrument string
 	Operators  []string
 	MayWrite   bool
-}
-
-// renderOperatorRequiredPage tells an officer of another role who can begin a warning.
-func (r *request) renderOperatorRequiredPage(i *conventionSession) *response {
-	d := &operatorRequiredPage{Instrument: i.Name, MayWrite: i.maySign(hotline.KindText), Operators: i.operators()}
-	return &response{Name: "operators", Title: r.translate("nav-warn"), Data: d}
 }
 
 // needsUnlistedTargetsAnswer reports whether q is the unanswered question whether unlisted targets
@@ -132,8 +125,7 @@ func (r *request) planWarningFromForm(i *conventionSession, u *unsentForm) (*off
 // planWarning plans a warning. The plan has all its questions even if an answer is refused.
 func (r *request) planWarning(i *conventionSession, u *unsentForm,
 	typed officer.Answers) (*officer.Warning, *officer.Failure) {
-	given := officer.Answers{}
-	maps.Copy(given, typed)
+	given := copyAnswers(typed)
 	if slices.Contains(given[schema.Answer], "") {
 		delete(given, schema.Answer) // the verdict is open until every question has its answer
 	}
@@ -156,11 +148,9 @@ func (r *request) planWarning(i *conventionSession, u *unsentForm,
 
 // releaserOnDuty returns the releaser who took over the desk last, or "".
 func (i *conventionSession) releaserOnDuty() string {
-	if status := i.currentStatus().Status; status != nil {
-		for _, post := range status.Posts {
-			if post.Role == hotline.Releaser {
-				return post.Officer
-			}
+	for _, post := range i.knownStatus().Posts {
+		if post.Role == hotline.Releaser {
+			return post.Officer
 		}
 	}
 	return ""
@@ -193,11 +183,8 @@ func (r *request) renderWarning(i *conventionSession, u *unsentForm, submitted b
 		})
 	}
 	d.addFields(r, i, w)
-	v := &response{Name: "warn", Title: r.translate("nav-warn"), Data: d}
+	v := &response{Name: "warn", Title: r.translate("nav-warn"), Refused: submitted, Data: d}
 	d.showFailureAtField(failure, submitted)
-	if submitted {
-		v.Status = http.StatusUnprocessableEntity
-	}
 	if signErr != nil {
 		d.Failure = officer.Explain(signErr)
 	}
@@ -321,8 +308,7 @@ func (d *warnPage) showFailureAtField(failure *officer.Failure, submitted bool) 
 // convention's questions are unanswered, it assumes that every answer is yes.
 func (d *warnPage) addAlertPreview(r *request, i *conventionSession, w *officer.Warning) error {
 	if x := d.Main[schema.Answer]; x != nil && x.isUnanswered() {
-		given := officer.Answers{}
-		maps.Copy(given, d.Unsent.Answers)
+		given := copyAnswers(d.Unsent.Answers)
 		given[schema.Answer] = slices.Repeat([]string{"yes"}, len(x.Asks))
 		w, _ = r.planWarning(i, d.Unsent, given)
 	}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -127,15 +128,16 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show viewFunc)
 		return
 	}
 	var page strings.Builder
-	if err := templatesIn[in.Language()]().write(&page, c.newBaseLayout(in, v)); err != nil {
+	if err := templatesIn[in.Language()]()[v.Name].ExecuteTemplate(&page, "base.html", c.newBaseLayout(in, v)); err != nil {
 		c.Warn(err)
 		c.auth.writeRefusal(w, r, http.StatusInternalServerError, "broken-view")
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	if v.Status != 0 {
-		w.WriteHeader(v.Status)
+	if v.Refused {
+		v.Status = http.StatusUnprocessableEntity
 	}
+	w.WriteHeader(cmp.Or(v.Status, http.StatusOK))
 	_, _ = io.WriteString(w, escapeUnprintable(isolateAddresses(page.String(), in.Language().Direction() == "rtl")))
 }
 

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -145,6 +146,11 @@ func (i *conventionSession) currentStatus() cachedStatus {
 	return i.cached
 }
 
+// knownStatus returns the group's cached status, or an empty one before its first answer.
+func (i *conventionSession) knownStatus() *desk.StatusView {
+	return cmp.Or(i.currentStatus().Status, new(desk.StatusView))
+}
+
 // maySign reports whether this officer may sign the form of a kind.
 func (i *conventionSession) maySign(k hotline.Kind) bool {
 	return i.Profile().MaySign(officer.FormOf(k))
@@ -198,12 +204,7 @@ func (i *conventionSession) isOnlyReleaser(k hotline.Kind, status hotline.Status
 	if status != hotline.Actual || !slices.Contains(reports, k) || !i.Self.Has(hotline.Releaser) {
 		return false
 	}
-	for _, o := range i.Directory().Officers {
-		if o.Name != i.Self.Name && o.Has(hotline.Releaser) && o.InForce(i.Time()) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(i.officersWith(hotline.Releaser), func(name string) bool { return name != i.Self.Name })
 }
 
 // isRetracted reports whether a statement was retracted, as far as the list of cases knows.
@@ -215,10 +216,10 @@ func (i *conventionSession) isRetracted(in *hotline.CaseID, author hotline.Party
 	return file.Retracted(author, id)
 }
 
-// operators returns the names of our officers who have the role of an operator now.
-func (i *conventionSession) operators() (names []string) {
+// officersWith returns the names of our officers who have a role now.
+func (i *conventionSession) officersWith(role hotline.Role) (names []string) {
 	for _, o := range i.Directory().Officers {
-		if o.Has(hotline.Operator) && o.InForce(i.Time()) {
+		if o.Has(role) && o.InForce(i.Time()) {
 			names = append(names, o.Name)
 		}
 	}

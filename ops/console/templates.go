@@ -52,6 +52,9 @@ func parseTemplates(b *codebook.Book) templates {
 // templateFuncs returns the functions of the templates, in the language of a codebook.
 func templateFuncs(b *codebook.Book) template.FuncMap {
 	format := &view.Formatter{Book: b}
+	textsOf := func(group string) func(string, ...any) string {
+		return func(name string, args ...any) string { return b.Text(codebook.Key(group+"."+name), toStrings(args)...) }
+	}
 	return template.FuncMap{
 		"assets": assetPaths, "party": format.PartyName, "parties": format.PartyNames,
 		"headline": format.Headline, "tlp": b.TLP, "caseMarks": format.Marks,
@@ -68,19 +71,10 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"remaining": func(until, now hotline.Time) string {
 			return format.Remaining(time.Duration(until-now) * time.Millisecond)
 		},
-		"say": func(name string, args ...any) string {
-			return b.Text(codebook.Key("console."+name), toStrings(args)...)
-		},
-		"attention": func(name string, args ...any) string {
-			return b.Text(codebook.Key("attention."+name), toStrings(args)...)
-		},
-		"notes": notesText(b),
+		"say": textsOf("console"), "attention": textsOf("attention"), "notes": textsOf("notes"), "write": textsOf("write"),
 		"sheet": func(name string, args ...any) string { return b.Say(name, toStrings(args)...) },
-		"write": func(name string, args ...any) string {
-			return b.Text(codebook.Key("write."+name), toStrings(args)...)
-		},
-		"word": func(group, code string) string { return b.Word(codebook.Group(group), code) },
-		"kind": format.KindName, "status": b.Status, "precedence": b.Precedence,
+		"word":  func(group, code string) string { return b.Word(codebook.Group(group), code) },
+		"kind":  format.KindName, "status": b.Status, "precedence": b.Precedence,
 		"kindNamed": func(name string) string {
 			k, _ := hotline.KindByName(name)
 			return format.KindName(k)
@@ -95,7 +89,8 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"remedy":  func(list []finding) string { return adviceForWorstFinding(b, list) },
 		"isWords": func(row view.Row) bool { return slices.Contains(wordsLabels, row.Label) },
 		"contentRows": func(rows []view.Row) []view.Row {
-			return withoutRows(rows, slices.Concat(wordsLabels, protocolLabels, []string{"title", "translation", "tlp"}))
+			others := slices.Concat(wordsLabels, protocolLabels, []string{"title", "translation", "tlp"})
+			return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool { return slices.Contains(others, row.Label) })
 		},
 		"protocolRows": func(rows []view.Row) []view.Row {
 			return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool {
@@ -158,8 +153,4 @@ var embedded embed.FS
 type translatedError struct {
 	Field, Text, Next string
 	Detail            string // technical detail in English, or ""
-}
-
-func withoutRows(rows []view.Row, labels []string) []view.Row {
-	return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool { return slices.Contains(labels, row.Label) })
 }

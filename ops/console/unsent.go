@@ -70,7 +70,7 @@ func (u *unsentForm) Status() hotline.Status { return statusNamed(u.Answers.Text
 
 // statusNamed returns the status with this name, or else ACTUAL.
 func statusNamed(name string) hotline.Status {
-	return cmp.Or(map[string]hotline.Status{"EXERCISE": hotline.Exercise, "TEST": hotline.Test}[name], hotline.Actual)
+	return cmp.Or(hotline.StatusByName(name), hotline.Actual)
 }
 
 // typedText returns the free text that the officer has typed into the form.
