@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/ceremony"
@@ -23,27 +24,30 @@ func (c *Ceremony) agreeOnConvention() error {
 		return err
 	}
 	path := c.pathInFolder(PublicDir, DraftFile)
-	if draft, err := c.openDraft(); err != nil || draft != nil {
-		if err == nil {
-			err = c.checkConventionFlags(&draft.Convention)
-		}
-		if err != nil {
+	draft, err := c.openDraft()
+	if err != nil {
+		return err
+	}
+	if draft != nil {
+		if err := c.checkConventionFlags(&draft.Convention); err != nil {
 			return err
 		}
 		return c.signDraft(draft, path)
 	}
 	v := c.docs.Convention()
-	if v != nil {
-		if err := c.checkConventionFlags(&v.Convention); err != nil {
-			return err
-		}
+	if v == nil {
+		return c.draftFirstConvention(path)
 	}
-	named, err := c.isOurRootKeyIn(v)
+	if err := c.checkConventionFlags(&v.Convention); err != nil {
+		return err
+	}
+	own, err := ceremony.LoadPublicKey(c.pathInFolder("root"+ceremony.PublicExt), keys.PurposeRoot)
 	if err != nil {
 		return err
 	}
-	if !named {
-		return c.draftFirstConvention(path)
+	if m := v.Member(c.party); m == nil || m.Root != own.Signing {
+		return c.awaitingPartiesError(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub and puts it into the folder that you get (CONVENTION.md, Join).",
+			strings.Join(memberCodes(v.Parties), ", "), c.party, c.party))
 	}
 	c.People.Tell("    %s, version %d, of %s\n    id %s", v.Name, v.Version,
 		strings.Join(memberCodes(v.Parties), ", "), v.ID)
@@ -63,10 +67,6 @@ func memberCodes(members []hotline.Member) (list []string) {
 
 // draftFirstConvention drafts version 1 of a convention with all parties whose root keys we have.
 func (c *Ceremony) draftFirstConvention(path string) error {
-	if held := c.docs.Convention(); held != nil {
-		return c.awaitingPartiesError(fmt.Sprintf("The convention of %s does not name %s yet: one of them drafts an amendment with %s.pub and puts it into the folder that you get (CONVENTION.md, Join).",
-			strings.Join(memberCodes(held.Parties), ", "), c.party, c.party))
-	}
 	roots, err := c.otherRootKeys()
 	if err != nil {
 		return err
@@ -284,4 +284,10 @@ func describeNodesAndOfficers(d *hotline.Directory) (list []string) {
 		list = append(list, fmt.Sprint(o.Name, o.Key.ID(), o.Roles, o.Seat, o.From, o.Until, o.Revoked))
 	}
 	return append(list, d.Post)
+}
+
+// documentName returns the file name of a verified document, which always has one.
+func documentName(raw []byte) string {
+	name, _ := ceremony.DocumentName(raw)
+	return name
 }

@@ -27,7 +27,7 @@ func (c *Ceremony) importPeerPublicFolders() error {
 			// the user named the party's folder instead of its public subfolder
 			from = filepath.Join(from, PublicDir)
 		}
-		if c.isOurPublicDir(from) {
+		if isSameFile(c.pathInFolder(PublicDir), from) {
 			return hotline.Refuse(hotline.CodeDocument,
 				"%s is the public folder of %s itself: name that of another party", from, c.party)
 		}
@@ -65,11 +65,11 @@ func (c *Ceremony) importPeerPublicFolders() error {
 	return nil
 }
 
-// isOurPublicDir reports whether a path leads to the party's own public folder.
-func (c *Ceremony) isOurPublicDir(dir string) bool {
-	own, errOwn := os.Stat(c.pathInFolder(PublicDir))
-	other, err := os.Stat(dir)
-	return errOwn == nil && err == nil && os.SameFile(own, other)
+// isSameFile reports whether two paths lead to one file or folder.
+func isSameFile(a, b string) bool {
+	first, errFirst := os.Stat(a)
+	second, err := os.Stat(b)
+	return errFirst == nil && err == nil && os.SameFile(first, second)
 }
 
 func (c *Ceremony) loadDocuments() (err error) {
@@ -264,20 +264,6 @@ func (c *Ceremony) awaitingPartiesError(reason string, parties ...string) error 
 	}
 	return waiting{reason, fmt.Sprintf("Give the folder %s to %s: on a USB stick or by mail; it holds no secret.\nWhen you have their public folder, go on with:\n\n    hotline setup %s --from FOLDER%s",
 		c.pathInFolder(PublicDir), to, strict.Shell(c.Dir), c.flagsToRepeat())}
-}
-
-// isOurRootKeyIn reports whether a version of the convention names the party with the root key in
-// the folder.
-func (c *Ceremony) isOurRootKeyIn(version *hotline.SignedConvention) (bool, error) {
-	if version == nil {
-		return false, nil
-	}
-	own, err := ceremony.LoadPublicKey(c.pathInFolder("root"+ceremony.PublicExt), keys.PurposeRoot)
-	if err != nil {
-		return false, err
-	}
-	m := version.Member(c.party)
-	return m != nil && m.Root == own.Signing, nil
 }
 
 // storeDocument writes a signed document to the public folder and adds it to c.docs.

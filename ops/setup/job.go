@@ -121,12 +121,12 @@ func (c *Ceremony) runDirectoryChange(j job) (*Changed, error) {
 	if err := os.Remove(c.pathInFolder(jobFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	r, err := c.summarizeSignedDirectory()
-	if err == nil && unchanged {
+	r := c.summarizeSignedDirectory()
+	if unchanged {
 		r.Next[0].Text = fmt.Sprintf("Nothing new was signed, so there is nothing to do unless directory %d has not "+
 			"been imported yet. If it has not: %s", r.Number, r.Next[0].Text)
 	}
-	return r, err
+	return r, nil
 }
 
 // isJobEditSaved reports whether an earlier run of j has saved its edit.
@@ -211,12 +211,9 @@ func describeMissingRoles(directoryChange ready.Preview) (gaps []string) {
 
 // summarizeSignedDirectory describes the party's newest directory, with the instructions for
 // importing it into the group.
-func (c *Ceremony) summarizeSignedDirectory() (*Changed, error) {
+func (c *Ceremony) summarizeSignedDirectory() *Changed {
 	d := c.ourDirectory()
-	name, err := ceremony.DocumentName(d.Raw)
-	if err != nil {
-		return nil, err
-	}
+	name := documentName(d.Raw)
 	preview := c.docs.Preview(&d.Directory, c.currentTime())
 	r := &Changed{Party: string(c.party), Number: d.Number, File: c.pathInFolder(PublicDir, name),
 		Changes: preview.Changes}
@@ -230,13 +227,13 @@ func (c *Ceremony) summarizeSignedDirectory() (*Changed, error) {
 	if !d.KeepsLog() {
 		r.Next = []Step{{Text: "Carry " + r.File + " to the officers' machine, and send it to the other parties. " +
 			"Each of them runs:", Command: "hotline documents import " + file}}
-		return r, nil
+		return r
 	}
 	r.Next = []Step{{Text: "Carry " + r.File + " to the machine of a running node. The group passes it on to " +
 		"the other parties and to the desks. A technician's desk takes it too, with hotline documents import, " +
 		"which is the only way in a network of testnet. On the node, run:",
 		Command: "sudo hotlined import " + file}}
-	return r, nil
+	return r
 }
 
 // backUpAndWritePartyFile writes c.directoryFile to party.toml. The previous file, with any

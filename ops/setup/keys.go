@@ -30,13 +30,12 @@ func (c *Ceremony) makeRootAndGroupKeys() error {
 		return err
 	}
 	if !there {
-		if err := c.initParty(); err != nil {
-			return err
-		}
+		err = c.initParty()
 	} else if c.Given.Spare != "" {
-		if err := c.ensureRootKeyBackup(); err != nil {
-			return err
-		}
+		err = c.ensureRootKeyBackup()
+	}
+	if err != nil {
+		return err
 	}
 	root, err := ceremony.LoadPublicKey(public, keys.PurposeRoot)
 	if err != nil {
@@ -279,10 +278,9 @@ func (c *Ceremony) makeKeysForNewEntries() error {
 	}
 	for _, file := range c.directoryFile.Nodes {
 		name := roleNameFromPath(file)
-		if there, err := exists(file); err != nil || there || file != c.pathInFolder(nodePublicKeyPath(name)) {
-			if err != nil {
-				return err
-			}
+		if there, err := exists(file); err != nil {
+			return err
+		} else if there || file != c.pathInFolder(nodePublicKeyPath(name)) {
 			continue
 		}
 		addr, err := c.askNodeAddresses("Address of the new node " + name + ", as other parties reach it")

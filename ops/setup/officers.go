@@ -242,12 +242,10 @@ func (c *Ceremony) rejectUnchangedDirectory() error {
 func (c *Ceremony) assignNewKey(o *ceremony.PageOfficer, name, publicKeyPath string) error {
 	dir := c.pathInFolder(pendingDir, fmt.Sprint(c.directoryFile.Number))
 	if publicKeyPath != "" {
-		dir = filepath.Join(dir, "brought")
-	}
-	o.Key = filepath.Join(dir, name+ceremony.PublicExt)
-	if publicKeyPath != "" {
+		o.Key = filepath.Join(dir, "brought", name+ceremony.PublicExt)
 		return c.importOfficerKey(publicKeyPath, name, o.Key)
 	}
+	o.Key = filepath.Join(dir, name+ceremony.PublicExt)
 	return c.makeOfficerKey(dir, name)
 }
 

@@ -164,7 +164,7 @@ func (c *Ceremony) addPagingToNodeConfig(node string) error {
 	}
 	c.People.Tell("    %s has the page channels; a node that runs already needs a restart. On its machine, this sends a test:\n"+
 		"        hotlined test-page --config %s", node, strict.Shell(path))
-	return keys.Replace(path, text, 0o600)
+	return replacePrivate(path, text)
 }
 
 // pagingPlan collects the answers on how people are woken.
@@ -508,13 +508,12 @@ func (p *pagingPlan) save() error {
 		return err
 	}
 	for name, content := range p.secrets {
-		if err := keys.Replace(p.pathInFolder(name), content, 0o600); err != nil {
+		if err := replacePrivate(p.pathInFolder(name), content); err != nil {
 			return err
 		}
 	}
-	text, err := toml.Marshal(p.tree)
-	if err != nil {
-		return err
-	}
-	return keys.Replace(p.pathInFolder(pagingFile), append([]byte(pagingHead), text...), 0o600)
+	return writeTOML(p.pathInFolder(pagingFile), pagingHead, p.tree, replacePrivate)
 }
+
+// replacePrivate writes a file for its owner alone.
+func replacePrivate(path string, data []byte) error { return keys.Replace(path, data, 0o600) }

@@ -61,21 +61,16 @@ func (c *Ceremony) isNodeAddedLater(node string) bool {
 }
 
 // printImportSteps prints how to import the new directory into the running group.
-func (c *Ceremony) printImportSteps() error {
+func (c *Ceremony) printImportSteps() {
 	d := c.ourDirectory()
 	if d.Number == 1 {
-		return nil
-	}
-	name, err := ceremony.DocumentName(d.Raw)
-	if err != nil {
-		return err
+		return
 	}
 	c.People.Tell("    A technician or authority gives directory %d to the group that runs:\n\n    hotline --home HOME documents import %s\n",
-		d.Number, strict.Shell(c.pathInFolder(PublicDir, name)))
+		d.Number, strict.Shell(c.pathInFolder(PublicDir, documentName(d.Raw))))
 	if len(c.directoryFile.Nodes) > 1 {
 		c.People.Tell("    A group that has never run needs no import. Start each of its nodes once with: hotline node start NODE --new-group")
 	}
-	return nil
 }
 
 // nodeStartCommandLine returns the command that starts a node on its machine for the first time.

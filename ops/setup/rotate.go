@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -143,11 +144,9 @@ func (c *Ceremony) retiredKeys() (list []retiredKey) {
 	for _, d := range c.docs.Of(c.party) {
 		if first != nil && d.Sealing != first.Sealing {
 			list = append(list, retiredKey{first.Sealing.ID(), first.Number, d.Number - 1, first.Issued, d.Issued})
-			first = nil
-		}
-		if first == nil {
 			first = d
 		}
+		first = cmp.Or(first, d)
 	}
 	return list
 }
@@ -252,10 +251,7 @@ func (c *Ceremony) DeleteSealingKeyCopies(directoryNumber uint64) (*Changed, err
 			return nil, err
 		}
 	}
-	r, err := c.summarizeSignedDirectory()
-	if err != nil {
-		return nil, err
-	}
+	r := c.summarizeSignedDirectory()
 	r.Next = []Step{{Text: fmt.Sprintf("The key %x is removed from this folder. Erase every other copy: media that carried it, "+
 		"copies of this folder and of its recovery kit, and the disks and images of former nodes.", k.id[:8])}}
 	return r, nil

@@ -56,11 +56,10 @@ func (c *Ceremony) ensureRootKeyBackup() error {
 func (c *Ceremony) backUpRootKey(rootKeyPath string, pass []byte) error {
 	dir := cmp.Or(c.Given.Spare, c.pathInFolder(spareDir))
 	spare := filepath.Join(dir, ceremony.RootKeyFile)
-	a, errSpare := os.Stat(spare)
-	if b, err := os.Stat(rootKeyPath); errSpare == nil && err == nil && os.SameFile(a, b) {
+	if isSameFile(spare, rootKeyPath) {
 		return fmt.Errorf("--spare: %s is the root key itself: name a folder on another medium", spare)
 	}
-	if errSpare != nil {
+	if there, _ := exists(spare); !there {
 		file, err := ceremony.ReadFile(rootKeyPath, keys.MaxFile)
 		if err != nil {
 			return fmt.Errorf("no spare copy can be made: %w; name the root key with --root-key", err)

@@ -32,8 +32,9 @@ func (c *Ceremony) startSingleNode(ctx context.Context, r *Result) error {
 	if !slices.ContainsFunc(c.docs.Parties(), func(p hotline.Party) bool { return p != c.party }) {
 		return c.awaitingPartiesError("The directory of another party is not here yet.")
 	}
-	if err := c.printImportSteps(); err != nil || c.Given.NoStart {
-		return err
+	c.printImportSteps()
+	if c.Given.NoStart {
+		return nil
 	}
 	for _, public := range c.directoryFile.Nodes {
 		node, err := ceremony.LoadPublicKey(public, keys.PurposeTLS)

@@ -44,7 +44,15 @@ func (c *Ceremony) UpdateFolder(from string) (*Changed, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.summarizeUpdate(changes, accepted.Newest(c.party))
+	r := c.summarizeSignedDirectory()
+	if r.Changes = changes; r.Number == accepted.Newest(c.party) {
+		r.Next = nil // there is nothing to import
+	}
+	r.Next = append(r.Next, c.stepsForMissingGroupKeys()...)
+	r.Next = append(r.Next, c.stepsForDestroyedKeys()...)
+	r.Next = append(r.Next, Step{Text: "Repeat each job that the group has refused. Erase the other old copies " +
+		"of this folder."})
+	return r, nil
 }
 
 // followGroup shows how the group's documents differ from the folder's, asks the question, and makes
@@ -62,8 +70,7 @@ func (c *Ceremony) followGroup(accepted *ceremony.Documents, question string) (c
 		c.People.Tell("    %s", line)
 	}
 	for _, raw := range dropped {
-		name, _ := ceremony.DocumentName(raw) // a verified document has a name
-		c.People.Tell("    %s is not the group's, and is dropped", name)
+		c.People.Tell("    %s is not the group's, and is dropped", documentName(raw))
 	}
 	if err := c.requireConsent(question); err != nil {
 		return nil, err
@@ -253,8 +260,7 @@ func (c *Ceremony) moveAside(name, attic string) error {
 // and officers, from where they would spread. attic keeps a record of what was signed.
 func (c *Ceremony) dropDocuments(dropped [][]byte, attic string) error {
 	for _, raw := range dropped {
-		name, _ := ceremony.DocumentName(raw) // a verified document has a name
-		if err := ceremony.WriteDocument(filepath.Join(attic, name+refusedExt), raw); err != nil {
+		if err := ceremony.WriteDocument(filepath.Join(attic, documentName(raw)+refusedExt), raw); err != nil {
 			return err
 		}
 	}
@@ -269,21 +275,6 @@ func (c *Ceremony) dropDocuments(dropped [][]byte, attic string) error {
 		}
 	}
 	return nil
-}
-
-func (c *Ceremony) summarizeUpdate(changes []string, inGroup uint64) (*Changed, error) {
-	r, err := c.summarizeSignedDirectory()
-	if err != nil {
-		return nil, err
-	}
-	if r.Changes = changes; r.Number == inGroup {
-		r.Next = nil // there is nothing to import
-	}
-	r.Next = append(r.Next, c.stepsForMissingGroupKeys()...)
-	r.Next = append(r.Next, c.stepsForDestroyedKeys()...)
-	r.Next = append(r.Next, Step{Text: "Repeat each job that the group has refused. Erase the other old copies " +
-		"of this folder."})
-	return r, nil
 }
 
 func (c *Ceremony) stepsForMissingGroupKeys() []Step {
