@@ -58,12 +58,18 @@ func (r *receivers) serve(documents *ceremony.Documents) error {
 // awaitDocuments waits until a new leader has offered each party the convention and the directories
 // of all others.
 func (r *receivers) awaitDocuments(ctx context.Context) error {
-	return pollUntil(ctx, "all documents are offered", func() error {
-		if got, want := int(r.offered.Load()), len(r.parties)*(len(r.parties)+1); got < want {
-			return fmt.Errorf("%d of %d offers", got, want)
+	for document := range len(r.parties) + 1 { // each has its own time limit
+		err := pollUntil(ctx, "the documents are offered", func() error {
+			if got, want := int(r.offered.Load()), len(r.parties)*(document+1); got < want {
+				return fmt.Errorf("%d of %d offers", got, want)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
 		}
-		return nil
-	})
+	}
+	return nil
 }
 
 // kill ends some parties, evenly spread. Every other one hangs up, and the rest fall silent.
