@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 )
 
@@ -25,7 +26,6 @@ type everyoneBench struct {
 	sender    *Party
 	receivers *receivers
 	program   string
-	receipts  chan time.Time
 	warnings  int
 }
 
@@ -59,8 +59,7 @@ func (b *bench) measureEveryone(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	e := &everyoneBench{bench: b, sender: w.Parties[0], receivers: others, program: filepath.Join(programs, "hotline"),
-		receipts: make(chan time.Time, b.count.receivers)}
+	e := &everyoneBench{bench: b, sender: w.Parties[0], receivers: others, program: filepath.Join(programs, "hotline")}
 	if err = errors.Join(others.serve(w.Documents), w.Start(ctx)); err == nil {
 		err = w.runWhileNodesUp(ctx, e.run)
 	}
@@ -72,16 +71,6 @@ func (e *everyoneBench) run(ctx context.Context) (err error) {
 	if err := e.receivers.awaitDocuments(ctx); err != nil {
 		return err
 	}
-	stop, err := e.sender.Officer("U1").watchSettled(ctx, func(hotline.ID) {
-		select {
-		case e.receipts <- time.Now():
-		default:
-		}
-	})
-	if err != nil {
-		return err
-	}
-	defer stop()
 	floor, err := e.openWarningFloor(ctx)
 	if err != nil {
 		return err
@@ -113,13 +102,46 @@ func (e *everyoneBench) run(ctx context.Context) (err error) {
 func (e *everyoneBench) warn(ctx context.Context, alive int) (c warningCost, err error) {
 	e.warnings++
 	e.logf("warning %d, to %d living parties", e.warnings, alive)
-	var out []byte
 	line := fmt.Sprintf("%s --to all --text Worm-%d", flashWarning, e.warnings)
-	if out, c.draft, err = e.timeCommand(ctx, "O1", line, 0); err != nil {
+	var out []byte
+	if out, c.draft, err = e.timeCommand(ctx, "O1", line, func() error { return nil }); err != nil {
 		return c, err
 	}
-	_, c.release, err = e.timeCommand(ctx, "R1", "release --yes "+draftedAlert(out), alive)
+	auditor := e.sender.Officer("U1")
+	size, err := auditor.awaitLogSize(ctx, 0)
+	if err != nil {
+		return c, err
+	}
+	_, c.release, err = e.timeCommand(ctx, "R1", "release --yes "+draftedAlert(out), func() error {
+		if err := e.receivers.awaitAlert(ctx, e.warnings, alive); err != nil {
+			return err
+		}
+		_, err := auditor.awaitLogSize(ctx, size+uint64(statementsFor(e.count.receivers)+alive))
+		return err
+	})
 	return c, err
+}
+
+func statementsFor(parties int) int {
+	return (parties + hotline.MaxAddressees - 1) / hotline.MaxAddressees
+}
+
+// awaitLogSize returns the size of the officer's log once it has at least so many entries. The first
+// event of a watch tells it at almost no cost to the node, unlike a status with hundreds of lines.
+func (o *Officer) awaitLogSize(ctx context.Context, least uint64) (size uint64, err error) {
+	err = pollEvery(ctx, answerPause, fmt.Sprintf("the log has %d entries", least), func() error {
+		err := o.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {
+			if r.Event != nil {
+				size = r.Event.Index
+			}
+			return fmt.Errorf("it has %d", size) // ends the watch
+		})
+		if size < max(least, 1) {
+			return err
+		}
+		return nil
+	})
+	return size, err
 }
 
 // flashWarning is the command that drafts a FLASH alert, without addressees and text.
@@ -135,26 +157,17 @@ func draftedAlert(out []byte) string {
 	return warned.Statements[len(warned.Statements)-1].ID
 }
 
-// timeCommand runs an officer's command, and waits for a number of receipts.
-func (e *everyoneBench) timeCommand(ctx context.Context, post, line string, receipts int) (out []byte, s shares, err error) {
+// timeCommand runs an officer's command, and then await.
+func (e *everyoneBench) timeCommand(ctx context.Context, post, line string, await func() error) (out []byte, s shares, err error) {
 	defer sleep.For(ctx, e.count.idle/10) // so that the next measurement finds the node at rest
 	spent, err := processorTimes(func() (err error) {
 		began := time.Now()
 		if out, s.command, err = e.sender.Officer(post).runCommand(ctx, e.program, strings.Fields(line)...); err != nil {
 			return err
 		}
-		last, limit := time.Now(), time.After(waitLimit)
-		for i := range receipts {
-			select {
-			case last = <-e.receipts:
-			case <-limit:
-				return fmt.Errorf("%d of %d receipts after %v", i, receipts, waitLimit)
-			case <-ctx.Done():
-				return context.Cause(ctx)
-			}
-		}
-		s.elapsed = toMilliseconds(last.Sub(began))
-		return nil
+		err = await()
+		s.elapsed = toMilliseconds(time.Since(began))
+		return err
 	}, e.sender.Nodes[0].PID(), os.Getpid())
 	s.node, s.receivers = spent[0], spent[1]
 	return out, s, err

@@ -65,7 +65,7 @@ func (f *warningFloor) measure(ctx context.Context, delivery *link.Question) (c 
 		return c, err
 	}
 	parties := len(f.lines)
-	n := (parties + hotline.MaxAddressees - 1) / hotline.MaxAddressees
+	n := statementsFor(parties)
 	// The operator sends the node a detection, then n assessments, then n drafts.
 	c.draft, err = f.perform(ctx, frame, senderWork{signs: 2*n + 1, verifies: 2*n + 1, seals: 2 * n, syncs: 3, frames: 2 * n})
 	if err != nil {

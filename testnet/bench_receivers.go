@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"sync/atomic"
 
 	"github.com/quic-go/quic-go"
@@ -70,6 +71,17 @@ func (r *receivers) awaitDocuments(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// awaitAlert waits until count parties have receipted the n-th statement.
+func (r *receivers) awaitAlert(ctx context.Context, n, count int) error {
+	return pollEvery(ctx, answerPause, "the alert has arrived", func() error {
+		lacks := func(p *light.Party) bool { return p.Receipted(partyCode(0)) < n }
+		if got := len(slices.DeleteFunc(slices.Clone(r.parties), lacks)); got < count {
+			return fmt.Errorf("%d of %d parties have it", got, count)
+		}
+		return nil
+	})
 }
 
 // kill ends some parties, evenly spread. Every other one hangs up, and the rest fall silent.

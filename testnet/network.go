@@ -392,15 +392,23 @@ func (w *Network) signConvention(c hotline.Convention,
 	if err != nil {
 		return nil, err
 	}
+	var roots []*keys.Private
 	for _, p := range w.allParties() {
-		if err := ceremony.SignConvention(draft, p.root); err != nil {
-			return nil, fmt.Errorf("%s: %w", p.Code, err)
-		}
+		roots = append(roots, p.root)
 	}
 	for _, p := range w.guests {
-		if err := ceremony.SignConvention(draft, p.Root()); err != nil {
-			return nil, fmt.Errorf("%s: %w", p.Code, err)
+		roots = append(roots, p.Root())
+	}
+	// Each party signs a blank copy, because signing first verifies all signatures that are there.
+	blank := slices.Clone(draft.Signers)
+	for _, root := range roots {
+		own := *draft
+		own.Signers = slices.Clone(blank)
+		if err := ceremony.SignConvention(&own, root); err != nil {
+			return nil, err
 		}
+		i := slices.IndexFunc(own.Signers, func(s ceremony.ConventionSigner) bool { return len(s.Signature) > 0 })
+		draft.Signers[i] = own.Signers[i]
 	}
 	return draft.Finish(before)
 }

@@ -198,3 +198,10 @@ func (p *Party) Read(st *hotline.Statement) (hotline.Body, error) {
 	}
 	return st.Disclose(blind, body)
 }
+
+// Receipted returns how many statements of a party have got our receipt.
+func (p *Party) Receipted(from hotline.Party) int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.peer(from).received)
+}
