@@ -206,10 +206,12 @@ func (b *bench) add(name, unit string, samplesPerValue int, values []float64) *B
 	return &b.report.Figures[len(b.report.Figures)-1]
 }
 
+const memoryAtStart = "this program before it does anything"
+
 // addMemoryFigure adds a figure in MiB, whose baseline is the memory of a program that has just
 // started.
 func (b *bench) addMemoryFigure(name string, mebibytes []float64) *BenchFigure {
-	return b.add(name, "MiB", 1, mebibytes).setBaseline("this program before it does anything", b.floor["memory"])
+	return b.add(name, "MiB", 1, mebibytes).setBaseline(memoryAtStart, b.floor["memory"])
 }
 
 // setBaseline sets the baseline with which a result is compared.
@@ -229,6 +231,7 @@ func (f *BenchFigure) limitRatioToBaseline(maxRatio float64) {
 	f.Promise = &BenchPromise{Of: "ratio", Most: maxRatio, Kept: f.Ratio <= maxRatio}
 }
 
+// setUpperLimit is for results that timers decide, or whose floor is zero.
 func (f *BenchFigure) setUpperLimit(most float64) {
 	f.Promise = &BenchPromise{Of: "median", Most: most, Kept: f.Median <= most}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/config"
 )
 
 // ageNote is the report's caveat for the benchmarks of a node whose log is years old.
@@ -107,7 +108,8 @@ func (r *agedLogBench) run(ctx context.Context) (err error) {
 	if err := r.measureRestarts(ctx, "restart after a stop", r.node.Stop); err != nil {
 		return err
 	}
-	r.addFigure("memory of the node, peak of all runs", "MiB", slices.Max(r.peaks)).setUpperLimit(150)
+	r.addFigure("memory of the node, peak of all runs", "MiB", slices.Max(r.peaks)).
+		setBaseline(memoryAtStart, r.floor["memory"]).limitRatioToBaseline(5.5)
 	return nil
 }
 
@@ -158,7 +160,8 @@ func (r *agedLogBench) measureRestarts(ctx context.Context, figureName string, s
 		}
 		processor, read = append(processor, toMilliseconds(u.processor)), append(read, toMebibytes(u.read))
 	}
-	r.addFigure(figureName+", until it serves", "ms", took...).setUpperLimit(5000)
+	r.addFigure(figureName+", until it serves", "ms", took...).
+		setBaseline("the election timeout", toMilliseconds(config.Default().Group.Election.Duration)).limitRatioToBaseline(12.5)
 	r.addFigure(figureName+", processor time", "ms", processor...)
 	r.addFigure(figureName+", read", "MiB", read...)
 	return nil
@@ -202,7 +205,8 @@ func (r *agedLogBench) measureCommands(ctx context.Context) error {
 			}
 			times, processor = append(times, took), append(processor, spent)
 		}
-		r.addFigure(c.what, "ms", times[1:]...).setUpperLimit(200)
+		r.addFigure(c.what, "ms", times[1:]...).
+			setBaseline("the start of a process", r.floor["start of a process"]).limitRatioToBaseline(10)
 		r.addFigure(c.what+", processor time", "ms", processor[1:]...)
 	}
 	return nil
@@ -221,7 +225,8 @@ func (r *agedLogBench) measureBackupAndExport(ctx context.Context, dir string) e
 		if err := json.Unmarshal(out, &told); err != nil {
 			return err
 		}
-		r.addFigure(verb+" after a day, fetched", "entries", float64(told.Size-told.Reused)).setUpperLimit(2 * agedDay)
+		r.addFigure(verb+" after a day, fetched", "entries", float64(told.Size-told.Reused)).
+			setBaseline("the entries of a day", agedDay).limitRatioToBaseline(2)
 		r.addFigure(verb+" after a day, verified whole", "ms", took)
 		r.addFigure(verb+" after a day, processor time", "ms", spent)
 	}

@@ -36,7 +36,10 @@ type shares struct {
 }
 
 // warningCost is the cost of the two officers' acts.
-type warningCost struct{ draft, release shares }
+type warningCost struct {
+	draft, release shares
+	spread         float64 // from the first arrival to the last receipt
+}
 
 // measureEveryone runs only when it is named, because it builds the officers' program.
 func (b *bench) measureEveryone(ctx context.Context) error {
@@ -112,11 +115,13 @@ func (e *everyoneBench) warn(ctx context.Context, alive int) (c warningCost, err
 	if err != nil {
 		return c, err
 	}
+	e.receivers.arrived.Store(nil)
 	_, c.release, err = e.timeCommand(ctx, "R1", "release --yes "+draftedAlert(out), func() error {
 		if err := e.receivers.awaitAlert(ctx, e.warnings, alive); err != nil {
 			return err
 		}
 		_, err := auditor.awaitLogSize(ctx, size+uint64(statementsFor(e.count.receivers)+alive))
+		c.spread = toMilliseconds(time.Since(*e.receivers.arrived.Load()))
 		return err
 	})
 	return c, err
@@ -198,7 +203,11 @@ func (e *everyoneBench) addResults(all, withDead []warningCost, floors []floorCo
 	addAct("release", releases, column(floors, func(f floorCost) float64 { return f.release })).limitRatioToBaseline(2)
 	add("release, processor time of all receivers", column(releases, func(s shares) float64 { return s.receivers }))
 	elapsed := func(c warningCost) float64 { return c.release.elapsed }
-	alive := add("release to the last receipt", column(all, elapsed)).Median
-	add("the same while a tenth are dead", column(withDead, elapsed)).
+	add("release to the last receipt", column(all, elapsed))
+	add("release to the last receipt, a tenth dead", column(withDead, elapsed))
+	// A later release first compares its alert with more earlier ones, so only the rest is comparable.
+	spread := func(c warningCost) float64 { return c.spread }
+	alive := add("first arrival to the last receipt", column(all, spread)).Median
+	add("first arrival to the last receipt, a tenth dead", column(withDead, spread)).
 		setBaseline("the same with all alive", alive).limitRatioToBaseline(1.2)
 }

@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/quic-go/quic-go"
 
@@ -21,6 +22,7 @@ type receivers struct {
 	transports []*quic.Transport
 	offered    atomic.Int64                  // documents, to all of them
 	delivery   atomic.Pointer[link.Question] // the newest to the first party
+	arrived    atomic.Pointer[time.Time]     // of the first delivery since it was last set to nil
 }
 
 // newReceivers returns the parties XAA, XAB and so on. The caller must close them.
@@ -37,8 +39,11 @@ func newReceivers(count int) (*receivers, error) {
 		p.Observe = func(x *light.Exchange) {
 			if x.Question.Document != nil {
 				r.offered.Add(1)
-			} else if i == 0 && x.Question.Deliver != nil {
-				r.delivery.Store(&x.Question)
+			} else if x.Question.Deliver != nil {
+				r.arrived.CompareAndSwap(nil, new(time.Now()))
+				if i == 0 {
+					r.delivery.Store(&x.Question)
+				}
 			}
 		}
 		r.parties, r.transports = append(r.parties, p), append(r.transports, transport)

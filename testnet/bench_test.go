@@ -237,3 +237,27 @@ func TestBenchAge(t *testing.T) {
 		t.Errorf("%d of backup and export fetch only new entries: %+v", copies, r.Figures)
 	}
 }
+
+// Promise: one command of each of two officers warns more parties than a statement can name, also
+// while some are dead, and the sender's time is shown beside its floor.
+func TestBenchEveryone(t *testing.T) {
+	t.Parallel()
+	if runtime.GOOS != "linux" {
+		t.Skip("reads /proc")
+	}
+	long.Test(t, "builds and starts the programs")
+	opt := testnet.BenchOptions{Dir: filepath.Join(t.TempDir(), "bench"), Only: []string{"everyone"}, Quick: true, Repeats: 1}
+	r, err := testnet.Bench(t.Context(), opt)
+	if err != nil {
+		t.Fatal(err)
+	}
+	targets := 0
+	for _, f := range r.Figures {
+		if f.Promise != nil && f.Promise.Of == "ratio" && f.Floor > 0 && f.Median > 0 {
+			targets++
+		}
+	}
+	if targets != 3 { // draft, release, dead parties
+		t.Errorf("%d figures have a target and a floor, want 3: %+v", targets, r.Figures)
+	}
+}

@@ -231,11 +231,9 @@ func (x *sender) run() {
 		x.mu.Lock()
 		at, ok := x.outbox.Wake(now)
 		x.mu.Unlock()
-		wait := sleep.ToSecond() // wake at least once a second to notice clock jumps
-		if ok {
-			wait = min(max(time.Duration(at-x.now())*time.Millisecond, time.Millisecond), wait)
+		if ok { // wake at least once a second to notice clock jumps
+			timer.Reset(min(max(time.Duration(at-x.now())*time.Millisecond, time.Millisecond), sleep.ToSecond()))
 		}
-		timer.Reset(wait)
 		select {
 		case <-x.pool.ctx.Done():
 			return

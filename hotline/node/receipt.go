@@ -2,6 +2,7 @@ package node
 
 import (
 	"fmt"
+	"sync/atomic"
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
@@ -16,6 +17,17 @@ type prover struct {
 	maySign func() error
 	keys    *keyring.Keyring
 	fatal   func(error)
+
+	// tenders holds the latest tenders of statements with several addressees, by index modulo its
+	// length. Otherwise such a statement would be read, hashed and signed once for each of them.
+	tenders [keptTenders]atomic.Pointer[keptTender]
+}
+
+const keptTenders = 64
+
+type keptTender struct {
+	index    uint64
+	delivery hotline.Delivery
 }
 
 // checkCanSign returns an error if this node may not sign, or lacks part of its log.
@@ -56,6 +68,10 @@ func (pr *prover) inclusionProof(i uint64) (*proof, error) {
 // signTender returns our statement at entry i with a tender, the signed proof that it is in our
 // log. Each call returns the same bytes.
 func (pr *prover) signTender(i uint64) (*hotline.Delivery, error) {
+	slot := &pr.tenders[i%keptTenders]
+	if kept := slot.Load(); kept != nil && kept.index == i && pr.checkCanSign() == nil {
+		return new(kept.delivery), nil
+	}
 	p, err := pr.inclusionProof(i)
 	if err != nil {
 		return nil, err
@@ -74,8 +90,12 @@ func (pr *prover) signTender(i uint64) (*hotline.Delivery, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &hotline.Delivery{Statement: sent.Statement, Tender: tender,
-		Sender: hotline.MustMarshal(hotline.SenderEntryOf(p.Entry, sent))}, nil
+	d := hotline.Delivery{Statement: sent.Statement, Tender: tender,
+		Sender: hotline.MustMarshal(hotline.SenderEntryOf(p.Entry, sent))}
+	if len(sent.Sequences) > 1 {
+		slot.Store(&keptTender{i, d})
+	}
+	return &d, nil
 }
 
 // signReceipt returns the signed proof that entry i holds a statement that we accepted from a peer.

@@ -30,6 +30,7 @@ import (
 type bed struct {
 	testing.TB
 	XA, XB  *hotlinetest.Party
+	further []*hotlinetest.Party
 	Group   *group
 	Second  *group // group under a second convention; nil means there is none
 	Console *Console
@@ -80,15 +81,17 @@ func newFaultyBed(t testing.TB, post string, instruments ...string) *bed {
 }
 
 // newParties returns a bed that has only its parties and their convention so far.
-func newParties(t testing.TB, suite uint64) *bed {
+func newParties(t testing.TB, suite uint64, further ...*hotlinetest.Party) *bed {
 	b := &bed{TB: t, XA: hotlinetest.NewParty("XA", "console"), XB: hotlinetest.NewParty("XB", "console"), clock: new(stillClock)}
-	draft := hotlinetest.Draft(hotlinetest.Terms("crisis"), b.XA, b.XB)
+	b.further = further
+	all := append([]*hotlinetest.Party{b.XA, b.XB}, further...)
+	draft := hotlinetest.Draft(hotlinetest.Terms("crisis"), all...)
 	draft.Terms.LineTest, draft.Terms.WatchTest = 0, 0 // nobody would answer them
 	if draft.Suite = suite; suite >= hotline.Suite3 {
 		draft.Translations = []hotline.Translation{{Language: "ru", Always: []string{"больница", "реактор"},
 			Questions: []string{"Первый вопрос?", "Второй вопрос?", "Третий вопрос?", "Четвёртый вопрос?"}}}
 	}
-	hotlinetest.Amend(nil, draft, b.XA, b.XB)
+	hotlinetest.Amend(nil, draft, all...)
 	return b
 }
 

@@ -85,6 +85,9 @@ func (b *bed) startGroup() *group {
 		taken: map[hotline.ID]bool{}}
 	g.peer.Voters = 1
 	g.documents = [][]byte{b.XA.Convention.Raw, b.XA.SignDirectory(g.directory), b.XB.SignDirectory(oneNode(b.XB, b.socket()))}
+	for _, p := range b.further {
+		g.documents = append(g.documents, p.SignDirectory(oneNode(p, b.socket())))
+	}
 
 	c := config.Default()
 	c.Party, c.Node, c.Listen = "XA", "XA-1", socket.LocalAddr().String()
@@ -109,9 +112,9 @@ func (b *bed) startGroup() *group {
 			b.Error(err)
 		}
 	})
-	g.Await("a log with both directories", func() bool {
+	g.Await("a log with all directories", func() bool {
 		v := g.Status()
-		return v.Role == "leader" && v.Directory == 1 && len(v.Peers) == 1
+		return v.Role == "leader" && v.Directory == 1 && len(v.Peers) == 1+len(b.further)
 	})
 	return g
 }

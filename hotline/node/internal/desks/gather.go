@@ -24,7 +24,7 @@ const (
 // gather sends pages of the inbox, each followed by its statements. Every reply is made by the code
 // that answers the single request, so rights and labels are the same.
 func (rd *Reader) gather(ctx context.Context, who *desk.Officer, r *desk.GatherRequest, send sendFunc) error {
-	log, began := &logscan.Cursor{Store: rd.Store}, time.Now()
+	log, cases, began := &logscan.Cursor{Store: rd.Store}, caseViews{}, time.Now()
 	page, size, shown := r.Inbox, 0, hotline.ID{}
 	if page == nil {
 		v, err := rd.findStatement(who, r.ID)
@@ -49,7 +49,7 @@ func (rd *Reader) gather(ctx context.Context, who *desk.Officer, r *desk.GatherR
 			if it.ID == shown || !selects(it) || full() {
 				continue
 			}
-			v, err := rd.statementView(who, log, it.Index)
+			v, err := rd.statementView(who, log, cases, it.Index)
 			if err != nil {
 				continue // the desk gets the error when it asks for this statement
 			}

@@ -149,11 +149,11 @@ func (rd *Reader) findStatement(who *desk.Officer, prefix string) (*desk.ShowVie
 	if err != nil {
 		return nil, err
 	}
-	return rd.statementView(who, &logscan.Cursor{Store: rd.Store}, i)
+	return rd.statementView(who, &logscan.Cursor{Store: rd.Store}, caseViews{}, i)
 }
 
 // statementView returns what an officer may see of the statement at entry i.
-func (rd *Reader) statementView(who *desk.Officer, log *logscan.Cursor, i uint64) (*desk.ShowView, error) {
+func (rd *Reader) statementView(who *desk.Officer, log *logscan.Cursor, cases caseViews, i uint64) (*desk.ShowView, error) {
 	st, e, content, err := log.Statement(i)
 	if err != nil {
 		return nil, err
@@ -170,7 +170,7 @@ func (rd *Reader) statementView(who *desk.Officer, log *logscan.Cursor, i uint64
 	if who.Ceiling() == 0 {
 		// A reader with a ceiling gets neither view: they reveal other statements, whatever their
 		// TLP label.
-		rd.Store.View(func(s *ledger.State) { v.Case, v.Late = caseView(s, st), overdueDutyViews(s, st) })
+		rd.Store.View(func(s *ledger.State) { v.Case, v.Late = cases.of(s, st), overdueDutyViews(s, st) })
 	}
 	if sealed := st.SealedPart(); sealed != nil {
 		switch blind, body, err := rd.Keys.OpenStatement(sealed); {
@@ -185,19 +185,24 @@ func (rd *Reader) statementView(who *desk.Officer, log *logscan.Cursor, i uint64
 	return v, nil
 }
 
-// caseView returns the progress of a statement's case, or nil if it has no case or the ledger no
-// longer tracks it.
-func caseView(s *ledger.State, st *hotline.Statement) *desk.CaseView {
+// caseViews holds the views that one request has made. A warning to everyone is many statements of
+// one case, whose view has a row for each party.
+type caseViews map[hotline.CaseID]*desk.CaseView
+
+// of returns the progress of a statement's case, or nil if it has no case or the ledger no longer
+// tracks it.
+func (made caseViews) of(s *ledger.State, st *hotline.Statement) *desk.CaseView {
 	in := st.InCase()
 	if in == nil {
 		return nil
 	}
 	k := s.Case(*in)
-	if k == nil {
-		return nil
+	if k == nil || made[*in] != nil {
+		return made[*in]
 	}
 	v := &desk.CaseView{ID: k.ID, Stage: desk.Stage(k.Stage.String()), Detected: k.Detected,
 		Opened: k.Opened, Assessed: k.Assessed, Seat: k.Seat}
+	made[*in] = v
 	for _, p := range k.Parties {
 		if p == s.Self() {
 			continue

@@ -128,11 +128,16 @@ func (g *Guard) checkLogExtendsHeads() error {
 	if size == 0 { // an empty log will start with the generation of our directory
 		generation = g.Docs.OwnDirectoryInFolder().Generation
 	}
-	for _, p := range slices.Sorted(maps.Keys(g.newest)) {
+	var unchecked []hotline.Party // mostly none, and this runs for every signature and commit
+	for p, h := range g.newest {
+		if !h.fits && generation <= h.Generation {
+			unchecked = append(unchecked, p)
+		}
+	}
+	slices.Sort(unchecked)
+	for _, p := range unchecked {
 		h := g.newest[p]
 		switch {
-		case h.fits || generation > h.Generation:
-			continue
 		case generation < h.Generation || size < h.Size:
 			return hotline.Refuse(hotline.CodeBehind,
 				"this log has %d entries of generation %d, but %s holds a signed head of %d entries of generation %d: nothing is signed here",

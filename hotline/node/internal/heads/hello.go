@@ -182,16 +182,14 @@ func (g *Guard) leafFromReceipt(c *hotline.Receipted) (leaf tlog.Hash, err error
 	if err != nil {
 		return leaf, err
 	}
-	st, e, content, err := g.Store.Statement(c.Index)
+	own, err := g.Store.Own(c.Index)
 	if err != nil {
 		return leaf, err
 	}
-	sent, ok := content.(*hotline.Sent)
-	if !ok || rc.Of == nil {
-		return leaf, hotline.Refuse(hotline.CodeReceipt, "entry %d is not a statement of ours", c.Index)
+	if rc.Of == nil {
+		return leaf, hotline.Refuse(hotline.CodeReceipt, "the receipt for entry %d is a tender", c.Index)
 	}
-	b, err := hotline.ReceivedEntry(rc.Party, st, hotline.MustMarshal(hotline.SenderEntryOf(e, sent)),
-		c.Tender, rc.Time, rc.Of.Salt, "",
+	b, err := hotline.ReceivedEntry(rc.Party, own.Statement, own.Sender, c.Tender, rc.Time, rc.Of.Salt, "",
 		rc.Of.Marks, rc.Voters)
 	return tlog.LeafHash(b), err
 }

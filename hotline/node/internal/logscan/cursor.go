@@ -25,6 +25,9 @@ type bundle struct {
 
 // readEntry decodes entry i.
 func (c *Cursor) readEntry(i uint64) (*hotline.Entry, any, error) {
+	if a := c.Store.Recent(i); a != nil && i < c.Store.Size() {
+		return hotline.DecodeEntry(a.Result.Entries[i-a.Result.First]) // its bundle may hold megabytes
+	}
 	b, first := &c.bundles[i/bundleSize%2], i-i%bundleSize
 	if b.entries == nil || b.first != first {
 		*b = bundle{first, make([][]byte, 0, bundleSize)}
