@@ -239,6 +239,12 @@ func (l *Line) findPathByNodeName(party hotline.Party, node string) *peerNode {
 // hotline.LinkExchange, or later on a narrow line. A hotline.Refusal means that the question is
 // invalid and was not sent. After any other error it is unknown whether the peer acted on it.
 func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, q *Question) (*Answer, error) {
+	// A relay may try hundreds of parties, and must not encode its large envelope for each in vain.
+	if len(q.Envelope) != 0 {
+		if t, err := l.pathByIndex(to, path); err == nil && l.usableConn(t, true) == nil {
+			return nil, fmt.Errorf("%w: %s path %d", ErrDown, to, path)
+		}
+	}
 	out := *q
 	out.Flash = flash
 	frame, err := EncodeQuestion(&out)
