@@ -150,6 +150,9 @@ func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, err
 	}
 	if st, body := s.previewSignedStatement(); !s.told {
 		s.told = true
+		if s.draft != nil && len(s.draft.Further) > 0 {
+			st = s.draft.Statement // beside the whole, each part would look like an earlier report
+		}
 		if first := s.in.Reader().CheckNotAlreadyReported(ctx, &st.Header, body); first != nil {
 			return nil, first
 		}
