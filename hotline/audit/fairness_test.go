@@ -58,6 +58,12 @@ func TestRefusalIsFollowedAlongTheTrail(t *testing.T) {
 		if got := findingsOf(conductIn(t, r, Selection{}), "XC"); got != "refusal-on-trail:1 leads-on:1" {
 			t.Errorf("a dossier: %q", got)
 		}
+		if x.further == hotline.ResultRefused {
+			b.retract(sentOf(t, b, hotline.KindReply))
+			if got := findingsOf(conductIn(t, audited(t, a.export(), b.export(), c.export()), Selection{}), "XC"); got != x.xc {
+				t.Errorf("after XB has changed its mind: %q, want %q", got, x.xc)
+			}
+		}
 	}
 }
 

@@ -355,7 +355,7 @@ func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.Re
 	refused, onTrail := s.Result == hotline.ResultRefused, s.LedOn && !whole
 	for _, x := range further {
 		c.add(s.Asked, findingKey{code: PassedOn, status: s.Status.String()}, x.Asked, x.CaseKey)
-		if x.Result == hotline.ResultRefused {
+		if x.Result == hotline.ResultRefused || refused && x.RefusalRetracted {
 			c.add(s.Asked, findingKey{code: RefusedFurther, status: s.Status.String()}, x.Asked, x.CaseKey)
 			onTrail = true
 		}

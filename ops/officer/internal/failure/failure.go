@@ -239,7 +239,7 @@ var GroupHints = map[hotline.Code]string{
 	hotline.CodeExpired:        "publish a new directory that lists your key: see hotline directory --help",
 	hotline.CodeRevoked:        "name the key that took its place in profile.toml: see hotline help profile",
 	hotline.CodeUnknownKey:     "publish a directory that lists the key: see hotline directory --help",
-	hotline.CodeCase:           "hotline inbox lists the statements of cases",
+	hotline.CodeCase:           "hotline inbox lists the statements of cases; hotline inquire --onward ID passes a request on",
 	hotline.CodeWrongAddressee: "hotline documents lists the parties: correct the addressees",
 	hotline.CodeInternal:       "tell a technician: the node's log says more",
 	hotline.CodeLadder:         "correct the ladder: see hotline ladder --help",
