@@ -13,7 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/far"
 )
 
@@ -181,5 +183,21 @@ func TestWhoeverIsPagedSeesWhy(t *testing.T) {
 
 		d.shows(d.run("XA-O1", "show", alert), "!hotline ack")
 		d.shows(d.run("XA-L1", "show", alert), "hotline ack "+alert)
+	})
+}
+
+// Promise: ready and status name a desk's wrong clock, and a stale refusal sends the officer there.
+func TestWrongClockOfADeskIsNamed(t *testing.T) {
+	atFarDesks(t, func(d farDesks) {
+		d.shows(d.run("XA-L1", "status"), "!clock of this machine")
+		for _, verb := range []string{"ready", "status"} {
+			var out strings.Builder
+			root := newRootCmdOf(&app{out: &out, err: &out, dialer: d.Dialer,
+				now: func() time.Time { return d.Now().Add(2 * time.Hour) }})
+			root.SetArgs([]string{"--home", d.Parties[0].Officer("L1").Home, verb})
+			_ = root.Execute() // this group pages nobody, so it is not ready
+			d.shows(out.String(), "The clock of this machine is wrong by")
+		}
+		d.shows(officer.Explain(hotline.Refuse(hotline.CodeStale, "old")).Next, "the group's", "hotline ready")
 	})
 }

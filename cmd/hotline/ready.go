@@ -4,12 +4,16 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
 )
 
 func newReadyCmd(a *app) *cobra.Command {
@@ -21,9 +25,19 @@ func newReadyCmd(a *app) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var report *ready.Report
-			err := a.withSession(func(ctx context.Context, s *session, _ []string) (err error) {
-				report, err = s.Client.Ready(ctx)
-				return err
+			err := a.withSession(func(ctx context.Context, s *session, _ []string) error {
+				asked := s.Time()
+				v, err := s.Connection().Status(ctx)
+				if err != nil {
+					return err
+				}
+				if report, err = s.Client.Ready(ctx); err != nil {
+					return err
+				}
+				if text := describeDrift(s.readerCodebook(), s.Profile().DriftSince(asked, v), report); text != "" {
+					report.Advice = append([]string{text}, report.Advice...)
+				}
+				return nil
 			})(cmd, args)
 			if err != nil {
 				if report = a.reportForUnreachableGroup(err); report == nil {
@@ -37,6 +51,17 @@ func newReadyCmd(a *app) *cobra.Command {
 				"findings: %d", len(report.Findings))
 		},
 	}
+}
+
+// describeDrift says that this machine's clock is wrong. It returns "" if the clock agrees with
+// the node's, or if the report doubts that one.
+func describeDrift(b *codebook.Book, drift hotline.Time, r *ready.Report) string {
+	if drift == 0 || slices.ContainsFunc(r.Findings, func(f ready.Finding) bool {
+		return f.Code == ready.LogTimeAhead || f.Code == ready.ClockJumped || f.Code == "clock-contradicted"
+	}) {
+		return ""
+	}
+	return b.Text("console.clock-wrong", "span", view.FormatDuration(time.Duration(drift).Abs()*time.Millisecond))
 }
 
 // reportForUnreachableGroup turns a failure to reach the group into a readiness report with that

@@ -223,7 +223,7 @@ func (s *session) reportLostEntries(ctx context.Context, p *prompter, r *recover
 	if own.Generation > r.Generation {
 		loss = r.DescribeLostEntries(own.Closed.Size)
 	}
-	text := fmt.Sprintf("%s lost the disks of all its nodes: %s. Generation %d is in force, and knows none of the earlier "+
+	text := fmt.Sprintf("%s had to restore its log: %s. Generation %d is in force, and knows none of the earlier "+
 		"cases. Please send again what we have not acknowledged, or still have to answer, and do so outside our old cases.",
 		own.Party, loss, own.Generation)
 	var to []hotline.Party

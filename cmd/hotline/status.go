@@ -67,6 +67,7 @@ func newStatusCmd(a *app) *cobra.Command {
 }
 
 func (s *session) printStatus(ctx context.Context) error {
+	asked := s.Time()
 	v, err := s.Reader().StatusWithAllDuties(ctx)
 	if err != nil {
 		return err
@@ -87,6 +88,9 @@ func (s *session) printStatus(ctx context.Context) error {
 		o := s.Reader().Overview(ctx, v, nil)
 		for _, err := range o.Unread {
 			s.Warn(err)
+		}
+		if text := describeDrift(p.Book, s.Profile().DriftSince(asked, v), report); text != "" {
+			p.Line(text)
 		}
 		p.WriteOverview(v, o, commandFor)
 	})

@@ -60,6 +60,9 @@ func TestPagesFollowElapsedTime(t *testing.T) {
 		var offices []string
 		for _, x := range bell.during(9*time.Minute, "FLASH") {
 			offices = append(offices, x.Office)
+			if !strings.Contains(x.Summary, "Needs you: Now") || strings.Contains(x.Summary, "before it arrived") {
+				t.Errorf("the page trusts the log's time: %s", x.Summary)
+			}
 		}
 		if want := []string{"desk", "desk", "desk", "deputy", "second-site"}; !slices.Equal(offices, want) {
 			t.Errorf("pages before the deadline: %v, want %v", offices, want)

@@ -73,6 +73,9 @@ const (
 	addPages  = "give every node the same [[page]] tables in hotlined.toml, then restart it"
 )
 
+// clockCodes doubt the time of our group, by which keys and rotas are judged. The gravest is last.
+var clockCodes = []Code{ClockWrong, ClockJumped, clockContradicted, LogTimeAhead}
+
 // usual holds the default severity and fix for each finding code.
 var usual = map[Code]Finding{
 	NoOfficer: {Severity: Broken,
@@ -113,8 +116,10 @@ var usual = map[Code]Finding{
 	clockContradicted: {Severity: Degraded,
 		Fix: "compare it with a clock that you trust; if it is wrong, correct it and restart the node; " +
 			"in either case telephone them (RUNBOOK.md, Clocks)"},
-	peerClock:    {Severity: Degraded, Fix: "tell them: hotline card PARTY has the numbers (RUNBOOK.md, Clocks)"},
-	LogTimeAhead: {Severity: Broken, Fix: "check the clocks; log time never goes back (RUNBOOK.md, Clocks)"},
+	peerClock: {Severity: Degraded, Fix: "tell them: hotline card PARTY has the numbers (RUNBOOK.md, Clocks)"},
+	LogTimeAhead: {Severity: Broken,
+		Fix: "if that clock is behind, correct it and restart the node before any other fix; if it is right, " +
+			"deadlines are shown too late: tell the officers to act at once (RUNBOOK.md, Clocks)"},
 	LineDown: {Severity: Broken,
 		Fix: "hotline line shows each path; hotline card PARTY has the telephone numbers"},
 	CannotSign: {Severity: Broken,

@@ -15,6 +15,8 @@ func (r Report) String() string {
 		fmt.Fprintf(&b, "%s is ready, and no officer's key ends in the next %d days.\n", r.Party, horizon/day)
 	case len(r.Findings) > 0 && r.Findings[0].Severity == Broken:
 		fmt.Fprintf(&b, "%s is NOT READY.\n", r.Party)
+	case r.doubtsClock():
+		fmt.Fprintf(&b, "%s may have the wrong time: check the clocks now.\n", r.Party)
 	default:
 		fmt.Fprintf(&b, "%s works now, but needs attention.\n", r.Party)
 	}

@@ -204,6 +204,11 @@ const (
 	releaseBeforeNotes = "e95e8a1"
 )
 
+// doubtsClock reports whether a finding says that the time of our group may be wrong.
+func (r Report) doubtsClock() bool {
+	return slices.ContainsFunc(r.Findings, func(f Finding) bool { return slices.Contains(clockCodes, f.Code) })
+}
+
 // Check returns the findings, worst first. A party without findings is ready.
 func Check(f *Facts) Report {
 	c := &readinessChecker{Facts: f, found: []Finding{}}
@@ -226,7 +231,8 @@ func Check(f *Facts) Report {
 	}
 	slices.SortStableFunc(c.found, func(a, b Finding) int {
 		worse := slices.Index(severities, a.Severity) - slices.Index(severities, b.Severity)
-		return cmp.Or(worse, cmp.Compare(a.Date, b.Date))
+		cause := slices.Index(clockCodes, b.Code) - slices.Index(clockCodes, a.Code)
+		return cmp.Or(worse, cause, cmp.Compare(a.Date, b.Date))
 	})
 	if more := len(c.found) - maxFindings; more > 0 {
 		c.found = c.found[:maxFindings]

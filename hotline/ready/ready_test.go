@@ -83,6 +83,7 @@ func TestFindings(t *testing.T) {
 		{"all peers contradict a node's clock", func(f *ready.Facts) {
 			f.Nodes[0].PeersAhead = map[hotline.Party]time.Duration{"XB": -15 * time.Minute}
 		}, "degraded clock-contradicted", "XA-1: XB is 15m0s behind"},
+		{"a doubted clock", func(f *ready.Facts) { f.Nodes[0].Ahead = time.Hour }, "degraded clock-wrong", "may have the wrong time"},
 		{"one peer of two has another time", func(f *ready.Facts) {
 			f.Nodes[1].PeersAhead, f.Nodes[1].PeersOnTime = map[hotline.Party]time.Duration{"XB": time.Hour}, 1
 		}, "degraded peer-clock", "XB is 1h0m0s ahead"},
@@ -191,6 +192,8 @@ func TestFindings(t *testing.T) {
 		{"huge disk at 5 %", func(f *ready.Facts) { f.Nodes[2].DiskFree, f.Nodes[2].DiskSize = 100<<30, 2000<<30 }, "", ""},
 		{"clock", func(f *ready.Facts) { f.Nodes[2].Ahead = -time.Minute }, "degraded clock-wrong", "XA-3 and XA-2 differ by 1m0s"},
 		{"log time ahead", func(f *ready.Facts) { f.LogTime += day }, "broken log-time-ahead", "24h"},
+		{"a clock before the keys' start", func(f *ready.Facts) { f.Now, f.Others[0].Officers[1].From = now-10*day, 0 },
+			"broken log-time-ahead, " + nobody, "before any other fix"},
 		{"leader's line", func(f *ready.Facts) {
 			f.Nodes[0].Lines, f.Nodes[1].Lines = down, down
 		}, "broken line-down", "the line to XB is down"},

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -39,6 +40,7 @@ type baseLayout struct {
 	Forgotten uint64       // Console.forgotten before the view was made
 	Now       hotline.Time // the current time by the group's clock
 	Drift     hotline.Time // how far this machine's clock is behind; 0 if it is right
+	ActNow    string       // shown while the log's time is ahead
 }
 
 // languageOption is one entry of the menu in which the officer chooses the display language.
@@ -117,6 +119,9 @@ func (c *Console) newBaseLayout(r *request, v *response) *baseLayout {
 		if p.Status != nil {
 			_, open := i.listCases(officer.CaseFilter{Open: true}, 0)
 			cases, hits = cases+uint64(open.Total), hits+p.Status.Triage
+		}
+		if v := p.Status; v != nil && len(v.Duties) > 0 && v.Time-v.Clock > hotline.Time(hotline.SkewMark.Milliseconds()) {
+			f.ActNow = prose.ActNow(r.Book)
 		}
 		if p.Drift != 0 && f.Drift == 0 {
 			// Measure this machine's clock drift against one group only: the groups of all

@@ -73,8 +73,9 @@ type Notice struct {
 	Channel   string    // the channel that failed, if the page reports a fault
 	Waiting   int       // for a merged page: the number of similar open duties, including this one
 
-	Age   time.Duration // from the date of a received statement to its arrival
-	Stale bool          // the node has no leader, so the duty may be done
+	Age      time.Duration // from the date of a received statement to its arrival
+	Stale    bool          // the node has no leader, so the duty may be done
+	LogAhead bool          // the log's time is ahead, so Due is too late and Age too great
 
 	At time.Time // time of this attempt; the pager sets it
 

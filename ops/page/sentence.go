@@ -27,7 +27,7 @@ func (n *Notice) formatSentence(r recipient) string {
 		what = b.Text("page.statement", "what", what, "id", id)
 	}
 	switch {
-	case n.Due.IsZero():
+	case n.Due.IsZero(), n.LogAhead && !n.Overdue:
 	case n.Overdue:
 		what = b.Text("page.overdue", "what", what, "time", n.formatDue())
 	default:
@@ -53,7 +53,11 @@ func (n *Notice) withRemarks(b *codebook.Book, text string) string {
 	} else if n.Stale {
 		add(b.Text("page.stale"))
 	}
-	add(prose.Age(b, n.Age))
+	if n.LogAhead {
+		add(prose.ActNow(b))
+	} else {
+		add(prose.Age(b, n.Age))
+	}
 	return text
 }
 

@@ -17,3 +17,8 @@ func Age(b *codebook.Book, age time.Duration) string {
 	}
 	return b.Text("attention.age", "span", b.Length(age.Truncate(time.Minute)))
 }
+
+// ActNow tells the reader of a deadline not to wait for it, because the log's time is ahead.
+func ActNow(b *codebook.Book) string {
+	return b.Text("finding.log-time-ahead") + " " + b.Text("console.needs-you") + ": " + b.Text("console.nav-now")
+}

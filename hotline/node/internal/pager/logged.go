@@ -79,6 +79,9 @@ func (pg *Pager) noticeOf(e *ledger.Effect) page.Notice {
 		Office: e.Office, Since: time.UnixMilli(int64(e.Time)), Overdue: e.Overdue}
 	if e.Deadline != 0 {
 		x.Due = time.UnixMilli(int64(e.Deadline))
+		pg.Store.View(func(st *ledger.State) {
+			x.LogAhead = st.Time()-pg.Now() > hotline.Time(hotline.SkewMark.Milliseconds())
+		})
 	}
 	if !e.ID.IsZero() {
 		x.Statement = e.ID.String()

@@ -83,7 +83,8 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	}
 	s.fetchTaskStatements(ctx, a, last)
 	for i, t := range a.Alarms {
-		if t.Class == hotline.DutyAcknowledge && t.Header != nil {
+		if t.Class == hotline.DutyAcknowledge && t.Header != nil &&
+			t.Opened-status.Clock <= hotline.Time(hotline.SkewMark.Milliseconds()) {
 			a.Alarms[i].Item.Age = time.UnixMilli(int64(t.Opened)).Sub(time.UnixMilli(int64(t.Header.Issued)))
 		}
 	}

@@ -230,7 +230,7 @@ var GroupHints = map[hotline.Code]string{
 	hotline.CodeNotLeader:      "try again in a few seconds; hotline status shows the group",
 	hotline.CodeBusy:           "try again in a minute",
 	hotline.CodeBehind:         "tell a technician at once: the node's log is older than the party's newest signature",
-	hotline.CodeStale:          "set this machine's clock, then run the command again",
+	hotline.CodeStale:          "this machine's time or the group's is wrong: hotline ready says which",
 	hotline.CodeNotFound:       "hotline inbox lists the statements",
 	hotline.CodeReference:      "hotline inbox lists the ids: give more digits if several begin so",
 	hotline.CodeNotOwed:        "hotline status lists the open duties",
@@ -262,7 +262,7 @@ func Explain(err error) *Failure {
 			Next: "look whether it was done; for a statement run hotline retry: it asks again with the same id"}
 	case errors.Is(err, desk.ErrKeyRefused):
 		return KeyRefused("the group does not accept this key: it was suspended, removed or replaced, has ended, " +
-			"or its directory is not imported yet")
+			"or its directory is not imported yet; or the node's clock is wrong")
 	case errors.Is(err, context.Canceled): // A request that was stopped reached no node either.
 		return &Failure{Code: string(CodeStopped), Text: "stopped",
 			Next: "hotline inbox shows the statements that were entered"}
