@@ -88,3 +88,13 @@ func TestUnreadCaseIsNoAllClear(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a victim is still one when its party's list of networks can no longer be read.
+func TestUnreadListStillGuardsItsVictims(t *testing.T) {
+	found := checkText(t, hotline.TLPAmber, "XC", victim, func(k *history.Known) {
+		k.Owners = &history.Owners{Unread: []hotline.Party{"XB"}}
+	})
+	if check.Admit(found, nil) == nil {
+		t.Error("the address leaves unasked")
+	}
+}

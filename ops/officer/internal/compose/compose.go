@@ -100,6 +100,7 @@ func (s *Composer) fillBody(m *Message, in *form.Input, subject hotline.Body) er
 	if err := s.addDerivedBodyFields(m, in, subject); err != nil {
 		return err
 	}
+	m.addListRemark("targets-hidden", plan.WithholdAsked(m.known.Case, m.Body, slices.Concat(m.To, m.Notify)))
 	m.appendTruncationNote()
 	if err := s.attachObservedTraffic(m, in, subject); err != nil {
 		return err

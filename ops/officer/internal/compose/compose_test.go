@@ -192,10 +192,18 @@ func TestAdoptedInquiryKeepsItsIndicators(t *testing.T) {
 	for _, label := range []string{"RED", "AMBER"} {
 		s := assessed(t, label)
 		s.From.Case.Hit = &hotline.Hit{Source: "inquiry", Sensor: "XB", Signatures: []string{"seen at " + name}}
-		for _, m := range plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}, "indicator": s.From.Case.Hit.Signatures}) {
+		s.From.Subject.Body.(*hotline.Detection).Hit = s.From.Case.Hit
+		for _, m := range plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}, "text": {name},
+			"indicator": s.From.Case.Hit.Signatures}) {
 			if holds(m, name) != (m.To[0] == "XB" || label == "AMBER") {
 				t.Errorf("%s to %v: %+v", label, m.To, m.Body)
 			}
+		}
+		s.From.Subject = s.From.Case.Alerts()[0]
+		m := plan(t, s, hotline.KindEvidence, form.Answers{"releaser": {"XA-R1"}, "to": {"XC"}, "text": {"Seen."},
+			"obtained": {"sensors"}, "state": {"ended"}})[0]
+		if holds(m, name) != (label == "AMBER") {
+			t.Errorf("%s evidence that inherits from the alert to XB: %+v", label, m.Body)
 		}
 	}
 }

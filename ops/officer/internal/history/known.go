@@ -142,7 +142,8 @@ func (k *Known) IsVictim(addr netip.Addr, readers []hotline.Party) bool {
 		if !slices.Contains(victims[i], addr) || c.IsController(addr) {
 			continue
 		}
-		if len(k.Owners.Of(addr)) > 0 || c.NotifiesOthersThan(readers) || c == k.Case && len(readers) > 1 && c.Detected != 0 {
+		if len(k.Owners.Of(addr)) > 0 || !k.Owners.KnowsAllBut(readers[0]) || c.NotifiesOthersThan(readers) ||
+			c == k.Case && len(readers) > 1 && c.Detected != 0 {
 			return true
 		}
 	}

@@ -4,16 +4,13 @@
 package plan
 
 import (
-	"cmp"
 	"net/netip"
 	"reflect"
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
-	"example.org/hotline/ops/sensor"
 )
 
 // Audience decides which readers of a statement may see each target.
@@ -75,14 +72,6 @@ func (a *Audience) Redact(b hotline.Body, readers []hotline.Party, meant bool) (
 		if !a.Case.IsController(addr) && !a.Owners.Only(addr, a.Case.Self) &&
 			(len(readers) > 1 || !a.maySee(readers[0], addr, meant)) {
 			x.hide = append(x.hide, addr)
-		}
-	}
-	// A case that adopts an inquiry has its label, and above AMBER that forbids passing it on.
-	if h := a.Case.Hit; h != nil && h.Source == sensor.SourceInquiry && cmp.Or(a.Case.Label(), hotline.TLPAmber) < hotline.TLPAmber &&
-		!slices.Equal(readers, []hotline.Party{hotline.Party(h.Sensor)}) {
-		x.entries = slices.Concat(h.Signatures, RuleTexts(h))
-		for _, typed := range indicators.ExtractTyped(h.Signatures) {
-			x.entries = append(x.entries, typed.Value)
 		}
 	}
 	x.redactValue(reflect.ValueOf(b))

@@ -1,14 +1,17 @@
 package plan
 
 import (
+	"cmp"
 	"net/netip"
 	"reflect"
 	"slices"
+	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/sensor"
 )
 
 // hiddenTarget replaces the address of a target in a text that others than its victim read.
@@ -26,10 +29,30 @@ func RuleTexts(h *hotline.Hit) []string {
 	return seq.Map(h.Signatures, x.redactText)
 }
 
+// WithholdAsked removes from a body the indicators of the inquiry that its case adopts, if others
+// than the asker would read them, and returns those that it found. The case has the label of the
+// inquiry, and one that is stricter than AMBER forbids passing it on.
+func WithholdAsked(c *history.Case, b hotline.Body, readers []hotline.Party) (removed []string) {
+	h := c.Hit
+	if h == nil || h.Source != sensor.SourceInquiry || cmp.Or(c.Label(), hotline.TLPAmber) >= hotline.TLPAmber ||
+		seq.Covers([]hotline.Party{hotline.Party(h.Sensor)}, readers) {
+		return nil
+	}
+	x := &redactor{entries: slices.Concat(h.Signatures, RuleTexts(h))}
+	for _, typed := range indicators.ExtractTyped(slices.Concat(h.Signatures, strings.Fields(strings.Join(h.Signatures, " ")))) {
+		if !history.Addr(typed.Value).IsValid() { // addresses go by their owners
+			x.names = append(x.names, typed.Value)
+		}
+	}
+	x.redactValue(reflect.ValueOf(b))
+	return seq.Unique(x.found)
+}
+
 // redactor walks all fields of a value, so that a field added later cannot leak.
 type redactor struct {
 	hide    []netip.Addr // the addresses to hide, sorted
 	entries []string     // a victim's indicators, which are taken out of lists
+	names   Values       // the names in those, which are hidden in texts too
 	sources []netip.Addr
 	found   []string
 }
@@ -43,6 +66,11 @@ func (x *redactor) matchAndRecordAddress(addr netip.Addr) bool {
 }
 
 func (x *redactor) redactText(s string) string {
+	for _, name := range x.names {
+		if hidden := (Values{name}).replace(s, hiddenTarget); hidden != s {
+			s, x.found = hidden, append(x.found, name)
+		}
+	}
 	return indicators.ReplaceAddresses(s, hiddenTarget, x.matchAndRecordAddress)
 }
 
@@ -50,7 +78,7 @@ func (x *redactor) redactText(s string) string {
 // address. A network that also contains a source describes the attack's origin, and is kept.
 func (x *redactor) revealsVictim(entry string) bool {
 	if slices.Contains(x.entries, entry) {
-		x.found = seq.Unique(append(x.found, entry))
+		x.found = append(x.found, entry)
 		return true
 	}
 	if addr, err := netip.ParseAddr(entry); err == nil {

@@ -60,10 +60,14 @@ var (
 
 // Mark returns a text with a mark in place of each of the values, in at most limit bytes.
 func (v Values) Mark(text string, limit int) string {
+	return firstBytes(v.replace(text, wrongMark), limit)
+}
+
+func (v Values) replace(text, mark string) string {
 	for _, typed := range v {
 		value := indicators.Refang(typed)
 		if addr, err := netip.ParseAddr(value); err == nil {
-			text = indicators.ReplaceAddresses(text, wrongMark, func(a netip.Addr) bool { return a == addr.Unmap() })
+			text = indicators.ReplaceAddresses(text, mark, func(a netip.Addr) bool { return a == addr.Unmap() })
 			continue
 		}
 		spellings, err := regexp.Compile("(?i)" + anySpelling.Replace(regexp.QuoteMeta(value)))
@@ -73,11 +77,11 @@ func (v Values) Mark(text string, limit int) string {
 		for _, at := range slices.Backward(spellings.FindAllStringIndex(text, -1)) {
 			before, after := text[:at[0]], text[at[1]:]
 			if !nameBefore.MatchString(before[max(0, len(before)-2):]) && !nameAfter.MatchString(after) {
-				text = before + wrongMark + after
+				text = before + mark + after
 			}
 		}
 	}
-	return firstBytes(text, limit)
+	return text
 }
 
 func firstBytes(text string, limit int) string {
