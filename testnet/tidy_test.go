@@ -254,7 +254,7 @@ var layers = []layer{
 	{"ops/console", []string{"hotline", "hotline/schema", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
-	{"ops/internal/prose", []string{"hotline/casefile", "hotline/codebook"}},
+	{"ops/internal/prose", []string{"hotline", "hotline/casefile", "hotline/codebook"}},
 	{"ops/internal/reading", []string{"hotline", "crypto/keys", "ops/strict"}},
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
 	{"ops/", []string{"hotline", "hotline/casefile",

@@ -25,14 +25,15 @@ func newReadyCmd(a *app) *cobra.Command {
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var report *ready.Report
-			err := a.withSession(func(ctx context.Context, s *session, _ []string) error {
+			err := a.withSession(func(ctx context.Context, s *session, _ []string) (err error) {
+				if report, err = s.Client.Ready(ctx); err != nil {
+					return err
+				}
 				asked := s.Time()
 				v, err := s.Connection().Status(ctx)
 				if err != nil {
-					return err
-				}
-				if report, err = s.Client.Ready(ctx); err != nil {
-					return err
+					report.Advice = append(report.Advice, "This machine's clock was not checked: "+err.Error())
+					return nil
 				}
 				if text := describeDrift(s.readerCodebook(), s.Profile().DriftSince(asked, v), report); text != "" {
 					report.Advice = append([]string{text}, report.Advice...)

@@ -60,7 +60,7 @@ func TestPagesFollowElapsedTime(t *testing.T) {
 		var offices []string
 		for _, x := range bell.during(9*time.Minute, "FLASH") {
 			offices = append(offices, x.Office)
-			if !strings.Contains(x.Summary, "Needs you: Now") || strings.Contains(x.Summary, "before it arrived") {
+			if !strings.Contains(x.Summary, "Act at once") || strings.Contains(x.Summary, "before it arrived") {
 				t.Errorf("the page trusts the log's time: %s", x.Summary)
 			}
 		}

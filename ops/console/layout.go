@@ -120,8 +120,8 @@ func (c *Console) newBaseLayout(r *request, v *response) *baseLayout {
 			_, open := i.listCases(officer.CaseFilter{Open: true}, 0)
 			cases, hits = cases+uint64(open.Total), hits+p.Status.Triage
 		}
-		if v := p.Status; v != nil && len(v.Duties) > 0 && v.Time-v.Clock > hotline.Time(hotline.SkewMark.Milliseconds()) {
-			f.ActNow = prose.ActNow(r.Book)
+		if v := p.Status; v != nil && len(v.Duties) > 0 && prose.LogAhead(v.Time, v.Clock) {
+			f.ActNow = r.Text("attention.act-now")
 		}
 		if p.Drift != 0 && f.Drift == 0 {
 			// Measure this machine's clock drift against one group only: the groups of all

@@ -55,9 +55,9 @@ func TestNowSaysTheAgeOfAnOldStatement(t *testing.T) {
 	b := newFaultyBed(t, "L1", "hotline")
 	issued := start - hotline.Time(3*time.Hour.Milliseconds())
 	b.Group.Take(b.XB.Text(issued, "XA", "Call us.", hotlinetest.Precedence(hotline.Flash)))
-	b.Until("/", "The statement is dated 3 h before it arrived").Lacks("Needs you: Now")
+	b.Until("/", "The statement is dated 3 h before it arrived").Lacks("Act at once")
 	b.Group.AlterStatus(func(v *desk.StatusView) { v.Clock = issued }) // it is our log that is ahead
-	b.Until("/", "Needs you: Now").Lacks("before it arrived")
+	b.Until("/", "Act at once").Lacks("before it arrived")
 }
 
 // Promise: after the loss of our log, Now says whom to telephone, although no statement is known.

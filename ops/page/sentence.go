@@ -54,7 +54,7 @@ func (n *Notice) withRemarks(b *codebook.Book, text string) string {
 		add(b.Text("page.stale"))
 	}
 	if n.LogAhead {
-		add(prose.ActNow(b))
+		add(b.Text("attention.act-now"))
 	} else {
 		add(prose.Age(b, n.Age))
 	}

@@ -3,6 +3,7 @@ package prose
 import (
 	"time"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -18,7 +19,8 @@ func Age(b *codebook.Book, age time.Duration) string {
 	return b.Text("attention.age", "span", b.Length(age.Truncate(time.Minute)))
 }
 
-// ActNow tells the reader of a deadline not to wait for it, because the log's time is ahead.
-func ActNow(b *codebook.Book) string {
-	return b.Text("finding.log-time-ahead") + " " + b.Text("console.needs-you") + ": " + b.Text("console.nav-now")
+// LogAhead reports whether a time of the log lies in the future by its node's clock. An older node
+// states no clock, which is then 0.
+func LogAhead(logged, clock hotline.Time) bool {
+	return clock != 0 && logged-clock > hotline.Time(hotline.SkewMark.Milliseconds())
 }

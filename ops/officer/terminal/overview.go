@@ -20,8 +20,8 @@ type CommandFunc func(*view.Task) string
 // WriteOverview prints the status in the words and the order of the desk: what this officer must
 // do, what is disputed or late, what others must do, and last the lines and the group.
 func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command CommandFunc) {
-	if len(v.Duties) > 0 && v.Time-v.Clock > hotline.Time(hotline.SkewMark.Milliseconds()) {
-		p.Line(prose.ActNow(p.Book))
+	if len(v.Duties) > 0 && prose.LogAhead(v.Time, v.Clock) {
+		p.Line(p.Text("attention.act-now"))
 	}
 	var mine, waits, later []view.Task
 	for _, t := range o.Alarms {

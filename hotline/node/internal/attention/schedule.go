@@ -160,7 +160,10 @@ func (q *queue) update(k queueKey, list []*Item, now hotline.Time) (due bool) {
 	// Name a new item before an old one, or its page would read like a repeat.
 	i := slices.IndexFunc(list, func(it *Item) bool { return !q.covered[it.key()] || it.Pages.From > q.last })
 	if i < 0 {
-		i = slices.IndexFunc(list, func(it *Item) bool { return it.Pages.Every > 0 && now >= q.last+it.Pages.Every })
+		// A repetition stays with its item, and so keeps its key.
+		repeats := func(it *Item) bool { return it.Pages.Every > 0 && now >= q.last+it.Pages.Every }
+		i = max(slices.IndexFunc(list, repeats),
+			slices.IndexFunc(list, func(it *Item) bool { return repeats(it) && it.key() == q.call.Item.key() }))
 	}
 	if i < 0 {
 		return false

@@ -119,3 +119,15 @@ func TestNewItemGetsANewKey(t *testing.T) {
 		t.Errorf("%+v follows %+v", open, first)
 	}
 }
+
+// Promise: a repetition keeps its key, so no incident ends while its item waits.
+func TestRepetitionStaysWithItsItem(t *testing.T) {
+	items := []Item{waiting(1, hotline.Flash, Pages{From: minute, Every: 5 * minute}),
+		waiting(2, hotline.Flash, Pages{From: 2 * minute, Every: 5 * minute})}
+	var s Schedule
+	s.Update(items, minute)
+	second, _ := s.Update(items, 2*minute)
+	if open, _ := s.Update(items, 7*minute); len(open) != 1 || open[0].Key != second[0].Key || open[0].Repeat == second[0].Repeat {
+		t.Errorf("%+v follows %+v", open, second)
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
@@ -83,8 +84,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	}
 	s.fetchTaskStatements(ctx, a, last)
 	for i, t := range a.Alarms {
-		if t.Class == hotline.DutyAcknowledge && t.Header != nil &&
-			t.Opened-status.Clock <= hotline.Time(hotline.SkewMark.Milliseconds()) {
+		if t.Class == hotline.DutyAcknowledge && t.Header != nil && !prose.LogAhead(t.Opened, status.Clock) {
 			a.Alarms[i].Item.Age = time.UnixMilli(int64(t.Opened)).Sub(time.UnixMilli(int64(t.Header.Issued)))
 		}
 	}
