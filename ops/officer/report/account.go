@@ -25,7 +25,7 @@ func (p *page) account(c *view.ReportCase) string {
 		return ""
 	}
 	facts := new(hotline.Facts)
-	for _, x := range f.Statements {
+	for _, x := range withoutRestatements(f) {
 		// An inquiry has facts too, but they are only what its author asks about.
 		if own := view.FactsOf(x.Body); own != nil && (x == f.Subject() || casefile.IsReport(x.Kind) && f.Withdrawal(x) == nil) {
 			facts = own
@@ -38,6 +38,18 @@ func (p *page) account(c *view.ReportCase) string {
 		sentences = append(sentences, p.Text(stateNames[c.State]+"-means"))
 	}
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+}
+
+// withoutRestatements returns the statements that say something new. A restatement is logged after
+// its correction, but has the facts from before it.
+func withoutRestatements(f *casefile.File) []*casefile.Statement {
+	list := slices.Clone(f.Statements)
+	for _, c := range f.Corrections() {
+		if c.Stands() {
+			list = slices.DeleteFunc(list, func(x *casefile.Statement) bool { return slices.Contains(c.Restatements, x) })
+		}
+	}
+	return list
 }
 
 // tell fills a sentence about a statement.
@@ -152,7 +164,7 @@ func (p *page) lastWord(f *casefile.File) string {
 			return p.tell("report.now-continues", q.Confirmation)
 		}
 	}
-	for _, x := range slices.Backward(f.Statements) {
+	for _, x := range slices.Backward(withoutRestatements(f)) {
 		state := cmp.Or(view.FactsOf(x.Body), new(hotline.Facts)).State
 		if progress, ok := x.Body.(*hotline.Progress); ok {
 			state = progress.State

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -114,5 +115,32 @@ func TestOverdueWarningStaysOnThePage(t *testing.T) {
 	var page strings.Builder
 	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil || !strings.Contains(page.String(), "XC") {
 		t.Errorf("%v:\n%s", err, &page)
+	}
+}
+
+// Promise: after a correction the page has the state that the officer gave, and calls no source
+// retracted that still stands.
+func TestCorrectionHasTheLastWord(t *testing.T) {
+	const ongoing, ended, source = 1, 3, "198.51.100.42"
+	c := &view.Case{CaseSummary: view.CaseSummary{State: view.CaseOpen, Status: hotline.Actual}}
+	var list []casefile.Statement
+	add := func(k hotline.Kind, issued hotline.Time, re *hotline.ID, body hotline.Body) *hotline.ID {
+		e := entry(len(list), k, "")
+		e.ID, e.Header.Issued, e.Header.Re, e.Header.Status = hotline.ID{byte(len(list) + 1)}, issued, re, hotline.Actual
+		list = append(list, casefile.Of(e.Statement, e.Time(), body))
+		return &e.ID
+	}
+	alert := &hotline.Alert{Facts: hotline.Facts{State: ended}}
+	first := add(hotline.KindAlert, 1, nil, alert)
+	add(hotline.KindSupplement, 9, first, &hotline.Supplement{Facts: hotline.Facts{State: ongoing}})
+	add(hotline.KindAlert, 8, nil, alert)
+	add(hotline.KindRetract, 9, first, nil)
+	c.File = casefile.New(c.ID, list)
+	c.Addresses = []indicators.Listing{{State: indicators.Added, Row: hotline.TrafficRow{Source: source}},
+		{State: indicators.Retracted, Row: hotline.TrafficRow{Source: source, Target: "203.0.113.91"}}}
+	var page strings.Builder
+	err := Write(&page, &view.Report{TLP: hotline.TLPAmber, Cases: []view.ReportCase{{Case: c}}}, codebook.Open(codebook.English))
+	if got := page.String(); err != nil || !strings.Contains(got, "ongoing") || strings.Count(got, source) != 1 {
+		t.Errorf("%v:\n%s", err, got)
 	}
 }

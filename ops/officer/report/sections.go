@@ -151,12 +151,13 @@ func join(parts ...string) string {
 func (p *page) caseLines(c *view.ReportCase) []*line {
 	lines := []*line{{Lead: p.Status(c.Status) + " " + p.Precedence(c.Precedence),
 		Text: join(p.standing(c), p.Isolate(string(c.ID.Party)+"/"+c.ID.ID.Short()))}}
+	shown := map[string]bool{"": true} // a source that stands in one row is not retracted by another
 	for _, state := range []indicators.ListingState{indicators.Added, indicators.NoLongerListed, indicators.Retracted} {
 		var values []string
 		for _, l := range c.Addresses {
 			value := cmp.Or(view.OneLine(l.Indicator+l.Network), l.Row.Source)
-			if l.State == state && value != "" && !slices.Contains(values, value) {
-				values = append(values, value)
+			if l.State == state && !shown[value] {
+				values, shown[value] = append(values, value), true
 			}
 		}
 		if values != nil {

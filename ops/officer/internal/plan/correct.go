@@ -147,6 +147,9 @@ func (r *Restatement) add(e *history.Entry) {
 	if view.TextOf(e.Body) != "" {
 		r.worded = append(r.worded, e.Body)
 	}
+	if p, ok := e.Body.(*hotline.Progress); ok {
+		r.Facts.State = p.State
+	}
 	if facts := view.IncidentFactsOf(e.Body); facts != nil {
 		old := r.Facts
 		r.Facts = *facts
