@@ -119,7 +119,8 @@ var usual = map[Code]Finding{
 	peerClock: {Severity: Degraded, Fix: "tell them: hotline card PARTY has the numbers (RUNBOOK.md, Clocks)"},
 	LogTimeAhead: {Severity: Broken,
 		Fix: "if that clock is behind, correct it and restart the node before any other fix; if it is right, " +
-			"deadlines are shown too late: tell the officers to act at once (RUNBOOK.md, Clocks)"},
+			"deadlines are shown too late: tell the officers to act at once; beyond a day the group refuses " +
+			"their statements, so they must telephone (RUNBOOK.md, Clocks)"},
 	LineDown: {Severity: Broken,
 		Fix: "hotline line shows each path; hotline card PARTY has the telephone numbers"},
 	CannotSign: {Severity: Broken,

@@ -127,7 +127,7 @@ func (d *Deck) phoneNumberLines(p hotline.Party) []string {
 		}
 	}
 	if list == nil {
-		return []string{fmt.Sprintf("   NO NUMBER of %s is in %s: get one today.", p, ContactsFile)}
+		return []string{fmt.Sprintf("   NO NUMBER of %s is in %s: run hotline contacts fetch.", p, ContactsFile)}
 	}
 	return list
 }

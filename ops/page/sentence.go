@@ -2,6 +2,7 @@ package page
 
 import (
 	"strconv"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -54,7 +55,7 @@ func (n *Notice) withRemarks(b *codebook.Book, text string) string {
 		add(b.Text("page.stale"))
 	}
 	if n.LogAhead {
-		add(b.Text("attention.act-now"))
+		add(strings.TrimRight(b.Text("attention.act-now"), ".。"))
 	} else {
 		add(prose.Age(b, n.Age))
 	}
