@@ -67,13 +67,18 @@ func TestRefusalIsFollowedAlongTheTrail(t *testing.T) {
 	}
 }
 
-// Promise: a correction counts once, and does not read like the withdrawal of a warning.
+// Promise: a correction does not read like the withdrawal of a warning. Programs count its
+// retractions as they always did.
 func TestCorrectionIsNoWithdrawal(t *testing.T) {
 	t.Parallel()
 	w, a, b, c := newTrio(t, terms())
-	want := func(findings string) {
+	want := func(findings, corrected string, withdrawn bool) {
 		t.Helper()
-		wantConduct(t, audited(t, a.export(), b.export(), c.export()), ExitClean, "", findings, "")
+		text := wantConduct(t, audited(t, a.export(), b.export(), c.export()), ExitClean, "", findings, "")
+		wantText(t, text, "without withdrawing it (times: "+corrected+")")
+		if strings.Contains(text, "retracted a warning") != withdrawn {
+			t.Errorf("withdrawn: %v\n%s", withdrawn, text)
+		}
 	}
 	restate := func() *hotline.Statement {
 		w.pass(second)
@@ -88,12 +93,12 @@ func TestCorrectionIsNoWithdrawal(t *testing.T) {
 		h.Kind, h.Re, h.Reason = hotline.KindRetract, &wrong.ID, "mistaken"
 		b.tell(h, &hotline.Words{Text: "A mistake."}, "O1", "R1")
 	}
-	want("corrected:1 warned:1")
+	want("retracted-alert:1 retracted:1 warned:1", "1", false)
 	replacement := restate()
 	b.retract(corrected)
-	want("corrected:2 warned:1")
+	want("retracted-alert:2 retracted:1 warned:1", "2", false)
 	b.retract(replacement)
-	want("retracted-alert:1 corrected:2 warned:1")
+	want("retracted-alert:3 retracted:1 warned:1", "2", true)
 }
 
 // Promise: an alert that its addressee rejected has warned nobody.

@@ -131,11 +131,7 @@ func (c *playedCase) checkRetractions(ctx context.Context, page *view.Case, find
 	for i, m := range c.moves {
 		c.want("retracted in show", items[i].Retracted != nil, m.retracted)
 	}
-	acts := len(c.standing(hotline.KindRetract))
-	for _, x := range page.File.Corrections() {
-		acts -= len(x.Retractions) - 1
-	}
-	c.want("retractions in the audit", findings["retracted"]+findings["retracted-alert"]+findings["corrected"], acts)
+	c.want("retractions in the audit", findings["retracted"]+findings["retracted-alert"], len(c.standing(hotline.KindRetract)))
 }
 
 // checkRequests reports whether a request lacks its final reply, or the traffic continues.

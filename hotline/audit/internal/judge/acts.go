@@ -45,7 +45,7 @@ const (
 	WarnedUnreadably // the addressee says that it could not read a warning, and none replaces that
 	WarnedAgain      // one does
 	WarningRejected  // the addressee rejected every warning of the case
-	Corrected        // a warning was corrected or replaced, and went on standing
+	Corrected        // a retraction of an alert while another stood
 )
 
 // Acts yields each act that the exports show, once, however many logs hold it.
@@ -99,15 +99,8 @@ func actsOfCase(rows caseRows) (list []Act) {
 			list = append(list, rows.actOfWarning(f, w))
 		}
 	}
-	corrects := map[*casefile.Statement]bool{}
-	for _, c := range f.Corrections() {
-		list = append(list, rows.newAct(Corrected, c.Supplement, ""))
-		for _, x := range c.Retractions {
-			corrects[x] = true
-		}
-	}
 	for _, x := range f.Statements {
-		if kind := actOfStatement(f, x); kind != 0 && !corrects[x] {
+		if kind := actOfStatement(f, x); kind != 0 {
 			list = append(list, rows.newAct(kind, x, x.To[0]))
 		}
 	}

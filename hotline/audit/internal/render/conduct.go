@@ -120,17 +120,22 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	for _, code := range f.Reasons {
 		reasons = append(reasons, string(w.renderCode("reason", code)))
 	}
+	count := f.Count - f.Replaced
 	say := func(name string, span hotline.Time) {
 		list = append(list, w.book.Text(codebook.Key("audit.conduct-"+name), "party", w.partyNames([]hotline.Party{p}),
-			"others", w.partyNames(f.Others), "count", formatCount(f.Count), "duty", string(w.renderCode("duty", f.Duty)),
+			"others", w.partyNames(f.Others), "count", formatCount(count), "duty", string(w.renderCode("duty", f.Duty)),
 			"precedence", string(w.renderCode("precedence", f.Precedence)), "versions", w.book.List(versions),
 			"span", string(w.renderDuration(span)), "term", string(w.renderDuration(f.Term)),
 			"before", string(w.renderCode("precedence", f.Before)), "reasons", w.book.List(reasons)))
 	}
 	if f.Code == tally.Amended && len(versions) > 1 {
 		say("amended-several", 0)
-	} else {
+	} else if f.Replaced == 0 || count > 0 {
 		say(string(f.Code), 0)
+	}
+	if f.Replaced > 0 {
+		count = f.Replaced
+		say("corrected", 0)
 	}
 	if f.Longest > 0 {
 		say(longestKeys[f.Code], f.Longest)

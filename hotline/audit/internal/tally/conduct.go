@@ -66,6 +66,8 @@ type Finding struct {
 	Before string `json:"before,omitempty"`
 	Source Source `json:"source,omitempty"` // of a missed deadline
 	Count  uint64 `json:"count"`
+	// Replaced is how many of the retracted alerts left another one standing.
+	Replaced uint64 `json:"replaced,omitempty"`
 	// Others are the parties whose logs are the source, or else the other parties in the fact.
 	Others   []hotline.Party `json:"others,omitempty"`
 	Versions []uint64        `json:"versions,omitempty"` // of the convention
@@ -159,7 +161,6 @@ const (
 	EarlierTraffic   FindingCode = "earlier-traffic"
 	RetractedAlert   FindingCode = "retracted-alert"
 	Retracted        FindingCode = "retracted"
-	Corrected        FindingCode = "corrected"
 	Objected         FindingCode = "objection-sent"
 	ObjectedTo       FindingCode = "objection-received"
 	Suspended        FindingCode = "suspended"
@@ -179,7 +180,7 @@ var (
 		OwnRejections, Unreached, KeptWaiting, NoLog, Contradicted, DoneSince,
 		ContinuesUnasked, Refused, RefusalOnTrail, RefusalRetracted, NotOurs, NotFound, LeadsOn, PassedOn, NotPassedOn,
 		RefusedFurther, NoOutcome, Unreceived, OnlyInterim, Denied, Pending, Undelivered, KeptBriefly, InquiryBelow, Below,
-		WarnedAgain, LessUrgent, EarlierTraffic, RetractedAlert, Retracted, Corrected, Objected, ObjectedTo, Suspended,
+		WarnedAgain, LessUrgent, EarlierTraffic, RetractedAlert, Retracted, Objected, ObjectedTo, Suspended,
 		RootChanged, Amended, Warned, InTime})
 )
 

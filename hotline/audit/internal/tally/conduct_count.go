@@ -255,7 +255,7 @@ var actCodes = map[judge.ActKind]FindingCode{judge.Warned: Warned, judge.Assesse
 	judge.Suspended: Suspended, judge.Objected: Objected, judge.Undelivered: Undelivered,
 	judge.Denied: Denied, judge.DenialRetracted: RefusalRetracted, judge.OnlyPending: Pending,
 	judge.WarnedUnreadably: Unreadable, judge.WarnedAgain: WarnedAgain, judge.WarningRejected: RejectedWarning,
-	judge.Corrected: Corrected}
+	judge.Corrected: RetractedAlert}
 
 func (c *conductCounter) countActs() error {
 	for a, err := range c.report.Acts() {
@@ -273,11 +273,13 @@ func (c *conductCounter) countActs() error {
 			}
 		case code == Objected:
 			c.add(a.To, findingKey{code: ObjectedTo, status: a.Status}, a.Party, a.Case)
-		case code == RetractedAlert || code == Retracted || code == Corrected || code == Suspended:
+		case code == RetractedAlert || code == Retracted || code == Suspended:
 			a.To = "" // counted once for all its addressees
 		}
 		f := c.add(a.Party, findingKey{code: code, status: a.Status}, a.To, a.Case)
-		f.Longest = max(f.Longest, a.Gap)
+		if f.Longest = max(f.Longest, a.Gap); a.Kind == judge.Corrected {
+			f.Replaced++
+		}
 	}
 	return nil
 }
