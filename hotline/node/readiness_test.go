@@ -160,6 +160,8 @@ func TestMissingNumbersAreReported(t *testing.T) {
 func TestCertificateOfAPageServerEnds(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
+		// Both ends of TLS may write their last alert to the pipe at once, until a timeout.
+		t.Cleanup(func() { time.Sleep(time.Minute) })
 		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 		cfg := w.parties["XA"].cfgs[0]
 		var current atomic.Pointer[tls.Certificate]
