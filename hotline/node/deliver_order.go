@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"sync"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
@@ -61,4 +62,39 @@ func (rl *relay) sendInOrder(ctx context.Context, o unreceiptedStatement, attemp
 		}
 	}
 	rl.sendViaThirdParties(ctx, o, attempt)
+}
+
+// earlyRetractions keeps the same order among envelopes, which their sender cannot do. Desks and
+// gateways try a busy envelope again after the others, so a retraction that has overtaken anything
+// is turned away once. The missing envelope may be lost, so it never waits longer.
+type earlyRetractions struct {
+	mu       sync.Mutex
+	deferred map[hotline.ID]bool
+}
+
+// maxEarlyRetractions limits those that wait for their second reading. Further ones do not wait.
+const maxEarlyRetractions = 1024
+
+// deferOnce returns a refusal at the first reading of an early retraction. It leaves a malformed
+// delivery to the receiver.
+func (e *earlyRetractions) deferOnce(st *store.Store, d *hotline.Delivery) error {
+	x, err := hotline.Parse(d.Statement)
+	sender, senderErr := hotline.ParseSenderEntry(d.Sender)
+	if err != nil || senderErr != nil || x.Header.Kind != hotline.KindRetract {
+		return nil
+	}
+	early := false
+	st.View(func(s *ledger.State) {
+		pair, sequence := s.Pair(x.Header.From), sender.Sent.SequenceFor(s.Self())
+		early = pair != nil && sequence > pair.In.Watermark+1 && !pair.In.Above[sequence]
+	})
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if !early || e.deferred[x.ID] || len(e.deferred) == maxEarlyRetractions {
+		delete(e.deferred, x.ID)
+		return nil
+	}
+	e.deferred[x.ID] = true
+	return hotline.Refuse(hotline.CodeBusy,
+		"this retraction follows statements that have not arrived: read the other envelopes, and then this one again")
 }

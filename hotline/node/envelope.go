@@ -25,6 +25,7 @@ type envelopes struct {
 	log      *slog.Logger
 	now      func() hotline.Time
 	group    *group.Group
+	early    earlyRetractions
 	unseal   func(use func(*keys.SealingPrivate) error) error // calls use with our sealing key
 }
 
@@ -165,7 +166,9 @@ func (ev *envelopes) Import(ctx context.Context, importerName string, envelope [
 	}
 	switch {
 	case c.Delivery != nil:
-		v.Statement, v.Receipt, err = ev.importDelivery(ctx, from, c.Delivery)
+		if err = ev.early.deferOnce(ev.store, c.Delivery); err == nil {
+			v.Statement, v.Receipt, err = ev.importDelivery(ctx, from, c.Delivery)
+		}
 	case len(c.Statement) > 0:
 		v.Statement, err = ev.importFromPartyWithoutLog(ctx, importerName, c.Statement)
 	}

@@ -74,6 +74,7 @@ func (n *Node) wirePeers() {
 		docs: n.docs, roster: n.roster, group: n.group, testPaths: p.endpoint.RequestPathTest, relayNow: relayNow,
 		attempts: m.attempts, refused: m.refused, lineTests: m.lineTests}
 	p.envelopes = envelopes{store: n.store, prover: &p.prover, receiver: &p.receiver, log: n.log, now: n.now,
+		early: earlyRetractions{deferred: map[hotline.ID]bool{}},
 		group: n.group,
 		unseal: func(use func(*keys.SealingPrivate) error) error {
 			return n.keys.Group.Unseal(n.docs.OwnDirectory().Sealing.ID(), use)

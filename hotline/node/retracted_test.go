@@ -87,3 +87,43 @@ func TestRetractionFollowsItsReplacement(t *testing.T) {
 		})
 	}
 }
+
+// Promise: in envelopes too a retraction follows its replacement, in whichever order they are read.
+// An envelope that was lost delays it only until its second reading.
+func TestRetractionInAnEnvelopeWaitsOnce(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.startBehindTunnels(new(atomic.Int64))
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		send := func(st *hotline.Statement) []byte {
+			a.submit(t, 0, st)
+			return a.envelopes(t, desk.OutgoingRequest{To: "XB", ID: st.ID.String()})[0].Envelope
+		}
+		read := func(what string, envelope []byte, want hotline.Code) {
+			t.Helper()
+			if _, err := b.take(t, envelope); (err == nil) != (want == "") || err != nil && hotline.CodeOf(err) != want {
+				t.Errorf("%s: %v, want %q", what, err, want)
+			}
+		}
+		detection, to := a.Detection(now()), []hotline.Party{"XB"}
+		assessment := a.Assessment(now(), detection, to)
+		a.submit(t, 0, detection)
+		a.submit(t, 0, assessment)
+		retract := func(st *hotline.Statement) []byte {
+			return send(a.By(a.Header(hotline.KindRetract, now(), hotlinetest.To("XB"), hotlinetest.In(*st.InCase()),
+				hotlinetest.Re(st.ID), hotlinetest.Reason("mistaken")), &hotline.Words{Text: "Wrong."}, "O1", "R1"))
+		}
+		first, second := a.Alert(now(), assessment, to), a.Alert(now()+1, assessment, to)
+		read("an alert", send(first), "")
+		read("its replacement", send(second), "")
+		read("a retraction in its turn", retract(first), "")
+
+		send(a.Alert(now()+2, assessment, to))
+		early := retract(second)
+		read("a retraction before its turn", early, hotline.CodeBusy)
+		read("the same again", early, "")
+		read("a copy", early, "")
+	})
+}

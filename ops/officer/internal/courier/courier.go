@@ -135,7 +135,7 @@ func (s *Courier) submitEnvelopes(ctx context.Context, opened []*envelopeSource)
 	var list [][]byte
 	for round := range 2 {
 		// The second round retries the envelopes that failed because they needed documents from a
-		// later one, or because the group was busy.
+		// later one or had to follow it, or because the group was busy.
 		for _, f := range opened {
 			if f.head.To != s.Party() || round > 0 && hotline.CodeOf(f.err) != hotline.CodeNeed &&
 				hotline.CodeOf(f.err) != hotline.CodeBusy {
