@@ -152,6 +152,14 @@ func TestMissingNumbersAreReported(t *testing.T) {
 		h.To = []hotline.Party{"XB"}
 		a.submit(t, 0, a.By(h, &hotline.Contacts{Points: []hotline.ContactPoint{{Office: "desk", Number: "0"}}}, "L1"))
 		until(t, "neither does", func() bool { return finding(a.nodes[0], "no-lists") == nil && !lacks() })
+
+		d, give := b.nextKeys(t)
+		give(0)
+		order := *d
+		order.Number, order.Prefixes = 3, []hotline.ID{hotline.DestructionMark(b.Sealing.Public().ID())}
+		b.publish(t, b.SignDirectory(d))
+		b.publish(t, b.SignDirectory(&order))
+		until(t, "XB misses them once it has destroyed their key", lacks)
 	})
 }
 

@@ -237,14 +237,15 @@ func (c *readinessChecker) checkList(kind hotline.Kind, lacking []hotline.Party,
 	switch {
 	case len(others) == len(lacking):
 	case slices.Contains(c.MustSend, kind.String()) && c.Directory.Generation <= 1: // else a closed log may hold it
-		f := c.addFinding(noLists, nil, "we have not sent our %s, which other parties need %s", what, purpose)
+		f := c.addFinding(noLists, nil, "we have not sent our %s, which other parties need %s, or have destroyed their key",
+			what, purpose)
 		f.Fix = fix + " at a technician's or liaison's desk (INSTALL.md, Numbers and networks)"
 	default:
-		c.advice = append(c.advice, fmt.Sprintf("our log holds no %s of ours, which other parties need %s: %s",
+		c.advice = append(c.advice, fmt.Sprintf("we can read no %s of ours, which other parties need %s: %s",
 			what, purpose, fix))
 	}
 	if len(others) > 0 {
-		c.advice = append(c.advice, fmt.Sprintf("our log holds no %s of %s, which we need %s: ask them to %s",
+		c.advice = append(c.advice, fmt.Sprintf("we can read no %s of %s, which we need %s: ask them to %s",
 			what, joinNames(others), purpose, fix))
 	}
 }

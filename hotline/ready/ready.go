@@ -60,8 +60,8 @@ type Report struct {
 	// Advice holds improvements that a party may decline, and amendments to read. They do not
 	// count against Ready, and page no technician.
 	Advice []string `cbor:"6,keyasint,omitempty" json:"advice,omitempty"`
-	// OldestRelease names the oldest release that is known to read the node's data. Desks do not get
-	// it, because released ones refuse a field that they do not know.
+	// OldestRelease names the oldest release that is known to read the node's data. Desks do not
+	// get it, because released ones refuse a field that they do not know.
 	OldestRelease string `cbor:"-" json:"oldest_release,omitempty"`
 }
 
@@ -88,8 +88,8 @@ type Facts struct {
 	Waiting    map[hotline.Party]int // statements without our acknowledgement, by sender
 	// parties that joined after we last sent our contacts or networks
 	Joined []hotline.Party
-	// NoContacts and NoNetworks name the parties, ours too, that could have sent such a list, and of
-	// which our log holds none.
+	// NoContacts and NoNetworks name the parties, ours too, that could have sent such a list, and
+	// of which our log holds none.
 	NoContacts, NoNetworks []hotline.Party
 	MustSend               []string // the kinds of list that our party means to send
 	HasNotes               bool     // the group has stored a note

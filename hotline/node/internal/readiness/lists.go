@@ -4,6 +4,8 @@ import (
 	"slices"
 	"sync"
 
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
@@ -38,11 +40,12 @@ type sentList struct {
 	index   uint64
 	version uint64 // version of the convention under which the list was sent
 	time    hotline.Time
+	key     keys.ID // our sealing key that opens it
 }
 
 // search reads a limited part of the log that it has not read yet. Calls must not overlap. After an
 // error, the next call tries the same entries again; the scrubber reports a damaged log.
-func (l *contactAndNetworkLists) search(s *store.Store) {
+func (l *contactAndNetworkLists) search(s *store.Store, self hotline.Party) {
 	if s.Complete() != nil {
 		return
 	}
@@ -66,13 +69,24 @@ func (l *contactAndNetworkLists) search(s *store.Store) {
 			if r, ok := content.(*hotline.Received); ok && r.Code != "" {
 				continue // rejected
 			}
-			l.record(listOf{st.Header.From, st.Header.Kind}, sentList{i, st.Header.ConventionVersion, e.Time})
+			l.record(listOf{st.Header.From, st.Header.Kind}, sentList{i, st.Header.ConventionVersion, e.Time, keyOf(self, st)})
 		}
 		l.rest = rest
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.searched = l.searched || l.rest <= l.done
+}
+
+// keyOf returns the key of a party to which a statement is sealed, or zero.
+func keyOf(p hotline.Party, st *hotline.Statement) (id keys.ID) {
+	readers, _ := seal.Recipients(st.Payload) // a malformed payload needs no key
+	for _, r := range readers {
+		if r.Party == string(p) {
+			id = r.Key
+		}
+	}
+	return id
 }
 
 func (l *contactAndNetworkLists) record(of listOf, sent sentList) {
@@ -103,16 +117,19 @@ func listPartners(s *ledger.State, now hotline.Time, kind hotline.Kind) []hotlin
 	})
 }
 
-// partiesWithout returns the parties, ours too, whose list of this kind our log lacks.
+// partiesWithout returns the parties, ours too, whose list of this kind our log lacks, or holds
+// under a key that is ordered destroyed.
 func (l *contactAndNetworkLists) partiesWithout(s *ledger.State, now hotline.Time, kind hotline.Kind) []hotline.Party {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	partners := listPartners(s, now, kind)
-	if !l.searched || len(partners) == 0 {
+	own := s.Directory(s.Self())
+	if !l.searched || len(partners) == 0 || own == nil {
 		return nil
 	}
 	return slices.DeleteFunc(append(partners, s.Self()), func(p hotline.Party) bool {
-		return l.newest[listOf{p, kind}] != sentList{}
+		list, sent := l.newest[listOf{p, kind}]
+		return sent && !own.Destroys(list.key)
 	})
 }
 

@@ -47,7 +47,8 @@ func (ch *Checker) CheckNodesKnowNotes(ctx context.Context) (nodes []string, err
 	return nodes, nil
 }
 
-// askAboutNotes asks a node whether it knows notes. For an unreachable node, its last answer counts.
+// askAboutNotes asks a node whether it knows notes. For an unreachable node, its last answer
+// counts.
 func (p *Poller) askAboutNotes(ctx context.Context, name string) (answered, knows bool) {
 	if r := p.fetchReport(ctx, name); r != nil {
 		return true, r.Notes

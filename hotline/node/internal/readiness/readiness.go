@@ -101,9 +101,9 @@ func compareNodesByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name
 // RemindTechniciansLoop logs the findings that persist, and hands them to Technicians, until ctx
 // ends.
 func (ch *Checker) RemindTechniciansLoop(ctx context.Context) {
-	ch.lists.search(ch.Store)
+	ch.lists.search(ch.Store, ch.Docs.Party)
 	for sleep.For(ctx, PollInterval) {
-		ch.lists.search(ch.Store)
+		ch.lists.search(ch.Store, ch.Docs.Party)
 		facts := ch.collectFacts()
 		for _, f := range ch.Technicians.Update(facts, ready.Check(facts).Findings, ch.OnCall()) {
 			ch.Log.Warn("not ready", "code", f.Code, "severity", f.Severity, "what", f.Text, "fix", f.Fix)
