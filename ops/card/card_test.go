@@ -108,3 +108,21 @@ func TestContactsAreStrict(t *testing.T) {
 		t.Error("there is an outage card of the own party")
 	}
 }
+
+// Promise: a log that no longer holds a party's numbers, as after a recovery, erases none from the
+// cards.
+func TestFetchKeepsNumbersThatTheLogLacks(t *testing.T) {
+	home := t.TempDir()
+	sent := func(number string) *hotline.Contacts {
+		return &hotline.Contacts{Points: []hotline.ContactPoint{{Office: "desk", Number: number}}}
+	}
+	for _, found := range []map[hotline.Party]*hotline.Contacts{{"XB": sent("1"), "XC": sent("2")}, {"XB": sent("3")}} {
+		if _, err := Keep(home, found); err != nil {
+			t.Fatal(err)
+		}
+	}
+	list, err := readOwnAndReceivedContacts(home)
+	if err != nil || len(list) != 2 || list[0].Number != "3" || list[1].Number != "2" {
+		t.Errorf("%+v, %v", list, err)
+	}
+}

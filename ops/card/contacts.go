@@ -182,12 +182,20 @@ func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err e
 // Keep stores the numbers that parties sent in the officer's home directory, where Open finds them.
 // It returns them as they will appear on a card.
 func Keep(home string, found map[hotline.Party]*hotline.Contacts) (list []Contact, err error) {
-	list = contactsOfPoints(found)
+	list, _ = withKept(home, found) // a damaged file is replaced
 	text, err := toml.Marshal(contactList{list})
 	if err != nil {
 		return nil, fmt.Errorf("contacts: %w", err)
 	}
 	return list, ceremony.ReplaceDraft(filepath.Join(home, receivedFile), fmt.Appendf(nil, "# %s\n%s", Label, text))
+}
+
+// withKept returns the numbers that parties sent, and the stored ones of the other parties. The log
+// lacks those after a recovery, or once their key is destroyed.
+func withKept(home string, sent map[hotline.Party]*hotline.Contacts) ([]Contact, error) {
+	kept, err := readContactsFile(home, receivedFile)
+	kept = slices.DeleteFunc(kept, func(c Contact) bool { return sent[hotline.Party(c.Party)] != nil })
+	return append(contactsOfPoints(sent), kept...), err
 }
 
 // contactsOfPoints returns the numbers that parties sent, cut to fit a card.

@@ -3,7 +3,6 @@ package card
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -46,11 +45,10 @@ func (b *PhoneBook) Numbers(ctx context.Context, s *officer.Session,
 
 func readAllContacts(ctx context.Context, s *officer.Session) ([]Contact, error) {
 	own, ownErr := readContactsFile(s.Settings.Home, ContactsFile)
-	kept, keptErr := readContactsFile(s.Settings.Home, receivedFile)
 	sent, sentErr := s.Reader().Contacts(ctx)
 	if hotline.CodeOf(sentErr) == hotline.CodeDenied {
 		sentErr = nil // this role reads no bodies
 	}
-	kept = slices.DeleteFunc(kept, func(c Contact) bool { return sent[hotline.Party(c.Party)] != nil })
-	return withReceived(own, slices.Concat(contactsOfPoints(sent), kept)), errors.Join(ownErr, keptErr, sentErr)
+	received, keptErr := withKept(s.Settings.Home, sent)
+	return withReceived(own, received), errors.Join(ownErr, keptErr, sentErr)
 }
