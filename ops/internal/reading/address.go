@@ -5,20 +5,22 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // refangs undo the usual ways of defanging an address, such as "[.]" for a dot.
 var refangs = []struct {
-	pattern
-	with  string
-	signs string // each match has one of these, apart from spaces
+	pattern lazy.Pattern
+	with    string
+	signs   string // each match has one of these, apart from spaces
 }{
-	{lazy(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?`), ".", "[. (. {. [dot (dot {dot"},
-	{lazy(`(?i) ?[\[({] ?(@|at) ?[\])}] ?`), "@", "[@ (@ {@ [at (at {at"},
-	{lazy(`[\[({](://|:|/)[\])}]`), "$1", "[: (: {: [/ (/ {/"},
-	{lazy(`(?i)\bh(?:xx|xt|tx|\*\*|__|\[(?:tt|xx)\])p(s?)://`), "http$1://", "hx htx h* h_ h["},
-	{lazy(`(?i)\bfxp(s?)://`), "ftp$1://", "fxp"},
-	{lazy(`(\w)\\\.(\w)`), "$1.$2", "\\."},
+	{lazy.Regexp(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?`), ".", "[. (. {. [dot (dot {dot"},
+	{lazy.Regexp(`(?i) ?[\[({] ?(@|at) ?[\])}] ?`), "@", "[@ (@ {@ [at (at {at"},
+	{lazy.Regexp(`[\[({](://|:|/)[\])}]`), "$1", "[: (: {: [/ (/ {/"},
+	{lazy.Regexp(`(?i)\bh(?:xx|xt|tx|\*\*|__|\[(?:tt|xx)\])p(s?)://`), "http$1://", "hx htx h* h_ h["},
+	{lazy.Regexp(`(?i)\bfxp(s?)://`), "ftp$1://", "fxp"},
+	{lazy.Regexp(`(\w)\\\.(\w)`), "$1.$2", "\\."},
 }
 
 // Refang returns text with its defanged addresses, names and URLs in their usual form.
@@ -60,12 +62,12 @@ type mention struct {
 }
 
 var (
-	dotted     = lazy(`^((?:[\dxX*]{1,4}\.){3}[\dxX*]{1,4}|\*)(?:([.:])(\w+))?([.:].*)?$`)
-	hexGroups  = lazy(`^[0-9a-fA-F:.]+(?:%\w+)?$`)
-	hardware   = lazy(`^(?:[0-9a-fA-F]{2}:){5,}[0-9a-fA-F]{2}$`)
-	portAfter  = lazy(`^(?:\]:|#|\]? ?\(|\[)(\d{1,5})\b[)\]]?`)
-	slashAfter = lazy(`^/(\d{1,5})\b(\.\d)?`)
-	nameAfter  = lazy(`^[/(]([a-z][a-z\d]+)(?:[ ),]|$)`)
+	dotted     = lazy.Regexp(`^((?:[\dxX*]{1,4}\.){3}[\dxX*]{1,4}|\*)(?:([.:])(\w+))?([.:].*)?$`)
+	hexGroups  = lazy.Regexp(`^[0-9a-fA-F:.]+(?:%\w+)?$`)
+	hardware   = lazy.Regexp(`^(?:[0-9a-fA-F]{2}:){5,}[0-9a-fA-F]{2}$`)
+	portAfter  = lazy.Regexp(`^(?:\]:|#|\]? ?\(|\[)(\d{1,5})\b[)\]]?`)
+	slashAfter = lazy.Regexp(`^/(\d{1,5})\b(\.\d)?`)
+	nameAfter  = lazy.Regexp(`^[/(]([a-z][a-z\d]+)(?:[ ),]|$)`)
 )
 
 // findAddresses returns the addresses in a text, and the text without them and without hardware
@@ -121,7 +123,7 @@ func nextRun(text string, i int) (from, to int) {
 	return from, to
 }
 
-var browser = lazy(`(?:Chrome|Chromium|CriOS|Edg[A-Za-z]*|OPR|Opera|Firefox|Safari|Vivaldi|Version|Browser)/$`)
+var browser = lazy.Regexp(`(?:Chrome|Chromium|CriOS|Edg[A-Za-z]*|OPR|Opera|Firefox|Safari|Vivaldi|Version|Browser)/$`)
 
 // isVersion reports whether what looks like an address is a browser's version: Chrome/120.0.0.0.
 func isVersion(text string, m mention) bool {

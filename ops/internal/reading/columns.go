@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // pastedTable is a table with the meaning of each column.
@@ -30,7 +32,7 @@ func (d *document) scoreHeaders(headers []string) (known int) {
 	return known
 }
 
-var wideSpace = lazy(`\s{2,}|\t`)
+var wideSpace = lazy.Regexp(`\s{2,}|\t`)
 
 // readHeader reports whether a line without addresses is the header of a table or a list.
 func (d *document) readHeader(line string, next []string) bool {
@@ -38,14 +40,15 @@ func (d *document) readHeader(line string, next []string) bool {
 	if t.Table != nil {
 		known = d.scoreHeaders(t.Headers)
 	}
-	// Sentences have "from" and "to" too, but hardly two in five words of this kind.
+	// Sentences have "from" and "to" too, but hardly two in five words of this kind, or wide gaps.
 	var words []string
 	if !strings.ContainsAny(line, ",;|\t") && (line[0] == '#' || slices.ContainsFunc(next[:min(len(next), 4)], mayBeAddress)) {
 		words = d.joinHeaderWords(fieldsDirective().ReplaceAllString(line, ""))
 	}
+	inColumns := len(words) > 0 && 2*len(wideSpace().FindAllStringIndex(line, len(words))) > len(words)
 	if n := d.scoreHeaders(words); n > max(known, 1) &&
 		!strings.HasSuffix(strings.TrimSpace(line), ":") &&
-		(5*n >= 2*len(words) || n > 4 || fieldsDirective().MatchString(line)) {
+		(5*n >= 2*len(words) || n > 4 || n > 2 && inColumns || fieldsDirective().MatchString(line)) {
 		t, known = &pastedTable{Table: &Table{Headers: words}, aligned: true}, n
 	}
 	if known == 0 {
@@ -197,7 +200,7 @@ func (t *pastedTable) hasAddressCell(cells []string) bool {
 	return false
 }
 
-var weekday = lazy(`(?i)\b(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? +\x00`)
+var weekday = lazy.Regexp(`(?i)\b(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? +\x00`)
 
 // readAlignedRow reads a row whose cells only spaces separate. An empty cell would shift the cells
 // after it, so a row counts only with as many cells as the header has.
@@ -206,6 +209,9 @@ func (d *document) readAlignedRow(line string, hasAddress bool) (n int, wrong *P
 		return 0, nil
 	}
 	t := d.table
+	if slices.Contains(t.Headers, "Flows(%)") {
+		line = strings.Replace(share().ReplaceAllString(line, ""), " any ", " - ", 1)
+	}
 	_, rest := findAddresses(line)
 	stamps, rest, _ := findStamps(rest)
 	rest = weekday().ReplaceAllStringFunc(rest, func(day string) string { return strings.Repeat("\x00", len(day)) })
@@ -241,9 +247,12 @@ func (d *document) readAlignedRow(line string, hasAddress bool) (n int, wrong *P
 }
 
 // scaledNumber matches the number of a size as nfdump shortens it: 1.2 M.
-var scaledNumber = lazy(`^\d+\.\d$`)
+var scaledNumber = lazy.Regexp(`^\d+\.\d$`)
 
-var nonSpace = lazy(`\S+`)
+// share matches the percentage after a number in nfdump's statistics, which sum "any" protocol.
+var share = lazy.Regexp(`\( *\d+\.\d\)`)
+
+var nonSpace = lazy.Regexp(`\S+`)
 
 // fits reports whether each cell holds what its column names.
 func (t *pastedTable) fits(cells []string) bool {

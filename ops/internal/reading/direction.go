@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"net/netip"
 	"strings"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // This file reads what a log says about the direction beside its addresses. Products mean different
@@ -35,7 +37,7 @@ func wayOf(value string) way {
 }
 
 // directionInText matches the directions that need no field of their own to be recognised.
-var directionInText = lazy(`(?i)\bserver[_-]to[_-]client\b|\bdirection\W{1,4}(in(?:coming|bound)|outbound)\b`)
+var directionInText = lazy.Regexp(`(?i)\bserver[_-]to[_-]client\b|\bdirection\W{1,4}(in(?:coming|bound)|outbound)\b`)
 
 func waysInText(text string) (w way) {
 	if containsFold(text, "direction", "client") {

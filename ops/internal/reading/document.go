@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/strict"
 )
 
@@ -70,7 +71,7 @@ var invisible = strings.NewReplacer("\u200b", "", "\u200e", "", "\u200f", "", "\
 	"\u2067", "", "\u2068", "", "\u2069", "", "\ufeff", "", "\u00ad", "", "\u202a", "", "\u202b", "", "\u202c", "",
 	"\x00", " ", "&gt;", ">", "&lt;", "<", "&nbsp;", " ", "│", "|", "“", `"`, "”", `"`)
 
-var colourCode = lazy(`\x1b\[[\d;]*[mK]`)
+var colourCode = lazy.Regexp(`\x1b\[[\d;]*[mK]`)
 
 // WithoutColours removes the codes with which programs colour their output for a terminal.
 func WithoutColours(text string) string { return colourCode().ReplaceAllString(text, "") }
@@ -85,15 +86,15 @@ const maxLine = 64 << 10
 const maxHeader = 16 << 10
 
 var (
-	mailQuote  = lazy(`^(?: {0,3}>)+ ?`)
-	listNumber = lazy(`^\s*(?:#\d+[.:)]?|\d{1,3}[.)]|\[\d{1,3}\]|[-*•])\s+`)
-	mailHeader = lazy(`(?i)^(?:(?:from|to|cc|reply-to|return-path|de|von): .*@|` +
+	mailQuote  = lazy.Regexp(`^(?: {0,3}>)+ ?`)
+	listNumber = lazy.Regexp(`^\s*(?:#\d+[.:)]?|\d{1,3}[.)]|\[\d{1,3}\]|[-*•])\s+`)
+	mailHeader = lazy.Regexp(`(?i)^(?:(?:from|to|cc|reply-to|return-path|de|von): .*@|` +
 		`(?:subject|objet|asunto|betreff|тема|received|message-id|x-[\w-]+|sent): )`)
-	quoteOpener = lazy(`(?i)\b(?:wrote|a écrit|escribió) ?:$`)
+	quoteOpener = lazy.Regexp(`(?i)\b(?:wrote|a écrit|escribió) ?:$`)
 )
 
 // emphasised matches an address between stars, which would otherwise stand for withheld digits.
-var emphasised = lazy(`\B\*{1,2}(\d+(?:\.\d+){3}(?::\d+)?)\*{1,2}\B`)
+var emphasised = lazy.Regexp(`\B\*{1,2}(\d+(?:\.\d+){3}(?::\d+)?)\*{1,2}\B`)
 
 func normalize(text string) string {
 	if strings.Contains(text, "*") {
@@ -247,13 +248,13 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 }
 
 // zeekDirective matches the lines around a Zeek log, except the one that names its columns.
-var zeekDirective = lazy(`^#(?:separator|set_separator|empty_field|unset_field|path|open|close|types)\s`)
+var zeekDirective = lazy.Regexp(`^#(?:separator|set_separator|empty_field|unset_field|path|open|close|types)\s`)
 
 // continuation matches a line that begins with a field, perhaps after flags such as DF or SYN.
-var continuation = lazy(`^(?:[A-Z]{2,3} )*([A-Za-z][\w-]*=)`)
+var continuation = lazy.Regexp(`^(?:[A-Z]{2,3} )*([A-Za-z][\w-]*=)`)
 
 // verboseHeader matches the header of IP, which tcpdump -v prints on a line before the addresses.
-var verboseHeader = lazy(`^(.*\bIP )\(tos .*, proto (\w+) \(\d+\), length \d+.*\)$`)
+var verboseHeader = lazy.Regexp(`^(.*\bIP )\(tos .*, proto (\w+) \(\d+\), length \d+.*\)$`)
 
 // unwrap joins a line of fields with the next ones, if a mail program or tcpdump has wrapped it,
 // and returns how many lines that took. A name that comes again begins another row.
@@ -292,7 +293,7 @@ func (d *document) unwrap(line string, next []string) (whole string, n int) {
 }
 
 // mistyped matches a line that holds nothing but most of an address.
-var mistyped = lazy(`^\d+(?:[.,]+\d+){2,}(?::\d+)?$`)
+var mistyped = lazy.Regexp(`^\d+(?:[.,]+\d+){2,}(?::\d+)?$`)
 
 // isMailHeader reports whether a line belongs to the head of a mail. "Date:" does so only next to
 // such a line, since reports use that word too.
@@ -339,7 +340,7 @@ func (d *document) noteUnused(ends ...end) {
 	}
 }
 
-var link = lazy(`(?:://|\.\pL+/)\S*`)
+var link = lazy.Regexp(`(?:://|\.\pL+/)\S*`)
 
 // readText keeps what a line without a row says about the rows.
 func (d *document) readText(line string) {
@@ -375,7 +376,7 @@ func (d *document) add(r *record, text string) {
 }
 
 // repeated matches what rsyslog puts between the program's name and a message that came again.
-var repeated = lazy(`^message repeated (\d{1,9}) times: \[`)
+var repeated = lazy.Regexp(`^message repeated (\d{1,9}) times: \[`)
 
 func (d *document) keep(r *record) {
 	header, message, _ := strings.Cut(r.text, ": ")
@@ -393,10 +394,10 @@ func (d *document) keep(r *record) {
 }
 
 // blockLine matches a line with one name and its value.
-var blockLine = lazy(`^([\pL@_][\pL\d ()+/._-]{0,40}?)\s*(?::\s+|:|\t|=|\s{2,})\s*(\S.*)$`)
+var blockLine = lazy.Regexp(`^([\pL@_][\pL\d ()+/._-]{0,40}?)\s*(?::\s+|:|\t|=|\s{2,})\s*(\S.*)$`)
 
 // kibanaLine matches a name and its value in Kibana's view of one document.
-var kibanaLine = lazy(`^(?:@timestamp|[a-z]+(?:\.[a-z_]+)+) [^\s:=]`)
+var kibanaLine = lazy.Regexp(`^(?:@timestamp|[a-z]+(?:\.[a-z_]+)+) [^\s:=]`)
 
 // readBlockLine reads a line of a form that has one value on each line.
 func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
@@ -462,7 +463,7 @@ func (d *document) addToBlock(x member) (above field) {
 	return above
 }
 
-var besideAddress = lazy(`(?i)^(?:[\x00\s,;\[\]]|and|\([^()\x00]*\)|(?:port:? ?)?\d{1,5}(?:/(?:tcp|udp))?$)*$`)
+var besideAddress = lazy.Regexp(`(?i)^(?:[\x00\s,;\[\]]|and|\([^()\x00]*\)|(?:port:? ?)?\d{1,5}(?:/(?:tcp|udp))?$)*$`)
 
 func isBesideAddresses(rest string) bool {
 	return strings.Trim(rest, "\x00") == "" || besideAddress().MatchString(rest)

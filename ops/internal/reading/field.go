@@ -3,6 +3,8 @@ package reading
 import (
 	"strings"
 	"unicode"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // field is what the name of a column or of a value means.
@@ -51,7 +53,7 @@ const (
 	timeWords    = `time|timestamp|date|datetime|day|seen`
 )
 
-func anchored(expr string) pattern { return lazy(`^(?:` + expr + `)$`) }
+func anchored(expr string) lazy.Pattern { return lazy.Regexp(`^(?:` + expr + `)$`) }
 
 func addressName(role string) string {
 	return addressWords + `*(?:` + role + `)s?(?:` + addressWords + `+(?:(?:` + role + `)?port)?)?`
@@ -68,8 +70,8 @@ func translatedName(role, what string) string {
 
 // fieldNames is searched in order.
 var fieldNames = []struct {
-	field field
-	pattern
+	field   field
+	pattern lazy.Pattern
 }{
 	{sourceField, anchored(addressName(sourceWords) + `|sa|saddr|idorigh|rhost|remoteaddr|sourcenetworkaddress|sourceidentifier`)},
 	{targetField, anchored(addressName(targetWords) + `|da|daddr|idresph|serverip|serveraddress`)},
@@ -101,7 +103,7 @@ var fieldNames = []struct {
 	{stateField, anchored(`(?:zeek)?conn(?:ection)?state`)},
 }
 
-var bracketed = lazy(`[(\[].*[)\]]`)
+var bracketed = lazy.Regexp(`[(\[].*[)\]]`)
 
 // Header returns the name of a column without what follows in brackets, in lower case and with
 // underscores between its words.

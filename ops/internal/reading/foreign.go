@@ -3,6 +3,8 @@ package reading
 import (
 	"slices"
 	"strings"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // This file takes out of a free line what the other end of the connection has chosen: requests,
@@ -10,11 +12,11 @@ import (
 // Patterns with \x00 are for text in which fillers stand for the addresses.
 
 var (
-	quotation = lazy(`"(?:[^"\\]|\\.)*(?:"|\\?$)`)
+	quotation = lazy.Regexp(`"(?:[^"\\]|\\.)*(?:"|\\?$)`)
 	// syslogTag matches the program's name that follows the host in a line of syslog.
-	syslogTag = lazy(`^ +(?:: )?[%A-Za-z][\w.,/()-]*(?:\[\d+\])?: `)
+	syslogTag = lazy.Regexp(`^ +(?:: )?[%A-Za-z][\w.,/()-]*(?:\[\d+\])?: `)
 	// path matches the target of a request, the path of a URL, and a path that stands alone.
-	path = lazy(`\b(?:GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH) (/\S*)|://[^\s/"]+(/[^\s,;|"\x00]+)|` +
+	path = lazy.Regexp(`\b(?:GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH) (/\S*)|://[^\s/"]+(/[^\s,;|"\x00]+)|` +
 		`[^\d\s\x00] +(/\pL[^\s,;|"\x00]*)(?:\s|$)`)
 )
 

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // namedFormat is a format whose records have named fields.
@@ -83,7 +85,7 @@ type lineFormat struct {
 	// pattern has a group for each role. The group "packet" holds words about the packet's kind.
 	// The rest is not read, since a client may have written it, but addresses in "aside" are named.
 	// The group "connection" has the number that joins the start of one with its end.
-	pattern   pattern
+	pattern   lazy.Pattern
 	eitherWay bool
 }
 
@@ -146,7 +148,7 @@ var lineFormats = []lineFormat{
 
 // groups returns a pattern in which {ROLE} stands for a group with that role's kind of value, and
 // {cell} for any cell of CSV.
-func groups(expr string) pattern {
+func groups(expr string) lazy.Pattern {
 	return sync.OnceValue(func() *regexp.Regexp {
 		for role, f := range roleNames {
 			name, value := strings.ReplaceAll(role, "-", "_"), `\w+`
@@ -157,11 +159,4 @@ func groups(expr string) pattern {
 		}
 		return regexp.MustCompile(strings.ReplaceAll(expr, "{cell}", `(?:"[^"]*"|[^,"]*)`))
 	})
-}
-
-// pattern is a regular expression that is compiled at its first use. Most runs read no log.
-type pattern func() *regexp.Regexp
-
-func lazy(expr string) pattern {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
 }

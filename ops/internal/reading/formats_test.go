@@ -40,6 +40,23 @@ func TestNfdumpCountsFlows(t *testing.T) {
 	})
 }
 
+// Promise: nfdump's sums by source (-A srcip, -s srcip) give each source with its flows.
+func TestNfdumpSumsBySource(t *testing.T) {
+	const (
+		sums = "Date first seen         Duration               Src IP Addr   Packets    Bytes      bps    Bpp Flows\n"
+		top  = "Top 10 Src IP Addr ordered by flows:\nDate first seen             Duration     Proto       Src IP Addr    " +
+			"Flows(%)     Packets(%)       Bytes(%)         pps      bps   bpp\n"
+		start = "2026-03-14 09:26:53.000     00:01:48.000"
+		want  = "03-14T09:26:53 A>* x510 ?z"
+	)
+	check(t, desk, [][2]string{
+		{sums + start + "     $A     2.9 M    3.7 G  273.8 M   1272   510", want},
+		{top + start + " any       $A      510( 7.0)    4.1 M(34.2)    6.0 G(54.2)     2658   31.4 M  1477", want},
+		{top + start + " any       $A      510(100.0)      494( 0.0)    27603( 0.0)        0       61    55", want},
+		{top + "2026-03-14 09:26:53.000   108.000 any  $A   510(17.0)   494( 0.0)  27603( 0.0)   0   61   55", want},
+	})
+}
+
 // Promise: a firewall's flows in nfdump's text are read, with the public end if they have one.
 func TestNfdumpOfFirewalls(t *testing.T) {
 	const start = "Date first seen          Event  XEvent Proto      Src IP Addr:Port          Dst IP Addr:Port     " +

@@ -5,11 +5,13 @@ import (
 	"strings"
 
 	"golang.org/x/net/html"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 var (
-	htmlStart = lazy(`(?i)^\s*<(?:!doctype html|html|body|table|div|p|pre)[\s>]`)
-	htmlSpace = lazy(`\s+`)
+	htmlStart = lazy.Regexp(`(?i)^\s*<(?:!doctype html|html|body|table|div|p|pre)[\s>]`)
+	htmlSpace = lazy.Regexp(`\s+`)
 )
 
 // textOfHTML returns the text that a browser shows, with tabs between the cells of a table.

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // maxDepth limits the nesting of pasted JSON.
@@ -85,7 +87,7 @@ func (r *record) repeats(o *record) bool {
 		r.first.date == o.first.date && r.first.clock == o.first.clock && r.count == o.count
 }
 
-var nestedObject = lazy(`"(\w+)"\s*:\s*\{`)
+var nestedObject = lazy.Regexp(`"(\w+)"\s*:\s*\{`)
 
 // opensObjectOfEnd reports whether a line of damaged JSON has an object such as "source". Read line
 // by line, its "ip" and "port" would lose their role.

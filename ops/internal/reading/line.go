@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // This file reads a line outside a table. One without a known format or named fields is a row that
@@ -17,8 +19,8 @@ import (
 const forwardHeads = ">→⇒⟶➔➜↔"
 
 var (
-	forwardArrow = lazy(`^(?:[-=–—]*>+|[→⇒⟶➔➜])$`)
-	periodGap    = lazy(`(?i)^\s*(?:[-–—/~]|\.\.|to|until|till|through|and|bis|à|et|до)\s*` +
+	forwardArrow = lazy.Regexp(`^(?:[-=–—]*>+|[→⇒⟶➔➜])$`)
+	periodGap    = lazy.Regexp(`(?i)^\s*(?:[-–—/~]|\.\.|to|until|till|through|and|bis|à|et|до)\s*` +
 		`(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? )?$`)
 )
 

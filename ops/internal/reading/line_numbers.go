@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // This file reads the ports, counts and protocol that have no name in a line.
 
-var countWord = lazy(`^(?:[x×](\d+)|(\d+)[x×])$`)
+var countWord = lazy.Regexp(`^(?:[x×](\d+)|(\d+)[x×])$`)
 
 const (
 	countUnits = "times hits events attempts connections requests flows"

@@ -3,6 +3,8 @@ package reading
 import (
 	"slices"
 	"strings"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // This file tells source from target in a line, by its words and arrows.
@@ -109,7 +111,7 @@ func (r *lineRecord) readNamedNumber(f field, i, n int) {
 const hostAndPort = `([\w.-]*[A-Za-z][\w.-]*[.:][\w-]+)`
 
 // namedEnd matches a host's name across an arrow from an address, for which fillers stand.
-var namedEnd = lazy(`\x00 *(?:[-=]*>|→| to ) *` + hostAndPort + `[.:,;]?(?: |$)|(?:^| )` + hostAndPort + ` *(?:[-=]*>|→) *\x00`)
+var namedEnd = lazy.Regexp(`\x00 *(?:[-=]*>|→| to ) *` + hostAndPort + `[.:,;]?(?: |$)|(?:^| )` + hostAndPort + ` *(?:[-=]*>|→) *\x00`)
 
 // withNamedEnd returns the one address of a line, and the other end if that is a name with a port.
 // A row has no place for the name.

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/text/encoding/htmlindex"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/strict"
 )
 
@@ -29,16 +30,16 @@ const (
 )
 
 var (
-	headerLine  = lazy(`^([A-Za-z][\w-]*):(?:\s|$|=\?)`)
-	encodedWord = lazy(`=\?[\w*:.-]+\?[BbQq]\?[^?]*\?=`)
-	quotedHead  = lazy(`(?im)^>[> ]*(?:content-transfer-encoding:|subject:.*=\?)`)
-	quoteMarks  = lazy(`(?m)^(?: {0,3}>)+ ?`)
-	nextMail    = lazy(`(?m)^From \S+ +\w{3} \w{3} [ \d]\d \d\d:`) // in an mbox file
-	base64Lines = lazy(`^\s*(?:[A-Za-z0-9+/]+[ \t]*(?:\n|$))*(?:[A-Za-z0-9+/]*={1,2}[ \t]*(?:\n|$))?`)
+	headerLine  = lazy.Regexp(`^([A-Za-z][\w-]*):(?:\s|$|=\?)`)
+	encodedWord = lazy.Regexp(`=\?[\w*:.-]+\?[BbQq]\?[^?]*\?=`)
+	quotedHead  = lazy.Regexp(`(?im)^>[> ]*(?:content-transfer-encoding:|subject:.*=\?)`)
+	quoteMarks  = lazy.Regexp(`(?m)^(?: {0,3}>)+ ?`)
+	nextMail    = lazy.Regexp(`(?m)^From \S+ +\w{3} \w{3} [ \d]\d \d\d:`) // in an mbox file
+	base64Lines = lazy.Regexp(`^\s*(?:[A-Za-z0-9+/]+[ \t]*(?:\n|$))*(?:[A-Za-z0-9+/]*={1,2}[ \t]*(?:\n|$))?`)
 	// plainField matches a field such as SRC=203.0.113.9, of which decoding would make 3.0.113.9.
-	plainField = lazy(`[A-Za-z]=(?:[0-7]\d[\d.:]|[13-7]\d|2[1-9])`)
+	plainField = lazy.Regexp(`[A-Za-z]=(?:[0-7]\d[\d.:]|[13-7]\d|2[1-9])`)
 	// softBreak matches an address that quoted-printable has cut in two.
-	softBreak = lazy(`[\d.]*\d[.:][\da-f]*=\n[\d.:]`)
+	softBreak = lazy.Regexp(`[\d.]*\d[.:][\da-f]*=\n[\d.:]`)
 )
 
 type mailDecoder struct {
@@ -229,7 +230,7 @@ func (m *mailDecoder) entity(header textproto.MIMEHeader, names []string, body s
 }
 
 // notText matches the types and the beginnings of files that may be valid UTF-8 and yet no text.
-var notText = lazy(`^(?:(?:image|audio|video)/|application/(?:pdf|pgp-|(?:x-)?pkcs7)|%PDF-|\{\\rtf|\s*-----BEGIN PGP MESSAGE)`)
+var notText = lazy.Regexp(`^(?:(?:image|audio|video)/|application/(?:pdf|pgp-|(?:x-)?pkcs7)|%PDF-|\{\\rtf|\s*-----BEGIN PGP MESSAGE)`)
 
 // decodeBody undoes the transfer encoding and the character set. It also returns the text that
 // follows base64, such as a mailing list's footer.

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 )
 
 // Marks is what a text says about the handling of its content.
@@ -20,14 +21,14 @@ type Marks struct {
 
 // labelPattern matches a label of TLP 1.0 or 2.0 in a tag, a statement, a title or a field of JSON.
 // The colours must not be translated, but some authors do.
-var labelPattern = lazy(`(?i)(?:^|[^a-z])(?:tlp|traffic[ -]light[ -]protocol)` +
+var labelPattern = lazy.Regexp(`(?i)(?:^|[^a-z])(?:tlp|traffic[ -]light[ -]protocol)` +
 	`(?:[ _v-]*[12](?:\.0)?)?(?:[ _-]*(?:level|label|marking|classification))?[\s:="*_\p{Pd}：\[]*` +
 	`(?:(amber[\s:+*_\p{Pd}]*strict|red|amber|green|clear|white|rot|rouge|rojo)(?:\b|_)|(красн|红|أحمر))`)
 
 // anyLabel matches what is written like a label, whatever its colour.
-var anyLabel = lazy(`(?:^|[^A-Za-z])((?i:tlp):\pL+|TLP ?[:：] ?\p{Lu}{3,}\b)`)
+var anyLabel = lazy.Regexp(`(?:^|[^A-Za-z])((?i:tlp):\pL+|TLP ?[:：] ?\p{Lu}{3,}\b)`)
 
-var htmlTag = lazy(`</?[A-Za-z][^<>]*>`)
+var htmlTag = lazy.Regexp(`</?[A-Za-z][^<>]*>`)
 
 var colours = map[string]hotline.TLP{
 	"red": hotline.TLPRed, "amber": hotline.TLPAmber, "green": hotline.TLPGreen,
@@ -100,9 +101,9 @@ func (m *Marks) readUnknownLabel(text string) {
 
 var (
 	// In running text only capitals count, and TEST only as a heading: logs are full of that word.
-	statusInText = lazy(`\b(EXERCISE|RETRACTED)\b|^\W*(TEST|[Ee]xercise)\W*$|` +
+	statusInText = lazy.Regexp(`\b(EXERCISE|RETRACTED)\b|^\W*(TEST|[Ee]xercise)\W*$|` +
 		`(?i:this is (?:only )?an? (exercise|test)\b)`)
-	statusValue = lazy(`(?i)^(retracted|exercise|test)\b`)
+	statusValue = lazy.Regexp(`(?i)^(retracted|exercise|test)\b`)
 )
 
 // ReadLabels adds the labels in texts, of known and of unknown colours.
@@ -158,8 +159,8 @@ func (m *Marks) ReadStatus(value string) bool {
 
 // These patterns match whole tags, so that "pentest" hides nothing.
 var (
-	exerciseTag = lazy(`(?i)^(exercise:.*|((hotline:)?status[:=])?"?(exercise|test)"?)$`)
-	benignTag   = lazy(`(?i)^(benign|false[ _-]positive(:confirmed="?true"?)?)$`)
+	exerciseTag = lazy.Regexp(`(?i)^(exercise:.*|((hotline:)?status[:=])?"?(exercise|test)"?)$`)
+	benignTag   = lazy.Regexp(`(?i)^(benign|false[ _-]positive(:confirmed="?true"?)?)$`)
 )
 
 // IsExerciseTag reports whether a tag of a report says that it describes an exercise or a test.

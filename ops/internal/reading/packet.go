@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 )
 
 // This file decides, for every layout, whether a packet answers one in the other direction.
@@ -46,16 +47,16 @@ const zeekStates = `S[0-3FH]|REJ|RST[OR]|RSTOS0|RSTRH|SHR|OTH`
 
 var (
 	// tcpdumpFlags also matches "Flags [.]" after Refang has taken its brackets.
-	tcpdumpFlags = lazy(`Flags(?: \[([FSRPUEW.]+)\]|(\.)(?:,|$))`)
+	tcpdumpFlags = lazy.Regexp(`Flags(?: \[([FSRPUEW.]+)\]|(\.)(?:,|$))`)
 	flowFlags    = anchored(`(?:[C.][E.])?[U.][A.][P.][R.][S.][F.]`)
-	flagLetters  = lazy(`^[FSRPAUEWC*-]{1,9}$`)
+	flagLetters  = lazy.Regexp(`^[FSRPAUEWC*-]{1,9}$`)
 
 	zeekHistory = anchored(`[ShHaAdDfFrRcCgGtTwWiIqQxXs^]+`)
 	zeekState   = anchored(zeekStates)
 
-	icmpAnswer = lazy(`(?i)\bicmp.*(?:echo.reply|unreachable|time.exceeded|packet.too.big)`)
+	icmpAnswer = lazy.Regexp(`(?i)\bicmp.*(?:echo.reply|unreachable|time.exceeded|packet.too.big)`)
 	// icmpTypeInText matches a type by its name, and as Cisco's IOS and nfdump write it with its code.
-	icmpTypeInText = lazy(`(?i)\bicmp.*?(?:\btype[ =:]+(\d+)|\((\d+)/\d+\)|[:.]0 +-> +\S+[:.](\d+)\.\d+(?:\s|$))`)
+	icmpTypeInText = lazy.Regexp(`(?i)\bicmp.*?(?:\btype[ =:]+(\d+)|\((\d+)/\d+\)|[:.]0 +-> +\S+[:.](\d+)\.\d+(?:\s|$))`)
 )
 
 // flagsInText returns the flags in the forms that need no name to be recognised.
@@ -144,7 +145,7 @@ func (p packet) flagsOfOriginator() tcpFlags {
 }
 
 // typedRow matches a row as the help writes it. Its arrow is its author's word, as scripts expect.
-var typedRow = lazy(`(?i)^[\d\s:.+/TZ-]*TCP \S+ -> \S+(?: x\d+)?\s*$`)
+var typedRow = lazy.Regexp(`(?i)^[\d\s:.+/TZ-]*TCP \S+ -> \S+(?: x\d+)?\s*$`)
 
 // isAnswer reports whether a row of a record shows an answer. It must see the rows in their order.
 func (j *judge) isAnswer(r *record, row *Row) bool {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 )
 
 // record is what one line, or one block of named values, states. The judge makes rows of it.
@@ -114,8 +115,8 @@ func (r *record) addStampsOfCell(f field, stamps []stamp) {
 }
 
 var (
-	portValue     = lazy(`(?i)^(?:(tcp|udp)[/ :-](\d+)|(\d+) ?(?:/ ?(tcp|udp)|\([\w -]+\))|[\w-]+ ?\((\d+)\))$`)
-	protocolValue = lazy(`^(?:\d+ ?\()?([A-Za-z0-9][A-Za-z0-9-]{0,15})\)?(?: ?\(.*\)|/[\w-]+)?$`)
+	portValue     = lazy.Regexp(`(?i)^(?:(tcp|udp)[/ :-](\d+)|(\d+) ?(?:/ ?(tcp|udp)|\([\w -]+\))|[\w-]+ ?\((\d+)\))$`)
+	protocolValue = lazy.Regexp(`^(?:\d+ ?\()?([A-Za-z0-9][A-Za-z0-9-]{0,15})\)?(?: ?\(.*\)|/[\w-]+)?$`)
 )
 
 // isIPProtocol tells TCP and 6 from HTTP and TLS, which logs also call protocols.
@@ -173,7 +174,7 @@ func (r *record) set(f field, value string, marks *Marks) (used bool, wrong *Pro
 	return true, nil
 }
 
-var portInValue = lazy(`(?i)^[\x00\s,\]\[]*(?:port:? ?)?(\d{1,5})(?:/(tcp|udp))?$`)
+var portInValue = lazy.Regexp(`(?i)^[\x00\s,\]\[]*(?:port:? ?)?(\d{1,5})(?:/(tcp|udp))?$`)
 
 // setAddresses reads a value with one address or a list of them. A name such as "source" is also
 // used for other things, so a value without any address is no problem.

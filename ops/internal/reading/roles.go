@@ -149,7 +149,8 @@ func (d *document) readFormatted(v *fields, f *lineFormat) *Problem {
 	if certain, wrong := d.fill(r, v); wrong != nil {
 		return wrong
 	} else if !certain {
-		// The groups have the same numbers in each line. Its words do not, since a client adds some.
+		// The groups have the same numbers in each line. Its words do not, since a client adds
+		// some.
 		numbered := &fields{text: v.text}
 		for i, m := range v.list {
 			numbered.add(newMember(fmt.Sprint(i+1), m.value, otherField))

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"net/netip"
 	"strings"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // This file decides who attacks whom in the formats where the names of the fields mislead. The
@@ -102,8 +104,8 @@ var (
 
 var eventFields = &Columns{From: []string{"source.ip"}, To: []string{"destination.ip"}}
 
-// readSensorFormat gives a record the roles and the status that the format of a sensor defines, if the
-// values are in one.
+// readSensorFormat gives a record the roles and the status that the format of a sensor defines, if
+// the values are in one.
 func (d *document) readSensorFormat(r *record, v *fields) {
 	r.packet.icmpType = v.get(NoticeConnection.FromPort...) // Zeek writes it in place of the port.
 	switch note, kind := v.get("note"), v.get("classification.type"); {
@@ -141,7 +143,7 @@ func (d *document) readSensorFormat(r *record, v *fields) {
 
 // memberOfFormat matches a member of JSON that only these formats have. Read as a free line, a
 // damaged record of theirs would lose its roles and its status.
-var memberOfFormat = lazy(`"(?:xarf_version|classification\.type)"\s*:|"classification"\s*:\s*\{|"note"\s*:\s*"\w+::`)
+var memberOfFormat = lazy.Regexp(`"(?:xarf_version|classification\.type)"\s*:|"classification"\s*:\s*\{|"note"\s*:\s*"\w+::`)
 
 var noticeName = anchored(`\w+::\w+`)
 

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // Columns names the columns that hold the two ends of a report's rows.
@@ -94,7 +96,7 @@ func ShadowserverTypeNamed(name string) *ShadowserverType {
 
 // shadowserverName matches the date and the type in a name such as
 // 2026-01-31-event4_ddos_participant-xa-geo.csv.
-var shadowserverName = lazy(`(\d{4}-\d\d-\d\d)-([a-z0-9_]+)`)
+var shadowserverName = lazy.Regexp(`(\d{4}-\d\d-\d\d)-([a-z0-9_]+)`)
 
 // ShadowserverFile is what the name of a report's file says. Only that tells what the rows mean: a
 // host that called a sinkhole and one that attacked have the same columns.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // This file rewrites the loose spellings of offsets and of the halves of the day, and ports with
@@ -12,12 +14,12 @@ import (
 var (
 	// looseOffset has these groups: the time before it, its seconds, the name, the sign with its
 	// spaces, hours, minutes, a decimal fraction, and what follows.
-	looseOffset = lazy(`(?i)(\d:\d\d(:\d\d[.,\d]*)?(?: ?[ap]m)? *)?(utc|gmt)` +
+	looseOffset = lazy.Regexp(`(?i)(\d:\d\d(:\d\d[.,\d]*)?(?: ?[ap]m)? *)?(utc|gmt)` +
 		`( *(?:[-+−–—‐‑]|plus|minus) *)(\d\d?)(?:[:h.]?(00|15|30|45)|[.,](5|75))?h?\b([-:./]\d| \pL+|)`)
 	// bareOffset matches an offset without a name, after a time with seconds.
-	bareOffset = lazy(`(\d:\d\d:\d\d[.,\d]*) *(?:(\+) +(\d\d:?\d\d)|[–‐‑](\d{4}))\b([-:./]\d|)`)
-	halfAfter  = lazy(`(?i)(\d:\d\d(?:[.,]\d+)?)[ \x{a0}\x{202f}]?(?:([ap])\.?[ \x{a0}\x{202f}]?m\b\.?|(ص|م)(\PL|$))`)
-	halfBefore = lazy(` ?(?:(上午|早上|凌晨|午前|오전)|下午|晚上|午後|오후) ?(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?)`)
+	bareOffset = lazy.Regexp(`(\d:\d\d:\d\d[.,\d]*) *(?:(\+) +(\d\d:?\d\d)|[–‐‑](\d{4}))\b([-:./]\d|)`)
+	halfAfter  = lazy.Regexp(`(?i)(\d:\d\d(?:[.,]\d+)?)[ \x{a0}\x{202f}]?(?:([ap])\.?[ \x{a0}\x{202f}]?m\b\.?|(ص|م)(\PL|$))`)
+	halfBefore = lazy.Regexp(` ?(?:(上午|早上|凌晨|午前|오전)|下午|晚上|午後|오후) ?(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?)`)
 )
 
 // withPlainTimes returns text with offsets such as "UTC+2", and "AM" or "PM" after their times.
@@ -26,7 +28,7 @@ func withPlainTimes(text string) string {
 		return text
 	}
 	// Each match of a pattern holds one of its signs.
-	replace := func(p pattern, signs string, with func(m []string) string) {
+	replace := func(p lazy.Pattern, signs string, with func(m []string) string) {
 		if containsFold(text, strings.Split(signs, " ")...) {
 			text = p().ReplaceAllStringFunc(text, func(s string) string { return with(p().FindStringSubmatch(s)) })
 		}
@@ -86,9 +88,9 @@ func plainOffset(m []string) string {
 var (
 	// groupedPort has these groups: what announces a port, its digits around the comma, and the
 	// next word.
-	groupedPort = lazy(`(?i)(port:? +|port:|\.\d+\.\d+(?:[:/]| +)|\]:|\t)([1-9]\d?),(\d{3})\b(,\S|\.\d| \pL+\b|)`)
-	thousands   = lazy(`,\d{3}\b`)
-	kibanaText  = lazy(`\d @ \d|\b(?:source|destination|client|server)\.port\b`)
+	groupedPort = lazy.Regexp(`(?i)(port:? +|port:|\.\d+\.\d+(?:[:/]| +)|\]:|\t)([1-9]\d?),(\d{3})\b(,\S|\.\d| \pL+\b|)`)
+	thousands   = lazy.Regexp(`,\d{3}\b`)
+	kibanaText  = lazy.Regexp(`\d @ \d|\b(?:source|destination|client|server)\.port\b`)
 )
 
 // withWholePorts removes the thousands comma from ports. "22,443" may also be a list of two, so it

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // This file splits records into fields by their syntax. It gives them no meaning.
@@ -91,7 +93,7 @@ func (v *fields) get(names ...string) string {
 func (m member) hasAddress() bool { return len(m.found) > 0 }
 
 // eventHeader matches the header of CEF, which relays may have cut, or of LEEF with its separator.
-var eventHeader = lazy(`(?:\bCEF: ?|^)[01]\|(?:(?:[^|\\]|\\.)*\|){6}|\bLEEF:[12](?:\.0)?\|(?:[^|]*\|){4}(?:([^|=]{0,4})\|)?`)
+var eventHeader = lazy.Regexp(`(?:\bCEF: ?|^)[01]\|(?:(?:[^|\\]|\\.)*\|){6}|\bLEEF:[12](?:\.0)?\|(?:[^|]*\|){4}(?:([^|=]{0,4})\|)?`)
 
 // splitPairs splits CEF, LEEF, and lines of name=value or name:"value". It returns nil if no such
 // value is an address.
@@ -239,9 +241,10 @@ func (d *document) withParts(v *fields) *fields {
 }
 
 // beforeHost matches what a header of syslog has before the host, once the time is taken out.
-var beforeHost = lazy(`^(?:<\d+>\d? ?)?\x00+:? +$`)
+var beforeHost = lazy.Regexp(`^(?:<\d+>\d? ?)?\x00+:? +$`)
 
-// addressesAround returns the addresses in the text around a record, but for the host that wrote it.
+// addressesAround returns the addresses in the text around a record, but for the host that wrote
+// it.
 func addressesAround(text string) []mention {
 	found, _ := findAddresses(text)
 	if len(found) > 0 && found[0].port == 0 {

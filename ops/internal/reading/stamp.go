@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // date is a day as a text gives it. The year is 0 if it has none, and the month if there is no day.
@@ -131,21 +133,21 @@ var (
 	datePattern  = `\d{4}[-/.年]\d\d?[-/.月]\d\d?日?|\d\d?[-/.]\d\d?[-/.]\d{4}|(?:19|20)\d\d[- ]` + monthPattern + `[- ]+\d\d?|` +
 		dayPattern + `\.?(?:[-/ ]| de | of )` + monthPattern + `(?:(?:[-/]|,? | de )(?:19|20)\d\d)?|` +
 		monthPattern + `(?:[-/]| +)` + dayPattern + `(?:(?:[-/]|,? +)(?:19|20)\d\d)?`
-	dateAnywhere = lazy(`(?i)` + datePattern)
+	dateAnywhere = lazy.Regexp(`(?i)` + datePattern)
 	// Before a time of day, shorter forms are dates too: 6/15/26, Snort's 06/15, and 20260615.
-	dateBeforeClock = lazy(`(?i)(?:^|[^\pL\d.\x01])(` + datePattern + `|\d\d?[/.]\d\d?[/.]\d\d|\d\d?-` + monthPattern +
+	dateBeforeClock = lazy.Regexp(`(?i)(?:^|[^\pL\d.\x01])(` + datePattern + `|\d\d?[/.]\d\d?[/.]\d\d|\d\d?-` + monthPattern +
 		`-\d\d|\d{4}:\d\d:\d\d|\d\d[-/]\d\d|20\d\d[01]\d[0-3]\d)([-T:_;]|,|,?\s+(?:(?:@|at|-|à|um|в|a las)\s+)?)$`)
 	// shortDate matches the dates before a time in which any end may be the year, or a number that
 	// only stands before the date. unknownDate matches what else may be a date there.
-	shortDate   = lazy(`(?:^|[\s|,;"(\[=])(\d\d \x01+ \d\d|\d\d-\d\d-\d\d)[ ,T]+$`)
-	unknownDate = lazy(`(\d+[-/._ ]\d\d?[-/._ ]\d+|\b\d{6}|\d+\pL{3}\d+|\b[A-Z]\d{4})[-\sT_,]+$`)
-	dateParts   = lazy(`\d+|\pL{3,}`)
+	shortDate   = lazy.Regexp(`(?:^|[\s|,;"(\[=])(\d\d \x01+ \d\d|\d\d-\d\d-\d\d)[ ,T]+$`)
+	unknownDate = lazy.Regexp(`(\d+[-/._ ]\d\d?[-/._ ]\d+|\b\d{6}|\d+\pL{3}\d+|\b[A-Z]\d{4})[-\sT_,]+$`)
+	dateParts   = lazy.Regexp(`\d+|\pL{3,}`)
 	// A comma starts a fraction of a second only before exactly three digits. Otherwise it
 	// separates the fields of a list.
-	clockPattern = lazy(`^(\d\d?):(\d\d)(?::(\d\d)(\.\d{1,9}|,\d{3}\b)?)?(?: ?([AaPp])\.? ?[Mm]\b\.?)?`)
-	yearAfter    = lazy(`^ +((?:19|20)\d\d)(?:$|[^\w.:]|[.:](?:$|\s))`)
-	notATime     = lazy(`(?i)\b(?:duration|elapsed|uptime|seq|sack|lasted)\W{1,3}$`)
-	unixPattern  = lazy(`^(1\d{9}|2[01]\d{8})(?:[.,](\d{1,9})\d*|(\d{3}|\d{6}|\d{9}))?$`)
+	clockPattern = lazy.Regexp(`^(\d\d?):(\d\d)(?::(\d\d)(\.\d{1,9}|,\d{3}\b)?)?(?: ?([AaPp])\.? ?[Mm]\b\.?)?`)
+	yearAfter    = lazy.Regexp(`^ +((?:19|20)\d\d)(?:$|[^\w.:]|[.:](?:$|\s))`)
+	notATime     = lazy.Regexp(`(?i)\b(?:duration|elapsed|uptime|seq|sack|lasted)\W{1,3}$`)
+	unixPattern  = lazy.Regexp(`^(1\d{9}|2[01]\d{8})(?:[.,](\d{1,9})\d*|(\d{3}|\d{6}|\d{9}))?$`)
 )
 
 // filler replaces the parts of a line that have been read, so that the rest keeps its place.

@@ -9,6 +9,8 @@ import (
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // Table splits the rows of a table with a separator, however a spreadsheet has saved it.
@@ -22,7 +24,7 @@ type Table struct {
 }
 
 // fieldsDirective matches what comes before the names in the header of a Zeek or Windows log.
-var fieldsDirective = lazy(`^"?#[Ff]ields"?:?[\t,;| ]`)
+var fieldsDirective = lazy.Regexp(`^"?#[Ff]ields"?:?[\t,;| ]`)
 
 // FindHeader returns the table whose header is line, or nil. It tries each separator, and takes the
 // one whose headers get the highest score above 0.
@@ -104,7 +106,7 @@ func Cell(text string) string {
 
 // wholeNumber matches a whole number as a spreadsheet may format it. Ports and counts have no
 // fractions, so three digits after a dot or a comma are thousands.
-var wholeNumber = lazy(`^\+?(\d+|[1-9]\d{0,2}(?:[,.'’\pZ]\d{3})+)(?:[.,]00?)?$`)
+var wholeNumber = lazy.Regexp(`^\+?(\d+|[1-9]\d{0,2}(?:[,.'’\pZ]\d{3})+)(?:[.,]00?)?$`)
 
 func parseWholeNumber(text string, bits int) (uint64, bool) {
 	n, err := strconv.ParseUint(text, 10, bits)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/lazy"
 )
 
 func utc(t hotline.Time) time.Time { return time.UnixMilli(int64(t)).UTC() }
@@ -81,10 +82,10 @@ func Time(text string, now time.Time) (time.Time, Guess, *Problem) {
 
 var (
 	// unixExponent demands all ten digits, because a spreadsheet's 1.77E+09 may be off by weeks.
-	unixExponent = lazy(`^[12][.,]\d{9,}[Ee]\+0?9$`)
-	serialDays   = lazy(`^[3-7]\d{4}[.,]\d{5,}$`)
+	unixExponent = lazy.Regexp(`^[12][.,]\d{9,}[Ee]\+0?9$`)
+	serialDays   = lazy.Regexp(`^[3-7]\d{4}[.,]\d{5,}$`)
 	// besideTime matches what may stand around and between the stamps of a cell.
-	besideTime = lazy(`(?i)^(?:[\x00\s,.@()\[\]/–—~-]|(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*|` +
+	besideTime = lazy.Regexp(`(?i)^(?:[\x00\s,.@()\[\]/–—~-]|(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*|` +
 		`at|on|to|until|from|between|and)*$`)
 )
 
@@ -123,7 +124,7 @@ func isTime(text string) bool {
 }
 
 // nameOfOffset matches the name after an offset, as in "+0200 CEST".
-var nameOfOffset = lazy(`^ \(?[A-Z]{3,4}\)?$`)
+var nameOfOffset = lazy.Regexp(`^ \(?[A-Z]{3,4}\)?$`)
 
 // recent is the age up to which a line without a year is plainly of this year.
 const recent = 7 * 24 * time.Hour

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // zone is a time zone as a text gives it. The zero value is none.
@@ -34,14 +36,14 @@ const (
 )
 
 var (
-	zoneStart  = lazy(`^(?:(?i:utc|gmt) ?` + offsetPattern + `|` + offsetPattern + `|` + placePattern + `|\pL{1,4})`)
-	zoneInText = lazy(`(?i:utc|gmt)(?: ?` + offsetPattern + `)?|[-+−]\d\d:?\d\d|` + placePattern + `|\p{Lu}{2,4}`)
+	zoneStart  = lazy.Regexp(`^(?:(?i:utc|gmt) ?` + offsetPattern + `|` + offsetPattern + `|` + placePattern + `|\pL{1,4})`)
+	zoneInText = lazy.Regexp(`(?i:utc|gmt)(?: ?` + offsetPattern + `)?|[-+−]\d\d:?\d\d|` + placePattern + `|\p{Lu}{2,4}`)
 	// dashAndHours matches "UTC - 5" after a time, where the dash may only separate two parts.
-	dashAndHours = lazy(`^((?i:utc|gmt) - (?:1[0-2]|0?\d))(?:$|[\s,;)\]]+(\pL*))`)
+	dashAndHours = lazy.Regexp(`^((?i:utc|gmt) - (?:1[0-2]|0?\d))(?:$|[\s,;)\]]+(\pL*))`)
 	// ruleSet matches the start of a rule of Emerging Threats, whose "ET" is no zone.
-	ruleSet = lazy(`^ET ([A-Z][A-Z_\d]+)\b`)
+	ruleSet = lazy.Regexp(`^ET ([A-Z][A-Z_\d]+)\b`)
 	// zoneInWords matches a zone such as "Pacific Time", which changes with the season.
-	zoneInWords = lazy(`\b(?:in|are|is):? ((?:[A-Z][a-z]+ )+[Tt]ime)\b|(\w+ (?:Standard|Daylight|Summer) Time|北京时间)`)
+	zoneInWords = lazy.Regexp(`\b(?:in|are|is):? ((?:[A-Z][a-z]+ )+[Tt]ime)\b|(\w+ (?:Standard|Daylight|Summer) Time|北京时间)`)
 )
 
 var wordsAboutTime = strings.Fields("time zone tz offset date heure horaire hora zeit uhr hrs врем пояс 时间 时区 توقيت")
