@@ -236,7 +236,8 @@ func (r *partyRecord) explains(it *item, x *sentPage) bool {
 			func(l leadership) bool { return l.from <= x.at && last < l.from })
 	}
 	return !slices.ContainsFunc(r.taken(it, it.open.from+second), func(s span) bool {
-		return s.from <= recent.from && recent.until <= s.until
+		// A call about other items does not cover one that was not late yet.
+		return it.due+second < s.from && s.from <= recent.from && recent.until <= s.until
 	})
 }
 

@@ -31,7 +31,7 @@ func newStatusCmd(a *app) *cobra.Command {
 			"--report writes one page about the last 24 hours for a director, with the strictest label of what it shows.",
 		Args: cobra.NoArgs,
 	}
-	cmd.Flags().StringVar(&telephoned, "telephoned", "", "say that you have telephoned this party about all that we wait for")
+	cmd.Flags().StringVar(&telephoned, "telephoned", "", "say that you have telephoned this party about what is late, or else about all that we wait for")
 	a.registerFlagCompletion(cmd, "telephoned", partyCompletions)
 	printed.register(cmd, "the night")
 	cmd.Flags().StringVar(&since, "since", "24h", "with --report: since a time, as 2026-01-31T18:00:00Z, or the last hours or days, as 12h or 2d")

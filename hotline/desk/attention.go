@@ -107,8 +107,8 @@ func NewAttentionView(all []Item, maxBytes int) *AttentionView {
 	return v
 }
 
-// TakeRequest says that the officer has telephoned a peer about all that we wait for from it. An
-// older node refuses it with CodeMalformed.
+// TakeRequest says that the officer has telephoned a peer about what is late, or else about all
+// that we wait for from it. An older node refuses it with CodeMalformed.
 type TakeRequest struct {
 	Peer hotline.Party `cbor:"1,keyasint"`
 	// Seen is the clock of the status that the officer saw. Later items are not taken.

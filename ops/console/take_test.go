@@ -74,3 +74,23 @@ func TestNowAsksForCallsAfterARecovery(t *testing.T) {
 	b.Until("/", "are no longer watched").Has(`id="tasks"`, "Ask what they have received", "I have telephoned XB")
 	b.Until("/shift", "- Our record was lost")
 }
+
+// Promise: a call about a late statement does not silence one that the card did not show yet.
+func TestCallCoversOnlyWhatWasLate(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "O1")
+	b.Group.Take(b.XA.Text(start, "XB", "Another matter.", hotlinetest.Precedence(hotline.Immediate)),
+		b.XA.Text(start, "XB", "Call us.", hotlinetest.Precedence(hotline.Flash)))
+	b.Pass(5 * time.Minute)
+	b.Group.Ask(&desk.Request{Take: &desk.TakeRequest{Peer: "XB"}})
+	b.Pass(time.Hour)
+	rings := map[hotline.Precedence]bool{}
+	for _, it := range b.Group.Ask(&desk.Request{Status: &desk.StatusRequest{Attention: true}})[0].Attention.Items {
+		if it.Step == desk.StepTelephone {
+			rings[it.Duty.Precedence] = rings[it.Duty.Precedence] || it.Rings
+		}
+	}
+	if rings[hotline.Flash] || !rings[hotline.Immediate] {
+		t.Errorf("what rings: %v", rings)
+	}
+}

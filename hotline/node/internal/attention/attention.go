@@ -153,8 +153,9 @@ func (l *lister) ring(it *Item, from hotline.Time, wider []string) {
 }
 
 // applyTake silences an item that arose at since, if an officer has telephoned its peer after that.
-// A setback stays silent, because no answer of the peer can end it.
-func (l *lister) applyTake(it *Item, since hotline.Time) {
+// A setback stays silent, because no answer of the peer can end it. late is when a duty first
+// asks for a call.
+func (l *lister) applyTake(it *Item, since, late hotline.Time) {
 	it.AwaitedSince = since
 	if _, listed := l.firstListed(it); l.lead(it) > 0 {
 		// Subtracting the lead could date the item before a call that was not about it.
@@ -166,7 +167,7 @@ func (l *lister) applyTake(it *Item, since hotline.Time) {
 		until = since + SetbacksKeptFor
 	}
 	switch {
-	case !ok || it.AwaitedSince > t.Seen || !l.vouchesFor(&t):
+	case !ok || it.AwaitedSince > t.Seen || t.OnlyLate && late > t.At || !l.vouchesFor(&t):
 	case l.Now < until:
 		it.TakenBy, it.TakenUntil, it.Rings, it.Pages = t.By, until, false, Pages{}
 	case it.Pages.Every > 0:
@@ -230,13 +231,13 @@ func (l *lister) setbacks() (items []Item) {
 		case desk.CauseRefused:
 			it.Who = l.staff.callers(seat).first
 			it.Pages.MergeFor = l.term(&it) // the peer decides how many there are
-			l.applyTake(&it, x.Time)
+			l.applyTake(&it, x.Time, 0)
 		default:
 			senders := l.staff.senders(seat)
 			if it.Step, it.Who = desk.StepTelephone, senders.first; it.Duty.Urgency().IsUrgent() {
 				l.ring(&it, since, senders.wider)
 			}
-			l.applyTake(&it, x.Time)
+			l.applyTake(&it, x.Time, 0)
 		}
 		items = append(items, it)
 	}

@@ -127,7 +127,8 @@ func (l *dutyLister) awaitPeer(it *Item, d *ledger.Duty) {
 			it.Pages.From = sentAt + lastDoubling(late-sentAt, l.Now-sentAt)
 		}
 	}
-	l.applyTake(it, sent.Time)
+	// A late receipt starts a new duty, but the call was about the same statement.
+	l.applyTake(it, sent.Time, min(late, sentAt+l.term(it)))
 }
 
 // lastDoubling returns the largest of first, twice first, four times first and so on that does not

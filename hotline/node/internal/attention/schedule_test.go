@@ -93,7 +93,7 @@ func TestTakeIsLimited(t *testing.T) {
 		it.Cause, it.Duty.Peer, it.Rings = desk.CauseDuty, test.peer, true
 		l := &lister{Facts: &Facts{Now: test.now, Shared: shared, Officers: []*hotline.Officer{{Name: "XA-O1"}},
 			State: ledger.New(), Leads: &Leads{listed: map[leadKey]firstSight{}}}}
-		l.applyTake(&it, test.since)
+		l.applyTake(&it, test.since, 0)
 		if it.Rings != test.rings || (it.Pages.From != 0) != test.rings || (it.TakenBy == "") != test.rings {
 			t.Errorf("%s: %+v", name, it)
 		}

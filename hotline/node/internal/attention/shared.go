@@ -24,6 +24,9 @@ type Take struct {
 	Key  string        `json:"key,omitempty"` // id of the officer's key; an older node leaves it out
 	At   hotline.Time  `json:"at"`
 	Seen hotline.Time  `json:"seen"`
+	// OnlyLate is set if the desks asked for the call. They showed only what was late by At, so
+	// the call was not about the rest. An older node leaves it out.
+	OnlyLate bool `json:"only_late,omitempty"`
 }
 
 // isCurrent reports whether a take matters at now. One from the future was made by a wrong clock,

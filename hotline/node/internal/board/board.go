@@ -235,10 +235,18 @@ func (b *Board) Take(by string, r *desk.TakeRequest) (*desk.TakeView, error) {
 	}
 	v := &desk.TakeView{Until: now + attention.TakenFor}
 	items, f := b.list(nil)
+	var inTime uint64
 	for _, it := range items {
-		if it.Duty.Peer == r.Peer && it.AwaitedSince != 0 && it.AwaitedSince <= t.Seen {
+		switch {
+		case it.Duty.Peer != r.Peer || it.AwaitedSince == 0 || it.AwaitedSince > t.Seen:
+		case it.Step == desk.StepWait:
+			inTime++
+		default:
 			v.Count++
 		}
+	}
+	if t.OnlyLate = v.Count > 0; !t.OnlyLate {
+		v.Count = inTime
 	}
 	if v.Count == 0 {
 		return nil, hotline.Refuse(hotline.CodeNotOwed, "no statement waits for %s to receive or acknowledge it", r.Peer)

@@ -388,7 +388,7 @@ func (s *Connection) StatusWithAttention(ctx context.Context) (*desk.StatusView,
 }
 
 // Take tells the group that this officer has telephoned a peer. For four hours, it then sends no
-// reminders about what we were waiting for from that peer at the time seen, or now if that is 0. No
+// reminders about what desk.TakeRequest covers at the time seen, or now if that is 0. No
 // deadline or record changes.
 func (s *Connection) Take(ctx context.Context, peer hotline.Party, seen hotline.Time) (*desk.TakeView, error) {
 	return SendRequest(ctx, s, &desk.Request{Take: &desk.TakeRequest{Peer: peer, Seen: seen}},
