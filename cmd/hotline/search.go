@@ -90,6 +90,9 @@ func (s *session) writeSearchResults(p *terminal.Sheet, found *view.Found) {
 			p.Line("    " + p.Kind(e.Kind) + " " + p.Isolate(e.Statement[:len(hotline.ID{}.Short())]) + `: "` +
 				p.Isolate(view.OneLine(e.Before+e.Match+e.After)) + `"`)
 		}
+		if m.Note != "" {
+			p.Line("    " + p.Text("notes.heading") + `: "` + p.Isolate(view.OneLine(m.Note)) + `"`)
+		}
 	}
 	switch shown, total := len(found.Matches), strconv.Itoa(found.Total); {
 	case found.Total == 0:

@@ -18,6 +18,8 @@ type NotesRequest struct {
 	ID string `cbor:"2,keyasint,omitempty"`
 	// Newest adds the newest text of each of the cases that were written in last.
 	Newest bool `cbor:"3,keyasint,omitempty"`
+	// All asks for every note of every case. An older node refuses it as malformed.
+	All bool `cbor:"4,keyasint,omitempty"`
 }
 
 func (r *NotesRequest) check() error {

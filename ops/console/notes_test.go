@@ -2,6 +2,7 @@ package console
 
 import (
 	"net/http"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -69,4 +70,24 @@ func TestHandoverNamesAnOpenCall(t *testing.T) {
 	_, notes := b.openCase()
 	b.Browser.Post(notes, "do", "call", "status", "ACTUAL", "note", "They want an answer.").Has("is calling the duty director")
 	b.Until("/shift", "\n  The duty director is called to a case")
+}
+
+// Promise: a search finds a case by its notes too, or says that it could not read them.
+func TestSearchReadsNotes(t *testing.T) {
+	t.Parallel()
+	b := newFaultyBed(t, "L1", "hotline")
+	_, notes := b.openCase()
+	for i, text := range []string{"The <i>minister suspects 192.0.2[.]99.", "Nothing new."} {
+		b.Browser.Post(notes, "form", strconv.Itoa(i), "do", "keep", "status", "ACTUAL", "note", text)
+	}
+	const unread = "notes were not searched"
+	b.Browser.Get("/search?q=MINISTER+XB+192.0.2.0/24").Has("Internal notes", "&lt;i&gt;minister suspects").Lacks(unread)
+	b.Browser.Get("/search?q=minister+ambassador").Has("No case matches")
+	b.Group.Refuse(func(r *desk.Request) error {
+		if r.Notes != nil {
+			return hotline.Refuse(hotline.CodeMalformed, "unknown field")
+		}
+		return nil
+	})
+	b.Browser.Get("/search?q=minister").Has("No case matches", unread)
 }

@@ -64,7 +64,11 @@ func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit in
 	if err := x.updateIndex(ctx, s); err != nil {
 		return nil, err
 	}
-	return x.index.Find(q.terms, skip, limit), nil
+	// Notes are few, and the group may drop them, so they are read each time and never cached.
+	notebooks, err := s.log().Notebooks(ctx, &desk.NotesRequest{All: true})
+	found := x.index.Find(q.terms, skip, limit, notebooks...)
+	found.NotesUnread = found.NotesUnread || err != nil
+	return found, nil
 }
 
 // IndexOlderStatements indexes one more page of old statements. Call it until done is true.

@@ -18,6 +18,8 @@ type Found struct {
 	Complete bool `json:"complete"`
 	// Unreadable counts the statements whose body did not open. Only their headers were searched.
 	Unreadable int `json:"unreadable"`
+	// NotesUnread is set if the node did not show all internal notes.
+	NotesUnread bool `json:"notes_unread,omitempty"`
 }
 
 // Match is a case, or a statement outside any case, that matches every word of a query.
@@ -35,6 +37,7 @@ type Match struct {
 	Statements int                `json:"statements"`
 	Retracted  bool               `json:"retracted"`
 	Excerpts   []Excerpt          `json:"excerpts,omitempty"`
+	Note       string             `json:"note,omitempty"` // a line of an internal note that matches
 	// Opening is the first line of free text, and Event holds the newest coded facts, if any.
 	Opening string         `json:"opening,omitempty"`
 	Event   *hotline.Facts `json:"-"`
@@ -68,6 +71,9 @@ func (p *Formatter) MatchHeading(m *Match) string {
 func (p *Formatter) DescribeSearchGaps(f *Found) (list []string) {
 	if !f.Complete {
 		list = append(list, p.Say("search-incomplete", "time", p.Clock(f.Since)))
+	}
+	if f.NotesUnread {
+		list = append(list, p.Say("search-no-notes"))
 	}
 	if f.Unreadable > 0 {
 		list = append(list, p.Say("search-unreadable", "count", strconv.Itoa(f.Unreadable)))

@@ -129,10 +129,13 @@ func (ns *Notes) listNotes(r *desk.NotesRequest, send sendFunc) error {
 		in = st.InCase()
 	}
 	if in == nil {
-		return ns.listNotebooks(r.Newest, send)
+		return ns.listNotebooks(r, send)
 	}
-	b := ns.notebook(*in)
-	v := ns.summarize(&b)
+	return ns.sendNotebook(new(ns.notebook(*in)), send)
+}
+
+func (ns *Notes) sendNotebook(b *ledger.Notebook, send sendFunc) error {
+	v := ns.summarize(b)
 	for batch := range slices.Chunk(b.Notes, notesPerReply) {
 		v.Notes = nil
 		for i := range batch {
@@ -145,24 +148,23 @@ func (ns *Notes) listNotes(r *desk.NotesRequest, send sendFunc) error {
 	return nil
 }
 
-// listNotebooks sends the owner and the call of each case, the one with the newest note first.
-func (ns *Notes) listNotebooks(withNewest bool, send sendFunc) error {
+// listNotebooks sends what r asks of each case, the one with the newest note first.
+func (ns *Notes) listNotebooks(r *desk.NotesRequest, send sendFunc) (err error) {
 	var all []ledger.Notebook
 	ns.Store.View(func(s *ledger.State) { all = s.Notebooks() })
 	slices.Reverse(all)
-	for i := range all {
+	for i := 0; i < len(all) && err == nil; i++ {
 		v := ns.summarize(&all[i])
-		if withNewest && i < newestNotebooks {
+		if r.Newest && i < newestNotebooks {
 			v.Notes = ns.openNewestText(&all[i])
 		}
-		if v.Owner == "" && v.Call == nil && !withNewest {
-			continue
-		}
-		if err := send(&desk.Reply{Notebook: v}); err != nil {
-			return err
+		if r.All {
+			err = ns.sendNotebook(&all[i], send)
+		} else if r.Newest || v.Owner != "" || v.Call != nil {
+			err = send(&desk.Reply{Notebook: v})
 		}
 	}
-	return nil
+	return err
 }
 
 func (ns *Notes) openNewestText(b *ledger.Notebook) []desk.NoteView {

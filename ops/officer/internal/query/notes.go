@@ -14,7 +14,7 @@ import (
 // Notebook returns the owner and the notes of a case. It is empty for an officer who may not read
 // notes, and at a node that is too old to hold any.
 func (s *Log) Notebook(ctx context.Context, id hotline.CaseID) (view.Notebook, error) {
-	list, err := s.readNotebooks(ctx, &desk.NotesRequest{Case: &id})
+	list, err := s.Notebooks(ctx, &desk.NotesRequest{Case: &id})
 	if len(list) == 0 {
 		return view.Notebook{Case: id}, err
 	}
@@ -26,7 +26,7 @@ func (s *Log) NotebookOf(ctx context.Context, statementID string) (view.Notebook
 	if needs.CheckID(statementID) != nil {
 		return view.Notebook{}, nil
 	}
-	list, err := s.readNotebooks(ctx, &desk.NotesRequest{ID: needs.StripPartyPrefix(statementID)})
+	list, err := s.Notebooks(ctx, &desk.NotesRequest{ID: needs.StripPartyPrefix(statementID)})
 	if len(list) == 0 {
 		return view.Notebook{}, err
 	}
@@ -36,10 +36,11 @@ func (s *Log) NotebookOf(ctx context.Context, statementID string) (view.Notebook
 // NewestNotes returns all notebooks, the one with the newest note first. The first few dozen have
 // their newest text.
 func (s *Log) NewestNotes(ctx context.Context) ([]view.Notebook, error) {
-	return s.readNotebooks(ctx, &desk.NotesRequest{Newest: true})
+	return s.Notebooks(ctx, &desk.NotesRequest{Newest: true})
 }
 
-func (s *Log) readNotebooks(ctx context.Context, r *desk.NotesRequest) (list []view.Notebook, err error) {
+// Notebooks returns what r asks for. Only a request for all notes fails at an older node.
+func (s *Log) Notebooks(ctx context.Context, r *desk.NotesRequest) (list []view.Notebook, err error) {
 	if !s.MayKeepNotes() {
 		return nil, nil
 	}
@@ -57,7 +58,7 @@ func (s *Log) readNotebooks(ctx context.Context, r *desk.NotesRequest) (list []v
 		}
 		return nil
 	})
-	if hotline.CodeOf(err) == hotline.CodeMalformed && list == nil {
+	if hotline.CodeOf(err) == hotline.CodeMalformed && list == nil && !r.All {
 		return nil, nil // while one node is that old, the group takes no notes
 	}
 	return list, err

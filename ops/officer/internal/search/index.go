@@ -43,9 +43,11 @@ func (x *Index) DropOldestOverLimit() (dropped bool) {
 }
 
 // Find returns the cases that match q, the most recently active first. It skips the first skip of
-// them and returns at most limit. A statement outside a case is a result of its own.
-func (x *Index) Find(q Query, skip, limit int) *view.Found {
-	found := &view.Found{Matches: []view.Match{}, Searched: len(x.Records), Complete: x.Before == 0}
+// them and returns at most limit. A statement outside a case is a result of its own. The notes
+// of a case count as its words.
+func (x *Index) Find(q Query, skip, limit int, notebooks ...view.Notebook) *view.Found {
+	notes, unread := recordsOfNotes(notebooks)
+	found := &view.Found{Matches: []view.Match{}, Searched: len(x.Records), Complete: x.Before == 0, NotesUnread: unread}
 	matched := map[string]uint{} // for each result, a bit for each searchTerm that matches
 	var order []string
 	for i := range x.Records {
@@ -53,6 +55,7 @@ func (x *Index) Find(q Query, skip, limit int) *view.Found {
 		bits, seen := matched[r.caseOrStatementID()]
 		if !seen {
 			order = append(order, r.caseOrStatementID())
+			bits, _ = q.matchNotes(notes[r.Case])
 		}
 		for n := range q {
 			if bits&(1<<n) == 0 && q[n].matches(r) {
@@ -78,9 +81,22 @@ func (x *Index) Find(q Query, skip, limit int) *view.Found {
 		}
 	}
 	for _, key := range order {
-		found.Matches = append(found.Matches, q.summarizeSearchResult(shown[key]))
+		m := q.summarizeSearchResult(shown[key])
+		_, m.Note = q.matchNotes(notes[key])
+		found.Matches = append(found.Matches, m)
 	}
 	return found
+}
+
+// matchNotes returns a bit for each term that the notes of a case match, and the first such line.
+// notes may be nil.
+func (q Query) matchNotes(notes *Record) (bits uint, line string) {
+	for n := 0; n < len(q) && notes != nil; n++ {
+		if e, ok := q[n].excerpt(notes); ok {
+			bits, line = bits|1<<n, cmp.Or(line, e.Before+e.Match+e.After)
+		}
+	}
+	return bits, line
 }
 
 // caseOrStatementID returns the id by which search results are grouped: that of the statement's

@@ -77,9 +77,33 @@ func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotlin
 	}
 	opening, _, _ := strings.Cut(prose.OwnWords(view.TextOf(body)), "\n")
 	r.Title, r.Opening = view.TitleOf(body), truncateWithEllipsis(view.OneLine(opening), excerptLength)
+	r.setTexts(reflect.ValueOf(body))
+	if f := view.IncidentFactsOf(body); f != nil {
+		r.Nature, r.Incident, r.State, r.Sectors = f.Nature, f.Incident, f.State, f.Sectors
+	}
+	return r
+}
+
+// recordsOfNotes returns a record of the texts in each notebook, by case, and whether a text that
+// still exists is missing.
+func recordsOfNotes(notebooks []view.Notebook) (records map[string]*Record, unread bool) {
+	records = map[string]*Record{}
+	for _, b := range notebooks {
+		var texts []string
+		for _, n := range b.Notes {
+			texts, unread = append(texts, n.Text), unread || n.Unread == view.NotOpened
+		}
+		records[b.Case.Key()] = new(Record)
+		records[b.Case.Key()].setTexts(reflect.ValueOf(texts))
+	}
+	return records, unread
+}
+
+// setTexts makes all strings in v searchable.
+func (r *Record) setTexts(v reflect.Value) {
 	var lines, normalized []string
 	seen := map[string]bool{"": true}
-	visitTexts(reflect.ValueOf(body), func(text string) {
+	visitTexts(v, func(text string) {
 		for line := range strings.Lines(text) {
 			if line = strings.TrimSpace(line); !seen[line] {
 				seen[line] = true
@@ -89,10 +113,6 @@ func NewRecord(index uint64, at hotline.Time, st *hotline.Statement, body hotlin
 	})
 	r.Text, r.Normalized = strings.Join(lines, "\n"), strings.Join(normalized, "\n")
 	visitNetworks(r.Normalized, func(p netip.Prefix, _ string) { r.Networks = append(r.Networks, p) })
-	if f := view.IncidentFactsOf(body); f != nil {
-		r.Nature, r.Incident, r.State, r.Sectors = f.Nature, f.Incident, f.State, f.Sectors
-	}
-	return r
 }
 
 // addObserved adds a period, unless the record has its days already. A query has no finer unit.
