@@ -67,6 +67,25 @@ func TestRefusalIsFollowedAlongTheTrail(t *testing.T) {
 	}
 }
 
+// Promise: the exports of one case do not present a refusal as the party's own decision, since they
+// cannot show whom it has asked. A whole log leaves no such doubt.
+func TestRefusalInADossierMayBePassedBack(t *testing.T) {
+	t.Parallel()
+	_, a, b, c := newTrio(t, terms())
+	q := a.askToStop("XC")
+	h := c.about(hotline.KindReply, q, "XA")
+	h.Disposition = hotline.Conclusive
+	h.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: hotline.ResultRefused}}
+	c.tell(h, &hotline.Reply{Text: "No.", Ground: 1}, "O1", "R1")
+	for r, doubts := range map[*Report]bool{audited(t, a.export(), b.export(), c.export()): false,
+		audited(t, caseOf(t, a.export(), q), caseOf(t, c.export(), q)): true} {
+		var page strings.Builder
+		if err := r.WritePage(&page, "en"); err != nil || strings.Contains(page.String(), "only reported the refusal") != doubts {
+			t.Errorf("in doubt: %v, error: %v\n%s", doubts, err, &page)
+		}
+	}
+}
+
 // Promise: a correction does not read like the withdrawal of a warning. Programs count its
 // retractions as they always did.
 func TestCorrectionIsNoWithdrawal(t *testing.T) {

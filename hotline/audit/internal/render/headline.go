@@ -146,6 +146,11 @@ func (w translator) limits(c *tally.Conduct) (list []string) {
 			missing = append(missing, x.Party)
 		}
 	}
+	if unseen := slices.DeleteFunc(tally.PartiesWith(c, tally.Refused), func(p hotline.Party) bool {
+		return !slices.ContainsFunc(c.Exports, func(x tally.Reach) bool { return x.Party == p && (x.Partial || x.Missing) })
+	}); len(unseen) > 0 {
+		list = append(list, w.book.Text("audit.lead-refusal-unseen", "parties", w.partyNames(unseen)))
+	}
 	if own := tally.PartiesWith(c, tally.OwnProgram); len(own) > 0 {
 		list = append(list, w.book.Text("audit.lead-own-program", "parties", w.partyNames(own)))
 	}
