@@ -98,6 +98,9 @@ func (m *Message) chooseTraffic(entered hotline.Traffic, given bool, in *form.In
 	case given, m.Kind == hotline.KindDetection:
 	case m.Kind == hotline.KindInquiry && m.Hit != nil:
 		return c.Traffic, m.Hit.Direction == hotline.HitInbound
+	case m.Kind == hotline.KindInquiry && len(m.Requests) > 0 && len(m.To) == 1:
+		// The addressee knows these rows, but can pass on only what the inquiry holds.
+		return c.ReportedBy(m.To[0]), true
 	case m.Kind == hotline.KindAssessment && len(m.Notify) > 0:
 		return c.Traffic, false
 	case m.Kind == hotline.KindAlert:

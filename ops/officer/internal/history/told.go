@@ -105,5 +105,17 @@ func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 	return t
 }
 
+// ReportedBy returns the rows that stand in the warnings and reports of a party.
+func (c *Case) ReportedBy(p hotline.Party) (t hotline.Traffic) {
+	for _, l := range indicators.Listings(c.Reports(func(st *hotline.Statement) bool {
+		return st.Header.From == p && casefile.IsReport(st.Header.Kind)
+	})) {
+		if l.State == indicators.Added && l.Indicator+l.Network == "" {
+			t.Rows, t.Omitted = append(t.Rows, l.Row), max(t.Omitted, l.Report.Traffic.Omitted)
+		}
+	}
+	return t
+}
+
 // Body returns the facts and rows as the body of a report.
 func (t *Told) Body() hotline.Body { return &hotline.Supplement{Facts: t.Facts, Traffic: &t.Traffic} }

@@ -46,8 +46,8 @@ func (o *Owners) Unsettled() *Owners {
 	return &Owners{Unread: o.Unread, lists: o.lists, listing: o.listing}
 }
 
-// KnowsAllBut reports whether no list is unread, except perhaps that of p. Otherwise an address that
-// no party claims may be a third party's.
+// KnowsAllBut reports whether no list is unread, except perhaps that of p. Otherwise an address
+// that no party claims may be a third party's.
 func (o *Owners) KnowsAllBut(p hotline.Party) bool { return seq.Covers([]hotline.Party{p}, o.Unread) }
 
 // Settle gives addresses to a party, whatever the lists say.
