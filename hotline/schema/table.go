@@ -22,7 +22,7 @@ var Table = withDefaults([]*Field{
 	{Name: "indicators", Flag: Indicator, Help: "indicator, may be given again", Phrases: true},
 	{Name: "typed_indicators", Suite: 3, Feature: "typed indicators"}, // derived from the indicators
 	{Name: "networks", Flag: Network, Help: "origin network in CIDR notation, may be given again"},
-	{Name: Measures, Help: "measures taken", Heading: "Measures"},
+	{Name: Measures, Help: "measures taken; in a final report, also against a recurrence", Heading: "Measures"},
 	{Name: "help", Flag: HelpOffered, Help: "help offered", Heading: "Help"},
 	{Name: Advice, Help: "what the reader should do (suite 3), may be given again: ", Codes: []string{
 		"block-source", "check-targets", "patch", "change-credentials", "isolate", "preserve-logs",

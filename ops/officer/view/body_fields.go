@@ -41,6 +41,12 @@ func (p *Fields) AddBody(b hotline.Body) *Fields {
 		// Only an automatic alert's facts could be shown here, and they could not be decrypted.
 	case *CarriedBody:
 		p.addStruct(reflect.ValueOf(b.asAssessment()).Elem(), "")
+	case *hotline.Final:
+		final := *b
+		if final.Facts.Measures == final.Measures {
+			final.Facts.Measures = ""
+		}
+		p.addStruct(reflect.ValueOf(final), "")
 	case *hotline.Question:
 		if b.Salt != nil {
 			p.addLabelledRow("to", p.Say("asked-all"))

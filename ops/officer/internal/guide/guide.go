@@ -130,6 +130,8 @@ func questionLabel(k hotline.Kind, name string) codebook.Key {
 	switch {
 	case k == hotline.KindQuestion && name == schema.Text:
 		return "write.ask-one-question"
+	case k == hotline.KindFinal && name == schema.Measures: // one answer fills both fields of this name
+		return "write.ask-final-measures"
 	case k == hotline.KindHandover && (name == schema.Case || name == schema.Seat):
 		return codebook.Key("write.ask-passed-" + name)
 	}
