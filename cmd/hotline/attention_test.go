@@ -198,6 +198,55 @@ func TestWrongClockOfADeskIsNamed(t *testing.T) {
 			_ = root.Execute() // this group pages nobody, so it is not ready
 			d.shows(out.String(), "The clock of this machine is wrong by")
 		}
+		id := d.draftWarning("--text", "A worm.")
+		d.run("XB-R1", "release", id, "--yes")
+		time.Sleep(time.Minute)
+		for _, command := range []string{"send text --to XB --text Hello", "show " + id, "inbox"} {
+			var out strings.Builder
+			root := newRootCmdOf(&app{out: &out, err: &out, dialer: d.Dialer,
+				now: func() time.Time { return d.Now().Add(-20 * time.Minute) }})
+			root.SetArgs(append([]string{"--home", d.Parties[0].Officer("L1").Home}, strings.Fields(command)...))
+			if err := root.Execute(); err != nil {
+				t.Error(err)
+			}
+			d.shows(out.String(), "differs from this machine’s")
+		}
 		d.shows(officer.Explain(hotline.Refuse(hotline.CodeStale, "old")).Next, "the group's", "hotline ready")
+	})
+}
+
+// Promise: a request that follows a warning names the traffic that stands in it, and none that the
+// warning's author has taken back.
+func TestRequestTakesTheRowsOfTheWarning(t *testing.T) {
+	atFarDesks(t, func(d farDesks) {
+		const right, wrong = "198.51.100.7", "198.51.100.8"
+		id := d.draftWarning("--text", "A worm.", "--observation", right+" -> 203.0.113.5",
+			"--observation", wrong+" -> 203.0.113.5")
+		d.run("XB-R1", "release", id, "--yes")
+		d.run("XB-R1", "release", "--yes",
+			d.draft("XB-O1", "send", "supplement", id, "--wrong", wrong, "--text", "Mistyped.", "--releaser", "XB-R1"))
+		time.Sleep(time.Minute)
+		ask := func(more ...string) string {
+			draft := d.draft("XA-O1", append(strings.Fields("inquire --to XB --request stop --question Stop? "+
+				"--releaser XA-R1 --re "+id), more...)...)
+			d.run("XA-R1", "release", draft, "--yes")
+			return d.run("XA-O1", "show", draft, "--format", "stix")
+		}
+		d.shows(ask(), right, "203.0.113.5", "!"+wrong)
+		d.shows(ask("--observation", "none"), "!"+right)
+	})
+}
+
+// Promise: the measures of a final report are shown once.
+func TestFinalReportShowsItsMeasuresOnce(t *testing.T) {
+	atFarDesks(t, func(d farDesks) {
+		id := d.draftWarning("--text", "A worm.")
+		d.run("XB-R1", "release", id, "--yes")
+		id = d.draft("XB-O1", "send", "final", id, "--text", "Over.", "--state", "ended", "--measures", "Rebuilt.",
+			"--releaser", "XB-R1")
+		d.run("XB-R1", "release", id, "--yes")
+		if out := d.run("XB-O1", "show", id); strings.Count(out, "Rebuilt.") != 1 {
+			t.Error(out)
+		}
 	})
 }

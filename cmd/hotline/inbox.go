@@ -123,6 +123,7 @@ func (s *session) writeTasksAndOrderInbox(ctx context.Context, p *terminal.Sheet
 	if err := s.addTelephoneNumbers(ctx, new(card.PhoneBook), status); err != nil {
 		s.Warn(err)
 	}
+	s.compareClocks(max(status.Time, s.Time())) // an idle log lags
 	tasks := slices.DeleteFunc(s.Reader().Agenda(ctx, status, nil).Alarms, func(t view.Task) bool {
 		return t.Class == hotline.DutyAcknowledge || t.Action == 0 && t.Item.Step == desk.StepTelephone
 	})

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -136,8 +137,36 @@ func (s *session) confirmTLPDowngrade(ctx context.Context, h *hotline.Header, hi
 	return nil
 }
 
+// skew returns the whole minutes between two readings of clocks, or 0 if they count as the same.
+func skew(a, b hotline.Time) time.Duration {
+	if span := (time.Duration(a-b) * time.Millisecond).Abs(); span > hotline.SkewMark {
+		return span.Truncate(time.Minute)
+	}
+	return 0
+}
+
+// compareClocks warns if our log's time is not this machine's. It costs no request, and so cannot
+// tell which is wrong.
+func (s *session) compareClocks(logged hotline.Time) {
+	if span := skew(logged, s.Time()); span > 0 {
+		b := s.readerCodebook()
+		fmt.Fprintln(s.err, b.Say("clocks-differ", "span", b.Length(span), "command", "hotline ready"))
+	}
+}
+
+// compareClocksAfter is compareClocks for the last statement that has just been logged.
+func (s *session) compareClocksAfter(sent []*view.Sent) {
+	for _, x := range slices.Backward(sent) {
+		if x.Place != nil && x.Place.Time != 0 && !x.Place.Existing {
+			s.compareClocks(x.Place.Time)
+			return
+		}
+	}
+}
+
 func (s *session) showSentStatements(x *view.Sent) error {
 	all := append([]*view.Sent{x}, x.Further...)
+	s.compareClocksAfter(all)
 	var views []map[string]any
 	for _, part := range all {
 		views = append(views, sentStatementJSON(part))

@@ -74,6 +74,7 @@ func newShowCmd(a *app) *cobra.Command {
 			return s.writeInExportFormat(ctx, v, st, format, abuse)
 		}
 		s.markRetracted(ctx, &v.Item)
+		s.compareClocks(max(v.Item.Time, s.Time())) // an entry may be old, but not from the future
 		return s.showStatement(v, st, s.fetchNotebook(ctx, args[0]), s.fetchAddresses(ctx, st)...)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

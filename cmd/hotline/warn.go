@@ -287,6 +287,7 @@ func partialWarningError(w *officer.Warning, sent []*view.Sent, cause error) err
 
 // showSentWarning prints where each statement of the warning now is, and what comes next.
 func (s *session) showSentWarning(w *officer.Warning, sent []*view.Sent) error {
+	s.compareClocksAfter(sent)
 	all := slices.Concat(w.Done, w.Steps)
 	var statements []map[string]any
 	var drafts []officer.WarningStep

@@ -277,6 +277,9 @@ func (w *watch) statusLabel(status hotline.Status) string {
 
 // formatTimeLeft formats the time remaining until a duty's deadline, or how long it is overdue.
 func (w *watch) formatTimeLeft(d *desk.DutyView) string {
+	if now := w.groupTime(); d.Opened > now && skew(d.Opened, now) > 0 {
+		return w.readerCodebook().Text("attention.act-now")
+	}
 	left := time.Duration(d.Deadline-w.groupTime()) * time.Millisecond
 	if left.Abs() >= 2*time.Hour { // a running clock helps only near the deadline
 		return w.newPrinter(w.out).Formatter().TimeLeft(d.Deadline, w.groupTime())
