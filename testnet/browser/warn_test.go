@@ -154,6 +154,14 @@ func (u *user) finishWarning(target string) {
 
 	releaser := a.desk("XA-R1")
 	releaser.activate(`main a[href^="/release/"]`)
+	releaser.see(".signing")
+	for _, width := range widths {
+		releaser.must(releaser.Size(width, 800))
+		if !eval[bool](releaser.page, `(scrollTo(0, 0), document.getElementById('act').getBoundingClientRect().bottom <= innerHeight)`) {
+			releaser.t.Errorf("at a width of %d the releaser's button is below the screen", width)
+		}
+		releaser.picture(fmt.Sprint("release-", width))
+	}
 	releaser.activate(`form[action^="/sheet/"] #act`)
 
 	liaison := a.desk("XB-L1")
