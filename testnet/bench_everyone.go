@@ -131,8 +131,9 @@ func statementsFor(parties int) int {
 	return (parties + hotline.MaxAddressees - 1) / hotline.MaxAddressees
 }
 
-// awaitLogSize returns the size of the officer's log once it has at least so many entries. The first
-// event of a watch tells it at almost no cost to the node, unlike a status with hundreds of lines.
+// awaitLogSize returns the size of the officer's log once it has at least so many entries. The
+// first event of a watch tells it at almost no cost to the node, unlike a status with hundreds of
+// lines.
 func (o *Officer) awaitLogSize(ctx context.Context, least uint64) (size uint64, err error) {
 	err = pollEvery(ctx, answerPause, fmt.Sprintf("the log has %d entries", least), func() error {
 		err := o.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, func(r *desk.Reply) error {
@@ -205,7 +206,8 @@ func (e *everyoneBench) addResults(all, withDead []warningCost, floors []floorCo
 	elapsed := func(c warningCost) float64 { return c.release.elapsed }
 	add("release to the last receipt", column(all, elapsed))
 	add("release to the last receipt, a tenth dead", column(withDead, elapsed))
-	// A later release first compares its alert with more earlier ones, so only the rest is comparable.
+	// A later release first compares its alert with more earlier ones, so only the rest is
+	// comparable.
 	spread := func(c warningCost) float64 { return c.spread }
 	alive := add("first arrival to the last receipt", column(all, spread)).Median
 	add("first arrival to the last receipt, a tenth dead", column(withDead, spread)).

@@ -46,7 +46,8 @@ func newReadyCmd(path *string) *cobra.Command {
 	return cmd
 }
 
-// kitMark is the file that hotline setup leaves in the folder of a node that is in the recovery kit.
+// kitMark is the file that hotline setup leaves in the folder of a node that is in the recovery
+// kit.
 const kitMark = "in-recovery-kit"
 
 func fetchReadiness(ctx context.Context, path string) (*ready.Report, error) {

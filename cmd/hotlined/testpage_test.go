@@ -51,7 +51,8 @@ func TestFailedTestPageIsAFinding(t *testing.T) {
 	}
 }
 
-// Promise: a TEST for an officer rings an on-call service, and leaves no incident even after Ctrl-C.
+// Promise: a TEST for an officer rings an on-call service, and leaves no incident even after
+// Ctrl-C.
 func TestTestPageRingsAnOnCallService(t *testing.T) {
 	path, got := prepared(t), make(chan string, 8)
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

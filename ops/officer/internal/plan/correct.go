@@ -162,8 +162,8 @@ func (r *Restatement) add(e *history.Entry) {
 	}
 }
 
-// addDetails keeps the fields that only the kind of e has, such as an impact. A newer value replaces
-// an older one.
+// addDetails keeps the fields that only the kind of e has, such as an impact. A newer value
+// replaces an older one.
 func (r *Restatement) addDetails(e *history.Entry, wrong Values) {
 	if casefile.IsAlert(e.Kind) {
 		return
