@@ -210,7 +210,7 @@ func (d *document) readAlignedRow(line string, hasAddress bool) (n int, wrong *P
 	}
 	t := d.table
 	if slices.Contains(t.Headers, "Flows(%)") {
-		line = strings.Replace(share().ReplaceAllString(line, ""), " any ", " - ", 1)
+		line = share().ReplaceAllString(line, "")
 	}
 	_, rest := findAddresses(line)
 	stamps, rest, _ := findStamps(rest)
@@ -249,7 +249,7 @@ func (d *document) readAlignedRow(line string, hasAddress bool) (n int, wrong *P
 // scaledNumber matches the number of a size as nfdump shortens it: 1.2 M.
 var scaledNumber = lazy.Regexp(`^\d+\.\d$`)
 
-// share matches the percentage after a number in nfdump's statistics, which sum "any" protocol.
+// share matches the percentage after a number in nfdump's statistics.
 var share = lazy.Regexp(`\( *\d+\.\d\)`)
 
 var nonSpace = lazy.Regexp(`\S+`)

@@ -145,7 +145,11 @@ func readDocument(text string, into *Result) (*document, error) {
 	}
 	for i := 0; i < len(lines); {
 		d.line = i + 1
-		n, wrong := d.readLines(lines, i)
+		var wrong *Problem
+		n := d.skipAsides(lines[i:])
+		if n == 0 {
+			n, wrong = d.readLines(lines, i)
+		}
 		if i+n >= len(lines) {
 			d.endBlock()
 		}
@@ -169,6 +173,33 @@ func (d *document) fieldNamed(name string) field {
 		d.fields[name] = f
 	}
 	return f
+}
+
+var (
+	// typedCommand matches a shell's prompt, or the call of a program that filters traffic.
+	typedCommand = lazy.Regexp(`^(?:(?:\[\S+@\S+ \S+\]|\S+@\S+)[$#] |\$ |(?:sudo )?(?:nfdump|tcpdump|tshark|z?grep) -)`)
+	// totalsHeader matches the header of a table in which nfdump sums by anything but an address.
+	totalsHeader = lazy.Regexp(`^(?:flows,bytes,packets\b|Date first seen .* (?:Port|Protocol|AS|Tos|If) +Flows\(%\))`)
+)
+
+// skipAsides skips what a terminal shows around the records, and returns how many lines that was.
+func (d *document) skipAsides(lines []string) (n int) {
+	switch line := strings.TrimSpace(lines[0]); {
+	case len(line) > maxHeader:
+	case typedCommand().MatchString(line):
+		d.noteUnusedAddresses(line)
+		n = 1
+	case totalsHeader().MatchString(line):
+		for n = 1; n < len(lines) && lines[n] != "" && len(lines[n]) <= maxHeader && isDigit(lines[n][0]); n++ {
+			if found, _ := findAddresses(lines[n]); len(found) > 0 {
+				break
+			}
+		}
+	}
+	for i := range n {
+		d.Skipped = append(d.Skipped, d.line+i)
+	}
+	return n
 }
 
 // readLines reads the line at index i, and returns how many lines belong to it.

@@ -54,7 +54,19 @@ func TestNfdumpSumsBySource(t *testing.T) {
 		{top + start + " any       $A      510( 7.0)    4.1 M(34.2)    6.0 G(54.2)     2658   31.4 M  1477", want},
 		{top + start + " any       $A      510(100.0)      494( 0.0)    27603( 0.0)        0       61    55", want},
 		{top + "2026-03-14 09:26:53.000   108.000 any  $A   510(17.0)   494( 0.0)  27603( 0.0)   0   61   55", want},
+		{top + start + " any  $A   1.2 M(98.0)   1.2 M(98.0)  1.2 G(98.0)   0   61   55", "03-14T09:26:53 A>* x1200000 ?z"},
+		{top + start + " any  $A   510(17.0)   494( 0.0)  27603( 0.0)   0   61   55\n\nTop 10 Dst Port ordered by flows:\n" +
+			"Date first seen   Duration Proto   Dst Port    Flows(%)\n" + start + " any   502   120(100.0)", want},
+		{"ts,sa,pr\n2026-03-14 09:26:53,$A,any\nSummary\nflows,bytes,packets\n120,14400,360", "03-14T09:26:53 A>* ?z"},
 	})
+}
+
+// Promise: the addresses in a pasted command are no traffic. Its filter may even exclude them.
+func TestCommandIsNoRow(t *testing.T) {
+	for _, command := range []string{"$ nfdump -s srcip 'not src ip $D'", "sudo tcpdump -n not src $D",
+		"cert@probe:~/logs$ grep -v $D auth.log", "[root@probe log]# show flows from $D"} {
+		check(t, desk, [][2]string{{command + "\n" + at + "TCP $A:40112 -> $B:22", ssh + " | unused D"}})
+	}
 }
 
 // Promise: a firewall's flows in nfdump's text are read, with the public end if they have one.

@@ -148,6 +148,7 @@ func (r *record) set(f field, value string, marks *Marks) (used bool, wrong *Pro
 		return wrong == nil, wrong
 	case f == zoneField:
 		r.zone = cmp.Or(r.zone, zoneOfValue(value))
+	case f == protocolField && value == "any": // a sum over all protocols
 	case f == protocolField:
 		m := protocolValue().FindStringSubmatch(value)
 		if m == nil {
@@ -155,6 +156,9 @@ func (r *record) set(f field, value string, marks *Marks) (used bool, wrong *Pro
 		}
 		r.protocol = Protocol(m[1])
 	case f == countField:
+		if millions, ok := strings.CutSuffix(value, " M"); ok && scaledNumber().MatchString(millions) {
+			value = strings.Replace(millions, ".", "", 1) + "00000"
+		}
 		if r.count, used = parseWholeNumber(value, 53); !used {
 			return false, problem(Unreadable, value)
 		}
