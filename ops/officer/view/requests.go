@@ -27,6 +27,8 @@ type ReplyState struct {
 	LeadsTo   hotline.Party        `json:"leads_to,omitempty"`
 	Ground    string               `json:"ground,omitempty"`
 	Traffic   hotline.Confirmation `json:"confirms,omitempty"`
+	// OwnRefusal is set in a result to pass back, if a refusal in it is not the further party's.
+	OwnRefusal bool `json:"-"`
 }
 
 // Outcome is a request with its result, which is zero while the request is open.

@@ -30,6 +30,10 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		if r.LeadsTo == s.Party() {
 			return failure.SayWrong(schema.LeadsTo, "own-party", "party", s.Party())
 		}
+		// The codes say "we decline". Unless the officer has written words, these say whose it is.
+		if book := form.CodebookFor(b.Language); s.passesRefusalBack(m) && b.Text == view.OutcomesAsText(book, m.Outcomes, 0) {
+			b.Text = book.Text("write.refused-further")
+		}
 		if r.Language, r.Text = b.Language, b.Text; r != hotline.AsReply(b) {
 			m.Body = &r
 		}
@@ -45,6 +49,14 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		}
 	}
 	return nil
+}
+
+// passesRefusalBack reports whether a reply has a refusal, and only those of a further party.
+func (s *Composer) passesRefusalBack(m *Message) bool {
+	back := s.From.PassBack // fetched only for a reply that refuses
+	return back != nil && !back.OwnRefusal && !slices.ContainsFunc(m.Outcomes, func(o hotline.Outcome) bool {
+		return o.Result == hotline.ResultRefused && !slices.Contains(back.Outcomes, view.Outcome{Request: o.Request, Result: o.Result})
+	})
 }
 
 // checkOutcomes refuses what the ledger would refuse, but before a second officer is called, and

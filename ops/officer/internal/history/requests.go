@@ -82,7 +82,7 @@ func PassBack(ours *view.ReplyState, theirs []view.ReplyState) view.ReplyState {
 		case o.Request == hotline.RequestPreserve && o.Result == hotline.ResultDone:
 			merged.Preserved = best.Preserved
 		case o.Result == hotline.ResultRefused:
-			merged.Ground = best.Ground
+			merged.Ground, merged.OwnRefusal = best.Ground, merged.OwnRefusal || best == ours
 		case o.Result == hotline.ResultLeadsOn:
 			merged.LeadsTo = best.LeadsTo
 		}

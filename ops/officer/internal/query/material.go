@@ -45,6 +45,8 @@ func (s *Gatherer) ForInput(ctx context.Context, in *form.Input) (from history.M
 		from.Linked, err = s.LinkedHistories(ctx, from.Case)
 	case in.Kind == hotline.KindInquiry && in.Refers.Onward != "":
 		from.Onward, err = s.readInquiryToForward(ctx, in.Refers.Onward)
+	case form.HasOutcomeWithResult(in.Outcomes, hotline.ResultRefused):
+		from.PassBack, err = s.resultToPassBack(ctx, from.Subject.ID)
 	case in.Kind == hotline.KindTally:
 		_, _, _, from.Count, err = s.CountQuestion(ctx, from.Subject.ID.String())
 	case in.Kind == hotline.KindQuestion:
@@ -86,9 +88,7 @@ func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.Refere
 		}
 	}
 	if err == nil && f.Kind == hotline.KindReply && len(from.Subject.Statement.Header.Requests) > 0 {
-		if from.PassBack, err = s.resultToPassBack(ctx, from.Subject.ID); failure.IsSingleStatementError(err) {
-			err = nil
-		}
+		from.PassBack, err = s.resultToPassBack(ctx, from.Subject.ID)
 	}
 	if err != nil {
 		return from, err
@@ -186,17 +186,17 @@ func (s *Gatherer) addOnward(ctx context.Context, from *history.Material, id str
 }
 
 // resultToPassBack returns the reply to a received inquiry that passes a further party's result
-// back, or nil if that is not the next step.
-func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (*view.ReplyState, error) {
+// back, or nil if that is not the next step or a statement on the way cannot be read.
+func (s *Gatherer) resultToPassBack(ctx context.Context, id hotline.ID) (r *view.ReplyState, err error) {
+	var step *casefile.Step
 	received, err := s.ReadInquiry(ctx, id)
-	if err != nil {
-		return nil, err
+	if err == nil {
+		step, r, err = s.NextStep(ctx, received)
 	}
-	step, r, err := s.NextStep(ctx, received)
-	if r == nil || step.Do != casefile.PassBack {
-		return nil, err
+	if failure.IsSingleStatementError(err) || r != nil && step.Do != casefile.PassBack {
+		return nil, nil
 	}
-	return r, nil
+	return r, err
 }
 
 // LinkedHistories returns the cases that an inquiry ties to c. What cannot be read is marked
