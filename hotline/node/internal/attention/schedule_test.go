@@ -103,7 +103,8 @@ func TestTakeIsLimited(t *testing.T) {
 // Promise: nodes agree on the newest take and the earliest upgrade, in whatever order they hear.
 func TestNodesAgreeOnTakes(t *testing.T) {
 	a := Shared{Since: 5, Takes: []Take{{Peer: "XB", By: "XA-O1", At: 10}, {Peer: "XC", By: "XA-O1", At: 10}}}
-	b := Shared{Since: 7, Takes: []Take{{Peer: "XB", By: "XA-L1", At: 20}}}
+	b := Shared{Since: 7, Takes: []Take{{Peer: "XB", By: "XA-L1", At: 20}, a.Takes[1]}}
+	a.Takes[1].OnlyLate = true // b has its copy from an older node
 	want := Shared{Since: 5, Takes: []Take{b.Takes[0], a.Takes[1]}}
 	if x, y := a.Merge(b, 30), b.Merge(a, 30); !x.Equal(want) || !y.Equal(want) {
 		t.Errorf("%+v and %+v, want %+v", x, y, want)

@@ -63,6 +63,11 @@ func (s Shared) Merge(other Shared, now hotline.Time) Shared {
 		return cmp.Or(cmp.Compare(a.Peer, b.Peer), cmp.Compare(b.At, a.At), cmp.Compare(b.Seen, a.Seen),
 			cmp.Compare(a.By, b.By), cmp.Compare(b.Key, a.Key))
 	})
+	for i := len(takes) - 1; i > 0; i-- { // a copy that went through an older node has lost the mark
+		if a, b := &takes[i-1], takes[i]; a.Peer == b.Peer && a.At == b.At {
+			a.OnlyLate = a.OnlyLate || b.OnlyLate
+		}
+	}
 	s.Takes = slices.CompactFunc(takes, func(a, b Take) bool { return a.Peer == b.Peer })
 	return s
 }
