@@ -41,6 +41,26 @@ func TestDraftRingsAtItsReleaser(t *testing.T) {
 	releaser.Until("/", `data-ring=""`)
 }
 
+// Promise: each of two drafts for one duty has that duty's deadline, whoever is to sign it.
+func TestSecondDraftHasTheDeadlineToo(t *testing.T) {
+	t.Parallel()
+	b, at, to := newBed(t, "O1"), hotlinetest.Epoch+30_000, []hotline.Party{"XB"}
+	seen := b.XA.Detection(at)
+	assessment := b.XA.Assessment(at, seen, to, hotlinetest.Precedence(hotline.Flash))
+	b.Group.Take(seen, assessment)
+	for _, releaser := range []string{"R1", "R2"} {
+		alert := b.XA.By(b.XA.Alert(at, assessment, to).Header, &hotline.Alert{Facts: hotlinetest.Facts()}, "O1", releaser)
+		draft, err := hotline.Sign(alert.Header, alert.Payload, b.XA.Officer("O1"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		b.Group.Ask(&desk.Request{Draft: &desk.DraftRequest{Statement: draft}})
+	}
+	if now := b.Until("/", "Signature of XA-R2").Has("Signature of XA-R1"); strings.Count(now.Text, "in 15 min") != 2 {
+		t.Errorf("the deadline is shown %d times", strings.Count(now.Text, "in 15 min"))
+	}
+}
+
 // Promise: with 192 peers the drawing still names each line that has trouble, and stays small.
 func TestLinesOfManyPeers(t *testing.T) {
 	t.Parallel()

@@ -186,7 +186,8 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda, items map[hotlin
 		a.Unread = append(a.Unread, d.Failure)
 	}
 	cases, toAlert := map[hotline.CaseID]*history.Case{}, map[hotline.CaseID]int{}
-	for _, t := range slices.Concat(a.Alarms, a.Tasks, a.Waits) {
+	duties, replaced := slices.Concat(a.Alarms, a.Tasks, a.Waits), map[desk.DutyView]bool{}
+	for _, t := range duties {
 		if t.Class == hotline.DutyAlert && t.Case != nil {
 			toAlert[*t.Case]++
 		}
@@ -208,9 +209,9 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda, items map[hotlin
 		if it.Step == desk.StepWrite {
 			t.BlockedBy = s.lostAuthor(h, &it)
 		}
-		replaced := func(duty view.Task) bool {
+		for _, duty := range duties { // a second draft for one duty is as urgent as the first
 			if t.BlockedBy != "" || !s.wouldDraftFulfilDuty(ctx, h, &duty, h.Case != nil && toAlert[*h.Case] > 1) {
-				return false
+				continue
 			}
 			if t.Deadline == 0 || duty.Deadline < t.Deadline {
 				t.Deadline, t.Overdue, t.Next = duty.Deadline, duty.Overdue, duty.Next
@@ -218,10 +219,7 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda, items map[hotlin
 			if duty.Item.Rings {
 				t.Precedence = min(t.Precedence, duty.Precedence)
 			}
-			return true
-		}
-		for _, list := range []*[]view.Task{&a.Alarms, &a.Tasks, &a.Waits} {
-			*list = slices.DeleteFunc(*list, replaced)
+			replaced[duty.DutyView] = true
 		}
 		t.Outdated = s.isOutdated(ctx, d, list, cases)
 		to := &a.Waits
@@ -234,6 +232,9 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda, items map[hotlin
 			t.Stalled, to = true, &a.Tasks
 		}
 		*to = append(*to, t)
+	}
+	for _, list := range []*[]view.Task{&a.Alarms, &a.Tasks, &a.Waits} {
+		*list = slices.DeleteFunc(*list, func(t view.Task) bool { return replaced[t.DutyView] })
 	}
 }
 
