@@ -161,7 +161,9 @@ func (r *partyRecord) checkRungs() (list []breach) {
 			return it.duty == rung.Duty && it.subject.ID == rung.Subject && it.peers[0] == rung.Peer &&
 				urgent(it.precedence) && around.until < min(it.open.until, r.n.end)
 		})
-		if i < 0 || !r.couldPage(around) || r.n.wrongClock.affects(r.party, around) {
+		// A slow clock dates a rung before its statement really came.
+		if i < 0 || !r.couldPage(around) ||
+			r.n.wrongClock.affects(r.party, span{around.from, max(around.until, r.items[i].open.from)}) {
 			continue
 		}
 		it := *r.items[i]
