@@ -215,8 +215,7 @@ func TestWrongClockOfADeskIsNamed(t *testing.T) {
 	})
 }
 
-// Promise: a request that follows a warning names the traffic that stands in it, and none that the
-// warning's author has taken back.
+// Promise: a request that follows a warning names its traffic, except what was taken back.
 func TestRequestTakesTheRowsOfTheWarning(t *testing.T) {
 	atFarDesks(t, func(d farDesks) {
 		const right, wrong = "198.51.100.7", "198.51.100.8"

@@ -105,7 +105,7 @@ func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 	return t
 }
 
-// ReportedBy returns the rows that stand in the warnings and reports of a party.
+// ReportedBy returns the rows that a party has reported, and not taken back.
 func (c *Case) ReportedBy(p hotline.Party) (t hotline.Traffic) {
 	for _, l := range indicators.Listings(c.Reports(func(st *hotline.Statement) bool {
 		return st.Header.From == p && casefile.IsReport(st.Header.Kind)
