@@ -255,10 +255,14 @@ func (l *lifetimeScenario) installParties() {
 	}
 	l.awaitLeaderAndVoters()
 	l.awaitFinding("XA-1", "no-lists", "telephone numbers")
+	l.sendContacts()
+	l.setLadder("XA-O1")
+}
+
+func (l *lifetimeScenario) sendContacts() {
 	for _, officer := range []string{"XA-O1", "XB-O1", "XC-O1"} {
 		l.runbookCommand(officer, "hotline contacts send").expectSuccess()
 	}
-	l.setLadder("XA-O1")
 }
 
 // addedSettings gives a node its paging channel, and longer timeouts for a busy machine.

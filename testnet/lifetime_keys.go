@@ -27,6 +27,7 @@ func (l *lifetimeScenario) rotateGroupKeys() {
 	l.exchangeFlashWarnings()
 	l.awaitStatementAtDesk("XA-O1", old.id, old.text)
 	l.printStep("XA reads a body from before the rotation")
+	l.sendContacts() // the earlier ones are sealed to the retired key
 
 	l.runbookCommand(safe, "hotline key destroy 1 --dir XA").expectSuccess()
 	handIn = l.runbookCommand(l.xa[0], "sudo hotlined import directory-XA-3.cbor", "directory-XA-3.cbor",
