@@ -29,9 +29,7 @@ func (a *app) configureSetupJobCmd(cmd *cobra.Command,
 	cost := addKDFFlag(cmd)
 	cmd.Long += jobHelp
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
-		if c.Cost, err = cost(); err != nil {
-			return err
-		}
+		c.Cost = *cost
 		if c.Given.Source, err = a.passphraseFlagValue(cmd); err != nil {
 			return err
 		}

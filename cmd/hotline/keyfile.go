@@ -52,19 +52,20 @@ func (a *app) showNewKey(k *ceremony.PublicKey, hintFormat string, args ...any) 
 	return a.printJSONOrTextf(v, "%s\n%s", describeKeys(v), fmt.Sprintf(hintFormat, args...))
 }
 
-// addKDFFlag adds --kdf, and returns a function for its value.
-func addKDFFlag(cmd *cobra.Command) func() (keys.Cost, error) {
+// addKDFFlag adds --kdf. The result is set before the command runs.
+func addKDFFlag(cmd *cobra.Command) *keys.Cost {
 	kdf := cmd.Flags().String("kdf", "standard",
 		"cost of one guess at the passphrase: standard (64 MiB, RFC 9106), or testnet, which protects nothing")
-	return func() (keys.Cost, error) {
-		switch *kdf {
-		case "standard":
-			return keys.DefaultCost(), nil
-		case "testnet":
-			return keys.TestnetCost(), nil
+	cost := keys.DefaultCost()
+	cmd.PreRunE = func(*cobra.Command, []string) error {
+		if *kdf == "testnet" {
+			cost = keys.TestnetCost()
+		} else if *kdf != "standard" {
+			return newUsageError("--kdf is standard or testnet, not %q", *kdf)
 		}
-		return keys.Cost{}, newUsageError("--kdf is standard or testnet, not %q", *kdf)
+		return nil
 	}
+	return &cost
 }
 
 func newKeyCmd(a *app) *cobra.Command {
@@ -121,10 +122,6 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 	cost := addKDFFlag(cmd)
 	markFlagsRequired(cmd, "output")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		c, err := cost()
-		if err != nil {
-			return err
-		}
 		old, err := a.readExistingPassphrase()
 		if err != nil {
 			return err
@@ -133,7 +130,7 @@ func newKeyPassphraseCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if err := ceremony.Relock(args[0], *out, old, pass, c); err != nil {
+		if err := ceremony.Relock(args[0], *out, old, pass, *cost); err != nil {
 			return err
 		}
 		return a.printJSONOrTextf(map[string]string{"file": *out}, "%s opens with the new passphrase\n", *out)

@@ -54,15 +54,11 @@ func newNodeNewCmd(a *app) *cobra.Command {
 	cost := addKDFFlag(cmd)
 	markFlagsRequired(cmd, "addr", "group", "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		c, err := cost()
-		if err != nil {
-			return err
-		}
 		pass, err := a.readExistingPassphrase()
 		if err != nil {
 			return err
 		}
-		k, err := ceremony.NewNode(*dir, strict.Party(args[0]), *addr, *group, pass, c)
+		k, err := ceremony.NewNode(*dir, strict.Party(args[0]), *addr, *group, pass, *cost)
 		if err != nil {
 			return err
 		}

@@ -40,10 +40,6 @@ func newOfficerNewCmd(a *app) *cobra.Command {
 		if *existing && (*place == "" || cmd.Flags().Changed("alg")) {
 			return newUsageError("--existing needs --token, and takes no --alg: the key has its algorithm")
 		}
-		c, err := cost()
-		if err != nil {
-			return err
-		}
 		alg, err := ceremony.OfficerAlgorithm(*algName)
 		if err != nil {
 			return err
@@ -58,7 +54,7 @@ func newOfficerNewCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		k, err := ceremony.NewOfficer(*dir, strict.Party(args[0]), alg, pass, c)
+		k, err := ceremony.NewOfficer(*dir, strict.Party(args[0]), alg, pass, *cost)
 		if err != nil {
 			return err
 		}

@@ -30,10 +30,6 @@ func newPartyInitCmd(a *app) *cobra.Command {
 	cost := addKDFFlag(cmd)
 	markFlagsRequired(cmd, "dir")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		c, err := cost()
-		if err != nil {
-			return err
-		}
 		rootPass, err := a.readNewPassphrase(a.passphrase, "passphrase of the root key")
 		if err != nil {
 			return err
@@ -42,7 +38,7 @@ func newPartyInitCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		root, keys, err := ceremony.InitParty(*dir, hotline.Party(args[0]), rootPass, groupPass, c)
+		root, keys, err := ceremony.InitParty(*dir, hotline.Party(args[0]), rootPass, groupPass, *cost)
 		if err != nil {
 			return err
 		}

@@ -79,17 +79,13 @@ func newSetupCmd(a *app) *cobra.Command {
 	flags.BoolVar(&given.NoStart, "no-start", false, "start no node on this machine")
 	flags.BoolVar(&yes, "yes", false, "ask nothing")
 	cost := addKDFFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		c, err := cost()
-		if err != nil {
-			return err
-		}
+	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if given.Source, err = a.passphraseFlagValue(cmd); err != nil {
 			return err
 		}
 		ctx, stop := interruptibleContext(cmd)
 		defer stop()
-		s := setup.Ceremony{Given: given, People: &prompter{app: a, yes: yes}, Now: a.now, Cost: c}
+		s := setup.Ceremony{Given: given, People: &prompter{app: a, yes: yes}, Now: a.now, Cost: *cost}
 		if len(args) == 1 {
 			s.Dir = args[0]
 		}
