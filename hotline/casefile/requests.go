@@ -93,6 +93,11 @@ func (q *Request) Stating(r hotline.Request, result hotline.Result) []*Statement
 	})
 }
 
+// LedOn reports whether a reply that stands says that the trail leads on, whatever followed it.
+func (q *Request) LedOn(r hotline.Request) bool {
+	return len(slices.DeleteFunc(q.Stating(r, hotline.ResultLeadsOn), q.file.Retracted)) > 0
+}
+
 // DoneBeforeConfirmation reports whether a reply called r done before the asker's newest word on
 // the traffic. Retracting that reply changes nothing.
 func (q *Request) DoneBeforeConfirmation(r hotline.Request) bool {

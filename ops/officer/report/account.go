@@ -145,6 +145,8 @@ func (p *page) requests(f *casefile.File) string {
 func (p *page) request(q *casefile.Request, result hotline.Result, what string) string {
 	answer, to := "open", p.PartyName(q.Asked)
 	switch {
+	case result == hotline.ResultRefused && slices.ContainsFunc(q.Requests, q.LedOn):
+		answer = "refused-on-trail" // the codes cannot say whether the refusal is the further state's
 	case result != 0:
 		answer = result.String()
 	case q.Concluded() && q.Answer.Disposition == hotline.Denied:

@@ -144,3 +144,26 @@ func TestCorrectionHasTheLastWord(t *testing.T) {
 		t.Errorf("%v:\n%s", err, got)
 	}
 }
+
+// Promise: a state that has followed a trail is not presented as the one that declined.
+func TestRefusalMayComeFromTheTrail(t *testing.T) {
+	for interim, want := range map[hotline.Result]string{hotline.ResultNotFound: "reported a refusal.",
+		hotline.ResultLeadsOn: "leads to another state, and reported a refusal."} {
+		q := entry(0, hotline.KindInquiry, "")
+		q.ID, q.Header.Status, q.Header.Requests = hotline.ID{9}, hotline.Actual, []hotline.Request{hotline.RequestStop}
+		list := []casefile.Statement{casefile.Of(q.Statement, q.Time(), nil)}
+		for i, result := range []hotline.Result{interim, hotline.ResultRefused} {
+			h := hotline.Header{Kind: hotline.KindReply, From: "XA", To: []hotline.Party{"XB"}, Re: &q.ID,
+				Status: hotline.Actual, Issued: hotline.Time(i + 1),
+				Outcomes: []hotline.Outcome{{Request: hotline.RequestStop, Result: result}}}
+			list = append(list, casefile.Of(&hotline.Statement{ID: hotline.ID{byte(i + 1)}, Header: h}, h.Issued, nil))
+		}
+		c := &view.Case{CaseSummary: view.CaseSummary{State: view.CaseOpen, Status: hotline.Actual}}
+		c.Entries, c.File = append(c.Entries, q), casefile.New(c.ID, list)
+		var page strings.Builder
+		r := &view.Report{Party: "XB", TLP: hotline.TLPAmber, Cases: []view.ReportCase{{Case: c}}}
+		if err := Write(&page, r, codebook.Open(codebook.English)); err != nil || !strings.Contains(page.String(), want) {
+			t.Errorf("no %q, error %v:\n%s", want, err, &page)
+		}
+	}
+}

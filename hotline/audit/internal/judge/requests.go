@@ -38,7 +38,7 @@ type RequestState struct {
 	First     bool
 	Withdrawn bool // the inquiry was retracted, and the request has no outcome
 	Received  bool // the exports show that the asked party got the inquiry
-	LedOn     bool // a reply that stands says that the trail leads on, whatever followed it
+	LedOn     bool // see casefile.Request.LedOn
 	// Origin is the inquiry that the asker passes on with this one, or zero.
 	Inquiry, Origin hotline.ID
 }
@@ -59,7 +59,7 @@ func requestsOfCase(rows caseRows) (list []RequestState) {
 				RefusalRetracted: slices.ContainsFunc(q.Stating(request, hotline.ResultRefused), f.Retracted),
 				Received:         received[addressed{q.ID, q.Asked}] || len(q.Answers) > 0}
 			s.Inquiry, s.Origin = q.ID, f.Origin(q.From)
-			s.LedOn = len(slices.DeleteFunc(q.Stating(request, hotline.ResultLeadsOn), f.Retracted)) > 0
+			s.LedOn = q.LedOn(request)
 			s.Answered = cmp.Or(q.Answer, new(casefile.Statement)).Time
 			s.Result, _ = q.Result(request)
 			s.Withdrawn = q.Withdrawn() && s.Result == 0
