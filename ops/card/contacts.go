@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/pelletier/go-toml/v2"
@@ -179,9 +180,14 @@ func OwnPoints(home string, p hotline.Party) (list []hotline.ContactPoint, err e
 	return list, nil
 }
 
+// keeping serialises Keep, which a console calls for each of its conventions.
+var keeping sync.Mutex
+
 // Keep stores the numbers that parties sent in the officer's home directory, where Open finds them.
 // It returns them as they will appear on a card.
 func Keep(home string, found map[hotline.Party]*hotline.Contacts) (list []Contact, err error) {
+	keeping.Lock()
+	defer keeping.Unlock()
 	list, _ = withKept(home, found) // a damaged file is replaced
 	text, err := toml.Marshal(contactList{list})
 	if err != nil {

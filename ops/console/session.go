@@ -55,6 +55,7 @@ type state struct {
 	grown     chan struct{}            // signals that the log may have new statements
 	refreshed chan struct{}            // signals that there is a new cached status
 	counted   atomic.Bool              // the open questions in the cached status are up to date
+	onCards   atomic.Bool              // the numbers that are stored for the outage cards are up to date
 	notesRead atomic.Bool              // the notebooks in the cached status are up to date
 	lastNote  atomic.Pointer[[32]byte] // digest of the form that last posted a note
 	renewed   atomic.Bool              // no document was published since the session was renewed

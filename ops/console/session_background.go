@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -124,7 +125,23 @@ func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedSt
 			b.Failed = append(b.Failed, err)
 		}
 	}
+	if i.Profile().MayTake() && !i.onCards.Swap(true) {
+		if err := i.keepNumbers(ctx); err != nil {
+			i.onCards.Store(false)
+			b.Failed = append(b.Failed, err)
+		}
+	}
 	return b
+}
+
+// keepNumbers stores the numbers that other parties have sent. An outage card is needed when our
+// nodes are down, and then it is too late to fetch them.
+func (i *conventionSession) keepNumbers(ctx context.Context) error {
+	found, err := i.Reader().ContactsUpTo(ctx, card.Label)
+	if err == nil && len(found) > 0 {
+		_, err = card.Keep(i.Settings.Home, found)
+	}
+	return err
 }
 
 // fetchLineTests returns the newest test of each line, with how far it has come.

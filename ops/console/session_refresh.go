@@ -88,6 +88,9 @@ func (i *conventionSession) onEvent(e *desk.Event) {
 		officer.TakesSides(e.Kind) {
 		i.counted.Store(false)
 	}
+	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Kind == hotline.KindContacts {
+		i.onCards.Store(false)
+	}
 	// A note ends no duty. With a page, the officers who can answer a call may have changed.
 	if e.Type == desk.EventLost || e.Type == desk.EventBegin || e.Type == desk.EventStop && e.Duty == 0 ||
 		e.Text == string(desk.CauseDirector) {

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/card"
 )
 
 // Promise: our undelivered FLASH rings and shows the peer's number as text, until an officer has
@@ -92,5 +93,21 @@ func TestCallCoversOnlyWhatWasLate(t *testing.T) {
 	}
 	if rings[hotline.Flash] || !rings[hotline.Immediate] {
 		t.Errorf("what rings: %v", rings)
+	}
+}
+
+// Promise: the outage card of a desk has a party's newest number, although nobody has fetched it.
+func TestNumbersReachTheOutageCard(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "O1")
+	home := b.Console.conventionSessions()[0].Settings.Home
+	for _, number := range []string{"+00 0 0100", "+00 0 0200"} {
+		b.Pass(time.Second)
+		b.Group.Take(b.XB.By(b.XB.Header(hotline.KindContacts, b.Time(), hotlinetest.To("XA")),
+			&hotline.Contacts{Points: []hotline.ContactPoint{{Office: "desk", Number: number}}}, "L1"))
+		b.Group.Await("a card with "+number, func() bool {
+			deck, err := card.Open(home, b.Now())
+			return err == nil && len(deck.Contacts) == 1 && deck.Contacts[0].Number == number
+		})
 	}
 }
