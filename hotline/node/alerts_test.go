@@ -111,13 +111,14 @@ var alertFaults = []fault{
 	{"HotlineRecordCrowded", `hotline_record_requests_total{what="limited"}`, values(0, 1)},
 	{"HotlinePageChannelFails", `hotline_page_channel_failing{channel="radio"}`, values(1, 0)},
 	{"HotlinePageFailed", `hotline_page_ends_total{end="failed"}`, values(0, 1)},
+	{"HotlineReceiverFails", `alertmanager_notifications_failed_total{integration="webhook"}`, values(0, 1)},
 	{"HotlineCrowded", `hotline_link_events_total{event="crowded",peer=""}`, values(0, 1)},
 	{"HotlineStatementsRefused", `hotline_refused_total{code="bad-signature",from="XB"}`, values(0, 10)},
 }
 
-// unseen lists figures that a sound node does not show: Prometheus makes up, and a counter by
-// outcome begins with its first event.
-var unseen = regexp.MustCompile(`^up\{|^hotline_findings|^hotline_refused_total|^hotline_cosignatures_total`)
+// unseen lists figures that a sound node does not show: Prometheus makes up, Alertmanager has its
+// own, and a counter by outcome begins with its first event.
+var unseen = regexp.MustCompile(`^up\{|^hotline_findings|^hotline_refused_total|^hotline_cosignatures_total|^alertmanager_`)
 
 // Promise: by the figures of a sound node no alert fires, and by the figures of each fault that the
 // daily table of MONITORING.md names exactly its own.
@@ -277,7 +278,7 @@ func soundFigures(t *testing.T) map[string]string {
 	return figures
 }
 
-var figureNames = regexp.MustCompile(`hotline_[a-z_]+`)
+var figureNames = regexp.MustCompile(`(hotline|alertmanager)_[a-z_]+`)
 
 // Promise: each row of the daily table of MONITORING.md has an alert.
 func TestDailyTableHasAlerts(t *testing.T) {

@@ -5,6 +5,9 @@
 #     - job_name: hotlined
 #       static_configs:
 #         - targets: ["127.0.0.1:9470"]   # [metrics] listen of each node
+#     - job_name: alertmanager            # if pages go through it
+#       static_configs:
+#         - targets: ["127.0.0.1:9093"]
 #
 # Each node needs an instance label of its own. If every machine scrapes itself and sends to one server, set it there with "labels".
 #
@@ -189,6 +192,11 @@ groups:
         expr: hotline:page_ends:growth15m{end="failed"} > 0
         labels: {severity: critical}
         annotations: {summary: "A rung reached no person", action: "Call the people that the log of {{ $labels.instance }} names"}
+      # Alertmanager takes a page before it tries the receiver, so no node sees this failure.
+      - alert: HotlineReceiverFails
+        expr: increase(alertmanager_notifications_failed_total[15m]) > 0
+        labels: {severity: critical}
+        annotations: {summary: "Alertmanager {{ $labels.instance }} cannot reach a receiver ({{ $labels.integration }})", action: "Pages may be lost: call the officers on duty, then read Alertmanager's log"}
       - alert: HotlineCrowded
         expr: hotline:link_events:growth15m{event="crowded",peer=""} > 0
         labels: {severity: warning}
