@@ -214,7 +214,8 @@ var layers = []layer{
 	{"hotline/schema", nil},
 	{"hotline/spelling", nil},
 	{"hotline/cborgen", nil},
-	{"hotline/internal/paths", []string{"hotline/sleep", "hotline/tunnel", "crypto/keys", "hotline/internal/shaper"}},
+	{"hotline/internal/paths", []string{"hotline/sleep", "hotline/tunnel", "crypto/keys", "hotline/internal/shaper",
+		"hotline/internal/wake"}},
 	{"hotline/tunnel", nil},
 	{"hotline/lazy", nil},
 	{"hotline/sleep", nil},
@@ -230,7 +231,7 @@ var layers = []layer{
 	{"hotline/audit", []string{"hotline", "hotline/casefile",
 		"hotline/schema", "hotline/codebook", "hotline/ledger", "hotline/packed", "crypto/"}},
 	{"hotline/files", []string{"hotline"}},
-	{"hotline/store", []string{"hotline", "hotline/ledger", "hotline/replica", "crypto/"}},
+	{"hotline/store", []string{"hotline", "hotline/ledger", "hotline/replica", "hotline/internal/wake", "crypto/"}},
 	{"hotline/node", []string{
 		"hotline", "hotline/codebook", "hotline/ledger", "hotline/store", "hotline/files", "hotline/replica",
 		"hotline/link", "hotline/desk", "hotline/sleep", "crypto/",

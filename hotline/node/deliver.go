@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/documents"
@@ -164,10 +165,10 @@ func (s *senders) addDelivery(e *ledger.Effect) {
 		s.log.Warn("outbox is full; the ledger keeps the statement", "peer", e.Peer, "id", e.ID.Short())
 	}
 	if e.Precedence == hotline.Flash && s.line.Down(e.Peer) {
-		signalWithoutBlocking(s.relayNow)
+		wake.Up(s.relayNow)
 	}
 	x.startDueAttempts()
-	signalWithoutBlocking(x.wake) // the next attempt may be due earlier now
+	wake.Up(x.wake) // the next attempt may be due earlier now
 }
 
 func (s *senders) removeSettledFromOutbox(e *ledger.Effect) {
@@ -175,10 +176,10 @@ func (s *senders) removeSettledFromOutbox(e *ledger.Effect) {
 		x.mu.Lock()
 		x.outbox.Settle(e.ID)
 		x.mu.Unlock()
-		signalWithoutBlocking(x.wake)
+		wake.Up(x.wake)
 		if e.LostLog {
 			x.redelivery.lateReceipt.Store(true)
-			signalWithoutBlocking(x.redelivery.wake)
+			wake.Up(x.redelivery.wake)
 		}
 	}
 }
@@ -195,18 +196,9 @@ func (s *senders) reconfigureAndOfferDocuments() {
 		x.mu.Lock()
 		x.outbox.Configure(terms, paths)
 		x.mu.Unlock()
-		signalWithoutBlocking(x.wake)
-		signalWithoutBlocking(x.documentsChanged)
-		signalWithoutBlocking(x.redelivery.wake)
-	}
-}
-
-// signalWithoutBlocking wakes the goroutine that receives from c, unless a wake-up is already
-// pending.
-func signalWithoutBlocking(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
+		wake.Up(x.wake)
+		wake.Up(x.documentsChanged)
+		wake.Up(x.redelivery.wake)
 	}
 }
 
@@ -274,7 +266,7 @@ func (x *sender) attemptDelivery(a link.Attempt) link.Outcome {
 		x.outbox.Prefer(slices.IndexFunc(x.roster.Get().NodesOf(x.peer), is), x.now())
 	}
 	x.mu.Unlock()
-	signalWithoutBlocking(x.wake)
+	wake.Up(x.wake)
 	return out
 }
 
@@ -393,8 +385,8 @@ func (dl *deliverer) notifyPathChange(to hotline.Party, path int, up bool) {
 		x.outbox.PathFailed(path, dl.now())
 	}
 	x.mu.Unlock()
-	signalWithoutBlocking(x.wake)
+	wake.Up(x.wake)
 	if up {
-		signalWithoutBlocking(x.documentsChanged)
+		wake.Up(x.documentsChanged)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
@@ -69,7 +70,7 @@ func (l *leader) enqueueEffects(list []ledger.Effect) {
 	select {
 	case l.effects <- list:
 	default:
-		signalWithoutBlocking(l.overflow)
+		wake.Up(l.overflow)
 	}
 }
 
@@ -123,7 +124,7 @@ func (l *leader) effectLoop(ctx context.Context, senders *senders, queue *compos
 			}
 			continue
 		}
-		signalWithoutBlocking(tick)
+		wake.Up(tick)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -33,10 +34,7 @@ func (s *Store) DamageSuspected() <-chan struct{} { return s.suspect }
 
 func (s *Store) requestScrubIfCorrupt(err error) error {
 	if errors.Is(err, tlog.ErrCorrupt) {
-		select {
-		case s.suspect <- struct{}{}:
-		default:
-		}
+		wake.Up(s.suspect)
 	}
 	return err
 }

@@ -10,6 +10,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"example.org/hotline/hotline/internal/wake"
 )
 
 const (
@@ -57,10 +59,7 @@ func (s *stream) queuePacket(p []byte) {
 		return
 	}
 	s.queued = append(binary.BigEndian.AppendUint16(s.queued, uint16(len(p))), p...)
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
+	wake.Up(s.wake)
 }
 
 // run moves packets in both directions until the TCP connection ends or the stream is closed. It

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"example.org/hotline/hotline/internal/wake"
 )
 
 // Class is the rank of a frame on a narrow line. A lower class is sent first, and frames of one
@@ -126,10 +128,7 @@ func (l *line) wakeNextWriter() {
 	if len(l.writers) == 0 {
 		return
 	}
-	select {
-	case l.writers[0].wake <- struct{}{}:
-	default:
-	}
+	wake.Up(l.writers[0].wake)
 }
 
 // awaitTurnToWrite waits for a frame's turn on the line, and returns the size of the next chunk to

@@ -27,6 +27,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/group"
@@ -200,10 +201,7 @@ func (b *Board) Run(ctx context.Context) {
 		b.calls, b.loneCalls, b.leaderless = calls, loneCalls, f.Now-led >= leaderWait
 		b.mu.Unlock()
 		if len(due) > 0 {
-			select {
-			case b.due <- struct{}{}:
-			default:
-			}
+			wake.Up(b.due)
 			b.Notify(pageEffects(due, f.Now))
 		}
 	}

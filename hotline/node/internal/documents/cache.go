@@ -16,6 +16,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
@@ -78,10 +79,7 @@ func (c *Cache) SuspendedKeyIDs(directoryInForce uint64, inLedger []ledger.Suspe
 
 // MarkChanged makes Run write the cache again. It never blocks.
 func (c *Cache) MarkChanged() {
-	select {
-	case c.changed <- struct{}{}:
-	default:
-	}
+	wake.Up(c.changed)
 }
 
 // LastWriteError says why the cache could not be written, or returns "".

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/page"
 )
@@ -99,7 +100,7 @@ func tallyPageAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt)
 
 // logAttempt writes a delivery attempt to the daemon's log and the metrics, and wakes Save.
 func (pg *Pager) logAttempt(a *page.Attempt) {
-	signal(pg.attempted)
+	wake.Up(pg.attempted)
 	pg.Attempts.WithLabelValues(a.Channel, a.Result.String()).Inc()
 	if a.Result == hotline.PageTaken {
 		pg.Log.Info("a page channel took it", "channel", a.Channel, "took", a.Took)

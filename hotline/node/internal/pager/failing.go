@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/page"
 )
@@ -173,7 +174,7 @@ func (pg *Pager) recordAddresses(channel string, officers []string, reached bool
 // address, or of the whole channel if officer is "". The channel's success only undoes an earlier
 // test, because the command may have rights that the node lacks.
 func (pg *Pager) RecordTest(channel, officer string, passed bool) {
-	defer signal(pg.attempted)
+	defer wake.Up(pg.attempted)
 	if officer != "" {
 		pg.recordAddresses(channel, []string{officer}, passed)
 		return

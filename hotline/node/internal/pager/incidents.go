@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
@@ -207,6 +208,6 @@ func (pg *Pager) EndOrphanedIncidents(ctx context.Context, reports func() []read
 			x.Event, x.Notice.Seat = page.Over, hotline.Seats(x.Seat)
 			pg.tell(ctx, x.Notice, x.Via)
 		}
-		signal(pg.attempted)
+		wake.Up(pg.attempted)
 	}
 }

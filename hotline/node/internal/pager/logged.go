@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/merge"
@@ -21,7 +22,7 @@ import (
 func (pg *Pager) RunLadders(ctx context.Context) { pg.run(ctx, &loggedPages{Pager: pg}, pg.nudge) }
 
 // NotifyPagesChanged tells RunLadders to read the open pages again. It never blocks.
-func (pg *Pager) NotifyPagesChanged() { signal(pg.nudge) }
+func (pg *Pager) NotifyPagesChanged() { wake.Up(pg.nudge) }
 
 // NotifyPageDue logs and counts a page of the ledger that is due, and has it delivered.
 func (pg *Pager) NotifyPageDue(e *ledger.Effect) {

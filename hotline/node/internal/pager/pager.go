@@ -82,11 +82,3 @@ func New(c Config) *Pager {
 	pg.loadCertificates()
 	return pg
 }
-
-// signal sends on a channel with a buffer of one, unless a signal is pending.
-func signal(ch chan<- struct{}) {
-	select {
-	case ch <- struct{}{}:
-	default:
-	}
-}

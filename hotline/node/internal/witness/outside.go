@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 )
@@ -81,10 +82,7 @@ func (o *Outside) offer(c tlog.Checkpoint, note, linesOfParties []byte) {
 	if len(linesOfParties) > len(o.newest.parties) {
 		o.newest.parties = linesOfParties
 	}
-	select {
-	case o.offered <- struct{}{}:
-	default:
-	}
+	wake.Up(o.offered)
 }
 
 func (o *Outside) isConfigured() bool { return o != nil && len(o.servers) > 0 }

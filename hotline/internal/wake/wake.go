@@ -1,0 +1,10 @@
+// Package wake tells a goroutine that there is work, without waiting for it.
+package wake
+
+// Up sends on c, which has a buffer of one, unless a wake-up is pending already.
+func Up(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
