@@ -29,6 +29,9 @@ type ReplyState struct {
 	Traffic   hotline.Confirmation `json:"confirms,omitempty"`
 	// OwnRefusal is set in a result to pass back, if a refusal in it is not the further party's.
 	OwnRefusal bool `json:"-"`
+	// Earlier has, beside a refusal, the last further state and date of preservation that a reply
+	// named. A refusal that is passed back replaces those outcomes, but does not make them untrue.
+	Earlier hotline.Reply `json:"-"`
 }
 
 // Outcome is a request with its result, which is zero while the request is open.
@@ -115,6 +118,12 @@ func (p *Fields) AddRequests(r *Requests) *Fields {
 		}
 		if x.Ground != "" {
 			lines = append(lines, p.Word("ground", x.Ground))
+		}
+		if to := x.Earlier.LeadsTo; to != "" && x.LeadsTo == "" {
+			lines = append(lines, p.Say("led-on", "party", string(x.Party), "to", string(to)))
+		}
+		if until := x.Earlier.Preserved; until != 0 && x.Preserved == 0 {
+			lines = append(lines, p.Say("kept-logs", "party", string(x.Party), "time", p.Clock(until)))
 		}
 		if x.Traffic != 0 {
 			lines = append(lines, p.Say("asker-states", "text", p.Fact("confirmation", int(x.Traffic))))

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -27,6 +28,11 @@ func (c *Case) Progress(inquiry *hotline.Statement) (list []view.ReplyState) {
 		}
 		if n := q.Details(hotline.ResultRefused).Ground; n != 0 {
 			x.Ground = hotline.FactCodes["ground"][n-1]
+			for _, y := range slices.DeleteFunc(slices.Clone(q.Answers), f.Retracted) {
+				said := hotline.AsReply(y.Body)
+				x.Earlier.LeadsTo = cmp.Or(said.LeadsTo, x.Earlier.LeadsTo)
+				x.Earlier.Preserved = cmp.Or(said.Preserved, x.Earlier.Preserved)
+			}
 		}
 		for _, r := range q.Requests {
 			result, reply := q.Result(r)
