@@ -262,12 +262,27 @@ func checkTables(t *testing.T, name string, tables map[string]string) {
 
 var sectionHeading = regexp.MustCompile(`(?m)^##+ (\d+(?:\.\d+)?)\.? (.*)$`)
 
+// skipMarks returns a mark for each section in CORE's table of what a first peer can skip: † for
+// a whole section, ‡ for a part of one.
+func skipMarks(document string) map[string]string {
+	marks := map[string]string{}
+	_, table, _ := strings.Cut(document, "| a first peer can skip |")
+	table, _, _ = strings.Cut(table, "\n\n")
+	for _, m := range regexp.MustCompile(`(?m)(?:^\||,) §([\d.]+)( \w)?`).FindAllStringSubmatch(table, -1) {
+		if marks[m[1]] = "†"; m[2] != "" {
+			marks[m[1]] = "‡"
+		}
+	}
+	return marks
+}
+
 func tableOfContents(document string) string {
 	anchor := strings.NewReplacer(" ", "-", ".", "", ",", "")
+	marks := skipMarks(document)
 	var lines []string
 	for _, m := range sectionHeading.FindAllStringSubmatch(document, -1) {
 		title := m[1] + " " + m[2]
-		link := fmt.Sprintf("[%s](#%s)", title, anchor.Replace(strings.ToLower(title)))
+		link := fmt.Sprintf("[%s](#%s)%s", title, anchor.Replace(strings.ToLower(title)), marks[m[1]])
 		switch last := len(lines) - 1; {
 		case !strings.Contains(m[1], "."):
 			lines = append(lines, "- **"+link+"**")
@@ -395,8 +410,9 @@ func limitsTable(t *testing.T, wanted func(name string) bool) string {
 				if !wanted(name.Name) {
 					continue
 				}
+				comment := strings.Join(strings.Fields(v.Doc.Text()+v.Comment.Text()), " ")
 				fmt.Fprintf(&b, "| `%s` | %s | %s |\n", name.Name, limit(pkg.Scope().Lookup(name.Name).(*types.Const)),
-					strings.Join(strings.Fields(v.Doc.Text()+v.Comment.Text()), " "))
+					strings.ReplaceAll(comment, "SPEC §", "§"))
 			}
 		}
 	}
