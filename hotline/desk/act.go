@@ -223,7 +223,7 @@ func (a *Act) ask(c *Client, req *Request) *answer {
 	if req.Gather != nil {
 		first = req.Gather.first()
 	}
-	if a == nil || c.local != nil || !first.isKept() {
+	if a == nil || c.isLocal() || !first.isKept() {
 		return nil
 	}
 	q, since, err := questionOf(c, first)
@@ -270,13 +270,13 @@ func (a *Act) fetch(c *Client, r *round, req *Request, x *answer) error {
 		reply, err = c.gather(r.ctx, req.Gather, keep)
 	case req.accessMode() == streams:
 		ctx := TrackStale(r.ctx)
-		err := c.stream(ctx, req, func(reply *Reply) error { return a.store(r, x, reply) })
+		err := c.transport.stream(ctx, req, func(reply *Reply) error { return a.store(r, x, reply) })
 		if s := StaleAnswer(ctx); s != nil && err == nil && len(x.replies) == 0 {
 			return a.store(r, x, &Reply{Stale: s}) // an empty list is stale too
 		}
 		return err
 	default:
-		reply, err = c.do(r.ctx, req)
+		reply, err = c.transport.do(r.ctx, req)
 	}
 	if err == nil && req.Show != nil && reply.Show != nil { // it may have been named by a prefix
 		err = keep(&Request{Show: &ShowRequest{ID: reply.Show.Item.ID.String()}}, reply)

@@ -32,16 +32,12 @@ func (c *Client) Do(ctx context.Context, req *Request) (reply *Reply, err error)
 	}
 	err = c.replay(ctx, req, func(r *Reply) error { reply = r; return nil })
 	if errors.Is(err, errNotKept) {
-		return c.do(ctx, req)
+		return c.transport.do(ctx, req)
 	}
 	return reply, err
 }
 
-// do is Do without the answers of an act.
-func (c *Client) do(ctx context.Context, req *Request) (*Reply, error) {
-	if c.local != nil {
-		return c.local.requestSingleReply(ctx, req)
-	}
+func (c *quicTransport) do(ctx context.Context, req *Request) (*Reply, error) {
 	ctx, cancel := context.WithTimeout(ctx, hotline.DeskExchange)
 	defer cancel()
 	var failed *quic.Conn
@@ -118,7 +114,7 @@ func Decided(err error) bool {
 }
 
 // tryOneNode sends the request to one node and reads one reply.
-func (c *Client) tryOneNode(ctx context.Context, req *Request, failed *quic.Conn,
+func (c *quicTransport) tryOneNode(ctx context.Context, req *Request, failed *quic.Conn,
 	mayMove bool) (*Reply, *quic.Conn, error) {
 	conn, name, err := c.connect(ctx, failed)
 	if err != nil {
@@ -159,14 +155,10 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 	if err := c.replay(ctx, req, fn); !errors.Is(err, errNotKept) {
 		return err
 	}
-	return c.stream(ctx, req, fn)
+	return c.transport.stream(ctx, req, fn)
 }
 
-// stream is Stream without the answers of an act.
-func (c *Client) stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
-	if c.local != nil {
-		return c.local.streamReplies(ctx, req, fn)
-	}
+func (c *quicTransport) stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
 	var failed *quic.Conn
 	fault, moved := ErrUnreachable, false
 	for left := 1 + c.nodeCount(); left > 0; left-- {

@@ -396,7 +396,7 @@ func TestClientTakesAnotherSocket(t *testing.T) {
 		if _, err := c.Do(t.Context(), &Request{Status: &StatusRequest{}}); err != nil {
 			t.Fatal(err)
 		}
-		if err := c.socket.udp.Close(); err != nil {
+		if err := c.transport.(*quicTransport).socket.udp.Close(); err != nil {
 			t.Fatal(err)
 		}
 	}

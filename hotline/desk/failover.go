@@ -23,8 +23,8 @@ var errMoved = errors.New("the node is not current")
 // stale answer from passing for a current one (SPEC §12.4). If the first reply to a read is
 // stale, or says that the node cannot answer yet, and mayMove is set, exchange looks for a better
 // node. If it finds one, it returns errMoved without having called fn.
-func (c *Client) exchange(ctx context.Context, conn *quic.Conn, req *Request, mayMove bool,
-	fn func(*Reply) error) error {
+func (c *quicTransport) exchange(ctx context.Context, conn *quic.Conn, req *Request,
+	mayMove bool, fn func(*Reply) error) error {
 	mayMove = mayMove && !req.Changes()
 	return c.sendAndMarkReplies(ctx, conn, req, func(r *Reply) error {
 		unfit := r.Stale != nil || r.Code == hotline.CodeNotLeader || r.Code == hotline.CodeBusy
@@ -52,7 +52,7 @@ func (c *Client) exchange(ctx context.Context, conn *quic.Conn, req *Request, ma
 }
 
 // probe returns the mark that the node at conn would put on an answer now; nil means current.
-func (c *Client) probe(ctx context.Context, conn *quic.Conn) (s *Stale, err error) {
+func (c *quicTransport) probe(ctx context.Context, conn *quic.Conn) (s *Stale, err error) {
 	ctx, cancel := context.WithTimeout(ctx, attempt)
 	defer cancel()
 	req := &Request{Build: &BuildRequest{}}
@@ -76,7 +76,7 @@ type candidate struct {
 // moveToBetterNode replaces the connection from, whose node has answered with the mark s, by one to
 // a current node, or else to the node with the newest state. It reports whether from was replaced.
 // Until then from stays open, so a search in vain disturbs no other request.
-func (c *Client) moveToBetterNode(ctx context.Context, from *quic.Conn, s *Stale) bool {
+func (c *quicTransport) moveToBetterNode(ctx context.Context, from *quic.Conn, s *Stale) bool {
 	c.mu.Lock()
 	vain := c.searchedInVain
 	c.mu.Unlock()
@@ -121,7 +121,7 @@ func isNewer(a, b *Stale) bool { return a == nil || b != nil && a.AsOf > b.AsOf 
 
 // findBestNode probes the nodes concurrently. It returns the first that is current, or else the one
 // with the newest state, or nil if none answers.
-func (c *Client) findBestNode(ctx context.Context, so *socket, nodes []Node) (best *candidate) {
+func (c *quicTransport) findBestNode(ctx context.Context, so *socket, nodes []Node) (best *candidate) {
 	ctx, cancel := context.WithTimeout(ctx, hotline.DeskHandshake)
 	defer cancel()
 	var mu sync.Mutex // guards best

@@ -64,12 +64,12 @@ func (g *GatherRequest) check() error {
 // gather sends g and returns the answer to its first request. It passes each other reply to keep,
 // with the request that it answers. If the stream breaks off later, the rest is simply not kept.
 func (c *Client) gather(ctx context.Context, g *GatherRequest, keep func(*Request, *Reply) error) (*Reply, error) {
-	if c.isAtOlderNode() {
-		return c.do(ctx, g.first())
+	if c.transport.isAtOlderNode() {
+		return c.transport.do(ctx, g.first())
 	}
 	var first *Reply
 	page := g.Inbox
-	err := c.stream(ctx, &Request{Gather: g}, func(r *Reply) error {
+	err := c.transport.stream(ctx, &Request{Gather: g}, func(r *Reply) error {
 		var asked Request
 		switch {
 		case r.Inbox != nil && page != nil:
@@ -93,12 +93,5 @@ func (c *Client) gather(ctx context.Context, g *GatherRequest, keep func(*Reques
 	case hotline.CodeOf(err) == hotline.CodeNotFound, errors.Is(err, ErrUnreachable), ctx.Err() != nil:
 		return nil, err
 	}
-	return c.do(ctx, g.first()) // which older nodes know, and which is retried until a node can answer
-}
-
-// isAtOlderNode reports whether the connected node surely knows no GatherRequest.
-func (c *Client) isAtOlderNode() bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.conn != nil && !marksStale(c.conn)
+	return c.transport.do(ctx, g.first()) // which older nodes know, and which is retried until a node can answer
 }

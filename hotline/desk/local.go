@@ -16,10 +16,21 @@ type localTransport struct {
 
 // Local returns a client that calls host in this process. The officer has the same rights as on a
 // node. The caller must close the Client.
-func Local(who Officer, host Host) *Client { return &Client{local: &localTransport{who, host}} }
+func Local(who Officer, host Host) *Client { return &Client{&localTransport{who, host}} }
 
-// streamReplies passes a request to the host, enforcing the same limits and rights as a node.
-func (l *localTransport) streamReplies(ctx context.Context, req *Request, fn func(*Reply) error) error {
+func (c *Client) isLocal() bool {
+	_, ok := c.transport.(*localTransport)
+	return ok
+}
+
+func (*localTransport) nodeName() string    { return "" }
+func (*localTransport) isAtOlderNode() bool { return false }
+func (*localTransport) use([]Node)          {}
+func (*localTransport) leave()              {}
+func (*localTransport) close()              {}
+
+// stream passes a request to the host, enforcing the same limits and rights as a node.
+func (l *localTransport) stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
 	out := *req
 	out.Version = hotline.Protocol
 	b, err := hotline.Marshal(&out)
@@ -36,8 +47,8 @@ func (l *localTransport) streamReplies(ctx context.Context, req *Request, fn fun
 	return l.host.Handle(ctx, l.who, asked, func(r *Reply) error { return fn(redactBodies(&l.who, r)) })
 }
 
-func (l *localTransport) requestSingleReply(ctx context.Context, req *Request) (reply *Reply, err error) {
-	err = l.streamReplies(ctx, req, func(r *Reply) error {
+func (l *localTransport) do(ctx context.Context, req *Request) (reply *Reply, err error) {
+	err = l.stream(ctx, req, func(r *Reply) error {
 		reply = r
 		return nil
 	})

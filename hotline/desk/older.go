@@ -17,6 +17,12 @@ import (
 // marksStale reports whether both ends of a connection know Reply.Stale.
 func marksStale(conn *quic.Conn) bool { return conn.ConnectionState().TLS.NegotiatedProtocol == ALPN2 }
 
+func (c *quicTransport) isAtOlderNode() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.conn != nil && !marksStale(c.conn)
+}
+
 // olderNodeTrust is how long a status that names a leader vouches for an older node's other
 // answers.
 const olderNodeTrust = time.Second
@@ -30,7 +36,8 @@ type leaderSeen struct {
 // sendAndMarkReplies is sendAndStreamReplies, but sets Reply.Stale for an older node that has no
 // leader or is still joining. Only its status tells that, so the status is requested concurrently
 // with any other read.
-func (c *Client) sendAndMarkReplies(ctx context.Context, conn *quic.Conn, req *Request, fn func(*Reply) error) error {
+func (c *quicTransport) sendAndMarkReplies(ctx context.Context, conn *quic.Conn, req *Request,
+	fn func(*Reply) error) error {
 	seen := c.leaderSeen.Load()
 	switch {
 	case marksStale(conn) || req.Changes():

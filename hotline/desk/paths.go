@@ -52,7 +52,7 @@ const (
 // Paths returns the paths to the nodes of other parties. The list is empty if the node that answers
 // is older and knows only UDP, or if our party has no nodes.
 func (c *Client) Paths(ctx context.Context, req PathsRequest) (list []PathsView, err error) {
-	if c.local != nil {
+	if c.isLocal() {
 		return nil, nil
 	}
 	err = c.Stream(ctx, &Request{Paths: &req}, func(r *Reply) error {

@@ -1,0 +1,301 @@
+package desk
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/quic-go/quic-go"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/paths"
+)
+
+const (
+	// stagger is how long a dial may be pending before the next node is dialled too.
+	stagger = 400 * time.Millisecond
+	// attempt is the timeout of one request to one node. A node answers within
+	// hotline.GroupExchange if its group is working.
+	attempt = hotline.GroupExchange + 2*time.Second
+	// beat is the interval between keep-alive packets to a node.
+	beat = 500 * time.Millisecond
+)
+
+// quicTransport keeps one connection to any node of a group.
+type quicTransport struct {
+	cert tls.Certificate
+	via  Dialer
+
+	dialing chan struct{} // holds a value during a dial
+	mu      sync.Mutex
+	nodes   []Node
+	socket  *socket // UDP socket of the current connection, or for the next dial
+	conn    *quic.Conn
+	at      Node // the node that answered last; initially the first
+	closed  bool
+	// unreachable is the error of the last dial that reached no node.
+	unreachable error
+
+	searching      chan struct{} // holds a value during a search for a better node
+	searchedInVain time.Time     // when a search last found no current node; guarded by mu
+	leaderSeen     atomic.Pointer[leaderSeen]
+}
+
+func newQUICTransport(d Dialer, key keys.Signer, nodes []Node) (*quicTransport, error) {
+	if len(nodes) == 0 {
+		return nil, fmt.Errorf("%w: the directory names none", ErrUnreachable)
+	}
+	cert, err := keys.Certificate(key)
+	if err != nil {
+		return nil, err
+	}
+	so, err := openSocket(d)
+	if err != nil {
+		return nil, err
+	}
+	return &quicTransport{nodes: nodes, at: nodes[0], cert: cert, via: d, socket: so,
+		dialing: make(chan struct{}, 1), searching: make(chan struct{}, 1)}, nil
+}
+
+// socket is a local UDP socket with its QUIC transport, and the dialer that falls back to TCP.
+type socket struct {
+	udp       net.PacketConn // nil if this machine gives us none
+	transport *quic.Transport
+	dialer    *paths.Dialer
+}
+
+// listenPacket opens a socket of this machine. Tests replace it.
+var listenPacket = new(net.ListenConfig).ListenPacket
+
+func openSocket(d Dialer) (*socket, error) {
+	listen := listenPacket
+	if d.Network != nil {
+		listen = d.Network.ListenPacket
+	}
+	udp, err := listen(context.Background(), "udp", "")
+	if err != nil && d.Network != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
+	}
+	if err != nil { // the security software of an office machine may forbid UDP and allow TCP
+		dialer := paths.NewDialer(nil, d.Proxy)
+		dialer.NoUDP = err
+		return &socket{dialer: dialer}, nil
+	}
+	transport := Transport(udp)
+	dialer := paths.NewDialer(transport, d.Proxy)
+	dialer.UDPOnly = d.Network != nil
+	return &socket{udp, transport, dialer}, nil
+}
+
+// Transport returns a QUIC transport for a socket. It turns off quic-go's warning about small
+// socket buffers, which would clutter the officer's screen.
+func Transport(socket net.PacketConn) *quic.Transport {
+	// Setenv fails only for a malformed name
+	_ = os.Setenv("QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING", "true")
+	return &quic.Transport{Conn: socket}
+}
+
+func (s *socket) close() {
+	s.dialer.Close()
+	if s.udp == nil {
+		return
+	}
+	_ = s.transport.Close() // an error does not matter: the socket is closed next
+	_ = s.udp.Close()
+}
+
+func (c *quicTransport) nodeName() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.at.Name
+}
+
+func (c *quicTransport) use(nodes []Node) {
+	c.mu.Lock()
+	known := len(nodes) == 0 || slices.Contains(nodes, c.at)
+	if len(nodes) > 0 {
+		c.nodes = nodes
+	}
+	c.mu.Unlock()
+	if !known {
+		c.leave()
+	}
+}
+
+// nodeCount returns the number of nodes.
+func (c *quicTransport) nodeCount() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.nodes)
+}
+
+func (c *quicTransport) leave() {
+	c.mu.Lock()
+	conn := c.conn
+	c.mu.Unlock()
+	if conn != nil {
+		_ = conn.CloseWithError(CloseEnd, "")
+	}
+}
+
+func (c *quicTransport) close() {
+	c.mu.Lock()
+	c.closed = true
+	so := c.socket
+	c.mu.Unlock()
+	c.leave()
+	if so != nil {
+		so.close()
+	}
+}
+
+// connect returns the open connection, or dials the nodes. If the caller found a connection broken,
+// it passes it as failed and gets a new one.
+func (c *quicTransport) connect(ctx context.Context, failed *quic.Conn) (_ *quic.Conn, nodeName string, _ error) {
+	c.mu.Lock()
+	before := c.unreachable
+	c.mu.Unlock()
+	select {
+	case c.dialing <- struct{}{}:
+		defer func() { <-c.dialing }()
+	case <-ctx.Done():
+		return nil, "", fmt.Errorf("%w: %w", ErrUnreachable, ctx.Err())
+	}
+	c.mu.Lock()
+	conn, at, so, nodes, unreachable := c.conn, c.at, c.socket, c.nodes, c.unreachable
+	c.mu.Unlock()
+	if conn != nil && conn != failed && conn.Context().Err() == nil {
+		return conn, at.Name, nil
+	}
+	if unreachable != before {
+		// Requests that were sent together share one failed dial, and don't each wait for their
+		// own.
+		return nil, "", unreachable
+	}
+	first := max(0, slices.Index(nodes, at))
+	if conn != nil {
+		_ = conn.CloseWithError(CloseEnd, "")
+		first++ // try the failed node last
+		var err error
+		if so, err = c.reopenSocket(); err != nil {
+			return nil, "", err
+		}
+	}
+	conn, at, err := c.dialFirstReachable(ctx, so, slices.Concat(nodes[first%len(nodes):], nodes[:first%len(nodes)]))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err != nil {
+		if ctx.Err() == nil {
+			c.unreachable = err
+		}
+		return nil, "", err
+	}
+	c.conn, c.at = conn, at
+	return conn, at.Name, nil
+}
+
+// reopenSocket opens a new socket. The old one may have stopped working, since an officer's machine
+// sleeps and changes networks.
+func (c *quicTransport) reopenSocket() (*socket, error) {
+	so, err := openSocket(c.via)
+	if err != nil {
+		return nil, err
+	}
+	c.mu.Lock()
+	if c.closed {
+		c.mu.Unlock()
+		so.close()
+		return nil, fmt.Errorf("%w: this client was closed", ErrUnreachable)
+	}
+	old := c.socket
+	c.socket = so
+	c.mu.Unlock()
+	old.close()
+	return so, nil
+}
+
+// dialResult is the result of one dial.
+type dialResult struct {
+	conn *quic.Conn
+	at   Node
+	err  error
+}
+
+// dialFirstReachable dials the nodes in order and returns the first connection that succeeds. Each
+// dial starts after stagger, or as soon as the previous one fails.
+func (c *quicTransport) dialFirstReachable(ctx context.Context, so *socket, nodes []Node) (*quic.Conn, Node, error) {
+	ctx, cancel := context.WithTimeout(ctx, hotline.DeskHandshake)
+	results := make(chan dialResult, len(nodes))
+	var wg sync.WaitGroup
+	started := 0
+	start := func() {
+		at := nodes[started]
+		started++
+		wg.Go(func() {
+			conn, err := c.dialNode(ctx, so, at)
+			results <- dialResult{conn, at, err}
+		})
+	}
+	defer func() { // on return, close the connections that were not chosen
+		cancel()
+		wg.Wait()
+		close(results)
+		for d := range results {
+			if d.err == nil {
+				_ = d.conn.CloseWithError(CloseEnd, "")
+			}
+		}
+	}()
+	var errs []error
+	timer := time.NewTimer(stagger)
+	defer timer.Stop()
+	for start(); len(errs) < len(nodes); {
+		select {
+		case d := <-results:
+			if d.err == nil {
+				return d.conn, d.at, nil
+			}
+			errs = append(errs, fmt.Errorf("%s: %w", d.at.Name, d.err))
+		case <-timer.C:
+		}
+		if started < len(nodes) {
+			start()
+			timer.Reset(stagger)
+		}
+	}
+	return nil, Node{}, unreachableError(errs)
+}
+
+func (c *quicTransport) dialNode(ctx context.Context, so *socket, n Node) (*quic.Conn, error) {
+	line := QUICConfig()
+	line.KeepAlivePeriod = beat
+	return so.dialer.Dial(ctx, paths.Target{Addr: n.Addr, Key: n.Key, Cert: c.cert, ALPN: []string{ALPN2, ALPN},
+		QUIC: line})
+}
+
+// unreachableError joins the dial errors of all nodes. It wraps ErrKeyRefused if any node rejected
+// our key, and otherwise ErrUnreachable.
+func unreachableError(errs []error) error {
+	err := errors.Join(errs...)
+	if isKeyRejected(err) {
+		return fmt.Errorf("%w: %s", ErrKeyRefused, singleLineErrorText(err))
+	}
+	return fmt.Errorf("%w: %s", ErrUnreachable, singleLineErrorText(err))
+}
+
+// isKeyRejected reports whether the node ended the handshake or the connection because of our key.
+// In TLS 1.3 the refusal may come after our own handshake is complete.
+func isKeyRejected(err error) bool {
+	var transport *quic.TransportError
+	var app *quic.ApplicationError
+	return errors.As(err, &transport) && transport.Remote && transport.ErrorCode.IsCryptoError() ||
+		errors.As(err, &app) && app.Remote && app.ErrorCode == CloseDenied
+}
