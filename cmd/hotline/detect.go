@@ -223,7 +223,7 @@ func (s *session) findSettledHits(ctx context.Context, submitted []string) (keys
 
 // importSensorFile reads a sensor's file and queues its hits.
 func (s *session) importSensorFile(ctx context.Context, path string, flags *sensorFileFlags) error {
-	flags.opt.PartiesOf = s.readPartyNetworks(ctx).partiesOf
+	flags.opt.PartiesOf = s.readPartyNetworks(ctx).Codes
 	report, err := readInterruptibly(func() { fmt.Fprintln(s.err, "hotline: interrupted: nothing was queued") },
 		func() (sensor.Report, error) { return s.readSensorFile(path, flags) })
 	if err != nil {

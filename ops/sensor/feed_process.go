@@ -41,7 +41,7 @@ type parserStart struct {
 	Options   Options // without its tables and its zone
 	Zone      string
 	Territory []string
-	Parties   map[netip.Prefix]string
+	Parties   map[netip.Prefix][]hotline.Party
 	State     parserState
 }
 
@@ -92,8 +92,8 @@ func (s *parserStart) open() (_ *lineParser, err error) {
 		return nil, err
 	}
 	c.Options.Parties = new(Parties)
-	for network, codes := range s.Parties {
-		c.Options.Parties.table.Insert(network, codes)
+	for network, parties := range s.Parties {
+		c.Options.Parties.table.Add(network, parties...)
 	}
 	p, err := newLineParser(&c)
 	if err != nil {

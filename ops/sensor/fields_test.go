@@ -91,8 +91,8 @@ func TestSampleKeepsEachParty(t *testing.T) {
 		feed.WriteString(strings.Replace(eveAlertStart, "$B", target, 1) + `"alert":{"signature":"x"}}` + "\n")
 	}
 	text, parties := withAddresses.Replace(feed.String()), new(Parties)
-	parties.table.Insert(netip.MustParsePrefix("203.0.113.9/32"), "XB")
-	parties.table.Insert(netip.MustParsePrefix("203.0.113.10/32"), "XC")
+	parties.table.Add(netip.MustParsePrefix("203.0.113.9/32"), "XB")
+	parties.table.Add(netip.MustParsePrefix("203.0.113.10/32"), "XC")
 	for name, opt := range map[string]Options{"Parties": {Parties: parties}, "PartiesOf": {PartiesOf: partiesOfTarget}} {
 		in := strings.NewReader(text)
 		var targets []string

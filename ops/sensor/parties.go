@@ -11,9 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gaissmai/bart"
-
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/networks"
 	"example.org/hotline/ops/strict"
 )
 
@@ -33,8 +32,7 @@ const (
 // Parties holds the networks that other parties list as theirs. It is immutable and safe for
 // concurrent use.
 type Parties struct {
-	// table maps each network to the codes of the parties that list it, separated by spaces.
-	table   bart.Table[string]
+	table   networks.Table
 	counts  map[hotline.Party]int
 	skipped []string
 }
@@ -107,7 +105,7 @@ func (p *Parties) DescribeNetworkLists(peers []hotline.Party) (lines []string) {
 func (p *Parties) Warnings(territory *Prefixes) (configWarnings []string) {
 	const widestIPv4, widestIPv6 = 7, 12 // one holder may have two adjacent /8 networks
 	doubts := map[string][]string{}
-	for network, codes := range p.table.AllSorted() {
+	for network, parties := range p.table.All() {
 		var doubt string
 		switch {
 		case network.Bits() < widestIPv4 || network.Addr().Is6() && network.Bits() < widestIPv6:
@@ -117,8 +115,8 @@ func (p *Parties) Warnings(territory *Prefixes) (configWarnings []string) {
 		default:
 			continue
 		}
-		for code := range strings.FieldsSeq(codes) {
-			key := code + ": " + doubt
+		for _, party := range parties {
+			key := string(party) + ": " + doubt
 			doubts[key] = append(doubts[key], network.String())
 		}
 	}
@@ -134,37 +132,23 @@ func (p *Parties) loadPartyFile(name, code string) error {
 	party := hotline.Party(code)
 	p.counts[party] += 0 // create the count, so that an empty file is reported as empty
 	return forEachNetwork(name, party, func(network netip.Prefix) error {
-		codes, _ := p.table.Get(network)
-		if !strings.Contains(codes, code) {
+		if p.table.Add(network, party) {
 			p.counts[party]++
 		}
-		if p.table.Insert(network, unionOfPartyCodes(codes, code)); p.table.Size() > MaxPartyPrefixes {
+		if p.table.Len() > MaxPartyPrefixes {
 			return fmt.Errorf("all files together list more than %d networks: summarise them", MaxPartyPrefixes)
 		}
 		return nil
 	})
 }
 
-// unionOfPartyCodes returns the codes of two lists once each, sorted, with spaces between them.
-func unionOfPartyCodes(a, b string) (spaceSeparated string) {
-	if a == "" || a == b {
-		return b
-	}
-	list := append(strings.Fields(a), strings.Fields(b)...)
-	slices.Sort(list)
-	return strings.Join(slices.Compact(list), " ")
-}
-
 // partiesForAddress returns the codes of all parties whose networks contain addr, separated by
 // spaces, or "".
 func (p *Parties) partiesForAddress(addr netip.Addr) (spaceSeparatedParties string) {
-	if p == nil || !addr.IsValid() || !p.table.Contains(addr) {
+	if p == nil {
 		return ""
 	}
-	for _, more := range p.table.Supernets(netip.PrefixFrom(addr, addr.BitLen())) {
-		spaceSeparatedParties = unionOfPartyCodes(spaceSeparatedParties, more)
-	}
-	return spaceSeparatedParties
+	return p.table.Codes(addr)
 }
 
 // rekeyBySourceParty groups an inbound event with all others from the same parties' networks, so

@@ -8,8 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gaissmai/bart"
-
+	"example.org/hotline/ops/networks"
 	"example.org/hotline/ops/strict"
 )
 
@@ -20,7 +19,7 @@ const MaxPrefixes = 100_000
 // declaration alone decides that a hit left the territory; no table of countries is consulted. A
 // set is immutable and safe for concurrent use.
 type Prefixes struct {
-	table  *bart.Lite
+	table  networks.Table
 	digest string
 }
 
@@ -30,18 +29,18 @@ func NewPrefixes(list []string) (*Prefixes, error) {
 	if len(list) > MaxPrefixes {
 		return nil, fmt.Errorf("territory has %d prefixes, more than %d: summarise them", len(list), MaxPrefixes)
 	}
-	p := &Prefixes{table: new(bart.Lite)}
+	p := new(Prefixes)
 	texts := make([]string, 0, len(list))
 	for _, text := range list {
 		prefix, err := ParsePrefix(text)
 		if err != nil {
 			return nil, err
 		}
-		p.table.Insert(prefix)
+		p.table.Add(prefix)
 		texts = append(texts, prefix.String())
 	}
 	slices.Sort(texts)
-	if sum := sha256.Sum256([]byte(strings.Join(slices.Compact(texts), "\n") + "\n")); p.table.Size() > 0 {
+	if sum := sha256.Sum256([]byte(strings.Join(slices.Compact(texts), "\n") + "\n")); p.table.Len() > 0 {
 		p.digest = hex.EncodeToString(sum[:])
 	}
 	return p, nil
@@ -72,7 +71,7 @@ func (p *Prefixes) Contains(addr netip.Addr) bool {
 
 // overlaps reports whether any address of a network is in the territory.
 func (p *Prefixes) overlaps(network netip.Prefix) bool {
-	return p != nil && p.table.OverlapsPrefix(network)
+	return p != nil && p.table.Overlaps(network)
 }
 
 // Len is the number of different prefixes.
@@ -80,7 +79,7 @@ func (p *Prefixes) Len() int {
 	if p == nil {
 		return 0
 	}
-	return p.table.Size()
+	return p.table.Len()
 }
 
 // localUse lists the non-global ranges that net/netip has no test for: "this network" (RFC 791),

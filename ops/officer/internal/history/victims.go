@@ -6,10 +6,9 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/gaissmai/bart"
-
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/networks"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
@@ -20,7 +19,7 @@ type Owners struct {
 	// Unread holds the parties whose list cannot be read, as after the destruction of a key.
 	Unread []hotline.Party
 
-	lists   *bart.Table[[]hotline.Party]
+	lists   networks.Table
 	listing []hotline.Party // the parties that have a list
 	// Addresses whose party an officer or the victim has named. They override the lists.
 	settled map[netip.Addr]hotline.Party
@@ -28,12 +27,9 @@ type Owners struct {
 }
 
 // AddList adds the networks that a party lists as its own.
-func (o *Owners) AddList(party hotline.Party, networks []netip.Prefix) {
-	o.lists = cmp.Or(o.lists, new(bart.Table[[]hotline.Party]))
-	for _, network := range networks {
-		o.lists.Modify(network, func(parties []hotline.Party, _ bool) ([]hotline.Party, bool) {
-			return append(parties, party), false
-		})
+func (o *Owners) AddList(party hotline.Party, list []netip.Prefix) {
+	for _, network := range list {
+		o.lists.Add(network, party)
 	}
 	o.listing = append(o.listing, party)
 }
@@ -66,19 +62,12 @@ func (o *Owners) Fix() { o.fixed = maps.Clone(o.settled) }
 // Settled reports whether an address was given to a party by Settle.
 func (o *Owners) Settled(addr netip.Addr) bool { return o.settled[addr] != "" }
 
-// Of returns the parties that claim an address, sorted. A narrower network does not beat a wider
-// one, or any party could take another's addresses by listing them singly.
-func (o *Owners) Of(addr netip.Addr) (parties []hotline.Party) {
+// Of returns the parties that claim an address, sorted.
+func (o *Owners) Of(addr netip.Addr) []hotline.Party {
 	if o.Settled(addr) {
 		return []hotline.Party{o.settled[addr]}
 	}
-	if !addr.IsValid() || o.lists == nil {
-		return nil
-	}
-	for _, more := range o.lists.Supernets(netip.PrefixFrom(addr, addr.BitLen())) {
-		parties = append(parties, more...)
-	}
-	return SortedParties(parties)
+	return o.lists.Parties(addr)
 }
 
 // Only reports whether p, and no other party, claims an address.
