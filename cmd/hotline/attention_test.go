@@ -48,18 +48,17 @@ func (d farDesks) watch(name, language string, keys ...string) (frame, lines str
 	a := &app{out: &out, err: &out, now: time.Now, dialer: d.Dialer}
 	root := newRootCmdOf(a)
 	root.AddCommand(&cobra.Command{Use: "look", RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		w := &watch{session: s}
-		w.screen = &screen{watch: w, out: os.Stdout}
-		w.refreshWaiting(ctx)
+		screen := s.newWatch().NewScreen(os.Stdout)
+		screen.Refresh(ctx)
 		for _, key := range keys {
-			w.screen.handleInput(ctx, key)
+			screen.HandleInput(ctx, key)
 		}
-		frame = strings.Join(w.screen.renderFrame(79, 40), "\n")
-		w = &watch{session: s}
-		w.refreshWaiting(ctx)
+		frame = strings.Join(screen.Frame(79, 40), "\n")
+		w := s.newWatch()
+		w.Refresh(ctx)
 		out.Reset()
-		w.rang = time.Time{}
-		w.ringIfDue()
+		time.Sleep(time.Minute)
+		w.RingIfDue()
 		return nil
 	})})
 	root.SetArgs([]string{"--home", d.Parties[name[1]-'A'].Officer(name[3:]).Home, "--lang", language, "look"})

@@ -2,13 +2,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/hotline/internal/player"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/drill"
@@ -18,14 +19,9 @@ import (
 )
 
 const (
-	// the exercise is not announced, or a party has not acknowledged the announcement
-	codeConsent  hotline.Code = "consent"
 	codeNotMet   hotline.Code = "not-met"  // an expectation was not met in time
 	codeUnusable hotline.Code = "unusable" // the script or the case cannot be judged
 )
-
-// exerciseActivity is the code of an exercise in an advance notice.
-var exerciseActivity = uint8(slices.Index(hotline.Activities, "exercise") + 1)
 
 func newDrillCmd(a *app) *cobra.Command {
 	cmd := newParentCmd("drill", "Announce, run and evaluate a scripted EXERCISE with other parties",
@@ -143,11 +139,7 @@ func newDrillAnnounceCmd(a *app) *cobra.Command {
 				return officer.Refuse(hotline.CodeWrongSender, "have them announce it",
 					"%s leads the exercise %s", x.Lead, x.Name)
 			}
-			return s.signAndSend(ctx, &officer.Message{Kind: hotline.KindAdvanceNotice, Status: hotline.Actual,
-				Precedence: urgency, To: x.With,
-				Body: &hotline.AdvanceNotice{Activity: exerciseActivity, From: begins,
-					Until: begins + hotline.Time(x.Lasts), Networks: x.Facts.Networks,
-					Language: x.Language, Text: x.Announce()}})
+			return s.signAndSend(ctx, player.Announcement(x, begins, urgency))
 		})(cmd, args)
 	}
 	return cmd
@@ -171,14 +163,29 @@ func newDrillRunCmd(a *app) *cobra.Command {
 			return err
 		}
 		return a.withSession(func(ctx context.Context, s *session, _ []string) error {
-			n, err := s.findAnnouncement(ctx, x)
+			d := player.Desk{Session: s.Session, Progress: s.printDrillProgress}
+			if !yes {
+				d.Confirm = func(ctx context.Context, step *drill.Step, h *hotline.Header) error {
+					s.writeAudienceAndCautions(ctx, s.newPrinter(s.err), h, nil)
+					return s.promptForYes(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", step.ID,
+						step.Do, x.Name, s.Self.Name))
+				}
+			}
+			v, err := player.Play(ctx, d, x)
 			if err != nil {
 				return err
 			}
-			return s.playDrill(ctx, x, n, yes)
+			return s.showEvaluation(v)
 		})(cmd, args)
 	}
 	return cmd
+}
+
+// printDrillProgress prints to standard error, leaving standard output to the evaluation.
+func (s *session) printDrillProgress(line string) {
+	p := s.newPrinter(s.err)
+	fmt.Fprintf(s.err, "%s %s  %s  %s\n", p.Sign(hotline.Exercise), p.Status(hotline.Exercise),
+		view.Clock(s.Time()), view.OneLine(line))
 }
 
 func newDrillEvaluateCmd(a *app) *cobra.Command {
@@ -206,15 +213,15 @@ func newDrillEvaluateCmd(a *app) *cobra.Command {
 			if st.Header.Status != hotline.Exercise {
 				return unusableScriptError("name a case of an EXERCISE", "case %s is %s", in, st.Header.Status)
 			}
-			o := &drillRecord{session: s, script: x, in: in}
-			if err := o.readNewStatements(ctx); err != nil {
-				return err
-			}
-			if x != nil && !o.hasStatementFromScript(x) {
+			v, err := player.Evaluate(ctx, s.Session, x, in)
+			if errors.Is(err, player.ErrOtherScript) {
 				return unusableScriptError("give the file that was announced",
 					"no statement of case %s carries the mark of this script, %s", in, x.Short())
 			}
-			return s.showEvaluation(o.evaluate())
+			if err != nil {
+				return err
+			}
+			return s.showEvaluation(v)
 		})(cmd, args)
 	}
 	return cmd

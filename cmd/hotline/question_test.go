@@ -8,11 +8,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/desktest"
 )
 
 // asking returns a session of an authority of XA among sixty parties.
 func asking(t *testing.T, c *fakeGroup, suite uint64) *session {
-	s := sessionInSuite(t, c, suite, sixty()...)
+	s := commandAt(desktest.SessionInSuite(t, c, suite, sixty()...))
 	s.Key, s.Settings.Officer = hotlinetest.NewParty("XA", "seat").Officer("A1"), "XA-A1"
 	if err := s.Identify(); err != nil {
 		t.Fatal(err)

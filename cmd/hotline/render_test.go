@@ -13,34 +13,17 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/testnet/desktest"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/render")
-
-// readerAt makes a session without a network for a reader of a language.
-func readerAt(t *testing.T, l codebook.Language) (*session, *hotlinetest.Party, *hotlinetest.Party) {
-	t.Helper()
-	a, b := hotlinetest.NewParty("XA", "render"), hotlinetest.NewParty("XB", "render")
-	docs := new(ceremony.Documents)
-	for _, raw := range [][]byte{hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b).Raw, a.Directory(1).Raw, b.Directory(1).Raw} {
-		if err := docs.Add(raw); err != nil {
-			t.Fatal(err)
-		}
-	}
-	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)) }
-	return &session{&app{out: new(strings.Builder), err: io.Discard, now: now, lang: string(l)},
-		&officer.Session{Settings: &officer.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}}, a, b
-}
 
 // TestAlertInSixLanguages defends the promise that an officer reads another party's alert without a
 // translation. testdata/render holds the rendering of each language; -update writes them.
@@ -214,7 +197,7 @@ func TestTextsOfTheBookAreUsedAsTheyAre(t *testing.T) {
 	bodyLabels(reflect.TypeFor[hotline.Traffic](), literals)
 	bodyLabels(reflect.TypeFor[hotline.Header](), literals)
 	files := []string{"../../hotline/casefile/steps.go", "../../hotline/schema/names.go"}
-	for _, dir := range []string{".", "../../ops/officer", "../../ops/officer/*", "../../ops/officer/internal/*"} {
+	for _, dir := range []string{".", "internal/*", "../../ops/officer", "../../ops/officer/*", "../../ops/officer/internal/*"} {
 		found, err := filepath.Glob(dir + "/*.go")
 		if err != nil {
 			t.Fatal(err)
@@ -314,4 +297,11 @@ func TestColumns(t *testing.T) {
 	if got := terminal.Pad("特", 4); got != "特  " {
 		t.Errorf("padded: %q", got)
 	}
+}
+
+// readerAt makes a session without a network for a reader of a language.
+func readerAt(t *testing.T, l codebook.Language) (*session, *hotlinetest.Party, *hotlinetest.Party) {
+	t.Helper()
+	s, a, b := desktest.Offline(t)
+	return &session{&app{out: new(strings.Builder), err: io.Discard, now: s.Now, lang: string(l)}, s}, a, b
 }

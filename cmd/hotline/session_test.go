@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -12,25 +11,17 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
-	"github.com/quic-go/quic-go"
-
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/testnet/desktest"
 )
 
-// hostFunc is a node that only answers requests.
-type hostFunc func(ctx context.Context, req *desk.Request, send func(*desk.Reply) error) error
-
-func (f hostFunc) Handle(ctx context.Context, _ desk.Officer, req *desk.Request, send func(*desk.Reply) error) error {
-	return f(ctx, req, send)
-}
+type hostFunc = desktest.Host
 
 // detection is the form of a detection, and seen its least answers.
 var (
@@ -38,80 +29,16 @@ var (
 	seen      = officer.Answers{"text": {"seen"}, "precedence": {"FLASH"}}
 )
 
-// convene returns the convention of sessionAt, with suite 2.
-func convene(parties ...*hotlinetest.Party) *hotline.SignedConvention {
-	return conveneInSuite(hotline.Suite2, parties...)
-}
-
-func conveneInSuite(suite uint64, parties ...*hotlinetest.Party) *hotline.SignedConvention {
-	c := hotlinetest.Draft(hotlinetest.Terms("crisis"), parties...)
-	c.Suite = suite
-	return hotlinetest.Amend(nil, c, parties...)
-}
-
 // sessionAt makes a session of XA-O1 at a host, under a convention with XB and further parties.
 func sessionAt(t *testing.T, host desk.Host, further ...hotline.Party) *session {
 	t.Helper()
-	return sessionInSuite(t, host, hotline.Suite2, further...)
+	return commandAt(desktest.Session(t, host, further...))
 }
 
-// sessionInSuite signs a convention with the given suite. A test may not change a parsed one,
-// because the process caches and shares it.
-func sessionInSuite(t *testing.T, host desk.Host, suite uint64, further ...hotline.Party) *session {
-	t.Helper()
-	var list []*hotlinetest.Party
-	for _, code := range append([]hotline.Party{"XA", "XB"}, further...) {
-		list = append(list, hotlinetest.NewParty(code, "seat"))
-	}
-	a, docs := list[0], new(ceremony.Documents)
-	if err := docs.Add(conveneInSuite(suite, list...).Raw); err != nil {
-		t.Fatal(err)
-	}
-	for _, p := range list {
-		if err := docs.Add(p.Directory(1).Raw); err != nil {
-			t.Fatal(err)
-		}
-	}
-	cert, err := a.Nodes["XA-1"].Certificate()
-	if err != nil {
-		t.Fatal(err)
-	}
-	l, err := quic.ListenAddr("127.0.0.1:0",
-		keys.ServerTLS(cert, []string{desk.ALPN2}, func(tls.ConnectionState, keys.Public) error { return nil }), desk.QUICConfig())
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	var wg sync.WaitGroup
-	wg.Go(func() {
-		for {
-			conn, err := l.Accept(ctx)
-			if err != nil {
-				return
-			}
-			wg.Go(func() { desk.Serve(ctx, conn, desk.Officer{Name: "XA-O1", Roles: hotline.Roles}, host) })
-		}
-	})
-	key := a.Officer("O1")
-	client, err := desk.Connect(t.Context(), key, []desk.Node{{Name: "XA-1", Addr: l.Addr().String(), Key: a.Nodes["XA-1"].Public()}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		client.Close()
-		cancel()
-		wg.Wait()
-		_ = l.Close()
-	})
-	home := t.TempDir()
-	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch) + 1000) }
-	s := &session{&app{in: strings.NewReader(""), out: new(strings.Builder), err: new(strings.Builder), now: now, home: home},
-		&officer.Session{Settings: &officer.Settings{Party: "XA", Officer: "XA-O1", Documents: home, Home: home},
-			Documents: docs, Key: key, Client: client, Now: now}}
-	if err := s.Identify(); err != nil {
-		t.Fatal(err)
-	}
-	return s
+// commandAt gives a session streams in memory.
+func commandAt(s *officer.Session) *session {
+	return &session{&app{in: strings.NewReader(""), out: new(strings.Builder), err: new(strings.Builder), now: s.Now,
+		home: s.Settings.Home}, s}
 }
 
 // TestUnknownOutcomeIsAskedAgainWithTheSameID: a submission with an unknown outcome is exit code 4
@@ -385,7 +312,7 @@ func TestComposedStatementsAreWhatTheySay(t *testing.T) {
 // believed, and nothing is kept.
 func TestDocumentsOfTheGroupAreVerified(t *testing.T) {
 	b := hotlinetest.NewParty("XB", "seat")
-	convene(hotlinetest.NewParty("XA", "seat"), b)
+	desktest.Convene(hotline.Suite2, hotlinetest.NewParty("XA", "seat"), b)
 	forged := b.Directory(2).Raw
 	forged[len(forged)-1] ^= 1
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
@@ -404,7 +331,7 @@ func TestDocumentsOfTheGroupAreVerified(t *testing.T) {
 // another one.
 func TestNodeThatShowsAnotherStatementIsNotBelieved(t *testing.T) {
 	a := hotlinetest.NewParty("XA", "seat")
-	convene(a, hotlinetest.NewParty("XB", "seat"))
+	desktest.Convene(hotline.Suite2, a, hotlinetest.NewParty("XB", "seat"))
 	st := a.Detection(hotlinetest.Epoch + 1)
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
 		return send(&desk.Reply{Show: &desk.ShowView{Raw: st.Raw, Item: desk.InboxItem{ID: st.ID}, Scope: hotline.Common()}})

@@ -1,10 +1,8 @@
 package main
 
 import (
-	"context"
 	"encoding/json"
 	"io"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,13 +12,11 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/drill"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/page"
+	"example.org/hotline/testnet/desktest"
 )
-
-var everyStatus = []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test}
 
 // renderings are all places in which this program shows a status to a person, each on a sheet of
 // its own.
@@ -40,10 +36,6 @@ func renderings(t *testing.T, s *session, a *hotlinetest.Party, status hotline.S
 		"watch": func(p *terminal.Sheet) {
 			p.Line(p.EventLine(&desk.Event{Type: desk.EventPage, ID: st.ID, Status: status, Duty: hotline.DutyAcknowledge}))
 		},
-		"countdown": func(p *terminal.Sheet) {
-			w := &watch{session: s, open: []desk.DutyView{d}}
-			p.Line(p.Paint(status, w.countdownLine()))
-		},
 		"drafts": func(p *terminal.Sheet) { p.Line(p.DraftLine(&h, st.ID, 0, "XA-R1")) },
 		"submitted": func(p *terminal.Sheet) {
 			p.WriteSent(&view.Sent{Statement: st, Place: &desk.SubmitView{ID: st.ID, Index: 7, Time: hotlinetest.Epoch}})
@@ -57,37 +49,17 @@ func renderings(t *testing.T, s *session, a *hotlinetest.Party, status hotline.S
 func TestStatusIsUnmistakable(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
-		for _, status := range everyStatus {
+		for _, status := range desktest.Statuses {
 			for place, render := range renderings(t, s, a, status) {
 				for _, colour := range []bool{false, true} {
 					var out strings.Builder
 					p := s.newPrinter(&out)
 					p.Colour = colour
 					render(p)
-					checkStatus(t, string(l)+" "+place, out.String(), p.Book, status, colour)
+					desktest.CheckStatus(t, string(l)+" "+place, out.String(), p.Book, status, colour)
 				}
 			}
 		}
-	}
-}
-
-func checkStatus(t *testing.T, where, text string, b *codebook.Book, status hotline.Status, colour bool) {
-	t.Helper()
-	for _, other := range everyStatus {
-		m, word := codebook.MarkOf(other), b.Status(other)
-		painted := strings.TrimSuffix(m.Paint(m.Sign), "\x1b[0m")
-		if other == status {
-			if !strings.Contains(text, m.Sign) || !strings.Contains(text, word) || colour != strings.Contains(text, painted) {
-				t.Errorf("%s of %s lacks %q, %q or its colour: %q", where, status, m.Sign, word, text)
-			}
-			continue
-		}
-		if strings.Contains(text, m.Sign) || strings.Contains(text, word) {
-			t.Errorf("%s of %s carries the mark of %s: %q", where, status, other, text)
-		}
-	}
-	if !colour && strings.Contains(text, "\x1b") {
-		t.Errorf("%s is coloured: %q", where, text)
 	}
 }
 
@@ -95,11 +67,11 @@ func checkStatus(t *testing.T, where, text string, b *codebook.Book, status hotl
 // machines.
 func TestPagesBearTheirStatus(t *testing.T) {
 	english := codebook.Open(codebook.English)
-	for _, status := range everyStatus {
+	for _, status := range desktest.Statuses {
 		for _, e := range []page.Event{page.Due, page.Over, page.Fault} {
 			n := &page.Notice{Key: "00112233445566778899aabbccddeeff", Event: e, Party: "XB",
 				Node: "XB-1", Status: status, Precedence: hotline.Flash, Duty: "acknowledge"}
-			checkStatus(t, "page "+string(e), n.Line(), english, status, false)
+			desktest.CheckStatus(t, "page "+string(e), n.Line(), english, status, false)
 			var wire struct{ Status, Sign, Colour, Summary string }
 			if err := json.Unmarshal(n.JSON(), &wire); err != nil {
 				t.Fatal(err)
@@ -130,77 +102,9 @@ func TestExercisesSaySo(t *testing.T) {
 				p.Colour = colour
 				render(p)
 				head, _, _ := strings.Cut(out.String(), "\n")
-				checkStatus(t, string(l)+" drill "+name, head, p.Book, hotline.Exercise, colour)
+				desktest.CheckStatus(t, string(l)+" drill "+name, head, p.Book, hotline.Exercise, colour)
 			}
 		}
-	}
-}
-
-// Promise: in every language the watch fits its terminal, and the status, the time left and the
-// sender's party always show.
-func TestWatchFitsTheTerminal(t *testing.T) {
-	for _, l := range codebook.Languages {
-		s, a, _ := readerAt(t, l)
-		st := a.Text(hotlinetest.Epoch, "XB", strings.Repeat("A worm writes to controllers. ", 80), hotlinetest.Status(hotline.Exercise))
-		d := desk.DutyView{Class: hotline.DutyAcknowledge, Status: hotline.Exercise, Precedence: hotline.Immediate,
-			Peer: "XA", Subject: st.ID}
-		for _, left := range []hotline.Time{18_000, -4_000_000} {
-			d.Deadline = s.Time() + left
-			for _, width := range []int{40, 60, 79, 200} {
-				w := &screen{watch: &watch{session: s, open: []desk.DutyView{d}},
-					pending: &officer.Message{Kind: hotline.KindAcknowledgement}}
-				w.chosen = &selection{duty: d, view: new(desk.ShowView), st: st,
-					body: &hotline.Note{Text: strings.Repeat("A worm writes to controllers. ", 80)}}
-				for range 30 {
-					w.addRecentLine(strings.Repeat("an event ", 30))
-				}
-				for _, w.panel = range []panel{panelAlarm, panelSign, panelUnlock, panelPages, panelLeave} {
-					frame := w.renderFrame(width, 24)
-					if len(frame) != 24 {
-						t.Errorf("%s, %d columns, panel %d: %d lines", l, width, w.panel, len(frame))
-					}
-					for _, line := range frame {
-						if n := view.Width(line); n > width {
-							t.Errorf("%s: %d columns of %d: %q", l, n, width, line)
-						}
-					}
-				}
-				w.panel = panelAlarm
-				text := strings.Join(w.renderFrame(width, 24), "\n")
-				for _, part := range []string{codebook.MarkOf(d.Status).Sign, s.readerCodebook().Status(d.Status),
-					view.FormatDuration(time.Duration(max(left, -left)) * time.Millisecond), "XA"} {
-					if !strings.Contains(text, part) {
-						t.Errorf("%s, %d columns: no %q in %q", l, width, part, text)
-					}
-				}
-			}
-		}
-	}
-}
-
-// TestExerciseNeverHidesWhatIsActual: while an ACTUAL statement waits, the watch counts down to it
-// and rings for it, however many of an exercise are due before.
-func TestExerciseNeverHidesWhatIsActual(t *testing.T) {
-	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
-		duty := func(status hotline.Status, n byte, after hotline.Time) desk.DutyView {
-			return desk.DutyView{Class: hotline.DutyAcknowledge, Status: status, Precedence: hotline.Flash,
-				Peer: "XB", Subject: hotline.ID{n}, Deadline: hotlinetest.Epoch + after}
-		}
-		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA",
-			Duties: []desk.DutyView{duty(hotline.Exercise, 1, 1000), duty(hotline.Actual, 2, 2000),
-				duty(hotline.Test, 3, 3000), duty(hotline.Actual, 4, 4000)}}})
-	}))
-	w := &watch{session: s}
-	w.refreshWaiting(t.Context())
-	w.ringIfDue()
-	p := s.newPrinter(io.Discard)
-	checkStatus(t, "countdown", s.out.(*strings.Builder).String(), p.Book, hotline.Actual, false)
-	var order []byte
-	for _, d := range w.open {
-		order = append(order, d.Subject[0])
-	}
-	if !slices.Equal(order, []byte{2, 4, 1, 3}) {
-		t.Errorf("counts down in the order %v", order)
 	}
 }
 

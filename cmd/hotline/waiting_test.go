@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"regexp"
 	"strings"
@@ -58,9 +59,10 @@ func queue(t *testing.T) (s *session, overdue, flash, exercise *hotline.Statemen
 // statement that is overdue.
 func TestWatchNamesWhatIsMostUrgent(t *testing.T) {
 	s, overdue, flash, _ := queue(t)
-	w := &watch{session: s}
-	w.refreshWaiting(t.Context())
-	if line := w.countdownLine(); !strings.Contains(line, "hotline ack "+flash.ID.Short()) || strings.Contains(line, overdue.ID.Short()) {
+	w := s.newWatch()
+	w.Refresh(t.Context())
+	w.RingIfDue()
+	if line := fmt.Sprint(s.out); !strings.Contains(line, "hotline ack "+flash.ID.Short()) || strings.Contains(line, overdue.ID.Short()) {
 		t.Error(line)
 	}
 }

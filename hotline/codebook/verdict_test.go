@@ -34,7 +34,8 @@ func TestNoTextJudgesAParty(t *testing.T) {
 			}
 		}
 	}
-	for _, dir := range []string{"../audit", "../../cmd/hotline-audit", "../../cmd/hotline", "../../ops/officer",
+	for _, dir := range []string{"../audit", "../../cmd/hotline-audit", "../../cmd/hotline",
+		"../../cmd/hotline/internal/player", "../../cmd/hotline/internal/watch", "../../ops/officer",
 		"../../ops/officer/view", "../../ops/officer/terminal", "../../ops/officer/internal/*", "../../ops/console"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {

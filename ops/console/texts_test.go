@@ -15,7 +15,7 @@ import (
 func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[string]bool{}
 	for _, pattern := range []string{"*.go", "html/*.html", "../officer/view/*.go", "../officer/terminal/*.go", "../officer/report/*.go",
-		"../../cmd/hotline/screen*.go"} {
+		"../../cmd/hotline/internal/watch/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s: %v", pattern, err)

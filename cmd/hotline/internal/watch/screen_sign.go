@@ -1,4 +1,4 @@
-package main
+package watch
 
 import (
 	"context"
@@ -11,17 +11,17 @@ import (
 
 // showsWholeStatement reports whether the signing panel shows the statement that the officer is
 // about to acknowledge. A review was read before, and an unreadable body has nothing to show.
-func (s *screen) showsWholeStatement() bool {
+func (s *Screen) showsWholeStatement() bool {
 	return s.review == nil && s.pending != nil && s.pending.Kind == hotline.KindAcknowledgement && s.chosen.body != nil
 }
 
 // hasUnreadPages reports whether the statement on the signing panel goes on below the screen.
-func (s *screen) hasUnreadPages() bool {
+func (s *Screen) hasUnreadPages() bool {
 	return s.showsWholeStatement() && !s.isOnLastPage()
 }
 
 // acknowledgementPages returns all that the chosen statement says, and then what the officer signs.
-func (s *screen) acknowledgementPages(ctx context.Context) []string {
+func (s *Screen) acknowledgementPages(ctx context.Context) []string {
 	if !s.showsWholeStatement() {
 		return nil
 	}
@@ -31,18 +31,20 @@ func (s *screen) acknowledgementPages(ctx context.Context) []string {
 	p.Line()
 	p.Line(s.acknowledgementSentence())
 	p.Line(p.Text("console.acknowledge-means"))
-	writeWrappedText(p, s.Reader().LineDownWarning(ctx, p.Book, new(s.pending.Header())))
+	if warning := s.Reader().LineDownWarning(ctx, p.Book, new(s.pending.Header())); warning != "" {
+		p.Line(warning)
+	}
 	return s.wrapForPanel(out.String())
 }
 
-func (s *screen) acknowledgementSentence() string {
-	b, st := s.readerCodebook(), s.chosen.st
+func (s *Screen) acknowledgementSentence() string {
+	b, st := s.Book, s.chosen.st
 	return b.Text("console.sign-acknowledgement", "officer", s.Settings.Officer, "kind", b.Kind(st.Header.Kind),
 		"id", st.ID.Short(), "party", string(st.Header.From))
 }
 
 // signPanelLines returns the signing panel from its first visible line on.
-func (s *screen) signPanelLines(width int) []string {
+func (s *Screen) signPanelLines(width int) []string {
 	if s.showsWholeStatement() {
 		return s.pages[min(s.from, len(s.pages)):]
 	}
@@ -51,8 +53,8 @@ func (s *screen) signPanelLines(width int) []string {
 
 // signingPromptLines returns the text shown before signing: what an acknowledgement does and does
 // not mean, or for a detection, its sentence and the hit.
-func (s *screen) signingPromptLines(width int) []string {
-	b := s.readerCodebook()
+func (s *Screen) signingPromptLines(width int) []string {
+	b := s.Book
 	if s.review != nil {
 		signs := s.Profile().DescribeBulkAck(*s.newPrinter(io.Discard).Formatter(), s.review).Signs
 		return terminal.Wrap(signs+"\n\n"+b.Fixed("acknowledgement"), width)

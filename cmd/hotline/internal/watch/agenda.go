@@ -1,4 +1,4 @@
-package main
+package watch
 
 import (
 	"cmp"
@@ -26,7 +26,7 @@ func hasKey(t view.Task) bool {
 
 // refreshAgenda reads the tasks of a status, and rings the bell if the most urgent of the alarms
 // without a key has changed.
-func (w *watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
+func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 	old, failed := w.alarms, w.agenda != nil && len(w.agenda.Unread) > 0
 	w.status, w.agenda = status, &w.Reader().Overview(ctx, status, w.agenda).Agenda
 	if len(w.agenda.Unread) > 0 && !failed {
@@ -40,45 +40,45 @@ func (w *watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 }
 
 // retractedMark returns what follows the name of a statement that its author has retracted, or "".
-func (w *watch) retractedMark(id hotline.ID) string {
+func (w *Watch) retractedMark(id hotline.ID) string {
 	if a := w.agenda; a == nil || !slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), func(t view.Task) bool {
 		return t.Subject == id && t.Retracted
 	}) {
 		return ""
 	}
-	return "  " + w.readerCodebook().Word(codebook.Stages, "retracted")
+	return "  " + w.Book.Word(codebook.Stages, "retracted")
 }
 
 // alarmLine names the most urgent of the alarms without a key, and its command.
-func (w *watch) alarmLine(p *terminal.Sheet) string {
+func (w *Watch) alarmLine(p *terminal.Sheet) string {
 	t := &w.alarms[0]
 	return w.statusLabel(t.Status) + " " + p.Precedence(t.Precedence) + "  " + p.Formatter().TaskName(t) + "  " +
-		p.Isolate(cmp.Or(commandFor(t), t.Subject.Short()))
+		p.Isolate(cmp.Or(w.CommandFor(t), t.Subject.Short()))
 }
 
 // printAlarm prints alarmLine, unless the screen shows it.
-func (w *watch) printAlarm() {
-	if w.screen == nil && !w.json && len(w.alarms) > 0 {
-		p := w.newPrinter(w.out)
+func (w *Watch) printAlarm() {
+	if w.screen == nil && !w.JSON && len(w.alarms) > 0 {
+		p := w.sheet()
 		w.printLine("%s  %s", p.Isolate(view.Clock(w.groupTime())), p.Paint(w.alarms[0].Status, w.alarmLine(p)))
 	}
 }
 
 // listLines returns all that has no key, in at most room lines. If it is cut, the last one says so.
-func (s *screen) listLines(width, room int) []string {
+func (s *Screen) listLines(width, room int) []string {
 	if s.agenda == nil || room < 2 {
 		return nil
 	}
 	var out strings.Builder
 	p, now := s.newPrinter(&out), *s.status
 	p.Columns, now.Clock = width, s.groupTime()
-	p.WriteTasks(p.Text("console.needs-you"), slices.Concat(s.alarms, s.agenda.Tasks), &now, commandFor)
+	p.WriteTasks(p.Text("console.needs-you"), slices.Concat(s.alarms, s.agenda.Tasks), &now, s.CommandFor)
 	for _, it := range view.AttentionFromStatus(&now).Items {
 		if it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() && it.Step != desk.StepTelephone {
 			p.Line(lineOfItemWithoutSubject(p, &it))
 		}
 	}
-	p.WriteTasks(p.Text("console.we-wait"), s.agenda.Waits, &now, commandFor)
+	p.WriteTasks(p.Text("console.we-wait"), s.agenda.Waits, &now, s.CommandFor)
 	if out.Len() == 0 {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package main
+package watch
 
 import (
 	"context"
@@ -11,8 +11,8 @@ import (
 
 // refreshCalls finds the items that ring until somebody telephones a peer, and rings the bell if
 // the most urgent one has changed.
-func (w *watch) refreshCalls(ctx context.Context, status *desk.StatusView) {
-	if err := w.addTelephoneNumbers(ctx, &w.phones, status); err != nil {
+func (w *Watch) refreshCalls(ctx context.Context, status *desk.StatusView) {
+	if err := w.AddNumbers(ctx, &w.phones, status); err != nil {
 		w.printError("no-status", err)
 	}
 	old := w.calls
@@ -25,7 +25,7 @@ func (w *watch) refreshCalls(ctx context.Context, status *desk.StatusView) {
 }
 
 // callLines returns what is wrong with the most urgent of those items, and whom to telephone.
-func (w *watch) callLines(p *terminal.Sheet) []string {
+func (w *Watch) callLines(p *terminal.Sheet) []string {
 	it := &w.calls[0]
 	d, f := &it.Duty, p.Formatter()
 	lines := []string{p.Paint(d.Status, w.statusLabel(d.Status)+" "+p.Precedence(d.Precedence)+"  "+
@@ -37,34 +37,34 @@ func (w *watch) callLines(p *terminal.Sheet) []string {
 }
 
 // printCall prints callLines, unless the screen shows them.
-func (w *watch) printCall() {
-	if w.screen != nil || w.json || len(w.calls) == 0 {
+func (w *Watch) printCall() {
+	if w.screen != nil || w.JSON || len(w.calls) == 0 {
 		return
 	}
-	p := w.newPrinter(w.out)
+	p := w.sheet()
 	for _, line := range append(w.callLines(p), p.TakeHint(w.calls[0].Duty.Peer)) {
 		w.printLine("%s", line)
 	}
 }
 
 // askToTake asks whether the officer has telephoned the peer of the most urgent item.
-func (s *screen) askToTake() {
+func (s *Screen) askToTake() {
 	if len(s.calls) > 0 && s.Profile().MayTake() {
 		s.panel, s.taking, s.takingSeen = panelTake, s.calls[0], s.status.Clock
 	}
 }
 
-func (s *screen) takePromptLines(p *terminal.Sheet, width int) []string {
+func (s *Screen) takePromptLines(p *terminal.Sheet, width int) []string {
 	return terminal.Wrap(p.Text("attention.take", "party", p.Formatter().PartyName(s.taking.Duty.Peer))+"\n\n"+
 		p.Text("attention.take-means")+"\n\n"+strings.Join(p.TelephoneLines(&s.taking), "\n"), width)
 }
 
 // handleTakeKey handles a key on that panel: Enter confirms, any other key goes back.
-func (s *screen) handleTakeKey(ctx context.Context, key string) {
+func (s *Screen) handleTakeKey(ctx context.Context, key string) {
 	if s.panel = panelAlarm; key == "\r" {
 		if _, err := s.Connection().Take(ctx, s.taking.Duty.Peer, s.takingSeen); err != nil {
 			s.showError(err)
 		}
 	}
-	s.refreshWaiting(ctx)
+	s.Refresh(ctx)
 }

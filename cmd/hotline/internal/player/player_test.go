@@ -1,4 +1,4 @@
-package main
+package player
 
 import (
 	"context"
@@ -12,11 +12,12 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/drill"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/desktest"
 )
 
 func exampleDrill(t *testing.T) *drill.Script {
 	t.Helper()
-	text, err := ceremony.ReadFile("../../ops/deploy/drill.example.toml", drill.MaxFile)
+	text, err := ceremony.ReadFile("../../../../ops/deploy/drill.example.toml", drill.MaxFile)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +35,7 @@ func TestDrillStepIsEnteredOnce(t *testing.T) {
 	var mu sync.Mutex
 	ids := map[hotline.ID]bool{}
 	var clock atomic.Int64
-	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+	s := desktest.Session(t, desktest.Host(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
 		switch {
 		case req.Submit != nil:
 			st, err := hotline.Parse(req.Submit.Statement)
@@ -51,7 +52,7 @@ func TestDrillStepIsEnteredOnce(t *testing.T) {
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA", Clock: hotline.Time(clock.Load())}})
 	}))
 	clock.Store(int64(s.Time()))
-	p := newDrillPlayer(s, x, &drillAnnouncement{until: s.Time() + 1<<40}, true)
+	p := newPlayer(Desk{Session: s, Progress: func(string) {}}, x, &announcement{until: s.Time() + 1<<40})
 	p.consent = func(context.Context) error { return nil }
 	for range 3 {
 		if err := p.readNewStatements(t.Context()); err != nil {
@@ -72,7 +73,7 @@ func TestDrillStepIsEnteredOnce(t *testing.T) {
 func TestDrillPlaysNoStepWithoutLeave(t *testing.T) {
 	x := exampleDrill(t)
 	submitted := make(chan struct{}, 2)
-	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+	s := desktest.Session(t, desktest.Host(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
 		if req.Submit != nil {
 			submitted <- struct{}{}
 		}
@@ -87,7 +88,7 @@ func TestDrillPlaysNoStepWithoutLeave(t *testing.T) {
 		"the window is over":      {until: s.Time(), consent: func(context.Context) error { return nil }, over: true},
 		"the notice is retracted": {until: s.Time() + 1<<40, code: codeConsent},
 	} {
-		p := newDrillPlayer(s, x, &drillAnnouncement{until: c.until}, true)
+		p := newPlayer(Desk{Session: s, Progress: func(string) {}}, x, &announcement{until: c.until})
 		if c.consent != nil {
 			p.consent = c.consent
 		}

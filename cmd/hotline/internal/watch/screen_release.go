@@ -1,4 +1,4 @@
-package main
+package watch
 
 import (
 	"context"
@@ -11,8 +11,8 @@ import (
 )
 
 // draftStatusLine returns the line that tells the officer that a draft waits for their signature.
-func (w *watch) draftStatusLine() string {
-	d, b := &w.drafts[0], w.readerCodebook()
+func (w *Watch) draftStatusLine() string {
+	d, b := &w.drafts[0], w.Book
 	line := w.statusLabel(d.Status) + "  " + b.Text("console.draft-for-you", "precedence", b.Precedence(d.Precedence))
 	if d.Deadline != 0 {
 		line += "  " + w.formatTimeLeft(&d.DutyView)
@@ -21,7 +21,7 @@ func (w *watch) draftStatusLine() string {
 }
 
 // draftSummaryLines returns the headline and the first words of the most urgent draft.
-func (s *screen) draftSummaryLines(p *terminal.Sheet, width int) []string {
+func (s *Screen) draftSummaryLines(p *terminal.Sheet, width int) []string {
 	d, f := &s.drafts[0], p.Formatter()
 	lines := terminal.Wrap(f.Headline(d.Header, d.Body, s.Party()), width)
 	if words := f.FirstWords(d.Body); words != "" {
@@ -31,40 +31,40 @@ func (s *screen) draftSummaryLines(p *terminal.Sheet, width int) []string {
 }
 
 // showMostUrgentDraft shows the whole of the most urgent draft, as hotline release does.
-func (s *screen) showMostUrgentDraft(ctx context.Context) {
+func (s *Screen) showMostUrgentDraft(ctx context.Context) {
 	if len(s.drafts) == 0 {
 		return
 	}
 	d, err := s.Reader().Draft(ctx, s.drafts[0].Subject.String())
 	if err != nil {
 		s.showError(err)
-		s.refreshWaiting(ctx)
+		s.Refresh(ctx)
 		return
 	}
 	var out strings.Builder
 	p := s.newPrinter(&out)
-	s.pointedOut = s.writeDraftForReview(ctx, p, d)
+	s.pointedOut = s.WriteDraft(ctx, p, d)
 	if first := s.Reader().CheckNotAlreadyReported(ctx, &d.Statement.Header, d.Body); first != nil {
 		text, _, _ := officer.Explain(first).In(p.Book)
-		writeWrappedText(p, text)
+		p.Line(text)
 	}
 	s.panel, s.draft, s.from = panelPages, d, 0
 	s.pages = s.wrapForPanel(out.String())
 }
 
 // releaseOpenDraft releases the draft, and says what was done.
-func (s *screen) releaseOpenDraft(ctx context.Context) (string, error) {
-	sent, err := s.signer(s.pointedOut...).Release(ctx, s.draft)
+func (s *Screen) releaseOpenDraft(ctx context.Context) (string, error) {
+	sent, err := s.Signer().Allowing(s.pointedOut...).Release(ctx, s.draft)
 	if err != nil {
 		return "", err
 	}
-	b := s.readerCodebook()
+	b := s.Book
 	return b.Text("terminal.released", "kind", b.Kind(sent.Statement.Header.Kind), "id", sent.Statement.ID.Short()), nil
 }
 
 // refreshDrafts finds the drafts that wait for this officer, and rings the bell if the most urgent
 // one has changed.
-func (w *watch) refreshDrafts() {
+func (w *Watch) refreshDrafts() {
 	old := w.drafts
 	w.drafts = slices.DeleteFunc(slices.Clone(w.agenda.Alarms),
 		func(t view.Task) bool { return t.Action != view.Release || t.Outdated })
@@ -75,11 +75,11 @@ func (w *watch) refreshDrafts() {
 }
 
 // printDraft prints the line of the most urgent draft, unless the screen shows it.
-func (w *watch) printDraft() {
-	if w.screen == nil && !w.json && len(w.drafts) > 0 {
-		d, b := &w.drafts[0], w.readerCodebook()
+func (w *Watch) printDraft() {
+	if w.screen == nil && !w.JSON && len(w.drafts) > 0 {
+		d, b := &w.drafts[0], w.Book
 		w.printLine("%s  %s  (%s)", b.Isolate(view.Clock(w.groupTime())),
-			w.newPrinter(w.out).Paint(d.Status, w.draftStatusLine()),
+			w.sheet().Paint(d.Status, w.draftStatusLine()),
 			b.Isolate("hotline release "+d.Subject.Short()))
 	}
 }

@@ -1,4 +1,6 @@
-package main
+// Package player plays one officer's steps of a scripted exercise, and collects its statements from
+// the log. Package drill reads the script and judges the result.
+package player
 
 import (
 	"context"
@@ -18,11 +20,20 @@ import (
 // pollInterval is the interval at which the log is polled, in case an event was missed.
 const pollInterval = 5 * time.Second
 
-// drillPlayer performs our party's steps of a scripted exercise.
-type drillPlayer struct {
-	drillRecord
-	announcement *drillAnnouncement
-	yes          bool            // sign without asking
+// Desk is the officer who plays.
+type Desk struct {
+	Session  *officer.Session
+	Progress func(line string)
+	// Confirm asks the officer before a step is signed. If it is nil, nobody is asked.
+	Confirm func(context.Context, *drill.Step, *hotline.Header) error
+}
+
+// player performs our party's steps of a scripted exercise.
+type player struct {
+	record
+	announcement *announcement
+	progress     func(line string)
+	confirm      func(context.Context, *drill.Step, *hotline.Header) error
 	announced    map[string]bool // steps of other officers that were already announced
 	played       map[string]bool // steps already submitted, which the log may not show yet
 
@@ -30,48 +41,53 @@ type drillPlayer struct {
 	consent func(context.Context) error
 }
 
-func newDrillPlayer(s *session, x *drill.Script, n *drillAnnouncement, yes bool) *drillPlayer {
-	return &drillPlayer{drillRecord: drillRecord{session: s, script: x, since: n.index}, announcement: n, yes: yes,
+func newPlayer(d Desk, x *drill.Script, n *announcement) *player {
+	return &player{record: record{Session: d.Session, script: x, since: n.index}, announcement: n,
+		progress: d.Progress, confirm: d.Confirm,
 		announced: map[string]bool{}, played: map[string]bool{},
 		consent: func(ctx context.Context) error {
-			_, err := s.findAnnouncement(ctx, x)
+			_, err := findAnnouncement(ctx, d.Session, x)
 			return err
 		}}
 }
 
-// playDrill performs our steps until all are done and every expectation is decided, or until the
-// exercise's window closes. It then prints the evaluation.
-func (s *session) playDrill(ctx context.Context, x *drill.Script, n *drillAnnouncement, yes bool) error {
-	p := newDrillPlayer(s, x, n, yes)
-	heard, stop := s.subscribeToEvents(ctx)
+// Play performs our steps until all are done and every expectation is decided, or until the
+// exercise's window closes. It refuses to begin, or to go on, without the consent of all parties.
+func Play(ctx context.Context, d Desk, x *drill.Script) (*drill.Evaluation, error) {
+	n, err := findAnnouncement(ctx, d.Session, x)
+	if err != nil {
+		return nil, err
+	}
+	p := newPlayer(d, x, n)
+	heard, stop := subscribeToEvents(ctx, d.Session)
 	defer stop()
 	for {
 		if err := p.readNewStatements(ctx); err != nil {
-			return err
+			return nil, err
 		}
 		wait, over, err := p.playNextStep(ctx)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if over {
 			if p.in == nil {
-				return officer.Refuse(codeConsent, "announce another: hotline drill announce FILE",
+				return nil, officer.Refuse(codeConsent, "announce another: hotline drill announce FILE",
 					"the window is over, and the exercise never began here")
 			}
-			return s.showEvaluation(p.evaluate())
+			return p.evaluate(), nil
 		}
 		select {
 		case <-heard:
 		case <-time.After(min(wait, pollInterval)):
 		case <-ctx.Done():
-			return ctx.Err()
+			return nil, ctx.Err()
 		}
 	}
 }
 
 // subscribeToEvents returns a channel that is signalled after each event of the group. stop cancels
 // the subscription and waits for its goroutine.
-func (s *session) subscribeToEvents(ctx context.Context) (heard <-chan struct{}, stop func()) {
+func subscribeToEvents(ctx context.Context, s *officer.Session) (heard <-chan struct{}, stop func()) {
 	ring := make(chan struct{}, 1)
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
@@ -91,7 +107,7 @@ func (s *session) subscribeToEvents(ctx context.Context) (heard <-chan struct{},
 
 // playNextStep performs the first of our steps that is due. It returns the time until the following
 // step, and whether the exercise is over.
-func (p *drillPlayer) playNextStep(ctx context.Context) (wait time.Duration, over bool, err error) {
+func (p *player) playNextStep(ctx context.Context) (wait time.Duration, over bool, err error) {
 	now, wait := p.Time(), pollInterval
 	if now >= p.announcement.until {
 		return 0, true, nil
@@ -129,7 +145,7 @@ func (p *drillPlayer) playNextStep(ctx context.Context) (wait time.Duration, ove
 }
 
 // maySign reports whether this officer may sign a step. If not, it says so, once per step.
-func (p *drillPlayer) maySign(x *drill.Step) bool {
+func (p *player) maySign(x *drill.Step) bool {
 	kind := x.Do.Kind()
 	if kind != 0 && p.Self.Has(kind.Rules().Authors[0]...) {
 		return true
@@ -147,16 +163,11 @@ func (p *drillPlayer) maySign(x *drill.Step) bool {
 	return false
 }
 
-// logf prints progress to standard error, leaving standard output to the evaluation.
-func (p *drillPlayer) logf(format string, args ...any) {
-	sh := p.newPrinter(p.err)
-	fmt.Fprintf(p.err, "%s %s  %s  %s\n", sh.Sign(hotline.Exercise), sh.Status(hotline.Exercise),
-		view.Clock(p.Time()), view.OneLine(fmt.Sprintf(format, args...)))
-}
+func (p *player) logf(format string, args ...any) { p.progress(fmt.Sprintf(format, args...)) }
 
 // dueTime returns when a step is due, and whether that is known yet: the exercise must have begun
 // here, and the statement that the step refers to must have arrived.
-func (p *drillPlayer) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, ready bool) {
+func (p *player) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time, ready bool) {
 	if x.Do == drill.Detect {
 		return now, true
 	}
@@ -167,16 +178,13 @@ func (p *drillPlayer) dueTime(x *drill.Step, now hotline.Time) (at hotline.Time,
 }
 
 // submitStep signs and submits the statement of a step.
-func (p *drillPlayer) submitStep(ctx context.Context, x *drill.Step) error {
+func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 	if x.Do == drill.Detect && p.Time()+hotline.Time(p.script.Last()) >= p.announcement.until {
 		return officer.Refuse(codeConsent, "announce another window: hotline drill announce FILE",
 			"the window ends at %s, before the last step", view.Clock(p.announcement.until))
 	}
-	if !p.yes {
-		h := p.buildStepMessage(x).Header()
-		p.writeAudienceAndCautions(ctx, p.newPrinter(p.err), &h, nil)
-		if err := p.promptForYes(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", x.ID, x.Do,
-			p.script.Name, p.Self.Name)); err != nil {
+	if p.confirm != nil {
+		if err := p.confirm(ctx, x, new(p.buildStepMessage(x).Header())); err != nil {
 			return err
 		}
 	}
@@ -195,7 +203,7 @@ func (p *drillPlayer) submitStep(ctx context.Context, x *drill.Step) error {
 
 // buildStepMessage builds the message for one step of an exercise. Its text carries a marker that
 // identifies the script and the step.
-func (p *drillPlayer) buildStepMessage(x *drill.Step) *officer.Message {
+func (p *player) buildStepMessage(x *drill.Step) *officer.Message {
 	s := p.script
 	words := s.Mark(x.Text, x.ID)
 	m := &officer.Message{Kind: x.Do.Kind(), Status: hotline.Exercise, Precedence: x.Precedence,

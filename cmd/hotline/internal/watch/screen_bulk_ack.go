@@ -1,17 +1,19 @@
-package main
+package watch
 
 import (
 	"context"
+	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 )
 
 // openBulkAcknowledgement shows every waiting statement of the chosen statement's sender, grouped
 // by content.
-func (s *screen) openBulkAcknowledgement(ctx context.Context) {
+func (s *Screen) openBulkAcknowledgement(ctx context.Context) {
 	if s.chosen == nil {
 		return
 	}
@@ -28,7 +30,7 @@ func (s *screen) openBulkAcknowledgement(ctx context.Context) {
 }
 
 // pageSize returns the number of lines that the last frame had room for.
-func (s *screen) pageSize() int {
+func (s *Screen) pageSize() int {
 	if s.height > 0 {
 		return s.height
 	}
@@ -37,19 +39,19 @@ func (s *screen) pageSize() int {
 }
 
 // isOnLastReviewPage reports whether the officer has paged to the end of a review.
-func (s *screen) isOnLastReviewPage() bool {
+func (s *Screen) isOnLastReviewPage() bool {
 	return s.review != nil && s.isOnLastPage()
 }
 
 // acknowledgeReviewed acknowledges the statements of the review, and says how many are done.
-func (s *screen) acknowledgeReviewed(ctx context.Context) (string, error) {
+func (s *Screen) acknowledgeReviewed(ctx context.Context) (string, error) {
 	ids, err := s.Signer().AcknowledgeAll(ctx, s.review)
-	return s.formatAcknowledgedCount(s.review, ids), err
+	return s.Book.Say("review-done", "party", view.JoinParties(s.review.Senders()), "count", strconv.Itoa(len(ids))), err
 }
 
 // selectedMultiStatementRow returns the selected statement's row if that row aggregates several
 // statements, or else nil.
-func (s *screen) selectedMultiStatementRow() *desk.DutyRow {
+func (s *Screen) selectedMultiStatementRow() *desk.DutyRow {
 	if s.chosen == nil {
 		return nil
 	}
@@ -61,7 +63,7 @@ func (s *screen) selectedMultiStatementRow() *desk.DutyRow {
 
 // multiStatementRowLines describes a row that aggregates several statements: the selected one, or
 // else the first.
-func (s *screen) multiStatementRowLines(p *terminal.Sheet) []string {
+func (s *Screen) multiStatementRowLines(p *terminal.Sheet) []string {
 	if row := s.selectedMultiStatementRow(); row != nil {
 		return []string{p.Short(p.Formatter().FormatFoldedDutyCount(row), 0)}
 	}

@@ -1,4 +1,4 @@
-package main
+package watch
 
 import (
 	"cmp"
@@ -49,10 +49,10 @@ const (
 	backAgain   = escape + "[?1049l"
 )
 
-// screen is the full-screen terminal interface of hotline watch. Only the keyboard reader runs in a
+// Screen is the full-screen terminal interface of hotline watch. Only the keyboard reader runs in a
 // goroutine of its own.
-type screen struct {
-	*watch
+type Screen struct {
+	*Watch
 	in   *os.File
 	out  *os.File
 	tty  *os.File // the terminal, reopened so that a blocked read can be cancelled
@@ -91,18 +91,24 @@ type selection struct {
 	why  error // why the statement or its body is missing
 }
 
-// openScreen takes over the terminal. close gives it back.
-func openScreen(ctx context.Context, w *watch, in, out *os.File) (*screen, error) {
-	s := &screen{watch: w, in: in, out: out, keys: make(chan string)}
+// NewScreen makes the watch show frames of the size of a terminal, in place of lines.
+func (w *Watch) NewScreen(out *os.File) *Screen {
+	w.screen = &Screen{Watch: w, out: out, keys: make(chan string)}
+	return w.screen
+}
+
+// takeTerminal takes over the terminal. close gives it back.
+func (s *Screen) takeTerminal(ctx context.Context, in *os.File) error {
+	s.in = in
 	ctx, s.stop = context.WithCancel(ctx)
 	var err error
 	if s.tty, err = tty.OpenKeyboard(); err != nil {
-		return nil, err
+		return err
 	}
 	if s.old, err = term.MakeRaw(int(in.Fd())); err != nil {
-		return nil, errors.Join(err, s.tty.Close())
+		return errors.Join(err, s.tty.Close())
 	}
-	fmt.Fprint(out, wholeScreen)
+	fmt.Fprint(s.out, wholeScreen)
 	s.wait.Go(func() {
 		for b := make([]byte, 64); ; {
 			n, err := tty.ReadKeys(s.tty, b)
@@ -112,7 +118,7 @@ func openScreen(ctx context.Context, w *watch, in, out *os.File) (*screen, error
 			sendUnlessCanceled(ctx, s.keys, string(b[:n]))
 		}
 	})
-	return s, nil
+	return nil
 }
 
 // firstKeystroke returns the first keystroke of the input. The rest is discarded, so that pasted
@@ -127,7 +133,7 @@ func firstKeystroke(typed string) string {
 	return ""
 }
 
-func (s *screen) close() {
+func (s *Screen) close() {
 	s.stop()
 	if s.tty.SetReadDeadline(time.Unix(1, 0)) == nil {
 		// Wait for the keyboard reader only if its read could be interrupted. Otherwise it ends
@@ -140,15 +146,15 @@ func (s *screen) close() {
 }
 
 // addRecentLine appends a line to the list of recent events.
-func (s *screen) addRecentLine(line string) {
+func (s *Screen) addRecentLine(line string) {
 	s.newest = append(s.newest, strings.Split(line, "\n")...)
 	s.newest = slices.Clone(s.newest[max(0, len(s.newest)-newestLines):])
 }
 
 // appendEventLine adds a line for an event, with the local time. An acknowledgement's line names
 // its officer.
-func (s *screen) appendEventLine(ctx context.Context, e *desk.Event) {
-	p := terminal.NewSheet(s.out, s.readerCodebook())
+func (s *Screen) appendEventLine(ctx context.Context, e *desk.Event) {
+	p := terminal.NewSheet(s.out, s.Book)
 	p.Zone = time.Local
 	shown := *e
 	if e.Type == desk.EventPage { // leaves room for the names of the woken officers
@@ -167,14 +173,14 @@ func (s *screen) appendEventLine(ctx context.Context, e *desk.Event) {
 
 // selectMostUrgent shows the most urgent statement, unless the officer is reading another one that
 // still waits.
-func (s *screen) selectMostUrgent(ctx context.Context) {
+func (s *Screen) selectMostUrgent(ctx context.Context) {
 	if s.panel == panelSign && s.review == nil && s.indexOfWaitingStatement(s.chosen.duty.Subject) < 0 {
 		// Another officer has acknowledged the selected statement first.
 		s.panel, s.pending = panelAlarm, nil
 		d := &s.chosen.duty
 		s.lastResult, _, _ = officer.Explain(s.Reader().NameWhoHasIt(ctx, d.Subject, d.Case,
 			officer.Say(hotline.CodeNotOwed, "", "acknowledged-already", "kind", s.chosen.st.Header.Kind,
-				"id", d.Subject.Short()))).In(s.readerCodebook())
+				"id", d.Subject.Short()))).In(s.Book)
 	}
 	if s.panel != panelAlarm {
 		return
@@ -188,12 +194,12 @@ func (s *screen) selectMostUrgent(ctx context.Context) {
 
 // indexOfWaitingStatement returns the index of statement id among those awaiting acknowledgement,
 // or -1.
-func (s *screen) indexOfWaitingStatement(id hotline.ID) int {
+func (s *Screen) indexOfWaitingStatement(id hotline.ID) int {
 	return slices.IndexFunc(s.open, func(d desk.DutyView) bool { return d.Subject == id })
 }
 
 // selectStatement fetches and selects the i-th statement that awaits acknowledgement.
-func (s *screen) selectStatement(ctx context.Context, i int) {
+func (s *Screen) selectStatement(ctx context.Context, i int) {
 	d := s.open[i]
 	if s.chosen != nil && s.chosen.duty.Subject == d.Subject && s.chosen.st != nil {
 		s.chosen.duty = d
@@ -204,8 +210,8 @@ func (s *screen) selectStatement(ctx context.Context, i int) {
 	s.chosen = c
 }
 
-// handleInput handles keyboard input. It returns false if the officer quits.
-func (s *screen) handleInput(ctx context.Context, typed string) (keepRunning bool) {
+// HandleInput handles keyboard input. It returns false if the officer quits.
+func (s *Screen) HandleInput(ctx context.Context, typed string) (keepRunning bool) {
 	key := firstKeystroke(typed)
 	if key == "\x03" {
 		return false
@@ -230,15 +236,15 @@ func (s *screen) handleInput(ctx context.Context, typed string) (keepRunning boo
 	return true
 }
 
-func (s *screen) returnToAlarmPanel(ctx context.Context) {
+func (s *Screen) returnToAlarmPanel(ctx context.Context) {
 	s.panel, s.review, s.draft = panelAlarm, nil, nil
 	s.selectMostUrgent(ctx)
 }
 
-func (s *screen) showError(err error) { s.lastResult = officer.Explain(err).Error() }
+func (s *Screen) showError(err error) { s.lastResult = officer.Explain(err).Error() }
 
 // handleAlarmKey handles a key on the alarm panel.
-func (s *screen) handleAlarmKey(ctx context.Context, key string) {
+func (s *Screen) handleAlarmKey(ctx context.Context, key string) {
 	s.lastResult = ""
 	switch key {
 	case "a":
@@ -263,7 +269,7 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 		}
 		h := m.Header()
 		if first := s.Reader().CheckNotAlreadyReported(ctx, &h, m.Body); first != nil {
-			s.lastResult, _, _ = officer.Explain(first).In(s.readerCodebook())
+			s.lastResult, _, _ = officer.Explain(first).In(s.Book)
 		}
 		s.showForSigning(ctx, m)
 	case "o":
@@ -288,15 +294,15 @@ func (s *screen) handleAlarmKey(ctx context.Context, key string) {
 }
 
 // showForSigning shows a message for the officer's signature.
-func (s *screen) showForSigning(ctx context.Context, m *officer.Message) {
+func (s *Screen) showForSigning(ctx context.Context, m *officer.Message) {
 	h := m.Header()
-	s.panel, s.pending, s.readers = panelSign, m, s.Reader().DescribeWhoCanRead(ctx, s.readerCodebook(), &h)
+	s.panel, s.pending, s.readers = panelSign, m, s.Reader().DescribeWhoCanRead(ctx, s.Book, &h)
 	s.from, s.pages = 0, s.acknowledgementPages(ctx)
 }
 
 // handleSignKey handles a key on the signing panel. Enter signs and sends, once the end of the text
 // is on the screen. It does not scroll, or holding it down would sign.
-func (s *screen) handleSignKey(ctx context.Context, key string) {
+func (s *Screen) handleSignKey(ctx context.Context, key string) {
 	switch {
 	case key == "\r" && s.hasUnreadPages():
 	case key == "\r":
@@ -309,7 +315,7 @@ func (s *screen) handleSignKey(ctx context.Context, key string) {
 }
 
 // signAndSendPending signs and sends the statement. A locked key needs the passphrase first.
-func (s *screen) signAndSendPending(ctx context.Context) {
+func (s *Screen) signAndSendPending(ctx context.Context) {
 	sign := s.deliverPending
 	if s.review != nil {
 		sign = s.acknowledgeReviewed
@@ -326,16 +332,16 @@ func (s *screen) signAndSendPending(ctx context.Context) {
 		s.lastResult = strings.TrimPrefix(done+" "+officer.Explain(err).Error(), " ")
 	}
 	s.panel, s.pending, s.review, s.draft = panelAlarm, nil, nil, nil
-	s.refreshWaiting(ctx)
+	s.Refresh(ctx)
 }
 
 // deliverPending sends the acknowledgement or detection, and says what was done.
-func (s *screen) deliverPending(ctx context.Context) (string, error) {
+func (s *Screen) deliverPending(ctx context.Context) (string, error) {
 	sent, err := s.Signer().Deliver(ctx, s.pending)
 	if err != nil {
 		return "", err
 	}
-	b, index := s.readerCodebook(), strconv.FormatUint(sent.Place.Index, 10)
+	b, index := s.Book, strconv.FormatUint(sent.Place.Index, 10)
 	if s.pending.Kind == hotline.KindDetection {
 		return b.Kind(s.pending.Kind) + " " + sent.Statement.ID.Short() + ": " + b.Text("console.step-logged", "index", index), nil
 	}
@@ -345,7 +351,7 @@ func (s *screen) deliverPending(ctx context.Context) (string, error) {
 
 // handlePassphraseInput collects the typed passphrase, and sends the pending statement once it is
 // complete.
-func (s *screen) handlePassphraseInput(ctx context.Context, typed string) {
+func (s *Screen) handlePassphraseInput(ctx context.Context, typed string) {
 	for _, r := range typed {
 		switch r {
 		case '\r':
@@ -375,7 +381,7 @@ func (s *screen) handlePassphraseInput(ctx context.Context, typed string) {
 }
 
 // handleScrollKey handles a key in the pager.
-func (s *screen) handleScrollKey(ctx context.Context, key string) {
+func (s *Screen) handleScrollKey(ctx context.Context, key string) {
 	if key == "\r" && s.draft != nil { // Enter does not scroll here, or holding it down would sign.
 		if s.isOnLastPage() {
 			s.signAndSendPending(ctx)
@@ -392,7 +398,7 @@ func (s *screen) handleScrollKey(ctx context.Context, key string) {
 }
 
 // scroll moves within the pages. Any key that does not move closes them.
-func (s *screen) scroll(ctx context.Context, key string) {
+func (s *Screen) scroll(ctx context.Context, key string) {
 	page := s.pageSize()
 	switch key {
 	case " ", escape + "[6~":
@@ -411,11 +417,15 @@ func (s *screen) scroll(ctx context.Context, key string) {
 
 // detailLines returns the lines of the detail view: the selected statement with its proofs, and the
 // other statements of its case.
-func (s *screen) detailLines(ctx context.Context) []string {
+func (s *Screen) detailLines(ctx context.Context) []string {
 	var out strings.Builder
 	p := s.newPrinter(&out)
 	list, err := s.Reader().StatementsInCase(ctx, s.chosen.view)
-	err = cmp.Or(err, s.Reader().MarkRetracted(ctx, append(pointersToInboxItems(list), &s.chosen.view.Item)...))
+	items := []*desk.InboxItem{&s.chosen.view.Item}
+	for i := range list {
+		items = append(items, &list[i])
+	}
+	err = cmp.Or(err, s.Reader().MarkRetracted(ctx, items...))
 	p.WriteEntry(s.Documents, s.chosen.view, s.chosen.st, s.chosen.body)
 	p.Line()
 	for i := range list {
@@ -428,30 +438,30 @@ func (s *screen) detailLines(ctx context.Context) []string {
 }
 
 // wrapForPanel returns the lines of a text, wrapped to the width of the panel.
-func (s *screen) wrapForPanel(text string) []string {
+func (s *Screen) wrapForPanel(text string) []string {
 	return terminal.Wrap(strings.TrimRight(text, "\n"), s.panelWidth())
 }
 
 // helpTextKeys lists the codebook keys of the help screen's lines, in order.
 var helpTextKeys = []codebook.Key{"acknowledge", "release", "take", "review", "open", "next", "adopt", "leave", "elsewhere"}
 
-func (s *screen) helpLines() []string {
+func (s *Screen) helpLines() []string {
 	var lines []string
 	for _, k := range helpTextKeys {
-		lines = append(lines, terminal.Wrap(s.readerCodebook().Text("terminal.help-"+k, "commands",
+		lines = append(lines, terminal.Wrap(s.Book.Text("terminal.help-"+k, "commands",
 			"hotline inbox, hotline assess, hotline send, hotline lock"), s.panelWidth())...)
 	}
-	return append(lines, s.readerCodebook().Notice()...)
+	return append(lines, s.Book.Notice()...)
 }
 
 // newPrinter returns a printer that wraps lines at the screen's width.
-func (s *screen) newPrinter(to io.Writer) *terminal.Sheet {
-	p := s.app.newPrinter(s.out)
+func (s *Screen) newPrinter(to io.Writer) *terminal.Sheet {
+	p := s.NewSheet(s.out)
 	p.Writer, p.Colour, p.Columns = to, false, s.panelWidth()
 	return p
 }
 
-func (s *screen) terminalSize() (width, height int) {
+func (s *Screen) terminalSize() (width, height int) {
 	width, height, err := term.GetSize(int(s.out.Fd()))
 	if err != nil || width < 1 {
 		return 80, 24
@@ -460,25 +470,25 @@ func (s *screen) terminalSize() (width, height int) {
 }
 
 // isOnLastPage reports whether the officer has paged to the end. No key skips a page.
-func (s *screen) isOnLastPage() bool { return s.from+s.pageSize() >= len(s.pages) }
+func (s *Screen) isOnLastPage() bool { return s.from+s.pageSize() >= len(s.pages) }
 
-func (s *screen) panelWidth() int {
+func (s *Screen) panelWidth() int {
 	width, _ := s.terminalSize()
 	return width - 1
 }
 
 // draw shows the panel on the whole terminal. It clears no line before the new one is there, so
 // nothing flickers.
-func (s *screen) draw() {
+func (s *Screen) draw() {
 	width, height := s.terminalSize()
-	lines := s.renderFrame(width-1, height)
+	lines := s.Frame(width-1, height)
 	const home, clearLine, clearBelow = escape + "[H", escape + "[K", escape + "[J"
 	fmt.Fprint(s.out, home+view.IsolateAddresses(strings.Join(lines, clearLine+"\r\n"))+clearLine+clearBelow)
 }
 
 // headLines returns the time, and what the officer must see whichever panel is open.
-func (s *screen) headLines(p *terminal.Sheet, width int) []string {
-	b := s.readerCodebook()
+func (s *Screen) headLines(p *terminal.Sheet, width int) []string {
+	b := s.Book
 	head := []string{p.Short(b.Isolate(s.Settings.Officer)+"  "+b.Isolate(p.Clock(s.groupTime())), 0)}
 	if s.lost != nil {
 		head = append(head, p.Paint(hotline.Actual,
@@ -515,9 +525,9 @@ func (s *screen) headLines(p *terminal.Sheet, width int) []string {
 	return append(head, "")
 }
 
-// renderFrame returns the lines of the screen: its head, the panel, and the keys that it takes.
-func (s *screen) renderFrame(width, height int) []string {
-	b := s.readerCodebook()
+// Frame returns the lines of the screen: its head, the panel, and the keys that it takes.
+func (s *Screen) Frame(width, height int) []string {
+	b := s.Book
 	say := func(name string) string { return b.Text(codebook.Key("terminal." + name)) }
 	p := s.newPrinter(s.out)
 	p.Columns = width
@@ -555,7 +565,7 @@ func (s *screen) renderFrame(width, height int) []string {
 }
 
 // alarmKeys returns the line that names the keys of the alarm panel.
-func (s *screen) alarmKeys(say func(name string) string) string {
+func (s *Screen) alarmKeys(say func(name string) string) string {
 	help := say("keys-quiet")
 	if s.chosen != nil {
 		help = say("keys-alarm")
@@ -576,7 +586,7 @@ func (s *screen) alarmKeys(say func(name string) string) string {
 }
 
 // alarmLines returns the chosen statement in full words, and below it the newest events.
-func (s *screen) alarmLines(p *terminal.Sheet, width, room int) (lines []string) {
+func (s *Screen) alarmLines(p *terminal.Sheet, width, room int) (lines []string) {
 	if s.chosen != nil {
 		lines = s.chosenLines(p, width, room)
 	} else {
@@ -599,7 +609,7 @@ func (s *screen) alarmLines(p *terminal.Sheet, width, room int) (lines []string)
 }
 
 // chosenLines returns the chosen statement with its deadline, cut to leave room for events.
-func (s *screen) chosenLines(p *terminal.Sheet, width, room int) []string {
+func (s *Screen) chosenLines(p *terminal.Sheet, width, room int) []string {
 	d := &s.chosen.duty
 	title := s.statusLabel(d.Status) + " " + p.Precedence(d.Precedence) + " " + p.Say("of", "party", string(d.Peer)) +
 		"  " + p.Isolate(d.Subject.Short()) + "  " +
@@ -617,7 +627,7 @@ func (s *screen) chosenLines(p *terminal.Sheet, width, room int) []string {
 
 // selectedStatementLines returns the content of the chosen statement: its kind, its coded facts as
 // a sentence, and the author's own words.
-func (s *screen) selectedStatementLines(p *terminal.Sheet, width int) []string {
+func (s *Screen) selectedStatementLines(p *terminal.Sheet, width int) []string {
 	c := s.chosen
 	if c.st == nil {
 		return terminal.Wrap(officer.Explain(c.why).Error(), width)

@@ -1,0 +1,109 @@
+package player
+
+import (
+	"context"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/drill"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// codeConsent means that the exercise is not announced, or a party has not acknowledged that.
+const codeConsent hotline.Code = "consent"
+
+// exerciseActivity is the code of an exercise in an advance notice.
+var exerciseActivity = uint8(slices.Index(hotline.Activities, "exercise") + 1)
+
+// Announcement returns the advance notice of an exercise whose window opens at begins.
+func Announcement(x *drill.Script, begins hotline.Time, urgency hotline.Precedence) *officer.Message {
+	return &officer.Message{Kind: hotline.KindAdvanceNotice, Status: hotline.Actual,
+		Precedence: urgency, To: x.With,
+		Body: &hotline.AdvanceNotice{Activity: exerciseActivity, From: begins,
+			Until: begins + hotline.Time(x.Lasts), Networks: x.Facts.Networks,
+			Language: x.Language, Text: x.Announce()}}
+}
+
+// announcement is the advance notice of an exercise, as recorded in our log.
+type announcement struct {
+	index       uint64
+	from, until hotline.Time
+}
+
+// findAnnouncement finds the announcement of a script. It refuses unless every other party has
+// acknowledged the announcement and the window is open.
+func findAnnouncement(ctx context.Context, s *officer.Session, x *drill.Script) (*announcement, error) {
+	if !slices.Contains(x.Parties(), s.Party()) {
+		return nil, officer.Refuse(hotline.CodeWrongSender,
+			"give another script: hotline drill check FILE names the parties", "%s takes no part in the exercise %s",
+			s.Party(), x.Name)
+	}
+	later := map[hotline.CaseID][]casefile.Statement{} // disputes and retractions
+	var file *casefile.File
+	var found desk.InboxItem
+	var n *announcement
+	err := s.Connection().ForEachStatement(ctx, func(it *desk.InboxItem) (more bool, err error) {
+		switch {
+		case it.Case == nil || it.Code != "":
+		case it.Re != nil && slices.Contains(casefile.KindsFor(hotline.KindDispute), it.Kind):
+			later[*it.Case] = append(later[*it.Case], casefile.Statement{ID: it.ID, Re: *it.Re, Kind: it.Kind, From: it.From})
+		case it.Kind == hotline.KindAdvanceNotice && it.From == x.Lead && it.Status == hotline.Actual:
+			if file = casefile.New(*it.Case, later[*it.Case]); file.Retraction(it.From, it.ID) == nil {
+				found = *it
+				n, err = readIfAnnouncesScript(ctx, s, it, x)
+			}
+		}
+		return n == nil, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if n == nil {
+		return nil, officer.Refuse(codeConsent,
+			"ask an operator of "+string(x.Lead)+" to announce it: hotline drill announce FILE",
+			"no announcement of this exact script (SHA-256 %x) is in the log", x.Digest)
+	}
+	if slices.ContainsFunc(file.Standing(hotline.KindDispute), func(d *casefile.Statement) bool { return d.Re == found.ID }) {
+		return nil, officer.Refuse(codeConsent, "settle the dispute first: hotline inbox --kind dispute lists it",
+			"the announcement %s is disputed", found.ID.Short())
+	}
+	return n, checkConsent(s, x, &found, n)
+}
+
+// readIfAnnouncesScript decrypts an advance notice and returns it if it announces script x, or else
+// nil.
+func readIfAnnouncesScript(ctx context.Context, s *officer.Session, it *desk.InboxItem,
+	x *drill.Script) (*announcement, error) {
+	_, st, body, err := s.Reader().Read(ctx, it.ID.String())
+	if err != nil {
+		return nil, err
+	}
+	a, ok := body.(*hotline.AdvanceNotice)
+	if !ok || a.Activity != exerciseActivity || !x.Announces(a.Text) || !slices.Equal(st.Header.To, x.With) {
+		return nil, nil
+	}
+	return &announcement{index: it.Index, from: a.From, until: a.Until}, nil
+}
+
+// checkConsent returns an error unless every party has acknowledged the exercise's
+// announcement and its window is open.
+func checkConsent(s *officer.Session, x *drill.Script, it *desk.InboxItem, n *announcement) error {
+	if s.Party() != x.Lead && (it.Ack == nil || !it.Ack.Acknowledged) {
+		return officer.Refuse(codeConsent, "hotline ack "+it.ID.Short(),
+			"nobody of %s has acknowledged the announcement %s", s.Party(), it.ID.Short())
+	}
+	for _, a := range it.Addressees {
+		if a.Stage != desk.StageAcknowledged {
+			return officer.Refuse(codeConsent, "ask them to acknowledge it, as every party must",
+				"nobody of %s has acknowledged the announcement %s", a.Party, it.ID.Short())
+		}
+	}
+	if now := s.Time(); now < n.from || now >= n.until {
+		return officer.Refuse(codeConsent, "begin within it, or announce another: hotline drill announce FILE",
+			"the window of the exercise is %s to %s", view.Clock(n.from), view.Clock(n.until))
+	}
+	return nil
+}

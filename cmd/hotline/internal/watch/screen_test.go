@@ -1,0 +1,180 @@
+package watch
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/testnet/desktest"
+)
+
+// Promise: the watch signs "I have it" only after the last word of the statement was on the screen,
+// however often Enter is pressed. A body that cannot be read is acknowledged at once.
+func TestWatchShowsTheWholeTextBeforeSigning(t *testing.T) {
+	t.Parallel()
+	s, f := desktest.Flooded(t)
+	f.Clear()
+	f.Arrive("XB", strings.Repeat("We have been patient.\n", 40)+"Answer, or we will take countermeasures.")
+	w := newWatch(s, codebook.English)
+	w.NewScreen(os.Stdout)
+	w.Refresh(t.Context())
+	press := func(keys ...string) (frame string) {
+		for _, key := range keys {
+			w.screen.HandleInput(t.Context(), key)
+			frame = strings.Join(w.screen.Frame(79, 24), "\n")
+		}
+		return frame
+	}
+	if frame := press("a", "\r", "\r", "\r"); w.count != 1 || !strings.Contains(frame, "Space reads on") {
+		t.Fatalf("signed unread, or not told how to read on:\n%s", frame)
+	}
+	frame := press(" ", " ")
+	for _, want := range []string{"we will take countermeasures.", "have the text", "Enter signs"} {
+		if !strings.Contains(frame, want) {
+			t.Errorf("no %q in:\n%s", want, frame)
+		}
+	}
+	if press("\r"); w.count != 0 {
+		t.Fatalf("not signed at the end: %s", w.screen.lastResult)
+	}
+	f.Arrive("XB", strings.Repeat("Sealed.\n", 40)).Blind = nil
+	w.Refresh(t.Context())
+	if press("a", "\r"); w.count != 0 {
+		t.Errorf("an unreadable body is not acknowledged: %s", w.screen.lastResult)
+	}
+}
+
+// Promise: one key in the watch makes an inquiry of another party a detection, and nothing is
+// signed before Enter.
+func TestWatchAdoptsAnInquiry(t *testing.T) {
+	var st *hotline.Statement
+	var shown *desk.ShowView
+	var sent []*hotline.Statement
+	s := desktest.Session(t, desktest.Host(func(_ context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+		switch {
+		case req.Triage != nil:
+			return nil
+		case req.Show != nil:
+			return send(&desk.Reply{Show: shown})
+		case req.Submit != nil:
+			x, err := hotline.Parse(req.Submit.Statement)
+			if err != nil {
+				return err
+			}
+			sent = append(sent, x)
+			return send(&desk.Reply{Submit: &desk.SubmitView{ID: x.ID, Index: 9}})
+		}
+		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
+	}))
+	a, b := hotlinetest.NewParty("XA", "seat"), hotlinetest.NewParty("XB", "seat")
+	hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)
+	st = b.By(b.Header(hotline.KindInquiry, hotlinetest.Epoch, hotlinetest.To("XA")),
+		&hotline.Inquiry{Questions: []string{"Is this yours?"}, Indicators: []string{"SMB service scan"},
+			Networks: []string{"198.51.100.7/32"}}, "O1", "R1")
+	blind, body, err := st.OpenSealed(a.Sealing)
+	if err != nil {
+		t.Fatal(err)
+	}
+	shown = &desk.ShowView{Raw: st.Raw, Body: body, Blind: blind[:],
+		Item: desk.InboxItem{ID: st.ID, Kind: st.Header.Kind, From: "XB", Time: hotlinetest.Epoch, Direction: desk.Received}}
+	d := desk.DutyView{Class: hotline.DutyAcknowledge, Status: hotline.Actual, Precedence: hotline.Immediate, Peer: "XB", Subject: st.ID}
+	w := newWatch(s, codebook.English).NewScreen(os.Stdout)
+	w.open = []desk.DutyView{d}
+	w.selectStatement(t.Context(), 0)
+	if text := strings.Join(w.Frame(79, 24), "\n"); !strings.Contains(text, "d adopt") {
+		t.Errorf("the key is not shown:\n%s", text)
+	}
+	w.HandleInput(t.Context(), "d")
+	if text := strings.Join(w.Frame(79, 24), "\n"); len(sent) != 0 || !strings.Contains(text, "sign this detection") ||
+		!strings.Contains(text, "198.51.100.7") {
+		t.Errorf("%d statements were sent:\n%s", len(sent), text)
+	}
+	w.HandleInput(t.Context(), "\r")
+	if len(sent) != 1 || sent[0].Header.Kind != hotline.KindDetection || !strings.Contains(w.lastResult, "entry 9") {
+		t.Errorf("%d statements were sent; %s", len(sent), w.lastResult)
+	}
+}
+
+// Promise: the watch signs a review only after every line of it was on the screen.
+func TestWatchShowsAllOfAReview(t *testing.T) {
+	t.Parallel()
+	s, f := desktest.Flooded(t)
+	for i := range 30 {
+		f.Arrive("XB", fmt.Sprintf("Number %d.", i))
+	}
+	w := newWatch(s, codebook.English)
+	w.NewScreen(os.Stdout)
+	w.Refresh(t.Context())
+	var seen strings.Builder
+	press := func(keys ...string) {
+		for _, key := range keys {
+			w.screen.HandleInput(t.Context(), key)
+			seen.WriteString(strings.Join(w.screen.Frame(79, 24), "\n"))
+		}
+	}
+	if press("n", "m", "a"); w.screen.panel != panelPages {
+		t.Fatalf("the first page offers the signature:\n%s", &seen)
+	}
+	for !w.screen.isOnLastReviewPage() {
+		press(" ")
+	}
+	for _, line := range w.screen.pages {
+		if !strings.Contains(seen.String(), line) {
+			t.Errorf("%q was never shown", line)
+		}
+	}
+	if press("a", "\r"); w.count != 1 {
+		t.Errorf("%d statements wait: %s", w.count, w.screen.lastResult)
+	}
+}
+
+// Promise: in every language the watch fits its terminal, and the status, the time left and the
+// sender's party always show.
+func TestWatchFitsTheTerminal(t *testing.T) {
+	for _, l := range codebook.Languages {
+		s, a, _ := desktest.Offline(t)
+		st := a.Text(hotlinetest.Epoch, "XB", strings.Repeat("A worm writes to controllers. ", 80), hotlinetest.Status(hotline.Exercise))
+		d := desk.DutyView{Class: hotline.DutyAcknowledge, Status: hotline.Exercise, Precedence: hotline.Immediate,
+			Peer: "XA", Subject: st.ID}
+		for _, left := range []hotline.Time{18_000, -4_000_000} {
+			d.Deadline = s.Time() + left
+			for _, width := range []int{40, 60, 79, 200} {
+				w := newWatch(s, l).NewScreen(os.Stdout)
+				w.open, w.pending = []desk.DutyView{d}, &officer.Message{Kind: hotline.KindAcknowledgement}
+				w.chosen = &selection{duty: d, view: new(desk.ShowView), st: st,
+					body: &hotline.Note{Text: strings.Repeat("A worm writes to controllers. ", 80)}}
+				for range 30 {
+					w.addRecentLine(strings.Repeat("an event ", 30))
+				}
+				for _, w.panel = range []panel{panelAlarm, panelSign, panelUnlock, panelPages, panelLeave} {
+					frame := w.Frame(width, 24)
+					if len(frame) != 24 {
+						t.Errorf("%s, %d columns, panel %d: %d lines", l, width, w.panel, len(frame))
+					}
+					for _, line := range frame {
+						if n := view.Width(line); n > width {
+							t.Errorf("%s: %d columns of %d: %q", l, n, width, line)
+						}
+					}
+				}
+				w.panel = panelAlarm
+				text := strings.Join(w.Frame(width, 24), "\n")
+				for _, part := range []string{codebook.MarkOf(d.Status).Sign, w.Book.Status(d.Status),
+					view.FormatDuration(time.Duration(max(left, -left)) * time.Millisecond), "XA"} {
+					if !strings.Contains(text, part) {
+						t.Errorf("%s, %d columns: no %q in %q", l, width, part, text)
+					}
+				}
+			}
+		}
+	}
+}
