@@ -78,7 +78,10 @@ var bodies = fields{
 	28: wordsBody,
 	30: record(fields{2: aText}, fields{1: aLanguage, 3: aText, 4: aTime}),
 	35: testBody,
+	38: evidenceBody,
 	39: record(fields{1: aParty, 2: anID, 3: octets(32, 32)}, fields{4: aCode}),
+	40: contactsBody,
+	41: networksBody,
 }
 
 func oneLine(size int) shape { return both(text(1, size), pattern(`[^\t\n]*`)) }

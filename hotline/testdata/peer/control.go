@@ -11,11 +11,15 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 )
 
 const commandWait = 50 * time.Second
+
+// separator joins two arguments of an order. No argument of a program can hold it.
+const separator = "\x00"
 
 // An order and its result pass between a command and the running node, over a Unix socket.
 type (
@@ -94,6 +98,7 @@ func runNode(me *identity, folder string) error {
 	if err := n.takeFolder(folder); err != nil {
 		return err
 	}
+	n.awaitHellos()
 	e, err := listen(n)
 	if err != nil {
 		return err
@@ -109,12 +114,15 @@ func runNode(me *identity, folder string) error {
 		if err != nil {
 			return err
 		}
-		n.takeOrder(conn)
+		go n.takeOrder(conn) // A fetch must not hold up other orders.
 	}
 }
 
 // takeFolder logs the versions of the convention, then the directories (CORE §7.2 rule 4).
 func (n *node) takeFolder(folder string) error {
+	if n.log.size() > 0 && wasRestored() {
+		return nil // It may commit nothing yet, and newer documents come by the link (CORE §5.4).
+	}
 	files, err := filepath.Glob(filepath.Join(folder, "*.cbor"))
 	if err != nil {
 		return err
@@ -174,6 +182,16 @@ func (n *node) obey(o order) (*statement, error) {
 			return nil, err
 		}
 		return n.acknowledge(id)
+	case "contacts":
+		return n.sendContacts(o.Argument)
+	case "networks":
+		return n.sendNetworks(o.Argument)
+	case "lists":
+		party, file, _ := strings.Cut(o.Argument, separator)
+		return nil, n.writeLists(party, file)
+	case "fetch":
+		id, file, _ := strings.Cut(o.Argument, separator)
+		return nil, n.fetch(id, file)
 	case "export":
 		return nil, n.export(o.Argument)
 	case "stop": // All that matters is on disk already.

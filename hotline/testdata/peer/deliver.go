@@ -68,6 +68,13 @@ func (n *node) launch(l *line, j *job, work func() int64) {
 func (n *node) work(e *endpoint) {
 	for range time.Tick(100 * time.Millisecond) {
 		n.mu.Lock()
+		if n.waiting() { // Only hellos end the wait, and they need connections.
+			for party := range n.unheard {
+				e.dialAll(party)
+			}
+			n.mu.Unlock()
+			continue
+		}
 		if !n.behind {
 			n.settle()
 			for _, l := range n.lines {

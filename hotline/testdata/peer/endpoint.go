@@ -51,6 +51,7 @@ type endpoint struct {
 	process     [16]byte
 	dialling    map[remote]bool       // under the node's lock
 	callers     map[remote]*quic.Conn // used by accept alone
+	processes   map[*link][16]byte    // of the other side, by its hello; under the node's lock
 }
 
 func udpAddress(checked string) *net.UDPAddr {
@@ -68,6 +69,7 @@ func listen(n *node) (*endpoint, error) {
 		node: n, transport: &quic.Transport{Conn: socket}, process: [16]byte(random(16)),
 		certificate: tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key},
 		dialling:    map[remote]bool{}, callers: map[remote]*quic.Conn{},
+		processes: map[*link][16]byte{},
 	}
 	listener, err := e.transport.Listen(e.tlsConfig(nil), quicConfig)
 	if err != nil {
@@ -81,7 +83,7 @@ func listen(n *node) (*endpoint, error) {
 func (e *endpoint) tlsConfig(want *remote) *tls.Config {
 	return &tls.Config{
 		MinVersion:             tls.VersionTLS13,
-		NextProtos:             []string{"hotline-link/1"},
+		NextProtos:             []string{filesProtocol, "hotline-link/1"},
 		Certificates:           []tls.Certificate{e.certificate},
 		ClientAuth:             tls.RequireAnyClientCert,
 		SessionTicketsDisabled: true,

@@ -41,6 +41,9 @@ func (n *node) exportFiles() map[string][]byte {
 }
 
 func (n *node) export(folder string) error {
+	if n.waiting() {
+		return refusal("behind")
+	}
 	if n.behind {
 		return refusal("behind")
 	}

@@ -18,6 +18,7 @@ type question struct {
 	Document   []byte    `cbor:"4,keyasint,omitempty"`
 	Flash      bool      `cbor:"5,keyasint,omitempty"`
 	Checkpoint []byte    `cbor:"6,keyasint,omitempty"`
+	File       *place    `cbor:"9,keyasint,omitempty"`
 }
 
 type hello struct {
@@ -53,6 +54,7 @@ type answer struct {
 	Head         *head  `cbor:"6,keyasint,omitempty"`
 	Cosignatures []byte `cbor:"7,keyasint,omitempty"`
 	Leader       string `cbor:"8,keyasint,omitempty"`
+	Piece        []byte `cbor:"10,keyasint,omitempty"`
 }
 
 type need struct {
@@ -68,6 +70,7 @@ var aQuestion = either(
 		fields{5: anything}),
 	record(fields{1: anything, 4: anything}, fields{5: anything}),
 	record(fields{1: anything, 6: octets(1, 8192)}, nil),
+	record(fields{1: anything, 9: anything}, nil),
 )
 
 // frame pads to a size class, which is all that an observer learns (CORE §9.2).

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"log"
 	"slices"
@@ -154,6 +155,7 @@ func (k *link) serve() {
 		return
 	}
 	silence.Stop()
+	k.noteProcess(q.Hello.Process)
 	for {
 		s, err := k.conn.AcceptStream(context.Background())
 		if err != nil {
@@ -168,6 +170,14 @@ func (k *link) serveStream(s *quic.Stream) {
 	s.SetDeadline(time.Now().Add(patience))
 	switch q, err := readQuestion(s); codeOf(err) {
 	case "":
+		if q.File != nil {
+			send(s, k.refuseFile())
+			return
+		}
+		if q.Hello != nil && k.local.halted() { // CORE §9.3
+			send(s, answer{Code: cmp.Or(k.local.respond(k.peer, q).Code, "not-leader")})
+			return
+		}
 		send(s, k.local.respond(k.peer, q))
 	case "too-large":
 		s.CancelRead(streamTooLarge)
@@ -186,6 +196,8 @@ func (n *node) respond(from remote, q question) answer {
 	switch {
 	case q.Hello != nil:
 		return answerTo(n.takeHello(from, q.Hello))
+	case n.waiting():
+		return answer{Code: "busy"}
 	case n.behind:
 		return answer{Code: "busy"}
 	case q.Delivery != nil:
@@ -206,6 +218,7 @@ func (n *node) takeHello(from remote, h *hello) error {
 		n.behind = true // Any new entry would begin a second history (CORE §7.5 rule 8).
 		log.Printf("ALARM: %s proves a head that our log does not extend", from.party)
 	}
+	n.noteHello(h)
 	return nil
 }
 

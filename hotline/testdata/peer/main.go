@@ -16,14 +16,21 @@ const usage = `Usage: peer COMMAND
   run FOLDER                         the same, in the foreground
   acknowledge ID                     acknowledge a statement
   alert PARTY                        send an ACTUAL FLASH alert
+  contacts PARTY                     send our telephone numbers
+  networks PARTY                     send our list of networks
+  lists PARTY FILE                   write the telephone numbers and networks of PARTY
+  fetch ID FILE                      write the file of received evidence to the new FILE
   export FOLDER                      write a full export of the log
   stop                               end the node
+  backup                             keep a copy of the state of the stopped node
+  restore                            replace the state of the stopped node with that copy
 `
 
 // wordCounts include the command itself.
 var wordCounts = map[string]int{
 	"root": 2, "sign": 2, "directory": 4, "start": 2, "run": 2,
 	"acknowledge": 2, "alert": 2, "export": 2, "stop": 1,
+	"contacts": 2, "networks": 2, "lists": 3, "fetch": 3, "backup": 1, "restore": 1,
 }
 
 func main() {
@@ -57,6 +64,12 @@ func execute(command string, args []string) error {
 		return start(args[0])
 	case "run":
 		return runNode(me, args[0])
+	case "lists", "fetch":
+		return tell(command, args[0]+separator+args[1])
+	case "backup":
+		return whileStopped(backup)
+	case "restore":
+		return whileStopped(restore)
 	case "stop":
 		return tell(command, "")
 	}

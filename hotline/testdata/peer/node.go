@@ -30,6 +30,7 @@ type node struct {
 	witnessed map[string]witnessedHead // by origin; has a file of its own
 	cosigned  string                   // our newest checkpoint with cosignatures
 	behind    bool                     // CORE §7.5 rule 8
+	unheard   map[string]bool          // parties that a restored node waits for (rule 9)
 }
 
 type caseMember struct {
@@ -69,6 +70,9 @@ func (n *node) newEntry(typ uint64, sc scope, content any) entry {
 }
 
 func (n *node) commit(e entry) error {
+	if n.waiting() {
+		return refusal("behind")
+	}
 	if n.behind {
 		return refusal("behind")
 	}

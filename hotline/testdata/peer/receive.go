@@ -48,6 +48,9 @@ func (n *node) receive(from string, d delivery) answer {
 	if err != nil {
 		return answerTo(err)
 	}
+	if anchor := p.entry.Sent.Anchor; anchor != nil && !goodAnchor(anchor) {
+		return answerTo(malformed)
+	}
 	if err := n.authenticate(from, p); err != nil {
 		return n.answerNeeding(err, from, p.entry.Sent.Directory)
 	}
