@@ -37,6 +37,12 @@ func goFile(imports, body string) string {
 	return text
 }
 
+// trusting returns a repository in which two packages decide, with one file of the ledger.
+func trusting(ledger string) fixture {
+	return fixture{architecture: "| what is accepted and proved | `hotline`, `hotline/ledger` |",
+		"hotline/a.go": goFile("fmt", ""), "hotline/ledger/a.go": ledger}
+}
+
 var ruleCases = map[string][]ruleCase{
 	"Go files parse and have the form of gofmt": {
 		{fixture{"hotline/a.go": "package x\n"}, ""},
@@ -68,6 +74,14 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"hotline/node/a.go": goFile(modulePath+"/testnet", "")}, "hotline/node may not import testnet"},
 		{fixture{"hotline/node/a.go": goFile(modulePath+"/hotline/hotlinetest", "")}, "hotline/node may not import hotline/hotlinetest"},
 		{fixture{"hotline/extra/a.go": goFile("", "")}, "the layout knows no package hotline/extra"},
+	},
+	"the packages that decide import only each other": {
+		{trusting(goFile(modulePath+"/hotline", "")), ""},
+		{trusting(goFile("golang.org/x/mod/sumdb/note", "")), ""},
+		{trusting(goFile(modulePath+"/hotline/codebook", "")), "hotline/codebook, which is outside"},
+		{trusting(goFile("github.com/quic-go/quic-go", "")), "quic-go, which is outside"},
+		{fixture{architecture: "| what is accepted and proved | `gone` |"}, "there is no package gone"},
+		{fixture{architecture: "# Architecture"}, "no row names"},
 	},
 	"pure files use no clock, network, files, randomness or goroutines": {
 		{fixture{"hotline/a.go": goFile("net/netip", "")}, ""},

@@ -77,6 +77,7 @@ type rule struct {
 var rules = []rule{
 	{"Go files parse and have the form of gofmt", checkForm},
 	{"packages import only what the layout allows", checkImports},
+	{"the packages that decide import only each other", checkDecidingPackages},
 	{"pure files use no clock, network, files, randomness or goroutines", checkPurity},
 	{"the officer's steps depend one way, and stay small", checkOfficerSteps},
 	{"functions can be read without scrolling", checkFunctions},
@@ -196,7 +197,7 @@ type layer struct {
 	allow []string
 }
 
-// layers follow ARCHITECTURE §3. The first layer with a matching part decides. The parts of crypto
+// layers follow ARCHITECTURE §8. The first layer with a matching part decides. The parts of crypto
 // and of ops may build on each other. Parties for tests (hotline/hotlinetest) are built into no
 // program but the testnet: no other layer names them.
 var layers = []layer{
@@ -283,7 +284,7 @@ func checkImports(r *repository) []string {
 		i := slices.IndexFunc(layers, func(l layer) bool { return covers(l.part, dir) })
 		if i < 0 {
 			breaches = append(breaches,
-				fmt.Sprintf("%s: the layout knows no package %s: add it to ARCHITECTURE §3 and to layers first", f.path, dir))
+				fmt.Sprintf("%s: the layout knows no package %s: add it to ARCHITECTURE §8 and to layers first", f.path, dir))
 			continue
 		}
 		for _, spec := range f.parsed.Imports {
