@@ -56,7 +56,5 @@ func follow(ts *testscript.TestScript, neg bool, args []string) {
 			}
 		}
 	}
-	if err := ts.Exec("hotline", append([]string{args[1]}, typed...)...); (err != nil) != neg {
-		ts.Fatalf("hotline %q: %v", typed, err)
-	}
+	typeCommand(ts, neg, append([]string{args[1]}, typed...))
 }

@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -15,6 +17,8 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet"
 )
 
@@ -35,21 +39,20 @@ const patience = 3 * time.Minute
 // scene is a running network of two parties, with the events that the scripts have received.
 type scene struct {
 	net     *testnet.Network
+	nodes   map[hotline.Party]*node.Node
 	watches map[string]*testnet.Watch
 	ctx     context.Context // ends with the script
 }
 
-// TestDesk runs the scripts in testdata/desk against two parties of one node each, every node a
-// process: the commands of officers, their output, and the effect on the other side.
+// TestDesk runs the scripts in testdata/desk against two parties of one node each: the
+// commands of officers, their output, and the effect on the other side.
 func TestDesk(t *testing.T) {
-	t.Parallel()
 	terms, _ := hotline.Profile("crisis")
 	runScenes(t, "desk", terms)
 }
 
 // TestExampleDrill runs the shipped example of an exercise, with each officer at their own machine.
 func TestExampleDrill(t *testing.T) {
-	t.Parallel()
 	terms := patientTerms()
 	// The last warning is left until this is over. The script's own marks judge the first.
 	terms.Acknowledge[hotline.Flash-1] = 1000
@@ -67,58 +70,78 @@ func patientTerms() hotline.Terms {
 	return t
 }
 
+// runScenes runs each script in a directory below testdata on a network of its own.
 func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*testnet.Options)) {
-	testscript.Run(t, testscript.Params{
-		Dir: filepath.Join("testdata", dir),
+	options := testnet.Options{Parties: 2, Nodes: 1, Terms: terms, Suite: hotline.Suite2,
+		Territory: []string{"198.51.100.0/24", "2001:db8:a::/48"}, Sensor: true}
+	for _, change := range changes {
+		change(&options)
+	}
+	runScripts(t, dir, testscript.Params{
 		Setup: func(env *testscript.Env) error {
-			options := testnet.Options{Dir: filepath.Join(env.WorkDir, "net"), Parties: 2,
-				Nodes: 1, Terms: terms, Suite: hotline.Suite2,
-				Territory: []string{"198.51.100.0/24", "2001:db8:a::/48"}, Program: []string{os.Args[0], "node"}, Sensor: true}
-			for _, change := range changes {
-				change(&options)
-			}
-			w, err := testnet.New(options)
-			if err != nil {
-				return err
-			}
+			options := options
+			options.Dir = filepath.Join(env.WorkDir, "net")
 			ctx, cancel := context.WithCancel(context.Background())
-			s := &scene{net: w, watches: map[string]*testnet.Watch{}, ctx: ctx}
+			s := &scene{watches: map[string]*testnet.Watch{}, ctx: ctx}
 			env.Values["scene"] = s
 			env.Defer(func() {
 				cancel()
-				for _, x := range s.watches {
-					x.Close()
-				}
-				if err := w.Close(); err != nil {
+				if err := s.close(); err != nil {
 					t.Error(err)
 				}
 			})
+			if err := s.start(t, options); err != nil {
+				return err
+			}
 			return s.setup(env)
 		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "capture": capture,
-			"await": await, "halt": halt, "shorten": shorten, "follow": follow,
-			"attack": attack, "proposed": proposedReply,
-			"manual": typeManual, "typed": typedAll},
+		Condition: func(name string) (bool, error) { return name == fmt.Sprint("suite", options.Suite), nil },
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"capture": capture,
+			"await": await, "next": awaitKind, "decrypt": decryptAll, "halt": halt, "shorten": shorten,
+			"follow": follow, "attack": attack, "proposed": proposedReply, "manual": typeManual, "typed": typedAll},
 	})
 }
 
-// setup starts the network and watches both sides from the first moment, so that no event is
-// missed.
-func (s *scene) setup(env *testscript.Env) error {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+// start makes a network with one node for each party, and runs the nodes in this process.
+func (s *scene) start(t *testing.T, options testnet.Options) (err error) {
+	if s.net, err = testnet.New(options); err != nil {
+		return err
+	}
+	s.nodes = map[hotline.Party]*node.Node{}
+	for _, p := range s.net.Parties {
+		c, err := config.Load(filepath.Join(filepath.Dir(p.Nodes[0].Log), "hotlined.toml"))
+		if err != nil {
+			return err
+		}
+		n, err := node.Open(c, node.Options{Passphrase: []byte(testnet.Passphrase),
+			Logger: slog.New(slog.DiscardHandler), Fatal: func(err error) { t.Error(err) }})
+		if err != nil {
+			return err
+		}
+		s.nodes[p.Code] = n
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	example, err := filepath.Abs("../../ops/deploy/drill.example.toml")
-	if err != nil {
-		return err
+	return s.net.Ready(ctx)
+}
+
+func (s *scene) close() (err error) {
+	for _, w := range s.watches {
+		w.Close()
 	}
-	env.Setenv("EXAMPLE", example)
+	if s.net != nil {
+		err = s.net.Close()
+	}
+	for _, n := range s.nodes {
+		err = errors.Join(err, n.Close())
+	}
+	return err
+}
+
+// setup names the officers to a script, and watches each party so that no event is missed.
+func (s *scene) setup(env *testscript.Env) error {
+	env.Setenv("EXAMPLE", filepath.Join(packageDir, "../../ops/deploy/drill.example.toml"))
 	if err := cutManual(env); err != nil {
-		return err
-	}
-	if err := s.net.Start(ctx); err != nil {
-		return err
-	}
-	if err := s.net.Ready(ctx); err != nil {
 		return err
 	}
 	for _, p := range s.net.Parties {
@@ -172,11 +195,11 @@ func attack(ts *testscript.TestScript, _ bool, _ []string) {
 	ts.Check(err)
 }
 
-// halt PARTY ends the party's nodes. "stop" is taken: it ends the script as passed.
+// halt PARTY ends the party's node. "stop" is taken: it ends the script as passed.
 func halt(ts *testscript.TestScript, _ bool, args []string) {
-	for _, n := range ts.Value("scene").(*scene).net.Party(hotline.Party(args[0])).Nodes {
-		ts.Check(n.Stop())
-	}
+	s, party := ts.Value("scene").(*scene), hotline.Party(args[0])
+	ts.Check(s.nodes[party].Close())
+	delete(s.nodes, party)
 }
 
 // shorten FILE writes the example drill, in which each minute of the timeline takes 50 ms.

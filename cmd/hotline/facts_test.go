@@ -10,7 +10,6 @@ import (
 // TestFactsOfSuite3 follows title, incident type, advice and the like from one party's options to
 // the other party's screen and exports.
 func TestFactsOfSuite3(t *testing.T) {
-	t.Parallel()
 	terms, _ := hotline.Profile("crisis")
 	runScenes(t, "facts", terms, func(o *testnet.Options) { o.Suite = hotline.Suite3 })
 }

@@ -53,11 +53,17 @@ type app struct {
 	passphrase string
 }
 
-func main() { os.Exit(run(os.Args[1:])) }
+func main() {
+	a := newApp(os.Stdin, os.Stdout, os.Stderr)
+	os.Exit(a.execute(newRootCmdOf(a), os.Args[1:]))
+}
 
-// run executes a command line and returns the exit code.
-func run(args []string) int {
-	root := newRootCmd()
+func newApp(in io.Reader, out, err io.Writer) *app {
+	return &app{in: in, out: out, err: err, now: time.Now, secret: promptPassphrase}
+}
+
+// execute runs a command line and returns the exit code.
+func (a *app) execute(root *cobra.Command, args []string) int {
 	root.SetArgs(args)
 	cmd, err := root.ExecuteC()
 	if err == nil {
@@ -65,14 +71,12 @@ func run(args []string) int {
 	}
 	asJSON, flagErr := cmd.Flags().GetBool("json")
 	f, code := classifyFailure(cmd, err)
-	f.Write(os.Stderr, asJSON && flagErr == nil)
+	f.Write(a.err, asJSON && flagErr == nil)
 	return code
 }
 
 // newRootCmd returns the command tree, connected to the standard streams.
-func newRootCmd() *cobra.Command {
-	return newRootCmdOf(&app{in: os.Stdin, out: os.Stdout, err: os.Stderr, now: time.Now, secret: promptPassphrase})
-}
+func newRootCmd() *cobra.Command { return newRootCmdOf(newApp(os.Stdin, os.Stdout, os.Stderr)) }
 
 func newRootCmdOf(a *app) *cobra.Command {
 	root := newParentCmd("hotline", "Warn another party, be warned, and keep a record that both can prove")
@@ -105,25 +109,25 @@ func newRootCmdOf(a *app) *cobra.Command {
 		newDocumentsCmd(a), newResendCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a),
 		newSearchCmd(a), newWarnCmd(a), newEventsCmd(a), newBridgeCmd(a))
 	root.AddCommand(newNoteCmd(a))
-	installArgumentChecks(root)
+	a.installArgumentChecks(root)
 	addHelp(root)
 	return root
 }
 
 // installArgumentChecks makes wrong arguments and unknown subcommands exit as usage errors, for cmd
 // and all commands below it.
-func installArgumentChecks(cmd *cobra.Command) {
+func (a *app) installArgumentChecks(cmd *cobra.Command) {
 	rejectRepeatedFlags(cmd)
 	if check := cmd.Args; check != nil {
 		cmd.Args = func(cmd *cobra.Command, args []string) error {
 			if err := check(cmd, args); err != nil {
 				return newUsageError("%v", err)
 			}
-			return normalizeFlagValues(cmd, os.Stdin, os.Stderr)
+			return normalizeFlagValues(cmd, a.in, a.err)
 		}
 	}
 	for _, child := range cmd.Commands() {
-		installArgumentChecks(child)
+		a.installArgumentChecks(child)
 	}
 }
 

@@ -6,8 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
-	"strconv"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -20,50 +19,45 @@ import (
 	_ "example.org/hotline/testnet/quick"
 )
 
+// packageDir is the directory in which the tests start.
+var packageDir string
+
+// TestMain puts this program on PATH as hotline. Started by that name, it is the command.
 func TestMain(m *testing.M) {
-	// Most tests wait for daemons, so more run at a time than there are cores.
-	if err := flag.Set("test.parallel", "4"); err != nil {
-		panic(err)
+	if strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe") == "hotline" {
+		main()
 	}
-	testscript.Main(m, map[string]func(){"hotline": main})
+	check := func(err error) {
+		if err != nil {
+			panic(err)
+		}
+	}
+	// Most tests wait for daemons, so more run at a time than there are cores.
+	check(flag.Set("test.parallel", "4"))
+	self, err := os.Executable()
+	check(err)
+	packageDir, err = os.Getwd()
+	check(err)
+	bin, err := os.MkdirTemp("", "hotline")
+	check(err)
+	defer os.RemoveAll(bin)
+	check(os.Symlink(self, filepath.Join(bin, "hotline")))
+	check(os.Setenv("PATH", bin+string(filepath.ListSeparator)+os.Getenv("PATH")))
+	check(os.Setenv("GORACE", os.Getenv("GORACE")+" atexit_sleep_ms=0")) // or each process lingers a second
+	m.Run()
 }
 
 // TestCeremony runs the scripts in testdata: commands without a network, their output and exit
 // codes.
 func TestCeremony(t *testing.T) {
-	t.Parallel()
-	testscript.Run(t, testscript.Params{
-		Dir: "testdata",
+	runScripts(t, ".", testscript.Params{
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("HOTLINE_HOME", env.WorkDir)
 			env.Setenv("P", "--passphrase=file:"+env.WorkDir+"/secret")
 			return os.WriteFile(env.WorkDir+"/secret", []byte("a passphrase\n"), 0o600)
 		},
-		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){"exits": exits, "forge": forge},
+		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){"forge": forge},
 	})
-}
-
-// exits CODE COMMAND... runs a command whose exit code must be CODE, with one line on standard
-// error unless it is 0.
-func exits(ts *testscript.TestScript, _ bool, args []string) {
-	if len(args) < 2 {
-		ts.Fatalf("usage: exits CODE COMMAND...")
-	}
-	want, err := strconv.Atoi(args[0])
-	ts.Check(err)
-	got := 0
-	var failed *exec.ExitError
-	if err := ts.Exec(args[1], args[2:]...); errors.As(err, &failed) {
-		got = failed.ExitCode()
-	} else {
-		ts.Check(err)
-	}
-	if got != want {
-		ts.Fatalf("exit code %d, want %d", got, want)
-	}
-	if line := ts.ReadFile("stderr"); got != 0 && (strings.Count(line, "\n") != 1 || !strings.HasPrefix(line, "hotline: ")) {
-		ts.Fatalf("want one line of refusal, got %q", line)
-	}
 }
 
 // forge HOW IN OUT makes a bad copy of a signed document: without its last signature (strip), or

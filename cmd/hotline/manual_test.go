@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -31,7 +32,7 @@ func cutManual(env *testscript.Env) error {
 		return err
 	}
 	for _, name := range []string{"OFFICERS.md", "COMMANDS.md"} {
-		text, err := os.ReadFile("../../ops/docs/" + name)
+		text, err := os.ReadFile(filepath.Join(packageDir, "../../ops/docs", name))
 		if err != nil {
 			return err
 		}
@@ -61,9 +62,7 @@ func typeManual(ts *testscript.TestScript, neg bool, args []string) {
 		typed = append(typed, strings.Fields(word)...)
 	}
 	ts.Setenv("TYPED", ts.Getenv("TYPED")+args[1]+"\n")
-	if err := ts.Exec("hotline", typed...); (err != nil) != neg {
-		ts.Fatalf("hotline %q: %v", typed, err)
-	}
+	typeCommand(ts, neg, typed)
 }
 
 // typedAll OTHER... fails unless each command of the manual was typed, or is one of the others.

@@ -15,7 +15,6 @@ import (
 // TestRequests runs the scripts in testdata/requests against three parties under suite 3: requests
 // get outcomes, a trail is passed on without the victim, and a told reason reaches the record.
 func TestRequests(t *testing.T) {
-	t.Parallel()
 	terms := patientTerms()
 	terms.Reply = terms.Alert
 	terms.Acknowledge[hotline.Flash-1] = 2000 // a script waits until this is over

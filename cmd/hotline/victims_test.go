@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -13,57 +11,30 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: of an attack on targets in XB and XC, neither can read the other's addresses, also not
 // in an automatic alert, under every suite.
-func TestVictimsReadOnlyTheirOwnTargets(t *testing.T) {
-	for _, suite := range scriptSuites() {
+func TestVictimsReadOnlyTheirOwnTargets(t *testing.T) { runVictimScenes(t, "victims") }
+
+// runVictimScenes runs scripts with three parties, under each suite.
+func runVictimScenes(t *testing.T, dir string) {
+	terms := patientTerms()
+	terms.Alert[hotline.Flash-1] = 1000
+	for _, suite := range []uint64{hotline.Suite3, hotline.Suite2, hotline.Suite1} {
 		t.Run(fmt.Sprint("suite", suite), func(t *testing.T) {
-			t.Parallel()
-			testscript.Run(t, testscript.Params{
-				Dir:   filepath.Join("testdata", "victims"),
-				Setup: func(env *testscript.Env) error { return startVictims(t, env, suite) },
-				Condition: func(name string) (bool, error) {
-					return name == fmt.Sprint("suite", suite), nil
-				},
-				Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "capture": capture,
-					"await": await, "next": awaitKind, "decrypt": decryptAll},
+			switch suite {
+			case hotline.Suite2:
+				long.Test(t, "the scripts of TestDesk use this suite")
+			case hotline.Suite1:
+				quick.Omit(t, "the same scripts under an older suite")
+			}
+			runScenes(t, dir, terms, func(o *testnet.Options) {
+				o.Parties, o.Suite, o.Territory, o.Sensor = 3, suite, []string{"198.51.100.0/24"}, false
 			})
 		})
 	}
-}
-
-// scriptSuites returns the suites under which a script of three parties runs. An ordinary run
-// leaves out suite 2, which the scripts of TestDesk use.
-func scriptSuites() []uint64 {
-	if long.Asked() {
-		return []uint64{hotline.Suite3, hotline.Suite2, hotline.Suite1}
-	}
-	return []uint64{hotline.Suite3, hotline.Suite1}
-}
-
-func startVictims(t *testing.T, env *testscript.Env, suite uint64) error {
-	terms := patientTerms()
-	terms.Alert[hotline.Flash-1] = 1000
-	w, err := testnet.New(testnet.Options{Dir: filepath.Join(env.WorkDir, "net"), Parties: 3, Nodes: 1,
-		Terms: terms, Suite: suite, Territory: []string{"198.51.100.0/24"}, Program: []string{os.Args[0], "node"}})
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	s := &scene{net: w, watches: map[string]*testnet.Watch{}, ctx: ctx}
-	env.Values["scene"] = s
-	env.Defer(func() {
-		cancel()
-		for _, x := range s.watches {
-			x.Close()
-		}
-		if err := w.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	return s.setup(env)
 }
 
 // next PARTY KIND NAME waits until the party has received a further statement of a kind, and sets a

@@ -4,12 +4,9 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
-
-	"github.com/rogpeppe/go-internal/testscript"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
@@ -20,34 +17,17 @@ import (
 
 // Promise: under every suite, one command leads from a hit, an inquiry or pasted rows to a draft
 // for each victim, and stops below the threshold.
-func TestWarn(t *testing.T) {
-	for _, suite := range scriptSuites() {
-		t.Run(fmt.Sprint("suite", suite), func(t *testing.T) {
-			t.Parallel()
-			testscript.Run(t, testscript.Params{
-				Dir:       filepath.Join("testdata", "warn"),
-				Setup:     func(env *testscript.Env) error { return startVictims(t, env, suite) },
-				Condition: func(name string) (bool, error) { return name == fmt.Sprint("suite", suite), nil },
-				Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "capture": capture,
-					"await": await, "next": awaitKind, "decrypt": decryptAll},
-			})
-		})
-	}
-}
+func TestWarn(t *testing.T) { runVictimScenes(t, "warn") }
 
 // startParties starts parties of one node each.
 func startParties(t *testing.T, parties int) *testnet.Network {
 	t.Helper()
 	terms, _ := hotline.Profile("crisis")
-	net, err := testnet.New(testnet.Options{Dir: filepath.Join(t.TempDir(), "net"), Parties: parties, Nodes: 1,
-		Terms: terms, Suite: hotline.Suite3, Program: []string{os.Args[0], "node"}})
-	must(t, err)
-	t.Cleanup(func() { must(t, net.Close()) })
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	must(t, net.Start(ctx))
-	must(t, net.Ready(ctx))
-	return net
+	s := new(scene)
+	t.Cleanup(func() { must(t, s.close()) })
+	must(t, s.start(t, testnet.Options{Dir: filepath.Join(t.TempDir(), "net"), Parties: parties, Nodes: 1,
+		Terms: terms, Suite: hotline.Suite3}))
+	return s.net
 }
 
 func must(t *testing.T, err error) {

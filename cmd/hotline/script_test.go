@@ -1,0 +1,82 @@
+package main
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+)
+
+// In a script, "hotline" runs a command in the test's process, which is several times quicker than
+// "exec hotline". Use that only for what needs a process: signals, a terminal, the background.
+
+// scriptVariables are the parts of a script's environment that a command reads.
+var scriptVariables = []string{"HOME", "HOTLINE_HOME", languageVariable}
+
+// oneCommand guards the working directory and scriptVariables, which all scripts share.
+var oneCommand sync.Mutex
+
+// runScripts runs the scripts in a directory below testdata, in parallel with each other. Their
+// commands change the working directory, so t must not be parallel.
+func runScripts(t *testing.T, dir string, p testscript.Params) {
+	var err error
+	p.Dir, err = filepath.Abs(filepath.Join("testdata", dir))
+	must(t, err)
+	t.Chdir(packageDir) // to return there; it panics in a parallel test
+	for _, name := range scriptVariables {
+		t.Setenv(name, os.Getenv(name))
+	}
+	p.Cmds["hotline"], p.Cmds["exits"] = typeCommand, exits
+	testscript.Run(t, p)
+}
+
+// runInScript runs a command line with the directory, environment and input of a script.
+func runInScript(ts *testscript.TestScript, args []string) (exitCode int, stderr string) {
+	ts.Check(ts.Exec("cat")) // only a process can take what the script has set with "stdin"
+	var complaints strings.Builder
+	a := newApp(strings.NewReader(ts.ReadFile("stdout")), ts.Stdout(), &complaints)
+	oneCommand.Lock()
+	defer oneCommand.Unlock()
+	err := os.Chdir(ts.MkAbs("."))
+	for _, name := range scriptVariables {
+		err = errors.Join(err, os.Setenv(name, ts.Getenv(name)))
+	}
+	ts.Check(err)
+	defer func() { ts.Check(os.Chdir(packageDir)) }() // the script's directory may be removed next
+	root := newRootCmdOf(a)
+	root.SetOut(a.out)
+	root.SetErr(a.err)
+	exitCode = a.execute(root, args)
+	_, err = ts.Stderr().Write([]byte(complaints.String()))
+	ts.Check(err)
+	return exitCode, complaints.String()
+}
+
+// hotline ARG... runs a command, which must succeed, or fail if the line begins with "!".
+func typeCommand(ts *testscript.TestScript, neg bool, args []string) {
+	if code, _ := runInScript(ts, args); (code != exitOK) != neg {
+		ts.Fatalf("hotline %q: exit code %d", args, code)
+	}
+}
+
+// exits CODE hotline ARG... runs a command whose exit code must be CODE, with one line on standard
+// error unless it is 0.
+func exits(ts *testscript.TestScript, _ bool, args []string) {
+	if len(args) < 2 || args[1] != "hotline" {
+		ts.Fatalf("usage: exits CODE hotline ARG...")
+	}
+	want, err := strconv.Atoi(args[0])
+	ts.Check(err)
+	got, line := runInScript(ts, args[2:])
+	if got != want {
+		ts.Fatalf("exit code %d, want %d", got, want)
+	}
+	if got != 0 && (strings.Count(line, "\n") != 1 || !strings.HasPrefix(line, "hotline: ")) {
+		ts.Fatalf("want one line of refusal, got %q", line)
+	}
+}
