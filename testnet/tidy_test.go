@@ -211,6 +211,7 @@ var layers = []layer{
 	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"hotline", []string{"crypto/", "hotline/schema", "hotline/spelling"}},
 	{"hotline/casefile", []string{"hotline", "crypto/keys"}},
+	{"hotline/timeline", []string{"hotline", "hotline/casefile", "hotline/codebook"}},
 	{"hotline/testdata/", nil}, // the second implementation
 	{"hotline/schema", nil},
 	{"hotline/spelling", nil},
@@ -229,7 +230,7 @@ var layers = []layer{
 	{"hotline/desk", []string{"hotline", "hotline/ready", "hotline/codebook", "hotline/sleep", "crypto/",
 		"hotline/internal/paths"}},
 	{"hotline/replica", []string{"hotline/sleep", "crypto/keys"}},
-	{"hotline/audit", []string{"hotline", "hotline/casefile",
+	{"hotline/audit", []string{"hotline", "hotline/casefile", "hotline/timeline",
 		"hotline/schema", "hotline/codebook", "hotline/ledger", "hotline/packed", "crypto/"}},
 	{"hotline/files", []string{"hotline"}},
 	{"hotline/store", []string{"hotline", "hotline/ledger", "hotline/replica", "hotline/internal/wake", "crypto/"}},
@@ -245,7 +246,7 @@ var layers = []layer{
 		"hotline/codebook", "hotline/desk", "crypto/keys", "ops/ceremony",
 		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose",
 		"ops/internal/hitrules"}},
-	{"ops/officer/report", []string{"hotline", "hotline/casefile",
+	{"ops/officer/report", []string{"hotline", "hotline/casefile", "hotline/timeline",
 		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view", "ops/officer/internal/policy"}},
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
 		"ops/officer/view", "ops/officer/internal/policy", "ops/internal/prose"}},
@@ -253,7 +254,7 @@ var layers = []layer{
 		"hotline/ready", "hotline/codebook", "hotline/desk",
 		"hotline/schema", "hotline/spelling", "hotline/files", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/client", []string{"hotline", "hotline/schema", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
-	{"ops/console", []string{"hotline", "hotline/schema", "hotline/casefile",
+	{"ops/console", []string{"hotline", "hotline/schema", "hotline/casefile", "hotline/timeline",
 		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/prose", []string{"hotline", "hotline/casefile", "hotline/codebook"}},
@@ -310,7 +311,7 @@ func importPath(spec *ast.ImportSpec) string {
 
 var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
-		"hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/check",
+		"hotline/timeline", "hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/check",
 		"ops/officer/internal/compose", "ops/officer/internal/guide", "ops/officer/internal/draft", "ops/officer/internal/needs"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)
 	clockReads    = []string{"Now", "Since", "Until", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Sleep"}
