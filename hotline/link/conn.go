@@ -30,6 +30,7 @@ type peerConn struct {
 	ready    bool      // whether the peer has accepted our hello message
 	answered time.Time // when the peer last answered our hello message
 	heard    time.Time // when the peer last sent a valid hello message
+	process  [16]byte  // the Nonce of that message
 	declined bool      // the last answer said that the node is not accepting statements
 }
 
@@ -204,8 +205,25 @@ func (c *peerConn) awaitHello() bool {
 		a := c.answerHello(q.Hello)
 		c.sendAnswer(s, shaper.Hello, a)
 		if a.Code == "" {
+			c.closeDialledIfRestarted()
 			return true
 		}
+	}
+}
+
+// closeDialledIfRestarted closes the connection that we dialled if c, which the node has just
+// dialled, comes from another process. Without a stateless reset the old one would take our
+// questions until its idle timeout. The reverse case needs nothing, since questions prefer the
+// dialled connection, and would let two connections close each other for ever if a peer chose a
+// nonce for each.
+func (c *peerConn) closeDialledIfRestarted() {
+	l := c.path.peer.line
+	l.mu.Lock()
+	old := c.path.dialled
+	restarted := c.inbound && old != nil && !old.heard.IsZero() && old.process != c.process
+	l.mu.Unlock()
+	if restarted {
+		old.stop(&closeCause{CloseSuperseded})
 	}
 }
 
@@ -328,7 +346,7 @@ func (c *peerConn) answerHello(h *Hello) *Answer {
 	}
 	if a.Code == "" {
 		l.mu.Lock()
-		c.heard = time.Now()
+		c.heard, c.process = time.Now(), h.Nonce
 		l.mu.Unlock()
 	}
 	return a

@@ -189,7 +189,8 @@ func (t *peerNode) serveDialledConn(conn *quic.Conn) error {
 	return err
 }
 
-// errMoved means that our Dialer closed a connection because it has a better way to the node.
+// errMoved means that we closed a connection because our Dialer has a better way to the node, or
+// because the node has restarted.
 var errMoved = errors.New("the connection is to be dialled again at once")
 
 // recordError records why the path is down.

@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"log/slog"
@@ -87,6 +88,7 @@ type station struct {
 	deliver func(ctx context.Context, from hotline.Party, d *Delivery) *Answer
 	serve   func(*quic.Conn) // replaces the Line, if set before the first dial
 	mute    chan struct{}    // if set, hellos wait until it is closed
+	process [16]byte         // of its hellos
 	refuse  hotline.Code     // of hellos
 	dials   map[string]int
 	last    map[string]*quic.Conn // newest dialled, by node
@@ -106,6 +108,9 @@ func newStation(t testing.TB, party hotline.Party, name, addr string, seed byte)
 	return newStationOn(t, party, name, socket, seed)
 }
 
+// withoutResets is the socket of a station whose QUIC sends no stateless resets.
+type withoutResets struct{ net.PacketConn }
+
 func newStationOn(t testing.TB, party hotline.Party, name string, socket net.PacketConn, seed byte) *station {
 	t.Helper()
 	key, err := keys.FromSeed(keys.Ed25519, [keys.SeedSize]byte{seed, party[1], name[len(name)-1]})
@@ -119,7 +124,11 @@ func newStationOn(t testing.TB, party hotline.Party, name string, socket net.Pac
 	if s.cert, err = key.Certificate(); err != nil {
 		t.Fatal(err)
 	}
-	s.transport = &quic.Transport{Conn: s.shaper.Wrap(socket), StatelessResetKey: &quic.StatelessResetKey{seed}}
+	rand.Read(s.process[:])
+	s.transport = &quic.Transport{Conn: s.shaper.Wrap(socket)}
+	if _, is := socket.(withoutResets); !is {
+		s.transport.StatelessResetKey = &quic.StatelessResetKey{seed}
+	}
 	s.node = hotline.Node{Name: name, Addr: socket.LocalAddr().String(), Key: key.Public()}
 	server := keys.ServerTLS(s.cert, []string{ALPN}, func(_ tls.ConnectionState, k keys.Public) error {
 		_, err := s.who(k)
@@ -325,7 +334,7 @@ func (s *station) Greeting(ctx context.Context, _ hotline.Party) *Hello {
 	reading := s.reading
 	s.mu.Unlock()
 	sleep.For(ctx, reading)
-	return &Hello{Convention: hotline.ID{1}, Directory: 1, ConventionVersion: 1}
+	return &Hello{Convention: hotline.ID{1}, Directory: 1, ConventionVersion: 1, Nonce: s.process}
 }
 
 func (s *station) Count(event string, _ hotline.Party) {

@@ -113,6 +113,42 @@ func TestCutNetworkIsNoticedAndHealed(t *testing.T) {
 	})
 }
 
+// Promise: a node that was killed gets its statements as soon as it is back, also if its QUIC sends
+// no stateless resets. A question on the dead connection does not wait for its timeout.
+func TestRestartWithoutResetsIsNoticed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b, net := virtualPair(t)
+		net.cut.Store(true)
+		b.close()
+		net.cut.Store(false)
+		var asking sync.WaitGroup
+		asking.Go(func() { _, _ = a.line.Ask(t.Context(), "XB", 0, true, delivery("lost")) })
+		time.Sleep(time.Second)
+		back := time.Now()
+		again := newStationOn(t, "XB", "XB-1", withoutResets{simConn(net, 2)}, 1)
+		again.peer(a)
+		asking.Wait()
+		time.Sleep(RetryFirst)
+		mustReceipt(t, a, "XB", "after", "receipt")
+		if took := time.Since(back); took > time.Second {
+			t.Errorf("the receipt came %v after the restart", took)
+		}
+	})
+}
+
+// Promise: a node that only dials again keeps the connection that we dialled.
+func TestSecondCallIsNoRestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b, _ := virtualPair(t)
+		ours := a.conn(b.node)
+		closeWithCode(b.conn(a.node), CloseEnd)
+		time.Sleep(time.Minute)
+		if b.conn(a.node).Context().Err() != nil || ours.Context().Err() != nil {
+			t.Errorf("ours: %v; theirs: %v", context.Cause(ours.Context()), context.Cause(b.conn(a.node).Context()))
+		}
+	})
+}
+
 // Promise: an open path shows no error, even if this side cannot dial the node: people would search
 // for a fault in a working line.
 func TestPathThatIsUpHasNoError(t *testing.T) {
