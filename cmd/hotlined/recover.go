@@ -13,6 +13,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -34,6 +35,10 @@ if only one machine is lost, use hotline node replace.
 If nothing is lost, the log goes on. Otherwise the root key closes the log, and a new generation
 begins. Then the other nodes of the group run recover --join.
 
+A party with a program of its own need not say what it holds. Ask its people for a full export of
+their log, made after the loss, and for the last checkpoint of yours that they have cosigned. Name
+each with --held.
+
 Exit codes: 0 the node can be started; 1 other people must act first; 2 an error.`
 
 // recoverJob is one run of hotlined recover.
@@ -43,6 +48,7 @@ type recoverJob struct {
 	// and to an authority.
 	file     string
 	noLadder bool
+	held     []string // each PARTY=PATH
 
 	cfg  *config.Config
 	path string
@@ -71,11 +77,13 @@ func newRecoverCmd(path *string) *cobra.Command {
 	flags.BoolVar(&j.order.Join, "join", false, "join the node of the group that has recovered")
 	flags.BoolVar(&j.noLadder, "no-ladder", false, "after a recovery without a backup: the party never had a ladder")
 	flags.StringArrayVar(&j.order.Documents, "documents", nil, "a signed document, or a public folder (repeat)")
+	flags.StringArrayVar(&j.held, "held", nil, "a party's answer as `PARTY=PATH`: its export, or our checkpoint (repeat)")
 	flags.DurationVar(&j.order.Wait, "wait", 30*time.Second, "how long to wait for the other parties")
 	flags.StringVar(&j.file, "out", "",
 		"the file to carry to the root key and to an authority (default recovery-PARTY.json)")
 	asJSON := flags.Bool("json", false, "print one JSON value instead of text")
 	cmd.MarkFlagsMutuallyExclusive("from", "no-backup", "join", "no-ladder")
+	cmd.MarkFlagsMutuallyExclusive("held", "join", "no-ladder")
 	cmd.RunE = func(c *cobra.Command, _ []string) (err error) {
 		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM)
 		defer stop()
@@ -148,6 +156,15 @@ func (j *recoverJob) run(ctx context.Context, progress io.Writer) (*recoverResul
 func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, progress io.Writer) error {
 	if j.order.Wait <= 0 {
 		return errors.New("--wait must be a time such as 30s or 10m")
+	}
+	j.order.Held = map[hotline.Party][]string{}
+	for _, arg := range j.held {
+		code, path, _ := strings.Cut(arg, "=")
+		if path == "" {
+			return fmt.Errorf("--held %s: write the party and a path, such as XB=export", arg)
+		}
+		p := hotline.Party(strict.Party(code))
+		j.order.Held[p] = append(j.order.Held[p], path)
 	}
 	quiet := withoutPageChannels(j.cfg)
 	if err := redirectCredentialsToFiles(quiet, j.path); err != nil {
@@ -239,21 +256,26 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 	case recovery.Joining:
 		return []step{start, check}
 	case recovery.Resumed:
-		return []step{start, join, pages, check}
+		list := []step{start, join, pages, check}
+		if len(r.Record.NoHead) > 0 {
+			return slices.Insert(list, 0, step{"The node would wait for ever for the parties that answered by files. " +
+				"If they made those after the loss, end that wait:",
+				"hotlined restore --confirm-without-peers --config " + strict.Shell(j.path)})
+		}
+		return list
 	case recovery.NeedsRoot:
 		return sign
 	case recovery.Waiting:
-		wait := step{"Call the parties that have not answered. If their nodes run, the documents here may be old: " +
-			"add --documents with our newest public folder, and with theirs. Ask again:", again}
+		wait := stepsToGetAnswers(r.Record, again)
 		if r.Record.LargestHead() == nil {
-			return []step{wait}
+			return wait
 		}
 		sign[0].Text = "Only if they cannot answer in time, carry " + r.File +
 			" to the root key, and run in the party's folder:"
 		for _, p := range r.Record.Absent {
 			sign[0].Command += " --absent " + string(p)
 		}
-		return append([]step{wait}, sign...)
+		return append(wait, sign...)
 	}
 	list := []step{start, join,
 		{"Carry " + r.File + " to an authority, who sets the ladder again and tells the other parties:",
@@ -268,6 +290,22 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 	}
 	return append(list, pages, check, step{"Take a backup of the new generation, unless the packaged timer does:",
 		"hotline backup DIR"})
+}
+
+// stepsToGetAnswers returns what to do about the parties whose answer is missing.
+func stepsToGetAnswers(r *recovery.Record, again string) (list []step) {
+	for _, p := range r.Absent {
+		if slices.Contains(r.NoHead, p) {
+			list = append(list, step{fmt.Sprintf("Ask %s for a new full export of its log, and for the last checkpoint "+
+				"of ours that it has cosigned, if any. Name them:", p),
+				fmt.Sprintf("%s --held %s=EXPORT --held %s=CHECKPOINT", again, p, p)})
+		}
+	}
+	if len(list) < len(r.Absent) {
+		list = append(list, step{"Call the parties that have not answered. If their nodes run, the documents here may be " +
+			"old: add --documents with our newest public folder, and with theirs. Ask again:", again})
+	}
+	return list
 }
 
 func (r *recoverResult) print(w io.Writer, cfg *config.Config) {

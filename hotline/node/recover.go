@@ -18,7 +18,6 @@ import (
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/hotline/node/internal/heads"
-	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/recovery"
@@ -83,11 +82,11 @@ func (r *recoverer) run(ctx context.Context, o recovery.Order) (recovery.Stage, 
 		return "", err
 	}
 	r.recordAbsentParties(r.record) // new documents may have added or removed a party
-	if len(r.record.Absent) > 0 {
+	if len(r.record.Absent) > 0 || len(o.Held) > 0 {
 		if o.Asking != nil {
 			o.Asking()
 		}
-		if err := r.collectHeadsFromPeers(ctx, o.Wait); err != nil {
+		if err := r.collectHeadsFromPeers(ctx, o); err != nil {
 			return "", err
 		}
 	}
@@ -310,7 +309,7 @@ func (r *recoverer) replaceDataDir(ctx context.Context, b *openedBackup, record 
 
 // collectHeadsFromPeers runs the node until each party with nodes has said which head of our log it
 // holds. The answers stay valid, because nothing is signed before the recovery ends.
-func (r *recoverer) collectHeadsFromPeers(ctx context.Context, wait time.Duration) error {
+func (r *recoverer) collectHeadsFromPeers(ctx context.Context, o recovery.Order) error {
 	cfg := *r.cfg
 	cfg.Pages, cfg.Sensors, cfg.Record, cfg.Envelopes = nil, nil, config.Record{}, config.Envelopes{}
 	ctx, stop := context.WithCancelCause(ctx)
@@ -326,15 +325,10 @@ func (r *recoverer) collectHeadsFromPeers(ctx context.Context, wait time.Duratio
 	if err != nil {
 		return err
 	}
-	mayAnswer := func(p hotline.Party) bool { return r.docs.Directory(p) != nil && r.docs.Directory(p).KeepsLog() }
-	waiting, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
-	for n.group.AwaitLog(waiting); ; sleep.For(waiting, 100*time.Millisecond) {
-		if n.heads.CopyPeerHeadsTo(r.record); waiting.Err() != nil || !slices.ContainsFunc(r.record.Absent, mayAnswer) {
-			break
-		}
+	if err = r.takeHeld(n, o.Held); err == nil {
+		r.awaitHeads(ctx, n, o.Wait)
 	}
-	err = n.Close()
+	err = errors.Join(err, n.Close())
 	select {
 	case err = <-failed:
 	default:

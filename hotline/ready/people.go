@@ -245,8 +245,8 @@ func (c *readinessChecker) checkList(kind hotline.Kind, lacking []hotline.Party,
 			what, purpose, fix))
 	}
 	if len(others) > 0 {
-		c.advice = append(c.advice, fmt.Sprintf("we can read no %s of %s, which we need %s: ask them to %s",
-			what, joinNames(others), purpose, fix))
+		c.advice = append(c.advice, fmt.Sprintf("we can read no %s of %s, which we need %s: "+
+			"ask them to send those, if their program can (with Hotline, they %s)", what, joinNames(others), purpose, fix))
 	}
 }
 

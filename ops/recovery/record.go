@@ -43,6 +43,9 @@ type Record struct {
 	// if it holds none.
 	Heads  map[hotline.Party]*Head `json:"heads"`
 	Absent []hotline.Party         `json:"absent,omitempty"`
+	// NoHead names the parties that are in service, and whose program names no heads. Each is also
+	// in Absent until its answer has come as a file.
+	NoHead []hotline.Party `json:"no_head,omitempty"`
 	// Diverges is set if the backup does not lead to a head that a party holds.
 	Diverges bool `json:"diverges,omitempty"`
 
@@ -76,10 +79,13 @@ type Ladder struct {
 type Order struct {
 	Backup    string // a backup, or a folder of backups for its newest
 	NoBackup  bool
-	Join      bool          // join another node of the group that has already recovered
-	Documents []string      // files or directories with newer documents
-	Wait      time.Duration // how long to wait for the other parties to answer
-	Asking    func()        // if set, called when the wait for the other parties begins
+	Join      bool     // join another node of the group that has already recovered
+	Documents []string // files or directories with newer documents
+	// Held maps a party whose program names no heads to its full exports, and to the checkpoints of
+	// our log that it has cosigned.
+	Held   map[hotline.Party][]string
+	Wait   time.Duration // how long to wait for the other parties to answer
+	Asking func()        // if set, called when the wait for the other parties begins
 }
 
 // Stage is the progress of a recovery.
@@ -241,8 +247,16 @@ func (r *Record) String() string {
 	if behind := r.partiesLeftBehind(); len(behind) > 0 {
 		text += "; nothing of it has reached " + strings.Join(hotline.Strings(behind), ", ")
 	}
-	if len(r.Absent) > 0 {
-		text += "; no answer from " + strings.Join(hotline.Strings(r.Absent), ", ")
+	var silent []string
+	for _, p := range r.Absent {
+		if slices.Contains(r.NoHead, p) {
+			text += fmt.Sprintf("; %s answers, but its program does not say what it holds", p)
+		} else {
+			silent = append(silent, string(p))
+		}
+	}
+	if len(silent) > 0 {
+		text += "; no answer from " + strings.Join(silent, ", ")
 	}
 	return text
 }

@@ -52,15 +52,17 @@ type Guard struct {
 	mu       sync.Mutex
 	newest   map[hotline.Party]*provenHead
 	answered map[hotline.Party]bool
-	waiting  bool      // the node was restored, and some peer has not answered yet
-	since    time.Time // when the node became unable to sign; zero while it can
-	logged   bool      // the inability to sign has been logged
+	headless map[hotline.Party]bool // its hellos have had field 9 and no head, or it answered by a file
+	waiting  bool                   // the node was restored, and some peer has not answered yet
+	since    time.Time              // when the node became unable to sign; zero while it can
+	logged   bool                   // the inability to sign has been logged
 }
 
 // LoadRecoveryState reads from the data directory whether the node was restored or is recovering.
 func (g *Guard) LoadRecoveryState(dataDir string) error {
 	g.data, g.markPath, g.nonce = dataDir, filepath.Join(dataDir, recovery.RestoredFile), [16]byte(group.Random(16))
 	g.newest, g.answered = map[hotline.Party]*provenHead{}, map[hotline.Party]bool{}
+	g.headless = map[hotline.Party]bool{}
 	_, err := os.Stat(g.markPath)
 	if err != nil && !os.IsNotExist(err) {
 		return fmt.Errorf("mark of a restored node: %w", err)
@@ -98,7 +100,8 @@ func (g *Guard) MaySign() error {
 	g.Store.View(func(s *ledger.State) {
 		nodeless = slices.DeleteFunc(slices.Clone(silent), s.KeepsLog)
 	})
-	return waitingForPeersError(silent, nodeless)
+	headless := slices.DeleteFunc(slices.Clone(silent), func(p hotline.Party) bool { return !g.headless[p] })
+	return waitingForPeersError(silent, nodeless, headless)
 }
 
 // IsUnconfirmed reports whether this node's log comes from a backup or a recovery, and has not been
@@ -110,12 +113,15 @@ func (g *Guard) IsUnconfirmed() bool {
 }
 
 // waitingForPeersError returns the refusal of a restored node that still waits for its peers'
-// heads. Parties without nodes can never answer, so the text says how a person ends the wait for
-// them.
-func waitingForPeersError(silent, nodeless []hotline.Party) error {
+// heads. Parties without nodes can never answer, and another program need not, so the text says how
+// a person ends the wait for them.
+func waitingForPeersError(silent, nodeless, headless []hotline.Party) error {
 	text := fmt.Sprintf("restored from a backup: nothing is signed before %v have said which head of this log they hold", silent)
 	if len(nodeless) > 0 {
 		text += fmt.Sprintf("; %v have no nodes and cannot say it: if this log gave them nothing after the backup, stop the node and run hotlined restore --confirm-without-peers", nodeless)
+	}
+	if len(headless) > 0 {
+		text += fmt.Sprintf("; %v answer without naming one: if that lasts, stop the node and run hotlined recover --from BACKUP", headless)
 	}
 	return hotline.Refuse(hotline.CodeBehind, "%s", text)
 }

@@ -16,11 +16,14 @@ import (
 // command that ends the wait.
 func TestRestoredNodeNamesPartiesThatCannotAnswer(t *testing.T) {
 	silent := []hotline.Party{"XB", "XD"}
-	if err := waitingForPeersError(silent, silent[1:]); !strings.Contains(err.Error(), "[XD] have no nodes") ||
+	if err := waitingForPeersError(silent, silent[1:], nil); !strings.Contains(err.Error(), "[XD] have no nodes") ||
 		!strings.Contains(err.Error(), "--confirm-without-peers") {
 		t.Error(err)
 	}
-	if err := waitingForPeersError(silent, nil); strings.Contains(err.Error(), "--confirm-without-peers") {
+	if err := waitingForPeersError(silent, nil, silent[:1]); !strings.Contains(err.Error(), "[XB] answer without") {
+		t.Error(err)
+	}
+	if err := waitingForPeersError(silent, nil, nil); strings.Contains(err.Error(), "--confirm-without-peers") {
 		t.Errorf("parties with nodes are to be waited for: %v", err)
 	}
 }

@@ -59,8 +59,11 @@ func (g *Guard) recordOwnHeadFromHello(from hotline.Party, hello *link.Hello) {
 	if old := g.newest[from]; head != nil && (old == nil || old.Older(&head.Head)) {
 		g.newest[from] = head
 	}
-	if !hello.Unsure {
-		g.answered[from] = true
+	switch {
+	case !hello.Unsure:
+		g.answered[from], g.headless[from] = true, false
+	case !g.answered[from]:
+		g.headless[from] = g.newest[from] == nil
 	}
 	g.mu.Unlock()
 	g.resumeSigningIfReady()
@@ -186,10 +189,14 @@ func (g *Guard) leafFromReceipt(c *hotline.Receipted) (leaf tlog.Hash, err error
 	if err != nil {
 		return leaf, err
 	}
+	return leafOfReceipt(rc, own.Statement, own.Sender, c.Tender)
+}
+
+// leafOfReceipt rebuilds the receiver's leaf from its receipt and the delivery.
+func leafOfReceipt(rc *hotline.Receipt, st *hotline.Statement, sender, tender []byte) (leaf tlog.Hash, err error) {
 	if rc.Of == nil {
-		return leaf, hotline.Refuse(hotline.CodeReceipt, "the receipt for entry %d is a tender", c.Index)
+		return leaf, hotline.Refuse(hotline.CodeReceipt, "the receipt for %s is a tender", st.ID.Short())
 	}
-	b, err := hotline.ReceivedEntry(rc.Party, own.Statement, own.Sender, c.Tender, rc.Time, rc.Of.Salt, "",
-		rc.Of.Marks, rc.Voters)
+	b, err := hotline.ReceivedEntry(rc.Party, st, sender, tender, rc.Time, rc.Of.Salt, "", rc.Of.Marks, rc.Voters)
 	return tlog.LeafHash(b), err
 }

@@ -2,6 +2,7 @@ package heads
 
 import (
 	"errors"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -31,6 +32,20 @@ func (g *Guard) CopyPeerHeadsTo(r *recovery.Record) {
 		}
 	}
 	r.Absent = slices.DeleteFunc(r.Absent, func(p hotline.Party) bool { return g.answered[p] })
+	r.NoHead = slices.DeleteFunc(r.NoHead, func(p hotline.Party) bool { return g.answered[p] || g.newest[p] != nil })
+	for _, p := range slices.Sorted(maps.Keys(g.answered)) {
+		if g.headless[p] {
+			r.NoHead = append(r.NoHead, p)
+		}
+	}
+}
+
+// NamesNoHead reports whether a party has said hello, but only with field 9 and without a head. So
+// does a node that is starting, and for good a program that keeps no heads (SPEC §9.4).
+func (g *Guard) NamesNoHead(p hotline.Party) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.headless[p]
 }
 
 // CheckLostLaddersReplaced returns an error if an escalation ladder was lost with the log and no
