@@ -6,8 +6,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/fxamacker/cbor/v2"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
@@ -15,6 +18,7 @@ import (
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/recovery"
 )
 
 // Promise: hotlined and the peer warn each other, and the audit of both logs is clean.
@@ -61,6 +65,66 @@ func (bin programFolder) missDeadline(t *testing.T) {
 	if slices.ContainsFunc(xb.log(t), func(e Logged) bool { return e.Entry.Type == hotline.EntryDue }) {
 		t.Error("the peer has recorded a deadline, so the test shows nothing")
 	}
+}
+
+// Promise: a party that has lost its log recovers beside a peer that names no heads. It does not
+// wait for one, and closes its log where the peer accepts that.
+func (bin programFolder) recoverBesidePeer(t *testing.T) {
+	xa, xb := bin.joinBoth(t, time.Hour)
+	xa.do(t, "alert", "XB")
+	xb.do(t, "alert", "XA")
+	xb.awaitEntry(t, accepts(hotline.KindAlert))
+	xb.awaitEntry(t, func(e Logged) bool { return e.Entry.Type == hotline.EntryReceipted })
+	witnessed := filepath.Join(xb.dir, "peer-state/witnessed")
+	noError(t, pollUntil(t.Context(), "the peer has cosigned", func() error { _, err := os.Stat(witnessed); return err }))
+	xa.do(t, "stop")
+	noError(t, os.RemoveAll(filepath.Join(xa.dir, "XA/XA-1/data")))
+	recoverXA := []string{"recover", "--config", filepath.Join(xa.dir, "XA/XA-1/hotlined.toml"),
+		"--out", filepath.Join(xa.dir, "recovery.json"), "--wait", "1h"}
+	advance := func(want recovery.Stage, args ...string) *recovery.Record {
+		t.Helper()
+		var result struct {
+			Stage  recovery.Stage
+			Record *recovery.Record
+		}
+		bin.runJSON(t, &result, "hotlined", slices.Concat(recoverXA, args)...)
+		if result.Stage != want {
+			t.Fatalf("recover %v: stage %s, want %s: %v", args, result.Stage, want, result.Record)
+		}
+		return result.Record
+	}
+	if r := advance(recovery.Waiting, "--no-backup"); !slices.Equal(r.NoHead, []hotline.Party{"XB"}) {
+		t.Fatalf("the running peer is reported as: %v", r)
+	}
+	if r := advance(recovery.NeedsRoot, "--held", "XB="+xb.export(t)); r.LargestHead().Receipt == nil {
+		t.Errorf("the export has proven no tender or receipt: %+v", r.LargestHead())
+	}
+	// The peer's people would take the checkpoint from this file.
+	var cosigned map[string]struct{ Note string }
+	raw, err := os.ReadFile(witnessed)
+	noError(t, err)
+	noError(t, cbor.Unmarshal(raw, &cosigned))
+	note, text := filepath.Join(t.TempDir(), "checkpoint"), cosigned["hotline/XA/1"].Note
+	for _, bad := range []string{"", strings.Replace(text, "\n", "\n9", 1), strings.ReplaceAll(text, "XA", "XB")} {
+		noError(t, os.WriteFile(note, []byte(bad), 0o600))
+		cmd := exec.Command(bin.path("hotlined"), slices.Concat(recoverXA, []string{"--held", "XB=" + note})...)
+		if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != 2 {
+			t.Errorf("the checkpoint %q was not refused: %s", bad, out)
+		}
+	}
+	noError(t, os.WriteFile(note, []byte(text), 0o600))
+	advance(recovery.NeedsRoot, "--held", "XB="+note)
+	sign := exec.Command(bin.path("hotline"), "--passphrase", "file:pass", "recover", "sign", "recovery.json", "--dir", "XA", "--yes")
+	sign.Dir = xa.dir
+	if out, err := sign.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	advance(recovery.Opened, "--documents", filepath.Join(xa.dir, "XA/public"))
+	xa.do(t, "start", "")
+	xb.do(t, "alert", "XA")
+	xb.awaitEntry(t, func(e Logged) bool {
+		return e.Entry.Type == hotline.EntryReceipted && e.Entry.Parts.Receipt.Generation == 2
+	})
 }
 
 // joinBoth starts hotlined as XA and the peer as XB, with this term to acknowledge a FLASH. The

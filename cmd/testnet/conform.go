@@ -16,7 +16,7 @@ import (
 
 const conformHelp = `conform plays another party against an implementation of hotline/CORE.md, and prints one line for
 each check. ADDRESS is the IP:port of your node; the tester dials nothing else. Each run makes a new
-convention of two parties, so begin each run with new keys and an empty log. The tester sends an
+convention with your party, so begin each run with new keys and an empty log. The tester sends an
 ACTUAL FLASH and breaks rules on purpose: never use a party that is in service.
 
 The tester tells you what it needs and waits for Enter. With --command it runs PROGRAM instead,
@@ -35,13 +35,25 @@ with one of these lists of arguments:
   export FOLDER      Write a full export of your running node's log to FOLDER, a new folder.
 
 The first four come first, in this order. Later, sign comes again for an amendment, and stop and
-start for a restart. A run that has asked for start ends with stop.
+start for a restart. A run that has asked for start ends with stop. The amendment adds two
+members, whose nodes have the tester's address and answer no call there.
+
+--optional also tests what no level demands. Only then does PROGRAM get these arguments too:
+
+  contacts PARTY     Send your telephone numbers to PARTY.
+  networks PARTY     Send your list of networks to PARTY.
+  lists PARTY FILE   Write to FILE the numbers and networks of PARTY that count now, one a line.
+  fetch ID FILE      Wait for the file of the evidence ID, and write it to FILE. If it is not the
+                     file that the evidence names, write nothing, and fail.
+  backup             Keep a copy of your stopped node's files.
+  restore            Replace your stopped node's files with that copy.
 
 PROGRAM is one executable, and runs without a shell or standard input, in the tester's working
 directory and environment. Paths are absolute. It must exit with 0 within --wait; its output goes to
 commands.log in --dir.
 
-Exit codes: 0 the level asked for was reached; 1 it was not; 2 usage.`
+Exit codes: 0 the level asked for was reached, and the optional part passed if it was asked for;
+1 otherwise; 2 usage.`
 
 // conformCommand holds the flags of testnet conform.
 type conformCommand struct {
@@ -60,6 +72,7 @@ func newConformCmd() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&c.listen, "listen", "", "the tester's own `IP:port`, which your node dials (required)")
 	f.StringVar((*string)(&c.Level), "level", "record", "level to test: line or record")
+	f.BoolVar(&c.Optional, "optional", false, "also test numbers, networks, files and a start from a backup; changes no level")
 	f.StringVar(&c.Command, "command", "", "run `PROGRAM` for each request, instead of asking you")
 	f.StringVar(&c.Dir, "dir", "", "new or empty folder for the files of the run (default a temporary one)")
 	f.StringSliceVar(&c.Only, "only", nil, "run only these checks after joining; such a run reaches no level")
@@ -101,6 +114,9 @@ func (c *conformCommand) run(cmd *cobra.Command, args []string) (err error) {
 	}
 	if report.Reached != report.Asked {
 		err = cmp.Or(err, fmt.Errorf("the level %s was not reached", report.Asked))
+	}
+	if report.Optional == "failed" {
+		err = cmp.Or(err, errors.New("the optional part has failed"))
 	}
 	if c.json {
 		err = errors.Join(err, printJSON(cmd.OutOrStdout(), report))

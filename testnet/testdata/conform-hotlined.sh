@@ -39,5 +39,20 @@ alert)
 	as R1 release --yes "$(as R1 release --json | sed -n 's/.*"id": *"\([0-9a-f]*\)".*/\1/p' | sed -n 1p)"
 	;;
 export) as R1 export "$2" ;;
+contacts)
+	printf '[[contact]]\nparty = "XA"\noffice = "duty desk"\nnumber = "+00 0 0100"\n' >XA/XA-O1/contacts.toml
+	as O1 contacts send --to "$2"
+	;;
+networks)
+	echo 192.0.2.128/25 >networks.txt
+	as O1 networks send networks.txt --to "$2"
+	;;
+lists)
+	mkdir -p lists && as O1 networks fetch lists
+	{ as O1 contacts fetch && cat "lists/$2.txt"; } >"$3"
+	;;
+fetch) as O1 file save --wait "$2" "$3" ;;
+backup) cp -a XA/XA-1/data data.copy ;;
+restore) rm -r XA/XA-1/data && mv data.copy XA/XA-1/data ;;
 *) exit 2 ;;
 esac

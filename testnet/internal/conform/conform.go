@@ -1,6 +1,7 @@
 // Package conform tests an implementation of hotline/CORE.md from outside, by playing another party
-// against it. The list of checks is in checks.go. A check demands only what its section of CORE
-// says, and depends on no other check except the essential ones.
+// against it. The list of checks is in checks.go, and testnet/CONFORM.md maps CORE to them. A check
+// demands only what its section of CORE says, and depends on no other check except the essential
+// ones. A check of a level makes no request that a released driver lacks.
 package conform
 
 import (
@@ -34,6 +35,9 @@ const (
 	Record Level = "record"
 )
 
+// Optional stands in the place of a level for the checks that count towards none.
+const Optional Level = "optional"
+
 // Outcome is how a check ended.
 type Outcome string
 
@@ -46,24 +50,26 @@ const (
 
 // Tester holds the settings of a run.
 type Tester struct {
-	Peer    netip.AddrPort // the node under test; nothing else is dialled
-	Listen  netip.AddrPort // the tester's node
-	Level   Level
-	Only    []string      // if not empty, the checks to run besides the essential ones
-	Wait    time.Duration // limits each command, answer and awaited question
-	Dir     string        // a new or empty folder for the files of the run
-	Command string        // the program that fulfils requests; if empty, the person at In does
-	In      io.Reader
-	Out     io.Writer // for results and requests, as they come
+	Peer     netip.AddrPort // the node under test; nothing else is dialled
+	Listen   netip.AddrPort // the tester's node
+	Level    Level
+	Optional bool          // run the optional checks too
+	Only     []string      // if not empty, the checks to run besides the essential ones
+	Wait     time.Duration // limits each command, answer and awaited question
+	Dir      string        // a new or empty folder for the files of the run
+	Command  string        // the program that fulfils requests; if empty, the person at In does
+	In       io.Reader
+	Out      io.Writer // for results and requests, as they come
 }
 
 // Report is the result of a run.
 type Report struct {
-	Party   hotline.Party `json:"party,omitempty"`
-	Asked   Level         `json:"asked"`
-	Reached Level         `json:"reached"`
-	Dir     string        `json:"dir"`
-	Checks  []Result      `json:"checks"`
+	Party    hotline.Party `json:"party,omitempty"`
+	Asked    Level         `json:"asked"`
+	Reached  Level         `json:"reached"`
+	Optional Outcome       `json:"optional,omitempty"` // of the whole optional part, if it was asked for
+	Dir      string        `json:"dir"`
+	Checks   []Result      `json:"checks"`
 }
 
 // Result is the result of one check.
@@ -93,7 +99,7 @@ func (t *Tester) Validate() error {
 		return fmt.Errorf("cannot wait for %v: give a time such as 30s", t.Wait)
 	}
 	var names []string
-	for _, c := range checksUpTo(t.Level) {
+	for _, c := range t.plan() {
 		names = append(names, c.name)
 	}
 	for _, name := range t.Only {
@@ -121,9 +127,15 @@ type session struct {
 	node      hotline.Node
 	documents ceremony.Documents // those of the joining
 
+	members  []*light.Party // all that the tester plays
 	us       *light.Party
 	serving  bool
 	cosigned uint64 // the size of our log that the peer cosigned last
+
+	// The amendment sets these.
+	amended         func() error // its result
+	third, observer *light.Party
+	thirdInbox      *inbox // the questions to both
 }
 
 // Run runs the checks. A failed check is no error. With an error the report may be nil.
@@ -148,8 +160,8 @@ func (t Tester) Run(ctx context.Context) (report *Report, err error) {
 	s.transport = &quic.Transport{Conn: socket, ConnContext: s.watchCaller}
 	defer s.transport.Close()
 	report = s.runChecks(ctx)
-	if s.us != nil {
-		s.us.Close()
+	for _, p := range s.members {
+		p.Close()
 	}
 	err = errors.Join(context.Cause(ctx), s.operator.finish(ctx))
 	report.printSummary(t.Out)
@@ -159,7 +171,7 @@ func (t Tester) Run(ctx context.Context) (report *Report, err error) {
 func (s *session) runChecks(ctx context.Context) *Report {
 	report := &Report{Asked: s.Level, Dir: s.Dir}
 	stuck := false
-	for _, c := range checksUpTo(s.Level) {
+	for _, c := range s.plan() {
 		r := Result{Name: c.name, Level: c.level, Section: c.section, Rule: c.rule, Outcome: Skipped}
 		if !stuck && ctx.Err() == nil && (c.essential() || len(s.Only) == 0 || slices.Contains(s.Only, c.name)) {
 			err := c.run(s, ctx)
@@ -172,6 +184,12 @@ func (s *session) runChecks(ctx context.Context) *Report {
 		report.Checks = append(report.Checks, r)
 	}
 	report.Party, report.Reached = s.peer, levelReached(report.Checks)
+	if s.Optional {
+		report.Optional = Failed
+		if allPassed(report.Checks, Optional) {
+			report.Optional = Passed
+		}
+	}
 	return report
 }
 
@@ -191,13 +209,18 @@ func (s *session) hasLostNode(ctx context.Context) bool {
 func levelReached(results []Result) Level {
 	reached := None
 	for _, level := range []Level{Line, Record} {
-		tested := slices.ContainsFunc(results, func(r Result) bool { return r.Level == level })
-		if !tested || slices.ContainsFunc(results, func(r Result) bool { return r.Level == level && r.Outcome != Passed }) {
+		if !allPassed(results, level) {
 			break
 		}
 		reached = level
 	}
 	return reached
+}
+
+// allPassed reports whether a level was tested, and each of its checks has passed.
+func allPassed(results []Result, level Level) bool {
+	return slices.ContainsFunc(results, func(r Result) bool { return r.Level == level }) &&
+		!slices.ContainsFunc(results, func(r Result) bool { return r.Level == level && r.Outcome != Passed })
 }
 
 // mismatch is a failure that names the step of its check at which it happened.
@@ -214,6 +237,14 @@ func expected(what string, got error) error {
 		return nil
 	}
 	return &mismatch{what, got}
+}
+
+// within adds to a mismatch which of several cases a check was at.
+func within(what string, err error) error {
+	if m, ok := errors.AsType[*mismatch](err); ok {
+		return &mismatch{m.expected + " (" + what + ")", m.got}
+	}
+	return err
 }
 
 // same returns a mismatch unless a field has the value that it must have.
@@ -251,6 +282,10 @@ func (r *Report) printSummary(out io.Writer) {
 	for _, c := range r.Checks {
 		count[c.Outcome]++
 	}
-	fmt.Fprintf(out, "\n%d passed, %d failed, %d skipped. The files of this run are in %s\nLevel reached: %s\n",
-		count[Passed], count[Failed], count[Skipped], r.Dir, r.Reached)
+	fmt.Fprintf(out, "\n%d passed, %d failed, %d skipped. The files of this run are in %s\n",
+		count[Passed], count[Failed], count[Skipped], r.Dir)
+	if r.Optional != "" {
+		fmt.Fprintf(out, "Optional part: %s\n", r.Optional)
+	}
+	fmt.Fprintf(out, "Level reached: %s\n", r.Reached)
 }

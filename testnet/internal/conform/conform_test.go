@@ -70,9 +70,10 @@ func TestLevelNeedsEveryCheck(t *testing.T) {
 	}{
 		{Record, "fork", Passed, Record}, {Line, "gap", Passed, Line}, {Record, "fork", Failed, Line},
 		{Record, "export", Skipped, Line}, {Record, "questions", Failed, None}, {Line, "gap", Skipped, None},
+		{Record, "file", Failed, Record},
 	} {
 		var results []Result
-		for _, check := range checksUpTo(c.asked) {
+		for _, check := range (&Tester{Level: c.asked, Optional: true}).plan() {
 			r := Result{Level: check.level, Outcome: Passed}
 			if check.name == c.check {
 				r.Outcome = c.outcome
@@ -98,7 +99,7 @@ func TestWordsOfAPeerStayText(t *testing.T) {
 // Promise: each check cites a section that CORE has, and is in the manual.
 func TestChecksAreDocumented(t *testing.T) {
 	core, errCore := os.ReadFile("../../../hotline/CORE.md")
-	manual, errManual := os.ReadFile("../../README.md")
+	manual, errManual := os.ReadFile("../../CONFORM.md")
 	if err := errors.Join(errCore, errManual); err != nil {
 		t.Fatal(err)
 	}

@@ -1,12 +1,12 @@
 package conform
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"sync"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/link"
 	"example.org/hotline/testnet/internal/light"
 )
 
@@ -17,14 +17,19 @@ const maxQuestions = 1 << 13
 type inbox struct {
 	abort context.CancelCauseFunc
 
-	mu       sync.Mutex
-	list     []*light.Exchange
-	grown    chan struct{}               // closed and replaced with each question
-	replaced map[hotline.ID]*link.Answer // see replaceAnswer
+	mu     sync.Mutex
+	list   []*light.Exchange
+	grown  chan struct{}           // closed and replaced with each question
+	tamper map[hotline.ID]tamperer // by the statement that a delivery refers to
+	files  map[hotline.ID]tamperer // by the hash of the sealed file
 }
 
+// tamperer changes the answer to a question. It runs under the inbox's lock.
+type tamperer func(*light.Exchange)
+
 func newInbox(abort context.CancelCauseFunc) *inbox {
-	return &inbox{abort: abort, grown: make(chan struct{}), replaced: map[hotline.ID]*link.Answer{}}
+	return &inbox{abort: abort, grown: make(chan struct{}), tamper: map[hotline.ID]tamperer{},
+		files: map[hotline.ID]tamperer{}}
 }
 
 func (in *inbox) observe(x *light.Exchange) {
@@ -34,22 +39,30 @@ func (in *inbox) observe(x *light.Exchange) {
 		in.abort(fmt.Errorf("the node has asked more than %d questions: look for a retry without a pause", maxQuestions))
 		return
 	}
-	if st := x.Statement; st != nil && st.Header.Re != nil {
-		if a, ok := in.replaced[*st.Header.Re]; ok {
-			x.Answer = a
-			delete(in.replaced, *st.Header.Re)
-		}
+	switch st, file := x.Statement, x.Question.File; {
+	case x.Err != nil:
+	case st != nil && st.Header.Re != nil && in.tamper[*st.Header.Re] != nil:
+		in.tamper[*st.Header.Re](x)
+	case file != nil && in.files[file.Name] != nil:
+		in.files[file.Name](x)
 	}
 	in.list = append(in.list, x)
 	close(in.grown)
 	in.grown = make(chan struct{})
 }
 
-// replaceAnswer makes a the answer to the next delivery that refers to re. A nil answer is lost.
-func (in *inbox) replaceAnswer(re hotline.ID, a *link.Answer) {
+// tamperWith passes each valid delivery that refers to re through t, or no longer if t is nil.
+func (in *inbox) tamperWith(re hotline.ID, t tamperer) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.replaced[re] = a
+	in.tamper[re] = t
+}
+
+// serveFile has t answer the questions for a sealed file.
+func (in *inbox) serveFile(name hotline.ID, t tamperer) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.files[name] = t
 }
 
 // questions returns the questions so far, and a channel that the next one closes.
@@ -63,11 +76,16 @@ func (in *inbox) questions() ([]*light.Exchange, <-chan struct{}) {
 // among all if that is nil. A match that broke a rule is an error.
 func (s *session) await(ctx context.Context, what string, after *light.Exchange,
 	matches func(*light.Exchange) bool) (*light.Exchange, error) {
+	return s.awaitIn(ctx, s.inbox, what, after, matches)
+}
+
+func (s *session) awaitIn(ctx context.Context, in *inbox, what string, after *light.Exchange,
+	matches func(*light.Exchange) bool) (*light.Exchange, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.Wait)
 	defer cancel()
 	missing := fmt.Errorf("none within %v", s.Wait)
 	for seen := 0; ; {
-		list, grown := s.inbox.questions()
+		list, grown := in.questions()
 		for _, x := range list[seen:] {
 			switch {
 			case x == after:
@@ -96,6 +114,11 @@ func delivers(kind hotline.Kind, re *hotline.Statement) func(*light.Exchange) bo
 		}
 		return re == nil || x.Statement.Header.Re != nil && *x.Statement.Header.Re == re.ID
 	}
+}
+
+// offers matches the offers of a document.
+func offers(document []byte) func(*light.Exchange) bool {
+	return func(x *light.Exchange) bool { return bytes.Equal(x.Question.Document, document) }
 }
 
 // awaitStatement returns the peer's first statement of a kind, with its body. If re is not nil, the

@@ -25,6 +25,17 @@ const (
 	revokedPost = "L2"
 )
 
+// onePerson holds two posts, an operator's and a releaser's.
+var onePerson = []string{"O1", "R1"}
+
+// newMember returns a member of the tester's, with a code that is free.
+func (s *session) newMember(in *inbox) *light.Party {
+	free := slices.DeleteFunc([]hotline.Party{"XZ", "XY", "XW", "XV"}, func(p hotline.Party) bool { return p == s.peer })
+	p := light.New(free[len(s.members)], s.transport)
+	p.Observe, s.members = in.observe, append(s.members, p)
+	return p
+}
+
 func (s *session) path(name ...string) string { return filepath.Join(s.Dir, filepath.Join(name...)) }
 
 func (s *session) rootKey(ctx context.Context) error {
@@ -37,12 +48,7 @@ func (s *session) rootKey(ctx context.Context) error {
 		return expected("the public file of a root key", err)
 	}
 	s.peer, s.root = hotline.Party(key.Name), key.Signing
-	code := hotline.Party("XZ")
-	if s.peer == code {
-		code = "XY"
-	}
-	s.us = light.New(code, s.transport)
-	s.us.Observe = s.inbox.observe
+	s.us = s.newMember(s.inbox)
 	return nil
 }
 
@@ -77,8 +83,8 @@ func (s *session) publish(raw []byte) error {
 	return s.documents.Store(s.path("documents"))
 }
 
-// signTogether returns the version that follows before, signed by both. The tester signs last, so
-// the peer cannot have the document before the tester hands it over.
+// signTogether returns the version that follows before, signed by the peer and then by our members.
+// So the peer cannot have the document before the tester hands it over.
 func (s *session) signTogether(ctx context.Context, c hotline.Convention, before *hotline.SignedConvention) ([]byte, error) {
 	draft, err := ceremony.DraftConvention(c, before, nil, light.Now())
 	if err != nil {
@@ -94,8 +100,10 @@ func (s *session) signTogether(ctx context.Context, c hotline.Convention, before
 	if err := s.copySignature(draft, file); err != nil {
 		return nil, expected("the draft with the signature of "+string(s.peer), err)
 	}
-	if err := ceremony.SignConvention(draft, s.us.Root()); err != nil {
-		return nil, err
+	for _, p := range s.members {
+		if err := ceremony.SignConvention(draft, p.Root()); err != nil {
+			return nil, err
+		}
 	}
 	signed, err := draft.Finish(before)
 	if err != nil {
@@ -174,6 +182,9 @@ func (s *session) start(ctx context.Context) error {
 		d.Issued += hour
 		d.OfficerByName(string(d.Party) + "-" + expiredPost).Until = d.Issued
 		d.OfficerByName(string(d.Party) + "-" + revokedPost).Revoked = d.Issued
+		for _, post := range onePerson {
+			d.OfficerByName(string(d.Party) + "-" + post).Person = hotline.ID{1}
+		}
 	})
 	if err := s.publish(ours); err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/quic-go/quic-go"
 
@@ -45,12 +46,14 @@ func (s *session) serve() error {
 }
 
 // connect returns a new connection on which the node has accepted our hello.
-func (s *session) connect(ctx context.Context) (conn *quic.Conn, err error) {
+func (s *session) connect(ctx context.Context) (*quic.Conn, error) { return s.connectAs(ctx, s.us) }
+
+func (s *session) connectAs(ctx context.Context, p *light.Party) (conn *quic.Conn, err error) {
 	err = s.retry(ctx, func(ctx context.Context) error {
-		conn, err = s.us.Connect(ctx, s.node)
+		conn, err = p.Connect(ctx, s.node)
 		return err
 	})
-	return conn, expected("a connection to "+s.node.Addr+", and an empty code for the hello", err)
+	return conn, expected("a connection to "+s.node.Addr+", and an empty code for the hello of "+p.Node(), err)
 }
 
 // watchCaller sees failed handshakes too, which a listener does not.
@@ -64,12 +67,11 @@ func (s *session) watchCaller(ctx context.Context, _ *quic.ClientInfo) (context.
 	return ctx, nil
 }
 
+// stranger returns a key that no document lists.
+func (s *session) stranger() *keys.Private { return s.us.Keys().Key(keys.Ed25519, "stranger") }
+
 func (s *session) wrongListener(ctx context.Context) error {
-	stranger, err := keys.Generate(keys.Ed25519)
-	if err != nil {
-		return err
-	}
-	listener, err := s.us.Listen(stranger)
+	listener, err := s.us.Listen(s.stranger)
 	if err != nil {
 		return err
 	}
@@ -109,7 +111,11 @@ func (s *session) dials(ctx context.Context) error {
 		return err
 	}
 	what := fmt.Sprintf("a call to %s that begins with a hello", s.Listen)
-	if _, err := s.await(ctx, what, nil, func(x *light.Exchange) bool { return x.First }); err != nil {
+	x, err := s.await(ctx, what, nil, func(x *light.Exchange) bool { return x.First })
+	if err != nil {
+		return err
+	}
+	if err := same("a call that offers the ALPN", link.ALPN, x.Protocol); err != nil {
 		return err
 	}
 	return s.expectCode(ctx, "a hello on the node's own connection", s.us.Hello(s.peer), "")
@@ -142,20 +148,28 @@ func (s *session) refusesOpening(ctx context.Context, key *keys.Private, q *link
 		}
 		return describe(a)
 	}
-	select {
-	case <-conn.Context().Done():
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("a connection that is still open after %v", s.Wait)
-	}
+	return awaitEnd(ctx, s.Wait, conn)
 }
 
-func (s *session) wrongCaller(ctx context.Context) error {
-	stranger, err := keys.Generate(keys.Ed25519)
-	if err != nil {
-		return err
+// awaitEnd returns an error unless each connection ends within limit.
+func awaitEnd(ctx context.Context, limit time.Duration, conns ...*quic.Conn) error {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	for _, conn := range conns {
+		select {
+		case <-conn.Context().Done():
+		case <-ctx.Done():
+			return fmt.Errorf("a connection that is still open after %v", limit)
+		}
 	}
-	return expected("the end of a stranger's connection", s.refusesOpening(ctx, stranger, s.us.Hello(s.peer), ""))
+	return nil
+}
+
+// grace is added to a time limit of CORE, for a long line or a busy machine.
+const grace = 15 * time.Second
+
+func (s *session) wrongCaller(ctx context.Context) error {
+	return expected("the end of a stranger's connection", s.refusesOpening(ctx, s.stranger(), s.us.Hello(s.peer), ""))
 }
 
 func (s *session) helloFirst(ctx context.Context) error {
@@ -168,6 +182,27 @@ func (s *session) helloName(ctx context.Context) error {
 	q.Hello.Node += "0"
 	return expected("the code denied, or the end of the connection",
 		s.refusesOpening(ctx, s.us.NodeKey(), q, hotline.CodeDenied))
+}
+
+func (s *session) helloForeign(ctx context.Context) error {
+	q := s.us.Hello(s.peer)
+	q.Hello.Convention[0] ^= 1
+	return expected("the code convention, or the end of the connection",
+		s.refusesOpening(ctx, s.us.NodeKey(), q, hotline.CodeConvention))
+}
+
+// helloLate answers the node's own hello, or the node would close the connection for that reason.
+func (s *session) helloLate(ctx context.Context) error {
+	limit := hotline.LinkExchange + grace
+	ctx, cancel := context.WithTimeout(ctx, s.Wait+limit)
+	defer cancel()
+	conn, err := s.us.Dial(ctx, s.node, s.us.NodeKey())
+	if err != nil {
+		return err
+	}
+	defer conn.CloseWithError(link.CloseEnd, "")
+	s.us.Answer(conn, s.peer, s.node.Name)
+	return expected("the end of a connection without a hello", awaitEnd(ctx, limit, conn))
 }
 
 // refusesFrame spoils the frame of a hello. The node must answer code, and keep the connection.
@@ -218,11 +253,33 @@ func (s *session) frameSize(ctx context.Context) error {
 // the key 1.
 const versionOffset = 4 + 1 + 1
 
+// badQuestions change the encoding of a hello-question, which begins with a2 01 01 02.
+var badQuestions = []struct {
+	what  string
+	spoil func(content []byte) []byte
+}{
+	{"a hello whose key 2 is written as 18 02", func(b []byte) []byte { return slices.Insert(b, 3, 0x18) }},
+	{"a hello with the key 2 before 1", func(b []byte) []byte { return slices.Concat(b[:1], b[3:], b[1:3]) }},
+	{"a hello with the key 1 twice", func(b []byte) []byte { return slices.Concat([]byte{0xa3}, b[1:3], b[1:]) }},
+	{"a hello in a map of indefinite length", func(b []byte) []byte { return slices.Concat([]byte{0xbf}, b[1:], []byte{0xff}) }},
+	{"a hello with the unknown key 20", func(b []byte) []byte { return slices.Concat([]byte{0xa3}, b[1:], []byte{20, 1}) }},
+	{"a hello with null for an absent field", func(b []byte) []byte { return slices.Concat([]byte{0xa3}, b[1:], []byte{3, 0xf6}) }},
+	{"a hello with a byte after its end", func(b []byte) []byte { return append(b, 1) }},
+	{"a question that asks nothing", func([]byte) []byte { return []byte{0xa1, 1, 1} }},
+}
+
 func (s *session) encoding(ctx context.Context) error {
-	return s.refusesFrame(ctx, "a hello whose key 2 is written as 18 02", hotline.CodeMalformed, func(frame []byte) []byte {
-		binary.BigEndian.PutUint32(frame, binary.BigEndian.Uint32(frame)+1)
-		return slices.Insert(frame, versionOffset+1, 0x18)[:len(frame)]
-	})
+	for _, q := range badQuestions {
+		err := s.refusesFrame(ctx, q.what, hotline.CodeMalformed, func(frame []byte) []byte {
+			content := q.spoil(slices.Clone(frame[4:][:binary.BigEndian.Uint32(frame)]))
+			spoilt := binary.BigEndian.AppendUint32(nil, uint32(len(content)))
+			return slices.Concat(spoilt, content, make([]byte, len(frame)))[:len(frame)]
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *session) version(ctx context.Context) error {
@@ -243,6 +300,22 @@ func (s *session) ask(ctx context.Context, what string, q *link.Question, code h
 func (s *session) expectCode(ctx context.Context, what string, q *link.Question, code hotline.Code) error {
 	_, err := s.ask(ctx, what, q, code)
 	return err
+}
+
+// expectRefusal checks that a question gets a code. Any will do: a peer may judge the rules in
+// another order (CORE §3.5).
+func (s *session) expectRefusal(ctx context.Context, what string, q *link.Question) error {
+	return s.expectRefusalBy(ctx, s.us, what, q)
+}
+
+func (s *session) expectRefusalBy(ctx context.Context, asker *light.Party, what string, q *link.Question) error {
+	ctx, cancel := context.WithTimeout(ctx, s.Wait)
+	defer cancel()
+	a, err := asker.Ask(ctx, s.peer, q)
+	if err == nil && (a.Code == "" || a.Receipt != nil || a.Cosignature != nil) {
+		err = describe(a)
+	}
+	return expected("a refusal of "+what, err)
 }
 
 // hasCode checks the outcome of a question. A refusal must come without receipt or cosignature.

@@ -27,6 +27,16 @@ var (
 	askExport      = request{"export", "Write a full export of your log to the new folder %s"}
 )
 
+// Only optional checks make these requests.
+var (
+	askContacts = request{"contacts", "Send your telephone numbers to %s."}
+	askNetworks = request{"networks", "Send your list of networks to %s."}
+	askLists    = request{"lists", "Write the numbers and networks of %s that count now, one a line, to %s"}
+	askFetch    = request{"fetch", "If your program gives you the file of the evidence %s, save it as %s"}
+	askBackup   = request{"backup", "Keep a copy of your stopped node's files."}
+	askRestore  = request{"restore", "Replace your stopped node's files with that copy."}
+)
+
 // operator passes requests to the command or the person.
 type operator struct {
 	*Tester

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/testnet/internal/light"
 )
@@ -44,30 +45,38 @@ func (s *session) receipt(ctx context.Context) error { return s.send(ctx, s.text
 
 func (s *session) kinds(ctx context.Context) error { return s.send(ctx, s.unaskedKinds()...) }
 
-func (s *session) repeat(ctx context.Context) error {
-	return s.keepsReceipt(ctx, func(context.Context) error { return nil })
+// receipted is a delivery with its first receipt.
+type receipted struct {
+	*light.Delivery
+	receipt *hotline.Receipt
 }
 
-// keepsReceipt delivers a text before and after an event, and compares the receipts. The log grows
-// in between, so the second receipt is not for its newest entry.
-func (s *session) keepsReceipt(ctx context.Context, event func(context.Context) error) error {
+func (s *session) repeat(ctx context.Context) error {
 	d := s.us.Tender(s.text())
 	first, err := s.deliver(ctx, d)
 	if err != nil {
 		return err
 	}
-	if err := event(ctx); err != nil {
-		return err
-	}
+	return s.keepsReceipts(ctx, receipted{d, first})
+}
+
+// keepsReceipts delivers statements again, and compares the receipts. The log grows first, so no
+// receipt is for its newest entry.
+func (s *session) keepsReceipts(ctx context.Context, list ...receipted) error {
 	if err := s.send(ctx, s.text()); err != nil {
 		return err
 	}
-	again, err := s.deliver(ctx, d)
-	if err != nil || bytes.Equal(first.Raw, again.Raw) {
-		return err
+	for _, first := range list {
+		again, err := s.deliver(ctx, first.Delivery)
+		if err != nil {
+			return err
+		}
+		if !bytes.Equal(first.receipt.Raw, again.Raw) {
+			return expected(fmt.Sprintf("the same receipt again, for entry %d", first.receipt.Index),
+				fmt.Errorf("other bytes, for entry %d", again.Index))
+		}
 	}
-	return expected(fmt.Sprintf("the same receipt again, for entry %d", first.Index),
-		fmt.Errorf("other bytes, for entry %d", again.Index))
+	return nil
 }
 
 func (s *session) usedSequence(ctx context.Context) error {
@@ -119,41 +128,59 @@ func (s *session) once(ctx context.Context) error {
 }
 
 func (s *session) wrongRole(ctx context.Context) error {
-	return s.rejects(ctx, "a text signed by an auditor", s.text("U1"), hotline.CodeRole)
+	if err := s.rejects(ctx, "a text signed by an auditor", s.text("U1"), hotline.CodeRole); err != nil {
+		return err
+	}
+	return s.acceptsNone(ctx, wrongRoles)
 }
 
 func (s *session) endedKey(ctx context.Context) error {
 	if err := s.rejects(ctx, "a text signed with an expired key", s.text(expiredPost), hotline.CodeExpired); err != nil {
 		return err
 	}
-	return s.rejects(ctx, "a text signed with a revoked key", s.text(revokedPost), hotline.CodeRevoked)
-}
-
-// badSignature spoils the second of two signatures, under a valid tender. The refusal must use up
-// neither the id nor the sequence.
-func (s *session) badSignature(ctx context.Context) error {
-	good := s.us.Tender(s.statement(hotline.KindInquiry, &hotline.Inquiry{Questions: []string{words}}))
-	forged := *good.Statement
-	forged.Raw = flipLastBit(forged.Raw)
-	bad := s.us.TenderAs(&forged, good.Sequence)
-	if err := s.expectCode(ctx, "a wrong second signature", bad.Question(), hotline.CodeBadSignature); err != nil {
+	if err := s.rejects(ctx, "a text signed with a revoked key", s.text(revokedPost), hotline.CodeRevoked); err != nil {
 		return err
 	}
-	return s.accepts(ctx, good)
+	return s.acceptsNone(ctx, endedKeys)
 }
 
-func (s *session) badTender(ctx context.Context) error {
-	good := s.us.Tender(s.text())
-	bad := *good
-	bad.Tender = flipLastBit(bad.Tender)
-	if err := s.expectCode(ctx, "a tender with a wrong signature", bad.Question(), hotline.CodeTender); err != nil {
+func (s *session) overtaking(ctx context.Context) error {
+	alert := anAlert(s)
+	first := s.us.Tender(alert)
+	err := s.send(ctx, s.statement(hotline.KindSupplement, &hotline.Supplement{Facts: hotlinetest.Facts()}, about(alert)),
+		s.statement(hotline.KindRetract, &hotline.Words{Text: words}, about(alert), hotlinetest.Reason("other")))
+	return cmp.Or(err, s.accepts(ctx, first))
+}
+
+// wrongClock also shows that a peer accepts a forgery in which nothing is forged.
+func (s *session) wrongClock(ctx context.Context) error {
+	f := s.forge(s.text())
+	f.header.Issued -= 24 * hour
+	f.entry = func(e *hotline.SenderEntry) { e.Sent.Marks = hotline.MarkSkewed }
+	r, err := s.deliver(ctx, f.tender(s.us.NextSequence(s.peer)))
+	if err != nil {
 		return err
 	}
-	return s.accepts(ctx, good)
+	return same("a receipt with the sender's marks", hotline.MarkSkewed, r.Of.Marks&hotline.MarkSkewed)
 }
 
 func (s *session) need(ctx context.Context) error {
-	return s.learns(ctx, "directory", func() ([]byte, error) { return s.us.NextDirectory(false) })
+	return s.learns(ctx, "directory", func() ([]byte, error) { return s.us.NextDirectory(light.NoKey) })
+}
+
+// oldDirectory delivers a text under a directory that a later one has overtaken.
+func (s *session) oldDirectory(ctx context.Context) error {
+	missed, number := must(s.us.NextDirectory(light.NoKey)), s.us.Keys().Number
+	d := s.us.Tender(s.text())
+	if err := s.expectCode(ctx, "a directory that skips a number",
+		&link.Question{Document: must(s.us.NextDirectory(light.NoKey))}, ""); err != nil {
+		return err
+	}
+	a, err := s.ask(ctx, "a text under the skipped directory", d.Question(), hotline.CodeNeed)
+	if err := cmp.Or(err, s.expectCode(ctx, "the skipped directory", &link.Question{Document: missed}, "")); err != nil {
+		return err
+	}
+	return cmp.Or(s.accepts(ctx, d), same("a need that names the directory", number-1, a.Need.Directory))
 }
 
 // learns checks that the node asks for the document that adopt logs, and accepts a text under it.
@@ -175,16 +202,18 @@ func (s *session) learns(ctx context.Context, what string, adopt func() ([]byte,
 }
 
 func (s *session) unreadable(ctx context.Context) error {
-	h := s.header(hotline.KindText)
-	payload := s.us.Payload(&h, &hotline.Note{Text: words})
-	h.Commitment[0] ^= 1
-	st := s.us.Sign(h, payload)
-	if err := s.send(ctx, st); err != nil {
-		return err
+	for _, b := range badBodies {
+		st := b.make(s)
+		if err := s.send(ctx, st); err != nil {
+			return within(b.what, err)
+		}
+		report, _, err := s.awaitStatement(ctx, hotline.KindUnreadable, st)
+		if err == nil {
+			err = same("a report with the reason", hotline.CodeUnreadable, report.Header.Reason)
+		}
+		if err != nil {
+			return within(b.what, err)
+		}
 	}
-	report, _, err := s.awaitStatement(ctx, hotline.KindUnreadable, st)
-	if err != nil {
-		return err
-	}
-	return same("a report with the reason", hotline.CodeUnreadable, report.Header.Reason)
+	return nil
 }

@@ -55,10 +55,17 @@ func (s *session) cosigns(ctx context.Context) error {
 }
 
 func (s *session) cosign(ctx context.Context) error {
-	if err := s.cosigns(ctx); err != nil {
-		return err
+	for range 2 {
+		if err := s.cosigns(ctx); err != nil {
+			return err
+		}
 	}
-	return s.cosigns(ctx)
+	_, x := s.us.Checkpoint(s.us.Entries()[:s.cosigned], s.cosigned)
+	a, err := s.ask(ctx, "the same checkpoint again", &link.Question{Checkpoint: x.Encode()}, "")
+	if err == nil && a.Cosignature == nil {
+		err = expected("cosignatures for the same checkpoint again", errors.New("none"))
+	}
+	return err
 }
 
 func (s *session) conflict(ctx context.Context) error {

@@ -1,13 +1,12 @@
 package conform
 
 import (
-	"bytes"
+	"cmp"
 	"context"
-	"errors"
+	"fmt"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/hotline/link"
 	"example.org/hotline/testnet/internal/light"
 )
 
@@ -35,7 +34,14 @@ func (s *session) acknowledges(ctx context.Context, alert *hotline.Statement) er
 	if in := ack.InCase(); in != nil {
 		got = in.Key()
 	}
-	return same("an acknowledgement in the case", alert.InCase().Key(), got)
+	return cmp.Or(same("an acknowledgement in the case", alert.InCase().Key(), got),
+		same("an acknowledgement for the seats", alert.Header.Seats, ack.Header.Seats))
+}
+
+func (s *session) seats(ctx context.Context) error {
+	h := s.header(hotline.KindAlert, about(s.assessment(hotline.Exercise)))
+	h.Seats = hotline.Technical
+	return s.acknowledges(ctx, s.us.Make(h, &hotline.Alert{Facts: hotlinetest.Facts()}))
 }
 
 func (s *session) alert(ctx context.Context) error {
@@ -66,11 +72,17 @@ func (s *session) lineReply(ctx context.Context) error {
 // testLine sends a line test, and returns the reply.
 func (s *session) testLine(ctx context.Context) (*hotline.Statement, error) {
 	test := s.newLineTest()
-	if err := s.send(ctx, test); err != nil {
+	r, err := s.deliver(ctx, s.us.Tender(test))
+	if err != nil {
 		return nil, err
 	}
 	reply, _, err := s.awaitStatement(ctx, hotline.KindLineReply, test)
-	return reply, err
+	if err != nil {
+		return nil, err
+	}
+	return reply, cmp.Or(same("a line reply with the cause", r.Index+1, reply.Header.Cause),
+		same("a line reply with the precedence", test.Header.Precedence, reply.Header.Precedence),
+		same("a line reply with", hotline.TLPAmber, reply.Header.TLP))
 }
 
 func (s *session) lineTest(ctx context.Context) error {
@@ -78,45 +90,48 @@ func (s *session) lineTest(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return same("a line test with the status", hotline.Test, test.Header.Status)
+	return cmp.Or(same("a line test with the status", hotline.Test, test.Header.Status),
+		same("a line test with the precedence", hotline.Routine, test.Header.Precedence),
+		same("a line test with", hotline.TLPAmber, test.Header.TLP))
 }
 
-// redelivers gives a line reply this answer, and waits for the same delivery again. It returns the
-// first attempt.
-func (s *session) redelivers(ctx context.Context, answer *link.Answer) (*light.Exchange, error) {
-	test := s.newLineTest()
-	s.inbox.replaceAnswer(test.ID, answer)
-	if err := s.send(ctx, test); err != nil {
-		return nil, err
+// sequenceOf returns the sequence of a valid delivery to the tester, or 0.
+func (s *session) sequenceOf(x *light.Exchange) uint64 {
+	if x.Statement == nil || x.Err != nil {
+		return 0
 	}
-	first, err := s.await(ctx, "a line reply", nil, delivers(hotline.KindLineReply, test))
+	entry, err := hotline.ParseSenderEntry(x.Question.Deliver.Sender)
 	if err != nil {
-		return nil, err
+		return 0
 	}
-	const what = "the same delivery of the line reply again"
-	again, err := s.await(ctx, what, first, delivers(hotline.KindLineReply, test))
-	if err == nil && !bytes.Equal(hotline.MustMarshal(first.Question.Deliver), hotline.MustMarshal(again.Question.Deliver)) {
-		err = expected(what, errors.New("another statement, entry or tender"))
-	}
-	return first, err
+	return entry.Sent.SequenceFor(s.us.Code)
 }
 
-func (s *session) retryBusy(ctx context.Context) error {
-	_, err := s.redelivers(ctx, &link.Answer{Code: hotline.CodeBusy})
-	return err
-}
-
-func (s *session) retryLost(ctx context.Context) error {
-	_, err := s.redelivers(ctx, nil)
-	return err
-}
-
-func (s *session) retryNeed(ctx context.Context) error {
-	first, err := s.redelivers(ctx, &link.Answer{Code: hotline.CodeNeed, Need: &link.Need{Convention: 1}})
-	if err != nil {
-		return err
+// numbering waits for each sequence below the highest, since statements overtake each other.
+func (s *session) numbering(ctx context.Context) error {
+	for range 2 { // a gap needs a statement behind it
+		if err := s.lineReply(ctx); err != nil {
+			return err
+		}
 	}
-	_, err = s.await(ctx, "the node's directory, after a need that names none", first,
-		func(x *light.Exchange) bool { return bytes.Equal(x.Question.Document, s.directory) })
-	return err
+	list, _ := s.inbox.questions()
+	highest, sequences := uint64(0), map[hotline.ID]uint64{}
+	for _, x := range list {
+		n := s.sequenceOf(x)
+		if n == 0 {
+			continue
+		}
+		id := x.Statement.ID
+		if before := sequences[id]; before != 0 && before != n {
+			return expected("one sequence for "+id.Short(), fmt.Errorf("%d and %d", before, n))
+		}
+		highest, sequences[id] = max(highest, n), n
+	}
+	for n := uint64(1); n < highest; n++ {
+		what := fmt.Sprintf("a statement under sequence %d, since %d has come", n, highest)
+		if _, err := s.await(ctx, what, nil, func(x *light.Exchange) bool { return s.sequenceOf(x) == n }); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -62,7 +62,7 @@ func (s *session) newLineTest() *hotline.Statement {
 func (s *session) unaskedKinds() []*hotline.Statement {
 	const networks = "192.0.2.0/24\n"
 	now, facts, plain := light.Now(), hotlinetest.Facts(), &hotline.Words{Text: words}
-	alert, assessment := s.newAlert(hotline.Exercise, hotline.Routine), s.assessment(hotline.Exercise)
+	alert := anAlert(s)
 	toAll := &hotline.Question{Matter: 4, Text: words, Options: []string{"yes", "no"}, Closes: now + hour,
 		Share: hotline.Share{Num: 1, Den: 2}, Salt: &alert.ID}
 	digest := func(h *hotline.Header) { h.Digest = new(hotline.ID(sha256.Sum256(hotline.MustMarshal(toAll)))) }
@@ -77,20 +77,19 @@ func (s *session) unaskedKinds() []*hotline.Statement {
 		s.statement(hotline.KindSuspension, plain, hotlinetest.In(*alert.InCase()), hotlinetest.Disposes(hotline.Suspended)),
 		s.statement(hotline.KindFinal, &hotline.Final{Facts: facts, Text: words}, about(alert)),
 		s.statement(hotline.KindRetract, plain, about(alert), hotlinetest.Reason("other")),
-		s.statement(hotline.KindAutomaticAlert, &hotline.AutomaticAlert{Assessment: assessment.Raw}, about(assessment)),
+		anAutomaticAlert(s),
 		s.statement(hotline.KindPosition, position, about(question)),
 		s.statement(hotline.KindQuietPosition, position, about(question)),
 		s.statement(hotline.KindTally, &hotline.Tally{Rows: []hotline.TallyRow{{Party: s.us.Code, Choice: 1}}},
 			hotlinetest.In(*question.InCase()), digest),
 		s.statement(hotline.KindInformation, &hotline.Information{Text: words}),
 		s.statement(hotline.KindAdvanceNotice, &hotline.AdvanceNotice{Activity: 3, From: now, Until: now + hour}),
-		s.statement(hotline.KindInquiry, &hotline.Inquiry{Questions: []string{words}}),
+		anInquiry(s),
 		s.statement(hotline.KindThirdPartyReport, &hotline.ThirdPartyReport{Facts: facts, Concerned: []hotline.Party{"XX"}}),
 		s.statement(hotline.KindAssistanceRequest, &hotline.AssistanceRequest{Forms: []uint16{1}, Text: words}),
 		s.statement(hotline.KindConsult, &hotline.Consult{Subject: words}),
-		s.statement(hotline.KindService, &hotline.Service{Text: words}),
-		s.statement(hotline.KindWatchTest, &hotline.LineTest{Serial: 1, Node: s.us.Node()},
-			hotlinetest.Status(hotline.Test), hotlinetest.Precedence(hotline.Immediate)),
+		aService(s),
+		aWatchTest(s),
 		s.statement(hotline.KindContacts, &hotline.Contacts{Points: []hotline.ContactPoint{{Office: "tester", Number: "0"}}}),
 		s.statement(hotline.KindNetworks,
 			&hotline.Networks{List: sha256.Sum256([]byte(networks)), Part: 1, Parts: 1, Networks: networks}),

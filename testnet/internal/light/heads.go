@@ -85,26 +85,34 @@ func (p *Party) Entries() [][]byte {
 	return slices.Clone(p.log.Entries)
 }
 
+// Append logs any bytes as an entry, and returns the tree that ends with it.
+func (p *Party) Append(entry []byte) *tlog.Frontier {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.log.AppendRaw(entry)
+	return treeOf(p.log.Entries)
+}
+
 // Checkpoint signs the tree of any entries as the party's log, and proves that it extends the first
 // old of them.
 func (p *Party) Checkpoint(entries [][]byte, old uint64) (tlog.Checkpoint, *tlog.Extension) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c := tlog.Checkpoint{Origin: tlog.Origin(string(p.Code), p.log.Generation), Size: uint64(len(entries)),
-		Root: rootOf(entries)}
+		Root: treeOf(entries).Root()}
 	x := &tlog.Extension{Old: old, Note: must(tlog.SignCheckpoint(c, p.keys.Log))}
 	for _, span := range tlog.ConsistencyRanges(old, c.Size) {
 		if span[0] != 0 || span[1] != old { // the verifier has the old root
-			x.Proof = append(x.Proof, rootOf(entries[span[0]:span[1]]))
+			x.Proof = append(x.Proof, treeOf(entries[span[0]:span[1]]).Root())
 		}
 	}
 	return c, x
 }
 
-func rootOf(entries [][]byte) tlog.Hash {
-	var tree tlog.Frontier
+func treeOf(entries [][]byte) *tlog.Frontier {
+	tree := new(tlog.Frontier)
 	for _, entry := range entries {
 		tree.Append(tlog.LeafHash(entry))
 	}
-	return tree.Root()
+	return tree
 }

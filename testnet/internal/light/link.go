@@ -19,7 +19,7 @@ import (
 	"example.org/hotline/hotline/sleep"
 )
 
-// protocols prefers the link without envelopes and files, which a light party does not serve.
+// protocols prefers the link without envelopes and files, which only an owner can serve.
 var protocols = []string{link.ALPN, link.ALPN2}
 
 // RetryPause is the pause before a question is asked again.
@@ -28,12 +28,17 @@ const RetryPause = 100 * time.Millisecond
 // ErrNoAnswer means that a stream or its connection ended before a whole answer.
 var ErrNoAnswer = errors.New("no answer")
 
-// Listen listens at the party's address and shows key. It admits the nodes of other parties.
-func (p *Party) Listen(key *keys.Private) (*quic.Listener, error) {
-	config := keys.ServerTLS(must(key.Certificate()), protocols, func(_ tls.ConnectionState, caller keys.Public) error {
+// Listen listens at the party's address, and shows each caller the key that key returns then. It
+// admits the nodes of other parties.
+func (p *Party) Listen(key func() *keys.Private) (*quic.Listener, error) {
+	config := keys.ServerTLS(tls.Certificate{}, protocols, func(_ tls.ConnectionState, caller keys.Public) error {
 		_, _, err := p.nodeWith(caller)
 		return err
 	})
+	config.Certificates = nil
+	config.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+		return new(must(key().Certificate())), nil
+	}
 	return p.transport.Listen(config, link.QUICConfig())
 }
 
@@ -51,7 +56,7 @@ func (p *Party) nodeWith(key keys.Public) (hotline.Party, string, error) {
 
 // Serve begins to accept connections, and returns.
 func (p *Party) Serve() error {
-	listener, err := p.Listen(p.NodeKey())
+	listener, err := p.Listen(p.NodeKey)
 	if err != nil {
 		return err
 	}
@@ -108,7 +113,7 @@ func (p *Party) greet(ctx context.Context, conn *quic.Conn) (err error) {
 	if err != nil {
 		return err
 	}
-	p.workers.Go(func() { p.serveStreams(conn, code, node) })
+	p.Answer(conn, code, node)
 	if err := Done(AskOn(ctx, conn, p.Hello(code))); err != nil {
 		return fmt.Errorf("hello: %w", err)
 	}
@@ -142,15 +147,21 @@ func (p *Party) Hello(to hotline.Party) *link.Question {
 		Directory: p.keys.Number, Nonce: p.nonce, Head: other.newest, Proof: other.proof}}
 }
 
+// Answer begins to answer a node's questions on conn, without a hello of ours.
+func (p *Party) Answer(conn *quic.Conn, from hotline.Party, node string) {
+	p.workers.Go(func() { p.serveStreams(conn, from, node) })
+}
+
 // serveStreams answers the questions on conn. QUIC's limit on streams limits its goroutines.
 func (p *Party) serveStreams(conn *quic.Conn, from hotline.Party, node string) {
 	defer conn.CloseWithError(link.CloseEnd, "")
+	protocol := conn.ConnectionState().TLS.NegotiatedProtocol
 	for first := true; ; first = false {
 		s, err := conn.AcceptStream(p.life)
 		if err != nil {
 			return
 		}
-		x := &Exchange{From: from, Node: node, First: first}
+		x := &Exchange{From: from, Node: node, Protocol: protocol, First: first}
 		p.workers.Go(func() { p.serveStream(s, x) })
 	}
 }

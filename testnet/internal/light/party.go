@@ -82,7 +82,14 @@ func (p *Party) Root() *keys.Private { return p.keys.Root }
 func (p *Party) Node() string { return p.keys.Name("1") }
 
 // NodeKey returns the key that the node shows in a handshake.
-func (p *Party) NodeKey() *keys.Private { return p.keys.Nodes[p.Node()] }
+func (p *Party) NodeKey() *keys.Private { return p.Keys().Nodes[p.Node()] }
+
+// Keys returns the keys that the party has now, for an owner who signs by itself.
+func (p *Party) Keys() *hotlinetest.Party {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return new(*p.keys)
+}
 
 // SignDirectory returns the party's first directory under c. If edit is not nil, it changes the
 // directory before it is signed.
@@ -156,14 +163,28 @@ func (p *Party) logDocument(raw []byte) {
 	p.log.Append(hotline.EntryDocument, Now(), hotline.Common(), hotline.Outside, &hotline.Document{Raw: raw})
 }
 
-// NextDirectory logs and returns the party's next directory, with new log, service and sealing keys
-// if rotate is set. No peer is told.
-func (p *Party) NextDirectory(rotate bool) ([]byte, error) {
+// Rotation says which keys a directory replaces.
+type Rotation int
+
+// The rotations.
+const (
+	NoKey     Rotation = iota
+	GroupKeys          // the log, service and sealing keys
+	NodeKey
+)
+
+// NextDirectory logs and returns the party's next directory. No peer is told.
+func (p *Party) NextDirectory(r Rotation) ([]byte, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	k, d := p.keys, p.documents.Directory(p.Code).Directory
 	d.Number, d.Issued = d.Number+1, Now()
-	if rotate {
+	switch r {
+	case NodeKey:
+		key := k.Key(keys.Ed25519, fmt.Sprint("node ", d.Number))
+		k.Nodes = map[string]*keys.Private{p.Node(): key}
+		d.Nodes = []hotline.Node{{Name: p.Node(), Addr: d.Nodes[0].Addr, Key: key.Public()}}
+	case GroupKeys:
 		k.Log = k.Key(keys.Ed25519, fmt.Sprint("log ", d.Number))
 		k.Service = k.Key(keys.Ed25519, fmt.Sprint("service ", d.Number))
 		k.Sealing = must(keys.GenerateSealing())

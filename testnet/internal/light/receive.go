@@ -21,6 +21,7 @@ const maxEntries = 1 << 16
 type Exchange struct {
 	From      hotline.Party
 	Node      string
+	Protocol  string             // the ALPN of its connection
 	First     bool               // the peer's first question on its connection
 	Question  link.Question      // zero if the frame was unreadable
 	Statement *hotline.Statement // of a delivery, if it could be parsed

@@ -85,12 +85,15 @@ func (d *Delivery) Question() *link.Question {
 
 // Tender logs a statement, which has one addressee, under the next sequence.
 func (p *Party) Tender(st *hotline.Statement) *Delivery {
+	return p.TenderAs(st, p.NextSequence(st.Header.To[0]))
+}
+
+// NextSequence gives out the next sequence towards a party.
+func (p *Party) NextSequence(to hotline.Party) uint64 {
 	p.mu.Lock()
-	to := p.peer(st.Header.To[0])
-	to.sent++
-	sequence := to.sent
-	p.mu.Unlock()
-	return p.TenderAs(st, sequence)
+	defer p.mu.Unlock()
+	p.peer(to).sent++
+	return p.peer(to).sent
 }
 
 // TenderAs is like Tender, but with any sequence.
