@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/fs"
-	"github.com/hashicorp/raft-wal/segment"
+	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/types"
 )
 
@@ -33,12 +33,8 @@ func openDiskLog(dir string, cfg *Config) (diskLog, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	w, err := wal.Open(dir, wal.WithLogger(newRaftLogger(cfg.Logger, "raft-wal")),
-		wal.WithSegmentFiler(segment.NewFiler(dir, segmentFS{fs.New()})))
-	if err != nil {
-		return nil, err // return a true nil, not a nil pointer in an interface
-	}
-	return w, nil
+	return openWAL(dir, segmentFS{fs.New()}, new(metadb.BoltMetaDB), wal.DefaultSegmentSize,
+		newRaftLogger(cfg.Logger, "raft-wal"))
 }
 
 // These prefixes separate the hashes of entries from other uses of SHA-256, and the hash of a
