@@ -24,7 +24,7 @@ var releasedNames = map[string]int{
 	"hotline/link":           108,
 	"hotline/node":           44,
 	"hotline/ready":          75,
-	"hotline/replica":        52,
+	"hotline/replica":        53,
 	"hotline/sleep":          3,
 	"hotline/store":          41,
 	"ops/card":               14,

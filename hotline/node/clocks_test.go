@@ -170,3 +170,53 @@ func TestWrongClockExtendsNoTake(t *testing.T) {
 		bell.wakes(t, "telephone", "XA-L1", after)
 	})
 }
+
+// Promise: one node of three with a wrong clock, slow or fast, hands the lead on before it commits
+// or pages anything. While no majority of clocks agrees, it leads and pages, and hands over as soon
+// as one does.
+func TestLeaderWithAWrongClockHandsOver(t *testing.T) {
+	t.Parallel()
+	for _, skew := range []time.Duration{-time.Hour, 24 * time.Hour} {
+		simulate(t, func(t *testing.T) {
+			w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+			a, b := w.parties["XA"], w.parties["XB"]
+			a.nodes = append(a.nodes, w.start(a.cfgs[0]), w.start(a.cfgs[1]))
+			bell := w.startPaged(b)
+			until(t, "a leader", func() bool { return b.status(t).Leader != "" })
+			const odd = 2
+			b.stop(t, odd)
+			b.nodes[odd] = w.startAt(b.cfgs[odd], func() time.Time { return time.Now().Add(skew) })
+			open := a.Text(now(), "XB", "open", flash)
+			a.submit(t, 0, open)
+			bell.wakes(t, "page", "XB-L1", open)
+			time.Sleep(20 * time.Second)
+
+			if err := b.nodes[b.leader(t)].HandOver(t.Context(), "XB-3"); err != nil {
+				t.Fatal(err)
+			}
+			sent := time.Now()
+			during := a.Text(now(), "XB", "during the election", flash)
+			a.submit(t, 0, during)
+			var due time.Time
+			for _, x := range bell.during(time.Minute, "FLASH") {
+				if x.Overdue || x.Node == "XB-3" {
+					t.Errorf("a clock that is %v ahead pages: %+v", skew, x)
+				} else if x.Statement == during.ID.String() {
+					due = x.Due
+				}
+			}
+			if term := due.Sub(sent); term.Round(10*time.Second) != 10*time.Minute {
+				t.Errorf("a clock that is %v ahead leaves %v to acknowledge", skew, term)
+			}
+
+			leader := b.leader(t)
+			b.stop(t, 1-leader)
+			if err := b.nodes[leader].HandOver(t.Context(), "XB-3"); err != nil {
+				t.Fatal(err)
+			}
+			bell.until(t, "the FLASH, from XB-3", func(x receivedPage) bool { return x.Node == "XB-3" && x.Peer == "XA" })
+			b.nodes[1-leader] = w.start(b.cfgs[1-leader])
+			until(t, "another leader", func() bool { return b.leader(t) != odd })
+		})
+	}
+}

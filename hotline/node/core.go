@@ -58,6 +58,7 @@ func (n *Node) initLeader() {
 	n.commands.tickets = &ticketIndex{store: n.store, keys: n.keys, propose: n.commands.propose,
 		lock: make(chan struct{}, 1), entries: map[ticketID]uint64{}}
 	n.leader = &leader{store: n.store, group: n.group, docs: n.docs, deliverer: &n.peers.deliverer,
+		clock: group.NewClockGuard(n.group, n.heads.MaySign),
 		pager: n.local.pager, checker: &n.local.checker, log: n.log, now: n.now,
 		compose: n.composer.Compose, maySign: n.heads.MaySign, unconfirmed: n.heads.IsUnconfirmed,
 		recordVoters: n.members.RecordVoters,

@@ -28,7 +28,9 @@ import (
 func (n *Node) SnapshotNow(ctx context.Context) error { return n.group.Snapshot(ctx) }
 
 // HandOver passes leadership to another node.
-func (n *Node) HandOver(ctx context.Context) error { return n.group.TransferLeadership(ctx) }
+func (n *Node) HandOver(ctx context.Context, to ...string) error {
+	return n.group.TransferLeadershipTo(ctx, to)
+}
 
 // ProposeUnverified commits a command without the leader's checks.
 func (n *Node) ProposeUnverified(ctx context.Context, c *ledger.Command) (*ledger.Result, error) {

@@ -23,6 +23,7 @@ import (
 type leader struct {
 	store     *store.Store
 	group     *group.Group
+	clock     *group.ClockGuard
 	docs      *documents.View
 	deliverer *deliverer
 	pager     *pager.Pager
@@ -98,6 +99,7 @@ func (l *leader) runLeaderTerm(nodeCtx, termCtx context.Context) {
 	}()
 	l.resumeDeliveriesAndDuties(senders, queue)
 	wg.Go(func() { l.deadlineLoop(termCtx, tick) })
+	wg.Go(func() { l.clock.Run(termCtx) })
 	for _, task := range l.tasks {
 		wg.Go(func() { task(termCtx) })
 	}
@@ -132,9 +134,9 @@ func (l *leader) effectLoop(ctx context.Context, senders *senders, queue *compos
 // example because an outbox was full or the log was incomplete.
 const retryInterval = 5 * time.Second
 
-// catchUpAndBootstrapLedger waits until this node has applied all entries of earlier terms, and
-// then bootstraps the ledger. It retries until the term ends, because a leader that gave up would
-// block its group.
+// catchUpAndBootstrapLedger waits until this node has applied all entries of earlier terms,
+// checks its clock, and then bootstraps the ledger. It retries until the term ends, because a
+// leader that gave up would block its group.
 func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
 	for logged := false; ctx.Err() == nil; sleep.For(ctx, group.RetryPause) {
 		err := l.group.Barrier(ctx)
@@ -142,6 +144,9 @@ func (l *leader) catchUpAndBootstrapLedger(ctx context.Context) bool {
 			// Open this gate before bootstrapLedger: a leader that may not sign can still report
 			// the log's size.
 			l.group.CaughtUp.Open()
+			if l.clock.HandOverIfWrong(ctx) {
+				continue // the term is about to end
+			}
 			if err = l.bootstrapLedger(ctx); err == nil {
 				l.log.Info("this node leads its group")
 				return true

@@ -180,6 +180,12 @@ func (m *Member) changeMembers(ctx context.Context, prepare func(all []Server) (
 // member keeps its leadership, and the error gives the reason for each voter. Only the leader can
 // do this.
 func (m *Member) TransferLeadership(ctx context.Context) error {
+	return m.TransferLeadershipTo(ctx, nil)
+}
+
+// TransferLeadershipTo is like TransferLeadership, but chooses among the voters with these ids, if
+// any are given.
+func (m *Member) TransferLeadershipTo(ctx context.Context, ids []string) error {
 	if !m.IsLeader() {
 		return ErrNotLeader
 	}
@@ -187,7 +193,9 @@ func (m *Member) TransferLeadership(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	others := slices.DeleteFunc(all, func(s Server) bool { return !s.Voter || s.ID == m.cfg.ID })
+	others := slices.DeleteFunc(all, func(s Server) bool {
+		return !s.Voter || s.ID == m.cfg.ID || len(ids) > 0 && !slices.Contains(ids, s.ID)
+	})
 	if len(others) == 0 {
 		return errNoSuccessor
 	}

@@ -2,8 +2,9 @@ package group
 
 import (
 	"context"
+	"maps"
 	"slices"
-	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -23,7 +24,6 @@ type clocks struct {
 	at hotline.Time
 
 	unproven atomic.Bool // the last command that needed readings was not confirmed by a majority
-	outvoted atomic.Bool // a quorum answered and disagreed, so this node's clock is wrong
 }
 
 // A clock reading that takes longer than clockTimeout proves nothing within the allowed skew.
@@ -56,59 +56,94 @@ func (g *Group) cachedClockReadings(ctx context.Context, voters []string) []hotl
 		return nil
 	}
 	if since := g.cfg.Now() - g.clocks.at; since < 0 || since > Millis(clockCacheTime) {
-		g.clocks.list, g.clocks.at = g.readClocks(ctx, voters), g.cfg.Now()
+		offsets := g.readClocks(ctx, voters)
+		g.clocks.list, g.clocks.at = nil, g.cfg.Now()
+		for _, voter := range slices.Sorted(maps.Keys(offsets)) {
+			g.clocks.list = append(g.clocks.list, hotline.Reading{Node: voter, Time: g.clocks.at + offsets[voter]})
+		}
 	}
 	return slices.Clone(g.clocks.list)
+}
+
+// clockOffsets holds how far the clock of each voter that has answered is ahead of this node's.
+type clockOffsets map[string]hotline.Time
+
+// confirm reports whether a quorum of the voters agrees with a clock that has the given offset.
+func (o clockOffsets) confirm(offset hotline.Time, voters int) bool {
+	agree := 0
+	for _, other := range o {
+		if max(other-offset, offset-other) <= Millis(hotline.MaxClockSkew) {
+			agree++
+		}
+	}
+	return agree > voters/2
 }
 
 // readClocks asks each voter for its time, and stops once a quorum agrees with this node, so that a
 // voter that is down does not delay a warning. Late answers and those with a wrong nonce are
 // ignored.
-func (g *Group) readClocks(ctx context.Context, voters []string) []hotline.Reading {
+func (g *Group) readClocks(ctx context.Context, voters []string) clockOffsets {
 	ctx, cancel := context.WithTimeout(ctx, clockTimeout)
 	defer cancel()
-	answers := make(chan *hotline.Reading, len(voters))
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	offsets := clockOffsets{}
+	if slices.Contains(voters, g.cfg.Self) {
+		offsets[g.cfg.Self] = 0
+	}
 	for _, v := range voters {
 		if v == g.cfg.Self {
-			answers <- &hotline.Reading{Node: v, Time: g.cfg.Now()}
 			continue
 		}
-		// The next loop receives the answer of each of these goroutines, so none leaks.
-		go func() { answers <- g.readClock(ctx, v) }()
+		wg.Go(func() {
+			offset, ok := g.readClock(ctx, v)
+			if !ok {
+				return
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			if offsets[v] = offset; offsets.confirm(0, len(voters)) {
+				cancel()
+			}
+		})
 	}
-	var list []hotline.Reading
-	for left, agree := len(voters), 0; left > 0; left-- {
-		r := <-answers
-		if r == nil {
-			continue
-		}
-		list = append(list, *r)
-		if clocksAgree(r.Time, g.cfg.Now()) {
-			agree++
-		}
-		if agree > len(voters)/2 {
-			cancel() // cancels the other requests; answers that have arrived still count
-		}
-	}
-	slices.SortFunc(list, func(a, b hotline.Reading) int { return strings.Compare(a.Node, b.Node) })
-	return list
+	wg.Wait()
+	return offsets
 }
 
-func clocksAgree(a, b hotline.Time) bool {
-	skew := Millis(hotline.MaxClockSkew)
-	return a >= b-skew && a <= b+skew
-}
-
-// readClock asks one voter for its time, and corrects it by half the round trip.
-func (g *Group) readClock(ctx context.Context, voter string) *hotline.Reading {
+// readClock returns how far a voter's clock is ahead, corrected by half the round trip.
+func (g *Group) readClock(ctx context.Context, voter string) (offset hotline.Time, ok bool) {
 	nonce := Random(16)
 	sent := g.cfg.Now()
 	t := g.AskNode(ctx, voter, &Request{Clock: nonce})
 	back := g.cfg.Now()
 	if t.Code != "" || !slices.Equal(t.Nonce, nonce) || back < sent || back-sent >= Millis(clockTimeout) {
-		return nil
+		return 0, false
 	}
-	return &hotline.Reading{Node: voter, Time: t.Time + (back-sent)/2}
+	return t.Time + (back-sent)/2 - back, true
+}
+
+// CheckClock compares this node's clock with the voters', within a second. If no quorum confirms
+// it, better names the voters whose clocks a quorum does confirm.
+func (g *Group) CheckClock(ctx context.Context) (confirmed bool, better []string) {
+	// A new group's ledger knows no voters yet.
+	members, _ := g.Members() // Raft answers from memory and cannot fail
+	var voters []string
+	for _, m := range members {
+		if m.Voter {
+			voters = append(voters, m.ID)
+		}
+	}
+	offsets := g.readClocks(ctx, voters)
+	if offsets.confirm(0, len(voters)) {
+		return true, nil
+	}
+	for _, v := range voters {
+		if offset, ok := offsets[v]; ok && offsets.confirm(offset, len(voters)) {
+			better = append(better, v)
+		}
+	}
+	return false, better
 }
 
 // recordWhetherTimeConfirmed records whether a quorum of clocks confirmed the time of a command. A
@@ -126,9 +161,6 @@ func (g *Group) recordWhetherTimeConfirmed(c *ledger.Command, r *ledger.Result) 
 // ReportNoClockQuorum counts and logs that no quorum of clocks confirmed the time of a command.
 func (g *Group) ReportNoClockQuorum(c *ledger.Command) {
 	g.cfg.CountUnproven()
-	var voters int
-	g.store.View(func(s *ledger.State) { voters = len(s.Voters()) })
-	g.clocks.outvoted.Store(len(c.Readings) > voters/2)
 	if !g.clocks.unproven.Swap(true) {
 		g.cfg.Log.Error("time is not proven: no majority of the group's clocks agrees with this node's; deadlines wait",
 			"node_time", c.Time)
@@ -136,13 +168,7 @@ func (g *Group) ReportNoClockQuorum(c *ledger.Command) {
 }
 
 // ForgetClockDisagreements forgets earlier disagreements between the clocks.
-func (g *Group) ForgetClockDisagreements() {
-	g.clocks.outvoted.Store(false)
-	g.clocks.unproven.Store(false)
-}
+func (g *Group) ForgetClockDisagreements() { g.clocks.unproven.Store(false) }
 
 // LacksClockQuorum reports whether this node leads and no quorum of clocks confirms its time.
 func (g *Group) LacksClockQuorum() bool { return g.Leading.Load() && g.clocks.unproven.Load() }
-
-// IsClockWrong reports whether a quorum of clocks answered and disagreed with this node's.
-func (g *Group) IsClockWrong() bool { return g.clocks.outvoted.Load() }

@@ -67,7 +67,7 @@ func (m *Manager) Run(ctx context.Context) {
 }
 
 // handOverPause keeps leadership from circling endlessly when no node is fit to lead, for example
-// because each has an incomplete log or a wrong clock.
+// because each has an incomplete log.
 const handOverPause = 30 * time.Second
 
 // whyUnfitToLead says why another node should lead, or returns "".
@@ -77,9 +77,6 @@ func (m *Manager) whyUnfitToLead() string {
 	}
 	if err := m.LacksKeys(); err != nil {
 		return err.Error()
-	}
-	if m.Group.IsClockWrong() {
-		return "this node's clock disagrees with the majority's"
 	}
 	if d := m.Docs.OwnDirectoryInLedger(); d != nil && d.Node(m.Self) == nil {
 		return "this node has left the directory, so peers and new nodes turn it away"
