@@ -40,11 +40,36 @@ func (a *Audience) maySee(p hotline.Party, addr netip.Addr, meant bool) bool {
 	return a.Owners.Only(addr, p) || meant && (len(owners) == 0 && a.Owners.KnowsAllBut(p) || slices.Contains(owners, a.Case.Self))
 }
 
-// TrafficFor returns the observations whose target at least one of the readers may see.
+// TrafficFor returns the observations for some readers. A row goes whole if one of them may see its
+// target. If the target may be a reader's, and no list decides that, the row goes without it: a
+// warning must not lose its sources because a list is missing.
 func (a *Audience) TrafficFor(readers ...hotline.Party) hotline.Traffic {
-	return FilterByTarget(a.Traffic, func(target netip.Addr) bool {
+	visible := func(target netip.Addr) bool {
 		return slices.ContainsFunc(readers, func(p hotline.Party) bool { return a.maySee(p, target, a.Meant) })
-	})
+	}
+	undecided := func(target netip.Addr) bool {
+		owners := a.Owners.Of(target)
+		return !visible(target) && (len(owners) == 0 ||
+			slices.ContainsFunc(readers, func(p hotline.Party) bool { return slices.Contains(owners, p) }))
+	}
+	t := FilterByTarget(a.Traffic, func(target netip.Addr) bool { return visible(target) || undecided(target) })
+	// Rows may differ only in their targets, and an earlier statement may hold one without its
+	// target that can now go whole.
+	listed := FilterByTarget(t, visible)
+	listed.Rows = slices.DeleteFunc(listed.Rows, func(row hotline.TrafficRow) bool { return row.Target == "" })
+	said := listed.WithoutTargets().Rows
+	var rows []hotline.TrafficRow
+	for _, row := range t.Rows {
+		if row.Target == "" || !visible(history.Addr(row.Target)) {
+			if row.Target = ""; row.Source == "" || slices.Contains(said, row) {
+				continue
+			}
+			said = append(said, row)
+		}
+		rows = append(rows, row)
+	}
+	t.Rows = rows
+	return t
 }
 
 // Groups divides readers into those who can share a statement: each victim alone, then all others.
