@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node/internal/addresses"
 	"example.org/hotline/ops/config"
 )
@@ -17,4 +18,10 @@ func (n *Node) SetAddresses(ctx context.Context, o config.Officer) (unconfirmed 
 
 // PagedOfficers returns the officers of a configuration with the changes of SetAddresses, as the
 // node pages them. The node need not run. After an error the result is that of the configuration.
-func PagedOfficers(cfg *config.Config) ([]config.Officer, error) { return addresses.Saved(cfg) }
+func PagedOfficers(cfg *config.Config) ([]config.Officer, error) {
+	var directories []*hotline.SignedDirectory
+	if docs, err := OpenDocuments(cfg); err == nil { // a test of the channels needs no documents
+		directories = docs.Of(hotline.Party(cfg.Party))
+	}
+	return addresses.Saved(cfg, directories)
+}

@@ -9,7 +9,9 @@ import (
 	"net/http"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
@@ -87,5 +89,44 @@ func TestAddressReachesEveryNode(t *testing.T) {
 			_ = b.nodes[0].Import(t.Context(), b.without(2, "XB-L2"), false) // the group may be electing
 			return !strings.Contains(paged(0)+paged(1)+paged(2), "XB-L2")
 		})
+	})
+}
+
+// Promise: a removed officer gets no page, no daily test and no report of a failing channel,
+// although the configuration and the ladder still name that officer first.
+func TestRemovedOfficerIsPagedForNothing(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		var removed atomic.Bool
+		pages := make(chan string, 256)
+		phones := serveHTTP(t, func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			confirmTopic(w, r)
+			if removed.Load() && (r.URL.Path == "/left" || bytes.Contains(body, []byte("XB-L2"))) {
+				t.Errorf("the removed officer is paged: %s", body)
+			}
+			pages <- r.URL.Path + " " + string(body)
+		})
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		b := w.parties["XB"]
+		cfg := b.cfgs[0]
+		cfg.Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL}}
+		cfg.Officers = []config.Officer{{Name: "XB-L2", Addresses: map[string]string{"app": "left"}},
+			{Name: "XB-L1", Addresses: map[string]string{"app": "successor"}}}
+		w.startAll(w.parties["XA"])
+		w.startAll(b)
+		w.ready()
+		nextPage(t, pages, "/left TEST")
+		b.submit(t, 0, b.Ladder(now(), 1))
+		b.publish(t, b.without(2, "XB-L2"))
+		removed.Store(true)
+		w.warn("XA", "XB")
+		nextPage(t, pages, "/successor ACTUAL")
+
+		time.Sleep(5 * time.Second) // the node saves the directory
+		b.stop(t, 0)
+		cfg.Pages[0].Timeout.Duration = 5 * time.Second // a changed channel is tested at once
+		b.nodes[0] = w.start(cfg)
+		nextPage(t, pages, "/successor TEST")
 	})
 }

@@ -76,7 +76,8 @@ func Open(c Config) (*Book, error) {
 
 func (b *Book) use(s settings) error {
 	sum := sha256.Sum256(s.encode())
-	next := &inForce{s, s.over(b.Node), hex.EncodeToString(sum[:8])}
+	directories := slices.Concat(b.Docs.Folder.Of(b.Docs.Party), b.Docs.OwnDirectoriesInLedger())
+	next := &inForce{s, withoutRemoved(s.over(b.Node), directories), hex.EncodeToString(sum[:8])}
 	if err := b.Channels.SetOfficers(b.Node.Pages, next.officers); err != nil {
 		return err
 	}
@@ -145,13 +146,12 @@ func (b *Book) merge(other settings) error {
 	defer b.saving.Unlock()
 	before := b.current.Load().settings
 	after := before.merge(other, b.Docs.OwnDirectoriesInLedger())
-	if slices.Equal(after, before) {
-		return nil
+	if !slices.Equal(after, before) {
+		if err := store.Replace(filepath.Join(b.Node.Data, File), after.encode(), true); err != nil {
+			return err
+		}
 	}
-	if err := store.Replace(filepath.Join(b.Node.Data, File), after.encode(), true); err != nil {
-		return err
-	}
-	return b.use(after)
+	return b.use(after) // the directory may have changed, too
 }
 
 func (b *Book) mergeEncoded(raw []byte) error {

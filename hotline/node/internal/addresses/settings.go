@@ -77,6 +77,24 @@ func (s settings) over(cfg *config.Config) []config.Officer {
 	return list
 }
 
+// withoutRemoved returns the officers without the addresses of those who have left: one of our
+// directories has them, but the newest has no valid key of theirs. A name that no directory has
+// stays, because it may be a mailbox that is meant to get the tests.
+func withoutRemoved(officers []config.Officer, directories []*hotline.SignedDirectory) []config.Officer {
+	if len(directories) == 0 {
+		return officers
+	}
+	newest := slices.MaxFunc(directories, func(a, b *hotline.SignedDirectory) int { return cmp.Compare(a.Number, b.Number) })
+	list := slices.Clone(officers)
+	for i, o := range list {
+		stays := slices.ContainsFunc(newest.Officers, func(x hotline.Officer) bool { return x.Name == o.Name && x.Revoked == 0 })
+		if !stays && slices.ContainsFunc(directories, func(d *hotline.SignedDirectory) bool { return d.OfficerByName(o.Name) != nil }) {
+			list[i].Addresses = nil
+		}
+	}
+	return list
+}
+
 func findChannel(cfg *config.Config, name string) (*config.Page, error) {
 	var names []string
 	for i := range cfg.Pages {
@@ -123,7 +141,7 @@ func load(data string) (s settings, err error) {
 }
 
 // Saved returns the officers as the node of this configuration pages them. The node need not run.
-func Saved(cfg *config.Config) ([]config.Officer, error) {
+func Saved(cfg *config.Config, directories []*hotline.SignedDirectory) ([]config.Officer, error) {
 	s, err := load(cfg.Data)
-	return s.over(cfg), err
+	return withoutRemoved(s.over(cfg), directories), err
 }
