@@ -143,6 +143,8 @@ func TestAlertsTellEachFault(t *testing.T) {
 	tests = append(tests,
 		alertTest("HotlineNodeAbsent", map[string]string{`up{job="hotlined"}`: "_"}),
 		alertTest("HotlineNodeAbsent", map[string]string{`up{job="hotlined",instance="XA-2"}`: "1 1 stale"}),
+		alertTest("", map[string]string{"hotline_duties_overdue": values(1, 0), "hotline_exercise_duties_overdue": values(1, 0)}),
+		alertTest("HotlineDutyOverdue", map[string]string{"hotline_duties_overdue": values(1, 0)}), // an older node
 		alertTest("", map[string]string{`hotline_findings{code="keys-end",severity="soon"}`: values(1, 0)}))
 	testRules(t, promtool, tests)
 }

@@ -3,6 +3,8 @@ package node_test
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -19,9 +21,9 @@ func TestIncidentStaysOpenAcrossRungs(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		type alert struct {
-			key, incident string
-			ended         bool
-			due           time.Time
+			key, incident, rung string
+			ended               bool
+			due                 time.Time
 		}
 		posts := make(chan alert, 256)
 		s := serveHTTP(t, func(_ http.ResponseWriter, r *http.Request) {
@@ -33,7 +35,7 @@ func TestIncidentStaysOpenAcrossRungs(t *testing.T) {
 			if err := json.NewDecoder(r.Body).Decode(&list); err != nil {
 				t.Error(err)
 			} else if l := list[0].Labels; l["duty"] == "acknowledge" { // the others are earlier repetitions
-				posts <- alert{l["key"], l["incident"], list[0].EndsAt.Before(time.Now()), list[0].Annotations.Due}
+				posts <- alert{l["key"], l["incident"], l["rung"], list[0].EndsAt.Before(time.Now()), list[0].Annotations.Due}
 			}
 		})
 		next := func() (a alert) {
@@ -59,7 +61,7 @@ func TestIncidentStaysOpenAcrossRungs(t *testing.T) {
 		ahead.Store(int64(time.Until(first.due) + time.Minute))
 		for len(open) == 1 || len(posts) > 0 {
 			a := next()
-			if open[a.key] = true; a.ended || a.incident != first.incident {
+			if open[a.key] = true; a.ended || a.incident != first.incident || (a.rung == first.rung) != (a.key == first.key) {
 				t.Fatalf("while the duty is open: %+v, after %+v", a, first)
 			}
 			untilPages(t, b, 0, 4)
@@ -148,5 +150,60 @@ func TestRepairEndsTheIncidentOfAChannel(t *testing.T) {
 		b.cfgs[0].Pages[1] = service.channel(t, "app")
 		b.nodes[0] = w.start(b.cfgs[0])
 		service.ends(t, fault)
+	})
+}
+
+// Promise: only a person ends an urgent page. Although the first channel takes every page, the
+// second gets the first repetition, each rung, and then one a term. No incident ends before the
+// acknowledgement, whoever leads. A page that can wait ends at the first channel.
+func TestOnlyAPersonEndsAnUrgentPage(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		var acknowledged atomic.Bool
+		var open sync.Map
+		service := func(x receivedPage) int {
+			if x.Duty != "acknowledge" || !strings.Contains(x.Summary, "FLASH") && x.Event != "over" {
+				return http.StatusOK
+			} else if x.Event != "over" {
+				open.Store(x.Key, x)
+			} else if _, was := open.LoadAndDelete(x.Key); was && !acknowledged.Load() && x.Office != "reminder" {
+				t.Errorf("nobody has acted, but the incident ends: %+v", x)
+			}
+			return http.StatusOK
+		}
+		queue, second := newWebhook(t, service), newWebhook(t, nil)
+		terms := hotlinetest.Terms("crisis")
+		terms.Acknowledge[0] = (2 * time.Minute).Milliseconds()
+		w := prepare(t, terms, 1, "XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		b.cfgs[0].Pages = []config.Page{queue.channel(t, "queue"), second.channel(t, "second")}
+		w.startAll(a)
+		w.startAll(b)
+		w.ready()
+		urgent := a.Text(now(), "XB", "urgent", flash)
+		a.submit(t, 0, urgent)
+		a.submit(t, 0, a.Text(now(), "XB", "can wait", routine))
+		var got []string
+		for _, x := range second.during(150*time.Second, "acknowledge") {
+			_, repeat, _ := strings.Cut(x.ID, ".")
+			got = append(got, x.Office+repeat)
+		}
+		if want := []string{"desk1", "deputy", "second-site", "director", "reminder"}; !slices.Equal(got, want) {
+			t.Errorf("the second channel gets %v, want %v", got, want)
+		}
+
+		b.stop(t, 0)
+		b.nodes[0] = w.start(b.cfgs[0])
+		for range 2 {
+			if second.during(125*time.Second, "FLASH") == nil {
+				t.Error("the second channel gets nothing for a term")
+			}
+		}
+		acknowledged.Store(true)
+		b.submit(t, 0, b.Acknowledgement(now(), urgent))
+		queue.during(2*time.Minute, "")
+		for _, x := range open.Range {
+			t.Errorf("the acknowledgement leaves an incident: %+v", x)
+		}
 	})
 }

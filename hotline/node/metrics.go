@@ -48,7 +48,7 @@ func newMetrics(n *Node) *metrics {
 		"channel", "result")
 	m.pageEnds = counter("page_ends_total", "Pages whose end this node recorded, by end.", "end")
 	m.pageFailing = gauge("page_channel_failing",
-		"1 while a page channel of this node has failed its newest daily test.", "channel")
+		"1 from a failed daily test of a page channel of this node until the channel takes a message.", "channel")
 	m.nodeUp = gauge("group_node_up",
 		"1 while another node of this group answers this node, 0 while that node does not answer.", "node")
 	m.record = counter("record_requests_total",
@@ -118,14 +118,19 @@ func (m *metrics) registerGauges(n *Node) {
 		func() float64 { return n.peers.files.TotalBytes() })
 	stateGauge("duties_open", "Duties that are open.",
 		func(s *ledger.State) uint64 { return uint64(len(s.OpenDuties())) })
-	stateGauge("duties_overdue", "Duties that are open and overdue.", func(s *ledger.State) (v uint64) {
-		for _, d := range s.OpenDuties() {
-			if d.Overdue {
-				v++
+	overdue := func(counts func(*ledger.Duty) bool) func(*ledger.State) uint64 {
+		return func(s *ledger.State) (v uint64) {
+			for _, d := range s.OpenDuties() {
+				if d.Overdue && counts(d) {
+					v++
+				}
 			}
+			return v
 		}
-		return v
-	})
+	}
+	stateGauge("duties_overdue", "Duties that are open and overdue.", overdue(func(*ledger.Duty) bool { return true }))
+	stateGauge("exercise_duties_overdue", "Those among duties_overdue that belong to an EXERCISE.",
+		overdue(func(d *ledger.Duty) bool { return d.Status == hotline.Exercise }))
 	gauge("next_clock_seconds",
 		"When the earliest clock that has not fired is due, in seconds since 1970; 0 if there is none.",
 		func() float64 {

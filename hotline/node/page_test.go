@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -492,9 +493,12 @@ func TestDeadRouteHoldsBackNoRepeat(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		// Both channels refuse pages for XB-L2, since each is a spare for the other.
 		ring, dead := &webhook{got: make(chan receivedPage, 256)}, &webhook{got: make(chan receivedPage, 256)}
+		var rung sync.Map
 		both := newWebhook(t, func(x receivedPage) int {
 			if !slices.Contains(x.Targets, "XB-L2") {
-				ring.got <- x
+				if _, again := rung.LoadOrStore(x.ID, true); !again { // the first repetition uses both
+					ring.got <- x
+				}
 			} else if x.Event == "page" {
 				dead.got <- x
 				return http.StatusServiceUnavailable

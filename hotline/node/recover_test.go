@@ -196,3 +196,44 @@ func TestInterruptedRecoveryGivesNoResult(t *testing.T) {
 	}
 	a.recover(t, recovery.Order{NoBackup: true}, recovery.NeedsRoot)
 }
+
+// Promise: after a recovery, the desks of both sides ask for the numbers and networks that the lost
+// log held, until they are sent again.
+func TestRecoveryAsksForTheListsAgain(t *testing.T) {
+	t.Parallel()
+	w := prepareChanged(t, hotlinetest.Terms("crisis"), 1, func(c *hotline.Convention) { c.Suite = hotline.Suite2 }, "XA", "XB")
+	a, b := w.parties["XA"], w.parties["XB"]
+	a.cfgs[0].MustSend = []string{"contacts"}
+	w.startAll(a)
+	w.startAll(b)
+	w.ready()
+	sendNumbers := func(from *party, to hotline.Party) {
+		h := from.Header(hotline.KindContacts, now())
+		h.To = []hotline.Party{to}
+		from.submit(t, 0, from.By(h, &hotline.Contacts{Points: []hotline.ContactPoint{{Office: "desk", Number: "0"}}}, "L1"))
+	}
+	asks := func(p *party, about hotline.Party) bool {
+		items := p.commit(t, 0, 0, &desk.Request{Status: &desk.StatusRequest{Attention: true}}).Attention.Items
+		return slices.ContainsFunc(items, func(it desk.Item) bool { return it.Cause == "lists-lost" && it.Duty.Peer == about })
+	}
+	sendNumbers(a, "XB")
+	sendNumbers(b, "XA")
+	w.settled("XA", "XB")
+	a.lose(t)
+	order := recovery.Order{NoBackup: true}
+	last := a.recover(t, order, recovery.NeedsRoot).LargestHead()
+	page := *a.page
+	page.Number, page.Generation, page.Issued = 2, 2, now()
+	page.Closed = &hotline.ClosedLog{Size: last.Size, Root: hotline.ID(last.Root)}
+	w.write("directory-XA-2.cbor", a.SignDirectory(&page))
+	a.recover(t, order, recovery.Opened)
+	w.startAll(a)
+
+	until(t, "both sides ask", func() bool { return asks(a, "") && asks(b, "XA") && finding(a.nodes[0], "no-lists") != nil })
+	if report := b.nodes[0].Ready(); !strings.Contains(report.String(), "hotline resend XA") {
+		t.Errorf("the peer's report: %s", report)
+	}
+	sendNumbers(a, "XB")
+	sendNumbers(b, "XA")
+	until(t, "neither does", func() bool { return !asks(a, "") && !asks(b, "XA") && finding(a.nodes[0], "no-lists") == nil })
+}

@@ -3,9 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
-	"maps"
 	"path/filepath"
-	"slices"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
@@ -62,14 +60,15 @@ func (n *Node) openServices() (err error) {
 	n.local.pager = pager.New(pager.Config{Party: n.docs.Party, Node: n.cfg.Node, Channels: n.local.channels,
 		Settings: n.cfg.Pages, DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
 		Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes,
-		Suspended: func() []string { return slices.Collect(maps.Values(n.roster.Get().Suspended)) },
-		Pages:     m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
+		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
+		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
 		Barrier: n.group.Barrier, CanWake: func() bool { return n.local.pager.WakesAny(n.roster.Get().Officers) }}
 	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Clock: n.clock,
 		LacksLeader: n.lacksLeader, LacksClockQuorum: n.group.LacksClockQuorum, Loss: n.newLoss(),
-		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
-		Keys:     n.keys, HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})
+		ListsLost: n.local.checker.ListsLost,
+		Officers:  func() []*hotline.Officer { return n.roster.Get().Officers },
+		Keys:      n.keys, HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
 	n.local.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,

@@ -223,6 +223,10 @@ func (c *readinessChecker) checkOtherPartiesStaffing() {
 	if joined := hotline.Strings(c.Joined); len(joined) > 0 {
 		c.addFinding(ListsUnsent, joined, "%s joined after we last sent our contacts or networks", joinNames(joined))
 	}
+	for _, p := range c.Recovered {
+		c.advice = append(c.advice, fmt.Sprintf("%s has lost its log, and with it our telephone numbers and networks: "+
+			"have a liaison or an authority run hotline resend %[1]s", p))
+	}
 	if len(old) > 0 {
 		c.addFinding(ContactsOld, old, "the contact data of %s were not confirmed in the last %d days",
 			joinNames(old), term/day)
@@ -236,9 +240,12 @@ func (c *readinessChecker) checkList(kind hotline.Kind, lacking []hotline.Party,
 	others := slices.DeleteFunc(hotline.Strings(lacking), func(p string) bool { return p == string(own) })
 	switch {
 	case len(others) == len(lacking):
-	case slices.Contains(c.MustSend, kind.String()) && c.Directory.Generation <= 1: // else a closed log may hold it
+	case slices.Contains(c.MustSend, kind.String()):
 		f := c.addFinding(noLists, nil, "we have not sent our %s, which other parties need %s, or have destroyed their key",
 			what, purpose)
+		if c.Directory.Generation > 1 {
+			f.Text = fmt.Sprintf("we have not sent our %s since the recovery, or have destroyed their key", what)
+		}
 		f.Fix = fix + " at a technician's or liaison's desk (INSTALL.md, Numbers and networks)"
 	default:
 		c.advice = append(c.advice, fmt.Sprintf("we can read no %s of ours, which other parties need %s: %s",

@@ -88,6 +88,8 @@ type Facts struct {
 	Waiting    map[hotline.Party]int // statements without our acknowledgement, by sender
 	// parties that joined after we last sent our contacts or networks
 	Joined []hotline.Party
+	// Recovered names the parties that have lost their log since then.
+	Recovered []hotline.Party
 	// NoContacts and NoNetworks name the parties, ours too, that could have sent such a list, and
 	// of which our log holds none.
 	NoContacts, NoNetworks []hotline.Party

@@ -112,7 +112,9 @@ func (r *request) addTrouble(i *conventionSession, t *task) {
 	if t.Header == nil {
 		t.Headline, t.Link = "", "/statement/"+i.Name+"/"+t.Subject.String()
 	}
-	if t.Item.Cause == desk.CauseDraftDropped || t.Subject.IsZero() {
+	if t.Item.Cause == "lists-lost" {
+		t.Link = "/states"
+	} else if t.Item.Cause == desk.CauseDraftDropped || t.Subject.IsZero() {
 		t.Link = "/write" // the draft is gone, or the whole log
 	}
 	if t.Item.TakenBy != "" || t.Item.Step != desk.StepTelephone && t.Item.Cause != desk.CauseRefused {

@@ -115,7 +115,8 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "The contact data of {{ $labels.party }} are older than six months", action: "Try the contact points, and tell the party"}
       - alert: HotlineDutyOverdue
-        expr: hotline_duties_overdue > 0
+        # An older node does not count exercises apart.
+        expr: (hotline_duties_overdue - hotline_exercise_duties_overdue or hotline_duties_overdue) > 0
         labels: {severity: critical}
         annotations: {summary: "{{ $value }} duties are late", action: "hotline status names them"}
       - alert: HotlineDeadlineNotRecorded

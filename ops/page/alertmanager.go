@@ -36,7 +36,8 @@ const earlierRings = 3
 // alertmanager posts pages to Prometheus Alertmanager's API v2. Alertmanager deduplicates alerts by
 // their labels and notifies only once for each. The labels therefore include the repetition number
 // as well as the page's key: each repetition is a new alert, and its post resolves the earlier
-// ones. A route that groups by the label incident makes one incident of all alerts of a duty.
+// ones. A route that groups by the label incident makes one incident of all alerts of a duty,
+// and one that also groups by rung makes one of each rung.
 type alertmanager struct {
 	url      string
 	client   *http.Client
@@ -44,13 +45,14 @@ type alertmanager struct {
 	password string
 
 	mu     sync.Mutex
-	firing map[string]firingAlert // by key, for the events other than Due
+	firing map[string]firingAlert // by key
 }
 
 // firingAlert is the last post of an alert that is still to be resolved.
 type firingAlert struct {
-	event Event
-	at    time.Time
+	event  Event
+	repeat uint64
+	at     time.Time
 }
 
 // alert is one element of POST /api/v2/alerts.
@@ -92,13 +94,14 @@ func (a *alertmanager) Send(ctx context.Context, n *Notice) error {
 	return err
 }
 
-// withFiredEvent adds the event of a page to its notice, since an Over notice does not say it.
+// withFiredEvent adds to a notice what was last posted for its page: an Over notice does not say
+// the event, and a spare channel gets only some of the repetitions.
 func (a *alertmanager) withFiredEvent(n Notice) *Notice {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	maps.DeleteFunc(a.firing, func(_ string, f firingAlert) bool { return n.At.Sub(f.at) > alertLife })
-	if n.Event != Over && n.Event != Due {
-		a.firing[n.Key] = firingAlert{n.Event, n.At}
+	if n.posted = a.firing[n.Key].repeat; n.Event != Over {
+		a.firing[n.Key] = firingAlert{n.Event, n.Repeat, n.At}
 	}
 	n.fired = a.firing[n.Key].event
 	return &n
@@ -114,6 +117,10 @@ func alertsForNotice(n *Notice) []alert {
 		if i == earlierRings {
 			before.Repeat = 0
 		}
+		list = append(list, alertForNotice(&before))
+	}
+	if before := *n; n.posted > 0 && n.posted+earlierRings < n.Repeat {
+		before.Event, before.Repeat = Over, n.posted
 		list = append(list, alertForNotice(&before))
 	}
 	return list
@@ -155,6 +162,9 @@ func alertForNotice(n *Notice) alert {
 		x.Labels["alertname"] = "HotlineChannelTest"
 	}
 	x.Labels["incident"] = incidentOf(n)
+	if n.Rung > 0 {
+		x.Labels["rung"] = strconv.Itoa(n.Rung)
+	}
 	if n.Repeat > 0 {
 		x.Labels["repeat"] = strconv.FormatUint(n.Repeat, 10)
 	}

@@ -281,3 +281,14 @@ func TestLoginPageIsNoAlertmanager(t *testing.T) {
 	failsWith(t, openOne(t, config.Page{Kind: "alertmanager", URL: s.URL}), alarm(), hotline.PageRefused,
 		"other than Alertmanager")
 }
+
+// Promise: a channel that gets only some repetitions of a page resolves the last one that it got.
+func TestSkippedRepetitionsLeaveNoAlert(t *testing.T) {
+	a, n := &alertmanager{firing: map[string]firingAlert{}}, alarm()
+	n.Repeat = 1
+	a.withFiredEvent(n)
+	n.Repeat = 11
+	if !slices.ContainsFunc(alertsForNotice(a.withFiredEvent(n))[1:], func(x alert) bool { return x.Labels["repeat"] == "1" }) {
+		t.Error("the first repetition stays open")
+	}
+}

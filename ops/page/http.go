@@ -27,6 +27,9 @@ type httpChannel struct {
 	shared   []string // addresses for officers who have none of their own
 
 	from, user, password, secret string
+
+	requests chan struct{} // limits the concurrent requests; nil if the service does not
+	refusals refusalPauses // by address
 }
 
 func newHTTPChannel(c *config.Page, client *http.Client) (*httpChannel, error) {
@@ -36,6 +39,9 @@ func newHTTPChannel(c *config.Page, client *http.Client) (*httpChannel, error) {
 		return nil, err
 	}
 	h := &httpChannel{template: t, over: t.End, client: client, from: c.From, user: c.User}
+	if t.AtOnce > 0 {
+		h.requests = make(chan struct{}, t.AtOnce)
+	}
 	for _, text := range c.To {
 		address, err := c.NormalizeAddress(text)
 		if err != nil {
@@ -95,6 +101,16 @@ func secretFromURL(secret, server, templateURL string) (string, error) {
 func (h *httpChannel) Lasting() (bool, time.Duration) { return h.over != nil, 0 }
 
 func (h *httpChannel) Send(ctx context.Context, n *Notice) error {
+	if h.template.OnCall && n.SharedKey != "" && n.SharedKey != n.Key {
+		// An older leader may have opened an incident under the notice's own key.
+		if n.Event == Over {
+			if err := h.sendToAll(ctx, h.over, n); err != nil {
+				return err
+			}
+		}
+		shared := *n
+		shared.Key, n = n.SharedKey, &shared
+	}
 	if h.over != nil && n.Event == Over {
 		return h.sendToAll(ctx, h.over, n)
 	}
@@ -117,7 +133,7 @@ func (h *httpChannel) sendToAll(ctx context.Context, t *request.Template, n *Not
 			addresses = []string{r.address}
 		}
 		for _, address := range addresses {
-			failed := h.sendToRecipient(ctx, t, n, recipient{r.officers, address, r.language})
+			failed := h.sendWithinLimits(ctx, t, n, recipient{r.officers, address, r.language})
 			if failed == errNoDevice || answeredWith(failed, addressRefusals) {
 				failed = n.refusedAddress(r, failed)
 			}
@@ -125,6 +141,22 @@ func (h *httpChannel) sendToAll(ctx context.Context, t *request.Template, n *Not
 		}
 	}
 	return err
+}
+
+// sendWithinLimits sends one request, unless the service would take that as abuse.
+func (h *httpChannel) sendWithinLimits(ctx context.Context, t *request.Template, n *Notice, to recipient) error {
+	if h.requests != nil {
+		select {
+		case h.requests <- struct{}{}:
+			defer func() { <-h.requests }()
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	if !h.template.BansRepeats || t != h.template {
+		return h.sendToRecipient(ctx, t, n, to)
+	}
+	return h.refusals.unlessRefused(to.address, func() error { return h.sendToRecipient(ctx, t, n, to) })
 }
 
 func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, n *Notice, to recipient) error {
@@ -147,7 +179,7 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 	defer answer.Body.Close()
 	// Errors quote nothing of the answer, because a server may repeat the request with its secrets.
 	if code := answer.StatusCode; code < 200 || code > 299 {
-		err := statusError{code, fmt.Sprint(code, " ", http.StatusText(code))}
+		err := statusError{code, fmt.Sprint(code, " ", http.StatusText(code)), h.template.Limited}
 		if code == http.StatusUnauthorized && t.Expired != "" {
 			return fmt.Errorf("%w: %s", err, t.Expired)
 		}
@@ -178,14 +210,15 @@ var errNoDevice = errors.New("the service has no active device for this address:
 
 // statusError is an HTTP answer that is not 2xx.
 type statusError struct {
-	code   int
-	status string
+	code    int
+	status  string
+	limited string // see request.Template
 }
 
 func (e statusError) Error() string {
 	text := "the server answers " + e.status
 	if e.code == http.StatusTooManyRequests {
-		text += ": exempt this machine from its rate limit"
+		text += ": " + cmp.Or(e.limited, "exempt this machine from its rate limit")
 	}
 	return text
 }

@@ -15,7 +15,10 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -399,4 +402,62 @@ func TestPushoverWithoutADevice(t *testing.T) {
 	if a := openForOfficers(t, c, pushoverUser).Try(t.Context(), alarmFor("XB-L1"), "one"); !errors.As(a.Err, new(addressError)) {
 		t.Errorf("%v: %v", a.Result, a.Err)
 	}
+}
+
+// Promise: the notices of one page for several officers are one incident at a service that chooses
+// whom to wake. Its end also ends what an older node has opened for a single officer.
+func TestOnCallServiceGetsOneIncidentForAPage(t *testing.T) {
+	server, got := recordRequests(t)
+	p := openForOfficers(t, config.Page{Kind: "http", Preset: "pagerduty", URL: server,
+		Secret: "file:" + write(t, "secret", []byte("key"))})
+	n := alarmFor("XB-L2")
+	n.Key, n.SharedKey = "k-1", "k-0"
+	try(t, p, n, hotline.PageTaken)
+	n.Event = Over
+	try(t, p, n, hotline.PageTaken)
+	for _, want := range []string{`"trigger", "dedup_key": "k-0"`, `"resolve", "dedup_key": "k-1"`, `"resolve", "dedup_key": "k-0"`} {
+		if r := <-got; !strings.Contains(r.body, want) {
+			t.Fatalf("got %s, want %s", r.body, want)
+		}
+	}
+}
+
+// Promise: Pushover gets at most two requests at once, and none again that it has refused, until a
+// technician's test has passed.
+func TestPushoverIsNotProvoked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := openForOfficers(t, config.Page{Kind: "http", Preset: "pushover", URL: "https://pushover.example.org",
+			Secret: "file:" + write(t, "secret", []byte("key"))}, pushoverUser)
+		var running, requests atomic.Int64
+		p.channels[0].channel.(*httpChannel).client = &http.Client{Transport: roundTripFunc(func() int {
+			defer running.Add(-1)
+			if requests.Add(1); running.Add(1) > 2 {
+				t.Error("more than two requests at once")
+			}
+			time.Sleep(100 * time.Millisecond)
+			return http.StatusBadRequest
+		})}
+		var wg sync.WaitGroup
+		for range 6 {
+			wg.Go(func() { p.Try(t.Context(), alarmFor("XB-L1"), "one") })
+		}
+		wg.Wait()
+		before := requests.Load()
+		a := p.Try(t.Context(), alarmFor("XB-L1"), "one")
+		paused, ok := errors.AsType[pausedError](a.Err)
+		if !ok || !errors.As(a.Err, new(addressError)) || requests.Load() != before {
+			t.Fatalf("%d further requests after a refusal: %v", requests.Load()-before, a.Err)
+		}
+		paused.EndPause()
+		if p.Try(t.Context(), alarmFor("XB-L1"), "one"); requests.Load() == before {
+			t.Error("the pause outlasts a test that has passed")
+		}
+	})
+}
+
+// roundTripFunc answers every request with a status.
+type roundTripFunc func() int
+
+func (f roundTripFunc) RoundTrip(*http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: f(), Body: http.NoBody}, nil
 }

@@ -26,7 +26,7 @@ func TestLesserPagesStandBackAtARateLimit(t *testing.T) {
 				mu.Lock()
 				defer mu.Unlock()
 				if len(taken) >= int(time.Since(begun)/(5*time.Second)) {
-					return statusError{http.StatusTooManyRequests, "429"}
+					return statusError{code: http.StatusTooManyRequests}
 				}
 				taken = append(taken, *n)
 				return nil
@@ -61,7 +61,7 @@ func TestRepetitionStandsBackForAFirstPage(t *testing.T) {
 		defer p.Close()
 		once := make(chan struct{})
 		close(once)
-		limits := func(context.Context, *Notice) error { return statusError{http.StatusTooManyRequests, "429"} }
+		limits := func(context.Context, *Notice) error { return statusError{code: http.StatusTooManyRequests} }
 		send := func(key string, repeat uint64, answer func(context.Context, *Notice) error, want hotline.PageResult) {
 			t.Helper()
 			n := alarm()

@@ -51,8 +51,13 @@ const (
 type Notice struct {
 	// Key stays the same over channels, retries, repetitions and changes of leader, so that the
 	// receiving system can merge copies.
-	Key    string
+	Key string
+	// SharedKey, if set, replaces Key at a service that itself chooses whom to wake. It is the same
+	// in the notices of one page for different officers.
+	SharedKey string `json:",omitempty"`
+
 	Event  Event
+	Rung   int    `json:",omitempty"` // number of the ladder's rung, from 1; 0 for any other page
 	Repeat uint64 // number of the repeated page; 0 for the first alarm
 
 	Party      hotline.Party
@@ -80,7 +85,8 @@ type Notice struct {
 	At time.Time // time of this attempt; the pager sets it
 
 	recipients []recipient // who gets this attempt; the pager sets them
-	fired      Event       // for Over: the event of the page, if known and not Due
+	fired      Event       // for Over: the event of the page, if known
+	posted     uint64      // the repetition that Alertmanager got before this notice, if known
 }
 
 // ID returns the id of the message: a retry has the same id. A repeated alarm, and the end of an

@@ -1,5 +1,13 @@
 package page
 
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+)
+
 // The errors of this file tell callers in other packages what a failure means. They ask for the
 // methods, as for Timeout.
 
@@ -30,6 +38,38 @@ type pausedError struct {
 
 func (e pausedError) Unwrap() error { return e.error }
 func (e pausedError) EndPause()     { e.end() }
+
+// refusalPauses keeps a channel from repeating a request that its service has refused. The zero
+// value is ready to use.
+type refusalPauses struct {
+	mu     sync.Mutex
+	latest map[string]refusal // by address
+}
+
+// unlessRefused runs request, unless the service has lately answered 4xx for this address.
+func (p *refusalPauses) unlessRefused(address string, request func() error) error {
+	p.mu.Lock()
+	r := p.latest[address]
+	p.mu.Unlock()
+	if !time.Now().Before(r.at.Add(loginPause)) {
+		r = refusal{request(), time.Now()}
+		if e, ok := errors.AsType[statusError](r.err); !ok || e.code/100 != 4 || e.code == http.StatusTooManyRequests {
+			return r.err
+		}
+		p.set(address, r)
+	}
+	return pausedError{fmt.Errorf("%w (not tried again before %s)", r.err, r.at.Add(loginPause).UTC().Format("15:04:05 UTC")),
+		func() { p.set(address, refusal{}) }}
+}
+
+func (p *refusalPauses) set(address string, r refusal) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.latest == nil {
+		p.latest = map[string]refusal{}
+	}
+	p.latest[address] = r
+}
 
 // contentError is a server's final refusal of what an item holds. It may take other items.
 type contentError struct{ error }

@@ -109,7 +109,7 @@ func postJSON(ctx context.Context, client *http.Client, url string, body []byte,
 	// This read is bounded: the connection fails after maxAnswer bytes.
 	text, _ := io.ReadAll(answer.Body)
 	if answer.StatusCode < 200 || answer.StatusCode > 299 {
-		return nil, statusError{answer.StatusCode, answer.Status}
+		return nil, statusError{code: answer.StatusCode, status: answer.Status}
 	}
 	return text, nil
 }

@@ -34,12 +34,20 @@ type Template struct {
 	ExpectWhole bool   // Expect is the whole body
 	Unexpected  string // what a response without the Expect prefix usually means
 	Expired     string // what the status 401 usually means; "" if nothing special is known
+	Limited     string // what the status 429 means, if the service exempts nobody from its limit
 	Unreached   string // words with which a successful response says that nobody got the message
 	Address     AddressForm
 	// Confirmation is the field of a JSON response that the service fills once it has the message,
 	// or "" if there is none. If ConfirmsAddress is set, it names the address that got the message.
 	Confirmation    string
 	ConfirmsAddress bool
+
+	// OnCall says that the service chooses whom to wake, so one incident serves all officers.
+	OnCall bool
+	// AtOnce limits the concurrent requests; 0 means no limit of the service's own.
+	AtOnce int
+	// BansRepeats says that the service blocks a sender who repeats a request that it has refused.
+	BansRepeats bool
 
 	// End is the request with which a preset ends a page, or nil if its service keeps none open.
 	End *Template

@@ -20,6 +20,10 @@ func (p *Formatter) Trouble(it *desk.Item) string {
 		if key = codebook.Key("attention." + it.Cause); cannotRead(it) {
 			key = "attention.cannot-read"
 		}
+	case "lists-lost":
+		if key = "attention.lists-lost"; it.Duty.Peer == "" {
+			key = "attention.our-lists-lost"
+		}
 	case desk.Cause(casefile.Replace):
 		if key = "attention.retracted-by-peer"; it.Duty.Class.Owned() {
 			key = "attention.retracted-by-us"
@@ -59,6 +63,13 @@ func (p *Formatter) Advice(it *desk.Item) string {
 	}
 	if it.Cause == "log-lost" {
 		parts = append(parts, p.Text("attention.ask-what-arrived"))
+	}
+	if it.Cause == "lists-lost" {
+		command := "hotline contacts send; hotline networks send"
+		if it.Duty.Peer != "" {
+			command = "hotline resend " + OneLine(string(it.Duty.Peer))
+		}
+		parts = append(parts, p.Text("attention.send-lists", "command", command))
 	}
 	if age := prose.Age(p.Book, it.Age); age != "" {
 		parts = append(parts, codebook.Sentence(age))

@@ -42,6 +42,7 @@ type Facts struct {
 	Files      map[hotline.CaseID]*casefile.File // of the cases with an inquiry or a retraction
 	Findings   []ready.Finding
 	Amendments []ready.Amendment
+	ListsLost  []ListsLost
 	Shared     Shared
 	// HitPause is the shortest time between two pages about sensor hits; 0 means no such pages.
 	HitPause hotline.Time
@@ -74,6 +75,9 @@ type Item struct {
 	Pages Pages
 	// AwaitedSince is when we began to wait for the peer. It is 0 if the item cannot be taken.
 	AwaitedSince hotline.Time
+
+	// Rung is set if the item pages in place of a rung of the ladder: it is its number, from 1.
+	Rung int
 
 	rung       *Item  // pages for the rung that the log is too late for, or nil
 	rungOffice string // set in such a rung
@@ -116,7 +120,7 @@ func List(f *Facts) (items []Item) {
 	if c != nil {
 		l := &lister{Facts: f, terms: &c.Terms, staff: newStaff(f)}
 		items = slices.Concat(l.duties(), l.drafts(), l.setbacks(), l.hits(), l.suspensions(), l.amendments(),
-			l.directorCalls(), l.unwatchedPeers(c), l.caseSteps())
+			l.directorCalls(), l.unwatchedPeers(c), l.lostLists(), l.caseSteps())
 	}
 	for _, x := range f.Findings {
 		items = append(items, Finding(&x, f.Now))

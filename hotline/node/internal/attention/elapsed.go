@@ -94,7 +94,7 @@ func (l *lister) rungPage(of *Item, d *ledger.Duty, delay hotline.Time) *Item {
 		return nil
 	}
 	it := &Item{Item: of.Item, Name: fmt.Sprint("rung ", d.Next), rungOffice: c.Office,
-		Pages: Pages{From: c.Due + delay, Every: c.Repeat}}
+		Rung: RungNumber(d, c.Due), Pages: Pages{From: c.Due + delay, Every: c.Repeat}}
 	// The log chose the officers of a rota for a wrong time.
 	if it.Who = l.ladderOf(d).OnCall(c.Posts, l.Now); len(it.Who) == 0 {
 		it.Who = slices.Clone(c.Targets)
@@ -103,6 +103,16 @@ func (l *lister) rungPage(of *Item, d *ledger.Duty, delay hotline.Time) *Item {
 		return !slices.ContainsFunc(l.Officers, func(o *hotline.Officer) bool { return o.Name == name })
 	}))
 	return it
+}
+
+// RungNumber returns how many rungs that page somebody a duty had reached at a time.
+func RungNumber(d *ledger.Duty, at hotline.Time) (n int) {
+	for _, c := range d.Clocks[:d.Next] {
+		if len(c.Targets) > 0 && c.Due <= at {
+			n++
+		}
+	}
+	return n
 }
 
 // WithoutLeader returns the items for which a node without a leader pages: the urgent ones, once a

@@ -50,3 +50,24 @@ func (l *lister) unwatchedPeers(c *hotline.SignedConvention) (items []Item) {
 	}
 	return items
 }
+
+// causeListsLost is the cause of the items of a ListsLost.
+const causeListsLost desk.Cause = "lists-lost"
+
+// ListsLost says that a party's new log lacks our contacts and networks.
+type ListsLost struct {
+	Peer hotline.Party // "" for our own party
+	At   hotline.Time
+}
+
+// lostLists returns an item for each party that needs our lists again. They don't page, or a peer
+// could wake us by announcing a loss.
+func (l *lister) lostLists() (items []Item) {
+	for _, x := range l.ListsLost {
+		it := newItem(causeListsLost, desk.StepLook, desk.DutyView{Peer: x.Peer, Status: hotline.Actual,
+			Precedence: hotline.Priority, Opened: x.At})
+		it.Who = l.staff.orAnybody(l.staff.withRoles(0, hotline.Liaison, hotline.Authority))
+		items = append(items, it)
+	}
+	return items
+}

@@ -25,6 +25,11 @@ type Call struct {
 	Item   Item         // the item that its pages name
 	Count  int          // how many items the call stands for
 	Codes  []string     // of readiness findings
+	// Reminds is set if the call also stands for an item that an earlier page has not ended.
+	Reminds bool
+	// Replacement is set if Item has ended, and names another. It is for a page that has reached
+	// nobody so far.
+	Replacement *Call
 }
 
 // Effect returns the call's newest page in the form that the ledger gives to its own.
@@ -113,13 +118,24 @@ func (s *Schedule) Update(items []Item, now hotline.Time) (open, due []Call) {
 			due = append(due, q.call)
 		}
 		if q.call.Key != "" {
-			open = append(open, q.call)
+			open = append(open, withReplacement(q.call, list))
 		}
 	}
 	slices.SortFunc(open, func(a, b Call) int {
 		return cmp.Or(a.Item.Duty.Urgency().Compare(b.Item.Duty.Urgency()), cmp.Compare(a.Key, b.Key))
 	})
 	return open, due
+}
+
+// withReplacement sets the replacement of a call whose item is no longer in its list.
+func withReplacement(c Call, list []*Item) Call {
+	if !slices.ContainsFunc(list, func(it *Item) bool { return it.key() == c.Item.key() }) {
+		other := c
+		other.Item = *slices.MinFunc(list, func(a, b *Item) int { return cmp.Compare(a.Pages.From, b.Pages.From) })
+		sum := sha256.Sum256(fmt.Append(nil, c.Key, other.Item.key()))
+		other.Key, c.Replacement = fmt.Sprintf("%x", sum[:16]), &other
+	}
+	return c
 }
 
 // sortIntoQueues returns the items whose first page is due, by queue.
@@ -169,6 +185,7 @@ func (q *queue) update(k queueKey, list []*Item, now hotline.Time) (due bool) {
 		return false
 	}
 	it := list[i]
+	q.call.Reminds = slices.ContainsFunc(list, func(x *Item) bool { return x.Pages.Every > 0 && q.covered[x.key()] })
 	q.last, q.pause, q.covered = now, it.mergeFor(), map[itemKey]bool{}
 	for _, x := range list {
 		q.covered[x.key()] = true

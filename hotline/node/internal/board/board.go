@@ -52,6 +52,8 @@ type Config struct {
 	HitPause time.Duration
 	Notify   func([]ledger.Effect) // tells the desks that watch this node
 
+	ListsLost func(*ledger.State) []attention.ListsLost
+
 	LacksLeader, LacksClockQuorum func() bool
 	Loss                          attention.Loss // set at the first start after a recovery that began a new log
 }
@@ -121,6 +123,7 @@ func (b *Board) list(findings []ready.Finding) (items []attention.Item, f *atten
 	b.Store.View(func(s *ledger.State) {
 		now, jumped := b.Clock.NowAndJumps()
 		f.State, f.Now, f.Jumped = s, hotline.Time(now.UnixMilli()), group.Millis(jumped)
+		f.ListsLost = b.ListsLost(s)
 		items = attention.List(f)
 	})
 	return items, f

@@ -45,6 +45,7 @@ type unloggedPages struct {
 // callState is the progress of a call's newest page.
 type callState struct {
 	call    attention.Call
+	origin  string // the key of the call that this one replaces, or its own
 	repeat  uint64
 	routes  []hotline.PageRoute // nil until the first page has begun
 	endedAt hotline.Time        // 0 while the page is under way
@@ -60,6 +61,8 @@ func (s *unloggedPages) open(now hotline.Time) (list []ledger.Paging) {
 		closed[x.call.Key] = n
 	}
 	for _, c := range calls {
+		origin := c.Key
+		c = s.stillTrue(c)
 		n, known := closed[c.Key]
 		if delete(closed, c.Key); !known {
 			s.count++
@@ -67,7 +70,7 @@ func (s *unloggedPages) open(now hotline.Time) (list []ledger.Paging) {
 		}
 		x := s.pages[n]
 		isDue := !known || c.Repeat != x.call.Repeat
-		x.call = c
+		x.call, x.origin = c, origin
 		list = append(list, x.paging(n, now))
 		if isDue {
 			s.logDuePage(&list[len(list)-1].Page)
@@ -82,6 +85,20 @@ func (s *unloggedPages) open(now hotline.Time) (list []ledger.Paging) {
 		}
 	}
 	return list
+}
+
+// stillTrue returns the call to deliver for c. If the item that c names has ended before any channel
+// took the page, that is a call which names one that still waits.
+func (s *unloggedPages) stillTrue(c attention.Call) attention.Call {
+	if c.Replacement == nil {
+		return c
+	}
+	for _, x := range s.pages {
+		if x.origin == c.Key && len(x.taken) > 0 {
+			return x.call
+		}
+	}
+	return *c.Replacement
 }
 
 // paging returns the next step for a call. A page that no channel took begins again, because a
@@ -113,7 +130,7 @@ func (s *unloggedPages) describe(p *ledger.Paging) *openPage {
 	c := s.pages[p.Page.Index].call
 	s.mu.Unlock()
 	n := s.noticeOf(&p.Page)
-	n.Stale = s.calls.Stale
+	n.Stale, n.Rung = s.calls.Stale, c.Item.Rung
 	if n.Key, n.Repeat = c.Key, p.Repeat; c.Count > 1 || c.Item.Cause == desk.CauseHit {
 		n.Waiting = c.Count
 	}
@@ -126,11 +143,8 @@ func (s *unloggedPages) describe(p *ledger.Paging) *openPage {
 	case p.Page.Duty == hotline.DutyAwait:
 		n.Event = page.Telephone
 	}
-	return &openPage{Paging: *p, notice: n}
+	return &openPage{Paging: *p, notice: n, reminds: c.Reminds}
 }
-
-// isOwed is false, because a call has no rungs: its page ends only when the call does.
-func (s *unloggedPages) isOwed(*ledger.Effect) bool { return false }
 
 func (s *unloggedPages) record(_ context.Context, e *hotline.Page) bool {
 	s.mu.Lock()

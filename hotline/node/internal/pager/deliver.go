@@ -1,6 +1,7 @@
 package pager
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"sync"
@@ -17,14 +18,19 @@ type openPage struct {
 	notice page.Notice // without targets
 	// substitutes are paged in place of the targets, none of whom has a valid key; otherwise nil
 	substitutes []string
-	suspended   []string // officers who get no message, although a rung names them
+	officers    []*hotline.Officer // only these get a message, whoever else a rung names
+	reminds     bool               // see attention.Call
+	// everywhere is set if every channel gets the page, whatever the others answer.
+	everywhere bool
 }
 
-// withoutSuspended returns the officers who may be paged, or all if that leaves none.
-func (p *openPage) withoutSuspended(officers []string) []string {
-	rest := slices.DeleteFunc(slices.Clone(officers), func(name string) bool { return slices.Contains(p.suspended, name) })
+// stillListed returns the officers who may be paged, or all if that leaves none.
+func (p *openPage) stillListed(names []string) []string {
+	rest := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return !slices.ContainsFunc(p.officers, func(o *hotline.Officer) bool { return o.Name == name })
+	})
 	if len(rest) == 0 {
-		return officers
+		return names
 	}
 	return rest
 }
@@ -33,13 +39,23 @@ func (p *openPage) withoutSuspended(officers []string) []string {
 // key, so that a receiving system does not merge messages for different officers.
 func (p *openPage) noticeForRoute(route int) page.Notice {
 	x := p.notice
-	if x.Targets = p.withoutSuspended(p.Routes[route].Targets); p.substitutes != nil {
+	if x.Targets = p.stillListed(p.Routes[route].Targets); p.substitutes != nil {
 		x.Targets = p.substitutes
 	}
 	if len(p.Routes) > 1 {
-		x.Key = fmt.Sprintf("%s-%d", x.Key, route)
+		// The shared key is that of the first route, under which an older leader ends it too.
+		x.Key, x.SharedKey = fmt.Sprintf("%s-%d", x.Key, route), x.Key+"-0"
 	}
 	return x
+}
+
+// orders returns the lists of channels that are tried concurrently, each until one takes the page.
+// Substitute officers are paged on every channel, since each may be reachable on a different one.
+func (p *openPage) orders(channels []string) [][]string {
+	if p.everywhere || p.substitutes != nil {
+		return slices.Collect(slices.Chunk(channels, 1))
+	}
+	return [][]string{channels}
 }
 
 // deliverPage tries all routes of a page concurrently, and returns the outcome and the attempts.
@@ -49,27 +65,28 @@ func (pg *Pager) deliverPage(j *job, p *openPage) (hotline.PageEnd, []hotline.Pa
 	taken := map[int]bool{} // indexes of the routes that were delivered
 	var wg sync.WaitGroup
 	for i := range p.Routes {
-		orders := [][]string{p.Routes[i].Channels}
-		if p.substitutes != nil {
-			// Substitute officers are paged on every channel, since each may be reachable on a
-			// different one.
-			orders = slices.Collect(slices.Chunk(p.Routes[i].Channels, 1))
-		}
-		for _, order := range orders {
+		// A dead channel must not hold back the outcome. spare.go tries it further.
+		retrying, stopRetries := context.WithCancel(j.retrying)
+		defer stopRetries()
+		for _, order := range p.orders(p.Routes[i].Channels) {
 			wg.Go(func() {
 				n := p.noticeForRoute(i)
-				by := pg.Channels.Deliver(j.ctx, j.noRetry, n, order, func(a page.Attempt) {
+				by := pg.Channels.Deliver(j.ctx, retrying.Done(), n, order, func(a page.Attempt) {
 					pg.recordIncident(p.Key, n, &a)
 					pg.recordPage(&a, n.Targets)
 					mu.Lock()
 					defer mu.Unlock()
 					attempts = tallyPageAttempt(attempts, uint64(i), &a)
 				})
+				if by == "" {
+					return
+				}
+				if p.substitutes == nil {
+					stopRetries()
+				}
 				mu.Lock()
 				defer mu.Unlock()
-				if by != "" {
-					taken[i] = true
-				}
+				taken[i] = true
 			})
 		}
 	}
@@ -103,6 +120,7 @@ func (pg *Pager) logAttempt(a *page.Attempt) {
 	wake.Up(pg.attempted)
 	pg.Attempts.WithLabelValues(a.Channel, a.Result.String()).Inc()
 	if a.Result == hotline.PageTaken {
+		pg.Failing.WithLabelValues(a.Channel).Set(0) // as its next test would, but that may be an hour away
 		pg.Log.Info("a page channel took it", "channel", a.Channel, "took", a.Took)
 		return
 	}

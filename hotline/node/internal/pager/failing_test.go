@@ -43,6 +43,7 @@ func TestRefusedAddressOutlastsOtherSuccesses(t *testing.T) {
 		}
 		t.Cleanup(channels.Close)
 		pg = New(Config{DataDir: dir, Channels: channels, Log: slog.New(slog.DiscardHandler),
+			Failing:  prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: "failing"}, []string{"channel"}),
 			Attempts: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "attempts"}, []string{"channel", "result"})})
 		channels.Try(t.Context(), page.Notice{Event: page.Test, Status: hotline.Test}, "sms")
 	}
@@ -50,9 +51,9 @@ func TestRefusedAddressOutlastsOtherSuccesses(t *testing.T) {
 		status.Store(answer)
 		p := &openPage{notice: page.Notice{Event: page.Due, Status: hotline.Actual, Precedence: hotline.Flash}}
 		p.Routes = []hotline.PageRoute{{Targets: []string{officer}, Channels: []string{"sms"}}}
-		once := make(chan struct{})
-		close(once)
-		pg.deliverPage(&job{ctx: t.Context(), noRetry: once}, p)
+		once, stop := context.WithCancel(t.Context())
+		stop()
+		pg.deliverPage(&job{ctx: t.Context(), retrying: once}, p)
 	}
 	expect := func(when, want string) {
 		t.Helper()

@@ -25,7 +25,8 @@ import (
 
 // An on-call service keeps an incident until it is told to end it, and the node that opened it may
 // not live to do so. So nodes save their incidents and report them to each other, and the leader
-// ends each whose page no running node has open. Ending one twice does no harm.
+// ends each whose page no running node has open. Ending one twice does no harm. It keeps that of an
+// urgent rung while the duty is open, and refreshes it at a channel where it would expire.
 
 // IncidentsFile, in the data directory, holds the incidents that the node knows of.
 const IncidentsFile = "incidents.json"
@@ -38,7 +39,8 @@ const (
 	firstEnd, lastEnd = 1 << 4, 1 << 14
 )
 
-// incident is a notice that a channel has taken, or may have, and that does not expire there.
+// incident is a notice that a channel has taken, or may have, and that does not expire there or
+// must not.
 type incident struct {
 	page.Notice
 	Seat uint8  // hides that of Notice, whose zero value JSON cannot read back
@@ -54,15 +56,18 @@ type incidents struct {
 	mu     sync.Mutex
 	own    []incident
 	heard  map[string][]incident // from the last report of each other node
-	open   map[source][]ledger.Paging
+	open   map[source][]hotline.PageKey
 	faults map[hotline.PageKey]bool // whether the page about a channel is open
 }
 
 // add makes incidents this node's own. Beyond the limit they displace the oldest.
 func (b *incidents) add(list ...incident) {
 	for _, x := range list {
-		if x.Idle = 0; !slices.ContainsFunc(b.own, x.is) {
+		x.Idle = 0
+		if i := slices.IndexFunc(b.own, x.is); i < 0 {
 			b.own = append(b.own[max(0, len(b.own)+1-maxIncidents):], x)
+		} else {
+			b.own[i].Repeat = max(b.own[i].Repeat, x.Repeat) // Alertmanager has an alert for each
 		}
 	}
 }
@@ -73,7 +78,7 @@ func (b *incidents) forget(channel, key string) {
 	b.own = slices.DeleteFunc(b.own, incident{Notice: page.Notice{Key: key}, Via: channel}.is)
 }
 
-func (b *incidents) setOpen(from source, pages []ledger.Paging) {
+func (b *incidents) setOpen(from source, pages []hotline.PageKey) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.open[from] = pages; pages == nil {
@@ -125,8 +130,9 @@ func (b *incidents) learn(reports []ready.Node, self, leader string) {
 	}
 }
 
-// age counts a round, and returns the incidents to end in it.
-func (b *incidents) age(leading bool) (due []incident) {
+// age counts a round. It returns the incidents to end in it, and those without a page that are kept
+// because their duty is among owed.
+func (b *incidents) age(leading bool, owed map[dutyName]bool) (due, kept []incident) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	open := map[string]bool{}
@@ -134,8 +140,8 @@ func (b *incidents) age(leading bool) (due []incident) {
 		open[hex.EncodeToString(key[:])] = fails
 	}
 	for _, pages := range b.open {
-		for i := range pages {
-			open[hex.EncodeToString(pages[i].Key[:])] = true
+		for _, key := range pages {
+			open[hex.EncodeToString(key[:])] = true
 		}
 	}
 	for i := range b.own {
@@ -145,12 +151,34 @@ func (b *incidents) age(leading bool) (due []incident) {
 			x.Idle = 0
 		case !leading:
 			x.Idle = 1
+		case x.Rung > 0 && owed[dutyName{x.Duty, x.Statement, x.Peer, x.Seat}]:
+			x.Idle, kept = 0, append(kept, *x)
 		case x.Idle >= firstEnd && bits.OnesCount(x.Idle) == 1:
 			due = append(due, *x)
 		}
 	}
 	b.own = slices.DeleteFunc(b.own, func(x incident) bool { return x.Idle >= lastEnd })
-	return due
+	return due, kept
+}
+
+// dutyName identifies a duty as an incident does.
+type dutyName struct {
+	class, statement string
+	peer             hotline.Party
+	seat             uint8
+}
+
+// urgentDuties returns the open duties whose pages only a person ends.
+func (pg *Pager) urgentDuties() map[dutyName]bool {
+	owed := map[dutyName]bool{}
+	pg.Store.View(func(s *ledger.State) {
+		for _, d := range s.OpenDuties() {
+			if (hotline.Urgency{Status: d.Status, Precedence: d.Precedence}).IsUrgent() {
+				owed[dutyName{d.Class.String(), d.Subject.String(), d.Peer, uint8(d.Seat)}] = true
+			}
+		}
+	})
+	return owed
 }
 
 // encodeAll returns the content of IncidentsFile. It includes the incidents of the other nodes,
@@ -168,7 +196,7 @@ func (b *incidents) encodeAll() []byte {
 }
 
 func (pg *Pager) loadIncidents() {
-	pg.incidents.heard, pg.incidents.open = map[string][]incident{}, map[source][]ledger.Paging{}
+	pg.incidents.heard, pg.incidents.open = map[string][]incident{}, map[source][]hotline.PageKey{}
 	pg.incidents.faults = map[hotline.PageKey]bool{}
 	raw, err := os.ReadFile(filepath.Join(pg.DataDir, IncidentsFile))
 	if err == nil {
@@ -182,7 +210,7 @@ func (pg *Pager) loadIncidents() {
 // recordIncident notes the incident that an attempt may have opened.
 func (pg *Pager) recordIncident(key hotline.PageKey, n page.Notice, a *page.Attempt) {
 	lasting, again := pg.Channels.Lasting(a.Channel)
-	if lasting && again == 0 &&
+	if lasting && (again == 0 || n.Rung > 0 && isUrgent(&n)) &&
 		slices.Contains([]hotline.PageResult{hotline.PageTaken, hotline.PageTimedOut, hotline.PageCancelled}, a.Result) {
 		pg.incidents.mu.Lock()
 		defer pg.incidents.mu.Unlock()
@@ -201,12 +229,19 @@ func (pg *Pager) ReportIncidents() json.RawMessage {
 // EndOrphanedIncidents does this node's part in ending the incidents that have outlived their
 // pages, until ctx ends.
 func (pg *Pager) EndOrphanedIncidents(ctx context.Context, reports func() []ready.Node, leader func() (string, bool)) {
-	for sleep.For(ctx, incidentRound) {
+	for round := 0; sleep.For(ctx, incidentRound); round++ {
 		name, _ := leader()
 		pg.incidents.learn(reports(), pg.Node, name)
-		for _, x := range pg.incidents.age(name == pg.Node) {
+		due, kept := pg.incidents.age(name == pg.Node, pg.urgentDuties())
+		for _, x := range due {
 			x.Event, x.Notice.Seat = page.Over, hotline.Seats(x.Seat)
 			pg.tell(ctx, x.Notice, x.Via)
+		}
+		for _, x := range kept {
+			if _, again := pg.Channels.Lasting(x.Via); again > 0 && round%int(again/incidentRound) == 0 {
+				x.Notice.Seat = hotline.Seats(x.Seat)
+				pg.tell(ctx, x.Notice, x.Via)
+			}
 		}
 		wake.Up(pg.attempted)
 	}

@@ -26,8 +26,6 @@ type source interface {
 	startDue(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool)
 	// describe completes a page from the newest call of open.
 	describe(*ledger.Paging) *openPage
-	// isOwed reports whether the duty of a page that has ended is still open.
-	isOwed(*ledger.Effect) bool
 	// record notes the intent to page or its outcome, and reports whether it has.
 	record(context.Context, *hotline.Page) bool
 }
@@ -37,7 +35,7 @@ type source interface {
 func (pg *Pager) run(ctx context.Context, from source, changed <-chan struct{}) {
 	d := &pageJobs{Pager: pg, source: from, ended: make(chan jobResult, maxJobs),
 		jobs: map[uint64]*job{}, unresolved: map[uint64]*unresolvedPage{},
-		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{}}
+		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{}, everywhere: everywhereTimes{}}
 	defer d.wg.Wait() // the jobs stop because ctx has ended
 	defer pg.incidents.setOpen(from, nil)
 	for ctx.Err() == nil {
@@ -65,15 +63,16 @@ type pageJobs struct {
 
 	retries    map[alarm]context.CancelFunc // of alarms that only a spare has taken
 	followedUp map[alarm]bool               // alarms whose retries were started in this term, or are not needed
+	everywhere everywhereTimes
 }
 
 // job is one delivery of a page in progress. A repeated page gets a new job.
 type job struct {
 	ctx  context.Context // cancelled when the duty is done
 	stop context.CancelFunc
-	// closed when the page's next repeat is due, to stop retrying failed attempts
-	noRetry    chan struct{}
-	retriesOff bool // whether retries have been switched off
+	// cancelled when the page's next repeat is due, to stop retrying failed attempts
+	retrying    context.Context
+	stopRetries context.CancelFunc
 }
 
 // jobResult is what a finished job reports to run.
@@ -81,8 +80,7 @@ type jobResult struct {
 	page       *openPage
 	attempts   []hotline.PageAttempt // those of the logged outcome; nil if the page was stopped
 	afterSpare bool                  // whether these were the retries after a spare
-	// unresolved lists the routes whose channels keep the page open. It is nil if there are none or
-	// they are unknown.
+	// unresolved lists the routes whose channels keep the page open. It is nil if they are unknown.
 	unresolved *unresolvedPage
 }
 
@@ -135,9 +133,8 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
 			still[due] = true
 			d.refreshUnresolvedPage(ctx, p)
 		}
-		if j := d.jobs[due]; j != nil && p.Again && !j.retriesOff {
-			j.retriesOff = true
-			close(j.noRetry)
+		if j := d.jobs[due]; j != nil && p.Again {
+			j.stopRetries()
 		}
 		switch p.Stage {
 		case ledger.PageTry, ledger.PageBreak:
@@ -147,12 +144,22 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
 			d.resumeInheritedPage(ctx, p)
 		}
 	}
+	d.everywhere.keep(still)
+	keys := make([]hotline.PageKey, len(open))
+	for i := range open {
+		keys[i] = open[i].Key
+	}
 	for due, h := range d.unresolved {
-		if !still[due] && !d.resolveEndedPage(ctx, h) {
+		if still[due] {
+			continue
+		}
+		if d.resolveEndedPage(ctx, h) {
+			keys = append(keys, h.key)
+		} else {
 			delete(d.unresolved, due)
 		}
 	}
-	d.incidents.setOpen(d.source, open)
+	d.incidents.setOpen(d.source, keys)
 	return len(open)
 }
 
@@ -169,14 +176,15 @@ func (d *pageJobs) startPageJob(ctx context.Context, next *ledger.Paging) (start
 	if d.jobs[next.Page.Index] != nil || !d.hasFreeSlot(next) {
 		return false
 	}
-	p, j := d.source.describe(next), &job{noRetry: make(chan struct{})}
+	p, j := d.source.describe(next), new(job)
+	if p.Stage != ledger.PageBreak && p.isUrgentAgain() {
+		p.everywhere = d.everywhere.isDue(p.Page.Index, d.Now(), d.term(&p.notice))
+	}
 	j.ctx, j.stop = context.WithCancel(ctx)
+	j.retrying, j.stopRetries = context.WithCancel(j.ctx)
 	d.jobs[p.Page.Index] = j
 	d.wg.Go(func() {
-		x := jobResult{page: p, attempts: d.runPageJob(ctx, j, p)}
-		if x.attempts != nil {
-			x.unresolved = d.unresolvedPageFromAttempts(p, x.attempts)
-		}
+		x := d.runPageJob(ctx, j, p)
 		select {
 		case d.ended <- x:
 		case <-ctx.Done():
@@ -185,16 +193,16 @@ func (d *pageJobs) startPageJob(ctx context.Context, next *ledger.Paging) (start
 	return true
 }
 
-// runPageJob records the intent to page, delivers the page, and records the outcome. It returns the
-// attempts, or nil if the page was stopped or its outcome is not recorded.
-func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *openPage) []hotline.PageAttempt {
+// runPageJob records the intent to page, delivers the page, and records the outcome.
+func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *openPage) jobResult {
+	x := jobResult{page: p}
 	entry := hotline.Page{Due: p.Page.Index, Key: p.Key[:], Repeat: p.Repeat}
 	if p.Stage == ledger.PageIntend {
 		p.Routes = d.routesFor(p)
 		intent := entry
 		intent.Routes = p.Routes
 		if !d.source.record(ctx, &intent) {
-			return nil
+			return x
 		}
 	}
 	entry.Node, entry.End = d.Node, hotline.PageStopped
@@ -202,12 +210,12 @@ func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *openPage) []hotlin
 		entry.End, entry.Attempts = d.deliverPage(j, p)
 	}
 	if ctx.Err() != nil {
-		return nil
+		return x
 	}
 	if !d.source.record(ctx, &entry) {
 		// Without a logged outcome the page is sent again, so pause to delay that repeat.
 		sleep.For(ctx, pageRetryPause)
-		return nil
+		return x
 	}
 	d.Ends.WithLabelValues(entry.End.String()).Inc()
 	if entry.End == hotline.PageFailed || entry.End == hotline.PagePartly {
@@ -216,8 +224,9 @@ func (d *pageJobs) runPageJob(ctx context.Context, j *job, p *openPage) []hotlin
 			"duty", p.Page.Duty, "statement", p.Page.ID.Short(), "status", p.Page.Status)
 	}
 	if entry.End == hotline.PageStopped {
-		d.resolveCanceledPage(ctx, p, entry.Attempts)
-		return nil
+		x.unresolved = d.unresolvedPageFromAttempts(p, possibleAttempts(p, entry.Attempts))
+	} else {
+		x.attempts, x.unresolved = entry.Attempts, d.unresolvedPageFromAttempts(p, entry.Attempts)
 	}
-	return entry.Attempts
+	return x
 }

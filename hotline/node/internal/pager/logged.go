@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/merge"
 	"example.org/hotline/hotline/sleep"
@@ -60,17 +61,29 @@ func (s *loggedPages) startDue(open []ledger.Paging, now hotline.Time, start fun
 
 func (s *loggedPages) describe(p *ledger.Paging) *openPage {
 	x := &openPage{Paging: *p, notice: s.noticeOf(&p.Page), substitutes: s.Substitutes(p.Page.Duty, p.Page.Targets)}
-	x.suspended = s.Suspended()
+	x.officers = s.Officers()
+	if d := s.openDuty(&p.Page); d != nil {
+		x.notice.Rung = attention.RungNumber(d, p.Page.Time)
+	}
 	x.notice.Key, x.notice.Repeat, x.notice.Waiting = hex.EncodeToString(p.Key[:]), p.Repeat, s.merge.MergedCount(p)
 	return x
 }
 
-func (s *loggedPages) isOwed(e *ledger.Effect) (owed bool) {
-	same := func(d *ledger.Duty) bool {
-		return d.Class == e.Duty && d.Subject == e.ID && d.Peer == e.Peer && d.Seat == e.Seat
+// openDuty returns a copy of the duty that a page is for, or nil if that is not open.
+func (pg *Pager) openDuty(e *ledger.Effect) (found *ledger.Duty) {
+	if e.Duty == 0 {
+		return nil
 	}
-	s.Store.View(func(st *ledger.State) { owed = slices.ContainsFunc(st.Duties(e.Case, e.Peer), same) })
-	return owed
+	pg.Store.View(func(st *ledger.State) {
+		for _, d := range st.Duties(e.Case, e.Peer) {
+			if d.Class == e.Duty && d.Subject == e.ID && d.Peer == e.Peer && d.Seat == e.Seat {
+				found = new(*d)
+				found.Clocks = slices.Clone(d.Clocks)
+				return
+			}
+		}
+	})
+	return found
 }
 
 // noticeOf returns the message for a page, without key and targets.

@@ -44,8 +44,8 @@ type Config struct {
 	// Substitutes returns the officers to page instead if none of the targets has a valid key, and
 	// nil otherwise.
 	Substitutes func(duty hotline.Duty, targets []string) []string
-	// Suspended returns the officers whose keys are suspended.
-	Suspended func() []string
+	// Officers returns our officers, except those who are removed, revoked or suspended.
+	Officers func() []*hotline.Officer
 
 	Pages, Attempts, Ends *prometheus.CounterVec
 	Failing               *prometheus.GaugeVec

@@ -13,10 +13,10 @@ func (pg *Pager) routesFor(p *openPage) []hotline.PageRoute {
 	if p.substitutes != nil || len(p.Page.Targets) == 0 {
 		return []hotline.PageRoute{{Targets: p.Page.Targets, Channels: pg.Channels.Names()}}
 	}
-	paged := p.withoutSuspended(p.Page.Targets)
+	paged := p.stillListed(p.Page.Targets)
 	routes := pg.groupOfficersByChannels(paged)
-	// The ledger wants every target in a route. A suspended one joins a colleague's, whose message
-	// leaves it out.
+	// The ledger wants every target in a route. One who is not paged joins a colleague's, whose
+	// message leaves it out.
 	for _, name := range p.Page.Targets {
 		if !slices.Contains(paged, name) {
 			routes[0].Targets = append(routes[0].Targets, name)

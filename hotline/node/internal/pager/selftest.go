@@ -43,13 +43,9 @@ func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 		Tested: func(a page.Attempt) {
 			pg.logAttempt(&a)
 			pg.incidents.setFault(faultKey(a.Channel), a.Result != hotline.PageTaken)
-			failing := 0.0
 			if a.Result != hotline.PageTaken {
-				failing = 1
+				pg.Failing.WithLabelValues(a.Channel).Set(1)
 				pg.Log.Error("a page channel fails its test", "channel", a.Channel, "result", a.Result, "why", a.Err)
-			}
-			pg.Failing.WithLabelValues(a.Channel).Set(failing)
-			if failing > 0 {
 				return
 			}
 			tested, settings := last(a.Channel), testedSettings(a.Channel)

@@ -30,10 +30,7 @@ func alarmOf(p *ledger.Paging) alarm { return alarm{p.Page.Index, p.Repeat} }
 // names, or else the first that reaches the officers. Beside a named channel on which the officer
 // has an address, one with only a shared destination is a spare.
 func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
-	var officer string // a page without targets goes to the channels' own destinations
-	if len(route.Targets) > 0 {
-		officer = route.Targets[0]
-	}
+	officer := firstTarget(route)
 	var named []string
 	pg.Store.View(func(s *ledger.State) { named = s.Channels(officer) })
 	var own, others []string
@@ -56,8 +53,17 @@ func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
 	return own
 }
 
+// firstTarget returns an officer who stands for all of a route, or "": a page without targets goes
+// to the channels' own destinations.
+func firstTarget(route hotline.PageRoute) string {
+	if len(route.Targets) == 0 {
+		return ""
+	}
+	return route.Targets[0]
+}
+
 // routesTakenBySpares returns the officers' channels for each route, by index, that only a spare
-// has served.
+// has served. For a page that goes everywhere, these are all waking channels that lack it.
 func (pg *Pager) routesTakenBySpares(p *openPage, attempts []hotline.PageAttempt) map[uint64][]string {
 	routes := map[uint64][]string{}
 	if p.substitutes != nil {
@@ -71,6 +77,11 @@ func (pg *Pager) routesTakenBySpares(p *openPage, attempts []hotline.PageAttempt
 	}
 	for i, by := range takers {
 		own := pg.ownChannels(p.Routes[i])
+		if p.everywhere {
+			own = slices.DeleteFunc(slices.Clone(p.Routes[i].Channels), func(name string) bool {
+				return slices.Contains(by, name) || !pg.wakes(name, firstTarget(p.Routes[i]))
+			})
+		}
 		if len(own) > 0 && !slices.ContainsFunc(by, func(name string) bool { return slices.Contains(own, name) }) {
 			routes[i] = own
 		}
@@ -125,19 +136,18 @@ func (pg *Pager) retryRoutes(ctx context.Context, p *openPage,
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for i, channels := range routes {
-		wg.Go(func() {
-			n := p.noticeForRoute(int(i))
-			pg.Channels.Deliver(ctx, nil, n, channels, func(a page.Attempt) {
-				pg.recordIncident(p.Key, n, &a)
-				pg.recordPage(&a, n.Targets)
-				if a.Result == hotline.PageCancelled {
-					a.Result = hotline.PageTimedOut // a lasting channel may hold the page all the same
-				}
-				mu.Lock()
-				defer mu.Unlock()
-				attempts = tallyPageAttempt(attempts, i, &a)
+		for _, order := range p.orders(channels) {
+			wg.Go(func() {
+				n := p.noticeForRoute(int(i))
+				pg.Channels.Deliver(ctx, nil, n, order, func(a page.Attempt) {
+					pg.recordIncident(p.Key, n, &a)
+					pg.recordPage(&a, n.Targets)
+					mu.Lock()
+					defer mu.Unlock()
+					attempts = tallyPageAttempt(attempts, i, &a)
+				})
 			})
-		})
+		}
 	}
 	wg.Wait()
 	return attempts

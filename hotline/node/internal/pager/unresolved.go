@@ -14,25 +14,28 @@ import (
 // A lasting channel, such as Alertmanager, keeps a page open until it is told that the page is
 // over. This file refreshes and resolves such pages.
 
-// resolveCanceledPage resolves a cancelled page on each attempted channel that keeps pages open,
-// such as Alertmanager. If a former leader started the page, its attempts are unknown, so all such
-// channels of the page are told.
-func (d *pageJobs) resolveCanceledPage(ctx context.Context, p *openPage, attempts []hotline.PageAttempt) {
-	for i := range p.Routes {
-		for _, name := range p.Routes[i].Channels {
-			was := func(a hotline.PageAttempt) bool { return a.Route == uint64(i) && a.Channel == name }
-			if lasting, _ := d.Channels.Lasting(name); lasting &&
-				(p.Stage == ledger.PageBreak || slices.ContainsFunc(attempts, was)) {
-				d.refreshOrResolveNotice(ctx, unresolvedNotice{notice: p.noticeForRoute(i), channel: name},
-					page.Over, resolveAttempts)
+// possibleAttempts returns the attempts of a stopped page, each as one that its channel may have
+// taken. If a former leader started the page, they are unknown, and any channel may have it.
+func possibleAttempts(p *openPage, known []hotline.PageAttempt) (list []hotline.PageAttempt) {
+	for i, route := range p.Routes {
+		for _, name := range route.Channels {
+			a := hotline.PageAttempt{Route: uint64(i), Channel: name, Result: hotline.PageTimedOut}
+			k := slices.IndexFunc(known, func(x hotline.PageAttempt) bool { return x.Route == a.Route && x.Channel == name })
+			if k >= 0 && known[k].Result == hotline.PageTaken {
+				a = known[k]
+			}
+			if k >= 0 || p.Stage == ledger.PageBreak {
+				list = append(list, a)
 			}
 		}
 	}
+	return list
 }
 
 // unresolvedPage is a page that a channel such as Alertmanager keeps open until we resolve it.
 type unresolvedPage struct {
 	page   ledger.Effect
+	key    hotline.PageKey
 	repeat uint64
 	routes []unresolvedNotice
 }
@@ -75,14 +78,14 @@ func (d *pageJobs) needsRefresh(r *unresolvedNotice) bool {
 
 // resolveEndedPage resolves a page that has ended, and reports whether some of it is kept open.
 //
-// If the duty has only moved on to its next rung, Alertmanager keeps the page: otherwise it would
-// tell an on-call service that the duty's incident is resolved. Channels whose pages do not expire
-// are told at once, because the next leader would not know of the page.
+// If the duty has only moved on to its next rung, an urgent page stays open, because nobody has
+// acted. Alertmanager keeps any other too: otherwise it would tell an on-call service that the
+// duty's incident is resolved.
 func (d *pageJobs) resolveEndedPage(ctx context.Context, h *unresolvedPage) (keptOpen bool) {
-	owed := d.source.isOwed(&h.page)
+	owed := len(h.routes) > 0 && d.openDuty(&h.page) != nil
 	var kept []unresolvedNotice
 	for _, r := range h.routes {
-		if _, again := d.Channels.Lasting(r.channel); !owed || again == 0 {
+		if _, again := d.Channels.Lasting(r.channel); !owed || r.notice.Rung == 0 || again == 0 && !isUrgent(&r.notice) {
 			d.refreshOrResolveNotice(ctx, r, page.Over, resolveAttempts)
 			continue
 		}
@@ -97,11 +100,11 @@ func (d *pageJobs) resolveEndedPage(ctx context.Context, h *unresolvedPage) (kep
 }
 
 // unresolvedPageFromAttempts returns the routes whose channel keeps the page open: it accepted an
-// attempt, or timed out and so may have accepted it.
+// attempt, or may have, because the attempt timed out or was cancelled.
 func (d *pageJobs) unresolvedPageFromAttempts(p *openPage, attempts []hotline.PageAttempt) *unresolvedPage {
-	h := &unresolvedPage{page: p.Page, repeat: p.Repeat}
+	h := &unresolvedPage{page: p.Page, key: p.Key, repeat: p.Repeat}
 	for _, a := range attempts {
-		unsure := a.Result == hotline.PageTimedOut
+		unsure := a.Result == hotline.PageTimedOut || a.Result == hotline.PageCancelled
 		if lasting, _ := d.Channels.Lasting(a.Channel); lasting && (unsure || a.Result == hotline.PageTaken) {
 			h.routes = append(h.routes,
 				unresolvedNotice{p.noticeForRoute(int(a.Route)), a.Channel, time.UnixMilli(int64(a.Last)), unsure})

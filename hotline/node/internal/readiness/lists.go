@@ -1,6 +1,7 @@
 package readiness
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -8,6 +9,7 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/store"
 )
 
@@ -153,4 +155,47 @@ func (l *contactAndNetworkLists) newPartiesLackingOurLists(s *ledger.State, now 
 	}
 	slices.Sort(late)
 	return slices.Compact(late)
+}
+
+// partiesThatLostOurLists returns the parties that have begun a new log since we last sent our
+// contacts or networks. Ours is among them while our new log lacks a list that it should have.
+func (l *contactAndNetworkLists) partiesThatLostOurLists(s *ledger.State, now hotline.Time,
+	mustSend []string) (lost []attention.ListsLost) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.searched {
+		return nil
+	}
+	_, sentNumbers := l.newest[listOf{s.Self(), hotline.KindContacts}]
+	_, sentNetworks := l.newest[listOf{s.Self(), hotline.KindNetworks}]
+	for _, kind := range listKinds {
+		partners := listPartners(s, now, kind)
+		sent, ok := l.newest[listOf{s.Self(), kind}]
+		if ok {
+			for _, p := range partners {
+				// A date in the future would keep the item, whatever we send.
+				if at := recoveredAt(s, p); sent.time < at && at <= now {
+					lost = append(lost, attention.ListsLost{Peer: p, At: at})
+				}
+			}
+		} else if at := recoveredAt(s, s.Self()); at != 0 && len(partners) > 0 &&
+			(slices.Contains(mustSend, kind.String()) || !sentNumbers && !sentNetworks) {
+			lost = append(lost, attention.ListsLost{At: at})
+		}
+	}
+	slices.SortFunc(lost, func(a, b attention.ListsLost) int { return cmp.Compare(a.Peer, b.Peer) })
+	return slices.Compact(lost)
+}
+
+// recoveredAt returns the date of the directory with which a party began its present log after a
+// loss, or 0 if it has lost none.
+func recoveredAt(s *ledger.State, p hotline.Party) hotline.Time {
+	if newest := s.Directory(p); newest != nil && newest.Generation > 1 {
+		for _, d := range s.Directories(p) {
+			if d.Generation == newest.Generation {
+				return d.Issued
+			}
+		}
+	}
+	return 0
 }

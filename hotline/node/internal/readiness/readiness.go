@@ -22,6 +22,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/reminder"
 	"example.org/hotline/hotline/ready"
@@ -78,6 +79,11 @@ func (ch *Checker) collectFacts() *ready.Facts {
 		f.Suspended = officerKeySuspensions(s)
 		f.Waiting, f.RootReplacedBy = countUnacknowledged(s), documents.RootReplacedBy(s)
 		f.Joined = ch.lists.newPartiesLackingOurLists(s, f.Now)
+		for _, x := range ch.ListsLost(s) {
+			if x.Peer != "" {
+				f.Recovered = append(f.Recovered, x.Peer)
+			}
+		}
 		f.NoContacts = ch.lists.partiesWithout(s, f.Now, hotline.KindContacts)
 		f.NoNetworks = ch.lists.partiesWithout(s, f.Now, hotline.KindNetworks)
 		f.HasNotes = len(s.NodesKnowingNotes()) > 0
@@ -94,6 +100,11 @@ func (ch *Checker) collectFacts() *ready.Facts {
 		}
 	})
 	return f
+}
+
+// ListsLost returns the parties whose logs have lost our contacts and networks.
+func (ch *Checker) ListsLost(s *ledger.State) []attention.ListsLost {
+	return ch.lists.partiesThatLostOurLists(s, ch.Now(), ch.MustSend)
 }
 
 func compareNodesByName(a, b ready.Node) int { return cmp.Compare(a.Name, b.Name) }

@@ -50,6 +50,8 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 		case class == hotline.DutyAcknowledge || view.WhoOwes(class) == view.Line:
 		case it.Cause == desk.CauseDraft:
 			drafts[it.Duty.Subject] = it // it follows with its text
+		case it.Cause == "lists-lost":
+			a.Tasks = append(a.Tasks, t)
 		case it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() && it.Step != desk.StepTelephone:
 			// Hits and findings have requests of their own.
 			a.Named = a.Named || s.isNamedBy(&it) && it.Duty.Urgency().IsUrgent()
