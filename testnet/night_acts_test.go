@@ -38,11 +38,13 @@ var nightActs = []struct {
 	{5, (*night).setRota},
 	{3, (*night).fallAsleep},
 	{5, (*night).breakChannels},
+	{4, (*night).dropPages},
 	{2, (*night).cutOneLine},
 	{3, (*night).cutAllLines},
 	{3, (*night).loseNodes},
 	{3, (*night).loseMajority},
 	{8, (*night).misstartClock},
+	{6, (*night).electWrongClock},
 	{8, (*night).evade},
 }
 

@@ -10,7 +10,10 @@ import (
 	"example.org/hotline/testnet"
 )
 
-func init() { nightChecks = append(nightChecks, func() nightCheck { return wrongClockIsLoud{} }) }
+func init() {
+	nightChecks = append(nightChecks, func() nightCheck { return wrongClockIsLoud{} },
+		func() nightCheck { return oneClockDecidesNothing{} })
+}
 
 // clockNote is the time in which the clock of a party, or else the time of its log, was wrong.
 type clockNote struct {
@@ -145,4 +148,70 @@ func (wrongClockIsLoud) judge(n *night) []breach {
 		return nil
 	}
 	return []breach{{"silence about a wrong clock", c.party, c.from + technicianWait, "no technician was paged"}}
+}
+
+// electWrongClock restarts a group of three, of which one node has a wrong clock and is the first
+// to call an election. One FLASH waits for that election, and another follows it.
+func (n *night) electWrongClock(*party) {
+	p := n.parties[0]
+	if len(p.seats) == 1 || p.leader() == nil || p.failing.Swap(true) {
+		return
+	}
+	peer, odd, from := n.peerOf(p), pick(n.world, p.seats...), n.now()
+	usual := odd.cfg.Group
+	odd.skew = pick(n.world, -time.Hour, -time.Hour, -3*time.Minute, time.Hour, 24*time.Hour)
+	n.note("%s restarts, with the clock of %s %v ahead", p.Code, odd.cfg.Node, odd.skew)
+	p.down()
+	for _, s := range p.seats {
+		p.stop(s, false)
+	}
+	odd.cfg.Group.Heartbeat.Duration /= 2
+	odd.cfg.Group.Election.Duration /= 2
+	time.Sleep(20 * time.Second) // a slow leader would date the FLASH before this
+	n.flashToSleepers(peer, p)
+	for _, s := range p.seats {
+		p.start(s)
+	}
+	time.Sleep(wary)
+	n.flashToSleepers(peer, p)
+	n.wait(n.minutes(1, 12))
+
+	n.note("%s restarts with a right clock", odd.cfg.Node)
+	if odd == p.leader() {
+		p.down()
+	}
+	p.stop(odd, false)
+	odd.skew, odd.cfg.Group = 0, usual
+	p.start(odd)
+	time.Sleep(wary)
+	n.oddClocks = append(n.oddClocks, span{from, n.now()})
+	p.failing.Store(false)
+}
+
+func (n *night) hadOddClock(p *party, s span) bool {
+	return p == n.parties[0] && slices.ContainsFunc(n.oddClocks, s.overlaps)
+}
+
+// oneClockDecidesNothing checks that the wrong clock of one node in three dates no entry, and makes
+// no page say OVERDUE.
+type oneClockDecidesNothing struct{}
+
+func (oneClockDecidesNothing) step(*night) {}
+
+func (oneClockDecidesNothing) judge(n *night) (list []breach) {
+	p := n.parties[0]
+	for _, e := range n.logs[p.Code] {
+		if st := e.Statement; st != nil && st.Header.Kind.Rules().Class == hotline.ByOfficers {
+			if at := st.Header.Issued; n.hadOddClock(p, span{at, at + 1}) && e.Entry.Time < at-5*second {
+				list = append(list, breach{"a slow clock dates the log", p, at,
+					describe(st) + " is logged at " + clockTime(e.Entry.Time)})
+			}
+		}
+	}
+	for _, x := range p.pages {
+		if x.wakes() && x.Overdue && n.hadOddClock(p, span{x.at, x.at + 1}) && x.Due.UnixMilli() > int64(x.at+5*second) {
+			list = append(list, breach{"a fast clock pages early", p, x.at, x.Summary})
+		}
+	}
+	return list
 }

@@ -13,8 +13,13 @@ type nodeNote struct {
 	span
 }
 
+func hadFault(notes []*nodeNote, node string, s span) bool {
+	return slices.ContainsFunc(notes, func(m *nodeNote) bool { return m.node == node && m.overlaps(s) })
+}
+
+// wasMute reports whether a page that a node sent only once may have reached nobody.
 func (n *night) wasMute(node string, s span) bool {
-	return slices.ContainsFunc(n.mutes, func(m *nodeNote) bool { return m.node == node && m.overlaps(s) })
+	return hadFault(n.mutes, node, s) || hadFault(n.drops, node, s)
 }
 
 // faultEnd draws the end of a fault. It lies before the quiet hour is over.
@@ -26,7 +31,7 @@ const retryPause = 65 * time.Second
 // breakChannels breaks the first waking channel, or all, of one node or of all.
 func (n *night) breakChannels(p *party) {
 	seats, how, until := p.seats, pick(n.world, refuses, errs, hangs), n.faultEnd()
-	if slices.ContainsFunc(seats, func(s *seat) bool { return s.breakageAt(channelServers[phoneChannel]) != works }) {
+	if p.hasBrokenChannel() {
 		return
 	}
 	if n.chance(50) {
@@ -59,6 +64,30 @@ func (n *night) breakChannels(p *party) {
 			time.Sleep(retryPause)
 		}
 	})
+}
+
+func (p *party) hasBrokenChannel() bool {
+	return slices.ContainsFunc(p.seats, func(s *seat) bool { return s.breakageAt(channelServers[phoneChannel]) != works })
+}
+
+// dropPages has the first of two waking channels answer "queued" and wake nobody, as an on-call
+// service does in a maintenance window. A FLASH arrives meanwhile.
+func (n *night) dropPages(p *party) {
+	if pages := p.seats[0].cfg.Pages; pages[len(pages)-1].Name != spareChannel || p.hasBrokenChannel() {
+		return
+	}
+	until := n.faultEnd()
+	n.note("on all nodes of %s, %s %s until %s", p.Code, phoneChannel, drops, clockTime(until))
+	for _, s := range p.seats {
+		note := &nodeNote{s.cfg.Node, span{n.now(), forever}}
+		n.drops = append(n.drops, note)
+		s.breakChannel(phoneChannel, drops)
+		n.at(until, func() {
+			s.breakChannel(phoneChannel, works)
+			note.until = n.now()
+		})
+	}
+	n.flashToSleepers(n.peerOf(p), p)
 }
 
 func (n *night) cutOneLine(p *party) { n.cut(p, n.faultEnd(), n.peerOf(p)) }

@@ -72,6 +72,7 @@ type night struct {
 	rotas  []rotaNote
 	takes  []takeNote
 	mutes  []*nodeNote // no waking channel worked
+	drops  []*nodeNote // the first waking channel dropped pages, and the second worked
 	leaps  []span      // times that were skipped without a stride
 	alerts []alertNote
 	memos  []*memo
@@ -81,6 +82,7 @@ type night struct {
 
 	survivors  []nodeNote // the first minute of a node that was left alone
 	wrongClock *clockNote // nil if all clocks were right
+	oddClocks  []span     // one node of the first party had a wrong clock
 
 	marks        []*mark
 	contents     map[hotline.ID]content

@@ -39,12 +39,12 @@ func (c *somebodyIsWoken) judge(n *night) (list []breach) {
 		r := n.recordOf(p)
 		for _, it := range r.items {
 			if urgent(it.precedence) {
-				list = slices.Concat(list, r.checkPaged(it), r.checkRepeated(it))
+				list = slices.Concat(list, r.checkPaged(it), r.checkRepeated(it), r.checkPagedPastDrops(it))
 			}
 		}
 		list = slices.Concat(list, r.checkRungs(), r.checkPagesStop())
 		for _, s := range c.screens {
-			if s.party == p && !n.wrongClock.affects(p, s.span) {
+			if s.party == p && !n.wrongClock.affects(p, s.span) && !n.hadOddClock(p, s.span) {
 				list = append(list, r.checkScreen(s)...)
 			}
 		}
@@ -64,7 +64,9 @@ func (x *sentPage) atLeast(p hotline.Precedence) bool {
 }
 
 // couldPage reports whether the party had a leader with a working waking channel all the time.
-func (r *partyRecord) couldPage(s span) bool {
+func (r *partyRecord) couldPage(s span) bool { return r.couldPageUnless(r.n.wasMute, s) }
+
+func (r *partyRecord) couldPageUnless(wasMute func(node string, s span) bool, s span) bool {
 	for _, o := range r.outages {
 		if o.From < s.until && (o.To == 0 || s.from < o.To) {
 			return false
@@ -75,7 +77,7 @@ func (r *partyRecord) couldPage(s span) bool {
 		if i+1 < len(r.leaders) {
 			led.until = r.leaders[i+1].from
 		}
-		if led.overlaps(s) && r.n.wasMute(l.node, span{max(s.from, led.from), min(s.until, led.until)}) {
+		if led.overlaps(s) && wasMute(l.node, span{max(s.from, led.from), min(s.until, led.until)}) {
 			return false
 		}
 	}
@@ -138,12 +140,31 @@ func (r *partyRecord) checkPaged(it *item) []breach {
 		} else if it.duty == 0 {
 			oldest = max(oldest, begin) // it pages at once
 		}
+		if hadFault(r.n.drops, r.seats[0].cfg.Node, span{min(oldest, t-term-slack), t}) {
+			continue // see checkPagedPastDrops
+		}
 		if last := r.lastPage(it, t); last < oldest {
 			text := "nobody who can act was paged for " + it.String()
 			if last >= it.open.from {
 				text += " after " + clockTime(last)
 			}
 			return []breach{{"silence about " + it.sort, r.party, t, text}}
+		}
+	}
+	return nil
+}
+
+// checkPagedPastDrops checks that an item which pages again reaches somebody once a term, although
+// the first channel drops what it accepts.
+func (r *partyRecord) checkPagedPastDrops(it *item) []breach {
+	term := max(hotline.Time(r.n.terms.Acknowledge.At(it.precedence)), minute)
+	taken := r.taken(it, it.made)
+	allFail := func(node string, s span) bool { return hadFault(r.n.mutes, node, s) }
+	for t := it.due + term + slack; t < min(it.open.until, r.n.end) && !it.pagesOnce(); t += 10 * second {
+		s := span{t - term - slack, t}
+		if hadFault(r.n.drops, r.seats[0].cfg.Node, s) && r.couldPageUnless(allFail, s) &&
+			!slices.ContainsFunc(taken, s.overlaps) && r.lastPage(it, t) < s.from {
+			return []breach{{"silence behind a queue", r.party, t, "the second channel got no page for " + it.String()}}
 		}
 	}
 	return nil

@@ -37,6 +37,7 @@ const (
 	refuses breakage = "refuses connections"
 	errs    breakage = "answers with errors"
 	hangs   breakage = "hangs"
+	drops   breakage = "accepts pages and drops them"
 )
 
 // sentPage is what a webhook was told.
@@ -50,6 +51,8 @@ type sentPage struct {
 	Peer                      hotline.Party
 	Targets                   []string
 	Repeat                    uint64
+	Overdue                   bool
+	Due                       time.Time
 }
 
 // wire gives each node of a party the named channels, in this order. Call it before they start.
@@ -127,8 +130,10 @@ func (p *party) serveWebhook(conn net.Conn, how breakage) {
 		return
 	}
 	status := "503 Service Unavailable"
-	if how == works {
+	if how != errs {
 		status = "204 No Content"
+	}
+	if how == works {
 		page := sentPage{at: p.w.now(), server: r.Host, body: body}
 		if err := json.Unmarshal(body, &page); err != nil {
 			p.w.t.Errorf("a page of %s: %v", p.Code, err)

@@ -93,6 +93,7 @@ type seat struct {
 	node   *node.Node
 	cancel context.CancelFunc
 	broken map[string]breakage // by page channel
+	skew   time.Duration       // how far its clock is ahead of its party's, from its next start on
 }
 
 var virtualPassphrase = []byte("only for a virtual network")
@@ -185,8 +186,10 @@ func (p *party) clock() time.Time {
 
 // start runs a node and records the events for its desks.
 func (p *party) start(s *seat) {
+	skew := s.skew
 	n, err := node.Open(s.cfg,
-		node.Options{Passphrase: virtualPassphrase, Logger: slog.New(&listener{p: p, node: s.cfg.Node}), Now: p.clock,
+		node.Options{Passphrase: virtualPassphrase, Logger: slog.New(&listener{p: p, node: s.cfg.Node}),
+			Now:    func() time.Time { return p.clock().Add(skew) },
 			Listen: p.w.net.Listen, DialPages: p.dialPages(s),
 			Fatal: func(err error) { p.w.t.Errorf("%s must stop: %v", s.cfg.Node, err) }})
 	p.w.must(err)
