@@ -114,9 +114,9 @@ func statusOf(t *testing.T, r received) string {
 }
 
 // Promise: with the route in PAGING.md, people hear each rung and repetition. An on-call service,
-// which names an incident by Alertmanager's group, has one incident for each duty, and is told that
+// which names an incident by Alertmanager's group, has one incident for each rung, and is told that
 // it is resolved only when the duty is done.
-func TestAlertmanagerKeepsOneIncidentForADuty(t *testing.T) {
+func TestAlertmanagerKeepsOneIncidentForARung(t *testing.T) {
 	id := newIdentity(t)
 	book, err := os.ReadFile("../docs/PAGING.md")
 	if err != nil {
@@ -160,7 +160,7 @@ func TestAlertmanagerKeepsOneIncidentForADuty(t *testing.T) {
 		}
 	}
 	first, next, other := alarm(), alarm(), alarm()
-	next.Key, next.Office = "next-rung", "minister"
+	first.Rung, next.Key, next.Office, next.Rung = 1, "next-rung", "minister", 2
 	other.Key, other.Statement = "other-duty", "ef01"
 	incidents := []string{send(first, "firing")}
 	for first.Repeat < 2 {
@@ -170,14 +170,17 @@ func TestAlertmanagerKeepsOneIncidentForADuty(t *testing.T) {
 	if alerts := fetchAlerts(t, p, url); len(alerts) != 1 || alerts[0].Labels["repeat"] != "2" {
 		t.Errorf("after two repetitions these are open: %+v", alerts)
 	}
-	incidents = append(incidents, send(next, "firing"))
+	nextRung := send(next, "firing")
+	if nextRung == incidents[0] {
+		t.Error("the next rung joins an incident for which the service has rung already")
+	}
 	if send(other, "firing") == incidents[0] {
 		t.Error("another statement joins an incident that somebody may have acknowledged")
 	}
 	first.Event, next.Event = Over, Over
-	incidents = append(incidents, send(first, "firing"), send(next, "resolved"))
-	if len(slices.Compact(incidents)) != 1 {
-		t.Errorf("one duty has the incidents %q", incidents)
+	incidents = append(incidents, send(first, "resolved"))
+	if len(slices.Compact(incidents)) != 1 || send(next, "resolved") != nextRung {
+		t.Errorf("one rung has the incidents %q", incidents)
 	}
 }
 
