@@ -63,8 +63,6 @@ func PasteFailure(p *reading.Problem) error {
 		return failure.SayWrong(schema.Observation, "row-mail", args...)
 	case reading.MailParts:
 		return failure.SayWrong(schema.Observation, "row-mail-parts", args...)
-	case reading.UnknownDate:
-		return failure.SayWrong(schema.Observation, "row-date-unknown", args...)
 	case reading.TimeElsewhere:
 		return failure.SayWrong(schema.Observation, "row-time-elsewhere", append(args, "use", p.UseTime(), "ignore", p.IgnoreTime())...)
 	case reading.WrongMapping:
