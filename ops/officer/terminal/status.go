@@ -160,7 +160,12 @@ func (p *Sheet) writePaths(nodes []desk.PathsView) {
 	for _, n := range nodes {
 		p.Line()
 		p.Line(p.Say("paths-to", "node", view.OneLine(n.Node), "address", view.OneLine(n.Addr)))
+		overUDP := slices.ContainsFunc(n.Paths, func(x desk.PathView) bool { return x.Path == "udp" && x.State == desk.PathInUse })
 		for _, x := range n.Paths {
+			if overUDP && x.State == desk.PathFails && slices.Contains(withoutTCP, x.Cause) {
+				p.Line("  " + p.Say("path-not-offered", "path", p.transportLabel(x.Path), "time", p.Clock(x.Tested)))
+				continue
+			}
 			p.Line("  " + p.describePathState(x))
 		}
 		fails := func(x desk.PathView) bool { return x.State == desk.PathFails }
@@ -201,6 +206,10 @@ func (p *Sheet) describePathState(x desk.PathView) string {
 	}
 	return p.Say("path-untested", "path", name)
 }
+
+// withoutTCP are the causes that a node gives which does not listen on TCP, as it need not (SPEC
+// §9.1).
+var withoutTCP = []string{"refused", "no-answer", "proxy-failed"}
 
 // pathCauses are the causes of a path's failure that the codebook explains (SPEC §12).
 var pathCauses = []string{"no-answer", "refused", "no-route", "cut", "not-node", "wrong-key",
