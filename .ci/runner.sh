@@ -2,10 +2,10 @@
 # shellcheck shell=bash
 
 # run_steps runs the named steps, or else all of STEPS. A step is a function step_NAME, and may keep
-# files in $scratch. The run's last line repeats what steps append to the file $CI_NOTES, and a
-# failed run ends with the start of $scratch/failures.
+# files in $scratch. The run ends with the time of each step. Its last line repeats what steps
+# append to the file $CI_NOTES, and a failed run shows the start of $scratch/failures before it.
 run_steps() {
-	local steps=${*:-${STEPS[*]}} whole="" step begun failed=() in_progress="" notes
+	local steps=${*:-${STEPS[*]}} whole="" step begun result failed=() in_progress="" notes
 	[ "$steps" != "${STEPS[*]}" ] || whole=1
 	for step in $steps; do
 		if ! declare -F "step_$step" >/dev/null; then
@@ -28,7 +28,10 @@ run_steps() {
 			in_progress=${BACKGROUND[$step]}
 			in_background "$in_progress" &
 		fi
-		if run_step "$step" "$in_progress" </dev/null 2>&1; then
+		run_step "$step" "$in_progress" </dev/null 2>&1
+		result=$?
+		printf '%6d s  %s\n' "$((SECONDS - begun))" "$step" >>"$scratch/times"
+		if [ "$result" -eq 0 ]; then
 			echo "--- $step passed in $((SECONDS - begun)) s"
 			continue
 		fi
@@ -37,6 +40,12 @@ run_steps() {
 		case $step in tools | modules | build) break ;; esac
 	done
 
+	echo "=== times"
+	cat "$scratch/times"
+	if [ -e "$scratch/times.background" ]; then
+		echo "beside those, at the lowest priority:"
+		cat "$scratch/times.background"
+	fi
 	[ "$SECONDS" -le 2700 ] || echo "(SLOW: over the 45 minutes that a run should take)" >>"$CI_NOTES"
 	notes=$(awk '{ printf " %s", $0 }' "$CI_NOTES")
 	if [ "${#failed[@]}" -gt 0 ]; then
@@ -74,15 +83,17 @@ make_scratch() {
 	fi
 }
 
-# in_background runs jobs at the lowest priority, and keeps their output and results. The compiler
-# and the linters collect their garbage less often, trading memory for time.
+# in_background runs jobs at the lowest priority, and keeps their output, results and times. The
+# compiler and the linters collect their garbage less often, trading memory for time.
 in_background() {
-	local job
+	local job begun
 	renice -n 19 "$BASHPID" >/dev/null
 	export GOGC=300
 	for job in $1; do
+		begun=$SECONDS
 		"$job" </dev/null >"$scratch/$job.out" 2>&1
 		echo "$?" >"$scratch/$job.result"
+		printf '%6d s  %s\n' "$((SECONDS - begun))" "${job#step_}" >>"$scratch/times.background"
 	done
 }
 
