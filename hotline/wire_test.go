@@ -12,7 +12,7 @@ import (
 	"example.org/hotline/crypto/seal"
 	. "example.org/hotline/hotline"
 	"example.org/hotline/testnet/long"
-	_ "example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/quick"
 )
 
 // codedTypes are the types with a generated Written method, except the entry: agreeOn compares it
@@ -176,6 +176,7 @@ func vectorBytes(t testing.TB) (list [][]byte) {
 // TestCodedTypesAgreeWithTheGeneralCodec: a generated method and the reflection-based codec accept
 // the same bytes, also after changes to a good encoding.
 func TestCodedTypesAgreeWithTheGeneralCodec(t *testing.T) {
+	quick.Omit(t, "changes each encoding in many ways")
 	t.Parallel()
 	oneIn := uint32(5)
 	if long.Asked() {

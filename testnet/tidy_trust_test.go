@@ -1,4 +1,4 @@
-// The rule for the packages that must be trusted.
+// Rules for the packages that must be trusted, and for the tests of the guarantees.
 package testnet_test
 
 import (
@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"testing"
 )
 
 // trustLists are the documents that name the packages that decide, each in a row that begins alike.
@@ -59,4 +60,39 @@ func mayDecide(target string, named []string) bool {
 	host, _, _ := strings.Cut(target, "/")
 	return !strings.Contains(host, ".") || // the standard library
 		slices.ContainsFunc(decidingModules, func(module string) bool { return strings.HasPrefix(target+"/", module+"/") })
+}
+
+const assurance = "ops/docs/ASSURANCE.md"
+
+var (
+	guaranteeItem = regexp.MustCompile(`(?m)^(\d+)\. `)
+	shortTestRow  = regexp.MustCompile("(?m)^\\| (\\d+) \\| `\\./([a-z/]+)` \\| `(Test\\w+)` \\|$")
+	skipsIfShort  = regexp.MustCompile(`long\.Test|quick\.Omit|UnlessLong`)
+)
+
+// Promise: each of the README's guarantees has a test in an ordinary run, whatever else is moved to
+// the long one.
+func TestShortRunKeepsItsRules(t *testing.T) {
+	r := loadRepository(t)
+	texts := map[string]string{}
+	for _, doc := range r.documents {
+		texts[doc.path] = string(doc.text)
+	}
+	tested := map[string]bool{}
+	for _, row := range shortTestRow.FindAllStringSubmatch(texts[assurance], -1) {
+		guarantee, dir, name := row[1], row[2], row[3]
+		tested[guarantee] = true
+		if !slices.ContainsFunc(r.files, func(f *sourceFile) bool {
+			_, rest, found := strings.Cut(string(f.text), "\nfunc "+name+"(")
+			body, _, _ := strings.Cut(rest, "\n}\n")
+			return found && path.Dir(f.path) == dir && !skipsIfShort.MatchString(body)
+		}) {
+			t.Errorf("%s: %s has no short test %s", assurance, dir, name)
+		}
+	}
+	for _, item := range guaranteeItem.FindAllStringSubmatch(texts["README.md"], -1) {
+		if !tested[item[1]] {
+			t.Errorf("%s: names no short test of guarantee %s", assurance, item[1])
+		}
+	}
 }

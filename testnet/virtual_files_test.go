@@ -24,6 +24,7 @@ import (
 // never gets a receipt holds no file back for ever. A party that the statement does not name gets
 // nothing. An author that has lost the file gets it back from the addressee.
 func TestFileArrivesOverACutLine(t *testing.T) {
+	omit(t)
 	t.Parallel()
 	dir := t.TempDir() // the files need more room than a disk in memory may have
 	synctest.Test(t, func(t *testing.T) {

@@ -59,9 +59,18 @@ func checkObligations(t *testing.T, terms hotline.Terms, play func(w *world, beg
 	w.judge(t, logs, dirs, shown)
 }
 
+// omit is quick.Omit. This package cannot import quick, because it measures the memory of nodes.
+func omit(t *testing.T) {
+	t.Helper()
+	if flag.Lookup("test.run").Value.String() == "" {
+		long.Test(t, "runs daemons for hours or days of virtual time")
+	}
+}
+
 // fastDir returns a directory in memory if the machine has one. These tests cut no power, and every
-// entry is synced.
+// entry is synced. They are slow all the same, so an ordinary run omits each test that calls this.
 func fastDir(t *testing.T) string {
+	omit(t)
 	if info, err := os.Stat("/dev/shm"); err != nil || !info.IsDir() {
 		return t.TempDir()
 	}

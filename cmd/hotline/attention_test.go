@@ -17,10 +17,12 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/quick"
 )
 
 // atFarDesks runs a test with the commands of two parties, on virtual time.
 func atFarDesks(t *testing.T, test func(farDesks)) {
+	quick.Omit(t, "two groups of three nodes")
 	// The first use of signals starts goroutines that must not belong to a bubble.
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt)

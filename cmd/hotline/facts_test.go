@@ -5,11 +5,13 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/quick"
 )
 
 // TestFactsOfSuite3 follows title, incident type, advice and the like from one party's options to
 // the other party's screen and exports.
 func TestFactsOfSuite3(t *testing.T) {
+	quick.Omit(t, "a network for each script")
 	terms, _ := hotline.Profile("crisis")
 	runScenes(t, "facts", terms, func(o *testnet.Options) { o.Suite = hotline.Suite3 })
 }

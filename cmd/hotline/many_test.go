@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/quick"
 )
 
 // sixty holds the codes of 58 parties beside XA and XB.
@@ -124,6 +125,7 @@ func TestRetryFinishesAnAct(t *testing.T) {
 // Promise: where an act stops midway, the same command goes on where the act stopped and says so.
 // No party is told twice, and one release sends all drafts of the act.
 func TestSameCommandGoesOn(t *testing.T) {
+	quick.Omit(t, "sixty parties")
 	t.Parallel()
 	for name, given := range map[string]officer.Answers{
 		"advance-notice": toAll,

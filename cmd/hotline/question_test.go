@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/desktest"
+	"example.org/hotline/testnet/quick"
 )
 
 // asking returns a session of an authority of XA among sixty parties.
@@ -30,6 +31,7 @@ func ask(t *testing.T, s *session, changes officer.Answers) error {
 
 // Promise: a question that cannot reach its share or its addressees is refused with the cause.
 func TestHopelessQuestionIsRefused(t *testing.T) {
+	quick.Omit(t, "sixty parties")
 	t.Parallel()
 	for want, x := range map[string]struct {
 		suite uint64
@@ -51,6 +53,7 @@ func TestHopelessQuestionIsRefused(t *testing.T) {
 // Promise: a question to all that stops midway goes on as the same question, by the same command or
 // by retry.
 func TestQuestionToAllResumes(t *testing.T) {
+	quick.Omit(t, "sixty parties")
 	t.Parallel()
 	for name, again := range map[string]func(*session) error{
 		"retry": func(s *session) error { return s.resubmitPending(t.Context()) },

@@ -10,11 +10,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/quick"
 )
 
 // TestRequests runs the scripts in testdata/requests against three parties under suite 3: requests
 // get outcomes, a trail is passed on without the victim, and a told reason reaches the record.
 func TestRequests(t *testing.T) {
+	quick.Omit(t, "a network for each script")
 	terms := patientTerms()
 	terms.Reply = terms.Alert
 	terms.Acknowledge[hotline.Flash-1] = 2000 // a script waits until this is over

@@ -10,11 +10,13 @@ import (
 	"time"
 
 	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: a command on a long line takes few round trips, the handshake included, however much
 // the case and the log hold.
 func TestRoundTrips(t *testing.T) {
+	quick.Omit(t, "two groups of three nodes")
 	// The first use of signals starts goroutines that must not belong to a bubble.
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt)

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/quick"
 )
 
 // terminalSession is an officer at a terminal of 80 columns and 24 lines.
@@ -256,6 +257,7 @@ func warn(s *terminalSession) {
 // Promise: at a terminal, warn asks only what it cannot know and signs nothing before its one
 // review. An alert to a party that no assessment names, or without a releaser, asks first.
 func TestWarnAtATerminal(t *testing.T) {
+	quick.Omit(t, "runs commands as processes at a terminal")
 	t.Parallel()
 	xa := startParties(t, 3).Party("XA")
 	program := filepath.Join(t.TempDir(), "hotline")
@@ -319,6 +321,7 @@ func TestWarnAtATerminal(t *testing.T) {
 // Promise: at a terminal the officer picks the fields of an unknown format once, and sees the rows
 // of a detection before it is signed.
 func TestFieldsAreAssignedAtATerminal(t *testing.T) {
+	quick.Omit(t, "runs commands as processes at a terminal")
 	t.Parallel()
 	xa := startParties(t, 3).Party("XA")
 	program := filepath.Join(t.TempDir(), "hotline")
@@ -343,6 +346,7 @@ func TestFieldsAreAssignedAtATerminal(t *testing.T) {
 // Promise: at a terminal, nothing is disclosed before the officer has seen the author and the
 // label.
 func TestDisclosureAsksAtATerminal(t *testing.T) {
+	quick.Omit(t, "runs commands as processes at a terminal")
 	t.Parallel()
 	o := startParties(t, 3).Party("XA").Officer("O1")
 	st, _, err := o.Say(t.Context(), testnet.Letter{Kind: hotline.KindText, Precedence: hotline.Routine,

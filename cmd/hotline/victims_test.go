@@ -20,15 +20,13 @@ func TestVictimsReadOnlyTheirOwnTargets(t *testing.T) { runVictimScenes(t, "vict
 
 // runVictimScenes runs scripts with three parties, under each suite.
 func runVictimScenes(t *testing.T, dir string) {
+	quick.Omit(t, "a network of three parties for each script and suite")
 	terms := patientTerms()
 	terms.Alert[hotline.Flash-1] = 1000
 	for _, suite := range []uint64{hotline.Suite3, hotline.Suite2, hotline.Suite1} {
 		t.Run(fmt.Sprint("suite", suite), func(t *testing.T) {
-			switch suite {
-			case hotline.Suite2:
+			if suite == hotline.Suite2 {
 				long.Test(t, "the scripts of TestDesk use this suite")
-			case hotline.Suite1:
-				quick.Omit(t, "the same scripts under an older suite")
 			}
 			runScenes(t, dir, terms, func(o *testnet.Options) {
 				o.Parties, o.Suite, o.Territory, o.Sensor = 3, suite, []string{"198.51.100.0/24"}, false

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: under every suite, one command leads from a hit, an inquiry or pasted rows to a draft
@@ -82,6 +83,7 @@ func runWarning(ctx context.Context, s *officer.Session, given officer.Answers) 
 // Promise: a warning that is interrupted at any statement, before or after the node took it, ends
 // with one case, and one assessment and one draft for each victim, when it is run again.
 func TestWarningResumesAfterEachStep(t *testing.T) {
+	quick.Omit(t, "repeats a warning for each step")
 	t.Parallel()
 	net, ctx := startParties(t, 3), t.Context()
 	xa := net.Party("XA")
@@ -127,7 +129,7 @@ func TestWarningResumesAfterEachStep(t *testing.T) {
 	for submission := 1; submission <= 5; submission++ {
 		for _, taken := range []bool{false, true} {
 			if !long.Asked() && taken != (submission%2 == 1) {
-				continue // an ordinary run interrupts each statement in one of the two ways
+				continue // only a long run interrupts each statement in both ways
 			}
 			name, given := fmt.Sprint("statement ", submission, ", taken ", taken), answers()
 			if _, err := runWarning(ctx, breakAt(s, submission, taken), given); err == nil {

@@ -15,6 +15,7 @@ import (
 	sumdb "golang.org/x/mod/sumdb/tlog"
 
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/quick"
 )
 
 func exportOf(t testing.TB, s *Store, size uint64) map[string][]byte {
@@ -61,6 +62,7 @@ func readArchive(fsys fs.FS, size uint64) (Hash, [][]byte, error) {
 // An export is byte for byte the directory that C2SP tlog-tiles demands, with the
 // hash tiles that golang.org/x/mod/sumdb/tlog computes for the same entries.
 func TestExportAgainstSumdb(t *testing.T) {
+	quick.Omit(t, "builds large trees twice")
 	t.Parallel()
 	const size = 66000
 	s := openStore(t, storeOf(t, size))

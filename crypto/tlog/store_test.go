@@ -15,7 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"example.org/hotline/testnet/long"
-	_ "example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/quick"
 )
 
 func openStore(t testing.TB, dir string) *Store {
@@ -114,6 +114,7 @@ func checkPrefix(t testing.TB, s *Store, ref *reference, size int) {
 // For every size: root, proofs and entries read from the files are those of the
 // second implementation, while the log grows and after it has been opened again.
 func TestStoreAgainstSecondImplementation(t *testing.T) {
+	quick.Omit(t, "builds large trees twice")
 	t.Parallel()
 	const size = 600
 	ref := newReference(t, size)
@@ -168,6 +169,7 @@ func TestStoreAgainstSecondImplementation(t *testing.T) {
 
 // A log with three levels of tiles is correct around the sizes at which a level fills.
 func TestStoreThreeLevels(t *testing.T) {
+	quick.Omit(t, "builds a large tree")
 	t.Parallel()
 	const size = 66000
 	ref := newReference(t, size)

@@ -10,6 +10,8 @@ import (
 	"github.com/transparency-dev/merkle/proof"
 	"github.com/transparency-dev/merkle/rfc6962"
 	"pgregory.net/rapid"
+
+	"example.org/hotline/testnet/quick"
 )
 
 // reference is the same tree built by the second implementation.
@@ -126,6 +128,7 @@ func TestFrontierAgainstSecondImplementation(t *testing.T) {
 
 // The edge of the tiles determines the same root.
 func TestEdgeRoot(t *testing.T) {
+	quick.Omit(t, "builds trees of many sizes")
 	t.Parallel()
 	ref := newReference(t, 70000)
 	var e treeEdge

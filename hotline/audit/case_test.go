@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/quick"
 )
 
 // cases returns the cases in the scopes of a log, in order.
@@ -104,6 +105,7 @@ func caseOfPairs(t *testing.T, p *peer, full string, id hotline.CaseID) {
 
 // Promise: case exports are compared with each other, and with full and pair exports of other logs.
 func TestCaseExportsCrossCheck(t *testing.T) {
+	quick.Omit(t, "audits a story several times")
 	t.Parallel()
 	w := threePartyStory(t)
 	full := map[hotline.Party]string{}

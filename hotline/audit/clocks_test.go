@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 // withClockOffset lets a party act with a clock that differs from the others' by offset.
@@ -359,6 +360,7 @@ func TestWitnessOfAnAnchorThatContradictsItselfIsNamedAlone(t *testing.T) {
 // Promise: the audit explains a difference of clocks and times each deadline by both. Neither
 // direction, nor the word of its officers, gets an evader a better result than being late openly.
 func TestDeadlinesWhileClocksDiffer(t *testing.T) {
+	quick.Omit(t, "audits a story several times")
 	t.Parallel()
 	for name, c := range map[string]struct {
 		atReceipt, atAnswer hotline.Time // errors of XB's clock

@@ -7,11 +7,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/judge"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: a flood is shown with the deadlines that were missed during it, and excuses none. A
 // lapse after its end has no flood.
 func TestFloodIsShownBesideItsLapses(t *testing.T) {
+	quick.Omit(t, "audits a story several times")
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
 	b := w.at("XB")

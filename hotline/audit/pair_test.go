@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/quick"
 )
 
 // threePartyStory returns a story in which cases concern two or three parties, in every way that a
@@ -130,6 +131,7 @@ func (w *world) deliverLineTests() {
 // Promise: a replay of every pair export of an honest story gives no difference, and the lapses of
 // the full log in the same entries.
 func TestPairExportsOfThreeParties(t *testing.T) {
+	quick.Omit(t, "audits a story several times")
 	t.Parallel()
 	w := threePartyStory(t)
 	full := map[hotline.Party]string{}
@@ -166,6 +168,7 @@ func TestPairExportsOfThreeParties(t *testing.T) {
 
 // Promise: pair exports are compared with each other and with full exports.
 func TestPairExportsCrossCheck(t *testing.T) {
+	quick.Omit(t, "audits a story several times")
 	t.Parallel()
 	w := threePartyStory(t)
 	a, b := w.at("XA").export(), w.at("XB").export()

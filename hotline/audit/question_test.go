@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/quick"
 )
 
 // assembly is five parties: XA lapses twice, XB asks about it, XB, XC and XD agree, XA dissents
@@ -87,6 +88,7 @@ func (a *assembly) position(p hotline.Party, choice uint8) {
 // same silence, and sees every change of a position with the signatures for it. The record of the
 // lapses is in the question.
 func TestDossierCountsPositions(t *testing.T) {
+	quick.Omit(t, "audits a story several times")
 	t.Parallel()
 	a := newAssembly(t)
 	if r := a.asks.Record.Duties; len(r) != 2 || r[0].LateBy() == 0 || r[1].Done != 0 {

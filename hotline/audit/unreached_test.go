@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 // sentTo returns a world in which XB has logged a number of detections and then a text that a third
@@ -70,6 +71,7 @@ func TestTimeThatGoesBackIsProvenWithoutTheLog(t *testing.T) {
 // Promise: signatures in many honest logs do not contradict each other, even if the logs are given
 // one at a time.
 func TestUnseenPlacesOfAnHonestWorldContradictNothing(t *testing.T) {
+	quick.Omit(t, "audits a story several times")
 	t.Parallel()
 	w := newWorld(t, terms(), "XA", "XB", "XC")
 	for i := range 20 {

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/render"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 // verdictsOf returns the verdicts that want accepts.
@@ -299,6 +300,7 @@ func TestVerdictsWithTheirNotification(t *testing.T) {
 // Promise: a pair export gives the same duties as the full export and names its limits. Together
 // with the full export of the same log no duty appears twice.
 func TestVerdictsOfPairExports(t *testing.T) {
+	quick.Omit(t, "audits a story several times")
 	t.Parallel()
 	w := threePartyStory(t)
 	a := w.at("XA").export()

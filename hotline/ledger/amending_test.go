@@ -9,12 +9,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 // TestAmendmentsDecideAlike is TestInvariants with a convention that is amended repeatedly: terms
 // are added and removed, a party becomes an observer for a while, and clocks that an amendment
 // ended are skipped.
 func TestAmendmentsDecideAlike(t *testing.T) {
+	quick.Omit(t, "plays random games")
 	play(t, "15", func(g *game) {
 		for range rapid.IntRange(10, 50).Draw(g.T, "steps") {
 			if g.chance(15, "amended") {

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 func pairWorld(t *testing.T, change func(*hotline.Convention)) (w *world, a, b *member) {
@@ -135,6 +136,7 @@ func TestAFloodingPeerHoldsUpNoOther(t *testing.T) {
 
 // Promise: the triage queue and the drafts are bounded, and refused hits are counted.
 func TestWorkingStateIsBounded(t *testing.T) {
+	quick.Omit(t, "fills a limit")
 	w, a, _ := pairWorld(t, nil)
 	for i := range hotline.MaxTriage + 1 {
 		h := hit("a")
@@ -184,6 +186,7 @@ func TestWorkingStateIsBounded(t *testing.T) {
 // Promise: only a limited number of directories, and their keys, are remembered. An evicted
 // directory cannot be submitted again and again.
 func TestDirectoryMemoryIsBounded(t *testing.T) {
+	quick.Omit(t, "fills a limit")
 	w, a, b := pairWorld(t, nil)
 	w.twins = 16 // a snapshot verifies every directory again
 	learn := func(n uint64, change func(*hotline.Directory)) hotline.Code {
@@ -226,6 +229,7 @@ func TestDirectoryMemoryIsBounded(t *testing.T) {
 // Promise: a root key that signs an endless stream of directories can neither fill a log nor block
 // another party's directory.
 func TestAFloodOfPagesIsPaced(t *testing.T) {
+	quick.Omit(t, "fills a limit")
 	w, a, b := pairWorld(t, nil)
 	w.twins = 64 // a snapshot decodes every directory again
 	learn := func(m *member, n uint64) hotline.Code {

@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 // TestPartsForgetAsTheLog checks SPEC §7.3 rule 4 around the expiry times of one day and 30 days.
@@ -15,6 +16,7 @@ import (
 // time passes for some to expire. The projection of each pair and each case must agree with the
 // whole log.
 func TestPartsForgetAsTheLog(t *testing.T) {
+	quick.Omit(t, "replays every part of a log")
 	play(t, "20", func(g *game) {
 		g.w.observe, g.w.twins = nil, 40 // a reopened case restarts its clock numbers
 		for range rapid.IntRange(20, 80).Draw(g.T, "steps") {

@@ -10,12 +10,14 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: projections agree with the whole log on the duties to alert, which assessments and
 // alerts to hidden parties open and close. Each random run stays in one case, while XC leaves and
 // returns.
 func TestPartsAlertAsTheLog(t *testing.T) {
+	quick.Omit(t, "replays every part of a log")
 	play(t, "100", func(g *game) {
 		m := g.party()
 		steps := []func(*member){g.assess, g.assess, g.assess, g.alert, g.alert, g.alert, g.takeBack, g.takeBack,
@@ -63,6 +65,7 @@ func TestPartsAfterAHiddenAssessment(t *testing.T) {
 // Promise: the export for a party that left and returned does not blame the exporter for a duty to
 // alert that ended, during the absence, with an alert which the export hides.
 func TestPartsAfterADutyEndedInAnAbsence(t *testing.T) {
+	quick.Omit(t, "replays every part of a log")
 	const minute = 60_000
 	for _, suite := range []uint64{hotline.Suite1, hotline.Suite2, hotline.Suite3} {
 		for _, x := range []struct {

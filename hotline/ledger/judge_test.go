@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: an entry that a leader verified before its proposal verifies after the commit, and an
@@ -53,6 +54,7 @@ func flipped(b []byte) []byte {
 // Promise: an entry made under a directory that has been evicted is reported as not judged, rather
 // than as invalid.
 func TestJudgeSaysWhatItCannotJudge(t *testing.T) {
+	quick.Omit(t, "replays every part of a log")
 	w, a := history(t)
 	b := w.members["XB"]
 	w.twins = 32 // a snapshot verifies every directory again

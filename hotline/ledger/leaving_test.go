@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 // TestPartsDecideAsTheLogWhenOneLeaves checks SPEC §6.3 rules 12 and 13 in random runs: one of
@@ -19,6 +20,7 @@ import (
 // each case must agree with the whole log. Nothing owed to a party that has left becomes overdue,
 // no ask is refused, and every duty without a counterpart still has a clock to end it.
 func TestPartsDecideAsTheLogWhenOneLeaves(t *testing.T) {
+	quick.Omit(t, "replays every part of a log")
 	play(t, "20", func(g *game) {
 		invariants := g.w.observe
 		g.w.observe = func(m *member, c *ledger.Command, r *ledger.Result) {

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 // noteTaker writes notes into the state of XA.
@@ -109,6 +110,7 @@ func TestNoteRefusals(t *testing.T) {
 // called and the call ended. A full group drops the notebook that has rested longest, but none with
 // an open call.
 func TestNotesAreBounded(t *testing.T) {
+	quick.Omit(t, "fills a limit")
 	k := newNoteTaker(t)
 	fill := func(post string, in hotline.CaseID, act hotline.NoteAct, text string) (code hotline.Code) {
 		for n := 0; code == "" && n < 1000; n++ {

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 // history returns a log with entries of every type except EntryRules.
@@ -269,6 +270,7 @@ func TestStateReturnsOpenBusiness(t *testing.T) {
 
 // Promise: a damaged snapshot, or one of another version, is an error.
 func TestDamagedSnapshotIsRefused(t *testing.T) {
+	quick.Omit(t, "damages a snapshot in many places")
 	_, a := history(t)
 	b := snapshot(t, a.state)
 	for _, bad := range [][]byte{nil, {0xa0}, b[:len(b)-1], append(slices.Clone(b), 0)} {

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/testnet/quick"
 )
 
 // statement makes the statement of a story line, without submitting it.
@@ -49,6 +50,7 @@ const (
 // Promise: lesser statements cannot use up the room that an ACTUAL FLASH needs, at any limit. An
 // officer whose FLASH finds no room is told to telephone.
 func TestLastRoomIsKeptForUrgentStatements(t *testing.T) {
+	quick.Omit(t, "fills a limit")
 	draftsBy := func(post string) func(*world, *member, int) {
 		return func(w *world, a *member, n int) {
 			if len(a.state.Drafts()) == 0 {

@@ -16,11 +16,13 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: an address and a language that are set on one node are used by every node without a
 // restart, also by one that was down. A backup keeps them. They end when the officer is removed.
 func TestAddressReachesEveryNode(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		pages := make(chan string, 256)

@@ -10,11 +10,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: a backup after an earlier one restores without that one, and the restored node lists
 // the statements of cases page by page, none twice and none missing.
 func TestBackupAfterAnEarlierOneRestoresAlone(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
+	"example.org/hotline/testnet/quick"
 )
 
 // backUp makes a backup of a party's running node, as a technician.
@@ -292,6 +293,7 @@ func TestTamperedBackupIsRefused(t *testing.T) {
 // Promise: after a group loses every disk, one restored node leads, and the others join with empty
 // disks and become voters again.
 func TestLostGroupIsRestored(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/quick"
 )
 
 var routine = hotlinetest.Precedence(hotline.Routine)
@@ -33,6 +34,7 @@ func (b *webhook) during(d time.Duration, text string) (list []receivedPage) {
 // Promise: a clock that starts fast is loud on both sides. After its correction the log's time
 // stands still, but ladders and reminders keep their pace.
 func TestPagesFollowElapsedTime(t *testing.T) {
+	quick.Omit(t, "runs nodes for a long virtual time")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -78,6 +80,7 @@ func TestPagesFollowElapsedTime(t *testing.T) {
 // Promise: a peer that lies about the time, in either direction and again and again, moves no
 // deadline of ours, stops no receipt, and pages the technician only a few times.
 func TestPeerLiesAboutTheTime(t *testing.T) {
+	quick.Omit(t, "runs nodes for a long virtual time")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -121,6 +124,7 @@ func TestPeerLiesAboutTheTime(t *testing.T) {
 // Promise: the last node of three pages for an open FLASH once a term, says that its view may be
 // old, and ends that page when a leader returns.
 func TestNodeWithoutLeaderPages(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		terms := hotlinetest.Terms("crisis")

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/testnet/quick"
 )
 
 // connectDesk connects an officer's desk to the party's nodes.
@@ -203,6 +204,7 @@ func TestRestartFromSnapshotKeepsRevokedOfficersOut(t *testing.T) {
 // Promise: a desk that does not read is told the number of events that it lost, and delays no other
 // work.
 func TestSlowWatcherIsToldWhatItLost(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/quick"
 )
 
 // firstPacket is a socket that captures the first datagram written to it and never receives
@@ -80,6 +81,7 @@ func memoryInUse() uint64 {
 
 // Promise: abandoned handshakes use a limited amount of memory, and an officer can still connect.
 func TestFirstPacketsHoldLittle(t *testing.T) {
+	quick.Omit(t, "begins many handshakes")
 	// not parallel: it measures the memory of the process
 	w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
 	a := w.parties["XA"]

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/quick"
 )
 
 // untilBehind waits until the party's node refuses a submission with CodeBehind or, if want is
@@ -344,6 +345,7 @@ func TestPeersDoNotHearOfASetBackLog(t *testing.T) {
 
 // Promise: a node whose disk was rolled back still pages for the FLASH that it holds.
 func TestNodeBehindItsPeersHeadPages(t *testing.T) {
+	quick.Omit(t, "runs nodes for a long virtual time")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: Alertmanager has an alert of a duty all the time, also between two rungs, so that an
@@ -78,6 +79,7 @@ func TestIncidentStaysOpenAcrossRungs(t *testing.T) {
 // Promise: an incident ends after its page, and not before, whatever becomes of the node that
 // opened it.
 func TestIncidentsOutliveTheirNode(t *testing.T) {
+	quick.Omit(t, "runs nodes for a long virtual time")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		var down atomic.Bool

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/testnet/quick"
 )
 
 // without returns the next version of the convention, with one party removed.
@@ -97,6 +98,7 @@ func TestWhoLeftWakesNobody(t *testing.T) {
 // Promise: an entry can be proven as soon as the remaining witnesses have cosigned, whether another
 // witness has left or is just down.
 func TestProofsGoOnWithoutAWitness(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC", "XD")

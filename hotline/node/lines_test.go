@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
+	"example.org/hotline/testnet/quick"
 )
 
 func (p *party) line(t *testing.T, i int) *desk.PeerView {
@@ -44,6 +45,7 @@ func metricValues(t *testing.T, n *node.Node, name string) map[string]float64 {
 // Promise: line tests rotate over the receiver's nodes, and status and metrics show which node
 // accepted them.
 func TestLineTestsEnterByEachNode(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		terms := hotlinetest.Terms("crisis")

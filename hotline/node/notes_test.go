@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/quick"
 )
 
 // note signs a note as an officer, sealed as directory d says, and gives it to a node. It retries
@@ -170,6 +171,7 @@ func TestNotesFollowTheSealingKeys(t *testing.T) {
 // Promise: a new node that has not started holds up neither the first call nor a later one, and
 // ready says when notes have closed the way back.
 func TestNotesDoNotWaitForANewNode(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	for _, notesBefore := range []int{0, 1} {
 		simulate(t, func(t *testing.T) {

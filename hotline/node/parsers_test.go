@@ -13,12 +13,14 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: a line or a file on which a parser panics, loops or grows costs nothing else. The group
 // keeps its leader, a FLASH arrives by line and as a file, the later lines are read, and a finding
 // names the input.
 func TestBrokenParserStopsNothing(t *testing.T) {
+	quick.Omit(t, "starts processes")
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB", "XC")
 	a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/quick"
 )
 
 var flash = hotlinetest.Precedence(hotline.Flash)
@@ -198,6 +199,7 @@ func TestDraftAndAutomaticAlertAreNotQuiet(t *testing.T) {
 // Promise: notices cannot use up the cases that a peer remembers of us: an ACTUAL FLASH still gets
 // its receipt.
 func TestNoticesCannotQuietAFlash(t *testing.T) {
+	quick.Omit(t, "fills a limit with signed statements")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/quick"
 )
 
 // reader is an anonymous client of the record service. It knows only the log's name and key, and
@@ -127,6 +128,7 @@ func (r *reader) until(size int64) sumdb.Tree {
 // and a witness, is never older than the previous one, and proves its entries from the tiles while
 // the log grows.
 func TestRecordProvesEntriesToAnybody(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
 	a := w.parties["XA"]

@@ -11,11 +11,13 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/recovery"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: no way of recovery writes a second log while another node of the group runs. Once the
 // others are stopped it goes on, although they still have their disks.
 func TestRecoveryIsRefusedWhileTheGroupRuns(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
 	w.ready()

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/recovery"
+	"example.org/hotline/testnet/quick"
 )
 
 func (p *party) recover(t *testing.T, o recovery.Order, want recovery.Stage) *recovery.Record {
@@ -44,6 +45,7 @@ func (p *party) hasDuty(t *testing.T, id hotline.ID) bool {
 // cannot be, and a lost ladder is a finding. Its own warnings are no longer watched, so its
 // officers are asked to telephone the peer until one has.
 func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	for name, backup := range map[string]bool{"backup": true, "none": false} {
 		t.Run(name, func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: the first rung pages again after each tenth of the deadline until someone acknowledges
@@ -71,6 +72,7 @@ func wantAlarm(t *testing.T, p *party, want string) {
 // Promise: a node that restarts pages nobody about a duty that was open in its last snapshot, and
 // has been done since. What is still open pages again once the group has a leader.
 func TestOldSnapshotPagesNobody(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: an inquiry whose reply was retracted is on the list of both parties until another reply
@@ -52,6 +53,7 @@ func TestRetractedReplyIsListedOnBothSides(t *testing.T) {
 // Promise: a retraction does not overtake the less urgent alert that replaces its subject, on the
 // line or through a third party. The addressee would await reports that the sender does not owe.
 func TestRetractionFollowsItsReplacement(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	for _, parties := range [][]hotline.Party{{"XA", "XB"}, {"XA", "XB", "XC"}} {
 		simulate(t, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/testnet/quick"
 )
 
 // nextKeys returns directory 2 with new group keys, and a function that gives them to a node. The
@@ -69,6 +70,7 @@ func hasEvent(kind desk.EventType, st *hotline.Statement) func(desk.Event) bool 
 // Promise: a group changes its keys only when every node holds the new ones. A statement that was
 // logged under the old keys is still delivered, and every node reads bodies under the old key.
 func TestRotationLeavesNothingStuckOrUnreadable(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -107,6 +109,7 @@ func TestRotationLeavesNothingStuckOrUnreadable(t *testing.T) {
 
 // Promise: a node that lacks the group's keys leaves the lead to one that has them.
 func TestLeaderWithoutKeysHandsOver(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")

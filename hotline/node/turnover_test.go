@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/quick"
 )
 
 // replace imports directory 2, in which XA-4 at addr replaces node old, and starts XA-4. Only XA-4
@@ -67,6 +68,7 @@ func hasVoters(want string) func(*desk.StatusView) bool {
 // Promise: a new node joins at the address of a lost one. An old node that restarts elects a leader
 // with it, even if no file of its documents names the new node.
 func TestNewNodeAtTheSameAddress(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
@@ -92,6 +94,7 @@ func TestNewNodeAtTheSameAddress(t *testing.T) {
 // Promise: the leader can be replaced while another node and a peer are down. When they return,
 // both accept the new node as leader.
 func TestLeaderIsReplacedWhileOthersAreDown(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")

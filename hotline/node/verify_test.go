@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/quick"
 )
 
 // stopped names a node that called Fatal, and the reason.
@@ -70,6 +71,7 @@ func verified(t *testing.T, n *node.Node, size uint64) {
 // Promise: each node verifies the commands of other nodes after the commit. Honest commands pass.
 // If a leader commits a bad signature, the other nodes stop and name the entry and the reason.
 func TestNodesVerifyAfterCommit(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	for name, forge := range map[string]func(p *party, st *hotline.Statement) *ledger.Command{
 		"own statement": func(p *party, _ *hotline.Statement) *ledger.Command {
@@ -133,6 +135,7 @@ func TestNodesVerifyAfterCommit(t *testing.T) {
 // Promise: a valid statement stops no node, even if its directory was published while older entries
 // were being verified.
 func TestCheckFollowsTheDocuments(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -210,6 +213,7 @@ func TestVerifierResumesAfterRestart(t *testing.T) {
 // Promise: the scrubber completes a pass over intact files, and a flipped bit in an old file stops
 // the node with that file's name.
 func TestScrubFindsFlippedBit(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
@@ -247,6 +251,7 @@ func TestScrubFindsFlippedBit(t *testing.T) {
 // Promise: a node that meets damage while it answers a desk logs the cause, and stops without
 // waiting for the daily scrub.
 func TestDamageMetByAReaderStopsTheNode(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
 		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")

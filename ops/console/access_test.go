@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/quick"
 )
 
 const secret = "Reactor seven"
@@ -62,6 +63,7 @@ func TestSuspendedOfficerSeesNothing(t *testing.T) {
 // Promise: once a sealing key is destroyed, an open desk no longer shows what was sealed to it, and
 // goes on working.
 func TestDestroyedTextLeavesTheDesk(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
 	t.Parallel()
 	b := newBed(t, "L1")
 	st, paths := b.readSecret()

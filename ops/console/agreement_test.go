@@ -21,6 +21,7 @@ import (
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/quick"
 )
 
 var firstCaseSeed = flag.Uint64("cases.first", 1, "first seed of TestReadersOfACaseAgree")
@@ -32,6 +33,7 @@ const casesPerSeed = 5
 // desk's lists, the handover, the report, the exports and the auditor tell the same of a case, and
 // none lacks an open duty of the ledger. A long run plays 1,000 cases.
 func TestReadersOfACaseAgree(t *testing.T) {
+	quick.Omit(t, "plays many random cases")
 	t.Parallel()
 	seeds := uint64(4)
 	if long.Asked() {

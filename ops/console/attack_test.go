@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/quick"
 )
 
 // watch is the operator and the liaison of one party. They play exercises, which need no releaser.
@@ -125,6 +126,7 @@ func stopAndReply(xa, xb *watch) (inquiry, reply *hotline.Statement) {
 // Promise: while the victim says that the traffic continues, the case is open on both sides, with a
 // next step.
 func TestCaseIsOpenWhileTheTrafficContinues(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {
 		q, _ := stopAndReply(xa, xb)
 		xb.acknowledge(q)
@@ -153,6 +155,7 @@ func TestCaseIsOpenWhileTheTrafficContinues(t *testing.T) {
 // Promise: a request to stop traffic needs the operator now, however long the term to reply, and is
 // as urgent as its case. The form of a warning asks for the title that names the case.
 func TestRequestToStopIsNotDueLater(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {
 		xa.acknowledge(xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=A flood of packets."))
 		for _, path := range []string{"/", "status"} {
@@ -173,6 +176,7 @@ func TestRequestToStopIsNotDueLater(t *testing.T) {
 
 // Promise: a case whose last answer was retracted is open on both sides.
 func TestRetractedReplyKeepsItsCaseOpen(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {
 		q, reply := stopAndReply(xa, xb)
 		xa.send(hotline.KindRetract, reply, "reason=mistaken", "text=Another host.")
@@ -189,6 +193,7 @@ func TestRetractedReplyKeepsItsCaseOpen(t *testing.T) {
 // Promise: a correction is one card with what was wrong and what holds, takes one signature, and
 // leaves the case its name.
 func TestCorrectionIsOneCard(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {
 		alert := xa.warn([]string{"XB"}, "indicator=192.0.2.90", "indicator=192.0.2.91")[0]
 		xa.send(hotline.KindSupplement, alert, "text=It spreads.")
@@ -214,6 +219,7 @@ func TestCorrectionIsOneCard(t *testing.T) {
 
 // Promise: after a correction to one victim, the desk says that the other still has the address.
 func TestCorrectionIsOwedToEachVictim(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 3, func(xa, _ *watch) {
 		const step = "still lists what we have corrected"
 		alerts := xa.warn([]string{"XB", "XC"}, "indicator=192.0.2.90", "indicator=192.0.2.91")
@@ -227,6 +233,7 @@ func TestCorrectionIsOwedToEachVictim(t *testing.T) {
 
 // Promise: a correction does not list again what was removed before it.
 func TestCorrectionKeepsARemoval(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {
 		for _, format := range []string{"indicator=%", "observation=%:4000->*:443"} {
 			alert := xa.warn([]string{"XB"}, strings.Replace(format, "%", "192.0.2.90", 1))[0]
@@ -247,6 +254,7 @@ func TestCorrectionKeepsARemoval(t *testing.T) {
 
 // Promise: a supplement that was taken back with its alert is offered to no provider.
 func TestWithdrawnSupplementOffersNoAbuseReport(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {
 		alert := xa.warn([]string{"XB"}, "observation=198.51.100.9 -> 203.0.113.60")[0]
 		xa.send(hotline.KindSupplement, alert, "text=More.", "observation=198.51.100.8 -> 203.0.113.60")

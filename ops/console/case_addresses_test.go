@@ -5,11 +5,13 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: Add keeps the earlier addresses, and Correct retracts a wrong one in the same act that
 // sends the others again.
 func TestAddAndCorrectAddresses(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
 	t.Parallel()
 	const action = "/write/hotline/supplement"
 	b := newBedUnder(t, hotline.Suite3, "O1", "hotline")

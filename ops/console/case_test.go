@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/quick"
 )
 
 // casePathOf returns the path of the case of a statement.
@@ -208,6 +209,7 @@ func TestCaseShowsUndeliveredQuestion(t *testing.T) {
 // Promise: a long case shows the whole result of a question, also if the positions are older than
 // the statements that the view shows.
 func TestLongCaseCountsEveryPosition(t *testing.T) {
+	quick.Omit(t, "signs hundreds of statements")
 	t.Parallel()
 	b := newBed(t, "L1")
 	at := hotlinetest.Epoch + 10_000
@@ -280,6 +282,7 @@ func TestCaseSaysThatDutiesAreMissing(t *testing.T) {
 // Promise: a list of subjects that is cut says so and offers the search. It still finds a subject
 // behind a page of other statements.
 func TestCutListOfSubjectsOffersTheSearch(t *testing.T) {
+	quick.Omit(t, "signs hundreds of statements")
 	t.Parallel()
 	const picker, cut = "/write/hotline/assessment", `Search for the case, and continue from its page. <a href="/search">`
 	b, at := newBed(t, "O1"), hotlinetest.Epoch

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/sensor"
+	"example.org/hotline/testnet/quick"
 )
 
 // signWarningWithoutTargets signs a warning to XB, and returns its review and its case.
@@ -64,6 +65,7 @@ func (b *bed) changeOfficers(change func(*hotline.Officer), names ...string) {
 
 // Promise: whoever is paged for a draft that nobody can release is told so, and can withdraw it.
 func TestDraftThatNobodyCanRelease(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
 	t.Parallel()
 	revoke := func(o *hotline.Officer) { o.Revoked = start }
 	for name, c := range map[string]struct {

@@ -7,11 +7,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: a warning that needs several statements takes one choice of addressee and one signature
 // of each officer, like a warning to one party.
 func TestWarningToEveryoneTakesTwoSignatures(t *testing.T) {
+	quick.Omit(t, "many parties")
 	t.Parallel()
 	var further []*hotlinetest.Party
 	for i := range 2 * hotline.MaxAddressees {

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/quick"
 )
 
 // wrongAnswers are invalid for at least one question of each form.
@@ -22,6 +23,7 @@ var wrongAnswers = []string{"", "?", "0001-01-01T00:00", "9999-01-01T00:00", "XA
 // Promise: an officer reads every refusal of every form in the language of the console. Each
 // question of each form gets each wrong answer; the English refusal is the measure.
 func TestRefusalsOfFormsInEveryLanguage(t *testing.T) {
+	quick.Omit(t, "every form in six languages")
 	t.Parallel()
 	b := newBed(t, "O1")
 	i := b.Console.conventionSessions()[0]

@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/quick"
 )
 
 // farBrowser uses a console that is far from its nodes. It calls the handler itself, because a real
@@ -79,6 +80,7 @@ func (b *farBrowser) find(pattern string) string {
 
 // Promise: on a long line a view takes one round trip, a signature two, and an autosave none.
 func TestRoundTrips(t *testing.T) {
+	quick.Omit(t, "two groups of three nodes")
 	far.Test(t, func(t *testing.T, w *far.Network) {
 		const form = "/warn/hotline"
 		operator, releaser := openFarConsole(t, w, 0, "O1"), openFarConsole(t, w, 0, "R1")

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/testnet/quick"
 )
 
 // benchSize is the size of the file that the benchmark reads.
@@ -210,6 +211,7 @@ func followAll(b testing.TB, path string, probe io.Reader) map[string]bool {
 
 // Promise: tailing a feed gives the same hits as reading it once, however much noise it has.
 func TestFollowedNoiseGivesTheSameHits(t *testing.T) {
+	quick.Omit(t, "follows a large file")
 	path := filepath.Join(t.TempDir(), "eve.json")
 	if err := writeFeed(path, 12<<20, 3, noiseLine); err != nil {
 		t.Fatal(err)

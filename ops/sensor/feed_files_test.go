@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/testnet/quick"
 )
 
 // following follows files of a test, and keeps the newest form of each hit.
@@ -105,6 +106,7 @@ func noticeLogs() (logs [][]string) {
 // Promise: following files gives the hits that reading each of them once gives, in whatever order
 // they grow and after whichever line the node restarts.
 func TestFollowingGivesWhatReadingOnceGives(t *testing.T) {
+	quick.Omit(t, "follows many files")
 	t.Parallel()
 	for seed := range uint64(12) {
 		for _, file := range []string{"notice.*.log", "notice.log"} {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/testnet/quick"
 )
 
 // frailProcess crashes on a marked line, and now and then is killed or cannot be started.
@@ -47,6 +48,7 @@ func (p *frailProcess) SetAside(lines []byte, _ error) {
 // Promise: whatever happens to the process that parses a feed, the hits are those of the same feed
 // without the lines that crash it, and only those lines are set aside.
 func TestCrashesLoseAndDoubleNoHit(t *testing.T) {
+	quick.Omit(t, "crashes at many places")
 	countries, err := parseCountries(mmdb(t, map[string][]byte{"203.0.113.0/24": slices.Concat(mmdbHead(mmdbMap, 1), mmdbString("country_code"), mmdbString("XB"))}))
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/quick"
 )
 
 // namelessFiles returns a ZIP archive of n files without a name.
@@ -34,6 +35,7 @@ func namelessFiles(t *testing.T, n int, content []byte) []byte {
 
 // Promise: a feed or a report that asks for much work is refused with the limit, and within 200 MB.
 func TestWorkIsLimited(t *testing.T) {
+	quick.Omit(t, "reads files that ask for much work")
 	greedy.SkipUnderRace(t)
 	many := func(head, part string, n int, tail string) []byte {
 		return greedy.Gzip([]byte(head + strings.Repeat(part, n) + tail))

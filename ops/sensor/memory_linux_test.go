@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/quick"
 )
 
 // largeReport is a report of n parts. In a part, ADDR and UUID stand for values of its own.
@@ -69,6 +70,7 @@ const reportVariable = "HOTLINE_TEST_REPORT"
 // Promise: a small report within the limits on its JSON, whose objects would not fit into 200 MB,
 // is refused before they take as much.
 func TestDenseReportStaysWithin200MB(t *testing.T) {
+	quick.Omit(t, "reads a large report")
 	if source, path, ok := strings.Cut(os.Getenv(reportVariable), ":"); ok {
 		readAndPrintPeak(t, source, path)
 		return

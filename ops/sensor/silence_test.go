@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet/greedy"
+	"example.org/hotline/testnet/quick"
 )
 
 // Promise: a rule that would ring alone also rings whatever other rules say about the same packet,
@@ -148,6 +149,7 @@ func TestZeekMayHaveNoNotices(t *testing.T) {
 // Promise: a small packed file of countless empty records is refused before most of them are read.
 // Unpacked, broken lines cost only themselves.
 func TestCountlessPackedRecordsAreRefusedEarly(t *testing.T) {
+	quick.Omit(t, "unpacks a large file")
 	const records = 2_000_000
 	file := greedy.Gzip(bytes.Repeat([]byte("{}\n"), records))
 	for _, source := range []string{SourceSuricata, SourceZeek} {

@@ -1,19 +1,20 @@
 package quick
 
 import (
+	"flag"
 	"testing"
 
 	"example.org/hotline/testnet/long"
 )
 
-// Omit skips t in an ordinary run, as long.Test does, but not under the race detector. It is for a
-// slow test with goroutines. cause says why the test is slow.
+// Omit skips a slow test in an ordinary run. Unlike [long.Test], it lets the test run under the
+// race detector, when -run has chosen it, and when -update is to rewrite all golden files. cause
+// says why the test is slow.
 func Omit(t testing.TB, cause string) {
 	t.Helper()
-	if !race {
+	wanted := race
+	flag.Visit(func(f *flag.Flag) { wanted = wanted || f.Name == "test.run" || f.Name == "update" })
+	if !wanted {
 		long.Test(t, cause)
 	}
 }
-
-// Thorough reports whether a sweep is to be whole: it is wherever [Omit] skips nothing.
-func Thorough() bool { return race || long.Asked() }
