@@ -44,7 +44,7 @@ var nightActs = []struct {
 	{3, (*night).loseNodes},
 	{3, (*night).loseMajority},
 	{8, (*night).misstartClock},
-	{10, (*night).electWrongClock},
+	{6, (*night).electWrongClock},
 	{8, (*night).evade},
 }
 
