@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -35,11 +36,30 @@ func runScripts(t *testing.T, dir string, p testscript.Params) {
 	testscript.Run(t, p)
 }
 
+// stream collects output. Like a file, it may be written by several goroutines.
+type stream struct {
+	mu   sync.Mutex
+	text []byte
+}
+
+func (s *stream) Write(b []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.text = append(s.text, b...)
+	return len(b), nil
+}
+
+func (s *stream) String() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return string(s.text)
+}
+
 // runInScript runs a command line with the directory, environment and input of a script.
 func runInScript(ts *testscript.TestScript, args []string) (exitCode int, stderr string) {
 	ts.Check(ts.Exec("cat")) // only a process can take what the script has set with "stdin"
-	var complaints strings.Builder
-	a := newApp(strings.NewReader(ts.ReadFile("stdout")), ts.Stdout(), &complaints)
+	var out, complaints stream
+	a := newApp(strings.NewReader(ts.ReadFile("stdout")), &out, &complaints)
 	oneCommand.Lock()
 	defer oneCommand.Unlock()
 	err := os.Chdir(ts.MkAbs("."))
@@ -52,8 +72,8 @@ func runInScript(ts *testscript.TestScript, args []string) (exitCode int, stderr
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	exitCode = a.execute(root, args)
-	_, err = ts.Stderr().Write([]byte(complaints.String()))
-	ts.Check(err)
+	fmt.Fprint(ts.Stdout(), &out)
+	fmt.Fprint(ts.Stderr(), &complaints)
 	return exitCode, complaints.String()
 }
 
