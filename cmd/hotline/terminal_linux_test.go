@@ -340,6 +340,14 @@ func TestFieldsAreAssignedAtATerminal(t *testing.T) {
 	s.see("→ 203.0.113.10")
 	s.press("[y/N]", "y\n")
 	end()
+
+	// A likely reading takes one answer, and a day that was not understood is asked for.
+	end = s.start("detect", "--observation", "[14032025 09:26:53Z] local_end=203.0.113.11 remote_end=198.51.100.9")
+	s.press("1  198.51.100.9 -> 203.0.113.11", "1\n")
+	s.press("which day is 14032025", "2025-03-14\n")
+	s.see("2025-03-14")
+	s.press("[y/N]", "y\n")
+	end()
 	s.start("lock")()
 }
 

@@ -24,9 +24,9 @@ func TestWarn(t *testing.T) { runVictimScenes(t, "warn") }
 func startParties(t *testing.T, parties int) *testnet.Network {
 	t.Helper()
 	terms, _ := hotline.Profile("crisis")
-	s := new(scene)
+	s, dir := new(scene), t.TempDir() // The folder must outlive the nodes.
 	t.Cleanup(func() { must(t, s.close()) })
-	must(t, s.start(t, testnet.Options{Dir: filepath.Join(t.TempDir(), "net"), Parties: parties, Nodes: 1,
+	must(t, s.start(t, testnet.Options{Dir: filepath.Join(dir, "net"), Parties: parties, Nodes: 1,
 		Terms: terms, Suite: hotline.Suite3}))
 	return s.net
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"golang.org/x/text/collate"
 	tags "golang.org/x/text/language"
@@ -15,7 +14,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -245,7 +243,6 @@ func readAnswers(fields []officer.Field, sent url.Values) officer.Answers {
 			a[q.Name] = list
 		}
 	}
-	addPastedCorrections(a, sent)
 	return a
 }
 
@@ -289,61 +286,4 @@ func nonBlankValues(q officer.Field, values []string) []string {
 type option struct {
 	Value, Text, Note string
 	Chosen            bool
-}
-
-// pastedTable is the data of the template "pasted".
-type pastedTable struct {
-	Rows      []pastedRow
-	More      int      // rows that are not shown
-	Zones     []string // offsets to choose from, if a time has no certain zone
-	Corrected bool
-	Question  string // set if the officer must give the fields their roles
-	Roles     []pastedRole
-}
-
-type pastedRole struct {
-	Name    string
-	Options []option
-}
-
-type pastedRow struct {
-	Key                  string
-	Time, Source, Target pastedCell
-	Protocol             string
-	Count                uint64
-	Open                 bool // the row cannot be signed without a correction
-	Corrections          []option
-}
-
-type pastedCell struct {
-	Text    string
-	Guessed bool
-}
-
-// pastedText returns the value of the field "observation". A tab at its start or end stays, since
-// it marks an empty cell. Invisible characters go, since the next page would spell them out.
-func pastedText(value string) string {
-	if strings.TrimSpace(value) == "" {
-		return ""
-	}
-	return strings.Trim(strings.Map(func(r rune) rune {
-		if r == '\r' || unicode.Is(unicode.Cf, r) {
-			return -1
-		}
-		return r
-	}, reading.WithoutColours(value)), " \n")
-}
-
-// addPastedCorrections adds what the officer has chosen in the table to the pasted text.
-func addPastedCorrections(a officer.Answers, sent url.Values) {
-	if len(a[schema.Observation]) == 0 {
-		return
-	}
-	text := &a[schema.Observation][len(a[schema.Observation])-1]
-	if zone := sent.Get("rows-zone"); zone != "" {
-		*text = reading.Correct(*text, reading.SetZone(zone))
-	}
-	if correction := sent.Get("rows-correction"); correction != "" {
-		*text = reading.Correct(*text, correction)
-	}
 }

@@ -1,13 +1,18 @@
 package console
 
 import (
-	"cmp"
+	"hash/crc32"
+	"maps"
+	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -21,6 +26,58 @@ var zoneOffsets = strings.Fields(`-12:00 -11:00 -10:00 -09:30 -09:00 -08:00 -07:
 	-03:30 -03:00 -02:30 -02:00 -01:00 +00:00 +01:00 +02:00 +03:00 +03:30 +04:00 +04:30 +05:00 +05:30 +05:45
 	+06:00 +06:30 +07:00 +08:00 +08:45 +09:00 +09:30 +10:00 +10:30 +11:00 +12:00 +12:45 +13:00 +13:45 +14:00`)
 
+// pastedTable is the data of the template "pasted".
+type pastedTable struct {
+	Rows      []pastedRow
+	More      int      // rows that are not shown
+	Zones     []string // offsets to choose from, if a time has no certain zone
+	Corrected bool
+	Question  string         // set if the officer must give the fields their roles
+	Likely    *reading.Offer // the answer that one action confirms, or nil
+	Samples   []reading.Sample
+	Version   string
+	Unread    []pastedQuestion
+
+	Indicators     []option
+	MoreIndicators bool
+	names          []string
+}
+
+// pastedQuestion asks for a value that the rows lack.
+type pastedQuestion struct {
+	Text    string
+	Answers []option
+	Date    bool // the answer is a day
+}
+
+type pastedRow struct {
+	Key                  string
+	Time, Source, Target pastedCell
+	Protocol             string
+	Count                uint64
+	Open                 bool // the row cannot be signed without a correction
+	Corrections          []option
+}
+
+type pastedCell struct {
+	Text    string
+	Guessed bool
+}
+
+// pastedText returns the value of the field "observation". A tab at its start or end stays, since
+// it marks an empty cell. Invisible characters go, since the next page would spell them out.
+func pastedText(value string) string {
+	if strings.TrimSpace(value) == "" {
+		return ""
+	}
+	return strings.Trim(strings.Map(func(r rune) rune {
+		if r == '\r' || unicode.Is(unicode.Cf, r) {
+			return -1
+		}
+		return r
+	}, reading.WithoutColours(value)), " \n")
+}
+
 // newPastedTable returns the rows in a field of a form of this kind. It returns nil for other
 // fields than "observation", and for a text that cannot be read, which the form reports itself.
 func (r *request) newPastedTable(i *conventionSession, k hotline.Kind, x *field) *pastedTable {
@@ -32,11 +89,9 @@ func (r *request) newPastedTable(i *conventionSession, k hotline.Kind, x *field)
 		return nil
 	}
 	t := &pastedTable{Corrected: read.Corrected}
-	if q := cmp.Or(read.Unassigned, read.Assigned); q != nil {
-		t.Roles = r.newPastedRoles(q)
-	}
-	if q := read.Unassigned; q != nil {
-		t.Question = r.translateFormText("rows-assign", "line", strconv.Itoa(q.Line))
+	r.addPastedBox(t, read, x.Value)
+	for _, p := range reading.Unread(read) {
+		t.Unread = append(t.Unread, r.newPastedQuestion(p))
 	}
 	if read.Unzoned {
 		t.Zones = zoneOffsets
@@ -52,40 +107,101 @@ func (r *request) newPastedTable(i *conventionSession, k hotline.Kind, x *field)
 	return t
 }
 
-func (r *request) newPastedRoles(q *reading.Question) (list []pastedRole) {
-	for _, role := range reading.Roles {
-		x, chosen := pastedRole{Name: "role-" + string(role)}, q.Proposed(role)
-		if r.PostForm.Has(x.Name) { // The form is saved and shown again while the officer chooses.
-			chosen = r.PostForm.Get(x.Name)
-		}
-		for _, f := range q.For(role) {
-			x.Options = append(x.Options, option{Value: f.Name, Text: view.OneLine(f.String()), Chosen: f.Name == chosen})
-		}
-		if x.Options != nil {
-			list = append(list, x)
-		}
+// addPastedBox adds the marked samples of a text, and the likely reading of those in doubt.
+func (r *request) addPastedBox(t *pastedTable, read *reading.Result, text string) {
+	box := reading.NewBox(read, text)
+	unknown := indicators.FilterUnrecognised(box.Names)
+	t.Samples, t.names = box.Samples, slices.DeleteFunc(box.Names, func(name string) bool { return slices.Contains(unknown, name) })
+	// A browser keeps a menu open as long as its element stays, so each text has its own.
+	t.Version = strconv.Itoa(int(crc32.ChecksumIEEE([]byte(text))))
+	switch q := read.Unassigned; {
+	case box.Likely != nil:
+		t.Question, t.Likely = r.translateFormText("rows-likely", "line", strconv.Itoa(q.Line)), box.Likely
+	case q != nil:
+		t.Question = r.translateFormText("rows-assign", "line", strconv.Itoa(q.Line))
 	}
-	return list
 }
 
-// postedAnswers returns the answers of the posted form. A pasted text gets the roles that the
-// officer has just given to its fields, or gave to the same fields before.
+func (r *request) newPastedQuestion(p *reading.Problem) pastedQuestion {
+	ask := func(key string) string {
+		return r.translateFormText(key, "line", strconv.Itoa(p.Line), "text", view.OneLine(p.Text))
+	}
+	switch p.Cause {
+	case reading.PortSide:
+		return pastedQuestion{Text: ask("row-ask-port"), Answers: []option{
+			{Value: reading.PortOfTarget, Text: r.translateFormText("role-target")},
+			{Value: reading.PortOfSource, Text: r.translateFormText("role-source")},
+			{Value: reading.WithoutPort, Text: r.translateFormText("role-none")}}}
+	case reading.UnknownDate:
+		return pastedQuestion{Text: ask("row-ask-date") + " " + r.translateFormText("row-no-time"), Date: true}
+	}
+	q := pastedQuestion{Text: ask("row-ask-zone") + " " + r.translateFormText("row-no-time")}
+	if reading.IsZone(p.Text) { // Another time of the text has it.
+		q.Answers = []option{{Value: reading.SetZone(p.Text), Text: p.Text}}
+	}
+	return q
+}
+
+// offerIndicators offers the domains and hashes of the text in a form that takes indicators. None
+// is ticked at first, because every complaint has the victim's own. t may be nil.
+func (t *pastedTable) offerIndicators(a officer.Answers) {
+	const most = 16
+	if t == nil {
+		return
+	}
+	for _, name := range t.names[:min(len(t.names), most)] {
+		t.Indicators = append(t.Indicators, option{Value: name, Chosen: slices.Contains(a[schema.Indicator], name)})
+	}
+	t.MoreIndicators = len(t.names) > most
+}
+
+// postedAnswers returns the answers of the posted form, with what the officer has chosen in the
+// paste box. A pasted text also gets the roles that they gave to the same fields before.
 func (r *request) postedAnswers(i *conventionSession, fields []officer.Field) officer.Answers {
-	a, memory, c := readAnswers(fields, r.PostForm), reading.Memory(i.Settings.Home), reading.Context{Now: time.UnixMilli(int64(r.now()))}
+	sent := withTickedIndicators(r.PostForm)
+	a, memory, c := readAnswers(fields, sent), reading.Memory(i.Settings.Home), reading.Context{Now: time.UnixMilli(int64(r.now()))}
 	for n, text := range a[schema.Observation] {
-		if r.PostForm.Has("rows-assign") {
-			text = memory.Complete(c, text)
-			if read, err := reading.Read(c, text); err == nil && cmp.Or(read.Unassigned, read.Assigned) != nil {
-				roles := reading.Assignment{}
-				for _, role := range reading.Roles {
-					roles[role] = r.PostForm.Get("role-" + string(role))
-				}
-				text = memory.Assign(c, text, cmp.Or(read.Unassigned, read.Assigned), roles)
+		if n == len(a[schema.Observation])-1 {
+			for _, correction := range postedCorrections(sent) {
+				text = memory.Correct(c, text, correction)
 			}
 		}
 		a[schema.Observation][n] = memory.Complete(c, text)
 	}
 	return a
+}
+
+func postedCorrections(sent url.Values) (list []string) {
+	if zone := sent.Get("rows-zone"); zone != "" {
+		list = append(list, reading.SetZone(zone))
+	}
+	if day := strings.TrimSpace(sent.Get("rows-date")); reading.IsDate(day) {
+		list = append(list, reading.SetDate(day))
+	}
+	if correction := sent.Get("rows-correction"); correction != "" {
+		list = append(list, correction)
+	}
+	return list
+}
+
+// withTickedIndicators returns a posted form whose indicators follow the ticks that have changed.
+// The others change nothing, so that an indicator can also be deleted from its own field.
+func withTickedIndicators(sent url.Values) url.Values {
+	before, now := sent["rows-ticked"], sent["rows-indicator"]
+	if slices.Equal(before, now) {
+		return sent
+	}
+	list := slices.DeleteFunc(strings.Split(officer.Typed(strings.Join(sent[schema.Indicator], "\n")), "\n"), func(line string) bool {
+		return slices.Contains(before, line) && !slices.Contains(now, line)
+	})
+	for _, name := range now {
+		if !slices.Contains(before, name) && !slices.Contains(list, name) {
+			list = append(list, name)
+		}
+	}
+	sent = maps.Clone(sent)
+	sent[schema.Indicator] = []string{strings.Join(list, "\n")}
+	return sent
 }
 
 func (r *request) newPastedRow(row *reading.Row) pastedRow {

@@ -12,6 +12,7 @@ import (
 var (
 	pastedField  = regexp.MustCompile(`(?s)<textarea id="f-observation"[^>]*>(.*?)</textarea>`)
 	pastedButton = regexp.MustCompile(`name="rows-correction" value="([^"]*)"[^>]*>([^<]*)`)
+	pastedValue  = regexp.MustCompile(`(?s)<summary class="value[^>]*>([^<]*)(.*?)</details>`)
 	pastedGuess  = regexp.MustCompile(`<mark [^>]*><bdi>([^<]*)`)
 )
 
@@ -65,9 +66,9 @@ func TestPastedRowsAreCorrectedInATable(t *testing.T) {
 	if got := page.pasted(); got != cells {
 		t.Fatalf("the field holds %q", got)
 	}
-	page.Has("The format of line 2 is not known", "IP = 203.0.113.9")
-	page = post(page.pasted(), "rows-assign", "yes", "role-source", "IP", "role-source-port", "Port",
-		"role-target", "IP+2", "role-target-port", "Port+2", "role-time", "Time")
+	page.Has("The format of line 2 is not known")
+	page = post(page.pasted(), "rows-correction", page.choice("203.0.113.9", "Source (attacker)"))
+	page = post(page.pasted(), "rows-correction", page.choice("198.51.100.7", "Target (victim)"))
 	if again := post(cells).pasted(); again != page.pasted() {
 		t.Errorf("the desk has not remembered the fields: %q", again)
 	}
@@ -107,4 +108,35 @@ func TestDoubtfulRowsAreSettledInTheTable(t *testing.T) {
 	page = post(page.pasted(), "do", "review").Has(`class="open"`, "could be swapped")
 	page = post(page.pasted(), "rows-correction", page.correction("Month first", 1)).hasGuesses("").Has("2025-03-04 09:26:53")
 	post(page.pasted(), "do", "review").Has("Nothing is signed yet", "198.51.100.7")
+}
+
+// choice returns the correction behind one choice for a value in the paste box.
+func (s *shown) choice(value, label string) string {
+	s.Helper()
+	for _, menu := range pastedValue.FindAllStringSubmatch(s.Text, -1) {
+		for _, m := range pastedButton.FindAllStringSubmatch(menu[2], -1) {
+			if menu[1] == value && m[2] == label {
+				return html.UnescapeString(m[1])
+			}
+		}
+	}
+	s.Fatalf("%s cannot become %s", value, label)
+	return ""
+}
+
+// Promise: in a form other than the warning's, too, each choice in the paste box keeps the ones
+// before, and what was not understood is asked about.
+func TestChoicesInThePasteBoxAddUp(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "O1")
+	post := func(text string, form ...string) *shown {
+		return b.Browser.Post("/write/hotline/detection", append([]string{"observation", text}, form...)...).hasNoMarkup()
+	}
+	page := post("[14032025 09:26:53Z] <img src=x> drop it 192.0.2.7 wan 203.0.113.9 rule 22").Has("Choose its fields")
+	for _, step := range [][2]string{{"192.0.2.7", "Source (attacker)"}, {"203.0.113.9", "Target (victim)"}, {"22", "Target port"}} {
+		page = post(page.pasted(), "rows-correction", page.choice(step[0], step[1]))
+	}
+	page.Has("which day is 14032025")
+	page = post(page.pasted(), "rows-date", "2025-03-14")
+	post(page.pasted(), "do", "review").Has("Nothing is signed yet", "192.0.2.7", "203.0.113.9:22", "2025-03-14")
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
@@ -113,8 +112,8 @@ func (d *intelMQDecoder) decode(raw []byte) (*observation, error) {
 		return nil, errNothing
 	}
 	// Each feed fills "extra" in its own way, so a count in another form breaks no event.
-	if n, err := strconv.ParseUint(strings.Trim(string(d.flat["extra.count"].raw), `"`), 10, 32); err == nil {
-		o.attempts = uint32(n)
+	if n, ok := reading.Count(strings.Trim(string(d.flat["extra.count"].raw), `"`)); ok {
+		o.attempts = n
 	}
 	if stamp == "" {
 		stamp = observed

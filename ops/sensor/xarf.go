@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -90,11 +89,11 @@ func (d *xarfDecoder) decode(raw []byte) (*observation, error) {
 	if err != nil {
 		return nil, err
 	}
-	attempts, err := strconv.ParseUint(cmp.Or(d.cellText("attempt_count"), "0"), 10, 32)
-	if err != nil {
+	attempts, ok := reading.Count(cmp.Or(d.cellText("attempt_count"), "0"))
+	if !ok {
 		return nil, errors.New("attempt_count is not a whole number of at most 32 bits")
 	}
-	o.attempts = uint32(attempts)
+	o.attempts = attempts
 	o.setProtocol(d.cellText("protocol"))
 	kind := sanitizeForDisplay(strings.TrimSpace(d.cellText("type")+" "+d.cellText("attack_vector")),
 		hotline.MaxHitName)

@@ -25,8 +25,9 @@ func (b *bed) sendNetworks(t *testing.T) {
 func (b *bed) warningTasks(t *testing.T) {
 	t.Run("FromHit", func(t *testing.T) { b.task(t, effort{actions: 10, screens: 4}, warnFromHit) })
 	t.Run("WithoutHit", func(t *testing.T) { b.task(t, effort{actions: 14, screens: 4}, warnWithoutHit) })
+	t.Run("UnknownLog", func(t *testing.T) { b.task(t, effort{actions: 14, screens: 5}, warnFromUnknownLog) })
 	t.Run("Pasted", func(t *testing.T) { b.task(t, effort{actions: 5, screens: 3}, correctPastedCells) })
-	t.Run("Fields", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 3}, assignPastedFields) })
+	t.Run("Fields", func(t *testing.T) { b.task(t, effort{actions: 9, screens: 3}, assignPastedFields) })
 	t.Run("Laptop", b.warnOnLaptop)
 	t.Run("Triage", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 2}, dismissScans) })
 	t.Run("Form", func(t *testing.T) { b.task(t, effort{actions: 8, screens: 5}, signGenericForm) })
@@ -70,6 +71,20 @@ func warnWithoutHit(a *attempt) {
 	operator.finishWarning("100.30.0.7:22")
 }
 
+// Promise: a log of an unknown format with a likely reading costs one action more than a known one.
+func warnFromUnknownLog(a *attempt) {
+	operator := a.desk("XA-O1")
+	operator.activate("#nav-warn")
+	operator.fill("#f-observation", time.Now().UTC().Format(time.RFC3339)+",deny,100.30.0.8,198.51.100.10,22,40112,wan")
+	operator.see(`.sample.proposed .source:has-text("198.51.100.10")`)
+	operator.picture("likely")
+	operator.activate("#rows-confirm")
+	operator.gone("#rows-question")
+	operator.fill("#f-text", "Password guessing, by "+a.Name())
+	operator.activate(`[name=target][value="100.30.0.8"]`)
+	operator.finishWarning("100.30.0.8:22")
+}
+
 // Promise: cells from a spreadsheet keep their tabs, and are corrected in the table below them.
 func correctPastedCells(a *attempt) {
 	operator := a.desk("XA-O1")
@@ -94,20 +109,23 @@ func correctPastedCells(a *attempt) {
 	operator.gone("#pasted")
 }
 
-// Promise: the officer picks the fields of an unknown format, and sees the row that they give.
+// Promise: the officer points at the values of an unknown format, and sees the row that they give.
 func assignPastedFields(a *attempt) {
 	operator := a.desk("XA-O1")
 	operator.activate("#nav-warn")
-	operator.fill("#f-observation", "2026-01-31T12:00:00Z,deny,100.30.0.7,198.51.100.9,wan")
+	operator.fill("#f-observation", "2026-01-31T12:00:00Z,deny,100.30.0.7,192.0.2.9,wan,bad.example")
 	operator.see("#rows-question")
-	operator.accessible("fields")
-	operator.reach("#role-source")
-	operator.press("End")
-	operator.reach("#role-target")
-	operator.press("ArrowDown")
+	operator.activate(`.sample summary:has-text("192.0.2.9")`)
 	operator.picture("fields")
-	operator.activate("[name=rows-assign]")
-	operator.see(`#pasted tr:has-text("100.30.0.7"):has([id$=source]:has-text("198.51.100.9"))`)
+	operator.accessible("fields")
+	operator.activate(`.sample details[open] button:text("Source (attacker)")`)
+	operator.see(`.sample .source:has-text("192.0.2.9")`)
+	operator.activate(`.sample summary:has-text("100.30.0.7")`)
+	operator.activate(`.sample details[open] button:text("Target (victim)")`)
+	operator.see(`#pasted tr:has-text("100.30.0.7"):has([id$=source]:has-text("192.0.2.9"))`)
+	operator.activate(`[name=rows-indicator][value="bad.example"]`)
+	operator.see(`#rows-names:has([name=rows-ticked])`)
+	operator.picture("marked")
 	operator.activate(`[name=do][value=clear]`)
 	operator.gone("#pasted")
 }

@@ -82,17 +82,20 @@ func (d *document) readHeader(line string, next []string) bool {
 // must have as many cells, and an address in one.
 func unknownHeader(line string, next []string) *Table {
 	i := slices.IndexFunc(next[:min(len(next), 2)], func(row string) bool { return !IsRule(row) })
-	if i < 0 || !strings.ContainsAny(line, "\t,;|") || strings.Contains(line, ", ") || strings.ContainsAny(line, ":=") {
+	if i < 0 || !strings.ContainsAny(line, "\t,;|") || strings.ContainsAny(line, ":=") || isProse(line) ||
+		strings.HasSuffix(strings.TrimSpace(line), ",") && strings.Contains(line, ", ") {
 		return nil
 	}
 	t := FindHeader(line, func(headers []string) int {
-		if slices.ContainsFunc(headers, func(h string) bool { return h != "" && isDigit(h[0]) }) {
+		if slices.ContainsFunc(headers, func(h string) bool { return h != "" && isDigit(h[0]) }) ||
+			strings.Contains(line, ", ") && len(headers) < 3 { // a greeting above a list
 			return 0
 		}
 		return len(slices.DeleteFunc(slices.Clone(headers), func(h string) bool { return h == "" })) - 1
 	})
 	if t != nil {
-		if cells := t.split(next[i]); len(cells) == len(t.Headers) && slices.ContainsFunc(cells, isWholeAddress) {
+		if cells := t.split(next[i]); len(cells) == len(t.Headers) && slices.ContainsFunc(cells, isWholeAddress) &&
+			slices.ContainsFunc(cells, func(cell string) bool { return !isWholeAddress(cell) || !strings.Contains(line, ", ") }) {
 			return t
 		}
 	}
@@ -151,7 +154,7 @@ func (t *pastedTable) assignPorts() {
 		t.fields[i] = targetPortField
 	}
 	if i := after(sourceField); i > 0 && !slices.Contains(t.fields, sourcePortField) &&
-		(slices.Contains(t.fields, targetPortField) || slices.Contains(t.fields[i:], targetField)) {
+		slices.Contains(t.fields, targetPortField) {
 		t.fields[i] = sourcePortField
 	}
 }

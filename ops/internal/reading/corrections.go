@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"slices"
 	"strings"
+	"time"
 )
 
 // A correction is a line that a person, or the desk for them, adds to a pasted text. The text
@@ -17,6 +18,29 @@ const (
 	DayFirst   = correctionPrefix + " day first"
 	MonthFirst = correctionPrefix + " month first"
 )
+
+// The corrections for a port whose side the text does not state.
+const (
+	PortOfSource = correctionPrefix + " port source"
+	PortOfTarget = correctionPrefix + " port target"
+	WithoutPort  = correctionPrefix + " no port"
+)
+
+// WithoutTime is the correction that leaves out each time that is in doubt.
+const WithoutTime = correctionPrefix + " no time"
+
+// skipPrefix begins the correction that leaves out the line with some number.
+const skipPrefix = correctionPrefix + " skip "
+
+// SetDate returns the correction that gives a day such as 2026-01-31 to the times that have none,
+// and its year to those that lack only that.
+func SetDate(day string) string { return correctionPrefix + " date " + day }
+
+// IsDate reports whether [SetDate] takes a text.
+func IsDate(text string) bool {
+	at, err := time.Parse(time.DateOnly, text)
+	return err == nil && isInRange(at)
+}
 
 // filePrefix begins the correction that names the file from which a text comes.
 const filePrefix = correctionPrefix + " file "
@@ -47,15 +71,21 @@ func (r *Row) Confirm() string { return correctionPrefix + " direction " + r.Dir
 // Swap returns the correction that reverses the direction between the row's addresses.
 func (r *Row) Swap() string { return correctionPrefix + " direction " + r.Direction(true) }
 
-// Correct returns a pasted text that ends with a correction. A zone or a mapping replaces the one
-// chosen before.
+// Correct returns a pasted text that ends with the lines of a correction. A zone, a date or a
+// mapping replaces the one chosen before.
 func Correct(text, correction string) string {
-	_, layout, isMapping := strings.Cut(correction, ",layout=")
-	lines := slices.DeleteFunc(strings.Split(strings.TrimRight(text, "\r\n"), "\n"), func(line string) bool {
-		return line == correction || strings.HasPrefix(line, SetZone("")) && strings.HasPrefix(correction, SetZone("")) ||
-			isMapping && strings.HasPrefix(line, mapPrefix) && strings.HasSuffix(line, layout)
-	})
-	return strings.Join(append(lines, correction), "\n")
+	lines := strings.Split(strings.TrimRight(text, "\r\n"), "\n")
+	for added := range strings.SplitSeq(strings.ReplaceAll(correction, "\r", ""), "\n") {
+		_, layout, isMapping := strings.Cut(added, ",layout=")
+		both := func(line, prefix string) bool {
+			return strings.HasPrefix(line, prefix) && strings.HasPrefix(added, prefix)
+		}
+		lines = append(slices.DeleteFunc(lines, func(line string) bool {
+			return line == added || both(line, SetZone("")) || both(line, SetDate("")) ||
+				isMapping && both(line, mapPrefix) && strings.HasSuffix(line, layout)
+		}), added)
+	}
+	return strings.Join(lines, "\n")
 }
 
 func direction(source, target string) string {
@@ -71,6 +101,9 @@ func rowKey(content string) string {
 type corrections struct {
 	zone       zone
 	order      dateOrder
+	day        date
+	noTime     bool
+	port       field // the side of a port that has none; portField leaves it out
 	directions map[string]bool
 	dropped    map[string]bool
 	times      map[string]bool // whether a time in another line is that of the rows
@@ -87,12 +120,23 @@ func (c *corrections) read(line string) *Problem {
 		c.order = dayFirst
 	case plain == MonthFirst:
 		c.order = monthFirst
+	case plain == WithoutTime:
+		c.noTime = true
+	case plain == WithoutPort:
+		c.port = portField
+	case plain == PortOfSource:
+		c.port = sourcePortField
+	case plain == PortOfTarget:
+		c.port = targetPortField
+	case len(words) == 2 && words[0] == "date" && IsDate(words[1]):
+		c.day, _ = parseDate(words[1])
 	case len(words) == 2 && words[0] == "zone":
 		if !IsZone(words[1]) {
 			return problem(UnknownZone, words[1])
 		}
 		c.zone = zoneAtStart(words[1])
-	case strings.HasPrefix(line, mapPrefix): // It was read before the records.
+	case strings.HasPrefix(line, mapPrefix), strings.HasPrefix(line, skipPrefix) && len(words) == 2 && number(words[1]) > 0:
+		// These were read before the records.
 	case len(words) > 0 && hasWord("use ignore", words[0]):
 		c.times[strings.Join(words[1:], " ")] = words[0] == "use"
 	case len(words) == 2 && words[0] == "drop":

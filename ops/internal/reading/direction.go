@@ -28,7 +28,7 @@ func wayOf(value string) way {
 	case forwardArrow().MatchString(value),
 		hasWord("outgoing toserver clienttoserver cs forward original request internal external", word):
 		return forward
-	case hasWord("outbound out egress", word):
+	case hasWord("outbound out egress", word), value == "%%14593": // as Windows writes it in XML
 		return leaving
 	case hasWord("inbound in ingress", word):
 		return entering

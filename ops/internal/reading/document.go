@@ -24,14 +24,21 @@ type document struct {
 	// The text around the records may state their zone, their day or their time.
 	zones       []lineZone
 	stamps      []lineStamp
-	unreadDate  *Problem
-	way         way   // the directions that belong to no record
-	sent        stamp // when the mail was sent
+	unreadDate  string   // what may be the day of the records, and was not understood
+	unreadZone  string   // the same for their zone
+	unreadProse *Problem // the first sentence that cannot be read; it matters only without records
+	places      int      // see maxPlaces
+	way         way      // the directions that belong to no record
+	sent        stamp    // when the mail was sent
 	corrections corrections
 	mappings    []*mapping       // of a person
 	file        ShadowserverFile // what the name of the text's file says
 
+	lines       []string
 	line        int
+	asides      map[int]bool // the numbers of the lines that skipAsides has skipped
+	isXARF      bool
+	inWhois     bool // the line belongs to the answer of a registry
 	table       *pastedTable
 	heading     field   // the role that a line such as "Targets:" gives to the addresses below it
 	block       *record // the record that lines such as "Source: 198.51.100.77" are filling
@@ -39,11 +46,11 @@ type document struct {
 	wrongBlock  *Problem // why a mapping could not read a block
 	fields      map[string]field
 	notJSON     int  // how often a text began like JSON and was none
+	notXML      int  // the same for XML
 	copied      int  // see maxCopied
 	wrapped     bool // the line is the value of a field
 
-	assigned     *fields // the newest record that a person's mapping has read
-	assignedLine int
+	assigned *record // the newest record that a person's mapping has read
 }
 
 type lineZone struct {
@@ -88,9 +95,6 @@ const maxHeader = 16 << 10
 var (
 	mailQuote  = lazy.Regexp(`^(?: {0,3}>)+ ?`)
 	listNumber = lazy.Regexp(`^\s*(?:#\d+[.:)]?|\d{1,3}[.)]|\[\d{1,3}\]|[-*•])\s+`)
-	mailHeader = lazy.Regexp(`(?i)^(?:(?:from|to|cc|reply-to|return-path|de|von): .*@|` +
-		`(?:subject|objet|asunto|betreff|тема|received|message-id|x-[\w-]+|sent): )`)
-	quoteOpener = lazy.Regexp(`(?i)\b(?:wrote|a écrit|escribió) ?:$`)
 )
 
 // emphasised matches an address between stars, which would otherwise stand for withheld digits.
@@ -132,10 +136,13 @@ func readDocument(text string, into *Result) (*document, error) {
 			lines[i] = "# " + line
 		}
 	}
-	d := &document{Result: into, fields: map[string]field{}}
+	d := &document{Result: into, fields: map[string]field{}, lines: lines, asides: map[int]bool{}}
 	for i, line := range lines {
 		if name, ok := strings.CutPrefix(line, filePrefix); ok {
 			d.file = ShadowserverFileNamed(name)
+		} else if n, ok := strings.CutPrefix(strings.TrimSpace(line), skipPrefix); ok && 0 < number(n) && number(n) <= i {
+			d.ReadTitle(lines[number(n)-1])
+			lines[number(n)-1], d.Skipped = "", append(d.Skipped, number(n))
 		} else if text, ok := strings.CutPrefix(strings.TrimSpace(line), mapPrefix); ok {
 			if wrong := d.readMapping(text); wrong != nil {
 				wrong.Line = i + 1
@@ -146,7 +153,7 @@ func readDocument(text string, into *Result) (*document, error) {
 	for i := 0; i < len(lines); {
 		d.line = i + 1
 		var wrong *Problem
-		n := d.skipAsides(lines[i:])
+		n := d.skipAsides(lines, i)
 		if n == 0 {
 			n, wrong = d.readLines(lines, i)
 		}
@@ -173,33 +180,6 @@ func (d *document) fieldNamed(name string) field {
 		d.fields[name] = f
 	}
 	return f
-}
-
-var (
-	// typedCommand matches a shell's prompt, or the call of a program that filters traffic.
-	typedCommand = lazy.Regexp(`^(?:(?:\[\S+@\S+ \S+\]|\S+@\S+)[$#] |\$ |(?:sudo )?(?:nfdump|tcpdump|tshark|z?grep) -)`)
-	// totalsHeader matches the header of a table in which nfdump sums by anything but an address.
-	totalsHeader = lazy.Regexp(`^(?:flows,bytes,packets\b|Date first seen .* (?:Port|Protocol|AS|Tos|If) +Flows\(%\))`)
-)
-
-// skipAsides skips what a terminal shows around the records, and returns how many lines that was.
-func (d *document) skipAsides(lines []string) (n int) {
-	switch line := strings.TrimSpace(lines[0]); {
-	case len(line) > maxHeader:
-	case typedCommand().MatchString(line):
-		d.noteUnusedAddresses(line)
-		n = 1
-	case totalsHeader().MatchString(line):
-		for n = 1; n < len(lines) && lines[n] != "" && len(lines[n]) <= maxHeader && isDigit(lines[n][0]); n++ {
-			if found, _ := findAddresses(lines[n]); len(found) > 0 {
-				break
-			}
-		}
-	}
-	for i := range n {
-		d.Skipped = append(d.Skipped, d.line+i)
-	}
-	return n
 }
 
 // readLines reads the line at index i, and returns how many lines belong to it.
@@ -237,9 +217,9 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 		return 1, nil
 	case line[0] == '#' && zeekDirective().MatchString(line):
 		return 1, nil
-	case isMailHeader(lines, i):
-		d.readMailHeader(line)
-		return 1, nil
+	}
+	if n, wrong := d.readXML(lines[i:]); n > 0 {
+		return n, wrong
 	}
 	if n, wrong := d.readJSON(lines[i:]); n > 0 {
 		return n, wrong
@@ -260,7 +240,9 @@ func (d *document) readLines(lines []string, i int) (n int, wrong *Problem) {
 			return n, wrong
 		}
 	}
-	line = listNumber().ReplaceAllString(line, "")
+	if item := listNumber().ReplaceAllString(line, ""); !isDigit(line[0]) || !strings.HasPrefix(markMonths(item), "\x01") {
+		line = item // but not "21. April"
+	}
 	if whole, n := d.unwrap(line, lines[i+1:]); n > 1 {
 		d.ReadTitle(whole)
 		return n, d.readLine(whole)
@@ -326,30 +308,6 @@ func (d *document) unwrap(line string, next []string) (whole string, n int) {
 // mistyped matches a line that holds nothing but most of an address.
 var mistyped = lazy.Regexp(`^\d+(?:[.,]+\d+){2,}(?::\d+)?$`)
 
-// isMailHeader reports whether a line belongs to the head of a mail. "Date:" does so only next to
-// such a line, since reports use that word too.
-func isMailHeader(lines []string, i int) bool {
-	is := func(i int) bool {
-		if i < 0 || i >= len(lines) {
-			return false
-		}
-		line := strings.TrimSpace(lines[i])
-		return strings.Contains(line, ": ") && mailHeader().MatchString(line) ||
-			strings.HasSuffix(line, ":") && quoteOpener().MatchString(line[max(len(line)-16, 0):])
-	}
-	return is(i) || hasPrefixFold(strings.TrimSpace(lines[i]), "date:") && (is(i-1) || is(i+1))
-}
-
-// readMailHeader keeps the time of sending, which is not the time of the attack but limits it.
-func (d *document) readMailHeader(line string) {
-	rest := d.noteUnusedAddresses(line)
-	if stamps, _, _ := findStamps(rest); len(stamps) > 0 && stamps[0].year != 0 && !stamps[0].either &&
-		!hasPrefixFold(line, "subject") {
-		d.sent = stamps[0]
-	}
-	d.Skipped = append(d.Skipped, d.line)
-}
-
 func (d *document) noteUnusedAddresses(text string) (rest string) {
 	found, rest := findAddresses(text)
 	for _, m := range found {
@@ -381,12 +339,14 @@ func (d *document) readText(line string) {
 	if strings.Contains(text, "/") && strings.Contains(text, ".") {
 		text = link().ReplaceAllString(text, " ")
 	}
-	stamps, rest, wrong := findStamps(text)
-	if wrong != nil && wrong.Cause == UnknownDate { // Otherwise, a sentence may hold anything.
-		wrong.Line, d.unreadDate = d.line, wrong
+	stamps, rest, _ := findStamps(text) // A sentence may hold anything.
+	if len(stamps) == 0 && d.unreadDate == "" {
+		d.unreadDate = unreadDayIn(rest)
 	}
-	if z := zoneOfTitle(rest); z.text != "" {
-		d.zones = append(d.zones, lineZone{d.line, z})
+	if !d.readZoneInWords(rest) {
+		if z := zoneOfTitle(rest); z.text != "" {
+			d.zones = append(d.zones, lineZone{d.line, z})
+		}
 	}
 	var r record
 	r.addStamps(text, stamps)
@@ -421,6 +381,10 @@ func (d *document) keep(r *record) {
 	for _, e := range slices.Concat(r.sources, r.targets) {
 		d.newest[e.addr] = true
 	}
+	d.noteUnused(r.spare...)
+	if len(d.records) >= maxShownRecords && !r.unassigned {
+		r.fields = nil // Nobody will see them, and they take more memory than the rest.
+	}
 	d.records, d.rows = append(d.records, r), d.rows+max(1, len(r.sources), len(r.targets), len(r.plain))
 }
 
@@ -444,6 +408,7 @@ func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
 	}
 	x := newMember(m[1], strings.TrimRight(m[2], ",;"), d.fieldNamed(m[1]))
 	f, value := x.field, x.value
+	d.isXARF = d.isXARF || x.key == "sourcetype"
 	if f == otherField && x.whole && strings.HasPrefix(line[len(m[1]):], ": ") {
 		d.addToBlock(x) // as in "Gateway: 198.51.100.1"
 		return true, nil
@@ -465,14 +430,14 @@ func (d *document) readBlockLine(line string) (used bool, wrong *Problem) {
 	}
 	above := d.addToBlock(x)
 	switch r := d.block; {
-	case f == portField && above == targetField: // "Port" belongs to the address above it.
+	case f == portField && (above == targetField || d.isXARF): // In X-ARF 0.2 it is always the attacked one.
 		f = targetPortField
 	case f == portField && above == sourceField && probe.port >= firstClientPort:
 		f, r.guessed = sourcePortField, r.guessed|GuessedPort
 	case f == firstField, f == lastField:
 		r.zone = cmp.Or(r.zone, zoneOfTitle(m[1]))
 	case f.isAddress() && r.has(f) && d.blockFields.seen[x.key] == 1: // two names for one role
-		r.unassigned = d.blockFields
+		r.unassigned = true
 	}
 	return d.block.set(f, value, &d.Marks)
 }
@@ -488,7 +453,8 @@ func (d *document) addToBlock(x member) (above field) {
 		}
 	}
 	if d.block == nil {
-		d.block, d.blockFields, above = &record{line: d.line, named: true}, &fields{table: true}, otherField
+		d.blockFields, above = &fields{table: true, line: d.line}, otherField
+		d.block = &record{line: d.line, named: true, fields: d.blockFields}
 	}
 	d.blockFields.add(x)
 	return above
@@ -515,10 +481,16 @@ func (d *document) endBlock() {
 	case mapped:
 		d.wrongBlock = cmp.Or(d.wrongBlock, wrong)
 	case len(found) > 0:
-		if r.text = v.text; r.lacksAny(found) || len(r.plain) > 0 && len(r.sources)+len(r.targets) > 0 {
-			r.unassigned = v
-		}
+		isList := len(r.sources)+len(r.targets) == 0 && len(r.plain) == len(found)
+		// Beside records, "Host: 203.0.113.60" is a header of a request or names who reports.
+		r.text, r.prose = v.text, !r.first.hasClock && (!r.hasAddress() || isList && len(found) == 1 && v.get("host") != "")
+		r.unassigned = r.unassigned || !isList && !r.settleEnds(v)
 		d.keep(r)
+		for _, m := range v.list {
+			if m.field == otherField && !r.unassigned {
+				d.noteUnusedAddresses(m.value)
+			}
+		}
 	default:
 		d.keepStamps(r, r.line)
 		d.way |= r.way

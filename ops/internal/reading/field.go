@@ -40,6 +40,8 @@ const (
 
 func (f field) isAddress() bool { return sourceField <= f && f <= addressField }
 
+func (f field) isEnd() bool { return f == sourceField || f == targetField }
+
 func (f field) isPort() bool { return sourcePortField <= f && f <= portField }
 
 // Names are compared in lower case and with letters only. These are their parts.
@@ -83,7 +85,7 @@ var fieldNames = []struct {
 	{lastField, anchored(`(?:date|time|event|flow)?(?:last|end|ended|stop|until)(?:` + timeWords + `|at)*|te|fin|конец|结束时间`)},
 	{firstField, anchored(`(?:date|time|event|flow)?(?:first|start|started|begin)(?:` + timeWords + `|at)*|` +
 		`(?:log|event|attack|incident|detection|local|utc|gmt|receive|generated?|dev|unix)?(?:` + timeWords + `)+` +
-		`(?:andtime|generated|created|source|ofattack|ofincident|local|range)?|period|ts|rt|when|hour|timeofday|epoch|heure|fecha|hora|fechayhora|` +
+		`(?:andtime|generated|created|source|ofattack|ofincident|local|range)?|period|ts|rt|when|hour|timeofday|epoch|timecreatedsystemtime|heure|fecha|hora|fechayhora|` +
 		`dateetheure|datum|zeit|uhrzeit|début|inicio|дата|время|датаивремя|начало|日期|时间|开始时间|التاريخ|الوقت`)},
 	{protocolField, anchored(`(?:ip|l|network)?(?:protocol|proto|transport)(?:transport|name|number|id|identifier)?|pr|prot|` +
 		`protocole|protocolo|protokoll|протокол|协议|البروتوكول`)},

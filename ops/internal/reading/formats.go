@@ -40,6 +40,8 @@ var namedFormats = []namedFormat{
 	{name: "FortiGate's NAT", marks: "srcip transip", roles: fortiGateEnds + "time=eventtime|time"},
 	{name: "Palo Alto's export", marks: "Source_address Destination_address Generate_Time",
 		roles: "source=Source_address,target=Destination_address,time=Generate_Time,flags="},
+	// Here s-ip is the proxy itself.
+	{name: "ProxySG", marks: "c-ip s-action", roles: "source=c-ip,source-port=c-port,target=r-ip,target-port=cs-uri-port"},
 	{name: "W3C", marks: "c-ip cs-method", roles: "source=c-ip,source-port=c-port,target=s-ip,target-port=s-port"},
 	{name: "Dovecot", marks: "rip lip", roles: "source=rip,source-port=rport,target=lip,target-port=lport"},
 	{name: "SiLK", marks: "sIP dIP", roles: "source=sIP,source-port=sPort,target=dIP,target-port=dPort"},
@@ -61,6 +63,41 @@ var namedFormats = []namedFormat{
 			"time=start,end=end,direction=,tcp-flags="},
 	{name: "Google Cloud's flow log", marks: "connection.src_ip connection.dest_ip start_time", eitherWay: true,
 		roles: "source=connection.src_ip,target=connection.dest_ip,time=start_time,end=end_time"},
+	{name: "GoFlow", marks: "src_addr dst_addr sampler_address",
+		roles: "source=src_addr,target=dst_addr,time=time_flow_start_ns|time_flow_start|time_received"},
+	{name: "pmacct", marks: "ip_src ip_dst ip_proto",
+		roles: "source=ip_src,target=ip_dst,time=timestamp_start|stamp_inserted"},
+	{name: "nfdump's JSON", marks: "src4_addr dst4_addr", roles: "source=src4_addr,target=dst4_addr,time=first|t_first"},
+
+	{name: "FortiGate's VPN", marks: "remip logid",
+		roles: "source=remip,source-port=remport,target=locip,target-port=locport,time=eventtime|time"},
+	{name: "Zscaler", marks: "ClientIP serverip urlcategory", roles: "source=clientpublicIP|ClientIP,target=serverip,time=datetime"},
+	{name: "Caddy", marks: "request.remote_ip request.method",
+		roles: "source=request.remote_ip,source-port=request.remote_port,time=ts"},
+	{name: "Traefik", marks: "ClientHost RequestMethod", roles: "source=ClientHost,source-port=ClientPort,time=StartUTC|time"},
+	{name: "Cloudflare", marks: "ClientIP RayID", roles: "source=ClientIP,source-port=ClientSrcPort,time=EdgeStartTimestamp|Datetime"},
+	{name: "AWS WAF", marks: "httpRequest.clientIp webaclId", roles: "source=httpRequest.clientIp,time=timestamp"},
+	{name: "Cowrie", marks: "src_ip eventid session sensor", roles: "source=src_ip,time=timestamp"},
+
+	{name: "Entra ID", marks: "ipAddress userPrincipalName", roles: "source=ipAddress,time=createdDateTime"},
+	{name: "Entra ID's export", marks: "callerIpAddress operationName", roles: "source=callerIpAddress,time=time"},
+	{name: "Microsoft 365", marks: "ClientIP CreationTime Operation", roles: "source=ClientIP,time=CreationTime"},
+	{name: "Microsoft Sentinel", marks: "SourceIP ReceiptTime", roles: "source=SourceIP,target=DestinationIP,time=ReceiptTime"},
+	{name: "AWS CloudTrail", marks: "sourceIPAddress eventTime", roles: "source=sourceIPAddress,time=eventTime"},
+	{name: "Google Cloud's audit log", marks: "protoPayload.requestMetadata.callerIp",
+		roles: "source=protoPayload.requestMetadata.callerIp,time=timestamp"},
+	{name: "Google Workspace", marks: "ipAddress id.time", roles: "source=ipAddress,time=id.time"},
+	{name: "Okta", marks: "client.ipAddress published", roles: "source=client.ipAddress,time=published"},
+	{name: "Duo", marks: "access_device.ip factor", roles: "source=access_device.ip,time=isotimestamp|timestamp"},
+
+	{name: "Windows logons", marks: "IpAddress IpPort", roles: "source=IpAddress,source-port=IpPort"},
+	{name: "Sysmon", marks: "SourceIp DestinationIp UtcTime", roles: "source=SourceIp,target=DestinationIp,time=UtcTime"},
+
+	{name: "CERT-Bund", marks: "ip asn malware timestamp",
+		roles: "source=ip,source-port=src_port,target=dst_ip,target-port=dst_port,time=timestamp"},
+	{name: "IDEA", marks: "Source.IP4 DetectTime", roles: "source=Source.IP4,target=Target.IP4,time=EventTime|DetectTime"},
+	{name: "CERT Polska's n6", marks: "address.ip category confidence",
+		roles: "source=address.ip,source-port=sport,target=dip,target-port=dport,time=time"},
 }
 
 var namedMappings = sync.OnceValue(func() (list []*mapping) {
@@ -112,10 +149,30 @@ var lineFormats = []lineFormat{
 	{name: "sshd's login", sign: " from ", pattern: groups(`(?:(?:Invalid|Illegal) user|(?:Failed|Accepted|Postponed) \S+ for|` +
 		`exceeded for|Bad protocol version identification) .* from {source}(?: port {source_port}|$)`)},
 	{name: "sshd's end", sign: " user ", pattern: groups(`(?:by|from|Disconnecting) (?:invalid|authenticating) user .* {source} port {source_port}`)},
+	{name: "sshd's other lines", sign: "sshd", pattern: groups(`sshd\S*: [\w :]* (?:by|from) {source} port {source_port}(?:$|:| \[)`)},
 	{name: "sshd's start", sign: "Server listening", pattern: groups(`Server listening on \S+ port \d+\.$`)},
 	{name: "postscreen", sign: "PREGREET ", pattern: groups(`PREGREET \d+ after \S+ from {source}: `)},
 	{name: "Exim", sign: " authenticator failed", pattern: groups(`authenticator failed for (?:\S+ )?(?:\(\S*\) )?{source}: 535 `)},
 	{name: "AWS load balancer", sign: " app/", pattern: groups(`^\w+ (?P<time>\S+Z) app/\S+ {source} (?:{target}|-) `)},
+	{name: "AWS load balancer's classic log", sign: "Z ", pattern: groups(`^(?P<time>\S+Z) [\w-]+ {source} (?:{target}|-) -?[\d.]+ -?[\d.]+ -?[\d.]+ `)},
+	{name: "AWS CloudFront", sign: "\t", pattern: groups(`^(?P<time>\d{4}-\d\d-\d\d\t[\d:]+)\t[A-Z]{3}[\w-]+\t\d+\t{source}\t[A-Z]+\t` +
+		`(?:(?:[^\t]*\t){20}(?P<source_port>\d+)\t)?`)},
+	{name: "Squid", sign: "/", pattern: groups(`\b(?P<time>\d{10}\.\d{3}) +\d+ {source} [A-Z_]+/\d{3} \d+ \S+ \S+ \S+ ` +
+		`(?:(?:HIER_DIRECT|DIRECT|ORIGINAL_DST)/{target} |[A-Z_]+/(?P<aside>\S+))`)},
+	{name: "HAProxy", sign: "] ", pattern: groups(`(?:^| ){source} \[(?P<time>\d\d/\w+/\d{4}:[\d:.]+)\] [\w.~-]+(?:/\S+:| \S+/\S+) `)},
+	{name: "Cisco Umbrella", sign: `ed","`, pattern: groups(`^"(?P<time>\d{4}-[^"]+)",{cell},{cell},"(?P<aside>[^"]*)","{source}","(?:Allowed|Blocked)",`)},
+	{name: "OpenVPN", sign: " TLS", pattern: groups(`(?:^|[ /]){source} TLS(?: Error| Auth Error|): `)},
+	{name: "ASA's VPN login", sign: "user IP = ", pattern: groups(`AAA user \w+ Rejected : (?P<aside>.*) user IP = {source}`)},
+	{name: "ASA's VPN session", sign: "> IP <", pattern: groups(`Group <[^>]*> User <.*> IP <{source}>(?P<aside>.*)`)},
+	{name: "Ivanti Connect Secure", sign: " - [", pattern: groups(`(?P<time>\d{4}-\d\d-\d\d [\d:]+) - [\w.-]+ - \[{source}\] .*\)\[[^\]]*\]`)},
+	{name: "NetScaler", sign: "Client_ip ", pattern: groups(`(?:AAA|SSLVPN) LOG\w+ .* - Client_ip {source} - (?:Nat_ip [^-]* - Vserver {target} )?`)},
+	{name: "Palo Alto's GlobalProtect", sign: ",GLOBALPROTECT,", pattern: groups(`,GLOBALPROTECT,[^,]*,[^,]*,(?P<time>[^,]+),(?:{cell},){8}{source},`)},
+	{name: "Juniper SRX", sign: "RT_FLOW_SESSION_", pattern: groups(`RT_FLOW_SESSION_\w+: session \D*{source}/{source_port}->{target}/{target_port} ` +
+		`(?:0x\w+ )?\S+ (?:{nat_source}/{nat_source_port}->{nat_target}/{nat_target_port} |(?P<protocol>\d+)\()`)},
+	{name: "Barracuda", sign: "|", pattern: groups(`: [A-Z]+\|{protocol}\|[^|]*\|{source}\|{source_port}\|[^|]*\|{target}\|{target_port}\|`)},
+	{name: "PortSentry", sign: " Host: ", pattern: groups(`^\s*(?P<time>\d{10}) - [\d/: ]+ Host: [^\s/]+/{source} Port: {target_port} {protocol} `)},
+	{name: "Cowrie's text", sign: "New connection: ", pattern: groups(`New connection: {source} \({target}\) \[session`)},
+	{name: "fail2ban", sign: "fail2ban.", pattern: groups(`\[[\w-]+\] (?:Restore Ban|Ban|Found) {source}(?: - (?P<time>[\d :-]+))?$`)},
 	{name: "fast.log", sign: "[**]", eitherWay: true, pattern: groups(`\[\*\*\].*\{(?P<protocol>[\w-]+)\} {source} -> {target}$`)},
 	{name: "psad", sign: "scan detected", pattern: groups(`: {source} -> {target} {protocol}: \[{target_port}\](?P<packet>[^\[]*)$`)},
 	{name: "filterlog", sign: ",0x", pattern: groups(filterlog + `(?:,(?P<source_port>\d+),(?P<target_port>\d+),\d+(?:,(?P<flags>[A-Z]+))?|` +
@@ -129,8 +186,8 @@ var lineFormats = []lineFormat{
 		`{target_port}\t{protocol}\t(?:\S+\t){4}{zeek_state}\t(?:[TF-]\t){1,2}\d+\t(?P<zeek_history>\S+)`)},
 	{name: "Windows firewall", sign: " - ", pattern: groups(` (?:ALLOW|DROP) {protocol} {source} {target} (?:{source_port} {target_port}|- -) ` +
 		`\d+ (?P<flags>\S+) \S+ \S+ \S+ (?P<icmp_type>\S+) `)},
-	{name: "ASA inbound", sign: "Built in", pattern: groups(`Built inbound {protocol} connection (?P<connection>\d+) for ` + asaSource + ` to ` + asaTarget)},
-	{name: "ASA outbound", sign: "Built out", pattern: groups(`Built outbound {protocol} connection (?P<connection>\d+) for ` + asaTarget + ` to ` + asaSource)},
+	{name: "ASA's inbound connection", sign: "Built in", pattern: groups(`Built inbound {protocol} connection (?P<connection>\d+) for ` + asaSource + ` to ` + asaTarget)},
+	{name: "ASA's outbound connection", sign: "Built out", pattern: groups(`Built outbound {protocol} connection (?P<connection>\d+) for ` + asaTarget + ` to ` + asaSource)},
 	{name: "ASA's ICMP", sign: " faddr ", pattern: groups(`Built (?P<packet>(?:inbound {protocol} connection for faddr {source}/\S+ gaddr {target}|` +
 		`outbound {protocol} connection for faddr {target}/\S+ gaddr {source})/.*)`)},
 	{name: "ASA's ICMP error", sign: "ICMP error", pattern: groups(`ICMP error message: {protocol} src [\w-]+:{source} dst [\w-]+:{target} ` +

@@ -50,8 +50,13 @@ func (d *document) splitJSON(lines []string) (list []*fields, n int) {
 	if len(records) == 0 {
 		shared, records = nil, [][]member{shared}
 	}
+	return d.recordsOf(shared, records, first[:start]), in.taken
+}
+
+// recordsOf returns the records of a flattened value. around is the text before it.
+func (d *document) recordsOf(shared []member, records [][]member, around string) (list []*fields) {
 	for _, members := range d.inherit(shared, records) {
-		v := &fields{around: first[:start]}
+		v := &fields{around: around, hasSiblings: len(records) > 1 && len(shared) > 0}
 		v.add(members...)
 		values := make([]string, len(members))
 		for i, m := range members {
@@ -59,26 +64,31 @@ func (d *document) splitJSON(lines []string) (list []*fields, n int) {
 		}
 		v.text, list = strings.Join(values, " "), append(list, v)
 	}
-	return list, in.taken
+	return list
 }
 
 // readJSON reads a JSON value that starts in the first line, and returns how many lines it has.
 func (d *document) readJSON(lines []string) (n int, wrong *Problem) {
 	list, n := d.splitJSON(lines)
-	if d.copied > maxCopied {
-		return 1, problem(TooManyRows, lines[0])
+	return n, d.readList(list, lines[0])
+}
+
+// readList adds the records of one value, which starts in a line.
+func (d *document) readList(list []*fields, line string) *Problem {
+	if len(list) > 0 && d.copied > maxCopied {
+		return problem(TooManyRows, line)
 	}
 	for i, v := range list {
 		before := len(d.records)
 		if wrong := d.readFields(v); wrong != nil {
-			return n, wrong
+			return wrong
 		}
 		// A list of other things, such as answers of DNS, repeats the record around it.
-		if i > 0 && before > 0 && len(d.records) == before+1 && !strings.HasPrefix(lines[0], "[") && d.records[before].repeats(d.records[before-1]) {
+		if i > 0 && before > 0 && len(d.records) == before+1 && !strings.HasPrefix(line, "[") && d.records[before].repeats(d.records[before-1]) {
 			d.records = d.records[:before]
 		}
 	}
-	return n, nil
+	return nil
 }
 
 func (r *record) repeats(o *record) bool {

@@ -6,7 +6,6 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"time"
 
 	"example.org/hotline/hotline"
 )
@@ -24,8 +23,11 @@ type judge struct {
 	order dateOrder
 	seen  map[string]int // how often each text has given a row
 	// opened holds the connections whose first packet the text has shown so far.
-	opened  map[hotline.TrafficRow]bool
-	undated Undated // the copied rows whose time was not observed
+	opened   map[hotline.TrafficRow]bool
+	undated  Undated     // the copied rows whose time was not observed
+	years    map[int]int // see yearNear
+	zoned    *stamp      // see zoneBeside
+	lastDate stamp       // the latest date that the text gives with its year
 }
 
 func (j *judge) addRows() *Problem {
@@ -38,31 +40,13 @@ func (j *judge) addRows() *Problem {
 			j.order |= r.first.order | r.last.order | r.day.order
 		}
 	}
-	hasData := slices.ContainsFunc(j.records, func(r *record) bool { return !r.isSentence() })
-	var rows, mentions []Row
-	for _, r := range j.records {
-		if hasData && r.isSentence() && len(r.sources)+len(r.targets) == 0 {
-			j.skip(r.line, r.plain...)
-			continue
-		}
-		if r.unassigned != nil {
-			j.ask(r)
-			continue
-		}
-		list, wrong := j.rowsOf(r)
-		if wrong != nil {
-			wrong.Line = cmp.Or(wrong.Line, r.line)
-			return wrong
-		}
-		if r.isSentence() && (hasData || !r.logged && r.day.month == 0) {
-			mentions = append(mentions, list...)
-		} else {
-			rows = append(rows, list...)
-		}
+	rows, wrong := j.rowsOfRecords()
+	if wrong != nil {
+		return wrong
 	}
-	rows = j.withoutReplies(j.withMentions(rows, mentions))
+	rows = j.withoutReplies(rows)
 	if j.assigned != nil {
-		j.Assigned = newQuestion(j.assigned, j.assignedLine)
+		j.Assigned = j.questionAbout(j.assigned)
 	}
 	used := map[string]bool{}
 	for _, row := range rows {
@@ -76,14 +60,36 @@ func (j *judge) addRows() *Problem {
 	return nil
 }
 
-// ask makes the question about the first record whose fields have no certain roles.
-func (j *judge) ask(r *record) {
-	if v := r.unassigned; j.Unassigned == nil {
-		if v.list == nil {
-			v = splitPositions(v.text)
-		}
-		j.Unassigned = newQuestion(j.withParts(v), r.line)
+// rowsOfRecords returns the rows of all records, and asks about the first without certain roles.
+func (j *judge) rowsOfRecords() (rows []Row, wrong *Problem) {
+	has := contentOf(j.records)
+	if j.unreadProse != nil && !has.records {
+		return nil, j.unreadProse
 	}
+	var mentions []Row
+	for _, r := range j.records {
+		if has.isAround(r) {
+			j.newest, j.Skipped = nil, append(j.Skipped, r.line)
+			j.noteUnusedAddresses(r.text)
+			continue
+		} else if r.unassigned {
+			if j.Unassigned == nil {
+				j.Unassigned = j.questionAbout(r)
+			}
+			continue
+		}
+		list, wrong := j.rowsOf(r)
+		if wrong != nil {
+			wrong.Line = cmp.Or(wrong.Line, r.line)
+			return nil, wrong
+		}
+		if has.mayRepeat(r) {
+			mentions = append(mentions, list...)
+		} else {
+			rows = append(rows, list...)
+		}
+	}
+	return j.withMentions(rows, mentions), nil
 }
 
 func (j *judge) readUndatedNotes() {
@@ -118,19 +124,7 @@ func (j *judge) skipTeardowns() {
 	})
 }
 
-// isSentence reports whether a record comes from running text, such as a mail's first paragraph.
-func (r *record) isSentence() bool {
-	hasPort := func(e end) bool { return e.port != 0 }
-	return r.wordy && !r.named && !r.first.hasClock && r.sourcePort == 0 && !slices.ContainsFunc(r.sources, hasPort) &&
-		!slices.ContainsFunc(r.plain, hasPort) && len(strings.Fields(r.text)) > len(r.plain)+2
-}
-
-func (j *judge) skip(line int, ends ...end) {
-	j.Skipped = append(j.Skipped, line)
-	for _, e := range ends {
-		addName(&j.Unused, e.address())
-	}
-}
+func (j *judge) skip(line int) { j.Skipped = append(j.Skipped, line) }
 
 // withMentions adds the rows of sentences, unless they only announce the other rows.
 func (j *judge) withMentions(rows, mentions []Row) []Row {
@@ -219,6 +213,7 @@ func reversed(r hotline.TrafficRow) hotline.TrafficRow {
 
 // rowsOf returns the rows of one record.
 func (j *judge) rowsOf(r *record) (rows []Row, wrong *Problem) {
+	var openTime *Problem
 	if r.exact != nil {
 		rows = []Row{{TrafficRow: *r.exact}}
 		if j.undated.Has(*r.exact) {
@@ -226,7 +221,7 @@ func (j *judge) rowsOf(r *record) (rows []Row, wrong *Problem) {
 		}
 	} else {
 		row := Row{TrafficRow: hotline.TrafficRow{Protocol: r.protocol, Count: r.count}, Guessed: r.guessed}
-		if wrong := j.setTimes(&row, r); wrong != nil {
+		if openTime, wrong = j.setTimes(&row, r); wrong != nil {
 			return nil, wrong
 		}
 		j.usePublicEnds(r)
@@ -251,9 +246,9 @@ func (j *judge) rowsOf(r *record) (rows []Row, wrong *Problem) {
 		}
 		j.checkDirection(row, r)
 		if r.exact == nil {
-			row.Open = cmp.Or(row.Open, j.openTime(r))
+			j.placePort(row, r)
 		}
-		if row.Open != nil {
+		if row.Open = cmp.Or(row.Open, openTime); row.Open != nil {
 			row.Open.Line = r.line
 		}
 		check := row.TrafficRow
@@ -300,11 +295,11 @@ func (j *judge) withEnds(row Row, r *record) (rows []Row, wrong *Problem) {
 	add := func(row Row, source, target end) {
 		row.Source, row.SourcePort = source.address(), cmp.Or(source.port, r.sourcePort)
 		row.Target, row.TargetPort = target.address(), cmp.Or(target.port, r.targetPort)
-		if r.port != 0 && row.TargetPort == 0 {
-			if row.TargetPort = r.port; row.Target == "" && row.SourcePort == 0 {
-				row.Guessed |= GuessedPort
-			}
-		} else if r.port != 0 && r.targetPort != 0 && r.port != r.targetPort && row.SourcePort == 0 {
+		switch { // placePort deals with the other cases.
+		case r.port == 0:
+		case row.TargetPort == 0 && (row.Source == "" || row.SourcePort != 0 || row.Target != "" && !r.portAfterSource):
+			row.TargetPort = r.port
+		case r.targetPort != 0 && r.port != r.targetPort && row.SourcePort == 0:
 			row.SourcePort, row.Guessed = r.port, row.Guessed|GuessedPort
 		}
 		if strings.Contains(row.Protocol, "ICMP") { // Logs put its type and code where ports would be.
@@ -320,9 +315,9 @@ func (j *judge) withEnds(row Row, r *record) (rows []Row, wrong *Problem) {
 	case len(plain) == 0:
 	case stated == 0 && !j.isConnection(r, plain):
 		for _, e := range plain {
-			one, source := row, j.side(e.addr) > 0 || j.IsSource == nil && j.Inbound
-			// A log names its client more often than itself, so its one address may be the source.
-			if one.Guessed |= GuessedRoles; !source && r.logged || r.twoWay {
+			// A log names its client more often than itself.
+			one, source := row, j.side(e.addr) > 0 || j.IsSource == nil && j.Inbound || r.logged
+			if one.Guessed |= GuessedRoles; r.twoWay {
 				one.Open = problem(Direction, r.text)
 			}
 			if source {
@@ -393,147 +388,4 @@ func (j *judge) orderPair(row *Row, r *record, a, b end) (sources, targets []end
 		a, b = b, a
 	}
 	return []end{a}, []end{b}
-}
-
-// stampsAbove returns how many lines with a date or a time come before a record.
-func (j *judge) stampsAbove(r *record) int {
-	i, _ := slices.BinarySearchFunc(j.stamps, r.line, func(s lineStamp, line int) int { return s.line - line })
-	return i
-}
-
-// countMidnights follows the times of day below each date. A step from late evening to early
-// morning passes midnight; a longer way round is more likely a list in another order.
-func (j *judge) countMidnights() {
-	const step = 18 * time.Hour
-	var before *record
-	for _, r := range j.records {
-		if !r.first.hasClock || r.first.month != 0 || r.day.month != 0 {
-			continue
-		}
-		if before != nil && j.stampsAbove(before) == j.stampsAbove(r) {
-			switch r.daysLater = before.daysLater; {
-			case before.first.clock-r.first.clock >= step:
-				r.daysLater++
-			case r.first.clock-before.first.clock >= step && r.daysLater > 0: // lines out of order
-				r.daysLater--
-			}
-		}
-		before = r
-	}
-}
-
-// stampsOf returns the start and the end of a record, and the time in another line that has
-// completed them, if any. That is only a proposal until a person accepts it.
-func (j *judge) stampsOf(r *record) (first, last stamp, from *lineStamp) {
-	first, last = r.first, r.last
-	if !first.hasClock && last.hasClock {
-		first, last = last, stamp{}
-	}
-	first.date = cmp.Or(first.date, r.day)
-	// The nearest line above counts, or the only one of the text.
-	if i := j.stampsAbove(r); first.month == 0 && (i > 0 || len(j.stamps) == 1) && j.stamps[max(i-1, 0)].line != r.line {
-		around := &j.stamps[max(i-1, 0)]
-		switch use, decided := j.corrections.times[around.String()]; {
-		case decided && !use:
-		case first.isZero() && around.first.hasClock:
-			first, last, from = around.first, around.last, around
-			first.date = around.day.date
-		case around.day.month != 0 && (first.hasClock || !around.ofRow):
-			first.date, from = around.day.date, around
-		}
-	}
-	if !first.hasClock && first.month != 0 { // A day by itself is the whole day.
-		last.date, last.clock, last.hasClock = cmp.Or(last.date, first.date), 24*time.Hour-time.Second, true
-	}
-	first.zone = cmp.Or(first.zone, last.zone, r.zone)
-	last.zone = cmp.Or(last.zone, first.zone)
-	return first, last, from
-}
-
-// zoneAround returns the zone that a person chose, or that the text states for a line.
-func (j *judge) zoneAround(line int) zone {
-	if j.corrections.zone.at != nil || len(j.zones) == 0 {
-		return j.corrections.zone
-	}
-	i, _ := slices.BinarySearchFunc(j.zones, line+1, func(z lineZone, line int) int { return z.line - line })
-	return j.zones[max(i-1, 0)].zone
-}
-
-// latest returns the time after which nothing in the text can have happened.
-func (j *judge) latest() time.Time {
-	now := j.Now.Add(hotline.SkewMark)
-	if !j.sent.isZero() {
-		if sent, _, wrong := j.sent.resolve(0, zone{}, now); wrong == nil && sent.Before(now) {
-			return sent.Add(hotline.SkewMark)
-		}
-	}
-	return now
-}
-
-// openTime returns what a person must settle about the time of a record, or nil.
-func (j *judge) openTime(r *record) *Problem {
-	first, last, from := j.stampsOf(r)
-	if from != nil && !j.corrections.times[from.String()] {
-		return problem(TimeElsewhere, from.String())
-	}
-	for _, s := range []stamp{first, last} {
-		if !s.isZero() {
-			if _, _, open := s.resolve(j.order, j.zoneAround(r.line), j.latest()); open != nil {
-				return open
-			}
-		}
-	}
-	return nil
-}
-
-func (j *judge) setTimes(row *Row, r *record) *Problem {
-	first, last, from := j.stampsOf(r)
-	if first.month == 0 && j.unreadDate != nil {
-		return j.unreadDate
-	} else if first.isZero() {
-		row.Guessed |= NoTime
-		return nil
-	}
-	around := j.zoneAround(r.line)
-	start, guessed, open := first.resolve(j.order, around, j.latest())
-	if open != nil && open.Cause == Unreadable {
-		return open
-	}
-	if later := start.AddDate(0, 0, r.daysLater); from != nil && !later.After(j.latest().Add(maxOffset*time.Second)) {
-		start = later
-	}
-	j.Unzoned = j.Unzoned || guessed&GuessedZone != 0 || first.zone.at == nil && j.corrections.zone.at != nil
-	row.First, row.Guessed = hotline.Time(start.UnixMilli()), row.Guessed|guessed
-	if !last.hasClock {
-		return nil
-	}
-	// An end without a day is the next such time.
-	latest := start.Add(24*time.Hour - time.Millisecond)
-	if last.month != 0 {
-		latest = start.AddDate(0, 6, 0)
-	}
-	end, _, unread := last.resolve(j.order, around, latest)
-	switch {
-	case unread != nil && unread.Cause == Unreadable:
-		return unread
-	case open == nil && unread == nil && (end.Before(start) || last.month == 0 && last.clock < first.clock && end.Sub(start) > 12*time.Hour):
-		return problem(EndBeforeStart, r.text)
-	case end.UnixMilli() > start.UnixMilli():
-		row.Last = hotline.Time(end.UnixMilli())
-	}
-	return nil
-}
-
-// dateUndatedRows gives the time of detection to the rows that have none.
-func (r *Result) dateUndatedRows(c Context) {
-	at := hotline.Time(c.Detected.UnixMilli())
-	if c.Detected.IsZero() {
-		at = hotline.Time(c.Now.Truncate(time.Second).UnixMilli())
-		for _, row := range r.Rows {
-			at = min(at, cmp.Or(row.First, at))
-		}
-	}
-	for i := range r.Rows {
-		r.Rows[i].First = cmp.Or(r.Rows[i].First, at)
-	}
 }

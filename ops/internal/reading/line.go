@@ -31,26 +31,39 @@ func (d *document) readLine(line string) *Problem {
 		return wrong
 	}
 	pairs := d.splitPairs(line)
+	v, format := splitFormat(line)
 	// A format's pattern must not match within the value of a field.
-	if v, format := splitFormat(line); v != nil && (pairs == nil || strings.HasPrefix(pairs.around, v.around)) {
-		return d.readFormatted(v, format)
-	} else if pairs != nil {
+	if pairs != nil && (v == nil || !strings.HasPrefix(pairs.around, v.around)) {
 		return d.readFields(pairs)
+	} else if d.isOverruled(line) {
+		if done, wrong := d.readMapped(splitPositions(line)); done {
+			return wrong
+		}
+	}
+	if v != nil {
+		return d.readFormatted(v, format)
 	}
 	r, wrong := d.parseLine(line)
-	if len(d.mappings) > 0 && (wrong != nil || r.wordy || len(r.plain) > 0 || r.unassigned != nil) {
+	if len(d.mappings) > 0 && (wrong != nil || r.wordy || len(r.plain) > 0 || r.unassigned) {
 		if done, wrong := d.readMapped(splitPositions(line)); done {
 			return wrong
 		}
 	}
 	switch {
+	case wrong != nil && (isProse(line) || isSentenceWithoutTime(line)):
+		wrong.Line, d.unreadProse = d.line, cmp.Or(d.unreadProse, wrong)
+		d.readText(line)
+		return nil
 	case wrong != nil:
 		return wrong
 	case !r.hasAddress():
 		d.readText(line)
 		return nil
 	case r.wordy:
-		d.heading = otherField
+		d.heading, r.prose = otherField, isProse(line)
+		if (r.prose || !r.first.hasClock || containsFold(line, "zone")) && d.readZoneInWords(r.words) {
+			r.zone = zone{}
+		}
 	case d.heading.isAddress() && len(r.sources)+len(r.targets) == 0 && !r.twoWay:
 		r.plain, *r.ends(d.heading) = nil, r.plain
 	}
@@ -59,7 +72,6 @@ func (d *document) readLine(line string) *Problem {
 	}
 	d.add(r.record, line)
 	d.noteUnusedAddresses(strings.Join(r.aside, " "))
-	d.noteUnused(r.spare...)
 	for _, text := range r.unusedValues {
 		addName(&d.Unused, text)
 	}
@@ -81,7 +93,6 @@ type lineRecord struct {
 	beyond token    // see at
 	words  string   // the line without its addresses and times
 	aside  []string // the parts that are not about the row itself
-	spare  []end    // addresses that are in no row
 
 	unusedValues []string
 	// doubtful is set if a number or a time was read in a way that only a typed row allows.
@@ -106,7 +117,8 @@ type token struct {
 	nested bool // it is within brackets or quotes
 
 	mention
-	role field
+	role        field
+	portInDoubt bool // only in a typed row is the port surely this address's own
 }
 
 func (d *document) parseLine(line string) (*lineRecord, *Problem) {
@@ -135,15 +147,12 @@ func (d *document) parseLine(line string) (*lineRecord, *Problem) {
 	r.readArrows()
 	r.readNumbers()
 	r.readProtocol()
-	if z := zoneOfTitle(rest); z.at != nil || isAboutTime(rest) && !r.first.hasClock {
-		r.zone = cmp.Or(r.zone, z)
-	}
+	r.zone = cmp.Or(r.zone, zoneOfLine(rest, r.first.hasClock))
 	wrong = r.collect(line)
 	if day := r.first.text; r.logged && r.first.order == dayFirst && len(day) == len("26/01/31") && day[5] == '/' {
-		return nil, problem(UnknownDate, day) // Some programs put the year first.
-	} else if wrong == nil && !r.isOnlyReading(whole) {
-		r.unassigned = &fields{text: whole}
+		r.first.date = date{text: day, unread: true} // Some programs put the year first.
 	}
+	r.unassigned = !r.isOnlyReading(whole)
 	return r, wrong
 }
 
@@ -156,7 +165,7 @@ func (r *lineRecord) isOnlyReading(line string) bool {
 		return r.wordy || len(r.plain) < 2 || len(r.unusedValues) == 0
 	}
 	isList := strings.Contains(r.words, "\x00, \x00") || strings.Contains(r.words, "\x00 and \x00")
-	return !r.doubtful && r.guessed&GuessedPort == 0 && (r.port == 0 || r.has(targetField)) && len(r.spare) == 0 &&
+	return !r.doubtful && r.guessed&GuessedPort == 0 && len(r.spare) == 0 &&
 		(len(r.plain) == 0 || len(r.plain)+len(r.sources)+len(r.targets) == 1 && splitCells(line) == nil) &&
 		(isList || len(r.sources) < 2 && len(r.targets) < 2)
 }
@@ -353,13 +362,16 @@ func (r *lineRecord) collect(line string) *Problem {
 	}
 	inOpen := slices.ContainsFunc(addresses, func(t token) bool { return t.role != otherField || !t.nested && !t.glued })
 	for _, t := range addresses {
-		text := line[t.mention.from:t.mention.to]
+		text, isRepeated := line[t.mention.from:t.mention.to], rank(t) < best[t.addr]
+		if t.portInDoubt && r.wordy && r.port|r.targetPort == 0 {
+			r.port, t.port = t.port, 0
+		}
 		switch {
 		case t.broken && (!r.wordy || t.role != otherField && !t.isNetwork() || len(addresses) == 1 && r.first.hasClock):
 			return problem(Unreadable, text)
 		case t.broken, t.role == otherField && inOpen && strings.HasSuffix(line[:t.mention.from], "://"):
 			r.unusedValues = append(r.unusedValues, text)
-		case t.role == otherField && (t.addr.IsUnspecified() || r.wordy && rank(t) < best[t.addr]):
+		case t.role == otherField && (t.addr.IsUnspecified() || r.wordy && isRepeated):
 		case t.role == otherField && (t.nested || t.glued) && inOpen:
 			r.spare = append(r.spare, t.end)
 		case t.role == otherField || r.twoWay:

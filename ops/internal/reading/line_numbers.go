@@ -10,7 +10,7 @@ import (
 
 // This file reads the ports, counts and protocol that have no name in a line.
 
-var countWord = lazy.Regexp(`^(?:[x×](\d+)|(\d+)[x×])$`)
+var countWord = lazy.Regexp(`^(?:[x×](\d+)(?:\.0+)?|(\d+)(?:\.0+)?[x×])$`)
 
 const (
 	countUnits = "times hits events attempts connections requests flows"

@@ -46,6 +46,7 @@ func (r *lineRecord) readNames(d *document) {
 		word := r.at(last)
 		switch {
 		case word.text == "attacking" && last == i-1: // a verb here, unlike in "Attacking IP"
+		case f == targetField && r.isAlone(t) && strings.HasPrefix(r.at(last-n+1).text, "server"): // It may be the offender.
 		case f == sourceField || f == targetField:
 			t.role = f
 			r.use(last-n+1, last+1)
@@ -63,6 +64,11 @@ func (r *lineRecord) readNames(d *document) {
 			}
 		}
 	}
+}
+
+// isAlone reports whether the line has no other address than this.
+func (r *lineRecord) isAlone(one *token) bool {
+	return !slices.ContainsFunc(r.tokens, func(t token) bool { return t.kind == addressToken && t.addr != one.addr })
 }
 
 // nameBefore returns the meaning of the longest name that ends with the token at last, and the
@@ -95,7 +101,8 @@ func (r *lineRecord) readNamedNumber(f field, i, n int) {
 	port, isPort := Port(t.text)
 	switch {
 	case f == portField && isPort && before.kind == addressToken && before.port == 0:
-		before.port = port
+		// A scanner's log means the port that was tried.
+		before.port, before.portInDoubt = port, port < firstClientPort && before.role != targetField && r.isAlone(before)
 	case f == portField && isPort && hasWord("on to against", before.text) && r.targetPort == 0:
 		r.targetPort = port
 	case f.isPort() && isPort && !r.has(f), (f == countField && (before.kind != wordToken || r.at(i-n).text != "count") || f == protocolField && isIPProtocol(t.text)) && !r.has(f):

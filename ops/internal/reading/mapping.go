@@ -25,6 +25,7 @@ type mapping struct {
 	text   string
 	keys   map[field][]string
 	layout string   // if set, the mapping is only for records of this layout
+	chosen bool     // the mapping came with its layout, from a desk that showed the record
 	marks  []string // of a format
 }
 
@@ -37,7 +38,7 @@ func parseMapping(text string) (*mapping, *Problem) {
 		role = strings.ToLower(strings.ReplaceAll(strings.TrimSpace(role), "_", "-"))
 		f := roleNames[role]
 		if _, twice := m.keys[f]; role == "layout" {
-			m.layout = names
+			m.layout, m.chosen = names, true
 			continue
 		} else if !ok || twice || f == otherField {
 			return nil, problem(WrongMapping, cmp.Or(pair, text))
@@ -114,6 +115,15 @@ func isPosition(key string) bool {
 	return strings.Trim(key[strings.LastIndexByte(key, '.')+1:], "0123456789") == ""
 }
 
+func (m *mapping) hasPositions() bool {
+	for _, keys := range m.keys {
+		if slices.ContainsFunc(keys, isPosition) {
+			return true
+		}
+	}
+	return false
+}
+
 // layout names the records that one answer of a person serves: those with their addresses in the
 // same fields. A position has a meaning only with the word before it.
 func (v *fields) layout() string {
@@ -180,119 +190,11 @@ func (d *document) mappingFor(v *fields) *mapping {
 	return nil
 }
 
-// Field is a field that a person can give a role.
-type Field struct {
-	Name, Sample string
-	kind, field  field // by its value, and by its name or a mapping
-}
-
-func (x Field) String() string { return x.Name + " = " + strings.Join(strings.Fields(x.Sample), " ") }
-
-// Question shows the fields of a record, so that a person can give them their roles.
-type Question struct {
-	Line   int
-	Text   string
-	Fields []Field
-
-	layout, names string
-}
-
-// maxOffered limits the fields of one kind that a question offers.
-const maxOffered = 40
-
-func newQuestion(v *fields, line int) *Question {
-	q := &Question{Line: line, Text: shorten(v.text), layout: v.layout()}
-	keys, offered := []string{q.layout}, map[field]int{}
-	for _, m := range v.list {
-		kind := otherField
-		switch port, isPort := Port(m.value); {
-		case m.whole:
-			kind = addressField
-		case isProtocol(m.value):
-			kind = protocolField
-		case isPort && port != 0:
-			kind = portField
-		case isTime(m.value):
-			kind = firstField
-		}
-		if offered[kind]++; kind != otherField && (offered[kind] <= maxOffered || m.field != otherField && len(q.Fields) < 4*maxOffered) {
-			q.Fields = append(q.Fields, Field{m.name, shorten(m.value), kind, m.field})
-		}
-		if !isPosition(m.key) {
-			keys = append(keys, m.key)
-		}
+// isOverruled reports whether a person's mapping goes before the format or the words of a line.
+func (d *document) isOverruled(line string) bool {
+	if d.mappingsFirst || !slices.ContainsFunc(d.mappings, func(m *mapping) bool { return m.chosen }) {
+		return d.mappingsFirst
 	}
-	slices.Sort(keys)
-	q.names = rowKey(strings.Join(keys, ","))
-	return q
-}
-
-// For returns the fields whose value suits a role.
-func (q *Question) For(role Role) []Field {
-	f := roleNames[string(role)]
-	return slices.DeleteFunc(slices.Clone(q.Fields), func(x Field) bool {
-		return !(x.kind == f || x.kind == addressField && f.isAddress() || x.kind == portField && f.isPort() ||
-			f == protocolField && isProtocol(Protocol(x.Sample)))
-	})
-}
-
-// Proposed returns the only field that has a role by its name or by a mapping, or the only time.
-func (q *Question) Proposed(role Role) string {
-	list := slices.DeleteFunc(q.For(role), func(x Field) bool { return x.field != roleNames[string(role)] })
-	if role == "time" && len(list) == 0 { // A bare number is too often something else.
-		list = slices.DeleteFunc(q.For(role), func(x Field) bool { return !strings.Contains(x.Sample, ":") })
-	}
-	if len(list) != 1 {
-		return ""
-	}
-	return list[0].Name
-}
-
-// String lists the fields with their samples, as many as an error has room for. Mere numbers come
-// last.
-func (q *Question) String() string {
-	const room = 200 - len(", …") // An officer's error cuts a longer value.
-	var list, numbers []string
-	for _, x := range q.Fields {
-		if x.kind == portField && x.field == otherField && !containsFold(x.Name, "port") {
-			numbers = append(numbers, x.String())
-		} else {
-			list = append(list, x.String())
-		}
-	}
-	text := strings.Join(append(list, numbers...), ", ")
-	if len(text) > room {
-		return text[:strings.LastIndexByte(text[:room], ',')+1] + " …"
-	}
-	return text
-}
-
-// Template returns a mapping with FIELD in the places that a person must fill.
-func (q *Question) Template() string {
-	var pairs []string
-	spare := Role("target") // One address is only one end.
-	if q.Proposed(spare) != "" {
-		spare = "source"
-	}
-	for _, role := range Roles {
-		if n := len(q.For(role)); n > 1 || n == 1 && role != spare {
-			pairs = append(pairs, string(role)+"="+cmp.Or(q.Proposed(role), "FIELD"))
-		}
-	}
-	return strings.Join(pairs, ",")
-}
-
-// Assignment has the name of the field for each role. Without source and target, it leaves the
-// records out.
-type Assignment map[Role]string
-
-// Answer returns the correction that gives the roles to this record and to those like it.
-func (q *Question) Answer(a Assignment) string {
-	var pairs []string
-	for _, role := range Roles {
-		if len(q.For(role)) > 0 {
-			pairs = append(pairs, string(role)+"="+newMember(a[role], "", otherField).name)
-		}
-	}
-	return mapPrefix + strings.Join(append(pairs, "layout="+q.layout), ",")
+	layout := d.withParts(splitPositions(line)).layout()
+	return slices.ContainsFunc(d.mappings, func(m *mapping) bool { return m.chosen && m.layout == layout })
 }

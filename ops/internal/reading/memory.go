@@ -56,19 +56,32 @@ func (m Memory) Complete(c Context, text string) string {
 	return text
 }
 
-// Assign returns a text with the answer to its question, and remembers an answer that works. It
-// never remembers positions, which mean other things in the next product's line.
-func (m Memory) Assign(c Context, text string, q *Question, a Assignment) string {
-	text = Correct(text, q.Answer(a))
-	_, unread := Read(c, text)
+// Correct is like [Correct], and remembers the mappings in the correction if they work. It never
+// remembers positions, which mean other things in the next product's line.
+func (m Memory) Correct(c Context, text, correction string) string {
+	text = Correct(text, correction)
 	lines, err := m.lines()
-	if m == "" || unread != nil || err != nil || a["source"]+a["target"] == "" ||
-		slices.ContainsFunc(Roles, func(r Role) bool { return a[r] != "" && isPosition(a[r]) }) {
+	if m == "" || err != nil || !strings.Contains(correction, mapPrefix) {
 		return text
 	}
-	lines = slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, q.names) })
-	lines = append(lines[max(len(lines)-maxRemembered+1, 0):], q.names+" "+strings.TrimPrefix(q.Answer(a), mapPrefix), "")
-	// A full disk must not hold up a warning. The officer is then asked again next time.
-	_ = keys.Replace(filepath.Join(string(m), memoryFile), []byte(strings.Join(lines, "\n")), 0o600)
+	read, unread := Read(c, text)
+	if unread != nil {
+		return text
+	}
+	learnt := false
+	for _, q := range read.judges[0].questions() {
+		for answer := range strings.Lines(correction) {
+			known, wrong := parseMapping(strings.TrimPrefix(strings.TrimSpace(answer), mapPrefix))
+			if wrong == nil && known.layout == q.layout && !known.hasPositions() {
+				lines = slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, q.names) })
+				lines, learnt = append(lines, q.names+" "+known.text), true
+			}
+		}
+	}
+	if learnt {
+		// A full disk must not hold up a warning. The officer is then asked again next time.
+		_ = keys.Replace(filepath.Join(string(m), memoryFile),
+			[]byte(strings.Join(lines[max(len(lines)-maxRemembered, 0):], "\n")+"\n"), 0o600)
+	}
 	return text
 }

@@ -5,16 +5,19 @@
 //
 //  1. A record is split into fields by its syntax: a table, JSON, CEF, LEEF, pairs or positions.
 //  2. The fields get their roles from a person's mapping, from a known format (formats.go), or from
-//     their names if those allow only one reading. Vendors give one name opposite meanings, so
-//     anything else becomes a [Question]: asking costs a minute, and a false row is signed for
-//     ever.
-//  3. One judge makes rows. It supplies what is missing from the territory and the clock, and marks
-//     that as a [Guess]. Where two readings remain, the row has a [Problem].
+//     their names if each role has one candidate (certainty.go). Vendors give one name opposite
+//     meanings, so anything else becomes a [Question]. It proposes the likely roles (question.go),
+//     which only a person can confirm: a false row is signed for ever.
+//  3. One judge makes rows. It supplies what is absent from the territory and the clock, and marks
+//     that as a [Guess]. What is there and was not understood, it leaves out (unread.go). Where two
+//     readings remain, the row has a [Problem]. Prose around records gives no row (prose.go).
 //
 // A person settles questions and problems with corrections, which are lines of the text.
+// [Offers] finds those that fit, and [NewBox] shows at a desk what was read.
 package reading
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -60,6 +63,9 @@ type Row struct {
 	Key     string // names the row in a correction
 	Guessed Guess
 	Open    *Problem // what a person must settle, or nil
+	// Unread has the causes for which the row lacks a time or a port that the text may have. A desk
+	// asks about them, and a script goes on.
+	Unread []*Problem
 
 	answer  bool // the line shows an answer, and nobody has said which end is the source
 	swapped bool // a person has reversed the direction of the line
@@ -89,6 +95,9 @@ type Result struct {
 	Assigned *Question
 
 	matched map[string]bool // for each field in a script's mapping, whether a record has it
+	// mappingsFirst is set if a script's mapping is for lines that would be read without it.
+	mappingsFirst bool
+	judges        []*judge // one for each text
 }
 
 // Traffic returns the rows as a statement holds them.
@@ -130,6 +139,7 @@ const (
 	UnknownDate   // as in 09 Mar 26
 	TimeElsewhere // the row lacks a day or a time, and another line has one
 	WrongMapping  // a mapping is malformed, or does not fit the records
+	PortSide      // nothing says whose a port is
 )
 
 // Problem names the part of a line that cannot be read without guessing.
@@ -154,6 +164,7 @@ func (p *Problem) Error() string {
 		UnknownDate:    "%q is no certain date: save dates as YYYY-MM-DD",
 		TimeElsewhere:  "the time %q is in another line than the row",
 		WrongMapping:   "the mapping does not fit at %q",
+		PortSide:       "nothing says whose the port %s is",
 	}[p.Cause], p.Text)
 }
 
@@ -189,15 +200,28 @@ func addName(list *[]string, name string) {
 // Read returns the observations in texts. The error is a *Problem for a line that cannot be read at
 // all, or says that a text is in no known encoding.
 func Read(c Context, texts ...string) (*Result, error) {
-	result := &Result{matched: map[string]bool{}}
+	result, err := readTexts(c, texts, false)
+	if wrong, ok := errors.AsType[*Problem](err); ok && wrong.Cause == WrongMapping && wrong.Line == 0 {
+		// The script may be older than the format of its lines.
+		if again, err := readTexts(c, texts, true); err == nil {
+			return again, nil
+		}
+	}
+	return result, err
+}
+
+func readTexts(c Context, texts []string, mappingsFirst bool) (*Result, error) {
+	result := &Result{matched: map[string]bool{}, mappingsFirst: mappingsFirst}
 	for _, text := range texts {
 		d, err := readDocument(text, result)
 		if err != nil {
 			return nil, err
 		}
-		if wrong := (&judge{Context: c, document: d}).addRows(); wrong != nil {
+		j := &judge{Context: c, document: d}
+		if wrong := j.addRows(); wrong != nil {
 			return nil, wrong
 		}
+		result.judges = append(result.judges, j)
 	}
 	for _, key := range slices.Sorted(maps.Keys(result.matched)) {
 		if !result.matched[key] && result.Unassigned == nil {

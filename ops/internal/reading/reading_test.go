@@ -23,7 +23,7 @@ var (
 	contract = strings.NewReplacer("198.51.100.7", "A", "198.51.100.8", "C", "203.0.113.9", "B", "203.0.113.10", "D",
 		"observed ", "", "2026-", "", ".000Z", "", " -> ", ">")
 	causes = []string{"unreadable", "day or month", "direction", "zone", "period", "end", "cells", "mail", "parts", "rows", "date",
-		"time elsewhere", "mapping"}
+		"time elsewhere", "mapping", "port"}
 )
 
 // summary returns the rows of a text in short. A letter after "?" stands for each guess.
@@ -45,6 +45,9 @@ func summary(c Context, text string) string {
 			}
 		}
 		parts = append(parts, strings.TrimSuffix(row.TrafficRow.String()+" ?"+marks, " ?"))
+	}
+	for _, p := range Unread(read) {
+		parts = append(parts, "unread "+p.Text)
 	}
 	if read.Label != 0 || read.Status != "" {
 		parts = append(parts, strings.TrimSpace(strings.Repeat(read.Label.String(), min(int(read.Label), 1))+" "+read.Status))
@@ -200,7 +203,7 @@ func TestLogs(t *testing.T) {
 			"Target: $B\nPort: 22\nProtocol: tcp\nTime: " + at + "\n\nRegards,\nthe desk, +1 555 0100", ssh + " | unused D"},
 		{"<134>" + at + "gw filterlog[7]: 5,,,1,em0,match,block,in,4,0x0,,64,1,0,none,6,tcp,40,$A,$B,40112,22,0,S", ssh},
 		{at + "gw scan[7]: Connect from host: $A/$A to TCP port: 22", "03-14T09:26:53 TCP A>*:22"},
-		{"Rough time (UTC), IP, Why\n2026-03-14 09:10 ~ 2026-03-14 09:40 (UTC), $A, logins", "line 2 asked: fields"},
+		{"Rough time (UTC), IP, Why\n2026-03-14 09:10 ~ 2026-03-14 09:40 (UTC), $A, logins", "03-14T09:10:00/03-14T09:40:00 A>* ?r"},
 		{"dateTime      srcIp:srcPort    dstIp:dstPort   protocol flags  bytes\n" +
 			"2026.03.14 10:26:53 CET   $A:40112    $B:22   TCP   ---    42", ssh},
 		{"#Fields: date time s-ip cs-method cs-uri-stem cs-uri-query s-port cs-username c-ip sc-status sc-bytes time-taken\n" +

@@ -25,6 +25,10 @@ type record struct {
 	plain            []end // addresses whose role is not stated, in their order
 	// The ports that are named apart from an address.
 	sourcePort, targetPort, port uint16
+	loosePort                    uint16 // a port under a name that is not known
+	portAfterSource              bool   // port is written where the source's own would be
+	lastEnd                      field  // the role of the address that was set last
+	spare                        []end  // addresses that are in no row
 	protocol                     string
 	count                        uint64
 
@@ -37,14 +41,16 @@ type record struct {
 	wordy      bool // the line has words that mean nothing here
 	named      bool // its addresses come from fields such as src=
 	logged     bool // it is wordy, and has a time or numbers too
+	prose      bool // it is a sentence about the traffic, with a time or ports
 	formatted  bool // it is in one of lineFormats
 	twoWay     bool // the line says that its order shows no direction
 	exact      *hotline.TrafficRow
 
 	byFormat *Ends // the ends, if the format of a sensor has decided them
-	// unassigned is set if a person must give the fields their roles. For a line without names, it
-	// has only the text.
-	unassigned *fields
+	// fields is the record as it was split, for a person to give the roles. It is nil for a line
+	// without names, whose words are then numbered.
+	fields     *fields
+	unassigned bool // a person must give the roles
 }
 
 func (r *record) hasAddress() bool { return len(r.sources)+len(r.targets)+len(r.plain) > 0 }
@@ -116,7 +122,7 @@ func (r *record) addStampsOfCell(f field, stamps []stamp) {
 
 var (
 	portValue     = lazy.Regexp(`(?i)^(?:(tcp|udp)[/ :-](\d+)|(\d+) ?(?:/ ?(tcp|udp)|\([\w -]+\))|[\w-]+ ?\((\d+)\))$`)
-	protocolValue = lazy.Regexp(`^(?:\d+ ?\()?([A-Za-z0-9][A-Za-z0-9-]{0,15})\)?(?: ?\(.*\)|/[\w-]+)?$`)
+	protocolValue = lazy.Regexp(`^(?:\d+ ?\()?([A-Za-z0-9][A-Za-z0-9-]{0,15})\)?(?: ?\(.*\)|/[\w-]+|\.)?$`)
 )
 
 // isIPProtocol tells TCP and 6 from HTTP and TLS, which logs also call protocols.
@@ -141,7 +147,9 @@ func (r *record) set(f field, value string, marks *Marks) (used bool, wrong *Pro
 		} else if !ok {
 			return false, problem(Unreadable, value)
 		}
-		*r.portOf(f) = port
+		if *r.portOf(f) = port; f == portField {
+			r.portAfterSource = r.lastEnd == sourceField
+		}
 	case f == firstField, f == lastField:
 		stamps, wrong := stampsOfCell(value)
 		r.addStampsOfCell(f, stamps)
@@ -199,7 +207,7 @@ func (r *record) setAddresses(f field, value string) (used bool, wrong *Problem)
 		if m.broken {
 			return false, problem(Unreadable, value)
 		}
-		*r.ends(f) = append(*r.ends(f), m.end)
+		*r.ends(f), r.lastEnd = append(*r.ends(f), m.end), f
 	}
 	return len(list) > 0, nil
 }

@@ -3,9 +3,10 @@ package reading
 import (
 	"cmp"
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
+
+	"example.org/hotline/hotline/lazy"
 )
 
 // This file makes a record of fields. Their roles come from a person's mapping, from a known
@@ -19,9 +20,9 @@ func (d *document) readFields(v *fields) *Problem {
 	if done, wrong := d.readWrapped(v); done {
 		return wrong
 	}
-	r := &record{named: true}
+	r := &record{named: true, fields: v}
 	d.readSensorFormat(r, v)
-	roles := &fields{list: slices.Clone(v.list), around: v.around, table: v.table}
+	roles := &fields{list: slices.Clone(v.list), around: v.around, table: v.table, hasSiblings: v.hasSiblings}
 	n, within := formatOf(v)
 	if n >= 0 {
 		namedMappings()[n].apply(roles, within)
@@ -34,16 +35,21 @@ func (d *document) readFields(v *fields) *Problem {
 	if wrong != nil {
 		return wrong
 	}
-	known := n >= 0 || r.byFormat != nil
 	switch {
 	case !r.hasAddress() && (!slices.ContainsFunc(v.list, member.hasAddress) || v.hasEmptyEnds()):
 		d.Skipped = append(d.Skipped, d.line)
-	case !certain, !known && !r.isOnlyReading(roles), r.lacksTimeIn(roles), r.lacksAny(addressesAround(v.around)),
-		!r.has(sourceField) && r.lacksAny(newMember("", v.around, otherField).found):
-		d.add(&record{named: true, unassigned: v}, v.text)
+	case !certain, n < 0 && r.byFormat == nil && (!r.settleEnds(roles) || roles.rivalTime() != ""),
+		!r.settleTime(roles, n >= 0), r.hasRivalAround(v.around):
+		d.add(&record{named: true, fields: v, unassigned: true}, v.text)
 		return nil
 	default:
+		if n < 0 && r.byFormat == nil {
+			r.takeLoosePort(roles)
+		}
 		d.add(r, v.text)
+		if r.addressesOfEnds().lacksAny(addressesAround(v.around)) {
+			d.noteUnusedAddresses(v.around)
+		}
 	}
 	for _, m := range roles.list {
 		if n < 0 && m.field == otherField && m.value != "" {
@@ -62,6 +68,7 @@ func (d *document) readMapped(v *fields) (done bool, wrong *Problem) {
 	if len(d.mappings) == 0 {
 		return false, nil
 	}
+	r := &record{named: true, fields: v, line: v.line}
 	v = d.withParts(v)
 	m := d.mappingFor(v)
 	if m == nil {
@@ -69,13 +76,12 @@ func (d *document) readMapped(v *fields) (done bool, wrong *Problem) {
 	}
 	d.readSensorFormat(new(record), v) // for its status
 	m.apply(v, "")
-	d.assigned, d.assignedLine = v, d.line
+	d.assigned = r
 	for _, x := range v.list {
 		if x.field.isAddress() && !x.whole || x.field == firstField && m.keys[firstField] != nil && !isTime(x.value) {
 			return true, problem(Unreadable, x.name+"="+x.value)
 		}
 	}
-	r := &record{named: true}
 	r.readAlert(v, "")
 	certain, wrong := d.fill(r, v)
 	_, hasTime := m.keys[firstField]
@@ -83,15 +89,19 @@ func (d *document) readMapped(v *fields) (done bool, wrong *Problem) {
 	case wrong != nil:
 	case !r.hasAddress():
 		d.Skipped = append(d.Skipped, d.line)
-	case !hasTime && (r.lacksTimeIn(v) || !certain && v.get(headerTime) != ""):
-		wrong = problem(WrongMapping, fmt.Sprint("time=? ", newQuestion(v, d.line).For("time")))
+	case !hasTime && (r.lacksTime() && v.strayTimes() != nil || !certain && v.get(headerTime) != ""):
+		wrong = problem(WrongMapping, fmt.Sprint("time=? ", newQuestion(v).For("time")))
 	case !certain:
-		wrong = problem(WrongMapping, m.text+" ("+newQuestion(v, d.line).Template()+")")
+		wrong = problem(WrongMapping, m.text)
 	default:
-		d.add(r, v.text)
 		if _, decided := m.keys[sourcePortField]; !decided {
-			addName(&d.Fields, r.unusedPort(v))
+			r.takeLoosePort(v)
 		}
+		if v.words { // as for a line that needs no mapping
+			_, rest, _ := findStamps(v.text)
+			r.zone = zoneOfLine(rest, r.first.hasClock)
+		}
+		d.add(r, v.text)
 	}
 	return true, wrong
 }
@@ -158,7 +168,7 @@ func (d *document) readFormatted(v *fields, f *lineFormat) *Problem {
 		if done, wrong := d.readMapped(numbered); done {
 			return wrong
 		}
-		d.add(&record{unassigned: numbered}, v.text)
+		d.add(&record{fields: numbered, unassigned: true}, v.text)
 	} else if r.hasAddress() {
 		d.add(r, v.text)
 		d.noteUnusedAddresses(v.get("aside"))
@@ -195,7 +205,7 @@ func (v *fields) keepNear(ends ...int) {
 // were of no use. certain is false if two of them contradict each other.
 func (d *document) fill(r *record, v *fields) (certain bool, wrong *Problem) {
 	var taken [natTargetPortField + 1]string
-	var unreadTime *Problem
+	var unreadTime string
 	certain = true
 	for i := range v.list {
 		m, used := &v.list[i], true
@@ -225,17 +235,25 @@ func (d *document) fill(r *record, v *fields) (certain bool, wrong *Problem) {
 		if wrong != nil && (v.table || wrong.Cause != Unreadable || m.field.isAddress() || m.field.isPort() && isDigit(m.value[0])) {
 			return false, wrong
 		} else if wrong != nil && m.field == firstField && len(m.value) >= len("060102") {
-			unreadTime = wrong
+			unreadTime = m.value
 		}
 		if wrong = nil; !used {
+			if m.field == countField && strings.ContainsAny(m.value, "0123456789") || m.field == protocolField && v.table {
+				addName(&d.Unused, m.name+"="+m.value)
+			}
 			m.field = otherField
 		}
 	}
-	if wrong = r.complete(v); wrong == nil && r.start().month == 0 && r.hasAddress() {
-		wrong = unreadTime
+	if wrong = r.complete(v); unreadTime != "" && (r.start().month == 0 || r.start().year == 0 && startsWithYear().MatchString(unreadTime)) {
+		r.first.date = date{text: unreadTime, unread: true}
 	}
 	return certain, wrong
 }
+
+var startsWithYear = lazy.Regexp(`^20\d\d[-/]`)
+
+// leadingNumber matches the place in a header at which some devices write seconds since 1970.
+var leadingNumber = lazy.Regexp(`^(?:<\d+>\d? )?([\d.]{10,}) `)
 
 // complete takes the day, the time and the protocol from the rest of the record, if no field with
 // a role has given them.
@@ -261,6 +279,9 @@ func (r *record) complete(v *fields) *Problem {
 	}
 	_, text := findAddresses(v.around)
 	stamps, _, wrong := findStamps(text)
+	if m := leadingNumber().FindStringSubmatch(text); m != nil && stamps == nil && r.first.isZero() {
+		r.first, _ = unixStamp(m[1])
+	}
 	if !r.has(firstField) {
 		r.addStamps(text, stamps)
 		return wrong
@@ -269,81 +290,4 @@ func (r *record) complete(v *fields) *Problem {
 		r.addStamp(firstField, stamps[0])
 	}
 	return nil
-}
-
-// lacksTimeIn reports whether a record lacks its day or its time, although a field without a role
-// has one.
-func (r *record) lacksTimeIn(v *fields) bool {
-	return !r.has(firstField) && r.last.month == 0 && slices.ContainsFunc(v.list, func(m member) bool {
-		// Many identifiers look like seconds since 1970.
-		return m.field == otherField && (strings.ContainsAny(m.value, "-/.: ") || isAboutTime(m.key) || isPosition(m.key)) && isTime(m.value)
-	})
-}
-
-// headerTime names the result of rivalTime in a mapping.
-const headerTime = "header"
-
-// rivalTime returns the time before the fields if it contradicts theirs, which has no zone, or "".
-func (v *fields) rivalTime() string {
-	var r record
-	stamps, _, _ := findStamps(v.around)
-	for _, m := range v.list {
-		if len(stamps) > 0 && (m.field == firstField || m.field == zoneField) {
-			_, _ = r.set(m.field, m.value, nil) // fill reports what cannot be read.
-		}
-	}
-	if !r.has(firstField) || r.start().zone.at != nil || stamps[0].month == 0 || stamps[0].agrees(r.start()) {
-		return ""
-	}
-	return v.around[stamps[0].from:stamps[0].to]
-}
-
-// lacksAny reports whether one of some addresses is neither end of the record.
-func (r *record) lacksAny(found []mention) bool {
-	if len(found) == 0 {
-		return false
-	}
-	has := map[netip.Addr]bool{r.natSource.addr: true, r.natTarget.addr: true}
-	for _, e := range slices.Concat(r.sources, r.targets, r.plain) {
-		has[e.addr] = true
-	}
-	return slices.ContainsFunc(found, func(m mention) bool { return m.address() != "" && !has[m.addr] })
-}
-
-// unusedPort returns the name of a field that may hold a port which the record lacks, or "".
-func (r *record) unusedPort(v *fields) string {
-	has := func(list []end, port uint16) bool { return port != 0 || len(list) > 0 && list[0].port != 0 }
-	i := slices.IndexFunc(v.list, func(m member) bool {
-		return m.field == otherField && strings.HasSuffix(m.key, "port") && number(m.value) > 0
-	})
-	if i < 0 || has(r.sources, r.sourcePort) && has(r.targets, cmp.Or(r.targetPort, r.port)) {
-		return ""
-	}
-	return v.list[i].name
-}
-
-// isOnlyReading reports whether the names of the fields leave no doubt: the ends are named as that,
-// and no address or port is left over.
-func (r *record) isOnlyReading(v *fields) bool {
-	both := r.has(sourceField) && r.has(targetField)
-	var left []mention
-	columns := 0
-	for _, m := range v.list {
-		if m.field.isAddress() && m.hasAddress() {
-			columns++
-		}
-		switch {
-		case m.field == sourceField && m.key == "source" && !both && (!v.table || v.index("message") >= 0):
-			return false // Collectors of logs call the sender of the log so.
-		case m.field.isAddress() && len(m.found) > 1 && (!v.table || !m.whole):
-			return false // It may be a chain of proxies.
-		case m.field != otherField:
-		case m.whole, m.hasAddress() && !both:
-			left = append(left, m.found...)
-		}
-	}
-	// A table with one column of addresses is a list, and one "Port" beside a target is its port.
-	return r.hasAddress() && !r.lacksAny(left) && r.unusedPort(v) == "" && v.rivalTime() == "" &&
-		(len(r.plain) == 0 || v.table && columns == 1) &&
-		(r.port == 0 || v.table && r.has(targetField) && r.targetPort == 0)
 }

@@ -29,7 +29,11 @@ type fields struct {
 	text   string
 	around string // the text outside the fields, such as a header of syslog
 	table  bool   // a person may have named the fields
-	seen   map[string]int
+	words  bool   // the fields are the words of a line
+	line   int    // where a form begins; 0 for other records
+	// hasSiblings is set for one of several objects within another, which may be the ends of one connection.
+	hasSiblings bool
+	seen        map[string]int
 }
 
 // keyOf removes the differences between s-ip, s_ip and sIp.
@@ -199,6 +203,7 @@ func splitPositions(line string) *fields {
 	if cells != nil {
 		v.around = cells[0]
 	} else {
+		v.words = true
 		found, rest := findAddresses(line)
 		settleSlashes(found) // Only the whole line tells a port from the length of a network.
 		withPort := map[int]string{}
@@ -225,7 +230,7 @@ func splitPositions(line string) *fields {
 
 // withParts returns the fields, and the parts of each text in them that holds an address.
 func (d *document) withParts(v *fields) *fields {
-	all := &fields{text: v.text, around: v.around, table: v.table}
+	all := &fields{text: v.text, around: v.around, table: v.table, words: v.words}
 	if rival := v.rivalTime(); rival != "" {
 		all.add(newMember(headerTime, rival, firstField))
 	}

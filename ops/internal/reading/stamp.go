@@ -16,6 +16,7 @@ type date struct {
 	text             string
 	either           bool // day and month could be swapped; they are stored as if the day came first
 	order            dateOrder
+	unread           bool // text may be the day, but is in no certain form
 }
 
 // dateOrder is what a date such as 15/06/2026 shows about the others of its text.
@@ -35,7 +36,13 @@ type stamp struct {
 	from, to             int // the stamp's place in its text
 }
 
-func (s stamp) isZero() bool { return s.month == 0 && !s.hasClock }
+func (s stamp) isZero() bool { return s.month == 0 && !s.hasClock && !s.unread }
+
+// moment returns the time of a stamp that has its year, for comparing it with another.
+func (s stamp) moment() time.Time {
+	at, _, _ := s.resolve(dayFirst, zone{}, time.Time{})
+	return at
+}
 
 // completeness ranks the stamps of one line, such as a relay's and the device's own.
 func (s stamp) completeness() (n int) {
@@ -58,9 +65,7 @@ func (s stamp) agrees(o stamp) bool {
 	if !s.hasClock || !o.hasClock {
 		return s.year == o.year && s.month == o.month && s.day == o.day
 	}
-	a, _, _ := s.resolve(dayFirst, zone{}, time.Time{})
-	b, _, _ := o.resolve(dayFirst, zone{}, time.Time{})
-	apart := a.Sub(b).Abs()
+	apart := s.moment().Sub(o.moment()).Abs()
 	if (s.zone.at == nil) != (o.zone.at == nil) && apart <= maxOffset*time.Second {
 		apart = (apart - apart.Round(15*time.Minute)).Abs()
 	}
@@ -132,7 +137,7 @@ var (
 	dayPattern   = `\d\d?(?:st|nd|rd|th|er)?`
 	datePattern  = `\d{4}[-/.年]\d\d?[-/.月]\d\d?日?|\d\d?[-/.]\d\d?[-/.]\d{4}|(?:19|20)\d\d[- ]` + monthPattern + `[- ]+\d\d?|` +
 		dayPattern + `\.?(?:[-/ ]| de | of )` + monthPattern + `(?:(?:[-/]|,? | de )(?:19|20)\d\d)?|` +
-		monthPattern + `(?:[-/]| +)` + dayPattern + `(?:(?:[-/]|,? +)(?:19|20)\d\d)?`
+		monthPattern + `(?:[-/]| +)` + dayPattern + `(?:(?:[-/,]|,? +)(?:19|20)\d\d)?`
 	dateAnywhere = lazy.Regexp(`(?i)` + datePattern)
 	// Before a time of day, shorter forms are dates too: 6/15/26, Snort's 06/15, and 20260615.
 	dateBeforeClock = lazy.Regexp(`(?i)(?:^|[^\pL\d.\x01])(` + datePattern + `|\d\d?[/.]\d\d?[/.]\d\d|\d\d?-` + monthPattern +
@@ -241,7 +246,7 @@ func readStamp(text string, done int, m []int) (s stamp, wrong *Problem) {
 	s.from, s.to = m[0], m[1]
 	marked := markMonths(text[start:m[0]])
 	if d := shortDate().FindStringSubmatchIndex(marked); d != nil {
-		return s, problem(UnknownDate, text[start+d[2]:start+d[3]])
+		s.from, s.date = start+d[2], date{text: text[start+d[2] : start+d[3]], unread: true}
 	} else if d := dateBeforeClock().FindStringSubmatchIndex(marked); d != nil {
 		var ok bool
 		s.from, joint = start+d[2], text[start+d[4]:m[0]]
@@ -258,8 +263,8 @@ func readStamp(text string, done int, m []int) (s stamp, wrong *Problem) {
 	} else if sign := strings.TrimRight(before, "+-−"); sign != before && part(3) == "" &&
 		(done == 0 || strings.TrimSpace(sign) != "") {
 		return stamp{}, nil // an offset, as in UTC+05:30
-	} else if d := unknownDate().FindStringSubmatch(before); d != nil && done == 0 {
-		return s, problem(UnknownDate, d[1]) // Else the row would get today's date.
+	} else if d := unknownDate().FindStringSubmatchIndex(before); d != nil && done == 0 {
+		s.from, s.date = start+d[2], date{text: before[d[2]:d[3]], unread: true}
 	}
 	hour, minute, second, half := number(part(1)), number(part(2)), number(part(3)), strings.ToLower(part(5))
 	if after := strings.TrimPrefix(text[m[1]:], ":"); hour > 23 || minute > 59 || second > 59 ||
@@ -279,6 +284,11 @@ func readStamp(text string, done int, m []int) (s stamp, wrong *Problem) {
 	}
 	if y := yearAfter().FindStringSubmatchIndex(text[s.to:]); y != nil && s.month != 0 && s.year == 0 {
 		s.year, s.to = number(text[s.to+y[2]:s.to+y[3]]), s.to+y[3]
+		// The zone stays outside the stamp, because mappings count it as a word of its own.
+		z := zoneAtStart(strings.TrimLeft(text[s.to:], " "))
+		if s.zone.text == "" && z.at != nil && (len(z.text) > len("-12") || isLetter(rune(z.text[0]))) {
+			s.zone = z
+		}
 	}
 	return s, nil
 }

@@ -127,3 +127,9 @@ func Port(text string) (uint16, bool) {
 	n, ok := parseWholeNumber(text, 16)
 	return uint16(n), ok
 }
+
+// Count reads a count of at most 32 bits, in the same forms.
+func Count(text string) (uint32, bool) {
+	n, ok := parseWholeNumber(text, 32)
+	return uint32(n), ok
+}

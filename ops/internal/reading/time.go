@@ -58,6 +58,8 @@ func CellTime(text string, fallback *time.Location, near time.Time) (time.Time, 
 	stamps, wrong := stampsOfCell(text)
 	if wrong != nil && wrong.Cause != Unreadable {
 		return at, 0, wrong
+	} else if len(stamps) == 1 && stamps[0].unread {
+		return at, 0, problem(UnknownDate, stamps[0].text)
 	} else if len(stamps) != 1 || stamps[0].year == 0 || !stamps[0].hasClock {
 		return at, 0, err
 	}
@@ -107,7 +109,8 @@ func stampsOfCell(text string) ([]stamp, *Problem) {
 		return nil, wrong
 	}
 	if n := len(stamps); n > 0 && stamps[n-1].zone.text != "" {
-		rest = rest[:stamps[n-1].to] + nameOfOffset().ReplaceAllString(rest[stamps[n-1].to:], "")
+		after := strings.TrimPrefix(rest[stamps[n-1].to:], " "+stamps[n-1].zone.text) // It may follow the year.
+		rest = rest[:stamps[n-1].to] + nameOfOffset().ReplaceAllString(after, "")
 	}
 	if len(stamps) == 0 || !besideTime().MatchString(rest) {
 		return nil, problem(Unreadable, text)
@@ -147,6 +150,9 @@ func (s stamp) resolve(order dateOrder, fallback zone, latest time.Time) (at tim
 		s.month, s.day = s.day, s.month
 	} else if s.either && order != dayFirst {
 		g, open = g|GuessedDay, problem(DayOrMonth, s.text)
+	}
+	if s.unread {
+		open = problem(UnknownDate, s.text)
 	}
 	if !s.hasSeconds {
 		g |= NoSeconds

@@ -111,7 +111,30 @@ func zoneOfValue(value string) zone {
 	if z := zoneAtStart(value); z.text != "" || value == "" {
 		return z
 	}
-	return zone{text: value}
+	return zone{value, placeNamed(value)}
+}
+
+// placeNamed returns the zone that the time zone database names after a city, or nil.
+func placeNamed(city string) *time.Location {
+	if !cityName().MatchString(city) || hasWord("North South West", city) {
+		return nil
+	}
+	for _, continent := range []string{"Europe/", "Asia/", "America/", "Africa/", "Australia/"} {
+		if at, err := time.LoadLocation(continent + strings.ReplaceAll(city, " ", "_")); err == nil {
+			return at
+		}
+	}
+	return nil
+}
+
+var cityName = anchored(`[A-Z][a-z]{2,15}(?: [A-Z][a-z]{2,15})?`)
+
+// zoneOfLine returns the zone that a line names apart from its time. words is the line without that.
+func zoneOfLine(words string, hasClock bool) zone {
+	if z := zoneOfTitle(words); z.at != nil || isAboutTime(words) && !hasClock {
+		return z
+	}
+	return zone{}
 }
 
 // zoneOfTitle returns the zone that a header or a sentence such as "all times are UTC+3" names.

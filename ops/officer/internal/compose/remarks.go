@@ -45,7 +45,22 @@ func Remarks(m *Message, b *codebook.Book, listed bool) (list []string) {
 
 // addPastedRowsRemarks tells the author what was guessed in their text, and what was not used.
 func (m *Message) addPastedRowsRemarks(p *reading.Result) {
-	if rows := p.With(reading.NoTime); len(rows) > 0 {
+	for _, x := range reading.Unread(p) {
+		switch where := []string{"line", strconv.Itoa(x.Line), "text", view.OneLine(x.Text)}; x.Cause {
+		case reading.PortSide:
+			m.addRemark("rows-unread-port", append(where, "target", reading.PortOfTarget, "source", reading.PortOfSource)...)
+		case reading.UnknownDate:
+			m.addRemark("rows-unread-time", append(where, "correction", reading.SetDate("2026-01-31"))...)
+		default:
+			zone := "+03:00"
+			if reading.IsZone(x.Text) {
+				zone = x.Text
+			}
+			m.addRemark("rows-unread-time", append(where, "correction", reading.SetZone(zone))...)
+		}
+	}
+	isUnread := func(row reading.Row) bool { return row.Unread != nil && row.Unread[0].Cause != reading.PortSide }
+	if rows := slices.DeleteFunc(p.With(reading.NoTime), isUnread); len(rows) > 0 {
 		m.addRemark("rows-undated", "count", strconv.Itoa(len(rows)), "time", view.Clock(rows[0].First))
 	}
 	if len(p.With(reading.GuessedZone)) > 0 {

@@ -3,6 +3,7 @@ package form
 import (
 	"errors"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,7 +25,7 @@ func (in *Input) parseTraffic(a Answers) error {
 	in.Observations = NonEmptyValues(a, schema.Observation)
 	read, err := ReadObservations(in.Observations, reading.Context{Now: now})
 	if err != nil {
-		return err
+		return withOffers(err, in.Observations, reading.Context{Now: time.Now()})
 	}
 	in.Rows = len(read.Rows)
 	in.Targets, err = ParseTargets(a)
@@ -91,4 +92,55 @@ func ReadObservations(given []string, c reading.Context) (*reading.Result, error
 		return nil, failure.SayWrong(schema.Observation, "no-rows")
 	}
 	return read, nil
+}
+
+// ReadCertainObservations is ReadObservations, but refuses what a person would be asked about.
+func ReadCertainObservations(given []string, c reading.Context) (*reading.Result, error) {
+	read, err := ReadObservations(given, c)
+	switch {
+	case err != nil:
+	case read.Unassigned != nil:
+		q := read.Unassigned
+		err = failure.SayWrong(schema.Observation, "row-fields", "line", q.Line, "list", view.OneLine(q.String()))
+	case read.FirstOpen() != nil:
+		err = PasteFailure(read.FirstOpen().Open)
+	default:
+		return read, nil
+	}
+	return nil, withOffers(err, given, c)
+}
+
+// withOffers adds to a refusal what a script can give to go on, and the row that each way gives.
+func withOffers(refusal error, given []string, c reading.Context) error {
+	for _, text := range given {
+		var ways []string
+		for _, offer := range reading.Offers(c, text) {
+			ways = append(ways, describeOffer(offer, text, c))
+		}
+		if ways != nil {
+			hint := strings.Join(ways, "; or ")
+			return failure.WithHint(refusal, hint)
+		}
+	}
+	return refusal
+}
+
+func describeOffer(offer reading.Offer, text string, c reading.Context) string {
+	way := "the added line “" + strings.ReplaceAll(offer.Correction, "\n", "” with “") + "”"
+	if mappings := offer.Mappings(c, text); mappings != nil {
+		way = "--map " + strings.Join(mappings, " --map ")
+	}
+	var rows []string
+	for _, row := range offer.Rows {
+		if c.IsSource != nil || row.Guessed&reading.GuessedRoles == 0 { // The networks may not be known yet.
+			rows = append(rows, row.Summary())
+		}
+	}
+	if rows == nil {
+		return way + " goes on from here"
+	}
+	if slices.ContainsFunc(offer.Rows, func(row reading.Row) bool { return row.Open != nil }) {
+		return way + " leads to a further question about " + strings.Join(rows, ", ")
+	}
+	return way + " gives " + strings.Join(rows, ", ")
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/reading"
@@ -30,6 +31,8 @@ func (d *Dialogue) Settle(text *string) (err error) {
 			err = d.assign(text, read.Unassigned)
 		case unread == nil && read.FirstOpen() != nil:
 			err = d.correct(text, read.FirstOpen())
+		case unread == nil && reading.Unread(read) != nil:
+			err = d.complete(text, reading.Unread(read)[0])
 		default:
 			return nil
 		}
@@ -40,11 +43,10 @@ func (d *Dialogue) Settle(text *string) (err error) {
 func (d *Dialogue) assign(text *string, q *reading.Question) error {
 	b := d.Book
 	intro := b.Text("write.rows-assign", "line", strconv.Itoa(q.Line)) + " " + view.OneLine(q.Text) + "\n"
-	if known := d.Memory.Recall(q); known != "" {
-		answer, err := d.Ask(intro, []form.Choice{option(known, b.Text("write.rows-as-before")+" "+view.OneLine(known)),
-			option("", b.Text("write.pick"))})
+	if ready := d.readyAnswers(*text, q); ready != nil {
+		answer, err := d.Ask(intro, append(ready, option("", b.Text("write.pick"))))
 		if err != nil || answer != "" {
-			*text = reading.Correct(*text, answer)
+			*text = d.Memory.Correct(d.Context, *text, answer)
 			return err
 		}
 		intro = ""
@@ -66,8 +68,52 @@ func (d *Dialogue) assign(text *string, q *reading.Question) error {
 		}
 		a[role], intro = answer, ""
 	}
-	*text = d.Memory.Assign(d.Context, *text, q, a)
+	*text = d.Memory.Correct(d.Context, *text, q.Answer(a))
 	return nil
+}
+
+// readyAnswers returns the officer's earlier answer about the same fields, or else the likely one.
+func (d *Dialogue) readyAnswers(text string, q *reading.Question) (list []form.Choice) {
+	if known := d.Memory.Recall(q); known != "" {
+		return []form.Choice{option(known, d.Book.Text("write.rows-as-before")+" "+view.OneLine(known))}
+	} else if !q.IsLikely() {
+		return nil
+	}
+	for _, offer := range reading.Offers(d.Context, text) {
+		var rows []string
+		for _, row := range offer.Rows {
+			rows = append(rows, row.Summary())
+		}
+		if rows != nil {
+			list = append(list, option(offer.Correction, strings.Join(rows, ", ")))
+		}
+	}
+	return list
+}
+
+// complete asks for a value that the rows lack, although the text may have it.
+func (d *Dialogue) complete(text *string, p *reading.Problem) error {
+	b, args := d.Book, []string{"line", strconv.Itoa(p.Line), "text", view.OneLine(p.Text)}
+	if p.Cause == reading.PortSide {
+		answer, err := d.Ask(b.Text("write.row-ask-port", args...), []form.Choice{
+			option(reading.PortOfTarget, b.Text("write.role-target")), option(reading.PortOfSource, b.Text("write.role-source")),
+			option(reading.WithoutPort, b.Text("write.role-none"))})
+		if err == nil {
+			*text = reading.Correct(*text, answer)
+		}
+		return err
+	}
+	question, isValid, correction := codebook.Key("write.row-ask-zone"), reading.IsZone, reading.SetZone
+	if p.Cause == reading.UnknownDate {
+		question, isValid, correction = "write.row-ask-date", reading.IsDate, reading.SetDate
+	}
+	answer, err := d.Ask(b.Text(question, args...)+"\n"+b.Text("write.row-no-time"), nil)
+	if err == nil && answer == "" {
+		*text = reading.Correct(*text, reading.WithoutTime)
+	} else if err == nil && isValid(answer) {
+		*text = reading.Correct(*text, correction(answer))
+	}
+	return err
 }
 
 func (d *Dialogue) correct(text *string, row *reading.Row) error {
