@@ -17,7 +17,7 @@ import (
 var releasedNames = map[string]int{
 	"crypto/token/tokentest": 7,
 	"hotline/codebook":       58,
-	"hotline/desk":           208,
+	"hotline/desk":           211,
 	"hotline/files":          16,
 	"hotline/hotlinetest":    81,
 	"hotline/ledger":         208,

@@ -22,6 +22,7 @@ import (
 
 func newExportCmd(a *app) *cobra.Command {
 	var pair, inCase string
+	var withProofs bool
 	cmd := &cobra.Command{
 		Use:   "export DIR",
 		Short: "Fetch the group's log and write it for auditors",
@@ -33,6 +34,8 @@ func newExportCmd(a *app) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&pair, "pair", "", "show only entries of this party and yours")
 	cmd.Flags().StringVar(&inCase, "case", "", "show only entries of this case")
+	cmd.Flags().BoolVar(&withProofs, "proofs", false,
+		"also write the proofs of other parties' forks that your nodes have saved, beside DIR")
 	previous := addPreviousFlag(cmd)
 	cmd.RunE = a.withSession(func(ctx context.Context, s *session, args []string) error {
 		var write func(full, dir string) error
@@ -71,11 +74,21 @@ func newExportCmd(a *app) *cobra.Command {
 		told := map[string]any{"dir": args[0], "size": c.Size, "root": view.JSONValue(c.Root),
 			"pair": pair, "case": inCase, "cosigned": view.JSONValue(by),
 			"reused": previous.reused}
+		var forks savedForks
+		if withProofs {
+			if forks, err = s.saveForkProofs(ctx, filepath.Dir(filepath.Clean(args[0]))); err != nil {
+				return err
+			}
+			told["proofs"] = forks
+		}
 		return s.printJSONOrText(told, func(w io.Writer) {
 			fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[0], c.Size, c.Origin,
 				hotline.ID(c.Root).Short())
 			previous.printReusedEntryCount(w, c.Size)
 			s.newPrinter(w).WriteWitnesses(by, c.Size, uint64(len(s.Convention().Parties)), s.Time())
+			if withProofs {
+				forks.print(w)
+			}
 		})
 	})
 	return cmd

@@ -42,7 +42,7 @@ func (c *quicTransport) do(ctx context.Context, req *Request) (*Reply, error) {
 	defer cancel()
 	var failed *quic.Conn
 	var sent, moved bool
-	for left := c.nodeCount(); ; {
+	for left := len(c.nodesInUse()); ; {
 		reply, conn, err := c.tryOneNode(ctx, req, failed, !moved)
 		if errors.Is(err, errMoved) {
 			moved = true
@@ -161,7 +161,7 @@ func (c *Client) Stream(ctx context.Context, req *Request, fn func(*Reply) error
 func (c *quicTransport) stream(ctx context.Context, req *Request, fn func(*Reply) error) error {
 	var failed *quic.Conn
 	fault, moved := ErrUnreachable, false
-	for left := 1 + c.nodeCount(); left > 0; left-- {
+	for left := 1 + len(c.nodesInUse()); left > 0; left-- {
 		conn, name, err := c.connect(ctx, failed)
 		if err != nil {
 			return err

@@ -52,6 +52,7 @@ type transport interface {
 	// isAtOlderNode reports whether the connected node surely knows no GatherRequest.
 	isAtOlderNode() bool
 	use(nodes []Node)
+	nodesInUse() []Node
 	leave()
 	close()
 }

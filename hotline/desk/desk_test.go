@@ -183,7 +183,7 @@ func requests() map[string]*Request {
 		"hits": {Hits: &HitsRequest{Hits: []hotline.Hit{sampleHit(hit)}}}, "triage": {Triage: &TriageRequest{}},
 		"dismiss": {Dismiss: &DismissRequest{Key: hit}}, "inbox": {Inbox: &InboxRequest{Limit: 1}},
 		"show": {Show: &ShowRequest{ID: "0123abcd"}}, "watch": {Watch: &WatchRequest{}},
-		"export": {Export: &ExportRequest{}}, "ladder": {Ladder: &LadderRequest{}},
+		"export": {Export: &ExportRequest{}}, "forks": {Forks: &ForksRequest{}}, "ladder": {Ladder: &LadderRequest{}},
 		"backup": {Backup: &BackupRequest{}}, "proof": {Proof: &ProofRequest{ID: "0123abcd"}},
 		"build": {Build: &BuildRequest{}}, "outgoing": {Outgoing: &OutgoingRequest{To: "XB"}},
 		"incoming": {Incoming: &IncomingRequest{Envelope: []byte{1}}},
@@ -215,7 +215,7 @@ func TestEachRoleMayAskWhatTheTableSays(t *testing.T) {
 		"paths": "A1 L1 O1 R1 T1 U1", "publish": "A1 T1", "submit": "A1 L1 O1 R1 T1", "draft": "A1 L1 O1 R1",
 		"drafts": "A1 L1 O1 R1", "withdraw": "A1 L1 O1 R1", "take": "A1 L1 O1 R1",
 		"note": "A1 L1 O1 R1", "notes": "A1 L1 O1 R1",
-		"hits": "C1 O1 T1", "triage": "A1 O1 R1", "dismiss": "O1 R1", "export": "A1 T1 U1", "backup": "A1 T1",
+		"hits": "C1 O1 T1", "triage": "A1 O1 R1", "dismiss": "O1 R1", "export": "A1 T1 U1", "forks": "A1 T1 U1", "backup": "A1 T1",
 		"outgoing": "A1 L1 O1 R1 T1", "incoming": "A1 L1 O1 R1 T1",
 		"keep": "A1 L1 O1 R1", "piece": "A1 L1 O1 R1", "files": "A1 L1 O1 R1",
 	}

@@ -26,6 +26,7 @@ func (c *Client) isLocal() bool {
 func (*localTransport) nodeName() string    { return "" }
 func (*localTransport) isAtOlderNode() bool { return false }
 func (*localTransport) use([]Node)          {}
+func (*localTransport) nodesInUse() []Node  { return nil }
 func (*localTransport) leave()              {}
 func (*localTransport) close()              {}
 

@@ -55,6 +55,8 @@ type Request struct {
 
 	Note  *NoteRequest  `cbor:"70,keyasint,omitempty"` // answered by Reply.Notebook
 	Notes *NotesRequest `cbor:"71,keyasint,omitempty"` // answered by a stream of Reply.Notebook
+
+	Forks *ForksRequest `cbor:"80,keyasint,omitempty"` // answered by a stream of Reply.Fork
 }
 
 // StatusRequest requests the state of the node, the group, its lines and its duties.

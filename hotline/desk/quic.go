@@ -130,11 +130,10 @@ func (c *quicTransport) use(nodes []Node) {
 	}
 }
 
-// nodeCount returns the number of nodes.
-func (c *quicTransport) nodeCount() int {
+func (c *quicTransport) nodesInUse() []Node {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.nodes)
+	return c.nodes
 }
 
 func (c *quicTransport) leave() {

@@ -41,6 +41,8 @@ type Reply struct {
 	Take      *TakeView      `cbor:"51,keyasint,omitempty"`
 	Notebook  *NotebookView  `cbor:"70,keyasint,omitempty"`
 
+	Fork *ForkPiece `cbor:"80,keyasint,omitempty"`
+
 	Events *EventsView `cbor:"34,keyasint,omitempty"`
 	// Stale accompanies each reply to a read if the node is not current; an empty stream then has
 	// one reply with nothing else. It is sent only under ALPN2.

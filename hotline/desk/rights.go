@@ -112,6 +112,7 @@ var rights = []accessRule{
 	{"gather", reading, streams},
 	{"watch", everybody, streams},
 	{"events", reading, reads},
+	{"forks", []hotline.Role{hotline.Authority, hotline.Auditor, hotline.Technician}, streams},
 	{"export", []hotline.Role{hotline.Authority, hotline.Auditor, hotline.Technician}, streams},
 	{"ladder", everybody, reads},
 	{"proof", everybody, reads},

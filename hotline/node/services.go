@@ -201,7 +201,7 @@ func (n *Node) initDesks() {
 			CatchUp: n.catchUpWithLeader, Self: n.readinessReport},
 		Exporter: &desks.Exporter{Store: n.store, Heads: &n.local.cosigned, Keys: n.keys, Docs: n.docs,
 			CanSign: n.peers.prover.checkCanSign, Checkpoint: n.peers.prover.signCheckpoint,
-			CheckRoot: n.peers.prover.checkRootOnDisk},
+			CheckRoot: n.peers.prover.checkRootOnDisk, Forks: n.local.witness.ForkProofs},
 		Events: &desks.Events{Watchers: n.local.watchers, Store: n.store, Now: n.now,
 			Substitutes: n.officersOrSubstitutes},
 		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.serveOutgoingEnvelopes,

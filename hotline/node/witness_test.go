@@ -229,18 +229,22 @@ func (w *network) askWitness(witness, of hotline.Party, old uint64, path []tlog.
 	return nil
 }
 
-// forkProof reads the only fork proof on a node, and verifies it knowing just the convention's id.
+// forkProof fetches the only fork proof of a group as an auditor does, beside a node that is down. It
+// verifies the proof knowing just the convention's id.
 func (p *party) forkProof(t *testing.T) *hotline.Fork {
 	t.Helper()
-	list, err := filepath.Glob(filepath.Join(p.cfgs[0].Data, "forks", "*.proof"))
-	if err != nil || len(list) != 1 {
-		t.Fatalf("proofs %v, %v", list, err)
-	}
-	raw, err := os.ReadFile(list[0])
+	n := p.page.Nodes[0]
+	c, err := deskDialer(t).NewClient(p.Officer("U1"),
+		[]desk.Node{{Name: "down", Addr: "127.0.0.1:1", Key: n.Key}, {Name: n.Name, Addr: n.Addr, Key: n.Key}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	proof, err := hotline.ParseForkProof(raw)
+	defer c.Close()
+	list, failed := c.Forks(t.Context())
+	if len(list) != 1 || len(failed) != 1 || failed["down"] == nil {
+		t.Fatalf("%d proofs, failed: %v", len(list), failed)
+	}
+	proof, err := hotline.ParseForkProof(list[0])
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -163,6 +163,8 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 		return d.Admin.suspendOfficer(ctx, who, r.Suspend.Officer, send)
 	case r.Export != nil:
 		return d.Exporter.export(ctx, r.Export, send)
+	case r.Forks != nil:
+		return d.Exporter.sendForkProofs(send)
 	case r.Backup != nil:
 		return d.Exporter.streamBackup(r.Backup, send)
 	case r.Proof != nil:

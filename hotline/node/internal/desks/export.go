@@ -24,6 +24,7 @@ type Exporter struct {
 	Checkpoint func() (tlog.Checkpoint, []byte, error) // signs a checkpoint of the whole log
 	// CheckRoot verifies that the log's files on disk have this root hash at this size.
 	CheckRoot func(size uint64, root tlog.Hash) error
+	Forks     func() ([][]byte, error) // the proofs of forks that this node has saved
 }
 
 // export streams the log up to the size that this node can sign now.
@@ -92,4 +93,21 @@ func (ex *Exporter) sendInclusionProof(r *desk.ProofRequest, send sendFunc) erro
 	}
 	v.Cosigned, v.Proof = c.Size, p.Encode()
 	return send(&desk.Reply{Proof: v})
+}
+
+func (ex *Exporter) sendForkProofs(send sendFunc) error {
+	proofs, err := ex.Forks()
+	if err != nil {
+		return err
+	}
+	for _, rest := range proofs {
+		for len(rest) > 0 {
+			n := min(len(rest), hotline.ExportChunk)
+			if err := send(&desk.Reply{Fork: &desk.ForkPiece{Bytes: rest[:n], Last: n == len(rest)}}); err != nil {
+				return err
+			}
+			rest = rest[n:]
+		}
+	}
+	return nil
 }

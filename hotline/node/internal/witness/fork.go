@@ -109,6 +109,20 @@ func buildForkProof(conventions []*hotline.SignedConvention, directories []*hotl
 		hotline.SignedHead{Note: x.Note}, path)
 }
 
+// ForkProofs returns the saved proofs.
+func (w *Witness) ForkProofs() (proofs [][]byte, _ error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, name := range w.listForks(proofSuffix) {
+		raw, err := os.ReadFile(filepath.Join(w.dir, name+proofSuffix))
+		if err != nil {
+			return nil, err
+		}
+		proofs = append(proofs, raw)
+	}
+	return proofs, nil
+}
+
 // ForkAlarms returns an alarm for each peer that has shown us two conflicting versions of its log.
 func (w *Witness) ForkAlarms() (list []string) {
 	w.mu.Lock()
