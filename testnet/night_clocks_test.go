@@ -52,7 +52,6 @@ func (n *night) misstartClock(p *party) {
 	c.until = n.now() + max(skew, 0)
 	c.stands = span{n.now(), c.until}
 	p.failing.Store(false)
-	delete(n.asleep, peer)
 	n.flashToSleepers(peer, p)
 }
 
@@ -70,7 +69,8 @@ func (n *night) restartWithClock(p *party, skew hotline.Time) {
 }
 
 func (n *night) flashToSleepers(from, p *party) {
-	n.write(from, hotline.KindText, "", officer.Answers{"to": {string(p.Code)}, "precedence": {"FLASH"}})
+	delete(n.asleep, from)
+	n.write(from, hotline.KindText, "", officer.Answers{"to": {string(p.Code)}, "precedence": {"FLASH"}, "status": {"ACTUAL"}})
 	n.asleep[p] = max(n.asleep[p], n.now()+n.minutes(15, 40))
 	n.note("%s lets its desk wait until %s", p.Code, clockTime(n.asleep[p]))
 }

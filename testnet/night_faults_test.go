@@ -17,9 +17,11 @@ func hadFault(notes []*nodeNote, node string, s span) bool {
 	return slices.ContainsFunc(notes, func(m *nodeNote) bool { return m.node == node && m.overlaps(s) })
 }
 
+func (n *night) allChannelsFailed(node string, s span) bool { return hadFault(n.mutes, node, s) }
+
 // wasMute reports whether a page that a node sent only once may have reached nobody.
 func (n *night) wasMute(node string, s span) bool {
-	return hadFault(n.mutes, node, s) || hadFault(n.drops, node, s)
+	return n.allChannelsFailed(node, s) || hadFault(n.drops, node, s)
 }
 
 // faultEnd draws the end of a fault. It lies before the quiet hour is over.

@@ -159,10 +159,9 @@ func (r *partyRecord) checkPaged(it *item) []breach {
 func (r *partyRecord) checkPagedPastDrops(it *item) []breach {
 	term := max(hotline.Time(r.n.terms.Acknowledge.At(it.precedence)), minute)
 	taken := r.taken(it, it.made)
-	allFail := func(node string, s span) bool { return hadFault(r.n.mutes, node, s) }
 	for t := it.due + term + slack; t < min(it.open.until, r.n.end) && !it.pagesOnce(); t += 10 * second {
 		s := span{t - term - slack, t}
-		if hadFault(r.n.drops, r.seats[0].cfg.Node, s) && r.couldPageUnless(allFail, s) &&
+		if hadFault(r.n.drops, r.seats[0].cfg.Node, s) && r.couldPageUnless(r.n.allChannelsFailed, s) &&
 			!slices.ContainsFunc(taken, s.overlaps) && r.lastPage(it, t) < s.from {
 			return []breach{{"silence behind a queue", r.party, t, "the second channel got no page for " + it.String()}}
 		}
@@ -170,8 +169,10 @@ func (r *partyRecord) checkPagedPastDrops(it *item) []breach {
 	return nil
 }
 
-// checkRungs checks that each rung of an urgent item pages its people, whatever was taken.
+// checkRungs checks that each rung of an urgent item pages its people, whatever was taken. Only
+// the first may be lost in a channel that drops it.
 func (r *partyRecord) checkRungs() (list []breach) {
+	paged := map[*item]bool{}
 	for _, e := range r.n.logs[r.Code] {
 		rung, ok := e.Content.(*hotline.Due)
 		if !ok || len(rung.Targets) == 0 {
@@ -182,8 +183,15 @@ func (r *partyRecord) checkRungs() (list []breach) {
 			return it.duty == rung.Duty && it.subject.ID == rung.Subject && it.peers[0] == rung.Peer &&
 				urgent(it.precedence) && around.until < min(it.open.until, r.n.end)
 		})
+		if i < 0 {
+			continue
+		}
+		wasMute := r.n.wasMute
+		if paged[r.items[i]] {
+			wasMute = r.n.allChannelsFailed
+		}
 		// A slow clock dates a rung before its statement really came.
-		if i < 0 || !r.couldPage(around) ||
+		if paged[r.items[i]] = true; !r.couldPageUnless(wasMute, around) ||
 			r.n.wrongClock.affects(r.party, span{around.from, max(around.until, r.items[i].open.from)}) {
 			continue
 		}

@@ -47,10 +47,11 @@ func (c *ClockGuard) HandOverIfWrong(ctx context.Context) bool {
 	log := c.group.cfg.Log
 	log.Warn("this node hands over leadership", "why", "its clock disagrees with the majority's", "to", better)
 	err := c.group.TransferLeadershipTo(ctx, better)
-	if err != nil && ctx.Err() == nil {
+	if err != nil && ctx.Err() == nil { // success ends the term, and with it ctx
 		log.Warn("this node could not hand over leadership", "why", err)
+		return false
 	}
-	return err == nil
+	return true
 }
 
 // Run repeats HandOverIfWrong until ctx ends: every second, unless the clock is confirmed.
