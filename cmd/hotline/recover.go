@@ -224,7 +224,8 @@ func (s *session) reportLostEntries(ctx context.Context, p *prompter, r *recover
 		loss = r.DescribeLostEntries(own.Closed.Size)
 	}
 	text := fmt.Sprintf("%s had to restore its log: %s. Generation %d is in force, and knows none of the earlier "+
-		"cases. Please send again what we have not acknowledged, or still have to answer, and do so outside our old cases.",
+		"cases. Please send again what we have not acknowledged, or still have to answer, and each warning "+
+		"of an attack that goes on. Do so outside our old cases.",
 		own.Party, loss, own.Generation)
 	var to []hotline.Party
 	for _, m := range c.Parties {
