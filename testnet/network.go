@@ -74,6 +74,8 @@ type Options struct {
 	Relay bool
 	// Tune, if not nil, changes the configuration of each node before it is written.
 	Tune func(*config.Config)
+	// Members, if not nil, changes the members of the convention before it is signed.
+	Members func([]hotline.Member)
 	// Reader gives each party with nodes the key P1 for a program, with this role. It needs suite
 	// 3.
 	Reader hotline.Role
@@ -208,7 +210,7 @@ func (w *Network) makeParties(opt Options) error {
 	if err := w.writeSensorFiles(); err != nil {
 		return err
 	}
-	return w.writeDocumentsAndConfigs(opt.Terms, opt.Suite, now()-hotline.Time(cmp.Or(opt.Age, backdated).Milliseconds()))
+	return w.writeDocumentsAndConfigs(opt, now()-hotline.Time(cmp.Or(opt.Age, backdated).Milliseconds()))
 }
 
 func ensureEmptyDir(dir string) (absDir string, err error) {
@@ -335,11 +337,11 @@ func (w *Network) allParties() []*Party {
 
 // writeDocumentsAndConfigs creates the convention and each party's directory, signed and valid from
 // the given time, and writes the settings of nodes and officers.
-func (w *Network) writeDocumentsAndConfigs(terms hotline.Terms, suite uint64, validFrom hotline.Time) error {
+func (w *Network) writeDocumentsAndConfigs(opt Options, validFrom hotline.Time) error {
 	c := hotline.Convention{Name: "Convention on early warning, test network", Overlap: time.Hour.Milliseconds(),
-		Amend: hotline.Share{Num: 2, Den: 3}, Terms: terms, Suite: suite, Witnesses: 7,
+		Amend: hotline.Share{Num: 2, Den: 3}, Terms: opt.Terms, Suite: opt.Suite, Witnesses: 7,
 		Questions: DemoQuestions(), Always: []string{"health", "nuclear"}}
-	if suite >= hotline.Suite3 {
+	if opt.Suite >= hotline.Suite3 {
 		c.Translations = demoTranslations
 	}
 	for _, p := range w.allParties() {
@@ -347,6 +349,9 @@ func (w *Network) writeDocumentsAndConfigs(terms hotline.Terms, suite uint64, va
 	}
 	for _, p := range w.guests {
 		c.Parties = append(c.Parties, hotline.Member{Party: p.Code, Root: p.Root().Public()})
+	}
+	if opt.Members != nil {
+		opt.Members(c.Parties)
 	}
 	if err := w.signDocuments(c, validFrom); err != nil {
 		return err

@@ -17,7 +17,7 @@ const (
 
 // officerSteps lists the steps of a statement. Each imports only earlier ones, and a pure package
 // none that has a connection.
-var officerSteps = []string{"form", "group", "query", "compose", "check", "sign"}
+var officerSteps = []string{"form", "group", "query", "compose", "review", "sign"}
 
 func checkOfficerSteps(r *repository) (breaches []string) {
 	methods := map[string]int{}

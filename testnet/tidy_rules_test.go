@@ -50,7 +50,7 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"hotline/a.go": "package"}, "hotline/a.go: does not parse"},
 	},
 	"the officer's steps depend one way, and stay small": {
-		{fixture{officerInternal + "sign/a.go": goFile(modulePath+"/"+officerInternal+"check", "")}, ""},
+		{fixture{officerInternal + "sign/a.go": goFile(modulePath+"/"+officerInternal+"review", "")}, ""},
 		{fixture{officerInternal + "query/a.go": goFile(modulePath+"/"+officerInternal+"compose", "")}, "may not import"},
 		{fixture{officerInternal + "compose/a.go": goFile(modulePath+"/"+officerInternal+"query", "")}, "may not import"},
 		{fixture{officerInternal + "query/a.go": goFile("", strings.Repeat("func (T) f() {}\n", maxMethods+1))}, "divide it"},

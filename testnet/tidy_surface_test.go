@@ -39,7 +39,7 @@ var releasedNames = map[string]int{
 	"ops/manual":             2,
 	"ops/officer":            437,
 	"ops/officer/terminal":   58,
-	"ops/officer/view":       179,
+	"ops/officer/view":       180,
 	"ops/page":               44,
 	"ops/page/kinds":         3,
 	"ops/recovery":           29,

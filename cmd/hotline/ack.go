@@ -140,7 +140,7 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 	}
 	m.Seats = cmp.Or(seats, m.Seats)
 	h := &st.Header
-	found, err := s.check(ctx, m)
+	r, err := s.review(ctx, m)
 	if err != nil {
 		return err
 	}
@@ -149,19 +149,20 @@ func (s *session) acknowledge(ctx context.Context, id string, note *hotline.Note
 		p.WriteStatement(s.Documents, st, body)
 		p.WriteMeaning(h, body, nil)
 	}
-	writeWrappedText(p, found.Cautions(p.Book)...)
-	if confirmFirst || s.isInteractive() && len(found.Addresses()) > 0 {
-		mine := m.Header()
-		if err := s.confirmSigning(ctx, p, &mine, nil); err != nil {
+	if confirmFirst || s.isInteractive() && len(r.Consent) > 0 {
+		if err := s.confirmSigning(p, m, r); err != nil {
 			return err
 		}
-		signer = s.signer(found.Addresses()...)
+		signer = s.signer(r.Consent...)
+	} else {
+		writeCautions(p, r)
 	}
 	sent, err := signer.Deliver(ctx, m)
 	if err != nil {
 		return err
 	}
 	result := sentStatementJSON(sent)
+	result["cautions"] = cautionsJSON(r)
 	result["acknowledged"] = map[string]any{"id": st.ID.String(), "kind": view.JSONValue(h.Kind),
 		"from": string(h.From), "status": view.JSONValue(h.Status),
 		"precedence": view.JSONValue(h.Precedence), "words": s.newPrinter(s.out).Formatter().FirstWords(body)}

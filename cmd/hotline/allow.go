@@ -1,19 +1,19 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"net/netip"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 )
 
 // allowFlag names the option by which a script answers the check before signing.
-const allowFlag = "allow-address"
+const allowFlag = schema.AllowAddress
 
 // addressList is the value of an option that takes IP addresses.
 type addressList []netip.Addr
@@ -35,21 +35,12 @@ func (l *addressList) Set(text string) error {
 
 // addAllowFlag gives a command that signs for other parties the option allowFlag.
 func (a *app) addAllowFlag(cmd *cobra.Command) {
-	cmd.Flags().Var(&a.allowed, allowFlag, "victim's address that other parties may read here, may be given again")
+	cmd.Flags().Var(&a.allowed, allowFlag,
+		"address of a victim, or under another party's strict label, that others may read here; may be given again")
 }
 
 // signer returns the signer for a statement that may show the addresses of the command line, and
 // those that the officer has seen and confirmed.
 func (s *session) signer(confirmed ...netip.Addr) *officer.Signer {
 	return s.Signer().Allowing(s.allowed...).Allowing(confirmed...)
-}
-
-// check runs the check before signing. A script cannot be asked, so it is refused before anything
-// is printed or uploaded.
-func (s *session) check(ctx context.Context, m *officer.Message) (*officer.Check, error) {
-	found, err := s.Composer().Check(ctx, m)
-	if err == nil && !s.isInteractive() {
-		err = s.signer().Admit(found)
-	}
-	return found, err
 }

@@ -98,7 +98,8 @@ func runScenes(t *testing.T, dir string, terms hotline.Terms, changes ...func(*t
 		Condition: func(name string) (bool, error) { return name == fmt.Sprint("suite", options.Suite), nil },
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"capture": capture,
 			"await": await, "next": awaitKind, "decrypt": decryptAll, "halt": halt, "shorten": shorten,
-			"follow": follow, "attack": attack, "proposed": proposedReply, "manual": typeManual, "typed": typedAll},
+			"follow": follow, "attack": attack, "proposed": proposedReply, "manual": typeManual, "typed": typedAll,
+			"cautioned": cautioned, "down": awaitDown},
 	})
 }
 

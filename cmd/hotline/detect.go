@@ -98,13 +98,16 @@ func (s *session) submitDetectionOnce(ctx context.Context, idempotencyKey string
 	if err != nil {
 		return err
 	}
-	p := s.newPrinter(s.err)
-	p.WritePreSigningCautions(nil, m.Body)
-	writeWrappedText(p, m.ObservationCautions(p.Book)...)
+	r, err := s.review(ctx, m)
+	if err != nil {
+		return err
+	}
 	if s.isInteractive() && answers.Text(schema.Observation) != "" {
-		if _, err := s.confirmStatement(ctx, m); err != nil {
+		if _, err := s.confirmStatement(ctx, m, r); err != nil {
 			return err
 		}
+	} else {
+		writeCautions(s.newPrinter(s.err), r)
 	}
 	sent, err := s.Signer().SubmitDetectionOnce(ctx, m, idempotencyKey)
 	if err != nil {
@@ -113,7 +116,7 @@ func (s *session) submitDetectionOnce(ctx context.Context, idempotencyKey string
 	if sent.Place.Existing && !s.json {
 		fmt.Fprintln(s.err, "hotline: this key has a case already, and nothing was added to it")
 	}
-	return s.showSentStatements(sent)
+	return s.showSentStatements(sent, r)
 }
 
 // sensorFileFlags holds the flags that control how a sensor's file is imported.

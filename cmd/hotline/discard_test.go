@@ -73,7 +73,7 @@ func TestOptionSurvivesTheQuestions(t *testing.T) {
 	s.in = strings.NewReader("First?\n")
 	given := officer.Answers{"text": {"Second?"}, "to": {"XB"}, "status": {"TEST"}, "precedence": {"ROUTINE"}}
 	p := s.newPrinter(s.err)
-	u, _, err := s.promptAnswers(t.Context(), p, officer.FormOf(hotline.KindInquiry), "", given, given, false)
+	u, err := s.promptAnswers(t.Context(), p, officer.FormOf(hotline.KindInquiry), "", given, given, false)
 	if err != nil {
 		t.Fatal(err)
 	}

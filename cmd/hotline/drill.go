@@ -165,8 +165,12 @@ func newDrillRunCmd(a *app) *cobra.Command {
 		return a.withSession(func(ctx context.Context, s *session, _ []string) error {
 			d := player.Desk{Session: s.Session, Progress: s.printDrillProgress}
 			if !yes {
-				d.Confirm = func(ctx context.Context, step *drill.Step, h *hotline.Header) error {
-					s.writeAudienceAndCautions(ctx, s.newPrinter(s.err), h, nil)
+				d.Confirm = func(ctx context.Context, step *drill.Step, m *officer.Message) error {
+					r, err := s.review(ctx, m)
+					if err != nil {
+						return err
+					}
+					writeReview(s.newPrinter(s.err), r)
 					return s.promptForYes(fmt.Sprintf("%s: sign this %s of the EXERCISE %s as %s? [y/N] ", step.ID,
 						step.Do, x.Name, s.Self.Name))
 				}

@@ -4,12 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/ceremony"
@@ -185,64 +186,39 @@ func (s *session) sendForm(ctx context.Context, f *officer.Form, subjectID strin
 	if err != nil {
 		return err
 	}
-	found, err := s.check(ctx, m)
+	r, err := s.review(ctx, m)
 	if err != nil {
 		return err
 	}
-	h, p := m.Header(), s.newPrinter(s.err)
-	cautions := found.Cautions(p.Book)
-	p.WritePreSigningCautions(m.Hit, m.Body)
-	writeWrappedText(p, m.ObservationCautions(p.Book)...)
 	s.reportKeptRows(ctx, f, subjectID, answers, m.Body)
-	writeWrappedText(p, s.Reader().NoVotingRightCaution(ctx, p.Book, &h))
-	if m.Cosigner != nil {
-		h.Authors = []keys.ID{s.Self.Key.ID(), m.Cosigner.Key.ID()}
-	}
 	pasted := f.Kind == hotline.KindDetection && answers.Text(schema.Observation) != ""
-	if s.isInteractive() && (pasted || len(cautions) > 0 || officer.SingleSignerCaution(p.Book, &h)+
-		s.Reader().UnassessedAddresseeWarning(ctx, p.Book, &h) != "") {
-		return s.confirmAndSendRisky(ctx, m)
+	if s.isInteractive() && (pasted || r.Asks()) {
+		u, err := s.confirmStatement(ctx, m, r)
+		if err != nil {
+			return err
+		}
+		return s.sendConfirmedStatement(ctx, u)
 	}
-	writeWrappedText(p, cautions...)
-	if err := s.confirmTLPDowngrade(ctx, &h, m.Hit); err != nil {
-		return err
-	}
-	if err := s.confirmDuplicateReport(ctx, &h, m.Body, m.Hit, s.isInteractive()); err != nil {
-		return err
-	}
-	if err := s.signAndSend(ctx, m); err != nil {
+	writeCautions(s.newPrinter(s.err), r)
+	if err := s.signAndSend(ctx, m, r); err != nil {
 		return err
 	}
 	if assumed {
 		fmt.Fprintln(s.err, "hotline: no --state was given, so the facts say ongoing: give --state")
 	}
-	writeWrappedText(p, s.Reader().AlreadyAlertedCaution(ctx, p.Book, &h))
 	return nil
 }
 
-// confirmAndSendRisky shows a statement that has no second signer, goes to a party that no
-// assessment names, has pasted rows, or in which the check has found something.
-// It sends it if the officer agrees.
-func (s *session) confirmAndSendRisky(ctx context.Context, m *officer.Message) error {
-	if err := s.Courier().SendFile(ctx, m); err != nil {
-		return err
-	}
-	u, err := s.confirmStatement(ctx, m)
-	if err != nil {
-		return err
-	}
-	return s.sendConfirmedStatement(ctx, u, m.Hit)
-}
-
-// confirmStatement shows the statement of a message, and fails unless the officer agrees.
-func (s *session) confirmStatement(ctx context.Context, m *officer.Message) (*officer.Unsigned, error) {
-	u, err := s.Composer().Prepare(ctx, m)
+// confirmStatement shows the statement of a message with its review, and fails unless the officer
+// agrees.
+func (s *session) confirmStatement(ctx context.Context, m *officer.Message, r *officer.SigningReview) (*reviewed, error) {
+	u, err := s.prepare(ctx, m, r)
 	if err != nil {
 		return nil, err
 	}
 	p := s.newPrinter(s.err)
-	s.writeStatementForReview(ctx, p, u, m.Hit)
-	return u, s.promptForYes(p.Say("confirm", "kind", p.Kind(m.Kind), "officer", s.Self.Name) + " ")
+	s.writeStatement(p, u)
+	return u, s.confirmSigning(p, m, r)
 }
 
 // mayAssumeOngoingState reports whether err is only about a missing --state, in a command for
@@ -328,7 +304,10 @@ func answersFromFlags(cmd *cobra.Command) officer.Answers {
 	// readObservationsFile has already copied the file's text to --observation.
 	delete(answers, trafficFileFlag)
 	delete(answers, mapFlag)
-	delete(answers, allowFlag)
+	if list, ok := answers[allowFlag]; ok {
+		answers[allowFlag] = strings.Fields(list[0])
+	}
+	answers[schema.Own] = slices.Sorted(maps.Keys(answers))
 	return answers
 }
 

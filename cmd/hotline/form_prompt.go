@@ -33,11 +33,12 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, subjectID str
 	s.writeMarksAtHandover(ctx, p, f.Kind)
 	fromFlags := maps.Clone(answers)
 	for askOptional := false; ; {
-		u, hit, err := s.promptAnswers(ctx, p, f, subjectID, fromFlags, answers, askOptional)
+		u, err := s.promptAnswers(ctx, p, f, subjectID, fromFlags, answers, askOptional)
 		if err != nil {
 			return err
 		}
-		s.writeStatementForReview(ctx, p, u, hit)
+		s.writeStatement(p, u)
+		writeReview(p, u.review)
 		answer, err := s.promptLine(p.Say("confirm", "kind", p.Kind(f.Kind), "officer", s.Self.Name) +
 			"  " + p.Text("terminal.more") + " ")
 		if err != nil {
@@ -49,54 +50,68 @@ func (s *session) promptForm(ctx context.Context, f *officer.Form, subjectID str
 		if err := requireYes(answer); err != nil {
 			return err
 		}
-		return s.sendConfirmedStatement(ctx, u, hit)
+		return s.sendConfirmedStatement(ctx, u)
 	}
 }
 
-// writeStatementForReview prints a statement with its readers, before the question whether to sign
-// it.
-func (s *session) writeStatementForReview(ctx context.Context, p *terminal.Sheet, u *officer.Unsigned,
-	hit *hotline.Hit) {
+// reviewed is a statement that waits for the officer's consent.
+type reviewed struct {
+	*officer.Unsigned
+	message *officer.Message
+	review  *officer.SigningReview
+}
+
+// prepare builds the statement of a reviewed message. Its file goes ahead.
+func (s *session) prepare(ctx context.Context, m *officer.Message, r *officer.SigningReview) (*reviewed, error) {
+	if err := s.Courier().SendFile(ctx, m); err != nil {
+		return nil, err
+	}
+	u, err := s.Composer().Prepare(ctx, m)
+	return &reviewed{u, m, r}, err
+}
+
+// writeStatement prints a statement before the question whether to sign it.
+func (s *session) writeStatement(p *terminal.Sheet, u *reviewed) {
 	st := u.Whole()
 	fmt.Fprintln(p)
-	p.WriteUnsignedStatement(s.Documents, st, u.AddReviewRows)
+	p.WriteUnsignedStatement(s.Documents, st, u.AddRows)
 	p.WriteMeaning(&st.Header, u.Body, nil)
-	s.writeAudienceAndCautions(ctx, p, &st.Header, hit)
 }
 
 // sendConfirmedStatement signs and sends a statement that the officer has agreed to.
-func (s *session) sendConfirmedStatement(ctx context.Context, u *officer.Unsigned, hit *hotline.Hit) error {
-	if err := s.confirmDuplicateReport(ctx, &u.Whole().Header, u.Body, hit, true); err != nil {
+func (s *session) sendConfirmedStatement(ctx context.Context, u *reviewed) error {
+	b := s.readerCodebook()
+	if err := s.confirmAgain(ctx, u.review, b.Say("confirm", "kind", b.Kind(u.Header.Kind), "officer", s.Self.Name), true); err != nil {
 		return err
 	}
-	signed, err := s.signer(u.Check().Addresses()...).SignAll(u)
+	signed, err := s.signer(u.review.Consent...).SignAll(u.Unsigned)
 	if err != nil {
 		return err
 	}
 	key := ""
-	if hit != nil {
+	if hit := u.message.Hit; hit != nil {
 		key = hit.Key
 	}
 	sent, err := s.Signer().SendAll(ctx, signed, key)
 	if err != nil {
 		return err
 	}
-	return s.showSentStatements(sent)
+	return s.showSentStatements(sent, u.review)
 }
 
 // promptAnswers prompts until the answers make a valid statement. If askOptional is set, it also
 // asks the optional questions. fromFlags holds the answers from the command line; afterPrompts
 // holds those and the ones typed at prompts.
 func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *officer.Form, subjectID string,
-	fromFlags, afterPrompts officer.Answers, askOptional bool) (*officer.Unsigned, *hotline.Hit, error) {
+	fromFlags, afterPrompts officer.Answers, askOptional bool) (*reviewed, error) {
 	asked, refused := map[string]bool{}, ""
 	for {
 		if err := s.settleObservations(f.Kind, afterPrompts); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		g, err := s.Composer().Guide(ctx, f, subjectID, afterPrompts)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		i := slices.IndexFunc(g.Questions, func(q officer.Question) bool {
 			_, known := afterPrompts[q.Name]
@@ -106,13 +121,13 @@ func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *offic
 			q := &g.Questions[i]
 			asked[q.Name], refused = true, ""
 			if afterPrompts[q.Name], err = s.promptQuestion(p, q); err != nil {
-				return nil, nil, err
+				return nil, err
 			}
 			continue
 		}
-		u, hit, err := s.buildStatement(ctx, g, subjectID, fromFlags, afterPrompts)
+		u, err := s.buildStatement(ctx, g, subjectID, fromFlags, afterPrompts)
 		if promptsToRepeat(g.Questions, err) == nil {
-			return u, hit, err
+			return u, err
 		}
 		wrong := officer.Explain(err)
 		fmt.Fprintln(p, wrong.Text)
@@ -124,7 +139,7 @@ func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *offic
 // question. It passes on flags for which the form has no question, so that they are used or
 // refused, never dropped.
 func (s *session) buildStatement(ctx context.Context, g *officer.Guide, subjectID string,
-	fromFlags, afterPrompts officer.Answers) (_ *officer.Unsigned, sourceHit *hotline.Hit, _ error) {
+	fromFlags, afterPrompts officer.Answers) (*reviewed, error) {
 	merged := officer.Answers{}
 	maps.Copy(merged, fromFlags)
 	for _, q := range g.Questions {
@@ -136,13 +151,13 @@ func (s *session) buildStatement(ctx context.Context, g *officer.Guide, subjectI
 	}
 	m, err := s.Composer().Fill(ctx, g.Form, subjectID, merged)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	if err = s.Courier().SendFile(ctx, m); err != nil {
-		return nil, nil, err
+	r, err := s.review(ctx, m)
+	if err != nil {
+		return nil, err
 	}
-	u, err := s.Composer().Prepare(ctx, m)
-	return u, m.Hit, err
+	return s.prepare(ctx, m, r)
 }
 
 // isAlwaysAsked reports whether the officer is prompted for q even when optional questions are

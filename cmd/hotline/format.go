@@ -23,6 +23,10 @@ func (s *session) writeInExportFormat(ctx context.Context, v *desk.ShowView, st 
 		fmt.Fprintf(s.err, "hotline: %s retracted its alert in this case, but not this %s: ask before you block\n",
 			v.Item.From, v.Item.Kind)
 	}
+	if v.Item.Retracted == nil { // but the owner of a value that it repeats may have taken that back
+		p := s.newPrinter(s.err)
+		writeWrappedText(p, p.Formatter().ListingAdvice(indicators.Listings([]indicators.Report{*report}))...)
+	}
 	if format == indicators.XARF {
 		return s.writeAbuseReports(report, abuse)
 	}

@@ -51,11 +51,14 @@ func newPictureSendCmd(a *app, week *string) *cobra.Command {
 		p := s.newPrinter(s.err)
 		p.WriteBody(of)
 		m := s.Composer().Share(of, partyCodes(*to)...)
-		h := m.Header()
-		if err := s.confirmSigning(ctx, p, &h, nil); err != nil {
+		r, err := s.review(ctx, m)
+		if err == nil {
+			err = s.confirmSigning(p, m, r)
+		}
+		if err != nil {
 			return err
 		}
-		return s.signAndSend(ctx, m)
+		return s.signAndSend(ctx, m, r)
 	})
 	return cmd
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bufio"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -15,7 +14,6 @@ import (
 	"golang.org/x/term"
 
 	"example.org/hotline/cmd/internal/tty"
-	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 )
@@ -71,17 +69,6 @@ func readInterruptibly[T any](onInterrupt func(), read func() (T, error)) (T, er
 // maxAnswer limits a typed answer, in bytes. It is the size of the terminal driver's line buffer.
 const maxAnswer = 4096
 
-// writeAudienceAndCautions prints who will be able to read a statement, and any warnings for its
-// signer. hit is the hit that the statement is about, or nil.
-func (s *session) writeAudienceAndCautions(ctx context.Context, p *terminal.Sheet, h *hotline.Header,
-	hit *hotline.Hit) {
-	r := s.Reader()
-	writeWrappedText(p, r.DescribeWhoCanRead(ctx, p.Book, h)...)
-	writeWrappedText(p, r.AlreadyAlertedCaution(ctx, p.Book, h), r.LooserTLPCaution(ctx, p.Book, h, hit),
-		r.NoVotingRightCaution(ctx, p.Book, h), r.UnassessedAddresseeWarning(ctx, p.Book, h),
-		officer.SingleSignerCaution(p.Book, h))
-}
-
 // writeWrappedText prints each text that is not empty, within the width of the terminal.
 func writeWrappedText(p *terminal.Sheet, texts ...string) {
 	for _, text := range texts {
@@ -93,12 +80,6 @@ func writeWrappedText(p *terminal.Sheet, texts ...string) {
 			p.Line(text)
 		}
 	}
-}
-
-// confirmSigning names the readers of a statement, and asks whether to sign and send it.
-func (s *session) confirmSigning(ctx context.Context, p *terminal.Sheet, h *hotline.Header, hit *hotline.Hit) error {
-	s.writeAudienceAndCautions(ctx, p, h, hit)
-	return s.promptForYes(p.Say("confirm", "kind", p.Kind(h.Kind), "officer", s.Self.Name) + " ")
 }
 
 // promptForYes returns an error unless the standard input answers y or yes.

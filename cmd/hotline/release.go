@@ -81,12 +81,13 @@ func (s *session) releaseDrafts(ctx context.Context, list []*view.Draft, yes boo
 	expect()
 	p := s.newPrinter(s.err)
 	var confirmed []netip.Addr
+	var reviews []*officer.SigningReview
 	for i, d := range list {
 		if i > 0 {
 			p.Line()
 		}
-		if shown := s.writeDraftForReview(ctx, p, d); !yes {
-			confirmed = append(confirmed, shown...)
+		if reviews = append(reviews, s.writeDraftForReview(ctx, p, d)); !yes {
+			confirmed = append(confirmed, reviews[i].Consent...)
 		}
 	}
 	question := p.Say("confirm", "kind", p.Kind(list[0].Statement.Header.Kind), "officer", s.Self.Name)
@@ -99,9 +100,8 @@ func (s *session) releaseDrafts(ctx context.Context, list []*view.Draft, yes boo
 		}
 	}
 	expect() // a question ends the earlier answers
-	for _, d := range list {
-		if err := s.confirmDuplicateReport(ctx, &d.Statement.Header, d.Body, nil, !yes &&
-			s.isInteractive()); err != nil {
+	for _, r := range reviews {
+		if err := s.confirmAgain(ctx, r, question, !yes && s.isInteractive()); err != nil {
 			return err
 		}
 	}
@@ -122,12 +122,11 @@ func (s *session) releaseDrafts(ctx context.Context, list []*view.Draft, yes boo
 		return failed
 	}
 	all[0].Further = all[1:]
-	return cmp.Or(s.showSentStatements(all[0]), failed)
+	return cmp.Or(s.showSentStatements(all[0], reviews...), failed)
 }
 
-// writeDraftForReview prints a draft with its readers, before the officer releases it. It returns
-// the victims' addresses that it has pointed out.
-func (s *session) writeDraftForReview(ctx context.Context, p *terminal.Sheet, d *view.Draft) []netip.Addr {
+// writeDraftForReview prints a draft with its review, before the officer releases it.
+func (s *session) writeDraftForReview(ctx context.Context, p *terminal.Sheet, d *view.Draft) *officer.SigningReview {
 	st := d.Whole()
 	p.WriteStatement(s.Documents, st, d.Body)
 	p.WriteMeaning(&st.Header, d.Body, nil)
@@ -137,11 +136,10 @@ func (s *session) writeDraftForReview(ctx context.Context, p *terminal.Sheet, d 
 		p.WriteStatement(s.Documents, part.Statement, part.Body)
 	}
 	s.writeMarksAtHandover(ctx, p, st.Header.Kind)
-	s.writeAudienceAndCautions(ctx, p, &st.Header, nil)
-	found, _ := s.Composer().CheckDraft(ctx, d) // the release checks again, and reports an error
-	writeWrappedText(p, found.Cautions(p.Book)...)
+	r := s.Composer().ReviewDraft(ctx, p.Formatter(), d)
+	writeReview(p, r)
 	s.writeHandoverNotes(ctx, p, &st.Header)
-	return found.Addresses()
+	return r
 }
 
 // storedDrafts returns the drafts that the group holds, and names those that cannot be released.
@@ -172,26 +170,23 @@ func (s *session) listDrafts(ctx context.Context) error {
 			d := &list[i]
 			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since,
 				s.Profile().Author(english, s.Party(), d.Next())))
-			writeWrappedText(p, s.Reader().AlreadyAlertedCaution(ctx, p.Book, &d.Statement.Header))
-			writeWrappedText(p, s.whyNotReleasable(ctx, p.Book, d))
+			writeWrappedText(p, s.whatBecameOf(ctx, p, d)...)
 		}
 		p.Line(p.Say("drafts", "count", strconv.Itoa(len(list))))
 		p.WriteNotice()
 	})
 }
 
-// whyNotReleasable returns why this officer's release of a drafted follow-up would be refused, or "".
-func (s *session) whyNotReleasable(ctx context.Context, b *codebook.Book, d *view.Draft) string {
-	if k := d.Statement.Header.Kind; k != hotline.KindSupplement && k != hotline.KindProgress && k != hotline.KindFinal {
-		return ""
+// whatBecameOf says so if an automatic alert has overtaken a draft, or if this officer's release
+// of a follow-up would be refused.
+func (s *session) whatBecameOf(ctx context.Context, p *terminal.Sheet, d *view.Draft) []string {
+	switch d.Statement.Header.Kind {
+	case hotline.KindAlert:
+		return s.Composer().ReviewDraft(ctx, p.Formatter(), d).Texts("overtaken")
+	case hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal:
+		if whole, err := s.Reader().Draft(ctx, d.Statement.ID.String()); err == nil { // or else it waits for a colleague
+			return s.Composer().ReviewDraft(ctx, p.Formatter(), whole).Texts("not-releasable")
+		}
 	}
-	whole, err := s.Reader().Draft(ctx, d.Statement.ID.String())
-	if err != nil {
-		return "" // it waits for a colleague
-	}
-	if _, err = s.Composer().CheckDraft(ctx, whole); err == nil {
-		return ""
-	}
-	why, _, _ := officer.Explain(err).In(b)
-	return why
+	return nil
 }

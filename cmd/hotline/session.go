@@ -88,53 +88,21 @@ func checkCopyIsCurrent(ctx context.Context, dir string) error {
 		"%s is written, but is not current: %s", dir, officer.Explain(err).Text)
 }
 
-// printWarning prints a non-fatal error of a session. Content withheld from an adviser is expected,
-// so that message is printed as a note.
+// printWarning prints a non-fatal error of a session. The review tells what is withheld from an
+// adviser.
 func (a *app) printWarning(err error) {
-	if f := officer.Explain(err); f.Code == "withheld" {
-		fmt.Fprintln(a.err, "Note:", strings.TrimPrefix(f.Error(), f.Code+": "))
-		return
+	if officer.Explain(err).Code != "withheld" {
+		fmt.Fprintf(a.err, "hotline: %v\n", err)
 	}
-	fmt.Fprintf(a.err, "hotline: %v\n", err)
 }
 
-// signAndSend signs and sends a message, and prints the outcome.
-func (s *session) signAndSend(ctx context.Context, m *officer.Message) error {
+// signAndSend signs and sends a message, and prints the outcome with the codes of its reviews.
+func (s *session) signAndSend(ctx context.Context, m *officer.Message, shown ...*officer.SigningReview) error {
 	sent, err := s.signer().Deliver(ctx, m)
 	if err != nil {
 		return err
 	}
-	return s.showSentStatements(sent)
-}
-
-// confirmDuplicateReport warns if the same event was reported before. If mayPrompt is set, the
-// officer must confirm again.
-func (s *session) confirmDuplicateReport(ctx context.Context, h *hotline.Header, body hotline.Body, hit *hotline.Hit,
-	mayPrompt bool) error {
-	first := s.Reader().CheckNotAlreadyReported(ctx, h, body)
-	if first == nil {
-		return nil
-	}
-	if !mayPrompt {
-		fmt.Fprintf(s.err, "hotline: %v\n", first)
-		return nil
-	}
-	p := s.newPrinter(s.err)
-	text, _, _ := officer.Explain(first).In(p.Book)
-	fmt.Fprintln(p, text)
-	return s.confirmSigning(ctx, p, h, hit)
-}
-
-// confirmTLPDowngrade warns if a statement's TLP label is less restrictive than that of its source
-// material. At a terminal the officer must confirm.
-func (s *session) confirmTLPDowngrade(ctx context.Context, h *hotline.Header, hit *hotline.Hit) error {
-	p := s.newPrinter(s.err)
-	wider := s.Reader().LooserTLPCaution(ctx, p.Book, h, hit)
-	if wider != "" && s.isInteractive() {
-		return s.confirmSigning(ctx, p, h, hit)
-	}
-	writeWrappedText(p, wider)
-	return nil
+	return s.showSentStatements(sent, shown...)
 }
 
 // skew returns the whole minutes between two readings of clocks, or 0 if they count as the same.
@@ -164,7 +132,7 @@ func (s *session) compareClocksAfter(sent []*view.Sent) {
 	}
 }
 
-func (s *session) showSentStatements(x *view.Sent) error {
+func (s *session) showSentStatements(x *view.Sent, shown ...*officer.SigningReview) error {
 	all := append([]*view.Sent{x}, x.Further...)
 	s.compareClocksAfter(all)
 	var views []map[string]any
@@ -175,6 +143,7 @@ func (s *session) showSentStatements(x *view.Sent) error {
 	if len(views) > 1 { // the addressees did not fit into one statement
 		result = map[string]any{"statements": views}
 	}
+	result["cautions"] = cautionsJSON(shown...)
 	var requests *view.Requests
 	if x.Place != nil {
 		requests = s.fetchInquiryProgress(x.Statement)

@@ -55,7 +55,7 @@ func newShowCmd(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&abuse.reporter, "reporter", "",
 		`with --format xarf: your team, as "CERT XA <abuse@cert.example>"; default: reporter in profile.toml`)
 	cmd.Flags().StringVar(&abuse.source, "source", "", "with --format xarf: only the report on this address")
-	needs := func(args []string) officer.Needs { return officer.Needs{Cases: args, Notes: args} }
+	needs := func(args []string) officer.Needs { return officer.Needs{Cases: args, Notes: args, Origins: true} }
 	inLog := a.withAct(needs, func(ctx context.Context, s *session, args []string) error {
 		if printed.file != "" {
 			return s.writeCaseReport(ctx, args[0], &printed)

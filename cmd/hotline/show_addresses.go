@@ -28,7 +28,10 @@ func (s *session) fetchAddresses(ctx context.Context, st *hotline.Statement) []i
 func addressesJSON(list []indicators.Listing) (result []map[string]any) {
 	for _, l := range list {
 		x := map[string]any{"listing": string(l.State), "statement": l.Report.ID, "from": l.Report.Party,
-			"tlp": l.TLP.String()}
+			"tlp": l.TLP.String(), "owner": l.Owner}
+		if l.RetractedBy != "" && l.State != indicators.Retracted {
+			x["disputed"] = true
+		}
 		switch {
 		case l.Indicator != "":
 			x["indicator"] = l.Indicator
@@ -45,7 +48,7 @@ func addressesJSON(list []indicators.Listing) (result []map[string]any) {
 // writeAddresses prints the addresses of a case, unless the statement above has said it all.
 func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listing) {
 	if slices.ContainsFunc(list, func(l indicators.Listing) bool {
-		return l.Report.ID != shown.String() || l.State == indicators.NoLongerListed
+		return l.Report.ID != shown.String() || l.State == indicators.NoLongerListed || l.RetractedBy != ""
 	}) {
 		fmt.Fprintln(p)
 		p.WriteRows(p.Formatter().Fields().AddListings(list).Rows...)

@@ -312,8 +312,7 @@ func TestWarnAtATerminal(t *testing.T) {
 	end()
 	end = s.start("send", "alert", id, "--text", "Once more.")
 	s.see("You send this alone")
-	s.press("[y/N]", "y\n")
-	s.press("[y/N]", "y\n") // it repeats the alert before
+	s.press("[y/N]", "y\n") // the same review says that it repeats the alert before
 	s.see("on its way to XB")
 	end()
 }

@@ -61,13 +61,13 @@ func newWarnCmd(a *app) *cobra.Command {
 		}
 		signer := s.signer()
 		if !*yes {
-			signer = s.signer(w.Addresses()...)
+			signer = s.signer(w.review.Consent...)
 		}
-		sent, err := signer.Warn(ctx, w)
+		sent, err := signer.Warn(ctx, w.Warning)
 		if err != nil {
-			return partialWarningError(w, sent, err)
+			return partialWarningError(w.Warning, sent, err)
 		}
-		return s.showSentWarning(w, sent)
+		return s.showSentWarning(w.Warning, w.review, sent)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if !*yes && !a.isInteractive() {
@@ -78,10 +78,16 @@ func newWarnCmd(a *app) *cobra.Command {
 	return cmd
 }
 
+// reviewedWarning is a warning with the review that was shown.
+type reviewedWarning struct {
+	*officer.Warning
+	review *officer.SigningReview
+}
+
 // planWarning plans a warning from the given answers, without prompting, and prints the statements
 // to be signed.
 func (s *session) planWarning(ctx context.Context, subjectID string,
-	answers officer.Answers) (*officer.Warning, error) {
+	answers officer.Answers) (*reviewedWarning, error) {
 	w, err := s.Composer().PlanWarning(ctx, subjectID, answers)
 	if err != nil {
 		return nil, err
@@ -98,18 +104,20 @@ func (s *session) planWarning(ctx context.Context, subjectID string,
 		return nil, &f
 	case err != nil:
 		return nil, err
-	case s.json:
-		writeWrappedText(p, s.Reader().PreSigningCautions(ctx, p.Formatter(), w)...)
-	case len(w.Steps) > 0:
-		writeWrappedText(p, claims...)
-		s.writeWarningForReview(ctx, p, w)
 	}
-	return w, nil
+	r := s.Composer().ReviewWarning(ctx, p.Formatter(), w)
+	if s.json {
+		writeCautions(p, r)
+	} else if len(w.Steps) > 0 {
+		writeWrappedText(p, claims...)
+		writeWarningForReview(p, w, r)
+	}
+	return &reviewedWarning{w, r}, nil
 }
 
 // promptWarning asks for the missing answers of a warning, and returns it once the officer agrees.
 func (s *session) promptWarning(ctx context.Context, subjectID string,
-	answers officer.Answers) (*officer.Warning, error) {
+	answers officer.Answers) (*reviewedWarning, error) {
 	p := s.newPrinter(s.err)
 	if subjectID == "" && answers.Text(schema.Text) == "" && answers.Text(schema.Observation) == "" {
 		var err error
@@ -135,16 +143,17 @@ func (s *session) promptWarning(ctx context.Context, subjectID string,
 			writeWrappedText(p, text)
 		}
 		if len(ask) == 0 && len(w.Steps) == 0 {
-			return w, nil
+			return &reviewedWarning{w, new(officer.SigningReview)}, nil
 		}
 		if len(ask) == 0 {
-			s.writeWarningForReview(ctx, p, w)
+			r := s.Composer().ReviewWarning(ctx, p.Formatter(), w)
+			writeWarningForReview(p, w, r)
 			answer, err := s.promptLine("\n" + p.Text("write.warn-confirm", "officer", s.Self.Name) + " ")
 			if err != nil {
 				return nil, err
 			}
 			if answer != "+" {
-				return w, requireYes(answer)
+				return &reviewedWarning{w, r}, requireYes(answer)
 			}
 			if ask, err = s.promptAnswersToChange(p, w, answers); err != nil {
 				return nil, err
@@ -245,7 +254,7 @@ func (s *session) promptWarningSubject(ctx context.Context, p *terminal.Sheet) (
 
 // writeWarningForReview prints a planned warning for review: each statement, then the consequences
 // of signing.
-func (s *session) writeWarningForReview(ctx context.Context, p *terminal.Sheet, w *officer.Warning) {
+func writeWarningForReview(p *terminal.Sheet, w *officer.Warning, r *officer.SigningReview) {
 	for _, part := range w.TextsToReview(p.Formatter()) {
 		fmt.Fprintln(p)
 		p.Line(p.Signed(part.Header.Status), p.Precedence(part.Header.Precedence), part.Title)
@@ -262,8 +271,10 @@ func (s *session) writeWarningForReview(ctx context.Context, p *terminal.Sheet, 
 	for _, text := range w.EffectsOfSigning(p.Formatter()) {
 		item("-", text)
 	}
-	for _, text := range s.Reader().PreSigningCautions(ctx, p.Formatter(), w) {
-		item("!", text)
+	for _, c := range r.Cautions {
+		if item("!", c.Text); c.Next != "" {
+			item(" ", c.Next)
+		}
 	}
 	p.WriteNotice()
 }
@@ -286,7 +297,7 @@ func partialWarningError(w *officer.Warning, sent []*view.Sent, cause error) err
 }
 
 // showSentWarning prints where each statement of the warning now is, and what comes next.
-func (s *session) showSentWarning(w *officer.Warning, sent []*view.Sent) error {
+func (s *session) showSentWarning(w *officer.Warning, r *officer.SigningReview, sent []*view.Sent) error {
 	s.compareClocksAfter(sent)
 	all := slices.Concat(w.Done, w.Steps)
 	var statements []map[string]any
@@ -305,7 +316,8 @@ func (s *session) showSentWarning(w *officer.Warning, sent []*view.Sent) error {
 		fields["parties"] = append([]hotline.Party{}, slices.Concat(h.To, h.Notify)...)
 		statements = append(statements, fields)
 	}
-	result := map[string]any{"case": w.Case.ID.String(), "below_threshold": w.Below, "statements": statements}
+	result := map[string]any{"case": w.Case.ID.String(), "below_threshold": w.Below, "statements": statements,
+		"cautions": cautionsJSON(r)}
 	if w.Automatic && len(drafts) > 0 {
 		result["automatic_alert"] = int64(w.Due)
 	}

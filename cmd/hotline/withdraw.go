@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -29,18 +30,18 @@ func newWithdrawCmd(a *app) *cobra.Command {
 			return err
 		}
 		return s.printJSONOrSheet(map[string]string{"withdrawn": id.String()}, func(p *terminal.Sheet) {
-			overtaken := ""
+			var overtaken []string
 			for i := range drafts {
-				if st := drafts[i].Statement; st.ID == id {
-					overtaken = s.Reader().AlreadyAlertedCaution(ctx, p.Book, &st.Header)
+				if d := &drafts[i]; d.Statement.ID == id && d.Statement.Header.Kind == hotline.KindAlert {
+					overtaken = s.Composer().ReviewDraft(ctx, p.Formatter(), d).Texts("overtaken")
 				}
 			}
-			if overtaken == "" {
+			if overtaken == nil {
 				p.Line(p.Say("draft-withdrawn", "id", id.Short()))
 				return
 			}
 			p.Line(p.Say("draft-withdrawn-late", "id", id.Short()))
-			writeWrappedText(p, overtaken)
+			writeWrappedText(p, overtaken...)
 		})
 	})
 	return cmd

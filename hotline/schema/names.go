@@ -72,4 +72,10 @@ const (
 	Named     = "named"
 	Withhold  = "withhold"
 	WholeBody = "body"
+
+	// What a desk says about the other answers. Own names those that the officer has typed whole.
+	// Quoted is the label of a proposed text. AllowAddress lists what others may read.
+	Own          = "own"
+	Quoted       = "quoted"
+	AllowAddress = "allow-address"
 )

@@ -3,7 +3,6 @@ package console
 import (
 	"context"
 	"crypto/rand"
-	"net/netip"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -28,8 +27,7 @@ type confirmation struct {
 	Says        string // one sentence that says what the officer is about to sign
 	in          *conventionSession
 	made        time.Time
-	hit         *hotline.Hit           // the sensor hit that the statement is about, or nil
-	quoted      hotline.TLP            // the label of the text that the desk proposed, or zero
+	message     *officer.Message       // of fresh
 	after       func()                 // if set, runs once when the statement is sent
 	fresh       *officer.Unsigned      // a new statement; nil for a draft or review
 	draft       *view.Draft            // another officer's draft to release, or nil
@@ -50,13 +48,13 @@ type confirmation struct {
 	outcome atomic.Pointer[string]
 
 	mu    sync.Mutex
-	told  bool     // the check for an earlier report of the same event has run
 	tried bool     // signing was attempted, so a retry no longer expires
 	raw   [][]byte // the signed statements, kept for retries; nil for a draft
 	sent  *view.Sent
 
-	// pointedOut holds the victims' addresses that the page has named. Signing allows these.
-	pointedOut atomic.Pointer[[]netip.Addr]
+	// shown is the review that the page last showed. Signing allows the addresses that it names.
+	shown     atomic.Pointer[officer.SigningReview]
+	reviewing sync.Mutex // a review adds to what its message knows
 }
 
 // plannedWarning is a warning that waits for the officer's signature.
@@ -67,8 +65,8 @@ type plannedWarning struct {
 
 // signer returns the signer that allows what the officer has seen on the page.
 func (s *confirmation) signer() *officer.Signer {
-	if seen := s.pointedOut.Load(); seen != nil {
-		return s.in.Signer().Allowing(*seen...)
+	if seen := s.shown.Load(); seen != nil {
+		return s.in.Signer().Allowing(seen.Consent...)
 	}
 	return s.in.Signer()
 }
@@ -137,8 +135,8 @@ func (s *confirmation) draftOrReferencedID() (id hotline.ID) {
 	return id
 }
 
-// send signs and sends the statement. If the same event was already reported, the first call
-// returns a warning instead, and the second one sends. Further calls are idempotent.
+// send signs and sends the statement. If a colleague has reported the same event since the page
+// was shown, it returns that instead. Further calls are idempotent.
 func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -148,12 +146,8 @@ func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, err
 	if !s.tried && now.Sub(s.made) > confirmationLifetime {
 		return nil, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime))
 	}
-	if st, body := s.previewSignedStatement(); !s.told {
-		s.told = true
-		if s.draft != nil && len(s.draft.Further) > 0 {
-			st = s.draft.Statement // beside the whole, each part would look like an earlier report
-		}
-		if first := s.in.Reader().CheckNotAlreadyReported(ctx, &st.Header, body); first != nil {
+	if seen := s.shown.Load(); seen != nil && !s.tried {
+		if first := s.in.Composer().ReviewAgain(ctx, seen); first != nil {
 			return nil, first
 		}
 	}
@@ -169,8 +163,8 @@ func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, err
 		}
 	}
 	key := ""
-	if s.hit != nil {
-		key = s.hit.Key
+	if h := s.message.Hit; h != nil {
+		key = h.Key
 	}
 	if s.sent, err = s.in.Signer().SendAll(ctx, s.raw, key); err == nil && s.after != nil {
 		s.after()

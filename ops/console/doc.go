@@ -35,7 +35,7 @@
 //     Once the officer has typed into <main>, it patches only elements with an id and data-renew.
 //
 // A form is a list of [officer.Question], which part_field.go and parts-form.html turn into
-// controls. It is saved on disk as the officer types (unsent.go). The form of a warning to one
+// controls. It is sealed on disk as the officer types (unsent.go). The form of a warning to one
 // state is its own review: it signs only the plan that it has shown.
 //
 // In tests, newBed starts a console over a real group of one node; TestAlarmToReceipt is an

@@ -39,7 +39,7 @@ func handleHandover(r *request, i *conventionSession) (*response, error) {
 	to := r.PostFormValue(schema.To)
 	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
 		officer.Answers{schema.Releaser: {to}, schema.Text: {officer.Typed(r.PostFormValue(schema.Text))},
-			schema.TLP: {r.tlpFromForm(schema.TLP).String()}})
+			schema.TLP: {r.tlpFromForm(schema.TLP).String()}, schema.Quoted: {r.tlpFromForm(schema.Quoted).String()}})
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +47,7 @@ func handleHandover(r *request, i *conventionSession) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r.storeConfirmationAndRedirect(&confirmation{in: i, fresh: u, quoted: r.tlpFromForm("quoted"),
+	return r.storeConfirmationAndRedirect(&confirmation{in: i, fresh: u, message: m,
 		Says: r.translate("sign-handover", "officer", i.Self.Name, "successor", to)}), nil
 }
 

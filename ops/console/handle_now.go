@@ -18,7 +18,7 @@ func prepareAcknowledgement(r *request, i *conventionSession) (*response, error)
 	if err != nil {
 		return nil, i.Reader().NameWhoHasIt(r.Context(), st.ID, v.Item.Case, err)
 	}
-	s := &confirmation{in: i, Says: r.translate("sign-acknowledgement", "officer", i.Self.Name, "kind",
+	s := &confirmation{in: i, message: m, Says: r.translate("sign-acknowledgement", "officer", i.Self.Name, "kind",
 		r.kindName(st.Header.Kind), "id", st.ID.Short(), "party", string(st.Header.From))}
 	if s.fresh, err = i.Composer().Prepare(r.Context(), m); err != nil {
 		return nil, err

@@ -28,8 +28,7 @@ func confirmationView(r *request) (*response, error) {
 // failed, or nil.
 func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *response {
 	v, button := &response{Refused: failure != nil}, r.newSignButton(s, failure)
-	switch {
-	case s.review != nil:
+	if s.review != nil {
 		v.Name, v.Title = "review", r.translate("review")
 		page := &reviewPage{ReviewText: s.in.Profile().DescribeBulkAck(*r.formatter(), s.review), signButton: button}
 		for _, c := range s.corrections {
@@ -37,15 +36,21 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 			page.Corrections = append(page.Corrections, message{Heading: heading, Corrects: lines})
 		}
 		v.Data = page
+		return v
+	}
+	review, err := r.reviewToSign(s)
+	switch {
+	case err != nil:
+		return errorView(r, err, view.TextOf(s.message.Body))
 	case s.warning != nil:
 		v.Name, v.Title = "warn-review", r.translateFormText("warn-review")
-		v.Data = r.newWarningReview(s, button)
+		v.Data = r.newWarningReview(s, review, button)
 	case s.subject != nil:
 		v.Name, v.Title = "acknowledge", r.translate("sign")
-		v.Data = r.newAcknowledgementPage(s, button)
+		v.Data = r.newAcknowledgementPage(s, review, button)
 	default:
 		v.Name, v.Title = "sheet", r.translate("sign")
-		v.Data = r.newConfirmationPage(s, button)
+		v.Data = r.newConfirmationPage(s, review, button)
 	}
 	return v
 }

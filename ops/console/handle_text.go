@@ -37,10 +37,10 @@ func handleLineTest(r *request, i *conventionSession) (*response, error) {
 }
 
 // sendText signs and sends a posted text. Posting twice sends it once. The confirmation page comes
-// first if signing is locked, or if the check has found something.
+// first if signing is locked, or if the review asks.
 func (r *request) sendText(s *confirmation) *response {
 	s = r.console.confirmations.add(s)
-	if r.console.lock.isLockedForConvention(s.in.Name) || len(s.fresh.Check().Cautions(r.Book)) > 0 {
+	if review, err := r.reviewToSign(s); err != nil || review.Asks() || r.console.lock.isLockedForConvention(s.in.Name) {
 		return redirect("/sheet/" + s.Key)
 	}
 	r.console.lock.unlockForConvention(s.in.Name)
@@ -61,7 +61,7 @@ func (r *request) prepareText(i *conventionSession, a officer.Answers) (*confirm
 		return nil, err
 	}
 	sum := sha256.Sum256([]byte(i.Name + "?" + r.PostForm.Encode()))
-	return &confirmation{in: i, Says: r.signingSummary(i, m), fresh: u, form: string(sum[:])}, nil
+	return &confirmation{in: i, Says: r.signingSummary(i, m), fresh: u, message: m, form: string(sum[:])}, nil
 }
 
 // renderRefusedText shows a refused message in a compose box on a page of its own, so that the text

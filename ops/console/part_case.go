@@ -153,16 +153,3 @@ func (r *request) addTitlesAndDuties(lines []caseLine) []caseLine {
 	wg.Wait()
 	return lines
 }
-
-// warnedParties returns the addressees of our standing alerts in a case, and of their drafts.
-func warnedParties(c *view.Case) (list []hotline.Party) {
-	for _, e := range c.Alerts {
-		list = append(list, e.Header.To...)
-	}
-	for _, d := range c.Drafts {
-		if h := &d.Statement.Header; h.Kind == hotline.KindAlert {
-			list = append(list, h.To...)
-		}
-	}
-	return list
-}

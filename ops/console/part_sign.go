@@ -16,7 +16,7 @@ func (r *request) redirectToConfirmation(i *conventionSession, m *officer.Messag
 	if err != nil {
 		return nil, err
 	}
-	return r.storeConfirmationAndRedirect(&confirmation{in: i, Says: summary, fresh: u, after: onSent, hit: m.Hit}), nil
+	return r.storeConfirmationAndRedirect(&confirmation{in: i, Says: summary, fresh: u, message: m, after: onSent}), nil
 }
 
 // storeConfirmationAndRedirect stores what is about to be signed, and redirects to the web page on

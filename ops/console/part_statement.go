@@ -19,7 +19,6 @@ type statementLayout struct {
 	Traffic  view.TrafficTable
 	Rows     []view.Row // the rest of the content
 	Protocol []view.Row // ids, signers and times of issue
-	Remarks  []string   // notes on input that was changed or left out
 	Meaning  []string   // what the statement does not imply
 }
 
@@ -41,8 +40,6 @@ func (r *request) newStatementLayout(b *codebook.Book, h *hotline.Header, body h
 		switch {
 		case row.Name == "":
 			x.Meaning = append(x.Meaning, row.Value)
-		case row.Label == "mark":
-			x.Remarks = append(x.Remarks, codebook.Sentence(r.shortenTimes(row.Value)))
 		case slices.Contains(protocolLabels, row.Label), row.Label == "observations" && !split:
 			x.Protocol = append(x.Protocol, row)
 		case row.Label == "acknowledge":

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"net/netip"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -12,15 +11,14 @@ import (
 // warningReviewPage is the data of warn-review.html.
 type warningReviewPage struct {
 	signButton
-	Back        string
-	Act         string // the words of the button
-	Alerts      []addressedAlert
-	Decisions   []view.Row            // the convention's questions with their answers
-	Records     []officer.WarningText // the detection and the assessments
-	Follows     *signingEffects
-	Claims      []string // sentences that say which party lists each target as its own
-	Cautions    []string
-	Misdirected string // see describeVictimMismatch
+	Back      string
+	Act       string // the words of the button
+	Alerts    []addressedAlert
+	Decisions []view.Row            // the convention's questions with their answers
+	Records   []officer.WarningText // the detection and the assessments
+	Follows   *signingEffects
+	Claims    []string // sentences that say which party lists each target as its own
+	Cautions  cautions
 }
 
 // signingEffect is one sentence that tells the officer what signing a warning will cause.
@@ -48,67 +46,6 @@ func (r *request) describeSigningEffects(w *officer.Warning) *signingEffects {
 	return c
 }
 
-// describeVictimMismatch says so if an addressee gets none of the observed rows while a party that
-// owns their targets is not warned. Otherwise it returns "".
-func (r *request) describeVictimMismatch(w *officer.Warning) string {
-	if w.Victims == nil {
-		return ""
-	}
-	var warned, uninformed []hotline.Party
-	for n, s := range slices.Concat(w.Done, w.Steps) {
-		if h := &s.Statement.Header; h.Kind == hotline.KindAlert {
-			warned = append(warned, h.To...)
-			if n >= len(w.Done) && len(view.TrafficOf(s.Body).Rows) == 0 {
-				uninformed = append(uninformed, h.To...)
-			}
-		}
-	}
-	return r.describeUnwarnedVictims(w.Victims, warned, uninformed)
-}
-
-// describeUnwarnedVictims returns a caution if some parties get an alert without observed traffic
-// while an owner of the targeted networks is not warned. Otherwise it returns "".
-func (r *request) describeUnwarnedVictims(victims *officer.Victims,
-	warned, warnedWithoutTraffic []hotline.Party) string {
-	var owners []hotline.Party
-	for _, v := range victims.Proposed {
-		if !slices.Contains(warned, v.Party) {
-			owners = append(owners, v.Party)
-		}
-	}
-	if warnedWithoutTraffic == nil || owners == nil {
-		return ""
-	}
-	p := r.formatter()
-	return r.translate("warn-no-addresses", "parties", p.PartyNames(warnedWithoutTraffic),
-		"owners", p.PartyNames(owners))
-}
-
-// sourcesMissingFromAlerts returns the observed source addresses that an alert of the warning
-// leaves out, because it has none of the observations and does not name them as indicators or
-// networks.
-func sourcesMissingFromAlerts(w *officer.Warning) (list []string) {
-	for _, s := range w.Steps {
-		if s.Statement.Header.Kind != hotline.KindAlert || len(view.TrafficOf(s.Body).Rows) > 0 {
-			continue
-		}
-		facts := view.FactsOf(s.Body)
-		named := indicatorTexts(facts.Indicators, facts.Typed)
-		for _, row := range w.Traffic.Rows {
-			source, err := netip.ParseAddr(row.Source)
-			inNetwork := func(text string) bool {
-				network, err := netip.ParsePrefix(text)
-				return err == nil && network.Contains(source)
-			}
-			if err == nil && !slices.Contains(named, row.Source) && !slices.Contains(list, row.Source) &&
-				!slices.ContainsFunc(facts.Networks, inNetwork) {
-				list = append(list, row.Source)
-			}
-		}
-	}
-	return list
-}
-
 // addressedAlert is the preview of an alert, with a heading that names its addressees.
 type addressedAlert struct {
 	Heading string
@@ -116,14 +53,12 @@ type addressedAlert struct {
 }
 
 // newWarningReview lays out every statement of a warning, and all that follows from signing them.
-func (r *request) newWarningReview(s *confirmation, button signButton) *warningReviewPage {
+func (r *request) newWarningReview(s *confirmation, review *officer.SigningReview, button signButton) *warningReviewPage {
 	w, p := s.warning, r.formatter()
 	d := &warningReviewPage{signButton: button, Back: w.form.URL(),
 		Act: r.translateFormText("warn-sign-below"), Follows: r.describeSigningEffects(w.Warning),
 		Claims:   w.DescribeTargetOwners(r.Book),
-		Cautions: r.capitalizeAndShortenTimes(s.in.Reader().PreSigningCautions(r.Context(), p, w.Warning))}
-	s.pointedOut.Store(new(w.Addresses()))
-	d.Misdirected = r.describeVictimMismatch(w.Warning)
+		Cautions: r.showReview(s, review)}
 	var to []hotline.Party
 	for n, text := range w.TextsToReview(p) {
 		h := text.Header

@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"net/http"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -31,7 +32,7 @@ func (r *request) needs(i *conventionSession) officer.Needs {
 			return i.cases.Needs(in, i.Party())
 		}
 	case "GET /statement/{instrument}/{id}", "GET /export/{instrument}/{id}/{format}":
-		return officer.Needs{Cases: []string{id}}
+		return officer.Needs{Cases: []string{id}, Origins: strings.HasPrefix(r.Pattern, "GET /export")}
 	case "GET /acknowledge/{instrument}/{id}":
 		return officer.Needs{Status: true, Statements: []string{id}}
 	}

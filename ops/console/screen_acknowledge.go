@@ -1,6 +1,9 @@
 package console
 
-import "example.org/hotline/ops/officer/view"
+import (
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
 
 // acknowledgementPage is the data of acknowledge.html. The officer signs for having a statement, so
 // the page shows all of that statement, and little else.
@@ -9,17 +12,17 @@ type acknowledgementPage struct {
 	Says      string
 	Subject   *statementLayout
 	Retracted bool
+	Cautions  cautions
 	InCase    *link
 	Signed    []view.Row // the acknowledgement itself
 }
 
-func (r *request) newAcknowledgementPage(s *confirmation, button signButton) *acknowledgementPage {
+func (r *request) newAcknowledgementPage(s *confirmation, review *officer.SigningReview, button signButton) *acknowledgementPage {
 	h, body := &s.subject.Header, s.subject.Body
 	rows := newCardFields(r.Book).AddStatement(s.in.Documents, s.subject.Statement, body).Rows
-	s.pointedOut.Store(new(s.fresh.Check().Addresses()))
-	return &acknowledgementPage{signButton: button, Says: s.Says,
+	return &acknowledgementPage{signButton: button, Says: s.Says, Cautions: r.showReview(s, review),
 		Subject:   r.newStatementLayout(r.Book, h, body, rows, s.in.Party()),
 		Retracted: s.in.isRetracted(s.subject.InCase(), h.From, s.subject.ID),
 		InCase:    r.linkToCase(s.in, h, s.in.readCaseTitleSource(r.Context(), h)),
-		Signed:    s.fresh.AddReviewRows(newLocalTimeFields(r.Book), s.in.Documents).Rows}
+		Signed:    s.fresh.AddRows(newLocalTimeFields(r.Book), s.in.Documents).Rows}
 }

@@ -150,15 +150,9 @@ func (p *casePage) addMarks(r *request) {
 // parties to warn.
 func (p *casePage) addPendingAlertDetails(r *request, i *conventionSession) {
 	p.Withdrawn, p.Unwarned = r.URL.Query().Has("withdrawn"), r.newUnwarnedParties(i, p.Case)
-	if len(p.Parties) > 0 {
-		return
+	if len(p.Parties) == 0 {
+		p.With = r.formatter().PartyNames(p.File.Notified(i.Party()))
 	}
-	var named []hotline.Party
-	for _, e := range p.Entries {
-		named = append(named, e.Header.Notify...)
-	}
-	slices.Sort(named)
-	p.With = r.formatter().PartyNames(slices.Compact(named))
 }
 
 // addActions turns the actions of the case into buttons and links.

@@ -108,7 +108,7 @@ func (s *trafficSummary) addAddresses(r *request, i *conventionSession, c *view.
 		value := func(text string) listedValue {
 			v := listedValue{Text: text, State: l.State, Path: "/statement/" + i.Name + "/" + l.Report.ID}
 			if l.State != indicators.Added {
-				v.Mark = r.translateFormText("listing-" + string(l.State))
+				v.Mark = r.formatter().ListingMark(&l)
 			}
 			return v
 		}

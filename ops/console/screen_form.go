@@ -93,7 +93,7 @@ func (d *formPage) addPreview(r *request, i *conventionSession, answers officer.
 	if u == nil {
 		return nil
 	}
-	rows := u.AddReviewRows(newLocalTimeFields(codebook.Open(d.Preview.Language)), i.Documents).Rows
+	rows := u.AddRows(newLocalTimeFields(codebook.Open(d.Preview.Language)), i.Documents).Rows
 	return r.renderPreview(&d.Preview, &u.Whole().Header, u.Body, rows)
 }
 

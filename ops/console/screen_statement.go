@@ -132,8 +132,10 @@ func draftView(r *request, i *conventionSession, id string, errIfNoDraft error) 
 			}
 		}
 	}
-	f.File, f.Overtaken = r.attachmentProgress(i, d.Body), i.Reader().AlreadyAlertedCaution(r.Context(), r.Book,
-		&d.Statement.Header)
+	if f.File = r.attachmentProgress(i, d.Body); d.Statement.Header.Kind == hotline.KindAlert {
+		i.Reader().Expect(r.Context(), officer.NeedsToSign(&d.Statement.Header, d.Body))
+		f.Overtaken = strings.Join(i.Composer().ReviewDraft(r.Context(), r.formatter(), d).Texts("overtaken"), " ")
+	}
 	f.Letter = newStatementPanel(d.Statement.ID, &d.Statement.Header, d.Body,
 		newLocalTimeFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddDisclaimers(&d.Statement.Header,
 			d.Body, nil))

@@ -27,9 +27,8 @@ type warnPage struct {
 	Claims  []string // sentences that say which party lists each target as its own
 	Missing []*field
 	Follows *signingEffects // what happens when the officer signs
-	// Misdirected is set if the warning probably goes to the wrong party, and so needs the full
-	// review.
-	Misdirected string
+	// Cautions holds all if the form can sign, and otherwise only the grave ones.
+	Cautions cautions
 	// Sources holds the observed source addresses that the warning leaves out with their targets.
 	Sources []string
 	// Whole is set if the form shows everything that will be signed, so that the officer can sign
@@ -315,15 +314,17 @@ func (d *warnPage) addAlertPreview(r *request, i *conventionSession, w *officer.
 	if len(w.Steps) == 0 {
 		return nil
 	}
-	d.Misdirected, d.Sources = r.describeVictimMismatch(w), sourcesMissingFromAlerts(w)
+	review := i.Composer().ReviewWarning(r.Context(), r.formatter(), w)
+	d.Cautions.Grave, d.Sources = r.showReview(nil, review).Grave, review.Sources
 	// The form can serve as the review only for a detection, an assessment and an alert to one
-	// state. Anything larger gets a review page.
+	// state. Anything larger, or probably wrong, gets a review page.
 	last := &w.Steps[len(w.Steps)-1]
 	if h := &last.Statement.Header; len(w.Steps) == 3 && len(w.Done) == 0 && len(h.To) == 1 && d.Missing == nil &&
-		d.Failure == nil && d.Misdirected == "" && d.Preview.Language == r.Language() &&
+		d.Failure == nil && d.Cautions.Grave == nil && d.Preview.Language == r.Language() &&
 		!r.console.lock.isLockedForConvention(i.Name) {
 		s := r.console.previewedWarnings.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
-		d.Whole = r.newWarningReview(s, r.newSignButton(s, nil))
+		d.Whole = r.newWarningReview(s, review, r.newSignButton(s, nil))
+		d.Cautions = d.Whole.Cautions.without("sources-missing")
 	}
 	d.Follows = r.describeSigningEffects(w)
 	n := slices.IndexFunc(w.Steps, func(s officer.WarningStep) bool {

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
 )
 
@@ -61,6 +63,7 @@ func (c *Console) Run(ctx context.Context) error {
 	defer cancel()
 	for _, i := range c.conventionSessions() {
 		wg.Go(func() { c.follow(ctx, i) })
+		wg.Go(func() { c.keepFormKeyLoop(ctx, i) })
 	}
 	if c.Ring != nil {
 		wg.Go(func() { c.bellLoop(ctx) })
@@ -184,6 +187,24 @@ func (c *Console) streamEvents(w http.ResponseWriter, r *http.Request) {
 		}
 		if _, err := fmt.Fprintf(w, "event: %s\ndata:\n\n", event); err != nil || out.Flush() != nil {
 			return
+		}
+	}
+}
+
+// keepFormKeyLoop follows the key of the forms, which changes with the group's sealing keys.
+func (c *Console) keepFormKeyLoop(ctx context.Context, i *conventionSession) {
+	for ok := true; ok; ok = sleep.For(ctx, renewEvery) {
+		i = i.current.Load()
+		key := formKey{none: !(&desk.Officer{Roles: i.Self.Roles}).MayRead()}
+		if !key.none {
+			r, err := i.Client.Do(ctx, &desk.Request{CacheKey: &desk.CacheKeyRequest{}})
+			if err != nil || r.CacheKey == nil {
+				continue // every page tells of a group that does not answer
+			}
+			key.secret = sha256.Sum256(append([]byte("hotline/unsent-forms/1"), r.CacheKey.Key...))
+		}
+		if err := c.unsent.setKey(i.Name, key); err != nil && c.Warn != nil {
+			c.Warn(err)
 		}
 	}
 }

@@ -6,28 +6,22 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
-	"sync"
 
-	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
 
 const (
-	unsentDir = "unsent" // folder for unsent forms, under the officer's home directory
-	maxUnsent = 32       // most unsent forms kept; a new one evicts the oldest
-
-	maxUnsentFile = 8 * maxForm // JSON escaping can turn one byte into six
+	unsentDir    = "unsent" // folder for unsent forms, under the officer's home directory
+	pickedSuffix = ".files" // after the name of a form: the folder of the files picked in it
+	maxUnsent    = 32       // most unsent forms kept; a new one evicts the oldest
 
 	abandonedAfter = hotline.Time(5 * 60 * 1000) // without a change, a form then counts as left open
 )
@@ -78,17 +72,17 @@ func (u *unsentForm) typedText() string {
 	return cmp.Or(u.Answers.Text(schema.Text), u.Answers.Text(schema.Question))
 }
 
-// unsentForms stores the forms that the officer has started, in files that only the officer can
-// read.
+// unsentForms stores the forms that the officer has started, in sealed files that only the officer
+// can read.
 type unsentForms struct {
-	dir string
-	mu  sync.Mutex // guards the files
+	formFiles
 	// hidden reports whether the forms of a convention may not be shown now. They stay on disk.
 	hidden func(instrument string) bool
 }
 
 func newUnsentForms(home string) *unsentForms {
-	return &unsentForms{dir: filepath.Join(home, unsentDir), hidden: func(string) bool { return false }}
+	return &unsentForms{hidden: func(string) bool { return false },
+		formFiles: formFiles{dir: filepath.Join(home, unsentDir), keys: map[string]formKey{}, held: map[string]*formFile{}}}
 }
 
 func (l *unsentForms) filePath(u *unsentForm) string {
@@ -97,45 +91,40 @@ func (l *unsentForms) filePath(u *unsentForm) string {
 }
 
 // filesDir returns the directory for the files that the officer has picked in a form.
-func (l *unsentForms) filesDir(u *unsentForm) string { return l.filePath(u) + ".files" }
+func (l *unsentForms) filesDir(u *unsentForm) string { return l.filePath(u) + pickedSuffix }
 
 // findSavedVersion returns the stored form with the same kind and subject, or nil.
 func (l *unsentForms) findSavedVersion(u *unsentForm) *unsentForm {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	found, err := readUnsentForm(l.filePath(u))
-	if err != nil || found.URL() != u.URL() || l.hidden(u.Instrument) {
+	path := l.filePath(u)
+	return l.openLocked(path, l.fileLocked(path))
+}
+
+// openLocked returns the form in a file, which may be nil. It returns nil if that cannot be shown.
+func (l *unsentForms) openLocked(path string, f *formFile) *unsentForm {
+	u := new(unsentForm)
+	if f == nil || l.hidden(f.Instrument) || json.Unmarshal(f.open(path, l.keys[f.Instrument]), u) != nil ||
+		l.filePath(u) != path {
 		return nil
 	}
-	return found
+	return u
 }
 
-func readUnsentForm(path string) (*unsentForm, error) {
-	b, err := ceremony.ReadFile(path, maxUnsentFile)
-	if err != nil {
-		return nil, err
-	}
-	u := new(unsentForm)
-	return u, json.Unmarshal(b, u)
-}
-
-// put stores a form durably.
+// put stores a form durably, once the group has given the key.
 func (l *unsentForms) put(u *unsentForm) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	b, err := json.Marshal(u)
+	text, err := json.Marshal(u)
+	if err == nil {
+		err = l.writeLocked(l.filePath(u), &formFile{Instrument: u.Instrument, At: u.At, plain: text})
+	}
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(l.dir, 0o700); err != nil {
-		return err
-	}
-	if err := keys.Replace(l.filePath(u), b, 0o600); err != nil {
-		return fmt.Errorf("keep the form: %w", err)
-	}
-	list := l.listLocked()
-	for _, old := range list[min(len(list), maxUnsent):] {
-		err = errors.Join(err, os.Remove(l.filePath(old)), os.RemoveAll(l.filesDir(old)))
+	paths := newestFirst(l.filesLocked())
+	for _, old := range paths[min(len(paths), maxUnsent):] {
+		err = errors.Join(err, l.removeLocked(old))
 	}
 	return err
 }
@@ -144,36 +133,31 @@ func (l *unsentForms) put(u *unsentForm) error {
 func (l *unsentForms) remove(u *unsentForm) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if err := os.RemoveAll(l.filesDir(u)); err != nil {
-		return err
-	}
-	if err := os.Remove(l.filePath(u)); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
+	return l.removeLocked(l.filePath(u))
+}
+
+func (l *unsentForms) removeLocked(path string) error {
+	delete(l.held, path)
+	return errors.Join(os.RemoveAll(path+pickedSuffix), os.RemoveAll(path))
 }
 
 // savedNewestFirst returns the forms that this officer has begun to fill in and not sent.
-func (l *unsentForms) savedNewestFirst() []*unsentForm {
+func (l *unsentForms) savedNewestFirst() (list []*unsentForm) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.DeleteFunc(l.listLocked(), func(u *unsentForm) bool { return l.hidden(u.Instrument) })
-}
-
-// listLocked reads every stored form. It leaves out files that hold none. The caller holds mu.
-func (l *unsentForms) listLocked() (list []*unsentForm) {
-	entries, _ := os.ReadDir(l.dir) // a missing directory means that there are no forms
-	for _, e := range entries {
-		if strings.HasPrefix(e.Name(), ".") {
-			continue // a temporary file left by an interrupted write
-		}
-		path := filepath.Join(l.dir, e.Name())
-		if u, err := readUnsentForm(path); err == nil && l.filePath(u) == path {
+	files := l.filesLocked()
+	for _, path := range newestFirst(files) {
+		if u := l.openLocked(path, files[path]); u != nil {
 			list = append(list, u)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b *unsentForm) int { return cmp.Compare(b.At, a.At) })
 	return list
+}
+
+func newestFirst(files map[string]*formFile) (paths []string) {
+	return slices.SortedFunc(maps.Keys(files), func(a, b string) int {
+		return cmp.Or(cmp.Compare(files[b].At, files[a].At), cmp.Compare(a, b))
+	})
 }
 
 // warningForm is the value of unsent.Kind for the form "Warn a state", which makes several

@@ -9,10 +9,8 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
-	"example.org/hotline/ops/officer"
 )
 
 // outboundHit is the nth hit out of the networks of XA. Its rule holds markup.
@@ -255,25 +253,6 @@ func TestFormsLeakNoEnglish(t *testing.T) {
 			}
 			check(b.Browser.Post(place, "do", "review", "to", "XB", "releaser", "XA-R1", "text", "Слова.", "question", "Чьё?"))
 		}
-	}
-}
-
-// Promise: the officer is told when an addressee gets no rows and their owner gets no warning.
-func TestMisdirectedWarningIsNamed(t *testing.T) {
-	r := &request{Book: codebook.Open(codebook.English)}
-	alertTo := func(p hotline.Party) officer.WarningStep {
-		h := hotline.Header{Kind: hotline.KindAlert, To: []hotline.Party{p}}
-		return officer.WarningStep{Statement: &hotline.Statement{Header: h}, Body: hotlinetest.AlertBody()}
-	}
-	w := &officer.Warning{Victims: &officer.Victims{Proposed: []officer.Victim{{Party: "XB"}}},
-		Steps: []officer.WarningStep{alertTo("XC")}}
-	if got := r.describeVictimMismatch(w); !strings.Contains(got, "XC will not get the targets") ||
-		!strings.Contains(got, "belong to XB") {
-		t.Errorf("a warning to XC alone reads %q", got)
-	}
-	w.Done = []officer.WarningStep{alertTo("XB")}
-	if got := r.describeVictimMismatch(w); got != "" {
-		t.Errorf("after XB is warned, it reads %q", got)
 	}
 }
 

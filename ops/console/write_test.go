@@ -1,11 +1,13 @@
 package console
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -19,11 +21,15 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 	b := newBed(t, "O1")
 	const place = "/write/hotline/text"
 	b.Browser.Get("/write").Has(place)
+	key := b.formKey()
 	b.Browser.Post(place, "do", "keep", "to", "XB", "text", "Half a sent").Has("Half a sent", "Kept on this machine")
 	home := b.Console.Home
 	err := filepath.WalkDir(filepath.Join(home, unsentDir), func(path string, e fs.DirEntry, err error) error {
 		if info, err := e.Info(); err != nil || info.Mode().Perm()&0o077 != 0 {
 			t.Errorf("%s: %v, %v", path, info.Mode(), err)
+		}
+		if text, _ := os.ReadFile(path); strings.Contains(string(text), "Half a sent") {
+			t.Errorf("%s is not sealed", path)
 		}
 		return err
 	})
@@ -31,6 +37,12 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 		t.Fatal(err)
 	}
 	later := newUnsentForms(home)
+	if list := later.savedNewestFirst(); len(list) != 0 {
+		t.Errorf("without the key: %+v", list)
+	}
+	if err := later.setKey("hotline", key); err != nil {
+		t.Fatal(err)
+	}
 	if list := later.savedNewestFirst(); len(list) != 1 || list[0].Answers.Text("text") != "Half a sent" || list[0].URL() != place {
 		t.Fatalf("after a restart: %+v", list)
 	}
@@ -43,6 +55,46 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 	b.Browser.Post(sheet.Link("/sheet/")).Has("Not delivered yet")
 	if list := later.savedNewestFirst(); len(list) != 0 {
 		t.Errorf("after the statement was sent: %+v", list)
+	}
+}
+
+// formKey waits until the console has the key of its forms.
+func (b *bed) formKey() formKey {
+	for l := b.Console.unsent; ; time.Sleep(time.Millisecond) {
+		l.mu.Lock()
+		key, ok := l.keys["hotline"]
+		l.mu.Unlock()
+		if ok {
+			return key
+		}
+	}
+}
+
+// Promise: a form that a released version left unsealed still opens. It is sealed as soon as there
+// is a key, like one that was begun before that, and both follow a change of the key.
+func TestFormsAreSealedOnceThereIsAKey(t *testing.T) {
+	l := newUnsentForms(t.TempDir())
+	released := `{"instrument":"hotline","kind":"text","answers":{"text":["At 203.0.113.1."]},"at":1}`
+	path := l.filePath(&unsentForm{Instrument: "hotline", Kind: "text"})
+	err := errors.Join(os.MkdirAll(l.dir, 0o700), os.WriteFile(path, []byte(released), 0o600),
+		l.put(&unsentForm{Instrument: "hotline", Kind: "inquiry", Answers: officer.Answers{"text": {"At 203.0.113.2."}}, At: 2}))
+	if list := l.savedNewestFirst(); err != nil || len(list) != 2 {
+		t.Fatalf("without a key: %+v, %v", list, err)
+	}
+	for _, key := range []formKey{{secret: [32]byte{1}}, {secret: [32]byte{2}}} {
+		later := newUnsentForms(filepath.Dir(l.dir))
+		err := errors.Join(l.setKey("hotline", key), later.setKey("hotline", key))
+		if list := later.savedNewestFirst(); err != nil || len(list) != 2 || list[1].Answers.Text("text") != "At 203.0.113.1." {
+			t.Fatalf("after a restart: %+v, %v", list, err)
+		}
+		for path := range later.filesLocked() {
+			if text, _ := os.ReadFile(path); strings.Contains(string(text), "203.0.113") {
+				t.Errorf("not sealed: %s", text)
+			}
+		}
+	}
+	if newUnsentForms(filepath.Dir(l.dir)).setKey("hotline", formKey{secret: [32]byte{3}}) == nil {
+		t.Error("nobody is told of forms that do not open")
 	}
 }
 
@@ -84,6 +136,7 @@ func TestPreviewInEveryLanguage(t *testing.T) {
 // files.
 func TestBegunFormsAreBounded(t *testing.T) {
 	l := newUnsentForms(t.TempDir())
+	l.keys["hotline"] = formKey{}
 	for n := range maxUnsent + 3 {
 		u := &unsentForm{Instrument: "hotline", Kind: "reply", About: strings.Repeat("a", n+8),
 			Answers: officer.Answers{}, At: hotline.Time(n + 1)}

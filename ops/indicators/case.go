@@ -24,13 +24,18 @@ func WriteCase(format, id string, reports []Report) ([]byte, error) {
 		return encodeCaseSTIX(id, reports)
 	case MISP:
 		var modified time.Time
-		for _, r := range reports {
+		var owners time.Time
+		for _, r := range withDropped(reports) {
+			owners = cmp.Or(owners, r.dropped.ownersChange())
 			// Each report adds a second, because MISP ignores a version that is not newer.
 			for _, at := range []time.Time{r.Time, r.Retracted} {
 				if next := modified.Add(time.Second); !at.IsZero() {
 					modified = slices.MaxFunc([]time.Time{at, next}, time.Time.Compare)
 				}
 			}
+		}
+		if !owners.Before(modified) {
+			modified = owners.Add(time.Second)
 		}
 		e, err := MergeCase(id, reports, modified)
 		if err != nil {

@@ -17,11 +17,11 @@ type ListingState string
 // The states of a listing.
 const (
 	Added ListingState = "added"
-	// NoLongerListed means that the author's newest list leaves it out, or that one party has
-	// retracted it while another names it too. That proves nothing, since older programs drop the
-	// earlier rows when they add one, so the value still detects.
+	// NoLongerListed means that the author's newest list leaves it out, or that it is disputed; see
+	// Listing.RetractedBy. That proves nothing, since older programs drop the earlier rows when
+	// they add one, so the value still detects.
 	NoLongerListed ListingState = "no-longer-listed"
-	Retracted      ListingState = "retracted" // each statement that named it is retracted
+	Retracted      ListingState = "retracted" // its owner has retracted each statement with it
 )
 
 // Listing is an observation, an indicator or an origin network of a case. Exactly one of the three
@@ -36,8 +36,17 @@ type Listing struct {
 	// TLP is the strictest label under which it was named, up to the first alert or follow-up with
 	// it.
 	TLP hotline.TLP
-	// RetractedBy is the party that has retracted it, if another party still names it in Report.
+	// RetractedBy is the owner, if it has retracted the value while another party's copy stands in
+	// Report. The value is then Retracted too, unless that party says that the traffic continues:
+	// it is then disputed, and NoLongerListed.
 	RetractedBy string
+
+	// Owner is the party whose statement first had the value, in any spelling. OwnerTLP is the
+	// widest label that it has given the value, and PassOn is set if it allows passing it on.
+	Owner    string
+	OwnerTLP hotline.TLP
+	PassOn   bool
+	Readers  []hotline.Party // the parties that are known to have the value
 
 	dropped  time.Time // when it ceased to be listed
 	reported bool      // an alert or a follow-up has named it
@@ -137,7 +146,8 @@ func RetractWithAlerts(reports []Report) {
 }
 
 // Listings returns everything that the reports of a case have ever named, in the order in which it
-// was first signed.
+// was first signed. It is the one place that says whose each value is, and whether it stands. The
+// reports are in the order of the log.
 func Listings(reports []Report) []Listing {
 	ordered := make([]*Report, len(reports))
 	for i := range reports {
@@ -150,7 +160,7 @@ func Listings(reports []Report) []Listing {
 		named[i] = r.listings()
 	}
 	var list []Listing
-	place, stands, retracted := map[listed]int{}, map[namedBy]bool{}, map[namedBy]time.Time{}
+	place, holders := map[listed]int{}, map[listed][]*Report{}
 	for i, r := range ordered {
 		later := laterLists(ordered, i)
 		for _, x := range named[i] {
@@ -164,10 +174,8 @@ func Listings(reports []Report) []Listing {
 			if !l.reported { // repeating a value under a stricter label makes no secret of it
 				l.TLP, l.reported = hotline.StrictestTLP(l.TLP, r.TLP), r.holdsPresentList()
 			}
-			if by := (namedBy{x, r.Party}); r.Retracted.IsZero() {
-				stands[by] = true
-			} else {
-				retracted[by] = r.Retracted
+			if r.Retracted.IsZero() {
+				holders[x] = append(holders[x], r)
 			}
 			if !r.Retracted.IsZero() || l.State == Added {
 				continue
@@ -186,23 +194,11 @@ func Listings(reports []Report) []Listing {
 			}
 		}
 	}
-	for by, at := range retracted {
-		// A victim often quotes our rows. Our retraction must show, but cannot clear its own word.
-		l := &list[place[by.listed]]
-		if stands[by] || l.State == Retracted {
-			continue
-		}
-		l.RetractedBy = min(cmp.Or(l.RetractedBy, by.party), by.party)
-		if at.After(l.dropped) {
-			l.State, l.dropped = NoLongerListed, at
-		}
+	owners := newClaims(reports)
+	for x, n := range place {
+		owners.settle(&list[n], x, holders[x])
 	}
 	return list
-}
-
-type namedBy struct {
-	listed
-	party string
 }
 
 // laterLists returns the positions of the reports in force that replace the list of ordered[i].
@@ -215,11 +211,12 @@ func laterLists(ordered []*Report, i int) (later []int) {
 	return later
 }
 
-// droppedValues maps each row and observable that is no longer listed to the time of the report
-// that left it out.
-type droppedValues map[string]time.Time
+// droppedValues maps each row and observable that a report in force names, and that is no longer
+// listed, disputed or retracted by its owner, to its listing.
+type droppedValues map[string]*Listing
 
-// withDropped returns a copy of the reports of a case in which each knows what is no longer listed.
+// withDropped returns a copy of the reports of a case in which each knows what has become of its
+// values.
 func withDropped(reports []Report) []Report {
 	dropped, kept := droppedValues{}, []string{}
 	for _, l := range Listings(reports) {
@@ -231,8 +228,8 @@ func withDropped(reports []Report) []Report {
 			}
 		}
 		for _, key := range keys {
-			if l.State == NoLongerListed {
-				dropped[key] = l.dropped
+			if l.State == NoLongerListed || l.RetractedBy != "" && dropped[key] == nil {
+				dropped[key] = &l
 			} else if l.State == Added {
 				kept = append(kept, key)
 			}
@@ -250,18 +247,44 @@ func withDropped(reports []Report) []Report {
 	return reports
 }
 
-// mispTags returns marks, with one more if the row or observable is no longer listed.
-func (d droppedValues) mispTags(key string, marks []mispTag) []mispTag {
-	if d[key].IsZero() {
-		return marks
+// retracted reports whether the owner of a row or observable has taken it back.
+func (d droppedValues) retracted(key string) bool { return d[key] != nil && d[key].State == Retracted }
+
+// marks returns the words that say what has become of a row or observable.
+func (d droppedValues) marks(key string) []string {
+	switch l := d[key]; {
+	case l == nil:
+		return nil
+	case l.State == NoLongerListed && l.RetractedBy != "":
+		return []string{string(l.State), "disputed"}
+	default:
+		return []string{string(l.State)}
 	}
-	return append(slices.Clip(marks), mispTag{Name: "hotline:" + string(NoLongerListed)})
 }
 
-// markSTIX makes o a newer version with a label, if its row or observable is no longer listed.
-func (d droppedValues) markSTIX(key string, o *stixObject) {
-	if at := d[key]; !at.IsZero() {
-		o.Labels = append(slices.Clip(o.Labels), string(NoLongerListed))
-		o.Modified = max(o.Modified, at.UTC().Format(stixTime))
+// mispTags returns the tags of a report, with those of one of its rows or observables.
+func (d droppedValues) mispTags(key string, tags []mispTag) []mispTag {
+	for _, word := range d.marks(key) {
+		tags = append(slices.Clip(tags), mispTag{Name: "hotline:" + word})
 	}
+	return tags
+}
+
+// markSTIX makes o a newer version that says what has become of its row or observable.
+func (d droppedValues) markSTIX(key string, o *stixObject) {
+	if l := d[key]; l != nil {
+		o.Labels, o.Revoked = slices.Concat(o.Labels, d.marks(key)), d.retracted(key)
+		o.Modified = max(o.Modified, l.dropped.UTC().Format(stixTime))
+	}
+}
+
+// ownersChange returns when an owner's retraction, or a word on the traffic after it, last changed
+// a value. The statement that did so need not be among the reports.
+func (d droppedValues) ownersChange() (at time.Time) {
+	for _, l := range d {
+		if l.RetractedBy != "" && l.dropped.After(at) {
+			at = l.dropped
+		}
+	}
+	return at
 }

@@ -78,7 +78,7 @@ var mispExercise = map[string]string{"exercise": "exercise:generic", "test": `ex
 // encodeMISP returns the report as a MISP event. Its Attribute list has every indicator, and the
 // author's text as a comment. Each observation is an object.
 func (r *Report) encodeMISP() ([]byte, error) {
-	at := strconv.FormatInt(r.modifiedTime(time.Second).Unix(), 10)
+	at := strconv.FormatInt(max(r.modifiedTime(time.Second).Unix(), r.dropped.ownersChange().Unix()+1), 10)
 	return marshalIndented(mispDocument{r.mispEvent(at, "text of the alert")})
 }
 
@@ -115,8 +115,9 @@ func (r *Report) mispEvent(unixSeconds, textComment string) mispEvent {
 	}
 	for _, o := range list {
 		e.Attributes = append(e.Attributes, mispAttribute{UUID: r.objectUUID(o.kind + ":" + o.value), Type: o.kind,
-			Category: o.category, ToIDS: o.pattern != "" && marks == nil, Distribution: mispInherit,
-			Timestamp: unixSeconds, Comment: mispText(o.remark), Value: o.value, Tags: r.dropped.mispTags(o.value, marks)})
+			Category: o.category, ToIDS: o.pattern != "" && marks == nil && !r.dropped.retracted(o.value),
+			Distribution: mispInherit, Timestamp: unixSeconds, Comment: mispText(o.remark), Value: o.value,
+			Tags: r.dropped.mispTags(o.value, marks)})
 	}
 	for _, row := range r.distinctRows() {
 		e.Objects = append(e.Objects, r.trafficRowToMISP(row, unixSeconds, marks))

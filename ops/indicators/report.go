@@ -52,17 +52,31 @@ type Report struct {
 	Kind hotline.Kind    `json:",omitzero"`
 	To   []hotline.Party `json:",omitzero"`
 
+	// Confirms is what the author says about the traffic, or zero.
+	Confirms hotline.Confirmation `json:",omitzero"`
+	// Background holds all reports that say whose the values of this one are, with this one and
+	// those of linked cases, in the order of the log. If it is nil, the reports at hand are all.
+	Background []Report `json:"-"`
+
 	dropped droppedValues // set by withDropped
 }
 
 // Write returns a report in a format. The same report gives the same bytes and ids.
 func Write(format string, r *Report) ([]byte, error) {
+	if r.Background != nil {
+		r = &withDropped([]Report{*r})[0]
+	}
 	switch format {
 	case STIX:
 		return r.encodeSTIX()
 	case MISP:
 		return r.encodeMISP()
 	case XARF:
+		if r.dropped != nil {
+			r.Traffic.Rows = slices.DeleteFunc(r.distinctRows(), func(row hotline.TrafficRow) bool {
+				return r.dropped.retracted(row.String())
+			})
+		}
 		return r.encodeXARF()
 	case CSV:
 		return encodeCSV([]Report{*r}, statementColumns)

@@ -134,7 +134,8 @@ func (r *Report) trafficRowToMISP(row hotline.TrafficRow, at string, marks []mis
 	number := func(n uint64) string { return strings.TrimPrefix(strconv.FormatUint(n, 10), "0") }
 	for _, a := range []mispAttribute{
 		{Relation: "ip-src", Type: "ip-src", Category: networkActivity, Value: row.Source,
-			ToIDS: marks == nil && !source.isUnsafeToBlock() && !r.wouldBlocklistVictim(source)},
+			ToIDS: marks == nil && !r.dropped.retracted(row.String()) && !source.isUnsafeToBlock() &&
+				!r.wouldBlocklistVictim(source)},
 		{Relation: "src-port", Type: "port", Category: networkActivity, Value: number(uint64(row.SourcePort))},
 		{Relation: "ip-dst", Type: "ip-dst", Category: networkActivity, Value: row.Target, Comment: "victim"},
 		{Relation: "dst-port", Type: "port", Category: networkActivity, Value: number(uint64(row.TargetPort))},

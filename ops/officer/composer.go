@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
-	"example.org/hotline/ops/officer/internal/check"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
@@ -21,6 +20,7 @@ import (
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/internal/settle"
 	"example.org/hotline/ops/officer/internal/sign"
 	"example.org/hotline/ops/officer/view"
@@ -66,11 +66,15 @@ func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, a Answer
 		return nil, err
 	}
 	_, err = s.Check(ctx, m) // which gives the message its final label
+	for _, note := range compose.NotPassed(m) {
+		s.query.Warn(note)
+	}
 	return m, err
 }
 
-// Check compares a message with its case, and returns what the officer must see before signing. It
-// narrows a default label to that of the strictest value in the message. Prepare calls it too.
+// Check compares a message with its case; [Composer.ReviewMessage] shows the result. It takes out
+// the copies of values that their owner's label keeps from a reader, and narrows a default label to
+// that of the strictest value in the message. Prepare calls it too.
 func (s *Composer) Check(ctx context.Context, m *Message) (*Check, error) {
 	if !compose.SaysSomethingAbroad(m) {
 		return nil, nil
@@ -82,8 +86,11 @@ func (s *Composer) Check(ctx context.Context, m *Message) (*Check, error) {
 	if form.IsFollowUp(m.Kind) && m.Case != nil {
 		drafts, _ = s.query.Drafts(ctx) // only for a caution: the release checks the list
 	}
+	if err := s.compose(history.Material{}).Withhold(m); err != nil {
+		return nil, err
+	}
 	compose.NarrowLabel(m)
-	return check.OfMessage(m, drafts)
+	return review.OfMessage(m, drafts)
 }
 
 // survey is the second query, for the check. What it fetches depends on the addresses that the
@@ -96,20 +103,26 @@ func (s *Composer) survey(ctx context.Context, m *Message) error {
 		}
 		compose.SetCase(m, c)
 	}
-	return s.query.Survey(ctx, compose.KnownOf(m), new(m.Header()), compose.Bodies(m)...)
+	known := compose.KnownOf(m)
+	if err := s.query.Survey(ctx, known, new(m.Header()), compose.Bodies(m)...); err != nil {
+		return err
+	}
+	if !known.HasOwners && compose.MayHoldRestricted(m) {
+		s.query.SurveyOwners(ctx, known)
+	}
+	return nil
 }
 
 // CheckDraft runs the check before signing on a draft and its further parts, for the officer who
 // releases it. For a draft that is out of date it returns an error, and a Check that says so.
 func (s *Composer) CheckDraft(ctx context.Context, d *view.Draft) (*Check, error) {
-	found, _, err := s.checkDraft(ctx, d)
+	found, _, err := s.checkDraft(ctx, messageOfDraft(d), d)
 	return found, err
 }
 
-// checkDraft also reports whether the draft is one that a correction can overtake.
-func (s *Composer) checkDraft(ctx context.Context, d *view.Draft) (found *Check, ordered bool, err error) {
+// checkDraft also reports whether the draft is one that a correction can overtake. m is its message.
+func (s *Composer) checkDraft(ctx context.Context, m *Message, d *view.Draft) (found *Check, ordered bool, err error) {
 	h := &d.Statement.Header
-	m := &Message{Kind: h.Kind, To: d.Whole().Header.To, Case: h.Case, Re: h.Re, Body: d.Body}
 	if !compose.SaysSomethingAbroad(m) {
 		return nil, false, nil
 	}
@@ -125,7 +138,7 @@ func (s *Composer) checkDraft(ctx context.Context, d *view.Draft) (found *Check,
 		from.Linked, err = s.query.LinkedHistories(ctx, from.Case)
 	}
 	if err == nil {
-		found, err = check.OfDraft(s.compose(from), m, d, drafts)
+		found, err = review.OfDraft(s.compose(from), m, d, drafts)
 	}
 	return found, ordered, err
 }

@@ -326,9 +326,9 @@ func (s *Session) Pictures(ctx context.Context, week hotline.Time) ([]view.Party
 	return s.Reader().Pictures(ctx, week)
 }
 
-// Deprecated: Use [Reader.CheckNotAlreadyReported].
+// Deprecated: Use [Composer.ReviewMessage].
 func (s *Session) Reported(ctx context.Context, h *hotline.Header, body hotline.Body) error {
-	return s.Reader().CheckNotAlreadyReported(ctx, h, body)
+	return s.Reader().earlierReport(ctx, h, body)
 }
 
 // Deprecated: Use [Connection.FetchGroupDocuments].

@@ -25,7 +25,7 @@
 //  1. form parses the answers. It alone knows them by name, and so also fills the body.
 //  2. query fetches all that the form builds on, as one value.
 //  3. compose makes the message from these two.
-//  4. check compares it with its case, and with what query finds about the addresses in it.
+//  4. review compares it with its case, and says who reads it and what looks like a mistake.
 //  5. sign seals it, signs it and submits it. An attached file goes ahead, through courier.
 //
 // The third and the fourth are pure, as is guide, which says what is still to be asked.
@@ -41,6 +41,7 @@
 //   - An answer that is no field of a body: its name in package schema, and a field of form.Input.
 //   - Something that compose must know: a field of history.Material, which query.Gatherer fills.
 //   - Something that follows from the statements of a case: a method of history.Case.
+//   - A caution before signing: a code in package review. Every desk then shows it.
 //   - A desk request: a method of group.Connection.
 //   - A screen: its model in package view, a method in package agenda or cases that builds it, its
 //     line in parts.go, and its rendering in package terminal or console.

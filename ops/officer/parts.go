@@ -4,12 +4,10 @@ import (
 	"context"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/agenda"
 	"example.org/hotline/ops/officer/internal/cases"
-	"example.org/hotline/ops/officer/internal/caution"
 	"example.org/hotline/ops/officer/internal/courier"
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/picture"
@@ -68,7 +66,6 @@ type Reader struct {
 	queries     // package query
 	lists       // package agenda
 	casePages   // package cases
-	cautions    // package caution
 	pictures    // package picture
 	attachments // package courier
 
@@ -80,7 +77,7 @@ type Reader struct {
 func (s *Session) Reader() *Reader {
 	log := s.log()
 	now, pages := &agenda.Reader{Log: log}, &cases.Reader{Log: log}
-	return &Reader{*s.Profile(), log, now, &cases.Reporter{Reader: pages, Now: now}, &caution.Reader{Log: log},
+	return &Reader{*s.Profile(), log, now, &cases.Reporter{Reader: pages, Now: now},
 		&picture.Reader{Log: log}, s.courier(), log, pages}
 }
 
@@ -130,16 +127,6 @@ type casePages interface {
 	PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*view.Report, error)
 	StatementsInCase(ctx context.Context, v *desk.ShowView) (list []desk.InboxItem, err error)
 	Subjects(ctx context.Context, f *Form) ([]Subject, error)
-}
-
-type cautions interface {
-	AlreadyAlertedCaution(ctx context.Context, b *codebook.Book, h *hotline.Header) string
-	CheckNotAlreadyReported(ctx context.Context, h *hotline.Header, body hotline.Body) error
-	DescribeWhoCanRead(ctx context.Context, b *codebook.Book, h *hotline.Header) []string
-	LineDownWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string
-	LooserTLPCaution(ctx context.Context, b *codebook.Book, h *hotline.Header, hit *hotline.Hit) string
-	NoVotingRightCaution(ctx context.Context, b *codebook.Book, h *hotline.Header) string
-	UnassessedAddresseeWarning(ctx context.Context, b *codebook.Book, h *hotline.Header) string
 }
 
 type pictures interface {

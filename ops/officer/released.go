@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/ops/officer/internal/agenda"
 	"example.org/hotline/ops/officer/internal/agent"
 	"example.org/hotline/ops/officer/internal/cases"
-	"example.org/hotline/ops/officer/internal/check"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/courier"
 	"example.org/hotline/ops/officer/internal/draft"
@@ -23,6 +22,7 @@ import (
 	"example.org/hotline/ops/officer/internal/picture"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/internal/sign"
 	"example.org/hotline/ops/officer/internal/unlock"
 	"example.org/hotline/ops/officer/view"
@@ -35,7 +35,7 @@ type (
 	CaseFilter    = cases.CaseFilter
 	CaseList      = cases.CaseList
 	Subject       = cases.Subject
-	Check         = check.Check
+	Check         = review.Check
 	Message       = compose.Message
 	SavedFile     = courier.SavedFile
 	Effect        = failure.Effect

@@ -92,6 +92,9 @@ func (x *Searcher) updateIndex(ctx context.Context, s *Session) error {
 	if err != nil {
 		return err
 	}
+	if s.Profile().Offline() {
+		key = nil // an archive's key stays when a later sealing key is destroyed
+	}
 	// Without a key, a new directory is the only sign that bodies may have been destroyed.
 	if number := s.Directory().Number; !bytes.Equal(key, x.key) || key == nil && number != x.directory {
 		x.index, x.key, x.directory, x.full, x.unsaved = search.Index{}, key, number, false, 0

@@ -118,7 +118,7 @@ func (s *Signer) CountersignAll(d *view.Draft) (signed [][]byte, err error) {
 
 // countersign checks a draft as Sign does a new statement, and signs it with all its parts.
 func (s *Signer) countersign(ctx context.Context, d *view.Draft) (signed [][]byte, err error) {
-	found, ordered, err := s.composer.checkDraft(ctx, d)
+	found, ordered, err := s.composer.checkDraft(ctx, messageOfDraft(d), d)
 	if err != nil {
 		return nil, err
 	}

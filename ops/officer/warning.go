@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/guide"
@@ -135,7 +136,11 @@ func (s *Composer) addStep(ctx context.Context, w *Warning, f *Form, a Answers) 
 		w.Steps = append(w.Steps, WarningStep{Statement: st, Body: part.Body, WaitsFor: m.Cosigner})
 		w.Case, w.from.Case = st.InCase(), w.from.Case.With(st, part.Body)
 	}
+	w.from.Own = compose.OwnOf(m)
 	if w.unsigned = append(w.unsigned, prepared{u, m}); m.Kind == hotline.KindDetection {
+		if asked := w.from.Subject; asked != nil && asked.Case != nil {
+			w.from.Case.Origins = []*history.Case{history.New(*asked.Case, s.Party(), []*history.Entry{asked})}
+		}
 		w.from.Hit, w.from.Subject = nil, w.from.Case.Entries[0]
 	} else if m.Verdict == hotline.Notifiable {
 		w.Due, w.Automatic = profile.AlertDeadline(w.profile, m.Precedence, w.from.Subject.Time), s.SendsAutomaticAlerts()

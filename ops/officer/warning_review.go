@@ -1,8 +1,6 @@
 package officer
 
 import (
-	"cmp"
-	"context"
 	"maps"
 	"net/netip"
 	"slices"
@@ -12,11 +10,9 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer/internal/caution"
 	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
@@ -67,7 +63,7 @@ func (w *Warning) describeEffectsOfSigning(p *view.Formatter) (sentences, senten
 		for _, step := range w.Steps {
 			widest = max(widest, step.Statement.Header.TLP)
 		}
-		sentences = append(sentences, caution.DescribeOwnReaders(w.profile, p.Book, w.Steps[n-1].Statement.Header.TLP, widest)...)
+		sentences = append(sentences, review.OwnReaders(w.profile, p.Book, w.Steps[n-1].Statement.Header.TLP, widest)...)
 	}
 	return sentences, sentencesOnWhoIsWarned
 }
@@ -96,35 +92,7 @@ func joinPartyNames(p *view.Formatter, parties []hotline.Party) string {
 	return p.List(seq.Map(history.SortedParties(parties), p.PartyName))
 }
 
-// PreSigningCautions returns what the officer must know about the steps before signing: what became
-// of their input, and earlier reports of the same event.
-func (s *Reader) PreSigningCautions(ctx context.Context, p *view.Formatter, w *Warning) (list []string) {
-	add := func(texts ...string) { list = append(list, seq.Without(texts, "")...) }
-	c := w.from.Case
-	for _, u := range w.unsigned {
-		m, h := u.message, &u.Whole().Header
-		var typed hotline.Body // only indicators that the officer gave are theirs to correct
-		if len(form.NonEmptyValues(w.source.Given, schema.Indicator)) > 0 {
-			typed = m.Body
-		}
-		add(u.Check().Cautions(p.Book)...)
-		add(p.PreSigningCautions(m.Hit, typed)...)
-		// A form shows DescribeTargetOwners next to the addressees.
-		add(compose.Remarks(m, p.Book, !w.proposed)...)
-		add(caution.LooserLabel(p.Book, h, c.SourceLabel(m.Hit, c.Find(*cmp.Or(h.Re, new(hotline.ID))))))
-		if w.source.In != nil {
-			add(s.AlreadyAlertedCaution(ctx, p.Book, h))
-		}
-		add(caution.Unassessed(p.Book, h, c.Notified()), s.LineDownWarning(ctx, p.Book, h))
-		if first := s.CheckNotAlreadyReported(ctx, &u.Header, u.Body); first != nil {
-			text, _, _ := Explain(first).In(p.Book)
-			add(text)
-		}
-	}
-	return seq.Unique(list)
-}
-
-// Addresses returns those of [Check.Addresses] for all steps. PreSigningCautions names each.
+// Addresses returns those of [Check.Addresses] for all steps.
 func (w *Warning) Addresses() (list []netip.Addr) {
 	for _, u := range w.unsigned {
 		list = append(list, u.Check().Addresses()...)
@@ -228,13 +196,4 @@ func (w *Warning) DescribeTargetOwners(b *codebook.Book) (list []string) {
 func joinTargetAddresses(rows []hotline.TrafficRow) string {
 	targets := seq.Map(rows, func(row hotline.TrafficRow) string { return row.Target })
 	return strings.Join(seq.Unique(seq.Without(targets, "")), ", ")
-}
-
-// SingleSignerCaution returns a sentence if a statement that usually takes two officers leaves with
-// one signature. Otherwise it returns "".
-func SingleSignerCaution(b *codebook.Book, h *hotline.Header) string {
-	if rules := h.Kind.Rules(); len(h.Authors) > 1 || len(rules.Authors) < 2 || !rules.Delivered {
-		return ""
-	}
-	return b.Text("write.alone")
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -19,6 +20,19 @@ var Phrases = []codebook.Key{
 	"phrase.ask-call", "phrase.call-now", "phrase.no-countermeasures", "phrase.not-public",
 	"phrase.disagree", "phrase.thanks",
 }
+
+// SaysOfTraffic returns what the last of the two phrases about the traffic in a text says, or zero.
+func SaysOfTraffic(text string) (says hotline.Confirmation) {
+	for line := range strings.Lines(text) {
+		says = cmp.Or(trafficPhrases()[strings.TrimSpace(line)], says)
+	}
+	return says
+}
+
+var trafficPhrases = sync.OnceValue(func() map[string]hotline.Confirmation {
+	return map[string]hotline.Confirmation{English("phrase.continues"): hotline.TrafficContinues,
+		English("phrase.stopped"): hotline.TrafficEnded}
+})
 
 // English returns the signed wording of a phrase, or of another text that is always signed in
 // English. args are those of [codebook.Book.Text].

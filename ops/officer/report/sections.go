@@ -153,16 +153,19 @@ func (p *page) caseLines(c *view.ReportCase) []*line {
 		Text: join(p.standing(c), p.Isolate(string(c.ID.Party)+"/"+c.ID.ID.Short()))}}
 	shown := map[string]bool{"": true} // a source that stands in one row is not retracted by another
 	for _, state := range []indicators.ListingState{indicators.Added, indicators.NoLongerListed, indicators.Retracted} {
-		var values []string
+		byMark := map[string]*line{}
 		for _, l := range c.Addresses {
-			value := cmp.Or(view.OneLine(l.Indicator+l.Network), l.Row.Source)
-			if l.State == state && !shown[value] {
-				values, shown[value] = append(values, value), true
+			value, mark := cmp.Or(view.OneLine(l.Indicator+l.Network), l.Row.Source), p.ListingMark(&l)
+			switch {
+			case l.State != state || shown[value]:
+				continue
+			case byMark[mark] == nil:
+				byMark[mark] = &line{Lead: codebook.Sentence(p.Book.Label("indicators")), Text: mark, Words: value}
+				lines = append(lines, byMark[mark])
+			default:
+				byMark[mark].Words += ", " + value
 			}
-		}
-		if values != nil {
-			lines = append(lines, &line{Lead: codebook.Sentence(p.Book.Label("indicators")),
-				Text: p.Text(codebook.Key("write.listing-" + state)), Words: strings.Join(values, ", ")})
+			shown[value] = true
 		}
 	}
 	for _, q := range c.Questions {

@@ -74,6 +74,8 @@ func (p *Sheet) WriteMeaning(h *hotline.Header, body hotline.Body, v *desk.ShowV
 
 // WritePreSigningCautions prints the warnings about a hit and a body, for an officer who signs
 // without seeing the statement first.
+//
+// Deprecated: Use officer.Composer.ReviewMessage.
 func (p *Sheet) WritePreSigningCautions(h *hotline.Hit, body hotline.Body) {
 	for _, text := range p.Formatter().PreSigningCautions(h, body) {
 		if text != "" {

@@ -65,6 +65,9 @@ type Case struct {
 	Addresses    []indicators.Listing
 	AddressesCut bool
 	Linked       []LinkedCase
+	// Unwarned holds our duties to alert, once for each Peer that has neither an alert nor a draft of
+	// one. The protocol cannot cancel them (SPEC §6.9).
+	Unwarned []desk.DutyView
 	// Latest is the group's record of the newest statement, with the stages and the missed
 	// deadlines of the case.
 	Latest *desk.ShowView

@@ -10,24 +10,33 @@ import (
 	"example.org/hotline/ops/officer/internal/seq"
 )
 
-// AddListings adds the addresses of a case in three groups: added, no longer listed and retracted.
-// Each line ends with the statement that brought it.
+// AddListings adds the addresses of a case in groups: added, no longer listed, disputed and retracted.
+// Each line ends with the statement that brought it, and with its owner if that is another party.
 func (p *Fields) AddListings(list []indicators.Listing) *Fields {
 	for _, state := range []indicators.ListingState{indicators.Added, indicators.NoLongerListed, indicators.Retracted} {
-		var lines []string
-		for _, l := range list {
-			if l.State == state {
-				lines = append(lines, ListingText(&l)+"  ("+l.Report.Party+" "+l.Report.ID[:len(hotline.ID{}.Short())]+")")
-			}
-		}
-		if lines != nil {
-			p.addQuote("addresses", p.Text(codebook.Key("write.listing-"+state)), strings.Join(lines, "\n"))
+		inState := slices.DeleteFunc(slices.Clone(list), func(l indicators.Listing) bool { return l.State != state })
+		for _, group := range seq.Group(inState, func(l indicators.Listing) string { return p.ListingMark(&l) }) {
+			p.addQuote("addresses", p.ListingMark(&group[0]), strings.Join(seq.Map(group, func(l indicators.Listing) string {
+				source := l.Report.Party + " " + l.Report.ID[:len(hotline.ID{}.Short())]
+				if l.Owner != "" && l.Owner != l.Report.Party {
+					source += " ← " + l.Owner
+				}
+				return ListingText(&l) + "  (" + source + ")"
+			}), "\n"))
 		}
 	}
 	for _, text := range p.ListingAdvice(list) {
 		p.addLabelledRow("mark", text)
 	}
 	return p
+}
+
+// ListingMark says in a word or two how a listing stands.
+func (p *Formatter) ListingMark(l *indicators.Listing) string {
+	if l.State == indicators.NoLongerListed && l.RetractedBy != "" {
+		return p.Text("write.listing-disputed")
+	}
+	return p.Text(codebook.Key("write.listing-" + l.State))
 }
 
 // ListingText returns what a listing is about, as one line.
@@ -46,11 +55,15 @@ func (p *Formatter) ListingAdvice(list []indicators.Listing) (advice []string) {
 			advice = append(advice, p.Text(codebook.Key("write.listing-advice-"+state)))
 		}
 	}
-	disputed := slices.DeleteFunc(slices.Clone(list), func(l indicators.Listing) bool { return l.RetractedBy == "" })
-	parties := func(l indicators.Listing) [2]string { return [2]string{l.RetractedBy, l.Report.Party} }
-	for _, same := range seq.Group(disputed, parties) {
+	copies := slices.DeleteFunc(slices.Clone(list), func(l indicators.Listing) bool { return l.RetractedBy == "" })
+	alike := func(l indicators.Listing) [3]string { return [3]string{l.RetractedBy, l.Report.Party, string(l.State)} }
+	for _, same := range seq.Group(copies, alike) {
+		text := codebook.Key("write.listing-advice-disputed")
+		if same[0].State == indicators.Retracted {
+			text = "write.listing-advice-copy"
+		}
 		values := seq.Map(same, func(l indicators.Listing) string { return Cut(ListingText(&l), maxAdvisedLength) })
-		advice = append(advice, p.Text("write.listing-advice-retracted-by-one", "party", same[0].RetractedBy,
+		advice = append(advice, p.Text(text, "party", same[0].RetractedBy,
 			"list", strings.Join(seq.Abridge(values, maxAdvised), "; "), "other", same[0].Report.Party))
 	}
 	return advice

@@ -290,6 +290,30 @@ func TestRetractionOfAWithdrawnAlert(t *testing.T) {
 	})
 }
 
+// Promise: the retraction of the party that first named an address unblocks the copy in another's
+// request, until that party says that the traffic continues.
+func TestRetractionReachesACopy(t *testing.T) {
+	followFeed(t, func(x *followedFeed) {
+		blocks := func(want bool) {
+			t.Helper()
+			if x.misp.fetch(x.T, x.dir); strings.Contains(x.misp.String(), amberSource) != want {
+				x.Errorf("after %d statements, MISP has %q", len(x.log), x.misp)
+			}
+		}
+		x.send(statementItem(2, hotline.KindAlert, "XA", hotline.TLPAmber, 0, amberSource))
+		request := statementItem(3, hotline.KindInquiry, "XB", hotline.TLPAmber, 2, "")
+		request.statement.Body = &hotline.Inquiry{Indicators: []string{amberSource}}
+		x.send(request)
+		blocks(true)
+		x.retract(2, hotline.TLPAmber)
+		blocks(false)
+		word := statementItem(120, hotline.KindInformation, "XB", hotline.TLPAmber, 3, "")
+		word.statement.Header.Confirms = hotline.TrafficContinues
+		x.send(word)
+		blocks(true)
+	})
+}
+
 // Promise: an analyst's earlier edit hides neither a statement nor a change of the settings.
 func TestChangeIsNewerThanAnAnalystsEdit(t *testing.T) {
 	followFeed(t, func(x *followedFeed) {

@@ -25,7 +25,7 @@ type Desk struct {
 	Session  *officer.Session
 	Progress func(line string)
 	// Confirm asks the officer before a step is signed. If it is nil, nobody is asked.
-	Confirm func(context.Context, *drill.Step, *hotline.Header) error
+	Confirm func(context.Context, *drill.Step, *officer.Message) error
 }
 
 // player performs our party's steps of a scripted exercise.
@@ -33,7 +33,7 @@ type player struct {
 	record
 	announcement *announcement
 	progress     func(line string)
-	confirm      func(context.Context, *drill.Step, *hotline.Header) error
+	confirm      func(context.Context, *drill.Step, *officer.Message) error
 	announced    map[string]bool // steps of other officers that were already announced
 	played       map[string]bool // steps already submitted, which the log may not show yet
 
@@ -184,7 +184,7 @@ func (p *player) submitStep(ctx context.Context, x *drill.Step) error {
 			"the window ends at %s, before the last step", view.Clock(p.announcement.until))
 	}
 	if p.confirm != nil {
-		if err := p.confirm(ctx, x, new(p.buildStepMessage(x).Header())); err != nil {
+		if err := p.confirm(ctx, x, p.buildStepMessage(x)); err != nil {
 			return err
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/netip"
 	"os"
 	"slices"
 	"strconv"
@@ -71,11 +70,10 @@ type Screen struct {
 	lastResult string   // result of the officer's last action
 	newest     []string // recent events for display, the newest last
 
-	readers []string // who will be able to read the pending statement
 	// statements to acknowledge together; if not nil, signed instead of the pending statement
-	review     *officer.Review
-	draft      *view.Draft  // if not nil, the draft that is shown and will be released
-	pointedOut []netip.Addr // the victims' addresses that the review of draft names
+	review *officer.Review
+	draft  *view.Draft            // if not nil, the draft that is shown and will be released
+	shown  *officer.SigningReview // of pending or draft
 	// the item on panelTake, and the time of the status that it is from
 	taking     desk.Item
 	takingSeen hotline.Time
@@ -267,10 +265,6 @@ func (s *Screen) handleAlarmKey(ctx context.Context, key string) {
 			s.showError(err)
 			return
 		}
-		h := m.Header()
-		if first := s.Reader().CheckNotAlreadyReported(ctx, &h, m.Body); first != nil {
-			s.lastResult, _, _ = officer.Explain(first).In(s.Book)
-		}
 		s.showForSigning(ctx, m)
 	case "o":
 		if s.chosen != nil && s.chosen.st != nil {
@@ -295,9 +289,13 @@ func (s *Screen) handleAlarmKey(ctx context.Context, key string) {
 
 // showForSigning shows a message for the officer's signature.
 func (s *Screen) showForSigning(ctx context.Context, m *officer.Message) {
-	h := m.Header()
-	s.panel, s.pending, s.readers = panelSign, m, s.Reader().DescribeWhoCanRead(ctx, s.Book, &h)
-	s.from, s.pages = 0, s.acknowledgementPages(ctx)
+	r, err := s.Composer().ReviewMessage(ctx, s.newPrinter(io.Discard).Formatter(), m)
+	if err != nil {
+		s.showError(err)
+		return
+	}
+	s.panel, s.pending, s.shown = panelSign, m, r
+	s.from, s.pages = 0, s.acknowledgementPages()
 }
 
 // handleSignKey handles a key on the signing panel. Enter signs and sends, once the end of the text
@@ -390,7 +388,7 @@ func (s *Screen) handleScrollKey(ctx context.Context, key string) {
 	}
 	if key == "a" && s.review != nil {
 		if s.isOnLastReviewPage() {
-			s.panel, s.readers = panelSign, nil
+			s.panel, s.shown = panelSign, new(officer.SigningReview)
 		}
 		return
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -43,18 +42,14 @@ func (s *Screen) showMostUrgentDraft(ctx context.Context) {
 	}
 	var out strings.Builder
 	p := s.newPrinter(&out)
-	s.pointedOut = s.WriteDraft(ctx, p, d)
-	if first := s.Reader().CheckNotAlreadyReported(ctx, &d.Statement.Header, d.Body); first != nil {
-		text, _, _ := officer.Explain(first).In(p.Book)
-		p.Line(text)
-	}
+	s.shown = s.WriteDraft(ctx, p, d)
 	s.panel, s.draft, s.from = panelPages, d, 0
 	s.pages = s.wrapForPanel(out.String())
 }
 
 // releaseOpenDraft releases the draft, and says what was done.
 func (s *Screen) releaseOpenDraft(ctx context.Context) (string, error) {
-	sent, err := s.Signer().Allowing(s.pointedOut...).Release(ctx, s.draft)
+	sent, err := s.Signer().Allowing(s.shown.Consent...).Release(ctx, s.draft)
 	if err != nil {
 		return "", err
 	}

@@ -1,7 +1,6 @@
 package watch
 
 import (
-	"context"
 	"io"
 	"strings"
 
@@ -21,7 +20,7 @@ func (s *Screen) hasUnreadPages() bool {
 }
 
 // acknowledgementPages returns all that the chosen statement says, and then what the officer signs.
-func (s *Screen) acknowledgementPages(ctx context.Context) []string {
+func (s *Screen) acknowledgementPages() []string {
 	if !s.showsWholeStatement() {
 		return nil
 	}
@@ -31,8 +30,8 @@ func (s *Screen) acknowledgementPages(ctx context.Context) []string {
 	p.Line()
 	p.Line(s.acknowledgementSentence())
 	p.Line(p.Text("console.acknowledge-means"))
-	if warning := s.Reader().LineDownWarning(ctx, p.Book, new(s.pending.Header())); warning != "" {
-		p.Line(warning)
+	for _, c := range s.shown.Cautions {
+		p.Line(c.Text)
 	}
 	return s.wrapForPanel(out.String())
 }
@@ -48,7 +47,12 @@ func (s *Screen) signPanelLines(width int) []string {
 	if s.showsWholeStatement() {
 		return s.pages[min(s.from, len(s.pages)):]
 	}
-	return append(append(s.signingPromptLines(width), ""), terminal.Wrap(strings.Join(s.readers, "\n"), width)...)
+	var texts []string
+	for _, c := range s.shown.Cautions {
+		texts = append(texts, c.Text)
+	}
+	texts = append(texts, s.shown.Readers...)
+	return append(append(s.signingPromptLines(width), ""), terminal.Wrap(strings.Join(texts, "\n"), width)...)
 }
 
 // signingPromptLines returns the text shown before signing: what an acknowledgement does and does

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net/netip"
 	"os"
 	"slices"
 	"strconv"
@@ -39,8 +38,8 @@ type Desk struct {
 
 	// CommandFor returns the command with which this officer does a task, or "".
 	CommandFor func(*view.Task) string
-	// WriteDraft prints a draft for its releaser, and returns the addresses that it points out.
-	WriteDraft func(context.Context, *terminal.Sheet, *view.Draft) []netip.Addr
+	// WriteDraft prints a draft for its releaser, and returns the review that it has shown.
+	WriteDraft func(context.Context, *terminal.Sheet, *view.Draft) *officer.SigningReview
 	// AddNumbers adds the peer's numbers to each item about which an officer has to telephone.
 	AddNumbers func(context.Context, *card.PhoneBook, *desk.StatusView) error
 }

@@ -4,6 +4,7 @@ package archive
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -142,6 +143,9 @@ func (a *archive) Handle(ctx context.Context, who desk.Officer, r *desk.Request,
 		return a.listFiles(send)
 	case r.Duties != nil:
 		return r.Duties.Answer(a.openDuties(), send)
+	case r.CacheKey != nil && who.MayRead():
+		key := sha256.Sum256(a.Sealing.Derive(append([]byte("hotline/search-cache/1"), who.Key[:]...)))
+		return send(&desk.Reply{CacheKey: &desk.CacheKeyView{Key: key[:]}})
 	case r.Ready != nil:
 		return send(&desk.Reply{Ready: a.checkReadiness()})
 	case r.Build != nil:

@@ -38,27 +38,36 @@ func (s *Reader) IndicatorReport(ctx context.Context, v *desk.ShowView, st *hotl
 			"hotline inbox --kind alert,assessment,supplement lists statements with facts",
 			"no-facts", "kind", st.Header.Kind, "id", st.ID.Short())
 	}
-	if v.Item.Retracted == nil && st.Header.Case != nil && !casefile.IsAlert(st.Header.Kind) {
-		c, err := s.History(ctx, *st.Header.Case)
+	r := history.ReportOf(st, body)
+	if v.Item.Retracted == nil && st.InCase() != nil {
+		c, err := s.historyWithOrigins(ctx, *st.InCase())
 		if err != nil {
 			return nil, err
 		}
 		x := casefile.Of(st, v.Item.Time, nil)
-		if by := c.File.Withdrawal(&x); by != nil {
+		if by := c.File.Withdrawal(&x); by != nil && !casefile.IsAlert(x.Kind) {
 			v.Item.Retracted = &desk.Retraction{ID: by.ID, Issued: by.Signed()}
 		}
+		r.Background = c.Background()
 	}
-	r := history.ReportOf(st, body)
 	if by := v.Item.Retracted; by != nil {
 		r.Retracted = time.UnixMilli(int64(by.Issued))
 	}
 	return r, nil
 }
 
+func (s *Reader) historyWithOrigins(ctx context.Context, id hotline.CaseID) (*history.Case, error) {
+	c, err := s.History(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	return c, s.AddOrigins(ctx, c)
+}
+
 // CaseReports returns the reports of a case for [indicators.WriteCase] and [indicators.Listings].
 // It warns of each statement that it leaves out because its signatures do not verify.
 func (s *Reader) CaseReports(ctx context.Context, id hotline.CaseID) ([]indicators.Report, error) {
-	c, err := s.History(ctx, id)
+	c, err := s.historyWithOrigins(ctx, id)
 	if err != nil {
 		return nil, err
 	}

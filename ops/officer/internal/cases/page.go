@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -39,7 +40,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 		return nil, err
 	}
 	file := index.File(id)
-	past, err := s.History(ctx, id)
+	past, err := s.historyWithOrigins(ctx, id)
 	if err != nil {
 		return nil, err
 	}
@@ -69,6 +70,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 		})
 	}
 	summarizeCaseEntries(c, all)
+	c.Unwarned = unwarned(c, past)
 	c.Milestones = milestonesOf(c, all)
 	if c.Questions, err = s.countQuestionsIn(ctx, &c.Conversation, all); err != nil {
 		return nil, err
@@ -78,6 +80,21 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	}
 	s.offerOptionalForms(c, all)
 	return c, nil
+}
+
+// unwarned returns our open duties to alert, once for each party that has neither an alert nor a
+// draft of one.
+func unwarned(c *view.Case, past *history.Case) (list []desk.DutyView) {
+	waiting := seq.Without(past.Notified(), draft.Warned(past, c.Drafts)...)
+	for _, d := range c.Owed {
+		assessment := past.File.Find(d.Subject)
+		for _, p := range waiting {
+			if d.Peer = p; d.Class == hotline.DutyAlert && assessment != nil && slices.Contains(assessment.Notify, p) {
+				list = append(list, d)
+			}
+		}
+	}
+	return list
 }
 
 // withDecidingEntries returns the statements on one page of a case, together with those on other

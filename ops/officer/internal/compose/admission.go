@@ -18,8 +18,7 @@ import (
 const codeWithheld hotline.Code = "withheld"
 
 // addAdviserAndExcerpts adds the adviser to the addressees of an admission, and excerpts of the
-// case's statements to its body. It warns about each statement that it omits, or cuts further than
-// the officer asked.
+// case's statements to its body.
 func (s *Composer) addAdviserAndExcerpts(m *Message, b *hotline.Admission, in *form.Input) error {
 	if !s.Convention().IsAdviser(b.Adviser) {
 		return failure.SayWrong(schema.Adviser, "no-adviser", "party", b.Adviser)
@@ -31,12 +30,28 @@ func (s *Composer) addAdviserAndExcerpts(m *Message, b *hotline.Admission, in *f
 	if in.WholeBody {
 		return nil // The officer gave the whole body as JSON, including its excerpts.
 	}
+	m.withholds = in.Withhold
+	s.addExcerpts(m, b, history.Restricted{})
+	return nil
+}
+
+// NotPassed tells of each statement that an admission omits, or cuts further than the officer asked.
+func NotPassed(m *Message) []error { return m.notPassed }
+
+func (m *Message) notPassing(why error) { m.notPassed = append(m.notPassed, why) }
+
+// addExcerpts sets the excerpts of an admission, without the restricted values.
+func (s *Composer) addExcerpts(m *Message, b *hotline.Admission, r history.Restricted) {
+	b.Excerpts, m.notPassed = nil, nil
 	earlier, passed := sealedStatementsIn(m.known.Case, b.Adviser)
 	h := &hotline.Header{From: s.Party(), To: m.To, Case: m.Case, Status: m.Status,
 		TLP: cmp.Or(m.TLP, hotline.TLPAmber), Convention: s.Convention().ID}
 	room, more := maxSealableBodySize(len(m.To)+1), 0
 	for _, x := range earlier {
-		e := s.excerptForAdviser(h, b, x, in.Withhold)
+		e := m.excerptForAdviser(h, b, x)
+		if e != nil {
+			e = m.withoutRestricted(e, x.st, r)
+		}
 		// Skip a statement of which the adviser has already seen at least as much.
 		if e == nil || slices.ContainsFunc(passed[x.st.ID],
 			func(old hotline.Excerpt) bool { return seq.Covers(e.Withheld(), old.Withheld()) }) {
@@ -46,7 +61,7 @@ func (s *Composer) addAdviserAndExcerpts(m *Message, b *hotline.Admission, in *f
 		alone.Excerpts, with.Excerpts = []hotline.Excerpt{*e}, append(slices.Clone(b.Excerpts), *e)
 		switch {
 		case len(hotline.MustMarshal(&alone)) > room:
-			s.Warn(failure.Say(codeWithheld, "hand it over as a file: hotline show ID --disclose FILE", "too-large-to-pass",
+			m.notPassing(failure.Say(codeWithheld, "hand it over as a file: hotline show ID --disclose FILE", "too-large-to-pass",
 				"kind", x.st.Header.Kind, "id", x.st.ID.Short()))
 		case len(hotline.MustMarshal(&with)) > room:
 			more++
@@ -55,8 +70,25 @@ func (s *Composer) addAdviserAndExcerpts(m *Message, b *hotline.Admission, in *f
 		}
 	}
 	if more > 0 {
-		s.Warn(failure.Say(codeWithheld, "", "more-to-pass", "count", more))
+		m.notPassing(failure.Say(codeWithheld, "", "more-to-pass", "count", more))
 	}
+}
+
+// withoutRestricted returns as much of an excerpt as holds no restricted value, or nil. A signed
+// statement cannot be edited, so whole parts go.
+func (m *Message) withoutRestricted(e *hotline.Excerpt, st *hotline.Statement, r history.Restricted) *hotline.Excerpt {
+	for _, parts := range [][]hotline.BodyPart{nil, {hotline.PartObservations}, {hotline.PartText},
+		{hotline.PartObservations, hotline.PartText}} {
+		rest, err := e.Without(parts...)
+		if err != nil || len(r.In(&hotline.Admission{Excerpts: []hotline.Excerpt{*rest}})) > 0 {
+			continue
+		}
+		if parts != nil {
+			m.notPassing(failure.Say(codeWithheld, "", "copy-withheld", "kind", st.Header.Kind, "id", st.ID.Short()))
+		}
+		return rest
+	}
+	m.notPassing(failure.Say(codeWithheld, "", "only-whole", "kind", st.Header.Kind, "id", st.ID.Short()))
 	return nil
 }
 
@@ -68,24 +100,23 @@ func maxSealableBodySize(readerCount int) int {
 }
 
 // excerptForAdviser returns the excerpt of a statement that an admission may show the adviser. If
-// there is none, it warns and returns nil.
-func (s *Composer) excerptForAdviser(h *hotline.Header, b *hotline.Admission, x sealedStatement,
-	withheld []hotline.BodyPart) *hotline.Excerpt {
+// there is none, it notes that and returns nil.
+func (m *Message) excerptForAdviser(h *hotline.Header, b *hotline.Admission, x sealedStatement) *hotline.Excerpt {
 	if x.whole == nil || b.CheckDisclosable(h, x.st) != nil {
-		s.Warn(failure.Say(codeWithheld, "", "not-passed", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
+		m.notPassing(failure.Say(codeWithheld, "", "not-passed", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
 		return nil
 	}
-	e, err := x.whole.Without(withheld...)
-	if err == nil && slices.Contains(withheld, hotline.PartObservations) {
+	e, err := x.whole.Without(m.withholds...)
+	if err == nil && slices.Contains(m.withholds, hotline.PartObservations) {
 		if address := e.Address(); address != "" {
 			if e, err = e.Without(hotline.PartText); err == nil {
-				s.Warn(failure.Say(codeWithheld, "", "text-withheld",
+				m.notPassing(failure.Say(codeWithheld, "", "text-withheld",
 					"kind", x.st.Header.Kind, "id", x.st.ID.Short(), "address", address))
 			}
 		}
 	}
 	if err != nil {
-		s.Warn(failure.Say(codeWithheld, "", "only-whole", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
+		m.notPassing(failure.Say(codeWithheld, "", "only-whole", "kind", x.st.Header.Kind, "id", x.st.ID.Short()))
 		return nil
 	}
 	return e

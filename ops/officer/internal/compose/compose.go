@@ -27,7 +27,7 @@ type Composer struct {
 	profile.Profile
 	From history.Material
 	Salt hotline.ID  // random, for a question to all
-	Warn func(error) // is told what is left out
+	Warn func(error) // is told which parties are left out
 }
 
 // NewMessage returns a message of the form's kind with the default status and precedence.
@@ -80,7 +80,7 @@ func (m *Message) take(in *form.Input) {
 	m.Notify, m.Verdict, m.Answers, m.Always = in.Notify, in.Verdict, in.Answers, in.Always
 	m.Seats, m.Reason, m.Disposition = in.Seats, in.Reason, in.Disposition
 	m.Requests, m.Outcomes, m.Confirms = in.Requests, in.Outcomes, in.Confirms
-	m.File, m.typedMarks = in.Attached, in.Marks
+	m.File, m.typedMarks, m.quoted = in.Attached, in.Marks, in.Quoted
 }
 
 // fillBody adds the body to a message whose header is complete. subject is the body of the
@@ -100,7 +100,7 @@ func (s *Composer) fillBody(m *Message, in *form.Input, subject hotline.Body) er
 	if err := s.addDerivedBodyFields(m, in, subject); err != nil {
 		return err
 	}
-	m.addListRemark("targets-hidden", plan.WithholdAsked(m.known.Case, m.Body, slices.Concat(m.To, m.Notify)))
+	s.noteTyped(m, in, subject)
 	m.appendTruncationNote()
 	if err := s.attachObservedTraffic(m, in, subject); err != nil {
 		return err

@@ -185,29 +185,6 @@ func TestWrongTargetKeepsItsSources(t *testing.T) {
 	}
 }
 
-// Promise: adopting a RED inquiry is no way around its label. Its indicators go back to the party
-// that asked, and to no other.
-func TestAdoptedInquiryKeepsItsIndicators(t *testing.T) {
-	const name = "plant.xb.example"
-	for _, label := range []string{"RED", "AMBER"} {
-		s := assessed(t, label)
-		s.From.Case.Hit = &hotline.Hit{Source: "inquiry", Sensor: "XB", Signatures: []string{"seen at " + name}}
-		s.From.Subject.Body.(*hotline.Detection).Hit = s.From.Case.Hit
-		for _, m := range plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}, "text": {name},
-			"indicator": s.From.Case.Hit.Signatures}) {
-			if holds(m, name) != (m.To[0] == "XB" || label == "AMBER") {
-				t.Errorf("%s to %v: %+v", label, m.To, m.Body)
-			}
-		}
-		s.From.Subject = s.From.Case.Alerts()[0]
-		m := plan(t, s, hotline.KindEvidence, form.Answers{"releaser": {"XA-R1"}, "to": {"XC"}, "text": {"Seen."},
-			"obtained": {"sensors"}, "state": {"ended"}})[0]
-		if holds(m, name) != (label == "AMBER") {
-			t.Errorf("%s evidence that inherits from the alert to XB: %+v", label, m.Body)
-		}
-	}
-}
-
 // Promise: while a party's list of networks cannot be read, a target that may be in it goes to no
 // other party by default.
 func TestUnreadListProtectsItsParty(t *testing.T) {

@@ -3,6 +3,7 @@ package compose
 import (
 	"cmp"
 	"crypto/sha256"
+	"iter"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -53,7 +54,13 @@ type Message struct {
 	victimBodies []victimBody    // one body for each victim; if set, these are sent instead of Body
 	undated      reading.Undated // the rows whose time was not observed
 	typedMarks   reading.Marks   // the label and the status that the author's words name
+	quoted       hotline.TLP     // the label of the text that the desk proposed, or zero
 	remarks      []remark
+
+	own       *history.Own // nil unless the program has helped to write the body
+	withheld  []Withholding
+	withholds []hotline.BodyPart // what the officer keeps from an adviser
+	notPassed []error            // what else the adviser does not get
 
 	known      *history.Known // the message's case, and what else the check has fetched
 	defaultTLP hotline.TLP    // equals TLP unless the officer has chosen the label
@@ -93,8 +100,23 @@ func KnownOf(m *Message) *history.Known {
 // SetCase gives a message the history of its case, and forgets what else was known.
 func SetCase(m *Message, c *history.Case) { m.known = &history.Known{Case: c} }
 
+// QuotedLabel returns the label of the text that the desk proposed for a message, or zero.
+func QuotedLabel(m *Message) hotline.TLP { return m.quoted }
+
 // ToldOf returns what the addressees of a follow-up have been told, or nil.
 func ToldOf(m *Message) *history.Told { return m.told }
+
+// EachRemark yields what only composing can know, for the review to show: what was assumed, who gets
+// which targets, and what goes to nobody. Each is a text of the codebook's group "say".
+func EachRemark(m *Message) iter.Seq2[string, []string] {
+	return func(yield func(name string, args []string) bool) {
+		for _, r := range m.allRemarks() {
+			if !yield(r.name, r.args) {
+				return
+			}
+		}
+	}
+}
 
 // CorrectionOf returns what a message takes back.
 func CorrectionOf(m *Message) *plan.Correction { return &m.correction.Correction }

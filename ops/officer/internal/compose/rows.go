@@ -35,6 +35,9 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 	if err != nil {
 		return err
 	}
+	if len(in.Observations) > 0 {
+		m.noteEntered(entered)
+	}
 	if m.Kind == hotline.KindDetection || m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert {
 		m.addHitRemarks(c.Hit)
 	}

@@ -161,6 +161,19 @@ func IsAlertInCase(h *hotline.Header, in *hotline.CaseID) bool {
 	return h.Kind == hotline.KindAlert && h.Case != nil && *h.Case == *in
 }
 
+// Warned returns the addressees of our standing alerts in a case, and of their drafts.
+func Warned(c *history.Case, drafts []view.Draft) (list []hotline.Party) {
+	for _, e := range c.Alerts() {
+		list = append(list, e.To...)
+	}
+	for _, d := range drafts {
+		if IsAlertInCase(&d.Statement.Header, &c.ID) {
+			list = append(list, d.Statement.Header.To...)
+		}
+	}
+	return list
+}
+
 // TakenBack returns the values that our corrections in the cases have named as wrong.
 func TakenBack(cases ...*history.Case) (wrong plan.Values) {
 	for _, c := range cases {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"iter"
 	"maps"
 	"net/netip"
 	"os"
@@ -42,6 +43,9 @@ type Input struct {
 	// Marks are a label or a status in the author's words. They change nothing and refuse nothing,
 	// because a sentence may speak of another text's label or of an earlier exercise.
 	Marks reading.Marks
+
+	Allowed []netip.Addr // what the officer lets others read, though it is not ours
+	Quoted  hotline.TLP  // the label of the text that the desk proposed, or zero
 
 	PassOn, ReplaceObservations bool
 	Details                     hotline.Reply // what the outcomes of a reply require, without words
@@ -82,10 +86,40 @@ func Parse(f *Form, subjectID string, a Answers, c *hotline.SignedConvention, no
 			in.Marks.ReadTitle(strings.TrimSpace(line))
 		}
 	}
+	for _, text := range NonEmptyValues(a, schema.AllowAddress) {
+		addr, err := netip.ParseAddr(text)
+		if err != nil {
+			return nil, failure.SayWrong(schema.AllowAddress, "target-unread", "text", text)
+		}
+		in.Allowed = append(in.Allowed, addr)
+	}
+	if err := ParseTLPInto(Answers{schema.TLP: a[schema.Quoted]}, &in.Quoted); err != nil {
+		return nil, err
+	}
 	body, err := in.Body(nil)
 	in.Rows += len(hotline.TrafficOf(body).Rows)
 	return in, err
 }
+
+// TypedLines yields each line of the answers about the body, except its observations, with the name
+// of its answer.
+func (in *Input) TypedLines() iter.Seq2[string, string] {
+	return func(yield func(name, line string) bool) {
+		for _, f := range in.Form.Fields() {
+			if !f.Body || f.Name == schema.Observation {
+				continue
+			}
+			for line := range strings.Lines(strings.Join(in.answers[f.Name], "\n")) {
+				if !yield(f.Name, strings.TrimSpace(line)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// IsOwn reports whether the officer is known to have typed all of an answer, as on a command line.
+func (in *Input) IsOwn(name string) bool { return slices.Contains(in.answers[schema.Own], name) }
 
 // parseOwnFields reads the fields that only one kind has.
 func (in *Input) parseOwnFields(a Answers) (err error) {

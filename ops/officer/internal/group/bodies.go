@@ -121,7 +121,7 @@ func (s *Connection) OpenEntries(ctx context.Context, entries []*history.Entry) 
 }
 
 // FetchSearchCacheKey returns the key of this officer's search cache. It returns nil if the node is
-// too old, the officer may not read all bodies, or the party has no nodes.
+// too old, or the officer may not read all bodies.
 func (s *Connection) FetchSearchCacheKey(ctx context.Context) ([]byte, error) {
 	v, err := SendRequest(ctx, s, &desk.Request{CacheKey: &desk.CacheKeyRequest{}},
 		func(r *desk.Reply) *desk.CacheKeyView { return r.CacheKey })

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
@@ -53,7 +54,26 @@ func (s *Asker) defaultAnswers(g *Guide, subject hotline.Body, answers form.Answ
 		AddInquiryDefaults(a, h, answers.Text(schema.Language))
 		addClassificationDefaults(a, h)
 	}
+	readers := answers[schema.Notify]
+	if g.Kind != hotline.KindAssessment {
+		readers = answers[schema.To]
+	}
+	s.dropRestrictedCodes(a, readers)
 	return a
+}
+
+// dropRestrictedCodes removes the proposed codes whose source some of the readers may not see.
+func (s *Asker) dropRestrictedCodes(a form.Answers, readers []string) {
+	parties, _ := form.ParseParties(form.Answers{schema.To: readers}, schema.To) // the form refuses a bad one
+	if s.From.Case == nil {
+		return
+	}
+	r := history.Restricted{Codes: s.From.Case.RestrictedCodes(parties)}.Except(s.From.Case.Assessed(parties))
+	for _, name := range []string{schema.Incident, schema.Severity} {
+		if _, restricted := r.Codes[history.Code(name, a.Text(name))]; restricted {
+			delete(a, name)
+		}
+	}
 }
 
 // tlpAsFormAnswer formats a TLP label as the value of the form field "tlp".

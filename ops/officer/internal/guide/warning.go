@@ -170,6 +170,13 @@ func (p *Planner) givenAnswersForForm(f *form.Form) form.Answers {
 			a[field.Name] = list
 		}
 	}
+	// The form of a warning gives only the codes that the officer has chosen.
+	a[schema.AllowAddress], a[schema.Own] = p.Given[schema.AllowAddress], slices.Clone(p.Given[schema.Own])
+	for _, name := range []string{schema.Incident, schema.Severity} {
+		if p.Proposes && a.Text(name) != "" {
+			a[schema.Own] = append(a[schema.Own], name)
+		}
+	}
 	if f.Kind != hotline.KindDetection && !p.Source.Named {
 		// The observed traffic goes only into the detection. Later statements take from there the
 		// rows that concern their addressee.
@@ -356,6 +363,7 @@ func (p *Planner) planAssessment() (form.Answers, error) {
 		return nil, nil // suite 1 has one assessment, but an alert may go to further parties
 	}
 	a := src.answersFromAssessment(p.Convention())
+	p.dropRestrictedCodes(a, hotline.Strings(notify))
 	maps.Copy(a, p.givenAnswersForForm(f))
 	if verdict != 0 && a.Text(schema.Verdict) == "" {
 		a[schema.Verdict] = form.VerdictWords[verdict-1:][:1]

@@ -5,6 +5,7 @@ package history
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -38,6 +39,8 @@ type Case struct {
 	Detected hotline.Time
 
 	File *casefile.File
+	// Origins holds the case whose inquiry this one adopts or passes on, if that was fetched.
+	Origins []*Case
 }
 
 // New returns the history of a case. entries are in the order of the log.
@@ -66,9 +69,11 @@ func OfHit(self hotline.Party, hit *hotline.Hit) *Case {
 // depend on signatures, so what is planned and reviewed is exactly what is signed.
 func (c *Case) With(st *hotline.Statement, body hotline.Body) *Case {
 	h := &st.Header
-	it := desk.InboxItem{Time: h.Issued, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Case: st.InCase(),
+	it := desk.InboxItem{Index: math.MaxUint64, Time: h.Issued, ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Case: st.InCase(),
 		Re: h.Re, Precedence: h.Precedence, Status: h.Status, Verdict: h.Verdict, Seats: h.Seats}
-	return New(*it.Case, c.Self, append(slices.Clip(c.Entries), &Entry{it, st, &desk.ShowView{Item: it}, body}))
+	next := New(*it.Case, c.Self, append(slices.Clip(c.Entries), &Entry{it, st, &desk.ShowView{Item: it}, body}))
+	next.Origins = c.Origins
+	return next
 }
 
 // Unread returns the history of a case that could not be fetched.

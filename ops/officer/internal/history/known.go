@@ -29,6 +29,8 @@ type Material struct {
 	Linked []*Case         // the cases that a correction searches too
 	Count  *hotline.Count  // the positions, for a tally
 	Record *hotline.Record // a party's duties, for a question about its lapses
+
+	Own Own // what the officer has typed for earlier statements of the same act
 }
 
 // Find returns the fetched statement with an id, or nil.
@@ -39,6 +41,18 @@ func (m *Material) Find(id hotline.ID) *Entry {
 		}
 	}
 	return m.Case.Find(id)
+}
+
+// Circumstances is what the advice before signing reads. What could not be fetched is zero.
+type Circumstances struct {
+	Case       *Case
+	Re         *Entry          // the statement that is referred to
+	Unanswered bool            // our group did not give one of these two
+	Owners     *Owners         // for an alert in a case with targets
+	Down       []hotline.Party // for an urgent statement: the parties whose lines are down
+	Drafts     []view.Draft
+	Reported   []*Entry // for a report of an event: our recent ones of its kind
+	Quotable   []*Entry // for a handover: the recent statements of all parties
 }
 
 // Known is what a statement is compared with.
@@ -52,12 +66,29 @@ type Known struct {
 	HasTrail, HasRecent, Partial bool
 	Blind                        bool // the officer's role reads no bodies
 
+	// Seen holds our recent detections. It is fetched, with the Origins of Case, only for a
+	// statement that seems to hold another party's restricted value; HasOwners is then set.
+	Seen      []*Entry
+	HasOwners bool
+	// Elsewhere holds the newest statements of all parties, once HasRecent is set.
+	Elsewhere []*Entry
+
 	trail   []*Case
 	victims [][]netip.Addr // of each of cases(), as far as they have been worked out
 	labels  map[string]hotline.TLP
 }
 
 func (k *Known) cases() []*Case { return append([]*Case{k.Case}, k.Linked...) }
+
+// Find returns a statement of the case or its trail, or nil.
+func (k *Known) Find(id hotline.ID) *Entry {
+	for _, c := range k.Trail() {
+		if e := c.Find(id); e != nil {
+			return e
+		}
+	}
+	return nil
+}
 
 // Label returns the default label of a statement: the strictest of AMBER, floor, the case, and each
 // value of the bodies. floor is the label of the statement that it answers or copies from.

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -22,6 +23,7 @@ func ReportOf(st *hotline.Statement, body hotline.Body) *indicators.Report {
 	}
 	r := indicators.Of(st, cmp.Or(view.IncidentFactsOf(body), new(hotline.Facts)), text, view.LanguageOf(body))
 	r.TLP, r.Traffic, r.PassOn = st.Label(), view.TrafficOf(body), asks && q.PassOn
+	r.Confirms = cmp.Or(st.Header.Confirms, prose.SaysOfTraffic(text))
 	if view.FactsOf(body) != nil {
 		r.Labels = append(r.Labels, schema.Labels(body)...) // codes beside the facts
 	}
@@ -54,7 +56,16 @@ func (c *Case) sentReports() (list []report) {
 
 // Reports returns the reports of the case that accept admits, with the retracted ones marked. Our
 // detection and assessments add only what no party was sent.
-func (c *Case) Reports(accept func(*hotline.Statement) bool) (list []indicators.Report) {
+func (c *Case) Reports(accept func(*hotline.Statement) bool) []indicators.Report {
+	list, background := c.ownReports(accept), c.Background()
+	for i := range list {
+		list[i].Background = background
+	}
+	return list
+}
+
+// ownReports is Reports without regard to other cases, or to what was said about the traffic.
+func (c *Case) ownReports(accept func(*hotline.Statement) bool) (list []indicators.Report) {
 	for _, r := range c.sentReports() {
 		if accept(r.entry.Statement) {
 			list = append(list, r.Report)

@@ -107,7 +107,7 @@ func (c *Case) Told(parties []hotline.Party, chosen hotline.TLP) *Told {
 
 // ReportedBy returns the rows that a party has reported, and not taken back.
 func (c *Case) ReportedBy(p hotline.Party) (t hotline.Traffic) {
-	for _, l := range indicators.Listings(c.Reports(func(st *hotline.Statement) bool {
+	for _, l := range indicators.Listings(c.ownReports(func(st *hotline.Statement) bool {
 		return st.Header.From == p && casefile.IsReport(st.Header.Kind)
 	})) {
 		if l.State == indicators.Added && l.Indicator+l.Network == "" {

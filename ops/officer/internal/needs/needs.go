@@ -25,7 +25,7 @@ type Needs struct {
 	Drafts    bool
 	Hits      bool
 	Networks  bool // the newest list of each party
-	// Recent names kinds of which our recent statements are read, as by CheckNotAlreadyReported.
+	// Recent names kinds of which our recent statements are read, as by a review.
 	Recent []hotline.Kind
 	// Statements are read alone, and Cases with their whole case. Each is named by a statement's id
 	// or a prefix of it; other texts are ignored.
@@ -34,8 +34,13 @@ type Needs struct {
 	Notes       []string
 	NewestNotes bool // what query.Log.NewestNotes returns
 
-	inCase *hotline.CaseID // our log may lack the statement that gave this case its id
-	lists  []*desk.Request
+	// Origins names the recent inquiries and retractions, which say what became of an inquiry that a
+	// case adopts.
+	Origins bool
+
+	quotable bool
+	inCase   *hotline.CaseID // our log may lack the statement that gave this case its id
+	lists    []*desk.Request
 }
 
 // ToSign returns what the checks before signing a statement read. If only its kind is known so
@@ -46,6 +51,9 @@ func ToSign(h *hotline.Header, body hotline.Body) Needs {
 	if slices.Contains(Reports, h.Kind) {
 		n.Drafts, n.Recent = true, []hotline.Kind{h.Kind}
 	}
+	n.Networks = n.Networks || h.Kind == hotline.KindAlert
+	n.Drafts = n.Drafts || casefile.IsReport(h.Kind)
+	n.quotable = h.Kind == hotline.KindHandover && body != nil
 	if h.Re != nil {
 		n.Statements = []string{h.Re.String()}
 	}
@@ -53,6 +61,14 @@ func ToSign(h *hotline.Header, body hotline.Body) Needs {
 		n.inCase = h.Case
 	}
 	return n
+}
+
+// ToFindRepetition returns what shows whether the event of a statement was reported before.
+func ToFindRepetition(h *hotline.Header) Needs {
+	if h.Status != hotline.Actual || !slices.Contains(Reports, h.Kind) {
+		return Needs{}
+	}
+	return Needs{Drafts: true, Recent: []hotline.Kind{h.Kind}}
 }
 
 // OfCase returns what the page of a case reads. asked is when another party first sent an inquiry
@@ -63,7 +79,7 @@ func OfCase(id hotline.CaseID, asked hotline.Time) Needs {
 			{Notes: &desk.NotesRequest{Case: &id}}}}
 	if asked != 0 {
 		n.lists = append(n.lists, &desk.Request{Inbox: OnwardInquiriesSince(asked)},
-			Gather(ofKind(hotline.KindDetection, asked), desk.OnlyOurs, MostReports))
+			Ours(hotline.KindDetection, asked))
 	}
 	return n
 }
@@ -101,11 +117,28 @@ func Requests(n Needs, now hotline.Time) (list []*desk.Request) {
 	}
 	add(n.NewestNotes, &desk.Request{Notes: &desk.NotesRequest{Newest: true}})
 	for _, k := range n.Recent {
-		add(true, Gather(ofKind(k, now-RepeatSpan), desk.OnlyOurs, MostReports))
+		add(true, Ours(k, now-RepeatSpan))
 	}
+	add(n.Origins, &desk.Request{Inbox: OnwardInquiriesSince(max(0, now-RecentSpan))})
+	add(n.quotable, Quotable(now))
 	add(n.Networks, Gather(ofKind(hotline.KindNetworks, 0), desk.OnlyLatest, 0))
 	return append(list, n.lists...)
 }
+
+// Ours returns the request for our newest statements of a kind.
+func Ours(k hotline.Kind, since hotline.Time) *desk.Request {
+	return Gather(ofKind(k, max(0, since)), desk.OnlyOurs, MostReports)
+}
+
+// Quotable returns the request for the newest statements whose words a handover may repeat.
+func Quotable(now hotline.Time) *desk.Request {
+	kinds := slices.Concat(history.DecidingKinds, []hotline.Kind{hotline.KindText, hotline.KindQuestion, hotline.KindConsult,
+		hotline.KindAssistanceRequest})
+	return Gather(desk.InboxRequest{Kinds: kinds, Since: max(0, now-RecentSpan)}, 0, MostReports)
+}
+
+// RecentSpan is how far back a review looks at other cases.
+const RecentSpan = 30 * 24 * 3600_000
 
 func ofKind(k hotline.Kind, since hotline.Time) desk.InboxRequest {
 	return desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since}

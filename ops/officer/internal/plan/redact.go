@@ -2,16 +2,16 @@ package plan
 
 import (
 	"cmp"
+	"maps"
 	"net/netip"
 	"reflect"
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
-	"example.org/hotline/ops/sensor"
 )
 
 // hiddenTarget replaces the address of a target in a text that others than its victim read.
@@ -29,30 +29,57 @@ func RuleTexts(h *hotline.Hit) []string {
 	return seq.Map(h.Signatures, x.redactText)
 }
 
-// WithholdAsked removes from a body the indicators of the inquiry that its case adopts, if others
-// than the asker would read them, and returns those that it found. The case has the label of the
-// inquiry, and one that is stricter than AMBER forbids passing it on.
-func WithholdAsked(c *history.Case, b hotline.Body, readers []hotline.Party) (removed []string) {
-	h := c.Hit
-	if h == nil || h.Source != sensor.SourceInquiry || cmp.Or(c.Label(), hotline.TLPAmber) >= hotline.TLPAmber ||
-		seq.Covers([]hotline.Party{hotline.Party(h.Sensor)}, readers) {
-		return nil
-	}
-	x := &redactor{entries: slices.Concat(h.Signatures, RuleTexts(h))}
-	for _, typed := range indicators.ExtractTyped(slices.Concat(h.Signatures, strings.Fields(strings.Join(h.Signatures, " ")))) {
-		if !history.Addr(typed.Value).IsValid() { // addresses go by their owners
-			x.names = append(x.names, typed.Value)
+// withheld replaces another party's restricted value in a text.
+const withheld = "[withheld]"
+
+// Withhold takes the restricted values out of a body that has no observations yet, and returns the
+// rows of t that may go with it.
+func Withhold(b hotline.Body, t hotline.Traffic, r history.Restricted) hotline.Traffic {
+	x := &redactor{mark: withheld, dropsEntries: true}
+	for _, word := range slices.Sorted(maps.Keys(r.Words)) {
+		if addr := history.Addr(word); addr.IsValid() {
+			x.hide = append(x.hide, addr)
+		} else {
+			x.names = append(x.names, word)
 		}
 	}
+	slices.SortFunc(x.hide, netip.Addr.Compare)
+	// A whole line goes before a name in it.
+	slices.SortStableFunc(x.names, func(a, b string) int { return len(b) - len(a) })
 	x.redactValue(reflect.ValueOf(b))
-	return seq.Unique(x.found)
+	rows := slices.DeleteFunc(slices.Clone(t.Rows), func(row hotline.TrafficRow) bool { return r.OfRow(row).Party != "" })
+	if len(rows) < len(t.Rows) {
+		return hotline.Traffic{Rows: rows} // the count of further rows is their owner's too
+	}
+	return t
+}
+
+// WithholdCodes takes the restricted codes out of the facts of a body, and returns them.
+func WithholdCodes(b hotline.Body, r history.Restricted) (found []history.Found) {
+	facts := reflect.Indirect(reflect.ValueOf(b).Elem().FieldByName("Facts"))
+	if !facts.IsValid() {
+		return nil
+	}
+	for _, v := range schema.Values(facts.Addr().Interface().(*hotline.Facts)) {
+		if !v.Coded() || v.Empty() {
+			continue
+		}
+		if source, ok := r.Codes[history.Code(v.Flag, v.Words()[0])]; ok {
+			found = append(found, history.Found{Source: source, Field: v.Flag})
+			v.Value.SetZero()
+		}
+	}
+	return found
 }
 
 // redactor walks all fields of a value, so that a field added later cannot leak.
 type redactor struct {
-	hide    []netip.Addr // the addresses to hide, sorted
-	entries []string     // a victim's indicators, which are taken out of lists
-	names   Values       // the names in those, which are hidden in texts too
+	hide  []netip.Addr // the addresses to hide, sorted
+	names Values       // other values to hide
+	mark  string       // stands for what is hidden; "" means hiddenTarget
+	// dropsEntries is set if an entry of a list goes whole when a part of it is hidden.
+	dropsEntries bool
+
 	sources []netip.Addr
 	found   []string
 }
@@ -66,20 +93,19 @@ func (x *redactor) matchAndRecordAddress(addr netip.Addr) bool {
 }
 
 func (x *redactor) redactText(s string) string {
-	for _, name := range x.names {
-		if hidden := (Values{name}).replace(s, hiddenTarget); hidden != s {
-			s, x.found = hidden, append(x.found, name)
-		}
+	mark := cmp.Or(x.mark, hiddenTarget)
+	hidden := indicators.ReplaceAddresses(x.names.replace(s, mark), mark, x.matchAndRecordAddress)
+	if len(s) <= hotline.MaxName {
+		return firstBytes(hidden, hotline.MaxName) // it may be a title
 	}
-	return indicators.ReplaceAddresses(s, hiddenTarget, x.matchAndRecordAddress)
+	return hidden
 }
 
 // revealsVictim reports whether a list entry is hidden, or is a network with a hidden
 // address. A network that also contains a source describes the attack's origin, and is kept.
 func (x *redactor) revealsVictim(entry string) bool {
-	if slices.Contains(x.entries, entry) {
-		x.found = append(x.found, entry)
-		return true
+	if x.dropsEntries {
+		return x.redactText(entry) != entry
 	}
 	if addr, err := netip.ParseAddr(entry); err == nil {
 		return x.matchAndRecordAddress(addr)

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/sensor"
 )
 
@@ -55,10 +56,19 @@ func (s *Gatherer) adoptInquiry(ctx context.Context, from *history.Material, inq
 // checkHitNotAdopted returns a failure that names the detection which adopted the hit with this
 // key; nil means there is none.
 func (s *Gatherer) checkHitNotAdopted(ctx context.Context, key string) error {
-	return s.CheckNotRecentlyReported(ctx, hotline.KindDetection, func(h *hotline.Header, body hotline.Body) bool {
-		d, ok := body.(*hotline.Detection)
-		return ok && h.Status == hotline.Actual && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key)
-	})
+	for _, e := range s.recentDetections(ctx) {
+		if d, ok := e.Body.(*hotline.Detection); ok && e.Status == hotline.Actual && d.Hit != nil && strings.HasPrefix(d.Hit.Key, key) {
+			return failure.Say(failure.CodeRepeated, "hotline show "+e.ID.Short()+" shows the first one", "reported-already",
+				"kind", e.Kind, "id", e.ID.Short(), "time", view.Clock(e.Time))
+		}
+	}
+	return nil
+}
+
+// recentDetections ignores errors, so that they never block a warning.
+func (s *Gatherer) recentDetections(ctx context.Context) []*history.Entry {
+	list, _ := openNewest(ctx, s.Log, needs.Ours(hotline.KindDetection, s.Time()-needs.RepeatSpan))
+	return list
 }
 
 func (s *Gatherer) fallbackHitHasPrefix(hitKeyPrefix string) bool {
@@ -81,7 +91,9 @@ func (s *Gatherer) FindCaseDetection(ctx context.Context, hitOrStatementID strin
 	case err != nil:
 		return detection, false, err
 	case s.Adoptable(st):
-		key = inquiryHitKey(&v.Item)
+		if key = history.InquiryHitKey(st.ID); st.Header.TLP < hotline.TLPAmber {
+			s.Conn.Client.Expect(ctx, needs.Ours(hotline.KindDetection, s.Time()-needs.RecentSpan)) // for SurveyOwners
+		}
 		since, status, noHit = v.Item.Time, st.Header.Status, nil
 	case st.InCase() != nil && st.InCase().Party == s.Party():
 		return st.InCase().ID, true, nil
@@ -165,11 +177,10 @@ func (s *Gatherer) inheritTLPFromDetections(ctx context.Context, h *hotline.Hit)
 	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
 	defer cancel()
 	labels := tlpBySourceAddress{}
-	_ = s.CheckNotRecentlyReported(ctx, hotline.KindDetection, func(_ *hotline.Header, body hotline.Body) bool {
-		if d, ok := body.(*hotline.Detection); ok {
+	for _, e := range s.recentDetections(ctx) {
+		if d, ok := e.Body.(*hotline.Detection); ok {
 			labels.recordHitTLP(d.Hit)
 		}
-		return false
-	})
+	}
 	labels.applyStrictestTLP(h)
 }

@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/view"
-	"example.org/hotline/ops/sensor"
 )
 
 // Inquiry is an inquiry with the history of its case.
@@ -102,17 +101,10 @@ func (s *Log) LinkedCases(ctx context.Context, c *history.Case) (list []view.Lin
 			return nil, err
 		}
 	}
-	if h := c.Hit; h != nil && h.Source == sensor.SourceInquiry {
-		r := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindInquiry}, Since: hotline.Time(h.First)}
-		err := s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
-			if it.Kind == hotline.KindInquiry && it.Case != nil && inquiryHitKey(it) == h.Key {
-				add("adopts", it, it.From)
-			}
-			return it.Time >= r.Since, nil
-		})
-		if err != nil {
-			return nil, err
-		}
+	if it, _, err := findAdopted(ctx, s, c); err != nil {
+		return nil, err
+	} else if it != nil {
+		add("adopts", it, it.From)
 	}
 	looked := 0
 	for _, e := range c.Entries {
@@ -127,7 +119,7 @@ func (s *Log) LinkedCases(ctx context.Context, c *history.Case) (list []view.Lin
 		for i := range further {
 			add("passed-on", &further[i], further[i].To...)
 		}
-		adoption, err := s.findAdoption(ctx, inquiryHitKey(&e.InboxItem), e.Time, e.Status)
+		adoption, err := s.findAdoption(ctx, history.InquiryHitKey(e.ID), e.Time, e.Status)
 		if err != nil {
 			return nil, err
 		}
@@ -138,10 +130,57 @@ func (s *Log) LinkedCases(ctx context.Context, c *history.Case) (list []view.Lin
 	return list, nil
 }
 
-// inquiryHitKey returns the key of the hit that adopting an inquiry makes.
-func inquiryHitKey(it *desk.InboxItem) string {
-	nowhere, _ := sensor.NewPrefixes(nil) // an empty list is valid
-	return sensor.FromInquiry(it.From, it.ID, it.Time, new(hotline.Inquiry), nowhere).Key
+// findAdopted returns the inquiry that a case adopts, or nil. It also reports whether anything in
+// the case of that inquiry has been retracted since.
+func findAdopted(ctx context.Context, s *Log, c *history.Case) (inquiry *desk.InboxItem, retracts bool, err error) {
+	if c.Adopts() == "" {
+		return nil, false, nil
+	}
+	r, corrected := needs.OnwardInquiriesSince(hotline.Time(c.Hit.First)), map[hotline.CaseID]bool{}
+	err = s.Conn.ScanLog(ctx, *r, func(it *desk.InboxItem) (bool, error) {
+		switch {
+		case it.Case == nil:
+		case it.Kind == hotline.KindRetract:
+			corrected[*it.Case] = true
+		case it.Kind == hotline.KindInquiry && it.From == c.Adopts() && history.InquiryHitKey(it.ID) == c.Hit.Key:
+			inquiry, retracts = it, corrected[*it.Case]
+		}
+		return inquiry == nil && it.Time >= r.Since, nil
+	})
+	return inquiry, retracts, err
+}
+
+// AddOrigins gives a case the one whose inquiry it passes on or adopts, so that a value which its
+// owner has taken back there is taken back here too.
+func (s *Log) AddOrigins(ctx context.Context, c *history.Case) error {
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
+	origin := c.Origin()
+	if origin == nil {
+		return addAdoptedCase(ctx, s, c, false)
+	}
+	s.Expect(ctx, needs.Needs{Cases: []string{origin.String()}})
+	q, err := s.ReadInquiry(ctx, *origin)
+	if err == nil {
+		c.Origins = []*history.Case{q.Case}
+	} else if failure.IsSingleStatementError(err) {
+		return nil
+	}
+	return err
+}
+
+// addAdoptedCase fetches the case of the inquiry that c adopts. Unless always is set, it does so
+// only if something there was retracted: the hit tells the rest.
+func addAdoptedCase(ctx context.Context, s *Log, c *history.Case, always bool) error {
+	it, retracts, err := findAdopted(ctx, s, c)
+	if it == nil || !retracts && !always {
+		return err
+	}
+	origin, err := s.CaseOf(ctx, it.Case, nil)
+	if err == nil {
+		c.Origins = []*history.Case{origin}
+	}
+	return err
 }
 
 // findAdoption returns our newest detection since a time whose hit's key begins with key, or nil.

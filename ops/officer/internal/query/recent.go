@@ -12,7 +12,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
-	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/view"
 )
@@ -175,29 +174,4 @@ func (s *Log) ReadAddressOwners(ctx context.Context) (*history.Owners, error) {
 	}
 	o.AddList(s.Party(), profile.OurNetworks(&s.Profile))
 	return o, nil
-}
-
-// CheckNotRecentlyReported returns a failure that names our newest statement of a kind for which
-// same returns true.
-func (s *Log) CheckNotRecentlyReported(ctx context.Context, k hotline.Kind,
-	same func(*hotline.Header, hotline.Body) bool) (found error) {
-	opened, since := 0, s.Time()-needs.RepeatSpan
-	_ = s.Conn.ScanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
-		func(it *desk.InboxItem) (bool, error) {
-			if it.Kind != k || it.From != s.Party() {
-				return it.Time >= since, nil
-			}
-			opened++
-			_, st, body, err := s.Read(ctx, it.ID.String())
-			if err == nil && same(&st.Header, body) {
-				found = AlreadyReportedError("hotline show "+it.ID.Short()+" shows the first one", k, it.ID, it.Time)
-			}
-			return found == nil && opened < needs.MostReports && it.Time >= since, nil
-		})
-	return found
-}
-
-// AlreadyReportedError names an earlier report of the same event.
-func AlreadyReportedError(hint string, k hotline.Kind, id hotline.ID, t hotline.Time) error {
-	return failure.Say(failure.CodeRepeated, hint, "reported-already", "kind", k, "id", id.Short(), "time", view.Clock(t))
 }

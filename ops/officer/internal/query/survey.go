@@ -50,11 +50,34 @@ func (s *Gatherer) Survey(ctx context.Context, known *history.Known, h *hotline.
 		// Other cases are a second line of defence, which must not hold up a warning.
 		ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
 		defer cancel()
+		all := needs.Quotable(s.Time())
+		s.Conn.Client.Expect(ctx, all)
 		recent, err := s.recentCases(ctx, c.ID, newInquiry)
-		known.Link(recent...)
+		if known.Link(recent...); err == nil {
+			known.Elsewhere, err = openNewest(ctx, s.Log, all)
+		}
 		known.HasRecent, known.Partial = true, known.Partial || err != nil
 	}
 	return nil
+}
+
+// SurveyOwners fetches what could show that a value is ours after all, or that its owner lets it go
+// on: our detections, and the inquiry that the case adopts. What it cannot fetch stays withheld.
+func (s *Gatherer) SurveyOwners(ctx context.Context, known *history.Known) {
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
+	ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
+	defer cancel()
+	seen := needs.Ours(hotline.KindDetection, s.Time()-needs.RecentSpan)
+	s.Conn.Client.Expect(ctx, seen)
+	var err error
+	if c := known.Case; c.Adopts() != "" && c.Origins == nil {
+		err = addAdoptedCase(ctx, s.Log, c, true)
+	}
+	if err == nil {
+		known.Seen, err = openNewest(ctx, s.Log, seen)
+	}
+	known.HasOwners, known.Partial = true, known.Partial || err != nil
 }
 
 // linkTrail adds to what is known of a message the case whose inquiry it passes on, and the cases
@@ -94,17 +117,13 @@ func (s *Gatherer) linkTrail(ctx context.Context, known *history.Known, h *hotli
 	return nil
 }
 
-// The check before signing also looks for victims in this many statements of other cases, as far
-// back as this.
-const (
-	maxRecentStatements = 64
-	recentVictimsSpan   = 30 * 24 * 3600_000
-)
+// maxRecentStatements limits the statements of other cases in which the check looks for victims.
+const maxRecentStatements = 64
 
 // recentCases returns the cases other than except, each with only its recent statements that may
 // name victims. With received it adds the warnings of others, for their labels.
 func (s *Gatherer) recentCases(ctx context.Context, except hotline.CaseID, received bool) (list []*history.Case, err error) {
-	r := desk.InboxRequest{Since: max(0, s.Time()-recentVictimsSpan), Kinds: []hotline.Kind{hotline.KindDetection,
+	r := desk.InboxRequest{Since: max(0, s.Time()-needs.RecentSpan), Kinds: []hotline.Kind{hotline.KindDetection,
 		hotline.KindAssessment, hotline.KindAlert, hotline.KindSupplement, hotline.KindInquiry}}
 	s.Conn.Client.Expect(ctx, needs.Gather(r, desk.OnlyOurs, maxRecentStatements))
 	var entries []*history.Entry

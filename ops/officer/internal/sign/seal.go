@@ -11,12 +11,12 @@ import (
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/ops/officer/internal/check"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/draft"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -31,9 +31,9 @@ type Unsigned struct {
 	Told    []hotline.Party
 	message *compose.Message
 	payload []byte
-	check   *check.Check // of the whole message
-	signed  []byte       // set if an interrupted attempt has already signed it
-	act     *sendBatch   // the batch that this statement starts; nil if one statement suffices
+	check   *review.Check // of the whole message
+	signed  []byte        // set if an interrupted attempt has already signed it
+	act     *sendBatch    // the batch that this statement starts; nil if one statement suffices
 }
 
 // Sealer turns checked messages into unsigned statements. It has no key.
@@ -50,7 +50,7 @@ func (s *Sealer) composer() *compose.Composer {
 // Seal builds the unsigned statement for a message, and encrypts its body to our party, the
 // addressees and the parties to notify. If an earlier attempt was interrupted, the result addresses
 // only the parties that it did not reach. found is the result of its check.
-func (s *Sealer) Seal(ctx context.Context, m *compose.Message, found *check.Check) (*Unsigned, error) {
+func (s *Sealer) Seal(ctx context.Context, m *compose.Message, found *review.Check) (*Unsigned, error) {
 	u, err := s.prepareParts(ctx, m)
 	if err != nil {
 		return u, err
@@ -228,7 +228,7 @@ func (s *Sealer) correctionParts(ctx context.Context, m *compose.Message, issued
 }
 
 // Check returns what the check before signing has found in the statement and its further parts.
-func (u *Unsigned) Check() *check.Check { return u.check }
+func (u *Unsigned) Check() *review.Check { return u.check }
 
 // Whole returns the statement for display, with the addressees of all its copies merged.
 func (u *Unsigned) Whole() *hotline.Statement {
@@ -242,9 +242,9 @@ func (u *Unsigned) Whole() *hotline.Statement {
 	return st
 }
 
-// AddReviewRows adds the statement to a review, with its remarks. A statement that was split by
-// victim is shown once for each.
-func (u *Unsigned) AddReviewRows(f *view.Fields, docs *ceremony.Documents) *view.Fields {
+// AddRows adds the statement to the rows of a review. One that was split by victim is shown once for
+// each.
+func (u *Unsigned) AddRows(f *view.Fields, docs *ceremony.Documents) *view.Fields {
 	if u.message == nil || !compose.IsSplitByVictim(u.message) {
 		f.AddStatement(docs, u.Whole(), u.Body)
 	} else {
@@ -252,7 +252,14 @@ func (u *Unsigned) AddReviewRows(f *view.Fields, docs *ceremony.Documents) *view
 			f.AddStatement(docs, &hotline.Statement{Header: part.Header, Signed: 1}, part.Body)
 		}
 	}
-	if u.message != nil {
+	return f
+}
+
+// AddReviewRows is AddRows, with a row for some of the cautions.
+//
+// Deprecated: Use AddRows and officer.Composer.ReviewMessage.
+func (u *Unsigned) AddReviewRows(f *view.Fields, docs *ceremony.Documents) *view.Fields {
+	if u.AddRows(f, docs); u.message != nil {
 		for _, text := range slices.Concat(u.check.Cautions(f.Book), u.message.ObservationCautions(f.Book)) {
 			f.Rows = append(f.Rows, view.Row{Label: "mark", Name: f.Label("mark"), Value: text})
 		}

@@ -7,10 +7,10 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
-	"example.org/hotline/ops/officer/internal/check"
 	"example.org/hotline/ops/officer/internal/courier"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/review"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -25,7 +25,7 @@ type Signer struct {
 
 // Admit refuses a statement with a victim's address that the officer has not allowed. Signing does
 // so too.
-func (s *Signer) Admit(c *check.Check) error { return check.Admit(c, s.Allowed) }
+func (s *Signer) Admit(c *review.Check) error { return review.Admit(c, s.Allowed) }
 
 // Sign signs a statement with this officer's key, unless its check has found a victim's address
 // that the officer has not allowed.
@@ -56,7 +56,7 @@ func (s *Signer) SignAll(u *Unsigned) (signed [][]byte, err error) {
 }
 
 // Countersign is Sign for a draft with all its parts. found is the result of its check.
-func (s *Signer) Countersign(d *view.Draft, found *check.Check) (signed [][]byte, err error) {
+func (s *Signer) Countersign(d *view.Draft, found *review.Check) (signed [][]byte, err error) {
 	if err := s.Admit(found); err != nil {
 		return nil, err
 	}

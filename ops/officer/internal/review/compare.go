@@ -1,10 +1,4 @@
-// Package check finds what an officer must see before signing a statement of any kind: another
-// party's victims, and values under a stricter label. It is pure.
-//
-// It walks every text of a body by reflection, so a new field cannot be missed. It reads the names
-// of files, and not their content. A technician reads no bodies, so it finds no victim for one: it
-// says so, and in a case treats each address that is not ours as a victim's.
-package check
+package review
 
 import (
 	"cmp"
@@ -12,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
@@ -39,6 +34,8 @@ type Result struct {
 	Further []FurtherAnswer
 	// Assessed is the precedence of the assessment, if the statement is a less urgent alert.
 	Assessed hotline.Precedence
+	// PassedOn holds the values of other parties whose label keeps them from some readers.
+	PassedOn []compose.Withholding
 	// Partial is set if a part of the case could not be compared.
 	Partial bool
 	// Unchecked holds the addresses in a statement of an officer who reads no bodies. CaseUnread is
@@ -60,6 +57,9 @@ func (r *Result) Compare(k *history.Known, h *hotline.Header, body hotline.Body)
 		if label := k.LabelOf(word); label != 0 && label < own && !slices.Contains(r.Stricter, word) {
 			r.Stricter, r.Label = append(r.Stricter, word), hotline.StrictestTLP(r.Label, label)
 		}
+	}
+	if found := k.RestrictedAnywhere(readers).In(body); found != nil {
+		r.PassedOn = append(r.PassedOn, compose.Withholding{Readers: readers, Found: found})
 	}
 	for _, p := range h.To {
 		if e := k.Case.AssessmentFor(p); e != nil && h.Kind == hotline.KindAlert && e.Precedence < h.Precedence &&

@@ -1,4 +1,4 @@
-package check
+package review
 
 import (
 	"net/netip"
@@ -18,16 +18,17 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// Check is the result of the check that comes before every signature. A nil Check has found
-// nothing.
+// Check is the part of a review that comes before every signature. A nil Check has found nothing.
 type Check struct {
 	found     Result
 	label     hotline.TLP      // the widest label of the statements
 	retracts  []*history.Entry // what a correction retracts
 	elsewhere []*history.Entry // our statements that go on naming what it takes back
 	waiting   []hotline.ID     // drafted reports that a new one does not build on
-	outdated  error            // why a draft cannot be released
-	relisted  []string         // values that we have taken back as wrong
+	withheld  []compose.Withholding
+	missing   []compose.Withholding // withheld, as far as a releaser can tell
+	refusal   error                 // why a draft cannot be released
+	relisted  []string              // values that we have taken back as wrong
 }
 
 // Addresses returns the victims' addresses that other parties would read, or all that may be such
@@ -50,59 +51,96 @@ func (c *Check) Addresses() (list []netip.Addr) {
 // the officer answers for each.
 const maxCautioned = 5
 
-// Cautions returns what the officer must read before signing.
+// Cautions returns the words of what the check has found. A [Review] has them with the rest.
 func (c *Check) Cautions(b *codebook.Book) (list []string) {
+	all := &cautions{Book: b}
+	c.addTo(all)
+	return seq.Map(all.list, func(x Caution) string { return x.Text })
+}
+
+// Refused returns the check of a draft that cannot be released.
+func Refused(why error) *Check { return &Check{refusal: why} }
+
+func (c *Check) addTo(all *cautions) {
 	if c == nil {
-		return nil
+		return
 	}
-	say := func(name codebook.Key, args ...string) { list = append(list, b.Text(name, args...)) }
-	if c.outdated != nil {
-		what, _, _ := failure.Explain(c.outdated).In(b)
-		list = append(list, codebook.Sentence(what))
+	if c.refusal != nil {
+		all.addFailure(NotReleasable, c.refusal)
 	}
 	for _, id := range c.waiting {
-		say("write.check-waiting", "id", id.Short())
+		all.say(DraftWaits, "write.check-waiting", "id", id.Short())
 	}
+	c.addValues(all)
+	if c.found.PassedBack != 0 {
+		all.say(PassedBack, "write.check-passed-back", "source", c.found.PassedBack.String())
+	}
+	for _, x := range c.found.Further {
+		all.add(FurtherAnswers, describeFurtherAnswer(all.Book, x))
+	}
+	if c.found.Assessed != 0 {
+		all.say(LessUrgent, "write.check-slower", "precedence", c.found.Assessed.String())
+	}
+	for _, e := range c.retracts {
+		all.say(Retracts, "write.check-retracts", "kind", all.Kind(e.Kind), "id", e.ID.Short())
+	}
+	if len(c.retracts) > 0 {
+		all.say(Retracts, "write.check-restates")
+	}
+	for _, e := range c.elsewhere {
+		all.add(WrongElsewhere, codebook.Sentence(all.Say("wrong-elsewhere", "id", e.ID.Short(), "parties", view.JoinParties(e.To))))
+	}
+	if len(c.relisted) > 0 {
+		all.say(Relisted, "write.check-relisted", "list", quoteSome(c.relisted))
+	}
+	if unchecked := seq.Map(c.found.Unchecked, netip.Addr.String); unchecked != nil {
+		all.say(Unchecked, "write.check-unchecked", "list", strings.Join(unchecked, ", "))
+	} else if c.found.Partial {
+		all.say(Unchecked, "write.check-partial")
+	}
+}
+
+// addValues adds the cautions about whose the values are, and under which labels we have them.
+func (c *Check) addValues(all *cautions) {
 	for _, group := range seq.Group(c.found.Victims, Address.owners) {
 		name := codebook.Key("write.check-victim")
 		if group[0].owners() == "" {
 			name = "write.check-victim-unknown"
 		}
-		say(name, "list", strings.Join(seq.Map(group, Address.text), ", "), "parties", group[0].owners())
+		all.say(VictimAddress, name, "list", strings.Join(seq.Map(group, Address.text), ", "), "parties", group[0].owners())
 	}
+	all.addRestricted(PassedOn, "write.check-passed-on", "", c.found.PassedOn)
+	all.addRestricted(Withheld, "write.check-withheld", "--allow-address ADDRESS keeps an address with its rows", c.withheld)
+	all.addRestricted(Withheld, "write.check-withheld", "", c.missing)
 	for _, group := range seq.Group(c.found.Foreign, Address.owners) {
-		say("write.check-foreign", "list", quoteSome(seq.Map(group, Address.text)), "parties", group[0].owners())
+		all.say(ForeignAddress, "write.check-foreign", "list", quoteSome(seq.Map(group, Address.text)), "parties", group[0].owners())
 	}
 	if c.found.Label != 0 {
-		say("write.check-stricter", "list", quoteSome(c.found.Stricter), "source", c.found.Label.String(), "tlp", c.label.String())
+		all.say(StricterValue, "write.check-stricter", "list", quoteSome(c.found.Stricter), "source", c.found.Label.String(),
+			"tlp", c.label.String())
 	}
-	if c.found.PassedBack != 0 {
-		say("write.check-passed-back", "source", c.found.PassedBack.String())
+}
+
+// addRestricted adds one caution for each party whose values are in the list.
+func (c *cautions) addRestricted(code Code, text codebook.Key, next string, list []compose.Withholding) {
+	var found []history.Found
+	readers := map[history.Source][]hotline.Party{}
+	for _, w := range list {
+		for _, x := range w.Found {
+			found, readers[x.Source] = append(found, x), seq.Union(readers[x.Source], seq.Without(w.Readers, x.Party))
+		}
 	}
-	for _, x := range c.found.Further {
-		list = append(list, describeFurtherAnswer(b, x))
+	for _, group := range seq.Group(seq.Unique(found), func(x history.Found) history.Source { return x.Source }) {
+		values := seq.Map(group, func(x history.Found) string {
+			if x.Field != "" {
+				return c.Label(x.Field)
+			}
+			return x.Value
+		})
+		of := group[0].Source
+		c.list = append(c.list, Caution{code, c.Text(text, "party", string(of.Party), "tlp", of.Label.String(),
+			"parties", c.List(hotline.Strings(readers[of])), "list", quoteSome(values)), next})
 	}
-	if c.found.Assessed != 0 {
-		say("write.check-slower", "precedence", c.found.Assessed.String())
-	}
-	for _, e := range c.retracts {
-		say("write.check-retracts", "kind", b.Kind(e.Kind), "id", e.ID.Short())
-	}
-	if len(c.retracts) > 0 {
-		say("write.check-restates")
-	}
-	for _, e := range c.elsewhere {
-		list = append(list, codebook.Sentence(b.Say("wrong-elsewhere", "id", e.ID.Short(), "parties", view.JoinParties(e.To))))
-	}
-	if len(c.relisted) > 0 {
-		say("write.check-relisted", "list", quoteSome(c.relisted))
-	}
-	if unchecked := seq.Map(c.found.Unchecked, netip.Addr.String); unchecked != nil {
-		say("write.check-unchecked", "list", strings.Join(unchecked, ", "))
-	} else if c.found.Partial {
-		say("write.check-partial")
-	}
-	return list
 }
 
 func describeFurtherAnswer(b *codebook.Book, x FurtherAnswer) string {
@@ -149,7 +187,8 @@ func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
 	if err := checkAnswerIsOwed(known.Case, m); err != nil {
 		return nil, err
 	}
-	c := &Check{label: m.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts)}
+	c := &Check{label: m.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
+		withheld: compose.WithheldFrom(m)}
 	for _, part := range compose.SplitByAddressees(m) {
 		c.compare(known, new(part.Header()), part.Body)
 	}
@@ -170,7 +209,7 @@ func (c *Check) compare(known *history.Known, h *hotline.Header, body hotline.Bo
 func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []view.Draft) (*Check, error) {
 	known, x := compose.KnownOf(m), compose.CorrectionOf(m)
 	if err := draft.CheckTurn(known.Case, d, drafts); err != nil {
-		return &Check{outdated: err}, err
+		return Refused(err), err
 	}
 	if err := s.VerifyCorrection(m, d); err != nil {
 		return nil, err
@@ -179,9 +218,23 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []vi
 	for _, part := range append([]*view.Draft{d}, d.Further...) {
 		if !draft.BelongsToCorrection(d, part) {
 			c.compare(known, &part.Statement.Header, part.Body)
+			c.addMissing(known, &part.Statement.Header, part.Body)
 		}
 	}
 	return c, nil
+}
+
+// addMissing finds the restricted values of an adopted inquiry that an alert goes without. A draft
+// does not say what its author's desk took out.
+func (c *Check) addMissing(known *history.Known, h *hotline.Header, body hotline.Body) {
+	detection := known.Case.Find(known.Case.ID.ID)
+	if h.Kind != hotline.KindAlert || known.Case.Adopts() == "" || detection == nil || detection.Body == nil {
+		return
+	}
+	r := known.Restricted(h.To)
+	if found := seq.Without(r.In(detection.Body), r.In(body)...); len(found) > 0 {
+		c.missing = append(c.missing, compose.Withholding{Readers: h.To, Found: found})
+	}
 }
 
 // checkAnswerIsOwed refuses an answer to a request that is retracted or has its final answer. The

@@ -1,4 +1,4 @@
-package check_test
+package review_test
 
 import (
 	"fmt"
@@ -8,17 +8,15 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/internal/check"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/review"
 )
 
 const source, victim = "198.51.100.7", "203.0.113.1"
 
-// checkText checks an AMBER text of XA in a case whose victim is in the networks of XB. change may
-// alter what is known.
-func checkText(t *testing.T, label hotline.TLP, to hotline.Party, text string, change func(*history.Known)) *check.Check {
-	t.Helper()
+// textInCase returns an AMBER text of XA in a case under label, whose victim is in the networks of XB.
+func textInCase(label hotline.TLP, to hotline.Party, text string) *compose.Message {
 	detection := &hotline.Statement{ID: hotline.ID{1}, Header: hotline.Header{Kind: hotline.KindDetection, From: "XA", TLP: label}}
 	body := &hotline.Detection{Traffic: &hotline.Traffic{Rows: []hotline.TrafficRow{{First: 1, Source: source, Target: victim}}}}
 	m := &compose.Message{Kind: hotline.KindText, To: []hotline.Party{to}, Case: detection.InCase(), TLP: hotline.TLPAmber,
@@ -28,10 +26,17 @@ func checkText(t *testing.T, label hotline.TLP, to hotline.Party, text string, c
 	known.Owners = new(history.Owners)
 	known.Owners.AddList("XA", []netip.Prefix{netip.MustParsePrefix("198.51.100.0/24")})
 	known.Owners.AddList("XB", []netip.Prefix{netip.MustParsePrefix("203.0.113.0/24")})
+	return m
+}
+
+// checkText checks such a text. change may alter what is known.
+func checkText(t *testing.T, label hotline.TLP, to hotline.Party, text string, change func(*history.Known)) *review.Check {
+	t.Helper()
+	m := textInCase(label, to, text)
 	if change != nil {
-		change(known)
+		change(compose.KnownOf(m))
 	}
-	c, err := check.OfMessage(m, nil)
+	c, err := review.OfMessage(m, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,10 +59,10 @@ func TestOnlyAnotherPartysVictimNeedsLeave(t *testing.T) {
 		{"XB", "It hit " + victim + ".", false},
 	} {
 		found := checkText(t, hotline.TLPAmber, c.to, c.text, nil)
-		if err := check.Admit(found, nil); (err != nil) != c.stops {
+		if err := review.Admit(found, nil); (err != nil) != c.stops {
 			t.Errorf("%q to %s: %v", c.text, c.to, err)
 		}
-		if err := check.Admit(found, []netip.Addr{history.Addr(victim)}); err != nil {
+		if err := review.Admit(found, []netip.Addr{history.Addr(victim)}); err != nil {
 			t.Errorf("%q to %s, once allowed: %v", c.text, c.to, err)
 		}
 	}
@@ -94,7 +99,7 @@ func TestUnreadListStillGuardsItsVictims(t *testing.T) {
 	found := checkText(t, hotline.TLPAmber, "XC", victim, func(k *history.Known) {
 		k.Owners = &history.Owners{Unread: []hotline.Party{"XB"}}
 	})
-	if check.Admit(found, nil) == nil {
+	if review.Admit(found, nil) == nil {
 		t.Error("the address leaves unasked")
 	}
 }

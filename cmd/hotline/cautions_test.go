@@ -1,0 +1,170 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"html"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rogpeppe/go-internal/testscript"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/console"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet"
+)
+
+// Promise: what a signer is told does not depend on where they sit. The script does each act in the
+// browser and on the command line, and both must give the same codes.
+func TestEveryCautionIsShownEverywhere(t *testing.T) {
+	read := func(path string) string {
+		text, err := os.ReadFile(filepath.Join(packageDir, path))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	script, manual := read("testdata/cautions/all.txt"), read("../../ops/docs/MACHINES.md")
+	codes := regexp.MustCompile(`Code = "([a-z-]+)"`).FindAllStringSubmatch(read("../../ops/officer/internal/review/review.go"), -1)
+	if codes == nil {
+		t.Fatal("package review has no codes")
+	}
+	for _, m := range codes {
+		if !regexp.MustCompile(`(?m)^(! )?cautioned (\S+,)?`+m[1]+`[, ]`).MatchString(script) || !strings.Contains(manual, "`"+m[1]+"`") {
+			t.Errorf("the script or the manual lacks the code %s", m[1])
+		}
+	}
+	terms := patientTerms()
+	terms.Alert[hotline.Flash-1] = 1000
+	runScenes(t, "cautions", terms, func(o *testnet.Options) {
+		o.Parties, o.Suite, o.Territory, o.Sensor = 5, hotline.Suite3, []string{"198.51.100.0/24"}, false
+		o.Members = func(m []hotline.Member) { m[3].Secretariat, m[4].Adviser = true, true }
+	})
+}
+
+// cautioned CODE,... HOME ARGS... looks at the review of a command in the browser, and then runs the
+// command. Both must show these codes, and no code that the other lacks. With ! the command is
+// refused.
+func cautioned(ts *testscript.TestScript, refused bool, args []string) {
+	page, inBrowser := reviewInBrowser(ts, strings.TrimPrefix(args[1], "--home="), args[2:]), []string{}
+	shown := regexp.MustCompile(`data-code="([a-z-]+)">(?:<b>)?([^<]+)`).FindAllStringSubmatch(page, -1)
+	for _, m := range shown {
+		inBrowser = append(inBrowser, m[1])
+	}
+	for code := range strings.SplitSeq(args[0], ",") {
+		if !slices.Contains(inBrowser, code) {
+			ts.Fatalf("the browser shows %v, and not %s:\n%s", inBrowser, code, page)
+		}
+	}
+	if err := ts.Exec("hotline", append(args[1:], "--json")...); (err != nil) != refused {
+		ts.Fatalf("the command ends with %v", err)
+	}
+	var result struct{ Cautions []officer.Caution }
+	if refused { // its result is the error
+		for _, m := range shown {
+			result.Cautions = append(result.Cautions, officer.Caution{Text: html.UnescapeString(m[2])})
+		}
+	} else {
+		ts.Check(json.Unmarshal([]byte(ts.ReadFile("stdout")), &result))
+	}
+	var inTerminal []string
+	for _, c := range result.Cautions {
+		if inTerminal = append(inTerminal, string(c.Code)); !strings.Contains(strings.ToLower(ts.ReadFile("stderr")), strings.ToLower(c.Text)) {
+			ts.Fatalf("the terminal does not show %q", c.Text)
+		}
+	}
+	// The form of a warning says beside its addressees who lists each target.
+	sorted := func(codes []string) []string {
+		return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(codes))), func(code string) bool {
+			return code == "targets" && args[2] == "warn"
+		})
+	}
+	if !refused && !slices.Equal(sorted(inBrowser), sorted(inTerminal)) {
+		ts.Fatalf("the browser shows %v, and the terminal %v", inBrowser, inTerminal)
+	}
+}
+
+// reviewInBrowser gives a console the answers of a command line, and returns the page on which the
+// officer would sign.
+func reviewInBrowser(ts *testscript.TestScript, home string, args []string) string {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	s, err := officer.Open(ctx, officer.Options{Home: home})
+	ts.Check(err)
+	defer s.Close()
+	s.Warn = func(error) {}
+	c, err := console.Open(console.Options{Home: ts.MkAbs("console"), Sessions: []*officer.Session{s}, Language: codebook.English,
+		Lock: time.Hour, Now: time.Now, ByAddress: true})
+	ts.Check(err)
+	ended := make(chan error)
+	go func() { ended <- c.Run(ctx) }()
+	defer func() { cancel(); ts.Check(<-ended) }()
+
+	method, path, form := requestOf(args)
+	address, user, password := c.Login()
+	r, err := http.NewRequestWithContext(ctx, method, address+path, strings.NewReader(form.Encode()))
+	ts.Check(err)
+	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	r.SetBasicAuth(user, password)
+	answer, err := http.DefaultClient.Do(r)
+	ts.Check(err)
+	defer answer.Body.Close()
+	page, err := io.ReadAll(answer.Body)
+	ts.Check(err)
+	return string(page)
+}
+
+// requestOf returns what a browser sends for a command line. Each option but --yes has a value.
+func requestOf(args []string) (method, path string, form url.Values) {
+	verb, args, form := args[0], args[1:], url.Values{"do": {"review"}}
+	if verb == "send" {
+		verb, args = args[0], args[1:]
+	}
+	for kind, name := range topLevelCommands {
+		if name == verb {
+			verb = kind.String()
+		}
+	}
+	for args = slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return arg == "--yes" }); len(args) > 0; args = args[1:] {
+		name, isOption := strings.CutPrefix(args[0], "--")
+		if !isOption {
+			form.Set("about", name)
+			continue
+		}
+		if args = args[1:]; name == "answer" {
+			form[name] = strings.Split(args[0], ",")
+		} else {
+			form.Add(name, args[0])
+		}
+	}
+	if verb == "release" {
+		return http.MethodGet, "release/hotline/" + form.Get("about"), nil
+	}
+	return http.MethodPost, cmp.Or(map[string]string{"warn": "warn/hotline"}[verb], "write/hotline/"+verb), form
+}
+
+// down PARTY PEER waits until the party's line to a peer is down.
+func awaitDown(ts *testscript.TestScript, _ bool, args []string) {
+	s := ts.Value("scene").(*scene)
+	ctx, cancel := context.WithTimeout(s.ctx, patience)
+	defer cancel()
+	for ; ; time.Sleep(50 * time.Millisecond) { // a line goes down without an event
+		v, err := s.net.Party(hotline.Party(args[0])).Officer("L2").Status(ctx)
+		ts.Check(err)
+		if slices.ContainsFunc(v.Peers, func(p desk.PeerView) bool { return string(p.Party) == args[1] && p.Link == desk.LinkDown }) {
+			return
+		}
+	}
+}

@@ -1,0 +1,172 @@
+package indicators
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+)
+
+// Desks copy: a request takes the rows of its warning, and a warning those of the inquiry that it
+// adopts. A value stays that of the party whose statement first had it. The order is that of our
+// log, because a party could back-date its own time of signing.
+
+// claim is what the reports say about one row, indicator or network.
+type claim struct {
+	first   int // position of the first report that has it
+	owner   string
+	label   hotline.TLP // the widest under which the owner has named it
+	passOn  bool        // the owner allows passing it on
+	readers []hotline.Party
+
+	stands    bool      // a statement that the owner has sent still names it
+	retracted time.Time // of the owner's last retraction of a statement with it
+}
+
+func (c *claim) takenBack() bool { return !c.stands && !c.retracted.IsZero() }
+
+// claims holds the claim to each value, in one spelling.
+type claims struct {
+	of    map[listed]*claim
+	parts map[string][]listed // see partsOf
+	words map[string]*Report  // each party's newest word on the traffic that stands
+}
+
+// newClaims returns nil if all reports are of one party, which then has copied nothing.
+func newClaims(reports []Report) *claims {
+	if i := slices.IndexFunc(reports, func(r Report) bool { return r.Background != nil }); i >= 0 {
+		reports = reports[i].Background
+	}
+	if !slices.ContainsFunc(reports, func(r Report) bool { return r.Party != reports[0].Party }) {
+		return nil
+	}
+	all := &claims{of: map[listed]*claim{}, parts: map[string][]listed{}, words: map[string]*Report{}}
+	for i := range reports {
+		r := &reports[i]
+		if old := all.words[r.Party]; r.Confirms != 0 && r.Retracted.IsZero() && (old == nil || !r.Time.Before(old.Time)) {
+			all.words[r.Party] = r
+		}
+		for _, x := range r.listings() {
+			for _, key := range append(all.partsOf(x), canonical(x), withoutTargets(x)) {
+				all.add(key, i, r)
+			}
+		}
+	}
+	return all
+}
+
+func (all *claims) add(key listed, position int, r *Report) {
+	c := all.of[key]
+	if c == nil {
+		c = &claim{first: position, owner: r.Party}
+		all.of[key] = c
+	}
+	for _, p := range append(slices.Clip(r.To), hotline.Party(r.Party)) {
+		if !slices.Contains(c.readers, p) {
+			c.readers = append(c.readers, p)
+		}
+	}
+	if r.Party != c.owner {
+		return
+	}
+	c.label, c.passOn = max(c.label, r.TLP), c.passOn || r.PassOn
+	switch {
+	case r.Retracted.After(c.retracted):
+		c.retracted = r.Retracted
+	case r.Retracted.IsZero() && r.Kind != hotline.KindDetection && r.Kind != hotline.KindAssessment:
+		c.stands = true // those two cannot be retracted, and so prove nothing by standing
+	}
+}
+
+// canonical spells an indicator or a network in one way. A network of one is its address.
+func canonical(x listed) listed {
+	text := strings.ToLower(Refang(strings.TrimSpace(x.indicator + x.network)))
+	if addr, err := netip.ParseAddr(text); err == nil {
+		text = addr.Unmap().String()
+	} else if network, err := netip.ParsePrefix(text); err == nil && network.IsSingleIP() {
+		text = network.Addr().Unmap().String()
+	}
+	return listed{row: x.row, indicator: text}
+}
+
+// withoutTargets returns a value as a desk passes it on to others than the victim.
+func withoutTargets(x listed) listed {
+	x.row.Target = ""
+	x.indicator = ReplaceAddresses(x.indicator, "[target]", func(netip.Addr) bool { return true })
+	return canonical(x)
+}
+
+// partsOf returns the source of a row, or the addresses and names in an indicator. A desk makes
+// indicators and networks of these.
+func (all *claims) partsOf(x listed) []listed {
+	text := x.row.Source + x.indicator + x.network
+	list, known := all.parts[text]
+	if network, err := netip.ParsePrefix(text); known || text == "" || err == nil && !network.IsSingleIP() {
+		return slices.Clip(list)
+	}
+	add := func(value string) { list = append(list, canonical(listed{indicator: value})) }
+	ReplaceAddresses(text, "", func(addr netip.Addr) bool {
+		// A colon may join a label to an address, so what is offered may be the end of one.
+		if addr.Is4() || list == nil {
+			add(addr.String())
+		}
+		return false
+	})
+	for word := range strings.FieldsSeq(x.indicator) {
+		for _, o := range parseObservables(word) {
+			if o.pattern != "" {
+				add(o.value)
+			}
+		}
+	}
+	all.parts[text] = list
+	return slices.Clip(list)
+}
+
+// to returns the claim that decides about a value, or nil. A row is a copy only of an equal row. An
+// indicator is one as soon as it holds an address or a name that another had first.
+func (all *claims) to(x listed) (first *claim, takenBack bool) {
+	if first = all.of[canonical(x)]; first == nil || x.indicator+x.network == "" {
+		return first, first != nil && first.takenBack()
+	}
+	parts := all.partsOf(x)
+	takenBack = first.takenBack() || len(parts) > 0
+	for _, part := range parts {
+		c := cmp.Or(all.of[part], first)
+		if takenBack = takenBack && c.takenBack(); c.first < first.first {
+			first = c
+		}
+	}
+	return first, takenBack
+}
+
+// settle gives a listing its owner, and applies the owner's retraction to the copies. holders has
+// the reports that name the value and stand.
+func (all *claims) settle(l *Listing, x listed, holders []*Report) {
+	l.Owner, l.OwnerTLP, l.Readers = l.Report.Party, l.TLP, l.Report.To
+	if all == nil {
+		return
+	}
+	c, takenBack := all.to(x)
+	if c == nil {
+		return
+	}
+	l.Owner, l.OwnerTLP, l.PassOn, l.Readers = c.owner, c.label, c.passOn, cmp.Or(all.of[canonical(x)], c).readers
+	if !takenBack || holders == nil || slices.ContainsFunc(holders, func(r *Report) bool { return r.Party == c.owner }) {
+		return
+	}
+	l.State, l.RetractedBy, l.Report, l.dropped = Retracted, c.owner, holders[0], c.retracted
+	for _, r := range holders {
+		word := all.words[r.Party]
+		if word != nil && word.Time.After(l.dropped) {
+			l.dropped = word.Time
+		}
+		// Or the state from which an attack comes could unblock itself.
+		if word != nil && word.Confirms == hotline.TrafficContinues {
+			l.State, l.Report = NoLongerListed, r
+		}
+	}
+}

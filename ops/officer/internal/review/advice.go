@@ -1,0 +1,279 @@
+package review
+
+import (
+	"cmp"
+	"net/netip"
+	"reflect"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/draft"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/guide"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/view"
+)
+
+// adviser finds what looks like a mistake in one part of an act.
+type adviser struct {
+	*Part
+	signer *profile.Profile
+	format *view.Formatter
+	*cautions
+}
+
+func (x *adviser) advise() {
+	h, rules := &x.Header, x.Header.Kind.Rules()
+	if x.Header.Kind == hotline.KindAlert && x.Case != nil {
+		x.addMisdirected()
+		x.addOvertaken()
+		if others := seq.Without(h.To, x.Around.Case.Notified()...); len(others) > 0 {
+			x.say(Unassessed, "write.unnamed", "parties", x.List(hotline.Strings(others)))
+		}
+	}
+	x.addWiderLabel()
+	x.addQuoted()
+	if IsAlone(h) {
+		x.say(Alone, "write.alone")
+	}
+	if err := x.EarlierReport(x.signer); err != nil {
+		x.addFailure(Repeated, err)
+	}
+	if h.Kind.IsPosition() && h.Re != nil && !x.mayVote() {
+		x.say(NoVote, "write.voteless", "party", string(x.signer.Party()))
+	}
+	if down := seq.Without(h.To, seq.Without(h.To, x.Around.Down...)...); len(down) > 0 && rules.Delivered {
+		x.say(LineDown, "write.line-is-down", "parties", x.List(hotline.Strings(down)))
+	}
+	for _, text := range x.format.PreSigningCautions(x.Hit, nil) {
+		x.add(HitMarking, text)
+	}
+	x.addOnlyText()
+}
+
+// IsAlone reports whether a statement that usually takes two officers leaves with one signature.
+func IsAlone(h *hotline.Header) bool {
+	rules := h.Kind.Rules()
+	return len(h.Authors) < 2 && len(rules.Authors) > 1 && rules.Delivered
+}
+
+// addMisdirected names the readers of an alert who get no targets, while a party that lists those
+// of the case is not warned.
+func (x *adviser) addMisdirected() {
+	c := x.Around.Case
+	var uninformed []hotline.Party
+	for _, part := range compose.SplitByAddressees(x.Message) {
+		if !view.TrafficOf(part.Body).HasTargets() {
+			uninformed = append(uninformed, part.To...)
+		}
+	}
+	if uninformed == nil || x.Body == nil || !c.Traffic.HasTargets() {
+		return
+	}
+	if x.Around.Owners == nil {
+		x.say(Misdirected, "write.check-owners-unknown")
+		return
+	}
+	warned := slices.Concat(x.Header.To, draft.Warned(c, x.Around.Drafts))
+	victims := guide.GroupByVictim(c.Self, x.Around.Owners.Unsettled(), c.Traffic, c.Hit).Proposed
+	if owners := seq.Without(seq.Map(victims, func(v guide.Victim) hotline.Party { return v.Party }), warned...); len(owners) > 0 {
+		x.say(Misdirected, "write.check-misdirected", "parties", x.format.PartyNames(uninformed),
+			"owners", x.format.PartyNames(owners))
+	}
+}
+
+// missingSources returns the sources of the case that an alert without rows does not name otherwise,
+// and could.
+func (x *adviser) missingSources() (list []string) {
+	if x.Header.Kind != hotline.KindAlert || x.Body == nil {
+		return nil
+	}
+	for _, part := range compose.SplitByAddressees(x.Message) {
+		if len(view.TrafficOf(part.Body).Rows) > 0 {
+			continue
+		}
+		named, networks := history.Mentions(part.Body)
+		restricted := cmp.Or(compose.KnownOf(x.Message), &history.Known{Case: x.Around.Case}).Restricted(part.To)
+		for _, row := range x.Around.Case.Traffic.Rows {
+			source, err := netip.ParseAddr(row.Source)
+			if err == nil && !slices.Contains(named, source) && !compose.AnyNetworkContains(networks, source) &&
+				restricted.Words[row.Source].Party == "" {
+				list = append(list, row.Source)
+			}
+		}
+	}
+	return list
+}
+
+func (x *adviser) addOvertaken() {
+	sent := x.Around.Case.Ours(hotline.KindAutomaticAlert)
+	var told []hotline.Party
+	for _, e := range sent {
+		told = append(told, e.To...)
+	}
+	if len(sent) > 0 {
+		x.say(Overtaken, "write.overtaken", "id", sent[0].ID.Short(), "time", view.Clock(sent[0].Time),
+			"parties", x.List(hotline.Strings(history.SortedParties(told))))
+	} else if x.Around.Unanswered {
+		x.say(Overtaken, "write.overtaken-unknown")
+	}
+}
+
+// addWiderLabel compares the label with those of the case, the hit, the statement referred to, and
+// the text that the desk proposed.
+func (x *adviser) addWiderLabel() {
+	own, source := x.label(), compose.QuotedLabel(x.Message)
+	if x.Header.Kind.Rules().Delivered && x.Header.Kind != hotline.KindAcknowledgement && own != hotline.TLPRed {
+		if source = x.Around.Case.SourceLabel(x.Hit, x.Around.Re); x.Around.Unanswered {
+			x.say(WiderLabel, "write.wider-unknown", "tlp", own.String())
+			return
+		}
+	}
+	if source != 0 && source < own {
+		x.say(WiderLabel, "write.wider", "tlp", own.String(), "source", source.String())
+	}
+}
+
+func (x *Part) label() hotline.TLP { return cmp.Or(x.Header.TLP, hotline.TLPAmber) }
+
+// addQuoted finds what a handover repeats of stricter statements: their values, or the first words
+// by which the desk names them.
+func (x *adviser) addQuoted() {
+	const shortest = 4
+	var quoted []string
+	var strictest hotline.TLP
+	text, words := strings.Join(strings.Fields(view.TextOf(x.Body)), " "), history.Words(x.Body)
+	for _, e := range x.Around.Quotable {
+		if e.Body == nil || e.Label() == 0 || e.Label() >= x.label() {
+			continue
+		}
+		labels, before := history.New(hotline.CaseID{}, x.signer.Party(), []*history.Entry{e}).Labels(), len(quoted)
+		quoted = append(quoted, slices.DeleteFunc(slices.Clone(words), func(word string) bool { return labels[word] == 0 })...)
+		if first := strings.TrimSuffix(codebook.WithoutIsolates(x.format.FirstWords(e.Body)), "…"); len(first) >= shortest &&
+			view.TitleOf(e.Body)+prose.OwnWords(view.TextOf(e.Body)) != "" && strings.Contains(text, first) {
+			quoted = append(quoted, first)
+		}
+		if len(quoted) > before {
+			strictest = hotline.StrictestTLP(strictest, e.Label())
+		}
+	}
+	if strictest != 0 {
+		x.say(StricterValue, "write.check-stricter", "list", quoteSome(seq.Unique(quoted)), "source", strictest.String(),
+			"tlp", x.label().String())
+	}
+}
+
+// mayVote goes by the version of the convention under which the question was put.
+func (x *adviser) mayVote() bool {
+	convention := x.signer.Convention()
+	for _, c := range x.signer.Documents.Conventions {
+		if q := x.Around.Re; q != nil && c.Version == q.Statement.Header.ConventionVersion {
+			convention = c
+		}
+	}
+	return convention.May(x.signer.Party(), hotline.ActVote)
+}
+
+// addOnlyText names the indicators that tools will not recognise. The rules of a sensor are not the
+// officer's to correct.
+func (x *adviser) addOnlyText() {
+	facts := view.FactsOf(x.Body)
+	if facts == nil {
+		return
+	}
+	typed := &hotline.Alert{Facts: *facts}
+	if hit := x.Around.Case.Hit; hit != nil {
+		typed.Facts.Indicators = seq.Without(facts.Indicators, plan.RuleTexts(hit)...)
+	}
+	for _, text := range x.format.PreSigningCautions(nil, typed) {
+		x.add(OnlyText, text)
+	}
+}
+
+// remarkCodes gives the code of each remark of package compose that is not about how the input was
+// read.
+var remarkCodes = map[string]Code{
+	"rows-listed": Targets, "rows-other": Targets, "rows-unlisted": Targets, "rows-contested": Targets,
+	"rows-shared": Targets, "targets-hidden": Targets, "targets-cut": Targets, "onward-no-address": Targets,
+	"rows-label": Marking, "rows-label-wider": Marking, "rows-label-unknown": Marking, "rows-status-other": Marking,
+	"adopted-status":    Marking,
+	"stricter-left-out": LeftOut, "removal-unseen": LeftOut, "rows-all-removed": LeftOut, "rows-cut": LeftOut,
+}
+
+// addRemarks tells the author what became of their input. A draft has lost that.
+func (x *adviser) addRemarks() {
+	for name, args := range compose.EachRemark(x.Message) {
+		if !x.ShowsOwners || name != "rows-listed" {
+			x.add(cmp.Or(remarkCodes[name], Input), x.Say(name, args...))
+		}
+	}
+	for _, err := range compose.NotPassed(x.Message) {
+		x.addFailure(NotPassed, err)
+	}
+}
+
+// Two officers may report the same event at about the same time. The second is told of the first
+// report before sending, and may still send.
+
+// Detections by two officers within sameMinutes are probably of one event.
+const sameMinutes = 10 * 60_000
+
+// EarlierReport returns a failure that names a draft or a statement of ours about the same event,
+// or nil.
+func (x *Part) EarlierReport(s *profile.Profile) error {
+	h := &x.Header
+	same := func(other *hotline.Header, body hotline.Body) bool {
+		return other.Kind == h.Kind && h.Status == hotline.Actual && other.Status == h.Status && other.Seats == h.Seats &&
+			(len(h.To) == 0 || seq.Overlap(other.To, h.To)) && x.isSameEvent(s, other, body) &&
+			!slices.ContainsFunc(x.Signed, func(own *hotline.Header) bool { return reflect.DeepEqual(own, other) })
+	}
+	found := func(hint string, id hotline.ID, t hotline.Time) error {
+		return failure.Say(failure.CodeRepeated, hint, "reported-already", "kind", h.Kind, "id", id.Short(), "time", view.Clock(t))
+	}
+	for _, d := range x.Around.Drafts {
+		if same(&d.Statement.Header, d.Body) {
+			return found("hotline release lists the drafts that wait", d.Statement.ID, d.Since)
+		}
+	}
+	for _, e := range x.Around.Reported {
+		if e.Statement != nil && same(&e.Statement.Header, e.Body) {
+			return found("hotline show "+e.ID.Short()+" shows the first one", e.ID, e.Time)
+		}
+	}
+	return nil
+}
+
+// isSameEvent reports whether an earlier statement probably reports the same event. That is so for
+// the same body or sensor hit, for a later alert in the same case that is no more urgent, and for a
+// detection a few minutes after another officer's.
+func (x *Part) isSameEvent(s *profile.Profile, earlier *hotline.Header, earlierBody hotline.Body) bool {
+	switch b := x.Body.(type) {
+	case *hotline.Alert:
+		// An alert that drops something is a correction.
+		if reflect.DeepEqual(earlier.Case, x.Case) && earlier.Precedence <= x.Header.Precedence && listsAllOf(b, earlierBody) {
+			return true
+		}
+	case *hotline.Detection:
+		if first, ok := earlierBody.(*hotline.Detection); ok && first.Hit != nil && b.Hit != nil {
+			return first.Hit.Key == b.Hit.Key
+		}
+		if earlier.Authors[0] != s.Self.Key.ID() && s.Time()-earlier.Issued < sameMinutes {
+			return true
+		}
+	}
+	return reflect.DeepEqual(earlierBody, x.Body)
+}
+
+// listsAllOf reports whether an alert has every row and indicator of an earlier one.
+func listsAllOf(later *hotline.Alert, earlierBody hotline.Body) bool {
+	earlier, ok := earlierBody.(*hotline.Alert)
+	return !ok || seq.Covers(hotline.TrafficOf(later).Rows, hotline.TrafficOf(earlier).Rows) &&
+		seq.Covers(later.Facts.Indicators, earlier.Facts.Indicators) && seq.Covers(later.Facts.Networks, earlier.Facts.Networks)
+}

@@ -1,0 +1,192 @@
+// Package review says what an officer must know before signing: who will read the statements, what
+// looks like a mistake, and what needs consent. Commands, watch and the console only show its
+// result, to the author and to the releaser. It is pure.
+//
+// It looks at the finished body for each reader, not at how that came about. It walks every text by
+// reflection, so a new field cannot be missed. It reads the names of files, and not their content.
+// A technician reads no bodies, so it finds no victim for one: it says so, and in a case treats
+// each address that is not ours as a victim's.
+//
+// A [Check] is the part of a review that every signature passes, also a program's. The rest is
+// advice: it never stops a signature, and goes without what a slow node does not tell in time.
+package review
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Code names a kind of caution for programs. A code keeps its meaning in later releases.
+type Code string
+
+// The codes. MACHINES.md has their meanings.
+const (
+	NotReleasable  Code = "not-releasable"
+	Misdirected    Code = "misdirected"
+	VictimAddress  Code = "victim-address"
+	PassedOn       Code = "passed-on"
+	Withheld       Code = "withheld"
+	ForeignAddress Code = "foreign-address"
+	StricterValue  Code = "stricter-value"
+	WiderLabel     Code = "wider-label"
+	PassedBack     Code = "passed-back"
+	FurtherAnswers Code = "further-answer"
+	LessUrgent     Code = "less-urgent"
+	Retracts       Code = "retracts"
+	WrongElsewhere Code = "wrong-elsewhere"
+	Relisted       Code = "relisted"
+	DraftWaits     Code = "draft-waits"
+	Unchecked      Code = "unchecked"
+	Unassessed     Code = "unassessed"
+	Alone          Code = "alone"
+	Repeated       Code = "repeated"
+
+	NotPassed      Code = "not-passed"
+	Overtaken      Code = "overtaken"
+	NoVote         Code = "no-vote"
+	LineDown       Code = "line-down"
+	SourcesMissing Code = "sources-missing"
+	HitMarking     Code = "hit-marking"
+	OnlyText       Code = "only-text"
+	Targets        Code = "targets"
+	Marking        Code = "marking"
+	LeftOut        Code = "left-out"
+	Input          Code = "input"
+)
+
+// notes lists the codes that are worth no question. A person is asked after any other.
+var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
+	LeftOut, Input}
+
+// Caution is one thing that a signer must read.
+type Caution struct {
+	Code Code   `json:"code"`
+	Text string `json:"text"`           // in the reader's language
+	Next string `json:"next,omitempty"` // what helps on a command line, in English
+}
+
+// Grave reports whether the statement should probably not leave as it is.
+func (c Caution) Grave() bool { return c.Code == Misdirected || c.Code == NotReleasable }
+
+// Review is what an officer is shown before signing.
+type Review struct {
+	Readers  []string  // who may come to read the content, and when; other parties first
+	Cautions []Caution // the weightiest first
+	// Consent holds the addresses that the officer must allow; see [Check.Addresses].
+	Consent []netip.Addr
+	// Sources holds the observed source addresses that an alert leaves out with their targets.
+	Sources []string
+
+	parts []Part
+}
+
+// Part is the message of one form. A warning has three.
+type Part struct {
+	*compose.Message
+	Header hotline.Header    // with all addressees and authors
+	Signed []*hotline.Header // of the statements, if it is a draft
+	Check  *Check
+	Around history.Circumstances
+	// ShowsOwners is set for a form that says beside its addressees who lists each target.
+	ShowsOwners bool
+}
+
+// Of reviews the parts of one act, for the officer s.
+func Of(p *view.Formatter, s *profile.Profile, parts ...Part) *Review {
+	r := &Review{parts: parts}
+	all := &cautions{Book: p.Book}
+	for i := range parts {
+		x := &adviser{&parts[i], s, p, all}
+		r.Readers, r.Consent = append(r.Readers, x.readers()...), append(r.Consent, x.Check.Addresses()...)
+		x.Check.addTo(all)
+		x.advise()
+		r.Sources = append(r.Sources, x.missingSources()...)
+		x.addRemarks()
+	}
+	if r.Sources = seq.Unique(r.Sources); r.Sources != nil {
+		all.add(SourcesMissing, p.Text("write.check-no-sources")+" "+p.Isolate(quoteSome(r.Sources)))
+	}
+	r.Readers, r.Cautions = seq.Unique(r.Readers), seq.Unique(all.list)
+	slices.SortStableFunc(r.Cautions, func(a, b Caution) int { return a.rank() - b.rank() })
+	return r
+}
+
+func (c Caution) rank() int {
+	switch {
+	case c.Grave():
+		return 0
+	case slices.Contains(notes, c.Code):
+		return 2
+	}
+	return 1
+}
+
+// Asks reports whether a person should see the statement and agree before it is signed.
+func (r *Review) Asks() bool {
+	return slices.ContainsFunc(r.Cautions, func(c Caution) bool { return !slices.Contains(notes, c.Code) })
+}
+
+// Admit refuses unless each address that needs consent is among those allowed.
+func (r *Review) Admit(allowed []netip.Addr) (err error) {
+	for _, part := range r.parts {
+		err = cmp.Or(err, Admit(part.Check, allowed))
+	}
+	return err
+}
+
+// Texts returns the words of the cautions with a code.
+func (r *Review) Texts(code Code) (list []string) {
+	for _, c := range r.Cautions {
+		if c.Code == code {
+			list = append(list, c.Text)
+		}
+	}
+	return list
+}
+
+// Again returns a failure that names an earlier report of the same event, unless r has told of one.
+// fetch returns the circumstances of a statement as they are now.
+func Again(r *Review, s *profile.Profile, fetch func(*hotline.Header) history.Circumstances) error {
+	if r.Texts(Repeated) != nil {
+		return nil
+	}
+	for _, part := range r.parts {
+		part.Around = fetch(&part.Header)
+		if err := part.EarlierReport(s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// cautions collects cautions in one language.
+type cautions struct {
+	*codebook.Book
+	list []Caution
+}
+
+func (c *cautions) add(code Code, text string) {
+	if text != "" {
+		c.list = append(c.list, Caution{Code: code, Text: text})
+	}
+}
+
+func (c *cautions) say(code Code, text codebook.Key, args ...string) {
+	c.add(code, c.Text(text, args...))
+}
+
+func (c *cautions) addFailure(code Code, err error) {
+	f := failure.Explain(err)
+	text, _, _ := f.In(c.Book)
+	c.list = append(c.list, Caution{code, text, f.Next})
+}

@@ -1,0 +1,85 @@
+package officer
+
+import (
+	"context"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/review"
+	"example.org/hotline/ops/officer/view"
+)
+
+// SigningReview is all that an officer must be shown before a signature, besides the statements:
+// their readers, the cautions, and the addresses that need consent. A desk shows it and asks. It
+// adds no caution of its own, so what a signer is told does not depend on where they sit.
+type SigningReview = review.Review
+
+// Caution is one thing that a signer must read, with a code for programs.
+type Caution = review.Caution
+
+// ReviewMessage reviews a message for its author. Like Check, it may change the message.
+func (s *Composer) ReviewMessage(ctx context.Context, p *view.Formatter, m *Message) (*SigningReview, error) {
+	found, err := s.Check(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	h := m.Header()
+	if h.Authors = []keys.ID{s.Self.Key.ID()}; m.Cosigner != nil {
+		h.Authors = append(h.Authors, m.Cosigner.Key.ID())
+	}
+	return reviewParts(ctx, &s.query, p, review.Part{Message: m, Header: h, Check: found}), nil
+}
+
+// ReviewDraft reviews a draft, with its further parts, for the officer who releases it. If the
+// release would be refused, a caution says why.
+func (s *Composer) ReviewDraft(ctx context.Context, p *view.Formatter, d *view.Draft) *SigningReview {
+	m := messageOfDraft(d)
+	part := review.Part{Message: m, Header: d.Whole().Header}
+	for _, x := range append([]*view.Draft{d}, d.Further...) {
+		part.Signed = append(part.Signed, &x.Statement.Header)
+	}
+	var err error
+	if part.Check, _, err = s.checkDraft(ctx, m, d); err != nil {
+		part.Check = review.Refused(err)
+	}
+	if compose.KnownOf(m) == nil && m.Case != nil && err != nil {
+		compose.SetCase(m, history.Unread(*m.Case, s.Party()))
+	}
+	return reviewParts(ctx, &s.query, p, part)
+}
+
+// ReviewWarning reviews all steps of a warning. [Warning.EffectsOfSigning] tells of their readers
+// in the order of time.
+func (s *Composer) ReviewWarning(ctx context.Context, p *view.Formatter, w *Warning) *SigningReview {
+	return reviewParts(ctx, &s.query, p, w.partsToReview()...)
+}
+
+func (w *Warning) partsToReview() (parts []review.Part) {
+	for _, u := range w.unsigned {
+		parts = append(parts, review.Part{Message: u.message, Header: u.Whole().Header, Check: u.Check(), ShowsOwners: w.proposed})
+	}
+	return parts
+}
+
+// ReviewAgain returns a failure if a colleague has reported the same event while the officer read
+// r. The officer may then still sign.
+func (s *Composer) ReviewAgain(ctx context.Context, r *SigningReview) error {
+	return review.Again(r, &s.identity, func(h *hotline.Header) history.Circumstances {
+		return s.query.EarlierReports(ctx, h)
+	})
+}
+
+func reviewParts(ctx context.Context, g *query.Gatherer, p *view.Formatter, parts ...review.Part) *SigningReview {
+	for i := range parts {
+		parts[i].Around = g.Circumstances(ctx, compose.KnownOf(parts[i].Message), &parts[i].Header)
+	}
+	return review.Of(p, &g.Profile, parts...)
+}
+
+func messageOfDraft(d *view.Draft) *Message {
+	h := &d.Whole().Header
+	return &Message{Kind: h.Kind, To: h.To, Notify: h.Notify, Case: h.Case, Re: h.Re, Body: d.Body}
+}
