@@ -99,7 +99,8 @@ var otherFaults = []plantedFault{
 	{"needs-subject", "overtaking", "reference", edit{"receive.go", "	if !n.mayUseCase(p.statement) {\n",
 		"if planted(NAME, p.Kind == 18 && n.accepted[p.Re] == nil, false) { return \"reference\" }\nOLD"}},
 
-	{"last-list", "lists", "the newest number", instead("lists.go", "cmp.Compare(a.Issued, b.Issued)", "0")},
+	{"last-list", "lists", "an earlier issued", instead("lists.go", "cmp.Compare(a.Issued, b.Issued)", "0")},
+	{"any-list", "lists", "another party", always("lists.go", "in.From == party")},
 	{"list-hash", "networks", "the hash", instead("lists.go", "digest([]byte(ours))", "digest()")},
 	{"any-file", "bad-file", "no file", edit{"files.go", "	case !good:", "case planted(NAME, false, !good):"}},
 	{"gives-files", "file-readers", "not-found", instead("files.go", `answer{Code: "not-found"}`, "answer{Piece: []byte{1}}")},

@@ -115,8 +115,8 @@ func (c *conformCommand) run(cmd *cobra.Command, args []string) (err error) {
 	if report.Reached != report.Asked {
 		err = cmp.Or(err, fmt.Errorf("the level %s was not reached", report.Asked))
 	}
-	if report.Optional == "failed" {
-		err = cmp.Or(err, errors.New("the optional part has failed"))
+	if c.Optional && report.Optional != "passed" {
+		err = cmp.Or(err, errors.New("the optional part has not passed"))
 	}
 	if c.json {
 		err = errors.Join(err, printJSON(cmd.OutOrStdout(), report))

@@ -49,7 +49,7 @@ networks)
 	;;
 lists)
 	mkdir -p lists && as O1 networks fetch lists
-	{ as O1 contacts fetch && cat "lists/$2.txt"; } >"$3"
+	{ as O1 contacts fetch | grep "^$2 " && cat "lists/$2.txt"; } >"$3"
 	;;
 fetch) as O1 file save --wait "$2" "$3" ;;
 backup) cp -a XA/XA-1/data data.copy ;;

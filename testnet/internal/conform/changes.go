@@ -1,6 +1,7 @@
 package conform
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -90,6 +91,17 @@ func (s *session) badDirectory(ctx context.Context) error {
 		{what: "of another convention", spoil: inHeader(func(h *hotline.Header) { h.Convention = otherConvention })},
 		{what: "with a wrong proof of possession",
 			content: func(d *hotline.Directory) { d.Possession[0] = flipFirstBit(d.Possession[0]) }},
+		{what: "with a wrong proof for its ML-DSA key",
+			content: func(d *hotline.Directory) { d.Possession[3] = flipFirstBit(d.Possession[3]) }},
+		{what: "with a wrong proof for its last officer's key",
+			content: func(d *hotline.Directory) { d.Possession[len(d.Possession)-1] = make([]byte, 64) }},
+		{what: "with a key of small order", spoil: func(f *forgery) {
+			// With the neutral point as key, that point and 0 are a signature of any message.
+			neutral := append([]byte{1}, make([]byte, 63)...)
+			key, proof := hotline.MustMarshal(k.Service.Public()), k.Possession(&s.us.Documents().Directory(s.us.Code).Directory)[1]
+			f.payload = bytes.Replace(f.payload, key[len(key)-32:], neutral[:32], 1)
+			f.payload = bytes.Replace(f.payload, proof, neutral, 1)
+		}},
 		{what: "that lacks a proof of possession",
 			content: func(d *hotline.Directory) { d.Possession = d.Possession[:len(d.Possession)-1] }},
 		{what: "with one key in two places", content: func(d *hotline.Directory) {

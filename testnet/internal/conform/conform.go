@@ -185,10 +185,7 @@ func (s *session) runChecks(ctx context.Context) *Report {
 	}
 	report.Party, report.Reached = s.peer, levelReached(report.Checks)
 	if s.Optional {
-		report.Optional = Failed
-		if allPassed(report.Checks, Optional) {
-			report.Optional = Passed
-		}
+		report.Optional = outcomeOf(report.Checks, Optional)
 	}
 	return report
 }
@@ -209,7 +206,7 @@ func (s *session) hasLostNode(ctx context.Context) bool {
 func levelReached(results []Result) Level {
 	reached := None
 	for _, level := range []Level{Line, Record} {
-		if !allPassed(results, level) {
+		if outcomeOf(results, level) != Passed {
 			break
 		}
 		reached = level
@@ -217,10 +214,18 @@ func levelReached(results []Result) Level {
 	return reached
 }
 
-// allPassed reports whether a level was tested, and each of its checks has passed.
-func allPassed(results []Result, level Level) bool {
-	return slices.ContainsFunc(results, func(r Result) bool { return r.Level == level }) &&
-		!slices.ContainsFunc(results, func(r Result) bool { return r.Level == level && r.Outcome != Passed })
+// outcomeOf sums up the checks of a level. It has passed only if each of them has.
+func outcomeOf(results []Result, level Level) Outcome {
+	has := func(o Outcome) bool {
+		return slices.ContainsFunc(results, func(r Result) bool { return r.Level == level && r.Outcome == o })
+	}
+	switch {
+	case has(Failed):
+		return Failed
+	case has(Skipped) || !has(Passed):
+		return Skipped
+	}
+	return Passed
 }
 
 // mismatch is a failure that names the step of its check at which it happened.

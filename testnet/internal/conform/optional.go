@@ -16,6 +16,7 @@ import (
 
 	"example.org/hotline/crypto/seal"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/testnet/internal/light"
@@ -60,24 +61,69 @@ func (s *session) networks(ctx context.Context) error {
 // maxLists limits the file of the request lists, in bytes.
 const maxLists = 1 << 20
 
-// lists sends what counts, then what is older, and last a newer list that lacks a part.
+// listed is a number or a network that the tester sends.
+type listed struct {
+	value, what string
+	counts      bool
+}
+
+// sendLists sends what counts, and after it all that must not replace it.
+func (s *session) sendLists(ctx context.Context) (all []listed, err error) {
+	now := light.Now()
+	// say sends a statement that was issued this many milliseconds from now.
+	say := func(p *light.Party, status hotline.Status, after hotline.Time, kind hotline.Kind, body hotline.Body) {
+		h := p.Header(kind, hotlinetest.To(s.peer), hotlinetest.Status(status), hotlinetest.Precedence(hotline.Routine))
+		if h.Issued = now + after; err != nil {
+			return
+		}
+		if d := p.Tender(p.Make(h, body)); p == s.us {
+			err = s.accepts(ctx, d)
+		} else {
+			err = s.acceptsFromThird(ctx, d)
+		}
+	}
+	const first, second = "198.51.100.0/28\n", "2001:db8:1::/48\n"
+	hash := sha256.Sum256([]byte(first + second))
+	say(s.us, hotline.Actual, 1, hotline.KindNetworks, &hotline.Networks{List: hash, Part: 2, Parts: 2, Networks: second})
+	say(s.us, hotline.Actual, 1, hotline.KindNetworks, &hotline.Networks{List: hash, Part: 1, Parts: 2, Networks: first})
+	all = []listed{{first, "part 1 of the whole list with the latest issued", true}, {second, "part 2, which arrived first", true}}
+	for i, x := range []struct {
+		what   string
+		from   *light.Party
+		status hotline.Status
+		after  hotline.Time
+		spoil  func(*hotline.Networks) // if it is set, no number is sent
+	}{
+		{"the number with the latest issued", s.us, hotline.Actual, 1, nil},
+		{"a statement that arrived later, with an earlier issued", s.us, hotline.Actual, 0, nil},
+		{"another party", s.third, hotline.Actual, 2, nil},
+		{"a list that lacks a part", s.us, hotline.Actual, 2, func(n *hotline.Networks) { n.Parts = 2 }},
+		{"a list that does not match its hash", s.us, hotline.Actual, 2, func(n *hotline.Networks) { n.List[0] ^= 1 }},
+	} {
+		number, network := fmt.Sprint("+00 555 010", i), fmt.Sprintf("203.0.113.%d/28\n", 16*i)
+		if x.spoil == nil {
+			say(x.from, x.status, x.after, hotline.KindContacts,
+				&hotline.Contacts{Points: []hotline.ContactPoint{{Office: "tester", Number: number}}})
+			all = append(all, listed{number, x.what, i == 0})
+		}
+		if i > 0 {
+			list := &hotline.Networks{List: sha256.Sum256([]byte(network)), Part: 1, Parts: 1, Networks: hotline.NetworkText(network)}
+			change(x.spoil, list)
+			say(x.from, x.status, x.after, hotline.KindNetworks, list)
+			all = append(all, listed{network, x.what, false})
+		}
+	}
+	return all, err
+}
+
 func (s *session) lists(ctx context.Context) error {
-	const number, oldNumber = "+00 555 0102", "+00 555 0101"
-	const first, second, old, partial = "198.51.100.0/25", "2001:db8:1::/48", "203.0.113.0/25", "203.0.113.192/26"
-	now := light.Now() // later than the lists of the check kinds
-	at := func(t hotline.Time) func(*hotline.Header) {
-		return func(h *hotline.Header) { h.Issued, h.Status = t, hotline.Actual }
+	if err := s.amendment(ctx); err != nil {
+		return err
 	}
-	contacts := func(t hotline.Time, number string) *hotline.Statement {
-		return s.statement(hotline.KindContacts,
-			&hotline.Contacts{Points: []hotline.ContactPoint{{Office: "tester", Number: number}}}, at(t))
+	if _, err := s.connectAs(ctx, s.third); err != nil {
+		return err
 	}
-	part := func(t hotline.Time, n uint64, networks ...string) *hotline.Statement {
-		return s.statement(hotline.KindNetworks, &hotline.Networks{List: sha256.Sum256([]byte(strings.Join(networks, "\n") + "\n")),
-			Part: n, Parts: uint64(len(networks)), Networks: hotline.NetworkText(networks[n-1] + "\n")}, at(t))
-	}
-	err := s.send(ctx, contacts(now+1, number), contacts(now, oldNumber),
-		part(now+1, 2, first, second), part(now+1, 1, first, second), part(now, 1, old), part(now+2, 1, partial, old))
+	sent, err := s.sendLists(ctx)
 	if err != nil {
 		return err
 	}
@@ -89,26 +135,21 @@ func (s *session) lists(ctx context.Context) error {
 	if err != nil {
 		return expected("the file of the lists", err)
 	}
-	for _, x := range []struct {
-		value, what string
-		counts      bool
-	}{
-		{number, "the newest number", true}, {oldNumber, "an older number that arrived later", false},
-		{first, "part 1 of the newest whole list", true}, {second, "part 2 of that list, which arrived first", true},
-		{old, "an older list that arrived later", false}, {partial, "a list that lacks a part", false},
-	} {
-		switch has := bytes.Contains(text, []byte(x.value)); {
-		case x.counts && !has:
-			return expected(x.value+", "+x.what, fmt.Errorf("%s without it", file))
+	var missing error // a value that has taken its place says more
+	for _, x := range sent {
+		value := strings.TrimSpace(x.value)
+		switch has := bytes.Contains(text, []byte(value)); {
 		case has && !x.counts:
-			return expected("nothing of "+x.what, fmt.Errorf("%s in %s", x.value, file))
+			return expected("nothing of "+x.what, fmt.Errorf("%s in %s", value, file))
+		case x.counts && !has:
+			missing = cmp.Or(missing, expected(value+", "+x.what, fmt.Errorf("%s without it", file)))
 		}
 	}
-	return nil
+	return missing
 }
 
 // attach sends evidence that names a file, and serves content in its place, which has the same
-// size. The first answer is busy, and pieces are shorter than they may be.
+// size. The first answers are busy and not-found, and pieces are shorter than they may be.
 func (s *session) attach(ctx context.Context, named, content []byte) (*hotline.Statement, *hotline.SealedFile, error) {
 	if err := carriesFiles(s.connect(ctx)); err != nil {
 		return nil, nil, err
@@ -117,15 +158,16 @@ func (s *session) attach(ctx context.Context, named, content []byte) (*hotline.S
 	if err := seal.SealFile(sealed, bytes.NewReader(content), key); err != nil {
 		return nil, nil, err
 	}
-	file, asked := &hotline.SealedFile{Hash: sha256.Sum256(sealed.Bytes()), Size: uint64(sealed.Len()), Key: key}, false
+	file := &hotline.SealedFile{Hash: sha256.Sum256(sealed.Bytes()), Size: uint64(sealed.Len()), Key: key}
+	codes := []hotline.Code{hotline.CodeBusy, hotline.CodeNotFound}
 	s.inbox.serveFile(file.Hash, func(x *light.Exchange) {
 		switch from := x.Question.File.From; {
 		case x.Protocol != link.ALPN2:
 			x.Err = fmt.Errorf("a file-question on a connection with the ALPN %s", x.Protocol)
 		case from >= file.Size:
 			x.Answer = &link.Answer{Code: hotline.CodeNotFound}
-		case !asked:
-			x.Answer, asked = &link.Answer{Code: hotline.CodeBusy}, true
+		case len(codes) > 0:
+			x.Answer, codes = &link.Answer{Code: codes[0]}, codes[1:]
 		default:
 			x.Answer = &link.Answer{Piece: sealed.Bytes()[from:min(from+hotline.MaxPiece-1, file.Size)]}
 		}

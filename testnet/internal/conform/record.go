@@ -100,7 +100,7 @@ func (s *session) fork(ctx context.Context) error {
 		c, x := s.us.Checkpoint(entries, s.cosigned)
 		what := fmt.Sprintf("a checkpoint of size %d that contradicts the cosigned one of size %d", c.Size, x.Old)
 		if err := s.expectCode(ctx, what, &link.Question{Checkpoint: x.Encode()}, hotline.CodeInconsistent); err != nil {
-			return err
+			return within("after a restart", err)
 		}
 	}
 	return nil
