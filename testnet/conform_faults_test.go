@@ -100,6 +100,7 @@ var otherFaults = []plantedFault{
 		"if planted(NAME, p.Kind == 18 && n.accepted[p.Re] == nil, false) { return \"reference\" }\nOLD"}},
 
 	{"last-list", "lists", "an earlier issued", instead("lists.go", "cmp.Compare(a.Issued, b.Issued)", "0")},
+	{"exercise-list", "lists", "EXERCISE", instead("lists.go", "cmp.Compare(b.Status, a.Status)", "0")},
 	{"any-list", "lists", "another party", always("lists.go", "in.From == party")},
 	{"list-hash", "networks", "the hash", instead("lists.go", "digest([]byte(ours))", "digest()")},
 	{"any-file", "bad-file", "no file", edit{"files.go", "	case !good:", "case planted(NAME, false, !good):"}},

@@ -102,6 +102,25 @@ func TestNewestNumbersCount(t *testing.T) {
 	}
 }
 
+// Promise: the numbers of an exercise never replace real ones, in any order of arrival.
+func TestExerciseReplacesNoNumbers(t *testing.T) {
+	l := new(shortLog)
+	s, b, c := l.session(t)
+	at := hotlinetest.Epoch
+	numbers := func(p *hotlinetest.Party, status hotline.Status, issued hotline.Time) *hotline.Statement {
+		return p.By(p.Header(hotline.KindContacts, issued, hotlinetest.To("XA"), hotlinetest.Status(status)),
+			&hotline.Contacts{Points: []hotline.ContactPoint{{Office: status.String(), Number: "+00 1"}}}, "L1")
+	}
+	l.take(at+1000, "", numbers(b, hotline.Actual, at))
+	l.take(at+3000, "", numbers(b, hotline.Exercise, at+2000))
+	l.take(at+3000, "", numbers(c, hotline.Test, at+2000))
+	l.take(at+4000, "", numbers(c, hotline.Actual, at))
+	found, err := s.Reader().Contacts(t.Context())
+	if err != nil || len(found) != 2 || found["XB"].Points[0].Office != "ACTUAL" || found["XC"].Points[0].Office != "ACTUAL" {
+		t.Errorf("%v, %+v, %+v", err, found["XB"], found["XC"])
+	}
+}
+
 // Promise: one member that cannot be read hides no other member of a list, and the officer hears
 // which one is missing.
 func TestOneBadMemberHidesNoOther(t *testing.T) {

@@ -96,6 +96,7 @@ func (s *session) sendLists(ctx context.Context) (all []listed, err error) {
 	}{
 		{"the number with the latest issued", s.us, hotline.Actual, 1, nil},
 		{"a statement that arrived later, with an earlier issued", s.us, hotline.Actual, 0, nil},
+		{"a later EXERCISE", s.us, hotline.Exercise, 2, nil},
 		{"another party", s.third, hotline.Actual, 2, nil},
 		{"a list that lacks a part", s.us, hotline.Actual, 2, func(n *hotline.Networks) { n.Parts = 2 }},
 		{"a list that does not match its hash", s.us, hotline.Actual, 2, func(n *hotline.Networks) { n.List[0] ^= 1 }},

@@ -21,19 +21,25 @@ func ignoreSkip(*desk.InboxItem, error) {}
 
 // ForEachRecent calls take for each accepted, verified statement of a kind logged since a time,
 // newest first. Once take returns true, statements that the same party signed earlier are skipped.
-// Signing time decides, because an envelope can deliver an old statement late. It calls skip for
-// each statement that was rejected or cannot be read.
+// Signing time decides, because an envelope can deliver an old statement late. But an ACTUAL
+// statement counts as newer than any EXERCISE or TEST (SPEC §4.40). It calls skip for each
+// statement that was rejected or cannot be read.
 func (s *Log) ForEachRecent(ctx context.Context, k hotline.Kind, since hotline.Time,
 	skip func(it *desk.InboxItem, why error), take func(it *desk.InboxItem, body hotline.Body) (supersedesOlder bool),
 ) error {
 	// For each party, when the newest statement that this scan has accepted was signed.
 	signed := map[hotline.Party]hotline.Time{}
+	actual := map[hotline.Party]bool{} // whether that statement is ACTUAL
 	return s.Conn.ScanLog(ctx, desk.InboxRequest{Kinds: []hotline.Kind{k}, Since: since},
 		func(it *desk.InboxItem) (bool, error) {
 			if it.Time < since {
 				return false, nil
 			}
-			if it.Kind != k || it.Time < signed[it.From] {
+			isActual, newest := it.Status == hotline.Actual, signed[it.From]
+			if isActual && !actual[it.From] {
+				newest = 0
+			}
+			if it.Kind != k || it.Time < newest || actual[it.From] && !isActual {
 				// Skip other kinds, and statements that were logged before the party's newest
 				// accepted one was signed: they cannot be newer.
 				return true, nil
@@ -58,8 +64,8 @@ func (s *Log) ForEachRecent(ctx context.Context, k hotline.Kind, since hotline.T
 			if err != nil {
 				return false, err
 			}
-			if st.Header.Issued > signed[it.From] && take(it, body) {
-				signed[it.From] = st.Header.Issued
+			if st.Header.Issued > newest && take(it, body) {
+				signed[it.From], actual[it.From] = st.Header.Issued, isActual
 			}
 			return true, nil
 		})
