@@ -96,3 +96,26 @@ func TestShortRunKeepsItsRules(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the reviewer's list in ARCHITECTURE names only packages that exist, and each component
+// of the node that can reach the group's keys.
+func TestListForReviewersKeepsItsRules(t *testing.T) {
+	r := loadRepository(t)
+	i := slices.IndexFunc(r.documents, func(doc *sourceFile) bool { return doc.path == architecture })
+	_, section, _ := strings.Cut(string(r.documents[i].text), ". What must be trusted\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for _, span := range codeSpan.FindAllString(section, -1) {
+		name := "/" + strings.Trim(span, "`") + "/"
+		if !slices.ContainsFunc(r.paths, func(p string) bool { return strings.Contains("/"+p+"/", name) }) {
+			t.Errorf("%s: there is no %s", architecture, span)
+		}
+	}
+	const components = "hotline/node/internal/"
+	for _, f := range r.files {
+		name, isComponent := strings.CutPrefix(path.Dir(f.path), components)
+		if isComponent && !f.isTest() && strings.Contains(string(f.text), components+`keyring"`) &&
+			!strings.Contains(section, "`"+name+"`") {
+			t.Errorf("%s uses the group's keys: name it among what must be trusted in %s", f.path, architecture)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -33,7 +34,34 @@ func runScripts(t *testing.T, dir string, p testscript.Params) {
 		t.Setenv(name, os.Getenv(name))
 	}
 	p.Cmds["hotline"], p.Cmds["exits"] = typeCommand, exits
+	if inSuite := p.Condition; inSuite != nil {
+		p.Condition = func(name string) (bool, error) {
+			if !regexp.MustCompile(`^suite[1-3]$`).MatchString(name) {
+				return false, errors.New("no such condition") // or a misspelt one would skip its line
+			}
+			return inSuite(name)
+		}
+	}
 	testscript.Run(t, p)
+}
+
+// Promise: no directory of scripts lies about without a test that runs it.
+func TestEveryScriptIsRun(t *testing.T) {
+	var sources []byte
+	tests, err := filepath.Glob("*_test.go")
+	must(t, err)
+	for _, name := range tests {
+		text, err := os.ReadFile(name)
+		must(t, err)
+		sources = append(sources, text...)
+	}
+	entries, err := os.ReadDir("testdata")
+	must(t, err)
+	for _, e := range entries {
+		if e.IsDir() && e.Name() != "render" && !strings.Contains(string(sources), `Scenes(t, "`+e.Name()+`"`) {
+			t.Errorf("no test calls runScenes for testdata/%s", e.Name())
+		}
+	}
 }
 
 // stream collects output. Like a file, it may be written by several goroutines.
@@ -86,8 +114,8 @@ func typeCommand(ts *testscript.TestScript, neg bool, args []string) {
 
 // exits CODE hotline ARG... runs a command whose exit code must be CODE, with one line on standard
 // error unless it is 0.
-func exits(ts *testscript.TestScript, _ bool, args []string) {
-	if len(args) < 2 || args[1] != "hotline" {
+func exits(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) < 2 || args[1] != "hotline" {
 		ts.Fatalf("usage: exits CODE hotline ARG...")
 	}
 	want, err := strconv.Atoi(args[0])

@@ -14,7 +14,7 @@ import (
 )
 
 // Table holds networks, each with the parties that list it. Its zero value is empty. It is safe for
-// concurrent use once nothing is added any more.
+// concurrent use once nothing is added any more. Callers unmap IPv4 addresses, and drop zones.
 type Table struct {
 	trie trie // nil while the table is empty
 }
