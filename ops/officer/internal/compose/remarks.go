@@ -126,7 +126,7 @@ func (m *Message) addWithheldTargetsRemarks(r *plan.Audience, kept hotline.Traff
 		switch isKept := slices.Contains(kept.Rows, row); {
 		case isKept && !settled && len(owners) == 1 && owners[0] != r.Case.Self:
 			c.name = "rows-listed"
-		case isKept:
+		case isKept, row.Target == "":
 			continue
 		case len(owners) == 0:
 			c.name = "rows-unlisted"
