@@ -60,7 +60,7 @@ func newDossierCmd(code *int) *cobra.Command {
 				}
 				archive := r.check
 				r.check, r.packed = dir, filepath.Join(".", strings.TrimPrefix(packed.Rename(dir), archive))
-				for _, name := range packed.Skipped {
+				for _, name := range slices.Concat(packed.Skipped, packed.Forks) {
 					if !isInside(name, dir) {
 						r.beside = append(r.beside, packed.Rename(name))
 					}
@@ -130,6 +130,10 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 	opt.DespiteAddresses = r.despite
 	var sum *audit.Dossier
 	err = r.withExports(cmd, args[1:], func(exports *audit.Gathered) error {
+		if len(exports.Forks) > 0 {
+			fmt.Fprintf(cmd.ErrOrStderr(), "LEFT OUT: proofs of forks, such as %.200q. One can name a statement of a third party, "+
+				"so no dossier takes them.\nIts page and its exit code will not show those forks: hand the proofs on apart.\n", exports.Rename(exports.Forks[0]))
+		}
 		id, err := audit.FindCase(exports.Dirs, args[0])
 		if err == nil {
 			sum, err = audit.WriteDossier(cmd.Context(), r.out, id, exports.Dirs, r.disclosed, opt)
@@ -191,9 +195,15 @@ func (r *dossierFlags) printSummary(w io.Writer, sum *audit.Dossier) error {
 			"undisclosed positions could change. For the right count, run:\n" +
 			"  hotline-audit question " + strict.Shell(r.check) + "\n")
 	}
+	if sum.OutdatedVerdicts {
+		b.WriteString("THE VERDICTS IN THIS DOSSIER ARE OUTDATED. An earlier release wrote them, which under --own-program left out\n" +
+			"ratifications, and lapses that the party's log records itself. The exit code and --html cover them.\n")
+	}
 	switch {
 	case r.check == "":
 		b.WriteString(r.out + " shows")
+	case sum.Reworded == "" && sum.OutdatedVerdicts:
+		b.WriteString("The rest of " + r.check + " follows from its exports and bodies: it shows")
 	case sum.Reworded != "" || sum.Outdated:
 		fmt.Fprintf(&b, "NOT VERIFIED: the words of %s.\nThis program writes them otherwise. Another version may have written them, "+
 			"or somebody has changed them: do not rely on them,\nnot even where they quote a statement. "+
@@ -216,6 +226,11 @@ func (r *dossierFlags) remarks(sum *audit.Dossier) (lines []string) {
 	if sum.Exit == audit.ExitProtocol {
 		lines = append(lines, "A RULE OR A PROOF IS BROKEN in these exports, or two clocks differed, so a statement or a time\n"+
 			"in them may not be genuine: the page says which.")
+	}
+	if len(r.ownProgram) > 0 {
+		lines = append(lines, fmt.Sprintf("NOT REPLAYED: the decisions of %s (--own-program). Do not take that choice from the maker of a\n"+
+			"dossier: accept it only if you know from elsewhere that the party runs its own program.",
+			strings.Join(hotline.Strings(r.ownProgram), ", ")))
 	}
 	if sum.TLP != "" {
 		lines = append(lines, fmt.Sprintf("It holds words that %s wrote under %s. Pass it beyond that label only if the author agrees.",

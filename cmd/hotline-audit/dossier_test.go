@@ -66,15 +66,19 @@ func TestDossierCommand(t *testing.T) {
 	t.Chdir(out)
 	ran := 0
 	for line := range strings.Lines(readme(t, out)) {
-		// the commands in its README.txt work unchanged
+		// the command in its README.txt works, but only with the id
 		if args, ok := strings.CutPrefix(strings.TrimSpace(line), "hotline-audit "); ok {
 			ran++
+			if code, _, _ := runCommand(strings.Fields(args)...); code != audit.ExitUnusable {
+				t.Errorf("%s: exit %d without the id", line, code)
+			}
+			args = strings.Replace(args, " ID ", " "+strings.ToUpper(convention.String())+" ", 1)
 			if code, _, stderr := runCommand(strings.Fields(args)...); code != audit.ExitProtocol || stderr != "" {
 				t.Errorf("%s: exit %d, %s", line, code, stderr)
 			}
 		}
 	}
-	if ran != 2 {
+	if ran != 1 {
 		t.Errorf("README.txt has %d commands", ran)
 	}
 	_, stdout, _ := runCommand("dossier", "--check", out, "--json")

@@ -74,7 +74,11 @@ func parseConventionID(text string) (id hotline.ID, err error) {
 	if text == "" {
 		return id, nil
 	}
-	if id, err = audit.ParseID(text); err == nil && id.IsZero() {
+	if text == "ID" { // as in a dossier's README.txt
+		return id, errors.New("--convention: replace ID by the 64 hexadecimal digits that the states have published")
+	}
+	// People copy the id from print, where it may be in groups or in capitals.
+	if id, err = audit.ParseID(strings.ToLower(strings.Join(strings.Fields(text), ""))); err == nil && id.IsZero() {
 		err = errors.New("this is the id of no convention: give the one that you know from elsewhere")
 	}
 	if err != nil {
@@ -100,12 +104,18 @@ func writeSkipped(w io.Writer, exports *audit.Gathered) {
 	if len(exports.Skipped) == 0 {
 		return
 	}
+	line := func(text string) string {
+		return strings.ReplaceAll(hotline.Printable(exports.Rename(text)), "\n", " ")
+	}
 	fmt.Fprintln(w, "NOT READ: these files are no exports. If one holds an export, unpack it and run this again.")
 	for _, name := range exports.Skipped[:min(len(exports.Skipped), maxNamedSkipped)] {
-		fmt.Fprintf(w, "  %s\n", strings.ReplaceAll(hotline.Printable(exports.Rename(name)), "\n", " "))
+		fmt.Fprintf(w, "  %s\n", line(name))
 	}
 	if more := len(exports.Skipped) - maxNamedSkipped; more > 0 {
 		fmt.Fprintf(w, "  and %d more\n", more)
+	}
+	for _, err := range exports.Refused[:min(len(exports.Refused), maxNamedSkipped)] {
+		fmt.Fprintln(w, line(err.Error()))
 	}
 }
 
@@ -133,7 +143,7 @@ func (in *auditFlags) withAuditReport(cmd *cobra.Command, paths []string, exitCo
 func (in *auditFlags) audit(cmd *cobra.Command, exports *audit.Gathered, exitCode *int,
 	write func(io.Writer, *audit.Report) error) error {
 	opt := audit.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross, Witnesses: in.witnesses,
-		OwnProgram: in.ownProgram}
+		OwnProgram: in.ownProgram, Forks: exports.Forks}
 	var err error
 	if opt.Convention, err = parseConventionID(in.pin); err != nil {
 		return err

@@ -29,11 +29,12 @@ func newReportCmd(code *int) *cobra.Command {
 	var in reportFlags
 	c := &cobra.Command{
 		Use:   "report DIR...",
-		Short: "the result party by party, as text or as one page to print and hand on",
-		Long: "report audits the exports together, and concludes party by party, in one of six languages. Each DIR is an export, a folder\n" +
-			"with exports in it, or a zip or tar archive. Findings marked with ! withhold the all-clear.\n\n" +
-			"--html writes one file of HTML without script and without anything from elsewhere. After the conclusions it tells who warned\n" +
-			"whom, who was late, and what cannot be said. Then come the cases and the evidence. The same exports make the same page.\n" +
+		Short: "the result: broken rules, attacks and parties, as text or as one page to hand on",
+		Long: "report audits the exports together, and concludes in one of six languages: the broken rules, then the attacks by what their\n" +
+			"victims last said, then one table of all parties, then the findings on each. Those marked with ! withhold the all-clear.\n" +
+			"Each DIR is an export, a folder with exports and proofs of forks in it, or a zip or tar archive.\n\n" +
+			"--html writes one file of HTML without script and without anything from elsewhere. It adds what cannot be said, each case\n" +
+			"with its timeline, and the evidence. The same exports make the same page.\n" +
 			"--disclose takes files that `hotline show --disclose` wrote, and shows what those statements say. The page names officers by\n" +
 			"role, cases and statements: it is as confidential as the logs, and only this user may read it. stats is for publication.\n\n" +
 			"--case, --from and --to choose what is shown. Broken rules and the exit code are those of the whole audit.",

@@ -133,7 +133,7 @@ func TestLateWarningWithholdsTheAllClear(t *testing.T) {
 	r := audited(t, a.export(), b.export(), c.export())
 	wantText(t, wantConduct(t, r, ExitClean, "warned:1", "", "slow-warning:1 warned:1"),
 		"A warning came more than seven days after the time that its sender gave as first sight; see that party's section. "+
-			"That can be the time of the traffic, and is no lapse.", "the first sight that it gave: 20 d.", "no lapse of XA, XB and XC.")
+			"That can be the time of the traffic, and is no lapse.", "to its warning was 20 d.")
 	wantText(t, pageOf(t, r), "first seen 2026-01-12 00:00:00")
 	wantConduct(t, audited(t, b.export()), ExitClean, "no-export:1 warned:1", "", "slow-warning:1 no-export:1 warned:1")
 
@@ -178,7 +178,7 @@ func TestSignedLapseNeedsNoLogOfItsParty(t *testing.T) {
 	const signed = "not-done/own-signature:1 late/own-signature:1 "
 	r := audited(t, a.export(), c.export())
 	wantText(t, wantConduct(t, r, ExitTerms, "", signed+"no-export:1", ""),
-		"Deadlines were missed by XB.", "Its own signature proves it, in the log of XA.")
+		"XB missed the deadline to acknowledge.", "Its own signature proves it, in the log of XA.")
 	wantFound(t, r, "acknowledge-overdue@XB", "acknowledge-overdue@XB")
 	for _, old := range []string{before, waiting} {
 		r = audited(t, a.export(), old, c.export())
@@ -392,7 +392,7 @@ func TestSectionHoldsOutcomesUrgencyAndReasons(t *testing.T) {
 	late := lateStory(t).at("XA")
 	at := audited(t, late.export()).Observations[0].Entry
 	r := audited(t, late.exportOf(late.forge(late.entries[:at+1], late.explain(at, "technical"))))
-	wantText(t, conclusionOf(t, r), "The reason that it signed: technical failure.")
+	wantText(t, conclusionOf(t, r), "It signed this reason: technical failure.")
 }
 
 // Promise: every finding has a sentence, which names its party, and a row in SPEC §10.8.
@@ -403,7 +403,9 @@ func TestEveryFindingIsExplained(t *testing.T) {
 	}
 	for _, code := range tally.FindingCodes {
 		for _, l := range codebook.Languages {
-			wantText(t, codebook.Open(l).Text(codebook.Key("audit.conduct-"+code)), "{party}")
+			if code != tally.InTime { // it has a column
+				wantText(t, codebook.Open(l).Text(codebook.Key("audit.conduct-"+code)), "{party}")
+			}
 		}
 		if !bytes.Contains(spec, []byte("`"+code+"`")) {
 			t.Errorf("SPEC lacks the finding %s", code)
@@ -421,7 +423,7 @@ func TestSentencesAboutWarningsCanBeQuoted(t *testing.T) {
 		b.acknowledge(a.say(a.warn("XB", w.now-days*oneDay)))
 	}
 	text := conclusionOf(t, audited(t, a.export(), b.export(), c.export()))
-	wantText(t, text, "XA warned XB (times: 3). Longest time from the first sight that it gave: 30 d.")
+	wantText(t, text, "XA warned XB. This happened 3 times. The longest time from the first sight that it gave to its warning was 30 d.")
 	if strings.Contains(text, "among others") {
 		t.Errorf("a whole list of cases is called cut:\n%s", text)
 	}

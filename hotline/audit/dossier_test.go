@@ -15,7 +15,6 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/audit/internal/dossier"
 	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
@@ -324,12 +323,32 @@ func TestChangedDossierIsFound(t *testing.T) {
 	check("no dossier", t.TempDir())
 }
 
-// Promise: the commands in README.txt for the manifest and the other verifier work unchanged.
+// Promise: the commands in README.txt for the manifest and the other verifier work, given the id.
 func TestDossierReadmeWorks(t *testing.T) {
 	t.Parallel()
 	id, dirs, shown, _ := disclosedCase(t)
 	out, _ := dossierOf(t, id, dirs, shown)
 	checkReadme(t, out, 3)
+}
+
+// Promise: README.txt is in the dossier's language and says where to get the convention's id. No
+// command in a dossier holds that id, which would make its check prove nothing.
+func TestDossierDoesNotVouchForItself(t *testing.T) {
+	t.Parallel()
+	id, dirs, _, _ := disclosedCase(t)
+	for _, l := range []codebook.Language{codebook.French, codebook.Chinese} {
+		out := filepath.Join(t.TempDir(), "dossier")
+		sum, err := WriteDossier(t.Context(), out, id, dirs, nil, Options{Language: l})
+		if err != nil {
+			t.Fatal(err)
+		}
+		readme := strings.Join(strings.Fields(string(mustRead(t, out, "README.txt"))), " ")
+		wantText(t, readme, codebook.Open(l).Text("audit.id-source"), "--convention ID")
+		if strings.Contains(readme, sum.Convention) || strings.Contains(readme, "dossier.file") ||
+			strings.Contains(string(mustRead(t, out, sum.Page)), "--convention "+sum.Convention) {
+			t.Errorf("%s: the dossier gives its own id, or lacks a text:\n%s", l, readme)
+		}
+	}
 }
 
 // checkReadme runs the commands of a dossier's README.txt for the manifest and the other verifier.
@@ -340,14 +359,19 @@ func checkReadme(t *testing.T, out string, want int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ran := 0
+	heads, _ := filepath.Glob(filepath.Join(out, "exports", "*"))
+	head, err := ParseHead(mustRead(t, heads[0], FileHead))
+	if err != nil {
+		t.Fatal(err)
+	}
+	ran, id := 0, head.Convention
 	for line := range strings.Lines(string(mustRead(t, out, "README.txt"))) {
 		line = strings.TrimSpace(line)
 		if !strings.HasPrefix(line, "sha256sum ") && !strings.HasPrefix(line, "node ") {
 			continue
 		}
 		ran++
-		cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", strings.Replace(line, "--convention ID", "--convention "+id, 1))
 		cmd.Dir, cmd.Env = out, append(os.Environ(), "HOTLINE="+sources)
 		text, err := cmd.CombinedOutput()
 		if code := cmd.ProcessState.ExitCode(); code != ExitClean && code != ExitTerms {
@@ -373,7 +397,7 @@ func TestDossierOfAFork(t *testing.T) {
 	if sum.Exit != ExitProtocol || sum.Exports != 3 {
 		t.Errorf("%+v", sum)
 	}
-	if proofs, err := filepath.Glob(filepath.Join(out, dossier.DirForks, "*")); err != nil || len(proofs) == 0 {
+	if proofs, err := filepath.Glob(filepath.Join(out, export.DirForks, "*")); err != nil || len(proofs) == 0 {
 		t.Errorf("no proof of the fork: %v", err)
 	}
 	if b := mustRead(t, out, "observations.txt"); !bytes.Contains(b, []byte("exports/XA-1-2")) {

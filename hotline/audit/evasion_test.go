@@ -118,7 +118,7 @@ func TestLostLogWithholdsTheAllClear(t *testing.T) {
 		"lost-log:1":                  {backup, anew},
 	} {
 		r := audited(t, append(given, a.export(), c.export())...)
-		wantText(t, wantConduct(t, r, ExitClean, "", want, ""), lost, "no lapse of XA and XC.")
+		wantText(t, wantConduct(t, r, ExitClean, "", want, ""), lost, "A log is missing, old or incomplete.")
 		if got := conductIn(t, r, Selection{From: recovered + 1}); !got.AllClear {
 			t.Errorf("the time after the loss: %+v", got)
 		}

@@ -50,6 +50,7 @@ type Gathered = export.Gathered
 // Gather finds the exports in paths, as they arrive: each path is an export, a folder with exports
 // somewhere in it, or a zip, tar or tar.gz archive of either. Exact copies count once. Archives are
 // unpacked below tempDir, or the system's default, within limits on their entries, depth and size.
+// Proofs of forks among them are verified, and listed for Options.Forks.
 func Gather(ctx context.Context, paths []string, tempDir string) (*Gathered, error) {
 	return export.Gather(ctx, paths, tempDir)
 }

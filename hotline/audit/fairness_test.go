@@ -12,10 +12,10 @@ import (
 // that only says that the trail leads on gains nothing by it.
 func TestRefusalIsFollowedAlongTheTrail(t *testing.T) {
 	t.Parallel()
-	const declined = "XC declined a request by XA."
+	const declined = "XC declined what was requested by XA."
 	for _, x := range []struct {
 		further          hotline.Result // of XB; 0 if it is not asked
-		xb, xc, headline string
+		xb, xc, sentence string
 	}{
 		{hotline.ResultRefused, "refused:1", "refusal-on-trail:1 leads-on:1 passed-on:1 refused-further:1",
 			"XB declined a request that XC had passed on."},
@@ -47,7 +47,7 @@ func TestRefusalIsFollowedAlongTheTrail(t *testing.T) {
 		refuse(c, q)
 		r := audited(t, a.export(), b.export(), c.export())
 		text := wantConduct(t, r, ExitClean, "", x.xb, x.xc)
-		if wantText(t, text, x.headline); x.headline != declined && strings.Contains(text, declined) {
+		if wantText(t, text, x.sentence); x.sentence != declined && strings.Contains(text, declined) {
 			t.Errorf("XC is called the refuser:\n%s", text)
 		}
 		if got := findingsOf(conductIn(t, r, Selection{Case: q.InCase().Key()}), "XC"); got != x.xc {
@@ -58,6 +58,7 @@ func TestRefusalIsFollowedAlongTheTrail(t *testing.T) {
 		if got := findingsOf(conductIn(t, r, Selection{}), "XC"); got != "refusal-on-trail:1 leads-on:1" {
 			t.Errorf("a dossier: %q", got)
 		}
+		wantText(t, conclusionOf(t, r), "If XC passed the request on, that is another case")
 		if x.further == hotline.ResultRefused {
 			b.retract(sentOf(t, b, hotline.KindReply))
 			if got := findingsOf(conductIn(t, audited(t, a.export(), b.export(), c.export()), Selection{}), "XC"); got != x.xc {
@@ -94,7 +95,7 @@ func TestCorrectionIsNoWithdrawal(t *testing.T) {
 	want := func(findings, corrected string, withdrawn bool) {
 		t.Helper()
 		text := wantConduct(t, audited(t, a.export(), b.export(), c.export()), ExitClean, "", findings, "")
-		wantText(t, text, "without withdrawing it (times: "+corrected+")")
+		wantText(t, text, "without withdrawing it. "+corrected)
 		if strings.Contains(text, "retracted a warning") != withdrawn {
 			t.Errorf("withdrawn: %v\n%s", withdrawn, text)
 		}
@@ -112,12 +113,12 @@ func TestCorrectionIsNoWithdrawal(t *testing.T) {
 		h.Kind, h.Re, h.Reason = hotline.KindRetract, &wrong.ID, "mistaken"
 		b.tell(h, &hotline.Words{Text: "A mistake."}, "O1", "R1")
 	}
-	want("retracted-alert:1 retracted:1 warned:1", "1", false)
+	want("retracted-alert:1 retracted:1 warned:1", "See", false)
 	replacement := restate()
 	b.retract(corrected)
-	want("retracted-alert:2 retracted:1 warned:1", "2", false)
+	want("retracted-alert:2 retracted:1 warned:1", "This happened twice.", false)
 	b.retract(replacement)
-	want("retracted-alert:3 retracted:1 warned:1", "2", true)
+	want("retracted-alert:3 retracted:1 warned:1", "This happened twice.", true)
 }
 
 // Promise: an alert that its addressee rejected has warned nobody.

@@ -3,6 +3,7 @@ package audit
 import (
 	"bytes"
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -167,6 +169,43 @@ func TestReadForkProofRefuses(t *testing.T) {
 	for _, name := range []string{t.TempDir(), filepath.Join(t.TempDir(), "missing")} {
 		if _, err := ReadForkProof(name, hotline.ID{}); err == nil || !strings.Contains(err.Error(), name) {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+// Promise: the proof of a fork counts if it lies beside the exports, and goes into no dossier. A file
+// that proves nothing is named, and stops no audit.
+func TestProofBesideTheExportsIsReported(t *testing.T) {
+	t.Parallel()
+	w, a, _, c := newTrio(t, terms())
+	q, inbox := a.askToStop("XB"), t.TempDir()
+	other := c.exportOf(c.forge(c.entries, c.Detection(w.now+1).Raw))
+	c.submit(c.Detection(w.now))
+	r, err := Replay(t.Context(), []string{other, c.export()}, Options{TempDir: t.TempDir(), Proofs: inbox})
+	if err != nil || r.Close() != nil || os.CopyFS(filepath.Join(inbox, "XA"), os.DirFS(a.export())) != nil ||
+		os.WriteFile(filepath.Join(inbox, "empty.proof"), nil, 0o600) != nil {
+		t.Fatal(err)
+	}
+	found, err := Gather(t.Context(), []string{inbox}, t.TempDir())
+	if err != nil || len(found.Forks) != 1 || len(found.Skipped) != 1 || len(found.Refused) != 1 {
+		t.Fatalf("%+v, %v", found, err)
+	}
+	opt := Options{TempDir: t.TempDir(), Forks: slices.Repeat(found.Forks, 2)}
+	if r, err = Replay(t.Context(), found.Dirs, opt); err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	wantFound(t, r, "fork@XC")
+	wantText(t, conclusionOf(t, r), "broken rule or proof concerning XC.",
+		"XC: "+codebook.Open(codebook.English).Word("observation", string(Fork)))
+	if sum, err := WriteDossier(t.Context(), filepath.Join(t.TempDir(), "dossier"), *q.InCase(), found.Dirs, nil, opt); err != nil ||
+		sum.Exit != ExitClean {
+		t.Errorf("the dossier: %+v, %v", sum, err)
+	}
+	stranger := newWorld(t, terms(), "XA", "XC").at("XA").export()
+	for _, paths := range [][]string{{stranger, found.Forks[0]}, {found.Forks[0]}} {
+		if _, err := Gather(t.Context(), paths, t.TempDir()); !errors.Is(err, ErrUnusable) {
+			t.Errorf("a proof under another convention, or without an export: %v", err)
 		}
 	}
 }

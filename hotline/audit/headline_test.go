@@ -28,8 +28,8 @@ func unacknowledgedStory(t *testing.T, delivered bool) *world {
 	return w
 }
 
-// Promise: the bold line of the page and the first finding of the text can be quoted alone. They
-// name who missed deadlines, by status, and give the all-clear only if no deadline has passed.
+// Promise: the headline of the page and of the text can be quoted alone. It says that deadlines were
+// missed, by status and without a name, and gives the all-clear only if none has passed.
 func TestHeadlineIsSafeToQuote(t *testing.T) {
 	t.Parallel()
 	both, unanswered := mixedStory(t), unacknowledgedStory(t, true)
@@ -39,11 +39,11 @@ func TestHeadlineIsSafeToQuote(t *testing.T) {
 		want string
 	}{
 		"lapses": {[]string{both.at("XA").export(), both.at("XB").export()},
-			"Deadlines were missed by XA and XB. In an exercise: Deadlines were missed by XA and XB."},
+			"In an exercise: Not every deadline was met"},
 		"both logs": {[]string{unanswered.at("XA").export(), unanswered.at("XB").export()},
-			"Deadlines were missed by XB. These logs show no lapse of XA."},
+			"That is no all-clear. Not every deadline was met"},
 		"waiting party": {[]string{unanswered.at("XA").export()},
-			"According to the log of XA alone, deadlines were missed by XB. No log of XB was given."},
+			"That is no all-clear. One party's log says that another missed a deadline. A log is missing"},
 		"undelivered": {[]string{unacknowledgedStory(t, false).at("XA").export()},
 			"Time limits for delivery, line tests or contact data ran out; by itself that is no party's lapse."},
 		"nothing": {[]string{quiet.at("XA").export(), quiet.at("XB").export()},
@@ -57,13 +57,13 @@ func TestHeadlineIsSafeToQuote(t *testing.T) {
 		if err := r.WriteText(&text, Text{}); err != nil {
 			t.Fatal(err)
 		}
-		bold := regexp.MustCompile(`(?s)determination\..*?<strong>(.*?)</strong>`).FindStringSubmatch(page.String())
+		bold := regexp.MustCompile(`<p class="lead">(.*?)</p>`).FindStringSubmatch(page.String())
 		for where, got := range map[string]string{
 			"page": html.UnescapeString(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(bold[1], "")),
 			"text": strings.Split(text.String(), "\n\n")[1],
 		} {
 			got = strings.ReplaceAll(got, "\n", " ")
-			if !strings.Contains(got, x.want) || name != "nothing" && strings.Contains(got, "no broken rule") {
+			if !strings.Contains(got, x.want) || partyCode.MatchString(got) || name != "nothing" && strings.Contains(got, "no broken rule") {
 				t.Errorf("%s: the %s leads with %q, want %q", name, where, got, x.want)
 			}
 		}
@@ -144,9 +144,9 @@ func headlineOf(t *testing.T, r *Report) string {
 	return strings.TrimSpace(headline)
 }
 
-// Promise: the headline says whose word each claim is, and names who refused or stalled a request,
-// even beside the all-clear. A party that gave a true old date of detection is not named for it.
-func TestHeadlineAttributesClaimsAndNamesRefusals(t *testing.T) {
+// Promise: the headline says that a request was refused or stalled, even beside the all-clear. It
+// names no party for a claim, an outage or a true old date of detection.
+func TestHeadlineNamesNobodyForAClaim(t *testing.T) {
 	t.Parallel()
 	w, a, b, c := newTrio(t, terms())
 	w.pass(30 * oneDay)
@@ -168,7 +168,7 @@ func TestHeadlineAttributesClaimsAndNamesRefusals(t *testing.T) {
 	}
 	askToStop(a, b, hotline.ResultRefused)
 	askToStop(a, b, 0)
-	const refused, stalled = "XB declined a request by XA.", "By the end of the entries, XB had given no final answer to a request by XA."
+	const refused, stalled = "A request was declined.", "A final answer or report is still missing."
 	wantText(t, headlineOf(t, audited(t, a.export(), b.export(), c.export())), "no broken rule. "+refused+" "+stalled)
 
 	h := about(b, c, hotline.KindInformation, askToStop(b, c, hotline.ResultDone))
@@ -178,34 +178,14 @@ func TestHeadlineAttributesClaimsAndNamesRefusals(t *testing.T) {
 	r := audited(t, a.export(), b.export(), c.export())
 	wantText(t, wantConduct(t, r, ExitClean, "", "refused:1 no-outcome:1 only-interim:1",
 		"slow-warning:1 traffic-continues:1 done-but-continues:1 warned:1"), "XC warned XA more than seven days after")
-	want := refused + "\n" + stalled + "\nXB says that traffic continues after its request to XC. " +
-		"The logs cannot show whether that is true.\nThese logs show no lapse of XA."
-	if got := headlineOf(t, r); got != want {
-		t.Errorf("the headline is\n%s\nwant\n%s", got, want)
+	headline := headlineOf(t, r)
+	if wantText(t, headline, "A victim says that an attack continues.", refused, stalled); partyCode.MatchString(headline) {
+		t.Errorf("the headline names a party: %s", headline)
 	}
 
 	powerCut := lineStory(t, func(from, _ hotline.Party) bool { return from == "XC" })
 	wantText(t, headlineOf(t, audited(t, powerCut...)),
-		"XA and XB say that for a time they reached each other, but not XC. That can be a technical fault.")
-}
-
-// Promise: many parties' claims do not make the headline long, and it still names whom they
-// concern.
-func TestHeadlineLimitsClaims(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t, terms(), "XA", "XB", "XC", "XD", "XE", "XF")
-	waits := map[hotline.Party]hotline.Party{"XA": "XE", "XB": "XE", "XC": "XE", "XD": "XF"}
-	for from, to := range waits {
-		w.at(from).say(w.at(from).Text(w.now, to, "Is this yours?"))
-	}
-	w.pass(4 * 60 * minute)
-	var dirs []string
-	for from := range waits {
-		w.at(from).tick()
-		dirs = append(dirs, w.at(from).export())
-	}
-	wantText(t, headlineOf(t, audited(t, dirs...)),
-		"According to the log of XC alone, deadlines were missed by XE.\nMore findings of this kind concern XF.")
+		"For a time a party was not reached, which can be a technical fault.")
 }
 
 // Promise: a warning that its addressee could not read is not reported as a warning in time, by
@@ -219,10 +199,11 @@ func TestUnreadableWarningIsNoWarningInTime(t *testing.T) {
 	b.acknowledge(alert)
 	const claim = "XB says that it could not read a warning by XA"
 	r := audited(t, a.export(), b.export(), c.export())
-	wantText(t, wantConduct(t, r, ExitClean, "unreadable-warning:1", "", ""), "XA did duties in time (times: 1)")
-	wantText(t, headlineOf(t, r), claim, "no lapse of XB and XC.")
-	wantText(t, headlineOf(t, audited(t, a.export())), claim)
-	wantText(t, headlineOf(t, audited(t, b.export())), claim)
+	wantText(t, wantConduct(t, r, ExitClean, "unreadable-warning:1", "", ""), "1         1         0   deadlines met")
+	for _, r := range []*Report{r, audited(t, a.export()), audited(t, b.export())} {
+		wantText(t, headlineOf(t, r), "its addressee says that it could not read it")
+		wantText(t, conclusionOf(t, r), "A warning that XA sent could not be read, by the word of XB")
+	}
 	var verdicts strings.Builder
 	if err := r.WriteVerdicts(&verdicts, Text{}, nil); err != nil {
 		t.Fatal(err)

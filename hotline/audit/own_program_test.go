@@ -3,6 +3,7 @@ package audit
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -185,7 +186,11 @@ func TestDossierWithAnOwnProgram(t *testing.T) {
 		Options{OwnProgram: []hotline.Party{"XB"}}); err != nil {
 		t.Fatal(err)
 	}
-	wantText(t, string(mustRead(t, dir, "README.txt")), "--own-program XB")
+	wantText(t, string(mustRead(t, dir, "README.txt")), "--own-program XB", "The maker of this dossier chose")
+	page := string(mustRead(t, dir, "REPORT.en.html"))
+	if wantText(t, page, "The maker of this dossier chose"); strings.Contains(page, "auditor&#39;s choice") {
+		t.Error("the page calls the maker's choice the auditor's")
+	}
 	if sum, err := CheckDossier(t.Context(), dir, Options{OwnProgram: []hotline.Party{"XB"}}); err != nil || sum.Reworded != "" || sum.Exit != 0 {
 		t.Errorf("%+v, %v", sum, err)
 	}
@@ -193,5 +198,68 @@ func TestDossierWithAnOwnProgram(t *testing.T) {
 		if _, err := CheckDossier(t.Context(), dir, Options{OwnProgram: own}); !errors.Is(err, ErrUnusable) {
 			t.Errorf("checked with %v: %v", own, err)
 		}
+	}
+}
+
+// unratifiedStory returns a case in which XB assessed late, and nobody ratified its alert.
+func unratifiedStory(t *testing.T) (*world, *hotline.Statement) {
+	terms := terms()
+	terms.OneOfficer, terms.Ratify = true, int64(20*minute)
+	w, a, b, c := newTrio(t, terms)
+	detection := b.submit(b.Detection(w.now))
+	w.pass(hotline.Time(terms.Assess) + minute)
+	b.tick()
+	to := []hotline.Party{"XA", "XC"}
+	alert := b.say(b.FlashAlert(w.now, b.submit(b.Assessment(w.now, detection, to)), to))
+	a.acknowledge(alert)
+	c.acknowledge(alert)
+	return w, alert
+}
+
+// Promise: no option hides a lapse that a log records itself, and a ratification is judged whether or
+// not the log records that it was missed. Each lapse counts once, however many exports show it.
+func TestOwnProgramHidesNoRecordedLapse(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string][]string{"recorded": {"ratify-overdue@XB"}, "unrecorded": {"ratify-overdue@XB"}, "ratified": nil} {
+		t.Run(name, func(t *testing.T) {
+			w, alert := unratifiedStory(t)
+			a, b := w.at("XA"), w.at("XB")
+			if name == "ratified" {
+				b.say(b.Ratification(w.now, alert))
+			}
+			w.pass(hotline.Time(b.Convention.Terms.Ratify))
+			if a.submit(a.Detection(w.now)); name == "recorded" {
+				b.tick()
+			}
+			r := auditedAsOwnProgram(t, "XB", append(w.exports(), b.pair("XC"))...)
+			duties := func(v *Verdict) bool { return v.Party == "XB" && v.Class <= hotline.DutyRatify }
+			wantFound(t, r, append(want, "assess-overdue@XB")...)
+			if list := verdictsOf(t, r, duties); len(list) != 2 || list[0].Late != minute || list[1].Overdue != (want != nil) {
+				t.Errorf("%+v", list)
+			}
+			wantText(t, findingsOf(conductIn(t, r, Selection{}), "XB"), "late/own-log:1")
+		})
+	}
+}
+
+// Promise: a released dossier that lacks those verdicts is outdated, and not changed; its exit code
+// has them. The fixture is the "recorded" story, as release f204c25e wrote it with --own-program XB.
+func TestReleasedDossierWithAnOwnProgramIsOutdated(t *testing.T) {
+	t.Parallel()
+	packed, err := Gather(t.Context(), []string{filepath.Join("testdata", "released-dossier.tar.gz")}, t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir, opt := filepath.Dir(filepath.Dir(packed.Dirs[0])), Options{OwnProgram: []hotline.Party{"XB"}}
+	if sum, err := CheckDossier(t.Context(), dir, opt); err != nil || !sum.OutdatedVerdicts || sum.Exit != ExitTerms {
+		t.Fatalf("%+v, %v", sum, err)
+	}
+	forged := strings.Replace(string(mustRead(t, dir, FileVerdicts)), `"in-time"`, `"late"`, 1)
+	if err := os.WriteFile(filepath.Join(dir, FileVerdicts), []byte(forged), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	rewriteManifest(t, dir)
+	if _, err := CheckDossier(t.Context(), dir, opt); !errors.Is(err, ErrUnusable) {
+		t.Errorf("a changed verdict passes as outdated: %v", err)
 	}
 }

@@ -393,7 +393,7 @@ func TestSummarySaysNoMoreThanSignaturesShow(t *testing.T) {
 	t.Parallel()
 	w := mixedStory(t)
 	a, b := w.at("XA").export(), w.at("XB").export()
-	const late, open = `XB</bdi></th><td>acknowledge</td>`, "Whether XB was late: acknowledge (1). Only the log of XA says so."
+	const late, open = `proved">XB missed the deadline to acknowledge`, "Whether XB was late: acknowledge (1). Only the log of XA says so."
 	for name, c := range map[string]struct {
 		dirs      []string
 		has, lack string

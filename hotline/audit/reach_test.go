@@ -53,15 +53,15 @@ func TestAllClearOfPartialExportsSaysSo(t *testing.T) {
 	if err != nil || stats.WriteText(&figures, Text{}) != nil {
 		t.Fatal(err)
 	}
-	for _, text := range []string{conclusionOf(t, r), figures.String(), pageOf(t, r)} {
-		wantText(t, text, "no broken rule. The exports show only one case, so this result says nothing about any other. "+
-			"No log of XB was given. The entries end at 2026-01-02")
+	for _, text := range []string{conclusionOf(t, r), figures.String(), strings.ReplaceAll(pageOf(t, r), "</strong>", "")} {
+		wantText(t, text, "no broken rule. A log is missing, old or incomplete. The exports show only one case, "+
+			"so this result says nothing about any other. The entries end at 2026-01-02", "No log of XB was given.")
 	}
 	view, err := audited(t, caseOf(t, a.export(), alert), b.export(), c.export()).Select(Selection{Case: alert.InCase().Key()})
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantText(t, conclusionOf(t, view), "no broken rule. Only a part of the log of XA was given.")
+	wantText(t, conclusionOf(t, view), "no broken rule. A log is missing, old or incomplete.", "Only a part of the log of XA was given.")
 }
 
 // Promise: the report mentions all that the auditor gave, also an observer's export and the key of
@@ -140,8 +140,8 @@ func TestSelectedResultSaysWhatItCovers(t *testing.T) {
 	r := audited(t, a.export(), b.export(), c.export())
 	for s, want := range map[Selection]string{
 		{Case: alert.InCase().Key()}: "no broken rule. The entries end at 2026-01-02 00:01:00",
-		{Until: began - oneDay}:      "no broken rule. The exports show no event in the chosen period.",
-		{From: w.now + oneDay}:       "no broken rule. The exports show no event in the chosen period.",
+		{Until: began - oneDay}:      ".\nThe exports show no event in the chosen period.",
+		{From: w.now + oneDay}:       ".\nThe exports show no event in the chosen period.",
 		{Until: w.now + oneDay}:      "no broken rule. The entries end",
 	} {
 		view, err := r.Select(s)

@@ -147,7 +147,7 @@ func TestRetractedReplyIsNotCountedAsDone(t *testing.T) {
 		dirs := []string{a.export(), b.export(), c.export()}
 		r := audited(t, dirs...)
 		wantText(t, wantConduct(t, r, ExitClean, "", "answer-retracted:1 retracted:1", ""),
-			"XB retracted an answer or report that was owed", "See "+q.InCase().String())
+			"A final answer or report is still missing.", "See "+q.InCase().String())
 		review, err := r.Review([]Article{{Duties: []hotline.Duty{hotline.DutyReply}}}, 0, hotline.LastTime)
 		if err != nil {
 			t.Fatal(err)
@@ -262,7 +262,7 @@ func TestMissedAcknowledgementCanBeFound(t *testing.T) {
 	w.pass(20 * oneDay)
 	b.tick()
 	r := audited(t, b.export())
-	wantText(t, conclusionOf(t, r), "The statements came from XA.", "Outside any case, see "+text.ID.Short())
+	wantText(t, conclusionOf(t, r), "The statement came from XA.", "Outside any case, see "+text.ID.Short())
 	if _, err := FindCase([]string{b.export()}, text.ID.Short()); err == nil ||
 		!strings.Contains(err.Error(), "belongs to no case") {
 		t.Errorf("a statement outside any case: %v", err)

@@ -30,7 +30,7 @@ func TestPartsOfLogsDoNotClearAPartyThatWasWaitedFor(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantText(t, html.UnescapeString(string(raw)), "no lapse of XB.", "The longest waited 9 min")
+	wantText(t, html.UnescapeString(string(raw)), "a party was not reached", "The longest waited 9 min")
 	one := Selection{Case: inquiry.InCase().Key()}
 	if got := findingsOf(conductIn(t, audited(t, dirs[1:]...), one), "XC"); got != "unexplained-wait:1 no-outcome:1" {
 		t.Errorf("without a third log: %q", got)

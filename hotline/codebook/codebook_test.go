@@ -199,7 +199,7 @@ func markNames(t *testing.T) []string {
 
 // free lists the groups whose keys do not come from the protocol. The English book defines them.
 var free = []Group{"label", "fixed", "say", "unit", "audit", "card", "console", "terminal", "write", "failure", "next",
-	"page", "attention", "notes", "convention", "finding", "phrase", "report"}
+	"page", "attention", "notes", "convention", "finding", "phrase", "report", "timeline", "dossier"}
 
 // Promise: every code has a text in every language, and every text has a code.
 func TestEveryCodeHasATextInEveryLanguage(t *testing.T) {
@@ -299,7 +299,7 @@ func TestTextsAgree(t *testing.T) {
 // agree with it, as in "waiting drafts: 1".
 func TestNumbersBendNoWord(t *testing.T) {
 	counted := regexp.MustCompile(`\{(count|hits|drafts|size|questions|sources|lost|outbox)\} (?:de )?(\p{L}{4,})`)
-	always := map[Key]string{"say.parts": "two or more", "say.network-count": "nine or more",
+	always := map[Key]string{"say.parts": "two or more", "audit.times": "three or more", "say.network-count": "nine or more",
 		"say.proven": "the checkpoint of a whole log", "say.file-saved": "bytes with their unit"}
 	for _, l := range Languages {
 		if l == Chinese { // its words have one form

@@ -13,8 +13,9 @@ type Logged struct {
 
 // DutiesTowards applies the ledger's rules to a party that keeps no ledger (SPEC §10.9). Given that
 // party's directory and its statements with one peer in log order, it returns how its duties to
-// acknowledge, report and answer opened and ended. A duty is overdue if its deadline came before it
-// ended, and by until. conventions holds all versions, which tell whether the peer has left.
+// ratify, acknowledge, report and answer opened and ended. A duty is overdue if its deadline came
+// before it ended, and by until. conventions holds all versions, which tell whether the peer has
+// left.
 func DutiesTowards(self *hotline.SignedDirectory, peer hotline.Party, conventions []*hotline.SignedConvention,
 	statements []Logged, until hotline.Time) (changes []DutyChange) {
 	s := New()
@@ -71,11 +72,14 @@ func (r *commandRun) followLocalStatement(st *hotline.Statement, peer hotline.Pa
 	var refused error
 	switch h.Kind {
 	case hotline.KindAlert, hotline.KindAutomaticAlert:
-		then = func(uint64) { r.openReportDuties(r.s.reportsOwedTo(r.s.caseByID(h.Case), peer), st) }
+		then = func(uint64) {
+			r.openReportDuties(r.s.reportsOwedTo(r.s.caseByID(h.Case), peer), st)
+			r.openRatifyDuty(st, *h.Case)
+		}
 	case hotline.KindAcknowledgement:
 		then, refused = r.handleLocalAcknowledgement(st)
 	case hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal, hotline.KindRetract, hotline.KindReply,
-		hotline.KindAssistanceResponse:
+		hotline.KindAssistanceResponse, hotline.KindRatification:
 		if k == nil || k.Status != h.Status {
 			return
 		}

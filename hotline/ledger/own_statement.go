@@ -112,24 +112,31 @@ func (r *commandRun) withdrawDuty(d *Duty) {
 // assessment has been alerted.
 func (r *commandRun) handleLocalAlert(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {
 	s, h := r.s, &st.Header
-	terms := &s.Convention(r.t).Terms
-	alone := len(h.Authors) == 1 && h.Status == hotline.Actual
 	switch {
 	case k.ID.Party != s.self || (k.Stage != NotifiableCase && k.Stage != Tendered):
 		return nil, hotline.Refuse(hotline.CodeNotOwed,
 			"the case is %s: an alert needs our NOTIFIABLE assessment first", k.Stage)
-	case alone && !terms.OneOfficer:
+	case needsRatification(h) && !s.Convention(r.t).Terms.OneOfficer:
 		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "an ACTUAL alert needs two officers by the terms")
 	}
 	return func(uint64) {
 		r.markAddresseesAlerted(k, st)
-		if alone {
-			id := k.ID
-			s.openDutyWithLadder(&Duty{Class: hotline.DutyRatify, Subject: st.ID, Case: &id, Status: h.Status,
-				Precedence: h.Precedence,
-				Opened:     r.t, Deadline: r.t + hotline.Time(terms.Ratify)})
-		}
+		r.openRatifyDuty(st, k.ID)
 	}, nil
+}
+
+// needsRatification reports whether one officer released an ACTUAL alert alone.
+func needsRatification(h *hotline.Header) bool {
+	return h.Kind == hotline.KindAlert && h.Status == hotline.Actual && len(h.Authors) == 1
+}
+
+// openRatifyDuty opens the duty to ratify our alert, if it needs that.
+func (r *commandRun) openRatifyDuty(alert *hotline.Statement, in hotline.CaseID) {
+	if h := &alert.Header; needsRatification(h) {
+		r.s.openDutyWithLadder(&Duty{Class: hotline.DutyRatify, Subject: alert.ID, Case: &in, Status: h.Status,
+			Precedence: h.Precedence,
+			Opened:     r.t, Deadline: r.t + hotline.Time(r.s.Convention(r.t).Terms.Ratify)})
+	}
 }
 
 func (r *commandRun) handleLocalRatification(st *hotline.Statement, k *Case) (stateUpdateFunc, error) {

@@ -21,9 +21,6 @@ import (
 	"example.org/hotline/hotline/audit/internal/judge"
 )
 
-// maxManifest limits the manifest of a checked dossier, in bytes.
-const maxManifest = 64 << 20
-
 // Check verifies the dossier in dir (SPEC §7.12). The dossier must hold exactly the files of its
 // manifest, unchanged, and its facts and the texts of its bodies must follow from its own exports
 // and disclosed bodies. An error wraps ErrUnusable and names the first file that does not. Other
@@ -34,19 +31,9 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 		return nil, export.UnusableErrorf(dir, "", "%v", err)
 	}
 	defer root.Close()
-	// The dossier is opened as an export.Dir only to use its safe reading of untrusted files.
-	x := &export.Dir{Path: dir, Root: root}
-	said, err := x.ReadFile(export.FileManifest, maxManifest)
+	said, err := readManifest(dir, root)
 	if err != nil {
 		return nil, err
-	}
-	found, err := export.BuildManifest(root)
-	if err != nil {
-		return nil, export.UnusableErrorf(dir, export.FileManifest, "%v", err)
-	}
-	if name := export.FirstDifferingFile(string(said), string(found)); name != "" {
-		return nil, export.UnusableErrorf(dir, name, "does not match %s: it was changed, added or removed",
-			export.FileManifest)
 	}
 	_, ignored, err := export.ListFiles(root)
 	if err != nil {
@@ -88,8 +75,47 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 		slices.Contains(d.earlierCounts, count) {
 		d.sum.Outdated, now[export.FileQuestions] = true, count
 	}
+	if d.sum.OutdatedVerdicts, err = d.hasEarlierVerdicts(dir, again); err != nil {
+		return nil, err
+	} else if d.sum.OutdatedVerdicts {
+		now[export.FileVerdicts] = stored[export.FileVerdicts]
+	}
 	d.sum.Reworded, err = compareWithRebuiltDossier(dir, again, stored, now)
 	return &d.sum, err
+}
+
+// readManifest returns the manifest of a dossier that holds exactly its files, unchanged.
+func readManifest(dir string, root *os.Root) ([]byte, error) {
+	// The dossier is opened as an export.Dir only to use its safe reading of untrusted files.
+	said, err := (&export.Dir{Path: dir, Root: root}).ReadFile(export.FileManifest, export.MaxManifest)
+	if err != nil {
+		return nil, err
+	}
+	if err := export.CheckDossierSizes(dir, root); err != nil {
+		return nil, err
+	}
+	found, err := export.BuildManifest(root)
+	if err != nil {
+		return nil, export.UnusableErrorf(dir, export.FileManifest, "%v", err)
+	}
+	if name := export.FirstDifferingFile(string(said), string(found)); name != "" {
+		return nil, export.UnusableErrorf(dir, name, "does not match %s: it was changed, added or removed",
+			export.FileManifest)
+	}
+	return said, nil
+}
+
+// hasEarlierVerdicts reports whether the stored verdicts differ from the rebuilt ones just as those
+// of an earlier release do.
+func (d *builder) hasEarlierVerdicts(storedDir, rebuiltDir string) (bool, error) {
+	stored, earlier := filepath.Join(storedDir, export.FileVerdicts), rebuiltDir+"-earlier.json"
+	if d.earlierVerdicts.Len() == 0 || compareJSONRows(stored, filepath.Join(rebuiltDir, export.FileVerdicts)) == nil {
+		return false, nil
+	}
+	if err := os.WriteFile(earlier, d.earlierVerdicts.Bytes(), 0o600); err != nil {
+		return false, err
+	}
+	return compareJSONRows(stored, earlier) == nil, nil
 }
 
 // compareWithRebuiltDossier compares a stored dossier with one rebuilt from its exports and bodies.

@@ -9,7 +9,6 @@ import (
 	"io"
 	"iter"
 	"path"
-	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
@@ -87,6 +86,13 @@ func (d *builder) writeAuditResultFiles() error {
 				return render.WriteQuestionsJSON(w, counts, unread)
 			}})
 	}
+	if len(d.opt.OwnProgram) > 0 {
+		earlier := func(v *judge.Verdict) bool { return ofCase(v) && !d.report.MissingInEarlierReleases(v) }
+		if err := render.WriteCaseJSON(&d.earlierVerdicts, d.sum.Case, "verdicts",
+			render.Filter(d.report.VerdictsAsLogged(), earlier)); err != nil {
+			return err
+		}
+	}
 	for _, t := range list {
 		var b bytes.Buffer
 		if err := t.write(&b); err != nil {
@@ -147,126 +153,3 @@ func (d *builder) writeBodyIndex(w io.Writer) error {
 	}
 	return b.Flush()
 }
-
-// writeReadme writes README.txt: the content of the dossier, and the commands that check it.
-// Readers run them in the dossier's directory.
-func (d *builder) writeReadme() error {
-	var b strings.Builder
-	fmt.Fprintf(&b, readmeHead, d.sum.Case, d.sum.Convention, hotline.Protocol, d.sum.Page)
-	if d.provesOldExport {
-		b.WriteString(readmeLonger)
-	}
-	for i, x := range d.exports {
-		h := &x.Head
-		fmt.Fprintf(&b, "  exports/%-16s log of %s, generation %d, first %d entries%s\n", d.names[i],
-			h.Party, h.Generation, h.Size, describeExportRecipient(h))
-	}
-	withheld := ""
-	if d.sum.InPart > 0 {
-		withheld = fmt.Sprintf(readmeWithheld, d.sum.InPart)
-	}
-	fmt.Fprintf(&b, readmeNot, d.sum.Statements, d.sum.Sealed+d.sum.Disclosed, d.sum.Sealed, withheld)
-	all := "exports/" + strings.Join(d.names, " exports/")
-	own := ""
-	for _, l := range d.report.Logs {
-		if l.OwnProgram {
-			own += " --own-program " + string(l.Party)
-		}
-	}
-	fmt.Fprintf(&b, readmeCheck, d.sum.Convention+own, all)
-	for _, name := range d.names {
-		fmt.Fprintf(&b, "    node $HOTLINE/hotline/testdata/verifier/verify.mjs export exports/%s --convention %s\n",
-			name, d.sum.Convention)
-	}
-	if own != "" {
-		b.WriteString(readmeOwnProgram)
-	}
-	b.WriteString(readmeEnd)
-	return d.writeDerived("README.txt", b.String())
-}
-
-// describeExportRecipient names the party for which a partial export was made, or returns "".
-func describeExportRecipient(h *export.Head) string {
-	if h.With == "" {
-		return ""
-	}
-	return ", as shown to " + string(h.With)
-}
-
-// These are the fixed texts of a dossier's README.txt.
-const (
-	readmeHead = `One case, for readers who trust none of the parties
-
-This folder shows what the logs of some parties say of the case
-  %s
-under the convention
-  %s
-(Hotline protocol %d). It shows whether agreed procedure was followed. It attributes nothing, it says nothing about
-who caused what the case is about, and it is no legal determination. An acknowledgement in it says that a person has
-a statement; it is neither agreement nor admission.
-
-Read %s first, in a browser or on paper. The other files are its evidence.
-
-What is in it
-
-`
-	readmeLonger = `  longer/                  a party's own signature for a longer log than its export here: that export is old
-`
-	readmeNot = `                           each a case export: the entries of this case and what is common to all; the rest as hashes
-  bodies.txt, bodies/      what the statements say, as far as it was disclosed
-  chronology.txt, .json    what happened, in the order of the times that the logs give, with what is provable of each
-  verdicts.txt, .json      what was owed, by whom, when it was due, and what became of it
-  questions.txt, .json     only if parties asked for positions: the positions, each with its proof, and the count
-  observations.txt         rules or proofs that are broken, and lapses that the logs themselves record
-  proofs/                  for each entry of the case: its bytes, and a C2SP tlog-proof that it stands in its log
-  forks/                   only if a party signed two histories: a proof of each
-  MANIFEST                 SHA-256 of every other file
-
-What it does not show
-
-  - What a party did not log, or what only the log of a party says whose export is not here.
-  - That no entry of the case is hidden by a party from which nothing shown had to follow, unless the log of another
-    party in this folder proves it. Other cases, and what was said without a case, are left out on purpose.
-  - What sealed bodies say that nobody disclosed: of %d statements %d are sealed, and of %d of these the body is not here.
-%s  - When something truly happened: a time is the word of the log that gives it. What is provable, signatures of other
-    parties bound; the chronology says so beside each entry.
-  - That the convention is the right one. Compare its id, above, with the one that the states have published. Anybody
-    can make keys and a convention, and give the parties the codes of real states.
-  - What stands behind the last entry of an export.
-
-How to check it
-
-Nothing here has to be believed because it is written here: all but the exports and the disclosed bodies follows from
-them. Get the two programs from a source that you trust, not from the giver of this folder; HOTLINE names their sources:
-    export HOTLINE=/path/to/sources
-Run what follows in this folder.
-
-1. Nothing was changed since the folder was made (this alone proves nothing: whoever changes a file can change MANIFEST):
-`
-	readmeWithheld = `  - The withheld parts of %d disclosed bodies; bodies.txt names them. Observations are traffic, indicators, networks and
-    files; text is all that a person typed. What is shown is proven by itself, but a withheld part may qualify it.
-    The exports still hold the addresses of the members' own nodes, as every directory does.
-`
-	readmeCheck = `    sha256sum --quiet --check MANIFEST
-
-2. Every fact follows from the exports and bodies, every signature and tree holds, every decision is made again. Each
-   text is written again and compared; one that differs is named as not verified. Give the id that the states published:
-    hotline-audit dossier --check . --convention %[1]s
-   Add --html ../verified.html to read a page that your own program wrote from what it verified.
-
-3. The same of the exports alone:
-    hotline-audit replay --convention %[1]s %[2]s
-
-4. Once more by a second program that shares no code with the first (JavaScript; node 20.19 or later):
-    npm ci --ignore-scripts --prefix $HOTLINE/hotline/testdata/verifier
-`
-	readmeOwnProgram = `
-The maker of this folder chose --own-program: that party's decisions are not made again. Accept this only if you know
-from elsewhere that it runs its own program. The second program lacks the option, and cannot judge that party's log.
-`
-	readmeEnd = `
-Exit codes of both: 0 nothing to observe, 1 only lapses that the logs record (terms), 3 a rule or a proof is broken
-(protocol), 2 it cannot be judged: a file is missing, damaged, or not what was signed.
-The forms of all files, and the rules that are applied, stand in hotline/SPEC.md of the sources (§7.6, §7.9, §7.10, §7.12).
-`
-)

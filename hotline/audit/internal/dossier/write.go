@@ -51,12 +51,12 @@ type Dossier struct {
 	// Outdated is set if a checked dossier counts the positions on a question by the rules of an
 	// earlier release, and the current rules give another result (SPEC §7.12 rule 5).
 	Outdated bool `json:"outdated_count,omitempty"`
+	// OutdatedVerdicts is set if an earlier release made a checked dossier with OwnProgram, and left
+	// out verdicts on that party (SPEC §7.12 rule 7). Exit covers them.
+	OutdatedVerdicts bool `json:"outdated_verdicts,omitempty"`
 	// Exit is the exit code of an audit of the dossier's exports; see Report.ExitCode.
 	Exit int `json:"exit"`
 }
-
-// DirForks holds the fork proofs of a dossier.
-const DirForks = "forks"
 
 // Write writes the dossier of a case (SPEC §7.12) to the new directory out, from full, pair
 // or case exports and files of disclosed bodies. The directory appears only when it is complete.
@@ -74,6 +74,7 @@ func Write(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed [
 
 func buildDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
 	opt judge.Options) (*builder, error) {
+	opt.Forks = nil // such a proof can name a statement of a third party
 	d := &builder{id: id, opt: opt, disclosed: map[hotline.ID]*export.Disclosure{},
 		shown: map[hotline.ID]hotline.Body{}, earlierBodies: map[string][]string{},
 		officers: export.OfficerNames{}, authors: map[hotline.TLP][]hotline.Party{}, sum: Dossier{Case: id.Key()}}
@@ -123,6 +124,8 @@ type builder struct {
 	earlierCounts []string
 	// earlierBodies holds the same for the text of each body, by the name of its file.
 	earlierBodies map[string][]string
+	// earlierVerdicts is FileVerdicts as an earlier release would have written it, if that can differ.
+	earlierVerdicts bytes.Buffer
 }
 
 func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) error {
@@ -138,11 +141,13 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 		return err
 	}
 	opt := d.opt
-	opt.Proofs = filepath.Join(d.dir, DirForks)
+	opt.Proofs = filepath.Join(d.dir, export.DirForks)
 	opt.Witnesses = nil // whom to trust is the reader's choice, and must not change the files
 	audit := func() (err error) {
 		d.closeReport()
-		d.report, err = judge.Replay(ctx, paths, opt)
+		if d.report, err = judge.Replay(ctx, paths, opt); err == nil {
+			d.report.MarkAsDossier()
+		}
 		return err
 	}
 	if err := audit(); err != nil {
@@ -345,7 +350,7 @@ func (d *builder) writeInclusionProofs() error {
 	for i, x := range d.exports {
 		ofCase := func(e *hotline.Entry) bool { return e.Scope.Class != hotline.ScopeCommon }
 		err := x.InclusionProofs(ofCase, func(index uint64, raw []byte, p *tlog.Proof) error {
-			name := path.Join("proofs", d.names[i], fmt.Sprint(index))
+			name := path.Join(export.DirProofs, d.names[i], fmt.Sprint(index))
 			d.sum.Entries++
 			if err := export.WriteFile(d.dir, name+".entry", raw); err != nil {
 				return err

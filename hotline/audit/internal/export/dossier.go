@@ -29,6 +29,8 @@ const (
 	DirExports     = "exports"
 	DirBodies      = "bodies"
 	DirLonger      = "longer"
+	DirForks       = "forks"
+	DirProofs      = "proofs"
 )
 
 // MaxLongerHead limits a file in DirLonger, in bytes. A checkpoint may carry cosignatures.

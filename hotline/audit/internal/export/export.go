@@ -341,7 +341,10 @@ func (x *Dir) loadMetadata() error {
 	} else {
 		x.Reader, err = openBundle(x)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return x.checkSizeOfLeaves()
 }
 
 // checkFileNames returns an error if the directory holds an unexpected file.
@@ -354,6 +357,9 @@ func (x *Dir) checkFileNames() error {
 	for _, e := range list {
 		if n := e.Name(); n != FileHead && n != FileCheckpoint && n != FileCosigned && n != data &&
 			!isAddedByFileManager(n) {
+			if path.Ext(n) == ".proof" {
+				return UnusableErrorf(x.Path, n, "does not belong to a %s export; move it beside the folder", x.Head.Kind)
+			}
 			return UnusableErrorf(x.Path, n, "does not belong to a %s export; remove it", x.Head.Kind)
 		}
 	}

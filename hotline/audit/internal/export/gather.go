@@ -2,6 +2,7 @@ package export
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	"strings"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
 )
 
@@ -29,8 +31,12 @@ type Gathered struct {
 	// Dirs are the directories of the exports, each export once. Those that were unpacked exist
 	// until Close.
 	Dirs []string
-	// Skipped are the files outside the exports, such as letters.
+	// Forks are the files beside the exports that prove a fork under their convention.
+	Forks []string
+	// Skipped are the other files outside the exports, such as letters.
 	Skipped []string
+	// Refused says, for each of them that looks like the proof of a fork, why it proves nothing.
+	Refused []error
 
 	temp     string
 	unpacked []unpackedArchive
@@ -56,13 +62,11 @@ func (g *Gathered) Close() error {
 
 // Gather finds the exports in paths. Each is an export, a folder with exports somewhere in it, or a
 // zip, tar or tar.gz archive of either. Archives are unpacked below tempDir. A path without an
-// export is an error, so that no party is left out by mistake.
+// export or a proof of a fork is an error, so that no party is left out by mistake.
 func Gather(ctx context.Context, paths []string, tempDir string) (*Gathered, error) {
 	s := &search{ctx: ctx, tempDir: tempDir, seen: map[[sha256.Size]byte]bool{}}
-	for _, name := range paths {
-		if err := s.addGivenPath(name); err != nil {
-			return nil, errors.Join(&renamedError{err, s.Rename(err.Error())}, s.Close())
-		}
+	if err := s.addGivenPaths(paths); err != nil {
+		return nil, errors.Join(&renamedError{err, s.Rename(err.Error())}, s.Close())
 	}
 	return &s.Gathered, nil
 }
@@ -83,12 +87,41 @@ type search struct {
 	tempDir         string
 	seen            map[[sha256.Size]byte]bool // hashes of the exports in Dirs
 	found, lookedAt int                        // found counts copies too
+	convention      hotline.ID                 // of the first export
+	forks           []forkFile
 }
 
 // place says where the search is.
 type place struct {
 	depth, nesting int
 	allowance      *allowance // of the outermost archive; nil outside archives
+}
+
+func (s *search) addGivenPaths(paths []string) error {
+	for _, name := range paths {
+		exports, forks := s.found, len(s.forks)
+		if err := s.addGivenPath(name); err != nil {
+			return err
+		}
+		if s.found > exports {
+			continue
+		}
+		if len(s.forks) == forks {
+			return errNoExport(name)
+		}
+		for i := range s.forks[forks:] {
+			s.forks[forks+i].needed = true
+		}
+	}
+	if s.found == 0 && len(paths) > 0 {
+		return errNoExport(paths[0])
+	}
+	return s.verifyForks()
+}
+
+func errNoExport(name string) error {
+	return UnusableErrorf(name, "", "holds no export, which is a folder with the file %s: "+
+		"give what `hotline export` wrote, or a zip or tar archive of it", FileHead)
 }
 
 func (s *search) addGivenPath(name string) error {
@@ -99,12 +132,7 @@ func (s *search) addGivenPath(name string) error {
 	if info.Mode().IsRegular() && filepath.Base(name) == FileHead {
 		return s.addExport(filepath.Dir(name))
 	}
-	before := s.found
-	if err := s.add(name, info.Mode().Type(), place{}); err != nil || s.found > before {
-		return err
-	}
-	return UnusableErrorf(name, "", "holds no export, which is a folder with the file %s: "+
-		"give what `hotline export` wrote, or a zip or tar archive of it", FileHead)
+	return s.add(name, info.Mode().Type(), place{})
 }
 
 func (s *search) add(name string, kind fs.FileMode, at place) error {
@@ -173,6 +201,9 @@ func (s *search) addFile(name string, at place) error {
 		return UnusableErrorf(name, "", "is named like an archive, but is empty or damaged: ask for it again")
 	case format == notPacked && mailName().MatchString(name) && mayHaveAttachments(f):
 		return UnusableErrorf(name, "", "is a mail with attachments: save them, and take the mail out")
+	case format == notPacked && mayProveFork(name, f):
+		s.forks = append(s.forks, forkFile{name: name})
+		return nil
 	case format == notPacked || at.depth > 0 && isOfficeDocument(name):
 		s.Skipped = append(s.Skipped, name)
 		return nil
@@ -238,29 +269,27 @@ func (s *search) addExport(dir string) error {
 		return err
 	}
 	defer x.Close()
-	sum, err := x.hashAllFiles()
+	sum, err := x.hashContent()
 	if err != nil {
-		return UnusableErrorf(dir, "", "%v", err)
+		return err
 	}
+	s.convention = cmp.Or(s.convention, x.Convention)
 	if s.found++; !s.seen[sum] {
 		s.seen[sum], s.Dirs = true, append(s.Dirs, dir)
 	}
 	return nil
 }
 
-// hashAllFiles tells exact copies. Two exports under one checkpoint can still differ in what they
-// hide, or one can be damaged.
-func (x *Dir) hashAllFiles() (sum [sha256.Size]byte, err error) {
-	names, _, err := ListFiles(x.Root)
-	if err != nil {
-		return sum, err
-	}
+// hashContent tells exact copies. Two exports under one checkpoint can still differ in what they
+// hide, or one can be damaged. It reads leaves, not files, and so stops at the first byte that
+// belongs to none, whatever size the export claims.
+func (x *Dir) hashContent() (sum [sha256.Size]byte, err error) {
 	h := sha256.New()
-	for _, name := range names {
-		fmt.Fprintf(h, "%s\n", name)
-		if err := hashFile(h, x.Root, name); err != nil {
-			return sum, err
-		}
-	}
-	return [sha256.Size]byte(h.Sum(nil)), nil
+	fmt.Fprintf(h, "%q%q%q", x.Head.Encode(), x.Checkpoint, x.Cosigned)
+	err = x.Reader.Each(func(l Leaf) error {
+		leaf := l.Sum()
+		h.Write(append(leaf[:], byte(min(len(l.Raw), 1))))
+		return nil
+	})
+	return [sha256.Size]byte(h.Sum(nil)), err
 }

@@ -172,6 +172,8 @@ func (u *unpacker) write(name string, kind fs.FileMode, size int64, content io.R
 		return fmt.Errorf("holds %.200q, which lies more than %d folders deep: ask for it again", name, maxPathDepth)
 	case !kind.IsRegular():
 		return fmt.Errorf("holds %.200q, which is a link or device: ask for plain files", name)
+	case limitOfTile(name) > 0 && size > limitOfTile(name):
+		return fmt.Errorf("holds %.200q, which %w", name, errTooLong(size, limitOfTile(name)))
 	}
 	if _, err := u.root.Lstat(path.Dir(name)); err != nil {
 		u.allowance.files -= int64(strings.Count(name, "/")) // folders take room too

@@ -48,8 +48,8 @@ var caseKinds = casefile.KindsFor(hotline.KindDetection, hotline.KindAssessment,
 	hotline.KindInquiry, hotline.KindConsult, hotline.KindAssistanceRequest, hotline.KindAssistanceResponse,
 	hotline.KindAssistanceDelivered, hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal)
 
-// collectCaseRows records the statement in a verified entry, if it is a confirmation or of one of
-// caseKinds, and the receipt of a request.
+// collectCaseRows records the statement in a verified entry, if it is of one of caseKinds or officers
+// wrote it in a case, and the receipt of a request.
 func (j *logAudit) collectCaseRows(it *decodedLeaf) error {
 	st := it.preverified.st
 	_, isReceipt := it.content.(*hotline.Receipted)
@@ -57,7 +57,7 @@ func (j *logAudit) collectCaseRows(it *decodedLeaf) error {
 		st = it.preverified.own
 	}
 	if st == nil || j.report.cases == nil || isReceipt && len(st.Header.Requests) == 0 ||
-		st.Header.Confirms == 0 && !slices.Contains(caseKinds, st.Header.Kind) {
+		!slices.Contains(caseKinds, st.Header.Kind) && !isWrittenInCase(st) {
 		return nil
 	}
 	row, to := newCaseRow(st, it.entry.Time), []hotline.Party{j.Party}
@@ -87,6 +87,11 @@ func (j *logAudit) collectCaseRows(it *decodedLeaf) error {
 		}
 	}
 	return nil
+}
+
+func isWrittenInCase(st *hotline.Statement) bool {
+	k := st.Header.Kind
+	return st.InCase() != nil && k.Rules().Class == hotline.ByOfficers && k != hotline.KindAcknowledgement
 }
 
 // collectRejections marks what was rejected by the log of either side. A reject need not name the

@@ -2,6 +2,8 @@ package judge
 
 import (
 	"fmt"
+	"path/filepath"
+	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
@@ -42,17 +44,9 @@ type ForkedHead struct {
 // trusts; if it is zero, the file's own id counts. The error names the file and the reason why the
 // file proves nothing.
 func ReadForkProof(path string, conventionID hotline.ID) (*ForkProof, error) {
-	raw, err := export.ReadLimited(path, hotline.MaxForkProof)
+	f, err := export.ReadFork(path, conventionID)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	p, err := hotline.ParseForkProof(raw)
-	if err != nil {
-		return nil, fmt.Errorf("%s proves nothing: %w", path, err)
-	}
-	f, err := p.Check(conventionID)
-	if err != nil {
-		return nil, fmt.Errorf("%s proves nothing: %w", path, err)
+		return nil, err
 	}
 	return &ForkProof{File: path, Convention: f.Convention.ID.String(), Pinned: !conventionID.IsZero(),
 		Version: f.Convention.Version,
@@ -67,4 +61,32 @@ func newForkedHead(h *hotline.ProvenHead) ForkedHead {
 		f.Statement, f.Time = h.Claims.Statement.String(), h.Claims.Time
 	}
 	return f
+}
+
+// addProvenForks reports the forks that files prove, one for each party that has none yet.
+func (r *Report) addProvenForks(files []string, convention hotline.ID) error {
+	for _, name := range files {
+		f, err := export.ReadFork(name, convention)
+		if err != nil {
+			return fmt.Errorf("%w: %w", export.ErrUnusable, err)
+		}
+		name = hotline.Printable(filepath.Base(name))
+		// Enough parties can sign a version that no log holds, and name any root key for another in it.
+		inLogs := slices.ContainsFunc(r.conventions, func(c *hotline.SignedConvention) bool {
+			return c.Hash == f.Convention.Hash
+		})
+		switch {
+		case !inLogs:
+			r.addCaveat(unjudgedSignatures, f.Party,
+				"the fork of %s that %s shows: it rests on a version %d of the convention that none of these logs holds",
+				f.Party, name, f.Convention.Version)
+		case !slices.ContainsFunc(r.Observations, func(o Observation) bool { return o.Code == Fork && o.Party == f.Party }):
+			o := NewObservation(Fork, f.Party, f.Older.Size-1,
+				"%s signed two histories of its log, generation %d, which differ at size %d or before; %s proves it",
+				f.Party, f.Generation, f.Older.Size, name)
+			o.Proof = name
+			r.Observations = append(r.Observations, o)
+		}
+	}
+	return nil
 }

@@ -240,6 +240,8 @@ func (j *logAudit) processLeaf(it *decodedLeaf) error {
 	}
 	if j.own == nil {
 		j.trackMissedDeadlines(it, signaturesValid)
+	} else {
+		j.trackRecordedLapses(it, signaturesValid)
 	}
 	if err := j.trackDuties(it, signaturesValid); err != nil {
 		return err

@@ -19,6 +19,7 @@ type ownProgramLog struct {
 	time      hotline.Time
 	sequences map[hotline.Party]uint64 // the highest to each addressee
 	opened    map[hotline.ID]bool      // the party's own cases
+	recorded  map[dutyID]*Verdict      // the lapses that the log records; its exports share the map
 }
 
 func (r *Report) runsOwnProgram(p hotline.Party) bool { return slices.Contains(r.ownProgram, p) }
@@ -36,10 +37,11 @@ func (r *Report) checkOwnProgramParties() error {
 
 // skipReplay prepares the audit of a log that another program wrote.
 func (j *logAudit) skipReplay() {
-	j.own = &ownProgramLog{sequences: map[hotline.Party]uint64{}, opened: map[hotline.ID]bool{}}
+	j.own = &ownProgramLog{sequences: map[hotline.Party]uint64{}, opened: map[hotline.ID]bool{},
+		recorded: map[dutyID]*Verdict{}}
 	j.replayStopped, j.log.OwnProgram, j.duties.computed = true, true, true
-	j.addCaveat(notReplayed, "whether %s assessed, alerted, ratified and escalated in time, and whether its rejections were right: "+
-		"by the auditor's choice (--own-program) its log was not replayed; its duties towards other parties were computed from signed times",
+	j.addCaveat(notReplayed, "whether %s assessed, alerted and escalated in time, unless its log records a lapse, and whether its rejections were right: "+
+		"under --own-program its log was not replayed; its duties towards other parties were computed from signed times",
 		j.Party)
 }
 

@@ -3,6 +3,7 @@ package judge
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -40,7 +41,8 @@ func (j *logAudit) collectLoggedStatement(it *decodedLeaf) error {
 	f, r := &it.preverified, j.report
 	st := cmp.Or(f.st, f.own)
 	if received, ok := it.content.(*hotline.Received); len(r.ownProgram) == 0 || st == nil || ok && received.Code != "" ||
-		!st.Header.Kind.Rules().OpensAck && st.Header.Kind != hotline.KindAcknowledgement {
+		!st.Header.Kind.Rules().OpensAck && st.Header.Kind != hotline.KindAcknowledgement &&
+			st.Header.Kind != hotline.KindRatification {
 		return nil
 	}
 	h := &st.Header
@@ -80,40 +82,81 @@ func (j *logAudit) collectLoggedStatement(it *decodedLeaf) error {
 // computeDuties stores the verdicts of the parties with their own program, and reports their
 // lapses.
 func (c *crossCheck) computeDuties() error {
-	conventions := c.report.conventions
+	// One ratification serves all addressees of an alert, and any of their logs may show it.
+	type alertOf struct {
+		log logID
+		id  hotline.ID
+	}
+	ratifications := map[alertOf]computedVerdict{}
 	for rows, err := range c.report.logged.EqualRuns() {
 		if err != nil {
 			return err
 		}
-		own, newest := c.exportsThatShow(rows[0])
-		if own == nil {
-			continue // judged like any party that gives no log
+		list, err := c.computeDutiesTowardsPeer(rows)
+		if err != nil {
+			return err
 		}
-		slices.SortStableFunc(rows, func(a, b *loggedRow) int {
-			return cmp.Or(cmp.Compare(a.Index, b.Index), cmp.Compare(b.Versions, a.Versions))
-		})
-		var list []ledger.Logged
-		seen, at := map[hotline.ID]bool{}, map[uint64]hotline.ID{}
-		for _, row := range rows {
-			if seen[row.ID] {
-				continue
+		for _, v := range list {
+			key := alertOf{v.own.logID, v.Subject}
+			if v.Class != hotline.DutyRatify {
+				if err := v.store(); err != nil {
+					return err
+				}
+			} else if old, ok := ratifications[key]; !ok || old.outcomeRank() < v.outcomeRank() {
+				ratifications[key] = v
 			}
-			seen[row.ID], at[row.Index] = true, row.ID
-			st := &hotline.Statement{ID: row.ID}
-			if err := hotline.Unmarshal([]byte(row.Header), &st.Header, len(row.Header)); err != nil {
-				return err
-			}
-			list = append(list, ledger.Logged{Statement: st, Index: row.Index, Time: row.Time,
-				Conventions: conventions[:min(max(row.Versions, 1), uint64(len(conventions)))]})
 		}
-		changes := ledger.DutiesTowards(own.docs.newestDirectory(own.Party), rows[0].Peer, conventions, list, newest.log.Last)
-		for _, v := range own.duties.verdictsOf(changes, at) {
-			if err := own.storeComputedVerdict(v, newest); err != nil {
+	}
+	for _, v := range slices.SortedFunc(maps.Values(ratifications),
+		func(a, b computedVerdict) int { return CompareVerdicts(a.Verdict, b.Verdict) }) {
+		if err := v.store(); err != nil {
+			return err
+		}
+	}
+	for _, j := range c.logs {
+		if j.own != nil {
+			if err := j.reportRecordedLapses(); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// computedVerdict is a verdict with an export of its party, and the newest one that it rests on.
+type computedVerdict struct {
+	*Verdict
+	own, newest *logAudit
+}
+
+// computeDutiesTowardsPeer returns the verdicts that follow from rows that affect each other.
+func (c *crossCheck) computeDutiesTowardsPeer(rows []*loggedRow) (verdicts []computedVerdict, _ error) {
+	own, newest := c.exportsThatShow(rows[0])
+	if own == nil {
+		return nil, nil // judged like any party that gives no log
+	}
+	slices.SortStableFunc(rows, func(a, b *loggedRow) int {
+		return cmp.Or(cmp.Compare(a.Index, b.Index), cmp.Compare(b.Versions, a.Versions))
+	})
+	var list []ledger.Logged
+	conventions, seen, at := c.report.conventions, map[hotline.ID]bool{}, map[uint64]hotline.ID{}
+	for _, row := range rows {
+		if seen[row.ID] {
+			continue
+		}
+		seen[row.ID], at[row.Index] = true, row.ID
+		st := &hotline.Statement{ID: row.ID}
+		if err := hotline.Unmarshal([]byte(row.Header), &st.Header, len(row.Header)); err != nil {
+			return nil, err
+		}
+		list = append(list, ledger.Logged{Statement: st, Index: row.Index, Time: row.Time,
+			Conventions: conventions[:min(max(row.Versions, 1), uint64(len(conventions)))]})
+	}
+	changes := ledger.DutiesTowards(own.docs.newestDirectory(own.Party), rows[0].Peer, conventions, list, newest.log.Last)
+	for _, v := range own.duties.verdictsOf(changes, at) {
+		verdicts = append(verdicts, computedVerdict{v, own, newest})
+	}
+	return verdicts, nil
 }
 
 // exportsThatShow returns an export of the row's log that must show its case with its peer, or nil,
@@ -154,7 +197,7 @@ func (d *dutyTracker) verdictsOf(changes []ledger.DutyChange, statementAt map[ui
 			if v.Outcome, v.Ended, v.Entry = InTime, t.Time, t.Entry; v.Overdue {
 				v.Outcome = DoneLate
 			}
-			if v.Class != hotline.DutyAcknowledge {
+			if v.Class != hotline.DutyAcknowledge && v.Class != hotline.DutyRatify {
 				v.DoneBy = statementAt[t.Entry]
 			}
 		}
@@ -162,20 +205,18 @@ func (d *dutyTracker) verdictsOf(changes []ledger.DutyChange, statementAt map[ui
 	return list
 }
 
-// storeComputedVerdict also reports a lapse, at the entry that opened the duty.
-func (j *logAudit) storeComputedVerdict(v *Verdict, newest *logAudit) error {
-	if err := j.duties.storeVerdict(v); err != nil || !v.Overdue {
-		return err
+// store also reports a lapse, at the entry that opened the duty, in place of the log's own record.
+func (v computedVerdict) store() error {
+	j := v.own
+	if !v.Overdue {
+		return j.duties.storeVerdict(v.Verdict)
 	}
+	delete(j.own.recorded, dutyID{v.Class, v.Subject, v.Peer, v.Seat})
 	o := NewObservation(lapseCodes[v.Class], j.Party, v.OpenedBy,
 		"%s missed the deadline to %s; the time that it signed for this entry makes that due at %s", j.Party,
 		v.describe(), human.Time(v.Due))
-	switch o.Status, o.Due = v.Status, v.Due; v.Outcome {
-	case DoneLate:
-		o.noteDone(v.Ended)
-	case NotDone:
-		o.Text += "; it was not done by the end of the log of " + string(newest.Party)
+	if v.Outcome == NotDone {
+		o.Text += "; it was not done by the end of the log of " + string(v.newest.Party)
 	}
-	j.addObservation(o)
-	return j.duties.rows.lapses.Add(&dutyRow{Verdict: *v})
+	return j.storeLapse(v.Verdict, o)
 }

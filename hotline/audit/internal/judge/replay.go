@@ -40,6 +40,9 @@ type Options struct {
 	// Proofs is the directory for proofs of forks, created if missing. If it is empty, none are
 	// written. Each file proves one fork to a reader who has no export (SPEC §7.11).
 	Proofs string
+	// Forks lists files that prove a fork, such as Gathered.Forks. Each is reported like a fork that
+	// the exports show. A dossier takes none.
+	Forks []string
 	// Archives holds, for parties without a log, the directories of the archives that they show
 	// (SPEC §5.5 rule 9).
 	Archives map[hotline.Party][]string
@@ -135,6 +138,9 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 	for _, x := range open {
 		j := newLogAudit(x, r, rows, open.CoversEntry)
 		j.sides, j.archives, j.earlier = sides, archives, cross.exportsOfLog(j.logID)
+		if j.own != nil && len(j.earlier) > 0 {
+			j.own.recorded = j.earlier[0].own.recorded
+		}
 		cross.logs = append(cross.logs, j)
 		if err := j.auditSingleLog(ctx, workers, progress); err != nil {
 			return err
@@ -160,7 +166,8 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 			return err
 		}
 	}
-	if err := cmp.Or(r.mergeStatements(cross.logs), r.collectRejections()); err != nil {
+	if err := cmp.Or(r.mergeStatements(cross.logs), r.collectRejections(),
+		r.addProvenForks(opt.Forks, open[0].Convention)); err != nil {
 		return err
 	}
 	r.sortFindings()

@@ -57,6 +57,7 @@ type Report struct {
 	selection   Selection
 
 	ownProgram   []hotline.Party // Options.OwnProgram
+	inDossier    bool
 	logged       *spill.Sorter[loggedRow]
 	clockPeriods clockPeriods
 }
@@ -77,6 +78,12 @@ func NewReport(s Streams) *Report {
 	return &Report{streams: s, Observations: []Observation{}, NotJudged: []string{}, clockPeriods: clockPeriods{},
 		directories: map[hotline.Party]*hotline.SignedDirectory{}, unshown: map[hotline.Party]UnshownEntries{}}
 }
+
+// MarkAsDossier notes that the maker of a dossier chose the options, and not its reader.
+func (r *Report) MarkAsDossier() { r.inDossier = true }
+
+// InDossier reports whether MarkAsDossier was called.
+func (r *Report) InDossier() bool { return r.inDossier }
 
 // TempDir returns a directory for temporary files, which Close removes.
 func (r *Report) TempDir() string { return r.streams.Dir }
@@ -220,8 +227,12 @@ func (r *Report) Chronology() iter.Seq2[Event, error] {
 // Statements yields the statements between parties, log by log. Finished statements come first, in
 // the order of their end, and then the open ones. It may be called until Close.
 func (r *Report) Statements() iter.Seq2[Statement, error] {
-	return selected(r.selection, spill.Concat(r.streams.Statements),
-		func(s *Statement) (hotline.Time, string) { return s.Tendered, s.Case })
+	return selected(r.selection, r.AllStatements(), func(s *Statement) (hotline.Time, string) { return s.Tendered, s.Case })
+}
+
+// AllStatements is Statements, whatever is selected.
+func (r *Report) AllStatements() iter.Seq2[Statement, error] {
+	return spill.Concat(r.streams.Statements)
 }
 
 // Close removes the temporary files.

@@ -53,20 +53,27 @@ func requestsOfCase(rows caseRows) (list []RequestState) {
 	f, received := rows.accepted(), rows.copiesWhere(func(x *caseRow) bool { return x.Received })
 	for _, q := range f.Requests() {
 		for i, request := range q.Requests {
-			s := RequestState{Case: f.ID.ID, CaseKey: rows[0].Case, Asker: q.From, Asked: q.Asked, Status: q.Status,
-				Issued: q.Issued, Request: request, First: i == 0, Confirms: q.Traffic(), Continues: q.NotEnded(),
-				DoneBefore:       q.DoneBeforeConfirmation(request),
-				RefusalRetracted: slices.ContainsFunc(q.Stating(request, hotline.ResultRefused), f.Retracted),
-				Received:         received[addressed{q.ID, q.Asked}] || len(q.Answers) > 0}
-			s.Inquiry, s.Origin = q.ID, f.Origin(q.From)
-			s.LedOn = q.LedOn(request)
-			s.Answered = cmp.Or(q.Answer, new(casefile.Statement)).Time
-			s.Result, _ = q.Result(request)
-			s.Withdrawn = q.Withdrawn() && s.Result == 0
+			s := rows.stateOf(f, q, request, received)
+			s.First = i == 0
 			list = append(list, s)
 		}
 	}
 	return list
+}
+
+func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotline.Request,
+	received map[addressed]bool) RequestState {
+	s := RequestState{Case: f.ID.ID, CaseKey: rows[0].Case, Asker: q.From, Asked: q.Asked, Status: q.Status,
+		Issued: q.Issued, Request: request, Confirms: q.Traffic(), Continues: q.NotEnded(),
+		DoneBefore:       q.DoneBeforeConfirmation(request),
+		RefusalRetracted: slices.ContainsFunc(q.Stating(request, hotline.ResultRefused), f.Retracted),
+		Received:         received[addressed{q.ID, q.Asked}] || len(q.Answers) > 0}
+	s.Inquiry, s.Origin = q.ID, f.Origin(q.From)
+	s.LedOn = q.LedOn(request)
+	s.Answered = cmp.Or(q.Answer, new(casefile.Statement)).Time
+	s.Result, _ = q.Result(request)
+	s.Withdrawn = q.Withdrawn() && s.Result == 0
+	return s
 }
 
 // Trails calls visit with each selected request, and those by which the asked party passed it on.

@@ -15,10 +15,17 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// conclusion is a tally.Conduct in the sentences of one language. Text and HTML only lay it out.
+// conclusion is the result of an audit in the sentences of one language. Text and HTML only lay it
+// out.
 type conclusion struct {
-	Headline   []string
-	Class      string // of the headline: "bad", "warn", or "" for the all-clear
+	Result, Rest string   // the headline
+	Broken       bool     // Result names a broken rule
+	Rules        []string // which, for the text; the page has a table of them
+	// Statistics and reviews have neither attacks nor standings: they name no case, and have tables
+	// of their own.
+	Attacks    []attackGroup
+	Standings  []tally.Standings
+	Scope      []string
 	Sections   []partySection
 	Amendments []string
 	Exports    []string // how far each party's exports reach
@@ -30,35 +37,79 @@ type partySection struct {
 }
 
 type findingText struct {
-	Text      string
-	Withholds bool
+	Text              string
+	Withholds, Proved bool
+}
+
+// HasPartialRow reports whether the table has a party whose logs were not given whole.
+func (c *conclusion) HasPartialRow() bool {
+	return len(c.Standings) > 0 && slices.ContainsFunc(c.Standings[0].Rows, func(s tally.Standing) bool { return s.Partial })
+}
+
+// StandingColumns names the columns of the table.
+func (*conclusion) StandingColumns() []string { return tally.StandingColumns[:] }
+
+// IsProvedFault reports whether a count in a column of the table is one.
+func (*conclusion) IsProvedFault(column int, count uint64) bool {
+	return column == tally.StandingMissed && count > 0
 }
 
 func english() translator { return translator{codebook.Open(codebook.English)} }
 
-func (w translator) conclude(c *tally.Conduct, floods []judge.Flood) *conclusion {
-	out := &conclusion{Headline: w.headline(c, floods)}
-	if !c.AllClear {
-		out.Class = "warn"
+// concludeReport returns the whole conclusion of a report, and the conduct that it rests on.
+func (w translator) concludeReport(r *judge.Report) (*conclusion, *tally.Conduct, error) {
+	c, err := tally.NewConduct(r)
+	if err != nil {
+		return nil, nil, err
 	}
-	for _, p := range c.Parties {
-		// In a large convention, most parties are only named in the headline.
-		if len(p.Findings) == 1 && p.Findings[0].Code == tally.NoExport {
+	attacks, err := tally.ListAttacks(r)
+	if err != nil {
+		return nil, nil, err
+	}
+	out := w.conclude(c, r.Floods, r.InDossier())
+	out.Rules, out.Attacks = w.describeBrokenRules(r), w.describeAttacks(attacks)
+	out.Standings, err = tally.CountStandings(r, c)
+	return out, c, err
+}
+
+// describeBrokenRules says once for each party which rules or proofs it broke.
+func (w translator) describeBrokenRules(r *judge.Report) (list []string) {
+	for _, o := range r.Observations {
+		if o.Class != judge.Protocol {
 			continue
 		}
+		who := string(o.Party)
+		if o.Other != "" {
+			who = w.book.Text("audit.or", "party", string(o.Party), "other", string(o.Other))
+		}
+		list = append(list, "  "+who+": "+string(w.renderCode("observation", o.Code)))
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier bool) *conclusion {
+	out := &conclusion{Scope: w.scope(c, floods)}
+	out.Result, out.Rest = w.headline(c, inDossier)
+	for _, p := range c.Parties {
 		s := partySection{Party: p.Party}
 		for i := range p.Findings {
 			f := &p.Findings[i]
-			s.Findings = append(s.Findings, findingText{w.describeFinding(p.Party, f), f.Withholds})
-			if f.Code == tally.Broken || f.Code == tally.BrokenByEither || f.Code == tally.ClockSetBack {
-				out.Class = "bad"
+			broken := f.Code == tally.Broken || f.Code == tally.BrokenByEither || f.Code == tally.ClockSetBack
+			out.Broken = out.Broken || broken
+			// The table has the duties in time. In a large convention, most parties have given no log.
+			if f.Code != tally.InTime && (f.Code != tally.NoExport || len(p.Findings) > 1) {
+				s.Findings = append(s.Findings,
+					findingText{w.describeFinding(p.Party, f), f.Withholds, broken || tally.IsProvedLapse(f)})
 			}
 		}
-		if len(s.Findings) == 0 {
+		if len(p.Findings) == 0 {
 			s.Findings = []findingText{{Text: w.book.Text("audit.conduct-nothing", "party",
 				w.partyNames([]hotline.Party{p.Party}))}}
 		}
-		out.Sections = append(out.Sections, s)
+		if len(s.Findings) > 0 {
+			out.Sections = append(out.Sections, s)
+		}
 	}
 	for _, a := range c.Amendments[max(0, len(c.Amendments)-MaxPageGroups):] {
 		text := w.book.Text("audit.amendment", "version", formatCount(a.Version), "parties", w.partyNames(a.Signers))
@@ -105,8 +156,8 @@ func (w translator) see(what string, keys []string, more bool) string {
 	return w.book.Text(codebook.Key("audit.conduct-"+what), what, w.book.List(names))
 }
 
-// longestKeys names the sentence that gives Finding.Longest.
-var longestKeys = map[tally.FindingCode]string{tally.Late: "delay", tally.Unreachable: "outage",
+// longestKeys names the sentence that gives Finding.Longest, except for a delay.
+var longestKeys = map[tally.FindingCode]string{tally.Unreachable: "outage",
 	tally.Unreached: "outage", tally.KeptWaiting: "wait", tally.Warned: "since-sight", tally.SlowWarning: "since-sight",
 	tally.EarlierTraffic: "gap", tally.WarnedAgain: "gap", tally.UnexplainedWait: "wait", tally.BrokenByEither: "skew",
 	tally.ClockSetBack: "skew", tally.OfficersEarlier: "skew"}
@@ -120,24 +171,30 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	for _, code := range f.Reasons {
 		reasons = append(reasons, string(w.renderCode("reason", code)))
 	}
-	count := f.Count - f.Replaced
 	say := func(name string, span hotline.Time) {
 		list = append(list, w.book.Text(codebook.Key("audit.conduct-"+name), "party", w.partyNames([]hotline.Party{p}),
-			"others", w.partyNames(f.Others), "count", formatCount(count), "duty", string(w.renderCode("duty", f.Duty)),
+			"others", w.partyNames(f.Others), "duty", string(w.renderCode("duty", f.Duty)),
 			"precedence", string(w.renderCode("precedence", f.Precedence)), "versions", w.book.List(versions),
 			"span", string(w.renderDuration(span)), "term", string(w.renderDuration(f.Term)),
 			"before", string(w.renderCode("precedence", f.Before)), "reasons", w.book.List(reasons)))
 	}
 	if f.Code == tally.Amended && len(versions) > 1 {
 		say("amended-several", 0)
-	} else if f.Replaced == 0 || count > 0 {
+	} else if count := f.Count - f.Replaced; f.Replaced == 0 || count > 0 {
 		say(string(f.Code), 0)
+		// One act towards each of several parties is in the sentence already.
+		if count != uint64(len(f.Others)) || f.Source != "" || longestKeys[f.Code] == "outage" || f.Versions != nil {
+			list = append(list, w.howOften(count))
+		}
 	}
 	if f.Replaced > 0 {
-		count = f.Replaced
 		say("corrected", 0)
+		list = append(list, w.howOften(f.Replaced))
 	}
-	if f.Longest > 0 {
+	once := map[bool]string{true: "-once"}[f.Count == 1]
+	if f.Longest > 0 && f.Code == tally.Late {
+		say("delay"+once, f.Longest)
+	} else if f.Longest > 0 {
 		say(longestKeys[f.Code], f.Longest)
 	}
 	if f.SinceAdoption > 0 {
@@ -150,7 +207,7 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 		say("reasons", 0)
 	}
 	if len(f.Senders) > 0 {
-		list = append(list, w.book.Text("audit.conduct-senders", "parties", w.partyNames(f.Senders)))
+		list = append(list, w.book.Text(codebook.Key("audit.conduct-senders"+once), "parties", w.partyNames(f.Senders)))
 	}
 	if len(f.Cases) > 0 {
 		list = append(list, w.see("cases", f.Cases, f.MoreCases))
@@ -161,6 +218,17 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	return w.underStatus(hotline.StatusByName(f.Status), w.joinSentences(list...))
 }
 
+// howOften returns the sentence that follows a fact which occurs more than once, or "".
+func (w translator) howOften(count uint64) string {
+	switch count {
+	case 0, 1:
+		return ""
+	case 2:
+		return w.book.Text("audit.twice")
+	}
+	return w.book.Text("audit.times", "count", formatCount(count))
+}
+
 // underStatus marks a sentence that is not about real events.
 func (w translator) underStatus(s hotline.Status, sentence string) string {
 	if s != hotline.Exercise && s != hotline.Test {
@@ -169,7 +237,9 @@ func (w translator) underStatus(s hotline.Status, sentence string) string {
 	return w.joinSentences(w.book.Text(codebook.Key("audit.in-"+strings.ToLower(s.String()))), sentence)
 }
 
+// joinSentences skips empty ones.
 func (w translator) joinSentences(list ...string) string {
+	list = slices.DeleteFunc(slices.Clone(list), func(s string) bool { return s == "" })
 	if w.book.Language() == codebook.Chinese {
 		return strings.Join(list, "")
 	}
@@ -203,6 +273,21 @@ func (w translator) describeSelection(s judge.Selection) (list []string) {
 	return list
 }
 
+// writeConclusion writes a conclusion as text. The headline is one line, so that nobody quotes the
+// result without its limits.
+func (w translator) writeConclusion(out io.Writer, c *conclusion) {
+	fmt.Fprintln(out, w.joinSentences(c.Result, c.Rest))
+	if len(c.Rules) > 0 {
+		writeLines(out, append([]string{w.book.Text("audit.broken")}, c.Rules...))
+	}
+	if c.Standings != nil {
+		w.writeAttacks(out, c.Attacks)
+		w.writeStandings(out, c)
+	}
+	writeLines(out, c.Scope)
+	c.writeSections(out)
+}
+
 // writeSections writes each party's section, the amendments and the reach of the exports as text.
 func (c *conclusion) writeSections(w io.Writer) {
 	for _, s := range c.Sections {
@@ -215,11 +300,8 @@ func (c *conclusion) writeSections(w io.Writer) {
 			fmt.Fprintf(w, "  %s %s\n", mark, f.Text)
 		}
 	}
-	for _, lines := range [][]string{c.Amendments, c.Exports} {
-		if len(lines) > 0 {
-			fmt.Fprintf(w, "\n%s\n", strings.Join(lines, "\n"))
-		}
-	}
+	writeLines(w, c.Amendments)
+	writeLines(w, c.Exports)
 }
 
 // writeCountedConduct writes the conclusion of statistics or a review, in English.
@@ -227,28 +309,31 @@ func writeCountedConduct(w io.Writer, c *tally.Conduct) {
 	if c == nil { // read from the JSON of an earlier release
 		return
 	}
-	text := english().conclude(c, nil)
-	fmt.Fprintf(w, "\n%s\n", strings.Join(text.Headline, "\n"))
-	text.writeSections(w)
+	fmt.Fprintln(w)
+	english().writeConclusion(w, english().conclude(c, nil, false))
 }
 
-// WriteConclusion writes the headline and each party's section as text in a language.
+// WriteConclusion writes the conclusion of a report as text in a language.
 func WriteConclusion(r *judge.Report, out io.Writer, language codebook.Language) error {
-	conduct, err := tally.NewConduct(r)
+	b, w := bufio.NewWriter(out), translator{codebook.Open(language)}
+	c, _, err := w.concludeReport(r)
 	if err != nil {
 		return err
 	}
-	b, w := bufio.NewWriter(out), translator{codebook.Open(language)}
-	c := w.conclude(conduct, r.Floods)
-	fmt.Fprintf(b, "%s\n\n%s\n", w.book.Fixed("procedure"),
-		strings.Join(slices.Concat(w.describeSelection(r.Selection()), c.Headline), "\n"))
-	c.writeSections(b)
+	fmt.Fprintf(b, "%s\n\n", w.book.Fixed("procedure"))
+	for _, limit := range w.describeSelection(r.Selection()) {
+		fmt.Fprintln(b, limit)
+	}
+	w.writeConclusion(b, c)
 	w.writeOutsideWitnesses(b, r)
 	convention := codebook.Key("audit.unpinned")
 	if r.Pinned {
 		convention = "audit.pinned"
 	}
 	fmt.Fprintf(b, "\n%s %s\n", w.book.Text(convention), r.Convention)
+	if !r.Pinned {
+		fmt.Fprintln(b, w.book.Text("audit.id-source"))
+	}
 	if language != codebook.English {
 		fmt.Fprintln(b, strings.Join(w.book.Notice(), "\n"))
 	}

@@ -23,7 +23,7 @@ const (
 	MaxPageBroken    = 500 // most protocol violations listed in the HTML report
 	MaxPageGroups    = 200 // most rows in one summary table of the HTML report
 	maxPageQuestions = 60  // most open questions listed in the HTML report
-	MaxPageCases     = 40  // most cases shown; those with a late duty come first
+	MaxPageCases     = 40  // most cases shown; in the order of the attacks
 	MaxPageRungs     = 400 // most rungs shown, over all ladders
 	maxPageNotes     = 200 // most caveats shown with their full English text
 	MaxPageText      = 400 // most characters shown of one text
@@ -31,9 +31,6 @@ const (
 
 //go:embed page.html
 var pageSource string
-
-//go:embed timeline.html
-var timelineSource string
 
 //go:embed parts.html
 var partsSource string // template parts that all HTML reports share
@@ -52,7 +49,6 @@ type htmlReport struct {
 	Broken      []judge.Observation
 	BrokenMore  uint64
 	Warnings    []warningRow
-	Lapses      []lapseRow
 	Questions   []unprovenTiming
 	Requests    *tally.Requests // Requests is nil if no party made a request.
 	GroupsMore  uint64          // number of summary rows that are omitted
@@ -81,21 +77,22 @@ func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) e
 		p.Parties = append(p.Parties, l.Party)
 	}
 	p.Parties = slices.Compact(p.Parties)
-	conduct, err := tally.NewConduct(r)
+	conclusion, conduct, err := words.concludeReport(r)
 	if err != nil {
 		return err
 	}
 	p.First, p.Last = coveredPeriod(r, conduct)
-	p.Conclusion, p.Limits = words.conclude(conduct, r.Floods), words.describeSelection(r.Selection())
+	p.Conclusion, p.Limits = conclusion, words.describeSelection(r.Selection())
 	p.fillViolations()
 	p.Notes = r.NotJudged[:min(len(r.NotJudged), maxPageNotes)]
 	p.NotesMore = len(r.NotJudged) - len(p.Notes)
-	for _, fill := range []func() error{p.fillCases, p.fillSummary, p.fillRequests, p.loadReachedRungs, p.fillLineTestTable} {
+	for _, fill := range []func() error{p.fillCases, p.fillSummary, p.drawTimelines, p.fillRequests,
+		p.loadReachedRungs, p.fillLineTestTable} {
 		if err := fill(); err != nil {
 			return err
 		}
 	}
-	return words.executeTemplate(w, timelineSource+pageSource, p)
+	return words.executeTemplate(w, pageSource, p)
 }
 
 // coveredPeriod returns the period for the heading. A party that has no part in the case does not
@@ -164,14 +161,20 @@ func (p *htmlReport) loadReachedRungs() error {
 // statusMark is the sign, word and colour class of a status.
 type statusMark struct{ Sign, Word, Class string }
 
+// OwnPrograms returns the parties whose logs were not replayed.
+func (p *htmlReport) OwnPrograms() (list []hotline.Party) {
+	for _, l := range p.Logs {
+		if l.OwnProgram {
+			list = append(list, l.Party)
+		}
+	}
+	return slices.Compact(list)
+}
+
 // The template calls these methods to get separate tables for ACTUAL, EXERCISE and TEST.
 
 func (p *htmlReport) WarningsByStatus() []tally.StatusPart[warningRow] {
 	return tally.SplitByStatus(p.Warnings, func(w *warningRow) string { return w.Status })
-}
-
-func (p *htmlReport) LapsesByStatus() []tally.StatusPart[lapseRow] {
-	return tally.SplitByStatus(p.Lapses, func(l *lapseRow) string { return l.Status })
 }
 
 func (p *htmlReport) DutiesByStatus() []tally.StatusPart[judge.Verdict] {

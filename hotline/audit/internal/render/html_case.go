@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/human"
 	"example.org/hotline/hotline/audit/internal/judge"
 	"example.org/hotline/hotline/audit/internal/tally"
+	"example.org/hotline/hotline/timeline"
 )
 
 // Limits on the cases in the HTML report.
@@ -35,12 +36,12 @@ type caseTable struct {
 	Within    hotline.Time // widest proven time span among the rows that have one
 	Said      []quotation
 	Requests  []judge.RequestState
-	Timeline  *timeline // nil if the case has no act to draw
+	Timeline  template.HTML
 
-	duties     []judge.Verdict // the duties to draw
-	dutiesMore int
-	sent       map[string]*caseRow // rows of sent statements, by statement id
-	hidden     map[hotline.Party]bool
+	rank   int                 // its place among the cases of the attacks
+	lapses []timeline.Act      // the missed deadlines that the logs prove
+	sent   map[string]*caseRow // rows of sent statements, by statement id
+	hidden map[hotline.Party]bool
 }
 
 // passageKey identifies a relayed statement by its id and addressee.
@@ -51,7 +52,6 @@ type passageKey struct {
 
 // caseRow is one row in the table of a case: a statement or a missed deadline.
 type caseRow struct {
-	Number   int // Number is the act's number in the drawing, or 0 for a missed deadline.
 	Time     hotline.Time
 	NewDay   bool // NewDay is set on the first row of each day.
 	Unproven bool // no signature of another party bounds the time
@@ -62,8 +62,6 @@ type caseRow struct {
 	by    hotline.Party
 	kind  string // of the statement
 	order int
-	lapse bool
-	ways  []judge.Statement // the statement's deliveries, except rejected ones
 	said  map[hotline.Party][]template.HTML
 }
 
@@ -73,21 +71,8 @@ func (p *htmlReport) fillCases() error {
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(known, func(a, b *caseTable) int {
-		return cmp.Or(tally.CompareActualFirst(a.Status, b.Status), -tally.CompareBool(a.Overdue, b.Overdue),
-			cmp.Compare(a.First, b.First), cmp.Compare(a.Name, b.Name))
-	})
-	p.Cases = known[:min(len(known), MaxPageCases)]
+	shown := p.chooseCases(known)
 	p.CasesMore = uint64(len(known)-len(p.Cases)) + beyond
-	slices.SortFunc(p.Cases, func(a, b *caseTable) int {
-		return cmp.Or(tally.CompareActualFirst(a.Status, b.Status), cmp.Compare(a.First, b.First),
-			cmp.Compare(a.Name, b.Name))
-	})
-	shown := map[string]*caseTable{}
-	for i, c := range p.Cases {
-		c.Number, c.sent, c.hidden = i+1, map[string]*caseRow{}, map[hotline.Party]bool{}
-		shown[c.Name] = c
-	}
 	for s, err := range p.Statements() {
 		if err != nil {
 			return err
@@ -111,10 +96,45 @@ func (p *htmlReport) fillCases() error {
 			p.addFirstSight(c, row, e.Party, e.Detected)
 			if row != nil {
 				c.sent[e.Statement], row.kind = row, e.Kind
+				row.order -= MaxCaseRows // before the alert of the same moment
 			}
 		}
 	}
 	return p.fillQuotations(shown)
+}
+
+// chooseCases fills p.Cases in the order of the attacks, and returns them by name. Of other cases,
+// those with a late duty come first.
+func (p *htmlReport) chooseCases(known []*caseTable) map[string]*caseTable {
+	var attacks []*attackText
+	ranks := map[string]int{}
+	for _, g := range p.Conclusion.Attacks {
+		for _, a := range g.Attacks {
+			attacks = append(attacks, a)
+			for _, name := range a.cases {
+				ranks[name] = cmp.Or(ranks[name], len(ranks)+1)
+			}
+		}
+	}
+	for _, c := range known {
+		c.rank = cmp.Or(ranks[c.Name], len(ranks)+1)
+	}
+	slices.SortFunc(known, func(a, b *caseTable) int {
+		return cmp.Or(tally.CompareActualFirst(a.Status, b.Status), cmp.Compare(a.rank, b.rank),
+			-tally.CompareBool(a.Overdue, b.Overdue), cmp.Compare(a.First, b.First), cmp.Compare(a.Name, b.Name))
+	})
+	p.Cases = known[:min(len(known), MaxPageCases)]
+	shown := map[string]*caseTable{}
+	for i, c := range p.Cases {
+		c.Number, c.sent, c.hidden = i+1, map[string]*caseRow{}, map[hotline.Party]bool{}
+		shown[c.Name] = c
+	}
+	for _, a := range attacks {
+		if c := shown[a.Case]; c != nil {
+			a.Number = c.Number
+		}
+	}
+	return shown
 }
 
 // collectCases returns a table for each case in the chronology, up to maxKnownCases, and the number
@@ -177,9 +197,6 @@ func (p *htmlReport) addStatement(c *caseTable, s *judge.Statement) {
 			p.addFirstSight(c, row, s.From, s.Detected)
 		}
 	}
-	if s.Rejected == "" && len(row.ways) < MaxLanes {
-		row.ways = append(row.ways, *s)
-	}
 	if e := p.passed[passageKey{s.ID, s.To}]; e != nil {
 		c.addLineToPartyCell(row, s.To,
 			p.tr.translateAuditText("passed-on", "party", e.Peer, "time", timeOfDay(e.Passage.Signed)))
@@ -233,7 +250,9 @@ func (c *caseTable) addMissedDeadline(v *judge.Verdict, tr translator) {
 	if row == nil {
 		return
 	}
-	row.Late, row.lapse = v.Role == judge.Owed || v.Admitted != nil, true
+	if row.Late = v.Role == judge.Owed || v.Admitted != nil; row.Late {
+		c.lapses = append(c.lapses, timeline.Act{Time: v.Due, By: v.Party, Missed: judge.OwedDutyClass(v)})
+	}
 	c.addLineToPartyCell(row, party, text)
 	if v.Reason != "" {
 		c.addLineToPartyCell(row, party,
@@ -284,18 +303,13 @@ func (p *htmlReport) recordProvenTimeSpan(c *caseTable, row *caseRow, party hotl
 	c.Within = max(c.Within, hotline.Time(width.Milliseconds()))
 }
 
-// sortAndLayOut sorts the rows by time, numbers the acts, and gives each party its column.
+// sortAndLayOut sorts the rows by time, and gives each party its column.
 func (c *caseTable) sortAndLayOut() {
 	slices.Sort(c.Lanes)
 	slices.SortFunc(c.Rows, func(a, b *caseRow) int {
 		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.by, b.by), cmp.Compare(a.order, b.order))
 	})
-	acts := 0
 	for i, row := range c.Rows {
-		if !row.lapse {
-			acts++
-			row.Number = acts
-		}
 		row.NewDay = i == 0 || human.Day(row.Time) != human.Day(c.Rows[i-1].Time)
 		row.Lane = slices.Index(c.Lanes, row.by)
 		for _, party := range c.Lanes {

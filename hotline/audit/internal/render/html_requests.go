@@ -34,9 +34,9 @@ func (p *htmlReport) fillRequests() (err error) {
 }
 
 // requestBadge is a labelled number in the HTML report: how many requests had one outcome. Group
-// and Code select its text in the codebook.
+// and Code select its text in the codebook. It has no colour, because it is a claim.
 type requestBadge struct {
-	Group, Code, Class string
+	Group, Code string
 	// By is the party that claims this outcome, or empty if the auditor derived it.
 	By    hotline.Party
 	Count uint64
@@ -46,16 +46,16 @@ type requestBadge struct {
 // by the asker's confirmations.
 func requestBadges(g tally.RequestCount) (list []requestBadge) {
 	for _, o := range []requestBadge{
-		{"result", "done", "good", g.Party, g.Done},
-		{"result", "not-found", "", g.Party, g.NotFound},
-		{"result", "not-our-network", "", g.Party, g.NotOurs},
-		{"result", "leads-on", "", g.Party, g.LeadsOn},
-		{"result", "refused", "warn", g.Party, g.Refused},
-		{"audit", "requests-open", "warn", "", g.NoOutcome},
-		{"outcome", "withdrawn", "", "", g.Withdrawn},
-		{"confirmation", "ended", "good", g.Asker, g.Ended},
-		{"confirmation", "continues", "warn", g.Asker, g.Continues},
-		{"audit", "requests-disputed", "bad", "", g.Disputed},
+		{"result", "done", g.Party, g.Done},
+		{"result", "not-found", g.Party, g.NotFound},
+		{"result", "not-our-network", g.Party, g.NotOurs},
+		{"result", "leads-on", g.Party, g.LeadsOn},
+		{"result", "refused", g.Party, g.Refused},
+		{"audit", "requests-open", "", g.NoOutcome},
+		{"outcome", "withdrawn", "", g.Withdrawn},
+		{"confirmation", "ended", g.Asker, g.Ended},
+		{"confirmation", "continues", g.Asker, g.Continues},
+		{"audit", "requests-disputed", "", g.Disputed},
 	} {
 		if o.Count > 0 {
 			list = append(list, o)

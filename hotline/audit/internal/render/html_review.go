@@ -29,7 +29,7 @@ func WriteHTMLReview(s *tally.Review, w io.Writer, language codebook.Language) e
 	words := translator{codebook.Open(language)}
 	page := &htmlReview{Review: s, Language: language, Direction: language.Direction(), Notices: words.book.Notice()}
 	if s.Conduct != nil {
-		page.Conclusion = words.conclude(s.Conduct, nil)
+		page.Conclusion = words.conclude(s.Conduct, nil, false)
 	}
 	return words.executeTemplate(w, reviewSource, page)
 }

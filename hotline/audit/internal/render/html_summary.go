@@ -9,9 +9,8 @@ import (
 	"example.org/hotline/hotline/audit/internal/tally"
 )
 
-// The summary of the HTML report answers four questions: who warned whom, who was late, by how
-// much, and what the logs leave open. Its rows are counts, so it stays short however long the logs
-// are.
+// After its conclusion, the HTML report says who warned whom, and what the logs leave open. The rows
+// are counts, so that stays short however long the logs are.
 
 // warningRow counts the alerts of one status from one party to another.
 type warningRow struct {
@@ -23,22 +22,6 @@ type warningRow struct {
 	// acknowledgement.
 	LongestWay, LongestWait hotline.Time
 }
-
-// lapseRow counts the duties of one kind that a party owed, according to its own log or signature.
-type lapseRow struct {
-	Status    string
-	Party     hotline.Party
-	Duty      string
-	Total     uint64 // number of duties with a known outcome
-	Missed    uint64 // number of duties done late or never
-	Undone    uint64 // number of missed duties that were never done
-	Automatic uint64 // number of alerts that no officer released
-	Longest   hotline.Time
-	Reasons   [maxReasons]hotline.Code // distinct reasons for lateness that the party gave
-}
-
-// maxReasons limits the reasons for lateness in one row.
-const maxReasons = 3
 
 // unprovenTiming counts duties for which the signatures do not settle whether they were done in
 // time.
@@ -59,11 +42,9 @@ const (
 	ownWord  = "own-word" // no signature of another party confirms that the duty was done in time
 )
 
-// summary collects the rows of the HTML report's summary: warnings, missed deadlines and open
-// questions.
+// summary collects the rows of the HTML report's summary: warnings and open questions.
 type summary struct {
 	warned    tally.Groups[warningRow]
-	late      tally.Groups[lapseRow]
 	questions tally.Groups[unprovenTiming]
 	more      uint64 // events dropped because a table was full
 }
@@ -94,7 +75,6 @@ func (p *htmlReport) fillSummary() error {
 		s.addVerdict(&v)
 		if c := cases[v.Case]; c != nil {
 			c.addMissedDeadline(&v, p.tr)
-			c.addDuty(&v)
 		}
 		switch {
 		case v.Role == judge.Clock && !v.Overdue:
@@ -113,7 +93,6 @@ func (p *htmlReport) fillSummary() error {
 	s.storeSortedRowsInReport(p)
 	for _, c := range p.Cases {
 		c.sortAndLayOut()
-		c.Timeline = c.drawTimeline(p.tr)
 	}
 	return nil
 }
@@ -140,42 +119,15 @@ func (s *summary) addWarning(sentWarning *judge.Statement) {
 
 func (s *summary) addVerdict(v *judge.Verdict) {
 	switch {
-	case v.Role == judge.Clock:
-		return
-	case v.Admitted != nil:
+	case v.Role == judge.Clock || v.Admitted != nil:
 	case v.Role == judge.Provisional:
 		if v.Overdue {
 			s.countUnprovenTiming(oneSided, v, v.Log)
 		}
-		return
 	case !v.Overdue && v.Awaited != nil && v.Awaited.Overdue:
 		s.countUnprovenTiming(disputed, v, v.Awaited.Party)
 	case v.Outcome == judge.InTime && (v.Provable == nil || v.Provable.Before == 0 || v.Provable.Before > v.Due):
 		s.countUnprovenTiming(ownWord, v, v.Log)
-	}
-	column := tally.ColumnOf(v)
-	if !column.Missed() && column != tally.ColumnInTime {
-		return
-	}
-	g, _ := s.late.GetOrAdd(lapseRow{Status: v.Status, Party: v.Party, Duty: v.Duty})
-	if g == nil {
-		s.more++
-		return
-	}
-	g.Total++
-	if !column.Missed() {
-		return
-	}
-	g.Missed++
-	g.Longest = max(g.Longest, v.Delay())
-	if v.Automatic {
-		g.Automatic++
-	}
-	if column == tally.ColumnNotDone {
-		g.Undone++
-	}
-	if i := slices.Index(g.Reasons[:], ""); i >= 0 && v.Reason != "" && !slices.Contains(g.Reasons[:], v.Reason) {
-		g.Reasons[i] = v.Reason
 	}
 }
 
@@ -195,18 +147,12 @@ func (s *summary) storeSortedRowsInReport(p *htmlReport) {
 			cmp.Compare(a.From, b.From),
 			cmp.Compare(a.To, b.To))
 	})
-	p.Lapses = s.late.Sorted(func(a, b lapseRow) int {
-		return cmp.Or(tally.CompareActualFirst(a.Status, b.Status), cmp.Compare(a.Party, b.Party),
-			cmp.Compare(a.Duty, b.Duty))
-	})
-	p.Lapses = slices.DeleteFunc(p.Lapses, func(l lapseRow) bool { return l.Missed == 0 })
 	p.Questions = s.questions.Sorted(func(a, b unprovenTiming) int {
 		return cmp.Or(tally.CompareActualFirst(a.Status, b.Status), cmp.Compare(a.Text, b.Text),
 			cmp.Compare(a.Party, b.Party),
 			cmp.Compare(a.Log, b.Log), cmp.Compare(a.Duty, b.Duty))
 	})
-	p.GroupsMore = s.more + truncateList(&p.Warnings, MaxPageGroups) + truncateList(&p.Lapses, MaxPageGroups) +
-		truncateList(&p.Questions, maxPageQuestions)
+	p.GroupsMore = s.more + truncateList(&p.Warnings, MaxPageGroups) + truncateList(&p.Questions, maxPageQuestions)
 }
 
 // truncateList cuts a list down to the given length, and returns how many values it dropped.

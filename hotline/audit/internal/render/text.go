@@ -69,11 +69,12 @@ func (t TextOptions) statusPrefix(status string) string {
 
 // WriteOverview writes the text report up to and including the heading of the chronology.
 func WriteOverview(r *judge.Report, b *bufio.Writer, options TextOptions) error {
-	lead, err := writeHeadline(r, b)
+	c, lead, err := english().concludeReport(r)
 	if err != nil {
 		return err
 	}
-	english().conclude(lead, nil).writeSections(b)
+	fmt.Fprintf(b, "%s\n\n", Disclaimer)
+	english().writeConclusion(b, c)
 	if r.Pinned {
 		fmt.Fprintf(b, "\nConvention %s, as demanded.\n", r.Convention)
 	} else {

@@ -349,11 +349,8 @@ func (c *conductCounter) countRequests() error { return c.report.Trails(c.countR
 
 // countRequest counts a request, and those by which the asked party passed it on.
 func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.RequestState) {
-	// Only a whole log shows that its party asked nobody, or that nobody refused it. A refusal is
-	// the party's own unless it may come from further along the trail.
-	whole := slices.ContainsFunc(c.report.Logs, func(l judge.Log) bool {
-		return l.Party == s.Asked && l.Kind == export.Full && l.Last >= s.Answered
-	})
+	// A refusal is the party's own unless it may come from further along the trail.
+	whole := showsWholeTrail(c.report, s)
 	refused, onTrail := s.Result == hotline.ResultRefused, s.LedOn && !whole
 	for _, x := range further {
 		c.add(s.Asked, findingKey{code: PassedOn, status: s.Status.String()}, x.Asked, x.CaseKey)
@@ -375,6 +372,14 @@ func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.Re
 			c.add(s.Asked, findingKey{code: code, status: s.Status.String()}, s.Asker, s.CaseKey)
 		}
 	}
+}
+
+// showsWholeTrail reports whether the exports show all that the asked party did about a request. Only
+// a whole log shows that its party asked nobody, or that nobody refused it.
+func showsWholeTrail(r *judge.Report, s *judge.RequestState) bool {
+	return slices.ContainsFunc(r.Logs, func(l judge.Log) bool {
+		return l.Party == s.Asked && l.Kind == export.Full && l.Last >= s.Answered
+	})
 }
 
 // isPreservedBriefly reports whether logs are called preserved, but by the newest disclosed reply

@@ -1,0 +1,67 @@
+package judge
+
+import (
+	"iter"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+)
+
+// Story is what the headers of one case tell of an attack.
+type Story struct {
+	Case      string // as PARTY/ID
+	Warnings  []Act  // the first to each party, and what became of them
+	Inquiries []*Inquiry
+}
+
+// Inquiry is an inquiry to one party, with what the two say about its first request. That is the
+// one to stop the traffic, if it has one; before suite 3 it has none.
+type Inquiry struct {
+	RequestState
+	Time      hotline.Time // when it was logged
+	Final     bool         // a last reply stands
+	Confirmed hotline.Time // when the asker's newest word on the traffic was logged, or 0
+}
+
+// Stories yields the story of each case with a warning or an inquiry, whatever is selected.
+func (r *Report) Stories() iter.Seq2[Story, error] {
+	return fromCases(r, func(rows caseRows) []Story {
+		s := Story{Case: rows[0].Case, Warnings: slices.DeleteFunc(actsOfCase(rows), func(a Act) bool {
+			return a.Kind != Warned && a.Kind != WarnedUnreadably && a.Kind != WarningRejected && a.Kind != RetractedAlert
+		})}
+		f, received := rows.accepted(), rows.copiesWhere(func(x *caseRow) bool { return x.Received })
+		for _, q := range f.Requests() {
+			if q.Kind != hotline.KindInquiry {
+				continue
+			}
+			var first hotline.Request
+			if len(q.Requests) > 0 {
+				first = q.Requests[0]
+			}
+			x := &Inquiry{RequestState: rows.stateOf(f, q, first, received), Time: q.Time, Final: q.Concluded()}
+			if x.Withdrawn = q.Withdrawn(); q.Confirmation != nil {
+				x.Confirmed = q.Confirmation.Time
+			}
+			s.Inquiries = append(s.Inquiries, x)
+		}
+		if len(s.Warnings)+len(s.Inquiries) == 0 {
+			return nil
+		}
+		return []Story{s}
+	})
+}
+
+// CaseFiles returns what the parties sent in some cases, which are given as PARTY/ID.
+func (r *Report) CaseFiles(wanted func(string) bool) (map[string]*casefile.File, error) {
+	files := map[string]*casefile.File{}
+	for rows, err := range fromCases(r, func(rows caseRows) []caseRows { return []caseRows{rows} }) {
+		if err != nil {
+			return nil, err
+		}
+		if wanted(rows[0].Case) {
+			files[rows[0].Case] = rows.tendered()
+		}
+	}
+	return files, nil
+}

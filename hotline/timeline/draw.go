@@ -1,0 +1,282 @@
+package timeline
+
+import (
+	"cmp"
+	_ "embed"
+	"fmt"
+	"html/template"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+)
+
+// Style is the style sheet of the picture. It takes the page's colour of text, and its variables
+// --card (the ground), --soft and --danger if it has them.
+//
+//go:embed timeline.css
+var Style string
+
+//go:embed timeline.html
+var source string
+
+var figure = sync.OnceValue(func() *template.Template { return template.Must(template.New("").Parse(source)) })
+
+const (
+	// Of a longer case, the first firstActs and the newest are drawn, and the others counted.
+	maxActs, firstActs = 24, 8
+	maxLanes           = 24
+	// A lane is so many pixels high, or less among more than fewLanes. The style sheet must agree.
+	pitch, densePitch, fewLanes = 36, 20, 6
+
+	silence = hotline.Time(time.Hour / time.Millisecond)
+)
+
+// drawing is the data of the template.
+type drawing struct {
+	Title, Class    string
+	Lanes           []lane
+	Height          int
+	Columns         []column
+	Legend          legend
+	Scale, Laneless template.HTML
+}
+
+type lane struct {
+	Party hotline.Party
+	Name  string
+	Y     int
+}
+
+// legend holds the text for each sign that occurs.
+type legend struct{ Acknowledged, Continues, Ended template.HTML }
+
+// column is one act, or a run of acts that are not drawn.
+type column struct {
+	Class          string
+	Instant        string
+	Day, Clock     string // Day is empty after the first column of a day
+	Pause          template.HTML
+	From           int // the y of the party that acts; 0 if it has no lane
+	Top, Bottom    int // of the arrow's shaft
+	Heads          []head
+	Before, After  []band
+	Who, What      template.HTML
+	Words, Remarks []template.HTML
+}
+
+type head struct {
+	Y, Turn                int // Turn is 1 for an arrow that points down, and -1 for up
+	Acknowledged, Rejected bool
+}
+
+type band struct {
+	Y     int
+	Class string
+}
+
+// Draw returns the picture in the language of a book, or "" if there are no acts.
+func (t *Timeline) Draw(book *codebook.Book) (template.HTML, error) {
+	if len(t.Acts) == 0 {
+		return "", nil
+	}
+	acts := t.inOrder()
+	p := &painter{book: book, y: map[hotline.Party]int{}, said: map[pair]hotline.Confirmation{}}
+	p.Title, p.Scale, p.Class = book.Text("timeline.title"), p.text("timeline.scale"), book.Language().Direction()
+	skipped := 0
+	if len(acts) > maxActs {
+		skipped = len(acts) - maxActs + 1
+	}
+	p.layLanes(acts)
+	for i := range acts {
+		switch a := &acts[i]; {
+		case i < firstActs || i >= firstActs+skipped:
+			p.addColumn(a, &acts[max(i-1, 0)])
+		case i == firstActs+skipped-1:
+			p.hear(a)
+			p.Columns = append(p.Columns, column{Class: "skipped", Before: p.bands(), After: p.bands(),
+				What: p.text("timeline.skipped", "count", strconv.Itoa(skipped))})
+		default:
+			p.hear(a)
+		}
+	}
+	var b strings.Builder
+	if err := figure().Execute(&b, &p.drawing); err != nil {
+		return "", fmt.Errorf("timeline: %w", err)
+	}
+	return template.HTML(b.String()), nil //nolint:gosec // the template has escaped it
+}
+
+// inOrder returns the acts by time, and of one moment those first that have no addressee. A deadline
+// that a party missed towards many others is one act.
+func (t *Timeline) inOrder() []Act {
+	acts := slices.SortedStableFunc(slices.Values(t.Acts), func(a, b Act) int {
+		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(b.Missed, a.Missed),
+			cmp.Compare(min(len(a.To), 1), min(len(b.To), 1)))
+	})
+	return slices.CompactFunc(acts, func(a, b Act) bool {
+		return a.Missed != 0 && a.Missed == b.Missed && a.By == b.By && a.Time == b.Time
+	})
+}
+
+// painter fills a drawing from left to right.
+type painter struct {
+	drawing
+	book *codebook.Book
+	y    map[hotline.Party]int
+	said map[pair]hotline.Confirmation // the last word on the traffic so far
+	day  string
+}
+
+type pair struct{ from, to hotline.Party }
+
+// layLanes gives the parties their lanes in alphabetical order. If they are too many, those that
+// speak of the traffic come first, and then those that act.
+func (p *painter) layLanes(acts []Act) {
+	rank := map[hotline.Party]int{}
+	for _, a := range acts {
+		for _, w := range a.To {
+			rank[w.To] = max(rank[w.To], 0)
+		}
+		rank[a.By] = max(rank[a.By], 1+min(int(a.Says), 1))
+	}
+	parties := slices.SortedFunc(maps.Keys(rank), func(a, b hotline.Party) int {
+		return cmp.Or(cmp.Compare(rank[b], rank[a]), cmp.Compare(a, b))
+	})
+	if more := len(parties) - maxLanes; more > 0 {
+		parties, p.Laneless = parties[:maxLanes], p.text("timeline.laneless", "count", strconv.Itoa(more))
+	}
+	slices.Sort(parties)
+	height := pitch
+	if len(parties) > fewLanes {
+		height, p.Class = densePitch, p.Class+" dense"
+	}
+	if slices.ContainsFunc(parties, func(party hotline.Party) bool { return len(party) > 3 }) {
+		p.Class += " long-names"
+	}
+	for i, party := range parties {
+		p.y[party] = i*height + height/2
+		p.Lanes = append(p.Lanes, lane{party, hotline.Printable(string(party)), p.y[party]})
+	}
+	p.Height = len(parties) * height
+}
+
+func (p *painter) addColumn(a, previous *Act) {
+	at := time.UnixMilli(int64(a.Time)).UTC()
+	c := column{Instant: at.Format(time.RFC3339), Clock: at.Format(time.TimeOnly), From: p.y[a.By], Before: p.bands()}
+	if day := at.Format(time.DateOnly); day != p.day {
+		c.Day, p.day = day, day
+	}
+	if gap := a.Time - previous.Time; gap >= silence {
+		c.Pause = p.text("timeline.later", "span", codebook.WithoutIsolates(p.book.Length(time.Duration(gap)*time.Millisecond)))
+	}
+	p.hear(a)
+	c.After, c.Top, c.Bottom = p.bands(), c.From, c.From
+	for _, w := range a.To {
+		if y := p.y[w.To]; y != 0 && c.From != 0 {
+			c.Heads = append(c.Heads, head{y, cmp.Compare(y, c.From), w.State == Acknowledged, w.State == Rejected})
+			c.Top, c.Bottom = min(c.Top, y), max(c.Bottom, y)
+		}
+		if w.State == Acknowledged {
+			p.Legend.Acknowledged = p.text("audit.person")
+		}
+	}
+	p.caption(&c, a)
+	p.Columns = append(p.Columns, c)
+}
+
+// hear takes note of what an act says of the traffic.
+func (p *painter) hear(a *Act) {
+	for _, w := range a.To {
+		if a.Says != 0 && !a.Retracted {
+			p.said[pair{a.By, w.To}] = a.Says
+		}
+	}
+}
+
+// bands returns a band for each party that has spoken of the traffic. It continues as long as that
+// is the party's last word to anybody.
+func (p *painter) bands() (list []band) {
+	says := map[hotline.Party]hotline.Confirmation{}
+	for between, word := range p.said {
+		if says[between.from] != hotline.TrafficContinues {
+			says[between.from] = word
+		}
+	}
+	for _, l := range p.Lanes {
+		switch says[l.Party] {
+		case hotline.TrafficContinues:
+			list, p.Legend.Continues = append(list, band{l.Y, "continues"}), p.text("timeline.continues")
+		case hotline.TrafficEnded:
+			list, p.Legend.Ended = append(list, band{l.Y, "ended"}), p.text("timeline.ended")
+		}
+	}
+	return list
+}
+
+// caption says in words what the column shows.
+func (p *painter) caption(c *column, a *Act) {
+	c.Who, c.What = escape(p.book.Isolate(hotline.Printable(string(a.By)))), escape(p.book.Kind(a.Kind))
+	if len(a.To) > 0 {
+		c.Who = p.text("timeline.to", "from", string(a.By), "to", addressees(a, func(State) bool { return true }))
+	}
+	switch {
+	case a.Missed != 0:
+		c.Class, c.What = "missed", p.text("timeline.missed", "duty", p.book.Duty(a.Missed))
+	case a.Correction:
+		c.What = p.text("timeline.correction")
+	case a.Verdict != 0:
+		c.Remarks = append(c.Remarks, escape(p.book.Verdict(a.Verdict)))
+	case a.Disposition != 0 && (a.Results == nil || !a.Disposition.Concludes()):
+		c.Remarks = append(c.Remarks, escape(p.book.Disposition(a.Disposition)))
+	}
+	for _, r := range a.Requests {
+		c.Words = append(c.Words, escape(p.book.Word("request", r.String())))
+	}
+	for _, r := range a.Results {
+		c.Words = append(c.Words, escape(p.book.Word("result", r.String())))
+	}
+	if a.Says != 0 {
+		c.Words = append(c.Words, escape(p.book.Word("confirmation", a.Says.String())))
+	}
+	if a.Retracted {
+		c.Class, c.Remarks = "retracted", append(c.Remarks, p.text("timeline.retracted"))
+	}
+	remark := func(k codebook.Key, state State) {
+		if parties := addressees(a, func(s State) bool { return s == state }); parties != "" {
+			c.Remarks = append(c.Remarks, p.text(k, "parties", parties))
+		}
+	}
+	remark("timeline.rejected", Rejected)
+	remark("timeline.unacknowledged", Waiting)
+}
+
+// addressees lists some of an act's addressees. Their codes are Latin in every language.
+func addressees(a *Act, keep func(State) bool) string {
+	var names []string
+	for _, w := range a.To {
+		if keep(w.State) {
+			names = append(names, string(w.To))
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+func (p *painter) text(k codebook.Key, slots ...string) template.HTML {
+	for i := range slots {
+		slots[i] = hotline.Printable(slots[i])
+	}
+	return escape(p.book.Text(k, slots...))
+}
+
+var isolates = strings.NewReplacer("\u2068", "<bdi>", "\u2069", "</bdi>")
+
+// escape returns a text of the codebook as HTML, with elements in place of its direction isolates.
+func escape(text string) template.HTML {
+	return template.HTML(isolates.Replace(template.HTMLEscapeString(text))) //nolint:gosec // the text is escaped
+}

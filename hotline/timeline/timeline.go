@@ -1,0 +1,138 @@
+// Package timeline (public only for this module; use ops/client) draws the one picture of a case: a
+// lane for each party, an arrow for each act, and a band for what a victim says of the traffic.
+// [Of] makes plain data from a case file, a caller adds what only it knows, and [Timeline.Draw]
+// returns HTML for a page that includes [Style]. The package is pure.
+//
+// Each act is a column with a drawing of its own and the same facts as text below it. So the
+// picture wraps on a telephone and on paper, runs from right to left in Arabic, and needs no script
+// and no key to numbers. Columns are equally wide, because one case has intervals of milliseconds
+// and of weeks; a long silence is marked and labelled. Only a missed deadline has a colour: all
+// else is a party's word.
+package timeline
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+)
+
+// Timeline is the acts of one case, in any order.
+type Timeline struct{ Acts []Act }
+
+// Act is a statement, or else a missed deadline.
+type Act struct {
+	ID   hotline.ID
+	Time hotline.Time
+	By   hotline.Party
+	Kind hotline.Kind
+	To   []Way
+
+	Verdict     hotline.Verdict
+	Disposition hotline.Disposition
+	Requests    []hotline.Request
+	Results     []hotline.Result     // each once, that of a request to stop first
+	Says        hotline.Confirmation // what By says of the traffic, or 0
+	Correction  bool                 // the act stands for all statements of a correction
+	Retracted   bool
+
+	Missed hotline.Duty // the duty whose deadline passed at Time; only for what the logs prove
+}
+
+// Way is what became of a statement at one addressee.
+type Way struct {
+	To    hotline.Party
+	State State
+}
+
+// State says whether an addressee has acknowledged a statement.
+type State uint8
+
+// The states of a way.
+const (
+	Sent    State = iota // no acknowledgement is owed
+	Waiting              // none is known
+	Acknowledged
+	Rejected
+)
+
+// Of returns the timeline of a case. says returns what a statement says of the traffic, or 0. A desk
+// can read that in sealed phrases too; if says is nil, only confirmations count.
+func Of(f *casefile.File, says func(*casefile.Statement) hotline.Confirmation) *Timeline {
+	// A correction reads as one edit, and leaves the warning standing.
+	corrections, parts := map[*casefile.Statement]bool{}, map[*casefile.Statement]bool{}
+	for _, c := range f.Corrections() {
+		corrections[c.Supplement] = true
+		for _, x := range slices.Concat(c.Restatements, c.Retractions) {
+			parts[x] = true
+		}
+	}
+	type receipt struct {
+		of hotline.ID
+		by hotline.Party
+	}
+	acknowledged := map[receipt]bool{}
+	for _, x := range f.Standing(hotline.KindAcknowledgement) {
+		acknowledged[receipt{x.Re, x.From}] = true
+	}
+	t := new(Timeline)
+	for _, x := range f.Statements {
+		if !isDrawn(x.Kind) || parts[x] {
+			continue
+		}
+		a := newAct(x)
+		retraction := f.Retraction(x.From, x.ID)
+		a.Correction, a.Retracted = corrections[x], retraction != nil && !parts[retraction]
+		if says != nil {
+			a.Says = cmp.Or(says(x), a.Says)
+		}
+		if a.Says != 0 && f.Retraction(x.From, x.Re) != nil {
+			a.Retracted = true // a word on the traffic goes with its request
+		}
+		for i := range a.To {
+			if acknowledged[receipt{x.ID, a.To[i].To}] {
+				a.To[i].State = Acknowledged
+			}
+		}
+		t.Acts = append(t.Acts, a)
+	}
+	return t
+}
+
+// isDrawn leaves out acknowledgements, which are marks, and the bookkeeping of groups.
+func isDrawn(k hotline.Kind) bool {
+	return casefile.IsAlert(k) || k == hotline.KindUnreadable ||
+		k.Rules() != nil && k.Rules().Class == hotline.ByOfficers && k != hotline.KindAcknowledgement
+}
+
+func newAct(x *casefile.Statement) Act {
+	a := Act{ID: x.ID, Time: x.Time, By: x.From, Kind: x.Kind, Verdict: x.Verdict, Disposition: x.Disposition,
+		Requests: x.Requests, Says: x.Confirms}
+	for _, o := range x.Outcomes {
+		if !slices.Contains(a.Results, o.Result) {
+			a.Results = append(a.Results, o.Result)
+		}
+	}
+	state := Sent
+	if x.Kind.Rules().OpensAck {
+		state = Waiting
+	}
+	for _, to := range x.To {
+		if to != "" {
+			a.To = append(a.To, Way{to, state})
+		}
+	}
+	return a
+}
+
+// Mark sets what became of a statement at one addressee, for a caller whose case file lacks that.
+func (t *Timeline) Mark(id hotline.ID, to hotline.Party, s State) {
+	for _, a := range t.Acts {
+		for i := range a.To {
+			if a.ID == id && a.To[i].To == to {
+				a.To[i].State = s
+			}
+		}
+	}
+}

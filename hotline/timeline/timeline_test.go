@@ -1,0 +1,111 @@
+package timeline
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+)
+
+const minute = hotline.Time(60_000)
+
+// story collects statements, a minute apart unless one has a time.
+type story []casefile.Statement
+
+func (s *story) add(k hotline.Kind, from, to hotline.Party, x casefile.Statement) hotline.ID {
+	n := len(*s) + 1
+	x.ID, x.Kind, x.From, x.To = hotline.ID{byte(n)}, k, from, []hotline.Party{to}
+	if x.Time == 0 {
+		x.Time = hotline.Time(n) * minute
+	}
+	x.Issued = x.Time
+	*s = append(*s, x)
+	return x.ID
+}
+
+func (s story) of(says func(*casefile.Statement) hotline.Confirmation) *Timeline {
+	return Of(casefile.New(hotline.CaseID{}, s), says)
+}
+
+// columns returns the HTML of each column.
+func columns(t *testing.T, line *Timeline) []string {
+	t.Helper()
+	html, err := line.Draw(codebook.Open(codebook.English))
+	if err != nil {
+		t.Fatal(err)
+	}
+	list, _, _ := strings.Cut(string(html), "</ol>")
+	return strings.Split(list, "</li>")[:strings.Count(list, "</li>")]
+}
+
+// bandsAfter names the band that each column ends with.
+func bandsAfter(t *testing.T, line *Timeline) (list []string) {
+	for _, c := range columns(t, line) {
+		band := "-"
+		for _, class := range []string{"continues", "ended"} {
+			if strings.Contains(c, `class="`+class+`" x1=`) {
+				band = class
+			}
+		}
+		list = append(list, band)
+	}
+	return list
+}
+
+// Promise: the band shows the victim's last word that stands. A sealed phrase counts only for a
+// caller that can read it.
+func TestBandFollowsTheVictim(t *testing.T) {
+	var s story
+	q := s.add(hotline.KindInquiry, "XA", "XB", casefile.Statement{})
+	s.add(hotline.KindInformation, "XA", "XB", casefile.Statement{Re: q, Confirms: hotline.TrafficContinues})
+	ended := s.add(hotline.KindInformation, "XA", "XB", casefile.Statement{Re: q, Confirms: hotline.TrafficEnded})
+	s.add(hotline.KindRetract, "XA", "XB", casefile.Statement{Re: ended})
+	phrase := s.add(hotline.KindText, "XA", "XB", casefile.Statement{})
+	desk := func(x *casefile.Statement) hotline.Confirmation {
+		return map[hotline.ID]hotline.Confirmation{phrase: hotline.TrafficEnded}[x.ID]
+	}
+	for want, line := range map[string]*Timeline{"continues": s.of(nil), "ended": s.of(desk)} {
+		if got := fmt.Sprint(bandsAfter(t, line)); got != "[- continues continues continues "+want+"]" {
+			t.Errorf("%s, want it to end with %s", got, want)
+		}
+	}
+}
+
+// Promise: a correction is one act and leaves the warning standing; an acknowledgement is a mark.
+func TestCorrectionIsOneAct(t *testing.T) {
+	var s story
+	alert := s.add(hotline.KindAlert, "XA", "XB", casefile.Statement{})
+	s.add(hotline.KindAcknowledgement, "XB", "XA", casefile.Statement{Re: alert})
+	s.add(hotline.KindAlert, "XA", "XB", casefile.Statement{Time: 9*minute - 1})
+	s.add(hotline.KindSupplement, "XA", "XB", casefile.Statement{Time: 9 * minute})
+	s.add(hotline.KindRetract, "XA", "XB", casefile.Statement{Time: 9 * minute, Re: alert})
+	acts := s.of(nil).Acts
+	if len(acts) != 2 || acts[0].Retracted || acts[0].To[0].State != Acknowledged || !acts[1].Correction ||
+		acts[1].To[0].State != Waiting {
+		t.Errorf("%+v", acts)
+	}
+}
+
+// Promise: a picture has a limit, says what it leaves out, and still has the newest act and the word
+// of a victim among those left out. A long silence is labelled, and a party's code stays text.
+func TestLargeCaseKeepsWhatMatters(t *testing.T) {
+	var s story
+	for i := range 60 {
+		x := casefile.Statement{}
+		if i == 29 {
+			x.Confirms = hotline.TrafficContinues
+		}
+		s.add(hotline.KindInformation, hotline.Party(fmt.Sprint("Y", i+10)), "XA", x)
+	}
+	s.add(hotline.KindFinal, "<b>\u202e", "XA", casefile.Statement{Time: (60 + 21*24*60) * minute})
+	list := columns(t, s.of(nil))
+	last := list[len(list)-1]
+	if len(list) != maxActs || !strings.Contains(list[firstActs], "38") || !strings.Contains(last, "21 d later") ||
+		!strings.Contains(last, `class="continues"`) || strings.Count(last, `class="lane"`) != maxLanes ||
+		strings.Contains(last, "<b>") || strings.Contains(last, "\u202e") {
+		t.Errorf("%d columns; the gap and the last:\n%s\n%s", len(list), list[firstActs], last)
+	}
+}
