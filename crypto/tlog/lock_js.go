@@ -1,0 +1,6 @@
+package tlog
+
+import "os"
+
+// lockDir only opens the directory: in a browser no other process shares the files.
+func lockDir(dir string) (*os.File, error) { return os.Open(dir) }
