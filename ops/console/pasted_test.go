@@ -140,3 +140,26 @@ func TestChoicesInThePasteBoxAddUp(t *testing.T) {
 	page = post(page.pasted(), "rows-date", "2025-03-14")
 	post(page.pasted(), "do", "review").Has("Nothing is signed yet", "192.0.2.7", "203.0.113.9:22", "2025-03-14")
 }
+
+// Promise: the domains of a pasted text are offered, and become indicators only while ticked.
+func TestDomainsAreOfferedUnticked(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "O1")
+	post := func(form ...string) *shown {
+		return b.Browser.Post("/warn/hotline", append(append([]string{"to", "XB", "text", "Scans.", "observation",
+			"We run shop.example, see notes.v2x. It loads bad[.]example\n198.51.100.7 -> 203.0.113.9"}, form...), allYes...)...)
+	}
+	indicators := func(page *shown) string {
+		return regexp.MustCompile(`(?s)<textarea id="f-indicator"[^>]*>(.*?)</textarea>`).FindStringSubmatch(page.Text)[1]
+	}
+	if page := post().Has(`value="shop.example">`, `value="bad.example">`); indicators(page) != "" || strings.Contains(page.Text, `value="notes.v2x"`) {
+		t.Errorf("indicators at first: %q", indicators(page))
+	}
+	page := post("indicator", "c2.example", "rows-indicator", "bad.example").Has(`value="bad.example" checked`)
+	if got := indicators(page); got != "c2.example\nbad.example" {
+		t.Errorf("after a tick: %q", got)
+	}
+	if got := indicators(post("indicator", indicators(page), "rows-ticked", "bad.example")); got != "c2.example" {
+		t.Errorf("after its removal: %q", got)
+	}
+}

@@ -52,6 +52,9 @@ func (r *request) renderForm(i *conventionSession, f *officer.Form, u *unsentFor
 		}
 		x := r.newField(i, &q, answer)
 		x.Pasted = r.newPastedTable(i, f.Kind, x)
+		if slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == schema.Indicator }) {
+			x.Pasted.offerIndicators(u.Answers)
+		}
 		if d.Files = d.Files || x.Shape == "file"; q.Must || q.Prominent || slices.Contains(prominent, q.Name) {
 			d.First = append(d.First, x)
 		} else {

@@ -268,6 +268,7 @@ func (r *request) newWarningField(i *conventionSession, w *officer.Warning, q of
 	}
 	x := r.newField(i, &q, answer)
 	x.Pasted = r.newPastedTable(i, hotline.KindDetection, x)
+	x.Pasted.offerIndicators(typed)
 	x.Proposed = !answered && (x.Shape != "segments" || len(answer) > 0)
 	for n := range x.Options {
 		switch o := &x.Options[n]; q.Name {

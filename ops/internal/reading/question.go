@@ -304,6 +304,3 @@ func (q *Question) answers() []string {
 	}
 	return []string{q.Answer(q.withEnds(list[0], other)), q.Answer(q.withEnds(other, list[0]))}
 }
-
-// Template returns the first of the answers as a value of --map.
-func (q *Question) Template() string { return strings.TrimPrefix(q.answers()[0], mapPrefix) }

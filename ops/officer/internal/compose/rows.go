@@ -292,15 +292,7 @@ func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading
 // readCertainObservations refuses a row that could be read in two ways.
 func (s *Composer) readCertainObservations(in *form.Input) (*reading.Result, error) {
 	detected := cmp.Or(in.Detected, min(s.From.Case.Detected, s.Time()))
-	read, err := form.ReadObservations(in.Observations, s.ReadingContext(in.Kind, detected))
-	if err == nil && read.Unassigned != nil {
-		q := read.Unassigned
-		return nil, failure.WithHint(failure.SayWrong(schema.Observation, "row-fields", "line", q.Line, "list", view.OneLine(q.String())),
-			"--map "+q.Template())
-	} else if err == nil && read.FirstOpen() != nil {
-		return nil, form.PasteFailure(read.FirstOpen().Open)
-	}
-	return read, err
+	return form.ReadCertainObservations(in.Observations, s.ReadingContext(in.Kind, detected))
 }
 
 // applyPastedMarks keeps the label and the status that a pasted text has. A label narrows the
