@@ -58,6 +58,12 @@ func (c *Case) background(linked []*Case, detections []*Entry) (list []indicator
 		}
 		r := ReportOf(e.Statement, d)
 		if d.Hit != nil && d.Hit.Source == sensor.SourceInquiry {
+			// The hit speaks for the party that asked, or adopting would make its values ours.
+			asked := indicators.Report{Party: d.Hit.Sensor, Kind: hotline.KindDetection, TLP: r.TLP,
+				Traffic: d.Hit.Traffic(), Indicators: d.Hit.Signatures, Networks: d.Hit.From}
+			if d.Hit.Key != cmp.Or(c.Hit, new(hotline.Hit)).Key {
+				logged = append(logged, report{asked, e})
+			}
 			logged = append(logged, report{*r, e})
 			continue
 		}

@@ -96,8 +96,12 @@ func TestEachMistakeHasItsCode(t *testing.T) {
 		want   string
 		asks   bool
 	}{
-		"none":          {func(*scene) {}, "", false},
-		"victim":        {func(x *scene) { x.say("XC", victim) }, "victim-address", true},
+		"none":   {func(*scene) {}, "", false},
+		"victim": {func(x *scene) { x.say("XC", victim) }, "victim-address", true},
+		"victim, assessed": {func(x *scene) {
+			x.Precedence = hotline.Immediate
+			x.Kind, x.To, x.Notify, x.Body = hotline.KindAssessment, nil, []hotline.Party{"XC"}, &hotline.Words{Text: victim}
+		}, "victim-address", true},
 		"third's host":  {func(x *scene) { x.say("XC", "203.0.113.99") }, "foreign-address", true},
 		"label unknown": {func(x *scene) { x.Around.Unanswered = true }, "wider-label", true},
 		"RED for sure":  {func(x *scene) { x.TLP, x.Around.Unanswered = hotline.TLPRed, true }, "", false},
