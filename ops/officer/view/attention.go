@@ -58,7 +58,9 @@ func (p *Formatter) Advice(it *desk.Item) string {
 	} else if it.Reason != "" && it.Cause != desk.CauseUnreadable {
 		parts = append(parts, p.Text("attention.reason", "reason", p.Refusal(hotline.Code(OneLine(string(it.Reason))))))
 	}
-	if it.Cause == desk.CauseRejected || it.Cause == desk.CauseUnreadable {
+	if it.Cause == desk.CauseRejected && it.Reason == hotline.CodeCase {
+		parts = append(parts, p.Text("attention.send-anew"))
+	} else if it.Cause == desk.CauseRejected || it.Cause == desk.CauseUnreadable {
 		parts = append(parts, p.Text("attention.send-again"))
 	}
 	if it.Cause == "log-lost" {
@@ -69,7 +71,10 @@ func (p *Formatter) Advice(it *desk.Item) string {
 		if it.Duty.Peer != "" {
 			command = "hotline resend " + OneLine(string(it.Duty.Peer))
 		}
-		parts = append(parts, p.Text("attention.send-lists", "command", command))
+		if parts = append(parts, p.Text("attention.send-lists", "command", command)); it.Duty.Peer != "" {
+			parts[len(parts)-1] += "."
+			parts = append(parts, p.Text("attention.cases-lost"))
+		}
 	}
 	if age := prose.Age(p.Book, it.Age); age != "" {
 		parts = append(parts, codebook.Sentence(age))
