@@ -77,7 +77,7 @@ func Parse(f *Form, subjectID string, a Answers, c *hotline.SignedConvention, no
 		ReplaceObservations: a.isYes(schema.ReplaceObservations), WholeBody: a.Text(schema.WholeBody) != "",
 		answers: f.withAnswersFromOutcomes(a), convention: c}
 	in.Kind = in.Form.Kind
-	if err := cmp.Or(in.parseTraffic(a), f.checkAnswers(subjectID, a), CheckSuiteAllowsRequests(c, f, a),
+	if err := cmp.Or(in.parseTraffic(a, now), f.checkAnswers(subjectID, a), CheckSuiteAllowsRequests(c, f, a),
 		in.Form.fillHeader(&in.Header, in.answers), a.checkTimes(now), in.parseOwnFields(a)); err != nil {
 		return nil, err
 	}
@@ -197,7 +197,7 @@ func (f *Form) Check(subjectID string, a Answers) error {
 	if err != nil {
 		return err
 	}
-	if err := new(Input).parseTraffic(a); err != nil {
+	if err := new(Input).parseTraffic(a, 0); err != nil {
 		return err
 	}
 	if path := a.Text(schema.Attached); path != "" && f.Kind == hotline.KindEvidence {

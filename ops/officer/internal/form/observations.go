@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -18,14 +19,22 @@ import (
 // case.
 const NoRows = "none"
 
-// parseTraffic refuses observations and target addresses that cannot be parsed.
-func (in *Input) parseTraffic(a Answers) error {
+// parseTraffic refuses observations and target addresses that cannot be parsed. A refusal shows
+// the rows that a correction would give at now. If now is 0, such a refusal is left to a later call.
+func (in *Input) parseTraffic(a Answers, now hotline.Time) error {
 	// Use a leap year, so that a date without a year is valid even on 29 February.
-	now := time.Date(2096, time.December, 31, 0, 0, 0, 0, time.UTC)
+	anyDay := reading.Context{Now: time.Date(2096, time.December, 31, 0, 0, 0, 0, time.UTC)}
 	in.Observations = NonEmptyValues(a, schema.Observation)
-	read, err := ReadObservations(in.Observations, reading.Context{Now: now})
-	if err != nil {
-		return withOffers(err, in.Observations, reading.Context{Now: time.Now()})
+	read, err := ReadObservations(in.Observations, anyDay)
+	hasOffers := func(text string) bool { return len(reading.Offers(anyDay, text)) > 0 }
+	switch {
+	case err == nil:
+	case now != 0:
+		return withOffers(err, in.Observations, reading.Context{Now: time.UnixMilli(int64(now))})
+	case slices.ContainsFunc(in.Observations, hasOffers):
+		return nil
+	default:
+		return err
 	}
 	in.Rows = len(read.Rows)
 	in.Targets, err = ParseTargets(a)
