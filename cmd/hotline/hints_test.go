@@ -21,7 +21,7 @@ var byHand = map[string]bool{
 	"try again in a minute":                         true,
 	"run the command again and give the passphrase": true,
 	"run the same command again to go on from here": true, "start again": true, "nothing was signed": true,
-	"nothing was written": true,
+	"nothing was written":                       true,
 	"try again with the passphrase of this key": true,
 	"see --passphrase":                          true, "leave it out": true, "leave ID out": true,
 	"no statement of ID needs an acknowledgement": true,

@@ -37,6 +37,7 @@ type bed struct {
 	Browser *browser
 	closed  []error      // errors of conventions that failed to open
 	clock   *stillClock  // of the groups
+	profile string       // further lines of each officer's settings
 	wrongBy atomic.Int64 // how far the console's clock is ahead, in nanoseconds
 }
 
@@ -165,7 +166,7 @@ func (b *bed) session(g *group, post string) *officer.Session {
 	home := b.TempDir()
 	b.writeKey(home, keys.PurposeOfficer, b.XA.Officer(post))
 	settings := fmt.Sprintf("party = 'XA'\nofficer = %q\nkey = 'officer.key'\ndocuments = %q\nconvention = %q\n",
-		b.XA.Name(post), b.writeDocuments(g.documents), b.XA.Convention.ID)
+		b.XA.Name(post), b.writeDocuments(g.documents), b.XA.Convention.ID) + b.profile
 	if g.relay != nil {
 		settings += fmt.Sprintf("node = ['XA-1=%s']\n", g.relay.addr)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"golang.org/x/text/collate"
 	tags "golang.org/x/text/language"
@@ -14,6 +15,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -226,6 +228,22 @@ func markInvalidFields(fields []*field, failure *officer.Failure) (explained boo
 	return explained
 }
 
+// postedAnswers returns the answers of the posted form, with what the officer has chosen in the
+// paste box. A pasted text also gets the roles that they gave to the same fields before.
+func (r *request) postedAnswers(i *conventionSession, fields []officer.Field) officer.Answers {
+	sent := withTickedIndicators(r.PostForm)
+	a, memory, c := readAnswers(fields, sent), reading.Memory(i.Settings.Home), reading.Context{Now: time.UnixMilli(int64(r.now()))}
+	for n, text := range a[schema.Observation] {
+		if n == len(a[schema.Observation])-1 {
+			for _, correction := range postedCorrections(sent) {
+				text = memory.Correct(c, text, correction)
+			}
+		}
+		a[schema.Observation][n] = memory.Complete(c, text)
+	}
+	return a
+}
+
 // readAnswers reads the answers of a posted form. A field that the officer has emptied is an answer
 // without values. An untouched proposal is left out, so that it is proposed again to fit the other
 // answers.
@@ -280,10 +298,4 @@ func nonBlankValues(q officer.Field, values []string) []string {
 		}
 	}
 	return list
-}
-
-// option is one choice of a field.
-type option struct {
-	Value, Text, Note string
-	Chosen            bool
 }

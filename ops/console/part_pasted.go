@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode"
 
 	"example.org/hotline/hotline"
@@ -80,16 +79,16 @@ func pastedText(value string) string {
 
 // newPastedTable returns the rows in a field of a form of this kind. It returns nil for other
 // fields than "observation", and for a text that cannot be read, which the form reports itself.
-func (r *request) newPastedTable(i *conventionSession, k hotline.Kind, x *field) *pastedTable {
-	if x.Name != schema.Observation {
+func (r *request) newPastedTable(i *conventionSession, k hotline.Kind, name, text string) *pastedTable {
+	if name != schema.Observation {
 		return nil
 	}
-	read, err := i.Composer().ReadObservations(k, officer.Answers{x.Name: {x.Value}})
+	read, err := i.Composer().ReadObservations(k, officer.Answers{name: {text}})
 	if err != nil || len(read.Rows) == 0 && read.Unassigned == nil {
 		return nil
 	}
 	t := &pastedTable{Corrected: read.Corrected}
-	r.addPastedBox(t, read, x.Value)
+	r.addPastedBox(t, read, text)
 	for _, p := range reading.Unread(read) {
 		t.Unread = append(t.Unread, r.newPastedQuestion(p))
 	}
@@ -153,22 +152,6 @@ func (t *pastedTable) offerIndicators(a officer.Answers) {
 		t.Indicators = append(t.Indicators, option{Value: name, Chosen: slices.Contains(a[schema.Indicator], name)})
 	}
 	t.MoreIndicators = len(t.names) > most
-}
-
-// postedAnswers returns the answers of the posted form, with what the officer has chosen in the
-// paste box. A pasted text also gets the roles that they gave to the same fields before.
-func (r *request) postedAnswers(i *conventionSession, fields []officer.Field) officer.Answers {
-	sent := withTickedIndicators(r.PostForm)
-	a, memory, c := readAnswers(fields, sent), reading.Memory(i.Settings.Home), reading.Context{Now: time.UnixMilli(int64(r.now()))}
-	for n, text := range a[schema.Observation] {
-		if n == len(a[schema.Observation])-1 {
-			for _, correction := range postedCorrections(sent) {
-				text = memory.Correct(c, text, correction)
-			}
-		}
-		a[schema.Observation][n] = memory.Complete(c, text)
-	}
-	return a
 }
 
 func postedCorrections(sent url.Values) (list []string) {

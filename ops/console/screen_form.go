@@ -51,7 +51,7 @@ func (r *request) renderForm(i *conventionSession, f *officer.Form, u *unsentFor
 			shown[q.Name] = answer
 		}
 		x := r.newField(i, &q, answer)
-		x.Pasted = r.newPastedTable(i, f.Kind, x)
+		x.Pasted = r.newPastedTable(i, f.Kind, x.Name, x.Value)
 		if slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == schema.Indicator }) {
 			x.Pasted.offerIndicators(u.Answers)
 		}

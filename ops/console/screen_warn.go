@@ -267,7 +267,7 @@ func (r *request) newWarningField(i *conventionSession, w *officer.Warning, q of
 		}
 	}
 	x := r.newField(i, &q, answer)
-	x.Pasted = r.newPastedTable(i, hotline.KindDetection, x)
+	x.Pasted = r.newPastedTable(i, hotline.KindDetection, x.Name, x.Value)
 	x.Pasted.offerIndicators(typed)
 	x.Proposed = !answered && (x.Shape != "segments" || len(answer) > 0)
 	for n := range x.Options {

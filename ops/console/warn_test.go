@@ -285,14 +285,19 @@ func TestFormsOutliveTheirHit(t *testing.T) {
 	}
 }
 
-// Promise: a warning that withholds its targets offers to include the source addresses.
+// Promise: a warning keeps its sources. A row whose target no list places goes without it, and if no
+// row can go, the form offers to include the source addresses.
 func TestWarningWithoutTargetsOffersTheSources(t *testing.T) {
 	t.Parallel()
 	for suite := uint64(hotline.Suite1); suite <= hotline.MaxSuite; suite++ {
-		b := newBedUnder(t, suite, "O1", "hotline")
+		b := newParties(t, suite)
+		b.profile = "prefixes = ['198.51.100.0/24']\n"
+		b.open("O1", false, "hotline")
 		const place = "/warn/hotline"
 		answers := append([]string{"observation", "198.51.100.1 -> 203.0.113.60", "text", "A worm.", "target", ""},
 			allYes...)
+		b.Browser.Post(place, answers...).Has(`id="sign"`).Lacks("add-sources")
+		answers[1] = "198.51.100.1 -> 198.51.100.60" // a target of our own
 		b.Browser.Post(place, answers...).Has(`name="indicator" value="198.51.100.1&#10;"`)
 		b.Browser.Post(place, append(answers, "indicator", "198.51.100.1\n")...).Has(`id="sign"`).Lacks("add-sources")
 	}
