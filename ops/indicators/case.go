@@ -14,8 +14,8 @@ import (
 )
 
 // WriteCase returns all reports of a case, which must not be empty, as one file in STIX, MISP or
-// CSV. Each has every one of the case's [Listings], and says which are no longer listed or
-// retracted. id is the case's full name.
+// CSV. Each has every one of the case's [Listings], and says which are no longer listed,
+// disputed or retracted. id is the case's full name.
 func WriteCase(format, id string, reports []Report) ([]byte, error) {
 	switch format {
 	case CSV:
@@ -78,11 +78,15 @@ func encodeCSV(reports []Report, columns int) ([]byte, error) {
 		if l.State == Retracted {
 			status = "RETRACTED " + status
 		}
+		listing := string(l.State)
+		if l.isDisputed() {
+			listing = disputed
+		}
 		lines = append(lines, []string{kind, timeCell(t.First), timeCell(t.Last),
 			hotline.EscapeSpreadsheetFormulas(t.Protocol), t.Source, numberCell(uint64(t.SourcePort)),
 			t.Target, numberCell(uint64(t.TargetPort)), numberCell(t.Count),
 			hotline.EscapeSpreadsheetFormulas(l.Indicator + l.Network), status, l.TLP.String(), l.Report.Party,
-			string(l.State), l.Report.ID}[:columns])
+			listing, l.Report.ID}[:columns])
 	}
 	listings := Listings(reports)
 	for _, l := range listings {

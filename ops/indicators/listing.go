@@ -52,6 +52,11 @@ type Listing struct {
 	reported bool      // an alert or a follow-up has named it
 }
 
+// disputed is the word of exports for a listing of which isDisputed is true.
+const disputed = "disputed"
+
+func (l *Listing) isDisputed() bool { return l.State == NoLongerListed && l.RetractedBy != "" }
+
 // listed identifies what a listing is about.
 type listed struct {
 	row                hotline.TrafficRow
@@ -160,6 +165,7 @@ func Listings(reports []Report) []Listing {
 		named[i] = r.listings()
 	}
 	var list []Listing
+	owners := newClaims(reports)
 	place, holders := map[listed]int{}, map[listed][]*Report{}
 	for i, r := range ordered {
 		later := laterLists(ordered, i)
@@ -174,12 +180,10 @@ func Listings(reports []Report) []Listing {
 			if !l.reported { // repeating a value under a stricter label makes no secret of it
 				l.TLP, l.reported = hotline.StrictestTLP(l.TLP, r.TLP), r.holdsPresentList()
 			}
-			if r.Retracted.IsZero() {
-				holders[x] = append(holders[x], r)
-			}
-			if !r.Retracted.IsZero() || l.State == Added {
+			if !r.Retracted.IsZero() {
 				continue
 			}
+			holders[x] = append(holders[x], r)
 			if l.State == Retracted {
 				l.Report = r
 			}
@@ -189,12 +193,17 @@ func Listings(reports []Report) []Listing {
 				return (ordered[j].speaksOf(x) || ordered[j].corrects(ordered[:j], x)) &&
 					(ordered[j].TLP <= l.TLP || slices.Contains(named[j], x))
 			})
-			if l.State = Added; next >= 0 {
-				l.State, l.dropped = NoLongerListed, ordered[later[next]].Time
+			if next < 0 {
+				l.State = Added
+				owners.keep(x, r)
+				continue
+			}
+			replaced := ordered[later[next]].Time
+			if owners.drop(x, r, replaced); l.State != Added {
+				l.State, l.dropped = NoLongerListed, replaced
 			}
 		}
 	}
-	owners := newClaims(reports)
 	for x, n := range place {
 		owners.settle(&list[n], x, holders[x])
 	}
@@ -255,8 +264,8 @@ func (d droppedValues) marks(key string) []string {
 	switch l := d[key]; {
 	case l == nil:
 		return nil
-	case l.State == NoLongerListed && l.RetractedBy != "":
-		return []string{string(l.State), "disputed"}
+	case l.isDisputed():
+		return []string{string(l.State), disputed}
 	default:
 		return []string{string(l.State)}
 	}

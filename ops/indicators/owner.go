@@ -24,6 +24,9 @@ type claim struct {
 
 	stands    bool      // a statement that the owner has sent still names it
 	retracted time.Time // of the owner's last retraction of a statement with it
+
+	kept    bool      // a statement of the owner names it, and no later list replaces that
+	dropped time.Time // of the owner's last list that replaced one with it
 }
 
 func (c *claim) takenBack() bool { return !c.stands && !c.retracted.IsZero() }
@@ -78,6 +81,31 @@ func (all *claims) add(key listed, position int, r *Report) {
 		c.retracted = r.Retracted
 	case r.Retracted.IsZero() && r.Kind != hotline.KindDetection && r.Kind != hotline.KindAssessment:
 		c.stands = true // those two cannot be retracted, and so prove nothing by standing
+	}
+}
+
+// ownedBy returns the claim to a value if the author of r is its owner, or nil.
+func (all *claims) ownedBy(x listed, r *Report) *claim {
+	if all == nil {
+		return nil
+	}
+	if c := all.of[canonical(x)]; c != nil && c.owner == r.Party {
+		return c
+	}
+	return nil
+}
+
+// keep notes that r names a value, and that no later list replaces r.
+func (all *claims) keep(x listed, r *Report) {
+	if c := all.ownedBy(x, r); c != nil {
+		c.kept = true
+	}
+}
+
+// drop notes that r names a value, and when a later list replaced r.
+func (all *claims) drop(x listed, r *Report, at time.Time) {
+	if c := all.ownedBy(x, r); c != nil {
+		c.dropped = at
 	}
 }
 
@@ -143,8 +171,8 @@ func (all *claims) to(x listed) (first *claim, takenBack bool) {
 	return first, takenBack
 }
 
-// settle gives a listing its owner, and applies the owner's retraction to the copies. holders has
-// the reports that name the value and stand.
+// settle gives a listing its owner, and applies the owner's removal or retraction to the copies.
+// holders has the reports that name the value and stand.
 func (all *claims) settle(l *Listing, x listed, holders []*Report) {
 	l.Owner, l.OwnerTLP, l.Readers = l.Report.Party, l.TLP, l.Report.To
 	if all == nil {
@@ -154,7 +182,11 @@ func (all *claims) settle(l *Listing, x listed, holders []*Report) {
 	if c == nil {
 		return
 	}
-	l.Owner, l.OwnerTLP, l.PassOn, l.Readers = c.owner, c.label, c.passOn, cmp.Or(all.of[canonical(x)], c).readers
+	whole := cmp.Or(all.of[canonical(x)], c)
+	l.Owner, l.OwnerTLP, l.PassOn, l.Readers = c.owner, c.label, c.passOn, whole.readers
+	if l.State == Added && !whole.kept && !whole.dropped.IsZero() {
+		l.State, l.dropped = NoLongerListed, whole.dropped
+	}
 	if !takenBack || holders == nil || slices.ContainsFunc(holders, func(r *Report) bool { return r.Party == c.owner }) {
 		return
 	}
