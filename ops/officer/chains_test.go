@@ -15,16 +15,19 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-var firstChain = flag.Uint64("chains.first", 1, "first seed of TestValuesStayTheirOwners")
+var (
+	firstChain = flag.Uint64("chains.first", 1, "first seed of TestValuesStayTheirOwners")
+	longChains = flag.Uint64("chains.long", 120, "number of its chains in a long run")
+)
 
 // Promise: whatever three parties and an adviser do with what their desks propose, no value under
 // RED or AMBER+STRICT reaches a third, and nothing that its owner took back is exported for
-// blocking. Nothing else is lost. A long run plays 1,000 chains.
+// blocking. Nothing else is lost. The step heavy of .ci/run plays 1,000 chains.
 func TestValuesStayTheirOwners(t *testing.T) {
 	t.Parallel()
 	chains := uint64(40)
 	if long.Asked() {
-		chains = 1000
+		chains = *longChains
 	}
 	w, done := newParties(t), map[string]int{}
 	for seed := *firstChain; seed < *firstChain+chains && !t.Failed(); seed++ {
@@ -44,6 +47,27 @@ func TestValuesStayTheirOwners(t *testing.T) {
 		}
 	}
 	t.Log(done)
+}
+
+// Promise: a state that warns us of our own inquiry cannot unblock our values by retracting its
+// warning, unless we have retracted the inquiry too.
+func TestCopierCannotUnblockOurValue(t *testing.T) {
+	t.Parallel()
+	c := &chain{parties: newParties(t)}
+	const source = "203.0.113.100"
+	xa, xb, text := c.desks["XA"], c.desks["XB"], []string{"Words."}
+	c.must(c.sendForm(xa, hotline.KindInquiry, "", Answers{"to": {"XB"}, "question": text, "request": {"stop"},
+		"observation": {"2026-01-01 00:10:07 TCP " + source + ":4444 -> 198.51.100.1:443"}}))
+	inquiry := c.last(hotline.KindInquiry)
+	c.must(c.warn(xb, inquiry.ID.String(), Answers{"to": {"XA"}, "text": text}))
+	alert := c.last(hotline.KindAlert)
+	c.must(c.sendForm(xa, hotline.KindInquiry, alert.ID.String(), Answers{"to": {"XB"}, "question": text, "request": {"stop"}}))
+	for _, x := range []loggedStatement{alert, inquiry} {
+		c.must(c.sendForm(c.desks[x.Header.From], hotline.KindRetract, x.ID.String(), Answers{"reason": {"mistaken"}, "text": text}))
+		if blocked := c.blocked("XA", *alert.InCase()); strings.Contains(blocked, source) != (x.ID == alert.ID) {
+			t.Errorf("after the retraction of the %s, XA blocks %q", x.Header.Kind, blocked)
+		}
+	}
 }
 
 // chain is one game. Each value occurs once in it, so that the test knows its owner without the

@@ -338,10 +338,15 @@ func (f *CaseFile) isOpen(v casefile.Viewpoint, owed []desk.DutyView) bool {
 
 // Needs returns what a case's page reads, as far as the index can tell.
 func (c *Index) Needs(id hotline.CaseID, self hotline.Party) needs.Needs {
-	for _, e := range c.File(id).Entries {
+	entries, retracted := c.File(id).Entries, false
+	for _, e := range entries {
 		if e.Kind == hotline.KindInquiry && e.from != self {
 			return needs.OfCase(id, e.Time)
 		}
+		retracted = retracted || e.Kind == hotline.KindRetract && e.from == id.Party
+	}
+	if retracted && id.Party != self {
+		return needs.OfCorrectedCase(id, entries[0].Time)
 	}
 	return needs.OfCase(id, 0)
 }

@@ -84,6 +84,14 @@ func OfCase(id hotline.CaseID, asked hotline.Time) Needs {
 	return n
 }
 
+// OfCorrectedCase is OfCase for a case of another party that has retracted something in it. The
+// page looks for our inquiries before the case was opened.
+func OfCorrectedCase(id hotline.CaseID, opened hotline.Time) Needs {
+	n := OfCase(id, 0)
+	n.lists = append(n.lists, &desk.Request{Inbox: OnwardInquiriesSince(max(0, opened-RecentSpan))})
+	return n
+}
+
 // WholeCase returns the request for the list of a case together with its newest statements.
 func WholeCase(id hotline.CaseID) *desk.Request {
 	return Gather(*desk.InboxOfCase(id), 0, ConversationPage)

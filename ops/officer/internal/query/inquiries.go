@@ -8,10 +8,12 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -151,11 +153,15 @@ func findAdopted(ctx context.Context, s *Log, c *history.Case) (inquiry *desk.In
 }
 
 // AddOrigins gives a case the one whose inquiry it passes on or adopts, so that a value which its
-// owner has taken back there is taken back here too.
+// owner has taken back there is taken back here too. Another party's case gets those of our
+// inquiries that it may adopt.
 func (s *Log) AddOrigins(ctx context.Context, c *history.Case) error {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
 	origin := c.Origin()
+	if origin == nil && c.ID.Party != s.Party() {
+		return addOurInquiries(ctx, s, c)
+	}
 	if origin == nil {
 		return addAdoptedCase(ctx, s, c, false)
 	}
@@ -167,6 +173,40 @@ func (s *Log) AddOrigins(ctx context.Context, c *history.Case) error {
 		return nil
 	}
 	return err
+}
+
+// addOurInquiries fetches the standing inquiries with which we opened cases with the party of c
+// before c began. Its warning does not say that it adopts one, so that party would pass for the
+// owner of our values, and could unblock them. That matters only once it has retracted something
+// that another party repeats.
+func addOurInquiries(ctx context.Context, s *Log, c *history.Case) error {
+	retracts := func(e *history.Entry) bool { return e.Kind == hotline.KindRetract && e.From == c.ID.Party }
+	unblocked := func(l indicators.Listing) bool { return l.RetractedBy == string(c.ID.Party) }
+	if !slices.ContainsFunc(c.Entries, retracts) || !slices.ContainsFunc(c.Addresses(), unblocked) {
+		return nil
+	}
+	first := c.Entries[0]
+	r := needs.OnwardInquiriesSince(max(0, first.Time-needs.RecentSpan))
+	var all []desk.InboxItem
+	var asked []*history.Entry
+	err := s.Conn.ScanLog(ctx, *r, func(it *desk.InboxItem) (bool, error) {
+		all = append(all, *it)
+		opens := it.Kind == hotline.KindInquiry && it.Re == nil && history.NothingPrecedes(it)
+		if opens && it.Index < first.Index && it.Time >= r.Since && it.Status == first.Status && slices.Contains(it.To, c.ID.Party) {
+			asked = append(asked, &history.Entry{InboxItem: *it})
+		}
+		return it.Time >= r.Since && len(asked) < maxRecentStatements, nil
+	})
+	if err != nil {
+		return err
+	}
+	files := history.FilesOf(all...)
+	asked = slices.DeleteFunc(asked, func(e *history.Entry) bool { return files.Retracted(e.InboxItem) })
+	if err := s.Conn.OpenEntries(ctx, asked); err != nil {
+		return err
+	}
+	c.Origins = seq.Map(asked, func(e *history.Entry) *history.Case { return history.New(*e.Case, s.Party(), []*history.Entry{e}) })
+	return nil
 }
 
 // addAdoptedCase fetches the case of the inquiry that c adopts. Unless always is set, it does so
