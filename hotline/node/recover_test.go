@@ -231,11 +231,13 @@ func TestRecoveryAsksForTheListsAgain(t *testing.T) {
 	a.recover(t, order, recovery.Opened)
 	w.startAll(a)
 
-	until(t, "both sides ask", func() bool { return asks(a, "") && asks(b, "XA") && finding(a.nodes[0], "no-lists") != nil })
-	if report := b.nodes[0].Ready(); !strings.Contains(report.String(), "hotline resend XA") {
-		t.Errorf("the peer's report: %s", report)
+	until(t, "both sides ask", func() bool { return asks(a, "") && asks(b, "XA") })
+	for p, advice := range map[*party]string{a: "hotline contacts send again", b: "hotline resend XA"} {
+		if report := p.nodes[0].Ready(); !strings.Contains(report.String(), advice) || finding(p.nodes[0], "no-lists") != nil {
+			t.Errorf("want only the advice %q: %s", advice, report)
+		}
 	}
 	sendNumbers(a, "XB")
 	sendNumbers(b, "XA")
-	until(t, "neither does", func() bool { return !asks(a, "") && !asks(b, "XA") && finding(a.nodes[0], "no-lists") == nil })
+	until(t, "neither does", func() bool { return !asks(a, "") && !asks(b, "XA") })
 }

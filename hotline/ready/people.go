@@ -240,12 +240,11 @@ func (c *readinessChecker) checkList(kind hotline.Kind, lacking []hotline.Party,
 	others := slices.DeleteFunc(hotline.Strings(lacking), func(p string) bool { return p == string(own) })
 	switch {
 	case len(others) == len(lacking):
+	case c.Directory.Generation > 1: // no finding, because a script for a recovery ends when we are ready
+		c.advice = append(c.advice, fmt.Sprintf("we can read no %s of ours since the recovery: %s again", what, fix))
 	case slices.Contains(c.MustSend, kind.String()):
 		f := c.addFinding(noLists, nil, "we have not sent our %s, which other parties need %s, or have destroyed their key",
 			what, purpose)
-		if c.Directory.Generation > 1 {
-			f.Text = fmt.Sprintf("we have not sent our %s since the recovery, or have destroyed their key", what)
-		}
 		f.Fix = fix + " at a technician's or liaison's desk (INSTALL.md, Numbers and networks)"
 	default:
 		c.advice = append(c.advice, fmt.Sprintf("we can read no %s of ours, which other parties need %s: %s",
