@@ -37,7 +37,7 @@ func newAuditBed(t *testing.T) *auditBed {
 			t.Fatalf("%v: %s", err, out)
 		}
 	}
-	opened, err := chromium.Open("audit", browser.Look{URL: "file://" + built, Width: 1280, Height: 800})
+	opened, err := chromium.Open("audit", browser.Look{URL: "file://" + built, Width: 1280, Height: 800, Offline: true})
 	if err != nil {
 		t.Fatal(err)
 	}

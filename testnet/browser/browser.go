@@ -178,6 +178,7 @@ type Look struct {
 	Dark     bool   `json:"dark,omitempty"`
 	NoScript bool   `json:"no_script,omitempty"`
 	Password string `json:"password,omitempty"` // for HTTP authentication
+	Offline  bool   `json:"offline,omitempty"`  // every request but that for URL is a fault
 	// open the page in Firefox; see firefox.mjs for what it can do
 	Firefox bool `json:"firefox,omitempty"`
 }

@@ -52,7 +52,7 @@ async function open({ page: name, with: how }) {
 	page.faults = [];
 	page.on("pageerror", (e) => page.faults.push(`script: ${e.message}`));
 	page.on("console", (m) => m.type() === "error" && page.faults.push(`${m.text()} ${m.location().url}`));
-	if (how.url.startsWith("file:")) { // A page from a file needs nothing else.
+	if (how.offline) {
 		context.on("request", (r) => r.url() === how.url || r.url().startsWith("blob:") || page.faults.push(`request: ${r.url()}`));
 	}
 	page.on("dialog", (d) => d.accept());
