@@ -72,10 +72,15 @@ func (f *statementPage) buildResponse(r *request, i *conventionSession, body hot
 func statementView(r *request, i *conventionSession) (*response, error) {
 	id := r.PathValue("id")
 	v, st, body, err := i.Reader().Read(r.Context(), id)
-	if st == nil {
-		if hotline.CodeOf(err) == hotline.CodeNotFound {
-			return draftView(r, i, id, err)
+	if st == nil && hotline.CodeOf(err) == hotline.CodeNotFound {
+		if page, err := draftView(r, i, id, err); hotline.CodeOf(err) != hotline.CodeNotFound {
+			return page, err
 		}
+		// A colleague may have released the draft between the two questions.
+		r.act.Forget()
+		v, st, body, err = i.Reader().Read(r.Context(), id)
+	}
+	if st == nil {
 		return nil, err
 	}
 	if err := i.Reader().MarkRetracted(r.Context(), &v.Item); err != nil && i.Warn != nil {
