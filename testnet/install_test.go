@@ -14,6 +14,7 @@ import (
 	"golang.org/x/mod/module"
 	modzip "golang.org/x/mod/zip"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/testnet/long"
 )
 
@@ -26,7 +27,7 @@ const installLimit = 10 * time.Minute
 func TestInstallFromModuleProxy(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	long.Test(t, "compiles the programs anew")
-	const version = "v1.0.0"
+	version := strings.TrimSuffix(hotline.ThisBuild().Version, "+dirty")
 	proxy := httptest.NewServer(http.FileServer(http.Dir(moduleProxy(t, version))))
 	defer proxy.Close()
 	cache := strings.TrimSpace(command(t, "..", nil, "go", "env", "GOMODCACHE"))
