@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -16,7 +17,8 @@ import (
 // that is overdue.
 type alarm struct {
 	view.Task
-	in *conventionSession
+	in   *conventionSession
+	turn int // set by sortByDeadline
 }
 
 // summarySentence returns a sentence that says which alarm waits, without any of the statement's
@@ -44,7 +46,7 @@ func (c *Console) alarms() (list []alarm) {
 	for _, i := range c.conventionSessions() {
 		if p := i.currentStatus(); p.Agenda != nil {
 			for _, t := range p.Agenda.Alarms {
-				list = append(list, alarm{t, i})
+				list = append(list, alarm{Task: t, in: i})
 			}
 		}
 	}
@@ -57,8 +59,36 @@ func (c *Console) alarms() (list []alarm) {
 	return list
 }
 
-// shownFor is how long the console shows a recent acknowledgement or page.
-const shownFor = 10 * time.Minute
+// sortByDeadline puts alarms into the order of Now: equally urgent ones by deadline. The parties
+// still take turns, so that none can fill the cards. What rings is announced in the group's order,
+// which has the newest first.
+func sortByDeadline(list []alarm) []alarm {
+	type queue struct {
+		in      *conventionSession
+		peer    hotline.Party
+		class   hotline.Duty
+		urgency hotline.Urgency
+	}
+	deadline := func(a *alarm) hotline.Time { return cmp.Or(a.Deadline, math.MaxInt64) }
+	slices.SortStableFunc(list, func(a, b alarm) int {
+		return cmp.Or(cmp.Compare(min(a.Count, 2), min(b.Count, 2)), cmp.Compare(deadline(&a), deadline(&b)))
+	})
+	turns := map[queue]int{}
+	for n, a := range list {
+		q := queue{a.in, a.Peer, a.Class, hotline.Urgency{Status: a.Status, Precedence: a.Precedence}}
+		list[n].turn = turns[q]
+		turns[q]++
+	}
+	slices.SortStableFunc(list, func(a, b alarm) int {
+		return cmp.Or(view.CompareUrgency(&a.Task, &b.Task), cmp.Compare(a.turn, b.turn))
+	})
+	return list
+}
+
+const (
+	shownFor    = 10 * time.Minute // how long the console shows a recent page
+	justDoneFor = time.Minute      // and a recent acknowledgement
+)
 
 // bellPauses holds the time between two bells in the terminal.
 var bellPauses = map[view.Ring]time.Duration{view.RingFlash: 3 * time.Second, view.RingSlow: time.Minute,

@@ -37,3 +37,30 @@ func TestFormOffersTheFactsOfItsSuite(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a card's largest words are the sector and the kind of attack, or else the title. A fact
+// that says nothing is only under "Exactly this is signed".
+func TestLargestWordsSaySomething(t *testing.T) {
+	t.Parallel()
+	b := newBedUnder(t, hotline.Suite3, "L1", "hotline")
+	body := &hotline.Alert{Facts: hotline.Facts{Nature: 3, Category: 5, Relation: 4, Actor: 1, State: 1, Title: "Portal down"}}
+	alert := b.XB.By(b.alert().Header, body, "R1")
+	b.Group.Take(alert)
+	b.Until("/", `XB warns (ongoing)</span> <q dir="auto">Portal down</q></h2>`)
+	shown, exact, _ := strings.Cut(b.Browser.Get("/statement/hotline/"+alert.ID.String()).Text, "Exactly this is signed")
+	if strings.Contains(shown, "not assessed") || !strings.Contains(exact, "not assessed") {
+		t.Errorf("before the fold:\n%s", shown)
+	}
+}
+
+// Promise: the main part of the warning form asks for the sector and the kind of attack.
+func TestWarningFormAsksWhatIsAttacked(t *testing.T) {
+	t.Parallel()
+	form := newBedUnder(t, hotline.Suite3, "O1", "hotline").Browser.Get("/warn")
+	main, folds, _ := strings.Cut(form.Text, `<details class="card fold"`)
+	summary, _, _ := strings.Cut(folds, "</summary>")
+	if !strings.Contains(main, `name="sector"`) || !strings.Contains(main, `name="incident"`) ||
+		strings.Contains(summary, "Not assessed") {
+		t.Error(form.Text)
+	}
+}

@@ -218,3 +218,26 @@ func TestSystemMarksSilentNode(t *testing.T) {
 	b.Refresh()
 	b.Until("/system", `XA-3</bdi> <b class="badge bad">Does not answer`).Has("A node does not answer.", "XA-2</bdi></li>")
 }
+
+// Promise: equally urgent cards are in the order of their deadlines, and an acknowledgement is "just
+// done" for a minute.
+func TestNowListsByDeadline(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	var texts []*hotline.Statement
+	for _, words := range []string{"The older.", "The newer."} {
+		st := b.XB.By(b.XB.Header(hotline.KindText, b.Time(), hotlinetest.To("XA"), hotlinetest.Precedence(hotline.Flash)),
+			&hotline.Note{Text: words}, "L1")
+		texts = append(texts, st)
+		b.Group.Take(st)
+		b.Pass(time.Second)
+	}
+	now := b.Until("/", "The older.", "The newer.")
+	if strings.Index(now.Text, "The older.") > strings.Index(now.Text, "The newer.") {
+		t.Error("the later deadline comes first")
+	}
+	b.Group.Take(b.XA.Acknowledgement(b.Time(), texts[0]))
+	b.Until("/", "Just done")
+	b.Pass(time.Minute)
+	b.Browser.Get("/").Lacks("Just done")
+}

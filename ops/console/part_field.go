@@ -141,6 +141,16 @@ func (r *request) summarizeChoices(x *field) string {
 
 var partyFields = []string{schema.To, schema.Notify, schema.Adviser}
 
+// Sole returns the only possible releaser, about whom nobody needs to be asked, or "".
+func (x *field) Sole() string { return soleReleaser(&x.Question) }
+
+func soleReleaser(q *officer.Question) string {
+	if q.Name != schema.Releaser || !q.Must || len(q.Choices) != 1 {
+		return ""
+	}
+	return q.Choices[0].Answer
+}
+
 // EmptyChoiceTextKey returns the text key of a menu's empty choice, or "" if the field always has a
 // value.
 func (x *field) EmptyChoiceTextKey() string {

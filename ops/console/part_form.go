@@ -49,7 +49,7 @@ func (f collapsibleSection) SelectionSummary() (list []string) {
 	for _, x := range f.Fields {
 		if x.Name == schema.TLP {
 			list = append(list, "TLP:"+x.Value)
-		} else if x.Name != schema.Actor && x.summary != "" {
+		} else if x.summary != "" && x.Value != schema.ByFlag(x.Name).Neutral {
 			list = append(list, x.summary)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -16,12 +17,15 @@ type wording struct {
 	Advice   []string // the coded advice
 	Words    string   // free text
 	Language string   // of Words
+	// TitleLeads is set if the title says more than the headline, which is made from codes.
+	TitleLeads bool
 }
 
 func newWording(format *view.Formatter, body hotline.Body) wording {
 	w := wording{Title: view.TitleOf(body), Words: strings.TrimSpace(view.TextOf(body)), Language: view.LanguageOf(body)}
 	if f := view.FactsOf(body); f != nil {
 		w.Advice = format.TranslateCodes("advice", f.Advice)
+		w.TitleLeads = w.Title != "" && !prose.NamesAttack(f)
 	}
 	return w
 }

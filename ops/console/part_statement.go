@@ -18,7 +18,7 @@ type statementLayout struct {
 	Headline string
 	Traffic  view.TrafficTable
 	Rows     []view.Row // the rest of the content
-	Protocol []view.Row // ids, signers and times of issue
+	Protocol []view.Row // ids, signers, times of issue, and facts that say nothing
 	Meaning  []string   // what the statement does not imply
 }
 
@@ -40,7 +40,7 @@ func (r *request) newStatementLayout(b *codebook.Book, h *hotline.Header, body h
 		switch {
 		case row.Name == "":
 			x.Meaning = append(x.Meaning, row.Value)
-		case slices.Contains(protocolLabels, row.Label), row.Label == "observations" && !split:
+		case slices.Contains(protocolLabels, row.Label), row.Neutral, row.Label == "observations" && !split:
 			x.Protocol = append(x.Protocol, row)
 		case row.Label == "acknowledge":
 			// This row shows a terminal command, which is of no use in a browser.

@@ -16,6 +16,7 @@ type warningReviewPage struct {
 	Alerts    []addressedAlert
 	Decisions []view.Row            // the convention's questions with their answers
 	Records   []officer.WarningText // the detection and the assessments
+	Neutral   []view.Row            // the facts of Records that say nothing
 	Follows   *signingEffects
 	Claims    []string // sentences that say which party lists each target as its own
 	Cautions  cautions
@@ -77,7 +78,11 @@ func (r *request) newWarningReview(s *confirmation, review *officer.SigningRevie
 			}
 		}
 		text.Rows = slices.DeleteFunc(text.Rows, func(row view.Row) bool {
-			return row.Label == "answers" || row.Name == "" || row.Label == "verdict" && h.Verdict == hotline.Notifiable
+			if row.Neutral && !slices.Contains(d.Neutral, row) {
+				d.Neutral = append(d.Neutral, row)
+			}
+			return row.Neutral || row.Label == "answers" || row.Name == "" ||
+				row.Label == "verdict" && h.Verdict == hotline.Notifiable
 		})
 		if len(text.Rows) > 0 {
 			d.Records = append(d.Records, text)

@@ -34,8 +34,9 @@ type reportForm struct {
 type shortField struct {
 	Name, Label string
 	Choices     []option
-	Several     bool // any number of choices can be chosen, also none
-	Values      bool // the choices are addresses or indicators
+	Sole        string // the only possible answer, which is sent without a question; or ""
+	Several     bool   // any number of choices can be chosen, also none
+	Values      bool   // the choices are addresses or indicators
 }
 
 // maxReportSubjects limits the statements that the short form offers. The full form has them all.
@@ -152,7 +153,7 @@ func preselectedChoice(i *conventionSession, kind hotline.Kind, about *view.Entr
 }
 
 func (r *request) newShortFormField(q *officer.Question, chosen ...string) shortField {
-	f := shortField{Name: q.Name, Label: r.Text(q.Label)}
+	f := shortField{Name: q.Name, Label: r.Text(q.Label), Sole: soleReleaser(q)}
 	for _, c := range q.Choices {
 		x := option{Value: c.Answer, Text: c.Answer, Chosen: slices.Contains(chosen, c.Answer)}
 		if c.Text != "" {

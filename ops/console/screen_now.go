@@ -57,7 +57,7 @@ func nowView(r *request) (*response, error) {
 	slices.SortStableFunc(n.Tasks, byUrgency)
 	slices.SortStableFunc(n.Later, byDeadline)
 	var rows []task
-	for _, a := range r.console.alarms() {
+	for _, a := range sortByDeadline(r.console.alarms()) {
 		if t := r.newTask(a.in, a.Task); len(n.Cards) < maxAlarmCards && a.AlarmSound() != view.RingChime {
 			if len(n.Cards) == 0 {
 				n.Next = r.markSelfInRungs(a.nextRungs(), a.in.Self.Name)
@@ -99,7 +99,7 @@ func (n *nowPage) addConvention(r *request, i *conventionSession, p *cachedStatu
 		n.MoreHits += p.Status.Triage - min(p.Status.Triage, uint64(len(p.Hits)))
 	}
 	for _, a := range p.Answers {
-		if now-a.At < hotline.Time(shownFor.Milliseconds()) {
+		if now-a.At < hotline.Time(justDoneFor.Milliseconds()) {
 			n.Answers = append(n.Answers, acknowledgementRow{a, i.Name})
 		}
 	}

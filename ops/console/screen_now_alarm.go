@@ -2,7 +2,6 @@ package console
 
 import (
 	"slices"
-	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
@@ -18,6 +17,7 @@ type alarmCard struct {
 	task
 	Author                string   // the other party, or our colleague
 	Title, Text, Language string   // the author's own words
+	TitleLeads            bool     // see wording
 	Advice, Taken         []string // the sender's advice and measures, as sentences
 	Requests              []string
 	Addresses             []string // networks and indicators
@@ -36,7 +36,11 @@ func (r *request) newAlarmCard(i *conventionSession, t task) alarmCard {
 	if t.Header == nil {
 		return c
 	}
-	c.Title, c.Text, c.Language = view.TitleOf(t.Body), strings.TrimSpace(view.TextOf(t.Body)), view.LanguageOf(t.Body)
+	w := newWording(r.formatter(), t.Body)
+	c.Title, c.Text, c.Language, c.TitleLeads = w.Title, w.Words, w.Language, w.TitleLeads && t.Correction == nil
+	if t.Outcomes != nil {
+		c.Text = omitIfGeneratedText(c.Text, c.Language, t.Header)
+	}
 	if c.Author = r.formatter().PartyName(t.Header.From); t.Header.From == i.Party() && len(t.Header.Authors) > 0 {
 		c.Author = i.Profile().OfficerName(i.Party(), t.Header.Authors[0])
 	}

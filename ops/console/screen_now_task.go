@@ -16,12 +16,13 @@ type task struct {
 	view.Task
 	Instrument string
 	Headline   string
-	Corrects   []string // see describeCorrection
-	Words      string   // the first words of the subject
-	Link       string   // path of the subject's case, or of the subject
-	Act, Label string   // path and text of the button; "" if it is someone else's turn
-	Report     string   // what the officer has to report; "" for other tasks
-	Who        string   // says who must write the report instead, or is ""
+	Corrects   []string      // see describeCorrection
+	Outcomes   []bulletPoint // what a reply or a confirmation that waits for a signature says in codes
+	Words      string        // the first words of the subject
+	Link       string        // path of the subject's case, or of the subject
+	Act, Label string        // path and text of the button; "" if it is someone else's turn
+	Report     string        // what the officer has to report; "" for other tasks
+	Who        string        // says who must write the report instead, or is ""
 
 	Trouble, Remedy string // what has gone wrong with the subject, and what to do; or ""
 	Party           string // the peer's name, if it has to be telephoned
@@ -37,6 +38,11 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 	case of.Header != nil:
 		t.Headline = p.Headline(of.Header, of.Body, i.Party())
 		t.Retracted = of.ShowsRetraction() && i.isRetracted(of.Case, of.Header.From, of.Subject)
+		if h := of.Header; (h.Disposition != 0 || h.Confirms != 0) && (of.Class == hotline.DutyAcknowledge || of.Signer != "") {
+			if t.Outcomes = r.headerBulletPoints(h); omitIfGeneratedText(view.TextOf(of.Body), view.LanguageOf(of.Body), h) == "" {
+				t.Words = ""
+			}
+		}
 	case of.Class == hotline.DutyAcknowledge:
 		t.Headline = r.translate("from-unread", "party", p.PartyName(of.Peer))
 	default:

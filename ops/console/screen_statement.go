@@ -34,6 +34,7 @@ type statementPage struct {
 	Case     *hotline.CaseID // nil if the statement is in no case that our log holds
 	Traffic  view.TrafficTable
 	Details  []view.Row
+	Neutral  []view.Row // facts that say nothing
 	Envelope []view.Row // who sent it to whom, and when
 	Proofs   []view.Row // hashes and entry numbers
 	Unproven string     // why the signatures are invalid; "" if they are valid
@@ -53,6 +54,8 @@ func (f *statementPage) buildResponse(r *request, i *conventionSession, body hot
 	f.Traffic = view.NewTrafficTable(t, len(t.Rows), i.Time())
 	for _, row := range f.Letter.Fields {
 		switch {
+		case row.Neutral:
+			f.Neutral = append(f.Neutral, row)
 		case slices.Contains(technicalLabels, row.Label):
 			f.Proofs = append(f.Proofs, row)
 		case slices.Contains(envelopeLabels, row.Label):

@@ -40,8 +40,8 @@ type warnPage struct {
 
 // mainOrder lists the main questions in the order of warn.html. They include each required
 // question that may lack a proposal.
-var mainOrder = []string{schema.Observation, schema.Title, schema.Text, schema.State, schema.To, schema.Target,
-	schema.Precedence, schema.Status, schema.Releaser,
+var mainOrder = []string{schema.Observation, schema.Title, schema.Text, "sector", schema.Incident, schema.State,
+	schema.To, schema.Target, schema.Precedence, schema.Status, schema.Releaser,
 	schema.Answer, schema.Always, schema.Verdict}
 
 // conventionsOpenToWarnings returns the names of the conventions under which the officer can begin

@@ -171,8 +171,12 @@ func (i *conventionSession) fetchLineTests(ctx context.Context,
 // prefetchCaseTitleSources prefetches the statements that give the cases of the first alarms their
 // titles, because the view Now sends no request to a node. It returns nil if there are none.
 func (i *conventionSession) prefetchCaseTitleSources(ctx context.Context,
-	alarms []view.Task) (m map[hotline.ID]*decryptedStatement) {
-	for _, t := range alarms[:min(len(alarms), maxAlarmCards)] {
+	tasks []view.Task) (m map[hotline.ID]*decryptedStatement) {
+	var alarms []alarm
+	for _, t := range tasks {
+		alarms = append(alarms, alarm{Task: t})
+	}
+	for _, t := range sortByDeadline(alarms)[:min(len(alarms), maxAlarmCards)] {
 		if o := i.readCaseTitleSource(ctx, t.Header); o != nil && o.ID != t.Subject {
 			if m == nil {
 				m = map[hotline.ID]*decryptedStatement{}

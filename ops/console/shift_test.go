@@ -91,3 +91,15 @@ func TestWiderHandoverGetsACaution(t *testing.T) {
 	post("TLP:RED").Has("TLP:RED").Lacks("allows more readers")
 	post("TLP:AMBER").Has("TLP:AMBER allows more readers than TLP:RED")
 }
+
+// Promise: a test of the line is handed over only while it waits, and hides no conversation.
+func TestHandoverLeavesOutGoodLineTests(t *testing.T) {
+	t.Parallel()
+	b := newBed(t, "L1")
+	test := b.XB.By(b.XB.Header(hotline.KindText, start, hotlinetest.To("XA"), hotlinetest.Status(hotline.Test)),
+		&hotline.Note{Text: "Test of the line."}, "L1")
+	b.Group.Take(b.XB.Text(start-1, "XA", "How are you?"), test)
+	b.Until("/shift", "- XB: Test of the line.")
+	b.Group.Take(b.XA.Acknowledgement(start, test))
+	b.Until("/shift", "- XB: How are you?").Lacks("Test of the line.")
+}

@@ -90,7 +90,9 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		"isWords": func(row view.Row) bool { return slices.Contains(wordsLabels, row.Label) },
 		"contentRows": func(rows []view.Row) []view.Row {
 			others := slices.Concat(wordsLabels, protocolLabels, []string{"title", "translation", "tlp"})
-			return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool { return slices.Contains(others, row.Label) })
+			return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool {
+				return row.Neutral || slices.Contains(others, row.Label)
+			})
 		},
 		"protocolRows": func(rows []view.Row) []view.Row {
 			return slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool {

@@ -10,7 +10,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -79,7 +79,7 @@ func (p *page) beginning(f *casefile.File, facts *hotline.Facts) string {
 func (p *page) event(f *hotline.Facts) string {
 	var words []string
 	add := func(field string, code uint8) {
-		if !policy.SaysNothing(field, code) {
+		if !prose.SaysNothing(field, code) {
 			words = append(words, p.Fact(field, int(code)))
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/options"
-	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/internal/signers"
 )
@@ -101,8 +101,9 @@ func (p *Fields) addValue(name, language string, value any) {
 	case []hotline.Party:
 		p.addLabelledRow(name, p.Parties(v))
 	case uint8:
-		if !p.Brief || !policy.SaysNothing(name, v) {
+		if neutral := prose.SaysNothing(name, v); !p.Brief || !neutral {
 			p.addLabelledRow(name, p.codeText(name, int(v)))
+			p.Rows[len(p.Rows)-1].Neutral = neutral
 		}
 	case []uint16:
 		p.addLabelledRow(name, p.codeListText(name, v))

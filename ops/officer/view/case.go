@@ -167,7 +167,7 @@ type CaseAction struct {
 type Peer struct {
 	desk.PeerView
 	OpenCases int
-	// LastText is the newest text outside any case. It is zero if there is none.
+	// LastText is the newest text outside any case, or zero. A TEST counts only while it waits.
 	LastText    hotline.ID
 	LastWritten hotline.Time
 	WroteLast   bool // the party wrote LastText

@@ -31,12 +31,12 @@ func (p *Formatter) Fields() (emptyBuilder *Fields) { return &Fields{Formatter: 
 func (p *Fields) addLabelledRow(label, value string) { p.addRow(label, p.Label(label), value) }
 
 func (p *Fields) addRow(labelKey, translatedLabel, value string) {
-	p.Rows = append(p.Rows, Row{labelKey, translatedLabel, value, ""})
+	p.Rows = append(p.Rows, Row{Label: labelKey, Name: translatedLabel, Value: value})
 }
 
 // addQuote appends text written by another party.
 func (p *Fields) addQuote(labelKey, translatedLabel, peerText string) {
-	p.Rows = append(p.Rows, Row{labelKey, translatedLabel, p.Isolate(peerText), peerText})
+	p.Rows = append(p.Rows, Row{Label: labelKey, Name: translatedLabel, Value: p.Isolate(peerText), Quote: peerText})
 }
 
 // addFixedRemark appends a remark from the codebook that is not part of the statement.
@@ -51,6 +51,8 @@ type Row struct {
 	// Quote is set if Value was written by another party. It holds the same text without
 	// bidirectional isolates, so that a renderer can wrap it.
 	Quote string
+	// Neutral is set for a fact that only says "not assessed", "other" or "unknown".
+	Neutral bool
 }
 
 // AddStatement adds the header and the body of a statement: coded facts in the reader's

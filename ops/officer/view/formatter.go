@@ -121,7 +121,7 @@ func (p *Formatter) hitSharingRestrictions(h *hotline.Hit) (list []string) {
 // category, relation and state.
 func (p *Formatter) IncidentSentence(from hotline.Party, f *hotline.Facts) string {
 	args := []string{"party", string(from), "what", p.incidentName(f), "state", p.Fact("state", int(f.State))}
-	if policy.SaysNothing("relation", f.Relation) {
+	if prose.SaysNothing("relation", f.Relation) {
 		return p.Text("console.facts-no-role", args...)
 	}
 	return p.Text("console.facts", append(args, "relation", p.Fact("relation", int(f.Relation)))...)
@@ -155,10 +155,10 @@ func (p *Formatter) FirstWords(body hotline.Body) string {
 // "not assessed".
 func (p *Formatter) incidentName(f *hotline.Facts) string {
 	var words []string
-	if !policy.SaysNothing("nature", f.Nature) {
+	if !prose.SaysNothing("nature", f.Nature) {
 		words = append(words, p.Fact("nature", int(f.Nature)))
 	}
-	if !policy.SaysNothing("category", f.Category) {
+	if !prose.SaysNothing("category", f.Category) {
 		words = append(words, p.Fact("category", int(f.Category)))
 	}
 	if words == nil {

@@ -7,7 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/internal/prose"
 )
 
 // Headline says in one sentence what a statement is, such as "XA warns: attack on your health
@@ -33,7 +33,13 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 	default:
 		lead = p.Text("console.from", "kind", kind, "party", from)
 	}
-	if f := FactsOf(body); f != nil {
+	switch f := FactsOf(body); {
+	case f == nil:
+	case !prose.NamesAttack(f) && prose.SaysNothing("nature", f.Nature):
+		if f.State != 0 {
+			lead += " (" + p.Fact("state", int(f.State)) + ")"
+		}
+	default:
 		lead += cmp.Or(colons[p.Language()], ": ") + p.DescribeIncident(f, warns && slices.Contains(h.To, reader))
 	}
 	return codebook.Sentence(lead)
@@ -54,16 +60,18 @@ var colons = map[codebook.Language]string{codebook.Chinese: "：", codebook.Fren
 func (p *Formatter) DescribeIncident(f *hotline.Facts, readerIsVictim bool) string {
 	nature := factCodeName("nature", int(f.Nature))
 	what := p.Fact("nature", int(f.Nature))
-	if policy.SaysNothing("nature", f.Nature) {
+	if prose.SaysNothing("nature", f.Nature) {
 		what = p.Text("console.headline-incident")
 	}
-	if !policy.SaysNothing("incident", f.Incident) {
+	if !prose.SaysNothing("incident", f.Incident) {
 		what = p.Fact("incident", int(f.Incident))
 	}
 	sectors := p.TranslateCodes("sector", f.Sectors)
 	switch {
 	case readerIsVictim && len(sectors) == 1 && nature == "attack":
 		what = p.Text("console.headline-your-sector", "what", what, "sector", sectors[0])
+	case len(sectors) == 1 && prose.SaysNothing("nature", f.Nature) && prose.SaysNothing("incident", f.Incident):
+		what = p.Text("console.headline-sector", "sector", sectors[0])
 	case len(sectors) > 3:
 		what += " (" + p.List(sectors[:3]) + "…)"
 	case len(sectors) > 0:

@@ -39,7 +39,8 @@ func TestHeadlines(t *testing.T) {
 	}{
 		{hotline.KindAlert, alert(1), "XB", "XA warns: attack on your health sector, ongoing"},
 		{hotline.KindAlert, alert(2), "XB", "XA warns: accident (health), ongoing"},
-		{hotline.KindAlert, alert(3), "XB", "XA warns: incident (health), ongoing"},
+		{hotline.KindAlert, alert(3), "XB", "XA warns: health sector affected, ongoing"},
+		{hotline.KindAlert, &hotline.Alert{Facts: hotline.Facts{Nature: 3, State: 1}}, "XB", "XA warns (ongoing)"},
 		{hotline.KindAlert, alert(1), "XA", "Our warning to XB: attack (health), ongoing"},
 		{hotline.KindAlert, nil, "XB", "XA warns"},
 		{hotline.KindText, new(hotline.Note), "XB", "Message from XA"},

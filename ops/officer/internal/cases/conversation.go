@@ -133,8 +133,13 @@ func (c *Index) Peers(v casefile.Viewpoint, status *desk.StatusView) []view.Peer
 		if f == nil || len(f.texts) == 0 {
 			continue
 		}
-		last := f.texts[len(f.texts)-1]
-		x.LastText, x.LastWritten, x.WroteLast = last.ID, last.Time, last.from == line.Party
+		for _, e := range slices.Backward(f.texts) {
+			// A test of the line that went well is no conversation.
+			if e.Status != hotline.Test || slices.ContainsFunc(status.Duties, func(d desk.DutyView) bool { return d.Subject == e.ID }) {
+				x.LastText, x.LastWritten, x.WroteLast = e.ID, e.Time, e.from == line.Party
+				break
+			}
+		}
 		for _, d := range status.Duties {
 			if d.Peer != line.Party || d.Case != nil ||
 				!slices.ContainsFunc(f.texts, func(e CaseEntry) bool { return e.ID == d.Subject }) {

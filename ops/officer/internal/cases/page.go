@@ -182,11 +182,6 @@ func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
 			list[len(list)-1].Reached = e.Time()
 		}
 	}
-	acknowledgement := func(e *view.Entry) *view.Entry {
-		return first(func(h *hotline.Header) bool {
-			return e != nil && h.Kind == hotline.KindAcknowledgement && *h.Re == e.ID
-		})
-	}
 	detection, alert := ofKind(hotline.KindDetection), ofKind(hotline.KindAlert, hotline.KindAutomaticAlert)
 	request := ofKind(hotline.KindInquiry, hotline.KindConsult, hotline.KindAssistanceRequest)
 	warns := alert != nil || detection != nil && c.State != view.CaseBelow
@@ -198,23 +193,16 @@ func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
 		add("assessed", first(func(h *hotline.Header) bool { return h.Verdict == hotline.BelowThreshold }))
 	case warns:
 		// A correction moves neither the time of the warning nor that of its acknowledgement.
-		var warned, acknowledged *view.Entry
-		for _, e := range all {
-			if alert != nil && casefile.IsAlert(e.Header.Kind) {
-				warned = cmp.Or(warned, e)
-				if x := acknowledgement(e); x != nil && (acknowledged == nil || x.Time() < acknowledged.Time()) &&
-					(e == alert || slices.Equal(e.Header.To, alert.Header.To)) {
-					acknowledged = x
-				}
-			}
-		}
-		add("warned", warned)
-		add("acknowledged", acknowledged)
+		alerts := slices.DeleteFunc(slices.Clone(all), func(e *view.Entry) bool {
+			return alert == nil || !casefile.IsAlert(e.Header.Kind)
+		})
+		add("warned", cmp.Or(alerts...))
+		add("acknowledged", acknowledgedByAll(c, all, alerts...))
 	}
 	if request != nil {
 		add("asked", request)
 		if !warns {
-			add("acknowledged", acknowledgement(request))
+			add("acknowledged", acknowledgedByAll(c, all, request))
 		}
 		add("answered", first(func(h *hotline.Header) bool {
 			return h.Re != nil && *h.Re == request.ID && h.Disposition != 0 && h.Disposition.Concludes()
@@ -234,6 +222,29 @@ func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
 		add("closed", nil)
 	}
 	return endMilestonesIfClosed(c, list)
+}
+
+// acknowledgedByAll returns the acknowledgement with which every addressee had one of some
+// statements, or nil. Of another party's addressees we see only ourselves.
+func acknowledgedByAll(c *view.Case, all []*view.Entry, sent ...*view.Entry) (last *view.Entry) {
+	for _, e := range sent {
+		for _, to := range e.Header.To {
+			if !e.Ours && slices.Contains(c.Parties, to) || e.Retracted && c.State != view.CaseRetracted {
+				continue
+			}
+			n := slices.IndexFunc(all, func(x *view.Entry) bool {
+				return x.Header.Kind == hotline.KindAcknowledgement && x.Header.From == to &&
+					slices.ContainsFunc(sent, func(y *view.Entry) bool { return y.ID == *x.Header.Re })
+			})
+			if n < 0 {
+				return nil
+			}
+			if last == nil || all[n].Time() > last.Time() {
+				last = all[n]
+			}
+		}
+	}
+	return last
 }
 
 // endMilestonesIfClosed removes the milestones that a closed or retracted case will never reach,

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/schema"
 )
 
 // TLPWords lists the labels, the strictest first.
@@ -52,15 +51,4 @@ func ToAnswer(k hotline.Kind, id hotline.ID, h *hotline.Header) hotline.ID {
 		return *h.Re
 	}
 	return id
-}
-
-// SaysNothing reports whether a coded fact is absent, or only says "not assessed", "other" or
-// "unknown".
-func SaysNothing(field string, code uint8) bool {
-	f := schema.ByName(field)
-	if code == 0 || int(code) > len(f.Codes) {
-		return code == 0
-	}
-	word := f.Codes[code-1]
-	return word == f.Neutral || field == "incident" && (word == "other" || word == "undetermined")
 }
