@@ -15,14 +15,14 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// newConfirmCmd returns the command that tells a party whether the traffic ended after its reply to
-// our inquiry.
+// newConfirmCmd returns the command that tells a party whether the traffic has ended.
 func newConfirmCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "confirm INQUIRY --traffic ended|continues",
-		Short: "Tell the party that replied to your inquiry whether the traffic has ended",
+		Use:   "confirm WARNING|INQUIRY --traffic ended|continues",
+		Short: "Tell the party that warned you, or replied to your inquiry, whether the traffic has ended",
 		Long: "An auditor counts your confirmation beside the outcomes that the party stated. Both are claims.\n" +
-			"You may confirm again; the newest confirmation counts.",
+			"You may confirm again; the newest word counts. Until an inquiry of yours has a reply, name the warning:\n" +
+			"your word then goes as a fixed phrase, which both desks understand and no auditor can read.",
 		Args: cobra.ExactArgs(1), PreRunE: normalizeAndCheckIDs,
 	}
 	cmd.ValidArgsFunction = a.newIDCompleter(newestIDs)

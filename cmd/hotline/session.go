@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
@@ -145,8 +146,9 @@ func (s *session) showSentStatements(x *view.Sent, shown ...*officer.SigningRevi
 	}
 	result["cautions"] = cautionsJSON(shown...)
 	var requests *view.Requests
+	var words []casefile.Word
 	if x.Place != nil {
-		requests = s.fetchInquiryProgress(x.Statement)
+		requests, words = s.fetchInquiryProgress(x.Statement), s.fetchWordsAfterPhrase(x.Statement)
 	}
 	if requests != nil {
 		result["requests"] = view.JSONValue(requests)
@@ -156,6 +158,7 @@ func (s *session) showSentStatements(x *view.Sent, shown ...*officer.SigningRevi
 			p.WriteSent(part)
 		}
 		writeInquiryProgress(p, requests)
+		s.writeVictimsWords(p, words)
 	})
 }
 

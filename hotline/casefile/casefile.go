@@ -42,6 +42,9 @@ type Statement struct {
 	Confirms    hotline.Confirmation
 
 	Body hotline.Body // of an automatic alert: the assessment that it carries
+	// Phrase is the result of [PhraseIn], and Read says that it is known.
+	Phrase hotline.Confirmation
+	Read   bool
 
 	at int // position in the file, from 1
 }
@@ -52,7 +55,7 @@ func Of(st *hotline.Statement, logged hotline.Time, body hotline.Body) Statement
 	x := Statement{ID: st.ID, Kind: h.Kind, From: h.From, To: h.To, Time: logged, Status: h.Status,
 		Precedence: h.Precedence, Verdict: h.Verdict, Issued: h.Issued, Authors: h.Authors,
 		TLP: h.TLP, Notify: h.Notify, Disposition: h.Disposition, Requests: h.Requests, Outcomes: h.Outcomes,
-		Confirms: h.Confirms, Detected: h.Detected, Body: body}
+		Confirms: h.Confirms, Detected: h.Detected, Body: body, Phrase: PhraseIn(h.Kind, body), Read: body != nil}
 	if h.Re != nil {
 		x.Re = *h.Re
 	}
@@ -148,6 +151,7 @@ func New(id hotline.CaseID, list []Statement) *File {
 	}
 	f.indexLines()
 	f.indexRequests()
+	f.indexWords()
 	return f
 }
 

@@ -47,6 +47,57 @@ func TestTheAskerHasTheLastWord(t *testing.T) {
 	}
 }
 
+// Promise: only a victim's newest phrase or confirmation is its word, no report or retraction of the
+// warner outweighs it, and an end is not shown as known while a later message is unread.
+func TestTheVictimHasTheLastWord(t *testing.T) {
+	convention := new(hotline.SignedConvention)
+	convention.Parties = []hotline.Member{{Party: "XA"}, {Party: "XB"}}
+	const continues, ended = hotline.TrafficContinues, hotline.TrafficEnded
+	text := func(n byte, from hotline.Party, words string) Statement {
+		x := said(n, from, hotline.KindText, 0, hotline.Time(n))
+		x.Phrase, x.Read = PhraseIn(x.Kind, &hotline.Note{Text: words}), true
+		return x
+	}
+	stop := said(6, "XB", hotline.KindInquiry, 0, 6)
+	stop.Requests, stop.Read = []hotline.Request{hotline.RequestStop}, true
+	goesOn, hasEnded := text(4, "XB", " "+Phrase(continues)+"\r\n"), text(5, "XB", Phrase(ended))
+	for name, c := range map[string]struct {
+		then []Statement
+		says hotline.Confirmation
+		step Action // of the warner
+		want Stage
+	}{
+		"silence":               {nil, 0, "", Closed},
+		"it continues":          {[]Statement{goesOn}, continues, LookAgain, Open},
+		"answered":              {[]Statement{goesOn, text(5, "XA", "We are investigating.")}, continues, AwaitEnd, Open},
+		"the warner's own end":  {[]Statement{goesOn, text(5, "XA", Phrase(ended))}, continues, AwaitEnd, Open},
+		"the warner's own word": {[]Statement{text(4, "XA", Phrase(continues))}, 0, "", Closed},
+		"warning retracted":     {[]Statement{goesOn, said(5, "XA", hotline.KindRetract, 1, 5)}, continues, LookAgain, Open},
+		"phrase retracted":      {[]Statement{goesOn, said(5, "XB", hotline.KindRetract, 4, 5)}, 0, "", Closed},
+		"a quotation":           {[]Statement{text(4, "XB", "Did we say: "+Phrase(continues))}, 0, "", Closed},
+		"the end overtakes":     {[]Statement{hasEnded, goesOn}, ended, "", Closed},
+		"unread after the end":  {[]Statement{hasEnded, said(6, "XB", hotline.KindText, 0, 6)}, 0, "", Closed},
+		"asked after the end":   {[]Statement{hasEnded, stop}, 0, "", Closed},
+	} {
+		f := New(hotline.CaseID{Party: "XA"}, append([]Statement{said(1, "XA", hotline.KindAlert, 0, 1),
+			said(2, "XA", hotline.KindFinal, 1, 2), said(3, "XB", hotline.KindAcknowledgement, 2, 3)}, c.then...))
+		for _, self := range []hotline.Party{"XA", "XB"} {
+			v, words := Viewpoint{Self: self, Now: 9, Convention: convention}, f.Words(self)
+			if len(words) != 1 || words[0].Victim != "XB" || words[0].Known() != (c.says != 0) ||
+				words[0].Known() && words[0].Says != c.says || f.Stage(v, nil) != c.want {
+				t.Errorf("%s, for %s: %s, %+v", name, self, f.Stage(v, nil), words)
+			}
+			var step Action
+			for _, s := range f.Steps(v) {
+				step = s.Do
+			}
+			if want := map[bool]Action{true: ConfirmEnd}[c.says == continues]; self == "XA" && step != c.step || self == "XB" && step != want {
+				t.Errorf("%s: the step of %s is %q", name, self, step)
+			}
+		}
+	}
+}
+
 // Promise: the parts of a correction are grouped in any order of arrival. A retraction that takes
 // back the whole warning, or has other authors, is never passed off as one.
 func TestCorrectionsAreGroupedByTheirHeaders(t *testing.T) {

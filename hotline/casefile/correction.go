@@ -66,6 +66,51 @@ func (f *File) Corrections() (list []*Correction) {
 	return list
 }
 
+// Edits returns the correction of each report that one has replaced. Such a report is retracted in
+// the log, but stands for its readers except for what was wrong, until the whole warning is taken
+// back.
+func (f *File) Edits() map[hotline.ID]*Correction {
+	edits := map[hotline.ID]*Correction{}
+	for _, c := range f.Corrections() {
+		for _, by := range c.Retractions {
+			if f.endOfWarning(f.byID[by.Re]) == nil {
+				edits[by.Re] = c
+			}
+		}
+	}
+	return edits
+}
+
+// Added returns what a follow-up lists for the first time: values as in [Listed], and "SOURCE → TARGET"
+// for a new target of a known source. It returns nil if an earlier report cannot be read.
+func (f *File) Added(x *Statement) (values []string) {
+	if !IsReport(x.Kind) || IsAlert(x.Kind) {
+		return nil
+	}
+	known := map[string]bool{}
+	for _, y := range f.Statements {
+		if y.From != x.From || !IsReport(y.Kind) || !overlap(y.To, x.To) || inIssuedOrder(y, x) >= 0 {
+			continue
+		}
+		if y.Body == nil {
+			return nil
+		}
+		for _, v := range Listed(y.Body) {
+			known[v] = true
+		}
+		for _, row := range hotline.TrafficOf(y.Body).Rows {
+			known[row.Source+" → "+row.Target] = true
+		}
+	}
+	values = Listed(x.Body)
+	for _, row := range hotline.TrafficOf(x.Body).Rows {
+		if known[row.Source] && row.Target != "" {
+			values = append(values, row.Source+" → "+row.Target)
+		}
+	}
+	return slices.DeleteFunc(sortedSet(values), func(v string) bool { return known[v] })
+}
+
 // EndsWarning reports whether a retraction left an addressee of its subject without an alert.
 func (f *File) EndsWarning(retraction *Statement) bool {
 	return slices.ContainsFunc(cmp.Or(f.byID[retraction.Re], retraction).To, func(p hotline.Party) bool {

@@ -19,8 +19,10 @@ type line struct {
 
 	// The newest statements that stand. Reports count only after since.
 	supplement, progress, final *Statement
-	confirmation                *Statement
 	words                       *Statement // anything that officers wrote, except a retraction
+	word, unread                *Statement // a victim's word on the traffic, and what may be one
+	inquiry                     *Statement // one with requests comes before a mere question
+	stop                        *Request
 }
 
 func (f *File) line(from, to hotline.Party) *line {
@@ -47,8 +49,7 @@ func (f *File) indexLines() {
 	}
 	for _, x := range f.Statements {
 		for _, to := range x.To {
-			// A word on the traffic goes with its request, and must not hide that on another.
-			if !f.Retracted(x) && (x.Confirms == 0 || f.Retraction(x.From, x.Re) == nil) {
+			if !f.Retracted(x) {
 				f.line(x.From, to).add(x)
 			}
 		}
@@ -81,8 +82,6 @@ func (l *line) add(x *Statement) {
 	switch {
 	case IsAlert(x.Kind) && l.alert == nil:
 		l.alert = x
-	case x.Confirms != 0:
-		l.confirmation = newer(l.confirmation, x)
 	case x.at <= l.since:
 	case x.Kind == hotline.KindSupplement:
 		l.supplement = x
@@ -108,6 +107,11 @@ func (f *File) Withdrawal(x *Statement) (by *Statement) {
 	if own := f.Retraction(x.From, x.ID); own != nil {
 		return own
 	}
+	return f.endOfWarning(x)
+}
+
+// endOfWarning returns the retraction after x that left all its readers without an alert, or nil.
+func (f *File) endOfWarning(x *Statement) (by *Statement) {
 	for _, to := range x.To {
 		l := f.line(x.From, to)
 		if i := slices.IndexFunc(l.ends, func(end *Statement) bool { return bySigning(x, end) < 0 }); i >= 0 {

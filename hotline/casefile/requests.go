@@ -15,7 +15,7 @@ type Request struct {
 	Answers []*Statement
 	// Answer is the last answer that stands, or else the newest interim one, or nil.
 	Answer *Statement
-	// Confirmation is the asker's newest word on the traffic that stands, or nil.
+	// Confirmation is the asker's newest word on the traffic that stands, or nil. It may be a phrase.
 	Confirmation *Statement
 	// Delivered is set if a statement that stands says that the assistance was delivered.
 	Delivered bool
@@ -125,26 +125,26 @@ func (q *Request) Traffic() hotline.Confirmation {
 	if q.Confirmation == nil {
 		return 0
 	}
-	return q.Confirmation.Confirms
+	return q.Confirmation.Says()
 }
 
 // NotEnded reports whether the asker has said that the traffic of this request continues, and its
 // last word to the asked party in the case is still that traffic continues.
 func (q *Request) NotEnded() bool {
 	return q.Traffic() == hotline.TrafficContinues && !q.Withdrawn() &&
-		q.file.line(q.From, q.Asked).confirmation.Confirms == hotline.TrafficContinues
+		q.file.line(q.From, q.Asked).word.Says() == hotline.TrafficContinues
 }
 
 // Continues reports whether the asker's last word to the asked party, about any request of the
 // case, is that the traffic of this one continues. Only the asker ends that.
 func (q *Request) Continues() bool {
-	return q.NotEnded() && q.file.line(q.From, q.Asked).confirmation == q.Confirmation
+	return q.NotEnded() && q.file.line(q.From, q.Asked).word == q.Confirmation
 }
 
 // unconfirmed reports whether the asker has had a last answer, and has still to say that the
 // traffic has ended. Its word about a later request speaks for this one too.
 func (q *Request) unconfirmed() bool {
-	last := q.file.line(q.From, q.Asked).confirmation
+	last := q.file.line(q.From, q.Asked).word
 	return len(q.Requests) > 0 && q.Concluded() && !q.Withdrawn() &&
 		(q.Continues() || q.Confirmation == nil && last.position() < q.Answer.at)
 }

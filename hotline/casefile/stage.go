@@ -19,19 +19,10 @@ const (
 	Unconfirmed Stage = "end-not-confirmed" // it fell silent while it was open
 )
 
-// Continues returns the parties whose last word, to or by self, is that the traffic continues.
-func (f *File) Continues(self hotline.Party) (askers []hotline.Party) {
-	for _, q := range f.requests {
-		if q.Continues() && (q.From == self || q.Asked == self) {
-			askers = append(askers, q.From)
-		}
-	}
-	return sortedSet(askers)
-}
-
 // Stage returns the stage of a case for one party. running holds the duties in the case whose
 // deadlines run in that party's ledger, which alone knows of rejections, seats and former parties.
-// The stage depends on no body and no other case, so lists can show it.
+// The stage depends on no other case, and on no body but for [Statement.Phrase], so lists can show
+// it.
 func (f *File) Stage(v Viewpoint, running []hotline.Duty) Stage {
 	stage := f.stageOfReports(v.Self)
 	// A retracted case does not open again just for a receipt or an acknowledgement.

@@ -45,8 +45,8 @@ const (
 	Wait          Action = "wait"             // for a last answer
 	Confirm       Action = "confirm"          // say whether the traffic has ended
 	ConfirmEnd    Action = "confirm-end"      // we have said that it continues: say when it ends
-	LookAgain     Action = "look-again"       // the asker says that it continues
-	AwaitEnd      Action = "await-end"        // it continues, and it is not our turn
+	LookAgain     Action = "look-again"       // the victim says that it continues
+	AwaitEnd      Action = "await-end"        // we have answered that, and it is still ours to end
 	Onward        Action = "onward"           // ask the party that the trail leads to
 	AskPermission Action = "ask-permission"   // the label forbids that
 	PassBack      Action = "pass-back"        // tell the asker what the further party said
@@ -61,7 +61,11 @@ var forms = map[Action]hotline.Kind{Reply: hotline.KindReply, Confirm: hotline.K
 	ConfirmEnd: hotline.KindInformation, Relay: hotline.KindInformation, LookAgain: hotline.KindText,
 	AskPermission: hotline.KindText, PassBack: hotline.KindText, Onward: hotline.KindInquiry,
 	TakeBack: hotline.KindRetract, RetractResult: hotline.KindRetract, Correct: hotline.KindSupplement,
-	Wait: 0, AwaitEnd: 0, Replace: 0}
+	AwaitEnd: hotline.KindText, Wait: 0, Replace: 0}
+
+// Rests reports whether a step yields to all that needs somebody now. Any state can call itself a
+// victim, and must not fill our desk by it.
+func (a Action) Rests() bool { return a == AwaitEnd }
 
 // Form returns the kind of statement that usually takes a step, or 0, and whether a is a step.
 func (a Action) Form() (k hotline.Kind, known bool) {
@@ -113,12 +117,16 @@ func (f *File) Steps(v Viewpoint) (steps []Step) {
 		case s != nil && s.Do != Wait && s.Form != hotline.KindReply && f.byID[s.About.ID] != nil:
 			add(s)
 		case q.Continues() && q.From == v.Self:
-			add(newStep(ConfirmEnd, q.Asked, q.Statement, q.Confirmation))
+			about := q.Statement
+			if q.Answers == nil {
+				about = q.Confirmation // the ledger takes no confirmation about the request yet
+			}
+			add(newStep(ConfirmEnd, q.Asked, about, q.Confirmation))
 		case q.Continues():
 			add(newStep(AwaitEnd, q.From, q.Statement, q.Confirmation))
 		}
 	}
-	for _, s := range f.uncorrected(v.Self) {
+	for _, s := range append(f.stepsWithoutRequest(v.Self), f.uncorrected(v.Self)...) {
 		add(s)
 	}
 	return steps

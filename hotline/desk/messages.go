@@ -158,6 +158,9 @@ type InboxRequest struct {
 	// Answers asks for the fields that tell how far requests are answered. An older node refuses
 	// it.
 	Answers bool `cbor:"38,keyasint,omitempty"`
+	// Phrases asks for the fields that tell a victim's word in a sealed statement. An older node
+	// refuses it.
+	Phrases bool `cbor:"39,keyasint,omitempty"`
 }
 
 // ShowRequest requests one statement. ID is a prefix of its id, 8 to 64 lower-case hexadecimal

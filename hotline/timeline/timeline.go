@@ -11,7 +11,6 @@
 package timeline
 
 import (
-	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -57,9 +56,9 @@ const (
 	Rejected
 )
 
-// Of returns the timeline of a case. says returns what a statement says of the traffic, or 0. A desk
-// can read that in sealed phrases too; if says is nil, only confirmations count.
-func Of(f *casefile.File, says func(*casefile.Statement) hotline.Confirmation) *Timeline {
+// Of returns the timeline of a case. The phrases about the traffic are sealed, so that of an auditor
+// has only the confirmations.
+func Of(f *casefile.File) *Timeline {
 	// A correction reads as one edit, and leaves the warning standing.
 	corrections, parts := map[*casefile.Statement]bool{}, map[*casefile.Statement]bool{}
 	for _, c := range f.Corrections() {
@@ -76,18 +75,14 @@ func Of(f *casefile.File, says func(*casefile.Statement) hotline.Confirmation) *
 	for _, x := range f.Standing(hotline.KindAcknowledgement) {
 		acknowledged[receipt{x.Re, x.From}] = true
 	}
-	t := new(Timeline)
+	t, edits := new(Timeline), f.Edits()
 	for _, x := range f.Statements {
 		if !isDrawn(x.Kind) || parts[x] {
 			continue
 		}
 		a := newAct(x)
-		retraction := f.Retraction(x.From, x.ID)
-		a.Correction, a.Retracted = corrections[x], retraction != nil && !parts[retraction]
-		if says != nil {
-			a.Says = cmp.Or(says(x), a.Says)
-		}
-		if a.Says != 0 && f.Retraction(x.From, x.Re) != nil {
+		a.Correction, a.Retracted = corrections[x], f.Retracted(x) && edits[x.ID] == nil
+		if a.Says = f.Says(x); x.Confirms != 0 && f.Retraction(x.From, x.Re) != nil {
 			a.Retracted = true // a word on the traffic goes with its request
 		}
 		for i := range a.To {
@@ -108,7 +103,7 @@ func isDrawn(k hotline.Kind) bool {
 
 func newAct(x *casefile.Statement) Act {
 	a := Act{ID: x.ID, Time: x.Time, By: x.From, Kind: x.Kind, Verdict: x.Verdict, Disposition: x.Disposition,
-		Requests: x.Requests, Says: x.Confirms}
+		Requests: x.Requests}
 	for _, o := range x.Outcomes {
 		if !slices.Contains(a.Results, o.Result) {
 			a.Results = append(a.Results, o.Result)

@@ -26,9 +26,7 @@ func (s *story) add(k hotline.Kind, from, to hotline.Party, x casefile.Statement
 	return x.ID
 }
 
-func (s story) of(says func(*casefile.Statement) hotline.Confirmation) *Timeline {
-	return Of(casefile.New(hotline.CaseID{}, s), says)
-}
+func (s story) of() *Timeline { return Of(casefile.New(hotline.CaseID{}, s)) }
 
 // columns returns the HTML of each column.
 func columns(t *testing.T, line *Timeline) []string {
@@ -63,11 +61,10 @@ func TestBandFollowsTheVictim(t *testing.T) {
 	s.add(hotline.KindInformation, "XA", "XB", casefile.Statement{Re: q, Confirms: hotline.TrafficContinues})
 	ended := s.add(hotline.KindInformation, "XA", "XB", casefile.Statement{Re: q, Confirms: hotline.TrafficEnded})
 	s.add(hotline.KindRetract, "XA", "XB", casefile.Statement{Re: ended})
-	phrase := s.add(hotline.KindText, "XA", "XB", casefile.Statement{})
-	desk := func(x *casefile.Statement) hotline.Confirmation {
-		return map[hotline.ID]hotline.Confirmation{phrase: hotline.TrafficEnded}[x.ID]
-	}
-	for want, line := range map[string]*Timeline{"continues": s.of(nil), "ended": s.of(desk)} {
+	s.add(hotline.KindText, "XA", "XB", casefile.Statement{})
+	sealed := s.of()
+	s[len(s)-1].Phrase = hotline.TrafficEnded
+	for want, line := range map[string]*Timeline{"continues": sealed, "ended": s.of()} {
 		if got := fmt.Sprint(bandsAfter(t, line)); got != "[- continues continues continues "+want+"]" {
 			t.Errorf("%s, want it to end with %s", got, want)
 		}
@@ -82,7 +79,7 @@ func TestCorrectionIsOneAct(t *testing.T) {
 	s.add(hotline.KindAlert, "XA", "XB", casefile.Statement{Time: 9*minute - 1})
 	s.add(hotline.KindSupplement, "XA", "XB", casefile.Statement{Time: 9 * minute})
 	s.add(hotline.KindRetract, "XA", "XB", casefile.Statement{Time: 9 * minute, Re: alert})
-	acts := s.of(nil).Acts
+	acts := s.of().Acts
 	if len(acts) != 2 || acts[0].Retracted || acts[0].To[0].State != Acknowledged || !acts[1].Correction ||
 		acts[1].To[0].State != Waiting {
 		t.Errorf("%+v", acts)
@@ -101,7 +98,7 @@ func TestLargeCaseKeepsWhatMatters(t *testing.T) {
 		s.add(hotline.KindInformation, hotline.Party(fmt.Sprint("Y", i+10)), "XA", x)
 	}
 	s.add(hotline.KindFinal, "<b>\u202e", "XA", casefile.Statement{Time: (60 + 21*24*60) * minute})
-	list := columns(t, s.of(nil))
+	list := columns(t, s.of())
 	last := list[len(list)-1]
 	if len(list) != maxActs || !strings.Contains(list[firstActs], "38") || !strings.Contains(last, "21 d later") ||
 		!strings.Contains(last, `class="continues"`) || strings.Count(last, `class="lane"`) != maxLanes ||

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/long"
@@ -29,7 +30,7 @@ var firstCaseSeed = flag.Uint64("cases.first", 1, "first seed of TestReadersOfAC
 // casesPerSeed is so low that the text of a handover has room for all.
 const casesPerSeed = 5
 
-// Promise: whatever the parties report, correct, retract, request and confirm, show, status, the
+// Promise: whatever the parties report, correct, retract, request, confirm and write, show, status, the
 // desk's lists, the handover, the report, the exports and the auditor tell the same of a case, and
 // none lacks an open duty of the ledger. A long run plays 1,000 cases.
 func TestReadersOfACaseAgree(t *testing.T) {
@@ -114,6 +115,7 @@ func (c *playedCase) check(all *overviews) {
 	page := report.Cases[0].Case
 	c.checkRetractions(ctx, page, findings)
 	unfinished := c.checkRequests(ctx, findings)
+	c.checkVictim(all, page)
 	c.checkAddresses(ctx, page)
 	c.checkDuties(all.status, report)
 	c.checkStage(all, report, unfinished || findings["answer-retracted"] > 0)
@@ -140,6 +142,7 @@ func (c *playedCase) checkRetractions(ctx context.Context, page *view.Case, find
 func (c *playedCase) checkRequests(ctx context.Context, findings map[string]int) (unfinished bool) {
 	results := map[hotline.Result]int{}
 	var lastWord hotline.Header
+	last, says := c.lastWord()
 	for _, q := range c.moves {
 		if q.Header.Kind != hotline.KindInquiry {
 			continue
@@ -164,6 +167,12 @@ func (c *playedCase) checkRequests(ctx context.Context, findings map[string]int)
 		c.must(err)
 		c.want("result in show", shown.Parties[0].Outcomes[0].Result, result)
 		c.want("final reply in show", shown.Parties[0].Final, final)
+		// A phrase speaks for the newest inquiry, unless it reports an end before that was asked.
+		inquiries := c.standing(hotline.KindInquiry)
+		if last.phrase != 0 && q == inquiries[len(inquiries)-1] &&
+			(says == hotline.TrafficContinues || last.Header.Issued > q.Header.Issued) {
+			word.Confirms = says
+		}
 		c.want("traffic in show", shown.Parties[0].Traffic, word.Confirms)
 	}
 	for code, result := range map[string]hotline.Result{"no-outcome": 0, "not-found": hotline.ResultNotFound,
@@ -172,7 +181,22 @@ func (c *playedCase) checkRequests(ctx context.Context, findings map[string]int)
 	}
 	continues := lastWord.Confirms == hotline.TrafficContinues
 	c.want("traffic continues in the audit", findings["traffic-continues"] > 0, continues)
-	return unfinished || continues
+	return unfinished || says == hotline.TrafficContinues
+}
+
+// checkVictim checks that whichever side we are, the case shows the victim's last word, and that we
+// have a step of our own while the traffic continues.
+func (c *playedCase) checkVictim(all *overviews, page *view.Case) {
+	_, says := c.lastWord()
+	continues := says == hotline.TrafficContinues
+	c.want("the victim says that it continues", slices.Contains(page.Continues, c.victim.Code), continues)
+	c.want("the other state says that it continues", slices.Contains(page.Continues, c.origin.Code), false)
+	if continues {
+		c.want("a step on the desk", slices.ContainsFunc(page.Next, func(a view.CaseAction) bool { return a.Duty == nil }), true)
+		c.want("a step in status", slices.ContainsFunc(all.status.Attention.Items, func(it desk.Item) bool {
+			return it.Cause != desk.CauseDuty && it.Step == desk.StepWrite && *it.Duty.Case == c.id
+		}), true)
+	}
 }
 
 func (c *playedCase) checkAddresses(ctx context.Context, page *view.Case) {
@@ -295,4 +319,40 @@ func (c *playedCase) checkStage(all *overviews, report *view.Report, unfinished 
 	c.want("in the list of open cases", strings.Contains(all.open, `cover" href="/case/hotline/`+c.id.Key()), open)
 	c.want("on Shift", strings.Contains(rows, `cover" href="/case/hotline/`+c.id.Key()), open || work)
 	c.want("named in the handover", strings.Contains(handover, c.name), open || work)
+}
+
+// Promise: a peer that calls itself a victim in 200 cases fills one row of Now once we have answered,
+// and that row is the last.
+func TestRestingStepsAreOneRow(t *testing.T) {
+	quick.Omit(t, "plays 200 cases")
+	t.Parallel()
+	b := newParties(t, hotline.Suite3)
+	b.Group = b.startGroup()
+	g := &caseGame{bed: b, dice: rand.New(rand.NewPCG(1, 0)), operator: b.session(b.Group, "O1")}
+	for n := range 201 {
+		c := &playedCase{caseGame: g, name: "Worm", origin: g.XA, victim: g.XB}
+		c.detection = g.XA.Detection(c.tick())
+		c.id = *c.detection.InCase()
+		c.keep(c.detection)
+		c.warn()
+		c.finish()
+		say := func(author *hotlinetest.Party, text string) {
+			h := c.header(author, hotline.KindText)
+			h.Precedence = hotline.Precedence(1 + n%4)
+			c.send(author.By(h, &hotline.Note{Text: text}, "O1"))
+			c.catchUp()
+		}
+		if say(g.XB, casefile.Phrase(hotline.TrafficContinues)); n < 200 {
+			say(g.XA, "We are investigating.")
+		}
+		for _, m := range c.moves {
+			c.deliver(c.otherThan(m.Header.From).Acknowledgement(c.tick(), m.Statement))
+		}
+	}
+	g.operator.Settings.Name = "hotline"
+	b.run(g.operator)
+	rows := regexp.MustCompile(`<li id="hotline-[0-9a-f]+-[^"]*"`).FindAllString(b.Until("/", "await-end", "200").Text, -1)
+	if len(rows) != 2 || !strings.Contains(rows[0], "look-again") || !strings.Contains(rows[1], "await-end") {
+		t.Errorf("the rows of Now: %q", rows)
+	}
 }

@@ -141,13 +141,66 @@ func TestCaseIsOpenWhileTheTrafficContinues(t *testing.T) {
 		}
 		xa.send(hotline.KindText, nil, "re="+q.ID.String(), "to=XB", "text=We have blocked another host.")
 		xb.acknowledge(q)
-		xa.hasStep("Wait until it confirms the end")
+		xa.hasStep("It is still our move")
 
 		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended")
 		xa.acknowledge(q)
 		for _, side := range []*watch{xa, xb} {
 			side.shows("/shift", "Nothing is open")
 			side.shows("status", "Nothing needs you")
+		}
+	})
+}
+
+// Promise: the warner's final report does not close a case against the victim's word, in whichever
+// way the victim says it. Its buttons sign a confirmation where the ledger takes one.
+func TestVictimHasTheLastWord(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	playAttack(t, 2, func(xa, xb *watch) {
+		alert := xa.warn([]string{"XB"})[0]
+		path := casePathOf(alert)
+		press := func(b *farBrowser, word string) *hotline.Header {
+			b.do("press", anyTrips, "/traffic/hotline", "case", alert.ID.String(), "to", "XA", "traffic", word)
+			b.do("sign", anyTrips, b.next, "do", "sign")
+			time.Sleep(5 * time.Second)
+			c, err := b.session().Reader().Case(b.Context(), new(officer.Cases), *alert.InCase(), 0)
+			b.must(err)
+			xa.acknowledge(alert)
+			return &c.Entries[len(c.Entries)-1].Header
+		}
+		xa.send(hotline.KindFinal, alert, "state=ended", "text=The server is off.")
+		xb.acknowledge(alert)
+		xb.shows(path, `standing closed`, "has not said whether", `value="stop"`, `value="continues"`, `value="ended"`)
+		xa.shows(path, `standing closed`, `!value="continues"`)
+
+		for _, b := range []*farBrowser{xb.liaison, xb.farBrowser} {
+			if h := press(b, "continues"); h.Confirms != 0 {
+				xb.Errorf("%s has signed a confirmation before any reply", b.session().Self.Name)
+			}
+			xb.hasStep("Tell it when the traffic has ended")
+			xa.hasStep("Look again")
+			xa.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XB", "text=We no longer see the harmful traffic.")
+			xb.acknowledge(alert)
+			xa.hasStep("It is still our move")
+		}
+		xa.shows(path, `standing bad`, "The next move is ours")
+		xb.shows(path, `standing bad`, "must make the next move", "Auditors cannot read")
+
+		if h := press(xb.farBrowser, "stop"); h.Kind != hotline.KindInquiry || len(h.Requests) != 1 || h.Precedence != hotline.Immediate {
+			xb.Fatalf("the request: %+v", h)
+		}
+		xb.shows(path, `!value="stop"`)
+		c, err := xa.session().Reader().Case(xa.Context(), new(officer.Cases), *alert.InCase(), 0)
+		xa.must(err)
+		xa.send(hotline.KindReply, &hotline.Statement{ID: c.Words[0].Stop.ID}, "outcome=stop=done")
+		xb.acknowledge(alert)
+		xb.shows(path, `standing bad`, "Say whether the traffic has ended")
+		if h := press(xb.farBrowser, "ended"); h.Confirms != hotline.TrafficEnded {
+			xb.Errorf("no confirmation after the reply: %+v", h)
+		}
+		for _, side := range []*watch{xa, xb} {
+			side.shows(path, `standing closed`, "says that the traffic has ended")
+			side.shows("/shift", "Nothing is open")
 		}
 	})
 }
@@ -201,6 +254,7 @@ func TestCorrectionIsOneCard(t *testing.T) {
 		xa.send(hotline.KindSupplement, alert, "wrong=192.0.2.91", "text=A typing error.")
 		says := []string{"Correction from", "Wrong, and taken back: 192.0.2.91", "The rest still holds: 192.0.2.90"}
 		xb.shows(casePathOf(alert), says...)
+		xb.shows(casePathOf(alert), `<del class="mono" dir="ltr">192.0.2.91</del>`, `!<del class="mono" dir="ltr">192.0.2.90`, "! void")
 		for _, side := range []*watch{xa, xb} {
 			side.shows("/cases", "A worm in clinics.", "!this replaces")
 		}
@@ -211,9 +265,13 @@ func TestCorrectionIsOneCard(t *testing.T) {
 		}
 		sheet := l.do("review", anyTrips, l.find(`href="(/review/[^"]+)"`)).next
 		l.shows(sheet, says...)
-		xa.send(hotline.KindSupplement, alert, "text=Not yet shown.")
+		xa.send(hotline.KindSupplement, alert, "text=Not yet shown.", "indicator=192.0.2.90", "indicator=192.0.2.92")
 		l.do("sign", anyTrips, sheet, "do", "sign")
 		l.shows("status", "Not yet shown.", "!Correction from", "!Retraction")
+		for _, path := range []string{"status", "/"} {
+			l.shows(path, "New in this report: 192.0.2.92")
+		}
+		xb.shows(casePathOf(alert), `192.0.2.92</span> <b class="badge info">`, `!192.0.2.90</span> <b class="badge info">`)
 	})
 }
 

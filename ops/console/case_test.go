@@ -105,7 +105,7 @@ func TestCaseAsksToConfirmTheEnd(t *testing.T) {
 	b.Group.Take(inquiry)
 	b.Group.Take(b.XB.By(h, &hotline.Words{Text: "The host is offline."}, "O1", "R1"))
 	page := b.Browser.Get(casePathOf(inquiry)).Has("Please stop the traffic.", "We have done this.", "Has the traffic ended")
-	sheet := b.Browser.Post("/write/hotline/information", append(page.hiddenFields("/write/hotline/information"), "traffic", "ended")...)
+	sheet := b.Browser.Post("/traffic/hotline", append(page.hiddenFields("/traffic/hotline"), "traffic", "ended")...)
 	b.Browser.Post(sheet.Link("/sheet/")).Has("We see that the traffic has ended.", `class="done">End confirmed`).
 		Lacks("Has the traffic ended")
 }

@@ -56,7 +56,8 @@ func pathAfterSigning(ctx context.Context, i *conventionSession, st *hotline.Sta
 			return "/statement/" + i.Name + "/" + h.Re.String()
 		}
 		return conversation()
-	case slices.Contains(shortForms, h.Kind), h.Kind == hotline.KindReply, h.Confirms != 0:
+	case slices.Contains(shortForms, h.Kind), h.Kind == hotline.KindReply,
+		h.Kind == hotline.KindInformation && h.Case != nil:
 		return conversation()
 	}
 	return "/statement/" + i.Name + "/" + st.ID.String()

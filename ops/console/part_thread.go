@@ -24,6 +24,9 @@ type thread struct {
 	ReviewPath string
 	OlderPath  string
 	NewerPath  string
+
+	edits    map[hotline.ID]*casefile.Correction // see [casefile.File.Edits]
+	restated map[hotline.ID]bool                 // the reports that corrections have sent again
 }
 
 // message is one statement or draft of a thread.
@@ -47,12 +50,21 @@ type message struct {
 	Acknowledgements []proofList
 
 	// The supplement of a correction says what it corrects, and holds the other parts.
-	Corrects []string
-	Parts    []*message
-	Folded   bool // it is one of those, or of thread.Records
+	Corrects   []string
+	Parts      []*message
+	Edited     bool          // a correction has replaced it
+	Values     []markedValue // what it lists, if some of that is wrong or new
+	MoreValues int
+	Folded     bool // it is one of those, or of thread.Records
 
 	Acknowledge bool // this officer can acknowledge it
 	Reply       bool
+}
+
+// markedValue is an address or an indicator in a report.
+type markedValue struct {
+	Text       string
+	Wrong, New bool
 }
 
 // proofList holds the proofs of an acknowledgement that the thread shows only as a read mark.
@@ -98,14 +110,21 @@ func (r *request) newThread(i *conventionSession, c *view.Conversation, path, ti
 	return t
 }
 
-// foldCorrections shows each correction as one message. A part that came after its supplement was
-// acknowledged stays in sight.
-func (t *thread) foldCorrections(r *request, f *casefile.File) {
+// showChanges shows each correction as one message and as an edit of what it replaces, and marks
+// what a follow-up adds. A part that came after its supplement was acknowledged stays in sight.
+func (t *thread) showChanges(r *request, f *casefile.File) {
 	byID := map[hotline.ID]*message{}
 	for _, m := range t.Messages {
 		byID[m.ID] = m
 	}
+	t.edits, t.restated = f.Edits(), map[hotline.ID]bool{}
+	wrong := map[hotline.Party][]string{}
 	for _, c := range f.Corrections() {
+		values, _ := c.Wrong()
+		wrong[c.Supplement.From] = append(wrong[c.Supplement.From], values...)
+		for _, x := range c.Restatements {
+			t.restated[x.ID] = true
+		}
 		first := byID[c.Supplement.ID]
 		if first == nil {
 			continue
@@ -116,6 +135,41 @@ func (t *thread) foldCorrections(r *request, f *casefile.File) {
 				m.Folded, first.Parts = true, append(first.Parts, m)
 			}
 		}
+	}
+	for _, m := range t.Messages {
+		x := f.Find(m.ID)
+		if x == nil || t.restated[x.ID] || !casefile.IsReport(x.Kind) {
+			continue
+		}
+		if m.Edited = t.edits[x.ID] != nil; m.Edited {
+			m.Retracted = false
+			m.markValues(x, wrong[x.From], f.Added(x))
+		} else if !m.Retracted {
+			m.markValues(x, nil, f.Added(x))
+		}
+	}
+}
+
+// markValues lists the values of a report if any of them is wrong or new. Those come first.
+func (m *message) markValues(x *casefile.Statement, wrong, added []string) {
+	const shown = 12
+	listed := casefile.Listed(x.Body)
+	targets := map[string]bool{}
+	for _, row := range hotline.TrafficOf(x.Body).Rows {
+		targets[row.Target] = true
+	}
+	for _, v := range slices.Concat(wrong, added, listed) {
+		value := markedValue{v, slices.Contains(wrong, v), slices.Contains(added, v)}
+		switch {
+		case value.Wrong && !targets[v] && !slices.Contains(listed, v), slices.Contains(m.Values, value):
+		case m.Values == nil && !value.Wrong && !value.New:
+			return
+		default:
+			m.Values = append(m.Values, value)
+		}
+	}
+	if len(m.Values) > shown {
+		m.Values, m.MoreValues = m.Values[:shown], len(m.Values)-shown
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -38,6 +39,7 @@ type playedCase struct {
 type move struct {
 	*hotline.Statement
 	lists     []string
+	phrase    hotline.Confirmation // what its author meant to say of the traffic, in words
 	retracted bool
 	void      bool // retracted, or a report that went with the last alert
 }
@@ -51,7 +53,8 @@ func (g *caseGame) playCase(name string) *playedCase {
 	if g.chance(50) {
 		c.origin, c.victim = g.XB, g.XA
 	}
-	acts := []func(){c.ask, c.reply, c.reply, c.reply, c.confirm, c.confirm, c.confirm, c.retractAny, c.retractAny}
+	acts := []func(){c.ask, c.reply, c.reply, c.reply, c.confirm, c.confirm, c.confirm, c.retractAny, c.retractAny,
+		c.write, c.write, c.write, c.write}
 	if g.chance(50) {
 		c.ask()
 	} else {
@@ -156,7 +159,7 @@ func (c *playedCase) send(st *hotline.Statement) {
 	case h.From == "XA":
 		c.catchUp()
 		c.deliver(st)
-	case c.delayed == nil && (h.Kind == hotline.KindReply || h.Confirms != 0) && c.chance(40):
+	case c.delayed == nil && (h.Kind == hotline.KindReply || h.Confirms != 0 || h.Kind == hotline.KindText) && c.chance(40):
 		c.delayed = st
 	default:
 		c.deliver(st)
@@ -266,7 +269,8 @@ func (c *playedCase) correctAtTheDesk(wrong string) {
 }
 
 func (c *playedCase) retractAny() {
-	if m := c.anyOf(append(reportKinds, hotline.KindInquiry, hotline.KindReply, hotline.KindInformation)...); m != nil {
+	if m := c.anyOf(append(reportKinds, hotline.KindInquiry, hotline.KindReply, hotline.KindInformation,
+		hotline.KindText)...); m != nil {
 		c.removed = nil // an older list may count again
 		c.retract(m)
 	}
@@ -310,6 +314,35 @@ func (c *playedCase) confirm() {
 	c.send(c.victim.By(h, &hotline.Information{Text: "We have looked."}, "O1"))
 }
 
+// write sends a plain message or a phrase, mostly from the victim.
+func (c *playedCase) write() {
+	author := c.victim
+	if c.chance(30) {
+		author = c.origin
+	}
+	says := hotline.Confirmation(c.dice.IntN(3))
+	text := map[hotline.Confirmation]string{0: "Do you still see the harmful traffic?",
+		hotline.TrafficContinues: prose.English("phrase.continues"),
+		hotline.TrafficEnded:     "Good morning.\n" + prose.English("phrase.stopped")}[says]
+	c.send(author.By(c.header(author, hotline.KindText), &hotline.Note{Text: text}, "O1"))
+	c.moves[len(c.moves)-1].phrase = says
+}
+
+// lastWord returns the victim's newest word on the traffic, or an empty move. A party that was never
+// warned is a victim only while an inquiry of it stands.
+func (c *playedCase) lastWord() (last *move, says hotline.Confirmation) {
+	last, inquiries := &move{Statement: new(hotline.Statement)}, c.standing(hotline.KindInquiry)
+	for _, m := range c.standing(hotline.KindInformation, hotline.KindText) {
+		switch h := &m.Header; {
+		case h.Confirms != 0 && slices.ContainsFunc(inquiries, func(q *move) bool { return q.ID == *h.Re }):
+			last, says = m, h.Confirms
+		case m.phrase != 0 && h.From == c.victim.Code && (c.detection != nil || len(inquiries) > 0):
+			last, says = m, m.phrase
+		}
+	}
+	return last, says
+}
+
 func (c *playedCase) story() (text string) {
 	for _, m := range c.moves {
 		h := &m.Header
@@ -320,8 +353,8 @@ func (c *playedCase) story() (text string) {
 		if h.Disposition != 0 {
 			text += " " + h.Disposition.String()
 		}
-		if h.Confirms != 0 {
-			text += " " + h.Confirms.String()
+		if says := max(h.Confirms, m.phrase); says != 0 {
+			text += " " + says.String()
 		}
 	}
 	return text

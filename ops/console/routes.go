@@ -37,6 +37,7 @@ func (c *Console) routes() map[string]viewFunc {
 		"GET /states":                            statesView,
 		"GET /state/{instrument}/{party}":        withConventionSession(stateView),
 		"POST /talk/{instrument}":                withConventionSession(handleSendText),
+		"POST /traffic/{instrument}":             withConventionSession(handleVictimsWord),
 		"POST /note/{instrument}/{party}/{id}":   withConventionSession(handleNote),
 		"GET /warn":                              warningFormView,
 		"GET /warn/{instrument}":                 warningFormView,

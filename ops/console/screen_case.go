@@ -20,6 +20,7 @@ type casePage struct {
 	Title      string
 	With       string // the names of the other parties
 	Ending     string // says how the case ended; "" while it is open
+	Standing   *standing
 	Steps      []milestone
 	Warnings   []string // what the ledger notes beside the case
 	Late       []missedDeadline
@@ -68,7 +69,7 @@ func caseView(r *request, i *conventionSession) (*response, error) {
 		With: r.formatter().PartyNames(c.Parties), Ending: r.describeCaseEnding(c.State), Steps: r.labelMilestones(c)}
 	p.Thread = r.newThread(i, &c.Conversation, p.Path, p.Title)
 	p.Thread.Several, p.Thread.ReviewPath = len(c.Parties) > 1, "/review/"+i.Name+"/"+in.Key()
-	p.Thread.foldCorrections(r, c.File)
+	p.Thread.showChanges(r, c.File)
 	for _, it := range c.Awaited {
 		p.Waits = append(p.Waits, r.formatter().Trouble(&it))
 	}
@@ -85,6 +86,9 @@ func caseView(r *request, i *conventionSession) (*response, error) {
 		p.Counts = append(p.Counts,
 			questionCount{q.ID, q.Asks.Text, newLocalTimeFields(r.Book).AddVoteResult(q.Count, r.now()).Rows})
 	}
+	if p.Standing, err = (threadOfCase{c, p.Thread}).newStanding(r, i); err != nil {
+		return nil, err
+	}
 	if p.Report, err = r.newReportForm(i, c); err != nil {
 		return nil, err
 	}
@@ -94,14 +98,6 @@ func caseView(r *request, i *conventionSession) (*response, error) {
 	}
 	return &response{Name: "case", Title: codebook.WithoutIsolates(p.Title), About: r.topAlarmInThread(p.Thread),
 		Data: p}, nil
-}
-
-// describeCaseEnding says in a sentence how a case ended, or returns "" for an open case.
-func (r *request) describeCaseEnding(s view.CaseState) string {
-	return map[view.CaseState]string{view.CaseClosed: r.translate("case-closed-means"),
-		view.CaseRetracted: r.translate("case-retracted-means"), view.CaseBelow: r.translate("case-below-means"),
-		view.CaseSettled:                     r.translate("case-settled-means"),
-		view.CaseState(casefile.Unconfirmed): r.translate("case-unconfirmed-means")}[s]
 }
 
 // labelMilestones labels the progress bar. The current segment is the first that is not reached.
@@ -231,7 +227,12 @@ func (p *casePage) nextStepForAction(r *request, i *conventionSession, a view.Ca
 		x.Who = r.translate("draft-waits-late", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
 	default:
 		x.Text, x.Button = r.explainSuggestedForm(&a), p.linkToForm(r, a)
-		x.Button.Label = r.translate("step-write")
+		switch x.Button.Label = r.translate("step-write"); casefile.Action(a.Do) {
+		case casefile.Confirm, casefile.ConfirmEnd: // the victim's buttons are at the top of the case
+			x.Button = link{}
+		case casefile.LookAgain, casefile.AwaitEnd:
+			x.Button.Path = p.Path + "?write=text&to=" + string(a.Party)
+		}
 		x.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(a.Form.Rules().Authors[0][0])))
 	}
 	if a.Allowed {

@@ -54,7 +54,7 @@ func nowView(r *request) (*response, error) {
 	}
 	byDeadline := func(x, y task) int { return view.CompareDeadlines(&x.Task, &y.Task) }
 	byUrgency := func(x, y task) int { return cmp.Or(view.CompareUrgency(&x.Task, &y.Task), byDeadline(x, y)) }
-	slices.SortStableFunc(n.Tasks, byUrgency)
+	slices.SortStableFunc(n.Tasks, func(x, y task) int { return cmp.Or(x.restRank()-y.restRank(), byUrgency(x, y)) })
 	slices.SortStableFunc(n.Later, byDeadline)
 	var rows []task
 	for _, a := range sortByDeadline(r.console.alarms()) {

@@ -6,8 +6,10 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -16,7 +18,7 @@ type task struct {
 	view.Task
 	Instrument string
 	Headline   string
-	Corrects   []string      // see describeCorrection
+	Corrects   []string      // see describeCorrection; of a follow-up, what is new
 	Outcomes   []bulletPoint // what a reply or a confirmation that waits for a signature says in codes
 	Words      string        // the first words of the subject
 	Link       string        // path of the subject's case, or of the subject
@@ -90,7 +92,10 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 			break
 		}
 		if of.Class == 0 && of.Item.Step == desk.StepWrite { // its case has the buttons
-			t.Act, t.Label = t.Link, r.translate("open-case")
+			if t.Label = r.translate("open-case"); of.Item.AllCases {
+				t.Link, t.Label = "/cases?show=open&party="+string(of.Peer), r.translate("show-all")
+			}
+			t.Act = t.Link
 			break
 		}
 		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.FormSubject().String()
@@ -100,6 +105,7 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 			t.Label = codebook.Sentence(dutyName(p, of.Class))
 		}
 	}
+	t.Corrects = prose.Added(r.Book, of.Added)
 	if c := of.Correction; c != nil {
 		t.Headline, t.Corrects = r.describeCorrection(c)
 		if t.Retracted = !c.Stands(); t.Act != "" {
@@ -131,6 +137,14 @@ func (r *request) addTrouble(i *conventionSession, t *task) {
 	}
 }
 
+// restRank puts a step that rests below all that needs somebody now.
+func (t task) restRank() int {
+	if casefile.Action(t.Item.Cause).Rests() {
+		return 1
+	}
+	return 0
+}
+
 // IsHandover reports whether the task is about a handover of the desk.
 func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }
 
@@ -143,6 +157,9 @@ func (t task) KindOwedToUs() string {
 // ShowsPrecedence reports whether the precedence of a task says how soon someone has to act. It
 // does not for a report that is due in a month.
 func (t task) ShowsPrecedence() bool {
+	if t.restRank() > 0 {
+		return false // it is listed as ROUTINE, whatever its case is
+	}
 	return t.Signer != "" || t.Trouble != "" || slices.Contains([]hotline.Duty{hotline.DutyAcknowledge, hotline.DutyAlert,
 		hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyReply}, t.Class)
 }

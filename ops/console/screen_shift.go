@@ -238,6 +238,11 @@ func (r *request) summarizeCase(c *caseLine) string {
 	for _, mark := range append(r.formatter().Marks(c.Marks), c.Steps...) {
 		text += "\n  " + mark
 	}
+	for _, victim := range c.Continues {
+		if c.Steps == nil { // the status has folded them with those of other cases
+			text += "\n  " + r.Text("attention.continues", "party", r.formatter().PartyName(victim))
+		}
+	}
 	addDebts := func(heading string, debts []debt) {
 		for _, d := range debts {
 			text += "\n  " + heading + ": " +

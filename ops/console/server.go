@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/timeline"
 	"example.org/hotline/ops/officer"
 )
 
@@ -95,6 +96,9 @@ func (c *Console) handler() http.Handler {
 	mux.HandleFunc("POST /listening", c.handleSoundHeartbeat)
 	mux.HandleFunc("GET /typed", c.typed.handleList)
 	mux.HandleFunc("POST /typed", c.typed.handleStore)
+	mux.HandleFunc("GET /files/timeline.css", func(w http.ResponseWriter, r *http.Request) {
+		http.ServeContent(w, r, "timeline.css", time.Time{}, strings.NewReader(timeline.Style))
+	})
 	files, err := fs.Sub(embedded, "files")
 	if err != nil {
 		panic("console: " + err.Error())

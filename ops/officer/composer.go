@@ -13,7 +13,6 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/compose"
-	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/guide"
 	"example.org/hotline/ops/officer/internal/history"
@@ -246,7 +245,8 @@ func (s *Composer) answersWithDefaults(ctx context.Context, f *Form, subjectID s
 }
 
 // addOutcomeConfirmationDefaults adds the inquiry and the asked party to the answers of a
-// confirmation. inquiryOrReplyID names our inquiry, or a reply to it.
+// confirmation. inquiryOrReplyID names our inquiry or a reply to it. Any other statement, such as a
+// warning, only gives its case and party.
 func (s *Composer) addOutcomeConfirmationDefaults(ctx context.Context, inquiryOrReplyID string, a Answers) (Answers, error) {
 	_, st, err := s.query.Conn.Find(ctx, needs.StripPartyPrefix(inquiryOrReplyID))
 	if err != nil {
@@ -259,11 +259,14 @@ func (s *Composer) addOutcomeConfirmationDefaults(ctx context.Context, inquiryOr
 		}
 	}
 	h := &st.Header
-	if !profile.IsOwnInquiry(&s.identity, st) {
-		return nil, failure.WithHint(SayWrong("", "not-own-inquiry"), "hotline inbox --kind inquiry lists the inquiries")
-	}
-	if len(h.To) == 1 {
+	switch {
+	case h.From != s.Party():
+		a = form.WithDefault(a, schema.To, string(h.From))
+	case len(h.To) == 1:
 		a = form.WithDefault(a, schema.To, string(h.To[0]))
+	}
+	if !profile.IsOwnInquiry(&s.identity, st) {
+		return form.WithDefault(a, schema.Case, st.ID.String()), nil
 	}
 	return form.WithDefault(a, schema.Re, st.ID.String()), nil
 }

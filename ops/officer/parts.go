@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/agenda"
@@ -82,6 +83,7 @@ func (s *Session) Reader() *Reader {
 }
 
 type queries interface {
+	VictimsWords(ctx context.Context, id hotline.CaseID) ([]casefile.Word, error)
 	Contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error)
 	ContactsUpTo(ctx context.Context, ceiling hotline.TLP) (map[hotline.Party]*hotline.Contacts, error)
 	CountPositions(ctx context.Context, question *hotline.Statement, questionBody *hotline.Question, relatedIDs []hotline.ID) (*hotline.Count, error)

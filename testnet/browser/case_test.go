@@ -12,6 +12,7 @@ import (
 func (b *bed) caseTasks(t *testing.T) {
 	t.Run("Talk", func(t *testing.T) { b.task(t, effort{actions: 8, screens: 6}, talk) })
 	t.Run("Reports", func(t *testing.T) { b.task(t, effort{actions: 10, screens: 6}, reportAndClose) })
+	t.Run("Stop", func(t *testing.T) { b.task(t, effort{actions: 2, screens: 2}, askToStop) })
 	t.Run("Handover", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 6}, handOver) })
 }
 
@@ -117,8 +118,8 @@ func reportAndClose(a *attempt) {
 	operator.open(path)
 	for _, report := range []struct{ kind, text, reason, state string }{
 		{"supplement", "The provider is told.", "", `.progress .current:has-text("Final report")`},
-		{"final", "The server is offline.", "", ".ending.closed"},
-		{"retract", "It was a test of the hospital.", "mistaken", ".ending.retracted"},
+		{"final", "The server is offline.", "", ".standing.closed"},
+		{"retract", "It was a test of the hospital.", "mistaken", ".standing.retracted"},
 	} {
 		before := a.spent.actions
 		operator.activate("#do-" + report.kind)
@@ -176,4 +177,19 @@ func handOver(a *attempt) {
 	comes.signShown()
 	leaves.open("/shift")
 	leaves.see(`#posts-hotline :text-is("XB-L2")`)
+}
+
+// Promise: from its case, a victim drafts a request to stop with two clicks and no typing.
+func askToStop(a *attempt) {
+	b := a.bed
+	path := b.warnByCommand("Flood, " + a.Name())
+	victim := a.desk("XB-O1")
+	victim.open(path)
+	victim.see(`#standing .timeline svg`)
+	victim.activate(`#standing [name=traffic][value=stop]`)
+	victim.see(`main:has-text("Please stop the traffic.")`)
+	victim.signShown()
+	victim.open(path)
+	victim.see(`#standing:not(:has([value=stop]))`)
+	b.hotline("XB-O1", "withdraw", victim.idOf(".bubble.draft"))
 }

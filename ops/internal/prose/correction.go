@@ -18,12 +18,10 @@ func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
 		return nil
 	}
 	say := func(key, without codebook.Key, values []string) {
-		if n := len(values) - maxValues; n > 0 {
-			values = append(values[:maxValues], "+"+strconv.Itoa(n))
-		} else if len(values) == 0 {
+		if len(values) == 0 {
 			key = without
 		}
-		lines = append(lines, b.Text(key, "values", strings.Join(values, ", ")))
+		lines = append(lines, b.Text(key, "values", abridge(values)))
 	}
 	wrong, _ := c.Wrong()
 	say("attention.corrected-wrong", "attention.corrected-words", wrong)
@@ -31,6 +29,21 @@ func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
 		say("attention.corrected-holds", "attention.corrected-stands", casefile.Listed(c.Supplement.Body))
 	}
 	return lines
+}
+
+// Added says what is new in a follow-up. It returns nil if nothing is.
+func Added(b *codebook.Book, values []string) []string {
+	if len(values) == 0 {
+		return nil
+	}
+	return []string{b.Text("attention.added", "values", abridge(values))}
+}
+
+func abridge(values []string) string {
+	if n := len(values) - maxValues; n > 0 {
+		values = append(values[:maxValues:maxValues], "+"+strconv.Itoa(n))
+	}
+	return strings.Join(values, ", ")
 }
 
 // Restatement begins and marks a report that a correction says again. It is the same on every desk.

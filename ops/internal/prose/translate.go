@@ -6,7 +6,6 @@ import (
 	"strings"
 	"sync"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -21,19 +20,6 @@ var Phrases = []codebook.Key{
 	"phrase.disagree", "phrase.thanks",
 }
 
-// SaysOfTraffic returns what the last of the two phrases about the traffic in a text says, or zero.
-func SaysOfTraffic(text string) (says hotline.Confirmation) {
-	for line := range strings.Lines(text) {
-		says = cmp.Or(trafficPhrases()[strings.TrimSpace(line)], says)
-	}
-	return says
-}
-
-var trafficPhrases = sync.OnceValue(func() map[string]hotline.Confirmation {
-	return map[string]hotline.Confirmation{English("phrase.continues"): hotline.TrafficContinues,
-		English("phrase.stopped"): hotline.TrafficEnded}
-})
-
 // English returns the signed wording of a phrase, or of another text that is always signed in
 // English. args are those of [codebook.Book.Text].
 func English(k codebook.Key, args ...string) string {
@@ -42,7 +28,7 @@ func English(k codebook.Key, args ...string) string {
 
 // written lists the texts that the program puts into statements in the language of its desk.
 var written = []codebook.Key{"write.seen-question", "write.seen-some", "write.onward-question",
-	"write.restatement", "write.wrongly-lists", "write.refused-further"}
+	"write.stop-question", "write.restatement", "write.wrongly-lists", "write.refused-further"}
 
 // pattern matches a text of the codebook with any values in its slots.
 type pattern struct {

@@ -94,7 +94,7 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 		if !t.Subject.IsZero() {
 			p.writeSubject(t.Subject, t.Header, t.Body, v.Party)
 		}
-		for _, line := range prose.Correction(f.Book, t.Correction) {
+		for _, line := range append(prose.Correction(f.Book, t.Correction), prose.Added(f.Book, t.Added)...) {
 			p.Line(indent + view.OneLine(line))
 		}
 		if t.Retracted && t.Count > 1 {

@@ -63,6 +63,7 @@ type Task struct {
 	// Correction is set if the task stands for Parts, the waiting statements of one correction.
 	Correction *casefile.Correction
 	Parts      []Task
+	Added      []string // what a follow-up lists for the first time, if its case was read
 }
 
 // ShowsRetraction reports whether the retraction of its subject bears on a task. The reports that

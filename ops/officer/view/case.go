@@ -38,6 +38,7 @@ type CaseSummary struct {
 	// Marks holds what is disputed or late, the gravest first. [Formatter.Marks] names them.
 	Marks     []CaseMark
 	Continues []hotline.Party // who says that the traffic continues
+	Words     []casefile.Word `json:"-"` // what each victim has last said
 	File      *casefile.File  `json:"-"` // in a list, without bodies
 }
 

@@ -37,7 +37,7 @@ func (c *cases) read() (failed error) {
 		}
 		c.size, v = s.Size(), casefile.Viewpoint{Self: s.Self(), Convention: s.Convention(s.Time())}
 		for _, k := range slices.Backward(s.Cases()) {
-			if slices.ContainsFunc(k.Known, func(x ledger.Known) bool { return slices.Contains(stepKinds, x.Kind) }) {
+			if mayHaveSteps(k.Known) {
 				list = append(list, ledger.Case{ID: k.ID, Status: k.Status, Known: remembered(k.Known, v.Self)})
 			}
 		}
@@ -61,8 +61,15 @@ func (c *cases) read() (failed error) {
 	return failed
 }
 
-// stepKinds holds the kinds without which a case has no step.
-var stepKinds = casefile.KindsFor(hotline.KindInquiry)
+// mayHaveSteps reports whether a case has an inquiry, a retraction, or a warning with words that may
+// be its victim's.
+func mayHaveSteps(known []ledger.Known) bool {
+	has := func(is func(hotline.Kind) bool) bool {
+		return slices.ContainsFunc(known, func(x ledger.Known) bool { return is(x.Kind) })
+	}
+	return has(func(k hotline.Kind) bool { return k == hotline.KindInquiry || k == hotline.KindRetract }) ||
+		has(casefile.IsAlert) && has(casefile.MayHoldPhrase)
+}
 
 // remembered returns a copy of the statements, with the addressees for which they still count.
 func remembered(known []ledger.Known, self hotline.Party) []ledger.Known {
@@ -86,10 +93,12 @@ func (c *cases) fileOf(k *ledger.Case, self hotline.Party) (_ *casefile.File, fa
 			Precedence: y.Precedence, Disposition: y.Disposition, Requests: y.Requests}
 		if before := old.Find(y.ID); before != nil && before.Issued != 0 {
 			x = *before
-		} else if y.Kind.Rules().OpensAck && y.Kind != hotline.KindText {
+		} else if y.Kind.Rules().OpensAck {
 			st, _, _, err := c.store.Statement(y.Index)
 			if failed = cmp.Or(failed, err); err == nil {
-				x = casefile.Of(st, y.Time, c.bodyOf(st, self))
+				if x = casefile.Of(st, y.Time, c.bodyOf(st, self)); casefile.MayHoldPhrase(x.Kind) {
+					x.Body = nil // only its phrase matters, and a peer decides how many there are
+				}
 			}
 		}
 		x.Index, x.To = y.Index, y.To
@@ -98,11 +107,13 @@ func (c *cases) fileOf(k *ledger.Case, self hotline.Party) (_ *casefile.File, fa
 	return casefile.New(k.ID, list), failed
 }
 
-// bodyOf opens our own reports and replies, which say what we have listed and where a trail leads.
-// It returns nil if the key is missing, which is a finding of its own.
+// bodyOf opens our own reports and replies, which say what we have listed and where a trail leads,
+// and what may hold a victim's word. It returns nil if the key is missing, which is a finding of its
+// own.
 func (c *cases) bodyOf(st *hotline.Statement, self hotline.Party) hotline.Body {
 	h, sealed := &st.Header, st.SealedPart()
-	if h.From != self || sealed == nil || !casefile.IsReport(h.Kind) && len(h.Outcomes) == 0 {
+	ours := h.From == self && (casefile.IsReport(h.Kind) || len(h.Outcomes) > 0)
+	if sealed == nil || !ours && !casefile.MayHoldPhrase(h.Kind) {
 		return nil
 	}
 	blind, plain, err := c.keys.OpenStatement(sealed)

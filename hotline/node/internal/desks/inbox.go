@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/logscan"
@@ -74,10 +75,24 @@ func (rd *Reader) Inbox(ctx context.Context, who *desk.Officer, r *desk.InboxReq
 			if h := &st.Header; r.Answers && who.Ceiling() == 0 {
 				it.Issued, it.Disposition, it.Confirms = h.Issued, h.Disposition, h.Confirms
 			}
+			if r.Phrases && who.Ceiling() == 0 && who.MayRead() && it.Case != nil && it.Code == "" {
+				rd.addPhrase(&it, st)
+			}
 			view.Items = append(view.Items, it)
 		}
 	}
 	return send(&desk.Reply{Inbox: view})
+}
+
+// addPhrase spares a desk that lists cases from fetching each message. A body that cannot be opened
+// stays unread, which the desk shows.
+func (rd *Reader) addPhrase(it *desk.InboxItem, st *hotline.Statement) {
+	if it.Requests = st.Header.Requests; !casefile.MayHoldPhrase(it.Kind) {
+		return
+	}
+	if body, err := rd.Keys.OpenBody(st); err == nil {
+		it.Phrase, it.Read = casefile.PhraseIn(it.Kind, body), true
+	}
 }
 
 // requireFullHistory refuses while this node fetches history, because a list without the newest

@@ -122,14 +122,14 @@ func casesOfCorrections(alarms []view.Task, waiting map[hotline.CaseID][]desk.Du
 	return list
 }
 
-// foldCorrections makes one alarm of each correction. The parts of one whose case it cannot read
-// now stay single.
+// foldCorrections makes one alarm of each correction, and finds what is new in a follow-up. The parts
+// of a correction whose case it cannot read now stay single.
 func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting map[hotline.CaseID][]desk.DutyView,
 	last *view.Agenda) {
 	a.Files = history.Files{}
 	reads := 0
 	for _, t := range a.Alarms {
-		if !history.MayCorrect(&t) || a.Files[*t.Case] != nil || t.Count > uint64(len(waiting[*t.Case])) ||
+		if !history.NeedsCase(&t) || a.Files[*t.Case] != nil || t.Count > uint64(len(waiting[*t.Case])) ||
 			t.Count > maxAgendaReads { // a flood
 			continue
 		}
@@ -147,6 +147,11 @@ func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting ma
 		a.Files[f.ID] = f
 		for _, c := range f.Corrections() {
 			a.Alarms = history.FoldCorrection(a.Alarms, c, waiting[f.ID])
+		}
+		for i := range a.Alarms {
+			if x := f.Find(a.Alarms[i].Subject); x != nil && a.Alarms[i].Class == hotline.DutyAcknowledge {
+				a.Alarms[i].Added = f.Added(x)
+			}
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ready"
@@ -468,7 +469,12 @@ func (a *archive) inboxItem(number int) desk.InboxItem {
 	it := desk.InboxItem{Index: uint64(number), Time: x.At, ID: x.st.ID, Kind: h.Kind, From: h.From,
 		To: h.To, Case: x.st.InCase(), Re: h.Re,
 		Precedence: h.Precedence, Status: h.Status, Direction: desk.Kept, Verdict: h.Verdict, Issued: h.Issued,
-		Disposition: h.Disposition, Confirms: h.Confirms}
+		Disposition: h.Disposition, Confirms: h.Confirms, Requests: h.Requests}
+	if it.Case != nil && casefile.MayHoldPhrase(h.Kind) {
+		plain, blind, _ := a.decryptBody(x.st) // what cannot be opened stays unread
+		body, _ := view.OpenBody(x.st, plain, blind)
+		it.Phrase, it.Read = casefile.PhraseIn(h.Kind, body), body != nil
+	}
 	switch {
 	case h.From != a.Party:
 		it.Direction = desk.Received

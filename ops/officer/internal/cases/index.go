@@ -57,9 +57,32 @@ func (f *CaseFile) read() *casefile.File {
 	for i, e := range f.Entries {
 		list[i] = casefile.Statement{ID: e.ID, Re: e.re, Kind: e.Kind, From: e.from, To: *cmp.Or(e.to, new([]hotline.Party)),
 			Time: e.Time, Status: e.Status, Precedence: e.Precedence, Verdict: e.verdict, Issued: e.issued,
-			Disposition: e.disposition, Confirms: e.confirms}
+			Disposition: e.disposition, Confirms: e.confirms, Requests: *cmp.Or(e.requests, new([]hotline.Request)),
+			Phrase: e.phrase, Read: e.opened}
 	}
 	return casefile.New(f.ID, list)
+}
+
+// withPhrases adds to a history the phrases in the statements that it has not fetched, so that no
+// flood of messages pushes out a victim's word.
+func (f *CaseFile) withPhrases(past *history.Case) *history.Case {
+	whole := past
+	for _, x := range f.Entries {
+		if !x.opened {
+			continue
+		}
+		n, found := slices.BinarySearchFunc(past.Entries, x.Index,
+			func(e *history.Entry, index uint64) int { return cmp.Compare(e.Index, index) })
+		if found && past.Entries[n].Statement == nil {
+			e := past.Entries[n]
+			e.Issued, e.Phrase, e.Read, whole = x.issued, x.phrase, true, nil
+		}
+	}
+	if whole == nil {
+		whole = history.New(past.ID, past.Self, past.Entries)
+		whole.Origins = past.Origins
+	}
+	return whole
 }
 
 // CaseEntry locates one statement of a case in the log.
@@ -78,6 +101,9 @@ type CaseEntry struct {
 	issued      hotline.Time
 	disposition hotline.Disposition
 	confirms    hotline.Confirmation
+	requests    *[]hotline.Request
+	phrase      hotline.Confirmation
+	opened      bool // phrase is known
 }
 
 // insertEntry adds a statement to a list in the order of the log, and reports whether it was new.
@@ -91,6 +117,11 @@ func insertEntry(list *[]CaseEntry, it *desk.InboxItem) (isNew bool) {
 	}
 	if e := &(*list)[n]; it.Issued != 0 { // not every list has these
 		e.issued, e.disposition, e.confirms = it.Issued, it.Disposition, it.Confirms
+	}
+	if e := &(*list)[n]; it.Read {
+		if e.phrase, e.opened = it.Phrase, true; it.Requests != nil {
+			e.requests = new(it.Requests)
+		}
 	}
 	return !found
 }
@@ -164,7 +195,7 @@ func (c *Index) indexStatementsBackwards(ctx context.Context, conn *group.Connec
 	downTo uint64) (logRange, error) {
 	read := logRange{from: before, until: before}
 	for {
-		r := &desk.InboxRequest{Limit: hotline.MaxDeskInbox, Before: read.from, NoLineTests: true, Answers: true}
+		r := needs.ForIndex(hotline.MaxDeskInbox, read.from)
 		if read.from == 0 && downTo > 0 {
 			r.Limit = needs.NewStatementsPage
 		}
@@ -312,7 +343,7 @@ func summarize(f *casefile.File, v casefile.Viewpoint, owed []desk.DutyView) vie
 	first := f.Statements[0]
 	x := view.CaseSummary{ID: f.ID, File: f, State: view.CaseState(f.Stage(v, classesOf(owed))), Status: first.Status,
 		Precedence: first.Precedence, Subject: f.Subject().ID, Opened: first.Time, Owed: owed,
-		Marks: history.Marks(v.Self, f, owed), Continues: f.Continues(v.Self)}
+		Marks: history.Marks(v.Self, f, owed), Continues: f.Continues(v.Self), Words: f.Words(v.Self)}
 	for _, e := range f.Statements {
 		x.Precedence, x.Changed = min(x.Precedence, e.Precedence), e.Time
 		x.Parties = append(append(x.Parties, e.From), e.To...)

@@ -47,6 +47,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	if len(past.Entries) == 0 {
 		return nil, failure.Say(hotline.CodeNotFound, "", "unknown-case", "case", id)
 	}
+	past = file.withPhrases(past)
 	s.OwnSeatFirst(status.Duties)
 	c := &view.Case{CaseSummary: summarize(past.File, profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties)[id]),
 		TLP: past.StrictestLabel(), MoreDuties: status.MoreDuties}
@@ -314,13 +315,17 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history
 		c.Next = append(c.Next, view.CaseAction{Do: "release", About: d.Statement.ID,
 			Allowed: d.Next() == s.Self.Key.ID()})
 	}
+	var onTraffic []view.CaseAction
 	for _, x := range past.File.Steps(profile.Viewpoint(&s.Profile)) {
+		action := view.CaseAction{Do: string(x.Do), Form: x.Form, About: x.About.ID, Party: x.Party}
 		switch { // the steps about inquiries follow, with their linked cases
 		case x.Form == 0:
 			c.Awaited = append(c.Awaited, desk.Item{Cause: desk.Cause(x.Do),
 				DutyRow: desk.DutyRow{Duty: desk.DutyView{Class: x.Duty, Peer: x.Party}}})
 		case x.Do == casefile.Replace || x.Do == casefile.Correct:
-			s.suggestNextStatement(c, view.CaseAction{Do: string(x.Do), Form: x.Form, About: x.About.ID, Party: x.Party})
+			s.suggestNextStatement(c, action)
+		case x.Do == casefile.LookAgain || x.Do == casefile.AwaitEnd || x.Do == casefile.ConfirmEnd:
+			onTraffic = append(onTraffic, action)
 		}
 	}
 	looked := 0
@@ -337,6 +342,9 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history
 			s.suggestNextStatement(c, view.CaseAction{Do: r.Next.Do, Form: r.Next.Form, About: r.Next.About,
 				Party: r.Next.Party})
 		}
+	}
+	for _, action := range onTraffic { // unless a linked case has given a more exact step
+		s.suggestNextStatement(c, action)
 	}
 	for _, q := range c.Questions {
 		if s.Time() < q.Count.Closes && !slices.ContainsFunc(all, func(e *view.Entry) bool {

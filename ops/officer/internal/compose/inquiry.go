@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -39,16 +40,50 @@ func (s *Composer) completeInquiryOrReply(m *Message, in *form.Input) error {
 		}
 		return checkOutcomes(m, s.From.Find(*m.Re).Statement.Header.Requests)
 	}
-	if m.Confirms != 0 && m.Re == nil {
-		return failure.SayWrong(schema.Re, "not-own-inquiry")
-	}
-	// That the traffic continues is as urgent as the inquiry. Its end need not wake anyone.
-	if m.Confirms == hotline.TrafficContinues && in.Precedence == 0 {
-		if inquiry := m.known.Case.File.Find(*m.Re); inquiry != nil {
-			m.Precedence = min(m.Precedence, inquiry.Precedence)
-		}
+	if m.Confirms != 0 {
+		return s.completeWordOnTraffic(m, in)
 	}
 	return nil
+}
+
+// completeWordOnTraffic finds the inquiry for a confirmation that names only its case. The ledger
+// takes one only after a reply, so until then the word is the fixed phrase.
+func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
+	f, says := m.known.Case.File, m.Confirms
+	var about *casefile.Statement
+	if m.Re != nil {
+		about = f.Find(*m.Re)
+	} else {
+		words := f.Words(s.Party())
+		n := slices.IndexFunc(words, func(w casefile.Word) bool {
+			return w.Victim == s.Party() && slices.Equal(m.To, []hotline.Party{w.To})
+		})
+		if n < 0 {
+			return failure.WithHint(failure.SayWrong(schema.Re, "not-own-inquiry"),
+				"hotline inbox --kind alert,inquiry lists them; give --to if the case has several parties")
+		}
+		if about = words[n].About; f.Confirmable(s.Party(), m.To[0]) == about {
+			m.Re = &about.ID
+		} else {
+			m.sayAsPhrase()
+		}
+	}
+	// That the traffic continues is as urgent as the inquiry or warning. Its end need not wake anyone.
+	if says == hotline.TrafficContinues && in.Precedence == 0 && about != nil {
+		m.Precedence = min(m.Precedence, about.Precedence)
+	}
+	return nil
+}
+
+// sayAsPhrase turns a confirmation into its phrase, which follows any words of the officer.
+func (m *Message) sayAsPhrase() {
+	b, phrase := m.Body.(*hotline.Information), casefile.Phrase(m.Confirms)
+	if b.Text == view.OutcomesAsText(form.CodebookFor(b.Language), nil, m.Confirms) {
+		b.Text, b.Language = phrase, string(codebook.English)
+	} else {
+		b.Text += "\n" + phrase
+	}
+	m.Confirms = 0
 }
 
 // passesRefusalBack reports whether a reply has a refusal, and only those of a further party.

@@ -189,6 +189,10 @@ func (s *Connection) Inbox(ctx context.Context, limit, before uint64) (*desk.Inb
 // FetchInboxPage returns one page of the log. It clears in r what the node is too old for.
 func (s *Connection) FetchInboxPage(ctx context.Context, r *desk.InboxRequest) (*desk.InboxView, error) {
 	v, err := SendRequest(ctx, s, &desk.Request{Inbox: r}, func(r *desk.Reply) *desk.InboxView { return r.Inbox })
+	if err != nil && r.Phrases && failure.Explain(err).Code == string(hotline.CodeVersion) {
+		r.Phrases = false
+		return s.FetchInboxPage(ctx, r)
+	}
 	if err != nil && r.Answers && failure.Explain(err).Code == string(hotline.CodeVersion) {
 		r.Answers = false
 		return s.FetchInboxPage(ctx, r)

@@ -128,7 +128,8 @@ func SortedParties(list []hotline.Party) []hotline.Party {
 func Describe(it *desk.InboxItem) casefile.Statement {
 	return casefile.Statement{ID: it.ID, Re: *cmp.Or(it.Re, new(hotline.ID)), Kind: it.Kind, From: it.From, To: it.To,
 		Index: it.Index, Time: it.Time, Status: it.Status, Precedence: it.Precedence, Verdict: it.Verdict,
-		Issued: it.Issued, Disposition: it.Disposition, Confirms: it.Confirms}
+		Issued: it.Issued, Disposition: it.Disposition, Confirms: it.Confirms, Requests: it.Requests,
+		Phrase: it.Phrase, Read: it.Read}
 }
 
 func (e *Entry) describe() casefile.Statement {

@@ -10,7 +10,6 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
-	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -23,7 +22,7 @@ func ReportOf(st *hotline.Statement, body hotline.Body) *indicators.Report {
 	}
 	r := indicators.Of(st, cmp.Or(view.IncidentFactsOf(body), new(hotline.Facts)), text, view.LanguageOf(body))
 	r.TLP, r.Traffic, r.PassOn = st.Label(), view.TrafficOf(body), asks && q.PassOn
-	r.Confirms = cmp.Or(st.Header.Confirms, prose.SaysOfTraffic(text))
+	r.Confirms = cmp.Or(st.Header.Confirms, casefile.PhraseIn(st.Header.Kind, body))
 	if view.FactsOf(body) != nil {
 		r.Labels = append(r.Labels, schema.Labels(body)...) // codes beside the facts
 	}

@@ -15,7 +15,7 @@ func Command(s *casefile.Step) string {
 	id := s.About.ID.Short()
 	switch s.Form {
 	case hotline.KindInformation:
-		if len(s.About.To) > 1 {
+		if len(s.About.To) > 1 && s.About.From != s.Party {
 			id += " --to " + string(s.Party)
 		}
 		if s.Do == casefile.Relay {
@@ -23,7 +23,11 @@ func Command(s *casefile.Step) string {
 		}
 		return "hotline confirm " + id + " --traffic ended|continues"
 	case hotline.KindText:
-		return fmt.Sprintf("hotline send text --to %s --re %s --text TEXT", s.About.From, id)
+		to := s.About.From
+		if s.Do == casefile.LookAgain || s.Do == casefile.AwaitEnd {
+			to = s.Party // the subject may be our warning
+		}
+		return fmt.Sprintf("hotline send text --to %s --re %s --text TEXT", to, id)
 	case hotline.KindInquiry:
 		return "hotline inquire --onward " + s.About.Re.Short()
 	case hotline.KindSupplement:
@@ -34,11 +38,12 @@ func Command(s *casefile.Step) string {
 	return "hotline show " + id
 }
 
-// MayCorrect reports whether an alarm may be about a part of a correction, so that its case is
-// worth reading.
-func MayCorrect(t *view.Task) bool {
+// NeedsCase reports whether an alarm may be about a follow-up or a part of a correction, so that its
+// case is worth reading.
+func NeedsCase(t *view.Task) bool {
 	return t.Class == hotline.DutyAcknowledge && t.Case != nil && t.Header != nil &&
-		(t.Header.Reason == "mistaken" || t.Count > 1 && casefile.IsReport(t.Header.Kind))
+		(t.Header.Reason == "mistaken" || t.Header.Kind == hotline.KindSupplement ||
+			t.Count > 1 && casefile.IsReport(t.Header.Kind))
 }
 
 // FoldCorrection turns the alarms about the parts of a correction into one, at the place of the

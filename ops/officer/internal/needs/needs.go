@@ -75,13 +75,17 @@ func ToFindRepetition(h *hotline.Header) Needs {
 // in it, or 0: the page looks for what became of that.
 func OfCase(id hotline.CaseID, asked hotline.Time) Needs {
 	n := Needs{Status: true, Drafts: true, inCase: &id,
-		lists: []*desk.Request{{Inbox: &desk.InboxRequest{Limit: NewStatementsPage, NoLineTests: true, Answers: true}},
-			{Notes: &desk.NotesRequest{Case: &id}}}}
+		lists: []*desk.Request{{Inbox: ForIndex(NewStatementsPage, 0)}, {Notes: &desk.NotesRequest{Case: &id}}}}
 	if asked != 0 {
 		n.lists = append(n.lists, &desk.Request{Inbox: OnwardInquiriesSince(asked)},
 			Ours(hotline.KindDetection, asked))
 	}
 	return n
+}
+
+// ForIndex returns the request for a page of the index of cases.
+func ForIndex(limit, before uint64) *desk.InboxRequest {
+	return &desk.InboxRequest{Limit: limit, Before: before, NoLineTests: true, Answers: true, Phrases: true}
 }
 
 // OfCorrectedCase is OfCase for a case of another party that has retracted something in it. The
