@@ -59,7 +59,7 @@ func (l *lifetimeScenario) replaceNode(old string, flags ...string) {
 	l.awaitFinding(stays, ready.NodeNotVoting, fresh)
 	l.moveNodeFolderToMachine(fresh)
 	l.runbookCommand(fresh, "hotline node start XA-4", "XA-4",
-		nodeFolder(fresh)).expectSuccess("people are woken by pager",
+		nodeFolder(fresh)).expectSuccess("page channels: pager",
 		"node "+fresh+" runs")
 	l.xa = append(l.otherNodes(old), fresh)
 	l.runbookCommand(fresh, "hotlined ready --config /etc/hotline/XA-4/hotlined.toml",
@@ -177,7 +177,9 @@ func (l *lifetimeScenario) playFullDisk() {
 			(f.Code == ready.NodeSilent || f.Code == ready.DiskFull && f.Severity == ready.Broken)
 	})
 
-	l.failOnError(errors.Join(os.Remove(l.path("disk", "most")), os.Remove(l.path("disk", "rest"))))
 	l.stopNode(node)
+	l.command(node, "hotlined ready").expectFailure("make room on its disk first")
+	l.command(node, "hotlined check").expectSuccess("warning: the disk of " + node)
+	l.failOnError(errors.Join(os.Remove(l.path("disk", "most")), os.Remove(l.path("disk", "rest"))))
 	l.startNode(node)
 }

@@ -1,14 +1,15 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"net/http"
 	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -21,55 +22,113 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// watchConfig returns a function that reports whether the file's settings, or the secrets that it
-// names, have changed since this call. Comments and layout do not count. Nor does a configuration
-// that is gone or is a pipe, since there is nothing to compare.
-func watchConfig(path string) (changed func() bool) {
-	if !isRegularFile(path) {
-		return nil
-	}
-	// The node may modify its own copy. After an error running is nil, and counts as changed.
-	running, _ := config.Load(path)
-	secrets := digestSecretFiles(running)
-	var mu sync.Mutex
-	var equal fs.FileInfo // the file when it last matched; saves parsing it for each report
-	return func() bool {
-		if !maps.Equal(digestSecretFiles(running), secrets) {
-			return true
-		}
-		mu.Lock()
-		defer mu.Unlock()
-		info, err := os.Stat(path)
-		if err != nil || equal != nil && info.ModTime().Equal(equal.ModTime()) && info.Size() == equal.Size() {
-			return false
-		}
-		if cfg, err := config.Load(path); err != nil || !reflect.DeepEqual(cfg, running) {
-			return true
-		}
-		equal = info
-		return false
-	}
+// configWatch knows which settings and secrets a node runs with. Comments and layout do not count.
+type configWatch struct {
+	path        string
+	credentials credentialFiles
+
+	mu      sync.Mutex
+	running *config.Config // nil if the file is a pipe, and so cannot be read again
+	// secrets of the page channels as last reloaded, and of the rest as at the start
+	pageSecrets, otherSecrets secretDigests
+	equal                     fs.FileInfo // the file when it last matched; saves parsing it for each report
 }
 
-// digestSecretFiles returns a digest of each readable file that holds a secret of the proxy, the
-// heartbeat or a page channel, by source. The node reads them only when it starts.
-func digestSecretFiles(cfg *config.Config) map[string][sha256.Size]byte {
-	if cfg == nil {
-		return nil
+// watchConfig begins to watch the file from which cfg has just been loaded.
+func watchConfig(cfg *config.Config, path string) *configWatch {
+	w := &configWatch{path: path}
+	if isRegularFile(path) {
+		w.running, w.credentials = new(*cfg), watchCredentials(filepath.Dir(path))
+		w.pageSecrets, w.otherSecrets = digestSecretFiles(pageSecrets(cfg)), digestSecretFiles(otherSecrets(cfg))
 	}
-	sources := []string{cfg.Proxy.Password, cfg.Heartbeat.URL}
-	for _, p := range cfg.Pages {
-		sources = append(sources, p.Password, p.Secret)
+	return w
+}
+
+// changed reports whether the file's settings, or the secrets that it names, differ from those that
+// the node runs with. A configuration that is gone or is a pipe leaves nothing to compare.
+func (w *configWatch) changed() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.running == nil {
+		return false
 	}
-	digests := map[string][sha256.Size]byte{}
-	for _, source := range sources {
-		if path, isFile := strings.CutPrefix(source, "file:"); isFile && isRegularFile(path) {
-			if secret, err := keys.ReadSecret(source); err == nil {
-				digests[source] = sha256.Sum256(secret)
+	if len(w.changedSecrets(pageSecrets(w.running), w.pageSecrets)) > 0 ||
+		len(w.changedSecrets(otherSecrets(w.running), w.otherSecrets)) > 0 {
+		return true
+	}
+	info, err := os.Stat(w.path)
+	if err != nil || w.equal != nil && isUnchanged(w.equal, info) {
+		return false
+	}
+	if cfg, err := config.Load(w.path); err != nil || !reflect.DeepEqual(cfg, w.running) {
+		return true
+	}
+	w.equal = info
+	return false
+}
+
+// changedSecrets returns the settings whose secret is no longer the one that was read.
+func (w *configWatch) changedSecrets(secrets []secretSetting, read secretDigests) (settings []string) {
+	now := digestSecretFiles(secrets)
+	for _, s := range secrets {
+		if now[*s.source] != read[*s.source] || w.credentials.isNewer(*s.source) {
+			settings = append(settings, s.of)
+		}
+	}
+	return settings
+}
+
+// secretDigests holds a digest of each secret that is in a readable file, by source.
+type secretDigests map[string][sha256.Size]byte
+
+func digestSecretFiles(secrets []secretSetting) secretDigests {
+	digests := secretDigests{}
+	for _, s := range secrets {
+		if path, isFile := strings.CutPrefix(*s.source, "file:"); isFile && isRegularFile(path) {
+			if secret, err := keys.ReadSecret(*s.source); err == nil {
+				digests[*s.source] = sha256.Sum256(secret)
 			}
 		}
 	}
 	return digests
+}
+
+// credentialFiles has an entry for each credential that systemd has handed over, by source. A
+// service gets copies, which stay as they were at its start.
+type credentialFiles map[string]credentialFile
+
+// credentialFile is the file from which the manual has a credential loaded.
+type credentialFile struct {
+	path    string
+	atStart fs.FileInfo // nil if there was none: the credential came in another way
+}
+
+func watchCredentials(folder string) credentialFiles {
+	files := credentialFiles{}
+	handed, _ := os.ReadDir(os.Getenv("CREDENTIALS_DIRECTORY")) // none outside systemd
+	for _, e := range handed {
+		path := filepath.Join(folder, e.Name())
+		info, _ := os.Stat(path)
+		files["credential:"+e.Name()] = credentialFile{path, info}
+	}
+	return files
+}
+
+// isNewer reports whether the file of a credential has got another secret since the start. The
+// service may be unable to read it, and then any change of the file counts.
+func (c credentialFiles) isNewer(source string) bool {
+	f := c[source]
+	info, err := os.Stat(f.path)
+	if err != nil || f.atStart == nil || isUnchanged(f.atStart, info) {
+		return false
+	}
+	secret, err := keys.ReadSecret("file:" + f.path)
+	handed, _ := keys.ReadSecret(source) // none differs from any secret
+	return err != nil || !bytes.Equal(secret, handed)
+}
+
+func isUnchanged(before, now fs.FileInfo) bool {
+	return os.SameFile(before, now) && now.ModTime().Equal(before.ModTime()) && now.Size() == before.Size()
 }
 
 func isRegularFile(path string) bool {
@@ -80,7 +139,7 @@ func isRegularFile(path string) bool {
 // changeQueryTimeout limits the wait for a running node in commands that work without one.
 const changeQueryTimeout = 5 * time.Second
 
-// warnAboutRunningNode prints a warning if the node runs and its file has changed since it started,
+// warnAboutRunningNode prints a warning if the node runs and its file has changed since it was read,
 // and one for each of its findings with one of these codes. A check sees the files as they are now,
 // and must not pass in silence over what the node still reports.
 func warnAboutRunningNode(ctx context.Context, out io.Writer, cfg *config.Config, codes ...ready.Code) {
@@ -95,7 +154,9 @@ func warnAboutRunningNode(ctx context.Context, out io.Writer, cfg *config.Config
 		case !slices.Contains(f.About, cfg.Node):
 		case f.Code == ready.ConfigChanged:
 			fmt.Fprintf(out, "warning: node %s still runs with its old settings and addresses: "+
-				"restart it, but only once check and test-page pass\n", cfg.Node)
+				"run hotlined reload, but only once check and test-page pass\n", cfg.Node)
+		case f.Code == ready.ChannelFails && slices.Contains(codes, f.Code):
+			fmt.Fprintf(out, "warning: %s\n", hotline.Printable(f.String()))
 		case slices.Contains(codes, f.Code):
 			fmt.Fprintf(out, "warning: the running node reports %s: %s\n  if you have corrected that, restart the node\n",
 				f.Code, hotline.Printable(f.Text))

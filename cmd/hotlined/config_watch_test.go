@@ -9,9 +9,9 @@ import (
 	"example.org/hotline/ops/config"
 )
 
-// Promise: a new password of the proxy or of a page channel asks for a restart, as a new setting
-// does, because the node goes on with the old one. A lost file is noticed before the next start.
-func TestChangedSecretAsksForARestart(t *testing.T) {
+// Promise: a new password of the proxy or of a page channel is a finding, as a new setting
+// is, because the node goes on with the old one. A lost file is noticed before the next start.
+func TestChangedSecretIsNoticed(t *testing.T) {
 	dir := t.TempDir()
 	secrets := []string{"proxy", "password", "token"}
 	for _, name := range secrets {
@@ -28,10 +28,7 @@ page = [
   {name = "push", kind = "http", preset = "ntfy", url = "http://127.0.0.1:8080", to = ["t"], secret = "file:token"},
 ]
 `)
-	if _, err := config.Load(path); err != nil {
-		t.Fatal(err)
-	}
-	changed := watchConfig(path)
+	changed := watchFile(t, path).changed
 	for _, name := range secrets {
 		if err := os.Remove(filepath.Join(dir, name)); err != nil || !changed() {
 			t.Errorf("the loss of %s is not noticed: %v", name, err)

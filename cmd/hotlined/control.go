@@ -33,7 +33,7 @@ var errNotRunning = errors.New("the node does not run")
 
 // serveControl serves the control socket in the data directory until stop is called. The node must
 // be open: its lock on the directory proves that an existing socket is stale.
-func serveControl(data string, n *node.Node) (stop func(), err error) {
+func serveControl(data string, n *node.Node, reload http.Handler) (stop func(), err error) {
 	path := filepath.Join(data, controlSocket)
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
@@ -63,6 +63,7 @@ func serveControl(data string, n *node.Node) (stop func(), err error) {
 	mux.Handle("POST /import", serveImport(n))
 	handleBackups(mux, n)
 	mux.Handle("POST /address", serveAddress(n))
+	mux.Handle("POST /reload", reload)
 	stopServer := serveInBackground(l, http.MaxBytesHandler(mux, maxControlBytes))
 	return func() {
 		stopServer()

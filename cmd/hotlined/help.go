@@ -10,7 +10,7 @@ import (
 func addHelp(root *cobra.Command) {
 	help.Arrange(root, []help.Section{
 		{Title: "Each day", Commands: []string{"ready", "backup"}},
-		{Title: "After a change", Commands: []string{"check", "test-page", "import", "keys"}},
+		{Title: "After a change", Commands: []string{"check", "test-page", "reload", "import", "keys"}},
 		{Title: "Starting a node", Commands: []string{"run", "found"}},
 		{Title: "After a loss", Commands: []string{"recover", "restore"}},
 		{Title: "The program", Commands: []string{"version", "completion", "man"}},
@@ -21,5 +21,5 @@ func addHelp(root *cobra.Command) {
 const exitCodesHelp = `The exit codes of hotlined are:
 
     0  done, or stopped as asked
-    1  the node had to stop, and its log says why; or the party is not ready
+    1  the node had to stop, and its log says why; or the party is not ready; or a reload is not complete
     2  the command line, configuration, documents or keys are not fit to start with`

@@ -98,7 +98,7 @@ func newRootCmd() *cobra.Command {
 				return markForNextStart(c.OutOrStdout(), path, node.Found, "may found its group when it runs")
 			}},
 		newReadyCmd(&path), newImportCmd(&path), newKeysCmd(&path), newAddressCmd(&path), newRecoverCmd(&path),
-		newBackupCmd(&path), newRestoreCmd(&path), newTestPageCmd(&path), manual.Command("8"),
+		newBackupCmd(&path), newRestoreCmd(&path), newTestPageCmd(&path), newReloadCmd(&path), manual.Command("8"),
 		&cobra.Command{Use: "version", Short: "print the version", Args: cobra.NoArgs,
 			Run: func(c *cobra.Command, _ []string) { fmt.Fprintln(c.OutOrStdout(), version()) }},
 	)
@@ -185,7 +185,10 @@ func checkConfig(ctx context.Context, out io.Writer, cfg *config.Config, path st
 			}
 		}
 	}
-	warnAboutRunningNode(ctx, out, cfg, ready.SensorDeaf, ready.BadDocument)
+	if f := node.CheckDisk(cfg); f != nil {
+		fmt.Fprintln(out, "warning:", f)
+	}
+	warnAboutRunningNode(ctx, out, cfg, ready.SensorDeaf, ready.BadDocument, ready.ChannelFails)
 	return nil
 }
 
@@ -232,12 +235,9 @@ func printNodeSummary(out io.Writer, cfg *config.Config, docs *ceremony.Document
 		fmt.Fprintf(out, "sensor %s is followed in %s: %s\n", name, cfg.Sensors[i].File, seen[name])
 	}
 	if names := channels.Names(); len(names) > 0 {
-		fmt.Fprintf(out, "people are woken by %s\n", strings.Join(names, ", then "))
+		fmt.Fprintf(out, "page channels: %s; check does not try them, test-page does\n", strings.Join(names, ", then "))
 		if d := docs.Directory(hotline.Party(cfg.Party)); d != nil {
 			warnAboutAddresses(out, cfg, &d.Directory, channels)
-		}
-		if slices.ContainsFunc(cfg.Pages, func(p config.Page) bool { return len(p.Argv) > 0 }) {
-			fmt.Fprintln(out, "check runs no command of a page channel; test-page does")
 		}
 		for _, text := range page.Unseen(cfg.Pages) {
 			fmt.Fprintln(out, text)
@@ -356,24 +356,27 @@ func run(path string) error {
 	if err != nil {
 		return err
 	}
-	changed := watchConfig(path)
+	watch, inherited := watchConfig(cfg, path), hasLog(cfg.Data)
 	pass, err := readPassphrase(cfg.Keys.Passphrase)
 	if err != nil {
 		return err
 	}
 	log := newLogger(cfg.Log)
-	n, err := node.Open(cfg, node.Options{Passphrase: pass, Logger: log, ConfigChanged: changed, ConfineParsers: true,
+	n, err := node.Open(cfg, node.Options{Passphrase: pass, Logger: log, ConfigChanged: watch.changed, ConfineParsers: true,
 		RestartFaults: watchRestart(cfg, path, enabledUnits),
 		Fatal:         func(err error) { exitFatal(log, err, os.Exit) }})
 	if err != nil {
 		return err
+	}
+	if err := recordVersion(cfg.Data, inherited); err != nil { // only a hint of ready depends on it
+		log.Warn("the version of the program cannot be saved", "why", err)
 	}
 	node.Tune()
 	stopHTTP, err := serveHTTP(cfg.Metrics.Listen, n)
 	if err != nil {
 		return errors.Join(err, n.Close())
 	}
-	stopControl, err := serveControl(cfg.Data, n)
+	stopControl, err := serveControl(cfg.Data, n, serveReload(watch, n.ReloadPages, log))
 	if err != nil { // run without the control socket, because delivering warnings matters more
 		log.Error("hotlined ready cannot reach this node: its control socket did not open", "why", err)
 		stopControl = func() {}

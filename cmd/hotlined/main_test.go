@@ -184,7 +184,11 @@ func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 		!strings.Contains(body, "hotline_ledger_entries") {
 		t.Errorf("metrics:\n%s", body)
 	}
-	wantRestartAdvice(t, path, string(text))
+	if out, _ := daemonCommand("ready", "--config", path).Output(); strings.Contains(string(out), "going back") {
+		t.Errorf("ready without an upgrade:\n%s", out)
+	}
+	wantReloadAdvice(t, path, string(text))
+	wantReloads(t, path)
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
@@ -197,8 +201,8 @@ func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 	}
 }
 
-// wantRestartAdvice edits the file of a running node. Only a changed setting may ask for a restart.
-func wantRestartAdvice(t *testing.T, path, text string) {
+// wantReloadAdvice edits the file of a running node. Only a changed setting may ask for a reload.
+func wantReloadAdvice(t *testing.T, path, text string) {
 	t.Helper()
 	writeFile(t, path, text+"\n# a remark\n")
 	if out, _ := daemonCommand("ready", "--config", path).Output(); strings.Contains(string(out), "config-changed") {
@@ -209,7 +213,7 @@ func wantRestartAdvice(t *testing.T, path, text string) {
 	wantNotReady(t, path, `"code": "config-changed"`)
 	for _, verb := range []string{"check", "test-page"} {
 		out, err := daemonCommand(verb, "--config", path).CombinedOutput()
-		if err != nil || !strings.Contains(string(out), "old settings and addresses: restart it") {
+		if err != nil || !strings.Contains(string(out), "old settings and addresses: run hotlined reload") {
 			t.Errorf("%s: %v\n%s", verb, err, out)
 		}
 	}

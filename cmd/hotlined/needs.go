@@ -4,6 +4,7 @@ import (
 	"net"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -20,7 +21,15 @@ type secretSetting struct {
 
 // secretsOf returns the settings of a configuration that may name a secret.
 func secretsOf(cfg *config.Config) []secretSetting {
-	list := []secretSetting{{"keys", &cfg.Keys.Passphrase}, {"proxy", &cfg.Proxy.Password}, {"heartbeat", &cfg.Heartbeat.URL}}
+	return slices.Concat([]secretSetting{{"keys", &cfg.Keys.Passphrase}}, otherSecrets(cfg), pageSecrets(cfg))
+}
+
+// otherSecrets returns the secrets that a node reads only at its start, and goes on using.
+func otherSecrets(cfg *config.Config) []secretSetting {
+	return []secretSetting{{"proxy", &cfg.Proxy.Password}, {"heartbeat", &cfg.Heartbeat.URL}}
+}
+
+func pageSecrets(cfg *config.Config) (list []secretSetting) {
 	for i := range cfg.Pages {
 		p := &cfg.Pages[i]
 		list = append(list, secretSetting{"page channel " + p.Name, &p.Password}, secretSetting{"page channel " + p.Name, &p.Secret})

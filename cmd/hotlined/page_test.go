@@ -33,7 +33,7 @@ func TestCheckNamesThePageChannels(t *testing.T) {
 		want       string
 	}{
 		{"none", "", exitOK, "no page channel is configured"},
-		{"two", hook + "hook\"\n" + bell, exitOK, "people are woken by hook, then bell"},
+		{"two", hook + "hook\"\n" + bell, exitOK, "page channels: hook, then bell; check does not try them"},
 		{"alertmanager", "\n[[page]]\nname = \"alerts\"\nkind = \"alertmanager\"\nurl = \"http://127.0.0.1:9093\"\n",
 			exitOK, "page channel alerts: the routes of Alertmanager cannot be seen from here"},
 		{"mistyped officer", bell + "[[officer]]\nname = 'XA-01'\naddresses = { bell = 'o1' }\n",

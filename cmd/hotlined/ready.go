@@ -12,7 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/recovery"
 	"example.org/hotline/ops/strict"
 )
@@ -21,12 +23,16 @@ func newReadyCmd(path *string) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "ready", Short: "say whether a FLASH would work now, and still in 90 days", Args: cobra.NoArgs,
 		Long: "ready asks the node that runs on this machine about its whole party, and prints each finding with its fix.\n" +
-			"It also says which earlier release could still start on the node's data.\n" +
+			"For 30 days after an upgrade, it also says which earlier releases could still start on the node's data.\n" +
 			"It needs no key. The exit code is 0 without findings, and 1 otherwise.",
 	}
 	asJSON := cmd.Flags().Bool("json", false, "print one JSON value instead of text")
 	cmd.RunE = func(c *cobra.Command, _ []string) error {
-		report, err := fetchReadiness(c.Context(), *path)
+		cfg, file, err := packaged.findAndLoadConfig(*path)
+		if err != nil {
+			return err
+		}
+		report, err := fetchReadiness(c.Context(), cfg, file)
 		if err != nil {
 			return err
 		}
@@ -35,6 +41,9 @@ func newReadyCmd(path *string) *cobra.Command {
 			e.SetIndent("", "  ")
 			err = e.Encode(report)
 		} else {
+			if !wasLatelyUpgraded(cfg.Data) {
+				report.OldestRelease = ""
+			}
 			_, err = fmt.Fprint(c.OutOrStdout(), report)
 		}
 		if err != nil || report.Ready {
@@ -50,13 +59,9 @@ func newReadyCmd(path *string) *cobra.Command {
 // kit.
 const kitMark = "in-recovery-kit"
 
-func fetchReadiness(ctx context.Context, path string) (*ready.Report, error) {
-	cfg, path, err := packaged.findAndLoadConfig(path)
-	if err != nil {
-		return nil, err
-	}
+func fetchReadiness(ctx context.Context, cfg *config.Config, path string) (*ready.Report, error) {
 	report := new(ready.Report)
-	err = askRunningNode(ctx, cfg.Data, http.MethodGet, "/ready", nil, report)
+	err := askRunningNode(ctx, cfg.Data, http.MethodGet, "/ready", nil, report)
 	// Only advice, since a node cannot see into a safe, and earlier releases left no mark.
 	if mark := filepath.Join(filepath.Dir(path), kitMark); isFileMissing(mark) {
 		report.Advice = append(report.Advice, "no recovery kit is on record here, and backups cannot be opened without "+
@@ -72,5 +77,11 @@ func fetchReadiness(ctx context.Context, path string) (*ready.Report, error) {
 		// when it starts.
 		f = ready.Recovering.Finding(r.DescribeProgress())
 	}
-	return &ready.Report{Party: hotline.Party(cfg.Party), Node: cfg.Node, Findings: []ready.Finding{f}}, nil
+	findings := []ready.Finding{f}
+	if disk := node.CheckDisk(cfg); disk != nil {
+		if findings = append(findings, *disk); disk.Severity == ready.Broken && f.Code == ready.NotRunning {
+			findings[0].Fix = "make room on its disk first: see disk-full below; then start it"
+		}
+	}
+	return &ready.Report{Party: hotline.Party(cfg.Party), Node: cfg.Node, Findings: findings}, nil
 }

@@ -181,6 +181,7 @@ func (j *recoverJob) advanceRecovery(ctx context.Context, r *recoverResult, prog
 		if r.Stage, r.Record, failed = node.Recover(ctx, cfg, j.order, pass); isFileMissing(cfg.Data) {
 			return failed
 		}
+		recordRestoredVersion(cfg.Data)
 		return nil
 	})
 	if failed != nil {

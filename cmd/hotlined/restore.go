@@ -53,7 +53,9 @@ func restoreFromBackup(out io.Writer, path, from string) error {
 	}
 	var b *node.BackupInfo
 	err = packaged.writeDataAndChown(cfg, func(cfg *config.Config) (err error) {
-		b, err = node.RestoreNewest(cfg, from, pass, newLogger(cfg.Log))
+		if b, err = node.RestoreNewest(cfg, from, pass, newLogger(cfg.Log)); err == nil {
+			recordRestoredVersion(cfg.Data)
+		}
 		return err
 	})
 	if err != nil {

@@ -55,7 +55,7 @@ func TestCredentialsOutsideTheService(t *testing.T) {
 	expect(filepath.Join(folder, "hook")+", which does not exist", "check")
 	expect("manifest", "restore", "--from", t.TempDir()) // the keys are open by then
 	writeFile(t, filepath.Join(folder, "hook"), "whsec_"+strings.Repeat("A", 32))
-	expect("people are woken by hook", "check")
+	expect("page channels: hook", "check")
 	for _, secret := range []string{filepath.Join(folder, "hook"), filepath.Join(cfg.Keys.Dir, "log.key")} {
 		if err := os.Chmod(secret, 0o755); err != nil {
 			t.Fatal(err)
@@ -136,7 +136,11 @@ func TestReadyFindsTheOnlyNode(t *testing.T) {
 	t.Cleanup(func() { packaged = usual })
 	packaged.config = filepath.Join(etc, "hotlined.toml")
 	writeFile(t, filepath.Join(etc, "XA-1", "hotlined.toml"), text)
-	if r, err := fetchReadiness(t.Context(), packaged.config); err != nil || r.Party != "XA" {
+	cfg, path, err := packaged.findAndLoadConfig(packaged.config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if r, err := fetchReadiness(t.Context(), cfg, path); err != nil || r.Party != "XA" {
 		t.Errorf("%v, %v", r, err)
 	}
 }

@@ -36,6 +36,7 @@
 //	attention/    who must act now; board/ gathers its facts and keeps the time
 //	pager/        wakes people; merge/ picks the pages in a flood
 //	addresses/    officers' addresses that were set while the group ran
+//	reload.go     replaces the page channels of a running node
 //	heartbeat/    tells an outside service that the group can wake somebody
 //	sensors/      turns sensor output into hits; confine/ runs the parsers
 //	readiness/    whether the party can warn and be warned; reminder/ times its pages

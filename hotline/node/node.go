@@ -40,8 +40,8 @@ type Options struct {
 	// otherwise make a wrong record: the disk fails, or files disagree. Fatal must not wait for the
 	// log, because a stalled disk may stall the log too.
 	Fatal func(error)
-	// ConfigChanged reports whether the configuration's file now differs from what the node was
-	// opened with. It is called concurrently, for each readiness report; nil means never.
+	// ConfigChanged reports whether the configuration's file now differs from what the node runs
+	// with. It is called concurrently, for each readiness report; nil means never.
 	ConfigChanged func() bool
 	// RestartFaults says what would keep the node from starting after a reboot. It is called like
 	// ConfigChanged; nil means nothing.

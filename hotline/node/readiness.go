@@ -29,7 +29,9 @@ func (n *Node) readinessReport() ready.Node {
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
 	r.FirstBackupFails, r.CertificatesEnd = n.local.backups.FirstFailure(), n.local.pager.CertificatesEnd()
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
-	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), digestAddresses(n.cfg.Pages, n.local.addresses.Officers())
+	pages := n.local.addresses.Pages()
+	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), digestAddresses(pages, n.local.addresses.Officers())
+	r.ChannelDigests = digestChannels(pages)
 	r.AddressBook, r.Desks = n.local.addresses.Digest(), n.local.desks.Progress.Report()
 	r.Paged, r.Attention = n.local.checker.Technicians.Paged(n.now()), n.local.board.Report()
 	r.Incidents = n.local.pager.ReportIncidents()
@@ -70,6 +72,32 @@ func digestAddresses(channels []config.Page, officers []config.Officer) map[stri
 		}
 	}
 	return digests
+}
+
+// digestChannels returns the value of ready.Node.ChannelDigests, whose form is as fixed as that of
+// digestAddresses. It leaves out what a node may well have to itself: its sender's name, account,
+// secrets, files and proxy.
+func digestChannels(channels []config.Page) map[string]string {
+	digests := map[string]string{}
+	for _, p := range channels {
+		sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q", []string{p.Kind, p.Server, p.TLS, p.Transport, p.URL,
+			p.Preset, p.Method, p.Body, p.Expect, p.OverMethod, p.OverURL, p.OverBody}, p.To, p.Argv, p.Headers))
+		digests[p.Name] = hex.EncodeToString(sum[:8])
+	}
+	return digests
+}
+
+// CheckDisk returns the finding of the readiness check about the disk of a node's data, or nil if
+// that has room. The node need not run.
+func CheckDisk(cfg *config.Config) *ready.Finding {
+	self := ready.Node{Name: cfg.Node}
+	self.DiskFree, self.DiskSize = files.Space(cfg.Data)
+	for _, f := range ready.Check(&ready.Facts{Nodes: []ready.Node{self}}).Findings {
+		if f.Code == ready.DiskFull {
+			return &f
+		}
+	}
+	return nil
 }
 
 func (n *Node) readinessReply() *group.Reply {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"path/filepath"
+	"sync"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
@@ -32,6 +33,7 @@ type localServices struct {
 	watchers *desks.Watchers
 	// opened early, so that the node fails to start if a channel's secret is missing
 	channels  *page.Pager
+	reloading sync.Mutex // held while the channels are replaced
 	pager     *pager.Pager
 	addresses *addresses.Book
 	heartbeat heartbeat.Sender

@@ -70,7 +70,7 @@ const (
 	renew     = "renew the keys with hotline officer renew, where the root key is"
 	newLadder = "have an authority correct the ladder and run hotline ladder submit FILE"
 	addKeys   = "carry the folder group from the party's folder to that node, and run sudo hotlined keys add group"
-	addPages  = "give every node the same [[page]] tables in hotlined.toml, then restart it"
+	addPages  = "give every node the same [[page]] tables in hotlined.toml, then run sudo hotlined reload there"
 )
 
 // clockCodes doubt the time of our group, by which keys and rotas are judged. The gravest is last.
@@ -102,15 +102,16 @@ var usual = map[Code]Finding{
 	NoChannel:      {Severity: Degraded, Fix: addPages},
 	ChannelMissing: {Severity: Degraded, Fix: addPages},
 	ChannelFails: {Severity: Degraded,
-		Fix: "read the cause in that node's log, repair it, run hotlined test-page there, and restart the node; " +
-			"without a restart, a server that is back is noticed within an hour"},
+		Fix: "read the cause in that node's log, repair it, and run hotlined test-page and hotlined reload there; " +
+			"without a reload, a server that is back is noticed within an hour"},
 	NoAddress: {Severity: Degraded,
 		Fix: "run sudo hotlined address NAME CHANNEL=ADDRESS on a node, with a channel that the ladder names for them"},
 	AddressDiffers: {Severity: Degraded,
 		Fix: "run sudo hotlined address NAME CHANNEL=ADDRESS on a node, and upgrade each node that it names as older"},
-	ConfigChanged: {Severity: Degraded, Fix: "run hotlined check and hotlined test-page, then restart the node"},
-	DiskFull:      {Severity: Degraded, Fix: "free space or enlarge the disk: a node that cannot write stops"},
-	ClockWrong:    {Severity: Degraded, Fix: "check the time service (timedatectl) of these machines"},
+	ConfigChanged: {Severity: Degraded,
+		Fix: "run hotlined check and hotlined test-page, then hotlined reload: it says if the node needs a restart"},
+	DiskFull:   {Severity: Degraded, Fix: "free space or enlarge the disk: a node that cannot write stops"},
+	ClockWrong: {Severity: Degraded, Fix: "check the time service (timedatectl) of these machines"},
 	ClockJumped: {Severity: Degraded,
 		Fix: "correct the machine's clock; if its new time is right, restart the node"},
 	clockContradicted: {Severity: Degraded,
@@ -165,7 +166,7 @@ var usual = map[Code]Finding{
 		Fix: "telephone them, and compare hotline documents; see RECOVERY.md, A party holds another directory"},
 	noLists: {Severity: Degraded}, // the fix depends on the list
 	certificateEnds: {Severity: Soon,
-		Fix: "renew it; the node sees a server's new certificate at its daily test, and any after a restart"},
+		Fix: "renew it; the node sees a server's new certificate at its daily test, and any after hotlined reload"},
 	noRestart:       {Severity: Degraded, Fix: "do not stop this node until that is done and sudo hotlined check passes"},
 	KeyNotDestroyed: {Severity: Degraded, Fix: "remove the cause; the node then destroys the key by itself"},
 	AmendmentWaits: {Severity: Degraded,

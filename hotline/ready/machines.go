@@ -189,8 +189,8 @@ func (c *readinessChecker) compareOfficerAddresses() {
 	for _, channel := range uniqueNames(channels) {
 		officers := map[string][]string{} // by the description of the split
 		for _, o := range c.Directory.Officers {
-			if sides := c.groupNodesByAddress(channel, o.Name); len(sides) > 1 {
-				split := "one on " + strings.Join(sides, "; another on ")
+			if sides := c.groupNodesBy(func(n *Node) string { return n.AddressDigests[channel][o.Name] }); len(sides) > 1 {
+				split := describeSplit(sides)
 				officers[split] = append(officers[split], o.Name)
 			}
 		}
@@ -203,13 +203,14 @@ func (c *readinessChecker) compareOfficerAddresses() {
 	}
 }
 
-// groupNodesByAddress returns, for each address that an officer has on a channel, the names of the
-// nodes that use it. A node that reports none is left out: it may use other channels, or run an
-// older version.
-func (c *readinessChecker) groupNodesByAddress(channel, officer string) (sides []string) {
+func describeSplit(sides []string) string { return "one on " + strings.Join(sides, "; another on ") }
+
+// groupNodesBy returns, for each digest, the names of the nodes that report it. A node that reports
+// none is left out: it may use other channels, or run an older version.
+func (c *readinessChecker) groupNodesBy(digestOf func(*Node) string) (sides []string) {
 	var digests []string
 	for _, n := range c.Nodes {
-		digest := n.AddressDigests[channel][officer]
+		digest := digestOf(&n)
 		if i := slices.Index(digests, digest); i >= 0 {
 			sides[i] += ", " + n.Name
 		} else if digest != "" {
@@ -337,6 +338,36 @@ func (c *readinessChecker) reportNodeFaults() {
 // need not keep its nodes running.
 func (c *readinessChecker) isAdviser(p hotline.Party) bool {
 	return c.Convention != nil && c.Convention.IsAdviser(p)
+}
+
+// adviceOnChannels names the page channels that the nodes do not all have alike, as after a reload
+// that left one out. That is no finding, because two sites may page in different ways.
+func (c *readinessChecker) adviceOnChannels() (advice []string) {
+	// A node without any channel is a finding, and a silent one reports none.
+	nodes := slices.DeleteFunc(slices.Clone(c.Nodes), func(n Node) bool { return len(n.Channels) == 0 })
+	var channels []string
+	for _, n := range nodes {
+		channels = append(channels, n.Channels...)
+	}
+	for _, channel := range uniqueNames(channels) {
+		var lacking, differences []string
+		for _, n := range nodes {
+			if !slices.Contains(n.Channels, channel) {
+				lacking = append(lacking, n.Name)
+			}
+		}
+		if len(lacking) > 0 {
+			differences = append(differences, "is missing on "+joinNames(lacking))
+		}
+		if sides := c.groupNodesBy(func(n *Node) string { return n.ChannelDigests[channel] }); len(sides) > 1 {
+			differences = append(differences, "has different settings ("+describeSplit(sides)+")")
+		}
+		if len(differences) > 0 {
+			advice = append(advice, fmt.Sprintf("the page channel %s %s, and any node may lead: unless that is meant, %s",
+				channel, strings.Join(differences, " and "), addPages))
+		}
+	}
+	return advice
 }
 
 // adviceToEnableTCP returns advice to enable TCP on nodes that cannot be reached from a network

@@ -33,11 +33,11 @@ func (r Report) String() string {
 	}
 	if r.OldestRelease != "" {
 		earlier := "can too, unless an officer has tried a note that was refused"
-		if r.OldestRelease == lastRelease {
+		if r.OldestRelease == releaseWithNotes {
 			earlier = "CANNOT, because the group has stored a note, an owner or a call"
 		}
-		fmt.Fprintf(&b, "\ngoing back: the last release, %s, can start on this data.\n  %s %s.\n"+
-			"  First remove newer keys from hotlined.toml (MACHINES.md, New version).\n", lastRelease, releaseBeforeNotes, earlier)
+		fmt.Fprintf(&b, "\ngoing back: 0.4 and later can start on this data.\n  0.3 %s.\n"+
+			"  First remove newer keys from hotlined.toml (UPGRADING.md, Go back).\n", earlier)
 	}
 	return b.String()
 }

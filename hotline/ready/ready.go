@@ -145,6 +145,9 @@ type Node struct {
 	// AddressDigests holds a digest of each officer's own address, by channel and then by officer.
 	// No finding may show one: a telephone number can be found from its digest by trial.
 	AddressDigests map[string]map[string]string `json:"address_digests,omitempty"`
+	// ChannelDigests holds a digest of where and how each channel sends; nil from an older release.
+	// No finding may show one either.
+	ChannelDigests map[string]string `json:"channel_digests,omitempty"`
 	// AddressBook is a digest of the addresses that were set while the group ran; "" from an older
 	// release.
 	AddressBook string `json:"address_book,omitempty"`
@@ -199,11 +202,11 @@ const (
 	maxNamed    = 16
 )
 
-// The releases to which a node can go back. A new Raft command or snapshot field closes that way,
-// so it needs a fact like Facts.HasNotes.
+// The oldest releases to which a node can go back, by the commits that scripts know. A new Raft
+// command or snapshot field closes that way, so it needs a fact like Facts.HasNotes.
 const (
-	lastRelease        = "dbb40289"
-	releaseBeforeNotes = "e95e8a1"
+	releaseWithNotes   = "dbb40289" // 0.4
+	releaseBeforeNotes = "e95e8a1"  // 0.3
 )
 
 // doubtsClock reports whether a finding says that the time of our group may be wrong.
@@ -241,11 +244,12 @@ func Check(f *Facts) Report {
 		c.addFinding(More, nil, "%d more findings are not shown", more)
 	}
 	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found,
-		Advice: slices.Concat(c.describeAmendments(), c.adviceToEnableTCP(), c.adviceOnBackups(), c.advice)}
+		Advice: slices.Concat(c.describeAmendments(), c.adviceOnChannels(), c.adviceToEnableTCP(), c.adviceOnBackups(),
+			c.advice)}
 	if f.Self != "" {
 		r.OldestRelease = releaseBeforeNotes
 		if f.HasNotes {
-			r.OldestRelease = lastRelease
+			r.OldestRelease = releaseWithNotes
 		}
 	}
 	for _, n := range f.Nodes {

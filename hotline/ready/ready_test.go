@@ -94,7 +94,7 @@ func TestFindings(t *testing.T) {
 		{"a certificate ends in 15 days", certificate(now + 15*day), "", "advice: the page channel mail of XA-1"},
 		{"a certificate ends in 14 days", certificate(now + 14*day), "soon certificate-ends", "until 2024-10-18"},
 		{"a certificate has ended", certificate(now), "degraded certificate-ends", "mail of XA-1"},
-		{"notes close the way back", func(f *ready.Facts) { f.HasNotes = true }, "", "e95e8a1 CANNOT"},
+		{"notes close the way back", func(f *ready.Facts) { f.HasNotes = true }, "", "0.3 CANNOT"},
 		{"49 statements wait", func(f *ready.Facts) { f.Waiting = map[hotline.Party]int{"XB": 49, "XC": 49} }, "", ""},
 		{"a flood", func(f *ready.Facts) { f.Waiting = map[hotline.Party]int{"XB": 1400, "XC": 1} }, "degraded flood",
 			"1400 statements of XB wait"},

@@ -29,7 +29,8 @@ const maxSize = 8 << 20
 // Deprecated: Load has its own limit.
 const MaxFile = 1 << 20
 
-// Config is the whole configuration of one node. A change takes effect after a restart.
+// Config is the whole configuration of one node. A running node can reload Pages and Officers; any
+// other change takes effect after a restart.
 type Config struct {
 	Party      string `toml:"party"`
 	Node       string `toml:"node"`

@@ -39,9 +39,10 @@ type Tests struct {
 // other channels, as one page that repeats until the channel passes. Tests run one at a time, to
 // leave capacity for real pages.
 func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
-	next := make([]time.Time, len(p.channels))
-	faults := make([]*faultPage, len(p.channels))
-	for i, l := range p.channels {
+	channels := p.currentChannels()
+	next := make([]time.Time, len(channels))
+	faults := make([]*faultPage, len(channels))
+	for i, l := range channels {
 		faults[i] = &faultPage{pager: p, tests: t, channel: l.name, open: map[string]Notice{}}
 		defer faults[i].stopRefreshing()
 		if last := t.Last(l.name); last.Before(time.Now()) {
@@ -52,7 +53,7 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 	}
 	for len(next) > 0 {
 		i := 0
-		for j, l := range p.channels {
+		for j, l := range channels {
 			if failed, ok := l.lastFailureTime(); ok && failed.Add(retestAfter).Before(next[j]) {
 				// Test a channel early after a failed page, to notice when it works again.
 				next[j] = failed.Add(retestAfter)
@@ -68,7 +69,7 @@ func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
 		if wait > retestAfter {
 			continue
 		}
-		a := p.testChannel(ctx, t, p.channels[i].name)
+		a := p.testChannel(ctx, t, channels[i].name)
 		if ctx.Err() != nil {
 			return
 		}

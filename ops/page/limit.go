@@ -39,7 +39,7 @@ func (l *channelState) noteRateLimit(n *Notice, a *Attempt) {
 
 // forgetRateLimits lets lesser pages pass, because n is tried no more.
 func (p *Pager) forgetRateLimits(n *Notice) {
-	for _, l := range p.channels {
+	for _, l := range p.currentChannels() {
 		l.mu.Lock()
 		delete(l.limited, n)
 		l.mu.Unlock()

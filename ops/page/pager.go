@@ -27,9 +27,45 @@ const (
 // Pager holds the channels of one node. It is safe for concurrent use. A channel that hangs delays
 // only its own attempts.
 type Pager struct {
-	channels []*channelState
-	dial     dialFunc // see DialWith
-	wg       sync.WaitGroup
+	dial dialFunc // see DialWith
+	wg   sync.WaitGroup
+
+	mu       sync.Mutex
+	channels []*channelState // never changed in place
+	replaced chan struct{}   // closed by Replace; nil until somebody waits for that
+}
+
+// Replace gives p the channels of next, which must not be used afterwards. Attempts that have begun
+// end on the old channels. Deliveries go on at once over the new ones of the same names, and a
+// channel that has failed counts as failing until it has worked. Call KeepTesting anew afterwards.
+func (p *Pager) Replace(next *Pager) {
+	for _, a := range p.Last() {
+		if l := next.findChannel(a.Channel); l != nil {
+			l.last = a
+		}
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.replaced != nil {
+		close(p.replaced)
+	}
+	p.channels, p.replaced = next.channels, nil
+}
+
+func (p *Pager) currentChannels() []*channelState {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.channels
+}
+
+// whenReplaced returns a channel that the next call of Replace closes.
+func (p *Pager) whenReplaced() <-chan struct{} {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.replaced == nil {
+		p.replaced = make(chan struct{})
+	}
+	return p.replaced
 }
 
 // channelState is one channel with the slots that limit its concurrent attempts.
@@ -61,7 +97,7 @@ func newChannelState(name string, c Channel, timeout time.Duration) *channelStat
 // Names returns the names of the channels in configured order.
 func (p *Pager) Names() []string {
 	var names []string
-	for _, l := range p.channels {
+	for _, l := range p.currentChannels() {
 		names = append(names, l.name)
 	}
 	return names
@@ -77,8 +113,10 @@ func (p *Pager) Lasting(channelName string) (lasting bool, again time.Duration) 
 }
 
 func (p *Pager) findChannel(name string) *channelState {
-	if i := slices.IndexFunc(p.channels, func(l *channelState) bool { return l.name == name }); i >= 0 {
-		return p.channels[i]
+	for _, l := range p.currentChannels() {
+		if l.name == name {
+			return l
+		}
 	}
 	return nil
 }
@@ -87,7 +125,7 @@ func (p *Pager) findChannel(name string) *channelState {
 // attempt is left out.
 func (p *Pager) Last() []Attempt {
 	var list []Attempt
-	for _, l := range p.channels {
+	for _, l := range p.currentChannels() {
 		l.mu.Lock()
 		if l.last.Result != 0 {
 			list = append(list, l.last)
@@ -114,7 +152,7 @@ func (p *Pager) Deliver(ctx context.Context, stopRetrying <-chan struct{}, n Not
 	wait := initialBackoff
 	var answered []string
 	for round := 1; ; round++ {
-		usable, informed := false, false
+		usable, informed, replaced := false, false, p.whenReplaced()
 		for _, name := range channelNames {
 			if ctx.Err() != nil || slices.Contains(answered, name) {
 				continue
@@ -140,12 +178,14 @@ func (p *Pager) Deliver(ctx context.Context, stopRetrying <-chan struct{}, n Not
 		}
 		select {
 		case <-time.After(wait):
+			wait = min(2*wait, maxBackoff)
+		case <-replaced:
+			wait = initialBackoff
 		case <-stopRetrying:
 			return deliveringChannel
 		case <-ctx.Done():
 			return deliveringChannel
 		}
-		wait = min(2*wait, maxBackoff)
 	}
 }
 

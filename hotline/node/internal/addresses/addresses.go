@@ -42,7 +42,7 @@ const (
 
 // Config is what a Book needs.
 type Config struct {
-	Node     *config.Config
+	Node     *config.Config // as at the start
 	Docs     *documents.View
 	Group    *group.Group
 	Channels *page.Pager
@@ -58,6 +58,7 @@ type Book struct {
 
 // inForce is one state of a Book. It is never changed.
 type inForce struct {
+	node     *config.Config // as last reloaded
 	settings settings
 	officers []config.Officer
 	digest   string
@@ -71,19 +72,34 @@ func Open(c Config) (*Book, error) {
 		c.Log.Error("the saved addresses of officers cannot be read: this node takes them from the other nodes, "+
 			"or else set them again with hotlined address", "why", err)
 	}
-	return b, b.use(saved)
+	return b, b.use(c.Node, saved, c.Channels)
 }
 
-func (b *Book) use(s settings) error {
+// Reload puts channels, which were opened for cfg, in place of the node's. They get their addresses
+// first, so that no page goes to one that is out of date.
+func (b *Book) Reload(cfg *config.Config, channels *page.Pager) error {
+	b.saving.Lock()
+	defer b.saving.Unlock()
+	if err := b.use(cfg, b.current.Load().settings, channels); err != nil {
+		return err
+	}
+	b.Channels.Replace(channels)
+	return nil
+}
+
+func (b *Book) use(cfg *config.Config, s settings, channels *page.Pager) error {
 	sum := sha256.Sum256(s.encode())
 	directories := slices.Concat(b.Docs.Folder.Of(b.Docs.Party), b.Docs.OwnDirectoriesInLedger())
-	next := &inForce{s, withoutRemoved(s.over(b.Node), directories), hex.EncodeToString(sum[:8])}
-	if err := b.Channels.SetOfficers(b.Node.Pages, next.officers); err != nil {
+	next := &inForce{cfg, s, withoutRemoved(s.over(cfg), directories), hex.EncodeToString(sum[:8])}
+	if err := channels.SetOfficers(cfg.Pages, next.officers); err != nil {
 		return err
 	}
 	b.current.Store(next)
 	return nil
 }
+
+// Pages returns the settings of the channels with which this node pages.
+func (b *Book) Pages() []config.Page { return b.current.Load().node.Pages }
 
 // Officers returns the officers as this node pages them.
 func (b *Book) Officers() []config.Officer { return b.current.Load().officers }
@@ -108,7 +124,7 @@ func (b *Book) Set(ctx context.Context, o config.Officer) (unconfirmed []string,
 
 // settingsFor checks a change, and returns it as settings that are newer than all others.
 func (b *Book) settingsFor(o config.Officer) (changes settings, err error) {
-	d, held := b.Docs.OwnDirectory(), b.current.Load().settings
+	d, held, cfg := b.Docs.OwnDirectory(), b.current.Load().settings, b.current.Load().node
 	if d.OfficerByName(o.Name) == nil {
 		return nil, fmt.Errorf("directory %d has no officer %q: check the name, or import the directory that lists it",
 			d.Number, o.Name)
@@ -126,8 +142,8 @@ func (b *Book) settingsFor(o config.Officer) (changes settings, err error) {
 		changes = append(changes, setting{o.Name, "", string(language), at, d.Number})
 	}
 	for channel, address := range o.Addresses {
-		if _, err = findChannel(b.Node, channel); address != "" {
-			address, err = normalize(b.Node, channel, address)
+		if _, err = findChannel(cfg, channel); address != "" {
+			address, err = normalize(cfg, channel, address)
 		}
 		if err != nil {
 			return nil, err
@@ -151,7 +167,7 @@ func (b *Book) merge(other settings) error {
 			return err
 		}
 	}
-	return b.use(after) // the directory may have changed, too
+	return b.use(b.current.Load().node, after, b.Channels) // the directory may have changed, too
 }
 
 func (b *Book) mergeEncoded(raw []byte) error {

@@ -105,7 +105,7 @@ func findChannel(cfg *config.Config, name string) (*config.Page, error) {
 	if len(names) == 0 {
 		return nil, fmt.Errorf("node %s has no page channel: add a [[page]] table to its configuration", cfg.Node)
 	}
-	return nil, fmt.Errorf("node %s has no page channel %q: choose from %q, or restart the node if it is new",
+	return nil, fmt.Errorf("node %s has no page channel %q: choose from %q, or run hotlined reload if it is new",
 		cfg.Node, name, names)
 }
 

@@ -19,6 +19,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"example.org/hotline/crypto/keys"
@@ -72,7 +73,7 @@ type Config struct {
 type Gateway struct {
 	Config
 	out  string
-	post *page.Post // nil if mail is off
+	post atomic.Pointer[page.Post] // nil if mail is off
 
 	// Only Poll uses these fields.
 	parser  *fileParser
@@ -102,10 +103,11 @@ func Open(cfg Config) (*Gateway, error) {
 	}
 	g := &Gateway{Config: cfg, out: filepath.Join(c.Dir, "out"), written: map[addressedID]hotline.Time{},
 		backoff: map[string]mailBackoff{}, parser: newFileParser(cfg.Confine)}
-	var err error
-	if g.post, err = newMailer(c.Mail, cfg.Channels); err != nil {
-		return nil, fmt.Errorf("envelopes: %w", err)
+	use, err := g.OpenMail(cfg.Channels)
+	if err != nil {
+		return nil, err
 	}
+	use()
 	in := filepath.Join(c.Dir, "in")
 	g.sources = append(g.sources, &fileTracker{dropBox: inboundDir(in), dir: in, alarmPrefix: "files are not taken",
 		parser: g.parser, advice: "remove each when its cause is settled, from"})

@@ -15,13 +15,22 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// newMailer returns a mail sender for the page channel with this name, or nil if there is none.
-func newMailer(name string, channels []config.Page) (*page.Post, error) {
-	i := slices.IndexFunc(channels, func(p config.Page) bool { return name != "" && p.Name == name })
-	if i < 0 {
-		return nil, nil
+// OpenMail opens the one of these page channels that carries envelopes, if any does. The gateway
+// changes over to it when use is called. g may be nil.
+func (g *Gateway) OpenMail(channels []config.Page) (use func(), err error) {
+	if g == nil || g.Settings.Mail == "" {
+		return func() {}, nil
 	}
-	return page.NewPost(&channels[i])
+	i := slices.IndexFunc(channels, func(p config.Page) bool { return p.Name == g.Settings.Mail && p.Kind == "smtp" })
+	if i < 0 {
+		return nil, fmt.Errorf("envelopes: the node mails them by the page channel %s: keep it, or restart the node",
+			g.Settings.Mail)
+	}
+	post, err := page.NewPost(&channels[i])
+	if err != nil {
+		return nil, fmt.Errorf("envelopes: %w", err)
+	}
+	return func() { g.post.Store(post) }, nil
 }
 
 // mailBackoff says until when and why mail to an address is suspended.
@@ -33,7 +42,7 @@ type mailBackoff struct {
 // sendFileByMail sends a file as an attachment. If the server rejects the address, mail to that
 // address is suspended for gracePeriod; after any other failure, all mail is.
 func (g *Gateway) sendFileByMail(ctx context.Context, to, subject, body string, f *hotline.EnvelopeFile) error {
-	err := g.post.Send(ctx, to, subject, body, f.Name, f.Raw)
+	err := g.post.Load().Send(ctx, to, subject, body, f.Name, f.Raw)
 	if err == nil {
 		return nil
 	}
@@ -83,7 +92,7 @@ func (g *Gateway) mailSubject(x *pendingStatement) string {
 // partyMailAddress returns the address for a party's envelopes. It returns "" unless mail is
 // configured and the party keeps no log.
 func (g *Gateway) partyMailAddress(p hotline.Party) (to string) {
-	if g.post == nil {
+	if g.post.Load() == nil {
 		return ""
 	}
 	g.Store.View(func(s *ledger.State) {

@@ -35,7 +35,8 @@ type source interface {
 func (pg *Pager) run(ctx context.Context, from source, changed <-chan struct{}) {
 	d := &pageJobs{Pager: pg, source: from, ended: make(chan jobResult, maxJobs),
 		jobs: map[uint64]*job{}, unresolved: map[uint64]*unresolvedPage{},
-		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{}, everywhere: everywhereTimes{}}
+		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{}, everywhere: everywhereTimes{},
+		seenReloads: pg.reloads.Load(), seenChannels: pg.Channels.Names()}
 	defer d.wg.Wait() // the jobs stop because ctx has ended
 	defer pg.incidents.setOpen(from, nil)
 	for ctx.Err() == nil {
@@ -64,6 +65,9 @@ type pageJobs struct {
 	retries    map[alarm]context.CancelFunc // of alarms that only a spare has taken
 	followedUp map[alarm]bool               // alarms whose retries were started in this term, or are not needed
 	everywhere everywhereTimes
+
+	seenReloads  uint64   // the count of reloads for which retries and followedUp hold
+	seenChannels []string // the names of the channels at that count
 }
 
 // job is one delivery of a page in progress. A repeated page gets a new job.
@@ -73,6 +77,7 @@ type job struct {
 	// cancelled when the page's next repeat is due, to stop retrying failed attempts
 	retrying    context.Context
 	stopRetries context.CancelFunc
+	reloads     uint64 // pageJobs.seenReloads when the job began
 }
 
 // jobResult is what a finished job reports to run.
@@ -92,9 +97,11 @@ func (d *pageJobs) finishPageJob(ctx context.Context, x jobResult) {
 		d.retries[alarmOf(&x.page.Paging)]()
 		delete(d.retries, alarmOf(&x.page.Paging))
 	} else {
-		d.jobs[due].stop()
+		j := d.jobs[due]
+		j.stop()
 		delete(d.jobs, due)
-		if x.attempts != nil {
+		// Routes from before a reload may name channels that are gone: see resumeInheritedPage.
+		if x.attempts != nil && j.reloads == d.seenReloads {
 			d.startRetries(ctx, x.page, d.routesTakenBySpares(x.page, x.attempts))
 		}
 	}
@@ -114,6 +121,7 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
 			done = true
 		}
 	}
+	d.forgetRetriesAfterReload()
 	now := d.Now()
 	open := d.source.open(now)
 	d.stopRetriesAfterSpare(open)
@@ -176,7 +184,7 @@ func (d *pageJobs) startPageJob(ctx context.Context, next *ledger.Paging) (start
 	if d.jobs[next.Page.Index] != nil || !d.hasFreeSlot(next) {
 		return false
 	}
-	p, j := d.source.describe(next), new(job)
+	p, j := d.source.describe(next), &job{reloads: d.seenReloads}
 	if p.Stage != ledger.PageBreak && p.isUrgentAgain() {
 		p.everywhere = d.everywhere.isDue(p.Page.Index, d.Now(), d.term(&p.notice))
 	}

@@ -18,11 +18,13 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
@@ -35,7 +37,7 @@ type Config struct {
 	Node     string
 	DataDir  string
 	Channels *page.Pager
-	Settings []config.Page // from which Channels was opened
+	Settings []config.Page // from which Channels was first opened
 	Store    *store.Store
 	Log      *slog.Logger
 	Now      func() hotline.Time
@@ -58,7 +60,8 @@ type Pager struct {
 	attempted      chan struct{} // signals that an attempt has ended
 	failingAtStart []string      // the lines of failingFile when the node started
 
-	settingsDigests map[string]uint64 // by channel
+	reloads  atomic.Uint64 // counts the calls of Reloaded
+	reloaded chan struct{} // signals one to TestChannels
 
 	incidents        incidents
 	incidentsAtStart string // as encodeAll returned them
@@ -68,17 +71,34 @@ type Pager struct {
 	unreached   map[address]bool
 	pauses      map[address]pause
 
-	certificates map[string]certificate // by channel; guarded by mu
+	// by channel; guarded by mu
+	certificates    map[string]certificate
+	settingsDigests map[string]uint64
 }
 
 // New returns a Pager. It delivers pages while RunLadders or RunCalls runs.
 func New(c Config) *Pager {
 	pg := &Pager{Config: c, nudge: make(chan struct{}, 1), attempted: make(chan struct{}, 1),
-		failedTests: map[string]time.Time{}, unreached: map[address]bool{}, pauses: map[address]pause{}}
+		reloaded: make(chan struct{}, 1), failedTests: map[string]time.Time{}, unreached: map[address]bool{},
+		pauses: map[address]pause{}}
 	pg.settingsDigests = digestSettings(c.Settings)
 	pg.loadFailing()
 	pg.loadIncidents()
 	pg.incidentsAtStart = string(pg.incidents.encodeAll())
 	pg.loadCertificates()
 	return pg
+}
+
+// Reloaded tells the pager that Channels now has the channels of these settings. It then does what
+// it does after a start: it tests the channels that have changed or fail, and takes up the open
+// pages that have not reached their officers.
+func (pg *Pager) Reloaded(settings []config.Page) {
+	digests := digestSettings(settings)
+	pg.mu.Lock()
+	pg.settingsDigests = digests
+	pg.mu.Unlock()
+	pg.reloads.Add(1)
+	wake.Up(pg.reloaded)
+	wake.Up(pg.attempted)
+	wake.Up(pg.nudge)
 }

@@ -89,8 +89,30 @@ func (pg *Pager) routesTakenBySpares(p *openPage, attempts []hotline.PageAttempt
 	return routes
 }
 
-// resumeInheritedPage retries the routes of a former leader's page that only a spare has served, or
-// no channel at all. A technician who repairs a channel restarts the node, and expects the page.
+// forgetRetriesAfterReload hands all open pages to resumeInheritedPage if the channels have been
+// reloaded.
+func (d *pageJobs) forgetRetriesAfterReload() {
+	reloads := d.reloads.Load()
+	if reloads == d.seenReloads {
+		return
+	}
+	for _, stop := range d.retries {
+		stop()
+	}
+	clear(d.followedUp)
+	// A job keeps to the channels of its intent, and could spend minutes on dead ones.
+	names := d.Channels.Names()
+	if slices.ContainsFunc(names, func(name string) bool { return !slices.Contains(d.seenChannels, name) }) {
+		for _, j := range d.jobs {
+			j.stopRetries()
+		}
+	}
+	d.seenReloads, d.seenChannels = reloads, names
+}
+
+// resumeInheritedPage retries the routes that only a spare has served, or no channel at all, of a
+// page from a former leader or from before a reload. A technician who repairs or replaces a channel
+// expects the page.
 func (d *pageJobs) resumeInheritedPage(ctx context.Context, next *ledger.Paging) {
 	running := d.jobs[next.Page.Index] != nil || d.retries[alarmOf(next)] != nil
 	if running || d.followedUp[alarmOf(next)] || len(d.retries) == maxJobs || len(d.Channels.Names()) == 0 {
@@ -100,10 +122,19 @@ func (d *pageJobs) resumeInheritedPage(ctx context.Context, next *ledger.Paging)
 	routes := d.routesTakenBySpares(p, p.Taken)
 	for i, route := range p.Routes {
 		if !slices.ContainsFunc(p.Taken, func(a hotline.PageAttempt) bool { return a.Route == uint64(i) }) {
-			routes[uint64(i)] = route.Channels
+			routes[uint64(i)] = d.withNewChannels(route)
 		}
 	}
 	d.startRetries(ctx, p, routes)
+}
+
+// withNewChannels returns the channels of a route, followed by those that the node has got since,
+// if they reach one of its officers.
+func (pg *Pager) withNewChannels(route hotline.PageRoute) []string {
+	return slices.Concat(route.Channels, slices.DeleteFunc(pg.Channels.Names(), func(name string) bool {
+		reaches := func(officer string) bool { return pg.Channels.Reaches(name, officer) }
+		return slices.Contains(route.Channels, name) || len(route.Targets) > 0 && !slices.ContainsFunc(route.Targets, reaches)
+	}))
 }
 
 // startRetries tries the given channels of each route in the background. While too many retries

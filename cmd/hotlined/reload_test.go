@@ -1,0 +1,120 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"example.org/hotline/ops/config"
+)
+
+func watchFile(t *testing.T, path string) *configWatch {
+	t.Helper()
+	cfg, err := config.Load(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return watchConfig(cfg, path)
+}
+
+// wantReloads reloads a running node whose file has just got the channel bell. Whatever the node
+// does not take is named, fails the command, and stays a finding.
+func wantReloads(t *testing.T, path string) {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	good := string(text)
+	for _, c := range []struct {
+		text string
+		exit int
+		says string
+	}{
+		{good, exitOK, "page channels: bell"},
+		{good + "nonsense\n", exitUsage, "nothing is reloaded: configuration"},
+		{good + "[[page]]\nname = 'log'\nkind = 'syslog'\nserver = '127.0.0.1:2'\ntls = 'tls'\nca = 'lost.pem'\n", exitStopped,
+			"the old page channels stay: page channel log: ca:"},
+		{"must_send = ['contacts']\n" + strings.Replace(good, "must_send = []", "", 1), exitStopped, "changes to must_send: restart"},
+		{good, exitOK, "page channels: bell"},
+	} {
+		writeFile(t, path, c.text)
+		cmd := daemonCommand("reload", "--config", path)
+		if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != c.exit || !strings.Contains(string(out), c.says) {
+			t.Errorf("want exit %d and %q, got %d:\n%s", c.exit, c.says, cmd.ProcessState.ExitCode(), out)
+		}
+		if c.exit == exitUsage {
+			continue
+		}
+		out, _ := daemonCommand("ready", "--config", path).Output()
+		if strings.Contains(string(out), "no-channel") || strings.Contains(string(out), "config-changed") != (c.exit != exitOK) {
+			t.Errorf("ready after %q:\n%s", c.says, out)
+		}
+	}
+}
+
+// Promise: a reload takes a new secret from a file. It never passes off systemd's old copy of a
+// credential as reloaded.
+func TestReloadSaysWhenACredentialNeedsARestart(t *testing.T) {
+	dir, handed := t.TempDir(), t.TempDir()
+	t.Setenv("CREDENTIALS_DIRECTORY", handed)
+	for _, file := range []string{dir + "/token", handed + "/token", handed + "/sealed", dir + "/plain", dir + "/late"} {
+		writeFile(t, file, "old")
+	}
+	path := filepath.Join(dir, "hotlined.toml")
+	configure := func(source string) {
+		writeFile(t, path, fmt.Sprintf(`party = "XA"
+node = "XA-1"
+documents = "documents"
+keys.dir = "keys"
+page = [{name = "push", kind = "http", preset = "ntfy", url = "http://127.0.0.1:8080", to = ["t"], secret = %q}]
+`, source))
+	}
+	configure("credential:token")
+	w := watchFile(t, path)
+	for _, c := range []struct {
+		source, file, secret string
+		refused, unseen      bool
+	}{
+		{"credential:token", "token", "renewed", true, false},
+		{"credential:token", "token", "old\n", false, false},
+		{"credential:late", "late", "old", true, false},
+		{"credential:sealed", "other", "old", false, true},
+		{"file:plain", "plain", "old", false, false},
+		{"file:plain", "plain", "renewed", false, false},
+	} {
+		configure(c.source)
+		writeFile(t, filepath.Join(dir, c.file), c.secret)
+		applied := false
+		r, err := w.reload(func(*config.Config) error { applied = true; return nil })
+		if applied == c.refused || (err != nil) != c.refused || w.changed() != c.refused ||
+			err == nil && slices.Contains(r.Unseen, c.source) != c.unseen {
+			t.Errorf("%+v: applied is %t, changed is %t: %+v, %v", c, applied, w.changed(), r, err)
+		}
+	}
+}
+
+// Promise: a node of an earlier release is only asked, and the technician learns what to do.
+func TestReloadOfAnOlderNodeAsksForARestart(t *testing.T) {
+	path := prepared(t)
+	data := watchFile(t, path).running.Data
+	if err := errors.Join(os.MkdirAll(data, 0o700), withShortControlSocketPath(data, func(socket string) error {
+		l, err := net.Listen("unix", socket)
+		if err == nil {
+			t.Cleanup(serveInBackground(l, http.NotFoundHandler()))
+		}
+		return err
+	})); err != nil {
+		t.Fatal(err)
+	}
+	cmd := daemonCommand("reload", "--config", path)
+	if out, _ := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != exitStopped || !strings.Contains(string(out), "restart it") {
+		t.Errorf("exit %d\n%s", cmd.ProcessState.ExitCode(), out)
+	}
+}
