@@ -1,10 +1,16 @@
 package testnet_test
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,16 +23,45 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
-// novices accept every default answer.
-type novices struct{ t *testing.T }
+// novices sit at a terminal, and accept the default of every question that they have no answer to.
+type novices struct {
+	t       *testing.T
+	answers map[string]string // by the question's flag
+	prompts []string
+}
 
-func (novices) Answer(q setup.Question) (string, error) { return q.Usual, nil }
-func (novices) Agree(string) (bool, error)              { return true, nil }
-func (novices) Secret(string, bool) ([]byte, error)     { return []byte("secret"), nil }
-func (n novices) Tell(format string, args ...any)       { n.t.Logf(format, args...) }
+func (n *novices) AtTerminal() bool                { return true }
+func (n *novices) Tell(format string, args ...any) { n.t.Logf(format, args...) }
+
+func (n *novices) Answer(q setup.Question) (string, error) {
+	n.prompts = append(n.prompts, q.Text)
+	return cmp.Or(n.answers[q.Flag], q.Usual), nil
+}
+
+func (n *novices) Agree(text string) (bool, error) {
+	n.prompts = append(n.prompts, text)
+	return true, nil
+}
+
+func (n *novices) Secret(label string, fresh bool) ([]byte, error) {
+	if n.prompts = append(n.prompts, label); fresh {
+		n.prompts = append(n.prompts, "the same again")
+	}
+	return []byte("secret"), nil
+}
+
+// ntfyServer confirms every page, as ntfy does.
+func ntfyServer(t *testing.T) string {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintf(w, `{"topic":%q}`, path.Base(r.URL.Path))
+	}))
+	t.Cleanup(s.Close)
+	return s.URL
+}
 
 // Promise: the people of a new party practise with a partner that follows their steps and
-// acknowledges their first TEST.
+// acknowledges their first TEST. With one node, two officers and ntfy they answer at most 18
+// prompts, without any option but --from.
 func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	long.Test(t, "builds and runs a whole daemon")
@@ -38,8 +73,10 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	home := filepath.Join(dir, "session", "XA")
+	people := &novices{t: t, answers: map[string]string{"party": "XA", "node": freeUDP(t), "network": "198.51.100.0/24",
+		"wake": "ntfy", "wake-set ntfy.url": ntfyServer(t), "telephone": "+999 555 0101"}}
 	again := func(given setup.Answers) *setup.Result {
-		c := setup.Ceremony{Dir: home, Given: given, People: novices{t}, Now: time.Now, Cost: keys.TestnetCost(), Program: program}
+		c := setup.Ceremony{Dir: home, Given: given, People: people, Now: time.Now, Cost: keys.TestnetCost(), Program: program}
 		r, err := c.Run(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -47,7 +84,7 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 		return r
 	}
 	defer endDaemons(t, dir)
-	again(setup.Answers{Party: "XA", Nodes: []string{freeUDP(t)}})
+	again(setup.Answers{})
 	playing, end := context.WithCancel(ctx)
 	played := make(chan error, 1)
 	partner := testnet.Partner{Dir: t.TempDir(), Public: filepath.Join(home, setup.PublicDir), Tell: t.Logf}
@@ -68,10 +105,18 @@ func TestPartnerFollowsAndAcknowledges(t *testing.T) {
 		}
 	}
 	from := setup.Answers{From: []string{public}}
-	for len(again(from).Tested) == 0 {
+	// A run that finds the partner's node not yet up has asked for a passphrase in vain.
+	inVain := 0
+	for r := again(from); len(r.Tested) == 0; r = again(from) {
+		if len(r.Started) > 0 {
+			inVain++
+		}
 		if !sleep.For(ctx, time.Second) {
 			t.Fatal("the line to the partner never worked")
 		}
+	}
+	if _, err := os.Stat(filepath.Join(home, "lists-sent")); err != nil || len(people.prompts)-inVain > 18 {
+		t.Errorf("%d prompts, %v:\n%s", len(people.prompts), err, strings.Join(people.prompts, "\n"))
 	}
 	s, err := officer.Open(ctx,
 		officer.Options{Home: filepath.Join(home, "XA-O1"), Now: time.Now,

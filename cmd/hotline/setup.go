@@ -28,7 +28,8 @@ made there, so begin on a machine without a network. DIR/public holds no secret:
 folder comes in with --from.
 
 For scripts, --yes asks nothing: it takes the flags, the usual answer of each question that has no flag, and says yes to every signature
-and fingerprint. Compare the fingerprints elsewhere then.
+and fingerprint. Compare the fingerprints elsewhere then. At a terminal, setup proposes the officers and ntfy's topics. Answers that
+come through a pipe get a question for each.
 
 --wake-set answers the questions that follow --wake. Its keys are SERVICE.url, .user, .from, .password, .secret and .ca (the last three
 name files); phone.server and phone.transport; mail.server, mail.to and mail.maildir; heartbeat.url and heartbeat.ca (files);
@@ -129,6 +130,9 @@ type prompter struct {
 	*app
 	yes bool
 }
+
+// AtTerminal reports whether people read the questions, so that the ceremony may ask fewer.
+func (p *prompter) AtTerminal() bool { return !p.yes && p.isInteractive() }
 
 // Tell prints progress. With --json the standard output holds the result alone.
 func (p *prompter) Tell(format string, args ...any) {

@@ -234,6 +234,11 @@ func (c *Ceremony) makeOfficersAndNodes() error {
 // makePartyFile generates the keys of the first officers and nodes, and writes party.toml.
 func (c *Ceremony) makePartyFile(path string) error {
 	page := partyText{Party: string(c.party), Number: 1, Group: ceremony.GroupDir}
+	if c.asksBriefly() {
+		if err := c.proposeOfficersAndAskNodes(); err != nil {
+			return err
+		}
+	}
 	var err error
 	if page.Officers, err = c.makeOfficers(); err != nil {
 		return err
@@ -313,10 +318,15 @@ func (c *Ceremony) defaultOfficers() (namesAndRoles string) {
 	return fmt.Sprintf("%[1]s-O1=operator,liaison,technician %[1]s-R1=releaser,authority,auditor", c.party)
 }
 
+const (
+	twoPeople     = "an alert needs two people: an operator writes it, a releaser releases it"
+	nodesQuestion = "Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks"
+)
+
 func (c *Ceremony) makeOfficers() (list []officerText, err error) {
 	given, err := c.givenAnswerOrAsk(strings.Join(c.Given.Officers, " "),
 		Question{Flag: "officer", Usual: c.defaultOfficers(), Check: c.checkOfficers,
-			Text: "Officers with their roles, parted by blanks. An alert needs two people: an operator writes it, a releaser releases it"})
+			Text: "Officers with their roles, parted by blanks (" + twoPeople + ")"})
 	if err != nil {
 		return nil, err
 	}
@@ -341,7 +351,7 @@ func (c *Ceremony) makeOfficerKey(dir, name string) error {
 	if there, err := exists(filepath.Join(dir, name+ceremony.PublicExt)); err != nil || there {
 		return err
 	}
-	pass, err := c.People.Secret("passphrase of officer "+name, true)
+	pass, err := c.askSecret("passphrase of officer "+name, true)
 	if err != nil {
 		return err
 	}
@@ -412,8 +422,7 @@ func (c *Ceremony) askNodeAddresses(question string) (string, error) {
 }
 
 func (c *Ceremony) generateNodeKeys() (publicKeyPaths []string, err error) {
-	given, err := c.askNodeAddresses(
-		"Addresses of your nodes, as other parties reach them: one, or three or five parted by blanks")
+	given, err := c.askNodeAddresses(nodesQuestion)
 	if err != nil {
 		return nil, err
 	}

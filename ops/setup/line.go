@@ -116,8 +116,13 @@ func (c *Ceremony) testLine(ctx context.Context, s *officer.Session, p hotline.P
 }
 
 func (c *Ceremony) openDesk(ctx context.Context, home string) (*officer.Session, error) {
+	var last string
 	return officer.Open(ctx, officer.Options{Home: home, Now: c.Now, Ask: func(label string) ([]byte, error) {
-		return c.People.Secret(label+" of officer "+roleNameFromPath(home), false)
+		if label += " of officer " + roleNameFromPath(home); label == last {
+			c.forgetSecret(label) // it was wrong
+		}
+		last = label
+		return c.askSecret(label, false)
 	}})
 }
 

@@ -60,7 +60,8 @@ func (c *Ceremony) planPaging() error {
 		c.People.Tell("    as in the settings of the nodes; if they have no channel, --wake adds one")
 		return nil
 	}
-	plan := pagingPlan{Ceremony: c, given: map[string]string{}, tree: table{}, secrets: map[string][]byte{}}
+	plan := pagingPlan{Ceremony: c, given: map[string]string{}, proposed: map[string]string{}, tree: table{},
+		secrets: map[string][]byte{}}
 	if err := plan.askAllQuestions(); err != nil {
 		return err
 	}
@@ -170,9 +171,10 @@ func (c *Ceremony) addPagingToNodeConfig(node string) error {
 // pagingPlan collects the answers on how people are woken.
 type pagingPlan struct {
 	*Ceremony
-	given   map[string]string // the settings of Answers.WakeSet that no question has used yet
-	tree    table
-	secrets map[string][]byte // contents of the files that tree names
+	given    map[string]string // the settings of Answers.WakeSet that no question has used yet
+	proposed map[string]string // settings that need no question of their own, unless they are wrong
+	tree     table
+	secrets  map[string][]byte // contents of the files that tree names
 }
 
 // setting is one question about a channel.
@@ -194,7 +196,7 @@ var services = map[string][]setting{
 		{"transport", "Its transport: tls, tcp or udp", false},
 		{"user", "User name at the exchange", true}, {"password", "File that holds its password", false},
 		{"from", "Number that the officers see, unless it is the user name", true}},
-	"ntfy": {serverURL, {"secret", "File that holds an access token", true}},
+	ntfy: {serverURL, {"secret", "File that holds an access token", true}},
 	"kannel": {serverURL, {"user", "Name of the sendsms-user", false},
 		{"password", "File that holds its password", false},
 		{"from", "Sender's number, unless Kannel has one", true}},
@@ -209,6 +211,11 @@ var services = map[string][]setting{
 		{"user", "User name at the mail server", true}, {"password", "File that holds its password", false},
 		{"to", "Shared mailbox, for tests and for officers without an address", true}},
 }
+
+const (
+	ntfy             = "ntfy"
+	languageQuestion = "Language of the pages: ar, zh, en, fr, ru or es"
+)
 
 // heartbeat is named among the services. A question of its own would take the wrong line of a
 // script that pipes its answers.
@@ -277,12 +284,21 @@ func (p *pagingPlan) askAllQuestions() error {
 	return nil
 }
 
-// askSetting returns the paging setting with this key, from Answers.WakeSet or from a prompt. An
-// optional setting that is left out is "".
+// askSetting returns the paging setting with this key, from Answers.WakeSet, a proposal or a
+// prompt. An optional setting that is left out is "".
 func (p *pagingPlan) askSetting(key, prompt, defaultAnswer string, check func(string) error) (string, error) {
 	given := p.given[strings.ToLower(key)]
 	delete(p.given, strings.ToLower(key))
 	skipped := func(answer string) bool { return defaultAnswer == none && strings.EqualFold(answer, none) }
+	if given == "" {
+		given = p.proposed[strings.ToLower(key)]
+		if given != "" && !skipped(given) {
+			if err := check(given); err != nil {
+				p.People.Tell("    %s: %v", key, err)
+				given = ""
+			}
+		}
+	}
 	answer, err := p.givenAnswerOrAsk(given, Question{Flag: "wake-set " + key, Text: prompt, Usual: defaultAnswer,
 		Check: func(answer string) error {
 			if skipped(answer) {
@@ -304,6 +320,11 @@ func (p *pagingPlan) askChannel(name string) (channel config.Page, err error) {
 	channel = config.Page{Name: name, Kind: "http", Preset: name}
 	if kind := map[string]string{"mail": "smtp", "phone": "sip"}[name]; kind != "" {
 		t, channel = table{"name": name, "kind": kind}, config.Page{Name: name, Kind: kind}
+	}
+	if name == ntfy && p.asksBriefly() {
+		if err := p.askNtfyServer(func(url string) error { return p.applyChannelSetting(t, &channel, "url", url) }); err != nil {
+			return channel, err
+		}
 	}
 	list := services[name]
 	// Few parties need their own CA or a client certificate, so these are never prompted for.
@@ -435,17 +456,24 @@ func (p *pagingPlan) askMaildir() error {
 func (p *pagingPlan) promptOfficerPagingSettings(channels []config.Page) (err error) {
 	// An on-call service takes no address: it knows whom to wake.
 	personal := slices.DeleteFunc(slices.Clone(channels), func(c config.Page) bool { return addressFormatHint(c.Name) == "" })
-	var officers []config.Officer
-	for _, x := range p.directoryFile.Officers {
-		if slices.Equal(x.Roles, []string{string(hotline.Reporter)}) {
-			continue // a reporter is never paged
+	paged := slices.DeleteFunc(slices.Clone(p.directoryFile.Officers), func(o ceremony.PageOfficer) bool {
+		return slices.Equal(o.Roles, []string{string(hotline.Reporter)})
+	})
+	if p.asksBriefly() {
+		var names []string
+		for _, x := range paged {
+			names = append(names, roleNameFromPath(x.Key))
 		}
+		withNtfy := slices.ContainsFunc(channels, func(c config.Page) bool { return c.Name == ntfy })
+		if err := p.proposeOfficerSettings(names, withNtfy); err != nil {
+			return err
+		}
+	}
+	var officers []config.Officer
+	for _, x := range paged {
 		o := config.Officer{Name: roleNameFromPath(x.Key), Addresses: map[string]string{}}
-		if o.Language, err = p.askSetting(o.Name+".language",
-			o.Name+": Language of the pages: ar, zh, en, fr, ru or es", "en",
-			func(answer string) error {
-				return p.validate(table{"officer": []config.Officer{{Name: o.Name, Language: answer}}})
-			}); err != nil {
+		if o.Language, err = p.askSetting(o.Name+".language", o.Name+": "+languageQuestion, "en",
+			func(answer string) error { return p.checkLanguage(o.Name, answer) }); err != nil {
 			return err
 		}
 		for _, channel := range personal {
@@ -472,6 +500,10 @@ func (p *pagingPlan) promptOfficerPagingSettings(channels []config.Page) (err er
 	}
 	p.tree["officer"], p.tree["hits"] = officers, table{"page_every": "15m"}
 	return nil
+}
+
+func (p *pagingPlan) checkLanguage(officerName, language string) error {
+	return p.validate(table{"officer": []config.Officer{{Name: officerName, Language: language}}})
 }
 
 func addressFormatHint(service string) string {

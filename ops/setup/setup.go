@@ -96,6 +96,8 @@ type Ceremony struct {
 	// for a party without nodes, the address to which each party's envelopes go
 	sendTo map[string]string
 	locked bool // this run holds the folder's lock
+	// the passphrases that this run has had, by label; nil if it asks each time
+	passphrases map[string][]byte
 }
 
 // Result is the state of a party after a run.
@@ -119,6 +121,14 @@ You may leave at any question with Ctrl-C. The same command goes on from there. 
 // Run does every step that can be done now. A step that needs other people ends the run without an
 // error.
 func (c *Ceremony) Run(ctx context.Context) (*Result, error) {
+	if c.asksBriefly() {
+		c.passphrases = map[string][]byte{}
+		defer c.forgetSecrets()
+	}
+	return c.runSteps(ctx)
+}
+
+func (c *Ceremony) runSteps(ctx context.Context) (*Result, error) {
 	r := &Result{Started: []string{}, Tested: []string{}}
 	if there, err := exists(c.Dir); err == nil && !there {
 		c.People.Tell("%s", welcome)
@@ -246,7 +256,7 @@ func (c *Ceremony) openRootKey() (keys.Signer, error) {
 		return nil, errors.Join(err,
 			fmt.Errorf("%s is not here, and the next step needs a signature of the root key: bring its medium, and name the file or token with --root-key", path))
 	}
-	pass, err := c.People.Secret("passphrase of the root key", false)
+	pass, err := c.askSecret("passphrase of the root key", false)
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,7 @@ func (c *Ceremony) ensureRootKeyBackup() error {
 	if token.IsAddress(c.Given.RootKey) {
 		return errNoSpare
 	}
-	pass, err := c.People.Secret("passphrase of the root key", false)
+	pass, err := c.askSecret("passphrase of the root key", false)
 	if err != nil {
 		return err
 	}

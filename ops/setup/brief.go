@@ -1,0 +1,178 @@
+package setup
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline/lazy"
+)
+
+// terminalPeople is implemented by People who may sit at a terminal. Those who do are asked less,
+// and shown proposals. All others get every question, because scripts answer by position.
+type terminalPeople interface{ AtTerminal() bool }
+
+// asksBriefly reports whether this run proposes what it can, and asks for the rest.
+func (c *Ceremony) asksBriefly() bool {
+	p, ok := c.People.(terminalPeople)
+	return ok && p.AtTerminal()
+}
+
+// askSecret asks for a passphrase or PIN, unless this run remembers it. The caller may clear the
+// result.
+func (c *Ceremony) askSecret(label string, fresh bool) ([]byte, error) {
+	if known := c.passphrases[label]; known != nil && !fresh {
+		return bytes.Clone(known), nil
+	}
+	pass, err := c.People.Secret(label, fresh)
+	if err == nil && c.passphrases != nil {
+		c.passphrases[label] = bytes.Clone(pass)
+	}
+	return pass, err
+}
+
+func (c *Ceremony) forgetSecret(label string) {
+	clear(c.passphrases[label])
+	delete(c.passphrases, label)
+}
+
+func (c *Ceremony) forgetSecrets() {
+	for label := range c.passphrases {
+		c.forgetSecret(label)
+	}
+	c.passphrases = nil
+}
+
+var changeStart = lazy.Regexp(`(^|\s)[\w.-]+=`)
+
+// splitChanges separates an answer from the changes to proposals that follow it, each as KEY=VALUE.
+// A value may hold blanks, as a file's name does.
+func splitChanges(line string) (answer string, changes []string) {
+	for _, at := range slices.Backward(changeStart().FindAllStringIndex(line, -1)) {
+		changes, line = slices.Insert(changes, 0, strings.TrimSpace(line[at[0]:])), line[:at[0]]
+	}
+	return strings.TrimSpace(line), changes
+}
+
+// proposeOfficersAndAskNodes settles the first officers and nodes with one question, or with two
+// for a party without nodes. It fills c.Given with the answers.
+func (c *Ceremony) proposeOfficersAndAskNodes() error {
+	g := &c.Given
+	if len(g.Nodes) > 0 || g.Post != "" {
+		return nil
+	}
+	text := nodesQuestion + ". A party without nodes writes " + none
+	proposed := len(g.Officers) == 0
+	if proposed {
+		c.People.Tell("    Proposed officers (%s):\n        %s\n    For other officers or roles, write the whole list in this form "+
+			"after your next answer.", twoPeople, strings.Join(parseOfficerList(c.defaultOfficers()), "\n        "))
+	}
+	line, err := c.People.Answer(Question{Flag: "node", Usual: localNodeAddress(), Text: text, Check: func(line string) error {
+		nodes, officers := splitChanges(line)
+		if len(officers) > 0 && !proposed {
+			return errors.New("--officer has named the officers: write only the addresses")
+		}
+		if equalOrBothNone(nodes, "") {
+			return c.checkOfficers(strings.Join(officers, " "))
+		}
+		return cmp.Or(checkNodeAddressList(nodes), c.checkOfficers(strings.Join(officers, " ")))
+	}})
+	if err != nil {
+		return err
+	}
+	nodes, officers := splitChanges(line)
+	if proposed {
+		g.Officers = parseOfficerList(cmp.Or(strings.Join(officers, " "), c.defaultOfficers()))
+	}
+	switch {
+	case nodes == "": // the line held only officers
+		return c.proposeOfficersAndAskNodes()
+	case !strings.EqualFold(nodes, none):
+		g.Nodes = splitList(nodes)
+		return nil
+	}
+	g.Post, err = c.People.Answer(Question{Flag: "post",
+		Text: "Address for envelopes, at which other parties reach your officers, like desk@example.org",
+		Check: func(answer string) error {
+			if strings.EqualFold(answer, none) || rejectNodeAddress(answer) != nil {
+				return errors.New("a party without nodes needs an address for envelopes: " +
+					"if yours has nodes, leave with Ctrl-C, and run the same command again")
+			}
+			return nil
+		}})
+	return err
+}
+
+// askWithChanges asks a question whose answer may be followed by the settings with these keys. It
+// keeps those for askSetting, and returns the answer alone.
+func (p *pagingPlan) askWithChanges(q Question, keys []string) (string, error) {
+	check := q.Check
+	q.Check = func(line string) error {
+		answer, changes := splitChanges(line)
+		for _, change := range changes {
+			key, value, _ := splitPagingSetting(change)
+			if value == "" || !slices.ContainsFunc(keys, func(k string) bool { return strings.EqualFold(k, key) }) {
+				return fmt.Errorf("after the answer write KEY=VALUE, with one of the keys %s", strings.Join(keys, ", "))
+			}
+		}
+		return check(cmp.Or(answer, q.Usual))
+	}
+	line, err := p.People.Answer(q)
+	answer, changes := splitChanges(line)
+	for _, change := range changes {
+		key, value, _ := splitPagingSetting(change)
+		p.proposed[key] = value
+	}
+	return cmp.Or(answer, q.Usual), err
+}
+
+// askNtfyServer asks for ntfy's server and its access token in one question.
+func (p *pagingPlan) askNtfyServer(check func(string) error) (err error) {
+	const urlKey, tokenKey = ntfy + ".url", ntfy + ".secret"
+	if p.given[urlKey] != "" || p.given[tokenKey] != "" {
+		return nil
+	}
+	p.proposed[tokenKey] = none
+	p.proposed[urlKey], err = p.askWithChanges(Question{Flag: "wake-set " + urlKey, Check: check,
+		Text: ntfy + ": " + serverURL.text + ". If it wants an access token, add " + tokenKey + "=FILE"}, []string{tokenKey})
+	return err
+}
+
+// proposeOfficerSettings proposes a topic for each officer if ntfy wakes them, and asks for one
+// language for all.
+func (p *pagingPlan) proposeOfficerSettings(officers []string, withNtfy bool) error {
+	var keys, topics, speakers []string
+	for _, name := range officers {
+		if key := name + ".language"; p.given[strings.ToLower(key)] == "" {
+			keys, speakers = append(keys, key), append(speakers, name)
+		}
+		if key := name + "." + ntfy; withNtfy && p.given[strings.ToLower(key)] == "" {
+			// Without access control, whoever guesses a topic reads it.
+			topic := "hotline-" + strings.ToLower(rand.Text())
+			p.proposed[strings.ToLower(key)] = topic
+			keys, topics = append(keys, key), append(topics, key+"="+topic)
+		}
+	}
+	if len(topics) > 0 {
+		p.People.Tell("    Proposed topics. Each officer subscribes to theirs in ntfy's app, and keeps it secret; %s will hold them:\n        %s",
+			p.pathInFolder(pagingFile), strings.Join(topics, "\n        "))
+	}
+	if len(speakers) == 0 {
+		return nil
+	}
+	text := languageQuestion + ". To change it for one officer, add " + speakers[len(speakers)-1] + ".language=fr"
+	if len(topics) > 0 {
+		text += "; a topic likewise"
+	}
+	language, err := p.askWithChanges(Question{Flag: "wake-set OFFICER.language", Usual: "en", Text: text,
+		Check: func(answer string) error { return p.checkLanguage(speakers[0], answer) }}, keys)
+	for _, name := range speakers {
+		key := strings.ToLower(name) + ".language"
+		p.proposed[key] = cmp.Or(p.proposed[key], language)
+	}
+	return err
+}
