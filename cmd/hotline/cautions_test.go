@@ -36,7 +36,7 @@ func TestEveryCautionIsShownEverywhere(t *testing.T) {
 		}
 		return string(text)
 	}
-	script, manual := read("testdata/cautions/all.txt"), read("../../ops/docs/MACHINES.md")
+	script, manual := read("testdata/cautions/all.txt"), read("../../ops/docs/INTEGRATORS.md")
 	codes := regexp.MustCompile(`Code = "([a-z-]+)"`).FindAllStringSubmatch(read("../../ops/officer/internal/review/review.go"), -1)
 	if codes == nil {
 		t.Fatal("package review has no codes")

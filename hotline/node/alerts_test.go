@@ -121,7 +121,7 @@ var alertFaults = []fault{
 var unseen = regexp.MustCompile(`^up\{|^hotline_findings|^hotline_refused_total|^hotline_cosignatures_total|^alertmanager_`)
 
 // Promise: by the figures of a sound node no alert fires, and by the figures of each fault that the
-// daily table of MONITORING.md names exactly its own.
+// reference table of MONITORING.md names exactly its own.
 func TestAlertsTellEachFault(t *testing.T) {
 	long.Test(t, "promtool plays hours of metrics")
 	promtool := findPromtool(t)
@@ -282,7 +282,7 @@ func soundFigures(t *testing.T) map[string]string {
 
 var figureNames = regexp.MustCompile(`(hotline|alertmanager)_[a-z_]+`)
 
-// Promise: each row of the daily table of MONITORING.md has an alert.
+// Promise: each row of the reference table of MONITORING.md has an alert.
 func TestDailyTableHasAlerts(t *testing.T) {
 	t.Parallel()
 	book, err := os.ReadFile("../../ops/docs/MONITORING.md")
@@ -297,7 +297,7 @@ func TestDailyTableHasAlerts(t *testing.T) {
 	for _, name := range figureNames.FindAllString(string(rules), -1) {
 		watched[name] = true
 	}
-	_, table, _ := strings.Cut(string(book), "\n## Daily\n")
+	_, table, _ := strings.Cut(string(book), "\n## Reference\n")
 	table, _, _ = strings.Cut(table, "\n\nThe other figures")
 	rows := 0
 	for line := range strings.Lines(table) {

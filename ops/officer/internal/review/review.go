@@ -29,7 +29,7 @@ import (
 // Code names a kind of caution for programs. A code keeps its meaning in later releases.
 type Code string
 
-// The codes. MACHINES.md has their meanings.
+// The codes. INTEGRATORS.md has their meanings.
 const (
 	NotReleasable  Code = "not-releasable"
 	Misdirected    Code = "misdirected"
