@@ -218,7 +218,7 @@ func (n *Node) sendTestPages(ctx context.Context, cfg *config.Config, dir string
 	n.Tell("    %s", strings.ReplaceAll(strings.TrimSpace(string(out)), "\n", "\n    "))
 	if err != nil {
 		n.Tell("    WARNING: not everyone is woken. Correct an address with hotlined address, or a channel in %s "+
-			"and restart the node. Then run: hotlined test-page", filepath.Join(dir, ConfigFile))
+			"and hotlined reload. Then run: hotlined test-page", filepath.Join(dir, ConfigFile))
 	}
 }
 
