@@ -23,6 +23,7 @@ type standing struct {
 	Victims  []string     // the victims' words that Sentence leaves out
 	Move     string       // who has the next move; "" if nobody has
 	MoveIs   string
+	Ours     bool // the next move
 	Buttons  []victimButtons
 	Newest   *newestMessage
 	Timeline template.HTML
@@ -65,7 +66,7 @@ func (p threadOfCase) newStanding(r *request, i *conventionSession) (*standing, 
 		s.Victims = append(s.Victims[:maxVictimLines], r.translate("more", "count", strconv.Itoa(len(s.Victims)-maxVictimLines)))
 	}
 	if parties, what := p.nextMove(r, i.Party()); slices.Contains(parties, i.Party()) {
-		s.Move, s.MoveIs = r.translate("move-ours"), what
+		s.Move, s.MoveIs, s.Ours = r.translate("move-ours"), what, true
 	} else if parties != nil {
 		s.Move, s.MoveIs = r.translate("move-theirs", "parties", r.formatter().PartyNames(parties)), what
 	}

@@ -199,6 +199,8 @@ func (b *bed) enter(t testing.TB, name, entry string, l browser.Look) *page {
 	t.Cleanup(func() { _ = p.Close() })
 	x := &page{Page: p, t: t}
 	x.see("#view")
+	// A test that imports the page's script while the page still arrives would start it too early.
+	x.must(x.Eval(`document.readyState === 'loading' && new Promise((done) => addEventListener('DOMContentLoaded', () => done()))`, nil))
 	return x
 }
 

@@ -72,14 +72,23 @@ func (b *bed) guide(t *testing.T) {
 	liaison.see(bubble(reply) + ` .delivery:has-text("Delivered")`)
 	b.hotline("XA-L1", "ack", liaison.idOf(bubble(reply)))
 	liaison.see(".delivery.read")
-	liaison.illustrate("case", 780)
+	victim := b.enter(t, "XB-O1", b.console("XB-O1"), browser.Look{})
+	victim.open(eval[string](liaison, "location.pathname"))
+	victim.clickButton("It goes on")
+	victim.clickButton("Sign and send")
+	word := bubble("We still see the harmful traffic.")
+	victim.see(word + ` .delivery:has-text("Delivered")`)
+	b.hotline("XA-L1", "ack", victim.idOf(word))
+	victim.see(word + " .delivery.read")
+	victim.see(`.standing.bad #move:has-text("XA")`)
+	victim.illustrate("case", 900)
 	liaison.click("#nav-shift")
 	liaison.see(".view-shift .case-rows")
 	liaison.illustrate("shift", 860)
 	liaison.open("/search?q=hospital")
 	liaison.see(".matches mark")
 	liaison.inspect("search")
-	for _, p := range []*page{operator, releaser, liaison} {
+	for _, p := range []*page{operator, releaser, liaison, victim} {
 		p.sound()
 	}
 }
