@@ -132,6 +132,10 @@ func (f *File) Steps(v Viewpoint) (steps []Step) {
 	return steps
 }
 
+// ReportDuties lists the reports that follow a warning, as owed by a party and to it.
+var ReportDuties = []hotline.Duty{hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal,
+	hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal}
+
 var awaitedDuties = map[hotline.Duty]hotline.Duty{
 	hotline.DutySupplement: hotline.DutyAwaitSupplement, hotline.DutyProgress: hotline.DutyAwaitProgress,
 	hotline.DutyFinal: hotline.DutyAwaitFinal, hotline.DutyReply: hotline.DutyAwaitReply,

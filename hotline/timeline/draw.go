@@ -25,12 +25,15 @@ var Style string
 //go:embed timeline.html
 var source string
 
-var figure = sync.OnceValue(func() *template.Template { return template.Must(template.New("").Parse(source)) })
+var figure = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("").Funcs(template.FuncMap{"text": escape}).Parse(source))
+})
 
 const (
-	// Of a longer case, the first firstActs and the newest are drawn, and the others counted.
-	maxActs, firstActs = 24, 8
-	maxLanes           = 24
+	// Of a longer case, the first acts take a third of the columns and the newest the rest.
+	maxActs  = 24
+	maxLanes = 24
+	maxNames = 4 // in a list of addressees
 	// A lane is so many pixels high, or less among more than fewLanes. The style sheet must agree.
 	pitch, densePitch, fewLanes = 36, 20, 6
 
@@ -44,7 +47,8 @@ type drawing struct {
 	Height          int
 	Columns         []column
 	Legend          legend
-	Scale, Laneless template.HTML
+	Scale, Laneless string
+	longNames       bool
 }
 
 type lane struct {
@@ -54,20 +58,20 @@ type lane struct {
 }
 
 // legend holds the text for each sign that occurs.
-type legend struct{ Acknowledged, Continues, Ended template.HTML }
+type legend struct{ Acknowledged, Continues, Ended string }
 
 // column is one act, or a run of acts that are not drawn.
 type column struct {
 	Class          string
 	Instant        string
 	Day, Clock     string // Day is empty after the first column of a day
-	Pause          template.HTML
+	Pause          string
 	From           int // the y of the party that acts; 0 if it has no lane
 	Top, Bottom    int // of the arrow's shaft
 	Heads          []head
 	Before, After  []band
-	Who, What      template.HTML
-	Words, Remarks []template.HTML
+	Who, What      string
+	Words, Remarks []string
 }
 
 type head struct {
@@ -85,12 +89,58 @@ func (t *Timeline) Draw(book *codebook.Book) (template.HTML, error) {
 	if len(t.Acts) == 0 {
 		return "", nil
 	}
-	acts := t.inOrder()
+	var b strings.Builder
+	if err := figure().Execute(&b, t.layOut(book)); err != nil {
+		return "", fmt.Errorf("timeline: %w", err)
+	}
+	return template.HTML(b.String()), nil //nolint:gosec // the template has escaped it
+}
+
+// Height estimates the pixels that the picture takes in a page of some width, by the measures of
+// the style sheet. lines says how many lines a text takes in a width that is given in em.
+func (t *Timeline) Height(book *codebook.Book, width float64, lines func(text string, em float64) int) (height float64) {
+	if len(t.Acts) == 0 {
+		return 0
+	}
+	const font, line, rowGap, padding, margins = 13, 16.25, 8, 10, 22
+	d := t.layOut(book)
+	names, least, when := 36.0, 108.0, 30.0
+	if d.longNames {
+		names = 80
+	}
+	if book.Language() == codebook.Russian {
+		least = 128
+	}
+	if slices.ContainsFunc(d.Columns, func(c column) bool { return c.Pause != "" }) {
+		when = 45
+	}
+	perRow := min(len(d.Columns), max(1, int((width-names)/least)))
+	for row := range slices.Chunk(d.Columns, perRow) {
+		most := 0
+		for _, c := range row {
+			n := 0
+			for _, text := range slices.Concat([]string{c.Who, c.What}, c.Words, c.Remarks) {
+				n += lines(text, ((width-names)/float64(perRow)-padding)/font)
+			}
+			most = max(most, n)
+		}
+		height += when + float64(d.Height) + float64(most)*line + rowGap
+	}
+	legend := strings.Join([]string{d.Legend.Acknowledged, d.Legend.Continues, d.Legend.Ended, d.Scale, d.Laneless}, " ")
+	return height + float64(1+lines(legend, width/font))*line + margins
+}
+
+func (t *Timeline) layOut(book *codebook.Book) *drawing {
+	acts, most := t.inOrder(), cmp.Or(t.Most, maxActs)
+	firstActs := most / 3
 	p := &painter{book: book, y: map[hotline.Party]int{}, said: map[pair]hotline.Confirmation{}}
 	p.Title, p.Scale, p.Class = book.Text("timeline.title"), p.text("timeline.scale"), book.Language().Direction()
+	if p.kindName = t.KindName; p.kindName == nil {
+		p.kindName = book.Kind
+	}
 	skipped := 0
-	if len(acts) > maxActs {
-		skipped = len(acts) - maxActs + 1
+	if len(acts) > most {
+		skipped = len(acts) - most + 1
 	}
 	p.layLanes(acts)
 	for i := range acts {
@@ -105,11 +155,7 @@ func (t *Timeline) Draw(book *codebook.Book) (template.HTML, error) {
 			p.hear(a)
 		}
 	}
-	var b strings.Builder
-	if err := figure().Execute(&b, &p.drawing); err != nil {
-		return "", fmt.Errorf("timeline: %w", err)
-	}
-	return template.HTML(b.String()), nil //nolint:gosec // the template has escaped it
+	return &p.drawing
 }
 
 // inOrder returns the acts by time, and of one moment those first that have no addressee. A deadline
@@ -131,12 +177,14 @@ type painter struct {
 	y    map[hotline.Party]int
 	said map[pair]hotline.Confirmation // the last word on the traffic so far
 	day  string
+
+	kindName func(hotline.Kind) string
 }
 
 type pair struct{ from, to hotline.Party }
 
-// layLanes gives the parties their lanes in alphabetical order. If they are too many, those that
-// speak of the traffic come first, and then those that act.
+// layLanes gives the parties their lanes in alphabetical order. Among many, those that only receive
+// share the last lane. If the others are still too many, those that speak of the traffic come first.
 func (p *painter) layLanes(acts []Act) {
 	rank := map[hotline.Party]int{}
 	for _, a := range acts {
@@ -148,20 +196,32 @@ func (p *painter) layLanes(acts []Act) {
 	parties := slices.SortedFunc(maps.Keys(rank), func(a, b hotline.Party) int {
 		return cmp.Or(cmp.Compare(rank[b], rank[a]), cmp.Compare(a, b))
 	})
+	var silent []hotline.Party
+	if n := slices.IndexFunc(parties, func(party hotline.Party) bool { return rank[party] == 0 }); len(parties) > fewLanes &&
+		n >= 0 && n < min(len(parties)-1, maxLanes) {
+		parties, silent = parties[:n:n], parties[n:]
+	}
 	if more := len(parties) - maxLanes; more > 0 {
 		parties, p.Laneless = parties[:maxLanes], p.text("timeline.laneless", "count", strconv.Itoa(more))
 	}
-	slices.Sort(parties)
+	if slices.Sort(parties); silent != nil {
+		shared := "+" + strconv.Itoa(len(silent))
+		parties = append(parties, hotline.Party(shared))
+		p.Laneless = p.text("timeline.shared", "lane", shared, "parties", strings.Join(hotline.Strings(silent), ", "))
+	}
 	height := pitch
 	if len(parties) > fewLanes {
 		height, p.Class = densePitch, p.Class+" dense"
 	}
 	if slices.ContainsFunc(parties, func(party hotline.Party) bool { return len(party) > 3 }) {
-		p.Class += " long-names"
+		p.Class, p.longNames = p.Class+" long-names", true
 	}
 	for i, party := range parties {
 		p.y[party] = i*height + height/2
 		p.Lanes = append(p.Lanes, lane{party, hotline.Printable(string(party)), p.y[party]})
+	}
+	for _, party := range silent {
+		p.y[party] = p.Lanes[len(p.Lanes)-1].Y
 	}
 	p.Height = len(parties) * height
 }
@@ -179,7 +239,12 @@ func (p *painter) addColumn(a, previous *Act) {
 	c.After, c.Top, c.Bottom = p.bands(), c.From, c.From
 	for _, w := range a.To {
 		if y := p.y[w.To]; y != 0 && c.From != 0 {
-			c.Heads = append(c.Heads, head{y, cmp.Compare(y, c.From), w.State == Acknowledged, w.State == Rejected})
+			n := slices.IndexFunc(c.Heads, func(h head) bool { return h.Y == y })
+			if n < 0 {
+				n, c.Heads = len(c.Heads), append(c.Heads, head{Y: y, Turn: cmp.Compare(y, c.From), Acknowledged: true})
+			}
+			h := &c.Heads[n] // a shared lane is ticked only if all in it have acknowledged
+			h.Acknowledged, h.Rejected = h.Acknowledged && w.State == Acknowledged, h.Rejected || w.State == Rejected
 			c.Top, c.Bottom = min(c.Top, y), max(c.Bottom, y)
 		}
 		if w.State == Acknowledged {
@@ -221,7 +286,7 @@ func (p *painter) bands() (list []band) {
 
 // caption says in words what the column shows.
 func (p *painter) caption(c *column, a *Act) {
-	c.Who, c.What = escape(p.book.Isolate(hotline.Printable(string(a.By)))), escape(p.book.Kind(a.Kind))
+	c.Who, c.What = p.book.Isolate(hotline.Printable(string(a.By))), p.kindName(a.Kind)
 	if len(a.To) > 0 {
 		c.Who = p.text("timeline.to", "from", string(a.By), "to", addressees(a, func(State) bool { return true }))
 	}
@@ -231,18 +296,18 @@ func (p *painter) caption(c *column, a *Act) {
 	case a.Correction:
 		c.What = p.text("timeline.correction")
 	case a.Verdict != 0:
-		c.Remarks = append(c.Remarks, escape(p.book.Verdict(a.Verdict)))
+		c.Remarks = append(c.Remarks, p.book.Verdict(a.Verdict))
 	case a.Disposition != 0 && (a.Results == nil || !a.Disposition.Concludes()):
-		c.Remarks = append(c.Remarks, escape(p.book.Disposition(a.Disposition)))
+		c.Remarks = append(c.Remarks, p.book.Disposition(a.Disposition))
 	}
 	for _, r := range a.Requests {
-		c.Words = append(c.Words, escape(p.book.Word("request", r.String())))
+		c.Words = append(c.Words, p.book.Word("request", r.String()))
 	}
 	for _, r := range a.Results {
-		c.Words = append(c.Words, escape(p.book.Word("result", r.String())))
+		c.Words = append(c.Words, p.book.Word("result", r.String()))
 	}
 	if a.Says != 0 {
-		c.Words = append(c.Words, escape(p.book.Word("confirmation", a.Says.String())))
+		c.Words = append(c.Words, p.book.Word("confirmation", a.Says.String()))
 	}
 	if a.Retracted {
 		c.Class, c.Remarks = "retracted", append(c.Remarks, p.text("timeline.retracted"))
@@ -264,14 +329,17 @@ func addressees(a *Act, keep func(State) bool) string {
 			names = append(names, string(w.To))
 		}
 	}
+	if over := len(names) - maxNames; over > 1 {
+		return strings.Join(names[:maxNames], ", ") + " +" + strconv.Itoa(over)
+	}
 	return strings.Join(names, ", ")
 }
 
-func (p *painter) text(k codebook.Key, slots ...string) template.HTML {
+func (p *painter) text(k codebook.Key, slots ...string) string {
 	for i := range slots {
 		slots[i] = hotline.Printable(slots[i])
 	}
-	return escape(p.book.Text(k, slots...))
+	return p.book.Text(k, slots...)
 }
 
 var isolates = strings.NewReplacer("\u2068", "<bdi>", "\u2069", "</bdi>")

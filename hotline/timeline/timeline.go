@@ -18,7 +18,13 @@ import (
 )
 
 // Timeline is the acts of one case, in any order.
-type Timeline struct{ Acts []Act }
+type Timeline struct {
+	Acts []Act
+	// Most limits the columns, for a page with little room. 0 stands for the usual limit.
+	Most int
+	// KindName names the kinds as the page around the picture does. If nil, the codebook does.
+	KindName func(hotline.Kind) string
+}
 
 // Act is a statement, or else a missed deadline.
 type Act struct {

@@ -100,9 +100,24 @@ func TestLargeCaseKeepsWhatMatters(t *testing.T) {
 	s.add(hotline.KindFinal, "<b>\u202e", "XA", casefile.Statement{Time: (60 + 21*24*60) * minute})
 	list := columns(t, s.of())
 	last := list[len(list)-1]
-	if len(list) != maxActs || !strings.Contains(list[firstActs], "38") || !strings.Contains(last, "21 d later") ||
+	if len(list) != maxActs || !strings.Contains(list[maxActs/3], "38") || !strings.Contains(last, "21 d later") ||
 		!strings.Contains(last, `class="continues"`) || strings.Count(last, `class="lane"`) != maxLanes ||
 		strings.Contains(last, "<b>") || strings.Contains(last, "\u202e") {
-		t.Errorf("%d columns; the gap and the last:\n%s\n%s", len(list), list[firstActs], last)
+		t.Errorf("%d columns; the gap and the last:\n%s\n%s", len(list), list[maxActs/3], last)
+	}
+}
+
+// Promise: among many parties, those that only receive share a lane, which is ticked only when each
+// of them has acknowledged.
+func TestSilentPartiesShareALane(t *testing.T) {
+	var s story
+	alert := s.add(hotline.KindAlert, "XA", "XB", casefile.Statement{})
+	s[0].To = []hotline.Party{"XB", "XC", "XD", "XE", "XF", "XG", "XH"}
+	for n, p := range s[0].To {
+		s.add(hotline.KindAcknowledgement, p, "XA", casefile.Statement{Re: alert})
+		first := columns(t, s.of())[0]
+		if strings.Count(first, `class="lane"`) != 2 || strings.Contains(first, `class="tick"`) != (n == 6) {
+			t.Errorf("after %d acknowledgements:\n%s", n+1, first)
+		}
 	}
 }

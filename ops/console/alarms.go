@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/view"
@@ -162,10 +163,6 @@ func (p *cachedStatus) splitTasksByUrgency(now hotline.Time) (soon, later []view
 	return soon, later
 }
 
-// reportDuties lists the reports that follow a warning, as owed by us and to us.
-var reportDuties = []hotline.Duty{hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal,
-	hotline.DutyAwaitSupplement, hotline.DutyAwaitProgress, hotline.DutyAwaitFinal}
-
 // keepFirstReportPerCase sorts tasks by deadline, and keeps only the first report that a party owes
 // in a case. The page of the case lists them all.
 func keepFirstReportPerCase(tasks []view.Task) []view.Task {
@@ -177,7 +174,7 @@ func keepFirstReportPerCase(tasks []view.Task) []view.Task {
 	tasks = slices.Clone(tasks)
 	slices.SortStableFunc(tasks, func(x, y view.Task) int { return view.CompareDeadlines(&x, &y) })
 	return slices.DeleteFunc(tasks, func(t view.Task) bool {
-		if t.Case == nil || t.Count > 1 || t.Deadline == 0 || !slices.Contains(reportDuties, t.Class) {
+		if t.Case == nil || t.Count > 1 || t.Deadline == 0 || !slices.Contains(casefile.ReportDuties, t.Class) {
 			return false
 		}
 		d := debt{in: *t.Case}

@@ -79,6 +79,7 @@ func (p threadOfCase) newStanding(r *request, i *conventionSession) (*standing, 
 			}
 		}
 	}
+	picture.KindName = r.formatter().KindName
 	var err error
 	s.Timeline, err = picture.Draw(r.Book)
 	return s, err
@@ -153,59 +154,25 @@ func (p threadOfCase) addPlainSentence(r *request, i *conventionSession, s *stan
 	}
 }
 
-// nextMove returns who must act next, and how. Reading comes before all else, then the attack, and
-// the reports that can wait for days come last.
+// nextMove returns who must act next, and how. At a desk, reading and releasing come before the
+// move of the case.
 func (p threadOfCase) nextMove(r *request, self hotline.Party) (parties []hotline.Party, what string) {
-	owing := func(among func(hotline.Duty) bool) (list []hotline.Party, name string) {
-		for _, d := range slices.SortedStableFunc(slices.Values(p.Owed), func(a, b desk.DutyView) int {
-			return cmp.Compare(a.Deadline, b.Deadline)
-		}) {
-			if by := r.owedStatementName(&d); among(d.Class) && (name == "" || name == by) {
-				if name = by; view.WhoOwes(d.Class) == view.Ours {
-					d.Peer = self
-				}
-				list = append(list, d.Peer)
-			}
-		}
-		return slices.Compact(slices.Sorted(slices.Values(list))), name
+	if n := slices.IndexFunc(p.Owed, func(d desk.DutyView) bool { return d.Class == hotline.DutyAcknowledge }); n >= 0 {
+		return []hotline.Party{self}, r.owedStatementName(&p.Owed[n])
 	}
-	if parties, what = owing(func(d hotline.Duty) bool { return d == hotline.DutyAcknowledge }); parties != nil {
-		return parties, what
-	}
-	if len(p.Drafts) > 0 {
+	switch m := p.Move; {
+	case len(p.Drafts) > 0:
 		return []hotline.Party{self}, r.translate("release")
+	case m.Duty != nil:
+		what = r.owedStatementName(m.Duty)
+	case m.Form != 0:
+		what = codebook.Sentence(r.kindName(m.Form))
+	case m.Do == "stop":
+		what = r.translate("move-stop")
+	case m.Do == "confirm":
+		what = r.translate("move-confirm")
 	}
-	var confirming []hotline.Party
-	for _, w := range p.Words {
-		result := hotline.Result(0)
-		if w.Stop != nil {
-			result, _ = w.Stop.Result(hotline.RequestStop)
-		}
-		switch {
-		case p.State == view.CaseState(casefile.Unconfirmed):
-		case w.AwaitsVictim() && (result == hotline.ResultDone || w.Says == 0):
-			confirming = append(confirming, w.Victim)
-		case w.Says == hotline.TrafficContinues || w.Says == 0 && w.Stop != nil:
-			parties = append(parties, w.To)
-		}
-	}
-	if parties != nil {
-		return slices.Compact(slices.Sorted(slices.Values(parties))), r.translate("move-stop")
-	}
-	if confirming != nil {
-		return slices.Compact(confirming), r.translate("move-confirm")
-	}
-	if parties, what = owing(func(d hotline.Duty) bool { return !slices.Contains(reportDuties, d) }); parties != nil {
-		return parties, what
-	}
-	if n := slices.IndexFunc(p.Next, func(a view.CaseAction) bool { return a.Do != "duty" }); n >= 0 {
-		return []hotline.Party{self}, codebook.Sentence(r.kindName(p.Next[n].Form))
-	}
-	if len(p.Awaited) > 0 {
-		d := &p.Awaited[0].Duty
-		return []hotline.Party{d.Peer}, r.owedStatementName(d)
-	}
-	return owing(func(hotline.Duty) bool { return true })
+	return p.Movers, what
 }
 
 // victimButtons offers our words to each party that has warned us, or that we have asked to act. They

@@ -115,6 +115,7 @@ func TestReport(t *testing.T) {
 		p.accessible("report")
 		p.sound()
 	})
+	t.Run("Stories", b.stories)
 }
 
 func (p *page) checkReport() {
@@ -124,8 +125,9 @@ func (p *page) checkReport() {
 		"main":      {"Flood on <b>hospitals</b>"},
 		"#marked":   {"DISPUTED by XB"},
 		"#decide":   {"Acknowledge (XB) · call for consultations", "Send the final report"},
-		"#said":     {ultimatum, "a clinic of ours", "RETRACTED", "<script>", "\u20682001:db8:a::/48\u2069", "✓ XB"},
-		"#left-out": {"ends of texts"},
+		"#last":     {ultimatum},
+		"#said":     {"a clinic of ours", "corrected later", "✓ XB"},
+		"#left-out": {"statements: "},
 	} {
 		got, err := p.Text(selector)
 		p.must(err)

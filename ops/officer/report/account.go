@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
@@ -17,27 +16,38 @@ import (
 // mostRequests limits the sentences about requests in an account.
 const mostRequests = 2
 
-// account tells a case in a few sentences: who warned whom of what, against which target, what was
-// asked and done, and how it stands. It uses only codes, so all of it is in the reader's language.
-func (p *page) account(c *view.ReportCase) string {
+// account tells a case in three paragraphs: what was attacked, whether it goes on, and who must act.
+// But for a title, it uses only codes, so it is in the reader's language.
+func (p *page) account(c *view.ReportCase) []paragraph {
 	f := c.File
 	if f == nil || f.Opening() == nil {
-		return ""
+		return nil
 	}
+	facts := newestFacts(f)
+	course, others := p.course(c)
+	move, stage := p.nextMove(c), ""
+	if c.State != view.CaseOpen {
+		stage = p.Text(stateNames[c.State] + "-means")
+	}
+	return slices.DeleteFunc([]paragraph{{p.target(c, facts), p.beginning(f, facts)}, {course, others},
+		{cmp.Or(move, stage), sentences(cmp.Or(p.requests(f), p.measures(f, facts)), p.passedOn(c))}},
+		func(x paragraph) bool { return x == paragraph{} })
+}
+
+func sentences(list ...string) string {
+	return strings.Join(slices.DeleteFunc(list, func(s string) bool { return s == "" }), " ")
+}
+
+// newestFacts returns the facts of the newest report that stands, or else of the case's subject.
+func newestFacts(f *casefile.File) *hotline.Facts {
 	facts := new(hotline.Facts)
 	for _, x := range withoutRestatements(f) {
 		// An inquiry has facts too, but they are only what its author asks about.
-		if own := view.FactsOf(x.Body); own != nil && (x == f.Subject() || casefile.IsReport(x.Kind) && f.Withdrawal(x) == nil) {
+		if own := view.IncidentFactsOf(x.Body); own != nil && (x == f.Subject() || casefile.IsReport(x.Kind) && f.Withdrawal(x) == nil) {
 			facts = own
 		}
 	}
-	sentences := []string{p.beginning(f, facts), p.target(c, facts), cmp.Or(p.requests(f), p.measures(f, facts)), p.lastWord(f)}
-	if c.State == view.CaseOpen {
-		sentences = append(sentences, p.Text("report.now-open"))
-	} else {
-		sentences = append(sentences, p.Text(stateNames[c.State]+"-means"))
-	}
-	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+	return facts
 }
 
 // withoutRestatements returns the statements that say something new. A restatement is logged after
@@ -71,8 +81,11 @@ func (p *page) beginning(f *casefile.File, facts *hotline.Facts) string {
 		return p.tell("report.wrote", x, "to", p.PartyNames(x.To), "what", cmp.Or(p.event(facts), p.KindName(x.Kind)))
 	}
 	slices.Sort(warned)
-	return p.tell("report.warned", first, "to", p.PartyNames(slices.Compact(warned)),
-		"what", cmp.Or(p.event(facts), p.Text("console.headline-incident")))
+	to := p.PartyNames(slices.Compact(warned))
+	if what := p.event(facts); what != "" {
+		return p.tell("report.warned", first, "to", to, "what", what)
+	}
+	return p.tell("report.warned-plain", first, "to", to)
 }
 
 // event names an event by the facts that say something, or returns "".
@@ -92,17 +105,28 @@ func (p *page) event(f *hotline.Facts) string {
 	return p.List(words)
 }
 
+// target says what was attacked: the sectors, or else the title of the case.
 func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
-	list := p.TranslateCodes("sector", facts.Sectors)
-	for _, l := range c.Addresses {
-		if value := p.Isolate(l.Row.Target); l.State == indicators.Added && l.Row.Target != "" && !slices.Contains(list, value) {
-			list = append(list, value)
+	var victims []hotline.Party
+	for _, w := range c.Words {
+		if !slices.Contains(victims, w.Victim) && w.About != nil && !c.File.Retracted(w.About) {
+			victims = append(victims, w.Victim)
 		}
 	}
-	if len(list) == 0 {
+	slices.Sort(victims)
+	if c.File.Origin(p.report.Party) != (hotline.ID{}) {
+		victims = nil // we ask on behalf of another state
+	}
+	what := p.List(p.TranslateCodes("sector", facts.Sectors))
+	switch {
+	case what != "" && victims != nil:
+		return p.Text("report.target-in", "sector", what, "parties", p.PartyNames(victims))
+	case what != "":
+		return p.Text("report.target", "sector", what)
+	case c.Opening == nil:
 		return ""
 	}
-	return p.Text("report.target", "target", p.List(list[:min(len(list), mostParties)])+others(len(list)))
+	return p.Text("report.subject", "title", codebook.WithoutIsolates(p.title(c)))
 }
 
 func (p *page) measures(f *casefile.File, facts *hotline.Facts) string {
@@ -143,8 +167,10 @@ func (p *page) requests(f *casefile.File) string {
 }
 
 func (p *page) request(q *casefile.Request, result hotline.Result, what string) string {
-	answer, to := "open", p.PartyName(q.Asked)
+	answer, to, further := "open", p.PartyName(q.Asked), q.Details(hotline.ResultLeadsOn).LeadsTo
 	switch {
+	case result == hotline.ResultLeadsOn && further != "":
+		answer = "leads-to"
 	case result == hotline.ResultRefused && slices.ContainsFunc(q.Requests, q.LedOn):
 		answer = "refused-on-trail" // the codes cannot say whether the refusal is the further state's
 	case result != 0:
@@ -155,29 +181,97 @@ func (p *page) request(q *casefile.Request, result hotline.Result, what string) 
 		answer = "given"
 	}
 	return p.tell("report.asked", q.Statement, "to", to, "what", what,
-		"answer", p.Text(codebook.Key("report.answer-"+answer), "to", to))
+		"answer", p.Text(codebook.Key("report.answer-"+answer), "to", to, "further", p.PartyName(further)))
 }
 
-// lastWord returns the newest claim on whether the event goes on. A victim's word that the traffic
-// continues outweighs any later report.
-func (p *page) lastWord(f *casefile.File) string {
-	for _, q := range f.Requests() {
-		if q.Continues() {
-			return p.tell("report.now-continues", q.Confirmation)
+// course says whether the event goes on. A victim's word leads, since no report outweighs it. A
+// report leads only while no victim has spoken.
+func (p *page) course(c *view.ReportCase) (lead, rest string) {
+	var said, unknown []string
+	var heard, silent []hotline.Party
+	for _, w := range c.Words { // those that say "continues" come first
+		switch {
+		case slices.Contains(heard, w.Victim):
+		case w.Unknown && !w.Known():
+			unknown = append(unknown, prose.Word(p.Book, &w, p.PartyName(w.Victim))+".")
+		case w.Says == 0 && !slices.Contains(silent, w.Victim) && (w.Stop != nil || casefile.IsAlert(c.File.Subject().Kind)):
+			silent = append(silent, w.Victim)
+		case w.Says != 0:
+			if heard = append(heard, w.Victim); len(heard) <= mostParties {
+				said = append(said, p.tell(codebook.Key("report.now-"+w.Says.String()), w.Statement))
+			}
 		}
 	}
+	if over := len(heard) - mostParties; over > 0 {
+		said = append(said, p.Text("report.more-victims", "count", strconv.Itoa(over)))
+	}
+	if silent = slices.DeleteFunc(silent, func(x hotline.Party) bool { return slices.Contains(heard, x) }); len(silent) > 0 &&
+		!c.File.TakenBack() {
+		rest = p.Text("report.now-silent", "parties", p.PartyNames(silent))
+	}
+	if rest = sentences(rest, cmp.Or(unknown...)); said == nil {
+		return p.reportedState(c.File), rest
+	}
+	return sentences(said...), sentences(p.reportedState(c.File), rest)
+}
+
+// reportedState returns the state of the event in the newest report that stands, or "".
+func (p *page) reportedState(f *casefile.File) string {
 	for _, x := range slices.Backward(withoutRestatements(f)) {
 		state := cmp.Or(view.FactsOf(x.Body), new(hotline.Facts)).State
 		if progress, ok := x.Body.(*hotline.Progress); ok {
 			state = progress.State
 		}
-		switch {
-		case f.Withdrawal(x) != nil:
-		case x.Confirms == hotline.TrafficEnded:
-			return p.tell("report.now-ended", x)
-		case casefile.IsReport(x.Kind) && state != 0:
+		if f.Withdrawal(x) == nil && casefile.IsReport(x.Kind) && state != 0 {
 			return p.tell("report.now-state", x, "what", p.Fact("state", int(state)))
 		}
 	}
 	return ""
+}
+
+// passedOn names the states to which we have passed on a request of the case.
+func (p *page) passedOn(c *view.ReportCase) string {
+	var to []hotline.Party
+	for _, l := range c.Linked {
+		if l.How == "passed-on" {
+			to = append(to, l.Parties...)
+		}
+	}
+	if to == nil {
+		return ""
+	}
+	return p.Text("report.passed-on", "from", p.PartyName(p.report.Party), "to", p.PartyNames(to))
+}
+
+// nextMove says who must act next, and how.
+func (p *page) nextMove(c *view.ReportCase) string {
+	var what string
+	switch m := c.Move; {
+	case c.State != view.CaseOpen && (c.State != view.CaseSettled || c.Movers == nil):
+		return "" // a request that was answered can still wait for a further state, or for the victim
+	case c.Movers == nil:
+		return p.Text("report.now-open")
+	case m.Duty != nil:
+		what = p.owed(m.Duty.Class)
+	case m.Form != 0:
+		what = p.KindName(m.Form)
+	case m.Do == "stop":
+		what = p.Text("console.move-stop")
+	default:
+		what = p.Text("console.move-confirm")
+	}
+	return p.Text("report.move", "parties", p.PartyNames(c.Movers), "what", codebook.Sentence(what))
+}
+
+// owed names a duty from the side of the party that owes it.
+func (p *page) owed(d hotline.Duty) string {
+	if d.AwaitsReport() {
+		d -= hotline.DutyAwaitSupplement - hotline.DutySupplement
+	} else if d == hotline.DutyAwait || d == hotline.DutyDeliver {
+		d = hotline.DutyAcknowledge
+	}
+	if k := d.FulfilledBy(); k != 0 {
+		return p.KindName(k)
+	}
+	return p.Duty(d)
 }

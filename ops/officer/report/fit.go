@@ -8,58 +8,108 @@ import (
 	"unicode"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/timeline"
 	"example.org/hotline/ops/officer/view"
 )
 
 // The measures of report.css. The page has no script, so this file estimates what a browser will
-// do, and errs towards a short page. Widths are in em, and heights in lines.
+// do, and errs towards a short page. Widths are in em, and heights in points.
 const (
-	pageWidth, pageHeight  = 538.0, 785.0 // points within the margins
-	lineHeight             = 1.3          // em
-	frameLines             = 13.0         // the head, the foot, and the heading of the table
-	headingLines           = 1.8
-	rowPadding             = 0.15
-	timeColumn             = 10.0 // of a list
-	otherColumns           = 18.0 // of the table, beside the text
+	pageWidth, pageHeight = 538.0, 785.0 // points within the margins
+	pixel                 = 0.75         // points
+	// The sizes of type in points. That of the lead is page.Points.
+	titleSize, recordSize = 17.0, 10.0
+	accountScale          = 1.1 // of the lead
+	lineHeight            = 1.3 // em
+	frame                 = 118 // the head without its title, the foot, and the heading of the table
+	heading               = 23
+	rowPadding            = 0.15 // lines
+	timeColumn            = 10.0 // of a list
+	otherColumns          = 18.0 // of the table, beside the text
+	// leastForSayings is the room that lists must leave for the statements.
+	leastForSayings = 4.5 * recordSize * lineHeight
+
 	mostLinesOfItem        = 2
+	mostLinesOfLastWords   = 3
 	mostLinesOfTranslation = 8
 )
 
-// fit shortens the page until it fits on one sheet.
-func (p *page) fit() {
-	size := float64(p.Points)
-	width, room := pageWidth/size, pageHeight/size/lineHeight-frameLines-float64(len(p.Warnings))
-	p.Title = p.shorten("", p.Title, width/1.5, 1)
-	if p.Summary != "" {
-		room -= headingLines + float64(linesOf("", p.Summary, width))
-	}
-	for _, s := range p.Sections {
-		if s.Account != "" {
-			room -= float64(linesOf("", s.Account, width)) + rowPadding
-		}
-		room -= headingLines + p.fitSection(s, width-timeColumn)
-	}
-	p.fitSayings(width-otherColumns, room)
+// heightOf returns the height of a text across the page.
+func heightOf(lead, text string, size float64) float64 {
+	return (float64(linesOf(lead, text, pageWidth/size)) + rowPadding) * size * lineHeight
 }
 
-// fitSection shortens a list, and returns its height.
-func (p *page) fitSection(s *section, width float64) (height float64) {
+// fit shortens the page until it fits on one sheet.
+func (p *page) fit(picture *timeline.Timeline) {
+	size := float64(p.Points)
+	p.Title = p.shorten("", p.Title, pageWidth/titleSize/boldWidth, 2)
+	room := pageHeight - frame - heightOf(p.Title, "", titleSize) - heightOf("", p.About, recordSize) -
+		float64(len(p.Warnings))*recordSize*lineHeight
+	if p.Summary != "" {
+		room -= heading + heightOf("", p.Summary, size)
+	}
+	if len(picture.Acts) > 0 {
+		room -= pixel * picture.Height(p.Book, pageWidth/pixel,
+			func(text string, em float64) int { return linesOf(text, "", em*boldWidth) })
+	}
+	all := slices.Concat(p.Lead, p.Record)
+	if p.Addresses != nil {
+		all = append(all, p.Addresses)
+	}
+	for n, s := range all {
+		if n == len(p.Lead) {
+			size = recordSize
+		}
+		room -= p.fitSection(s, size)
+	}
+	least := leastForSayings
+	if len(p.Said) == 0 {
+		least = -heading
+	}
+	for room < least { // the longest list loses its last line
+		p.crowded = true
+		s := slices.MaxFunc(all, func(a, b *section) int { return len(a.Lines) - len(b.Lines) })
+		n := len(s.Lines) - 1
+		if n < 1 {
+			break
+		}
+		room, s.Lines, p.left.lines = room+s.Lines[n].height, s.Lines[:n], p.left.lines+1
+	}
+	for _, s := range p.Lead {
+		if s.ID == "decide" || s.ID == "wait" { // the most urgent have stayed, and are read by their time
+			slices.SortStableFunc(s.Lines, func(a, b *line) int { return cmp.Compare(a.Time, b.Time) })
+		}
+	}
+	p.fitSayings(pageWidth/recordSize-otherColumns, room/recordSize/lineHeight)
+}
+
+// fitSection shortens a list, and returns the height of its section.
+func (p *page) fitSection(s *section, size float64) (height float64) {
 	if over := len(s.Lines) - s.most; over > 0 {
 		s.Lines, p.left.lines = s.Lines[:s.most], p.left.lines+over
 	}
-	if s.ID == "decide" || s.ID == "wait" { // the most urgent have stayed, and are read by their time
-		slices.SortStableFunc(s.Lines, func(a, b *line) int { return cmp.Compare(a.Time, b.Time) })
+	for _, x := range s.Account {
+		height += heightOf(x.Lead, x.Text, size*accountScale)
+	}
+	width, most := pageWidth/size-timeColumn, mostLinesOfItem
+	if s.ID == "last" {
+		most = mostLinesOfLastWords
 	}
 	for _, l := range s.Lines {
+		if s.ID == "last" { // it may hold a long translation
+			l.Text = p.shorten(l.Lead, l.Text, width/boldWidth, most)
+		}
 		lead := l.Lead + " · " + l.Text
-		l.Words = p.shorten(lead, l.Words, width, max(mostLinesOfItem, linesOf(lead, "", width)))
-		height += float64(linesOf(lead, l.Words, width)) + rowPadding
+		l.Words = p.shorten(lead, l.Words, width, max(most, linesOf(lead, "", width)))
+		l.height = (float64(linesOf(lead, l.Words, width)) + rowPadding) * size * lineHeight
+		height += l.height
 	}
-	return max(height, 1)
+	return heading + max(height, size*lineHeight)
 }
 
 // fitSayings first gives each statement a line. If that is too much, it drops the oldest of those
 // that weigh least. Then it gives what room is left to the texts that weigh most, the newest first.
+// room is in lines.
 func (p *page) fitSayings(width, room float64) {
 	byWeight := slices.Clone(p.Said)
 	slices.Reverse(byWeight)
@@ -88,6 +138,8 @@ func (p *page) fitSayings(width, room float64) {
 		}
 		if take(need) {
 			x.rows, days[day] = rows, true
+		} else if x.weight >= urgent {
+			p.crowded = true
 		}
 	}
 	// Each round adds a line to each text, so that one long text does not starve the others.

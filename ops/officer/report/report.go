@@ -13,12 +13,14 @@ import (
 	"encoding/base64"
 	"html/template"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/timeline"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -26,7 +28,8 @@ var (
 	//go:embed report.html
 	layout string
 	//go:embed report.css
-	style string
+	ownStyle string
+	style    = ownStyle + timeline.Style
 
 	pageTemplate = sync.OnceValue(func() *template.Template { return template.Must(template.New("").Parse(layout)) })
 )
@@ -51,22 +54,46 @@ type page struct {
 	Policy string
 	Style  template.CSS
 	Links  []Link
-	Points int // the size of the type
+	Points int // the size of the type above the timeline
 
 	Label, Handling, Kind, Title, Made string
 	Exercise                           string // set if the one case is not ACTUAL
 	Summary, SummaryBy                 string
-	Sections                           []*section
+	About                              string     // the urgency, parties, stage and owner of the one case
+	Lead                               []*section // what a reader needs first
+	Timeline                           template.HTML
+	Record                             []*section // in smaller type
 	Said                               []*saying
+	Addresses                          *section
 	LeftOut                            string
 	Warnings                           []string
 
 	report *view.Report
 	left   leftOut
+	// crowded is set if the sheet has no room for a line of a list, or for a grave statement.
+	crowded bool
 }
 
 // leftOut counts what the page does not show.
-type leftOut struct{ statements, texts, lines int }
+type leftOut struct {
+	statements, texts, lines int
+	timeline                 bool
+}
+
+// format is a layout of the page.
+type format struct {
+	points  int  // the size of the lead's type
+	columns int  // the most in the timeline
+	repeats bool // the table of statements has each side's last words again
+}
+
+// formats lists the layouts, the best first. A crowded page gives up old messages rather than large
+// type, and the timeline last.
+var formats = []format{{12, 2 * row, true}, {12, row, true}, {12, row, false}, {11, row, false},
+	{10, row, false}, {10, 0, false}}
+
+// row is the columns of a timeline that fit side by side.
+const row = 6
 
 // maxSummary limits an officer's summary in characters, so that the record still fits on the page.
 const maxSummary = 600
@@ -80,9 +107,12 @@ func Write(w io.Writer, r *view.Report, b *codebook.Book, links ...Link) error {
 		return hotline.Refuse(hotline.CodeTooLarge, "the summary has %d characters: shorten it to %d", n, maxSummary)
 	}
 	var p *page
-	// Small type is the price of a whole record, so it is used only where the record needs it.
-	for _, points := range []int{10, 9, 8} {
-		if p = newPage(r, b, points); p.left == (leftOut{}) {
+	for _, f := range formats {
+		var err error
+		if p, err = newPage(r, b, f); err != nil {
+			return err
+		}
+		if !p.crowded && (!f.repeats || p.left.statements == 0) {
 			break
 		}
 	}
@@ -90,15 +120,17 @@ func Write(w io.Writer, r *view.Report, b *codebook.Book, links ...Link) error {
 	return pageTemplate().Execute(w, p)
 }
 
-func newPage(r *view.Report, b *codebook.Book, points int) *page {
+func newPage(r *view.Report, b *codebook.Book, f format) (*page, error) {
 	p := &page{Formatter: &view.Formatter{Book: b, Plain: true}, Policy: Policy(), Style: template.CSS(style),
-		Points: points, report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
+		Points: f.points, report: r, Label: r.TLP.String(), Handling: r.TLP.String() + ": " + b.TLP(r.TLP)}
 	p.Made = p.Text("report.made", "officer", r.Officer, "party", p.PartyName(r.Party), "time", minute(r.Made))
 	p.Summary = view.OneLine(strings.Join(strings.Fields(r.Summary), " "))
 	p.SummaryBy = p.Text("report.summary", "officer", r.Officer)
 	if r.Since == 0 {
 		c := &r.Cases[0]
 		p.Kind, p.Title = p.Text("report.case"), p.title(c)
+		p.About = join(p.Status(c.Status)+" "+p.Precedence(c.Precedence), p.standing(c),
+			p.Isolate(string(c.ID.Party)+"/"+c.ID.ID.Short()))
 		if c.Status != hotline.Actual {
 			p.Exercise = p.Status(c.Status)
 		}
@@ -111,10 +143,32 @@ func newPage(r *view.Report, b *codebook.Book, points int) *page {
 	if r.Incomplete {
 		p.Warnings = append(p.Warnings, p.Text("console.talk-incomplete"))
 	}
-	p.Sections, p.Said = p.sections(), p.sayings()
-	p.fit()
+	p.Said = p.sayings()
+	p.addSections()
+	if !f.repeats {
+		p.Said = slices.DeleteFunc(p.Said, func(x *saying) bool { return x.last })
+	}
+	picture := p.picture(f.columns)
+	p.fit(picture)
 	p.LeftOut = p.describeLeftOut()
-	return p
+	var err error
+	p.Timeline, err = picture.Draw(b)
+	return p, err
+}
+
+// picture returns the timeline of the one case, with what the parties sent each other.
+func (p *page) picture(columns int) *timeline.Timeline {
+	if p.report.Since != 0 || p.report.Cases[0].File == nil {
+		return new(timeline.Timeline)
+	}
+	t := timeline.Of(p.report.Cases[0].File)
+	t.Acts, t.Most = slices.DeleteFunc(t.Acts, func(a timeline.Act) bool { return len(a.To) == 0 }), columns
+	if t.KindName = p.kindName; columns == 0 {
+		t.Acts, p.left.timeline = nil, len(t.Acts) > 0
+	} else if p.Language() == codebook.Russian { // its columns are wider
+		t.Most -= columns / row
+	}
+	return t
 }
 
 func (p *page) describeLeftOut() string {
@@ -129,6 +183,9 @@ func (p *page) describeLeftOut() string {
 	add("report.left-statements", p.left.statements+r.MoreStatements)
 	add("report.left-texts", p.left.texts)
 	add("report.left-lines", p.left.lines+r.MoreDuties)
+	if p.left.timeline {
+		parts = append(parts, p.Text("report.left-timeline"))
+	}
 	if parts == nil {
 		return ""
 	}

@@ -33,7 +33,8 @@ func TestAFloodIsCounted(t *testing.T) {
 	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
 		t.Fatal(err)
 	}
-	shown := strings.Count(page.String(), "<q ")
+	_, said, _ := strings.Cut(page.String(), `id="said"`)
+	shown := strings.Count(said, "<q ")
 	for _, want := range []string{"We object.", "Do not restart.", "Message 199.", fmt.Sprintf("statements: %d<", 250-shown)} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("no %q in:\n%s", want, &page)
@@ -66,7 +67,7 @@ func TestCodedReplyIsPrintedOnce(t *testing.T) {
 	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
 		t.Fatal(err)
 	}
-	if got := page.String(); !strings.Contains(got, "XC") || strings.Count(got, "stop the traffic") != 1 ||
+	if _, got, _ := strings.Cut(page.String(), `id="said"`); !strings.Contains(got, "XC") || strings.Count(got, "stop the traffic") != 1 ||
 		strings.Contains(got, "<q ") {
 		t.Errorf("the page is:\n%s", got)
 	}

@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -21,8 +22,10 @@ type saying struct {
 	Read      []string // who acknowledged it, and when
 	Retracted bool
 
+	from       hotline.Party
 	at         hotline.Time
 	weight     weight
+	last       bool // it is among the last words of each side
 	translated bool // What ends with the translation of Words
 	rows       int  // lines that the page gives it
 }
@@ -38,54 +41,65 @@ const (
 )
 
 // decisions are the labels of the coded fields that say what a statement decides.
-var decisions = []string{"verdict", "disposition", "reason", "choice", "confirms", "outcomes"}
+var decisions = []string{"verdict", "disposition", "reason", "choice", "confirms", "requests", "outcomes", "state"}
 
-// sayings returns the statements of the report, the oldest first. Bare acknowledgements stand with
-// their statements, and escalations among the missed deadlines.
+// sayings returns the statements of the report, the oldest first. A correction is one. Bare
+// acknowledgements stand with their statements, and escalations among the missed deadlines.
 func (p *page) sayings() (list []*saying) {
-	entries := slices.Clone(p.report.Talk)
-	ofCorrection := map[hotline.ID]weight{} // only its supplement has the officers' own words
+	entries := slices.DeleteFunc(slices.Clone(p.report.Talk), func(e *view.Entry) bool {
+		return e.Header.Status == hotline.Test && len(e.ReadBy) > 0 // a test of the line that went well
+	})
+	corrections, parts, corrected := map[hotline.ID]*casefile.Correction{}, map[hotline.ID]bool{}, map[hotline.ID]bool{}
 	for _, c := range p.report.Cases {
-		entries = append(entries, c.Entries...)
-		for _, correction := range cmp.Or(c.File, new(casefile.File)).Corrections() {
-			for _, x := range correction.Parts() {
-				ofCorrection[x.ID] = ordinary
+		f := cmp.Or(c.File, new(casefile.File))
+		// A warning says all that the detection and the assessment before it do.
+		warned := slices.ContainsFunc(c.Entries, func(e *view.Entry) bool { return casefile.IsAlert(e.Header.Kind) })
+		entries = append(entries, slices.DeleteFunc(slices.Clone(c.Entries), func(e *view.Entry) bool {
+			return warned && (e.Header.Kind == hotline.KindDetection || e.Header.Verdict == hotline.Notifiable)
+		})...)
+		for _, correction := range f.Corrections() {
+			corrections[correction.Supplement.ID] = correction
+			for _, x := range correction.Parts()[1:] {
+				parts[x.ID] = !slices.Contains(p.report.Unproven, x.ID)
 			}
-			ofCorrection[correction.Supplement.ID] = grave
+		}
+		for id := range f.Edits() {
+			corrected[id] = true
 		}
 	}
 	slices.SortStableFunc(entries, func(a, b *view.Entry) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
 	for _, e := range entries {
 		k := e.Header.Kind
-		if e.Time() >= p.report.Since && k != hotline.KindEscalation &&
+		if e.Time() >= p.report.Since && k != hotline.KindEscalation && !parts[e.ID] &&
 			(k != hotline.KindAcknowledgement || view.TextOf(e.Body) != "") {
-			x := p.saying(e)
-			if w, isPart := ofCorrection[e.ID]; isPart && x.weight != minor {
-				x.weight = w
-			}
-			list = append(list, x)
+			list = append(list, p.saying(e, corrections[e.ID], corrected[e.ID]))
 		}
 	}
 	return list
 }
 
-func (p *page) saying(e *view.Entry) *saying {
+// saying describes a statement. corrects is set for the supplement of a correction, and corrected
+// for a report that stands but for what a correction took back.
+func (p *page) saying(e *view.Entry, corrects *casefile.Correction, corrected bool) *saying {
+	retracted := e.Retracted && !corrected
 	h := &e.Header
-	x := &saying{at: e.Time(), Time: minute(e.Time())[11:], Route: string(h.From), Retracted: e.Retracted, weight: p.weigh(e)}
+	x := &saying{from: h.From, at: e.Time(), Time: minute(e.Time())[11:], Route: string(h.From), Retracted: retracted, weight: p.weigh(e)}
 	if n := len(h.To); n > 2 {
 		x.Route += "→" + string(h.To[0]) + "…"
 	} else if n > 0 {
 		x.Route += "→" + view.JoinParties(h.To)
 	}
-	what := []string{p.KindName(h.Kind)}
-	if h.Kind == hotline.KindText {
-		what[0] = p.Text("console.headline-message")
+	what := []string{p.kindName(h.Kind)}
+	if corrects != nil {
+		what[0] = p.Text("timeline.correction")
 	}
 	if what[0] = codebook.Sentence(what[0]); h.Precedence == hotline.Flash && h.Kind.Rules().OpensAck {
 		what = append(what, p.Precedence(h.Precedence))
 	}
-	if e.Retracted {
+	if retracted {
 		what = append(what, p.Word(codebook.Stages, "retracted"))
+	} else if corrected {
+		what = append(what, p.Text("report.corrected"))
 	}
 	if slices.Contains(p.report.Unproven, e.ID) {
 		what = append(what, p.Text("console.talk-unproven"))
@@ -100,7 +114,11 @@ func (p *page) saying(e *view.Entry) *saying {
 			x.translated = true
 		}
 	}
-	what = append(what, p.replyDetails(e.Body)...)
+	if what = append(what, p.replyDetails(e.Body)...); corrects != nil {
+		if what = append(what, prose.Correction(p.Book, corrects)[0]); x.weight > minor {
+			x.weight = grave
+		}
+	}
 	if x.Words = view.TextOf(e.Body); e.Body == nil {
 		what = append(what, p.Text("console.talk-unreadable"))
 	} else if repeatsCodes(e) {
@@ -121,6 +139,13 @@ func (p *page) saying(e *view.Entry) *saying {
 		x.Read[1] += "…"
 	}
 	return x
+}
+
+func (p *page) kindName(k hotline.Kind) string {
+	if k == hotline.KindText {
+		return p.Text("console.headline-message")
+	}
+	return p.KindName(k)
 }
 
 // replyDetails returns where the trail leads and why a request is refused, if a body says so.

@@ -17,10 +17,13 @@ import (
 // section is a heading with a list.
 type section struct {
 	ID, Heading string
-	Account     string // sentences above the lines
+	Account     []paragraph // above the lines
 	Lines       []*line
 	most        int // lines that the section may have
 }
+
+// paragraph is some sentences, of which the first are in bold.
+type paragraph struct{ Lead, Text string }
 
 // line is an element of a list.
 type line struct {
@@ -29,36 +32,65 @@ type line struct {
 	Text  string
 	Words string // another party's or a colleague's own
 	Grave bool
+
+	height float64
 }
 
-func (p *page) sections() []*section {
+// addSections lays out all but the timeline and the statements. A section without content is left
+// out, except that the page says when nothing is to be decided.
+func (p *page) addSections() {
 	r := p.report
 	happened := &section{ID: "happened", Heading: p.Text("report.happened"), most: len(r.Cases) + 5}
+	last := &section{ID: "last", Heading: p.Text("report.last"), most: mostLastWords}
 	marked := &section{ID: "marked", Heading: p.Say("marked"), most: 6}
+	cases := &section{ID: "cases", Heading: p.Text("report.cases"), most: len(r.Cases)}
 	for i := range r.Cases {
 		c := &r.Cases[i]
 		if r.Since == 0 {
-			happened.Account, happened.Lines = p.account(c), p.caseLines(c)
+			happened.Account, happened.Lines, last.Lines = p.account(c), p.voteLines(c), p.lastLines()
+			if lines := p.addressLines(c); lines != nil {
+				p.Addresses = &section{ID: "addresses", Heading: p.Text("report.addresses"), Lines: lines, most: 5}
+			}
 		} else {
-			happened.Lines = append(happened.Lines, &line{Time: minute(c.Opened), Words: p.title(c),
+			cases.Lines = append(cases.Lines, &line{Time: minute(c.Opened), Words: p.title(c),
 				Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence),
-				Text: join(p.standing(c), p.incident(c))})
+				Text: join(p.standing(c), p.incident(c), p.victimsSay(c))})
 		}
 		marked.Lines = append(marked.Lines, p.markLines(c)...)
 	}
 	if r.Since != 0 && len(r.Cases) > 0 { // there is room only for the gravest case
 		c := &r.Cases[0]
-		happened.Account = p.number(&c.ID) + p.statusPrefix(c.Status) + p.account(c)
+		if happened.Account = p.account(c); happened.Account != nil {
+			happened.Account[0].Lead = p.number(&c.ID) + p.statusPrefix(c.Status) + happened.Account[0].Lead
+		}
 	}
-	list := []*section{happened,
-		{ID: "decide", Heading: p.Text("report.decide"), Lines: p.taskLines(r.Ours), most: 8}, marked}
-	if len(r.Theirs) > 0 {
-		list = append(list, &section{ID: "wait", Heading: p.Text("console.we-wait"), Lines: p.taskLines(r.Theirs), most: 4})
-	}
+	decide := &section{ID: "decide", Heading: p.Text("report.decide", "party", p.PartyName(r.Party)),
+		Lines: p.taskLines(r.Ours), most: 8}
+	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"), Lines: p.taskLines(r.Theirs), most: 4}
+	p.Lead = slices.DeleteFunc([]*section{happened, cases, last, decide, wait, marked},
+		func(s *section) bool { return s != happened && s != decide && s.Lines == nil })
 	if r.Notes {
-		list = append(list, &section{ID: "notes", Heading: p.Text("report.notes"), Lines: p.noteLines(), most: 6})
+		p.Record = []*section{{ID: "notes", Heading: p.Text("report.notes"), Lines: p.noteLines(), most: 6}}
 	}
-	return list
+	for _, s := range slices.Concat(p.Lead, p.Record) {
+		if s.Account == nil && s.Lines == nil {
+			s.Lines, s.most = []*line{{Text: p.Text("report.nothing")}}, 1
+		}
+	}
+}
+
+const mostLastWords = 4
+
+// lastLines returns the newest statement that stands of each party, the newest first.
+func (p *page) lastLines() (lines []*line) {
+	seen := map[hotline.Party]bool{}
+	for _, x := range slices.Backward(p.Said) {
+		if x.weight > minor && !x.Retracted && !seen[x.from] {
+			seen[x.from], x.last = true, len(lines) < mostLastWords
+			lines = append(lines, &line{Time: minute(x.at), Lead: p.PartyName(x.from), Text: x.What, Words: x.Words})
+		}
+	}
+	return lines
 }
 
 func (p *page) title(c *view.ReportCase) string {
@@ -70,10 +102,19 @@ func (p *page) title(c *view.ReportCase) string {
 
 // incident names the event of a case by its newest coded facts, or returns "".
 func (p *page) incident(c *view.ReportCase) string {
-	if c.Seen == nil || view.FactsOf(c.Seen.Body) == nil {
+	if c.File == nil {
 		return ""
 	}
-	return p.DescribeIncident(view.FactsOf(c.Seen.Body), false)
+	facts := newestFacts(c.File)
+	return join(p.event(facts), p.List(p.TranslateCodes("sector", facts.Sectors)))
+}
+
+// victimsSay says in a few words whether the traffic of a case goes on.
+func (p *page) victimsSay(c *view.ReportCase) string {
+	if len(c.Continues) == 0 {
+		return ""
+	}
+	return p.Text("attention.continues", "party", p.PartyNames(c.Continues))
 }
 
 // number returns the number by which the report of a period refers to one of its cases, or "".
@@ -147,14 +188,16 @@ func join(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), " · ")
 }
 
-// caseLines gives the parties, addresses and votes of one case.
-func (p *page) caseLines(c *view.ReportCase) []*line {
-	lines := []*line{{Lead: p.Status(c.Status) + " " + p.Precedence(c.Precedence),
-		Text: join(p.standing(c), p.Isolate(string(c.ID.Party)+"/"+c.ID.ID.Short()))}}
+// addressLines gives the sources and the targets of one case.
+func (p *page) addressLines(c *view.ReportCase) (lines []*line) {
 	shown := map[string]bool{"": true} // a source that stands in one row is not retracted by another
+	var targets []string
 	for _, state := range []indicators.ListingState{indicators.Added, indicators.NoLongerListed, indicators.Retracted} {
 		byMark := map[string]*line{}
 		for _, l := range c.Addresses {
+			if l.State == indicators.Added && l.Row.Target != "" && !slices.Contains(targets, l.Row.Target) {
+				targets = append(targets, l.Row.Target)
+			}
 			value, mark := cmp.Or(view.OneLine(l.Indicator+l.Network), l.Row.Source), p.ListingMark(&l)
 			switch {
 			case l.State != state || shown[value]:
@@ -168,6 +211,13 @@ func (p *page) caseLines(c *view.ReportCase) []*line {
 			shown[value] = true
 		}
 	}
+	if targets != nil {
+		lines = append(lines, &line{Lead: codebook.Sentence(p.Say("row-target")), Words: strings.Join(targets, ", ")})
+	}
+	return lines
+}
+
+func (p *page) voteLines(c *view.ReportCase) (lines []*line) {
 	for _, q := range c.Questions {
 		lines = append(lines, &line{Time: minute(q.Count.Closes), Lead: p.Text("console.case-count"), Text: p.VoteSummary(q.Count)})
 	}

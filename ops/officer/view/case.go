@@ -54,6 +54,10 @@ type Case struct {
 	Next       []CaseAction // what the case needs from our party, the most urgent first
 	Awaited    []desk.Item  // what we wait for without a deadline
 	More       []CaseAction // what else this officer may do
+	// Movers must act next. Move.Do is "stop" the traffic, "confirm" its end, fulfil a "duty", or
+	// fill in a "form".
+	Movers []hotline.Party
+	Move   CaseAction
 	// Alerts holds our alerts that are not retracted. A report follows one of them.
 	Alerts []*Entry
 	// Retractable holds our statements that can be retracted, the alerts first.

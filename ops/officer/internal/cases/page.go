@@ -328,6 +328,7 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history
 			onTraffic = append(onTraffic, action)
 		}
 	}
+	var further []hotline.Party // to whom we have passed on a request
 	looked := 0
 	for _, e := range slices.Backward(all) {
 		if len(e.Header.Requests) == 0 || e.Retracted || looked == query.MaxRequestSteps {
@@ -341,6 +342,8 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history
 		if r != nil && r.Next != nil && r.Next.Form != 0 {
 			s.suggestNextStatement(c, view.CaseAction{Do: r.Next.Do, Form: r.Next.Form, About: r.Next.About,
 				Party: r.Next.Party})
+		} else if r != nil && r.Next != nil && !e.Ours {
+			further = append(further, r.Next.Party)
 		}
 	}
 	for _, action := range onTraffic { // unless a linked case has given a more exact step
@@ -362,6 +365,7 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history
 			s.suggestNextStatement(c, action)
 		}
 	}
+	c.Movers, c.Move = nextMove(c, s.Party(), further)
 	return nil
 }
 

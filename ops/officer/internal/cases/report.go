@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/agenda"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -49,7 +50,14 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 		t.Retracted = t.ShowsRetraction() && t.Count == 1 &&
 			slices.ContainsFunc(c.Entries, func(e *view.Entry) bool { return e.ID == t.Subject && e.Retracted })
 	}
-	return r, s.finishReport(ctx, r, a, func(t *view.Task) bool { return t.Case != nil && *t.Case == id })
+	return r, s.finishReport(ctx, r, a, func(t *view.Task) bool { return belongsTo(c, &t.DutyView) })
+}
+
+// belongsTo reports whether a duty is one of a case, or is owed to us for a request that we have
+// passed on from it.
+func belongsTo(c *view.Case, d *desk.DutyView) bool {
+	return d.Case != nil && (*d.Case == c.ID || view.WhoOwes(d.Class) == view.Theirs &&
+		slices.ContainsFunc(c.Linked, func(l view.LinkedCase) bool { return l.How == "passed-on" && l.ID == *d.Case }))
 }
 
 // narrowToCase leaves in a status only the items of one case. In a flood, one row stands for a
@@ -63,7 +71,7 @@ func (s *Reporter) narrowToCase(ctx context.Context, r *view.Report, status *des
 			if it.AllCases {
 				it.DutyRow = row.Row() // only the first is known to be of this case
 			}
-			if row.Case != nil && *row.Case == c.ID {
+			if belongsTo(c, &row) {
 				items = append(items, it)
 			}
 			continue
@@ -113,13 +121,15 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 	}
 	o := s.Now.Overview(ctx, status, nil)
 	r := &view.Report{Since: max(1, since), Notes: notes, Incomplete: listed.More || o.MarkedCut}
-	index, cases := new(Index), s.rankCases(listed.Items, status.Duties, o.Marked)
+	index, cases := new(Index), s.rankCases(listed.Items, status, o.Marked)
 	r.MoreCases = max(0, len(cases)-maxReportCases)
 	for _, id := range cases[:len(cases)-r.MoreCases] {
 		if err := s.addReportCase(ctx, r, index, id); err != nil {
 			return nil, err
 		}
 	}
+	// Only the whole case tells its stage for certain.
+	slices.SortStableFunc(r.Cases, func(a, b view.ReportCase) int { return compareOpen(&a.CaseSummary, &b.CaseSummary) })
 	var talk []CaseEntry
 	for _, it := range listed.Items {
 		if rules := it.Kind.Rules(); it.Case == nil && it.Code == "" && rules.Class == hotline.ByOfficers &&
@@ -140,12 +150,18 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 	return r, s.finishReport(ctx, r, &o.Agenda, func(*view.Task) bool { return true })
 }
 
-// rankCases returns the cases of some statements together with the marked ones: ACTUAL first, then
-// the marked, then by precedence, then the newest.
-func (s *Reporter) rankCases(items []desk.InboxItem, duties []desk.DutyView, marked []view.MarkedCase) (ids []hotline.CaseID) {
+// compareOpen puts ACTUAL cases first, and among them the open ones.
+func compareOpen(a, b *view.CaseSummary) int {
+	rank := func(c *view.CaseSummary) int { return slices.Index([]bool{c.State == view.CaseOpen, true}, true) }
+	return cmp.Or(cmp.Compare(a.Status, b.Status), rank(a)-rank(b))
+}
+
+// rankCases returns the cases of some statements, the marked ones, and those whose traffic goes on:
+// as in compareOpen, then by precedence, then the marked, then the newest.
+func (s *Reporter) rankCases(items []desk.InboxItem, status *desk.StatusView, marked []view.MarkedCase) (ids []hotline.CaseID) {
 	var index Index
 	index.indexStatements(items)
-	list := index.List(profile.Viewpoint(&s.Profile), CaseFilter{}, duties, len(items)).Cases
+	list := index.List(profile.Viewpoint(&s.Profile), CaseFilter{}, status.Duties, len(items)).Cases
 	for _, m := range marked {
 		i := slices.IndexFunc(list, func(c view.CaseSummary) bool { return c.ID == m.ID })
 		if i < 0 {
@@ -153,9 +169,20 @@ func (s *Reporter) rankCases(items []desk.InboxItem, duties []desk.DutyView, mar
 		}
 		list[i].Marks = m.Marks
 	}
+	for _, it := range status.Attention.Items {
+		do, d := casefile.Action(it.Cause), &it.Duty
+		if d.Case == nil || do != casefile.LookAgain && do != casefile.AwaitEnd && do != casefile.ConfirmEnd {
+			continue
+		}
+		i := slices.IndexFunc(list, func(c view.CaseSummary) bool { return c.ID == *d.Case })
+		if i < 0 {
+			i, list = len(list), append(list, view.CaseSummary{ID: *d.Case, Status: d.Status, Precedence: hotline.Routine})
+		}
+		list[i].State = view.CaseOpen
+	}
 	slices.SortStableFunc(list, func(a, b view.CaseSummary) int {
-		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(min(1, len(b.Marks)), min(1, len(a.Marks))),
-			cmp.Compare(a.Precedence, b.Precedence))
+		return cmp.Or(compareOpen(&a, &b), cmp.Compare(a.Precedence, b.Precedence),
+			cmp.Compare(min(1, len(b.Marks)), min(1, len(a.Marks))))
 	})
 	for _, c := range list {
 		ids = append(ids, c.ID)

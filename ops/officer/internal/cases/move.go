@@ -1,0 +1,70 @@
+package cases
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/view"
+)
+
+// nextMove returns who must act next in a case, and how. The attack comes first, and the reports
+// that can wait for days last. further holds the parties whose answer to a request that we passed
+// on is still to come.
+func nextMove(c *view.Case, self hotline.Party, further []hotline.Party) ([]hotline.Party, view.CaseAction) {
+	var stopping, confirming []hotline.Party
+	for _, w := range c.Words {
+		result := hotline.Result(0)
+		if w.Stop != nil {
+			result, _ = w.Stop.Result(hotline.RequestStop)
+		}
+		switch {
+		case c.State == view.CaseState(casefile.Unconfirmed):
+		case w.To == self && further != nil && w.Says != hotline.TrafficEnded:
+			stopping = append(stopping, further...)
+		case w.AwaitsVictim() && (result == hotline.ResultDone || w.Says == 0):
+			confirming = append(confirming, w.Victim)
+		case w.Says == hotline.TrafficContinues || w.Says == 0 && w.Stop != nil:
+			stopping = append(stopping, w.To)
+		}
+	}
+	if stopping != nil {
+		return history.SortedParties(stopping), view.CaseAction{Do: "stop"}
+	}
+	if confirming != nil {
+		return history.SortedParties(confirming), view.CaseAction{Do: "confirm"}
+	}
+	if parties, move := owing(slices.DeleteFunc(slices.Clone(c.Owed), isReportDuty), self); parties != nil {
+		return parties, move
+	}
+	if n := slices.IndexFunc(c.Next, func(a view.CaseAction) bool { return a.Do != "duty" && a.Form != 0 }); n >= 0 {
+		return []hotline.Party{self}, view.CaseAction{Do: "form", Form: c.Next[n].Form}
+	}
+	if len(c.Awaited) > 0 {
+		d := &c.Awaited[0].Duty
+		return []hotline.Party{d.Peer}, view.CaseAction{Do: "duty", Duty: d}
+	}
+	return owing(c.Owed, self)
+}
+
+// owing returns the duty that is due first, and all who owe one of its class.
+func owing(duties []desk.DutyView, self hotline.Party) (parties []hotline.Party, move view.CaseAction) {
+	if len(duties) == 0 {
+		return nil, move
+	}
+	first := slices.MinFunc(duties, func(a, b desk.DutyView) int { return cmp.Compare(a.Deadline, b.Deadline) })
+	for _, d := range duties {
+		if view.WhoOwes(d.Class) == view.Ours {
+			d.Peer = self
+		}
+		if d.Class == first.Class {
+			parties = append(parties, d.Peer)
+		}
+	}
+	return history.SortedParties(parties), view.CaseAction{Do: "duty", Duty: &first}
+}
+
+func isReportDuty(d desk.DutyView) bool { return slices.Contains(casefile.ReportDuties, d.Class) }
