@@ -208,8 +208,14 @@ func (c *notesStayHome) checkCalls(r *partyRecord) {
 	term := max(hotline.Time(r.n.terms.Acknowledge.At(hotline.Flash)), minute)
 	for _, call := range calls {
 		for t := call.open.from + slack; t < min(call.open.until, r.n.end); t += 10 * second {
-			if r.couldPage(span{t - slack, t}) && !slices.ContainsFunc(pages, func(x sentPage) bool {
-				return x.at <= t && x.at >= max(t-term-slack, call.possible.from) &&
+			lastTerm := span{t - term - slack, t}
+			due := r.couldPage(span{t - slack, t})
+			if hadFault(r.n.drops, r.seats[0].cfg.Node, lastTerm) {
+				// The first page may end in a channel that drops it, but no repetition may.
+				due = call.open.from <= lastTerm.from && r.couldPageUnless(r.n.allChannelsFailed, lastTerm)
+			}
+			if due && !slices.ContainsFunc(pages, func(x sentPage) bool {
+				return x.at <= t && x.at >= max(lastTerm.from, call.possible.from) &&
 					slices.ContainsFunc(x.Targets, func(name string) bool { return name != call.caller })
 			}) {
 				c.found = append(c.found, breach{"silence about a call for the director", r.party, t,

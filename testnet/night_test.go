@@ -270,7 +270,7 @@ func (n *night) tell(parties []*party, until hotline.Time) string {
 			lines = append(lines, storyLine{x.from, "    " + x.node + " leads"})
 		}
 		for _, x := range p.pages {
-			if x.wakes() {
+			if x.wakes() || x.Event == directorEvent {
 				lines = append(lines, storyLine{x.at, fmt.Sprintf("    %s pages %v: %s", x.Node, x.Targets, x.Summary)})
 			}
 		}
