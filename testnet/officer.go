@@ -296,6 +296,7 @@ type Watch struct {
 	officer *Officer
 	cancel  context.CancelFunc
 	done    chan struct{}
+	begin   *desk.Event // the first event; only the goroutine that receives uses it
 
 	mu     sync.Mutex
 	events []desk.Event
@@ -305,15 +306,17 @@ type Watch struct {
 // watchPause is the pause before a watch connects again after its connection has ended.
 const watchPause = 200 * time.Millisecond
 
-// Watch starts to receive events. If its node ends, the watch connects again and misses the events
-// in between. Close ends it.
+// Watch starts to receive events. If its node ends, or is silent for a second on a busy machine,
+// the watch connects again. It then has the events of the log's entries, some twice, and misses
+// only the others, such as pages. Close ends it.
 func (o *Officer) Watch(ctx context.Context) (*Watch, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	w := &Watch{officer: o, cancel: cancel, done: make(chan struct{}), grown: make(chan struct{})}
 	go func() {
 		defer close(w.done)
 		for ctx.Err() == nil {
-			_ = o.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}}, w.recordEvent)
+			_ = o.Stream(ctx, &desk.Request{Watch: &desk.WatchRequest{}},
+				func(r *desk.Reply) error { return w.receive(ctx, r) })
 			sleep.For(ctx, watchPause)
 		}
 	}()
@@ -326,16 +329,44 @@ func (o *Officer) Watch(ctx context.Context) (*Watch, error) {
 	return w, nil
 }
 
-func (w *Watch) recordEvent(r *desk.Reply) error {
+// receive records the event of a reply. If the watch begins anew, it reads the log first.
+func (w *Watch) receive(ctx context.Context, r *desk.Reply) error {
 	if r.Event == nil {
 		return errors.New("a watch yields events alone")
 	}
+	if r.Event.Type == desk.EventBegin {
+		if w.begin == nil {
+			w.begin = r.Event
+		} else if err := w.readLog(ctx); err != nil {
+			return err
+		}
+	}
+	w.record(*r.Event)
+	return nil
+}
+
+// readLog records the events of all entries since the watch first began.
+func (w *Watch) readLog(ctx context.Context) error {
+	for after, more := "", true; more; {
+		r, err := w.officer.Ask(ctx, &desk.Request{Events: &desk.EventsRequest{After: after}})
+		if err != nil {
+			return err
+		}
+		if r.Events == nil {
+			return fmt.Errorf("%s: %w: no events", w.officer.Name, desk.ErrAnswer)
+		}
+		w.record(slices.DeleteFunc(r.Events.Events, func(e desk.Event) bool { return e.Index < w.begin.Index })...)
+		after, more = r.Events.Next, r.Events.More
+	}
+	return nil
+}
+
+func (w *Watch) record(events ...desk.Event) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.events = append(w.events, *r.Event)
+	w.events = append(w.events, events...)
 	close(w.grown)
 	w.grown = make(chan struct{})
-	return nil
 }
 
 // waitLimit is the timeout of every wait for an event. It only ends a run that hangs.
