@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/quick"
 )
 
 // init turns the test program into the process of a node if its arguments say so.
@@ -53,6 +54,7 @@ func TestDesk(t *testing.T) {
 
 // TestExampleDrill runs the shipped example of an exercise, with each officer at their own machine.
 func TestExampleDrill(t *testing.T) {
+	quick.Omit(t, "a whole exercise between real groups")
 	terms := patientTerms()
 	// The last warning is left until this is over. The script's own marks judge the first.
 	terms.Acknowledge[hotline.Flash-1] = 1000

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/desktest"
+	"example.org/hotline/testnet/quick"
 )
 
 func newFlooded(t *testing.T) (*session, *desktest.Flood) {
@@ -51,6 +52,7 @@ func (a answerAfter) Read(b []byte) (int, error) {
 // Promise: ack --from shows each different content, the rarest first, and signs after a yes for
 // exactly what it showed: not for another party, an unreadable body, or a later arrival.
 func TestAckFromSignsWhatItShows(t *testing.T) {
+	quick.Omit(t, "a flood of statements")
 	t.Parallel()
 	s, f := newFlooded(t)
 	f.Arrive("XB", "This one is true.")

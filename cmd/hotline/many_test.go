@@ -109,6 +109,7 @@ var toAll = officer.Answers{"to": {officer.Everybody}, "activity": {"exercise"},
 // Promise: where the group takes only a part of an act, hotline retry sends the rest, and no party
 // is told twice.
 func TestRetryFinishesAnAct(t *testing.T) {
+	quick.Omit(t, "sixty parties")
 	t.Parallel()
 	c := &fakeGroup{busy: 2}
 	s := sessionAt(t, c, sixty()...)

@@ -21,6 +21,7 @@ import (
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/desktest"
+	"example.org/hotline/testnet/quick"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/render")
@@ -82,6 +83,7 @@ func compare(t *testing.T, name, got string) {
 // TestEveryKindIsRendered: every field of every kind's body is shown in every language, without
 // names from the program.
 func TestEveryKindIsRendered(t *testing.T) {
+	quick.Omit(t, "every kind in six languages")
 	t.Parallel()
 	raw := regexp.MustCompile(`\b(label|say|fixed|kind|status)\.[a-z]|[{}]|\[\]|map\[`)
 	for _, l := range codebook.Languages {

@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/quick"
 )
 
 // farDesks runs commands against real groups on virtual time.
@@ -77,6 +78,7 @@ func (d farDesks) report(name string, args ...string) string {
 // Promise: after a FLASH was acknowledged late and disputed, both sides read that in the status, at
 // the handover and in the reports, in the desk's words.
 func TestALateAndDisputedCase(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
 	// The first use of signals starts goroutines that must not belong to a bubble.
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt)

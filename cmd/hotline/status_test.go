@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/page"
 	"example.org/hotline/testnet/desktest"
+	"example.org/hotline/testnet/quick"
 )
 
 // renderings are all places in which this program shows a status to a person, each on a sheet of
@@ -111,6 +112,7 @@ func TestExercisesSaySo(t *testing.T) {
 // TestTextOfOthersBeginsNoLine: on a terminal, a text of another party stays behind its label, so
 // that no line of it looks like a line of this program.
 func TestTextOfOthersBeginsNoLine(t *testing.T) {
+	quick.Omit(t, "every length of a text in six languages")
 	t.Parallel()
 	for _, l := range codebook.Languages {
 		s, _, _ := readerAt(t, l)

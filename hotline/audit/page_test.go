@@ -20,16 +20,20 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/testnet/long"
 )
 
 var update = flags.Bool("update", false, "write the golden page anew")
 
-// pageOf returns the English page of a report, and checks the promises of every page in every
-// language.
+// pageOf returns the English page of a report, and checks the promises of every page: in a long
+// run in every language, and otherwise in English and Arabic.
 func pageOf(t testing.TB, r *Report) string {
 	t.Helper()
-	pages := map[codebook.Language]string{}
-	for _, l := range codebook.Languages {
+	pages, languages := map[codebook.Language]string{}, []codebook.Language{codebook.English, codebook.Arabic}
+	if long.Asked() {
+		languages = codebook.Languages
+	}
+	for _, l := range languages {
 		var b bytes.Buffer
 		if err := r.WritePage(&b, l); err != nil {
 			t.Fatal(err)
@@ -40,14 +44,26 @@ func pageOf(t testing.TB, r *Report) string {
 	return pages[codebook.English]
 }
 
+// activeContent matches, in lower case, what would run or be fetched. One expression for all of it
+// would have no fixed start, and search much more slowly.
+var activeContent = []*regexp.Regexp{regexp.MustCompile(`<(script|link|iframe|object|img)`),
+	regexp.MustCompile(`javascript:`), regexp.MustCompile(`https?://`), regexp.MustCompile(`src=`),
+	regexp.MustCompile(`@import`), regexp.MustCompile(`url\(`), regexp.MustCompile(` on[a-z]+=`)}
+
+var latinWord, shortID = regexp.MustCompile(`[a-z]{3,}`), regexp.MustCompile(`[0-9a-f]{12}`)
+
 // checkPage fails unless a page is well-formed, without scripts or outside resources, with unique
 // ids, working references, a header for each table column, a name for each table and region, and no
 // English words in another script outside the marked ones.
 func checkPage(t testing.TB, l codebook.Language, s string) {
 	t.Helper()
-	if found := regexp.MustCompile(`(?i)<script|javascript:|https?://|\bsrc=|@import|url\(|<link|<iframe|<object|<img| on[a-z]+=`).FindString(s); found != "" {
-		t.Errorf("the page holds %q", found)
+	lower := strings.ToLower(s)
+	for _, active := range activeContent {
+		if found := active.FindString(lower); found != "" {
+			t.Errorf("the page holds %q", found)
+		}
 	}
+	otherScript := slices.Contains([]codebook.Language{codebook.Arabic, codebook.Chinese, codebook.Russian}, l)
 	ids, wanted := map[string]bool{}, []string{}
 	open, named := map[string]int{}, 0
 	columns, cells := 0, 0
@@ -97,7 +113,7 @@ func checkPage(t testing.TB, l codebook.Language, s string) {
 				cells++
 			}
 		case xml.CharData:
-			if found := regexp.MustCompile(`[a-z]{3,}`).Find(regexp.MustCompile(`[0-9a-f]{12}`).ReplaceAll(e, nil)); found != nil && foreign == 0 && slices.Contains([]codebook.Language{codebook.Arabic, codebook.Chinese, codebook.Russian}, l) {
+			if foreign == 0 && otherScript && latinWord.Match(shortID.ReplaceAll(e, nil)) {
 				t.Errorf("%s: %q is not in the language of the page", l, e)
 			}
 		case xml.EndElement:

@@ -179,6 +179,7 @@ func TestWrongClockExtendsNoTake(t *testing.T) {
 // or pages anything. While no majority of clocks agrees, it leads and pages, and hands over as soon
 // as one does.
 func TestLeaderWithAWrongClockHandsOver(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	for _, skew := range []time.Duration{-time.Hour, 24 * time.Hour} {
 		simulate(t, func(t *testing.T) {

@@ -33,6 +33,7 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet/long"
+	"example.org/hotline/testnet/quick"
 )
 
 // litewitness is a real witness on loopback.
@@ -198,6 +199,7 @@ func checkReportOnWitness(t *testing.T, verifierKey string, exports ...string) {
 // hangs and a third answers with a key that is not its own. That one is a finding. A line that a
 // witness adds under a party's name is dropped.
 func TestOutsideWitnessesThatFail(t *testing.T) {
+	quick.Omit(t, "a long story of several nodes")
 	t.Parallel()
 	w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
 	a := w.parties["XA"]
