@@ -26,8 +26,16 @@ if [ "$(id -u)" -eq 0 ] && unshare --net --mount true 2>/dev/null; then
 	export HOTLINE_NAMESPACES_REQUIRED=1
 fi
 
+# Every usual file system of Debian has sparse files, which the auditor's tests of sizes need.
+export HOTLINE_SPARSE_REQUIRED=1
+
 # All steps but race and tokens compile as ops/deploy/package does, so that Go compiles each file once.
-export GOFLAGS="${GOFLAGS:-} -trimpath" CGO_ENABLED=0
+# The compiler is a fifth quicker if it collects its garbage less often; only Go's tools get that
+# setting, because tests measure memory. No step needs debugging information in a program.
+export GOFLAGS="${GOFLAGS:-} -trimpath -ldflags=-w '-toolexec=env GOGC=400'" CGO_ENABLED=0
+
+# The race detector would sleep for a second at the end of every program.
+export GORACE=atexit_sleep_ms=0
 
 # Paging channels, the mail gateway and the bridge are tested against real servers.
 export HOTLINE_PAGES_REQUIRED=1

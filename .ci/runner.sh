@@ -5,7 +5,8 @@
 # files in $scratch. The run ends with the time of each step. Its last line repeats what steps
 # append to the file $CI_NOTES, and a failed run shows the start of $scratch/failures before it.
 run_steps() {
-	local steps=${*:-${STEPS[*]}} whole="" step begun result failed=() in_progress="" notes
+	local steps=${*:-${STEPS[*]}} whole="" step begun idle result failed=() notes
+	local -A process_of=() # by job in the background
 	[ "$steps" != "${STEPS[*]}" ] || whole=1
 	for step in $steps; do
 		if ! declare -F "step_$step" >/dev/null; then
@@ -17,20 +18,14 @@ run_steps() {
 	make_scratch
 	. .ci/env.sh
 
-	# Installing packages leaves a core idle, so the compiler starts meanwhile. The step build
-	# reports any error.
-	[ -z "$whole" ] || go build ./... >/dev/null 2>&1 &
-
 	for step in $steps; do
 		echo "=== $step"
-		begun=$SECONDS
-		if [ -n "$whole" ] && [ -n "${BACKGROUND[$step]:-}" ]; then
-			in_progress=${BACKGROUND[$step]}
-			in_background "$in_progress" &
-		fi
-		run_step "$step" "$in_progress" </dev/null 2>&1
+		begun=$SECONDS idle=$(idle_seconds)
+		[ -z "$whole" ] || start_jobs "$step"
+		run_step "$step" </dev/null 2>&1
 		result=$?
-		printf '%6d s  %s\n' "$((SECONDS - begun))" "$step" >>"$scratch/times"
+		printf '%6d s  %-16s %4d processor seconds unused\n' "$((SECONDS - begun))" "$step" \
+			"$(($(idle_seconds) - idle))" >>"$scratch/times"
 		if [ "$result" -eq 0 ]; then
 			echo "--- $step passed in $((SECONDS - begun)) s"
 			continue
@@ -43,7 +38,7 @@ run_steps() {
 	echo "=== times"
 	cat "$scratch/times"
 	if [ -e "$scratch/times.background" ]; then
-		echo "beside those, at the lowest priority:"
+		echo "beside those, at a lower priority:"
 		cat "$scratch/times.background"
 	fi
 	[ "$SECONDS" -le 2700 ] || echo "(SLOW: over the 45 minutes that a run should take)" >>"$CI_NOTES"
@@ -74,7 +69,7 @@ limit_time() {
 make_scratch() {
 	scratch=$(mktemp -d) || exit 2
 	fast_tmp=""
-	trap 'rm -rf "$scratch" "$fast_tmp"' EXIT
+	trap 'kill $(jobs -p) 2>/dev/null; rm -rf "$scratch" "$fast_tmp"' EXIT
 	export CI_NOTES=$scratch/notes
 	: >"$CI_NOTES"
 	if [ "$(df --output=avail -BG /dev/shm 2>/dev/null | tr -dc 0-9)" -ge 8 ] 2>/dev/null &&
@@ -83,28 +78,51 @@ make_scratch() {
 	fi
 }
 
-# in_background runs jobs at the lowest priority, and keeps their output, results and times. The
-# compiler and the linters collect their garbage less often, trading memory for time.
-in_background() {
-	local job begun
-	renice -n 19 "$BASHPID" >/dev/null
+# idle_seconds prints for how long the processors have had nothing to do, all together.
+idle_seconds() { awk -v ticks="$(getconf CLK_TCK)" '{ print int(($5 + $6) / ticks); exit }' /proc/stat; }
+
+# start_jobs starts what BESIDE and BACKGROUND name for a step.
+start_jobs() {
+	local job
+	for job in ${BESIDE[$1]:-}; do
+		run_jobs 10 "$job" &
+		process_of[$job]=$!
+	done
+	[ -n "${BACKGROUND[$1]:-}" ] || return 0
+	run_jobs 19 "${BACKGROUND[$1]}" &
+	for job in ${BACKGROUND[$1]}; do process_of[$job]=$!; done
+}
+
+# run_jobs NICENESS JOBS runs jobs one after the other, and keeps their output, results and times.
+# The linters collect their garbage less often, trading memory for time.
+run_jobs() {
+	local job begun result
+	renice -n "$1" "$BASHPID" >/dev/null
 	export GOGC=300
-	for job in $1; do
+	for job in $2; do
 		begun=$SECONDS
 		"$job" </dev/null >"$scratch/$job.out" 2>&1
-		echo "$?" >"$scratch/$job.result"
+		result=$?
 		printf '%6d s  %s\n' "$((SECONDS - begun))" "${job#step_}" >>"$scratch/times.background"
+		echo "$result" >"$scratch/$job.result"
 	done
 }
 
-# run_step STEP JOBS runs a step. If it is among the jobs in the background, it waits for them, and
-# prints its output.
+# await waits for a job, if it was started. A step awaits what is compiled for it, because two go
+# commands would each compile all that the cache still lacks.
+await() {
+	while [ -n "${process_of[$1]:-}" ] && [ ! -s "$scratch/$1.result" ] && kill -0 "${process_of[$1]}" 2>/dev/null; do
+		sleep 0.5
+	done
+}
+
+# run_step runs a step. If it was started as a job, it waits for it, and prints its output.
 run_step() {
-	if [[ " $2 " != *" step_$1 "* ]]; then
+	if [ -z "${process_of[step_$1]:-}" ]; then
 		"step_$1"
 		return
 	fi
-	wait
+	await "step_$1"
 	cat "$scratch/step_$1.out"
-	return "$(cat "$scratch/step_$1.result")"
+	[ "$(cat "$scratch/step_$1.result")" = 0 ]
 }

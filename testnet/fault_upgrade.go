@@ -45,7 +45,9 @@ func compileGitCommit(ctx context.Context, outputDir, commit string, programs ..
 	if err := os.MkdirAll(source, 0o700); err != nil {
 		return err
 	}
-	build := []string{"go", "build", "-C", source, "-buildvcs=false", "-o", outputDir + string(filepath.Separator)}
+	// Without optimisation the old sources compile in half the time, and no trial measures them.
+	build := []string{"go", "build", "-C", source, "-buildvcs=false", "-gcflags=./...=-N -l -dwarf=false",
+		"-o", outputDir + string(filepath.Separator)}
 	for _, name := range programs {
 		build = append(build, "./cmd/"+name)
 	}

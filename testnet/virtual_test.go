@@ -4,6 +4,7 @@ import (
 	"context"
 	"flag"
 	"os"
+	"runtime/debug"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -71,6 +72,9 @@ func omit(t *testing.T) {
 // entry is synced. They are slow all the same, so an ordinary run omits each test that calls this.
 func fastDir(t *testing.T) string {
 	omit(t)
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(400) // as quick does; nodes in processes of their own keep the default
+	}
 	if info, err := os.Stat("/dev/shm"); err != nil || !info.IsDir() {
 		return t.TempDir()
 	}

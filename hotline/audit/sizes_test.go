@@ -14,6 +14,19 @@ import (
 // huge is more than any machine could read before the test times out. The files are sparse.
 const huge = 1 << 40
 
+// makeHuge extends a file to huge. It skips the test where that is impossible, unless the
+// environment requires it.
+func makeHuge(t *testing.T, path string) {
+	t.Helper()
+	err := os.Truncate(path, huge)
+	if err != nil && os.Getenv("HOTLINE_SPARSE_REQUIRED") != "" {
+		t.Fatalf("%v: set TMPDIR to a file system with sparse files", err)
+	}
+	if err != nil {
+		t.Skipf("this file system has no sparse files: %v", err)
+	}
+}
+
 // inflate calls check while each file of a directory in turn is huge.
 func inflate(t *testing.T, dir string, check func(name string)) {
 	t.Helper()
@@ -28,9 +41,7 @@ func inflate(t *testing.T, dir string, check func(name string)) {
 	}
 	for _, name := range names {
 		size := int64(len(mustRead(t, dir, name)))
-		if err := os.Truncate(filepath.Join(dir, name), huge); err != nil {
-			t.Skipf("this file system has no sparse files: %v", err)
-		}
+		makeHuge(t, filepath.Join(dir, name))
 		check(filepath.FromSlash(name))
 		if err := os.Truncate(filepath.Join(dir, name), size); err != nil {
 			t.Fatal(err)
@@ -74,9 +85,7 @@ func TestClaimedSizeBuysNoTime(t *testing.T) {
 	if err := errors.Join(err, err2, export.WriteFile(dir, FileHead, head.Encode()), export.WriteFile(dir, FileCheckpoint, signed)); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Truncate(filepath.Join(dir, FileCase), huge); err != nil {
-		t.Skipf("this file system has no sparse files: %v", err)
-	}
+	makeHuge(t, filepath.Join(dir, FileCase))
 	_, gathered := Gather(t.Context(), []string{dir}, t.TempDir())
 	if _, checked := CheckDossier(t.Context(), dossier, Options{}); !errors.Is(gathered, ErrUnusable) || !errors.Is(checked, ErrUnusable) {
 		t.Errorf("%v; %v", gathered, checked)

@@ -25,20 +25,23 @@ import (
 	"example.org/hotline/testnet/quick"
 )
 
-var firstCaseSeed = flag.Uint64("cases.first", 1, "first seed of TestReadersOfACaseAgree")
+var (
+	firstCaseSeed = flag.Uint64("cases.first", 1, "first seed of TestReadersOfACaseAgree")
+	longCases     = flag.Uint64("cases.long", 100, "number of its cases in a long run")
+)
 
 // casesPerSeed is so low that the text of a handover has room for all.
 const casesPerSeed = 5
 
 // Promise: whatever the parties report, correct, retract, request, confirm and write, show, status, the
 // desk's lists, the handover, the report, the exports and the auditor tell the same of a case, and
-// none lacks an open duty of the ledger. A long run plays 1,000 cases.
+// none lacks an open duty of the ledger. The step heavy of .ci/run plays 1,000 cases.
 func TestReadersOfACaseAgree(t *testing.T) {
 	quick.Omit(t, "plays many random cases")
 	t.Parallel()
 	seeds := uint64(4)
 	if long.Asked() {
-		seeds = 1000 / casesPerSeed
+		seeds = *longCases / casesPerSeed
 	}
 	for seed := *firstCaseSeed; seed < *firstCaseSeed+seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
