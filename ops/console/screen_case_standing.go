@@ -44,8 +44,10 @@ type newestMessage struct {
 	From, Text string
 }
 
-// maxVictimLines limits the lines about further victims. The timeline has all.
-const maxVictimLines = 4
+const (
+	maxVictimLines  = 4  // the timeline has a band for each
+	maxTimelineActs = 16 // two rows on a desk, so that the conversation stays near
+)
 
 // threadOfCase is a case with its statements laid out.
 type threadOfCase struct {
@@ -72,6 +74,7 @@ func (p threadOfCase) newStanding(r *request, i *conventionSession) (*standing, 
 	}
 	s.Buttons, s.Newest = p.victimButtons(i), p.newestMessage(r)
 	picture := timeline.Of(p.File)
+	picture.KindName, picture.Most = r.kindName, maxTimelineActs
 	for _, e := range p.Entries {
 		for _, a := range e.Record.Item.Addressees {
 			if a.Stage == desk.StageRejected {
