@@ -43,6 +43,7 @@ type scene struct {
 	nodes   map[hotline.Party]*node.Node
 	watches map[string]*testnet.Watch
 	ctx     context.Context // ends with the script
+	log     stream          // of all nodes
 }
 
 // TestDesk runs the scripts in testdata/desk against two parties of one node each: the
@@ -117,7 +118,7 @@ func (s *scene) start(t *testing.T, options testnet.Options) (err error) {
 			return err
 		}
 		n, err := node.Open(c, node.Options{Passphrase: []byte(testnet.Passphrase),
-			Logger: slog.New(slog.DiscardHandler), Fatal: func(err error) { t.Error(err) }})
+			Logger: slog.New(slog.NewTextHandler(&s.log, nil)), Fatal: func(err error) { t.Error(err) }})
 		if err != nil {
 			return err
 		}
@@ -178,24 +179,19 @@ func await(ts *testscript.TestScript, _ bool, args []string) {
 	if len(args) != 3 {
 		ts.Fatalf("usage: await PARTY EVENT ID")
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	w := ts.Value("scene").(*scene).watches[args[0]]
-	_, err := w.Wait(ctx, strings.Join(args, " "), func(e *desk.Event) bool {
+	ts.Value("scene").(*scene).awaitEvent(ts, args[0], strings.Join(args, " "), func(e *desk.Event) bool {
 		missed := args[1] == "overdue" && e.Overdue && e.Duty.Recorded()
 		return (missed || e.Type == desk.EventType(args[1])) && strings.HasPrefix(e.ID.String(), args[2])
 	})
-	ts.Check(err)
 }
 
 // attack lets XB's sensor see an attack, and waits until XB's group has its hit.
 func attack(ts *testscript.TestScript, _ bool, _ []string) {
 	s := ts.Value("scene").(*scene)
 	ts.Check(s.net.Attack())
-	_, err := s.watches["XB"].Wait(s.ctx, "a hit waits", func(e *desk.Event) bool {
+	s.awaitEvent(ts, "XB", "a hit waits", func(e *desk.Event) bool {
 		return e.Type == desk.EventWake && e.Office == "operator"
 	})
-	ts.Check(err)
 }
 
 // halt PARTY ends the party's node. "stop" is taken: it ends the script as passed.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"testing"
 
@@ -38,12 +37,9 @@ func runVictimScenes(t *testing.T, dir string) {
 // next PARTY KIND NAME waits until the party has received a further statement of a kind, and sets a
 // variable to its id.
 func awaitKind(ts *testscript.TestScript, _ bool, args []string) {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	e, err := ts.Value("scene").(*scene).watches[args[0]].Wait(ctx, args[1], func(e *desk.Event) bool {
+	e := ts.Value("scene").(*scene).awaitEvent(ts, args[0], args[1], func(e *desk.Event) bool {
 		return e.Type == desk.EventReceived && e.Kind.String() == args[1] && ts.Getenv("seen"+args[0]+e.ID.String()) == ""
 	})
-	ts.Check(err)
 	ts.Setenv("seen"+args[0]+e.ID.String(), "yes")
 	ts.Setenv(args[2], e.ID.String())
 }
