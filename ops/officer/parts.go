@@ -83,7 +83,6 @@ func (s *Session) Reader() *Reader {
 }
 
 type queries interface {
-	VictimsWords(ctx context.Context, id hotline.CaseID) ([]casefile.Word, error)
 	Contacts(ctx context.Context) (map[hotline.Party]*hotline.Contacts, error)
 	ContactsUpTo(ctx context.Context, ceiling hotline.TLP) (map[hotline.Party]*hotline.Contacts, error)
 	CountPositions(ctx context.Context, question *hotline.Statement, questionBody *hotline.Question, relatedIDs []hotline.ID) (*hotline.Count, error)
@@ -129,6 +128,7 @@ type casePages interface {
 	PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*view.Report, error)
 	StatementsInCase(ctx context.Context, v *desk.ShowView) (list []desk.InboxItem, err error)
 	Subjects(ctx context.Context, f *Form) ([]Subject, error)
+	VictimsWords(ctx context.Context, id hotline.CaseID) ([]casefile.Word, error)
 }
 
 type pictures interface {

@@ -64,6 +64,15 @@ func (s *Reader) historyWithOrigins(ctx context.Context, id hotline.CaseID) (*hi
 	return c, s.AddOrigins(ctx, c)
 }
 
+// VictimsWords returns what each victim in a case has last said of the traffic.
+func (s *Reader) VictimsWords(ctx context.Context, id hotline.CaseID) ([]casefile.Word, error) {
+	c, err := s.History(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	return c.File.Words(s.Party()), nil
+}
+
 // CaseReports returns the reports of a case for [indicators.WriteCase] and [indicators.Listings].
 // It warns of each statement that it leaves out because its signatures do not verify.
 func (s *Reader) CaseReports(ctx context.Context, id hotline.CaseID) ([]indicators.Report, error) {

@@ -162,15 +162,6 @@ func (s *Log) History(ctx context.Context, id hotline.CaseID) (*history.Case, er
 	return history.New(id, s.Party(), entries), nil
 }
 
-// VictimsWords returns what each victim in a case has last said of the traffic.
-func (s *Log) VictimsWords(ctx context.Context, id hotline.CaseID) ([]casefile.Word, error) {
-	c, err := s.History(ctx, id)
-	if err != nil {
-		return nil, err
-	}
-	return c.File.Words(s.Party()), nil
-}
-
 // CaseOf returns the history of a new statement's case. Both id and hit may be nil.
 func (s *Log) CaseOf(ctx context.Context, id *hotline.CaseID, hit *hotline.Hit) (*history.Case, error) {
 	if id == nil {
