@@ -109,3 +109,18 @@ func TestPartyWithoutNodesGivesItsAddress(t *testing.T) {
 		t.Errorf("%+v, %v", page, err)
 	}
 }
+
+// Promise: people who run setup inside their party's folder make no second root key. A script still
+// can.
+func TestNoPartyBeginsInsideAnother(t *testing.T) {
+	outer := filepath.Join(t.TempDir(), "XA")
+	run(t, outer, Answers{Party: "XA"}, false)
+	for _, terminal := range []bool{true, false} {
+		c := Ceremony{Dir: filepath.Join(outer, "XA-O1", "XA"), Given: Answers{Party: "XA", NoStart: true},
+			People: &typists{fakePeople: fakePeople{t: t}, terminal: terminal}, Now: time.Now, Cost: keys.TestnetCost()}
+		_, err := c.Run(t.Context())
+		if made, _ := exists(c.Dir); made == terminal || (err != nil) != terminal {
+			t.Errorf("at a terminal: %v; made: %v, %v", terminal, made, err)
+		}
+	}
+}

@@ -144,6 +144,9 @@ func (c *Ceremony) runSteps(ctx context.Context) (*Result, error) {
 		c.Dir = strict.Party(c.Given.Party)
 	}
 	if there, err := exists(c.Dir); err == nil && !there {
+		if err := c.checkNotInsideAParty(); err != nil {
+			return r, err
+		}
 		if err := os.MkdirAll(c.Dir, 0o700); err != nil { // only a folder that exists can be locked
 			return r, err
 		}
@@ -201,6 +204,26 @@ func (c *Ceremony) runSteps(ctx context.Context) (*Result, error) {
 	joining, err := c.stepsToJoin()
 	r.Next = joining + r.Next
 	return r, err
+}
+
+// checkNotInsideAParty stops people who mean to go on with a party, but run setup inside its folder,
+// from making a second root key. A script is only warned, because it may rely on such a folder.
+func (c *Ceremony) checkNotInsideAParty() error {
+	dir, err := filepath.Abs(c.Dir)
+	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		root, noKey := ceremony.LoadPublicKey(filepath.Join(dir, "root"+ceremony.PublicExt), keys.PurposeRoot)
+		if public, _ := exists(filepath.Join(dir, PublicDir)); noKey != nil || !public {
+			continue
+		}
+		fault := fmt.Sprintf("%s would be a new party inside the folder of %s", c.Dir, root.Name)
+		next := "to go on with " + root.Name + ", run hotline setup " + strict.Shell(dir)
+		if c.asksBriefly() {
+			return officer.Refuse(hotline.CodeDuplicate, next+"; a new party needs a folder outside it", "%s", fault)
+		}
+		c.People.Tell("    WARNING: %s: %s", fault, next)
+		break
+	}
+	return err
 }
 
 func (c *Ceremony) pathInFolder(names ...string) string {
