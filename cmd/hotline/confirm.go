@@ -29,11 +29,11 @@ func newConfirmCmd(a *app) *cobra.Command {
 	a.addAllowFlag(cmd)
 	flags := cmd.Flags()
 	flags.String(schema.Traffic, "", "what you see now: ended or continues")
-	flags.String(schema.To, "", "the party that replied, if you asked several")
+	flags.String(schema.To, "", "the party to tell, if the case has several")
 	flags.String(schema.Text, "", "your words; default: the confirmation as a sentence")
 	flags.String(schema.Language, "", "language of the text, as en or fr-CA")
 	flags.String(schema.Precedence, "", "FLASH, IMMEDIATE, PRIORITY or ROUTINE; default: PRIORITY, "+
-		"or that of a more urgent inquiry if the traffic continues")
+		"or that of a more urgent inquiry or warning if the traffic continues")
 	flags.String(schema.TLP, "", "RED, AMBER+STRICT, AMBER, GREEN or CLEAR; default: AMBER, or the stricter label of the case")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		given := answersFromFlags(cmd)

@@ -60,6 +60,8 @@ func TestTheVictimHasTheLastWord(t *testing.T) {
 	}
 	stop := said(6, "XB", hotline.KindInquiry, 0, 6)
 	stop.Requests, stop.Read = []hotline.Request{hotline.RequestStop}, true
+	logs := said(6, "XA", hotline.KindInquiry, 0, 6)
+	logs.Requests = []hotline.Request{hotline.RequestPreserve}
 	goesOn, hasEnded := text(4, "XB", " "+Phrase(continues)+"\r\n"), text(5, "XB", Phrase(ended))
 	for name, c := range map[string]struct {
 		then []Statement
@@ -67,17 +69,18 @@ func TestTheVictimHasTheLastWord(t *testing.T) {
 		step Action // of the warner
 		want Stage
 	}{
-		"silence":               {nil, 0, "", Closed},
-		"it continues":          {[]Statement{goesOn}, continues, LookAgain, Open},
-		"answered":              {[]Statement{goesOn, text(5, "XA", "We are investigating.")}, continues, AwaitEnd, Open},
-		"the warner's own end":  {[]Statement{goesOn, text(5, "XA", Phrase(ended))}, continues, AwaitEnd, Open},
-		"the warner's own word": {[]Statement{text(4, "XA", Phrase(continues))}, 0, "", Closed},
-		"warning retracted":     {[]Statement{goesOn, said(5, "XA", hotline.KindRetract, 1, 5)}, continues, LookAgain, Open},
-		"phrase retracted":      {[]Statement{goesOn, said(5, "XB", hotline.KindRetract, 4, 5)}, 0, "", Closed},
-		"a quotation":           {[]Statement{text(4, "XB", "Did we say: "+Phrase(continues))}, 0, "", Closed},
-		"the end overtakes":     {[]Statement{hasEnded, goesOn}, ended, "", Closed},
-		"unread after the end":  {[]Statement{hasEnded, said(6, "XB", hotline.KindText, 0, 6)}, 0, "", Closed},
-		"asked after the end":   {[]Statement{hasEnded, stop}, 0, "", Closed},
+		"silence":                  {nil, 0, "", Closed},
+		"it continues":             {[]Statement{goesOn}, continues, LookAgain, Open},
+		"answered":                 {[]Statement{goesOn, text(5, "XA", "We are investigating.")}, continues, AwaitEnd, Open},
+		"the warner's own end":     {[]Statement{goesOn, text(5, "XA", Phrase(ended))}, continues, AwaitEnd, Open},
+		"the warner's own word":    {[]Statement{text(4, "XA", Phrase(continues))}, 0, "", Closed},
+		"the warner asks for logs": {[]Statement{logs, text(7, "XA", Phrase(continues))}, 0, "", Closed},
+		"warning retracted":        {[]Statement{goesOn, said(5, "XA", hotline.KindRetract, 1, 5)}, continues, LookAgain, Open},
+		"phrase retracted":         {[]Statement{goesOn, said(5, "XB", hotline.KindRetract, 4, 5)}, 0, "", Closed},
+		"a quotation":              {[]Statement{text(4, "XB", "Did we say: "+Phrase(continues))}, 0, "", Closed},
+		"the end overtakes":        {[]Statement{hasEnded, goesOn}, ended, "", Closed},
+		"unread after the end":     {[]Statement{hasEnded, said(6, "XB", hotline.KindText, 0, 6)}, 0, "", Closed},
+		"asked after the end":      {[]Statement{hasEnded, stop}, 0, "", Closed},
 	} {
 		f := New(hotline.CaseID{Party: "XA"}, append([]Statement{said(1, "XA", hotline.KindAlert, 0, 1),
 			said(2, "XA", hotline.KindFinal, 1, 2), said(3, "XB", hotline.KindAcknowledgement, 2, 3)}, c.then...))

@@ -145,7 +145,7 @@ func (q *Request) Continues() bool {
 // traffic has ended. Its word about a later request speaks for this one too.
 func (q *Request) unconfirmed() bool {
 	last := q.file.line(q.From, q.Asked).word
-	return len(q.Requests) > 0 && q.Concluded() && !q.Withdrawn() &&
+	return len(q.Requests) > 0 && q.Concluded() && !q.Withdrawn() && q.file.isVictim(q.From, q.Asked) &&
 		(q.Continues() || q.Confirmation == nil && last.position() < q.Answer.at)
 }
 

@@ -81,10 +81,12 @@ type Step struct {
 	About *Statement   // what Form refers to; it may be in a linked case
 	Since hotline.Time // when the step arose
 	Duty  hotline.Duty // of Replace: what we owe or await
+	// Sealed is set if the step gives away a phrase, which only those may learn who can read bodies.
+	Sealed bool
 }
 
 func newStep(do Action, p hotline.Party, about, cause *Statement) *Step {
-	return &Step{Do: do, Party: p, Form: forms[do], About: about, Since: cause.Time}
+	return &Step{Do: do, Party: p, Form: forms[do], About: about, Since: cause.Time, Sealed: cause.Confirms == 0 && cause.Phrase != 0}
 }
 
 // Silence is how long after its last statement a case without deadlines ends. The ledger forgets

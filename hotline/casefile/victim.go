@@ -65,10 +65,10 @@ func (f *File) Says(x *Statement) hotline.Confirmation {
 
 // isVictim reports whether other has warned a party, or the party has turned to other about the
 // traffic. Retracting the warning changes nothing, or the state from which an attack comes could
-// silence its victim. A warner that only asks a question does not become a victim.
+// silence its victim. A warner that asks a question, or for logs, does not become a victim.
 func (f *File) isVictim(p, other hotline.Party) bool {
 	l := f.line(p, other)
-	return f.line(other, p).alerts != nil || l.inquiry != nil && (l.alerts == nil || len(l.inquiry.Requests) > 0)
+	return f.line(other, p).alerts != nil || l.inquiry != nil && (l.alerts == nil || l.stop != nil)
 }
 
 // Word is what a victim has last said to one party of the traffic: in a confirmation, or in one of

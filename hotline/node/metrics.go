@@ -63,7 +63,9 @@ func newMetrics(n *Node) *metrics {
 		"Attempts of this node to deliver a line test, by peer, node of the peer and outcome.", "peer",
 		"node", "outcome")
 	m.registry.MustRegister(&lineCollector{n.cfg.Party, n.lineMetricsSnapshot}, findingCollector(n.Ready),
-		attentionCollector(func() []attention.Item { return n.local.board.Items(n.Ready().Findings) }))
+		attentionCollector(func() []attention.Item {
+			return slices.DeleteFunc(n.local.board.Items(n.Ready().Findings), func(it attention.Item) bool { return it.Sealed })
+		}))
 	m.witnessed = counter("witnessed_total", "Checkpoints that peers asked this node to cosign, by peer and outcome.",
 		"peer", "outcome")
 	m.cosignatures = counter("cosignatures_total",

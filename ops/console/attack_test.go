@@ -205,6 +205,24 @@ func TestVictimHasTheLastWord(t *testing.T) {
 	})
 }
 
+// Promise: a phrase is as secret as its message. Who may not read bodies does not learn it from the
+// next step, and a handover that repeats it takes its label.
+func TestVictimsPhraseKeepsItsLabel(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	t.Parallel()
+	far.TestOf(t, 2, 1, func(t *testing.T, w *far.Network) {
+		xa, xb := openFarConsole(t, w, 0, "O1"), openFarConsole(t, w, 1, "O1")
+		alert := xa.warn([]string{"XB"})[0]
+		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "tlp=RED", "text=We still see the harmful traffic.")
+		xa.shows("status", "traffic continues")
+		technician := openFarConsole(t, w, 0, "T1")
+		for _, path := range []string{"status", "/", "/cases", "/shift"} {
+			technician.shows(path, "!traffic continues")
+		}
+		openFarConsole(t, w, 0, "L1").shows("/shift", "traffic continues", `name="quoted" value="TLP:RED"`)
+	})
+}
+
 // Promise: a request to stop traffic needs the operator now, however long the term to reply, and is
 // as urgent as its case. The form of a warning asks for the title that names the case.
 func TestRequestToStopIsNotDueLater(t *testing.T) {

@@ -82,7 +82,6 @@ func (p threadOfCase) newStanding(r *request, i *conventionSession) (*standing, 
 			}
 		}
 	}
-	picture.KindName = r.formatter().KindName
 	var err error
 	s.Timeline, err = picture.Draw(r.Book)
 	return s, err
@@ -117,7 +116,7 @@ func (p threadOfCase) addSentence(r *request, i *conventionSession, s *standing)
 			tell(x, nil, r.translate("stands-warned", "party", name(first.From),
 				"parties", r.formatter().PartyNames(slices.Compact(slices.Sorted(slices.Values(warned))))))
 		case x.Kind == hotline.KindFinal:
-			tell(x, nil, r.translate("stands-final", "party", name(x.From)))
+			tell(x, nil, r.translate("stands-final", "party", name(x.From), "parties", r.formatter().PartyNames(x.To)))
 		}
 	}
 	for n := range p.Words {

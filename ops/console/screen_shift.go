@@ -99,6 +99,16 @@ func (s *shift) addCasesAndConversations(r *request, i *conventionSession, statu
 	s.Cases = r.addTitlesAndDuties(lines[:min(len(lines), maxShiftRows)])
 	for _, c := range s.Cases {
 		s.quote(c.label)
+		for _, w := range c.Words {
+			if w.Says != hotline.TrafficContinues {
+				continue
+			}
+			label := hotline.TLPRed // of a word that cannot be fetched
+			if said := i.cachedStatement(r.Context(), w.Statement.ID); said != nil {
+				label = said.Label()
+			}
+			s.quote(label)
+		}
 	}
 	s.Omitted = list.Total + len(ended) - len(s.Cases)
 	for _, x := range i.listPartyRows(status) {

@@ -71,8 +71,9 @@ type Setback struct {
 // Item is one thing that needs a person, with the pages that it needs beyond its ladder.
 type Item struct {
 	desk.Item
-	Name  string // tells apart items without a subject: the key of a hit, or an officer
-	Pages Pages
+	Name   string // tells apart items without a subject: the key of a hit, or an officer
+	Pages  Pages
+	Sealed bool // see casefile.Step
 	// AwaitedSince is when we began to wait for the peer. It is 0 if the item cannot be taken.
 	AwaitedSince hotline.Time
 

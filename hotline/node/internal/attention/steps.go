@@ -18,7 +18,7 @@ func (l *lister) caseSteps() (items []Item) {
 	for _, s := range l.Steps {
 		it := newItem(desk.Cause(s.Do), desk.StepWait, desk.DutyView{Class: s.Duty, Subject: s.About.ID, Case: &s.In.ID,
 			Peer: s.Party, Status: s.About.Status, Precedence: s.About.Precedence, Opened: s.Since})
-		if s.Do.Rests() {
+		if it.Sealed = s.Sealed; s.Do.Rests() {
 			it.Duty.Precedence = hotline.Routine // so it is listed last, and folds with the peer's others
 		}
 		if s.Form != 0 {

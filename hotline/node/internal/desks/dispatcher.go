@@ -109,7 +109,7 @@ func (d *Dispatcher) staleMark() *desk.Stale {
 func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Request, send sendFunc) error {
 	switch {
 	case r.Status != nil:
-		return d.Status.sendStatus(r.Status, send)
+		return d.Status.sendStatus(who, r.Status, send)
 	case r.Take != nil:
 		return d.Status.takeItems(who, r.Take, send)
 	case r.Duties != nil:

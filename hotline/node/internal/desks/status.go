@@ -35,7 +35,7 @@ type Status struct {
 }
 
 // sendStatus answers with the status and, if the desk asks for it, the list of what needs a person.
-func (st *Status) sendStatus(r *desk.StatusRequest, send sendFunc) error {
+func (st *Status) sendStatus(who *desk.Officer, r *desk.StatusRequest, send sendFunc) error {
 	findings := st.Ready().Findings
 	reply := &desk.Reply{Status: st.buildView(findings)}
 	if !r.Attention {
@@ -44,6 +44,9 @@ func (st *Status) sendStatus(r *desk.StatusRequest, send sendFunc) error {
 	}
 	var all []desk.Item
 	for _, it := range st.Board.Items(findings) {
+		if it.Sealed && (!who.MayRead() || who.Ceiling() != 0) {
+			continue
+		}
 		if _, step := casefile.Action(it.Cause).Form(); r.Steps || !step || it.Duty.Class != 0 {
 			all = append(all, it.Item)
 		}
