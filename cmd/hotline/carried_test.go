@@ -44,7 +44,7 @@ func TestAutomaticAlertIsReadAsAnAlert(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
 		alert, assessment, result := automatic(t, a)
-		if err := s.showStatement(result, alert, nil, nil); err != nil {
+		if err := s.showStatement(result, alert, nil, standing{}); err != nil {
 			t.Fatal(err)
 		}
 		out := s.out.(*strings.Builder).String()
@@ -60,7 +60,7 @@ func TestAutomaticAlertInJSONHasFacts(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
 	s.json = true
 	alert, assessment, result := automatic(t, a)
-	if err := s.showStatement(result, alert, nil, nil); err != nil {
+	if err := s.showStatement(result, alert, nil, standing{}); err != nil {
 		t.Fatal(err)
 	}
 	var got struct {
@@ -87,7 +87,7 @@ func TestAutomaticAlertSaysWhyFactsAreMissing(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
 	alert, _, result := automatic(t, a)
 	result.Body, result.Blind, result.Unreadable = nil, nil, "this role does not read bodies"
-	if err := s.showStatement(result, alert, nil, nil); err != nil {
+	if err := s.showStatement(result, alert, nil, standing{}); err != nil {
 		t.Fatal(err)
 	}
 	if out := s.out.(*strings.Builder).String(); !strings.Contains(out, result.Unreadable) || strings.Contains(out, "Two pumps") {

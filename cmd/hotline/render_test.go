@@ -46,7 +46,7 @@ func TestAlertInSixLanguages(t *testing.T) {
 			Tender:   &hotline.Claims{Party: "XA", Generation: 1, Index: 7, Time: at + 4, Voters: 3},
 			Receipts: []hotline.Claims{{Party: "XB", Generation: 1, Index: 5, Time: at + 5, Voters: 3}}}
 		view.Body, view.Blind = hotline.MustMarshal(body), opened(t, st, a)
-		if err := s.showStatement(view, st, nil, nil); err != nil {
+		if err := s.showStatement(view, st, nil, standing{}); err != nil {
 			t.Fatal(err)
 		}
 		compare(t, "alert."+string(l)+".txt",

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
@@ -76,7 +75,7 @@ func newShowCmd(a *app) *cobra.Command {
 		}
 		s.markRetracted(ctx, &v.Item)
 		s.compareClocks(max(v.Item.Time, s.Time())) // an entry may be old, but not from the future
-		return s.showStatement(v, st, s.fetchNotebook(ctx, args[0]), s.fetchVictimsWords(ctx, st), s.fetchAddresses(ctx, st)...)
+		return s.showStatement(v, st, s.fetchNotebook(ctx, args[0]), s.fetchStanding(ctx, st), s.fetchAddresses(ctx, st)...)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if (disclosed != "") == (len(args) == 1) || disclosed != "" && disclose != "" {
@@ -123,7 +122,7 @@ func pointersToInboxItems(items []desk.InboxItem) (list []*desk.InboxItem) {
 
 // showStatement prints a statement, and the addresses and notes of its case. notes may be nil.
 func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement, notes *view.Notebook,
-	words []casefile.Word, addresses ...indicators.Listing) error {
+	stands standing, addresses ...indicators.Listing) error {
 	body, err := view.OpenBody(st, v.Body, v.Blind)
 	if err != nil {
 		return err
@@ -161,8 +160,11 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement, notes *
 	if requests != nil {
 		result["requests"] = view.JSONValue(requests)
 	}
-	if len(words) > 0 {
-		result["traffic"] = wordsJSON(words)
+	if len(stands.words) > 0 {
+		result["traffic"] = wordsJSON(stands.words)
+	}
+	if c := stands.correction; c != nil {
+		result["corrected_by"] = c.Supplement.ID.String()
 	}
 	if len(addresses) > 0 {
 		result["addresses"] = addressesJSON(addresses)
@@ -172,10 +174,11 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement, notes *
 	}
 	return s.printJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.NoAck = v.Item.Ack != nil && s.Self != nil && !s.Profile().MayAcknowledge(v.Item.Ack.Seats)
-		p.WriteEntry(s.Documents, v, st, body)
+		stands.writeCorrection(p)
+		p.WriteEntry(s.Documents, stands.apply(*v), st, body)
+		s.writeVictimsWords(p, stands.words)
 		writeAddresses(p, st.ID, addresses)
 		writeInquiryProgress(p, requests)
-		s.writeVictimsWords(p, words)
 		if notes != nil {
 			p.Line()
 			writeNotebooks(p, *notes)

@@ -55,13 +55,14 @@ const (
 	RetractResult Action = "retract-result"   // the result that we passed back was retracted
 	Replace       Action = "answer-retracted" // fill a [Gap], or wait for the peer to
 	Correct       Action = "correct"          // a party still has what we corrected towards another
+	CorrectOnward Action = "correct-onward"   // so has the party to which we passed a request on
 )
 
 var forms = map[Action]hotline.Kind{Reply: hotline.KindReply, Confirm: hotline.KindInformation,
 	ConfirmEnd: hotline.KindInformation, Relay: hotline.KindInformation, LookAgain: hotline.KindText,
 	AskPermission: hotline.KindText, PassBack: hotline.KindText, Onward: hotline.KindInquiry,
 	TakeBack: hotline.KindRetract, RetractResult: hotline.KindRetract, Correct: hotline.KindSupplement,
-	AwaitEnd: hotline.KindText, Wait: 0, Replace: 0}
+	AwaitEnd: hotline.KindText, CorrectOnward: hotline.KindText, Wait: 0, Replace: 0}
 
 // Rests reports whether a step yields to all that needs somebody now. Any state can call itself a
 // victim, and must not fill our desk by it.
@@ -281,6 +282,9 @@ func (q *Request) nextAfterForwarding(further []*Request) *Step {
 		return newStep(TakeBack, further[0].Asked, further[0].Statement, q.file.Retraction(q.From, q.ID))
 	}
 	for _, x := range further {
+		if c := q.correctionUntold(x); c != nil {
+			return newStep(CorrectOnward, x.Asked, x.Statement, c.Supplement)
+		}
 		for _, answer := range x.Answers {
 			by := x.file.Retraction(answer.From, answer.ID)
 			if by == nil {
@@ -307,6 +311,19 @@ func (q *Request) nextAfterForwarding(further []*Request) *Step {
 		return q.lookAgain()
 	}
 	return &Step{Do: PassBack, Party: further[0].Asked, Form: hotline.KindReply, About: q.Statement}
+}
+
+// correctionUntold returns a correction of ours whose wrong values the further request lists, if we
+// have not written to its addressee since.
+func (q *Request) correctionUntold(further *Request) *Correction {
+	words := further.file.line(further.From, further.Asked).words
+	for _, c := range q.file.Corrections() {
+		if wrong, _ := c.Wrong(); c.Supplement.From == q.Asked && overlap(wrong, Listed(further.Body)) &&
+			(words == further.Statement || !loggedAfter(words, c.Supplement)) {
+			return c
+		}
+	}
+	return nil
 }
 
 // restingOn returns our standing statement that passed back a result of an answer, if no further

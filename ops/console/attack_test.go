@@ -299,9 +299,11 @@ func TestCorrectionIsOwedToEachVictim(t *testing.T) {
 	playAttack(t, 3, func(xa, _ *watch) {
 		const step = "still lists what we have corrected"
 		alerts := xa.warn([]string{"XB", "XC"}, "indicator=192.0.2.90", "indicator=192.0.2.91")
-		xa.send(hotline.KindSupplement, alerts[0], "wrong=192.0.2.91")
+		first := xa.send(hotline.KindSupplement, alerts[0], "wrong=192.0.2.91", "text=192.0.2.91 is a vendor.")
 		xa.hasStep(step)
 		xa.shows(casePathOf(alerts[0]), step, alerts[1].ID.String()+"&change=correct")
+		xa.do("form", anyTrips, "/write/hotline/supplement", "about", alerts[1].ID.String(), "wrong", "192.0.2.91", "do", "review")
+		xa.shows(xa.next, alerts[1].ID.Short(), "!"+first.ID.Short()) // the first correction is right to name it
 		xa.send(hotline.KindSupplement, alerts[1], "wrong=192.0.2.91")
 		xa.shows("/", "!"+step)
 	})

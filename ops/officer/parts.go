@@ -128,7 +128,7 @@ type casePages interface {
 	PeriodReport(ctx context.Context, since hotline.Time, notes bool) (*view.Report, error)
 	StatementsInCase(ctx context.Context, v *desk.ShowView) (list []desk.InboxItem, err error)
 	Subjects(ctx context.Context, f *Form) ([]Subject, error)
-	VictimsWords(ctx context.Context, id hotline.CaseID) ([]casefile.Word, error)
+	FileOfCase(ctx context.Context, id hotline.CaseID) (*casefile.File, error)
 }
 
 type pictures interface {

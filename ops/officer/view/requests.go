@@ -48,7 +48,7 @@ func (x *ReplyState) AnyRequestHasResult(r hotline.Result) bool {
 // Step is what our party should do next about an inquiry.
 type Step struct {
 	// Do is reply, onward, ask-permission, pass-back, confirm, relay, look-again, take-back,
-	// retract-result or wait.
+	// retract-result, correct-onward or wait.
 	Do      string        `json:"do"`
 	Party   hotline.Party `json:"party"`
 	Command string        `json:"command"`

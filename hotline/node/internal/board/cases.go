@@ -96,7 +96,7 @@ func (c *cases) fileOf(k *ledger.Case, self hotline.Party) (_ *casefile.File, fa
 		} else if y.Kind.Rules().OpensAck {
 			st, _, _, err := c.store.Statement(y.Index)
 			if failed = cmp.Or(failed, err); err == nil {
-				if x = casefile.Of(st, y.Time, c.bodyOf(st, self)); casefile.MayHoldPhrase(x.Kind) {
+				if x = casefile.Of(st, y.Time, c.bodyOf(st, self)); casefile.MayHoldPhrase(x.Kind) && x.From != self {
 					x.Body = nil // only its phrase matters, and a peer decides how many there are
 				}
 			}

@@ -64,13 +64,13 @@ func (s *Reader) historyWithOrigins(ctx context.Context, id hotline.CaseID) (*hi
 	return c, s.AddOrigins(ctx, c)
 }
 
-// VictimsWords returns what each victim in a case has last said of the traffic.
-func (s *Reader) VictimsWords(ctx context.Context, id hotline.CaseID) ([]casefile.Word, error) {
+// FileOfCase returns the state of a case.
+func (s *Reader) FileOfCase(ctx context.Context, id hotline.CaseID) (*casefile.File, error) {
 	c, err := s.History(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	return c.File.Words(s.Party()), nil
+	return c.File, nil
 }
 
 // CaseReports returns the reports of a case for [indicators.WriteCase] and [indicators.Listings].

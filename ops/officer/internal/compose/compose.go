@@ -108,6 +108,7 @@ func (s *Composer) fillBody(m *Message, in *form.Input, subject hotline.Body) er
 	if err := s.completeInquiryOrReply(m, in); err != nil {
 		return err
 	}
+	m.addDisputedRemark()
 	if d, ok := m.Body.(*hotline.Detection); ok {
 		if d.Hit, m.Detected = m.Hit, in.Detected; m.Detected == 0 {
 			s.setDetectionTime(m)

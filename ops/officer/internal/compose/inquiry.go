@@ -75,6 +75,21 @@ func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
 	return nil
 }
 
+// addDisputedRemark tells a victim who says that the traffic continues which values that keeps
+// blocked against the word of their owner.
+func (m *Message) addDisputedRemark() {
+	if cmp.Or(m.Confirms, casefile.PhraseIn(m.Kind, m.Body)) != hotline.TrafficContinues {
+		return
+	}
+	var values []string
+	for _, l := range m.known.Case.Addresses() {
+		if l.RetractedBy != "" && l.Report.Party == string(m.known.Case.Self) {
+			values = append(values, cmp.Or(l.Row.Source, l.Indicator, l.Network))
+		}
+	}
+	m.addListRemark("blocked-again", values)
+}
+
 // sayAsPhrase turns a confirmation into its phrase, which follows any words of the officer.
 func (m *Message) sayAsPhrase() {
 	b, phrase := m.Body.(*hotline.Information), casefile.Phrase(m.Confirms)

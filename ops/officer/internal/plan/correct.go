@@ -98,10 +98,7 @@ type Restatement struct {
 
 // Correct returns the correction of wrong values towards the parties.
 func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
-	for _, e := range c.Standing() {
-		if len(wrong.In(e)) == 0 {
-			continue
-		}
+	for _, e := range wrong.standingIn(c) {
 		if !casefile.IsReport(e.Kind) || !seq.Covers(to, e.To) {
 			x.leave(e, to, wrong)
 			continue
@@ -123,11 +120,22 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 
 // Search adds to Elsewhere our statements in another case that name a wrong value.
 func (x *Correction) Search(c *history.Case, to []hotline.Party, wrong Values) {
-	for _, e := range c.Standing() {
-		if len(wrong.In(e)) > 0 {
-			x.leave(e, to, wrong)
-		}
+	for _, e := range wrong.standingIn(c) {
+		x.leave(e, to, wrong)
 	}
+}
+
+// standingIn returns our standing statements that name one of the values. The words of a correction
+// name what it takes back, and are right to.
+func (v Values) standingIn(c *history.Case) []*history.Entry {
+	corrected := map[hotline.ID][]string{}
+	for _, x := range c.File.Corrections() {
+		corrected[x.Supplement.ID], _ = x.Wrong()
+	}
+	return slices.DeleteFunc(c.Standing(), func(e *history.Entry) bool {
+		return len(v.ListedIn(e.Statement, e.Body)) == 0 &&
+			!slices.ContainsFunc(v.In(e), func(value string) bool { return !Values{value}.name(corrected[e.ID]...) })
+	})
 }
 
 // leave notes a statement with a wrong value that the correction does not retract.

@@ -3,25 +3,73 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
 
-// fetchVictimsWords returns the victims' last words in a statement's case. It is silent about an
-// error, because the lookup of the case's addresses has met and reported the same.
-func (s *session) fetchVictimsWords(ctx context.Context, st *hotline.Statement) (words []casefile.Word) {
-	if st.InCase() != nil {
-		words, _ = s.Reader().VictimsWords(ctx, *st.InCase())
-	}
-	return words
+// standing is what the case of a statement says about it. The zero value says nothing.
+type standing struct {
+	words      []casefile.Word
+	correction *casefile.Correction // that has replaced the statement, or nil
 }
 
-// fetchWordsAfterPhrase is fetchVictimsWords after a statement that may hold our word as a phrase.
+// fetchStanding is silent about an error, because the lookup of the case's addresses has met and
+// reported the same.
+func (s *session) fetchStanding(ctx context.Context, st *hotline.Statement) (x standing) {
+	if st.InCase() == nil {
+		return x
+	}
+	if f, err := s.Reader().FileOfCase(ctx, *st.InCase()); err == nil {
+		x = standing{f.Words(s.Party()), f.Edits()[st.ID]}
+	}
+	return x
+}
+
+// writeCorrection says that a report was corrected, in place of its retraction.
+func (x *standing) writeCorrection(p *terminal.Sheet) {
+	if x.correction == nil {
+		return
+	}
+	line := p.Text("attention.corrected-words")
+	if wrong, _ := x.correction.Wrong(); len(wrong) > 0 {
+		line = p.Text("attention.corrected-wrong", "values", view.OneLine(strings.Join(wrong, ", ")))
+	}
+	p.Line(p.Text("console.corrected") + ". " + line)
+	p.Line(p.Text("attention.corrected-stands"))
+	fmt.Fprintf(p, "  hotline show %s\n\n", x.correction.Supplement.ID.Short())
+}
+
+// apply returns the record for a screen. The ledger calls a corrected report retracted, and a case
+// closed whatever its victim says; JSON keeps both.
+func (x *standing) apply(v desk.ShowView) *desk.ShowView {
+	if x.correction != nil {
+		v.Item.Retracted = nil
+	}
+	for _, w := range x.words {
+		if w.Says != hotline.TrafficContinues || v.Case == nil {
+			continue
+		}
+		c := *v.Case
+		if c.Lives, v.Case = slices.Clone(c.Lives), &c; c.Stage == "CLOSED" {
+			c.Stage = "FINAL"
+		}
+		for n, l := range c.Lives {
+			if l.Told == w.Victim && l.Stage == "CLOSED" {
+				c.Lives[n].Stage = "FINAL"
+			}
+		}
+	}
+	return &v
+}
+
+// fetchWordsAfterPhrase returns the victims' words after a statement that may hold our word as a phrase.
 // It only gives a hint, and the statement has been sent, so an error is dropped.
 func (s *session) fetchWordsAfterPhrase(st *hotline.Statement) []casefile.Word {
 	if st.Header.Kind != hotline.KindInformation || st.Header.Confirms != 0 {
@@ -29,7 +77,7 @@ func (s *session) fetchWordsAfterPhrase(st *hotline.Statement) []casefile.Word {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), inquiryProgressTimeout)
 	defer cancel()
-	return s.fetchVictimsWords(ctx, st)
+	return s.fetchStanding(ctx, st).words
 }
 
 // victimsWord is an element of the JSON field "traffic".
