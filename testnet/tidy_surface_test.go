@@ -22,7 +22,7 @@ var releasedNames = map[string]int{
 	"hotline/hotlinetest":    81,
 	"hotline/ledger":         208,
 	"hotline/link":           108,
-	"hotline/node":           46,
+	"hotline/node":           47,
 	"hotline/ready":          75,
 	"hotline/replica":        53,
 	"hotline/sleep":          3,

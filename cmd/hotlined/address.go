@@ -92,9 +92,7 @@ func changeAddresses(ctx context.Context, out io.Writer, cfg *config.Config, cha
 	if err := printAddresses(out, cfg, change.Name); err != nil {
 		return err
 	}
-	for _, text := range unconfirmed {
-		fmt.Fprintln(out, "warning:", hotline.Printable(text))
-	}
+	printWarnings(out, unconfirmed)
 	if len(unconfirmed) == 0 {
 		fmt.Fprintln(out, "every node of the group has the change")
 	}
@@ -160,7 +158,14 @@ func usePagedOfficers(out io.Writer, cfg *config.Config) {
 				"hotlined address %[1]s shows and changes\n", written.Name)
 		}
 	}
+	printWarnings(out, node.StrandedAddresses(cfg))
 	cfg.Officers = paged
+}
+
+func printWarnings(out io.Writer, texts []string) {
+	for _, text := range texts {
+		fmt.Fprintln(out, "warning:", hotline.Printable(text))
+	}
 }
 
 // serveAddress returns the handler with which a running node answers hotlined address.

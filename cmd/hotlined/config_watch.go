@@ -139,16 +139,30 @@ func isRegularFile(path string) bool {
 // changeQueryTimeout limits the wait for a running node in commands that work without one.
 const changeQueryTimeout = 5 * time.Second
 
+// reportOfRunningNode returns an empty report if the node cannot be asked.
+func reportOfRunningNode(ctx context.Context, cfg *config.Config) *ready.Report {
+	ctx, cancel := context.WithTimeout(ctx, changeQueryTimeout)
+	defer cancel()
+	report := new(ready.Report)
+	if askRunningNode(ctx, cfg.Data, http.MethodGet, "/ready", nil, report) != nil {
+		return new(ready.Report)
+	}
+	return report
+}
+
+// runsWithOtherSettings reports whether the node runs, and not with what its file now says.
+func runsWithOtherSettings(ctx context.Context, cfg *config.Config) bool {
+	return slices.ContainsFunc(reportOfRunningNode(ctx, cfg).Findings, func(f ready.Finding) bool {
+		return f.Code == ready.ConfigChanged && slices.Contains(f.About, cfg.Node)
+	})
+}
+
 // warnAboutRunningNode prints a warning if the node runs and its file has changed since it was read,
 // and one for each of its findings with one of these codes. A check sees the files as they are now,
 // and must not pass in silence over what the node still reports.
 func warnAboutRunningNode(ctx context.Context, out io.Writer, cfg *config.Config, codes ...ready.Code) {
-	ctx, cancel := context.WithTimeout(ctx, changeQueryTimeout)
-	defer cancel()
-	var report ready.Report
-	if askRunningNode(ctx, cfg.Data, http.MethodGet, "/ready", nil, &report) != nil {
-		return
-	}
+	report := reportOfRunningNode(ctx, cfg)
+	printWarnings(out, warningsOfOtherProgram(report))
 	for _, f := range report.Findings {
 		switch {
 		case !slices.Contains(f.About, cfg.Node):

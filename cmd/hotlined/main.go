@@ -123,6 +123,7 @@ func newCheckCmd(path *string) *cobra.Command {
 				return err
 			}
 			if !service.Inside() {
+				printWarnings(c.OutOrStdout(), packaged.warningsOfCopy(cfg, file))
 				packaged.warnAboutServiceAccess(c.OutOrStdout(), cfg, file)
 				warnAboutOpenSecrets(c.OutOrStdout(), cfg, file)
 			}

@@ -189,6 +189,7 @@ func TestRunServesHealthAndStopsCleanly(t *testing.T) {
 	}
 	wantReloadAdvice(t, path, string(text))
 	wantReloads(t, path)
+	wantEditsKeptApart(t, path)
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"net/http"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -67,6 +68,7 @@ func fetchReadiness(ctx context.Context, cfg *config.Config, path string) (*read
 		report.Advice = append(report.Advice, "no recovery kit is on record here, and backups cannot be opened without "+
 			"its keys: make one (RECOVERY.md, The recovery kit); when it is in its safe, run touch "+strict.Shell(mark))
 	}
+	report.Advice = slices.Concat(warningsOfOtherProgram(report), node.StrandedAddresses(cfg), report.Advice)
 	if err == nil || errors.Is(err, fs.ErrPermission) {
 		return report, err
 	}
@@ -76,6 +78,9 @@ func fetchReadiness(ctx context.Context, cfg *config.Config, path string) (*read
 		// The error of recovery.ReadFromDataDir is ignored: the node reports an unreadable record
 		// when it starts.
 		f = ready.Recovering.Finding(r.DescribeProgress())
+	}
+	if warnings := packaged.warningsOfCopy(cfg, path); warnings != nil && f.Code == ready.NotRunning {
+		f.Fix = warnings[0]
 	}
 	findings := []ready.Finding{f}
 	if disk := node.CheckDisk(cfg); disk != nil {

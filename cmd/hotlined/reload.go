@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
 )
 
@@ -26,10 +27,11 @@ func newReloadCmd(path *string) *cobra.Command {
 			"Other settings, and credentials of systemd, change only with a restart: reload says so.\n" +
 			"The exit code is 0 only if nothing is left to do.",
 		RunE: func(c *cobra.Command, _ []string) error {
-			cfg, _, err := packaged.findAndLoadConfig(*path)
+			cfg, file, err := packaged.findAndLoadConfig(*path)
 			if err != nil {
 				return fmt.Errorf("nothing is reloaded: %w", err)
 			}
+			printWarnings(c.OutOrStdout(), slices.Concat(packaged.warningsOfCopy(cfg, file), node.StrandedAddresses(cfg)))
 			var r reloadResult
 			if err := askRunningNode(c.Context(), cfg.Data, http.MethodPost, "/reload", nil, &r); err != nil {
 				return runFailure{fmt.Errorf("%s: %w", cfg.Node, err)}
@@ -47,13 +49,13 @@ type reloadResult struct {
 	Unseen []string `json:"unseen"`
 }
 
-func (r *reloadResult) print(out io.Writer, node string) error {
+func (r *reloadResult) print(out io.Writer, name string) error {
 	if len(r.Channels) == 0 {
-		fmt.Fprintf(out, "warning: node %s now has no page channel: only an open console wakes an officer\n", node)
+		fmt.Fprintf(out, "warning: node %s now has no page channel: only an open console wakes an officer\n", name)
 	} else {
 		fmt.Fprintf(out, "node %s has reloaded its page channels: %s\n"+
 			"it now tests those that have changed or failed; hotlined ready shows a failure within a minute\n",
-			node, strings.Join(r.Channels, ", then "))
+			name, strings.Join(r.Channels, ", then "))
 	}
 	for _, source := range r.Unseen {
 		fmt.Fprintf(out, "note: %s is still as systemd handed it over at the start: if it has changed, restart the node\n", source)

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 )
 
@@ -56,6 +58,44 @@ func wantReloads(t *testing.T, path string) {
 		if strings.Contains(string(out), "no-channel") || strings.Contains(string(out), "config-changed") != (c.exit != exitOK) {
 			t.Errorf("ready after %q:\n%s", c.says, out)
 		}
+	}
+}
+
+// wantEditsKeptApart edits the file of a running node that has the channel bell. A test of settings
+// that are not loaded says nothing about the node, and a renamed channel loses no address in silence.
+func wantEditsKeptApart(t *testing.T, path string) {
+	t.Helper()
+	good := readFile(t, path)
+	writeFile(t, path, strings.Replace(good, "/bin/true", "/bin/false", 1))
+	wantOutput(t, "test-page --config "+path, exitStopped, "FAILED")
+	writeFile(t, path, good)
+	if out, _ := daemonCommand("ready", "--config", path).Output(); strings.Contains(string(out), "channel-fails") ||
+		strings.Contains(string(out), "still runs") {
+		t.Errorf("ready after a test of other settings:\n%s", out)
+	}
+	wantOutput(t, "address XA-O1 bell=new --config "+path, exitOK, "bell=new")
+	writeFile(t, path, strings.NewReplacer("'bell'", "'gong'", "officer = []", "").Replace(good)+
+		"[[officer]]\nname = 'XA-O1'\naddresses = { gong = 'old' }\n")
+	for verb, exit := range map[string]int{"check": exitOK, "reload": exitOK, "ready": exitStopped} {
+		wantOutput(t, verb+" --config "+path, exit, "hotlined address XA-O1 gong=ADDRESS")
+	}
+}
+
+// Promise: neither a node's leftover folder nor a program that is only installed passes for the node.
+func TestWhatIsNotTheRunningNodeIsNamed(t *testing.T) {
+	l, cfg := systemdLayout{config: filepath.Join(t.TempDir(), "hotlined.toml")}, &config.Config{Node: "XA-1"}
+	installed, leftover := filepath.Join(filepath.Dir(l.config), "XA-1", "hotlined.toml"), filepath.Join(t.TempDir(), "copy")
+	if err := os.Mkdir(filepath.Dir(installed), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, installed, "")
+	writeFile(t, leftover, "")
+	if same, other := l.warningsOfCopy(cfg, installed), l.warningsOfCopy(cfg, leftover); same != nil || other == nil {
+		t.Errorf("the service's file: %q; a copy: %q", same, other)
+	}
+	r := &ready.Report{Node: "XA-1", Programs: []ready.Program{{Node: "XA-1", Build: hotline.Build{Version: "other"}}}}
+	if warningsOfOtherProgram(r) == nil {
+		t.Error("a node of another version passes in silence")
 	}
 }
 

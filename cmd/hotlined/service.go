@@ -80,6 +80,18 @@ func (l systemdLayout) loadConfigAt(path string) (*config.Config, error) {
 	return cfg, err
 }
 
+// warningsOfCopy returns a warning if the node of the configuration at path is installed as a
+// service with another one, as when the folder that it was started from is still there.
+func (l systemdLayout) warningsOfCopy(cfg *config.Config, path string) []string {
+	installed := filepath.Join(filepath.Dir(l.config), cfg.Node, filepath.Base(l.config))
+	theirs, err := os.Stat(installed)
+	if ours, _ := os.Stat(path); err != nil || os.SameFile(ours, theirs) {
+		return nil
+	}
+	return []string{fmt.Sprintf("the service hotlined@%s uses %s, not %s: name that file, and do not run this copy",
+		cfg.Node, installed, path)}
+}
+
 func isFileMissing(path string) bool {
 	_, err := os.Stat(path)
 	return errors.Is(err, fs.ErrNotExist)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/sleep"
@@ -38,6 +39,9 @@ func newTestPageCmd(path *string) *cobra.Command {
 			cfg, file, err := packaged.findAndLoadConfig(*path)
 			if err != nil {
 				return err
+			}
+			if !service.Inside() {
+				printWarnings(c.OutOrStdout(), packaged.warningsOfCopy(cfg, file))
 			}
 			// The test opens no key, so the systemd credential with the passphrase need not exist.
 			cfg.Keys.Passphrase = ""
@@ -228,6 +232,10 @@ func endTestIncidents(ctx context.Context, out io.Writer, channels *page.Pager, 
 // tellRunningNode passes on which channels and addresses have passed their tests, so that ready
 // shows a failure.
 func tellRunningNode(ctx context.Context, out io.Writer, cfg *config.Config, passed map[testPage]bool) {
+	if runsWithOtherSettings(ctx, cfg) {
+		fmt.Fprintln(out, "note: ready does not count these results, because the node runs with other settings")
+		return
+	}
 	ctx, cancel := context.WithTimeout(ctx, changeQueryTimeout)
 	defer cancel()
 	// Successes go last: one shows that a refused address is not the fault of the whole channel.

@@ -2,11 +2,13 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ready"
 )
 
 // versionFile, in the data directory, holds a versionRecord. Releases before 0.6 wrote none.
@@ -59,4 +61,16 @@ func hasLog(data string) bool {
 
 func wasLatelyUpgraded(data string) bool {
 	return time.Since(readVersionRecord(data).Upgraded) < goingBackPeriod
+}
+
+// warningsOfOtherProgram returns a warning if the node that wrote the report does not run this
+// program, as after an upgrade that did not restart it.
+func warningsOfOtherProgram(r *ready.Report) []string {
+	for _, p := range r.Programs {
+		if p.Node == r.Node && p.Build != hotline.ThisBuild() {
+			return []string{fmt.Sprintf("node %s still runs %s, but this program is %s: "+
+				"to finish the change of version, restart the node once hotlined check passes", p.Node, p.Build, hotline.ThisBuild())}
+		}
+	}
+	return nil
 }

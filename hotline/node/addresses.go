@@ -25,3 +25,7 @@ func PagedOfficers(cfg *config.Config) ([]config.Officer, error) {
 	}
 	return addresses.Saved(cfg, directories)
 }
+
+// StrandedAddresses returns a warning for each change of SetAddresses that the renaming of a
+// channel may have undone. The node need not run.
+func StrandedAddresses(cfg *config.Config) []string { return addresses.Stranded(cfg) }

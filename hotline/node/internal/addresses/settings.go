@@ -145,3 +145,23 @@ func Saved(cfg *config.Config, directories []*hotline.SignedDirectory) ([]config
 	s, err := load(cfg.Data)
 	return withoutRemoved(s.over(cfg), directories), err
 }
+
+// Stranded returns a warning for each officer whose saved address is for a channel that cfg lacks,
+// while one from cfg is in use: after a channel is renamed, that may be the one which was replaced.
+func Stranded(cfg *config.Config) (warnings []string) {
+	s, _ := load(cfg.Data) // Saved reports the error
+	for _, o := range cfg.Officers {
+		lost := slices.IndexFunc(s, func(x setting) bool {
+			_, err := findChannel(cfg, x.Channel)
+			return x.Officer == o.Name && x.Channel != "" && err != nil
+		})
+		for _, channel := range slices.Sorted(maps.Keys(o.Addresses)) {
+			if lost >= 0 && !slices.ContainsFunc(s, func(x setting) bool { return x.Officer == o.Name && x.Channel == channel }) {
+				warnings = append(warnings, fmt.Sprintf("the address of %[1]s was changed on the page channel %[2]s, which "+
+					"this node lacks; on %[3]s it uses that of the [[officer]] table, which may be the old one: "+
+					"set the right one with hotlined address %[1]s %[3]s=ADDRESS", o.Name, s[lost].Channel, channel))
+			}
+		}
+	}
+	return warnings
+}
