@@ -18,7 +18,7 @@ var notCrawled = byWay(map[string]string{
 		POST /withdraw/{instrument}/{id}, POST /telephoned/{instrument}/{party}, POST /test/{instrument},
 		hotline codebook, hotline man, hotline lock, hotline line, hotline ready, hotline withdraw, hotline triage dismiss,
 		hotline-audit man, hotline-audit version, hotlined man, hotlined version, hotlined address, hotlined check,
-		hotlined found, hotlined import, hotlined ready, hotlined test-page`,
+		hotlined found, hotlined import, hotlined ready, hotlined reload, hotlined test-page`,
 	"handles keys and documents": `hotline setup, hotline party init, hotline documents import,
 		hotline convention finish, hotline convention new, hotline convention show, hotline convention sign,
 		hotline convention verify, hotline directory new, hotline directory show, hotline directory sign,
