@@ -239,7 +239,8 @@ func TestPageDrawsALargeCase(t *testing.T) {
 	}
 	_, figure, _ := strings.Cut(pageOf(t, audited(t, w.exports()...)), `<figure class="timeline`)
 	figure, _, _ = strings.Cut(figure, "</figure>")
-	wantText(t, figure, "<bdi>XT</bdi>", "not shown as acknowledged: XA, XB<", "XR to XJ", " later<", `class="continues"`)
+	wantText(t, figure, ">XR</bdi>", ">&#43;17</bdi>", ", XT", "not shown as acknowledged: XA, XB<",
+		"XR to XJ", " later<", `class="continues"`)
 	if n := strings.Count(figure, "deadline missed: supplement"); n != 1 {
 		t.Errorf("one deadline towards many parties is drawn %d times", n)
 	}
