@@ -247,7 +247,7 @@ var layers = []layer{
 		"hotline/schema", "ops/indicators", "ops/sensor", "ops/officer/internal/", "ops/internal/prose",
 		"ops/internal/hitrules"}},
 	{"ops/officer/report", []string{"hotline", "hotline/casefile", "hotline/timeline",
-		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view", "ops/officer/internal/policy"}},
+		"hotline/codebook", "hotline/desk", "ops/indicators", "ops/officer/view", "ops/internal/prose"}},
 	{"ops/officer/terminal", []string{"hotline", "hotline/codebook", "hotline/desk", "ops/ceremony",
 		"ops/officer/view", "ops/officer/internal/policy", "ops/internal/prose"}},
 	{"ops/officer", []string{"hotline", "hotline/casefile",
@@ -257,7 +257,7 @@ var layers = []layer{
 	{"ops/console", []string{"hotline", "hotline/schema", "hotline/casefile", "hotline/timeline",
 		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
-	{"ops/internal/prose", []string{"hotline", "hotline/casefile", "hotline/codebook"}},
+	{"ops/internal/prose", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/schema"}},
 	{"ops/internal/reading", []string{"hotline", "crypto/keys", "ops/strict"}},
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
 	{"ops/", []string{"hotline", "hotline/casefile",

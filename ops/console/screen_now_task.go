@@ -40,11 +40,7 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 	case of.Header != nil:
 		t.Headline = p.Headline(of.Header, of.Body, i.Party())
 		t.Retracted = of.ShowsRetraction() && i.isRetracted(of.Case, of.Header.From, of.Subject)
-		if h := of.Header; (h.Disposition != 0 || h.Confirms != 0) && (of.Class == hotline.DutyAcknowledge || of.Signer != "") {
-			if t.Outcomes = r.headerBulletPoints(h); omitIfGeneratedText(view.TextOf(of.Body), view.LanguageOf(of.Body), h) == "" {
-				t.Words = ""
-			}
-		}
+		r.addOutcomes(&t)
 	case of.Class == hotline.DutyAcknowledge:
 		t.Headline = r.translate("from-unread", "party", p.PartyName(of.Peer))
 	default:
@@ -113,6 +109,18 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 		}
 	}
 	return t
+}
+
+// addOutcomes says the result of a reply or a confirmation that the officer has to sign for, in
+// place of a text that only repeats it.
+func (r *request) addOutcomes(t *task) {
+	h := t.Header
+	if h.Disposition == 0 && h.Confirms == 0 || t.Class != hotline.DutyAcknowledge && t.Signer == "" {
+		return
+	}
+	if t.Outcomes = r.headerBulletPoints(h); omitIfGeneratedText(view.TextOf(t.Body), view.LanguageOf(t.Body), h) == "" {
+		t.Words = ""
+	}
 }
 
 // addTrouble says what has gone wrong with a task's statement, and whom to telephone about it.

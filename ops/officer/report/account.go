@@ -126,7 +126,11 @@ func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
 	case c.Opening == nil:
 		return ""
 	}
-	return p.Text("report.subject", "title", codebook.WithoutIsolates(p.title(c)))
+	subject := p.Text("report.subject", "title", codebook.WithoutIsolates(p.title(c)))
+	if victims == nil || !casefile.IsAlert(c.File.Subject().Kind) && len(c.File.Subject().Requests) == 0 {
+		return subject
+	}
+	return sentences(subject, p.Text("report.affected", "parties", p.PartyNames(victims)))
 }
 
 func (p *page) measures(f *casefile.File, facts *hotline.Facts) string {
@@ -189,7 +193,7 @@ func (p *page) request(q *casefile.Request, result hotline.Result, what string) 
 func (p *page) course(c *view.ReportCase) (lead, rest string) {
 	var said, unknown []string
 	var heard, silent []hotline.Party
-	for _, w := range c.Words { // those that say "continues" come first
+	for _, w := range c.Words { // those whose traffic continues come first
 		switch {
 		case slices.Contains(heard, w.Victim):
 		case w.Unknown && !w.Known():
@@ -210,20 +214,25 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 		rest = p.Text("report.now-silent", "parties", p.PartyNames(silent))
 	}
 	if rest = sentences(rest, cmp.Or(unknown...)); said == nil {
-		return p.reportedState(c.File), rest
+		return p.reportedState(c.File, nil), rest
 	}
-	return sentences(said...), sentences(p.reportedState(c.File), rest)
+	return sentences(said...), sentences(p.reportedState(c.File, c.Words[0].Statement), rest)
 }
 
-// reportedState returns the state of the event in the newest report that stands, or "".
-func (p *page) reportedState(f *casefile.File) string {
+// reportedState returns the state of the event in the newest report that stands, or "". It says
+// if the report is older than a victim's word, which may be nil.
+func (p *page) reportedState(f *casefile.File, word *casefile.Statement) string {
 	for _, x := range slices.Backward(withoutRestatements(f)) {
 		state := cmp.Or(view.FactsOf(x.Body), new(hotline.Facts)).State
 		if progress, ok := x.Body.(*hotline.Progress); ok {
 			state = progress.State
 		}
 		if f.Withdrawal(x) == nil && casefile.IsReport(x.Kind) && state != 0 {
-			return p.tell("report.now-state", x, "what", p.Fact("state", int(state)))
+			key := codebook.Key("report.now-state")
+			if word != nil && x.Signed() < word.Signed() {
+				key = "report.now-state-before"
+			}
+			return p.tell(key, x, "what", p.Fact("state", int(state)))
 		}
 	}
 	return ""

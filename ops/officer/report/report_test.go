@@ -33,8 +33,7 @@ func TestAFloodIsCounted(t *testing.T) {
 	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
 		t.Fatal(err)
 	}
-	_, said, _ := strings.Cut(page.String(), `id="said"`)
-	shown := strings.Count(said, "<q ")
+	shown := strings.Count(page.String(), "<q ")
 	for _, want := range []string{"We object.", "Do not restart.", "Message 199.", fmt.Sprintf("statements: %d<", 250-shown)} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("no %q in:\n%s", want, &page)

@@ -105,7 +105,7 @@ func (p *page) saying(e *view.Entry, corrects *casefile.Correction, corrected bo
 		what = append(what, p.Text("console.talk-unproven"))
 	}
 	for _, row := range p.Fields().AddSaid(h, e.Body).Rows {
-		if slices.Contains(decisions, row.Label) {
+		if slices.Contains(decisions, row.Label) && corrects == nil {
 			what = append(what, strings.NewReplacer(".\n", ". ", "\n", "; ").Replace(row.Value))
 		} else if row.Label == "proposed" {
 			what = append(what, row.Name+" "+row.Value)
@@ -115,7 +115,7 @@ func (p *page) saying(e *view.Entry, corrects *casefile.Correction, corrected bo
 		}
 	}
 	if what = append(what, p.replyDetails(e.Body)...); corrects != nil {
-		if what = append(what, prose.Correction(p.Book, corrects)[0]); x.weight > minor {
+		if what = append(what, prose.Correction(p.Book, corrects)...); x.weight > minor {
 			x.weight = grave
 		}
 	}
@@ -126,7 +126,7 @@ func (p *page) saying(e *view.Entry, corrects *casefile.Correction, corrected bo
 	} else if x.Words == "" {
 		x.Words = codebook.WithoutIsolates(p.FirstWords(e.Body))
 	}
-	x.What = p.number(e.InCase()) + p.statusPrefix(h.Status) + p.List(what)
+	x.What = p.number(e.InCase()) + p.statusPrefix(h.Status) + join(what...)
 	x.Words = strings.Join(strings.Fields(view.OneLine(x.Words)), " ")
 	for _, ack := range e.ReadBy[:min(len(e.ReadBy), 2)] {
 		at := minute(ack.Time())

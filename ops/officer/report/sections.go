@@ -66,6 +66,9 @@ func (p *page) addSections() {
 	}
 	decide := &section{ID: "decide", Heading: p.Text("report.decide", "party", p.PartyName(r.Party)),
 		Lines: p.taskLines(r.Ours), most: 8}
+	if r.Since == 0 {
+		decide.Lines = append(decide.Lines, p.standingOrders(&r.Cases[0])...)
+	}
 	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"), Lines: p.taskLines(r.Theirs), most: 4}
 	p.Lead = slices.DeleteFunc([]*section{happened, cases, last, decide, wait, marked},
 		func(s *section) bool { return s != happened && s != decide && s.Lines == nil })
@@ -148,15 +151,34 @@ func (p *page) standing(c *view.ReportCase) string {
 		}
 		names = append(names, name)
 	}
-	return join(p.List(names)+others(len(c.Parties)), p.Text(stateNames[c.State]), p.owner(c))
+	stage := p.Text(stateNames[c.State])
+	if c.State == view.CaseSettled && c.Movers != nil {
+		stage = "" // no deadline runs, but something is owed
+	}
+	return join(p.List(names)+others(len(c.Parties)), stage, p.owner(c))
 }
 
-// owner names the owner of a case, unless the officer who prints it cannot know of one.
+// owner names the owner of a case, if it has one.
 func (p *page) owner(c *view.ReportCase) string {
-	if c.Notebook.Owner == "" && !p.report.KeepsNotes {
+	if c.Notebook.Owner == "" {
 		return ""
 	}
 	return p.OwnerLine(c.Notebook.Owner)
+}
+
+// standingOrders returns what we must do in a case although no task says so: defend against an
+// attack of which we were warned, and see a request through that we have passed on.
+func (p *page) standingOrders(c *view.ReportCase) (lines []*line) {
+	if c.State == view.CaseOpen && slices.ContainsFunc(c.Words, func(w casefile.Word) bool {
+		return w.Victim == p.report.Party && w.Says != hotline.TrafficEnded && !c.File.TakenBack() &&
+			casefile.IsAlert(c.File.Subject().Kind) && c.File.Subject().From == w.To
+	}) {
+		lines = append(lines, &line{Text: p.Text("console.step-act", "label", p.Label)})
+	}
+	if c.Move.Do == "stop" && p.passedOn(c) != "" && !slices.Contains(c.Movers, p.report.Party) {
+		lines = append(lines, &line{Text: p.Text("report.pass-back", "parties", p.PartyNames(c.Movers))})
+	}
+	return lines
 }
 
 // noteLines returns the notes of the period, the newest first.

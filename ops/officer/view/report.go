@@ -20,7 +20,7 @@ type Report struct {
 	// Ours is what our party must do, and Theirs what it waits for, the most urgent first.
 	Ours, Theirs []Task
 	Notes        bool // the page shows our internal notes
-	KeepsNotes   bool // the officer may read notes, and so knows if a case has no owner
+	KeepsNotes   bool // the officer may read notes
 
 	// Unproven holds the statements whose signatures do not verify.
 	Unproven []hotline.ID
