@@ -122,10 +122,9 @@ func (p *page) checkReport() {
 	p.t.Helper()
 	for selector, wanted := range map[string][]string{
 		"#label":    {"TLP:RED"},
-		"main":      {"Flood on <b>hospitals</b>"},
+		"main":      {"Flood on <b>hospitals</b>", ultimatum},
 		"#marked":   {"DISPUTED by XB"},
 		"#decide":   {"Acknowledge (XB) · call for consultations", "Send the final report"},
-		"#last":     {ultimatum},
 		"#said":     {"a clinic of ours", "corrected later", "✓ XB"},
 		"#left-out": {"statements: "},
 	} {

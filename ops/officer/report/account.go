@@ -238,7 +238,7 @@ func (p *page) reportedState(f *casefile.File, word *casefile.Statement) string 
 	return ""
 }
 
-// passedOn names the states to which we have passed on a request of the case.
+// passedOn names the states to which we have passed on a request of the case, with their answer.
 func (p *page) passedOn(c *view.ReportCase) string {
 	var to []hotline.Party
 	for _, l := range c.Linked {
@@ -249,7 +249,11 @@ func (p *page) passedOn(c *view.ReportCase) string {
 	if to == nil {
 		return ""
 	}
-	return p.Text("report.passed-on", "from", p.PartyName(p.report.Party), "to", p.PartyNames(to))
+	text := p.Text("report.passed-on", "from", p.PartyName(p.report.Party), "to", p.PartyNames(to))
+	if f := c.Further; f != nil && slices.ContainsFunc(f.Requests(), func(q *casefile.Request) bool { return q.Answer != nil }) {
+		return sentences(text, p.requests(f))
+	}
+	return text
 }
 
 // nextMove says who must act next, and how.

@@ -63,8 +63,12 @@ func (p *page) fit(picture *timeline.Timeline) {
 		room -= p.fitSection(s, size)
 	}
 	least := leastForSayings
+	// Before the timeline goes, the table gives up what the reader has been told already.
+	p.yields = len(picture.Acts) > 0 && p.Points == recordSize
 	if len(p.Said) == 0 {
 		least = -heading
+	} else if p.yields {
+		least = 0
 	}
 	for room < least { // the longest list loses its last line
 		p.crowded = true
@@ -92,7 +96,7 @@ func (p *page) fitSection(s *section, size float64) (height float64) {
 		height += heightOf(x.Lead, x.Text, size*accountScale)
 	}
 	width, most := pageWidth/size-timeColumn, mostLinesOfItem
-	if s.ID == "last" {
+	if s.ID == "last" || s.ID == "cases" {
 		most = mostLinesOfLastWords
 	}
 	for _, l := range s.Lines {
@@ -138,7 +142,7 @@ func (p *page) fitSayings(width, room float64) {
 		}
 		if take(need) {
 			x.rows, days[day] = rows, true
-		} else if x.weight >= urgent {
+		} else if x.weight >= urgent && !(x.told && p.yields) {
 			p.crowded = true
 		}
 	}

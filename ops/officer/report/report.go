@@ -72,6 +72,7 @@ type page struct {
 	left   leftOut
 	// crowded is set if the sheet has no room for a line of a list, or for a grave statement.
 	crowded bool
+	yields  bool // see fit
 }
 
 // leftOut counts what the page does not show.

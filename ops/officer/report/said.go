@@ -25,6 +25,7 @@ type saying struct {
 	from       hotline.Party
 	at         hotline.Time
 	weight     weight
+	told       bool // the first sentences and the timeline say what it is
 	last       bool // it is among the last words of each side
 	translated bool // What ends with the translation of Words
 	rows       int  // lines that the page gives it
@@ -84,6 +85,7 @@ func (p *page) saying(e *view.Entry, corrects *casefile.Correction, corrected bo
 	retracted := e.Retracted && !corrected
 	h := &e.Header
 	x := &saying{from: h.From, at: e.Time(), Time: minute(e.Time())[11:], Route: string(h.From), Retracted: retracted, weight: p.weigh(e)}
+	x.told = casefile.IsAlert(h.Kind) || len(h.Requests)+len(h.Outcomes) > 0
 	if n := len(h.To); n > 2 {
 		x.Route += "→" + string(h.To[0]) + "…"
 	} else if n > 0 {

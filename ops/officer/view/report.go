@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 )
 
 // Report is what a printed page says about one case, or about a period of the watch.
@@ -34,6 +35,8 @@ type Report struct {
 type ReportCase struct {
 	*Case
 	Opening *Entry // the statement that gives the case its title; nil if it cannot be read
+	// Further is the case in which we have passed on a request of this one, or nil.
+	Further *casefile.File
 }
 
 // CaseTitle returns the title of the case whose subject is a statement. reader is the officer's

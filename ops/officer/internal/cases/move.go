@@ -37,8 +37,11 @@ func nextMove(c *view.Case, self hotline.Party, further []hotline.Party) ([]hotl
 	if confirming != nil {
 		return history.SortedParties(confirming), view.CaseAction{Do: "confirm"}
 	}
-	if parties, move := owing(slices.DeleteFunc(slices.Clone(c.Owed), isReportDuty), self); parties != nil {
-		return parties, move
+	notOursToRead := func(d desk.DutyView) bool { return d.Class != hotline.DutyAcknowledge }
+	for _, later := range []func(desk.DutyView) bool{notOursToRead, isReportDuty} {
+		if parties, move := owing(slices.DeleteFunc(slices.Clone(c.Owed), later), self); parties != nil {
+			return parties, move
+		}
 	}
 	if n := slices.IndexFunc(c.Next, func(a view.CaseAction) bool { return a.Do != "duty" && a.Form != 0 }); n >= 0 {
 		return []hotline.Party{self}, view.CaseAction{Do: "form", Form: c.Next[n].Form}

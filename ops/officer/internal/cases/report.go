@@ -53,10 +53,10 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 	return r, s.finishReport(ctx, r, a, func(t *view.Task) bool { return belongsTo(c, &t.DutyView) })
 }
 
-// belongsTo reports whether a duty is one of a case, or is owed to us for a request that we have
-// passed on from it.
+// belongsTo reports whether an item is one of a case, or of a request that we have passed on from
+// it.
 func belongsTo(c *view.Case, d *desk.DutyView) bool {
-	return d.Case != nil && (*d.Case == c.ID || view.WhoOwes(d.Class) == view.Theirs &&
+	return d.Case != nil && (*d.Case == c.ID ||
 		slices.ContainsFunc(c.Linked, func(l view.LinkedCase) bool { return l.How == "passed-on" && l.ID == *d.Case }))
 }
 
@@ -129,7 +129,9 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 		}
 	}
 	// Only the whole case tells its stage for certain.
-	slices.SortStableFunc(r.Cases, func(a, b view.ReportCase) int { return compareOpen(&a.CaseSummary, &b.CaseSummary) })
+	slices.SortStableFunc(r.Cases, func(a, b view.ReportCase) int {
+		return cmp.Or(compareGravity(&a.CaseSummary, &b.CaseSummary), cmp.Compare(b.Changed, a.Changed))
+	})
 	var talk []CaseEntry
 	for _, it := range listed.Items {
 		if rules := it.Kind.Rules(); it.Case == nil && it.Code == "" && rules.Class == hotline.ByOfficers &&
@@ -150,14 +152,16 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 	return r, s.finishReport(ctx, r, &o.Agenda, func(*view.Task) bool { return true })
 }
 
-// compareOpen puts ACTUAL cases first, and among them the open ones.
-func compareOpen(a, b *view.CaseSummary) int {
+// compareGravity orders cases by status, the open ones first, by precedence, and then those first
+// whose traffic goes on.
+func compareGravity(a, b *view.CaseSummary) int {
 	rank := func(c *view.CaseSummary) int { return slices.Index([]bool{c.State == view.CaseOpen, true}, true) }
-	return cmp.Or(cmp.Compare(a.Status, b.Status), rank(a)-rank(b))
+	return cmp.Or(cmp.Compare(a.Status, b.Status), rank(a)-rank(b), cmp.Compare(a.Precedence, b.Precedence),
+		min(1, len(b.Continues))-min(1, len(a.Continues)))
 }
 
 // rankCases returns the cases of some statements, the marked ones, and those whose traffic goes on:
-// as in compareOpen, then by precedence, then the marked, then the newest.
+// as in compareGravity, then the marked, then the newest.
 func (s *Reporter) rankCases(items []desk.InboxItem, status *desk.StatusView, marked []view.MarkedCase) (ids []hotline.CaseID) {
 	var index Index
 	index.indexStatements(items)
@@ -178,11 +182,10 @@ func (s *Reporter) rankCases(items []desk.InboxItem, status *desk.StatusView, ma
 		if i < 0 {
 			i, list = len(list), append(list, view.CaseSummary{ID: *d.Case, Status: d.Status, Precedence: hotline.Routine})
 		}
-		list[i].State = view.CaseOpen
+		list[i].State, list[i].Continues = view.CaseOpen, []hotline.Party{d.Peer}
 	}
 	slices.SortStableFunc(list, func(a, b view.CaseSummary) int {
-		return cmp.Or(compareOpen(&a, &b), cmp.Compare(a.Precedence, b.Precedence),
-			cmp.Compare(min(1, len(b.Marks)), min(1, len(a.Marks))))
+		return cmp.Or(compareGravity(&a, &b), cmp.Compare(min(1, len(b.Marks)), min(1, len(a.Marks))))
 	})
 	for _, c := range list {
 		ids = append(ids, c.ID)
@@ -204,6 +207,16 @@ func (s *Reporter) addReportCase(ctx context.Context, r *view.Report, index *Ind
 	if len(c.Entries) > 0 && c.Entries[0].Time() >= r.Since {
 		r.MoreStatements += c.Older
 	}
+	for _, l := range c.Linked {
+		if l.How != "passed-on" || x.Further != nil { // the newest
+			continue
+		}
+		further, err := s.History(ctx, l.ID)
+		if err != nil {
+			return err
+		}
+		x.Further, r.TLP = further.File, hotline.StrictestTLP(r.TLP, further.StrictestLabel())
+	}
 	r.Cases, r.Incomplete = append(r.Cases, x), r.Incomplete || c.Incomplete || c.AddressesCut
 	return nil
 }
@@ -214,7 +227,8 @@ func (s *Reporter) finishReport(ctx context.Context, r *view.Report, a *view.Age
 	if err != nil && !failure.IsSingleStatementError(err) {
 		return err
 	}
-	r.Party, r.Officer, r.Made, r.TLP = s.Party(), s.Self.Name, s.Time(), hotline.TLPAmber
+	r.Party, r.Officer, r.Made = s.Party(), s.Self.Name, s.Time()
+	r.TLP = hotline.StrictestTLP(r.TLP, hotline.TLPAmber)
 	if r.KeepsNotes = s.MayKeepNotes(); r.Notes && !r.KeepsNotes {
 		return failure.Refuse(hotline.CodeDenied, "make the report without notes", "%s cannot read notes", s.Self.Name)
 	}
