@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,7 +24,7 @@ func (p *page) account(c *view.ReportCase) []paragraph {
 	if f == nil || f.Opening() == nil {
 		return nil
 	}
-	facts := newestFacts(f)
+	facts := p.newestFacts(f)
 	course, others := p.course(c)
 	move, stage := p.nextMove(c), ""
 	if c.State != view.CaseOpen {
@@ -38,16 +39,63 @@ func sentences(list ...string) string {
 	return strings.Join(slices.DeleteFunc(list, func(s string) bool { return s == "" }), " ")
 }
 
-// newestFacts returns the facts of the newest report that stands, or else of the case's subject.
-func newestFacts(f *casefile.File) *hotline.Facts {
-	facts := new(hotline.Facts)
+// told is a report, with the parties for which it is the newest of its sort.
+type told struct {
+	*casefile.Statement
+	readers []hotline.Party
+}
+
+// newestTo returns, for each reader, the newest report that stands and has something. Each victim
+// gets reports of its own, so what one was told says nothing of another. Readers whose reports are
+// the same in that respect share the newest of them, and that of all comes first.
+func newestTo(f *casefile.File, self hotline.Party, has func(*casefile.Statement) string) (list []told) {
+	seen, edits := map[hotline.Party]bool{}, f.Edits()
+	for _, x := range slices.Backward(withoutRestatements(f)) {
+		if !casefile.IsReport(x.Kind) || f.Withdrawal(x) != nil && edits[x.ID] == nil || has(x) == "" {
+			continue
+		}
+		for _, to := range x.To {
+			if seen[to] || x.From != self && to != self {
+				continue
+			}
+			n := slices.IndexFunc(list, func(t told) bool { return t.From == x.From && has(t.Statement) == has(x) })
+			if seen[to] = true; n < 0 {
+				n, list = len(list), append(list, told{Statement: x})
+			}
+			list[n].readers = append(list[n].readers, to)
+			slices.Sort(list[n].readers)
+		}
+	}
+	return list
+}
+
+// newestFacts returns the facts of the newest report that stands, or else of the case's subject. It
+// leaves out the event and the measures if the readers were told different ones.
+func (p *page) newestFacts(f *casefile.File) *hotline.Facts {
+	var facts hotline.Facts
 	for _, x := range withoutRestatements(f) {
 		// An inquiry has facts too, but they are only what its author asks about.
 		if own := view.IncidentFactsOf(x.Body); own != nil && (x == f.Subject() || casefile.IsReport(x.Kind) && f.Withdrawal(x) == nil) {
-			facts = own
+			facts = *own
 		}
 	}
-	return facts
+	if len(p.factsTo(f, p.event)) > 1 {
+		facts.Nature, facts.Incident, facts.Category = 0, 0, 0
+	}
+	if len(p.factsTo(f, func(f *hotline.Facts) string { return fmt.Sprint(f.Taken) })) > 1 {
+		facts.Taken = nil
+	}
+	return &facts
+}
+
+// factsTo is newestTo for one of the facts. A report that has facts, but not this one, counts.
+func (p *page) factsTo(f *casefile.File, fact func(*hotline.Facts) string) []told {
+	return newestTo(f, p.report.Party, func(x *casefile.Statement) string {
+		if facts := view.IncidentFactsOf(x.Body); facts != nil {
+			return ":" + fact(facts)
+		}
+		return ""
+	})
 }
 
 // withoutRestatements returns the statements that say something new. A restatement is logged after
@@ -117,7 +165,17 @@ func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
 	if c.File.Origin(p.report.Party) != (hotline.ID{}) {
 		victims = nil // we ask on behalf of another state
 	}
-	what := p.List(p.TranslateCodes("sector", facts.Sectors))
+	sectors := func(f *hotline.Facts) string { return p.List(p.TranslateCodes("sector", f.Sectors)) }
+	what := sectors(facts)
+	if each := p.factsTo(c.File, sectors); len(each) > 1 {
+		var list []string
+		for _, t := range each[:min(len(each), mostParties)] {
+			if own := sectors(view.IncidentFactsOf(t.Body)); own != "" {
+				list = append(list, p.Text("report.target-in", "sector", own, "parties", p.PartyNames(t.readers)))
+			}
+		}
+		return sentences(append(list, p.Text("report.affected", "parties", p.PartyNames(victims)))...)
+	}
 	switch {
 	case what != "" && victims != nil:
 		return p.Text("report.target-in", "sector", what, "parties", p.PartyNames(victims))
@@ -219,23 +277,32 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 	return sentences(said...), sentences(p.reportedState(c.File, c.Words[0].Statement), rest)
 }
 
-// reportedState returns the state of the event in the newest report that stands, or "". It says
-// if the report is older than a victim's word, which may be nil.
+// reportedState returns the state of the event in the newest report that stands, or "". It names the
+// readers if they were told different states, and says if a report is older than a victim's word,
+// which may be nil.
 func (p *page) reportedState(f *casefile.File, word *casefile.Statement) string {
-	for _, x := range slices.Backward(withoutRestatements(f)) {
-		state := cmp.Or(view.FactsOf(x.Body), new(hotline.Facts)).State
+	state := func(x *casefile.Statement) string {
+		code := cmp.Or(view.FactsOf(x.Body), new(hotline.Facts)).State
 		if progress, ok := x.Body.(*hotline.Progress); ok {
-			state = progress.State
+			code = progress.State
 		}
-		if f.Withdrawal(x) == nil && casefile.IsReport(x.Kind) && state != 0 {
-			key := codebook.Key("report.now-state")
-			if word != nil && x.Signed() < word.Signed() {
-				key = "report.now-state-before"
-			}
-			return p.tell(key, x, "what", p.Fact("state", int(state)))
+		if code == 0 {
+			return ""
+		}
+		return p.Fact("state", int(code))
+	}
+	var list []string
+	each := newestTo(f, p.report.Party, state)
+	for _, t := range each {
+		key := codebook.Key("report.now-state")
+		if word != nil && t.Signed() < word.Signed() {
+			key = "report.now-state-before"
+		}
+		if list = append(list, p.tell(key, t.Statement, "what", state(t.Statement))); len(each) > 1 {
+			list[len(list)-1] = p.PartyNames(t.readers) + ": " + list[len(list)-1]
 		}
 	}
-	return ""
+	return sentences(list...)
 }
 
 // passedOn names the states to which we have passed on a request of the case, with their answer.

@@ -2,6 +2,8 @@ package report
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -139,7 +141,7 @@ func TestCorrectionHasTheLastWord(t *testing.T) {
 	c.Addresses = []indicators.Listing{{State: indicators.Added, Row: hotline.TrafficRow{Source: source}},
 		{State: indicators.Retracted, Row: hotline.TrafficRow{Source: source, Target: "203.0.113.91"}}}
 	var page strings.Builder
-	err := Write(&page, &view.Report{TLP: hotline.TLPAmber, Cases: []view.ReportCase{{Case: c}}}, codebook.Open(codebook.English))
+	err := Write(&page, &view.Report{Party: "XA", TLP: hotline.TLPAmber, Cases: []view.ReportCase{{Case: c}}}, codebook.Open(codebook.English))
 	if got := page.String(); err != nil || !strings.Contains(got, "ongoing") || strings.Count(got, source) != 1 {
 		t.Errorf("%v:\n%s", err, got)
 	}
@@ -164,6 +166,32 @@ func TestRefusalMayComeFromTheTrail(t *testing.T) {
 		r := &view.Report{Party: "XB", TLP: hotline.TLPAmber, Cases: []view.ReportCase{{Case: c}}}
 		if err := Write(&page, r, codebook.Open(codebook.English)); err != nil || !strings.Contains(page.String(), want) {
 			t.Errorf("no %q, error %v:\n%s", want, err, &page)
+		}
+	}
+}
+
+// Promise: what one victim was told is not said of another.
+func TestEachVictimKeepsItsOwnFacts(t *testing.T) {
+	c := &view.Case{CaseSummary: view.CaseSummary{State: view.CaseOpen, Status: hotline.Actual}}
+	code := func(field, name string) uint8 { return uint8(slices.Index(hotline.FactCodes[field], name) + 1) }
+	facts := func(sector, state string) hotline.Facts {
+		return hotline.Facts{Sectors: []uint16{uint16(code("sector", sector))}, State: code("state", state)}
+	}
+	c.File = casefile.New(c.ID, []casefile.Statement{
+		{ID: hotline.ID{1}, Kind: hotline.KindAlert, From: "XA", To: []hotline.Party{"XB", "XC"}, Time: 1,
+			Body: &hotline.Alert{Facts: facts("health", "ongoing")}},
+		{ID: hotline.ID{2}, Kind: hotline.KindFinal, From: "XA", To: []hotline.Party{"XC"}, Time: 2,
+			Body: &hotline.Final{Facts: facts("energy", "ended")}}})
+	c.Words = c.File.Words("XA")
+	var page strings.Builder
+	r := &view.Report{Party: "XA", TLP: hotline.TLPAmber, Cases: []view.ReportCase{{Case: c}}}
+	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
+		t.Fatal(err)
+	}
+	text := codebook.WithoutIsolates(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(page.String(), ""))
+	for _, want := range []string{`health[^.]* of XB\.`, `energy[^.]* of XC\.`, `XB: XA [^.]*ongoing`, `XC: XA [^.]*ended`} {
+		if !regexp.MustCompile(want).MatchString(text) {
+			t.Errorf("no %s in:\n%s", want, text)
 		}
 	}
 }

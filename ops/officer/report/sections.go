@@ -108,7 +108,7 @@ func (p *page) incident(c *view.ReportCase) string {
 	if c.File == nil {
 		return ""
 	}
-	facts := newestFacts(c.File)
+	facts := p.newestFacts(c.File)
 	return join(p.event(facts), p.List(p.TranslateCodes("sector", facts.Sectors)))
 }
 
