@@ -69,8 +69,8 @@ func (x *standing) apply(v desk.ShowView) *desk.ShowView {
 	return &v
 }
 
-// fetchWordsAfterPhrase returns the victims' words after a statement that may hold our word as a phrase.
-// It only gives a hint, and the statement has been sent, so an error is dropped.
+// fetchWordsAfterPhrase returns the victims' words after a statement that may hold our word as a
+// phrase. It only gives a hint, and the statement has been sent, so an error is dropped.
 func (s *session) fetchWordsAfterPhrase(st *hotline.Statement) []casefile.Word {
 	if st.Header.Kind != hotline.KindInformation || st.Header.Confirms != 0 {
 		return nil

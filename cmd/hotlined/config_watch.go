@@ -157,9 +157,9 @@ func runsWithOtherSettings(ctx context.Context, cfg *config.Config) bool {
 	})
 }
 
-// warnAboutRunningNode prints a warning if the node runs and its file has changed since it was read,
-// and one for each of its findings with one of these codes. A check sees the files as they are now,
-// and must not pass in silence over what the node still reports.
+// warnAboutRunningNode prints a warning if the node runs and its file has changed since it was
+// read, and one for each of its findings with one of these codes. A check sees the files as they
+// are now, and must not pass in silence over what the node still reports.
 func warnAboutRunningNode(ctx context.Context, out io.Writer, cfg *config.Config, codes ...ready.Code) {
 	report := reportOfRunningNode(ctx, cfg)
 	printWarnings(out, warningsOfOtherProgram(report))

@@ -62,7 +62,8 @@ func wantReloads(t *testing.T, path string) {
 }
 
 // wantEditsKeptApart edits the file of a running node that has the channel bell. A test of settings
-// that are not loaded says nothing about the node, and a renamed channel loses no address in silence.
+// that are not loaded says nothing about the node, and a renamed channel loses no address in
+// silence.
 func wantEditsKeptApart(t *testing.T, path string) {
 	t.Helper()
 	good := readFile(t, path)
@@ -81,7 +82,8 @@ func wantEditsKeptApart(t *testing.T, path string) {
 	}
 }
 
-// Promise: neither a node's leftover folder nor a program that is only installed passes for the node.
+// Promise: neither a node's leftover folder nor a program that is only installed passes for the
+// node.
 func TestWhatIsNotTheRunningNodeIsNamed(t *testing.T) {
 	l, cfg := systemdLayout{config: filepath.Join(t.TempDir(), "hotlined.toml")}, &config.Config{Node: "XA-1"}
 	installed, leftover := filepath.Join(filepath.Dir(l.config), "XA-1", "hotlined.toml"), filepath.Join(t.TempDir(), "copy")

@@ -47,8 +47,8 @@ func TestTheAskerHasTheLastWord(t *testing.T) {
 	}
 }
 
-// Promise: only a victim's newest phrase or confirmation is its word, no report or retraction of the
-// warner outweighs it, and an end is not shown as known while a later message is unread.
+// Promise: only a victim's newest phrase or confirmation is its word, no report or retraction of
+// the warner outweighs it, and an end is not shown as known while a later message is unread.
 func TestTheVictimHasTheLastWord(t *testing.T) {
 	convention := new(hotline.SignedConvention)
 	convention.Parties = []hotline.Member{{Party: "XA"}, {Party: "XB"}}

@@ -81,8 +81,8 @@ func (f *File) Edits() map[hotline.ID]*Correction {
 	return edits
 }
 
-// Added returns what a follow-up lists for the first time: values as in [Listed], and "SOURCE → TARGET"
-// for a new target of a known source. It returns nil if an earlier report cannot be read.
+// Added returns what a follow-up lists for the first time: values as in [Listed], and "SOURCE →
+// TARGET" for a new target of a known source. It returns nil if an earlier report cannot be read.
 func (f *File) Added(x *Statement) (values []string) {
 	if !IsReport(x.Kind) || IsAlert(x.Kind) {
 		return nil

@@ -15,7 +15,8 @@ type Request struct {
 	Answers []*Statement
 	// Answer is the last answer that stands, or else the newest interim one, or nil.
 	Answer *Statement
-	// Confirmation is the asker's newest word on the traffic that stands, or nil. It may be a phrase.
+	// Confirmation is the asker's newest word on the traffic that stands, or nil. It may be a
+	// phrase.
 	Confirmation *Statement
 	// Delivered is set if a statement that stands says that the assistance was delivered.
 	Delivered bool

@@ -82,7 +82,8 @@ type Step struct {
 	About *Statement   // what Form refers to; it may be in a linked case
 	Since hotline.Time // when the step arose
 	Duty  hotline.Duty // of Replace: what we owe or await
-	// Sealed is set if the step gives away a phrase, which only those may learn who can read bodies.
+	// Sealed is set if the step gives away a phrase, which only those may learn who can read
+	// bodies.
 	Sealed bool
 }
 

@@ -156,8 +156,8 @@ func (f *File) Continues(self hotline.Party) (victims []hotline.Party) {
 	return sortedSet(victims)
 }
 
-// Confirmable returns the victim's inquiry about which the ledger takes a confirmation, or nil. That
-// needs a reply, even one that was retracted.
+// Confirmable returns the victim's inquiry about which the ledger takes a confirmation, or nil.
+// That needs a reply, even one that was retracted.
 func (f *File) Confirmable(victim, to hotline.Party) *Statement {
 	if x := f.line(victim, to).inquiry; x != nil && f.request(x, to).Answers != nil {
 		return x

@@ -208,8 +208,8 @@ type InboxItem struct {
 	Issued      hotline.Time         `cbor:"17,keyasint,omitempty" json:"-"`
 	Disposition hotline.Disposition  `cbor:"18,keyasint,omitempty" json:"-"`
 	Confirms    hotline.Confirmation `cbor:"19,keyasint,omitempty" json:"-"`
-	// These are sent only for InboxRequest.Phrases. Read is set if the node has opened the body, and
-	// Phrase if that holds one of the two phrases about the traffic.
+	// These are sent only for InboxRequest.Phrases. Read is set if the node has opened the body,
+	// and Phrase if that holds one of the two phrases about the traffic.
 	Requests []hotline.Request    `cbor:"20,keyasint,omitempty" json:"-"`
 	Phrase   hotline.Confirmation `cbor:"21,keyasint,omitempty" json:"-"`
 	Read     bool                 `cbor:"22,keyasint,omitempty" json:"-"`

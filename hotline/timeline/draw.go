@@ -184,7 +184,8 @@ type painter struct {
 type pair struct{ from, to hotline.Party }
 
 // layLanes gives the parties their lanes in alphabetical order. Among many, those that only receive
-// share the last lane. If the others are still too many, those that speak of the traffic come first.
+// share the last lane. If the others are still too many, those that speak of the traffic come
+// first.
 func (p *painter) layLanes(acts []Act) {
 	rank := map[hotline.Party]int{}
 	for _, a := range acts {

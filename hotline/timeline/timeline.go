@@ -62,8 +62,8 @@ const (
 	Rejected
 )
 
-// Of returns the timeline of a case. The phrases about the traffic are sealed, so that of an auditor
-// has only the confirmations.
+// Of returns the timeline of a case. The phrases about the traffic are sealed, so that of an
+// auditor has only the confirmations.
 func Of(f *casefile.File) *Timeline {
 	// A correction reads as one edit, and leaves the warning standing.
 	corrections, parts := map[*casefile.Statement]bool{}, map[*casefile.Statement]bool{}

@@ -33,9 +33,9 @@ var (
 // casesPerSeed is so low that the text of a handover has room for all.
 const casesPerSeed = 5
 
-// Promise: whatever the parties report, correct, retract, request, confirm and write, show, status, the
-// desk's lists, the handover, the report, the exports and the auditor tell the same of a case, and
-// none lacks an open duty of the ledger. The step heavy of .ci/run plays 1,000 cases.
+// Promise: whatever the parties report, correct, retract, request, confirm and write, show, status,
+// the desk's lists, the handover, the report, the exports and the auditor tell the same of a case,
+// and none lacks an open duty of the ledger. The step heavy of .ci/run plays 1,000 cases.
 func TestReadersOfACaseAgree(t *testing.T) {
 	quick.Omit(t, "plays many random cases")
 	t.Parallel()
@@ -324,8 +324,8 @@ func (c *playedCase) checkStage(all *overviews, report *view.Report, unfinished 
 	c.want("named in the handover", strings.Contains(handover, c.name), open || work)
 }
 
-// Promise: a peer that calls itself a victim in 200 cases fills one row of Now once we have answered,
-// and that row is the last.
+// Promise: a peer that calls itself a victim in 200 cases fills one row of Now once we have
+// answered, and that row is the last.
 func TestRestingStepsAreOneRow(t *testing.T) {
 	quick.Omit(t, "plays 200 cases")
 	t.Parallel()

@@ -219,8 +219,8 @@ func TestSystemMarksSilentNode(t *testing.T) {
 	b.Until("/system", `XA-3</bdi> <b class="badge bad">Does not answer`).Has("A node does not answer.", "XA-2</bdi></li>")
 }
 
-// Promise: equally urgent cards are in the order of their deadlines, and an acknowledgement is "just
-// done" for a minute.
+// Promise: equally urgent cards are in the order of their deadlines, and an acknowledgement is
+// "just done" for a minute.
 func TestNowListsByDeadline(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "L1")

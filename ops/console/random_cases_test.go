@@ -328,8 +328,8 @@ func (c *playedCase) write() {
 	c.moves[len(c.moves)-1].phrase = says
 }
 
-// lastWord returns the victim's newest word on the traffic, or an empty move. A party that was never
-// warned is a victim only while an inquiry of it stands.
+// lastWord returns the victim's newest word on the traffic, or an empty move. A party that was
+// never warned is a victim only while an inquiry of it stands.
 func (c *playedCase) lastWord() (last *move, says hotline.Confirmation) {
 	last, inquiries := &move{Statement: new(hotline.Statement)}, c.standing(hotline.KindInquiry)
 	for _, m := range c.standing(hotline.KindInformation, hotline.KindText) {

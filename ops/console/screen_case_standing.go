@@ -177,8 +177,8 @@ func (p threadOfCase) nextMove(r *request, self hotline.Party) (parties []hotlin
 	return p.Movers, what
 }
 
-// victimButtons offers our words to each party that has warned us, or that we have asked to act. They
-// stay after the case has closed, because the warner's report does not end an attack.
+// victimButtons offers our words to each party that has warned us, or that we have asked to act.
+// They stay after the case has closed, because the warner's report does not end an attack.
 func (p threadOfCase) victimButtons(i *conventionSession) (list []victimButtons) {
 	if p.Status == hotline.Test || !i.maySign(hotline.KindText) {
 		return nil

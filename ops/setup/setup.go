@@ -206,8 +206,9 @@ func (c *Ceremony) runSteps(ctx context.Context) (*Result, error) {
 	return r, err
 }
 
-// checkNotInsideAParty stops people who mean to go on with a party, but run setup inside its folder,
-// from making a second root key. A script is only warned, because it may rely on such a folder.
+// checkNotInsideAParty stops people who mean to go on with a party, but run setup inside its
+// folder, from making a second root key. A script is only warned, because it may rely on such a
+// folder.
 func (c *Ceremony) checkNotInsideAParty() error {
 	dir, err := filepath.Abs(c.Dir)
 	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {

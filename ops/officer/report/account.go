@@ -17,8 +17,8 @@ import (
 // mostRequests limits the sentences about requests in an account.
 const mostRequests = 2
 
-// account tells a case in three paragraphs: what was attacked, whether it goes on, and who must act.
-// But for a title, it uses only codes, so it is in the reader's language.
+// account tells a case in three paragraphs: what was attacked, whether it goes on, and who must
+// act. But for a title, it uses only codes, so it is in the reader's language.
 func (p *page) account(c *view.ReportCase) []paragraph {
 	f := c.File
 	if f == nil || f.Opening() == nil {
@@ -277,9 +277,9 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 	return sentences(said...), sentences(p.reportedState(c.File, c.Words[0].Statement), rest)
 }
 
-// reportedState returns the state of the event in the newest report that stands, or "". It names the
-// readers if they were told different states, and says if a report is older than a victim's word,
-// which may be nil.
+// reportedState returns the state of the event in the newest report that stands, or "". It names
+// the readers if they were told different states, and says if a report is older than a victim's
+// word, which may be nil.
 func (p *page) reportedState(f *casefile.File, word *casefile.Statement) string {
 	state := func(x *casefile.Statement) string {
 		code := cmp.Or(view.FactsOf(x.Body), new(hotline.Facts)).State

@@ -61,8 +61,8 @@ func (c *cases) read() (failed error) {
 	return failed
 }
 
-// mayHaveSteps reports whether a case has an inquiry, a retraction, or a warning with words that may
-// be its victim's.
+// mayHaveSteps reports whether a case has an inquiry, a retraction, or a warning with words that
+// may be its victim's.
 func mayHaveSteps(known []ledger.Known) bool {
 	has := func(is func(hotline.Kind) bool) bool {
 		return slices.ContainsFunc(known, func(x ledger.Known) bool { return is(x.Kind) })
@@ -108,8 +108,8 @@ func (c *cases) fileOf(k *ledger.Case, self hotline.Party) (_ *casefile.File, fa
 }
 
 // bodyOf opens our own reports and replies, which say what we have listed and where a trail leads,
-// and what may hold a victim's word. It returns nil if the key is missing, which is a finding of its
-// own.
+// and what may hold a victim's word. It returns nil if the key is missing, which is a finding of
+// its own.
 func (c *cases) bodyOf(st *hotline.Statement, self hotline.Party) hotline.Body {
 	h, sealed := &st.Header, st.SealedPart()
 	ours := h.From == self && (casefile.IsReport(h.Kind) || len(h.Outcomes) > 0)

@@ -22,8 +22,8 @@ import (
 
 // TestChannels tests each page channel once a day until ctx ends, and saves the times in the data
 // directory. Followers test too; otherwise a dead channel would be noticed only when it is needed.
-// After a start or a reload, a channel is tested at once if it is failing, its settings have changed
-// since its last test, or its certificate may have been renewed.
+// After a start or a reload, a channel is tested at once if it is failing, its settings have
+// changed since its last test, or its certificate may have been renewed.
 func (pg *Pager) TestChannels(ctx context.Context, fatal func(error)) {
 	for ctx.Err() == nil {
 		pg.mu.Lock()

@@ -122,8 +122,8 @@ func casesOfCorrections(alarms []view.Task, waiting map[hotline.CaseID][]desk.Du
 	return list
 }
 
-// foldCorrections makes one alarm of each correction, and finds what is new in a follow-up. The parts
-// of a correction whose case it cannot read now stay single.
+// foldCorrections makes one alarm of each correction, and finds what is new in a follow-up. The
+// parts of a correction whose case it cannot read now stay single.
 func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting map[hotline.CaseID][]desk.DutyView,
 	last *view.Agenda) {
 	a.Files = history.Files{}

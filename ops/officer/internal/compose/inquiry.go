@@ -68,7 +68,8 @@ func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
 			m.sayAsPhrase()
 		}
 	}
-	// That the traffic continues is as urgent as the inquiry or warning. Its end need not wake anyone.
+	// That the traffic continues is as urgent as the inquiry or warning. Its end need not wake
+	// anyone.
 	if says == hotline.TrafficContinues && in.Precedence == 0 && about != nil {
 		m.Precedence = min(m.Precedence, about.Precedence)
 	}

@@ -38,8 +38,8 @@ func Command(s *casefile.Step) string {
 	return "hotline show " + id
 }
 
-// NeedsCase reports whether an alarm may be about a follow-up or a part of a correction, so that its
-// case is worth reading.
+// NeedsCase reports whether an alarm may be about a follow-up or a part of a correction, so that
+// its case is worth reading.
 func NeedsCase(t *view.Task) bool {
 	return t.Class == hotline.DutyAcknowledge && t.Case != nil && t.Header != nil &&
 		(t.Header.Reason == "mistaken" || t.Header.Kind == hotline.KindSupplement ||
