@@ -89,7 +89,7 @@ func TestTerminalShowsAllThatNeedsAPerson(t *testing.T) {
 		d.run("XB-R1", "release", d.draft("XB-O1", "retract", alert, "--reason", "mistaken", "--text", "No worm.",
 			"--releaser", "XB-R1", "--precedence", "ROUTINE"))
 		d.shows(d.run("XA-L1", "status"), "Acknowledge", "RETRACTED", "A worm in the port.")
-		d.shows(d.report("XA-L1", "status"), `id="decide"`, "Acknowledge", "RETRACTED", `id="marked"`)
+		d.shows(d.report("XA-L1", "status"), `id="decide"`, "Acknowledge", "RETRACTED", `!id="marked"`)
 		frame, lines := d.watch("XA-L1", "en")
 		d.shows(frame, "RETRACTED", "A worm in the port.")
 		d.shows(lines, "RETRACTED")

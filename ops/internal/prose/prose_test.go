@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -57,11 +59,16 @@ func TestAWrongTagIsNotRepeated(t *testing.T) {
 // Other parties recognise a phrase by its words, and a releaser's desk compares a correction's.
 func TestSignedWordingNeverChanges(t *testing.T) {
 	sum := sha256.New()
-	for _, k := range slices.Concat(slices.Sorted(slices.Values(Phrases[:20])), written) {
+	for _, k := range slices.Concat(slices.Sorted(slices.Values(Phrases[:20])), written[:6]) {
 		fmt.Fprintln(sum, k, English(k))
 	}
 	if got := fmt.Sprintf("%x", sum.Sum(nil)[:8]); got != "526b39d36421b2f2" {
 		t.Errorf("the English wording has changed (%s): add a new text at the end instead", got)
+	}
+	if English("write.stop-question") != "Please stop the harmful traffic that this case is about, and tell us the outcome." ||
+		English("phrase.continues") != casefile.Phrase(hotline.TrafficContinues) ||
+		English("phrase.stopped") != casefile.Phrase(hotline.TrafficEnded) {
+		t.Error("the English wording of a victim's word has changed")
 	}
 	for _, k := range codebook.Open(codebook.English).Keys() {
 		if strings.HasPrefix(string(k), "phrase.") && !slices.Contains(Phrases, k) {

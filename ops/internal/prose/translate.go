@@ -28,7 +28,7 @@ func English(k codebook.Key, args ...string) string {
 
 // written lists the texts that the program puts into statements in the language of its desk.
 var written = []codebook.Key{"write.seen-question", "write.seen-some", "write.onward-question",
-	"write.stop-question", "write.restatement", "write.wrongly-lists", "write.refused-further"}
+	"write.restatement", "write.wrongly-lists", "write.refused-further", "write.stop-question"}
 
 // pattern matches a text of the codebook with any values in its slots.
 type pattern struct {
