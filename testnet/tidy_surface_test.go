@@ -16,7 +16,7 @@ import (
 // and templates need them exported.
 var releasedNames = map[string]int{
 	"crypto/token/tokentest": 7,
-	"hotline/codebook":       58,
+	"hotline/codebook":       60,
 	"hotline/desk":           211,
 	"hotline/files":          16,
 	"hotline/hotlinetest":    81,
@@ -27,7 +27,7 @@ var releasedNames = map[string]int{
 	"hotline/replica":        53,
 	"hotline/sleep":          3,
 	"hotline/store":          41,
-	"ops/card":               14,
+	"ops/card":               15,
 	"ops/ceremony":           133,
 	"ops/config":             57,
 	"ops/console":            6,

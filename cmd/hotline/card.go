@@ -26,7 +26,12 @@ func newCardCmd(a *app) *cobra.Command {
 			"  tried = 2026-11-01           # last successful try\n" +
 			"  seat = \"technical\"           # or diplomatic; left out: both\n\n" +
 			"A number that was not tried within the contacts term of the convention is marked. When all of your own were tried, say so in the next\n" +
-			"directory (confirmed).",
+			"directory (confirmed).\n\n" +
+			"names.toml, beside it, gives the states names on cards, at both desks and in printed reports:\n\n" +
+			"  [names]\n" +
+			"  XB = \"Name\"                  # shown as Name (XB); at most 40 characters\n" +
+			"  [in.fr]                      # other names for one language; may be left out\n" +
+			"  XB = \"Nom\"",
 		Args: cobra.MaximumNArgs(1),
 	}
 	page := cmd.Flags().Bool("html", false,

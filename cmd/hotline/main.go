@@ -39,6 +39,7 @@ type app struct {
 	// act keeps the group's answers for the running command; nil if it keeps none.
 	act    *desk.Act
 	dialer desk.Dialer
+	book   *codebook.Book // see readerCodebook
 
 	in         io.Reader
 	lines      *bufio.Reader // buffered standard input, created at the first prompt

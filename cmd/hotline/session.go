@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -178,12 +179,19 @@ func sentStatementJSON(x *view.Sent) map[string]any {
 // languageVariable names the environment variable with the reader's language. --lang overrides it.
 const languageVariable = "HOTLINE_LANG"
 
-// readerCodebook returns the texts in the reader's language.
+// readerCodebook returns the texts in the reader's language, with our names for the states.
 func (a *app) readerCodebook() *codebook.Book {
-	if l, ok := codebook.ParseLanguage(a.lang); ok {
-		return codebook.Open(l)
+	l, ok := codebook.ParseLanguage(a.lang)
+	if !ok {
+		l = codebook.English
 	}
-	return codebook.Open(codebook.English)
+	if a.book == nil || a.book.Language() != l {
+		var err error
+		if a.book, err = card.NamedBook(a.home, l); err != nil {
+			a.printWarning(err)
+		}
+	}
+	return a.book
 }
 
 // checkLanguage refuses a language that has no translation.

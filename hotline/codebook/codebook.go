@@ -21,6 +21,8 @@ import (
 	"sync"
 
 	"github.com/pelletier/go-toml/v2/unstable"
+
+	"example.org/hotline/hotline"
 )
 
 //go:embed text/*.toml
@@ -65,6 +67,8 @@ type Book struct {
 	texts    map[Key]string
 	keys     func() []Key // sorted
 	reviewed string       // digest that a reviewer recorded in the translation file
+
+	names map[hotline.Party]string // see WithNames
 }
 
 var books = func() map[Language]func() *Book {
@@ -192,9 +196,13 @@ func (b *Book) Text(k Key, args ...string) string {
 
 func (b *Book) placeholderValue(name string, args []string) string {
 	for i := 0; i+1 < len(args); i += 2 {
-		if args[i] == name {
-			return b.Isolate(args[i+1])
+		if args[i] != name {
+			continue
 		}
+		if slices.Contains(partySlots, name) {
+			return b.Isolate(b.Named(args[i+1]))
+		}
+		return b.Isolate(args[i+1])
 	}
 	return "{" + name + "}"
 }

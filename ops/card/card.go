@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/officer"
 )
@@ -28,6 +29,8 @@ type Deck struct {
 	Docs     *ceremony.Documents
 	Contacts []Contact
 	Now      hotline.Time
+
+	english *codebook.Book // has the names for the cards in plain text; may be nil
 }
 
 // Open loads a Deck from an officer's home directory.
@@ -37,6 +40,9 @@ func Open(home string, now time.Time) (*Deck, error) {
 		return nil, err
 	}
 	d := &Deck{Self: hotline.Party(settings.Party), Docs: docs, Now: hotline.Time(now.UnixMilli())}
+	if d.english, err = NamedBook(home, codebook.English); err != nil {
+		return nil, err
+	}
 	d.Contacts, err = readOwnAndReceivedContacts(home)
 	return d, err
 }
@@ -65,6 +71,14 @@ func (d *Deck) Pick(args []string) ([]Card, error) {
 			"%s only observes: there is nothing to do without a line to it", p)
 	}
 	return []Card{d.plainTextOutageCard(p)}, nil
+}
+
+// named returns a party's code, with its name if it has one.
+func (d *Deck) named(p hotline.Party) string {
+	if d.english == nil {
+		return string(p)
+	}
+	return d.english.Named(string(p))
 }
 
 // conventionInForce returns the version of the convention that is in force when the cards are

@@ -10,14 +10,14 @@ import (
 )
 
 func (d *Deck) headerLines(title string) []string {
-	return []string{title, strings.Repeat("=", len(title)),
+	return []string{title, strings.Repeat("=", view.Width(title)),
 		fmt.Sprintf("Printed %s, directory %d of %s, convention version %d.", view.Clock(d.Now),
 			d.Docs.Directory(d.Self).Number, d.Self,
 			d.conventionInForce().Version), ""}
 }
 
 func (d *Deck) plainTextDutyCard() Card {
-	title := fmt.Sprintf("DUTY CARD of %s: it rings", d.Self)
+	title := fmt.Sprintf("DUTY CARD of %s: it rings", d.named(d.Self))
 	t := d.terms()
 	lines := append(d.headerLines(title),
 		"1. LOOK. Is it [!] ACTUAL, [~] EXERCISE or [-] TEST? The same steps for each.",
@@ -59,7 +59,7 @@ func (d *Deck) plainTextDutyCard() Card {
 }
 
 func (d *Deck) plainTextOutageCard(p hotline.Party) Card {
-	title := fmt.Sprintf("OUTAGE CARD of %s for %s: the line is dead", d.Self, p)
+	title := fmt.Sprintf("OUTAGE CARD of %s for %s: the line is dead", d.Self, d.named(p))
 	lines := append(d.headerLines(title),
 		"1. WHAT IS DEAD? Ours: call our own house below. Theirs, or the way between: 2.",
 		"     hotline status",

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"time"
 
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/sleep"
 )
 
@@ -29,7 +28,7 @@ func (c *Console) bellLoop(ctx context.Context) {
 // ringIfNoBrowserListens rings if something waits and no window listens. It prints each reason
 // once.
 func (c *Console) ringIfNoBrowserListens() {
-	bell, now, b := &c.bell, c.Now(), codebook.Open(c.Language)
+	bell, now, b := &c.bell, c.Now(), c.in(c.Language).book
 	listens := c.subscribers.count() > 0 && now.Sub(time.UnixMilli(bell.heard.Load())).Abs() < listenerTimeout
 	a := c.currentAlarmSoundState(b)
 	if listens || a.Ring == "" {

@@ -42,7 +42,7 @@ func (r *request) pageToPrint(made *view.Report) (*response, error) {
 	book := r.Book
 	made.Summary = r.PostFormValue("summary") // posted, so that it stays out of the browser's history
 	if l, ok := codebook.ParseLanguage(r.FormValue("in")); ok {
-		book = codebook.Open(l)
+		book = r.console.in(l).book
 	}
 	version := func(l codebook.Language, notes bool) string {
 		q := url.Values{"in": {string(l)}}

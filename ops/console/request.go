@@ -82,10 +82,10 @@ const languageCookie = "language"
 func (c *Console) codebookFor(r *http.Request) *codebook.Book {
 	if cookie, err := r.Cookie(languageCookie); err == nil {
 		if l, ok := codebook.ParseLanguage(cookie.Value); ok {
-			return codebook.Open(l)
+			return c.in(l).book
 		}
 	}
-	return codebook.Open(c.Language)
+	return c.in(c.Language).book
 }
 
 // translateFormText returns a text from the codebook's group "write".

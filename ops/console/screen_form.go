@@ -96,7 +96,7 @@ func (d *formPage) addPreview(r *request, i *conventionSession, answers officer.
 	if u == nil {
 		return nil
 	}
-	rows := u.AddRows(newLocalTimeFields(codebook.Open(d.Preview.Language)), i.Documents).Rows
+	rows := u.AddRows(newLocalTimeFields(r.console.in(d.Preview.Language).book), i.Documents).Rows
 	return r.renderPreview(&d.Preview, &u.Whole().Header, u.Body, rows)
 }
 

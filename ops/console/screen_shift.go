@@ -60,25 +60,36 @@ func shiftView(r *request) (*response, error) {
 		if p.Status == nil {
 			continue
 		}
-		s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
-			Hits: p.Status.Triage, TLP: hotline.TLPAmber}
-		s.addCasesAndConversations(r, i, p.Status)
-		for _, it := range view.AttentionFromStatus(p.Status).Items {
-			if it.Cause == "log-lost" {
-				s.Unwatched = append(s.Unwatched, r.formatter().Trouble(&it)+". "+r.formatter().Advice(&it))
-			}
+		s := r.newShift(i, p)
+		// The summary is signed, so it has the codes of states alone.
+		plain, quoted := *r, s
+		plain.Book = codebook.Open(r.Language())
+		if plain.Book != r.Book {
+			quoted = plain.newShift(i, p)
 		}
-		err := p.Lost
-		if err == nil {
-			err = s.addQuestionsAndDrafts(r, i, p.Status)
-		}
-		if err != nil {
-			s.Failure = officer.Explain(err)
-		}
-		s.Summary = s.draftHandoverText(r)
+		s.Summary, s.TLP = quoted.draftHandoverText(&plain), quoted.TLP
 		list = append(list, s)
 	}
 	return &response{Name: "shift", Title: r.translate("shift"), Data: list}, nil
+}
+
+func (r *request) newShift(i *conventionSession, p cachedStatus) *shift {
+	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
+		Hits: p.Status.Triage, TLP: hotline.TLPAmber}
+	s.addCasesAndConversations(r, i, p.Status)
+	for _, it := range view.AttentionFromStatus(p.Status).Items {
+		if it.Cause == "log-lost" {
+			s.Unwatched = append(s.Unwatched, r.formatter().Trouble(&it)+". "+r.formatter().Advice(&it))
+		}
+	}
+	err := p.Lost
+	if err == nil {
+		err = s.addQuestionsAndDrafts(r, i, p.Status)
+	}
+	if err != nil {
+		s.Failure = officer.Explain(err)
+	}
+	return s
 }
 
 func (s *shift) addCasesAndConversations(r *request, i *conventionSession, status *desk.StatusView) {

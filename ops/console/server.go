@@ -27,7 +27,7 @@ func Open(o Options) (*Console, error) {
 		return nil, errors.New("a console needs a session")
 	}
 	c := &Console{Options: o, lock: newIdleLock(o.Lock, o.Now), confirmations: &confirmations{now: o.Now},
-		previewedWarnings: &confirmations{now: o.Now}, unsent: newUnsentForms(o.Home)}
+		previewedWarnings: &confirmations{now: o.Now}, unsent: newUnsentForms(o.Home), in: eachLanguage(o.openTranslation)}
 	c.unsent.hidden = c.isKeyRefused
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
@@ -135,7 +135,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show viewFunc)
 		return
 	}
 	var page strings.Builder
-	if err := templatesIn[in.Language()]()[v.Name].ExecuteTemplate(&page, "base.html", c.newBaseLayout(in, v)); err != nil {
+	if err := c.in(in.Language()).views()[v.Name].ExecuteTemplate(&page, "base.html", c.newBaseLayout(in, v)); err != nil {
 		c.Warn(err)
 		c.auth.writeRefusal(w, r, http.StatusInternalServerError, "broken-view")
 		return

@@ -145,11 +145,7 @@ var stateNames = map[view.CaseState]codebook.Key{view.CaseOpen: "console.case-op
 func (p *page) standing(c *view.ReportCase) string {
 	var names []string
 	for _, party := range c.Parties[:min(len(c.Parties), mostParties)] {
-		name := p.PartyName(party)
-		if name != string(party) {
-			name += " (" + p.Isolate(string(party)) + ")" // the table has only the codes
-		}
-		names = append(names, name)
+		names = append(names, p.PartyName(party))
 	}
 	stage := p.Text(stateNames[c.State])
 	if c.State == view.CaseSettled && c.Movers != nil {

@@ -14,7 +14,7 @@ import (
 // QuestionLines returns a question in two lines: its id, its author and its first words, then its
 // closing time and its count.
 func (p *Sheet) QuestionLines(questionWithVotes *view.Counted) []string {
-	return []string{p.Short(strings.Join([]string{questionWithVotes.ID.Short(), p.Isolate(string(questionWithVotes.From)),
+	return []string{p.Short(strings.Join([]string{questionWithVotes.ID.Short(), p.party(questionWithVotes.From),
 		p.Formatter().FirstWords(questionWithVotes.Asks)},
 		"  "), 0),
 		"    " + p.Label("closes") + " " + p.Clock(questionWithVotes.Count.Closes) + "; " + p.Formatter().VoteSummary(questionWithVotes.Count)}
@@ -22,15 +22,15 @@ func (p *Sheet) QuestionLines(questionWithVotes *view.Counted) []string {
 
 // FileLine returns a line for a file: statement, author, arrived part, label and name.
 func (p *Sheet) FileLine(f *desk.FileView) string {
-	return p.Short(strings.Join([]string{f.Statement.Short(), p.Isolate(string(f.From)), p.Formatter().FormatDownloadProgress(f),
+	return p.Short(strings.Join([]string{f.Statement.Short(), p.party(f.From), p.Formatter().FormatDownloadProgress(f),
 		p.Isolate(f.TLP.String()), p.bidiIsolatedLine(f.Name)}, "  "), 0)
 }
 
 // ItemLine returns a statement of the inbox as one line.
 func (p *Sheet) ItemLine(it *desk.InboxItem) string {
-	route := string(it.From)
+	route := p.Named(string(it.From))
 	if len(it.To) > 0 {
-		route += "→" + view.JoinParties(it.To)
+		route += "→" + p.Named(view.JoinParties(it.To))
 	}
 	parts := []string{p.Sign(it.Status) + " " + p.Isolate(it.ID.Short()), p.Isolate(p.Clock(it.Time)),
 		p.Column("direction", p.Word(codebook.Directions, string(it.Direction))) + " " +
@@ -87,7 +87,7 @@ func (p *Sheet) DraftLine(h *hotline.Header, id hotline.ID, since hotline.Time, 
 func (p *Sheet) DutyLine(d *desk.DutyView, now hotline.Time) string {
 	line := Pad(p.Say("duty", "duty", p.Duty(d.Class)), 26) + " " + p.Isolate(d.Subject.Short())
 	if d.Peer != "" {
-		line += " " + p.Isolate(string(d.Peer))
+		line += " " + p.party(d.Peer)
 	}
 	line += p.Formatter().DutySeatSuffix(d.Seat)
 	if d.Status != 0 {
@@ -129,7 +129,7 @@ func (p *Sheet) EventLine(e *desk.Event) string {
 		add(p.Say("of", "party", string(e.From)))
 	}
 	if e.Peer != "" && e.Peer != e.From {
-		add(p.Isolate(string(e.Peer)))
+		add(p.party(e.Peer))
 	}
 	if e.Duty != 0 {
 		add(p.Say("duty", "duty", p.Duty(e.Duty)) + p.Formatter().DutySeatSuffix(e.Seat))
@@ -176,7 +176,7 @@ func (p *Sheet) WriteSent(x *view.Sent) {
 		fmt.Fprintf(p, "%s %s is signed and kept on this machine  %s\n", h.Kind, v.ID, p.Signed(h.Status))
 		for i := range x.Files {
 			f := &x.Files[i]
-			fmt.Fprintf(p, "  give this file to %s: %s\n", f.To, view.OneLine(f.File))
+			fmt.Fprintf(p, "  give this file to %s: %s\n", p.party(f.To), view.OneLine(f.File))
 			if f.Post != nil && *f.Post != "" {
 				fmt.Fprintf(p, "  the address of %s: %s\n", f.To, view.OneLine(*f.Post))
 			}
@@ -192,7 +192,7 @@ func (p *Sheet) WriteSent(x *view.Sent) {
 		if p.Verbose {
 			fmt.Fprintf(p, "  tendered to %s as number %d\n", q.To, q.N)
 		} else {
-			fmt.Fprintf(p, "  on its way to %s\n", q.To)
+			fmt.Fprintf(p, "  on its way to %s\n", p.party(q.To))
 		}
 	}
 }
@@ -200,10 +200,10 @@ func (p *Sheet) WriteSent(x *view.Sent) {
 // PictureLine formats one party's weekly counts of sensor events as a line.
 func (p *Sheet) PictureLine(x *view.PartyPicture) string {
 	if x.Unreadable != "" {
-		return p.Isolate(string(x.Party)) + "  " + p.Say("seen-unread", "why", x.Unreadable)
+		return p.party(x.Party) + "  " + p.Say("seen-unread", "why", x.Unreadable)
 	}
 	if x.Picture == nil {
-		return p.Isolate(string(x.Party)) + "  " + p.Say("seen-unsent")
+		return p.party(x.Party) + "  " + p.Say("seen-unsent")
 	}
-	return p.Isolate(string(x.Party)) + "  " + strings.Join(p.Formatter().FormatEventCounts(x.Picture.Seen), "; ")
+	return p.party(x.Party) + "  " + strings.Join(p.Formatter().FormatEventCounts(x.Picture.Seen), "; ")
 }

@@ -164,6 +164,9 @@ func (p *Sheet) headerColumns(precedence hotline.Precedence, s hotline.Status, k
 // it.
 func (p *Sheet) bidiIsolatedLine(text string) string { return p.Isolate(view.OneLine(text)) }
 
+// party returns a party's code, with its name if it has one.
+func (p *Sheet) party(code hotline.Party) string { return p.Isolate(p.Named(string(code))) }
+
 // Sign returns the symbol of a status (ACTUAL, EXERCISE or TEST), in that status's colour.
 func (p *Sheet) Sign(exerciseStatus hotline.Status) string {
 	return p.Paint(exerciseStatus, p.Isolate(codebook.MarkOf(exerciseStatus).Sign))

@@ -44,9 +44,9 @@ func (p *Fields) AddVoteResult(votes *hotline.Count, now hotline.Time) *Fields {
 		switch {
 		case x.State != hotline.StandNoVote:
 		case x.Position == nil:
-			voteless = append(voteless, p.Isolate(string(x.Party)))
+			voteless = append(voteless, p.Isolate(p.PartyName(x.Party)))
 		default:
-			voteless = append(voteless, p.Isolate(string(x.Party))+": "+p.formatChoice(x.Position))
+			voteless = append(voteless, p.Isolate(p.PartyName(x.Party))+": "+p.formatChoice(x.Position))
 		}
 	}
 	if len(voteless) > 0 {

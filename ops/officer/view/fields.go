@@ -62,7 +62,7 @@ func (p *Fields) AddStatement(docs *ceremony.Documents, st *hotline.Statement, b
 	if p.Language() != codebook.English {
 		p.addUntranslatedValue("codes", fmt.Sprintf("%s %s %s %s", h.Kind, h.Status, h.Precedence, h.TLP))
 	}
-	p.addUntranslatedValue("from", string(h.From))
+	p.addUntranslatedValue("from", p.PartyName(h.From))
 	if len(h.To) > 0 {
 		p.addLabelledRow("to", p.Parties(h.To))
 	}
@@ -264,7 +264,7 @@ func (p *Fields) addLogPositions(v *desk.ShowView) {
 		if !p.Plain {
 			stage = p.Say("addressee", "stage", stage, "sequence", decimal(a.Sequence))
 		}
-		p.addRow("", p.Isolate(string(a.Party)), stage)
+		p.addRow("", p.Isolate(p.PartyName(a.Party)), stage)
 	}
 	command := "  (" + p.Isolate("hotline ack "+v.Item.ID.Short()) + ")"
 	if p.NoAck {

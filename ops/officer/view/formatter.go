@@ -51,12 +51,12 @@ func (p *Formatter) Clock(t hotline.Time) (timestamp string) {
 	return Clock(t) + local.Format(" (15:04 MST)")
 }
 
-// Parties joins the codes of the given parties into one text.
+// Parties joins the given parties into one text.
 func (p *Formatter) Parties(list []hotline.Party) string {
 	if !p.Compact {
-		return p.Isolate(strings.Join(hotline.Strings(list), ", "))
+		return p.Isolate(p.Named(strings.Join(hotline.Strings(list), ", ")))
 	}
-	return p.Isolate(JoinParties(list))
+	return p.Isolate(p.Named(JoinParties(list)))
 }
 
 // FormatAwaitedSeats returns a phrase that names the seats, diplomatic or technical, that have not

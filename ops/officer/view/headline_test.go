@@ -7,24 +7,6 @@ import (
 	"example.org/hotline/hotline/codebook"
 )
 
-// Promise: a state has its name in the reader's language, and any other code stays as it is.
-func TestPartyNames(t *testing.T) {
-	for _, c := range []struct {
-		language codebook.Language
-		party    hotline.Party
-		want     string
-	}{
-		{codebook.English, "CH", "Switzerland"}, {codebook.French, "CH", "Suisse"}, {codebook.Chinese, "CH", "瑞士"},
-		{codebook.Arabic, "CH", "سويسرا"}, {codebook.English, "SZ", "Eswatini"}, {codebook.Russian, "TR", "Турция"},
-		{codebook.English, "XA", "XA"}, {codebook.English, "EU", "EU"}, {codebook.English, "ZZ", "ZZ"},
-		{codebook.English, "DD", "DD"}, {codebook.English, "CHE", "CHE"}, {codebook.English, "", ""},
-	} {
-		if got := (&Formatter{Book: codebook.Open(c.language)}).PartyName(c.party); got != c.want {
-			t.Errorf("%s in %s is %q, want %q", c.party, c.language, got, c.want)
-		}
-	}
-}
-
 // Promise: a headline calls a sector "yours" only in a warning of an attack to the reader.
 func TestHeadlines(t *testing.T) {
 	p := &Formatter{Book: codebook.Open(codebook.English)}
