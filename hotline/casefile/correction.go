@@ -20,7 +20,9 @@ type Correction struct {
 }
 
 // Corrections returns the corrections of the case. What cannot be grouped belongs to none.
-func (f *File) Corrections() (list []*Correction) {
+func (f *File) Corrections() []*Correction { return f.corrections }
+
+func (f *File) findCorrections() (list []*Correction) {
 	type moment struct {
 		from   hotline.Party
 		issued hotline.Time
@@ -69,7 +71,9 @@ func (f *File) Corrections() (list []*Correction) {
 // Edits returns the correction of each report that one has replaced. Such a report is retracted in
 // the log, but stands for its readers except for what was wrong, until the whole warning is taken
 // back.
-func (f *File) Edits() map[hotline.ID]*Correction {
+func (f *File) Edits() map[hotline.ID]*Correction { return f.edits }
+
+func (f *File) findEdits() map[hotline.ID]*Correction {
 	edits := map[hotline.ID]*Correction{}
 	for _, c := range f.Corrections() {
 		for _, by := range c.Retractions {
@@ -124,7 +128,7 @@ func (c *Correction) Parts() []*Statement {
 }
 
 // Stands reports whether the supplement has not been taken back since.
-func (c *Correction) Stands() bool { return c.file.Withdrawal(c.Supplement) == nil }
+func (c *Correction) Stands() bool { return c.file.Stands(c.Supplement) }
 
 // Wrong returns what the retracted reports listed, and no report to the same readers that stands
 // does. known is false if one of their bodies is missing.
@@ -164,17 +168,7 @@ func (c *Correction) Wrong() (values []string, known bool) {
 // Listed returns the sources, indicators and networks that a report blames, sorted. An indicator of
 // several words is a row or a remark, and is left out.
 func Listed(b hotline.Body) (values []string) {
-	var facts hotline.Facts
-	switch b := b.(type) {
-	case *hotline.Alert:
-		facts = b.Facts
-	case *hotline.Supplement:
-		facts = b.Facts
-	case *hotline.Assessment:
-		facts = b.Facts
-	case *hotline.Final:
-		facts = b.Facts
-	}
+	facts := factsIn(b)
 	values = slices.Concat(facts.Indicators, facts.Networks)
 	for _, x := range facts.Typed {
 		values = append(values, x.Value)
@@ -183,6 +177,20 @@ func Listed(b hotline.Body) (values []string) {
 		values = append(values, row.Source)
 	}
 	return slices.DeleteFunc(sortedSet(values), func(v string) bool { return v == "" || strings.Contains(v, " ") })
+}
+
+func factsIn(b hotline.Body) hotline.Facts {
+	switch b := b.(type) {
+	case *hotline.Alert:
+		return b.Facts
+	case *hotline.Supplement:
+		return b.Facts
+	case *hotline.Assessment:
+		return b.Facts
+	case *hotline.Final:
+		return b.Facts
+	}
+	return hotline.Facts{}
 }
 
 func overlap[T comparable](a, b []T) bool {

@@ -95,9 +95,21 @@ func newStep(do Action, p hotline.Party, about, cause *Statement) *Step {
 // it then.
 const Silence = hotline.Time(hotline.SettledMemory / time.Millisecond)
 
+// gravity orders the steps: the attack first, then what others believe wrongly, then the rest.
+var gravity = []Action{LookAgain, Relay, AwaitEnd, Onward, AskPermission, Reply, TakeBack, RetractResult, Correct,
+	CorrectOnward, Replace, PassBack, ConfirmEnd, Confirm, Wait}
+
 // Steps returns a party's next steps for which no deadline runs, so that the ledger does not know
-// them.
-func (f *File) Steps(v Viewpoint) (steps []Step) {
+// them. The gravest comes first.
+func (f *File) Steps(v Viewpoint) []Step {
+	return slices.DeleteFunc(f.AllSteps(v), func(s Step) bool {
+		return s.Do != Replace && s.Form == hotline.KindReply || f.byID[s.About.ID] == nil
+	})
+}
+
+// AllSteps is Steps together with the replies to requests, which the ledger knows as duties, and
+// with the steps that are taken in a linked case.
+func (f *File) AllSteps(v Viewpoint) (steps []Step) {
 	if len(f.Statements) == 0 || f.Opening().Status == hotline.Test || !v.speaks(v.Self) {
 		return nil
 	}
@@ -117,23 +129,32 @@ func (f *File) Steps(v Viewpoint) (steps []Step) {
 		if q.Kind != hotline.KindInquiry || q.From != v.Self && q.Asked != v.Self {
 			continue
 		}
-		switch s := q.next(&v); {
-		case s != nil && s.Do != Wait && s.Form != hotline.KindReply && f.byID[s.About.ID] != nil:
+		for _, s := range q.steps(&v) {
 			add(s)
-		case q.Continues() && q.From == v.Self:
-			about := q.Statement
-			if q.Answers == nil {
-				about = q.Confirmation // the ledger takes no confirmation about the request yet
-			}
-			add(newStep(ConfirmEnd, q.Asked, about, q.Confirmation))
-		case q.Continues():
-			add(newStep(AwaitEnd, q.From, q.Statement, q.Confirmation))
 		}
 	}
 	for _, s := range append(f.stepsWithoutRequest(v.Self), f.uncorrected(v.Self)...) {
 		add(s)
 	}
+	slices.SortStableFunc(steps, func(a, b Step) int { return slices.Index(gravity, a.Do) - slices.Index(gravity, b.Do) })
 	return steps
+}
+
+// steps returns all that a party can do about an inquiry. While the traffic continues, one of them
+// says so.
+func (q *Request) steps(v *Viewpoint) []*Step {
+	steps := slices.DeleteFunc(q.next(v), func(s *Step) bool {
+		return s.Do == Wait || s.Do == Reply && len(q.Requests) == 0
+	})
+	switch {
+	case !q.Continues() || slices.ContainsFunc(steps, func(s *Step) bool { return s.Do == LookAgain && s.About == q.Statement }):
+		return steps
+	case q.From != v.Self:
+		return append(steps, newStep(AwaitEnd, q.From, q.Statement, q.Confirmation))
+	case q.Answers == nil: // the ledger takes no confirmation about the request yet
+		return append(steps, newStep(ConfirmEnd, q.Asked, q.Confirmation, q.Confirmation))
+	}
+	return append(steps, newStep(ConfirmEnd, q.Asked, q.Statement, q.Confirmation))
 }
 
 // ReportDuties lists the reports that follow a warning, as owed by a party and to it.
@@ -186,11 +207,12 @@ func (f *File) uncorrected(self hotline.Party) (steps []*Step) {
 // Next returns a party's next step about one inquiry, or nil.
 func (f *File) Next(v Viewpoint, inquiry hotline.ID) (wait *Step) {
 	for _, q := range f.RequestsOf(inquiry, v.Self) {
-		s := q.next(&v)
-		if s != nil && s.Do != Wait {
-			return s
+		for _, s := range q.next(&v) {
+			if s.Do != Wait {
+				return s
+			}
+			wait = cmp.Or(wait, s)
 		}
-		wait = cmp.Or(wait, s)
 	}
 	return wait
 }
@@ -219,15 +241,39 @@ func Link(files []*File, self hotline.Party) map[*File][]*File {
 	return links
 }
 
-func (q *Request) next(v *Viewpoint) *Step {
-	if q.From == v.Self {
-		return q.nextOfAsker(v)
+// next returns the steps about an inquiry, in the order in which they are best taken.
+func (q *Request) next(v *Viewpoint) (steps []*Step) {
+	switch received, further := q.trail(v); {
+	case received != nil:
+		steps = received.nextAfterForwarding(further)
+	case q.From == v.Self:
+		steps = append(steps, q.nextOfAsker())
+	default:
+		steps = append(steps, q.nextOfAsked(v))
 	}
-	for _, further := range v.Linked {
-		if len(q.Requests) > 0 && further.Origin(v.Self) == q.ID && !further.Retracted(further.Opening()) {
-			return q.nextAfterForwarding(further.requestsOf[further.ID.ID])
+	return slices.DeleteFunc(steps, func(s *Step) bool { return s == nil })
+}
+
+// trail returns an inquiry that we have received and our requests that pass it on, if q is one of
+// these.
+func (q *Request) trail(v *Viewpoint) (received *Request, further []*Request) {
+	for _, linked := range v.Linked {
+		if q.From != v.Self {
+			if len(q.Requests) > 0 && linked.Origin(v.Self) == q.ID && !linked.Retracted(linked.Opening()) {
+				return q, linked.requestsOf[linked.ID.ID]
+			}
+			continue
+		}
+		for _, x := range linked.requestsOf[q.Re] {
+			if q.ID == q.file.ID.ID && !q.Withdrawn() && x.Asked == v.Self && (len(x.Requests) > 0 || x.Withdrawn()) {
+				return x, q.file.requestsOf[q.ID]
+			}
 		}
 	}
+	return nil, nil
+}
+
+func (q *Request) nextOfAsked(v *Viewpoint) *Step {
 	to := q.Details(hotline.ResultLeadsOn).LeadsTo
 	switch leadsOn := to != "" && to != q.From && v.Convention.Member(to) != nil && q.Traffic() != hotline.TrafficEnded; {
 	case q.Withdrawn():
@@ -242,18 +288,10 @@ func (q *Request) next(v *Viewpoint) *Step {
 	return newStep(Reply, q.From, q.Statement, q.Statement)
 }
 
-func (q *Request) nextOfAsker(v *Viewpoint) *Step {
-	if q.Withdrawn() {
-		return nil
-	}
-	for _, first := range v.Linked {
-		for _, received := range first.requestsOf[q.Re] {
-			if q.ID == q.file.ID.ID && received.Asked == v.Self && (len(received.Requests) > 0 || received.Withdrawn()) {
-				return received.nextAfterForwarding(q.file.requestsOf[q.ID])
-			}
-		}
-	}
+func (q *Request) nextOfAsker() *Step {
 	switch {
+	case q.Withdrawn():
+		return nil
 	case !q.Concluded():
 		return newStep(Wait, q.Asked, q.Statement, q.Statement)
 	case q.Continues():
@@ -273,18 +311,17 @@ func (q *Request) lookAgain() *Step {
 	return newStep(LookAgain, q.From, q.Statement, q.Confirmation)
 }
 
-// nextAfterForwarding returns the next step about an inquiry that we have passed on. The further
-// parties' results go back in our reply, or as a text if that was final already.
-func (q *Request) nextAfterForwarding(further []*Request) *Step {
+// nextAfterForwarding returns the steps about an inquiry that we have passed on. Some may be nil.
+func (q *Request) nextAfterForwarding(further []*Request) (steps []*Step) {
 	if len(further) == 0 {
 		return nil
 	}
 	if q.Withdrawn() {
-		return newStep(TakeBack, further[0].Asked, further[0].Statement, q.file.Retraction(q.From, q.ID))
+		return []*Step{newStep(TakeBack, further[0].Asked, further[0].Statement, q.file.Retraction(q.From, q.ID))}
 	}
 	for _, x := range further {
 		if c := q.correctionUntold(x); c != nil {
-			return newStep(CorrectOnward, x.Asked, x.Statement, c.Supplement)
+			steps = append(steps, newStep(CorrectOnward, x.Asked, x.Statement, c.Supplement))
 		}
 		for _, answer := range x.Answers {
 			by := x.file.Retraction(answer.From, answer.ID)
@@ -293,10 +330,16 @@ func (q *Request) nextAfterForwarding(further []*Request) *Step {
 			}
 			// What we say after the retraction is our own word.
 			if ours := q.restingOn(answer, further); ours != nil && loggedAfter(by, ours) {
-				return newStep(RetractResult, q.From, ours, by)
+				steps = append(steps, newStep(RetractResult, q.From, ours, by))
 			}
 		}
 	}
+	return append(steps, q.nextOnTrail(further))
+}
+
+// nextOnTrail returns the step that carries a word along the trail. The further parties' results go
+// back in our reply, or as a text if that was final already.
+func (q *Request) nextOnTrail(further []*Request) *Step {
 	if i := slices.IndexFunc(further, func(x *Request) bool { return !x.Concluded() }); i >= 0 {
 		return cmp.Or(q.lookAgain(), newStep(Wait, further[i].Asked, further[i].Statement, q.Statement))
 	}

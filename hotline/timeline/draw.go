@@ -120,7 +120,9 @@ func (t *Timeline) Height(book *codebook.Book, width float64, lines func(text st
 		for _, c := range row {
 			n := 0
 			for _, text := range slices.Concat([]string{c.Who, c.What}, c.Words, c.Remarks) {
-				n += lines(text, ((width-names)/float64(perRow)-padding)/font)
+				if text != "" {
+					n += lines(text, ((width-names)/float64(perRow)-padding)/font)
+				}
 			}
 			most = max(most, n)
 		}
@@ -309,6 +311,9 @@ func (p *painter) caption(c *column, a *Act) {
 	}
 	if a.Says != 0 {
 		c.Words = append(c.Words, p.book.Word("confirmation", a.Says.String()))
+	}
+	if c.Words != nil && !a.Correction {
+		c.What = "" // the words say what happened, and the kind only how it was sent
 	}
 	if a.Retracted {
 		c.Class, c.Remarks = "retracted", append(c.Remarks, p.text("timeline.retracted"))

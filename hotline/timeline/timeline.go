@@ -62,43 +62,47 @@ const (
 	Rejected
 )
 
-// Of returns the timeline of a case. The phrases about the traffic are sealed, so that of an
-// auditor has only the confirmations.
-func Of(f *casefile.File) *Timeline {
-	// A correction reads as one edit, and leaves the warning standing.
-	corrections, parts := map[*casefile.Statement]bool{}, map[*casefile.Statement]bool{}
-	for _, c := range f.Corrections() {
-		corrections[c.Supplement] = true
-		for _, x := range slices.Concat(c.Restatements, c.Retractions) {
-			parts[x] = true
-		}
-	}
+// Of returns the acts between states in a case, or in the cases of one trail. The phrases about the
+// traffic are sealed, so the timeline of an auditor has only the confirmations.
+func Of(files ...*casefile.File) *Timeline {
 	type receipt struct {
 		of hotline.ID
 		by hotline.Party
 	}
-	acknowledged := map[receipt]bool{}
-	for _, x := range f.Standing(hotline.KindAcknowledgement) {
-		acknowledged[receipt{x.Re, x.From}] = true
-	}
-	t, edits := new(Timeline), f.Edits()
-	for _, x := range f.Statements {
-		if !isDrawn(x.Kind) || parts[x] {
-			continue
+	t := new(Timeline)
+	for _, f := range files {
+		acknowledged := map[receipt]bool{}
+		for _, x := range f.Standing(hotline.KindAcknowledgement) {
+			acknowledged[receipt{x.Re, x.From}] = true
 		}
-		a := newAct(x)
-		a.Correction, a.Retracted = corrections[x], f.Retracted(x) && edits[x.ID] == nil
-		if a.Says = f.Says(x); x.Confirms != 0 && f.Retraction(x.From, x.Re) != nil {
-			a.Retracted = true // a word on the traffic goes with its request
-		}
-		for i := range a.To {
-			if acknowledged[receipt{x.ID, a.To[i].To}] {
-				a.To[i].State = Acknowledged
+		for _, x := range f.Acts() {
+			a := newAct(x.Statement)
+			if !isDrawn(x.Kind) || a.To == nil {
+				continue
 			}
+			a.Correction = x.Correction != nil
+			a.Retracted = !x.Stands
+			a.Says = f.Says(x.Statement)
+			for i := range a.To {
+				if acknowledged[receipt{x.ID, a.To[i].To}] {
+					a.To[i].State = Acknowledged
+				}
+			}
+			t.Acts = append(t.Acts, a)
 		}
-		t.Acts = append(t.Acts, a)
 	}
 	return t
+}
+
+// AddRecords adds what a party has only put into its own log, such as a detection. An auditor
+// needs that, because deadlines run from it.
+func (t *Timeline) AddRecords(f *casefile.File) {
+	for _, x := range f.Statements {
+		if a := newAct(x); isDrawn(x.Kind) && a.To == nil {
+			a.Retracted = !f.Stands(x)
+			t.Acts = append(t.Acts, a)
+		}
+	}
 }
 
 // isDrawn leaves out acknowledgements, which are marks, and the bookkeeping of groups.

@@ -121,3 +121,23 @@ func TestSilentPartiesShareALane(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the picture has the acts between states, those of a trail together, and says what each
+// one said. Only an auditor's has a party's own records.
+func TestTrailIsOnePicture(t *testing.T) {
+	var first, onward story
+	first.add(hotline.KindDetection, "XA", "", casefile.Statement{})
+	first.add(hotline.KindInquiry, "XB", "XA", casefile.Statement{Requests: []hotline.Request{hotline.RequestStop}})
+	onward.add(hotline.KindInquiry, "XA", "XC", casefile.Statement{Time: 5 * minute})
+	f := casefile.New(hotline.CaseID{}, first)
+	line := Of(casefile.New(hotline.CaseID{}, onward), f)
+	list := columns(t, line)
+	if len(list) != 2 || !strings.Contains(list[0], "stop the traffic") || strings.Contains(list[0], "inquiry") ||
+		strings.Count(list[0], `class="lane"`) != 3 {
+		t.Errorf("%q", list)
+	}
+	line.AddRecords(f)
+	if list := columns(t, line); len(list) != 3 || !strings.Contains(list[0], "detection") {
+		t.Errorf("%q", list)
+	}
+}

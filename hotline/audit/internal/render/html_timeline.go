@@ -25,6 +25,7 @@ func (p *htmlReport) drawTimelines() error {
 	pictures := map[string]*timeline.Timeline{}
 	for name, f := range files {
 		pictures[name] = timeline.Of(f)
+		pictures[name].AddRecords(f)
 	}
 	// What became of a statement counts even if it was sent outside the selected period.
 	for s, err := range p.AllStatements() {
