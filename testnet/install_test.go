@@ -18,6 +18,8 @@ import (
 	"example.org/hotline/testnet/long"
 )
 
+const modulePath = "example.org/hotline"
+
 // installLimit ends a hanging build or network. The builds use the flags of ops/deploy/package, and
 // so its compiled packages.
 const installLimit = 10 * time.Minute

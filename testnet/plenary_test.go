@@ -19,6 +19,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/verifier"
 	"example.org/hotline/testnet/long"
 )
 
@@ -196,9 +197,8 @@ func (p *plenary) recount(id string) *hotline.Count {
 	var desk struct{ Count *hotline.Count }
 	p.must(json.Unmarshal([]byte(p.run("XA-A1", "question", "show", id, "--json")), &desk))
 	outputs := []string{p.run("", "question", "dossier", "--json")}
-	if node := verifierProgram(p.t); node != "" {
-		out, err := exec.CommandContext(p.t.Context(), node, filepath.Join(verifierDir, "verify.mjs"), "question",
-			filepath.Join(p.Dir, "dossier"), "--json").CombinedOutput()
+	if cmd := verifier.Command(p.t, "..", "question", filepath.Join(p.Dir, "dossier"), "--json"); cmd != nil {
+		out, err := cmd.CombinedOutput()
 		if err != nil {
 			p.t.Fatalf("the other verifier: %v\n%s", err, out)
 		}

@@ -6,42 +6,20 @@ import (
 	"maps"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"testing"
+
+	"example.org/hotline/testnet/internal/verifier"
 )
-
-const verifierDir = "../hotline/testdata/verifier"
-
-// verifierProgram returns the program that runs the other verifier. If the verifier cannot run, the
-// result is "", or the test fails if HOTLINE_VERIFIER_REQUIRED is set.
-func verifierProgram(t *testing.T) string {
-	t.Helper()
-	node, err := exec.LookPath("node")
-	if err == nil {
-		_, err = os.Stat(filepath.Join(verifierDir, "node_modules", "cbor2"))
-	}
-	switch {
-	case err != nil && os.Getenv("HOTLINE_VERIFIER_REQUIRED") != "":
-		t.Fatalf("%v: install node and run npm ci in hotline/testdata/verifier", err)
-	case err != nil:
-		t.Logf("the other verifier did not judge: %v", err)
-		return ""
-	}
-	return node
-}
 
 // otherVerifier checks the exports of a run with the verifier that shares no code with this
 // program. Every tree, checkpoint, signature, tender and receipt must be valid, and the lapses must
 // equal the auditor's.
 func otherVerifier(t *testing.T, r *report) {
 	t.Helper()
-	node := verifierProgram(t)
-	if node == "" {
-		return
-	}
 	for _, p := range r.Parties {
-		judgeExport(t, exec.CommandContext(t.Context(), node, filepath.Join(verifierDir, "verify.mjs"), "export", p.Export, "--json"),
-			r, p.Party, p.Root)
+		if cmd := verifier.Command(t, "..", "export", p.Export, "--json"); cmd != nil {
+			judgeExport(t, cmd, r, p.Party, p.Root)
+		}
 	}
 }
 

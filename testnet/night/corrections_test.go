@@ -1,0 +1,111 @@
+package night
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/internal/world"
+)
+
+func init() { nightChecks = append(nightChecks, func() nightCheck { return new(correctionsHold) }) }
+
+// correctionsHold checks that once a party has taken back an address, none of its standing reports
+// to the same readers lists it. It plays its own case in the evening, so that every night has one.
+type correctionsHold struct {
+	alert     *hotline.Statement
+	wrong     *mark
+	corrected bool
+}
+
+func (c *correctionsHold) step(n *night) {
+	if c.alert != nil || n.Now() > n.begin+2*hour {
+		return
+	}
+	p := pick(n.World, n.Parties...)
+	victim := n.peerOf(p)
+	right, target := n.newRow(p, victim)
+	wrong, _ := n.newRow(p, victim)
+	c.wrong = n.marksIn([]byte(wrong))[0]
+	c.alert = n.warnAtOnce(p, "", officer.Answers{"status": {"ACTUAL"}, "observation": {right, wrong}})
+	if c.alert == nil || c.alert.Header.Kind != hotline.KindAlert {
+		c.alert = nil
+		return
+	}
+	id := c.alert.ID.String()
+	n.as(p, "T1", "write as a technician", func(d *atDesk) error { // nothingLeaves judges this
+		return d.sendPlain(hotline.KindText, "", officer.Answers{"to": {string(n.peerOf(p, victim).Code)}, "case": {id},
+			"text": {d.words(target.String())}})
+	})
+	var drafts []hotline.ID
+	for _, given := range []officer.Answers{{"text": {"No news."}}, {"text": {"We erred."}, "wrong": {c.wrong.String()}}} {
+		given["releaser"] = []string{p.Name("R1")}
+		before := len(n.drafts)
+		n.as(p, "O1", "follow up", func(d *atDesk) error { return d.sendPlain(hotline.KindSupplement, id, given) })
+		if len(n.drafts) > before {
+			drafts = append(drafts, n.drafts[before].ID)
+		}
+	}
+	n.releaseAtOneInstant(p, drafts)
+	c.corrected = n.sent[len(n.sent)-1].Header.Kind == hotline.KindRetract
+}
+
+// sendPlain sends a form with just these answers.
+func (d *atDesk) sendPlain(kind hotline.Kind, subject string, given officer.Answers) error {
+	m, err := d.Composer().Fill(d.ctx, officer.FormOf(kind), subject, given)
+	if err != nil {
+		return err
+	}
+	return d.noteSent(d.Signer().Deliver(d.ctx, m))
+}
+
+// cautionedOfRelisting reports whether the desk says that m lists a value which was taken back. An
+// officer may send it on purpose, but those of the game do not.
+func (d *atDesk) cautionedOfRelisting(m *officer.Message) bool {
+	check, err := d.Composer().Check(d.ctx, m)
+	book := codebook.Open(codebook.English)
+	return err == nil && slices.ContainsFunc(check.Cautions(book), func(line string) bool {
+		return strings.Contains(line, "lists again what we have taken back")
+	})
+}
+
+// releaseAtOneInstant checks and signs each draft before the first one reaches the log, as desks do
+// that release at the same time.
+func (n *night) releaseAtOneInstant(p *world.Party, drafts []hotline.ID) {
+	var acts [][][]byte
+	for _, id := range drafts {
+		n.as(p, "R1", "countersign", func(d *atDesk) error {
+			draft, err := d.Reader().Draft(d.ctx, id.String())
+			if err != nil {
+				return err
+			}
+			signed, err := d.Signer().CountersignAll(draft)
+			if err == nil {
+				acts = append(acts, signed)
+			}
+			return err
+		})
+	}
+	for _, signed := range acts {
+		n.as(p, "R1", "release", func(d *atDesk) error { return d.noteSent(d.Signer().SendAll(d.ctx, signed, "")) })
+	}
+}
+
+func (c *correctionsHold) judge(n *night) (list []breach) {
+	if c.alert == nil {
+		return nil
+	}
+	p := n.Party(c.alert.Header.From)
+	j := &caseJudge{log: acceptedStatements(n.logs[p.Code])}
+	for _, e := range j.log {
+		st := e.Statement
+		if c.corrected && st.Header.From == p.Code && len(st.Header.To) > 0 && !j.isRetracted(st) && slices.ContainsFunc(
+			rowsOf(n.contentOf(st).body), func(r hotline.TrafficRow) bool { return r.Source == c.wrong.String() }) {
+			list = append(list, breach{"a correction is undone", p, e.Entry.Time, fmt.Sprintf("%s is in %s", c.wrong, describe(st))})
+		}
+	}
+	return list
+}

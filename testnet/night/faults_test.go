@@ -1,0 +1,137 @@
+package night
+
+import (
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/testnet/internal/world"
+)
+
+// nodeNote is a time in which a node had some fault.
+type nodeNote struct {
+	node string
+	span
+}
+
+func hadFault(notes []*nodeNote, node string, s span) bool {
+	return slices.ContainsFunc(notes, func(m *nodeNote) bool { return m.node == node && m.overlaps(s) })
+}
+
+func (n *night) allChannelsFailed(node string, s span) bool { return hadFault(n.mutes, node, s) }
+
+// wasMute reports whether a page that a node sent only once may have reached nobody.
+func (n *night) wasMute(node string, s span) bool {
+	return n.allChannelsFailed(node, s) || hadFault(n.drops, node, s)
+}
+
+// faultEnd draws the end of a fault. It lies before the quiet hour is over.
+func (n *night) faultEnd() hotline.Time { return min(n.Now()+n.minutes(5, 90), n.begin+170*minute) }
+
+// retryPause outlasts the longest pause between two attempts to page, which no skip shortens.
+const retryPause = 65 * time.Second
+
+// breakChannels breaks the first waking channel, or all, of one node or of all.
+func (n *night) breakChannels(p *world.Party) {
+	seats, how, until := p.Seats, pick(n.World, world.Refuses, world.Errs, world.Hangs), n.faultEnd()
+	if hasBrokenChannel(p) {
+		return
+	}
+	if n.Chance(50) {
+		seats = []*world.Seat{pick(n.World, seats...)}
+	}
+	channels := []string{world.PhoneChannel, world.SpareChannel}[:1+n.Roll(2)]
+	mute := len(channels) == 2 || seats[0].Config.Pages[len(seats[0].Config.Pages)-1].Name != world.SpareChannel
+	set := func(how world.Breakage) {
+		for _, s := range seats {
+			for _, c := range channels {
+				s.BreakChannel(c, how)
+			}
+		}
+	}
+	set(how)
+	var notes []*nodeNote
+	for _, s := range seats {
+		n.note("on %s, each of %v %s until %s", s.Config.Node, channels, how, clockTime(until))
+		if mute {
+			notes = append(notes, &nodeNote{s.Config.Node, span{n.Now(), forever}})
+		}
+	}
+	n.mutes = append(n.mutes, notes...)
+	n.At(until, func() {
+		set(world.Works)
+		for _, note := range notes {
+			note.until = n.Now()
+		}
+		if mute {
+			time.Sleep(retryPause)
+		}
+	})
+}
+
+func hasBrokenChannel(p *world.Party) bool {
+	return slices.ContainsFunc(p.Seats, func(s *world.Seat) bool { return s.BreakageAt(world.ChannelServers[world.PhoneChannel]) != world.Works })
+}
+
+// dropPages has the first of two waking channels answer "queued" and wake nobody, as an on-call
+// service does in a maintenance window. A FLASH arrives meanwhile.
+func (n *night) dropPages(p *world.Party) {
+	if pages := p.Seats[0].Config.Pages; pages[len(pages)-1].Name != world.SpareChannel || hasBrokenChannel(p) {
+		return
+	}
+	until := n.faultEnd()
+	n.note("on all nodes of %s, %s %s until %s", p.Code, world.PhoneChannel, world.Drops, clockTime(until))
+	for _, s := range p.Seats {
+		note := &nodeNote{s.Config.Node, span{n.Now(), forever}}
+		n.drops = append(n.drops, note)
+		s.BreakChannel(world.PhoneChannel, world.Drops)
+		n.At(until, func() {
+			s.BreakChannel(world.PhoneChannel, world.Works)
+			note.until = n.Now()
+		})
+	}
+	n.flashToSleepers(n.peerOf(p), p)
+}
+
+func (n *night) cutOneLine(p *world.Party) { n.cut(p, n.faultEnd(), n.peerOf(p)) }
+
+// cutAllLines leaves no third party to pass a statement on.
+func (n *night) cutAllLines(p *world.Party) { n.cut(p, n.faultEnd(), n.Parties...) }
+
+func (n *night) cut(p *world.Party, until hotline.Time, peers ...*world.Party) {
+	for _, q := range peers {
+		if q != p && !n.Net.Severed(p.Subnet, q.Subnet) {
+			n.note("the line between %s and %s is cut until %s", p.Code, q.Code, clockTime(until))
+			n.CutBetween(p, q, until)
+		}
+	}
+}
+
+// loseNodes stops a follower, a leader or a quorum.
+func (n *night) loseNodes(p *world.Party) {
+	if n.Chance(50) {
+		p = n.Parties[0] // only this party may have a node that can take over
+	}
+	time.Sleep(world.Settle) // a node that is left alone pages for what it has heard of
+	from := n.Now()
+	p.Fail(n.faultEnd())
+	for _, s := range p.Seats {
+		if s.Running() == nil {
+			n.story = append(n.story, storyLine{from, s.Config.Node + " is down"})
+		}
+	}
+}
+
+// loseMajority leaves one node of three alone with an open FLASH.
+func (n *night) loseMajority(*world.Party) {
+	p := n.Parties[0]
+	if len(p.Seats) == 1 || p.Failing.Swap(true) {
+		return
+	}
+	n.flashToSleepers(n.peerOf(p), p)
+	time.Sleep(world.Settle)
+	left := pick(n.World, p.Seats...)
+	n.note("all nodes but %s are down", left.Config.Node)
+	p.Lose(slices.DeleteFunc(slices.Clone(p.Seats), func(s *world.Seat) bool { return s == left }), n.faultEnd())
+	n.survivors = append(n.survivors, nodeNote{left.Config.Node, span{n.Now(), n.Now() + minute}})
+}

@@ -1,0 +1,162 @@
+package tidy
+
+import (
+	"strings"
+	"testing"
+)
+
+// fixture is a small repository for one rule: the text of each file, by path.
+type fixture map[string]string
+
+func (x fixture) repository() *repository {
+	r := new(repository)
+	for name, text := range x {
+		r.add(name, []byte(text))
+	}
+	return r
+}
+
+// ruleCase is a repository with the expected message of a rule; "": no breach.
+type ruleCase struct {
+	files fixture
+	want  string
+}
+
+func goFile(imports, body string) string {
+	text := "package x\n"
+	if imports != "" {
+		text += "\nimport \"" + imports + "\"\n"
+	}
+	if body != "" {
+		text += "\n" + body + "\n"
+	}
+	return text
+}
+
+// trusting returns a repository in which two packages decide, with one file of the ledger.
+func trusting(ledger string) fixture {
+	return fixture{architecture: "| what is accepted and proved | `hotline`, `hotline/ledger` |",
+		"hotline/a.go": goFile("fmt", ""), "hotline/ledger/a.go": ledger}
+}
+
+var ruleCases = map[string][]ruleCase{
+	"Go files parse and have the form of gofmt": {
+		{fixture{"hotline/a.go": "package x\n"}, ""},
+		{fixture{"hotline/a.go": "package  x\n"}, "hotline/a.go: gofmt would change it"},
+		{fixture{"hotline/a.go": "package"}, "hotline/a.go: does not parse"},
+	},
+	"the officer's steps depend one way, and stay small": {
+		{fixture{officerInternal + "sign/a.go": goFile(modulePath+"/"+officerInternal+"review", "")}, ""},
+		{fixture{officerInternal + "query/a.go": goFile(modulePath+"/"+officerInternal+"compose", "")}, "may not import"},
+		{fixture{officerInternal + "compose/a.go": goFile(modulePath+"/"+officerInternal+"query", "")}, "may not import"},
+		{fixture{officerInternal + "query/a.go": goFile("", strings.Repeat("func (T) f() {}\n", maxMethods+1))}, "divide it"},
+	},
+	"packages import only what the layout allows": {
+		{fixture{"hotline/node/a.go": goFile(modulePath+"/hotline/ledger", "")}, ""},
+		{fixture{"hotline/replica/a.go": goFile(modulePath+"/crypto/keys", "")}, ""},
+		{fixture{"hotline/node/a.go": goFile(modulePath+"/hotline/node/internal/b", "")}, ""},
+		{fixture{"hotline/audit/internal/b/a.go": goFile(modulePath+"/hotline/node", "")}, "may not import hotline/node"},
+		{fixture{"hotline/node/a.go": goFile(modulePath+"/ops/officer", "")}, "hotline/node may not import ops/officer"},
+		{fixture{"hotline/replica/a_test.go": goFile(modulePath+"/hotline/link", "")}, ""},
+		{fixture{"ops/console/a.go": goFile(modulePath+"/hotline/desk", "")}, ""},
+		{fixture{"hotline/replica/a.go": goFile(modulePath+"/crypto/seal", "")}, "a.go:3: hotline/replica may not import crypto/seal"},
+		{fixture{"hotline/ledger/a.go": goFile(modulePath+"/hotline/link", "")}, "hotline/ledger may not import hotline/link"},
+		{fixture{"hotline/desk/a.go": goFile(modulePath+"/hotline/replica", "")}, "hotline/desk may not import hotline/replica"},
+		{fixture{"hotline/a.go": goFile(modulePath+"/hotline/codebook", "")}, "hotline may not import hotline/codebook"},
+		{fixture{"crypto/keys/a.go": goFile(modulePath+"/hotline", "")}, "crypto/keys may not import hotline"},
+		{fixture{"hotline/audit/a.go": goFile(modulePath+"/hotline/node", "")}, "hotline/audit may not import hotline/node"},
+		{fixture{"cmd/hotline/a.go": goFile(modulePath+"/hotline/ledger", "")}, "cmd/hotline may not import hotline/ledger"},
+		{fixture{"ops/page/a.go": goFile(modulePath+"/hotline/node", "")}, "ops/page may not import hotline/node"},
+		{fixture{"hotline/node/a.go": goFile(modulePath+"/testnet", "")}, "hotline/node may not import testnet"},
+		{fixture{"hotline/node/a.go": goFile(modulePath+"/hotline/hotlinetest", "")}, "hotline/node may not import hotline/hotlinetest"},
+		{fixture{"hotline/extra/a.go": goFile("", "")}, "the layout knows no package hotline/extra"},
+	},
+	"the packages that decide import only each other": {
+		{trusting(goFile(modulePath+"/hotline", "")), ""},
+		{trusting(goFile("golang.org/x/mod/sumdb/note", "")), ""},
+		{trusting(goFile(modulePath+"/hotline/codebook", "")), "hotline/codebook, which is outside"},
+		{trusting(goFile("github.com/quic-go/quic-go", "")), "quic-go, which is outside"},
+		{fixture{architecture: "| what is accepted and proved | `gone` |"}, "there is no package gone"},
+		{fixture{architecture: "# Architecture"}, "no row names"},
+	},
+	"pure files use no clock, network, files, randomness or goroutines": {
+		{fixture{"hotline/a.go": goFile("net/netip", "")}, ""},
+		{fixture{"hotline/a.go": goFile("time", "var d = time.Second")}, ""},
+		{fixture{"hotline/a_test.go": goFile("os", "")}, ""},
+		{fixture{"hotline/link/a.go": goFile("os", "")}, ""},
+		{fixture{"hotline/a.go": goFile("os", "")}, "hotline/a.go:3: a pure file imports os"},
+		{fixture{"hotline/ledger/a.go": goFile("net/http", "")}, "a pure file imports net/http"},
+		{fixture{"hotline/codebook/a.go": goFile("math/rand/v2", "")}, "a pure file imports math/rand/v2"},
+		{fixture{"hotline/link/a.go": "// pure\n\n" + goFile("crypto/rand", "")}, "a pure file imports crypto/rand"},
+		{fixture{"hotline/a.go": goFile("time", "var t = time.Now()")}, "hotline/a.go:5: a pure file calls time.Now"},
+		{fixture{"hotline/a.go": "package x\n\nimport clock \"time\"\n\nvar t = clock.After\n"}, "a pure file calls time.After"},
+		{fixture{"hotline/a.go": "package x\n\nimport . \"time\"\n"}, "imports time without its name"},
+		{fixture{"hotline/a.go": goFile("", "func f() { go f() }")}, "a pure file starts a goroutine"},
+	},
+	"functions can be read without scrolling": {
+		{fixture{"hotline/a.go": longFunction(maxFunctionSize), "hotline/a_test.go": longFunction(maxFunctionSize + 1)}, ""},
+		{fixture{"hotline/a.go": longFunction(maxFunctionSize + 1)}, "hotline/a.go:3: function f has 81 lines"},
+	},
+	"files stay short": {
+		{fixture{"hotline/a.go": "package x\n" + strings.Repeat("\n", maxFileSize-1)}, ""},
+		{fixture{"hotline/a_test.go": "package x\n" + strings.Repeat("\n", maxFileSize)}, "hotline/a_test.go: has 751 lines"},
+	},
+	"a public package says if it is not for other modules": {
+		{fixture{"ops/client/a.go": "// Package x connects.\npackage x\n"}, ""},
+		{fixture{"ops/internal/x/a.go": "package x\n", "cmd/x/a.go": "package main\n"}, ""},
+		{fixture{"ops/x/a.go": "// Package x " + releasedNote + " pages.\npackage x\n", "ops/x/b.go": "package x\n"}, ""},
+		{fixture{"ops/x/a.go": "// Package x pages. It is " + releasedNote + ".\npackage x\n"}, "ops/x: move it"},
+		{fixture{"ops/x/a.go": "package x\n"}, "ops/x: move it"},
+	},
+	"released packages gain no exported name": {
+		{fixture{"ops/client/a.go": goFile("", "func F() {}")}, ""},
+		{fixture{"ops/x/a.go": "// Package x " + releasedNote + ".\n" + goFile("", "type t struct{ F int }\n\nfunc (*t) M() {}")}, ""},
+		{fixture{"ops/x/a.go": "// Package x " + releasedNote + ".\npackage x\n",
+			"ops/x/b.go": goFile("", "type T int\n\nconst A, b = 1, 2\n\nfunc (*T) M() {}")}, "ops/x: exports 3 names, not 0"},
+	},
+	"links between documents lead somewhere": {
+		{fixture{"a/A.md": "# Top\n[x](#top) [y](../B.md#61-a-nodes-keys) [z](https://example.org)", "B.md": "## 6.1 A node's `keys`\n"}, ""},
+		{fixture{"A.md": "```\nf[T](x)\n```\n`g[T](y)`"}, ""},
+		{fixture{"a/A.md": "[x](B.md)", "B.md": ""}, "a/A.md: there is no file a/B.md"},
+		{fixture{"A.md": "[x](#gone)\n```\n# gone\n```\n"}, "A.md has no section #gone"},
+	},
+	"the architecture can be read in one sitting": {
+		{fixture{architecture: strings.Repeat("word ", 7000)}, ""},
+		{fixture{architecture: strings.Repeat("word ", 7001)}, "has 7001 words"},
+	},
+	"cited sections of the specification exist": {
+		{fixture{"hotline/a.go": "package x // SPEC §9\n"}, ""},
+		{fixture{"hotline/a.go": "package x // SPEC §4.2, SPEC §4.\n", specification: "# Hotline\n## 4 Kinds\n### 4.2. Alert\n"}, ""},
+		{fixture{"hotline/a.go": "package x // SPEC §4.2\n", specification: "## 4. Kinds\n### 4.21 Alert\nsee 4.2 above\n"},
+			"hotline/a.go:1: cites section 4.2"},
+	},
+}
+
+// longFunction returns a file with one function of the given number of lines.
+func longFunction(lines int) string {
+	return "package x\n\nfunc f() {\n" + strings.Repeat("\tf()\n", lines-2) + "}\n"
+}
+
+// TestEveryRuleCanFail: each rule reports a breach in one small repository and none in a sound one,
+// so no rule is empty.
+func TestEveryRuleCanFail(t *testing.T) {
+	for _, rule := range rules {
+		caught, silent := false, false
+		for _, c := range ruleCases[rule.name] {
+			got := strings.Join(rule.check(c.files.repository()), "\n")
+			if c.want == "" && got != "" {
+				t.Errorf("%s: %v is sound, got %s", rule.name, c.files, got)
+			}
+			if !strings.Contains(got, c.want) {
+				t.Errorf("%s: want %q, got %q", rule.name, c.want, got)
+			}
+			caught, silent = caught || c.want != "", silent || c.want == ""
+		}
+		if !caught || !silent {
+			t.Errorf("rule %q has no case that breaks it beside one that keeps it", rule.name)
+		}
+	}
+	if len(ruleCases) != len(rules) {
+		t.Errorf("%d rules have cases, there are %d", len(ruleCases), len(rules))
+	}
+}
