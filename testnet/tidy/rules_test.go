@@ -258,11 +258,24 @@ var layers = []layer{
 		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/prose", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/schema"}},
-	{"ops/internal/reading", []string{"hotline", "crypto/keys", "ops/strict"}},
+	{"ops/internal/reading", []string{"hotline", "crypto/keys"}},
+	readerLayer("scan"), readerLayer("rownote"), readerLayer("values"), readerLayer("field"), readerLayer("correction"),
+	readerLayer("feed"), readerLayer("split"), readerLayer("assign"), readerLayer("judge"),
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
 	{"ops/", []string{"hotline", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/tunnel",
 		"hotline/packed", "hotline/schema", "crypto/", "ops/"}},
+}
+
+// readerLayer lets a package of the reader of logs import only those that come before it.
+func readerLayer(name string) layer {
+	const dir = "ops/internal/reading/internal/"
+	l := layer{dir + name, []string{"hotline", "ops/strict"}}
+	order := strings.Fields("scan rownote values field correction feed split assign judge")
+	for _, earlier := range order[:slices.Index(order, name)] {
+		l.allow = append(l.allow, dir+earlier)
+	}
+	return l
 }
 
 // covers reports whether name stands for the package at dir.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/reading/internal/values"
 )
 
 var seeds = flag.Int("layouts.seeds", 40, "texts to write for each layout")
@@ -182,7 +183,7 @@ func TestLayoutsAreReadBack(t *testing.T) {
 				continue
 			}
 			if open != nil && open.Open.Cause == Direction && open.Protocol == "TCP" && !strings.Contains(text, "[S]") &&
-				open.SourcePort < firstClientPort && open.TargetPort >= firstClientPort {
+				open.SourcePort < values.FirstClientPort && open.TargetPort >= values.FirstClientPort {
 				if open = nil; ambiguous {
 					continue
 				}

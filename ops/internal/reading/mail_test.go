@@ -27,6 +27,7 @@ func inParts(kind, boundary string, parts ...string) string {
 // Promise: a saved mail gives the rows and the marks that a mail program shows, or is refused with
 // the cause.
 func TestSavedMails(t *testing.T) {
+	const maxMailDepth, maxMailParts = 8, 100
 	const cut = at + "TCP 198.51.100.=\n7:40112 -> $B:22\n"
 	deep := "\n" + sshLine
 	for i := range maxMailDepth + 1 {

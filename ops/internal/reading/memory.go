@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"example.org/hotline/crypto/keys"
+	"example.org/hotline/ops/internal/reading/internal/assign"
+	"example.org/hotline/ops/internal/reading/internal/correction"
 )
 
 // Memory is the folder in which a desk keeps the roles that its officer has given to named fields.
@@ -32,9 +34,9 @@ func (m Memory) lines() ([]string, error) {
 func (m Memory) Recall(q *Question) string {
 	lines, _ := m.lines() // The officer is then asked again.
 	for _, line := range lines {
-		if text, ok := strings.CutPrefix(line, q.names+" "); ok {
-			if known, wrong := parseMapping(text); wrong == nil && known.layout == q.layout {
-				return mapPrefix + text
+		if text, ok := strings.CutPrefix(line, q.Names+" "); ok {
+			if fits, _ := q.IsAnswer(text); fits {
+				return correction.MapPrefix + text
 			}
 		}
 	}
@@ -46,7 +48,7 @@ func (m Memory) Complete(c Context, text string) string {
 	if lines, _ := m.lines(); len(lines) == 0 {
 		return text
 	}
-	for range maxMappings {
+	for range assign.MaxMappings {
 		read, err := Read(c, text)
 		if err != nil || read.Unassigned == nil || m.Recall(read.Unassigned) == "" {
 			break
@@ -58,10 +60,10 @@ func (m Memory) Complete(c Context, text string) string {
 
 // Correct is like [Correct], and remembers the mappings in the correction if they work. It never
 // remembers positions, which mean other things in the next product's line.
-func (m Memory) Correct(c Context, text, correction string) string {
-	text = Correct(text, correction)
+func (m Memory) Correct(c Context, text, added string) string {
+	text = Correct(text, added)
 	lines, err := m.lines()
-	if m == "" || err != nil || !strings.Contains(correction, mapPrefix) {
+	if m == "" || err != nil || !strings.Contains(added, correction.MapPrefix) {
 		return text
 	}
 	read, unread := Read(c, text)
@@ -69,12 +71,12 @@ func (m Memory) Correct(c Context, text, correction string) string {
 		return text
 	}
 	learnt := false
-	for _, q := range read.judges[0].questions() {
-		for answer := range strings.Lines(correction) {
-			known, wrong := parseMapping(strings.TrimPrefix(strings.TrimSpace(answer), mapPrefix))
-			if wrong == nil && known.layout == q.layout && !known.hasPositions() {
-				lines = slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, q.names) })
-				lines, learnt = append(lines, q.names+" "+known.text), true
+	for _, q := range read.questions() {
+		for answer := range strings.Lines(added) {
+			mapping := strings.TrimPrefix(strings.TrimSpace(answer), correction.MapPrefix)
+			if _, byNames := q.IsAnswer(mapping); byNames {
+				lines = slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, q.Names) })
+				lines, learnt = append(lines, q.Names+" "+mapping), true
 			}
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"example.org/hotline/ops/internal/reading/internal/correction"
 )
 
 // Offer is a way on from a text that cannot be signed as it is.
@@ -24,8 +26,8 @@ var zoneMeanings = map[string]string{"IST": "+05:30 +02:00 +01:00", "CST": "-06:
 func Offers(c Context, text string) (list []Offer) {
 	read, err := Read(c, text)
 	line, corrections := waysOn(read, err)
-	for _, correction := range corrections {
-		if offer, ok := try(c, text, line, correction, len(corrections) == 1); ok {
+	for _, answer := range corrections {
+		if offer, ok := try(c, text, line, answer, len(corrections) == 1); ok {
 			list = append(list, offer)
 		}
 	}
@@ -36,11 +38,11 @@ func Offers(c Context, text string) (list []Offer) {
 func waysOn(read *Result, err error) (line int, corrections []string) {
 	if wrong, ok := errors.AsType[*Problem](err); ok && wrong.Line > 0 &&
 		!slices.Contains([]Cause{MailEncoding, MailParts, TooManyRows, WrongMapping}, wrong.Cause) {
-		return wrong.Line, []string{skipPrefix + strconv.Itoa(wrong.Line)}
+		return wrong.Line, []string{correction.SkipPrefix + strconv.Itoa(wrong.Line)}
 	} else if err != nil {
 		return 0, nil
 	} else if q := read.Unassigned; q != nil {
-		return q.Line, q.answers()
+		return q.Line, q.Answers()
 	}
 	row := read.FirstOpen()
 	switch {
@@ -61,15 +63,15 @@ func waysOn(read *Result, err error) (line int, corrections []string) {
 
 // try returns what a correction gives. If goOn is set, it adds the likely corrections of the same
 // kind for further lines, so that one action settles them all.
-func try(c Context, text string, line int, correction string, goOn bool) (_ Offer, ok bool) {
+func try(c Context, text string, line int, answer string, goOn bool) (_ Offer, ok bool) {
 	const mostLines, mostBytes = 8, 1 << 20 // Each further line costs a reading of the text.
-	lines, corrections := []int{line}, []string{correction}
+	lines, corrections := []int{line}, []string{answer}
 	for {
 		offer := Offer{Correction: strings.Join(corrections, "\n")}
 		read, err := Read(c, Correct(text, offer.Correction))
 		next, more := waysOn(read, err)
 		if goOn && len(more) == 1 && !slices.Contains(lines, next) && len(lines) < min(mostLines, mostBytes/len(text)) &&
-			strings.HasPrefix(more[0], correction[:len(mapPrefix)]) {
+			strings.HasPrefix(more[0], answer[:len(correction.MapPrefix)]) {
 			lines, corrections = append(lines, next), append(corrections, more[0])
 			continue
 		} else if err != nil {
@@ -88,30 +90,21 @@ func try(c Context, text string, line int, correction string, goOn bool) (_ Offe
 // Mappings returns the lines of an offer as values of --map, or nil if they are no mappings. It
 // leaves out the empty roles and the layouts where the text is read alike without them.
 func (o Offer) Mappings(c Context, text string) (list []string) {
-	if !strings.HasPrefix(o.Correction, mapPrefix) {
+	if !strings.HasPrefix(o.Correction, correction.MapPrefix) {
 		return nil
 	}
-	full := strings.Split(strings.ReplaceAll(o.Correction, mapPrefix, ""), "\n")
+	full := strings.Split(strings.ReplaceAll(o.Correction, correction.MapPrefix, ""), "\n")
 	for _, mapping := range full {
 		list = append(list, strings.Join(slices.DeleteFunc(strings.Split(mapping, ","), func(pair string) bool {
 			return strings.HasSuffix(pair, "=") || strings.HasPrefix(pair, "layout=")
 		}), ","))
 	}
 	want, err := Read(c, Correct(text, o.Correction))
-	got, unread := Read(c, Correct(text, mapPrefix+strings.Join(list, "\n"+mapPrefix)))
+	got, unread := Read(c, Correct(text, correction.MapPrefix+strings.Join(list, "\n"+correction.MapPrefix)))
 	if err != nil || unread != nil || got.Unassigned != nil || !slices.EqualFunc(got.Rows, want.Rows, func(a, b Row) bool {
 		return a.TrafficRow == b.TrafficRow && len(a.Unread) == len(b.Unread)
 	}) {
 		return full
 	}
 	return list
-}
-
-// Summary returns a row in the form in which people type one, without a time that it does not have.
-func (r *Row) Summary() string {
-	text := strings.TrimPrefix(r.TrafficRow.String(), "observed ")
-	if r.Guessed&NoTime != 0 {
-		_, text, _ = strings.Cut(text, " ")
-	}
-	return text
 }

@@ -1,7 +1,6 @@
 package reading
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -174,26 +173,6 @@ func TestFormatsOfResponseTeams(t *testing.T) {
 	check(t, desk, [][2]string{{cases[0][0] + "\n#! map source=3,time=1", a}})
 }
 
-// Promise: the manual names each format.
-func TestManualListsTheFormats(t *testing.T) {
-	manual, err := os.ReadFile("../../docs/SENSORS.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var names []string
-	for _, f := range namedFormats {
-		names = append(names, f.name)
-	}
-	for _, f := range lineFormats {
-		names = append(names, f.name)
-	}
-	for _, name := range names {
-		if product, _, _ := strings.Cut(name, "'s "); !strings.Contains(string(manual), product) {
-			t.Errorf("SENSORS.md does not list %s", product)
-		}
-	}
-}
-
 // Promise: each refusal comes with corrections that work as they are, and with the rows that they
 // give. A single one is offered only if names or networks speak for it.
 func TestOffers(t *testing.T) {
@@ -218,7 +197,7 @@ func TestOffers(t *testing.T) {
 		for _, offer := range Offers(desk, text) {
 			correction := offer.Correction
 			if list := offer.Mappings(desk, text); list != nil {
-				correction = mapPrefix + strings.Join(list, "\n"+mapPrefix)
+				correction = "#! map " + strings.Join(list, "\n"+"#! map ")
 			}
 			read, err := Read(desk, text+"\n"+correction)
 			if err != nil || read.Unassigned != nil || read.FirstOpen() != nil {

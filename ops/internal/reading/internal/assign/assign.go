@@ -1,0 +1,185 @@
+// Package assign is the reader's second step. It gives the values in the parts of a text their
+// roles, and returns a [Document]: the records, and what the prose says about days and zones.
+//
+// Roles are certain if they come from a person's mapping (mapping.go), from a known format
+// (formats.go, sensors.go), from names that allow one reading (certainty.go), or from the arrows and
+// words of a free line (line*.go). Vendors give one name opposite meanings, so any other record is
+// unassigned. Its [Question] has the likely roles, or leaves them open; only a person can confirm
+// them, because a false row is signed for ever.
+//
+// If the text says which field is the source, whose a port is or which time is the event's, and the
+// row has another, fix it here.
+package assign
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/reading/internal/feed"
+	"example.org/hotline/ops/internal/reading/internal/field"
+	"example.org/hotline/ops/internal/reading/internal/scan"
+	"example.org/hotline/ops/internal/reading/internal/split"
+	"example.org/hotline/ops/internal/reading/internal/values"
+)
+
+// MaxShownRecords is how many of the first records keep their fields, for a desk to show them.
+const MaxShownRecords = 200
+
+// Options say how to read a text.
+type Options struct {
+	Room int // the most rows that its records may give
+	// MappingsFirst is set if a script's mapping is for lines that would be read without it.
+	MappingsFirst bool
+}
+
+// reader makes a document of the parts of a text.
+type reader struct {
+	*Document
+	Options
+	splitter *split.Splitter
+	mappings []*mapping            // of a person
+	file     feed.ShadowserverFile // what the name of the text's file says
+
+	line         int
+	rows         int        // the most that the records can give
+	places       int        // see maxPlaces
+	heading      field.Kind // the role that a line such as "Targets:" gives to the addresses below it
+	hasDirection bool       // the table above has a column for the direction
+	wrapped      bool       // the line is the value of a field
+	form         form
+}
+
+// Read returns the records of a text, with the roles that are certain.
+func Read(text *split.Text, o Options) (*Document, *values.Problem) {
+	d := &reader{Options: o, file: feed.ShadowserverFileNamed(text.File), Document: &Document{Remarks: text.Remarks,
+		Lines: text.Lines, Names: field.Names{}, Asides: map[int]bool{}, Matched: map[string]bool{}}}
+	d.splitter = &split.Splitter{Names: d.Names, WithoutXML: o.MappingsFirst}
+	for _, m := range text.Mappings {
+		if wrong := d.readMapping(m.Text); wrong != nil {
+			wrong.Line = m.Line
+			return nil, wrong
+		}
+	}
+	for p := range d.splitter.Parts(text.Lines) {
+		d.line = p.Line
+		wrong := d.read(p)
+		if p.Last == len(text.Lines) {
+			d.endForm()
+		}
+		if wrong = cmp.Or(d.form.wrong, wrong); wrong == nil && d.rows > o.Room {
+			wrong = values.NewProblem(values.TooManyRows, text.Lines[p.Line-1])
+		}
+		if wrong != nil {
+			wrong.Line = p.Line
+			return nil, wrong
+		}
+	}
+	return d.Document, nil
+}
+
+// read adds what one part states.
+func (d *reader) read(p split.Part) *values.Problem {
+	if d.Marks.Add(p.Marks); p.Problem != nil {
+		return p.Problem
+	}
+	switch p.Shape {
+	case split.Rule:
+		d.readRule(p)
+	case split.Aside, split.MailHeader:
+		d.readAside(p)
+	case split.Correction:
+		d.Corrected = true
+		return d.Corrections.Read(p.Text)
+	case split.UndatedNote:
+		d.Undated = append(d.Undated, p.Text)
+	case split.Copied:
+		d.Omitted += p.Traffic.Omitted
+		for _, row := range p.Traffic.Rows {
+			d.add(&Record{Exact: &row}, p.Text)
+		}
+	case split.Header:
+		d.readHead(p.Head)
+	case split.Row:
+		wrong := d.readFields(p.Records[0])
+		if wrong != nil && p.MayBeProse && !strings.ContainsAny(wrong.Text, "0123456789") {
+			return d.read(d.splitter.OutsideTable(p)) // a greeting, or a row of totals
+		}
+		return wrong
+	case split.Tree:
+		return d.readList(p.Records, p.Text)
+	case split.Line, split.Prose:
+		return d.readLoose(p)
+	}
+	return nil
+}
+
+// readRule ends a form that is complete, and with an empty line a list.
+func (d *reader) readRule(p split.Part) {
+	if r := d.form.record; r != nil && r.HasAddress() && r.First.HasClock {
+		d.endForm()
+	}
+	if n := len(d.Records); n > 0 && d.Records[n-1].Line == p.Line-1 && p.Text == "" {
+		d.heading = field.Other
+	}
+}
+
+// readHead begins a table or a list.
+func (d *reader) readHead(h *split.Head) {
+	d.endForm()
+	if len(h.Names) == 1 {
+		d.heading, d.hasDirection = h.Kinds[0], false
+		return
+	}
+	d.heading, d.hasDirection = field.Other, slices.Contains(h.Kinds, field.Direction)
+	for i, f := range h.Kinds {
+		if z, _ := values.ZoneOfName(h.Names[i]); z.Text != "" && (f == field.First || f == field.Last || h.Aligned) {
+			d.addZone(z)
+		}
+	}
+}
+
+// readLoose reads a line outside a table.
+func (d *reader) readLoose(p split.Part) *values.Problem {
+	if p.Misfit != "" {
+		if r, wrong := parseLine(p.Misfit, d.Names); wrong == nil && len(r.Plain) > 0 && (r.First.HasClock || !r.Wordy) {
+			return values.NewProblem(values.Misaligned, p.Misfit) // Only the columns could tell the roles.
+		}
+	}
+	if p.Pair != nil {
+		if used, wrong := d.readPair(p.Pair); used || wrong != nil {
+			return wrong
+		}
+	}
+	if p.Shape == split.Line {
+		return d.readLine(p.Text)
+	}
+	d.readText(p.Text)
+	return nil
+}
+
+func (d *reader) add(r *Record, text string) {
+	d.endForm()
+	r.Line, r.Text = cmp.Or(r.Line, d.line), text
+	d.keep(r)
+}
+
+// repeated matches what rsyslog puts between the program's name and a message that came again.
+var repeated = lazy.Regexp(`^message repeated (\d{1,9}) times: \[`)
+
+func (d *reader) keep(r *Record) {
+	header, message, _ := strings.Cut(r.Text, ": ")
+	if m := repeated().FindStringSubmatch(message); m != nil && r.Count == 0 && split.IsHeader(header) {
+		r.Count = uint64(scan.Number(m[1]))
+	}
+	own := cmp.Or(r.ownText, r.Text)
+	r.Packet.ReadText(own)
+	r.Way |= field.WaysInText(own)
+	d.Expect(slices.Concat(r.Sources, r.Targets)...)
+	d.NoteUnused(r.spare...)
+	if len(d.Records) >= MaxShownRecords && !r.Unassigned {
+		r.fields = nil // Nobody will see them, and they take more memory than the rest.
+	}
+	d.Records, d.rows = append(d.Records, r), d.rows+max(1, len(r.Sources), len(r.Targets), len(r.Plain))
+}

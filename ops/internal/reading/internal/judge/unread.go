@@ -1,0 +1,122 @@
+package judge
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/reading/internal/assign"
+	"example.org/hotline/ops/internal/reading/internal/scan"
+	"example.org/hotline/ops/internal/reading/internal/values"
+)
+
+// Unread is not absent. This file finds what a text may say about the day, the year, the zone or a
+// port in a form that was not understood. The judge then leaves the value out, and fills in nothing.
+
+// withoutStamps returns the text of a record with fillers for its times.
+func withoutStamps(r *assign.Record) string {
+	_, rest, _ := values.FindStamps(r.Text)
+	return rest
+}
+
+// unreadTime returns why the time of a record cannot be completed, or nil.
+func (j *judge) unreadTime(r *assign.Record, s values.Stamp, around values.Zone) *values.Problem {
+	day := ""
+	switch {
+	case s.Unread:
+		day = s.Text
+	case !s.HasClock:
+	case s.Month == 0:
+		_, rest := values.FindAddresses(withoutStamps(r))
+		day = cmp.Or(values.UnreadDayIn(rest), j.doc.Prose.UnreadDate)
+	case s.Year == 0:
+		day = j.unreadYear(r, s)
+	}
+	ignored := func(text string) bool {
+		use, decided := j.doc.Corrections.Times[strings.Join(strings.Fields(scan.Shorten(text)), " ")]
+		return text == "" || decided && !use
+	}
+	if s.Unread || !ignored(day) {
+		return values.NewProblem(values.UnknownDate, day)
+	} else if !s.HasClock || s.Zone.Text+around.Text != "" {
+		return nil
+	} else if name := cmp.Or(j.doc.Prose.UnreadZone, j.zoneBeside(s)); !ignored(name) {
+		return values.NewProblem(values.UnknownZone, name)
+	}
+	return nil
+}
+
+// zoneBeside returns the zone of the text's first time that is not in UTC, if a time without a zone
+// shows nearly the same on the clock. Both then probably come from one machine.
+func (j *judge) zoneBeside(s values.Stamp) string {
+	const near = 20 * time.Minute
+	if j.zoned == nil {
+		var all []values.Stamp
+		for _, r := range j.Records {
+			all = append(all, r.Start())
+		}
+		for _, line := range j.doc.Prose.Stamps {
+			all = append(all, line.First)
+		}
+		j.zoned = new(values.Stamp)
+		if i := slices.IndexFunc(all, func(s values.Stamp) bool {
+			_, offset := s.Moment().Zone()
+			return s.HasClock && s.Zone.At != nil && offset != 0
+		}); i >= 0 {
+			*j.zoned = all[i]
+		}
+	}
+	if (s.Clock-j.zoned.Clock).Abs() > near || s.Month != 0 && s.Day != j.zoned.Day {
+		return ""
+	}
+	return j.zoned.Zone.Text
+}
+
+// yearLike is for text in which fillers stand for the times.
+var yearLike = lazy.Regexp(`(?i)\x00[ ,]+(?:\pL+[ ,]+)?(20[0-3]\d|'\d\d)(?:$|[ ,)\]]|\.(?:$| ))|` +
+	`(?:^|[ \[(])(20[0-3]\d)[ ,\])]+(?:\pL+[ ,]+)?\x00|\byear\W{1,3}(20[0-3]\d)\b`)
+
+// unreadYear returns what speaks against the latest year for a time that has none, or "".
+func (j *judge) unreadYear(r *assign.Record, s values.Stamp) string {
+	if strings.Contains(r.Text, "20") || strings.Contains(r.Text, "'") {
+		if m := yearLike().FindStringSubmatch(withoutStamps(r)); m != nil && scan.Number(m[1]+m[2]+m[3]) <= j.Now.Year() {
+			return m[1] + m[2] + m[3]
+		}
+	}
+	// The text is an old one if the record would come long after all of its dates.
+	if at, _, _ := s.Resolve(values.DayFirst, values.Zone{}, j.latest()); j.lastDate.Year != 0 && at.AddDate(0, -9, 0).After(j.lastDate.Moment()) {
+		return j.lastDate.Text
+	}
+	return ""
+}
+
+// yearNear returns the year that the text gives to a day or its neighbours, or 0.
+func (j *judge) yearNear(day values.Date) int {
+	const nearby = 1 // day
+	key := func(d values.Date, later int) int {
+		return time.Date(2000, time.Month(d.Month), d.Day+later, 0, 0, 0, 0, time.UTC).YearDay()
+	}
+	if j.years == nil {
+		j.years = map[int]int{}
+		add := func(d values.Date) {
+			if s := (values.Stamp{Date: d}); d.Year != 0 && (j.lastDate.Year == 0 || s.Moment().After(j.lastDate.Moment())) {
+				j.lastDate = s
+			}
+			for later := -nearby; later <= nearby && d.Year != 0; later++ {
+				year := time.Date(d.Year, time.Month(d.Month), d.Day+later, 0, 0, 0, 0, time.UTC).Year()
+				j.years[key(d, later)] = max(j.years[key(d, later)], year)
+			}
+		}
+		for _, other := range j.Records {
+			add(other.Start().Date)
+		}
+		for _, s := range j.doc.Prose.Stamps {
+			if !s.OfOther {
+				add(s.Day.Date)
+			}
+		}
+	}
+	return j.years[key(day, 0)]
+}

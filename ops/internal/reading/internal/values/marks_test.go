@@ -1,0 +1,16 @@
+package values
+
+import (
+	"testing"
+
+	"example.org/hotline/hotline"
+)
+
+// Promise: a label is found in the emphasis and punctuation of a plain mail.
+func TestLabelWithEmphasis(t *testing.T) {
+	for _, text := range []string{"TLP: *RED*", "*TLP:* *RED*", "*TLP:*RED", "_TLP:RED_", "TLP–RED", "TLP Level: RED"} {
+		if got := Label(text); got != hotline.TLPRed {
+			t.Errorf("%s: %v", text, got)
+		}
+	}
+}
