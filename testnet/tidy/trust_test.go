@@ -98,6 +98,18 @@ func TestShortRunKeepsItsRules(t *testing.T) {
 	}
 }
 
+// Promise: the installed manuals, which lack the README, make the same guarantees as it does.
+func TestManualsKeepTheGuaranteesOfTheReadme(t *testing.T) {
+	lists := map[string]string{}
+	for _, doc := range loadRepository(t).documents {
+		_, rest, _ := strings.Cut(string(doc.text), " guarantees\n\n1. ")
+		lists[doc.path], _, _ = strings.Cut(rest, "\n\n")
+	}
+	if lists[assurance] == "" || lists[assurance] != lists["README.md"] {
+		t.Errorf("%s: copy the guarantees of the README", assurance)
+	}
+}
+
 // Promise: the reviewer's list in ARCHITECTURE names only packages that exist, and each component
 // of the node that can reach the group's keys.
 func TestListForReviewersKeepsItsRules(t *testing.T) {
