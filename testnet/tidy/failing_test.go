@@ -39,6 +39,8 @@ func trusting(ledger string) fixture {
 		"hotline/a.go": goFile("fmt", ""), "hotline/ledger/a.go": ledger}
 }
 
+var oneTest = goFile("testing", "func TestOne(*testing.T) {}")
+
 var ruleCases = map[string][]ruleCase{
 	"Go files parse and have the form of gofmt": {
 		{fixture{"hotline/a.go": "package x\n"}, ""},
@@ -119,6 +121,13 @@ var ruleCases = map[string][]ruleCase{
 		{fixture{"A.md": "```\nf[T](x)\n```\n`g[T](y)`"}, ""},
 		{fixture{"a/A.md": "[x](B.md)", "B.md": ""}, "a/A.md: there is no file a/B.md"},
 		{fixture{"A.md": "[x](#gone)\n```\n# gone\n```\n"}, "A.md has no section #gone"},
+	},
+	"commands that choose tests find them": {
+		{fixture{"a/a_test.go": oneTest, "A.md": "`go test ./a -run 'One\\|^TestO/sub'`\n```\ngo test ./... -run '^$'\n```"}, ""},
+		{fixture{"a/a_test.go": oneTest, "A.md": "`go test ./b -run One`"}, "A.md: One matches no test"},
+		{fixture{"a/a_test.go": oneTest, "A.md": "```\ngo test ./a -run 'One|Two'\n```"}, "Two matches no test"},
+		{fixture{"a/a_test.go": oneTest, ".ci/run": "readonly SOME='^Test(One|Two)$'\ngo test -run=\"$SOME\" \\\n./a"},
+			"^TestTwo$ matches no test"},
 	},
 	"the architecture can be read in one sitting": {
 		{fixture{architecture: strings.Repeat("word ", 7000)}, ""},

@@ -35,6 +35,7 @@ type sourceFile struct {
 	text   []byte
 	parsed *ast.File
 	set    *token.FileSet
+	tests  []string // names of its tests and benchmarks
 }
 
 func (f *sourceFile) isTest() bool { return strings.HasSuffix(f.path, "_test.go") }
@@ -50,6 +51,7 @@ type repository struct {
 	spec      string
 	paths     []string // of every file
 	documents []*sourceFile
+	scripts   []*sourceFile // of continuous integration
 }
 
 // add takes one file. The rule of form reports a file that does not parse; the other rules skip it.
@@ -61,11 +63,17 @@ func (r *repository) add(name string, text []byte) {
 	if path.Ext(name) == ".md" {
 		r.documents = append(r.documents, &sourceFile{path: name, text: text})
 	}
+	if path.Dir(name) == ".ci" {
+		r.scripts = append(r.scripts, &sourceFile{path: name, text: text})
+	}
 	if path.Ext(name) != ".go" {
 		return
 	}
 	f := &sourceFile{path: name, text: text, set: token.NewFileSet()}
 	f.parsed, _ = parser.ParseFile(f.set, name, text, parser.ParseComments|parser.SkipObjectResolution)
+	for _, m := range testFunction.FindAllSubmatch(text, -1) {
+		f.tests = append(f.tests, string(m[1]))
+	}
 	r.files = append(r.files, f)
 }
 
@@ -87,6 +95,7 @@ var rules = []rule{
 	{"a public package says if it is not for other modules", checkPackageComments},
 	{"released packages gain no exported name", checkReleasedNames},
 	{"links between documents lead somewhere", checkLinks},
+	{"commands that choose tests find them", checkTestCommands},
 	{"the architecture can be read in one sitting", checkArchitecture},
 }
 
@@ -256,6 +265,8 @@ var layers = []layer{
 	{"ops/client", []string{"hotline", "hotline/schema", "hotline/codebook", "hotline/desk", "hotline/sleep", "ops/"}},
 	{"ops/console", []string{"hotline", "hotline/schema", "hotline/casefile", "hotline/timeline",
 		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
+	{"ops/internal/handbook", []string{"ops/docs"}},
+	{"ops/internal/handbook/write", []string{"ops/internal/handbook"}},
 	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/prose", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/schema"}},
 	{"ops/internal/reading", []string{"hotline", "crypto/keys"}},
