@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/timeline"
+	"example.org/hotline/ops/internal/handbook"
 	"example.org/hotline/ops/officer"
 )
 
@@ -94,6 +95,7 @@ func (c *Console) handler() http.Handler {
 	}
 	mux.HandleFunc("GET /events", c.streamEvents)
 	mux.HandleFunc("POST /listening", c.handleSoundHeartbeat)
+	mux.HandleFunc("GET /help/{file...}", handbook.Serve)
 	mux.HandleFunc("GET /typed", c.typed.handleList)
 	mux.HandleFunc("POST /typed", c.typed.handleStore)
 	mux.HandleFunc("GET /files/timeline.css", func(w http.ResponseWriter, r *http.Request) {

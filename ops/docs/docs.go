@@ -1,0 +1,10 @@
+// Package docs (public only for this module; use ops/client) holds the manuals, so that a program
+// has them wherever it is installed.
+package docs
+
+import "embed"
+
+// Files holds the manuals in Markdown, and their pictures.
+//
+//go:embed *.md pictures
+var Files embed.FS
