@@ -29,6 +29,7 @@ type dossierFlags struct {
 	asJSON     bool
 	packed     string   // the dossier's folder in the archive that --check names, if it names one
 	beside     []string // the files of that archive outside the folder
+	reworded   bool     // see checkResult
 }
 
 func newDossierCmd(code *int) *cobra.Command {
@@ -48,25 +49,8 @@ func newDossierCmd(code *int) *cobra.Command {
 			exitCodes,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if info, err := os.Stat(r.check); err != nil || info.IsDir() {
-				return r.runAndPrint(cmd, args, code, r.check)
-			}
-			return r.withGathered(cmd, []string{r.check}, func(packed *audit.Gathered) error {
-				// A dossier keeps its exports two folders down.
-				dir := filepath.Dir(filepath.Dir(packed.Dirs[0]))
-				if !strings.HasPrefix(packed.Rename(dir), r.check) ||
-					slices.ContainsFunc(packed.Dirs, func(x string) bool { return !isInside(x, dir) }) {
-					return fmt.Errorf("%s does not hold exactly one dossier: unpack it, and name the folder", r.check)
-				}
-				archive := r.check
-				r.check, r.packed = dir, filepath.Join(".", strings.TrimPrefix(packed.Rename(dir), archive))
-				for _, name := range slices.Concat(packed.Skipped, packed.Forks) {
-					if !isInside(name, dir) {
-						r.beside = append(r.beside, packed.Rename(name))
-					}
-				}
-				return r.runAndPrint(cmd, args, code, archive)
-			})
+			err := r.unpackAndRun(cmd, args, code)
+			return r.writeBanner(cmd, r.lang, checkResult{err: err, exit: *code, reworded: r.reworded})
 		},
 	}
 	f := c.Flags()
@@ -80,7 +64,30 @@ func newDossierCmd(code *int) *cobra.Command {
 		"with --withhold observations: show a text although it seems to hold an address")
 	f.BoolVar(&r.asJSON, "json", false, "print one JSON object")
 	r.registerFlags(c)
+	r.addBannerFlag(c)
 	return c
+}
+
+func (r *dossierFlags) unpackAndRun(cmd *cobra.Command, args []string, code *int) error {
+	if info, err := os.Stat(r.check); err != nil || info.IsDir() {
+		return r.runAndPrint(cmd, args, code, r.check)
+	}
+	return r.withGathered(cmd, []string{r.check}, func(packed *audit.Gathered) error {
+		// A dossier keeps its exports two folders down.
+		dir := filepath.Dir(filepath.Dir(packed.Dirs[0]))
+		if !strings.HasPrefix(packed.Rename(dir), r.check) ||
+			slices.ContainsFunc(packed.Dirs, func(x string) bool { return !isInside(x, dir) }) {
+			return fmt.Errorf("%s does not hold exactly one dossier: unpack it, and name the folder", r.check)
+		}
+		archive := r.check
+		r.check, r.packed = dir, filepath.Join(".", strings.TrimPrefix(packed.Rename(dir), archive))
+		for _, name := range slices.Concat(packed.Skipped, packed.Forks) {
+			if !isInside(name, dir) {
+				r.beside = append(r.beside, packed.Rename(name))
+			}
+		}
+		return r.runAndPrint(cmd, args, code, archive)
+	})
 }
 
 // runAndPrint makes or checks the dossier. shown is the name that people know r.check by.
@@ -93,6 +100,7 @@ func (r *dossierFlags) runAndPrint(cmd *cobra.Command, args []string, code *int,
 		return err
 	}
 	*code, r.check, sum.Beside = sum.Exit, shown, len(r.beside)
+	r.reworded = sum.Reworded != "" || sum.Outdated || sum.OutdatedVerdicts
 	return r.printSummary(cmd.OutOrStdout(), sum)
 }
 
@@ -132,8 +140,10 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 	err = r.withExports(cmd, args[1:], func(exports *audit.Gathered) error {
 		if len(exports.Forks) > 0 {
 			fmt.Fprintf(cmd.ErrOrStderr(), "LEFT OUT: proofs of forks, such as %.200q. One can name a statement of a third party, "+
-				"so no dossier takes them.\nIts page and its exit code will not show those forks: hand the proofs on apart.\n", exports.Rename(exports.Forks[0]))
+				"so no dossier takes them.\nIts page gives those parties no all-clear, but its exit code does not show the forks: hand the proofs on apart.\n",
+				exports.Rename(exports.Forks[0]))
 		}
+		opt.Forks = exports.Forks
 		id, err := audit.FindCase(exports.Dirs, args[0])
 		if err == nil {
 			sum, err = audit.WriteDossier(cmd.Context(), r.out, id, exports.Dirs, r.disclosed, opt)

@@ -15,6 +15,7 @@ import (
 // auditFlags holds the flags that all commands over exports share.
 type auditFlags struct {
 	pin, temp, proofs string
+	banner            string
 	workers           int
 	archives          []string // archive directories of parties without a log, as XD=DIR
 	ownProgram        partyList
@@ -126,10 +127,19 @@ func (in *auditFlags) withGathered(cmd *cobra.Command, paths []string, use func(
 		return err
 	}
 	if err = use(exports); err != nil {
-		err = errors.New(exports.Rename(err.Error()))
+		err = renamedError{err, exports.Rename(err.Error())}
 	}
 	return errors.Join(err, exports.Close())
 }
+
+// renamedError is an error whose text names archives instead of temporary directories.
+type renamedError struct {
+	error
+	text string
+}
+
+func (e renamedError) Error() string { return e.text }
+func (e renamedError) Unwrap() error { return e.error }
 
 // withAuditReport audits the exports in paths together, sets the exit code, and calls write with
 // the standard output and the report.

@@ -38,7 +38,10 @@ func newReportCmd(code *int) *cobra.Command {
 			"--disclose takes files that `hotline show --disclose` wrote, and shows what those statements say. The page names officers by\n" +
 			"role, cases and statements: it is as confidential as the logs, and only this user may read it. stats is for publication.\n\n" +
 			"--case, --from and --to choose what is shown. Broken rules and the exit code are those of the whole audit.",
-		RunE: func(cmd *cobra.Command, paths []string) error { return in.run(cmd, paths, code) },
+		RunE: func(cmd *cobra.Command, paths []string) error {
+			err := in.run(cmd, paths, code)
+			return in.writeBanner(cmd, in.lang, checkResult{err: err, exit: *code})
+		},
 	}
 	f := c.Flags()
 	f.StringVar(&in.html, "html", "", "write a page of HTML to this file, - is standard output; one that is there is replaced")
@@ -48,6 +51,7 @@ func newReportCmd(code *int) *cobra.Command {
 	f.StringVar(&in.to, "to", "", "only before this day, as 2027-01-01")
 	f.Var((*disclosures)(&in.disclosed), "disclose",
 		"file of a disclosed body to show in its case, or a folder of them; may be given several times")
+	in.addBannerFlag(c)
 	return in.overExports(c)
 }
 

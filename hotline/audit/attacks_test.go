@@ -91,7 +91,7 @@ var stories = map[string]struct {
 		a.confirm(q, hotline.TrafficContinues)
 	}, []string{"The victim says that the traffic continues", "XB sent XA a warning", "XA asked XB to stop the traffic.",
 		"XC answered XB: “This is not our network.”\n      XB answered XA: “We decline this request.”",
-		"XA last told XB: “We see that the traffic continues.”"}},
+		"XA last said to XB on record: “We see that the traffic continues.”"}},
 	"pretending": {func(a, b, c *peer) {
 		q := c.say(c.requestToStop("XB"))
 		b.acknowledgeLate(q, 25*minute)
@@ -102,7 +102,7 @@ var stories = map[string]struct {
 		a.answerLater(q, hotline.Conclusive, hotline.ResultDone)
 		c.confirm(q, hotline.TrafficContinues)
 	}, []string{"The victim says that the traffic continues", "XC asked XA to stop the traffic.",
-		"XA answered XC: “We have done this.” XC last told XA: “We see that the traffic continues.”"}},
+		"XA answered XC: “We have done this.” XC last said to XA on record: “We see that the traffic continues.”"}},
 	"stalling": {func(a, b, c *peer) {
 		b.warns(a)
 		q := b.say(b.requestToStop("XA"))

@@ -209,3 +209,41 @@ func TestProofBesideTheExportsIsReported(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a dossier gives no all-clear for a party whose fork its maker can prove, although it does
+// not take the proof. That survives its check, and leaves its exit code as it is.
+func TestDossierGivesNoAllClearAfterAKnownFork(t *testing.T) {
+	t.Parallel()
+	w, a, b, _ := newTrio(t, terms())
+	q, proofs := a.askToStop("XB"), t.TempDir()
+	b.replyWith(q, hotline.ResultDone)
+	other := b.exportOf(b.forge(b.entries, b.Detection(w.now+1).Raw))
+	b.submit(b.Detection(w.now))
+	r, err := Replay(t.Context(), []string{other, b.export()}, Options{TempDir: t.TempDir(), Proofs: proofs})
+	if err != nil || r.Close() != nil {
+		t.Fatal(err)
+	}
+	forks, _ := filepath.Glob(filepath.Join(proofs, "*.proof")) // the pattern is well-formed
+	for _, known := range [][]string{nil, forks} {
+		out, opt := filepath.Join(t.TempDir(), "dossier"), Options{TempDir: t.TempDir(), Forks: known}
+		sum, err := WriteDossier(t.Context(), out, *q.InCase(), []string{a.export(), b.export()}, nil, opt)
+		if err != nil || sum.Exit != ExitClean {
+			t.Fatalf("%+v, %v", sum, err)
+		}
+		if checked, err := CheckDossier(t.Context(), out, Options{TempDir: t.TempDir()}); err != nil || *checked != *sum {
+			t.Errorf("%+v, %v", checked, err)
+		}
+		exports, _, err := Inputs([]string{out})
+		if err != nil {
+			t.Fatal(err)
+		}
+		conduct := conductIn(t, audited(t, exports...), Selection{})
+		if got := findingsOf(conduct, "XB"); conduct.AllClear != (known == nil) || (got == "fork-left-out:1") == (known == nil) {
+			t.Errorf("%d proofs: all-clear %t with %q", len(known), conduct.AllClear, got)
+		}
+		page := string(mustRead(t, out, sum.Page))
+		if strings.Contains(page, codebook.Open(codebook.English).Text("audit.kept")) != (known == nil) {
+			t.Errorf("%d proofs: the all-clear of the page is wrong", len(known))
+		}
+	}
+}

@@ -86,8 +86,9 @@ func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interv
 	return r.asJudgeReport().Interval(party, generation, entry)
 }
 
-// Disclose adds the bodies in disclosure files to the output of WritePage. dirs are the report's
-// exports. A body that belongs to no case in them is refused.
+// Disclose adds the bodies in disclosure files. WritePage quotes them, and they can withhold the
+// all-clear (SPEC §10.8 rule 9). dirs are the report's exports. A body that belongs to no case in
+// them is refused.
 func (r *Report) Disclose(dirs, files []string) error {
 	return r.asJudgeReport().AddDisclosedBodies(dirs, files)
 }

@@ -20,9 +20,11 @@ type line struct {
 	// The newest statements that stand. Reports count only after since.
 	supplement, progress, final *Statement
 	words                       *Statement // anything that officers wrote, except a retraction
-	word, unread                *Statement // a victim's word on the traffic, and what may be one
+	word                        *Statement // a victim's word on the traffic
 	inquiry                     *Statement // one with requests comes before a mere question
 	stop                        *Request
+
+	unread int // see Word.Unread
 }
 
 func (f *File) line(from, to hotline.Party) *line {

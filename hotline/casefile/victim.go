@@ -78,7 +78,9 @@ type Word struct {
 	// Says is 0 if the victim has said nothing, or has asked to stop since it reported the end.
 	Says      hotline.Confirmation
 	Statement *Statement // nil if Says is 0
-	// Unknown is set if a newer statement of the victim may hold a phrase, and was not read.
+	// Unread counts the newer statements of the victim that may hold a phrase, and were not read.
+	// Unknown is set if there is one.
+	Unread  int
 	Unknown bool
 	// About is the victim's inquiry, if one stands, and otherwise the warning.
 	About *Statement
@@ -111,7 +113,8 @@ func (f *File) Words(self hotline.Party) (list []Word) {
 	for d := range f.lines {
 		for _, d := range []direction{d, {d.to, d.from}} {
 			if !seen[d] && (d.from == self || d.to == self) && (f.isVictim(d.from, d.to) || f.line(d.from, d.to).word != nil) {
-				seen[d], list = true, append(list, f.word(d))
+				seen[d] = true
+				list = append(list, f.WordOf(d.from, d.to))
 			}
 		}
 	}
@@ -127,14 +130,15 @@ func (f *File) Words(self hotline.Party) (list []Word) {
 	return list
 }
 
-func (f *File) word(d direction) Word {
-	l, warned := f.line(d.from, d.to), f.line(d.to, d.from)
-	w := Word{Victim: d.from, To: d.to, About: cmp.Or(l.inquiry, warned.alert), Stop: l.stop}
+// WordOf returns what one party has last said to another as a victim.
+func (f *File) WordOf(victim, to hotline.Party) Word {
+	l, warned := f.line(victim, to), f.line(to, victim)
+	w := Word{Victim: victim, To: to, About: cmp.Or(l.inquiry, warned.alert), Stop: l.stop,
+		Unread: l.unread, Unknown: l.unread > 0}
 	if n := len(warned.alerts); w.About == nil && n > 0 {
 		w.About = warned.alerts[n-1]
 	}
 	w.About = cmp.Or(w.About, l.word)
-	w.Unknown = l.unread != nil && newer(l.word, l.unread) == l.unread
 	if l.word != nil && (w.Stop == nil || !l.word.endsBefore(w.Stop.Statement)) {
 		w.Says, w.Statement = l.word.Says(), l.word
 	}
@@ -179,6 +183,7 @@ func (f *File) indexWords() {
 			l.stop = q
 		}
 	}
+	unread := map[*line][]*Statement{}
 	for _, x := range f.filter(func(x *Statement) bool { return MayHoldPhrase(x.Kind) && !f.Retracted(x) }) {
 		for _, to := range x.To {
 			switch l := f.line(x.From, to); {
@@ -188,11 +193,16 @@ func (f *File) indexWords() {
 			case x.Says() != 0:
 				l.word = newer(l.word, x)
 			case !x.Read:
-				l.unread = newer(l.unread, x)
+				unread[l] = append(unread[l], x)
 			}
 		}
 	}
 	for d, l := range f.lines {
+		for _, x := range unread[l] {
+			if newer(l.word, x) == x {
+				l.unread++
+			}
+		}
 		if l.word != nil && l.word.Confirms == 0 && l.inquiry != nil && !l.word.endsBefore(l.inquiry) {
 			f.request(l.inquiry, d.to).Confirmation = l.word
 		}

@@ -121,6 +121,7 @@ func (b *auditBed) agree(kind, id, own string, names ...string) (exit int, print
 
 // Promise: from a file and without any request, the page gives the program's verdict and report: for
 // a good dossier, a forged one, one under another convention, a released one, and zipped exports.
+// Each verdict looks different, and is in the report's language.
 func TestAuditPageAgreesWithTheProgram(t *testing.T) {
 	b := newAuditBed(t)
 	eval[bool](b.page, `{ const make = URL.createObjectURL; URL.createObjectURL = (blob) => make(window.saved = blob); true }`)
@@ -139,25 +140,46 @@ func TestAuditPageAgreesWithTheProgram(t *testing.T) {
 	hash := func(raw []byte) []byte { return fmt.Appendf(nil, "%x", sha256.Sum256(raw)) }
 	b.save("forged/verdicts.json", forged)
 	b.save("forged/MANIFEST", bytes.Replace(b.read("good/MANIFEST"), hash(honest), hash(forged), 1))
+	b.must(os.CopyFS(filepath.Join(b.dir, "reworded"), os.DirFS(filepath.Join(b.dir, "good"))))
+	page, changed := b.read("good/REPORT.en.html"), []byte("All is well.")
+	b.save("reworded/REPORT.en.html", changed)
+	b.save("reworded/MANIFEST", bytes.Replace(b.read("good/MANIFEST"), hash(page), hash(changed), 1))
+	looks := map[string]string{}
 
 	for _, c := range []struct {
 		kind, names, id, own string
 		exit                 int
-		says                 string
+		says, verdict        string
 	}{
-		{"dossier", "forged", sum.Convention, "", audit.ExitUnusable, "verdicts.json"},
-		{"dossier", "good", strings.Repeat("ab", 32), "", audit.ExitUnusable, "which was demanded"},
-		{"dossier", "released.tar.gz", sum.Convention, "XB", audit.ExitTerms, "OUTDATED"},
-		{"exports", "XA.zip XB.zip", sum.Convention, "", audit.ExitTerms, ""},
-		{"dossier", "good", sum.Convention, "", audit.ExitTerms, "is whole"},
+		{"dossier", "forged", sum.Convention, "", audit.ExitUnusable, "verdicts.json", "refused"},
+		{"dossier", "good", strings.Repeat("ab", 32), "", audit.ExitUnusable, "which was demanded", "foreign"},
+		{"dossier", "released.tar.gz", sum.Convention, "XB", audit.ExitTerms, "OUTDATED", "reworded"},
+		{"dossier", "reworded", sum.Convention, "", audit.ExitTerms, "NOT VERIFIED", "reworded"},
+		{"dossier", "good", "", "", audit.ExitTerms, "NOT PROVEN", "unproven"},
+		{"exports", "XA.zip XB.zip", sum.Convention, "", audit.ExitTerms, "", "genuine"},
+		{"dossier", "good", sum.Convention, "", audit.ExitTerms, "is whole", "genuine"},
 	} {
 		if exit, printed := b.agree(c.kind, c.id, c.own, strings.Fields(c.names)...); exit != c.exit || !strings.Contains(printed, c.says) {
 			t.Errorf("%s: exit code %d, %s", c.names, exit, printed)
 		}
+		b.see("#result." + c.verdict)
+		b.picture("audit-" + c.verdict)
+		look := eval[string](b.page, `getComputedStyle($("verdict"), "::before").content + getComputedStyle($("result")).background`)
+		if other := looks[look]; other != "" && other != c.verdict {
+			t.Errorf("%s looks like %s", c.verdict, other)
+		}
+		looks[look] = c.verdict
 	}
 	b.see("iframe >> internal:control=enter-frame >> .timeline")
 	eval[bool](b.page, `$("frame").scrollIntoView(), true`)
 	b.picture("audit-page")
+
+	b.give("reworded")
+	eval[string](b.page, `document.forms[0].lang.value = "ar"`)
+	b.click("button")
+	b.see("#result.reworded[lang=ar][dir=rtl]")
+	b.picture("audit-reworded-ar")
+	b.accessible("audit-verdict")
 
 	eval[bool](b.page, `{
 		const dataTransfer = new DataTransfer();

@@ -4,15 +4,7 @@
 
 const MAX_MEGABYTES = 50, MAX_FILES = 20_000;
 // The program's own files lie where no dropped name can.
-const TEMP = "/.hotline-audit", REPORT = `${TEMP}/report.html`;
-// A missed deadline (1) is no headline: the report says why.
-const CHECKED = "The files were checked. That alone is no all-clear: read on.";
-const MEANINGS = {
-	0: CHECKED,
-	1: CHECKED,
-	2: "Refused: these files cannot be judged.",
-	3: "A rule or a proof is broken, or clocks differed.",
-};
+const TEMP = "/.hotline-audit", REPORT = `${TEMP}/report.html`, BANNER = `${TEMP}/banner.json`;
 
 const $ = (id) => document.getElementById(id);
 let given = []; // of { path, file }
@@ -79,7 +71,7 @@ async function drop(event) {
 // commandLine returns the arguments for what the form shows, or undefined if it holds no one dossier.
 function commandLine() {
 	const form = $("form").elements, names = topNames().map((name) => (name.startsWith("-") ? `./${name}` : name));
-	const options = ["--lang", form.lang.value, "--html", REPORT];
+	const options = ["--lang", form.lang.value, "--html", REPORT, "--banner", BANNER];
 	if (form.convention.value.trim()) options.push("--convention", form.convention.value.trim());
 	if (form.own.value.trim()) options.push("--own-program", form.own.value.trim());
 	if (form.kind.value === "exports") return ["report", ...options, ...names];
@@ -98,18 +90,23 @@ async function check(event) {
 		if (run !== runs) return;
 		worker = new Worker(URL.createObjectURL(new Blob([$("worker").textContent], { type: "text/javascript" })));
 		worker.onerror = (error) => failed(error.message);
-		worker.onmessage = ({ data }) => (data.failure ? failed(data.failure) : show(data, args));
-		worker.postMessage({ program, given, args, temp: TEMP, report: REPORT });
+		worker.onmessage = ({ data }) => (data.failure ? failed(data.failure) : show(data));
+		worker.postMessage({ program, given, args, temp: TEMP, report: REPORT, banner: BANNER });
 	} catch (error) {
 		failed(error);
 	}
 }
 
-function show({ exit, printed, report }, args) {
+function show({ exit, printed, report, banner }) {
+	if (!banner) return reset(`Nothing was checked. ${printed}`);
 	reset();
+	const { code, language, direction, verdict, advice, details } = JSON.parse(new TextDecoder().decode(banner));
+	Object.assign($("result"), { className: code, lang: language, dir: direction });
 	$("result").dataset.exit = exit;
-	$("meaning").textContent = `${MEANINGS[exit]} (Exit code ${exit}.)`;
-	$("unpinned").hidden = exit === 2 || args.includes("--convention");
+	$("verdict").textContent = verdict;
+	$("advice").replaceChildren(...advice.map((textContent) => Object.assign(document.createElement("p"), { textContent })));
+	$("details").textContent = details;
+	$("details").parentElement.open = !report; // then only the program's words give the cause
 	$("printed").textContent = printed.replaceAll(REPORT, "the report below");
 	$("result").hidden = false;
 	if (report) {
@@ -120,7 +117,8 @@ function show({ exit, printed, report }, args) {
 		$("frame").replaceWith(frame);
 		$("report").hidden = false;
 	}
-	$("meaning").focus();
+	$("verdict").focus({ preventScroll: true });
+	$("result").scrollIntoView();
 }
 
 for (const input of [$("folder"), $("files")]) {

@@ -51,6 +51,7 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 	again := filepath.Join(tmp, "dossier")
 	// The stored bodies already lack their withheld parts, so nothing more is withheld.
 	opt.Withhold = nil
+	opt.Forks = nil // what the reader knows must not change the files
 	stored := export.ParseManifest(string(said))
 	opt.Language = languageOfPage(stored)
 	d, err := buildDossier(ctx, again, id, exports, bodies, opt)

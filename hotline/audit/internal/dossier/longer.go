@@ -15,15 +15,11 @@ import (
 // keepProofsOfOldExports adds a signed head for each party of the case whose export is stale by
 // the given exports, but not by what is left of them (SPEC §7.12 rule 6). audit must replace
 // d.report with an audit of the dossier.
-func (d *builder) keepProofsOfOldExports(ctx context.Context, given []string, audit func() error) error {
-	if !d.losesEntries {
+func (d *builder) keepProofsOfOldExports(heads map[hotline.Party][]byte, audit func() error) error {
+	if len(heads) == 0 {
 		return nil
 	}
 	known, err := d.staleParties(d.report)
-	if err != nil {
-		return err
-	}
-	heads, err := d.headsOfStaleParties(ctx, given)
 	if err != nil {
 		return err
 	}
@@ -59,7 +55,12 @@ func (d *builder) keepProofsOfOldExports(ctx context.Context, given []string, au
 	return nil
 }
 
-func (d *builder) headsOfStaleParties(ctx context.Context, given []string) (map[hotline.Party][]byte, error) {
+// auditGivenExports finds what the case exports may hide. It adds to d.forked, and returns a head
+// for each party of the case whose export is stale.
+func (d *builder) auditGivenExports(ctx context.Context, given []string) (map[hotline.Party][]byte, error) {
+	if !d.losesEntries && len(d.opt.Forks) == 0 {
+		return nil, nil
+	}
 	var dirs []string
 	for _, dir := range given {
 		if !slices.Contains(dirs, filepath.Clean(dir)) {
@@ -73,6 +74,7 @@ func (d *builder) headsOfStaleParties(ctx context.Context, given []string) (map[
 		return nil, err
 	}
 	defer whole.Close()
+	d.forked = append(d.forked, forkedParties(whole)...)
 	stale, err := d.staleParties(whole)
 	heads := map[hotline.Party][]byte{}
 	for _, p := range stale {

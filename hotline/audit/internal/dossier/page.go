@@ -26,17 +26,19 @@ func languageOfPage(manifest map[string]string) codebook.Language {
 	return ""
 }
 
-// writePage writes the report on the dossier's exports, with its disclosed bodies.
-func (d *builder) writePage(exports []string) error {
+// addBodiesToReport lets the dossier's disclosed bodies count in every text.
+func (d *builder) addBodiesToReport(exports []string) error {
 	var bodies []string
 	for _, st := range d.statements {
 		if d.disclosed[st.ID] != nil {
 			bodies = append(bodies, filepath.Join(d.dir, export.DirBodies, st.ID.String()+".json"))
 		}
 	}
-	if err := d.report.AddDisclosedBodies(exports, bodies); err != nil {
-		return err
-	}
+	return d.report.AddDisclosedBodies(exports, bodies)
+}
+
+// writePage writes the report on the dossier's exports.
+func (d *builder) writePage() error {
 	// The page must not depend on who made it, or where. That its maker knew the convention's id
 	// proves nothing to its reader.
 	d.report.Pinned = false

@@ -112,6 +112,7 @@ func (d *builder) describeFiles(r *readme) {
 		{"observations.txt", "observations", true},
 		{"proofs/", "proofs", true},
 		{"forks/", "forks", d.hasForkProof()},
+		{"forks/*.left-out.txt", "forks-left-out", len(d.report.ForksLeftOut()) > 0},
 		{"longer/", "longer", d.provesOldExport},
 		{export.FileManifest, "manifest", true},
 	} {

@@ -74,7 +74,6 @@ func Write(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed [
 
 func buildDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
 	opt judge.Options) (*builder, error) {
-	opt.Forks = nil // such a proof can name a statement of a third party
 	d := &builder{id: id, opt: opt, disclosed: map[hotline.ID]*export.Disclosure{},
 		shown: map[hotline.ID]hotline.Body{}, earlierBodies: map[string][]string{},
 		officers: export.OfficerNames{}, authors: map[hotline.TLP][]hotline.Party{}, sum: Dossier{Case: id.Key()}}
@@ -109,7 +108,8 @@ type builder struct {
 	report  *judge.Report
 	// losesEntries is set if the given exports can prove more than their case exports do.
 	losesEntries    bool
-	provesOldExport bool // the dossier has a file in export.DirLonger
+	forked          []hotline.Party // by the given exports and proofs, or by a note beside them
+	provesOldExport bool            // the dossier has a file in export.DirLonger
 	// statements holds each statement of the case once, in the order of exports and entries.
 	statements []*hotline.Statement
 	disclosed  map[hotline.ID]*export.Disclosure
@@ -142,6 +142,7 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 	}
 	opt := d.opt
 	opt.Proofs = filepath.Join(d.dir, export.DirForks)
+	opt.Forks = nil     // such a proof can name a statement of a third party
 	opt.Witnesses = nil // whom to trust is the reader's choice, and must not change the files
 	audit := func() (err error) {
 		d.closeReport()
@@ -153,15 +154,24 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 	if err := audit(); err != nil {
 		return err
 	}
-	if err := d.keepProofsOfOldExports(ctx, dirs, audit); err != nil {
+	heads, err := d.auditGivenExports(ctx, dirs)
+	if err != nil {
+		return err
+	}
+	if err := d.keepProofsOfOldExports(heads, audit); err != nil {
+		return err
+	}
+	if err := d.noteForksLeftOut(audit); err != nil {
 		return err
 	}
 	d.sum.Convention, d.sum.Exports, d.sum.Exit = d.report.Convention, len(d.names), d.report.ExitCode()
-	if err := os.Remove(opt.Proofs); err != nil && !errors.Is(err, fs.ErrNotExist) && !d.hasForkProof() {
-		return err
+	if !d.hasForkProof() && len(d.report.ForksLeftOut()) == 0 {
+		if err := os.Remove(opt.Proofs); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
 	}
 	for _, step := range []func() error{d.collectStatements, func() error { return d.readDisclosures(disclosed) },
-		d.writeBodyFiles, d.writeAuditResultFiles, func() error { return d.writePage(paths) },
+		d.writeBodyFiles, func() error { return d.addBodiesToReport(paths) }, d.writeAuditResultFiles, d.writePage,
 		d.writeInclusionProofs, d.writeReadme, d.writeManifest} {
 		if err := step(); err != nil {
 			return err
@@ -196,6 +206,9 @@ func (d *builder) writeCaseExports(ctx context.Context, dirs []string) error {
 			return err
 		}
 		d.losesEntries = d.losesEntries || x.Head.Kind != export.Case || head != nil
+		if x.HasForkLeftOut() {
+			d.forked = append(d.forked, x.Head.Party)
+		}
 		to := filepath.Join(base, fmt.Sprintf("made-%d", i))
 		if err := x.WriteCaseExport(to, d.id); err != nil {
 			return err

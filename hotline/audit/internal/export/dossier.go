@@ -39,17 +39,38 @@ const MaxLongerHead = 1 << 20
 // LongerHeadName returns the path in a dossier of the signed head that proves an export to be old.
 func LongerHeadName(exportName string) string { return path.Join(DirLonger, exportName+".head") }
 
-// ReadLongerHead returns that file if x lies in a dossier that has one for it, and otherwise nil.
-// So every audit of the dossier's exports finds it, however they were named.
-func (x *Dir) ReadLongerHead() ([]byte, error) {
+// ForkNoteName returns the path in a dossier of the note that its maker has left out the proof of
+// a fork of an export's party.
+func ForkNoteName(exportName string) string { return path.Join(DirForks, exportName+".left-out.txt") }
+
+// fileInDossier returns the dossier in which x lies, and the path in it of a file about x. Both are
+// empty without such a file. So every audit of a dossier's exports finds it, however they were named.
+func (x *Dir) fileInDossier(nameFor func(exportName string) string) (dossier, name string) {
 	dir, err := filepath.Abs(x.Path)
 	if err != nil || x.Head.Kind != Case || filepath.Base(filepath.Dir(dir)) != DirExports {
-		return nil, err
+		return "", ""
 	}
-	dossier, name := &Dir{Path: filepath.Dir(filepath.Dir(dir))}, LongerHeadName(filepath.Base(dir))
-	if _, err := os.Lstat(filepath.Join(dossier.Path, name)); errors.Is(err, fs.ErrNotExist) {
+	dossier, name = filepath.Dir(filepath.Dir(dir)), nameFor(filepath.Base(dir))
+	if _, err := os.Lstat(filepath.Join(dossier, name)); errors.Is(err, fs.ErrNotExist) {
+		return "", ""
+	}
+	return dossier, name
+}
+
+// HasForkLeftOut reports whether x lies in a dossier that has the note of ForkNoteName for it.
+func (x *Dir) HasForkLeftOut() bool {
+	_, name := x.fileInDossier(ForkNoteName)
+	return name != ""
+}
+
+// ReadLongerHead returns the file of LongerHeadName if x lies in a dossier that has one for it, and
+// otherwise nil.
+func (x *Dir) ReadLongerHead() (head []byte, err error) {
+	dir, name := x.fileInDossier(LongerHeadName)
+	if name == "" {
 		return nil, nil
 	}
+	dossier := &Dir{Path: dir}
 	if dossier.Root, err = os.OpenRoot(dossier.Path); err != nil {
 		return nil, UnusableErrorf(dossier.Path, "", "%v", err)
 	}

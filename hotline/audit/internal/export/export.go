@@ -48,6 +48,11 @@ func UnusableErrorf(dir, file, format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrUnusable, strings.ReplaceAll(text, "\n", "⟨U+000A⟩"))
 }
 
+// Foreign gives an error the code hotline.CodeConvention, and keeps its text.
+func Foreign(err error) error {
+	return &renamedError{errors.Join(err, hotline.Refuse(hotline.CodeConvention, "")), err.Error()}
+}
+
 // Kind is the type of an export: a whole log, the entries between two parties, or one case.
 type Kind string
 

@@ -71,7 +71,7 @@ func Gather(ctx context.Context, paths []string, tempDir string) (*Gathered, err
 	return &s.Gathered, nil
 }
 
-// renamedError is an error whose text names archives instead of temporary directories.
+// renamedError is an error with a text of its own, such as one that names no temporary directory.
 type renamedError struct {
 	error
 	text string

@@ -34,6 +34,11 @@ type caseRow struct {
 	Aside    bool // the export may hide other statements between these two parties
 	// Undelivered marks a row that holds no statement, and only says that this copy was rejected.
 	Undelivered bool
+
+	// What a disclosed body adds; see readBodies.
+	Read   bool
+	Phrase hotline.Confirmation
+	Ground uint8
 }
 
 func compareCaseRows(a, b *caseRow) int {
@@ -133,7 +138,14 @@ func newCaseRow(st *hotline.Statement, logged hotline.Time) caseRow {
 func (x *caseRow) statement() casefile.Statement {
 	st := casefile.Statement{ID: x.ID, Re: x.Re, Kind: x.Kind, From: x.From, To: []hotline.Party{x.To},
 		Status: x.Status, Time: x.Time, Issued: x.Issued, Detected: x.Detected, Precedence: x.Precedence,
-		Verdict: x.Verdict, Disposition: x.Disposition, Confirms: x.Confirms}
+		Verdict: x.Verdict, Disposition: x.Disposition, Confirms: x.Confirms, Read: x.Read}
+	// Whoever discloses chooses, and could keep a later word back. So a phrase never ends an attack.
+	if x.Phrase == hotline.TrafficContinues {
+		st.Phrase = x.Phrase
+	}
+	if x.Ground != 0 {
+		st.Body = &hotline.Reply{Ground: x.Ground}
+	}
 	for r := range hotline.Request(len(x.Asked)) {
 		if x.Asked[r] != 0 {
 			st.Requests = append(st.Requests, r)
@@ -157,6 +169,7 @@ func fromCases[T any](r *Report, read func(caseRows) []T) iter.Seq2[T, error] {
 				return
 			}
 			slices.SortStableFunc(rows, func(a, b *caseRow) int { return cmp.Compare(a.Time, b.Time) })
+			caseRows(rows).readBodies(r.said[rows[0].Case])
 			for _, x := range read(rows) {
 				if !yield(x, nil) {
 					return

@@ -1,11 +1,14 @@
 package judge
 
 import (
+	"slices"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/casefile"
 )
 
-// DisclosedBody is the revealed body of a sealed statement, for the HTML report.
+// DisclosedBody is the revealed body of a sealed statement.
 type DisclosedBody struct {
 	Statement string
 	Kind      string
@@ -22,9 +25,38 @@ type DisclosedBody struct {
 // Label returns the label that the author gave the body.
 func (b DisclosedBody) Label() hotline.TLP { return b.st.Label() }
 
-// AddDisclosedBodies adds disclosed bodies (SPEC §3.6) for the HTML report. dirs are the report's
-// exports, and files come from `hotline show --disclose`. A body that belongs to no case in these
-// exports is refused with its file name.
+// Label returns the strictest label of the disclosed bodies, or 0. Any of them can shape the
+// conclusion, whether it is quoted or not.
+func (r *Report) Label() (label hotline.TLP) {
+	for _, bodies := range r.said {
+		for _, b := range bodies {
+			label = hotline.StrictestTLP(label, b.Label())
+		}
+	}
+	return label
+}
+
+// readBodies adds to the rows of a case what its disclosed bodies say.
+func (rows caseRows) readBodies(bodies []DisclosedBody) {
+	if len(bodies) == 0 {
+		return
+	}
+	byID := map[hotline.ID]*DisclosedBody{}
+	for i := range bodies {
+		byID[bodies[i].st.ID] = &bodies[i]
+	}
+	for _, x := range rows {
+		if b := byID[x.ID]; b != nil {
+			x.Read = !slices.Contains(b.Withheld, hotline.PartText)
+			x.Phrase = casefile.PhraseIn(x.Kind, b.Body)
+			x.Ground = hotline.AsReply(b.Body).Ground
+		}
+	}
+}
+
+// AddDisclosedBodies adds disclosed bodies (SPEC §3.6). dirs are the report's exports, and files
+// come from `hotline show --disclose`. A body that belongs to no case in these exports is refused
+// with its file name.
 func (r *Report) AddDisclosedBodies(dirs, files []string) error {
 	if len(files) == 0 {
 		return nil

@@ -3,6 +3,7 @@ package judge
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/crypto/tlog"
@@ -42,9 +43,13 @@ func (c *crossCheck) storeLongerLogs() error {
 	return nil
 }
 
-// readHeadsOfDossiers takes in the signed heads that lie beside the exports of a dossier.
+// readHeadsOfDossiers takes in the signed heads that lie beside the exports of a dossier, and the
+// notes on forks.
 func (c *crossCheck) readHeadsOfDossiers() error {
 	for _, j := range c.logs {
+		if j.export.HasForkLeftOut() && !slices.Contains(c.report.forksLeftOut, j.Party) {
+			c.report.forksLeftOut = append(c.report.forksLeftOut, j.Party)
+		}
 		raw, err := j.export.ReadLongerHead()
 		if err != nil {
 			return err

@@ -100,8 +100,8 @@ func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 func checkSameConvention(exports export.Set, wantConvention hotline.ID) error {
 	for i, x := range exports {
 		if !wantConvention.IsZero() && x.Convention != wantConvention {
-			return export.UnusableErrorf(x.Path, export.FileHead, "is of convention %s, not of %s which was demanded",
-				x.Convention, wantConvention)
+			return export.Foreign(export.UnusableErrorf(x.Path, export.FileHead,
+				"is of convention %s, not of %s which was demanded", x.Convention, wantConvention))
 		}
 		if x.Convention != exports[0].Convention {
 			return export.UnusableErrorf(x.Path, export.FileHead, "is of another convention than %s: audit them apart",

@@ -48,7 +48,7 @@ type Report struct {
 	cases       *spill.Sorter[caseRow]
 	gaps        *spill.Sorter[Gap]
 	outside     []tlog.Cosigner            // Options.Witnesses
-	said        map[string][]DisclosedBody // disclosed bodies by case, for the HTML report
+	said        map[string][]DisclosedBody // disclosed bodies by case
 	countInputs []countInput               // statements that affect the counts of questions
 
 	conventions []*hotline.SignedConvention                // the longest chain of convention versions in any log
@@ -58,6 +58,7 @@ type Report struct {
 
 	ownProgram   []hotline.Party // Options.OwnProgram
 	inDossier    bool
+	forksLeftOut []hotline.Party
 	logged       *spill.Sorter[loggedRow]
 	clockPeriods clockPeriods
 }
@@ -84,6 +85,9 @@ func (r *Report) MarkAsDossier() { r.inDossier = true }
 
 // InDossier reports whether MarkAsDossier was called.
 func (r *Report) InDossier() bool { return r.inDossier }
+
+// ForksLeftOut returns the parties of whose fork the maker of a dossier says that it has a proof.
+func (r *Report) ForksLeftOut() []hotline.Party { return r.forksLeftOut }
 
 // TempDir returns a directory for temporary files, which Close removes.
 func (r *Report) TempDir() string { return r.streams.Dir }

@@ -24,8 +24,13 @@ type RequestState struct {
 	Request      hotline.Request
 	// Result is the outcome that the asked party stated, or 0 if the exports show none.
 	Result hotline.Result
-	// Confirms is the asker's newest confirmation, or 0. No act of the asked party ends it.
+	// Ground is why it declined, or 0 if that is sealed.
+	Ground uint8
+	// Confirms is the asker's newest confirmation, or 0. No act of the asked party ends it. A
+	// disclosed phrase that the traffic continues counts as one.
 	Confirms hotline.Confirmation
+	// SealedLater is set if that is the end, and a sealed message of the asker may say otherwise.
+	SealedLater bool
 	// Continues is set if that says that the traffic continues, and the asker has not ended it
 	// since.
 	Continues bool
@@ -73,6 +78,12 @@ func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotl
 	s.Answered = cmp.Or(q.Answer, new(casefile.Statement)).Time
 	s.Result, _ = q.Result(request)
 	s.Withdrawn = q.Withdrawn() && s.Result == 0
+	s.Ground = q.Details(hotline.ResultRefused).Ground
+	word := f.WordOf(q.From, q.Asked)
+	if word.Stop == q && isDisclosed(&word) { // even if a newer inquiry asks for something else
+		s.Confirms, s.Continues = word.Says, true
+	}
+	s.SealedLater = s.Confirms == hotline.TrafficEnded && word.Unknown
 	return s
 }
 

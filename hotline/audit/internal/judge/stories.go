@@ -8,11 +8,12 @@ import (
 	"example.org/hotline/hotline/casefile"
 )
 
-// Story is what the headers of one case tell of an attack.
+// Story is what the headers and the disclosed bodies of one case tell of an attack.
 type Story struct {
 	Case      string // as PARTY/ID
 	Warnings  []Act  // the first to each party, and what became of them
 	Inquiries []*Inquiry
+	Words     []Word // only those of which there is more to say than an inquiry does
 }
 
 // Inquiry is an inquiry to one party, with what the two say about its first request. That is the
@@ -22,6 +23,7 @@ type Inquiry struct {
 	Time      hotline.Time // when it was logged
 	Final     bool         // a last reply stands
 	Confirmed hotline.Time // when the asker's newest word on the traffic was logged, or 0
+	Word      Word         // the asker's last one to this party, about any request of the case
 }
 
 // Stories yields the story of each case with a warning or an inquiry, whatever is selected.
@@ -31,6 +33,7 @@ func (r *Report) Stories() iter.Seq2[Story, error] {
 			return a.Kind != Warned && a.Kind != WarnedUnreadably && a.Kind != WarningRejected && a.Kind != RetractedAlert
 		})}
 		f, received := rows.accepted(), rows.copiesWhere(func(x *caseRow) bool { return x.Received })
+		words := rows.words(f)
 		for _, q := range f.Requests() {
 			if q.Kind != hotline.KindInquiry {
 				continue
@@ -39,7 +42,8 @@ func (r *Report) Stories() iter.Seq2[Story, error] {
 			if len(q.Requests) > 0 {
 				first = q.Requests[0]
 			}
-			x := &Inquiry{RequestState: rows.stateOf(f, q, first, received), Time: q.Time, Final: q.Concluded()}
+			x := &Inquiry{RequestState: rows.stateOf(f, q, first, received), Time: q.Time, Final: q.Concluded(),
+				Word: words[route{q.From, q.Asked}]}
 			if x.Withdrawn = q.Withdrawn(); q.Confirmation != nil {
 				x.Confirmed = q.Confirmation.Time
 			}
@@ -48,6 +52,7 @@ func (r *Report) Stories() iter.Seq2[Story, error] {
 		if len(s.Warnings)+len(s.Inquiries) == 0 {
 			return nil
 		}
+		s.Words = remarkable(words)
 		return []Story{s}
 	})
 }

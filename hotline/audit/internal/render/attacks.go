@@ -37,7 +37,8 @@ type attackLine struct {
 }
 
 var courseKeys = [...]codebook.Key{tally.Continuing: "audit.attacks-continuing",
-	tally.Unconfirmed: "audit.attacks-unconfirmed", tally.Ended: "audit.attacks-ended", tally.OnlyWarned: "audit.attacks-other"}
+	tally.Unconfirmed: "audit.attacks-unconfirmed", tally.EndedUnread: "audit.attacks-ended-unread",
+	tally.Ended: "audit.attacks-ended", tally.OnlyWarned: "audit.attacks-other"}
 
 func (w translator) describeAttacks(groups []tally.AttackGroup) (list []attackGroup) {
 	for _, g := range groups {
@@ -52,6 +53,9 @@ func (w translator) describeAttacks(groups []tally.AttackGroup) (list []attackGr
 			}
 			for _, t := range a.Trails {
 				w.addTrail(text, t)
+			}
+			for _, word := range a.Words {
+				text.Lines = append(text.Lines, w.describeWord(word))
 			}
 			if a.More > 0 {
 				text.Lines = append(text.Lines, attackLine{Text: w.book.Text("audit.more", "count", fmt.Sprint(a.More))})
@@ -93,7 +97,43 @@ func (w translator) about(t *tally.Trail, name, words string) string {
 }
 
 func (w translator) answer(t *tally.Trail, r hotline.Result) string {
-	return w.about(t, "answered", w.book.Word("result", r.String()))
+	text := w.about(t, "answered", w.book.Word("result", r.String()))
+	if r == hotline.ResultRefused {
+		return w.joinSentences(text, w.describeGround(tally.GroundOf(&t.RequestState)))
+	}
+	return text
+}
+
+func (w translator) describeGround(g tally.Ground) string {
+	if g.Code == 0 {
+		return w.book.Text("audit.ground-sealed")
+	}
+	return w.book.Text("audit.ground", "party", string(g.By), "words", w.book.Fact("ground", int(g.Code)))
+}
+
+// quoteWord says what a victim has last said, and whether that is on record.
+func (w translator) quoteWord(word judge.Word) string {
+	key := codebook.Key("audit.last-word")
+	if word.Disclosed {
+		key = "audit.disclosed-word"
+	}
+	return w.book.Text(key, "asker", string(word.Victim), "party", string(word.To),
+		"words", w.book.Word("confirmation", word.Says.String()))
+}
+
+// describeWord says what the lines of the inquiries leave out of a victim's word.
+func (w translator) describeWord(word judge.Word) (line attackLine) {
+	if word.Disclosed && !word.Asked {
+		line.Lead = w.quoteWord(word)
+	}
+	slots := []string{"asker", string(word.Victim), "party", string(word.To), "count", fmt.Sprint(word.Unread)}
+	if word.EndDisclosed {
+		line.Text = w.book.Text("audit.disclosed-end", slots...)
+	}
+	if word.Says != 0 && word.Unread > 0 {
+		line.Text = w.joinSentences(line.Text, w.book.Text("audit.sealed-later", slots...))
+	}
+	return line
 }
 
 // addTrail tells of one inquiry of the case: who asked whom, what was answered, and the last word.
@@ -114,17 +154,17 @@ func (w translator) addTrail(a *attackText, t *tally.Trail) {
 		a.lastLine().Last = word
 	case t.Withdrawn:
 		a.say(w, w.about(t, "withdrew", ""))
-	case t.Course == tally.Unconfirmed:
+	case t.Course == tally.Unconfirmed && t.Confirms != hotline.TrafficEnded:
 		a.say(w, w.about(t, "no-word", ""))
 	}
 }
 
 // lastWord returns what the asker last said of the traffic, or "" if nothing of that stands.
 func (w translator) lastWord(t *tally.Trail) string {
-	if t.Withdrawn || !t.Continues && t.Confirms != hotline.TrafficEnded {
+	if t.Withdrawn || t.Confirms == 0 || t.Confirms != t.Word.Says {
 		return ""
 	}
-	return w.about(t, "last-word", w.book.Word("confirmation", t.Confirms.String()))
+	return w.quoteWord(t.Word)
 }
 
 // addAnswers tells what the addressee of an inquiry did, and so of the whole trail from there.

@@ -203,6 +203,9 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 	if f.Source != "" {
 		say(string(f.Source), 0)
 	}
+	for _, g := range tally.GroundsOf(f) {
+		list = append(list, w.describeGround(g))
+	}
 	if len(reasons) > 0 {
 		say("reasons", 0)
 	}
@@ -313,6 +316,13 @@ func writeCountedConduct(w io.Writer, c *tally.Conduct) {
 	english().writeConclusion(w, english().conclude(c, nil, false))
 }
 
+// writeLabel begins a text that disclosed bodies have shaped. A dossier labels its texts itself.
+func writeLabel(w io.Writer, r *judge.Report) {
+	if label := r.Label(); label != 0 && !r.InDossier() {
+		fmt.Fprintf(w, "%s\n\n", label)
+	}
+}
+
 // WriteConclusion writes the conclusion of a report as text in a language.
 func WriteConclusion(r *judge.Report, out io.Writer, language codebook.Language) error {
 	b, w := bufio.NewWriter(out), translator{codebook.Open(language)}
@@ -320,6 +330,7 @@ func WriteConclusion(r *judge.Report, out io.Writer, language codebook.Language)
 	if err != nil {
 		return err
 	}
+	writeLabel(b, r)
 	fmt.Fprintf(b, "%s\n\n", w.book.Fixed("procedure"))
 	for _, limit := range w.describeSelection(r.Selection()) {
 		fmt.Fprintln(b, limit)

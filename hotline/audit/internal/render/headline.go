@@ -36,6 +36,7 @@ var (
 		{key: "audit.lead-set-back", codes: []tally.FindingCode{tally.ClockSetBack}},
 	}
 	namelessLeads = []lead{
+		{key: "audit.note-fork-left-out", codes: []tally.FindingCode{tally.ForkLeftOut}},
 		{key: "audit.note-continues", codes: []tally.FindingCode{tally.Continues, tally.ContinuesUnasked}},
 		{key: "audit.note-refused", codes: []tally.FindingCode{tally.Refused, tally.Denied, tally.RefusedFurther,
 			tally.RefusalOnTrail}},
@@ -93,6 +94,7 @@ func (w translator) headline(c *tally.Conduct, inDossier bool) (result, rest str
 		key   codebook.Key
 		holds bool
 	}{
+		{"audit.note-sealed-later", tally.HasSealedLater(c)},
 		{"audit.lead-disputed", c.Disputed > 0}, {"audit.lead-timers", c.Timers > 0}, {"audit.note-gaps", gaps},
 		{"audit.note-own-program", own && !inDossier}, {"audit.note-own-program-dossier", own && inDossier},
 		{"audit.lead-empty", c.EmptyPeriod && !c.AllClear}, {"audit.lead-one-case", c.OneCase},
@@ -190,6 +192,7 @@ func writeHeadline(r *judge.Report, w io.Writer) (*tally.Conduct, error) {
 		return nil, err
 	}
 	result, rest := english().headline(c, r.InDossier())
+	writeLabel(w, r)
 	fmt.Fprintf(w, "%s\n\n%s\n", Disclaimer, english().joinSentences(result, rest))
 	writeLines(w, english().scope(c, r.Floods))
 	return c, nil

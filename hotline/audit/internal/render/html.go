@@ -40,7 +40,7 @@ type htmlReport struct {
 	*judge.Report
 	Language    codebook.Language
 	Direction   string      // text direction: "ltr" or "rtl"
-	TLP         hotline.TLP // the strictest label of the quoted bodies; zero without any
+	TLP         hotline.TLP // the strictest label of the disclosed bodies; zero without any
 	Notices     []string
 	Conclusion  *conclusion
 	Limits      []string        // what the report is limited to
@@ -72,7 +72,7 @@ type htmlReport struct {
 func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) error {
 	words := translator{codebook.Open(language)}
 	p := &htmlReport{Report: r, Language: language, Direction: language.Direction(), Notices: words.book.Notice(),
-		tr: words}
+		TLP: r.Label(), tr: words}
 	for _, l := range r.Logs {
 		p.Parties = append(p.Parties, l.Party)
 	}

@@ -26,7 +26,7 @@ func (p *htmlReport) fillQuotations(cases map[string]*caseTable) error {
 			if row := c.sent[body.Statement]; row != nil {
 				q.Time = row.Time
 			}
-			c.Said, p.TLP = append(c.Said, q), hotline.StrictestTLP(p.TLP, body.Label())
+			c.Said = append(c.Said, q)
 		}
 		slices.SortFunc(c.Said, func(a, b quotation) int {
 			return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Statement, b.Statement))

@@ -12,7 +12,7 @@ import (
 func (*htmlReport) TimelineStyle() template.CSS { return template.CSS(timeline.Style) } //nolint:gosec // our own file
 
 // drawTimelines draws each case that the page shows. The audit's case files have no
-// acknowledgements, and no sealed word of a victim.
+// acknowledgements.
 func (p *htmlReport) drawTimelines() error {
 	cases := map[string]*caseTable{}
 	for _, c := range p.Cases {

@@ -73,6 +73,7 @@ func WriteOverview(r *judge.Report, b *bufio.Writer, options TextOptions) error 
 	if err != nil {
 		return err
 	}
+	writeLabel(b, r)
 	fmt.Fprintf(b, "%s\n\n", Disclaimer)
 	english().writeConclusion(b, c)
 	if r.Pinned {

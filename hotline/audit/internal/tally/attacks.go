@@ -16,8 +16,9 @@ import (
 type Course uint8
 
 const (
-	Continuing  Course = iota // a party that asked last said that the traffic continues
+	Continuing  Course = iota // a victim last said that the traffic continues
 	Unconfirmed               // a request to stop was declined, or its asker has confirmed no end
+	EndedUnread               // the asker has confirmed the end, and later sent sealed messages
 	Ended                     // the asker has confirmed the end
 	OnlyWarned                // no request to stop stands
 )
@@ -39,7 +40,8 @@ type Attack struct {
 	Began    hotline.Time
 	Warnings []judge.Act
 	Trails   []*Trail // the most pressing first
-	More     int      // inquiries that are left out
+	Words    []judge.Word
+	More     int // inquiries and words that are left out
 
 	speaker hotline.Party
 }
@@ -150,8 +152,16 @@ func (l *attackLister) add(s *judge.Story) {
 	} else if len(a.Warnings) == 0 {
 		return
 	}
-	a.More = max(0, len(a.Trails)-maxTold)
-	a.Trails = a.Trails[:len(a.Trails)-a.More]
+	for _, w := range s.Words {
+		switch {
+		case w.Disclosed && !w.Asked:
+			a.Course = Continuing
+		case a.Course == Ended && w.Says == hotline.TrafficEnded:
+			a.Course = EndedUnread
+		}
+	}
+	a.More = max(0, len(a.Trails)-maxTold) + max(0, len(s.Words)-maxTold)
+	a.Trails, a.Words = a.Trails[:min(len(a.Trails), maxTold)], s.Words[:min(len(s.Words), maxTold)]
 	for _, t := range a.Trails {
 		l.follow(t, maxTrail)
 	}

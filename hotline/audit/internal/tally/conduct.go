@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/judge"
 )
 
 // Conduct is the conclusion of an audit, party by party: facts with their source, and no score
@@ -28,7 +29,13 @@ type Conduct struct {
 	OneCase bool `json:"one_case,omitempty"`
 	// Exports says what the conclusion rests on, for each party and each observer that gave a log.
 	Exports []Reach `json:"exports"`
+
+	sealedLater bool
 }
+
+// HasSealedLater reports whether a victim has confirmed an end, and then sent a message that the
+// audit could not read. That withholds no all-clear, or disclosing the message would grant it.
+func HasSealedLater(c *Conduct) bool { return c.sealedLater }
 
 // Reach says how far the exports of one party reach. No audit knows what came after.
 type Reach struct {
@@ -84,7 +91,27 @@ type Finding struct {
 	Senders        []hotline.Party `json:"senders,omitempty"`
 	Statements     []string        `json:"statements,omitempty"`
 	MoreStatements bool            `json:"more_statements,omitempty"`
+
+	grounds []Ground
 }
+
+// Ground is why a party says that it declined: a code of hotline.FactCodes["ground"]. The zero
+// value stands for one that is sealed.
+type Ground struct {
+	By   hotline.Party
+	Code uint8
+}
+
+// GroundOf returns the ground on which a request was declined.
+func GroundOf(s *judge.RequestState) Ground {
+	if s.Ground == 0 {
+		return Ground{}
+	}
+	return Ground{s.Asked, s.Ground}
+}
+
+// GroundsOf returns the first few grounds of a finding about refusals.
+func GroundsOf(f *Finding) []Ground { return f.grounds }
 
 // Amendment is a version of the convention after the first.
 type Amendment struct {
@@ -110,6 +137,7 @@ const (
 	Broken          FindingCode = "broken"
 	BrokenByEither  FindingCode = "broken-by-either"
 	ClockSetBack    FindingCode = "clock-set-back"
+	ForkLeftOut     FindingCode = "fork-left-out"
 	NotDone         FindingCode = "not-done"
 	Late            FindingCode = "late"
 	Automatic       FindingCode = "automatic-alert"
@@ -173,9 +201,9 @@ const (
 // withholding lists the findings that withhold the all-clear, and FindingCodes all findings, in the
 // order of a report.
 var (
-	withholding = []FindingCode{Broken, BrokenByEither, ClockSetBack, NotDone, Late, Automatic, AnswerRetracted, Unreadable,
-		RejectedWarning, SlowWarning, Continues, Unreachable, UnexplainedWait, RootUnconfirmed, LostLog, NoExport,
-		PartialExport, StaleExport, NotJudged}
+	withholding = []FindingCode{Broken, BrokenByEither, ClockSetBack, ForkLeftOut, NotDone, Late, Automatic,
+		AnswerRetracted, Unreadable, RejectedWarning, SlowWarning, Continues, Unreachable, UnexplainedWait,
+		RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport, NotJudged}
 	FindingCodes = slices.Concat(withholding, []FindingCode{OfficersEarlier, InTimeByOther, LateByOther, OwnProgram,
 		OwnRejections, Unreached, KeptWaiting, NoLog, Contradicted, DoneSince,
 		ContinuesUnasked, Refused, RefusalOnTrail, RefusalRetracted, NotOurs, NotFound, LeadsOn, PassedOn, NotPassedOn,
@@ -205,7 +233,10 @@ func (c *Conduct) eachFinding(change func(*Finding)) {
 
 // removeCases makes the conduct fit for a review, which names no case and no place in a log.
 func (c *Conduct) removeCases() {
-	c.eachFinding(func(f *Finding) { f.Cases, f.MoreCases, f.Statements, f.MoreStatements = nil, false, nil, false })
+	c.eachFinding(func(f *Finding) {
+		f.Cases, f.MoreCases, f.Statements, f.MoreStatements = nil, false, nil, false
+		f.grounds = nil
+	})
 	c.DisputedCases, c.MoreDisputedCases = nil, false
 	for i := range c.Exports {
 		x := &c.Exports[i]

@@ -29,6 +29,7 @@ const (
 const (
 	maxFindingCases   = 3
 	maxFindingReasons = 12 // more than the protocol has
+	maxFindingGrounds = 6  // all of one party
 )
 
 // findingKey tells which facts are counted together. Its values are so few that the number of
@@ -255,7 +256,7 @@ var actCodes = map[judge.ActKind]FindingCode{judge.Warned: Warned, judge.Assesse
 	judge.Suspended: Suspended, judge.Objected: Objected, judge.Undelivered: Undelivered,
 	judge.Denied: Denied, judge.DenialRetracted: RefusalRetracted, judge.OnlyPending: Pending,
 	judge.WarnedUnreadably: Unreadable, judge.WarnedAgain: WarnedAgain, judge.WarningRejected: RejectedWarning,
-	judge.Corrected: RetractedAlert}
+	judge.Corrected: RetractedAlert, judge.SaidContinues: ContinuesUnasked}
 
 func (c *conductCounter) countActs() error {
 	for a, err := range c.report.Acts() {
@@ -271,6 +272,8 @@ func (c *conductCounter) countActs() error {
 			if a.To = c.askerOfAdoptedInquiry(a.Case); a.To != "" {
 				code = InquiryBelow
 			}
+		case code == ContinuesUnasked: // it is about the addressee, like that of an inquiry
+			a.Party, a.To = a.To, a.Party
 		case code == Objected:
 			c.add(a.To, findingKey{code: ObjectedTo, status: a.Status}, a.Party, a.Case)
 		case code == RetractedAlert || code == Retracted || code == Suspended:
@@ -355,7 +358,8 @@ func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.Re
 	for _, x := range further {
 		c.add(s.Asked, findingKey{code: PassedOn, status: s.Status.String()}, x.Asked, x.CaseKey)
 		if x.Result == hotline.ResultRefused || refused && x.RefusalRetracted {
-			c.add(s.Asked, findingKey{code: RefusedFurther, status: s.Status.String()}, x.Asked, x.CaseKey)
+			f := c.add(s.Asked, findingKey{code: RefusedFurther, status: s.Status.String()}, x.Asked, x.CaseKey)
+			noteGround(f, x)
 			onTrail = true
 		}
 	}
@@ -368,9 +372,21 @@ func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.Re
 		NotFound: s.Result == hotline.ResultNotFound, LeadsOn: s.LedOn,
 		NotPassedOn: s.LedOn && whole && further == nil && s.Result != hotline.ResultDone,
 		NoOutcome:   s.Result == 0 && received, Unreceived: !received, KeptBriefly: c.isPreservedBriefly(s)} {
-		if holds && !s.Withdrawn {
-			c.add(s.Asked, findingKey{code: code, status: s.Status.String()}, s.Asker, s.CaseKey)
+		if !holds || s.Withdrawn {
+			continue
 		}
+		f := c.add(s.Asked, findingKey{code: code, status: s.Status.String()}, s.Asker, s.CaseKey)
+		if code == Refused || code == RefusalOnTrail {
+			noteGround(f, s)
+		}
+	}
+	c.sealedLater = c.sealedLater || s.SealedLater && !s.Withdrawn
+}
+
+func noteGround(f *Finding, s *judge.RequestState) {
+	g := GroundOf(s)
+	if s.Result == hotline.ResultRefused && len(f.grounds) < maxFindingGrounds && !slices.Contains(f.grounds, g) {
+		f.grounds = append(f.grounds, g)
 	}
 }
 
@@ -420,6 +436,9 @@ func (c *conductCounter) countBrokenRules() {
 	addSkew := func(p hotline.Party, code FindingCode, other hotline.Party, skew hotline.Time) {
 		f := c.add(p, findingKey{code: code}, other, "")
 		f.Longest = max(f.Longest, skew)
+	}
+	for _, p := range c.report.ForksLeftOut() {
+		c.add(p, findingKey{code: ForkLeftOut}, "", "")
 	}
 	for _, d := range c.report.Clocks {
 		if d.OfficersEarlier > 0 {

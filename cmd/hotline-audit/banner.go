@@ -1,0 +1,85 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/codebook"
+)
+
+// banner is the one verdict that the page for browsers shows in large type. It is about the files,
+// and not about the parties. The page judges nothing itself, and so gets it from the program.
+type banner struct {
+	Code      string            `json:"code"`
+	Language  codebook.Language `json:"language"`
+	Direction string            `json:"direction"`
+	Verdict   string            `json:"verdict"`
+	Advice    []string          `json:"advice"`
+	Details   string            `json:"details"` // the heading of what the program printed
+}
+
+// checkResult is what a banner follows from.
+type checkResult struct {
+	err      error
+	exit     int
+	pinned   bool
+	reworded bool // a text or a count of a dossier is not the one that this program makes
+}
+
+// codes returns what is wrong, the gravest first, or else "genuine". Under keys that may be
+// anybody's, not even a broken rule is proven.
+func (r checkResult) codes() (list []string) {
+	switch {
+	case errors.Is(r.err, audit.ErrUnusable) && hotline.CodeOf(r.err) == hotline.CodeConvention:
+		return []string{"foreign"}
+	case errors.Is(r.err, audit.ErrUnusable):
+		return []string{"refused"}
+	case r.err != nil:
+		return []string{"unchecked"}
+	}
+	if !r.pinned {
+		list = append(list, "unproven")
+	}
+	if r.exit == audit.ExitProtocol {
+		list = append(list, "broken")
+	}
+	if r.reworded {
+		list = append(list, "reworded")
+	}
+	if list == nil {
+		return []string{"genuine"}
+	}
+	return list
+}
+
+// addBannerFlag registers --banner, which is hidden because only the page of the same build uses it.
+func (in *auditFlags) addBannerFlag(c *cobra.Command) {
+	c.Flags().StringVar(&in.banner, "banner", "", "write the verdict for the page in a browser to this file")
+	c.Flags().Lookup("banner").Hidden = true
+}
+
+// writeBanner writes the file of --banner, if that was given. It returns r.err, or its own error.
+func (in *auditFlags) writeBanner(cmd *cobra.Command, lang string, r checkResult) error {
+	language, known := codebook.ParseLanguage(lang)
+	if in.banner == "" || !known {
+		return r.err
+	}
+	r.pinned = in.pin != ""
+	book, codes := codebook.Open(language), r.codes()
+	b := banner{Code: codes[0], Language: language, Direction: language.Direction(),
+		Verdict: book.Text(codebook.Key("dossier.verdict-" + codes[0])), Details: book.Text("dossier.details")}
+	for _, code := range codes {
+		b.Advice = append(b.Advice, book.Text(codebook.Key("dossier.advice-"+code)))
+	}
+	if r.err == nil && len(in.ownProgram) > 0 {
+		b.Advice = append(b.Advice, book.Text("audit.note-own-program"))
+	}
+	return errors.Join(r.err, writeOutput(cmd.OutOrStdout(), in.banner, func(w io.Writer) error {
+		return json.NewEncoder(w).Encode(b)
+	}))
+}
