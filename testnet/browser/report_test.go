@@ -124,8 +124,8 @@ func (p *page) checkReport() {
 		"#label":    {"TLP:RED"},
 		"main":      {"Flood on <b>hospitals</b>", ultimatum},
 		"#marked":   {"DISPUTED by XB"},
-		"#decide":   {"Acknowledge (XB) · call for consultations", "Send the final report"},
-		"#said":     {"a clinic of ours", "corrected later", "✓ XB"},
+		"#decide":   {"Acknowledge (XB) · call for consultations"},
+		"#said":     {"Block these sources.", "a clinic of ours", "corrected later", "✓ XB"},
 		"#left-out": {"statements: "},
 	} {
 		got, err := p.Text(selector)

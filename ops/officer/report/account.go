@@ -49,9 +49,10 @@ type told struct {
 // gets reports of its own, so what one was told says nothing of another. Readers whose reports are
 // the same in that respect share the newest of them, and that of all comes first.
 func newestTo(f *casefile.File, self hotline.Party, has func(*casefile.Statement) string) (list []told) {
-	seen, edits := map[hotline.Party]bool{}, f.Edits()
-	for _, x := range slices.Backward(withoutRestatements(f)) {
-		if !casefile.IsReport(x.Kind) || f.Withdrawal(x) != nil && edits[x.ID] == nil || has(x) == "" {
+	seen := map[hotline.Party]bool{}
+	for _, a := range slices.Backward(f.Acts()) {
+		x := a.Statement
+		if !casefile.IsReport(x.Kind) || !a.Stands || has(x) == "" {
 			continue
 		}
 		for _, to := range x.To {
@@ -73,9 +74,9 @@ func newestTo(f *casefile.File, self hotline.Party, has func(*casefile.Statement
 // leaves out the event and the measures if the readers were told different ones.
 func (p *page) newestFacts(f *casefile.File) *hotline.Facts {
 	var facts hotline.Facts
-	for _, x := range withoutRestatements(f) {
+	for _, a := range f.Acts() {
 		// An inquiry has facts too, but they are only what its author asks about.
-		if own := view.IncidentFactsOf(x.Body); own != nil && (x == f.Subject() || casefile.IsReport(x.Kind) && f.Withdrawal(x) == nil) {
+		if own := view.IncidentFactsOf(a.Body); own != nil && (a.Statement == f.Subject() || casefile.IsReport(a.Kind) && a.Stands) {
 			facts = *own
 		}
 	}
@@ -96,18 +97,6 @@ func (p *page) factsTo(f *casefile.File, fact func(*hotline.Facts) string) []tol
 		}
 		return ""
 	})
-}
-
-// withoutRestatements returns the statements that say something new. A restatement is logged after
-// its correction, but has the facts from before it.
-func withoutRestatements(f *casefile.File) []*casefile.Statement {
-	list := slices.Clone(f.Statements)
-	for _, c := range f.Corrections() {
-		if c.Stands() {
-			list = slices.DeleteFunc(list, func(x *casefile.Statement) bool { return slices.Contains(c.Restatements, x) })
-		}
-	}
-	return list
 }
 
 // tell fills a sentence about a statement.
@@ -157,7 +146,7 @@ func (p *page) event(f *hotline.Facts) string {
 func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
 	var victims []hotline.Party
 	for _, w := range c.Words {
-		if !slices.Contains(victims, w.Victim) && w.About != nil && !c.File.Retracted(w.About) {
+		if !slices.Contains(victims, w.Victim) && w.About != nil && c.File.Stands(w.About) {
 			victims = append(victims, w.Victim)
 		}
 	}

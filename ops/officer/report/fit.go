@@ -28,7 +28,10 @@ const (
 	otherColumns          = 18.0 // of the table, beside the text
 	// leastForSayings is the room that lists must leave for the statements.
 	leastForSayings = 4.5 * recordSize * lineHeight
+	dayHeight       = (1 + rowPadding) * recordSize * lineHeight
 
+	// The lines that a text gets before the page shares out what room is left.
+	leastLinesOfWarning    = 4
 	mostLinesOfItem        = 2
 	mostLinesOfLastWords   = 3
 	mostLinesOfTranslation = 8
@@ -39,17 +42,19 @@ func heightOf(lead, text string, size float64) float64 {
 	return (float64(linesOf(lead, text, pageWidth/size)) + rowPadding) * size * lineHeight
 }
 
-// fit shortens the page until it fits on one sheet.
+// fit chooses what the one sheet shows. The account, the first lines of each list and the warning's
+// words come first. What room is left goes to the statements, to further lines of the lists, to the
+// ends of texts, and last to routine deadlines.
 func (p *page) fit(picture *timeline.Timeline) {
 	size := float64(p.Points)
 	p.Title = p.shorten("", p.Title, pageWidth/titleSize/boldWidth, 2)
-	room := pageHeight - frame - heightOf(p.Title, "", titleSize) - heightOf("", p.About, recordSize) -
+	p.room = pageHeight - frame - heightOf(p.Title, "", titleSize) - heightOf("", p.About, recordSize) -
 		float64(len(p.Warnings))*recordSize*lineHeight
 	if p.Summary != "" {
-		room -= heading + heightOf("", p.Summary, size)
+		p.room -= heading + heightOf("", p.Summary, size)
 	}
 	if len(picture.Acts) > 0 {
-		room -= pixel * picture.Height(p.Book, pageWidth/pixel,
+		p.room -= pixel * picture.Height(p.Book, pageWidth/pixel,
 			func(text string, em float64) int { return linesOf(text, "", em*boldWidth) })
 	}
 	all := slices.Concat(p.Lead, p.Record)
@@ -60,105 +65,197 @@ func (p *page) fit(picture *timeline.Timeline) {
 		if n == len(p.Lead) {
 			size = recordSize
 		}
-		room -= p.fitSection(s, size)
+		p.beginSection(s, size)
 	}
-	least := leastForSayings
 	// Before the timeline goes, the table gives up what the reader has been told already.
 	p.yields = len(picture.Acts) > 0 && p.Points == recordSize
-	if len(p.Said) == 0 {
-		least = -heading
-	} else if p.yields {
-		least = 0
-	}
-	for room < least { // the longest list loses its last line
-		p.crowded = true
-		s := slices.MaxFunc(all, func(a, b *section) int { return len(a.Lines) - len(b.Lines) })
-		n := len(s.Lines) - 1
-		if n < 1 {
-			break
-		}
-		room, s.Lines, p.left.lines = room+s.Lines[n].height, s.Lines[:n], p.left.lines+1
-	}
-	for _, s := range p.Lead {
-		if s.ID == "decide" || s.ID == "wait" { // the most urgent have stayed, and are read by their time
-			slices.SortStableFunc(s.Lines, func(a, b *line) int { return cmp.Compare(a.Time, b.Time) })
-		}
-	}
-	p.fitSayings(pageWidth/recordSize-otherColumns, room/recordSize/lineHeight)
+	byWeight := p.measureSayings()
+	p.makeRoomForSayings(all, byWeight)
+	p.addSayings(byWeight)
+	p.addLines(all, false)
+	p.lengthen(all, byWeight)
+	p.addLines(all, true)
+	p.dropTheRest(all)
 }
 
-// fitSection shortens a list, and returns the height of its section.
-func (p *page) fitSection(s *section, size float64) (height float64) {
-	if over := len(s.Lines) - s.most; over > 0 {
-		s.Lines, p.left.lines = s.Lines[:s.most], p.left.lines+over
+// passage is the room of a line of a list, or of a statement in the table.
+type passage struct {
+	width, size  float64
+	least, whole int // its rows when it is first shown, and without any cut
+	rows         int // 0 while the page does not show it
+}
+
+func (x *passage) leastHeight() float64 { return (float64(x.least) + rowPadding) * x.size * lineHeight }
+
+// take uses some of the page's room, if there is that much.
+func (p *page) take(height float64) bool {
+	if height > p.room {
+		return false
 	}
+	p.room -= height
+	return true
+}
+
+// beginSection measures a section, and shows its first lines whether they fit or not.
+func (p *page) beginSection(s *section, size float64) {
 	for _, x := range s.Account {
-		height += heightOf(x.Lead, x.Text, size*accountScale)
+		p.room -= heightOf(x.Lead, x.Text, size*accountScale)
 	}
 	width, most := pageWidth/size-timeColumn, mostLinesOfItem
 	if s.ID == "last" || s.ID == "cases" {
 		most = mostLinesOfLastWords
 	}
-	for _, l := range s.Lines {
-		if s.ID == "last" { // it may hold a long translation
-			l.Text = p.shorten(l.Lead, l.Text, width/boldWidth, most)
+	for n, l := range s.Lines {
+		l.passage = passage{width: width, size: size, whole: linesOf(l.lead(), l.Words, width)}
+		l.least = min(l.whole, most)
+		if s.ID != "last" { // only there may the lead be cut, since it can hold a long translation
+			l.least = max(l.least, linesOf(l.lead(), "", width))
 		}
-		lead := l.Lead + " · " + l.Text
-		l.Words = p.shorten(lead, l.Words, width, max(most, linesOf(lead, "", width)))
-		l.height = (float64(linesOf(lead, l.Words, width)) + rowPadding) * size * lineHeight
-		height += l.height
+		// Without a line, the page would seem to say that we have nothing to do.
+		if s.shown() < s.most && (!l.routine || n == 0 && s.ID == "decide") {
+			l.rows = l.least
+			p.room -= l.leastHeight()
+		}
 	}
-	return heading + max(height, size*lineHeight)
+	if !s.isEmpty() {
+		p.room -= heading
+	}
 }
 
-// fitSayings first gives each statement a line. If that is too much, it drops the oldest of those
-// that weigh least. Then it gives what room is left to the texts that weigh most, the newest first.
-// room is in lines.
-func (p *page) fitSayings(width, room float64) {
+// measureSayings returns the statements that weigh most first, and of those the newest.
+func (p *page) measureSayings() []*saying {
+	const width = pageWidth/recordSize - otherColumns
+	for _, x := range p.Said {
+		x.passage = passage{width: width, size: recordSize, whole: linesOf(x.What, x.Words, width)}
+		x.least = min(linesOf(x.What, "", width), x.mostLinesOfWhat())
+		switch {
+		case x.weight == essential:
+			x.least = min(x.whole, x.least+leastLinesOfWarning)
+		case x.weight >= urgent: // an ultimatum comes last
+			x.least = max(x.least, min(x.whole, mostLinesOfLastWords))
+		}
+		x.least = max(x.least, len(x.Read))
+	}
 	byWeight := slices.Clone(p.Said)
 	slices.Reverse(byWeight)
 	slices.SortStableFunc(byWeight, func(a, b *saying) int { return cmp.Compare(b.weight, a.weight) })
-	days := map[string]bool{}
-	take := func(lines float64) bool {
-		if lines > room {
-			return false
-		}
-		room -= lines
-		return true
+	return byWeight
+}
+
+// makeRoomForSayings takes the last line from the longest list, until the table has its least room.
+func (p *page) makeRoomForSayings(all []*section, byWeight []*saying) {
+	if len(byWeight) == 0 {
+		p.room += heading
 	}
+	least := 0.0
+	if len(byWeight) > 0 && !p.yields {
+		least = leastForSayings
+	}
+	if len(byWeight) > 0 && byWeight[0].weight == essential {
+		least = max(least, dayHeight+byWeight[0].leastHeight())
+	}
+	for p.room < least {
+		p.crowded = true
+		s := slices.MaxFunc(all, func(a, b *section) int { return a.shown() - b.shown() })
+		if s.shown() <= 1 {
+			return
+		}
+		for _, l := range slices.Backward(s.Lines) {
+			if l.rows > 0 {
+				l.rows = 0
+				p.room += l.leastHeight()
+				break
+			}
+		}
+	}
+}
+
+// addSayings gives each statement its first rows, as far as the room goes.
+func (p *page) addSayings(byWeight []*saying) {
+	days := map[string]bool{}
 	for _, x := range byWeight {
-		most := mostLinesOfItem
-		if x.translated { // the reader may understand nothing else
-			most = mostLinesOfTranslation
-		}
-		x.What = p.shorten("", x.What, width/boldWidth, most)
-		day, rows := minute(x.at)[:10], max(linesOf(x.What, "", width), len(x.Read))
-		if x.weight >= urgent { // an ultimatum comes last
-			rows = max(rows, min(linesOf(x.What, x.Words, width), 3))
-		}
-		need := float64(rows) + rowPadding
+		day, need := minute(x.at)[:10], x.leastHeight()
 		if !days[day] {
-			need += 1 + rowPadding
+			need += dayHeight
 		}
-		if take(need) {
-			x.rows, days[day] = rows, true
+		if x.weight == essential || need <= p.room {
+			p.room -= need
+			x.rows, days[day] = x.least, true
 		} else if x.weight >= urgent && !(x.told && p.yields) {
 			p.crowded = true
 		}
 	}
-	// Each round adds a line to each text, so that one long text does not starve the others.
+}
+
+// addLines shows further lines of the lists, either the routine ones or the others.
+func (p *page) addLines(all []*section, routine bool) {
+	for _, s := range all {
+		for _, l := range s.Lines {
+			if l.rows > 0 || l.routine != routine {
+				continue
+			}
+			need := l.leastHeight()
+			if s.isEmpty() {
+				need += heading
+			}
+			if !p.take(need) {
+				break // the later lines matter less
+			}
+			l.rows = l.least
+		}
+	}
+}
+
+// lengthen adds a row to each cut text in turn, so that one long text does not starve the others.
+func (p *page) lengthen(all []*section, byWeight []*saying) {
+	var texts []*passage
+	for _, x := range byWeight {
+		texts = append(texts, &x.passage)
+	}
+	for _, s := range all {
+		for _, l := range s.Lines {
+			texts = append(texts, &l.passage)
+		}
+	}
 	for grown := true; grown; {
 		grown = false
-		for _, x := range byWeight {
-			if x.rows > 0 && linesOf(x.What, x.Words, width) > x.rows && take(1) {
-				x.rows, grown = x.rows+1, true
+		for _, x := range texts {
+			if x.rows > 0 && x.rows < x.whole && p.take(x.size*lineHeight) {
+				x.rows++
+				grown = true
 			}
 		}
 	}
+}
+
+// dropTheRest removes and counts what has got no room, and cuts each text to its rows.
+func (p *page) dropTheRest(all []*section) {
+	for _, s := range all {
+		p.left.lines += len(s.Lines) - s.shown()
+		s.Lines = slices.DeleteFunc(s.Lines, func(l *line) bool { return l.rows == 0 })
+		for _, l := range s.Lines {
+			if s.ID == "last" && l.rows < l.whole {
+				l.Text = p.shorten(l.Lead, l.Text, l.width/boldWidth, l.rows)
+			} else if s.ID == "last" {
+				l.Text = view.IsolateAddresses(l.Text)
+			}
+			l.Words = p.shorten(l.lead(), l.Words, l.width, l.rows)
+		}
+		if s.ID == "decide" || s.ID == "wait" { // the most urgent have stayed, and are read by their time
+			slices.SortStableFunc(s.Lines, func(a, b *line) int { return cmp.Compare(a.Time, b.Time) })
+		}
+	}
+	p.Lead = slices.DeleteFunc(p.Lead, (*section).isEmpty)
+	count := len(p.Said)
 	p.Said = slices.DeleteFunc(p.Said, func(x *saying) bool { return x.rows == 0 })
-	p.left.statements = len(byWeight) - len(p.Said)
+	p.left.statements = count - len(p.Said)
 	for i, x := range p.Said {
-		x.Words = p.shorten(x.What, x.Words, width, x.rows)
+		if x.rows < x.whole {
+			x.What = p.shorten("", x.What, x.width/boldWidth, max(x.mostLinesOfWhat(), x.rows-linesOf("", x.Words, x.width)))
+		} else {
+			x.What = view.IsolateAddresses(x.What)
+		}
+		x.Words = p.shorten(x.What, x.Words, x.width, x.rows)
 		if day := minute(x.at)[:10]; i == 0 || day != minute(p.Said[i-1].at)[:10] {
 			x.Day = day
 		}

@@ -8,6 +8,7 @@
 package report
 
 import (
+	"cmp"
 	"crypto/sha256"
 	_ "embed"
 	"encoding/base64"
@@ -19,6 +20,7 @@ import (
 	"sync"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/timeline"
 	"example.org/hotline/ops/officer/view"
@@ -69,6 +71,7 @@ type page struct {
 	Warnings                           []string
 
 	report *view.Report
+	room   float64 // points that are still free
 	left   leftOut
 	// crowded is set if the sheet has no room for a line of a list, or for a grave statement.
 	crowded bool
@@ -88,8 +91,8 @@ type format struct {
 	repeats bool // the table of statements has each side's last words again
 }
 
-// formats lists the layouts, the best first. A crowded page gives up old messages rather than large
-// type, and the timeline last.
+// formats lists the layouts, the best first. A page that must leave something out gives up old
+// messages rather than large type, and the timeline last.
 var formats = []format{{12, 2 * row, true}, {12, row, true}, {12, row, false}, {11, row, false},
 	{10, row, false}, {10, 0, false}}
 
@@ -107,18 +110,27 @@ func Write(w io.Writer, r *view.Report, b *codebook.Book, links ...Link) error {
 	if n := len([]rune(strings.Join(strings.Fields(r.Summary), " "))); n > maxSummary {
 		return hotline.Refuse(hotline.CodeTooLarge, "the summary has %d characters: shorten it to %d", n, maxSummary)
 	}
-	var p *page
-	for _, f := range formats {
-		var err error
-		if p, err = newPage(r, b, f); err != nil {
-			return err
-		}
-		if !p.crowded && (!f.repeats || p.left.statements == 0) {
-			break
-		}
+	p, err := bestPage(r, b)
+	if err != nil {
+		return err
 	}
 	p.Links = links
 	return pageTemplate().Execute(w, p)
+}
+
+// bestPage returns the first layout that leaves nothing out, or else the first that is not crowded,
+// or else the last.
+func bestPage(r *view.Report, b *codebook.Book) (best *page, err error) {
+	var p *page
+	for _, f := range formats {
+		if p, err = newPage(r, b, f); err != nil || p.left == (leftOut{}) && !p.crowded {
+			return p, err
+		}
+		if best == nil && !p.crowded && !f.repeats {
+			best = p
+		}
+	}
+	return cmp.Or(best, p), nil
 }
 
 func newPage(r *view.Report, b *codebook.Book, f format) (*page, error) {
@@ -147,7 +159,7 @@ func newPage(r *view.Report, b *codebook.Book, f format) (*page, error) {
 	p.Said = p.sayings()
 	p.addSections()
 	if !f.repeats {
-		p.Said = slices.DeleteFunc(p.Said, func(x *saying) bool { return x.last })
+		p.Said = slices.DeleteFunc(p.Said, func(x *saying) bool { return x.last && x.weight != essential })
 	}
 	picture := p.picture(f.columns)
 	p.fit(picture)
@@ -157,13 +169,14 @@ func newPage(r *view.Report, b *codebook.Book, f format) (*page, error) {
 	return p, err
 }
 
-// picture returns the timeline of the one case, with what the parties sent each other.
+// picture returns the timeline of the one case, with that of a request that we have passed on.
 func (p *page) picture(columns int) *timeline.Timeline {
 	if p.report.Since != 0 || p.report.Cases[0].File == nil {
 		return new(timeline.Timeline)
 	}
-	t := timeline.Of(p.report.Cases[0].File)
-	t.Acts, t.Most = slices.DeleteFunc(t.Acts, func(a timeline.Act) bool { return len(a.To) == 0 }), columns
+	c := &p.report.Cases[0]
+	t := timeline.Of(c.File, cmp.Or(c.Further, new(casefile.File)))
+	t.Most = columns
 	if t.KindName = p.kindName; columns == 0 {
 		t.Acts, p.left.timeline = nil, len(t.Acts) > 0
 	} else if p.Language() == codebook.Russian { // its columns are wider

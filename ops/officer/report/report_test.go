@@ -195,3 +195,75 @@ func TestEachVictimKeepsItsOwnFacts(t *testing.T) {
 		}
 	}
 }
+
+// warnedCase returns the report of a case in which XB has warned XA, and then written some messages.
+// XA has some deadlines of one sort.
+func warnedCase(messages, deadlines int, p hotline.Precedence) *view.Report {
+	c := &view.Case{CaseSummary: view.CaseSummary{State: view.CaseOpen, Status: hotline.Actual}}
+	warning := entry(0, hotline.KindAlert, "")
+	warning.Body = &hotline.Alert{Text: strings.Repeat("The pumps get false commands. ", 5) + "Do not restart them."}
+	c.Entries = append(c.Entries, warning)
+	for n := range messages {
+		c.Entries = append(c.Entries, entry(n+1, hotline.KindDispute, fmt.Sprintf("Objection %d.", n)))
+	}
+	r := &view.Report{TLP: hotline.TLPAmber, Made: 1, Cases: []view.ReportCase{{Case: c}}}
+	for n := range deadlines {
+		r.Theirs = append(r.Theirs, view.Task{Count: 1, DutyView: desk.DutyView{Class: hotline.DutyAwaitReply,
+			Peer: hotline.Party(fmt.Sprintf("Y%c", 'A'+n)), Status: hotline.Actual, Precedence: p, Deadline: 2000}})
+	}
+	return r
+}
+
+func pageOf(t *testing.T, r *view.Report) string {
+	t.Helper()
+	var page strings.Builder
+	if err := Write(&page, r, codebook.Open(codebook.English)); err != nil {
+		t.Fatal(err)
+	}
+	_, main, _ := strings.Cut(page.String(), "<main>")
+	return main
+}
+
+// Promise: no number of newer grave statements pushes the warning's own words off the page. The
+// page has them even if the warning came before the watch began, or before the part that was read.
+func TestWarningKeepsItsWords(t *testing.T) {
+	for _, since := range []hotline.Time{0, 100} {
+		r := warnedCase(90, 12, hotline.Flash)
+		r.Since = since
+		if got := pageOf(t, r); !strings.Contains(got, "Do not restart them.") {
+			t.Errorf("since %d, the page is:\n%s", since, got)
+		}
+	}
+	r := warnedCase(90, 0, 0)
+	c := &r.Cases[0]
+	c.Opening, c.Entries, c.Older = c.Entries[0], c.Entries[1:], 1
+	c.Opening.ID = hotline.ID{1}
+	if got := pageOf(t, r); !strings.Contains(got, "Do not restart them.") {
+		t.Errorf("the page of a long case is:\n%s", got)
+	}
+}
+
+// Promise: a page with room leaves out no line of a list, and cuts no text.
+func TestRoomIsUsed(t *testing.T) {
+	r := warnedCase(1, 12, hotline.Flash)
+	r.Cases[0].Entries[1].Body = &hotline.Note{Text: strings.Repeat("We object to this. ", 20)}
+	if got := pageOf(t, r); strings.Contains(got, `id="left-out"`) {
+		t.Errorf("the page is:\n%s", got)
+	}
+}
+
+// Promise: a page that shows a routine deadline of another party has left out no statement.
+func TestRoutineDeadlinesGoFirst(t *testing.T) {
+	var shown, dropped bool
+	for messages := 0; messages < 60; messages += 3 {
+		got := pageOf(t, warnedCase(messages, 4, hotline.Routine))
+		waits := strings.Contains(got, `id="wait"`)
+		shown, dropped = shown || waits, dropped || !waits
+		if waits && strings.Contains(got, "statements: ") {
+			t.Fatalf("with %d messages, the page is:\n%s", messages, got)
+		}
+	}
+	if !shown || !dropped {
+		t.Errorf("shown on some page: %t, dropped from some page: %t", shown, dropped)
+	}
+}

@@ -28,61 +28,116 @@ type saying struct {
 	told       bool // the first sentences and the timeline say what it is
 	last       bool // it is among the last words of each side
 	translated bool // What ends with the translation of Words
-	rows       int  // lines that the page gives it
+	passage
+}
+
+// mostLinesOfWhat limits the part in bold, unless the page has room for all.
+func (x *saying) mostLinesOfWhat() int {
+	if x.translated { // the reader may understand nothing else
+		return mostLinesOfTranslation
+	}
+	return mostLinesOfItem
 }
 
 // weight says how much a reader would miss a statement, or the end of its text.
 type weight uint8
 
 const (
-	minor    weight = iota // retracted, an exercise among real cases, or only in our own log
-	ordinary               // the conversation
-	urgent                 // a FLASH in the conversation
-	grave                  // warnings, requests and their outcomes, objections and the like
+	minor     weight = iota // retracted, an exercise among real cases, or only in our own log
+	ordinary                // the conversation
+	urgent                  // a FLASH in the conversation
+	grave                   // warnings, requests and their outcomes, objections and the like
+	essential               // the warning of the case that the page tells; it is never left out
 )
 
 // decisions are the labels of the coded fields that say what a statement decides.
 var decisions = []string{"verdict", "disposition", "reason", "choice", "confirms", "requests", "outcomes", "state"}
 
-// sayings returns the statements of the report, the oldest first. A correction is one. Bare
-// acknowledgements stand with their statements, and escalations among the missed deadlines.
-func (p *page) sayings() (list []*saying) {
-	entries := slices.DeleteFunc(slices.Clone(p.report.Talk), func(e *view.Entry) bool {
-		return e.Header.Status == hotline.Test && len(e.ReadBy) > 0 // a test of the line that went well
-	})
-	corrections, parts, corrected := map[hotline.ID]*casefile.Correction{}, map[hotline.ID]bool{}, map[hotline.ID]bool{}
-	for _, c := range p.report.Cases {
-		f := cmp.Or(c.File, new(casefile.File))
-		// A warning says all that the detection and the assessment before it do.
-		warned := slices.ContainsFunc(c.Entries, func(e *view.Entry) bool { return casefile.IsAlert(e.Header.Kind) })
-		entries = append(entries, slices.DeleteFunc(slices.Clone(c.Entries), func(e *view.Entry) bool {
-			return warned && (e.Header.Kind == hotline.KindDetection || e.Header.Verdict == hotline.Notifiable)
-		})...)
-		for _, correction := range f.Corrections() {
-			corrections[correction.Supplement.ID] = correction
-			for _, x := range correction.Parts()[1:] {
-				parts[x.ID] = !slices.Contains(p.report.Unproven, x.ID)
-			}
-		}
-		for id := range f.Edits() {
-			corrected[id] = true
-		}
+// act is a statement of the page, with what its case knows of it.
+type act struct {
+	*view.Entry
+	corrects  *casefile.Correction // set for the supplement of a correction
+	corrected bool                 // it stands but for what a correction took back
+	retracted bool
+}
+
+// actsOf returns the entries of a case that speak for an act. A part whose signatures do not verify
+// is not folded away.
+func (p *page) actsOf(c *view.ReportCase) (list []act) {
+	f := cmp.Or(c.File, new(casefile.File))
+	acts := map[hotline.ID]casefile.Act{}
+	for _, a := range f.Acts() {
+		acts[a.ID] = a
 	}
-	slices.SortStableFunc(entries, func(a, b *view.Entry) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
-	for _, e := range entries {
-		k := e.Header.Kind
-		if e.Time() >= p.report.Since && k != hotline.KindEscalation && !parts[e.ID] &&
-			(k != hotline.KindAcknowledgement || view.TextOf(e.Body) != "") {
-			list = append(list, p.saying(e, corrections[e.ID], corrected[e.ID]))
+	for _, e := range c.Entries {
+		if a, ok := acts[e.ID]; ok {
+			list = append(list, act{e, a.Correction, f.CorrectedBy(e.ID) != nil, !a.Stands})
+		} else if f.Find(e.ID) == nil || slices.Contains(p.report.Unproven, e.ID) {
+			list = append(list, act{Entry: e, retracted: e.Retracted})
 		}
 	}
 	return list
 }
 
-// saying describes a statement. corrects is set for the supplement of a correction, and corrected
-// for a report that stands but for what a correction took back.
-func (p *page) saying(e *view.Entry, corrects *casefile.Correction, corrected bool) *saying {
-	retracted := e.Retracted && !corrected
+// withOpening adds the statement that names a long case, of which only the end was read.
+func withOpening(c *view.ReportCase, acts []act) []act {
+	if c.Older == 0 || c.Opening == nil || slices.ContainsFunc(acts, func(a act) bool { return a.ID == c.Opening.ID }) {
+		return acts
+	}
+	return slices.Insert(acts, 0, act{Entry: c.Opening, retracted: c.Opening.Retracted || c.State == view.CaseRetracted})
+}
+
+// warningOf returns the statement that a case is about: the first warning that stands, or else the
+// first warning, or else the first request. It returns nil if there is none.
+func warningOf(acts []act) *view.Entry {
+	for _, is := range []func(act) bool{
+		func(a act) bool { return casefile.IsAlert(a.Header.Kind) && !a.retracted },
+		func(a act) bool { return casefile.IsAlert(a.Header.Kind) }, // it has been acted on
+		func(a act) bool { return a.Header.Kind == hotline.KindInquiry },
+	} {
+		if i := slices.IndexFunc(acts, is); i >= 0 {
+			return acts[i].Entry
+		}
+	}
+	return nil
+}
+
+// sayings returns the acts of the report, the oldest first. Bare acknowledgements stand with their
+// statements, and escalations among the missed deadlines.
+func (p *page) sayings() (list []*saying) {
+	var acts []act
+	for _, e := range p.report.Talk {
+		if e.Header.Status != hotline.Test || len(e.ReadBy) == 0 { // or else a test of the line went well
+			acts = append(acts, act{Entry: e, retracted: e.Retracted})
+		}
+	}
+	var warning *view.Entry // of the case that the account tells
+	for i := range p.report.Cases {
+		c := &p.report.Cases[i]
+		own := p.actsOf(c)
+		if i == 0 {
+			own = withOpening(c, own)
+			warning = warningOf(own)
+		}
+		acts = append(acts, own...)
+	}
+	slices.SortStableFunc(acts, func(a, b act) int { return cmp.Compare(a.Record.Item.Index, b.Record.Item.Index) })
+	for _, a := range acts {
+		k := a.Header.Kind
+		if a.Entry == warning {
+			x := p.saying(a)
+			x.weight = essential
+			list = append(list, x)
+		} else if a.Time() >= p.report.Since && k != hotline.KindEscalation &&
+			(k != hotline.KindAcknowledgement || view.TextOf(a.Body) != "") {
+			list = append(list, p.saying(a))
+		}
+	}
+	return list
+}
+
+func (p *page) saying(a act) *saying {
+	e, corrects, corrected, retracted := a.Entry, a.corrects, a.corrected, a.retracted
 	h := &e.Header
 	x := &saying{from: h.From, at: e.Time(), Time: minute(e.Time())[11:], Route: string(h.From), Retracted: retracted, weight: p.weigh(e)}
 	x.told = casefile.IsAlert(h.Kind) || len(h.Requests)+len(h.Outcomes) > 0

@@ -19,8 +19,18 @@ type section struct {
 	ID, Heading string
 	Account     []paragraph // above the lines
 	Lines       []*line
-	most        int // lines that the section may have
+	most        int // lines that the section gets before the statements have theirs
 }
+
+// shown counts the lines that have got room on the page.
+func (s *section) shown() (n int) {
+	for _, l := range s.Lines {
+		n += min(l.rows, 1)
+	}
+	return n
+}
+
+func (s *section) isEmpty() bool { return s.Account == nil && s.shown() == 0 }
 
 // paragraph is some sentences, of which the first are in bold.
 type paragraph struct{ Lead, Text string }
@@ -33,8 +43,11 @@ type line struct {
 	Words string // another party's or a colleague's own
 	Grave bool
 
-	height float64
+	routine bool // a deadline that can wait, which is the first thing that a full page leaves out
+	passage
 }
+
+func (l *line) lead() string { return l.Lead + " · " + l.Text }
 
 // addSections lays out all but the timeline and the statements. A section without content is left
 // out, except that the page says when nothing is to be decided.
@@ -318,6 +331,7 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 		if t.Deadline != 0 {
 			l.Time, l.Grave = minute(t.Deadline), t.Deadline < p.report.Made
 		}
+		l.routine = p.isRoutine(t)
 		if l.Grave {
 			l.Text = join(p.Say("overdue"), l.Text)
 		}
@@ -329,10 +343,19 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 	return lines
 }
 
+// isRoutine reports whether a task is practice among real cases, or has a deadline that has not
+// passed and is of the lowest urgency, like those of the reports.
+func (p *page) isRoutine(t *view.Task) bool {
+	return p.statusPrefix(t.Status) != "" ||
+		t.Class != 0 && !t.Stop && t.Deadline >= p.report.Made && t.Urgency().Precedence == hotline.Routine
+}
+
 // rank puts first what is urgent and overdue, and last what is only practice.
 func (p *page) rank(t *view.Task) int {
 	switch {
-	case t.Status > hotline.Actual:
+	case p.statusPrefix(t.Status) != "":
+		return 3
+	case p.isRoutine(t):
 		return 2
 	case t.Urgency().IsUrgent() && t.Deadline != 0 && t.Deadline < p.report.Made:
 		return 0
