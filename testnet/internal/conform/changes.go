@@ -78,13 +78,16 @@ func (s *session) spread(ctx context.Context) error {
 	return err
 }
 
+// directoryFault is one way to spoil the tester's next directory.
+type directoryFault struct {
+	what    string
+	content func(*hotline.Directory)
+	spoil   func(*forgery)
+}
+
 func (s *session) badDirectory(ctx context.Context) error {
 	k := s.us.Keys()
-	for _, x := range []struct {
-		what    string
-		content func(*hotline.Directory)
-		spoil   func(*forgery)
-	}{
+	return s.refusesDirectories(ctx, []directoryFault{
 		{what: "with a wrong signature", spoil: inSignature(0, flipFirstBit)},
 		{what: "that a stranger signed", spoil: func(f *forgery) { f.signedBy(s.stranger()) }},
 		{what: "that the log key signed", spoil: func(f *forgery) { f.signedBy(k.Log) }},
@@ -108,7 +111,35 @@ func (s *session) badDirectory(ctx context.Context) error {
 			d.Service = d.Log
 			d.Possession = k.Possession(d)
 		}},
-	} {
+	})
+}
+
+// takenKey lists keys of the tester's own members, since only a key's holder can prove possession.
+// A wrong proof would hide that the peer does not compare the keys.
+func (s *session) takenKey(ctx context.Context) error {
+	if err := s.amendment(ctx); err != nil {
+		return err
+	}
+	k, third := s.us.Keys(), s.third.Keys()
+	listing := func(key *keys.Private) func(*hotline.Directory) {
+		return func(d *hotline.Directory) {
+			k.Hold(key)
+			d.Officers = slices.Clone(d.Officers)
+			d.Officers[0].Key = key.Public()
+			d.Possession = k.Possession(d)
+		}
+	}
+	return s.refusesDirectories(ctx, []directoryFault{
+		{what: "with an officer's key of another party", content: listing(third.Officer("A1"))},
+		{what: "with the log key of another party", content: listing(third.Log)},
+		{what: "with the root key of another party", content: listing(third.Root)},
+		{what: "with its own root key", content: listing(k.Root)},
+	})
+}
+
+func (s *session) refusesDirectories(ctx context.Context, faults []directoryFault) error {
+	k := s.us.Keys()
+	for _, x := range faults {
 		d := s.us.Documents().Directory(s.us.Code).Directory
 		d.Number, d.Issued, d.Possession = d.Number+1, light.Now(), slices.Clone(d.Possession)
 		change(x.content, &d)
@@ -168,6 +199,7 @@ func (s *session) amend(ctx context.Context) error {
 	next := before.Convention
 	next.Name, next.ValidFrom, next.Witnesses = next.Name+", amended", light.Now(), uint64(len(s.members))
 	next.Terms.OneOfficer = false
+	next.Overlap = 24 * hour // it runs while a person signs
 	next.Parties = append(slices.Clone(next.Parties),
 		hotline.Member{Party: s.third.Code, Root: s.third.Root().Public(), Reservations: []string{"line-test"}},
 		hotline.Member{Party: s.observer.Code, Root: s.observer.Root().Public(), Observer: true})
@@ -200,6 +232,16 @@ func (s *session) amend(ctx context.Context) error {
 	s.third.Join(s.us.Documents())
 	s.observer.Join(s.us.Documents())
 	return within("it was logged before the amendment", s.accepts(ctx, inFlight))
+}
+
+// overlap sends an alert that was signed before the amendment, and logged after it.
+func (s *session) overlap(ctx context.Context) error {
+	if err := s.amendment(ctx); err != nil {
+		return err
+	}
+	f := s.forge(anAlert(s))
+	f.header.ConventionVersion--
+	return within("its header names the version before its entry's", s.accepts(ctx, f.tender(s.us.NextSequence(s.peer))))
 }
 
 func (s *session) loneFlash(ctx context.Context) error {

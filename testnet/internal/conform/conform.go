@@ -132,6 +132,9 @@ type session struct {
 	serving  bool
 	cosigned uint64 // the size of our log that the peer cosigned last
 
+	receipts []*hotline.Receipt                 // all that deliver has returned
+	alerted  func() (*hotline.Statement, error) // the result of the request for an alert
+
 	// The amendment sets these.
 	amended         func() error // its result
 	third, observer *light.Party

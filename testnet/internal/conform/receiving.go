@@ -5,10 +5,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/testnet/internal/light"
 )
 
@@ -17,6 +21,9 @@ func (s *session) deliver(ctx context.Context, d *light.Delivery) (*hotline.Rece
 	ctx, cancel := context.WithTimeout(ctx, s.Wait)
 	defer cancel()
 	r, err := s.us.Deliver(ctx, d)
+	if err == nil {
+		s.receipts = append(s.receipts, r)
+	}
 	return r, expected(fmt.Sprintf("a receipt for %s %s under sequence %d",
 		d.Statement.Header.Kind, d.Statement.ID.Short(), d.Sequence), err)
 }
@@ -142,6 +149,42 @@ func (s *session) endedKey(ctx context.Context) error {
 		return err
 	}
 	return s.acceptsNone(ctx, endedKeys)
+}
+
+// keyTime logs three texts, and delivers them when the validity of each author's key has changed.
+// It waits for that moment, since an entry with an earlier time would break the order of our log.
+func (s *session) keyTime(ctx context.Context) error {
+	k, d := s.us.Keys(), s.us.Documents().Directory(s.us.Code).Directory
+	d.Number, d.Issued, d.Officers = d.Number+1, light.Now(), slices.Clone(d.Officers)
+	turn := d.Issued + second/2
+	appoint := func(post string, o hotline.Officer) *keys.Private {
+		key := k.Key(keys.Ed25519, post)
+		o.Name, o.Key, o.Roles = k.Name(post), key.Public(), []hotline.Role{hotline.Operator}
+		d.Officers = append(d.Officers, o)
+		return key
+	}
+	// These posts sort after all others.
+	expiring := appoint("V1", hotline.Officer{From: d.Issued, Until: turn})
+	revoked := appoint("V2", hotline.Officer{From: d.Issued, Until: turn + hour, Revoked: turn})
+	beginning := appoint("V3", hotline.Officer{From: turn, Until: turn + hour})
+	directory := k.SignDirectory(&d)
+	if err := s.us.AddDocument(directory); err != nil {
+		return err
+	}
+	textBy := func(key *keys.Private) *light.Delivery {
+		f := s.forge(s.text())
+		f.signedBy(key)
+		f.entry = func(e *hotline.SenderEntry) { e.Time = min(e.Time, turn-1) } // on a slow machine too
+		return f.tender(s.us.NextSequence(s.peer))
+	}
+	beforeExpiry, beforeRevocation, tooEarly := textBy(expiring), textBy(revoked), textBy(beginning)
+	if err := s.expectCode(ctx, "a directory with new officers", &link.Question{Document: directory}, ""); err != nil {
+		return err
+	}
+	sleep.For(ctx, time.Until(time.UnixMilli(int64(turn+second/2))))
+	return cmp.Or(within("its key was valid at its entry, and has expired since", s.accepts(ctx, beforeExpiry)),
+		within("its key was valid at its entry, and was revoked since", s.accepts(ctx, beforeRevocation)),
+		s.expectRefusal(ctx, "a text whose key became valid only after its entry", tooEarly.Question()))
 }
 
 func (s *session) overtaking(ctx context.Context) error {

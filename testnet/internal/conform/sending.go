@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
@@ -44,11 +45,40 @@ func (s *session) seats(ctx context.Context) error {
 	return s.acknowledges(ctx, s.us.Make(h, &hotline.Alert{Facts: hotlinetest.Facts()}))
 }
 
-func (s *session) alert(ctx context.Context) error {
-	if err := s.operator.do(ctx, askAlert, s.us.Code); err != nil {
+// peersAlert asks for an alert once, whichever check needs it first: a released driver need send no
+// second one.
+func (s *session) peersAlert(ctx context.Context) (*hotline.Statement, error) {
+	if s.alerted == nil {
+		s.alerted = sync.OnceValues(func() (*hotline.Statement, error) {
+			if err := s.operator.do(ctx, askAlert, s.us.Code); err != nil {
+				return nil, err
+			}
+			alert, _, err := s.awaitStatement(ctx, hotline.KindAlert, nil)
+			return alert, err
+		})
+	}
+	return s.alerted()
+}
+
+// liaison acknowledges an alert that still waits for that, so the role is the only fault.
+func (s *session) liaison(ctx context.Context) error {
+	alert, err := s.peersAlert(ctx)
+	if err != nil {
 		return err
 	}
-	alert, _, err := s.awaitStatement(ctx, hotline.KindAlert, nil)
+	good := func(s *session) *hotline.Statement { return s.acknowledgement(alert) }
+	var faults []fault
+	for _, post := range hotlinetest.Posts {
+		if post.Role != hotline.Liaison && post.Name != expiredPost {
+			faults = append(faults, fault{fmt.Sprintf("an acknowledgement by the %s %s", post.Role, post.Name), good,
+				func(f *forgery) { f.signedAt(post.Name) }})
+		}
+	}
+	return s.acceptsNone(ctx, faults)
+}
+
+func (s *session) alert(ctx context.Context) error {
+	alert, err := s.peersAlert(ctx)
 	if err != nil {
 		return err
 	}
@@ -59,8 +89,7 @@ func (s *session) alert(ctx context.Context) error {
 		s.statement(hotline.KindEscalation, &hotline.Escalation{Due: light.Now(), Office: "director"}, about(alert)),
 		s.statement(hotline.KindUnreadable, &hotline.Service{Text: words}, about(alert),
 			hotlinetest.Reason(hotline.CodeUnreadable)),
-		s.statement(hotline.KindAcknowledgement, &hotline.Note{}, about(alert),
-			func(h *hotline.Header) { h.Seats = alert.Header.Seats }),
+		s.acknowledgement(alert),
 		s.statement(hotline.KindDispute, &hotline.Words{Text: words}, about(alert)))
 }
 

@@ -51,6 +51,11 @@ func (s *session) newAlert(status hotline.Status, precedence hotline.Precedence,
 	return s.us.Make(h, &hotline.Alert{Facts: hotlinetest.Facts(), Language: "en", Text: words}, posts...)
 }
 
+func (s *session) acknowledgement(of *hotline.Statement) *hotline.Statement {
+	return s.statement(hotline.KindAcknowledgement, &hotline.Note{}, about(of),
+		func(h *hotline.Header) { h.Seats = of.Header.Seats })
+}
+
 func (s *session) newLineTest() *hotline.Statement {
 	h := s.header(hotline.KindLineTest, hotlinetest.Status(hotline.Test))
 	return s.us.Make(h, &hotline.LineTest{Serial: h.Cause, Node: s.us.Node()})
