@@ -11,6 +11,8 @@
 //  3. The table computes [s]B - [k]A exactly: the digits in addScalarMult add up to the scalar, and
 //     the formula in add holds for every pair of points, including those of small order (RFC 8032
 //     section 5.1.4).
+//
+// In FIPS 140 mode no table is built, and the standard library checks every signature.
 package ed25519fast
 
 // Batch verification would be faster still, but it accepts signatures that the standard library
@@ -18,6 +20,7 @@ package ed25519fast
 
 import (
 	"crypto/ed25519"
+	"crypto/fips140"
 	"sync"
 )
 
@@ -65,7 +68,7 @@ func Verify(key string, msg, sig []byte) bool {
 	// The standard library rechecks a table's rejection: a flipped bit in a table must not make
 	// every later signature look forged.
 	ok := ed25519.Verify(ed25519.PublicKey(key), msg, sig)
-	if ok && t == nil {
+	if ok && t == nil && !fips140.Enabled() {
 		// count only valid signatures, so that strangers cannot trigger table building
 		recordKeyUse(key)
 	}

@@ -3,10 +3,13 @@ package ed25519fast
 import (
 	"bytes"
 	"crypto/ed25519"
+	"crypto/fips140"
 	"crypto/rand"
 	"crypto/sha512"
 	"encoding/hex"
 	mathrand "math/rand/v2"
+	"os"
+	"os/exec"
 	"testing"
 
 	"filippo.io/edwards25519"
@@ -299,4 +302,26 @@ func BenchmarkVerify(b *testing.B) {
 			}
 		}
 	})
+}
+
+// Promise: in FIPS 140 mode no key gets a table, so the standard library verifies alone.
+func TestFIPSModeBuildsNoTable(t *testing.T) {
+	if !fips140.Enabled() { // the mode is chosen when a process starts
+		again := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+		again.Env = append(os.Environ(), "GODEBUG=fips140=on")
+		if out, err := again.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		return
+	}
+	public, private, _ := ed25519.GenerateKey(nil)
+	sig := ed25519.Sign(private, nil)
+	for range 4 * enoughUses {
+		if !Verify(string(public), nil, sig) {
+			t.Fatal("a valid signature is refused")
+		}
+	}
+	if len(cache.tables)+len(cache.building) > 0 {
+		t.Error("the key has got a table")
+	}
 }
