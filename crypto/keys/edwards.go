@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"filippo.io/edwards25519"
+	"filippo.io/edwards25519/field"
 )
 
 // checkEd25519Point accepts the canonical encoding (RFC 8032 section 5.1.3) of a point, except
@@ -22,6 +23,22 @@ func checkEd25519Point(raw []byte) error {
 		return errors.New("point of small order")
 	}
 	return nil
+}
+
+// isLowOrderX25519 reports whether three doublings take a point of Curve25519 or its twist to
+// infinity. X25519 then gives zero for every scalar (RFC 7748 section 6.1).
+func isLowOrderX25519(u [32]byte) bool {
+	x, _ := new(field.Element).SetBytes(u[:]) // it fails only for another length
+	z := new(field.Element).One()
+	for range 3 { // x' = (x² - z²)², z' = 4xz(x² + 486662xz + z²)
+		var xx, zz, xz field.Element
+		xx.Square(x)
+		zz.Square(z)
+		xz.Multiply(x, z)
+		x.Subtract(&xx, &zz).Square(x)
+		z.Mult32(&xz, 486662).Add(z, &xx).Add(z, &zz).Multiply(z, &xz).Mult32(z, 4)
+	}
+	return z.Equal(new(field.Element)) == 1
 }
 
 // isCanonicalYCoordinate reports whether y is below 2^255 - 19. The highest bit is the sign of x,

@@ -7,6 +7,8 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"io"
+	"os"
 
 	"github.com/fxamacker/cbor/v2"
 	"golang.org/x/crypto/argon2"
@@ -242,6 +244,20 @@ func Inspect(file []byte) (purpose string, public []byte, err error) {
 		return "", nil, err
 	}
 	return h.Purpose, h.Public, nil
+}
+
+// IsCheap reports whether the key file at path makes a guess at its passphrase cheaper than
+// DefaultCost does. It is false for anything that cannot be read as a key file.
+func IsCheap(path string) bool {
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	file, _ := io.ReadAll(io.LimitReader(f, MaxFile+1)) // a part does not parse
+	h, _, err := parseKeyFile(file)
+	usual := DefaultCost()
+	return err == nil && h.Cost.MemoryKiB*h.Cost.Passes < usual.MemoryKiB*usual.Passes
 }
 
 // parseKeyFile parses a key file strictly: exactly one PEM block without headers or surrounding

@@ -81,6 +81,18 @@ func TestFileDefaultCost(t *testing.T) {
 	}
 }
 
+// Promise: a key file of a test network is recognised without its passphrase.
+func TestCheapFileIsRecognised(t *testing.T) {
+	file := mustFile(t, mustKey(t, Ed25519, 1).Encrypt, PurposeRoot)
+	usual := reencode(t, file, func(h *keyFileHeader) { h.Cost.MemoryKiB, h.Cost.Passes = 65536, 3 })
+	for name, content := range map[string][]byte{"cheap": file, "usual": usual, "empty": nil} {
+		path := filepath.Join(t.TempDir(), name)
+		if err := os.WriteFile(path, content, 0o600); err != nil || IsCheap(path) != (name == "cheap") {
+			t.Errorf("the %s file is cheap: %v, %v", name, IsCheap(path), err)
+		}
+	}
+}
+
 // Promise: a key file with any one bit changed is refused.
 func TestFileBitFlips(t *testing.T) {
 	k := mustKey(t, Ed25519, 1)

@@ -88,6 +88,12 @@ func (p SealingPublic) ID() ID { return sha256.Sum256(p.Bytes()) }
 // IsZero reports whether p is the zero value, which is not a valid key.
 func (p SealingPublic) IsZero() bool { return p.raw == "" }
 
+// HasLowOrder reports whether the X25519 half of the key is a point of low order, so that Seal
+// fails. Such a key still parses, because logs may hold a directory with one.
+func (p SealingPublic) HasLowOrder() bool {
+	return !p.IsZero() && isLowOrderX25519([32]byte([]byte(p.raw[sealingKeySize-32:])))
+}
+
 // String returns the mechanism and the ID, for logs.
 func (p SealingPublic) String() string {
 	if p.IsZero() {

@@ -355,7 +355,8 @@ func Warning(d *hotline.Directory) (vacantSeatWarning string) {
 
 // SignDirectory signs d with the party's root key under the newest convention that names the party,
 // and verifies the result as the party's next directory. It refuses an older number or generation,
-// a key already used elsewhere, and another party's root key. It does not modify documents.
+// a key already used elsewhere, an unusable sealing key, and another party's root key. It does not
+// modify documents.
 func SignDirectory(d *hotline.Directory, documents *Documents, root keys.Signer) (*hotline.SignedDirectory, error) {
 	c := hotline.NewestNaming(d.Party, documents.Conventions)
 	if c == nil {
@@ -369,6 +370,10 @@ func SignDirectory(d *hotline.Directory, documents *Documents, root keys.Signer)
 		return nil, hotline.Refuse(hotline.CodeExtraAuthor,
 			"this key is not the root key of %s in the convention, which is %s",
 			d.Party, fingerprintOnOneLine(m.Root.Fingerprint()))
+	}
+	if d.Sealing.HasLowOrder() {
+		return nil, hotline.Refuse(hotline.CodeDocument,
+			"nothing can be sealed to this sealing key, so its public file was altered: make new keys with hotline key rotate")
 	}
 	payload, err := hotline.Marshal(d)
 	if err != nil {

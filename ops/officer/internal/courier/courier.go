@@ -288,8 +288,9 @@ func (s *Courier) envelopeOutcomes(f *envelopeSource) (list []view.EnvelopeOutco
 	return []view.EnvelopeOutcome{o}
 }
 
-// writeReceipts writes the receipts of the group for each sender.
-func (s *Courier) writeReceipts(opened []*envelopeSource, dir string) (paths []string, err error) {
+// writeReceipts writes the receipts of the group for each sender. One sender's unusable key keeps no
+// other from its receipts.
+func (s *Courier) writeReceipts(opened []*envelopeSource, dir string) (paths []string, failed error) {
 	receipts, highest := map[hotline.Party][][]byte{}, map[hotline.Party]hotline.Precedence{}
 	for _, f := range opened {
 		from := f.head.From
@@ -303,9 +304,7 @@ func (s *Courier) writeReceipts(opened []*envelopeSource, dir string) (paths []s
 	for _, p := range s.Documents.Parties() {
 		files, err := hotline.SealReceipts(s.Directory(), s.Documents.Directory(p), s.Convention().ID,
 			highest[p], receipts[p])
-		if err != nil {
-			return paths, err
-		}
+		failed = cmp.Or(failed, err)
 		for _, f := range files {
 			path, err := writeEnvelope(dir, f)
 			if err != nil {
@@ -314,7 +313,7 @@ func (s *Courier) writeReceipts(opened []*envelopeSource, dir string) (paths []s
 			paths = append(paths, path)
 		}
 	}
-	return paths, nil
+	return paths, failed
 }
 
 // outDir is the subdirectory of home for envelopes that wait to be handed to a courier.
@@ -322,20 +321,20 @@ const outDir = "out"
 
 // WriteToOutbox writes an envelope with a signed statement for each of its addressees. The
 // statement is kept already, so a failure says how to write the envelopes again.
-func (s *Courier) WriteToOutbox(ctx context.Context, st *hotline.Statement) (files []view.WrittenEnvelope, err error) {
+func (s *Courier) WriteToOutbox(ctx context.Context, st *hotline.Statement) (files []view.WrittenEnvelope, failed error) {
 	dir := filepath.Join(s.Settings.Home, outDir)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
 	for _, p := range st.Header.To {
 		list, err := s.WriteEnvelopes(ctx, p, st.ID.String(), dir)
-		if err != nil {
-			return files, failure.WithHint(failure.Explain(err),
+		if err != nil && failed == nil { // the other addressees still get theirs
+			failed = failure.WithHint(failure.Explain(err),
 				"the statement is signed and kept here: hotline envelope write "+string(p)+" DIR writes its file")
 		}
 		files = append(files, list...)
 	}
-	return files, nil
+	return files, failed
 }
 
 // envelopeAddress returns the address for envelopes to a party. It returns nil if both that party

@@ -192,6 +192,11 @@ func (s *Sealer) encryptBody(h *hotline.Header, body []byte) ([]byte, error) {
 			}
 			return nil, failure.Say(code, "leave it out", "party-no-part", "party", p)
 		}
+		if directory.Sealing.HasLowOrder() {
+			// It stays an addressee: the header wakes its officers, and its group answers "unreadable".
+			s.Warn(failure.Say(hotline.CodeUnreadable, "hotline card "+string(p)+" has the numbers", "bad-key", "party", p))
+			continue
+		}
 		readers = append(readers, seal.Recipient{Party: string(p), Key: directory.Sealing})
 	}
 	payload, blind, err := seal.SealBlinded(body, hotline.BodyContext(h.Convention, h.From, h.Status), readers)

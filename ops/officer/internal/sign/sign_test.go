@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
@@ -107,6 +108,36 @@ func TestOnlyItsReadersOpenAStatement(t *testing.T) {
 	}
 	if st.Header.TLP != hotline.TLPAmber {
 		t.Errorf("the label is %s", st.Header.TLP)
+	}
+}
+
+// Promise: one addressee's unusable sealing key keeps the statement from no other, and the officer is
+// told. Its directory stays valid, but our own jobs would not sign it.
+func TestBadSealingKeyStopsNobodyElse(t *testing.T) {
+	b := newBed(t)
+	xc, docs := b.parties["XC"], b.Signer.Log.Documents
+	d := xc.Page(2)
+	var err error
+	d.Sealing, err = keys.NewSealingPublic(make([]byte, len(d.Sealing.Raw())))
+	b.must(err)
+	if _, err := ceremony.SignDirectory(d, docs, xc.Root); hotline.CodeOf(err) != hotline.CodeDocument {
+		t.Errorf("signing a directory with that key: %v", err)
+	}
+	b.must(docs.Add(xc.SignDirectory(d)))
+	var warned []error
+	b.Signer.Log.Warn = func(err error) { warned = append(warned, err) }
+	m := &compose.Message{Kind: hotline.KindText, To: []hotline.Party{"XB", "XC"}, Status: hotline.Actual,
+		Precedence: hotline.Flash, Body: &hotline.Words{Text: "Words."}}
+	found, err := review.OfMessage(m, nil)
+	b.must(err)
+	u, err := (&Sealer{Log: b.Signer.Log}).Seal(t.Context(), m, found)
+	b.must(err)
+	raw, err := b.Sign(u)
+	b.must(err)
+	st, err := hotline.Parse(raw)
+	b.must(err)
+	if _, _, err := st.OpenSealed(b.parties["XB"].Sealing); err != nil || len(warned) != 1 || !slices.Equal(st.Header.To, m.To) {
+		t.Errorf("to %v, with the warnings %v; XB opens it: %v", st.Header.To, warned, err)
 	}
 }
 
