@@ -102,7 +102,7 @@ var (
 // readNewPassphrase returns the passphrase for new keys. At a terminal it prompts twice, with
 // label.
 func (a *app) readNewPassphrase(source, label string) ([]byte, error) {
-	return keys.Passphrase(source, func(string) ([]byte, error) {
+	pass, err := keys.Passphrase(source, func(string) ([]byte, error) {
 		first, err := a.secret("new " + label)
 		if err != nil {
 			return nil, err
@@ -119,4 +119,8 @@ func (a *app) readNewPassphrase(source, label string) ([]byte, error) {
 		}
 		return first, nil
 	})
+	if err == nil {
+		a.cautionIfWeak(label, pass)
+	}
+	return pass, err
 }

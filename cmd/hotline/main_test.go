@@ -124,7 +124,7 @@ func TestFailureIsOneLine(t *testing.T) {
 func TestNewPassphraseIsTypedTwice(t *testing.T) {
 	typed := []string{"one", "two", "same", "same"}
 	var asked []string
-	a := &app{out: io.Discard, passphrase: "prompt", secret: func(label string) ([]byte, error) {
+	a := &app{out: io.Discard, err: io.Discard, passphrase: "prompt", secret: func(label string) ([]byte, error) {
 		asked = append(asked, label)
 		return []byte(typed[len(asked)-1]), nil
 	}}
