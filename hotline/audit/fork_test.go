@@ -128,6 +128,42 @@ func TestForkIsProvenAcrossAChangeOfKeys(t *testing.T) {
 	}
 }
 
+// Promise: a fork under a retired key stays a fork. The report says that it rests on that key, and
+// whether another party held the signature before the key was retired.
+func TestForkUnderARetiredKeySaysSo(t *testing.T) {
+	t.Parallel()
+	holder, _ := shortStory(t, "one")
+	other := newWorld(t, terms(), "XA", "XB")
+	a := other.at("XA")
+	a.submit(a.Text(other.now, "XB", "two"))
+	underOldKey := a.export()
+	page := a.Page(2)
+	page.Log = a.Key(page.Log.Algorithm(), "second log").Public()
+	a.do(&ledger.Command{Type: ledger.Document, Document: a.SignDirectory(page)})
+	a.Log = a.Key(page.Log.Algorithm(), "second log")
+	fork := func(opt Options, exports ...string) string {
+		t.Helper()
+		opt.TempDir = t.TempDir()
+		r, err := Replay(t.Context(), exports, opt)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+		at := slices.IndexFunc(r.Observations, func(o Observation) bool { return o.Code == Fork })
+		if at < 0 {
+			t.Fatalf("no fork: %+v", r.Observations)
+		}
+		return r.Observations[at].Text
+	}
+	proofs, held := t.TempDir(), holder.at("XB").export()
+	if said := fork(Options{Proofs: proofs}, underOldKey, held); strings.Contains(said, "retired") {
+		t.Errorf("under the key in force: %s", said)
+	}
+	wantText(t, fork(Options{}, a.export(), held), "rests on a retired key", "directory 2 of XA", "XB held it in entry")
+	files, _ := filepath.Glob(filepath.Join(proofs, "*"))
+	wantText(t, fork(Options{Forks: files}, a.export()), "rests on a retired key", "could have made it later")
+}
+
 // Promise: honest logs give no proof file, and without Options.Proofs no audit does.
 func TestHonestLogsLeaveNoProof(t *testing.T) {
 	t.Parallel()

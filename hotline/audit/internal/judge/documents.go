@@ -17,6 +17,7 @@ type documents struct {
 	conventions []*hotline.SignedConvention
 	// each party's directories, ordered by number
 	directories map[hotline.Party][]*hotline.SignedDirectory
+	loggedAt    map[*hotline.SignedDirectory]uint64 // the entry of each of them
 	// closings holds the final head declared for each closed generation, and at most one more that
 	// contradicts it.
 	closings     map[logID][]generationEnd
@@ -25,12 +26,12 @@ type documents struct {
 
 func newDocuments(self hotline.Party) *documents {
 	return &documents{self: self, directories: map[hotline.Party][]*hotline.SignedDirectory{},
-		closings: map[logID][]generationEnd{}}
+		loggedAt: map[*hotline.SignedDirectory]uint64{}, closings: map[logID][]generationEnd{}}
 }
 
 // add verifies a convention or directory against the root keys and stores it. An invalid document
 // changes nothing.
-func (c *documents) add(raw []byte) error {
+func (c *documents) add(entry uint64, raw []byte) error {
 	st, err := hotline.Parse(raw)
 	if err != nil {
 		return err
@@ -57,8 +58,10 @@ func (c *documents) add(raw []byte) error {
 		return nil
 	}
 	list = append(list, d)
+	c.loggedAt[d] = entry
 	slices.SortFunc(list, func(a, b *hotline.SignedDirectory) int { return cmp.Compare(a.Number, b.Number) })
 	if len(list) > hotline.DirectoryMemory {
+		delete(c.loggedAt, list[0])
 		list = list[1:]
 	}
 	c.directories[d.Party] = list

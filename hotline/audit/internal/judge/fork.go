@@ -67,6 +67,11 @@ func (c *crossCheck) reportForks() error {
 			if o.Proof, err = c.writeForkProof(of, by, head, f.least.Index+1); err != nil {
 				return err
 			}
+			remark, err := c.remarkOnSignedHeads(of.logID, head, hotline.SignedHead{Note: of.export.Checkpoint})
+			if err != nil {
+				return err
+			}
+			o.Text += remark
 			of.addObservation(o)
 		}
 	}
@@ -105,6 +110,12 @@ func (c *crossCheck) compareExportsOfSameLog() error {
 				size); err != nil {
 				return err
 			}
+			remark, err := c.remarkOnSignedHeads(y.logID, hotline.SignedHead{Note: x.export.Checkpoint},
+				hotline.SignedHead{Note: y.export.Checkpoint})
+			if err != nil {
+				return err
+			}
+			o.Text += remark
 			y.addObservation(o)
 		}
 	}

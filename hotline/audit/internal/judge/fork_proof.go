@@ -64,7 +64,7 @@ func newForkedHead(h *hotline.ProvenHead) ForkedHead {
 }
 
 // addProvenForks reports the forks that files prove, one for each party that has none yet.
-func (r *Report) addProvenForks(files []string, convention hotline.ID) error {
+func (r *Report) addProvenForks(c *crossCheck, files []string, convention hotline.ID) error {
 	for _, name := range files {
 		f, err := export.ReadFork(name, convention)
 		if err != nil {
@@ -81,9 +81,13 @@ func (r *Report) addProvenForks(files []string, convention hotline.ID) error {
 				"the fork of %s that %s shows: it rests on a version %d of the convention that none of these logs holds",
 				f.Party, name, f.Convention.Version)
 		case !slices.ContainsFunc(r.Observations, func(o Observation) bool { return o.Code == Fork && o.Party == f.Party }):
+			remark, err := c.remarkOnRetiredKeys(logID{f.Party, f.Generation}, f.Older, f.Newer)
+			if err != nil {
+				return err
+			}
 			o := NewObservation(Fork, f.Party, f.Older.Size-1,
-				"%s signed two histories of its log, generation %d, which differ at size %d or before; %s proves it",
-				f.Party, f.Generation, f.Older.Size, name)
+				"%s signed two histories of its log, generation %d, which differ at size %d or before; %s proves it%s",
+				f.Party, f.Generation, f.Older.Size, name, remark)
 			o.Proof = name
 			r.Observations = append(r.Observations, o)
 		}

@@ -285,7 +285,7 @@ func (j *logAudit) addConcernedParties(it *decodedLeaf) {
 // has stopped; otherwise the replay reports it.
 func (j *logAudit) addDocument(index uint64, d *hotline.Document) {
 	clear(j.known)
-	if err := j.docs.add(d.Raw); err != nil && j.replayStopped {
+	if err := j.docs.add(index, d.Raw); err != nil && j.replayStopped {
 		j.addObservation(NewObservation(SignatureInvalid, j.Party, index,
 			"the document does not prove itself: %v", err))
 	}

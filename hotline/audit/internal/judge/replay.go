@@ -167,7 +167,7 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 		}
 	}
 	if err := cmp.Or(r.mergeStatements(cross.logs), r.collectRejections(),
-		r.addProvenForks(opt.Forks, open[0].Convention)); err != nil {
+		r.addProvenForks(cross, opt.Forks, open[0].Convention)); err != nil {
 		return err
 	}
 	r.sortFindings()

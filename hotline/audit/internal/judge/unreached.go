@@ -90,13 +90,13 @@ func (l *beyondExportsScan) compareProofWithEarlierOnes(p *proofInExport) {
 	}
 }
 
-func (c *crossCheck) reportConflictsBeyondExports(l *beyondExportsScan) (err error) {
+func (c *crossCheck) reportConflictsBeyondExports(l *beyondExportsScan) error {
 	if f := &l.forks; f.count > 0 {
 		c.markForked(f.b.signerLogID(), f.b.Index)
 		o := NewObservation(Fork, f.b.Party, f.b.Index,
 			"%s signed two trees of size %d (%s and %s; %d such in all)",
 			f.b.Party, f.b.Index+1, c.describeProofLocation(&f.a), c.describeProofLocation(&f.b), f.count)
-		if o.Proof, err = c.writeForkProofBeyondExports(&f.a, &f.b); err != nil {
+		if err := c.proveForkBeyondExports(&o, &f.a, &f.b); err != nil {
 			return err
 		}
 		c.addObservation(o)
@@ -110,22 +110,25 @@ func (c *crossCheck) reportConflictsBeyondExports(l *beyondExportsScan) (err err
 	return nil
 }
 
-// writeForkProofBeyondExports writes a fork proof from two signatures for different trees of the
-// same size, which no export reaches.
-func (c *crossCheck) writeForkProofBeyondExports(a, b *proofInExport) (name string, err error) {
-	if c.proofs == "" {
-		return "", nil
-	}
+// proveForkBeyondExports adds the proof and the remark on retired keys to the observation of two
+// signatures for different trees of the same size, which no export reaches.
+func (c *crossCheck) proveForkBeyondExports(o *Observation, a, b *proofInExport) error {
 	one, two := c.logs[a.Holder], c.logs[b.Holder]
 	first, err := one.rereadSignedHead(&a.proof)
 	if err != nil {
-		return "", fmt.Errorf("entry %d of %s: %w", a.Own, one.export.Path, err)
+		return fmt.Errorf("entry %d of %s: %w", a.Own, one.export.Path, err)
 	}
 	second, err := two.rereadSignedHead(&b.proof)
 	if err != nil {
-		return "", fmt.Errorf("entry %d of %s: %w", b.Own, two.export.Path, err)
+		return fmt.Errorf("entry %d of %s: %w", b.Own, two.export.Path, err)
 	}
-	return c.writeConflictingHeadsProof(a.signerLogID(), a.Index+1, one, two, first, second, nil)
+	remark, err := c.remarkOnSignedHeads(a.signerLogID(), first, second)
+	o.Text += remark
+	if err != nil || c.proofs == "" {
+		return err
+	}
+	o.Proof, err = c.writeConflictingHeadsProof(a.signerLogID(), a.Index+1, one, two, first, second, nil)
+	return err
 }
 
 // addObservation adds an observation that belongs to no single export.

@@ -31,6 +31,7 @@ func WriteForkProof(p *judge.ForkProof, w io.Writer) error {
 		fmt.Fprintf(&b, "  That id comes from the file itself. Compare it with one known from elsewhere, or give that with --convention.\n")
 	}
 	fmt.Fprintf(&b, "  Which of the two histories is true, who made them, and why is not shown: a log that was restored from a copy too old and written on is forked too.\n"+
+		"  A copy of a retired key can make such a proof too. Beside the exports, hotline-audit replay says whether these keys are retired.\n"+
 		"  It attributes nothing and is no legal determination.\n")
 	_, err := io.WriteString(w, b.String())
 	return err
