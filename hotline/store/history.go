@@ -143,6 +143,32 @@ func (s *Store) Find(id hotline.ID) (at uint64, ok, all bool) {
 	return at, ok && at < s.Size(), complete && indexedLogSize >= size
 }
 
+// FindSameBody returns the logged statements with another id that have the sealed body of st and its
+// sender. It reads at most limit entries. If all is false, the files or the index are incomplete.
+func (s *Store) FindSameBody(st *hotline.Statement, limit int) (others []*hotline.Statement, all bool, err error) {
+	sealed := st.SealedPart()
+	if sealed == nil {
+		return nil, true, nil
+	}
+	size, complete := s.committedSize()
+	list, indexedLogSize := s.index.findBodyEntries(bodyKey(&sealed.Header), limit)
+	own, logged, _ := s.index.findStatementEntry(st.ID)
+	for _, i := range list {
+		if i >= size || logged && i == own {
+			continue
+		}
+		other, _, _, err := s.Statement(i)
+		if err != nil {
+			return nil, false, err
+		}
+		x := other.SealedPart()
+		if x != nil && x.ID != sealed.ID && x.Header.From == sealed.Header.From && x.Header.Commitment == sealed.Header.Commitment {
+			others = append(others, other)
+		}
+	}
+	return others, complete && indexedLogSize >= size, nil
+}
+
 // FindPrefix returns the ids that begin with p: at most max from the index files, and all from
 // memory. If all is false, the files or the index are incomplete, and statements may be missing.
 func (s *Store) FindPrefix(p []byte, max int) (list []hotline.ID, all bool) {

@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -17,8 +18,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// index finds the entries of statements by id, kind and case. An assessment embedded in an
-// automatic alert is indexed at the alert's entry. The first entry with an id wins, so our own
+// index finds the entries of statements by id, kind, case and sealed body. An assessment embedded
+// in an automatic alert is indexed at the alert's entry. The first entry with an id wins, so our own
 // assessments are found at their own entries.
 //
 // The index is derived from the log. Immutable segment files hold its older part, contiguously from
@@ -36,9 +37,10 @@ type index struct {
 
 	mu       sync.RWMutex
 	segments []*segment
-	fresh    []row                 // rows after the segments, in the order of the log
-	first    map[hotline.ID]uint64 // index of the first entry for each recently added statement id
-	next     uint64                // number of indexed entries, from the first on
+	fresh    []row                   // rows after the segments, in the order of the log
+	first    map[hotline.ID]uint64   // index of the first entry for each recently added statement id
+	bodies   map[hotline.ID][]uint64 // the entries in fresh, by bodyKey
+	next     uint64                  // number of indexed entries, from the first on
 }
 
 const (
@@ -53,7 +55,8 @@ const (
 // not belong to it: leftovers of a crash, segments of another version, and segments beyond the end
 // of the log.
 func openIndex(data string, size uint64, log *slog.Logger) (*index, error) {
-	x := &index{dir: filepath.Join(data, "index"), log: log, first: map[hotline.ID]uint64{}}
+	x := &index{dir: filepath.Join(data, "index"), log: log, first: map[hotline.ID]uint64{},
+		bodies: map[hotline.ID][]uint64{}}
 	// Remove index.db, the index of earlier releases, which rebuild it if the node is downgraded.
 	earlier := filepath.Join(data, "index.db")
 	err := errors.Join(ignoreNotExist(os.Remove(earlier+".sha256")), ignoreNotExist(os.Remove(earlier)),
@@ -131,8 +134,19 @@ func indexKeyForCase(caseID hotline.ID) (key hotline.ID) {
 	return key
 }
 
-// leastID is the smallest index key that can be a statement id. The keys of kinds and cases sort
-// before it.
+// bodyTag follows the kindPrefix in a bodyKey.
+const bodyTag = 3
+
+// bodyKey returns the key of all statements of one sender that commit to the same sealed body. Like
+// that of a case, it may be shared by chance.
+func bodyKey(h *hotline.Header) (key hotline.ID) {
+	sum := sha256.Sum256(append([]byte(h.From), h.Commitment[:]...))
+	key[kindPrefix] = bodyTag
+	copy(key[kindPrefix+1:], sum[:])
+	return key
+}
+
+// leastID is the smallest index key that can be a statement id. All other keys sort before it.
 var leastID = hotline.ID{kindPrefix - 1: 1}
 
 // rowsForStatement returns the index rows that point to the statement at entryIndex: one for each
@@ -144,6 +158,9 @@ func rowsForStatement(st *hotline.Statement, entryIndex uint64) []row {
 	}
 	if in := st.Carried(); in != nil {
 		rows = append(rows, row{in.ID, entryIndex})
+	}
+	if sealed := st.SealedPart(); sealed != nil {
+		rows = append(rows, row{bodyKey(&sealed.Header), entryIndex})
 	}
 	return rows
 }
@@ -181,9 +198,20 @@ func (x *index) add(firstEntry, entryCount uint64, rows []row) error {
 // addToMemory adds a row to memory. mu is held.
 func (x *index) addToMemory(r row) {
 	x.fresh = append(x.fresh, r)
-	if _, known := x.first[r.key]; !known && bytes.Compare(r.key[:], leastID[:]) >= 0 {
+	isID := bytes.Compare(r.key[:], leastID[:]) >= 0
+	if _, known := x.first[r.key]; !known && isID {
 		x.first[r.key] = r.at
 	}
+	if !isID && r.key[kindPrefix] == bodyTag {
+		x.bodies[r.key] = append(x.bodies[r.key], r.at)
+	}
+}
+
+// clearMemory drops the rows in memory. mu is held.
+func (x *index) clearMemory() {
+	x.fresh = nil
+	clear(x.first)
+	clear(x.bodies)
 }
 
 // flush moves the rows in memory to a new segment. Other calls can proceed during the write.
@@ -209,8 +237,12 @@ func (x *index) flush() error {
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.segments, x.fresh = append(x.segments, s), slices.Clone(x.fresh[len(batch):])
-	maps.DeleteFunc(x.first, func(_ hotline.ID, at uint64) bool { return at < to })
+	rest := x.fresh[len(batch):]
+	x.segments = append(x.segments, s)
+	x.clearMemory()
+	for _, r := range rest {
+		x.addToMemory(r)
+	}
 	return nil
 }
 
@@ -267,8 +299,8 @@ func (x *index) repair() error {
 		return nil
 	}
 	err := removeSegments(x.segments[i:])
-	x.segments, x.fresh, x.next = x.segments[:i], nil, damage.segment.from
-	clear(x.first)
+	x.segments, x.next = x.segments[:i], damage.segment.from
+	x.clearMemory()
 	return err
 }
 
@@ -294,6 +326,27 @@ func (x *index) findStatementEntry(id hotline.ID) (at uint64, ok bool, indexedLo
 	}
 	at, ok = x.first[id]
 	return at, ok, x.next
+}
+
+// findBodyEntries returns the first entries with a bodyKey, at most limit, and the number of entries
+// that were searched.
+func (x *index) findBodyEntries(key hotline.ID, limit int) (list []uint64, indexedLogSize uint64) {
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	for _, s := range x.segments {
+		err := s.walkRows(row{key: key}, 1, func(r row) bool {
+			more := r.key == key && len(list) < limit
+			if more {
+				list = append(list, r.at)
+			}
+			return more
+		})
+		if x.markIfDamaged(err) {
+			return list, s.from
+		}
+	}
+	fresh := x.bodies[key]
+	return append(list, fresh[:min(len(fresh), limit-len(list))]...), x.next
 }
 
 // findIDsWithPrefix returns the distinct ids that begin with p: about limit from the segments, and

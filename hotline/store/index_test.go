@@ -149,7 +149,8 @@ func TestStoreListsKindsWithAndWithoutIndex(t *testing.T) {
 	assessment := a.Assessment(at, a.Detection(at), []hotline.Party{"XB"})
 	j := hotlinetest.NewJournal(a, at)
 	j.Send(a.AutomaticAlert(at, assessment, 1), at)
-	j.Send(a.Text(at, "XB", "words"), at)
+	text := a.Text(at, "XB", "words")
+	j.Send(text, at)
 	for i := range uint64(readBatch) {
 		j.Send(a.LineTest(at, "XB", i+1, 1), at)
 	}
@@ -173,6 +174,13 @@ func TestStoreListsKindsWithAndWithoutIndex(t *testing.T) {
 			}
 		}
 		must(t, step())
+		for _, st := range []*hotline.Statement{text, assessment} {
+			own, _, _ := s.FindSameBody(st, 9)
+			others, _, err := s.FindSameBody(&hotline.Statement{ID: hotline.ID{1}, Header: st.Header}, 9)
+			if len(own) != 0 || len(others) != 1 || err != nil {
+				t.Errorf("the body of the %s is in %d others, and its copy in %d: %v", st.Header.Kind, len(own), len(others), err)
+			}
+		}
 	}
 	if i, ok, _ := s.Find(assessment.ID); !ok || i != 1 {
 		t.Errorf("the assessment is found at %d: %v", i, ok)

@@ -19,7 +19,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// row maps a key to an entry. The key is the id of a statement, a kindKey or an indexKeyForCase.
+// row maps a key to an entry. The key is the id of a statement, a kindKey, an indexKeyForCase
+// or a bodyKey.
 type row struct {
 	key hotline.ID
 	at  uint64
@@ -50,7 +51,7 @@ type segment struct {
 // segmentName is the format of a segment's file name: version, first entry, end and number of rows.
 // Raise the version whenever rowsForStatement changes: openIndex then removes the older files, and
 // the index is rebuilt.
-const segmentName = "v2-%d-%d-%d"
+const segmentName = "v3-%d-%d-%d"
 
 func (s *segment) fileName() string { return fmt.Sprintf(segmentName, s.from, s.to, s.rows) }
 
