@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
@@ -28,6 +29,10 @@ func newReadyCmd(a *app) *cobra.Command {
 			err := a.withSession(func(ctx context.Context, s *session, _ []string) (err error) {
 				if report, err = s.Client.Ready(ctx); err != nil {
 					return err
+				}
+				if keys.IsCheap(s.Settings.Key) {
+					report.Advice = append(report.Advice, "the key file of "+s.Self.Name+" was made with --kdf testnet, so its "+
+						"passphrase is quick to guess: unless this is a test network, lock it again (KEYS.md, Passphrases)")
 				}
 				asked := s.Time()
 				v, err := s.Connection().Status(ctx)

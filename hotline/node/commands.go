@@ -1,7 +1,11 @@
 package node
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"errors"
+	"log/slog"
 	"slices"
 	"sync"
 
@@ -26,6 +30,7 @@ type commandHandler struct {
 	rotation *keyring.Rotation
 	tickets  *ticketIndex
 	checker  *readiness.Checker
+	log      *slog.Logger
 
 	maySign func() error
 	anchor  func() []byte
@@ -142,6 +147,9 @@ func (h *commandHandler) checkAndAnchorCommand(c *ledger.Command) error {
 	if err := h.checkDeliverable(c); err != nil {
 		return err
 	}
+	if err := h.checkBodyIsNew(c); err != nil {
+		return err
+	}
 	c.Anchor = nil // only the leader chooses anchors
 	if c.Type == ledger.Submit {
 		c.Anchor = h.anchor()
@@ -161,6 +169,45 @@ func (h *commandHandler) checkDeliverable(c *ledger.Command) error {
 	}
 	return err
 }
+
+// checkBodyIsNew refuses a statement or draft with the sealed body of another one. Sealing does not
+// bind a body to its label, so an officer who cannot read it could sign it again for more readers.
+// The assessment in an automatic alert is the same statement, and passes.
+func (h *commandHandler) checkBodyIsNew(c *ledger.Command) error {
+	if c.Type != ledger.Submit && c.Type != ledger.Draft {
+		return nil
+	}
+	st, err := c.ParseStatement()
+	if err != nil || !st.Header.Kind.Rules().Sealed {
+		return err
+	}
+	var drafts []ledger.DraftItem
+	var logged bool // a repeated submission must learn that the first one succeeded
+	h.store.View(func(s *ledger.State) { drafts, logged = s.Drafts(), s.Submitted(st.ID) })
+	if logged {
+		return nil
+	}
+	// The log is asked after the drafts, so that one which is released meanwhile is in either.
+	others, all, err := h.store.FindSameBody(st, 1)
+	if !all { // no warning waits for the index, and readers are held to the stricter label anyway
+		h.log.Warn("a body could not be compared with the whole log", "id", st.ID.Short(), "why", cmp.Or(err, errIndexing))
+	}
+	for _, d := range drafts {
+		if d.ID == st.ID || !bytes.Contains(d.Raw, st.Header.Commitment[:]) {
+			continue
+		}
+		if other, err := hotline.Parse(d.Raw); err == nil && other.Header.Commitment == st.Header.Commitment {
+			others = append(others, other)
+		}
+	}
+	if len(others) > 0 {
+		return hotline.Refuse(hotline.CodeHeader, "the sealed body is that of %s: write the text again, and seal it anew",
+			others[0].ID.Short())
+	}
+	return nil
+}
+
+var errIndexing = errors.New("the index is still being built")
 
 // verify refuses a command with a bad signature or document before it costs the group a commit.
 func (h *commandHandler) verify(c *ledger.Command) error {

@@ -54,14 +54,14 @@ func (n *Node) initLeader() {
 	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
 		Line: n.peers.line, Log: n.log, LacksKeys: n.lacksKeysOfAnotherVoter}
 	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,
-		checker: &n.local.checker, maySign: n.heads.MaySign, anchor: n.local.collector.AnchorForNextStatement}
+		checker: &n.local.checker, log: n.log, maySign: n.heads.MaySign, anchor: n.local.collector.AnchorForNextStatement}
 	n.commands.tickets = &ticketIndex{store: n.store, keys: n.keys, propose: n.commands.propose,
 		lock: make(chan struct{}, 1), entries: map[ticketID]uint64{}}
 	n.leader = &leader{store: n.store, group: n.group, docs: n.docs, deliverer: &n.peers.deliverer,
 		clock: group.NewClockGuard(n.group, n.heads.MaySign),
 		pager: n.local.pager, checker: &n.local.checker, log: n.log, now: n.now,
 		compose: n.composer.Compose, maySign: n.heads.MaySign, unconfirmed: n.heads.IsUnconfirmed,
-		recordVoters: n.members.RecordVoters,
+		recordVoters: n.members.RecordVoters, fromFolder: n.heads.NoteFolderDocument,
 		tasks: []func(context.Context){n.members.Run, n.local.pager.RunLadders, n.pageBeyondLadders,
 			n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run,
 			n.local.collector.Outside.Run, n.local.heartbeat.Run},
@@ -125,8 +125,9 @@ func loadCheckedKeys(cfg *config.Config, docs *documents.View, passphrase []byte
 		return nil, fmt.Errorf("node %s is in no directory of %s in %s: put a signed directory there that lists the node",
 			cfg.Node, cfg.Party, cfg.Documents)
 	}
-	if d.Node(cfg.Node).Key != k.TLS.Public() {
-		return nil, fmt.Errorf("the tls key in %s differs from the key of %s in the directory", cfg.Keys.Dir, cfg.Node)
+	if !k.SelectTLSKey(d.Node(cfg.Node).Key) {
+		return nil, fmt.Errorf("the tls key in %s differs from the key of %s in the directory: "+
+			"if hotline key rotate has made a new one, add it with hotlined keys add FOLDER", cfg.Keys.Dir, cfg.Node)
 	}
 	if err := k.CheckHoldsKeys(keyring.GroupKeyIDs(d)); err != nil {
 		return nil, fmt.Errorf("the group's keys in %s differ from those in directory %d of %s: %w; put the newest "+

@@ -27,6 +27,7 @@
 //	receipt.go    signs tenders, receipts and checkpoints
 //	envelope.go   statements that travel without a line
 //	relay.go      envelopes by way of a third party; relay_recorder.go tells their sender
+//	retired/      refuses what a peer's retired key sends in envelopes
 //	gateway/      envelopes as files and mail
 //	filestore/    sealed files
 //

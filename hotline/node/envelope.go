@@ -13,11 +13,13 @@ import (
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/logscan"
+	"example.org/hotline/hotline/node/internal/retired"
 	"example.org/hotline/hotline/store"
 )
 
 // envelopes seals and opens the envelopes that carry statements and receipts where there is no
-// direct line (SPEC §9.7). Their content is checked exactly as if it had arrived over a line.
+// direct line (SPEC §9.7). Their content is checked as if it had arrived over a line, and
+// also for a retired key.
 type envelopes struct {
 	store    *store.Store
 	prover   *prover
@@ -25,6 +27,7 @@ type envelopes struct {
 	log      *slog.Logger
 	now      func() hotline.Time
 	group    *group.Group
+	retired  retired.Filter
 	early    earlyRetractions
 	unseal   func(use func(*keys.SealingPrivate) error) error // calls use with our sealing key
 }
@@ -258,6 +261,12 @@ func (ev *envelopes) importDelivery(ctx context.Context, from hotline.Party,
 	h := &st.Header
 	item := &desk.EnvelopeItem{ID: st.ID, Kind: h.Kind, Status: h.Status, Precedence: h.Precedence}
 	_, item.Known, _ = ev.store.Find(st.ID)
+	if err := ev.retired.CheckTender(ctx, d); err != nil {
+		if !group.IsTransient(err) {
+			ev.receiver.refuseDelivery("envelope", err)
+		}
+		return nil, nil, err
+	}
 	a := ev.receiver.handleDelivery(ctx, from, "envelope", d)
 	if a.Code == "" {
 		return item, a.Receipt, nil
@@ -311,6 +320,9 @@ func (ev *envelopes) importReceipt(ctx context.Context, raw []byte) (item desk.E
 			r.Of.Index))
 	}
 	item.Kind, item.Status, item.Precedence = st.Header.Kind, st.Header.Status, st.Header.Precedence
+	if err := ev.retired.CheckReceipt(ctx, r, st, p); err != nil {
+		return refuse(err)
+	}
 	t := ev.group.Commit(ctx, &ledger.Command{Type: ledger.Receipt, Receipt: raw, Tender: p.Tender})
 	if item.Known = t.Code == hotline.CodeDuplicate; item.Known || t.Code == "" {
 		return item

@@ -196,6 +196,9 @@ func (r *Rebuilt) Mark(text string) error {
 	return os.WriteFile(filepath.Join(r.dir, "fetching"), []byte(text), 0o600)
 }
 
+// TenderFor returns the delivery of our statement at entry i.
+func (n *Node) TenderFor(i uint64) (*hotline.Delivery, error) { return n.peers.prover.signTender(i) }
+
 // ReceiptFor returns this party's receipt for entry i.
 func (n *Node) ReceiptFor(i uint64) ([]byte, error) { return n.peers.prover.signReceipt(i) }
 

@@ -7,9 +7,11 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ledger"
 )
 
 // Promise: what only refers to a statement has that statement's label, in every request of a
@@ -68,6 +70,86 @@ func TestReferencesTakeTheLabelOfTheirStatement(t *testing.T) {
 			if !kinds[hotline.KindEscalation] || !kinds[hotline.KindAcknowledgement] {
 				t.Errorf("%s: the RED case has only %v", p.Code, kinds)
 			}
+		}
+	})
+}
+
+// relabelled returns the sealed body of st under a CLEAR header, signed by a technician, who cannot
+// read it.
+func relabelled(t *testing.T, p *party, st *hotline.Statement) *hotline.Statement {
+	t.Helper()
+	h := p.Header(hotline.KindText, now(), hotlinetest.To(st.Header.To...))
+	h.TLP, h.Commitment, h.Authors = hotline.TLPClear, st.Header.Commitment, []keys.ID{p.Officer("T1").Public().ID()}
+	raw, err := hotline.Sign(h, st.Payload, p.Officer("T1"))
+	if err == nil {
+		st, err = hotline.Parse(raw)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return st
+}
+
+// Promise: our group sends no sealed body again under another label, from its log or its drafts. If
+// an older leader has done so, readers on both sides are held to the stricter label.
+func TestSealedBodyKeepsItsLabel(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		red := func(h *hotline.Header) { h.TLP = hotline.TLPRed }
+		text, detection := a.Text(now(), "XB", "secret", red), a.Detection(now())
+		a.submit(t, 0, text)
+		a.submit(t, 0, detection)
+		assessment := a.Assessment(now(), detection, []hotline.Party{"XB"})
+		a.submit(t, 0, assessment)
+		alert := a.Alert(now(), assessment, []hotline.Party{"XB"}, red)
+		draft, err := hotline.Sign(alert.Header, alert.Payload, a.Officer("O1"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		a.commit(t, 0, hotline.KindAlert, &desk.Request{Draft: &desk.DraftRequest{Statement: draft}})
+		for _, st := range []*hotline.Statement{text, alert} {
+			_, err := a.ask(t, 0, &desk.Request{Submit: &desk.SubmitRequest{Statement: relabelled(t, a, st).Raw}})
+			if hotline.CodeOf(err) != hotline.CodeHeader {
+				t.Errorf("the body of the %s under another label: %v", st.Header.Kind, err)
+			}
+		}
+		a.submit(t, 0, alert)
+		a.submit(t, 0, text)
+
+		seen, again := a.watch(t, 0), relabelled(t, a, alert)
+		if _, err := a.nodes[0].ProposeUnverified(t.Context(), &ledger.Command{Type: ledger.Submit, Statement: again.Raw}); err != nil {
+			t.Fatal(err)
+		}
+		wait(t, seen, hasEvent(desk.EventSettled, again))
+		until(t, "the alert at XB", func() bool { return b.hasDuty(t, alert.ID) })
+		for _, p := range []*party{a, b} {
+			_, err := p.askAs(t, hotline.ReaderAmber, &desk.Request{Show: &desk.ShowRequest{ID: again.ID.String()}})
+			if hotline.CodeOf(err) != hotline.CodeDenied {
+				t.Errorf("a reader of %s asks for the copy: %v", p.Code, err)
+			}
+			if slices.ContainsFunc(p.events(t, hotline.ReaderRed, ""), func(e desk.Event) bool {
+				return e.ID == again.ID && e.TLP != hotline.TLPRed
+			}) {
+				t.Errorf("the events of %s give the copy its own label", p.Code)
+			}
+		}
+
+		// Another party cannot hide our statement by repeating its commitment.
+		ours := a.Text(now(), "XB", "words")
+		a.submit(t, 0, ours)
+		wait(t, seen, hasEvent(desk.EventSettled, ours))
+		h := b.Header(hotline.KindText, now(), hotlinetest.To("XA"), red)
+		h.Commitment, h.Authors = ours.Header.Commitment, []keys.ID{b.Officer("O1").Public().ID()}
+		raw, err := hotline.Sign(h, ours.Payload, b.Officer("O1"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		b.commit(t, 0, h.Kind, &desk.Request{Submit: &desk.SubmitRequest{Statement: raw}})
+		if _, err := b.askAs(t, hotline.ReaderAmber, &desk.Request{Show: &desk.ShowRequest{ID: ours.ID.String()}}); err != nil {
+			t.Error(err)
 		}
 	})
 }

@@ -35,6 +35,7 @@ type leader struct {
 	maySign      func() error
 	unconfirmed  func() bool
 	recordVoters func(context.Context) error
+	fromFolder   func(document []byte) error // is told of a document of the folder before its commit
 	// Each task runs on its own goroutine during a term, so it never delays a warning or a
 	// deadline.
 	tasks []func(context.Context)
@@ -212,6 +213,9 @@ func (l *leader) proposeFolderDocuments(ctx context.Context) error {
 		err := cmp.Or(l.checker.CheckLockOut(raw), l.checker.CheckNodesSupportSuite(raw))
 		if err == nil && !founding {
 			err = l.docs.CheckReturningKeys(raw)
+		}
+		if err == nil {
+			err = l.fromFolder(raw)
 		}
 		if err == nil {
 			err = l.group.ProposeAllowingDuplicate(ctx, &ledger.Command{Type: ledger.Document, Document: raw})

@@ -16,6 +16,7 @@ import (
 	"example.org/hotline/hotline/node/internal/endpoint"
 	"example.org/hotline/hotline/node/internal/filestore"
 	"example.org/hotline/hotline/node/internal/gateway"
+	"example.org/hotline/hotline/node/internal/retired"
 	"example.org/hotline/ops/config"
 )
 
@@ -75,7 +76,7 @@ func (n *Node) wirePeers() {
 		attempts: m.attempts, refused: m.refused, lineTests: m.lineTests}
 	p.envelopes = envelopes{store: n.store, prover: &p.prover, receiver: &p.receiver, log: n.log, now: n.now,
 		early: earlyRetractions{deferred: map[hotline.ID]bool{}},
-		group: n.group,
+		group: n.group, retired: retired.Filter{Party: party, Store: n.store, Group: n.group},
 		unseal: func(use func(*keys.SealingPrivate) error) error {
 			return n.keys.Group.Unseal(n.docs.OwnDirectory().Sealing.ID(), use)
 		}}

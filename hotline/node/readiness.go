@@ -9,12 +9,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/ready"
@@ -26,6 +28,7 @@ import (
 func (n *Node) readinessReport() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite, Notes: true,
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
+	r.CheapKeys, r.Classical = n.keys.Cheap, n.peers.endpoint.ClassicalCallers()
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
 	r.FirstBackupFails, r.CertificatesEnd = n.local.backups.FirstFailure(), n.local.pager.CertificatesEnd()
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
@@ -148,6 +151,8 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms()...)
 	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)
 	add(ready.WrongKeys, errorText(n.checkHoldsGroupKeys()))
+	add("node-key-replaced", n.replacedNodeKeyAlarm())
+	add("retired-key-used", n.heads.RetiredKeyAlarms()...)
 	add(ready.RetiredKeyMissing, n.keys.DescribeMissingRetiredKeys())
 	add(ready.KeyNotDestroyed, n.rotation.UndestroyedKeyAlarm())
 	if jump, _ := n.clock.HeldJump(); jump != 0 {
@@ -194,6 +199,26 @@ func (n *Node) checkHoldsGroupKeys() error {
 		return fmt.Errorf("the group's keys in %s differ from those in directory %d: %w", n.cfg.Keys.Dir, d.Number, err)
 	}
 	return nil
+}
+
+// replacedNodeKeyAlarm returns an alarm text if our directory lists another TLS key for this node
+// than the one that it has started with. Only the old key can bring the directory to a peer.
+func (n *Node) replacedNodeKeyAlarm() string {
+	d := n.docs.NewestOwnDirectory()
+	if self := d.Node(n.cfg.Node); self == nil || self.Key == n.keys.TLS.Public() {
+		return ""
+	}
+	text := fmt.Sprintf("directory %d lists a new key for this node, which still runs with the old one", d.Number)
+	var lacking []string
+	for _, p := range n.peers.line.Status() {
+		if slices.ContainsFunc(p.Nodes, func(x link.NodeStatus) bool { return x.State == link.StateUp }) {
+			lacking = append(lacking, string(p.Party))
+		}
+	}
+	if len(lacking) > 0 {
+		text += "; wait a minute first, because that directory has not reached " + strings.Join(lacking, ", ")
+	}
+	return text
 }
 
 // lacksKeysOfAnotherVoter returns the error of checkHoldsGroupKeys if another voter could do

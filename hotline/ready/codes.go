@@ -64,6 +64,9 @@ const (
 	noLists           Code = "no-lists"
 	certificateEnds   Code = "certificate-ends"
 	noRestart         Code = "no-restart"
+	retiredKeyUsed    Code = "retired-key-used"
+	nodeKeyReplaced   Code = "node-key-replaced"
+	badSealingKey     Code = "bad-sealing-key"
 )
 
 const (
@@ -151,6 +154,12 @@ var usual = map[Code]Finding{
 
 	RetiredKeyMissing: {Severity: Degraded,
 		Fix: addKeys + "; if the key is lost, record that with hotline key destroy"},
+	retiredKeyUsed: {Severity: Degraded,
+		Fix: "tell the authority, and telephone that party; see KEYS.md, If the thief came first"},
+	nodeKeyReplaced: {Severity: Broken,
+		Fix: "restart that node; then send the directory by hand to each party that line-down names"},
+	badSealingKey: {Severity: Broken,
+		Fix: "telephone them: they need a directory with a new sealing key; hotline card PARTY has the numbers"},
 	HeartbeatFails: {Severity: Degraded,
 		Fix: "remove the cause; hotlined test-page on that node tries the channels and [heartbeat] of hotlined.toml"},
 	HeartbeatMissing: {Severity: Degraded,

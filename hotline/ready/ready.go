@@ -159,6 +159,10 @@ type Node struct {
 	PeersOnTime int                             `json:"peers_on_time,omitempty"`
 
 	NoTCP bool `json:"no_tcp,omitempty"` // the node accepts connections only over UDP
+	// Classical names the officers and nodes that have connected within a day without the hybrid
+	// key exchange.
+	Classical []string `json:"classical,omitempty"`
+	CheapKeys bool     `json:"cheap_keys,omitempty"` // a key file has the cost of a test network
 	// Heartbeat says whether the node sends a heartbeat when it leads; nil from an older release.
 	Heartbeat *bool `json:"heartbeat,omitempty"`
 	// FirstBackupFails says why no backup of the node has succeeded yet, if one was tried.
@@ -222,6 +226,7 @@ func Check(f *Facts) Report {
 		c.checkOfficers()
 		c.checkLadders()
 		c.checkOtherPartiesStaffing()
+		c.checkSealingKeys()
 		c.checkList(hotline.KindContacts, f.NoContacts, "telephone numbers", "to call after an unanswered FLASH")
 		c.checkList(hotline.KindNetworks, f.NoNetworks, "networks", "to see whose address is attacked")
 		c.checkDesks()
@@ -245,7 +250,7 @@ func Check(f *Facts) Report {
 	}
 	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found,
 		Advice: slices.Concat(c.describeAmendments(), c.adviceOnChannels(), c.adviceToEnableTCP(), c.adviceOnBackups(),
-			c.advice)}
+			c.adviceOnKeys(), c.advice)}
 	if f.Self != "" {
 		r.OldestRelease = releaseBeforeNotes
 		if f.HasNotes {

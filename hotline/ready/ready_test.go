@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ready"
 )
@@ -94,6 +95,12 @@ func TestFindings(t *testing.T) {
 		{"a certificate ends in 15 days", certificate(now + 15*day), "", "advice: the page channel mail of XA-1"},
 		{"a certificate ends in 14 days", certificate(now + 14*day), "soon certificate-ends", "until 2024-10-18"},
 		{"a certificate has ended", certificate(now), "degraded certificate-ends", "mail of XA-1"},
+		{"a classical key exchange", func(f *ready.Facts) { f.Nodes[1].Classical = []string{"XA-L1"} }, "",
+			"advice: in the last day, XA-L1 connected to XA-2"},
+		{"keys of a test network", func(f *ready.Facts) { f.Nodes[2].CheapKeys = true }, "", "advice: key files of XA-3"},
+		{"a sealing key of low order", func(f *ready.Facts) {
+			f.Others[0].Sealing, _ = keys.NewSealingPublic(make([]byte, 1216))
+		}, "broken bad-sealing-key", "XB"},
 		{"notes close the way back", func(f *ready.Facts) { f.HasNotes = true }, "", "0.3 CANNOT"},
 		{"49 statements wait", func(f *ready.Facts) { f.Waiting = map[hotline.Party]int{"XB": 49, "XC": 49} }, "", ""},
 		{"a flood", func(f *ready.Facts) { f.Waiting = map[hotline.Party]int{"XB": 1400, "XC": 1} }, "degraded flood",

@@ -25,7 +25,7 @@ const maxKeyFiles = 1024
 
 // Keyring holds the retired, current and next keys of a group: the key files in a directory and in
 // its immediate subdirectories. Keys are found by their ID, so file names mean nothing and the
-// signed directory alone says which keys are current.
+// signed directory alone says which keys are current. A node's keyring holds its TLS keys too.
 //
 // A file is decrypted at its first use, because each takes a fraction of a second. A key that is
 // not found makes the keyring look for new files. It is safe for concurrent use.
@@ -62,7 +62,7 @@ func (r *Keyring) readKeyFiles() (files []*keyFile, err error) {
 	}
 	for _, path := range paths {
 		f, bad := r.readKeyFile(path)
-		if bad == nil && slices.Contains(GroupPurposes, f.purpose) {
+		if bad == nil && (slices.Contains(GroupPurposes, f.purpose) || f.purpose == keys.PurposeTLS) {
 			files = append(files, f)
 		}
 		err = cmp.Or(err, bad)
@@ -264,6 +264,27 @@ func (r *Keyring) Add(from *Keyring, want func(purpose string, id keys.ID) bool)
 			if path != "" {
 				added = append(added, path)
 			}
+		}
+	}
+	return added, nil
+}
+
+// AddNodeKeys is like Add for the TLS keys of one node: those beside which its public file lies.
+func (r *Keyring) AddNodeKeys(from *Keyring, node string) (added []string, err error) {
+	for _, id := range from.IDs(keys.PurposeTLS, false) {
+		isOfNode := func(f *keyFile) bool {
+			public, err := LoadPublicKey(filepath.Join(filepath.Dir(f.path), node+PublicExt), keys.PurposeTLS)
+			return err == nil && public.Signing.ID() == id
+		}
+		if !slices.ContainsFunc(from.cachedKeyFiles(keys.PurposeTLS, id), isOfNode) {
+			continue
+		}
+		path, err := r.copyKeyFrom(from, keys.PurposeTLS, id)
+		if err != nil {
+			return added, err
+		}
+		if path != "" {
+			added = append(added, path)
 		}
 	}
 	return added, nil

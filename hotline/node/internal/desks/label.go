@@ -1,6 +1,8 @@
 package desks
 
 import (
+	"cmp"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/store"
@@ -31,10 +33,28 @@ func mayLearnOf(log *store.Store, who *desk.Officer, st *hotline.Statement, acce
 	return maySee(log, who, of)
 }
 
-// labelOf is desk.LabelOf over our log.
+// maxSameBody limits the entries with one sealed body that are compared. They are the first ones, so
+// the original is among them.
+const maxSameBody = 16
+
+// labelOf is desk.LabelOf over our log. If the sender has signed the same sealed body under several
+// labels, the strictest governs.
 func labelOf(log *store.Store, st *hotline.Statement) (hotline.TLP, error) {
-	return desk.LabelOf(st, func(id hotline.ID) (*hotline.Statement, error) { return findByID(log, id) })
+	label, err := desk.LabelOf(st, func(id hotline.ID) (*hotline.Statement, error) { return findByID(log, id) })
+	if err != nil || label == hotline.TLPRed {
+		return label, err
+	}
+	others, all, err := log.FindSameBody(st, maxSameBody)
+	if err != nil || !all {
+		return hotline.TLPRed, cmp.Or(err, errIndexing)
+	}
+	for _, other := range others {
+		label = hotline.StrictestTLP(label, other.Header.TLP, other.SealedPart().Header.TLP)
+	}
+	return label, nil
 }
+
+var errIndexing = hotline.Refuse(hotline.CodeBusy, "this node still indexes its log: ask again, or another node")
 
 // findByID returns the logged statement with this id, or nil if there is none: not every duty is
 // about a statement.
@@ -47,7 +67,7 @@ func findByID(log *store.Store, id hotline.ID) (*hotline.Statement, error) {
 		st, _, _, err := log.Statement(i)
 		return st, err
 	case !all:
-		return nil, hotline.Refuse(hotline.CodeBusy, "this node still indexes its log: ask again, or another node")
+		return nil, errIndexing
 	}
 	return nil, nil
 }

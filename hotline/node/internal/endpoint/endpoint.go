@@ -109,6 +109,8 @@ type Endpoint struct {
 	// open holds the connections that we accepted, and all connections within our group.
 	open   map[*quic.Conn]peerKey
 	routes map[hotline.Node]*paths.Route // by the node dialled
+	// classical holds when each caller last connected without the hybrid key exchange.
+	classical map[string]time.Time
 }
 
 // peerKey is the authenticated key at the remote end of a connection, and who owned it when the
@@ -150,7 +152,8 @@ func Open(c Config) (*Endpoint, error) {
 	// learn at once that their old connection is dead.
 	reset := quic.StatelessResetKey(sha256.Sum256(seed))
 	e := &Endpoint{cfg: c, socket: socket, cert: cert, group: make(chan inbound, acceptQueueSize),
-		open: map[*quic.Conn]peerKey{}, handshakes: handshakeLimiter{roster: c.Roster, count: c.Count}}
+		open: map[*quic.Conn]peerKey{}, classical: map[string]time.Time{},
+		handshakes: handshakeLimiter{roster: c.Roster, count: c.Count}}
 	e.transport = desk.Transport(e.shaper.Wrap(socket))
 	e.transport.StatelessResetKey = &reset
 	e.handshakes.attachToTransport(e.transport)
@@ -257,6 +260,7 @@ func (e *Endpoint) acceptLoop(accept func(context.Context) (*quic.Conn, error), 
 			_ = conn.CloseWithError(closeUnknown, "unknown key")
 			continue
 		}
+		e.noteKeyExchange(cs, who)
 		e.handshakes.rememberAddress(conn.RemoteAddr())
 		e.dispatchConn(cs.NegotiatedProtocol, conn, who)
 	}

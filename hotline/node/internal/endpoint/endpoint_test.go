@@ -3,6 +3,7 @@ package endpoint
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"log/slog"
 	"net"
 	"net/netip"
@@ -16,6 +17,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -159,6 +161,38 @@ func TestDeadInboundConnectionIsNotShown(t *testing.T) {
 	defer cancel()
 	if _, err := e.Dial(ctx, node); err == nil || before != "udp" || e.Paths(node).Accepted != "" {
 		t.Errorf("accepted over %q, then %+v, %v", before, e.Paths(node), err)
+	}
+}
+
+// Promise: a desk that connects without the hybrid key exchange is served, and named.
+func TestClassicalCallerIsNamed(t *testing.T) {
+	udp, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	key := hotlinetest.NewParty("XA", "endpoint").Officer("O1")
+	caller := hotline.Node{Name: "XA-O1", Addr: udp.LocalAddr().String(), Key: key.Public()}
+	e, err := Open(Config{Addr: caller.Addr, Key: key, Roster: oneNode{caller}, Log: slog.New(slog.DiscardHandler),
+		OpenSocket: func(*net.UDPAddr) (net.PacketConn, error) { return udp, nil },
+		Count:      func(string) {}, Fatal: func(err error) { t.Error(err) }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer e.Close()
+	served := make(chan Caller, 1)
+	if err := e.Start(func(_ string, _ *quic.Conn, who Caller) { served <- who }); err != nil {
+		t.Fatal(err)
+	}
+	for want, curve := range []tls.CurveID{tls.X25519MLKEM768, tls.X25519} {
+		settings := keys.ClientTLS(e.cert, desk.ALPN, func(keys.Public) error { return nil })
+		settings.CurvePreferences = []tls.CurveID{curve}
+		if _, err := e.transport.Dial(t.Context(), udp.LocalAddr(), settings, nil); err != nil {
+			t.Fatal(err)
+		}
+		<-served
+		if got := e.ClassicalCallers(); len(got) != want {
+			t.Errorf("after %v, the endpoint names %v", curve, got)
+		}
 	}
 }
 

@@ -8,7 +8,8 @@
 // that head and sends it in its hellos. By the size of its leader's log, a node knows whether it
 // may have missed a head (Group.AwaitLog).
 //
-// A claim without proof has no effect, or any peer could silence a party.
+// A claim without proof has no effect, or any peer could silence a party. Nor has a head under a key
+// that our log has retired, or a thief could (retired.go).
 package heads
 
 import (
@@ -21,6 +22,7 @@ import (
 	"sync"
 	"time"
 
+	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/documents"
@@ -50,24 +52,28 @@ type Guard struct {
 	nonce    [16]byte // identifies this process in its hello messages
 
 	mu       sync.Mutex
-	newest   map[hotline.Party]*provenHead
+	newest   map[hotline.Party][]*provenHead // one for each log key, so that none hides another
 	answered map[hotline.Party]bool
 	headless map[hotline.Party]bool // its hellos have had field 9 and no head, or it answered by a file
 	waiting  bool                   // the node was restored, and some peer has not answered yet
 	since    time.Time              // when the node became unable to sign; zero while it can
 	logged   bool                   // the inability to sign has been logged
+
+	keyFromFolder bool // see fromFolderFile
 }
 
 // LoadRecoveryState reads from the data directory whether the node was restored or is recovering.
 func (g *Guard) LoadRecoveryState(dataDir string) error {
 	g.data, g.markPath, g.nonce = dataDir, filepath.Join(dataDir, recovery.RestoredFile), [16]byte(group.Random(16))
-	g.newest, g.answered = map[hotline.Party]*provenHead{}, map[hotline.Party]bool{}
+	g.newest, g.answered = map[hotline.Party][]*provenHead{}, map[hotline.Party]bool{}
 	g.headless = map[hotline.Party]bool{}
 	_, err := os.Stat(g.markPath)
 	if err != nil && !os.IsNotExist(err) {
 		return fmt.Errorf("mark of a restored node: %w", err)
 	}
 	g.Restored, g.waiting = err == nil, err == nil
+	_, err = os.Stat(filepath.Join(dataDir, fromFolderFile))
+	g.keyFromFolder = !os.IsNotExist(err)
 	g.Recovery, err = recovery.ReadFromDataDir(dataDir)
 	return err
 }
@@ -75,7 +81,32 @@ func (g *Guard) LoadRecoveryState(dataDir string) error {
 // provenHead is a head with the signature of this party's log key.
 type provenHead struct {
 	recovery.Head
-	fits bool // our log extends this head
+	key     keys.Public
+	fits    bool // our log extends this head
+	excused bool // it does not, but has retired the key
+}
+
+// prove finds the log key of ours that has signed a head.
+func (g *Guard) prove(h *recovery.Head) (*provenHead, error) {
+	own, convention, logKeys := g.Docs.Party, g.Docs.Folder.Conventions[0].ID, g.Docs.LogKeys()
+	for _, key := range logKeys {
+		if h.Verify(own, convention, []keys.Public{key}) == nil {
+			return &provenHead{Head: *h, key: key}, nil
+		}
+	}
+	return nil, h.Verify(own, convention, logKeys)
+}
+
+// keep remembers a head, unless the peer has shown a newer one under the same key. The caller holds
+// g.mu.
+func (g *Guard) keep(from hotline.Party, h *provenHead) {
+	list := g.newest[from]
+	switch i := slices.IndexFunc(list, func(old *provenHead) bool { return old.key == h.key }); {
+	case i < 0:
+		g.newest[from] = append(list, h)
+	case list[i].Older(&h.Head):
+		list[i] = h
+	}
 }
 
 // MaySign returns nil if this node may sign and write. While the log is replaying after a start,
@@ -101,7 +132,8 @@ func (g *Guard) MaySign() error {
 		nodeless = slices.DeleteFunc(slices.Clone(silent), s.KeepsLog)
 	})
 	headless := slices.DeleteFunc(slices.Clone(silent), func(p hotline.Party) bool { return !g.headless[p] })
-	return waitingForPeersError(silent, nodeless, headless)
+	forged := slices.DeleteFunc(slices.Clone(silent), func(p hotline.Party) bool { return !g.showsForgery(p) })
+	return waitingForPeersError(silent, nodeless, headless, forged)
 }
 
 // IsUnconfirmed reports whether this node's log comes from a backup or a recovery, and has not been
@@ -115,7 +147,7 @@ func (g *Guard) IsUnconfirmed() bool {
 // waitingForPeersError returns the refusal of a restored node that still waits for its peers'
 // heads. Parties without nodes can never answer, and another program need not, so the text says how
 // a person ends the wait for them.
-func waitingForPeersError(silent, nodeless, headless []hotline.Party) error {
+func waitingForPeersError(silent, nodeless, headless, forged []hotline.Party) error {
 	text := fmt.Sprintf("restored from a backup: nothing is signed before %v have said which head of this log they hold", silent)
 	if len(nodeless) > 0 {
 		text += fmt.Sprintf("; %v have no nodes and cannot say it: if this log gave them nothing after the backup, stop the node and run hotlined restore --confirm-without-peers", nodeless)
@@ -123,42 +155,75 @@ func waitingForPeersError(silent, nodeless, headless []hotline.Party) error {
 	if len(headless) > 0 {
 		text += fmt.Sprintf("; %v answer without naming one: if that lasts, stop the node and run hotlined recover --from BACKUP", headless)
 	}
+	if len(forged) > 0 {
+		text += fmt.Sprintf("; %v name one that a retired key has forged: stop the node and run hotlined recover --from BACKUP", forged)
+	}
 	return hotline.Refuse(hotline.CodeBehind, "%s", text)
 }
 
 // checkLogExtendsHeads returns an error if this node's log does not extend a proven head. The
 // caller holds g.mu.
 func (g *Guard) checkLogExtendsHeads() error {
+	// One view gives all three: a replay must not pair an early size with a later directory.
 	var generation, size uint64
-	g.Store.View(func(s *ledger.State) { generation, size = s.Generation(), s.Size() })
+	var inForce *hotline.SignedDirectory
+	g.Store.View(func(s *ledger.State) { generation, size, inForce = s.Generation(), s.Size(), s.Directory(s.Self()) })
 	if size == 0 { // an empty log will start with the generation of our directory
 		generation = g.Docs.OwnDirectoryInFolder().Generation
 	}
+	isOpen := func(h *provenHead) bool { return !h.fits && !h.excused && generation <= h.Generation }
 	var unchecked []hotline.Party // mostly none, and this runs for every signature and commit
-	for p, h := range g.newest {
-		if !h.fits && generation <= h.Generation {
+	for p, list := range g.newest {
+		if slices.ContainsFunc(list, isOpen) {
 			unchecked = append(unchecked, p)
 		}
 	}
 	slices.Sort(unchecked)
 	for _, p := range unchecked {
-		h := g.newest[p]
-		switch {
-		case generation < h.Generation || size < h.Size:
-			return hotline.Refuse(hotline.CodeBehind,
-				"this log has %d entries of generation %d, but %s holds a signed head of %d entries of generation %d: nothing is signed here",
-				size, generation, p, h.Size, h.Generation)
-		case g.Store.Size() < h.Size:
-			// Nothing is lost: the state came as a snapshot, and the files follow it.
-			return hotline.Refuse(hotline.CodeBusy, "this node is still fetching its group's log: ask again in a moment")
+		for _, h := range g.newest[p] {
+			if !isOpen(h) {
+				continue
+			}
+			switch err := g.compare(p, h, generation, size); {
+			case err == nil:
+				h.fits = true
+			case hotline.CodeOf(err) == hotline.CodeBehind && g.isRetired(h.key, inForce):
+				h.excused = true
+			default:
+				return err
+			}
 		}
-		if root, err := g.Store.RootAt(h.Size); err != nil || !slices.Equal(root[:], h.Root) {
-			return hotline.Refuse(hotline.CodeBehind,
-				"%s holds a signed head of %d entries that does not match this log: nothing is signed here", p, h.Size)
-		}
-		h.fits = true
 	}
 	return nil
+}
+
+// compare returns an error unless our log, of the given generation and size, extends a peer's head.
+func (g *Guard) compare(p hotline.Party, h *provenHead, generation, size uint64) error {
+	switch {
+	case generation < h.Generation || size < h.Size:
+		return hotline.Refuse(hotline.CodeBehind,
+			"this log has %d entries of generation %d, but %s holds a signed head of %d entries of generation %d: nothing is signed here",
+			size, generation, p, h.Size, h.Generation)
+	case g.Store.Size() < h.Size:
+		// Nothing is lost: the state came as a snapshot, and the files follow it.
+		return hotline.Refuse(hotline.CodeBusy, "this node is still fetching its group's log: ask again in a moment")
+	}
+	if root, err := g.Store.RootAt(h.Size); err != nil || !slices.Equal(root[:], h.Root) {
+		return hotline.Refuse(hotline.CodeBehind,
+			"%s holds a signed head of %d entries that does not match this log: nothing is signed here", p, h.Size)
+	}
+	return nil
+}
+
+// largest returns the largest head that a peer has shown, or nil. Its key may be retired: the peer
+// refuses a generation that cuts that head off all the same. The caller holds g.mu.
+func (g *Guard) largest(p hotline.Party) (largest *provenHead) {
+	for _, h := range g.newest[p] {
+		if largest == nil || largest.Older(&h.Head) {
+			largest = h
+		}
+	}
+	return largest
 }
 
 // unansweredPeers lists the parties of the convention that have not said which head they hold. The
@@ -166,7 +231,7 @@ func (g *Guard) checkLogExtendsHeads() error {
 func (g *Guard) unansweredPeers() (list []hotline.Party) {
 	conventions := g.Docs.Conventions()
 	for _, m := range conventions[len(conventions)-1].Parties {
-		if m.Party != g.Docs.Party && !g.answered[m.Party] {
+		if m.Party != g.Docs.Party && (!g.answered[m.Party] || g.showsForgery(m.Party)) {
 			list = append(list, m.Party)
 		}
 	}
@@ -179,9 +244,10 @@ func (g *Guard) resumeSigningIfReady() {
 	if g.Store.Complete() != nil || g.Recovery.InProgress() {
 		return
 	}
+	g.confirmKeyFromFolder()
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if !g.waiting || len(g.unansweredPeers()) > 0 || g.checkLogExtendsHeads() != nil {
+	if !g.waiting || g.checkLogExtendsHeads() != nil || len(g.unansweredPeers()) > 0 {
 		return
 	}
 	if err := os.Remove(g.markPath); err != nil && !os.IsNotExist(err) {
@@ -230,7 +296,7 @@ func (g *Guard) CheckPreviousGenerationHeads() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, p := range slices.Sorted(maps.Keys(g.newest)) {
-		h := g.newest[p]
+		h := g.largest(p)
 		if d != nil && !h.SurvivesGenerationChange(&d.Directory) {
 			return fmt.Errorf("generation %d was closed at %d entries, but %s holds a signed head of %d and refuses generation %d",
 				h.Generation, d.Closed.Size, p, h.Size, d.Generation)

@@ -28,16 +28,17 @@ func (g *Guard) TakeHeld(from hotline.Party, path string) error {
 	} else {
 		head, err = readCheckpoint(path, g.Docs.Party)
 	}
+	var proven *provenHead
 	if err == nil && head != nil {
-		err = head.Verify(g.Docs.Party, g.Docs.Folder.Conventions[0].ID, g.Docs.LogKeys())
+		proven, err = g.prove(head)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w: name a full export of %s, or a checkpoint of %s", path, err, from, g.Docs.Party)
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if old := g.newest[from]; head != nil && (old == nil || old.Older(head)) {
-		g.newest[from] = &provenHead{Head: *head}
+	if proven != nil {
+		g.keep(from, proven)
 	}
 	g.answered[from], g.headless[from] = true, true
 	return nil

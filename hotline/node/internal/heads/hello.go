@@ -56,8 +56,8 @@ func (g *Guard) recordOwnHeadFromHello(from hotline.Party, hello *link.Hello) {
 		head = h
 	}
 	g.mu.Lock()
-	if old := g.newest[from]; head != nil && (old == nil || old.Older(&head.Head)) {
-		g.newest[from] = head
+	if head != nil {
+		g.keep(from, head)
 	}
 	switch {
 	case !hello.Unsure:
@@ -70,9 +70,8 @@ func (g *Guard) recordOwnHeadFromHello(from hotline.Party, hello *link.Hello) {
 }
 
 func (g *Guard) verifyHello(hello *link.Hello) (*provenHead, error) {
-	own := g.Docs.Party
 	party, generation, ok := hotline.SplitOrigin(hello.Head.Origin)
-	if !ok || party != own {
+	if !ok || party != g.Docs.Party {
 		return nil, hotline.Refuse(hotline.CodeReceipt, "the head is of another party's log")
 	}
 	h := recovery.Head{Generation: generation, Size: hello.Head.Size, Root: hello.Head.Root[:],
@@ -80,7 +79,7 @@ func (g *Guard) verifyHello(hello *link.Hello) (*provenHead, error) {
 	if hello.Proof != nil {
 		h.Receipt, h.Leaf = hello.Proof.Receipt, hello.Proof.Leaf[:]
 	}
-	return &provenHead{Head: h}, h.Verify(own, g.Docs.Folder.Conventions[0].ID, g.Docs.LogKeys())
+	return g.prove(&h)
 }
 
 // addPeerHeadToHello adds to a hello the newest head of the peer's log that this node can prove. It

@@ -16,7 +16,8 @@ import (
 func (g *Guard) CopyPeerHeadsTo(r *recovery.Record) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for p, h := range g.newest {
+	for p := range g.newest {
+		h := g.largest(p)
 		if old := r.Heads[p]; old == nil || old.Older(&h.Head) {
 			r.Heads[p] = &h.Head
 		}

@@ -17,6 +17,8 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -36,6 +38,8 @@ import (
 type Keyring struct {
 	TLS   *keys.Private
 	Group *ceremony.Keyring
+	// Cheap is set if a key file had the cost of a test network at the start.
+	Cheap bool
 	docs  *documents.View
 }
 
@@ -45,7 +49,25 @@ func Load(dir string, passphrase []byte, docs *documents.View) (*Keyring, error)
 	if err != nil {
 		return nil, fmt.Errorf("tls key: %w", err)
 	}
-	return &Keyring{tls, ceremony.OpenKeyring(dir, passphrase), docs}, nil
+	k := &Keyring{TLS: tls, Group: ceremony.OpenKeyring(dir, passphrase), docs: docs}
+	for _, pattern := range []string{"*", "*/*"} {
+		names, _ := fs.Glob(os.DirFS(dir), pattern+ceremony.KeyExt) // the pattern is valid
+		k.Cheap = k.Cheap || slices.ContainsFunc(names, func(name string) bool { return keys.IsCheap(filepath.Join(dir, name)) })
+	}
+	return k, nil
+}
+
+// SelectTLSKey sets TLS to the key that the directory lists, and reports whether the node has it.
+// Call it before the node starts.
+func (k *Keyring) SelectTLSKey(listed keys.Public) bool {
+	if k.TLS.Public() == listed {
+		return true
+	}
+	key, err := k.Group.Key(keys.PurposeTLS, listed.ID())
+	if err == nil {
+		k.TLS = key.Signing
+	}
+	return err == nil
 }
 
 // AnswerKeyQuery tells the leader whether this node holds the group keys that a new directory

@@ -23,8 +23,8 @@ type bundle struct {
 	entries [][]byte
 }
 
-// readEntry decodes entry i.
-func (c *Cursor) readEntry(i uint64) (*hotline.Entry, any, error) {
+// ReadEntry decodes entry i.
+func (c *Cursor) ReadEntry(i uint64) (*hotline.Entry, any, error) {
 	if a := c.Store.Recent(i); a != nil && i < c.Store.Size() {
 		return hotline.DecodeEntry(a.Result.Entries[i-a.Result.First]) // its bundle may hold megabytes
 	}
@@ -47,7 +47,7 @@ func (c *Cursor) readEntry(i uint64) (*hotline.Entry, any, error) {
 // Statement returns the statement at entry i, like [store.Store.Statement] but through the cursor's
 // cache.
 func (c *Cursor) Statement(i uint64) (st *hotline.Statement, e *hotline.Entry, content any, err error) {
-	if e, content, err = c.readEntry(i); err != nil {
+	if e, content, err = c.ReadEntry(i); err != nil {
 		return nil, nil, nil, err
 	}
 	switch x := content.(type) {
@@ -66,7 +66,7 @@ func (c *Cursor) Statement(i uint64) (st *hotline.Statement, e *hotline.Entry, c
 func (c *Cursor) EntriesWithContentAfter(i uint64) iter.Seq2[*hotline.Entry, any] {
 	return func(yield func(*hotline.Entry, any) bool) {
 		for next := i + 1; next <= i+answerSpan; next++ {
-			if e, content, err := c.readEntry(next); err != nil || !yield(e, content) {
+			if e, content, err := c.ReadEntry(next); err != nil || !yield(e, content) {
 				return
 			}
 		}

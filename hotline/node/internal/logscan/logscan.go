@@ -78,7 +78,7 @@ func StatementsOfKindAfter(s *store.Store, kind hotline.Kind, i uint64) iter.Seq
 			if at <= i {
 				continue
 			}
-			if e, content, err := log.readEntry(at); err != nil || !yield(e, content) {
+			if e, content, err := log.ReadEntry(at); err != nil || !yield(e, content) {
 				return
 			}
 		}
