@@ -40,6 +40,7 @@ var lifetimeJobs = []lifetimeJob{
 	{"rotate", "the group's keys are rotated, and a retired key is destroyed", (*lifetimeScenario).rotateGroupKeys},
 	{"folder", "jobs are run in an old copy of the party's folder", (*lifetimeScenario).playOldFolder},
 	{"recover", "all disks are lost, and the backup and the party's folder are old", (*lifetimeScenario).recoverFromLoss},
+	{"theft", "a disk of XA, and that of XB's only node, are in other hands", (*lifetimeScenario).takeKeysBack},
 	{"clock", "a single node's clock jumps 30 days ahead", (*lifetimeScenario).playClockJump},
 	{"disk", "a node's disk fills", (*lifetimeScenario).playFullDisk},
 	{"flood", "1,400 FLASH alerts hide no true FLASH of a third party", (*lifetimeScenario).playFlood},

@@ -48,7 +48,11 @@ type programCall struct {
 // command builds the command for a line, adding the flags that select its location and answer its
 // prompts.
 func (l *lifetimeScenario) command(machine, line string, extraArgs ...string) *programCall {
-	words := strings.Fields(line)
+	plain, quoted, endsQuoted := strings.Cut(line, " '")
+	words := strings.Fields(plain)
+	if endsQuoted {
+		words = append(words, strings.TrimSuffix(quoted, "'"))
+	}
 	c := &programCall{life: l, machine: machine, line: line, program: l.path("bin", words[0]),
 		args: append(words[1:], extraArgs...)}
 	switch {

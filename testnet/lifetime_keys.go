@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"example.org/hotline/hotline/ready"
 )
 
 // rotateGroupKeys plays the runbook's sections "Rotate the group's keys" and "Destroy a retired
@@ -47,4 +49,48 @@ func (l *lifetimeScenario) rotateGroupKeys() {
 	l.printStep("XA no longer reads the old body; XB reads its own copy")
 	l.awaitAllReady()
 	l.runbookCommand(safe, "hotline key destroy 1 --finish --dir XA").expectSuccess()
+}
+
+// takeKeysBack plays the runbook's section "A node's disk is in other hands" for XA, and for XB with
+// its one node. The warnings between the steps are answered only at the end.
+func (l *lifetimeScenario) takeKeysBack() {
+	var open []warning
+	warn := func() { open = append(open, l.sendFlashWarning("XA", "XB"), l.sendFlashWarning("XB", "XA")) }
+	announce := func(officer string) {
+		l.runbookCommand(officer, "hotline send text --to all --status TEST --text 'Our keys have changed.'").
+			retryUntilSuccess()
+	}
+	stolen := l.otherNodes(l.awaitLeaderAndVoters())[0]
+	l.killNode(stolen)
+	warn()
+	l.replaceNode(stolen)
+	l.runbookCommand(safe, "hotline key rotate --dir XA").expectSuccess("leaves the nodes' TLS keys")
+	for _, node := range l.xa {
+		l.runbookCommand(node, "sudo hotlined keys add 2", "2", filepath.Join("XA", "group", strconv.Itoa(l.directory+1))).
+			expectSuccess()
+	}
+	warn()
+	l.importDirectory()
+	announce("XA-O1")
+
+	directory := filepath.Join("XB", "public", "directory-XB-2.cbor")
+	l.runbookCommand(safe, "hotline key rotate --node-key --dir XA", "XA", "XB").expectSuccess()
+	l.runbookCommand("XB-1", "sudo hotlined keys add 2", "2", filepath.Join("XB", "group", "2")).expectSuccess()
+	l.runbookCommand("XB-1", "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor", directory).
+		expectSuccess("published")
+	warn()
+	l.awaitFindingFunc("XB-1", "the peers have XB's directory", func(f ready.Finding) bool {
+		return f.Code == "node-key-replaced" && !strings.Contains(f.Text, "wait")
+	})
+	l.stopNode("XB-1")
+	l.startNode("XB-1")
+	for _, officer := range []string{"XB-O1", "XB-R1"} {
+		l.runbookCommand(officer, "hotline documents import directory-XA-2.cbor", "directory-XA-2.cbor", directory).
+			retryUntilSuccess()
+	}
+	announce("XB-O1")
+	for _, w := range open {
+		l.answerWarning(w, w.to+"-O1")
+	}
+	l.printStep("all %d FLASH of that time are paged, read and acknowledged", len(open))
 }

@@ -15,13 +15,14 @@ var playedSections = []string{
 	"Change the directory", "Add an officer", "Remove an officer", "Renew the officers' keys",
 	"A key is lost or stolen", "Replace a machine", "Rotate the group's keys", "Destroy a retired key",
 	"Recover from total loss", "A party floods us", "An old copy of the party's folder",
-	"Change an officer's address",
+	"Change an officer's address", "A node's disk is in other hands",
 }
 
 // unplayedCommands holds the exceptions, each with its reason.
 var unplayedCommands = map[string]string{
 	"cp -r /etc/hotline/XA-2 /media/stick/":                      "only a packaged node has this folder",
 	"systemctl disable --now hotlined@XA-1":                      "only a packaged node is a service",
+	"sudo systemctl restart hotlined@XA-1":                       "only a packaged node is a service",
 	"hotline node start /etc/hotline/XA-1":                       "moves a packaged node",
 	"install -D -m 600 sealing.key HOME/keyring/sealing-2.key":   "is for a party without nodes",
 	"hotline recover sign recovery-XA.json --dir XA --absent XC": "all peers answer",

@@ -9,12 +9,19 @@ import (
 )
 
 func newKeyRotateCmd(a *app) *cobra.Command {
-	return a.configureSetupJobCmd(&cobra.Command{
+	cmd := &cobra.Command{
 		Use: "rotate", Short: "Replace the log, service, witness and sealing keys of the group", Args: cobra.NoArgs,
 		Long: "Makes new keys for the group and signs a directory that names them. The group takes that directory\n" +
 			"only when every node holds the new keys, and changes over without a restart. The old keys stay, so\n" +
-			"old bodies stay readable. A party without nodes gets a new sealing key.",
-	}, func(c *setup.Ceremony, _ []string) (*setup.Changed, error) { return c.RotateKeys() })
+			"old bodies stay readable. A party without nodes gets a new sealing key.\n\n" +
+			"The nodes keep their TLS keys. If a node's disk is in other hands, first run hotline node replace for\n" +
+			"that node. A party of one node gives --node-key instead.",
+	}
+	nodeKey := cmd.Flags().Bool("node-key", false, "also replace the TLS key of the party's only node, which needs a restart")
+	return a.configureSetupJobCmd(cmd, func(c *setup.Ceremony, _ []string) (*setup.Changed, error) {
+		c.Given.NodeKey = *nodeKey
+		return c.RotateKeys()
+	})
 }
 
 func newKeyDestroyCmd(a *app) *cobra.Command {

@@ -20,7 +20,8 @@ func newKeysCmd(path *string) *cobra.Command {
 		Use: "add FOLDER", Short: "give this node the group's next or retired keys", Args: cobra.ExactArgs(1),
 		Long: "add tests the group's key files in FOLDER with the node's passphrase, and copies those that the node\n" +
 			"lacks. It replaces no key. A running node finds them without a restart, and uses them once a\n" +
-			"directory names them. hotline key rotate makes such a folder.",
+			"directory names them. hotline key rotate makes such a folder. A new TLS key for this node in it\n" +
+			"is copied too, and used from the first start after the import.",
 		RunE: func(c *cobra.Command, args []string) error { return installGroupKeys(c.OutOrStdout(), *path, args[0]) },
 	})
 	return cmd
@@ -43,8 +44,14 @@ func installGroupKeys(out io.Writer, path, folder string) error {
 		return err
 	}
 	offered := 0
-	added, err := ceremony.OpenKeyring(cfg.Keys.Dir, pass).Add(ceremony.OpenKeyring(folder, pass),
-		func(string, keys.ID) bool { offered++; return true })
+	own, brought := ceremony.OpenKeyring(cfg.Keys.Dir, pass), ceremony.OpenKeyring(folder, pass)
+	// The node's key comes first: the group's keys are what lets the import pass.
+	added, err := own.AddNodeKeys(brought, cfg.Node)
+	if err == nil {
+		var ofGroup []string
+		ofGroup, err = own.Add(brought, func(string, keys.ID) bool { offered++; return true })
+		added = append(added, ofGroup...)
+	}
 	for _, file := range added {
 		fmt.Fprintln(out, "added", file)
 	}

@@ -47,7 +47,8 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 	}
 	if len(held.Nodes) == 1 {
 		return officer.Refuse(hotline.CodeNeed,
-			"move its folder and data to the new machine, or restore a backup there (MACHINES.md, Replace a machine)",
+			"move its folder and data to the new machine, or restore a backup there (MACHINES.md, Replace a machine); "+
+				"if its disk is in other hands, run hotline key rotate --node-key",
 			"%s is the only node of %s, so a new node has no group to copy the log from", r.Node, c.party)
 	}
 	addr, err := c.askNewNodeAddress(r.Address, old)

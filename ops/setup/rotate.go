@@ -19,9 +19,14 @@ import (
 )
 
 // RotateKeys replaces all keys of the group. The new ones are in group/N, where N is the number of
-// the directory that first names them. The earlier ones stay, so that old bodies can be read.
+// the directory that first names them. The earlier ones stay, so that old bodies can be read. With
+// Answers.NodeKey, the party's only node gets a new TLS key too.
 func (c *Ceremony) RotateKeys() (*Changed, error) {
-	r, err := c.runDirectoryChange(job{name: "hotline key rotate", edit: c.makeNextKeys})
+	j := job{name: "hotline key rotate", edit: c.makeNextKeys}
+	if c.Given.NodeKey {
+		j = job{name: j.name + " --node-key", edit: c.makeNextKeysWithNodeKey, signed: c.installNodeKey}
+	}
+	r, err := c.runDirectoryChange(j)
 	if err != nil {
 		return nil, err
 	}
@@ -34,13 +39,24 @@ func (c *Ceremony) RotateKeys() (*Changed, error) {
 			Command: fmt.Sprintf("install -D -m 600 %s HOME/%s/sealing-%d.key", file, ceremony.KeyringDir, r.Number)})
 		return r, nil
 	}
-	r.Next = slices.Insert(r.Next, 0, Step{
+	add := Step{
 		Text: "Carry the folder " + set + " to the machine of every node. It holds private keys: erase the medium " +
-			"afterwards. No node needs a restart. Run on each:",
-		Command: "sudo hotlined keys add " + strict.Shell(filepath.Base(set))})
-	r.Next = append(r.Next, Step{Text: "Check the party:", Command: "sudo hotlined ready"},
-		Step{Text: "Renew the copy of " + c.pathInFolder(kitDir) +
-			" in the safe: no backup of a node holds keys."})
+			"afterwards. Run on each:",
+		Command: "sudo hotlined keys add " + strict.Shell(filepath.Base(set))}
+	check := []Step{{Text: "Check the party. No node needs a restart:", Command: "sudo hotlined ready"}}
+	leaves := "This job leaves the nodes' TLS keys and the secrets of the page channels. With those, a copy of a " +
+		"node's disk still fetches the log, suspends officers and gives false receipts. If there may be such a copy, " +
+		"follow KEYS.md, A node's disk is in other hands."
+	if c.Given.NodeKey {
+		check = c.stepsForNodeKey(r.File)
+		leaves = "A copy of the node's disk also holds the secrets of the page channels, the proxy and the heartbeat. " +
+			"Have each service issue a new one (KEYS.md, A node's disk is in other hands)."
+	}
+	r.Next = slices.Concat([]Step{add}, r.Next, check, []Step{
+		{Text: "Renew the copy of " + c.pathInFolder(kitDir) + " in the safe: no backup of a node holds keys."},
+		{Text: "Each party accepts the old keys until it gets a statement under the new ones. At a desk, run:",
+			Command: "hotline send text --to all --status TEST --text 'Our keys have changed.'"},
+		{Text: leaves}})
 	return r, nil
 }
 

@@ -72,6 +72,45 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 	}
 }
 
+// Promise: a party of one node gets a new TLS key with its rotation, whether the node's folder is here
+// or not, and no later job brings the old key back. A party of several nodes is refused.
+func TestRotationReplacesTheOnlyNodesKey(t *testing.T) {
+	rotate := func(c *Ceremony) (*Changed, error) {
+		c.Given.NodeKey = true
+		return c.RotateKeys()
+	}
+	for _, away := range []bool{false, true} {
+		a, b := setUp(t, false)
+		homes := []string{filepath.Join("group", "2"), filepath.Join(kitDir, "XA-1", "keys"), filepath.Join("XA-1", "keys")}
+		if away {
+			if err := os.RemoveAll(filepath.Join(a, "XA-1")); err != nil {
+				t.Fatal(err)
+			}
+			homes = homes[:2]
+		}
+		doJob(t, a, time.Now(), rotate)
+		doJob(t, a, time.Now(), (*Ceremony).RotateKeys)
+		c, _ := heard(t, a, Answers{})
+		if err := c.openPartyFolder(); err != nil {
+			t.Fatal(err)
+		}
+		own := c.docs.Of("XA")
+		key := own[1].Nodes[0].Key
+		if len(own) != 3 || key == own[0].Nodes[0].Key || key != own[2].Nodes[0].Key {
+			t.Fatalf("away %v: %d directories, with the node's keys %v, %v", away, len(own), own[0].Nodes[0].Key, key)
+		}
+		for _, dir := range homes {
+			if !slices.Contains(ceremony.OpenKeyring(filepath.Join(a, dir), nil).IDs(keys.PurposeTLS, false), key.ID()) {
+				t.Errorf("away %v: %s lacks the new key", away, dir)
+			}
+		}
+		several, _ := heard(t, b, Answers{})
+		if _, err := rotate(several); err == nil || !strings.Contains(err.Error(), "several nodes") {
+			t.Errorf("with three nodes: %v", err)
+		}
+	}
+}
+
 // Promise: a rotation that follows another says so before it asks, and says how to finish the
 // first.
 func TestSecondRotationWarns(t *testing.T) {

@@ -71,6 +71,7 @@ type Answers struct {
 	// folder for the spare copy of the root key; defaults to spare in the party's folder
 	Spare   string
 	LockOut bool     // allow a directory that leaves no officer able to act
+	NodeKey bool     // a rotation also replaces the TLS key of the party's only node
 	NoStart bool     // do not start any node
 	Wake    []string // the services that wake people, in the order to try them
 	SendTo  []string // for a party without nodes, where its envelopes go, each as PARTY=ADDRESS

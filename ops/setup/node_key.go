@@ -1,0 +1,113 @@
+package setup
+
+import (
+	"errors"
+	"io/fs"
+	"path/filepath"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
+)
+
+// A party's only node cannot be replaced by another, so it gets a new TLS key under its old name. The
+// key travels with the group's next keys. The node keeps the old one until its next start, because
+// the other parties take the new directory only from a key that they know.
+
+// makeNextKeysWithNodeKey is makeNextKeys, and lists a new TLS key that lies beside those keys.
+func (c *Ceremony) makeNextKeysWithNodeKey() error {
+	nodes := c.ourDirectory().Nodes
+	switch {
+	case len(nodes) == 0:
+		return officer.Refuse(hotline.CodeNeed, "leave out --node-key", "%s has no nodes", c.party)
+	case len(nodes) > 1 || len(c.directoryFile.Nodes) != 1:
+		return officer.Refuse(hotline.CodeNeed,
+			"run hotline node replace for each exposed node, one at a time, then this command without --node-key",
+			"%s has several nodes, which would lose each other if their keys changed at once", c.party)
+	}
+	node, err := ceremony.LoadPublicKey(c.directoryFile.Nodes[0], keys.PurposeTLS)
+	if err != nil {
+		return err
+	}
+	if err := c.makeNextKeys(); err != nil {
+		return err
+	}
+	key, err := c.loadOrMakeNodeKey(filepath.Join(c.directoryFile.Group, ceremony.TLSKeyFile))
+	if err != nil {
+		return err
+	}
+	node.Signing = key.Public()
+	if node.Possession, err = hotline.ProvePossession(c.party, key); err != nil {
+		return err
+	}
+	c.directoryFile.Nodes[0] = filepath.Join(c.directoryFile.Group, node.Name+ceremony.PublicExt)
+	return savePublicKey(node, c.directoryFile.Nodes[0], 0o700, ceremony.ReplaceDraft)
+}
+
+func (c *Ceremony) loadOrMakeNodeKey(path string) (*keys.Private, error) {
+	pass, err := c.groupPassphrase()
+	if err != nil {
+		return nil, err
+	}
+	key, err := keys.Load(path, keys.PurposeTLS, pass)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return key, err
+	}
+	if key, err = keys.Generate(keys.Ed25519); err != nil {
+		return nil, err
+	}
+	file, err := key.Encrypt(keys.PurposeTLS, pass, c.Cost)
+	if err != nil {
+		return nil, err
+	}
+	return key, keys.Write(path, file)
+}
+
+// installNodeKey gives the signed key to the node's folder, here and in the recovery kit, and makes
+// party.toml name the usual place again. A public file that stayed behind would bring the old key
+// back with the next job.
+func (c *Ceremony) installNodeKey() error {
+	d := c.ourDirectory()
+	name := d.Nodes[0].Name
+	pass, err := c.groupPassphrase()
+	if err != nil {
+		return err
+	}
+	for _, folder := range []string{c.Dir, c.pathInFolder(kitDir)} {
+		public := filepath.Join(folder, nodePublicKeyPath(name))
+		there, err := exists(filepath.Dir(public))
+		if err != nil {
+			return err
+		}
+		if !there {
+			continue
+		}
+		next := ceremony.OpenKeyring(c.directoryFile.Group, pass)
+		if _, err := ceremony.OpenKeyring(filepath.Dir(public), pass).AddNodeKeys(next, name); err != nil {
+			return err
+		}
+		if err := savePublicKey(ceremony.ListedIn(&d.Directory, name), public, 0o700, ceremony.ReplaceDraft); err != nil {
+			return err
+		}
+	}
+	c.directoryFile.Nodes[0] = c.pathInFolder(nodePublicKeyPath(name))
+	if err := c.restorePublicFiles(); err != nil {
+		return err
+	}
+	return c.writePartyFile()
+}
+
+// stepsForNodeKey returns what follows the import of a directory with a new TLS key.
+func (c *Ceremony) stepsForNodeKey(directoryFile string) []Step {
+	name := filepath.Base(directoryFile)
+	return []Step{
+		{Text: "The other parties refuse the old key from now on. As soon as node-key-replaced no longer says to wait, " +
+			"go on:", Command: "sudo hotlined ready"},
+		{Text: "Restart the node, which takes its new key:",
+			Command: "sudo systemctl restart hotlined@" + c.ourDirectory().Nodes[0].Name},
+		{Text: "Each party that line-down names after a minute lacks the directory. Send it " + name +
+			", for hotlined import:", Command: "sudo hotlined ready"},
+		{Text: "Bring " + name + " to each desk that no longer reaches the node. Run there:",
+			Command: "hotline documents import " + name}}
+}
