@@ -128,16 +128,24 @@ func TestBadSealingKeyStopsNobodyElse(t *testing.T) {
 	b.Signer.Log.Warn = func(err error) { warned = append(warned, err) }
 	m := &compose.Message{Kind: hotline.KindText, To: []hotline.Party{"XB", "XC"}, Status: hotline.Actual,
 		Precedence: hotline.Flash, Body: &hotline.Words{Text: "Words."}}
+	compose.SetCase(m, history.OfHit("XA", nil))
 	found, err := review.OfMessage(m, nil)
 	b.must(err)
 	u, err := (&Sealer{Log: b.Signer.Log}).Seal(t.Context(), m, found)
 	b.must(err)
-	raw, err := b.Sign(u)
-	b.must(err)
-	st, err := hotline.Parse(raw)
-	b.must(err)
-	if _, _, err := st.OpenSealed(b.parties["XB"].Sealing); err != nil || len(warned) != 1 || !slices.Equal(st.Header.To, m.To) {
-		t.Errorf("to %v, with the warnings %v; XB opens it: %v", st.Header.To, warned, err)
+	var told []hotline.Party
+	for _, part := range append([]*Unsigned{u}, u.Further...) {
+		raw, err := b.Sign(part)
+		b.must(err)
+		st, err := hotline.Parse(raw)
+		b.must(err)
+		told = append(told, st.Header.To...)
+		if _, _, err := st.OpenSealed(b.parties["XB"].Sealing); (err == nil) != slices.Contains(st.Header.To, "XB") {
+			t.Errorf("XB opens the statement to %v: %v", st.Header.To, err)
+		}
+	}
+	if !slices.Equal(told, m.To) || len(warned) != 1 {
+		t.Errorf("it goes to %v, with the warnings %v", told, warned)
 	}
 }
 
