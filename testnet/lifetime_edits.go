@@ -25,7 +25,7 @@ const (
 // that it starts.
 var lifetimeEdits = []edit{
 	{"cmd/hotline/lifetime.go", "", aheadSource},
-	{"cmd/hotline/main.go", "now: time.Now,", "now: shiftedClock(time.Now),"},
+	{"cmd/hotline/app.go", "now: time.Now,", "now: shiftedClock(time.Now),"},
 	{"hotline/node/internal/steady/lifetime.go", "", lifelineSource},
 	{"hotline/node/internal/steady/steady.go", "return t.Round(0), ", "return t.Round(0).Add(time.Duration(jumped.Load())), "},
 	// No node may become a service of the machine on which this runs.
