@@ -76,9 +76,10 @@ func (l *lifetimeScenario) takeKeysBack() {
 	directory := filepath.Join("XB", "public", "directory-XB-2.cbor")
 	l.runbookCommand(safe, "hotline key rotate --node-key --dir XA", "XA", "XB").expectSuccess()
 	l.runbookCommand("XB-1", "sudo hotlined keys add 2", "2", filepath.Join("XB", "group", "2")).expectSuccess()
+	warn()
 	l.runbookCommand("XB-1", "sudo hotlined import directory-XA-2.cbor", "directory-XA-2.cbor", directory).
 		expectSuccess("published")
-	warn()
+	open = append(open, l.sendFlashWarning("XA", "XB")) // XB's desks reach no node until the restart
 	l.awaitFindingFunc("XB-1", "the peers have XB's directory", func(f ready.Finding) bool {
 		return f.Code == "node-key-replaced" && !strings.Contains(f.Text, "wait")
 	})

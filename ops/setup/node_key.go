@@ -102,8 +102,8 @@ func (c *Ceremony) installNodeKey() error {
 func (c *Ceremony) stepsForNodeKey(directoryFile string) []Step {
 	name := filepath.Base(directoryFile)
 	return []Step{
-		{Text: "The other parties refuse the old key from now on. As soon as node-key-replaced no longer says to wait, " +
-			"go on:", Command: "sudo hotlined ready"},
+		{Text: "No warning passes from the import until the restart. As soon as node-key-replaced no longer says " +
+			"to wait, go on:", Command: "sudo hotlined ready"},
 		{Text: "Restart the node, which takes its new key:",
 			Command: "sudo systemctl restart hotlined@" + c.ourDirectory().Nodes[0].Name},
 		{Text: "Each party that line-down names after a minute lacks the directory. Send it " + name +
