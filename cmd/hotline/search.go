@@ -87,8 +87,14 @@ func (s *session) writeSearchResults(p *terminal.Sheet, found *view.Found) {
 		// another column.
 		p.Line(append(parts, `"`+p.Isolate(p.Formatter().MatchHeading(&m))+`"`)...)
 		for _, e := range m.Excerpts {
-			p.Line("    " + p.Kind(e.Kind) + " " + p.Isolate(e.Statement[:len(hotline.ID{}.Short())]) + `: "` +
-				p.Isolate(view.OneLine(e.Before+e.Match+e.After)) + `"`)
+			line := "    " + p.Kind(e.Kind) + " " + p.Isolate(e.Statement[:len(hotline.ID{}.Short())]) + `: "` +
+				p.Isolate(view.OneLine(e.Before+e.Match+e.After)) + `"`
+			if e.Wrong {
+				line += "  " + p.Text("attention.corrected-wrong", "values", view.OneLine(e.Match))
+			} else if e.Retracted && !m.Retracted {
+				line += "  " + p.Word(codebook.Stages, "retracted")
+			}
+			p.Line(line)
 		}
 		if m.Note != "" {
 			p.Line("    " + p.Text("notes.heading") + `: "` + p.Isolate(view.OneLine(m.Note)) + `"`)

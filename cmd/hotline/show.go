@@ -174,6 +174,7 @@ func (s *session) showStatement(v *desk.ShowView, st *hotline.Statement, notes *
 	}
 	return s.printJSONOrSheet(result, func(p *terminal.Sheet) {
 		p.NoAck = v.Item.Ack != nil && s.Self != nil && !s.Profile().MayAcknowledge(v.Item.Ack.Seats)
+		p.Brief = !p.Verbose
 		stands.writeCorrection(p)
 		p.WriteEntry(s.Documents, stands.apply(*v), st, body)
 		s.writeVictimsWords(p, stands.words)

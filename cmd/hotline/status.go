@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -24,8 +25,9 @@ func newStatusCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show what you must do, what we wait for, and the lines",
-		Long: "Shows first what you must do, the most urgent first, each with its command. Then follow the cases that are disputed or\n" +
-			"late, what we wait for, and the lines. --verbose adds the log, the documents, the witnesses and each duty with its ladder.\n\n" +
+		Long: "Shows first what you must do, the most urgent first, each with its command. Then follow the attacks that go on,\n" +
+			"the cases that are disputed or late, what we wait for, and the lines. --verbose adds the log, the documents, the\n" +
+			"witnesses and each duty with its ladder.\n\n" +
 			"If a party does not receive or acknowledge an urgent statement, your officers are paged until one of them telephones it.\n" +
 			"--telephoned says that you have: it stops those reminders for four hours, and changes no deadline or record.\n\n" +
 			"--report writes one page about the last 24 hours for a director, with the strictest label of what it shows.",
@@ -86,6 +88,7 @@ func (s *session) printStatus(ctx context.Context) error {
 	}
 	return s.printJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) {
 		o := s.Reader().Overview(ctx, v, nil)
+		s.addAttacks(ctx, o, v)
 		for _, err := range o.Unread {
 			s.Warn(err)
 		}
@@ -94,6 +97,19 @@ func (s *session) printStatus(ctx context.Context) error {
 		}
 		p.WriteOverview(v, o, commandFor)
 	})
+}
+
+// attacksTimeout keeps the reading of many cases over a slow line from holding up the status.
+const attacksTimeout = 15 * time.Second
+
+func (s *session) addAttacks(ctx context.Context, o *view.Overview, v *desk.StatusView) {
+	ctx, cancel := context.WithTimeout(ctx, attacksTimeout)
+	defer cancel()
+	var err error
+	o.Attacks, o.UnreadCases, err = s.Reader().Attacks(ctx, new(officer.Cases), v)
+	if err != nil {
+		o.Unread = append(o.Unread, err)
+	}
 }
 
 // writeMarksAtHandover shows both officers of a handover what is disputed or late, and the next

@@ -96,8 +96,8 @@ func newStep(do Action, p hotline.Party, about, cause *Statement) *Step {
 const Silence = hotline.Time(hotline.SettledMemory / time.Millisecond)
 
 // gravity orders the steps: the attack first, then what others believe wrongly, then the rest.
-var gravity = []Action{LookAgain, Relay, AwaitEnd, Onward, AskPermission, Reply, TakeBack, RetractResult, Correct,
-	CorrectOnward, Replace, PassBack, ConfirmEnd, Confirm, Wait}
+var gravity = []Action{LookAgain, Relay, AwaitEnd, Onward, AskPermission, TakeBack, RetractResult, Replace, Reply,
+	Correct, CorrectOnward, PassBack, ConfirmEnd, Confirm, Wait}
 
 // Steps returns a party's next steps for which no deadline runs, so that the ledger does not know
 // them. The gravest comes first.

@@ -34,8 +34,9 @@ var (
 const casesPerSeed = 5
 
 // Promise: whatever the parties report, correct, retract, request, confirm and write, show, status,
-// the desk's lists, the handover, the report, the exports and the auditor tell the same of a case,
-// and none lacks an open duty of the ledger. The step heavy of .ci/run plays 1,000 cases.
+// Now, the case, the desk's lists, the handover, the report, the exports and the auditor tell the
+// same of a case, and none lacks an open duty of the ledger. The step heavy of .ci/run plays 1,000
+// cases.
 func TestReadersOfACaseAgree(t *testing.T) {
 	quick.Omit(t, "plays many random cases")
 	t.Parallel()
@@ -59,6 +60,10 @@ func TestReadersOfACaseAgree(t *testing.T) {
 			g.operator.Settings.Name = "hotline"
 			b.run(g.operator)
 			b.Until("/cases?show=all", ids...)
+			for _, c := range cases {
+				c.pickPhrase()
+			}
+			g.checkStories(cases)
 			all := overviews{shift: b.Until("/shift", "<textarea").Text, open: b.Browser.Get("/cases?show=open").Text, audit: g.audit()}
 			var err error
 			all.status, err = g.operator.Reader().StatusWithAllDuties(t.Context())
@@ -184,6 +189,9 @@ func (c *playedCase) checkRequests(ctx context.Context, findings map[string]int)
 	}
 	continues := lastWord.Confirms == hotline.TrafficContinues
 	c.want("traffic continues in the audit", findings["traffic-continues"] > 0, continues)
+	if c.picked {
+		c.want("the phrase from the desk in the audit", findings["traffic-continues"] > 0, true)
+	}
 	return unfinished || says == hotline.TrafficContinues
 }
 

@@ -92,8 +92,10 @@ func (b *farBrowser) shows(path string, texts ...string) {
 	if r := b.session().Reader(); path == "status" {
 		v, err := r.StatusWithAllDuties(b.Context())
 		b.must(err)
-		terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, r.Overview(b.Context(), v, nil),
-			func(*view.Task) string { return "" })
+		o := r.Overview(b.Context(), v, nil)
+		o.Attacks, o.UnreadCases, err = r.Attacks(b.Context(), new(officer.Cases), v)
+		b.must(err)
+		terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*view.Task) string { return "" })
 	} else {
 		out.WriteString(html.UnescapeString(b.do(path, anyTrips, path).page))
 	}
@@ -339,5 +341,69 @@ func TestWithdrawnSupplementOffersNoAbuseReport(t *testing.T) {
 		xb.shows(casePathOf(alert), "XARF")
 		xa.send(hotline.KindRetract, alert, "reason=mistaken", "text=Innocent.")
 		xb.shows(casePathOf(alert), "!XARF")
+	})
+}
+
+// Promise: Now and the status are not calm while an attack goes on. They list it with its urgency,
+// its last word and who must act, until the victim sees its end.
+func TestAttacksThatGoOnAreListed(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	playAttack(t, 2, func(xa, xb *watch) {
+		alert := xa.warn([]string{"XB"})[0]
+		xb.acknowledge(alert)
+		for _, path := range []string{"/", "status"} {
+			xb.shows(path, "Attacks that go on", "IMMEDIATE", "A worm in clinics.", "XA has warned XB",
+				"XA must make the next move", "!Nothing needs you", "!ROUTINE", "!We wait for")
+		}
+		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "text=We no longer see the harmful traffic.")
+		xa.acknowledge(alert)
+		for _, path := range []string{"/", "status"} {
+			xb.shows(path, "!Attacks that go on", "Nothing needs you")
+		}
+	})
+}
+
+// Promise: a warning that is corrected before anybody has read it stands on every screen, and only
+// its wrong address is struck.
+func TestCorrectedWarningStandsEverywhere(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	playAttack(t, 2, func(xa, xb *watch) {
+		alert := xa.warn([]string{"XB"}, "indicator=192.0.2.90", "indicator=192.0.2.91")[0]
+		xa.send(hotline.KindSupplement, alert, "wrong=192.0.2.91", "text=A typing error.")
+		l, id := xb.liaison, alert.ID.String()
+		l.shows("/", `<del class="mono">192.0.2.91`, `!<del class="mono">192.0.2.90`)
+		for _, path := range []string{"/", "status", "/statement/hotline/" + id, l.do("ack", anyTrips, "/acknowledge/hotline/"+id).next,
+			l.do("review", anyTrips, "/review/hotline/"+alert.InCase().Key()).next} {
+			l.shows(path, "Wrong, and taken back: 192.0.2.91", "!RETRACTED")
+		}
+		l.shows("/search?q=192.0.2.91", "<del>")
+		l.shows("/search?q=192.0.2.90", "<mark>", "!<del>", "!RETRACTED")
+		for _, path := range []string{"/", "status"} {
+			xa.shows(path, "!RETRACTED")
+		}
+		if xa.shows("/", "Our correction to XB"); strings.Count(xa.page, `<li id="hotline-`) > 3 {
+			xa.Errorf("more rows than the follow-up, the warning and its correction:\n%s", xa.page)
+		}
+	})
+}
+
+// Promise: the state that passes a request on has one row for the attack, and one timeline under the
+// stricter label. It never reads that nothing is owed while the trail is open.
+func TestTrailIsOneAttack(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	playAttack(t, 3, func(xa, xb *watch) {
+		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=A flood of packets.")
+		xa.acknowledge(q)
+		xa.send(hotline.KindReply, q, "outcome=stop=leads-on", "leads-to=XC")
+		xb.acknowledge(q)
+		onward := xa.send(hotline.KindInquiry, nil, "onward="+q.ID.String(), "to=XC", "tlp=RED", "question=Is it yours?")
+		for _, path := range []string{casePathOf(q), casePathOf(onward)} {
+			xa.shows(path, "XB to XA", "XA to XC", `With the linked case <b class="badge"><bdi>TLP:RED`, "!No one owes", "!Nothing owed")
+		}
+		xa.shows(casePathOf(q), `name="tlp" value="TLP:AMBER"`, "Write to XB")
+		xa.shows("status", "XC must make the next move")
+		if xa.shows("/", "XC must make the next move"); strings.Count(xa.page, `id="attack-`) != 1 {
+			xa.Errorf("not one row:\n%s", xa.page)
+		}
 	})
 }

@@ -49,11 +49,10 @@ func TestCaseFromWarningToClosed(t *testing.T) {
 		b.Group.Receipt(ack.ID)
 	}
 	b.Group.Take(alert)
-	page := b.Browser.Get(casePathOf(alert)).Has("XB warns", "Next step", "verified",
-		`class="current" aria-current="step">Waiting for acknowledgement`).
+	page := b.Browser.Get(casePathOf(alert)).Has("XB warns", "Next step", "verified", "The next move is ours").
 		Lacks("\ufffd")
 	sheet := b.Browser.Get(page.Link("/acknowledge/"))
-	b.Browser.Post(sheet.Link("/sheet/")).Has("Read by XA-L1", `aria-current="step">Final report`).Lacks(`href="/acknowledge/`)
+	b.Browser.Post(sheet.Link("/sheet/")).Has("Read by XA-L1", "XB must make the next move").Lacks(`href="/acknowledge/`)
 
 	final := report(hotline.KindFinal, &hotline.Final{Facts: hotlinetest.Facts(), Text: "It is over.", Cause: "A weak password"})
 	b.Browser.Get(casePathOf(alert)).Has("It is over.", "A weak password").Lacks("This case is closed")
@@ -106,7 +105,7 @@ func TestCaseAsksToConfirmTheEnd(t *testing.T) {
 	b.Group.Take(b.XB.By(h, &hotline.Words{Text: "The host is offline."}, "O1", "R1"))
 	page := b.Browser.Get(casePathOf(inquiry)).Has("Please stop the traffic.", "We have done this.", "Has the traffic ended")
 	sheet := b.Browser.Post("/traffic/hotline", append(page.hiddenFields("/traffic/hotline"), "traffic", "ended")...)
-	b.Browser.Post(sheet.Link("/sheet/")).Has("We see that the traffic has ended.", `class="done">End confirmed`).
+	b.Browser.Post(sheet.Link("/sheet/")).Has("We tell XB that the traffic has ended").
 		Lacks("Has the traffic ended")
 }
 

@@ -43,6 +43,7 @@ type Console struct {
 	bell              terminalBell
 	unsent            *unsentForms
 	typed             typedTexts
+	kept              typedTexts // what was searched for; see kept.go
 	in                func(codebook.Language) *translation
 	// forgotten counts how often a state was replaced. A window that sees it change drops its page.
 	forgotten atomic.Uint64

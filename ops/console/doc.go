@@ -58,7 +58,8 @@
 //     new message could appear just before the click.
 //   - Addresses are kept whole in one place (escape.go), on the finished page.
 //   - Unsent text stays in the console's memory (typed.go), not in the browser's storage, so that a
-//     suspension removes it.
+//     suspension removes it. Titles, addresses and the browser's memory of forms hold no content
+//     either (kept.go).
 //   - A new alarm sounds at once. Every page lists all that rings, and files/ring.js compares that
 //     list after each change, so it does not matter which request brought the page.
 //   - Silence is noticed. A window with sound reports at each heartbeat. Without reports, as from a

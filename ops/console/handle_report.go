@@ -2,6 +2,7 @@ package console
 
 import (
 	"bytes"
+	"io"
 	"net/http"
 	"net/url"
 	"time"
@@ -40,7 +41,7 @@ func printShift(r *request, i *conventionSession) (*response, error) {
 // the desk's, so its links change the language of that page alone.
 func (r *request) pageToPrint(made *view.Report) (*response, error) {
 	book := r.Book
-	made.Summary = r.PostFormValue("summary") // posted, so that it stays out of the browser's history
+	made.Summary = r.typedWords("summary")
 	if l, ok := codebook.ParseLanguage(r.FormValue("in")); ok {
 		book = r.console.in(l).book
 	}
@@ -67,6 +68,6 @@ func (r *request) pageToPrint(made *view.Report) (*response, error) {
 	return &response{download: func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		w.Header().Set("Content-Security-Policy", report.Policy()+"; frame-ancestors 'none'")
-		_, _ = page.WriteTo(w) // an error means that the browser has left
+		_, _ = io.WriteString(w, withoutFormMemory(page.String())) // an error means that the browser has left
 	}}, err
 }

@@ -32,8 +32,7 @@ func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *
 		v.Name, v.Title = "review", r.translate("review")
 		page := &reviewPage{ReviewText: s.in.Profile().DescribeBulkAck(*r.formatter(), s.review), signButton: button}
 		for _, c := range s.corrections {
-			heading, lines := r.describeCorrection(c)
-			page.Corrections = append(page.Corrections, message{Heading: heading, Corrects: lines})
+			page.addCorrection(r, s.in, c)
 		}
 		v.Data = page
 		return v

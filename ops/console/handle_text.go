@@ -3,9 +3,11 @@ package console
 import (
 	"crypto/rand"
 	"crypto/sha256"
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer"
 )
@@ -54,6 +56,9 @@ func (r *request) prepareText(i *conventionSession, a officer.Answers) (*confirm
 	if err != nil {
 		return nil, err
 	}
+	if m, err = r.sayAsButtonDoes(i, m, a); err != nil {
+		return nil, err
+	}
 	// The box showed the strictest label of the whole case, which the officer relies on.
 	m.TLP = hotline.StrictestTLP(m.TLP, r.tlpFromForm(schema.TLP))
 	u, err := i.Composer().Prepare(r.Context(), m)
@@ -62,6 +67,38 @@ func (r *request) prepareText(i *conventionSession, a officer.Answers) (*confirm
 	}
 	sum := sha256.Sum256([]byte(i.Name + "?" + r.PostForm.Encode()))
 	return &confirmation{in: i, Says: r.signingSummary(i, m), fresh: u, message: m, form: string(sum[:])}, nil
+}
+
+// sayAsButtonDoes turns a victim's message with a phrase about the traffic into what the button for
+// that phrase signs, so that auditors see it where they can. Other messages stay as they are.
+func (r *request) sayAsButtonDoes(i *conventionSession, text *officer.Message, a officer.Answers) (*officer.Message, error) {
+	says := casefile.PhraseIn(text.Kind, text.Body)
+	if says == 0 || text.Case == nil || i.Convention().Suite < hotline.Suite3 || !i.maySign(hotline.KindInformation) {
+		return text, nil
+	}
+	f, err := i.Reader().FileOfCase(r.Context(), *text.Case)
+	if err != nil {
+		return nil, err
+	}
+	words := f.Words(i.Party())
+	n := slices.IndexFunc(words, func(w casefile.Word) bool { return w.Victim == i.Party() && slices.Contains(text.To, w.To) })
+	if n < 0 {
+		return text, nil
+	}
+	word := officer.Answers{schema.To: {string(words[n].To)}, schema.Case: {words[n].About.ID.String()}, schema.Traffic: {says.String()}}
+	rest := slices.DeleteFunc(strings.Split(a.Text(schema.Text), "\n"), func(line string) bool {
+		return strings.TrimSpace(line) == casefile.Phrase(says)
+	})
+	if others := strings.TrimSpace(strings.Join(rest, "\n")); others != "" {
+		word[schema.Text] = []string{others}
+	}
+	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindInformation), "", word)
+	if err != nil {
+		return nil, err
+	}
+	m.Precedence = min(m.Precedence, text.Precedence)
+	m.TLP = hotline.StrictestTLP(m.TLP, text.TLP)
+	return m, nil
 }
 
 // renderRefusedText shows a refused message in a compose box on a page of its own, so that the text

@@ -106,7 +106,7 @@ func (c *Console) newBaseLayout(r *request, v *response) *baseLayout {
 		f.ReturnURL = r.URL.RequestURI()
 	}
 	if f.Path == "/search" {
-		f.Query = r.URL.Query().Get("q")
+		f.Query = r.typedWords("q")
 	}
 	if s, err := c.confirmations.find(r.PathValue("sheet")); err == nil {
 		f.About = s.draftOrReferencedID()

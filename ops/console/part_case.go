@@ -7,8 +7,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -40,26 +38,6 @@ type debt struct {
 	parties []hotline.Party
 }
 
-// owedKinds maps each duty that has no form to the kind of statement that fulfils it.
-var owedKinds = map[string]hotline.Kind{"acknowledge": hotline.KindAcknowledgement,
-	"await-acknowledgement": hotline.KindAcknowledgement, "await-supplement": hotline.KindSupplement,
-	"await-progress": hotline.KindProgress, "await-final": hotline.KindFinal, "await-reply": hotline.KindReply,
-	"await-response": hotline.KindAssistanceResponse}
-
-// owedStatementName returns the name of the statement that fulfils a duty, such as "Final report".
-func (r *request) owedStatementName(d *desk.DutyView) string {
-	name := r.Duty(d.Class)
-	// A call for consultations is answered by a reply too, but must not hide among the inquiries.
-	if f := officer.FormFor(d.Class); f != nil && d.Class != hotline.DutyConsult {
-		name = r.kindName(f.Kind)
-	} else if k, ok := owedKinds[d.Class.String()]; ok {
-		name = r.kindName(k)
-	} else if d.Class == hotline.DutyDeliver {
-		name = r.Label("receipt")
-	}
-	return codebook.Sentence(name) + r.formatter().DutySeatSuffix(d.Seat)
-}
-
 // groupDutiesByKind groups the duties of our side or the other side that the same kind of
 // statement fulfils. The earliest deadline comes first.
 func (r *request) groupDutiesByKind(c *view.CaseSummary, owedBy view.Side) (list []debt) {
@@ -67,7 +45,7 @@ func (r *request) groupDutiesByKind(c *view.CaseSummary, owedBy view.Side) (list
 		if view.WhoOwes(d.Class) != owedBy {
 			continue
 		}
-		what := r.owedStatementName(&d)
+		what := r.formatter().OwedName(&d)
 		n := slices.IndexFunc(list, func(x debt) bool { return x.What == what })
 		if n < 0 {
 			n, list = len(list), append(list, debt{What: what, Deadline: d.Deadline})

@@ -24,9 +24,6 @@ type thread struct {
 	ReviewPath string
 	OlderPath  string
 	NewerPath  string
-
-	edits    map[hotline.ID]*casefile.Correction // see [casefile.File.Edits]
-	restated map[hotline.ID]bool                 // the reports that corrections have sent again
 }
 
 // message is one statement or draft of a thread.
@@ -52,7 +49,7 @@ type message struct {
 	// The supplement of a correction says what it corrects, and holds the other parts.
 	Corrects   []string
 	Parts      []*message
-	Edited     bool          // a correction has replaced it
+	Corrected  bool          // a correction has replaced it
 	Values     []markedValue // what it lists, if some of that is wrong or new
 	MoreValues int
 	Folded     bool // it is one of those, or of thread.Records
@@ -110,42 +107,33 @@ func (r *request) newThread(i *conventionSession, c *view.Conversation, path, ti
 	return t
 }
 
-// showChanges shows each correction as one message and as an edit of what it replaces, and marks
-// what a follow-up adds. A part that came after its supplement was acknowledged stays in sight.
-func (t *thread) showChanges(r *request, f *casefile.File) {
+// showActs shows each act of a case as one message: a correction without its other parts, and as an
+// edit of what it replaces. It marks what a follow-up adds. A part that came after its supplement
+// was acknowledged stays in sight.
+func (t *thread) showActs(r *request, i *conventionSession, f *casefile.File) {
 	byID := map[hotline.ID]*message{}
 	for _, m := range t.Messages {
 		byID[m.ID] = m
 	}
-	t.edits, t.restated = f.Edits(), map[hotline.ID]bool{}
-	wrong := map[hotline.Party][]string{}
-	for _, c := range f.Corrections() {
-		values, _ := c.Wrong()
-		wrong[c.Supplement.From] = append(wrong[c.Supplement.From], values...)
-		for _, x := range c.Restatements {
-			t.restated[x.ID] = true
-		}
-		first := byID[c.Supplement.ID]
-		if first == nil {
+	for _, a := range f.Acts() {
+		m := byID[a.ID]
+		if m == nil {
 			continue
 		}
-		first.Heading, first.Corrects = r.describeCorrection(c)
-		for _, x := range c.Parts()[1:] {
-			if m := byID[x.ID]; m != nil && !m.Folded && !m.Unproven && (first.Acknowledge || !m.Acknowledge) {
-				m.Folded, first.Parts = true, append(first.Parts, m)
+		m.Retracted = !a.Stands
+		m.Corrected = f.CorrectedBy(a.ID) != nil
+		if a.Stands && casefile.IsReport(a.Kind) {
+			m.markValues(a.Statement, f.WrongIn(a.Statement), f.Added(a.Statement))
+		}
+		if a.Correction == nil {
+			continue
+		}
+		m.Heading, m.Corrects = r.describeCorrection(i, a.Correction)
+		for _, x := range a.Parts {
+			if part := byID[x.ID]; part != nil && !part.Unproven && (m.Acknowledge || !part.Acknowledge) {
+				part.Folded = true
+				m.Parts = append(m.Parts, part)
 			}
-		}
-	}
-	for _, m := range t.Messages {
-		x := f.Find(m.ID)
-		if x == nil || t.restated[x.ID] || !casefile.IsReport(x.Kind) {
-			continue
-		}
-		if m.Edited = t.edits[x.ID] != nil; m.Edited {
-			m.Retracted = false
-			m.markValues(x, wrong[x.From], f.Added(x))
-		} else if !m.Retracted {
-			m.markValues(x, nil, f.Added(x))
 		}
 	}
 }
@@ -153,18 +141,11 @@ func (t *thread) showChanges(r *request, f *casefile.File) {
 // markValues lists the values of a report if any of them is wrong or new. Those come first.
 func (m *message) markValues(x *casefile.Statement, wrong, added []string) {
 	const shown = 12
-	listed := casefile.Listed(x.Body)
-	targets := map[string]bool{}
-	for _, row := range hotline.TrafficOf(x.Body).Rows {
-		targets[row.Target] = true
+	if len(wrong)+len(added) == 0 {
+		return
 	}
-	for _, v := range slices.Concat(wrong, added, listed) {
-		value := markedValue{v, slices.Contains(wrong, v), slices.Contains(added, v)}
-		switch {
-		case value.Wrong && !targets[v] && !slices.Contains(listed, v), slices.Contains(m.Values, value):
-		case m.Values == nil && !value.Wrong && !value.New:
-			return
-		default:
+	for _, v := range slices.Concat(wrong, added, casefile.Listed(x.Body)) {
+		if value := (markedValue{v, slices.Contains(wrong, v), slices.Contains(added, v)}); !slices.Contains(m.Values, value) {
 			m.Values = append(m.Values, value)
 		}
 	}
@@ -185,7 +166,7 @@ func (r *request) topAlarmInThread(t *thread) hotline.ID {
 
 // Unacknowledged returns the oldest message that this officer still has to acknowledge, or nil.
 func (t *thread) Unacknowledged() *message {
-	if n := slices.IndexFunc(t.Messages, func(m *message) bool { return m.Acknowledge }); n >= 0 {
+	if n := slices.IndexFunc(t.Messages, func(m *message) bool { return m.Acknowledge && !m.Folded }); n >= 0 {
 		return t.Messages[n]
 	}
 	return nil
@@ -194,7 +175,7 @@ func (t *thread) Unacknowledged() *message {
 // Waiting returns the number of messages that this officer still has to acknowledge.
 func (t *thread) Waiting() (n int) {
 	for _, m := range t.Messages {
-		if m.Acknowledge {
+		if m.Acknowledge && !m.Folded {
 			n++
 		}
 	}
@@ -299,7 +280,7 @@ func omitIfGeneratedText(text, language string, h *hotline.Header) string {
 }
 
 // headerBulletPoints returns the coded content of a header as a list: the requests, their outcomes,
-// and any confirmation, verdict, disposition or reason.
+// and any verdict, disposition or reason.
 func (r *request) headerBulletPoints(h *hotline.Header) (list []bulletPoint) {
 	for _, x := range h.Requests {
 		list = append(list, bulletPoint{Text: r.Fact("request", int(x))})
@@ -312,10 +293,6 @@ func (r *request) headerBulletPoints(h *hotline.Header) (list []bulletPoint) {
 		list = append(list, bulletPoint{r.Fact("request", int(o.Request)), r.Fact("result", int(o.Result)), class})
 	}
 	switch {
-	case h.Confirms == hotline.TrafficEnded:
-		list = append(list, bulletPoint{Result: r.Fact("confirmation", int(h.Confirms)), Class: "good"})
-	case h.Confirms != 0:
-		list = append(list, bulletPoint{Result: r.Fact("confirmation", int(h.Confirms)), Class: "warn"})
 	case h.Verdict != 0:
 		list = append(list, bulletPoint{Result: r.Verdict(h.Verdict)})
 	case h.Disposition != 0 && (len(h.Outcomes) == 0 || !h.Disposition.Concludes()):
@@ -371,10 +348,13 @@ func (r *request) readTick(officers string, at hotline.Time) deliveryTick {
 	return deliveryTick{"✓✓", r.translate("mark-read-by", "officer", officers, "time", localTime(at, r.now())), "read"}
 }
 
-// addDrafts appends the drafts that wait for a second signature.
-func (t *thread) addDrafts(r *request, i *conventionSession, drafts []view.Draft) {
-	for n := range drafts {
-		d := &drafts[n]
+// addDrafts appends the drafts that wait for a second signature, a correction as one.
+func (t *thread) addDrafts(r *request, i *conventionSession, c *view.Case) {
+	for n := range c.Drafts {
+		d := &c.Drafts[n]
+		if !slices.ContainsFunc(c.Next, func(a view.CaseAction) bool { return a.Do == "release" && a.About == d.Statement.ID }) {
+			continue // it is released with its correction
+		}
 		m := r.layOutStatement(i, d.Whole(), d.Body)
 		m.At, m.Title = d.Since, ""
 		m.Waits = r.translate("draft-waits", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
@@ -383,6 +363,10 @@ func (t *thread) addDrafts(r *request, i *conventionSession, drafts []view.Draft
 }
 
 // describeCorrection returns the heading of a correction, and what was wrong and still holds.
-func (r *request) describeCorrection(c *casefile.Correction) (heading string, lines []string) {
-	return r.Text("attention.correction", "party", r.formatter().PartyName(c.Supplement.From)), prose.Correction(r.Book, c)
+func (r *request) describeCorrection(i *conventionSession, c *casefile.Correction) (heading string, lines []string) {
+	heading = r.Text("attention.correction", "party", r.formatter().PartyName(c.Supplement.From))
+	if c.Supplement.From == i.Party() {
+		heading = r.translate("headline-our-correction", "parties", r.formatter().PartyNames(c.Supplement.To))
+	}
+	return heading, prose.Correction(r.Book, c)
 }

@@ -33,6 +33,7 @@ type playedCase struct {
 	moves          []*move
 	delayed        *hotline.Statement // of XB; its next statement overtakes it
 	wrong, removed []string
+	picked         bool // XA's last word is a phrase from its desk, and its request has a reply
 }
 
 // move is a statement to the other party.
@@ -42,6 +43,9 @@ type move struct {
 	phrase    hotline.Confirmation // what its author meant to say of the traffic, in words
 	retracted bool
 	void      bool // retracted, or a report that went with the last alert
+	fell      bool // a report that went with the last alert
+	corrected bool // a correction has replaced it
+	restates  bool // it is a part of a correction
 }
 
 var reportKinds = []hotline.Kind{hotline.KindAlert, hotline.KindSupplement, hotline.KindFinal}
@@ -69,7 +73,7 @@ func (g *caseGame) playCase(name string) *playedCase {
 	}
 	c.catchUp()
 	for _, m := range c.moves {
-		if g.chance(95) {
+		if g.chance(95) && (!m.corrected || g.chance(50)) {
 			c.deliver(c.otherThan(m.Header.From).Acknowledgement(c.tick(), m.Statement))
 		}
 	}
@@ -123,7 +127,7 @@ func (c *playedCase) standing(kinds ...hotline.Kind) []*move {
 // newestAbout returns the header of the newest standing move of a kind about q, or an empty one.
 func (c *playedCase) newestAbout(q *move, kind hotline.Kind) hotline.Header {
 	for _, m := range slices.Backward(c.standing(kind)) {
-		if *m.Header.Re == q.ID {
+		if re := m.Header.Re; re != nil && *re == q.ID {
 			return m.Header
 		}
 	}
@@ -186,6 +190,9 @@ func (c *playedCase) note(st *hotline.Statement) {
 		for _, m := range c.standing(reportKinds...) {
 			m.void = true
 		}
+		for _, m := range c.moves {
+			m.fell = m.fell || slices.Contains(reportKinds, m.Header.Kind)
+		}
 	}
 }
 
@@ -224,8 +231,8 @@ func (c *playedCase) remove() {
 	}
 }
 
-// correct takes back one address. XA's officers use their desks. XB restates its reports singly,
-// as another program may.
+// correct takes back one address. XA's officers use their desks. XB sends the same parts, or
+// restates its reports singly, as another program may.
 func (c *playedCase) correct() {
 	list := c.listed()
 	if len(list) == 0 || c.origin == c.XB && len(list) == 1 {
@@ -237,6 +244,10 @@ func (c *playedCase) correct() {
 		return
 	}
 	rest := slices.DeleteFunc(list, func(a string) bool { return a == wrong })
+	if c.chance(60) {
+		c.correctInOneAct(wrong, rest)
+		return
+	}
 	for _, m := range c.standing(reportKinds...) {
 		if h := m.Header; slices.Contains(m.lists, wrong) {
 			h.Issued = c.tick()
@@ -246,9 +257,37 @@ func (c *playedCase) correct() {
 	}
 }
 
+func (c *playedCase) correctInOneAct(wrong string, rest []string) {
+	replaced := slices.DeleteFunc(c.standing(reportKinds...), func(m *move) bool { return !slices.Contains(m.lists, wrong) })
+	defer c.noteCorrection(len(c.moves))
+	supplement := c.header(c.origin, hotline.KindSupplement)
+	c.report(supplement, rest)
+	for n, m := range replaced {
+		h := m.Header
+		h.Issued = supplement.Issued - hotline.Time(len(replaced)-n)
+		c.report(h, rest)
+	}
+	for _, m := range replaced {
+		h := c.header(c.origin, hotline.KindRetract, hotlinetest.Re(m.ID), hotlinetest.Reason("mistaken"))
+		h.Issued = supplement.Issued
+		c.send(c.origin.By(h, &hotline.Words{Text: "Corrected."}, "O1", "R1"))
+	}
+}
+
+// noteCorrection takes the moves from first on as the parts of one correction.
+func (c *playedCase) noteCorrection(first int) {
+	for _, part := range c.moves[first+1:] {
+		part.restates = true
+		for _, m := range c.moves {
+			m.corrected = m.corrected || part.Header.Kind == hotline.KindRetract && *part.Header.Re == m.ID
+		}
+	}
+}
+
 func (c *playedCase) correctAtTheDesk(wrong string) {
 	c.catchUp()
 	c.tick()
+	defer c.noteCorrection(len(c.moves))
 	ctx, act := desk.BeginAct(c.Context())
 	defer act.End()
 	m, err := c.operator.Composer().Fill(ctx, officer.FormOf(hotline.KindSupplement), c.anyOf(hotline.KindAlert).ID.String(),

@@ -18,7 +18,7 @@ import (
 // response is what a view returns: a template with its data, a redirect or a download.
 type response struct {
 	Name     string // name of the template
-	Title    string // page title in the reader's language
+	Title    string // page title in the reader's language; never content (kept.go)
 	Status   int    // HTTP status of an error page
 	Refused  bool   // the page is a form, shown again because what it posted was refused
 	Data     any

@@ -11,8 +11,9 @@ func (c *Console) routes() map[string]viewFunc {
 		"GET /case/{instrument}/{party}/{id}":    withConventionSession(caseView),
 		"GET /print/{instrument}/{party}/{id}":   withConventionSession(printCase),
 		"GET /print/{instrument}":                withConventionSession(printShift),
-		"POST /print/{instrument}/{party}/{id}":  withConventionSession(printCase),
-		"POST /print/{instrument}":               withConventionSession(printShift),
+		"POST /print/{instrument}/{party}/{id}":  handleSummary,
+		"POST /print/{instrument}":               handleSummary,
+		"POST /search":                           handleSearch,
 		"GET /search":                            searchView,
 		"GET /picture":                           weeklyCountsView,
 		"POST /picture/{instrument}":             withConventionSession(handleSendWeeklyCounts),
@@ -43,6 +44,7 @@ func (c *Console) routes() map[string]viewFunc {
 		"GET /warn/{instrument}":                 warningFormView,
 		"POST /warn/{instrument}":                submitWarning,
 		"GET /hits":                              hitsView,
+		"POST /hits/filter":                      handleHitFilter,
 		"POST /hits":                             dismissHits,
 	}
 }

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -9,20 +10,26 @@ import (
 // the page shows all of that statement, and little else.
 type acknowledgementPage struct {
 	signButton
-	Says      string
-	Subject   *statementLayout
-	Retracted bool
-	Cautions  cautions
-	InCase    *link
-	Signed    []view.Row // the acknowledgement itself
+	Says    string
+	Subject *statementLayout
+	statementStanding
+	Corrects []string
+	Cautions cautions
+	InCase   *link
+	Signed   []view.Row // the acknowledgement itself
 }
 
 func (r *request) newAcknowledgementPage(s *confirmation, review *officer.SigningReview, button signButton) *acknowledgementPage {
 	h, body := &s.subject.Header, s.subject.Body
 	rows := newCardFields(r.Book).AddStatement(s.in.Documents, s.subject.Statement, body).Rows
-	return &acknowledgementPage{signButton: button, Says: s.Says, Cautions: r.showReview(s, review),
-		Subject:   r.newStatementLayout(r.Book, h, body, rows, s.in.Party()),
-		Retracted: s.in.isRetracted(s.subject.InCase(), h.From, s.subject.ID),
-		InCase:    r.linkToCase(s.in, h, s.in.readCaseTitleSource(r.Context(), h)),
-		Signed:    s.fresh.AddRows(newLocalTimeFields(r.Book), s.in.Documents).Rows}
+	page := &acknowledgementPage{signButton: button, Says: s.Says, Cautions: r.showReview(s, review),
+		Subject:           r.newStatementLayout(r.Book, h, body, rows, s.in.Party()),
+		statementStanding: s.in.standing(s.subject.InCase(), s.subject.ID),
+		InCase:            r.linkToCase(s.in, h, s.in.readCaseTitleSource(r.Context(), h)),
+		Signed:            s.fresh.AddRows(newLocalTimeFields(r.Book), s.in.Documents).Rows}
+	if page.Corrected {
+		page.Corrects = prose.Corrected(r.Book, page.Wrong)
+		page.Subject.Traffic = strikeWrong(page.Subject.Traffic, page.Wrong)
+	}
+	return page
 }

@@ -21,7 +21,6 @@ type casePage struct {
 	With       string // the names of the other parties
 	Ending     string // says how the case ended; "" while it is open
 	Standing   *standing
-	Steps      []milestone
 	Warnings   []string // what the ledger notes beside the case
 	Late       []missedDeadline
 	Thread     *thread
@@ -42,12 +41,6 @@ type casePage struct {
 	Unwarned   *unwarnedParties
 }
 
-// milestone is one segment of the progress bar.
-type milestone struct {
-	view.Milestone
-	Label, Class string
-}
-
 // questionCount is the present count of a question in the case.
 type questionCount struct {
 	ID       hotline.ID
@@ -66,14 +59,14 @@ func caseView(r *request, i *conventionSession) (*response, error) {
 		return nil, err
 	}
 	p := &casePage{Case: c, Instrument: i.Name, Path: i.caseURL(in), Title: r.caseTitle(i, i.cachedStatement(r.Context(), c.Subject)),
-		With: r.formatter().PartyNames(c.Parties), Ending: r.describeCaseEnding(c.State), Steps: r.labelMilestones(c)}
+		With: r.formatter().PartyNames(c.Parties), Ending: r.describeCaseEnding(c)}
 	p.Thread = r.newThread(i, &c.Conversation, p.Path, p.Title)
 	p.Thread.Several, p.Thread.ReviewPath = len(c.Parties) > 1, "/review/"+i.Name+"/"+in.Key()
-	p.Thread.showChanges(r, c.File)
+	p.Thread.showActs(r, i, c.File)
 	for _, it := range c.Awaited {
 		p.Waits = append(p.Waits, r.formatter().Trouble(&it))
 	}
-	p.Thread.addDrafts(r, i, c.Drafts)
+	p.Thread.addDrafts(r, i, c)
 	p.addActions(r, i)
 	p.Received = r.newReceivedWarning(c)
 	p.WeOwe, p.TheyOwe = r.owedStatements(&c.CaseSummary)
@@ -96,34 +89,7 @@ func caseView(r *request, i *conventionSession) (*response, error) {
 		p.Composer = r.newComposeBox(i, p.Thread, c.Parties)
 		p.Composer.setCase(c.Entries[n-1].ID, c.Status, c.TLP)
 	}
-	return &response{Name: "case", Title: codebook.WithoutIsolates(p.Title), About: r.topAlarmInThread(p.Thread),
-		Data: p}, nil
-}
-
-// labelMilestones labels the progress bar. The current segment is the first that is not reached.
-func (r *request) labelMilestones(c *view.Case) (list []milestone) {
-	labels := map[string]string{"detected": r.translate("reached-detected"),
-		"assessed": r.translate("reached-assessed"), "warned": r.translate("reached-warned"),
-		"acknowledged": r.translate("reached-acknowledged"), "asked": r.translate("reached-asked"),
-		"answered": r.translate("reached-answered"), "confirmed": r.translate("reached-confirmed"),
-		"final": codebook.Sentence(r.kindName(hotline.KindFinal)), "closed": r.translate("case-closed"),
-		"retracted": r.translate("case-retracted")}
-	pending := map[string]string{"assessed": r.translate("pending-assessment"),
-		"warned": r.translate("pending-warning"), "acknowledged": r.translate("pending-acknowledgement"),
-		"answered": r.translate("pending-answer"), "confirmed": r.translate("pending-confirmation"),
-		"closed": r.translate("pending-closing")}
-	next := "current"
-	for _, m := range c.Milestones {
-		x := milestone{m, labels[m.Name], "done"}
-		if m.Reached == 0 {
-			x.Class, next = next, ""
-		}
-		if x.Class == "current" {
-			x.Label = cmp.Or(pending[m.Name], x.Label)
-		}
-		list = append(list, x)
-	}
-	return list
+	return &response{Name: "case", Title: codebook.Sentence(r.Label("case")), About: r.topAlarmInThread(p.Thread), Data: p}, nil
 }
 
 // addMarks adds what the ledger notes beside the case, such as SUSPENDED.
@@ -217,6 +183,8 @@ func (p *casePage) nextStepForAction(r *request, i *conventionSession, a view.Ca
 		x.Button = link{Path: "/acknowledge/" + i.Name + "/" + a.About.String(), Label: r.translate("acknowledge")}
 		if n := p.Thread.Waiting(); n > 1 {
 			x.Button = link{Path: p.Thread.ReviewPath, Label: r.translate("acknowledge-all", "count", strconv.Itoa(n))}
+		} else if m := p.Thread.Unacknowledged(); m != nil && m.Parts != nil { // a correction
+			x.Text, x.Words, x.Button.Path = m.Heading, "", p.Thread.ReviewPath
 		}
 		x.Who = r.translate("step-role", "role",
 			r.Word(codebook.Roles, string(hotline.Liaison))+words.DutySeatSuffix(a.Duty.Seat))
@@ -228,7 +196,7 @@ func (p *casePage) nextStepForAction(r *request, i *conventionSession, a view.Ca
 	default:
 		x.Text, x.Button = r.explainSuggestedForm(&a), p.linkToForm(r, a)
 		switch x.Button.Label = r.translate("step-write"); casefile.Action(a.Do) {
-		case casefile.Confirm, casefile.ConfirmEnd: // the victim's buttons are at the top of the case
+		case casefile.Confirm, casefile.ConfirmEnd: // the victim's buttons follow the steps
 			x.Button = link{}
 		case casefile.LookAgain, casefile.AwaitEnd:
 			x.Button.Path = p.Path + "?write=text&to=" + string(a.Party)

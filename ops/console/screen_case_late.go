@@ -23,7 +23,7 @@ func (r *request) missedDeadlines(i *conventionSession, c *view.Case) (list []mi
 		return nil
 	}
 	for _, l := range c.Latest.Late {
-		words := []string{r.owedStatementName(&desk.DutyView{Class: l.Class, Seat: l.Seat}),
+		words := []string{r.formatter().OwedName(&desk.DutyView{Class: l.Class, Seat: l.Seat}),
 			r.Say("overdue-since", "time", utcTime(l.Due, r.now())+" UTC")}
 		if l.Done != 0 {
 			words = append(words, r.Say("done", "time", utcTime(l.Done, r.now())+" UTC"))

@@ -1,14 +1,12 @@
 package console
 
 import (
-	"cmp"
 	"html/template"
 	"slices"
 	"strconv"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
-	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/timeline"
 	"example.org/hotline/ops/internal/prose"
@@ -17,16 +15,13 @@ import (
 
 // standing is the top of a case: how it stands, who has the next move, and what was said last.
 type standing struct {
-	Sentence string
+	view.Standing
 	Since    hotline.Time // of the statement that is its source; 0 if there is none
 	Class    string       // "bad" while a victim says that the traffic continues
 	Victims  []string     // the victims' words that Sentence leaves out
-	Move     string       // who has the next move; "" if nobody has
-	MoveIs   string
-	Ours     bool // the next move
 	Buttons  []victimButtons
 	Newest   *newestMessage
-	Timeline template.HTML
+	Timeline template.HTML // empty while it would show a single act
 }
 
 // victimButtons are our words to one party whose traffic has hit us.
@@ -56,24 +51,23 @@ type threadOfCase struct {
 }
 
 func (p threadOfCase) newStanding(r *request, i *conventionSession) (*standing, error) {
-	s := new(standing)
-	told := p.addSentence(r, i, s)
+	s := &standing{Standing: r.formatter().Standing(p.File, i.Party(), p.Movers, p.Move)}
+	told := p.chooseSentence(r, i, s)
 	for n := range p.Words {
 		// Silence matters once the other side calls its part done.
-		if w := &p.Words[n]; w != told && (w.Says != 0 || w.Unknown || p.State == view.CaseClosed || w.AwaitsVictim()) {
+		if w := &p.Words[n]; (told == nil || w.Victim != told.Victim || w.To != told.To) &&
+			(w.Says != 0 || w.Unknown || p.State == view.CaseClosed || w.AwaitsVictim()) {
 			s.Victims = append(s.Victims, prose.Word(r.Book, w, r.formatter().PartyName(w.Victim)))
 		}
 	}
 	if s.Victims = slices.Compact(s.Victims); len(s.Victims) > maxVictimLines {
 		s.Victims = append(s.Victims[:maxVictimLines], r.translate("more", "count", strconv.Itoa(len(s.Victims)-maxVictimLines)))
 	}
-	if parties, what := p.nextMove(r, i.Party()); slices.Contains(parties, i.Party()) {
-		s.Move, s.MoveIs, s.Ours = r.translate("move-ours"), what, true
-	} else if parties != nil {
-		s.Move, s.MoveIs = r.translate("move-theirs", "parties", r.formatter().PartyNames(parties)), what
-	}
 	s.Buttons, s.Newest = p.victimButtons(i), p.newestMessage(r)
-	picture := timeline.Of(p.File)
+	picture := timeline.Of(append([]*casefile.File{p.File}, p.Trail...)...)
+	if len(picture.Acts) < 2 {
+		return s, nil
+	}
 	picture.KindName, picture.Most = r.kindName, maxTimelineActs
 	for _, e := range p.Entries {
 		for _, a := range e.Record.Item.Addressees {
@@ -87,94 +81,39 @@ func (p threadOfCase) newStanding(r *request, i *conventionSession) (*standing, 
 	return s, err
 }
 
-// addSentence says how the case stands, and returns the victim's word if that is the sentence. A
-// victim's "continues" outweighs all else. Of the other events of an open case, the newest counts.
-func (p threadOfCase) addSentence(r *request, i *conventionSession, s *standing) (told *casefile.Word) {
-	name := r.formatter().PartyName
-	if len(p.Words) > 0 && p.Words[0].Says == hotline.TrafficContinues && p.State == view.CaseOpen {
-		w := &p.Words[0]
-		s.Sentence, s.Since, s.Class = prose.Word(r.Book, w, name(w.Victim)), w.Statement.Time, "bad"
-		return w
-	}
-	if s.Sentence = r.describeCaseEnding(p.State); s.Sentence != "" {
-		s.Class = string(p.State)
-		return nil
-	}
-	var source *casefile.Statement
-	tell := func(x *casefile.Statement, w *casefile.Word, sentence string) {
-		if source == nil || x.Index > source.Index {
-			source, told, s.Sentence, s.Since = x, w, sentence, x.Time
+// chooseSentence puts the end of a case in place of its last word, unless a victim says that the
+// traffic continues. It returns the victim's word if that stays the sentence.
+func (p threadOfCase) chooseSentence(r *request, i *conventionSession, s *standing) (told *casefile.Word) {
+	switch ending := r.describeCaseEnding(p.Case); {
+	case ending != "":
+		s.Sentence, s.Class = ending, string(p.State)
+	case s.News.Statement != nil:
+		s.Since = s.News.Time
+		if p.Continues != nil {
+			s.Class = "bad"
+		}
+		return s.News.Word
+	default:
+		s.Sentence = r.translate("stands-unwarned")
+		for _, e := range p.Entries {
+			if k := e.Header.Kind; len(e.Header.To) > 0 && k.Rules().OpensAck && k != hotline.KindText && !e.Retracted {
+				s.Sentence, s.Since = r.formatter().Headline(&e.Header, e.Body, i.Party()), e.Time()
+			}
 		}
 	}
-	var first *casefile.Statement
-	var warned []hotline.Party
-	for _, x := range p.File.Statements {
-		switch stands := !p.File.Retracted(x) || p.Thread.edits[x.ID] != nil; {
-		case !stands || p.Thread.restated[x.ID]:
-		case casefile.IsAlert(x.Kind):
-			first, warned = cmp.Or(first, x), append(warned, x.To...)
-			tell(x, nil, r.translate("stands-warned", "party", name(first.From),
-				"parties", r.formatter().PartyNames(slices.Compact(slices.Sorted(slices.Values(warned))))))
-		case x.Kind == hotline.KindFinal:
-			tell(x, nil, r.translate("stands-final", "party", name(x.From), "parties", r.formatter().PartyNames(x.To)))
-		}
-	}
-	for n := range p.Words {
-		w := &p.Words[n]
-		if w.Says == hotline.TrafficEnded && w.Known() {
-			tell(w.Statement, w, prose.Word(r.Book, w, name(w.Victim)))
-		}
-		if w.Stop == nil {
-			continue
-		}
-		tell(w.Stop.Statement, nil, r.translate("stands-asked", "party", name(w.Victim), "other", name(w.To)))
-		if result, reply := w.Stop.Result(hotline.RequestStop); reply != nil {
-			tell(reply, nil, r.translate("stands-answered", "party", name(w.To), "result", r.Fact("result", int(result))))
-		}
-	}
-	if source == nil {
-		p.addPlainSentence(r, i, s)
-	}
-	return told
+	return nil
 }
 
-// describeCaseEnding says in a sentence how a case ended, or returns "" for an open case.
-func (r *request) describeCaseEnding(s view.CaseState) string {
+// describeCaseEnding says in a sentence how a case ended. It returns "" for an open case, and for
+// one in which nothing is owed but somebody still has a move.
+func (r *request) describeCaseEnding(c *view.Case) string {
+	if c.State == view.CaseSettled && c.Movers != nil {
+		return ""
+	}
 	return map[view.CaseState]string{view.CaseClosed: r.translate("case-closed-means"),
 		view.CaseRetracted: r.translate("case-retracted-means"), view.CaseBelow: r.translate("case-below-means"),
 		view.CaseSettled:                     r.translate("case-settled-means"),
-		view.CaseState(casefile.Unconfirmed): r.translate("case-unconfirmed-means")}[s]
-}
-
-// addPlainSentence is addSentence for a case without a warning or a request to stop.
-func (p threadOfCase) addPlainSentence(r *request, i *conventionSession, s *standing) {
-	s.Sentence = r.translate("stands-unwarned")
-	for _, e := range p.Entries {
-		if k := e.Header.Kind; len(e.Header.To) > 0 && k.Rules().OpensAck && k != hotline.KindText && !e.Retracted {
-			s.Sentence, s.Since = r.formatter().Headline(&e.Header, e.Body, i.Party()), e.Time()
-		}
-	}
-}
-
-// nextMove returns who must act next, and how. At a desk, reading and releasing come before the
-// move of the case.
-func (p threadOfCase) nextMove(r *request, self hotline.Party) (parties []hotline.Party, what string) {
-	if n := slices.IndexFunc(p.Owed, func(d desk.DutyView) bool { return d.Class == hotline.DutyAcknowledge }); n >= 0 {
-		return []hotline.Party{self}, r.owedStatementName(&p.Owed[n])
-	}
-	switch m := p.Move; {
-	case len(p.Drafts) > 0:
-		return []hotline.Party{self}, r.translate("release")
-	case m.Duty != nil:
-		what = r.owedStatementName(m.Duty)
-	case m.Form != 0:
-		what = codebook.Sentence(r.kindName(m.Form))
-	case m.Do == "stop":
-		what = r.translate("move-stop")
-	case m.Do == "confirm":
-		what = r.translate("move-confirm")
-	}
-	return p.Movers, what
+		view.CaseState(casefile.Unconfirmed): r.translate("case-unconfirmed-means")}[c.State]
 }
 
 // victimButtons offers our words to each party that has warned us, or that we have asked to act.

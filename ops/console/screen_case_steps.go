@@ -45,8 +45,8 @@ func (r *request) newReceivedWarning(c *view.Case) *receivedWarning {
 	return nil
 }
 
-// maxNextSteps limits the card of next steps. The list of what we owe has the others.
-const maxNextSteps = 3
+// maxNextSteps limits the next steps at the top of a case. Now has the others.
+const maxNextSteps = 5
 
 // rankAction returns a sort key that puts this officer's actions before those of colleagues.
 func rankAction(a *view.CaseAction) int {

@@ -35,11 +35,12 @@ type hitFilter struct {
 	Tab        string // outbound, inbound, other, or "" for all
 	Words      string
 	Rule       string // if set, only the hits with just these rules are shown, all of them
+	kept       string // names Words in an address
 }
 
 // Path returns the path of the table with this filter.
 func (f hitFilter) Path() string {
-	return "/hits?" + encodeQuery(url.Values{"instrument": {f.Instrument}, "tab": {f.Tab}, "q": {f.Words}, "rule": {f.Rule}})
+	return "/hits?" + encodeQuery(url.Values{"instrument": {f.Instrument}, "tab": {f.Tab}, "kept": {f.kept}, "rule": {f.Rule}})
 }
 
 type hitTab struct {
@@ -63,7 +64,8 @@ const maxGroupRows = 3
 
 // sessionAndHitFilter returns the convention that a request names, or the first in which hits wait.
 func (r *request) sessionAndHitFilter() (*conventionSession, hitFilter, error) {
-	f := hitFilter{r.FormValue("instrument"), r.FormValue("tab"), r.FormValue("q"), r.FormValue("rule")}
+	f := hitFilter{Instrument: r.FormValue("instrument"), Tab: r.FormValue("tab"), Words: r.typedWords("q"), Rule: r.FormValue("rule")}
+	f.kept = r.console.kept.keep(f.Words)
 	sessions := r.console.conventionSessions()
 	for _, i := range sessions {
 		if i.knownStatus().Triage > 0 {
@@ -147,7 +149,7 @@ func (d *hitsPage) addHitGroups(r *request, i *conventionSession, hits []hotline
 			g.Keys += list[n].Key + " "
 		}
 		if folded && len(list) > maxGroupRows+1 {
-			list, g.All = list[:maxGroupRows], hitFilter{d.Instrument, tabForHit(first), "", g.Rule}.Path()
+			list, g.All = list[:maxGroupRows], hitFilter{Instrument: d.Instrument, Tab: tabForHit(first), Rule: g.Rule}.Path()
 		}
 		for n := range list {
 			row := r.newHitRow(&list[n])

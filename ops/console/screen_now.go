@@ -10,11 +10,15 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// nowPage is the data of now.html: everything that needs this officer, under all conventions.
+// nowPage is the data of now.html: what needs this officer, and the attacks that go on, under all
+// conventions.
 type nowPage struct {
 	Cards        []alarmCard
 	Next         []desk.RungView // who is paged if no one answers the first card
 	Tasks, Waits []task
+	Attacks      []attackRow
+	UnreadCases  int                // in which more attacks may go on
+	Reading      bool               // the attacks are not known yet
 	Later        []task             // tasks that are not due soon
 	More         uint64             // duties that the groups did not list
 	Unread       []*officer.Failure // why something is missing
@@ -54,8 +58,11 @@ func nowView(r *request) (*response, error) {
 	}
 	byDeadline := func(x, y task) int { return view.CompareDeadlines(&x.Task, &y.Task) }
 	byUrgency := func(x, y task) int { return cmp.Or(view.CompareUrgency(&x.Task, &y.Task), byDeadline(x, y)) }
-	slices.SortStableFunc(n.Tasks, func(x, y task) int { return cmp.Or(x.restRank()-y.restRank(), byUrgency(x, y)) })
+	slices.SortStableFunc(n.Tasks, func(x, y task) int { return cmp.Or(x.Rank-y.Rank, byUrgency(x, y)) })
 	slices.SortStableFunc(n.Later, byDeadline)
+	slices.SortStableFunc(n.Attacks, func(x, y attackRow) int {
+		return cmp.Or(cmp.Compare(x.Status, y.Status), cmp.Compare(x.Precedence, y.Precedence))
+	})
 	var rows []task
 	for _, a := range sortByDeadline(r.console.alarms()) {
 		if t := r.newTask(a.in, a.Task); len(n.Cards) < maxAlarmCards && a.AlarmSound() != view.RingChime {
@@ -82,11 +89,20 @@ func (n *nowPage) addConvention(r *request, i *conventionSession, p *cachedStatu
 		n.Tasks = append(n.Tasks, r.newTask(i, t))
 	}
 	for _, t := range later {
-		n.Later = append(n.Later, r.newTask(i, t))
+		if !t.IsToldBy(p.Attacks) {
+			n.Later = append(n.Later, r.newTask(i, t))
+		}
 	}
 	for _, t := range keepFirstReportPerCase(p.Agenda.Waits) {
-		n.Waits = append(n.Waits, r.newTask(i, t))
+		if !t.IsToldBy(p.Attacks) {
+			n.Waits = append(n.Waits, r.newTask(i, t))
+		}
 	}
+	for _, a := range p.Attacks {
+		n.Attacks = append(n.Attacks, r.newAttackRow(i, a))
+	}
+	n.UnreadCases += p.UnreadCases
+	n.Reading = n.Reading || !p.AttacksRead && slices.ContainsFunc(p.Status.Attention.Items, func(it desk.Item) bool { return it.Duty.Case != nil })
 	n.More += p.Agenda.More
 	n.ForColleague = n.ForColleague || p.Agenda.ForColleague
 	for _, err := range slices.Concat(p.Agenda.Unread, p.Failed) {

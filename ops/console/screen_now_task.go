@@ -39,7 +39,10 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 	switch {
 	case of.Header != nil:
 		t.Headline = p.Headline(of.Header, of.Body, i.Party())
-		t.Retracted = of.ShowsRetraction() && i.isRetracted(of.Case, of.Header.From, of.Subject)
+		if of.ShowsRetraction() && of.Correction == nil {
+			s := i.standing(of.Case, of.Subject)
+			t.Retracted, t.Corrected, t.Wrong = s.Retracted, s.Corrected, s.Wrong
+		}
 		r.addOutcomes(&t)
 	case of.Class == hotline.DutyAcknowledge:
 		t.Headline = r.translate("from-unread", "party", p.PartyName(of.Peer))
@@ -101,14 +104,25 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 			t.Label = codebook.Sentence(dutyName(p, of.Class))
 		}
 	}
-	t.Corrects = prose.Added(r.Book, of.Added)
-	if c := of.Correction; c != nil {
-		t.Headline, t.Corrects = r.describeCorrection(c)
-		if t.Retracted = !c.Stands(); t.Act != "" {
-			t.Act, t.Label = "/review/"+i.Name+"/"+of.Case.Key(), r.translate("acknowledge")
-		}
-	}
+	r.addChanges(i, &t)
 	return t
+}
+
+// addChanges says what is new in a follow-up, and what a correction has taken back.
+func (r *request) addChanges(i *conventionSession, t *task) {
+	t.Corrects = prose.Added(r.Book, t.Added)
+	switch c := t.Correction; {
+	case c != nil:
+		t.Headline, t.Corrects = r.describeCorrection(i, c)
+		t.Retracted = !c.Stands()
+		if t.Act != "" {
+			t.Act, t.Label = "/review/"+i.Name+"/"+t.Case.Key(), r.translate("acknowledge")
+		}
+	case t.Corrected && t.Class == hotline.DutyAcknowledge:
+		t.Corrects = prose.Corrected(r.Book, t.Wrong)
+	case t.Signer != "" && t.Parts != nil:
+		t.Headline = r.translate("headline-our-correction", "parties", r.formatter().PartyNames(t.Header.To))
+	}
 }
 
 // addOutcomes says the result of a reply or a confirmation that the officer has to sign for, in
@@ -145,14 +159,6 @@ func (r *request) addTrouble(i *conventionSession, t *task) {
 	}
 }
 
-// restRank puts a step that rests below all that needs somebody now.
-func (t task) restRank() int {
-	if casefile.Action(t.Item.Cause).Rests() {
-		return 1
-	}
-	return 0
-}
-
 // IsHandover reports whether the task is about a handover of the desk.
 func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }
 
@@ -165,7 +171,7 @@ func (t task) KindOwedToUs() string {
 // ShowsPrecedence reports whether the precedence of a task says how soon someone has to act. It
 // does not for a report that is due in a month.
 func (t task) ShowsPrecedence() bool {
-	if t.restRank() > 0 {
+	if casefile.Action(t.Item.Cause).Rests() {
 		return false // it is listed as ROUTINE, whatever its case is
 	}
 	return t.Signer != "" || t.Trouble != "" || slices.Contains([]hotline.Duty{hotline.DutyAcknowledge, hotline.DutyAlert,

@@ -37,14 +37,14 @@ type searchMatch struct {
 func searchView(r *request) (*response, error) {
 	page := new(searchPage)
 	result := &response{Name: "search", Title: r.translate("search-box"), Data: page}
-	text := r.FormValue("q")
+	text := r.typedWords("q")
 	if strings.TrimSpace(text) == "" {
 		return result, nil
 	}
 	skip, _ := strconv.Atoi(r.FormValue("skip")) // an invalid value shows the first page
 	skip = max(0, skip)
 	pageAt := func(skip int) string {
-		return "/search?" + url.Values{"q": {text}, "skip": {strconv.Itoa(skip)}}.Encode()
+		return "/search?" + url.Values{"kept": {r.console.kept.keep(text)}, "skip": {strconv.Itoa(skip)}}.Encode()
 	}
 	for _, i := range r.console.conventionSessions() {
 		found, err := page.addMatches(r, i, text, skip)

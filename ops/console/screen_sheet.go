@@ -1,8 +1,11 @@
 package console
 
 import (
+	"slices"
+
 	"strings"
 
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -58,5 +61,28 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 type reviewPage struct {
 	*view.ReviewText
 	signButton
-	Corrections []message // only Heading and Corrects
+	Corrections []correctionCard
+}
+
+// correctionCard shows a correction as one act, with its statements folded away.
+type correctionCard struct {
+	Heading, Words, Language string
+	Corrects                 []string
+	Parts                    []view.ContentText
+}
+
+// addCorrection moves the statements of a correction from the contents into a card.
+func (p *reviewPage) addCorrection(r *request, i *conventionSession, c *casefile.Correction) {
+	card := correctionCard{Words: view.TextOf(c.Supplement.Body), Language: view.LanguageOf(c.Supplement.Body)}
+	card.Heading, card.Corrects = r.describeCorrection(i, c)
+	var others []view.ContentText
+	for _, content := range p.Contents {
+		if slices.ContainsFunc(c.Parts(), func(x *casefile.Statement) bool { return x.ID == content.First }) {
+			card.Parts = append(card.Parts, content)
+		} else {
+			others = append(others, content)
+		}
+	}
+	p.Contents = others
+	p.Corrections = append(p.Corrections, card)
 }

@@ -12,6 +12,7 @@ import (
 
 // statementPage is the data of the statement's template: a statement of the log, or a draft.
 type statementPage struct {
+	statementStanding
 	Instrument string
 	Letter     *statementPanel
 	Answers    string          // first words of the other party's statement that this one answers
@@ -51,7 +52,7 @@ var envelopeLabels = []string{"from", "to", "seat", "signed-by", "waits-for", "i
 func (f *statementPage) buildResponse(r *request, i *conventionSession, body hotline.Body) *response {
 	f.Headline = r.formatter().Headline(f.Letter.Header, body, i.Party())
 	t := view.TrafficOf(body)
-	f.Traffic = view.NewTrafficTable(t, len(t.Rows), i.Time())
+	f.Traffic = strikeWrong(view.NewTrafficTable(t, len(t.Rows), i.Time()), f.Wrong)
 	for _, row := range f.Letter.Fields {
 		switch {
 		case row.Neutral:
@@ -111,7 +112,9 @@ func statementView(r *request, i *conventionSession) (*response, error) {
 		}
 	}
 	f.Letter = newStatementPanel(st.ID, &st.Header, body, fields)
-	f.Letter.Retracted = v.Item.Retracted != nil
+	if by := v.Item.Retracted; by != nil {
+		f.statementStanding = statementStanding{!by.Corrected, by.Corrected, by.Wrong}
+	}
 	if proof := i.Profile().SignatureStatus(st); proof != view.Verified {
 		f.Unproven = proof
 	}

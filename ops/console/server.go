@@ -147,7 +147,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show viewFunc)
 		v.Status = http.StatusUnprocessableEntity
 	}
 	w.WriteHeader(cmp.Or(v.Status, http.StatusOK))
-	_, _ = io.WriteString(w, escapeUnprintable(isolateAddresses(page.String(), in.Language().Direction() == "rtl")))
+	_, _ = io.WriteString(w, escapeUnprintable(isolateAddresses(withoutFormMemory(page.String()), in.Language().Direction() == "rtl")))
 }
 
 // follow keeps the state of a convention up to date until ctx ends.
@@ -164,6 +164,7 @@ func (c *Console) follow(ctx context.Context, i *conventionSession) {
 		c.confirmations.dropAllOf(old.state)
 		c.previewedWarnings.dropAllOf(old.state)
 		c.typed.clear()
+		c.kept.clear()
 		c.forgotten.Add(1)
 		i.changed()
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/card"
@@ -103,15 +104,19 @@ type cachedStatus struct {
 // that it cannot delay an alarm.
 type backgroundData struct {
 	Questions []view.Task
-	Hits      []hotline.Hit                      // the few that Now shows
-	Subjects  map[hotline.ID]*decryptedStatement // by alarm, the statement that gives its case a title
-	Asked     map[string]*view.Draft             // the drafts of inquiries, by the key of their hit
-	Numbers   map[hotline.Party][]string         // of the parties to telephone
-	Notebooks []view.Notebook                    // each with its newest text at most
-	LineTests map[hotline.Party]lineTest
-	Ladder    *hotline.Ladder
-	Findings  []ready.Finding
-	Failed    []error // why parts are missing
+	Attacks   []view.Attack
+	// UnreadCases counts the live cases that Attacks may lack. AttacksRead is false at first.
+	UnreadCases int
+	AttacksRead bool
+	Hits        []hotline.Hit                      // the few that Now shows
+	Subjects    map[hotline.ID]*decryptedStatement // by alarm, the statement that gives its case a title
+	Asked       map[string]*view.Draft             // the drafts of inquiries, by the key of their hit
+	Numbers     map[hotline.Party][]string         // of the parties to telephone
+	Notebooks   []view.Notebook                    // each with its newest text at most
+	LineTests   map[hotline.Party]lineTest
+	Ladder      *hotline.Ladder
+	Findings    []ready.Finding
+	Failed      []error // why parts are missing
 }
 
 // recentAcknowledgement says which officer has acknowledged a statement of another party.
@@ -208,13 +213,32 @@ func (i *conventionSession) isOnlyReleaser(k hotline.Kind, status hotline.Status
 	return !slices.ContainsFunc(i.officersWith(hotline.Releaser), func(name string) bool { return name != i.Self.Name })
 }
 
-// isRetracted reports whether a statement was retracted, as far as the list of cases knows.
-func (i *conventionSession) isRetracted(in *hotline.CaseID, author hotline.Party, id hotline.ID) bool {
+// standing says whether a statement is retracted or corrected, without asking the group.
+func (i *conventionSession) standing(in *hotline.CaseID, id hotline.ID) (s statementStanding) {
 	if in == nil {
-		return false
+		return s
 	}
-	file := i.cases.File(*in)
-	return file.Retracted(author, id)
+	p, index := i.currentStatus(), i.cases.File(*in)
+	// The index knows first of a retraction, but has no bodies.
+	best, others := index.Read(), []*casefile.File{cmp.Or(p.Agenda, new(view.Agenda)).Files[*in]}
+	for _, a := range p.Attacks {
+		others = append(others, a.File)
+	}
+	for _, f := range others {
+		if f != nil && f.ID == *in && len(f.Retractions()) >= len(best.Retractions()) && f.Find(id) != nil {
+			best = f
+		}
+	}
+	if x := best.Find(id); x != nil {
+		s = statementStanding{best.Retracted(x) && !best.Stands(x), best.CorrectedBy(id) != nil, best.WrongIn(x)}
+	}
+	return s
+}
+
+// statementStanding is what the template "retracted" takes.
+type statementStanding struct {
+	Retracted, Corrected bool
+	Wrong                []string // what a correction has taken back, if that is known
 }
 
 // officersWith returns the names of our officers who have a role now.

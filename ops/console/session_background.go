@@ -89,6 +89,11 @@ func (i *conventionSession) fetchBackgroundData(ctx context.Context, p *cachedSt
 	// The error is ignored, because not every role may read the ladder.
 	b.Ladder, _ = i.Connection().Ladder(ctx)
 	var err error
+	b.Attacks, b.UnreadCases, err = i.Reader().Attacks(ctx, &i.cases, p.Status)
+	b.AttacksRead = err == nil
+	if err != nil {
+		b.Attacks, b.Failed = p.Attacks, append(b.Failed, err)
+	}
 	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, view.PartiesToTelephone(p.Status)); err != nil {
 		b.Failed = append(b.Failed, err)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html/template"
 	"io/fs"
+	"net/netip"
 	"path"
 	"slices"
 	"strings"
@@ -94,6 +95,7 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		},
 		// Some headings are also used as sentences, and lose their full stop here.
 		"heading": func(sentence string) string { return strings.TrimRight(sentence, ".。") },
+		"strike":  strikeWrong, "has": func(list []string, s string) bool { return slices.Contains(list, s) },
 		"traffic": newTrafficTable, "hasIPv6": hasIPv6, "rules": hitrules.Text,
 		"remaining": func(until, now hotline.Time) string {
 			return format.Remaining(time.Duration(until-now) * time.Millisecond)
@@ -108,7 +110,6 @@ func templateFuncs(b *codebook.Book) template.FuncMap {
 		},
 		"duty": func(d hotline.Duty) string { return dutyName(format, d) },
 		"seat": func(s hotline.Seats) string { return b.Word(codebook.Seats, s.String()) }, "fixed": b.Fixed,
-		"mark":  func(s hotline.Status) string { return codebook.MarkOf(s).Sign },
 		"local": localTime, "utc": utcTime, "iso": view.Clock,
 		"span": func(until, now hotline.Time) string {
 			return view.FormatDuration(time.Duration(max(until-now, now-until)) * time.Millisecond)
@@ -157,6 +158,20 @@ func newTrafficTable(bodyOrTraffic any, maxRows int, now hotline.Time) view.Traf
 		t = view.TrafficOf(body)
 	}
 	return view.NewTrafficTable(t, maxRows, now)
+}
+
+// strikeWrong marks the rows with an end that a correction has taken back.
+func strikeWrong(t view.TrafficTable, wrong []string) view.TrafficTable {
+	isWrong := func(end string) bool {
+		if withPort, err := netip.ParseAddrPort(end); err == nil {
+			end = withPort.Addr().String()
+		}
+		return slices.Contains(wrong, end)
+	}
+	for n, row := range t.Rows {
+		t.Rows[n].Wrong = isWrong(row.Source) || isWrong(row.Target)
+	}
+	return t
 }
 
 // hasIPv6 reports whether a table has an IPv6 address, which is too long for a column.

@@ -32,11 +32,16 @@ func (t *typedTexts) handleStore(w http.ResponseWriter, r *http.Request) {
 	posted := typedText{r.PostForm.Get("box"), r.PostForm.Get("text")}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.list = slices.DeleteFunc(t.list, func(x typedText) bool { return x.Box == posted.Box })
-	if posted.Text != "" {
-		t.list = append(t.list[max(0, len(t.list)+1-maxTyped):], posted)
-	}
+	t.put(posted)
 	w.WriteHeader(http.StatusNoContent)
+}
+
+// put makes a text the newest. The caller holds t.mu.
+func (t *typedTexts) put(text typedText) {
+	t.list = slices.DeleteFunc(t.list, func(x typedText) bool { return x.Box == text.Box })
+	if text.Text != "" {
+		t.list = append(t.list[max(0, len(t.list)+1-maxTyped):], text)
+	}
 }
 
 // handleList answers with all texts.

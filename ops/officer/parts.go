@@ -197,6 +197,11 @@ func (s *Reader) Case(ctx context.Context, c *Cases, id hotline.CaseID, skip int
 	return s.cases.Case(ctx, &c.index, id, skip)
 }
 
+// Attacks returns the attacks that go on, and the number of live cases that it did not read.
+func (s *Reader) Attacks(ctx context.Context, c *Cases, status *desk.StatusView) (list []view.Attack, unread int, err error) {
+	return s.cases.Attacks(ctx, &c.index, status)
+}
+
 // Conversation reads a page of the texts exchanged with a party outside any case.
 func (s *Reader) Conversation(ctx context.Context, c *Cases, p hotline.Party, skip int) (*view.Conversation, error) {
 	return s.cases.Conversation(ctx, &c.index, p, skip)

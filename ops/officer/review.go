@@ -302,7 +302,7 @@ func (s *Profile) DescribeBulkAck(p view.Formatter, r *Review) *view.ReviewText 
 	var before []view.Row
 	for _, c := range r.contents {
 		rows := p.Fields().AddRetraction(c.item.Retracted).AddStatement(s.Documents, &c.statement, c.body).Rows
-		x := view.ContentText{Header: &c.statement.Header, Fields: rows,
+		x := view.ContentText{First: *c.acks[0].message.Re, Header: &c.statement.Header, Fields: rows,
 			Count: p.Say("review-content", "count", strconv.Itoa(len(c.acks)), "id", c.acks[0].message.Re.Short(),
 				"first", p.Clock(c.item.Time), "last", p.Clock(c.last))}
 		if r.ofCase && len(c.acks) == 1 {

@@ -68,6 +68,15 @@ func (x *Searcher) Find(ctx context.Context, s *Session, q Query, skip, limit in
 	notebooks, err := s.log().Notebooks(ctx, &desk.NotesRequest{All: true})
 	found := x.index.Find(q.terms, skip, limit, notebooks...)
 	found.NotesUnread = found.NotesUnread || err != nil
+	for i := range found.Matches {
+		if m := &found.Matches[i]; m.Retracts != nil && len(m.Excerpts) > 0 {
+			c, err := s.log().History(ctx, *m.Retracts)
+			if err != nil {
+				return nil, err
+			}
+			search.MarkTakenBack(m, c.File)
+		}
+	}
 	return found, nil
 }
 

@@ -181,6 +181,9 @@ type Look struct {
 	Offline  bool   `json:"offline,omitempty"`  // every request but that for URL is a fault
 	// open the page in Firefox; see firefox.mjs for what it can do
 	Firefox bool `json:"firefox,omitempty"`
+	// open the page in a Chromium of its own, at the path Program, which keeps its profile in this folder
+	Profile string `json:"profile,omitempty"`
+	Program string `json:"program,omitempty"`
 }
 
 // Page is a browser tab with its own cookies. Selectors are CSS or Playwright selectors, such as

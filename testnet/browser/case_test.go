@@ -117,7 +117,7 @@ func reportAndClose(a *attempt) {
 	operator := a.desk("XA-O1")
 	operator.open(path)
 	for _, report := range []struct{ kind, text, reason, state string }{
-		{"supplement", "The provider is told.", "", `.progress .current:has-text("Final report")`},
+		{"supplement", "The provider is told.", "", `#standing #move`},
 		{"final", "The server is offline.", "", ".standing.closed"},
 		{"retract", "It was a test of the hospital.", "mistaken", ".standing.retracted"},
 	} {
@@ -185,7 +185,6 @@ func askToStop(a *attempt) {
 	path := b.warnByCommand("Flood, " + a.Name())
 	victim := a.desk("XB-O1")
 	victim.open(path)
-	victim.see(`#standing .timeline svg`)
 	victim.activate(`#standing [name=traffic][value=stop]`)
 	victim.see(`main:has-text("Please stop the traffic.")`)
 	victim.signShown()

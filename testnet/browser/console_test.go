@@ -36,6 +36,8 @@ func TestConsole(t *testing.T) {
 	t.Run("LostNode", func(t *testing.T) { b.lostNode(t, liaison) })
 	t.Run("FrozenNode", func(t *testing.T) { b.frozenNode(t, liaison) })
 	t.Run("FindCase", b.findCase)
+	t.Run("BusyCase", b.busyCase)
+	t.Run("Profile", b.profileKeepsNothing)
 	t.Run("Views", func(t *testing.T) { b.views(t, liaison, operator, b.console("XB-A1")) })
 }
 

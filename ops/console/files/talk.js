@@ -16,6 +16,17 @@ document.addEventListener('view', (e) => {
   if (form && (e.detail.moved || length > before)) form.scrollIntoView({ block: 'nearest' });
 });
 
+// Details with data-wide are folded when a narrow screen first shows them.
+const folded = new WeakSet();
+function foldOnNarrowScreen() {
+  for (const details of document.querySelectorAll('details[data-wide]')) {
+    if (!folded.has(details)) details.open = matchMedia('(min-width: 48rem)').matches;
+    folded.add(details);
+  }
+}
+document.addEventListener('view', foldOnNarrowScreen);
+foldOnNarrowScreen();
+
 // A phrase adds its English wording to the box, on a line of its own. While the box holds only
 // phrases, their meaning stands below it.
 document.addEventListener('click', ({ target }) => {

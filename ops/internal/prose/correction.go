@@ -31,6 +31,14 @@ func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
 	return lines
 }
 
+// Corrected says what was wrong in a report that a correction has replaced, and that it stands.
+func Corrected(b *codebook.Book, wrong []string) (lines []string) {
+	if len(wrong) > 0 {
+		lines = append(lines, b.Text("attention.corrected-wrong", "values", abridge(wrong)))
+	}
+	return append(lines, b.Text("attention.corrected-stands"))
+}
+
 // Added says what is new in a follow-up. It returns nil if nothing is.
 func Added(b *codebook.Book, values []string) []string {
 	if len(values) == 0 {

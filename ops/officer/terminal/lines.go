@@ -36,7 +36,7 @@ func (p *Sheet) ItemLine(it *desk.InboxItem) string {
 		p.Column("direction", p.Word(codebook.Directions, string(it.Direction))) + " " +
 			p.headerColumns(it.Precedence, it.Status, it.Kind) + " " + p.Isolate(route)}
 	if it.Retracted != nil {
-		parts = append(parts, p.Word(codebook.Stages, "retracted"))
+		parts = append(parts, p.retractionMark(it.Retracted))
 	}
 	if it.Verdict != 0 {
 		parts = append(parts, p.Verdict(it.Verdict))

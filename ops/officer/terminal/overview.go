@@ -2,9 +2,11 @@ package terminal
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
@@ -18,7 +20,8 @@ const soon = hotline.Time(24 * 3600_000)
 type CommandFunc func(*view.Task) string
 
 // WriteOverview prints the status in the words and the order of the desk: what this officer must
-// do, what is disputed or late, what others must do, and last the lines and the group.
+// do, the attacks that go on, what is disputed or late, what others must do, and last the lines and
+// the group.
 func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command CommandFunc) {
 	if len(v.Duties) > 0 && prose.LogAhead(v.Time, v.Clock) {
 		p.Line(p.Text("attention.act-now"))
@@ -32,26 +35,30 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 		}
 	}
 	for _, t := range o.Tasks {
-		if t.Deadline > v.Clock+soon && !t.Stop {
-			later = append(later, t)
-		} else {
+		if t.Deadline <= v.Clock+soon || t.Stop {
 			mine = append(mine, t)
+		} else if !t.IsToldBy(o.Attacks) {
+			later = append(later, t)
 		}
 	}
 	switch {
 	case len(mine) > 0:
 	case o.ForColleague:
 		p.Line(p.Text("attention.for-colleague"))
-	case !o.Named:
+	case !o.Named && len(o.Attacks)+o.UnreadCases == 0:
 		p.Line(p.Text("console.calm"))
 	}
 	p.WriteTasks(p.Text("console.needs-you"), mine, v, command)
 	if v.Triage > 0 {
 		p.Line(p.Text("console.shift-hits", "count", decimal(v.Triage)), "("+p.Isolate("hotline triage")+")")
 	}
+	p.writeAttacks(o, v)
 	p.WriteMarked(o, v.Party)
 	var colleagues, others []view.Task
 	for _, t := range append(waits, o.Waits...) {
+		if t.IsToldBy(o.Attacks) {
+			continue
+		}
 		if t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite {
 			colleagues = append(colleagues, t)
 		} else {
@@ -77,6 +84,35 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	p.Line(p.Say("verbose", "flag", "hotline status --verbose"))
 }
 
+// writeAttacks prints each attack that goes on with its last word, and who must act.
+func (p *Sheet) writeAttacks(o *view.Overview, v *desk.StatusView) {
+	if len(o.Attacks) > 0 {
+		p.Line(p.Text("console.attacks"))
+	}
+	f := p.Formatter()
+	for _, a := range o.Attacks {
+		s := f.Standing(a.File, v.Party, a.Movers, a.Move)
+		p.Line("  "+p.Signed(a.Status)+" "+p.Precedence(a.Precedence), s.Sentence+" ("+p.Isolate(p.Clock(s.News.Time))+")")
+		if a.Header != nil {
+			title := codebook.WithoutIsolates(view.OneLine(f.CaseTitle(a.Header, a.Body, v.Party)))
+			p.Line(indent + `"` + p.Isolate(p.Short(title, len(indent)+3)) + `"`)
+		}
+		if d := a.Move.Duty; d != nil && d.Deadline != 0 {
+			s.What += " (" + f.TimeLeft(d.Deadline, v.Clock) + ")"
+		}
+		if s.Who != "" {
+			p.Line(indent + s.Who + " · " + s.What)
+		}
+		p.Line(indent + p.Isolate("hotline show "+a.Subject.Short()))
+		if a.Count > 1 {
+			p.Line(indent + p.Text("console.attacks-further", "parties", f.PartyNames(a.Parties), "count", strconv.Itoa(a.Count-1)))
+		}
+	}
+	if o.UnreadCases > 0 {
+		p.Line(p.Text("console.attacks-unread", "count", strconv.Itoa(o.UnreadCases)))
+	}
+}
+
 // WriteTasks prints tasks below a heading, or nothing if there are none.
 func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView, command CommandFunc) {
 	if len(tasks) > 0 {
@@ -87,6 +123,9 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 	for i := range tasks {
 		t := &tasks[i]
 		head := "  " + p.Signed(t.Status) + " " + p.Precedence(t.Precedence) + "  " + f.TaskName(t)
+		if casefile.Action(t.Item.Cause).Rests() { // it is listed as ROUTINE, whatever its attack is
+			head = "  " + p.Signed(t.Status) + "  " + f.TaskName(t)
+		}
 		if t.Class == hotline.DutyAcknowledge && t.Action == 0 {
 			head += ". " + p.Text("console.not-yours")
 		}
@@ -96,6 +135,9 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 		}
 		for _, line := range append(prose.Correction(f.Book, t.Correction), prose.Added(f.Book, t.Added)...) {
 			p.Line(indent + view.OneLine(line))
+		}
+		if t.Corrected {
+			p.Line(indent + view.OneLine(strings.Join(prose.Corrected(f.Book, t.Wrong), ". ")))
 		}
 		if t.Retracted && t.Count > 1 {
 			p.Line(indent+p.Isolate(t.Subject.Short()), p.Word(codebook.Stages, "retracted"))
@@ -167,6 +209,9 @@ func (p *Sheet) WriteMarked(o *view.Overview, reader hotline.Party) {
 
 // writeItemsWithoutTask prints the amendments, and the drafts that this officer cannot read.
 func (p *Sheet) writeItemsWithoutTask(v *desk.StatusView, tasks []view.Task) {
+	for _, t := range tasks {
+		tasks = append(tasks, t.Parts...)
+	}
 	for _, it := range view.AttentionFromStatus(v).Items {
 		if it.Version != 0 || it.Cause == desk.CauseDraft &&
 			!slices.ContainsFunc(tasks, func(t view.Task) bool { return t.Subject == it.Duty.Subject }) {

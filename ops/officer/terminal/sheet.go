@@ -25,6 +25,7 @@ type Sheet struct {
 	Verbose bool           // also print the protocol's own terms and numbers
 	Now     hotline.Time   // if not 0, a deadline also says how far away it is
 	NoAck   bool           // see view.Formatter
+	Brief   bool           // see view.Fields
 
 	widths map[string]int // cached column widths, by codebook group
 	// collects rows instead of printing them; set only by the deprecated function Rows

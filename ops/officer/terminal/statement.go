@@ -13,7 +13,18 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-func (p *Sheet) newFields() *view.Fields { return p.Formatter().Fields() }
+func (p *Sheet) newFields() *view.Fields {
+	fields := p.Formatter().Fields()
+	fields.Brief = p.Brief
+	return fields
+}
+
+func (p *Sheet) retractionMark(r *desk.Retraction) string {
+	if r.Corrected {
+		return p.Text("console.corrected")
+	}
+	return p.Word(codebook.Stages, "retracted")
+}
 
 // writeHeading prints the first line of a statement.
 func (p *Sheet) writeHeading(st *hotline.Statement) {
@@ -48,8 +59,8 @@ func (p *Sheet) WriteUnsignedStatement(docs *ceremony.Documents, st *hotline.Sta
 
 // WriteEntry prints a logged statement with its proofs, its case and its meaning.
 func (p *Sheet) WriteEntry(docs *ceremony.Documents, v *desk.ShowView, st *hotline.Statement, body hotline.Body) {
-	if v.Item.Retracted != nil { // show the retraction before the content that it withdraws
-		p.Line(p.Word(codebook.Stages, "retracted"))
+	if r := v.Item.Retracted; r != nil { // show the retraction before the content that it withdraws
+		p.Line(p.retractionMark(r))
 	}
 	p.writeHeading(st)
 	p.WriteRows(p.newFields().AddLoggedStatement(docs, v, st, body).Rows...)

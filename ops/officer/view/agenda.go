@@ -50,6 +50,9 @@ type Task struct {
 	OtherSeat bool   // officers of another seat have to acknowledge it
 	// Retracted is set if the subject's author has taken it back. See [Task.ShowsRetraction].
 	Retracted bool
+	// Corrected is set instead if a correction has only taken back the values in Wrong.
+	Corrected bool
+	Wrong     []string
 	Outdated  bool   // the draft would undo what we have sent since it was written
 	BlockedBy string // the author of a draft who can no longer sign it, or ""
 	// Stalled is set if the group turns to this officer about a draft that they cannot release.
@@ -64,6 +67,9 @@ type Task struct {
 	Correction *casefile.Correction
 	Parts      []Task
 	Added      []string // what a follow-up lists for the first time, if its case was read
+	// Rank orders Agenda.Tasks before urgency does: 0 for what needs somebody now, 1 for a step that
+	// rests, and 2 for a report that has more than an hour left.
+	Rank int
 }
 
 // ShowsRetraction reports whether the retraction of its subject bears on a task. The reports that

@@ -47,7 +47,7 @@ type Case struct {
 	CaseSummary
 	Conversation
 	TLP        hotline.TLP // the strictest label in the case, at least AMBER
-	Milestones []Milestone
+	Milestones []Milestone // no screen shows them
 	Drafts     []Draft
 	Notebook   Notebook // our owner and internal notes
 	Questions  []Counted
@@ -70,6 +70,10 @@ type Case struct {
 	Addresses    []indicators.Listing
 	AddressesCut bool
 	Linked       []LinkedCase
+	// Trail holds the linked cases that pass a request on, or whose request this one passes on.
+	// TrailTLP is the strictest label of those and this one.
+	Trail    []*casefile.File `json:"-"`
+	TrailTLP hotline.TLP
 	// Unwarned holds our duties to alert, once for each Peer that has neither an alert nor a draft of
 	// one. The protocol cannot cancel them (SPEC §6.9).
 	Unwarned []desk.DutyView

@@ -181,6 +181,10 @@ func (p *Fields) AddRetraction(r *desk.Retraction) *Fields {
 	if r == nil {
 		return p
 	}
+	if r.Corrected {
+		p.addLabelledRow("mark", OneLine(strings.Join(prose.Corrected(p.Book, r.Wrong), ". ")))
+		return p
+	}
 	p.addLabelledRow("mark", p.Say("retracted-by", "time", p.Clock(r.Issued), "id", r.ID.Short(),
 		"reason", p.Word(codebook.Reasons, string(r.Reason))))
 	return p

@@ -6,15 +6,19 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/prose"
 )
 
 // Headline says in one sentence what a statement is, such as "XA warns: attack on your health
 // sector, ongoing". reader is the party of the officer who reads it; body may be nil. The sentence
-// is built from codes alone, so it is in the reader's language and holds none of the author's
+// is built from codes and fixed phrases, so it is in the reader's language and holds none of the author's
 // words.
 func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotline.Party) string {
+	if said := p.whatHappened(h, body, reader); said != "" {
+		return said
+	}
 	from, to, kind := p.PartyName(h.From), p.PartyNames(h.To), p.KindName(h.Kind)
 	if h.Kind == hotline.KindText {
 		kind = p.Text("console.headline-message")
@@ -43,6 +47,33 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 		lead += cmp.Or(colons[p.Language()], ": ") + p.DescribeIncident(f, warns && slices.Contains(h.To, reader))
 	}
 	return codebook.Sentence(lead)
+}
+
+// whatHappened says what an inquiry asks, or what a statement says of the traffic. It returns "" for
+// other statements, and for a reader who is not concerned.
+func (p *Formatter) whatHappened(h *hotline.Header, body hotline.Body, reader hotline.Party) string {
+	ours := h.From == reader
+	if len(h.To) == 0 || !ours && !slices.Contains(h.To, reader) {
+		return ""
+	}
+	from, to := p.PartyName(h.From), p.PartyNames(h.To)
+	var theirs, we string
+	switch says := cmp.Or(h.Confirms, casefile.PhraseIn(h.Kind, body)); {
+	case slices.Contains(h.Requests, hotline.RequestStop):
+		theirs, we = p.Text("attention.stop", "party", from), p.Text("console.headline-we-ask-stop", "parties", to)
+	case len(h.Requests) > 0:
+		theirs, we = p.Text("console.headline-asks-act", "party", from), p.Text("console.headline-we-ask-act", "parties", to)
+	case h.Kind == hotline.KindInquiry:
+		theirs, we = p.Text("console.headline-asks", "party", from), p.Text("console.headline-we-ask", "parties", to)
+	case says == hotline.TrafficContinues:
+		theirs, we = p.Text("attention.continues", "party", from), p.Text("console.headline-we-see", "parties", to)
+	case says == hotline.TrafficEnded:
+		theirs, we = p.Text("attention.ended", "party", from), p.Text("console.headline-we-see-end", "parties", to)
+	}
+	if ours {
+		return we
+	}
+	return theirs
 }
 
 // KindName names a kind of statement as the desk's buttons do, which call a supplement a follow-up.

@@ -26,7 +26,8 @@ func TestHeadlines(t *testing.T) {
 		{hotline.KindAlert, alert(1), "XA", "Our warning to XB: attack (health), ongoing"},
 		{hotline.KindAlert, nil, "XB", "XA warns"},
 		{hotline.KindText, new(hotline.Note), "XB", "Message from XA"},
-		{hotline.KindInquiry, new(hotline.Inquiry), "XA", "Inquiry to XB"},
+		{hotline.KindInquiry, new(hotline.Inquiry), "XA", "We ask XB a question"},
+		{hotline.KindText, &hotline.Note{Text: "We still see the harmful traffic."}, "XB", "XA says that the traffic continues"},
 	} {
 		h := &hotline.Header{Kind: c.kind, From: "XA", To: []hotline.Party{"XB"}}
 		if got := p.Headline(h, c.body, c.reader); got != c.want {

@@ -126,6 +126,7 @@ type ReviewText struct {
 // ContentText describes the statements with identical content among those that an officer is about
 // to acknowledge at once.
 type ContentText struct {
+	First  hotline.ID // the first of the statements
 	Header *hotline.Header
 	Count  string // how many statements say it, and when they came
 	// a remark that Fields shows only what differs from the previous content; "" if Fields is

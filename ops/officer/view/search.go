@@ -41,6 +41,8 @@ type Match struct {
 	// Opening is the first line of free text, and Event holds the newest coded facts, if any.
 	Opening string         `json:"opening,omitempty"`
 	Event   *hotline.Facts `json:"-"`
+	// Retracts is the case, if something in it is retracted.
+	Retracts *hotline.CaseID `json:"-"`
 }
 
 // Excerpt is a line of a body, split at the part that matches.
@@ -51,6 +53,10 @@ type Excerpt struct {
 	Before    string        `json:"before"`
 	Match     string        `json:"match"`
 	After     string        `json:"after"`
+	// Wrong is set if a correction has taken back the matching value, and Retracted if the whole
+	// statement no longer stands.
+	Wrong     bool `json:"wrong,omitempty"`
+	Retracted bool `json:"retracted,omitempty"`
 }
 
 // MatchHeading names a match by its title, else by its first words, its coded facts or its kind.

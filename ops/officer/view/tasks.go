@@ -14,6 +14,9 @@ type Overview struct {
 	Agenda
 	Marked    []MarkedCase // live cases that are disputed or late
 	MarkedCut bool         // the search for them ended early
+	// Attacks and UnreadCases are the results of officer.Reader.Attacks, if the caller has added them.
+	Attacks     []Attack
+	UnreadCases int
 }
 
 // TaskName says what has to be done about a task, or has gone wrong, and whether its subject is
@@ -21,6 +24,9 @@ type Overview struct {
 func (p *Formatter) TaskName(t *Task) string {
 	if t.Retracted && t.Count <= 1 {
 		return p.taskName(t) + " · " + p.Word(codebook.Stages, "retracted")
+	}
+	if t.Corrected && t.Count <= 1 {
+		return p.taskName(t) + " · " + p.Text("console.corrected")
 	}
 	return p.taskName(t)
 }
@@ -33,7 +39,7 @@ func (p *Formatter) taskName(t *Task) string {
 	switch {
 	case t.Stop:
 		return p.Text("attention.stop", "party", party)
-	case t.Correction != nil:
+	case t.Correction != nil && t.Class == hotline.DutyAcknowledge:
 		return codebook.Sentence(p.Duty(t.Class)) + " · " + p.Text("attention.correction", "party", party) + seat
 	case t.Outdated:
 		return p.Text("attention.draft-outdated")

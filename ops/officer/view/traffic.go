@@ -125,6 +125,7 @@ type TrafficCells struct {
 	Source, Target string
 	Protocol       string
 	Count          uint64
+	Wrong          bool // a correction has taken back one of its ends
 }
 
 // NewTrafficTable lays out at most limit observations, as seen at the time now.

@@ -39,14 +39,19 @@ func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 	}
 }
 
-// retractedMark returns what follows the name of a statement that its author has retracted, or "".
+// retractedMark returns what follows the name of a statement that is retracted or corrected, or "".
 func (w *Watch) retractedMark(id hotline.ID) string {
-	if a := w.agenda; a == nil || !slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), func(t view.Task) bool {
-		return t.Subject == id && t.Retracted
-	}) {
-		return ""
+	a := cmp.Or(w.agenda, new(view.Agenda))
+	for _, t := range slices.Concat(a.Alarms, a.Waits) {
+		switch {
+		case t.Subject != id:
+		case t.Retracted:
+			return "  " + w.Book.Word(codebook.Stages, "retracted")
+		case t.Corrected:
+			return "  " + w.Book.Text("console.corrected")
+		}
 	}
-	return "  " + w.Book.Word(codebook.Stages, "retracted")
+	return ""
 }
 
 // alarmLine names the most urgent of the alarms without a key, and its command.

@@ -424,6 +424,7 @@ func (s *Screen) detailLines(ctx context.Context) []string {
 		items = append(items, &list[i])
 	}
 	err = cmp.Or(err, s.Reader().MarkRetracted(ctx, items...))
+	p.Brief = true
 	p.WriteEntry(s.Documents, s.chosen.view, s.chosen.st, s.chosen.body)
 	p.Line()
 	for i := range list {

@@ -26,6 +26,7 @@ func (s *Screen) acknowledgementPages() []string {
 	}
 	var out strings.Builder
 	p := s.newPrinter(&out)
+	p.Brief = true
 	p.WriteSaid(&s.chosen.st.Header, s.chosen.body)
 	p.Line()
 	p.Line(s.acknowledgementSentence())

@@ -93,9 +93,10 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	s.foldCorrections(ctx, a, waiting, last)
 	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
 		for i := range list {
-			history.DescribeTask(&list[i])
+			history.DescribeTask(&list[i], status.Clock)
 		}
 	}
+	slices.SortStableFunc(a.Tasks, func(x, y view.Task) int { return x.Rank - y.Rank })
 	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), func(t view.Task) bool {
 		ours := t.Signer != "" || t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
 		return ours && t.Action == 0 && (t.Overdue || t.Stop || t.Urgency().IsUrgent())
@@ -122,19 +123,20 @@ func casesOfCorrections(alarms []view.Task, waiting map[hotline.CaseID][]desk.Du
 	return list
 }
 
-// foldCorrections makes one alarm of each correction, and finds what is new in a follow-up. The
+// foldCorrections makes one task of each correction, and finds what is new in a follow-up. The
 // parts of a correction whose case it cannot read now stay single.
 func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting map[hotline.CaseID][]desk.DutyView,
 	last *view.Agenda) {
 	a.Files = history.Files{}
 	reads := 0
-	for _, t := range a.Alarms {
-		if !history.NeedsCase(&t) || a.Files[*t.Case] != nil || t.Count > uint64(len(waiting[*t.Case])) ||
-			t.Count > maxAgendaReads { // a flood
+	for _, t := range slices.Concat(a.Alarms, a.Waits) {
+		if !history.NeedsCase(&t) || a.Files[*t.Case] != nil || t.Count > maxAgendaReads || // a flood
+			t.Class == hotline.DutyAcknowledge && t.Count > uint64(len(waiting[*t.Case])) {
 			continue
 		}
 		f := cmp.Or(last, a).Files[*t.Case]
-		if f == nil || slices.ContainsFunc(waiting[f.ID], func(d desk.DutyView) bool { return f.Find(d.Subject) == nil }) {
+		if f == nil || lacksSubject(f, a.Waits) ||
+			slices.ContainsFunc(waiting[f.ID], func(d desk.DutyView) bool { return f.Find(d.Subject) == nil }) {
 			if reads++; reads > maxAgendaCases {
 				continue
 			}
@@ -147,6 +149,7 @@ func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting ma
 		a.Files[f.ID] = f
 		for _, c := range f.Corrections() {
 			a.Alarms = history.FoldCorrection(a.Alarms, c, waiting[f.ID])
+			a.Waits = history.FoldAwaited(a.Waits, c)
 		}
 		for i := range a.Alarms {
 			if x := f.Find(a.Alarms[i].Subject); x != nil && a.Alarms[i].Class == hotline.DutyAcknowledge {
@@ -154,6 +157,13 @@ func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting ma
 			}
 		}
 	}
+}
+
+// lacksSubject reports whether a file is older than a statement of its case that we wait on.
+func lacksSubject(f *casefile.File, waits []view.Task) bool {
+	return slices.ContainsFunc(waits, func(t view.Task) bool {
+		return t.Class != 0 && t.Case != nil && *t.Case == f.ID && f.Find(t.Subject) == nil
+	})
 }
 
 // isNamedBy reports whether the group turns to this officer about an item. Only the group knows
@@ -240,9 +250,26 @@ func (s *Reader) addDrafts(ctx context.Context, a *view.Agenda, items map[hotlin
 		}
 		*to = append(*to, t)
 	}
-	for _, list := range []*[]view.Task{&a.Alarms, &a.Tasks, &a.Waits} {
-		*list = slices.DeleteFunc(*list, func(t view.Task) bool { return replaced[t.DutyView] })
+	for _, tasks := range []*[]view.Task{&a.Alarms, &a.Tasks, &a.Waits} {
+		*tasks = slices.DeleteFunc(*tasks, func(t view.Task) bool { return replaced[t.DutyView] })
+		*tasks = foldDraftedCorrections(*tasks, list)
 	}
+}
+
+// foldDraftedCorrections leaves one task for each correction, since its drafts are released
+// together. It is as urgent as the most urgent of them.
+func foldDraftedCorrections(tasks []view.Task, drafts []view.Draft) []view.Task {
+	for i := range drafts {
+		whole := draft.Whole(&drafts[i], drafts).Statement
+		head := slices.IndexFunc(tasks, func(t view.Task) bool { return t.Subject == whole.ID })
+		part := slices.IndexFunc(tasks, func(t view.Task) bool { return t.Subject == drafts[i].Statement.ID })
+		if head >= 0 && part >= 0 && head != part {
+			tasks[head].Precedence = min(tasks[head].Precedence, tasks[part].Precedence)
+			tasks[head].Parts = append(tasks[head].Parts, tasks[part])
+			tasks = slices.Delete(tasks, part, part+1)
+		}
+	}
+	return tasks
 }
 
 // lostAuthor returns the author of a blocked draft who can no longer sign. Its item names the

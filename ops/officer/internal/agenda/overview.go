@@ -70,10 +70,10 @@ func (s *Reader) Overview(ctx context.Context, status *desk.StatusView, last *vi
 	return o
 }
 
-// annotateTasks marks the tasks whose subject is retracted in one of the files, and reads the
-// calls for the director.
+// annotateTasks marks the tasks whose subject is retracted in one of the files, or only corrected,
+// and reads the calls for the director.
 func (s *Reader) annotateTasks(ctx context.Context, a *view.Agenda, files history.Files) {
-	calls := 0
+	calls, read := 0, history.Files{}
 	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
 		for i := range list {
 			switch t := &list[i]; {
@@ -83,6 +83,15 @@ func (s *Reader) annotateTasks(ctx context.Context, a *view.Agenda, files histor
 					subject.From = t.Header.From
 				}
 				t.Retracted = files.Retracted(subject)
+				if t.Retracted && read[*t.Case] == nil && len(read) < maxMarkedCases {
+					// After an error, the task says what the log says.
+					if c, err := s.History(ctx, *t.Case); err == nil {
+						read[*t.Case] = c.File
+					}
+				}
+				if f := read[*t.Case]; f != nil {
+					history.MarkTask(t, f)
+				}
 			case t.Item.Cause == desk.CauseDirector && t.Case != nil && calls < maxMarkedCases:
 				calls++
 				s.describeCall(ctx, t)

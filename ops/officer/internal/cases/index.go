@@ -27,6 +27,7 @@ type Index struct {
 	size  int    // number of indexed statements
 	from  uint64 // first log index of the indexed range, which ends before until
 	until uint64
+	live  []*history.Case // what Attacks has read last
 }
 
 // CaseFile indexes the statements of one case.
@@ -48,11 +49,11 @@ func (f *CaseFile) Retracted(author hotline.Party, id hotline.ID) bool {
 			about.Entries = append(about.Entries, e)
 		}
 	}
-	return about.read().Retraction(author, id) != nil
+	return about.Read().Retraction(author, id) != nil
 }
 
-// read returns the state of the case, as far as it follows without bodies.
-func (f *CaseFile) read() *casefile.File {
+// Read returns the state of the case, as far as it follows without bodies.
+func (f *CaseFile) Read() *casefile.File {
 	list := make([]casefile.Statement, len(f.Entries))
 	for i, e := range f.Entries {
 		list[i] = casefile.Statement{ID: e.ID, Re: e.re, Kind: e.Kind, From: e.from, To: *cmp.Or(e.to, new([]hotline.Party)),
@@ -273,7 +274,7 @@ func (c *Index) File(id hotline.CaseID) CaseFile {
 		return CaseFile{ID: id}
 	}
 	if f.Subject.IsZero() {
-		f.Subject = f.read().Subject().ID
+		f.Subject = f.Read().Subject().ID
 	}
 	copied := *f
 	copied.Entries, copied.Complete = slices.Clone(f.Entries), f.Complete || c.from == 0
@@ -333,7 +334,7 @@ func (c *Index) List(v casefile.Viewpoint, f CaseFilter, duties []desk.DutyView,
 	slices.SortFunc(chosen, compareNewestFirst)
 	list := CaseList{Total: len(chosen), Whole: c.begun && c.from == 0}
 	for _, file := range chosen[:min(limit, len(chosen))] {
-		list.Cases = append(list.Cases, summarize(file.read(), v, owed[file.ID]))
+		list.Cases = append(list.Cases, summarize(file.Read(), v, owed[file.ID]))
 	}
 	return list
 }
@@ -362,7 +363,7 @@ func classesOf(owed []desk.DutyView) (list []hotline.Duty) {
 // isOpen reports whether the case is open. Most cases are long over, so it remembers that.
 func (f *CaseFile) isOpen(v casefile.Viewpoint, owed []desk.DutyView) bool {
 	if !f.ended || owed != nil {
-		f.ended = f.read().Stage(v, classesOf(owed)) != casefile.Open
+		f.ended = f.Read().Stage(v, classesOf(owed)) != casefile.Open
 	}
 	return !f.ended
 }

@@ -12,9 +12,9 @@ import (
 )
 
 // nextMove returns who must act next in a case, and how. The attack comes first, and the reports
-// that can wait for days last. further holds the parties whose answer to a request that we passed
-// on is still to come.
-func nextMove(c *view.Case, self hotline.Party, further []hotline.Party) ([]hotline.Party, view.CaseAction) {
+// that can wait for days last.
+func nextMove(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party, view.CaseAction) {
+	self, further := v.Self, c.File.Further(v)
 	var stopping, confirming []hotline.Party
 	for _, w := range c.Words {
 		result := hotline.Result(0)
@@ -43,11 +43,12 @@ func nextMove(c *view.Case, self hotline.Party, further []hotline.Party) ([]hotl
 			return parties, move
 		}
 	}
-	if n := slices.IndexFunc(c.Next, func(a view.CaseAction) bool { return a.Do != "duty" && a.Form != 0 }); n >= 0 {
-		return []hotline.Party{self}, view.CaseAction{Do: "form", Form: c.Next[n].Form}
+	steps := c.File.AllSteps(v)
+	if n := slices.IndexFunc(steps, func(s casefile.Step) bool { return s.Form != 0 }); n >= 0 {
+		return []hotline.Party{self}, view.CaseAction{Do: "form", Form: steps[n].Form}
 	}
-	if len(c.Awaited) > 0 {
-		d := &c.Awaited[0].Duty
+	if len(steps) > 0 {
+		d := &desk.DutyView{Class: steps[0].Duty, Peer: steps[0].Party}
 		return []hotline.Party{d.Peer}, view.CaseAction{Do: "duty", Duty: d}
 	}
 	return owing(c.Owed, self)

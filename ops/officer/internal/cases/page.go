@@ -61,6 +61,9 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	if c.Linked, err = s.LinkedCases(ctx, past); err != nil {
 		return nil, err
 	}
+	if err := s.addTrail(ctx, c); err != nil {
+		return nil, err
+	}
 	all := withDecidingEntries(&c.Conversation, past)
 	if status.Drafts > 0 {
 		// Ignore errors: an officer who may not see drafts gets none, and the agenda reports
@@ -76,11 +79,26 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 	if c.Questions, err = s.countQuestionsIn(ctx, &c.Conversation, all); err != nil {
 		return nil, err
 	}
-	if err := s.addNextActions(ctx, c, past, all); err != nil {
-		return nil, err
-	}
+	s.addNextActions(c, past, all)
 	s.offerOptionalForms(c, all)
 	return c, nil
+}
+
+// addTrail reads the case whose request c passes on, and those that pass on one of its own.
+func (s *Reader) addTrail(ctx context.Context, c *view.Case) error {
+	c.TrailTLP = c.TLP
+	linked := slices.DeleteFunc(slices.Clone(c.Linked), func(l view.LinkedCase) bool {
+		return l.How != "passes-on" && l.How != "passed-on"
+	})
+	for _, l := range linked[:min(len(linked), query.MaxRequestSteps)] {
+		other, err := s.History(ctx, l.ID)
+		if err != nil {
+			return err
+		}
+		c.Trail = append(c.Trail, other.File)
+		c.TrailTLP = hotline.StrictestTLP(c.TrailTLP, other.StrictestLabel())
+	}
+	return nil
 }
 
 // unwarned returns our open duties to alert, once for each party that has neither an alert nor a
@@ -164,108 +182,6 @@ func rankByIncidentDetail(e *view.Entry) int {
 	return 4
 }
 
-// milestonesOf returns the usual course of a case, and how far the case has come.
-func milestonesOf(c *view.Case, all []*view.Entry) (list []view.Milestone) {
-	first := func(matches func(h *hotline.Header) bool) *view.Entry {
-		for _, e := range all {
-			if matches(&e.Header) && (!e.Retracted || c.State == view.CaseRetracted) {
-				return e
-			}
-		}
-		return nil
-	}
-	ofKind := func(kinds ...hotline.Kind) *view.Entry {
-		return first(func(h *hotline.Header) bool { return slices.Contains(kinds, h.Kind) })
-	}
-	add := func(name string, e *view.Entry) {
-		list = append(list, view.Milestone{Name: name})
-		if e != nil {
-			list[len(list)-1].Reached = e.Time()
-		}
-	}
-	detection, alert := ofKind(hotline.KindDetection), ofKind(hotline.KindAlert, hotline.KindAutomaticAlert)
-	request := ofKind(hotline.KindInquiry, hotline.KindConsult, hotline.KindAssistanceRequest)
-	warns := alert != nil || detection != nil && c.State != view.CaseBelow
-	if detection != nil {
-		add("detected", detection)
-	}
-	switch {
-	case c.State == view.CaseBelow:
-		add("assessed", first(func(h *hotline.Header) bool { return h.Verdict == hotline.BelowThreshold }))
-	case warns:
-		// A correction moves neither the time of the warning nor that of its acknowledgement.
-		alerts := slices.DeleteFunc(slices.Clone(all), func(e *view.Entry) bool {
-			return alert == nil || !casefile.IsAlert(e.Header.Kind)
-		})
-		add("warned", cmp.Or(alerts...))
-		add("acknowledged", acknowledgedByAll(c, all, alerts...))
-	}
-	if request != nil {
-		add("asked", request)
-		if !warns {
-			add("acknowledged", acknowledgedByAll(c, all, request))
-		}
-		add("answered", first(func(h *hotline.Header) bool {
-			return h.Re != nil && *h.Re == request.ID && h.Disposition != 0 && h.Disposition.Concludes()
-		}))
-		if len(request.Header.Requests) > 0 {
-			add("confirmed", first(func(h *hotline.Header) bool {
-				return h.Confirms == hotline.TrafficEnded && c.Continues == nil
-			}))
-		}
-	}
-	if warns {
-		final := ofKind(hotline.KindFinal)
-		if slices.ContainsFunc(c.Owed, func(d desk.DutyView) bool { return d.Class.FulfilledBy() == hotline.KindFinal }) {
-			final = nil // another addressee has not had one
-		}
-		add("final", final)
-		add("closed", nil)
-	}
-	return endMilestonesIfClosed(c, list)
-}
-
-// acknowledgedByAll returns the acknowledgement with which every addressee had one of some
-// statements, or nil. Of another party's addressees we see only ourselves.
-func acknowledgedByAll(c *view.Case, all []*view.Entry, sent ...*view.Entry) (last *view.Entry) {
-	for _, e := range sent {
-		for _, to := range e.Header.To {
-			if !e.Ours && slices.Contains(c.Parties, to) || e.Retracted && c.State != view.CaseRetracted {
-				continue
-			}
-			n := slices.IndexFunc(all, func(x *view.Entry) bool {
-				return x.Header.Kind == hotline.KindAcknowledgement && x.Header.From == to &&
-					slices.ContainsFunc(sent, func(y *view.Entry) bool { return y.ID == *x.Header.Re })
-			})
-			if n < 0 {
-				return nil
-			}
-			if last == nil || all[n].Time() > last.Time() {
-				last = all[n]
-			}
-		}
-	}
-	return last
-}
-
-// endMilestonesIfClosed removes the milestones that a closed or retracted case will never reach,
-// and adds its end.
-func endMilestonesIfClosed(c *view.Case, list []view.Milestone) []view.Milestone {
-	if c.State != view.CaseClosed && c.State != view.CaseRetracted || list == nil {
-		return list
-	}
-	end := view.Milestone{Name: string(c.State), Reached: c.Changed}
-	if all := c.File.Retractions(); c.State == view.CaseRetracted {
-		end.Reached = all[len(all)-1].Time
-	}
-	for _, e := range c.Entries {
-		if c.State == view.CaseClosed && e.Header.Kind == hotline.KindFinal && len(e.ReadBy) > 0 {
-			end.Reached = e.ReadBy[len(e.ReadBy)-1].Time()
-		}
-	}
-	return append(slices.DeleteFunc(list, func(m view.Milestone) bool { return m.Reached == 0 }), end)
-}
-
 // countQuestionsIn counts the positions on each question among the entries of a case.
 func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
 	all []*view.Entry) (list []view.Counted, err error) {
@@ -299,8 +215,8 @@ func (s *Reader) countQuestionsIn(ctx context.Context, page *view.Conversation,
 }
 
 // addNextActions sets what a case needs from our party: acknowledgements and releases first, then
-// answers, then reports.
-func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history.Case, all []*view.Entry) error {
+// the steps, the gravest first, then reports.
+func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.Entry) {
 	for n := range c.Owed {
 		if d := &c.Owed[n]; d.Class == hotline.DutyAcknowledge {
 			c.Next = append(c.Next, view.CaseAction{Do: "acknowledge", About: d.Subject, Party: d.Peer, Duty: d,
@@ -315,45 +231,25 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history
 		c.Next = append(c.Next, view.CaseAction{Do: "release", About: d.Statement.ID,
 			Allowed: d.Next() == s.Self.Key.ID()})
 	}
-	var onTraffic []view.CaseAction
-	for _, x := range past.File.Steps(profile.Viewpoint(&s.Profile)) {
-		action := view.CaseAction{Do: string(x.Do), Form: x.Form, About: x.About.ID, Party: x.Party}
-		switch { // the steps about inquiries follow, with their linked cases
-		case x.Form == 0:
+	v := profile.Viewpoint(&s.Profile)
+	v.Linked = c.Trail
+	c.Movers, c.Move = nextMove(&c.CaseSummary, v)
+	for _, x := range past.File.AllSteps(v) {
+		if x.Form == 0 {
 			c.Awaited = append(c.Awaited, desk.Item{Cause: desk.Cause(x.Do),
 				DutyRow: desk.DutyRow{Duty: desk.DutyView{Class: x.Duty, Peer: x.Party}}})
-		case x.Do == casefile.Replace || x.Do == casefile.Correct:
-			s.suggestNextStatement(c, action)
-		case x.Do == casefile.LookAgain || x.Do == casefile.AwaitEnd || x.Do == casefile.ConfirmEnd:
-			onTraffic = append(onTraffic, action)
+		} else {
+			s.suggestNextStatement(c, view.CaseAction{Do: string(x.Do), Form: x.Form, About: x.About.ID, Party: x.Party})
 		}
-	}
-	var further []hotline.Party // to whom we have passed on a request
-	looked := 0
-	for _, e := range slices.Backward(all) {
-		if len(e.Header.Requests) == 0 || e.Retracted || looked == query.MaxRequestSteps {
-			continue
-		}
-		looked++
-		r, err := s.requestsOf(ctx, &query.Inquiry{Statement: e.Statement, Case: past})
-		if err != nil && !failure.IsSingleStatementError(err) {
-			return err
-		}
-		if r != nil && r.Next != nil && r.Next.Form != 0 {
-			s.suggestNextStatement(c, view.CaseAction{Do: r.Next.Do, Form: r.Next.Form, About: r.Next.About,
-				Party: r.Next.Party})
-		} else if r != nil && r.Next != nil && !e.Ours {
-			further = append(further, r.Next.Party)
-		}
-	}
-	for _, action := range onTraffic { // unless a linked case has given a more exact step
-		s.suggestNextStatement(c, action)
 	}
 	for _, q := range c.Questions {
 		if s.Time() < q.Count.Closes && !slices.ContainsFunc(all, func(e *view.Entry) bool {
 			return e.Ours && !e.Retracted && e.Header.Kind.IsPosition()
 		}) {
 			s.suggestNextStatement(c, view.CaseAction{Do: "position", Form: hotline.KindPosition, About: q.ID, Party: q.From})
+			if c.Movers == nil {
+				c.Movers, c.Move = []hotline.Party{v.Self}, view.CaseAction{Do: "form", Form: hotline.KindPosition}
+			}
 		}
 	}
 	for n := range c.Owed {
@@ -365,12 +261,10 @@ func (s *Reader) addNextActions(ctx context.Context, c *view.Case, past *history
 			s.suggestNextStatement(c, action)
 		}
 	}
-	c.Movers, c.Move = nextMove(c, s.Party(), further)
-	return nil
 }
 
-// suggestNextStatement adds an action to c.Next, unless a waiting draft already covers it. If
-// c.Next has an action with the same form and subject, that action only gains the duty.
+// suggestNextStatement adds an action to c.Next, unless a waiting draft already covers it. A duty
+// joins an action with the same form and subject, if there is one.
 func (s *Reader) suggestNextStatement(c *view.Case, action view.CaseAction) {
 	if slices.ContainsFunc(c.Drafts, func(d view.Draft) bool {
 		to := d.Whole().Header.To
@@ -379,7 +273,7 @@ func (s *Reader) suggestNextStatement(c *view.Case, action view.CaseAction) {
 		return
 	}
 	for n := range c.Next {
-		if x := &c.Next[n]; x.Form == action.Form && x.About == action.About {
+		if x := &c.Next[n]; x.Form == action.Form && x.About == action.About && (action.Duty != nil || action.Form != hotline.KindText) {
 			if x.Duty == nil && x.Do != string(casefile.Correct) {
 				x.Duty = action.Duty
 			}

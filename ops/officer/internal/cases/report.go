@@ -46,9 +46,9 @@ func (s *Reporter) CaseReport(ctx context.Context, id hotline.CaseID, notes bool
 	}
 	a := s.Now.Agenda(ctx, status, nil)
 	for i := range a.Alarms {
-		t := &a.Alarms[i]
-		t.Retracted = t.ShowsRetraction() && t.Count == 1 &&
-			slices.ContainsFunc(c.Entries, func(e *view.Entry) bool { return e.ID == t.Subject && e.Retracted })
+		if t := &a.Alarms[i]; t.ShowsRetraction() && t.Count == 1 {
+			history.MarkTask(t, c.File)
+		}
 	}
 	return r, s.finishReport(ctx, r, a, func(t *view.Task) bool { return belongsTo(c, &t.DutyView) })
 }

@@ -38,10 +38,16 @@ func Command(s *casefile.Step) string {
 	return "hotline show " + id
 }
 
-// NeedsCase reports whether an alarm may be about a follow-up or a part of a correction, so that
+// NeedsCase reports whether a task may be about a follow-up or a part of a correction, so that
 // its case is worth reading.
 func NeedsCase(t *view.Task) bool {
-	return t.Class == hotline.DutyAcknowledge && t.Case != nil && t.Header != nil &&
+	if t.Case == nil || t.Header == nil {
+		return false
+	}
+	if t.Class == hotline.DutyAwait || t.Class == hotline.DutyDeliver {
+		return t.Header.Reason == "mistaken"
+	}
+	return t.Class == hotline.DutyAcknowledge &&
 		(t.Header.Reason == "mistaken" || t.Header.Kind == hotline.KindSupplement ||
 			t.Count > 1 && casefile.IsReport(t.Header.Kind))
 }
@@ -78,8 +84,36 @@ func FoldCorrection(alarms []view.Task, c *casefile.Correction, waiting []desk.D
 	return list
 }
 
-// DescribeTask adds to a task what follows from the header of its subject.
-func DescribeTask(t *view.Task) {
+// FoldAwaited leaves one row while we wait for a peer to receive or acknowledge a correction: that
+// of the part which is due first.
+func FoldAwaited(waits []view.Task, c *casefile.Correction) (list []view.Task) {
+	for _, t := range waits {
+		awaited := (t.Class == hotline.DutyAwait || t.Class == hotline.DutyDeliver) && t.Count == 1
+		if awaited && slices.ContainsFunc(c.Parts(), func(x *casefile.Statement) bool { return x.ID == t.Subject }) {
+			t.Correction = c
+			n := slices.IndexFunc(list, func(x view.Task) bool { return x.Correction == c && x.Peer == t.Peer && x.Seat == t.Seat })
+			if n >= 0 {
+				one := &list[n]
+				if t.Deadline < one.Deadline {
+					*one, t = t, *one
+				}
+				one.Parts = append(append(one.Parts, t.Parts...), t)
+				continue
+			}
+		}
+		list = append(list, t)
+	}
+	return list
+}
+
+// DescribeTask adds to a task its rank, and what follows from the header of its subject.
+func DescribeTask(t *view.Task, now hotline.Time) {
+	const hour = 3600_000
+	if casefile.Action(t.Item.Cause).Rests() {
+		t.Rank = 1
+	} else if t.Deadline > now+hour && slices.Contains(casefile.ReportDuties, t.Class) {
+		t.Rank = 2
+	}
 	if t.Header == nil {
 		return
 	}
@@ -88,5 +122,14 @@ func DescribeTask(t *view.Task) {
 	if form, _ := do.Form(); form != 0 && t.Action != 0 {
 		about := casefile.Of(&hotline.Statement{ID: t.Subject, Header: *t.Header}, 0, nil)
 		t.Command = Command(&casefile.Step{Do: do, Party: t.Peer, Form: form, About: &about})
+	}
+}
+
+// MarkTask says whether the subject of a task is retracted or corrected.
+func MarkTask(t *view.Task, f *casefile.File) {
+	if x := f.Find(t.Subject); x != nil && t.Correction == nil {
+		t.Retracted = f.Retracted(x) && !f.Stands(x)
+		t.Corrected = f.CorrectedBy(x.ID) != nil
+		t.Wrong = f.WrongIn(x)
 	}
 }

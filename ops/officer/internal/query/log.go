@@ -290,7 +290,7 @@ func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 	since = max(0, since-clockMargin)
 	request.Since = since
 	seen := 0
-	return s.Conn.ScanLog(ctx, request, func(by *desk.InboxItem) (bool, error) {
+	err := s.Conn.ScanLog(ctx, request, func(by *desk.InboxItem) (bool, error) {
 		if seen++; seen == group.SearchDepth {
 			return false, failure.Say(hotline.CodeTooLarge, "hotline send text asks the author whether it still holds",
 				"retraction-unsearched", "most", group.SearchDepth)
@@ -310,6 +310,35 @@ func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 		}
 		return by.Time >= since, nil
 	})
+	if err != nil {
+		return err
+	}
+	return s.markCorrected(ctx, items)
+}
+
+// maxCorrectedCases limits the cases that are read to tell corrections from retractions in a list.
+const maxCorrectedCases = 8
+
+// markCorrected finds the retracted reports that a correction has only replaced.
+func (s *Log) markCorrected(ctx context.Context, items []*desk.InboxItem) error {
+	files := history.Files{}
+	for _, it := range items {
+		if it.Retracted == nil || it.Case == nil || !casefile.IsReport(it.Kind) {
+			continue
+		}
+		if files[*it.Case] == nil && len(files) < maxCorrectedCases {
+			c, err := s.History(ctx, *it.Case)
+			if err != nil {
+				return err
+			}
+			files[*it.Case] = c.File
+		}
+		if f := files[*it.Case]; f != nil && f.CorrectedBy(it.ID) != nil {
+			it.Retracted.Corrected = true
+			it.Retracted.Wrong = f.WrongIn(f.Find(it.ID))
+		}
+	}
+	return nil
 }
 
 const staleHint = "tell a technician: hotline ready names the cause; hotline card has the numbers to call meanwhile"

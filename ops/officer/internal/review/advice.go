@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/internal/compose"
@@ -56,6 +57,27 @@ func (x *adviser) advise() {
 		x.add(HitMarking, text)
 	}
 	x.addOnlyText()
+	x.addSealedWord()
+}
+
+// addSealedWord tells a victim that auditors will not see the phrase in its message, and what they
+// would see.
+func (x *adviser) addSealedWord() {
+	h, says := &x.Header, casefile.PhraseIn(x.Header.Kind, x.Body)
+	if h.Kind != hotline.KindText || says == 0 || x.Around.Case == nil {
+		return
+	}
+	f := x.Around.Case.File
+	for _, w := range f.Words(h.From) {
+		if w.Victim != h.From || !slices.Contains(h.To, w.To) {
+			continue
+		}
+		c := Caution{Code: SealedWord, Text: x.Text("attention.phrase-sealed")}
+		if q := f.Confirmable(w.Victim, w.To); q != nil && x.signer.Convention().Suite >= hotline.Suite3 {
+			c.Next = "auditors see this: hotline confirm " + q.ID.Short() + " --traffic " + says.String()
+		}
+		x.list = append(x.list, c)
+	}
 }
 
 // IsAlone reports whether a statement that usually takes two officers leaves with one signature.

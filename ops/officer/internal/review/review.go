@@ -58,6 +58,7 @@ const (
 	SourcesMissing Code = "sources-missing"
 	HitMarking     Code = "hit-marking"
 	OnlyText       Code = "only-text"
+	SealedWord     Code = "sealed-word"
 	Targets        Code = "targets"
 	Marking        Code = "marking"
 	LeftOut        Code = "left-out"
@@ -66,7 +67,7 @@ const (
 
 // notes lists the codes that are worth no question. A person is asked after any other.
 var notes = []Code{NotPassed, Overtaken, NoVote, LineDown, SourcesMissing, HitMarking, OnlyText, Targets, Marking,
-	LeftOut, Input}
+	LeftOut, Input, SealedWord}
 
 // Caution is one thing that a signer must read.
 type Caution struct {

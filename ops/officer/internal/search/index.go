@@ -119,6 +119,9 @@ func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
 		m.Precedence = min(m.Precedence, r.Precedence)
 		m.Parties = append(append(m.Parties, r.From), r.To...)
 	}
+	if len(file.Retractions()) > 0 {
+		m.Retracts = &file.ID
+	}
 	subject := recordsOfCase[file.Subject().Index]
 	m.Title, m.Opening = cmp.Or(subject.Title, m.Title), cmp.Or(prose.OwnWords(subject.Opening), m.Opening)
 	slices.Sort(m.Parties)
@@ -138,9 +141,26 @@ func (q Query) summarizeSearchResult(recordsOfCase []*Record) view.Match {
 	return m
 }
 
+// MarkTakenBack marks the excerpts of a match that no longer stand in its case.
+func MarkTakenBack(m *view.Match, f *casefile.File) {
+	for i := range m.Excerpts {
+		e := &m.Excerpts[i]
+		id, _ := strict.ID(e.Statement) // the index wrote it
+		if x := f.Find(id); x != nil {
+			var wrong []string
+			for _, c := range f.Corrections() { // the excerpt may be from a record or a text that lists nothing
+				values, _ := c.Wrong()
+				wrong = append(wrong, values...)
+			}
+			e.Wrong = slices.Contains(wrong, e.Match) || slices.Contains(wrong, e.Before+e.Match+e.After)
+			e.Retracted = !f.Stands(x)
+		}
+	}
+}
+
 // fileOf returns the state of the records of one case. Index is the place among the records.
 func fileOf(records []*Record) *casefile.File {
-	_, opener, _ := strings.Cut(records[0].Case, "/")
+	party, opener, _ := strings.Cut(records[0].Case, "/")
 	in, _ := strict.ID(opener)
 	var list []casefile.Statement
 	for i, r := range records {
@@ -148,7 +168,7 @@ func fileOf(records []*Record) *casefile.File {
 		re, _ := strict.ID(r.Re)
 		list = append(list, casefile.Statement{ID: id, Re: re, Kind: r.Kind, From: r.From, Index: uint64(i)})
 	}
-	return casefile.New(hotline.CaseID{ID: in}, list)
+	return casefile.New(hotline.CaseID{Party: hotline.Party(party), ID: in}, list)
 }
 
 // excerpt returns the place where the term matches the body of a record.

@@ -14,11 +14,12 @@ const RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
 const COLOR_RULES = ["color-contrast", "link-in-text-block"]; // the only ones that a theme can break
 
 const root = process.getuid?.() === 0;
-const browser = await chromium.launch({
+const launching = {
 	executablePath: process.argv[2],
 	chromiumSandbox: !root, // Chromium refuses to start as root with its sandbox
 	args: ["--disable-gpu", "--disable-quic", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE *.localhost"],
-});
+};
+const browser = await chromium.launch(launching);
 
 const pages = new Map(); // by name
 const firefoxes = new Map(); // by the name of the page
@@ -38,7 +39,7 @@ async function open({ page: name, with: how }) {
 		await firefoxes.get(name).goto(how.url);
 		return;
 	}
-	const context = await browser.newContext({
+	const look = {
 		viewport: { width: how.width, height: how.height },
 		javaScriptEnabled: !how.no_script,
 		colorScheme: how.dark ? "dark" : "light",
@@ -46,7 +47,10 @@ async function open({ page: name, with: how }) {
 		locale: how.language || "en",
 		httpCredentials: how.password ? { username: "hotline", password: how.password } : undefined,
 		timezoneId: "UTC",
-	});
+	};
+	const context = await (how.profile
+		? chromium.launchPersistentContext(how.profile, { ...launching, ...look, executablePath: how.program })
+		: browser.newContext(look));
 	context.setDefaultTimeout(PATIENCE);
 	const page = await context.newPage();
 	page.faults = [];
@@ -161,5 +165,5 @@ async function answer(line) {
 for await (const line of createInterface({ input: process.stdin })) {
 	answer(line);
 }
+await Promise.all([...pages.keys(), ...firefoxes.keys()].map(close));
 await browser.close();
-await Promise.all([...firefoxes.keys()].map(close));

@@ -1,0 +1,124 @@
+package browser_test
+
+import (
+	"bytes"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/testnet/browser"
+)
+
+// belowTheFold returns those of some selectors whose first element ends outside the first screen.
+const belowTheFold = `%s.filter((s) => !(document.querySelector(s)?.getBoundingClientRect().bottom + scrollY <= innerHeight))`
+
+// Promise: in a case of over 20 statements, the next action is on the first screen of a laptop and
+// of a telephone, also in Arabic. The form to correct an address opens in sight.
+func (b *bed) busyCase(t *testing.T) {
+	alert := b.warn("XB", "health", "ddos", "Flood on a patient portal", "198.51.100.21", "198.51.100.22")
+	asked := b.send("XB", "XA", "inquire", "--to", "XA", "--case", alert, "--request", "stop", "--question", "When will it stop?")
+	b.send("XA", "XB", "reply", asked, "--outcome", "stop=done")
+	for n := range 5 {
+		b.says("XB", alert, fmt.Sprintf("Server %d of the portal is still unreachable.", n+1))
+	}
+	b.acknowledged("XA", b.hotline("XB-O1", "confirm", asked, "--traffic", "continues"))
+	for _, officer := range []string{"XA-O1", "XB-O1"} {
+		p := b.enter(t, officer, b.console(officer), browser.Look{})
+		const row = `#attacks li:has(.continues) a:has-text("Flood on a patient portal")`
+		p.see(row)
+		path, err := p.Attribute(row, "href")
+		p.must(err)
+		action := map[string]string{"XA-O1": `"#next .button"`, "XB-O1": `".victim [value=ended]"`}[officer]
+		for _, l := range []codebook.Language{codebook.Arabic, codebook.English} {
+			p.read(l)
+			for width, wanted := range map[int]string{390: "[" + action + "]", 1366: "[" + action + `, "#send"]`} {
+				name := fmt.Sprintf("busy-%s-%s-%d", officer, l, width)
+				p.must(p.Size(width, 768))
+				p.open("/")
+				p.picture(name + "-now")
+				p.open(path)
+				p.see(fmt.Sprintf("#timeline:%s([open])", map[int]string{390: "not", 1366: "is"}[width]))
+				if hidden := eval[[]string](p, fmt.Sprintf(belowTheFold, wanted)); len(hidden) > 0 {
+					t.Errorf("%s: not on the first screen: %q", name, hidden)
+				}
+				if *screens != "" {
+					p.inspect(name)
+				}
+			}
+		}
+		if officer == "XA-O1" {
+			p.click("#correct-address")
+			p.see("#report:focus")
+			if top := eval[float64](p, `document.getElementById('report').getBoundingClientRect().top`); top < 0 || top > 700 {
+				t.Errorf("the form to correct begins at %v pixels", top)
+			}
+			p.picture("busy-correct")
+		}
+		p.sound()
+	}
+	b.acknowledged("XA", b.hotline("XB-O1", "confirm", asked, "--traffic", "ended"))
+}
+
+// Promise: after RED words were read, and typed into every field, the browser's profile has none of
+// them. The headless shell keeps no history or sessions, so this takes the whole browser.
+func (b *bed) profileKeepsNothing(t *testing.T) {
+	program, err := exec.LookPath("chromium")
+	if err != nil {
+		t.Skip(err)
+	}
+	const secret = "Quixotry"
+	id := b.send("XA", "XB", "inquire", "--to", "XB", "--tlp", "RED", "--title", secret+"Title", "--question", secret+"Question")
+	profile, path := t.TempDir(), "/case/hotline/XA/"+id
+	p := b.enter(t, "XB-O1", b.console("XB-O1"), browser.Look{Profile: profile, Program: program})
+	typeEverywhere := func(word string) {
+		p.must(p.Eval(`document.querySelectorAll('details').forEach((e) => { e.open = true; })`, nil))
+		const fields = `:is(textarea, input:is(:not([type]), [type=text], [type=search]))`
+		for n := range eval[int](p, `document.querySelectorAll('`+fields+`').length`) {
+			if eval[bool](p, fmt.Sprintf(`((e) => (e?.focus(), document.activeElement === e))(document.querySelectorAll('%s')[%d])`, fields, n)) {
+				p.must(p.Type(secret + word))
+			}
+		}
+	}
+	for _, place := range []string{"/write/hotline/inquiry", "/state/hotline/XA", "/shift", path} {
+		p.open(place)
+		typeEverywhere("Typed")
+	}
+	p.see(`h1:has-text("` + secret + `Title")`)
+	if title := eval[string](p, "document.title"); !strings.Contains(title, "XB-O1 · XB") {
+		t.Errorf("the tab's title is %q", title)
+	}
+	p.click("#search")
+	p.press("Control+a")
+	p.must(p.Type(secret + "Question"))
+	p.press("Enter")
+	p.see(".matches mark")
+	p.must(p.Goto(p.origin() + "/print" + strings.TrimPrefix(path, "/case")))
+	typeEverywhere("Summary")
+	p.click("#typed button")
+	p.see(`body:has-text("` + secret + `Summary")`)
+	p.must(p.Goto(p.origin() + path))
+	typeEverywhere("Unsent")
+	p.must(p.Close())
+
+	wide := strings.Join(strings.Split(secret, ""), "\x00") // as UTF-16
+	visited := false
+	p.must(filepath.WalkDir(profile, func(name string, e fs.DirEntry, err error) error {
+		if err != nil || !e.Type().IsRegular() {
+			return err
+		}
+		data, err := os.ReadFile(name)
+		visited = visited || bytes.Contains(data, []byte(path))
+		if bytes.Contains(data, []byte(secret)) || bytes.Contains(data, []byte(wide)) {
+			t.Errorf("RED words are in %s", name)
+		}
+		return err
+	}))
+	if !visited {
+		t.Error("the profile does not even hold the addresses, so it shows nothing")
+	}
+}
