@@ -40,7 +40,7 @@ var releasedNames = map[string]int{
 	"ops/manual":             2,
 	"ops/officer":            437,
 	"ops/officer/terminal":   58,
-	"ops/officer/view":       180,
+	"ops/officer/view":       185,
 	"ops/page":               45,
 	"ops/page/kinds":         3,
 	"ops/recovery":           29,

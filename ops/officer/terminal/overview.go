@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/internal/prose"
@@ -123,7 +122,7 @@ func (p *Sheet) WriteTasks(heading string, tasks []view.Task, v *desk.StatusView
 	for i := range tasks {
 		t := &tasks[i]
 		head := "  " + p.Signed(t.Status) + " " + p.Precedence(t.Precedence) + "  " + f.TaskName(t)
-		if casefile.Action(t.Item.Cause).Rests() { // it is listed as ROUTINE, whatever its attack is
+		if t.Rank == 1 { // a step that rests is listed as ROUTINE, whatever its attack is
 			head = "  " + p.Signed(t.Status) + "  " + f.TaskName(t)
 		}
 		if t.Class == hotline.DutyAcknowledge && t.Action == 0 {

@@ -313,14 +313,14 @@ func (s *Log) MarkRetracted(ctx context.Context, items ...*desk.InboxItem) error
 	if err != nil {
 		return err
 	}
-	return s.markCorrected(ctx, items)
+	return markCorrected(ctx, s, items)
 }
 
 // maxCorrectedCases limits the cases that are read to tell corrections from retractions in a list.
 const maxCorrectedCases = 8
 
 // markCorrected finds the retracted reports that a correction has only replaced.
-func (s *Log) markCorrected(ctx context.Context, items []*desk.InboxItem) error {
+func markCorrected(ctx context.Context, s *Log, items []*desk.InboxItem) error {
 	files := history.Files{}
 	for _, it := range items {
 		if it.Retracted == nil || it.Case == nil || !casefile.IsReport(it.Kind) {
