@@ -122,6 +122,9 @@ func (t *thread) showActs(r *request, i *conventionSession, f *casefile.File) {
 		}
 		m.Retracted = !a.Stands
 		m.Corrected = f.CorrectedBy(a.ID) != nil
+		if m.Corrected { // its rows would show the wrong values unmarked
+			m.Details, m.Fields = slices.Concat(m.Fields, m.Details), nil
+		}
 		if a.Stands && casefile.IsReport(a.Kind) {
 			m.markValues(a.Statement, f.WrongIn(a.Statement), f.Added(a.Statement))
 		}

@@ -64,11 +64,20 @@ func (p threadOfCase) newStanding(r *request, i *conventionSession) (*standing, 
 		s.Victims = append(s.Victims[:maxVictimLines], r.translate("more", "count", strconv.Itoa(len(s.Victims)-maxVictimLines)))
 	}
 	s.Buttons, s.Newest = p.victimButtons(i), p.newestMessage(r)
+	if m := s.Newest; m != nil && told != nil && m.ID == told.Statement.ID && m.Text == "" {
+		s.Newest = nil // the sentence says all of it
+	}
 	picture := timeline.Of(append([]*casefile.File{p.File}, p.Trail...)...)
 	if len(picture.Acts) < 2 {
 		return s, nil
 	}
-	picture.KindName, picture.Most = r.kindName, maxTimelineActs
+	picture.Most = maxTimelineActs
+	picture.KindName = func(k hotline.Kind) string {
+		if k == hotline.KindText {
+			return r.translate("headline-message")
+		}
+		return r.kindName(k)
+	}
 	for _, e := range p.Entries {
 		for _, a := range e.Record.Item.Addressees {
 			if a.Stage == desk.StageRejected {
