@@ -1,6 +1,9 @@
 package reading
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // Promise: a sensor's record has the roles and ports that its format means, and a table that only
 // resembles one keeps its own.
@@ -84,5 +87,67 @@ func TestEmphasisedAddresses(t *testing.T) {
 	check(t, desk, [][2]string{
 		{at + "from *$A* to **$B**.", "03-14T09:26:53 A>B"},
 		{at + "$A -> 203.0.113.*", "03-14T09:26:53 A>*"},
+	})
+}
+
+// Promise: where another field changes the roles of a known format, a person is asked, and what is
+// proposed follows that field.
+func TestFormatsWhoseRolesAFieldChanges(t *testing.T) {
+	const (
+		when    = `"2026-03-14T09:26:53Z"`
+		caddy   = `{"ts":1773480413,"request":{"method":"GET","remote_port":"40112","remote_ip":`
+		traefik = `{"RequestMethod":"GET","StartUTC":` + when + `,"ClientHost":"$A","ClientPort":"40112","ClientAddr":`
+		logon   = `<Event><TimeCreated SystemTime=` + when + `/><IpAddress>$A</IpAddress><IpPort>445</IpPort>`
+		sysmon  = `{"UtcTime":` + when + `,"SourceIp":"$A","DestinationIp":"$B","SourcePort":49667,`
+		n6      = `{"time":` + when + `,"confidence":"high","address":[{"ip":"$B"}],"category":`
+		idea    = `{"DetectTime":` + when + `,"Target":[{"IP4":["$B"]}],"Source":[{"IP4":["$A"],"Spoofed":`
+	)
+	for text, want := range map[string]string{
+		caddy + `"$D","client_ip":"$A"}}`:                            "A>*",
+		traefik + `"$D:40112"}`:                                      "A>*",
+		logon + `<TargetServerName>files</TargetServerName></Event>`: "*>A:445",
+		logon + `<EventID>4648</EventID></Event>`:                    "*>A:445",
+		sysmon + `"DestinationPort":50112,"Initiated":false}`:        "A:49667>B:50112 or B:50112>A:49667",
+		sysmon + `"DestinationPort":50112,"Initiated":"false"}`:      "A:49667>B:50112 or B:50112>A:49667",
+		n6 + `"dos-victim"}`:                                         "*>B",
+		idea + `true}]}`:                                             "*>B",
+		"Initiated: false\nUtcTime: " + at + "\nSourceIp: $A\nSourcePort: 49667\nDestinationIp: $B\nDestinationPort: 50112": "A:49667>B:50112 or B:50112>A:49667",
+	} {
+		var got []string
+		for _, offer := range Offers(desk, expand.Replace(text)) {
+			got = append(got, strings.TrimPrefix(contract.Replace(offer.Rows[0].Summary()), "03-14T09:26:53 "))
+		}
+		if strings.Join(got, " or ") != want {
+			t.Errorf("%s\n got %q\nwant %s", text, got, want)
+		}
+	}
+	check(t, desk, [][2]string{
+		{caddy + `"$A","client_ip":"$A"}}`, "03-14T09:26:53 A:40112>*"},
+		{traefik + `"$A:40112"}`, "03-14T09:26:53 A:40112>*"},
+		{logon + `<EventID>4648</EventID><TargetServerName>localhost</TargetServerName></Event>`, "03-14T09:26:53 A:445>*"},
+		{sysmon + `"DestinationPort":50112,"Initiated":true}`, "03-14T09:26:53 A:49667>B:50112"},
+		{sysmon + `"DestinationPort":445,"Initiated":false}`, "03-14T09:26:53 A:49667>B:445"},
+		{n6 + `"dos-attacker"}`, "03-14T09:26:53 B>* ?a"},
+		{idea + `false}]}`, "03-14T09:26:53 A>B"},
+	})
+	// The answer is for the doubted records alone.
+	mixed := expand.Replace(n6 + `"dos-victim"}` + "\n" + n6 + `"dos-attacker"}`)
+	check(t, desk, [][2]string{{Correct(mixed, Offers(desk, mixed)[0].Correction), "03-14T09:26:53 *>B | 03-14T09:26:53 B>* ?a"}})
+}
+
+// Promise: the rarer forms of a known format give their row.
+func TestRarerFormsOfFormats(t *testing.T) {
+	const created = at + "RT_FLOW_SESSION_CREATE: session created $A/40112->$B/22 "
+	check(t, desk, [][2]string{
+		{created + "junos-ssh $A/40112->$B/22 None None 6 out trust untrust 7", ssh},
+		{created + "0x0 junos-ssh $A/40112->$B/22 0x0 source rule 1 N/A N/A 6 out trust untrust 7", ssh},
+		{created + "0x0 icmp $A/40112->$B/22 0x0 N/A N/A N/A N/A 1 out trust untrust 7", "03-14T09:26:53 ICMP A>B"},
+		{created + "0x0 icmp $A/40112->$B/22 0x0", "03-14T09:26:53 ICMP A>B"},
+		{"1,2026/03/14 09:27:00,1,GLOBALPROTECT,0,1,2026/03/14 09:26:53,v,portal-auth,login,,,bob,XA,pc,0.0.0.0,2001:db8:a::7,$C,0.0.0.0",
+			"03-14T09:26:53 2001:db8:a::7>* ?z"},
+		{`{"DetectTime":"` + at + `","Source":[{"IP4":["$A"]}],"Target":[{"IP4":["203.0.113.0/24"]}]}`,
+			"03-14T09:26:53 A>* | unused 203.0.113.0/24"},
+		{`{"DetectTime":"` + at + `","Source":[{"IP4":["$A"]}],"Target":[{"IP4":["192.0.2.0/24","$B"]}]}`,
+			"03-14T09:26:53 A>B | unused 192.0.2.0/24"},
 	})
 }

@@ -191,3 +191,19 @@ func TestForwardedRequests(t *testing.T) {
 		{start + `" 200 5 "-" "curl" "$C, $A"` + "\n#! map source=4,time=2", "03-14T09:26:53 A>*"},
 	})
 }
+
+// Promise: what a report says around its record neither adds a row nor hides one.
+func TestReportsAroundARecord(t *testing.T) {
+	check(t, desk, [][2]string{
+		{"2026 Mar 14 09:26:53 (web) $B->/var/log/secure\nMar 14 09:26:53Z web sshd[7]: Invalid user x from $A port 40112",
+			"03-14T09:26:53 A:40112>* | unused B"},
+		{"IP: $A\n\n" + at + "\nup to\n2026-03-14 09:40:00Z\n#! use 2026-03-14 09:26:53 Z", "03-14T09:26:53/03-14T09:40:00 A>* ?r"},
+		{"IP: $A\n\n" + at + "\nup to\n2026-03-14 09:40:00Z", "line 1 asked: time elsewhere"},
+		{"MIME-Version: 1.0\n\n" + sshLine + "It sent:\n\nContent-Transfer-Encoding: base64\n\nYour parcel waits, look here!", ssh},
+		{"MIME-Version: 1.0\n\n" + sshLine + "It sent:\n\nContent-Transfer-Encoding: base64\n\nMjAy\nN!!!", "line 1 refused: mail"},
+	})
+	const dump = `['{"data": {"oids": "1.3.6.1"}, "src_ip": "$A", "dest_port": "161"}\n']`
+	if list := Offers(desk, expand.Replace(dump)); len(list) != 1 || list[0].Rows[0].Target != "" {
+		t.Errorf("%+v, want no object of SNMP as the target", list)
+	}
+}

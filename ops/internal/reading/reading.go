@@ -22,7 +22,6 @@ package reading
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"net/netip"
 	"slices"
@@ -82,31 +81,38 @@ func (r *Result) FirstOpen() *Row {
 // Read returns the observations in texts. The error is a *Problem for a line that cannot be read at
 // all, or says that a text is in no known encoding.
 func Read(c Context, texts ...string) (*Result, error) {
-	result, err := readTexts(c, texts, false)
-	if wrong, ok := errors.AsType[*Problem](err); ok && wrong.Cause == WrongMapping && wrong.Line == 0 {
-		// The script may be older than the format of its lines.
-		if again, err := readTexts(c, texts, true); err == nil {
-			return again, nil
-		}
+	result, unmatched, err := readTexts(c, texts, false)
+	if unmatched == "" {
+		return result, err
 	}
-	return result, err
+	// The script may be older than the format of its lines.
+	again, still, err := readTexts(c, texts, true)
+	switch {
+	case err == nil && (still == "" && again.Unassigned == nil || result.Unassigned == nil && again.Unassigned != nil):
+		return again, nil
+	case result.Unassigned != nil: // The mapping may be for the record that is asked about.
+		return result, nil
+	}
+	return nil, values.NewProblem(WrongMapping, unmatched)
 }
 
-func readTexts(c Context, texts []string, mappingsFirst bool) (*Result, error) {
+// readTexts takes each text through the three steps. unmatched is the first field of a script's
+// mapping that no record has.
+func readTexts(c Context, texts []string, mappingsFirst bool) (_ *Result, unmatched string, _ error) {
 	r, matched := new(Result), map[string]bool{}
 	for _, pasted := range texts {
 		text, err := split.Decode(pasted)
 		if err != nil {
-			return nil, err
+			return nil, "", err
 		}
 		doc, wrong := assign.Read(text, assign.Options{Room: split.MaxRows - len(r.Rows), MappingsFirst: mappingsFirst})
 		if wrong != nil {
-			return nil, wrong
+			return nil, "", wrong
 		}
 		doc.Remarks = doc.After(r.Remarks)
 		verdict, wrong := judge.Rows(c, doc)
 		if wrong != nil {
-			return nil, wrong
+			return nil, "", wrong
 		}
 		r.add(judged{c, doc, verdict})
 		for key, found := range doc.Matched {
@@ -114,12 +120,12 @@ func readTexts(c Context, texts []string, mappingsFirst bool) (*Result, error) {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(matched)) {
-		if !matched[key] && r.Unassigned == nil {
-			return nil, values.NewProblem(WrongMapping, key)
+		if !matched[key] {
+			unmatched = cmp.Or(unmatched, key)
 		}
 	}
 	judge.DateUndatedRows(c, r.Rows)
-	return r, nil
+	return r, unmatched, nil
 }
 
 func (r *Result) add(t judged) {

@@ -19,6 +19,7 @@ import (
 // address the source.
 func (r *Record) settleEnds(v *split.Record) (certain bool) {
 	hasSource, hasTarget, known := r.Has(field.Source), r.Has(field.Target), r.addressesOfEnds()
+	isBare := hasBareSource(v)
 	var rivals []split.Field // the fields with a further address that could be an end
 	for _, m := range v.Fields {
 		l := field.Neutral
@@ -33,7 +34,7 @@ func (r *Record) settleEnds(v *split.Record) (certain bool) {
 		case m.Kind != field.Other && m.Kind != field.Address, !known.lacksAny(m.Found):
 		case l == field.Bystander && (hasSource || !hasTarget): // Beside a target alone, "origin" may be the source.
 		case hasSource && hasTarget && l != field.ClaimsSource && l != field.ClaimsTarget:
-		case hasSource && !hasTarget && m.Kind == field.Other && (l == field.Neutral || l == field.FarEnd) && !hasBareSource(v):
+		case hasSource && !hasTarget && m.Kind == field.Other && (l == field.Neutral || l == field.FarEnd) && !isBare:
 		default:
 			rivals = append(rivals, m)
 		}
@@ -45,7 +46,7 @@ func (r *Record) settleEnds(v *split.Record) (certain bool) {
 	}
 	if hasSource || hasTarget {
 		// Collectors of logs call the sender of the log "source".
-		if !hasTarget && hasBareSource(v) && v.Table && v.Index("message") >= 0 {
+		if !hasTarget && isBare && v.Table && v.Index("message") >= 0 {
 			return false
 		}
 		r.spare, r.Plain = append(r.spare, r.Plain...), nil

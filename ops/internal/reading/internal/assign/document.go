@@ -31,13 +31,14 @@ type Document struct {
 
 // Prose is what the text around the records says about their zone, their day or their time.
 type Prose struct {
-	Zones      []LineZone
-	Stamps     []LineStamp
-	UnreadDate string          // what may be the day of the records, and was not understood
-	UnreadZone string          // the same for their zone
-	Unreadable *values.Problem // the first sentence that cannot be read; it matters only without records
-	Way        field.Way       // the directions that belong to no record
-	Sent       values.Stamp    // when the mail was sent
+	Zones       []LineZone
+	Stamps      []LineStamp
+	UnreadDate  string          // what may be the day of the records, and was not understood
+	UnreadYears []string        // the same for their year
+	UnreadZone  string          // and for their zone
+	Unreadable  *values.Problem // the first sentence that cannot be read; it matters only without records
+	Way         field.Way       // the directions that belong to no record
+	Sent        values.Stamp    // when the mail was sent
 }
 
 // LineZone is a zone that a line names.

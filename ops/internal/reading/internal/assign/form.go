@@ -13,8 +13,12 @@ import (
 type form struct {
 	record *Record         // nil between forms
 	wrong  *values.Problem // why a mapping could not read one
+	others []split.Field   // its first lines that have no place in a row
 	isXARF bool
 }
+
+// maxOthers limits form.others.
+const maxOthers = 64
 
 // readPair adds a line to the form, and reports whether it belongs to one.
 func (d *reader) readPair(p *split.Pair) (used bool, wrong *values.Problem) {
@@ -25,6 +29,9 @@ func (d *reader) readPair(p *split.Pair) (used bool, wrong *values.Problem) {
 		d.addToForm(x) // as in "Gateway: 198.51.100.1"
 		return true, nil
 	} else if f == field.Other || value == "" || f.IsAddress() && !x.Whole {
+		if len(d.form.others) < maxOthers {
+			d.form.others = append(d.form.others, x)
+		}
 		return false, nil
 	}
 	if x.HasAddress() && (f == field.Label || f == field.Flags || f == field.TCPFlags) {
@@ -81,6 +88,7 @@ func (d *reader) endForm() {
 	}
 	d.form.record = nil
 	v := r.fields
+	v.Extras, d.form.others = d.form.others, nil
 	var lines []string
 	var found []values.Mention
 	for _, m := range v.Fields {
@@ -94,7 +102,7 @@ func (d *reader) endForm() {
 		isList := len(r.Sources)+len(r.Targets) == 0 && len(r.Plain) == len(found)
 		// Beside records, "Host: 203.0.113.60" is a header of a request or names who reports.
 		r.Text, r.Prose = v.Text, !r.First.HasClock && (!r.HasAddress() || isList && len(found) == 1 && v.Get("host") != "")
-		r.Unassigned = r.Unassigned || !isList && !r.settleEnds(v)
+		r.Unassigned = r.Unassigned || isDoubted(v) || !isList && !r.settleEnds(v)
 		d.keep(r)
 		for _, m := range v.Fields {
 			if m.Kind == field.Other && !r.Unassigned {

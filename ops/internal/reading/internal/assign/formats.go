@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading/internal/field"
+	"example.org/hotline/ops/internal/reading/internal/scan"
 	"example.org/hotline/ops/internal/reading/internal/split"
 	"example.org/hotline/ops/internal/reading/internal/values"
 )
@@ -20,6 +21,40 @@ type namedFormat struct {
 	roles string
 	// eitherWay is set if the format logs requests and answers alike.
 	eitherWay bool
+	// unless reports whether another field of a record puts its roles in doubt. A person is then
+	// asked, and likely has the ends and ports to propose, if any.
+	unless func(get lookup) bool
+	likely string
+}
+
+// lookup returns the value of a record's field, or "".
+type lookup func(name string) string
+
+// fieldIs returns the test whether a field has a value.
+func fieldIs(name, value string) func(lookup) bool {
+	return func(get lookup) bool { return strings.EqualFold(get(name), value) }
+}
+
+// addressesDiffer returns the test whether two fields have different addresses.
+func addressesDiffer(name, other string) func(lookup) bool {
+	return func(get lookup) bool {
+		a, _ := values.FindAddresses(get(name))
+		b, _ := values.FindAddresses(get(other))
+		return len(a) > 0 && len(b) > 0 && a[0].Addr != b[0].Addr
+	}
+}
+
+// isOutgoingLogon recognises event 4648 for a logon to another machine, whose address it then has.
+func isOutgoingLogon(get lookup) bool {
+	server := get("TargetServerName")
+	return (server != "" || get("EventID") == "4648") && !strings.EqualFold(server, "localhost")
+}
+
+// mayBeReversed recognises a connection that Sysmon's machine has accepted. Older versions call
+// that machine the source, and only a client's port that calls a service's rules this out.
+func mayBeReversed(get lookup) bool {
+	from, to := scan.Number(get("SourcePort")), scan.Number(get("DestinationPort"))
+	return strings.EqualFold(get("Initiated"), "false") && (from < values.FirstEphemeralPort || to == 0 || to >= values.FirstClientPort)
 }
 
 const (
@@ -76,8 +111,10 @@ var namedFormats = []namedFormat{
 		roles: "source=remip,source-port=remport,target=locip,target-port=locport,time=eventtime|time"},
 	{name: "Zscaler", marks: "ClientIP serverip urlcategory", roles: "source=clientpublicIP|ClientIP,target=serverip,time=datetime"},
 	{name: "Caddy", marks: "request.remote_ip request.method",
-		roles: "source=request.remote_ip,source-port=request.remote_port,time=ts"},
-	{name: "Traefik", marks: "ClientHost RequestMethod", roles: "source=ClientHost,source-port=ClientPort,time=StartUTC|time"},
+		roles:  "source=request.remote_ip,source-port=request.remote_port,time=ts",
+		unless: addressesDiffer("request.remote_ip", "request.client_ip"), likely: "source=request.client_ip"},
+	{name: "Traefik", marks: "ClientHost RequestMethod", roles: "source=ClientHost,source-port=ClientPort,time=StartUTC|time",
+		unless: addressesDiffer("ClientHost", "ClientAddr"), likely: "source=ClientHost"},
 	{name: "Cloudflare", marks: "ClientIP RayID", roles: "source=ClientIP,source-port=ClientSrcPort,time=EdgeStartTimestamp|Datetime"},
 	{name: "AWS WAF", marks: "httpRequest.clientIp webaclId", roles: "source=httpRequest.clientIp,time=timestamp"},
 	{name: "Cowrie", marks: "src_ip eventid session sensor", roles: "source=src_ip,time=timestamp"},
@@ -93,14 +130,18 @@ var namedFormats = []namedFormat{
 	{name: "Okta", marks: "client.ipAddress published", roles: "source=client.ipAddress,time=published"},
 	{name: "Duo", marks: "access_device.ip factor", roles: "source=access_device.ip,time=isotimestamp|timestamp"},
 
-	{name: "Windows logons", marks: "IpAddress IpPort", roles: "source=IpAddress,source-port=IpPort"},
-	{name: "Sysmon", marks: "SourceIp DestinationIp UtcTime", roles: "source=SourceIp,target=DestinationIp,time=UtcTime"},
+	{name: "Windows logons", marks: "IpAddress IpPort", roles: "source=IpAddress,source-port=IpPort",
+		unless: isOutgoingLogon, likely: "target=IpAddress,target-port=IpPort"},
+	{name: "Sysmon", marks: "SourceIp DestinationIp UtcTime", roles: "source=SourceIp,target=DestinationIp,time=UtcTime",
+		unless: mayBeReversed},
 
 	{name: "CERT-Bund", marks: "ip asn malware timestamp",
 		roles: "source=ip,source-port=src_port,target=dst_ip,target-port=dst_port,time=timestamp"},
-	{name: "IDEA", marks: "Source.IP4 DetectTime", roles: "source=Source.IP4,target=Target.IP4,time=EventTime|DetectTime"},
+	{name: "IDEA", marks: "Source.IP4 DetectTime", roles: "source=Source.IP4,target=Target.IP4,time=EventTime|DetectTime",
+		unless: fieldIs("Source.Spoofed", "true"), likely: "target=Target.IP4,target-port=Target.Port"},
 	{name: "CERT Polska's n6", marks: "address.ip category confidence",
-		roles: "source=address.ip,source-port=sport,target=dip,target-port=dport,time=time"},
+		roles:  "source=address.ip,source-port=sport,target=dip,target-port=dport,time=time",
+		unless: fieldIs("category", "dos-victim"), likely: "target=address.ip,target-port=dport"},
 }
 
 var namedMappings = sync.OnceValue(func() (list []*mapping) {
@@ -169,9 +210,10 @@ var lineFormats = []lineFormat{
 	{name: "ASA's VPN session", sign: "> IP <", pattern: groups(`Group <[^>]*> User <.*> IP <{source}>(?P<aside>.*)`)},
 	{name: "Ivanti Connect Secure", sign: " - [", pattern: groups(`(?P<time>\d{4}-\d\d-\d\d [\d:]+) - [\w.-]+ - \[{source}\] .*\)\[[^\]]*\]`)},
 	{name: "NetScaler", sign: "Client_ip ", pattern: groups(`(?:AAA|SSLVPN) LOG\w+ .* - Client_ip {source} - (?:Nat_ip [^-]* - Vserver {target} )?`)},
-	{name: "Palo Alto's GlobalProtect", sign: ",GLOBALPROTECT,", pattern: groups(`,GLOBALPROTECT,[^,]*,[^,]*,(?P<time>[^,]+),(?:{cell},){8}{source},`)},
+	{name: "Palo Alto's GlobalProtect", sign: ",GLOBALPROTECT,", pattern: groups(`,GLOBALPROTECT,[^,]*,[^,]*,(?P<time>[^,]+),(?:{cell},){8}(?:(?:0\.0\.0\.0)?,)?{source},`)},
 	{name: "Juniper SRX", sign: "RT_FLOW_SESSION_", pattern: groups(`RT_FLOW_SESSION_\w+: session \D*{source}/{source_port}->{target}/{target_port} ` +
-		`(?:0x\w+ )?\S+ (?:{nat_source}/{nat_source_port}->{nat_target}/{nat_target_port} |(?P<protocol>\d+)\()`)},
+		`(?:0x\w+ )?(?:(?P<protocol>icmp6?)|\S+) (?:{nat_source}/{nat_source_port}->{nat_target}/{nat_target_port} ` +
+		`(?:(?:0x\w+ )?(?:(?:N/A N/A |\w+ rule \S+ ){2}|\S+ \S+ )(?P<protocol>\d{1,3}) )?|(?P<protocol>\d+)\()`)},
 	{name: "Barracuda", sign: "|", pattern: groups(`: [A-Z]+\|{protocol}\|[^|]*\|{source}\|{source_port}\|[^|]*\|{target}\|{target_port}\|`)},
 	{name: "PortSentry", sign: " Host: ", pattern: groups(`^\s*(?P<time>\d{10}) - [\d/: ]+ Host: [^\s/]+/{source} Port: {target_port} {protocol} `)},
 	{name: "Cowrie's text", sign: "New connection: ", pattern: groups(`New connection: {source} \({target}\) \[session`)},

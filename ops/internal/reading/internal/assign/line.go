@@ -142,10 +142,16 @@ func (r *lineRecord) isOnlyReading(line string) bool {
 		(isList || len(r.Sources) < 2 && len(r.Targets) < 2)
 }
 
-// readSyslogHost keeps the machine that wrote a line of syslog out of its row.
+// readSyslogHost keeps the machine that wrote a line of syslog out of its row, and an agent
+// that names the file which it watches, as in "203.0.113.60->/var/log/secure".
 func (r *lineRecord) readSyslogHost(line string) {
 	i := slices.IndexFunc(r.tokens, func(t token) bool { return t.kind == addressToken })
-	if host := r.at(i); r.at(i-1).kind == stampToken && host.Port == 0 && syslogTag().MatchString(r.words[host.Mention.To:]) {
+	if i < 0 {
+		return
+	}
+	host := r.at(i)
+	if after := r.words[host.To:]; host.Port == 0 && (r.at(i-1).kind == stampToken && syslogTag().MatchString(after) ||
+		strings.HasPrefix(after, "->/")) {
 		host.kind = usedToken
 		r.setAside(line[host.Mention.From:host.Mention.To])
 	}

@@ -114,6 +114,24 @@ func formatOf(v *split.Record) (n int, within string) {
 	return -1, ""
 }
 
+// doubtedFormat returns the format of a record if another field puts its roles in doubt, or nil.
+func doubtedFormat(v *split.Record, n int, within string) *namedFormat {
+	if n < 0 || namedFormats[n].unless == nil {
+		return nil
+	}
+	extras := split.Record{Fields: v.Extras}
+	if !namedFormats[n].unless(func(name string) string { return cmp.Or(v.Get(within+name), extras.Get(within+name)) }) {
+		return nil
+	}
+	return &namedFormats[n]
+}
+
+// isDoubted reports whether a record is of a known format, and has no certain roles all the same.
+func isDoubted(v *split.Record) bool {
+	n, within := formatOf(v)
+	return doubtedFormat(v, n, within) != nil
+}
+
 func isPosition(key string) bool {
 	return strings.Trim(key[strings.LastIndexByte(key, '.')+1:], "0123456789") == ""
 }
@@ -138,6 +156,9 @@ func layoutOf(v *split.Record) string {
 		if keys = append(keys, m.Key); i > 0 && isPosition(m.Key) && !strings.ContainsAny(v.Fields[i-1].Value, "0123456789") {
 			keys = append(keys, m.Key+v.Fields[i-1].Value)
 		}
+	}
+	if isDoubted(v) { // The answer must not turn the other records of the format round.
+		keys = append(keys, "?")
 	}
 	slices.Sort(keys)
 	return scan.Key(strings.Join(keys, ","))
@@ -204,7 +225,7 @@ func (d *reader) isOverruled(line string) bool {
 
 // withParts returns the fields, and the parts of each text in them that holds an address.
 func withParts(v *split.Record, names field.Names) *split.Record {
-	all := &split.Record{Text: v.Text, Around: v.Around, Table: v.Table, Words: v.Words}
+	all := &split.Record{Text: v.Text, Around: v.Around, Table: v.Table, Words: v.Words, Extras: v.Extras}
 	if rival := rivalTime(v); rival != "" {
 		all.Add(split.NewField(headerTime, rival, field.First))
 	}

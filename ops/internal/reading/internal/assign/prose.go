@@ -2,7 +2,6 @@ package assign
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
@@ -25,6 +24,11 @@ func (d *reader) readText(line string) {
 	if len(stamps) == 0 && d.Prose.UnreadDate == "" {
 		d.Prose.UnreadDate = values.UnreadDayIn(rest)
 	}
+	if len(stamps) == 0 && (values.IsAboutTime(rest) || scan.ContainsFold(rest, "log", "year")) {
+		for _, year := range values.Years(rest) {
+			values.AddName(&d.Prose.UnreadYears, year)
+		}
+	}
 	if !d.readZoneInWords(rest) {
 		if z := values.ZoneInText(rest); z.Text != "" {
 			d.addZone(z)
@@ -46,6 +50,14 @@ func (d *reader) keepStamps(r *field.Facts, line int) {
 func (d *reader) addZone(z values.Zone) { d.Prose.Zones = append(d.Prose.Zones, LineZone{d.line, z}) }
 
 func (d *reader) addStamp(s LineStamp) {
+	if n := len(d.Prose.Stamps); n > 0 && s.First.HasClock && s.Last.IsZero() {
+		// The end of a period may stand two lines below its start.
+		start := &d.Prose.Stamps[n-1]
+		if start.First.HasClock && start.Last.IsZero() && start.Line == s.Line-2 && field.JoinsPeriod(d.Lines[start.Line]) {
+			start.Last = s.First
+			return
+		}
+	}
 	name, _, isValue := strings.Cut(d.Lines[s.Line-1], ": ")
 	s.OfOther = isValue && s.Day.Year != 0 && strings.Count(name, " ") <= 2 && field.Named(name) != field.First
 	d.Prose.Stamps = append(d.Prose.Stamps, s)
@@ -58,8 +70,10 @@ func (d *reader) readAside(p split.Part) {
 	}
 	for line := p.Line; line <= p.Last; line++ {
 		d.NoteUnusedAddresses(d.Lines[line-1])
-		d.Skip(line)
 		d.Asides[line] = true
+		if p.Shape != split.MailHeader { // Nobody expects a row of those.
+			d.Skip(line)
+		}
 	}
 }
 
@@ -70,58 +84,4 @@ func (d *reader) readTimeOfSending(header string) {
 		!scan.HasPrefixFold(header, "subject") {
 		d.Prose.Sent = stamps[0]
 	}
-}
-
-var (
-	// zonesByName have the name of a zone as their group.
-	zonesByName = []lazy.Pattern{
-		lazy.Regexp(`(?i:time ?zone|zeitzone|fuseau horaire|zona horaria)(?: is| ist| est| es| of)?[ :=]+` + properName),
-		lazy.Regexp(properName + `[ -](?i:time ?zone|zeitzone)`),
-		lazy.Regexp(`(?i:time(?:stamp)?s? (?:is|are) (?:in )?(?:our )?)([A-Z][A-Z()/]{2,}[A-Z]|local\b)`),
-	}
-	// placeBeforeTime counts only with a city, since any word may come before "time".
-	placeBeforeTime = lazy.Regexp(properName + ` (?:local )?[Tt]ime\b`)
-	// bothSeasons matches the zone of central Europe with and without its summer time.
-	bothSeasons = lazy.Regexp(`CE\(S\)T|ME\(S\)Z|CES?T ?/ ?CES?T|MES?Z ?/ ?MES?Z`)
-)
-
-const (
-	properName = `(\p{Lu}\pL+(?:[ /]\p{Lu}\pL+)?)`
-	// notZones may stand where the name of a zone would.
-	notZones = "The A An Our Your My This That Its Local Server System Log Same Which What Note All Event Source Offset"
-)
-
-// maxPlaces limits the names that one text has looked up in the time zone database.
-const maxPlaces = 64
-
-// readZoneInWords reads a zone such as "Warsaw time", and reports whether it is a known one. It
-// keeps any other as unread.
-func (d *reader) readZoneInWords(text string) (known bool) {
-	if !scan.ContainsFold(text, "zon", "horaire", "time", "zeit") {
-		return false
-	} else if name := bothSeasons().FindString(text); name != "" && d.places < maxPlaces {
-		d.addZone(values.Zone{Text: name, At: values.PlaceNamed("Berlin")})
-		d.places++
-		return true
-	}
-	for i, pattern := range append(slices.Clip(zonesByName), placeBeforeTime) {
-		m := pattern().FindStringSubmatch(text)
-		if m == nil || values.ZoneInText(text).At != nil {
-			continue
-		}
-		name := m[1]
-		if first, rest, _ := strings.Cut(name, " "); scan.HasWord(notZones, first) {
-			name = rest
-		}
-		if d.places++; d.places <= maxPlaces {
-			if at := values.PlaceNamed(name); at != nil {
-				d.addZone(values.Zone{Text: name, At: at})
-				return true
-			}
-		}
-		if i < len(zonesByName) && !scan.HasWord(notZones, name) {
-			d.Prose.UnreadZone = cmp.Or(d.Prose.UnreadZone, name)
-		}
-	}
-	return false
 }

@@ -66,9 +66,28 @@ func (d *Document) Ask(r *Record, t Territory) *Question {
 	}
 	q := newQuestion(withParts(v, d.Names))
 	q.Line, q.record = r.Line, r
-	source, target := q.likelyEnds(t)
-	q.Proposed = q.withEnds(source, target)
+	n, within := formatOf(v)
+	if f := doubtedFormat(v, n, within); f != nil {
+		q.Proposed = q.withRoles(f.likely, within)
+	} else {
+		q.Proposed = q.withEnds(q.likelyEnds(t))
+	}
 	return q
+}
+
+// withRoles returns the ends and ports that a format proposes, and the likely time and protocol.
+func (q *Question) withRoles(likely, within string) Assignment {
+	a := q.withEnds(Field{}, Field{})
+	a["source-port"], a["target-port"] = "", ""
+	for pair := range strings.SplitSeq(likely, ",") {
+		role, name, _ := strings.Cut(pair, "=")
+		for _, x := range q.For(Role(role)) {
+			if split.KeyOf(x.Name) == within+split.KeyOf(name) && x.end != (values.End{}) {
+				a[Role(role)] = x.Name
+			}
+		}
+	}
+	return a
 }
 
 func newQuestion(v *split.Record) *Question {
@@ -202,7 +221,7 @@ func (q *Question) likelyPorts(source, target Field) (ofSource, ofTarget string)
 		return q.best("source-port", func(x Field) int {
 			switch isPort := scan.ContainsFold(x.label, "port") || x.named.IsPort(); {
 			case !isPort, x.Name == taken, field.LeanOf(x.label) == field.Bystander:
-			case isPosition(x.Name) && x.index == of.index+2 && of.Name != "":
+			case isPosition(x.Name) && x.index == of.index+2 && of.Name != "" && field.LeanOf(x.label) != -claim:
 				return 3 // as in "198.51.100.7 port 22"
 			case q.all.Words && named == field.TargetPort && x.end.Port == q.record.TargetPort:
 				return 3 // as in "on port 22"
@@ -324,7 +343,7 @@ func labelOf(v *split.Record, i int) string {
 			return "to"
 		case word == "" || scan.IsDigit(word[0]) || v.Fields[before].HasAddress():
 			return ""
-		case field.LeanOf(word) == field.Bystander && !scan.HasWord("via helo ehlo nat", strings.ToLower(word)):
+		case field.LeanOf(word) == field.Bystander && !scan.HasWord("via helo ehlo nat oid oids", strings.ToLower(word)):
 			return "" // It may be the name of the machine that wrote the line.
 		case !scan.HasWord(between, strings.ToLower(word)):
 			return word

@@ -3,6 +3,7 @@ package assign
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -30,6 +31,7 @@ func (d *reader) readFields(v *split.Record) *values.Problem {
 	n, within := formatOf(v)
 	if n >= 0 {
 		namedMappings()[n].apply(roles, within)
+		d.leaveOutNetworks(roles)
 		r.Packet.Alert = namedFormats[n].eitherWay
 	} else {
 		keepNear(roles, roles.First(field.Source), roles.First(field.Target))
@@ -42,7 +44,7 @@ func (d *reader) readFields(v *split.Record) *values.Problem {
 	switch {
 	case !r.HasAddress() && (!slices.ContainsFunc(v.Fields, split.Field.HasAddress) || hasEmptyEnds(v)):
 		d.Skip(d.line)
-	case !certain, n < 0 && !r.ByFormat && (!r.settleEnds(roles) || rivalTime(roles) != ""),
+	case !certain, doubtedFormat(v, n, within) != nil, n < 0 && !r.ByFormat && (!r.settleEnds(roles) || rivalTime(roles) != ""),
 		!r.settleTime(roles, n >= 0), r.hasRivalAround(v.Around):
 		d.add(&Record{Named: true, fields: v, Unassigned: true}, v.Text)
 		return nil
@@ -65,6 +67,24 @@ func (d *reader) readFields(v *split.Record) *values.Problem {
 		}
 	}
 	return nil
+}
+
+// leaveOutNetworks lists the networks among the targets of a record that has a source. A row has
+// no place for them.
+func (d *reader) leaveOutNetworks(v *split.Record) {
+	i := v.First(field.Target)
+	if i < 0 || v.First(field.Source) < 0 || !strings.Contains(v.Fields[i].Value, "/") {
+		return
+	}
+	var hosts []string
+	for target := range strings.FieldsSeq(v.Fields[i].Value) {
+		if network, err := netip.ParsePrefix(target); err == nil && !network.IsSingleIP() && network == network.Masked() {
+			values.AddName(&d.Unused, target)
+		} else {
+			hosts = append(hosts, target)
+		}
+	}
+	v.Fields[i].Value = strings.Join(hosts, " ")
 }
 
 // readMapped adds a record by a person's mapping, and reports whether there is one for it.

@@ -211,15 +211,18 @@ func (r *Facts) AddStamps(line string, stamps []values.Stamp) (unused []string) 
 	return unused
 }
 
-var periodGap = lazy.Regexp(`(?i)^\s*(?:[-–—/~]|\.\.|to|until|till|through|and|bis|à|et|до)\s*` +
+var periodGap = lazy.Regexp(`(?i)^\s*(?:[-–—/~]|\.\.|(?:up )?to|until|till|through|and|bis|à|et|до)\s*` +
 	`(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? )?$`)
+
+// JoinsPeriod reports whether the text between two times makes a period of them.
+func JoinsPeriod(gap string) bool { return periodGap().MatchString(gap) }
 
 // endsPeriod reports whether the second of two times is the end of the first. Without a word
 // between them it may be a duration, or the time of another machine.
 func endsPeriod(first, second values.Stamp, line string) bool {
 	gap := line[first.To:second.From]
 	switch {
-	case periodGap().MatchString(gap):
+	case JoinsPeriod(gap):
 		return true
 	case strings.Trim(gap, " \t,;|\"") != "":
 		return false

@@ -30,7 +30,7 @@ var leanings = []struct {
 }{
 	{Bystander, "sensor gateway gw device dev dvc agent observer reporter reporting collector exporter sampler router " +
 		"hop nexthop relay proxy nat xlate xlated translated tran trans mapped firewall fw mask netmask version dns " +
-		"resolver ident nas computer logsource assigned tunnel via helo ehlo edge answer answers rdata"},
+		"resolver ident nas computer logsource assigned tunnel via helo ehlo edge answer answers rdata oid oids"},
 	{ClaimsSource, "src source client cli attacker orig originator initiator caller actor offender from by sender " +
 		"forwarded xff visitor"},
 	{ClaimsTarget, "dst dest destination target victim attacked responder resp to against"},

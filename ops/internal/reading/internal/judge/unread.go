@@ -74,22 +74,48 @@ func (j *judge) zoneBeside(s values.Stamp) string {
 	return j.zoned.Zone.Text
 }
 
-// yearLike is for text in which fillers stand for the times.
-var yearLike = lazy.Regexp(`(?i)\x00[ ,]+(?:\pL+[ ,]+)?(20[0-3]\d|'\d\d)(?:$|[ ,)\]]|\.(?:$| ))|` +
-	`(?:^|[ \[(])(20[0-3]\d)[ ,\])]+(?:\pL+[ ,]+)?\x00|\byear\W{1,3}(20[0-3]\d)\b`)
-
 // unreadYear returns what speaks against the latest year for a time that has none, or "".
 func (j *judge) unreadYear(r *assign.Record, s values.Stamp) string {
-	if strings.Contains(r.Text, "20") || strings.Contains(r.Text, "'") {
-		if m := yearLike().FindStringSubmatch(withoutStamps(r)); m != nil && scan.Number(m[1]+m[2]+m[3]) <= j.Now.Year() {
-			return m[1] + m[2] + m[3]
+	at, _, _ := s.Resolve(values.DayFirst, values.Zone{}, j.latest())
+	for _, year := range append(yearsBeside(r), j.doc.Prose.UnreadYears...) {
+		if n := scan.Number(year); n != at.Year() && n <= j.Now.Year() {
+			return year
 		}
 	}
 	// The text is an old one if the record would come long after all of its dates.
-	if at, _, _ := s.Resolve(values.DayFirst, values.Zone{}, j.latest()); j.lastDate.Year != 0 && at.AddDate(0, -9, 0).After(j.lastDate.Moment()) {
+	if j.lastDate.Year != 0 && at.AddDate(0, -9, 0).After(j.lastDate.Moment()) {
 		return j.lastDate.Text
 	}
 	return ""
+}
+
+// joinedNumber matches a number that is one word with the date after it, as in 25/Mar/14.
+var joinedNumber = lazy.Regexp(`(\d+)[-/._]$`)
+
+// yearsBeside returns the numbers in a record that nothing has read, and that stand where a year
+// could: before its time, at most one word after it, or after the word "year".
+func yearsBeside(r *assign.Record) (list []string) {
+	_, text := values.FindAddresses(r.Text)
+	stamps, text, _ := values.FindStamps(text)
+	if len(stamps) == 0 {
+		return nil
+	}
+	first := stamps[0]
+	if m := joinedNumber().FindStringSubmatch(text[:first.From]); m != nil {
+		list = append(list, m[1])
+	}
+	ports := []uint16{r.SourcePort, r.TargetPort, r.Port}
+	for _, e := range slices.Concat(r.Sources, r.Targets, r.Plain) {
+		ports = append(ports, e.Port)
+	}
+	for at, year := range values.Years(text) {
+		between := strings.FieldsFunc(text[min(first.To, at):at], func(r rune) bool { return !scan.IsLetter(r) })
+		if n := len(between); (n < 2 || strings.EqualFold(between[n-1], "year")) &&
+			(year[0] == '\'' || !slices.Contains(ports, uint16(scan.Number(year)))) {
+			list = append(list, year)
+		}
+	}
+	return list
 }
 
 // yearNear returns the year that the text gives to a day or its neighbours, or 0.

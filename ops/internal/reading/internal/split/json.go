@@ -59,12 +59,17 @@ func (s *Splitter) JSON(lines []string) (p Part, n int) {
 
 // recordsOf returns the records of a flattened value. around is the text before it.
 func (s *Splitter) recordsOf(shared []Field, records [][]Field, around string) (list []*Record) {
+	hasShared := slices.ContainsFunc(shared, func(m Field) bool { return !m.isExtra })
 	for _, members := range s.inherit(shared, records) {
-		v := &Record{Around: around, HasSiblings: len(records) > 1 && len(shared) > 0}
-		v.Add(members...)
-		texts := make([]string, len(members))
-		for i, m := range members {
-			texts[i] = m.Value
+		v := &Record{Around: around, HasSiblings: len(records) > 1 && hasShared, Fields: make([]Field, 0, len(members))}
+		texts := make([]string, 0, len(members))
+		for _, m := range members {
+			if m.isExtra {
+				v.Extras = append(v.Extras, m)
+			} else {
+				v.Add(m)
+				texts = append(texts, m.Value)
+			}
 		}
 		v.Text, list = strings.Join(texts, " "), append(list, v)
 	}
@@ -120,6 +125,8 @@ func (s *Splitter) flatten(dec *jsontext.Decoder, path string, depth int) (share
 	switch token.Kind() {
 	case '"', '0':
 		return []Field{s.jsonMember(path, token.String())}, nil
+	case 't', 'f':
+		return []Field{{Key: KeyOf(path), Value: token.String(), isExtra: true}}, nil
 	case '[':
 		return s.flattenList(dec, path, depth)
 	case '{':

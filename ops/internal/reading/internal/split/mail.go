@@ -40,6 +40,8 @@ var (
 	quoteMarks  = lazy.Regexp(`(?m)^(?: {0,3}>)+ ?`)
 	nextMail    = lazy.Regexp(`(?m)^From \S+ +\w{3} \w{3} [ \d]\d \d\d:`) // in an mbox file
 	base64Lines = lazy.Regexp(`^\s*(?:[A-Za-z0-9+/]+[ \t]*(?:\n|$))*(?:[A-Za-z0-9+/]*={1,2}[ \t]*(?:\n|$))?`)
+	longBase64  = lazy.Regexp(`(?m)^[A-Za-z0-9+/=]{16,}[ \t]*$`)
+	plainWords  = lazy.Regexp(`^\s*\S+ \S+ \S`)
 	// plainField matches a field such as SRC=203.0.113.9, of which decoding would make 3.0.113.9.
 	plainField = lazy.Regexp(`[A-Za-z]=(?:[0-7]\d[\d.:]|[13-7]\d|2[1-9])`)
 	// softBreak matches an address that quoted-printable has cut in two.
@@ -211,6 +213,9 @@ func (m *mailDecoder) entity(header textproto.MIMEHeader, names []string, body s
 		return head + body, wrong
 	}
 	transfer := strings.ToLower(header.Get("Content-Transfer-Encoding"))
+	if transfer == "base64" && plainWords().MatchString(body) && !longBase64().MatchString(body) {
+		transfer, kind = "", "" // Somebody has quoted a head above the text that they saw.
+	}
 	content, after, err := decodeBody(transfer, params["charset"], body)
 	if err != nil {
 		return "", values.NewProblem(values.MailEncoding, name+" ("+strings.TrimSpace(transfer+" "+params["charset"])+")")

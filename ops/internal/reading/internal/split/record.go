@@ -24,6 +24,7 @@ type Field struct {
 	Object      string           // the part of a path in JSON that field does not account for
 	Found       []values.Mention // the addresses in the value
 	Whole       bool             // the value is nothing but those
+	isExtra     bool             // see Record.Extras
 }
 
 // Record is a record that has been split.
@@ -35,7 +36,10 @@ type Record struct {
 	Words  bool   // the fields are the words of a line
 	// HasSiblings is set for one of several objects within another, which may be the ends of one connection.
 	HasSiblings bool
-	seen        map[string]int
+	// Extras has values that can have no role, and yet change those of others: true and false in
+	// JSON, or the other lines of a form.
+	Extras []Field
+	seen   map[string]int
 }
 
 // KeyOf removes the differences between s-ip, s_ip and sIp.

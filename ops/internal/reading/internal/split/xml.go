@@ -43,11 +43,12 @@ func (s *Splitter) element(lines []string) (p Part, n int) {
 		for ; counted < in.taken; counted++ {
 			size += len(lines[counted]) + 1
 		}
-		last := lines[in.taken-1] + "\n"
+		last := lines[in.taken-1]
 		if in.taken == 1 {
-			last = first + "\n"
+			last = first
 		}
-		rest := last[max(len(last)-(size-int(dec.InputOffset())), 0):]
+		unread := max(size-int(dec.InputOffset())-len("\n"), 0)
+		rest := last[max(len(last)-unread, 0):]
 		if err == nil && strings.HasPrefix(strings.TrimSpace(rest), "<") { // Windows exports events without a line between.
 			continue
 		}

@@ -35,6 +35,10 @@ var labelPattern = lazy.Regexp(`(?i)(?:^|[^a-z])(?:tlp|traffic[ -]light[ -]proto
 // anyLabel matches what is written like a label, whatever its colour.
 var anyLabel = lazy.Regexp(`(?:^|[^A-Za-z])((?i:tlp):\pL+|TLP ?[:：] ?\p{Lu}{3,}\b)`)
 
+// numberLabel matches a label as a number. Products count the colours differently, and so do the
+// versions of one.
+var numberLabel = lazy.Regexp(`(?i)(?:^|[^a-z])tlp"? ?[:=] ?"?(\d)(?:$|[^\w.])`)
+
 var htmlTag = lazy.Regexp(`</?[A-Za-z][^<>]*>`)
 
 var colours = map[string]hotline.TLP{
@@ -103,6 +107,9 @@ func (m *Marks) readUnknownLabel(text string) {
 		if label := text[at[2]:at[3]]; Label(label) == 0 {
 			m.UnknownLabel = cmp.Or(m.UnknownLabel, scan.Shorten(label))
 		}
+	}
+	if found := numberLabel().FindStringSubmatch(text); found != nil {
+		m.UnknownLabel = cmp.Or(m.UnknownLabel, "TLP:"+found[1])
 	}
 }
 

@@ -2,6 +2,7 @@ package values
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -373,4 +374,26 @@ func UnreadDayIn(rest string) string {
 		}
 	}
 	return ""
+}
+
+var (
+	yearLike = lazy.Regexp(`(?:^|[^\pL\d<])(20[0-3]\d|'\d\d)\b([-./:]\d)?`)
+	// nameBefore matches what makes a number a part of a name, or its value: dc-2019, sshd[2025].
+	nameBefore = lazy.Regexp(`[\pL\d][-_.=\[]$`)
+)
+
+// Years yields each number that could be a year, with its place in a text without its times.
+func Years(rest string) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		if !strings.Contains(rest, "20") && !strings.Contains(rest, "'") {
+			return
+		}
+		for _, m := range yearLike().FindAllStringSubmatchIndex(rest, maxStamps) {
+			before := rest[max(m[2]-len("year="), 0):m[2]]
+			isPart := m[4] >= 0 || nameBefore().MatchString(before) && !scan.HasPrefixFold(before, "year")
+			if !isPart && !yield(m[2], rest[m[2]:m[3]]) {
+				return
+			}
+		}
+	}
 }
