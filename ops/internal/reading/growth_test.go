@@ -30,6 +30,7 @@ var syntaxes = map[string][3]string{
 	"XML on one line": {"", `<Event><src>$A</src></Event>`, ""},
 	"XML elements":    {"<a><src>$A</src>\n", "<n§>x</n§>\n", "</a>"},
 	"XML attributes":  {`<a src="$A"` + "\n", ` n§="1"` + "\n", "/>"},
+	"XML addresses":   {`<a n="1"` + "\n", ` n§="$C"` + "\n", ` src="$A"/>`},
 	"HTML":            {"<table><tr><th>src<th>dst<th>id", "<tr><td>$A<td>$B<td>§", "</table>"},
 	"mail":            {"MIME-Version: 1.0\n", "X-Hop: §\n", "\n$A -> $B"},
 	"mailbox":         {"", "From a@example Sat Mar 14 09:26:53 2026\nMIME-Version: 1.0\n\n$A -> $B:§\n", ""},
@@ -69,6 +70,20 @@ func TestWorkGrowsWithTheText(t *testing.T) {
 		t.Logf("%s: %.1f times the allocations, %.1f times the bytes", name, moreCount/count, moreBytes/bytes)
 		if moreCount > 15*count || moreBytes > 25*bytes { // Lists and maps grow in steps.
 			t.Errorf("%s: the work grows faster than the text", name)
+		}
+	}
+}
+
+// BenchmarkGrowth shows the work that allocates nothing. Compare the two sizes of each syntax.
+func BenchmarkGrowth(b *testing.B) {
+	for name, parts := range syntaxes {
+		for _, n := range []int{1500, 15_000} {
+			text := grown(parts, n)
+			b.Run(fmt.Sprint(name, "/", n), func(b *testing.B) {
+				for b.Loop() {
+					_, _ = Read(desk, text) // Some are too long, and a refusal must be quick too.
+				}
+			})
 		}
 	}
 }

@@ -196,6 +196,6 @@ func (s *Splitter) jsonMember(path, value string) Field {
 	return m
 }
 
-// memberOfFormat matches a member of JSON that only the formats of sensors have. Read as a free line, a
-// damaged record of theirs would lose its roles and its status.
+// memberOfFormat matches a member of JSON that only the formats of sensors have. Read as a free
+// line, a damaged record of theirs would lose its roles and its status.
 var memberOfFormat = lazy.Regexp(`"(?:xarf_version|classification\.type)"\s*:|"classification"\s*:\s*\{|"note"\s*:\s*"\w+::`)

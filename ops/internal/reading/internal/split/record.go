@@ -34,7 +34,8 @@ type Record struct {
 	Around string // the text outside the fields, such as a header of syslog
 	Table  bool   // a person may have named the fields
 	Words  bool   // the fields are the words of a line
-	// HasSiblings is set for one of several objects within another, which may be the ends of one connection.
+	// HasSiblings is set for one of several objects within another, which may be the ends of one
+	// connection.
 	HasSiblings bool
 	// Extras has values that can have no role, and yet change those of others: true and false in
 	// JSON, or the other lines of a form.
