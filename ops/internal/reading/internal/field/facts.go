@@ -37,6 +37,7 @@ func Fits(f Kind, value string) (bool, *values.Problem) {
 
 func (r *Facts) HasAddress() bool { return len(r.Sources)+len(r.Targets)+len(r.Plain) > 0 }
 
+// Ends returns the list for the addresses of a kind.
 func (r *Facts) Ends(f Kind) *[]values.End {
 	switch f {
 	case Source:

@@ -62,6 +62,7 @@ func WordsOfName(name string) (words []string) {
 	return words
 }
 
+// LeanOf returns what the words of a name suggest.
 func LeanOf(name string) Lean {
 	words := WordsOfName(name)
 	if scan.HasWord("host hostname host.ip origin", strings.ToLower(name)) { // Logs call their own machine so.

@@ -11,7 +11,7 @@ import (
 	"example.org/hotline/ops/internal/reading/internal/values"
 )
 
-// This file decides, for every layout, whether a packet answers one in the other direction.
+// This file has the one rule on whether a packet answers one in the other direction.
 
 // Bits has the bits of TCP's header.
 type Bits uint8

@@ -39,6 +39,7 @@ func wayOf(value string) Way {
 // directionInText matches the directions that need no field of their own to be recognised.
 var directionInText = lazy.Regexp(`(?i)\bserver[_-]to[_-]client\b|\bdirection\W{1,4}(in(?:coming|bound)|outbound)\b`)
 
+// WaysInText returns the directions that a text states outside any field.
 func WaysInText(text string) (w Way) {
 	if scan.ContainsFold(text, "direction", "client") {
 		for _, m := range directionInText().FindAllStringSubmatch(text, -1) {

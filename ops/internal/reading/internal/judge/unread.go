@@ -12,8 +12,8 @@ import (
 	"example.org/hotline/ops/internal/reading/internal/values"
 )
 
-// Unread is not absent. This file finds what a text may say about the day, the year, the zone or a
-// port in a form that was not understood. The judge then leaves the value out, and fills in nothing.
+// Unread is not absent. This file finds what a text may say about the day, the year or the zone in
+// a form that was not understood. The judge then leaves the time out, and fills in nothing.
 
 // withoutStamps returns the text of a record with fillers for its times.
 func withoutStamps(r *assign.Record) string {

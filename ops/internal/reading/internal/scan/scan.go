@@ -79,11 +79,13 @@ func Number(digits string) int {
 	return n
 }
 
+// Anchored returns a pattern that must match a whole text.
 func Anchored(expr string) lazy.Pattern { return lazy.Regexp(`^(?:` + expr + `)$`) }
 
 // MaxQuoted limits the text that a problem or a note quotes, in characters.
 const MaxQuoted = 120
 
+// Shorten trims a text, and cuts it at [MaxQuoted] characters.
 func Shorten(text string) string {
 	if runes := []rune(strings.TrimSpace(text)); len(runes) > MaxQuoted {
 		return string(runes[:MaxQuoted]) + "…"
@@ -100,6 +102,7 @@ func Key(content string) string {
 // Filler replaces the parts of a line that have been read, so that the rest keeps its place.
 const Filler = '\x00'
 
+// Blank replaces a part of a text with [Filler].
 func Blank(text []byte, from, to int) {
 	for i := from; i < to; i++ {
 		text[i] = Filler

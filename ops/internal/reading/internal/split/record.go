@@ -14,7 +14,7 @@ import (
 	"example.org/hotline/ops/internal/reading/internal/values"
 )
 
-// This file splits records into fields by their syntax. It gives them no meaning.
+// This file splits single lines into fields by their syntax.
 
 // Field is one field of a record.
 type Field struct {

@@ -107,6 +107,7 @@ func FindAddresses(text string) (list []Mention, rest string) {
 	return list, string(left)
 }
 
+// MayBeAddress is a quick test that spares most texts the search for addresses.
 func MayBeAddress(text string) bool {
 	return len(text) > 1 && (strings.Count(text, ".") > 1 || strings.Count(text, ":") > 4 ||
 		strings.Contains(text, "::") || strings.Contains(text, "*:"))
@@ -153,6 +154,7 @@ func (m *Mention) readSuffix(text string) {
 	}
 }
 
+// SetPort gives the address a port, or marks it as broken if the digits are none.
 func (m *Mention) SetPort(digits string) {
 	n, err := strconv.ParseUint(digits, 10, 16)
 	m.Port, m.Broken = uint16(n), m.Broken || err != nil
@@ -253,6 +255,7 @@ func Protocol(text string) string {
 	return text
 }
 
+// IsProtocol reports whether a word names a protocol above IP.
 func IsProtocol(word string) bool {
 	return scan.HasWord("TCP UDP ICMP ICMP6 ICMPV6 IPV6-ICMP SCTP GRE ESP AH QUIC", strings.ToUpper(word))
 }
@@ -288,12 +291,14 @@ var Mistyped = lazy.Regexp(`^\d+(?:[.,]+\d+){2,}(?::\d+)?$`)
 
 var besideAddress = lazy.Regexp(`(?i)^(?:[\x00\s,;\[\]]|and|\([^()\x00]*\)|(?:port:? ?)?\d{1,5}(?:/(?:tcp|udp))?$)*$`)
 
+// IsBesideAddresses reports whether a value has only addresses. rest is the value without them.
 func IsBesideAddresses(rest string) bool {
 	return strings.Trim(rest, "\x00") == "" || besideAddress().MatchString(rest)
 }
 
 var carrierNAT = netip.MustParsePrefix("100.64.0.0/10")
 
+// IsPrivate reports whether an address means nothing outside its own network.
 func IsPrivate(a netip.Addr) bool {
 	return a.IsPrivate() || a.IsLoopback() || a.IsLinkLocalUnicast() || carrierNAT.Contains(a)
 }

@@ -25,6 +25,7 @@ func Cell(text string) string {
 // fractions, so three digits after a dot or a comma are thousands.
 var wholeNumber = lazy.Regexp(`^\+?(\d+|[1-9]\d{0,2}(?:[,.'’\pZ]\d{3})+)(?:[.,]00?)?$`)
 
+// ParseWholeNumber reads a number of at most so many bits, as a spreadsheet may show it.
 func ParseWholeNumber(text string, bits int) (uint64, bool) {
 	n, err := strconv.ParseUint(text, 10, bits)
 	if err == nil {

@@ -70,6 +70,7 @@ func (p *Problem) Error() string {
 	}[p.Cause], p.Text)
 }
 
+// NewProblem returns a problem that quotes a text, and has no line yet.
 func NewProblem(cause Cause, text string) *Problem {
 	return &Problem{Text: scan.Shorten(text), Cause: cause}
 }

@@ -45,6 +45,7 @@ func MachineTime(text string, fallback *time.Location) (time.Time, Guess, error)
 	return time.Time{}, 0, fmt.Errorf("timestamp %q is in no known form", text)
 }
 
+// IsInRange reports whether a row can hold a time.
 func IsInRange(at time.Time) bool { return at.UnixMilli() > 0 && at.UTC().Year() <= 9999 }
 
 // CellTime reads a cell with a date and a time, which a spreadsheet may have reformatted. near,
@@ -117,6 +118,7 @@ func StampsOfCell(text string) ([]Stamp, *Problem) {
 	return stamps, nil
 }
 
+// IsTime reports whether a value is nothing but a day, a time or a period.
 func IsTime(text string) bool {
 	if len(text) < len("3:04") || len(text) > scan.MaxQuoted {
 		return false
@@ -183,4 +185,5 @@ func (s Stamp) Resolve(order DateOrder, fallback Zone, latest time.Time) (at tim
 	return at, g, open
 }
 
+// TimeOfDay matches anything that looks like hours and minutes.
 var TimeOfDay = lazy.Regexp(`\d:\d\d`)

@@ -47,6 +47,7 @@ var (
 
 var wordsAboutTime = strings.Fields("time zone tz offset date heure horaire hora zeit uhr hrs врем пояс 时间 时区 توقيت")
 
+// IsAboutTime reports whether a text has a word for times or zones.
 func IsAboutTime(text string) bool { return scan.ContainsFold(text, wordsAboutTime...) }
 
 // ZoneAtStart returns the zone with which text begins, if any.
