@@ -28,7 +28,7 @@ type checkResult struct {
 	err      error
 	exit     int
 	pinned   bool
-	reworded bool // a text or a count of a dossier is not the one that this program makes
+	reworded bool // a text or a count that came with a dossier is not verified
 }
 
 // codes returns what is wrong, the gravest first, or else "genuine". Under keys that may be

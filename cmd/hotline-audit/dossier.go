@@ -100,7 +100,7 @@ func (r *dossierFlags) runAndPrint(cmd *cobra.Command, args []string, code *int,
 		return err
 	}
 	*code, r.check, sum.Beside = sum.Exit, shown, len(r.beside)
-	r.reworded = sum.Reworded != "" || sum.Outdated || sum.OutdatedVerdicts
+	r.reworded = sum.Reworded != "" || sum.Outdated || sum.OutdatedVerdicts || sum.Beside > 0
 	return r.printSummary(cmd.OutOrStdout(), sum)
 }
 

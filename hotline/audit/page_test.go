@@ -206,8 +206,8 @@ func TestPagesOfEveryKindOfMaterial(t *testing.T) {
 	}
 }
 
-// Promise: on a page an exercise never looks real. Each case and table with a status has the sign,
-// word and class of that status alone.
+// Promise: on a page an exercise never looks real. Each case and table with a status has the word
+// and class of that status alone.
 func TestPageMarksEachStatus(t *testing.T) {
 	t.Parallel()
 	for _, status := range []hotline.Status{hotline.Actual, hotline.Exercise} {
@@ -225,7 +225,7 @@ func TestPageMarksEachStatus(t *testing.T) {
 		_, body, _ := strings.Cut(s, "</header>")
 		for _, other := range []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test} {
 			m := codebook.MarkOf(other)
-			n := strings.Count(body, fmt.Sprintf(`<span class="mark %s"><bdi>%s</bdi> %s</span>`, m.Colour, m.Sign, other))
+			n := strings.Count(body, fmt.Sprintf(`<span class="mark %s">%s</span>`, m.Colour, other))
 			if (n >= 5) != (other == status) || other != status && (n > 0 || strings.Contains(body, other.String())) {
 				t.Errorf("the page of an %s marks %d times %s", status, n, other)
 			}

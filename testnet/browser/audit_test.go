@@ -178,6 +178,7 @@ func TestAuditPageAgreesWithTheProgram(t *testing.T) {
 	eval[string](b.page, `document.forms[0].lang.value = "ar"`)
 	b.click("button")
 	b.see("#result.reworded[lang=ar][dir=rtl]")
+	b.see("iframe >> internal:control=enter-frame >> html[lang=ar] .lead")
 	b.picture("audit-reworded-ar")
 	b.accessible("audit-verdict")
 

@@ -97,7 +97,7 @@ async function check(event) {
 	}
 }
 
-function show({ exit, printed, report, banner }) {
+function show({ exit, warned, printed, report, banner }) {
 	if (!banner) return reset(`Nothing was checked. ${printed}`);
 	reset();
 	const { code, language, direction, verdict, advice, details } = JSON.parse(new TextDecoder().decode(banner));
@@ -106,7 +106,7 @@ function show({ exit, printed, report, banner }) {
 	$("verdict").textContent = verdict;
 	$("advice").replaceChildren(...advice.map((textContent) => Object.assign(document.createElement("p"), { textContent })));
 	$("details").textContent = details;
-	$("details").parentElement.open = !report; // then only the program's words give the cause
+	$("details").parentElement.open = warned; // the cause of a refusal, or files that were not read
 	$("printed").textContent = printed.replaceAll(REPORT, "the report below");
 	$("result").hidden = false;
 	if (report) {

@@ -10,7 +10,7 @@ onmessage = async ({ data: { program, given, args, temp, report, banner } }) => 
 		go.env = { TMPDIR: temp };
 		go.exit = (code) => { exit = code; };
 		await go.run(await WebAssembly.instantiate(program, go.importObject));
-		postMessage({ exit, printed: files.printed(2) + files.printed(1), report: files.get(report), banner: files.get(banner) });
+		postMessage({ exit, warned: files.printed(2) !== "", printed: files.printed(2) + files.printed(1), report: files.get(report), banner: files.get(banner) });
 	} catch (error) {
 		postMessage({ failure: error.code === "EEXIST" ? "two of the files have the same name" : String(error) });
 	}

@@ -158,8 +158,8 @@ func (p *htmlReport) loadReachedRungs() error {
 	return nil
 }
 
-// statusMark is the sign, word and colour class of a status.
-type statusMark struct{ Sign, Word, Class string }
+// statusMark is the word and colour class of a status.
+type statusMark struct{ Word, Class string }
 
 // OwnPrograms returns the parties whose logs were not replayed.
 func (p *htmlReport) OwnPrograms() (list []hotline.Party) {

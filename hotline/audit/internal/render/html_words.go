@@ -96,10 +96,9 @@ func escapeCodebookText(text string) template.HTML {
 func (w translator) statusBadge(status string) statusMark {
 	s := hotline.StatusByName(status)
 	if s == 0 {
-		return statusMark{"", "-", "none"}
+		return statusMark{"-", "none"}
 	}
-	m := codebook.MarkOf(s)
-	return statusMark{m.Sign, w.book.Status(s), m.Colour}
+	return statusMark{w.book.Status(s), codebook.MarkOf(s).Colour}
 }
 
 // renderDuration formats a duration in the report's language.
