@@ -8,6 +8,6 @@
 // There are three layers. A frame (frame.go) is one [Question] or [Answer], canonically encoded and
 // padded. The sender's [Outbox] (outbox.go) schedules deliveries and retries, and the receiver's
 // [Inbox] (inbox.go) limits the rate; both are free of I/O and take the time as an argument. The
-// [Line] (line.go, peer.go, quic.go) keeps connections to all peers open and runs the exchanges on
+// [Line] (line.go, peer.go, ask.go) keeps connections to all peers open and runs the exchanges on
 // them.
 package link

@@ -47,6 +47,16 @@ const (
 	NeedAtOnce = 3
 )
 
+// Times after which a question tries a further way to the same node (SPEC §9.6).
+const (
+	// slowAnswer is how long a connection that brings packets may leave a question unanswered. It
+	// outlasts an election at the peer.
+	slowAnswer = 3 * time.Second
+	nextDetour = 2 * SilentFirst
+	// detourTimeout allows for a narrow line at the node that carries.
+	detourTimeout = time.Minute
+)
+
 // Times and limits of connections (SPEC §9.3).
 const (
 	// HelloInterval is the time between hellos. An unanswered hello marks the node as silent.

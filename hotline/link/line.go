@@ -97,6 +97,9 @@ type Config struct {
 	// Taking, if set, reports whether this node can accept a statement now. While it cannot, peers
 	// see it as silent. Taking must not block.
 	Taking func() bool
+	// Detours, if set, returns the other ways to a peer, the most promising first. Hellos and
+	// pieces of files take none. Detours must not block.
+	Detours func(to hotline.Party) []Detour
 	// Changed, if set, is called when a path opens or closes, for Outbox.PathOpened and PathFailed.
 	// It must not block.
 	Changed func(to hotline.Party, path int, up bool)
@@ -234,53 +237,6 @@ func (l *Line) findPathByNodeName(party hotline.Party, node string) *peerNode {
 	return nil
 }
 
-// Ask sends one question to the peer's node at index path and returns the answer. It waits for a
-// free slot among the exchanges with that node (FLASH has its own slots), and times out after
-// hotline.LinkExchange, or later on a narrow line. A hotline.Refusal means that the question is
-// invalid and was not sent. After any other error it is unknown whether the peer acted on it.
-func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, q *Question) (*Answer, error) {
-	// A relay may try hundreds of parties, and must not encode its large envelope for each in vain.
-	if len(q.Envelope) != 0 {
-		if t, err := l.pathByIndex(to, path); err == nil && l.usableConn(t, true) == nil {
-			return nil, fmt.Errorf("%w: %s path %d", ErrDown, to, path)
-		}
-	}
-	out := *q
-	out.Flash = flash
-	frame, err := EncodeQuestion(&out)
-	if err != nil {
-		return nil, err
-	}
-	t, err := l.pathByIndex(to, path)
-	if err != nil {
-		return nil, err
-	}
-	timeout := hotline.LinkExchange
-	if conn := l.usableConn(t, false); conn != nil {
-		timeout = exchangeTimeout(conn, trafficClassOf(&out))
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	leave, err := t.acquireQuestionSlot(ctx, flash)
-	if err != nil {
-		return nil, err
-	}
-	defer leave()
-	conn := l.usableConn(t, len(q.Envelope) != 0 || q.File != nil)
-	if conn == nil {
-		return nil, fmt.Errorf("%w: %s path %d", ErrDown, to, path)
-	}
-	if isAwaited(q) {
-		shaper.Of(conn).BeginExchange()
-		defer shaper.Of(conn).EndExchange(true)
-	}
-	a, err := sendQuestion(ctx, conn, frame, trafficClassOf(&out))
-	if errors.Is(err, ErrAnswer) {
-		l.cfg.Host.Count(EventBadAnswer, to)
-	}
-	return a, err
-}
-
 // TransferTime returns how long this many bytes take to a peer if all its connected nodes are
 // behind narrow lines, and 0 otherwise. Callers add it to their own timeouts. ok is false if no
 // node is connected.
@@ -291,8 +247,8 @@ func (l *Line) TransferTime(to hotline.Party, bytes int) (d time.Duration, ok bo
 		return 0, false
 	}
 	for _, t := range l.peers[to].paths {
-		if conn := t.readyConn(false); conn != nil {
-			if needs := shaper.Of(conn).TransmissionTime(bytes); !ok || needs < d {
+		if conns := t.readyConns(false); len(conns) > 0 {
+			if needs := shaper.Of(conns[0].conn).TransmissionTime(bytes); !ok || needs < d {
 				d, ok = needs, true
 			}
 		}
@@ -300,13 +256,14 @@ func (l *Line) TransferTime(to hotline.Party, bytes int) (d time.Duration, ok bo
 	return min(d, maxExchange), ok
 }
 
-// Down reports whether a peer is known to be unreachable: none of its nodes is connected, and the
-// newest dial or connection to each has failed.
+// Down reports whether a peer is known to be unreachable: none of its nodes is connected, the
+// newest dial or connection to each has failed, and there is no detour.
 func (l *Line) Down(to hotline.Party) bool {
 	l.mu.Lock()
-	defer l.mu.Unlock()
 	p := l.peers[to]
-	return p != nil && !slices.ContainsFunc(p.paths, func(t *peerNode) bool { return t.up || t.lastErr == nil })
+	down := p != nil && !slices.ContainsFunc(p.paths, func(t *peerNode) bool { return t.up || t.lastErr == nil })
+	l.mu.Unlock()
+	return down && len(l.detours(to)) == 0
 }
 
 // pathByIndex returns the i-th path to a peer.
@@ -323,14 +280,6 @@ func (l *Line) pathByIndex(to hotline.Party, i int) (*peerNode, error) {
 		return nil, fmt.Errorf("%w: %s path %d", ErrDown, to, i)
 	}
 	return p.paths[i], nil
-}
-
-// usableConn returns a usable connection of a path, or nil. If needEnvelopes is set, it must be an
-// ALPN2 connection.
-func (l *Line) usableConn(t *peerNode, needEnvelopes bool) *quic.Conn {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return t.readyConn(needEnvelopes)
 }
 
 // Close closes every connection with CloseEnd and waits for all goroutines of the Line.

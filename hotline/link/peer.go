@@ -88,6 +88,8 @@ type peerNode struct {
 	// Guarded by peer.line.mu.
 	dialled  *peerConn
 	accepted *peerConn
+	// overtook is the connection that has last answered a question which the other had got first.
+	overtook *peerConn
 	up       bool
 	since    time.Time
 	lastErr  error // error of the last dial, or of the dialled connection
@@ -114,15 +116,16 @@ func (t *peerNode) acquireQuestionSlot(ctx context.Context, flash bool) (leave f
 	}
 }
 
-// readyConn returns a connection on which the peer has accepted our hello, or nil. If needEnvelopes
-// is set, it must be an ALPN2 connection. line.mu is held.
-func (t *peerNode) readyConn(needEnvelopes bool) *quic.Conn {
-	for _, c := range []*peerConn{t.dialled, t.accepted} {
-		if c != nil && c.ready && c.conn.Context().Err() == nil && (!needEnvelopes || c.supportsEnvelopes()) {
-			return c.conn
-		}
+// readyConns returns the connections on which the peer has accepted our hello, the one to try first
+// in front. If needEnvelopes is set, they must be ALPN2 connections. line.mu is held.
+func (t *peerNode) readyConns(needEnvelopes bool) []*peerConn {
+	conns := []*peerConn{t.dialled, t.accepted}
+	if t.accepted == t.overtook {
+		slices.Reverse(conns)
 	}
-	return nil
+	return slices.DeleteFunc(conns, func(c *peerConn) bool {
+		return c == nil || !c.ready || c.conn.Context().Err() != nil || needEnvelopes && !c.supportsEnvelopes()
+	})
 }
 
 // dialLoop keeps a connection to the node open until the path ends. The backoff doubles up to
@@ -229,10 +232,13 @@ func (t *peerNode) setConnReady(c *peerConn, ready bool) {
 	l := t.peer.line
 	l.mu.Lock()
 	c.ready = ready
+	if ready && !c.inbound {
+		t.overtook = nil // the dialled connection has answered a hello
+	}
 	if !ready && *t.connFieldFor(c) == c {
 		*t.connFieldFor(c) = nil
 	}
-	up := t.readyConn(false) != nil
+	up := len(t.readyConns(false)) > 0
 	changed := up != t.up
 	if changed {
 		t.up, t.since = up, time.Now()

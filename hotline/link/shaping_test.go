@@ -272,7 +272,7 @@ func TestStatementsHoldAConnectionOnItsPath(t *testing.T) {
 			}
 		}
 		u.b.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer {
-			time.Sleep(5 * time.Second)
+			time.Sleep(slowAnswer - time.Second)
 			expectIdle("before the answer", 0)
 			return &Answer{Receipt: []byte("receipt")}
 		})

@@ -23,10 +23,15 @@ import (
 type router struct {
 	simnet.PerfectRouter
 	cut atomic.Bool
+	// translate, if set, changes the addresses of each packet. One without a receiver is lost.
+	translate atomic.Pointer[func(from, to net.Addr) (net.Addr, net.Addr)]
 }
 
 func (r *router) SendPacket(p simnet.Packet) error {
-	if r.cut.Load() {
+	if translate := r.translate.Load(); translate != nil {
+		p.From, p.To = (*translate)(p.From, p.To)
+	}
+	if r.cut.Load() || p.To == nil {
 		return nil
 	}
 	return r.PerfectRouter.SendPacket(p)

@@ -144,6 +144,9 @@ func (h *commandHandler) checkAndAnchorCommand(c *ledger.Command) error {
 	if err := h.verify(c); err != nil {
 		return err
 	}
+	if err := h.checkSenderTakesPart(c); err != nil {
+		return err
+	}
 	if err := h.checkDeliverable(c); err != nil {
 		return err
 	}
@@ -208,6 +211,18 @@ func (h *commandHandler) checkBodyIsNew(c *ledger.Command) error {
 }
 
 var errIndexing = errors.New("the index is still being built")
+
+// checkSenderTakesPart refuses a statement, ours or a peer's, that nobody could answer yet.
+func (h *commandHandler) checkSenderTakesPart(c *ledger.Command) error {
+	if !slices.Contains([]ledger.CommandType{ledger.Submit, ledger.Draft, ledger.Receive, ledger.Bring}, c.Type) {
+		return nil
+	}
+	st, err := c.ParseStatement()
+	if err == nil {
+		h.store.View(func(s *ledger.State) { err = documents.CheckSenderTakesPart(s, st, h.docs.Now()) })
+	}
+	return err
+}
 
 // verify refuses a command with a bad signature or document before it costs the group a commit.
 func (h *commandHandler) verify(c *ledger.Command) error {

@@ -14,6 +14,7 @@
 //	keyring/      private keys, their rotation and destruction
 //	heads/        whether this node may sign without forking the log
 //	membership/   adds, promotes and removes nodes
+//	deputy/       other voters deliver or lead when the leader cannot
 //	composer/     statements that the group makes without an officer
 //	steady/       holds back jumps of the wall clock
 //	commands.go   the leader's checks before it proposes

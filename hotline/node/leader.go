@@ -277,12 +277,14 @@ func (l *leader) commitTimeIfDeadlinePassed(ctx context.Context) {
 	}
 	c := &ledger.Command{Type: ledger.Tick}
 	r, err := l.group.Propose(ctx, c)
+	// The log's time does not tell: a duty towards a party that has left ends without an entry.
+	next, pending := l.store.NextDeadline()
 	switch {
 	case ctx.Err() != nil:
 	case err != nil:
 		l.log.Warn("a deadline could not be committed yet", "due", due, "why", err)
 		sleep.For(ctx, group.RetryPause)
-	case r.Time < due:
+	case r.Time < due && pending && next <= due:
 		// No quorum of clocks confirms this node's time, so the deadline has to wait.
 		l.group.ReportNoClockQuorum(c)
 		sleep.For(ctx, group.RetryPause)

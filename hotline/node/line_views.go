@@ -79,3 +79,13 @@ func (b *lineStats) peerView(s *ledger.State, p link.PeerStatus) desk.PeerView {
 	}
 	return v
 }
+
+// peerViewForDesks shows the line of the group: an officer wants to know whether a statement will
+// leave, whichever node the desk has reached. The paths remain those of this node.
+func (n *Node) peerViewForDesks(s *ledger.State, p link.PeerStatus) desk.PeerView {
+	v := n.peers.lines.peerView(s, p)
+	if v.Link == desk.LinkDown && n.local.poller.HasLine(p.Party) {
+		v.Link = desk.LinkUp
+	}
+	return v
+}

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/files"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/deputy"
 	"example.org/hotline/hotline/node/internal/endpoint"
 	"example.org/hotline/hotline/node/internal/filestore"
 	"example.org/hotline/hotline/node/internal/gateway"
@@ -30,6 +31,7 @@ type peerServices struct {
 	prover    prover
 	receiver  receiver
 	deliverer deliverer
+	carrier   deputy.Carrier
 	envelopes envelopes
 	relay     relay
 	recorder  relayRecorder
@@ -56,7 +58,7 @@ func (n *Node) openGatewayAndSocket() (err error) {
 	p.line = link.New(link.Config{Party: n.docs.Party, Node: n.cfg.Node, Host: n, Witness: n,
 		Carrier: n, Keeper: n, Dialer: p.endpoint, Logger: n.log, Rate: n.cfg.Limits.PeerRate,
 		Burst: n.cfg.Limits.PeerBurst, Changed: p.deliverer.notifyPathChange, Greeted: p.lines.recordHello,
-		Taking: n.canAcceptStatements})
+		Taking: n.canAcceptStatements, Detours: p.carrier.Detours})
 	n.wirePeers()
 	return p.endpoint.Start(n.serveConn)
 }
@@ -70,6 +72,8 @@ func (n *Node) wirePeers() {
 	p.receiver = receiver{party: party, store: n.store, prover: &p.prover, log: n.log, now: n.now,
 		refused: m.refused, group: n.group,
 		documentRate: peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
+	p.carrier = deputy.Carrier{Group: n.group, Line: p.line, Log: n.log, MaySign: n.heads.MaySign,
+		CannotCarry: n.local.poller.CannotCarry}
 	relayNow := make(chan struct{}, 1)
 	p.deliverer = deliverer{store: n.store, prover: &p.prover, line: p.line, lines: p.lines, log: n.log, now: n.now,
 		docs: n.docs, roster: n.roster, group: n.group, testPaths: p.endpoint.RequestPathTest, relayNow: relayNow,

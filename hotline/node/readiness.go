@@ -29,6 +29,7 @@ func (n *Node) readinessReport() ready.Node {
 	r := ready.Node{Name: n.cfg.Node, Build: hotline.ThisBuild(), Suite: hotline.MaxSuite, Notes: true,
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.CheapKeys, r.Classical = n.keys.Cheap, n.peers.endpoint.ClassicalCallers()
+	r.Carries = n.heads.MaySign() == nil
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
 	r.FirstBackupFails, r.CertificatesEnd = n.local.backups.FirstFailure(), n.local.pager.CertificatesEnd()
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
@@ -261,6 +262,11 @@ func (n *Node) Healthy() error {
 // nothing else about our readiness.
 func (n *Node) canAcceptStatements() bool {
 	return n.isStarted() && n.Healthy() == nil && n.checkHoldsGroupKeys() == nil
+}
+
+// isFitToLead reports whether this node would keep the lead, as far as its log and keys go.
+func (n *Node) isFitToLead() bool {
+	return n.canAcceptStatements() && n.docs.NewestOwnDirectory().Node(n.cfg.Node) != nil
 }
 
 // alertDesksToSilentNodes logs the unreachable nodes of our group, and alerts the desks that watch

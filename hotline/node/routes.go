@@ -52,6 +52,10 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 		return n.peers.receiver.commitStatement(ctx, a.From, c)
 	case len(a.Clock) > 0:
 		return &group.Reply{Nonce: a.Clock, Time: n.now()}
+	case a.Carry != nil:
+		return n.peers.carrier.Carry(ctx, a.Carry)
+	case a.TakeOver:
+		return n.local.handOver.Answer(ctx)
 	case a.History != nil:
 		return n.group.ServeHistory(a.History)
 	case a.DirectoryAfter != 0:

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/node/internal/addresses"
 	"example.org/hotline/hotline/node/internal/backups"
 	"example.org/hotline/hotline/node/internal/board"
+	"example.org/hotline/hotline/node/internal/deputy"
 	"example.org/hotline/hotline/node/internal/desks"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/heartbeat"
@@ -37,6 +38,7 @@ type localServices struct {
 	pager     *pager.Pager
 	addresses *addresses.Book
 	heartbeat heartbeat.Sender
+	handOver  deputy.HandOver
 	board     *board.Board
 	sensors   sensors.Tailer
 	witness   witness.Witness
@@ -65,7 +67,9 @@ func (n *Node) openServices() (err error) {
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
 		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
-		Barrier: n.group.Barrier, CanWake: func() bool { return n.local.pager.WakesAny(n.roster.Get().Officers) }}
+		Barrier: n.group.Barrier, CanWake: n.local.pager.WakesAny}
+	n.local.handOver = deputy.HandOver{Group: n.group, Log: n.log, Now: n.now, MaySign: n.heads.MaySign,
+		CanWake: n.local.pager.WakesAny, TestWaking: n.local.pager.TestWaking, Fit: n.isFitToLead}
 	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Clock: n.clock,
 		LacksLeader: n.lacksLeader, LacksClockQuorum: n.group.LacksClockQuorum, Loss: n.newLoss(),
 		ListsLost: n.local.checker.ListsLost,
@@ -196,7 +200,7 @@ func (n *Node) initDesks() {
 			Board: n.local.board},
 		Status: &desks.Status{Party: n.docs.Party, Node: n.cfg.Node, Store: n.store, Now: n.now,
 			Member: n.group.Member, Ready: n.Ready, Cosigned: n.local.cosigned.CosignersView, Lines: n.peerLineStatuses,
-			PeerView: n.peers.lines.peerView, Roster: n.roster, Endpoint: n.peers.endpoint, Board: n.local.board},
+			PeerView: n.peerViewForDesks, Roster: n.roster, Endpoint: n.peers.endpoint, Board: n.local.board},
 		Admin: &desks.Admin{Publish: n.Publish, Commit: n.commitViaLeader, CatchUp: n.catchUpWithLeader,
 			Reports: n.local.poller.Reports},
 		Notes: &desks.Notes{Store: n.store, Keys: n.keys, Board: n.local.board, Commit: n.commitViaLeader,

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
+	"example.org/hotline/ops/config"
 	"example.org/hotline/testnet/virtual"
 )
 
@@ -25,6 +26,23 @@ type simulation struct {
 	mu      sync.Mutex
 	hosts   int
 	servers map[string]*pipeListener // by address
+	cuts    map[[2]string]bool       // by the addresses of sender and receiver
+}
+
+func (s *simulation) route(from, to *net.UDPAddr) (time.Duration, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return time.Millisecond, !s.cuts[[2]string{from.String(), to.String()}]
+}
+
+// cutOff drops all packets between one node and the nodes of a party.
+func (s *simulation) cutOff(c *config.Config, from *party) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, other := range from.cfgs {
+		s.cuts[[2]string{c.Listen, other.Listen}] = true
+		s.cuts[[2]string{other.Listen, c.Listen}] = true
+	}
 }
 
 // simulations holds the *simulation of each *testing.T that simulate has made.
@@ -38,8 +56,8 @@ func simulate(t *testing.T, test func(t *testing.T)) {
 	synctest.Test(t, func(t *testing.T) {
 		// A bubble begins in the year 2000, when no key is valid.
 		time.Sleep(time.Until(time.UnixMilli(int64(hotlinetest.Epoch)).Add(24 * time.Hour)))
-		s := &simulation{servers: map[string]*pipeListener{},
-			packets: virtual.NewPackets(func(_, _ *net.UDPAddr) (time.Duration, bool) { return time.Millisecond, true })}
+		s := &simulation{servers: map[string]*pipeListener{}, cuts: map[[2]string]bool{}}
+		s.packets = virtual.NewPackets(s.route)
 		simulations.Store(t, s)
 		t.Cleanup(func() {
 			s.packets.Close()

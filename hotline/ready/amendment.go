@@ -91,6 +91,14 @@ const (
 	maxChangeText = 2000
 )
 
+func (c *readinessChecker) checkJoined() {
+	if c.JoinsAt != 0 {
+		f := c.addFinding(notJoined, nil, "we take part only from %s: until then we cannot warn, and cannot be warned",
+			formatDate(c.JoinsAt))
+		f.Date = c.JoinsAt
+	}
+}
+
 // checkRootKey reports an amendment that has replaced our root key, until we sign with the new one.
 func (c *readinessChecker) checkRootKey() {
 	if c.RootReplacedBy != 0 {

@@ -67,6 +67,7 @@ const (
 	retiredKeyUsed    Code = "retired-key-used"
 	nodeKeyReplaced   Code = "node-key-replaced"
 	badSealingKey     Code = "bad-sealing-key"
+	notJoined         Code = "not-joined"
 )
 
 const (
@@ -176,6 +177,8 @@ var usual = map[Code]Finding{
 	noLists: {Severity: Degraded}, // the fix depends on the list
 	certificateEnds: {Severity: Soon,
 		Fix: "renew it; the node sees a server's new certificate at its daily test, and any after hotlined reload"},
+	notJoined: {Severity: Broken,
+		Fix: "nothing is to be repaired: until then, telephone other parties (CONVENTION.md, Join)"},
 	noRestart:       {Severity: Degraded, Fix: "do not stop this node until that is done and sudo hotlined check passes"},
 	KeyNotDestroyed: {Severity: Degraded, Fix: "remove the cause; the node then destroys the key by itself"},
 	AmendmentWaits: {Severity: Degraded,

@@ -49,7 +49,7 @@ func (c *readinessChecker) checkGroupHealth() {
 		(c.Convention.Observes(c.Directory.Party) || c.Convention.IsAdviser(c.Directory.Party))
 	if len(mute) > 0 && !neverPaged {
 		f := c.addFinding(NoChannel, mute,
-			"no page channel is configured on %s: while such a node leads, only an open console wakes people",
+			"no page channel is configured on %s: unless another node can take the lead, only an open console wakes people",
 			joinNames(mute))
 		if slices.Contains(mute, c.Leader) {
 			f.Severity = Broken
@@ -269,25 +269,47 @@ func (c *readinessChecker) hasPageForOnly(officers []string) bool {
 	return len(c.soleHolders(officers)) > 0
 }
 
-// checkLinesToPeers reports failed lines to other parties: first the leader's, since it sends every
-// statement, and then those of other nodes, which would matter after a change of leader.
-func (c *readinessChecker) checkLinesToPeers() {
-	carrier := c.Self
+// deliveringNodes returns the nodes over whose lines statements leave: the leader, and the voters
+// that carry for it.
+func (c *readinessChecker) deliveringNodes() []Node {
+	sender := c.Self
 	if slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.Name == c.Leader && n.Silent == 0 && !n.Unreported }) {
-		carrier = c.Leader
+		sender = c.Leader
 	}
-	byState := map[string][]string{}
-	down, proxyFails := map[hotline.Party]bool{}, false
-	for _, n := range c.Nodes {
-		if n.Name == carrier {
-			proxyFails = slices.ContainsFunc(n.Faults, func(f Finding) bool { return f.Code == ProxyFails })
-			for _, l := range n.Lines {
-				if !c.isAdviser(l.Party) {
-					byState[l.State], down[l.Party] = append(byState[l.State], string(l.Party)), true
-				}
+	carried := slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.Name == c.Leader && n.Carries })
+	return slices.DeleteFunc(slices.Clone(c.Nodes), func(n Node) bool {
+		return n.Name != sender && !(carried && n.Carries && slices.Contains(c.Voters, n.Name))
+	})
+}
+
+// brokenLines returns the lines that none of the delivering nodes has. One is down only if none of
+// them is connected.
+func (c *readinessChecker) brokenLines() map[hotline.Party]string {
+	nodes := c.deliveringNodes()
+	states, lacking := map[hotline.Party]string{}, map[hotline.Party]int{}
+	for _, n := range nodes {
+		for _, l := range n.Lines {
+			lacking[l.Party]++
+			if states[l.Party] != "silent" {
+				states[l.Party] = l.State
 			}
 		}
 	}
+	maps.DeleteFunc(states, func(p hotline.Party, _ string) bool { return lacking[p] < len(nodes) || c.isAdviser(p) })
+	return states
+}
+
+// checkLinesToPeers reports the broken lines to other parties, and then the nodes that lack a line
+// which the group still has.
+func (c *readinessChecker) checkLinesToPeers() {
+	broken := c.brokenLines()
+	byState := map[string][]string{}
+	for _, p := range slices.Sorted(maps.Keys(broken)) {
+		byState[broken[p]] = append(byState[broken[p]], string(p))
+	}
+	proxyFails := slices.ContainsFunc(c.deliveringNodes(), func(n Node) bool {
+		return slices.ContainsFunc(n.Faults, func(f Finding) bool { return f.Code == ProxyFails })
+	})
 	for _, state := range slices.Sorted(maps.Keys(byState)) {
 		f := c.addFinding(LineDown, byState[state], "the line to %s is %s", joinNames(byState[state]), state)
 		if state == "silent" {
@@ -299,14 +321,14 @@ func (c *readinessChecker) checkLinesToPeers() {
 	for _, n := range c.Nodes {
 		var parties []string
 		for _, l := range n.Lines {
-			if !down[l.Party] && !c.isAdviser(l.Party) {
+			if broken[l.Party] == "" && !c.isAdviser(l.Party) {
 				parties = append(parties, string(l.Party))
 			}
 		}
 		if len(parties) > 0 {
 			f := c.addFinding(LineDown, append([]string{n.Name}, parties...),
-				"node %s has no line to %s, and needs one when it leads", n.Name, joinNames(parties))
-			f.Severity = Degraded
+				"node %s has no line to %s: statements go through the other nodes", n.Name, joinNames(parties))
+			f.Severity, f.Fix = Degraded, "check the uplink and the firewalls of that node (NETWORK.md)"
 		}
 	}
 }

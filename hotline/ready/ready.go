@@ -96,6 +96,8 @@ type Facts struct {
 	MustSend               []string // the kinds of list that our party means to send
 	HasNotes               bool     // the group has stored a note
 
+	// JoinsAt is when our party begins to take part, if that is still to come; otherwise 0.
+	JoinsAt    hotline.Time
 	Amendments []Amendment
 	// RootReplacedBy is the version of the convention that has named a root key for us without our
 	// former one, while our directory is still signed by that; otherwise 0.
@@ -133,6 +135,8 @@ type Node struct {
 	Channels []string `json:"channels,omitempty"`
 	Failing  []string `json:"failing,omitempty"` // channels whose last attempt failed
 	Lines    []Line   `json:"lines,omitempty"`   // only the lines that are not up
+	// Carries is set if the node delivers for its leader, and has other nodes deliver for it.
+	Carries bool `json:"carries,omitempty"`
 	// CertificatesEnd holds, by channel, when the first of the certificates that it needs expires.
 	CertificatesEnd map[string]hotline.Time `json:"certificates_end,omitempty"`
 	// Unreachable lists the officers who have no address on any of the node's channels.
@@ -231,6 +235,7 @@ func Check(f *Facts) Report {
 		c.checkList(hotline.KindNetworks, f.NoNetworks, "networks", "to see whose address is attacked")
 		c.checkDesks()
 	}
+	c.checkJoined()
 	c.checkRootKey()
 	c.checkFloods()
 	if len(f.Nodes) > 0 {

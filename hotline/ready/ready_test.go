@@ -204,6 +204,16 @@ func TestFindings(t *testing.T) {
 		{"leader's line", func(f *ready.Facts) {
 			f.Nodes[0].Lines, f.Nodes[1].Lines = down, down
 		}, "broken line-down", "the line to XB is down"},
+		{"leader's line, which a voter replaces", func(f *ready.Facts) {
+			f.Nodes[0].Lines, f.Nodes[0].Carries, f.Nodes[2].Carries = down, true, true
+		}, "degraded line-down", "XA-1 has no line to XB"},
+		{"leader's line, with older followers", func(f *ready.Facts) {
+			f.Nodes[0].Lines, f.Nodes[0].Carries = down, true
+		}, "broken line-down", "the line to XB is down"},
+		{"older leader's line", func(f *ready.Facts) {
+			f.Nodes[0].Lines, f.Nodes[2].Carries = down, true
+		}, "broken line-down", "the line to XB is down"},
+		{"about to join", func(f *ready.Facts) { f.JoinsAt = now + day }, "broken not-joined", "take part only from"},
 		{"line behind a failing proxy", func(f *ready.Facts) {
 			f.Nodes[0].Lines, f.Nodes[0].Faults = down, []ready.Finding{{Code: ready.ProxyFails, Text: "no login"}}
 		}, "broken line-down, degraded proxy-fails", "repair the proxy first"},

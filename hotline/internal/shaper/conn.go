@@ -188,7 +188,7 @@ func (c *Conn) dropIfUnwanted(kind qlog.PacketType, datagram qlog.DatagramPayloa
 
 func isAckEliciting(f qlog.Frame) bool {
 	switch f.Frame.(type) {
-	case *qlog.AckFrame, *qlog.ConnectionCloseFrame:
+	case *qlog.AckFrame, *qlog.PaddingFrame, *qlog.ConnectionCloseFrame: // RFC 9002 §2
 		return false
 	}
 	return true

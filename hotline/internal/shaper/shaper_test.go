@@ -87,6 +87,13 @@ func TestNarrowLineRetransmitsOnePacket(t *testing.T) {
 	}
 }
 
+// Promise: a padded acknowledgement, as in a handshake, does not count as a packet in flight.
+func TestPaddingAsksForNoAcknowledgement(t *testing.T) {
+	if padded := []qlog.Frame{{Frame: &qlog.AckFrame{}}, {Frame: &qlog.PaddingFrame{Length: 1100}}}; slices.ContainsFunc(padded, isAckEliciting) {
+		t.Error("it asks for an acknowledgement")
+	}
+}
+
 // Promise: a narrow line is busy between the packets of a frame in either direction, and
 // keep-alives do not make it so.
 func TestBusyFollowsFrames(t *testing.T) {

@@ -88,6 +88,17 @@ func (g *Group) OtherNodes() (names []string) {
 	return names
 }
 
+// OtherVoters returns the names of the group's other nodes that have a vote.
+func (g *Group) OtherVoters() (names []string) {
+	members, _ := g.Members() // Raft answers from memory and cannot fail
+	for _, m := range members {
+		if m.Voter && m.ID != g.cfg.Self {
+			names = append(names, m.ID)
+		}
+	}
+	return names
+}
+
 // leaderAttempts limits the leaders that get one request: one that dies, and its successor.
 const leaderAttempts = 2
 

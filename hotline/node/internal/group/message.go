@@ -51,7 +51,18 @@ type Request struct {
 	// Once proposes the detection in Command only if no earlier detection has its ticket.
 	Once bool `cbor:"34,keyasint,omitempty"`
 
+	Carry *Carry `cbor:"81,keyasint,omitempty"`
+	// TakeOver asks whether the node could lead, and wake people. It tests its channels for that.
+	TakeOver bool `cbor:"82,keyasint,omitempty"`
+
 	Parsed *ledger.Command `cbor:"-"` // the parsed form of Deliver; never sent over the network
+}
+
+// Carry asks a voter to put the leader's question to a node of a peer.
+type Carry struct {
+	To       hotline.Party `cbor:"1,keyasint"`
+	Node     string        `cbor:"2,keyasint"`
+	Question []byte        `cbor:"3,keyasint"` // a frame of package link
 }
 
 // EntryRange asks for the log entries from From up to, but not including, To.
@@ -80,6 +91,8 @@ type Reply struct {
 	Report []byte `cbor:"15,keyasint,omitempty"`
 	// the node's addresses of officers, as JSON
 	Addresses []byte `cbor:"71,keyasint,omitempty"`
+	// Carried is the peer's answer to Carry, as a frame. Code is never the peer's.
+	Carried []byte `cbor:"81,keyasint,omitempty"`
 }
 
 // Refusal returns the reply that reports err.

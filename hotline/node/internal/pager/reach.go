@@ -1,27 +1,63 @@
 package pager
 
 import (
+	"context"
 	"slices"
+	"sync"
+	"sync/atomic"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/page"
 )
 
-// This file decides whom the node can wake, for the retries, the readiness check and the heartbeat.
+// This file decides whom the node can wake, for the retries, the readiness check, the heartbeat and
+// the choice of a leader.
 
 // wakes reports whether a page over the channel would make a sound for the officer.
 func (pg *Pager) wakes(channel, officer string) bool {
 	return pg.Channels.Reaches(channel, officer) && !pg.Channels.Informs(channel)
 }
 
-// WakesAny reports whether a channel that is not dead wakes one of the officers.
-func (pg *Pager) WakesAny(officers []*hotline.Officer) bool {
-	dead := pg.DeadChannels()
-	return slices.ContainsFunc(pg.Channels.Names(), func(channel string) bool {
-		return !slices.Contains(dead, channel) &&
-			slices.ContainsFunc(officers, func(o *hotline.Officer) bool { return pg.wakes(channel, o.Name) })
+// wakingChannels returns the channels that would wake one of our officers, if they worked.
+func (pg *Pager) wakingChannels() []string {
+	officers := pg.Officers()
+	return slices.DeleteFunc(pg.Channels.Names(), func(channel string) bool {
+		return !slices.ContainsFunc(officers, func(o *hotline.Officer) bool { return pg.wakes(channel, o.Name) })
 	})
+}
+
+// WakesAny reports whether a channel that is not dead wakes one of our officers.
+func (pg *Pager) WakesAny() bool {
+	dead := pg.DeadChannels()
+	return slices.ContainsFunc(pg.wakingChannels(), func(channel string) bool { return !slices.Contains(dead, channel) })
+}
+
+// TestWaking sends the daily test over the waking channels now, and reports whether one works.
+func (pg *Pager) TestWaking(ctx context.Context) bool {
+	ctx, passed := context.WithCancel(ctx)
+	defer passed()
+	var works atomic.Bool
+	var wg sync.WaitGroup
+	_, unreached := pg.failures()
+	for _, channel := range pg.wakingChannels() {
+		if unreached[address{channel, everybody}] {
+			continue // the test cannot tell whether an address works again
+		}
+		wg.Go(func() {
+			a := pg.Channels.Try(ctx, pg.newTestNotice(page.Test, channel), channel)
+			if a.Result != hotline.PageCancelled {
+				pg.logAttempt(&a)
+			}
+			if a.Result == hotline.PageTaken {
+				works.Store(true)
+				passed()
+			}
+		})
+	}
+	wg.Wait()
+	return works.Load()
 }
 
 // ReportReach adds to r the officers whom this node's channels reach badly or not at all.

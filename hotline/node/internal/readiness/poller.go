@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/ready"
@@ -147,6 +148,33 @@ func (p *Poller) recordPoll(round map[string]*ready.Node, now time.Time) (newlyS
 		x.linesDown = down
 	}
 	return newlySilent
+}
+
+// CannotCarry reports whether another node is known to be unable to carry a question to a peer. A
+// silent line may work: it only says that statements wait, which may be the leader's fault.
+func (p *Poller) CannotCarry(node string, to hotline.Party) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	x := p.nodes[node]
+	if x == nil || !x.answered && x.Silent == 0 {
+		return false
+	}
+	return !x.Carries || slices.Contains(x.Lines, ready.Line{Party: to, State: string(desk.LinkDown)})
+}
+
+// HasLine reports whether another node that delivers for the group has lately had a working line
+// to a peer.
+func (p *Poller) HasLine(to hotline.Party) bool {
+	leader, _ := p.Group.Leader()
+	voters := p.Group.OtherVoters()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	carried := leader == p.Node || p.nodes[leader] != nil && p.nodes[leader].Carries
+	return slices.ContainsFunc(voters, func(voter string) bool {
+		x := p.nodes[voter]
+		return x != nil && x.answered && x.silent.IsZero() && !x.Unreported &&
+			(voter == leader || carried && x.Carries) && x.linesDown[to].IsZero()
+	})
 }
 
 // Reports returns the newest report of each node, sorted by name. It omits nodes that have never

@@ -78,6 +78,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), s.Ladders()
 		f.Suspended = officerKeySuspensions(s)
 		f.Waiting, f.RootReplacedBy = countUnacknowledged(s), documents.RootReplacedBy(s)
+		f.JoinsAt = documents.JoinsAt(s, s.Self(), f.Now)
 		f.Joined = ch.lists.newPartiesLackingOurLists(s, f.Now)
 		for _, x := range ch.ListsLost(s) {
 			if x.Peer != "" {

@@ -1,0 +1,188 @@
+package link
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/quic-go/quic-go"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/shaper"
+)
+
+// Detour has another node of our group put a question to a peer's node. Only that node's answer is
+// an answer: whatever else goes wrong is an error.
+type Detour func(ctx context.Context, node string, q *Question) (*Answer, error)
+
+// Ask sends one question to the peer's node at index path and returns the answer. If a connection
+// is silent, it also tries the other one to that node, and then Config.Detours. So the question
+// must be idempotent.
+//
+// Ask waits for a free slot among the exchanges with that node (FLASH has its own slots), and times
+// out after hotline.LinkExchange, or later on a narrow line or a detour. A hotline.Refusal means
+// that the question is invalid and was not sent. After any other error it is unknown whether the
+// peer acted on it.
+func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, q *Question) (*Answer, error) {
+	out := *q
+	out.Flash = flash
+	if err := out.check(); err != nil {
+		return nil, err
+	}
+	t, err := l.pathByIndex(to, path)
+	if err != nil {
+		return nil, err
+	}
+	return t.ask(ctx, &out, func(ctx context.Context) (*Answer, error) { return t.askByDetour(ctx, &out) })
+}
+
+// AskForOther is the far end of a Detour: it asks a peer's node over this node's own connections.
+// It gives up as soon as Ask would turn to a detour, so that a dead node holds no slot of the group
+// for long.
+func (l *Line) AskForOther(ctx context.Context, to hotline.Party, node string, q *Question) (*Answer, error) {
+	l.mu.Lock()
+	t := l.findPathByNodeName(to, node)
+	l.mu.Unlock()
+	if t == nil {
+		return nil, fmt.Errorf("%w: %s has no node %s", ErrDown, to, node)
+	}
+	ctx, giveUp := context.WithCancel(ctx)
+	defer giveUp()
+	return t.ask(ctx, q, func(context.Context) (*Answer, error) {
+		giveUp()
+		return nil, fmt.Errorf("%s does not answer", node)
+	})
+}
+
+// AskAny sends one question to a peer's nodes, starting with the one at index path, and returns the
+// first answer and the path that gave it. If a node is slow the next one is asked concurrently, and
+// if it fails the next one is asked at once, so the question must be idempotent. The error joins
+// the errors of all nodes.
+func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash bool, q *Question) (*Answer, int, error) {
+	n := l.pathCount(to)
+	if n == 0 {
+		return nil, path, fmt.Errorf("%w: %s is no peer", ErrDown, to)
+	}
+	ways := make([]way, n)
+	for i := range ways {
+		ways[i] = way{patience: func() time.Duration { return SilentFirst << i },
+			ask: func(ctx context.Context) (*Answer, error) { return l.Ask(ctx, to, (path+i)%n, flash, q) }}
+	}
+	a, i, err := firstAnswer(ctx, ways)
+	return a, (path + i) % n, err
+}
+
+// pathCount returns the number of paths to a peer: one for each of its nodes.
+func (l *Line) pathCount(to hotline.Party) int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if p := l.peers[to]; p != nil {
+		return len(p.paths)
+	}
+	return 0
+}
+
+// ask tries the node's connections in turn, and then last.
+func (t *peerNode) ask(ctx context.Context, q *Question, last askFunc) (*Answer, error) {
+	l := t.peer.line
+	l.mu.Lock()
+	conns := t.readyConns(len(q.Envelope) != 0 || q.File != nil)
+	l.mu.Unlock()
+	if len(conns) == 0 {
+		// Nothing is encoded yet: a relay may try hundreds of parties with a large envelope.
+		return last(ctx)
+	}
+	frame, err := EncodeQuestion(q)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout(conns[0].conn, trafficClassOf(q)))
+	defer cancel()
+	leave, err := t.acquireQuestionSlot(ctx, q.Flash)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	if !isAwaited(q) {
+		return conns[0].ask(ctx, q, frame)
+	}
+	var ways []way
+	for _, c := range conns {
+		ways = append(ways, way{patience: patienceWith(c.conn),
+			ask: func(ctx context.Context) (*Answer, error) { return c.ask(ctx, q, frame) }})
+	}
+	a, i, err := firstAnswer(ctx, append(ways, way{ask: withoutErrDown(last)}))
+	if i == 1 && len(conns) == 2 {
+		l.mu.Lock()
+		t.overtook = conns[1]
+		l.mu.Unlock()
+	}
+	return a, err
+}
+
+// withoutErrDown hides that ask has found no way. Callers take ErrDown to mean that no time was
+// spent on the node.
+func withoutErrDown(ask askFunc) askFunc {
+	return func(ctx context.Context) (*Answer, error) {
+		a, err := ask(ctx)
+		if errors.Is(err, ErrDown) {
+			return nil, errors.New("no detour is open")
+		}
+		return a, err
+	}
+}
+
+// ask sends a question, encoded as frame, over this connection.
+func (c *peerConn) ask(ctx context.Context, q *Question, frame []byte) (*Answer, error) {
+	if isAwaited(q) {
+		shaper.Of(c.conn).BeginExchange()
+		defer shaper.Of(c.conn).EndExchange(true)
+	}
+	a, err := sendQuestion(ctx, c.conn, frame, trafficClassOf(q))
+	if errors.Is(err, ErrAnswer) {
+		c.incrementPeerMetric(EventBadAnswer)
+	}
+	return a, err
+}
+
+// patienceWith returns the patience for a question that is about to leave on conn. QUIC
+// acknowledges it within a round trip, which tells a slow node from a silent connection: another
+// way would only give a slow node more work.
+func patienceWith(conn *quic.Conn) func() time.Duration {
+	before := conn.ConnectionStats().PacketsReceived
+	return func() time.Duration {
+		now, line := conn.ConnectionStats(), shaper.Of(conn)
+		if now.PacketsReceived == before {
+			return SilentFirst + 3*now.SmoothedRTT + line.TransmissionTime(longestHello)
+		}
+		return slowAnswer + 3*now.SmoothedRTT + line.TransmissionTime(longestExchange)
+	}
+}
+
+// askByDetour asks the node through the other nodes of our group. It returns ErrDown if there is
+// none to try.
+func (t *peerNode) askByDetour(ctx context.Context, q *Question) (*Answer, error) {
+	var ways []way
+	if isAwaited(q) {
+		for _, detour := range t.peer.line.detours(t.peer.party) {
+			ways = append(ways, way{patience: func() time.Duration { return nextDetour },
+				ask: func(ctx context.Context) (*Answer, error) { return detour(ctx, t.node.Name, q) }})
+		}
+	}
+	if len(ways) == 0 {
+		return nil, fmt.Errorf("%w: %s", ErrDown, t.node.Name)
+	}
+	ctx, cancel := context.WithTimeout(ctx, detourTimeout)
+	defer cancel()
+	a, _, err := firstAnswer(ctx, ways)
+	return a, err
+}
+
+// detours returns the detours to a peer. l.mu is not held.
+func (l *Line) detours(to hotline.Party) []Detour {
+	if l.cfg.Detours == nil {
+		return nil
+	}
+	return l.cfg.Detours(to)
+}

@@ -1,0 +1,81 @@
+package link
+
+import (
+	"context"
+	"errors"
+	"net"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"example.org/hotline/hotline"
+)
+
+// forgetForwarding has a gateway in front of a station lose its port forward, and give the station
+// a new outside port.
+func (r *router) forgetForwarding(s *station) {
+	inside := s.socket.LocalAddr().(*net.UDPAddr)
+	outside := &net.UDPAddr{IP: inside.IP, Port: inside.Port + 1}
+	r.translate.Store(new(func(from, to net.Addr) (net.Addr, net.Addr) {
+		switch {
+		case from.String() == inside.String():
+			return outside, to
+		case to.String() == outside.String():
+			return from, inside
+		}
+		return from, nil
+	}))
+}
+
+// Promise: if the connection that we dialled has gone silent, a question takes the one that the
+// peer dialled, and the next does not wait again.
+func TestSilentConnectionIsNotWaitedFor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b, net := virtualPair(t)
+		net.forgetForwarding(b)
+		time.Sleep(hotline.LinkKeepAlive + time.Second) // which shows the new port
+		for _, limit := range []time.Duration{slowAnswer + SilentFirst, SilentFirst / 2} {
+			begun := time.Now()
+			mustReceipt(t, a, "XB", "words", "receipt")
+			if took := time.Since(begun); took > limit { // virtual time
+				t.Errorf("the answer took %v, want at most %v", took, limit)
+			}
+		}
+	})
+}
+
+// Promise: a question takes the detours only when the node's connections are silent, and goes on to
+// the next if one fails. A node that is merely slow is asked once, and a hello takes no detour.
+func TestDetoursFollowSilence(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b, net := virtualPair(t)
+		var asked, carried atomic.Int32
+		a.line.cfg.Detours = func(hotline.Party) []Detour {
+			return []Detour{
+				func(context.Context, string, *Question) (*Answer, error) { return nil, errors.New("an older node") },
+				func(context.Context, string, *Question) (*Answer, error) {
+					carried.Add(1)
+					return &Answer{Receipt: []byte("carried")}, nil
+				}}
+		}
+		b.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer {
+			asked.Add(1)
+			time.Sleep(slowAnswer - time.Second)
+			return &Answer{Receipt: []byte("receipt")}
+		})
+		mustReceipt(t, a, "XB", "to a slow node", "receipt")
+		net.cut.Store(true)
+		mustReceipt(t, a, "XB", "while the connections are open", "carried")
+		time.Sleep(2 * hotline.LinkIdle)
+		mustReceipt(t, a, "XB", "when they have ended", "carried")
+		hello := a.Greeting(t.Context(), "XB")
+		hello.Party, hello.Node = "XA", "XA-1"
+		if _, err := a.line.Ask(t.Context(), "XB", 0, false, &Question{Hello: hello}); !errors.Is(err, ErrDown) {
+			t.Errorf("a hello without a connection: %v", err)
+		}
+		if asked.Load() != 1 || carried.Load() != 2 || a.line.Down("XB") {
+			t.Errorf("asked %d times, carried %d times; down: %t", asked.Load(), carried.Load(), a.line.Down("XB"))
+		}
+	})
+}

@@ -1,0 +1,98 @@
+package node_test
+
+import (
+	"net/http"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/config"
+)
+
+// Promise: while one voter reaches a peer, statements and witness rounds get there at once, and the
+// lead stays. The readiness check names the nodes without a line, and calls the line broken only
+// when none has it.
+func TestVoterCarriesWhatTheLeaderCannotDeliver(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		w.ready()
+		w.settled("XA", "XB")
+		a, b := w.parties["XA"], w.parties["XB"]
+		lead, seen := a.leader(t), a.watch(t, 0)
+		deliver := func(when string) {
+			begun, st := time.Now(), a.Text(now(), "XB", when, hotlinetest.Precedence(hotline.Flash))
+			a.submit(t, 0, st)
+			e := wait(t, seen, hasEvent(desk.EventSettled, st))
+			if took := time.Since(begun); took > 3*time.Second || a.leader(t) != lead { // virtual time
+				t.Errorf("%s: the receipt took %v, and %s leads", when, took, a.status(t).Leader)
+			}
+			w.untilCosigned("XA", lead, e.Index+1, 2, "XB")
+		}
+		simulationOf(t).cutOff(a.cfgs[lead], b)
+		deliver("the leader's connections look open")
+		simulationOf(t).cutOff(a.cfgs[(lead+1)%3], b)
+		deliver("a follower is cut off too")
+
+		time.Sleep(2 * hotline.LinkIdle)
+		deliver("the connections have ended")
+		f := finding(a.nodes[(lead+2)%3], ready.LineDown)
+		if f == nil || f.Severity != ready.Degraded || slices.Contains(f.About, a.cfgs[(lead+2)%3].Node) {
+			t.Errorf("while one node has the line: %+v", f)
+		}
+		if re, err := a.ask(t, lead, &desk.Request{Status: &desk.StatusRequest{}}); err != nil ||
+			re.Status.Peers[0].Link != desk.LinkUp {
+			t.Errorf("a desk at the leader is told that the line does not work: %+v, %v", re, err)
+		}
+		simulationOf(t).cutOff(a.cfgs[(lead+2)%3], b)
+		until(t, "the line is broken", func() bool {
+			f := finding(a.nodes[lead], ready.LineDown)
+			return f != nil && f.Severity == ready.Broken
+		})
+	})
+}
+
+// Promise: a leader that can wake nobody hands over to a node that can, which pages. If the channel
+// fails on all nodes the lead stays, and if only its tests pass, the lead does not go round.
+func TestLeaderThatCannotPageHandsOver(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		fails     func(x receivedPage, leader string) bool
+		handOvers int
+	}{
+		"on the leader": {func(x receivedPage, leader string) bool { return x.Node == leader }, 1},
+		"on all nodes":  {func(receivedPage, string) bool { return true }, 0},
+		"but for tests": {func(x receivedPage, _ string) bool { return x.Event != "channel-test" }, 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, func(t *testing.T) {
+				var first atomic.Pointer[string]
+				var paged atomic.Bool
+				server := newWebhook(t, func(x receivedPage) int {
+					if leader := first.Load(); leader != nil && c.fails(x, *leader) {
+						return http.StatusServiceUnavailable
+					}
+					paged.CompareAndSwap(false, x.Event == "page")
+					return http.StatusOK
+				})
+				w := startWithChannels(t, 3, server.channel(t, "phone"))
+				b := w.parties["XB"]
+				leaders := []*config.Config{b.cfgs[b.leader(t)]}
+				first.Store(&leaders[0].Node)
+				w.warn("XA", "XB")
+				for range 150 {
+					time.Sleep(time.Second)
+					leaders = slices.Compact(append(leaders, b.cfgs[b.leader(t)]))
+				}
+				if len(leaders)-1 != c.handOvers || paged.Load() != (c.handOvers == 1) {
+					t.Errorf("%d changes of leader, want %d; somebody was paged: %t", len(leaders)-1, c.handOvers, paged.Load())
+				}
+			})
+		})
+	}
+}

@@ -1,0 +1,144 @@
+// Package deputy lets the other voters do what a living leader cannot, for example because its site
+// has lost the uplink. Raft notices only a dead leader.
+//
+// A question to a peer is carried by a voter, and the leader still verifies and commits the answer.
+// Handing over the lead would not do, because each node may reach other peers.
+//
+// A page is not carried: calls would double, and incidents would stay open. A leader that can wake
+// nobody hands over to a voter that can.
+package deputy
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/link"
+	"example.org/hotline/hotline/node/internal/group"
+)
+
+const (
+	// laneSlots limits the FLASH questions that one voter carries, and likewise the others.
+	// Together they take half of replica.MaxAsking, so a reading of clocks never waits for them.
+	laneSlots = 8
+	// peerSlots is one peer's share of a lane, so that it cannot hold up the questions to others.
+	peerSlots = 3
+)
+
+// Carrier has voters carry the leader's questions to peers, and carries those of its own leader.
+type Carrier struct {
+	Group   *group.Group
+	Line    *link.Line
+	Log     *slog.Logger
+	MaySign func() error
+	// CannotCarry reports whether a voter is known to be of no use for a peer.
+	CannotCarry func(voter string, to hotline.Party) bool
+
+	mu        sync.Mutex
+	slots     map[lane]chan struct{}
+	carriedBy map[hotline.Party]string // the voter that has brought the last answer
+}
+
+// lane names a set of slots: the share of one peer, or all if peer is "".
+type lane struct {
+	voter string
+	peer  hotline.Party
+	flash bool
+}
+
+// Detours implements link.Config.Detours. Only a leader has any.
+func (c *Carrier) Detours(to hotline.Party) (list []link.Detour) {
+	if !c.Group.Leading.Load() {
+		return nil
+	}
+	voters := slices.DeleteFunc(c.Group.OtherVoters(), func(voter string) bool { return c.CannotCarry(voter, to) })
+	c.mu.Lock()
+	first := max(0, slices.Index(voters, c.carriedBy[to]))
+	c.mu.Unlock()
+	for _, voter := range slices.Concat(voters[first:], voters[:first]) {
+		list = append(list, func(ctx context.Context, node string, q *link.Question) (*link.Answer, error) {
+			a, err := c.askThrough(ctx, voter, to, node, q)
+			if err != nil {
+				// It is not wrapped: a voter's refusal must not pass for one of the peer or the line.
+				return nil, fmt.Errorf("through %s: %s", voter, err.Error())
+			}
+			c.recordCarried(voter, to)
+			return a, nil
+		})
+	}
+	return list
+}
+
+func (c *Carrier) askThrough(ctx context.Context, voter string, to hotline.Party, node string,
+	q *link.Question) (*link.Answer, error) {
+	for _, l := range []lane{{voter, to, q.Flash}, {voter, "", q.Flash}} {
+		slots := c.slotsOf(l)
+		select {
+		case slots <- struct{}{}:
+			defer func() { <-slots }()
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+	frame, err := link.EncodeQuestion(q)
+	if err != nil {
+		return nil, err
+	}
+	reply := c.Group.AskNode(ctx, voter, &group.Request{Carry: &group.Carry{To: to, Node: node, Question: frame}})
+	if err := reply.Err(); err != nil {
+		return nil, err
+	}
+	return link.DecodeAnswer(reply.Carried)
+}
+
+func (c *Carrier) slotsOf(l lane) chan struct{} {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.slots == nil {
+		c.slots = map[lane]chan struct{}{}
+	}
+	if c.slots[l] == nil {
+		size := peerSlots
+		if l.peer == "" {
+			size = laneSlots
+		}
+		c.slots[l] = make(chan struct{}, size)
+	}
+	return c.slots[l]
+}
+
+func (c *Carrier) recordCarried(voter string, to hotline.Party) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.carriedBy == nil {
+		c.carriedBy = map[hotline.Party]string{}
+	}
+	if c.carriedBy[to] != voter {
+		c.Log.Warn("another node has carried a question that this leader could not deliver", "peer", to, "by", voter)
+	}
+	c.carriedBy[to] = voter
+}
+
+// Carry puts the leader's question to a peer. A node that may not sign carries nothing: it may know
+// of a fork that the leader has not heard of.
+func (c *Carrier) Carry(ctx context.Context, r *group.Carry) *group.Reply {
+	if err := c.MaySign(); err != nil {
+		return group.Refusal(err)
+	}
+	q, err := link.DecodeQuestion(r.Question)
+	if err != nil {
+		return group.Refusal(err)
+	}
+	a, err := c.Line.AskForOther(ctx, r.To, r.Node, q)
+	if err != nil {
+		return group.Refusal(err)
+	}
+	frame, err := link.EncodeAnswer(a)
+	if err != nil {
+		return group.Refusal(err)
+	}
+	return &group.Reply{Carried: frame}
+}

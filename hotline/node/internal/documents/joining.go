@@ -1,0 +1,51 @@
+package documents
+
+import (
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/ledger"
+)
+
+// The ledger lets a party send before it takes part, but refuses every answer to it. That cannot
+// change in a running log, so leaders keep such statements out (SPEC §5.1).
+
+// JoinsAt returns the time from which p takes part, if that is still to come at t, and otherwise 0.
+func JoinsAt(s *ledger.State, p hotline.Party, t hotline.Time) hotline.Time {
+	t = max(t, s.Time())
+	if c := s.Convention(t); c == nil || c.May(p, hotline.ActSpeak) {
+		return 0
+	}
+	for _, c := range s.Conventions() {
+		if c.ValidFrom > t && c.May(p, hotline.ActSpeak) {
+			return c.ValidFrom
+		}
+	}
+	return 0
+}
+
+// CheckSenderTakesPart refuses a statement that would open a duty before its sender takes part.
+//
+// Our officers may still answer: a peer whose clock is ahead may have warned us already. A peer's
+// statement gets CodeBusy, so that it is delivered again when our own clock has reached the day.
+func CheckSenderTakesPart(s *ledger.State, st *hotline.Statement, t hotline.Time) error {
+	h, rules := &st.Header, st.Header.Kind.Rules()
+	from := JoinsAt(s, h.From, t)
+	if from == 0 {
+		return nil
+	}
+	day := time.UnixMilli(int64(from)).UTC().Format("2006-01-02 15:04Z")
+	if h.From != s.Self() {
+		if rules.OpensAck || h.Kind == hotline.KindLineTest {
+			return hotline.Refuse(hotline.CodeBusy,
+				"%s takes part only from %s, and nobody can answer it before: deliver this again then", h.From, day)
+		}
+		return nil
+	}
+	begins := h.Case == nil && h.Re == nil && (rules.Opens || len(h.To) > 0)
+	if rules.Class != hotline.ByOfficers || !begins || s.Submitted(st.ID) {
+		return nil
+	}
+	return hotline.Refuse(hotline.CodeConvention, "%s takes part only from %s, and no party can acknowledge its "+
+		"statements before: telephone if it is urgent", h.From, day)
+}
