@@ -114,6 +114,17 @@ func watchCredentials(folder string) credentialFiles {
 	return files
 }
 
+// gone returns the files of these secrets' credentials that were there at the start, and no longer
+// are. systemd does not start a unit without them.
+func (c credentialFiles) gone(secrets []secretSetting) (paths []string) {
+	for _, s := range secrets {
+		if f := c[*s.source]; f.atStart != nil && isFileMissing(f.path) && !slices.Contains(paths, f.path) {
+			paths = append(paths, f.path)
+		}
+	}
+	return paths
+}
+
 // isNewer reports whether the file of a credential has got another secret since the start. The
 // service may be unable to read it, and then any change of the file counts.
 func (c credentialFiles) isNewer(source string) bool {

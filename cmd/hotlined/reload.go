@@ -47,6 +47,8 @@ type reloadResult struct {
 	Restart []string `json:"restart"`
 	// Unseen names the credentials of which the node cannot tell whether they have changed.
 	Unseen []string `json:"unseen"`
+	// Gone names the files of credentials that the next start would lack.
+	Gone []string `json:"gone"`
 }
 
 func (r *reloadResult) print(out io.Writer, name string) error {
@@ -59,6 +61,10 @@ func (r *reloadResult) print(out io.Writer, name string) error {
 	}
 	for _, source := range r.Unseen {
 		fmt.Fprintf(out, "note: %s is still as systemd handed it over at the start: if it has changed, restart the node\n", source)
+	}
+	if len(r.Gone) > 0 {
+		return runFailure{fmt.Errorf("the page channels are reloaded, but the node would not start again without %s: "+
+			"copy what is missing from the recovery kit, and reload again", strings.Join(r.Gone, ", "))}
 	}
 	if len(r.Restart) > 0 {
 		return runFailure{fmt.Errorf("the page channels are reloaded, but not the changes to %s: restart the node for those",
@@ -92,7 +98,11 @@ func (w *configWatch) reload(apply func(*config.Config) error) (*reloadResult, e
 	if err != nil {
 		return nil, err
 	}
-	r := new(reloadResult)
+	if cfg.Party != w.running.Party || cfg.Node != w.running.Node {
+		return nil, fmt.Errorf("%s is the file of node %s, but this is %s: put its own file back, and copy only "+
+			"the [[page]] and [[officer]] tables", w.path, cfg.Node, w.running.Node)
+	}
+	r := &reloadResult{Gone: w.credentials.gone(secretsOf(cfg))}
 	if r.Unseen, err = w.credentials.checkCurrent(cfg); err != nil {
 		return nil, err
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -139,6 +140,41 @@ page = [{name = "push", kind = "http", preset = "ntfy", url = "http://127.0.0.1:
 			err == nil && slices.Contains(r.Unseen, c.source) != c.unseen {
 			t.Errorf("%+v: applied is %t, changed is %t: %+v, %v", c, applied, w.changed(), r, err)
 		}
+	}
+}
+
+// Promise: a reload and the readiness check both name a credential's file that is gone, because the
+// next start would fail. The file of another node changes nothing.
+func TestReloadNoticesLostAndForeignFiles(t *testing.T) {
+	dir, handed := t.TempDir(), t.TempDir()
+	t.Setenv("CREDENTIALS_DIRECTORY", handed)
+	path, token := filepath.Join(dir, "hotlined.toml"), filepath.Join(dir, "token")
+	const settings = `party = "XA"
+node = "XA-1"
+documents = "documents"
+keys.dir = "keys"
+`
+	const channel = `page = [{name = "push", kind = "http", preset = "ntfy", url = "http://127.0.0.1:8080", to = ["t"], secret = "credential:token"}]`
+	writeFile(t, token, "words")
+	writeFile(t, filepath.Join(handed, "token"), "words")
+	writeFile(t, path, settings)
+	w := watchFile(t, path)
+	faults := watchRestart(w.running, path, dir)
+
+	writeFile(t, path, strings.Replace(settings, "XA-1", "XA-2", 1)+channel)
+	if _, err := w.reload(func(*config.Config) error { return nil }); err == nil || len(w.running.Pages) > 0 {
+		t.Errorf("the file of XA-2 is taken: %v", err)
+	}
+	writeFile(t, path, settings+channel)
+	if err := os.Remove(token); err != nil {
+		t.Fatal(err)
+	}
+	r, err := w.reload(func(*config.Config) error { return nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := r.print(io.Discard, "XA-1"); !strings.Contains(fmt.Sprint(err), token) || len(faults()) != 1 {
+		t.Errorf("reload says %v, and ready %q", err, faults())
 	}
 }
 

@@ -24,6 +24,10 @@ func watchRestart(cfg *config.Config, path, units string) (faults func() []strin
 	for _, need := range credentialNeeds(secretsOf(cfg), folder) {
 		files = append(files, need.Path)
 	}
+	for _, f := range watchCredentials(folder) { // the unit loads these, even if no setting names them yet
+		files = append(files, f.path)
+	}
+	files = slices.Compact(slices.Sorted(slices.Values(files)))
 	// A secret that is not in its file now has come in another way, such as a pipe or a TPM.
 	files = slices.DeleteFunc(files, func(file string) bool { return !isRegularFile(file) })
 	// systemd names this directory after the unit, and the packaged unit always has one.
