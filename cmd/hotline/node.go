@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -17,6 +18,7 @@ func newNodeCmd(a *app) *cobra.Command {
 
 func newNodeReplaceCmd(a *app) *cobra.Command {
 	var r setup.Replacement
+	var moves []string
 	cmd := &cobra.Command{
 		Use:   "replace NODE",
 		Short: "Put a new machine in the place of a node, with its settings and page channels",
@@ -24,16 +26,31 @@ func newNodeReplaceCmd(a *app) *cobra.Command {
 			"node has a new name. Its settings, page channels and their secrets come from --settings: a copy\n" +
 			"of /etc/hotline/NAME from the machine of NODE or of another node. Files that are not in that\n" +
 			"copy are listed at the end. The group needs a majority of its nodes; a party of one node moves\n" +
-			"its data, or restores a backup.",
+			"its data, or restores a backup.\n\n" +
+			"With --move in place of NODE, nodes keep their machines, names and keys, and only get new addresses.\n" +
+			"That works for one node and for all, also in a party of one node.",
 		Example: "  hotline node replace XA-1 --settings /media/stick/XA-2\n" +
-			"  hotline node replace XA-1 --addr 192.0.2.9:4870 --settings /media/stick/XA-1",
-		Args: cobra.ExactArgs(1),
+			"  hotline node replace XA-1 --addr 192.0.2.9:4870 --settings /media/stick/XA-1\n" +
+			"  hotline node replace --move XA-1=192.0.2.9:4870",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(moves) == 0 {
+				return cobra.ExactArgs(1)(cmd, args)
+			}
+			if len(args) > 0 || r != (setup.Replacement{}) {
+				return errors.New("--move NODE=IP:PORT changes only addresses: give no other NODE, and no settings")
+			}
+			return nil
+		},
 	}
 	flags := cmd.Flags()
+	flags.StringSliceVar(&moves, "move", nil, "NODE=IP:PORT: only give this node a new address; repeat it for more nodes")
 	flags.StringVar(&r.Address, "addr", "", "IP:port of the new machine; with --yes the default is that of NODE")
 	flags.StringVar(&r.Settings, "settings", "", "folder or hotlined.toml of a node, as it is on its machine")
 	flags.BoolVar(&r.WithoutChannels, "without-channels", false, "accept settings without a page channel")
 	return a.configureSetupJobCmd(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
+		if len(moves) > 0 {
+			return c.MoveNodes(moves)
+		}
 		r.Node = args[0]
 		return c.ReplaceNode(r)
 	})

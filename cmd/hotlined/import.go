@@ -208,7 +208,8 @@ func serveImport(n *node.Node) http.HandlerFunc {
 		}
 		if isOutcomeUnknown(err) {
 			r.Outcome = outcomeUnconfirmed
-			r.Why = "no leader has answered: run hotlined ready, then this command again; a second import does no harm"
+			r.Why = "no leader has answered: run hotlined ready, then this command again; a second import does no harm. " +
+				"If most nodes have a new address, see MACHINES.md, Change a node's address"
 		} else if err != nil {
 			r.Outcome, r.Code, r.Why = outcomeRefused, hotline.CodeOf(err), err.Error()
 		}

@@ -213,6 +213,7 @@ func (c *Ceremony) draftDirectory(now hotline.Time) (*hotline.Directory, error) 
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", c.pathInFolder(PageFile), err)
 	}
+	c.applyNewAddresses(d)
 	return d, nil
 }
 

@@ -85,15 +85,9 @@ func (c *Ceremony) replaceNodeInDraft(r Replacement) error {
 // alreadyReplacedError returns errNoChange if an earlier run has replaced the node as requested,
 // and a refusal otherwise.
 func (c *Ceremony) alreadyReplacedError(r Replacement) error {
-	held := c.ourDirectory()
 	_, next := c.findReplacedNode(r.Node)
 	if next == nil {
-		var names []string
-		for _, n := range held.Nodes {
-			names = append(names, n.Name)
-		}
-		return officer.Refuse(hotline.CodeNotFound, "name one of its nodes: "+cmp.Or(strings.Join(names, ", "), none),
-			"directory %d of %s has no node %s", held.Number, c.party, r.Node)
+		return c.unknownNodeError(r.Node)
 	}
 	if given, _ := netip.ParseAddrPort(withDefaultPort(r.Address)); r.Address != "" && given.String() != next.Addr {
 		return officer.Refuse(hotline.CodeNotFound, "for another address run hotline node replace "+next.Name,
@@ -101,6 +95,16 @@ func (c *Ceremony) alreadyReplacedError(r Replacement) error {
 	}
 	c.People.Tell("%s was already replaced by %s, whose settings stay as they are.", r.Node, next.Name)
 	return errNoChange
+}
+
+func (c *Ceremony) unknownNodeError(name string) error {
+	held := c.ourDirectory()
+	var names []string
+	for _, n := range held.Nodes {
+		names = append(names, n.Name)
+	}
+	return officer.Refuse(hotline.CodeNotFound, "name one of its nodes: "+cmp.Or(strings.Join(names, ", "), none),
+		"directory %d of %s has no node %s", held.Number, c.party, name)
 }
 
 // findReplacedNode returns the named node from an earlier directory, and the current node that
@@ -123,9 +127,9 @@ func (c *Ceremony) findReplacedNode(name string) (old, next *hotline.Node) {
 
 func (c *Ceremony) askNewNodeAddress(given string, old *hotline.Node) (netip.AddrPort, error) {
 	check := func(text string) error {
-		a, err := netip.ParseAddrPort(withDefaultPort(text))
-		if err != nil || a.Addr().IsUnspecified() || a.Port() == 0 {
-			return fmt.Errorf("%q is no address of a node: write IP:port, like 192.0.2.1:%d", text, defaultPort)
+		a, err := parseNodeAddress(text)
+		if err != nil {
+			return err
 		}
 		for _, n := range c.ourDirectory().Nodes {
 			if n.Addr == a.String() && n.Name != old.Name {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"time"
@@ -93,7 +94,8 @@ type Ceremony struct {
 	root          keys.Signer // the root key, opened once per run
 	directoryFile *ceremony.Page
 	docs          *ceremony.Documents
-	away          map[string]bool // nodes and officers whose folders were moved off this machine
+	away          map[string]bool           // nodes and officers whose folders were moved off this machine
+	newAddresses  map[string]netip.AddrPort // of the nodes that this run moves
 	// for a party without nodes, the address to which each party's envelopes go
 	sendTo map[string]string
 	locked bool // this run holds the folder's lock

@@ -1,0 +1,151 @@
+package setup
+
+import (
+	"fmt"
+	"maps"
+	"net/netip"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/strict"
+)
+
+// MoveNodes signs a directory in which nodes have new addresses, and keep their names, keys and
+// data. Each move is NODE=IP:PORT.
+func (c *Ceremony) MoveNodes(moves []string) (*Changed, error) {
+	addresses, err := parseMoves(moves)
+	if err != nil {
+		return nil, err
+	}
+	c.newAddresses = addresses
+	defer func() { c.newAddresses = nil }()
+	name := "hotline node replace"
+	for _, node := range slices.Sorted(maps.Keys(addresses)) {
+		name += " --move " + strict.Shell(node+"="+addresses[node].String())
+	}
+	changed, err := c.runDirectoryChange(job{name: name, edit: c.checkMoves, signed: c.saveNewAddresses})
+	if err != nil {
+		return nil, err
+	}
+	changed.Next = c.moveInstructions(changed.File)
+	return changed, nil
+}
+
+func parseMoves(moves []string) (map[string]netip.AddrPort, error) {
+	addresses := map[string]netip.AddrPort{}
+	for _, move := range moves {
+		node, text, _ := strings.Cut(move, "=")
+		node = strict.Party(strings.TrimSpace(node))
+		addr, err := parseNodeAddress(strings.TrimSpace(text))
+		switch {
+		case text == "":
+			return nil, officer.Wrong("move", "%q lacks the node or its address: write NODE=IP:PORT", move)
+		case err != nil:
+			return nil, officer.Wrong("move", "%v", err)
+		case addresses[node].IsValid():
+			return nil, officer.Wrong("move", "%s is named twice: give it one address", node)
+		}
+		addresses[node] = addr
+	}
+	return addresses, nil
+}
+
+// parseNodeAddress reads IP:port, or an IP address alone.
+func parseNodeAddress(text string) (netip.AddrPort, error) {
+	a, err := netip.ParseAddrPort(withDefaultPort(text))
+	if err != nil || a.Addr().IsUnspecified() || a.Port() == 0 {
+		return a, fmt.Errorf("%q is no address of a node: write IP:port, like 192.0.2.1:%d, and no DNS name",
+			text, defaultPort)
+	}
+	return a, nil
+}
+
+// applyNewAddresses gives the nodes of a draft their new addresses. The public files get them only
+// after signing, so that a "no" leaves nothing that another job would sign.
+func (c *Ceremony) applyNewAddresses(d *hotline.Directory) {
+	for i, n := range d.Nodes {
+		if addr, moves := c.newAddresses[n.Name]; moves {
+			d.Nodes[i].Addr = addr.String()
+		}
+	}
+}
+
+func (c *Ceremony) checkMoves() error {
+	held := c.ourDirectory()
+	for _, node := range slices.Sorted(maps.Keys(c.newAddresses)) {
+		if held.Node(node) == nil {
+			return c.unknownNodeError(node)
+		}
+	}
+	next := &hotline.Directory{Nodes: slices.Clone(held.Nodes)}
+	c.applyNewAddresses(next)
+	holders := map[string]string{}
+	for _, n := range next.Nodes {
+		if other := holders[n.Addr]; other != "" {
+			return officer.Wrong("move", "%s and %s would both have %s: give each its own address", other, n.Name, n.Addr)
+		}
+		holders[n.Addr] = n.Name
+	}
+	if slices.Equal(next.Nodes, held.Nodes) {
+		c.People.Tell("    Directory %d of %s has these addresses already.", held.Number, c.party)
+		return errNoChange
+	}
+	return nil
+}
+
+func (c *Ceremony) saveNewAddresses() error {
+	for _, file := range c.directoryFile.Nodes {
+		public, err := ceremony.LoadPublicKey(file, keys.PurposeTLS)
+		if err != nil {
+			return err
+		}
+		if addr, moves := c.newAddresses[public.Name]; moves {
+			public.Address = addr.String()
+			if err := savePublicKey(public, file, 0o700, ceremony.ReplaceDraft); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// moveInstructions returns the steps on the machines. A group imports a directory only while a
+// majority of its nodes find each other. Otherwise each node must read it from its own folder.
+func (c *Ceremony) moveInstructions(path string) []Step {
+	var addresses, staying []string
+	var restarts []Step
+	nodes := c.ourDirectory().Nodes
+	for _, n := range nodes {
+		addr, moves := c.newAddresses[n.Name]
+		if !moves {
+			staying = append(staying, n.Name)
+			continue
+		}
+		addresses = append(addresses, n.Addr)
+		restarts = append(restarts, Step{Text: fmt.Sprintf("Give the machine of %s its new address. In its %s, listen "+
+			"and listen_tcp must fit that, as %q does. Then run there as root:", n.Name, ConfigFile, listenAddress(addr)),
+			Command: "systemctl restart hotlined@" + n.Name})
+	}
+	steps := []Step{{Text: "Open your firewalls for UDP and TCP to and from " + strings.Join(addresses, ", ") +
+		", and ask the other parties to open theirs."}}
+	check := Step{Text: "On a node, check until no finding names a node or a line:", Command: "sudo hotlined ready"}
+	if 2*len(staying) > len(nodes) {
+		steps = append(steps, Step{Text: fmt.Sprintf("Carry %s to the machine of %s. The group passes it on to the other "+
+			"parties and to the desks. Run there:", path, staying[0]), Command: "sudo hotlined import " + filepath.Base(path)})
+		return slices.Concat(steps, restarts, []Step{check})
+	}
+	steps = append(steps, Step{Text: fmt.Sprintf("Copy %s into the folder %s of every node, and of every desk. "+
+		"Do not import it: the nodes will not find each other at their old addresses.",
+		filepath.Join(filepath.Dir(path), "*.cbor"), documentsDir)})
+	for _, name := range staying {
+		restarts = append(restarts, Step{Text: "Restart " + name + " too. Run there as root:",
+			Command: "systemctl restart hotlined@" + name})
+	}
+	return slices.Concat(steps, restarts, []Step{check, {Text: "Your nodes bring the directory to the parties that they can " +
+		"dial. Send " + path + " to any whose line stays down, for hotlined import."}})
+}
