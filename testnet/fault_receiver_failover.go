@@ -16,6 +16,8 @@ import (
 const (
 	// target for 99% of FLASH alerts, from submission to the committed receipt
 	receiptLatencyTarget = 2 * time.Second
+	// the same, if another node of the sender has to carry the alert
+	carriedLatencyTarget = 3 * time.Second
 	// maxKillLead limits the random time by which the kill of XB's leader precedes the submission.
 	maxKillLead = 3 * time.Second
 	// maxKillDelay limits the random time by which the kill follows the submission. It is short,
@@ -27,9 +29,10 @@ const (
 
 // testReceiverFailover kills XB's leader around the moment at which XA submits a FLASH alert, and
 // measures the time until XA's log holds the receipt. In even rounds the leader dies before the
-// submission, in odd rounds during the delivery.
+// submission, in odd rounds during the delivery. Each round also sends one while XA's leader is cut
+// off from XB.
 func testReceiverFailover(ctx context.Context, x *faultTrial) error {
-	var before, during []time.Duration
+	var before, during, cut []time.Duration
 	err := repeatRounds(func(ctx context.Context, x *faultTrial, round int) error {
 		list, kill := &before, -time.Duration(x.chance.Int64N(int64(maxKillLead)))
 		if round%2 == 1 {
@@ -37,6 +40,11 @@ func testReceiverFailover(ctx context.Context, x *faultTrial) error {
 		}
 		took, err := x.timeAlertAcrossLeaderKill(ctx, kill)
 		*list = append(*list, took)
+		if err != nil {
+			return err
+		}
+		took, err = x.timeAlertWithoutUplink(ctx)
+		cut = append(cut, took)
 		return err
 	})(ctx, x)
 	if err != nil {
@@ -45,6 +53,11 @@ func testReceiverFailover(ctx context.Context, x *faultTrial) error {
 	x.Tell("from submission to committed receipt, XB's leader killed up to %v before: %s", maxKillLead,
 		formatPercentiles(before))
 	x.Tell("the same, killed during the delivery: %s", formatPercentiles(during))
+	x.Tell("the same, with XA's leader alive but cut off from XB: %s", formatPercentiles(cut))
+	if p99 := percentile(cut, 990); p99 > carriedLatencyTarget && len(cut) >= minRoundsForP99 {
+		return fmt.Errorf("the 99th percentile of %d carried alerts took %v, more than %v", len(cut), p99,
+			carriedLatencyTarget)
+	}
 	all := slices.Concat(before, during)
 	if p99 := percentile(all, 990); p99 > receiptLatencyTarget && len(all) >= minRoundsForP99 {
 		return fmt.Errorf("the 99th percentile of %d alerts took %v, more than %v", len(all), p99, receiptLatencyTarget)
@@ -61,6 +74,46 @@ func (x *faultTrial) timeAlertAcrossLeaderKill(ctx context.Context,
 	if err != nil {
 		return 0, err
 	}
+	var killed chan error
+	took, err = x.timeAlert(ctx, func() {
+		killed = make(chan error, 1)
+		submission := time.Now().Add(max(0, -kill))
+		go func() { // The function waits for this goroutine before it returns.
+			sleep.For(ctx, time.Until(submission.Add(kill)))
+			killed <- leader.Kill()
+		}()
+		sleep.For(ctx, time.Until(submission))
+	})
+	if killed != nil {
+		err = cmp.Or(err, <-killed)
+	}
+	if err != nil {
+		return took, err
+	}
+	return took, x.restartNode(ctx, leader)
+}
+
+// timeAlertWithoutUplink cuts XA's leader off from XB, but not from its group, just before a FLASH
+// alert. That is the worst moment: its connections still look open.
+func (x *faultTrial) timeAlertWithoutUplink(ctx context.Context) (time.Duration, error) {
+	leader, err := x.xa.Leader(ctx, nil)
+	if err != nil {
+		return 0, err
+	}
+	took, err := x.timeAlert(ctx, func() {
+		x.w.cutAll([]*Node{leader}, x.xb.Nodes)
+		x.w.cutAll(x.xb.Nodes, []*Node{leader})
+	})
+	x.w.Mend()
+	if err != nil {
+		return took, err
+	}
+	return took, x.awaitHealthy(ctx)
+}
+
+// timeAlert submits a FLASH alert when fault has returned, and returns the time from then to the
+// committed receipt.
+func (x *faultTrial) timeAlert(ctx context.Context, fault func()) (time.Duration, error) {
 	st, err := x.prepareAlert(ctx, hotline.Flash)
 	if err != nil {
 		return 0, err
@@ -70,21 +123,11 @@ func (x *faultTrial) timeAlertAcrossLeaderKill(ctx context.Context,
 		return 0, err
 	}
 	defer end()
-	killed := make(chan error, 1)
-	submission := time.Now().Add(max(0, -kill))
-	go func() { // The function waits for this goroutine before it returns.
-		sleep.For(ctx, time.Until(submission.Add(kill)))
-		killed <- leader.Kill()
-	}()
-	sleep.For(ctx, time.Until(submission))
+	fault()
 	begin := time.Now()
 	err = x.xa.Officer("O1").submitWithRetry(ctx, st)
 	if err == nil {
 		_, err = w.Wait(ctx, "XA has XB's receipt", eventMatcher(desk.EventSettled, st.ID))
 	}
-	took = time.Since(begin)
-	if err := cmp.Or(err, <-killed); err != nil {
-		return took, err
-	}
-	return took, x.restartNode(ctx, leader)
+	return time.Since(begin), err
 }

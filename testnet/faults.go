@@ -41,7 +41,7 @@ var Faults = []Fault{
 		Rounds: 20, Needs: checkLoopDeviceSupport, tune: useDefaultTiming, run: testDiskStall},
 	{Name: "flip", Promise: "a bit that flips in a file of one node reaches no other node, is never signed, and is told of",
 		Rounds: 500, direct: true, tune: useFrequentSnapshots, run: testBitFlip},
-	{Name: "reach", Promise: "a FLASH alert has XB's receipt within 2 s, although XB's leader dies up to 3 s before it is submitted, or while it is delivered", Rounds: 50, direct: true, tune: useDefaultTiming, run: testReceiverFailover},
+	{Name: "reach", Promise: "a FLASH alert has XB's receipt within 2 s, although XB's leader dies up to 3 s before it is submitted, or while it is delivered; and within 3 s, although XA's leader loses its uplink", Rounds: 50, tune: useDefaultTiming, run: testReceiverFailover},
 	{Name: "failover", Promise: "a group whose leader dies commits again; how soon is measured",
 		Rounds: 30, direct: true, tune: useDefaultTiming, run: testFailover},
 	{Name: "upgrade", Promise: "a group changes from the released version to this one and back, node by node under traffic, and loses no alert",
