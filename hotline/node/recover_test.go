@@ -241,3 +241,49 @@ func TestRecoveryAsksForTheListsAgain(t *testing.T) {
 	sendNumbers(b, "XA")
 	until(t, "neither does", func() bool { return !asks(a, "") && !asks(b, "XA") })
 }
+
+// Promise: a case that a peer has lost is listed once, and its reports are no longer awaited. Our
+// own ends when we have warned again, and the peer's when we have telephoned, also if it has
+// rejected our acknowledgement.
+func TestCaseThatAPeerHasLostEnds(t *testing.T) {
+	t.Parallel()
+	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+	w.ready()
+	a, b := w.parties["XA"], w.parties["XB"]
+	seen := b.watch(t, 0)
+	theirs, ours := w.warn("XA", "XB"), w.warn("XB", "XA")
+	until(t, "both alerts", func() bool { return a.hasDuty(t, ours.ID) && b.hasDuty(t, theirs.ID) })
+	ack := a.Acknowledgement(now(), ours)
+	a.submit(t, 0, ack)
+	wait(t, seen, hasEvent(desk.EventReceived, ack))
+	a.lose(t)
+	order, page := recovery.Order{NoBackup: true}, *a.page
+	last := a.recover(t, order, recovery.NeedsRoot).LargestHead()
+	page.Number, page.Generation, page.Issued = 2, 2, now()
+	page.Closed = &hotline.ClosedLog{Size: last.Size, Root: hotline.ID(last.Root)}
+	w.write("directory-XA-2.cbor", a.SignDirectory(&page))
+	a.recover(t, order, recovery.Opened)
+	w.startAll(a)
+
+	until(t, "both cases are lost", func() bool { return len(b.items(t, "case-lost")) == 2 })
+	ack = b.Acknowledgement(now(), theirs)
+	b.submit(t, 0, ack)
+	wait(t, seen, hasEvent(desk.EventSettled, ack))
+	if i := slices.IndexFunc(b.status(t).Duties, func(d desk.DutyView) bool { return d.Class.AwaitsReport() }); i >= 0 {
+		t.Errorf("we still wait: %+v", b.status(t).Duties[i])
+	}
+	items := b.items(t, "case-lost")
+	write := slices.IndexFunc(items, func(it desk.Item) bool { return it.Step == desk.StepWrite })
+	if len(items) != 2 || write < 0 || items[write].Duty.Subject != *ours.Header.Re {
+		t.Fatalf("want one item to warn again, and one to telephone: %+v", items)
+	}
+	shown := b.commit(t, 0, 0, &desk.Request{Show: &desk.ShowRequest{ID: ours.Header.Re.String()}}).Show
+	assessment, err := hotline.Parse(shown.Raw)
+	if err != nil {
+		t.Fatal(err)
+	}
+	again := b.Alert(now(), assessment, []hotline.Party{"XA"})
+	b.submit(t, 0, again)
+	b.commit(t, 0, 0, &desk.Request{Take: &desk.TakeRequest{Peer: "XA"}})
+	until(t, "both have ended", func() bool { return len(b.items(t, "case-lost")) == 0 && a.hasDuty(t, again.ID) })
+}

@@ -90,7 +90,7 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 			t.Who = r.translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Operator)))
 			break
 		}
-		if of.Class == 0 && of.Item.Step == desk.StepWrite { // its case has the buttons
+		if of.Class == 0 && of.Item.Step == desk.StepWrite && of.Form != hotline.KindAlert { // its case has the buttons
 			if t.Label = r.translate("open-case"); of.Item.AllCases {
 				t.Link, t.Label = "/cases?show=open&party="+string(of.Peer), r.translate("show-all")
 			}
@@ -98,7 +98,7 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 			break
 		}
 		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.FormSubject().String()
-		if t.Label = r.translate("take-position"); of.Class == hotline.DutyAlert {
+		if t.Label = r.translate("take-position"); of.Form == hotline.KindAlert {
 			t.Label = r.translate("write-warning")
 		} else if of.Class != 0 {
 			t.Label = codebook.Sentence(dutyName(p, of.Class))

@@ -16,7 +16,7 @@ func (p *Formatter) Trouble(it *desk.Item) string {
 	var key codebook.Key
 	switch it.Cause {
 	case desk.CauseRejected, desk.CauseUnreadable, desk.CauseRefused, desk.CauseAutomaticAlert,
-		desk.CauseDraftDropped, desk.CauseDirector, "log-lost":
+		desk.CauseDraftDropped, desk.CauseDirector, "log-lost", "case-lost", "not-owed":
 		if key = codebook.Key("attention." + it.Cause); cannotRead(it) {
 			key = "attention.cannot-read"
 		}
@@ -65,6 +65,11 @@ func (p *Formatter) Advice(it *desk.Item) string {
 	}
 	if it.Cause == "log-lost" {
 		parts = append(parts, p.Text("attention.ask-what-arrived"))
+	}
+	if it.Cause == "case-lost" && it.Step == desk.StepWrite {
+		parts = append(parts, p.Text("attention.warn-again"))
+	} else if it.Cause == "case-lost" {
+		parts = append(parts, p.Text("attention.ask-if-it-holds"))
 	}
 	if it.Cause == "lists-lost" {
 		command := "hotline contacts send; hotline networks send"

@@ -43,6 +43,8 @@ type Facts struct {
 	Findings   []ready.Finding
 	Amendments []ready.Amendment
 	ListsLost  []ListsLost
+	// Recoveries holds when our log learnt that a peer has lost its own, if that was lately.
+	Recoveries map[hotline.Party]hotline.Time
 	Shared     Shared
 	// HitPause is the shortest time between two pages about sensor hits; 0 means no such pages.
 	HitPause hotline.Time
@@ -121,7 +123,7 @@ func List(f *Facts) (items []Item) {
 	if c != nil {
 		l := &lister{Facts: f, terms: &c.Terms, staff: newStaff(f)}
 		items = slices.Concat(l.duties(), l.drafts(), l.setbacks(), l.hits(), l.suspensions(), l.amendments(),
-			l.directorCalls(), l.unwatchedPeers(c), l.lostLists(), l.caseSteps())
+			l.directorCalls(), l.unwatchedPeers(c), l.lostLists(), l.lostCases(), l.caseSteps())
 	}
 	for _, x := range f.Findings {
 		items = append(items, Finding(&x, f.Now))
@@ -218,7 +220,7 @@ func (l *lister) drafts() (items []Item) {
 func (l *lister) setbacks() (items []Item) {
 	for i := range l.Setbacks {
 		x := &l.Setbacks[i]
-		if l.Now-x.Time >= SetbacksKeptFor || l.isSettledInCase(x) {
+		if l.Now-x.Time >= SetbacksKeptFor || x.Cause == CauseCaseLost || l.isSettledInCase(x) {
 			continue
 		}
 		it := newItem(x.Cause, desk.StepLook, desk.DutyView{Subject: x.Subject, Case: x.Case, Peer: x.Peer,
@@ -229,6 +231,8 @@ func (l *lister) setbacks() (items []Item) {
 			it.Pages.From = since
 		}
 		switch x.Cause {
+		case CauseNotOwed: // the ladder pages for it until the deadline
+			it.Who, it.Pages = l.staff.orAnybody(l.staff.withRoles(0, hotline.Liaison)), Pages{}
 		case desk.CauseAutomaticAlert:
 			it.Who = l.staff.upToDeadline(seat)
 		case desk.CauseDraftDropped:

@@ -1,6 +1,9 @@
 package board
 
 import (
+	"bytes"
+	"maps"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ledger"
@@ -14,29 +17,44 @@ import (
 // maxEntriesPerRead limits the entries that one call of amendments.read looks at.
 const maxEntriesPerRead = 1 << 15
 
-// amendments follows the log for new versions of the convention. It goes by the time of their
-// entries: the dates in a version are its signers' word, and may lie years back.
+// amendments follows the log for new versions of the convention, and for the recoveries of peers.
+// It goes by the time of their entries: the dates in a document are its signers' word, and may lie
+// years back.
 type amendments struct {
 	store *store.Store
 
-	known    int                         // number of versions at the last complete read; 0 before the first
+	known    int                         // number of both at the last complete read; 0 before the first
 	next     uint64                      // the entries before it have been read
 	founding bool                        // the entries read so far lack our first directory
 	recent   map[uint64]*ready.Amendment // by version
+
+	recoveries map[hotline.Party]hotline.Time // see attention.Facts
 }
 
 // read returns the versions that have arrived lately or are not in force yet. It reads entries only
-// at first, and when the ledger has a further version.
+// at first, and when the ledger has a further version or recovery.
 func (x *amendments) read(now hotline.Time) (list []ready.Amendment, err error) {
 	var versions []*hotline.SignedConvention
 	var self hotline.Party
 	var size uint64
-	x.store.View(func(s *ledger.State) { versions, self, size = s.Conventions(), s.Self(), s.Size() })
-	if len(versions) == x.known && !x.founding {
+	var count int
+	recoveries := map[hotline.Party][]byte{}
+	x.store.View(func(s *ledger.State) {
+		versions, self, size = s.Conventions(), s.Self(), s.Size()
+		count = len(versions)
+		for _, p := range s.Peers() {
+			if d := attention.Recovery(s, p); d != nil {
+				recoveries[p] = d.Raw
+				count += int(d.Generation)
+			}
+		}
+	})
+	maps.DeleteFunc(x.recoveries, func(_ hotline.Party, at hotline.Time) bool { return now-at >= attention.SetbacksKeptFor })
+	if count == x.known && !x.founding {
 		x.next = size
 	} else if x.store.Complete() == nil {
-		if err = x.readEntries(self, min(size, x.store.Size()), now); x.next == size {
-			x.known = len(versions)
+		if err = x.readEntries(self, recoveries, min(size, x.store.Size()), now); x.next == size {
+			x.known = count
 		}
 	}
 	for _, c := range versions[min(1, len(versions)):] {
@@ -65,9 +83,10 @@ func (x *amendments) entry(version uint64) *ready.Amendment {
 	return x.recent[version]
 }
 
-// readEntries notes when each version arrived. Those that a log begins with are no news: our own
-// people have put them there.
-func (x *amendments) readEntries(self hotline.Party, size uint64, now hotline.Time) error {
+// readEntries notes when each version, and each directory in recoveries, arrived. Versions that a
+// log begins with are no news: our own people have put them there.
+func (x *amendments) readEntries(self hotline.Party, recoveries map[hotline.Party][]byte, size uint64,
+	now hotline.Time) error {
 	if x.next == 0 {
 		x.next = logscan.FirstIndexSince(x.store, now-attention.AmendmentsKeptFor)
 		x.founding = x.next == 0
@@ -92,6 +111,8 @@ func (x *amendments) readEntries(self hotline.Party, size uint64, now hotline.Ti
 				x.entry(st.Header.ConventionVersion).Arrived = e.Time
 			case st.Header.Kind == hotline.KindDirectory && st.Header.From == self:
 				x.founding = false
+			case bytes.Equal(d.Raw, recoveries[st.Header.From]):
+				x.recoveries[st.Header.From] = e.Time
 			}
 		}
 		x.next++

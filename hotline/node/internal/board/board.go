@@ -87,8 +87,9 @@ type Board struct {
 // Open returns the board of a node.
 func Open(c Config) *Board {
 	b := &Board{Config: c, due: make(chan struct{}, 1), setbacks: setbacks{store: c.Store},
-		cases:      cases{store: c.Store, keys: c.Keys},
-		amendments: amendments{store: c.Store, recent: map[uint64]*ready.Amendment{}}}
+		cases: cases{store: c.Store, keys: c.Keys},
+		amendments: amendments{store: c.Store, recent: map[uint64]*ready.Amendment{},
+			recoveries: map[hotline.Party]hotline.Time{}}}
 	raw, err := os.ReadFile(filepath.Join(c.DataDir, SharedFile))
 	if err == nil {
 		err = json.Unmarshal(raw, &b.shared)
@@ -115,7 +116,7 @@ func (b *Board) list(findings []ready.Finding) (items []attention.Item, f *atten
 	defer b.reading.Unlock()
 	b.readLog()
 	f = &attention.Facts{Officers: b.Officers(), Findings: findings, HitPause: group.Millis(b.HitPause),
-		Leads: &b.leads, TimeUnproven: b.LacksClockQuorum()}
+		Recoveries: b.amendments.recoveries, Leads: &b.leads, TimeUnproven: b.LacksClockQuorum()}
 	b.mu.Lock()
 	f.Leaderless = b.leaderless
 	f.Setbacks, f.Shared, f.Amendments, f.Steps, f.Files = b.recent, b.shared, b.news, b.steps, b.files
@@ -132,6 +133,7 @@ func (b *Board) list(findings []ready.Finding) (items []attention.Item, f *atten
 func (b *Board) readLog() {
 	err := b.setbacks.read(b.Now())
 	b.setbacks.noticeDroppedDrafts(b.Now())
+	b.setbacks.noticeUnanswerable(b.Now())
 	news, newsErr := b.amendments.read(b.Now())
 	casesErr := b.cases.read()
 	b.mu.Lock()

@@ -80,6 +80,19 @@ func (s *setbacks) noticeDroppedDrafts(now hotline.Time) {
 	})
 }
 
+// noticeUnanswerable adds a setback for each statement that can no longer be acknowledged.
+func (s *setbacks) noticeUnanswerable(now hotline.Time) {
+	s.store.View(func(state *ledger.State) {
+		list := attention.Unanswerable(state, now)
+		if len(list) > 0 {
+			s.list = slices.Clone(s.list)
+		}
+		for i := range list {
+			s.list = addSetback(s.list, &list[i])
+		}
+	})
+}
+
 // addSetback appends x, unless the list has it already: a peer may complain twice.
 func addSetback(list []attention.Setback, x *attention.Setback) []attention.Setback {
 	oldest, similar := -1, 0
@@ -140,6 +153,10 @@ func (s *setbacks) setbackAt(index uint64) (*attention.Setback, error) {
 			x.Cause = desk.CauseUnreadable
 		}
 		subject, err = s.statement(*h.Re)
+		if subject != nil && subject.Header.Kind == hotline.KindAcknowledgement && s.hasRecovered(h.From) {
+			x.Cause, x.Reason = attention.CauseCaseLost, ""
+			subject, err = s.statement(*subject.Header.Re)
+		}
 	default:
 		return nil, nil
 	}
@@ -162,4 +179,9 @@ func (s *setbacks) statement(id hotline.ID) (*hotline.Statement, error) {
 		return nil, hotline.Refuse(hotline.CodeBusy, "the index of the log is still being built")
 	}
 	return nil, nil
+}
+
+func (s *setbacks) hasRecovered(p hotline.Party) (has bool) {
+	s.store.View(func(state *ledger.State) { has = attention.Recovery(state, p) != nil })
+	return has
 }

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/logscan"
 )
 
@@ -171,6 +172,9 @@ func acknowledgementView(s *ledger.State, i uint64, st *hotline.Statement, t hot
 	var v *desk.AckView
 	for _, d := range s.Duties(st.InCase(), st.Header.From) {
 		if d.Class == hotline.DutyAcknowledge && d.Subject == st.ID {
+			if attention.IsVoid(s, d, t) {
+				return nil
+			}
 			if v == nil {
 				v = &desk.AckView{Deadline: d.Deadline, Overdue: d.Overdue}
 			}

@@ -110,7 +110,7 @@ func (st *Status) buildView(findings []ready.Finding) *desk.StatusView {
 		}
 		v.Peers = append(v.Peers, st.peersWithoutLog(s)...)
 		slices.SortFunc(v.Peers, func(a, b desk.PeerView) int { return cmp.Compare(a.Party, b.Party) })
-		open = attention.OpenDuties(s)
+		open = attention.OpenDuties(s, st.Now())
 		v.Posts = officersOnDuty(s)
 	})
 	v.SetDuties(open)
@@ -160,7 +160,7 @@ func officersOnDuty(s *ledger.State) (views []desk.PostView) {
 
 func (st *Status) listDuties(r *desk.DutiesRequest, send sendFunc) error {
 	var open []desk.DutyView
-	st.Store.View(func(s *ledger.State) { open = attention.OpenDuties(s) })
+	st.Store.View(func(s *ledger.State) { open = attention.OpenDuties(s, st.Now()) })
 	return r.Answer(open, send)
 }
 

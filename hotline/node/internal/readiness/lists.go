@@ -190,12 +190,8 @@ func (l *contactAndNetworkLists) partiesThatLostOurLists(s *ledger.State, now ho
 // recoveredAt returns the date of the directory with which a party began its present log after a
 // loss, or 0 if it has lost none.
 func recoveredAt(s *ledger.State, p hotline.Party) hotline.Time {
-	if newest := s.Directory(p); newest != nil && newest.Generation > 1 {
-		for _, d := range s.Directories(p) {
-			if d.Generation == newest.Generation {
-				return d.Issued
-			}
-		}
+	if d := attention.Recovery(s, p); d != nil {
+		return d.Issued
 	}
 	return 0
 }

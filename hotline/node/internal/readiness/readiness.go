@@ -77,7 +77,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 	ch.Store.View(func(s *ledger.State) {
 		f.Voters, f.LogTime, f.Ladders = s.Voters(), s.Time(), s.Ladders()
 		f.Suspended = officerKeySuspensions(s)
-		f.Waiting, f.RootReplacedBy = countUnacknowledged(s), documents.RootReplacedBy(s)
+		f.Waiting, f.RootReplacedBy = countUnacknowledged(s, f.Now), documents.RootReplacedBy(s)
 		f.JoinsAt = documents.JoinsAt(s, s.Self(), f.Now)
 		f.Joined = ch.lists.newPartiesLackingOurLists(s, f.Now)
 		for _, x := range ch.ListsLost(s) {
@@ -124,11 +124,11 @@ func (ch *Checker) RemindTechniciansLoop(ctx context.Context) {
 }
 
 // countUnacknowledged counts the statements that wait for our acknowledgement, by sender.
-func countUnacknowledged(s *ledger.State) map[hotline.Party]int {
+func countUnacknowledged(s *ledger.State, now hotline.Time) map[hotline.Party]int {
 	// a statement has one duty per seat; count it once
 	counts, seen := map[hotline.Party]int{}, map[hotline.ID]bool{}
 	for _, d := range s.OpenDuties() {
-		if d.Class == hotline.DutyAcknowledge && !seen[d.Subject] {
+		if d.Class == hotline.DutyAcknowledge && !seen[d.Subject] && !attention.IsVoid(s, d, now) {
 			seen[d.Subject] = true
 			counts[d.Peer]++
 		}

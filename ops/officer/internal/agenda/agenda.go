@@ -52,6 +52,10 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 			drafts[it.Duty.Subject] = it // it follows with its text
 		case it.Cause == "lists-lost":
 			a.Tasks = append(a.Tasks, t)
+		case it.Cause == "case-lost" && it.Step == desk.StepWrite && s.MaySign(form.Of(hotline.KindAlert)):
+			t.Action, t.Form = view.FillForm, hotline.KindAlert
+			t.Command = "hotline send alert " + t.Subject.Short() + " --to " + view.OneLine(string(t.Peer))
+			a.Tasks = append(a.Tasks, t)
 		case it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() && it.Step != desk.StepTelephone:
 			// Hits and findings have requests of their own.
 			a.Named = a.Named || s.isNamedBy(&it) && it.Duty.Urgency().IsUrgent()
