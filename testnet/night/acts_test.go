@@ -39,7 +39,9 @@ var nightActs = []struct {
 	{5, (*night).setRota},
 	{3, (*night).fallAsleep},
 	{5, (*night).breakChannels},
+	{4, (*night).muteLeader},
 	{4, (*night).dropPages},
+	{5, (*night).cutUplink},
 	{2, (*night).cutOneLine},
 	{3, (*night).cutAllLines},
 	{3, (*night).loseNodes},
@@ -238,6 +240,7 @@ func (n *night) writeInCase(p, to *world.Party, of *hotline.Statement) {
 // writeUnreadable sends a text that its addressee cannot decode, as a faulty program would.
 func (n *night) writeUnreadable(p *world.Party) {
 	h := p.Header(hotline.KindText, n.Now(), hotlinetest.To(n.peerOf(p).Code), hotlinetest.Precedence(n.precedence()))
+	h.ConventionVersion = n.conventionVersion()
 	st := p.By(h, hotlinetest.AlertBody(), "O1")
 	n.as(p, "O1", "send an unreadable text", func(d *atDesk) error { return d.noteSent(d.Signer().Send(d.ctx, st.Raw, "")) })
 }
@@ -318,7 +321,7 @@ func (n *night) doOneTask(p *world.Party) {
 			if len(tasks) == 0 {
 				return errNothingToDo
 			}
-			return d.doTask(pick(n.World, tasks...))
+			return d.doOffered(pick(n.World, tasks...))
 		})
 	}
 }

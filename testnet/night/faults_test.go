@@ -33,14 +33,27 @@ const retryPause = 65 * time.Second
 
 // breakChannels breaks the first waking channel, or all, of one node or of all.
 func (n *night) breakChannels(p *world.Party) {
-	seats, how, until := p.Seats, pick(n.World, world.Refuses, world.Errs, world.Hangs), n.faultEnd()
-	if hasBrokenChannel(p) {
-		return
-	}
+	seats := p.Seats
 	if n.Chance(50) {
 		seats = []*world.Seat{pick(n.World, seats...)}
 	}
-	channels := []string{world.PhoneChannel, world.SpareChannel}[:1+n.Roll(2)]
+	n.breakChannelsOf(p, seats, []string{world.PhoneChannel, world.SpareChannel}[:1+n.Roll(2)])
+}
+
+// muteLeader breaks every channel of a leader whose followers have theirs. A FLASH arrives.
+func (n *night) muteLeader(*world.Party) {
+	p := n.Parties[0]
+	if leader := p.Leader(); leader != nil && len(p.Seats) > 1 {
+		n.breakChannelsOf(p, []*world.Seat{leader}, []string{world.PhoneChannel, world.SpareChannel})
+		n.flashToSleepers(n.peerOf(p), p)
+	}
+}
+
+func (n *night) breakChannelsOf(p *world.Party, seats []*world.Seat, channels []string) {
+	if hasBrokenChannel(p) {
+		return
+	}
+	how, until := pick(n.World, world.Refuses, world.Errs, world.Hangs), n.faultEnd()
 	mute := len(channels) == 2 || seats[0].Config.Pages[len(seats[0].Config.Pages)-1].Name != world.SpareChannel
 	set := func(how world.Breakage) {
 		for _, s := range seats {
@@ -133,5 +146,4 @@ func (n *night) loseMajority(*world.Party) {
 	left := pick(n.World, p.Seats...)
 	n.note("all nodes but %s are down", left.Config.Node)
 	p.Lose(slices.DeleteFunc(slices.Clone(p.Seats), func(s *world.Seat) bool { return s == left }), n.faultEnd())
-	n.survivors = append(n.survivors, nodeNote{left.Config.Node, span{n.Now(), n.Now() + minute}})
 }

@@ -118,6 +118,7 @@ func (r *partyRecord) add(it *item) {
 	}
 	if it.subject.Header.Status == hotline.Actual {
 		r.allowForRestarts(it)
+		r.endWithVisit(it)
 		r.items = append(r.items, it)
 	}
 }

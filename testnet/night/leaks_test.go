@@ -139,6 +139,11 @@ func (n *night) checkVictims(st *hotline.Statement, known []testnet.Logged) (lis
 		if m.victim == nil || m.victim == from || m.passOn || !slices.ContainsFunc(sources, tells) {
 			continue
 		}
+		if !slices.ContainsFunc(known, func(e testnet.Logged) bool {
+			return e.Statement.Header.Kind == hotline.KindNetworks && e.Statement.Header.From == m.victim.Code
+		}) {
+			continue // a party that has just joined has not said which addresses are its own
+		}
 		for _, reader := range readersOf(st) {
 			has := func(x *hotline.Statement) bool {
 				return x.Header.From == reader || slices.Contains(x.Header.To, reader)

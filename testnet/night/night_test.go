@@ -85,7 +85,13 @@ type night struct {
 	logs   testnet.Logs
 	over   bool // only the last step is left
 
-	survivors  []nodeNote // the first minute of a node that was left alone
+	guest       *world.Party   // joins and leaves; nil if all parties stay
+	visit       span           // in which the guest takes part
+	guestWarned []hotline.Time // the moments of the visit that have had their warnings
+	uplinkLost  bool           // a node of the first party is cut off from a peer
+	carried     []hotline.ID   // sent by the first party meanwhile, over another node's working line
+	undoable    []breach       // refusals of what a desk has offered
+
 	wrongClock *clockNote // nil if all clocks were right
 	oddClocks  []span     // one node of the first party had a wrong clock
 
@@ -153,7 +159,8 @@ func playNight(t *testing.T, seed uint64) *night {
 	if seed%4 < 2 {
 		sizes[0] = 3 // which costs as much as all the rest
 	}
-	if seed%5 == 0 {
+	hasGuest := seed%5 == 2
+	if seed%5 == 0 || hasGuest {
 		sizes = append(sizes, 1)
 	}
 	dir := t.TempDir()
@@ -165,7 +172,11 @@ func playNight(t *testing.T, seed uint64) *night {
 	synctest.Test(t, func(t *testing.T) {
 		n.World = world.New(t, dir, seed, n.terms, hotline.MaxSuite, false, sizes...)
 		defer n.Close()
-		n.start()
+		if hasGuest {
+			n.startWithGuest()
+		} else {
+			n.start()
+		}
 		n.play()
 		n.logs, n.exports = n.Export()
 	})
@@ -199,7 +210,7 @@ func (n *night) play() {
 	// One open item can hide the silence about another, so some evenings have few acts.
 	pause := pick[hotline.Time](n.World, 4, 8, 16)
 	for n.Now() < n.begin+2*hour {
-		n.wait(n.minutes(0, pause))
+		n.waitForNextAct(n.minutes(0, pause))
 		n.drawAct()(n, pick(n.World, n.Parties...))
 		n.step()
 	}

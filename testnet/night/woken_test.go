@@ -1,6 +1,7 @@
 package night
 
 import (
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"slices"
@@ -64,33 +65,32 @@ func atLeast(x world.SentPage, p hotline.Precedence) bool {
 	return wakes(x) && x.Status == "ACTUAL" && (x.Precedence == "FLASH" || x.Precedence == p.String())
 }
 
-// couldPage reports whether the party had a leader with a working waking channel all the time.
+// The allowances of this check are the conditions of the README's guarantee 7: a running node with
+// a working channel, a person who ends an item (taken), parties that take part (endWithVisit), and
+// right clocks (allowForRestarts). A leap is none: the game has stopped the nodes' timers.
+
+// couldPage reports whether the party had a leader all the time, and any running node with a working
+// waking channel.
 func (r *partyRecord) couldPage(s span) bool { return r.couldPageUnless(r.n.wasMute, s) }
 
 func (r *partyRecord) couldPageUnless(wasMute func(node string, s span) bool, s span) bool {
-	for _, o := range r.Outages {
-		if o.From < s.until && (o.To == 0 || s.from < o.To) {
-			return false
-		}
-	}
-	for i, l := range r.Leaders {
-		led := span{l.From, forever}
-		if i+1 < len(r.Leaders) {
-			led.until = r.Leaders[i+1].From
-		}
-		if led.overlaps(s) && wasMute(l.Node, span{max(s.from, led.from), min(s.until, led.until)}) {
-			return false
-		}
-	}
-	return !slices.ContainsFunc(r.n.leaps, s.overlaps)
+	leaderless := func(o world.Outage) bool { return s.overlaps(span{o.From, cmp.Or(o.To, forever)}) }
+	return !slices.ContainsFunc(r.Outages, leaderless) && r.hadPagingNode(wasMute, s.from, s)
 }
 
-// survivorCouldPage reports whether the party had no leader all the time, but a node with a working
-// waking channel.
+// survivorCouldPage reports whether the party had no leader all the time, but a node from before
+// with a working waking channel. That waits a minute for a leader.
 func (r *partyRecord) survivorCouldPage(s span) bool {
-	return slices.ContainsFunc(r.n.survivors, func(x nodeNote) bool {
-		return strings.HasPrefix(x.node, string(r.Code)) && x.until <= s.from && !r.n.wasMute(x.node, s) &&
-			slices.ContainsFunc(r.Outages, func(o world.Outage) bool { return o.From <= x.from && s.until <= o.To })
+	return slices.ContainsFunc(r.Outages, func(o world.Outage) bool {
+		return o.From+minute <= s.from && s.until <= o.To && r.hadPagingNode(r.n.wasMute, o.From-second, s)
+	})
+}
+
+// hadPagingNode reports whether some node ran from since to the end of s, and was not mute in s.
+func (r *partyRecord) hadPagingNode(wasMute func(node string, s span) bool, since hotline.Time, s span) bool {
+	ran := func(x world.Run) bool { return x.From <= since && s.until <= cmp.Or(x.To, forever) }
+	return !slices.ContainsFunc(r.n.leaps, s.overlaps) && slices.ContainsFunc(r.Seats, func(seat *world.Seat) bool {
+		return slices.ContainsFunc(seat.Runs, ran) && !wasMute(seat.Config.Node, s)
 	})
 }
 

@@ -79,6 +79,7 @@ func (s *Seat) BreakChannel(channel string, how Breakage) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.broken[channel] = how
+	s.newlyBroken.Store(how != Works)
 }
 
 func (s *Seat) BreakageAt(server string) Breakage {
@@ -96,6 +97,9 @@ func (s *Seat) BreakageAt(server string) Breakage {
 func (p *Party) dialPages(s *Seat) func(context.Context, string, string) (net.Conn, error) {
 	return func(_ context.Context, _, server string) (net.Conn, error) {
 		how := s.BreakageAt(server)
+		if leader, _ := p.newestLeader(); leader == s && how != Works && s.newlyBroken.Swap(false) {
+			p.World.holdForHandOver()
+		}
 		if how == Refuses {
 			return nil, errors.New("connection refused")
 		}

@@ -97,7 +97,13 @@ type Seat struct {
 	cancel context.CancelFunc
 	broken map[string]Breakage // by page channel
 	Skew   time.Duration       // how far its clock is ahead of its party's, from its next start on
+	Runs   []Run
+	// newlyBroken is set from the breaking of a channel until this node has noticed it as leader.
+	newlyBroken atomic.Bool
 }
+
+// Run is a time in which a node ran. To is 0 while it does.
+type Run struct{ From, To hotline.Time }
 
 var Passphrase = []byte("only for a virtual network")
 
@@ -117,20 +123,59 @@ func New(t *testing.T, dir string, seed uint64, terms hotline.Terms, suite uint6
 	w.Must(os.Mkdir(docs, 0o700))
 	draft := hotlinetest.Draft(terms, all...)
 	draft.Suite = cmp.Or(suite, draft.Suite)
-	w.Must(os.WriteFile(filepath.Join(docs, "convention-1.cbor"), hotlinetest.Amend(nil, draft, all...).Raw, 0o600))
+	w.writeConvention(hotlinetest.Amend(nil, draft, all...))
 	for i, p := range w.Parties {
 		page := p.Page(1)
 		page.Nodes = page.Nodes[:sizes[i]]
 		for j := range page.Nodes {
 			page.Nodes[j].Addr = fmt.Sprintf("10.0.%d.%d:4870", p.Subnet, j+1)
 		}
-		w.Must(os.WriteFile(filepath.Join(docs, fmt.Sprintf("directory-%s-1.cbor", p.Code)), p.SignDirectory(page), 0o600))
 		p.Listed = page.Nodes
+		p.writeDirectory()
 		for _, n := range page.Nodes {
 			p.Seats = append(p.Seats, &Seat{Config: p.configure(n, docs, sizes[i])})
 		}
 	}
 	return w
+}
+
+func (w *World) writeConvention(c *hotline.SignedConvention) {
+	w.Must(os.WriteFile(filepath.Join(w.Dir, "documents", fmt.Sprintf("convention-%d.cbor", c.Version)), c.Raw, 0o600))
+}
+
+func (p *Party) writeDirectory() {
+	page := p.Page(1)
+	page.Nodes = p.Listed
+	path := filepath.Join(p.World.Dir, "documents", fmt.Sprintf("directory-%s-1.cbor", p.Code))
+	p.World.Must(os.WriteFile(path, p.SignDirectory(page), 0o600))
+}
+
+// MakeGuest rewrites the documents, so that the last party takes part only from a time on. Call it
+// before the nodes start. It also returns the amendment by which that party leaves again. A new log
+// takes no directory of a party that is known to leave, so publish that when the nodes run.
+func (w *World) MakeGuest(from, until hotline.Time) (guest *Party, leave []byte) {
+	var all []*hotlinetest.Party
+	for _, p := range w.Parties {
+		all = append(all, p.Party)
+	}
+	guest, hosts := w.Parties[len(all)-1], all[:len(all)-1]
+	agreed := guest.Convention.Convention
+	amend := func(before *hotline.SignedConvention, from hotline.Time, parties []*hotlinetest.Party) *hotline.SignedConvention {
+		c := hotlinetest.Draft(agreed.Terms, parties...)
+		c.Suite, c.ValidFrom = agreed.Suite, from
+		if before != nil {
+			c.Version, c.Previous = before.Version+1, before.Hash
+		}
+		return hotlinetest.Amend(before, c, parties...)
+	}
+	first := amend(nil, agreed.ValidFrom, hosts)
+	second := amend(first, from, all)
+	w.writeConvention(first)
+	w.writeConvention(second)
+	for _, p := range w.Parties {
+		p.writeDirectory()
+	}
+	return guest, amend(second, until, hosts).Raw
 }
 
 func (p *Party) configure(n hotline.Node, docs string, size int) *config.Config {
@@ -185,6 +230,7 @@ func (p *Party) Start(s *Seat) {
 	ctx, cancel := context.WithCancel(context.Background())
 	s.mu.Lock()
 	s.node, s.cancel = n, cancel
+	s.Runs = append(s.Runs, Run{From: p.World.Now()})
 	s.mu.Unlock()
 	p.World.History.Note(p.World.Now(), "%s is started", s.Config.Node)
 	p.World.acts.Go(func() {
@@ -199,6 +245,9 @@ func (p *Party) Start(s *Seat) {
 func (p *Party) Stop(s *Seat, lost bool) {
 	s.mu.Lock()
 	n, cancel := s.node, s.cancel
+	if n != nil {
+		s.Runs[len(s.Runs)-1].To = p.World.Now()
+	}
 	s.node = nil
 	s.mu.Unlock()
 	if n == nil {
@@ -268,11 +317,24 @@ func (p *Party) up(node string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.Leaders = append(p.Leaders, Leadership{node, p.World.Now()})
+	if len(p.Seats) > 1 {
+		p.World.holdForHandOver()
+	}
 	for i := range p.Outages {
 		if p.Outages[i].To == 0 {
 			p.Outages[i].To = p.World.Now()
 		}
 	}
+}
+
+// holdForHandOver skips no time while a leader may hand over, or its successor takes up the pages.
+// Each of their pauses of seconds would become minutes.
+func (w *World) holdForHandOver() {
+	w.busy.Add(1)
+	w.acts.Go(func() {
+		defer w.busy.Add(-1)
+		time.Sleep(12 * time.Second)
+	})
 }
 
 // Status returns the state of one node.
