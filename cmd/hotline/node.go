@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -48,10 +49,10 @@ func newNodeReplaceCmd(a *app) *cobra.Command {
 	flags.StringVar(&r.Settings, "settings", "", "folder or hotlined.toml of a node, as it is on its machine")
 	flags.BoolVar(&r.WithoutChannels, "without-channels", false, "accept settings without a page channel")
 	return a.configureSetupJobCmd(cmd, func(c *setup.Ceremony, args []string) (*setup.Changed, error) {
-		if len(moves) > 0 {
-			return c.MoveNodes(moves)
+		r.Moves = strings.Join(moves, " ")
+		if len(args) > 0 {
+			r.Node = args[0]
 		}
-		r.Node = args[0]
 		return c.ReplaceNode(r)
 	})
 }

@@ -12,9 +12,9 @@ import (
 	"example.org/hotline/hotline/internal/shaper"
 )
 
-// Detour has another node of our group put a question to a peer's node. Only that node's answer is
+// detour has another node of our group put a question to a peer's node. Only that node's answer is
 // an answer: whatever else goes wrong is an error.
-type Detour func(ctx context.Context, node string, q *Question) (*Answer, error)
+type detour = func(ctx context.Context, node string, q *Question) (*Answer, error)
 
 // Ask sends one question to the peer's node at index path and returns the answer. If a connection
 // is silent, it also tries the other one to that node, and then Config.Detours. So the question
@@ -34,25 +34,7 @@ func (l *Line) Ask(ctx context.Context, to hotline.Party, path int, flash bool, 
 	if err != nil {
 		return nil, err
 	}
-	return t.ask(ctx, &out, func(ctx context.Context) (*Answer, error) { return t.askByDetour(ctx, &out) })
-}
-
-// AskForOther is the far end of a Detour: it asks a peer's node over this node's own connections.
-// It gives up as soon as Ask would turn to a detour, so that a dead node holds no slot of the group
-// for long.
-func (l *Line) AskForOther(ctx context.Context, to hotline.Party, node string, q *Question) (*Answer, error) {
-	l.mu.Lock()
-	t := l.findPathByNodeName(to, node)
-	l.mu.Unlock()
-	if t == nil {
-		return nil, fmt.Errorf("%w: %s has no node %s", ErrDown, to, node)
-	}
-	ctx, giveUp := context.WithCancel(ctx)
-	defer giveUp()
-	return t.ask(ctx, q, func(context.Context) (*Answer, error) {
-		giveUp()
-		return nil, fmt.Errorf("%s does not answer", node)
-	})
+	return t.ask(ctx, &out)
 }
 
 // AskAny sends one question to a peer's nodes, starting with the one at index path, and returns the
@@ -83,15 +65,15 @@ func (l *Line) pathCount(to hotline.Party) int {
 	return 0
 }
 
-// ask tries the node's connections in turn, and then last.
-func (t *peerNode) ask(ctx context.Context, q *Question, last askFunc) (*Answer, error) {
+// ask tries the node's connections in turn, and then the detours.
+func (t *peerNode) ask(ctx context.Context, q *Question) (*Answer, error) {
 	l := t.peer.line
 	l.mu.Lock()
 	conns := t.readyConns(len(q.Envelope) != 0 || q.File != nil)
 	l.mu.Unlock()
 	if len(conns) == 0 {
 		// Nothing is encoded yet: a relay may try hundreds of parties with a large envelope.
-		return last(ctx)
+		return t.askByDetour(ctx, q)
 	}
 	frame, err := EncodeQuestion(q)
 	if err != nil {
@@ -112,25 +94,20 @@ func (t *peerNode) ask(ctx context.Context, q *Question, last askFunc) (*Answer,
 		ways = append(ways, way{patience: patienceWith(c.conn),
 			ask: func(ctx context.Context) (*Answer, error) { return c.ask(ctx, q, frame) }})
 	}
-	a, i, err := firstAnswer(ctx, append(ways, way{ask: withoutErrDown(last)}))
+	ways = append(ways, way{ask: func(ctx context.Context) (*Answer, error) {
+		a, err := t.askByDetour(ctx, q)
+		if errors.Is(err, ErrDown) { // which would tell the caller that no time was spent on the node
+			return nil, errors.New("no detour is open")
+		}
+		return a, err
+	}})
+	a, i, err := firstAnswer(ctx, ways)
 	if i == 1 && len(conns) == 2 {
 		l.mu.Lock()
 		t.overtook = conns[1]
 		l.mu.Unlock()
 	}
 	return a, err
-}
-
-// withoutErrDown hides that ask has found no way. Callers take ErrDown to mean that no time was
-// spent on the node.
-func withoutErrDown(ask askFunc) askFunc {
-	return func(ctx context.Context) (*Answer, error) {
-		a, err := ask(ctx)
-		if errors.Is(err, ErrDown) {
-			return nil, errors.New("no detour is open")
-		}
-		return a, err
-	}
 }
 
 // ask sends a question, encoded as frame, over this connection.
@@ -165,9 +142,9 @@ func patienceWith(conn *quic.Conn) func() time.Duration {
 func (t *peerNode) askByDetour(ctx context.Context, q *Question) (*Answer, error) {
 	var ways []way
 	if isAwaited(q) {
-		for _, detour := range t.peer.line.detours(t.peer.party) {
+		for _, through := range t.peer.line.detours(ctx, t.peer.party) {
 			ways = append(ways, way{patience: func() time.Duration { return nextDetour },
-				ask: func(ctx context.Context) (*Answer, error) { return detour(ctx, t.node.Name, q) }})
+				ask: func(ctx context.Context) (*Answer, error) { return through(ctx, t.node.Name, q) }})
 		}
 	}
 	if len(ways) == 0 {
@@ -180,9 +157,9 @@ func (t *peerNode) askByDetour(ctx context.Context, q *Question) (*Answer, error
 }
 
 // detours returns the detours to a peer. l.mu is not held.
-func (l *Line) detours(to hotline.Party) []Detour {
+func (l *Line) detours(ctx context.Context, to hotline.Party) []detour {
 	if l.cfg.Detours == nil {
 		return nil
 	}
-	return l.cfg.Detours(to)
+	return l.cfg.Detours(ctx, to)
 }

@@ -51,8 +51,8 @@ func TestDetoursFollowSilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b, net := virtualPair(t)
 		var asked, carried atomic.Int32
-		a.line.cfg.Detours = func(hotline.Party) []Detour {
-			return []Detour{
+		a.line.cfg.Detours = func(context.Context, hotline.Party) []detour {
+			return []detour{
 				func(context.Context, string, *Question) (*Answer, error) { return nil, errors.New("an older node") },
 				func(context.Context, string, *Question) (*Answer, error) {
 					carried.Add(1)

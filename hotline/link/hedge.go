@@ -9,11 +9,9 @@ import (
 	"example.org/hotline/hotline"
 )
 
-type askFunc func(context.Context) (*Answer, error)
-
 // way is one of several ways to get the answer to a question.
 type way struct {
-	ask askFunc
+	ask func(context.Context) (*Answer, error)
 	// patience returns how long after this way has begun the next is tried too. It is called again
 	// when that time is over, and may then ask for more. The last way needs none.
 	patience func() time.Duration

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -51,7 +52,7 @@ func TestJoiningWithClocksThatDiffer(t *testing.T) {
 				t.Errorf("a %s before the day: %v", st.Header.Kind, err)
 			}
 		}
-		if f := finding(joiner.nodes[0], "not-joined"); f == nil || f.Date != hotline.Time(day.UnixMilli()) {
+		if f := finding(joiner.nodes[0], "not-joined"); f == nil || !strings.Contains(f.Text, day.UTC().Format(time.DateOnly)) {
 			t.Errorf("the finding before the day: %+v", f)
 		}
 		exchange := func(from, to *party, options ...hotlinetest.Option) {

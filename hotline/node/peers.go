@@ -72,7 +72,7 @@ func (n *Node) wirePeers() {
 	p.receiver = receiver{party: party, store: n.store, prover: &p.prover, log: n.log, now: n.now,
 		refused: m.refused, group: n.group,
 		documentRate: peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
-	p.carrier = deputy.Carrier{Group: n.group, Line: p.line, Log: n.log, MaySign: n.heads.MaySign,
+	p.carrier = deputy.Carrier{Group: n.group, Line: p.line, Roster: n.roster, Log: n.log, MaySign: n.heads.MaySign,
 		CannotCarry: n.local.poller.CannotCarry}
 	relayNow := make(chan struct{}, 1)
 	p.deliverer = deliverer{store: n.store, prover: &p.prover, line: p.line, lines: p.lines, log: n.log, now: n.now,

@@ -93,9 +93,8 @@ const (
 
 func (c *readinessChecker) checkJoined() {
 	if c.JoinsAt != 0 {
-		f := c.addFinding(notJoined, nil, "we take part only from %s: until then we cannot warn, and cannot be warned",
+		c.addFinding(notJoined, nil, "we take part only from %s: until then we cannot warn, and cannot be warned",
 			formatDate(c.JoinsAt))
-		f.Date = c.JoinsAt
 	}
 }
 

@@ -15,9 +15,9 @@ import (
 	"example.org/hotline/ops/strict"
 )
 
-// MoveNodes signs a directory in which nodes have new addresses, and keep their names, keys and
+// moveNodes signs a directory in which nodes have new addresses, and keep their names, keys and
 // data. Each move is NODE=IP:PORT.
-func (c *Ceremony) MoveNodes(moves []string) (*Changed, error) {
+func (c *Ceremony) moveNodes(moves []string) (*Changed, error) {
 	addresses, err := parseMoves(moves)
 	if err != nil {
 		return nil, err
@@ -37,11 +37,14 @@ func (c *Ceremony) MoveNodes(moves []string) (*Changed, error) {
 }
 
 func parseMoves(moves []string) (map[string]netip.AddrPort, error) {
+	if len(moves) == 0 {
+		return nil, officer.Wrong("move", "it names no node: write NODE=IP:PORT")
+	}
 	addresses := map[string]netip.AddrPort{}
 	for _, move := range moves {
 		node, text, _ := strings.Cut(move, "=")
-		node = strict.Party(strings.TrimSpace(node))
-		addr, err := parseNodeAddress(strings.TrimSpace(text))
+		node = strict.Party(node)
+		addr, err := parseNodeAddress(text)
 		switch {
 		case text == "":
 			return nil, officer.Wrong("move", "%q lacks the node or its address: write NODE=IP:PORT", move)

@@ -23,12 +23,17 @@ type Replacement struct {
 	// folder or configuration file to copy the settings from; if empty, the user is asked
 	Settings        string
 	WithoutChannels bool // accept settings without a page channel
+	// Moves, if set, gives nodes new addresses instead: NODE=IP:PORT for each, parted by blanks.
+	Moves string
 }
 
 // ReplaceNode signs a directory with a new node instead of an old one, and makes the new node's
 // folder. The new node gets a name that no node has had: Raft must not mistake it for a voter that
 // has forgotten its votes.
 func (c *Ceremony) ReplaceNode(r Replacement) (*Changed, error) {
+	if r.Moves != "" {
+		return c.moveNodes(strings.Fields(r.Moves))
+	}
 	r.Node = strict.Party(r.Node)
 	changed, err := c.runDirectoryChange(job{name: "hotline node replace " + r.Node,
 		edit: func() error { return c.replaceNodeInDraft(r) }})

@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/roster"
 )
 
 const (
@@ -32,6 +33,7 @@ const (
 type Carrier struct {
 	Group   *group.Group
 	Line    *link.Line
+	Roster  *roster.Tracker
 	Log     *slog.Logger
 	MaySign func() error
 	// CannotCarry reports whether a voter is known to be of no use for a peer.
@@ -49,8 +51,18 @@ type lane struct {
 	flash bool
 }
 
-// Detours implements link.Config.Detours. Only a leader has any.
-func (c *Carrier) Detours(to hotline.Party) (list []link.Detour) {
+type detour = func(ctx context.Context, node string, q *link.Question) (*link.Answer, error)
+
+// giveUpKey marks the context of a question that this node carries, with the function that ends it.
+type giveUpKey struct{}
+
+// Detours implements link.Config.Detours. Only a leader has any. A question that is being carried
+// ends where it would take another detour, so that a peer's dead node holds no slot for long.
+func (c *Carrier) Detours(ctx context.Context, to hotline.Party) (list []detour) {
+	if giveUp, carried := ctx.Value(giveUpKey{}).(context.CancelFunc); carried {
+		giveUp()
+		return nil
+	}
 	if !c.Group.Leading.Load() {
 		return nil
 	}
@@ -132,7 +144,11 @@ func (c *Carrier) Carry(ctx context.Context, r *group.Carry) *group.Reply {
 	if err != nil {
 		return group.Refusal(err)
 	}
-	a, err := c.Line.AskForOther(ctx, r.To, r.Node, q)
+	// The leader names the node, because our directory of the peer may be another.
+	path := slices.IndexFunc(c.Roster.Get().NodesOf(r.To), func(n hotline.Node) bool { return n.Name == r.Node })
+	ctx, giveUp := context.WithCancel(ctx)
+	defer giveUp()
+	a, err := c.Line.Ask(context.WithValue(ctx, giveUpKey{}, giveUp), r.To, path, q.Flash, q)
 	if err != nil {
 		return group.Refusal(err)
 	}
