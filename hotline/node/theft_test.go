@@ -305,6 +305,8 @@ func tryGroup(t *testing.T, c *diskCopy, socket *quic.Transport, a *party) {
 		group.Request{Report: true},
 		group.Request{Keys: &group.Keys{}},
 		group.Request{Addresses: []byte("{}")},
+		group.Request{Carry: &group.Carry{To: "XB"}},
+		group.Request{TakeOver: true},
 	)
 	for _, to := range a.page.Nodes {
 		for name, r := range requests {
