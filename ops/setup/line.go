@@ -62,7 +62,13 @@ func (c *Ceremony) testLines(ctx context.Context, r *Result) error {
 	}
 	defer s.Close()
 	for _, p := range lines {
-		if err := c.testLine(ctx, s, p, r); err != nil {
+		err := c.testLine(ctx, s, p, r)
+		if hotline.CodeOf(err) == hotline.CodeConvention { // we do not take part yet
+			c.People.Tell("    No line is tested: %s.", officer.Explain(err).Text)
+			r.Next = fmt.Sprintf("From that day on, test the line:\n\n    hotline --home %s line %s --test", home, p)
+			return nil
+		}
+		if err != nil {
 			r.Waits = officer.Explain(err).Text + "."
 			r.Next = fmt.Sprintf("When %s runs, test the line:\n\n    hotline --home %s line %s --test", p, home, p)
 		}

@@ -3,6 +3,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
@@ -261,7 +263,7 @@ func (a *archive) buildStatus(who *desk.Officer) (*desk.Reply, error) {
 func (a *archive) openDuties() (list []desk.DutyView) {
 	now := a.Now()
 	for _, x := range a.list {
-		if h := &x.st.Header; a.awaitsAcknowledgement(&x) {
+		if h := &x.st.Header; a.awaitsAcknowledgement(&x) && a.docs.ConventionAt(now).Member(h.From) != nil {
 			_, left := a.isAcknowledgedBy(a.Party, x.st)
 			list = append(list, desk.DutyView{Class: hotline.DutyAcknowledge, Subject: x.st.ID,
 				Case: x.st.InCase(), Peer: h.From, Precedence: h.Precedence,
@@ -338,7 +340,7 @@ func (a *archive) submitStatement(raw []byte) (*desk.Reply, error) {
 		return nil, hotline.Refuse(hotline.CodeMissingAuthor, "%d of %d authors have signed", st.Signed,
 			len(st.Header.Authors))
 	}
-	if err := a.verifyStatement(st); err != nil {
+	if err := cmp.Or(a.verifyStatement(st), a.checkJoined(&st.Header)); err != nil {
 		return nil, err
 	}
 	if number, err = a.storeStatement(archivedStatement{hotline.Archived{At: now, Statement: raw}, st}); err != nil {
@@ -349,6 +351,26 @@ func (a *archive) submitStatement(raw []byte) (*desk.Reply, error) {
 		return nil, err
 	}
 	return &desk.Reply{Submit: v}, nil
+}
+
+// joinsAt returns when our party begins to take part, if that is still to come, and otherwise 0.
+func (a *archive) joinsAt() hotline.Time {
+	i := slices.IndexFunc(a.docs.Conventions, func(c *hotline.SignedConvention) bool { return c.Member(a.Party) != nil })
+	if i <= 0 || a.docs.Conventions[i].ValidFrom <= a.Now() {
+		return 0
+	}
+	return a.docs.Conventions[i].ValidFrom
+}
+
+// checkJoined refuses a new statement that no party could acknowledge yet, as a group's leader does.
+func (a *archive) checkJoined(h *hotline.Header) error {
+	from := a.joinsAt()
+	if from == 0 || h.From != a.Party || h.Case != nil || h.Re != nil {
+		return nil
+	}
+	return a.Refuse(hotline.CodeConvention, "telephone if it is urgent",
+		"%s takes part only from %s, and no party can acknowledge its statements before", a.Party,
+		time.UnixMilli(int64(from)).UTC().Format("2006-01-02 15:04Z"))
 }
 
 // verifyStatement checks the signatures of a statement, and the right of its officers to sign it
@@ -544,7 +566,9 @@ func statementScope(st *hotline.Statement) hotline.Scope {
 
 // checkReadiness checks a party without nodes, which has only its documents and its archive.
 func (a *archive) checkReadiness() *ready.Report {
-	report := ready.Check(a.docs.Facts(a.Party, a.Now()))
+	facts := a.docs.Facts(a.Party, a.Now())
+	facts.JoinsAt = a.joinsAt()
+	report := ready.Check(facts)
 	if n := len(a.damaged); n > 0 {
 		f := ready.BadDocument.Finding(fmt.Sprintf("%d files of the archive are damaged; the first is %s",
 			n, a.damaged[0]))

@@ -164,6 +164,13 @@ func (s *Sealer) rejectIfAlreadyDrafted(ctx context.Context, u *Unsigned) error 
 	return nil
 }
 
+// wasMember reports whether a version of the convention before c lists a party.
+func (s *Sealer) wasMember(p hotline.Party, c *hotline.SignedConvention) bool {
+	return slices.ContainsFunc(s.Documents.Conventions, func(x *hotline.SignedConvention) bool {
+		return x.Version < c.Version && x.Member(p) != nil
+	})
+}
+
 // encryptBody encrypts a body for the readers of a header, and sets the header's commitment.
 func (s *Sealer) encryptBody(h *hotline.Header, body []byte) ([]byte, error) {
 	readers := []seal.Recipient{{Party: string(h.From), Key: s.Directory().Sealing}}
@@ -171,7 +178,7 @@ func (s *Sealer) encryptBody(h *hotline.Header, body []byte) ([]byte, error) {
 	for _, p := range history.SortedParties(slices.Concat(h.To, h.Notify)) {
 		directory := s.Documents.Directory(p)
 		switch {
-		case c.Member(p) == nil && h.Kind == hotline.KindAcknowledgement:
+		case c.Member(p) == nil && h.Kind == hotline.KindAcknowledgement && s.wasMember(p, c):
 			return nil, failure.Say(hotline.CodeWrongAddressee, "no statement of "+string(p)+" needs an acknowledgement",
 				"party-left", "party", p, "version", c.Version)
 		case c.Member(p) == nil:
