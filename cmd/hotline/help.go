@@ -65,6 +65,15 @@ These are optional:
     proxy.user = "desk"                  # if the proxy asks for a login
     proxy.password = "file:proxy.txt"    # or credential:NAME
 
+With these, hotline console also serves the officer's paired telephone:
+
+    mobile.address = "https://desk7.example.org:8443" # what the telephone opens
+    mobile.certificate = "desk7.crt"     # the chain for that name, in PEM
+    mobile.key = "desk7.key"             # its private key
+    mobile.networks = ["10.8.0.0/24"]    # who may connect: the VPN
+    mobile.listen = "10.8.0.7:8443"      # optional; else that port on all interfaces
+    mobile.label = "AMBER"               # optional; nothing stricter is shown
+
 Only a party without nodes has these:
 
     sealing = "sealing.key"              # the key that opens its envelopes

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/mobile"
 	"example.org/hotline/ops/officer"
 )
 
@@ -45,6 +46,7 @@ type Console struct {
 	typed             typedTexts
 	kept              typedTexts // what was searched for; see kept.go
 	in                func(codebook.Language) *translation
+	mobile            map[string]*mobile.Site // by the name of each convention that has one
 	// forgotten counts how often a state was replaced. A window that sees it change drops its page.
 	forgotten atomic.Uint64
 }

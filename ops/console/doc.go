@@ -46,6 +46,7 @@
 //   - The console runs on the officer's machine, because the key and the plaintext are there. It
 //     listens on loopback, and admits only the browser that has the entry file or the password
 //     (auth.go).
+//   - A paired telephone gets a site of its own, with none of these routes (internal/mobile).
 //   - Go renders every page. html/template keeps other parties' text inert. There is no framework
 //     and no build step, and an alarm can be acknowledged without script.
 //   - One document stays open, because a browser allows sound only in a document that was touched.

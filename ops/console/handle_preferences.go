@@ -20,6 +20,9 @@ func handleSetLanguage(r *request) (*response, error) {
 // handleLockNow makes the next signature ask for the passphrase.
 func handleLockNow(r *request) (*response, error) {
 	r.console.lock.lockAllConventions()
+	for _, site := range r.console.mobile {
+		site.CancelPairing() // a passer-by could scan the code
+	}
 	return redirect(returnPath(r)), nil
 }
 

@@ -37,6 +37,7 @@ type baseLayout struct {
 	alarmSoundState
 	Readiness ready.Severity // severity of the worst readiness finding; "" means ready
 	Locked    bool
+	Mobile    []mobileStatus
 	Forgotten uint64       // Console.forgotten before the view was made
 	Now       hotline.Time // the current time by the group's clock
 	Drift     hotline.Time // how far this machine's clock is behind; 0 if it is right
@@ -83,7 +84,7 @@ func (f *baseLayout) addNavigation(r *request, cases, hits uint64) {
 	if f.mayTriage {
 		add(section{Name: "hits", Path: "/hits", Label: r.translate("nav-hits"), Count: hits}, "hits")
 	}
-	add(section{Name: "shift", Path: "/shift", Label: r.translate("shift")}, "shift")
+	add(section{Name: "shift", Path: "/shift", Label: r.translate("shift")}, "shift", "mobile")
 	add(section{Name: "system", Path: "/system", Label: r.translate("nav-system")}, "system", "picture")
 	add(section{Name: "more", Path: "/write", Label: r.translate("nav-more")}, "write")
 }
@@ -145,6 +146,7 @@ func (c *Console) newBaseLayout(r *request, v *response) *baseLayout {
 			s.AsOf, officer.Explain(officer.CheckCurrent(r.Context()))}}
 	}
 	f.alarmSoundState = c.currentAlarmSoundState(r.Book)
+	f.Mobile = r.mobileStatuses()
 	f.addNavigation(r, cases, hits)
 	return f
 }

@@ -19,6 +19,8 @@ func (c *Console) routes() map[string]viewFunc {
 		"POST /picture/{instrument}":             withConventionSession(handleSendWeeklyCounts),
 		"GET /shift":                             shiftView,
 		"POST /shift/{instrument}":               withConventionSession(handleHandover),
+		"GET /mobile":                            mobileView,
+		"POST /mobile/{instrument}":              withConventionSession(handleMobile),
 		"GET /acknowledge/{instrument}/{id}":     withConventionSession(prepareAcknowledgement),
 		"GET /review/{instrument}/{party}":       withConventionSession(prepareBulkAcknowledgement),
 		"GET /review/{instrument}/{party}/{id}":  withConventionSession(prepareCaseAcknowledgement),

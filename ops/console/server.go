@@ -41,7 +41,10 @@ func Open(o Options) (*Console, error) {
 		c.lock.unlockForConvention(name)
 		c.current = append(c.current, newConventionSession(s, c.subscribers.notify))
 	}
-	var err error
+	err := c.addMobileSites()
+	if err != nil {
+		return nil, err
+	}
 	if c.listeners, err = listenLoopback(listenTCP, o.Port); err != nil {
 		return nil, officer.Refuse(officer.CodeFile,
 			"choose another --port, or leave it out to get a free one", "%v", err)
@@ -66,6 +69,9 @@ func (c *Console) Run(ctx context.Context) error {
 	for _, i := range c.conventionSessions() {
 		wg.Go(func() { c.follow(ctx, i) })
 		wg.Go(func() { c.keepFormKeyLoop(ctx, i) })
+	}
+	for _, site := range c.mobile {
+		wg.Go(func() { site.Run(ctx) })
 	}
 	if c.Ring != nil {
 		wg.Go(func() { c.bellLoop(ctx) })

@@ -179,6 +179,8 @@ type Look struct {
 	NoScript bool   `json:"no_script,omitempty"`
 	Password string `json:"password,omitempty"` // for HTTP authentication
 	Offline  bool   `json:"offline,omitempty"`  // every request but that for URL is a fault
+	// a touch screen with a virtual authenticator that verifies its user; any certificate is taken
+	Telephone bool `json:"telephone,omitempty"`
 	// open the page in Firefox; see firefox.mjs for what it can do
 	Firefox bool `json:"firefox,omitempty"`
 	// open the page in a Chromium of its own, at the path Program, which keeps its profile in this folder

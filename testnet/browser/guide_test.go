@@ -111,6 +111,12 @@ func (p *page) illustrate(name string, height int) {
 	p.click(".brand") // A click turns the sound on, and takes the focus ring off the controls.
 	p.see("#sound-on")
 	p.must(p.Eval(`scrollTo(0, 0)`, nil))
+	p.saveToGuide(name, width, height)
+}
+
+// saveToGuide writes the top of the page to ops/docs/pictures, with few colours.
+func (p *page) saveToGuide(name string, width, height int) {
+	p.t.Helper()
 	whole := filepath.Join(p.t.TempDir(), "whole.png")
 	p.must(p.Shot(whole))
 	data, err := os.ReadFile(whole)

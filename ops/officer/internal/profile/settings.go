@@ -66,10 +66,23 @@ type Settings struct {
 	// the team that hands abuse reports to providers, such as "CERT XA <abuse@cert.example>"
 	Reporter string `toml:"reporter"`
 
+	// the site for the officer's telephone; only the console checks and uses it
+	Mobile Mobile `toml:"mobile"`
+
 	Home string     `toml:"-"` // directory that holds the settings file
 	Pin  hotline.ID `toml:"-"` // the parsed convention id
 
 	sitting time.Duration // the parsed duration of Sitting
+}
+
+// Mobile holds the settings of the mobile desk. The zero value turns it off.
+type Mobile struct {
+	Address     string   `toml:"address"`     // https://NAME:PORT, as the telephone opens it
+	Listen      string   `toml:"listen"`      // IP:port; "" is the port of Address on all interfaces
+	Certificate string   `toml:"certificate"` // path of the chain for NAME, in PEM
+	Key         string   `toml:"key"`         // path of its private key
+	Networks    []string `toml:"networks"`    // those that may connect
+	Label       string   `toml:"label"`       // the strictest TLP label that is shown; "" is AMBER
 }
 
 // LoadSettings reads and checks the settings in an officer's home directory. Relative paths in them

@@ -47,6 +47,8 @@ async function open({ page: name, with: how }) {
 		locale: how.language || "en",
 		httpCredentials: how.password ? { username: "hotline", password: how.password } : undefined,
 		timezoneId: "UTC",
+		hasTouch: how.telephone,
+		ignoreHTTPSErrors: how.telephone,
 	};
 	const context = await (how.profile
 		? chromium.launchPersistentContext(how.profile, { ...launching, ...look, executablePath: how.program })
@@ -59,9 +61,19 @@ async function open({ page: name, with: how }) {
 	if (how.offline) {
 		context.on("request", (r) => r.url() === how.url || r.url().startsWith("blob:") || page.faults.push(`request: ${r.url()}`));
 	}
+	if (how.telephone) await addAuthenticator(page);
 	page.on("dialog", (d) => d.accept());
 	pages.set(name, page);
 	await page.goto(how.url);
+}
+
+// addAuthenticator gives a page what holds the passkeys of a telephone.
+async function addAuthenticator(page) {
+	const devtools = await page.context().newCDPSession(page);
+	await devtools.send("WebAuthn.enable");
+	await devtools.send("WebAuthn.addVirtualAuthenticator", {
+		options: { protocol: "ctap2", transport: "internal", hasResidentKey: true, hasUserVerification: true, isUserVerified: true },
+	});
 }
 
 // followTab goes on in the tab that a link of a page has opened.

@@ -1,0 +1,159 @@
+package browser_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/browser"
+	"example.org/hotline/testnet/desktest"
+)
+
+const telephoneWidth, telephoneHeight = 390, 780
+
+// Promise: an officer pairs a telephone, tries it, and locks the desk. A FLASH is then acknowledged
+// in four taps, counting both uses of the passkey. The sender sees the officer's name, the desk is
+// still locked, and the telephone keeps nothing.
+func TestMobileDesk(t *testing.T) {
+	b := newBedOf(t, testnet.Options{Parties: 2, Nodes: 1, Territory: testnet.SampleTerritory, Suite: hotline.Suite3})
+	site := b.setUpMobile("XB-L1")
+	desk := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{})
+	phone := b.pairTelephone(desk)
+	desk.click(`form[action="/lock"] button`)
+	desk.see(`#mobile-lock-hotline`)
+
+	b.hotline("XA-R1", "release", b.draftWarning("A hijacked server of ours attacks your hospital portal."), "--yes")
+	desk.see(`#view[data-ring="flash"]`)
+	phone.must(phone.Goto(site.Address + "/?language=ar"))
+	phone.tap("#open")
+	phone.see("#acknowledge")
+	phone.inspectNarrow("mobile-read-ar")
+
+	phone.must(phone.Goto(site.Address))
+	phone.inspectNarrow("mobile-door")
+	phone.must(phone.Eval(`{
+		window.taps = 0;
+		addEventListener('click', () => taps++);
+		const get = navigator.credentials.get.bind(navigator.credentials);
+		navigator.credentials.get = (options) => { taps++; return get(options); };
+		0 }`, nil))
+	phone.tap("#open")
+	phone.see(`article:has-text("hospital portal"):has-text("198.51.100.77")`)
+	phone.inspectNarrow("mobile-read")
+	phone.illustrateNarrow("telephone-read")
+	phone.tap("#acknowledge")
+	phone.see(`#notice:has-text("acknowledged")`)
+	if taps := eval[int](phone, "taps"); taps > 4 {
+		t.Errorf("%d taps", taps)
+	}
+	phone.inspectNarrow("mobile-done")
+	phone.illustrateNarrow("telephone-done")
+	if kept := eval[int](phone, `Promise.all([indexedDB.databases(), caches.keys(), navigator.serviceWorker.getRegistrations()])
+		.then((all) => all.flat().length + localStorage.length + sessionStorage.length + document.cookie.length)`); kept != 0 {
+		t.Errorf("the telephone keeps %d things", kept)
+	}
+
+	sender := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{})
+	sender.open("/cases")
+	sender.click(`main a[href^="/case/"]`)
+	sender.see(`main:has-text("XB-L1")`)
+	desk.see(silent + ` #mobile-lock-hotline`)
+	desk.see(`.telephone a[href^="/statement/"]`)
+	desk.inspect("mobile-desk")
+
+	b.flash(t, "A colleague is faster.")
+	phone.tap(`#rings button`)
+	phone.see(`article:has-text("A colleague is faster.")`)
+	b.hotline("XB-L2", "ack", eval[string](phone, `document.querySelector('.act').innerText.match(/[0-9a-f]{8,}/)[0]`))
+	phone.see(`#notice:has-text("XB-L2")`)
+	phone.sound()
+	desk.sound()
+
+	if err := b.Party("XB").Nodes[0].Kill(); err != nil {
+		t.Fatal(err)
+	}
+	phone.see(`#lost ~ .numbers a[href="tel:+0000100"]`)
+	phone.inspectNarrow("mobile-lost")
+	desk.click(`#mobile-lock-hotline button`)
+	phone.see("#open")
+	phone.gone("#screen *")
+}
+
+// setUpMobile does the technician's part for an officer.
+func (b *bed) setUpMobile(name string) *desktest.MobileSite {
+	b.Helper()
+	site, home := desktest.NewMobileSite(b, time.Now()), b.officer(name).Home
+	path := filepath.Join(home, "profile.toml")
+	settings, err := os.ReadFile(path)
+	const contacts = "[[contact]]\nparty = 'XA'\noffice = 'duty desk'\nnumber = '+00 0 0100'\n" +
+		"[[contact]]\nparty = 'XB'\noffice = 'duty director'\nnumber = '+00 0 0200'\n"
+	if err := errors.Join(err, os.WriteFile(path, append([]byte(site.Settings), settings...), 0o600),
+		os.WriteFile(filepath.Join(home, "contacts.toml"), []byte(contacts), 0o600)); err != nil {
+		b.Fatal(err)
+	}
+	return site
+}
+
+// pairTelephone pairs a telephone at a desk, and runs its trial.
+func (b *bed) pairTelephone(desk *page) *page {
+	b.Helper()
+	settings, _, err := officer.Load(b.officer(desk.Name).Home)
+	desk.must(err)
+	passphrase, err := os.ReadFile(strings.TrimPrefix(settings.Passphrase, "file:"))
+	desk.must(err)
+	desk.click("#nav-shift")
+	desk.click(`#on-call-hotline a`)
+	desk.write("#name-hotline", "Duty telephone")
+	desk.write("#passphrase-hotline", strings.TrimSpace(string(passphrase)))
+	desk.clickButton("Show the code")
+	desk.see("svg.qr")
+	desk.inspect("mobile-pairing")
+	link, err := desk.Text("#pairing-hotline .pairing-link")
+	desk.must(err)
+
+	p, err := b.Browser.Open("telephone", browser.Look{URL: link, Width: telephoneWidth, Height: telephoneHeight, Telephone: true})
+	desk.must(err)
+	phone := &page{Page: p, t: b}
+	phone.tap("#pair")
+	phone.see("#trial")
+	phone.inspectNarrow("mobile-trial")
+	phone.tap("#trial")
+	phone.see(`#notice:has-text("passed")`)
+	desk.gone("svg.qr")
+	desk.see(`.telephone:has-text("Last trial")`)
+	return phone
+}
+
+// tap presses a button of the mobile desk, and waits for what follows.
+func (p *page) tap(selector string) {
+	p.t.Helper()
+	p.see("body[data-ready]")
+	p.click(selector)
+	p.see("body:not([aria-busy])")
+	if trouble := eval[string](p, `document.getElementById('trouble').textContent`); trouble != "" {
+		p.t.Fatalf("after %s: %s", selector, trouble)
+	}
+}
+
+// inspectNarrow is inspect, and also fails if the page is wider than the telephone.
+func (p *page) inspectNarrow(name string) {
+	p.t.Helper()
+	p.inspect(name)
+	if width := eval[int](p, "document.documentElement.scrollWidth"); width > telephoneWidth {
+		p.t.Errorf("%s is %d pixels wide", name, width)
+	}
+}
+
+// illustrateNarrow is illustrate for a whole page of the telephone.
+func (p *page) illustrateNarrow(name string) {
+	p.t.Helper()
+	if *renewGuide {
+		p.saveToGuide(name, telephoneWidth, eval[int](p, "document.documentElement.scrollHeight"))
+	}
+}
