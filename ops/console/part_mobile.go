@@ -43,8 +43,8 @@ func (d mobileDesk) State() mobile.State {
 		Refused: i.refused.Load()}
 }
 
-func (d mobileDesk) Formatter(b *codebook.Book) *view.Formatter {
-	return (&request{Book: b, console: d.console}).formatter()
+func (d mobileDesk) Formatter(l codebook.Language) *view.Formatter {
+	return (&request{Book: d.console.in(l).book, console: d.console}).formatter()
 }
 
 func (d mobileDesk) LayOut(b *codebook.Book, st *hotline.Statement, body hotline.Body) mobile.Reading {

@@ -88,7 +88,7 @@ func TestMobileDesk(t *testing.T) {
 // setUpMobile does the technician's part for an officer.
 func (b *bed) setUpMobile(name string) *desktest.MobileSite {
 	b.Helper()
-	site, home := desktest.NewMobileSite(b, time.Now()), b.officer(name).Home
+	site, home := desktest.NewMobileSite(b.TB, time.Now()), b.officer(name).Home
 	path := filepath.Join(home, "profile.toml")
 	settings, err := os.ReadFile(path)
 	const contacts = "[[contact]]\nparty = 'XA'\noffice = 'duty desk'\nnumber = '+00 0 0100'\n" +
@@ -119,7 +119,7 @@ func (b *bed) pairTelephone(desk *page) *page {
 
 	p, err := b.Browser.Open("telephone", browser.Look{URL: link, Width: telephoneWidth, Height: telephoneHeight, Telephone: true})
 	desk.must(err)
-	phone := &page{Page: p, t: b}
+	phone := &page{Page: p, t: b.TB}
 	phone.tap("#pair")
 	phone.see("#trial")
 	phone.inspectNarrow("mobile-trial")

@@ -70,7 +70,7 @@ type partyNumbers struct {
 
 // show renders the screen of a visit. Only the times on it, and the list, follow the group.
 func (s *Site) show(c *call, v *visit) (*reply, error) {
-	x, state, f := v.screen, &c.state, s.desk.Formatter(c.book)
+	x, state, f := v.screen, &c.state, s.desk.Formatter(c.book.Language())
 	p := &page{Self: state.Self.Name, Instrument: state.Settings.Instrument(), Lost: !state.hasGroup(),
 		IsTrial: x.isTrial, Share: x.share, Numbers: s.numbersFor(f, state, x.call)}
 	if x.notice != nil {

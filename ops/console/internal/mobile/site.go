@@ -48,8 +48,8 @@ import (
 type Desk interface {
 	// State returns what the desk shows now. It sends no request.
 	State() State
-	// Formatter returns the desk's formatter for a language.
-	Formatter(*codebook.Book) *view.Formatter
+	// Formatter returns the desk's formatter for a language, with its names of states.
+	Formatter(codebook.Language) *view.Formatter
 	// LayOut arranges a statement as the desk does before an acknowledgement.
 	LayOut(*codebook.Book, *hotline.Statement, hotline.Body) Reading
 	// Escape makes finished HTML safe against text that would hide or reorder its surroundings.
