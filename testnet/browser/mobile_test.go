@@ -64,13 +64,14 @@ func TestMobileDesk(t *testing.T) {
 	sender.click(`main a[href^="/case/"]`)
 	sender.see(`main:has-text("XB-L1")`)
 	desk.see(silent + ` #mobile-lock-hotline`)
+	desk.open("/mobile")
 	desk.see(`.telephone a[href^="/statement/"]`)
 	desk.inspect("mobile-desk")
 
 	b.flash(t, "A colleague is faster.")
 	phone.tap(`#rings button`)
 	phone.see(`article:has-text("A colleague is faster.")`)
-	b.hotline("XB-L2", "ack", eval[string](phone, `document.querySelector('.act').innerText.match(/[0-9a-f]{8,}/)[0]`))
+	b.hotline("XB-L2", "ack", eval[string](phone, `document.querySelector('.says').innerText.match(/[0-9a-f]{8,}/)[0]`))
 	phone.see(`#notice:has-text("XB-L2")`)
 	phone.sound()
 	desk.sound()
@@ -150,10 +151,10 @@ func (p *page) inspectNarrow(name string) {
 	}
 }
 
-// illustrateNarrow is illustrate for a whole page of the telephone.
+// illustrateNarrow is illustrate for the telephone.
 func (p *page) illustrateNarrow(name string) {
 	p.t.Helper()
 	if *renewGuide {
-		p.saveToGuide(name, telephoneWidth, eval[int](p, "document.documentElement.scrollHeight"))
+		p.saveToGuide(name, telephoneWidth, telephoneHeight)
 	}
 }

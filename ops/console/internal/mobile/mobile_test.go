@@ -185,7 +185,7 @@ func TestListOfActsSaysWhatItDrops(t *testing.T) {
 // Promise: the screens name only texts that the codebook has, and its group "mobile" has no other.
 func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[codebook.Key]bool{}
-	key := regexp.MustCompile(`"((?:mobile|console|attention|notes|say|stage)\.[a-z-]+)"|word "mobile" "([a-z-]+)"`)
+	key := regexp.MustCompile(`"((?:mobile|console|attention|notes|card|say|stage)\.[a-z-]+)"|word "mobile" "([a-z-]+)"`)
 	for _, pattern := range []string{"*.go", "files/*.html", "../../*_mobile.go", "../../html/*mobile.html"} {
 		names, _ := filepath.Glob(pattern)
 		for _, name := range names {
