@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/mobile"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -50,9 +51,13 @@ func (d mobileDesk) Formatter(l codebook.Language) *view.Formatter {
 func (d mobileDesk) LayOut(b *codebook.Book, st *hotline.Statement, body hotline.Body) mobile.Reading {
 	i, r := d.current.Load(), &request{Book: b, console: d.console}
 	x := r.newStatementLayout(b, &st.Header, body, newCardFields(b).AddStatement(i.Documents, st, body).Rows, i.Party())
-	return mobile.Reading{Headline: x.Headline, Title: x.Title, Words: x.Words, Language: x.Language, Advice: x.Advice,
-		Traffic: x.Traffic, Rows: x.Rows, Protocol: x.Protocol, Meaning: x.Meaning,
-		Retracted: i.isRetracted(st.InCase(), st.Header.From, st.ID)}
+	standing := i.standing(st.InCase(), st.ID)
+	reading := mobile.Reading{Headline: x.Headline, Title: x.Title, Words: x.Words, Language: x.Language, Advice: x.Advice,
+		Traffic: x.Traffic, Rows: x.Rows, Protocol: x.Protocol, Meaning: x.Meaning, Retracted: standing.Retracted}
+	if standing.Corrected {
+		reading.Corrects = prose.Corrected(b, standing.Wrong)
+	}
+	return reading
 }
 
 func (mobileDesk) Escape(html string, l codebook.Language) string {

@@ -1,6 +1,7 @@
 package mobile
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -167,7 +168,7 @@ func (s *Site) addLists(p *page, f *view.Formatter, state *State) {
 		return rows
 	}
 	owed := slices.Clone(a.Tasks)
-	slices.SortStableFunc(owed, func(x, y view.Task) int { return view.CompareUrgency(&x, &y) })
+	slices.SortStableFunc(owed, func(x, y view.Task) int { return cmp.Or(x.Rank-y.Rank, view.CompareUrgency(&x, &y)) })
 	p.Rings = rowsOf(a.Alarms)
 	p.Owed = rowsOf(owed)
 }

@@ -83,6 +83,7 @@ type Reading struct {
 	Protocol        []view.Row // ids, signers and times of issue
 	Meaning         []string   // what the statement does not imply
 	Retracted       bool
+	Corrects        []string // what a later correction has taken back
 }
 
 // Site is the mobile desk of one officer under one convention.
