@@ -35,7 +35,9 @@ func TestSentenceAboutTheClockIsReadOrAsked(t *testing.T) {
 		"Our clocks run on Atlantis.":                     "Atlantis",
 		"Timestamps are in our local time.":               "local",
 		"Please note that all times are eastern.":         "eastern",
-		"All times are two hours ahead of UTC.":           "two hours ahead",
+		"All times are two hours ahead of UTC.":           "hours ahead of UTC",
+		"Our logs are 5 hours behind UTC.":                "hours behind UTC",
+		"Add 2 hours to get UTC.":                         "hours to get UTC",
 		"The clock is not set to Berlin.":                 "not set to Berlin",
 		"Alle Zeiten sind Ortszeit.":                      "Ortszeit",
 	} {
@@ -70,5 +72,50 @@ func TestMailHeadersAreNotSkippedLines(t *testing.T) {
 	read, err := Read(desk, expand.Replace(mailHead+"Subject: a scan\n\nHello\n"+sshLine))
 	if err != nil || !slices.Equal(read.Skipped, []int{6}) || !slices.Equal(read.Unused, []string{"192.0.2.25"}) {
 		t.Errorf("%+v, %v", read, err)
+	}
+}
+
+// Promise: what the name of a column says about the zone is read, or leaves the time out.
+func TestZoneInTheNamesOfFields(t *testing.T) {
+	const row, none, ab = ",src,dst\n2026-03-14 10:26:53,$A,$B", undated + "A>B ?t | unread ", "03-14T09:26:53 A>B"
+	check(t, desk, [][2]string{
+		{"Local Time" + row, none + "Local Time"},
+		{"TimeGenerated [Local Time]" + row + "\n#! zone +01:00", ab},
+		{"Time (Eastern)" + row, none + "Time (Eastern)"},
+		{"Time (Warsaw)" + row, ab},
+		{"Time (YYYY-MM-DD hh:mm:ss)" + row, "03-14T10:26:53 A>B ?z"},
+		{"Local time: 2026-03-14 10:26:53\nSource: $A\nTarget: $B", none + "Local time"},
+		{`{"local_time":"2026-03-14 10:26:53","src":"$A","dst":"$B"}`, none + "local_time"},
+		{"time,zone,src,dst\n2026-03-14 18:26:53,Asia/Tokyo,$A,$B", ab},
+		{"time,zone,src,dst\n2026-03-14 10:26:53,CET,$A,$B", none + "CET"},
+		{"time,zone,src,dst\n2026-03-14 09:26:53,dmz,$A,$B", ab + " ?z"},
+		{"These are the last 2 hours in UTC.\ntime" + row, "03-14T10:26:53 A>B"},
+	})
+}
+
+// Promise: a day is the whole day only if no number beside it is left unread.
+func TestNumberBesideADayMayBeItsTime(t *testing.T) {
+	const ends, whole = " $A -> $B", "03-14T00:00:00/03-14T23:59:59 A>B"
+	for _, when := range []string{"2026-03-14 9pm", "14/03/2026 14h05", "14.03.2026 16.05", "2026-03-14 1405Z", "051545Z MAR 14",
+		"Mar 14, 2026 at 9"} {
+		read, err := Read(desk, expand.Replace(when+" CET"+ends))
+		if err != nil || len(Unread(read)) != 1 || Unread(read)[0].Text != when || read.Rows[0].Guessed&NoTime == 0 {
+			t.Errorf("%s: %s", when, summary(desk, when+" CET"+ends))
+		}
+	}
+	check(t, desk, [][2]string{
+		{"2026-03-14 9pm" + ends + "\n#! date 2026-03-14", whole + " ?z"},
+		{"2026-03-14 17 times" + ends, whole + " x17 ?z"},
+	})
+}
+
+// Promise: no way of writing a label makes it wider.
+func TestLabelsInOtherWords(t *testing.T) {
+	for text, want := range map[string]string{
+		"TLP:AMBER (strict)": "AMBER+STRICT", "TLP:AMBER [STRICT]": "AMBER+STRICT", "TLP:ÁMBAR+ESTRICTO": "AMBER+STRICT",
+		"TLP:AMBER (organisation only)": "AMBER+STRICT", "TLP:ÁMBAR": "AMBER", "Classification: RED (TLP)": "RED",
+		"TLP\n\nRED": "RED", "TLP:AMBER (see the TLP)": "AMBER",
+	} {
+		check(t, desk, [][2]string{{text + "\n" + sshLine, ssh + " | TLP:" + want}})
 	}
 }

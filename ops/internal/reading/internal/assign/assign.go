@@ -136,6 +136,8 @@ func (d *reader) readHead(h *split.Head) {
 	for i, f := range h.Kinds {
 		if z, _ := values.ZoneOfName(h.Names[i]); z.Text != "" && (f == field.First || f == field.Last || h.Aligned) {
 			d.addZone(z)
+		} else if f == field.First {
+			d.readZoneInName(h.Names[i])
 		}
 	}
 }

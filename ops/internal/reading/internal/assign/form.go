@@ -56,6 +56,7 @@ func (d *reader) readPair(p *split.Pair) (used bool, wrong *values.Problem) {
 		f, r.Guessed = field.SourcePort, r.Guessed|values.GuessedPort
 	case f == field.First, f == field.Last:
 		r.Zone = cmp.Or(r.Zone, values.ZoneInText(p.Title))
+		d.readZoneInName(p.Title)
 	case f.IsAddress() && r.Has(f) && r.fields.Count(x.Key) == 1: // two names for one role
 		r.Unassigned = true
 	}

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 
+	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading/internal/field"
 	"example.org/hotline/ops/internal/reading/internal/scan"
 	"example.org/hotline/ops/internal/reading/internal/split"
@@ -75,7 +77,29 @@ func (d *reader) readLine(line string) *values.Problem {
 	if r.Wordy && values.IsAboutTime(r.words) && r.Zone.Text != "" {
 		d.addZone(r.Zone)
 	}
+	r.doubtWholeDay()
 	return nil
+}
+
+var (
+	numberAfterDay  = lazy.Regexp(`^[ ,T@]+(?:(?:at|um|à|a las) )?(\d[\w.]*)`)
+	numberBeforeDay = lazy.Regexp(`\b\d+[.\pL][\w.]*\b[ ,]+(?:on )?$`)
+)
+
+// doubtWholeDay marks a day without a time as unread if a number beside it was of no use. That may
+// be its time, in a zone that makes it another day.
+func (r *lineRecord) doubtWholeDay() {
+	if r.First.HasClock || r.Day.Month == 0 || len(r.stamps) != 1 {
+		return
+	}
+	before, after := r.words[:r.stamps[0].From], r.words[r.stamps[0].To:]
+	text := numberBeforeDay().FindString(before) + r.Day.Text
+	if m := numberAfterDay().FindStringSubmatch(after); m != nil && (r.Count == 0 || m[1] != strconv.FormatUint(r.Count, 10)) {
+		text += m[0]
+	}
+	if text != r.Day.Text {
+		r.Day = values.Date{Text: text, Unread: true}
+	}
 }
 
 // lineRecord is a record while its line is read.
@@ -83,6 +107,7 @@ type lineRecord struct {
 	*Record
 	names  field.Names
 	tokens []token
+	stamps []values.Stamp
 	beyond token    // see at
 	words  string   // the line without its addresses and times
 	aside  []string // the parts that are not about the row itself
@@ -108,6 +133,7 @@ func parseLine(line string, names field.Names) (*lineRecord, *values.Problem) {
 	if r.words = rest; len(found) == 1 {
 		found = r.withNamedEnd(found[0])
 	}
+	r.stamps = stamps
 	r.tokenize(found, stamps)
 	if len(stamps) == 0 {
 		stamps = r.takeUnixTimes()

@@ -2,12 +2,14 @@ package assign
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading/internal/field"
 	"example.org/hotline/ops/internal/reading/internal/scan"
+	"example.org/hotline/ops/internal/reading/internal/split"
 	"example.org/hotline/ops/internal/reading/internal/values"
 )
 
@@ -31,8 +33,10 @@ var (
 	clauseEnd = lazy.Regexp(`[.,;!?](?: |$)| (?:and|und|et) `)
 	// bothSeasons matches the zone of central Europe with and without its summer time.
 	bothSeasons = lazy.Regexp(`CE\(S\)T|ME\(S\)Z|CES?T ?/ ?CES?T|MES?Z ?/ ?MES?Z`)
-	// awayFromUTC matches a mention of UTC that says that the zone is another.
-	awayFromUTC = lazy.Regexp(`(?i)\b(?:ahead of|behind|not|not in) (?:utc|gmt)\b`)
+	// relativeToUTC matches a mention of UTC that may say how the zone differs from it.
+	relativeToUTC = lazy.Regexp(`(?i)\b(?:(?:hours?|stunden?|heures?|horas?)((?: \pL+){1,3})|(ahead of|behind|not|not in)) (?:utc|gmt)\b`)
+	// nameInBrackets matches the name in "Time (Eastern)", but no pattern such as "(YYYY-MM-DD)".
+	nameInBrackets = lazy.Regexp(`[(\[](\p{Lu}\p{Ll}{2,}(?: \p{Lu}\p{Ll}+)*?)(?: [Tt]ime)?[)\]]`)
 )
 
 // maxPlaces limits the names that one text has looked up in the time zone database.
@@ -48,17 +52,20 @@ func (d *reader) placeNamed(city string) *time.Location {
 // readZoneInWords reads a zone such as "Warsaw time" in a line without its times, and keeps one
 // that it does not know as unread. It reports whether the line can name no further zone.
 func (d *reader) readZoneInWords(text string) (done bool) {
-	if !scan.ContainsFold(text, "zon", "hor", "time", "zeit", "clock", "uhren", "heures", "relojes") {
+	if !scan.ContainsFold(text, "zon", "hor", "time", "zeit", "clock", "uhren", "heures", "relojes", "utc", "gmt") {
 		return false
 	} else if name := bothSeasons().FindString(text); name != "" && d.places < maxPlaces {
 		d.addZone(values.Zone{Text: name, At: d.placeNamed("Berlin")})
 		return true
 	}
 	if z := values.ZoneInText(text); z.At != nil {
-		if !scan.HasWord("UTC GMT", strings.ToUpper(z.Text)) || !awayFromUTC().MatchString(text) {
+		m := relativeToUTC().FindStringSubmatch(text)
+		if m == nil || !scan.HasWord("UTC GMT", strings.ToUpper(z.Text)) ||
+			!slices.ContainsFunc(strings.Fields(m[1]+m[2]), func(word string) bool { return !isQuiet(word) }) {
 			return false
 		}
-		done = true
+		d.Prose.UnreadZone = cmp.Or(d.Prose.UnreadZone, m[0])
+		return true
 	}
 	const mostClauses = 64
 	for _, clause := range clauseEnd().Split(text, mostClauses) {
@@ -79,7 +86,38 @@ func (d *reader) readZoneInWords(text string) (done bool) {
 			}
 		}
 	}
-	return done
+	return false
+}
+
+// readZoneInName reads what the name of a time says about its zone in words, as in "Local Time".
+func (d *reader) readZoneInName(name string) {
+	m := nameInBrackets().FindStringSubmatch(name)
+	if z, _ := values.ZoneOfName(name); z.Text != "" ||
+		!scan.ContainsFold(name, "local") && (m == nil || isQuiet(m[1]) || field.Named(m[1]) != field.Other) {
+		return
+	}
+	if m != nil {
+		if at := d.placeNamed(m[1]); at != nil {
+			d.addZone(values.Zone{Text: m[1], At: at})
+			return
+		}
+	}
+	d.Prose.UnreadZone = cmp.Or(d.Prose.UnreadZone, name)
+}
+
+// readZoneInFields reads a zone under a name that firewalls use for other things, and notes a time
+// that is called local.
+func (d *reader) readZoneInFields(v *split.Record) {
+	for i, m := range v.Fields {
+		switch isZone := m.Key == "zone" && m.Value != "" && values.IsZone(m.Value); {
+		case isZone && strings.Contains(m.Value, "/"):
+			v.Fields[i].Kind = field.Zone
+		case isZone: // A firewall may have a zone called WEST.
+			d.Prose.UnreadZone = cmp.Or(d.Prose.UnreadZone, m.Value)
+		case m.Kind == field.First && !v.Table && strings.Contains(m.Key, "local"):
+			d.readZoneInName(m.Name)
+		}
+	}
 }
 
 // clockMention is what a clause says beside a word such as "time".

@@ -226,6 +226,7 @@ func (d *reader) fill(r *Record, v *split.Record) (certain bool, wrong *values.P
 	var taken [field.NATTargetPort + 1]string
 	var unreadTime string
 	certain = true
+	d.readZoneInFields(v)
 	for i := range v.Fields {
 		m, used := &v.Fields[i], true
 		switch f := m.Kind; {

@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline/lazy"
 	"example.org/hotline/ops/internal/reading/internal/correction"
+	"example.org/hotline/ops/internal/reading/internal/field"
 	"example.org/hotline/ops/internal/reading/internal/scan"
 	"example.org/hotline/ops/internal/reading/internal/values"
 	"example.org/hotline/ops/strict"
@@ -108,5 +109,23 @@ func Decode(pasted string) (*Text, error) {
 		}
 	}
 	t.Lines = lines
+	t.readLabelsOnTwoLines()
 	return t, nil
+}
+
+// readLabelsOnTwoLines reads a colour below the word TLP, as a copied form has it.
+func (t *Text) readLabelsOnTwoLines() {
+	const longestName = 40
+	name := ""
+	for _, line := range t.Lines {
+		if line = strings.TrimSpace(line); line == "" {
+			continue
+		} else if name != "" {
+			t.Remarks.Add(values.Marks{Label: values.Label(name + " " + line)})
+		}
+		name = ""
+		if len(line) <= longestName && field.IsLabelColumn(line) {
+			name = line
+		}
+	}
 }

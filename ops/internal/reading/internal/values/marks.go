@@ -30,7 +30,10 @@ func (m *Marks) Add(later Marks) {
 // The colours must not be translated, but some authors do.
 var labelPattern = lazy.Regexp(`(?i)(?:^|[^a-z])(?:tlp|traffic[ -]light[ -]protocol)` +
 	`(?:[ _v-]*[12](?:\.0)?)?(?:[ _-]*(?:level|label|marking|classification))?[\s:="*_\p{Pd}：\[]*` +
-	`(?:(amber[\s:+*_\p{Pd}]*strict|red|amber|green|clear|white|rot|rouge|rojo)(?:\b|_)|(красн|红|أحمر))`)
+	`(?:(` + colourPattern + `)(?:\b|_)|(красн|红|أحمر))|\b(` + colourPattern + `) [(\[]tlp[)\]]`)
+
+const colourPattern = `(?:amber|ambre|[aá]mbar)(?:[\s:+*_\p{Pd}(\[]*(?:strict|estricto|organi[sz]ation only))?|` +
+	`red|green|clear|white|rot|rouge|rojo`
 
 // anyLabel matches what is written like a label, whatever its colour.
 var anyLabel = lazy.Regexp(`(?:^|[^A-Za-z])((?i:tlp):\pL+|TLP ?[:：] ?\p{Lu}{3,}\b)`)
@@ -44,6 +47,7 @@ var htmlTag = lazy.Regexp(`</?[A-Za-z][^<>]*>`)
 var colours = map[string]hotline.TLP{
 	"red": hotline.TLPRed, "amber": hotline.TLPAmber, "green": hotline.TLPGreen,
 	"clear": hotline.TLPClear, "white": hotline.TLPClear,
+	"ambre": hotline.TLPAmber, "ambar": hotline.TLPAmber, "ámbar": hotline.TLPAmber,
 	"rot": hotline.TLPRed, "rouge": hotline.TLPRed, "rojo": hotline.TLPRed,
 	"красн": hotline.TLPRed, "红": hotline.TLPRed, "أحمر": hotline.TLPRed,
 }
@@ -71,7 +75,7 @@ func Label(texts ...string) (tlp hotline.TLP) {
 			text += "\n" + htmlTag().ReplaceAllString(text, "")
 		}
 		for _, match := range labelPattern().FindAllStringSubmatch(text, -1) {
-			tlp = hotline.StrictestTLP(tlp, cmp.Or(colours[strings.ToLower(match[1]+match[2])], hotline.TLPAmberStrict))
+			tlp = hotline.StrictestTLP(tlp, cmp.Or(colours[strings.ToLower(match[1]+match[2]+match[3])], hotline.TLPAmberStrict))
 		}
 	}
 	return tlp
