@@ -221,6 +221,8 @@ func TestVictimsPhraseKeepsItsLabel(t *testing.T) {
 		for _, path := range []string{"status", "/", "/cases", "/shift"} {
 			technician.shows(path, "!traffic continues")
 		}
+		// An auditor's desk is fit for a wall: it has the attack, and none of its words.
+		openFarConsole(t, w, 0, "U1").shows("/", "XA has warned XB", "!traffic continues", "!A worm")
 		openFarConsole(t, w, 0, "L1").shows("/shift", "traffic continues", `name="quoted" value="TLP:RED"`)
 	})
 }

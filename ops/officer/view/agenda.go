@@ -64,6 +64,7 @@ type Task struct {
 	// Stop is set if we are asked to stop traffic. That cannot wait for the deadline of the reply.
 	Stop bool
 	// Correction is set if the task stands for Parts, the waiting statements of one correction.
+	// The drafts of a correction have only Parts.
 	Correction *casefile.Correction
 	Parts      []Task
 	Added      []string // what a follow-up lists for the first time, if its case was read

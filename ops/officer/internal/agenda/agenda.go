@@ -268,6 +268,9 @@ func foldDraftedCorrections(tasks []view.Task, drafts []view.Draft) []view.Task 
 		head := slices.IndexFunc(tasks, func(t view.Task) bool { return t.Subject == whole.ID })
 		part := slices.IndexFunc(tasks, func(t view.Task) bool { return t.Subject == drafts[i].Statement.ID })
 		if head >= 0 && part >= 0 && head != part {
+			if tasks[head].Parts == nil {
+				tasks[head].Parts = []view.Task{tasks[head]}
+			}
 			tasks[head].Precedence = min(tasks[head].Precedence, tasks[part].Precedence)
 			tasks[head].Parts = append(tasks[head].Parts, tasks[part])
 			tasks = slices.Delete(tasks, part, part+1)

@@ -90,14 +90,14 @@ func FoldAwaited(waits []view.Task, c *casefile.Correction) (list []view.Task) {
 	for _, t := range waits {
 		awaited := (t.Class == hotline.DutyAwait || t.Class == hotline.DutyDeliver) && t.Count == 1
 		if awaited && slices.ContainsFunc(c.Parts(), func(x *casefile.Statement) bool { return x.ID == t.Subject }) {
-			t.Correction = c
+			t.Parts, t.Correction = []view.Task{t}, c
 			n := slices.IndexFunc(list, func(x view.Task) bool { return x.Correction == c && x.Peer == t.Peer && x.Seat == t.Seat })
 			if n >= 0 {
-				one := &list[n]
-				if t.Deadline < one.Deadline {
-					*one, t = t, *one
+				parts := append(list[n].Parts, t.Parts...)
+				if t.Deadline < list[n].Deadline {
+					list[n] = t
 				}
-				one.Parts = append(append(one.Parts, t.Parts...), t)
+				list[n].Parts = parts
 				continue
 			}
 		}
