@@ -162,7 +162,7 @@ func TestNoDraftUndoesACorrection(t *testing.T) {
 		d.run("XB-R1", "release", first)
 		d.shows(d.run("XB-R1", "release"), "Draft "+older+" was written before")
 		d.shows(d.run("XB-R1", "status"), "out of date", "hotline withdraw "+older, "!hotline release "+older)
-		d.shows(d.run("XB-O1", "status"), "Send the final report (XA)\n")
+		d.shows(d.run("XB-O1", "status"), "Our correction to XA", "!RETRACTED")
 		d.shows(d.run("XB-O1", "send", "supplement", alert, "--releaser", "XB-R1", "--text", "Again.", "--indicator", "one.example"),
 			`taken back as wrong: one.example`)
 	})

@@ -25,6 +25,9 @@ func (p *Formatter) TaskName(t *Task) string {
 	if t.Retracted && t.Count <= 1 {
 		return p.taskName(t) + " · " + p.Word(codebook.Stages, "retracted")
 	}
+	if t.Correction != nil && t.Class != hotline.DutyAcknowledge {
+		return p.taskName(t) + " · " + p.Text("console.headline-our-correction", "parties", p.PartyName(t.Peer))
+	}
 	if t.Corrected && t.Count <= 1 {
 		return p.taskName(t) + " · " + p.Text("console.corrected")
 	}

@@ -84,8 +84,8 @@ func FoldCorrection(alarms []view.Task, c *casefile.Correction, waiting []desk.D
 	return list
 }
 
-// FoldAwaited leaves one row while we wait for a peer to receive or acknowledge a correction: that
-// of the part which is due first.
+// FoldAwaited leaves one row while we wait for a peer to receive or acknowledge a correction. It
+// is due with the first of its parts.
 func FoldAwaited(waits []view.Task, c *casefile.Correction) (list []view.Task) {
 	for _, t := range waits {
 		awaited := (t.Class == hotline.DutyAwait || t.Class == hotline.DutyDeliver) && t.Count == 1
@@ -94,10 +94,12 @@ func FoldAwaited(waits []view.Task, c *casefile.Correction) (list []view.Task) {
 			n := slices.IndexFunc(list, func(x view.Task) bool { return x.Correction == c && x.Peer == t.Peer && x.Seat == t.Seat })
 			if n >= 0 {
 				parts := append(list[n].Parts, t.Parts...)
-				if t.Deadline < list[n].Deadline {
+				deadline := min(t.Deadline, list[n].Deadline)
+				overdue := t.Overdue || list[n].Overdue
+				if t.Subject == c.Supplement.ID {
 					list[n] = t
 				}
-				list[n].Parts = parts
+				list[n].Parts, list[n].Deadline, list[n].Overdue = parts, deadline, overdue
 				continue
 			}
 		}

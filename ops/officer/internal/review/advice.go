@@ -68,8 +68,8 @@ func (x *adviser) addSealedWord() {
 		return
 	}
 	f := x.Around.Case.File
-	for _, w := range f.Words(h.From) {
-		if w.Victim != h.From || !slices.Contains(h.To, w.To) {
+	for _, w := range f.Words(x.signer.Party()) {
+		if w.Victim != x.signer.Party() || !slices.Contains(h.To, w.To) {
 			continue
 		}
 		c := Caution{Code: SealedWord, Text: x.Text("attention.phrase-sealed")}
