@@ -34,10 +34,10 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 		}
 	}
 	for _, t := range o.Tasks {
-		if t.Deadline <= v.Clock+soon || t.Stop {
-			mine = append(mine, t)
-		} else if !t.IsToldBy(o.Attacks) {
+		if t.Deadline > v.Clock+soon && !t.Stop {
 			later = append(later, t)
+		} else {
+			mine = append(mine, t)
 		}
 	}
 	switch {

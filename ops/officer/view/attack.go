@@ -100,7 +100,7 @@ func (p *Formatter) owedName(d hotline.Duty) string {
 }
 
 // IsToldBy reports whether a task is a report that is not late, in a case that one of the attacks
-// shows. It then needs no row of its own, unless it is this officer's and due soon.
+// shows. A list of what we wait for then needs no row for it.
 func (t *Task) IsToldBy(attacks []Attack) bool {
 	return t.Case != nil && t.Count == 1 && t.Deadline != 0 && !t.Overdue && slices.Contains(casefile.ReportDuties, t.Class) &&
 		slices.ContainsFunc(attacks, func(a Attack) bool { return a.ID == *t.Case })
