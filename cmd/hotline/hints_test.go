@@ -19,6 +19,7 @@ var byHand = map[string]bool{
 	"tell a technician": true, "tell a technician at once: the node's log is older than the party's newest signature": true,
 	"tell a technician: the node's log says more":   true,
 	"try again in a minute":                         true,
+	"telephone if it is urgent":                     true,
 	"run the command again and give the passphrase": true,
 	"run the same command again to go on from here": true, "start again": true, "nothing was signed": true,
 	"nothing was written":                       true,
