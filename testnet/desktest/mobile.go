@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -30,18 +31,30 @@ type MobileSite struct {
 // NewMobileSite returns a site whose certificate is valid for 90 days, from an hour before now.
 func NewMobileSite(t testing.TB, now time.Time) *MobileSite {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	dir := t.TempDir()
-	s := &MobileSite{Listen: l.Addr().String(), Address: fmt.Sprintf("https://%s:%d", MobileHost, l.Addr().(*net.TCPAddr).Port),
+	dir, port := t.TempDir(), freePort(t)
+	s := &MobileSite{Listen: fmt.Sprintf("127.0.0.1:%d", port), Address: fmt.Sprintf("https://%s:%d", MobileHost, port),
 		Roots: x509.NewCertPool(), certificate: filepath.Join(dir, "site.crt"), key: filepath.Join(dir, "site.key")}
 	s.Settings = fmt.Sprintf("mobile.address = %q\nmobile.listen = %q\nmobile.certificate = %q\nmobile.key = %q\n"+
 		"mobile.networks = ['127.0.0.1']\n", s.Address, s.Listen, s.certificate, s.key)
 	s.Renew(t, now)
 	return s
+}
+
+var portsTried atomic.Int64
+
+// freePort returns a port below those that the system hands out by itself. One of those could go to
+// another test before the console listens on it.
+func freePort(t testing.TB) int64 {
+	t.Helper()
+	const first, count = 10000, 10000
+	for range 100 {
+		port := first + (int64(os.Getpid())*101+portsTried.Add(1))%count
+		if l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port)); err == nil && l.Close() == nil {
+			return port
+		}
+	}
+	t.Fatal("no free port")
+	return 0
 }
 
 // Renew replaces the files of the certificate.

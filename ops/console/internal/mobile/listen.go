@@ -20,6 +20,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/strict"
 )
 
 // Limits for whoever reaches the port. They keep the memory, files and processor of the console
@@ -61,8 +62,8 @@ func newPort(c *config, now func() time.Time) *port {
 }
 
 func (p *port) loadCertificate() (*tls.Certificate, error) {
-	chain, chainErr := ceremony.ReadFile(p.config.certificate, maxPEMBytes)
-	key, keyErr := ceremony.ReadFile(p.config.key, maxPEMBytes)
+	chain, chainErr := readPEM(p.config.certificate)
+	key, keyErr := readPEM(p.config.key)
 	defer clear(key)
 	if err := errors.Join(chainErr, keyErr); err != nil {
 		return nil, err
@@ -79,6 +80,19 @@ func (p *port) loadCertificate() (*tls.Certificate, error) {
 		return nil, err
 	}
 	return &pair, nil
+}
+
+// readPEM also takes a file that an editor of Windows has saved, as after joining a chain by hand.
+func readPEM(path string) ([]byte, error) {
+	text, err := ceremony.ReadFile(path, maxPEMBytes)
+	if err != nil {
+		return nil, err
+	}
+	text, err = strict.Text(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s is not in PEM form: %w", path, err)
+	}
+	return text, nil
 }
 
 // reloadLoop takes up a renewed certificate, so that nobody has to type the passphrase for it.

@@ -26,6 +26,7 @@ import (
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 	"example.org/hotline/testnet/desktest"
+	_ "example.org/hotline/testnet/quick"
 )
 
 // Promise: a route gets onto the network only by a decision. TestStrangerAtTheMobilePort in package
@@ -118,6 +119,13 @@ func TestCertificateIsRenewed(t *testing.T) {
 	begin := time.Now()
 	site := desktest.NewMobileSite(t, begin)
 	c, err := parse(t, site.Settings)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(c.certificate)
+	if err == nil { // as Notepad saves it
+		err = os.WriteFile(c.certificate, []byte("\ufeff"+strings.ReplaceAll(string(text), "\n", "\r\n")), 0o600)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
