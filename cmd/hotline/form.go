@@ -159,6 +159,9 @@ func (s *session) sendOrPrompt(ctx context.Context, f *officer.Form, subjectID s
 		if err := s.settleObservations(f.Kind, answers); err != nil {
 			return err
 		}
+		if err := s.settleEnds(ctx, f.Kind, subjectID, answers); err != nil {
+			return err
+		}
 	}
 	if mayPrompt && (subjectID == "" && f.About != "" && f.Kind != hotline.KindDetection ||
 		isMissingAnswer(f.Check(subjectID, answers), answers)) {

@@ -109,6 +109,9 @@ func (s *session) promptAnswers(ctx context.Context, p *terminal.Sheet, f *offic
 		if err := s.settleObservations(f.Kind, afterPrompts); err != nil {
 			return nil, err
 		}
+		if err := s.settleEnds(ctx, f.Kind, subjectID, afterPrompts); err != nil {
+			return nil, err
+		}
 		g, err := s.Composer().Guide(ctx, f, subjectID, afterPrompts)
 		if err != nil {
 			return nil, err

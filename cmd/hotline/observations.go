@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -115,20 +114,17 @@ func (s *session) promptObservations(first string) ([]string, error) {
 func (s *session) settleObservations(k hotline.Kind, answers officer.Answers) error {
 	p := s.newPrinter(s.err)
 	return s.Composer().SettleObservations(p.Book, k, answers, func(question string, choices []officer.Choice) (string, error) {
-		fmt.Fprintln(p)
-		writeWrappedText(p, strings.Split(question, "\n")...)
-		for i, c := range choices {
-			fmt.Fprintf(p, "  %2d  %s\n", i+1, choiceLabel(p, c))
-		}
-		for {
+		if choices == nil {
+			fmt.Fprintln(p)
+			writeWrappedText(p, strings.Split(question, "\n")...)
 			line, err := s.promptLine("> ")
-			if err != nil || choices == nil {
-				return strings.TrimSpace(line), err
-			}
-			if n, err := strconv.Atoi(strings.TrimSpace(line)); err == nil && n >= 1 && n <= len(choices) {
-				return choices[n-1].Answer, nil
-			}
-			fmt.Fprintln(p, p.Text("terminal.no-answer", "answer", p.Isolate(line)))
+			return strings.TrimSpace(line), err
 		}
+		var labels []string
+		for _, c := range choices {
+			labels = append(labels, choiceLabel(p, c))
+		}
+		n, err := s.promptNumber(question, labels)
+		return choices[n].Answer, err
 	})
 }

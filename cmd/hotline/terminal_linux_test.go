@@ -317,6 +317,34 @@ func TestWarnAtATerminal(t *testing.T) {
 	end()
 }
 
+// Promise: at a terminal, warn asks which end is the attacker's, and goes on with a request if we
+// are the victim.
+func TestWarnLeadsToARequest(t *testing.T) {
+	quick.Omit(t, "runs commands as processes at a terminal")
+	t.Parallel()
+	o := startParties(t, 2).Party("XA").Officer("O1")
+	settings := filepath.Join(o.Home, "profile.toml")
+	text, err := os.ReadFile(settings)
+	must(t, err)
+	must(t, os.WriteFile(settings, append([]byte("prefixes = ['198.51.100.0/24']\n"),
+		regexp.MustCompile(`(?m)^prefixes.*`).ReplaceAll(text, nil)...), 0o600))
+	program := filepath.Join(t.TempDir(), "hotline")
+	must(t, os.Symlink(os.Args[0], program))
+	s := newTerminalSession(t, program, o)
+	end := s.start("warn", "--observation", "198.51.100.23:50731 -> 203.0.113.88:443", "--indicator", "203.0.113.88")
+	s.press("passphrase: ", testnet.Passphrase+"\n")
+	s.press("1  203.0.113.88 is the attacker’s control server", "1\n")
+	s.press("1  We are attacked", "1\n")
+	s.press("To which party?", "\n")
+	s.press("Who releases it?", "1\n")
+	s.see("Please stop the traffic.")
+	s.see("203.0.113.88:443 → 198.51.100.23:50731")
+	s.press("[y/N]", "y\n")
+	s.see("waits for XA-R1")
+	end()
+	s.start("lock")()
+}
+
 // Promise: at a terminal the officer picks the fields of an unknown format once, and sees the rows
 // of a detection before it is signed.
 func TestFieldsAreAssignedAtATerminal(t *testing.T) {

@@ -20,6 +20,7 @@ import (
 const warnHelp = `Signs the detection, the assessment and the draft of the alert in one act. A releaser then sends the
 alert with hotline release. HIT is a key from hotline triage, INQUIRY the id of another party's
 inquiry, CASE the id of any statement of a case of ours. Without one, give --observation or --text.
+A warning tells a state that it is attacked. If we are attacked, use hotline inquire.
 
 It proposes the parties that list the targets as theirs, asks what it cannot know, shows everything
 that follows, and asks once. Each victim gets only its own addresses. A case below the threshold
@@ -56,7 +57,9 @@ func newWarnCmd(a *app) *cobra.Command {
 			plan = s.planWarning
 		}
 		w, err := plan(ctx, strings.Join(args, ""), answers)
-		if err != nil {
+		if instead, ok := errors.AsType[*askedInstead](err); ok {
+			return s.promptForm(ctx, officer.FormOf(hotline.KindInquiry), instead.subjectID, instead.answers)
+		} else if err != nil {
 			return err
 		}
 		signer := s.signer()
@@ -101,6 +104,9 @@ func (s *session) planWarning(ctx context.Context, subjectID string,
 	case err != nil && w.Victims != nil && len(w.Victims.Proposed) == 0:
 		f := *officer.Explain(err) // Add the explanation of why no addressee could be proposed.
 		f.Text = strings.TrimSuffix(strings.Join(append([]string{f.Text}, claims...), "; "), ".")
+		if w.Attack != nil && w.Attack.OnUs {
+			f.Next = "if we are attacked, hotline inquire --to PARTY --request stop asks the state that it comes from"
+		}
 		return nil, &f
 	case err != nil:
 		return nil, err
@@ -125,11 +131,22 @@ func (s *session) promptWarning(ctx context.Context, subjectID string,
 			return nil, err
 		}
 	}
-	for resumed := false; ; {
+	for resumed, fromUs := false, false; ; {
 		if err := s.settleObservations(hotline.KindDetection, answers); err != nil {
 			return nil, err
 		}
 		w, err := s.Composer().PlanWarning(ctx, subjectID, answers)
+		if a := w.Attack; a != nil && a.Asks() {
+			if err := s.promptEnds(a, answers); err != nil {
+				return nil, err
+			}
+			continue
+		} else if a != nil && a.OnUs && !fromUs {
+			if err := s.promptWhoIsAttacked(a, subjectID, answers); err != nil {
+				return nil, err
+			}
+			fromUs = true
+		}
 		if !resumed && len(w.Done) > 0 && len(w.Missing)+len(w.Steps) > 0 {
 			resumed = true
 			writeWrappedText(p, p.Text("write.warn-resumes", "id", w.Case.ID.Short()))
@@ -159,19 +176,27 @@ func (s *session) promptWarning(ctx context.Context, subjectID string,
 				return nil, err
 			}
 		}
-		for _, q := range ask {
-			if q.Name == schema.To && w.Victims != nil {
-				fmt.Fprintln(p)
-				writeWrappedText(p, w.DescribeTargetOwners(p.Book)...)
-			}
-			if len(q.Asks) > 0 {
-				fmt.Fprintf(p, "\n%s\n", p.Text(q.Label))
-			}
-			if answers[q.Name], err = s.promptQuestion(p, &q); err != nil {
-				return nil, err
-			}
+		if err := s.promptWarningQuestions(p, w, ask, answers); err != nil {
+			return nil, err
 		}
 	}
+}
+
+func (s *session) promptWarningQuestions(p *terminal.Sheet, w *officer.Warning, ask []officer.Question,
+	answers officer.Answers) (err error) {
+	for _, q := range ask {
+		if q.Name == schema.To && w.Victims != nil {
+			fmt.Fprintln(p)
+			writeWrappedText(p, w.DescribeTargetOwners(p.Book)...)
+		}
+		if len(q.Asks) > 0 {
+			fmt.Fprintf(p, "\n%s\n", p.Text(q.Label))
+		}
+		if answers[q.Name], err = s.promptQuestion(p, &q); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // promptsToRepeat returns the question whose answer caused err, or nil.

@@ -23,6 +23,9 @@ const (
 	// Observations, and what a follow-up takes out.
 	Observation = "observation"
 	Target      = "target"
+	Attacker    = "attacker"
+	Victim      = "victim"
+	Bystander   = "bystander"
 	Wrong       = "wrong"
 	Remove      = "remove"
 

@@ -28,7 +28,7 @@ func (c *Console) bellLoop(ctx context.Context) {
 // ringIfNoBrowserListens rings if something waits and no window listens. It prints each reason
 // once.
 func (c *Console) ringIfNoBrowserListens() {
-	bell, now, b := &c.bell, c.Now(), c.in(c.Language).book
+	bell, now, b := &c.bell, c.Now(), c.book(c.Language)
 	listens := c.subscribers.count() > 0 && now.Sub(time.UnixMilli(bell.heard.Load())).Abs() < listenerTimeout
 	a := c.currentAlarmSoundState(b)
 	if listens || a.Ring == "" {

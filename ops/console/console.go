@@ -3,10 +3,12 @@ package console
 import (
 	"net"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/console/internal/mobile"
 	"example.org/hotline/ops/officer"
 )
@@ -44,12 +46,30 @@ type Console struct {
 	bell              terminalBell
 	unsent            *unsentForms
 	typed             typedTexts
-	kept              typedTexts // what was searched for; see kept.go
-	in                func(codebook.Language) *translation
-	mobile            map[string]*mobile.Site // by the name of each convention that has one
+	mobile            map[string]*mobile.Site                     // by the name of each convention that has one
+	kept              typedTexts                                  // what was searched for; see kept.go
+	books             map[codebook.Language]func() *codebook.Book // with our names for the states
 	// forgotten counts how often a state was replaced. A window that sees it change drops its page.
 	forgotten atomic.Uint64
 }
+
+// openBooks reads the names of the states when a language is first used.
+func (o *Options) openBooks() map[codebook.Language]func() *codebook.Book {
+	books := map[codebook.Language]func() *codebook.Book{}
+	for _, l := range codebook.Languages {
+		books[l] = sync.OnceValue(func() *codebook.Book {
+			b, err := card.NamedBook(o.Home, l)
+			if err != nil && o.Warn != nil {
+				o.Warn(err)
+			}
+			return b
+		})
+	}
+	return books
+}
+
+// book returns the texts of a language.
+func (c *Console) book(l codebook.Language) *codebook.Book { return c.books[l]() }
 
 // conventionSessions returns the officer's session for each convention, with its newest documents.
 func (c *Console) conventionSessions() []*conventionSession {

@@ -36,7 +36,9 @@
 //
 // A form is a list of [officer.Question], which part_field.go and parts-form.html turn into
 // controls. It is sealed on disk as the officer types (unsent.go). The form of a warning to one
-// state is its own review: it signs only the plan that it has shown.
+// state is its own review: it signs only the plan that it has shown. The door, "Report an attack",
+// signs nothing: it stores the first answers of the right form, and goes there. Each form asks the
+// door's questions too (part_ends.go), because its rows can change.
 //
 // In tests, newBed starts a console over a real group of one node; TestAlarmToReceipt is an
 // example.

@@ -20,8 +20,14 @@ func submitForm(r *request) (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if review, err := r.saveForm(i, u, f.Fields()); !review {
+	switch review, err := r.saveForm(i, u, f.Fields()); {
+	case err == nil && r.PostForm.Has(beginButton):
+		return r.beginAct(i, u)
+	case !review:
 		return redirect(u.URL()), err
+	}
+	if r.newEndsPart(i, r.attackInForm(i, f, u)).Blocks() {
+		return r.renderForm(i, f, u, officer.Explain(officer.SayWrong(endsButton, "needed")))
 	}
 	m, err := i.Composer().Fill(r.Context(), f, u.About, r.withLanguage(f.Kind, u.Answers))
 	if err == nil {

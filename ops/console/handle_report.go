@@ -43,7 +43,7 @@ func (r *request) pageToPrint(made *view.Report) (*response, error) {
 	book := r.Book
 	made.Summary = r.typedWords("summary")
 	if l, ok := codebook.ParseLanguage(r.FormValue("in")); ok {
-		book = r.console.in(l).book
+		book = r.console.book(l)
 	}
 	version := func(l codebook.Language, notes bool) string {
 		q := url.Values{"in": {string(l)}}

@@ -9,13 +9,18 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
+// warningFields lists the answers of a warning at this desk.
+func warningFields() []officer.Field {
+	return append(officer.WarningFields(), officer.Field{Name: fromUsAnswer})
+}
+
 // submitWarning saves the answers of a warning, and goes on to its review if the officer asks for
 // it.
 func submitWarning(r *request) (*response, error) {
 	if err := r.parseForm(); err != nil {
 		return nil, err
 	}
-	i, u, err := r.warningFormFromURL()
+	i, u, err := r.formOfDesk(warningForm)
 	if err != nil {
 		return nil, err
 	}
@@ -29,7 +34,9 @@ func submitWarning(r *request) (*response, error) {
 	if h := r.rememberedHit(i, u); h != nil {
 		u.Hit = hotline.MustMarshal(h)
 	}
-	switch review, err := r.saveForm(i, u, officer.WarningFields()); {
+	switch review, err := r.saveForm(i, u, warningFields()); {
+	case err == nil && r.PostForm.Has(beginButton):
+		return r.beginAct(i, u)
 	case err == nil && !review && r.isAutosave():
 		defer r.keepAnswersForAutosave(i)
 		return r.renderWarning(i, cmp.Or(r.console.unsent.findSavedVersion(u), u), false, nil)
@@ -41,7 +48,8 @@ func submitWarning(r *request) (*response, error) {
 	}
 	w, failure := r.planWarningFromForm(i, u)
 	switch {
-	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, needsUnlistedTargetsAnswer):
+	case failure != nil || w.Err() != nil || slices.ContainsFunc(w.Missing, needsUnlistedTargetsAnswer),
+		r.newEndsOfWarning(i, w.Attack, u.Answers).Blocks():
 		return r.renderWarning(i, u, true, nil)
 	case len(w.Steps) == 0: // An earlier attempt has already signed every statement of the warning.
 		return redirect(i.caseURL(*w.Case)), r.console.unsent.remove(u)
@@ -56,7 +64,7 @@ func (r *request) findPreviewedWarning(i *conventionSession, u *unsentForm) *con
 	s, err := r.console.previewedWarnings.find(r.PostForm.Get("sign"))
 	if err != nil || s.warning.form.URL() != u.URL() || r.console.lock.isLockedForConvention(u.Instrument) ||
 		r.console.Now().Sub(s.made) > confirmationLifetime ||
-		!maps.EqualFunc(s.warning.form.Answers, r.postedAnswers(i, officer.WarningFields()), slices.Equal) {
+		!maps.EqualFunc(s.warning.form.Answers, r.postedAnswers(i, warningFields()), slices.Equal) {
 		return nil
 	}
 	return s

@@ -26,9 +26,9 @@ func TestBoardAsksThePartyOfAnAttack(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "O1")
 	b.Group.Report(seenFromXB())
-	const place = "/write/hotline/inquiry?about="
-	form := b.Browser.Get(b.Until("/board",
-		"SMB service scan").Has("Ask XB").Link(place)).Has("possible attacks (TCP port 445). Their number: 100.",
+	const place = "/report/hotline?about="
+	door := b.Browser.Get(b.Until("/board", "SMB service scan", place).Link(place)).Has("Ask XB")
+	form := b.Browser.press(door, "begin-inquiry").Has("possible attacks (TCP port 445). Their number: 100.",
 		"SMB service scan", "203.0.113.7/32")
 	if _, questions, _ := strings.Cut(form.Text, `id="first"`); strings.Contains(questions, "198.51.100.9") {
 		t.Error("the question names an address of the own networks")
@@ -44,7 +44,7 @@ func TestBoardAsksThePartyOfAnAttack(t *testing.T) {
 	b.Until("/board", "Signature of XA-R1")
 	b.Browser.Post(draft.Link("/withdraw/")) // the author takes the question back
 	b.Group.holds(t, 1, 0)
-	b.Until("/board", "Ask XB")
+	b.Until("/board", place)
 
 	releaser := b.Colleague("R1")
 	ask := func() (draft, sheet *shown) {

@@ -24,6 +24,11 @@ func (i *conventionSession) caseURL(id hotline.CaseID) string {
 	return "/case/" + i.Name + "/" + id.Key()
 }
 
+// doorURL returns the place at which an officer reports the attack of a hit.
+func (i *conventionSession) doorURL(h *hotline.Hit) string {
+	return "/report/" + i.Name + "?about=" + h.Key
+}
+
 func (i *conventionSession) partyURL(p hotline.Party) string {
 	return "/state/" + i.Name + "/" + string(p)
 }

@@ -101,7 +101,7 @@ func (r *request) newField(i *conventionSession, q *officer.Question, answer []s
 // chooseInputControl picks the control for a field with choices.
 func (x *field) chooseInputControl() {
 	switch wordy := x.Name == schema.TLP || x.Name == schema.Category || x.Name == schema.Choice; {
-	case x.Many:
+	case x.Many, isOutcome(x.Name):
 		x.Shape = "chips"
 	case x.EmptyChoiceTextKey() != "none" && len(x.Options) <= maxSegments && !wordy:
 		x.Shape = "segments"
@@ -241,7 +241,7 @@ func markInvalidFields(fields []*field, failure *officer.Failure) (explained boo
 // postedAnswers returns the answers of the posted form, with what the officer has chosen in the
 // paste box. A pasted text also gets the roles that they gave to the same fields before.
 func (r *request) postedAnswers(i *conventionSession, fields []officer.Field) officer.Answers {
-	sent := withTickedIndicators(r.PostForm)
+	sent := withChosenEnds(withTickedIndicators(r.PostForm))
 	a, memory, c := readAnswers(fields, sent), reading.Memory(i.Settings.Home), reading.Context{Now: time.UnixMilli(int64(r.now()))}
 	for n, text := range a[schema.Observation] {
 		if n == len(a[schema.Observation])-1 {

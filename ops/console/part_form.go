@@ -67,6 +67,45 @@ func (r *request) newUnsentForm(i *conventionSession, kind string) (*unsentForm,
 	return &unsentForm{Instrument: i.Name, Kind: kind, About: about, At: r.now()}, nil
 }
 
+// conventionsOpenToWarnings returns the names of the conventions under which the officer can begin
+// a warning.
+func (c *Console) conventionsOpenToWarnings() (names []string) {
+	for _, i := range c.conventionSessions() {
+		if i.maySign(hotline.KindAssessment) {
+			names = append(names, i.Name)
+		}
+	}
+	return names
+}
+
+// formOfDesk returns the session that a URL names, and an empty form. Without a convention
+// in the path, it is the first under which the officer can warn.
+func (r *request) formOfDesk(kind string) (*conventionSession, *unsentForm, error) {
+	if r.PathValue("instrument") == "" {
+		names := append(r.console.conventionsOpenToWarnings(), r.console.conventionSessions()[0].Name)
+		r.SetPathValue("instrument", cmp.Or(r.URL.Query().Get("instrument"), names[0]))
+	}
+	i, err := r.sessionFromURL()
+	if err != nil {
+		return nil, nil, err
+	}
+	u, err := r.newUnsentForm(i, kind)
+	return i, u, err
+}
+
+// releaserOnDuty returns the releaser who took over the desk last, or "".
+func (i *conventionSession) releaserOnDuty() string {
+	for _, post := range i.knownStatus().Posts {
+		if post.Role == hotline.Releaser {
+			return post.Officer
+		}
+	}
+	return ""
+}
+
+// maxFormRows limits the observations that the form shows. The review shows all that are sent.
+const maxFormRows = 8
+
 // saveForm stores the posted answers in u and on disk, or deletes the stored form if the officer
 // cleared it. It reports whether the officer asked to review and sign.
 func (r *request) saveForm(i *conventionSession, u *unsentForm, fields []officer.Field) (review bool, err error) {
@@ -74,6 +113,7 @@ func (r *request) saveForm(i *conventionSession, u *unsentForm, fields []officer
 		return false, r.console.unsent.remove(u)
 	}
 	u.Answers = r.postedAnswers(i, fields)
+	dropAnswersOfOtherChoices(u.Answers)
 	if u.Preview, _ = codebook.ParseLanguage(r.PostForm.Get("preview")); u.Preview == r.Language() ||
 		!slices.Contains(codebook.Languages, u.Preview) {
 		u.Preview = "" // the preview follows the language of the desk

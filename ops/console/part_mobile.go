@@ -45,7 +45,7 @@ func (d mobileDesk) State() mobile.State {
 }
 
 func (d mobileDesk) Formatter(l codebook.Language) *view.Formatter {
-	return (&request{Book: d.console.in(l).book, console: d.console}).formatter()
+	return (&request{Book: d.console.book(l), console: d.console}).formatter()
 }
 
 func (d mobileDesk) LayOut(b *codebook.Book, st *hotline.Statement, body hotline.Body) mobile.Reading {

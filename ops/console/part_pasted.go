@@ -79,16 +79,16 @@ func pastedText(value string) string {
 
 // newPastedTable returns the rows in a field of a form of this kind. It returns nil for other
 // fields than "observation", and for a text that cannot be read, which the form reports itself.
-func (r *request) newPastedTable(i *conventionSession, k hotline.Kind, name, text string) *pastedTable {
+func (r *request) newPastedTable(i *conventionSession, k hotline.Kind, name string, typed officer.Answers) *pastedTable {
 	if name != schema.Observation {
 		return nil
 	}
-	read, err := i.Composer().ReadObservations(k, officer.Answers{name: {text}})
+	read, err := i.Composer().ReadObservations(k, typed)
 	if err != nil || len(read.Rows) == 0 && read.Unassigned == nil {
 		return nil
 	}
 	t := &pastedTable{Corrected: read.Corrected}
-	r.addPastedBox(t, read, text)
+	r.addPastedBox(t, read, strings.Join(typed[name], "\n"))
 	for _, p := range reading.Unread(read) {
 		t.Unread = append(t.Unread, r.newPastedQuestion(p))
 	}

@@ -70,8 +70,8 @@ func (r *request) renderPreview(p *preview, h *hotline.Header, body hotline.Body
 		reader, p.Heading = h.To[0], r.translateFormText("will-read", "parties", r.formatter().PartyNames(h.To))
 	}
 	var b strings.Builder
-	in := r.console.in(p.Language)
-	err := in.views()["form"].ExecuteTemplate(&b, "reading", r.newStatementLayout(in.book, h, body, rows, reader))
+	book := r.console.book(p.Language)
+	err := templatesOf(book)["form"].ExecuteTemplate(&b, "reading", r.newStatementLayout(book, h, body, rows, reader))
 	p.HTML = template.HTML(b.String())
 	return err
 }

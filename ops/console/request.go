@@ -82,10 +82,10 @@ const languageCookie = "language"
 func (c *Console) codebookFor(r *http.Request) *codebook.Book {
 	if cookie, err := r.Cookie(languageCookie); err == nil {
 		if l, ok := codebook.ParseLanguage(cookie.Value); ok {
-			return c.in(l).book
+			return c.book(l)
 		}
 	}
-	return c.in(c.Language).book
+	return c.book(c.Language)
 }
 
 // translateFormText returns a text from the codebook's group "write".

@@ -16,6 +16,8 @@ type formPage struct {
 	commonFormData
 	About *statementLayout
 	Hit   *hitRow
+	Paste *field // the box for what was seen, if the form begins with it
+	Ends  *endsPart
 	First []*field           // the questions that an officer always answers
 	More  collapsibleSection // optional questions, and those with a default
 	Files bool               // the form takes a file
@@ -51,25 +53,80 @@ func (r *request) renderForm(i *conventionSession, f *officer.Form, u *unsentFor
 			shown[q.Name] = answer
 		}
 		x := r.newField(i, &q, answer)
-		x.Pasted = r.newPastedTable(i, f.Kind, x.Name, x.Value)
+		x.Pasted = r.newPastedTable(i, f.Kind, x.Name, u.Answers)
 		if slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == schema.Indicator }) {
 			x.Pasted.offerIndicators(u.Answers)
 		}
-		if d.Files = d.Files || x.Shape == "file"; q.Must || q.Prominent || slices.Contains(prominent, q.Name) {
+		d.Files = d.Files || x.Shape == "file"
+		switch {
+		case q.Name == schema.Observation && d.reportsAttack() && d.Hit == nil:
+			x.Label, d.Paste = r.translateFormText("warn-paste"), x
+		case q.Must || q.Prominent || isOutcome(q.Name) || slices.Contains(prominent, q.Name):
 			d.First = append(d.First, x)
-		} else {
+		default:
 			d.More.Fields = append(d.More.Fields, x)
 		}
 	}
 	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
+	d.arrangeReply()
+	d.addEnds(r, i)
 	v := &response{Name: "form", Title: codebook.Sentence(r.kindName(f.Kind)), Refused: failure != nil, Data: d}
 	if failure == nil {
 		return v, d.addPreview(r, i, shown)
 	}
-	if !markInvalidFields(slices.Concat(d.First, d.More.Fields), failure) {
+	fields := slices.Concat(d.First, d.More.Fields)
+	if d.Paste != nil {
+		fields = slices.Insert(fields, 0, d.Paste)
+	}
+	if d.Ends.Blocks() {
+		d.Ends.Refused = true
+	} else if !markInvalidFields(fields, failure) {
 		d.Failure = failure
 	}
 	return v, nil
+}
+
+// reportsAttack reports whether the form opens a case with an attack that we have seen.
+func (d *formPage) reportsAttack() bool {
+	return (d.Kind == hotline.KindInquiry || d.Kind == hotline.KindThirdPartyReport) && d.Message.Re == nil && d.Message.Case == nil
+}
+
+// addEnds adds who attacks whom, and points from a request to a warning if the addresses say so.
+func (d *formPage) addEnds(r *request, i *conventionSession) {
+	a := r.attackInForm(i, d.Form, d.Unsent)
+	d.Ends = r.newEndsPart(i, a)
+	if d.Ends != nil && !d.Ends.Asks && a.ByUs && d.reportsAttack() && d.Kind == hotline.KindInquiry {
+		d.Ends.WrongAct = r.translateFormText("check-we-are-origin")
+		d.Ends.Instead = option{Value: hotline.KindAlert.String(), Text: r.translateFormText("attack-by-us")}
+	}
+}
+
+// attackInForm returns nil if the subject cannot be read, which the form reports itself.
+func (r *request) attackInForm(i *conventionSession, f *officer.Form, u *unsentForm) *officer.Attack {
+	a, _ := i.Composer().ReadAttack(r.Context(), f.Kind, u.About, u.Answers)
+	return a
+}
+
+// arrangeReply puts the fields of each choice directly below it, and leaves out the others.
+func (d *formPage) arrangeReply() {
+	if !slices.ContainsFunc(d.First, func(x *field) bool { return isOutcome(x.Name) }) {
+		return
+	}
+	belongs := func(x *field) bool { return slices.Contains(fieldsOfChoices, x.Name) }
+	loose := slices.DeleteFunc(slices.Concat(d.First, d.More.Fields), func(x *field) bool { return !belongs(x) })
+	d.More.Fields = slices.DeleteFunc(d.More.Fields, belongs)
+	var arranged []*field
+	for _, x := range slices.DeleteFunc(d.First, belongs) {
+		arranged = append(arranged, x)
+		loose = slices.DeleteFunc(loose, func(own *field) bool {
+			owns := isOutcome(x.Name) && ownsField(x.Name, x.Value, own.Name)
+			if owns {
+				arranged = append(arranged, own)
+			}
+			return owns
+		})
+	}
+	d.First = arranged
 }
 
 // addReferencedItem adds the statement or the hit that the form is about.
@@ -96,15 +153,14 @@ func (d *formPage) addPreview(r *request, i *conventionSession, answers officer.
 	if u == nil {
 		return nil
 	}
-	rows := u.AddRows(newLocalTimeFields(r.console.in(d.Preview.Language).book), i.Documents).Rows
+	rows := u.AddRows(newLocalTimeFields(r.console.book(d.Preview.Language)), i.Documents).Rows
 	return r.renderPreview(&d.Preview, &u.Whole().Header, u.Body, rows)
 }
 
 // prominent lists the optional questions that are shown among the required ones.
 var prominent = []string{schema.To, schema.Status, schema.Precedence, schema.Releaser, schema.Text, schema.Note, schema.Question, schema.State,
 	schema.Always, "began", "impact", "outlook", schema.Ended, "cause", schema.Attached, schema.Request, schema.PassOn, schema.Traffic, schema.Tell,
-	"outcome-stop", "outcome-preserve-logs", "outcome-trace", "outcome-inform-owner", schema.PreservedUntil, schema.LeadsTo,
-	schema.Ground, schema.Title}
+	schema.Title}
 
 // ranks holds the sort keys of questions: the addressee first, then the content (0, the default),
 // then status, precedence and releaser.

@@ -168,18 +168,8 @@ func (r *request) actionsForHit(i *conventionSession, h *hotline.Hit, inquiryDra
 			i.Profile().Author(r.Book, i.Party(), inquiryDraft.Next())),
 			Path: "/statement/" + i.Name + "/" + inquiryDraft.Statement.ID.String()}}
 	}
-	inbound := h.Direction == hotline.HitInbound
-	if inbound && i.maySign(hotline.KindInquiry) {
-		step := hitStep{Label: r.translate("hits-ask"), Path: "/write/" + i.Name + "/inquiry?about=" + h.Key}
-		if from := h.SeenFrom(); len(from) > 0 {
-			step.Label, step.Main = r.translateFormText("ask-party", "parties", r.formatter().PartyNames(from)), true
-		}
-		list = append(list, step)
-	}
-	if !inbound && i.maySign(hotline.KindAssessment) {
-		list = append(list,
-			hitStep{r.translate("hits-warn"), "/warn/" + i.Name + "?about=" + h.Key,
-				h.Direction == hotline.HitOutbound})
+	if i.maySign(hotline.KindAssessment) {
+		list = append(list, hitStep{r.translate("hits-report"), i.doorURL(h), h.Direction == hotline.HitOutbound || h.SeenFrom() != nil})
 	}
 	return list
 }

@@ -46,10 +46,10 @@ var jobs = []job{
 	{hotline.KindSuspension, "write.does-suspension", ""},
 }
 
-// jobsOf returns the jobs of this officer's roles. Everybody is offered to warn, because that page
+// jobsOf returns the jobs of this officer's roles. Everybody is offered the door, because that page
 // tells the others whom to call.
 func (r *request) jobsOf(i *conventionSession) []link {
-	list := []link{{"job-warn", "/warn/" + i.Name, r.translate("nav-warn")}}
+	list := []link{{"job-attack", "/report/" + i.Name, r.translate("nav-attack")}}
 	for _, j := range jobs {
 		if i.maySign(j.kind) {
 			list = append(list, link{"job-" + j.kind.String(), cmp.Or(j.path, "/write/"+i.Name+"/"+j.kind.String()),

@@ -126,18 +126,11 @@ func (n *nowPage) addConvention(r *request, i *conventionSession, p *cachedStatu
 // newTriageHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.
 func (r *request) newTriageHit(i *conventionSession, h *hotline.Hit, asked *view.Draft) triageHit {
 	w := triageHit{Instrument: i.Name, Hit: h, At: hotline.Time(h.Last)}
-	switch from := h.SeenFrom(); {
+	switch {
 	case asked != nil:
 		w.Act, w.Label = "/statement/"+i.Name+"/"+asked.Statement.ID.String(), r.translate("draft")
-	case !i.maySign(hotline.KindDetection):
-	case from != nil:
-		w.Act = "/write/" + i.Name + "/inquiry?about=" + h.Key
-		w.Label = r.Text("write.ask-party", "parties", r.formatter().PartyNames(from))
-	default:
-		w.Act, w.Label = "/write/"+i.Name+"/detection?about="+h.Key, r.translate("hit-begin-case")
-		if h.Direction == hotline.HitOutbound {
-			w.Act, w.Label = "/warn/"+i.Name+"?about="+h.Key, r.translate("nav-warn")
-		}
+	case i.maySign(hotline.KindDetection):
+		w.Act, w.Label = i.doorURL(h), r.translate("hits-report")
 	}
 	return w
 }

@@ -22,6 +22,7 @@ type warnPage struct {
 	HitGone string // says that the hit no longer waits, or is ""
 	Traffic view.TrafficTable
 	Case    string // path of the case, if an earlier attempt has opened it
+	Ends    *endsPart
 	Main    map[string]*field
 	Folds   []collapsibleSection
 	Claims  []string // sentences that say which party lists each target as its own
@@ -44,35 +45,9 @@ var mainOrder = []string{schema.Observation, schema.Title, schema.Text, "sector"
 	schema.To, schema.Target, schema.Precedence, schema.Status, schema.Releaser,
 	schema.Answer, schema.Always, schema.Verdict}
 
-// conventionsOpenToWarnings returns the names of the conventions under which the officer can begin
-// a warning.
-func (c *Console) conventionsOpenToWarnings() (names []string) {
-	for _, i := range c.conventionSessions() {
-		if i.maySign(hotline.KindAssessment) {
-			names = append(names, i.Name)
-		}
-	}
-	return names
-}
-
-// warningFormFromURL returns the session and empty form that a URL names. Without a convention
-// in the path, it is the first under which the officer can warn.
-func (r *request) warningFormFromURL() (*conventionSession, *unsentForm, error) {
-	if r.PathValue("instrument") == "" {
-		names := append(r.console.conventionsOpenToWarnings(), r.console.conventionSessions()[0].Name)
-		r.SetPathValue("instrument", cmp.Or(r.URL.Query().Get("instrument"), names[0]))
-	}
-	i, err := r.sessionFromURL()
-	if err != nil {
-		return nil, nil, err
-	}
-	u, err := r.newUnsentForm(i, warningForm)
-	return i, u, err
-}
-
 // warningFormView shows the form of a warning as the officer has left it.
 func warningFormView(r *request) (*response, error) {
-	i, u, err := r.warningFormFromURL()
+	i, u, err := r.formOfDesk(warningForm)
 	if err != nil {
 		return nil, err
 	}
@@ -145,16 +120,6 @@ func (r *request) planWarning(i *conventionSession, u *unsentForm,
 	return w, &f
 }
 
-// releaserOnDuty returns the releaser who took over the desk last, or "".
-func (i *conventionSession) releaserOnDuty() string {
-	for _, post := range i.knownStatus().Posts {
-		if post.Role == hotline.Releaser {
-			return post.Officer
-		}
-	}
-	return ""
-}
-
 // renderWarning shows the form of a warning. If submitted is set, the officer has asked for the
 // review or has signed, and the form marks the fields at fault. signErr is why signing failed, or
 // nil.
@@ -181,20 +146,23 @@ func (r *request) renderWarning(i *conventionSession, u *unsentForm, submitted b
 			return x.Kind != warningForm || x.About == ""
 		})
 	}
+	d.Ends = r.newEndsOfWarning(i, w.Attack, u.Answers)
 	d.addFields(r, i, w)
 	v := &response{Name: "warn", Title: r.translate("nav-warn"), Refused: submitted, Data: d}
 	d.showFailureAtField(failure, submitted)
 	if signErr != nil {
 		d.Failure = officer.Explain(signErr)
 	}
-	if failure != nil {
+	if d.Ends.Blocks() {
+		d.Ends.Refused = submitted
+		d.Missing = slices.Insert(d.Missing, 0, &field{Question: officer.Question{Field: officer.Field{Name: endsButton}},
+			Label: r.translateFormText("attack-who")})
+	}
+	if failure != nil || d.Ends.Blocks() {
 		return v, nil
 	}
 	return v, d.addAlertPreview(r, i, w)
 }
-
-// maxFormRows limits the observations that the form shows. The review shows all that are sent.
-const maxFormRows = 8
 
 // addFields adds the questions of a plan, with the officer's answers or the proposed ones.
 func (d *warnPage) addFields(r *request, i *conventionSession, w *officer.Warning) {
@@ -237,10 +205,10 @@ func (d *warnPage) addFields(r *request, i *conventionSession, w *officer.Warnin
 		}
 	}
 	first := d.Main[schema.Text]
-	if d.Hit == nil {
+	if d.Hit == nil && d.Unsent.Answers.Text(schema.Observation) == "" {
 		first = d.Main[schema.Observation]
 	}
-	if first != nil {
+	if first != nil && !d.Ends.Blocks() {
 		first.Focus = true
 	}
 }
@@ -267,7 +235,7 @@ func (r *request) newWarningField(i *conventionSession, w *officer.Warning, q of
 		}
 	}
 	x := r.newField(i, &q, answer)
-	x.Pasted = r.newPastedTable(i, hotline.KindDetection, x.Name, x.Value)
+	x.Pasted = r.newPastedTable(i, hotline.KindDetection, x.Name, typed)
 	x.Pasted.offerIndicators(typed)
 	x.Proposed = !answered && (x.Shape != "segments" || len(answer) > 0)
 	for n := range x.Options {

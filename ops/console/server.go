@@ -28,7 +28,7 @@ func Open(o Options) (*Console, error) {
 		return nil, errors.New("a console needs a session")
 	}
 	c := &Console{Options: o, lock: newIdleLock(o.Lock, o.Now), confirmations: &confirmations{now: o.Now},
-		previewedWarnings: &confirmations{now: o.Now}, unsent: newUnsentForms(o.Home), in: eachLanguage(o.openTranslation)}
+		previewedWarnings: &confirmations{now: o.Now}, unsent: newUnsentForms(o.Home), books: o.openBooks()}
 	c.unsent.hidden = c.isKeyRefused
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
@@ -143,7 +143,7 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show viewFunc)
 		return
 	}
 	var page strings.Builder
-	if err := c.in(in.Language()).views()[v.Name].ExecuteTemplate(&page, "base.html", c.newBaseLayout(in, v)); err != nil {
+	if err := templatesOf(in.Book)[v.Name].ExecuteTemplate(&page, "base.html", c.newBaseLayout(in, v)); err != nil {
 		c.Warn(err)
 		c.auth.writeRefusal(w, r, http.StatusInternalServerError, "broken-view")
 		return

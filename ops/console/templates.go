@@ -14,7 +14,6 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
@@ -24,40 +23,14 @@ import (
 // templates holds every view in one language, by name.
 type templates map[string]*template.Template
 
-// translation holds the texts and the views of one language.
-type translation struct {
-	book  *codebook.Book
-	views func() templates
-}
+// parsed maps each book to a function that returns its views. A console has one book a language.
+var parsed sync.Map
 
-// newTranslation parses the views on first use, because an officer needs one language and parsing
-// all six would delay the start.
-func newTranslation(b *codebook.Book) *translation {
-	return &translation{b, sync.OnceValue(func() templates { return parseTemplates(b) })}
-}
-
-// eachLanguage returns a function that makes the translation of each language once.
-func eachLanguage(open func(codebook.Language) *translation) func(codebook.Language) *translation {
-	made := map[codebook.Language]func() *translation{}
-	for _, l := range codebook.Languages {
-		made[l] = sync.OnceValue(func() *translation { return open(l) })
-	}
-	return func(l codebook.Language) *translation { return made[l]() }
-}
-
-// withoutNames serves every console whose officer has no names for the states.
-var withoutNames = eachLanguage(func(l codebook.Language) *translation { return newTranslation(codebook.Open(l)) })
-
-// openTranslation returns a language with our names for the states.
-func (o *Options) openTranslation(l codebook.Language) *translation {
-	b, err := card.NamedBook(o.Home, l)
-	if err != nil && o.Warn != nil {
-		o.Warn(err)
-	}
-	if b == codebook.Open(l) {
-		return withoutNames(l)
-	}
-	return newTranslation(b)
+// templatesOf returns the views in the words of a book. They are parsed on first use, because an
+// officer needs one language and parsing all six would delay the start.
+func templatesOf(b *codebook.Book) templates {
+	views, _ := parsed.LoadOrStore(b, sync.OnceValue(func() templates { return parseTemplates(b) }))
+	return views.(func() templates)()
 }
 
 func parseTemplates(b *codebook.Book) templates {

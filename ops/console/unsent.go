@@ -45,8 +45,11 @@ type unsentForm struct {
 // URL returns the relative URL at which the console shows the form.
 func (u *unsentForm) URL() string {
 	path := "/write/" + u.Instrument + "/" + u.Kind
-	if u.Kind == warningForm {
+	switch u.Kind {
+	case warningForm:
 		path = "/warn/" + u.Instrument
+	case doorForm:
+		path = "/report/" + u.Instrument
 	}
 	if u.About != "" || u.Kind == hotline.KindDetection.String() {
 		// A detection without a hit needs an empty "about", or its path would open the list of hits
@@ -160,9 +163,11 @@ func newestFirst(files map[string]*formFile) (paths []string) {
 	})
 }
 
-// warningForm is the value of unsent.Kind for the form "Warn a state", which makes several
-// statements.
-const warningForm = "warning"
+// The values of unsentForm.Kind that are no kind of statement.
+const (
+	warningForm = "warning" // "Warn a state", which makes several statements
+	doorForm    = "attack"  // "Report an attack", which leads to another form
+)
 
 // hitOrStatementID returns the hit or statement from which a warning is planned, or "".
 func (u *unsentForm) hitOrStatementID() string {

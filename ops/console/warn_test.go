@@ -52,7 +52,8 @@ func TestWarningFormSignsWhatItShows(t *testing.T) {
 	for suite := uint64(hotline.Suite1); suite <= hotline.MaxSuite; suite++ {
 		b := newBedUnder(t, suite, "O1", "hotline")
 		b.Group.Report(outboundHit(1))
-		place := b.Browser.Get("/hits").hasNoMarkup().Link("/warn/")
+		place := b.Browser.press(b.Browser.Get(b.Browser.Get("/hits").hasNoMarkup().Link("/report/")).hasNoMarkup(),
+			"begin-alert").Link("/warn/")
 		if b.Browser.Get(place).hasNoMarkup().Has("198.51.100.1").signKey() != "" {
 			t.Error("the form offers to sign before the questions are answered")
 		}
@@ -144,7 +145,7 @@ func TestHitsAreDismissedByGroup(t *testing.T) {
 			t.Errorf("%q shows %d hits, want %d", query, got, rows)
 		}
 	}
-	table := b.Browser.Get("/hits").Has("Ask XB", "Show all (20)")
+	table := b.Browser.Get("/hits").Has("/report/hotline?about=", "Show all (20)")
 	keys := regexp.MustCompile(`class="all" name="key" value="([^"]+)"`).FindStringSubmatch(table.Text)[1]
 	b.Browser.Post(html.UnescapeString(table.Link("/hits?instrument=hotline")), "key", keys).hasNoMarkup().
 		Has("Dismiss the selected hits (20)?", "198.51.100.19")
@@ -241,6 +242,8 @@ func TestFormsLeakNoEnglish(t *testing.T) {
 		check(b.Browser.Get("/hits"))
 		check(b.Browser.Post("/hits", "key", hits[0].Key))
 		check(b.Browser.Get("/warn"))
+		check(b.Browser.Get("/report/hotline?about=" + hits[1].Key))
+		check(b.Browser.Post("/report/hotline", "observation", "198.51.100.1 -> 203.0.113.60", "indicator", "203.0.113.60"))
 		check(b.Browser.Post("/warn/hotline", "do", "review", "observation", "?"))
 		for _, do := range []string{"keep", "review"} {
 			check(b.Browser.Post("/warn/hotline?about="+hits[0].Key,

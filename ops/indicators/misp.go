@@ -105,7 +105,7 @@ func (r *Report) mispEvent(unixSeconds, textComment string) mispEvent {
 		marks = append(marks, mispTag{Name: "hotline:retracted"})
 	}
 	e.Tags = append(e.Tags, marks...)
-	list := r.observables()
+	list := append(r.observables(), r.servers()...)
 	if r.Ticket != "" {
 		list = append(list, observable{value: r.Ticket, kind: "other", category: "Internal reference",
 			remark: "ticket number of " + r.Party})
@@ -115,9 +115,9 @@ func (r *Report) mispEvent(unixSeconds, textComment string) mispEvent {
 	}
 	for _, o := range list {
 		e.Attributes = append(e.Attributes, mispAttribute{UUID: r.objectUUID(o.kind + ":" + o.value), Type: o.kind,
-			Category: o.category, ToIDS: o.pattern != "" && marks == nil && !r.dropped.retracted(o.value),
+			Category: o.category, ToIDS: o.pattern != "" && marks == nil && !r.dropped.retracted(o.key()),
 			Distribution: mispInherit, Timestamp: unixSeconds, Comment: mispText(o.remark), Value: o.value,
-			Tags: r.dropped.mispTags(o.value, marks)})
+			Tags: r.dropped.mispTags(o.key(), marks)})
 	}
 	for _, row := range r.distinctRows() {
 		e.Objects = append(e.Objects, r.trafficRowToMISP(row, unixSeconds, marks))

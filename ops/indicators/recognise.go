@@ -1,6 +1,7 @@
 package indicators
 
 import (
+	"cmp"
 	"net"
 	"net/mail"
 	"net/netip"
@@ -25,7 +26,11 @@ type observable struct {
 	kind     string // MISP attribute type
 	category string // MISP category
 	remark   string // what the author wrote after the value
+	row      string // the row that the value is taken from, or ""
 }
+
+// key names what decides whether the value still stands; see droppedValues.
+func (o observable) key() string { return cmp.Or(o.row, o.value) }
 
 const (
 	networkActivity = "Network activity"

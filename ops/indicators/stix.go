@@ -121,12 +121,15 @@ func (r *Report) stixObjects() []stixObject {
 		report.References = []stixReference{{r.Party, r.Ticket}}
 	}
 	objects := []stixObject{author, marking}
-	for _, o := range r.observables() {
+	for _, o := range append(r.observables(), r.servers()...) {
 		if o.pattern == "" {
 			report.Description = strings.TrimSpace(report.Description + "\n\nIndicator: " + o.value)
 			continue
 		}
 		i := own("indicator", o.value)
+		if o.row != "" && slices.Contains(report.ObjectRefs, i.ID) {
+			continue // the pattern of an address matches it in either direction
+		}
 		i.Name, i.Description, i.Pattern, i.PatternType, i.ValidFrom = o.value, o.remark, o.pattern, "stix", at
 		i.IndicatorTypes = []string{"malicious-activity"}
 		if word := r.exerciseLabel(); word != "" {
@@ -134,7 +137,7 @@ func (r *Report) stixObjects() []stixObject {
 			// without their report.
 			i.Name, i.Labels, i.IndicatorTypes = strings.ToUpper(word)+": "+o.value, []string{word}, []string{"benign"}
 		}
-		r.dropped.markSTIX(o.value, &i)
+		r.dropped.markSTIX(o.key(), &i)
 		objects = append(objects, i)
 		report.ObjectRefs = append(report.ObjectRefs, i.ID)
 	}

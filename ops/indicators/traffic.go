@@ -34,6 +34,39 @@ func (r *Report) IndicatorsCoveringVictims() (list []string) {
 
 const remarkTarget = "covers an observed target: do not block"
 
+// servers returns the sources to block as destinations too: a row does not say who connected, and
+// victims call a control server or a host of malware. If an indicator covers a target, the sender
+// may have left the server there, as older desks do, and no source is certain.
+func (r *Report) servers() (list []observable) {
+	incident := r.valueOfLabel("incident")
+	if incident != "c2-server" && incident != "malware-distribution" || r.namesTarget() {
+		return nil
+	}
+	for _, row := range r.distinctRows() {
+		addr, err := netip.ParseAddr(row.Source)
+		if err != nil {
+			continue
+		}
+		x := newObservable(stixAddressType(addr)+":value", "ip-dst", networkActivity, row.Source)
+		x.remark, x.row = incident, row.String()
+		switch i := slices.IndexFunc(list, func(have observable) bool { return have.value == x.value }); {
+		case x.isUnsafeToBlock() || r.wouldBlocklistVictim(x):
+		case i < 0:
+			list = append(list, x)
+		case r.dropped[x.row] == nil:
+			list[i] = x
+		}
+	}
+	return list
+}
+
+// namesTarget reports whether an indicator is the very address of an observed target.
+func (r *Report) namesTarget() bool {
+	return slices.ContainsFunc(Networks(r.Indicators), func(p netip.Prefix) bool {
+		return p.IsSingleIP() && r.wouldBlocklistVictim(observable{value: p.String(), category: networkActivity})
+	})
+}
+
 // distinctRows returns the rows of observed traffic without duplicates, which would get the same
 // STIX or MISP id.
 func (r *Report) distinctRows() (rows []hotline.TrafficRow) {

@@ -280,6 +280,26 @@ func (s *Composer) ReadObservations(k hotline.Kind, a Answers) (*PastedRows, err
 	return s.guide(history.Material{}).ReadRows(k, a)
 }
 
+// Attack says who attacks whom in what an officer has seen, and which act follows from that.
+type Attack = guide.Attack
+
+// ReadAttack reads the pasted text in the answers to a form of kind k, and the hit if subjectID
+// names one. k is zero while the officer has not chosen an act.
+func (s *Composer) ReadAttack(ctx context.Context, k hotline.Kind, subjectID string, a Answers) (*Attack, error) {
+	var from history.Material
+	if subjectID != "" && (k == 0 || k == hotline.KindDetection || k == hotline.KindInquiry) {
+		var err error
+		from, err = s.query.ForQuestions(ctx, FormOf(cmp.Or(k, hotline.KindDetection)), form.ReferencesOf(subjectID, a))
+		if err != nil {
+			return nil, err
+		}
+	}
+	if from.Hit != nil || a.Text(schema.Observation) != "" {
+		from.Owners, from.OwnersErr = s.query.ReadAddressOwners(ctx)
+	}
+	return s.guide(from).Attack(k, a), nil
+}
+
 // SettleObservations asks about each pasted row that could be read in two ways, and adds the
 // decisions to the answers. ask returns one of the choices, or any text if there are none.
 func (s *Composer) SettleObservations(b *codebook.Book, k hotline.Kind, a Answers,

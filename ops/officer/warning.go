@@ -33,6 +33,9 @@ type Warning struct {
 	// Victims says which party owns each target, according to the parties' lists of networks. It is
 	// nil if there are no targets.
 	Victims *Victims
+	// Attack says who attacks whom in the rows. It is nil once the detection is signed: the review
+	// then has the cautions.
+	Attack *Attack
 
 	Done  []WarningStep // statements that are already signed, oldest first
 	Steps []WarningStep // to be signed, in this order
@@ -96,11 +99,14 @@ func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Pl
 	}
 	p.Source, w.Case, w.Done, w.from = w.source, w.source.In, w.source.Done, w.source.From
 	if w.Case == nil {
-		if w.from, err = s.query.ForQuestions(ctx, FormOf(hotline.KindDetection), form.References{Subject: sourceID}); err != nil {
+		if w.from, err = s.query.ForQuestions(ctx, FormOf(hotline.KindDetection), form.ReferencesOf(sourceID, p.Given)); err != nil {
 			return w, err
 		}
 	}
 	w.from.Owners, w.from.OwnersErr = s.query.ReadAddressOwners(ctx)
+	if w.Case == nil {
+		w.Attack = s.guide(w.from).Attack(hotline.KindDetection, p.Given)
+	}
 	for _, k := range form.WarningKinds {
 		if a := p.Next(k, s.guide(w.from)); a != nil {
 			p.Refused = s.addStep(ctx, w, FormOf(k), a)

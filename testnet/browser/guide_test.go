@@ -43,7 +43,10 @@ func (b *bed) guide(t *testing.T) {
 	operator.clickButton("Dismiss for all officers")
 	operator.see(`.dismissed`)
 
-	operator.click(`main a[href^="/warn/"]:text-is("Warn")`)
+	operator.click(`main a[href^="/report/"]:text-is("Report")`)
+	operator.see("#who-attacks")
+	operator.inspect("door")
+	operator.clickButton("Warn XB")
 	operator.write("#f-text", "A hijacked server of ours attacks your hospital portal.")
 	operator.click(`[name=precedence][value=FLASH]`)
 	for _, id := range eval[[]string](operator, `[...document.querySelectorAll('[id^=answer-][id$=-yes]')].map((e) => e.id)`) {

@@ -128,9 +128,9 @@ func (b *bed) views(t *testing.T, liaison, operator, authority string) {
 		t.Parallel()
 		p := b.enter(t, "XA-O1", operator, browser.Look{})
 		p.open("/hits")
-		fromHit := eval[string](p, `document.querySelector('main a[href^="/warn/"]').getAttribute('href')`)
+		fromHit := eval[string](p, `document.querySelector('main a[href^="/report/"]').getAttribute('href')`)
 		// All forms share their templates, and these have every kind of field between them.
-		p.looks([]string{"/hits", "/warn", fromHit, "/write", "/write/hotline/detection", "/write/hotline/inquiry",
+		p.looks([]string{"/hits", "/report", fromHit, strings.Replace(fromHit, "/report/", "/warn/", 1), "/write", "/write/hotline/detection", "/write/hotline/inquiry",
 			"/write/hotline/advance-notice", "/write/hotline/evidence?about=" + s.question})
 	})
 }

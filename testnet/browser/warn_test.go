@@ -23,9 +23,11 @@ func (b *bed) sendNetworks(t *testing.T) {
 
 // warningTasks runs the tasks of an operator of XA. In the first two, a releaser sends the alert.
 func (b *bed) warningTasks(t *testing.T) {
-	t.Run("FromHit", func(t *testing.T) { b.task(t, effort{actions: 10, screens: 4}, warnFromHit) })
-	t.Run("WithoutHit", func(t *testing.T) { b.task(t, effort{actions: 14, screens: 4}, warnWithoutHit) })
-	t.Run("UnknownLog", func(t *testing.T) { b.task(t, effort{actions: 14, screens: 5}, warnFromUnknownLog) })
+	t.Run("FromHit", func(t *testing.T) { b.task(t, effort{actions: 11, screens: 5}, warnFromHit) })
+	t.Run("WithoutHit", func(t *testing.T) { b.task(t, effort{actions: 15, screens: 5}, warnWithoutHit) })
+	t.Run("UnknownLog", func(t *testing.T) { b.task(t, effort{actions: 15, screens: 6}, warnFromUnknownLog) })
+	t.Run("Attacked", func(t *testing.T) { b.task(t, effort{actions: 5, screens: 4}, askToStop) })
+	t.Run("ControlServer", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 4}, askAboutControlServer) })
 	t.Run("Pasted", func(t *testing.T) { b.task(t, effort{actions: 5, screens: 3}, correctPastedCells) })
 	t.Run("Fields", func(t *testing.T) { b.task(t, effort{actions: 9, screens: 3}, assignPastedFields) })
 	t.Run("Laptop", b.warnOnLaptop)
@@ -54,7 +56,8 @@ func (b *bed) reportHits(rule, target string, count int) {
 func warnFromHit(a *attempt) {
 	a.bed.reportHits("ET EXPLOIT <b>portal</b> "+a.Name(), "100.20.0.60", 1)
 	operator := a.desk("XA-O1")
-	operator.activate(`li:has-text("<b>portal</b>") a[href^="/warn/"]`)
+	operator.activate(`li:has-text("<b>portal</b>") a[href^="/report/"]`)
+	operator.activate("#begin-alert[data-proposed]")
 	operator.see(`[name=to][value=XB]:checked`)
 	operator.fill("#f-text", "A hijacked server of ours attacks your hospital portal.")
 	operator.finishWarning("100.20.0.60:443")
@@ -66,9 +69,50 @@ func warnWithoutHit(a *attempt) {
 	operator := a.desk("XA-O1")
 	operator.activate("#nav-warn")
 	operator.fill("#f-observation", "198.51.100[.]9:4000 => 100.30.0[.]7:22")
+	operator.see("#who-attacks")
+	operator.activate("#q-act #begin-alert")
 	operator.fill("#f-text", "Password guessing, by "+a.Name())
 	operator.activate(`[name=target][value="100.30.0.7"]`)
 	operator.finishWarning("100.30.0.7:22")
+}
+
+// Promise: when we are attacked, a pasted line becomes a request to stop, and nothing else is typed.
+func askToStop(a *attempt) {
+	operator := a.desk("XA-O1")
+	operator.activate("#nav-warn")
+	operator.fill("#f-observation", time.Now().UTC().Format(time.RFC3339)+
+		" fw kernel: DROP IN=eth0 OUT= SRC=100.20.0.9 DST=198.51.100.23 PROTO=TCP SPT=50731 DPT=22 SYN")
+	operator.see(`#who-attacks:has-text("from 100.20.0.9 in the networks of XB on 198.51.100.23 in our networks")`)
+	operator.picture("door")
+	operator.finishRequest("100.20.0.9:50731")
+}
+
+// Promise: the call of an infected computer costs one question more, and accuses the server.
+func askAboutControlServer(a *attempt) {
+	operator := a.desk("XA-O1")
+	operator.activate("#nav-warn")
+	operator.fill("#f-observation", time.Now().UTC().Format("01/02/2006-15:04:05.000000")+"  [**] [1:9000417:2] LOCAL implant [**] "+
+		"[Classification: Malware Command and Control Activity Detected] [Priority: 1] {TCP} 198.51.100.23:50731 -> 100.20.0.88:443")
+	operator.see("#q-ends")
+	operator.picture("door-asks")
+	operator.accessible("the question about the ends")
+	operator.activate("#ends-control")
+	operator.see(`#who-attacks:has-text("from 100.20.0.88")`)
+	operator.picture("door-turned")
+	operator.finishRequest("100.20.0.88:443")
+}
+
+// finishRequest takes the door's proposal, signs the draft, and withdraws it.
+func (u *user) finishRequest(source string) {
+	u.activate("#begin-inquiry[data-proposed]")
+	u.see(`[name=request][value=stop]:checked`)
+	u.picture("request")
+	u.activate("#act")
+	u.see(`.reading:has-text("Please stop the traffic") .traffic td:nth-child(2):has-text("` + source + `")`)
+	u.activate(`form[action^="/sheet/"] #act`)
+	u.click("#withdraw summary")
+	u.click("#withdraw button")
+	u.gone("#withdraw")
 }
 
 // Promise: a log of an unknown format with a likely reading costs one action more than a known one.
@@ -80,6 +124,7 @@ func warnFromUnknownLog(a *attempt) {
 	operator.picture("likely")
 	operator.activate("#rows-confirm")
 	operator.gone("#rows-question")
+	operator.activate("#begin-alert")
 	operator.fill("#f-text", "Password guessing, by "+a.Name())
 	operator.activate(`[name=target][value="100.30.0.8"]`)
 	operator.finishWarning("100.30.0.8:22")

@@ -38,7 +38,7 @@ var releasedNames = map[string]int{
 	"ops/indicators":         36,
 	"ops/ladder":             13,
 	"ops/manual":             2,
-	"ops/officer":            437,
+	"ops/officer":            439,
 	"ops/officer/terminal":   58,
 	"ops/officer/view":       185,
 	"ops/page":               45,

@@ -11,6 +11,8 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/ends"
+	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -141,6 +143,24 @@ func (m *Message) addWithheldTargetsRemarks(r *plan.Audience, kept hotline.Traff
 	for _, c := range order {
 		list := seq.Abridge(seq.Unique(targets[c]), hotline.MaxTrafficRows)
 		m.addRemark(c.name, "list", strings.Join(list, ", "), "parties", c.parties)
+	}
+}
+
+// addDoubtRemark tells the author if the facts contradict who attacks in our own rows. Rows that a
+// statement only repeats were doubted when they were first signed. An assessment adds new facts.
+func (m *Message) addDoubtRemark(in *form.Input, entered, all hotline.Traffic) {
+	rows := entered.Rows
+	if m.Hit != nil {
+		rows = slices.Concat(rows, ends.RowsOf(m.Hit))
+	} else if m.Kind == hotline.KindAssessment && m.known.Case.Adopts() == "" {
+		rows = all.Rows
+	}
+	switch d := in.Refers.Ends.Doubt(rows, in.Observations, m.Hit); {
+	case d == nil || !d.Suggested:
+	case d.Harmless:
+		m.addRemark("ends-harmless", d.Slots()...)
+	default:
+		m.addRemark("ends-doubt", d.Slots()...)
 	}
 }
 

@@ -12,11 +12,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
 	"example.org/hotline/ops/officer/internal/profile"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -42,6 +44,10 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 		m.addHitRemarks(c.Hit)
 	}
 	all, meant := m.chooseTraffic(entered, given, in, inherited)
+	if (m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert) && c.Adopts() == "" {
+		all = in.Refers.Ends.Turn(all) // the detection may have been signed before the officer knew
+	}
+	m.addDoubtRemark(in, entered, all)
 	readers := history.SortedParties(slices.Concat(m.To, m.Notify))
 	if len(readers) == 0 || !c.MayNameVictims() && !all.HasTargets() && in.Targets == nil {
 		var owners *history.Owners
@@ -292,7 +298,36 @@ func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading
 // readCertainObservations refuses a row that could be read in two ways.
 func (s *Composer) readCertainObservations(in *form.Input) (*reading.Result, error) {
 	detected := cmp.Or(in.Detected, min(s.From.Case.Detected, s.Time()))
-	return form.ReadCertainObservations(in.Observations, s.ReadingContext(in.Kind, detected))
+	c, said := s.ReadingContext(in.Kind, detected), in.Refers.Ends
+	read, err := form.ReadCertainObservations(said.Correct(c, in.Observations), c)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.checkEndsAreSeen(in, read.Traffic()); err != nil {
+		return nil, err
+	}
+	said.TurnRead(read)
+	return read, nil
+}
+
+// checkEndsAreSeen refuses an end that no row has: after a typing error, the victim would stay
+// accused. A warning gives its ends to all three statements, and only the first has every row.
+func (s *Composer) checkEndsAreSeen(in *form.Input, entered hotline.Traffic) error {
+	if in.Kind == hotline.KindAssessment || in.Kind == hotline.KindAlert {
+		return nil
+	}
+	var seen []string
+	for _, row := range entered.Rows {
+		seen = append(seen, row.Source, row.Target)
+	}
+	seen = append(seen, s.From.HitEnds...)
+	said := in.Refers.Ends
+	for i, named := range [][]string{said.Attackers, said.Victims, said.Bystanders} {
+		if unseen := seq.Without(named, seen...); len(unseen) > 0 {
+			return failure.SayWrong(ends.Fields[i], "end-unseen", "address", unseen[0])
+		}
+	}
+	return nil
 }
 
 // applyPastedMarks keeps the label and the status that a pasted text has. A label narrows the

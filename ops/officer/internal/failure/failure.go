@@ -244,7 +244,7 @@ var GroupHints = map[hotline.Code]string{
 	hotline.CodeInternal:       "tell a technician: the node's log says more",
 	hotline.CodeLadder:         "correct the ladder: see hotline ladder --help",
 	hotline.CodeDuplicate:      "nothing more is to be done: hotline inbox lists the statement",
-	hotline.CodeStatus:         "give the status of the case: hotline inbox shows it",
+	hotline.CodeStatus:         "a case keeps its status: for a new one, leave out --case and --re, or run hotline warn",
 	hotline.CodeNeed:           "publish the missing document: hotline documents import FILE",
 }
 

@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/needs"
@@ -92,7 +93,7 @@ var Forms = []Form{
 		OwnLog},
 	{hotline.KindInquiry, "", "Ask another party to explain or to confirm; it owes a reply",
 		"KEY is that of a hit that hotline triage shows as seen from a party. The inquiry then goes to this party, with the addresses, the rules that\n" +
-			"matched and a question; your answers replace these.", Chosen},
+			"matched and a question; your answers replace these.\n\nUse it when we are attacked. If the attack comes from our networks, use hotline warn.", Chosen},
 	{hotline.KindReply, "REQUEST", "Reply to an inquiry or a consult",
 		"The disposition is interim or final; after interim another term begins. A final reply has an outcome for each\n" +
 			"request of the inquiry. With outcomes, you need no text, and the reply is final unless a trail leads on.",
@@ -310,6 +311,13 @@ func observationFormFields(k hotline.Kind) []Field {
 	list := []Field{{Name: schema.Observation, Many: true, Body: true,
 		Help: "traffic, as '2026-01-31 03:31:07 TCP 198.51.100.77:51877 -> 203.0.113.60:443', an address, log lines or a table; " +
 			"may be given again; default: the addressee's rows of the hit or case; none: no rows"}}
+	for i, help := range []string{
+		"address that is the attacker's end although it was called, as a control server: turns its rows",
+		"address that is the attacked end: keeps or turns its rows, and ends the doubt about them",
+		"address of a sinkhole, a resolver or a proxy: its rows keep only the caller, as a victim",
+	} {
+		list = append(list, Field{Name: ends.Fields[i], Help: help, Many: true, Commas: true})
+	}
 	if k != hotline.KindDetection {
 		list = append(list, Field{Name: schema.Target, Many: true, Commas: true,
 			Help: "address or network of targets that is the addressee's, whatever the lists of networks say"})

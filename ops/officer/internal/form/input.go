@@ -21,6 +21,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/policy"
 	"example.org/hotline/ops/officer/view"
@@ -59,11 +60,15 @@ type Input struct {
 }
 
 // References holds the ids, or prefixes of ids, by which a form names what it builds on.
-type References struct{ Subject, Re, Case, Onward string }
+type References struct {
+	Subject, Re, Case, Onward string
+	Ends                      ends.Said // how to take the hit and the rows
+}
 
 // ReferencesOf returns the references of a form, which need not be complete.
 func ReferencesOf(subjectID string, a Answers) References {
-	return References{subjectID, a.Text(schema.Re), a.Text(schema.Case), a.Text(schema.Onward)}
+	said, _ := ParseEnds(a) // Parse refuses a bad address
+	return References{subjectID, a.Text(schema.Re), a.Text(schema.Case), a.Text(schema.Onward), said}
 }
 
 // Parse reads the answers to a form about subjectID, under the convention in force at now.

@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/ops/strict"
@@ -25,6 +26,9 @@ func (in *Input) parseTraffic(a Answers, now hotline.Time) error {
 	// Use a leap year, so that a date without a year is valid even on 29 February.
 	anyDay := reading.Context{Now: time.Date(2096, time.December, 31, 0, 0, 0, 0, time.UTC)}
 	in.Observations = NonEmptyValues(a, schema.Observation)
+	if _, err := ParseEnds(a); err != nil {
+		return err
+	}
 	read, err := ReadObservations(in.Observations, anyDay)
 	hasOffers := func(text string) bool { return len(reading.Offers(anyDay, text)) > 0 }
 	switch {
@@ -51,6 +55,33 @@ func ParseTargets(a Answers) (list []netip.Prefix, err error) {
 		list = append(list, networks...)
 	}
 	return list, nil
+}
+
+// ParseEnds returns what the answers say about the ends of the traffic. With an error, it lacks the
+// addresses that cannot be read.
+func ParseEnds(a Answers) (said ends.Said, err error) {
+	read := func(name string) (list []string) {
+		for _, text := range splitList(refang(strings.Join(a[name], ","))) {
+			addr, unread := netip.ParseAddr(text)
+			if end, wrong := netip.ParseAddrPort(text); wrong == nil {
+				addr, unread = end.Addr(), nil
+			}
+			if unread != nil {
+				err = failure.SayWrong(name, "end-unread", "text", view.Cut(view.OneLine(text), 50))
+				continue
+			}
+			list = append(list, addr.Unmap().String())
+		}
+		return list
+	}
+	said = ends.Said{Attackers: read(schema.Attacker), Victims: read(schema.Victim), Bystanders: read(schema.Bystander),
+		Incident: strings.ToLower(strings.TrimSpace(a.Text(schema.Incident))), Indicators: a[schema.Indicator]}
+	for _, addr := range said.Attackers {
+		if slices.Contains(said.Victims, addr) || slices.Contains(said.Bystanders, addr) {
+			err = failure.SayWrong(schema.Attacker, "end-twice", "address", addr)
+		}
+	}
+	return said, err
 }
 
 // PasteFailure returns the refusal that names the cause of a problem.

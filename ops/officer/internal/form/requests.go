@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/view"
@@ -26,6 +27,10 @@ var (
 	TrafficWords = hotline.FactCodes["confirmation"]
 )
 
+// Working is the answer to a request that has no result yet. It has no code: the reply is interim,
+// and says it in a phrase.
+const Working = "working"
+
 // shortWords holds the short forms that officers may type for a request or a result.
 var shortWords = map[string]string{"preserve": "preserve-logs", "inform": "inform-owner", "not-ours": "not-our-network"}
 
@@ -44,7 +49,7 @@ func requestFields(k hotline.Kind) []Field {
 				Help: "with --onward: send only the observations that you give, instead of adding them"}}
 	case hotline.KindReply:
 		list := []Field{{Name: schema.Outcome, Many: true, Commas: true,
-			Help: "REQUEST=RESULT, once for each request; results: " + strings.Join(ResultWords, ", ")}}
+			Help: "REQUEST=RESULT, once for each request; results: " + strings.Join(ResultWords, ", ") + "; or " + Working}}
 		for _, word := range RequestWords {
 			list = append(list, Field{Name: OutcomePrefix + word, Help: "result of the request " + word})
 		}
@@ -102,13 +107,27 @@ func (a Answers) parseRequests() (list []hotline.Request, err error) {
 // ParseOutcomes returns the result that the officer entered in the form for each action that an
 // inquiry requests, sorted by request.
 func ParseOutcomes(a Answers) (list []hotline.Outcome, err error) {
+	results, err := ParseResults(a)
+	for _, r := range slices.Sorted(maps.Keys(results)) {
+		if results[r] != 0 {
+			list = append(list, hotline.Outcome{Request: r, Result: results[r]})
+		}
+	}
+	return list, err
+}
+
+// ParseResults returns the answer to each request that has one. That of [Working] is zero.
+func ParseResults(a Answers) (map[hotline.Request]hotline.Result, error) {
 	results := map[hotline.Request]hotline.Result{}
 	add := func(field, request, result string) error {
 		r, err := codeForAbbreviatedWord(field, request, RequestWords)
 		if err != nil {
 			return err
 		}
-		n, err := codeForAbbreviatedWord(field, result, ResultWords)
+		var n uint8
+		if !strings.EqualFold(strings.TrimSpace(result), Working) {
+			n, err = codeForAbbreviatedWord(field, result, ResultWords)
+		}
 		if old, twice := results[hotline.Request(r)]; err == nil && twice && old != hotline.Result(n) {
 			return failure.SayWrong(field, "outcome-twice", "request", RequestWords[r-1])
 		}
@@ -131,10 +150,7 @@ func ParseOutcomes(a Answers) (list []hotline.Outcome, err error) {
 			}
 		}
 	}
-	for _, r := range slices.Sorted(maps.Keys(results)) {
-		list = append(list, hotline.Outcome{Request: r, Result: results[r]})
-	}
-	return list, nil
+	return results, nil
 }
 
 // setRequestedActionCodes copies from the form's answers into h an inquiry's requested actions, a
@@ -163,11 +179,19 @@ func HasOutcomeWithResult(list []hotline.Outcome, r hotline.Result) bool {
 	return slices.ContainsFunc(list, func(o hotline.Outcome) bool { return o.Result == r })
 }
 
-// InterimOrFinal returns "interim" if an outcome says that the trail leads on to a further
-// party, and otherwise "final". An interim reply keeps the inquiry open, so that the further
-// party's result can be passed back.
-func InterimOrFinal(outcomes []hotline.Outcome) (dispositionName string) {
-	if HasOutcomeWithResult(outcomes, hotline.ResultLeadsOn) {
+// hasResult reports whether the answers give some request the result r.
+func (a Answers) hasResult(r hotline.Result) bool {
+	results, _ := ParseResults(a)
+	return slices.Contains(slices.Collect(maps.Values(results)), r)
+}
+
+// DispositionOf returns the disposition that follows from the answers to requests, or "" if there
+// are none. An interim reply keeps the inquiry open: for our result, or that of a further party.
+func DispositionOf(a Answers) string {
+	switch results, _ := ParseResults(a); {
+	case len(results) == 0:
+		return ""
+	case a.hasResult(0) || a.hasResult(hotline.ResultLeadsOn):
 		return "interim"
 	}
 	return "final"
@@ -177,18 +201,25 @@ func InterimOrFinal(outcomes []hotline.Outcome) (dispositionName string) {
 // disposition, and a text that repeats the codes in words.
 func (f *Form) withAnswersFromOutcomes(a Answers) Answers {
 	var m hotline.Header
-	if f.setRequestedActionCodes(&m, a) != nil || len(m.Outcomes) == 0 && m.Confirms == 0 {
+	working := f.Kind == hotline.KindReply && a.hasResult(0)
+	if f.setRequestedActionCodes(&m, a) != nil || len(m.Outcomes) == 0 && m.Confirms == 0 && !working {
 		// There is nothing to add, or the answers are invalid, which fillHeader will report.
 		return a
 	}
 	b := CodebookFor(a.Text(schema.Language))
 	if m.Confirms == 0 {
-		a = WithDefault(a, schema.Disposition, InterimOrFinal(m.Outcomes))
+		a = WithDefault(a, schema.Disposition, DispositionOf(a))
 	}
 	if a.Text(schema.Text) != "" || a.Text(schema.WholeBody) != "" {
 		return a
 	}
-	a = WithDefault(a, schema.Text, view.OutcomesAsText(b, m.Outcomes, m.Confirms))
+	text := view.OutcomesAsText(b, m.Outcomes, m.Confirms)
+	if working {
+		// The header has the codes. A phrase alone is shown in the reader's language.
+		b = codebook.Open(codebook.English)
+		text = b.Text("phrase.investigating")
+	}
+	a = WithDefault(a, schema.Text, text)
 	a[schema.Language] = []string{string(b.Language())}
 	return a
 }

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
@@ -102,7 +103,7 @@ func AddHitDefaults(a form.Answers, h *hotline.Hit) {
 	if h.Direction != hotline.HitOutbound {
 		return
 	}
-	a[schema.Relation], a[schema.Network] = []string{"origin"}, plan.HostPrefixes(h.From)
+	a[schema.Relation], a[schema.Network] = []string{"origin"}, plan.HostPrefixes(ends.Origins(h))
 	setUnlessEmpty(a, schema.Note, compose.TruncatedAddressListNote(h, ""))
 }
 
@@ -120,7 +121,7 @@ func AddInquiryDefaults(a form.Answers, h *hotline.Hit, language string) {
 	if from := h.SeenFrom(); len(from) == 1 {
 		a[schema.To] = []string{string(from[0])}
 	}
-	a[schema.Indicator], a[schema.Network] = append(plan.RuleTexts(h), plan.SensorEventsInHit(h).String()), plan.HostPrefixes(h.From)
+	a[schema.Indicator], a[schema.Network] = append(plan.RuleTexts(h), plan.SensorEventsInHit(h).String()), plan.HostPrefixes(ends.Origins(h))
 	b := form.CodebookFor(language)
 	traffic := h.Protocol
 	if h.Port != 0 {

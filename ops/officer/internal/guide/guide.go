@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/compose"
+	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
@@ -86,7 +87,13 @@ func (s *Asker) ContextOfRows(k hotline.Kind, a form.Answers) reading.Context {
 
 // ReadRows returns the rows in the answers, those that could be read in two ways too.
 func (s *Asker) ReadRows(k hotline.Kind, a form.Answers) (*reading.Result, error) {
-	return form.ReadObservations(form.NonEmptyValues(a, schema.Observation), s.ContextOfRows(k, a))
+	c := s.ContextOfRows(k, a)
+	said, _ := form.ParseEnds(a) // the form refuses a bad address
+	read, err := form.ReadObservations(said.Correct(c, form.NonEmptyValues(a, schema.Observation)), c)
+	if err == nil {
+		said.TurnRead(read)
+	}
+	return read, err
 }
 
 // BuildQuestions sets g.Questions. The defaults for the coded facts come from subject.
@@ -94,8 +101,8 @@ func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answ
 	usual := s.defaultAnswers(g, subject, answers)
 	maps.Copy(usual, g.onward)
 	maps.Copy(usual, g.passBack)
-	if list, _ := form.ParseOutcomes(answers); len(list) > 0 {
-		usual[schema.Disposition] = []string{form.InterimOrFinal(list)}
+	if word := form.DispositionOf(answers); word != "" {
+		usual[schema.Disposition] = []string{word}
 	}
 	for _, field := range g.Fields() {
 		if g.Kind == hotline.KindInquiry && field.Name == schema.Text {
@@ -104,6 +111,9 @@ func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answ
 			continue
 		}
 		if schema.ByFlag(field.Name).Suite > s.Convention().Suite {
+			continue
+		}
+		if slices.Contains(ends.Fields, field.Name) && answers.Text(field.Name) == "" && !s.hasRowsToTurn(g.Kind, answers) {
 			continue
 		}
 		q := Question{Field: field, Label: questionLabel(g.Kind, field.Name), Usual: usual[field.Name]}
@@ -123,6 +133,14 @@ func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answ
 			g.Questions = append(g.Questions, q)
 		}
 	}
+}
+
+// hasRowsToTurn reports whether a statement of kind k has observations of our own that are new to
+// its readers.
+func (s *Asker) hasRowsToTurn(k hotline.Kind, answers form.Answers) bool {
+	c := s.From.Case
+	return s.From.Hit != nil || answers.Text(schema.Observation) != "" ||
+		k == hotline.KindAssessment && c != nil && c.Adopts() == "" && c.Traffic.HasTargets()
 }
 
 // questionLabel returns the codebook key of the prompt for a form field, in a statement of kind k.
@@ -146,6 +164,8 @@ func (s *Asker) setLimits(g *Guide, q *Question, answers form.Answers) {
 		q.Must = !form.SaysBelowThreshold(answers) && (q.Name == schema.Notify || g.To == form.Chosen)
 	case schema.Releaser:
 		q.Must = !s.oneSignerSuffices(g, answers)
+	case schema.Disposition:
+		q.Must = len(g.requests()) == 0 // or else it follows from the outcomes
 	case schema.Answer:
 		q.Must = len(s.Convention().Questions) > 0
 	case schema.Text:
@@ -187,6 +207,9 @@ func (s *Asker) setChoices(g *Guide, q *Question, answers form.Answers) {
 		q.Choices = codeChoices("reason", form.ReasonChoices(g.Kind))
 	case schema.Disposition:
 		q.Choices = codeChoices("disposition", form.DispositionChoices(g.Kind.Rules()))
+		if g.Kind == hotline.KindReply {
+			q.Choices = []form.Choice{{Answer: "interim", Text: "write.reply-interim"}, {Answer: "final", Text: "write.reply-final"}}
+		}
 	case schema.Verdict:
 		q.Choices = codeChoices("verdict", form.VerdictWords)
 		if s.IsNotifiableByAnswers(answers) {
@@ -326,11 +349,10 @@ func (s *Asker) CheckChoices(f *form.Form, answers form.Answers) error {
 // setRequestedActionChoices sets the choices of a question about requests. A question that does
 // not apply gets an empty list of choices, which removes it.
 func (s *Asker) setRequestedActionChoices(g *Guide, prompt *Question, answers form.Answers) {
-	var requests []hotline.Request
-	if g.Subject != nil {
-		requests = g.Subject.Header.Requests
-	}
-	outcomes, _ := form.ParseOutcomes(answers)
+	chosen := form.Answers{}
+	maps.Copy(chosen, g.passBack)
+	maps.Copy(chosen, answers)
+	outcomes, _ := form.ParseOutcomes(chosen)
 	request, forOne := strings.CutPrefix(prompt.Name, form.OutcomePrefix)
 	applies := true
 	prompt.Time = form.WhenOf(prompt.Name) != 0
@@ -347,12 +369,15 @@ func (s *Asker) setRequestedActionChoices(g *Guide, prompt *Question, answers fo
 	case prompt.Name == schema.Outcome:
 		applies = false
 	case forOne:
-		listed, _ := form.ParseOutcomes(form.Answers{schema.Outcome: answers[schema.Outcome]})
-		prompt.Choices = codeChoices("result", form.ResultWords)
-		applies = slices.ContainsFunc(requests, func(r hotline.Request) bool { return r.String() == request }) &&
-			!slices.ContainsFunc(listed, func(o hotline.Outcome) bool { return o.Request.String() == request })
-	default: // A detail of a reply, which only some outcomes require.
-		prompt.Must, applies = form.FieldsRequiredByOutcomes(outcomes)[prompt.Name], len(requests) > 0
+		listed, _ := form.ParseResults(form.Answers{schema.Outcome: answers[schema.Outcome]})
+		prompt.Choices, prompt.Must = replyChoices(request), answers.Text(schema.Disposition) != "interim"
+		applies = slices.ContainsFunc(g.requests(), func(r hotline.Request) bool {
+			_, answered := listed[r]
+			return r.String() == request && !answered
+		})
+	default: // A detail of a reply, which only some outcomes have.
+		applies = form.FieldsRequiredByOutcomes(outcomes)[prompt.Name]
+		prompt.Must = applies
 		if prompt.Name == schema.Ground {
 			prompt.Choices = codeChoices("ground", form.GroundWords)
 		}
@@ -362,11 +387,30 @@ func (s *Asker) setRequestedActionChoices(g *Guide, prompt *Question, answers fo
 	}
 }
 
+// requests returns what the inquiry that a reply answers asks us to do.
+func (g *Guide) requests() []hotline.Request {
+	if g.Kind != hotline.KindReply || g.Subject == nil {
+		return nil
+	}
+	return g.Subject.Header.Requests
+}
+
+// replyChoices returns the answers to one request, in plain words.
+func replyChoices(request string) []form.Choice {
+	list := []form.Choice{{Answer: hotline.ResultDone.String(), Text: codebook.Key("write.reply-done-" + request)}}
+	for _, word := range []string{form.Working, "leads-on", "not-our-network", "not-found", "refused"} {
+		list = append(list, form.Choice{Answer: word, Text: codebook.Key("write.reply-" + word)})
+	}
+	return list
+}
+
 // canCodesReplaceText reports whether the codes of a statement can replace its text, which
 // [form.Parse] then writes.
 func (g *Guide) canCodesReplaceText(answers form.Answers) bool {
-	outcomes, _ := form.ParseOutcomes(answers)
-	return g.Kind == hotline.KindReply && len(outcomes) > 0 || answers.Text(schema.Traffic) != ""
+	if g.Kind != hotline.KindReply {
+		return answers.Text(schema.Traffic) != ""
+	}
+	return form.DispositionOf(answers) != "" || len(g.requests()) > 0 && answers.Text(schema.Disposition) == ""
 }
 
 // fitQuestionsToCase offers a follow-up's own values for taking out, and asks of an inquiry that is
@@ -380,6 +424,9 @@ func (g *Guide) fitQuestionsToCase() {
 			q.Label, q.Prominent = "write.ask-onward-observation", true
 		case q.Name == schema.Observation && form.IsFollowUp(g.Kind):
 			q.Label = "write.ask-further-observation"
+		case q.Name == schema.Precedence && g.Kind == hotline.KindReply && g.Subject != nil:
+			// Whoever asked in a hurry waits for the answer. Scripts keep their lower default.
+			q.Usual = []string{g.Subject.Header.Precedence.String()}
 		}
 	}
 	g.Questions = slices.DeleteFunc(g.Questions, func(q Question) bool {

@@ -177,6 +177,9 @@ func (p *Planner) givenAnswersForForm(f *form.Form) form.Answers {
 			a[schema.Own] = append(a[schema.Own], name)
 		}
 	}
+	if f.Kind == hotline.KindDetection { // These may contradict its rows.
+		a[schema.Incident], a[schema.Indicator] = p.Given[schema.Incident], p.Given[schema.Indicator]
+	}
 	if f.Kind != hotline.KindDetection && !p.Source.Named {
 		// The observed traffic goes only into the detection. Later statements take from there the
 		// rows that concern their addressee.

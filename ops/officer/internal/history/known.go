@@ -12,6 +12,8 @@ import (
 type Material struct {
 	Case *Case // the case of the new statement, or [OfHit] if it has none yet
 	Hit  *hotline.Hit
+	// HitEnds holds the addresses of the hit as its sensor gave it, before an officer turned it.
+	HitEnds []string
 	// Subject is what the form is about: for an assessment the detection, for a follow-up our
 	// alert, and for a detection the inquiry that it adopts.
 	Subject *Entry
@@ -108,8 +110,8 @@ func (k *Known) LabelOf(word string) hotline.TLP {
 		k.labels = map[string]hotline.TLP{}
 		for _, c := range k.cases() {
 			for value, label := range c.Labels() {
-				// Another case shares sentences by chance, but no addresses.
-				if c == k.Case || slices.Contains(k.trail, c) || Addr(value).IsValid() {
+				// Another case shares sentences by chance, but no addresses or host names.
+				if c == k.Case || slices.Contains(k.trail, c) || Addr(value).IsValid() || isName(value) {
 					k.labels[value] = hotline.StrictestTLP(k.labels[value], label)
 				}
 			}

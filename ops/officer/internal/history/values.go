@@ -126,6 +126,19 @@ func Words(b hotline.Body) (list []string) {
 	return slices.Compact(slices.Sorted(slices.Values(list)))
 }
 
+// isName reports whether a word of [Words] is a host name, or something else that tools match, such
+// as a hash. Like an address, it is the same thing in every case.
+func isName(word string) bool {
+	return !strings.ContainsFunc(word, isSeparator) && strings.ContainsFunc(word, unicode.IsLetter) &&
+		len(indicators.FilterUnrecognised([]string{word})) == 0
+}
+
+// HasNames reports whether a body holds a host name, a hash or the like.
+func HasNames(b hotline.Body) (found bool) {
+	visitWords(b, func(word string, telling bool) { found = found || telling && isName(word) })
+	return found
+}
+
 // Texts returns every text of a body.
 func Texts(b hotline.Body) (list []string) {
 	visitTexts(reflect.ValueOf(b), false, func(text string, _ bool) { list = append(list, text) })

@@ -27,7 +27,7 @@ type Gatherer struct {
 
 // ForInput fetches the material of a filled form.
 func (s *Gatherer) ForInput(ctx context.Context, in *form.Input) (from history.Material, err error) {
-	id, err := s.addSubject(ctx, &from, in.Form, in.Refers.Subject)
+	id, err := s.addSubject(ctx, &from, in.Form, in.Refers)
 	if err == nil {
 		id, err = s.addReferences(ctx, &from, in.Refers, id)
 	}
@@ -75,7 +75,7 @@ func mayNeedOwners(in *form.Input, from *history.Material) bool {
 // ForQuestions fetches the material of a form that is still being filled in. For a form that needs
 // no subject, r.Subject names the statement to reply to.
 func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.References) (from history.Material, err error) {
-	id, err := s.addSubject(ctx, &from, f, r.Subject)
+	id, err := s.addSubject(ctx, &from, f, r)
 	if err == nil && f.About == "" && from.Hit == nil && r.Subject != "" {
 		if from.Subject, err = s.Entry(ctx, needs.StripPartyPrefix(r.Subject)); err == nil {
 			id = from.Subject.Statement.InCase()
@@ -99,8 +99,8 @@ func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.Refere
 }
 
 // addSubject fetches the hit or the statement that a form is about, and returns its case or nil.
-func (s *Gatherer) addSubject(ctx context.Context, from *history.Material, f *form.Form, name string) (in *hotline.CaseID, err error) {
-	switch {
+func (s *Gatherer) addSubject(ctx context.Context, from *history.Material, f *form.Form, r form.References) (in *hotline.CaseID, err error) {
+	switch name := r.Subject; {
 	case f.Kind == hotline.KindDetection:
 		if name != "" {
 			err = s.addHitToAdopt(ctx, from, name)
@@ -117,6 +117,10 @@ func (s *Gatherer) addSubject(ctx context.Context, from *history.Material, f *fo
 		if from.Subject, err = s.readSubject(ctx, f.Kind, name); err == nil {
 			in = from.Subject.Statement.InCase()
 		}
+	}
+	if err == nil && from.Hit != nil {
+		from.HitEnds = slices.Concat(from.Hit.From, from.Hit.To)
+		from.Hit, err = r.Ends.TurnHit(from.Hit)
 	}
 	return in, err
 }

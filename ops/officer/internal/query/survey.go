@@ -15,7 +15,7 @@ import (
 )
 
 // Survey fetches what the bodies of a message must be compared with. The lists of networks and
-// other cases are needed only if the bodies hold addresses.
+// other cases are needed only if the bodies hold addresses or host names.
 func (s *Gatherer) Survey(ctx context.Context, known *history.Known, h *hotline.Header, bodies ...hotline.Body) error {
 	if err := s.linkTrail(ctx, known, h); err != nil {
 		return err
@@ -28,10 +28,11 @@ func (s *Gatherer) Survey(ctx context.Context, known *history.Known, h *hotline.
 		addresses, rows = append(addresses, more...), append(rows, view.TrafficOf(b).Rows...)
 		mentions = mentions || len(more)+len(networks) > 0
 	}
-	if !mentions {
+	hasNames := slices.ContainsFunc(bodies, history.HasNames)
+	if !mentions && !hasNames {
 		return nil
 	}
-	if known.Owners == nil {
+	if known.Owners == nil && mentions {
 		var err error
 		if known.Owners, err = s.ReadAddressOwners(ctx); failure.IsSingleStatementError(err) {
 			known.Owners, known.Partial = new(history.Owners), true
@@ -44,9 +45,9 @@ func (s *Gatherer) Survey(ctx context.Context, known *history.Known, h *hotline.
 	if newInquiry {
 		observed = c.Sources() // typed rows may come out of another case, with its label
 	}
-	if !known.HasRecent && slices.ContainsFunc(addresses, func(addr netip.Addr) bool {
+	if !known.HasRecent && (hasNames || slices.ContainsFunc(addresses, func(addr netip.Addr) bool {
 		return !slices.Contains(observed, addr) && !known.Owners.Only(addr, s.Party())
-	}) {
+	})) {
 		// Other cases are a second line of defence, which must not hold up a warning.
 		ctx, cancel := context.WithTimeout(ctx, AdvisoryTimeout)
 		defer cancel()

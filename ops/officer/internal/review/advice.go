@@ -39,6 +39,7 @@ func (x *adviser) advise() {
 			x.say(Unassessed, "write.unnamed", "parties", x.List(hotline.Strings(others)))
 		}
 	}
+	x.addWrongAct()
 	x.addWiderLabel()
 	x.addQuoted()
 	if IsAlone(h) {
@@ -57,6 +58,7 @@ func (x *adviser) advise() {
 		x.add(HitMarking, text)
 	}
 	x.addOnlyText()
+	x.addNotBlocked()
 	x.addSealedWord()
 }
 
@@ -77,6 +79,41 @@ func (x *adviser) addSealedWord() {
 			c.Next = "auditors see this: hotline confirm " + q.ID.Short() + " --traffic " + says.String()
 		}
 		x.list = append(x.list, c)
+	}
+}
+
+// addWrongAct points from a warning to a request, and back, if the addresses say so. A warning
+// makes its addressee the victim, and a request its author.
+func (x *adviser) addWrongAct() {
+	h, c := &x.Header, x.Around.Case
+	switch {
+	case h.Kind == hotline.KindAlert || h.Kind == hotline.KindAssessment && len(h.Notify) > 0:
+		rows := slices.Concat(c.Traffic.Rows, view.TrafficOf(x.Body).Rows)
+		if guide.AttackIn(x.signer, x.Around.Owners, rows, c.Hit).OnUs {
+			x.list = append(x.list, Caution{WeAreAttacked, x.Text("write.check-we-are-attacked"),
+				"hotline inquire --to PARTY --request stop asks the state that it comes from"})
+		}
+	case h.Kind == hotline.KindInquiry && h.Case == nil && h.Re == nil:
+		if guide.AttackIn(x.signer, x.Around.Owners, view.TrafficOf(x.Body).Rows, x.Hit).ByUs {
+			x.list = append(x.list, Caution{WeAreOrigin, x.Text("write.check-we-are-origin"),
+				"hotline warn warns the state that is attacked"})
+		}
+	}
+}
+
+// addNotBlocked names the indicators that the reader's exports keep from blocking, because they
+// cover a victim.
+func (x *adviser) addNotBlocked() {
+	if view.IncidentFactsOf(x.Body) == nil {
+		return
+	}
+	var list []string
+	for _, part := range compose.SplitByAddressees(x.Message) {
+		report := history.ReportOf(&hotline.Statement{Header: x.Header}, part.Body)
+		list = append(list, report.IndicatorsCoveringVictims()...)
+	}
+	if list != nil {
+		x.say(NotBlocked, "write.check-not-blocked", "list", quoteSome(seq.Unique(list)))
 	}
 }
 
@@ -206,14 +243,15 @@ func (x *adviser) mayVote() bool {
 // addOnlyText names the indicators that tools will not recognise. The rules of a sensor are not the
 // officer's to correct.
 func (x *adviser) addOnlyText() {
-	facts := view.FactsOf(x.Body)
+	facts := view.IncidentFactsOf(x.Body)
 	if facts == nil {
 		return
 	}
 	typed := &hotline.Alert{Facts: *facts}
 	if hit := x.Around.Case.Hit; hit != nil {
-		typed.Facts.Indicators = seq.Without(facts.Indicators, plan.RuleTexts(hit)...)
+		typed.Facts.Indicators = seq.Without(facts.Indicators, append(plan.RuleTexts(hit), plan.SensorEventsInHit(hit).String())...)
 	}
+	_, typed.Facts.Indicators = hotline.SplitTraffic(typed.Facts.Indicators)
 	for _, text := range x.format.PreSigningCautions(nil, typed) {
 		x.add(OnlyText, text)
 	}
@@ -229,10 +267,19 @@ var remarkCodes = map[string]Code{
 	"stricter-left-out": LeftOut, "removal-unseen": LeftOut, "rows-all-removed": LeftOut, "rows-cut": LeftOut,
 }
 
+// endsHints holds, for each remark that doubts a row, the options that settle it.
+var endsHints = map[string]string{
+	"ends-doubt": "--attacker ADDRESS turns the rows to that address, as does the pasted line “#! direction ATTACKER -> VICTIM”; " +
+		"--victim ADDRESS keeps them; --bystander ADDRESS takes out a proxy",
+	"ends-harmless": "--bystander ADDRESS takes it out of the rows; --victim ADDRESS keeps them",
+}
+
 // addRemarks tells the author what became of their input. A draft has lost that.
 func (x *adviser) addRemarks() {
 	for name, args := range compose.EachRemark(x.Message) {
-		if !x.ShowsOwners || name != "rows-listed" {
+		if next := endsHints[name]; next != "" {
+			x.list = append(x.list, Caution{AttackerEnd, x.Say(name, args...), next})
+		} else if !x.ShowsOwners || name != "rows-listed" {
 			x.add(cmp.Or(remarkCodes[name], Input), x.Say(name, args...))
 		}
 	}

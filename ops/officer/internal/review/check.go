@@ -1,6 +1,7 @@
 package review
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -184,7 +185,7 @@ func Admit(c *Check, allowed []netip.Addr) error {
 // follow-up.
 func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
 	known, x := compose.KnownOf(m), compose.CorrectionOf(m)
-	if err := checkAnswerIsOwed(known.Case, m); err != nil {
+	if err := cmp.Or(checkStatus(known.Case, m), checkAnswerIsOwed(known.Case, m), checkSubjectStands(known.Case, m)); err != nil {
 		return nil, err
 	}
 	c := &Check{label: m.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
@@ -237,8 +238,43 @@ func (c *Check) addMissing(known *history.Known, h *hotline.Header, body hotline
 	}
 }
 
-// checkAnswerIsOwed refuses an answer to a request that is retracted or has its final answer. The
-// ledger would do so too, but only after a second officer has been called.
+// The ledger takes any draft, and refuses only its release. The next three checks say the same
+// before a second officer has been called.
+
+// checkStatus refuses a statement in a case of another status.
+func checkStatus(c *history.Case, m *compose.Message) error {
+	if m.Case == nil || len(c.Entries) == 0 {
+		return nil
+	}
+	status := c.Entries[0].Status
+	if status == 0 || status == m.Status {
+		return nil
+	}
+	return failure.Say(hotline.CodeStatus, failure.GroupHints[hotline.CodeStatus], "other-status",
+		"own", codebook.Key("status."+strings.ToLower(m.Status.String())),
+		"status", codebook.Key("status."+strings.ToLower(status.String())))
+}
+
+// checkSubjectStands refuses the draft of a second retraction, and of a report that follows no alert.
+func checkSubjectStands(c *history.Case, m *compose.Message) error {
+	if m.Cosigner == nil || m.Re == nil || c.Partial {
+		return nil
+	}
+	if m.Kind == hotline.KindRetract && c.File.Retraction(c.Self, *m.Re) != nil {
+		return failure.Say(hotline.CodeDuplicate, "nothing more is to be done", "retracted-already", "id", m.Re.Short())
+	}
+	unwarned := m.To
+	for _, alert := range c.Alerts() {
+		unwarned = seq.Without(unwarned, alert.To...)
+	}
+	if form.IsFollowUp(m.Kind) && len(unwarned) > 0 {
+		return failure.Say(hotline.CodeNotOwed, "hotline warn "+c.ID.ID.Short()+" warns again; hotline send text says it in your words",
+			"no-standing-alert", "parties", view.JoinParties(unwarned))
+	}
+	return nil
+}
+
+// checkAnswerIsOwed refuses an answer to a request that is retracted or has its final answer.
 func checkAnswerIsOwed(c *history.Case, m *compose.Message) error {
 	if m.Kind != hotline.KindReply && m.Kind != hotline.KindAssistanceResponse || m.Re == nil {
 		return nil

@@ -33,6 +33,10 @@ type Code string
 const (
 	NotReleasable  Code = "not-releasable"
 	Misdirected    Code = "misdirected"
+	WeAreAttacked  Code = "we-are-attacked"
+	WeAreOrigin    Code = "we-are-origin"
+	AttackerEnd    Code = "attacker-end"
+	NotBlocked     Code = "not-blocked"
 	VictimAddress  Code = "victim-address"
 	PassedOn       Code = "passed-on"
 	Withheld       Code = "withheld"
@@ -77,7 +81,9 @@ type Caution struct {
 }
 
 // Grave reports whether the statement should probably not leave as it is.
-func (c Caution) Grave() bool { return c.Code == Misdirected || c.Code == NotReleasable }
+func (c Caution) Grave() bool {
+	return c.Code == Misdirected || c.Code == NotReleasable || c.Code == WeAreAttacked
+}
 
 // Review is what an officer is shown before signing.
 type Review struct {

@@ -1,0 +1,215 @@
+package ends
+
+import (
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/sensor"
+)
+
+// The types of incident whose attacker waits to be called, and the one whose caller is complained
+// of.
+const (
+	controlServer  = "c2-server"
+	hostOfMalware  = "malware-distribution"
+	infectedSystem = "infected-system"
+)
+
+var calledTypes = []string{controlServer, hostOfMalware, "malware-configuration"}
+
+const (
+	dnsPort = 53
+	// firstEphemeralPort is where systems begin to give ports to their clients.
+	firstEphemeralPort = 32768
+)
+
+var (
+	// callWords matches the classes and rules with which sensors report a call of malware. "c2"
+	// is also a byte of an IPv6 or a MAC address.
+	callWords = lazy.Regexp(`(?i)command.(and|&).control|c&c|\bcnc\b|(^|[^\w:.-])c2($|[\s_"',)\]/]|-[a-z]{3})|` +
+		`beacon|calls? home|trojan|malware|botnet|implant|exploit.kit|sinkhol`)
+	sinkholeWords = lazy.Regexp(`(?i)sinkhol`)
+)
+
+// Doubt is the question which end of some rows is the attacker's.
+type Doubt struct {
+	Callers, Called []string // the sources and the targets of those rows
+	// Suggested is set if the facts contradict the rows. A person must then answer. Otherwise a
+	// desk only offers the question.
+	Suggested bool
+	// Harmless is set if the called end looks like a sinkhole or a resolver, and so is never
+	// offered as the attacker's.
+	Harmless bool
+}
+
+// Doubt returns the question about the first group of rows that the officer has not settled, or nil.
+// The rows come from pasted texts, and from a hit that may be nil.
+func (s Said) Doubt(rows []hotline.TrafficRow, texts []string, h *hotline.Hit) *Doubt {
+	if h != nil && h.Source == sensor.SourceInquiry {
+		rows, h = seq.Without(rows, RowsOf(h)...), nil
+	}
+	e := s.evidenceIn(texts, h)
+	var suggested, harmless, offered Doubt
+	for _, row := range rows {
+		if settled, _ := s.settles(row); settled || row.Target == "" {
+			continue
+		}
+		d := &offered
+		if e.contradicts(row) {
+			d = &suggested
+			if row.TargetPort == dnsPort || e.sinkholes.about(row) {
+				d = &harmless
+			}
+		}
+		d.Callers, d.Called = append(d.Callers, row.Source), append(d.Called, row.Target)
+	}
+	suggested.Suggested, harmless.Suggested, harmless.Harmless = true, true, true
+	if len(seq.Without(harmless.Callers, "")) == 0 {
+		harmless.Called = nil // such rows accuse nobody
+	}
+	for _, d := range []Doubt{suggested, harmless, offered} {
+		if d.Called != nil {
+			d.Callers, d.Called = seq.Unique(seq.Without(d.Callers, "")), seq.Unique(d.Called)
+			return &d
+		}
+	}
+	return nil
+}
+
+// evidence is what says that the target of a row may be no victim.
+type evidence struct {
+	Said
+	calls, sinkholes mentions
+	indicators       map[string]bool // the addresses that the officer names as indicators
+	lines            map[string]bool // of the texts
+}
+
+func (s Said) evidenceIn(texts []string, h *hotline.Hit) *evidence {
+	e := &evidence{Said: s, indicators: map[string]bool{}, lines: map[string]bool{}}
+	for _, text := range texts {
+		for line := range strings.Lines(text) {
+			e.lines[strings.Join(strings.Fields(line), " ")] = true
+			e.calls.read(callWords(), line)
+			e.sinkholes.read(sinkholeWords(), line)
+		}
+	}
+	if h != nil {
+		line := strings.Join(slices.Concat(h.Signatures, h.To), " ")
+		e.calls.read(callWords(), line)
+		e.sinkholes.read(sinkholeWords(), line)
+		if e.Incident == "" {
+			e.Incident, _ = sensor.Classify(h)
+		}
+	}
+	for _, network := range indicators.Networks(s.Indicators) {
+		e.indicators[network.Addr().String()] = network.IsSingleIP()
+	}
+	return e
+}
+
+// contradicts reports whether the facts suggest that the source of a row is not the attacker.
+func (e *evidence) contradicts(row hotline.TrafficRow) bool {
+	fromServer := row.SourcePort != 0 && row.SourcePort < min(row.TargetPort, firstEphemeralPort)
+	// The correction "Keep" confirms who opened a connection. Without ports, it can only mean more.
+	corrected := row.TargetPort == 0 && e.lines[(&reading.Row{TrafficRow: row}).Confirm()]
+	switch {
+	case e.Incident == infectedSystem, fromServer, corrected:
+		return false
+	case e.indicators[row.Source] != e.indicators[row.Target]:
+		return e.indicators[row.Target]
+	case row.Source == "" && len(e.Bystanders) > 0:
+		return false // the answer "neither" has left this victim
+	}
+	return slices.Contains(calledTypes, e.Incident) || e.calls.about(row)
+}
+
+// mentions holds the addresses in the lines that have certain words.
+type mentions struct {
+	addresses map[string]bool
+	all       bool // such a line has no address, as a heading, and so speaks of every row
+}
+
+func (m *mentions) read(words *regexp.Regexp, line string) {
+	if !words.MatchString(line) {
+		return
+	}
+	if m.addresses == nil {
+		m.addresses = map[string]bool{}
+	}
+	found := false
+	indicators.ReplaceAddresses(line, "", func(addr netip.Addr) bool {
+		m.addresses[addr.String()], found = true, true
+		return false
+	})
+	m.all = m.all || !found
+}
+
+func (m *mentions) about(row hotline.TrafficRow) bool { return m.all || m.addresses[row.Target] }
+
+// Fields lists the answers of a form that name ends.
+var Fields = []string{schema.Attacker, schema.Victim, schema.Bystander}
+
+// Answer is one answer to a doubt.
+type Answer struct {
+	ID   string // "caller", "control", "malware" or "neither"
+	Text string
+	// Sets holds the answers of a form that say this. A type of incident gives way to the
+	// officer's own; addresses join those that are there.
+	Sets map[string][]string
+}
+
+// AddTo adds the answer to those of a form.
+func (x Answer) AddTo(answers map[string][]string) {
+	for _, name := range Fields {
+		if list := x.Sets[name]; list != nil {
+			answers[name] = seq.Union(answers[name], list)
+		}
+	}
+	if list := x.Sets[schema.Incident]; list != nil && strings.Join(answers[schema.Incident], "") == "" {
+		answers[schema.Incident] = list
+	}
+}
+
+// Slots returns the values for the placeholders of the texts about a doubt.
+func (d *Doubt) Slots() []string {
+	list := func(addresses []string) string { return strings.Join(seq.Abridge(addresses, 3), ", ") }
+	return []string{"source", list(d.Callers), "target", list(d.Called)}
+}
+
+// Question returns the doubt in words.
+func (d *Doubt) Question(b *codebook.Book) string {
+	if d.Callers == nil {
+		return b.Text("write.ends-ask-alone", d.Slots()...)
+	}
+	return b.Text("write.ends-ask", d.Slots()...)
+}
+
+// Answers returns the possible answers. None is a default. Before suite 3 no statement has a type of
+// incident.
+func (d *Doubt) Answers(b *codebook.Book, suite uint64) (list []Answer) {
+	add := func(id, name string, addresses []string, incident string) {
+		x := Answer{id, b.Text(codebook.Key("write.ends-"+id), d.Slots()...), map[string][]string{name: addresses}}
+		if incident != "" && suite >= hotline.Suite3 {
+			x.Sets[schema.Incident] = []string{incident}
+		}
+		list = append(list, x)
+	}
+	if !d.Harmless {
+		add("control", schema.Attacker, d.Called, controlServer)
+		add("malware", schema.Attacker, d.Called, hostOfMalware)
+	}
+	if d.Suggested {
+		add("caller", schema.Victim, d.Called, "")
+	}
+	add("neither", schema.Bystander, d.Called, "")
+	return list
+}

@@ -1,0 +1,82 @@
+package ends
+
+import (
+	"slices"
+	"testing"
+
+	"example.org/hotline/hotline"
+)
+
+const a, b = "198.51.100.23", "203.0.113.88"
+
+var call = hotline.TrafficRow{First: 1, Source: a, SourcePort: 50731, Target: b, TargetPort: 443}
+
+// Promise: the officer is asked where the facts contradict a row, and nowhere else. A sinkhole or a
+// resolver is never offered as the attacker's.
+func TestWhenToAsk(t *testing.T) {
+	lookup := call
+	lookup.TargetPort = 53
+	for _, c := range []struct {
+		name string
+		said Said
+		row  hotline.TrafficRow
+		text string
+		want string
+	}{
+		{"a plain row", Said{}, call, "", ""},
+		{"the type", Said{Incident: "c2-server"}, call, "", "asks"},
+		{"an indicator", Said{Indicators: []string{"203.0.113[.]88:443"}}, call, "", "asks"},
+		{"a wide indicator", Said{Indicators: []string{"203.0.113.0/24"}}, call, "", ""},
+		{"the source as indicator", Said{Incident: "c2-server", Indicators: []string{a}}, call, "", ""},
+		{"the class", Said{}, call, "ET CnC checkin " + b, "asks"},
+		{"a heading", Said{}, call, "dst_ip,c2_status\n" + b + ",online", "asks"},
+		{"another line's class", Said{}, call, "ET CnC checkin 192.0.2.1\nscan " + b, ""},
+		{"a byte of an address", Said{}, call, "MAC=00:c2:0a c2-0a-11 fe80::c2 " + b, ""},
+		{"the server's answer", Said{Incident: "c2-server"}, reversed(call), "", ""},
+		{"an infected system", Said{Incident: "infected-system"}, call, "trojan " + b, ""},
+		{"a sinkhole", Said{Incident: "c2-server"}, call, "Sinkhole " + b, "harmless"},
+		{"a resolver", Said{}, lookup, "trojan " + b, "harmless"},
+		{"an answered doubt", Said{Incident: "c2-server", Victims: []string{b}}, call, "", ""},
+	} {
+		got := ""
+		if d := c.said.Doubt([]hotline.TrafficRow{c.row}, []string{c.text}, nil); d != nil && d.Suggested {
+			got = map[bool]string{false: "asks", true: "harmless"}[d.Harmless]
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+// Promise: a turned hit is valid, accuses only the attacker's end, and does not turn back. The hit
+// in triage stays as it is.
+func TestTurnHit(t *testing.T) {
+	for _, c := range []struct {
+		said    Said
+		row     hotline.TrafficRow
+		origins []string
+	}{
+		{Said{Attackers: []string{b}}, reversed(call), []string{b}},
+		{Said{Victims: []string{a}}, reversed(call), []string{b}},
+		{Said{Victims: []string{b}}, call, []string{a}},
+		{Said{Bystanders: []string{b}}, hotline.TrafficRow{First: 1, Target: a, TargetPort: 50731}, nil},
+	} {
+		h := &hotline.Hit{Key: hotline.ID{}.String(), Source: "suricata", First: 1, Last: 1, Count: 1, Protocol: "TCP",
+			Direction: hotline.HitOutbound, Evidence: hotline.HitObserved, Signatures: []string{"beacon"},
+			From: []string{a}, FromTotal: 1, To: []string{b}, ToTotal: 1, Port: 443, PortTotal: 1}
+		err := h.SetTraffic(hotline.Traffic{Rows: []hotline.TrafficRow{call}})
+		turned := h
+		for i := 0; i < 2 && err == nil; i++ {
+			turned, err = c.said.TurnHit(turned)
+		}
+		if err != nil || turned.Validate() != nil {
+			t.Fatal(err, turned.Validate())
+		}
+		if rows := turned.Traffic().Rows; !slices.Equal(rows, []hotline.TrafficRow{c.row}) || !slices.Equal(Origins(turned), c.origins) {
+			t.Errorf("%+v gives %v from %v", c.said, rows, Origins(turned))
+		}
+		if h.Traffic().Rows[0] != call {
+			t.Errorf("%+v changes the sensor's hit", c.said)
+		}
+	}
+}
