@@ -38,7 +38,7 @@ func attribute(tag, name string) string {
 // submit posts the form of a page as a browser does, with some values changed or added.
 func (x *browser) submit(s *shown, changes ...string) *shown {
 	x.Helper()
-	_, form, found := strings.Cut(s.Text, `<form id="form"`)
+	_, form, found := strings.Cut(s.Text, ` id="form"`)
 	if !found {
 		x.Fatalf("%s has no form:\n%s", s.Path, s.Text)
 	}
