@@ -4,6 +4,7 @@ package tidy
 
 import (
 	"fmt"
+	"go/ast"
 	"path"
 	"regexp"
 	"slices"
@@ -16,7 +17,7 @@ var (
 	packageArg    = regexp.MustCompile(`(?:^|\s)\./([\w/.-]+)`)
 	shellConstant = regexp.MustCompile(`(?m)^readonly (\w+)='(.*)'$`)
 	alternatives  = regexp.MustCompile(`^([^()|]*)\(([^()]*)\)([^()|]*)$`)
-	testFunction  = regexp.MustCompile(`(?m)^func ((?:Test|Benchmark|Fuzz|Example)\w*)\(`)
+	testFunction  = regexp.MustCompile(`^(Test|Benchmark|Fuzz|Example)`)
 )
 
 // checkTestCommands demands that each name in such a command is that of a test. Go reports success
@@ -80,8 +81,13 @@ func (r *repository) testsOf(packages [][]string) (names []string) {
 			below, all := strings.CutSuffix(arg[1], "...")
 			return path.Dir(f.path) == arg[1] || all && strings.HasPrefix(f.path, below)
 		})
-		if f.isTest() && (isNamed || len(packages) == 0) {
-			names = append(names, f.tests...)
+		if f.parsed == nil || !f.isTest() || len(packages) > 0 && !isNamed {
+			continue
+		}
+		for _, decl := range f.parsed.Decls {
+			if fn, ok := decl.(*ast.FuncDecl); ok && fn.Recv == nil && testFunction.MatchString(fn.Name.Name) {
+				names = append(names, fn.Name.Name)
+			}
 		}
 	}
 	return names

@@ -35,7 +35,6 @@ type sourceFile struct {
 	text   []byte
 	parsed *ast.File
 	set    *token.FileSet
-	tests  []string // names of its tests and benchmarks
 }
 
 func (f *sourceFile) isTest() bool { return strings.HasSuffix(f.path, "_test.go") }
@@ -71,9 +70,6 @@ func (r *repository) add(name string, text []byte) {
 	}
 	f := &sourceFile{path: name, text: text, set: token.NewFileSet()}
 	f.parsed, _ = parser.ParseFile(f.set, name, text, parser.ParseComments|parser.SkipObjectResolution)
-	for _, m := range testFunction.FindAllSubmatch(text, -1) {
-		f.tests = append(f.tests, string(m[1]))
-	}
 	r.files = append(r.files, f)
 }
 
