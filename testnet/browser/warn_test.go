@@ -26,7 +26,7 @@ func (b *bed) warningTasks(t *testing.T) {
 	t.Run("FromHit", func(t *testing.T) { b.task(t, effort{actions: 11, screens: 5}, warnFromHit) })
 	t.Run("WithoutHit", func(t *testing.T) { b.task(t, effort{actions: 15, screens: 5}, warnWithoutHit) })
 	t.Run("UnknownLog", func(t *testing.T) { b.task(t, effort{actions: 15, screens: 6}, warnFromUnknownLog) })
-	t.Run("Attacked", func(t *testing.T) { b.task(t, effort{actions: 5, screens: 4}, askToStop) })
+	t.Run("Attacked", func(t *testing.T) { b.task(t, effort{actions: 5, screens: 4}, reportAttackOnUs) })
 	t.Run("ControlServer", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 4}, askAboutControlServer) })
 	t.Run("Pasted", func(t *testing.T) { b.task(t, effort{actions: 5, screens: 3}, correctPastedCells) })
 	t.Run("Fields", func(t *testing.T) { b.task(t, effort{actions: 9, screens: 3}, assignPastedFields) })
@@ -77,7 +77,7 @@ func warnWithoutHit(a *attempt) {
 }
 
 // Promise: when we are attacked, a pasted line becomes a request to stop, and nothing else is typed.
-func askToStop(a *attempt) {
+func reportAttackOnUs(a *attempt) {
 	operator := a.desk("XA-O1")
 	operator.activate("#nav-warn")
 	operator.fill("#f-observation", time.Now().UTC().Format(time.RFC3339)+
