@@ -124,7 +124,8 @@ func (l *changeList) diffGroup(old, next *hotline.Directory) {
 	networks, marks := next.SplitPrefixes()
 	for _, mark := range marks {
 		if !slices.Contains(oldMarks, mark) {
-			l.add("the retired sealing key %x is destroyed: our copies of its bodies become unreadable", mark[16:24])
+			l.add("the retired sealing key %x will be destroyed once nothing needs it: our copies of its bodies "+
+				"then become unreadable", mark[16:24])
 		}
 	}
 	if !slices.Equal(oldNetworks, networks) {

@@ -133,8 +133,9 @@ var usual = map[Code]Finding{
 			"only if none can, see RECOVERY.md, Recover from total loss"},
 	Recovering: {Severity: Broken,
 		Fix: "stop the node if it runs, then run hotlined recover: it prints the next step"},
-	LadderLost:  {Severity: Degraded, Fix: "run hotlined recover on that node: it prints the next step"},
-	ClosedEarly: {Severity: Broken, Fix: "see RECOVERY.md, Recover from total loss: an absent party returns"},
+	LadderLost: {Severity: Degraded, Fix: "run hotlined recover on that node: it prints the next step"},
+	ClosedEarly: {Severity: Broken, Fix: "see RECOVERY.md, Recover from total loss: an absent party returns; " +
+		"if none was absent, see KEYS.md, If the thief came first"},
 	PeerLostLog: {Severity: Broken, Fix: "if this lasts, call them: hotline card PARTY has the numbers"},
 	SendAgain: {Severity: Degraded,
 		Fix: "read each with hotline show ID, and send it again outside its case with hotline send text; this finding ends after 7 days"},

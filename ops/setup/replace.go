@@ -232,5 +232,6 @@ func (c *Ceremony) replacementInstructions(name, path string) ([]Step, error) {
 		// Stop the old node last: the group may need its vote until the new node can vote.
 		steps = append(steps, stop)
 	}
-	return steps, nil
+	return append(steps, Step{Text: "Wipe the old disk. If it may be in other hands, go on with KEYS.md, " +
+		"A node's disk is in other hands."}), nil
 }
