@@ -54,7 +54,7 @@ func TestCeremony(t *testing.T) {
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("HOTLINE_HOME", env.WorkDir)
 			env.Setenv("P", "--passphrase=file:"+env.WorkDir+"/secret")
-			return os.WriteFile(env.WorkDir+"/secret", []byte("a passphrase\n"), 0o600)
+			return os.WriteFile(env.WorkDir+"/secret", []byte("a passphrase of five words\n"), 0o600)
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){"forge": forge},
 	})
