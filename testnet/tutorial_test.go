@@ -20,9 +20,12 @@ import (
 // sessionBlocks matches the fenced blocks of the tutorial.
 var sessionBlocks = regexp.MustCompile("(?ms)^```sh session\n(.*?)^```$")
 
-// Promise: the commands of the tutorial work unchanged. Two parties make their keys and a
-// convention, an alert is released, received and acknowledged, and the audit of the logs gives no
-// observation.
+// printedBlocks matches the lines of output that the tutorial shows.
+var printedBlocks = regexp.MustCompile("(?ms)^```text prints\n(.*?)^```$")
+
+// Promise: the commands of the tutorial work unchanged, and print what it shows. Two parties make
+// their keys and a convention, an alert is released, received and acknowledged, and the audit of
+// the logs finds no fault.
 func TestTutorial(t *testing.T) {
 	t.Parallel() // mostly waits for other programs
 	long.Test(t, "builds and runs whole daemons")
@@ -65,9 +68,15 @@ func TestTutorial(t *testing.T) {
 	if err != nil {
 		t.Fatalf("the session ends with %v:\n%s", err, out.String())
 	}
-	for _, want := range []string{"Nothing to observe.", "ACKNOWLEDGED"} {
-		if !strings.Contains(out.String(), want) {
-			t.Errorf("the session does not show %q:\n%s", want, out.String())
+	rest := strings.Join(strings.Fields(out.String()), " ")
+	for _, b := range printedBlocks.FindAllSubmatch(text, -1) {
+		for line := range strings.Lines(string(b[1])) {
+			pattern := regexp.QuoteMeta(strings.Join(strings.Fields(line), " "))
+			found := regexp.MustCompile(strings.ReplaceAll(pattern, "…", ".{0,80}?")).FindStringIndex(rest)
+			if found == nil {
+				t.Fatalf("the session does not print %q where the tutorial shows it:\n%s", line, out.String())
+			}
+			rest = rest[found[1]:]
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"image/png"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -46,6 +47,7 @@ func (b *bed) guide(t *testing.T) {
 	operator.click(`main a[href^="/report/"]:text-is("Report")`)
 	operator.see("#who-attacks")
 	operator.inspect("door")
+	operator.illustrate("report", 560)
 	operator.clickButton("Warn XB")
 	operator.write("#f-text", "A hijacked server of ours attacks your hospital portal.")
 	operator.click(`[name=precedence][value=FLASH]`)
@@ -62,6 +64,7 @@ func (b *bed) guide(t *testing.T) {
 	releaser.clickButton("Read and release")
 	releaser.see(`form[action^="/sheet/"]`)
 	releaser.inspect("release")
+	releaser.illustrate("release", 760)
 	releaser.clickButton("Sign and send")
 
 	liaison := b.enter(t, "XB-L1", b.console("XB-L1"), browser.Look{})
@@ -94,6 +97,29 @@ func (b *bed) guide(t *testing.T) {
 	for _, p := range []*page{operator, releaser, liaison, victim} {
 		p.sound()
 	}
+	if *renewGuide {
+		b.illustrateAudit(t)
+	}
+}
+
+// illustrateAudit writes the top of the auditor's report on the story to ops/docs/pictures.
+func (b *bed) illustrateAudit(t *testing.T) {
+	dir := t.TempDir()
+	report := filepath.Join(dir, "audit.html")
+	args := []string{"run", "example.org/hotline/cmd/hotline-audit", "report", "--html", report,
+		"--convention", b.Documents.Convention().ID.String()}
+	for _, party := range []string{"XA", "XB"} {
+		b.hotline(party+"-U1", "export", filepath.Join(dir, party))
+		args = append(args, filepath.Join(dir, party))
+	}
+	if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	opened, err := b.Browser.Open("audit", browser.Look{URL: "file://" + report, Width: 1000, Height: 700})
+	if err != nil {
+		t.Fatal(err)
+	}
+	(&page{Page: opened, t: t}).saveToGuide("audit", 1000, 700)
 }
 
 // clickButton clicks the button with this label, and waits for the page that it leads to.
