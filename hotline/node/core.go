@@ -64,7 +64,8 @@ func (n *Node) initLeader() {
 		recordVoters: n.members.RecordVoters, fromFolder: n.heads.NoteFolderDocument,
 		tasks: []func(context.Context){n.members.Run, n.local.pager.RunLadders, n.pageBeyondLadders,
 			n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run,
-			n.local.collector.Outside.Run, n.local.heartbeat.Run, n.local.handOver.Run},
+			n.local.collector.Outside.Run, n.local.heartbeat.Run, n.local.handOver.Run,
+			n.local.handOver.RunCallBacks},
 		effects: make(chan []ledger.Effect, effectQueueSize), overflow: make(chan struct{}, 1)}
 }
 

@@ -3,6 +3,7 @@ package node_test
 import (
 	"net/http"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -95,4 +96,31 @@ func TestLeaderThatCannotPageHandsOver(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Promise: a leader that can dial its group, but that nobody can dial, hands over.
+func TestLeaderThatNobodyCanDialHandsOver(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		w.ready()
+		a := w.parties["XA"]
+		deaf := a.leader(t)
+		second, third := (deaf+1)%3, (deaf+2)%3
+		for _, i := range []int{second, third, deaf} { // so the leader keeps the longest log
+			a.stop(t, i)
+		}
+		wrongPort := *a.cfgs[deaf]
+		host, _, _ := strings.Cut(wrongPort.Listen, ":")
+		wrongPort.Listen = host + ":4999"
+		w.start(&wrongPort)
+		a.nodes[0] = w.start(a.cfgs[second])
+		until(t, "the only node that can gather a majority leads", func() bool { return a.leader(t) == deaf })
+		w.start(a.cfgs[third])
+		time.Sleep(2 * time.Minute)
+		if a.leader(t) == deaf {
+			t.Fatal("a node that nobody can dial keeps the lead")
+		}
+		a.submit(t, 0, a.Text(now(), "XB", "words", hotlinetest.Precedence(hotline.Flash)))
+	})
 }

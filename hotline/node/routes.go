@@ -54,8 +54,8 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 		return &group.Reply{Nonce: a.Clock, Time: n.now()}
 	case a.Carry != nil:
 		return n.peers.carrier.Carry(ctx, a.Carry)
-	case a.TakeOver:
-		return n.local.handOver.Answer(ctx)
+	case a.TakeOver || a.CallBack:
+		return n.local.handOver.Answer(ctx, a)
 	case a.History != nil:
 		return n.group.ServeHistory(a.History)
 	case a.DirectoryAfter != 0:

@@ -307,6 +307,7 @@ func tryGroup(t *testing.T, c *diskCopy, socket *quic.Transport, a *party) {
 		group.Request{Addresses: []byte("{}")},
 		group.Request{Carry: &group.Carry{To: "XB"}},
 		group.Request{TakeOver: true},
+		group.Request{CallBack: true},
 	)
 	for _, to := range a.page.Nodes {
 		for name, r := range requests {

@@ -22,9 +22,11 @@ const (
 	// rest is how long a node that has handed over does not take over. Its channel may pass a test
 	// and still fail each page.
 	rest = 5 * time.Minute
+	// callBackTimeout limits a voter's attempt to dial the leader.
+	callBackTimeout = 5 * time.Second
 )
 
-// HandOver moves the lead away from a node that can wake nobody.
+// HandOver moves the lead away from a node that can wake nobody, or that nobody can dial.
 //
 // A follower learns of a dead channel only by its daily test. So the voters test their channels
 // when they are asked, and the lead stays where it is if all fail alike.
@@ -53,7 +55,9 @@ func (h *HandOver) Run(ctx context.Context) {
 		}
 		if h.isOver(able, patience) && h.isOver(h.searched, searchPause) && h.MaySign() == nil {
 			h.searched = h.Now()
-			h.tryHandOver(ctx)
+			if successor := h.firstToAgree(ctx, &group.Request{TakeOver: true}); !h.CanWake() {
+				h.handTo(ctx, successor, "none of its page channels wakes anybody")
+			}
 		}
 	}
 }
@@ -64,12 +68,23 @@ func (h *HandOver) isOver(t hotline.Time, d time.Duration) bool {
 	return max(now-t, t-now) >= group.Millis(d)
 }
 
-func (h *HandOver) tryHandOver(ctx context.Context) {
-	successor := h.findSuccessor(ctx)
-	if successor == "" || h.CanWake() || h.MaySign() != nil {
+// RunCallBacks has the voters dial this node, at once and then every minute, until ctx ends. Call it
+// for each term as leader. A node that can only dial out wins elections, but no command reaches it.
+func (h *HandOver) RunCallBacks(ctx context.Context) {
+	for age := time.Duration(0); sleep.Second(ctx); age += time.Second {
+		if age%searchPause != 0 || h.firstToAgree(ctx, &group.Request{CallBack: true}) != "" {
+			continue
+		}
+		h.handTo(ctx, h.firstToAgree(ctx, &group.Request{CallBack: true, TakeOver: true}),
+			"no other node can dial it: check listen, and the firewall")
+	}
+}
+
+func (h *HandOver) handTo(ctx context.Context, successor, why string) {
+	if successor == "" || h.MaySign() != nil {
 		return
 	}
-	h.Log.Warn("this node hands over leadership", "why", "none of its page channels wakes anybody", "to", successor)
+	h.Log.Warn("this node hands over leadership", "why", why, "to", successor)
 	h.handedOver.Store(int64(h.Now()))
 	err := h.Group.TransferLeadershipTo(ctx, []string{successor})
 	if err != nil && ctx.Err() == nil { // success ends the term, and with it ctx
@@ -77,9 +92,8 @@ func (h *HandOver) tryHandOver(ctx context.Context) {
 	}
 }
 
-// findSuccessor returns the first voter that agrees to take over, or "". One of an older release
-// refuses the request.
-func (h *HandOver) findSuccessor(ctx context.Context) string {
+// firstToAgree returns the first voter that says yes, or "". One of an older release refuses.
+func (h *HandOver) firstToAgree(ctx context.Context, a *group.Request) string {
 	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -88,7 +102,7 @@ func (h *HandOver) findSuccessor(ctx context.Context) string {
 	answers := make(chan string, len(voters))
 	for _, voter := range voters {
 		wg.Go(func() {
-			if h.Group.AskNode(ctx, voter, &group.Request{TakeOver: true}).Err() != nil {
+			if h.Group.AskNode(ctx, voter, a).Err() != nil {
 				voter = ""
 			}
 			answers <- voter
@@ -102,16 +116,28 @@ func (h *HandOver) findSuccessor(ctx context.Context) string {
 	return ""
 }
 
-// Answer tells the leader whether this node would do better.
-func (h *HandOver) Answer(ctx context.Context) *group.Reply {
+func (h *HandOver) dialLeader(ctx context.Context) *group.Reply {
+	ctx, cancel := context.WithTimeout(ctx, callBackTimeout)
+	defer cancel()
+	return h.Group.AskLeader(ctx, &group.Request{Clock: group.Random(16)})
+}
+
+// Answer tells the leader whether this node can dial it, or would do better.
+func (h *HandOver) Answer(ctx context.Context, a *group.Request) *group.Reply {
 	refuse := func(why string) *group.Reply { return &group.Reply{Code: hotline.CodeBusy, Text: why} }
+	if !a.TakeOver {
+		return h.dialLeader(ctx)
+	}
+	if a.CallBack && h.dialLeader(ctx).Err() == nil {
+		return refuse("this node can dial the leader")
+	}
 	if !h.isOver(hotline.Time(h.handedOver.Load()), rest) {
 		return refuse("this node has just handed over")
 	}
 	if confirmed, _ := h.Group.CheckClock(ctx); !confirmed || !h.Fit() {
 		return refuse("this node is unfit to lead")
 	}
-	if !h.TestWaking(ctx) {
+	if !a.CallBack && !h.TestWaking(ctx) {
 		return refuse("no page channel of this node wakes anybody")
 	}
 	return &group.Reply{}

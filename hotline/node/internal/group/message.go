@@ -54,6 +54,9 @@ type Request struct {
 	Carry *Carry `cbor:"81,keyasint,omitempty"`
 	// TakeOver asks whether the node could lead, and wake people. It tests its channels for that.
 	TakeOver bool `cbor:"82,keyasint,omitempty"`
+	// CallBack asks whether the node can dial the leader. With TakeOver it asks instead whether the
+	// node cannot, and could lead.
+	CallBack bool `cbor:"83,keyasint,omitempty"`
 
 	Parsed *ledger.Command `cbor:"-"` // the parsed form of Deliver; never sent over the network
 }
