@@ -153,7 +153,7 @@ func (s *Site) try(ctx context.Context, state *State, telephone string) (*screen
 	return next, s.telephones.update(func(l *List) error {
 		t := l.findPaired(telephone)
 		if t == nil {
-			return errNotOurList
+			return errNotOurList()
 		}
 		t.Tried = s.time()
 		return nil

@@ -10,11 +10,11 @@ import (
 	"image/draw"
 	"image/png"
 	"net/http"
-	"regexp"
 	"strings"
 	"sync"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/lazy"
 )
 
 //go:embed files
@@ -40,11 +40,11 @@ func parseTemplates(b *codebook.Book) *template.Template {
 
 // dialable matches a number that is nothing but one. An extension or a call sign is left to the
 // officer, since a guess could ring the wrong telephone.
-var dialable = regexp.MustCompile(`^\+?[0-9][0-9 .-]{2,}$`)
+var dialable = lazy.Regexp(`^\+?[0-9][0-9 .-]{2,}$`)
 
 // dial returns the link that calls a number, or "".
 func dial(number string) template.URL {
-	if !dialable.MatchString(number) {
+	if !dialable().MatchString(number) {
 		return ""
 	}
 	return template.URL("tel:" + strings.ReplaceAll(number, " ", ""))

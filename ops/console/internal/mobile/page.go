@@ -45,6 +45,7 @@ type row struct {
 	Status       hotline.Status
 	Precedence   hotline.Precedence
 	Text, Advice string
+	Case         string // its short id, which tells like rows apart
 	Folded       string
 	Left         string // until its deadline
 	Late         bool
@@ -198,6 +199,9 @@ func (s *Site) newRow(f *view.Formatter, state *State, t *view.Task) row {
 	case neutral || t.Header != nil && s.mayShow(t.Header.TLP):
 		r.Text = f.TaskName(t)
 		r.Advice = f.Advice(&t.Item)
+		if t.Case != nil && t.Count <= 1 {
+			r.Case = t.Case.ID.Short()
+		}
 	case t.Peer != "":
 		r.Text = f.Text("mobile.at-desk-with", "party", f.PartyName(t.Peer))
 	default:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	qr "github.com/piglig/go-qr"
 
@@ -17,7 +18,9 @@ import (
 // maxName limits the name of a telephone, in columns.
 const maxName = 40
 
-var errTooMany = officer.Say(hotline.CodeTooLarge, "remove one first", "mobile-too-many", "most", maxPaired)
+var errTooMany = sync.OnceValue(func() error {
+	return officer.Say(hotline.CodeTooLarge, "remove one first", "mobile-too-many", "most", maxPaired)
+})
 
 // Pairing is a code that waits for a telephone.
 type Pairing struct {
@@ -61,7 +64,7 @@ func (s *Site) BeginPairing(name string) error {
 	defer s.desk.Changed()
 	if err := s.telephones.update(func(l *List) error {
 		if len(l.Paired()) >= maxPaired {
-			return errTooMany
+			return errTooMany()
 		}
 		l.Stopped = false
 		return nil
@@ -116,7 +119,7 @@ func (s *Site) pair(_ context.Context, c *call) (*reply, error) {
 	t.Paired = s.time()
 	if err := s.telephones.update(func(l *List) error {
 		if len(l.Paired()) >= maxPaired {
-			return errTooMany
+			return errTooMany()
 		}
 		if l.findPaired(t.ID) != nil {
 			return errPasskey

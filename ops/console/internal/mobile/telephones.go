@@ -143,7 +143,10 @@ func newTelephoneFile(s *officer.Session, host string) *telephoneFile {
 }
 
 // errNotOurList means that the file was changed, or signed with another key or for another site.
-var errNotOurList = officer.Say(officer.CodeFile, "pair the telephones again", "mobile-list")
+// It is made on first use, because its text loads the codebook, which would slow every command.
+var errNotOurList = sync.OnceValue(func() error {
+	return officer.Say(officer.CodeFile, "pair the telephones again", "mobile-list")
+})
 
 // read returns the list. After an error that is empty. It takes no lock, because the file is
 // replaced at once, and a slow token must not hold up the desk's pages.
@@ -162,7 +165,7 @@ func (f *telephoneFile) read() (List, error) {
 		json.Compact(&compact, signed.List) != nil ||
 		f.key.Public().Verify(slices.Concat(f.scope, compact.Bytes()), signed.Signature) != nil ||
 		json.Unmarshal(signed.List, &l) != nil {
-		return List{}, errNotOurList
+		return List{}, errNotOurList()
 	}
 	return l, nil
 }
@@ -188,7 +191,7 @@ func (f *telephoneFile) update(change func(*List) error) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	l, err := f.read()
-	if err != nil && !errors.Is(err, errNotOurList) {
+	if err != nil && !errors.Is(err, errNotOurList()) {
 		return err
 	}
 	if err := change(&l); err != nil {
