@@ -265,6 +265,25 @@ func (c *Index) indexStatements(items []desk.InboxItem) {
 	}
 }
 
+// learn copies into the index what the statements of a case say. The list of a single case lacks
+// that, so the list of cases would differ from the case until Read has reached it.
+func (c *Index) learn(f *casefile.File) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	file := c.files[f.ID]
+	if file == nil {
+		return
+	}
+	for i := range file.Entries {
+		e := &file.Entries[i]
+		if x := f.Find(e.ID); x != nil && x.Read && !e.opened {
+			e.issued, e.disposition, e.confirms, e.requests = x.Issued, x.Disposition, x.Confirms, new(x.Requests)
+			e.phrase, e.opened = x.Phrase, true
+			file.ended = false
+		}
+	}
+}
+
 // File returns a copy of the index of one case. It has no entries if the case is unknown.
 func (c *Index) File(id hotline.CaseID) CaseFile {
 	c.mu.Lock()

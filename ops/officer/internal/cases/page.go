@@ -48,6 +48,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 		return nil, failure.Say(hotline.CodeNotFound, "", "unknown-case", "case", id)
 	}
 	past = file.withPhrases(past)
+	index.learn(past.File)
 	s.OwnSeatFirst(status.Duties)
 	c := &view.Case{CaseSummary: summarize(past.File, profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties)[id]),
 		TLP: past.StrictestLabel(), MoreDuties: status.MoreDuties}
