@@ -5,6 +5,7 @@ import (
 	"html"
 	"math/rand/v2"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -199,7 +200,7 @@ func TestDossierHeedsThePhraseThatItPrints(t *testing.T) {
 	}{
 		{nil, true, "sealed messages of XB to XA: 2."},
 		{[]string{ended}, true, "sealed messages of XB to XA: 1."},
-		{[]string{continues}, false, "In a disclosed message, XB told XA: “We see that the traffic continues.”"},
+		{[]string{continues}, false, "In a disclosed message, XB told XA that the traffic continues."},
 		{[]string{continues, ended}, false, "XB says that the traffic has ended. That counts as no end"},
 	} {
 		out, sum := dossierOf(t, *q.InCase(), []string{a.export(), b.export()}, c.bodies...)
@@ -236,5 +237,42 @@ func TestRefusalComesWithItsGround(t *testing.T) {
 	claim := "XC gives this ground: “" + codebook.Open(codebook.English).Fact("ground", 1) + "”"
 	if text := conclusionOf(t, r); strings.Count(text, claim) != places || strings.Contains(text, "is sealed") {
 		t.Errorf("with the body:\n%s", text)
+	}
+}
+
+// Promise: an attack that came back and was refused is told in its order. The first end is neither
+// counted nor in the headline.
+func TestAttackThatCameBackIsToldInOrder(t *testing.T) {
+	t.Parallel()
+	w, a, b, _ := newTrio(t, terms())
+	q := b.askToStop("XA")
+	a.answerLater(q, hotline.Conclusive, hotline.ResultDone)
+	b.confirm(q, hotline.TrafficEnded)
+	w.pass(minute)
+	h := b.about(hotline.KindInquiry, q, "XA")
+	h.Requests = q.Header.Requests
+	again := b.tell(h, &hotline.Inquiry{Questions: []string{"It is back."}}, "O1", "R1")
+	a.answerLater(again, hotline.Conclusive, hotline.ResultRefused)
+	text := conclusionOf(t, audited(t, w.exports()...))
+	inOrder := regexp.MustCompile(`(?s)We have done this.*not its last word.*XB asked XA again.*We decline.* 0 +0 +0 +the asker says: ended`)
+	if !inOrder.MatchString(text) || strings.Contains(text, codebook.Open(codebook.English).Text("audit.note-sealed-later")) {
+		t.Errorf("the report is:\n%s", text)
+	}
+}
+
+// Promise: where a victim says that an attack continues, no headline begins with the all-clear.
+func TestHeadlineBeginsWithTheVictimsWord(t *testing.T) {
+	t.Parallel()
+	w, a, b, _ := newTrio(t, terms())
+	h := b.about(hotline.KindInformation, a.warns(b), "XA")
+	phrase := b.tell(h, &hotline.Information{Text: casefile.Phrase(hotline.TrafficContinues)}, "O1")
+	dirs := w.exports()
+	r := audited(t, dirs...)
+	if err := r.Disclose(dirs, []string{a.disclosureOf(phrase)}); err != nil {
+		t.Fatal(err)
+	}
+	text, continues := conclusionOf(t, r), codebook.Open(codebook.English).Text("audit.note-continues")
+	if !strings.Contains(text, "\n"+continues) || strings.Count(text, continues) != 1 {
+		t.Errorf("the report is:\n%s", text)
 	}
 }

@@ -78,6 +78,8 @@ type Word struct {
 	// Says is 0 if the victim has said nothing, or has asked to stop since it reported the end.
 	Says      hotline.Confirmation
 	Statement *Statement // nil if Says is 0
+	// FormerEnd is the word of an end that Stop has outdated, if the victim has said nothing since.
+	FormerEnd *Statement
 	// Unread counts the newer statements of the victim that may hold a phrase, and were not read.
 	// Unknown is set if there is one.
 	Unread  int
@@ -141,6 +143,8 @@ func (f *File) WordOf(victim, to hotline.Party) Word {
 	w.About = cmp.Or(w.About, l.word)
 	if l.word != nil && (w.Stop == nil || !l.word.endsBefore(w.Stop.Statement)) {
 		w.Says, w.Statement = l.word.Says(), l.word
+	} else {
+		w.FormerEnd = l.word
 	}
 	return w
 }

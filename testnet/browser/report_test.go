@@ -136,6 +136,9 @@ func (p *page) checkReport() {
 			}
 		}
 	}
+	if got, err := p.Text("main"); err != nil || strings.Contains(got, "RETRACTED") {
+		p.t.Errorf("a warning that was only corrected is called retracted (%v):\n%s", err, got)
+	}
 	if n := eval[int](p, `document.querySelectorAll('main script, main img, h1 b').length`); n > 0 {
 		p.t.Errorf("%d elements came from another party's text", n)
 	}

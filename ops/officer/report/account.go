@@ -26,6 +26,7 @@ func (p *page) account(c *view.ReportCase) []paragraph {
 	}
 	facts := p.newestFacts(f)
 	course, others := p.course(c)
+	course = sentences(course, p.refusals(c))
 	move, stage := p.nextMove(c), ""
 	if c.State != view.CaseOpen {
 		stage = p.Text(stateNames[c.State] + "-means")
@@ -114,8 +115,10 @@ func (p *page) beginning(f *casefile.File, facts *hotline.Facts) string {
 	}
 	if x := f.Opening(); first == nil && len(x.To) == 0 {
 		return p.tell("report.unwarned", x)
+	} else if first == nil && p.event(facts) == "" {
+		return p.tell("report.wrote-plain", x, "to", p.PartyNames(x.To))
 	} else if first == nil {
-		return p.tell("report.wrote", x, "to", p.PartyNames(x.To), "what", cmp.Or(p.event(facts), p.KindName(x.Kind)))
+		return p.tell("report.wrote", x, "to", p.PartyNames(x.To), "what", p.event(facts))
 	}
 	slices.Sort(warned)
 	to := p.PartyNames(slices.Compact(warned))
@@ -133,7 +136,10 @@ func (p *page) event(f *hotline.Facts) string {
 			words = append(words, p.Fact(field, int(code)))
 		}
 	}
-	add("nature", f.Nature)
+	// The name of this category already says that it is an attack.
+	if f.Nature != codeOf("nature", "attack") || f.Category != codeOf("category", "critical-infrastructure") {
+		add("nature", f.Nature)
+	}
 	add("incident", f.Incident)
 	add("category", f.Category)
 	if len(words) > 1 {
@@ -141,6 +147,8 @@ func (p *page) event(f *hotline.Facts) string {
 	}
 	return p.List(words)
 }
+
+func codeOf(field, name string) uint8 { return uint8(slices.Index(hotline.FactCodes[field], name) + 1) }
 
 // target says what was attacked: the sectors, or else the title of the case.
 func (p *page) target(c *view.ReportCase, facts *hotline.Facts) string {
@@ -187,15 +195,21 @@ func (p *page) measures(f *casefile.File, facts *hotline.Facts) string {
 	return p.tell("report.taken", f.Subject(), "what", strings.Join(p.TranslateCodes("taken", facts.Taken), " "))
 }
 
-// requests says what was asked and answered. Requests for action come before other questions.
+// requests says what was asked and answered. It chooses the newest requests, those for action
+// before other questions, and tells them in the order in which they were made.
 func (p *page) requests(f *casefile.File) string {
-	var actions, questions []string
-	for _, q := range slices.Backward(f.Requests()) {
+	type sentence struct {
+		request int
+		text    string
+	}
+	var actions, questions []sentence
+	for n, q := range slices.Backward(f.Requests()) {
 		if self := p.report.Party; q.Withdrawn() || q.From != self && q.Asked != self {
 			continue // we do not see the answers of other addressees
 		}
 		if len(q.Requests) == 0 {
-			questions = append(questions, p.request(q, 0, p.Text(codebook.Key("report.ask-"+q.Kind.String()))))
+			what := p.Text(codebook.Key("report.ask-" + q.Kind.String()))
+			questions = append(questions, sentence{n, p.request("report.asked", q, 0, what)})
 		}
 		var results []hotline.Result
 		asked := map[hotline.Result][]string{}
@@ -206,18 +220,37 @@ func (p *page) requests(f *casefile.File) string {
 			}
 			asked[result] = append(asked[result], p.Text(codebook.Key("report.ask-"+r.String())))
 		}
+		key := codebook.Key("report.asked")
+		if repeats(q, f.Requests()[:n]) {
+			key = "report.asked-again"
+		}
 		for _, result := range results {
-			actions = append(actions, p.request(q, result, p.List(asked[result])))
+			actions = append(actions, sentence{n, p.request(key, q, result, p.List(asked[result]))})
+			key = "report.asked"
 		}
 	}
 	all := append(actions, questions...)
-	if over := len(all) - mostRequests; over > 0 {
-		all = append(all[:mostRequests], p.Text("report.more-requests", "count", strconv.Itoa(over)))
+	chosen := all[:min(len(all), mostRequests)]
+	slices.SortStableFunc(chosen, func(a, b sentence) int { return a.request - b.request })
+	var list []string
+	for _, s := range chosen {
+		list = append(list, s.text)
 	}
-	return strings.Join(all, " ")
+	if over := len(all) - len(chosen); over > 0 {
+		list = append(list, p.Text("report.more-requests", "count", strconv.Itoa(over)))
+	}
+	return sentences(list...)
 }
 
-func (p *page) request(q *casefile.Request, result hotline.Result, what string) string {
+// repeats reports whether an earlier request that stands has asked the same party for the first
+// thing that q asks.
+func repeats(q *casefile.Request, earlier []*casefile.Request) bool {
+	return len(q.Requests) > 0 && slices.ContainsFunc(earlier, func(x *casefile.Request) bool {
+		return x.From == q.From && x.Asked == q.Asked && !x.Withdrawn() && slices.Contains(x.Requests, q.Requests[0])
+	})
+}
+
+func (p *page) request(key codebook.Key, q *casefile.Request, result hotline.Result, what string) string {
 	answer, to, further := "open", p.PartyName(q.Asked), q.Details(hotline.ResultLeadsOn).LeadsTo
 	switch {
 	case result == hotline.ResultLeadsOn && further != "":
@@ -231,20 +264,22 @@ func (p *page) request(q *casefile.Request, result hotline.Result, what string) 
 	case q.Concluded():
 		answer = "given"
 	}
-	return p.tell("report.asked", q.Statement, "to", to, "what", what,
+	return p.tell(key, q.Statement, "to", to, "what", what,
 		"answer", p.Text(codebook.Key("report.answer-"+answer), "to", to, "further", p.PartyName(further)))
 }
 
 // course says whether the event goes on. A victim's word leads, since no report outweighs it. A
 // report leads only while no victim has spoken.
 func (p *page) course(c *view.ReportCase) (lead, rest string) {
-	var said, unknown []string
+	var said, resumed, unknown []string
 	var heard, silent []hotline.Party
 	for _, w := range c.Words { // those whose traffic continues come first
 		switch {
 		case slices.Contains(heard, w.Victim):
 		case w.Unknown && !w.Known():
 			unknown = append(unknown, prose.Word(p.Book, &w, p.PartyName(w.Victim))+".")
+		case w.FormerEnd != nil:
+			resumed = append(resumed, p.tell("report.now-resumed", w.FormerEnd, "to", p.PartyName(w.To), "later", minute(w.Stop.Time)))
 		case w.Says == 0 && !slices.Contains(silent, w.Victim) && (w.Stop != nil || casefile.IsAlert(c.File.Subject().Kind)):
 			silent = append(silent, w.Victim)
 		case w.Says != 0:
@@ -253,7 +288,8 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 			}
 		}
 	}
-	if over := len(heard) - mostParties; over > 0 {
+	said = append(said, resumed[:min(len(resumed), mostParties)]...)
+	if over := max(0, len(heard)-mostParties) + max(0, len(resumed)-mostParties); over > 0 {
 		said = append(said, p.Text("report.more-victims", "count", strconv.Itoa(over)))
 	}
 	if silent = slices.DeleteFunc(silent, func(x hotline.Party) bool { return slices.Contains(heard, x) }); len(silent) > 0 &&
@@ -263,7 +299,43 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 	if rest = sentences(rest, cmp.Or(unknown...)); said == nil {
 		return p.reportedState(c.File, nil), rest
 	}
-	return sentences(said...), sentences(p.reportedState(c.File, c.Words[0].Statement), rest)
+	return sentences(said...), sentences(p.reportedState(c.File, cmp.Or(c.Words[0].Statement, c.Words[0].FormerEnd)), rest)
+}
+
+// declinedStops returns each victim's newest request to stop, if that was declined and the victim
+// has not reported an end since.
+func declinedStops(c *view.ReportCase) (list []*casefile.Request) {
+	for _, w := range c.Words {
+		if w.Stop == nil || w.Known() && w.Says == hotline.TrafficEnded {
+			continue
+		}
+		if result, _ := w.Stop.Result(hotline.RequestStop); result == hotline.ResultRefused {
+			list = append(list, w.Stop)
+		}
+	}
+	return list
+}
+
+// refusals says who has declined to stop the traffic of a case and on what ground, or returns "".
+func (p *page) refusals(c *view.ReportCase) string {
+	var list []string
+	for _, q := range declinedStops(c) {
+		to, key := p.PartyName(q.Asked), codebook.Key("report.declined")
+		if q.LedOn(hotline.RequestStop) {
+			key = "report.declined-on-trail"
+		}
+		text := p.Text(key, "to", to)
+		if ground := q.Details(hotline.ResultRefused).Ground; ground != 0 {
+			text = sentences(text, p.Text("audit.ground", "party", to, "words", p.Fact("ground", int(ground))))
+		}
+		if !slices.Contains(list, text) {
+			list = append(list, text)
+		}
+	}
+	if over := len(list) - mostRequests; over > 0 {
+		list = append(list[:mostRequests], p.Text("report.more-requests", "count", strconv.Itoa(over)))
+	}
+	return sentences(list...)
 }
 
 // reportedState returns the state of the event in the newest report that stands, or "". It names
@@ -316,8 +388,8 @@ func (p *page) passedOn(c *view.ReportCase) string {
 func (p *page) nextMove(c *view.ReportCase) string {
 	var what string
 	switch m := c.Move; {
-	case c.State != view.CaseOpen && (c.State != view.CaseSettled || c.Movers == nil):
-		return "" // a request that was answered can still wait for a further state, or for the victim
+	case c.State != view.CaseOpen:
+		return ""
 	case c.Movers == nil:
 		return p.Text("report.now-open")
 	case m.Duty != nil:

@@ -35,6 +35,9 @@ const (
 	mostLinesOfItem        = 2
 	mostLinesOfLastWords   = 3
 	mostLinesOfTranslation = 8
+
+	// leastLinesOfList is what a list keeps, as long as a case can leave the page instead.
+	leastLinesOfList = 3
 )
 
 // heightOf returns the height of a text across the page.
@@ -102,7 +105,7 @@ func (p *page) beginSection(s *section, size float64) {
 		p.room -= heightOf(x.Lead, x.Text, size*accountScale)
 	}
 	width, most := pageWidth/size-timeColumn, mostLinesOfItem
-	if s.ID == "last" || s.ID == "cases" {
+	if s.ID == "last" {
 		most = mostLinesOfLastWords
 	}
 	for n, l := range s.Lines {
@@ -110,6 +113,9 @@ func (p *page) beginSection(s *section, size float64) {
 		l.least = min(l.whole, most)
 		if s.ID != "last" { // only there may the lead be cut, since it can hold a long translation
 			l.least = max(l.least, linesOf(l.lead(), "", width))
+		}
+		if s.ID == "cases" { // only its title tells a case from the others
+			l.least = min(l.whole, linesOf(l.lead(), "", width)+1)
 		}
 		// Without a line, the page would seem to say that we have nothing to do.
 		if s.shown() < s.most && (!l.routine || n == 0 && s.ID == "decide") {
@@ -143,6 +149,7 @@ func (p *page) measureSayings() []*saying {
 }
 
 // makeRoomForSayings takes the last line from the longest list, until the table has its least room.
+// The list of cases stays whole, because the others refer to it.
 func (p *page) makeRoomForSayings(all []*section, byWeight []*saying) {
 	if len(byWeight) == 0 {
 		p.room += heading
@@ -154,9 +161,11 @@ func (p *page) makeRoomForSayings(all []*section, byWeight []*saying) {
 	if len(byWeight) > 0 && byWeight[0].weight == essential {
 		least = max(least, dayHeight+byWeight[0].leastHeight())
 	}
+	lists := slices.DeleteFunc(slices.Clone(all), func(s *section) bool { return s.ID == "cases" })
 	for p.room < least {
+		s := slices.MaxFunc(lists, func(a, b *section) int { return a.shown() - b.shown() })
 		p.crowded = true
-		s := slices.MaxFunc(all, func(a, b *section) int { return a.shown() - b.shown() })
+		p.squeezed = s.shown() <= leastLinesOfList
 		if s.shown() <= 1 {
 			return
 		}

@@ -76,6 +76,8 @@ type page struct {
 	// crowded is set if the sheet has no room for a line of a list, or for a grave statement.
 	crowded bool
 	yields  bool // see fit
+	// squeezed is set if the list of cases leaves too little room for the other lists.
+	squeezed bool
 }
 
 // leftOut counts what the page does not show.
@@ -110,12 +112,54 @@ func Write(w io.Writer, r *view.Report, b *codebook.Book, links ...Link) error {
 	if n := len([]rune(strings.Join(strings.Fields(r.Summary), " "))); n > maxSummary {
 		return hotline.Refuse(hotline.CodeTooLarge, "the summary has %d characters: shorten it to %d", n, maxSummary)
 	}
+	r = withOpenCasesFirst(r)
 	p, err := bestPage(r, b)
+	// A case leaves the page whole, so that no line keeps a number that the list does not explain.
+	for err == nil && p.squeezed && len(r.Cases) > 1 {
+		dropCase(r)
+		p, err = bestPage(r, b)
+	}
 	if err != nil {
 		return err
 	}
 	p.Links = links
 	return pageTemplate().Execute(w, p)
+}
+
+// withOpenCasesFirst returns a copy of a report. To its reader a case is open while somebody must
+// act, even if no deadline runs.
+func withOpenCasesFirst(r *view.Report) *view.Report {
+	own := *r
+	own.Cases = slices.Clone(r.Cases)
+	for i, c := range own.Cases {
+		if c.State == view.CaseSettled && c.Movers != nil {
+			open := *c.Case
+			open.State = view.CaseOpen
+			own.Cases[i].Case = &open
+		}
+	}
+	rank := func(c view.ReportCase) int { return slices.Index([]bool{c.State == view.CaseOpen, true}, true) }
+	slices.SortStableFunc(own.Cases, func(a, b view.ReportCase) int {
+		return cmp.Or(cmp.Compare(a.Status, b.Status), rank(a)-rank(b))
+	})
+	return &own
+}
+
+// dropCase removes and counts the case that a reader would miss least. Real attacks that continue
+// go last, and before them those that a state has declined to stop. The first case always stays.
+func dropCase(r *view.Report) {
+	rank := func(c *view.ReportCase) int {
+		actual := c.Status == hotline.Actual
+		return slices.Index([]bool{actual && c.Continues != nil, actual && declinedStops(c) != nil, true}, true)
+	}
+	least := 1
+	for i := 2; i < len(r.Cases); i++ {
+		if rank(&r.Cases[i]) >= rank(&r.Cases[least]) {
+			least = i
+		}
+	}
+	r.Cases = slices.Delete(r.Cases, least, least+1)
+	r.MoreCases++
 }
 
 // bestPage returns the first layout that leaves nothing out, or else the first that is not crowded,

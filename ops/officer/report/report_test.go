@@ -149,7 +149,7 @@ func TestCorrectionHasTheLastWord(t *testing.T) {
 
 // Promise: a state that has followed a trail is not presented as the one that declined.
 func TestRefusalMayComeFromTheTrail(t *testing.T) {
-	for interim, want := range map[hotline.Result]string{hotline.ResultNotFound: "reported a refusal.",
+	for interim, want := range map[hotline.Result]string{hotline.ResultNotFound: "declined.",
 		hotline.ResultLeadsOn: "leads to another state, and reported a refusal."} {
 		q := entry(0, hotline.KindInquiry, "")
 		q.ID, q.Header.Status, q.Header.Requests = hotline.ID{9}, hotline.Actual, []hotline.Request{hotline.RequestStop}
@@ -173,9 +173,8 @@ func TestRefusalMayComeFromTheTrail(t *testing.T) {
 // Promise: what one victim was told is not said of another.
 func TestEachVictimKeepsItsOwnFacts(t *testing.T) {
 	c := &view.Case{CaseSummary: view.CaseSummary{State: view.CaseOpen, Status: hotline.Actual}}
-	code := func(field, name string) uint8 { return uint8(slices.Index(hotline.FactCodes[field], name) + 1) }
 	facts := func(sector, state string) hotline.Facts {
-		return hotline.Facts{Sectors: []uint16{uint16(code("sector", sector))}, State: code("state", state)}
+		return hotline.Facts{Sectors: []uint16{uint16(codeOf("sector", sector))}, State: codeOf("state", state)}
 	}
 	c.File = casefile.New(c.ID, []casefile.Statement{
 		{ID: hotline.ID{1}, Kind: hotline.KindAlert, From: "XA", To: []hotline.Party{"XB", "XC"}, Time: 1,
@@ -265,5 +264,138 @@ func TestRoutineDeadlinesGoFirst(t *testing.T) {
 	}
 	if !shown || !dropped {
 		t.Errorf("shown on some page: %t, dropped from some page: %t", shown, dropped)
+	}
+}
+
+// attack is a case in which XB asks XA to stop the traffic, as XB's desk has it.
+type attack struct {
+	*view.Case
+	list []casefile.Statement
+}
+
+func newAttack(n int, title string) *attack {
+	a := &attack{Case: &view.Case{CaseSummary: view.CaseSummary{ID: hotline.CaseID{Party: "XB", ID: hotline.ID{byte(n), 1}},
+		State: view.CaseSettled, Status: hotline.Actual, Precedence: hotline.Priority, Parties: []hotline.Party{"XA"}},
+		Movers: []hotline.Party{"XB"}, Move: view.CaseAction{Do: "confirm"}}}
+	a.ask(title)
+	return a
+}
+
+func (a *attack) add(h hotline.Header, body hotline.Body) {
+	e := entry(len(a.list), h.Kind, "")
+	h.Status, h.Issued, h.Case = hotline.Actual, e.Time(), &a.ID
+	e.ID, e.Header, e.Body = hotline.ID{a.ID.ID[0], byte(len(a.list) + 1)}, h, body
+	a.Entries, a.list = append(a.Entries, e), append(a.list, casefile.Of(e.Statement, e.Time(), body))
+}
+
+func (a *attack) ask(title string) {
+	a.add(hotline.Header{Kind: hotline.KindInquiry, From: "XB", To: []hotline.Party{"XA"},
+		Requests: []hotline.Request{hotline.RequestStop}}, &hotline.Inquiry{Questions: []string{title}})
+}
+
+// answer replies to the newest statement. A refusal asks for a legal request.
+func (a *attack) answer(result hotline.Result) {
+	body := new(hotline.Reply)
+	if result == hotline.ResultRefused {
+		body.Ground = 1
+	}
+	a.add(hotline.Header{Kind: hotline.KindReply, From: "XA", To: []hotline.Party{"XB"}, Re: &a.Entries[len(a.list)-1].ID,
+		Disposition: hotline.Conclusive, Outcomes: []hotline.Outcome{{Request: hotline.RequestStop, Result: result}}}, body)
+}
+
+func (a *attack) confirm(says hotline.Confirmation) {
+	a.add(hotline.Header{Kind: hotline.KindInformation, From: "XB", To: []hotline.Party{"XA"}, Re: &a.Entries[0].ID,
+		Confirms: says}, new(hotline.Information))
+}
+
+func (a *attack) inReport() view.ReportCase {
+	a.File = casefile.New(a.ID, a.list)
+	if a.Words, a.Continues = a.File.Words("XB"), a.File.Continues("XB"); a.Continues != nil {
+		a.State = view.CaseOpen
+	}
+	return view.ReportCase{Case: a.Case, Opening: a.Entries[0]}
+}
+
+// textOf returns the words of one section of a page.
+func textOf(page, id string) string {
+	_, rest, _ := strings.Cut(page, `<section id="`+id+`">`)
+	rest, _, _ = strings.Cut(rest, "</section>")
+	return codebook.WithoutIsolates(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(rest, ""))
+}
+
+func wantMatch(t *testing.T, text, pattern string) {
+	t.Helper()
+	if !regexp.MustCompile("(?s)" + pattern).MatchString(text) {
+		t.Errorf("no %s in:\n%s", pattern, text)
+	}
+}
+
+// Promise: the page of a busy day lists or counts each case, keeps an attack that goes on, and uses
+// no number that its list does not explain. Awaited acknowledgements go before any of that.
+func TestBusyDayAccountsForEachCase(t *testing.T) {
+	for _, cases := range []int{8, 18} {
+		r := &view.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2, MoreCases: 1}
+		for n := range cases {
+			a := newAttack(n, fmt.Sprintf("Target %d. %s", n, strings.Repeat("It is down. ", 12)))
+			a.answer(hotline.ResultDone)
+			if a.State = view.CaseOpen; n == cases-1 {
+				a.confirm(hotline.TrafficContinues)
+			}
+			r.Cases = append(r.Cases, a.inReport())
+			d := desk.DutyView{Class: hotline.DutyAwait, Peer: "XA", Case: &a.ID, Status: hotline.Actual,
+				Precedence: hotline.Immediate, Deadline: 2000}
+			r.Theirs = append(r.Theirs, view.Task{DutyView: d, Count: 1})
+			d.Class = hotline.DutyReply
+			r.Ours = append(r.Ours, view.Task{DutyView: d, Count: 1})
+		}
+		page, number := pageOf(t, r), regexp.MustCompile(`\[\d+\]`)
+		list := textOf(page, "cases")
+		listed := number.FindAllString(list, -1)
+		wantMatch(t, list, fmt.Sprintf(`continues.*Target %d\.`, cases-1))
+		wantMatch(t, page, fmt.Sprintf(`id="left-out".*cases: %d\b`, cases+1-len(listed)))
+		for _, n := range number.FindAllString(page, -1) {
+			if !slices.Contains(listed, n) {
+				t.Errorf("of %d cases, %s is used and not listed", cases, n)
+			}
+		}
+		if len(listed) < 8 || textOf(page, "wait") != "" {
+			t.Errorf("%d of %d cases are listed, beside: %s", len(listed), cases, textOf(page, "wait"))
+		}
+	}
+}
+
+// Promise: an attack that came back and was refused does not read as if it was stopped in the end.
+func TestSecondRequestIsToldLast(t *testing.T) {
+	a := newAttack(0, "Stop it.")
+	a.answer(hotline.ResultDone)
+	a.confirm(hotline.TrafficEnded)
+	a.ask("It is back.")
+	a.answer(hotline.ResultRefused)
+	got := textOf(pageOf(t, &view.Report{Party: "XB", TLP: hotline.TLPAmber, Cases: []view.ReportCase{a.inReport()}}), "happened")
+	wantMatch(t, got, `had ended, but .* asked XA to stop it.*has done so\..*asked XA again to stop the traffic; XA declined\.`)
+	if strings.Contains(got, "No word") {
+		t.Errorf("the victim is called silent:\n%s", got)
+	}
+}
+
+// Promise: a declined request to stop stands in the list of cases with its ground, and before the
+// next move. The case is open, and a legal request is ours to decide, until the traffic has ended.
+func TestRefusalIsSeen(t *testing.T) {
+	a := newAttack(1, "Hospital portal")
+	a.answer(hotline.ResultRefused)
+	closed := newAttack(0, "Water works").inReport()
+	closed.State, closed.Movers = view.CaseClosed, nil
+	r := &view.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2, Cases: []view.ReportCase{closed, a.inReport()}}
+	page := pageOf(t, r)
+	wantMatch(t, textOf(page, "cases"), `\[1\][^\n]*Open · XA declined to stop the traffic[^\n]*legal assistance[^\n]*Hospital`)
+	wantMatch(t, textOf(page, "decide"), `\[1\] Decide whether to send XA a formal request for legal assistance`)
+	r.Since, r.Cases = 0, r.Cases[1:]
+	page = pageOf(t, r)
+	wantMatch(t, textOf(page, "happened"), `XA declined to stop the traffic.*legal assistance.*XB must act next`)
+	wantMatch(t, textOf(page, "decide"), `legal assistance`)
+	a.confirm(hotline.TrafficEnded)
+	r.Cases[0] = a.inReport()
+	if got := textOf(pageOf(t, r), "decide"); strings.Contains(got, "legal") {
+		t.Errorf("after the end: %s", got)
 	}
 }

@@ -67,7 +67,7 @@ func (p *page) addSections() {
 		} else {
 			cases.Lines = append(cases.Lines, &line{Time: minute(c.Opened), Words: p.title(c),
 				Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence),
-				Text: join(p.standing(c), p.incident(c), p.victimsSay(c))})
+				Text: join(p.standing(c), p.incident(c), p.victimsSay(c), p.refusals(c))})
 		}
 		marked.Lines = append(marked.Lines, p.markLines(c)...)
 	}
@@ -79,6 +79,13 @@ func (p *page) addSections() {
 	}
 	decide := &section{ID: "decide", Heading: p.Text("report.decide", "party", p.PartyName(r.Party)),
 		Lines: p.taskLines(r.Ours), most: 8}
+	timed := 0 // a full page cuts the list at its end, and urgent deadlines stay before all else
+	for n, l := range decide.Lines {
+		if l.Time != "" && !l.routine {
+			timed = n + 1
+		}
+	}
+	decide.Lines = slices.Insert(decide.Lines, timed, p.legalLines()...)
 	if r.Since == 0 {
 		decide.Lines = append(decide.Lines, p.standingOrders(&r.Cases[0])...)
 	}
@@ -116,13 +123,18 @@ func (p *page) title(c *view.ReportCase) string {
 	return p.CaseTitle(&c.Opening.Header, c.Opening.Body, p.report.Party)
 }
 
-// incident names the event of a case by its newest coded facts, or returns "".
+// incident names the event of a case by its newest coded facts, or returns "". A page that is down
+// to its smallest type names only the sectors.
 func (p *page) incident(c *view.ReportCase) string {
 	if c.File == nil {
 		return ""
 	}
 	facts := p.newestFacts(c.File)
-	return join(p.event(facts), p.List(p.TranslateCodes("sector", facts.Sectors)))
+	sectors := p.List(p.TranslateCodes("sector", facts.Sectors))
+	if p.Points == recordSize {
+		return sectors
+	}
+	return join(p.event(facts), sectors)
 }
 
 // victimsSay says in a few words whether the traffic of a case goes on.
@@ -131,6 +143,22 @@ func (p *page) victimsSay(c *view.ReportCase) string {
 		return ""
 	}
 	return p.Text("attention.continues", "party", p.PartyNames(c.Continues))
+}
+
+// legalLines returns a line for each state that will stop an attack on us only on a legal request.
+func (p *page) legalLines() (lines []*line) {
+	legal := codeOf("ground", "needs-legal-request")
+	for i := range p.report.Cases {
+		c := &p.report.Cases[i]
+		for _, q := range declinedStops(c) {
+			if q.From == p.report.Party && c.State == view.CaseOpen && q.Details(hotline.ResultRefused).Ground == legal {
+				prefix := p.statusPrefix(c.Status)
+				lines = append(lines, &line{routine: prefix != "",
+					Lead: p.number(&c.ID) + prefix + p.Text("report.decide-legal", "to", p.PartyName(q.Asked))})
+			}
+		}
+	}
+	return lines
 }
 
 // number returns the number by which the report of a period refers to one of its cases, or "".
@@ -160,11 +188,7 @@ func (p *page) standing(c *view.ReportCase) string {
 	for _, party := range c.Parties[:min(len(c.Parties), mostParties)] {
 		names = append(names, p.PartyName(party))
 	}
-	stage := p.Text(stateNames[c.State])
-	if c.State == view.CaseSettled && c.Movers != nil {
-		stage = "" // no deadline runs, but something is owed
-	}
-	return join(p.List(names)+others(len(c.Parties)), stage, p.owner(c))
+	return join(p.List(names)+others(len(c.Parties)), p.Text(stateNames[c.State]), p.owner(c))
 }
 
 // owner names the owner of a case, if it has one.
@@ -344,10 +368,12 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 }
 
 // isRoutine reports whether a task is practice among real cases, or has a deadline that has not
-// passed and is of the lowest urgency, like those of the reports.
+// passed and is of the lowest urgency, like those of the reports. So is waiting, within its term,
+// for the receipt or acknowledgement of anything but a FLASH.
 func (p *page) isRoutine(t *view.Task) bool {
+	waits := (t.Class == hotline.DutyAwait || t.Class == hotline.DutyDeliver) && t.Precedence != hotline.Flash
 	return p.statusPrefix(t.Status) != "" ||
-		t.Class != 0 && !t.Stop && t.Deadline >= p.report.Made && t.Urgency().Precedence == hotline.Routine
+		t.Class != 0 && !t.Stop && t.Deadline >= p.report.Made && (waits || t.Urgency().Precedence == hotline.Routine)
 }
 
 // rank puts first what is urgent and overdue, and last what is only practice.

@@ -29,7 +29,10 @@ type RequestState struct {
 	// Confirms is the asker's newest confirmation, or 0. No act of the asked party ends it. A
 	// disclosed phrase that the traffic continues counts as one.
 	Confirms hotline.Confirmation
-	// SealedLater is set if that is the end, and a sealed message of the asker may say otherwise.
+	// EndOutdated is set if that is the end, and the asker has since asked to stop the traffic, or
+	// said that it continues.
+	EndOutdated bool
+	// SealedLater is set if the end stands, and a sealed message of the asker may say otherwise.
 	SealedLater bool
 	// Continues is set if that says that the traffic continues, and the asker has not ended it
 	// since.
@@ -83,7 +86,10 @@ func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotl
 	if word.Stop == q && isDisclosed(&word) { // even if a newer inquiry asks for something else
 		s.Confirms, s.Continues = word.Says, true
 	}
-	s.SealedLater = s.Confirms == hotline.TrafficEnded && word.Unknown
+	if s.Confirms == hotline.TrafficEnded {
+		s.EndOutdated = word.Says != hotline.TrafficEnded
+		s.SealedLater = word.Unknown && !s.EndOutdated
+	}
 	return s
 }
 

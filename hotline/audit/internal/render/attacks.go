@@ -113,11 +113,10 @@ func (w translator) describeGround(g tally.Ground) string {
 
 // quoteWord says what a victim has last said, and whether that is on record.
 func (w translator) quoteWord(word judge.Word) string {
-	key := codebook.Key("audit.last-word")
-	if word.Disclosed {
-		key = "audit.disclosed-word"
+	if word.Disclosed { // only that the traffic continues counts, and the body has words of its own
+		return w.book.Text("audit.disclosed-word", "asker", string(word.Victim), "party", string(word.To))
 	}
-	return w.book.Text(key, "asker", string(word.Victim), "party", string(word.To),
+	return w.book.Text("audit.last-word", "asker", string(word.Victim), "party", string(word.To),
 		"words", w.book.Word("confirmation", word.Says.String()))
 }
 
@@ -139,7 +138,10 @@ func (w translator) describeWord(word judge.Word) (line attackLine) {
 // addTrail tells of one inquiry of the case: who asked whom, what was answered, and the last word.
 func (w translator) addTrail(a *attackText, t *tally.Trail) {
 	line := attackLine{Lead: w.about(t, "asked", "")}
-	if t.Request == hotline.RequestStop {
+	if t.Request == hotline.RequestStop && t.Again {
+		line.Lead = w.book.Text("audit.asked-stop-again", "asker", string(t.Asker), "party", string(t.Asked),
+			"time", human.Second(t.Time))
+	} else if t.Request == hotline.RequestStop {
 		line.Lead = w.about(t, "asked-stop", "")
 	}
 	a.Lines = append(a.Lines, line)
@@ -154,8 +156,10 @@ func (w translator) addTrail(a *attackText, t *tally.Trail) {
 		a.lastLine().Last = word
 	case t.Withdrawn:
 		a.say(w, w.about(t, "withdrew", ""))
-	case t.Course == tally.Unconfirmed && t.Confirms != hotline.TrafficEnded:
-		a.say(w, w.about(t, "no-word", ""))
+	case t.EndOutdated:
+		a.say(w, w.book.Text("audit.former-end", "asker", string(t.Asker), "time", human.Second(t.Confirmed)))
+	case t.Course == tally.Unconfirmed && t.Word.Says != hotline.TrafficEnded:
+		a.say(w, w.about(t, map[bool]string{false: "no-word", true: "no-word-since"}[t.Again], ""))
 	}
 }
 

@@ -35,9 +35,10 @@ var (
 		{key: "audit.lead-either", codes: []tally.FindingCode{tally.BrokenByEither}},
 		{key: "audit.lead-set-back", codes: []tally.FindingCode{tally.ClockSetBack}},
 	}
+	continuesLead = lead{key: "audit.note-continues", codes: []tally.FindingCode{tally.Continues, tally.ContinuesUnasked}}
 	namelessLeads = []lead{
 		{key: "audit.note-fork-left-out", codes: []tally.FindingCode{tally.ForkLeftOut}},
-		{key: "audit.note-continues", codes: []tally.FindingCode{tally.Continues, tally.ContinuesUnasked}},
+		continuesLead,
 		{key: "audit.note-refused", codes: []tally.FindingCode{tally.Refused, tally.Denied, tally.RefusedFurther,
 			tally.RefusalOnTrail}},
 		{key: "audit.note-unanswered", codes: []tally.FindingCode{tally.NoOutcome, tally.OnlyInterim, tally.Pending,
@@ -86,6 +87,11 @@ func (w translator) headline(c *tally.Conduct, inDossier bool) (result, rest str
 		result = w.joinSentences(w.book.Text("audit.lead-unbroken"), w.book.Text("audit.lead-open"))
 	}
 	list := w.sentences(c, namelessLeads)
+	if c.AllClear { // the first sentence is the one that gets quoted
+		continues := w.sentences(c, []lead{continuesLead})
+		result = w.joinSentences(w.joinSentences(continues...), result)
+		list = slices.DeleteFunc(list, func(s string) bool { return slices.Contains(continues, s) })
+	}
 	partial, missing := partialAndMissing(c)
 	gaps := len(partial)+len(missing) > 0 ||
 		slices.ContainsFunc(tally.Gaps, func(code tally.FindingCode) bool { return tally.PartiesWith(c, code) != nil })

@@ -39,7 +39,7 @@ type Attack struct {
 	Course   Course
 	Began    hotline.Time
 	Warnings []judge.Act
-	Trails   []*Trail // the most pressing first
+	Trails   []*Trail // the most pressing ones, in the order in which they were made
 	Words    []judge.Word
 	More     int // inquiries and words that are left out
 
@@ -51,6 +51,7 @@ type Trail struct {
 	*judge.Inquiry
 	Course  Course
 	Further []*Trail
+	Again   bool // its asker had asked the same party to stop before
 	Whole   bool // there is no inquiry but those in Further
 }
 
@@ -162,7 +163,13 @@ func (l *attackLister) add(s *judge.Story) {
 	}
 	a.More = max(0, len(a.Trails)-maxTold) + max(0, len(s.Words)-maxTold)
 	a.Trails, a.Words = a.Trails[:min(len(a.Trails), maxTold)], s.Words[:min(len(s.Words), maxTold)]
+	// A reader takes what is told last for the outcome.
+	place := func(t *Trail) int { return slices.Index(s.Inquiries, t.Inquiry) }
+	slices.SortFunc(a.Trails, func(x, y *Trail) int { return place(x) - place(y) })
 	for _, t := range a.Trails {
+		t.Again = slices.ContainsFunc(s.Inquiries[:place(t)], func(q *judge.Inquiry) bool {
+			return q.Request == hotline.RequestStop && q.Asker == t.Asker && q.Asked == t.Asked
+		})
 		l.follow(t, maxTrail)
 	}
 	key := groupKey{a.Status, a.Course}

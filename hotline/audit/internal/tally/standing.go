@@ -121,7 +121,7 @@ func columnsOfRequest(s *judge.RequestState) []int {
 	switch {
 	case s.Continues:
 		return []int{standingAsked, answer, standingContinues}
-	case s.Confirms == hotline.TrafficEnded:
+	case s.Confirms == hotline.TrafficEnded && !s.EndOutdated:
 		return []int{standingAsked, answer, standingEnded}
 	}
 	return []int{standingAsked, answer}

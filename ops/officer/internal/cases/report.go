@@ -161,7 +161,8 @@ func compareGravity(a, b *view.CaseSummary) int {
 }
 
 // rankCases returns the cases of some statements, the marked ones, and those whose traffic goes on:
-// as in compareGravity, then the marked, then the newest.
+// the latter first, since only the first few are read. Then they are as in compareGravity, then the
+// marked, then the newest.
 func (s *Reporter) rankCases(items []desk.InboxItem, status *desk.StatusView, marked []view.MarkedCase) (ids []hotline.CaseID) {
 	var index Index
 	index.indexStatements(items)
@@ -175,17 +176,21 @@ func (s *Reporter) rankCases(items []desk.InboxItem, status *desk.StatusView, ma
 	}
 	for _, it := range status.Attention.Items {
 		do, d := casefile.Action(it.Cause), &it.Duty
-		if d.Case == nil || do != casefile.LookAgain && do != casefile.AwaitEnd && do != casefile.ConfirmEnd {
+		if d.Case == nil || do != casefile.LookAgain && do != casefile.AwaitEnd && do != casefile.ConfirmEnd && do != casefile.Confirm {
 			continue
 		}
 		i := slices.IndexFunc(list, func(c view.CaseSummary) bool { return c.ID == *d.Case })
 		if i < 0 {
 			i, list = len(list), append(list, view.CaseSummary{ID: *d.Case, Status: d.Status, Precedence: hotline.Routine})
 		}
-		list[i].State, list[i].Continues = view.CaseOpen, []hotline.Party{d.Peer}
+		list[i].State = view.CaseOpen
+		if do != casefile.Confirm {
+			list[i].Continues = []hotline.Party{d.Peer}
+		}
 	}
 	slices.SortStableFunc(list, func(a, b view.CaseSummary) int {
-		return cmp.Or(compareGravity(&a, &b), cmp.Compare(min(1, len(b.Marks)), min(1, len(a.Marks))))
+		return cmp.Or(cmp.Compare(a.Status, b.Status), min(1, len(b.Continues))-min(1, len(a.Continues)),
+			compareGravity(&a, &b), cmp.Compare(min(1, len(b.Marks)), min(1, len(a.Marks))))
 	})
 	for _, c := range list {
 		ids = append(ids, c.ID)
