@@ -134,6 +134,7 @@ func TestRefusalsOfNodesInEveryLanguage(t *testing.T) {
 // faceless lists the files that may refuse in English only, because the console never shows their
 // text.
 var faceless = map[string]string{
+	"config.go": "the settings of the mobile desk are read before the console has a screen",
 	"signer.go": "only programs and the command line give a detection a key",
 	"server.go": "before the console opens", "agent.go": "commands alone use the agent",
 	"session.go": "before the console opens", "settings.go": "before the console opens", "trial.go": "hotline setup tries a line",
@@ -153,7 +154,7 @@ func TestEveryRefusalHasAName(t *testing.T) {
 		"token-pin", "token-gone", "unfit", "too-long", "hidden-character", "no-language", "few-options"} {
 		named[code] = true // package officer sets these names without calling Say
 	}
-	for _, pattern := range []string{"*.go", "../officer/*.go", "../officer/internal/*/*.go"} {
+	for _, pattern := range []string{"*.go", "internal/mobile/*.go", "../officer/*.go", "../officer/internal/*/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatal(pattern, err)

@@ -124,7 +124,7 @@ func (s *State) ourAcknowledgements() []desk.DutyView {
 // newEndedScreen returns the list, and names the colleague who has acknowledged.
 func newEndedScreen(ctx context.Context, state *State, t *view.Task) *screen {
 	if t.Class == hotline.DutyAcknowledge {
-		unnamed := officer.Refuse(hotline.CodeNotOwed, "", "acknowledged already")
+		unnamed := hotline.Refuse(hotline.CodeNotOwed, "acknowledged already")
 		if named := state.Reader().NameWhoHasIt(ctx, t.Subject, t.Case, unnamed); named != unnamed {
 			return &screen{notice: explain(named)}
 		}
