@@ -3,6 +3,7 @@ package browser_test
 import (
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -27,7 +28,7 @@ func (b *bed) warningTasks(t *testing.T) {
 	t.Run("WithoutHit", func(t *testing.T) { b.task(t, effort{actions: 15, screens: 5}, warnWithoutHit) })
 	t.Run("UnknownLog", func(t *testing.T) { b.task(t, effort{actions: 15, screens: 6}, warnFromUnknownLog) })
 	t.Run("Attacked", func(t *testing.T) { b.task(t, effort{actions: 5, screens: 4}, reportAttackOnUs) })
-	t.Run("ControlServer", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 4}, askAboutControlServer) })
+	t.Run("ControlServer", func(t *testing.T) { b.task(t, effort{actions: 6, screens: 5}, askAboutControlServer) })
 	t.Run("Pasted", func(t *testing.T) { b.task(t, effort{actions: 5, screens: 3}, correctPastedCells) })
 	t.Run("Fields", func(t *testing.T) { b.task(t, effort{actions: 9, screens: 3}, assignPastedFields) })
 	t.Run("Laptop", b.warnOnLaptop)
@@ -84,7 +85,7 @@ func reportAttackOnUs(a *attempt) {
 		" fw kernel: DROP IN=eth0 OUT= SRC=100.20.0.9 DST=198.51.100.23 PROTO=TCP SPT=50731 DPT=22 SYN")
 	operator.see(`#who-attacks:has-text("from 100.20.0.9 in the networks of XB on 198.51.100.23 in our networks")`)
 	operator.picture("door")
-	operator.finishRequest("100.20.0.9:50731")
+	operator.finishRequest(a.bed, "100.20.0.9:50731")
 }
 
 // Promise: the call of an infected computer costs one question more, and accuses the server.
@@ -99,20 +100,22 @@ func askAboutControlServer(a *attempt) {
 	operator.activate("#ends-control")
 	operator.see(`#who-attacks:has-text("from 100.20.0.88")`)
 	operator.picture("door-turned")
-	operator.finishRequest("100.20.0.88:443")
+	operator.finishRequest(a.bed, "100.20.0.88:443")
 }
 
 // finishRequest takes the door's proposal, signs the draft, and withdraws it.
-func (u *user) finishRequest(source string) {
+func (u *user) finishRequest(b *bed, source string) {
 	u.activate("#begin-inquiry[data-proposed]")
 	u.see(`[name=request][value=stop]:checked`)
 	u.picture("request")
 	u.activate("#act")
 	u.see(`.reading:has-text("Please stop the traffic") .traffic td:nth-child(2):has-text("` + source + `")`)
 	u.activate(`form[action^="/sheet/"] #act`)
-	u.click("#withdraw summary")
-	u.click("#withdraw button")
-	u.gone("#withdraw")
+	u.see("#withdraw")
+	action, err := u.Attribute("#withdraw form", "action")
+	u.must(err)
+	u.open("/") // the screen of a withdrawn draft cannot renew itself
+	b.hotline("XA-O1", "withdraw", path.Base(action))
 }
 
 // Promise: a log of an unknown format with a likely reading costs one action more than a known one.
