@@ -130,6 +130,9 @@ func (c *Correction) Parts() []*Statement {
 // Stands reports whether the supplement has not been taken back since.
 func (c *Correction) Stands() bool { return c.file.Stands(c.Supplement) }
 
+// Added returns what the correction lists for the first time, as [File.Added] does.
+func (c *Correction) Added() []string { return c.file.Added(c.Supplement) }
+
 // Wrong returns what the retracted reports listed, and no report to the same readers that stands
 // does. known is false if one of their bodies is missing.
 func (c *Correction) Wrong() (values []string, known bool) {

@@ -235,6 +235,7 @@ func TestRequestToStopIsNotDueLater(t *testing.T) {
 		xa.acknowledge(xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=A flood of packets."))
 		for _, path := range []string{"/", "status"} {
 			xa.shows(path, "asks us to stop the traffic", "!Nothing needs you", "!Due later")
+			xa.liaison.shows(path, "We owe", "!We wait for")
 		}
 		alert := xa.warn([]string{"XB"})[0]
 		g, err := xb.session().Composer().Guide(xb.Context(), officer.FormOf(hotline.KindInquiry), alert.ID.String(), nil)
@@ -371,7 +372,8 @@ func TestCorrectedWarningStandsEverywhere(t *testing.T) {
 	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 2, func(xa, xb *watch) {
 		alert := xa.warn([]string{"XB"}, "indicator=192.0.2.90", "indicator=192.0.2.91")[0]
-		xa.send(hotline.KindSupplement, alert, "wrong=192.0.2.91", "text=A typing error.")
+		xa.send(hotline.KindSupplement, alert, "wrong=192.0.2.91", "observation=192.0.2.19 -> *:443", "text=A typing error.")
+		xb.shows(casePathOf(alert), "The rest still holds: 192.0.2.90<", "New in this report: 192.0.2.19", "×2")
 		l, id := xb.liaison, alert.ID.String()
 		l.shows("/", `<del class="mono">192.0.2.91`, `!<del class="mono">192.0.2.90`)
 		for _, path := range []string{"/", "status", "/statement/hotline/" + id, l.do("ack", anyTrips, "/acknowledge/hotline/"+id).next,

@@ -41,6 +41,12 @@ type debt struct {
 // groupDutiesByKind groups the duties of our side or the other side that the same kind of
 // statement fulfils. The earliest deadline comes first.
 func (r *request) groupDutiesByKind(c *view.CaseSummary, owedBy view.Side) (list []debt) {
+	isPart := map[hotline.ID]bool{} // a correction counts once
+	for _, correction := range c.File.Corrections() {
+		for _, x := range correction.Parts()[1:] {
+			isPart[x.ID] = true
+		}
+	}
 	for _, d := range c.Owed {
 		if view.WhoOwes(d.Class) != owedBy {
 			continue
@@ -51,7 +57,10 @@ func (r *request) groupDutiesByKind(c *view.CaseSummary, owedBy view.Side) (list
 			n, list = len(list), append(list, debt{What: what, Deadline: d.Deadline})
 		}
 		x := &list[n]
-		x.Deadline, x.Count = min(x.Deadline, d.Deadline), x.Count+1
+		x.Deadline = min(x.Deadline, d.Deadline)
+		if !isPart[d.Subject] {
+			x.Count++
+		}
 		if d.Peer != "" && len(c.Parties) != 1 && !slices.Contains(x.parties, d.Peer) {
 			x.parties = append(x.parties, d.Peer)
 			x.Who = r.formatter().PartyNames(x.parties)

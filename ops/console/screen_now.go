@@ -19,6 +19,7 @@ type nowPage struct {
 	Attacks      []attackRow
 	UnreadCases  int                // in which more attacks may go on
 	Reading      bool               // the attacks are not known yet
+	Colleagues   []task             // what we owe, and this officer cannot do
 	Later        []task             // tasks that are not due soon
 	More         uint64             // duties that the groups did not list
 	Unread       []*officer.Failure // why something is missing
@@ -77,6 +78,9 @@ func nowView(r *request) (*response, error) {
 		}
 	}
 	slices.SortStableFunc(n.Waits, byUrgency)
+	isOurs := func(t task) bool { return t.Class != 0 && view.WhoOwes(t.Class) == view.Ours }
+	n.Colleagues = slices.DeleteFunc(slices.Clone(n.Waits), func(t task) bool { return !isOurs(t) })
+	n.Waits = slices.DeleteFunc(n.Waits, isOurs)
 	n.Tasks = append(rows, n.Tasks...)
 	return &response{Name: "now", Title: r.translate("nav-now"), Data: n}, nil
 }

@@ -50,7 +50,14 @@ document.addEventListener('input', ({ target }) => {
 
 document.addEventListener('forget', () => texts.clear());
 
+function dropSubmitted() {
+  for (const box of posting ? submitted : []) if (texts.delete(box)) store(box);
+  submitted = [];
+}
+
 document.addEventListener('submit', ({ target }) => {
+  // The answer to a message that is still on its way will not be shown, but the message is sent.
+  if (!target.querySelector('[data-unsent]') && posting && !view.dataset.path.startsWith('/sheet/')) dropSubmitted();
   const areas = [...target.querySelectorAll('[data-unsent]')];
   if (areas.length) submitted = areas.map(boxOf);
   posting = areas.length > 0 || target.matches('.signing');
@@ -58,10 +65,7 @@ document.addEventListener('submit', ({ target }) => {
 
 document.addEventListener('view', ({ detail }) => {
   if (!detail.moved) return;
-  if (!view.dataset.path.startsWith('/sheet/')) { // From a review, the officer may still go back.
-    for (const box of posting ? submitted : []) if (texts.delete(box)) store(box);
-    submitted = [];
-  }
+  if (!view.dataset.path.startsWith('/sheet/')) dropSubmitted(); // From a review, the officer may still go back.
   posting = false;
   restore();
 });

@@ -1,6 +1,7 @@
 package prose
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -26,7 +27,10 @@ func Correction(b *codebook.Book, c *casefile.Correction) (lines []string) {
 	wrong, _ := c.Wrong()
 	say("attention.corrected-wrong", "attention.corrected-words", wrong)
 	if c.Stands() {
-		say("attention.corrected-holds", "attention.corrected-stands", casefile.Listed(c.Supplement.Body))
+		added := c.Added()
+		rest := slices.DeleteFunc(casefile.Listed(c.Supplement.Body), func(v string) bool { return slices.Contains(added, v) })
+		say("attention.corrected-holds", "attention.corrected-stands", rest)
+		lines = append(lines, Added(b, added)...)
 	}
 	return lines
 }

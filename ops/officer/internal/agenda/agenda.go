@@ -156,7 +156,7 @@ func (s *Reader) foldCorrections(ctx context.Context, a *view.Agenda, waiting ma
 			a.Waits = history.FoldAwaited(a.Waits, c)
 		}
 		for i := range a.Alarms {
-			if x := f.Find(a.Alarms[i].Subject); x != nil && a.Alarms[i].Class == hotline.DutyAcknowledge {
+			if x := f.Find(a.Alarms[i].Subject); x != nil && a.Alarms[i].Class == hotline.DutyAcknowledge && a.Alarms[i].Correction == nil {
 				a.Alarms[i].Added = f.Added(x)
 			}
 		}
