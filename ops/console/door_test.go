@@ -331,6 +331,24 @@ func TestDoorAsksWhatItCannotKnow(t *testing.T) {
 	b.Colleague("L1").Browser.Get("/report").Has("XA-O1").Lacks(`name="begin"`)
 }
 
+// Promise: a line that only says that our computer called out is not taken for an attack by us.
+func TestDoorAsksAboutACallOut(t *testing.T) {
+	t.Parallel()
+	b := newDoorBed(t, true)
+	ends := strings.NewReplacer("OURS", hosts["XA"], "THEIRS", hosts["XB"])
+	for _, line := range []string{
+		"2026-01-01T00:00:00Z fw1 kernel: ACCEPT IN=eth1 OUT=eth0 SRC=OURS DST=THEIRS PROTO=TCP SPT=50112 DPT=443",
+		"1767225600.123 210 OURS TCP_MISS/200 512 POST http://THEIRS/gate.php - HIER_DIRECT/THEIRS text/html",
+		"2026-01-01T00:00:00Z %ASA-6-302013: Built outbound TCP connection 7 for outside:THEIRS/443 (THEIRS/443) " +
+			"to inside:OURS/50112 (OURS/50112)",
+	} {
+		door := b.Browser.submit(b.Browser.Get("/report"), "observation", ends.Replace(line)).Lacks("data-proposed")
+		b.Browser.press(door, "ends-control").Has(`value="inquiry" data-proposed`)
+		door = b.Browser.press(b.Browser.submit(door, "observation", ends.Replace(line)), "ends-caller")
+		b.Browser.press(door.Has(`value="alert" data-proposed`), "begin-alert").Lacks(`id="q-ends"`)
+	}
+}
+
 // Promise: a reply is one choice for each request. None is filled in, each shows only its own
 // fields, and the reply is as urgent as the request.
 func TestReplyIsAChoice(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -167,6 +168,18 @@ func (s *Composer) fillOnwardInquiry(m *Message, q *hotline.Inquiry, in *form.In
 	}
 	history.ReadUndated(&m.undated, asked)
 	return s.setTraffic(m, all, m.To, nil)
+}
+
+// withTrail adds the rows that were withheld from t for their targets, without those. Their sources
+// are where the trail leads, unless another party than the readers lists them.
+func withTrail(t hotline.Traffic, r *plan.Audience, readers []hotline.Party) hotline.Traffic {
+	held := t.WithoutTargets().Rows
+	for _, row := range r.Traffic.WithoutTargets().Rows {
+		if !slices.Contains(held, row) && len(seq.Without(r.Owners.Of(history.Addr(row.Source)), readers...)) == 0 {
+			t.Rows, held = append(t.Rows, row), append(held, row)
+		}
+	}
+	return t
 }
 
 // TruncatedAddressListNote returns a sentence if a hit lists only some of its source addresses,

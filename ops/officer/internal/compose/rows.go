@@ -69,6 +69,9 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 	r.Meant = meant && soleVictim
 	t := r.TrafficFor(readers...)
 	m.addWithheldTargetsRemarks(r, t)
+	if s.From.Onward != nil {
+		t = withTrail(t, r, readers)
+	}
 	if len(readers) > 1 && t.HasTargets() {
 		if m.Kind == hotline.KindAlert || perVictim && s.Convention().Suite >= hotline.Suite2 {
 			if err := s.splitByVictim(m, in, r, readers); err != nil {

@@ -38,6 +38,10 @@ var (
 	callWords = lazy.Regexp(`(?i)command.(and|&).control|c&c|\bcnc\b|(^|[^\w:.-])c2($|[\s_"',)\]/]|-[a-z]{3})|` +
 		`beacon|calls? home|trojan|malware|botnet|implant|exploit.kit|sinkhol`)
 	sinkholeWords = lazy.Regexp(`(?i)sinkhol`)
+	// passWords matches a connection that a firewall let through or a proxy handled, and attackWords
+	// a line that also says what was wrong with it.
+	passWords   = lazy.Regexp(`(?i)\b(accept|allow|permitt?|pass)(ed)?\b|built outbound|\btcp_[a-z_]+/\d{3}`)
+	attackWords = lazy.Regexp(`(?i)signature|classification|attack|scan|flood|exploit|inject|brute`)
 )
 
 // Doubt is the question which end of some rows is the attacker's.
@@ -88,9 +92,9 @@ func (s Said) Doubt(rows []hotline.TrafficRow, texts []string, h *hotline.Hit) *
 // evidence is what says that the target of a row may be no victim.
 type evidence struct {
 	Said
-	calls, sinkholes mentions
-	indicators       map[string]bool // the addresses that the officer names as indicators
-	lines            map[string]bool // of the texts
+	calls, sinkholes, passed mentions
+	indicators               map[string]bool // the addresses that the officer names as indicators
+	lines                    map[string]bool // of the texts
 }
 
 func (s Said) evidenceIn(texts []string, h *hotline.Hit) *evidence {
@@ -100,6 +104,9 @@ func (s Said) evidenceIn(texts []string, h *hotline.Hit) *evidence {
 			e.lines[strings.Join(strings.Fields(line), " ")] = true
 			e.calls.read(callWords(), line)
 			e.sinkholes.read(sinkholeWords(), line)
+			if len(s.Ours) > 0 && !attackWords().MatchString(line) {
+				e.passed.read(passWords(), line)
+			}
 		}
 	}
 	if h != nil {
@@ -129,7 +136,8 @@ func (e *evidence) contradicts(row hotline.TrafficRow) bool {
 	case row.Source == "" && len(e.Bystanders) > 0:
 		return false // the answer "neither" has left this victim
 	}
-	return slices.Contains(calledTypes, e.Incident) || e.calls.about(row)
+	return slices.Contains(calledTypes, e.Incident) || e.calls.about(row) ||
+		e.passed.about(row) && slices.Contains(e.Ours, row.Source)
 }
 
 // mentions holds the addresses in the lines that have certain words.

@@ -28,6 +28,9 @@ type Said struct {
 
 	Incident   string
 	Indicators []string
+	// Ours holds our own addresses while the officer has not yet chosen an act. That a firewall or
+	// a proxy saw one of them call out is then no proof that it attacks.
+	Ours []string
 }
 
 // Named returns the addresses about which the officer has decided.

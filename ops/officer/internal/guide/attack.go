@@ -69,6 +69,9 @@ func (s *Asker) Attack(k hotline.Kind, answers form.Answers) *Attack {
 	}
 	a := AttackIn(&s.Profile, s.From.Owners, rows, h)
 	said, _ := form.ParseEnds(answers) // the form refuses a bad address
+	if k == 0 && a.ByUs {
+		said.Ours = a.Sources.Addresses
+	}
 	a.Doubt, a.Named = said.Doubt(rows, answers[schema.Observation], h), said.Named()
 	a.ReadAs, a.ListsUnread = as, s.From.OwnersErr != nil
 	a.label = hotline.StrictestTLP(read.Label, policy.HitLabel(h))
