@@ -34,7 +34,8 @@ func TestAlarmToReceipt(t *testing.T) {
 	if receipt.Status != 200 || receipt.Path != "/case/hotline/"+alert.InCase().Key() || len(b.Group.Signed()) != 1 {
 		t.Errorf("%d at %s, %d statements sent", receipt.Status, receipt.Path, len(b.Group.Signed()))
 	}
-	b.Until("/board", "XA-L1 acknowledged a statement from XB").Has("Nothing needs you", `data-ring=""`)
+	b.Until("/board", "XA-L1 acknowledged a statement from XB", "Attacks that go on").Has(`data-ring=""`).
+		Lacks("Nothing needs you", "</b> · Receipt")
 	b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Has("XA-L1 has it already")
 }
 

@@ -17,7 +17,7 @@ import (
 // pickPhrase has XA, if it is the victim, choose in its reply box that the traffic continues.
 func (c *playedCase) pickPhrase() {
 	inquiries := c.standing(hotline.KindInquiry)
-	if c.victim != c.XA || len(inquiries) == 0 || !c.chance(50) {
+	if c.victim != c.XA || len(inquiries) == 0 || !c.chance(80) {
 		return
 	}
 	c.tick()

@@ -37,9 +37,14 @@ func nextMove(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party, view.
 	if confirming != nil {
 		return history.SortedParties(confirming), view.CaseAction{Do: "confirm"}
 	}
+	// Nobody has to move for an acknowledgement that is on its way.
+	owed := slices.DeleteFunc(slices.Clone(c.Owed), func(d desk.DutyView) bool {
+		x := c.File.Find(d.Subject)
+		return d.Class == hotline.DutyDeliver && x != nil && x.Kind == hotline.KindAcknowledgement
+	})
 	notOursToRead := func(d desk.DutyView) bool { return d.Class != hotline.DutyAcknowledge }
 	for _, later := range []func(desk.DutyView) bool{notOursToRead, isReportDuty} {
-		if parties, move := owing(slices.DeleteFunc(slices.Clone(c.Owed), later), self); parties != nil {
+		if parties, move := owing(slices.DeleteFunc(slices.Clone(owed), later), self); parties != nil {
 			return parties, move
 		}
 	}
@@ -51,7 +56,7 @@ func nextMove(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party, view.
 		d := &desk.DutyView{Class: steps[0].Duty, Peer: steps[0].Party}
 		return []hotline.Party{d.Peer}, view.CaseAction{Do: "duty", Duty: d}
 	}
-	return owing(c.Owed, self)
+	return owing(owed, self)
 }
 
 // owing returns the duty that is due first, and all who owe one of its class.
