@@ -45,6 +45,8 @@ type Result struct {
 	// Unassigned asks about the first record that gave no row because its fields have no certain
 	// roles. Nothing may be signed while it is set.
 	Unassigned *Question
+	// Assigned shows a record that a person's mapping has read, so that they can change it.
+	Assigned *Question
 
 	texts []judged // for the box and the memory
 }
@@ -135,6 +137,9 @@ func (r *Result) add(t judged) {
 	r.Corrected = r.Corrected || t.doc.Corrected
 	r.Unzoned = r.Unzoned || t.verdict.Unzoned
 	r.Unassigned = cmp.Or(r.Unassigned, t.verdict.Unassigned)
+	if t.doc.Assigned != nil {
+		r.Assigned = t.doc.Ask(t.doc.Assigned, t.context.Territory())
+	}
 }
 
 // Unread returns the first problem of each cause for which rows lack a value.

@@ -22,7 +22,8 @@ type Document struct {
 	Omitted     uint64   // rows that a copied statement only counts
 	Undated     []string // that statement's notes on rows without a time
 
-	Matched map[string]bool // for each field in a script's mapping, whether a record has it
+	Assigned *Record         // the newest record that a person's mapping has read
+	Matched  map[string]bool // for each field in a script's mapping, whether a record has it
 
 	Lines  []string
 	Asides map[int]bool // the numbers of the lines that can hold no record, such as a mail's head

@@ -100,6 +100,7 @@ func (d *reader) readMapped(v *split.Record, line int) (done bool, wrong *values
 	}
 	d.readSensorFormat(new(Record), v) // for its status
 	m.apply(v, "")
+	d.Assigned = r
 	for _, x := range v.Fields {
 		if x.Kind.IsAddress() && !x.Whole || x.Kind == field.First && m.keys[field.First] != nil && !values.IsTime(x.Value) {
 			return true, values.NewProblem(values.Unreadable, x.Name+"="+x.Value)
