@@ -68,9 +68,8 @@ func typeManual(ts *testscript.TestScript, neg bool, args []string) {
 // typedAll OTHER... fails unless each command of the manual was typed, or is one of the others.
 func typedAll(ts *testscript.TestScript, _ bool, args []string) {
 	done := append(strings.Split(ts.Getenv("TYPED"), "\n"), args...)
-	for _, line := range manualCommands(ts) {
-		if !slices.Contains(done, line) {
-			ts.Fatalf("the manual says hotline %s: type it in testdata/desk/manual.txt", line)
-		}
+	missing := slices.DeleteFunc(manualCommands(ts), func(line string) bool { return slices.Contains(done, line) })
+	if len(missing) > 0 {
+		ts.Fatalf("the manual has the commands %q: type them in testdata/desk/manual.txt", missing)
 	}
 }

@@ -105,7 +105,7 @@ func (s *session) planWarning(ctx context.Context, subjectID string,
 		f := *officer.Explain(err) // Add the explanation of why no addressee could be proposed.
 		f.Text = strings.TrimSuffix(strings.Join(append([]string{f.Text}, claims...), "; "), ".")
 		if w.Attack != nil && w.Attack.OnUs {
-			f.Next = "if we are attacked, hotline inquire --to PARTY --request stop asks the state that it comes from"
+			f.Next = "if we are attacked, hotline inquire --to PARTY asks the state that it comes from; add --request stop"
 		}
 		return nil, &f
 	case err != nil:

@@ -270,8 +270,8 @@ var remarkCodes = map[string]Code{
 // endsHints holds, for each remark that doubts a row, the options that settle it.
 var endsHints = map[string]string{
 	"ends-doubt": "--attacker ADDRESS turns the rows to that address, as does the pasted line “#! direction ATTACKER -> VICTIM”; " +
-		"--victim ADDRESS keeps them; --bystander ADDRESS takes out a proxy",
-	"ends-harmless": "--bystander ADDRESS takes it out of the rows; --victim ADDRESS keeps them",
+		"--victim ADDRESS keeps them; --bystander ADDRESS takes out a proxy; see hotline warn --help",
+	"ends-harmless": "--bystander ADDRESS takes it out of the rows; --victim ADDRESS keeps them; see hotline warn --help",
 }
 
 // addRemarks tells the author what became of their input. A draft has lost that.

@@ -261,7 +261,7 @@ func checkSubjectStands(c *history.Case, m *compose.Message) error {
 		return nil
 	}
 	if m.Kind == hotline.KindRetract && c.File.Retraction(c.Self, *m.Re) != nil {
-		return failure.Say(hotline.CodeDuplicate, "nothing more is to be done", "retracted-already", "id", m.Re.Short())
+		return failure.Say(hotline.CodeDuplicate, "nothing more is to be done: hotline inbox lists the retraction", "retracted-already", "id", m.Re.Short())
 	}
 	unwarned := m.To
 	for _, alert := range c.Alerts() {
