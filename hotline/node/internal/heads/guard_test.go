@@ -16,14 +16,14 @@ import (
 // command that ends the wait.
 func TestRestoredNodeNamesPartiesThatCannotAnswer(t *testing.T) {
 	silent := []hotline.Party{"XB", "XD"}
-	if err := waitingForPeersError(silent, silent[1:], nil); !strings.Contains(err.Error(), "[XD] have no nodes") ||
+	if err := waitingForPeersError(silent, silent[1:], nil, nil); !strings.Contains(err.Error(), "[XD] have no nodes") ||
 		!strings.Contains(err.Error(), "--confirm-without-peers") {
 		t.Error(err)
 	}
-	if err := waitingForPeersError(silent, nil, silent[:1]); !strings.Contains(err.Error(), "[XB] answer without") {
+	if err := waitingForPeersError(silent, nil, silent[:1], nil); !strings.Contains(err.Error(), "[XB] answer without") {
 		t.Error(err)
 	}
-	if err := waitingForPeersError(silent, nil, nil); strings.Contains(err.Error(), "--confirm-without-peers") {
+	if err := waitingForPeersError(silent, nil, nil, nil); strings.Contains(err.Error(), "--confirm-without-peers") {
 		t.Errorf("parties with nodes are to be waited for: %v", err)
 	}
 }
@@ -48,7 +48,7 @@ func TestFetchingHistoryIsNoLossOfEntries(t *testing.T) {
 	}
 	for size, want := range map[uint64]hotline.Code{1: hotline.CodeBusy, 2: hotline.CodeBehind} {
 		g := &Guard{Store: s, Current: func() bool { return true },
-			newest: map[hotline.Party]*provenHead{"XB": {Head: recovery.Head{Generation: 1, Size: size}}}}
+			newest: map[hotline.Party][]*provenHead{"XB": {{Head: recovery.Head{Generation: 1, Size: size}}}}}
 		if err := g.MaySign(); hotline.CodeOf(err) != want {
 			t.Errorf("with a peer's head of %d entries: %v, want %s", size, err, want)
 		}
