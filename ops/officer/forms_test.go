@@ -17,6 +17,7 @@ import (
 func sampleOf(f *Form, x Field) string {
 	samples := map[string]string{"to": "XB", "notify": "XB", "concerned": "XC", "answer": "yes",
 		"observation": "203.0.113.60", "target": "203.0.113.60",
+		"attacker": "198.51.100.1", "victim": "203.0.113.60", "bystander": "192.0.2.53",
 		"adviser": "XE", "withhold": "text",
 		"status": "TEST", "precedence": "FLASH", "tlp": "TLP:RED", "seat": "technical",
 		"request": "stop", "pass-on": "yes", "replace-observations": "no", "tell": "no", "traffic": "ended",

@@ -96,7 +96,7 @@ func planted(t *testing.T, sound *evidence) {
 		}},
 		{"a clock that a new leader let lie", "prompt", "no leader was missing", func(t *testing.T, e *evidence) {
 			_, x, d := e.pick(t, acknowledging)
-			e.outages["XB"] = []world.Outage{{d.Due - 10*promptly, d.Due + 10*promptly}}
+			e.outages["XB"] = []world.Outage{{From: d.Due - 10*promptly, To: d.Due + 10*promptly}}
 			x.Entry.Time = d.Due + 10*promptly + soon + 1
 		}},
 		{"a page after the thing was done", "pages", "which was done", func(t *testing.T, e *evidence) {

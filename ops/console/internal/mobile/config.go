@@ -35,7 +35,7 @@ func readConfig(s *officer.Session) (*config, error) {
 		return nil, nil
 	}
 	c, err := parseConfig(s.Settings)
-	if err == nil && s.Offline() {
+	if err == nil && s.Profile().Offline() {
 		err = errors.New("a party without nodes receives nothing while its officers are away: remove the table")
 	}
 	if err != nil {
