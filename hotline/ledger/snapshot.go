@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -129,10 +130,33 @@ func RestoreState(b []byte) (*State, error) {
 	if len(im.Sealed) > 0 {
 		return nil, fmt.Errorf("snapshot: %w", errSealed)
 	}
-	if err := im.Tree.Validate(); err != nil {
-		return nil, fmt.Errorf("snapshot: tree: %w", err)
+	if err := im.check(); err != nil {
+		return nil, fmt.Errorf("snapshot: %w", err)
 	}
 	return im.toState()
+}
+
+// check looks for the damage that decodes, but that toState could not survive.
+func (im *snapshot) check() error {
+	if err := im.Tree.Validate(); err != nil {
+		return fmt.Errorf("tree: %w", err)
+	}
+	duties, gap := slices.Clone(im.House.Duties), slices.Contains(im.Pagings, nil)
+	for _, p := range im.Pairs {
+		duties, gap = append(duties, p.Duties...), gap || slices.Contains(p.Out, nil)
+	}
+	for _, c := range im.Cases {
+		duties = append(duties, c.Duties...)
+	}
+	switch {
+	case gap || slices.Contains(duties, nil) || slices.Contains(im.Asks, nil):
+		return errors.New("a list has a gap")
+	case slices.ContainsFunc(duties, func(d *Duty) bool { return d.Next < 0 || d.Next > len(d.Clocks) }):
+		return errors.New("a duty waits for a timer that it does not have")
+	case slices.ContainsFunc(im.Asks, func(a *Ask) bool { return a.isRejectOrLineReply() && len(a.To) == 0 }):
+		return errors.New("an answer has no addressee")
+	}
+	return nil
 }
 
 func decodeSnapshot(b []byte) (*snapshot, error) {

@@ -45,3 +45,47 @@ func TestSnapshotOfAnotherVersionIsRefused(t *testing.T) {
 		t.Error("a snapshot with a field that nobody knows is read")
 	}
 }
+
+// Promise: a snapshot in which any one value is gone or out of range is read or refused, and never
+// causes a panic.
+func TestSnapshotWithAWrongValueCausesNoPanic(t *testing.T) {
+	snap, _ := prepared(t)
+	var image any
+	if err := cbor.Unmarshal(snap, &image); err != nil {
+		t.Fatal(err)
+	}
+	// The documents have their own checks, and would take most of the time.
+	delete(image.(map[any]any), "Conventions")
+	delete(image.(map[any]any), "Directories")
+	refused := 0
+	var damage func(value any, set func(any))
+	damage = func(value any, set func(any)) {
+		for _, wrong := range []any{nil, -1, 99, []any{nil}} {
+			set(wrong)
+			b, err := cbor.Marshal(image)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if s, err := ledger.RestoreState(b); err != nil {
+				refused++
+			} else {
+				snapshot(t, s)
+			}
+		}
+		set(value)
+		switch v := value.(type) {
+		case []any:
+			for i := range v {
+				damage(v[i], func(x any) { v[i] = x })
+			}
+		case map[any]any:
+			for k := range v {
+				damage(v[k], func(x any) { v[k] = x })
+			}
+		}
+	}
+	damage(image, func(x any) { image = x })
+	if refused == 0 {
+		t.Error("no damage was refused")
+	}
+}
