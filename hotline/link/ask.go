@@ -73,7 +73,7 @@ func (t *peerNode) ask(ctx context.Context, q *Question) (*Answer, error) {
 	l.mu.Unlock()
 	if len(conns) == 0 {
 		// Nothing is encoded yet: a relay may try hundreds of parties with a large envelope.
-		return t.askByDetour(ctx, q)
+		return t.askByDetour(ctx, q, false)
 	}
 	frame, err := EncodeQuestion(q)
 	if err != nil {
@@ -95,7 +95,7 @@ func (t *peerNode) ask(ctx context.Context, q *Question) (*Answer, error) {
 			ask: func(ctx context.Context) (*Answer, error) { return c.ask(ctx, q, frame) }})
 	}
 	ways = append(ways, way{ask: func(ctx context.Context) (*Answer, error) {
-		a, err := t.askByDetour(ctx, q)
+		a, err := t.askByDetour(ctx, q, true)
 		if errors.Is(err, ErrDown) { // which would tell the caller that no time was spent on the node
 			return nil, errors.New("no detour is open")
 		}
@@ -139,10 +139,10 @@ func patienceWith(conn *quic.Conn) func() time.Duration {
 
 // askByDetour asks the node through the other nodes of our group. It returns ErrDown if there is
 // none to try.
-func (t *peerNode) askByDetour(ctx context.Context, q *Question) (*Answer, error) {
+func (t *peerNode) askByDetour(ctx context.Context, q *Question, doubtfulToo bool) (*Answer, error) {
 	var ways []way
 	if isAwaited(q) {
-		for _, through := range t.peer.line.detours(ctx, t.peer.party) {
+		for _, through := range t.peer.line.detours(ctx, t.peer.party, doubtfulToo) {
 			ways = append(ways, way{patience: func() time.Duration { return nextDetour },
 				ask: func(ctx context.Context) (*Answer, error) { return through(ctx, t.node.Name, q) }})
 		}
@@ -157,9 +157,13 @@ func (t *peerNode) askByDetour(ctx context.Context, q *Question) (*Answer, error
 }
 
 // detours returns the detours to a peer. l.mu is not held.
-func (l *Line) detours(ctx context.Context, to hotline.Party) []detour {
+func (l *Line) detours(ctx context.Context, to hotline.Party, doubtfulToo bool) []detour {
 	if l.cfg.Detours == nil {
 		return nil
 	}
-	return l.cfg.Detours(ctx, to)
+	list, doubtful := l.cfg.Detours(ctx, to)
+	if doubtfulToo {
+		list = append(list, doubtful...)
+	}
+	return list
 }

@@ -51,13 +51,18 @@ func TestDetoursFollowSilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b, net := virtualPair(t)
 		var asked, carried atomic.Int32
-		a.line.cfg.Detours = func(context.Context, hotline.Party) []detour {
-			return []detour{
+		var reported atomic.Bool // whether the second way is known to be open
+		a.line.cfg.Detours = func(context.Context, hotline.Party) (open, doubtful []detour) {
+			ways := []detour{
 				func(context.Context, string, *Question) (*Answer, error) { return nil, errors.New("an older node") },
 				func(context.Context, string, *Question) (*Answer, error) {
 					carried.Add(1)
 					return &Answer{Receipt: []byte("carried")}, nil
 				}}
+			if !reported.Load() {
+				return ways[:1], ways[1:]
+			}
+			return ways, nil
 		}
 		b.onDeliver(func(context.Context, hotline.Party, *Delivery) *Answer {
 			asked.Add(1)
@@ -67,6 +72,7 @@ func TestDetoursFollowSilence(t *testing.T) {
 		mustReceipt(t, a, "XB", "to a slow node", "receipt")
 		net.cut.Store(true)
 		mustReceipt(t, a, "XB", "while the connections are open", "carried")
+		reported.Store(true)
 		time.Sleep(2 * hotline.LinkIdle)
 		mustReceipt(t, a, "XB", "when they have ended", "carried")
 		hello := a.Greeting(t.Context(), "XB")

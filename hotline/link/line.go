@@ -97,9 +97,10 @@ type Config struct {
 	// Taking, if set, reports whether this node can accept a statement now. While it cannot, peers
 	// see it as silent. Taking must not block.
 	Taking func() bool
-	// Detours, if set, returns the other ways to a peer, the most promising first. Hellos and
-	// pieces of files take none. Detours must not block.
-	Detours func(ctx context.Context, to hotline.Party) []detour
+	// Detours, if set, returns the other ways to a peer, the most promising first. Those that were
+	// lately down are doubtful: only a question that waits anyway tries them. Hellos and pieces of
+	// files take no detour. Detours must not block.
+	Detours func(ctx context.Context, to hotline.Party) (open, doubtful []detour)
 	// Changed, if set, is called when a path opens or closes, for Outbox.PathOpened and PathFailed.
 	// It must not block.
 	Changed func(to hotline.Party, path int, up bool)
@@ -263,7 +264,7 @@ func (l *Line) Down(to hotline.Party) bool {
 	p := l.peers[to]
 	down := p != nil && !slices.ContainsFunc(p.paths, func(t *peerNode) bool { return t.up || t.lastErr == nil })
 	l.mu.Unlock()
-	return down && len(l.detours(l.ctx, to)) == 0
+	return down && len(l.detours(l.ctx, to, false)) == 0
 }
 
 // pathByIndex returns the i-th path to a peer.

@@ -73,7 +73,7 @@ func (n *Node) wirePeers() {
 		refused: m.refused, group: n.group,
 		documentRate: peerLimiter{pace: hotline.DocumentRate, burst: hotline.DocumentBurst}}
 	p.carrier = deputy.Carrier{Group: n.group, Line: p.line, Roster: n.roster, Log: n.log, MaySign: n.heads.MaySign,
-		CannotCarry: n.local.poller.CannotCarry}
+		CanCarry: n.local.poller.CanCarry}
 	relayNow := make(chan struct{}, 1)
 	p.deliverer = deliverer{store: n.store, prover: &p.prover, line: p.line, lines: p.lines, log: n.log, now: n.now,
 		docs: n.docs, roster: n.roster, group: n.group, testPaths: p.endpoint.RequestPathTest, relayNow: relayNow,

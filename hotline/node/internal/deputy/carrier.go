@@ -36,8 +36,9 @@ type Carrier struct {
 	Roster  *roster.Tracker
 	Log     *slog.Logger
 	MaySign func() error
-	// CannotCarry reports whether a voter is known to be of no use for a peer.
-	CannotCarry func(voter string, to hotline.Party) bool
+	// CanCarry reports whether a voter carries questions, and whether it had a line to a peer. That
+	// may be some seconds old.
+	CanCarry func(voter string, to hotline.Party) (carries, hasLine bool)
 
 	mu        sync.Mutex
 	slots     map[lane]chan struct{}
@@ -58,20 +59,20 @@ type giveUpKey struct{}
 
 // Detours implements link.Config.Detours. Only a leader has any. A question that is being carried
 // ends where it would take another detour, so that a peer's dead node holds no slot for long.
-func (c *Carrier) Detours(ctx context.Context, to hotline.Party) (list []detour) {
+func (c *Carrier) Detours(ctx context.Context, to hotline.Party) (open, doubtful []detour) {
 	if giveUp, carried := ctx.Value(giveUpKey{}).(context.CancelFunc); carried {
 		giveUp()
-		return nil
+		return nil, nil
 	}
 	if !c.Group.Leading.Load() {
-		return nil
+		return nil, nil
 	}
-	voters := slices.DeleteFunc(c.Group.OtherVoters(), func(voter string) bool { return c.CannotCarry(voter, to) })
+	voters := c.Group.OtherVoters()
 	c.mu.Lock()
 	first := max(0, slices.Index(voters, c.carriedBy[to]))
 	c.mu.Unlock()
 	for _, voter := range slices.Concat(voters[first:], voters[:first]) {
-		list = append(list, func(ctx context.Context, node string, q *link.Question) (*link.Answer, error) {
+		through := func(ctx context.Context, node string, q *link.Question) (*link.Answer, error) {
 			a, err := c.askThrough(ctx, voter, to, node, q)
 			if err != nil {
 				// It is not wrapped: a voter's refusal must not pass for one of the peer or the line.
@@ -79,9 +80,15 @@ func (c *Carrier) Detours(ctx context.Context, to hotline.Party) (list []detour)
 			}
 			c.recordCarried(voter, to)
 			return a, nil
-		})
+		}
+		switch carries, hasLine := c.CanCarry(voter, to); {
+		case carries && hasLine:
+			open = append(open, through)
+		case carries:
+			doubtful = append(doubtful, through)
+		}
 	}
-	return list
+	return open, doubtful
 }
 
 func (c *Carrier) askThrough(ctx context.Context, voter string, to hotline.Party, node string,

@@ -150,16 +150,17 @@ func (p *Poller) recordPoll(round map[string]*ready.Node, now time.Time) (newlyS
 	return newlySilent
 }
 
-// CannotCarry reports whether another node is known to be unable to carry a question to a peer. A
-// silent line may work: it only says that statements wait, which may be the leader's fault.
-func (p *Poller) CannotCarry(node string, to hotline.Party) bool {
+// CanCarry reports whether another node may carry questions, and may have a line to a peer, by its
+// newest report. A silent line may work: it only says that statements wait, which may be the
+// leader's fault.
+func (p *Poller) CanCarry(node string, to hotline.Party) (carries, hasLine bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	x := p.nodes[node]
 	if x == nil || !x.answered && x.Silent == 0 {
-		return false
+		return true, true
 	}
-	return !x.Carries || slices.Contains(x.Lines, ready.Line{Party: to, State: string(desk.LinkDown)})
+	return x.Carries, !slices.Contains(x.Lines, ready.Line{Party: to, State: string(desk.LinkDown)})
 }
 
 // HasLine reports whether another node that delivers for the group has lately had a working line
