@@ -2,6 +2,7 @@ package officer
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -175,6 +176,19 @@ func (s *Session) addDocumentOfGroup(raw []byte) error {
 		}
 	}
 	return err
+}
+
+// findNodes has the client try the nodes of the directories that are in the folder of documents by
+// now. It may run beside Update, so it does not touch the session's documents.
+func (s *Session) findNodes() {
+	if s.openedWith == 0 {
+		return
+	}
+	documents, err := ceremony.OpenDocuments(s.Settings.Documents, s.Settings.Pin)
+	found := &Session{Settings: s.Settings, Documents: documents}
+	if err == nil && found.Directory() != nil { // else the outage is what the officer must hear of
+		s.Client.Use(found.nodesSince(cmp.Or(found.readAccepted().Directory, s.openedWith)))
+	}
 }
 
 // nodesSince returns the nodes of our newest directory, then those of the earlier ones back to the

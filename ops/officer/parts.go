@@ -54,7 +54,7 @@ type requests interface {
 func (s *Session) Connection() *Connection { return &Connection{s.connection()} }
 
 func (s *Session) connection() *group.Connection {
-	return &group.Connection{Client: s.Client, Warn: s.reportNonFatalError}
+	return &group.Connection{Client: s.Client, Warn: s.reportNonFatalError, FindNodes: s.findNodes}
 }
 
 func (s *Session) log() *query.Log {

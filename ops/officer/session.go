@@ -37,6 +37,8 @@ type Session struct {
 	// Record returns the duties that a party owed us in a period, according to our log. If it is
 	// nil, questions carry no record of duties.
 	Record func(ctx context.Context, of hotline.Party, from, until hotline.Time) (*hotline.Record, error)
+
+	openedWith uint64 // the number of our directory that Open used
 }
 
 // Options configure Open. Each may be left out.
@@ -133,6 +135,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 		defer s.Close()
 		return nil, s.explainKeyRefusal(err)
 	}
+	s.openedWith = s.Directory().Number
 	return s, nil
 }
 

@@ -149,8 +149,6 @@ func (c *Ceremony) moveInstructions(path string) []Step {
 		restarts = append(restarts, Step{Text: "Restart " + name + " too. Run there as root:",
 			Command: "systemctl restart hotlined@" + name})
 	}
-	restarts = append(restarts, Step{Text: "Restart every running hotline console and hotline watch, also a console " +
-		"that serves telephones. They know only the old addresses."})
 	return slices.Concat(steps, restarts, []Step{check, {Text: "Your nodes bring the directory to the parties that they can " +
 		"dial. Send " + path + " to any whose line stays down, for hotlined import."}})
 }

@@ -31,6 +31,16 @@ import (
 type Connection struct {
 	Client *desk.Client
 	Warn   func(error)
+	// FindNodes, if set, gives Client the addresses to which the nodes may have moved.
+	FindNodes func()
+}
+
+// findMovedNodes is for requests that wait out an outage: it may be one that lasts, because no node
+// is left at an old address to announce the new ones.
+func (s *Connection) findMovedNodes(err error) {
+	if s.FindNodes != nil && errors.Is(err, desk.ErrUnreachable) {
+		s.FindNodes()
+	}
 }
 
 // SendRequest sends a request to the group and returns the part of the reply that pick names.
@@ -402,6 +412,7 @@ func (s *Connection) Take(ctx context.Context, peer hotline.Party, seen hotline.
 // Events returns the next events of the log after a cursor. Package client iterates over them.
 func (s *Connection) Events(ctx context.Context, r *desk.EventsRequest) (*desk.EventsView, error) {
 	v, err := SendRequest(ctx, s, &desk.Request{Events: r}, func(r *desk.Reply) *desk.EventsView { return r.Events })
+	s.findMovedNodes(err)
 	switch hotline.CodeOf(err) {
 	case hotline.CodeInconsistent:
 		err = failure.WithHint(err, "hotline events without --after starts again: skip the statements that you have")
@@ -430,6 +441,7 @@ func (s *Connection) Watch(ctx context.Context, event func(*desk.Event), lost fu
 		}
 		if pause == watchRetry {
 			lost(err)
+			s.findMovedNodes(err)
 		}
 		sleep.For(ctx, pause)
 	}
