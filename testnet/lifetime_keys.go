@@ -51,8 +51,8 @@ func (l *lifetimeScenario) rotateGroupKeys() {
 	l.runbookCommand(safe, "hotline key destroy 1 --finish --dir XA").expectSuccess()
 }
 
-// takeKeysBack plays the runbook's section "A node's disk is in other hands" for XA, and for XB with
-// its one node. The warnings between the steps are answered only at the end.
+// takeKeysBack plays the runbook's section "A node's disk is in other hands" for XA, and for XB
+// with its one node. The warnings between the steps are answered only at the end.
 func (l *lifetimeScenario) takeKeysBack() {
 	var open []warning
 	warn := func() { open = append(open, l.sendFlashWarning("XA", "XB"), l.sendFlashWarning("XB", "XA")) }

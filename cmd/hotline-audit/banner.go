@@ -57,7 +57,8 @@ func (r checkResult) codes() (list []string) {
 	return list
 }
 
-// addBannerFlag registers --banner, which is hidden because only the page of the same build uses it.
+// addBannerFlag registers --banner, which is hidden because only the page of the same build uses
+// it.
 func (in *auditFlags) addBannerFlag(c *cobra.Command) {
 	c.Flags().StringVar(&in.banner, "banner", "", "write the verdict for the page in a browser to this file")
 	c.Flags().Lookup("banner").Hidden = true

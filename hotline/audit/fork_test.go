@@ -246,8 +246,8 @@ func TestProofBesideTheExportsIsReported(t *testing.T) {
 	}
 }
 
-// Promise: a dossier gives no all-clear for a party whose fork its maker can prove, although it does
-// not take the proof. That survives its check, and leaves its exit code as it is.
+// Promise: a dossier gives no all-clear for a party whose fork its maker can prove, although it
+// does not take the proof. That survives its check, and leaves its exit code as it is.
 func TestDossierGivesNoAllClearAfterAKnownFork(t *testing.T) {
 	t.Parallel()
 	w, a, b, _ := newTrio(t, terms())

@@ -11,8 +11,8 @@ import (
 type Act struct {
 	// Statement speaks for the act: the alert of a warning, or the supplement of a correction.
 	*Statement
-	// Parts holds the detection and assessments behind a warning, or the restatements and retractions
-	// of a correction.
+	// Parts holds the detection and assessments behind a warning, or the restatements and
+	// retractions of a correction.
 	Parts []*Statement
 	// Correction is set if the act is one.
 	Correction *Correction

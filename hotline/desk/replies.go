@@ -224,8 +224,8 @@ type Retraction struct {
 	ID     hotline.ID   `json:"id"`
 	Issued hotline.Time `json:"issued"`
 	Reason hotline.Code `json:"reason"`
-	// Corrected is set if the retraction is part of a correction, which leaves the statement standing
-	// but for the values in Wrong.
+	// Corrected is set if the retraction is part of a correction, which leaves the statement
+	// standing but for the values in Wrong.
 	Corrected bool     `json:"-"`
 	Wrong     []string `json:"-"`
 }

@@ -20,7 +20,8 @@ import (
 const retiredKeyUsed = "retired-key-used"
 
 // Promise: what a party signed before a rotation still arrives by relay and envelope, after a
-// statement under the new key has overtaken it. The retired key signs nothing beyond that statement.
+// statement under the new key has overtaken it. The retired key signs nothing beyond that
+// statement.
 func TestStatementsInFlightOutliveTheirKey(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
@@ -88,8 +89,8 @@ func TestHeadUnderARetiredKeyStopsNobody(t *testing.T) {
 }
 
 // Promise: a log from before a rotation signs nothing beside the new directory, although the peer
-// holds only heads under the old key. That holds even if the node has put the directory into its log
-// before the peer has answered.
+// holds only heads under the old key. That holds even if the node has put the directory into its
+// log before the peer has answered.
 func TestFolderRetiresNoKey(t *testing.T) {
 	t.Parallel()
 	for _, how := range []string{"restored", "confirmed", "empty"} {

@@ -143,8 +143,9 @@ func (s *Store) Find(id hotline.ID) (at uint64, ok, all bool) {
 	return at, ok && at < s.Size(), complete && indexedLogSize >= size
 }
 
-// FindSameBody returns the logged statements with another id that have the sealed body of st and its
-// sender. It reads at most limit entries. If all is false, the files or the index are incomplete.
+// FindSameBody returns the logged statements with another id that have the sealed body of st and
+// its sender. It reads at most limit entries. If all is false, the files or the index are
+// incomplete.
 func (s *Store) FindSameBody(st *hotline.Statement, limit int) (others []*hotline.Statement, all bool, err error) {
 	sealed := st.SealedPart()
 	if sealed == nil {

@@ -19,8 +19,8 @@ import (
 )
 
 // index finds the entries of statements by id, kind, case and sealed body. An assessment embedded
-// in an automatic alert is indexed at the alert's entry. The first entry with an id wins, so our own
-// assessments are found at their own entries.
+// in an automatic alert is indexed at the alert's entry. The first entry with an id wins, so our
+// own assessments are found at their own entries.
 //
 // The index is derived from the log. Immutable segment files hold its older part, contiguously from
 // entry 0, and memory holds the rest. A crash loses only the part in memory. A damaged segment is
@@ -328,8 +328,8 @@ func (x *index) findStatementEntry(id hotline.ID) (at uint64, ok bool, indexedLo
 	return at, ok, x.next
 }
 
-// findBodyEntries returns the first entries with a bodyKey, at most limit, and the number of entries
-// that were searched.
+// findBodyEntries returns the first entries with a bodyKey, at most limit, and the number of
+// entries that were searched.
 func (x *index) findBodyEntries(key hotline.ID, limit int) (list []uint64, indexedLogSize uint64) {
 	x.mu.RLock()
 	defer x.mu.RUnlock()

@@ -391,8 +391,8 @@ func TestCorrectedWarningStandsEverywhere(t *testing.T) {
 	})
 }
 
-// Promise: the state that passes a request on has one row for the attack, and one timeline under the
-// stricter label. It never reads that nothing is owed while the trail is open.
+// Promise: the state that passes a request on has one row for the attack, and one timeline under
+// the stricter label. It never reads that nothing is owed while the trail is open.
 func TestTrailIsOneAttack(t *testing.T) {
 	quick.Omit(t, "a whole case between real groups")
 	playAttack(t, 3, func(xa, xb *watch) {

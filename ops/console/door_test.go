@@ -317,8 +317,8 @@ func TestDoorTurnsAHit(t *testing.T) {
 	}
 }
 
-// Promise: our networks never decide both who attacks and what we do. The door names who can do what
-// the officer cannot, and forgets what was said about an earlier text.
+// Promise: our networks never decide both who attacks and what we do. The door names who can do
+// what the officer cannot, and forgets what was said about an earlier text.
 func TestDoorAsksWhatItCannotKnow(t *testing.T) {
 	t.Parallel()
 	b := newDoorBed(t, true)

@@ -9,7 +9,8 @@ import (
 )
 
 // handleMobile pairs, removes, stops or resumes telephones. Whatever gives access asks for the
-// passphrase, even at an unlocked desk, and does not unlock the desk. Taking access away never asks.
+// passphrase, even at an unlocked desk, and does not unlock the desk. Taking access away never
+// asks.
 func handleMobile(r *request, i *conventionSession) (*response, error) {
 	site, do := r.console.mobile[i.Name], r.PostFormValue("do")
 	if site == nil {

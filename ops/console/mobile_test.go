@@ -104,8 +104,8 @@ func TestTelephoneSignsOnlyWhatItShowed(t *testing.T) {
 	}
 }
 
-// Promise: above the ministry's label, or without a readable body, a telephone shows sender, urgency
-// and deadline, and offers no signature.
+// Promise: above the ministry's label, or without a readable body, a telephone shows sender,
+// urgency and deadline, and offers no signature.
 func TestTelephoneKeepsToTheLabel(t *testing.T) {
 	for _, c := range []struct {
 		name, setting string
@@ -197,8 +197,8 @@ func TestTelephoneRefusesOtherAnswers(t *testing.T) {
 	}
 }
 
-// Promise: pairing needs the passphrase even at an unlocked desk, and its code works once, for a few
-// minutes, with a verified user, and not after the desk is locked.
+// Promise: pairing needs the passphrase even at an unlocked desk, and its code works once, for a
+// few minutes, with a verified user, and not after the desk is locked.
 func TestPairingCodeWorksOnce(t *testing.T) {
 	m := newMobileBed(t)
 	m.Browser.Post("/mobile/hotline", "do", "pair", "passphrase", "wrong").Has(`class="trouble"`).Lacks(`class="qr"`)
@@ -297,7 +297,8 @@ func TestTelephoneAddedByHand(t *testing.T) {
 	added.open().Is(http.StatusForbidden) // The new signature does not cover the addition.
 }
 
-// Promise: a colleague's acknowledgement ends the matter on the telephone, which names the colleague.
+// Promise: a colleague's acknowledgement ends the matter on the telephone, which names the
+// colleague.
 func TestColleagueEndsTheMatterOnTheTelephone(t *testing.T) {
 	m := newMobileBed(t)
 	p, colleague := m.pair(), m.Colleague("L2")
@@ -387,7 +388,8 @@ func TestCertificateEndIsAnnounced(t *testing.T) {
 	p.open().Is(http.StatusOK).Has("The certificate")
 }
 
-// Promise: a port that is taken and a certificate that has ended are shown, and the desk still rings.
+// Promise: a port that is taken and a certificate that has ended are shown, and the desk still
+// rings.
 func TestFaultOfTheMobileDeskLeavesTheDesk(t *testing.T) {
 	t.Parallel()
 	b := newParties(t, hotline.Suite2)

@@ -32,7 +32,8 @@ type mobileBed struct {
 	client *http.Client
 }
 
-// withMobile opens a console with a mobile desk and further settings. The first one starts the group.
+// withMobile opens a console with a mobile desk and further settings. The first one starts the
+// group.
 func (b *bed) withMobile(post, settings string, changes ...func(*officer.Session)) *mobileBed {
 	b.Helper()
 	site := desktest.NewMobileSite(b, b.Now())

@@ -11,9 +11,9 @@ import (
 	"example.org/hotline/ops/officer"
 )
 
-// A party's only node cannot be replaced by another, so it gets a new TLS key under its old name. The
-// key travels with the group's next keys. The node keeps the old one until its next start, because
-// the other parties take the new directory only from a key that they know.
+// A party's only node cannot be replaced by another, so it gets a new TLS key under its old name.
+// The key travels with the group's next keys. The node keeps the old one until its next start,
+// because the other parties take the new directory only from a key that they know.
 
 // makeNextKeysWithNodeKey is makeNextKeys, and lists a new TLS key that lies beside those keys.
 func (c *Ceremony) makeNextKeysWithNodeKey() error {

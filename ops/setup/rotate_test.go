@@ -72,8 +72,8 @@ func TestFoldersHoldRetiredKeysUntilDestroyed(t *testing.T) {
 	}
 }
 
-// Promise: a party of one node gets a new TLS key with its rotation, whether the node's folder is here
-// or not, and no later job brings the old key back. A party of several nodes is refused.
+// Promise: a party of one node gets a new TLS key with its rotation, whether the node's folder is
+// here or not, and no later job brings the old key back. A party of several nodes is refused.
 func TestRotationReplacesTheOnlyNodesKey(t *testing.T) {
 	rotate := func(c *Ceremony) (*Changed, error) {
 		c.Given.NodeKey = true

@@ -183,7 +183,8 @@ type Look struct {
 	Telephone bool `json:"telephone,omitempty"`
 	// open the page in Firefox; see firefox.mjs for what it can do
 	Firefox bool `json:"firefox,omitempty"`
-	// open the page in a Chromium of its own, at the path Program, which keeps its profile in this folder
+	// open the page in a Chromium of its own, at the path Program, which keeps its profile in this
+	// folder
 	Profile string `json:"profile,omitempty"`
 	Program string `json:"program,omitempty"`
 }

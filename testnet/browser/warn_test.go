@@ -77,7 +77,8 @@ func warnWithoutHit(a *attempt) {
 	operator.finishWarning("100.30.0.7:22")
 }
 
-// Promise: when we are attacked, a pasted line becomes a request to stop, and nothing else is typed.
+// Promise: when we are attacked, a pasted line becomes a request to stop, and nothing else is
+// typed.
 func reportAttackOnUs(a *attempt) {
 	operator := a.desk("XA-O1")
 	operator.activate("#nav-warn")

@@ -69,8 +69,8 @@ func atLeast(x world.SentPage, p hotline.Precedence) bool {
 // a working channel, a person who ends an item (taken), parties that take part (endWithVisit), and
 // right clocks (allowForRestarts). A leap is none: the game has stopped the nodes' timers.
 
-// couldPage reports whether the party had a leader all the time, and any running node with a working
-// waking channel.
+// couldPage reports whether the party had a leader all the time, and any running node with a
+// working waking channel.
 func (r *partyRecord) couldPage(s span) bool { return r.couldPageUnless(r.n.wasMute, s) }
 
 func (r *partyRecord) couldPageUnless(wasMute func(node string, s span) bool, s span) bool {

@@ -1,6 +1,6 @@
 // Package handbook makes the manuals into a set of files that needs neither a network nor the
-// source: each manual as HTML and as Markdown, the pictures, and a style sheet. The desk serves that
-// set as its Help, and the packages install it.
+// source: each manual as HTML and as Markdown, the pictures, and a style sheet. The desk serves
+// that set as its Help, and the packages install it.
 package handbook
 
 import (

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// Promise: a row gets this year only if nothing beside its day is left unread that could be another.
+// Promise: a row gets this year only if nothing beside its day is left unread that could be
+// another.
 func TestNumberBesideADayMayBeItsYear(t *testing.T) {
 	const ends, none, ab = " $A -> $B", undated + "A>B ?t | unread ", "03-14T09:26:53 A>B"
 	check(t, desk, [][2]string{

@@ -195,8 +195,8 @@ func TestEachVictimKeepsItsOwnFacts(t *testing.T) {
 	}
 }
 
-// warnedCase returns the report of a case in which XB has warned XA, and then written some messages.
-// XA has some deadlines of one sort.
+// warnedCase returns the report of a case in which XB has warned XA, and then written some
+// messages. XA has some deadlines of one sort.
 func warnedCase(messages, deadlines int, p hotline.Precedence) *view.Report {
 	c := &view.Case{CaseSummary: view.CaseSummary{State: view.CaseOpen, Status: hotline.Actual}}
 	warning := entry(0, hotline.KindAlert, "")

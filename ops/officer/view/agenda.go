@@ -68,8 +68,8 @@ type Task struct {
 	Correction *casefile.Correction
 	Parts      []Task
 	Added      []string // what a follow-up lists for the first time, if its case was read
-	// Rank orders Agenda.Tasks before urgency does: 0 for what needs somebody now, 1 for a step that
-	// rests, and 2 for a report that has more than an hour left.
+	// Rank orders Agenda.Tasks before urgency does: 0 for what needs somebody now, 1 for a step
+	// that rests, and 2 for a report that has more than an hour left.
 	Rank int
 }
 

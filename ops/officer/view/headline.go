@@ -13,8 +13,8 @@ import (
 
 // Headline says in one sentence what a statement is, such as "XA warns: attack on your health
 // sector, ongoing". reader is the party of the officer who reads it; body may be nil. The sentence
-// is built from codes and fixed phrases, so it is in the reader's language and holds none of the author's
-// words.
+// is built from codes and fixed phrases, so it is in the reader's language and holds none of the
+// author's words.
 func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotline.Party) string {
 	if said := p.whatHappened(h, body, reader); said != "" {
 		return said
@@ -49,8 +49,8 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 	return codebook.Sentence(lead)
 }
 
-// whatHappened says what an inquiry asks, or what a statement says of the traffic. It returns "" for
-// other statements, and for a reader who is not concerned.
+// whatHappened says what an inquiry asks, or what a statement says of the traffic. It returns ""
+// for other statements, and for a reader who is not concerned.
 func (p *Formatter) whatHappened(h *hotline.Header, body hotline.Body, reader hotline.Party) string {
 	ours := h.From == reader
 	if len(h.To) == 0 || !ours && !slices.Contains(h.To, reader) {

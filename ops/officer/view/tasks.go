@@ -14,7 +14,8 @@ type Overview struct {
 	Agenda
 	Marked    []MarkedCase // live cases that are disputed or late
 	MarkedCut bool         // the search for them ended early
-	// Attacks and UnreadCases are the results of officer.Reader.Attacks, if the caller has added them.
+	// Attacks and UnreadCases are the results of officer.Reader.Attacks, if the caller has added
+	// them.
 	Attacks     []Attack
 	UnreadCases int
 }

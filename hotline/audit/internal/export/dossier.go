@@ -44,7 +44,8 @@ func LongerHeadName(exportName string) string { return path.Join(DirLonger, expo
 func ForkNoteName(exportName string) string { return path.Join(DirForks, exportName+".left-out.txt") }
 
 // fileInDossier returns the dossier in which x lies, and the path in it of a file about x. Both are
-// empty without such a file. So every audit of a dossier's exports finds it, however they were named.
+// empty without such a file. So every audit of a dossier's exports finds it, however they were
+// named.
 func (x *Dir) fileInDossier(nameFor func(exportName string) string) (dossier, name string) {
 	dir, err := filepath.Abs(x.Path)
 	if err != nil || x.Head.Kind != Case || filepath.Base(filepath.Dir(dir)) != DirExports {

@@ -139,7 +139,8 @@ func (x *caseRow) statement() casefile.Statement {
 	st := casefile.Statement{ID: x.ID, Re: x.Re, Kind: x.Kind, From: x.From, To: []hotline.Party{x.To},
 		Status: x.Status, Time: x.Time, Issued: x.Issued, Detected: x.Detected, Precedence: x.Precedence,
 		Verdict: x.Verdict, Disposition: x.Disposition, Confirms: x.Confirms, Read: x.Read}
-	// Whoever discloses chooses, and could keep a later word back. So a phrase never ends an attack.
+	// Whoever discloses chooses, and could keep a later word back. So a phrase never ends an
+	// attack.
 	if x.Phrase == hotline.TrafficContinues {
 		st.Phrase = x.Phrase
 	}

@@ -9,8 +9,8 @@ import (
 )
 
 // Whoever has a copy of a retired log key can sign a second history at any later time. The fork is
-// reported all the same, or a party could fork and then rotate. The remark gives the reader what the
-// exports show about the time of the signature (SPEC §7.11).
+// reported all the same, or a party could fork and then rotate. The remark gives the reader what
+// the exports show about the time of the signature (SPEC §7.11).
 
 // remarkOnSignedHeads is remarkOnRetiredKeys for heads whose keys are still to be found.
 func (c *crossCheck) remarkOnSignedHeads(log logID, heads ...hotline.SignedHead) (string, error) {
@@ -66,7 +66,8 @@ func (c *crossCheck) remarkOnRetiredKeys(log logID, heads ...hotline.ProvenHead)
 	return remark, nil
 }
 
-// describeEarlierHolder says whether another party logged a head before it logged the end of its key.
+// describeEarlierHolder says whether another party logged a head before it logged the end of its
+// key.
 func (c *crossCheck) describeEarlierHolder(log logID, h *hotline.ProvenHead) (string, error) {
 	for _, j := range c.logs {
 		if j.Party == log.Party {

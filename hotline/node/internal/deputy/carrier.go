@@ -75,7 +75,8 @@ func (c *Carrier) Detours(ctx context.Context, to hotline.Party) (open, doubtful
 		through := func(ctx context.Context, node string, q *link.Question) (*link.Answer, error) {
 			a, err := c.askThrough(ctx, voter, to, node, q)
 			if err != nil {
-				// It is not wrapped: a voter's refusal must not pass for one of the peer or the line.
+				// It is not wrapped: a voter's refusal must not pass for one of the peer or the
+				// line.
 				return nil, fmt.Errorf("through %s: %s", voter, err.Error())
 			}
 			c.recordCarried(voter, to)

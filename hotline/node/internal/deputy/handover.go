@@ -68,8 +68,9 @@ func (h *HandOver) isOver(t hotline.Time, d time.Duration) bool {
 	return max(now-t, t-now) >= group.Millis(d)
 }
 
-// RunCallBacks has the voters dial this node, at once and then every minute, until ctx ends. Call it
-// for each term as leader. A node that can only dial out wins elections, but no command reaches it.
+// RunCallBacks has the voters dial this node, at once and then every minute, until ctx ends. Call
+// it for each term as leader. A node that can only dial out wins elections, but no command reaches
+// it.
 func (h *HandOver) RunCallBacks(ctx context.Context) {
 	for age := time.Duration(0); sleep.Second(ctx); age += time.Second {
 		if age%searchPause != 0 || h.firstToAgree(ctx, &group.Request{CallBack: true}) != "" {

@@ -33,8 +33,8 @@ func mayLearnOf(log *store.Store, who *desk.Officer, st *hotline.Statement, acce
 	return maySee(log, who, of)
 }
 
-// maxSameBody limits the entries with one sealed body that are compared. They are the first ones, so
-// the original is among them.
+// maxSameBody limits the entries with one sealed body that are compared. They are the first ones,
+// so the original is among them.
 const maxSameBody = 16
 
 // labelOf is desk.LabelOf over our log. If the sender has signed the same sealed body under several

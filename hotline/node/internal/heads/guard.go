@@ -8,8 +8,8 @@
 // that head and sends it in its hellos. By the size of its leader's log, a node knows whether it
 // may have missed a head (Group.AwaitLog).
 //
-// A claim without proof has no effect, or any peer could silence a party. Nor has a head under a key
-// that our log has retired, or a thief could (retired.go).
+// A claim without proof has no effect, or any peer could silence a party. Nor has a head under a
+// key that our log has retired, or a thief could (retired.go).
 package heads
 
 import (

@@ -23,8 +23,8 @@ import (
 // folder, and has not been compared with every peer's head since.
 const fromFolderFile = "key-from-folder"
 
-// isRetired reports whether the directory in force in our log, which may be nil, has replaced one of
-// our log keys. The caller holds g.mu.
+// isRetired reports whether the directory in force in our log, which may be nil, has replaced one
+// of our log keys. The caller holds g.mu.
 func (g *Guard) isRetired(key keys.Public, inForce *hotline.SignedDirectory) bool {
 	if inForce == nil || inForce.Log == key || g.keyFromFolder {
 		return false

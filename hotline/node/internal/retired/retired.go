@@ -138,8 +138,8 @@ func successorsOf(directories []*hotline.SignedDirectory,
 }
 
 // checkLimits returns a refusal if our log holds a tender under one of the successors for which
-// within is false. It reads back from the newest entry, which ends a forgery soonest, to the entries
-// of those directories.
+// within is false. It reads back from the newest entry, which ends a forgery soonest, to the
+// entries of those directories.
 func (f *Filter) checkLimits(ctx context.Context, successors []*hotline.SignedDirectory, code hotline.Code,
 	within func(*limit) bool) error {
 	if len(successors) == 0 {

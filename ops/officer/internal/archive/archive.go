@@ -362,7 +362,8 @@ func (a *archive) joinsAt() hotline.Time {
 	return a.docs.Conventions[i].ValidFrom
 }
 
-// checkJoined refuses a new statement that no party could acknowledge yet, as a group's leader does.
+// checkJoined refuses a new statement that no party could acknowledge yet, as a group's leader
+// does.
 func (a *archive) checkJoined(h *hotline.Header) error {
 	from := a.joinsAt()
 	if from == 0 || h.From != a.Party || h.Case != nil || h.Re != nil {

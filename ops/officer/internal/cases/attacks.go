@@ -187,7 +187,8 @@ func (s *Reader) readUnlessKept(ctx context.Context, index *Index, ids []hotline
 	return list, g.Wait()
 }
 
-// kept returns the history of a live case if nothing has been added to it since it was read, or nil.
+// kept returns the history of a live case if nothing has been added to it since it was read, or
+// nil.
 func (c *Index) kept(id hotline.CaseID) *history.Case {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -288,8 +288,8 @@ func (s *Courier) envelopeOutcomes(f *envelopeSource) (list []view.EnvelopeOutco
 	return []view.EnvelopeOutcome{o}
 }
 
-// writeReceipts writes the receipts of the group for each sender. One sender's unusable key keeps no
-// other from its receipts.
+// writeReceipts writes the receipts of the group for each sender. One sender's unusable key keeps
+// no other from its receipts.
 func (s *Courier) writeReceipts(opened []*envelopeSource, dir string) (paths []string, failed error) {
 	receipts, highest := map[hotline.Party][][]byte{}, map[hotline.Party]hotline.Precedence{}
 	for _, f := range opened {

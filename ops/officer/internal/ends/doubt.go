@@ -38,8 +38,8 @@ var (
 	callWords = lazy.Regexp(`(?i)command.(and|&).control|c&c|\bcnc\b|(^|[^\w:.-])c2($|[\s_"',)\]/]|-[a-z]{3})|` +
 		`beacon|calls? home|trojan|malware|botnet|implant|exploit.kit|sinkhol`)
 	sinkholeWords = lazy.Regexp(`(?i)sinkhol`)
-	// passWords matches a connection that a firewall let through or a proxy handled, and attackWords
-	// a line that also says what was wrong with it.
+	// passWords matches a connection that a firewall let through or a proxy handled, and
+	// attackWords a line that also says what was wrong with it.
 	passWords   = lazy.Regexp(`(?i)\b(accept|allow|permitt?|pass)(ed)?\b|built outbound|\btcp_[a-z_]+/\d{3}`)
 	attackWords = lazy.Regexp(`(?i)signature|classification|attack|scan|flood|exploit|inject|brute`)
 )
@@ -55,8 +55,8 @@ type Doubt struct {
 	Harmless bool
 }
 
-// Doubt returns the question about the first group of rows that the officer has not settled, or nil.
-// The rows come from pasted texts, and from a hit that may be nil.
+// Doubt returns the question about the first group of rows that the officer has not settled, or
+// nil. The rows come from pasted texts, and from a hit that may be nil.
 func (s Said) Doubt(rows []hotline.TrafficRow, texts []string, h *hotline.Hit) *Doubt {
 	if h != nil && h.Source == sensor.SourceInquiry {
 		rows, h = seq.Without(rows, RowsOf(h)...), nil
@@ -201,8 +201,8 @@ func (d *Doubt) Question(b *codebook.Book) string {
 	return b.Text("write.ends-ask", d.Slots()...)
 }
 
-// Answers returns the possible answers. None is a default. Before suite 3 no statement has a type of
-// incident.
+// Answers returns the possible answers. None is a default. Before suite 3 no statement has a type
+// of incident.
 func (d *Doubt) Answers(b *codebook.Book, suite uint64) (list []Answer) {
 	add := func(id, name string, addresses []string, incident string) {
 		x := Answer{id, b.Text(codebook.Key("write.ends-"+id), d.Slots()...), map[string][]string{name: addresses}}

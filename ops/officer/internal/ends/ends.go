@@ -125,8 +125,9 @@ func (s Said) TurnRead(r *reading.Result) {
 var opposites = map[hotline.HitDirection]hotline.HitDirection{
 	hotline.HitOutbound: hotline.HitInbound, hotline.HitInbound: hotline.HitOutbound}
 
-// TurnHit returns the desk's copy of a hit, which may be nil, with its ends as the officer has said.
-// All that a desk takes from a hit then fits. An adopted inquiry is another party's word, and stays.
+// TurnHit returns the desk's copy of a hit, which may be nil, with its ends as the officer has
+// said. All that a desk takes from a hit then fits. An adopted inquiry is another party's word, and
+// stays.
 func (s Said) TurnHit(h *hotline.Hit) (*hotline.Hit, error) {
 	if h == nil || h.Source == sensor.SourceInquiry {
 		return h, nil

@@ -58,8 +58,8 @@ func (e End) only() hotline.Party {
 	return e.Parties[0]
 }
 
-// Attack reads the hit and the pasted text of a form of kind k. If k is zero, the act is still open,
-// and the text is read both as a warning and as a request.
+// Attack reads the hit and the pasted text of a form of kind k. If k is zero, the act is still
+// open, and the text is read both as a warning and as a request.
 func (s *Asker) Attack(k hotline.Kind, answers form.Answers) *Attack {
 	h := s.From.Hit
 	read, as, unsure := s.readForAct(k, answers)
@@ -119,7 +119,8 @@ func AttackIn(p *profile.Profile, owners *history.Owners, rows []hotline.Traffic
 	for _, row := range rows {
 		from, to := a.Sources.add(owners, row.Source), a.Targets.add(owners, row.Target)
 		fromUs, toUs := slices.Contains(from, a.self), slices.Contains(to, a.self)
-		// Without a list of our own, an attack out of another party's networks is most likely on us.
+		// Without a list of our own, an attack out of another party's networks is most likely on
+		// us.
 		toUs = toUs || len(p.Settings.Prefixes) == 0 && len(to) == 0 && len(from) > 0 && !fromUs
 		inward = inward || toUs && !fromUs
 		outward = outward || !toUs && (fromUs || len(to) > 0)

@@ -255,7 +255,8 @@ func checkStatus(c *history.Case, m *compose.Message) error {
 		"status", codebook.Key("status."+strings.ToLower(status.String())))
 }
 
-// checkSubjectStands refuses the draft of a second retraction, and of a report that follows no alert.
+// checkSubjectStands refuses the draft of a second retraction, and of a report that follows no
+// alert.
 func checkSubjectStands(c *history.Case, m *compose.Message) error {
 	if m.Cosigner == nil || m.Re == nil || c.Partial {
 		return nil

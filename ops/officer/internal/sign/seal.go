@@ -200,7 +200,8 @@ func (s *Sealer) encryptBody(h *hotline.Header, body []byte) ([]byte, error) {
 			return nil, failure.Say(code, "leave it out", "party-no-part", "party", p)
 		}
 		if directory.Sealing.HasLowOrder() {
-			// It stays an addressee: the header wakes its officers, and its group answers "unreadable".
+			// It stays an addressee: the header wakes its officers, and its group answers
+			// "unreadable".
 			s.Warn(failure.Say(hotline.CodeUnreadable, "hotline card "+string(p)+" has the numbers", "bad-key", "party", p))
 			continue
 		}

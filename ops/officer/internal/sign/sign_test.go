@@ -111,8 +111,8 @@ func TestOnlyItsReadersOpenAStatement(t *testing.T) {
 	}
 }
 
-// Promise: one addressee's unusable sealing key keeps the statement from no other, and the officer is
-// told. Its directory stays valid, but our own jobs would not sign it.
+// Promise: one addressee's unusable sealing key keeps the statement from no other, and the officer
+// is told. Its directory stays valid, but our own jobs would not sign it.
 func TestBadSealingKeyStopsNobodyElse(t *testing.T) {
 	b := newBed(t)
 	xc, docs := b.parties["XC"], b.Signer.Log.Documents

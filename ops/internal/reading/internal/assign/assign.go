@@ -2,10 +2,10 @@
 // roles, and returns a [Document]: the records, and what the prose says about days and zones.
 //
 // Roles are certain if they come from a person's mapping (mapping.go), from a known format
-// (formats.go, sensors.go), from names that allow one reading (certainty.go), or from the arrows and
-// words of a free line (line*.go). Vendors give one name opposite meanings, so any other record is
-// unassigned. Its [Question] has the likely roles, or leaves them open; only a person can confirm
-// them, because a false row is signed for ever.
+// (formats.go, sensors.go), from names that allow one reading (certainty.go), or from the arrows
+// and words of a free line (line*.go). Vendors give one name opposite meanings, so any other record
+// is unassigned. Its [Question] has the likely roles, or leaves them open; only a person can
+// confirm them, because a false row is signed for ever.
 //
 // If the text says which field is the source, whose a port is or which time is the event's, and the
 // row has another, fix it here.

@@ -19,7 +19,8 @@ func documentOf(t *testing.T, text string) *Document {
 	return d
 }
 
-// Promise: roles are certain only if the record itself gives them, and are otherwise likely or open.
+// Promise: roles are certain only if the record itself gives them, and are otherwise likely or
+// open.
 func TestRolesAreCertainLikelyOrOpen(t *testing.T) {
 	for text, want := range map[string]string{
 		"src=$A dst=$B dpt=22":                  "certain $A $B 22",

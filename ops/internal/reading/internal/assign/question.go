@@ -274,7 +274,8 @@ func (q *Question) timeScore(x Field) int {
 	const named = 1 << 6 // above any completeness
 	n := stamps[0].Completeness()
 	if stamps[0].HasClock && !scan.HasAnyWord(field.IngestionWords, words) && !isPosition(x.Name) && (x.named == field.First || field.NamesEventTime(x.label)) {
-		// Of several, the one that says most plainly that it is the event's counts, and then the outermost.
+		// Of several, the one that says most plainly that it is the event's counts, and then the
+		// outermost.
 		if n += 4*named - min(strings.Count(x.Name, "."), 2)*named; scan.HasAnyWord("first start event detected occurred", words) {
 			n += 4 * named
 		}

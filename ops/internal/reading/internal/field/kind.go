@@ -1,5 +1,5 @@
-// Package field knows what the name of a value suggests ([Kind], [Lean]), and collects the values of
-// one record by their kinds ([Facts]). It suggests roles and decides none: that is for package
+// Package field knows what the name of a value suggests ([Kind], [Lean]), and collects the values
+// of one record by their kinds ([Facts]). It suggests roles and decides none: that is for package
 // assign. Never add a vendor's word to kind.go, because another vendor means the opposite by it.
 package field
 

@@ -56,7 +56,8 @@ var (
 	zeekState   = scan.Anchored(zeekStates)
 
 	icmpAnswer = lazy.Regexp(`(?i)\bicmp.*(?:echo.reply|unreachable|time.exceeded|packet.too.big)`)
-	// icmpTypeInText matches a type by its name, and as Cisco's IOS and nfdump write it with its code.
+	// icmpTypeInText matches a type by its name, and as Cisco's IOS and nfdump write it with its
+	// code.
 	icmpTypeInText = lazy.Regexp(`(?i)\bicmp.*?(?:\btype[ =:]+(\d+)|\((\d+)/\d+\)|[:.]0 +-> +\S+[:.](\d+)\.\d+(?:\s|$))`)
 )
 

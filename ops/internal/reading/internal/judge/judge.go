@@ -1,11 +1,13 @@
 // Package judge is the reader's last step. It makes rows of the records of a document.
 //
-// What a record lacks, it supplies from the other lines, the territory and the clock, and marks as a
-// guess. What is there and was not understood, it leaves out (unread.go). Where two readings remain,
-// the row has a problem for a person to settle. Prose around records gives no row (prose.go).
+// What a record lacks, it supplies from the other lines, the territory and the clock, and marks as
+// a guess. What is there and was not understood, it leaves out (unread.go). Where two readings
+// remain, the row has a problem for a person to settle. Prose around records gives no row
+// (prose.go).
 //
 // If the record does not state a value and the row has a wrong one, fix it here: time.go for a day,
-// a year or a zone, ends.go for a direction or the side of a port, replies.go for a victim's answer.
+// a year or a zone, ends.go for a direction or the side of a port, replies.go for a victim's
+// answer.
 package judge
 
 import (
@@ -53,7 +55,8 @@ type Verdict struct {
 	Unassigned *assign.Question
 	// Unzoned is set if a time has no certain zone but the one that a correction may give.
 	Unzoned bool
-	// Records has those that were judged. Around has the ones that are only prose around the others.
+	// Records has those that were judged. Around has the ones that are only prose around the
+	// others.
 	Records []*assign.Record
 	Around  map[*assign.Record]bool
 }

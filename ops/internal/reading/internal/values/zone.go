@@ -123,7 +123,8 @@ func PlaceNamed(city string) *time.Location {
 
 var cityName = scan.Anchored(`[A-Z][a-z]{2,15}(?: [A-Z][a-z]{2,15})?`)
 
-// ZoneOfLine returns the zone that a line names apart from its time. words is the line without that.
+// ZoneOfLine returns the zone that a line names apart from its time. words is the line without
+// that.
 func ZoneOfLine(words string, hasClock bool) Zone {
 	if z := ZoneInText(words); z.At != nil || IsAboutTime(words) && !hasClock {
 		return z
