@@ -70,6 +70,14 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 	if of.Stalled || of.BlockedBy != "" {
 		t.Remedy = p.TaskName(&of) + "."
 	}
+	r.addButton(i, &t)
+	r.addChanges(i, &t)
+	return t
+}
+
+// addButton says what this officer can do about a task, or else who can.
+func (r *request) addButton(i *conventionSession, t *task) {
+	p, of, subject := r.formatter(), t.Task, i.Name+"/"+t.Subject.String()
 	if of.Stalled {
 		t.Act, t.Label = "/statement/"+subject, r.translate("withdraw")
 	}
@@ -104,8 +112,6 @@ func (r *request) newTask(i *conventionSession, of view.Task) task {
 			t.Label = codebook.Sentence(dutyName(p, of.Class))
 		}
 	}
-	r.addChanges(i, &t)
-	return t
 }
 
 // addChanges says what is new in a follow-up, and what a correction has taken back.

@@ -101,11 +101,14 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 		}
 	}
 	slices.SortStableFunc(a.Tasks, func(x, y view.Task) int { return x.Rank - y.Rank })
-	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), func(t view.Task) bool {
-		ours := t.Signer != "" || t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
-		return ours && t.Action == 0 && (t.Overdue || t.Stop || t.Urgency().IsUrgent())
-	})
+	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), needsColleague)
 	return a
+}
+
+// needsColleague reports whether a task is ours and presses, but this officer cannot do it.
+func needsColleague(t view.Task) bool {
+	ours := t.Signer != "" || t.Class != 0 && view.WhoOwes(t.Class) == view.Ours || t.Item.Step == desk.StepWrite
+	return ours && t.Action == 0 && (t.Overdue || t.Stop || t.Urgency().IsUrgent())
 }
 
 // waitingByCase returns the duties to acknowledge.
