@@ -87,6 +87,20 @@ func (c *Convention) May(p Party, a Act) bool {
 	return m != nil && m.Type().May(a)
 }
 
+// JoinsAt returns the time from which p takes part under the versions of a convention, if that is
+// still to come at t, and otherwise 0. The first version is in force from the beginning.
+func JoinsAt(p Party, versions []*SignedConvention, t Time) Time {
+	takesPart := false
+	for i, c := range versions {
+		if i == 0 || c.ValidFrom <= t {
+			takesPart = c.May(p, ActSpeak)
+		} else if !takesPart && c.May(p, ActSpeak) {
+			return c.ValidFrom
+		}
+	}
+	return 0
+}
+
 // Excludes returns the refusal code if the member type of p bars it from sending or receiving a
 // statement with this header. It returns "" otherwise, and for a party that is not a member.
 func (c *Convention) Excludes(p Party, h *Header) Code {

@@ -10,12 +10,14 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
 )
 
-// offline makes XA, and XD without a log with the homes of its officers on one machine.
-func offline(t *testing.T) (a, d *hotlinetest.Party, homes []string) {
+// offline makes XA, and XD without a log with the homes of its officers on one machine. XD is a
+// founding party, unless joins names the time of an amendment that adds it.
+func offline(t *testing.T, joins hotline.Time) (a, d *hotlinetest.Party, homes []string) {
 	t.Helper()
 	must := func(err error) {
 		t.Helper()
@@ -27,7 +29,20 @@ func offline(t *testing.T) (a, d *hotlinetest.Party, homes []string) {
 	d.OfficersOnly = true
 	draft := hotlinetest.Draft(hotlinetest.Terms("crisis"), a, d)
 	draft.Suite = hotline.Suite2
-	c := hotlinetest.Amend(nil, draft, a, d)
+	var first *hotline.SignedConvention
+	var versions [][]byte
+	signers := []*hotlinetest.Party{a, d}
+	if joins != 0 {
+		b := hotlinetest.NewParty("XB", t.Name())
+		founding := hotlinetest.Draft(draft.Terms, a, b)
+		founding.Suite = draft.Suite
+		first = hotlinetest.Amend(nil, founding, a, b)
+		versions, signers = append(versions, first.Raw), []*hotlinetest.Party{a, b, d}
+		*draft = first.Convention
+		draft.Version, draft.Previous, draft.ValidFrom = 2, first.Hash, joins
+		draft.Parties = hotlinetest.Draft(draft.Terms, signers...).Parties
+	}
+	c := hotlinetest.Amend(first, draft, signers...)
 	root := t.TempDir()
 	must(os.WriteFile(filepath.Join(root, "pass"), []byte("only for tests\n"), 0o600))
 	for _, post := range []string{"O1", "L1", "R1", "O2"} {
@@ -35,7 +50,7 @@ func offline(t *testing.T) (a, d *hotlinetest.Party, homes []string) {
 		home := filepath.Join(root, name)
 		documents := filepath.Join(home, "documents")
 		must(os.MkdirAll(documents, 0o700))
-		for _, raw := range [][]byte{c.Raw, d.Directory(1).Raw} {
+		for _, raw := range append(versions, c.Raw, d.Directory(1).Raw) {
 			// XA's directory arrives with the first envelope
 			_, err := ceremony.StoreDocument(documents, raw)
 			must(err)
@@ -92,7 +107,7 @@ func opened(t *testing.T, a *hotlinetest.Party, path string) *hotline.Statement 
 // is in a file for its addressee. The same step twice makes no second statement. A damaged file in
 // the archive is an alarm, and hides no other.
 func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
-	a, d, homes := offline(t)
+	a, d, homes := offline(t, 0)
 	at := hotlinetest.Epoch + 1
 	detection := a.Detection(at)
 	assessment := a.Assessment(at, detection, []hotline.Party{"XD"})
@@ -201,7 +216,7 @@ func TestOfficersWithoutNodesWorkOffline(t *testing.T) {
 
 // Promise: Open needs no option but the home directory, which defaults to the current one.
 func TestOpenGivesDefaults(t *testing.T) {
-	_, _, homes := offline(t)
+	_, _, homes := offline(t, 0)
 	t.Chdir(homes[0])
 	s, err := Open(t.Context(), Options{})
 	if err != nil {
@@ -210,5 +225,20 @@ func TestOpenGivesDefaults(t *testing.T) {
 	defer s.Close()
 	if d := time.Since(s.Now()); d.Abs() > time.Hour {
 		t.Errorf("the default clock is off by %v", d)
+	}
+}
+
+// Promise: a party without nodes sends nothing before it takes part, since nobody could answer.
+func TestPartyWithoutNodesWaitsUntilItJoins(t *testing.T) {
+	const day = 24 * 3600_000
+	_, d, homes := offline(t, hotlinetest.Epoch+day)
+	s := openHome(t, homes[1])
+	for at, want := range map[hotline.Time]hotline.Code{day - 1000: hotline.CodeConvention, day: ""} {
+		at += hotlinetest.Epoch
+		s.Now = func() time.Time { return time.UnixMilli(int64(at)) }
+		_, err := s.connection().SendSubmission(t.Context(), &desk.SubmitRequest{Statement: d.Text(at, "XA", "words").Raw})
+		if (err == nil) != (want == "") || err != nil && Explain(err).Code != string(want) {
+			t.Errorf("at %d: %v, want the code %q", at, err, want)
+		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 // Promise: an officer hears of an earlier report of the same event before a second one leaves, and
 // no report of another event is held up.
 func TestSecondReportNamesTheFirst(t *testing.T) {
-	a, _, homes := offline(t)
+	a, _, homes := offline(t, 0)
 	first, second := openHome(t, homes[0]), openHome(t, homes[3])
 	ctx := t.Context()
 	if err := first.Documents.Add(a.Directory(1).Raw); err != nil {

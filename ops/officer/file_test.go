@@ -17,7 +17,7 @@ import (
 // officers without nodes. The file that an officer saves is the one that the statement names, and
 // replaces no other.
 func TestCourierCarriesTheFile(t *testing.T) {
-	a, _, homes := offline(t)
+	a, _, homes := offline(t, 0)
 	for _, home := range homes {
 		if _, err := ceremony.StoreDocument(filepath.Join(home, "documents"), a.Directory(1).Raw); err != nil {
 			t.Fatal(err)

@@ -30,7 +30,7 @@ func TestTokenGetsNoOtherSecret(t *testing.T) {
 		{[]string{"A", "A", "A", "A"}, true, nil},
 	} {
 		t.Run(fmt.Sprint(c.tokens, c.flag), func(t *testing.T) {
-			_, _, homes := offline(t)
+			_, _, homes := offline(t, 0)
 			slices.Sort(homes)
 			for i, home := range homes {
 				key := ""

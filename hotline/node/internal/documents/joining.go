@@ -10,18 +10,9 @@ import (
 // The ledger lets a party send before it takes part, but refuses every answer to it. That cannot
 // change in a running log, so leaders keep such statements out (SPEC §5.1).
 
-// JoinsAt returns the time from which p takes part, if that is still to come at t, and otherwise 0.
+// JoinsAt is hotline.JoinsAt for a ledger, whose time never goes back.
 func JoinsAt(s *ledger.State, p hotline.Party, t hotline.Time) hotline.Time {
-	t = max(t, s.Time())
-	if c := s.Convention(t); c == nil || c.May(p, hotline.ActSpeak) {
-		return 0
-	}
-	for _, c := range s.Conventions() {
-		if c.ValidFrom > t && c.May(p, hotline.ActSpeak) {
-			return c.ValidFrom
-		}
-	}
-	return 0
+	return hotline.JoinsAt(p, s.Conventions(), max(t, s.Time()))
 }
 
 // CheckSenderTakesPart refuses a statement that would open a duty before its sender takes part.

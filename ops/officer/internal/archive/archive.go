@@ -353,19 +353,10 @@ func (a *archive) submitStatement(raw []byte) (*desk.Reply, error) {
 	return &desk.Reply{Submit: v}, nil
 }
 
-// joinsAt returns when our party begins to take part, if that is still to come, and otherwise 0.
-func (a *archive) joinsAt() hotline.Time {
-	i := slices.IndexFunc(a.docs.Conventions, func(c *hotline.SignedConvention) bool { return c.Member(a.Party) != nil })
-	if i <= 0 || a.docs.Conventions[i].ValidFrom <= a.Now() {
-		return 0
-	}
-	return a.docs.Conventions[i].ValidFrom
-}
-
 // checkJoined refuses a new statement that no party could acknowledge yet, as a group's leader
 // does.
 func (a *archive) checkJoined(h *hotline.Header) error {
-	from := a.joinsAt()
+	from := hotline.JoinsAt(a.Party, a.docs.Conventions, a.Now())
 	if from == 0 || h.From != a.Party || h.Case != nil || h.Re != nil {
 		return nil
 	}
@@ -568,7 +559,7 @@ func statementScope(st *hotline.Statement) hotline.Scope {
 // checkReadiness checks a party without nodes, which has only its documents and its archive.
 func (a *archive) checkReadiness() *ready.Report {
 	facts := a.docs.Facts(a.Party, a.Now())
-	facts.JoinsAt = a.joinsAt()
+	facts.JoinsAt = hotline.JoinsAt(a.Party, a.docs.Conventions, a.Now())
 	report := ready.Check(facts)
 	if n := len(a.damaged); n > 0 {
 		f := ready.BadDocument.Finding(fmt.Sprintf("%d files of the archive are damaged; the first is %s",
