@@ -106,6 +106,12 @@ func TestNumberBesideADayMayBeItsTime(t *testing.T) {
 	}
 	check(t, desk, [][2]string{
 		{"2026-03-14 9pm" + ends + "\n#! date 2026-03-14", whole + " ?z"},
+		{"2026-03-14 9pm EST" + ends + "\n#! date 2026-03-14", "03-14T05:00:00/03-15T04:59:59 A>B"},
+		{"2026-03-14 9pm PST" + ends + "\n#! date 2026-03-14\n#! zone -08:00", "03-14T08:00:00/03-15T07:59:59 A>B"},
+		{"2026-03-14 9pm PST" + ends + "\n#! date 2026-03-14", undated + "A>B ?t | unread PST"},
+		{"2026-03-14 9 p.m. PST" + ends + "\n#! date 2026-03-14", undated + "A>B ?t | unread PST"},
+		{"2026-03-14 PST" + ends, undated + "A>B ?t | unread PST"},
+		{"2026-03-14 PT" + ends, whole + " ?z"},
 		{"2026-03-14 17 times" + ends, whole + " x17 ?z"},
 	})
 }

@@ -139,6 +139,10 @@ func NewTrafficTable(t hotline.Traffic, limit int, now hotline.Time) TrafficTabl
 		if r.Last != 0 {
 			cells.Exact += " – " + formatRowTime(r.Last)
 		}
+		if first, last := time.UnixMilli(int64(r.First)), time.UnixMilli(int64(r.Last)); last.Sub(first) >= time.Hour {
+			// Such a period, as a whole day, must not pass for the moment of its start.
+			cells.Seen += " – " + strings.TrimPrefix(last.UTC().Format(time.DateTime), seen[:len(today)])
+		}
 		table.Rows = append(table.Rows, cells)
 	}
 	return table

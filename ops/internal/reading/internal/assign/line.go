@@ -84,10 +84,11 @@ func (d *reader) readLine(line string) *values.Problem {
 var (
 	numberAfterDay  = lazy.Regexp(`^[ ,T@]+(?:(?:at|um|à|a las) )?(\d[\w.]*)`)
 	numberBeforeDay = lazy.Regexp(`\b\d+[.\pL][\w.]*\b[ ,]+(?:on )?$`)
+	halfOfDay       = lazy.Regexp(`(?i)^ ?(?:[ap]\.?m\b\.?|h\b|uhr\b)`)
 )
 
 // doubtWholeDay marks a day without a time as unread if a number beside it was of no use. That may
-// be its time, in a zone that makes it another day.
+// be its time, in a zone that makes it another day. So the zone that follows stays with the day.
 func (r *lineRecord) doubtWholeDay() {
 	if r.First.HasClock || r.Day.Month == 0 || len(r.stamps) != 1 {
 		return
@@ -96,6 +97,11 @@ func (r *lineRecord) doubtWholeDay() {
 	text := numberBeforeDay().FindString(before) + r.Day.Text
 	if m := numberAfterDay().FindStringSubmatch(after); m != nil && (r.Count == 0 || m[1] != strconv.FormatUint(r.Count, 10)) {
 		text += m[0]
+		after = halfOfDay().ReplaceAllString(after[len(m[0]):], "")
+	}
+	// Two letters are more often a country, and a dash may begin the next part of the line.
+	if z := values.ZoneAtStart(strings.TrimLeft(after, " (")); len(z.Text) > len("PT") && z.Text[0] != '-' {
+		r.Zone = cmp.Or(r.Zone, z)
 	}
 	if text != r.Day.Text {
 		r.Day = values.Date{Text: text, Unread: true}

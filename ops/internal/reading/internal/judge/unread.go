@@ -40,6 +40,8 @@ func (j *judge) unreadTime(r *assign.Record, s values.Stamp, around values.Zone)
 	}
 	if s.Unread || !ignored(day) {
 		return values.NewProblem(values.UnknownDate, day)
+	} else if !s.HasClock && s.Zone.Text != "" && cmp.Or(s.Zone.At, around.At) == nil {
+		return values.NewProblem(values.UnknownZone, s.Zone.Text)
 	} else if !s.HasClock || s.Zone.Text+around.Text != "" {
 		return nil
 	} else if name := cmp.Or(j.doc.Prose.UnreadZone, j.zoneBeside(s)); !ignored(name) {
