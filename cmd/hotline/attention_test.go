@@ -168,6 +168,21 @@ func TestNoDraftUndoesACorrection(t *testing.T) {
 	})
 }
 
+// Promise: both officers are told of a target that a correction takes back with its wrong source.
+func TestCorrectionNamesTheTargetThatItLoses(t *testing.T) {
+	atFarDesks(t, func(d farDesks) {
+		const lost = "SOURCE -> 198.51.100.88"
+		alert := d.draftWarning("--text", "A worm.", "--observation", "192.0.2.23 -> 198.51.100.88:22")
+		d.run("XB-R1", "release", alert)
+		correct := []string{"send", "supplement", alert, "--releaser", "XB-R1", "--text", "A typing error.",
+			"--wrong", "192.0.2.23", "--observation"}
+		draft := d.draft("XB-O1", append(correct, "192.0.2.24")...)
+		d.shows(d.run("XB-O1", append(correct, "192.0.2.25")...), lost)
+		d.shows(d.run("XB-O1", append(correct, "192.0.2.24 -> 198.51.100.88:22")...), "!"+lost)
+		d.shows(d.run("XB-R1", "release", draft), lost)
+	})
+}
+
 // Promise: the status never tells an officer who is paged that nothing needs them.
 func TestWhoeverIsPagedSeesWhy(t *testing.T) {
 	atFarDesks(t, func(d farDesks) {

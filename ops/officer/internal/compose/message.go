@@ -121,6 +121,12 @@ func EachRemark(m *Message) iter.Seq2[string, []string] {
 // CorrectionOf returns what a message takes back.
 func CorrectionOf(m *Message) *plan.Correction { return &m.correction.Correction }
 
+// LostTargets returns the targets that the correction of m takes back, although it does not call
+// them wrong.
+func LostTargets(m *Message) []string {
+	return m.correction.wrong.LostTargets(m.correction.Retract, view.TrafficOf(m.Body).Rows)
+}
+
 // NotifiesAll reports whether m is an assessment in which the officer has named Everybody.
 func NotifiesAll(m *Message) bool { return m.toAll && len(m.Notify) > 0 }
 

@@ -57,6 +57,25 @@ func (v Values) TakeBack(t history.Told) *history.Told {
 	return rest
 }
 
+// LostTargets returns the targets that the reports list only with a wrong source, and that are in
+// none of the rows which replace them. Their retraction takes those back too.
+func (v Values) LostTargets(reports []*history.Entry, instead []hotline.TrafficRow) []string {
+	var lost, kept []string
+	for _, row := range instead {
+		kept = append(kept, row.Target)
+	}
+	for _, e := range reports {
+		for _, row := range view.TrafficOf(e.Body).Rows {
+			if row.Target != "" && v.name(row.Source) && !v.name(row.Target) {
+				lost = append(lost, row.Target)
+			} else {
+				kept = append(kept, row.Target)
+			}
+		}
+	}
+	return seq.Without(seq.Unique(lost), kept...)
+}
+
 // markFields marks the values in each text of a body, or of its facts, that has a row in the table
 // of fields. So a field that is added later cannot repeat a wrong value.
 func (v Values) markFields(body hotline.Body) {

@@ -25,6 +25,7 @@ type Check struct {
 	label     hotline.TLP      // the widest label of the statements
 	retracts  []*history.Entry // what a correction retracts
 	elsewhere []*history.Entry // our statements that go on naming what it takes back
+	lost      []string         // targets that it takes back with their wrong sources
 	waiting   []hotline.ID     // drafted reports that a new one does not build on
 	withheld  []compose.Withholding
 	missing   []compose.Withholding // withheld, as far as a releaser can tell
@@ -87,6 +88,9 @@ func (c *Check) addTo(all *cautions) {
 	}
 	if len(c.retracts) > 0 {
 		all.say(Retracts, "write.check-restates")
+	}
+	if len(c.lost) > 0 {
+		all.say(LeftOut, "write.check-target-lost", "list", quoteSome(c.lost), "address", c.lost[0])
 	}
 	for _, e := range c.elsewhere {
 		all.add(WrongElsewhere, codebook.Sentence(all.Say("wrong-elsewhere", "id", e.ID.Short(), "parties", view.JoinParties(e.To))))
@@ -189,7 +193,7 @@ func OfMessage(m *compose.Message, drafts []view.Draft) (*Check, error) {
 		return nil, err
 	}
 	c := &Check{label: m.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, waiting: waitingReports(m, drafts),
-		withheld: compose.WithheldFrom(m)}
+		withheld: compose.WithheldFrom(m), lost: compose.LostTargets(m)}
 	for _, part := range compose.SplitByAddressees(m) {
 		c.compare(known, new(part.Header()), part.Body)
 	}
@@ -215,7 +219,7 @@ func OfDraft(s *compose.Composer, m *compose.Message, d *view.Draft, drafts []vi
 	if err := s.VerifyCorrection(m, d); err != nil {
 		return nil, err
 	}
-	c := &Check{label: d.Statement.Header.TLP, retracts: x.Retract, elsewhere: x.Elsewhere}
+	c := &Check{label: d.Statement.Header.TLP, retracts: x.Retract, elsewhere: x.Elsewhere, lost: compose.LostTargets(m)}
 	for _, part := range append([]*view.Draft{d}, d.Further...) {
 		if !draft.BelongsToCorrection(d, part) {
 			c.compare(known, &part.Statement.Header, part.Body)
