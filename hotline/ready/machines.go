@@ -24,8 +24,7 @@ func (c *readinessChecker) checkGroupHealth() {
 		n := &c.Nodes[i]
 		switch {
 		case n.Silent != 0:
-			c.addFinding(NodeSilent, []string{n.Name}, "node %s of this group has not answered since %s",
-				n.Name, formatDate(n.Silent))
+			c.reportSilent(n)
 			continue
 		case n.Unreported:
 			builds = append(builds, n.Name+" runs an older version, which reports nothing about itself")
@@ -63,6 +62,18 @@ func (c *readinessChecker) checkGroupHealth() {
 			c.addFinding(NodeNotVoting, []string{n.Name},
 				"node %s is in the directory, but has not joined the group", n.Name)
 		}
+	}
+}
+
+// reportSilent reports a node that does not answer. If it still leads, it can dial but not be
+// dialled, and no officer's statement reaches it.
+func (c *readinessChecker) reportSilent(n *Node) {
+	f := c.addFinding(NodeSilent, []string{n.Name}, "node %s of this group has not answered since %s",
+		n.Name, formatDate(n.Silent))
+	if n.Name == c.Leader {
+		f.Severity = Broken
+		f.Text += ", but it leads: officers cannot send or acknowledge"
+		f.Fix = "on that node, run hotlined check, and check listen and the firewall; start any node that is stopped"
 	}
 }
 

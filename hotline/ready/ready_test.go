@@ -164,6 +164,7 @@ func TestFindings(t *testing.T) {
 		{"new node", func(f *ready.Facts) { f.Leader, f.Unjoined = "", true }, "broken no-leader", "has not joined"},
 		{"removed node", func(f *ready.Facts) { f.Leader, f.Removed = "", true }, "broken no-leader", "has left the directory"},
 		{"silent node", func(f *ready.Facts) { f.Nodes[2] = ready.Node{Name: "XA-3", Silent: now} }, "degraded node-silent", "XA-3"},
+		{"silent leader", func(f *ready.Facts) { f.Nodes[0] = ready.Node{Name: "XA-1", Silent: now} }, "broken node-silent", "XA-1"},
 		{"node never joined", func(f *ready.Facts) { f.Voters, f.Nodes = f.Voters[:2], f.Nodes[:2] }, "degraded node-not-voting", "XA-3"},
 		{"lagging follower", func(f *ready.Facts) { f.Nodes[2].Lagging = true }, "degraded node-lags", "XA-3"},
 		{"old node", func(f *ready.Facts) {
