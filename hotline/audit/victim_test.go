@@ -253,7 +253,11 @@ func TestAttackThatCameBackIsToldInOrder(t *testing.T) {
 	h.Requests = q.Header.Requests
 	again := b.tell(h, &hotline.Inquiry{Questions: []string{"It is back."}}, "O1", "R1")
 	a.answerLater(again, hotline.Conclusive, hotline.ResultRefused)
-	text := conclusionOf(t, audited(t, w.exports()...))
+	r := audited(t, w.exports()...)
+	if n := strings.Count(pageOf(t, r), `class="ended" x1=`); n != 1 {
+		t.Errorf("the band of the end runs through %d columns, and must stop at the new request", n)
+	}
+	text := conclusionOf(t, r)
 	inOrder := regexp.MustCompile(`(?s)We have done this.*not its last word.*XB asked XA again.*We decline.* 0 +0 +0 +the asker says: ended`)
 	if !inOrder.MatchString(text) || strings.Contains(text, codebook.Open(codebook.English).Text("audit.note-sealed-later")) {
 		t.Errorf("the report is:\n%s", text)

@@ -24,7 +24,8 @@ type line struct {
 	inquiry                     *Statement // one with requests comes before a mere question
 	stop                        *Request
 
-	unread int // see Word.Unread
+	stops  []*Statement // all requests to stop that stand, of which stop is the last
+	unread int          // see Word.Unread
 }
 
 func (f *File) line(from, to hotline.Party) *line {

@@ -108,6 +108,16 @@ func (w *Word) AwaitsVictim() bool {
 	return w.Stop != nil && w.Stop.Concluded() && w.Says != hotline.TrafficEnded && w.Statement.position() < w.Stop.Answer.at
 }
 
+// Declined reports whether the request to stop was declined, and the victim has reported no end
+// since.
+func (w *Word) Declined() bool {
+	if w.Stop == nil || w.Known() && w.Says == hotline.TrafficEnded {
+		return false
+	}
+	result, _ := w.Stop.Result(hotline.RequestStop)
+	return result == hotline.ResultRefused
+}
+
 // Words returns the word of each victim to or by self. Those that say "continues" come first, and
 // otherwise they are in the order of the parties.
 func (f *File) Words(self hotline.Party) (list []Word) {
@@ -141,12 +151,23 @@ func (f *File) WordOf(victim, to hotline.Party) Word {
 		w.About = warned.alerts[n-1]
 	}
 	w.About = cmp.Or(w.About, l.word)
-	if l.word != nil && (w.Stop == nil || !l.word.endsBefore(w.Stop.Statement)) {
+	if l.word != nil && f.OutdatedBy(l.word, to) == nil {
 		w.Says, w.Statement = l.word.Says(), l.word
 	} else {
 		w.FormerEnd = l.word
 	}
 	return w
+}
+
+// OutdatedBy returns the request with which a victim has gone back on x, its word to a party that
+// the traffic has ended: the first request to stop that was signed after x. It returns nil if x says
+// something else, or is not older than the victim's newest request to stop.
+func (f *File) OutdatedBy(x *Statement, to hotline.Party) *Statement {
+	l := f.line(x.From, to)
+	if l.stop == nil || !x.endsBefore(l.stop.Statement) {
+		return nil
+	}
+	return l.stops[slices.IndexFunc(l.stops, x.endsBefore)]
 }
 
 // endsBefore reports whether x says that the traffic has ended, and was signed before a request.
@@ -185,6 +206,7 @@ func (f *File) indexWords() {
 		}
 		if slices.Contains(q.Requests, hotline.RequestStop) {
 			l.stop = q
+			l.stops = append(l.stops, q.Statement)
 		}
 	}
 	unread := map[*line][]*Statement{}

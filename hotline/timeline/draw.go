@@ -135,7 +135,7 @@ func (t *Timeline) Height(book *codebook.Book, width float64, lines func(text st
 func (t *Timeline) layOut(book *codebook.Book) *drawing {
 	acts, most := t.inOrder(), cmp.Or(t.Most, maxActs)
 	firstActs := most / 3
-	p := &painter{book: book, y: map[hotline.Party]int{}, said: map[pair]hotline.Confirmation{}}
+	p := &painter{book: book, y: map[hotline.Party]int{}, said: map[pair]*Act{}, heard: map[hotline.ID]bool{}}
 	p.Title, p.Scale, p.Class = book.Text("timeline.title"), p.text("timeline.scale"), book.Language().Direction()
 	if p.kindName = t.KindName; p.kindName == nil {
 		p.kindName = book.Kind
@@ -175,10 +175,11 @@ func (t *Timeline) inOrder() []Act {
 // painter fills a drawing from left to right.
 type painter struct {
 	drawing
-	book *codebook.Book
-	y    map[hotline.Party]int
-	said map[pair]hotline.Confirmation // the last word on the traffic so far
-	day  string
+	book  *codebook.Book
+	y     map[hotline.Party]int
+	said  map[pair]*Act       // the last word on the traffic so far
+	heard map[hotline.ID]bool // the acts so far
+	day   string
 
 	kindName func(hotline.Kind) string
 }
@@ -260,27 +261,31 @@ func (p *painter) addColumn(a, previous *Act) {
 
 // hear takes note of what an act says of the traffic.
 func (p *painter) hear(a *Act) {
+	p.heard[a.ID] = true
 	for _, w := range a.To {
 		if a.Says != 0 && !a.Retracted {
-			p.said[pair{a.By, w.To}] = a.Says
+			p.said[pair{a.By, w.To}] = a
 		}
 	}
 }
 
 // bands returns a band for each party that has spoken of the traffic. It continues as long as that
-// is the party's last word to anybody.
+// is the party's last word to anybody. It has ended only while none of those words is outdated.
 func (p *painter) bands() (list []band) {
-	says := map[hotline.Party]hotline.Confirmation{}
+	says, resumed := map[hotline.Party]hotline.Confirmation{}, map[hotline.Party]bool{}
 	for between, word := range p.said {
 		if says[between.from] != hotline.TrafficContinues {
-			says[between.from] = word
+			says[between.from] = word.Says
+		}
+		if request, ok := word.outdatedBy[between.to]; ok && p.heard[request] {
+			resumed[between.from] = true
 		}
 	}
 	for _, l := range p.Lanes {
-		switch says[l.Party] {
-		case hotline.TrafficContinues:
+		switch word := says[l.Party]; {
+		case word == hotline.TrafficContinues:
 			list, p.Legend.Continues = append(list, band{l.Y, "continues"}), p.text("timeline.continues")
-		case hotline.TrafficEnded:
+		case word == hotline.TrafficEnded && !resumed[l.Party]:
 			list, p.Legend.Ended = append(list, band{l.Y, "ended"}), p.text("timeline.ended")
 		}
 	}

@@ -43,6 +43,9 @@ type Act struct {
 	Retracted   bool
 
 	Missed hotline.Duty // the duty whose deadline passed at Time; only for what the logs prove
+
+	// outdatedBy holds, by addressee, the request after which Says no longer counts.
+	outdatedBy map[hotline.Party]hotline.ID
 }
 
 // Way is what became of a statement at one addressee.
@@ -83,6 +86,7 @@ func Of(files ...*casefile.File) *Timeline {
 			a.Correction = x.Correction != nil
 			a.Retracted = !x.Stands
 			a.Says = f.Says(x.Statement)
+			a.outdatedBy = outdatedBy(f, x.Statement)
 			for i := range a.To {
 				if acknowledged[receipt{x.ID, a.To[i].To}] {
 					a.To[i].State = Acknowledged
@@ -92,6 +96,16 @@ func Of(files ...*casefile.File) *Timeline {
 		}
 	}
 	return t
+}
+
+func outdatedBy(f *casefile.File, x *casefile.Statement) map[hotline.Party]hotline.ID {
+	requests := map[hotline.Party]hotline.ID{}
+	for _, to := range x.To {
+		if q := f.OutdatedBy(x, to); q != nil {
+			requests[to] = q.ID
+		}
+	}
+	return requests
 }
 
 // AddRecords adds what a party has only put into its own log, such as a detection. An auditor

@@ -71,6 +71,44 @@ func TestBandFollowsTheVictim(t *testing.T) {
 	}
 }
 
+// Promise: the band of an end stops where the case stops believing that word.
+func TestBandOfAnEndStopsAtANewRequest(t *testing.T) {
+	var s story
+	ask := func(to hotline.Party) hotline.ID {
+		return s.add(hotline.KindInquiry, "XB", to, casefile.Statement{Requests: []hotline.Request{hotline.RequestStop}})
+	}
+	end := func(to hotline.Party, q hotline.ID) {
+		s.add(hotline.KindInformation, "XB", to, casefile.Statement{Re: q, Confirms: hotline.TrafficEnded})
+	}
+	want := func(story, bands string) {
+		t.Helper()
+		if got := fmt.Sprint(bandsAfter(t, s.of())); got != bands {
+			t.Errorf("%s: %s, want %s", story, got, bands)
+		}
+	}
+	end("XA", ask("XA"))
+	again := ask("XA")
+	s.add(hotline.KindReply, "XA", "XB", casefile.Statement{Re: again})
+	want("it came back", "[- ended - -]")
+	ask("XA")
+	end("XA", again)
+	want("it ended again", "[- ended - - - ended]")
+	s = s[:3]
+	s.add(hotline.KindRetract, "XB", "XA", casefile.Statement{Re: again})
+	want("the new request was retracted", "[- ended ended ended]")
+	s = s[:3]
+	s[2].Issued = s[1].Issued - 1
+	want("the request was signed before the end", "[- ended ended]")
+	s[2].Issued, s[1].Time = s[1].Issued+1, s[2].Time+1
+	want("the end arrived late", "[- - -]")
+	s = s[:0]
+	first, second := ask("XA"), ask("XC")
+	end("XA", first)
+	end("XC", second)
+	ask("XA")
+	want("it came back from one of two states", "[- - ended ended -]")
+}
+
 // Promise: a correction is one act and leaves the warning standing; an acknowledgement is a mark.
 func TestCorrectionIsOneAct(t *testing.T) {
 	var s story
