@@ -42,10 +42,13 @@ func (b *farBrowser) must(err error) {
 
 // answersOf reads answers of the form name=value.
 func answersOf(pairs ...string) officer.Answers {
-	a := officer.Answers{"status": {"EXERCISE"}}
+	a := officer.Answers{}
 	for _, pair := range pairs {
 		name, value, _ := strings.Cut(pair, "=")
 		a[name] = append(a[name], value)
+	}
+	if a["status"] == nil {
+		a["status"] = []string{"EXERCISE"}
 	}
 	return a
 }

@@ -306,10 +306,7 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 // has not reported an end since.
 func declinedStops(c *view.ReportCase) (list []*casefile.Request) {
 	for _, w := range c.Words {
-		if w.Stop == nil || w.Known() && w.Says == hotline.TrafficEnded {
-			continue
-		}
-		if result, _ := w.Stop.Result(hotline.RequestStop); result == hotline.ResultRefused {
+		if w.Declined() {
 			list = append(list, w.Stop)
 		}
 	}

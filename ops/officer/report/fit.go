@@ -118,7 +118,7 @@ func (p *page) beginSection(s *section, size float64) {
 			l.least = min(l.whole, linesOf(l.lead(), "", width)+1)
 		}
 		// Without a line, the page would seem to say that we have nothing to do.
-		if s.shown() < s.most && (!l.routine || n == 0 && s.ID == "decide") {
+		if l.stays || s.shown() < s.most && (!l.routine || n == 0 && s.ID == "decide") {
 			l.rows = l.least
 			p.room -= l.leastHeight()
 		}
@@ -149,7 +149,7 @@ func (p *page) measureSayings() []*saying {
 }
 
 // makeRoomForSayings takes the last line from the longest list, until the table has its least room.
-// The list of cases stays whole, because the others refer to it.
+// The list of cases stays whole, because the others refer to it. So do the reader's decisions.
 func (p *page) makeRoomForSayings(all []*section, byWeight []*saying) {
 	if len(byWeight) == 0 {
 		p.room += heading
@@ -163,19 +163,15 @@ func (p *page) makeRoomForSayings(all []*section, byWeight []*saying) {
 	}
 	lists := slices.DeleteFunc(slices.Clone(all), func(s *section) bool { return s.ID == "cases" })
 	for p.room < least {
-		s := slices.MaxFunc(lists, func(a, b *section) int { return a.shown() - b.shown() })
+		spare := slices.MaxFunc(lists, func(a, b *section) int { return len(a.spare()) - len(b.spare()) }).spare()
 		p.crowded = true
-		p.squeezed = s.shown() <= leastLinesOfList
-		if s.shown() <= 1 {
+		p.squeezed = len(spare) <= leastLinesOfList
+		if len(spare) <= 1 {
 			return
 		}
-		for _, l := range slices.Backward(s.Lines) {
-			if l.rows > 0 {
-				l.rows = 0
-				p.room += l.leastHeight()
-				break
-			}
-		}
+		last := spare[len(spare)-1]
+		last.rows = 0
+		p.room += last.leastHeight()
 	}
 }
 

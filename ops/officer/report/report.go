@@ -145,16 +145,12 @@ func withOpenCasesFirst(r *view.Report) *view.Report {
 	return &own
 }
 
-// dropCase removes and counts the case that a reader would miss least. Real attacks that continue
-// go last, and before them those that a state has declined to stop. The first case always stays.
+// dropCase removes and counts the least important case. The first case always stays, because the
+// account tells it.
 func dropCase(r *view.Report) {
-	rank := func(c *view.ReportCase) int {
-		actual := c.Status == hotline.Actual
-		return slices.Index([]bool{actual && c.Continues != nil, actual && declinedStops(c) != nil, true}, true)
-	}
 	least := 1
 	for i := 2; i < len(r.Cases); i++ {
-		if rank(&r.Cases[i]) >= rank(&r.Cases[least]) {
+		if r.Cases[i].Rank >= r.Cases[least].Rank {
 			least = i
 		}
 	}

@@ -330,7 +330,7 @@ func wantMatch(t *testing.T, text, pattern string) {
 	}
 }
 
-// Promise: the page of a busy day lists or counts each case, keeps an attack that goes on, and uses
+// Promise: the page of a busy day lists or counts each case, keeps the most important, and uses
 // no number that its list does not explain. Awaited acknowledgements go before any of that.
 func TestBusyDayAccountsForEachCase(t *testing.T) {
 	for _, cases := range []int{8, 18} {
@@ -342,6 +342,7 @@ func TestBusyDayAccountsForEachCase(t *testing.T) {
 				a.confirm(hotline.TrafficContinues)
 			}
 			r.Cases = append(r.Cases, a.inReport())
+			r.Cases[n].Rank = (n + 1) % cases
 			d := desk.DutyView{Class: hotline.DutyAwait, Peer: "XA", Case: &a.ID, Status: hotline.Actual,
 				Precedence: hotline.Immediate, Deadline: 2000}
 			r.Theirs = append(r.Theirs, view.Task{DutyView: d, Count: 1})
@@ -362,6 +363,34 @@ func TestBusyDayAccountsForEachCase(t *testing.T) {
 			t.Errorf("%d of %d cases are listed, beside: %s", len(listed), cases, textOf(page, "wait"))
 		}
 	}
+}
+
+// Promise: on a full sheet, refusals and the decisions that they call for outlast newer and more
+// urgent requests, our deadlines in those, and all waiting within its term.
+func TestRefusalsOutlastWaiting(t *testing.T) {
+	const cases, declined = 24, 3
+	r := &view.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2}
+	for n := range cases {
+		a := newAttack(n, fmt.Sprintf("Target %d.", n))
+		if a.State = view.CaseOpen; n >= cases-declined {
+			a.answer(hotline.ResultRefused)
+		} else {
+			d := desk.DutyView{Class: hotline.DutyAwaitReply, Peer: "XA", Case: &a.ID, Status: hotline.Actual,
+				Precedence: hotline.Immediate, Deadline: 2000}
+			r.Theirs = append(r.Theirs, view.Task{DutyView: d, Count: 1})
+			d.Class = hotline.DutyAcknowledge
+			r.Ours = append(r.Ours, view.Task{DutyView: d, Count: 1})
+		}
+		r.Cases = append(r.Cases, a.inReport())
+		r.Cases[n].Rank = (n + declined) % cases
+	}
+	page := pageOf(t, r)
+	list := textOf(page, "cases")
+	if strings.Count(list, "XA declined") != declined || textOf(page, "wait") != "" ||
+		strings.Count(textOf(page, "decide"), "legal assistance") != declined {
+		t.Errorf("the page has:\n%s%s%s", list, textOf(page, "decide"), textOf(page, "wait"))
+	}
+	wantMatch(t, page, fmt.Sprintf(`id="left-out".*cases: %d\b`, cases-strings.Count(list, "Target")))
 }
 
 // Promise: an attack that came back and was refused does not read as if it was stopped in the end.

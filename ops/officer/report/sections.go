@@ -30,6 +30,11 @@ func (s *section) shown() (n int) {
 	return n
 }
 
+// spare returns the shown lines that a full page may take away.
+func (s *section) spare() []*line {
+	return slices.DeleteFunc(slices.Clone(s.Lines), func(l *line) bool { return l.rows == 0 || l.stays })
+}
+
 func (s *section) isEmpty() bool { return s.Account == nil && s.shown() == 0 }
 
 // paragraph is some sentences, of which the first are in bold.
@@ -44,6 +49,7 @@ type line struct {
 	Grave bool
 
 	routine bool // a deadline that can wait, which is the first thing that a full page leaves out
+	stays   bool // a decision for the reader, which leaves the page only with its case
 	passage
 }
 
@@ -150,10 +156,11 @@ func (p *page) legalLines() (lines []*line) {
 	legal := codeOf("ground", "needs-legal-request")
 	for i := range p.report.Cases {
 		c := &p.report.Cases[i]
+		earlier := len(lines)
 		for _, q := range declinedStops(c) {
 			if q.From == p.report.Party && c.State == view.CaseOpen && q.Details(hotline.ResultRefused).Ground == legal {
 				prefix := p.statusPrefix(c.Status)
-				lines = append(lines, &line{routine: prefix != "",
+				lines = append(lines, &line{routine: prefix != "", stays: prefix == "" && len(lines)-earlier < mostRequests,
 					Lead: p.number(&c.ID) + prefix + p.Text("report.decide-legal", "to", p.PartyName(q.Asked))})
 			}
 		}
@@ -369,9 +376,10 @@ func (p *page) taskLines(tasks []view.Task) (lines []*line) {
 
 // isRoutine reports whether a task is practice among real cases, or has a deadline that has not
 // passed and is of the lowest urgency, like those of the reports. So is waiting, within its term,
-// for the receipt or acknowledgement of anything but a FLASH.
+// for the receipt, the acknowledgement or the reply to anything but a FLASH.
 func (p *page) isRoutine(t *view.Task) bool {
-	waits := (t.Class == hotline.DutyAwait || t.Class == hotline.DutyDeliver) && t.Precedence != hotline.Flash
+	waits := slices.Contains([]hotline.Duty{hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyAwaitReply}, t.Class) &&
+		t.Precedence != hotline.Flash
 	return p.statusPrefix(t.Status) != "" ||
 		t.Class != 0 && !t.Stop && t.Deadline >= p.report.Made && (waits || t.Urgency().Precedence == hotline.Routine)
 }

@@ -19,9 +19,11 @@ import (
 
 // Limits on what the report of a period fetches. One page holds less than this.
 const (
-	maxReportCases  = 8
-	maxReportTalk   = 40
-	maxReportListed = 20 * hotline.MaxDeskInbox
+	maxReportWeighed = 64 // cases whose importance is found out
+	maxReportCases   = 24
+	usualReportCases = 8 // only real cases of more than ordinary importance go beyond this
+	maxReportTalk    = 40
+	maxReportListed  = 20 * hotline.MaxDeskInbox
 )
 
 // Reporter builds the printed reports, from the pages of cases and the agenda.
@@ -121,12 +123,8 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 	}
 	o := s.Now.Overview(ctx, status, nil)
 	r := &view.Report{Since: max(1, since), Notes: notes, Incomplete: listed.More || o.MarkedCut}
-	index, cases := new(Index), s.rankCases(listed.Items, status, o.Marked)
-	r.MoreCases = max(0, len(cases)-maxReportCases)
-	for _, id := range cases[:len(cases)-r.MoreCases] {
-		if err := s.addReportCase(ctx, r, index, id); err != nil {
-			return nil, err
-		}
+	if err := s.addPeriodCases(ctx, r, status, s.rankCases(listed.Items, status, o.Marked)); err != nil {
+		return nil, err
 	}
 	// Only the whole case tells its stage for certain.
 	slices.SortStableFunc(r.Cases, func(a, b view.ReportCase) int {
@@ -152,6 +150,102 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 	return r, s.finishReport(ctx, r, &o.Agenda, func(*view.Task) bool { return true })
 }
 
+// addPeriodCases adds the most important cases to a report, and counts the others. They are those
+// of the period, and older attacks that go on.
+func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *desk.StatusView, ofPeriod []hotline.CaseID) error {
+	index := new(Index)
+	live, err := s.liveCases(ctx, index, status)
+	if err != nil {
+		return err
+	}
+	ids := slices.Clone(ofPeriod)
+	for _, d := range live {
+		if !slices.Contains(ids, *d.Case) {
+			ids = append(ids, *d.Case)
+		}
+	}
+	if len(ids) > maxReportWeighed {
+		r.MoreCases = max(0, len(ofPeriod)-maxReportWeighed)
+		r.Incomplete = r.Incomplete || len(ids) > len(ofPeriod) // older attacks may go on
+		ids = ids[:maxReportWeighed]
+	}
+	weighed, err := s.weighCases(ctx, index, status, ids)
+	if err != nil {
+		return err
+	}
+	for _, c := range weighed {
+		if !c.goesOn && !slices.Contains(ofPeriod, c.ID) {
+			continue
+		}
+		n := len(r.Cases)
+		if n >= maxReportCases || n >= usualReportCases && (c.importance() == ordinary || c.Status != hotline.Actual) {
+			r.MoreCases++
+			continue
+		}
+		if err := s.addReportCase(ctx, r, index, c.ID); err != nil {
+			return err
+		}
+		r.Cases[n].Rank = n
+	}
+	return nil
+}
+
+// importance says how much the reader of a report would miss a case.
+type importance uint8
+
+const (
+	ordinary        importance = iota
+	attackGoesOn               // as in the list of attacks
+	stopDeclined               // a state has declined to stop the attack
+	victimStillSees            // the victim says that the traffic continues
+)
+
+type weighedCase struct {
+	view.CaseSummary
+	goesOn bool
+}
+
+func (c *weighedCase) importance() importance {
+	switch {
+	case len(c.Continues) > 0:
+		return victimStillSees
+	case slices.ContainsFunc(c.Words, func(w casefile.Word) bool { return w.Declined() }):
+		return stopDeclined
+	case c.goesOn:
+		return attackGoesOn
+	}
+	return ordinary
+}
+
+// weighCases returns some cases in the one order by which a report chooses them, and by which a
+// full sheet keeps them. It must read the cases, because no list of statements shows a refusal.
+func (s *Reporter) weighCases(ctx context.Context, index *Index, status *desk.StatusView,
+	ids []hotline.CaseID) (list []weighedCase, err error) {
+	ctx, act := desk.BeginAct(ctx)
+	defer act.End()
+	read, err := s.readUnlessKept(ctx, index, ids)
+	if err != nil {
+		return nil, err
+	}
+	var files []*casefile.File
+	for _, c := range read {
+		if len(c.Entries) > 0 {
+			files = append(files, c.File)
+		}
+	}
+	v, links := profile.Viewpoint(&s.Profile), casefile.Link(files, s.Party())
+	owed := agenda.DutiesByCase(status.Duties)
+	for _, f := range files {
+		v.Linked = links[f]
+		list = append(list, weighedCase{summarize(f, v, owed[f.ID]), f.GoesOn(v)})
+	}
+	slices.SortStableFunc(list, func(a, b weighedCase) int {
+		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(b.importance(), a.importance()),
+			compareGravity(&a.CaseSummary, &b.CaseSummary))
+	})
+	return list, nil
+}
+
 // compareGravity orders cases by status, the open ones first, by precedence, and then those first
 // whose traffic goes on.
 func compareGravity(a, b *view.CaseSummary) int {
@@ -161,8 +255,8 @@ func compareGravity(a, b *view.CaseSummary) int {
 }
 
 // rankCases returns the cases of some statements, the marked ones, and those whose traffic goes on:
-// the latter first, since only the first few are read. Then they are as in compareGravity, then the
-// marked, then the newest.
+// the latter first, since not all may be read. Then they are as in compareGravity, then the marked,
+// then the newest.
 func (s *Reporter) rankCases(items []desk.InboxItem, status *desk.StatusView, marked []view.MarkedCase) (ids []hotline.CaseID) {
 	var index Index
 	index.indexStatements(items)

@@ -1,0 +1,56 @@
+package console
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/quick"
+)
+
+// twoOfficers are an operator and a releaser, who can send real statements together.
+type twoOfficers struct {
+	*farBrowser
+	releaser *farBrowser
+}
+
+func openTwoOfficers(t *testing.T, w *far.Network, party int) *twoOfficers {
+	return &twoOfficers{openFarConsole(t, w, party, "O1"), openFarConsole(t, w, party, "R1")}
+}
+
+func (s *twoOfficers) release(k hotline.Kind, about *hotline.Statement, pairs ...string) *hotline.Statement {
+	s.Helper()
+	r := s.releaser.session()
+	st := s.send(k, about, append(pairs, "status=ACTUAL", "releaser="+r.Self.Name)...)
+	draft, err := r.Reader().Draft(s.Context(), st.ID.String())
+	s.must(err)
+	sent, err := r.Signer().Release(s.Context(), draft)
+	s.must(err)
+	time.Sleep(5 * time.Second)
+	return sent.Statement
+}
+
+// Promise: the page of a day keeps a refusal and its decision, and an older attack that goes on,
+// among newer and more urgent cases. It counts a case that it leaves out.
+func TestPageOfADayKeepsWhatMatters(t *testing.T) {
+	quick.Omit(t, "eleven cases between real groups")
+	t.Parallel()
+	far.TestOf(t, 2, 1, func(t *testing.T, w *far.Network) {
+		xa, xb := openTwoOfficers(t, w, 0), openTwoOfficers(t, w, 1)
+		ask := func(precedence, title string) *hotline.Statement {
+			return xb.release(hotline.KindInquiry, nil, "to=XA", "request=stop", "precedence="+precedence, "question="+title)
+		}
+		ask("ROUTINE", "Water works")
+		xa.release(hotline.KindReply, ask("ROUTINE", "Hospital portal"), "outcome=stop=refused", "ground=needs-legal-request")
+		for n := range 8 {
+			ask("IMMEDIATE", fmt.Sprint("Target ", n))
+		}
+		ended := ask("IMMEDIATE", "Railway")
+		xa.release(hotline.KindReply, ended, "outcome=stop=done")
+		xb.send(hotline.KindInformation, nil, "status=ACTUAL", "re="+ended.ID.String(), "traffic=ended")
+		xb.shows("/print/hotline", "XA declined to stop the traffic", "Decide whether to send XA a formal request",
+			`Open <q dir="auto">Water works`, "![11]", "cases: 1,")
+	})
+}
