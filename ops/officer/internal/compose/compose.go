@@ -134,6 +134,7 @@ func (s *Composer) CopyHeaderFromSubject(f *form.Form, chosen hotline.TLP) (m *M
 		m.Case, m.Re = new(s.From.Case.ID), new(s.From.Case.ID.ID)
 	case f.To == form.Assessed:
 		subject, err = m.inheritFromAssessment()
+		m.To = s.FilterAddressable(m.To)
 	case f.About != "":
 		if subject, err = s.copyHeaderFromStatement(f, m, e); form.IsFollowUp(f.Kind) && m.Case != nil {
 			subject = m.inheritTold(chosen, subject)

@@ -199,3 +199,19 @@ func TestUnreadListProtectsItsParty(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a victim that has left the convention does not hold up the warning to the others.
+func TestWarningGoesToThoseWhoStillTakePart(t *testing.T) {
+	s := assessed(t, "AMBER")
+	first := s.Convention()
+	next := first.Convention
+	next.Version, next.Previous, next.ValidFrom, next.Parties = 2, first.Hash, s.Time(), first.Parties[:2]
+	stay := []*hotlinetest.Party{hotlinetest.NewParty("XA", "compose"), hotlinetest.NewParty("XB", "compose")}
+	if err := s.Documents.Add(hotlinetest.Amend(first, &next, append(stay, hotlinetest.NewParty("XC", "compose"))...).Raw); err != nil {
+		t.Fatal(err)
+	}
+	parts := plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
+	if len(parts) != 1 || !slices.Equal(parts[0].To, []hotline.Party{"XB"}) || holds(parts[0], ofXC) {
+		t.Errorf("%d warnings, the first %+v", len(parts), parts[0])
+	}
+}
