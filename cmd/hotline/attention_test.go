@@ -171,14 +171,16 @@ func TestNoDraftUndoesACorrection(t *testing.T) {
 // Promise: both officers are told of a target that a correction takes back with its wrong source.
 func TestCorrectionNamesTheTargetThatItLoses(t *testing.T) {
 	atFarDesks(t, func(d farDesks) {
-		const lost = "SOURCE -> 198.51.100.88"
-		alert := d.draftWarning("--text", "A worm.", "--observation", "192.0.2.23 -> 198.51.100.88:22")
+		const lost = "TCP SOURCE:50731 -> 198.51.100.88:22"
+		alert := d.draftWarning("--text", "A worm.", "--observation", "TCP 192.0.2.23:50731 -> 198.51.100.88:22")
 		d.run("XB-R1", "release", alert)
 		correct := []string{"send", "supplement", alert, "--releaser", "XB-R1", "--text", "A typing error.",
 			"--wrong", "192.0.2.23", "--observation"}
 		draft := d.draft("XB-O1", append(correct, "192.0.2.24")...)
-		d.shows(d.run("XB-O1", append(correct, "192.0.2.25")...), lost)
-		d.shows(d.run("XB-O1", append(correct, "192.0.2.24 -> 198.51.100.88:22")...), "!"+lost)
+		told := d.run("XB-O1", append(correct, "192.0.2.25")...)
+		d.shows(told, lost)
+		advised := strings.Replace(regexp.MustCompile(`observed \S+ `+lost).FindString(told), "SOURCE", "192.0.2.24", 1)
+		d.shows(d.run("XB-O1", append(correct, advised)...), "!"+lost)
 		d.shows(d.run("XB-R1", "release", draft), lost)
 	})
 }

@@ -194,7 +194,9 @@ func (r *request) newPastedRow(row *reading.Row) pastedRow {
 	)
 	has := func(g reading.Guess) bool { return row.Guessed&g != 0 }
 	// No time is today's for a clock at 0, so each keeps its date, which may be the guess.
-	cells := view.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{row.TrafficRow}}, 1, 0).Rows[0]
+	start := row.TrafficRow
+	start.Last = 0 // the author sees the end of every period, the table only that of a long one
+	cells := view.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{start}}, 1, 0).Rows[0]
 	if has(reading.NoTime) {
 		cells.Seen = r.translateFormText("row-undated")
 	} else if row.Last != 0 {

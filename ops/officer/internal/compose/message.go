@@ -121,9 +121,9 @@ func EachRemark(m *Message) iter.Seq2[string, []string] {
 // CorrectionOf returns what a message takes back.
 func CorrectionOf(m *Message) *plan.Correction { return &m.correction.Correction }
 
-// LostTargets returns the targets that the correction of m takes back, although it does not call
-// them wrong.
-func LostTargets(m *Message) []string {
+// LostTargets returns a row for each target that the correction of m takes back, although it does
+// not call the target wrong.
+func LostTargets(m *Message) []hotline.TrafficRow {
 	return m.correction.wrong.LostTargets(m.correction.Retract, view.TrafficOf(m.Body).Rows)
 }
 

@@ -57,23 +57,26 @@ func (v Values) TakeBack(t history.Told) *history.Told {
 	return rest
 }
 
-// LostTargets returns the targets that the reports list only with a wrong source, and that are in
-// none of the rows which replace them. Their retraction takes those back too.
-func (v Values) LostTargets(reports []*history.Entry, instead []hotline.TrafficRow) []string {
-	var lost, kept []string
-	for _, row := range instead {
-		kept = append(kept, row.Target)
-	}
+// LostTargets returns a row for each target that the reports list only with a wrong source, and
+// that is in none of the rows which replace them. Their retraction takes those targets back too.
+func (v Values) LostTargets(reports []*history.Entry, instead []hotline.TrafficRow) (lost []hotline.TrafficRow) {
+	var rows []hotline.TrafficRow
 	for _, e := range reports {
-		for _, row := range view.TrafficOf(e.Body).Rows {
-			if row.Target != "" && v.name(row.Source) && !v.name(row.Target) {
-				lost = append(lost, row.Target)
-			} else {
-				kept = append(kept, row.Target)
-			}
+		rows = append(rows, view.TrafficOf(e.Body).Rows...)
+	}
+	settled := map[string]bool{"": true}
+	for _, row := range slices.Concat(rows, instead) {
+		if !v.name(row.Source) || v.name(row.Target) {
+			settled[row.Target] = true
 		}
 	}
-	return seq.Without(seq.Unique(lost), kept...)
+	for _, row := range rows {
+		if !settled[row.Target] {
+			settled[row.Target] = true
+			lost = append(lost, row)
+		}
+	}
+	return lost
 }
 
 // markFields marks the values in each text of a body, or of its facts, that has a row in the table

@@ -22,11 +22,11 @@ import (
 // Check is the part of a review that comes before every signature. A nil Check has found nothing.
 type Check struct {
 	found     Result
-	label     hotline.TLP      // the widest label of the statements
-	retracts  []*history.Entry // what a correction retracts
-	elsewhere []*history.Entry // our statements that go on naming what it takes back
-	lost      []string         // targets that it takes back with their wrong sources
-	waiting   []hotline.ID     // drafted reports that a new one does not build on
+	label     hotline.TLP          // the widest label of the statements
+	retracts  []*history.Entry     // what a correction retracts
+	elsewhere []*history.Entry     // our statements that go on naming what it takes back
+	lost      []hotline.TrafficRow // whose targets it takes back with their wrong sources
+	waiting   []hotline.ID         // drafted reports that a new one does not build on
 	withheld  []compose.Withholding
 	missing   []compose.Withholding // withheld, as far as a releaser can tell
 	refusal   error                 // why a draft cannot be released
@@ -90,7 +90,9 @@ func (c *Check) addTo(all *cautions) {
 		all.say(Retracts, "write.check-restates")
 	}
 	if len(c.lost) > 0 {
-		all.say(LeftOut, "write.check-target-lost", "list", quoteSome(c.lost), "address", c.lost[0])
+		targets, example := seq.Map(c.lost, func(r hotline.TrafficRow) string { return r.Target }), c.lost[0]
+		example.Source = "SOURCE"
+		all.say(LeftOut, "write.check-target-lost", "list", quoteSome(targets), "text", example.String())
 	}
 	for _, e := range c.elsewhere {
 		all.add(WrongElsewhere, codebook.Sentence(all.Say("wrong-elsewhere", "id", e.ID.Short(), "parties", view.JoinParties(e.To))))
