@@ -173,12 +173,21 @@ func (p *casePage) linkToForm(r *request, a view.CaseAction) link {
 	return x
 }
 
+// isLastWord reports whether a statement is what a victim has last said about the traffic.
+func (p *casePage) isLastWord(id hotline.ID) bool {
+	return slices.ContainsFunc(p.Words, func(w casefile.Word) bool { return w.Statement != nil && w.Statement.ID == id })
+}
+
 func (p *casePage) nextStepForAction(r *request, i *conventionSession, a view.CaseAction) nextStep {
 	x, words := nextStep{CaseAction: a}, r.formatter()
 	switch a.Do {
 	case "acknowledge":
 		if o := i.cachedStatement(r.Context(), a.About); o != nil {
 			x.Text, x.Words = words.Headline(&o.Header, nil, i.Party()), words.FirstWords(o.Body)
+			if o.Header.Confirms != 0 && !p.isLastWord(a.About) { // it would contradict the sentence above it
+				kind, from := r.translate("headline-message"), words.PartyName(o.Header.From)
+				x.Text = codebook.Sentence(r.translate("from", "kind", kind, "party", from))
+			}
 		}
 		x.Button = link{Path: "/acknowledge/" + i.Name + "/" + a.About.String(), Label: r.translate("acknowledge")}
 		if n := p.Thread.Waiting(); n > 1 {
