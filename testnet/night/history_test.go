@@ -158,6 +158,9 @@ func (c *caseIsTheLog) judge(n *night) (list []breach) {
 	for _, a := range n.alerts {
 		from := n.Party(a.Header.From)
 		owed := owedAlerts(knownWhenWriting(acceptedStatements(n.logs[from.Code]), a.Statement), a.Statement)
+		if n.guest != nil && a.Header.ConventionVersion == 3 { // no statement can reach a party that has left
+			owed = slices.DeleteFunc(owed, func(p hotline.Party) bool { return p == n.guest.Code })
+		}
 		if slices.ContainsFunc(owed, func(p hotline.Party) bool { return !slices.Contains(a.to, p) }) {
 			list = append(list, breach{"an alert leaves out a party", from, a.Header.Issued,
 				fmt.Sprintf("%s goes to %v, and is owed to %v", a.ID.Short(), a.to, owed)})
