@@ -160,8 +160,8 @@ func (f *File) WordOf(victim, to hotline.Party) Word {
 }
 
 // OutdatedBy returns the request with which a victim has gone back on x, its word to a party that
-// the traffic has ended: the first request to stop that was signed after x. It returns nil if x says
-// something else, or is not older than the victim's newest request to stop.
+// the traffic has ended: the first request to stop that was signed after x. It returns nil if x
+// says something else, or is not older than the victim's newest request to stop.
 func (f *File) OutdatedBy(x *Statement, to hotline.Party) *Statement {
 	l := f.line(x.From, to)
 	if l.stop == nil || !x.endsBefore(l.stop.Statement) {

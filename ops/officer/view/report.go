@@ -37,7 +37,8 @@ type ReportCase struct {
 	Opening *Entry // the statement that gives the case its title; nil if it cannot be read
 	// Further is the case in which we have passed on a request of this one, or nil.
 	Further *casefile.File
-	// Rank is the place of the case in the order of importance. A full sheet drops the highest first.
+	// Rank is the place of the case in the order of importance. A full sheet drops the highest
+	// first.
 	Rank int
 }
 
