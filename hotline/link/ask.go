@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/quic-go/quic-go"
@@ -17,8 +18,8 @@ import (
 type detour = func(ctx context.Context, node string, q *Question) (*Answer, error)
 
 // Ask sends one question to the peer's node at index path and returns the answer. If a connection
-// is silent, it also tries the other one to that node, and then Config.Detours. So the question
-// must be idempotent.
+// is silent, it also tries the other one to that node, Config.Detours, and any connection that
+// opens meanwhile. So the question must be idempotent.
 //
 // Ask waits for a free slot among the exchanges with that node (FLASH has its own slots), and times
 // out after hotline.LinkExchange, or later on a narrow line or a detour. A hotline.Refusal means
@@ -51,7 +52,7 @@ func (l *Line) AskAny(ctx context.Context, to hotline.Party, path int, flash boo
 		ways[i] = way{patience: func() time.Duration { return SilentFirst << i },
 			ask: func(ctx context.Context) (*Answer, error) { return l.Ask(ctx, to, (path+i)%n, flash, q) }}
 	}
-	a, i, err := firstAnswer(ctx, ways)
+	a, i, err := firstAnswer(ctx, inOrder(ways))
 	return a, (path + i) % n, err
 }
 
@@ -65,11 +66,11 @@ func (l *Line) pathCount(to hotline.Party) int {
 	return 0
 }
 
-// ask tries the node's connections in turn, and then the detours.
+// ask tries the ways to the node in turn.
 func (t *peerNode) ask(ctx context.Context, q *Question) (*Answer, error) {
 	l := t.peer.line
 	l.mu.Lock()
-	conns := t.readyConns(len(q.Envelope) != 0 || q.File != nil)
+	conns := t.readyConns(needsEnvelopes(q))
 	l.mu.Unlock()
 	if len(conns) == 0 {
 		// Nothing is encoded yet: a relay may try hundreds of parties with a large envelope.
@@ -89,23 +90,55 @@ func (t *peerNode) ask(ctx context.Context, q *Question) (*Answer, error) {
 	if !isAwaited(q) {
 		return conns[0].ask(ctx, q, frame)
 	}
-	var ways []way
-	for _, c := range conns {
-		ways = append(ways, way{patience: patienceWith(c.conn),
-			ask: func(ctx context.Context) (*Answer, error) { return c.ask(ctx, q, frame) }})
-	}
-	ways = append(ways, way{ask: func(ctx context.Context) (*Answer, error) {
-		a, err := t.askByDetour(ctx, q, true)
-		if errors.Is(err, ErrDown) { // which would tell the caller that no time was spent on the node
-			return nil, errors.New("no detour is open")
-		}
-		return a, err
-	}})
-	a, i, err := firstAnswer(ctx, ways)
-	if i == 1 && len(conns) == 2 {
+	ways := &nodeWays{node: t, question: q, frame: frame}
+	a, i, err := firstAnswer(ctx, ways.next)
+	if i > 0 && ways.tried[i] != nil {
 		l.mu.Lock()
-		t.overtook = conns[1]
+		t.overtook = ways.tried[i]
 		l.mu.Unlock()
+	}
+	return a, err
+}
+
+func needsEnvelopes(q *Question) bool { return len(q.Envelope) != 0 || q.File != nil }
+
+// nodeWays finds the ways for one question to one node.
+type nodeWays struct {
+	node     *peerNode
+	question *Question
+	frame    []byte
+	tried    []*peerConn // one for each way so far; nil stands for the detours
+}
+
+// next is a wayFinder. It prefers a connection that has not been tried to the detours. It looks at
+// the connections anew each time, because our Dialer replaces one that has stalled, and it is often
+// this very question that shows it the stall.
+func (w *nodeWays) next() (*way, <-chan struct{}) {
+	if len(w.tried) == maxWays {
+		return nil, nil
+	}
+	l := w.node.peer.line
+	l.mu.Lock()
+	conns, opened := w.node.readyConns(needsEnvelopes(w.question)), w.node.opened
+	l.mu.Unlock()
+	for _, c := range conns {
+		if !slices.Contains(w.tried, c) {
+			w.tried = append(w.tried, c)
+			return &way{patience: patienceWith(c.conn),
+				ask: func(ctx context.Context) (*Answer, error) { return c.ask(ctx, w.question, w.frame) }}, nil
+		}
+	}
+	if !slices.Contains(w.tried, nil) {
+		w.tried = append(w.tried, nil)
+		return &way{ask: w.askByDetour}, nil
+	}
+	return nil, opened
+}
+
+func (w *nodeWays) askByDetour(ctx context.Context) (*Answer, error) {
+	a, err := w.node.askByDetour(ctx, w.question, true)
+	if errors.Is(err, ErrDown) { // which would tell the caller that no time was spent on the node
+		return nil, errors.New("no detour is open")
 	}
 	return a, err
 }
@@ -152,7 +185,7 @@ func (t *peerNode) askByDetour(ctx context.Context, q *Question, doubtfulToo boo
 	}
 	ctx, cancel := context.WithTimeout(ctx, detourTimeout)
 	defer cancel()
-	a, _, err := firstAnswer(ctx, ways)
+	a, _, err := firstAnswer(ctx, inOrder(ways))
 	return a, err
 }
 

@@ -85,3 +85,30 @@ func TestDetoursFollowSilence(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a question that waits on dead connections takes a new one as soon as that is ready. So
+// when UDP is cut, a FLASH needs only as long as the Dialer takes to move to TCP.
+func TestWaitingQuestionTakesANewConnection(t *testing.T) {
+	for name, moves := range map[string]time.Duration{
+		"before the other connection is tried": SilentFirst / 2,
+		"after all ways were tried":            time.Second,
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				a, b, network := virtualPair(t)
+				network.cut.Store(true)
+				stalled := a.conn(b.node)
+				time.AfterFunc(moves, func() {
+					closeWithCode(stalled, CloseSuperseded)
+					network.forgetForwarding(a) // so the connection that XB dialled stays dead
+					network.cut.Store(false)
+				})
+				begun := time.Now()
+				mustReceipt(t, a, "XB", "words", "receipt")
+				if took := time.Since(begun); took > moves+2*SilentFirst { // virtual time
+					t.Errorf("the answer took %v, and the new connection %v", took, moves)
+				}
+			})
+		})
+	}
+}

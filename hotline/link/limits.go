@@ -57,6 +57,10 @@ const (
 	detourTimeout = time.Minute
 )
 
+// maxWays limits the ways that one question tries to one node: both connections, the detours, and a
+// replacement for each connection.
+const maxWays = 5
+
 // Times and limits of connections (SPEC §9.3).
 const (
 	// HelloInterval is the time between hellos. An unanswered hello marks the node as silent.

@@ -90,13 +90,14 @@ type peerNode struct {
 	accepted *peerConn
 	// overtook is the connection that has last answered a question which the other had got first.
 	overtook *peerConn
+	opened   chan struct{} // closed and replaced when a connection becomes ready
 	up       bool
 	since    time.Time
 	lastErr  error // error of the last dial, or of the dialled connection
 }
 
 func newPeerNode(p *peer, n hotline.Node) *peerNode {
-	t := &peerNode{peer: p, node: n, since: time.Now(),
+	t := &peerNode{peer: p, node: n, since: time.Now(), opened: make(chan struct{}),
 		ordinary: make(chan struct{}, hotline.LinkInFlight), flash: make(chan struct{}, hotline.FlashInFlight)}
 	t.ctx, t.stop = context.WithCancelCause(p.line.ctx)
 	return t
@@ -231,6 +232,10 @@ func (t *peerNode) connFieldFor(c *peerConn) **peerConn {
 func (t *peerNode) setConnReady(c *peerConn, ready bool) {
 	l := t.peer.line
 	l.mu.Lock()
+	if ready && !c.ready {
+		close(t.opened)
+		t.opened = make(chan struct{})
+	}
 	c.ready = ready
 	if ready && !c.inbound {
 		t.overtook = nil // the dialled connection has answered a hello
