@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/defang"
 )
 
 // Desks copy: a request takes the rows of its warning, and a warning those of the inquiry that it
@@ -111,7 +112,7 @@ func (all *claims) drop(x listed, r *Report, at time.Time) {
 
 // canonical spells an indicator or a network in one way. A network of one is its address.
 func canonical(x listed) listed {
-	text := strings.ToLower(Refang(strings.TrimSpace(x.indicator + x.network)))
+	text := strings.ToLower(defang.Undo(strings.TrimSpace(x.indicator + x.network)))
 	if addr, err := netip.ParseAddr(text); err == nil {
 		text = addr.Unmap().String()
 	} else if network, err := netip.ParsePrefix(text); err == nil && network.IsSingleIP() {

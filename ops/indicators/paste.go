@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -86,9 +87,9 @@ func (p *Paste) Time(cell string) (time.Time, error) {
 }
 
 // addressLike and address6Like match what may be an address in a text, defanged or not.
-var addressLike = lazy.Regexp(`(?i)\d{1,3}(?:(?:\\?\.| ?[\[({] ?(?:\.|dot) ?[\])}] ?)\d{1,3}){3}`)
+var addressLike = lazy.Regexp(`(?i)\d{1,3}(?:` + defang.AnyDot + `\d{1,3}){3}`)
 
-var address6Like = lazy.Regexp(`(?i)[0-9a-f]{0,4}(?:(?::|[\[({]:[\])}])[0-9a-f]{0,5}){2,}`)
+var address6Like = lazy.Regexp(`(?i)[0-9a-f]{0,4}(?:` + defang.AnyColon + `[0-9a-f]{0,5}){2,}`)
 
 var leadingZeros = lazy.Regexp(`(^|\.)0+(\d)`)
 
@@ -97,7 +98,7 @@ var leadingZeros = lazy.Regexp(`(^|\.)0+(\d)`)
 func ReplaceAddresses(text, with string, hide func(netip.Addr) bool) string {
 	replace := func(match string) string {
 		// A colon may join an IPv6 address to a label before it or a port after it.
-		plain := leadingZeros().ReplaceAllString(Refang(match), "$1$2")
+		plain := leadingZeros().ReplaceAllString(defang.Undo(match), "$1$2")
 		_, unlabelled, _ := strings.Cut(plain, ":")
 		for _, s := range []string{plain, unlabelled} {
 			for _, s := range []string{s, s[:max(0, strings.LastIndexByte(s, ':'))]} {

@@ -13,6 +13,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -367,7 +368,7 @@ func singleAddressPrefix(a netip.Addr) netip.Prefix {
 // parseAddress reads an address, an address with a port, or a network, also if it is defanged.
 // Any other text gives an invalid prefix.
 func parseAddress(text string) (net netip.Prefix, port uint16) {
-	text = Refang(strings.TrimSpace(text))
+	text = defang.Undo(strings.TrimSpace(text))
 	if a, err := netip.ParseAddr(strings.Trim(text, "[]")); err == nil {
 		return singleAddressPrefix(a), 0
 	}
@@ -390,7 +391,7 @@ func parseHostAddress(hostOrURL string) netip.Prefix {
 	if net, _ := parseAddress(hostOrURL); net.IsValid() {
 		return net
 	}
-	hostOrURL = Refang(strings.TrimSpace(hostOrURL))
+	hostOrURL = defang.Undo(strings.TrimSpace(hostOrURL))
 	if _, rest, ok := strings.Cut(hostOrURL, "://"); ok {
 		hostOrURL = rest
 	}
@@ -411,7 +412,7 @@ func addressesInText(text string) (addrs []endpoint) {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("./:", r)
 	}
 	var nets []netip.Prefix
-	for word := range strings.FieldsFuncSeq(Refang(text), separates) {
+	for word := range strings.FieldsFuncSeq(defang.Undo(text), separates) {
 		if strings.Count(word, ".") < 3 && strings.Count(word, ":") < 7 && !strings.Contains(word, "::") {
 			continue
 		}

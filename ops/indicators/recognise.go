@@ -15,6 +15,8 @@ import (
 	"golang.org/x/text/width"
 
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/defang"
+	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/strict"
 )
@@ -38,7 +40,7 @@ const (
 )
 
 // Refang returns text with its defanged addresses, names and URLs in their usual form.
-func Refang(text string) string { return reading.Refang(text) }
+func Refang(text string) string { return defang.Undo(text) }
 
 var (
 	// listItem matches the first item of a list: an optional label, a value, an optional remark.
@@ -71,7 +73,7 @@ var (
 // the whole as plain text: an address in a sentence may be the victim's.
 func parseObservables(text string) []observable {
 	tidy := width.Fold.String(strict.Bare(strings.Join(strings.Fields(text), " ")))
-	rest := Refang(tidy)
+	rest := defang.Undo(tidy)
 	defanged := rest != tidy
 	var all []observable
 	for {
@@ -110,11 +112,9 @@ const (
 	widestIPv6 = 28
 )
 
-// notRouted are the ranges without public hosts that net/netip has no test for.
-var notRouted = []netip.Prefix{
-	netip.MustParsePrefix("0.0.0.0/8"), netip.MustParsePrefix("100.64.0.0/10"),
-	netip.MustParsePrefix("240.0.0.0/4"), netip.MustParsePrefix("::/8"),
-}
+// embeddedIPv4 holds the IPv6 networks that stand for IPv4 addresses, such as that of NAT64. To
+// block one of them may be to block all of IPv4.
+var embeddedIPv4 = netip.MustParsePrefix("::/8")
 
 // network returns the address or the network in a value. It is invalid if there is none.
 func (o observable) network() netip.Prefix {
@@ -128,9 +128,8 @@ func (o observable) network() netip.Prefix {
 // of the Internet, or from its internal hosts.
 func (o observable) isUnsafeToBlock() bool {
 	p := o.network()
-	a := p.Addr()
-	return p.IsValid() && (!a.IsGlobalUnicast() || a.IsPrivate() || slices.ContainsFunc(notRouted, p.Overlaps) ||
-		p.Bits() < widestIPv4 || a.Is6() && p.Bits() < widestIPv6)
+	return p.IsValid() && (!ipscope.IsPublicNetwork(p) || embeddedIPv4.Overlaps(p) ||
+		p.Bits() < widestIPv4 || p.Addr().Is6() && p.Bits() < widestIPv6)
 }
 
 // parseWordObservables returns the values in a text without spaces, or nil.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/hitrules"
 	"example.org/hotline/ops/officer/internal/compose"
 	"example.org/hotline/ops/officer/internal/history"
@@ -18,7 +19,7 @@ import (
 // FilterHits returns the hits that match every word of a query. A word is an address or a network
 // at either end, a port, a direction, or a part of a rule, protocol, sensor, reporter or party.
 func FilterHits(hits []hotline.Hit, query string) []hotline.Hit {
-	words := strings.Fields(strings.ToLower(strings.NewReplacer("[.]", ".", ",", " ").Replace(query)))
+	words := strings.Fields(strings.ToLower(strings.ReplaceAll(defang.Undo(query), ",", " ")))
 	return slices.DeleteFunc(slices.Clone(hits), func(h hotline.Hit) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return !hitMatches(&h, word) })
 	})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -55,7 +56,7 @@ func (d *flowDecoder) decode(raw []byte) (*observation, error) {
 	if o.from, err = parseAddress("source address", rec.from); err != nil {
 		return nil, err
 	}
-	if public, _ := reading.Address(rec.natFrom); reading.IsPublicNameOf(public, o.from) {
+	if public, _ := reading.Address(rec.natFrom); ipscope.IsPublicNameOf(public, o.from) {
 		o.from, o.sourcePort = public, rec.natPort
 	}
 	if o.to, err = parseAddress("destination address", rec.to); err != nil {

@@ -81,27 +81,3 @@ func (p *Prefixes) Len() int {
 	}
 	return p.table.Len()
 }
-
-// localUse lists the non-global ranges that net/netip has no test for: "this network" (RFC 791),
-// shared address space (RFC 6598), reserved and limited broadcast (RFC 1112, RFC 919).
-var localUse = []netip.Prefix{
-	netip.MustParsePrefix("0.0.0.0/8"),
-	netip.MustParsePrefix("100.64.0.0/10"),
-	netip.MustParsePrefix("240.0.0.0/4"),
-}
-
-// isPublicAddress reports whether addr identifies one network of the public Internet. The
-// documentation networks of RFC 5737 and RFC 3849 count as public, so that exercises behave like
-// the real thing.
-func isPublicAddress(addr netip.Addr) bool {
-	if addr.IsPrivate() || addr.IsLoopback() || addr.IsMulticast() || addr.IsLinkLocalUnicast() ||
-		addr.IsUnspecified() {
-		return false
-	}
-	for _, prefix := range localUse {
-		if prefix.Contains(addr) {
-			return false
-		}
-	}
-	return true
-}

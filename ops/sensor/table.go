@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/reading"
 )
 
@@ -195,7 +196,7 @@ func (t *tableReader) cellAddress(names ...string) (netip.Addr, error) {
 	if text == "" {
 		return netip.Addr{}, nil
 	}
-	return parseAddress(names[0], reading.Refang(text))
+	return parseAddress(names[0], defang.Undo(text))
 }
 
 // readTime sets the time from a cell that a spreadsheet may have reformatted. fallback is the zone

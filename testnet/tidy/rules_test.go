@@ -263,9 +263,11 @@ var layers = []layer{
 		"hotline/ready", "hotline/codebook", "hotline/desk", "hotline/sleep", "crypto/", "ops/"}},
 	{"ops/internal/handbook", []string{"ops/docs"}},
 	{"ops/internal/handbook/write", []string{"ops/internal/handbook"}},
+	{"ops/internal/defang", nil},
+	{"ops/internal/ipscope", nil},
 	{"ops/internal/hitrules", []string{"hotline"}},
 	{"ops/internal/prose", []string{"hotline", "hotline/casefile", "hotline/codebook", "hotline/schema"}},
-	{"ops/internal/reading", []string{"hotline", "crypto/keys"}},
+	{"ops/internal/reading", []string{"hotline", "crypto/keys", "ops/internal/ipscope"}},
 	readerLayer("scan"), readerLayer("rownote"), readerLayer("values"), readerLayer("field"), readerLayer("correction"),
 	readerLayer("feed"), readerLayer("split"), readerLayer("assign"), readerLayer("judge"),
 	{"ops", []string{"ops/strict"}}, // the packages below ops/internal
@@ -277,7 +279,7 @@ var layers = []layer{
 // readerLayer lets a package of the reader of logs import only those that come before it.
 func readerLayer(name string) layer {
 	const dir = "ops/internal/reading/internal/"
-	l := layer{dir + name, []string{"hotline", "ops/strict"}}
+	l := layer{dir + name, []string{"hotline", "ops/strict", "ops/internal/defang", "ops/internal/ipscope"}}
 	order := strings.Fields("scan rownote values field correction feed split assign judge")
 	for _, earlier := range order[:slices.Index(order, name)] {
 		l.allow = append(l.allow, dir+earlier)

@@ -39,8 +39,8 @@ func TestTranslatedAddresses(t *testing.T) {
 		{at + "%ASA-6-302020: Built outbound ICMP connection for faddr $B/0 gaddr $A/1 laddr 10.0.0.5/1 type 8 code 0",
 			"03-14T09:26:53 ICMP A>B"},
 	})
-	read, err := Read(desk, expand.Replace("100.64.0.5 -> $B\n$A -> 10.0.0.5"))
-	if err != nil || !slices.Equal(read.PrivateSources(), []string{"100.64.0.5"}) {
+	read, err := Read(desk, expand.Replace("100.64.0.5 -> $B\n240.0.0.1 -> $B\n$A -> 10.0.0.5"))
+	if err != nil || !slices.Equal(read.PrivateSources(), []string{"100.64.0.5", "240.0.0.1"}) {
 		t.Errorf("the private source is not named: %+v, %v", read, err)
 	}
 }

@@ -99,22 +99,20 @@ type Table = split.Table
 
 func FindHeader(line string, score func([]string) int) *Table { return split.FindHeader(line, score) }
 
-func IsRule(line string) bool                   { return split.IsRule(line) }
-func WithoutColours(text string) string         { return split.WithoutColours(text) }
-func Header(text string) string                 { return field.Header(text) }
-func IsLabelColumn(header string) bool          { return field.IsLabelColumn(header) }
-func Cell(text string) string                   { return values.Cell(text) }
-func Refang(text string) string                 { return values.Refang(text) }
-func Address(text string) (netip.Addr, bool)    { return values.Address(text) }
-func IsPublicNameOf(public, of netip.Addr) bool { return values.IsPublicNameOf(public, of) }
-func Port(text string) (uint16, bool)           { return values.Port(text) }
-func Count(text string) (uint32, bool)          { return values.Count(text) }
-func Protocol(text string) string               { return values.Protocol(text) }
-func Label(texts ...string) hotline.TLP         { return values.Label(texts...) }
-func StatusOfTitle(text string) string          { return values.StatusOfTitle(text) }
-func IsExerciseTag(tag string) bool             { return values.IsExerciseTag(tag) }
-func IsBenignTag(tag string) bool               { return values.IsBenignTag(tag) }
-func ZoneOfTitle(text string) *time.Location    { return values.ZoneOfTitle(text) }
+func IsRule(line string) bool                { return split.IsRule(line) }
+func WithoutColours(text string) string      { return split.WithoutColours(text) }
+func Header(text string) string              { return field.Header(text) }
+func IsLabelColumn(header string) bool       { return field.IsLabelColumn(header) }
+func Cell(text string) string                { return values.Cell(text) }
+func Address(text string) (netip.Addr, bool) { return values.Address(text) }
+func Port(text string) (uint16, bool)        { return values.Port(text) }
+func Count(text string) (uint32, bool)       { return values.Count(text) }
+func Protocol(text string) string            { return values.Protocol(text) }
+func Label(texts ...string) hotline.TLP      { return values.Label(texts...) }
+func StatusOfTitle(text string) string       { return values.StatusOfTitle(text) }
+func IsExerciseTag(tag string) bool          { return values.IsExerciseTag(tag) }
+func IsBenignTag(tag string) bool            { return values.IsBenignTag(tag) }
+func ZoneOfTitle(text string) *time.Location { return values.ZoneOfTitle(text) }
 
 func Time(text string, now time.Time) (time.Time, Guess, *Problem) { return values.Time(text, now) }
 

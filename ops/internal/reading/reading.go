@@ -27,6 +27,7 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/internal/reading/internal/assign"
 	"example.org/hotline/ops/internal/reading/internal/judge"
 	"example.org/hotline/ops/internal/reading/internal/split"
@@ -158,7 +159,7 @@ func Unread(r *Result) (list []*Problem) {
 // PrivateSources returns the sources that mean nothing outside their own network.
 func (r *Result) PrivateSources() (list []string) {
 	for _, row := range r.Rows {
-		if addr, err := netip.ParseAddr(row.Source); err == nil && values.IsPrivate(addr) {
+		if addr, err := netip.ParseAddr(row.Source); err == nil && ipscope.IsPrivate(addr) {
 			values.AddName(&list, row.Source)
 		}
 	}

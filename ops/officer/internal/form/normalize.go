@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/seq"
@@ -51,7 +52,7 @@ func normalizerFor(fieldName string) func(string) ([]string, error) {
 	case fieldName == schema.Network:
 		return parseNetworkList
 	case fieldName == schema.Target:
-		return func(text string) ([]string, error) { return splitList(refang(text)), nil }
+		return func(text string) ([]string, error) { return splitList(defang.Undo(text)), nil }
 	case fieldName == schema.Concerned:
 		return func(text string) ([]string, error) {
 			return strings.Fields(strings.ToUpper(strings.Join(splitList(text), " "))), nil
@@ -84,9 +85,6 @@ func splitList(text string) []string {
 	return seq.Without(seq.Map(parts, strict.Bare), "")
 }
 
-// refang undoes the marks with which reports keep an address from becoming a link.
-var refang = strings.NewReplacer("[.]", ".", "(.)", ".", "[:]", ":").Replace
-
 // asMalformedFailure gives a usage error the code and exit status of a malformed statement, which
 // programs expect for a bad network.
 func asMalformedFailure(err error) error {
@@ -97,7 +95,7 @@ func asMalformedFailure(err error) error {
 
 // parseNetworkList reads a list of networks, ranges and addresses. An address is a network of one.
 func parseNetworkList(text string) (list []string, err error) {
-	for _, part := range splitList(refang(codebook.WithoutIsolates(text))) {
+	for _, part := range splitList(defang.Undo(codebook.WithoutIsolates(text))) {
 		words := []string{part}
 		if _, err := strict.Networks(part); err != nil {
 			words = strings.Fields(part) // a range or a mask has spaces too, so it is tried first

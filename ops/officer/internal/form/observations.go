@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -61,7 +62,7 @@ func ParseTargets(a Answers) (list []netip.Prefix, err error) {
 // addresses that cannot be read.
 func ParseEnds(a Answers) (said ends.Said, err error) {
 	read := func(name string) (list []string) {
-		for _, text := range splitList(refang(strings.Join(a[name], ","))) {
+		for _, text := range splitList(defang.Undo(strings.Join(a[name], ","))) {
 			addr, unread := netip.ParseAddr(text)
 			if end, wrong := netip.ParseAddrPort(text); wrong == nil {
 				addr, unread = end.Addr(), nil

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/spelling"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/view"
 )
@@ -83,9 +84,9 @@ func Mentions(b hotline.Body) (addresses []netip.Addr, networks []netip.Prefix) 
 // Names reports whether an indicator or a network is the value that an officer has typed, or holds
 // the address that they have typed.
 func Names(text, typed string) bool {
-	addr, err := netip.ParseAddr(indicators.Refang(typed))
+	addr, err := netip.ParseAddr(defang.Undo(typed))
 	if network, wrong := netip.ParsePrefix(text); err != nil || wrong == nil && !network.IsSingleIP() {
-		return text != "" && strings.EqualFold(indicators.Refang(text), indicators.Refang(typed))
+		return text != "" && strings.EqualFold(defang.Undo(text), defang.Undo(typed))
 	}
 	return slices.Contains(addressesIn(text), addr.Unmap())
 }
@@ -103,7 +104,7 @@ func visitWords(b hotline.Body, visit func(word string, telling bool)) {
 		for _, addr := range addressesIn(text) {
 			visit(addr.String(), true)
 		}
-		for line := range strings.Lines(strings.ToLower(indicators.Refang(text))) {
+		for line := range strings.Lines(strings.ToLower(defang.Undo(text))) {
 			line = strings.TrimSpace(line)
 			length := utf8.RuneCountInString(line)
 			visit(line, length >= shortestSentence || item && length >= shortestItem)

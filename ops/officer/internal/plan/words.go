@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/view"
 )
@@ -48,10 +49,6 @@ func (r *Restatement) Text(heading string, wrong Values) (text, language string)
 	return firstBytes(strings.Join(slices.Insert(words, 0, heading), "\n\n"), maxRestatedText), language
 }
 
-// anySpelling makes the expression of a value match its defanged forms too.
-var anySpelling = strings.NewReplacer(`\.`, `(?:\.|[\[({](?:\.|dot)[\])}])`, "http", "h(?:tt|xx)p",
-	":", `(?::|\[:\])`, "@", `(?:@|\[(?:@|at)\])`)
-
 // A value next to one of these is part of a longer name.
 var (
 	nameBefore = regexp.MustCompile(`[\w-]\.?$`)
@@ -65,12 +62,12 @@ func (v Values) Mark(text string, limit int) string {
 
 func (v Values) replace(text, mark string) string {
 	for _, typed := range v {
-		value := indicators.Refang(typed)
+		value := defang.Undo(typed)
 		if addr, err := netip.ParseAddr(value); err == nil {
 			text = indicators.ReplaceAddresses(text, mark, func(a netip.Addr) bool { return a == addr.Unmap() })
 			continue
 		}
-		spellings, err := regexp.Compile("(?i)" + anySpelling.Replace(regexp.QuoteMeta(value)))
+		spellings, err := defang.Pattern(value)
 		if err != nil || value == "" {
 			continue // not text, so no report has it among its words
 		}

@@ -13,7 +13,7 @@ import (
 
 // cacheFormat is authenticated with the file. Change it when Record, IndexedKinds or foldAndRefang
 // changes: an older cache then fails to open, and is rebuilt from the log.
-const cacheFormat = "hotline/search-cache/3"
+const cacheFormat = "hotline/search-cache/4"
 
 func newAEAD(key []byte) (cipher.AEAD, error) {
 	block, err := aes.NewCipher(key)

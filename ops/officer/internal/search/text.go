@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/cases"
 	"golang.org/x/text/unicode/norm"
 
-	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/defang"
 )
 
 // variants maps letters that people interchange, and that Unicode does not decompose, to one form.
@@ -60,13 +60,7 @@ func foldRune(b *strings.Builder, r rune) {
 
 // foldAndRefang folds text and undoes defanging, so that 198.51.100[.]7 reads as an address.
 func foldAndRefang(text string) string {
-	text = strings.Join(strings.Fields(foldCaseAndAccents(text)), " ")
-	// Restoring defanged indicators such as "example[.]org" is slow, so skip text that cannot hold
-	// one.
-	if strings.ContainsAny(text, `[({\`) || strings.Contains(text, "://") {
-		return indicators.Refang(text)
-	}
-	return text
+	return defang.Undo(strings.Join(strings.Fields(foldCaseAndAccents(text)), " "))
 }
 
 // findFoldedWordRange returns the byte range of line that equals word after folding, or an empty

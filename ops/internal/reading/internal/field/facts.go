@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/internal/reading/internal/scan"
 	"example.org/hotline/ops/internal/reading/internal/values"
 )
@@ -243,7 +244,7 @@ func (r *Facts) setTranslated(f Kind, value string) (used bool) {
 		if port, ok := values.Port(value); ok {
 			e.Port, used = port, true
 		}
-	} else if list, _ := values.FindAddresses(value); len(list) == 1 && !list[0].Broken && !values.IsPublic(e.Addr) {
+	} else if list, _ := values.FindAddresses(value); len(list) == 1 && !list[0].Broken && !ipscope.IsPublic(e.Addr) {
 		e.Addr, e.Port, used = list[0].Addr, cmp.Or(list[0].Port, e.Port), true
 	}
 	return used

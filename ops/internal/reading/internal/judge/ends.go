@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"example.org/hotline/ops/internal/ipscope"
 	"example.org/hotline/ops/internal/reading/internal/assign"
 	"example.org/hotline/ops/internal/reading/internal/correction"
 	"example.org/hotline/ops/internal/reading/internal/field"
@@ -164,10 +165,10 @@ func (j *judge) placePort(row *Row, r *assign.Record) {
 func (j *judge) usePublicEnds(r *assign.Record) {
 	replace := func(list []values.End, port *uint16, public values.End) {
 		for i, e := range list {
-			if values.IsPublicNameOf(public.Addr, e.Addr) {
+			if ipscope.IsPublicNameOf(public.Addr, e.Addr) {
 				list[i], *port = public, 0
 				values.AddName(&j.Remarks.Unused, e.Address())
-			} else if public.Addr != e.Addr && values.IsPublic(public.Addr) {
+			} else if public.Addr != e.Addr && ipscope.IsPublic(public.Addr) {
 				values.AddName(&j.Remarks.Unused, public.Address())
 			}
 		}

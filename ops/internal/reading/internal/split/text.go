@@ -7,6 +7,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/reading/internal/correction"
 	"example.org/hotline/ops/internal/reading/internal/field"
 	"example.org/hotline/ops/internal/reading/internal/scan"
@@ -45,7 +46,7 @@ func normalize(text string) string {
 	if strings.Contains(text, "*") {
 		text = emphasised().ReplaceAllString(text, "$1")
 	}
-	return values.WithPlainTimes(values.Refang(invisible.Replace(norm.NFKC.String(WithoutColours(text)))))
+	return values.WithPlainTimes(defang.Undo(invisible.Replace(norm.NFKC.String(WithoutColours(text)))))
 }
 
 var mailQuote = lazy.Regexp(`^(?: {0,3}>)+ ?`)

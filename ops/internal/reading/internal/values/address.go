@@ -7,36 +7,9 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline/lazy"
+	"example.org/hotline/ops/internal/defang"
 	"example.org/hotline/ops/internal/reading/internal/scan"
 )
-
-// refangs undo the usual ways of defanging an address, such as "[.]" for a dot.
-var refangs = []struct {
-	pattern lazy.Pattern
-	with    string
-	signs   string // each match has one of these, apart from spaces
-}{
-	{lazy.Regexp(`(?i) ?[\[({] ?(\.|dot) ?[\])}] ?`), ".", "[. (. {. [dot (dot {dot"},
-	{lazy.Regexp(`(?i) ?[\[({] ?(@|at) ?[\])}] ?`), "@", "[@ (@ {@ [at (at {at"},
-	{lazy.Regexp(`[\[({](://|:|/)[\])}]`), "$1", "[: (: {: [/ (/ {/"},
-	{lazy.Regexp(`(?i)\bh(?:xx|xt|tx|\*\*|__|\[(?:tt|xx)\])p(s?)://`), "http$1://", "hx htx h* h_ h["},
-	{lazy.Regexp(`(?i)\bfxp(s?)://`), "ftp$1://", "fxp"},
-	{lazy.Regexp(`(\w)\\\.(\w)`), "$1.$2", "\\."},
-}
-
-// Refang returns text with its defanged addresses, names and URLs in their usual form.
-func Refang(text string) string {
-	if !strings.ContainsAny(text, `[({\`) && !strings.Contains(text, "://") {
-		return text
-	}
-	tight := strings.ToLower(strings.ReplaceAll(text, " ", ""))
-	for _, r := range refangs {
-		if scan.ContainsFold(tight, strings.Fields(r.signs)...) {
-			text = r.pattern().ReplaceAllString(text, r.with)
-		}
-	}
-	return text
-}
 
 // End is one end of a connection. Its address is invalid if the text withholds it, as in "*:22" or
 // "203.0.113.x".
@@ -232,7 +205,7 @@ func SettleSlashes(list []Mention) {
 func Address(text string) (netip.Addr, bool) {
 	addr, err := netip.ParseAddr(text)
 	if err != nil {
-		addr, err = netip.ParseAddr(Refang(text))
+		addr, err = netip.ParseAddr(defang.Undo(text))
 	}
 	return addr.Unmap().WithZone(""), err == nil
 }
@@ -295,15 +268,3 @@ var besideAddress = lazy.Regexp(`(?i)^(?:[\x00\s,;\[\]]|and|\([^()\x00]*\)|(?:po
 func IsBesideAddresses(rest string) bool {
 	return strings.Trim(rest, "\x00") == "" || besideAddress().MatchString(rest)
 }
-
-var carrierNAT = netip.MustParsePrefix("100.64.0.0/10")
-
-// IsPrivate reports whether an address means nothing outside its own network.
-func IsPrivate(a netip.Addr) bool {
-	return a.IsPrivate() || a.IsLoopback() || a.IsLinkLocalUnicast() || carrierNAT.Contains(a)
-}
-
-func IsPublic(a netip.Addr) bool { return a.IsGlobalUnicast() && !IsPrivate(a) }
-
-// IsPublicNameOf reports whether translated is the address by which other states see addr.
-func IsPublicNameOf(translated, addr netip.Addr) bool { return IsPrivate(addr) && IsPublic(translated) }

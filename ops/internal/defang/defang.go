@@ -1,0 +1,73 @@
+// Package defang reads addresses, names and URLs that their author has defanged, so that no program
+// makes a link of them: 198.51.100[.]7, hxxps://bad(dot)example. Every field, filter and reader of
+// a desk takes the spellings from here.
+package defang
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline/lazy"
+)
+
+const (
+	open  = `[\[({]`
+	shut  = `[\])}]`
+	dot   = ` ?` + open + ` ?(?:\.|dot) ?` + shut + ` ?`
+	at    = ` ?` + open + ` ?(?:@|at) ?` + shut + ` ?`
+	inner = `(?:xx|xt|tx|\*\*|__|\[(?:tt|xx)\])` // in place of the "tt" in "http"
+)
+
+// AnyDot and AnyColon are regular expressions for a character, plain or defanged. They need the
+// flag (?i).
+const (
+	AnyDot   = `(?:\\?\.|` + dot + `)`
+	AnyColon = `(?::|` + open + `:` + shut + `)`
+)
+
+var spellings = []struct {
+	pattern lazy.Pattern
+	plain   string
+	signs   string // each match has one of these, apart from spaces
+}{
+	{lazy.Regexp(`(?i)` + dot), ".", "[. (. {. [dot (dot {dot"},
+	{lazy.Regexp(`(?i)` + at), "@", "[@ (@ {@ [at (at {at"},
+	{lazy.Regexp(open + `(://|:|/)` + shut), "$1", "[: (: {: [/ (/ {/"},
+	{lazy.Regexp(`(?i)\bh` + inner + `p(s?)://`), "http$1://", "hx htx h* h_ h["},
+	{lazy.Regexp(`(?i)\bfxp(s?)://`), "ftp$1://", "fxp"},
+	{lazy.Regexp(`\b\\\.\b`), ".", `\.`},
+}
+
+// Undo returns text with its defanged addresses, names and URLs in their usual form.
+func Undo(text string) string {
+	if !strings.ContainsAny(text, `[({\`) && !strings.Contains(text, "://") {
+		return text
+	}
+	tight := strings.ToLower(strings.ReplaceAll(text, " ", ""))
+	has := func(sign string) bool { return strings.Contains(tight, sign) }
+	for _, s := range spellings {
+		if slices.ContainsFunc(strings.Fields(s.signs), has) {
+			text = s.pattern().ReplaceAllString(text, s.plain)
+		}
+	}
+	return text
+}
+
+const anySlash = `(?:/|` + open + `/` + shut + `)`
+
+// widen works on a quoted text, in which a dot has a backslash before it.
+var widen = strings.NewReplacer(
+	`\.`, AnyDot,
+	"@", `(?:@|`+at+`)`,
+	"://", `(?:`+AnyColon+anySlash+anySlash+`|`+open+`://`+shut+`)`,
+	":", AnyColon,
+	"/", anySlash,
+	"http", `h(?:tt|`+inner+`)p`,
+	"ftp", "f[tx]p",
+)
+
+// Pattern returns a regular expression that finds a value, however it is defanged and in any case.
+func Pattern(value string) (*regexp.Regexp, error) {
+	return regexp.Compile("(?i)" + widen.Replace(regexp.QuoteMeta(value)))
+}
