@@ -27,7 +27,8 @@
 //	receive.go    commits a peer's statements and documents
 //	receipt.go    signs tenders, receipts and checkpoints
 //	envelope.go   statements that travel without a line
-//	relay.go      envelopes by way of a third party; relay_recorder.go tells their sender
+//	relay.go      envelopes by way of a third party; relay_recorder.go tells their sender,
+//	              and relay_directories.go brings the directories that they need
 //	retired/      refuses what a peer's retired key sends in envelopes
 //	gateway/      envelopes as files and mail
 //	filestore/    sealed files

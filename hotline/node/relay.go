@@ -38,6 +38,7 @@ type relay struct {
 
 	rate       peerLimiter   // limits the envelopes forwarded for each sender
 	flashSlots chan struct{} // semaphore that limits concurrently forwarded FLASH envelopes
+	offered    offeredDirectories
 }
 
 // addressedID identifies a statement on its way to one of its addressees.
@@ -157,6 +158,7 @@ func (rl *relay) sendViaThirdParties(ctx context.Context, o unreceiptedStatement
 	for i := range others {
 		by := others[(attempt*partiesPerAttempt+i)%len(others)]
 		wait, cancel := context.WithTimeout(ctx, rl.forwardingTimeout(by, o.to))
+		rl.offerReplacedDirectory(wait, by, o.index)
 		a, _, err := rl.line.AskAny(wait, by, 0, o.Precedence == hotline.Flash, q)
 		cancel()
 		if errors.Is(err, link.ErrDown) {
@@ -256,7 +258,7 @@ func (rl *relay) Carry(ctx context.Context, from hotline.Party, q *link.Question
 	case !rl.rate.allow(from):
 		return answer(hotline.Refuse(hotline.CodeBusy, "too many envelopes to pass on: send this one again later"))
 	}
-	a, err := rl.forwardEnvelope(ctx, h, q.Envelope)
+	a, err := rl.forwardWithDirectories(ctx, h, q.Envelope)
 	code := hotline.CodeNoReceipt
 	if err == nil {
 		code = a.Code

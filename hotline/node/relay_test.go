@@ -209,3 +209,39 @@ func TestLyingRelayHarmsNothing(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a FLASH passes through XC although XA has replaced the directory that it names, and XB
+// has never seen that directory. It does not matter whether XC has.
+func TestRelayBringsAnEarlierDirectory(t *testing.T) {
+	t.Parallel()
+	for name, away := range map[string][]hotline.Party{"XB was away": {"XB"}, "XB and XC were away": {"XB", "XC"}} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, func(t *testing.T) {
+				w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
+				cut := new(atomic.Bool)
+				cut.Store(true)
+				w.startWithoutLine(cut)
+				w.ready()
+				for _, code := range away {
+					w.parties[code].stop(t, 0)
+				}
+				a := w.parties["XA"]
+				atA := a.watch(t, 0)
+				publish := func(number uint64) {
+					a.publish(t, a.next(number, func(*hotline.Officer) {}))
+					time.Sleep(time.Second) // in which XC takes it, if it is there
+				}
+				publish(2)
+				st := a.Text(now(), "XB", "under directory 2", hotlinetest.Precedence(hotline.Flash))
+				a.submit(t, 0, st)
+				publish(3)
+				publish(4)
+				for _, code := range away {
+					p := w.parties[code]
+					p.nodes[0] = w.start(p.cfgs[0])
+				}
+				wait(t, atA, func(e desk.Event) bool { return e.Type == desk.EventSettled && e.ID == st.ID })
+			})
+		})
+	}
+}
