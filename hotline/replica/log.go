@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"runtime/debug"
 	"sync/atomic"
 	"time"
@@ -16,6 +17,8 @@ import (
 	"github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/types"
+
+	"example.org/hotline/hotline/internal/inplace"
 )
 
 // errCorrupt is the error with which a member stops when its stored log, term or vote is damaged.
@@ -33,8 +36,37 @@ func openDiskLog(dir string, cfg *Config) (diskLog, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	return openWAL(dir, segmentFS{fs.New()}, new(metadb.BoltMetaDB), wal.DefaultSegmentSize,
+	disk, err := openWAL(dir, segmentFS{fs.New()}, new(metadb.BoltMetaDB), wal.DefaultSegmentSize,
 		newRaftLogger(cfg.Logger, "raft-wal"))
+	if err != nil {
+		return nil, err
+	}
+	metadata, err := inplace.Note(filepath.Join(dir, metadb.FileName))
+	if err != nil {
+		return nil, errors.Join(err, disk.Close())
+	}
+	return inPlaceLog{disk, metadata}, nil
+}
+
+// inPlaceLog fails a write if the next start would not find the log's metadata, which holds term,
+// vote and the list of segments. A segment checks its own file.
+type inPlaceLog struct {
+	diskLog
+	metadata inplace.File
+}
+
+func (l inPlaceLog) StoreLogs(logs []*raft.Log) error {
+	if err := l.diskLog.StoreLogs(logs); err != nil {
+		return err
+	}
+	return l.metadata.Check()
+}
+
+func (l inPlaceLog) Set(key, val []byte) error {
+	if err := l.diskLog.Set(key, val); err != nil {
+		return err
+	}
+	return l.metadata.Check()
 }
 
 // These prefixes separate the hashes of entries from other uses of SHA-256, and the hash of a

@@ -6,6 +6,8 @@ import (
 
 	"github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/types"
+
+	"example.org/hotline/hotline/internal/inplace"
 )
 
 // segmentFS creates the log's segment files. On a journalling file system, a sync costs two writes
@@ -21,6 +23,7 @@ var zeros [aheadBytes]byte
 // segmentFile is the segment that new entries are appended to.
 type segmentFile struct {
 	*os.File
+	place   inplace.File
 	size    int64 // bytes reserved for the file
 	written int64 // end of the blocks that have been written
 }
@@ -42,7 +45,7 @@ func (s segmentFS) Create(dir, name string, size uint64) (types.WritableFile, er
 	if err := errors.Join(err, f.Sync()); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	return &segmentFile{File: file, size: int64(size)}, nil
+	return newSegmentFile(file)
 }
 
 // OpenWriter reopens the segment that was being appended to before a restart.
@@ -51,11 +54,20 @@ func (s segmentFS) OpenWriter(dir, name string) (types.WritableFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	info, err := f.(*os.File).Stat()
+	return newSegmentFile(f.(*os.File))
+}
+
+// newSegmentFile closes f if it fails.
+func newSegmentFile(f *os.File) (types.WritableFile, error) {
+	info, err := f.Stat()
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
-	return &segmentFile{File: f.(*os.File), size: info.Size()}, nil
+	place, err := inplace.Note(f.Name())
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	return &segmentFile{File: f, place: place, size: info.Size()}, nil
 }
 
 // WriteAt writes the newest entries. It may write zeros after them, which is safe because the log
@@ -71,5 +83,10 @@ func (s *segmentFile) WriteAt(entries []byte, at int64) (int, error) {
 	return n, err
 }
 
-// Sync makes the entries durable.
-func (s *segmentFile) Sync() error { return syncData(s.File) }
+// Sync makes the entries durable. It fails if the next start would not find the file.
+func (s *segmentFile) Sync() error {
+	if err := syncData(s.File); err != nil {
+		return err
+	}
+	return s.place.Check()
+}

@@ -81,8 +81,11 @@ const syncEntries = 8192
 
 // Flush syncs the ledger files every syncEntries entries, and writes the index every flushEntries.
 // One goroutine calls it every second, concurrently with Apply. An error means that the disk is
-// failing, and the process must stop.
+// failing or the files are gone, and the process must stop.
 func (s *Store) Flush() error {
+	if err := s.place.Check(); err != nil {
+		return err
+	}
 	due := s.index.unflushedCount() >= flushEntries
 	// Sync the files first: any part of the index that is ahead of them is dropped at startup.
 	if size, last := s.Size(), s.synced.Load(); due || size >= last+syncEntries || size < last {

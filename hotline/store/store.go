@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/inplace"
 	"example.org/hotline/hotline/ledger"
 )
 
@@ -35,6 +36,7 @@ type Store struct {
 
 	// These fields do not change after Open.
 	files    *tlog.Store
+	place    inplace.File // the directory of files
 	emit     func([]ledger.Effect)
 	restored func()
 	// before is the number of entries in the files at startup. Their effects were carried out by an
@@ -74,6 +76,10 @@ func Open(dir string, log *slog.Logger, emit func([]ledger.Effect), restored fun
 	}
 	s := &Store{Files: files, files: files, emit: emit, restored: restored, before: files.Size(),
 		suspect: make(chan struct{}, 1), grown: make(chan struct{}), state: ledger.New()}
+	s.place, err = inplace.Note(filepath.Join(dir, "ledger"))
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("ledger files: %w", err), files.Close())
+	}
 	if s.checked, s.marked, err = openProgressCounter(filepath.Join(dir, "fetching")); err != nil {
 		return nil, errors.Join(fmt.Errorf("mark of fetched history: %w", err), files.Close())
 	}
@@ -137,10 +143,13 @@ func (s *Store) NextDeadline() (due hotline.Time, ok bool) {
 	return s.state.NextDeadline()
 }
 
-// Complete returns an error unless the files hold exactly the entries of the state. Until they do,
-// the node must sign nothing. After a restart, the state catches up from the Raft log only once the
-// group has a leader.
+// Complete returns an error unless the files are in their place and hold exactly the entries of the
+// state. Until they do, the node must sign nothing. After a restart, the state catches up from the
+// Raft log only once the group has a leader.
 func (s *Store) Complete() error {
+	if err := s.place.Check(); err != nil {
+		return err
+	}
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	if s.behind {
