@@ -18,6 +18,10 @@ import (
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/testnet/internal/builds"
+	"example.org/hotline/testnet/internal/faults"
+	"example.org/hotline/testnet/internal/network"
+	"example.org/hotline/testnet/internal/story"
 	"example.org/hotline/testnet/long"
 )
 
@@ -26,7 +30,7 @@ const lastOfSuite2 = "aa3ae28"
 
 // amendment is a network of two parties on its way from suite 2 to suite 3.
 type amendment struct {
-	*faultTrial
+	*faults.Trial
 	t                *testing.T
 	oldNode          []string
 	oldDesk, newDesk string
@@ -37,11 +41,11 @@ type amendment struct {
 // obstacle. Under traffic the amendment then loses nothing, and open cases end under the new suite.
 func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 	long.Test(t, "builds the released version and starts six processes")
-	if err := checkCommitExists(lastOfSuite2); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
+	if err := builds.CheckCommit(lastOfSuite2); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
 		t.Skip(err)
 	}
-	a := startMixed(t, lastOfSuite2, termsForFaultTrials())
-	xa, xb := a.xa, a.xb
+	a := startMixed(t, lastOfSuite2, network.FaultTerms())
+	xa, xb := a.XA, a.XB
 	stop := a.traffic()
 	inquiry, alert, unalerted := a.openCases()
 
@@ -68,14 +72,14 @@ func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 	a.importAt(xa, file)
 	a.until("the amendment is in force", func() error {
 		s, err := xa.Officer("U1").Status(t.Context())
-		if err == nil && s.ConventionVersion != 2 || now() < next.ValidFrom {
-			err = fmt.Errorf("not before %s", formatTime(next.ValidFrom))
+		if err == nil && s.ConventionVersion != 2 || network.Now() < next.ValidFrom {
+			err = fmt.Errorf("not before %s", story.FormatTime(next.ValidFrom))
 		}
 		return err
 	})
 	a.finishCases(inquiry, alert, unalerted)
 	stop()
-	for _, p := range a.w.Parties {
+	for _, p := range a.Net.Parties {
 		a.until("no amendment waits at "+string(p.Code), func() error {
 			text, err := a.amendmentFindings(p)
 			if text != "" {
@@ -84,7 +88,7 @@ func TestAmendmentToSuite3UnderTraffic(t *testing.T) {
 			return err
 		})
 	}
-	a.must(a.checkInvariants(t.Context()))
+	a.must(a.CheckInvariants(t.Context()))
 }
 
 // startMixed starts a network of suite 2 in which only XB-1, which follows the sensor, is new.
@@ -93,12 +97,12 @@ func startMixed(t *testing.T, release string, terms hotline.Terms) *amendment {
 	old, current := filepath.Join(dir, "old"), filepath.Join(dir, "new")
 	a := &amendment{t: t, oldNode: []string{filepath.Join(old, "testnet"), "node"},
 		oldDesk: filepath.Join(old, "hotline"), newDesk: filepath.Join(current, "hotline")}
-	a.must(compileGitCommit(ctx, old, release, "testnet", "hotline"))
+	a.must(builds.OfCommit(ctx, old, release, "testnet", "hotline"))
 	a.must(os.Mkdir(current, 0o700))
-	a.must(buildWithEdits(ctx, current, nil, "hotline"))
+	a.must(builds.WithEdits(ctx, current, nil, "hotline"))
 	begin := time.Now()
-	w, err := New(Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: terms,
-		Suite: hotline.Suite2, Territory: SampleTerritory, Sensor: true})
+	w, err := network.New(network.Options{Dir: filepath.Join(dir, "net"), Parties: 2, Nodes: 3, Terms: terms,
+		Suite: hotline.Suite2, Territory: network.SampleTerritory, Sensor: true})
 	a.must(err)
 	t.Cleanup(func() {
 		if t.Logf("%v after the build", time.Since(begin).Round(time.Second)); t.Failed() {
@@ -106,13 +110,13 @@ func startMixed(t *testing.T, release string, terms hotline.Terms) *amendment {
 		}
 		a.must(w.Close())
 	})
-	a.faultTrial = &faultTrial{FaultRun: FaultRun{Dir: w.Dir, Rounds: 1, Tell: t.Logf}, w: w,
-		xa: w.Parties[0], xb: w.Parties[1]}
-	for _, n := range slices.Concat(a.xa.Nodes, a.xb.Nodes[1:]) {
-		n.program = a.oldNode
-		a.must(n.writeBackwardCompatibleConfig())
+	a.Trial = &faults.Trial{Run: faults.Run{Dir: w.Dir, Rounds: 1, Tell: t.Logf}, Net: w,
+		XA: w.Parties[0], XB: w.Parties[1]}
+	for _, n := range slices.Concat(a.XA.Nodes, a.XB.Nodes[1:]) {
+		network.SetProgram(n, a.oldNode)
+		a.must(network.WriteBackwardCompatibleConfig(n))
 	}
-	a.must(w.startAndAwaitReady(ctx))
+	a.must(w.StartAndAwaitReady(ctx))
 	return a
 }
 
@@ -124,9 +128,9 @@ func (a *amendment) traffic() (stop func()) {
 	go func() {
 		defer close(done)
 		for ctx := a.t.Context(); sleep.For(running, 300*time.Millisecond); {
-			st, err := a.prepareAlert(ctx, hotline.Priority)
+			st, err := a.PrepareAlert(ctx, hotline.Priority)
 			if err == nil {
-				err = a.xa.Officer("O1").submitWithRetry(ctx, st)
+				err = network.SubmitWithRetry(ctx, a.XA.Officer("O1"), st)
 			}
 			if err != nil && ctx.Err() == nil {
 				a.t.Errorf("traffic: %v", err)
@@ -144,16 +148,16 @@ var pastedRow = time.Now().UTC().Format(time.RFC3339) + " tcp 198.51.100.77:5187
 // openCases leaves an unanswered inquiry, a case with an alert and one without. New desks write the
 // observations, and released desks release and read them.
 func (a *amendment) openCases() (inquiry, alert, unalerted string) {
-	xa, xb := a.xa, a.xb
-	a.must(a.w.Attack())
+	xa, xb := a.XA, a.XB
+	a.must(story.Attack(a.Net))
 	var triage struct {
 		Hits []struct {
 			Key string
 		}
 	}
 	a.until("an old node has the hit", func() error {
-		o := xb.Officer("O1").cloneConnectedTo(xb.Nodes[2])
-		defer o.close()
+		o := network.CloneConnectedTo(xb.Officer("O1"), xb.Nodes[2])
+		defer network.Disconnect(o)
 		if s, err := o.Status(a.t.Context()); err != nil || s.Triage == 0 {
 			return fmt.Errorf("no hit yet: %v", err)
 		}
@@ -189,8 +193,8 @@ func (a *amendment) openCases() (inquiry, alert, unalerted string) {
 
 // finishCases ends what openCases began, and asks with a request, which only suite 3 has.
 func (a *amendment) finishCases(inquiry, alert, unalerted string) {
-	xa, xb := a.xa, a.xb
-	deliver := func(from, to *Party, args ...string) *hotline.Statement {
+	xa, xb := a.XA, a.XB
+	deliver := func(from, to *network.Party, args ...string) *hotline.Statement {
 		a.t.Helper()
 		a.run(a.newDesk, from.Officer("O1"), "documents")
 		id := a.send(a.newDesk, from, append(args, "--releaser", string(from.Code)+"-R1")...)
@@ -223,13 +227,13 @@ func (a *amendment) finishCases(inquiry, alert, unalerted string) {
 
 // signAmendment returns version 2 of the convention, which only raises the suite, and its file.
 func (a *amendment) signAmendment() (*hotline.SignedConvention, string) {
-	before := a.w.Documents.Convention()
+	before := a.Net.Documents.Convention()
 	c := before.Convention
-	c.Suite, c.ValidFrom = hotline.Suite3, now()+hotline.Time((30*time.Second).Milliseconds())
-	draft, err := ceremony.DraftConvention(c, before, nil, now())
+	c.Suite, c.ValidFrom = hotline.Suite3, network.Now()+hotline.Time((30*time.Second).Milliseconds())
+	draft, err := ceremony.DraftConvention(c, before, nil, network.Now())
 	a.must(err)
-	for _, p := range a.w.Parties {
-		a.must(ceremony.SignConvention(draft, p.root))
+	for _, p := range a.Net.Parties {
+		a.must(ceremony.SignConvention(draft, network.RootKeyOf(p)))
 	}
 	signed, err := draft.Finish(before)
 	a.must(err)
@@ -239,21 +243,21 @@ func (a *amendment) signAmendment() (*hotline.SignedConvention, string) {
 }
 
 // update restarts a node with this version.
-func (a *amendment) update(n *Node) { a.restartWith(n, nil) }
+func (a *amendment) update(n *network.Node) { a.restartWith(n, nil) }
 
-func (a *amendment) restartWith(n *Node, program []string) {
+func (a *amendment) restartWith(n *network.Node, program []string) {
 	a.must(n.Stop())
-	n.program = program
+	network.SetProgram(n, program)
 	a.must(n.Start(a.t.Context()))
-	a.until(n.Name+" has caught up", func() error { return a.checkCaughtUp(a.t.Context(), n) })
+	a.until(n.Name+" has caught up", func() error { return a.CheckCaughtUp(a.t.Context(), n) })
 }
 
 // leadWithNewNode restarts an old leader, so that a new node leads an old one: only a new leader
 // can commit an entry that splits the group.
-func (a *amendment) leadWithNewNode(p *Party) {
+func (a *amendment) leadWithNewNode(p *network.Party) {
 	for {
 		leader, err := p.Leader(a.t.Context(), nil)
-		if a.must(err); leader.program == nil {
+		if a.must(err); !a.isOld(leader) {
 			return
 		}
 		a.restartWith(leader, a.oldNode)
@@ -261,7 +265,7 @@ func (a *amendment) leadWithNewNode(p *Party) {
 }
 
 // importAt imports a document as soon as the group's nodes have heard of each other's versions.
-func (a *amendment) importAt(p *Party, file string) {
+func (a *amendment) importAt(p *network.Party, file string) {
 	a.until(string(p.Code)+" takes the amendment", func() error {
 		_, err := a.try(a.newDesk, p.Officer("T1"), "documents", "import", file)
 		return err
@@ -270,13 +274,13 @@ func (a *amendment) importAt(p *Party, file string) {
 
 // amendmentFindings returns the texts of a party's findings about amendments, as its leader has
 // them.
-func (a *amendment) amendmentFindings(p *Party) (text string, err error) {
+func (a *amendment) amendmentFindings(p *network.Party) (text string, err error) {
 	leader, err := p.Leader(a.t.Context(), nil)
 	if err != nil {
 		return "", err
 	}
-	o := p.Officer("T1").cloneConnectedTo(leader)
-	defer o.close()
+	o := network.CloneConnectedTo(p.Officer("T1"), leader)
+	defer network.Disconnect(o)
 	r, err := o.Ask(a.t.Context(), &desk.Request{Ready: &desk.ReadyRequest{}})
 	if err != nil {
 		return "", err
@@ -289,7 +293,7 @@ func (a *amendment) amendmentFindings(p *Party) (text string, err error) {
 	return text, nil
 }
 
-func (a *amendment) awaitFinding(p *Party, want string) {
+func (a *amendment) awaitFinding(p *network.Party, want string) {
 	a.until(string(p.Code)+" finds "+want, func() error {
 		text, err := a.amendmentFindings(p)
 		if err == nil {
@@ -302,7 +306,7 @@ func (a *amendment) awaitFinding(p *Party, want string) {
 }
 
 // read waits until a party's liaison is shown a statement with these texts.
-func (a *amendment) read(program string, p *Party, id string, want ...string) {
+func (a *amendment) read(program string, p *network.Party, id string, want ...string) {
 	a.t.Helper()
 	var out string
 	a.until(string(p.Code)+" has "+id, func() (err error) {
@@ -315,7 +319,7 @@ func (a *amendment) read(program string, p *Party, id string, want ...string) {
 }
 
 // send runs a command of a party's operator that signs a statement, and returns its id.
-func (a *amendment) send(program string, p *Party, args ...string) string {
+func (a *amendment) send(program string, p *network.Party, args ...string) string {
 	a.t.Helper()
 	var sent struct{ ID, Draft string }
 	out := a.run(program, p.Officer("O1"), append(args, "--json")...)
@@ -325,14 +329,14 @@ func (a *amendment) send(program string, p *Party, args ...string) string {
 	return cmp.Or(sent.Draft, sent.ID)
 }
 
-func (a *amendment) run(program string, o *Officer, args ...string) string {
+func (a *amendment) run(program string, o *network.Officer, args ...string) string {
 	a.t.Helper()
 	out, err := a.try(program, o, args...)
 	a.must(err)
 	return out
 }
 
-func (a *amendment) try(program string, o *Officer, args ...string) (string, error) {
+func (a *amendment) try(program string, o *network.Officer, args ...string) (string, error) {
 	var complaints strings.Builder
 	cmd := exec.CommandContext(a.t.Context(), program, append([]string{"--home", o.Home}, args...)...)
 	cmd.Stderr = &complaints
@@ -345,7 +349,7 @@ func (a *amendment) try(program string, o *Officer, args ...string) (string, err
 
 func (a *amendment) until(what string, ask func() error) {
 	a.t.Helper()
-	a.must(pollEvery(a.t.Context(), 200*time.Millisecond, what, ask))
+	a.must(network.PollEvery(a.t.Context(), 200*time.Millisecond, what, ask))
 }
 
 func (a *amendment) must(err error) {
@@ -360,3 +364,5 @@ func contains(text, want string) error {
 	}
 	return nil
 }
+
+func (a *amendment) isOld(n *network.Node) bool { return slices.Equal(network.ProgramOf(n), a.oldNode) }

@@ -24,6 +24,8 @@ import (
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/console"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/testnet/internal/bench"
+	"example.org/hotline/testnet/internal/network"
 )
 
 var pastCases = flag.Int("cases", 10_000, "number of past cases in BenchmarkDesk")
@@ -78,7 +80,7 @@ func BenchmarkDesk(b *testing.B) {
 }
 
 // searchAsCommand does what hotline search does: it connects, loads the cache and searches.
-func searchAsCommand(b *testing.B, o *Officer) {
+func searchAsCommand(b *testing.B, o *network.Officer) {
 	s, err := officer.Open(b.Context(), officer.Options{Home: o.Home, Known: true})
 	if err != nil {
 		b.Fatal(err)
@@ -95,9 +97,10 @@ func searchAsCommand(b *testing.B, o *Officer) {
 }
 
 // startWithPastCases starts the only node of the first of 20 parties.
-func startWithPastCases(b *testing.B) *Network {
-	w, err := New(Options{Dir: b.TempDir(), Parties: agedParties, Nodes: 1, Terms: termsWithoutAutomaticTraffic(),
-		Suite: hotline.MaxSuite, Age: agedSpan + time.Hour, Territory: SampleTerritory})
+func startWithPastCases(b *testing.B) *network.Network {
+	w, err := network.New(network.Options{Dir: b.TempDir(), Parties: bench.AgedParties, Nodes: 1,
+		Terms: bench.TermsWithoutAutomaticTraffic(),
+		Suite: hotline.MaxSuite, Age: bench.AgedSpan + time.Hour, Territory: network.SampleTerritory})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -106,7 +109,7 @@ func startWithPastCases(b *testing.B) *Network {
 			b.Error(err)
 		}
 	})
-	if _, err := w.writeBackdatedLog(b.Context(), uint64(*pastCases*entriesPerCase), (*syntheticLog).addCase); err != nil {
+	if _, err := bench.WriteBackdatedLog(b.Context(), w, uint64(*pastCases*entriesPerCase), addCase); err != nil {
 		b.Fatal(err)
 	}
 	if err := w.Parties[0].Nodes[0].Start(b.Context()); err != nil {
@@ -121,10 +124,10 @@ func startWithPastCases(b *testing.B) *Network {
 // addCase appends line tests and a closed case of signed and sealed statements: an alert with
 // observations, a message each way, and a final report, each acknowledged. Every other case is
 // ours.
-func (a *syntheticLog) addCase() {
-	a.addLineTests()
-	n := a.rounds
-	from, to := a.self, a.w.Parties[1+n/2%(len(a.w.Parties)-1)]
+func addCase(a *bench.SyntheticLog) {
+	a.AddLineTests()
+	n := a.Rounds
+	from, to := a.Self, a.Net.Parties[1+n/2%(len(a.Net.Parties)-1)]
 	if n%2 == 1 {
 		from, to = to, from
 	}
@@ -132,43 +135,48 @@ func (a *syntheticLog) addCase() {
 		Title: fmt.Sprint("Attack on portal ", n), Ticket: fmt.Sprint("CERT-", n)}
 	traffic := new(hotline.Traffic)
 	for i := range 8 {
-		traffic.Rows = append(traffic.Rows, hotline.TrafficRow{First: a.at, Protocol: "TCP", SourcePort: 50000,
+		traffic.Rows = append(traffic.Rows, hotline.TrafficRow{First: a.At, Protocol: "TCP", SourcePort: 50000,
 			Source: fmt.Sprintf("10.%d.%d.%d", n/256%256, n%256, i+1), Target: fmt.Sprint("203.0.113.", i+1), TargetPort: 443})
 	}
 	text := fmt.Sprintf("Case %d: a hijacked server attacks your portal. The provider was told, and keeps its logs. "+
 		"Un serveur attaque l'hôpital. Сервер атакует портал больницы. 服务器正在攻击医院。", n)
-	detection := a.signLetter(from.Officer("O1"), Letter{Kind: hotline.KindDetection, Detected: a.at,
+	detection := signLetter(a, from.Officer("O1"), network.Letter{Kind: hotline.KindDetection, Detected: a.At,
 		Body: &hotline.Detection{Text: text}})
 	in := detection.InCase()
-	assessment := a.signLetter(from.Officer("O1"), Letter{Kind: hotline.KindAssessment, Case: in, Re: &in.ID,
-		Assessed: a.at, Verdict: hotline.Notifiable, Notify: []hotline.Party{to.Code}, Answers: []bool{true, true, false, true},
-		Body: &hotline.Assessment{Facts: facts, Traffic: traffic}})
-	if from == a.self {
+	assessment := signLetter(a, from.Officer("O1"), network.Letter{Kind: hotline.KindAssessment, Case: in, Re: &in.ID,
+		Assessed: a.At, Verdict: hotline.Notifiable, Notify: []hotline.Party{to.Code},
+		Answers: []bool{true, true, false, true},
+		Body:    &hotline.Assessment{Facts: facts, Traffic: traffic}})
+	if from == a.Self {
 		for _, st := range []*hotline.Statement{detection, assessment} {
-			a.addEntry(hotline.EntrySent, to, &hotline.Sent{Statement: st.Raw, Directory: 1, Convention: 1, Voters: 1})
+			a.AddEntry(hotline.EntrySent, to, &hotline.Sent{Statement: st.Raw, Directory: 1, Convention: 1, Voters: 1})
 		}
 	}
-	exchange := func(author *Officer, to *Party, l Letter) {
+	exchange := func(author *network.Officer, to *network.Party, l network.Letter) {
 		l.To, l.Case = []hotline.Party{to.Code}, in
-		st := a.signLetter(author, l)
-		a.addDeliveryEntries(st.Raw, author.Party, to)
-		a.addDeliveryEntries(a.signLetter(to.Officer("L1"), Letter{Kind: hotline.KindAcknowledgement, Case: in, Re: &st.ID,
-			To: []hotline.Party{author.Party.Code}, Body: &hotline.Note{}}).Raw, to, author.Party)
+		st := signLetter(a, author, l)
+		a.AddDeliveryEntries(st.Raw, author.Party, to)
+		a.AddDeliveryEntries(signLetter(a, to.Officer("L1"),
+			network.Letter{Kind: hotline.KindAcknowledgement, Case: in, Re: &st.ID,
+				To: []hotline.Party{author.Party.Code}, Body: &hotline.Note{}}).Raw, to, author.Party)
 	}
-	exchange(from.Officer("O1"), to, Letter{Kind: hotline.KindAlert, Re: &assessment.ID, Detected: a.at, Assessed: a.at,
-		With: from.Officer("R1"), Body: &hotline.Alert{Facts: facts, Language: "en", Text: text, Traffic: traffic}})
-	exchange(to.Officer("L1"), from, Letter{Kind: hotline.KindText, Body: &hotline.Note{Language: "en", Text: "Is it over?"}})
-	exchange(from.Officer("L1"), to, Letter{Kind: hotline.KindText, Body: &hotline.Note{Language: "en", Text: "Yes, since noon."}})
-	exchange(from.Officer("O1"), to, Letter{Kind: hotline.KindFinal, With: from.Officer("R1"),
+	exchange(from.Officer("O1"), to,
+		network.Letter{Kind: hotline.KindAlert, Re: &assessment.ID, Detected: a.At, Assessed: a.At,
+			With: from.Officer("R1"), Body: &hotline.Alert{Facts: facts, Language: "en", Text: text, Traffic: traffic}})
+	exchange(to.Officer("L1"), from,
+		network.Letter{Kind: hotline.KindText, Body: &hotline.Note{Language: "en", Text: "Is it over?"}})
+	exchange(from.Officer("L1"), to,
+		network.Letter{Kind: hotline.KindText, Body: &hotline.Note{Language: "en", Text: "Yes, since noon."}})
+	exchange(from.Officer("O1"), to, network.Letter{Kind: hotline.KindFinal, With: from.Officer("R1"),
 		Body: &hotline.Final{Facts: facts, Language: "en", Text: text}})
 }
 
 // signLetter signs a letter at the log's time, with both signatures if it needs two.
-func (a *syntheticLog) signLetter(author *Officer, l Letter) *hotline.Statement {
-	l.Issued, l.Precedence = a.at, hotline.Priority
+func signLetter(a *bench.SyntheticLog, author *network.Officer, l network.Letter) *hotline.Statement {
+	l.Issued, l.Precedence = a.At, hotline.Priority
 	st, err := author.Sign(l)
 	if err == nil && l.With != nil {
-		st, err = countersign(st.Raw, l.With)
+		st, err = network.Countersign(st.Raw, l.With)
 	}
 	if err != nil {
 		panic(fmt.Sprintf("%s: %v", l.Kind, err))
@@ -176,7 +184,7 @@ func (a *syntheticLog) signLetter(author *Officer, l Letter) *hotline.Statement 
 	return st
 }
 
-// deskClient is a logged-in browser of a console that runs in this process.
+// DeskClient is a logged-in browser of a console that runs in this process.
 type deskClient struct {
 	b      *testing.B
 	client *http.Client
@@ -188,8 +196,8 @@ var (
 	caseLink = regexp.MustCompile(`/case/[^"]+`)
 )
 
-func openDesk(b *testing.B, o *Officer) *deskClient {
-	s, err := o.openSession(b.Context())
+func openDesk(b *testing.B, o *network.Officer) *deskClient {
+	s, err := network.OpenSession(b.Context(), o)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -279,9 +287,9 @@ func (d *deskClient) measure(b *testing.B, name, path string, limit time.Duratio
 			times = append(times, time.Since(began))
 		}
 		slices.Sort(times)
-		b.ReportMetric(toMilliseconds(times[len(times)-1]), "ms-slowest")
+		b.ReportMetric(bench.ToMilliseconds(times[len(times)-1]), "ms-slowest")
 		median := times[len(times)/2]
-		b.ReportMetric(toMilliseconds(median), "ms-median")
+		b.ReportMetric(bench.ToMilliseconds(median), "ms-median")
 		if median > limit {
 			b.Errorf("%s takes %v, want at most %v", path, median, limit)
 		}

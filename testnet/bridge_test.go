@@ -50,20 +50,21 @@ func (c *toldCase) red() hotline.ID { return c.statements[2] }
 // tell plays case number n, and calls sent after each statement to XB.
 func (x *team) tell(t *testing.T, n int, sent func()) *toldCase {
 	operator, releaser := x.xa.Officer("O1"), x.xa.Officer("R1")
-	detection, err := operator.SayJointly(t.Context(), testnet.Letter{Kind: hotline.KindDetection, Precedence: hotline.Routine,
-		Detected: hotline.Time(time.Now().UnixMilli()), Body: &hotline.Detection{Text: "Scans."}})
+	detection, err := sayJointly(t.Context(), operator,
+		testnet.Letter{Kind: hotline.KindDetection, Precedence: hotline.Routine,
+			Detected: hotline.Time(time.Now().UnixMilli()), Body: &hotline.Detection{Text: "Scans."}})
 	check(t, err)
 	c := &toldCase{id: *detection.InCase(), retracted: n%2 == 1,
 		indicators: []string{fmt.Sprintf("first%d.example.com", n), fmt.Sprintf("second%d.example.com", n)}}
 	say := func(l testnet.Letter) {
 		l.Precedence, l.To, l.Case = hotline.Routine, []hotline.Party{"XB"}, &c.id
-		st, err := operator.SayJointly(t.Context(), l)
+		st, err := sayJointly(t.Context(), operator, l)
 		check(t, err)
 		c.statements = append(c.statements, st.ID)
 		sent()
 	}
 	facts := hotline.Facts{Nature: 1, Category: 4, Relation: 1, Actor: 1, State: 1, Indicators: c.indicators[:1]}
-	_, err = operator.SayJointly(t.Context(), testnet.Letter{Kind: hotline.KindAssessment, Precedence: hotline.Routine,
+	_, err = sayJointly(t.Context(), operator, testnet.Letter{Kind: hotline.KindAssessment, Precedence: hotline.Routine,
 		Case: &c.id, Re: &detection.ID, Assessed: detection.Header.Detected, Verdict: hotline.Notifiable,
 		Notify: []hotline.Party{"XB"}, Answers: []bool{true, true, true, true}, Body: &hotline.Assessment{Facts: facts}})
 	check(t, err)

@@ -19,6 +19,8 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/recovery"
+	"example.org/hotline/testnet/internal/invariants"
+	"example.org/hotline/testnet/internal/network"
 )
 
 // Promise: hotlined and the peer warn each other, and the audit of both logs is clean.
@@ -53,7 +55,7 @@ func (bin programFolder) missDeadline(t *testing.T) {
 	xa.do(t, "alert", "XB")
 	alert := xb.awaitEntry(t, accepts(hotline.KindAlert))
 	due := alert.Entry.Time + hotline.Time(time.Second.Milliseconds())
-	xa.awaitEntry(t, func(e Logged) bool { return e.Entry.Time >= due })
+	xa.awaitEntry(t, func(e invariants.Logged) bool { return e.Entry.Time >= due })
 	if missing := lapse(); missing.Due != due || missing.Done != 0 {
 		t.Errorf("without an acknowledgement, due at %d: %+v", due, missing)
 	}
@@ -62,7 +64,7 @@ func (bin programFolder) missDeadline(t *testing.T) {
 	if late := lapse(); late.Due != due || late.Done < due {
 		t.Errorf("after a late acknowledgement, due at %d: %+v", due, late)
 	}
-	if slices.ContainsFunc(xb.log(t), func(e Logged) bool { return e.Entry.Type == hotline.EntryDue }) {
+	if slices.ContainsFunc(xb.log(t), func(e invariants.Logged) bool { return e.Entry.Type == hotline.EntryDue }) {
 		t.Error("the peer has recorded a deadline, so the test shows nothing")
 	}
 }
@@ -74,9 +76,9 @@ func (bin programFolder) recoverBesidePeer(t *testing.T) {
 	xa.do(t, "alert", "XB")
 	xb.do(t, "alert", "XA")
 	xb.awaitEntry(t, accepts(hotline.KindAlert))
-	xb.awaitEntry(t, func(e Logged) bool { return e.Entry.Type == hotline.EntryReceipted })
+	xb.awaitEntry(t, func(e invariants.Logged) bool { return e.Entry.Type == hotline.EntryReceipted })
 	witnessed := filepath.Join(xb.dir, "peer-state/witnessed")
-	noError(t, pollUntil(t.Context(), "the peer has cosigned", func() error { _, err := os.Stat(witnessed); return err }))
+	noError(t, network.PollUntil(t.Context(), "the peer has cosigned", func() error { _, err := os.Stat(witnessed); return err }))
 	xa.do(t, "stop")
 	noError(t, os.RemoveAll(filepath.Join(xa.dir, "XA/XA-1/data")))
 	recoverXA := []string{"recover", "--config", filepath.Join(xa.dir, "XA/XA-1/hotlined.toml"),
@@ -122,7 +124,7 @@ func (bin programFolder) recoverBesidePeer(t *testing.T) {
 	advance(recovery.Opened, "--documents", filepath.Join(xa.dir, "XA/public"))
 	xa.do(t, "start", "")
 	xb.do(t, "alert", "XA")
-	xb.awaitEntry(t, func(e Logged) bool {
+	xb.awaitEntry(t, func(e invariants.Logged) bool {
 		return e.Entry.Type == hotline.EntryReceipted && e.Entry.Parts.Receipt.Generation == 2
 	})
 }
@@ -132,7 +134,7 @@ func (bin programFolder) recoverBesidePeer(t *testing.T) {
 func (bin programFolder) joinBoth(t *testing.T, acknowledge time.Duration) (xa, xb drivenParty) {
 	parties, folder := []drivenParty{bin.hotlined(t), bin.peer(t)}, t.TempDir()
 	c := hotlinetest.Draft(hotlinetest.Terms("crisis"))
-	c.Suite, c.ValidFrom = hotline.Suite3, now()
+	c.Suite, c.ValidFrom = hotline.Suite3, network.Now()
 	c.Terms.LineTest, c.Terms.LineAlarm, c.Terms.WatchTest = 0, 0, 0
 	c.Terms.Acknowledge[0] = acknowledge.Milliseconds()
 	for _, p := range parties {
@@ -142,7 +144,7 @@ func (bin programFolder) joinBoth(t *testing.T, acknowledge time.Duration) (xa, 
 		noError(t, err)
 		c.Parties = append(c.Parties, hotline.Member{Party: hotline.Party(key.Name), Root: key.Signing})
 	}
-	draft, err := ceremony.DraftConvention(*c, nil, nil, now())
+	draft, err := ceremony.DraftConvention(*c, nil, nil, network.Now())
 	noError(t, err)
 	file := filepath.Join(folder, "draft.toml")
 	noError(t, draft.Save(file, ceremony.WriteDraft))
@@ -156,11 +158,11 @@ func (bin programFolder) joinBoth(t *testing.T, acknowledge time.Duration) (xa, 
 	for _, p := range parties {
 		p.do(t, "start", folder)
 		t.Cleanup(func() { p.do(t, "stop") })
-		noError(t, pollUntil(t.Context(), "the node has begun its log", func() error {
+		noError(t, network.PollUntil(t.Context(), "the node has begun its log", func() error {
 			return exec.Command(p.command, "export", filepath.Join(t.TempDir(), "log")).Run()
 		}))
 	}
-	parties[0].awaitEntry(t, func(e Logged) bool {
+	parties[0].awaitEntry(t, func(e invariants.Logged) bool {
 		d, ok := e.Content.(*hotline.Document)
 		if !ok {
 			return false
@@ -190,7 +192,7 @@ func (p drivenParty) export(t *testing.T) string {
 	return dir
 }
 
-func (p drivenParty) log(t *testing.T) []Logged {
+func (p drivenParty) log(t *testing.T) []invariants.Logged {
 	dir := p.export(t)
 	note, err := os.ReadFile(filepath.Join(dir, audit.FileCheckpoint))
 	noError(t, err)
@@ -203,14 +205,14 @@ func (p drivenParty) log(t *testing.T) []Logged {
 		noError(t, err)
 		entries = append(entries, slices.Clone(entry))
 	}
-	log, err := ReadLog(entries)
+	log, err := invariants.ReadLog(entries)
 	noError(t, err)
 	return log
 }
 
-func (p drivenParty) awaitEntry(t *testing.T, matches func(Logged) bool) (found Logged) {
+func (p drivenParty) awaitEntry(t *testing.T, matches func(invariants.Logged) bool) (found invariants.Logged) {
 	t.Helper()
-	noError(t, pollEvery(t.Context(), time.Second/4, "the log has an entry", func() error {
+	noError(t, network.PollEvery(t.Context(), time.Second/4, "the log has an entry", func() error {
 		log := p.log(t)
 		i := slices.IndexFunc(log, matches)
 		if i < 0 {
@@ -223,8 +225,8 @@ func (p drivenParty) awaitEntry(t *testing.T, matches func(Logged) bool) (found 
 }
 
 // accepts matches the entry of an accepted statement of a kind.
-func accepts(kind hotline.Kind) func(Logged) bool {
-	return func(e Logged) bool {
+func accepts(kind hotline.Kind) func(invariants.Logged) bool {
+	return func(e invariants.Logged) bool {
 		r, ok := e.Content.(*hotline.Received)
 		return ok && r.Code == "" && e.Statement.Header.Kind == kind
 	}

@@ -12,6 +12,7 @@ import (
 
 	"example.org/hotline/ops/strict"
 	"example.org/hotline/testnet/internal/conform"
+	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
 )
 
@@ -79,7 +80,7 @@ func (bin programFolder) hotlined(t *testing.T) drivenParty {
 
 // drive gives a command a folder and an address of its own.
 func (bin programFolder) drive(t *testing.T, command, fault string) drivenParty {
-	ports, err := freePorts(1)
+	ports, err := network.FreePorts(1)
 	noError(t, err)
 	p := drivenParty{command: filepath.Join(t.TempDir(), "drive"), address: ports[0], dir: t.TempDir()}
 	script := fmt.Sprintf(`#!/bin/sh
@@ -105,7 +106,7 @@ func (bin programFolder) runJSON(t *testing.T, v any, program string, args ...st
 }
 
 func (bin programFolder) conform(t *testing.T, p drivenParty, flags ...string) (report conform.Report, exit int) {
-	ports, err := freePorts(1)
+	ports, err := network.FreePorts(1)
 	noError(t, err)
 	dir := t.TempDir()
 	t.Cleanup(func() {

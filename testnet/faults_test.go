@@ -1,14 +1,17 @@
 package testnet_test
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/faults"
 	"example.org/hotline/testnet/long"
 )
 
@@ -38,7 +41,13 @@ func TestFaults(t *testing.T) {
 // log.
 func TestNodeThatEndsUnaskedBreaksTheRunOff(t *testing.T) {
 	long.Test(t, "starts six processes and waits for elections")
-	err := testnet.Wearing.Try(t.Context(), testnet.FaultRun{Dir: filepath.Join(t.TempDir(), "net"), Rounds: 1, Tell: t.Logf})
+	wearing := faults.Repeating("wearing", func(ctx context.Context, x *faults.Trial, _ int) error {
+		if err := syscall.Kill(x.XB.Nodes[0].PID(), syscall.SIGKILL); err != nil {
+			return err
+		}
+		return x.AwaitHealthy(ctx)
+	})
+	err := wearing.Try(t.Context(), testnet.FaultRun{Dir: filepath.Join(t.TempDir(), "net"), Rounds: 1, Tell: t.Logf})
 	if err == nil || !strings.Contains(err.Error(), "node XB-1 ended (signal: killed)") ||
 		strings.Contains(err.Error(), "the time is over") {
 		t.Errorf("got %v; want the end of node XB-1, at once", err)

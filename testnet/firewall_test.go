@@ -17,7 +17,9 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/internal/invariants"
 	"example.org/hotline/testnet/internal/netns"
+	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
 )
 
@@ -36,7 +38,7 @@ type site struct {
 //	XC has no route out, only a proxy on its gateway.
 type sites struct {
 	*testing.T
-	w          *Network
+	w          *network.Network
 	xa, xb, xc site
 	desk       string // the program hotline
 	sent       []*hotline.Statement
@@ -93,7 +95,7 @@ func TestStatementsCrossFirewalls(t *testing.T) {
 	s.setProxyPassword("another-" + proxyPassword)
 	operator := s.w.Party("XC").Officer("O1")
 	s.addToProfile(operator, `node = ["XC-1=10.1.3.2:4870"]`)
-	s.must(pollUntil(s.Context(), "the test of the line names the proxy's login", func() error {
+	s.must(network.PollUntil(s.Context(), "the test of the line names the proxy's login", func() error {
 		out, err := s.xc.host.Command(s.desk, "--home", operator.Home, "line", "XA", "--test").CombinedOutput()
 		if err != nil || !strings.Contains(string(out), "a new connection through the proxy fails (proxy-login)") {
 			return errors.Join(err, fmt.Errorf("the output is:\n%s", out))
@@ -177,20 +179,21 @@ func startSites(t *testing.T, internet *netns.Namespace) *sites {
 		"iifname up0 meta l4proto { tcp, udp } th dport 4870 dnat to 10.1.1.2; }; }")
 	proxy := config.Proxy{URL: "http://10.1.3.1:3128", User: "xc", Password: "file:" + s.writeFile(proxyPassword+"\n")}
 	s.startProxy()
-	terms := termsForFaultTrials()
+	terms := network.FaultTerms()
 	terms.NextPath = hotline.Durations{1000, 1000, 1000, 1000}
 	var err error
-	s.w, err = New(Options{Dir: t.TempDir(), Parties: 3, Nodes: 1, Terms: terms, Suite: hotline.MaxSuite,
-		addrs: []string{"10.0.1.2:4870", "10.0.2.2:4870", "10.0.3.2:4870"},
-		Tune: func(c *config.Config) {
-			c.Listen, c.ListenTCP = "0.0.0.0:4870", "0.0.0.0:4870"
-			if c.Party == "XC" {
-				c.Proxy = proxy
-			}
-			if c.Party == "XB" {
-				c.Proxy.URL = "http://10.1.2.1:3128" // its gateway, where no proxy runs
-			}
-		}})
+	addrs := []string{"10.0.1.2:4870", "10.0.2.2:4870", "10.0.3.2:4870"}
+	s.w, err = network.New(network.WithAddresses(addrs,
+		network.Options{Dir: t.TempDir(), Parties: 3, Nodes: 1, Terms: terms, Suite: hotline.MaxSuite,
+			Tune: func(c *config.Config) {
+				c.Listen, c.ListenTCP = "0.0.0.0:4870", "0.0.0.0:4870"
+				if c.Party == "XC" {
+					c.Proxy = proxy
+				}
+				if c.Party == "XB" {
+					c.Proxy.URL = "http://10.1.2.1:3128" // its gateway, where no proxy runs
+				}
+			}}))
 	s.must(err)
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -200,9 +203,9 @@ func startSites(t *testing.T, internet *netns.Namespace) *sites {
 	})
 	for i, x := range []site{s.xa, s.xb, s.xc} {
 		p := s.w.Parties[i]
-		p.Nodes[0].program = x.host.Args(s.w.program...)
+		network.SetProgram(p.Nodes[0], x.host.Args(network.ProgramOf(p.Nodes[0])...))
 		for _, o := range p.Officers {
-			o.nodes[0].Addr = fmt.Sprintf("10.2.%d.2:4870", i+1)
+			network.Reroute(o, p.Nodes[0], fmt.Sprintf("10.2.%d.2:4870", i+1))
 		}
 	}
 	// XB's own desk sits on its host.
@@ -222,17 +225,17 @@ func (s *sites) startProxy() {
 	const withoutPassword = "Listen 10.1.3.1\nPort 3128\nConnectPort 4870\nBasicAuth xc "
 	settings := s.writeFile(withoutPassword + proxyPassword + "\n")
 	cmd := s.xc.gateway.Command("tinyproxy", "-d", "-c", settings)
-	setProcessGroup(cmd)
-	starter := newProcessStarter()
-	s.must(starter.runOnLockedThread(cmd.Start))
+	network.SetProcessGroup(cmd)
+	starter := network.NewProcessStarter()
+	s.must(starter.RunOnLockedThread(cmd.Start))
 	s.Cleanup(func() {
 		_, _ = cmd.Process.Kill(), cmd.Wait() // Wait reports the kill
-		starter.close()
+		starter.Close()
 	})
 	s.setProxyPassword = func(password string) {
 		s.must(os.WriteFile(settings, []byte(withoutPassword+password+"\n"), 0o600), cmd.Process.Signal(syscall.SIGUSR1))
 	}
-	s.must(pollUntil(s.Context(), "the proxy listens", func() error {
+	s.must(network.PollUntil(s.Context(), "the proxy listens", func() error {
 		return s.xc.host.Do(func() error {
 			conn, err := net.Dial("tcp", "10.1.3.1:3128")
 			if err != nil {
@@ -244,7 +247,7 @@ func (s *sites) startProxy() {
 }
 
 // addToProfile replaces the last setting that it has added for an officer.
-func (s *sites) addToProfile(o *Officer, setting string) {
+func (s *sites) addToProfile(o *network.Officer, setting string) {
 	path := filepath.Join(o.Home, "profile.toml")
 	text, err := os.ReadFile(path)
 	base, _, _ := strings.Cut(string(text), "# added\n")
@@ -265,7 +268,7 @@ func (s *sites) runLine(in *netns.Namespace, party, peer hotline.Party) (string,
 func (s *sites) expectScreen(in *netns.Namespace, party, peer hotline.Party, want ...string) {
 	s.Helper()
 	var out string
-	s.must(pollUntil(s.Context(), "hotline line shows the paths", func() (err error) {
+	s.must(network.PollUntil(s.Context(), "hotline line shows the paths", func() (err error) {
 		out, err = s.runLine(in, party, peer)
 		if err != nil || slices.ContainsFunc(want, func(text string) bool { return !strings.Contains(out, text) }) {
 			return errors.Join(err, fmt.Errorf("want %q in:\n%s", want, out))
@@ -279,8 +282,8 @@ func (s *sites) expectScreen(in *netns.Namespace, party, peer hotline.Party, wan
 func (s *sites) awaitPath(from, to hotline.Party, path string) {
 	s.Helper()
 	begun := time.Now()
-	s.must(pollUntil(s.Context(), fmt.Sprintf("%s reaches %s by %s", from, to, path), func() error {
-		c, err := s.w.Party(from).Officer("U1").deskClient(s.Context())
+	s.must(network.PollUntil(s.Context(), fmt.Sprintf("%s reaches %s by %s", from, to, path), func() error {
+		c, err := network.DeskClient(s.Context(), s.w.Party(from).Officer("U1"))
 		if err != nil {
 			return err
 		}
@@ -298,8 +301,8 @@ func (s *sites) awaitPath(from, to hotline.Party, path string) {
 // proxy.
 func (s *sites) awaitProxyFinding(party hotline.Party, want string) {
 	s.Helper()
-	s.must(pollUntil(s.Context(), "the proxy is a finding", func() error {
-		c, err := s.w.Party(party).Officer("U1").deskClient(s.Context())
+	s.must(network.PollUntil(s.Context(), "the proxy is a finding", func() error {
+		c, err := network.DeskClient(s.Context(), s.w.Party(party).Officer("U1"))
 		if err != nil {
 			return err
 		}
@@ -318,10 +321,10 @@ func (s *sites) awaitProxyFinding(party hotline.Party, want string) {
 func (s *sites) send(from, to hotline.Party) *hotline.Statement {
 	s.Helper()
 	o := s.w.Party(from).Officer("O1")
-	st, err := o.Sign(Letter{Kind: hotline.KindText, Precedence: hotline.Immediate, To: []hotline.Party{to},
+	st, err := o.Sign(network.Letter{Kind: hotline.KindText, Precedence: hotline.Immediate, To: []hotline.Party{to},
 		Body: &hotline.Note{Text: fmt.Sprint("Statement ", len(s.sent))}})
 	s.must(err)
-	s.must(pollUntil(s.Context(), "the statement is taken", func() error {
+	s.must(network.PollUntil(s.Context(), "the statement is taken", func() error {
 		_, err := o.Submit(s.Context(), st, "")
 		return err
 	}))
@@ -341,7 +344,7 @@ func (s *sites) awaitReceipts(ctx context.Context, list ...*hotline.Statement) {
 	s.Helper()
 	for _, st := range list {
 		h := &st.Header
-		s.must(pollUntil(ctx, fmt.Sprintf("%s has the receipt of %s", h.From, h.To), func() error {
+		s.must(network.PollUntil(ctx, fmt.Sprintf("%s has the receipt of %s", h.From, h.To), func() error {
 			v, _, err := s.w.Party(h.From).Officer("U1").Show(ctx, st.ID)
 			if err == nil && len(v.Receipts) == 0 {
 				err = errors.New("there is none")
@@ -355,15 +358,15 @@ func (s *sites) awaitReceipts(ctx context.Context, list ...*hotline.Statement) {
 // the proxy's password.
 func (s *sites) checkLogs() {
 	s.awaitReceipts(s.Context(), s.sent...)
-	logs, err := s.w.exportAndAudit(s.Context(), filepath.Join(s.TempDir(), "exports"))
+	logs, err := s.w.ExportAndAudit(s.Context(), filepath.Join(s.TempDir(), "exports"))
 	s.must(err, logs.CheckOnce())
 	for _, st := range s.sent {
-		other := func(e Logged) bool { return e.Statement == nil || e.Statement.ID != st.ID }
+		other := func(e invariants.Logged) bool { return e.Statement == nil || e.Statement.ID != st.ID }
 		if n := len(slices.DeleteFunc(slices.Clone(logs[st.Header.To[0]]), other)); n != 1 {
 			s.Errorf("a statement of %s is %d times in the log of %s", st.Header.From, n, st.Header.To)
 		}
 	}
-	for _, n := range s.w.nodes() {
+	for _, n := range s.w.Nodes() {
 		if text, err := os.ReadFile(n.Log); err != nil || strings.Contains(string(text), proxyPassword) {
 			s.Errorf("the log of %s cannot be read, or has the password: %v", n.Name, err)
 		}

@@ -42,7 +42,7 @@ func TestLifetimeFollowsTheRunbook(t *testing.T) {
 	printed := slices.Concat(slices.Collect(maps.Values(blocks))...)
 	for _, line := range slices.Concat(played, slices.Collect(maps.Keys(unplayedCommands))) {
 		if !slices.Contains(printed, line) && !strings.Contains(string(book), "`"+line+"`") {
-			t.Errorf("the manuals no longer print %q: change it in testnet/lifetime*.go too", line)
+			t.Errorf("the manuals no longer print %q: change it in testnet/internal/lifetime too", line)
 		}
 	}
 	for _, section := range playedSections {
@@ -79,9 +79,9 @@ func commandsBySection(book string) map[string][]string {
 	return blocks
 }
 
-// playedCommands returns the command line of each call of lifetimeScenario.runbookCommand.
+// playedCommands returns the command line of each call of runbookCommand in package lifetime.
 func playedCommands(t *testing.T) (lines []string) {
-	files, err := filepath.Glob("lifetime*.go")
+	files, err := filepath.Glob("internal/lifetime/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
 )
 
@@ -20,19 +21,20 @@ func TestWatchCatchesUpWithTheLog(t *testing.T) {
 		}
 	}
 	ctx := t.Context()
-	w, err := New(Options{Dir: t.TempDir(), Parties: 2, Nodes: 1, Terms: DemoTerms()})
+	w, err := network.New(network.Options{Dir: t.TempDir(), Parties: 2, Nodes: 1, Terms: network.DemoTerms()})
 	must(err)
 	t.Cleanup(func() { must(w.Close()) })
-	must(w.startAndAwaitReady(ctx))
+	must(w.StartAndAwaitReady(ctx))
 	watcher := w.Party("XB").Officer("U1")
 	watch, err := watcher.Watch(ctx)
 	must(err)
 	defer watch.Close()
 
-	watcher.close()
-	st, _, err := w.Party("XA").Officer("L1").Say(ctx, Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
+	network.Disconnect(watcher)
+	st, _,
+		err := w.Party("XA").Officer("L1").Say(ctx, network.Letter{Kind: hotline.KindText, Precedence: hotline.Routine,
 		To: []hotline.Party{"XB"}, Body: &hotline.Note{Language: "en", Text: "Are you there?"}})
 	must(err)
-	_, err = watch.Wait(ctx, "XB has the text", eventMatcher(desk.EventReceived, st.ID))
+	_, err = watch.Wait(ctx, "XB has the text", network.EventMatcher(desk.EventReceived, st.ID))
 	must(err)
 }

@@ -5,16 +5,20 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"example.org/hotline/testnet/internal/builds"
+	"example.org/hotline/testnet/internal/departures"
+	"example.org/hotline/testnet/internal/lifetime"
 )
 
 // TestEditsFitTheSources fails before any build if a changed source no longer fits an edit.
 func TestEditsFitTheSources(t *testing.T) {
-	root, err := moduleDir(t.Context())
+	root, err := builds.ModuleDir(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, edits := range [][]edit{violationEdits, lifetimeEdits} {
-		if _, err := writeBuildOverlay(root, t.TempDir(), edits); err != nil {
+	for _, edits := range [][]builds.Edit{departures.Edits, lifetime.Edits} {
+		if _, err := builds.WriteOverlay(root, t.TempDir(), edits); err != nil {
 			t.Error(err)
 		}
 	}
@@ -27,19 +31,21 @@ func TestEditThatDoesNotFitIsNamed(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(root, "a.go"), []byte("one two two"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for want, e := range map[string]edit{
+	for want, e := range map[string]builds.Edit{
 		"a.go holds 0 times":        {"a.go", "three", "3"},
 		"a.go holds 2 times":        {"a.go", "two", "2"},
 		"a.go is there already":     {"a.go", "", "package a"},
 		"no such file":              {"b.go", "one", "1"},
 		"adapt the edit in testnet": {"a.go", "four", "4"},
 	} {
-		if _, err := writeBuildOverlay(root, t.TempDir(), []edit{e}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := builds.WriteOverlay(root, t.TempDir(),
+			[]builds.Edit{e}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got %v", want, err)
 		}
 	}
 	dir := t.TempDir()
-	if _, err := writeBuildOverlay(root, dir, []edit{{"a.go", "one", "1"}, {"a.go", "1 two", "3"}, {"b/c.go", "", "new"}}); err != nil {
+	if _, err := builds.WriteOverlay(root, dir,
+		[]builds.Edit{{"a.go", "one", "1"}, {"a.go", "1 two", "3"}, {"b/c.go", "", "new"}}); err != nil {
 		t.Fatal(err)
 	}
 	for file, want := range map[string]string{"a.go": "3 two", "b-c.go": "new"} {

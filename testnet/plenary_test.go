@@ -19,6 +19,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/internal/verifier"
 	"example.org/hotline/testnet/long"
 )
@@ -224,7 +225,7 @@ func TestLateJoinerGetsContactsAndNetworks(t *testing.T) {
 	t.Parallel() // mostly waits for readiness
 	long.Test(t, "starts three processes")
 	p := newPlenary(t, 3, hotline.Suite2)
-	admit, err := p.HoldBack()
+	admit, err := (*network.Network)(p.Network).HoldBack()
 	p.must(err)
 	p.must(p.Start(t.Context()))
 	p.must(p.Ready(t.Context()))

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
 )
 
@@ -51,7 +52,7 @@ func TestResponseTeam(t *testing.T) {
 	t.Run("the program of the guide", x.checkGuide)
 	t.Run("Request Tracker keeps one ticket for each case", x.checkRequestTracker)
 	t.Run("a reader does not acknowledge", func(t *testing.T) {
-		text, err := x.xa.Officer("O1").SayJointly(t.Context(), testnet.Letter{Kind: hotline.KindText,
+		text, err := sayJointly(t.Context(), x.xa.Officer("O1"), testnet.Letter{Kind: hotline.KindText,
 			Precedence: hotline.Routine, To: []hotline.Party{"XB"}, Body: &hotline.Note{Text: "for a person"}})
 		check(t, err)
 		x.awaitAtXB(t, text.ID)
@@ -89,6 +90,19 @@ func check(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// sayJointly signs a letter, with its second officer if it has one, and submits it until the group
+// has decided.
+func sayJointly(ctx context.Context, o *testnet.Officer, l testnet.Letter) (*hotline.Statement, error) {
+	st, err := o.Sign(l)
+	if err == nil && l.With != nil {
+		st, err = network.Countersign(st.Raw, l.With)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return st, network.SubmitWithRetry(ctx, o, st)
 }
 
 // run runs the hotline command with a home, and returns its output.

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/testnet/internal/builds"
+	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
 )
 
@@ -17,11 +19,11 @@ const lastWithoutGather = "e95e8a1"
 // new nodes, and in a group of both. Either desk shows the same statement.
 func TestDesksAndNodesOfBothVersions(t *testing.T) {
 	long.Test(t, "builds the released version and starts six processes")
-	if err := checkCommitExists(lastWithoutGather); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
+	if err := builds.CheckCommit(lastWithoutGather); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
 		t.Skip(err)
 	}
-	a := startMixed(t, lastWithoutGather, termsForFaultTrials())
-	xa, xb := a.xa, a.xb
+	a := startMixed(t, lastWithoutGather, network.FaultTerms())
+	xa, xb := a.XA, a.XB
 	warn := func(desk, words string) {
 		t.Helper()
 		operator := xa.Officer("O1")
@@ -49,5 +51,5 @@ func TestDesksAndNodesOfBothVersions(t *testing.T) {
 		a.update(n)
 	}
 	warn(a.oldDesk, "A released desk at new nodes.")
-	a.must(a.checkInvariants(t.Context()))
+	a.must(a.CheckInvariants(t.Context()))
 }

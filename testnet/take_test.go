@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"example.org/hotline/testnet/internal/builds"
+	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
 )
 
@@ -15,13 +17,13 @@ const lastWithoutTakes = "e95e8a1"
 // group of old and new nodes survives that, and a change of leader in each direction.
 func TestTakeBesideReleasedNodes(t *testing.T) {
 	long.Test(t, "builds the released version and starts six processes")
-	if err := checkCommitExists(lastWithoutTakes); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
+	if err := builds.CheckCommit(lastWithoutTakes); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
 		t.Skip(err)
 	}
-	terms := termsForFaultTrials()
+	terms := network.FaultTerms()
 	terms.Acknowledge[0] = 1000
 	a := startMixed(t, lastWithoutTakes, terms)
-	ctx, xa := t.Context(), a.xa
+	ctx, xa := t.Context(), a.XA
 	a.update(xa.Nodes[0])
 	a.update(xa.Nodes[1])
 	a.leadWithNewNode(xa)
@@ -38,20 +40,20 @@ func TestTakeBesideReleasedNodes(t *testing.T) {
 	for _, oldLeads := range []bool{true, false} {
 		for {
 			leader, err := xa.Leader(ctx, nil)
-			if a.must(err); (leader.program != nil) == oldLeads {
+			if a.must(err); a.isOld(leader) == oldLeads {
 				break
 			}
-			a.restartWith(leader, leader.program)
+			a.restartWith(leader, network.ProgramOf(leader))
 		}
-		a.read(a.oldDesk, a.xb, a.send(a.oldDesk, xa, "send", "text", "--to", "XB", "--text", "The line works."))
+		a.read(a.oldDesk, a.XB, a.send(a.oldDesk, xa, "send", "text", "--to", "XB", "--text", "The line works."))
 	}
 	a.update(xa.Nodes[2])
 	for _, n := range xa.Nodes {
 		a.until(n.Name+" knows of the take", func() error {
-			b, _ := os.ReadFile(filepath.Join(a.w.nodeConfig(xa, n).Data, "attention.json"))
+			b, _ := os.ReadFile(filepath.Join(a.Net.NodeConfig(xa, n).Data, "attention.json"))
 			return contains(string(b), `"by":"XA-O1"`)
 		})
 	}
 	a.must(contains(a.run(a.newDesk, o, "status"), "XA-O1 has telephoned XB"))
-	a.must(a.checkInvariants(ctx))
+	a.must(a.CheckInvariants(ctx))
 }

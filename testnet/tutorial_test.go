@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"example.org/hotline/testnet"
+	"example.org/hotline/testnet/internal/network"
 	"example.org/hotline/testnet/long"
 )
 
@@ -107,7 +107,7 @@ func endDaemons(t *testing.T, below string) {
 
 func freeUDP(t *testing.T) string {
 	t.Helper()
-	list, err := testnet.FreePorts(1)
+	list, err := network.FreePorts(1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,6 @@
 // Command testnet runs a network of parties on this machine. "up" demonstrates a warning from
 // detection to audit, "bench" measures performance, "faults" injects faults, and "departures" lets
-// one party violate the protocol. The implementation is in package testnet.
+// one party violate the protocol. Package testnet says where each verb's code is.
 //
 // Each node is a separate process, started by re-executing this program. Nothing else needs to be
 // built, and all nodes have the same version.

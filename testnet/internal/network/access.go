@@ -1,0 +1,72 @@
+package network
+
+import (
+	"slices"
+
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/testnet/internal/light"
+)
+
+// WithAddresses returns opt with each node's address for the directories.
+func WithAddresses(addrs []string, opt Options) Options {
+	opt.addrs = addrs
+	return opt
+}
+
+// WithGuests returns opt with further members of the convention, which the caller runs.
+func WithGuests(guests []*light.Party, opt Options) Options {
+	opt.guests = guests
+	return opt
+}
+
+// FolderOf returns the party's folder.
+func FolderOf(p *Party) string { return p.dir }
+
+// TerritoryOf returns the party's networks.
+func TerritoryOf(p *Party) []string { return p.territory }
+
+// RootKeyOf returns the key that signs the party's documents.
+func RootKeyOf(p *Party) *keys.Private { return p.root }
+
+// Of returns the node's network.
+func Of(n *Node) *Network { return n.network }
+
+// PartyOf returns the node's party.
+func PartyOf(n *Node) *Party { return n.party }
+
+// ProgramOf returns the command that runs the node.
+func ProgramOf(n *Node) []string {
+	if n.program != nil {
+		return n.program
+	}
+	return n.network.program
+}
+
+// SetProgram sets the command for the node's next start. nil means the network's.
+func SetProgram(n *Node, program []string) { n.program = program }
+
+// SetEnv sets extra environment variables for the node's next start.
+func SetEnv(n *Node, env ...string) { n.env = env }
+
+// Launch runs the node's process, and does not wait for it.
+func Launch(n *Node) (err error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.running, err = n.spawn()
+	return err
+}
+
+// KeyOf returns the officer's key.
+func KeyOf(o *Officer) *keys.Private { return o.key }
+
+// Equip gives an officer that belongs to no Network a key, documents and a connection.
+func Equip(o *Officer, key *keys.Private, documents *ceremony.Documents, client *desk.Client) {
+	o.key, o.documents, o.client = key, documents, client
+}
+
+// Reroute makes the officer dial a node at another address.
+func Reroute(o *Officer, n *Node, addr string) {
+	o.nodes[slices.IndexFunc(o.nodes, func(d desk.Node) bool { return d.Name == n.Name })].Addr = addr
+}
