@@ -306,17 +306,18 @@ func hostileReport(t *testing.T, bad string) *Report {
 		Last: 2, Witnesses: []Witness{{Party: p}}}}
 	observations := []Observation{{Class: Terms, Code: Code(bad), Section: bad, Party: p, Status: bad, Text: bad}}
 	at := hotlinetest.Epoch
-	r.Events = []*spill.Spool[Event]{spoolOf(t, dir, "e",
+	r.Events = []spill.Source[Event]{spoolOf(t, dir, "e",
 		Event{Time: at, Party: p, Type: "sent", Kind: bad, Case: bad, Status: bad, Statement: bad, Text: bad},
 		Event{Time: at + 1, Party: p, Type: "overdue", Kind: bad, Case: bad, Status: "EXERCISE", Text: bad})}
-	r.Statements = []*spill.Spool[Statement]{spoolOf(t, dir, "s",
+	r.Statements = []spill.Source[Statement]{spoolOf(t, dir, "s",
 		Statement{ID: bad, Kind: bad, Status: bad, Precedence: bad, Case: bad, From: p, To: p + "2",
 			Tendered: at, Received: at + 5, Rejected: hotline.Code(bad)})}
-	r.Rungs = []*spill.Spool[Rung]{spoolOf(t, dir, "r",
+	r.Rungs = []spill.Source[Rung]{spoolOf(t, dir, "r",
 		Rung{Time: at, Party: p, Duty: bad, Subject: bad, Peer: p, Case: bad, Status: bad, Office: bad, Whom: bad, Page: bad})}
-	r.Tests = []*spill.Spool[LineTest]{spoolOf(t, dir, "t", LineTest{From: p, To: p, Status: bad, Sent: at, Missed: true})}
-	r.Verdicts = spill.NewSorter(dir, "v", judge.CompareVerdicts)
-	if err := r.Verdicts.Add(&Verdict{Party: p, Log: p, Peer: p, Case: bad, Due: at, Outcome: Outcome(bad),
+	r.Tests = []spill.Source[LineTest]{spoolOf(t, dir, "t", LineTest{From: p, To: p, Status: bad, Sent: at, Missed: true})}
+	verdicts := spill.NewSorter(dir, "v", judge.CompareVerdicts)
+	r.Verdicts = verdicts
+	if err := verdicts.Add(&Verdict{Party: p, Log: p, Peer: p, Case: bad, Due: at, Outcome: Outcome(bad),
 		Overdue: true, Reason: hotline.Code(bad), Awaited: &Awaited{Party: p, Outcome: Outcome(bad), Differs: true}}); err != nil {
 		t.Fatal(err)
 	}
@@ -368,9 +369,9 @@ func TestPageIsBounded(t *testing.T) {
 	for range 2 * render.MaxPageRungs {
 		rungs = append(rungs, Rung{Time: at, Party: "XA", Duty: "alert", Status: "ACTUAL"})
 	}
-	r := (*Report)(judge.NewReport(judge.Streams{Dir: dir, Statements: []*spill.Spool[Statement]{spoolOf(t, dir, "s", statements...)},
-		Events: []*spill.Spool[Event]{spoolOf(t, dir, "e", events...)},
-		Tests:  []*spill.Spool[LineTest]{spoolOf(t, dir, "t", tests...)}, Rungs: []*spill.Spool[Rung]{spoolOf(t, dir, "r", rungs...)}}))
+	r := (*Report)(judge.NewReport(judge.Streams{Dir: dir, Statements: []spill.Source[Statement]{spoolOf(t, dir, "s", statements...)},
+		Events: []spill.Source[Event]{spoolOf(t, dir, "e", events...)},
+		Tests:  []spill.Source[LineTest]{spoolOf(t, dir, "t", tests...)}, Rungs: []spill.Source[Rung]{spoolOf(t, dir, "r", rungs...)}}))
 	r.MoreProtocol = 7
 	s := pageOf(t, r)
 	for what, want := range map[string]int{"broken rules": 7, "cases": 2 * render.MaxPageCases,

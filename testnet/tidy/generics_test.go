@@ -1,4 +1,4 @@
-// The rule for other modules' generic types.
+// The rule for generic types.
 
 package tidy
 
@@ -12,14 +12,19 @@ import (
 	"testing"
 )
 
-// genericHomes names, for each module whose generic types we compile, the packages that may do so.
-// A name with a slash at its end stands for every package below.
+// genericHomes names, for each other module and each package of ours whose generic types we compile
+// elsewhere, the packages that may do so. A name with a slash at its end stands for every package
+// below.
 var genericHomes = map[string][]string{
 	"github.com/gaissmai/bart":         {"ops/networks"},
 	"github.com/benbjohnson/immutable": {"hotline/replica"},
 	// The released link.Line, replica.Config and desk.Serve have *quic.Conn in their signatures.
 	"github.com/quic-go/quic-go": {"hotline/desk", "hotline/internal/", "hotline/link", "hotline/node",
 		"hotline/node/", "hotline/replica"},
+	"hotline/audit/internal/spill": {"hotline/audit/internal/judge", "hotline/audit/internal/percentile",
+		"hotline/audit/internal/tally", "hotline/audit/internal/timebounds"},
+	// Groups has two short methods.
+	"hotline/audit/internal/tally": {"hotline/audit", "hotline/audit/internal/render"},
 }
 
 // Promise: the project stays quick to build. The compiler builds all methods of a generic type
@@ -43,23 +48,26 @@ func TestEachPackageKeepsItsRulesForGenerics(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, module := range genericModules(object) {
-			found[module] = true
-			if !slices.ContainsFunc(genericHomes[module], func(home string) bool { return covers(home, dir) }) {
-				t.Errorf("%s compiles generic types of %s: put them behind an interface, as networks.Table does", dir, module)
+		for _, owner := range genericOwners(object) {
+			if owner == dir {
+				continue
+			}
+			found[owner] = true
+			if !slices.ContainsFunc(genericHomes[owner], func(home string) bool { return covers(home, dir) }) {
+				t.Errorf("%s compiles generic types of %s: put them behind an interface, as networks.Table does", dir, owner)
 			}
 		}
 	}
-	for module := range genericHomes {
-		if !found[module] {
-			t.Errorf("no package compiles generic types of %s: take it off the list, or adapt genericModules", module)
+	for owner := range genericHomes {
+		if !found[owner] {
+			t.Errorf("no package compiles generic types of %s: take it off the list, or adapt genericOwners", owner)
 		}
 	}
 }
 
-// genericModules returns the other modules of which a compiled package holds symbols such as
-// "host/owner/module/package.(*Type[go.shape.string]).Method".
-func genericModules(object []byte) []string {
+// genericOwners returns the other modules, and our packages, of which a compiled package holds
+// symbols such as "host/owner/module/package.(*Type[go.shape.string]).Method".
+func genericOwners(object []byte) []string {
 	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 	const least = 10 // fewer symbols cost nothing, and one may be two names that stand side by side
 	symbols := map[string]int{}
@@ -71,6 +79,9 @@ func genericModules(object []byte) []string {
 		// Names follow each other without a separator, so only a known start can be found.
 		name := string(before[max(0, len(before)-100):])
 		name = name[len(strings.TrimRight(name, letters+"./-")):]
+		if i := strings.LastIndex(name, modulePath+"/"); i >= 0 && !strings.Contains(name[i+len(modulePath):], ".") {
+			symbols[name[i+len(modulePath)+1:]]++
+		}
 		for _, module := range daemonModules {
 			if i := strings.LastIndex(name, module); i >= 0 && !strings.Contains(name[i+len(module):], ".") {
 				symbols[module]++

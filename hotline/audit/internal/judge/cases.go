@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/spill"
 	"example.org/hotline/hotline/casefile"
 )
 
@@ -164,7 +165,7 @@ type caseRows []*caseRow
 // fromCases yields what read finds in each case.
 func fromCases[T any](r *Report, read func(caseRows) []T) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		for rows, err := range r.cases.EqualRuns() {
+		for rows, err := range spill.Runs(r.cases) {
 			if err != nil {
 				yield(*new(T), err)
 				return

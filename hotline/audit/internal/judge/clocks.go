@@ -173,7 +173,7 @@ func (c *crossCheck) setBoundFromCosignature(cosignedExport int,
 		return err // the cosignature is discredited, so it gives no time bound
 	}
 	j.reportBackdatedCosignature(e.index, k, e.cosignature)
-	return c.bounds.addUpperBound(cosignedExport, e.index, e.by, e.time+wholeSecond)
+	return c.bounds.tables[cosignedExport].AddUpper(e.index, e.by, e.time+wholeSecond)
 }
 
 // deferClockSkewObservation queues an observation about two clocks. It is reported after forks,

@@ -372,7 +372,7 @@ func (r *Report) ComputeVerdicts() error {
 	settled := spill.NewSorter(r.streams.Dir, "verdicts", CompareVerdicts)
 	waits := spill.NewSorter(r.streams.Dir, "waits", compareByBacklogThenTime)
 	answered := spill.NewSorter(r.streams.Dir, "answered", compareAnswerRows)
-	for same, err := range r.duties.EqualRuns() {
+	for same, err := range spill.Runs(r.duties) {
 		if err != nil {
 			return err
 		}
@@ -397,11 +397,11 @@ func (r *Report) ComputeVerdicts() error {
 			}
 		}
 	}
-	if err := r.markRetractedAnswers(answered, settled); err != nil {
+	if err := markRetractedAnswers(r, answered, settled); err != nil {
 		return err
 	}
 	r.streams.Verdicts = settled
-	return r.findFloods(waits)
+	return findFloods(r, waits)
 }
 
 // setProvableTimeBounds sets the provable intervals of the entry that fulfilled a duty, and of the

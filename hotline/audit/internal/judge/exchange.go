@@ -99,7 +99,7 @@ const (
 // Gaps yields the gaps between two sides by direction and entry, if Options.Cross was set. It may
 // be called until Close.
 func (r *Report) Gaps() iter.Seq2[Gap, error] {
-	return r.gaps.All()
+	return spill.Values(r.gaps)
 }
 
 // exchangeSide is the entry about a statement in the log of either its sender or its receiver.

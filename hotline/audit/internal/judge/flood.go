@@ -85,7 +85,7 @@ func addAckBacklogChanges(edges *spill.Sorter[ackBacklogChange], list []*Verdict
 }
 
 // findFloods fills Report.Floods, and counts the deadlines missed during each flood.
-func (r *Report) findFloods(backlogChanges *spill.Sorter[ackBacklogChange]) error {
+func findFloods(r *Report, backlogChanges *spill.Sorter[ackBacklogChange]) error {
 	var before ackBacklogChange
 	var waiting int64
 	var open *Flood

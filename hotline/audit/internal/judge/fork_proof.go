@@ -64,7 +64,7 @@ func newForkedHead(h *hotline.ProvenHead) ForkedHead {
 }
 
 // addProvenForks reports the forks that files prove, one for each party that has none yet.
-func (r *Report) addProvenForks(c *crossCheck, files []string, convention hotline.ID) error {
+func addProvenForks(r *Report, c *crossCheck, files []string, convention hotline.ID) error {
 	for _, name := range files {
 		f, err := export.ReadFork(name, convention)
 		if err != nil {

@@ -78,7 +78,7 @@ func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interv
 	}
 	given := false
 	for _, t := range r.bounds.logs[key] {
-		if entry >= t.Size {
+		if entry >= t.Size() {
 			continue
 		}
 		given = true
@@ -86,8 +86,7 @@ func (r *Report) Interval(party hotline.Party, generation, entry uint64) (Interv
 		if err != nil {
 			return Interval{}, err
 		}
-		found = found.intersect(Interval{After: b.after, AfterBy: r.bounds.names[b.afterBy], Before: b.before,
-			BeforeBy: r.bounds.names[b.beforeBy]})
+		found = found.intersect(Interval(b))
 	}
 	if !given {
 		return found, fmt.Errorf("%w: entry %d lies beyond the end of the export of the log of %s (generation %d)",

@@ -35,7 +35,7 @@ type mergeKey struct {
 
 // mergeStatements merges the facts about each statement and addressee from several exports of one
 // log, since each may show facts that the others hide (SPEC §10.5 rule 6).
-func (r *Report) mergeStatements(logs []*logAudit) error {
+func mergeStatements(r *Report, logs []*logAudit) error {
 	if !slices.ContainsFunc(logs, func(j *logAudit) bool { return len(j.earlier) > 0 }) {
 		return nil
 	}
@@ -63,7 +63,7 @@ func (r *Report) mergeStatements(logs []*logAudit) error {
 		}
 	}
 	once := spill.NewSpool[Statement](r.streams.Dir, "statements")
-	r.streams.Statements = []*spill.Spool[Statement]{once}
+	r.streams.Statements = []spill.Source[Statement]{once}
 	return once.AddAll(func(yield func(Statement, error) bool) {
 		for w, err := range inOrder.All() {
 			if !yield(w.Statement, err) || err != nil {

@@ -43,7 +43,7 @@ func (w *Widths) Bounded() uint64 { return w.Notifications - w.Unbounded - w.Con
 
 // summarizeAlertTimeBounds counts the notifications of all logs, each once. It sorts the widths in
 // temporary files to find the median: the least width that at least half of them do not exceed.
-func (r *Report) summarizeAlertTimeBounds(notifications *spill.Sorter[dutyRow]) (w Widths, err error) {
+func summarizeAlertTimeBounds(r *Report, notifications *spill.Sorter[dutyRow]) (w Widths, err error) {
 	widths := spill.NewSorter(r.streams.Dir, "widths", func(a, b *hotline.Time) int { return cmp.Compare(*a, *b) })
 	for same, err := range notifications.EqualRuns() {
 		if err != nil {

@@ -162,16 +162,16 @@ func (r *Report) judgeExports(ctx context.Context, open export.Set, opt Options)
 		return err
 	}
 	for _, j := range cross.logs {
-		if err := r.addLogFindings(j); err != nil {
+		if err := addLogFindings(r, j); err != nil {
 			return err
 		}
 	}
-	if err := cmp.Or(r.mergeStatements(cross.logs), r.collectRejections(),
-		r.addProvenForks(cross, opt.Forks, open[0].Convention)); err != nil {
+	if err := cmp.Or(mergeStatements(r, cross.logs), r.collectRejections(),
+		addProvenForks(r, cross, opt.Forks, open[0].Convention)); err != nil {
 		return err
 	}
 	r.sortFindings()
-	r.Provable, err = r.summarizeAlertTimeBounds(rows.notifications)
+	r.Provable, err = summarizeAlertTimeBounds(r, rows.notifications)
 	return err
 }
 
@@ -188,7 +188,7 @@ func (r *Report) addDocuments(docs *documents) {
 }
 
 // addLogFindings adds the findings of one log to the report.
-func (r *Report) addLogFindings(j *logAudit) error {
+func addLogFindings(r *Report, j *logAudit) error {
 	if err := j.chronology.flush(); err != nil {
 		return err
 	}

@@ -44,9 +44,9 @@ type Report struct {
 	limits      []Caveat // structured form of NotJudged
 	streams     Streams
 	bounds      *timeBounds
-	duties      *spill.Sorter[dutyRow]
-	cases       *spill.Sorter[caseRow]
-	gaps        *spill.Sorter[Gap]
+	duties      spill.Sorted[dutyRow]
+	cases       spill.Sorted[caseRow]
+	gaps        spill.Sorted[Gap]
 	outside     []tlog.Cosigner            // Options.Witnesses
 	said        map[string][]DisclosedBody // disclosed bodies by case
 	countInputs []countInput               // statements that affect the counts of questions
@@ -59,7 +59,7 @@ type Report struct {
 	ownProgram   []hotline.Party // Options.OwnProgram
 	inDossier    bool
 	forksLeftOut []hotline.Party
-	logged       *spill.Sorter[loggedRow]
+	logged       spill.Sorted[loggedRow]
 	clockPeriods clockPeriods
 }
 
@@ -67,11 +67,11 @@ type Report struct {
 // Each slice has one spool per export.
 type Streams struct {
 	Dir        string // temporary directory of the report's files; empty after Close
-	Events     []*spill.Spool[Event]
-	Statements []*spill.Spool[Statement]
-	Rungs      []*spill.Spool[Rung]
-	Tests      []*spill.Spool[LineTest]
-	Verdicts   *spill.Sorter[Verdict] // Verdicts is nil until Report.Verdicts is first called.
+	Events     []spill.Source[Event]
+	Statements []spill.Source[Statement]
+	Rungs      []spill.Source[Rung]
+	Tests      []spill.Source[LineTest]
+	Verdicts   spill.Source[Verdict] // Verdicts is nil until Report.Verdicts is first called.
 }
 
 // NewReport returns a report without findings that reads its rows from s.

@@ -35,7 +35,7 @@ type gapKey struct {
 func compareAnswerRows(a, b *answerRow) int { return cmp.Compare(a.Case, b.Case) }
 
 // markRetractedAnswers moves the verdicts in rows to settled, and sets Retracted and Unreadable.
-func (r *Report) markRetractedAnswers(rows *spill.Sorter[answerRow], settled *spill.Sorter[Verdict]) error {
+func markRetractedAnswers(r *Report, rows *spill.Sorter[answerRow], settled *spill.Sorter[Verdict]) error {
 	for row, err := range fromCases(r, gapsOfCase) {
 		if err == nil {
 			err = rows.Add(&row)

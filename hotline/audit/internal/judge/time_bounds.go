@@ -2,24 +2,21 @@ package judge
 
 import (
 	"cmp"
-	"encoding/binary"
 	"math"
 
 	"example.org/hotline/crypto/tlog"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/human"
-	"example.org/hotline/hotline/audit/internal/spill"
+	"example.org/hotline/hotline/audit/internal/timebounds"
 )
 
 // timeBounds holds, for every leaf of every log, a lower and an upper bound on the time at which it
 // was logged (SPEC §7.10). Only signatures of other parties count.
 type timeBounds struct {
 	// logs holds each log's tables of time bounds, one for each of its exports, in the order given.
-	logs   map[logID][]*spill.Array[leafBounds]
-	tables []*spill.Array[leafBounds] // time bounds of the leaves, one table per export
-	forked map[logID]bool             // logs with two histories in the exports
-	names  []hotline.Party            // signers by number; number 0 is no signer
-	number map[hotline.Party]uint32
+	logs   map[logID][]*timebounds.Table
+	tables []*timebounds.Table // time bounds of the leaves, one table per export
+	forked map[logID]bool      // logs with two histories in the exports
 }
 
 // logID identifies a log. A party begins a new generation when it closes its old log.
@@ -33,50 +30,18 @@ func compareLogIDs(a, b logID) int {
 }
 
 func newTimeBounds(dir string, logs []*logAudit) *timeBounds {
-	w := &timeBounds{logs: map[logID][]*spill.Array[leafBounds]{}, forked: map[logID]bool{},
-		names:  []hotline.Party{""},
-		number: map[hotline.Party]uint32{}}
+	w := &timeBounds{logs: map[logID][]*timebounds.Table{}, forked: map[logID]bool{}}
 	for _, j := range logs {
-		t := newLeafBoundsArray(dir, j.leaves.Size)
+		t := timebounds.NewTable(dir, j.leaves.Size)
 		w.tables, w.logs[j.logID] = append(w.tables, t), append(w.logs[j.logID], t)
 	}
 	return w
 }
 
-// internParty returns the number under which a party is stored, assigning one if needed.
-func (w *timeBounds) internParty(p hotline.Party) uint32 {
-	n, ok := w.number[p]
-	if !ok {
-		n = uint32(len(w.names))
-		w.names, w.number[p] = append(w.names, p), n
-	}
-	return n
-}
-
-// addLowerBound records that an entry of the given export holds a signature made at t, and so
-// cannot be older.
-func (w *timeBounds) addLowerBound(exportNumber int, entryIndex uint64, signer hotline.Party, t hotline.Time) error {
-	return w.tables[exportNumber].Update(entryIndex, func(b *leafBounds) {
-		if t > b.after || t == b.after && signer < w.names[b.afterBy] {
-			b.after, b.afterBy = t, w.internParty(signer)
-		}
-	})
-}
-
-// addUpperBound records that a signature made at t covers an entry of the given export, so the
-// entry cannot be newer.
-func (w *timeBounds) addUpperBound(exportNumber int, entryIndex uint64, signer hotline.Party, t hotline.Time) error {
-	return w.tables[exportNumber].Update(entryIndex, func(b *leafBounds) {
-		if b.before == 0 || t < b.before || t == b.before && signer < w.names[b.beforeBy] {
-			b.before, b.beforeBy = t, w.internParty(signer)
-		}
-	})
-}
-
 // propagate extends each bound to all the entries that it applies to.
 func (w *timeBounds) propagate() error {
 	for _, t := range w.tables {
-		if err := propagateBounds(t); err != nil {
+		if err := t.Propagate(); err != nil {
 			return err
 		}
 	}
@@ -103,14 +68,14 @@ func (c *crossCheck) setLowerTimeBound(holderExport int, p *proof) error {
 	if p.isTenderOrReceipt() {
 		c.logs[holderExport].recordNewestProvenPeerEntry(p.Own, timedEntry{by, p.Index, p.Time})
 	}
-	if err := c.bounds.addLowerBound(holderExport, p.Own, by, p.Time); err != nil || p.Kind != receiptProof {
+	if err := c.bounds.tables[holderExport].AddLower(p.Own, by, p.Time); err != nil || p.Kind != receiptProof {
 		return err
 	}
 	k, err := c.logs[holderExport].leaves.At(p.Stated)
 	if err != nil || k.root != p.Tendered {
 		return err
 	}
-	return c.bounds.addUpperBound(holderExport, p.Stated, p.Party, p.Time)
+	return c.bounds.tables[holderExport].AddUpper(p.Stated, p.Party, p.Time)
 }
 
 // setUpperTimeBound bounds the time of the entry that a proof covers in signerExport: that entry
@@ -119,7 +84,7 @@ func (c *crossCheck) setUpperTimeBound(holderExport, signerExport int, p *proof,
 	of, self := c.logs[signerExport].Party, c.logs[holderExport].Party
 	if p.isCheckpoint() && leaf.shown && !leaf.unproven && of != self {
 		c.logs[holderExport].recordNewestProvenPeerEntry(p.Own, timedEntry{of, p.Index, leaf.time})
-		if err := c.bounds.addLowerBound(holderExport, p.Own, of, leaf.time); err != nil {
+		if err := c.bounds.tables[holderExport].AddLower(p.Own, of, leaf.time); err != nil {
 			return err
 		}
 	}
@@ -138,7 +103,7 @@ func (c *crossCheck) setUpperTimeBound(holderExport, signerExport int, p *proof,
 	if unproven || by == of {
 		return nil
 	}
-	return c.bounds.addUpperBound(signerExport, p.Index, by, t)
+	return c.bounds.tables[signerExport].AddUpper(p.Index, by, t)
 }
 
 // setBoundsFromCosignatures sets upper time bounds from each export's cosigned checkpoint.
@@ -234,55 +199,6 @@ func (j *logAudit) recordAnchorCosignatures(it *decodedLeaf) error {
 				f.st.ID.Short(), human.Time(p.OwnTime), s.by, human.Time(p.Time)))
 		}
 		if err := j.proofs.Add(&p); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// leafBounds holds the lower and upper time bound of one leaf, and the numbers of their signers.
-// Zero means unbounded.
-type leafBounds struct {
-	after, before     hotline.Time
-	afterBy, beforeBy uint32
-}
-
-func newLeafBoundsArray(dir string, size uint64) *spill.Array[leafBounds] {
-	return spill.NewArray(dir, "weave", size, 8+8+4+4, func(b []byte, x *leafBounds) {
-		binary.BigEndian.PutUint64(b, uint64(x.after))
-		binary.BigEndian.PutUint64(b[8:], uint64(x.before))
-		binary.BigEndian.PutUint32(b[16:], x.afterBy)
-		binary.BigEndian.PutUint32(b[20:], x.beforeBy)
-	}, func(b []byte, x *leafBounds) {
-		*x = leafBounds{hotline.Time(binary.BigEndian.Uint64(b)), hotline.Time(binary.BigEndian.Uint64(b[8:])),
-			binary.BigEndian.Uint32(b[16:]), binary.BigEndian.Uint32(b[20:])}
-	})
-}
-
-// propagateBounds applies each lower bound to all later leaves, and each upper bound to all earlier
-// ones.
-func propagateBounds(t *spill.Array[leafBounds]) error {
-	var last leafBounds
-	for index := range t.Size {
-		err := t.Update(index, func(b *leafBounds) {
-			if b.after < last.after {
-				b.after, b.afterBy = last.after, last.afterBy
-			}
-			last = *b
-		})
-		if err != nil {
-			return err
-		}
-	}
-	last = leafBounds{}
-	for index := t.Size; index > 0; index-- {
-		err := t.Update(index-1, func(b *leafBounds) {
-			if b.before == 0 || last.before != 0 && last.before < b.before {
-				b.before, b.beforeBy = last.before, last.beforeBy
-			}
-			last = *b
-		})
-		if err != nil {
 			return err
 		}
 	}

@@ -113,12 +113,12 @@ func (s *Sorter[T]) EqualRuns() iter.Seq2[[]*T, error] {
 	}
 }
 
-// Iterators returns an iterator over each spool.
-func Iterators[T any](spools []*Spool[T]) (sources []iter.Seq2[T, error]) {
-	for _, s := range spools {
-		sources = append(sources, s.All())
+// Iterators returns an iterator over each source.
+func Iterators[T any, S Source[T]](sources []S) (list []iter.Seq2[T, error]) {
+	for _, s := range sources {
+		list = append(list, s.All())
 	}
-	return sources
+	return list
 }
 
 // Merge yields the values of sorted sources in order, equal ones in the order of the sources.

@@ -11,10 +11,10 @@ import (
 	"reflect"
 )
 
-// Concat yields the values of one spool after the other.
-func Concat[T any](spools []*Spool[T]) iter.Seq2[T, error] {
+// Concat yields the values of one source after the other.
+func Concat[T any](sources []Source[T]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		for _, s := range spools {
+		for _, s := range sources {
 			for v, err := range s.All() {
 				if !yield(v, err) || err != nil {
 					return

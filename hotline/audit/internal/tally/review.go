@@ -8,6 +8,7 @@ import (
 	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/audit/internal/human"
 	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/internal/percentile"
 )
 
 // Article is one article of a convention with the duties that the article demands.
@@ -146,7 +147,7 @@ type reviewCounter struct {
 	from, until hotline.Time
 	keys        Groups[reviewKey]
 	counts      []*ReviewCount
-	delays      *delays
+	delays      *percentile.Delays
 	outages     outages
 	whole       map[hotline.Party]bool // the exports show every entry of the party in the period
 }
@@ -154,7 +155,7 @@ type reviewCounter struct {
 // NewReviewCounter returns a counter for the duties with a deadline in [from, until).
 func NewReviewCounter(r *judge.Report, from, until hotline.Time) (*reviewCounter, error) {
 	c := &reviewCounter{from: from, until: until, keys: Groups[reviewKey]{limit: MaxDirections},
-		delays: newDelays(r.TempDir()), whole: map[hotline.Party]bool{},
+		delays: percentile.NewDelays(r.TempDir()), whole: map[hotline.Party]bool{},
 		review: &Review{Convention: r.Convention, Pinned: r.Pinned, From: human.Day(from), To: human.Day(until),
 			Parties: logCoverageByParty(r, from, until), Articles: []ArticleReview{}}}
 	for _, p := range c.review.Parties {
@@ -177,7 +178,7 @@ func NewReviewCounter(r *judge.Report, from, until hotline.Time) (*reviewCounter
 // Finish returns the counts, grouped by article.
 func (c *reviewCounter) Finish(articles []Article) (*Review, error) {
 	s := c.review
-	err := c.delays.visitPercentilesByGroup(1, []uint64{50, 100}, func(n uint64, values []hotline.Time) {
+	err := c.delays.Visit(1, []uint64{50, 100}, func(n uint64, values []hotline.Time) {
 		c.counts[n].MedianDelay, c.counts[n].LongestDelay = values[0], values[1]
 	})
 	for _, a := range append(slices.Clone(articles), Article{Duties: dutiesWithoutArticle(articles)}) {
@@ -220,7 +221,7 @@ func (c *reviewCounter) Add(v *judge.Verdict) error {
 	}
 	c.counts[n].add(v, c.whole[v.Log])
 	if v.Outcome == judge.DoneLate && !v.Automatic {
-		return c.delays.add(n, v.Late)
+		return c.delays.Add(n, v.Late)
 	}
 	return nil
 }

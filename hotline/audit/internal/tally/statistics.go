@@ -2,13 +2,14 @@ package tally
 
 import (
 	"cmp"
-	"slices"
+	"sort"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/hotline/audit/internal/human"
 	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/internal/percentile"
 )
 
 // Statistics holds counts and delays over all exports. It holds no text, and names no case,
@@ -194,7 +195,7 @@ func countStatements(r *judge.Report, s *Statistics) error {
 }
 
 func countDuties(r *judge.Report, s *Statistics) error {
-	delays := newDelays(r.TempDir())
+	delays := percentile.NewDelays(r.TempDir())
 	groups := Groups[DutyCount]{}
 	for v, err := range r.Verdicts() {
 		if err != nil {
@@ -211,16 +212,16 @@ func countDuties(r *judge.Report, s *Statistics) error {
 		}
 		g.add(&v)
 		if (v.Outcome == judge.InTime || v.Outcome == judge.DoneLate) && v.Opened != 0 && v.Ended >= v.Opened {
-			if err := delays.add(n, v.Ended-v.Opened); err != nil {
+			if err := delays.Add(n, v.Ended-v.Opened); err != nil {
 				return err
 			}
 		}
 	}
-	err := delays.visitPercentilesByGroup(MinSample, []uint64{50, 95}, func(n uint64, values []hotline.Time) {
+	err := delays.Visit(MinSample, []uint64{50, 95}, func(n uint64, values []hotline.Time) {
 		g := groups.list[n]
-		g.Figures = &Figures{Done: delays.counts[n], OnTimePermille: onTimePermille(g.InTime, g.Late, g.NotDone),
+		g.Figures = &Figures{Done: delays.Count(n), OnTimePermille: onTimePermille(g.InTime, g.Late, g.NotDone),
 			Median: values[0]}
-		if delays.counts[n] >= MinTail {
+		if delays.Count(n) >= MinTail {
 			g.Figures.Percentile95 = &values[1]
 		}
 	})
@@ -303,7 +304,8 @@ func (g *Groups[T]) Sorted(compare func(a, b T) int) []T {
 	for _, v := range g.list {
 		list = append(list, *v)
 	}
-	slices.SortFunc(list, compare)
+	// The compiler would build all of slices.SortFunc again for each type of row.
+	sort.Slice(list, func(i, j int) bool { return compare(list[i], list[j]) < 0 })
 	return list
 }
 

@@ -1,4 +1,5 @@
-package tally
+// Package percentile computes exact percentiles of more delays than memory can hold.
+package percentile
 
 import (
 	"cmp"
@@ -7,9 +8,9 @@ import (
 	"example.org/hotline/hotline/audit/internal/spill"
 )
 
-// delays computes exact percentiles of any number of delays, for each group.
-type delays struct {
-	all    *spill.Sorter[delay]
+// Delays collects the delays of numbered groups.
+type Delays struct {
+	all    spill.Sorted[delay]
 	counts []uint64 // number of values in each group
 }
 
@@ -19,14 +20,15 @@ type delay struct {
 	Time  hotline.Time
 }
 
-func newDelays(dir string) *delays {
-	return &delays{all: spill.NewSorter(dir, "delays", func(a, b *delay) int {
+// NewDelays returns an empty collection, whose temporary files lie in dir.
+func NewDelays(dir string) *Delays {
+	return &Delays{all: spill.NewSorter(dir, "delays", func(a, b *delay) int {
 		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Time, b.Time))
 	})}
 }
 
-// add records one delay for a group of duties. Groups are numbered from 0 without gaps.
-func (d *delays) add(group uint64, time hotline.Time) error {
+// Add records one delay for a group of duties. Groups are numbered from 0 without gaps.
+func (d *Delays) Add(group uint64, time hotline.Time) error {
 	for uint64(len(d.counts)) <= group {
 		d.counts = append(d.counts, 0)
 	}
@@ -34,10 +36,13 @@ func (d *delays) add(group uint64, time hotline.Time) error {
 	return d.all.Add(&delay{group, time})
 }
 
-// visitPercentilesByGroup passes the requested percentiles of each group to the callback, in group
-// order, skipping groups with too few delays. A percentile is by nearest rank: the smallest delay
-// that the given percentage of the group does not exceed.
-func (d *delays) visitPercentilesByGroup(least uint64, percents []uint64,
+// Count returns the number of delays in a group that has any.
+func (d *Delays) Count(group uint64) uint64 { return d.counts[group] }
+
+// Visit passes the requested percentiles of each group to the callback, in group order, skipping
+// groups with too few delays. A percentile is by nearest rank: the smallest delay that the given
+// percentage of the group does not exceed.
+func (d *Delays) Visit(least uint64, percents []uint64,
 	found func(group uint64, values []hotline.Time)) error {
 	place := uint64(0) // rank within the group
 	var values []hotline.Time

@@ -1,4 +1,4 @@
-package tally
+package percentile
 
 import (
 	"math/rand/v2"
@@ -15,7 +15,7 @@ import (
 func TestPercentilesAreExact(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	k := newDelays(dir)
+	k := NewDelays(dir)
 	random := rand.New(rand.NewPCG(1, 2))
 	groups := make([][]hotline.Time, 5)
 	for i := range spill.MaxInMemory*spill.MaxRuns + 3*spill.MaxInMemory/2 {
@@ -28,7 +28,7 @@ func TestPercentilesAreExact(t *testing.T) {
 		}
 		d := hotline.Time(random.Int64N(1 << 33))
 		groups[g] = append(groups[g], d)
-		if err := k.add(g, d); err != nil {
+		if err := k.Add(g, d); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -37,7 +37,7 @@ func TestPercentilesAreExact(t *testing.T) {
 		t.Errorf("%d temporary files, %v", len(files), err)
 	}
 	told := 0
-	if err := k.visitPercentilesByGroup(5, []uint64{50, 95}, func(g uint64, values []hotline.Time) {
+	if err := k.Visit(5, []uint64{50, 95}, func(g uint64, values []hotline.Time) {
 		told++
 		all := groups[g]
 		slices.Sort(all)
