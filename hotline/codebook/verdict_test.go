@@ -36,7 +36,8 @@ func TestNoTextJudgesAParty(t *testing.T) {
 	}
 	for _, dir := range []string{"../audit", "../../cmd/hotline-audit", "../../cmd/hotline",
 		"../../cmd/hotline/internal/player", "../../cmd/hotline/internal/watch", "../../ops/officer",
-		"../../ops/officer/view", "../../ops/officer/terminal", "../../ops/officer/internal/*", "../../ops/console"} {
+		"../../ops/officer/view", "../../ops/officer/terminal", "../../ops/officer/internal/*", "../../ops/console",
+		"../../ops/console/internal/*"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s: %v", dir, err)

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/console/internal/session"
 )
 
 // alert returns a FLASH alert of XB to XA.
@@ -59,7 +60,7 @@ func TestPageToThisOfficerRings(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "O1")
 	page := func(post string, duty hotline.Duty) {
-		b.Console.conventionSessions()[0].onEvent(&desk.Event{Type: desk.EventPage, Time: start, Duty: duty,
+		b.Console.site.Sessions.Current()[0].OnEvent(&desk.Event{Type: desk.EventPage, Time: start, Duty: duty,
 			Office: "operator", Targets: []string{b.XA.Name(post)}})
 	}
 	page("O2", 0)
@@ -69,7 +70,7 @@ func TestPageToThisOfficerRings(t *testing.T) {
 	if n := strings.Count(s.Text, "<p>You are being woken"); n != 1 {
 		t.Errorf("%d pages are shown", n)
 	}
-	b.Pass(shownFor)
+	b.Pass(session.ShownFor)
 	b.Browser.Get("/board").Has(`data-ring=""`)
 }
 

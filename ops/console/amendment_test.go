@@ -22,6 +22,7 @@ func TestNowShowsAnAmendment(t *testing.T) {
 // Promise: a long amendment is not cut, least of all between an old article and the new one.
 func TestNowShowsALongAmendmentWhole(t *testing.T) {
 	t.Parallel()
+	const maxChanges = 8 // sentences that Now shows unasked
 	b := newBed(t, "A1")
 	before := b.XA.Convention
 	next := before.Convention

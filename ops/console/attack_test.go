@@ -8,6 +8,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
@@ -32,7 +33,7 @@ func playAttack(t *testing.T, parties int, play func(xa, xb *watch)) {
 	})
 }
 
-func (b *farBrowser) session() *conventionSession { return b.console.conventionSessions()[0] }
+func (b *farBrowser) session() *session.Session { return b.console.site.Sessions.Current()[0] }
 
 func (b *farBrowser) must(err error) {
 	if b.Helper(); err != nil {

@@ -3,6 +3,7 @@ package console
 import (
 	"net/http"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -81,7 +82,11 @@ func TestEntryOpensOnce(t *testing.T) {
 	if err != nil || file.Mode().Perm() != 0o600 {
 		t.Errorf("%v, %v", file.Mode(), err)
 	}
-	token := b.Console.auth.token
+	entry, err := os.ReadFile(b.Console.Entry())
+	if err != nil {
+		t.Fatal(err)
+	}
+	token := string(regexp.MustCompile(`token=(\w+)`).FindSubmatch(entry)[1])
 	if got := b.newBrowser().send("GET", "/enter?token="+token, nil); got != http.StatusOK {
 		t.Errorf("the token gives %d", got)
 	}
@@ -160,11 +165,11 @@ func TestLockAsksForThePassphrase(t *testing.T) {
 		t.Errorf("%d, %d sent", s.Status, len(b.Group.Signed()))
 	}
 	b.Browser.Post(sheet, "passphrase", passphrase).Has(`data-path="/case/`)
-	if b.Console.lock.isLocked() {
+	if b.Console.site.Lock.IsLocked() {
 		t.Error("the passphrase does not open the lock")
 	}
 	b.Pass(b.Console.Lock)
-	if !b.Console.lock.isLocked() {
+	if !b.Console.site.Lock.IsLocked() {
 		t.Error("the lock stays open without use")
 	}
 }

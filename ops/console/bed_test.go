@@ -155,8 +155,8 @@ func (b *bed) Pass(d time.Duration) { b.clock.passed.Add(int64(d)) }
 
 // Refresh makes the console fetch the status now, as it does from time to time without an event.
 func (b *bed) Refresh() {
-	for _, i := range b.Console.conventionSessions() {
-		i.scheduleRefresh()
+	for _, i := range b.Console.site.Sessions.Current() {
+		i.ScheduleRefresh()
 	}
 }
 
@@ -193,7 +193,7 @@ func (b *bed) newBrowser() *browser {
 	}
 	transport := &http.Transport{DialContext: dial}
 	b.Cleanup(transport.CloseIdleConnections)
-	return &browser{b.TB, &http.Client{Transport: transport, Jar: jar}, "http://" + b.Console.auth.host}
+	return &browser{b.TB, &http.Client{Transport: transport, Jar: jar}, "http://" + b.Console.auth.Host}
 }
 
 // Colleague starts a console of another officer of XA over the same group.
@@ -298,8 +298,8 @@ func (s *shown) Link(start string) string {
 // Until fetches a path again after each change in the group, until the answer has all texts.
 func (b *bed) Until(path string, texts ...string) *shown {
 	b.Helper()
-	window := b.Console.subscribers.add()
-	defer b.Console.subscribers.remove(window)
+	window := b.Console.subscribers.Add()
+	defer b.Console.subscribers.Remove(window)
 	limit := time.After(patience)
 	for {
 		if s := b.Browser.Get(path); s.hasAll(texts) {

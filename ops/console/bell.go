@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/console/internal/session"
 )
 
 // listenerTimeout is how long a browser window counts as able to ring after its last report. A
@@ -28,9 +29,9 @@ func (c *Console) bellLoop(ctx context.Context) {
 // ringIfNoBrowserListens rings if something waits and no window listens. It prints each reason
 // once.
 func (c *Console) ringIfNoBrowserListens() {
-	bell, now, b := &c.bell, c.Now(), c.book(c.Language)
-	listens := c.subscribers.count() > 0 && now.Sub(time.UnixMilli(bell.heard.Load())).Abs() < listenerTimeout
-	a := c.currentAlarmSoundState(b)
+	bell, now, b := &c.bell, c.Now(), c.site.Book(c.Language)
+	listens := c.subscribers.Count() > 0 && now.Sub(time.UnixMilli(bell.heard.Load())).Abs() < listenerTimeout
+	a := c.site.Sessions.CurrentAlarmSoundState(b)
 	if listens || a.Ring == "" {
 		bell.said = ""
 		return
@@ -38,8 +39,11 @@ func (c *Console) ringIfNoBrowserListens() {
 	if line := a.Reason + " " + b.Text("console.unheard"); line != bell.said {
 		bell.said, bell.rang = line, now
 		c.Ring(line)
-	} else if now.Sub(bell.rang).Abs() >= bellPauses[a.Ring] {
+	} else if now.Sub(bell.rang).Abs() >= session.BellPauses[a.Ring] {
 		bell.rang = now
 		c.Ring("")
 	}
 }
+
+// heartbeat is the interval of keep-alive events on an idle stream.
+const heartbeat = 10 * time.Second

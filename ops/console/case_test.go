@@ -77,6 +77,7 @@ func TestCaseFromWarningToClosed(t *testing.T) {
 // filter.
 func TestCasesArePaged(t *testing.T) {
 	t.Parallel()
+	const casesPerView = 30
 	b := newBed(t, "L1")
 	b.Until("/cases", "There is no case yet")
 	for n := range casesPerView + 2 {
@@ -281,6 +282,7 @@ func TestCaseSaysThatDutiesAreMissing(t *testing.T) {
 // Promise: a list of subjects that is cut says so and offers the search. It still finds a subject
 // behind a page of other statements.
 func TestCutListOfSubjectsOffersTheSearch(t *testing.T) {
+	const maxSubjects = 20
 	quick.Omit(t, "signs hundreds of statements")
 	t.Parallel()
 	const picker, cut = "/write/hotline/assessment", `Search for the case, and continue from its page. <a href="/search">`

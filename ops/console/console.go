@@ -2,14 +2,18 @@ package console
 
 import (
 	"net"
-	"slices"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/card"
-	"example.org/hotline/ops/console/internal/mobile"
+	"example.org/hotline/ops/console/internal/auth"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/console/internal/write"
 	"example.org/hotline/ops/officer"
 )
 
@@ -35,20 +39,13 @@ type Options struct {
 // Console serves the desk of one officer.
 type Console struct {
 	Options
-	current       []*atomic.Pointer[conventionSession]
-	listeners     []net.Listener // one port on each loopback address
-	auth          *authenticator
-	lock          *idleLock
-	confirmations *confirmations
-	// warnings that can be signed straight from their form; each change of the form adds one
-	previewedWarnings *confirmations
-	subscribers       subscribers
-	bell              terminalBell
-	unsent            *unsentForms
-	typed             typedTexts
-	mobile            map[string]*mobile.Site                     // by the name of each convention that has one
-	kept              typedTexts                                  // what was searched for; see kept.go
-	books             map[codebook.Language]func() *codebook.Book // with our names for the states
+	site        *web.Site
+	signing     *write.Signing
+	listeners   []net.Listener // one port on each loopback address
+	auth        *auth.Authenticator
+	subscribers session.Subscribers
+	bell        terminalBell
+	typed       unsent.Texts
 	// forgotten counts how often a state was replaced. A window that sees it change drops its page.
 	forgotten atomic.Uint64
 }
@@ -68,40 +65,14 @@ func (o *Options) openBooks() map[codebook.Language]func() *codebook.Book {
 	return books
 }
 
-// book returns the texts of a language.
-func (c *Console) book(l codebook.Language) *codebook.Book { return c.books[l]() }
-
-// conventionSessions returns the officer's session for each convention, with its newest documents.
-func (c *Console) conventionSessions() []*conventionSession {
-	list := make([]*conventionSession, len(c.current))
-	for n, i := range c.current {
-		list[n] = i.Load()
-	}
-	return list
-}
-
 // Entry returns the path of the file that leads a browser into the console, or "" with
 // ByAddress.
-func (c *Console) Entry() string { return c.auth.path }
+func (c *Console) Entry() string { return c.auth.Path }
 
 // Login returns the address, the user name and the password of a console that was opened with
 // ByAddress. Show them only to the officer.
 func (c *Console) Login() (address, user, password string) {
-	return "http://" + c.auth.host + "/", loginUser, c.auth.password
-}
-
-// isKeyRefused reports whether the group of a convention refuses the officer's key.
-func (c *Console) isKeyRefused(conventionName string) bool {
-	return slices.ContainsFunc(c.conventionSessions(), func(i *conventionSession) bool {
-		return i.Name == conventionName && i.refused.Load()
-	})
-}
-
-// deleteForm deletes the stored form of a sent statement.
-func (c *Console) deleteForm(u *unsentForm) {
-	if err := c.unsent.remove(u); err != nil && c.Warn != nil {
-		c.Warn(err)
-	}
+	return "http://" + c.auth.Host + "/", auth.LoginUser, c.auth.Password
 }
 
 // terminalBell rings in the console's terminal while no browser window can ring.
@@ -111,4 +82,21 @@ type terminalBell struct {
 	// Only ringIfNoBrowserListens uses the fields below.
 	rang time.Time
 	said string // the last line printed
+}
+
+// codebookFor returns the codebook of the reader's chosen language, or of the default one.
+func (c *Console) codebookFor(r *http.Request) *codebook.Book {
+	if cookie, err := r.Cookie(web.LanguageCookie); err == nil {
+		if l, ok := codebook.ParseLanguage(cookie.Value); ok {
+			return c.site.Book(l)
+		}
+	}
+	return c.site.Book(c.Language)
+}
+
+// warn reports an error that does not stop the console.
+func (c *Console) warn(err error) {
+	if c.Warn != nil {
+		c.Warn(err)
+	}
 }

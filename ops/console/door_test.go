@@ -203,7 +203,7 @@ func (b *bed) signForm(page *shown, act hotline.Kind, origin, victim hotline.Par
 	sheet := b.Browser.submit(page, answers...)
 	sheet.Lacks(`data-code="attacker-end"`, `data-code="we-are-`, `data-code="not-blocked"`)
 	b.Browser.Post(sheet.Link("/sheet/"))
-	s := b.Console.conventionSessions()[0]
+	s := b.Console.site.Sessions.Current()[0]
 	if act == hotline.KindThirdPartyReport {
 		_, st, body, err := s.Reader().Read(b.Context(), b.Group.Signed()[0].ID.String())
 		b.must(err)
@@ -278,7 +278,7 @@ func TestWarningAboutUsAsks(t *testing.T) {
 	form := b.Browser.submit(b.Browser.Get("/warn"), append(answers, "do", "review")...).Has(`id="q-ends"`).Lacks(`id="sign"`, "/sheet/")
 	b.Browser.submit(b.Browser.press(form, "from-us"), "do", "review").Has(`data-code="we-are-attacked"`, "/sheet/")
 	b.Browser.press(form, "begin-inquiry").Has("Our words.", `value="stop" checked`, `value="XB" checked`, hosts["XB"]+":50731")
-	if left := b.Console.unsent.savedNewestFirst(); len(left) != 1 {
+	if left := b.Console.site.Unsent.SavedNewestFirst(); len(left) != 1 {
 		t.Errorf("%d forms are left open", len(left))
 	}
 }
@@ -299,7 +299,7 @@ func TestDoorTurnsAHit(t *testing.T) {
 	door := b.Browser.press(b.Browser.Get(b.Browser.Get("/hits").Link("/report/")), "ends-control").Has("Warn XB, XC")
 	sheet := b.Browser.submit(b.Browser.press(door, "begin-alert"), append([]string{"do", "review"}, allYes...)...)
 	b.Browser.Post(sheet.Link("/sheet/"))
-	drafts, _, err := b.Console.conventionSessions()[0].Reader().StoredDrafts(b.Context())
+	drafts, _, err := b.Console.site.Sessions.Current()[0].Reader().StoredDrafts(b.Context())
 	b.must(err)
 	var told []string
 	for _, d := range drafts {

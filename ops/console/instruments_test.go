@@ -11,7 +11,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/view"
 )
 
 // TestNewDocumentsNeedNoRestart: a running console knows an officer of a directory that was
@@ -35,7 +34,7 @@ func TestNewDocumentsNeedNoRestart(t *testing.T) {
 	if shift := b.Until("/shift", "<option>XA-L9</option>"); strings.Contains(shift.Text, "<option>XA-L2</option>") {
 		t.Error("an officer with a revoked key is offered the desk")
 	}
-	i := b.Console.conventionSessions()[0]
+	i := b.Console.site.Sessions.Current()[0]
 	moved.Refuse(func(r *desk.Request) error {
 		if r.Status == nil { // the console may still be fetching documents
 			return nil
@@ -67,25 +66,6 @@ func TestOneBoardForSeveralInstruments(t *testing.T) {
 	b.Until("/", "Message from XB").Has("cyber")
 }
 
-// TestOwnSeatRingsFirst: of the alarms of two conventions, the one that this officer must answer
-// comes before one for the other seat.
-func TestOwnSeatRingsFirst(t *testing.T) {
-	c := new(Console)
-	for _, d := range []desk.DutyView{{Seat: hotline.Diplomatic, Precedence: hotline.Flash},
-		{Seat: hotline.Technical, Precedence: hotline.Routine}} {
-		d.Class, d.Status = hotline.DutyAcknowledge, hotline.Actual
-		s := &officer.Session{Settings: &officer.Settings{Name: d.Seat.String()},
-			Self: &hotline.Officer{Seat: hotline.Technical, Roles: []hotline.Role{hotline.Liaison}}}
-		i := newConventionSession(s, func() {})
-		i.Load().cached = cachedStatus{Agenda: &view.Agenda{Alarms: []view.Task{{DutyView: d,
-			OtherSeat: s.Profile().OwnSeatFirstRank(&d) > 0}}}}
-		c.current = append(c.current, i)
-	}
-	if a := c.alarms(); len(a) != 2 || a[0].Seat != hotline.Technical {
-		t.Errorf("%+v", a)
-	}
-}
-
 // TestOneSilentInstrumentHidesNoOther: a view that gathers from several conventions names the one
 // that does not answer, and the one that was not opened, and shows the others.
 func TestOneSilentInstrumentHidesNoOther(t *testing.T) {
@@ -99,7 +79,7 @@ func TestOneSilentInstrumentHidesNoOther(t *testing.T) {
 	})
 	b.closed = []error{&officer.Closed{Name: "space", Err: errors.New("no profile")}}
 	var open []*officer.Session
-	for _, i := range b.Console.conventionSessions() {
+	for _, i := range b.Console.site.Sessions.Current() {
 		open = append(open, i.Session)
 	}
 	b.run(open...)

@@ -26,7 +26,7 @@ func occupy(t *testing.T, host string) net.Listener {
 func TestConsoleHoldsBothLoopbackAddresses(t *testing.T) {
 	occupy(t, "::1")
 	b := newBed(t, "L1")
-	_, port, _ := net.SplitHostPort(b.Console.auth.host)
+	_, port, _ := net.SplitHostPort(b.Console.auth.Host)
 	for _, host := range []string{"127.0.0.1", "::1"} {
 		address := net.JoinHostPort(host, port)
 		if l, err := net.Listen("tcp", address); err == nil {

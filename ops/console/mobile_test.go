@@ -64,8 +64,8 @@ func TestTelephoneAcknowledgesAtALockedDesk(t *testing.T) {
 	}
 	ack, err := hotline.Parse(m.Group.Show(signed[0].ID).Raw)
 	m.must(err)
-	if ack.Header.Authors[0] != m.XA.Officer("L1").Public().ID() || !m.Console.lock.isLocked() {
-		t.Errorf("signed by %s; the desk is locked: %v", ack.Header.Authors[0], m.Console.lock.isLocked())
+	if ack.Header.Authors[0] != m.XA.Officer("L1").Public().ID() || !m.Console.site.Lock.IsLocked() {
+		t.Errorf("signed by %s; the desk is locked: %v", ack.Header.Authors[0], m.Console.site.Lock.IsLocked())
 	}
 	p.press(done, "director").Is(http.StatusOK).Has(`id="notice"`, "XA-A1")
 	m.Browser.Get("/mobile").Has("&lt;i&gt;Mine", alert.ID.String()+`">Acknowledge`, ">Call the duty director")
@@ -222,7 +222,7 @@ func TestPairingCodeWorksOnce(t *testing.T) {
 		p.flags, p.origin = userPresent|userVerified, m.Address
 		p.open().Is(http.StatusForbidden)
 	}
-	if !m.Console.lock.isLocked() {
+	if !m.Console.site.Lock.IsLocked() {
 		t.Error("pairing has unlocked the desk")
 	}
 }
@@ -241,7 +241,7 @@ func TestTelephoneLosesAccessAtOnce(t *testing.T) {
 		},
 		"suspended": func(p *telephone) {
 			p.suspend("XA-L1")
-			p.Group.Await("a refused key", func() bool { return p.Console.isKeyRefused("hotline") })
+			p.Group.Await("a refused key", func() bool { return p.Console.site.Sessions.IsKeyRefused("hotline") })
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -414,8 +414,8 @@ func TestFaultOfTheMobileDeskLeavesTheDesk(t *testing.T) {
 func TestNoMobileDeskWithoutTheSetting(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "L1")
-	if len(b.Console.mobile) != 0 {
-		t.Errorf("sites: %v", b.Console.mobile)
+	if len(b.Console.site.Mobile) != 0 {
+		t.Errorf("sites: %v", b.Console.site.Mobile)
 	}
 	b.Browser.Get("/mobile").Has("profile.toml").Lacks("passphrase")
 	b.Browser.Post("/mobile/hotline", "do", "pair", "passphrase", passphrase).Lacks(`class="qr"`)

@@ -14,7 +14,7 @@ import (
 func (b *bed) openCase() (page, notes string) {
 	alert := b.alert()
 	b.Group.Take(alert)
-	page = b.Console.conventionSessions()[0].caseURL(*alert.InCase())
+	page = b.Console.site.Sessions.Current()[0].CaseURL(*alert.InCase())
 	return page, "/note" + strings.TrimPrefix(page, "/case")
 }
 

@@ -105,14 +105,14 @@ func TestTerminalRingsWhenNoWindowListens(t *testing.T) {
 	expect(0, why)
 	expect(time.Second)
 	expect(2*time.Second, "")
-	window := b.Console.subscribers.add()
+	window := b.Console.subscribers.Add()
 	expect(3*time.Second, "") // The window is open, but has no sound.
 	b.Browser.Post("/listening")
 	expect(3 * time.Second)
 	expect(listenerTimeout, why)
 	b.Browser.Post("/listening")
 	expect(0)
-	b.Console.subscribers.remove(window)
+	b.Console.subscribers.Remove(window)
 	expect(0, why)
 }
 
@@ -121,7 +121,7 @@ func TestTerminalRingsWhenNoWindowListens(t *testing.T) {
 func TestConsoleByAddress(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "L1")
-	c, err := Open(Options{Home: t.TempDir(), Sessions: []*officer.Session{b.Console.conventionSessions()[0].Session},
+	c, err := Open(Options{Home: t.TempDir(), Sessions: []*officer.Session{b.Console.site.Sessions.Current()[0].Session},
 		Language: codebook.English, Lock: time.Hour, Now: b.Now, ByAddress: true})
 	if err != nil {
 		t.Fatal(err)
@@ -182,22 +182,6 @@ func TestNowShowsNextReportOfEachCase(t *testing.T) {
 		strings.Count(later, "Final report:") != 1 || strings.Contains(now.Text, "Follow-up:") ||
 		strings.Count(soon, "owes us") != 1 {
 		t.Errorf("wrong rows in %s", now.Text)
-	}
-}
-
-// Promise: Now shows the strongest hit and the newest one, however many others wait.
-func TestNowShowsStrongestAndNewestHit(t *testing.T) {
-	var hits []hotline.Hit
-	for n := range 10 {
-		h := outboundHit(n)
-		h.Evidence, h.Last = hotline.HitListed, int64(n)
-		hits = append(hits, h)
-	}
-	hits[5].Evidence = hotline.HitObserved
-	hits[7].Direction, hits[7].Last = hotline.HitInbound, 100
-	got := strongestAndNewestHits(hits)
-	if len(got) != maxHits || got[0].Key != hits[5].Key || got[maxHits-1].Key != hits[7].Key {
-		t.Errorf("Now shows %+v", got)
 	}
 }
 

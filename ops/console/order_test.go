@@ -6,41 +6,30 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 )
 
-// layerOf returns the place of a file in the table of the package comment, from the bottom.
-func layerOf(file string) int {
-	switch {
-	case file == "routes.go" || file == "server.go":
-		return 4
-	case strings.HasPrefix(file, "handle_"):
-		return 3
-	case strings.HasPrefix(file, "screen_"):
-		return 2
-	case strings.HasPrefix(file, "part_") || file == "layout.go" || file == "templates.go":
-		return 1
-	}
-	return 0
-}
+// sharedParts lists the files of package read that any of its screens may use.
+var sharedParts = []string{"amendment.go", "group.go", "notes.go", "party.go", "summary.go", "thread.go"}
 
-// screenOf returns the screen that a file belongs to: "case" for screen_case_steps.go.
+// screenOf returns the screen that a file belongs to: "case" for case_steps.go.
 func screenOf(file string) string {
-	return strings.FieldsFunc(file, func(r rune) bool { return r == '_' || r == '.' })[1]
+	return strings.FieldsFunc(file, func(r rune) bool { return r == '_' || r == '.' })[0]
 }
 
-// fileReferences returns, for each file of the package, the other files whose names it uses.
-func fileReferences(t *testing.T) map[string][]string {
-	listed, err := build.ImportDir(".", 0)
+// fileReferences returns, for each file of the package in dir, the other files whose names it uses.
+func fileReferences(t *testing.T, dir string) map[string][]string {
+	listed, err := build.ImportDir(dir, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	set := token.NewFileSet()
 	var files []*ast.File
 	for _, name := range listed.GoFiles {
-		f, err := parser.ParseFile(set, name, nil, 0)
+		f, err := parser.ParseFile(set, filepath.Join(dir, name), nil, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,13 +37,14 @@ func fileReferences(t *testing.T) map[string][]string {
 	}
 	// Imports stay unresolved: only this package's own names matter.
 	info := &types.Info{Uses: map[*ast.Ident]types.Object{}}
-	own, _ := (&types.Config{Error: func(error) {}}).Check("console", set, files, info)
+	own, _ := (&types.Config{Error: func(error) {}}).Check(listed.Name, set, files, info)
 	uses := map[string][]string{}
 	for name, object := range info.Uses {
 		if object.Pkg() != own {
 			continue
 		}
-		from, to := set.Position(name.Pos()).Filename, set.Position(object.Pos()).Filename
+		from := filepath.Base(set.Position(name.Pos()).Filename)
+		to := filepath.Base(set.Position(object.Pos()).Filename)
 		if from != to && !slices.Contains(uses[from], to) {
 			uses[from] = append(uses[from], to)
 		}
@@ -62,11 +52,28 @@ func fileReferences(t *testing.T) map[string][]string {
 	return uses
 }
 
+// Promise: no files of a package use each other in a circle, and no screen of package read uses
+// another.
 func TestFilesReferInOneDirection(t *testing.T) {
-	uses := fileReferences(t)
-	if !slices.Contains(uses["routes.go"], "screen_now.go") {
+	for _, dir := range []string{".", "internal/auth", "internal/read", "internal/session", "internal/unsent",
+		"internal/web", "internal/write"} {
+		checkNoCircle(t, dir, fileReferences(t, dir))
+	}
+	uses := fileReferences(t, "internal/read")
+	if !slices.Contains(uses["routes.go"], "now.go") {
 		t.Fatalf("the references were not found: %v", uses["routes.go"])
 	}
+	delete(uses, "routes.go")
+	for from, list := range uses {
+		for _, to := range list {
+			if screenOf(to) != screenOf(from) && !slices.Contains(sharedParts, to) {
+				t.Errorf("%s uses %s: move what two screens share to a part", from, to)
+			}
+		}
+	}
+}
+
+func checkNoCircle(t *testing.T, dir string, uses map[string][]string) {
 	done := map[string]bool{}
 	var visit func(path []string)
 	visit = func(path []string) {
@@ -75,14 +82,9 @@ func TestFilesReferInOneDirection(t *testing.T) {
 			return
 		}
 		for _, to := range uses[from] {
-			switch {
-			case layerOf(to) > layerOf(from):
-				t.Errorf("%s uses %s, which lies above it", from, to)
-			case layerOf(to) == 2 && layerOf(from) == 2 && screenOf(to) != screenOf(from):
-				t.Errorf("%s uses %s: move what two screens share to a part", from, to)
-			case slices.Contains(path, to):
-				t.Errorf("files use each other in a circle: %v", append(path[slices.Index(path, to):], to))
-			default:
+			if n := slices.Index(path, to); n >= 0 {
+				t.Errorf("files of %s use each other in a circle: %v", dir, append(path[n:], to))
+			} else {
 				visit(append(slices.Clone(path), to))
 			}
 		}

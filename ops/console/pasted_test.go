@@ -88,7 +88,7 @@ func TestPastedRowsAreCorrectedInATable(t *testing.T) {
 	if len(signed) != 2 {
 		t.Fatalf("%d statements are signed", len(signed))
 	}
-	_, _, body, err := b.Console.conventionSessions()[0].Reader().Read(t.Context(), signed[1].ID.String())
+	_, _, body, err := b.Console.site.Sessions.Current()[0].Reader().Read(t.Context(), signed[1].ID.String())
 	b.must(err)
 	if got := hotline.TrafficOf(body).String(); strings.TrimSpace(got) != want {
 		t.Errorf("signed:\n%s", got)

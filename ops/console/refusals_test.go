@@ -26,7 +26,7 @@ func TestRefusalsOfFormsInEveryLanguage(t *testing.T) {
 	quick.Omit(t, "every form in six languages")
 	t.Parallel()
 	b := newBed(t, "O1")
-	i := b.Console.conventionSessions()[0]
+	i := b.Console.site.Sessions.Current()[0]
 	st := b.alert()
 	b.Group.Take(st)
 	known := map[string]bool{}
@@ -154,7 +154,7 @@ func TestEveryRefusalHasAName(t *testing.T) {
 		"token-pin", "token-gone", "unfit", "too-long", "hidden-character", "no-language", "few-options"} {
 		named[code] = true // package officer sets these names without calling Say
 	}
-	for _, pattern := range []string{"*.go", "internal/mobile/*.go", "../officer/*.go", "../officer/internal/*/*.go"} {
+	for _, pattern := range []string{"*.go", "internal/*/*.go", "../officer/*.go", "../officer/internal/*/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
 			t.Fatal(pattern, err)
@@ -196,7 +196,7 @@ func TestEveryRefusalHasAName(t *testing.T) {
 }
 
 // nameAt maps each function that takes a codebook name to that argument's index.
-var nameAt = map[string]int{"Say": 2, "SayWrong": 1, "writeRefusal": 3}
+var nameAt = map[string]int{"Say": 2, "SayWrong": 1, "WriteRefusal": 3}
 
 // refusalOf returns a call that makes a refusal for an officer, and the name of its function, or
 // "".
@@ -210,7 +210,7 @@ func refusalOf(n ast.Node) (*ast.CallExpr, string) {
 	case *ast.Ident:
 		name = f.Name
 	case *ast.SelectorExpr:
-		if of, ok := f.X.(*ast.Ident); ok && (of.Name == "officer" || of.Name == "failure") || f.Sel.Name == "writeRefusal" {
+		if of, ok := f.X.(*ast.Ident); ok && (of.Name == "officer" || of.Name == "failure") || f.Sel.Name == "WriteRefusal" {
 			name = f.Sel.Name
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/auth"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
@@ -43,7 +44,7 @@ func openFarConsole(t *testing.T, w *far.Network, party int, post string) *farBr
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
-	wg.Go(func() { c.conventionSessions()[0].refreshLoop(ctx) })
+	wg.Go(func() { c.site.Sessions.Current()[0].Follow(ctx, c.forget) })
 	t.Cleanup(func() { cancel(); wg.Wait() })
 	time.Sleep(5 * time.Second)
 	return &farBrowser{T: t, console: c}
@@ -57,9 +58,9 @@ func (b *farBrowser) do(name string, most int, path string, pairs ...string) *fa
 		method = http.MethodPost
 		form.Add(pairs[n], pairs[n+1])
 	}
-	r := httptest.NewRequest(method, "http://"+b.console.auth.host+path, strings.NewReader(form.Encode()))
+	r := httptest.NewRequest(method, "http://"+b.console.auth.Host+path, strings.NewReader(form.Encode()))
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	r.SetBasicAuth(loginUser, b.console.auth.password)
+	r.SetBasicAuth(auth.LoginUser, b.console.auth.Password)
 	got := httptest.NewRecorder()
 	far.Expect(b.T, name, most, func() { b.console.handler().ServeHTTP(got, r) })
 	if b.page, b.next = got.Body.String(), got.Header().Get("Location"); got.Code >= http.StatusBadRequest {

@@ -1,55 +1,19 @@
 package console
 
+import (
+	"maps"
+
+	"example.org/hotline/ops/console/internal/read"
+	"example.org/hotline/ops/console/internal/web"
+)
+
 // routes lists the function of each view by its pattern.
-func (c *Console) routes() map[string]viewFunc {
-	return map[string]viewFunc{
-		"GET /{$}":                               nowView,
-		"GET /board":                             nowView,
-		"GET /system":                            systemView,
-		"POST /test/{instrument}":                withConventionSession(handleLineTest),
-		"GET /cases":                             casesView,
-		"GET /case/{instrument}/{party}/{id}":    withConventionSession(caseView),
-		"GET /print/{instrument}/{party}/{id}":   withConventionSession(printCase),
-		"GET /print/{instrument}":                withConventionSession(printShift),
-		"POST /print/{instrument}/{party}/{id}":  handleSummary,
-		"POST /print/{instrument}":               handleSummary,
-		"POST /search":                           handleSearch,
-		"GET /search":                            searchView,
-		"GET /picture":                           weeklyCountsView,
-		"POST /picture/{instrument}":             withConventionSession(handleSendWeeklyCounts),
-		"GET /shift":                             shiftView,
-		"POST /shift/{instrument}":               withConventionSession(handleHandover),
-		"GET /mobile":                            mobileView,
-		"POST /mobile/{instrument}":              withConventionSession(handleMobile),
-		"GET /acknowledge/{instrument}/{id}":     withConventionSession(prepareAcknowledgement),
-		"GET /review/{instrument}/{party}":       withConventionSession(prepareBulkAcknowledgement),
-		"GET /review/{instrument}/{party}/{id}":  withConventionSession(prepareCaseAcknowledgement),
-		"GET /sheet/{sheet}":                     confirmationView,
-		"POST /sheet/{sheet}":                    handleSignAndSend,
-		"GET /statement/{instrument}/{id}":       withConventionSession(statementView),
-		"GET /file/{instrument}/{id}":            withConventionSession(downloadFile),
-		"GET /release/{instrument}/{id}":         withConventionSession(prepareRelease),
-		"POST /withdraw/{instrument}/{id}":       withConventionSession(withdrawDraft),
-		"POST /telephoned/{instrument}/{party}":  withConventionSession(handleTake),
-		"GET /write":                             formListView,
-		"GET /write/{instrument}/{kind}":         formView,
-		"POST /write/{instrument}/{kind}":        submitForm,
-		"POST /language":                         handleSetLanguage,
-		"POST /lock":                             handleLockNow,
-		"GET /export/{instrument}/{id}/{format}": withConventionSession(downloadExport),
-		"GET /states":                            statesView,
-		"GET /state/{instrument}/{party}":        withConventionSession(stateView),
-		"POST /talk/{instrument}":                withConventionSession(handleSendText),
-		"POST /traffic/{instrument}":             withConventionSession(handleVictimsWord),
-		"POST /note/{instrument}/{party}/{id}":   withConventionSession(handleNote),
-		"GET /report":                            doorView,
-		"GET /report/{instrument}":               doorView,
-		"POST /report/{instrument}":              submitDoor,
-		"GET /warn":                              warningFormView,
-		"GET /warn/{instrument}":                 warningFormView,
-		"POST /warn/{instrument}":                submitWarning,
-		"GET /hits":                              hitsView,
-		"POST /hits/filter":                      handleHitFilter,
-		"POST /hits":                             dismissHits,
+func (c *Console) routes() map[string]web.View {
+	routes := map[string]web.View{
+		"POST /language": handleSetLanguage,
+		"POST /lock":     handleLockNow,
 	}
+	maps.Copy(routes, read.Routes())
+	maps.Copy(routes, c.signing.Routes())
+	return routes
 }

@@ -12,12 +12,18 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/timeline"
+	"example.org/hotline/ops/console/internal/auth"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/console/internal/write"
 	"example.org/hotline/ops/internal/handbook"
 	"example.org/hotline/ops/officer"
 )
@@ -27,9 +33,9 @@ func Open(o Options) (*Console, error) {
 	if len(o.Sessions) == 0 {
 		return nil, errors.New("a console needs a session")
 	}
-	c := &Console{Options: o, lock: newIdleLock(o.Lock, o.Now), confirmations: &confirmations{now: o.Now},
-		previewedWarnings: &confirmations{now: o.Now}, unsent: newUnsentForms(o.Home), books: o.openBooks()}
-	c.unsent.hidden = c.isKeyRefused
+	c := &Console{Options: o, signing: write.NewSigning(o.Now)}
+	c.site = &web.Site{Now: o.Now, Warn: c.warn, Books: o.openBooks(), Lock: auth.NewIdleLock(o.Lock, o.Now),
+		Unsent: unsent.NewStore(o.Home)}
 	names := map[string]bool{}
 	for _, s := range o.Sessions {
 		name := s.Settings.Instrument()
@@ -38,9 +44,10 @@ func Open(o Options) (*Console, error) {
 				"two instruments have the name %s", name)
 		}
 		names[name] = true
-		c.lock.unlockForConvention(name)
-		c.current = append(c.current, newConventionSession(s, c.subscribers.notify))
+		c.site.Lock.UnlockForConvention(name)
+		c.site.Sessions = append(c.site.Sessions, session.New(s, c.subscribers.Notify))
 	}
+	c.site.Unsent.Hidden = c.site.Sessions.IsKeyRefused
 	err := c.addMobileSites()
 	if err != nil {
 		return nil, err
@@ -50,8 +57,8 @@ func Open(o Options) (*Console, error) {
 			"choose another --port, or leave it out to get a free one", "%v", err)
 	}
 	if o.ByAddress {
-		c.auth = newPasswordAuthenticator(portOf(c.listeners[0]), c.codebookFor)
-	} else if c.auth, err = newAuthenticator(o.Home, portOf(c.listeners[0]), c.codebookFor); err != nil {
+		c.auth = auth.NewWithPassword(portOf(c.listeners[0]), c.codebookFor)
+	} else if c.auth, err = auth.New(o.Home, portOf(c.listeners[0]), c.codebookFor); err != nil {
 		for _, l := range c.listeners {
 			err = errors.Join(err, l.Close())
 		}
@@ -66,11 +73,11 @@ func (c *Console) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer cancel()
-	for _, i := range c.conventionSessions() {
-		wg.Go(func() { c.follow(ctx, i) })
-		wg.Go(func() { c.keepFormKeyLoop(ctx, i) })
+	for _, current := range c.site.Sessions {
+		wg.Go(func() { current.Load().Follow(ctx, c.forget) })
+		wg.Go(func() { c.keepFormKeyLoop(ctx, current) })
 	}
-	for _, site := range c.mobile {
+	for _, site := range c.site.Mobile {
 		wg.Go(func() { site.Run(ctx) })
 	}
 	if c.Ring != nil {
@@ -91,7 +98,7 @@ func (c *Console) Run(ctx context.Context) error {
 	if errors.Is(err, http.ErrServerClosed) {
 		err = nil
 	}
-	return errors.Join(err, c.auth.close())
+	return errors.Join(err, c.auth.Close())
 }
 
 func (c *Console) handler() http.Handler {
@@ -102,50 +109,51 @@ func (c *Console) handler() http.Handler {
 	mux.HandleFunc("GET /events", c.streamEvents)
 	mux.HandleFunc("POST /listening", c.handleSoundHeartbeat)
 	mux.HandleFunc("GET /help/{file...}", handbook.Serve)
-	mux.HandleFunc("GET /typed", c.typed.handleList)
-	mux.HandleFunc("POST /typed", c.typed.handleStore)
+	mux.HandleFunc("GET /typed", c.typed.HandleList)
+	mux.HandleFunc("POST /typed", c.typed.HandleStore)
 	mux.HandleFunc("GET /files/timeline.css", func(w http.ResponseWriter, r *http.Request) {
 		http.ServeContent(w, r, "timeline.css", time.Time{}, strings.NewReader(timeline.Style))
 	})
-	files, err := fs.Sub(embedded, "files")
+	files, err := fs.Sub(web.Files, "files")
 	if err != nil {
 		panic("console: " + err.Error())
 	}
 	mux.Handle("GET /files/", http.StripPrefix("/files/", http.FileServerFS(files)))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		c.respond(w, r, func(*request) (*response, error) {
+		c.respond(w, r, func(*web.Request) (*web.Response, error) {
 			return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
 		})
 	})
-	return c.auth.requireSession(mux)
+	return c.auth.RequireSession(mux)
 }
 
 // respond runs a view and writes its response, or an error page.
-func (c *Console) respond(w http.ResponseWriter, r *http.Request, show viewFunc) {
+func (c *Console) respond(w http.ResponseWriter, r *http.Request, show web.View) {
 	ctx, act := desk.BeginAct(desk.TrackStale(r.Context()))
 	defer act.End()
-	in := &request{Request: r.WithContext(ctx), Book: c.codebookFor(r), console: c, act: act,
-		forgotten: c.forgotten.Load()}
-	in.fetchAhead()
+	in := &web.Request{Request: r.WithContext(ctx), Book: c.codebookFor(r), Site: c.site, Act: act,
+		Forgotten: c.forgotten.Load()}
+	c.fetchAhead(in)
 	v, err := show(in)
 	if err != nil {
-		v = errorView(in, officer.DoubtIfStale(in.Context(), err), "")
+		v = web.ErrorView(in, officer.DoubtIfStale(in.Context(), err), "")
 	}
-	if v.cookie != nil {
-		http.SetCookie(w, v.cookie)
+	if v.Cookie != nil {
+		http.SetCookie(w, v.Cookie)
 	}
-	if v.location != "" {
-		http.Redirect(w, r, v.location, http.StatusSeeOther)
+	if v.Location != "" {
+		http.Redirect(w, r, v.Location, http.StatusSeeOther)
 		return
 	}
-	if v.download != nil {
-		v.download(w, r)
+	if v.Download != nil {
+		v.Download(w, r)
 		return
 	}
+	v.About = cmp.Or(c.signing.SubjectOf(in), v.About)
 	var page strings.Builder
-	if err := templatesOf(in.Book)[v.Name].ExecuteTemplate(&page, "base.html", c.newBaseLayout(in, v)); err != nil {
+	if err := web.TemplatesOf(in.Book)[v.Name].ExecuteTemplate(&page, "base.html", in.NewBaseLayout(v, c.Closed)); err != nil {
 		c.Warn(err)
-		c.auth.writeRefusal(w, r, http.StatusInternalServerError, "broken-view")
+		c.auth.WriteRefusal(w, r, http.StatusInternalServerError, "broken-view")
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
@@ -153,38 +161,26 @@ func (c *Console) respond(w http.ResponseWriter, r *http.Request, show viewFunc)
 		v.Status = http.StatusUnprocessableEntity
 	}
 	w.WriteHeader(cmp.Or(v.Status, http.StatusOK))
-	_, _ = io.WriteString(w, escapeUnprintable(isolateAddresses(withoutFormMemory(page.String()), in.Language().Direction() == "rtl")))
+	_, _ = io.WriteString(w, web.Escape(web.WithoutFormMemory(page.String()), in.Language()))
 }
 
-// follow keeps the state of a convention up to date until ctx ends.
-func (c *Console) follow(ctx context.Context, i *conventionSession) {
-	for i.refreshLoop(ctx); ctx.Err() == nil; i.refreshLoop(ctx) {
-		old := i.current.Load()
-		i = &conventionSession{old.Session, newState(old.Name, old.changed, old.current)}
-		before := old.currentStatus()
-		i.access, i.cached.At, i.cached.Lost = old.access, before.At, before.Lost
-		if i.refused.Store(old.access == keyRefused); old.access != keyRefused {
-			i.refresh(ctx) // so that no alarm is missing from the first page
-		}
-		i.current.Store(i)
-		c.confirmations.dropAllOf(old.state)
-		c.previewedWarnings.dropAllOf(old.state)
-		c.typed.clear()
-		c.kept.clear()
-		c.forgotten.Add(1)
-		i.changed()
-	}
+// forget drops what the console has kept from a state that was replaced.
+func (c *Console) forget(old *session.Session) {
+	c.signing.DropAllOf(old)
+	c.typed.Clear()
+	c.site.Kept.Clear()
+	c.forgotten.Add(1)
 }
 
 // streamEvents sends a server-sent event for each change, until the browser disconnects or the
 // console stops.
 func (c *Console) streamEvents(w http.ResponseWriter, r *http.Request) {
-	window := c.subscribers.add()
+	window := c.subscribers.Add()
 	if window == nil {
-		c.auth.writeRefusal(w, r, http.StatusTooManyRequests, "windows")
+		c.auth.WriteRefusal(w, r, http.StatusTooManyRequests, "windows")
 		return
 	}
-	defer c.subscribers.remove(window)
+	defer c.subscribers.Remove(window)
 	w.Header().Set("Content-Type", "text/event-stream")
 	out := http.NewResponseController(w)
 	beat := time.NewTicker(heartbeat)
@@ -205,19 +201,28 @@ func (c *Console) streamEvents(w http.ResponseWriter, r *http.Request) {
 }
 
 // keepFormKeyLoop follows the key of the forms, which changes with the group's sealing keys.
-func (c *Console) keepFormKeyLoop(ctx context.Context, i *conventionSession) {
-	for ok := true; ok; ok = sleep.For(ctx, renewEvery) {
-		i = i.current.Load()
-		key := formKey{none: !(&desk.Officer{Roles: i.Self.Roles}).MayRead()}
-		if !key.none {
-			r, err := i.Client.Do(ctx, &desk.Request{CacheKey: &desk.CacheKeyRequest{}})
-			if err != nil || r.CacheKey == nil {
-				continue // every page tells of a group that does not answer
-			}
-			key.secret = sha256.Sum256(append([]byte("hotline/unsent-forms/1"), r.CacheKey.Key...))
+func (c *Console) keepFormKeyLoop(ctx context.Context, current *atomic.Pointer[session.Session]) {
+	for ok := true; ok; ok = sleep.For(ctx, session.RenewEvery) {
+		i := current.Load()
+		key, known := fetchFormKey(ctx, i)
+		if !known {
+			continue // every page tells of a group that does not answer
 		}
-		if err := c.unsent.setKey(i.Name, key); err != nil && c.Warn != nil {
-			c.Warn(err)
+		if err := c.site.Unsent.SetKey(i.Name, key); err != nil {
+			c.warn(err)
 		}
 	}
+}
+
+// fetchFormKey derives the key of the forms from the group's key of the search cache.
+func fetchFormKey(ctx context.Context, i *session.Session) (key unsent.Key, known bool) {
+	if !(&desk.Officer{Roles: i.Self.Roles}).MayRead() {
+		return unsent.Key{None: true}, true
+	}
+	r, err := i.Client.Do(ctx, &desk.Request{CacheKey: &desk.CacheKeyRequest{}})
+	if err != nil || r.CacheKey == nil {
+		return key, false
+	}
+	key.Secret = sha256.Sum256(append([]byte("hotline/unsent-forms/1"), r.CacheKey.Key...))
+	return key, true
 }

@@ -110,13 +110,9 @@ func (c *playedCase) checkStory(now string) (listed bool) {
 // checkStories checks that Now counts each attack that goes on, and no other.
 func (g *caseGame) checkStories(cases []*playedCase) {
 	// Now reads the attacks in the background. Its last look must have seen the last statement.
-	i := g.Console.conventionSessions()[0]
-	i.refresh(g.Context())
-	p := i.currentStatus()
-	data := i.fetchBackgroundData(g.Context(), &p)
-	i.mu.Lock()
-	i.cached.backgroundData = data
-	i.mu.Unlock()
+	i := g.Console.site.Sessions.Current()[0]
+	i.Refresh(g.Context())
+	i.RefreshBackgroundData(g.Context())
 	now, want, got := g.Browser.Get("/").Text, 0, 0
 	for _, c := range cases {
 		if c.goesOn() {

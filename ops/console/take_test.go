@@ -19,7 +19,7 @@ import (
 func TestUndeliveredFlashRingsUntilTaken(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "O1")
-	home := b.Console.conventionSessions()[0].Settings.Home
+	home := b.Console.site.Sessions.Current()[0].Settings.Home
 	contacts := "[[contact]]\nparty = 'XB'\noffice = '<b>desk'\nnumber = '+00 0 0100'\n"
 	if err := os.WriteFile(filepath.Join(home, "contacts.toml"), []byte(contacts), 0o600); err != nil {
 		t.Fatal(err)
@@ -100,7 +100,7 @@ func TestCallCoversOnlyWhatWasLate(t *testing.T) {
 func TestNumbersReachTheOutageCard(t *testing.T) {
 	t.Parallel()
 	b := newBed(t, "O1")
-	home := b.Console.conventionSessions()[0].Settings.Home
+	home := b.Console.site.Sessions.Current()[0].Settings.Home
 	for _, number := range []string{"+00 0 0100", "+00 0 0200"} {
 		b.Pass(time.Second)
 		b.Group.Take(b.XB.By(b.XB.Header(hotline.KindContacts, b.Time(), hotlinetest.To("XA")),

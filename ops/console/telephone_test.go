@@ -61,7 +61,7 @@ func (b *bed) withMobile(post, settings string, changes ...func(*officer.Session
 		conn, err := net.Dial("tcp", site.Listen)
 		return err == nil && conn.Close() == nil
 	})
-	b.Group.Await("a first status", func() bool { return own.Console.conventionSessions()[0].currentStatus().Status != nil })
+	b.Group.Await("a first status", func() bool { return own.Console.site.Sessions.Current()[0].CurrentStatus().Status != nil })
 	return m
 }
 

@@ -14,7 +14,9 @@ import (
 // has none that no view shows.
 func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[string]bool{}
-	for _, pattern := range []string{"*.go", "html/*.html", "../officer/view/*.go", "../officer/terminal/*.go", "../officer/report/*.go",
+	for _, pattern := range []string{"*.go", "internal/read/*.go", "internal/write/*.go", "internal/web/*.go",
+		"internal/session/*.go", "internal/web/html/*.html", "../officer/view/*.go",
+		"../officer/terminal/*.go", "../officer/report/*.go",
 		"../../cmd/hotline/internal/watch/*.go"} {
 		files, err := filepath.Glob(pattern)
 		if err != nil || len(files) == 0 {
@@ -25,7 +27,7 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, m := range regexp.MustCompile(`(?:\bsay "|\btranslate\("|(?:Text\(|Ours: |Theirs: |Kind[A-Za-z]+, )"console\.)([a-z-]+)"`).FindAllSubmatch(text, -1) {
+			for _, m := range regexp.MustCompile(`(?:\bsay "|\bTranslate\("|(?:Text\(|Ours: |Theirs: |Kind[A-Za-z]+, )"console\.)([a-z-]+)"`).FindAllSubmatch(text, -1) {
 				named["console."+string(m[1])] = true
 			}
 		}

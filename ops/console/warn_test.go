@@ -11,6 +11,8 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/console/internal/auth"
+	"example.org/hotline/ops/console/internal/unsent"
 )
 
 // outboundHit is the nth hit out of the networks of XA. Its rule holds markup.
@@ -72,9 +74,9 @@ func TestWarningFormSignsWhatItShows(t *testing.T) {
 		for range 2 {
 			b.Browser.Post(place, append([]string{"sign", key}, answers...)...)
 		}
-		if got := len(b.Group.Signed()); got != 2 || len(b.Group.Drafts()) != 1 || len(b.Console.unsent.savedNewestFirst()) != 0 {
+		if got := len(b.Group.Signed()); got != 2 || len(b.Group.Drafts()) != 1 || len(b.Console.site.Unsent.SavedNewestFirst()) != 0 {
 			t.Errorf("suite %d: %d statements, %d drafts, open forms %v", suite, got, len(b.Group.Drafts()),
-				b.Console.unsent.savedNewestFirst())
+				b.Console.site.Unsent.SavedNewestFirst())
 		}
 	}
 }
@@ -89,7 +91,7 @@ func TestWarningKeepsItsAnswersAfterAFault(t *testing.T) {
 	if _, fault, _ := strings.Cut(got.Text, `id="e-observation">`); !strings.HasPrefix(fault, `<p class="error">Line 1`) {
 		t.Errorf("the fault is not at its field:\n%s", got.Text)
 	}
-	b.Browser.Post("/warn/hotline", "text", strings.Repeat("x", maxForm)).Has("go back and shorten it")
+	b.Browser.Post("/warn/hotline", "text", strings.Repeat("x", auth.MaxForm)).Has("go back and shorten it")
 	b.Browser.Get("/warn?to=XB").Has("Words stay.", `value="XB" checked`)
 	newBed(t, "L1").Browser.Get("/warn").Has("An operator begins a warning", "XA-O1")
 }
@@ -133,6 +135,7 @@ func TestInterruptedWarningResumes(t *testing.T) {
 // arrived since.
 func TestHitsAreDismissedByGroup(t *testing.T) {
 	t.Parallel()
+	const maxGroupRows = 3
 	b := newBed(t, "O1")
 	b.Browser.Get("/hits").Has("No hit waits")
 	b.Group.Report(seenFromXB())
@@ -191,11 +194,11 @@ func TestFormKeepsAPickedFile(t *testing.T) {
 	const body = "--x\r\nContent-Disposition: form-data; name=\"pick-named\"; filename=\"../<img>.csv\"\r\n\r\n%s\r\n" +
 		"--x\r\nContent-Disposition: form-data; name=\"text\"\r\n\r\nThe flows.\r\n--x--\r\n"
 	r, err := b.Browser.Client.Post(b.Browser.base+place, "multipart/form-data; boundary=x",
-		strings.NewReader(fmt.Sprintf(body, strings.Repeat("x", 2*maxForm))))
+		strings.NewReader(fmt.Sprintf(body, strings.Repeat("x", 2*auth.MaxForm))))
 	b.Browser.read(r, err).hasNoMarkup().Has("&lt;img&gt;.csv", "The flows.")
-	u := b.Console.unsent.savedNewestFirst()[0]
+	u := b.Console.site.Unsent.SavedNewestFirst()[0]
 	path := u.Answers.Text("named")
-	if !strings.HasPrefix(path, b.Console.unsent.filesDir(u)) {
+	if !strings.HasPrefix(path, b.Console.site.Unsent.FilesDir(u)) {
 		t.Fatalf("the file is at %s", path)
 	}
 	review := []string{"do", "review", "named", path, "text", "The flows.", "obtained", "sensors", "releaser", "XA-R1"}
@@ -272,17 +275,16 @@ func TestFormsOutliveTheirHit(t *testing.T) {
 		review := b.Browser.Post(place, answers...)
 		b.Group.Ask(&desk.Request{Dismiss: &desk.DismissRequest{Key: hit.Key}})
 		if !reviewed {
-			shown := &b.Console.conventionSessions()[0].shownHits
-			shown.mu.Lock()
-			shown.list = nil // as after a restart
-			shown.mu.Unlock()
+			for n := range unsent.MaxForms { // The console forgets the hit, as after a restart.
+				b.Console.site.Sessions.Current()[0].ShownHits.Add(&hotline.Hit{Key: fmt.Sprint("other-", n)})
+			}
 			b.Browser.Get(place).Has("keeps everything", "Words stay.")
 			review = b.Browser.Post(place, answers...)
 		}
 		b.Browser.Post(review.Link("/sheet/")).Lacks("begins none").
 			Has("Words stay.", "203.0.113.60", "origin", "&lt;img src=x&gt;")
-		if len(b.Group.Drafts()) != 1 || len(b.Console.unsent.savedNewestFirst()) != 0 {
-			t.Errorf("%d drafts, open forms %v", len(b.Group.Drafts()), b.Console.unsent.savedNewestFirst())
+		if len(b.Group.Drafts()) != 1 || len(b.Console.site.Unsent.SavedNewestFirst()) != 0 {
+			t.Errorf("%d drafts, open forms %v", len(b.Group.Drafts()), b.Console.site.Unsent.SavedNewestFirst())
 		}
 		b.Browser.Post("/write/hotline/inquiry?about="+outboundHit(2).Key, "question", "Is it yours?").Has("Is it yours?")
 	}

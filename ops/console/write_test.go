@@ -1,17 +1,14 @@
 package console
 
 import (
-	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
-	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/console/internal/unsent"
 )
 
 // Promise: a form left open is there after a restart, only the officer can read it, and it is gone
@@ -24,7 +21,7 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 	key := b.formKey()
 	b.Browser.Post(place, "do", "keep", "to", "XB", "text", "Half a sent").Has("Half a sent", "Kept on this machine")
 	home := b.Console.Home
-	err := filepath.WalkDir(filepath.Join(home, unsentDir), func(path string, e fs.DirEntry, err error) error {
+	err := filepath.WalkDir(filepath.Join(home, "unsent"), func(path string, e fs.DirEntry, err error) error {
 		if info, err := e.Info(); err != nil || info.Mode().Perm()&0o077 != 0 {
 			t.Errorf("%s: %v, %v", path, info.Mode(), err)
 		}
@@ -36,65 +33,25 @@ func TestBegunFormOutlivesTheConsole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	later := newUnsentForms(home)
-	if list := later.savedNewestFirst(); len(list) != 0 {
+	later := unsent.NewStore(home)
+	if list := later.SavedNewestFirst(); len(list) != 0 {
 		t.Errorf("without the key: %+v", list)
 	}
-	if err := later.setKey("hotline", key); err != nil {
+	if err := later.SetKey("hotline", key); err != nil {
 		t.Fatal(err)
 	}
-	if list := later.savedNewestFirst(); len(list) != 1 || list[0].Answers.Text("text") != "Half a sent" || list[0].URL() != place {
+	if list := later.SavedNewestFirst(); len(list) != 1 || list[0].Answers.Text("text") != "Half a sent" || list[0].URL() != place {
 		t.Fatalf("after a restart: %+v", list)
 	}
 	b.Browser.Get("/write").Has("Left open")
 	sheet := b.Browser.Post(place, "do", "review", "to", "XB", "text",
 		"A whole sentence.").Has("I, XA-O1, sign this text and send it to XB.", "A whole sentence.")
-	if len(later.savedNewestFirst()) != 1 {
+	if len(later.SavedNewestFirst()) != 1 {
 		t.Error("the form is gone before the signature")
 	}
 	b.Browser.Post(sheet.Link("/sheet/")).Has("Not delivered yet")
-	if list := later.savedNewestFirst(); len(list) != 0 {
+	if list := later.SavedNewestFirst(); len(list) != 0 {
 		t.Errorf("after the statement was sent: %+v", list)
-	}
-}
-
-// formKey waits until the console has the key of its forms.
-func (b *bed) formKey() formKey {
-	for l := b.Console.unsent; ; time.Sleep(time.Millisecond) {
-		l.mu.Lock()
-		key, ok := l.keys["hotline"]
-		l.mu.Unlock()
-		if ok {
-			return key
-		}
-	}
-}
-
-// Promise: a form that a released version left unsealed still opens. It is sealed as soon as there
-// is a key, like one that was begun before that, and both follow a change of the key.
-func TestFormsAreSealedOnceThereIsAKey(t *testing.T) {
-	l := newUnsentForms(t.TempDir())
-	released := `{"instrument":"hotline","kind":"text","answers":{"text":["At 203.0.113.1."]},"at":1}`
-	path := l.filePath(&unsentForm{Instrument: "hotline", Kind: "text"})
-	err := errors.Join(os.MkdirAll(l.dir, 0o700), os.WriteFile(path, []byte(released), 0o600),
-		l.put(&unsentForm{Instrument: "hotline", Kind: "inquiry", Answers: officer.Answers{"text": {"At 203.0.113.2."}}, At: 2}))
-	if list := l.savedNewestFirst(); err != nil || len(list) != 2 {
-		t.Fatalf("without a key: %+v, %v", list, err)
-	}
-	for _, key := range []formKey{{secret: [32]byte{1}}, {secret: [32]byte{2}}} {
-		later := newUnsentForms(filepath.Dir(l.dir))
-		err := errors.Join(l.setKey("hotline", key), later.setKey("hotline", key))
-		if list := later.savedNewestFirst(); err != nil || len(list) != 2 || list[1].Answers.Text("text") != "At 203.0.113.1." {
-			t.Fatalf("after a restart: %+v, %v", list, err)
-		}
-		for path := range later.filesLocked() {
-			if text, _ := os.ReadFile(path); strings.Contains(string(text), "203.0.113") {
-				t.Errorf("not sealed: %s", text)
-			}
-		}
-	}
-	if newUnsentForms(filepath.Dir(l.dir)).setKey("hotline", formKey{secret: [32]byte{3}}) == nil {
-		t.Error("nobody is told of forms that do not open")
 	}
 }
 
@@ -132,22 +89,21 @@ func TestPreviewInEveryLanguage(t *testing.T) {
 	}
 }
 
-// Promise: the machine keeps a bounded number of begun forms, the newest ones, and skips damaged
-// files.
-func TestBegunFormsAreBounded(t *testing.T) {
-	l := newUnsentForms(t.TempDir())
-	l.keys["hotline"] = formKey{}
-	for n := range maxUnsent + 3 {
-		u := &unsentForm{Instrument: "hotline", Kind: "reply", About: strings.Repeat("a", n+8),
-			Answers: officer.Answers{}, At: hotline.Time(n + 1)}
-		if err := l.put(u); err != nil {
-			t.Fatal(err)
-		}
+// formKey waits until the console seals its forms, and returns their key.
+func (b *bed) formKey() unsent.Key {
+	b.Helper()
+	store := b.Console.site.Unsent
+	probe := &unsent.Form{Instrument: "hotline", Kind: "probe"}
+	if err := store.Put(probe); err != nil {
+		b.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(l.dir, "x.json"), []byte("{"), 0o600); err != nil {
-		t.Fatal(err)
+	b.Group.Await("a sealed form", func() bool { // A form stays in memory until there is a key.
+		files, _ := filepath.Glob(filepath.Join(b.Console.Home, "unsent", "[^.]*.json"))
+		return len(files) > 0
+	})
+	key, known := fetchFormKey(b.Context(), b.Console.site.Sessions.Current()[0])
+	if err := store.Remove(probe); err != nil || !known {
+		b.Fatalf("the group gave a key: %t; %v", known, err)
 	}
-	if list := l.savedNewestFirst(); len(list) != maxUnsent || list[0].At != maxUnsent+3 {
-		t.Errorf("%d forms, the newest of %d", len(list), list[0].At)
-	}
+	return key
 }

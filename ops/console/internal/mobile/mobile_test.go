@@ -194,7 +194,7 @@ func TestListOfActsSaysWhatItDrops(t *testing.T) {
 func TestEveryTextIsThereAndShown(t *testing.T) {
 	named := map[codebook.Key]bool{}
 	key := regexp.MustCompile(`"((?:mobile|console|attention|notes|card|say|stage)\.[a-z-]+)"|word "mobile" "([a-z-]+)"`)
-	for _, pattern := range []string{"*.go", "files/*.html", "../../*_mobile.go", "../../html/*mobile.html"} {
+	for _, pattern := range []string{"*.go", "files/*.html", "../../mobile.go", "../*/mobile*.go", "../web/html/*mobile.html"} {
 		names, _ := filepath.Glob(pattern)
 		for _, name := range names {
 			text, err := os.ReadFile(name)

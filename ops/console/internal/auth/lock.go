@@ -1,0 +1,64 @@
+package auth
+
+import (
+	"sync"
+	"time"
+)
+
+// IdleLock makes the console ask for the passphrase again after a time without a signature. The key
+// stays in memory, because the connection needs it: the lock protects an unattended desk, not the
+// machine's memory.
+//
+// Each convention has its own key, so a passphrase or PIN opens the lock for that convention only.
+type IdleLock struct {
+	after time.Duration
+	now   func() time.Time
+
+	mu   sync.Mutex
+	used time.Time
+	open map[string]bool // whether the key is unlocked, by convention name
+}
+
+// NewIdleLock returns a lock that closes after a time without a signature. It starts closed.
+func NewIdleLock(after time.Duration, now func() time.Time) *IdleLock {
+	return &IdleLock{after: after, now: now, used: now(), open: map[string]bool{}}
+}
+
+// IsLocked reports whether every signature needs a passphrase.
+func (l *IdleLock) IsLocked() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lockIfIdle()
+	return len(l.open) == 0
+}
+
+// IsLockedForConvention reports whether signing under a convention needs the passphrase.
+func (l *IdleLock) IsLockedForConvention(conventionName string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lockIfIdle()
+	return !l.open[conventionName]
+}
+
+// UnlockForConvention allows signing under a convention without the passphrase, and restarts the
+// idle time.
+func (l *IdleLock) UnlockForConvention(conventionName string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.lockIfIdle()
+	l.used, l.open[conventionName] = l.now(), true
+}
+
+// LockAllConventions makes the next signature ask for the passphrase.
+func (l *IdleLock) LockAllConventions() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	clear(l.open)
+}
+
+// lockIfIdle closes a lock that has been idle for too long. The caller holds mu.
+func (l *IdleLock) lockIfIdle() {
+	if l.now().Sub(l.used) >= l.after {
+		clear(l.open)
+	}
+}

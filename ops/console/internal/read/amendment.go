@@ -1,0 +1,41 @@
+package read
+
+import (
+	"fmt"
+	"time"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer/view"
+)
+
+// maxChanges limits the sentences about one amendment that Now shows unasked.
+const maxChanges = 8
+
+// amendment is a new version of the convention, in the reader's language.
+type amendment struct {
+	Title   string
+	Changes []string
+	Folded  bool // a part of the changes would mislead, so they are all behind one click
+}
+
+// newAmendments returns the amendments among what needs a person. Their words come from the
+// documents that this desk has verified.
+func newAmendments(b *codebook.Book, v *desk.StatusView, documents *ceremony.Documents) (list []amendment) {
+	for _, it := range view.AttentionFromStatus(v).Items {
+		if it.Version == 0 {
+			continue
+		}
+		x := amendment{Title: b.Text("attention.amendment", "version", fmt.Sprint(it.Version),
+			"time", time.UnixMilli(int64(it.ValidFrom)).UTC().Format("2006-01-02 15:04 UTC"))}
+		if a := ceremony.SignedAmendment(documents.Conventions, it.Version); a != nil {
+			x.Changes = a.Changes(b)
+		}
+		if x.Folded = len(x.Changes) > maxChanges; len(x.Changes) == 0 || it.Count > 1 {
+			x.Changes = append(x.Changes, b.Text("attention.amendment-command", "command", "hotline documents"))
+		}
+		list = append(list, x)
+	}
+	return list
+}

@@ -1,0 +1,178 @@
+package read
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/view"
+)
+
+// trafficSummary holds all addresses and indicators of a case, with the facts of the statement that
+// describes the event best.
+type trafficSummary struct {
+	*view.Entry
+	Sources, Targets, Indicators truncatedList
+	First, Last                  hotline.Time
+	Omitted                      uint64
+	Class                        string // incident type and severity
+	Ticket                       string
+	Advice                       []string   // what to do about values that no longer stand
+	Copy                         string     // the addresses and indicators as plain text
+	Changes                      []web.Link // Add and Correct
+	Formats                      []web.Link
+}
+
+// listedValue is an address or an indicator with its state.
+type listedValue struct {
+	Text  string
+	State indicators.ListingState
+	Mark  string // the state in words; "" for one that stands
+	Path  string // of the statement that brought it
+}
+
+// truncatedList is a list that shows its first values and folds away the others.
+type truncatedList struct{ First, Rest []listedValue }
+
+// listingRanks orders the states. An address with several rows has the state that comes first.
+var listingRanks = []indicators.ListingState{indicators.Added, indicators.NoLongerListed, indicators.Retracted}
+
+func rankOf(v listedValue) int { return slices.Index(listingRanks, v.State) }
+
+// newTruncatedList lists each value once. It never folds away one that no longer stands, because
+// somebody must act on it.
+func newTruncatedList(values []listedValue) (list truncatedList) {
+	const shown = 5
+	var unique []listedValue
+	for _, v := range values {
+		if i := slices.IndexFunc(unique, func(have listedValue) bool { return have.Text == v.Text }); i < 0 {
+			unique = append(unique, v)
+		} else if rankOf(v) < rankOf(unique[i]) {
+			unique[i] = v
+		}
+	}
+	slices.SortStableFunc(unique, func(a, b listedValue) int { return rankOf(a) - rankOf(b) })
+	for _, v := range unique {
+		switch {
+		case v.Text == "" || v.Text == "*":
+		case len(list.First) < shown || v.State != indicators.Added:
+			list.First = append(list.First, v)
+		default:
+			list.Rest = append(list.Rest, v)
+		}
+	}
+	return list
+}
+
+func newTrafficSummary(r *web.Request, i *session.Session, c *view.Case) *trafficSummary {
+	e := c.Seen
+	if e == nil {
+		if len(c.Addresses) == 0 {
+			return nil
+		}
+		e = c.Entries[0]
+	}
+	facts := cmp.Or(view.IncidentFactsOf(e.Body), new(hotline.Facts))
+	s := &trafficSummary{Entry: e, Omitted: view.TrafficOf(e.Body).Omitted, Ticket: facts.Ticket,
+		Advice: r.Formatter().ListingAdvice(c.Addresses)}
+	s.addAddresses(r, i, c)
+	var class []string
+	if facts.Incident != 0 {
+		class = append(class, r.Fact("incident", int(facts.Incident)))
+	}
+	if facts.Severity != 0 {
+		class = append(class, r.Translate("seen-severity", "severity", r.Fact("severity", int(facts.Severity))))
+	}
+	s.Class = codebook.Sentence(r.List(class))
+	if n := len(c.Alerts); n > 0 && i.MaySignKind(hotline.KindSupplement) && !i.IsOnlyReleaser(hotline.KindSupplement, c.Status) {
+		form := i.CaseURL(c.ID) + "?write=supplement&about=" + c.Alerts[n-1].ID.String()
+		s.Changes = []web.Link{{ID: "add-address", Path: form + "&change=add", Label: r.Translate("seen-add")}}
+		if s.Copy != "" {
+			s.Changes = append(s.Changes, web.Link{ID: "correct-address", Path: form + "&change=correct",
+				Label: r.Translate("seen-correct")})
+		}
+	}
+	s.addFormats(i, c)
+	return s
+}
+
+// addAddresses adds the listings of the case, and their text for the clipboard.
+func (s *trafficSummary) addAddresses(r *web.Request, i *session.Session, c *view.Case) {
+	var sources, targets, signs []listedValue
+	var standing hotline.Traffic
+	var lines, others []string
+	label := hotline.TLPClear
+	for _, l := range c.Addresses {
+		value := func(text string) listedValue {
+			v := listedValue{Text: text, State: l.State, Path: "/statement/" + i.Name + "/" + l.Report.ID}
+			if l.State != indicators.Added {
+				v.Mark = r.Formatter().ListingMark(&l)
+			}
+			return v
+		}
+		text := l.Indicator + l.Network
+		if text != "" {
+			signs = append(signs, value(text))
+		} else {
+			cells := view.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{l.Row}}, 1, r.Now()).Rows[0]
+			sources, targets = append(sources, value(l.Row.Source)), append(targets, value(cells.Target))
+			s.First, s.Last = min(cmp.Or(s.First, l.Row.First), l.Row.First), max(s.Last, l.Row.First, l.Row.Last)
+		}
+		switch label = hotline.StrictestTLP(label, l.TLP); {
+		case l.State != indicators.Added:
+			others = append(others, value("").Mark+": "+view.ListingText(&l))
+		case text != "":
+			lines = append(lines, text)
+		default:
+			standing.Rows = append(standing.Rows, l.Row)
+		}
+	}
+	s.Sources, s.Targets, s.Indicators = newTruncatedList(sources), newTruncatedList(targets), newTruncatedList(signs)
+	standing.Omitted = s.Omitted
+	if lines = slices.Concat(r.Formatter().TrafficLines(standing), lines, others); len(lines) > 0 {
+		s.Copy = c.Status.String() + " " + hotline.StrictestTLP(label, s.Label()).String() + "\n" + strings.Join(lines, "\n")
+	}
+}
+
+// addFormats adds the downloads. All hold the whole case, except the abuse report: it goes to a
+// provider, on the word of one statement.
+func (s *trafficSummary) addFormats(i *session.Session, c *view.Case) {
+	e := s.Entry
+	if i.Reader().SignatureStatus(e.Statement) != view.Verified {
+		return
+	}
+	add := func(format, query string) {
+		s.Formats = append(s.Formats, web.Link{ID: "export-" + format,
+			Path: "/export/" + i.Name + "/" + e.ID.String() + "/" + format + query, Label: strings.ToUpper(format)})
+	}
+	if s.Copy != "" || len(e.Header.To) > 0 {
+		add(indicators.MISP, "?case")
+		add(indicators.STIX, "?case")
+	}
+	if s.Copy != "" {
+		add(indicators.CSV, "?case")
+	}
+	if x := c.File.Find(e.ID); x == nil || c.File.Withdrawal(x) != nil ||
+		view.IncidentFactsOf(e.Body) == nil || len(view.TrafficOf(e.Body).Rows) == 0 {
+		return
+	}
+	add(indicators.XARF, "") // If the label or a missing setting forbids it, the download says so.
+}
+
+// linksToCases returns the links to the cases that an inquiry ties to c.
+func linksToCases(r *web.Request, i *session.Session, c *view.Case) (list []web.Link) {
+	for _, x := range c.Linked {
+		parties := r.Formatter().PartyNames(x.Parties)
+		label := map[string]string{"passes-on": r.Translate("linked-passes-on", "parties", parties),
+			"passed-on": r.Translate("linked-passed-on", "parties", parties),
+			"adopts":    r.Translate("linked-adopts", "parties", parties),
+			"adopted":   r.Translate("linked-adopted", "parties", parties)}[x.How]
+		list = append(list, web.Link{ID: "linked-" + x.ID.ID.Short(), Path: i.CaseURL(x.ID), Label: label})
+	}
+	return list
+}

@@ -1,0 +1,168 @@
+package read
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// reportForm is the short form of a report or retraction. It posts to the full form, which takes
+// every other answer from the last report.
+type reportForm struct {
+	Kind     hotline.Kind
+	Action   string // path of the full form
+	About    hotline.ID
+	Subjects []web.Tab // the statements that the form could be about, if there are several
+	Subject  string
+	Changes  []shortField // the addresses to take out
+	Fields   []shortField
+	Text     string // what the officer wrote before leaving the form
+	Required bool   // the statement needs a text
+	// Rows is the question for further observations, or "". RowsText is the answer so far.
+	Rows, RowsText string
+	Title          string
+}
+
+// shortField is a group of radio buttons or checkboxes in a form on the case page.
+type shortField struct {
+	Name, Label string
+	Choices     []web.Option
+	Sole        string // the only possible answer, which is sent without a question; or ""
+	Several     bool   // any number of choices can be chosen, also none
+	Values      bool   // the choices are addresses or indicators
+}
+
+// maxReportSubjects limits the statements that the short form offers. The full form has them all.
+const maxReportSubjects = 12
+
+// newReportForm returns the form to embed in the case page, of the kind that the HTTP parameter
+// "write" names, or nil.
+func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportForm, error) {
+	kind, _ := hotline.KindByName(r.FormValue("write"))
+	subjects := c.Alerts
+	if !casefile.IsReport(kind) { // a report follows an alert
+		subjects = c.Retractable
+	}
+	if !slices.Contains(web.ShortForms, kind) || len(subjects) == 0 || !i.MaySignKind(kind) {
+		return nil, nil
+	}
+	chosen := max(0, slices.IndexFunc(subjects, func(e *view.Entry) bool {
+		return e.ID.String() == r.FormValue("about")
+	}))
+	about := subjects[chosen]
+	f := &reportForm{Kind: kind, Action: "/write/" + i.Name + "/" + kind.String(), About: about.ID,
+		Title: codebook.Sentence(r.KindName(kind))}
+	change := r.FormValue("change")
+	for n, e := range subjects {
+		label := r.Formatter().Headline(&e.Header, nil, i.Party()) + ", " + r.Isolate(web.UTCTime(e.Time(), r.Now()))
+		if n == chosen {
+			f.Subject = label
+		}
+		if len(subjects) > 1 && (n < maxReportSubjects || n == chosen) {
+			f.Subjects = append(f.Subjects,
+				web.Tab{Path: i.CaseURL(c.ID) + "?write=" + kind.String() + "&about=" + e.ID.String() + "&change=" +
+					url.QueryEscape(change), Label: label, Current: n == chosen})
+		}
+	}
+	g, err := i.Composer().Guide(r.Context(), officer.FormOf(kind), about.ID.String(), officer.Answers{})
+	if err != nil {
+		return nil, err
+	}
+	var stored officer.Answers
+	if u := r.Site.Unsent.FindSavedVersion(&unsent.Form{Instrument: i.Name, Kind: kind.String(),
+		About: about.ID.String()}); u != nil {
+		stored, f.Text = u.Answers, u.TypedText()
+	}
+	f.addAddressChanges(r, g, change, stored)
+	for _, name := range []string{schema.State, schema.Reason, schema.Releaser} {
+		for _, q := range g.Questions {
+			f.Required = f.Required || q.Name == schema.Text && q.Must
+			if q.Name == name && (q.Must || name == schema.State) {
+				answer := cmp.Or(stored.Text(name), preselectedChoice(i, kind, about, &q))
+				f.Fields = append(f.Fields, newShortFormField(r, &q, answer))
+			}
+		}
+	}
+	for _, q := range g.Questions {
+		if (q.Name == schema.Advice || q.Name == schema.Taken) && len(q.Usual)+len(stored[q.Name]) > 0 {
+			f.Fields = append(f.Fields, newCarriedOverField(r, kind, q, stored))
+		}
+	}
+	return f, nil
+}
+
+// addAddressChanges adds the questions of the buttons Add and Correct, of which change names one.
+func (f *reportForm) addAddressChanges(r *web.Request, g *officer.Guide, change string, stored officer.Answers) {
+	if change != "add" && change != "correct" {
+		return
+	}
+	if f.Title = r.Translate("seen-add-title"); change == "correct" {
+		f.Title = r.Translate("seen-correct-title")
+	}
+	for _, q := range g.Questions {
+		if q.Name == schema.Observation {
+			f.Rows, f.RowsText = r.Text(q.Label), stored.Text(q.Name)
+		}
+		if change == "correct" && (q.Name == schema.Wrong || q.Name == schema.Remove) {
+			x := newShortFormField(r, &q, stored[q.Name]...)
+			x.Several, x.Values = true, true
+			f.Changes = append(f.Changes, x)
+		}
+	}
+}
+
+// newCarriedOverField offers the sentences that a report would repeat from the last one, so that
+// none is sent unseen. A final report repeats advice only if the officer chooses it.
+func newCarriedOverField(r *web.Request, kind hotline.Kind, q officer.Question, stored officer.Answers) shortField {
+	chosen, answered := stored[q.Name]
+	if !answered && (kind != hotline.KindFinal || q.Name != schema.Advice) {
+		chosen = q.Usual
+	}
+	f := newShortFormField(r, &q, chosen...)
+	f.Several = true
+	f.Choices = slices.DeleteFunc(f.Choices, func(c web.Option) bool {
+		return !c.Chosen && !slices.Contains(q.Usual, c.Value)
+	})
+	return f
+}
+
+// preselectedChoice returns the choice that a short form shows as chosen, or "".
+func preselectedChoice(i *session.Session, kind hotline.Kind, about *view.Entry, q *officer.Question) string {
+	switch {
+	case q.Name == schema.State && kind == hotline.KindFinal:
+		return "ended"
+	case len(q.Usual) > 0:
+		return q.Usual[0]
+	case q.Name != schema.Releaser:
+		return ""
+	}
+	// As releaser, preselect the last signer of the statement that the form refers to, who already
+	// knows the case.
+	o := i.Directory().Officer(about.Header.Authors[len(about.Header.Authors)-1])
+	if o == nil {
+		return ""
+	}
+	return o.Name
+}
+
+func newShortFormField(r *web.Request, q *officer.Question, chosen ...string) shortField {
+	f := shortField{Name: q.Name, Label: r.Text(q.Label), Sole: web.SoleReleaser(q)}
+	for _, c := range q.Choices {
+		x := web.Option{Value: c.Answer, Text: c.Answer, Chosen: slices.Contains(chosen, c.Answer)}
+		if c.Text != "" {
+			x.Text = codebook.Sentence(r.Text(c.Text))
+		}
+		f.Choices = append(f.Choices, x)
+	}
+	return f
+}

@@ -1,0 +1,177 @@
+package read
+
+import (
+	"html/template"
+	"slices"
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/timeline"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/view"
+)
+
+// standing is the top of a case: how it stands, who has the next move, and what was said last.
+type standing struct {
+	view.Standing
+	Since    hotline.Time // of the statement that is its source; 0 if there is none
+	Class    string       // "bad" while a victim says that the traffic continues
+	Victims  []string     // the victims' words that Sentence leaves out
+	Buttons  []victimButtons
+	Newest   *newestMessage
+	Timeline template.HTML // empty while it would show a single act
+}
+
+// victimButtons are our words to one party whose traffic has hit us.
+type victimButtons struct {
+	To        hotline.Party
+	Case      hotline.ID
+	Stop      bool     // no request to stop waits for its answer or its release
+	Releasers []string // of the request; nil if it needs none
+	Sealed    bool     // we have said that it continues, and no auditor can see that
+}
+
+// newestMessage is the beginning of the last statement that officers wrote.
+type newestMessage struct {
+	*message
+	From, Text string
+}
+
+const (
+	maxVictimLines  = 4  // the timeline has a band for each
+	maxTimelineActs = 16 // two rows on a desk, so that the conversation stays near
+)
+
+// threadOfCase is a case with its statements laid out.
+type threadOfCase struct {
+	*view.Case
+	Thread *thread
+}
+
+func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing, error) {
+	s := &standing{Standing: r.Formatter().Standing(p.File, i.Party(), p.Movers, p.Move)}
+	told := p.chooseSentence(r, i, s)
+	for n := range p.Words {
+		// Silence matters once the other side calls its part done.
+		if w := &p.Words[n]; (told == nil || w.Victim != told.Victim || w.To != told.To) &&
+			(w.Says != 0 || w.Unknown || p.State == view.CaseClosed || w.AwaitsVictim()) {
+			s.Victims = append(s.Victims, prose.Word(r.Book, w, r.Formatter().PartyName(w.Victim)))
+		}
+	}
+	if s.Victims = slices.Compact(s.Victims); len(s.Victims) > maxVictimLines {
+		s.Victims = append(s.Victims[:maxVictimLines], r.Translate("more", "count", strconv.Itoa(len(s.Victims)-maxVictimLines)))
+	}
+	s.Buttons, s.Newest = p.victimButtons(i), p.newestMessage(r)
+	if m := s.Newest; m != nil && told != nil && m.ID == told.Statement.ID && m.Text == "" {
+		s.Newest = nil // the sentence says all of it
+	}
+	picture := timeline.Of(append([]*casefile.File{p.File}, p.Trail...)...)
+	if len(picture.Acts) < 2 {
+		return s, nil
+	}
+	picture.Most = maxTimelineActs
+	picture.KindName = func(k hotline.Kind) string {
+		if k == hotline.KindText {
+			return r.Translate("headline-message")
+		}
+		return r.KindName(k)
+	}
+	for _, e := range p.Entries {
+		for _, a := range e.Record.Item.Addressees {
+			if a.Stage == desk.StageRejected {
+				picture.Mark(e.ID, a.Party, timeline.Rejected)
+			}
+		}
+	}
+	var err error
+	s.Timeline, err = picture.Draw(r.Book)
+	return s, err
+}
+
+// chooseSentence puts the end of a case in place of its last word, unless a victim says that the
+// traffic continues. It returns the victim's word if that stays the sentence.
+func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *standing) (told *casefile.Word) {
+	switch ending := describeCaseEnding(r, p.Case); {
+	case ending != "":
+		s.Sentence, s.Class = ending, string(p.State)
+	case s.News.Statement != nil:
+		s.Since = s.News.Time
+		if p.Continues != nil {
+			s.Class = "bad"
+		}
+		return s.News.Word
+	default:
+		s.Sentence = r.Translate("stands-unwarned")
+		for _, e := range p.Entries {
+			if k := e.Header.Kind; len(e.Header.To) > 0 && k.Rules().OpensAck && k != hotline.KindText && !e.Retracted {
+				s.Sentence, s.Since = r.Formatter().Headline(&e.Header, e.Body, i.Party()), e.Time()
+			}
+		}
+	}
+	return nil
+}
+
+// describeCaseEnding says in a sentence how a case ended. It returns "" for an open case, and for
+// one in which nothing is owed but somebody still has a move.
+func describeCaseEnding(r *web.Request, c *view.Case) string {
+	if c.State == view.CaseSettled && c.Movers != nil {
+		return ""
+	}
+	return map[view.CaseState]string{view.CaseClosed: r.Translate("case-closed-means"),
+		view.CaseRetracted: r.Translate("case-retracted-means"), view.CaseBelow: r.Translate("case-below-means"),
+		view.CaseSettled:                     r.Translate("case-settled-means"),
+		view.CaseState(casefile.Unconfirmed): r.Translate("case-unconfirmed-means")}[c.State]
+}
+
+// victimButtons offers our words to each party that has warned us, or that we have asked to act.
+// They stay after the case has closed, because the warner's report does not end an attack.
+func (p threadOfCase) victimButtons(i *session.Session) (list []victimButtons) {
+	if p.Status == hotline.Test || !i.MaySignKind(hotline.KindText) {
+		return nil
+	}
+	rules := hotline.KindInquiry.Rules()
+	for _, w := range p.Words {
+		warned := slices.ContainsFunc(p.File.Warnings(), func(x casefile.Warning) bool {
+			return x.First.From == w.To && x.To == w.Victim
+		})
+		if w.Victim != i.Party() || i.Convention().Member(w.To) == nil || !warned && len(w.About.Requests) == 0 && w.Says == 0 {
+			continue
+		}
+		b := victimButtons{To: w.To, Case: w.About.ID}
+		b.Stop = i.MaySignKind(hotline.KindInquiry) && (w.Stop == nil || w.Stop.Concluded()) &&
+			!slices.ContainsFunc(p.Drafts, func(d view.Draft) bool {
+				return d.Statement.Header.Kind == hotline.KindInquiry && slices.Contains(d.Whole().Header.To, w.To)
+			})
+		b.Sealed = b.Stop && w.Sealed()
+		if b.Stop && (p.Status == hotline.Actual || rules.OneOfficer == nil) {
+			for _, role := range rules.Authors[1] {
+				b.Releasers = append(b.Releasers, i.OfficersWith(role)...)
+			}
+			b.Releasers = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(b.Releasers))),
+				func(name string) bool { return name == i.Self.Name })
+		}
+		list = append(list, b)
+	}
+	return list
+}
+
+// newestMessage returns nil on a page of older messages, and if the thread has no other.
+func (p threadOfCase) newestMessage(r *web.Request) *newestMessage {
+	const columns = 240
+	written := slices.DeleteFunc(slices.Clone(p.Thread.Messages), func(m *message) bool {
+		return m.Folded || m.Minor || m.Waits != ""
+	})
+	if p.Newer > 0 || len(written) < 2 {
+		return nil
+	}
+	m := written[len(written)-1]
+	text := view.Cut(m.Words, columns)
+	if text != m.Words {
+		text += "…"
+	}
+	return &newestMessage{m, r.Formatter().PartyName(m.Header.From), text}
+}

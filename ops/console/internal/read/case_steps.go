@@ -1,0 +1,82 @@
+package read
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer/view"
+)
+
+// nextStep is what a case needs from our party, in words.
+type nextStep struct {
+	view.CaseAction
+	Text   string
+	Words  string   // first words of the statement to acknowledge, or ""
+	Button web.Link // has no path if this officer cannot take the step
+	Who    string   // says who must take the step instead
+}
+
+// receivedWarning is another party's warning about an attack against which we may still have to
+// defend.
+type receivedWarning struct {
+	Advice []string // the advice of the newest report, as sentences
+}
+
+// newReceivedWarning returns nil unless the case is open and the newest report on the event is
+// another party's warning or an update of it.
+func newReceivedWarning(r *web.Request, c *view.Case) *receivedWarning {
+	if c.State != view.CaseOpen {
+		return nil
+	}
+	for _, e := range slices.Backward(c.Entries) {
+		facts := view.FactsOf(e.Body)
+		if facts == nil || e.Ours || e.Retracted {
+			continue
+		}
+		switch e.Header.Kind {
+		case hotline.KindFinal:
+			return nil
+		case hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindSupplement, hotline.KindProgress:
+			return &receivedWarning{r.Formatter().TranslateCodes("advice", facts.Advice)}
+		}
+	}
+	return nil
+}
+
+// maxNextSteps limits the next steps at the top of a case. Now has the others.
+const maxNextSteps = 5
+
+// rankAction returns a sort key that puts this officer's actions before those of colleagues.
+func rankAction(a *view.CaseAction) int {
+	if a.Allowed || a.Do == "release" {
+		return 0
+	}
+	return 1
+}
+
+// dutyDeadline returns when the form that a duty asks for is due. It returns 0 for other actions,
+// which come first.
+func dutyDeadline(a *view.CaseAction) hotline.Time {
+	if a.Do != "duty" {
+		return 0
+	}
+	return a.Duty.Deadline
+}
+
+// explainSuggestedForm returns a sentence that says why filling in a form is the next step of a
+// case.
+func explainSuggestedForm(r *web.Request, a *view.CaseAction) string {
+	party := r.Formatter().PartyName(a.Party)
+	switch a.Do {
+	case "confirm":
+		return r.Translate("step-confirm", "party", party)
+	case string(casefile.Replace):
+		return r.Text("attention.retracted-by-us", "party", party)
+	case "duty", "position":
+		return r.TranslateFormText("does-" + a.Form.String())
+	}
+	return codebook.Sentence(r.Say("step-"+a.Do, "party", party))
+}

@@ -1,0 +1,110 @@
+package read
+
+import (
+	"math"
+	"slices"
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer/view"
+)
+
+// groupStatus is the state of one of our groups and its lines.
+type groupStatus struct {
+	Instrument string
+	*desk.StatusView
+	Findings   []web.Finding
+	Calls      []desk.RungView // who would be paged for a FLASH that arrives now
+	Lines      []view.LineGroup
+	Spokes     []spoke
+	Amendments []amendment
+	Share      bool // the convention provides for sharing weekly counts
+	MayTest    bool
+	Tests      map[hotline.Party]deliveryTick // see lineTestResult
+
+	documents *ceremony.Documents
+}
+
+func newGroupStatus(r *web.Request, i *session.Session, p *session.CachedStatus) groupStatus {
+	g := groupStatus{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents,
+		Lines: view.GroupLines(p.Status.Peers)}
+	g.Spokes = layOutPeerDiagram(view.SplitPeerLineGroups(g.Lines, maxSpokes))
+	for _, f := range p.ReadinessFindings() {
+		g.Findings = append(g.Findings,
+			web.Finding{Finding: f, Title: r.First(codebook.Key("finding."+f.Code), "finding.alarm")})
+	}
+	g.Amendments = newAmendments(r.Book, p.Status, i.Documents)
+	if p.Ladder != nil {
+		g.Calls = i.Profile().OnCall(p.Ladder, hotline.Flash)
+	}
+	return g
+}
+
+// IsSilent reports whether a finding says that one of our nodes does not answer.
+func (g groupStatus) IsSilent(node string) bool {
+	return slices.ContainsFunc(g.Findings, func(f web.Finding) bool {
+		return f.Code == ready.NodeSilent && slices.Contains(f.About, node)
+	})
+}
+
+// EnvelopeAddress returns the address for the envelopes of a party without nodes, or "".
+func (g groupStatus) EnvelopeAddress(p hotline.Party) string {
+	if d := g.documents.Directory(p); d != nil {
+		return d.Post
+	}
+	return ""
+}
+
+// OldestUndeliveredTime returns the time since which the oldest statement to a party waits; 0 means
+// none does.
+func (g groupStatus) OldestUndeliveredTime(p hotline.Party) hotline.Time {
+	_, oldest := view.CountUnacknowledgedBy(g.StatusView, p)
+	return oldest
+}
+
+// PeersOnLines returns the peers of a bundle of lines that have the same status, in its order.
+func (g groupStatus) PeersOnLines(sameStatus view.LineGroup) []desk.PeerView {
+	list := make([]desk.PeerView, len(sameStatus.Parties))
+	for _, p := range g.Peers {
+		if n := slices.Index(sameStatus.Parties, p.Party); n >= 0 {
+			list[n] = p
+		}
+	}
+	return list
+}
+
+// maxSpokes limits the circles in the drawing of our lines to other parties. More would overlap.
+const maxSpokes = 8
+
+// spoke is the line to another party, or a bundle of such lines, in the star-shaped network diagram
+// of the system page. Our party is at 0,0.
+type spoke struct {
+	view.LineGroup
+	Label string // a party's code, or the number of parties in a bundle
+	X, Y  int
+}
+
+// layOutPeerDiagram places the circles of the other parties evenly on an ellipse around ours.
+func layOutPeerDiagram(lines []view.LineGroup) (list []spoke) {
+	const width, height = 118, 66
+	first := 0.0
+	if len(lines) > 2 {
+		// Starting half the angle between two spokes from the top makes the diagram symmetric.
+		first = math.Pi/float64(len(lines)) - math.Pi/2
+	}
+	for n, g := range lines {
+		sin, cos := math.Sincos(first + 2*math.Pi*float64(n)/float64(len(lines)))
+		s := spoke{g, string(g.Parties[0]), int(math.Round(width * cos)), int(math.Round(height * sin))}
+		if len(g.Parties) > 1 {
+			s.Label = strconv.Itoa(len(g.Parties))
+		}
+		list = append(list, s)
+	}
+	return list
+}

@@ -1,0 +1,52 @@
+package read
+
+import (
+	"cmp"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+)
+
+// mobileView lists the paired telephones, and what each has done.
+func mobileView(r *web.Request) (*web.Response, error) { return renderMobile(r, nil), nil }
+
+// renderMobile takes why the officer's last request failed, or nil. The base layout has the rest.
+func renderMobile(r *web.Request, failure *officer.Failure) *web.Response {
+	return &web.Response{Name: "mobile", Title: r.Text("mobile.heading"), Refused: failure != nil, Data: failure}
+}
+
+// handleMobile pairs, removes, stops or resumes telephones. Whatever gives access asks for the
+// passphrase, even at an unlocked desk, and does not unlock the desk. Taking access away never
+// asks.
+func handleMobile(r *web.Request, i *session.Session) (*web.Response, error) {
+	site, do := r.Site.Mobile[i.Name], r.PostFormValue("do")
+	if site == nil {
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	var err error
+	if do == "pair" || do == "resume" {
+		err = i.CheckPassphrase([]byte(r.PostFormValue("passphrase")))
+	}
+	switch {
+	case err != nil:
+	case do == "pair":
+		err = site.BeginPairing(cmp.Or(strings.TrimSpace(r.PostFormValue("name")), r.Text("mobile.unnamed")))
+	case do == "resume":
+		err = site.Resume()
+	case do == "cancel":
+		site.CancelPairing()
+	case do == "remove":
+		err = site.Remove(r.PostFormValue("telephone"))
+	case do == "stop":
+		err = site.Stop()
+	default:
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	if err != nil {
+		return renderMobile(r, officer.Explain(err)), nil
+	}
+	return web.Redirect("/mobile"), nil
+}

@@ -1,0 +1,146 @@
+package read
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// nowPage is the data of now.html: what needs this officer, and the attacks that go on, under all
+// conventions.
+type nowPage struct {
+	Cards        []alarmCard
+	Next         []desk.RungView // who is paged if no one answers the first card
+	Tasks, Waits []task
+	Attacks      []attackRow
+	UnreadCases  int                // in which more attacks may go on
+	Reading      bool               // the attacks are not known yet
+	Colleagues   []task             // what we owe, and this officer cannot do
+	Later        []task             // tasks that are not due soon
+	More         uint64             // duties that the groups did not list
+	Unread       []*officer.Failure // why something is missing
+	Hits         []triageHit
+	MoreHits     uint64
+	Findings     []web.Finding
+	Answers      []acknowledgementRow
+	Groups       []groupStatus
+	Unknown      bool // some group has not answered since the console started
+	ForColleague bool // see view.Agenda
+}
+
+// triageHit is a sensor's hit that waits in triage for an officer.
+type triageHit struct {
+	Instrument string
+	*hotline.Hit
+	Act, Label string
+	At         hotline.Time // time of the hit's last event
+}
+
+// acknowledgementRow is a recent acknowledgement by an officer of ours.
+type acknowledgementRow struct {
+	session.RecentAcknowledgement
+	Instrument string
+}
+
+// justDoneFor is how long Now shows a recent acknowledgement.
+const justDoneFor = time.Minute
+
+// nowView shows all that needs the officer, from cached statuses. It sends no request, so that an
+// unresponsive node cannot delay an alarm.
+func nowView(r *web.Request) (*web.Response, error) {
+	n := new(nowPage)
+	for _, i := range r.Sessions() {
+		if p := i.CurrentStatus(); p.Status != nil {
+			n.addConvention(r, i, &p)
+		} else {
+			n.Unknown = true
+		}
+	}
+	byDeadline := func(x, y task) int { return view.CompareDeadlines(&x.Task, &y.Task) }
+	byUrgency := func(x, y task) int { return cmp.Or(view.CompareUrgency(&x.Task, &y.Task), byDeadline(x, y)) }
+	slices.SortStableFunc(n.Tasks, func(x, y task) int { return cmp.Or(x.Rank-y.Rank, byUrgency(x, y)) })
+	slices.SortStableFunc(n.Later, byDeadline)
+	slices.SortStableFunc(n.Attacks, func(x, y attackRow) int {
+		return cmp.Or(cmp.Compare(x.Status, y.Status), cmp.Compare(x.Precedence, y.Precedence))
+	})
+	var rows []task
+	for _, a := range session.SortByDeadline(r.Site.Sessions.Alarms()) {
+		if t := newTask(r, a.In, a.Task); len(n.Cards) < session.MaxAlarmCards && a.AlarmSound() != view.RingChime {
+			if len(n.Cards) == 0 {
+				n.Next = markSelfInRungs(r, nextRungs(&a), a.In.Self.Name)
+			}
+			n.Cards = append(n.Cards, newAlarmCard(r, a.In, t))
+		} else if t.Act != "" || t.Take != "" {
+			rows = append(rows, t)
+		} else {
+			n.Waits = append(n.Waits, t)
+		}
+	}
+	slices.SortStableFunc(n.Waits, byUrgency)
+	isOurs := func(t task) bool { return t.Class != 0 && view.WhoOwes(t.Class) == view.Ours }
+	n.Colleagues = slices.DeleteFunc(slices.Clone(n.Waits), func(t task) bool { return !isOurs(t) })
+	n.Waits = slices.DeleteFunc(n.Waits, isOurs)
+	n.Tasks = append(rows, n.Tasks...)
+	return &web.Response{Name: "now", Title: r.Translate("nav-now"), Data: n}, nil
+}
+
+// addConvention adds the tasks, hits, findings and lines of one convention, but not its alarms.
+func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.CachedStatus) {
+	now := i.Time() + p.Drift
+	soon, later := p.SplitTasksByUrgency(now)
+	for _, t := range soon {
+		n.Tasks = append(n.Tasks, newTask(r, i, t))
+	}
+	for _, t := range later {
+		if !t.IsToldBy(p.Attacks) {
+			n.Later = append(n.Later, newTask(r, i, t))
+		}
+	}
+	for _, t := range session.KeepFirstReportPerCase(p.Agenda.Waits) {
+		if !t.IsToldBy(p.Attacks) {
+			n.Waits = append(n.Waits, newTask(r, i, t))
+		}
+	}
+	for _, a := range p.Attacks {
+		n.Attacks = append(n.Attacks, newAttackRow(r, i, a))
+	}
+	n.UnreadCases += p.UnreadCases
+	n.Reading = n.Reading || !p.AttacksRead && slices.ContainsFunc(p.Status.Attention.Items, func(it desk.Item) bool { return it.Duty.Case != nil })
+	n.More += p.Agenda.More
+	n.ForColleague = n.ForColleague || p.Agenda.ForColleague
+	for _, err := range slices.Concat(p.Agenda.Unread, p.Failed) {
+		n.Unread = append(n.Unread, officer.Explain(err))
+	}
+	for k := range p.Hits {
+		n.Hits = append(n.Hits, newTriageHit(r, i, &p.Hits[k], p.Asked[p.Hits[k].Key]))
+	}
+	if i.Profile().MayTriage() {
+		n.MoreHits += p.Status.Triage - min(p.Status.Triage, uint64(len(p.Hits)))
+	}
+	for _, a := range p.Answers {
+		if now-a.At < hotline.Time(justDoneFor.Milliseconds()) {
+			n.Answers = append(n.Answers, acknowledgementRow{a, i.Name})
+		}
+	}
+	g := newGroupStatus(r, i, p)
+	n.Groups, n.Findings = append(n.Groups, g), append(n.Findings, g.Findings...)
+}
+
+// newTriageHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.
+func newTriageHit(r *web.Request, i *session.Session, h *hotline.Hit, asked *view.Draft) triageHit {
+	w := triageHit{Instrument: i.Name, Hit: h, At: hotline.Time(h.Last)}
+	switch {
+	case asked != nil:
+		w.Act, w.Label = "/statement/"+i.Name+"/"+asked.Statement.ID.String(), r.Translate("draft")
+	case i.MaySignKind(hotline.KindDetection):
+		w.Act, w.Label = i.DoorURL(h), r.Translate("hits-report")
+	}
+	return w
+}

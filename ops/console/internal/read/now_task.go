@@ -1,0 +1,187 @@
+package read
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/view"
+)
+
+// task is a view.Task with the texts and links that Now shows for it.
+type task struct {
+	view.Task
+	Instrument string
+	Headline   string
+	Corrects   []string      // see DescribeCorrection; of a follow-up, what is new
+	Outcomes   []bulletPoint // what a reply or a confirmation that waits for a signature says in codes
+	Words      string        // the first words of the subject
+	Link       string        // path of the subject's case, or of the subject
+	Act, Label string        // path and text of the button; "" if it is someone else's turn
+	Report     string        // what the officer has to report; "" for other tasks
+	Who        string        // says who must write the report instead, or is ""
+
+	Trouble, Remedy string // what has gone wrong with the subject, and what to do; or ""
+	Party           string // the peer's name, if it has to be telephoned
+	Numbers         []string
+	Take            string // where to report the call; "" if that is done, or not this officer's to do
+}
+
+// newTask adds a headline, a link and a button to a task.
+func newTask(r *web.Request, i *session.Session, of view.Task) task {
+	p, subject := r.Formatter(), i.Name+"/"+of.Subject.String()
+	t := task{Task: of, Instrument: i.Name, Words: p.FirstWords(of.Body), Link: "/statement/" + subject}
+	switch {
+	case of.Header != nil:
+		t.Headline = p.Headline(of.Header, of.Body, i.Party())
+		if of.ShowsRetraction() && of.Correction == nil {
+			s := i.Standing(of.Case, of.Subject)
+			t.Retracted, t.Corrected, t.Wrong = s.Retracted, s.Corrected, s.Wrong
+		}
+		addOutcomes(r, &t)
+	case of.Class == hotline.DutyAcknowledge:
+		t.Headline = r.Translate("from-unread", "party", p.PartyName(of.Peer))
+	default:
+		t.Headline, t.Link = codebook.Sentence(session.DutyName(p, of.Class)), "/system"
+	}
+	addTrouble(r, i, &t)
+	if of.Case != nil && of.Signer == "" && of.Item.Cause != desk.CauseRefused {
+		t.Link = i.CaseURL(*of.Case)
+	} else if of.Signer == "" && of.Peer != "" && of.Header != nil && of.Header.Kind == hotline.KindText &&
+		of.Item.Cause != desk.CauseRefused {
+		t.Link = i.PartyURL(of.Peer)
+	}
+	switch of.Class {
+	case hotline.DutySupplement:
+		t.Report = r.Translate("owe-supplement")
+	case hotline.DutyProgress:
+		t.Report = r.Translate("owe-progress")
+	case hotline.DutyFinal:
+		t.Report = r.Translate("owe-final")
+	}
+	if of.Stop {
+		t.Report = p.TaskName(&of)
+	}
+	if of.Stalled || of.BlockedBy != "" {
+		t.Remedy = p.TaskName(&of) + "."
+	}
+	addButton(r, i, &t)
+	addChanges(r, i, &t)
+	return t
+}
+
+// addButton says what this officer can do about a task, or else who can.
+func addButton(r *web.Request, i *session.Session, t *task) {
+	p, of, subject := r.Formatter(), t.Task, i.Name+"/"+t.Subject.String()
+	if of.Stalled {
+		t.Act, t.Label = "/statement/"+subject, r.Translate("withdraw")
+	}
+	switch of.Action {
+	case view.Acknowledge:
+		t.Act, t.Label = "/acknowledge/"+subject, r.Translate("acknowledge")
+	case view.AcknowledgeAll:
+		t.Act, t.Label = "/review/"+i.Name+"/"+string(of.Peer), r.Translate("review")
+	case view.Release:
+		t.Act, t.Label = "/release/"+subject, r.Translate("release")
+		if t.IsHandover() {
+			t.Label = r.Translate("shift-take")
+		} else if t.Outdated {
+			t.Label, t.Remedy = r.Translate("withdraw"), p.TaskName(&of)+"."
+		}
+	case view.FillForm:
+		if i.IsOnlyReleaser(of.Form, of.Status) {
+			t.Who = r.Translate("step-role", "role", r.Word(codebook.Roles, string(hotline.Operator)))
+			break
+		}
+		if of.Class == 0 && of.Item.Step == desk.StepWrite && of.Form != hotline.KindAlert { // its case has the buttons
+			if t.Label = r.Translate("open-case"); of.Item.AllCases {
+				t.Link, t.Label = "/cases?show=open&party="+string(of.Peer), r.Translate("show-all")
+			}
+			t.Act = t.Link
+			break
+		}
+		t.Act = "/write/" + i.Name + "/" + of.Form.String() + "?about=" + of.FormSubject().String()
+		if t.Label = r.Translate("take-position"); of.Form == hotline.KindAlert {
+			t.Label = r.Translate("write-warning")
+		} else if of.Class != 0 {
+			t.Label = codebook.Sentence(session.DutyName(p, of.Class))
+		}
+	}
+}
+
+// addChanges says what is new in a follow-up, and what a correction has taken back.
+func addChanges(r *web.Request, i *session.Session, t *task) {
+	t.Corrects = prose.Added(r.Book, t.Added)
+	switch c := t.Correction; {
+	case c != nil:
+		t.Headline, t.Corrects = r.DescribeCorrection(i, c)
+		t.Retracted = !c.Stands()
+		if t.Act != "" {
+			t.Act, t.Label = "/review/"+i.Name+"/"+t.Case.Key(), r.Translate("acknowledge")
+		}
+	case t.Corrected && t.Class == hotline.DutyAcknowledge:
+		t.Corrects = prose.Corrected(r.Book, t.Wrong)
+	case t.Signer != "" && t.Parts != nil:
+		t.Headline = r.Translate("headline-our-correction", "parties", r.Formatter().PartyNames(t.Header.To))
+	}
+}
+
+// addOutcomes says the result of a reply or a confirmation that the officer has to sign for, in
+// place of a text that only repeats it.
+func addOutcomes(r *web.Request, t *task) {
+	h := t.Header
+	if h.Disposition == 0 && h.Confirms == 0 || t.Class != hotline.DutyAcknowledge && t.Signer == "" {
+		return
+	}
+	if t.Outcomes = headerBulletPoints(r, h); omitIfGeneratedText(view.TextOf(t.Body), view.LanguageOf(t.Body), h) == "" {
+		t.Words = ""
+	}
+}
+
+// addTrouble says what has gone wrong with a task's statement, and whom to telephone about it.
+func addTrouble(r *web.Request, i *session.Session, t *task) {
+	p := r.Formatter()
+	if t.Trouble, t.Remedy = p.Trouble(&t.Item), p.Advice(&t.Item); t.Trouble == "" {
+		return
+	}
+	if t.Header == nil {
+		t.Headline, t.Link = "", "/statement/"+i.Name+"/"+t.Subject.String()
+	}
+	if t.Item.Cause == "lists-lost" {
+		t.Link = "/states"
+	} else if t.Item.Cause == desk.CauseDraftDropped || t.Subject.IsZero() {
+		t.Link = "/write" // the draft is gone, or the whole log
+	}
+	if t.Item.TakenBy != "" || t.Item.Step != desk.StepTelephone && t.Item.Cause != desk.CauseRefused {
+		return
+	}
+	if t.Party, t.Numbers = p.PartyName(t.Peer), i.CurrentStatus().Numbers[t.Peer]; i.Profile().MayTake() {
+		t.Take = i.TakeURL(t.Peer)
+	}
+}
+
+// IsHandover reports whether the task is about a handover of the desk.
+func (t task) IsHandover() bool { return t.Header != nil && t.Header.Kind == hotline.KindHandover }
+
+// KindOwedToUs returns the name of the kind of statement that another party owes us.
+func (t task) KindOwedToUs() string {
+	name := strings.TrimPrefix(t.Class.String(), "await-")
+	return cmp.Or(map[string]string{"response": "assistance-response", "consult": "reply"}[name], name)
+}
+
+// ShowsPrecedence reports whether the precedence of a task says how soon someone has to act. It
+// does not for a report that is due in a month.
+func (t task) ShowsPrecedence() bool {
+	if casefile.Action(t.Item.Cause).Rests() {
+		return false // it is listed as ROUTINE, whatever its case is
+	}
+	return t.Signer != "" || t.Trouble != "" || slices.Contains([]hotline.Duty{hotline.DutyAcknowledge, hotline.DutyAlert,
+		hotline.DutyDeliver, hotline.DutyAwait, hotline.DutyReply}, t.Class)
+}

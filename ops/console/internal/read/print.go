@@ -1,0 +1,79 @@
+package read
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/report"
+	"example.org/hotline/ops/officer/view"
+)
+
+// printCase shows the page to print about a case.
+func printCase(r *web.Request, i *session.Session) (*web.Response, error) {
+	in, err := r.CaseFromURL()
+	if err != nil {
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	made, err := i.Reader().CaseReport(r.Context(), in, r.FormValue("notes") == "yes")
+	if err != nil {
+		return nil, err
+	}
+	return pageToPrint(r, made)
+}
+
+// printShift shows the page to print about the last day.
+func printShift(r *web.Request, i *session.Session) (*web.Response, error) {
+	since := i.Time() - hotline.Time((24 * time.Hour).Milliseconds())
+	made, err := i.Reader().PeriodReport(r.Context(), since, r.FormValue("notes") == "yes")
+	if err != nil {
+		return nil, err
+	}
+	return pageToPrint(r, made)
+}
+
+// pageToPrint sends a report as a document of its own. Its reader may need another language than
+// the desk's, so its links change the language of that page alone.
+func pageToPrint(r *web.Request, made *view.Report) (*web.Response, error) {
+	book := r.Book
+	made.Summary = r.TypedWords("summary")
+	if l, ok := codebook.ParseLanguage(r.FormValue("in")); ok {
+		book = r.Site.Book(l)
+	}
+	version := func(l codebook.Language, notes bool) string {
+		q := url.Values{"in": {string(l)}}
+		if notes {
+			q.Set("notes", "yes")
+		}
+		return "?" + q.Encode()
+	}
+	var links []report.Link
+	for _, l := range codebook.Languages {
+		links = append(links, report.Link{URL: version(l, made.Notes), Text: web.LanguageNames[l], Language: l})
+	}
+	other := report.Link{URL: version(book.Language(), !made.Notes), Text: book.Text("report.with-notes"), Language: book.Language()}
+	if made.Notes {
+		other.Text = book.Text("report.without-notes")
+	}
+	if made.KeepsNotes {
+		links = append(links, other)
+	}
+	var page bytes.Buffer
+	err := report.Write(&page, made, book, links...)
+	return &web.Response{Download: func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/html; charset=utf-8")
+		w.Header().Set("Content-Security-Policy", report.Policy()+"; frame-ancestors 'none'")
+		_, _ = io.WriteString(w, web.WithoutFormMemory(page.String())) // an error means that the browser has left
+	}}, err
+}
+
+func handleSummary(r *web.Request) (*web.Response, error) {
+	return r.KeepAndShow(r.URL.Path, "summary")
+}

@@ -1,0 +1,279 @@
+package read
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// shift is the data of shift.html, for one convention.
+type shift struct {
+	Instrument    string
+	Posts         []desk.PostView
+	Successors    []officer.Choice
+	Cases         []caseLine
+	Conversations []partyRow
+	Questions     []openQuestion
+	Drafts        []shiftDraft
+	Hits          uint64
+	Unwatched     []string         // for each peer that nobody has telephoned since our log was lost
+	Omitted       int              // open cases and conversations beyond the limits
+	Failure       *officer.Failure // why the lists may be incomplete, or nil
+	// the open cases, conversations and questions as text, proposed for the handover
+	Summary string
+	TLP     hotline.TLP // the strictest label of what Summary draws on, and at least AMBER
+
+	calls []desk.Item // the open calls for the duty director
+}
+
+// openQuestion is a question on which parties can still take a position.
+type openQuestion struct {
+	Path, Words string
+	From        hotline.Party
+	Closes      hotline.Time
+}
+
+// shiftDraft is a draft that waits for a second signature.
+type shiftDraft struct {
+	ID                hotline.ID
+	Heading, WaitsFor string
+	Handover, Mine    bool
+}
+
+const (
+	maxShiftRows = 30 // most cases, and most conversations, in a handover
+	// maxSummary limits the proposed text in bytes, leaving room for the officer's own words.
+	maxSummary = hotline.MaxText / 2
+)
+
+// shiftView shows what the next officer takes over, and the form of a handover.
+func shiftView(r *web.Request) (*web.Response, error) {
+	var list []*shift
+	for _, i := range r.Sessions() {
+		p := i.CurrentStatus()
+		if p.Status == nil {
+			continue
+		}
+		s := newShift(r, i, p)
+		// The summary is signed, so it has the codes of states alone.
+		plain, quoted := *r, s
+		plain.Book = codebook.Open(r.Language())
+		if plain.Book != r.Book {
+			quoted = newShift(&plain, i, p)
+		}
+		s.Summary, s.TLP = quoted.draftHandoverText(&plain), quoted.TLP
+		list = append(list, s)
+	}
+	return &web.Response{Name: "shift", Title: r.Translate("shift"), Data: list}, nil
+}
+
+func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
+	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
+		Hits: p.Status.Triage, TLP: hotline.TLPAmber}
+	s.addCasesAndConversations(r, i, p.Status)
+	for _, it := range view.AttentionFromStatus(p.Status).Items {
+		if it.Cause == "log-lost" {
+			s.Unwatched = append(s.Unwatched, r.Formatter().Trouble(&it)+". "+r.Formatter().Advice(&it))
+		}
+	}
+	err := p.Lost
+	if err == nil {
+		err = s.addQuestionsAndDrafts(r, i, p.Status)
+	}
+	if err != nil {
+		s.Failure = officer.Explain(err)
+	}
+	return s
+}
+
+func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, status *desk.StatusView) {
+	lines, list := listCases(i, officer.CaseFilter{Open: true}, hotline.MaxOpenCases)
+	slices.SortStableFunc(lines, func(x, y caseLine) int {
+		return hotline.Urgency{Status: x.Status, Precedence: x.Precedence}.Compare(
+			hotline.Urgency{Status: y.Status, Precedence: y.Precedence})
+	})
+	s.calls = slices.DeleteFunc(slices.Clone(view.AttentionFromStatus(status).Items),
+		func(it desk.Item) bool { return it.Cause != desk.CauseDirector })
+	// The next shift must hear of a dispute or a missed deadline, even if its case has just ended,
+	// and of any open call or next step.
+	ended, _ := listCases(i, officer.CaseFilter{Ended: true}, hotline.MaxOpenCases)
+	ended = slices.DeleteFunc(ended, func(c caseLine) bool {
+		return s.callIn(c.ID) == nil && stepsIn(i, c.ID) == nil && (c.Marks == nil || r.Now()-c.Changed > recentTalk)
+	})
+	lines = append(lines, ended...)
+	s.Cases = addTitlesAndDuties(r, lines[:min(len(lines), maxShiftRows)])
+	for _, c := range s.Cases {
+		s.quote(c.label)
+		for _, w := range c.Words {
+			if w.Says != hotline.TrafficContinues {
+				continue
+			}
+			label := hotline.TLPRed // of a word that cannot be fetched
+			if said := i.CachedStatement(r.Context(), w.Statement.ID); said != nil {
+				label = said.Label()
+			}
+			s.quote(label)
+		}
+	}
+	s.Omitted = list.Total + len(ended) - len(s.Cases)
+	for _, x := range listPartyRows(i, status) {
+		if !x.hasActiveConversation(r.Now()) {
+			continue
+		}
+		if len(s.Conversations) == maxShiftRows {
+			s.Omitted++
+			continue
+		}
+		x.addLatestMessagePreview(r, i)
+		s.quote(x.label)
+		s.Conversations = append(s.Conversations, x)
+	}
+}
+
+// quote notes that the proposed text has words of a statement with this label.
+func (s *shift) quote(label hotline.TLP) { s.TLP = hotline.StrictestTLP(s.TLP, label) }
+
+// Labels returns the labels that a handover can have.
+func (*shift) Labels() []hotline.TLP { return web.NarrowLabels }
+
+// callIn returns the open call for the duty director in a case, or nil.
+func (s *shift) callIn(id hotline.CaseID) *desk.Item {
+	if n := slices.IndexFunc(s.calls, func(it desk.Item) bool { return it.Duty.Case != nil && *it.Duty.Case == id }); n >= 0 {
+		return &s.calls[n]
+	}
+	return nil
+}
+
+func (s *shift) addQuestionsAndDrafts(r *web.Request, i *session.Session, status *desk.StatusView) error {
+	questions, err := i.Reader().QuestionsOpenForVoting(r.Context(), &i.Cases)
+	for _, e := range questions {
+		s.quote(e.Label())
+		s.Questions = append(s.Questions, openQuestion{i.CaseURL(*e.InCase()), r.Formatter().FirstWords(e.Body),
+			e.Header.From, e.Body.(*hotline.Question).Closes})
+	}
+	if status.Drafts == 0 {
+		return err
+	}
+	// The error is ignored: not every role may see drafts, and the view Now reports unreadable
+	// ones.
+	drafts, _, _ := i.Reader().StoredDrafts(r.Context())
+	for n := range drafts {
+		if d := &drafts[n]; !d.Expired(i.Time()) {
+			h := &d.Whole().Header
+			if h.Kind != hotline.KindHandover {
+				s.quote(h.TLP)
+			}
+			s.Drafts = append(s.Drafts, shiftDraft{d.Statement.ID, r.Formatter().Headline(h, d.Body, i.Party()),
+				i.Profile().OfficerName(i.Party(), d.Next()), h.Kind == hotline.KindHandover,
+				d.Next() == i.Self.Key.ID()})
+		}
+	}
+	return err
+}
+
+// NothingToHandOver reports whether the next shift inherits no case, conversation, question, draft,
+// hit or telephone call.
+func (s *shift) NothingToHandOver() bool {
+	return len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.NonHandoverDrafts()) == 0 && s.Hits == 0 &&
+		s.Unwatched == nil && s.Failure == nil
+}
+
+// NonHandoverDrafts returns the drafts that are not handovers.
+func (s *shift) NonHandoverDrafts() []shiftDraft {
+	return slices.DeleteFunc(slices.Clone(s.Drafts), func(d shiftDraft) bool { return d.Handover })
+}
+
+// draftHandoverText returns the proposed text of a handover: the open cases, conversations and
+// questions.
+func (s *shift) draftHandoverText(r *web.Request) string {
+	if s.NothingToHandOver() {
+		return r.Translate("shift-quiet")
+	}
+	var cases, talks, questions, drafts []string
+	p := r.Formatter()
+	for _, c := range s.Cases {
+		text := summarizeCase(r, &c)
+		if call := s.callIn(c.ID); call != nil {
+			text += "\n  " + p.Trouble(call) + ". " + p.Advice(call)
+		}
+		cases = append(cases, text)
+	}
+	for _, x := range s.Conversations {
+		line := p.PartyName(x.Party) + ": " + x.Words
+		if x.Unread {
+			line += " (" + r.Translate("talk-unread") + ")"
+		}
+		talks = append(talks, line)
+	}
+	for _, q := range s.Questions {
+		questions = append(questions, p.PartyName(q.From)+": "+q.Words+" ("+r.FormatDeadline(q.Closes)+")")
+	}
+	for _, d := range s.NonHandoverDrafts() {
+		drafts = append(drafts, d.Heading+" ("+r.Label("waits-for")+" "+d.WaitsFor+")")
+	}
+	var b strings.Builder
+	omitted := s.Omitted
+	addSection := func(heading string, lines []string) {
+		for _, line := range lines {
+			if b.Len()+len(line) > maxSummary {
+				omitted++
+				continue
+			}
+			if heading != "" {
+				b.WriteString("\n" + heading + "\n")
+			}
+			heading = ""
+			b.WriteString("- " + line + "\n")
+		}
+	}
+	addSection(r.Translate("shift-cases"), cases)
+	addSection(r.Translate("shift-talks"), talks)
+	addSection(r.Translate("shift-questions"), questions)
+	addSection(r.Translate("shift-drafts"), drafts)
+	addSection(r.Translate("step-next"), s.Unwatched)
+	if s.Hits > 0 {
+		b.WriteString("\n" + r.Translate("shift-hits", "count", strconv.FormatUint(s.Hits, 10)) + "\n")
+	}
+	if omitted > 0 {
+		b.WriteString("\n" + r.Translate("shift-omitted", "count", strconv.Itoa(omitted)) + "\n")
+	}
+	if s.Failure != nil {
+		b.WriteString("\n" + r.Translate("talk-incomplete"))
+	}
+	return strings.TrimSpace(codebook.WithoutIsolates(b.String()))
+}
+
+// summarizeCase returns a case with what each side owes in it.
+func summarizeCase(r *web.Request, c *caseLine) string {
+	about := []string{r.Status(c.Status), r.Precedence(c.Precedence)}
+	if c.With != "" {
+		about = append(about, c.With)
+	}
+	text := c.Title + " (" + r.List(about) + ")"
+	for _, mark := range append(r.Formatter().Marks(c.Marks), c.Steps...) {
+		text += "\n  " + mark
+	}
+	for _, victim := range c.Continues {
+		if c.Steps == nil { // the status has folded them with those of other cases
+			text += "\n  " + r.Text("attention.continues", "party", r.Formatter().PartyName(victim))
+		}
+	}
+	addDebts := func(heading string, debts []debt) {
+		for _, d := range debts {
+			text += "\n  " + heading + ": " +
+				r.List(slices.DeleteFunc([]string{d.What, d.Who, r.FormatDeadline(d.Deadline)},
+					func(s string) bool { return s == "" }))
+		}
+	}
+	addDebts(r.Translate("owed-by-us"), c.WeOwe)
+	addDebts(r.Translate("owed-by-them"), c.TheyOwe)
+	return text
+}

@@ -1,0 +1,58 @@
+package read
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+)
+
+// statePage is the data of state.html.
+type statePage struct {
+	partyRow
+	Post     string // the address for envelopes, if the state has no line
+	Contacts []hotline.ContactPoint
+	Cases    []caseLine
+	Total    int // number of all cases with the state
+	Thread   *thread
+	Composer *web.ComposeBox
+	MayWarn  bool
+}
+
+// casesOfState limits the cases on the page of a state.
+const casesOfState = 5
+
+// stateView shows the standing conversation with a state, its line, its contacts and its cases.
+func stateView(r *web.Request, i *session.Session) (*web.Response, error) {
+	party := hotline.Party(r.PathValue("party"))
+	talk, err := i.Reader().Conversation(r.Context(), &i.Cases, party, r.PaginationOffset())
+	if err != nil {
+		return nil, err
+	}
+	if party == i.Party() || i.Convention().Member(party) == nil && len(talk.Entries) == 0 {
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	p := &statePage{partyRow: partyRow{Instrument: i.Name, Path: i.PartyURL(party)},
+		MayWarn: i.MaySignKind(hotline.KindDetection)}
+	p.Party = party
+	peers := i.KnownStatus().Peers
+	if n := slices.IndexFunc(peers, func(x desk.PeerView) bool { return x.Party == party }); n >= 0 {
+		p.PeerView = peers[n]
+	}
+	if d := i.Documents.Directory(party); d != nil {
+		p.Post = d.Post
+	}
+	if p.Contacts, err = i.Reader().ContactsOf(r.Context(), &i.Cases, party); err != nil {
+		return nil, err
+	}
+	lines, list := listCases(i, officer.CaseFilter{Party: party}, casesOfState)
+	p.Cases, p.Total = addTitlesAndDuties(r, lines), list.Total
+	p.Thread = newThread(r, i, talk, p.Path, "")
+	p.Thread.ReviewPath = "/review/" + i.Name + "/" + string(party)
+	p.Composer = newComposeBox(r, i, p.Thread, []hotline.Party{party})
+	return &web.Response{Name: "state", Title: r.Formatter().PartyName(party), About: topAlarmInThread(r, p.Thread),
+		Data: p}, nil
+}

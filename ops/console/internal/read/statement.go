@@ -1,0 +1,158 @@
+package read
+
+import (
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// statementPage is the data of the statement's template: a statement of the log, or a draft.
+type statementPage struct {
+	session.StatementStanding
+	Instrument string
+	Letter     *web.StatementPanel
+	Answers    string          // first words of the other party's statement that this one answers
+	Item       *desk.InboxItem // the logged statement; nil for a draft
+	Draft      *view.Draft     // the draft; nil for a logged statement
+	WaitsFor   string          // officer who must sign the draft next
+	// a notice that our group sent an automatic alert before this draft was released, or ""
+	Overtaken string
+	Stalled   string            // why the group turns to this officer about the draft, or ""
+	Mine      bool              // this officer must sign the draft next
+	Author    bool              // this officer is one of the authors of the draft
+	Owed      bool              // this officer can acknowledge the statement
+	Adoptable bool              // this officer can adopt the inquiry as a detection
+	Open      bool              // this officer can still take a position on the question
+	File      *downloadProgress // progress of the attached file; nil if there is none
+	Next      *view.Step        // the next step about requests, if this officer can take it
+	NextText  string
+
+	Headline string
+	Case     *hotline.CaseID // nil if the statement is in no case that our log holds
+	Traffic  view.TrafficTable
+	Details  []view.Row
+	Neutral  []view.Row // facts that say nothing
+	Envelope []view.Row // who sent it to whom, and when
+	Proofs   []view.Row // hashes and entry numbers
+	Unproven string     // why the signatures are invalid; "" if they are valid
+}
+
+// technicalLabels names the rows that only an auditor or a technician needs. Rows without a label
+// are the stages of the addressees.
+var technicalLabels = []string{"", "codes", "case", "re", "supersedes", "assessment", "signatures", "here", "tender",
+	"receipt", "handed", "brought", "way", "observations", "detected", "adopted", "assessed"}
+
+var envelopeLabels = []string{"from", "to", "seat", "signed-by", "waits-for", "issued", "tlp", "acknowledged"}
+
+// buildResponse lays out a statement and its rows, and returns the page.
+func (f *statementPage) buildResponse(r *web.Request, i *session.Session, body hotline.Body) *web.Response {
+	f.Headline = r.Formatter().Headline(f.Letter.Header, body, i.Party())
+	t := view.TrafficOf(body)
+	f.Traffic = web.StrikeWrong(view.NewTrafficTable(t, len(t.Rows), i.Time()), f.Wrong)
+	for _, row := range f.Letter.Fields {
+		switch {
+		case row.Neutral:
+			f.Neutral = append(f.Neutral, row)
+		case slices.Contains(technicalLabels, row.Label):
+			f.Proofs = append(f.Proofs, row)
+		case slices.Contains(envelopeLabels, row.Label):
+			f.Envelope = append(f.Envelope, row)
+		case row.Label != "title" && row.Label != "advice":
+			// The page shows title and advice separately, above the table of details.
+			f.Details = append(f.Details, row)
+		}
+	}
+	h := f.Letter.Header
+	title := r.Translate("from", "kind", r.KindName(h.Kind), "party", r.Formatter().PartyName(h.From))
+	return &web.Response{Name: "statement", Title: title, Data: f, About: f.Letter.ID}
+}
+
+// statementView shows a statement and its progress. The URL stays the same from draft to
+// acknowledgement.
+func statementView(r *web.Request, i *session.Session) (*web.Response, error) {
+	id := r.PathValue("id")
+	v, st, body, err := i.Reader().Read(r.Context(), id)
+	if st == nil && hotline.CodeOf(err) == hotline.CodeNotFound {
+		if page, err := draftView(r, i, id, err); hotline.CodeOf(err) != hotline.CodeNotFound {
+			return page, err
+		}
+		// A colleague may have released the draft between the two questions.
+		r.Act.Forget()
+		v, st, body, err = i.Reader().Read(r.Context(), id)
+	}
+	if st == nil {
+		return nil, err
+	}
+	if err := i.Reader().MarkRetracted(r.Context(), &v.Item); err != nil && i.Warn != nil {
+		i.Warn(err)
+	}
+	f := &statementPage{Instrument: i.Name, Item: &v.Item, Answers: r.RepliedToExcerpt(i, &st.Header),
+		Adoptable: i.Profile().Adoptable(st), File: attachmentProgress(r, i, body)}
+	f.Owed = v.Item.Ack != nil && !v.Item.Ack.Acknowledged && i.Profile().MayAcknowledge(v.Item.Ack.Seats)
+	var count *hotline.Count
+	if _, ok := body.(*hotline.Question); ok {
+		if _, _, _, count, err = i.Reader().CountQuestion(r.Context(), st.ID.String()); err != nil {
+			return nil, err
+		}
+		f.Open = r.Now() < count.Closes && i.MaySignKind(hotline.KindPosition)
+	}
+	fields := web.NewLocalTimeFields(r.Book).AddLoggedStatement(i.Documents, v, st, body).AddDisclaimers(&st.Header, body, v)
+	if count != nil {
+		fields.AddResultAndVotes(count, r.Now())
+	}
+	if requests, err := i.Reader().InquiryRequestProgress(r.Context(), st); err != nil {
+		return nil, err
+	} else if fields.AddRequests(requests); requests != nil && requests.Next != nil {
+		if form := officer.FormOf(requests.Next.Form); form != nil && i.Profile().MaySign(form) {
+			f.Next, f.NextText = requests.Next, fields.NextActionText(requests.Next)
+		}
+	}
+	f.Letter = web.NewStatementPanel(st.ID, &st.Header, body, fields)
+	if by := v.Item.Retracted; by != nil {
+		f.StatementStanding = session.StatementStanding{Retracted: !by.Corrected, Corrected: by.Corrected,
+			Wrong: by.Wrong}
+	}
+	if proof := i.Profile().SignatureStatus(st); proof != view.Verified {
+		f.Unproven = proof
+	}
+	f.Case = st.InCase()
+	return f.buildResponse(r, i, body), nil
+}
+
+// draftView shows a draft that waits for another signature.
+func draftView(r *web.Request, i *session.Session, id string, errIfNoDraft error) (*web.Response, error) {
+	list, err := i.Reader().Drafts(r.Context())
+	if err != nil {
+		return nil, err
+	}
+	n := slices.IndexFunc(list, func(d view.Draft) bool { return strings.HasPrefix(d.Statement.ID.String(), id) })
+	if n < 0 {
+		return nil, errIfNoDraft
+	}
+	d := &list[n]
+	f := &statementPage{Instrument: i.Name, Draft: d, WaitsFor: i.Profile().Author(r.Book, i.Party(), d.Next()),
+		Mine:   d.Next() == i.Self.Key.ID(),
+		Author: slices.Contains(d.Statement.Header.Authors, i.Self.Key.ID())}
+	if a := i.CurrentStatus().Agenda; a != nil {
+		for _, t := range slices.Concat(a.Alarms, a.Tasks) {
+			if t.Stalled && t.Subject == d.Statement.ID {
+				f.Stalled, f.Mine = r.Formatter().TaskName(&t)+".", false
+			}
+		}
+	}
+	if f.File = attachmentProgress(r, i, d.Body); d.Statement.Header.Kind == hotline.KindAlert {
+		i.Reader().Expect(r.Context(), officer.NeedsToSign(&d.Statement.Header, d.Body))
+		f.Overtaken = strings.Join(i.Composer().ReviewDraft(r.Context(), r.Formatter(), d).Texts("overtaken"), " ")
+	}
+	f.Letter = web.NewStatementPanel(d.Statement.ID, &d.Statement.Header, d.Body,
+		web.NewLocalTimeFields(r.Book).AddStatement(i.Documents, d.Statement, d.Body).AddDisclaimers(&d.Statement.Header,
+			d.Body, nil))
+	f.Case = d.Statement.Header.Case
+	return f.buildResponse(r, i, d.Body), nil
+}

@@ -1,0 +1,127 @@
+package read
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// debt is a statement that one or several parties still owe in a case.
+type debt struct {
+	What     string
+	Who      string // the parties concerned; "" if the case has only one other party
+	Deadline hotline.Time
+	Count    int
+
+	parties []hotline.Party
+}
+
+// groupDutiesByKind groups the duties of our side or the other side that the same kind of
+// statement fulfils. The earliest deadline comes first.
+func groupDutiesByKind(r *web.Request, c *view.CaseSummary, owedBy view.Side) (list []debt) {
+	isPart := map[hotline.ID]bool{} // a correction counts once
+	for _, correction := range c.File.Corrections() {
+		for _, x := range correction.Parts()[1:] {
+			isPart[x.ID] = true
+		}
+	}
+	for _, d := range c.Owed {
+		if view.WhoOwes(d.Class) != owedBy {
+			continue
+		}
+		what := r.Formatter().OwedName(&d)
+		n := slices.IndexFunc(list, func(x debt) bool { return x.What == what })
+		if n < 0 {
+			n, list = len(list), append(list, debt{What: what, Deadline: d.Deadline})
+		}
+		x := &list[n]
+		x.Deadline = min(x.Deadline, d.Deadline)
+		if !isPart[d.Subject] {
+			x.Count++
+		}
+		if d.Peer != "" && len(c.Parties) != 1 && !slices.Contains(x.parties, d.Peer) {
+			x.parties = append(x.parties, d.Peer)
+			x.Who = r.Formatter().PartyNames(x.parties)
+		}
+	}
+	slices.SortStableFunc(list, func(x, y debt) int { return cmp.Compare(x.Deadline, y.Deadline) })
+	return list
+}
+
+// owedStatements returns the statements that each side still owes in a case.
+func owedStatements(r *web.Request, c *view.CaseSummary) (ours, theirs []debt) {
+	return groupDutiesByKind(r, c, view.Ours), groupDutiesByKind(r, c, view.Theirs)
+}
+
+// caseLine is one case in a list.
+type caseLine struct {
+	view.CaseSummary
+	Instrument     string
+	Path           string
+	Title, With    string
+	WeOwe, TheyOwe []debt
+	Notes          notesSummary
+	Steps          []string // the next steps without a deadline
+
+	in    *session.Session
+	label hotline.TLP // of Title
+}
+
+// stepsIn returns the next steps of a case that its duties do not tell, as of the cached status.
+func stepsIn(i *session.Session, id hotline.CaseID) (steps []view.Task) {
+	a := cmp.Or(i.CurrentStatus().Agenda, new(view.Agenda))
+	for _, list := range [][]view.Task{a.Alarms, a.Tasks, a.Waits} {
+		for n := range list {
+			if t := &list[n]; t.Case != nil && *t.Case == id {
+				if _, step := casefile.Action(t.Item.Cause).Form(); step || t.Stop {
+					steps = append(steps, *t)
+				}
+			}
+		}
+	}
+	return steps
+}
+
+// listCases returns the newest cases that match a filter. addTitlesAndDuties adds their titles.
+func listCases(i *session.Session, f officer.CaseFilter, limit int) ([]caseLine, officer.CaseList) {
+	list := i.FindCases(f, limit)
+	lines := make([]caseLine, len(list.Cases))
+	for n, c := range list.Cases {
+		lines[n] = caseLine{CaseSummary: c, Instrument: i.Name, in: i}
+	}
+	return lines, list
+}
+
+// addTitlesAndDuties adds titles and open duties to a page of cases. It reads one statement for
+// each case.
+func addTitlesAndDuties(r *web.Request, lines []caseLine) []caseLine {
+	const atOnce = 8
+	var wg sync.WaitGroup
+	for part := range slices.Chunk(lines, len(lines)/atOnce+1) {
+		wg.Go(func() {
+			for n := range part {
+				c := &part[n]
+				subject := c.in.CachedStatement(r.Context(), c.Subject)
+				if subject != nil {
+					c.label = subject.Label()
+				}
+				c.Path, c.Title, c.With = c.in.CaseURL(c.ID), r.CaseTitle(c.in, subject),
+					r.Formatter().PartyNames(c.Parties)
+				c.WeOwe, c.TheyOwe = owedStatements(r, &c.CaseSummary)
+				for _, t := range stepsIn(c.in, c.ID) {
+					c.Steps = append(c.Steps, r.Formatter().TaskName(&t))
+				}
+				c.Notes = summarizeNotes(r, c.in, c.ID, c.Status)
+			}
+		})
+	}
+	wg.Wait()
+	return lines
+}

@@ -1,0 +1,426 @@
+package read
+
+import (
+	"cmp"
+	"crypto/rand"
+	"slices"
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/view"
+)
+
+// thread is a conversation laid out for the template "thread".
+type thread struct {
+	*view.Conversation
+	Instrument string
+	Path       string // of the page that shows the thread
+	Several    bool   // more than one other party takes part
+	Messages   []*message
+	Records    []*message // the detection and assessments among Messages, folded into one line
+	// ReviewPath leads to the acknowledgement of all that waits here.
+	ReviewPath string
+	OlderPath  string
+	NewerPath  string
+}
+
+// message is one statement or draft of a thread.
+type message struct {
+	*web.StatementPanel
+	At        hotline.Time
+	Ours      bool
+	Minor     bool   // shown as one line between the messages
+	Heading   string // "" for a free-text message, which has no heading
+	By        string
+	Quote     string // first words of the statement that this one replies to
+	Points    []bulletPoint
+	Details   []view.Row // coded facts and proofs
+	Described bool       // Details holds facts, not only proofs
+	Unproven  bool       // the signatures do not verify
+	Unread    string     // why the body cannot be read
+	Marks     []deliveryTick
+	Waits     string // for a draft: says who must sign it
+	File      *downloadProgress
+
+	Acknowledgements []proofList
+
+	// The supplement of a correction says what it corrects, and holds the other parts.
+	Corrects   []string
+	Parts      []*message
+	Corrected  bool          // a correction has replaced it
+	Values     []markedValue // what it lists, if some of that is wrong or new
+	MoreValues int
+	Folded     bool // it is one of those, or of thread.Records
+
+	Acknowledge bool // this officer can acknowledge it
+	Reply       bool
+}
+
+// markedValue is an address or an indicator in a report.
+type markedValue struct {
+	Text       string
+	Wrong, New bool
+}
+
+// proofList holds the proofs of an acknowledgement that the thread shows only as a read mark.
+type proofList struct {
+	Heading string
+	Rows    []view.Row
+}
+
+// bulletPoint is one line in a message: a request, its outcome, or a confirmation.
+type bulletPoint struct{ Text, Result, Class string }
+
+// deliveryTick shows whether a message was delivered or read.
+type deliveryTick struct{ Sign, Text, Class string }
+
+// detailLabels names the rows that a message hides under "Details and proofs", because its heading
+// and the case's card "What was seen" already show most of them.
+var detailLabels = []string{"nature", "category", "relation", "state", "sectors", "actor", "title", "incident",
+	"severity", "ticket", "indicators", "typed-indicators", "networks", "observations", "advice", "taken", "hit",
+	"pass-on"}
+
+// newThread lays out a conversation for the page at path. No message repeats the page's title.
+func newThread(r *web.Request, i *session.Session, c *view.Conversation, path, title string) *thread {
+	t := &thread{Conversation: c, Instrument: i.Name, Path: path}
+	for _, e := range c.Entries {
+		if isAcknowledgementWithoutNote(e) {
+			continue
+		}
+		m := newMessage(r, i, e)
+		if m.Title == title {
+			m.Title = ""
+		}
+		if k := e.Header.Kind; (k == hotline.KindDetection || k == hotline.KindAssessment) && m.Ours && !m.Unproven {
+			m.Folded, t.Records = true, append(t.Records, m)
+		}
+		t.Messages = append(t.Messages, m)
+	}
+	if c.Older > 0 {
+		t.OlderPath = path + "?skip=" + strconv.Itoa(c.Newer+c.Size)
+	}
+	if c.Newer > 0 {
+		t.NewerPath = path + "?skip=" + strconv.Itoa(max(0, c.Newer-c.Size))
+	}
+	return t
+}
+
+// showActs shows each act of a case as one message: a correction without its other parts, and as an
+// edit of what it replaces. It marks what a follow-up adds. A part that came after its supplement
+// was acknowledged stays in sight.
+func (t *thread) showActs(r *web.Request, i *session.Session, f *casefile.File) {
+	byID := map[hotline.ID]*message{}
+	for _, m := range t.Messages {
+		byID[m.ID] = m
+	}
+	for _, a := range f.Acts() {
+		m := byID[a.ID]
+		if m == nil {
+			continue
+		}
+		m.Retracted = !a.Stands
+		m.Corrected = f.CorrectedBy(a.ID) != nil
+		if m.Corrected { // its rows would show the wrong values unmarked
+			m.Details, m.Fields = slices.Concat(m.Fields, m.Details), nil
+		}
+		if a.Stands && casefile.IsReport(a.Kind) {
+			m.markValues(a.Statement, f.WrongIn(a.Statement), f.Added(a.Statement))
+		}
+		if a.Correction == nil {
+			continue
+		}
+		m.Heading, m.Corrects = r.DescribeCorrection(i, a.Correction)
+		for _, x := range a.Parts {
+			if part := byID[x.ID]; part != nil && !part.Unproven && (m.Acknowledge || !part.Acknowledge) {
+				part.Folded = true
+				m.Parts = append(m.Parts, part)
+			}
+		}
+	}
+}
+
+// markValues lists the values of a report if any of them is wrong or new. Those come first.
+func (m *message) markValues(x *casefile.Statement, wrong, added []string) {
+	const shown = 12
+	if len(wrong)+len(added) == 0 {
+		return
+	}
+	for _, v := range slices.Concat(wrong, added, casefile.Listed(x.Body)) {
+		if value := (markedValue{v, slices.Contains(wrong, v), slices.Contains(added, v)}); !slices.Contains(m.Values, value) {
+			m.Values = append(m.Values, value)
+		}
+	}
+	if len(m.Values) > shown {
+		m.Values, m.MoreValues = m.Values[:shown], len(m.Values)-shown
+	}
+}
+
+// topAlarmInThread returns the id of the most urgent alarm if the thread shows its statement, and
+// zero otherwise. The page then needs no notice about that alarm.
+func topAlarmInThread(r *web.Request, t *thread) hotline.ID {
+	alarms := r.Site.Sessions.Alarms()
+	if len(alarms) > 0 && slices.ContainsFunc(t.Messages, func(m *message) bool { return m.ID == alarms[0].Subject }) {
+		return alarms[0].Subject
+	}
+	return hotline.ID{}
+}
+
+// Unacknowledged returns the oldest message that this officer still has to acknowledge, or nil.
+func (t *thread) Unacknowledged() *message {
+	if n := slices.IndexFunc(t.Messages, func(m *message) bool { return m.Acknowledge && !m.Folded }); n >= 0 {
+		return t.Messages[n]
+	}
+	return nil
+}
+
+// Waiting returns the number of messages that this officer still has to acknowledge.
+func (t *thread) Waiting() (n int) {
+	for _, m := range t.Messages {
+		if m.Acknowledge && !m.Folded {
+			n++
+		}
+	}
+	return n
+}
+
+// isAcknowledgementWithoutNote reports whether an entry is an acknowledgement without a note. Such
+// an entry is shown only as a read mark on the acknowledged message.
+func isAcknowledgementWithoutNote(e *view.Entry) bool {
+	return e.Header.Kind == hotline.KindAcknowledgement && e.Answers != nil && view.TextOf(e.Body) == ""
+}
+
+func newMessage(r *web.Request, i *session.Session, e *view.Entry) *message {
+	m := layOutStatement(r, i, e.Statement, e.Body)
+	h := &e.Header
+	m.At, m.Retracted, m.Marks = e.Time(), e.Retracted, deliveryTicks(r, i, e)
+	m.Minor = !h.Kind.Rules().Delivered ||
+		h.Kind.Rules().Class == hotline.ByGroup && h.Kind != hotline.KindAutomaticAlert
+	m.Reply = !e.Ours && !m.Minor
+	m.Acknowledge = e.Unacknowledged() && i.Profile().MayAcknowledge(e.Record.Item.Ack.Seats)
+	if e.Body == nil {
+		m.Unread = r.Translate("talk-unreadable")
+		m.Details = append(m.Details, view.Row{Name: r.Translate("detail"), Value: view.OneLine(e.Record.Unreadable)})
+	}
+	if of := e.Answers; of != nil && (h.Kind == hotline.KindText || h.Reason != "" && !m.Minor) {
+		m.Quote = r.Formatter().FirstWords(of.Body)
+	}
+	// The browser leaves out the row "acknowledge", which shows a terminal command.
+	proofs := slices.DeleteFunc(proofRows(r, i, e), func(row view.Row) bool { return row.Label == "acknowledge" })
+	m.Details, m.Unproven = append(m.Details, proofs...), !proofRowsSayVerified(r.Book, proofs)
+	for _, ack := range e.ReadBy {
+		rows := proofRows(r, i, ack)
+		m.Unproven = m.Unproven || !proofRowsSayVerified(r.Book, rows)
+		m.Acknowledgements = append(m.Acknowledgements,
+			proofList{r.Formatter().Headline(&ack.Header, nil, i.Party()), rows})
+	}
+	if m.Minor {
+		m.Details, m.Fields = slices.Concat(m.Fields, m.Details), nil
+	}
+	return m
+}
+
+func proofRows(r *web.Request, i *session.Session, e *view.Entry) []view.Row {
+	return web.NewLocalTimeFields(r.Book).AddProofs(i.Documents, e.Record, e.Statement).Rows
+}
+
+// proofRowsSayVerified reports whether the rows of proofRows say that the signatures are valid.
+// Reading the row saves verifying them a second time.
+func proofRowsSayVerified(b *codebook.Book, proofs []view.Row) bool {
+	return proofs[0] == web.NewLocalTimeFields(b).AddProof(view.Verified).Rows[0]
+}
+
+// layOutStatement lays out the content of a statement or draft as a message, without delivery marks
+// and proofs.
+func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, body hotline.Body) *message {
+	h := &st.Header
+	card := web.NewStatementPanel(st.ID, h, body,
+		web.NewCardFields(r.Book).AddContent(h, body).AddExcerpts(i.Documents, body))
+	m := &message{StatementPanel: card, Ours: h.From == i.Party(), Points: headerBulletPoints(r, h),
+		File: attachmentProgress(r, i, body)}
+	if h.Kind != hotline.KindText {
+		m.Heading = r.Formatter().Headline(h, body, i.Party())
+	}
+	if h.Kind.Rules().Class != hotline.ByGroup {
+		var names []string
+		for _, key := range h.Authors[:st.Signed] {
+			names = append(names, i.Profile().OfficerName(h.From, key))
+		}
+		m.By = r.List(names)
+	}
+	if f := card.Facts; f != nil {
+		card.Advice = append(card.Advice, r.Formatter().TranslateCodes("taken", f.Taken)...)
+	}
+	if h.Kind == hotline.KindAutomaticAlert {
+		card.Meaning = append(card.Meaning, r.Fixed("automatic"))
+	}
+	if len(h.Outcomes) > 0 || h.Confirms != 0 {
+		card.Words = omitIfGeneratedText(card.Words, card.Language, h)
+		if !m.Ours {
+			card.Meaning = append(card.Meaning, r.Say("claims"))
+		}
+	}
+	card.Fields = slices.DeleteFunc(card.Fields, func(row view.Row) bool {
+		if slices.Contains(detailLabels, row.Label) && (row.Label != "state" || card.Facts != nil) {
+			m.Details = append(m.Details, row)
+			return true
+		}
+		return false
+	})
+	m.Described = len(m.Details) > 0
+	return m
+}
+
+// omitIfGeneratedText returns text, or "" if the author's desk generated it from the outcomes in
+// the header, which the message shows anyway.
+func omitIfGeneratedText(text, language string, h *hotline.Header) string {
+	l, ok := codebook.ParseLanguage(language)
+	if ok && text == view.OutcomesAsText(codebook.Open(l), h.Outcomes, h.Confirms) {
+		return ""
+	}
+	return text
+}
+
+// headerBulletPoints returns the coded content of a header as a list: the requests, their outcomes,
+// and any verdict, disposition or reason.
+func headerBulletPoints(r *web.Request, h *hotline.Header) (list []bulletPoint) {
+	for _, x := range h.Requests {
+		list = append(list, bulletPoint{Text: r.Fact("request", int(x))})
+	}
+	for _, o := range h.Outcomes {
+		class := "warn"
+		if o.Result == hotline.ResultDone {
+			class = "good"
+		}
+		list = append(list, bulletPoint{r.Fact("request", int(o.Request)), r.Fact("result", int(o.Result)), class})
+	}
+	switch {
+	case h.Verdict != 0:
+		list = append(list, bulletPoint{Result: r.Verdict(h.Verdict)})
+	case h.Disposition != 0 && (len(h.Outcomes) == 0 || !h.Disposition.Concludes()):
+		list = append(list, bulletPoint{Result: r.Disposition(h.Disposition)})
+	case h.Reason != "":
+		reason := r.First(codebook.Key("reason."+h.Reason), codebook.Key("refusal."+h.Reason), "reason.other")
+		list = append(list, bulletPoint{Result: codebook.Sentence(reason)})
+	}
+	return list
+}
+
+// deliveryTicks returns how far our message has come, or who of us acknowledged a received one.
+func deliveryTicks(r *web.Request, i *session.Session, e *view.Entry) (list []deliveryTick) {
+	var readers []string
+	for _, ack := range e.ReadBy {
+		readers = append(readers, i.Profile().AuthorName(ack.Statement))
+	}
+	read := stageTick(r, desk.StageAcknowledged)
+	if n := len(readers); n > 0 && n <= 2 {
+		read = readTick(r, r.List(readers), e.ReadBy[n-1].Time())
+	}
+	if !e.Ours {
+		if len(readers) > 0 {
+			return []deliveryTick{read}
+		}
+		return nil
+	}
+	for _, d := range e.Deliveries() {
+		m := read
+		if d.Stage != desk.StageAcknowledged {
+			m = stageTick(r, d.Stage)
+		}
+		if len(e.Header.To) > 1 {
+			m.Text += " · " + r.Formatter().PartyNames(d.Parties)
+		}
+		list = append(list, m)
+	}
+	return list
+}
+
+func stageTick(r *web.Request, stage desk.Stage) deliveryTick {
+	return map[desk.Stage]deliveryTick{
+		desk.StageTendered:     {"…", r.Translate("mark-sending"), ""},
+		desk.StageHanded:       {"→", r.Translate("mark-handed"), ""},
+		desk.StageReceived:     {"✓", r.Translate("mark-delivered"), ""},
+		desk.StageAcknowledged: {"✓✓", r.Translate("mark-read"), "read"},
+		desk.StageUndelivered:  {"!", r.Translate("mark-undelivered"), "failed"},
+		desk.StageRejected:     {"!", r.Translate("mark-rejected"), "failed"},
+	}[stage]
+}
+
+func readTick(r *web.Request, officers string, at hotline.Time) deliveryTick {
+	return deliveryTick{"✓✓", r.Translate("mark-read-by", "officer", officers, "time", web.LocalTime(at, r.Now())), "read"}
+}
+
+// addDrafts appends the drafts that wait for a second signature, a correction as one.
+func (t *thread) addDrafts(r *web.Request, i *session.Session, c *view.Case) {
+	for n := range c.Drafts {
+		d := &c.Drafts[n]
+		if !slices.ContainsFunc(c.Next, func(a view.CaseAction) bool { return a.Do == "release" && a.About == d.Statement.ID }) {
+			continue // it is released with its correction
+		}
+		m := layOutStatement(r, i, d.Whole(), d.Body)
+		m.At, m.Title = d.Since, ""
+		m.Waits = r.Translate("draft-waits", "officer", i.Profile().OfficerName(i.Party(), d.Next()))
+		t.Messages = append(t.Messages, m)
+	}
+}
+
+// newComposeBox returns the compose box below a thread, or nil if this officer cannot write to any
+// of the parties.
+func newComposeBox(r *web.Request, i *session.Session, t *thread, parties []hotline.Party) *web.ComposeBox {
+	parties = slices.DeleteFunc(slices.Clone(parties), func(p hotline.Party) bool {
+		return i.Convention().Member(p) == nil ||
+			i.Convention().Excludes(p, &hotline.Header{Kind: hotline.KindText}) != ""
+	})
+	mayWrite := len(parties) > 0 && i.MaySignKind(hotline.KindText)
+	for _, m := range t.Messages {
+		m.Reply = m.Reply && mayWrite && slices.Contains(parties, m.Header.From)
+	}
+	if !mayWrite {
+		return nil
+	}
+	c := &web.ComposeBox{Instrument: i.Name, Path: t.Path, Form: rand.Text(), Parties: parties, Status: hotline.Actual,
+		TLP: hotline.TLPAmber, Precedence: hotline.Priority.String(), Focus: r.FormValue("write") == "text"}
+	if c.Phrases = r.Phrases(); len(parties) == 1 {
+		c.To = parties[0]
+	} else if to := hotline.Party(r.FormValue("to")); slices.Contains(parties, to) {
+		c.To = to
+	}
+	if k := codebook.Key("phrase." + r.FormValue("phrase")); slices.Contains(prose.Phrases, k) {
+		c.Text = prose.English(k)
+	}
+	for _, e := range t.Entries {
+		if h := &e.Header; e.ID.String() == r.FormValue("re") && slices.Contains(parties, h.From) {
+			c.Re, c.To, c.Status, c.Focus = e.ID.String(), h.From, h.Status, true
+			c.Quote = cmp.Or(r.Formatter().FirstWords(e.Body), r.Formatter().Headline(h, nil, i.Party()))
+			c.TLP = hotline.StrictestTLP(c.TLP, e.Label())
+		}
+	}
+	return c
+}
+
+// setCase makes the text a part of the case of a statement. c may be nil.
+func setCase(c *web.ComposeBox, statementInCase hotline.ID, status hotline.Status, label hotline.TLP) {
+	if c != nil {
+		c.Case, c.Status, c.TLP = statementInCase.String(), status, label
+	}
+}
+
+// downloadProgress is the download progress of a statement's attached file.
+type downloadProgress struct {
+	Whole bool
+	Part  string // how much of the file has arrived, as text
+}
+
+// attachmentProgress returns the state of the file that a body names, or nil.
+func attachmentProgress(r *web.Request, i *session.Session, body hotline.Body) *downloadProgress {
+	f := i.Reader().AttachmentDownloadProgress(r.Context(), body)
+	if f == nil {
+		return nil
+	}
+	return &downloadProgress{f.Whole, r.Formatter().FormatDownloadProgress(f)}
+}

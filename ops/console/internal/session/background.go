@@ -1,0 +1,237 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"reflect"
+	"slices"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/ops/card"
+	"example.org/hotline/ops/officer/view"
+)
+
+// readPause is the least time between two requests for old statements.
+const readPause = 5 * time.Millisecond
+
+// indexCasesLoop keeps the case index up to date until ctx ends.
+func (i *Session) indexCasesLoop(ctx context.Context) {
+	for sleep.For(ctx, readPause) {
+		if done, err := i.Cases.Read(ctx, i.Session); !done && err == nil {
+			continue
+		}
+		select {
+		case <-i.grown:
+		case <-time.After(RenewEvery):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// indexBodiesLoop finishes the search index after a search has found it incomplete. A console on
+// which nobody searches never reads the old bodies.
+func (i *Session) indexBodiesLoop(ctx context.Context) {
+	for {
+		select {
+		case <-i.searched:
+		case <-ctx.Done():
+			return
+		}
+		for shown := time.Now(); sleep.For(ctx, readPause); {
+			// The error can be dropped: the officer's next search meets it too, and shows it.
+			if done, err := i.Searcher.IndexOlderStatements(ctx, i.current.Load().Session); done || err != nil {
+				break
+			}
+			if time.Since(shown) > searchProgress {
+				shown = time.Now()
+				i.changed()
+			}
+		}
+		i.changed()
+	}
+}
+
+// backgroundFetchPause is the least time between two fetches of the questions, hits, ladder and
+// readiness findings.
+const backgroundFetchPause = 250 * time.Millisecond
+
+// fetchBackgroundDataLoop fetches the data that is slow to get, such as questions and hits, after
+// each refresh of the status, until ctx ends.
+func (i *Session) fetchBackgroundDataLoop(ctx context.Context) {
+	for {
+		select {
+		case <-i.refreshed:
+		case <-ctx.Done():
+			return
+		}
+		i.RefreshBackgroundData(ctx)
+		sleep.For(ctx, backgroundFetchPause)
+	}
+}
+
+// RefreshBackgroundData updates the slow part of the cached status, if a node answers.
+func (i *Session) RefreshBackgroundData(ctx context.Context) {
+	if p := i.CurrentStatus(); p.Status != nil && p.isReachable() {
+		next := i.current.Load().fetchBackgroundData(ctx, &p)
+		i.mu.Lock()
+		i.cached.backgroundData = next
+		i.mu.Unlock()
+		if !reflect.DeepEqual(next, p.backgroundData) {
+			i.changed()
+		}
+	}
+}
+
+// fetchBackgroundData fetches the background data. It counts questions again only after an event
+// about one.
+func (i *Session) fetchBackgroundData(ctx context.Context, p *CachedStatus) backgroundData {
+	b := backgroundData{Questions: p.Questions, Notebooks: p.Notebooks}
+	// The error is ignored, because not every role may read the ladder.
+	b.Ladder, _ = i.Connection().Ladder(ctx)
+	var err error
+	b.Attacks, b.UnreadCases, err = i.Reader().Attacks(ctx, &i.Cases, p.Status)
+	b.AttacksRead = err == nil
+	if err != nil {
+		b.Attacks, b.Failed = p.Attacks, append(b.Failed, err)
+	}
+	if b.Numbers, err = i.phones.Numbers(ctx, i.Session, view.PartiesToTelephone(p.Status)); err != nil {
+		b.Failed = append(b.Failed, err)
+	}
+	if b.LineTests, err = i.fetchLineTests(ctx, p.LineTests); err != nil {
+		b.Failed = append(b.Failed, err)
+	}
+	if len(p.Status.Alarms) > 0 {
+		if report, err := i.Client.Ready(ctx); err == nil {
+			// If the readiness report is unavailable, the views show the status's alarm sentences
+			// instead.
+			b.Findings = report.Findings
+		}
+	}
+	if p.Agenda != nil {
+		b.Subjects = i.prefetchCaseTitleSources(ctx, p.Agenda.Alarms)
+	}
+	if p.Status.Triage > 0 && i.Profile().MayTriage() {
+		hits, _, err := i.Reader().Hits(ctx)
+		if err != nil {
+			b.Failed = append(b.Failed, err)
+		}
+		b.Hits = strongestAndNewestHits(hits)
+		b.Asked = i.Reader().FindDraftInquiries(ctx, b.Hits)
+	}
+	if !i.notesRead.Swap(true) {
+		if b.Notebooks, err = i.Reader().NewestNotes(ctx); err != nil {
+			i.notesRead.Store(false)
+			b.Failed = append(b.Failed, err)
+		}
+	}
+	if !i.counted.Swap(true) {
+		if b.Questions, err = i.Reader().OpenQuestions(ctx); err != nil {
+			i.counted.Store(false)
+			b.Failed = append(b.Failed, err)
+		}
+	}
+	if i.Profile().MayTake() && !i.onCards.Swap(true) {
+		if err := i.keepNumbers(ctx); err != nil {
+			i.onCards.Store(false)
+			b.Failed = append(b.Failed, err)
+		}
+	}
+	return b
+}
+
+// keepNumbers stores the numbers that other parties have sent. An outage card is needed when our
+// nodes are down, and then it is too late to fetch them.
+func (i *Session) keepNumbers(ctx context.Context) error {
+	found, err := i.Reader().ContactsUpTo(ctx, card.Label)
+	if err == nil && len(found) > 0 {
+		_, err = card.Keep(i.Settings.Home, found)
+	}
+	return err
+}
+
+// fetchLineTests returns the newest test of each line, with how far it has come.
+func (i *Session) fetchLineTests(ctx context.Context,
+	known map[hotline.Party]LineTest) (map[hotline.Party]LineTest, error) {
+	i.mu.Lock()
+	tests := maps.Clone(i.lineTests)
+	i.mu.Unlock()
+	for party, t := range tests {
+		if old := known[party]; old.ID == t.ID {
+			t = old
+		}
+		if t.Stage == desk.StageTendered || t.Stage == desk.StageUndelivered {
+			v, _, err := i.Connection().Find(ctx, t.ID.String())
+			if err != nil {
+				return known, err
+			}
+			for _, a := range v.Item.Addressees { // a text has one
+				t.At, t.Stage = v.Item.Time, a.Stage
+			}
+		}
+		tests[party] = t
+	}
+	return tests, nil
+}
+
+// prefetchCaseTitleSources prefetches the statements that give the cases of the first alarms their
+// titles, because the view Now sends no request to a node. It returns nil if there are none.
+func (i *Session) prefetchCaseTitleSources(ctx context.Context,
+	tasks []view.Task) (m map[hotline.ID]*DecryptedStatement) {
+	var alarms []Alarm
+	for _, t := range tasks {
+		alarms = append(alarms, Alarm{Task: t})
+	}
+	for _, t := range SortByDeadline(alarms)[:min(len(alarms), MaxAlarmCards)] {
+		if o := i.ReadCaseTitleSource(ctx, t.Header); o != nil && o.ID != t.Subject {
+			if m == nil {
+				m = map[hotline.ID]*DecryptedStatement{}
+			}
+			m[t.Subject] = o
+		}
+	}
+	return m
+}
+
+// strongestAndNewestHits returns the few hits that Now shows: the strongest ones, and always the
+// newest.
+func strongestAndNewestHits(hits []hotline.Hit) []hotline.Hit {
+	if len(hits) == 0 {
+		return nil
+	}
+	hits = slices.SortedStableFunc(slices.Values(hits), func(a, b hotline.Hit) int {
+		return cmp.Or(slices.Compare(hitPriorityKey(&b), hitPriorityKey(&a)), cmp.Compare(b.Last, a.Last))
+	})
+	newest := slices.MaxFunc(hits, func(a, b hotline.Hit) int { return cmp.Compare(a.Last, b.Last) })
+	shown := slices.Clone(hits[:min(len(hits), maxHits)])
+	if !slices.ContainsFunc(shown, func(h hotline.Hit) bool { return h.Key == newest.Key }) {
+		shown[maxHits-1] = newest
+	}
+	return shown
+}
+
+// hitPriorityKey returns a sort key with a 1 for each reason to act on a hit, the weightiest first.
+func hitPriorityKey(h *hotline.Hit) (key []int) {
+	for _, reason := range []bool{h.Direction == hotline.HitOutbound, len(h.SeenFrom()) > 0,
+		h.Evidence == hotline.HitObserved, h.Nature <= hotline.HitAttack, h.RolesConfirmed, h.DestinationKnown,
+		h.Count > 1} {
+		if key = append(key, 0); reason {
+			key[len(key)-1] = 1
+		}
+	}
+	return key
+}
+
+// searchProgress is how often an incomplete result is renewed while old statements are read.
+const searchProgress = 2 * time.Second
+
+// ForgetNotes makes the next fetch of the background data read the notebooks again.
+func (i *Session) ForgetNotes() { i.notesRead.Store(false) }
+
+// ContinueIndexing reads older statements in the background, after a search has found the index
+// incomplete.
+func (i *Session) ContinueIndexing() { trySignal(i.searched) }

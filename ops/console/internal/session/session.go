@@ -1,0 +1,294 @@
+// Package session follows our group under each convention. It caches what pages show, so that they
+// need not wait for a node, and says what rings. It knows nothing of HTTP or HTML.
+//
+//	session.go, set.go  a [Session] with its [CachedStatus]; a [Set] has one for each convention
+//	follow.go           runs the loops below, and starts anew when access.go finds that the
+//	                    officer may read less than before
+//	refresh.go          fetches the status after each event
+//	background.go       fetches what is slow, and indexes the cases and their words
+//	alarms.go           what rings, how loudly, and in which order
+//	subscribers.go      tells the browsers of each change
+//	urls.go             the paths of a convention's pages
+//	statement_cache.go, recent_hits.go, form_act.go  what one request keeps for the next
+package session
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/ready"
+	"example.org/hotline/ops/card"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	// RenewEvery is the polling interval for the cached status: lines go up and down without an
+	// event.
+	RenewEvery = 15 * time.Second
+	// renewPause is the minimum time between two refreshes, so that a busy group does not keep the
+	// console busy.
+	renewPause = 100 * time.Millisecond
+	// maxRecentEvents limits the recent acknowledgements, and the recent pages to this officer,
+	// that are kept for display.
+	maxRecentEvents = 8
+)
+
+const (
+	MaxAlarmCards = 3 // Further alarms are shown as rows of the task list.
+	maxHits       = 3 // Now shows this many sensor hits, and links to the others.
+
+	// dueSoon is how near its deadline must be for a task to need the officer now.
+	dueSoon = 24 * time.Hour
+)
+
+// Session is the console's session for one convention, with its cached state. A newer
+// document creates a new Session that shares the state, so a request sees the same
+// documents throughout.
+type Session struct {
+	*officer.Session
+	*state
+}
+
+// state is what the console caches about one of our groups.
+type state struct {
+	Name string // the convention's short name, used in URLs
+
+	ShownHits RecentHits
+	Cases     officer.Cases // the index of the cases
+	Searcher  officer.Searcher
+	LastNote  atomic.Pointer[[32]byte] // digest of the form that last posted a note
+	Refused   atomic.Bool              // the group refuses the officer's key
+
+	changed   func() // notifies the browsers
+	current   *atomic.Pointer[Session]
+	stale     chan struct{} // signals that the cached status needs a refresh
+	grown     chan struct{} // signals that the log may have new statements
+	refreshed chan struct{} // signals that there is a new cached status
+	counted   atomic.Bool   // the open questions in the cached status are up to date
+	onCards   atomic.Bool   // the numbers that are stored for the outage cards are up to date
+	notesRead atomic.Bool   // the notebooks in the cached status are up to date
+	renewed   atomic.Bool   // no document was published since the session was renewed
+
+	access access // only Follow and its refreshLoop use it
+
+	phones card.PhoneBook // only fetchBackgroundDataLoop uses it
+
+	searched chan struct{} // signals that a search has found the index incomplete
+
+	mu     sync.Mutex // guards the fields below
+	cached CachedStatus
+	// our acknowledgements whose signer is not looked up yet, the oldest first
+	acks []hotline.ID
+	// news holds the statements that were logged since the cached status was asked for.
+	news []hotline.ID
+	// lineTests holds the newest test of each line since the console started, as it was sent.
+	lineTests map[hotline.Party]LineTest
+	// Refreshes are numbered as they begin, so that an older status never replaces a newer one.
+	// begun is the newest, shown the one in cached, and afterSigning the first that begins after
+	// this officer's last signature.
+	begun, shown, afterSigning uint64
+	// formAct is the act that last showed a warning's form, or nil if the group may have changed.
+	formAct *desk.Act
+	read    map[hotline.ID]*DecryptedStatement
+}
+
+// CachedStatus holds what every page shows about a group, as of one moment.
+type CachedStatus struct {
+	At      time.Time               // when Status was current; zero before the first answer
+	Status  *desk.StatusView        // the group's status; nil before its first answer
+	Drift   hotline.Time            // how far this machine's clock is behind the group's
+	Agenda  *view.Agenda            // set whenever Status is
+	Answers []RecentAcknowledgement // the last of each officer to each party, the newest first
+	// the newest pages that call this officer for a duty other than an acknowledgement
+	Calls []desk.Event
+	Lost  error // why no node gives a current answer; nil while one does
+	backgroundData
+}
+
+// backgroundData is the part of a cached status that is slow to fetch. It is fetched separately, so
+// that it cannot delay an alarm.
+type backgroundData struct {
+	Questions []view.Task
+	Attacks   []view.Attack
+	// UnreadCases counts the live cases that Attacks may lack. AttacksRead is false at first.
+	UnreadCases int
+	AttacksRead bool
+	Hits        []hotline.Hit                      // the few that Now shows
+	Subjects    map[hotline.ID]*DecryptedStatement // by alarm, the statement that gives its case a title
+	Asked       map[string]*view.Draft             // the drafts of inquiries, by the key of their hit
+	Numbers     map[hotline.Party][]string         // of the parties to telephone
+	Notebooks   []view.Notebook                    // each with its newest text at most
+	LineTests   map[hotline.Party]LineTest
+	Ladder      *hotline.Ladder
+	Findings    []ready.Finding
+	Failed      []error // why parts are missing
+}
+
+// RecentAcknowledgement says which officer has acknowledged a statement of another party.
+type RecentAcknowledgement struct {
+	By      string // the officer's role name
+	At      hotline.Time
+	Subject hotline.ID
+	From    hotline.Party
+}
+
+// LineTest is a TEST text of ours, from this desk or another.
+type LineTest struct {
+	ID    hotline.ID
+	At    hotline.Time
+	Stage desk.Stage
+}
+
+// New returns the holder of a convention's newest session. The session calls changed
+// whenever it has something new to show.
+func New(s *officer.Session, changed func()) *atomic.Pointer[Session] {
+	current := new(atomic.Pointer[Session])
+	current.Store(&Session{s, newState(s.Settings.Instrument(), changed, current)})
+	return current
+}
+
+func newState(name string, changed func(), current *atomic.Pointer[Session]) *state {
+	return &state{Name: name, changed: changed, current: current, stale: make(chan struct{}, 1),
+		grown: make(chan struct{}, 1), refreshed: make(chan struct{}, 1), searched: make(chan struct{}, 1),
+		lineTests: map[hotline.Party]LineTest{}}
+}
+
+// CurrentStatus returns the cached status, without asking the group.
+func (i *Session) CurrentStatus() CachedStatus {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	return i.cached
+}
+
+// KnownStatus returns the group's cached status, or an empty one before its first answer.
+func (i *Session) KnownStatus() *desk.StatusView {
+	return cmp.Or(i.CurrentStatus().Status, new(desk.StatusView))
+}
+
+// MaySignKind reports whether this officer may sign the form of a kind.
+func (i *Session) MaySignKind(k hotline.Kind) bool {
+	return i.Profile().MaySign(officer.FormOf(k))
+}
+
+// stillCalls reports whether a page event still needs this officer. It does not if its duty has
+// ended, or its item is taken or has a card of its own.
+func (p *CachedStatus) stillCalls(e *desk.Event) bool {
+	if e.Text == string(desk.CauseDirector) {
+		return false
+	}
+	if p.Status != nil {
+		for _, it := range p.Status.Attention.Items {
+			same := it.Duty.Subject == e.ID || it.Count > 1 && it.Duty.Peer == e.Peer
+			if same && it.Duty.Class == e.Duty && it.Cause != desk.CauseFinding {
+				return it.TakenBy == "" && !(it.Rings && it.Step == desk.StepTelephone)
+			}
+		}
+	}
+	return e.Duty == 0
+}
+
+// isReachable reports whether a node answers, if only with what it held when it last had a leader.
+func (p *CachedStatus) isReachable() bool {
+	return p.Lost == nil || officer.Explain(p.Lost).Code == string(hotline.CodeNotLeader)
+}
+
+// ScheduleRefresh makes the background loops ask the group again soon.
+func (i *Session) ScheduleRefresh() {
+	i.mu.Lock()
+	i.formAct = nil
+	i.mu.Unlock()
+	trySignal(i.stale)
+	trySignal(i.grown)
+}
+
+// DecryptedStatement is a cached statement with its decrypted body. Both are immutable.
+type DecryptedStatement struct {
+	*hotline.Statement
+	Body hotline.Body
+}
+
+// access sums up what the group lets this officer read. The zero value means unknown.
+type access string
+
+const keyRefused access = "refused"
+
+// IsOnlyReleaser reports whether a colleague must write a report, because it needs two officers and
+// no one but this officer can release it.
+func (i *Session) IsOnlyReleaser(k hotline.Kind, status hotline.Status) bool {
+	reports := []hotline.Kind{hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal}
+	if status != hotline.Actual || !slices.Contains(reports, k) || !i.Self.Has(hotline.Releaser) {
+		return false
+	}
+	return !slices.ContainsFunc(i.OfficersWith(hotline.Releaser), func(name string) bool { return name != i.Self.Name })
+}
+
+// Standing says whether a statement is retracted or corrected, without asking the group.
+func (i *Session) Standing(in *hotline.CaseID, id hotline.ID) (s StatementStanding) {
+	if in == nil {
+		return s
+	}
+	p, index := i.CurrentStatus(), i.Cases.File(*in)
+	// The index knows first of a retraction, but has no bodies.
+	best, others := index.Read(), []*casefile.File{cmp.Or(p.Agenda, new(view.Agenda)).Files[*in]}
+	for _, a := range p.Attacks {
+		others = append(others, a.File)
+	}
+	for _, f := range others {
+		if f != nil && f.ID == *in && len(f.Retractions()) >= len(best.Retractions()) && f.Find(id) != nil {
+			best = f
+		}
+	}
+	if x := best.Find(id); x != nil {
+		s = StatementStanding{best.Retracted(x) && !best.Stands(x), best.CorrectedBy(id) != nil, best.WrongIn(x)}
+	}
+	return s
+}
+
+// StatementStanding is what the template "retracted" takes.
+type StatementStanding struct {
+	Retracted, Corrected bool
+	Wrong                []string // what a correction has taken back, if that is known
+}
+
+// OfficersWith returns the names of our officers who have a role now.
+func (i *Session) OfficersWith(role hotline.Role) (names []string) {
+	for _, o := range i.Directory().Officers {
+		if o.Has(role) && o.InForce(i.Time()) {
+			names = append(names, o.Name)
+		}
+	}
+	return names
+}
+
+// ReadinessFindings returns the readiness findings of a group, the worst first. Until the readiness
+// report is fetched, it makes them from the alarm sentences of the status.
+func (p *CachedStatus) ReadinessFindings() (list []ready.Finding) {
+	v := p.Status
+	if len(v.Alarms) > 0 {
+		list = slices.Clone(p.Findings)
+	}
+	if len(list) == 0 {
+		for _, text := range v.Alarms {
+			list = append(list, ready.Alarm.Finding(text))
+		}
+	}
+	if v.Leader == "" && !slices.ContainsFunc(list, func(f ready.Finding) bool { return f.Code == ready.NoLeader }) {
+		list = slices.Insert(list, 0, ready.NoLeader.Finding("the group has no leader"))
+	}
+	return list
+}
+
+// FindCases returns the newest cases that match a filter, without asking the group.
+func (i *Session) FindCases(f officer.CaseFilter, limit int) officer.CaseList {
+	return i.Profile().ListCases(&i.Cases, f, i.KnownStatus().Duties, limit)
+}
+
+// SharesState reports whether two sessions differ at most in their documents.
+func (i *Session) SharesState(other *Session) bool { return i.state == other.state }

@@ -1,0 +1,182 @@
+// Package unsent keeps what the officer has typed and not sent. A [Store] holds begun forms on disk
+// (unsent.go), sealed under a key that only the group can give (seal.go). [Texts] holds the words
+// of message boxes and searches in memory (typed.go).
+package unsent
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+const (
+	unsentDir    = "unsent" // folder for unsent forms, under the officer's home directory
+	pickedSuffix = ".files" // after the name of a form: the folder of the files picked in it
+	MaxForms     = 32       // most unsent forms kept; a new one evicts the oldest
+
+	AbandonedAfter = hotline.Time(5 * 60 * 1000) // without a change, a form then counts as left open
+)
+
+// Form is a form that an officer has started. It is stored once per kind and subject, so that
+// it survives a restart.
+type Form struct {
+	Instrument string            `json:"instrument"`
+	Kind       string            `json:"kind"`
+	About      string            `json:"about,omitempty"`
+	Answers    officer.Answers   `json:"answers"`
+	Preview    codebook.Language `json:"preview,omitempty"`
+	At         hotline.Time      `json:"at"`
+	// Hit is the encoded hit that a warning is about, kept in case a colleague dismisses it.
+	Hit []byte `json:"hit,omitempty"`
+
+	Dismissed *hotline.Hit `json:"-"` // the hit no longer waits, so the warning is planned from this copy
+	HitGone   bool         `json:"-"` // the hit no longer waits, and there is no copy
+}
+
+// URL returns the relative URL at which the console shows the form.
+func (u *Form) URL() string {
+	path := "/write/" + u.Instrument + "/" + u.Kind
+	switch u.Kind {
+	case WarningForm:
+		path = "/warn/" + u.Instrument
+	case DoorForm:
+		path = "/report/" + u.Instrument
+	}
+	if u.About != "" || u.Kind == hotline.KindDetection.String() {
+		// A detection without a hit needs an empty "about", or its path would open the list of hits
+		// to choose from.
+		path += "?about=" + u.About
+	}
+	return path
+}
+
+// Excerpt returns the first words of the form, or "".
+func (u *Form) Excerpt() string { return view.Cut(view.OneLine(u.TypedText()), 60) }
+
+// Status returns the status that the officer has chosen.
+func (u *Form) Status() hotline.Status { return StatusNamed(u.Answers.Text(schema.Status)) }
+
+// StatusNamed returns the status with this name, or else ACTUAL.
+func StatusNamed(name string) hotline.Status {
+	return cmp.Or(hotline.StatusByName(name), hotline.Actual)
+}
+
+// TypedText returns the free text that the officer has typed into the form.
+func (u *Form) TypedText() string {
+	return cmp.Or(u.Answers.Text(schema.Text), u.Answers.Text(schema.Question))
+}
+
+// Store stores the forms that the officer has started, in sealed files that only the officer
+// can read.
+type Store struct {
+	formFiles
+	// Hidden reports whether the forms of a convention may not be shown now. They stay on disk.
+	Hidden func(instrument string) bool
+}
+
+// NewStore returns the store in an officer's directory. It opens no sealed form before SetKey.
+func NewStore(home string) *Store {
+	return &Store{Hidden: func(string) bool { return false },
+		formFiles: formFiles{dir: filepath.Join(home, unsentDir), keys: map[string]Key{}, held: map[string]*formFile{}}}
+}
+
+func (l *Store) filePath(u *Form) string {
+	sum := sha256.Sum256([]byte(u.URL()))
+	return filepath.Join(l.dir, hex.EncodeToString(sum[:16])+".json")
+}
+
+// FilesDir returns the directory for the files that the officer has picked in a form.
+func (l *Store) FilesDir(u *Form) string { return l.filePath(u) + pickedSuffix }
+
+// FindSavedVersion returns the stored form with the same kind and subject, or nil.
+func (l *Store) FindSavedVersion(u *Form) *Form {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	path := l.filePath(u)
+	return l.openLocked(path, l.fileLocked(path))
+}
+
+// openLocked returns the form in a file, which may be nil. It returns nil if that cannot be shown.
+func (l *Store) openLocked(path string, f *formFile) *Form {
+	u := new(Form)
+	if f == nil || l.Hidden(f.Instrument) || json.Unmarshal(f.open(path, l.keys[f.Instrument]), u) != nil ||
+		l.filePath(u) != path {
+		return nil
+	}
+	return u
+}
+
+// Put stores a form durably, once the group has given the key.
+func (l *Store) Put(u *Form) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	text, err := json.Marshal(u)
+	if err == nil {
+		err = l.writeLocked(l.filePath(u), &formFile{Instrument: u.Instrument, At: u.At, plain: text})
+	}
+	if err != nil {
+		return err
+	}
+	paths := newestFirst(l.filesLocked())
+	for _, old := range paths[min(len(paths), MaxForms):] {
+		err = errors.Join(err, l.removeLocked(old))
+	}
+	return err
+}
+
+// Remove deletes a form with its files, if it is stored.
+func (l *Store) Remove(u *Form) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.removeLocked(l.filePath(u))
+}
+
+func (l *Store) removeLocked(path string) error {
+	delete(l.held, path)
+	return errors.Join(os.RemoveAll(path+pickedSuffix), os.RemoveAll(path))
+}
+
+// SavedNewestFirst returns the forms that this officer has begun to fill in and not sent.
+func (l *Store) SavedNewestFirst() (list []*Form) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	files := l.filesLocked()
+	for _, path := range newestFirst(files) {
+		if u := l.openLocked(path, files[path]); u != nil {
+			list = append(list, u)
+		}
+	}
+	return list
+}
+
+func newestFirst(files map[string]*formFile) (paths []string) {
+	return slices.SortedFunc(maps.Keys(files), func(a, b string) int {
+		return cmp.Or(cmp.Compare(files[b].At, files[a].At), cmp.Compare(a, b))
+	})
+}
+
+// The values of Form.Kind that are no kind of statement.
+const (
+	WarningForm = "warning" // "Warn a state", which makes several statements
+	DoorForm    = "attack"  // "Report an attack", which leads to another form
+)
+
+// HitOrStatementID returns the hit or statement from which a warning is planned, or "".
+func (u *Form) HitOrStatementID() string {
+	if u.HitGone {
+		return ""
+	}
+	return u.About
+}

@@ -1,0 +1,53 @@
+package web
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+)
+
+// HitRow is a hit as cells of text, with the steps that this officer may take.
+type HitRow struct {
+	*hotline.Hit
+	At             hotline.Time
+	Source, Target string
+	Service        string
+	Origin         string   // the sensor or the reporter
+	Notes          []string // caveats: weak evidence, or limits on who may learn of the hit
+	Steps          []HitStep
+}
+
+// HitStep is a button beside a hit.
+type HitStep struct {
+	Label, Path string
+	Main        bool
+}
+
+// NewHitRow lays out a hit. The caller adds the steps.
+func (r *Request) NewHitRow(h *hotline.Hit) *HitRow {
+	ends := func(list []string, total uint) string {
+		if len(list) > 0 && total > 1 {
+			return list[0] + " +" + strconv.FormatUint(uint64(total-1), 10)
+		}
+		return strings.Join(list, " ")
+	}
+	x := &HitRow{Hit: h, At: hotline.Time(h.Last), Source: ends(h.From, h.FromTotal), Target: ends(h.To, h.ToTotal),
+		Service: h.Protocol, Origin: cmp.Or(h.Reporter, h.Sensor, h.Source)}
+	if h.Port != 0 {
+		x.Service += " " + strconv.Itoa(int(h.Port))
+	}
+	if !h.RolesConfirmed {
+		x.Notes = append(x.Notes, r.Say("hit-unconfirmed"))
+	}
+	if h.Evidence == hotline.HitListed {
+		x.Notes = append(x.Notes, r.Word(codebook.HitEvidence, h.Evidence.String()))
+	}
+	if h.Nature > hotline.HitAttack {
+		x.Notes = append(x.Notes, r.Word(codebook.HitNatures, h.Nature.String()))
+	}
+	x.Notes = r.CapitalizeAndShortenTimes(append(x.Notes, r.Formatter().PreSigningCautions(h, nil)...))
+	return x
+}

@@ -1,0 +1,56 @@
+package web
+
+import (
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/view"
+)
+
+// StatementLayout is a statement laid out for forms and confirmation pages. The template "reading"
+// renders it.
+type StatementLayout struct {
+	Wording
+	Header   *hotline.Header
+	Headline string
+	Traffic  view.TrafficTable
+	Rows     []view.Row // the rest of the content
+	Protocol []view.Row // ids, signers, times of issue, and facts that say nothing
+	Meaning  []string   // what the statement does not imply
+}
+
+// NewStatementLayout lays out a statement as an officer of the party reader will see it. No row is
+// lost: each is either kept or already shown by another field of the result.
+func (r *Request) NewStatementLayout(b *codebook.Book, h *hotline.Header, body hotline.Body, rows []view.Row,
+	reader hotline.Party) *StatementLayout {
+	format := &view.Formatter{Book: b}
+	x := &StatementLayout{Header: h, Headline: format.Headline(h, body, reader), Wording: NewWording(format, body)}
+	// A statement that is split by victim has rows for each part, and body is only the first part.
+	split := len(slices.DeleteFunc(slices.Clone(rows), func(row view.Row) bool { return row.Label != "from" })) > 1
+	if split {
+		x.Words = ""
+	} else {
+		x.Traffic = view.NewTrafficTable(view.TrafficOf(body), hotline.MaxTrafficRows, r.Now())
+	}
+	for _, row := range rows {
+		text := strings.TrimSpace(codebook.WithoutIsolates(row.Value))
+		switch {
+		case row.Name == "":
+			x.Meaning = append(x.Meaning, row.Value)
+		case slices.Contains(protocolLabels, row.Label), row.Neutral, row.Label == "observations" && !split:
+			x.Protocol = append(x.Protocol, row)
+		case row.Label == "acknowledge":
+			// This row shows a terminal command, which is of no use in a browser.
+		case row.Label == "title" && text == x.Title, row.Label == "advice" && x.Advice != nil:
+		case repeatsWords(row, x.Words):
+		default:
+			if row.Quote == "" {
+				row.Value = r.ShortenTimes(row.Value)
+			}
+			x.Rows = append(x.Rows, row)
+		}
+	}
+	return x
+}

@@ -1,0 +1,34 @@
+package web
+
+import (
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/internal/prose"
+)
+
+// CaseTitle returns the title of the case whose subject is o, which is nil if it could not be read.
+func (r *Request) CaseTitle(i *session.Session, o *session.DecryptedStatement) string {
+	if o == nil {
+		return r.Translate("case-untitled")
+	}
+	return r.Formatter().CaseTitle(&o.Header, o.Body, i.Party())
+}
+
+// LinkToCase returns a link to the case of h, titled after titleSource. It returns nil if
+// titleSource is nil.
+func (r *Request) LinkToCase(i *session.Session, h *hotline.Header, titleSource *session.DecryptedStatement) *Link {
+	if titleSource == nil || h.Case == nil {
+		return nil
+	}
+	return &Link{Path: i.CaseURL(*h.Case), Label: r.CaseTitle(i, titleSource)}
+}
+
+// DescribeCorrection returns the heading of a correction, and what was wrong and still holds.
+func (r *Request) DescribeCorrection(i *session.Session, c *casefile.Correction) (heading string, lines []string) {
+	heading = r.Text("attention.correction", "party", r.Formatter().PartyName(c.Supplement.From))
+	if c.Supplement.From == i.Party() {
+		heading = r.Translate("headline-our-correction", "parties", r.Formatter().PartyNames(c.Supplement.To))
+	}
+	return heading, prose.Correction(r.Book, c)
+}

@@ -1,0 +1,37 @@
+package write
+
+import (
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// acknowledgementPage is the data of acknowledge.html. The officer signs for having a statement, so
+// the page shows all of that statement, and little else.
+type acknowledgementPage struct {
+	signButton
+	Says    string
+	Subject *web.StatementLayout
+	session.StatementStanding
+	Corrects []string
+	Cautions cautions
+	InCase   *web.Link
+	Signed   []view.Row // the acknowledgement itself
+}
+
+func (r *request) newAcknowledgementPage(s *confirmation, review *officer.SigningReview, button signButton) *acknowledgementPage {
+	h, body := &s.subject.Header, s.subject.Body
+	rows := web.NewCardFields(r.Book).AddStatement(s.in.Documents, s.subject.Statement, body).Rows
+	page := &acknowledgementPage{signButton: button, Says: s.Says, Cautions: r.showReview(s, review),
+		Subject:           r.NewStatementLayout(r.Book, h, body, rows, s.in.Party()),
+		StatementStanding: s.in.Standing(s.subject.InCase(), s.subject.ID),
+		InCase:            r.LinkToCase(s.in, h, s.in.ReadCaseTitleSource(r.Context(), h)),
+		Signed:            s.fresh.AddRows(web.NewLocalTimeFields(r.Book), s.in.Documents).Rows}
+	if page.Corrected {
+		page.Corrects = prose.Corrected(r.Book, page.Wrong)
+		page.Subject.Traffic = web.StrikeWrong(page.Subject.Traffic, page.Wrong)
+	}
+	return page
+}

@@ -1,0 +1,50 @@
+package write
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+)
+
+// cautions is the data of the templates "cautions" and "grave". The console adds none of its own.
+type cautions struct {
+	List  []officer.Caution // shown above the statement
+	Grave []officer.Caution // shown at the button
+}
+
+// showReview returns the cautions of a review in the words of the desk. Signing s then allows the
+// addresses that they name. s is nil for a form that cannot sign.
+func (r *request) showReview(s *confirmation, review *officer.SigningReview) (c cautions) {
+	if s != nil {
+		s.shown.Store(review)
+	}
+	for _, x := range review.Cautions {
+		if x.Text = codebook.Sentence(r.ShortenTimes(x.Text)); x.Grave() {
+			c.Grave = append(c.Grave, x)
+		} else {
+			c.List = append(c.List, x)
+		}
+	}
+	return c
+}
+
+// without returns the cautions that a page does not show in a place of their own.
+func (c cautions) without(code string) cautions {
+	c.List = slices.DeleteFunc(slices.Clone(c.List), func(x officer.Caution) bool { return string(x.Code) == code })
+	return c
+}
+
+// reviewToSign reviews what a confirmation is going to sign, as things are now.
+func (r *request) reviewToSign(s *confirmation) (*officer.SigningReview, error) {
+	s.reviewing.Lock()
+	defer s.reviewing.Unlock()
+	switch c := s.in.Composer(); {
+	case s.draft != nil:
+		return c.ReviewDraft(r.Context(), r.Formatter(), s.draft), nil
+	case s.warning != nil:
+		return c.ReviewWarning(r.Context(), r.Formatter(), s.warning.Warning), nil
+	default:
+		return c.ReviewMessage(r.Context(), r.Formatter(), s.message)
+	}
+}

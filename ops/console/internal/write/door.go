@@ -1,0 +1,111 @@
+package write
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// doorPage is the data of door.html, "Report an attack": it takes what was seen, says who attacks
+// whom, and leads to the form of the right act.
+type doorPage struct {
+	commonFormData
+	Desks   []string       // the conventions under which the officer can report
+	Open    []*unsent.Form // the forms of the three acts that the officer has left
+	Hit     *web.HitRow
+	Traffic view.TrafficTable // of the hit
+	Paste   *field
+	Kept    map[string]string // the answers that have no control of their own
+	Ends    *endsPart
+	Notes   []string
+
+	Proposed  *web.Option  // the act that the addresses call for, or nil
+	Acts      []web.Option // the other acts
+	Operators []string     // who can do the acts that this officer cannot
+}
+
+// acts lists what an attack can lead to, with the words for a choice and for a proposal.
+var acts = []struct {
+	kind, signs      hotline.Kind
+	choice, proposal string
+}{
+	{hotline.KindAlert, hotline.KindAssessment, "attack-by-us", "attack-warn"},
+	{hotline.KindInquiry, hotline.KindInquiry, "attack-on-us", "attack-request"},
+	{hotline.KindThirdPartyReport, hotline.KindThirdPartyReport, "attack-between-others", "attack-tell"},
+}
+
+// doorFields lists the answers that the door takes.
+var doorFields = []officer.Field{{Name: schema.Observation, Many: true}, {Name: schema.Indicator, Many: true},
+	{Name: schema.Attacker, Many: true}, {Name: schema.Victim, Many: true}, {Name: schema.Bystander, Many: true},
+	{Name: schema.Incident}}
+
+func doorView(r *request) (*web.Response, error) {
+	i, u, err := r.formOfDesk(unsent.DoorForm)
+	if err != nil {
+		return nil, err
+	}
+	u = cmp.Or(r.Site.Unsent.FindSavedVersion(u), u)
+	i.Reader().Expect(r.Context(), officer.Needs{Hits: u.About != "", Networks: true})
+	a, err := i.Composer().ReadAttack(r.Context(), 0, u.About, u.Answers)
+	if err != nil {
+		return nil, err
+	}
+	d := &doorPage{commonFormData: r.newCommonFormData(u), Desks: r.conventionsOpenToWarnings(),
+		Ends: r.newEndsPart(i, a), Kept: map[string]string{}}
+	if a.Hit != nil {
+		d.Hit, d.Traffic = r.NewHitRow(a.Hit), view.NewTrafficTable(a.Hit.Traffic(), maxFormRows, r.Now())
+	} else {
+		d.addPaste(r, i, a)
+	}
+	for _, x := range doorFields[1:] {
+		d.Kept[x.Name] = strings.Join(u.Answers[x.Name], "\n")
+	}
+	d.Open = slices.DeleteFunc(r.Site.Unsent.SavedNewestFirst(), func(x *unsent.Form) bool {
+		return x.Instrument != i.Name || x.Kind != unsent.WarningForm && (x.About != u.About ||
+			x.Kind != hotline.KindInquiry.String() && x.Kind != hotline.KindThirdPartyReport.String())
+	})
+	if a.Unsure && !a.Asks() {
+		d.Notes = append(d.Notes, r.TranslateFormText("attack-unsure"))
+	}
+	if a.ListsUnread {
+		d.Notes = append(d.Notes, r.TranslateFormText("attack-lists-unread"))
+	}
+	d.addActs(r, i, a)
+	return &web.Response{Name: "door", Title: r.Translate("nav-attack"), Data: d}, nil
+}
+
+func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
+	typed := d.Unsent.Answers
+	q := &officer.Question{Field: doorFields[0], Label: "write.warn-paste"}
+	d.Paste = r.newField(i, q, typed[q.Name])
+	d.Paste.Focus, d.Paste.Pasted = true, r.newPastedTable(i, a.ReadAs, q.Name, typed)
+	d.Paste.Pasted.offerIndicators(typed)
+	if _, err := i.Composer().ReadObservations(a.ReadAs, typed); err != nil {
+		d.Paste.Failure = officer.Explain(err)
+	}
+}
+
+// addActs offers what the officer's roles allow, and names who can do the rest.
+func (d *doorPage) addActs(r *request, i *session.Session, a *officer.Attack) {
+	for _, act := range acts {
+		choice := web.Option{Value: act.kind.String(), Text: r.TranslateFormText(act.choice)}
+		switch to := i.Profile().FilterAddressable(a.Addressees(act.kind)); {
+		case !i.MaySignKind(act.signs):
+			d.Operators = i.OfficersWith(hotline.Operator)
+		case a.Asks():
+		case act.kind == a.Act:
+			choice.Text = r.TranslateFormText(act.proposal, "parties", r.Formatter().PartyNames(to))
+			d.Proposed = &choice
+		default:
+			d.Acts = append(d.Acts, choice)
+		}
+	}
+}

@@ -1,0 +1,198 @@
+package write
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+)
+
+// formPage is the data of form.html.
+type formPage struct {
+	*officer.Guide
+	commonFormData
+	About *web.StatementLayout
+	Hit   *web.HitRow
+	Paste *field // the box for what was seen, if the form begins with it
+	Ends  *endsPart
+	First []*field           // the questions that an officer always answers
+	More  collapsibleSection // optional questions, and those with a default
+	Files bool               // the form takes a file
+}
+
+// renderForm shows a form with its present answers. failure is the refusal of the last attempt, or
+// nil.
+func (r *request) renderForm(i *session.Session, f *officer.Form, u *unsent.Form,
+	failure *officer.Failure) (*web.Response, error) {
+	given := officer.Answers{}
+	if _, answered := u.Answers[schema.Language]; !answered {
+		given[schema.Language] = []string{string(r.Language())} // for the texts that the guide proposes
+	}
+	for name, values := range u.Answers {
+		if len(values) > 0 {
+			given[name] = values
+		}
+	}
+	g, err := i.Composer().Guide(r.Context(), f, u.About, given)
+	if err != nil {
+		return web.ErrorView(r.Request, err, u.TypedText()), nil
+	}
+	d := &formPage{Guide: g, commonFormData: r.newCommonFormData(u),
+		More: collapsibleSection{ID: "more", Heading: r.TranslateFormText("more")}}
+	d.addReferencedItem(r, i)
+	shown := officer.Answers{}
+	for _, q := range g.Questions {
+		answer, answered := u.Answers[q.Name]
+		if !answered {
+			answer = q.Usual
+		}
+		if answered || len(answer) > 0 {
+			shown[q.Name] = answer
+		}
+		x := r.newField(i, &q, answer)
+		x.Pasted = r.newPastedTable(i, f.Kind, x.Name, u.Answers)
+		if slices.ContainsFunc(g.Questions, func(q officer.Question) bool { return q.Name == schema.Indicator }) {
+			x.Pasted.offerIndicators(u.Answers)
+		}
+		d.Files = d.Files || x.Shape == "file"
+		switch {
+		case q.Name == schema.Observation && d.reportsAttack() && d.Hit == nil:
+			x.Label, d.Paste = r.TranslateFormText("warn-paste"), x
+		case q.Must || q.Prominent || isOutcome(q.Name) || slices.Contains(prominent, q.Name):
+			d.First = append(d.First, x)
+		default:
+			d.More.Fields = append(d.More.Fields, x)
+		}
+	}
+	slices.SortStableFunc(d.First, func(a, b *field) int { return cmp.Compare(ranks[a.Name], ranks[b.Name]) })
+	d.arrangeReply()
+	d.addEnds(r, i)
+	v := &web.Response{Name: "form", Title: codebook.Sentence(r.KindName(f.Kind)), Refused: failure != nil, Data: d}
+	if failure == nil {
+		return v, d.addPreview(r, i, shown)
+	}
+	fields := slices.Concat(d.First, d.More.Fields)
+	if d.Paste != nil {
+		fields = slices.Insert(fields, 0, d.Paste)
+	}
+	if d.Ends.Blocks() {
+		d.Ends.Refused = true
+	} else if !markInvalidFields(fields, failure) {
+		d.Failure = failure
+	}
+	return v, nil
+}
+
+// reportsAttack reports whether the form opens a case with an attack that we have seen.
+func (d *formPage) reportsAttack() bool {
+	return (d.Kind == hotline.KindInquiry || d.Kind == hotline.KindThirdPartyReport) && d.Message.Re == nil && d.Message.Case == nil
+}
+
+// addEnds adds who attacks whom, and points from a request to a warning if the addresses say so.
+func (d *formPage) addEnds(r *request, i *session.Session) {
+	a := r.attackInForm(i, d.Form, d.Unsent)
+	d.Ends = r.newEndsPart(i, a)
+	if d.Ends != nil && !d.Ends.Asks && a.ByUs && d.reportsAttack() && d.Kind == hotline.KindInquiry {
+		d.Ends.WrongAct = r.TranslateFormText("check-we-are-origin")
+		d.Ends.Instead = web.Option{Value: hotline.KindAlert.String(), Text: r.TranslateFormText("attack-by-us")}
+	}
+}
+
+// attackInForm returns nil if the subject cannot be read, which the form reports itself.
+func (r *request) attackInForm(i *session.Session, f *officer.Form, u *unsent.Form) *officer.Attack {
+	a, _ := i.Composer().ReadAttack(r.Context(), f.Kind, u.About, u.Answers)
+	return a
+}
+
+// arrangeReply puts the fields of each choice directly below it, and leaves out the others.
+func (d *formPage) arrangeReply() {
+	if !slices.ContainsFunc(d.First, func(x *field) bool { return isOutcome(x.Name) }) {
+		return
+	}
+	belongs := func(x *field) bool { return slices.Contains(fieldsOfChoices, x.Name) }
+	loose := slices.DeleteFunc(slices.Concat(d.First, d.More.Fields), func(x *field) bool { return !belongs(x) })
+	d.More.Fields = slices.DeleteFunc(d.More.Fields, belongs)
+	var arranged []*field
+	for _, x := range slices.DeleteFunc(d.First, belongs) {
+		arranged = append(arranged, x)
+		loose = slices.DeleteFunc(loose, func(own *field) bool {
+			owns := isOutcome(x.Name) && ownsField(x.Name, x.Value, own.Name)
+			if owns {
+				arranged = append(arranged, own)
+			}
+			return owns
+		})
+	}
+	d.First = arranged
+}
+
+// addReferencedItem adds the statement or the hit that the form is about.
+func (d *formPage) addReferencedItem(r *request, i *session.Session) {
+	h := d.Message.Hit
+	if of, ok := d.Body.(*hotline.Detection); ok {
+		h = of.Hit
+	}
+	if h != nil {
+		d.Hit = r.NewHitRow(h)
+	}
+	if st := d.Subject; st != nil {
+		d.About = r.NewStatementLayout(r.Book, &st.Header, d.Body, nil, i.Party())
+	}
+}
+
+// addPreview adds the statement that the answers make, if they make one yet.
+func (d *formPage) addPreview(r *request, i *session.Session, answers officer.Answers) error {
+	var u *officer.Unsigned
+	if m, err := i.Composer().Fill(r.Context(), d.Form, d.Unsent.About, r.withLanguage(d.Kind, answers)); err == nil {
+		// An error only leaves the preview empty; the confirmation page reports it.
+		u, _ = i.Composer().Prepare(r.Context(), m)
+	}
+	if u == nil {
+		return nil
+	}
+	rows := u.AddRows(web.NewLocalTimeFields(r.Site.Book(d.Preview.Language)), i.Documents).Rows
+	return r.renderPreview(&d.Preview, &u.Whole().Header, u.Body, rows)
+}
+
+// prominent lists the optional questions that are shown among the required ones.
+var prominent = []string{schema.To, schema.Status, schema.Precedence, schema.Releaser, schema.Text, schema.Note, schema.Question, schema.State,
+	schema.Always, "began", "impact", "outlook", schema.Ended, "cause", schema.Attached, schema.Request, schema.PassOn, schema.Traffic, schema.Tell,
+	schema.Title}
+
+// ranks holds the sort keys of questions: the addressee first, then the content (0, the default),
+// then status, precedence and releaser.
+var ranks = map[string]int{schema.To: -1, schema.Status: 1, schema.Precedence: 2, schema.Releaser: 3}
+
+// formFromURL returns the form that the path names, for a subject in the field about.
+func (r *request) formFromURL() (*session.Session, *officer.Form, *unsent.Form, error) {
+	i, err := r.SessionFromURL()
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	k, _ := hotline.KindByName(r.PathValue("kind"))
+	f := officer.FormOf(k)
+	if f == nil {
+		return nil, nil, nil, officer.Say(hotline.CodeNotFound, "", "no-form", "name", r.PathValue("kind"))
+	}
+	u, err := r.newUnsentForm(i, k.String())
+	return i, f, u, err
+}
+
+// formView shows a form as the officer has left it. A form that needs a subject offers the
+// statements for it first.
+func formView(r *request) (*web.Response, error) {
+	i, f, u, err := r.formFromURL()
+	if err != nil {
+		return nil, err
+	}
+	if f.About != "" && u.About == "" && (f.Kind != hotline.KindDetection || !r.URL.Query().Has("about")) {
+		return subjectPickerView(r, i, f)
+	}
+	return r.renderForm(i, f, cmp.Or(r.Site.Unsent.FindSavedVersion(u), u), nil)
+}

@@ -1,0 +1,191 @@
+package write
+
+import (
+	"cmp"
+	"html/template"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// commonFormData is what every form shows besides its questions.
+type commonFormData struct {
+	Unsent   *unsent.Form
+	Stored   bool // the form is on disk
+	LeftOpen bool // its answers could be taken for those of a new, ACTUAL event
+	Preview  preview
+	Failure  *officer.Failure // why the last attempt failed; nil if the error is shown at a field
+}
+
+func (r *request) newCommonFormData(u *unsent.Form) commonFormData {
+	return commonFormData{Unsent: u, Stored: r.Site.Unsent.FindSavedVersion(u) != nil,
+		LeftOpen: r.Method == http.MethodGet && (u.Status() != hotline.Actual || r.Now()-u.At > unsent.AbandonedAfter),
+		Preview:  preview{Heading: r.TranslateFormText("preview"), Language: cmp.Or(u.Preview, r.Language())}}
+}
+
+// collapsibleSection is a group of questions that is collapsed unless one of them needs the
+// officer's attention.
+type collapsibleSection struct {
+	ID, Heading string
+	Fields      []*field
+}
+
+// Open reports whether the group has an unanswered or wrong question, or pasted rows to check.
+func (f collapsibleSection) Open() bool {
+	return slices.ContainsFunc(f.Fields, func(x *field) bool {
+		return x.Failure != nil || x.Pasted != nil || x.isUnanswered()
+	})
+}
+
+// SelectionSummary returns the values selected in the section's fields, which are shown while the
+// section is collapsed.
+func (f collapsibleSection) SelectionSummary() (list []string) {
+	for _, x := range f.Fields {
+		if x.Name == schema.TLP {
+			list = append(list, "TLP:"+x.Value)
+		} else if x.summary != "" && x.Value != schema.ByFlag(x.Name).Neutral {
+			list = append(list, x.summary)
+		}
+	}
+	return list
+}
+
+// newUnsentForm returns an empty form about the subject that the request names.
+func (r *request) newUnsentForm(i *session.Session, kind string) (*unsent.Form, error) {
+	about := officer.PlainID(cmp.Or(r.PostForm.Get("about"), r.URL.Query().Get("about")))
+	if about != "" {
+		if err := officer.CheckID(about); err != nil {
+			return nil, err
+		}
+	}
+	return &unsent.Form{Instrument: i.Name, Kind: kind, About: about, At: r.Now()}, nil
+}
+
+// conventionsOpenToWarnings returns the names of the conventions under which the officer can begin
+// a warning.
+func (r *request) conventionsOpenToWarnings() (names []string) {
+	for _, i := range r.Sessions() {
+		if i.MaySignKind(hotline.KindAssessment) {
+			names = append(names, i.Name)
+		}
+	}
+	return names
+}
+
+// formOfDesk returns the session that a URL names, and an empty form. Without a convention
+// in the path, it is the first under which the officer can warn.
+func (r *request) formOfDesk(kind string) (*session.Session, *unsent.Form, error) {
+	if r.PathValue("instrument") == "" {
+		names := append(r.conventionsOpenToWarnings(), r.Sessions()[0].Name)
+		r.SetPathValue("instrument", cmp.Or(r.URL.Query().Get("instrument"), names[0]))
+	}
+	i, err := r.SessionFromURL()
+	if err != nil {
+		return nil, nil, err
+	}
+	u, err := r.newUnsentForm(i, kind)
+	return i, u, err
+}
+
+// releaserOnDuty returns the releaser who took over the desk last, or "".
+func releaserOnDuty(i *session.Session) string {
+	for _, post := range i.KnownStatus().Posts {
+		if post.Role == hotline.Releaser {
+			return post.Officer
+		}
+	}
+	return ""
+}
+
+// maxFormRows limits the observations that the form shows. The review shows all that are sent.
+const maxFormRows = 8
+
+// saveForm stores the posted answers in u and on disk, or deletes the stored form if the officer
+// cleared it. It reports whether the officer asked to review and sign.
+func (r *request) saveForm(i *session.Session, u *unsent.Form, fields []officer.Field) (review bool, err error) {
+	if r.PostForm.Get("do") == "clear" {
+		return false, r.Site.Unsent.Remove(u)
+	}
+	u.Answers = r.postedAnswers(i, fields)
+	dropAnswersOfOtherChoices(u.Answers)
+	if u.Preview, _ = codebook.ParseLanguage(r.PostForm.Get("preview")); u.Preview == r.Language() ||
+		!slices.Contains(codebook.Languages, u.Preview) {
+		u.Preview = "" // the preview follows the language of the desk
+	}
+	err = r.Site.Unsent.Put(u)
+	return err == nil && (r.PostForm.Get("do") == "review" || r.PostForm.Has("sign")), err
+}
+
+// rememberedHit returns the hit of a warning form as it was last shown or stored, or nil.
+func (r *request) rememberedHit(i *session.Session, u *unsent.Form) *hotline.Hit {
+	if u.About == "" {
+		return nil
+	}
+	if h := i.ShownHits.Find(u.About); h != nil {
+		return h
+	}
+	stored, h := r.Site.Unsent.FindSavedVersion(u), new(hotline.Hit)
+	if stored == nil || hotline.Unmarshal(stored.Hit, h, unsent.MaxFile) != nil || h.Validate() != nil {
+		return nil
+	}
+	return h
+}
+
+// withLanguage returns answers whose language is no guess. The language of the desk says nothing
+// about the officer's own words; it is that of a text which the program writes from outcomes. A
+// proposed text comes with its language, which lapses if the officer rewrites it in another script.
+func (r *request) withLanguage(k hotline.Kind, answers officer.Answers) officer.Answers {
+	a := copyAnswers(answers)
+	words := strings.Join(slices.Concat(a[schema.Text], a[schema.Question]), "\n")
+	switch tag := a.Text(schema.Language); {
+	case tag == "" && words == "" && (k == hotline.KindReply || k == hotline.KindInformation):
+		a[schema.Language] = []string{string(r.Language())}
+	case prose.LanguageOf(words, tag) != tag:
+		delete(a, schema.Language)
+	}
+	return a
+}
+
+// copyAnswers returns a copy that can be added to, even if answers is nil.
+func copyAnswers(answers officer.Answers) officer.Answers { return maps.Collect(maps.All(answers)) }
+
+// preview is a statement as its addressee will see it, in a language of the officer's choice.
+type preview struct {
+	Heading  string
+	Language codebook.Language
+	HTML     template.HTML // empty while answers are missing
+}
+
+// renderPreview renders a statement in the language of the preview.
+func (r *request) renderPreview(p *preview, h *hotline.Header, body hotline.Body, rows []view.Row) error {
+	reader := h.From
+	if len(h.To) > 0 {
+		reader, p.Heading = h.To[0], r.TranslateFormText("will-read", "parties", r.Formatter().PartyNames(h.To))
+	}
+	var b strings.Builder
+	book := r.Site.Book(p.Language)
+	err := web.TemplatesOf(book)["form"].ExecuteTemplate(&b, "reading", r.NewStatementLayout(book, h, body, rows, reader))
+	p.HTML = template.HTML(b.String())
+	return err
+}
+
+// deleteForm deletes the stored form of a sent statement.
+func (r *request) deleteForm(u *unsent.Form) {
+	if err := r.Site.Unsent.Remove(u); err != nil {
+		r.Site.Warn(err)
+	}
+}
+
+// isAutosave reports whether write.js has posted a form while the officer types.
+func (r *request) isAutosave() bool { return r.PostForm.Get("do") == "autosave" }

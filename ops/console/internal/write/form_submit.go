@@ -1,0 +1,76 @@
+package write
+
+import (
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// submitForm saves the answers of a form, and goes on to the confirmation page if the officer asks
+// for it.
+func submitForm(r *request) (*web.Response, error) {
+	if err := r.ReadForm(); err != nil {
+		return nil, err
+	}
+	i, f, u, err := r.formFromURL()
+	if err == nil && r.IsUpload() {
+		err = r.readUpload(u)
+	}
+	if err != nil {
+		return nil, err
+	}
+	switch review, err := r.saveForm(i, u, f.Fields()); {
+	case err == nil && r.PostForm.Has(beginButton):
+		return r.beginAct(i, u)
+	case !review:
+		return web.Redirect(u.URL()), err
+	}
+	if r.newEndsPart(i, r.attackInForm(i, f, u)).Blocks() {
+		return r.renderForm(i, f, u, officer.Explain(officer.SayWrong(endsButton, "needed")))
+	}
+	m, err := i.Composer().Fill(r.Context(), f, u.About, r.withLanguage(f.Kind, u.Answers))
+	if err == nil {
+		var v *web.Response
+		if v, err = r.redirectToConfirmation(i, m, r.signingSummary(i, m),
+			func() { r.deleteForm(u) }); err == nil {
+			return v, nil
+		}
+	}
+	return r.renderForm(i, f, u, officer.Explain(err))
+}
+
+// handleHandover prepares the handover of the desk. The other officer signs the same text.
+func handleHandover(r *request, i *session.Session) (*web.Response, error) {
+	to := r.PostFormValue(schema.To)
+	m, err := i.Composer().Fill(r.Context(), officer.FormOf(hotline.KindHandover), "",
+		officer.Answers{schema.Releaser: {to}, schema.Text: {officer.Typed(r.PostFormValue(schema.Text))},
+			schema.TLP: {r.TLPFromForm(schema.TLP).String()}, schema.Quoted: {r.TLPFromForm(schema.Quoted).String()}})
+	if err != nil {
+		return nil, err
+	}
+	u, err := i.Composer().Prepare(r.Context(), m)
+	if err != nil {
+		return nil, err
+	}
+	return r.storeConfirmationAndRedirect(&confirmation{in: i, fresh: u, message: m,
+		Says: r.Translate("sign-handover", "officer", i.Self.Name, "successor", to)}), nil
+}
+
+// handleSendWeeklyCounts counts our events of a week, and asks the officer to confirm sending them.
+func handleSendWeeklyCounts(r *request, i *session.Session) (*web.Response, error) {
+	week, err := officer.WeekOf(r.PostFormValue("week"), i.Time())
+	if err != nil {
+		return nil, err
+	}
+	of, err := i.Reader().Picture(r.Context(), week)
+	if err != nil {
+		return nil, err
+	}
+	m := i.Composer().Share(of, officer.Everybody)
+	says := r.Text("write.sign-send", "officer", i.Self.Name, "kind", r.KindName(m.Kind), "parties",
+		view.JoinParties(m.To))
+	return r.redirectToConfirmation(i, m, says, nil)
+}

@@ -1,0 +1,98 @@
+package write
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+)
+
+// formListPage is the data of the view that lists the forms.
+type formListPage struct {
+	Open  []*unsent.Form // forms that the officer began and has not sent
+	Desks []formsOf
+}
+
+// formsOf lists the forms that the officer may sign under one convention.
+type formsOf struct {
+	Instrument string
+	Jobs       []web.Link
+	Groups     []formGroup
+}
+
+type formGroup struct {
+	Heading string
+	Forms   []*officer.Form
+}
+
+// job is something that an officer sets out to do outside a case.
+type job struct {
+	kind  hotline.Kind // the officer must be able to sign it
+	label codebook.Key
+	path  string // "" for the form of the kind
+}
+
+var jobs = []job{
+	{hotline.KindDetection, "write.does-detection", ""},
+	{hotline.KindText, "console.job-write", "/states"},
+	{hotline.KindInquiry, "console.job-ask", ""},
+	{hotline.KindInformation, "write.does-information", ""},
+	{hotline.KindAdvanceNotice, "write.does-advance-notice", ""},
+	{hotline.KindAssistanceRequest, "write.does-assistance-request", ""},
+	{hotline.KindConsult, "write.does-consult", ""},
+	{hotline.KindQuestion, "write.does-question", ""},
+	{hotline.KindSuspension, "write.does-suspension", ""},
+}
+
+// jobsOf returns the jobs of this officer's roles. Everybody is offered the door, because that page
+// tells the others whom to call.
+func (r *request) jobsOf(i *session.Session) []web.Link {
+	list := []web.Link{{ID: "job-attack", Path: "/report/" + i.Name, Label: r.Translate("nav-attack")}}
+	for _, j := range jobs {
+		if i.MaySignKind(j.kind) {
+			list = append(list, web.Link{ID: "job-" + j.kind.String(),
+				Path:  cmp.Or(j.path, "/write/"+i.Name+"/"+j.kind.String()),
+				Label: r.Text(j.label)})
+		}
+	}
+	return list
+}
+
+// formGroupOf returns the position of a kind's group: reports, questions, or the rest.
+func formGroupOf(k hotline.Kind) int {
+	if slices.Contains(web.ShortForms, k) {
+		return 0
+	}
+	switch k {
+	case hotline.KindDetection, hotline.KindAssessment, hotline.KindAlert, hotline.KindRatification:
+		return 0
+	case hotline.KindText, hotline.KindInformation, hotline.KindAdvanceNotice, hotline.KindThirdPartyReport,
+		hotline.KindInquiry, hotline.KindReply, hotline.KindEvidence:
+		return 1
+	}
+	return 2
+}
+
+// formListView lists the forms that the officer has begun and not sent, then the jobs. All
+// blank forms are one click further.
+func formListView(r *request) (*web.Response, error) {
+	w := &formListPage{Open: r.Site.Unsent.SavedNewestFirst()}
+	for _, i := range r.Sessions() {
+		of := formsOf{i.Name, r.jobsOf(i), []formGroup{{Heading: r.TranslateFormText("group-report")},
+			{Heading: r.TranslateFormText("group-ask")},
+			{Heading: r.TranslateFormText("group-other")}}}
+		for n := range officer.Forms {
+			if f := &officer.Forms[n]; i.Profile().MaySign(f) {
+				g := &of.Groups[formGroupOf(f.Kind)]
+				g.Forms = append(g.Forms, f)
+			}
+		}
+		w.Desks = append(w.Desks, of)
+	}
+	return &web.Response{Name: "write", Title: r.Translate("jobs"), Data: w}, nil
+}

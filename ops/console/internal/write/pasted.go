@@ -1,0 +1,229 @@
+package write
+
+import (
+	"hash/crc32"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/internal/reading"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// This file shows what was understood of pasted observations, and takes the officer's corrections.
+// A correction is a line at the end of the pasted text, so it is stored and sent with that answer.
+
+// zoneOffsets has the offsets from UTC that are in use.
+var zoneOffsets = strings.Fields(`-12:00 -11:00 -10:00 -09:30 -09:00 -08:00 -07:00 -06:00 -05:00 -04:00
+	-03:30 -03:00 -02:30 -02:00 -01:00 +00:00 +01:00 +02:00 +03:00 +03:30 +04:00 +04:30 +05:00 +05:30 +05:45
+	+06:00 +06:30 +07:00 +08:00 +08:45 +09:00 +09:30 +10:00 +10:30 +11:00 +12:00 +12:45 +13:00 +13:45 +14:00`)
+
+// pastedTable is the data of the template "pasted".
+type pastedTable struct {
+	Rows      []pastedRow
+	More      int      // rows that are not shown
+	Zones     []string // offsets to choose from, if a time has no certain zone
+	Corrected bool
+	Question  string         // set if the officer must give the fields their roles
+	Likely    *reading.Offer // the answer that one action confirms, or nil
+	Samples   []reading.Sample
+	Version   string
+	Unread    []pastedQuestion
+
+	Indicators     []web.Option
+	MoreIndicators bool
+	names          []string
+}
+
+// pastedQuestion asks for a value that the rows lack.
+type pastedQuestion struct {
+	Text    string
+	Answers []web.Option
+	Date    bool // the answer is a day
+}
+
+type pastedRow struct {
+	Key                  string
+	Time, Source, Target pastedCell
+	Protocol             string
+	Count                uint64
+	Open                 bool // the row cannot be signed without a correction
+	Corrections          []web.Option
+}
+
+type pastedCell struct {
+	Text    string
+	Guessed bool
+}
+
+// pastedText returns the value of the field "observation". A tab at its start or end stays, since
+// it marks an empty cell. Invisible characters go, since the next page would spell them out.
+func pastedText(value string) string {
+	if strings.TrimSpace(value) == "" {
+		return ""
+	}
+	return strings.Trim(strings.Map(func(r rune) rune {
+		if r == '\r' || unicode.Is(unicode.Cf, r) {
+			return -1
+		}
+		return r
+	}, reading.WithoutColours(value)), " \n")
+}
+
+// newPastedTable returns the rows in a field of a form of this kind. It returns nil for other
+// fields than "observation", and for a text that cannot be read, which the form reports itself.
+func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string, typed officer.Answers) *pastedTable {
+	if name != schema.Observation {
+		return nil
+	}
+	read, err := i.Composer().ReadObservations(k, typed)
+	if err != nil || len(read.Rows) == 0 && read.Unassigned == nil {
+		return nil
+	}
+	t := &pastedTable{Corrected: read.Corrected}
+	r.addPastedBox(t, read, strings.Join(typed[name], "\n"))
+	for _, p := range reading.Unread(read) {
+		t.Unread = append(t.Unread, r.newPastedQuestion(p))
+	}
+	if read.Unzoned {
+		t.Zones = zoneOffsets
+	}
+	open := read.FirstOpen()
+	for n := range read.Rows {
+		// The row that keeps the form from being signed is shown wherever it is.
+		if row := &read.Rows[n]; n < hotline.MaxTrafficRows || row == open {
+			t.Rows = append(t.Rows, r.newPastedRow(row))
+		}
+	}
+	t.More = len(read.Rows) - len(t.Rows)
+	return t
+}
+
+// addPastedBox adds the marked samples of a text, and the likely reading of those in doubt.
+func (r *request) addPastedBox(t *pastedTable, read *reading.Result, text string) {
+	box := reading.NewBox(read, text)
+	unknown := indicators.FilterUnrecognised(box.Names)
+	t.Samples, t.names = box.Samples, slices.DeleteFunc(box.Names, func(name string) bool { return slices.Contains(unknown, name) })
+	// A browser keeps a menu open as long as its element stays, so each text has its own.
+	t.Version = strconv.Itoa(int(crc32.ChecksumIEEE([]byte(text))))
+	switch q := read.Unassigned; {
+	case box.Likely != nil:
+		t.Question, t.Likely = r.TranslateFormText("rows-likely", "line", strconv.Itoa(q.Line)), box.Likely
+	case q != nil:
+		t.Question = r.TranslateFormText("rows-assign", "line", strconv.Itoa(q.Line))
+	}
+}
+
+func (r *request) newPastedQuestion(p *reading.Problem) pastedQuestion {
+	ask := func(key string) string {
+		return r.TranslateFormText(key, "line", strconv.Itoa(p.Line), "text", view.OneLine(p.Text))
+	}
+	switch p.Cause {
+	case reading.PortSide:
+		return pastedQuestion{Text: ask("row-ask-port"), Answers: []web.Option{
+			{Value: reading.PortOfTarget, Text: r.TranslateFormText("role-target")},
+			{Value: reading.PortOfSource, Text: r.TranslateFormText("role-source")},
+			{Value: reading.WithoutPort, Text: r.TranslateFormText("role-none")}}}
+	case reading.UnknownDate:
+		return pastedQuestion{Text: ask("row-ask-date") + " " + r.TranslateFormText("row-no-time"), Date: true}
+	}
+	q := pastedQuestion{Text: ask("row-ask-zone") + " " + r.TranslateFormText("row-no-time")}
+	if reading.IsZone(p.Text) { // Another time of the text has it.
+		q.Answers = []web.Option{{Value: reading.SetZone(p.Text), Text: p.Text}}
+	}
+	return q
+}
+
+// offerIndicators offers the domains and hashes of the text in a form that takes indicators. None
+// is ticked at first, because every complaint has the victim's own. t may be nil.
+func (t *pastedTable) offerIndicators(a officer.Answers) {
+	const most = 16
+	if t == nil {
+		return
+	}
+	for _, name := range t.names[:min(len(t.names), most)] {
+		t.Indicators = append(t.Indicators, web.Option{Value: name, Chosen: slices.Contains(a[schema.Indicator], name)})
+	}
+	t.MoreIndicators = len(t.names) > most
+}
+
+func postedCorrections(sent url.Values) (list []string) {
+	if zone := sent.Get("rows-zone"); zone != "" {
+		list = append(list, reading.SetZone(zone))
+	}
+	if day := strings.TrimSpace(sent.Get("rows-date")); reading.IsDate(day) {
+		list = append(list, reading.SetDate(day))
+	}
+	if correction := sent.Get("rows-correction"); correction != "" {
+		list = append(list, correction)
+	}
+	return list
+}
+
+// withTickedIndicators returns a posted form whose indicators follow the ticks that have changed.
+// The others change nothing, so that an indicator can also be deleted from its own field.
+func withTickedIndicators(sent url.Values) url.Values {
+	before, now := sent["rows-ticked"], sent["rows-indicator"]
+	if slices.Equal(before, now) {
+		return sent
+	}
+	list := slices.DeleteFunc(strings.Split(officer.Typed(strings.Join(sent[schema.Indicator], "\n")), "\n"), func(line string) bool {
+		return slices.Contains(before, line) && !slices.Contains(now, line)
+	})
+	for _, name := range now {
+		if !slices.Contains(before, name) && !slices.Contains(list, name) {
+			list = append(list, name)
+		}
+	}
+	sent = maps.Clone(sent)
+	sent[schema.Indicator] = []string{strings.Join(list, "\n")}
+	return sent
+}
+
+func (r *request) newPastedRow(row *reading.Row) pastedRow {
+	const (
+		ofTime  = reading.GuessedZone | reading.GuessedDay | reading.NoTime
+		ofRoles = reading.GuessedRoles | reading.AgainstBorder
+	)
+	has := func(g reading.Guess) bool { return row.Guessed&g != 0 }
+	// No time is today's for a clock at 0, so each keeps its date, which may be the guess.
+	start := row.TrafficRow
+	start.Last = 0 // the author sees the end of every period, the table only that of a long one
+	cells := view.NewTrafficTable(hotline.Traffic{Rows: []hotline.TrafficRow{start}}, 1, 0).Rows[0]
+	if has(reading.NoTime) {
+		cells.Seen = r.TranslateFormText("row-undated")
+	} else if row.Last != 0 {
+		cells.Seen += " – " + web.UTCTime(row.Last, row.First)
+	}
+	x := pastedRow{Key: row.Key, Protocol: cells.Protocol, Count: cells.Count, Open: row.Open != nil,
+		Time:   pastedCell{cells.Seen, has(ofTime)},
+		Source: pastedCell{cells.Source, has(ofRoles) || has(reading.GuessedPort) && row.SourcePort != 0},
+		Target: pastedCell{cells.Target, has(ofRoles) || has(reading.GuessedPort) && row.TargetPort != 0}}
+	offer := func(correction, text string) {
+		x.Corrections = append(x.Corrections, web.Option{Value: correction, Text: r.TranslateFormText(text)})
+	}
+	if row.Open != nil && row.Open.Cause == reading.DayOrMonth {
+		offer(reading.DayFirst, "row-day-first")
+		offer(reading.MonthFirst, "row-month-first")
+	}
+	if row.Open != nil && row.Open.Cause == reading.TimeElsewhere {
+		x.Time.Guessed = true
+		offer(row.Open.UseTime(), "row-use-time")
+		offer(row.Open.IgnoreTime(), "row-ignore-time")
+	}
+	if has(ofRoles) || row.Open != nil && row.Open.Cause == reading.Direction {
+		offer(row.Confirm(), "row-confirm")
+	}
+	offer(row.Swap(), "row-swap")
+	offer(row.Drop(), "row-drop")
+	return x
+}

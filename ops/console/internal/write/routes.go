@@ -1,0 +1,62 @@
+// Package write has the screens on which an officer makes a statement: the forms, the reviews that
+// show exactly what will be signed, and the signing itself. [Signing.Routes] lists their paths.
+//
+// An officer begins in one of these. NAME.go shows a form, and NAME_submit.go takes its answers:
+//
+//	door*.go    "Report an attack", which leads to the right form (begin.go)
+//	warn*.go    the warning to a state, which makes several statements
+//	form*.go    the form of every other kind, which more.go lists; form_common.go saves and
+//	            previews the answers of all forms
+//	tasks.go    the buttons of an alarm: acknowledge, release, withdraw, "I have telephoned"
+//	text.go     a message, and the test of a line
+//	traffic.go  a victim's buttons: stop, continues, ended
+//
+// A form is a list of [officer.Question], which field.go turns into controls. Some answers have a
+// file of their own: a pasted log (pasted.go), who attacks whom (ends.go), the outcomes of a reply
+// (reply.go) and picked files (upload.go). The form of a warning to one state is its own review: it
+// signs only the plan that it has shown. The door signs nothing: it stores the first answers of the
+// right form, and goes there. Each form asks the door's questions too, because its rows can change.
+//
+// There is one way to sign, and only a text or such a warning is signed where it is typed:
+//
+//	confirm.go        redirectToConfirmation prepares a statement, and leads to its review
+//	confirmations.go  keeps the content of a review until its button is pressed
+//	sheet.go          the review; acknowledge.go and warn_review.go are its special cases, and
+//	                  cautions.go has what the signer is warned of
+//	sign.go           the button: it signs, sends, and leads to pathAfterSigning
+package write
+
+import "example.org/hotline/ops/console/internal/web"
+
+// Routes returns the view for each pattern of an [http.ServeMux].
+func (s *Signing) Routes() map[string]web.View {
+	views := map[string]func(*request) (*web.Response, error){
+		"POST /test/{instrument}":               web.WithSession(handleLineTest),
+		"POST /picture/{instrument}":            web.WithSession(handleSendWeeklyCounts),
+		"POST /shift/{instrument}":              web.WithSession(handleHandover),
+		"GET /acknowledge/{instrument}/{id}":    web.WithSession(prepareAcknowledgement),
+		"GET /review/{instrument}/{party}":      web.WithSession(prepareBulkAcknowledgement),
+		"GET /review/{instrument}/{party}/{id}": web.WithSession(prepareCaseAcknowledgement),
+		"GET /sheet/{sheet}":                    confirmationView,
+		"POST /sheet/{sheet}":                   handleSignAndSend,
+		"GET /release/{instrument}/{id}":        web.WithSession(prepareRelease),
+		"POST /withdraw/{instrument}/{id}":      web.WithSession(withdrawDraft),
+		"POST /telephoned/{instrument}/{party}": web.WithSession(handleTake),
+		"GET /write":                            formListView,
+		"GET /write/{instrument}/{kind}":        formView,
+		"POST /write/{instrument}/{kind}":       submitForm,
+		"POST /talk/{instrument}":               web.WithSession(handleSendText),
+		"POST /traffic/{instrument}":            web.WithSession(handleVictimsWord),
+		"GET /report":                           doorView,
+		"GET /report/{instrument}":              doorView,
+		"POST /report/{instrument}":             submitDoor,
+		"GET /warn":                             warningFormView,
+		"GET /warn/{instrument}":                warningFormView,
+		"POST /warn/{instrument}":               submitWarning,
+	}
+	routes := map[string]web.View{}
+	for pattern, show := range views {
+		routes[pattern] = func(r *web.Request) (*web.Response, error) { return show(&request{r, s}) }
+	}
+	return routes
+}

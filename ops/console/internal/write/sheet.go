@@ -1,0 +1,89 @@
+package write
+
+import (
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// confirmationPage is the data of sheet.html.
+type confirmationPage struct {
+	signButton
+	Says     string
+	Letter   *web.StatementLayout
+	InCase   *web.Link // nil for an alert, and outside a case
+	Answers  string    // first words of the other party's statement that this one answers
+	Readers  []string  // who may come to read the content, and when
+	Cautions cautions
+
+	Draft *view.Draft            // the draft to release, or nil
+	Parts []*web.StatementLayout // the other statements of a drafted correction
+}
+
+// newConfirmationPage lays out a single statement or draft for signing.
+func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningReview, button signButton) *confirmationPage {
+	st, body := s.previewSignedStatement()
+	fields := web.NewLocalTimeFields(r.Book)
+	if s.draft != nil {
+		fields.AddStatement(s.in.Documents, st, body)
+	} else {
+		s.fresh.AddRows(fields, s.in.Documents)
+	}
+	h := &st.Header
+	l := r.NewStatementLayout(r.Book, h, body, fields.AddDisclaimers(h, body, nil).Rows, s.in.Party())
+	d := &confirmationPage{
+		signButton: button, Says: s.Says, Letter: l, Answers: r.RepliedToExcerpt(s.in, h),
+		InCase:  r.LinkToCase(s.in, h, s.in.ReadCaseTitleSource(r.Context(), h)),
+		Readers: r.CapitalizeAndShortenTimes(review.Readers), Cautions: r.showReview(s, review),
+	}
+	d.Status = h.Status
+	// The readers are folded away, except for what the officer would not expect.
+	if len(h.Notify) > 0 {
+		l.Meaning, d.Readers = append(l.Meaning, d.Readers[0]), d.Readers[1:]
+	}
+	if d.Draft = s.draft; d.Draft != nil {
+		for _, part := range officer.CorrectionParts(d.Draft) {
+			rows := web.NewLocalTimeFields(r.Book).AddStatement(s.in.Documents, part.Statement, part.Body).Rows
+			d.Parts = append(d.Parts, r.NewStatementLayout(r.Book, &part.Statement.Header, part.Body, rows, s.in.Party()))
+		}
+	}
+	if d.InCase != nil && strings.HasPrefix(d.InCase.Label, strings.TrimSuffix(d.Answers, "…")) {
+		d.Answers = "" // The title of the case says the same.
+	}
+	return d
+}
+
+// reviewPage is the data of the review's template.
+type reviewPage struct {
+	*view.ReviewText
+	signButton
+	Corrections []correctionCard
+}
+
+// correctionCard shows a correction as one act, with its statements folded away.
+type correctionCard struct {
+	Heading, Words, Language string
+	Corrects                 []string
+	Parts                    []view.ContentText
+}
+
+// addCorrection moves the statements of a correction from the contents into a card.
+func (p *reviewPage) addCorrection(r *request, i *session.Session, c *casefile.Correction) {
+	card := correctionCard{Words: view.TextOf(c.Supplement.Body), Language: view.LanguageOf(c.Supplement.Body)}
+	card.Heading, card.Corrects = r.DescribeCorrection(i, c)
+	var others []view.ContentText
+	for _, content := range p.Contents {
+		if slices.ContainsFunc(c.Parts(), func(x *casefile.Statement) bool { return x.ID == content.First }) {
+			card.Parts = append(card.Parts, content)
+		} else {
+			others = append(others, content)
+		}
+	}
+	p.Contents = others
+	p.Corrections = append(p.Corrections, card)
+}

@@ -1,0 +1,129 @@
+package write
+
+import (
+	"cmp"
+	"maps"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// confirmationView shows exactly what the officer signs.
+func confirmationView(r *request) (*web.Response, error) {
+	s, err := r.signing.confirmations.find(r.PathValue("sheet"))
+	if err != nil {
+		return nil, err
+	}
+	if outcome := s.outcome.Load(); outcome != nil {
+		// Show a page instead of redirecting to the result: the browser's Back button would land
+		// here and be sent forward again.
+		return &web.Response{Name: "signed", Title: r.Translate("signed-already"), Data: *outcome}, nil
+	}
+	return renderConfirmation(r, s, nil), nil
+}
+
+// renderConfirmation shows what the officer is about to sign. failure is why the last attempt
+// failed, or nil.
+func renderConfirmation(r *request, s *confirmation, failure *officer.Failure) *web.Response {
+	v, button := &web.Response{Refused: failure != nil}, r.newSignButton(s, failure)
+	if s.review != nil {
+		v.Name, v.Title = "review", r.Translate("review")
+		page := &reviewPage{ReviewText: s.in.Profile().DescribeBulkAck(*r.Formatter(), s.review), signButton: button}
+		for _, c := range s.corrections {
+			page.addCorrection(r, s.in, c)
+		}
+		v.Data = page
+		return v
+	}
+	review, err := r.reviewToSign(s)
+	switch {
+	case err != nil:
+		return web.ErrorView(r.Request, err, view.TextOf(s.message.Body))
+	case s.warning != nil:
+		v.Name, v.Title = "warn-review", r.TranslateFormText("warn-review")
+		v.Data = r.newWarningReview(s, review, button)
+	case s.subject != nil:
+		v.Name, v.Title = "acknowledge", r.Translate("sign")
+		v.Data = r.newAcknowledgementPage(s, review, button)
+	default:
+		v.Name, v.Title = "sheet", r.Translate("sign")
+		v.Data = r.newConfirmationPage(s, review, button)
+	}
+	return v
+}
+
+// handleSignAndSend signs and sends what the officer has confirmed, and redirects to the statement.
+// Posting twice sends the same statement.
+func handleSignAndSend(r *request) (*web.Response, error) {
+	s, err := r.signing.confirmations.find(r.PathValue("sheet"))
+	if err != nil {
+		return nil, err
+	}
+	if r.Site.Lock.IsLockedForConvention(s.in.Name) {
+		if err := s.in.CheckPassphrase([]byte(r.PostFormValue("passphrase"))); err != nil {
+			return renderConfirmation(r, s, officer.Explain(err)), nil
+		}
+	}
+	r.Site.Lock.UnlockForConvention(s.in.Name)
+	if s.warning != nil {
+		return signWarning(r, s)
+	}
+	if s.review != nil {
+		if err := s.acknowledgeAll(r.Context()); err != nil {
+			return renderConfirmation(r, s, officer.Explain(err)), nil
+		}
+		s.in.NoteSigning()
+		return s.markSignedAndRedirect(cmp.Or(s.back, "/")), nil
+	}
+	return r.sendConfirmed(s), nil
+}
+
+// sendConfirmed signs and sends a statement or draft, and redirects to the result.
+func (r *request) sendConfirmed(s *confirmation) *web.Response {
+	sent, err := s.send(r.Context(), r.Site.Now())
+	if err != nil {
+		return renderConfirmation(r, s, officer.Explain(err))
+	}
+	s.in.NoteSigning(sent)
+	return s.markSignedAndRedirect(cmp.Or(s.back, pathAfterSigning(r.Context(), s.in, sent.Statement)))
+}
+
+// signWarning signs the steps of a reviewed warning. If that stops midway, the officer is back at
+// the form, whose next review holds only what is missing.
+func signWarning(r *request, s *confirmation) (*web.Response, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	w, i := s.warning, s.in
+	if outcome := s.outcome.Load(); outcome != nil {
+		return web.Redirect(*outcome), nil
+	}
+	if r.Site.Now().Sub(s.made) > confirmationLifetime {
+		return r.renderWarning(i, w.form, true,
+			officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime)))
+	}
+	if err := i.Signer().ResubmitPendingWarnings(r.Context()); err != nil {
+		return r.renderWarning(i, w.form, true, err)
+	}
+	sent, err := s.signer().Warn(r.Context(), w.Warning)
+	i.NoteSigning(sent...)
+	if err == nil {
+		r.deleteForm(w.form)
+		return s.markSignedAndRedirect(i.CaseURL(*w.Case)), nil
+	}
+	if len(sent) > 0 && w.form.HitOrStatementID() == "" {
+		// Store the form under its new case. Otherwise a retry with changed words would open a
+		// second case.
+		moved := *w.form
+		moved.About, moved.Answers, moved.HitGone = w.Case.ID.String(), maps.Clone(moved.Answers), false
+		delete(moved.Answers, schema.Observation) // The signed detection already holds the observations.
+		if err := r.Site.Unsent.Put(&moved); err != nil {
+			return nil, err
+		}
+		r.deleteForm(w.form)
+		w.form = &moved
+	}
+	return r.renderWarning(i, w.form, true, err)
+}

@@ -1,0 +1,109 @@
+package write
+
+import (
+	"strconv"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// prepareAcknowledgement prepares the acknowledgement of a statement.
+func prepareAcknowledgement(r *request, i *session.Session) (*web.Response, error) {
+	v, st, body, err := i.Reader().Read(r.Context(), r.PathValue("id"))
+	if st == nil { // an unreadable body does not prevent an acknowledgement
+		return nil, err
+	}
+	m, err := i.Composer().Acknowledge(v, st, new(hotline.Note))
+	if err != nil {
+		return nil, i.Reader().NameWhoHasIt(r.Context(), st.ID, v.Item.Case, err)
+	}
+	s := &confirmation{in: i, message: m, Says: r.Translate("sign-acknowledgement", "officer", i.Self.Name, "kind",
+		r.KindName(st.Header.Kind), "id", st.ID.Short(), "party", string(st.Header.From))}
+	if s.fresh, err = i.Composer().Prepare(r.Context(), m); err != nil {
+		return nil, err
+	}
+	if body != nil {
+		s.subject = &session.DecryptedStatement{Statement: st, Body: body}
+	}
+	return r.storeConfirmationAndRedirect(s), nil
+}
+
+// prepareCaseAcknowledgement is like prepareBulkAcknowledgement for all that waits in one case.
+func prepareCaseAcknowledgement(r *request, i *session.Session) (*web.Response, error) {
+	in, err := r.CaseFromURL()
+	if err != nil {
+		return nil, err
+	}
+	review, err := i.Composer().PrepareCaseAck(r.Context(), in, new(hotline.Note))
+	if err != nil {
+		return nil, err
+	}
+	s := &confirmation{in: i, review: review, back: i.CaseURL(in)}
+	for _, a := range r.Site.Sessions.Alarms() {
+		if a.Correction != nil && *a.Case == in {
+			s.corrections = append(s.corrections, a.Correction)
+		}
+	}
+	return r.storeConfirmationAndRedirect(s), nil
+}
+
+// prepareBulkAcknowledgement loads a party's waiting statements and redirects to their confirmation
+// page. Statements that arrive later are not included.
+func prepareBulkAcknowledgement(r *request, i *session.Session) (*web.Response, error) {
+	review, err := i.Composer().PrepareBulkAck(r.Context(), hotline.Party(r.PathValue("party")), new(hotline.Note))
+	if err != nil {
+		return nil, err
+	}
+	return r.storeConfirmationAndRedirect(&confirmation{in: i, review: review}), nil
+}
+
+func handleTake(r *request, i *session.Session) (*web.Response, error) {
+	seen, err := strconv.ParseInt(r.URL.Query().Get("seen"), 10, 64)
+	if err != nil || seen <= 0 {
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	}
+	if _, err := i.Connection().Take(r.Context(), hotline.Party(r.PathValue("party")), hotline.Time(seen)); err != nil {
+		return nil, err
+	}
+	i.NoteSigning()
+	return web.Redirect("/"), nil
+}
+
+// prepareRelease opens the confirmation page on which this officer countersigns a colleague's
+// draft.
+func prepareRelease(r *request, i *session.Session) (*web.Response, error) {
+	d, err := i.Reader().Draft(r.Context(), r.PathValue("id"))
+	if err != nil {
+		return nil, err
+	}
+	args := []string{"officer", i.Self.Name, "kind", r.KindName(d.Statement.Header.Kind), "parties",
+		view.JoinParties(d.Whole().Header.To)}
+	says := r.Translate("sign-release", args...)
+	if len(d.Statement.Header.To) == 0 {
+		says = r.TranslateFormText("sign-log", args...)
+	}
+	return r.storeConfirmationAndRedirect(&confirmation{in: i, Says: says, draft: d}), nil
+}
+
+// withdrawDraft takes a draft out of the group. It goes to the draft's case, which says what is
+// still owed, or else to Now.
+func withdrawDraft(r *request, i *session.Session) (*web.Response, error) {
+	drafts, _, err := i.Reader().StoredDrafts(r.Context())
+	if err != nil {
+		return nil, err
+	}
+	id, err := i.Signer().WithdrawDraft(r.Context(), r.PathValue("id"))
+	if err != nil {
+		return nil, err
+	}
+	i.NoteSigning()
+	for _, d := range drafts {
+		if in := d.Statement.Header.Case; d.Statement.ID == id && in != nil {
+			return web.Redirect(i.CaseURL(*in) + "?withdrawn"), nil
+		}
+	}
+	return web.Redirect("/"), nil
+}

@@ -1,0 +1,47 @@
+package write
+
+import (
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+)
+
+// handleVictimsWord prepares what a victim's buttons say: "stop", "continues" or "ended". It keeps
+// no unsent form, and so overwrites none.
+func handleVictimsWord(r *request, i *session.Session) (*web.Response, error) {
+	a := officer.Answers{schema.Language: {string(r.Language())}}
+	for _, name := range []string{schema.To, schema.Case, schema.Releaser} {
+		if value := r.PostFormValue(name); value != "" {
+			a[name] = []string{value}
+		}
+	}
+	kind, hasCodes := hotline.KindInformation, i.Convention().Suite >= hotline.Suite3
+	says := map[string]hotline.Confirmation{"continues": hotline.TrafficContinues, "ended": hotline.TrafficEnded}
+	switch word := r.PostFormValue(schema.Traffic); {
+	case word == "stop":
+		kind, a[schema.Question] = hotline.KindInquiry, []string{codebook.WithoutIsolates(r.TranslateFormText("stop-question"))}
+		if hasCodes {
+			a[schema.Request] = []string{hotline.RequestStop.String()}
+		}
+	case says[word] == 0:
+		return nil, officer.Say(hotline.CodeNotFound, "", "no-view")
+	case hasCodes && i.MaySignKind(kind):
+		a[schema.Traffic] = []string{word}
+	default:
+		kind, a[schema.Text], a[schema.Language] = hotline.KindText, []string{casefile.Phrase(says[word])}, []string{"en"}
+	}
+	if kind != hotline.KindInquiry {
+		delete(a, schema.Releaser)
+	}
+	f := officer.FormOf(kind)
+	i.Reader().Expect(r.Context(), f.Needs("", a))
+	m, err := i.Composer().Fill(r.Context(), f, "", a)
+	if err != nil {
+		return nil, err
+	}
+	return r.redirectToConfirmation(i, m, r.signingSummary(i, m), nil)
+}

@@ -1,0 +1,310 @@
+package write
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/console/internal/session"
+	"example.org/hotline/ops/console/internal/unsent"
+	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+// warnPage is the data of warn.html.
+type warnPage struct {
+	commonFormData
+	Desks   []string // the conventions under which the officer can warn
+	Open    []*unsent.Form
+	Hit     *web.HitRow
+	HitGone string // says that the hit no longer waits, or is ""
+	Traffic view.TrafficTable
+	Case    string // path of the case, if an earlier attempt has opened it
+	Ends    *endsPart
+	Main    map[string]*field
+	Folds   []collapsibleSection
+	Claims  []string // sentences that say which party lists each target as its own
+	Missing []*field
+	Follows *signingEffects // what happens when the officer signs
+	// Cautions holds all if the form can sign, and otherwise only the grave ones.
+	Cautions cautions
+	// Sources holds the observed source addresses that the warning leaves out with their targets.
+	Sources []string
+	// Whole is set if the form shows everything that will be signed, so that the officer can sign
+	// without a separate review page.
+	Whole *warningReviewPage
+
+	fields []*field // all fields, in the order in which the page shows them
+}
+
+// mainOrder lists the main questions in the order of warn.html. They include each required
+// question that may lack a proposal.
+var mainOrder = []string{schema.Observation, schema.Title, schema.Text, "sector", schema.Incident, schema.State,
+	schema.To, schema.Target, schema.Precedence, schema.Status, schema.Releaser,
+	schema.Answer, schema.Always, schema.Verdict}
+
+// warningFormView shows the form of a warning as the officer has left it.
+func warningFormView(r *request) (*web.Response, error) {
+	i, u, err := r.formOfDesk(unsent.WarningForm)
+	if err != nil {
+		return nil, err
+	}
+	if !i.MaySignKind(hotline.KindAssessment) {
+		d := &operatorRequiredPage{Instrument: i.Name, MayWrite: i.MaySignKind(hotline.KindText),
+			Operators: i.OfficersWith(hotline.Operator)}
+		return &web.Response{Name: "operators", Title: r.Translate("nav-warn"), Data: d}, nil
+	}
+	u = cmp.Or(r.Site.Unsent.FindSavedVersion(u), u)
+	defer i.KeepAnswersForAutosave(r.Context(), r.Act)
+	if to := r.URL.Query().Get("to"); to != "" { // the officer comes from the page of that state
+		u.Answers = copyAnswers(u.Answers)
+		u.Answers[schema.To] = []string{to}
+	}
+	return r.renderWarning(i, u, false, nil)
+}
+
+// operatorRequiredPage is the data of operators.html, which tells an officer without the operator
+// role who can start a warning.
+type operatorRequiredPage struct {
+	Instrument string
+	Operators  []string
+	MayWrite   bool
+}
+
+// needsUnlistedTargetsAnswer reports whether q is the unanswered question whether unlisted targets
+// belong to the addressee. Going on without an answer would silently withhold those targets.
+func needsUnlistedTargetsAnswer(q officer.Question) bool {
+	return q.Name == schema.Target && len(q.Usual) == 0
+}
+
+// planWarningFromForm plans the warning of a form. If its hit has left the queue, the form goes on
+// with the copy that the officer saw.
+func (r *request) planWarningFromForm(i *session.Session, u *unsent.Form) (*officer.Warning, *officer.Failure) {
+	i.Reader().Expect(r.Context(), officer.NeedsOfWarning(u.About))
+	w, failure := r.planWarning(i, u, u.Answers)
+	if w.Hit != nil {
+		i.ShownHits.Add(w.Hit)
+	}
+	if u.HitOrStatementID() == "" || len(w.Questions) > 0 || failure == nil ||
+		failure.Code != string(hotline.CodeNotFound) {
+		return w, failure
+	}
+	u.Dismissed = r.rememberedHit(i, u)
+	u.HitGone = u.Dismissed == nil
+	return r.planWarning(i, u, u.Answers)
+}
+
+// planWarning plans a warning. The plan has all its questions even if an answer is refused.
+func (r *request) planWarning(i *session.Session, u *unsent.Form,
+	typed officer.Answers) (*officer.Warning, *officer.Failure) {
+	given := copyAnswers(typed)
+	if slices.Contains(given[schema.Answer], "") {
+		delete(given, schema.Answer) // the verdict is open until every question has its answer
+	}
+	for _, name := range []string{schema.Observation, schema.Text} {
+		if len(given[name]) == 0 {
+			delete(given, name) // An emptied field counts as unanswered.
+		}
+	}
+	w, err := i.Composer().WithFallbackHit(u.Dismissed).PlanWarningWithDefaults(r.Context(), u.HitOrStatementID(), given,
+		releaserOnDuty(i))
+	if err == nil {
+		return w, nil
+	}
+	f := *officer.Explain(err)
+	if _, own := given[schema.Note]; f.Field == schema.Note && !own {
+		f.Field = schema.Text // the assessment's note is a copy of the officer's text
+	}
+	return w, &f
+}
+
+// renderWarning shows the form of a warning. If submitted is set, the officer has asked for the
+// review or has signed, and the form marks the fields at fault. signErr is why signing failed, or
+// nil.
+func (r *request) renderWarning(i *session.Session, u *unsent.Form, submitted bool, signErr error) (*web.Response, error) {
+	w, failure := r.planWarningFromForm(i, u)
+	if len(w.Questions) == 0 && failure != nil {
+		return nil, cmp.Or(signErr, error(failure))
+	}
+	d := &warnPage{commonFormData: r.newCommonFormData(u), Desks: r.conventionsOpenToWarnings(),
+		Claims: w.DescribeTargetOwners(r.Book), Traffic: view.NewTrafficTable(w.Traffic, maxFormRows, r.Now())}
+	if w.Hit != nil {
+		d.Hit = r.NewHitRow(w.Hit)
+	}
+	if u.HitGone {
+		d.HitGone = r.Translate("warn-hit-gone")
+	} else if u.Dismissed != nil {
+		d.HitGone = r.Translate("warn-hit-kept")
+	}
+	if len(w.Done) > 0 {
+		d.Case = i.CaseURL(*w.Case)
+	}
+	if u.About == "" {
+		d.Open = slices.DeleteFunc(r.Site.Unsent.SavedNewestFirst(), func(x *unsent.Form) bool {
+			return x.Kind != unsent.WarningForm || x.About == ""
+		})
+	}
+	d.Ends = r.newEndsOfWarning(i, w.Attack, u.Answers)
+	d.addFields(r, i, w)
+	v := &web.Response{Name: "warn", Title: r.Translate("nav-warn"), Refused: submitted, Data: d}
+	d.showFailureAtField(failure, submitted)
+	if signErr != nil {
+		d.Failure = officer.Explain(signErr)
+	}
+	if d.Ends.Blocks() {
+		d.Ends.Refused = submitted
+		d.Missing = slices.Insert(d.Missing, 0, &field{Question: officer.Question{Field: officer.Field{Name: endsButton}},
+			Label: r.TranslateFormText("attack-who")})
+	}
+	if failure != nil || d.Ends.Blocks() {
+		return v, nil
+	}
+	return v, d.addAlertPreview(r, i, w)
+}
+
+// addFields adds the questions of a plan, with the officer's answers or the proposed ones.
+func (d *warnPage) addFields(r *request, i *session.Session, w *officer.Warning) {
+	d.Main = map[string]*field{}
+	topics := map[codebook.Key][]*field{}
+	for _, q := range w.Questions {
+		if q.Name == schema.Note || q.Name == schema.Answer && len(q.Asks) == 0 {
+			// The form has no field for the assessment's note: the officer's text serves as the
+			// note too.
+			continue
+		}
+		x := r.newWarningField(i, w, q, d.Unsent.Answers)
+		if slices.Contains(mainOrder, q.Name) && (q.Name != schema.Releaser || len(q.Choices) > 1) {
+			d.Main[q.Name] = x
+		} else {
+			topic := officer.WarningFormSection(q.Name)
+			topics[topic] = append(topics[topic], x)
+		}
+	}
+	if x, answers := d.Main[schema.Verdict], d.Main[schema.Answer]; x != nil &&
+		(len(x.Choices) < 2 || answers != nil && answers.isUnanswered()) {
+		// Ask for a verdict only if the answers to the convention's questions leave a choice.
+		delete(d.Main, schema.Verdict)
+	}
+	for _, name := range mainOrder {
+		if x := d.Main[name]; x != nil {
+			d.fields = append(d.fields, x)
+		}
+	}
+	for _, topic := range officer.WarningTopics {
+		if list := topics[topic]; list != nil {
+			d.Folds = append(d.Folds,
+				collapsibleSection{strings.TrimPrefix(string(topic), "write."), r.Text(topic), list})
+			d.fields = append(d.fields, list...)
+		}
+	}
+	for _, x := range d.fields {
+		if x.isUnanswered() {
+			d.Missing = append(d.Missing, x)
+		}
+	}
+	first := d.Main[schema.Text]
+	if d.Hit == nil && d.Unsent.Answers.Text(schema.Observation) == "" {
+		first = d.Main[schema.Observation]
+	}
+	if first != nil && !d.Ends.Blocks() {
+		first.Focus = true
+	}
+}
+
+func (r *request) newWarningField(i *session.Session, w *officer.Warning, q officer.Question,
+	typed officer.Answers) *field {
+	answer, answered := typed[q.Name]
+	if !answered {
+		answer = q.Usual
+	}
+	switch q.Name {
+	case schema.Observation:
+		q.Label = "write.warn-paste"
+	case schema.Text:
+		q.Words = hotline.MaxAlertWords
+	case schema.Verdict:
+		if len(q.Choices) == 2 { // the question is "Must others be told?"
+			q.Choices = []officer.Choice{{Answer: q.Choices[0].Answer, Text: "say.yes"},
+				{Answer: q.Choices[1].Answer, Text: "say.no"}}
+		}
+	case schema.Target:
+		if q.Must = true; answered && len(answer) == 0 {
+			answer = []string{""} // The empty value stands for the answer "no".
+		}
+	}
+	x := r.newField(i, &q, answer)
+	x.Pasted = r.newPastedTable(i, hotline.KindDetection, x.Name, typed)
+	x.Pasted.offerIndicators(typed)
+	x.Proposed = !answered && (x.Shape != "segments" || len(answer) > 0)
+	for n := range x.Options {
+		switch o := &x.Options[n]; q.Name {
+		case schema.Precedence:
+			if term := i.Convention().Terms.Acknowledge[n]; term > 0 {
+				o.Note = r.Formatter().Length(time.Duration(term) * time.Millisecond)
+			}
+			x.Hint = r.TranslateFormText("warn-term")
+		case schema.To:
+			if w.Victims != nil && slices.ContainsFunc(w.Victims.Proposed, func(v officer.Victim) bool {
+				return string(v.Party) == o.Value
+			}) {
+				o.Note = r.TranslateFormText("warn-lists")
+			}
+		}
+	}
+	return x
+}
+
+// showFailureAtField shows a refused answer at its field. Missing answers are marked only after an
+// attempt.
+func (d *warnPage) showFailureAtField(failure *officer.Failure, submitted bool) {
+	if submitted {
+		markInvalidFields(d.fields, cmp.Or(failure, new(officer.Failure)))
+	}
+	if failure == nil {
+		return
+	}
+	if n := slices.IndexFunc(d.fields, func(x *field) bool { return x.Name == failure.Field }); n >= 0 {
+		d.fields[n].Failure = failure
+	} else {
+		d.Failure = failure
+	}
+}
+
+// addAlertPreview adds a preview of the alert, and the consequences of signing. While the
+// convention's questions are unanswered, it assumes that every answer is yes.
+func (d *warnPage) addAlertPreview(r *request, i *session.Session, w *officer.Warning) error {
+	if x := d.Main[schema.Answer]; x != nil && x.isUnanswered() {
+		given := copyAnswers(d.Unsent.Answers)
+		given[schema.Answer] = slices.Repeat([]string{"yes"}, len(x.Asks))
+		w, _ = r.planWarning(i, d.Unsent, given)
+	}
+	if len(w.Steps) == 0 {
+		return nil
+	}
+	review := i.Composer().ReviewWarning(r.Context(), r.Formatter(), w)
+	d.Cautions.Grave, d.Sources = r.showReview(nil, review).Grave, review.Sources
+	// The form can serve as the review only for a detection, an assessment and an alert to one
+	// state. Anything larger, or probably wrong, gets a review page.
+	last := &w.Steps[len(w.Steps)-1]
+	if h := &last.Statement.Header; len(w.Steps) == 3 && len(w.Done) == 0 && len(h.To) == 1 && d.Missing == nil &&
+		d.Failure == nil && d.Cautions.Grave == nil && d.Preview.Language == r.Language() &&
+		!r.Site.Lock.IsLockedForConvention(i.Name) {
+		s := r.signing.previewedWarnings.add(&confirmation{in: i, warning: &plannedWarning{Warning: w, form: d.Unsent}})
+		d.Whole = r.newWarningReview(s, review, r.newSignButton(s, nil))
+		d.Cautions = d.Whole.Cautions.without("sources-missing")
+	}
+	d.Follows = r.describeSigningEffects(w)
+	n := slices.IndexFunc(w.Steps, func(s officer.WarningStep) bool {
+		return s.Statement.Header.Kind == hotline.KindAlert
+	})
+	if n < 0 {
+		d.Preview.Heading = ""
+		return nil
+	}
+	return r.renderPreview(&d.Preview, &w.Steps[n].Statement.Header, w.Steps[n].Body, nil)
+}
