@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 )
 
@@ -28,6 +29,8 @@ type app struct {
 	// act keeps the group's answers for the running command; nil if it keeps none.
 	act    *desk.Act
 	dialer desk.Dialer
+	// opened is a session that commands use instead of opening their own, or nil.
+	opened *officer.Session
 	book   *codebook.Book // see readerCodebook
 
 	in         io.Reader

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -101,9 +102,12 @@ func TestAutomaticAlertIsDisclosed(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
 	alert, assessment, result := automatic(t, a)
 	file := filepath.Join(t.TempDir(), "shown.json")
-	if err := s.writeDisclosure(result, alert, file, true, new(redactionFlags)); err != nil {
-		t.Fatal(err)
-	}
+	s.Client = desk.Local(desk.Officer{Name: "XB-L1", Roles: hotline.Roles},
+		hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
+			return send(&desk.Reply{Show: result})
+		}))
+	defer s.Client.Close()
+	must(t, runAt(t.Context(), s, "show", alert.ID.String(), "--disclose", file, "--yes"))
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -109,13 +110,17 @@ func TestOverlongAnswerIsNotCut(t *testing.T) {
 // Promise: the list of questions says that there are older ones.
 func TestQuestionListSaysThatItIsCut(t *testing.T) {
 	v := new(desk.InboxView)
-	for i := range uint64(maxQuestionsListed + 1) {
+	for i := range uint64(31) {
 		v.Items = append(v.Items, desk.InboxItem{Index: 100 - i, Kind: hotline.KindQuestion})
 	}
+	var asked atomic.Bool
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
+		if !asked.Swap(true) {
+			return send(&desk.Reply{Inbox: new(desk.InboxView)}) // the questions that are read in full
+		}
 		return send(&desk.Reply{Inbox: v})
 	}))
-	err := s.warnIfListTruncated(t.Context())
+	err := runAt(t.Context(), s, "question", "list")
 	if got := fmt.Sprint(s.err); err != nil || !strings.Contains(got, "--kind question --before 71") {
 		t.Errorf("%q, %v", got, err)
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,7 +13,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/ops/officer/view"
 )
 
 // envelopeFile writes an envelope from XB to XA and returns its path.
@@ -42,9 +40,8 @@ func TestReadingNamesTheFaultOfTheOwnGroup(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(context.Context, *desk.Request, func(*desk.Reply) error) error {
 		return hotline.Refuse(hotline.CodeBehind, "this log was set back")
 	}))
-	path := envelopeFile(t)
-	list, _, err := s.Courier().ReadEnvelopes(t.Context(), []string{path}, filepath.Dir(path))
-	if f := officer.Explain(errors.Join(err, refusedEnvelopesError(list))); f.Code != string(hotline.CodeBehind) ||
+	err := runAt(t.Context(), s, "envelope", "read", envelopeFile(t))
+	if f := officer.Explain(err); f.Code != string(hotline.CodeBehind) ||
 		!strings.Contains(f.Next, "technician") {
 		t.Errorf("the officer reads: %v", f)
 	}
@@ -73,11 +70,13 @@ func TestReceiptsFollowTheDocumentsOfAnEnvelope(t *testing.T) {
 
 // Promise: a directory full of bad files ends in one short line. Each file has its own line above.
 func TestFailureNamesFewFiles(t *testing.T) {
-	var list []view.EnvelopeOutcome
-	for i := range 4096 {
-		list = append(list, view.EnvelopeOutcome{File: fmt.Sprintf("stick/%04d.envelope", i), Result: view.EnvelopeRefused})
+	s := sessionAt(t, delayedReceipt(0))
+	stick := t.TempDir()
+	for i := range 100 {
+		must(t, os.WriteFile(filepath.Join(stick, fmt.Sprintf("%04d.envelope", i)), []byte("bad"), 0o600))
 	}
-	if text := refusedEnvelopesError(list).Error(); len(text) > 400 {
-		t.Errorf("a line of %d bytes", len(text))
+	text := fmt.Sprint(runAt(t.Context(), s, "envelope", "read", stick))
+	if !strings.Contains(text, "100 of 100") || len(text) > 400 {
+		t.Errorf("a line of %d bytes: %s", len(text), text)
 	}
 }

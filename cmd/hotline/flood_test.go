@@ -58,7 +58,7 @@ func TestAckFromSignsWhatItShows(t *testing.T) {
 	f.Arrive("XB", "This one is true.")
 	f.Arrive("XB", "Sealed.").Blind = nil
 	s.in = strings.NewReader("n\n")
-	if err := s.acknowledgeAll(t.Context(), "XB", new(hotline.Note)); err == nil ||
+	if err := runAt(t.Context(), s, "ack", "--from", "XB"); err == nil ||
 		officer.Explain(err).Code != string(officer.CodeStopped) {
 		t.Fatalf("a no is answered with %v", err)
 	}
@@ -67,8 +67,8 @@ func TestAckFromSignsWhatItShows(t *testing.T) {
 		strings.Count(shown, "Again.") != 1 || !strings.Contains(shown, "not acknowledged: 1.") {
 		t.Errorf("the review is:\n%s", shown)
 	}
-	s.lines, s.in = nil, answerAfter{sync.OnceFunc(func() { f.Arrive("XB", "Again.") }), strings.NewReader("y\n")}
-	if err := s.acknowledgeAll(t.Context(), "XB", new(hotline.Note)); err != nil {
+	s.in = answerAfter{sync.OnceFunc(func() { f.Arrive("XB", "Again.") }), strings.NewReader("y\n")}
+	if err := runAt(t.Context(), s, "ack", "--from", "XB"); err != nil {
 		t.Fatal(err)
 	}
 	if out := fmt.Sprint(s.out); len(f.Waiting()) != 3 || !strings.Contains(out, "from XB: 211.") {

@@ -70,7 +70,7 @@ func TestLineTestNamesAFailingProxyAtOnce(t *testing.T) {
 	}))
 	var notes strings.Builder
 	s.err = &notes
-	if err := s.testLine(ctx, []string{"XB"}); err == nil || !strings.Contains(notes.String(), "proxy-unreachable") {
+	if err := runAt(ctx, s, "line", "XB", "--test"); err == nil || !strings.Contains(notes.String(), "proxy-unreachable") {
 		t.Errorf("%v, after the notes %q", err, &notes)
 	}
 }
@@ -79,15 +79,19 @@ func TestLineTestNamesAFailingProxyAtOnce(t *testing.T) {
 func TestLineTestAwaitsTheTestOfTheProxy(t *testing.T) {
 	for state, want := range map[desk.PathState]bool{desk.PathFails: true, desk.PathInUse: false} {
 		old := desk.PathView{Path: "proxy", State: desk.PathFails, Cause: "proxy-unreachable", Tested: 1}
-		answers := []desk.PathView{old, {Path: "proxy", State: state, Cause: "proxy-login", Tested: 2}}
-		s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
-			v := &desk.PathsView{Node: "XB-1", Paths: answers[:1]}
+		answers := []desk.PathView{old, old, {Path: "proxy", State: state, Cause: "proxy-login", Tested: 2}}
+		group := delayedReceipt(0)
+		s := sessionAt(t, hostFunc(func(ctx context.Context, req *desk.Request, send func(*desk.Reply) error) error {
+			if req.Paths == nil {
+				return group(ctx, req, send)
+			}
+			v := &desk.PathsView{Node: "XB-1", Paths: []desk.PathView{{Path: "udp", State: desk.PathInUse}, answers[0]}}
 			answers = answers[1:]
 			return send(&desk.Reply{Paths: v})
 		}))
 		var notes strings.Builder
 		s.err = &notes
-		s.reportProxyTest(t.Context(), "XB", old)
+		must(t, runAt(t.Context(), s, "line", "XB", "--test"))
 		if got := notes.String(); strings.Contains(got, "proxy-login") != want || !want && got != "" {
 			t.Errorf("with a proxy that is %s the notes are %q", state, got)
 		}

@@ -36,9 +36,7 @@ func (a *app) execute(root *cobra.Command, args []string) int {
 	return code
 }
 
-// newRootCmd returns the command tree, connected to the standard streams.
-func newRootCmd() *cobra.Command { return newRootCmdOf(newApp(os.Stdin, os.Stdout, os.Stderr)) }
-
+// newRootCmdOf returns the command tree.
 func newRootCmdOf(a *app) *cobra.Command {
 	root := newParentCmd("hotline", "Warn another party, be warned, and keep a record that both can prove")
 	root.Long, root.SilenceErrors, root.SilenceUsage = introduction, true, true

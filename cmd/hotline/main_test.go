@@ -47,6 +47,9 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
+// newRootCmd returns the command tree, connected to the standard streams.
+func newRootCmd() *cobra.Command { return newRootCmdOf(newApp(os.Stdin, os.Stdout, os.Stderr)) }
+
 // TestCeremony runs the scripts in testdata: commands without a network, their output and exit
 // codes.
 func TestCeremony(t *testing.T) {

@@ -117,7 +117,7 @@ func TestRetryFinishesAnAct(t *testing.T) {
 	if f := officer.Explain(err); f.Effect != officer.Unknown || !strings.Contains(f.Next, "hotline retry") {
 		t.Errorf("after a part the officer reads %v", err)
 	}
-	if err := s.resubmitPending(t.Context()); err != nil {
+	if err := runAt(t.Context(), s, "retry"); err != nil {
 		t.Fatal(err)
 	}
 	c.check(t)

@@ -52,7 +52,9 @@ func TestObserverIsShownAsOne(t *testing.T) {
 		{[]hotline.Party{"XC", "XD"}, "witnessed by XC,XD,XA; independent of every pair: XC,XD\n"},
 	} {
 		var out strings.Builder
-		observedSeat(t, codebook.English, v.observers...).writeDocuments(&out)
+		s := observedSeat(t, codebook.English, v.observers...)
+		s.out = &out
+		must(t, runAt(t.Context(), s, "documents"))
 		if !strings.Contains(out.String(), v.want) || strings.Count(out.String(), "(observer)") != len(v.observers) {
 			t.Errorf("with observers %v the documents say %s", v.observers, out.String())
 		}

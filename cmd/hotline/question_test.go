@@ -56,7 +56,7 @@ func TestQuestionToAllResumes(t *testing.T) {
 	quick.Omit(t, "sixty parties")
 	t.Parallel()
 	for name, again := range map[string]func(*session) error{
-		"retry": func(s *session) error { return s.resubmitPending(t.Context()) },
+		"retry": func(s *session) error { return runAt(t.Context(), s, "retry") },
 		"again": func(s *session) error { return ask(t, s, officer.Answers{"closes": {"2027-06-01T12:00:09Z"}}) },
 	} {
 		c := &fakeGroup{busy: 2}

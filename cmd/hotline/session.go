@@ -53,11 +53,14 @@ func (a *app) withAct(needs func(args []string) officer.Needs, run sessionFunc) 
 		if cmd.Flags().Changed("passphrase") {
 			o.Passphrase = a.passphrase
 		}
-		s, err := officer.Open(ctx, o)
-		if err != nil {
-			return officer.Explain(err)
+		s := a.opened
+		if s == nil {
+			var err error
+			if s, err = officer.Open(ctx, o); err != nil {
+				return officer.Explain(err)
+			}
+			defer s.Close()
 		}
-		defer s.Close()
 		own := &session{a, s}
 		s.Record = own.auditDutyHistory
 		return own.runAndReportStale(ctx, func(ctx context.Context) error { return run(ctx, own, args) })

@@ -41,6 +41,15 @@ func commandAt(s *officer.Session) *session {
 		home: s.Settings.Home}, s}
 }
 
+// runAt runs a command line in a session, with the session's streams.
+func runAt(ctx context.Context, s *session, args ...string) error {
+	a := *s.app
+	a.opened = s.Session
+	root := newRootCmdOf(&a)
+	root.SetArgs(append(args, "--home", s.home, "--lang", "en"))
+	return root.ExecuteContext(ctx)
+}
+
 // TestUnknownOutcomeIsAskedAgainWithTheSameID: a submission with an unknown outcome is exit code 4
 // and stays on this machine's disk, and retry submits the very same bytes.
 func TestUnknownOutcomeIsAskedAgainWithTheSameID(t *testing.T) {
@@ -77,7 +86,7 @@ func TestUnknownOutcomeIsAskedAgainWithTheSameID(t *testing.T) {
 	mu.Lock()
 	answer = true
 	mu.Unlock()
-	if err := s.resubmitPending(t.Context()); err != nil {
+	if err := runAt(t.Context(), s, "retry"); err != nil {
 		t.Fatal(err)
 	}
 	mu.Lock()
@@ -154,7 +163,7 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 	told("unknown", send(ctx))
 	for _, code := range []hotline.Code{hotline.CodeBusy, hotline.CodeInternal, hotline.CodeBehind, hotline.CodeDenied, "empty"} {
 		say.Store(code)
-		told("retry, "+string(code), s.resubmitPending(t.Context()))
+		told("retry, "+string(code), runAt(t.Context(), s, "retry"))
 	}
 	told("the same verb", send(t.Context()))
 	say.Store(hotline.Code(""))
@@ -165,7 +174,7 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 	if err := send(t.Context()); err != nil {
 		t.Error(err)
 	}
-	if err := s.resubmitPending(t.Context()); err != nil || len(s.unsettled(t)) != 1 {
+	if err := runAt(t.Context(), s, "retry"); err != nil || len(s.unsettled(t)) != 1 {
 		t.Errorf("%v, left %v", err, s.unsettled(t))
 	}
 }
@@ -183,7 +192,7 @@ func TestUnreachedRetryForgetsNothing(t *testing.T) {
 	}))
 	_ = s.sendForm(ctx, detection, "", seen)
 	s.Client.Close()
-	if f := officer.Explain(s.resubmitPending(t.Context())); f.Effect != officer.Unknown || len(s.unsettled(t)) != 1 {
+	if f := officer.Explain(runAt(t.Context(), s, "retry")); f.Effect != officer.Unknown || len(s.unsettled(t)) != 1 {
 		t.Errorf("effect %d, %s; %d kept", f.Effect, f.Error(), len(s.unsettled(t)))
 	}
 }
@@ -205,7 +214,7 @@ func TestRetryTellsItsCodeOnce(t *testing.T) {
 		return ctx
 	}
 	_ = s.sendForm(within(), detection, "", seen)
-	f := officer.Explain(s.resubmitPending(within()))
+	f := officer.Explain(runAt(within(), s, "retry"))
 	if f.Effect != officer.Unknown || strings.Count(f.Error(), string(hotline.CodeUnknown)) != 1 {
 		t.Errorf("effect %d, %s", f.Effect, f.Error())
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"io"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -88,10 +89,10 @@ func TestPagesBearTheirStatus(t *testing.T) {
 // TestExercisesSaySo: scripts and evaluations have the mark of an exercise in every language, with
 // colours and without.
 func TestExercisesSaySo(t *testing.T) {
-	script, err := loadScript("../../ops/deploy/drill.example.toml")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text, err := os.ReadFile("../../ops/deploy/drill.example.toml")
+	must(t, err)
+	script, err := drill.Read(text)
+	must(t, err)
 	v := drill.Evaluate(script, &drill.Record{Party: "XA", Now: hotlinetest.Epoch}, &hotline.Terms{})
 	for _, l := range codebook.Languages {
 		a := &app{out: io.Discard, now: time.Now, lang: string(l)}

@@ -90,13 +90,9 @@ func TestInboxBeginsWithWhatIsMostUrgent(t *testing.T) {
 // before the signature.
 func TestAckWithoutIDAsksAboutTheMostUrgent(t *testing.T) {
 	s, _, flash, _ := queue(t)
-	open, err := s.Reader().Waiting(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
 	var shown strings.Builder
 	s.err, s.in, s.Self = &shown, strings.NewReader("no\n"), &hotline.Officer{Name: "XA-L1"}
-	if err := s.acknowledge(t.Context(), open[0].Subject.String(), &hotline.Note{}, 0, true); err == nil ||
+	if err := runAt(t.Context(), s, "ack"); err == nil ||
 		officer.Explain(err).Code != string(officer.CodeStopped) {
 		t.Errorf("a no is answered with %v", err)
 	}
@@ -128,25 +124,18 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 		"{\"event_type\":\"stats\",\"timestamp\":\"2026-12-01T12:00:00.000000+0000\"}\n{\"event_ty": "",
 	} {
 		s.in = strings.NewReader(feed)
-		err := s.importSensorFile(t.Context(), "-", &sensorFileFlags{from: "suricata"})
+		err := runAt(t.Context(), s, "detect", "--from", "suricata", "-")
 		if want == "" && err != nil ||
 			want != "" && (err == nil || !strings.Contains(err.Error(), want) || officer.Explain(err).Effect != officer.Refused) {
 			t.Errorf("%.40q: %v, want %q", feed, err, want)
 		}
 	}
-	say := newFormCmd(s.app, "supplement", officer.FormOf(hotline.KindSupplement))
-	if err := say.ParseFlags([]string{"--file", "body.json", "--text", "Not said.", "--precedence", "FLASH"}); err != nil {
-		t.Fatal(err)
-	}
-	if err := say.PreRunE(say, nil); err == nil || officer.Explain(err).Effect != officer.Invalid ||
-		!strings.Contains(err.Error(), "leave out --text ") {
+	err := runAt(t.Context(), s, "send", "supplement", "01234567", "--file", "body.json", "--text", "Not said.",
+		"--precedence", "FLASH")
+	if err == nil || officer.Explain(err).Effect != officer.Invalid || !strings.Contains(err.Error(), "leave out --text ") {
 		t.Errorf("--file and --text: %v", err)
 	}
-	release := newReleaseCmd(s.app)
-	if err := release.ParseFlags([]string{"--yes"}); err != nil {
-		t.Fatal(err)
-	}
-	if err := release.PreRunE(release, nil); err == nil || officer.Explain(err).Effect != officer.Invalid {
+	if err := runAt(t.Context(), s, "release", "--yes"); err == nil || officer.Explain(err).Effect != officer.Invalid {
 		t.Errorf("release --yes without an id: %v", err)
 	}
 }
