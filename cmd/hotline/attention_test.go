@@ -13,6 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
@@ -47,16 +49,16 @@ func (d farDesks) draft(name string, args ...string) string {
 // a minute without a screen.
 func (d farDesks) watch(name, language string, keys ...string) (frame, lines string) {
 	var out strings.Builder
-	a := &app{out: &out, err: &out, now: time.Now, dialer: d.Dialer}
+	a := &cli.App{Out: &out, Err: &out, Clock: time.Now, Dialer: d.Dialer}
 	root := newRootCmdOf(a)
-	root.AddCommand(&cobra.Command{Use: "look", RunE: a.withSession(func(ctx context.Context, s *session, _ []string) error {
-		screen := s.newWatch().NewScreen(os.Stdout)
+	root.AddCommand(&cobra.Command{Use: "look", RunE: a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
+		screen := signing.NewWatch(s).NewScreen(os.Stdout)
 		screen.Refresh(ctx)
 		for _, key := range keys {
 			screen.HandleInput(ctx, key)
 		}
 		frame = strings.Join(screen.Frame(79, 40), "\n")
-		w := s.newWatch()
+		w := signing.NewWatch(s)
 		w.Refresh(ctx)
 		out.Reset()
 		time.Sleep(time.Minute)
@@ -210,8 +212,8 @@ func TestWrongClockOfADeskIsNamed(t *testing.T) {
 		d.shows(d.run("XA-L1", "status"), "!clock of this machine")
 		for _, verb := range []string{"ready", "status"} {
 			var out strings.Builder
-			root := newRootCmdOf(&app{out: &out, err: &out, dialer: d.Dialer,
-				now: func() time.Time { return d.Now().Add(2 * time.Hour) }})
+			root := newRootCmdOf(&cli.App{Out: &out, Err: &out, Dialer: d.Dialer,
+				Clock: func() time.Time { return d.Now().Add(2 * time.Hour) }})
 			root.SetArgs([]string{"--home", d.Parties[0].Officer("L1").Home, verb})
 			_ = root.Execute() // this group pages nobody, so it is not ready
 			d.shows(out.String(), "The clock of this machine is wrong by")
@@ -221,8 +223,8 @@ func TestWrongClockOfADeskIsNamed(t *testing.T) {
 		time.Sleep(time.Minute)
 		for _, command := range []string{"send text --to XB --text Hello", "show " + id, "inbox"} {
 			var out strings.Builder
-			root := newRootCmdOf(&app{out: &out, err: &out, dialer: d.Dialer,
-				now: func() time.Time { return d.Now().Add(-20 * time.Minute) }})
+			root := newRootCmdOf(&cli.App{Out: &out, Err: &out, Dialer: d.Dialer,
+				Clock: func() time.Time { return d.Now().Add(-20 * time.Minute) }})
 			root.SetArgs(append([]string{"--home", d.Parties[0].Officer("L1").Home}, strings.Fields(command)...))
 			if err := root.Execute(); err != nil {
 				t.Error(err)

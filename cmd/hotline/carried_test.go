@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 	"example.org/hotline/hotline/codebook"
@@ -45,10 +46,10 @@ func TestAutomaticAlertIsReadAsAnAlert(t *testing.T) {
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
 		alert, assessment, result := automatic(t, a)
-		if err := s.showStatement(result, alert, nil, standing{}); err != nil {
+		if err := viewing.ShowStatement(s, result, alert, nil, viewing.Standing{}); err != nil {
 			t.Fatal(err)
 		}
-		out := s.out.(*strings.Builder).String()
+		out := s.Out.(*strings.Builder).String()
 		compare(t, "automatic-alert."+string(l)+".txt",
 			strings.NewReplacer(alert.ID.String(), "ALERT", assessment.ID.String(), "ASSESSMENT",
 				assessment.Header.Case.Key(), "CASE", assessment.Header.Case.ID.String(), "DETECTION").Replace(out))
@@ -59,9 +60,9 @@ func TestAutomaticAlertIsReadAsAnAlert(t *testing.T) {
 // beside the fields of before, and says which signed assessment they come from.
 func TestAutomaticAlertInJSONHasFacts(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
-	s.json = true
+	s.JSON = true
 	alert, assessment, result := automatic(t, a)
-	if err := s.showStatement(result, alert, nil, standing{}); err != nil {
+	if err := viewing.ShowStatement(s, result, alert, nil, viewing.Standing{}); err != nil {
 		t.Fatal(err)
 	}
 	var got struct {
@@ -71,7 +72,7 @@ func TestAutomaticAlertInJSONHasFacts(t *testing.T) {
 		}
 		Carries struct{ ID, Signatures string }
 	}
-	if err := json.Unmarshal([]byte(s.out.(*strings.Builder).String()), &got); err != nil {
+	if err := json.Unmarshal([]byte(s.Out.(*strings.Builder).String()), &got); err != nil {
 		t.Fatal(err)
 	}
 	if f := got.Body.Facts; f.Nature != "attack" || f.Relation != "origin" || f.State != "ongoing" ||
@@ -88,10 +89,10 @@ func TestAutomaticAlertSaysWhyFactsAreMissing(t *testing.T) {
 	s, a, _ := readerAt(t, codebook.English)
 	alert, _, result := automatic(t, a)
 	result.Body, result.Blind, result.Unreadable = nil, nil, "this role does not read bodies"
-	if err := s.showStatement(result, alert, nil, standing{}); err != nil {
+	if err := viewing.ShowStatement(s, result, alert, nil, viewing.Standing{}); err != nil {
 		t.Fatal(err)
 	}
-	if out := s.out.(*strings.Builder).String(); !strings.Contains(out, result.Unreadable) || strings.Contains(out, "Two pumps") {
+	if out := s.Out.(*strings.Builder).String(); !strings.Contains(out, result.Unreadable) || strings.Contains(out, "Two pumps") {
 		t.Error(out)
 	}
 }
@@ -128,7 +129,7 @@ func TestWatchTellsTheFactsOfAnAutomaticAlert(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := s.newPrinter(s.out)
+		p := s.NewPrinter(s.Out)
 		line := p.Formatter().FactsLine(s.Documents, alert, says)
 		for _, want := range []string{p.Say("not-released"), "XA-O1", p.Fact("nature", 1),
 			p.Fact("relation", 1), p.Fact("state", 1), "Two pumps stopped. Call the plant."} {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
@@ -132,7 +133,7 @@ func requestOf(args []string) (method, path string, form url.Values) {
 	if verb == "send" {
 		verb, args = args[0], args[1:]
 	}
-	for kind, name := range topLevelCommands {
+	for kind, name := range cli.TopLevelCommands {
 		if name == verb {
 			verb = kind.String()
 		}

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/cmd/hotline/internal/rootkey"
 	"example.org/hotline/hotline/hotlinetest"
 )
 
@@ -11,11 +12,11 @@ import (
 func TestTermsInTheWrongOrderDrawAWarning(t *testing.T) {
 	for _, profile := range []string{"crisis", "standard"} {
 		terms := hotlinetest.Terms(profile)
-		if got := doubtfulTerms(&terms); got != nil {
+		if got := rootkey.DoubtfulTerms(&terms); got != nil {
 			t.Errorf("%s: %q", profile, got)
 		}
 		terms.Alert[0] = 100 * 3_600_000
-		if got := doubtfulTerms(&terms); len(got) != 1 || !strings.Contains(got[0], "alert.FLASH") {
+		if got := rootkey.DoubtfulTerms(&terms); len(got) != 1 || !strings.Contains(got[0], "alert.FLASH") {
 			t.Errorf("%s: %q", profile, got)
 		}
 	}

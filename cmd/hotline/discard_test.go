@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
@@ -26,7 +28,7 @@ func TestSecondValueIsKeptOrRefused(t *testing.T) {
 				if f.Value.Type() == "duration" {
 					first, second = "11s", "22s"
 				}
-				if f.Name == allowFlag {
+				if f.Name == cli.AllowFlag {
 					first, second = "192.0.2.11", "192.0.2.22"
 				}
 				if f.Value.Type() == "bool" {
@@ -71,10 +73,10 @@ func TestOptionSurvivesTheQuestions(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
 		return send(&desk.Reply{Status: &desk.StatusView{Party: "XA"}})
 	}))
-	s.in = strings.NewReader("First?\n")
+	s.In = strings.NewReader("First?\n")
 	given := officer.Answers{"text": {"Second?"}, "to": {"XB"}, "status": {"TEST"}, "precedence": {"ROUTINE"}}
-	p := s.newPrinter(s.err)
-	u, err := s.promptAnswers(t.Context(), p, officer.FormOf(hotline.KindInquiry), "", given, given, false)
+	p := s.NewPrinter(s.Err)
+	u, err := signing.PromptAnswers(t.Context(), s, p, officer.FormOf(hotline.KindInquiry), "", given, given, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,12 +88,12 @@ func TestOptionSurvivesTheQuestions(t *testing.T) {
 // Promise: a long list says how much is not shown, and shows the rest on request.
 func TestLongListSaysSo(t *testing.T) {
 	var out strings.Builder
-	s := &session{app: &app{in: strings.NewReader("+\n17\n"), err: &out}}
+	s := &cli.Session{App: &cli.App{In: strings.NewReader("+\n17\n"), Err: &out}}
 	var lines []string
-	for i := range maxMenuItems + 5 {
+	for i := range cli.MaxMenuItems + 5 {
 		lines = append(lines, fmt.Sprintf("alert-%d", i+1))
 	}
-	i, _, err := s.pickFromMenu(s.newPrinter(&out), "Which?", "", lines)
+	i, _, err := s.PickFromMenu(s.NewPrinter(&out), "Which?", "", lines)
 	shown := out.String()
 	if err != nil || i != 16 || !strings.Contains(shown, "Not shown yet: 5.") || !strings.Contains(shown, "alert-20") {
 		t.Errorf("chose %d, error %v, after %s", i, err, shown)
@@ -101,8 +103,8 @@ func TestLongListSaysSo(t *testing.T) {
 // Promise: an overlong line is asked for again. No part of it becomes an answer.
 func TestOverlongAnswerIsNotCut(t *testing.T) {
 	var out strings.Builder
-	a := &app{in: strings.NewReader(strings.Repeat("x", maxAnswer+9) + "\nshort\n"), err: &out}
-	if got, err := a.readLine("> "); got != "short" || err != nil || !strings.Contains(out.String(), "too long") {
+	a := &cli.App{In: strings.NewReader(strings.Repeat("x", cli.MaxAnswer+9) + "\nshort\n"), Err: &out}
+	if got, err := a.ReadLine("> "); got != "short" || err != nil || !strings.Contains(out.String(), "too long") {
 		t.Errorf("%d bytes, error %v, after %q", len(got), err, out.String())
 	}
 }
@@ -121,7 +123,7 @@ func TestQuestionListSaysThatItIsCut(t *testing.T) {
 		return send(&desk.Reply{Inbox: v})
 	}))
 	err := runAt(t.Context(), s, "question", "list")
-	if got := fmt.Sprint(s.err); err != nil || !strings.Contains(got, "--kind question --before 71") {
+	if got := fmt.Sprint(s.Err); err != nil || !strings.Contains(got, "--kind question --before 71") {
 		t.Errorf("%q, %v", got, err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer"
@@ -15,7 +16,7 @@ import (
 	"example.org/hotline/testnet/quick"
 )
 
-func newFlooded(t *testing.T) (*session, *desktest.Flood) {
+func newFlooded(t *testing.T) (*cli.Session, *desktest.Flood) {
 	s, f := desktest.Flooded(t)
 	return commandAt(s), f
 }
@@ -24,7 +25,7 @@ func newFlooded(t *testing.T) (*session, *desktest.Flood) {
 // answer still shows that party first.
 func TestFloodIsOneRow(t *testing.T) {
 	s, f := newFlooded(t)
-	p := s.newPrinter(io.Discard)
+	p := s.NewPrinter(io.Discard)
 	rows, err := s.Reader().InboxRows(t.Context(), []desk.InboxItem{f.Waiting()[200].Item}, 30)
 	lines := p.InboxLines(rows)
 	if err != nil || len(lines) != 3 || !strings.Contains(lines[0], "XC") ||
@@ -57,21 +58,21 @@ func TestAckFromSignsWhatItShows(t *testing.T) {
 	s, f := newFlooded(t)
 	f.Arrive("XB", "This one is true.")
 	f.Arrive("XB", "Sealed.").Blind = nil
-	s.in = strings.NewReader("n\n")
+	s.In = strings.NewReader("n\n")
 	if err := runAt(t.Context(), s, "ack", "--from", "XB"); err == nil ||
 		officer.Explain(err).Code != string(officer.CodeStopped) {
 		t.Fatalf("a no is answered with %v", err)
 	}
-	shown := fmt.Sprint(s.err)
+	shown := fmt.Sprint(s.Err)
 	if rare, common := strings.Index(shown, "This one is true."), strings.Index(shown, "Again."); rare < 0 || rare > common ||
 		strings.Count(shown, "Again.") != 1 || !strings.Contains(shown, "not acknowledged: 1.") {
 		t.Errorf("the review is:\n%s", shown)
 	}
-	s.in = answerAfter{sync.OnceFunc(func() { f.Arrive("XB", "Again.") }), strings.NewReader("y\n")}
+	s.In = answerAfter{sync.OnceFunc(func() { f.Arrive("XB", "Again.") }), strings.NewReader("y\n")}
 	if err := runAt(t.Context(), s, "ack", "--from", "XB"); err != nil {
 		t.Fatal(err)
 	}
-	if out := fmt.Sprint(s.out); len(f.Waiting()) != 3 || !strings.Contains(out, "from XB: 211.") {
+	if out := fmt.Sprint(s.Out); len(f.Waiting()) != 3 || !strings.Contains(out, "from XB: 211.") {
 		t.Errorf("%d statements wait after %q", len(f.Waiting()), out)
 	}
 }
@@ -79,7 +80,7 @@ func TestAckFromSignsWhatItShows(t *testing.T) {
 // Promise: a deadline far away is given in days.
 func TestTimeLeftIsInWords(t *testing.T) {
 	s, _ := newFlooded(t)
-	p := s.newPrinter(os.Stdout).Formatter()
+	p := s.NewPrinter(os.Stdout).Formatter()
 	for seconds, want := range map[hotline.Time]string{719*3600 + 32*60 + 24: "in 30 days", 47 * 3600: "in 1 d 23 h",
 		552: "in 9 min 12 s", -240: "OVERDUE by 4 min"} {
 		if got := p.TimeLeft(seconds*1000, 0); got != want {

@@ -113,7 +113,9 @@ func commandsIn(root *cobra.Command, text string) (lines []string) {
 func nextMoves(t *testing.T) map[string]string {
 	t.Helper()
 	moves := map[string]string{}
-	for _, dir := range []string{".", "internal/player", "internal/watch", "../../ops/officer", "../../ops/officer/terminal", "../../ops/officer/internal/*"} {
+	for _, dir := range []string{".", "internal/cli", "internal/signing", "internal/viewing", "internal/rootkey",
+		"internal/technician", "internal/player", "internal/watch",
+		"../../ops/officer", "../../ops/officer/terminal", "../../ops/officer/internal/*"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 		if err != nil || len(files) == 0 {
 			t.Fatal(dir, err)

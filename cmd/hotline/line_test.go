@@ -69,7 +69,7 @@ func TestLineTestNamesAFailingProxyAtOnce(t *testing.T) {
 			Paths: []desk.PathView{{Path: "proxy", State: desk.PathFails, Cause: "proxy-unreachable"}}}})
 	}))
 	var notes strings.Builder
-	s.err = &notes
+	s.Err = &notes
 	if err := runAt(ctx, s, "line", "XB", "--test"); err == nil || !strings.Contains(notes.String(), "proxy-unreachable") {
 		t.Errorf("%v, after the notes %q", err, &notes)
 	}
@@ -90,7 +90,7 @@ func TestLineTestAwaitsTheTestOfTheProxy(t *testing.T) {
 			return send(&desk.Reply{Paths: v})
 		}))
 		var notes strings.Builder
-		s.err = &notes
+		s.Err = &notes
 		must(t, runAt(t.Context(), s, "line", "XB", "--test"))
 		if got := notes.String(); strings.Contains(got, "proxy-login") != want || !want && got != "" {
 			t.Errorf("with a proxy that is %s the notes are %q", state, got)

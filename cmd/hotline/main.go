@@ -4,6 +4,22 @@
 // Every command takes --json. The exit codes are 0 for success, 1 for a refusal (standard error
 // gives the rule and a hint), 2 for a usage error, 3 if no node was reached, 4 if the outcome is
 // unknown, and 130 after an interrupt at a prompt.
+//
+// This folder builds the tree of commands (main.go), orders its help (help.go), normalises the
+// values of flags (options.go), and turns errors into exit codes (exit.go). The verbs are in
+// packages below internal, most of them in a file of their name:
+//
+//   - signing: an officer signs statements (warn, send, ack, release, watch, console, drill)
+//   - viewing: an officer reads the log (status, inbox, show, search), and keeps notes
+//   - rootkey: keys, and the documents that root keys sign (setup, directory, convention, recover)
+//   - technician: running the service (ready, line, ladder, backup, export, envelope, bridge)
+//   - cli: what all verbs share: flags, output, questions, the session, the key's agent
+//
+// Three verbs have their machinery beside these: watch in watch, drill run in player, and bridge in
+// bridge.
+//
+// The tests of all verbs are in this folder, because each further test program would link most of
+// the product again.
 package main
 
 import (
@@ -11,20 +27,26 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/rootkey"
+	"example.org/hotline/cmd/hotline/internal/signing"
+	"example.org/hotline/cmd/hotline/internal/technician"
+	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 )
 
 func main() {
-	a := newApp(os.Stdin, os.Stdout, os.Stderr)
-	os.Exit(a.execute(newRootCmdOf(a), os.Args[1:]))
+	a := cli.NewApp(os.Stdin, os.Stdout, os.Stderr)
+	os.Exit(execute(a, newRootCmdOf(a), os.Args[1:]))
 }
 
 // execute runs a command line and returns the exit code.
-func (a *app) execute(root *cobra.Command, args []string) int {
+func execute(a *cli.App, root *cobra.Command, args []string) int {
 	root.SetArgs(args)
 	cmd, err := root.ExecuteC()
 	if err == nil {
@@ -32,72 +54,56 @@ func (a *app) execute(root *cobra.Command, args []string) int {
 	}
 	asJSON, flagErr := cmd.Flags().GetBool("json")
 	f, code := classifyFailure(cmd, err)
-	f.Write(a.err, asJSON && flagErr == nil)
+	f.Write(a.Err, asJSON && flagErr == nil)
 	return code
 }
 
 // newRootCmdOf returns the command tree.
-func newRootCmdOf(a *app) *cobra.Command {
-	root := newParentCmd("hotline", "Warn another party, be warned, and keep a record that both can prove")
+func newRootCmdOf(a *cli.App) *cobra.Command {
+	root := cli.NewParentCmd("hotline", "Warn another party, be warned, and keep a record that both can prove")
 	root.Long, root.SilenceErrors, root.SilenceUsage = introduction, true, true
 	root.Version = fmt.Sprintf("hotline %s, protocol %d, %s", hotline.ThisBuild(), hotline.Protocol,
 		hotline.FormatSuiteList(hotline.MaxSuite))
 	root.SetVersionTemplate("{{.Version}}\n")
 	flags := root.PersistentFlags()
-	flags.BoolVar(&a.json, "json", false, "print one JSON value instead of text")
-	flags.BoolVar(&a.verbose, "verbose", false, "also print the protocol's own terms and numbers, for a technician")
-	flags.StringVar(&a.home, "home", defaultHome(), "directory of this officer's settings and documents")
+	flags.BoolVar(&a.JSON, "json", false, "print one JSON value instead of text")
+	flags.BoolVar(&a.Verbose, "verbose", false, "also print the protocol's own terms and numbers, for a technician")
+	flags.StringVar(&a.Home, "home", defaultHome(), "directory of this officer's settings and documents")
 	// keep the help text the same on every machine
 	flags.Lookup("home").DefValue = "$HOTLINE_HOME, or hotline in the user's configuration directory"
-	flags.StringVar(&a.lang, "lang", cmp.Or(os.Getenv(languageVariable), string(codebook.English)),
-		"language in which codes are shown: "+languageList()+
+	flags.StringVar(&a.Lang, "lang", cmp.Or(os.Getenv(cli.LanguageVariable), string(codebook.English)),
+		"language in which codes are shown: "+cli.LanguageList()+
 			"; hotline codebook says whether a native legal reader has confirmed it")
 	// the help names the environment variable instead of its value
-	flags.Lookup("lang").DefValue = "$" + languageVariable + ", or en"
-	root.PersistentPreRunE = func(*cobra.Command, []string) error { return a.checkLanguage() }
-	flags.StringVar(&a.passphrase, "passphrase", "prompt",
+	flags.Lookup("lang").DefValue = "$" + cli.LanguageVariable + ", or en"
+	root.PersistentPreRunE = func(*cobra.Command, []string) error { return a.CheckLanguage() }
+	flags.StringVar(&a.Passphrase, "passphrase", "prompt",
 		"where the passphrase comes from: prompt, file:PATH or credential:NAME")
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return newUsageError("%v", err) })
-	root.AddCommand(newSetupCmd(a), newPartyCmd(a), newOfficerCmd(a), newNodeCmd(a), newConventionCmd(a),
-		newDirectoryCmd(a), newKeyCmd(a), newRecoverCmd(a), newCodebookCmd(a), newManCmd(a))
-	root.AddCommand(newFormCmds(a)...)
-	root.AddCommand(newDetectCmd(a), newTriageCmd(a), newReleaseCmd(a), newWithdrawCmd(a), newInboxCmd(a),
-		newShowCmd(a), newAckCmd(a), newWatchCmd(a), newConsoleCmd(a), newStatusCmd(a), newReadyCmd(a),
-		newLineCmd(a), newCardCmd(a), newContactsCmd(a), newPictureCmd(a), newNetworksCmd(a), newLadderCmd(a),
-		newExportCmd(a), newBackupCmd(a), newProofCmd(a), newEnvelopeCmd(a), newFileCmd(a), newDrillCmd(a),
-		newDocumentsCmd(a), newResendCmd(a), newRetryCmd(a), newLockCmd(a), newAgentCmd(a),
-		newSearchCmd(a), newWarnCmd(a), newEventsCmd(a), newBridgeCmd(a))
-	root.AddCommand(newNoteCmd(a))
-	a.installArgumentChecks(root)
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return cli.NewUsageError("%v", err) })
+	root.AddCommand(slices.Concat(signing.Commands(a), viewing.Commands(a), rootkey.Commands(a),
+		technician.Commands(a))...)
+	root.AddCommand(newManCmd(a), cli.NewAgentCmd(a))
+	a.AuditDuties = technician.AuditDutyHistory
+	installArgumentChecks(a, root)
 	addHelp(root)
 	return root
 }
 
 // installArgumentChecks makes wrong arguments and unknown subcommands exit as usage errors, for cmd
 // and all commands below it.
-func (a *app) installArgumentChecks(cmd *cobra.Command) {
+func installArgumentChecks(a *cli.App, cmd *cobra.Command) {
 	rejectRepeatedFlags(cmd)
 	if check := cmd.Args; check != nil {
 		cmd.Args = func(cmd *cobra.Command, args []string) error {
 			if err := check(cmd, args); err != nil {
-				return newUsageError("%v", err)
+				return cli.NewUsageError("%v", err)
 			}
-			return normalizeFlagValues(cmd, a.in, a.err)
+			return normalizeFlagValues(cmd, a.In, a.Err)
 		}
 	}
 	for _, child := range cmd.Commands() {
-		a.installArgumentChecks(child)
+		installArgumentChecks(a, child)
 	}
-}
-
-// newParentCmd returns a command that only groups subcommands.
-func newParentCmd(use, short string, verbs ...*cobra.Command) *cobra.Command {
-	cmd := &cobra.Command{
-		Use: use, Short: short, Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	cmd.AddCommand(verbs...)
-	return cmd
 }
 
 // defaultHome returns $HOTLINE_HOME, or hotline in the user's configuration directory, or else

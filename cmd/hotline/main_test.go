@@ -14,6 +14,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer"
 	_ "example.org/hotline/testnet/quick"
@@ -48,7 +49,7 @@ func TestMain(m *testing.M) {
 }
 
 // newRootCmd returns the command tree, connected to the standard streams.
-func newRootCmd() *cobra.Command { return newRootCmdOf(newApp(os.Stdin, os.Stdout, os.Stderr)) }
+func newRootCmd() *cobra.Command { return newRootCmdOf(cli.NewApp(os.Stdin, os.Stdout, os.Stderr)) }
 
 // TestCeremony runs the scripts in testdata: commands without a network, their output and exit
 // codes.
@@ -127,14 +128,14 @@ func TestFailureIsOneLine(t *testing.T) {
 func TestNewPassphraseIsTypedTwice(t *testing.T) {
 	typed := []string{"one", "two", "same", "same"}
 	var asked []string
-	a := &app{out: io.Discard, err: io.Discard, passphrase: "prompt", secret: func(label string) ([]byte, error) {
+	a := &cli.App{Out: io.Discard, Err: io.Discard, Passphrase: "prompt", AskSecret: func(label string) ([]byte, error) {
 		asked = append(asked, label)
 		return []byte(typed[len(asked)-1]), nil
 	}}
-	if _, err := a.readNewPassphrase("prompt", "passphrase of the root key"); err == nil || officer.Explain(err).Code != "passphrase" {
+	if _, err := a.ReadNewPassphrase("prompt", "passphrase of the root key"); err == nil || officer.Explain(err).Code != "passphrase" {
 		t.Errorf("two that differ are answered with %v", err)
 	}
-	pass, err := a.readNewPassphrase("prompt", "passphrase")
+	pass, err := a.ReadNewPassphrase("prompt", "passphrase")
 	if err != nil || string(pass) != "same" {
 		t.Errorf("got %q, %v", pass, err)
 	}

@@ -3,11 +3,12 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/ops/manual"
 )
 
 // newManCmd returns the command that generates the man pages.
-func newManCmd(a *app) *cobra.Command {
+func newManCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "man DIR",
 		Short: "Write the man pages of all commands into a directory",
@@ -17,7 +18,7 @@ func newManCmd(a *app) *cobra.Command {
 			if err := manual.Write(cmd.Root(), "1", dir); err != nil {
 				return err
 			}
-			return a.printJSONOrTextf(map[string]string{"dir": dir}, "man pages are in %s\n", dir)
+			return a.PrintJSONOrTextf(map[string]string{"dir": dir}, "man pages are in %s\n", dir)
 		},
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
@@ -113,7 +114,7 @@ func TestRetryFinishesAnAct(t *testing.T) {
 	t.Parallel()
 	c := &fakeGroup{busy: 2}
 	s := sessionAt(t, c, sixty()...)
-	err := s.sendForm(t.Context(), officer.FormOf(hotline.KindAdvanceNotice), "", toAll)
+	err := signing.SendForm(t.Context(), s, officer.FormOf(hotline.KindAdvanceNotice), "", toAll)
 	if f := officer.Explain(err); f.Effect != officer.Unknown || !strings.Contains(f.Next, "hotline retry") {
 		t.Errorf("after a part the officer reads %v", err)
 	}
@@ -138,10 +139,10 @@ func TestSameCommandGoesOn(t *testing.T) {
 			var said []string
 			s.Warn = func(err error) { said = append(said, err.Error()) }
 			f := officer.FormOf(kindNamed(t, name))
-			if err := s.sendForm(t.Context(), f, "", given); officer.Explain(err).Effect != officer.Unknown {
+			if err := signing.SendForm(t.Context(), s, f, "", given); officer.Explain(err).Effect != officer.Unknown {
 				t.Errorf("after a part the officer reads %v", err)
 			}
-			if err := s.sendForm(t.Context(), f, "", given); err != nil {
+			if err := signing.SendForm(t.Context(), s, f, "", given); err != nil {
 				t.Fatal(err)
 			}
 			if len(said) != 1 || !strings.Contains(said[0], "Parties that have it: 24 (") {
@@ -200,7 +201,7 @@ func kindNamed(t *testing.T, name string) hotline.Kind {
 func TestTextReachesEveryParty(t *testing.T) {
 	c := new(fakeGroup)
 	s := sessionAt(t, c, "XC", "XD")
-	if err := s.sendForm(t.Context(), officer.FormOf(hotline.KindText), "",
+	if err := signing.SendForm(t.Context(), s, officer.FormOf(hotline.KindText), "",
 		officer.Answers{"to": {officer.Everybody}, "text": {"Are you there?"}}); err != nil {
 		t.Fatal(err)
 	}
@@ -213,11 +214,11 @@ func TestTextReachesEveryParty(t *testing.T) {
 func TestOneActReachesEveryParty(t *testing.T) {
 	c := new(fakeGroup)
 	s := sessionAt(t, c, sixty()...)
-	if err := s.sendForm(t.Context(), officer.FormOf(hotline.KindAdvanceNotice), "", toAll); err != nil {
+	if err := signing.SendForm(t.Context(), s, officer.FormOf(hotline.KindAdvanceNotice), "", toAll); err != nil {
 		t.Fatal(err)
 	}
 	c.check(t)
-	if out := s.out.(*strings.Builder).String(); strings.Count(out, "advance-notice ") != 3 {
+	if out := s.Out.(*strings.Builder).String(); strings.Count(out, "advance-notice ") != 3 {
 		t.Errorf("told %q", out)
 	}
 }
@@ -228,7 +229,7 @@ func TestOneReleaseReachesEveryParty(t *testing.T) {
 	s := sessionAt(t, c, sixty()...)
 	ask := func(to, question string) {
 		t.Helper()
-		err := s.sendForm(t.Context(), officer.FormOf(hotline.KindInquiry), "",
+		err := signing.SendForm(t.Context(), s, officer.FormOf(hotline.KindInquiry), "",
 			officer.Answers{"to": {to}, "question": {question}, "releaser": {"XA-R1"}})
 		if err != nil {
 			t.Fatal(err)

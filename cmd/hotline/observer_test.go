@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
@@ -19,7 +20,7 @@ import (
 )
 
 // observedSeat is the machine of XB-L1 in a convention of XA, XB and the observers.
-func observedSeat(t *testing.T, l codebook.Language, observers ...hotline.Party) *session {
+func observedSeat(t *testing.T, l codebook.Language, observers ...hotline.Party) *cli.Session {
 	t.Helper()
 	all := []*hotlinetest.Party{hotlinetest.NewParty("XA", "observed"), hotlinetest.NewParty("XB", "observed")}
 	for _, code := range observers {
@@ -36,7 +37,7 @@ func observedSeat(t *testing.T, l codebook.Language, observers ...hotline.Party)
 		}
 	}
 	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)) }
-	return &session{&app{out: new(strings.Builder), err: io.Discard, now: now, lang: string(l)},
+	return &cli.Session{&cli.App{Out: new(strings.Builder), Err: io.Discard, Clock: now, Lang: string(l)},
 		&officer.Session{Settings: &officer.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}}
 }
 
@@ -53,7 +54,7 @@ func TestObserverIsShownAsOne(t *testing.T) {
 	} {
 		var out strings.Builder
 		s := observedSeat(t, codebook.English, v.observers...)
-		s.out = &out
+		s.Out = &out
 		must(t, runAt(t.Context(), s, "documents"))
 		if !strings.Contains(out.String(), v.want) || strings.Count(out.String(), "(observer)") != len(v.observers) {
 			t.Errorf("with observers %v the documents say %s", v.observers, out.String())
@@ -61,7 +62,7 @@ func TestObserverIsShownAsOne(t *testing.T) {
 	}
 	for _, l := range codebook.Languages {
 		var out strings.Builder
-		p := observedSeat(t, l, "XC").newPrinter(&out)
+		p := observedSeat(t, l, "XC").NewPrinter(&out)
 		p.WriteStatus(&desk.StatusView{Party: "XC", Generation: 1, Observer: true,
 			Peers: []desk.PeerView{{Party: "XA", Link: desk.LinkUp}, {Party: "XD", Link: desk.LinkUp, Observer: true}}})
 		for _, want := range []string{p.Say("observes", "party", "XC"),

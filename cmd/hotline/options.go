@@ -6,66 +6,23 @@ import (
 	"io"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
-	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/strict"
 )
-
-// flagValueNormalizer returns the function that normalises a flag's value by the same rules as
-// values in files, or nil if the flag is taken verbatim.
-func flagValueNormalizer(flagName string) func(string) (string, error) {
-	switch flagName {
-	case schema.To, schema.Notify:
-		return func(s string) (string, error) {
-			if strings.EqualFold(strings.TrimSpace(s), officer.Everybody) {
-				return officer.Everybody, nil
-			}
-			return strict.Party(s), nil
-		}
-	case schema.Releaser, schema.Concerned, schema.Remove, "observer", "full-party", "secretariat", "depositary", "signers",
-		schema.LeadsTo:
-		return func(s string) (string, error) { return strict.Party(s), nil }
-	case schema.Case, schema.Re:
-		return func(s string) (string, error) { return officer.PlainID(s), nil }
-	case schema.Detected, "from", "until", "at", "valid-from", "confirmed", "began", schema.Ended, "begins",
-		"closes", "proposed", "wanted", schema.Record, schema.PreservedUntil:
-		return func(s string) (string, error) {
-			t, _, err := strict.Time(s)
-			if err != nil {
-				// Not a time: the command will refuse the value, or accept it as a keyword.
-				return s, nil
-			}
-			return t.Format(time.RFC3339Nano), nil
-		}
-	case schema.Network:
-		return func(s string) (string, error) {
-			p, err := strict.Network(s)
-			if err != nil {
-				return s, nil // the command itself reports the invalid network
-			}
-			return p.String(), nil
-		}
-	case schema.Text, schema.Note, schema.Question, schema.Measures, schema.HelpOffered:
-		return func(s string) (string, error) {
-			text, err := strict.Text([]byte(s))
-			return strings.TrimRight(string(text), "\n"), err
-		}
-	}
-	return nil
-}
 
 // normalizeFlagValues normalises the value of every flag that is set. "--text -" is read from
 // stdin. For each time without a zone, it writes the assumed zone to warnings.
 func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer) error {
-	all := []error{readObservationsFile(cmd, stdin), addMappings(cmd)}
+	all := []error{signing.ReadObservationsFile(cmd, stdin), signing.AddMappings(cmd)}
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		canonicalize := flagValueNormalizer(f.Name)
+		canonicalize := cli.FlagValueNormalizer(f.Name)
 		if canonicalize == nil || f.Name == "from" && cmd.Name() == "detect" {
 			return
 		}
@@ -74,7 +31,7 @@ func normalizeFlagValues(cmd *cobra.Command, stdin io.Reader, warnings io.Writer
 		}
 	})
 	if err := errors.Join(all...); err != nil {
-		return newUsageError("%v", err)
+		return cli.NewUsageError("%v", err)
 	}
 	return nil
 }

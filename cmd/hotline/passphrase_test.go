@@ -3,6 +3,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
 )
 
 // Promise: a weak passphrase gets a caution when it is chosen, and is taken all the same.
@@ -16,8 +18,8 @@ func TestWeakPassphraseGetsACaution(t *testing.T) {
 		"lantern gravel oboe mint ford": false,
 	} {
 		var said strings.Builder
-		a := &app{err: &said, secret: func(string) ([]byte, error) { return []byte(typed), nil }}
-		pass, err := a.readNewPassphrase("prompt", "passphrase of the root key")
+		a := &cli.App{Err: &said, AskSecret: func(string) ([]byte, error) { return []byte(typed), nil }}
+		pass, err := a.ReadNewPassphrase("prompt", "passphrase of the root key")
 		if err != nil || string(pass) != typed || strings.Contains(said.String(), "caution") != weak {
 			t.Errorf("%q gives %q, %v, and says %q", typed, pass, err, &said)
 		}

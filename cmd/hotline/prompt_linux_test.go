@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
 )
 
 // openTerminal makes a terminal and the keyboard that types on it.
@@ -78,7 +80,7 @@ func TestInterruptAtAPromptPutsTheTerminalBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = cmd.Wait()
-	if code := cmd.ProcessState.ExitCode(); code != exitInterrupted {
+	if code := cmd.ProcessState.ExitCode(); code != cli.ExitInterrupted {
 		t.Errorf("exit code %d, %v; it showed %q", code, err, shown)
 	}
 	if !echoes(t, tty) {

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer"
@@ -13,7 +15,7 @@ import (
 )
 
 // asking returns a session of an authority of XA among sixty parties.
-func asking(t *testing.T, c *fakeGroup, suite uint64) *session {
+func asking(t *testing.T, c *fakeGroup, suite uint64) *cli.Session {
 	s := commandAt(desktest.SessionInSuite(t, c, suite, sixty()...))
 	s.Key, s.Settings.Officer = hotlinetest.NewParty("XA", "seat").Officer("A1"), "XA-A1"
 	if err := s.Identify(); err != nil {
@@ -22,11 +24,11 @@ func asking(t *testing.T, c *fakeGroup, suite uint64) *session {
 	return s
 }
 
-func ask(t *testing.T, s *session, changes officer.Answers) error {
+func ask(t *testing.T, s *cli.Session, changes officer.Answers) error {
 	a := officer.Answers{"to": {officer.Everybody}, "matter": {"other"}, "text": {"Agreed?"}, "option": {"yes", "no"},
 		"share": {"1/60"}, "closes": {"2027-06-01T12:00:00Z"}}
 	maps.Copy(a, changes)
-	return s.sendForm(t.Context(), officer.FormOf(hotline.KindQuestion), "", a)
+	return signing.SendForm(t.Context(), s, officer.FormOf(hotline.KindQuestion), "", a)
 }
 
 // Promise: a question that cannot reach its share or its addressees is refused with the cause.
@@ -55,9 +57,9 @@ func TestHopelessQuestionIsRefused(t *testing.T) {
 func TestQuestionToAllResumes(t *testing.T) {
 	quick.Omit(t, "sixty parties")
 	t.Parallel()
-	for name, again := range map[string]func(*session) error{
-		"retry": func(s *session) error { return runAt(t.Context(), s, "retry") },
-		"again": func(s *session) error { return ask(t, s, officer.Answers{"closes": {"2027-06-01T12:00:09Z"}}) },
+	for name, again := range map[string]func(*cli.Session) error{
+		"retry": func(s *cli.Session) error { return runAt(t.Context(), s, "retry") },
+		"again": func(s *cli.Session) error { return ask(t, s, officer.Answers{"closes": {"2027-06-01T12:00:09Z"}}) },
 	} {
 		c := &fakeGroup{busy: 2}
 		s := asking(t, c, hotline.Suite3)

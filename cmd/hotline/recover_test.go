@@ -3,6 +3,7 @@ package main
 import (
 	"testing"
 
+	"example.org/hotline/cmd/hotline/internal/rootkey"
 	"example.org/hotline/hotline"
 )
 
@@ -17,7 +18,7 @@ func TestOnlyADeskThatKnowsMoreWarnsOfKeys(t *testing.T) {
 	own := directory(103, 2, "XA-5")
 	recovered := append(directory(3, 1, "XA-5"), own...)
 	for number, want := range map[uint64]int{2: 0, 3: 1, 4: 1} {
-		if _, holders := returnedKeys(own[0], directory(number, 1, "XA-1"), recovered); len(holders) != want {
+		if _, holders := rootkey.ReturnedKeys(own[0], directory(number, 1, "XA-1"), recovered); len(holders) != want {
 			t.Errorf("with directory %d, the desk names %q", number, holders)
 		}
 	}

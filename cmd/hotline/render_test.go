@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/viewing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
@@ -32,7 +34,7 @@ func TestAlertInSixLanguages(t *testing.T) {
 	at := hotlinetest.Epoch
 	for _, l := range codebook.Languages {
 		s, a, _ := readerAt(t, l)
-		s.verbose = true
+		s.Verbose = true
 		body := &hotline.Alert{Facts: hotline.Facts{Nature: 1, Category: 4, Relation: 1, Sectors: []uint16{1, 5, 10}, Actor: 1, State: 1,
 			Indicators: []string{"sha256:0f"}, Networks: []string{"198.51.100.0/24", "2001:db8:a::/48"},
 			Measures: "Two hosts are isolated.",
@@ -46,11 +48,11 @@ func TestAlertInSixLanguages(t *testing.T) {
 			Tender:   &hotline.Claims{Party: "XA", Generation: 1, Index: 7, Time: at + 4, Voters: 3},
 			Receipts: []hotline.Claims{{Party: "XB", Generation: 1, Index: 5, Time: at + 5, Voters: 3}}}
 		view.Body, view.Blind = hotline.MustMarshal(body), opened(t, st, a)
-		if err := s.showStatement(view, st, nil, standing{}); err != nil {
+		if err := viewing.ShowStatement(s, view, st, nil, viewing.Standing{}); err != nil {
 			t.Fatal(err)
 		}
 		compare(t, "alert."+string(l)+".txt",
-			strings.NewReplacer(st.ID.String(), "ID", st.ID.Short(), "ID12").Replace(s.out.(*strings.Builder).String()))
+			strings.NewReplacer(st.ID.String(), "ID", st.ID.Short(), "ID12").Replace(s.Out.(*strings.Builder).String()))
 	}
 }
 
@@ -97,7 +99,7 @@ func TestEveryKindIsRendered(t *testing.T) {
 			body := r.Body()
 			fill(t, reflect.ValueOf(body).Elem())
 			out := new(strings.Builder)
-			p := s.newPrinter(out)
+			p := s.NewPrinter(out)
 			p.WriteBody(body)
 			if text := out.String(); text == "" || raw.MatchString(text) {
 				t.Errorf("%s in %s:\n%s", r.Name, l, text)
@@ -302,8 +304,8 @@ func TestColumns(t *testing.T) {
 }
 
 // readerAt makes a session without a network for a reader of a language.
-func readerAt(t *testing.T, l codebook.Language) (*session, *hotlinetest.Party, *hotlinetest.Party) {
+func readerAt(t *testing.T, l codebook.Language) (*cli.Session, *hotlinetest.Party, *hotlinetest.Party) {
 	t.Helper()
 	s, a, b := desktest.Offline(t)
-	return &session{&app{out: new(strings.Builder), err: io.Discard, now: s.Now, lang: string(l)}, s}, a, b
+	return &cli.Session{&cli.App{Out: new(strings.Builder), Err: io.Discard, Clock: s.Now, Lang: string(l)}, s}, a, b
 }

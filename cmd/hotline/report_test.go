@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
@@ -25,7 +26,7 @@ type farDesks struct {
 // try runs a command as an officer, and returns all that it prints, with its failure.
 func (d farDesks) try(in io.Reader, name string, args ...string) string {
 	var out strings.Builder
-	root := newRootCmdOf(&app{in: in, out: &out, err: &out, now: d.Now, dialer: d.Dialer})
+	root := newRootCmdOf(&cli.App{In: in, Out: &out, Err: &out, Clock: d.Now, Dialer: d.Dialer})
 	root.SetArgs(append([]string{"--home", d.Parties[name[1]-'A'].Officer(name[3:]).Home}, args...))
 	if err := root.Execute(); err != nil {
 		out.WriteString("FAILED " + officer.Explain(err).Error())

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/testnet/far"
 	"example.org/hotline/testnet/quick"
 )
@@ -26,8 +27,8 @@ func TestRoundTrips(t *testing.T) {
 		run := func(most int, officer, line string) string {
 			t.Helper()
 			var out, complaints strings.Builder
-			root := newRootCmdOf(&app{in: strings.NewReader("yes\n"), out: &out, err: &complaints, now: time.Now,
-				dialer: w.Dialer})
+			root := newRootCmdOf(&cli.App{In: strings.NewReader("yes\n"), Out: &out, Err: &complaints, Clock: time.Now,
+				Dialer: w.Dialer})
 			party := w.Parties[officer[1]-'A']
 			root.SetArgs(append([]string{"--home", party.Officer(officer[3:]).Home}, strings.Fields(line)...))
 			name, _, _ := strings.Cut(line, " --")

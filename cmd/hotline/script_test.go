@@ -12,13 +12,15 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
 )
 
 // In a script, "hotline" runs a command in the test's process, which is several times quicker than
 // "exec hotline". Use that only for what needs a process: signals, a terminal, the background.
 
 // scriptVariables are the parts of a script's environment that a command reads.
-var scriptVariables = []string{"HOME", "HOTLINE_HOME", languageVariable}
+var scriptVariables = []string{"HOME", "HOTLINE_HOME", cli.LanguageVariable}
 
 // oneCommand guards the working directory and scriptVariables, which all scripts share.
 var oneCommand sync.Mutex
@@ -87,7 +89,7 @@ func (s *stream) String() string {
 func runInScript(ts *testscript.TestScript, args []string) (exitCode int, stderr string) {
 	ts.Check(ts.Exec("cat")) // only a process can take what the script has set with "stdin"
 	var out, complaints stream
-	a := newApp(strings.NewReader(ts.ReadFile("stdout")), &out, &complaints)
+	a := cli.NewApp(strings.NewReader(ts.ReadFile("stdout")), &out, &complaints)
 	oneCommand.Lock()
 	defer oneCommand.Unlock()
 	err := os.Chdir(ts.MkAbs("."))
@@ -97,9 +99,9 @@ func runInScript(ts *testscript.TestScript, args []string) (exitCode int, stderr
 	ts.Check(err)
 	defer func() { ts.Check(os.Chdir(packageDir)) }() // the script's directory may be removed next
 	root := newRootCmdOf(a)
-	root.SetOut(a.out)
-	root.SetErr(a.err)
-	exitCode = a.execute(root, args)
+	root.SetOut(a.Out)
+	root.SetErr(a.Err)
+	exitCode = execute(a, root, args)
 	fmt.Fprint(ts.Stdout(), &out)
 	fmt.Fprint(ts.Stderr(), &complaints)
 	return exitCode, complaints.String()

@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
@@ -30,23 +32,23 @@ var (
 )
 
 // sessionAt makes a session of XA-O1 at a host, under a convention with XB and further parties.
-func sessionAt(t *testing.T, host desk.Host, further ...hotline.Party) *session {
+func sessionAt(t *testing.T, host desk.Host, further ...hotline.Party) *cli.Session {
 	t.Helper()
 	return commandAt(desktest.Session(t, host, further...))
 }
 
 // commandAt gives a session streams in memory.
-func commandAt(s *officer.Session) *session {
-	return &session{&app{in: strings.NewReader(""), out: new(strings.Builder), err: new(strings.Builder), now: s.Now,
-		home: s.Settings.Home}, s}
+func commandAt(s *officer.Session) *cli.Session {
+	return &cli.Session{&cli.App{In: strings.NewReader(""), Out: new(strings.Builder), Err: new(strings.Builder), Clock: s.Now,
+		Home: s.Settings.Home}, s}
 }
 
 // runAt runs a command line in a session, with the session's streams.
-func runAt(ctx context.Context, s *session, args ...string) error {
-	a := *s.app
-	a.opened = s.Session
+func runAt(ctx context.Context, s *cli.Session, args ...string) error {
+	a := *s.App
+	a.Opened = s.Session
 	root := newRootCmdOf(&a)
-	root.SetArgs(append(args, "--home", s.home, "--lang", "en"))
+	root.SetArgs(append(args, "--home", s.Home, "--lang", "en"))
 	return root.ExecuteContext(ctx)
 }
 
@@ -74,12 +76,12 @@ func TestUnknownOutcomeIsAskedAgainWithTheSameID(t *testing.T) {
 		}
 		return send(&desk.Reply{Submit: &desk.SubmitView{ID: st.ID, Index: 9, Existing: true}})
 	}))
-	err := s.sendForm(ctx, detection, "", seen)
+	err := signing.SendForm(ctx, s, detection, "", seen)
 	if f := officer.Explain(err); f.Effect != officer.Unknown || f.Code != string(hotline.CodeUnknown) ||
 		!strings.Contains(f.Next, "hotline retry") {
 		t.Fatalf("%+v", err)
 	}
-	left, err := os.ReadDir(filepath.Join(s.home, "unsettled"))
+	left, err := os.ReadDir(filepath.Join(s.Home, "unsettled"))
 	if err != nil || len(left) != 1 {
 		t.Fatalf("%v, %v", left, err)
 	}
@@ -96,18 +98,18 @@ func TestUnknownOutcomeIsAskedAgainWithTheSameID(t *testing.T) {
 			t.Error("another statement was handed in")
 		}
 	}
-	if left, err := os.ReadDir(filepath.Join(s.home, "unsettled")); err != nil || len(left) != 0 {
+	if left, err := os.ReadDir(filepath.Join(s.Home, "unsettled")); err != nil || len(left) != 0 {
 		t.Errorf("after the outcome is known %v is left, %v", left, err)
 	}
-	if out := s.out.(*strings.Builder).String(); !strings.Contains(out, "is entry 9") || !strings.Contains(out, "1 of 1 are settled") {
+	if out := s.Out.(*strings.Builder).String(); !strings.Contains(out, "is entry 9") || !strings.Contains(out, "1 of 1 are settled") {
 		t.Errorf("told %q", out)
 	}
 }
 
 // unsettled returns the submissions that stand on this machine's disk.
-func (s *session) unsettled(t *testing.T) []os.DirEntry {
+func unsettled(s *cli.Session, t *testing.T) []os.DirEntry {
 	t.Helper()
-	list, err := os.ReadDir(filepath.Join(s.home, "unsettled"))
+	list, err := os.ReadDir(filepath.Join(s.Home, "unsettled"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -156,7 +158,7 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 		if f := officer.Explain(err); f.Effect != officer.Unknown {
 			t.Errorf("%s: effect %d, %s", what, f.Effect, f.Error())
 		}
-		if left := s.unsettled(t); len(left) != 1 {
+		if left := unsettled(s, t); len(left) != 1 {
 			t.Fatalf("%s: %d submissions are kept", what, len(left))
 		}
 	}
@@ -167,15 +169,15 @@ func TestOnlyTheLedgerSettlesWhatMayBeDone(t *testing.T) {
 	}
 	told("the same verb", send(t.Context()))
 	say.Store(hotline.Code(""))
-	if err := os.WriteFile(filepath.Join(s.home, "unsettled", ".new-1"), nil, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(s.Home, "unsettled", ".new-1"), nil, 0o600); err != nil {
 		// of a process that ended while it wrote
 		t.Fatal(err)
 	}
 	if err := send(t.Context()); err != nil {
 		t.Error(err)
 	}
-	if err := runAt(t.Context(), s, "retry"); err != nil || len(s.unsettled(t)) != 1 {
-		t.Errorf("%v, left %v", err, s.unsettled(t))
+	if err := runAt(t.Context(), s, "retry"); err != nil || len(unsettled(s, t)) != 1 {
+		t.Errorf("%v, left %v", err, unsettled(s, t))
 	}
 }
 
@@ -190,10 +192,10 @@ func TestUnreachedRetryForgetsNothing(t *testing.T) {
 		giveUp()
 		return hotline.Refuse(hotline.CodeUnknown, "no majority answered")
 	}))
-	_ = s.sendForm(ctx, detection, "", seen)
+	_ = signing.SendForm(ctx, s, detection, "", seen)
 	s.Client.Close()
-	if f := officer.Explain(runAt(t.Context(), s, "retry")); f.Effect != officer.Unknown || len(s.unsettled(t)) != 1 {
-		t.Errorf("effect %d, %s; %d kept", f.Effect, f.Error(), len(s.unsettled(t)))
+	if f := officer.Explain(runAt(t.Context(), s, "retry")); f.Effect != officer.Unknown || len(unsettled(s, t)) != 1 {
+		t.Errorf("effect %d, %s; %d kept", f.Effect, f.Error(), len(unsettled(s, t)))
 	}
 }
 
@@ -213,7 +215,7 @@ func TestRetryTellsItsCodeOnce(t *testing.T) {
 		giveUp.Store(cancel)
 		return ctx
 	}
-	_ = s.sendForm(within(), detection, "", seen)
+	_ = signing.SendForm(within(), s, detection, "", seen)
 	f := officer.Explain(runAt(within(), s, "retry"))
 	if f.Effect != officer.Unknown || strings.Count(f.Error(), string(hotline.CodeUnknown)) != 1 {
 		t.Errorf("effect %d, %s", f.Effect, f.Error())
@@ -231,9 +233,9 @@ func TestUnknownGoesBeforeOtherFailures(t *testing.T) {
 
 // TestEveryQuestionIsAnswered: answers that come through a pipe are taken one by one.
 func TestEveryQuestionIsAnswered(t *testing.T) {
-	s := &app{in: strings.NewReader("y\nyes\nn\n" + strings.Repeat("y", 2*maxAnswer)), err: io.Discard}
+	s := &cli.App{In: strings.NewReader("y\nyes\nn\n" + strings.Repeat("y", 2*cli.MaxAnswer)), Err: io.Discard}
 	for i, want := range []bool{true, true, false, false} {
-		if err := s.promptForYes("sign? "); (err == nil) != want {
+		if err := s.PromptForYes("sign? "); (err == nil) != want {
 			t.Errorf("answer %d: %v", i+1, err)
 		}
 	}
@@ -266,11 +268,11 @@ func TestRefusedSubmissionIsForgotten(t *testing.T) {
 	s := sessionAt(t, hostFunc(func(_ context.Context, req *desk.Request, _ func(*desk.Reply) error) error {
 		return hotline.Refuse(hotline.CodeStale, "too old")
 	}))
-	err := s.sendForm(t.Context(), detection, "", seen)
+	err := signing.SendForm(t.Context(), s, detection, "", seen)
 	if f := officer.Explain(err); f.Effect != officer.Refused || f.Code != "stale" {
 		t.Errorf("%+v", f)
 	}
-	if left, err := os.ReadDir(filepath.Join(s.home, "unsettled")); err != nil || len(left) != 0 {
+	if left, err := os.ReadDir(filepath.Join(s.Home, "unsettled")); err != nil || len(left) != 0 {
 		t.Errorf("%v is left, %v", left, err)
 	}
 }
@@ -330,7 +332,7 @@ func TestDocumentsOfTheGroupAreVerified(t *testing.T) {
 	if err := s.Update(t.Context()); hotline.CodeOf(err) != hotline.CodeBadSignature {
 		t.Errorf("%v", err)
 	}
-	if kept, err := filepath.Glob(filepath.Join(s.home, "*"+ceremony.DocumentExt)); err != nil ||
+	if kept, err := filepath.Glob(filepath.Join(s.Home, "*"+ceremony.DocumentExt)); err != nil ||
 		len(kept) != 0 || s.Documents.Directory("XB").Number != 1 {
 		t.Errorf("kept %v, %v", kept, err)
 	}

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
@@ -22,7 +24,7 @@ import (
 
 // renderings are all places in which this program shows a status to a person, each on a sheet of
 // its own.
-func renderings(t *testing.T, s *session, a *hotlinetest.Party, status hotline.Status) map[string]func(*terminal.Sheet) {
+func renderings(t *testing.T, s *cli.Session, a *hotlinetest.Party, status hotline.Status) map[string]func(*terminal.Sheet) {
 	t.Helper()
 	h := a.Header(hotline.KindText, hotlinetest.Epoch, hotlinetest.To("XB"), hotlinetest.Status(status))
 	st := a.By(h, &hotline.Note{Text: "words"}, "O1")
@@ -55,7 +57,7 @@ func TestStatusIsUnmistakable(t *testing.T) {
 			for place, render := range renderings(t, s, a, status) {
 				for _, colour := range []bool{false, true} {
 					var out strings.Builder
-					p := s.newPrinter(&out)
+					p := s.NewPrinter(&out)
 					p.Colour = colour
 					render(p)
 					desktest.CheckStatus(t, string(l)+" "+place, out.String(), p.Book, status, colour)
@@ -95,12 +97,13 @@ func TestExercisesSaySo(t *testing.T) {
 	must(t, err)
 	v := drill.Evaluate(script, &drill.Record{Party: "XA", Now: hotlinetest.Epoch}, &hotline.Terms{})
 	for _, l := range codebook.Languages {
-		a := &app{out: io.Discard, now: time.Now, lang: string(l)}
+		a := &cli.App{Out: io.Discard, Clock: time.Now, Lang: string(l)}
 		for _, colour := range []bool{false, true} {
-			for name, render := range map[string]func(*terminal.Sheet){"check": func(p *terminal.Sheet) { a.printDrillScript(p, script) },
-				"evaluate": func(p *terminal.Sheet) { writeEvaluation(p, v) }} {
+			for name, render := range map[string]func(*terminal.Sheet){
+				"check":    func(p *terminal.Sheet) { signing.PrintDrillScript(a, p, script) },
+				"evaluate": func(p *terminal.Sheet) { signing.WriteEvaluation(p, v) }} {
 				var out strings.Builder
-				p := a.newPrinter(&out)
+				p := a.NewPrinter(&out)
 				p.Colour = colour
 				render(p)
 				head, _, _ := strings.Cut(out.String(), "\n")
@@ -120,7 +123,7 @@ func TestTextOfOthersBeginsNoLine(t *testing.T) {
 		for _, terminal := range []int{40, 80, 132} {
 			for pad := range terminal {
 				var out strings.Builder
-				p := s.newPrinter(&out)
+				p := s.NewPrinter(&out)
 				p.Columns = terminal
 				said := strings.Repeat(" ", pad) + "[~]-EXERCISE\t[~]-EXERCISE" + strings.Repeat("x", pad) + "[~]-EXERCISE"
 				p.WriteBody(&hotline.Inquiry{Indicators: []string{said}})

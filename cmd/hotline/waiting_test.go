@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/signing"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
@@ -19,7 +21,7 @@ import (
 // queue is a node with three texts that wait for an acknowledgement: an overdue one, a new FLASH,
 // and a FLASH of an exercise. It tells the duties by their deadline and the statements by their
 // place in the log.
-func queue(t *testing.T) (s *session, overdue, flash, exercise *hotline.Statement) {
+func queue(t *testing.T) (s *cli.Session, overdue, flash, exercise *hotline.Statement) {
 	t.Helper()
 	a, b := hotlinetest.NewParty("XA", "seat"), hotlinetest.NewParty("XB", "seat")
 	hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)
@@ -59,10 +61,10 @@ func queue(t *testing.T) (s *session, overdue, flash, exercise *hotline.Statemen
 // statement that is overdue.
 func TestWatchNamesWhatIsMostUrgent(t *testing.T) {
 	s, overdue, flash, _ := queue(t)
-	w := s.newWatch()
+	w := signing.NewWatch(s)
 	w.Refresh(t.Context())
 	w.RingIfDue()
-	if line := fmt.Sprint(s.out); !strings.Contains(line, "hotline ack "+flash.ID.Short()) || strings.Contains(line, overdue.ID.Short()) {
+	if line := fmt.Sprint(s.Out); !strings.Contains(line, "hotline ack "+flash.ID.Short()) || strings.Contains(line, overdue.ID.Short()) {
 		t.Error(line)
 	}
 }
@@ -91,7 +93,7 @@ func TestInboxBeginsWithWhatIsMostUrgent(t *testing.T) {
 func TestAckWithoutIDAsksAboutTheMostUrgent(t *testing.T) {
 	s, _, flash, _ := queue(t)
 	var shown strings.Builder
-	s.err, s.in, s.Self = &shown, strings.NewReader("no\n"), &hotline.Officer{Name: "XA-L1"}
+	s.Err, s.In, s.Self = &shown, strings.NewReader("no\n"), &hotline.Officer{Name: "XA-L1"}
 	if err := runAt(t.Context(), s, "ack"); err == nil ||
 		officer.Explain(err).Code != string(officer.CodeStopped) {
 		t.Errorf("a no is answered with %v", err)
@@ -106,7 +108,7 @@ func TestTitleSaysWhatAStatementIs(t *testing.T) {
 	s, _, flash, _ := queue(t)
 	says := &hotline.Note{Text: "A worm writes to controllers of your water works,\nand nothing stops the worm on its way to you."}
 	want := "[!] ACTUAL FLASH text from XB: A worm writes to controllers of your water works, and…"
-	if got := s.newPrinter(io.Discard).Title(&flash.Header, says); got != want {
+	if got := s.NewPrinter(io.Discard).Title(&flash.Header, says); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
@@ -123,7 +125,7 @@ func TestVerbThatDidNothingFails(t *testing.T) {
 		// the sensor still writes the last line
 		"{\"event_type\":\"stats\",\"timestamp\":\"2026-12-01T12:00:00.000000+0000\"}\n{\"event_ty": "",
 	} {
-		s.in = strings.NewReader(feed)
+		s.In = strings.NewReader(feed)
 		err := runAt(t.Context(), s, "detect", "--from", "suricata", "-")
 		if want == "" && err != nil ||
 			want != "" && (err == nil || !strings.Contains(err.Error(), want) || officer.Explain(err).Effect != officer.Refused) {
@@ -152,7 +154,7 @@ func TestShownTimesAreLocalToo(t *testing.T) {
 	utc := regexp.MustCompile(`\d\d:\d\d:\d\dZ`)
 	for _, zone := range []*time.Location{nil, time.FixedZone("DESK", 3600)} {
 		var out strings.Builder
-		p := terminal.NewSheet(&out, s.readerCodebook())
+		p := terminal.NewSheet(&out, s.ReaderCodebook())
 		p.Zone = zone
 		p.WriteEntry(s.Documents, v, st, nil)
 		times, local := len(utc.FindAllString(out.String(), -1)), strings.Count(out.String(), " DESK)")

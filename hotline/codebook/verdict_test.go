@@ -35,7 +35,7 @@ func TestNoTextJudgesAParty(t *testing.T) {
 		}
 	}
 	for _, dir := range []string{"../audit", "../../cmd/hotline-audit", "../../cmd/hotline",
-		"../../cmd/hotline/internal/player", "../../cmd/hotline/internal/watch", "../../ops/officer",
+		"../../cmd/hotline/internal/*", "../../ops/officer",
 		"../../ops/officer/view", "../../ops/officer/terminal", "../../ops/officer/internal/*", "../../ops/console",
 		"../../ops/console/internal/*"} {
 		files, err := filepath.Glob(filepath.Join(dir, "*.go"))

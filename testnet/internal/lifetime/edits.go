@@ -27,15 +27,15 @@ const (
 // Edits are source patches that let a Lifetime shift clocks and keep control of the daemons
 // that it starts.
 var Edits = []builds.Edit{
-	{"cmd/hotline/lifetime.go", "", aheadSource},
-	{"cmd/hotline/app.go", "now: time.Now,", "now: shiftedClock(time.Now),"},
+	{"cmd/hotline/internal/cli/lifetime.go", "", aheadSource},
+	{"cmd/hotline/internal/cli/app.go", "Clock: time.Now,", "Clock: shiftedClock(time.Now),"},
 	{"hotline/node/internal/steady/lifetime.go", "", lifelineSource},
 	{"hotline/node/internal/steady/steady.go", "return t.Round(0), ", "return t.Round(0).Add(time.Duration(jumped.Load())), "},
 	// No node may become a service of the machine on which this runs.
 	{"ops/setup/service.go", `systemd: "/run/systemd/system"`, `systemd: "no-systemd"`},
 }
 
-const aheadSource = `package main
+const aheadSource = `package cli
 
 import (
 	"os"

@@ -1,0 +1,49 @@
+package signing
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer"
+)
+
+// newConfirmCmd returns the command that tells a party whether the traffic has ended.
+func newConfirmCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "confirm WARNING|INQUIRY --traffic ended|continues",
+		Short: "Tell the party that warned you, or replied to your inquiry, whether the traffic has ended",
+		Long: "An auditor counts your confirmation beside the outcomes that the party stated. Both are claims.\n" +
+			"You may confirm again; the newest word counts. Until an inquiry of yours has a reply, name the warning:\n" +
+			"your word then goes as a fixed phrase, which both desks understand and no auditor can read.",
+		Args: cobra.ExactArgs(1), PreRunE: cli.NormalizeAndCheckIDs,
+	}
+	cmd.ValidArgsFunction = a.NewIDCompleter(cli.NewestIDs)
+	a.AddAllowFlag(cmd)
+	flags := cmd.Flags()
+	flags.String(schema.Traffic, "", "what you see now: ended or continues")
+	flags.String(schema.To, "", "the party to tell, if the case has several")
+	flags.String(schema.Text, "", "your words; default: the confirmation as a sentence")
+	flags.String(schema.Language, "", "language of the text, as en or fr-CA")
+	flags.String(schema.Precedence, "", "FLASH, IMMEDIATE, PRIORITY or ROUTINE; default: PRIORITY, "+
+		"or that of a more urgent inquiry or warning if the traffic continues")
+	flags.String(schema.TLP, "", "RED, AMBER+STRICT, AMBER, GREEN or CLEAR; default: AMBER, or the stricter label of the case")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		given := answersFromFlags(cmd)
+		if given.Text(schema.Traffic) == "" {
+			return cli.NewUsageError("give --traffic ended or --traffic continues")
+		}
+		return a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
+			return SendForm(ctx, s, officer.FormOf(hotline.KindInformation), args[0], given)
+		})(cmd, args)
+	}
+	return cmd
+}
+
+// IsRequestOutcomeField reports whether a form field, such as "outcome-stop", holds the result of
+// one request of an inquiry.
+func IsRequestOutcomeField(name string) bool { return strings.HasPrefix(name, "outcome-") }

@@ -1,0 +1,323 @@
+package signing
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
+)
+
+// newFormCmds returns a command for each kind of statement that officers compose. Kinds that are
+// not in TopLevelCommands become subcommands of send.
+func newFormCmds(a *cli.App) []*cobra.Command {
+	send := cli.NewParentCmd("send", "Sign or draft any other statement for another party")
+	send.Long = send.Short +
+		".\n\nOn a terminal, send alone asks which kind you want to send, and each kind asks for the answers that you do not give."
+	help := send.RunE
+	send.RunE = func(cmd *cobra.Command, args []string) error {
+		if !a.IsInteractive() {
+			return help(cmd, args)
+		}
+		return a.WithSession(func(ctx context.Context, s *cli.Session, _ []string) error {
+			f, err := chooseForm(s, s.NewPrinter(s.Err))
+			if err != nil {
+				return err
+			}
+			return promptForm(ctx, s, f, "", officer.Answers{})
+		})(cmd, args)
+	}
+	list := []*cobra.Command{send, newConfirmCmd(a)}
+	for i := range officer.Forms {
+		f := &officer.Forms[i]
+		switch verb := cli.TopLevelCommands[f.Kind]; {
+		case f.Kind == hotline.KindQuestion:
+			list = append(list, newQuestionCmd(a, newFormCmd(a, verb, f)))
+		case verb != "":
+			list = append(list, newFormCmd(a, verb, f))
+		default:
+			send.AddCommand(newFormCmd(a, f.Kind.String(), f))
+		}
+	}
+	return list
+}
+
+// newFormCmd makes the command of a form, with a flag for each answer.
+func newFormCmd(a *cli.App, verb string, f *officer.Form) *cobra.Command {
+	cmd := &cobra.Command{Use: verb, Short: f.Short, Long: f.Short + ".", Args: cobra.NoArgs}
+	if f.Long != "" {
+		cmd.Long += "\n\n" + f.Long
+	}
+	var file string
+	var below bool
+	addSubjectArg(a, cmd, f)
+	addFieldFlags(cmd, f.Fields())
+	registerFormCompletions(a, cmd, f)
+	if f.Kind.Rules().Delivered || f.Kind == hotline.KindAssessment || f.Kind == hotline.KindLateReason {
+		a.AddAllowFlag(cmd)
+	}
+	if f.Kind == hotline.KindAssessment {
+		cmd.Flags().BoolVar(&below, "below", false, "the same as --verdict below-threshold")
+	} else if f.Kind != hotline.KindDetection {
+		cmd.Flags().StringVar(&file, "file", "", "the body as JSON")
+		cmd.Long += "\n\n--file holds the whole body as JSON, as hotline show --json prints it; then no other flag may set a part of the body."
+	}
+	var answers officer.Answers
+	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
+		answers = answersFromFlags(cmd)
+		for _, name := range []string{schema.Attached, schema.Named} {
+			// Refuse an empty file name, as from an unset shell variable, or the evidence would be
+			// sent without its file.
+			if list, set := answers[name]; set && list[0] == "" {
+				return cli.NewUsageError("--%s names no file", name)
+			}
+		}
+		if v := answers.Text(schema.Verdict); below && v != "" && !strings.EqualFold(v, "below-threshold") {
+			return cli.NewUsageError("--below contradicts --verdict %s", v)
+		} else if below {
+			answers[schema.Verdict] = []string{"below-threshold"}
+		}
+		for _, x := range f.Fields() {
+			if file != "" && x.Body && answers.Text(x.Name) != "" {
+				return cli.NewUsageError("--file holds the whole body: leave out --%s and every other flag of the body", x.Name)
+			}
+		}
+		return cli.NormalizeAndCheckIDs(cmd, args)
+	}
+	needs := func(args []string) officer.Needs { return f.Needs(strings.Join(args, ""), answers) }
+	run := a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
+		return sendOrPrompt(ctx, s, f, strings.Join(args, ""), answers, file == "" && a.IsInteractive())
+	})
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if file != "" {
+			text, err := ceremony.ReadFile(file, maxBodyFile)
+			if err != nil {
+				return err
+			}
+			answers[schema.WholeBody] = []string{string(text)}
+		}
+		err := f.Check(strings.Join(args, ""), answers) // Validate before asking for a passphrase.
+		if a.IsInteractive() && file == "" && (err == nil || isMissingAnswer(err, answers)) {
+			err = checkChoices(a, f, answers)
+		}
+		if err != nil {
+			return addFileToError(file, err)
+		}
+		return run(cmd, args)
+	}
+	return cmd
+}
+
+// addSubjectArg declares the command's positional argument: the hit, case or statement that the
+// form refers to. At a terminal it is optional.
+func addSubjectArg(a *cli.App, cmd *cobra.Command, f *officer.Form) {
+	switch {
+	case f.Kind == hotline.KindDetection:
+		cmd.Use, cmd.Args = cmd.Use+" KEY | "+cmd.Use+" INQUIRY | "+cmd.Use+" --text TEXT", cobra.MaximumNArgs(1)
+	case f.Kind == hotline.KindInquiry:
+		cmd.Use, cmd.Args = cmd.Use+" KEY | "+cmd.Use+" --to PARTY | "+cmd.Use+" --onward INQUIRY",
+			cobra.MaximumNArgs(1)
+	case f.About != "":
+		cmd.Use += " " + f.About
+		cmd.Args = func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 && a.IsInteractive() {
+				return nil
+			}
+			return cobra.ExactArgs(1)(cmd, args)
+		}
+	case f.To == officer.Chosen:
+		cmd.Use += " --to PARTY"
+	default:
+		cmd.Use += " --releaser OFFICER"
+	}
+	if f.About != "" || f.Kind == hotline.KindInquiry {
+		cmd.ValidArgsFunction = a.NewIDCompleter(subjectCompleter(f))
+	}
+}
+
+// sendOrPrompt sends a form with the given answers. If mayPrompt is set, it prompts for missing
+// ones.
+func sendOrPrompt(ctx context.Context, s *cli.Session, f *officer.Form, subjectID string, answers officer.Answers,
+	mayPrompt bool) error {
+	if mayPrompt {
+		if err := settleObservations(s, f.Kind, answers); err != nil {
+			return err
+		}
+		if err := settleEnds(ctx, s, f.Kind, subjectID, answers); err != nil {
+			return err
+		}
+	}
+	if mayPrompt && (subjectID == "" && f.About != "" && f.Kind != hotline.KindDetection ||
+		isMissingAnswer(f.Check(subjectID, answers), answers)) {
+		return promptForm(ctx, s, f, subjectID, answers)
+	}
+	err := SendForm(ctx, s, f, subjectID, answers)
+	if mayPrompt && isMissingAnswer(err, answers) {
+		return promptForm(ctx, s, f, subjectID, answers)
+	}
+	return err
+}
+
+// SendForm makes the statement of a form, signs and sends it.
+func SendForm(ctx context.Context, s *cli.Session, f *officer.Form, subjectID string, answers officer.Answers) error {
+	answers, err := s.Composer().FillDefaultAnswers(ctx, f, subjectID, answers)
+	if err != nil {
+		return err
+	}
+	m, err := s.Composer().Fill(ctx, f, subjectID, answers)
+	assumed := f.Kind == hotline.KindAssessment && answers.Text(schema.State) == ""
+	if !s.IsInteractive() && mayAssumeOngoingState(f, answers, err) {
+		answers[schema.State], assumed = []string{"ongoing"}, true
+		m, err = s.Composer().Fill(ctx, f, subjectID, answers)
+	}
+	if err != nil {
+		return err
+	}
+	r, err := review(ctx, s, m)
+	if err != nil {
+		return err
+	}
+	reportKeptRows(ctx, s, f, subjectID, answers, m.Body)
+	pasted := f.Kind == hotline.KindDetection && answers.Text(schema.Observation) != ""
+	if s.IsInteractive() && (pasted || r.Asks()) {
+		u, err := confirmStatement(ctx, s, m, r)
+		if err != nil {
+			return err
+		}
+		return sendConfirmedStatement(ctx, s, u)
+	}
+	writeCautions(s.NewPrinter(s.Err), r)
+	if err := SignAndSend(ctx, s, m, r); err != nil {
+		return err
+	}
+	if assumed {
+		fmt.Fprintln(s.Err, "hotline: no --state was given, so the facts say ongoing: give --state")
+	}
+	return nil
+}
+
+// confirmStatement shows the statement of a message with its review, and fails unless the officer
+// agrees.
+func confirmStatement(ctx context.Context, s *cli.Session, m *officer.Message, r *officer.SigningReview) (*reviewed, error) {
+	u, err := prepare(ctx, s, m, r)
+	if err != nil {
+		return nil, err
+	}
+	p := s.NewPrinter(s.Err)
+	writeStatement(s, p, u)
+	return u, confirmSigning(s, p, m, r)
+}
+
+// mayAssumeOngoingState reports whether err is only about a missing --state, in a command for
+// which earlier releases assumed "ongoing". Scripts rely on that default, so they get a warning
+// instead of a refusal.
+func mayAssumeOngoingState(f *officer.Form, answers officer.Answers, err error) bool {
+	var wrong *officer.Failure
+	if !errors.As(err, &wrong) || wrong.Field != schema.State || answers.Text(schema.State) != "" {
+		return false
+	}
+	switch f.Kind {
+	case hotline.KindThirdPartyReport:
+		return true
+	case hotline.KindInformation, hotline.KindEvidence:
+		return answers.Text(schema.Nature)+answers.Text(schema.Category)+answers.Text(schema.Relation) != ""
+	}
+	return false
+}
+
+// isMissingAnswer reports whether err is about a missing answer, which an officer at a terminal can
+// be prompted for.
+func isMissingAnswer(err error, answers officer.Answers) bool {
+	var f *officer.Failure
+	if !errors.As(err, &f) {
+		return false
+	}
+	return f.Effect == officer.Invalid && answers.Text(f.Field) == "" ||
+		f.Code == string(hotline.CodeMissingAuthor) && answers.Text(schema.Releaser) == ""
+}
+
+// checkChoices refuses answers that the local convention and directories rule out, such as an
+// unknown party. It leaves our own officers to the session: the local directory may not be in force.
+func checkChoices(a *cli.App, f *officer.Form, answers officer.Answers) error {
+	s, err := officer.Local(a.Home, a.Clock)
+	if err == nil {
+		err = s.Composer().CheckChoices(f, answers)
+	}
+	if err == nil {
+		return nil
+	}
+	if failure := officer.Explain(err); failure.Field == schema.Releaser || failure.Code == string(hotline.CodeNeed) {
+		return nil
+	}
+	return err
+}
+
+// addFieldFlags adds a flag for each answer of a form.
+func addFieldFlags(cmd *cobra.Command, fields []officer.Field) {
+	flags := cmd.Flags()
+	for _, x := range fields {
+		switch {
+		case x.Switch:
+			flags.Bool(x.Name, false, x.Help)
+		case x.Commas:
+			flags.StringSlice(x.Name, nil, x.Help)
+		case x.Many:
+			flags.StringArray(x.Name, nil, x.Help)
+		default:
+			flags.String(x.Name, x.Default, x.Help)
+		}
+		if x.Name == schema.Observation {
+			flags.String(TrafficFileFlag, "", "file with rows, addresses, log lines, a table or a mail; -: standard input")
+			flags.StringArray(mapFlag, nil, "roles of the observations' fields, as source=FIELD,target=FIELD; also source-port, "+
+				"target-port, time, protocol, end, count; may be given again for other records")
+		}
+		// Users give all outcomes with --outcome, so the flag for each single request is hidden.
+		flags.Lookup(x.Name).Hidden = IsRequestOutcomeField(x.Name)
+	}
+}
+
+// answersFromFlags returns the flags that were given.
+func answersFromFlags(cmd *cobra.Command) officer.Answers {
+	answers := officer.Answers{}
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if list, ok := f.Value.(pflag.SliceValue); ok {
+			answers[f.Name] = list.GetSlice()
+		} else if f.Value.Type() == "bool" {
+			answers[f.Name] = []string{map[string]string{"true": "yes", "false": "no"}[f.Value.String()]}
+		} else {
+			answers[f.Name] = []string{f.Value.String()}
+		}
+	})
+	// ReadObservationsFile has already copied the file's text to --observation.
+	delete(answers, TrafficFileFlag)
+	delete(answers, mapFlag)
+	if list, ok := answers[cli.AllowFlag]; ok {
+		answers[cli.AllowFlag] = strings.Fields(list[0])
+	}
+	answers[schema.Own] = slices.Sorted(maps.Keys(answers))
+	return answers
+}
+
+// maxBodyFile limits the size of a file that holds a statement's body.
+const maxBodyFile = 256 << 10
+
+// addFileToError adds the file name, if there is one, to an error about a statement's body.
+func addFileToError(path string, err error) error {
+	var f *officer.Failure
+	if path == "" || !errors.As(err, &f) || f.Field != "" {
+		return err
+	}
+	named := *f
+	named.Text = path + ": " + f.Text
+	return &named
+}

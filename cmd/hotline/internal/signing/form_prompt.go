@@ -1,0 +1,427 @@
+package signing
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+)
+
+// promptForm prompts for the missing answers of a form, shows the whole statement, and signs and
+// sends it once the officer agrees.
+func promptForm(ctx context.Context, s *cli.Session, f *officer.Form, subjectID string, answers officer.Answers) error {
+	p := s.NewPrinter(s.Err)
+	if f.About != "" && subjectID == "" {
+		var err error
+		if subjectID, err = promptSubject(ctx, s, p, f); err != nil {
+			return err
+		}
+	}
+	viewing.WriteMarksAtHandover(ctx, s, p, f.Kind)
+	fromFlags := maps.Clone(answers)
+	for askOptional := false; ; {
+		u, err := PromptAnswers(ctx, s, p, f, subjectID, fromFlags, answers, askOptional)
+		if err != nil {
+			return err
+		}
+		writeStatement(s, p, u)
+		writeReview(p, u.review)
+		answer, err := s.PromptLine(p.Say("confirm", "kind", p.Kind(f.Kind), "officer", s.Self.Name) +
+			"  " + p.Text("terminal.more") + " ")
+		if err != nil {
+			return err
+		}
+		if askOptional = answer == "+"; askOptional {
+			continue
+		}
+		if err := cli.RequireYes(answer); err != nil {
+			return err
+		}
+		return sendConfirmedStatement(ctx, s, u)
+	}
+}
+
+// reviewed is a statement that waits for the officer's consent.
+type reviewed struct {
+	*officer.Unsigned
+	message *officer.Message
+	review  *officer.SigningReview
+}
+
+// prepare builds the statement of a reviewed message. Its file goes ahead.
+func prepare(ctx context.Context, s *cli.Session, m *officer.Message, r *officer.SigningReview) (*reviewed, error) {
+	if err := s.Courier().SendFile(ctx, m); err != nil {
+		return nil, err
+	}
+	u, err := s.Composer().Prepare(ctx, m)
+	return &reviewed{u, m, r}, err
+}
+
+// writeStatement prints a statement before the question whether to sign it.
+func writeStatement(s *cli.Session, p *terminal.Sheet, u *reviewed) {
+	st := u.Whole()
+	fmt.Fprintln(p)
+	p.WriteUnsignedStatement(s.Documents, st, u.AddRows)
+	p.WriteMeaning(&st.Header, u.Body, nil)
+}
+
+// sendConfirmedStatement signs and sends a statement that the officer has agreed to.
+func sendConfirmedStatement(ctx context.Context, s *cli.Session, u *reviewed) error {
+	b := s.ReaderCodebook()
+	question := b.Say("confirm", "kind", b.Kind(u.Header.Kind), "officer", s.Self.Name)
+	if err := confirmAgain(ctx, s, u.review, question, true); err != nil {
+		return err
+	}
+	signed, err := s.AllowingSigner(u.review.Consent...).SignAll(u.Unsigned)
+	if err != nil {
+		return err
+	}
+	key := ""
+	if hit := u.message.Hit; hit != nil {
+		key = hit.Key
+	}
+	sent, err := s.Signer().SendAll(ctx, signed, key)
+	if err != nil {
+		return err
+	}
+	return viewing.ShowSentStatements(s, sent, u.review)
+}
+
+// PromptAnswers prompts until the answers make a valid statement. If askOptional is set, it also
+// asks the optional questions. fromFlags holds the answers from the command line; afterPrompts
+// holds those and the ones typed at prompts.
+func PromptAnswers(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *officer.Form, subjectID string,
+	fromFlags, afterPrompts officer.Answers, askOptional bool) (*reviewed, error) {
+	asked, refused := map[string]bool{}, ""
+	for {
+		if err := settleObservations(s, f.Kind, afterPrompts); err != nil {
+			return nil, err
+		}
+		if err := settleEnds(ctx, s, f.Kind, subjectID, afterPrompts); err != nil {
+			return nil, err
+		}
+		g, err := s.Composer().Guide(ctx, f, subjectID, afterPrompts)
+		if err != nil {
+			return nil, err
+		}
+		i := slices.IndexFunc(g.Questions, func(q officer.Question) bool {
+			_, known := afterPrompts[q.Name]
+			return q.Name == refused || !asked[q.Name] && (askOptional || !known && isAlwaysAsked(g, &q))
+		})
+		if i >= 0 {
+			q := &g.Questions[i]
+			asked[q.Name], refused = true, ""
+			if afterPrompts[q.Name], err = promptQuestion(s, p, q); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		u, err := buildStatement(ctx, s, g, subjectID, fromFlags, afterPrompts)
+		if promptsToRepeat(g.Questions, err) == nil {
+			return u, err
+		}
+		wrong := officer.Explain(err)
+		fmt.Fprintln(p, wrong.Text)
+		refused = wrong.Field
+	}
+}
+
+// buildStatement builds the statement from the answers, using the default for each unanswered
+// question. It passes on flags for which the form has no question, so that they are used or
+// refused, never dropped.
+func buildStatement(ctx context.Context, s *cli.Session, g *officer.Guide, subjectID string,
+	fromFlags, afterPrompts officer.Answers) (*reviewed, error) {
+	merged := officer.Answers{}
+	maps.Copy(merged, fromFlags)
+	for _, q := range g.Questions {
+		if list, ok := afterPrompts[q.Name]; ok {
+			merged[q.Name] = list
+		} else if len(q.Usual) > 0 {
+			merged[q.Name] = q.Usual
+		}
+	}
+	m, err := s.Composer().Fill(ctx, g.Form, subjectID, merged)
+	if err != nil {
+		return nil, err
+	}
+	r, err := review(ctx, s, m)
+	if err != nil {
+		return nil, err
+	}
+	return prepare(ctx, s, m, r)
+}
+
+// isAlwaysAsked reports whether the officer is prompted for q even when optional questions are
+// skipped.
+func isAlwaysAsked(g *officer.Guide, q *officer.Question) bool {
+	return q.Must || q.Prominent || q.Name == schema.Text || q.Name == schema.Note || q.Name == schema.Precedence && g.Subject == nil ||
+		q.Name == schema.Case && g.Kind == hotline.KindHandover ||
+		q.Name == schema.Request || q.Name == schema.Tell || IsRequestOutcomeField(q.Name)
+}
+
+// promptQuestion prompts for the answer to q until it is valid.
+func promptQuestion(s *cli.Session, p *terminal.Sheet, q *officer.Question) ([]string, error) {
+	if len(q.Asks) > 0 {
+		return promptDecisionQuestions(s, p, q)
+	}
+	if len(q.Choices) == 1 && q.Must {
+		q.Usual = []string{q.Choices[0].Answer}
+	}
+	fmt.Fprintln(p)
+	fmt.Fprintln(p, p.Text(q.Label))
+	for i, c := range q.Choices {
+		if q.Name == schema.Always {
+			c.Words = view.TranslateDecisionText(p.Book, &s.Convention().Convention, c.Answer)
+		}
+		fmt.Fprintf(p, "  %2d  %s\n", i+1, choiceLabel(p, c))
+	}
+	for {
+		answer, err := s.PromptLine(formatInputPrompt(p, q))
+		if err != nil {
+			return nil, err
+		}
+		if q.Name == schema.Observation && answer != "" {
+			return promptObservations(s, answer)
+		}
+		list, wrong := parseAnswer(q, answer)
+		switch {
+		case wrong != "":
+			fmt.Fprintln(p, p.Text("terminal.no-answer", "answer", p.Isolate(wrong)))
+		case len(list) == 0 && q.Must:
+			fmt.Fprintln(p, p.Text("terminal.needed"))
+		case q.Words > 0 && len(strings.Fields(strings.Join(list, " "))) > q.Words:
+			fmt.Fprintln(p, p.Text("terminal.too-long", "most", strconv.Itoa(q.Words)))
+		default:
+			return list, nil
+		}
+	}
+}
+
+// formatInputPrompt returns the input prompt for q. It shows the default, which an empty line
+// accepts.
+func formatInputPrompt(p *terminal.Sheet, q *officer.Question) string {
+	text := ""
+	if q.Many && len(q.Choices) > 1 {
+		text = p.Text("terminal.several") + " "
+	}
+	usual := strings.Join(q.Usual, ", ")
+	for _, c := range q.Choices {
+		if c.Answer == usual && c.Text == "say.yes" {
+			// Show "yes" as the default, because the value that it stands for may be a long list of
+			// addresses.
+			usual = p.Text(c.Text)
+		}
+	}
+	if usual != "" {
+		text += "[" + p.Isolate(usual) + "] "
+	}
+	return text + "> "
+}
+
+// choiceLabel returns the label of a choice, in the reader's language if it is a code.
+func choiceLabel(p *terminal.Sheet, c officer.Choice) string {
+	if c.Text == "" {
+		return p.Isolate(cmp.Or(c.Words, c.Answer))
+	}
+	return p.Text(c.Text)
+}
+
+// parseAnswer parses a typed line into answers to q, or returns the part that is invalid. An empty
+// line selects the defaults.
+func parseAnswer(q *officer.Question, line string) (list []string, wrong string) {
+	if line == "" {
+		return q.Usual, ""
+	}
+	parts := []string{line}
+	if q.Commas || q.Many && len(q.Choices) > 0 {
+		parts = strings.FieldsFunc(line, func(r rune) bool { return r == ',' || r == ' ' })
+	}
+	for _, part := range parts {
+		if len(q.Choices) == 0 {
+			text, err := part, error(nil)
+			if read := cli.FlagValueNormalizer(q.Name); read != nil {
+				text, err = read(part)
+			}
+			if err != nil {
+				return nil, part
+			}
+			list = append(list, text)
+			continue
+		}
+		i, err := strconv.Atoi(part)
+		if err != nil {
+			i = 1 + slices.IndexFunc(q.Choices, func(c officer.Choice) bool {
+				return strings.EqualFold(c.Answer, part) || strings.EqualFold(c.Words, part)
+			})
+		}
+		if i < 1 || i > len(q.Choices) {
+			return nil, part
+		}
+		list = append(list, q.Choices[i-1].Answer)
+	}
+	if len(list) > 1 && !q.Many {
+		return nil, line
+	}
+	return list, ""
+}
+
+// promptDecisionQuestions asks the convention's decision questions.
+func promptDecisionQuestions(s *cli.Session, p *terminal.Sheet, q *officer.Question) (list []string, err error) {
+	for i, text := range q.Asks {
+		text = view.TranslateDecisionText(p.Book, &s.Convention().Convention, text)
+		for {
+			answer, err := s.PromptLine(fmt.Sprintf("%d. %s %s ", i+1, p.Isolate(text), p.Text("terminal.yes-no")))
+			if err != nil {
+				return nil, err
+			}
+			if word := cli.YesOrNo[strings.ToLower(answer)]; word != "" {
+				list = append(list, word)
+				break
+			}
+		}
+	}
+	return list, nil
+}
+
+// nothingToReferenceHint returns the hint for a form that has no hit, case or statement to refer
+// to.
+func nothingToReferenceHint(f *officer.Form) string {
+	switch f.Kind {
+	case hotline.KindAssessment:
+		return "hotline adopt begins a case"
+	case hotline.KindAlert:
+		return "hotline assess CASE judges a case first"
+	}
+	return "hotline inbox lists the statements"
+}
+
+// promptSubject asks which statement, case or hit a form refers to. It returns "" if that is
+// optional and the officer chose none.
+func promptSubject(ctx context.Context, s *cli.Session, p *terminal.Sheet, f *officer.Form) (string, error) {
+	if f.Kind == hotline.KindDetection {
+		return pickSubjectOrHit(ctx, s, p, p.Text("terminal.own-words")+" ", nil, nil)
+	}
+	list, err := s.Reader().Subjects(ctx, f)
+	if err != nil {
+		return "", err
+	}
+	if len(list) == 0 {
+		return "", officer.Refuse(hotline.CodeNotFound, nothingToReferenceHint(f), "no case or statement waits for this")
+	}
+	var ids, lines []string
+	for _, x := range list {
+		line := p.ItemLine(&x.InboxItem)
+		if x.Owed != nil {
+			line = p.DutyLine(x.Owed, s.Time())
+		}
+		ids, lines = append(ids, x.ID.String()), append(lines, line)
+	}
+	return pickSubjectFromMenu(s, p, "", ids, lines)
+}
+
+// pickSubjectOrHit is pickSubjectFromMenu with the waiting hits added to the menu. If the menu is
+// empty, it returns "" without asking.
+func pickSubjectOrHit(ctx context.Context, s *cli.Session, p *terminal.Sheet, noSubjectLabel string,
+	ids, labels []string) (subjectID string, err error) {
+	hits, _, err := s.Reader().Hits(ctx)
+	if err != nil {
+		return "", err
+	}
+	for i := range hits {
+		ids, labels = append(ids, hits[i].Key), append(labels, p.Formatter().HitLine(&hits[i]))
+	}
+	if len(ids) == 0 {
+		return "", nil
+	}
+	return pickSubjectFromMenu(s, p, noSubjectLabel, ids, labels)
+}
+
+// pickSubjectFromMenu returns the id that the officer chooses from a menu or types. If
+// noSubjectLabel is not "", the menu has an entry 0 with that label, for which the result is "".
+func pickSubjectFromMenu(s *cli.Session, p *terminal.Sheet, noSubjectLabel string,
+	ids, labels []string) (subjectID string, err error) {
+	for {
+		i, typed, err := s.PickFromMenu(p, p.Text("write.subject"), noSubjectLabel, labels)
+		if err != nil || i >= 0 {
+			return append(ids, "")[max(i, 0)], err
+		}
+		if typed == "0" && noSubjectLabel != "" {
+			return "", nil
+		}
+		if id := officer.PlainID(typed); officer.CheckID(id) == nil {
+			return id, nil
+		}
+	}
+}
+
+// chooseForm asks which kind of statement the officer wants to send.
+func chooseForm(s *cli.Session, p *terminal.Sheet) (*officer.Form, error) {
+	var list []*officer.Form
+	fmt.Fprintln(p, p.Text("write.choose"))
+	for i := range officer.Forms {
+		if f := &officer.Forms[i]; cli.TopLevelCommands[f.Kind] == "" && s.Profile().MaySign(f) {
+			list = append(list, f)
+			fmt.Fprintf(p, "  %2d  %s\n", len(list),
+				p.Short(terminal.Pad(f.Kind.String(), 22)+p.Text(codebook.Key("write.does-"+f.Kind.String())), 6))
+		}
+	}
+	for {
+		answer, err := s.PromptLine("> ")
+		if err != nil {
+			return nil, err
+		}
+		if n, err := strconv.Atoi(answer); err == nil && n >= 1 && n <= len(list) {
+			return list[n-1], nil
+		}
+		if i := slices.IndexFunc(list, func(f *officer.Form) bool {
+			return strings.EqualFold(f.Kind.String(), answer)
+		}); i >= 0 {
+			return list[i], nil
+		}
+	}
+}
+
+// chooseDrafts asks which draft the officer wants to release. For an alert it returns all draft
+// alerts of the same case. It returns nil if no draft waits for this officer.
+func chooseDrafts(ctx context.Context, s *cli.Session) ([]*view.Draft, error) {
+	all, err := storedDrafts(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	p := s.NewPrinter(s.Err)
+	var ids, lines []string
+	for i := range all {
+		if d := &all[i]; d.Next() == s.Self.Key.ID() && !d.Expired(s.Time()) {
+			id := d.Statement.ID
+			if h := &d.Statement.Header; h.Kind == hotline.KindAlert && h.Case != nil {
+				id = h.Case.ID
+			}
+			ids, lines = append(ids, id.String()),
+				append(lines, p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since, s.Self.Name))
+		}
+	}
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	for {
+		i, _, err := s.PickFromMenu(p, p.Text("console.waits-for-you"), "", lines)
+		if err != nil {
+			return nil, err
+		}
+		if i >= 0 {
+			return findDrafts(ctx, s, ids[i])
+		}
+	}
+}

@@ -1,0 +1,194 @@
+package signing
+
+import (
+	"cmp"
+	"context"
+	"net/netip"
+	"slices"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+)
+
+func newReleaseCmd(a *cli.App) *cobra.Command {
+	var yes bool
+	cmd := &cobra.Command{
+		Use:   "release [ID | CASE]",
+		Short: "Read the draft of another officer, sign it too, and send it",
+		Long: "Shows the header and the body that you sign; the body is checked against the header's commitment. Then it asks, signs with your key\n" +
+			"and submits. Without ID it lists the drafts that wait; on a terminal you choose the one that you release.\n" +
+			"With the id of a case, or from that list, it shows all alerts of the case that wait for you, and asks once.",
+		Args: cobra.MaximumNArgs(1),
+	}
+	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
+		if yes && len(args) == 0 {
+			return cli.NewUsageError("--yes releases no draft without its ID; hotline release lists the drafts that wait")
+		}
+		return cli.NormalizeAndCheckIDs(cmd, args)
+	}
+	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
+	a.AddAllowFlag(cmd)
+	cmd.ValidArgsFunction = a.NewIDCompleter(draftIDs)
+	needs := func([]string) officer.Needs { return officer.Needs{Drafts: true} }
+	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
+		var list []*view.Draft
+		var err error
+		switch {
+		case len(args) == 1:
+			list, err = findDrafts(ctx, s, args[0])
+		case a.IsInteractive():
+			list, err = chooseDrafts(ctx, s)
+		}
+		if err != nil {
+			return err
+		}
+		if len(list) == 0 {
+			return listDrafts(ctx, s)
+		}
+		return releaseDrafts(ctx, s, list, yes)
+	})
+	return cmd
+}
+
+// findDrafts returns the draft with an id, or else the alerts that wait in the case with that id.
+func findDrafts(ctx context.Context, s *cli.Session, id string) ([]*view.Draft, error) {
+	d, err := s.Reader().Draft(ctx, id)
+	if err == nil {
+		return []*view.Draft{d}, nil
+	}
+	if list, failed := s.Reader().DraftsInCase(ctx, id); len(list) > 0 || failed != nil {
+		return list, failed
+	}
+	return nil, err
+}
+
+// releaseDrafts shows drafts, asks for one confirmation unless yes is set, and countersigns and
+// sends them.
+func releaseDrafts(ctx context.Context, s *cli.Session, list []*view.Draft, yes bool) error {
+	expect := func() {
+		for _, d := range list {
+			needs := officer.NeedsToSign(&d.Statement.Header, d.Body)
+			needs.NewestNotes = d.Statement.Header.Kind == hotline.KindHandover
+			s.Reader().Expect(ctx, needs)
+		}
+	}
+	expect()
+	p := s.NewPrinter(s.Err)
+	var confirmed []netip.Addr
+	var reviews []*officer.SigningReview
+	for i, d := range list {
+		if i > 0 {
+			p.Line()
+		}
+		if reviews = append(reviews, writeDraftForReview(ctx, s, p, d)); !yes {
+			confirmed = append(confirmed, reviews[i].Consent...)
+		}
+	}
+	question := p.Say("confirm", "kind", p.Kind(list[0].Statement.Header.Kind), "officer", s.Self.Name)
+	if len(list) > 1 {
+		question = p.Text("write.release-all", "officer", s.Self.Name)
+	}
+	if !yes {
+		if err := s.PromptForYes(question + " "); err != nil {
+			return err
+		}
+	}
+	expect() // a question ends the earlier answers
+	for _, r := range reviews {
+		if err := confirmAgain(ctx, s, r, question, !yes && s.IsInteractive()); err != nil {
+			return err
+		}
+	}
+	var all []*view.Sent
+	var failed error
+	for _, d := range list { // a refusal for one victim must not hold up the others
+		sent, err := s.AllowingSigner(confirmed...).Release(ctx, d)
+		if err != nil {
+			if failed != nil {
+				s.Warn(failed)
+			}
+			failed = err
+			continue
+		}
+		all = append(append(all, sent), sent.Further...)
+	}
+	if len(all) == 0 {
+		return failed
+	}
+	all[0].Further = all[1:]
+	return cmp.Or(viewing.ShowSentStatements(s, all[0], reviews...), failed)
+}
+
+// writeDraftForReview prints a draft with its review, before the officer releases it.
+func writeDraftForReview(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *view.Draft) *officer.SigningReview {
+	st := d.Whole()
+	p.WriteStatement(s.Documents, st, d.Body)
+	p.WriteMeaning(&st.Header, d.Body, nil)
+	for _, part := range officer.CorrectionParts(d) {
+		p.Line()
+		cli.WriteWrappedText(p, p.Text("write.also-leaves"))
+		p.WriteStatement(s.Documents, part.Statement, part.Body)
+	}
+	viewing.WriteMarksAtHandover(ctx, s, p, st.Header.Kind)
+	r := s.Composer().ReviewDraft(ctx, p.Formatter(), d)
+	writeReview(p, r)
+	viewing.WriteHandoverNotes(ctx, s, p, &st.Header)
+	return r
+}
+
+// storedDrafts returns the drafts that the group holds, and names those that cannot be released.
+func storedDrafts(ctx context.Context, s *cli.Session) ([]view.Draft, error) {
+	list, bad, err := s.Reader().StoredDrafts(ctx)
+	for _, d := range bad {
+		s.Warn(d)
+	}
+	return list, err
+}
+
+func listDrafts(ctx context.Context, s *cli.Session) error {
+	list, err := storedDrafts(ctx, s)
+	if err != nil {
+		return err
+	}
+	result, english := []any{}, codebook.Open(codebook.English)
+	for i := range list {
+		d := &list[i]
+		result = append(result, map[string]any{"id": d.Statement.ID.String(), "since": int64(d.Since),
+			"header":    view.JSONValue(d.Statement.Header),
+			"waits_for": s.Profile().Author(english, s.Party(), d.Next()),
+			"expired":   d.Expired(s.Time())})
+	}
+	list = slices.DeleteFunc(list, func(d view.Draft) bool { return d.Expired(s.Time()) })
+	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
+		for i := range list {
+			d := &list[i]
+			p.Line(p.DraftLine(&d.Statement.Header, d.Statement.ID, d.Since,
+				s.Profile().Author(english, s.Party(), d.Next())))
+			cli.WriteWrappedText(p, whatBecameOf(ctx, s, p, d)...)
+		}
+		p.Line(p.Say("drafts", "count", strconv.Itoa(len(list))))
+		p.WriteNotice()
+	})
+}
+
+// whatBecameOf says so if an automatic alert has overtaken a draft, or if this officer's release
+// of a follow-up would be refused.
+func whatBecameOf(ctx context.Context, s *cli.Session, p *terminal.Sheet, d *view.Draft) []string {
+	switch d.Statement.Header.Kind {
+	case hotline.KindAlert:
+		return s.Composer().ReviewDraft(ctx, p.Formatter(), d).Texts("overtaken")
+	case hotline.KindSupplement, hotline.KindProgress, hotline.KindFinal:
+		if whole, err := s.Reader().Draft(ctx, d.Statement.ID.String()); err == nil { // or else it waits for a colleague
+			return s.Composer().ReviewDraft(ctx, p.Formatter(), whole).Texts("not-releasable")
+		}
+	}
+	return nil
+}

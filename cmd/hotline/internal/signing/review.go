@@ -1,0 +1,68 @@
+package signing
+
+import (
+	"context"
+	"fmt"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+)
+
+// This file shows the review before signing. What is in it is decided in package officer alone.
+
+// review reviews a message. A script cannot be asked for consent, so it is refused before anything
+// is printed or uploaded.
+func review(ctx context.Context, s *cli.Session, m *officer.Message) (*officer.SigningReview, error) {
+	r, err := s.Composer().ReviewMessage(ctx, s.NewPrinter(s.Err).Formatter(), m)
+	if err == nil && !s.IsInteractive() {
+		err = r.Admit(s.Allowed)
+	}
+	return r, err
+}
+
+// writeReview prints who will be able to read the statements, and the cautions.
+func writeReview(p *terminal.Sheet, r *officer.SigningReview) {
+	cli.WriteWrappedText(p, r.Readers...)
+	writeCautions(p, r)
+}
+
+func writeCautions(p *terminal.Sheet, r *officer.SigningReview) {
+	for _, c := range r.Cautions {
+		if cli.WriteWrappedText(p, c.Text); c.Next != "" {
+			p.Line("  " + c.Next)
+		}
+	}
+}
+
+// confirmSigning shows the review of a message, and asks whether to sign and send it.
+func confirmSigning(s *cli.Session, p *terminal.Sheet, m *officer.Message, r *officer.SigningReview) error {
+	writeReview(p, r)
+	return s.PromptForYes(p.Say("confirm", "kind", p.Kind(m.Kind), "officer", s.Self.Name) + " ")
+}
+
+// confirmAgain tells of a report of the same event that has come while the officer read r. If
+// mayPrompt is set, the officer must answer the question again.
+func confirmAgain(ctx context.Context, s *cli.Session, r *officer.SigningReview, question string, mayPrompt bool) error {
+	first := s.Composer().ReviewAgain(ctx, r)
+	if first == nil {
+		return nil
+	}
+	if !mayPrompt {
+		fmt.Fprintf(s.Err, "hotline: %v\n", first)
+		return nil
+	}
+	text, _, _ := officer.Explain(first).In(s.ReaderCodebook())
+	fmt.Fprintln(s.Err, text)
+	return s.PromptForYes(question + " ")
+}
+
+// SignAndSend signs and sends a message, and prints the outcome with the codes of its reviews.
+func SignAndSend(ctx context.Context, s *cli.Session, m *officer.Message, shown ...*officer.SigningReview) error {
+	sent, err := s.AllowingSigner().Deliver(ctx, m)
+	if err != nil {
+		return err
+	}
+	return viewing.ShowSentStatements(s, sent, shown...)
+}

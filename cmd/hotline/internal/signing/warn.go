@@ -1,0 +1,387 @@
+package signing
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+)
+
+const warnHelp = `Signs the detection, the assessment and the draft of the alert in one act. A releaser then sends the
+alert with hotline release. HIT is a key from hotline triage, INQUIRY the id of another party's
+inquiry, CASE the id of any statement of a case of ours. Without one, give --observation or --text.
+A warning tells a state that it is attacked. If we are attacked, use hotline inquire.
+
+It proposes the parties that list the targets as theirs, asks what it cannot know, shows everything
+that follows, and asks once. Each victim gets only its own addresses. A case below the threshold
+ends with its assessment. With --yes it takes the proposed answers and asks nothing.
+
+If it is interrupted, run the same command again: it signs only what is missing. For 24 hours the
+same words and rows mean the same case; --detected with a new time reports a new event.`
+
+func newWarnCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "warn [HIT | INQUIRY | CASE]",
+		Short: "Warn another party: from what was seen to a drafted alert",
+		Long:  warnHelp,
+		Example: "  hotline warn\n  hotline warn 3fa9c2d1\n" +
+			"  hotline warn --observation '198.51.100.77:51877 -> 203.0.113.60:443' --precedence FLASH",
+		Args: cobra.MaximumNArgs(1),
+	}
+	addFieldFlags(cmd, officer.WarningFields())
+	a.AddAllowFlag(cmd)
+	yes := cmd.Flags().Bool("yes", false, "ask nothing")
+	cmd.ValidArgsFunction = a.NewIDCompleter(subjectCompleter(officer.FormOf(hotline.KindDetection)))
+	var answers officer.Answers
+	cmd.PreRunE = func(cmd *cobra.Command, args []string) error {
+		answers = answersFromFlags(cmd)
+		return cli.NormalizeAndCheckIDs(cmd, args)
+	}
+	needs := func(args []string) officer.Needs { return officer.NeedsOfWarning(strings.Join(args, "")) }
+	run := a.WithAct(needs, func(ctx context.Context, s *cli.Session, args []string) error {
+		if err := s.Signer().ResubmitPendingWarnings(ctx); err != nil {
+			return err
+		}
+		plan := promptWarning
+		if *yes {
+			plan = planWarning
+		}
+		w, err := plan(ctx, s, strings.Join(args, ""), answers)
+		if instead, ok := errors.AsType[*askedInstead](err); ok {
+			return promptForm(ctx, s, officer.FormOf(hotline.KindInquiry), instead.subjectID, instead.answers)
+		} else if err != nil {
+			return err
+		}
+		signer := s.AllowingSigner()
+		if !*yes {
+			signer = s.AllowingSigner(w.review.Consent...)
+		}
+		sent, err := signer.Warn(ctx, w.Warning)
+		if err != nil {
+			return partialWarningError(w.Warning, sent, err)
+		}
+		return showSentWarning(s, w.Warning, w.review, sent)
+	})
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if !*yes && !a.IsInteractive() {
+			return cli.NewUsageError("no one can be asked here: give the answers as options, and --yes")
+		}
+		return run(cmd, args)
+	}
+	return cmd
+}
+
+// reviewedWarning is a warning with the review that was shown.
+type reviewedWarning struct {
+	*officer.Warning
+	review *officer.SigningReview
+}
+
+// planWarning plans a warning from the given answers, without prompting, and prints the statements
+// to be signed.
+func planWarning(ctx context.Context, s *cli.Session, subjectID string,
+	answers officer.Answers) (*reviewedWarning, error) {
+	w, err := s.Composer().PlanWarning(ctx, subjectID, answers)
+	if err != nil {
+		return nil, err
+	}
+	p := s.NewPrinter(s.Err)
+	var claims []string
+	if answers.Text(schema.To) == "" && len(w.Done) == 0 {
+		claims = w.DescribeTargetOwners(p.Book)
+	}
+	switch err := w.Err(); {
+	case err != nil && w.Victims != nil && len(w.Victims.Proposed) == 0:
+		f := *officer.Explain(err) // Add the explanation of why no addressee could be proposed.
+		f.Text = strings.TrimSuffix(strings.Join(append([]string{f.Text}, claims...), "; "), ".")
+		if w.Attack != nil && w.Attack.OnUs {
+			f.Next = "if we are attacked, hotline inquire --to PARTY asks the state that it comes from; add --request stop"
+		}
+		return nil, &f
+	case err != nil:
+		return nil, err
+	}
+	r := s.Composer().ReviewWarning(ctx, p.Formatter(), w)
+	if s.JSON {
+		writeCautions(p, r)
+	} else if len(w.Steps) > 0 {
+		cli.WriteWrappedText(p, claims...)
+		writeWarningForReview(p, w, r)
+	}
+	return &reviewedWarning{w, r}, nil
+}
+
+// promptWarning asks for the missing answers of a warning, and returns it once the officer agrees.
+func promptWarning(ctx context.Context, s *cli.Session, subjectID string,
+	answers officer.Answers) (*reviewedWarning, error) {
+	p := s.NewPrinter(s.Err)
+	if subjectID == "" && answers.Text(schema.Text) == "" && answers.Text(schema.Observation) == "" {
+		var err error
+		if subjectID, err = promptWarningSubject(ctx, s, p); err != nil {
+			return nil, err
+		}
+	}
+	for resumed, fromUs := false, false; ; {
+		if err := settleObservations(s, hotline.KindDetection, answers); err != nil {
+			return nil, err
+		}
+		w, err := s.Composer().PlanWarning(ctx, subjectID, answers)
+		if a := w.Attack; a != nil && a.Asks() {
+			if err := promptEnds(s, a, answers); err != nil {
+				return nil, err
+			}
+			continue
+		} else if a != nil && a.OnUs && !fromUs {
+			if err := promptWhoIsAttacked(s, a, subjectID, answers); err != nil {
+				return nil, err
+			}
+			fromUs = true
+		}
+		if !resumed && len(w.Done) > 0 && len(w.Missing)+len(w.Steps) > 0 {
+			resumed = true
+			cli.WriteWrappedText(p, p.Text("write.warn-resumes", "id", w.Case.ID.Short()))
+		}
+		ask := w.Missing[:min(len(w.Missing), 1)]
+		if err != nil {
+			if ask = promptsToRepeat(w.Questions, err); ask == nil {
+				return nil, err
+			}
+			text, _, _ := officer.Explain(err).In(p.Book)
+			cli.WriteWrappedText(p, text)
+		}
+		if len(ask) == 0 && len(w.Steps) == 0 {
+			return &reviewedWarning{w, new(officer.SigningReview)}, nil
+		}
+		if len(ask) == 0 {
+			r := s.Composer().ReviewWarning(ctx, p.Formatter(), w)
+			writeWarningForReview(p, w, r)
+			answer, err := s.PromptLine("\n" + p.Text("write.warn-confirm", "officer", s.Self.Name) + " ")
+			if err != nil {
+				return nil, err
+			}
+			if answer != "+" {
+				return &reviewedWarning{w, r}, cli.RequireYes(answer)
+			}
+			if ask, err = promptAnswersToChange(s, p, w, answers); err != nil {
+				return nil, err
+			}
+		}
+		if err := promptWarningQuestions(s, p, w, ask, answers); err != nil {
+			return nil, err
+		}
+	}
+}
+
+func promptWarningQuestions(s *cli.Session, p *terminal.Sheet, w *officer.Warning, ask []officer.Question,
+	answers officer.Answers) (err error) {
+	for _, q := range ask {
+		if q.Name == schema.To && w.Victims != nil {
+			fmt.Fprintln(p)
+			cli.WriteWrappedText(p, w.DescribeTargetOwners(p.Book)...)
+		}
+		if len(q.Asks) > 0 {
+			fmt.Fprintf(p, "\n%s\n", p.Text(q.Label))
+		}
+		if answers[q.Name], err = promptQuestion(s, p, &q); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// promptsToRepeat returns the question whose answer caused err, or nil.
+func promptsToRepeat(questions []officer.Question, err error) []officer.Question {
+	var wrong *officer.Failure
+	if !errors.As(err, &wrong) {
+		return nil
+	}
+	i := slices.IndexFunc(questions, func(q officer.Question) bool { return q.Name == wrong.Field })
+	if i < 0 {
+		return nil
+	}
+	return questions[i : i+1]
+}
+
+// promptAnswersToChange asks which answers the officer wants to change or add. The first menu has
+// the main questions and one entry for each topic of the others.
+func promptAnswersToChange(s *cli.Session, p *terminal.Sheet, w *officer.Warning,
+	answers officer.Answers) (list []officer.Question, err error) {
+	var names []string
+	for topics := []codebook.Key{""}; len(topics) > 0; topics = topics[1:] {
+		chosen, err := promptQuestion(s, p, newChangeAnswersMenu(w.Questions, topics[0]))
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range chosen {
+			if slices.Contains(officer.WarningTopics, codebook.Key(name)) {
+				topics = append(topics, codebook.Key(name))
+			}
+		}
+		names = append(names, chosen...)
+	}
+	for _, x := range w.Questions {
+		if old := answers[x.Name]; len(old) > 0 {
+			x.Usual = old
+		}
+		if slices.Contains(names, x.Name) {
+			list = append(list, x)
+		}
+	}
+	return list, nil
+}
+
+// newChangeAnswersMenu returns the menu from which the officer picks answers to change: the
+// questions of one topic, or for topic "" the main questions and the topics.
+func newChangeAnswersMenu(questions []officer.Question, topic codebook.Key) *officer.Question {
+	menu := &officer.Question{Label: "write.warn-change", Field: officer.Field{Many: true}}
+	for _, x := range questions {
+		if officer.WarningFormSection(x.Name) == topic {
+			menu.Choices = append(menu.Choices, officer.Choice{Answer: x.Name, Text: x.Label})
+		}
+	}
+	for _, t := range officer.WarningTopics {
+		if topic == "" && slices.ContainsFunc(questions, func(x officer.Question) bool {
+			return officer.WarningFormSection(x.Name) == t
+		}) {
+			menu.Choices = append(menu.Choices, officer.Choice{Answer: string(t), Text: t})
+		}
+	}
+	return menu
+}
+
+// promptWarningSubject asks what a warning is about: an unfinished case or a hit. It returns "" for
+// the officer's own observation.
+func promptWarningSubject(ctx context.Context, s *cli.Session, p *terminal.Sheet) (string, error) {
+	var ids, lines []string
+	for _, k := range []hotline.Kind{hotline.KindAlert, hotline.KindAssessment} {
+		list, err := s.Reader().Subjects(ctx, officer.FormOf(k))
+		if err != nil {
+			return "", err
+		}
+		for _, x := range list {
+			if x.Owed != nil && x.Case != nil && !slices.Contains(ids, x.Case.ID.String()) {
+				ids, lines = append(ids, x.Case.ID.String()), append(lines, p.DutyLine(x.Owed, s.Time()))
+			}
+		}
+	}
+	return pickSubjectOrHit(ctx, s, p, p.Text("write.warn-own")+" ", ids, lines)
+}
+
+// writeWarningForReview prints a planned warning for review: each statement, then the consequences
+// of signing.
+func writeWarningForReview(p *terminal.Sheet, w *officer.Warning, r *officer.SigningReview) {
+	for _, part := range w.TextsToReview(p.Formatter()) {
+		fmt.Fprintln(p)
+		p.Line(p.Signed(part.Header.Status), p.Precedence(part.Header.Precedence), part.Title)
+		p.WriteRows(part.Rows...)
+	}
+	fmt.Fprintf(p, "\n%s\n", p.Text("write.warn-when"))
+	item := func(mark, text string) {
+		lines := []string{text}
+		if p.Columns > 0 && !strings.Contains(text, "\u2068") {
+			lines = terminal.Wrap(text, max(p.Columns-5, 10))
+		}
+		fmt.Fprintf(p, "  %s %s\n", mark, strings.Join(lines, "\n    "))
+	}
+	for _, text := range w.EffectsOfSigning(p.Formatter()) {
+		item("-", text)
+	}
+	for _, c := range r.Cautions {
+		if item("!", c.Text); c.Next != "" {
+			item(" ", c.Next)
+		}
+	}
+	p.WriteNotice()
+}
+
+// partialWarningError returns the error for a warning that stopped midway. If anything may have
+// been sent, the exit code must not say that nothing was done.
+func partialWarningError(w *officer.Warning, sent []*view.Sent, cause error) error {
+	f := *officer.Explain(cause)
+	if len(sent) == 0 && f.Effect != officer.Unknown {
+		return &f
+	}
+	if f.Effect != officer.Refused {
+		f.Next = "run the same hotline warn again: it signs only what is missing"
+	}
+	f.Effect = officer.Unknown
+	if len(sent) > 0 {
+		f.Text = fmt.Sprintf("case %s is open, but the warning is not complete: %s", w.Case.ID.Short(), f.Text)
+	}
+	return &f
+}
+
+// showSentWarning prints where each statement of the warning now is, and what comes next.
+func showSentWarning(s *cli.Session, w *officer.Warning, r *officer.SigningReview, sent []*view.Sent) error {
+	s.CompareClocksAfter(sent)
+	all := slices.Concat(w.Done, w.Steps)
+	var statements []map[string]any
+	var drafts []officer.WarningStep
+	for i, step := range all {
+		h := &step.Statement.Header
+		fields := map[string]any{}
+		if i >= len(w.Done) {
+			fields = viewing.SentStatementJSON(sent[i-len(w.Done)])
+		}
+		if step.WaitsFor != nil {
+			fields["draft"], fields["waits_for"] = step.Statement.ID.String(), step.WaitsFor.Name
+			drafts = append(drafts, step)
+		}
+		fields["id"], fields["kind"], fields["earlier"] = step.Statement.ID.String(), h.Kind.String(), i < len(w.Done)
+		fields["parties"] = append([]hotline.Party{}, slices.Concat(h.To, h.Notify)...)
+		statements = append(statements, fields)
+	}
+	result := map[string]any{"case": w.Case.ID.String(), "below_threshold": w.Below, "statements": statements,
+		"cautions": viewing.CautionsJSON(r)}
+	if w.Automatic && len(drafts) > 0 {
+		result["automatic_alert"] = int64(w.Due)
+	}
+	return s.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
+		if len(sent) == 0 {
+			cli.WriteWrappedText(p, p.Text("write.warn-complete"))
+			cli.WriteWrappedText(p, p.Text("write.warn-again", "withdraw", "hotline withdraw", "option", "--detected"))
+		}
+		for _, step := range all {
+			h := &step.Statement.Header
+			p.Line(strings.TrimSpace(strings.Join([]string{p.Signed(h.Status), p.Column("kind", p.Kind(h.Kind)),
+				p.Isolate(step.Statement.ID.Short()), p.Formatter().Parties(slices.Concat(h.To, h.Notify))}, "  ")))
+		}
+		for _, x := range sent {
+			if len(x.Files) > 0 {
+				p.WriteSent(x)
+			}
+		}
+		writeNextStep(p, w, drafts)
+	})
+}
+
+func writeNextStep(p *terminal.Sheet, w *officer.Warning, drafts []officer.WarningStep) {
+	next := func(text, command string) {
+		cli.WriteWrappedText(p, text)
+		fmt.Fprintf(p, "    %s\n", command)
+	}
+	fmt.Fprintln(p)
+	switch id := w.Case.ID.Short(); {
+	case w.Below:
+		next(p.Text("write.warn-stopped"), "hotline warn "+id+" --verdict notifiable")
+	case len(drafts) == 0:
+		next(p.Text("write.warn-sent"), "hotline show "+id)
+	default:
+		if len(drafts) == 1 {
+			id = drafts[0].Statement.ID.Short()
+		}
+		next(p.Text("write.warn-waits", "releaser", drafts[len(drafts)-1].WaitsFor.Name), "hotline release "+id)
+	}
+}

@@ -1,0 +1,165 @@
+package technician
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/crypto/tlog"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+)
+
+func newExportCmd(a *cli.App) *cobra.Command {
+	var pair, inCase string
+	var withProofs bool
+	cmd := &cobra.Command{
+		Use:   "export DIR",
+		Short: "Fetch the group's log and write it for auditors",
+		Long: "Fetches every entry of the log, checks that they are the tree that the checkpoint names and that the log key of the directory\n" +
+			"signed it, and writes them to DIR, which must not exist, in the form that hotline-audit reads. With --pair it shows only entries\n" +
+			"of your party and one other, with --case only entries of one case, and every other leaf as its hash. A case is named\n" +
+			"by its id or that of any of its statements, or at least 8 of the first digits.\n\n" + previousHelp,
+		Args: cobra.ExactArgs(1),
+	}
+	cmd.Flags().StringVar(&pair, "pair", "", "show only entries of this party and yours")
+	cmd.Flags().StringVar(&inCase, "case", "", "show only entries of this case")
+	cmd.Flags().BoolVar(&withProofs, "proofs", false,
+		"also write the proofs of other parties' forks that your nodes have saved, beside DIR")
+	previous := addPreviousFlag(cmd)
+	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
+		var write func(full, dir string) error
+		switch {
+		case pair != "" && inCase != "":
+			return cli.NewUsageError("--pair and --case: give one of them")
+		case pair != "":
+			other := hotline.Party(pair)
+			if !other.Valid() {
+				return officer.Wrong("pair", "%q is no party code", pair)
+			}
+			if other == s.Party() {
+				return cli.NewUsageError("--pair: %s is your own party: name the other one", pair)
+			}
+			if !slices.ContainsFunc(s.Documents.Conventions,
+				func(c *hotline.SignedConvention) bool { return c.Member(other) != nil }) {
+				return officer.Refuse(hotline.CodeNotFound, "hotline documents lists the parties",
+					"%s is no party of the convention", pair)
+			}
+			write = func(full, dir string) error { return audit.WritePair(full, dir, other) }
+		case inCase != "":
+			_, id, err := s.Reader().FindCase(ctx, inCase)
+			if err != nil {
+				return err
+			}
+			inCase = id.Key()
+			write = func(full, dir string) error { return audit.WriteCase(full, dir, *id) }
+		}
+		c, by, err := exportLog(ctx, s, args[0], previous, write)
+		if err != nil {
+			return err
+		}
+		if err := checkCopyIsCurrent(ctx, args[0]); err != nil {
+			return err
+		}
+		told := map[string]any{"dir": args[0], "size": c.Size, "root": view.JSONValue(c.Root),
+			"pair": pair, "case": inCase, "cosigned": view.JSONValue(by),
+			"reused": previous.reused}
+		var forks savedForks
+		if withProofs {
+			if forks, err = saveForkProofs(ctx, s, filepath.Dir(filepath.Clean(args[0]))); err != nil {
+				return err
+			}
+			told["proofs"] = forks
+		}
+		return s.PrintJSONOrText(told, func(w io.Writer) {
+			fmt.Fprintf(w, "%s holds %d entries of %s, root %s\n", args[0], c.Size, c.Origin,
+				hotline.ID(c.Root).Short())
+			previous.printReusedEntryCount(w, c.Size)
+			s.NewPrinter(w).WriteWitnesses(by, c.Size, uint64(len(s.Convention().Parties)), s.Time())
+			if withProofs {
+				forks.print(w)
+			}
+		})
+	})
+	return cmd
+}
+
+// exportLog fetches the log into a temporary directory next to outDir, verifies it, and writes it
+// to outDir. If writeExcerpt is not nil, it is called to write a part of the log instead.
+// cosignatures names the witnesses that have cosigned the log.
+func exportLog(ctx context.Context, s *cli.Session, outDir string, previous *previousLog,
+	writeExcerpt func(fullLogDir, outDir string) error,
+) (c tlog.Checkpoint, cosignatures *desk.CosignedView, err error) {
+	if _, err := os.Lstat(outDir); err == nil {
+		return c, nil, &os.PathError{Op: "create", Path: outDir, Err: os.ErrExist}
+	}
+	tmp, err := makeSiblingTempDir(outDir)
+	if err != nil {
+		return c, nil, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
+	fullLogDir, err := keys.MkdirPrivateTemp(tmp, "full-") // it leaves tmp, and must stay private
+	if err != nil {
+		return c, nil, err
+	}
+	tiles := tlog.NewArchiveWriter(fullLogDir)
+	if err := previous.copyEntries(ctx, s, tiles); err != nil {
+		return c, nil, err
+	}
+	log, err := newLogVerifier(s).Fetch(ctx, s.Client, tiles)
+	if err != nil {
+		return c, nil, err
+	}
+	c, cosignatures = log.Checkpoint, log.View
+	own := s.Directory()
+	head := audit.Head{Format: audit.FormatVersion, Kind: audit.Full, Party: own.Party,
+		Generation: own.Generation, Convention: s.Convention().ID.String(), Size: c.Size}
+	files := map[string][]byte{audit.FileHead: head.Encode(), audit.FileCheckpoint: log.Note,
+		audit.FileCosigned: log.Cosigned}
+	if err := tiles.Finish(); err != nil {
+		return c, nil, err
+	}
+	for name, data := range files {
+		if len(data) == 0 {
+			continue
+		}
+		if err := keys.Write(filepath.Join(fullLogDir, name), data); err != nil {
+			return c, nil, err
+		}
+	}
+	if writeExcerpt != nil {
+		return c, cosignatures, writeExcerpt(fullLogDir, outDir)
+	}
+	return c, cosignatures, keys.Rename(fullLogDir, outDir)
+}
+
+// makeSiblingTempDir makes a temporary directory beside dir, and dir's parents if they are missing.
+func makeSiblingTempDir(dir string) (string, error) {
+	parent := filepath.Dir(filepath.Clean(dir))
+	if err := os.MkdirAll(parent, 0o700); err != nil {
+		return "", err
+	}
+	return keys.MkdirPrivateTemp(parent, ".export-")
+}
+
+// checkCopyIsCurrent fails if the backup or export in dir was made from stale answers. The copy is
+// kept, since it may be all that is left of a group.
+func checkCopyIsCurrent(ctx context.Context, dir string) error {
+	err := officer.CheckCurrent(ctx)
+	if err == nil {
+		return nil
+	}
+	return officer.Refuse(hotline.CodeNotLeader, "fetch it again when hotline status shows a leader",
+		"%s is written, but is not current: %s", dir, officer.Explain(err).Text)
+}

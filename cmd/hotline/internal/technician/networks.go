@@ -1,0 +1,110 @@
+package technician
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/sensor"
+)
+
+func newNetworksCmd(a *cli.App) *cobra.Command {
+	return cli.NewParentCmd("networks",
+		"Exchange lists of networks with other parties, so that an attack leads to the right party",
+		newNetworksSendCmd(a), newNetworksFetchCmd(a))
+}
+
+func newNetworksSendCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "send [FILE]",
+		Short: "Send the networks of your own party, sealed to other parties",
+		Long: "Sends the networks in FILE, one network, range or row of a registry a line, or else the prefixes in profile.toml. Neighbouring networks are merged, and\n" +
+			"networks for local use are left out. The list replaces the one that your party sent before. One statement has room for about 900\n" +
+			"networks; a longer list takes several.",
+		Args: cobra.MaximumNArgs(1),
+	}
+	to := cmd.Flags().StringSlice("to", []string{officer.Everybody}, "addressees, or all")
+	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
+		list, err := loadOurNetworks(s, args)
+		if err != nil {
+			return err
+		}
+		sent, err := s.Signer().SendNetworks(ctx, list, cli.PartyCodes(*to))
+		if err != nil {
+			return err
+		}
+		return viewing.ShowSentStatements(s, sent)
+	})
+	return cmd
+}
+
+// loadOurNetworks returns our party's networks from the named file, or else from the profile.
+func loadOurNetworks(s *cli.Session, args []string) (list []netip.Prefix, err error) {
+	if len(args) > 0 {
+		if list, err = sensor.ReadNetworksOf(args[0], s.Party()); err != nil {
+			return nil, officer.Refuse(officer.CodeFile,
+				"correct the file: hotline networks send --help shows its form",
+				"%s: %v", args[0], err)
+		}
+		return list, nil
+	}
+	if len(s.Settings.Prefixes) == 0 {
+		return nil, officer.Refuse(officer.CodeFile,
+			"add them as prefixes, or name a file: hotline networks send --help",
+			"%s lists no networks of %s", officer.SettingsFile, s.Party())
+	}
+	for _, text := range s.Settings.Prefixes {
+		p, err := sensor.ParsePrefix(text)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, p)
+	}
+	return list, nil
+}
+
+func newNetworksFetchCmd(a *cli.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "fetch DIR",
+		Short: "Write the newest lists of other parties into a directory, for the sensors",
+		Long: "Writes a file such as XB.txt for each party that has sent its networks. Name the directory in hotlined.toml ([territory], parties) and\n" +
+			"restart the node: triage then shows attacks out of these networks as seen from XB. A file that you made yourself stays as it is.",
+		Args: cobra.ExactArgs(1),
+	}
+	cmd.RunE = a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
+		found, err := s.Reader().Networks(ctx)
+		if err != nil {
+			return err
+		}
+		left := map[hotline.Party]string{}
+		for p, list := range found {
+			if left[p], err = sensor.KeepNetworks(args[0], p, view.Clock(list.Sent), list.Networks); err != nil {
+				return err
+			}
+		}
+		return s.PrintJSONOrText(map[string]any{"networks": view.JSONValue(found)}, func(w io.Writer) {
+			for _, p := range slices.Sorted(maps.Keys(found)) {
+				fmt.Fprintf(w, "%s  sent %s, networks: %d\n", p, view.Clock(found[p].Sent),
+					strings.Count(string(found[p].Networks), "\n"))
+				if left[p] != "" {
+					fmt.Fprintf(w, "  not written: %s\n", view.OneLine(left[p]))
+				}
+			}
+			if len(found) == 0 {
+				fmt.Fprintln(w, "no party has sent its networks")
+			}
+		})
+	})
+	return cmd
+}

@@ -1,0 +1,117 @@
+package viewing
+
+import (
+	"slices"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/ceremony"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+// ConfirmDisclosure names the author and the label of each statement whose body is about to be
+// written to path, and returns the strictest label. At a terminal the officer must confirm; a
+// script only gets the warning.
+func ConfirmDisclosure(s *cli.Session, path string, yes bool, list ...*hotline.Statement) (label hotline.TLP, err error) {
+	p := s.NewPrinter(s.Err)
+	var lines []string
+	for _, st := range list {
+		label = hotline.StrictestTLP(label, st.Label())
+		if line := describeLabel(s.App, st.Header.From, st.Label()); !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	cli.WriteWrappedText(p, append(lines, p.Book.Text("terminal.disclose-means"))...)
+	if yes || !s.IsInteractive() {
+		return label, nil
+	}
+	err = s.PromptForYes(p.Book.Text("terminal.disclose-confirm", "file", view.OneLine(path)) + " ")
+	if err != nil && officer.Explain(err).Code == string(officer.CodeStopped) {
+		err = officer.Refuse(officer.CodeStopped, "nothing was written", "not confirmed")
+	}
+	return label, err
+}
+
+// describeLabel says whose words a file holds, and who may read them.
+func describeLabel(a *cli.App, author hotline.Party, label hotline.TLP) string {
+	b := a.ReaderCodebook()
+	return b.Text("terminal.disclose-label", "party", string(author), "tlp", label.String(), "meaning", b.TLP(label))
+}
+
+// writeDisclosure writes a file with which a third person can verify this statement's body.
+func writeDisclosure(s *cli.Session, v *desk.ShowView, st *hotline.Statement, path string, yes bool,
+	withhold *redactionFlags) error {
+	if len(v.Blind) != 32 {
+		return officer.Refuse(hotline.CodeUnreadable,
+			"ask an officer whose role reads bodies: hotline documents lists the roles",
+			"there is no sealed body to disclose: %s", view.OneLine(v.Unreadable))
+	}
+	if _, err := view.OpenBody(st, v.Body, v.Blind); err != nil {
+		return err
+	}
+	sealed := st.SealedPart()
+	d, err := audit.Disclose(sealed.Raw, v.Blind, v.Body).Without(withhold.parts, withhold.despite)
+	if err != nil {
+		return cli.NewUsageError("%v", err)
+	}
+	label, err := ConfirmDisclosure(s, path, yes, st)
+	if err != nil {
+		return err
+	}
+	if err := keys.Write(path, d.Encode()); err != nil {
+		return err
+	}
+	result := map[string]any{"disclosed": sealed.ID.String(), "file": path, "tlp": label.String(), "from": st.Header.From}
+	what := "the text of %s %s"
+	if parts := d.Withheld(); parts != nil {
+		result["withheld"], what = view.JSONValue(parts), "%s %s without its "+audit.JoinParts(parts)
+	}
+	return s.PrintJSONOrTextf(result,
+		"%s holds "+what+"; hotline show --disclosed %s checks it\n", path,
+		sealed.Header.Kind, sealed.ID.Short(), strict.Shell(path))
+}
+
+// checkDisclosure verifies a disclosed body without a key.
+func checkDisclosure(a *cli.App, path, documentsPath string) error {
+	text, err := ceremony.ReadFile(path, audit.MaxDisclosure)
+	if err != nil {
+		return err
+	}
+	d, st, body, err := audit.ParseDisclosure(text)
+	if err != nil {
+		return err
+	}
+	s := &officer.Session{Documents: new(ceremony.Documents)}
+	proof := "not checked: there are no documents; give --documents"
+	if documentsPath != "" {
+		if s.Documents, err = ceremony.LoadDocuments(documentsPath, st.Header.Convention); err != nil {
+			return err
+		}
+		if err := s.Profile().Verify(st); err != nil {
+			return err
+		}
+		proof = view.Verified
+	}
+	result := map[string]any{"header": view.JSONValue(st.Header), "id": st.ID.String(),
+		"body": view.BodyJSONValue(body), "signatures": proof, "commitment": "verified"}
+	if parts := d.Withheld(); parts != nil {
+		result["withheld"] = view.JSONValue(parts)
+	}
+	return a.PrintJSONOrSheet(result, func(p *terminal.Sheet) {
+		p.WriteStatement(s.Documents, st, body)
+		p.WriteRows(p.Formatter().Fields().AddWithheld(d.Withheld()).Rows...)
+		p.Field("commitment", p.Say("committed"))
+		if documentsPath == "" {
+			p.Field("signatures", p.Say("unchecked", "documents", "--documents"))
+		} else {
+			p.WriteProof(proof)
+		}
+		p.WriteMeaning(&st.Header, body, nil)
+	})
+}

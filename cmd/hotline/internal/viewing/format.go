@@ -1,0 +1,57 @@
+package viewing
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/indicators"
+)
+
+var formats = []string{indicators.STIX, indicators.MISP, indicators.XARF, indicators.CSV}
+
+// writeInExportFormat prints an inquiry or a statement with facts in the format of another tool.
+func writeInExportFormat(ctx context.Context, s *cli.Session, v *desk.ShowView, st *hotline.Statement, format string,
+	abuse abuseOptions) error {
+	report, err := s.Reader().IndicatorReport(ctx, v, st)
+	if err != nil {
+		return err
+	}
+	if v.Item.Retracted == nil && allAlertsToAPartyRetracted(v) {
+		fmt.Fprintf(s.Err, "hotline: %s retracted its alert in this case, but not this %s: ask before you block\n",
+			v.Item.From, v.Item.Kind)
+	}
+	if v.Item.Retracted == nil { // but the owner of a value that it repeats may have taken that back
+		p := s.NewPrinter(s.Err)
+		cli.WriteWrappedText(p, p.Formatter().ListingAdvice(indicators.Listings([]indicators.Report{*report}))...)
+	}
+	if format == indicators.XARF {
+		return writeAbuseReports(s, report, abuse)
+	}
+	if r := v.Item.Retracted; r != nil {
+		fmt.Fprintf(s.Err, "hotline: %s retracted this in %s: import this version to end the detection. "+
+			"Then import what still stands, which --case gives\n", v.Item.From, r.ID.Short())
+	}
+	for _, text := range indicators.FilterUnrecognised(slices.Concat(report.Indicators, report.Networks)) {
+		fmt.Fprintf(s.Err, "hotline: tools will see only text, and detect nothing, for %q\n", text)
+	}
+	for _, text := range report.IndicatorsCoveringVictims() {
+		fmt.Fprintf(s.Err, "hotline: %q covers an observed target, so tools will see only text\n", text)
+	}
+	data, err := indicators.Write(format, report)
+	if err == nil {
+		_, err = s.Out.Write(data)
+	}
+	return err
+}
+
+// allAlertsToAPartyRetracted reports whether a statement's author retracted all its alerts to some
+// party in the statement's case.
+func allAlertsToAPartyRetracted(v *desk.ShowView) bool {
+	return v.Case != nil && slices.ContainsFunc(v.Case.Lives, func(l desk.LifeView) bool {
+		return l.Teller == v.Item.From && slices.Contains(l.Marks, "RETRACTED")
+	})
+}

@@ -1,0 +1,67 @@
+package viewing
+
+import (
+	"bytes"
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/crypto/keys"
+	"example.org/hotline/ops/officer/report"
+	"example.org/hotline/ops/officer/view"
+)
+
+// reportFlags are the options with which show and status write a page to print.
+type reportFlags struct {
+	file, summary string
+	notes         bool
+}
+
+func (f *reportFlags) register(cmd *cobra.Command, about string) {
+	cmd.Flags().StringVar(&f.file, "report", "", "write one page to print about "+about+" to this HTML file, in the language of --lang")
+	cmd.Flags().StringVar(&f.summary, "summary", "", "with --report: your own words, printed first")
+	cmd.Flags().BoolVar(&f.notes, "with-notes", false, "with --report: include our internal notes")
+}
+
+// check refuses wrong options. otherOutput is set if an option asks for something else to be
+// written.
+func (f *reportFlags) check(cmd *cobra.Command, otherOutput bool) error {
+	switch {
+	case f.file != "" && otherOutput:
+		return cli.NewUsageError("--report writes only the page to print: ask for the other output separately")
+	case f.file == "" && cmd.Flags().Changed("report"):
+		return cli.NewUsageError("--report: name the file to write, as report.html")
+	case f.file == "" && f.summary != "":
+		return cli.NewUsageError("--summary applies only to --report FILE: leave it out")
+	case f.file == "" && f.notes:
+		return cli.NewUsageError("--with-notes applies only to --report FILE: leave it out")
+	}
+	return nil
+}
+
+// writeCaseReport writes the report of the case of a statement.
+func writeCaseReport(ctx context.Context, s *cli.Session, statement string, f *reportFlags) error {
+	_, in, err := s.Reader().FindCase(ctx, statement)
+	if err != nil {
+		return err
+	}
+	r, err := s.Reader().CaseReport(ctx, *in, f.notes)
+	if err != nil {
+		return err
+	}
+	return saveReport(s, r, f)
+}
+
+func saveReport(s *cli.Session, r *view.Report, f *reportFlags) error {
+	r.Summary = f.summary
+	var page bytes.Buffer
+	if err := report.Write(&page, r, s.ReaderCodebook()); err != nil {
+		return err
+	}
+	if err := keys.Write(f.file, page.Bytes()); err != nil {
+		return err
+	}
+	return s.PrintJSONOrTextf(map[string]string{"file": f.file, "tlp": r.TLP.String()},
+		"%s holds the report, under %s; print it from a browser\n", view.OneLine(f.file), r.TLP)
+}

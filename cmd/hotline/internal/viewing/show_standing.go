@@ -1,0 +1,128 @@
+package viewing
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Standing is what the case of a statement says about it. The zero value says nothing.
+type Standing struct {
+	words      []casefile.Word
+	correction *casefile.Correction // that has replaced the statement, or nil
+}
+
+// fetchStanding is silent about an error, because the lookup of the case's addresses has met and
+// reported the same.
+func fetchStanding(ctx context.Context, s *cli.Session, st *hotline.Statement) (x Standing) {
+	if st.InCase() == nil {
+		return x
+	}
+	if f, err := s.Reader().FileOfCase(ctx, *st.InCase()); err == nil {
+		x = Standing{f.Words(s.Party()), f.Edits()[st.ID]}
+	}
+	return x
+}
+
+// writeCorrection says that a report was corrected, in place of its retraction.
+func (x *Standing) writeCorrection(p *terminal.Sheet) {
+	if x.correction == nil {
+		return
+	}
+	line := p.Text("attention.corrected-words")
+	if wrong, _ := x.correction.Wrong(); len(wrong) > 0 {
+		line = p.Text("attention.corrected-wrong", "values", view.OneLine(strings.Join(wrong, ", ")))
+	}
+	p.Line(p.Text("console.corrected") + ". " + line)
+	p.Line(p.Text("attention.corrected-stands"))
+	fmt.Fprintf(p, "  hotline show %s\n\n", x.correction.Supplement.ID.Short())
+}
+
+// apply returns the record for a screen. The ledger calls a corrected report retracted, and a case
+// closed whatever its victim says; JSON keeps both.
+func (x *Standing) apply(v desk.ShowView) *desk.ShowView {
+	if x.correction != nil {
+		v.Item.Retracted = nil
+	}
+	for _, w := range x.words {
+		if w.Says != hotline.TrafficContinues || v.Case == nil {
+			continue
+		}
+		c := *v.Case
+		if c.Lives, v.Case = slices.Clone(c.Lives), &c; c.Stage == "CLOSED" {
+			c.Stage = "FINAL"
+		}
+		for n, l := range c.Lives {
+			if l.Told == w.Victim && l.Stage == "CLOSED" {
+				c.Lives[n].Stage = "FINAL"
+			}
+		}
+	}
+	return &v
+}
+
+// fetchWordsAfterPhrase returns the victims' words after a statement that may hold our word as a
+// phrase. It only gives a hint, and the statement has been sent, so an error is dropped.
+func fetchWordsAfterPhrase(s *cli.Session, st *hotline.Statement) []casefile.Word {
+	if st.Header.Kind != hotline.KindInformation || st.Header.Confirms != 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), inquiryProgressTimeout)
+	defer cancel()
+	return fetchStanding(ctx, s, st).words
+}
+
+// victimsWord is an element of the JSON field "traffic".
+type victimsWord struct {
+	Victim    hotline.Party `json:"victim"`
+	To        hotline.Party `json:"to"`
+	Says      string        `json:"says"` // continues, ended or unknown
+	Statement string        `json:"statement,omitempty"`
+}
+
+func wordsJSON(words []casefile.Word) (list []victimsWord) {
+	for _, w := range words {
+		x := victimsWord{Victim: w.Victim, To: w.To, Says: "unknown"}
+		if w.Known() {
+			x.Says, x.Statement = w.Says.String(), w.Statement.ID.String()
+		}
+		list = append(list, x)
+	}
+	return list
+}
+
+// writeVictimsWords prints what victims have said, and offers a request to stop where our word is
+// sealed.
+func writeVictimsWords(s *cli.Session, p *terminal.Sheet, words []casefile.Word) {
+	var lines, commands []string
+	for _, w := range words {
+		if w.Known() {
+			lines = append(lines, p.Text(codebook.Key("attention."+w.Says.String()), "party", string(w.Victim))+
+				" ("+p.Isolate(p.Formatter().Clock(w.Statement.Time))+")")
+		}
+		if w.Victim == s.Party() && w.Sealed() {
+			commands = append(commands, fmt.Sprintf("hotline inquire --case %s --to %s --request stop --question TEXT",
+				w.About.ID.Short(), w.To))
+		}
+	}
+	if lines == nil {
+		return
+	}
+	if commands != nil {
+		lines = append(lines, p.Text("attention.word-sealed"))
+	}
+	fmt.Fprintln(p)
+	p.WriteRows(view.Row{Name: p.Label("last-word"), Value: strings.Join(lines, "\n")})
+	for _, command := range commands {
+		fmt.Fprintln(p, "  "+command)
+	}
+}

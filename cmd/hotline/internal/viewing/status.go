@@ -1,0 +1,172 @@
+package viewing
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/card"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/ops/strict"
+)
+
+func newStatusCmd(a *cli.App) *cobra.Command {
+	var telephoned, since string
+	var printed reportFlags
+	var begin hotline.Time
+	cmd := &cobra.Command{
+		Use:   "status",
+		Short: "Show what you must do, what we wait for, and the lines",
+		Long: "Shows first what you must do, the most urgent first, each with its command. Then follow the attacks that go on,\n" +
+			"the cases that are disputed or late, what we wait for, and the lines. --verbose adds the log, the documents, the\n" +
+			"witnesses and each duty with its ladder.\n\n" +
+			"If a party does not receive or acknowledge an urgent statement, your officers are paged until one of them telephones it.\n" +
+			"--telephoned says that you have: it stops those reminders for four hours, and changes no deadline or record.\n\n" +
+			"--report writes one page about the last 24 hours for a director, with the strictest label of what it shows.",
+		Args: cobra.NoArgs,
+	}
+	cmd.Flags().StringVar(&telephoned, "telephoned", "", "say that you have telephoned this party about what is late, or else about all that we wait for")
+	a.RegisterFlagCompletion(cmd, "telephoned", cli.PartyCompletions)
+	printed.register(cmd, "the night")
+	cmd.Flags().StringVar(&since, "since", "24h", "with --report: since a time, as 2026-01-31T18:00:00Z, or the last hours or days, as 12h or 2d")
+	cmd.PreRunE = func(cmd *cobra.Command, _ []string) (err error) {
+		if cmd.Flags().Changed("since") && printed.file == "" {
+			return cli.NewUsageError("--since applies only to --report FILE: leave it out")
+		}
+		if telephoned = strict.Party(telephoned); cmd.Flags().Changed("telephoned") && !hotline.Party(telephoned).Valid() {
+			return cli.NewUsageError("--telephoned: %q is no party code", telephoned)
+		}
+		if begin, err = parseSince(since, a.Clock()); begin > a.NowMillis() {
+			return cli.NewUsageError("--since: %s is still to come", since)
+		}
+		return cmp.Or(err, printed.check(cmd, false))
+	}
+	needs := func([]string) officer.Needs { return officer.Needs{Attention: true, Readiness: true, Drafts: !a.JSON} }
+	cmd.RunE = a.WithAct(needs, func(ctx context.Context, s *cli.Session, _ []string) error {
+		if telephoned != "" {
+			if _, err := s.Connection().Take(ctx, hotline.Party(telephoned), 0); err != nil {
+				return err
+			}
+		}
+		if printed.file == "" {
+			return printStatus(ctx, s)
+		}
+		r, err := s.Reader().PeriodReport(ctx, begin, printed.notes)
+		if err != nil {
+			return err
+		}
+		return saveReport(s, r, &printed)
+	})
+	return cmd
+}
+
+func printStatus(ctx context.Context, s *cli.Session) error {
+	asked := s.Time()
+	v, err := s.Reader().StatusWithAllDuties(ctx)
+	if err != nil {
+		return err
+	}
+	if v.Build, err = s.Client.Build(ctx); err != nil {
+		return err
+	}
+	report, err := s.Client.Ready(ctx)
+	if err != nil {
+		return err
+	}
+	v.Findings, v.Programs = report.Findings, report.Programs
+	v.Suite = s.Convention().Suite
+	if err := AddTelephoneNumbers(ctx, s, new(card.PhoneBook), v); err != nil {
+		s.Warn(err)
+	}
+	return s.PrintJSONOrSheet(view.JSONValue(v), func(p *terminal.Sheet) {
+		o := s.Reader().Overview(ctx, v, nil)
+		addAttacks(ctx, s, o, v)
+		for _, err := range o.Unread {
+			s.Warn(err)
+		}
+		if text := cli.DescribeDrift(p.Book, s.Profile().DriftSince(asked, v), report); text != "" {
+			p.Line(text)
+		}
+		p.WriteOverview(v, o, CommandFor)
+	})
+}
+
+// attacksTimeout keeps the reading of many cases over a slow line from holding up the status.
+const attacksTimeout = 15 * time.Second
+
+func addAttacks(ctx context.Context, s *cli.Session, o *view.Overview, v *desk.StatusView) {
+	ctx, cancel := context.WithTimeout(ctx, attacksTimeout)
+	defer cancel()
+	var err error
+	o.Attacks, o.UnreadCases, err = s.Reader().Attacks(ctx, new(officer.Cases), v)
+	if err != nil {
+		o.Unread = append(o.Unread, err)
+	}
+}
+
+// WriteMarksAtHandover shows both officers of a handover what is disputed or late, and the next
+// steps of cases, whatever its text says.
+func WriteMarksAtHandover(ctx context.Context, s *cli.Session, p *terminal.Sheet, k hotline.Kind) {
+	if k != hotline.KindHandover {
+		return
+	}
+	if v, err := s.Reader().StatusWithAllDuties(ctx); err != nil {
+		s.Warn(err)
+	} else {
+		o := s.Reader().Overview(ctx, v, nil)
+		p.WriteMarked(o, s.Party())
+		p.WriteTasks(p.Text("console.step-next"), slices.DeleteFunc(slices.Concat(o.Tasks, o.Waits), func(t view.Task) bool {
+			_, step := casefile.Action(t.Item.Cause).Form()
+			return !step && !t.Stop && t.Item.Cause != "log-lost"
+		}), v, CommandFor)
+	}
+}
+
+// CommandFor returns the command with which this officer does a task, or "".
+func CommandFor(t *view.Task) string {
+	id := t.Subject.Short()
+	switch verb := cli.TopLevelCommands[t.Form]; {
+	case t.Command != "":
+		return t.Command
+	case t.Correction != nil && t.Action != 0:
+		return "hotline ack " + id + " --case"
+	case t.Class == 0 && t.Item.Step == desk.StepWrite:
+		return "hotline show " + id
+	case t.Action == view.Acknowledge:
+		return "hotline ack " + id
+	case t.Action == view.AcknowledgeAll:
+		return "hotline ack --from " + view.OneLine(string(t.Peer))
+	case t.Outdated || t.Stalled:
+		return "hotline withdraw " + id
+	case t.Item.Cause == desk.CauseDirector:
+		return "hotline note " + id
+	case t.Action == view.Release:
+		return "hotline release " + id
+	case t.Action != view.FillForm:
+		return ""
+	case t.Subject.IsZero():
+		return "hotline " + cmp.Or(verb, "send "+t.Form.String())
+	default:
+		return "hotline " + cmp.Or(verb, "send "+t.Form.String()) + " " + t.FormSubject().Short()
+	}
+}
+
+// AddTelephoneNumbers adds the peer's numbers to each item about which an officer has to telephone.
+func AddTelephoneNumbers(ctx context.Context, s *cli.Session, phones *card.PhoneBook, v *desk.StatusView) error {
+	numbers, err := phones.Numbers(ctx, s.Session, view.PartiesToTelephone(v))
+	for i := range v.Attention.Items {
+		if it := &v.Attention.Items[i]; it.Step == desk.StepTelephone {
+			it.Telephone = numbers[it.Duty.Peer]
+		}
+	}
+	return err
+}
