@@ -7,8 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
@@ -285,33 +283,3 @@ func parsePrivateKeyHeader(data []byte) (*PublicKey, error) {
 
 // publicKeyPathFor returns the path of the public file for a private key file.
 func publicKeyPathFor(path string) string { return strings.TrimSuffix(path, KeyExt) + PublicExt }
-
-// newFile is one of a set of files that are either all written or not at all.
-type newFile struct {
-	path string
-	data []byte
-	mode os.FileMode
-}
-
-// writeAllOrNone writes new files, and makes their directories. On the first error, such as an
-// existing file, it removes the written ones.
-func writeAllOrNone(files []newFile) error {
-	for _, f := range files {
-		if _, err := os.Lstat(f.path); err == nil {
-			return &os.PathError{Op: "create", Path: f.path, Err: os.ErrExist}
-		}
-	}
-	for i, f := range files {
-		err := os.MkdirAll(filepath.Dir(f.path), 0o700)
-		if err == nil {
-			err = keys.Create(f.path, f.data, f.mode)
-		}
-		if err != nil {
-			for _, done := range files[:i] {
-				err = errors.Join(err, os.Remove(done.path))
-			}
-			return err
-		}
-	}
-	return nil
-}

@@ -33,6 +33,8 @@ func (c *Ceremony) makeRootAndGroupKeys() error {
 		err = c.initParty()
 	} else if c.Given.Spare != "" {
 		err = c.ensureRootKeyBackup()
+	} else {
+		c.warnOfMissingSpare()
 	}
 	if err != nil {
 		return err
@@ -138,7 +140,8 @@ func (c *Ceremony) groupPassphrase() ([]byte, error) {
 
 // writePublicKeyFile puts a public key into the public folder.
 func (c *Ceremony) writePublicKeyFile(name string, k *ceremony.PublicKey) error {
-	return savePublicKey(k, c.pathInFolder(PublicDir, name), 0o755, writeNewOrIdentical)
+	return savePublicKey(k, c.pathInFolder(PublicDir, name), 0o755,
+		func(path string, text []byte) error { return writeNewOrIdentical(path, text, 0o644) })
 }
 
 // savePublicKey stores a public key file with write, and makes its folder if necessary.
@@ -155,7 +158,7 @@ func savePublicKey(k *ceremony.PublicKey, path string, folderMode fs.FileMode,
 }
 
 // writeNewOrIdentical writes a file, and fails if it already exists with different content.
-func writeNewOrIdentical(path string, data []byte) error {
+func writeNewOrIdentical(path string, data []byte, mode fs.FileMode) error {
 	old, err := os.ReadFile(path)
 	switch {
 	case err == nil && bytes.Equal(old, data):
@@ -165,7 +168,7 @@ func writeNewOrIdentical(path string, data []byte) error {
 	case !errors.Is(err, fs.ErrNotExist):
 		return err
 	}
-	return keys.Create(path, data, 0o644)
+	return keys.Create(path, data, mode)
 }
 
 // partyText is the TOML form of the party.toml that setup writes.

@@ -143,6 +143,10 @@ func copyChosen(from, to string, chosen func(fs.DirEntry) bool) error {
 	if err := os.MkdirAll(to, 0o700); err != nil {
 		return err
 	}
+	// A node's configuration comes last, because it is taken as proof of a whole copy.
+	if i := slices.IndexFunc(entries, func(e fs.DirEntry) bool { return e.Name() == ConfigFile }); i >= 0 {
+		entries = slices.Concat(entries[:i], entries[i+1:], entries[i:i+1])
+	}
 	for _, e := range entries {
 		source, target := filepath.Join(from, e.Name()), filepath.Join(to, e.Name())
 		if !chosen(e) {

@@ -50,3 +50,59 @@ func TestKitFollowsTheKeys(t *testing.T) {
 	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.DeleteSealingKeyCopies(1) })
 	holds(current)
 }
+
+// Promise: a kit with half a copy of a node, or with half of the group's keys, does not count as
+// complete.
+func TestHalfAKitIsNotComplete(t *testing.T) {
+	a, _ := setUp(t, false)
+	node, copied := filepath.Join(a, "XA-1"), filepath.Join(a, kitDir, "XA-1")
+	err := errors.Join(os.RemoveAll(copied), os.Remove(filepath.Join(node, kitMark)),
+		os.Symlink("nowhere", filepath.Join(node, keysDir, "middle")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &Ceremony{Dir: a, People: &fakePeople{t: t}, Now: time.Now}
+	if err := c.openPartyFolder(); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.writeKit(); !errors.Is(err, fs.ErrNotExist) {
+		t.Fatalf("the copy ended with %v", err)
+	}
+	if err := errors.Join(os.RemoveAll(node), c.openPartyFolder(), c.writeKit()); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(filepath.Join(copied, kitMark)); err == nil {
+		t.Error("half a node counts as whole")
+	}
+	group := filepath.Join(a, ceremony.GroupDir)
+	if err := os.Remove(filepath.Join(group, keys.PurposeWitness+ceremony.KeyExt)); err != nil {
+		t.Fatal(err)
+	}
+	if hasPrivateKeys(group) {
+		t.Error("half of the group's keys count as all")
+	}
+}
+
+// listeningPeople remember what they are told.
+type listeningPeople struct {
+	fakePeople
+	told []string
+}
+
+func (p *listeningPeople) Tell(format string, _ ...any) { p.told = append(p.told, format) }
+
+// Promise: people whose setup was interrupted between the root key and its spare copy are told so.
+func TestMissingSpareIsNamed(t *testing.T) {
+	dir := t.TempDir()
+	if _, _, err := ceremony.InitParty(dir, "XA", []byte("secret"), []byte("secret"), keys.TestnetCost()); err != nil {
+		t.Fatal(err)
+	}
+	people := &listeningPeople{fakePeople: fakePeople{t: t}}
+	c := &Ceremony{Dir: dir, People: people, Now: time.Now}
+	if err := c.makeRootAndGroupKeys(); err != nil {
+		t.Fatal(err)
+	}
+	if !slices.ContainsFunc(people.told, func(text string) bool { return strings.Contains(text, "--spare") }) {
+		t.Errorf("they are told %q", people.told)
+	}
+}

@@ -47,7 +47,7 @@ func (n *Node) startService(ctx context.Context, cfg *config.Config, places serv
 		}
 	}
 	first := hasNeverRun(cfg)
-	there, err := exists(dir)
+	there, err := exists(filepath.Join(dir, ConfigFile))
 	if err == nil && there && recovery.IsRecoveredOrRestored(cfg.Data) {
 		err = addDocumentsOfRecovery(cfg, dir)
 	}
@@ -125,11 +125,12 @@ func addDocumentsOfRecovery(recovered *config.Config, serviceDir string) error {
 }
 
 // installNodeFolder copies a node's folder to the service's location, and rewrites the data and
-// passphrase paths in its configuration.
+// passphrase paths in its configuration. That file comes last, because it is taken as proof of a
+// whole copy. Without it, the next call goes on where this one ended.
 func installNodeFolder(srcDir, destDir, dataDir string) error {
 	// Do not copy the files that a node left when it ran in this folder.
 	own := []string{folderData, logFile, pidFile}
-	return filepath.WalkDir(srcDir, func(path string, e fs.DirEntry, err error) error {
+	err := filepath.WalkDir(srcDir, func(path string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -144,21 +145,27 @@ func installNodeFolder(srcDir, destDir, dataDir string) error {
 			}
 			return os.MkdirAll(target, 0o700)
 		}
-		if slices.Contains(own, name) {
+		if slices.Contains(own, name) || name == ConfigFile {
 			return nil
 		}
 		text, err := ceremony.ReadFile(path, maxCopied)
 		if err != nil {
 			return err
 		}
-		if name == ConfigFile {
-			text = []byte(strings.NewReplacer("data = '"+folderData+"'", "data = '"+dataDir+"'",
-				"dir = '"+folderEnvelopes+"'", "dir = '"+dataDir+strings.TrimPrefix(folderEnvelopes, folderData)+"'",
-				"passphrase = '"+folderPassphrase+"'",
-				"passphrase = 'credential:"+passphraseFile+"'").Replace(string(text)))
-		}
-		return keys.Create(target, text, 0o600)
+		return writeNewOrIdentical(target, text, 0o600)
 	})
+	if err != nil {
+		return err
+	}
+	text, err := ceremony.ReadFile(filepath.Join(srcDir, ConfigFile), maxCopied)
+	if err != nil {
+		return err
+	}
+	text = []byte(strings.NewReplacer("data = '"+folderData+"'", "data = '"+dataDir+"'",
+		"dir = '"+folderEnvelopes+"'", "dir = '"+dataDir+strings.TrimPrefix(folderEnvelopes, folderData)+"'",
+		"passphrase = '"+folderPassphrase+"'",
+		"passphrase = 'credential:"+passphraseFile+"'").Replace(string(text)))
+	return keys.Create(filepath.Join(destDir, ConfigFile), text, 0o600)
 }
 
 // maxCopied limits the size of a file in a node's folder. The largest is the GeoIP database.

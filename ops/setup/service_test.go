@@ -61,8 +61,19 @@ func TestNodeBecomesAService(t *testing.T) {
 		os.WriteFile(filepath.Join(cfg.Data, "restored"), nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.startService(t.Context(), cfg, places); err != nil {
+	// The first run ends in the middle of its copy, and the second must finish that.
+	unreadable := filepath.Join(from, keysDir, "middle")
+	if err := os.Symlink("nowhere", unreadable); err != nil {
 		t.Fatal(err)
+	}
+	if err := n.startService(t.Context(), cfg, places); !errors.Is(err, os.ErrNotExist) {
+		t.Fatalf("the first run ended with %v", err)
+	}
+	if err := errors.Join(os.Remove(unreadable), n.startService(t.Context(), cfg, places)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(filepath.Join(places.folders, "XA-1", keysDir, "tls.key")); err != nil {
+		t.Errorf("the service starts with half a folder: %v", err)
 	}
 	if _, err := os.Stat(filepath.Join(places.data, "XA-1", "restored")); err != nil {
 		t.Errorf("the service starts without the data that was recovered in the folder: %v", err)

@@ -51,6 +51,19 @@ func (c *Ceremony) ensureRootKeyBackup() error {
 	return c.backUpRootKey(c.rootKeyPath(), pass)
 }
 
+// warnOfMissingSpare covers a first run that ended between the root key and its spare copy. Once
+// party.toml exists, a missing copy has usually gone to its safe.
+func (c *Ceremony) warnOfMissingSpare() {
+	here := func(names ...string) bool {
+		there, _ := exists(c.pathInFolder(names...))
+		return there
+	}
+	if here(ceremony.RootKeyFile) && !here(spareDir, ceremony.RootKeyFile) && !here(PageFile) {
+		c.People.Tell("    WARNING: this folder has no spare copy of the root key. If you have none elsewhere, " +
+			"run this command again with --spare FOLDER.")
+	}
+}
+
 // backUpRootKey copies the root key to the spare folder unless it is already there, then tests the
 // copy by reading, decrypting and signing with it.
 func (c *Ceremony) backUpRootKey(rootKeyPath string, pass []byte) error {

@@ -237,8 +237,10 @@ func (c *Ceremony) useCopiedGroupKeys() {
 }
 
 func hasPrivateKeys(groupDir string) bool {
-	there, err := exists(filepath.Join(groupDir, keys.PurposeSealing+ceremony.KeyExt))
-	return err == nil && there
+	return !slices.ContainsFunc(ceremony.GroupPurposes, func(purpose string) bool {
+		there, err := exists(filepath.Join(groupDir, purpose+ceremony.KeyExt))
+		return err != nil || !there
+	})
 }
 
 // moveAside moves a file or folder of the party's folder to attic, if it exists, and its copy in
