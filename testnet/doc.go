@@ -24,6 +24,9 @@
 //	netns, wan  network namespaces, and slow or lossy lines between them
 //	nats        the server with which bench compares
 //
-// The tests of all these that need daemons are in this folder, because each further test program
+// Only tests use crawl (labels on every way out of the programs), verifier (the second auditor) and
+// world (daemons on virtual time, for the folders night and virtual).
+//
+// The tests that need daemons as processes are in this folder, because each further test program
 // would link the whole product again.
 package testnet

@@ -1,8 +1,8 @@
-// Package crawl holds one test: that a label follows the words through every way out of the real
-// programs.
+// Package crawl holds the work of one test of package testnet: that a label follows the words
+// through every way out of the real programs.
 //
 // XA sends XB marked words under each label. The test then submits each form of the desks with the
 // values that they propose, and runs each verb that writes a file or a statement. It takes the
 // routes and verbs from the programs, so a new one fails it until it is crawled, or is listed in
-// ways_test.go with the reason why not.
+// ways.go with the reason why not.
 package crawl

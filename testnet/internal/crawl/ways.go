@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-const repository = "../../.."
+const repository = ".."
 
 // notCrawled gives the reason why a route or verb is left out.
 var notCrawled = byWay(map[string]string{

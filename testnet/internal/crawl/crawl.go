@@ -3,7 +3,6 @@ package crawl
 import (
 	"bytes"
 	"context"
-	"flag"
 	"fmt"
 	"html"
 	"os"
@@ -18,26 +17,11 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
-	"example.org/hotline/testnet"
-	"example.org/hotline/testnet/long"
-	_ "example.org/hotline/testnet/quick"
+	"example.org/hotline/testnet/internal/network"
 )
-
-var programs = flag.String("programs", "", "directory with the programs to crawl; default: build them")
 
 // patience ends a test that hangs.
 const patience = 3 * time.Minute
-
-func TestMain(m *testing.M) {
-	if len(os.Args) == 3 && os.Args[1] == "node" {
-		if err := testnet.RunNode(os.Args[2]); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-		return
-	}
-	m.Run()
-}
 
 // labels has the widest first, so that a stricter one never hides the loss of another.
 var labels = []hotline.TLP{hotline.TLPClear, hotline.TLPGreen, hotline.TLPAmber, hotline.TLPAmberStrict, hotline.TLPRed}
@@ -62,7 +46,7 @@ func strictestMarker(text string) (marker string, label hotline.TLP) {
 // crawl is three parties with the real programs. XC is sent no marked word.
 type crawl struct {
 	*testing.T
-	net      *testnet.Network
+	net      *network.Network
 	bin      string
 	sessions map[string]*officer.Session
 	desks    map[string]*browser
@@ -70,11 +54,10 @@ type crawl struct {
 	reached  map[string]bool // the verbs and routes that did their job
 }
 
-// Promise: no words reach a reader below their label, a party that they were not sent to, or a file
-// for people that does not show the label.
-func TestLabelFollowsTheWords(t *testing.T) {
-	long.Test(t, "builds the programs, and runs daemons and desks")
-	c := start(t)
+// Run crawls the programs in the directory bin, or builds them if bin is empty. It must be called
+// in the folder testnet, from a test program that can run as a node.
+func Run(t *testing.T, bin string) {
+	c := start(t, bin)
 	c.must(os.WriteFile(filepath.Join(c.home("XA-L1"), "contacts.toml"),
 		[]byte("[[contact]]\nparty = 'XA'\noffice = 'marked3desk'\nnumber = '+00 0 0100'\n"), 0o600))
 	c.play(script{}, "XA-L1 contacts send --to XB")
@@ -104,8 +87,8 @@ func TestLabelFollowsTheWords(t *testing.T) {
 	c.checkNoWayIsUnknown()
 }
 
-func start(t *testing.T) *crawl {
-	c := &crawl{T: t, bin: *programs, sessions: map[string]*officer.Session{}, desks: map[string]*browser{},
+func start(t *testing.T, bin string) *crawl {
+	c := &crawl{T: t, bin: bin, sessions: map[string]*officer.Session{}, desks: map[string]*browser{},
 		reached: map[string]bool{}}
 	if c.bin == "" {
 		c.bin = t.TempDir()
@@ -117,8 +100,8 @@ func start(t *testing.T) *crawl {
 	}
 	terms, _ := hotline.Profile("standard")
 	var err error
-	c.net, err = testnet.New(testnet.Options{Dir: t.TempDir(), Parties: 3, Nodes: 1, Terms: terms, Suite: hotline.MaxSuite,
-		Territory: testnet.SampleTerritory, Reader: hotline.ReaderAmber})
+	c.net, err = network.New(network.Options{Dir: t.TempDir(), Parties: 3, Nodes: 1, Terms: terms, Suite: hotline.MaxSuite,
+		Territory: network.SampleTerritory, Reader: hotline.ReaderAmber})
 	c.must(err)
 	t.Cleanup(func() { c.must(c.net.Close()) })
 	c.must(c.net.Start(t.Context()))
