@@ -16,8 +16,9 @@ import (
 )
 
 // TestFaults tests every promise of testnet.Faults against real processes. HOTLINE_FAULT_ROUNDS
-// sets the rounds of each; "full" means a full run. HOTLINE_FAULT_SEED repeats the random choices
-// of a run. With HOTLINE_FAULTS_REQUIRED a missing requirement of the machine fails the test.
+// sets the rounds of each; "full" means a full run. Without it, reach times only two of its single
+// faults. HOTLINE_FAULT_SEED repeats the random choices of a run. With HOTLINE_FAULTS_REQUIRED a
+// missing requirement of the machine fails the test.
 func TestFaults(t *testing.T) {
 	long.Test(t, "starts six processes for each promise and waits for elections")
 	for _, f := range testnet.Faults {
@@ -27,6 +28,9 @@ func TestFaults(t *testing.T) {
 				if err := f.Needs(); err != nil && os.Getenv("HOTLINE_FAULTS_REQUIRED") == "" {
 					t.Skipf("cannot be tried here: %v", err)
 				}
+			}
+			if os.Getenv("HOTLINE_FAULT_ROUNDS") == "" {
+				f = faults.Briefly(f)
 			}
 			err := f.Try(t.Context(),
 				testnet.FaultRun{Dir: filepath.Join(t.TempDir(), "net"), Rounds: faultRounds(t, &f), Seed: faultSeed(t), Tell: t.Logf})

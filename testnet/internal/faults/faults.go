@@ -1,6 +1,6 @@
 // Package faults tests the guarantees on real processes that are killed, frozen, cut off and
 // damaged. [All] lists the tests; each has a file of its name, and sender and receiver share
-// kill.go.
+// kill.go. Reach also times each row of single.go.
 package faults
 
 import (
@@ -32,6 +32,7 @@ type Fault struct {
 	direct bool                 // connect the nodes directly, without proxies
 	tune   func(*config.Config) // adjusts the nodes' configuration; nil keeps the default
 	run    func(context.Context, *Trial) error
+	single []singleFault // timed before run
 }
 
 // All lists all fault-injection tests.
@@ -47,7 +48,8 @@ var All = []Fault{
 		Rounds: 20, Needs: disk.CheckSupport, tune: useDefaultTiming, run: testDiskStall},
 	{Name: "flip", Promise: "a bit that flips in a file of one node reaches no other node, is never signed, and is told of",
 		Rounds: 500, direct: true, tune: useFrequentSnapshots, run: testBitFlip},
-	{Name: "reach", Promise: "a FLASH alert has XB's receipt within 2 s, although XB's leader dies up to 3 s before it is submitted, or while it is delivered; and within 3 s, although XA's leader loses its uplink", Rounds: 50, tune: useDefaultTiming, run: testReceiverFailover},
+	{Name: "reach", Promise: "a FLASH alert has XB's receipt within 2 s, although XB's leader dies up to 3 s before it is submitted, or while it is delivered; and within 3 s, although XA's leader loses its uplink; beside any single fault it arrives, and pages somebody who can act",
+		Rounds: 50, tune: useDefaultTiming, run: testReceiverFailover, single: singleFaults},
 	{Name: "failover", Promise: "a group whose leader dies commits again; how soon is measured",
 		Rounds: 30, direct: true, tune: useDefaultTiming, run: testFailover},
 	{Name: "upgrade", Promise: "a group changes from the released version to this one and back, node by node under traffic, and loses no alert",
@@ -73,15 +75,26 @@ type Run struct {
 
 // Try starts two parties of three nodes, runs the test, and then checks the logs of all nodes for
 // the invariants that must survive any fault. An unexpected exit of a process is an error.
-func (f *Fault) Try(ctx context.Context, r Run) (err error) {
+func (f *Fault) Try(ctx context.Context, r Run) error {
 	if f.Needs != nil {
 		if err := f.Needs(); err != nil {
 			return fmt.Errorf("%s cannot be tried here: %w", f.Name, err)
 		}
 	}
-	w, err := network.New(network.Options{Dir: r.Dir, Parties: 2, Nodes: 3, Terms: network.FaultTerms(),
-		Program: r.Program,
-		Relay:   !f.direct, Tune: f.tune})
+	return runTrial(ctx, f.Name, r, network.Options{Terms: network.FaultTerms(), Relay: !f.direct, Tune: f.tune},
+		func(ctx context.Context, x *Trial) error {
+			if err := timeSingleFaults(ctx, r, f.single); err != nil {
+				return err
+			}
+			return f.run(ctx, x)
+		})
+}
+
+// runTrial calls run with a new network of two parties of three nodes, and closes that afterwards.
+func runTrial(ctx context.Context, name string, r Run, opt network.Options,
+	run func(context.Context, *Trial) error) (err error) {
+	opt.Dir, opt.Program, opt.Parties, opt.Nodes = r.Dir, r.Program, 2, 3
+	w, err := network.New(opt)
 	if err != nil {
 		return err
 	}
@@ -90,12 +103,12 @@ func (f *Fault) Try(ctx context.Context, r Run) (err error) {
 	defer func() {
 		if err != nil {
 			// The cause comes last, because the beginning of a long output may be cut off.
-			err = fmt.Errorf("%s\n%s, seed %d: %w", w.Tails(), f.Name, r.Seed, err)
+			err = fmt.Errorf("%s\n%s, seed %d: %w", w.Tails(), name, r.Seed, err)
 			err = errors.Join(err, w.DumpStacksAndExit())
 		}
 		err = errors.Join(err, w.Close(), x.cleanUp())
 	}()
-	return f.run(ctx, x)
+	return run(ctx, x)
 }
 
 // useDefaultTiming replaces the testnet's generous Raft and disk timeouts by hotlined's defaults.

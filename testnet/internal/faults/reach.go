@@ -101,10 +101,7 @@ func (x *Trial) timeAlertWithoutUplink(ctx context.Context) (time.Duration, erro
 	if err != nil {
 		return 0, err
 	}
-	took, err := x.timeAlert(ctx, func() {
-		x.Net.CutAll([]*network.Node{leader}, x.XB.Nodes)
-		x.Net.CutAll(x.XB.Nodes, []*network.Node{leader})
-	})
+	took, err := x.timeAlert(ctx, func() { x.cutOffFromXB(leader) })
 	x.Net.Mend()
 	if err != nil {
 		return took, err
@@ -126,9 +123,22 @@ func (x *Trial) timeAlert(ctx context.Context, fault func()) (time.Duration, err
 	defer end()
 	fault()
 	begin := time.Now()
-	err = network.SubmitWithRetry(ctx, x.XA.Officer("O1"), st)
-	if err == nil {
-		_, err = w.Wait(ctx, "XA has XB's receipt", network.EventMatcher(desk.EventSettled, st.ID))
-	}
+	err = x.submitAndAwaitReceipt(ctx, w, st)
 	return time.Since(begin), err
+}
+
+// submitAndAwaitReceipt submits a statement of XA, and waits until w, a watch at XA, has seen its
+// receipt.
+func (x *Trial) submitAndAwaitReceipt(ctx context.Context, w *network.Watch, st *hotline.Statement) error {
+	if err := network.SubmitWithRetry(ctx, x.XA.Officer("O1"), st); err != nil {
+		return err
+	}
+	_, err := w.Wait(ctx, "XA has XB's receipt", network.EventMatcher(desk.EventSettled, st.ID))
+	return err
+}
+
+// cutOffFromXB drops all datagrams between these nodes and those of XB.
+func (x *Trial) cutOffFromXB(nodes ...*network.Node) {
+	x.Net.CutAll(nodes, x.XB.Nodes)
+	x.Net.CutAll(x.XB.Nodes, nodes)
 }

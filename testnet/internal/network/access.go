@@ -1,6 +1,7 @@
 package network
 
 import (
+	"os"
 	"slices"
 
 	"example.org/hotline/crypto/keys"
@@ -18,6 +19,12 @@ func WithAddresses(addrs []string, opt Options) Options {
 // WithGuests returns opt with further members of the convention, which the caller runs.
 func WithGuests(guests []*light.Party, opt Options) Options {
 	opt.guests = guests
+	return opt
+}
+
+// WithTCP returns opt with nodes that answer on TCP too. Network.Cut leaves that path open.
+func WithTCP(opt Options) Options {
+	opt.tcp = true
 	return opt
 }
 
@@ -49,6 +56,9 @@ func SetProgram(n *Node, program []string) { n.program = program }
 
 // SetEnv sets extra environment variables for the node's next start.
 func SetEnv(n *Node, env ...string) { n.env = env }
+
+// SetStderr makes the node write its log to f instead of Node.Log, from its next start on.
+func SetStderr(n *Node, f *os.File) { n.stderr = f }
 
 // Launch runs the node's process, and does not wait for it.
 func Launch(n *Node) (err error) {

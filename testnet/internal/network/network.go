@@ -88,6 +88,8 @@ type Options struct {
 	addrs []string
 	// guests are further members of the convention, which the caller runs.
 	guests []*light.Party
+	// tcp lets each node answer on TCP too, at its address in the directory.
+	tcp bool
 }
 
 // Network is a set of parties under one convention. The caller must call Close.
@@ -98,7 +100,7 @@ type Network struct {
 	Documents *ceremony.Documents
 
 	passphraseFile string
-	sensor         bool
+	sensor, tcp    bool
 	guests         []*light.Party
 	reader         hotline.Role
 	program        []string
@@ -149,7 +151,7 @@ func New(opt Options) (*Network, error) {
 		return nil, err
 	}
 	w := &Network{Dir: dir, passphraseFile: filepath.Join(dir, "passphrase"), sensor: opt.Sensor,
-		guests: opt.guests, reader: opt.Reader, tune: opt.Tune, failed: make(chan error, 1)}
+		tcp: opt.tcp, guests: opt.guests, reader: opt.Reader, tune: opt.Tune, failed: make(chan error, 1)}
 	if w.program, err = NodeProgram(opt.Program); err != nil {
 		return nil, err
 	}
@@ -294,7 +296,7 @@ func (w *Network) makeParty(p *Party, addrs []string) error {
 	for i, addr := range addrs {
 		n := newNode(w, p, fmt.Sprintf("%s-%d", p.Code, i+1), addr)
 		if w.proxies != nil {
-			if n.Addr, err = w.proxies.Add(n); err != nil {
+			if n.Addr, err = w.addProxy(n); err != nil {
 				return err
 			}
 			addr = n.Addr
@@ -520,6 +522,9 @@ func (w *Network) NodeConfig(p *Party, n *Node) *config.Config {
 	c.Keys = config.Keys{Dir: KeyDir(n), Passphrase: "file:" + w.passphraseFile}
 	c.Group.Heartbeat.Duration, c.Group.Election.Duration = electionTimeout, electionTimeout
 	c.Group.DiskWait.Duration = diskTimeout
+	if w.tcp {
+		c.ListenTCP = n.Addr
+	}
 	if w.sensor && n == w.Parties[1].Nodes[0] {
 		c.Territory = config.Territory{Prefixes: p.territory, Parties: filepath.Join(w.Dir, "networks")}
 		c.Sensors = []config.Sensor{{Name: "border", Kind: sensor.SourceSuricata, File: w.Feed()}}

@@ -2,6 +2,7 @@ package network
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,6 +39,7 @@ type Node struct {
 	config  string
 	program []string // program, if not nil, is run instead of the network's program.
 	env     []string // env holds extra environment variables for the node's process.
+	stderr  *os.File // stderr, if not nil, takes the log instead of the file Log.
 
 	logStart int64 // the size of Log at the last start
 
@@ -115,7 +117,7 @@ func (n *Node) spawn() (*process, error) {
 	program := ProgramOf(n)
 	cmd := exec.Command(program[0], append(slices.Clone(program[1:]), n.config)...)
 	cmd.Env = append(os.Environ(), n.env...)
-	cmd.Stderr = log
+	cmd.Stderr = cmp.Or(n.stderr, log)
 	SetProcessGroup(cmd)
 	stdin, err := cmd.StdinPipe()
 	if err != nil {

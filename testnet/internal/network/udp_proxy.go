@@ -49,12 +49,14 @@ func NewUDPProxies(delay time.Duration) *UDPProxies {
 }
 
 // Add puts a proxy in front of a node and returns the address on which it listens.
-func (r *UDPProxies) Add(n *Node) (string, error) {
+func (r *UDPProxies) Add(n *Node) (string, error) { return r.addAt(n, Loopback) }
+
+func (r *UDPProxies) addAt(n *Node, at *net.UDPAddr) (string, error) {
 	inside, err := netip.ParseAddrPort(n.listen)
 	if err != nil {
 		return "", fmt.Errorf("relay: %w", err)
 	}
-	public, err := net.ListenUDP("udp", Loopback)
+	public, err := net.ListenUDP("udp", at)
 	if err != nil {
 		return "", fmt.Errorf("relay: %w", err)
 	}
@@ -182,6 +184,19 @@ func (x *udpProxy) delayLine() (later func(b []byte, write func([]byte)), stop f
 		default:
 		}
 	}, func() { close(queue) }
+}
+
+// addProxy puts a proxy in front of a node, and returns the address for the directory.
+func (w *Network) addProxy(n *Node) (string, error) {
+	if !w.tcp {
+		return w.proxies.Add(n)
+	}
+	// The node takes the proxy's port for TCP, so it must be none that the system hands out.
+	free, err := FreePorts(1)
+	if err != nil {
+		return "", err
+	}
+	return w.proxies.addAt(n, net.UDPAddrFromAddrPort(netip.MustParseAddrPort(free[0])))
 }
 
 // Cut drops all datagrams from one node to another until Mend; the other direction stays open. The
