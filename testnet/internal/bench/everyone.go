@@ -58,7 +58,7 @@ func (b *runner) measureEveryone(ctx context.Context) error {
 		return err
 	}
 	defer others.close()
-	w, err := network.New(network.WithGuests(others.parties,
+	w, err := network.New(network.WithGuests(others.guests(),
 		network.Options{Dir: filepath.Join(b.opt.Dir, "everyone"), Parties: 1, Nodes: 1, Suite: hotline.MaxSuite,
 			Terms: TermsWithoutAutomaticTraffic(), Program: b.opt.Program, Tune: useProductionSettings}))
 	if err != nil {

@@ -79,6 +79,15 @@ func (r *receivers) awaitDocuments(ctx context.Context) error {
 	return nil
 }
 
+// guests returns the parties as members for a network's convention.
+func (r *receivers) guests() (list []network.Guest) {
+	for _, p := range r.parties {
+		list = append(list, network.Guest{Code: p.Code, Root: p.Root(),
+			SignDirectory: func(c *hotline.SignedConvention) []byte { return p.SignDirectory(c, nil) }})
+	}
+	return list
+}
+
 // awaitAlert waits until count parties have receipted the n-th statement.
 func (r *receivers) awaitAlert(ctx context.Context, n, count int) error {
 	return network.PollEvery(ctx, answerPause, "the alert has arrived", func() error {

@@ -117,8 +117,9 @@ func (c *check) essential() bool {
 	return slices.Contains([]string{"root-key", "convention", "directory", "possession", "start", "listens"}, c.name)
 }
 
-// plan returns the checks that the report of a run lists.
-func (t *Tester) plan() []check {
+// plan returns the checks that the report of a run lists. As a method it would make every package
+// that names Tester compile the generic types of QUIC again.
+func plan(t *Tester) []check {
 	return slices.DeleteFunc(slices.Clone(checks), func(c check) bool {
 		if c.level == Optional {
 			return !t.Optional && !slices.Contains(t.Only, c.name)

@@ -99,7 +99,7 @@ func (t *Tester) Validate() error {
 		return fmt.Errorf("cannot wait for %v: give a time such as 30s", t.Wait)
 	}
 	var names []string
-	for _, c := range t.plan() {
+	for _, c := range plan(t) {
 		names = append(names, c.name)
 	}
 	for _, name := range t.Only {
@@ -174,7 +174,7 @@ func (t Tester) Run(ctx context.Context) (report *Report, err error) {
 func (s *session) runChecks(ctx context.Context) *Report {
 	report := &Report{Asked: s.Level, Dir: s.Dir}
 	stuck := false
-	for _, c := range s.plan() {
+	for _, c := range plan(&s.Tester) {
 		r := Result{Name: c.name, Level: c.level, Section: c.section, Rule: c.rule, Outcome: Skipped}
 		if !stuck && ctx.Err() == nil && (c.essential() || len(s.Only) == 0 || slices.Contains(s.Only, c.name)) {
 			err := c.run(s, ctx)

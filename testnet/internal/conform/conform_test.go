@@ -73,7 +73,7 @@ func TestLevelNeedsEveryCheck(t *testing.T) {
 		{Record, "file", Failed, Record},
 	} {
 		var results []Result
-		for _, check := range (&Tester{Level: c.asked, Optional: true}).plan() {
+		for _, check := range plan(&Tester{Level: c.asked, Optional: true}) {
 			r := Result{Level: check.level, Outcome: Passed}
 			if check.name == c.check {
 				r.Outcome = c.outcome

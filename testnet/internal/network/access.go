@@ -7,7 +7,6 @@ import (
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/ceremony"
-	"example.org/hotline/testnet/internal/light"
 )
 
 // WithAddresses returns opt with each node's address for the directories.
@@ -17,7 +16,7 @@ func WithAddresses(addrs []string, opt Options) Options {
 }
 
 // WithGuests returns opt with further members of the convention, which the caller runs.
-func WithGuests(guests []*light.Party, opt Options) Options {
+func WithGuests(guests []Guest, opt Options) Options {
 	opt.guests = guests
 	return opt
 }

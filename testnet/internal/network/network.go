@@ -33,7 +33,6 @@ import (
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/sensor"
-	"example.org/hotline/testnet/internal/light"
 )
 
 // MaxParties limits the size of a network, because every node is a separate process.
@@ -87,9 +86,17 @@ type Options struct {
 	// used.
 	addrs []string
 	// guests are further members of the convention, which the caller runs.
-	guests []*light.Party
+	guests []Guest
 	// tcp lets each node answer on TCP too, at its address in the directory.
 	tcp bool
+}
+
+// Guest is a member of the convention without a Party. It does not name light.Party, because every
+// package that can reach that type compiles the generic types of QUIC again.
+type Guest struct {
+	Code          hotline.Party
+	Root          *keys.Private
+	SignDirectory func(*hotline.SignedConvention) []byte
 }
 
 // Network is a set of parties under one convention. The caller must call Close.
@@ -101,7 +108,7 @@ type Network struct {
 
 	passphraseFile string
 	sensor, tcp    bool
-	guests         []*light.Party
+	guests         []Guest
 	reader         hotline.Role
 	program        []string
 	tune           func(*config.Config)
@@ -351,7 +358,7 @@ func (w *Network) writeDocumentsAndConfigs(opt Options, validFrom hotline.Time) 
 		c.Parties = append(c.Parties, hotline.Member{Party: p.Code, Root: p.root.Public()})
 	}
 	for _, p := range w.guests {
-		c.Parties = append(c.Parties, hotline.Member{Party: p.Code, Root: p.Root().Public()})
+		c.Parties = append(c.Parties, hotline.Member{Party: p.Code, Root: p.Root.Public()})
 	}
 	if opt.Members != nil {
 		opt.Members(c.Parties)
@@ -385,7 +392,7 @@ func (w *Network) signDocuments(c hotline.Convention, at hotline.Time) error {
 		}
 	}
 	for _, p := range w.guests {
-		if err := w.Documents.Add(p.SignDirectory(signed, nil)); err != nil {
+		if err := w.Documents.Add(p.SignDirectory(signed)); err != nil {
 			return fmt.Errorf("directory of %s: %w", p.Code, err)
 		}
 	}
@@ -405,7 +412,7 @@ func (w *Network) SignConvention(c hotline.Convention,
 		roots = append(roots, p.root)
 	}
 	for _, p := range w.guests {
-		roots = append(roots, p.Root())
+		roots = append(roots, p.Root)
 	}
 	// Each party signs a blank copy, because signing first verifies all signatures that are there.
 	blank := slices.Clone(draft.Signers)
