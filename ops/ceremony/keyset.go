@@ -36,14 +36,13 @@ func writeKeySet(files []newFile, create func(path string, data []byte, mode fs.
 	public := files[at]
 	provisional := newFile{public.path + unfinishedExt, public.data, public.mode}
 	inOrder := slices.Concat([]newFile{provisional}, files[:at], files[at+1:])
-	if err := refuseExisting(public); err != nil {
-		return err
+	if isThere(provisional) && !isThere(public) {
+		if err := removeFiles(leftByInterruption(inOrder, at > 0)); err != nil {
+			return err
+		}
 	}
-	if err := removeFiles(leftByInterruption(inOrder, at > 0)); err != nil {
-		return err
-	}
-	if err := refuseExisting(inOrder...); err != nil {
-		return err
+	if i := slices.IndexFunc(files, isThere); i >= 0 {
+		return &os.PathError{Op: "create", Path: files[i].path, Err: os.ErrExist}
 	}
 	for i, f := range inOrder {
 		err := os.MkdirAll(filepath.Dir(f.path), 0o700)
@@ -60,22 +59,15 @@ func writeKeySet(files []newFile, create func(path string, data []byte, mode fs.
 	return keys.SyncDir(filepath.Dir(public.path))
 }
 
-func refuseExisting(files ...newFile) error {
-	for _, f := range files {
-		if _, err := os.Lstat(f.path); err == nil {
-			return &os.PathError{Op: "create", Path: f.path, Err: os.ErrExist}
-		}
-	}
-	return nil
+func isThere(f newFile) bool {
+	_, err := os.Lstat(f.path)
+	return err == nil
 }
 
 // leftByInterruption returns the files that an interrupted run may have written, in that order.
 // inOrder begins with the provisional public file. If the set has a private key, that comes next,
 // and must be the same key: otherwise a person has put the files there, and they are kept.
 func leftByInterruption(inOrder []newFile, hasPrivate bool) []newFile {
-	if refuseExisting(inOrder[0]) == nil {
-		return nil
-	}
 	left := slices.Concat(inOrder[:1], temporaryFilesBeside(inOrder))
 	if hasPrivate && !holdSameKey(inOrder[0].path, inOrder[1].path) {
 		return left
