@@ -210,7 +210,7 @@ var layers = []layer{
 	{"cmd/internal/imports", []string{"hotline", "ops/ceremony"}},
 	{"cmd/", []string{"hotline", "hotline/schema", "hotline/casefile",
 		"hotline/ready", "hotline/codebook", "hotline/sleep", "hotline/node",
-		"hotline/desk", "hotline/audit", "crypto/", "ops/", "cmd/internal/"}},
+		"hotline/desk", "hotline/audit", "hotline/logqueue", "crypto/", "ops/", "cmd/internal/"}},
 	{"cmd", nil}, // the packages below cmd/internal
 	{"testnet", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
 	{"testnet/", []string{"hotline", "hotline/", "crypto/", "ops/", "testnet", "testnet/", "cmd/"}},
@@ -227,6 +227,7 @@ var layers = []layer{
 	{"hotline/lazy", nil},
 	{"hotline/sleep", nil},
 	{"hotline/packed", nil},
+	{"hotline/logqueue", nil},
 	{"hotline/ready", []string{"hotline", "crypto/keys"}},
 	{"hotline/codebook", []string{"hotline", "crypto/"}},
 	{"hotline/hotlinetest", []string{"hotline", "hotline/codebook", "hotline/ledger", "crypto/"}},
@@ -243,7 +244,7 @@ var layers = []layer{
 	{"hotline/node", []string{
 		"hotline", "hotline/codebook", "hotline/ledger", "hotline/store", "hotline/files", "hotline/replica",
 		"hotline/link", "hotline/desk", "hotline/sleep", "crypto/",
-		"hotline/ready", "hotline/casefile", "hotline/internal/",
+		"hotline/ready", "hotline/casefile", "hotline/logqueue", "hotline/internal/",
 		"ops/ceremony", "ops/config", "ops/enclosed", "ops/page", "ops/recovery", "ops/sensor",
 	}},
 	{"ops/chain", []string{"hotline", "crypto/keys"}},
