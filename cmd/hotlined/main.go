@@ -27,6 +27,7 @@ import (
 	"example.org/hotline/cmd/hotlined/internal/service"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/logqueue"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/ceremony"
@@ -362,10 +363,12 @@ func run(path string) error {
 	if err != nil {
 		return err
 	}
-	log := newLogger(cfg.Log)
-	n, err := node.Open(cfg, node.Options{Passphrase: pass, Logger: log, ConfigChanged: watch.changed, ConfineParsers: true,
+	direct := newLogger(cfg.Log) // the node has its own queue
+	log, queue := logqueue.New(direct)
+	defer queue.Close()
+	n, err := node.Open(cfg, node.Options{Passphrase: pass, Logger: direct, ConfigChanged: watch.changed, ConfineParsers: true,
 		RestartFaults: watchRestart(cfg, path, enabledUnits),
-		Fatal:         func(err error) { exitFatal(log, err, os.Exit) }})
+		Fatal:         func(err error) { exitFatal(direct, err, os.Exit) }})
 	if err != nil {
 		return err
 	}
@@ -387,7 +390,10 @@ func run(path string) error {
 	log.Info("node is up", "party", cfg.Party, "node", cfg.Node, "listen", cfg.Listen)
 	// notifying fails harmlessly outside systemd
 	_, _ = daemon.SdNotify(false, daemon.SdNotifyReady)
-	runSystemdWatchdog(ctx, n, log)
+	var watchdog sync.WaitGroup
+	defer watchdog.Wait() // closing the node ends its wait in Alive
+	watchdog.Go(func() { runSystemdWatchdog(ctx, n, log) })
+	<-ctx.Done()
 	log.Info("stopping; leadership is handed over")
 	_, _ = daemon.SdNotify(false, daemon.SdNotifyStopping)
 	stopHTTP()
@@ -409,15 +415,13 @@ func exitFatal(log *slog.Logger, cause error, exit func(code int)) {
 	exit(exitStopped)
 }
 
-// runSystemdWatchdog reports to systemd, until ctx ends, that the ledger of this node still
-// answers.
+// runSystemdWatchdog reports to systemd, until ctx ends, that this node needs no restart.
 func runSystemdWatchdog(ctx context.Context, n *node.Node, log *slog.Logger) {
 	every, err := daemon.SdWatchdogEnabled(false)
 	if err != nil {
 		log.Warn("systemd's watchdog setting cannot be read", "why", err)
 	}
 	if every <= 0 {
-		<-ctx.Done()
 		return
 	}
 	t := time.NewTicker(every / 2)
@@ -425,8 +429,7 @@ func runSystemdWatchdog(ctx context.Context, n *node.Node, log *slog.Logger) {
 	for {
 		select {
 		case <-t.C:
-			// Alive blocks if the ledger hangs. systemd then misses the notification and ends the
-			// process.
+			// While Alive blocks, systemd misses the notification, and then ends the process.
 			n.Alive()
 			_, _ = daemon.SdNotify(false, daemon.SdNotifyWatchdog)
 		case <-ctx.Done():

@@ -59,13 +59,12 @@ func (n *Node) initLeader() {
 		lock: make(chan struct{}, 1), entries: map[ticketID]uint64{}}
 	n.leader = &leader{store: n.store, group: n.group, docs: n.docs, deliverer: &n.peers.deliverer,
 		clock: group.NewClockGuard(n.group, n.heads.MaySign),
-		pager: n.local.pager, checker: &n.local.checker, log: n.log, now: n.now,
+		pager: n.local.pager, checker: &n.local.checker, log: n.log, now: n.now, pulse: &n.pulse,
 		compose: n.composer.Compose, maySign: n.heads.MaySign, unconfirmed: n.heads.IsUnconfirmed,
 		recordVoters: n.members.RecordVoters, fromFolder: n.heads.NoteFolderDocument,
 		tasks: []func(context.Context){n.members.Run, n.local.pager.RunLadders, n.pageBeyondLadders,
 			n.peers.bodies.run, n.peers.relay.run, n.local.collector.Run,
-			n.local.collector.Outside.Run, n.local.heartbeat.Run, n.local.handOver.Run,
-			n.local.handOver.RunCallBacks},
+			n.local.collector.Outside.Run, n.local.heartbeat.Run, n.local.handOver.RunCallBacks},
 		effects: make(chan []ledger.Effect, effectQueueSize), overflow: make(chan struct{}, 1)}
 }
 

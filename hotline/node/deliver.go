@@ -18,6 +18,7 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
@@ -35,6 +36,7 @@ type deliverer struct {
 	docs   *documents.View
 	roster *roster.Tracker
 	group  *group.Group
+	pulse  *pulse.Monitor
 	// testPaths starts a test of the network paths to a peer's node that are not in use.
 	testPaths func(hotline.Node)
 	relayNow  chan<- struct{} // wakes the relay
@@ -217,7 +219,10 @@ func (dl *deliverer) lineTestNumberAt(at hotline.Time) (turn uint64) {
 func (x *sender) run() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+	loop := x.pulse.Watch("deliveries")
+	defer loop.End()
 	for {
+		loop.Turn()
 		x.startDueAttempts()
 		now := x.now()
 		x.mu.Lock()
@@ -226,6 +231,7 @@ func (x *sender) run() {
 		if ok { // wake at least once a second to notice clock jumps
 			timer.Reset(min(max(time.Duration(at-x.now())*time.Millisecond, time.Millisecond), sleep.ToSecond()))
 		}
+		loop.Wait()
 		select {
 		case <-x.pool.ctx.Done():
 			return

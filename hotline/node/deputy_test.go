@@ -1,10 +1,8 @@
 package node_test
 
 import (
-	"net/http"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -12,7 +10,6 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/config"
 )
 
 // Promise: while one voter reaches a peer, statements and witness rounds get there at once, and the
@@ -56,46 +53,6 @@ func TestVoterCarriesWhatTheLeaderCannotDeliver(t *testing.T) {
 			return f != nil && f.Severity == ready.Broken
 		})
 	})
-}
-
-// Promise: a leader that can wake nobody hands over to a node that can, which pages. If the channel
-// fails on all nodes the lead stays, and if only its tests pass, the lead does not go round.
-func TestLeaderThatCannotPageHandsOver(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct {
-		fails     func(x receivedPage, leader string) bool
-		handOvers int
-	}{
-		"on the leader": {func(x receivedPage, leader string) bool { return x.Node == leader }, 1},
-		"on all nodes":  {func(receivedPage, string) bool { return true }, 0},
-		"but for tests": {func(x receivedPage, _ string) bool { return x.Event != "channel-test" }, 2},
-	} {
-		t.Run(name, func(t *testing.T) {
-			simulate(t, func(t *testing.T) {
-				var first atomic.Pointer[string]
-				var paged atomic.Bool
-				server := newWebhook(t, func(x receivedPage) int {
-					if leader := first.Load(); leader != nil && c.fails(x, *leader) {
-						return http.StatusServiceUnavailable
-					}
-					paged.CompareAndSwap(false, x.Event == "page")
-					return http.StatusOK
-				})
-				w := startWithChannels(t, 3, server.channel(t, "phone"))
-				b := w.parties["XB"]
-				leaders := []*config.Config{b.cfgs[b.leader(t)]}
-				first.Store(&leaders[0].Node)
-				w.warn("XA", "XB")
-				for range 150 {
-					time.Sleep(time.Second)
-					leaders = slices.Compact(append(leaders, b.cfgs[b.leader(t)]))
-				}
-				if len(leaders)-1 != c.handOvers || paged.Load() != (c.handOvers == 1) {
-					t.Errorf("%d changes of leader, want %d; somebody was paged: %t", len(leaders)-1, c.handOvers, paged.Load())
-				}
-			})
-		})
-	}
 }
 
 // Promise: a leader that can dial its group, but that nobody can dial, hands over.

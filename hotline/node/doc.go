@@ -16,6 +16,7 @@
 //	membership/   adds, promotes and removes nodes
 //	deputy/       other voters deliver or lead when the leader cannot
 //	composer/     statements that the group makes without an officer
+//	pulse/        notices that a loop stands still
 //	steady/       holds back jumps of the wall clock
 //	commands.go   the leader's checks before it proposes
 //	leader.go     carries out effects and commits deadlines
@@ -37,7 +38,7 @@
 //
 //	desks/        answers officers' requests
 //	attention/    who must act now; board/ gathers its facts and keeps the time
-//	pager/        wakes people; merge/ picks the pages in a flood
+//	pager/        wakes people, also in the leader's place; merge/ picks the pages in a flood
 //	addresses/    officers' addresses that were set while the group ran
 //	reload.go     replaces the page channels of a running node
 //	heartbeat/    tells an outside service that the group can wake somebody

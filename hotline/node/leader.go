@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/pager"
+	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/node/internal/readiness"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
@@ -30,6 +31,7 @@ type leader struct {
 	checker   *readiness.Checker
 	log       *slog.Logger
 	now       func() hotline.Time
+	pulse     *pulse.Monitor
 
 	compose      composeFunc
 	maySign      func() error
@@ -52,17 +54,21 @@ const effectQueueSize = 1024
 func (l *leader) run(ctx context.Context) {
 	changes, stop := l.group.Leadership()
 	defer stop()
+	loop := l.pulse.Watch("changes of leader")
+	defer loop.End()
 	var term sync.WaitGroup
 	for leads := false; ctx.Err() == nil; {
 		termCtx, cancel := context.WithCancel(ctx)
 		if leads {
 			term.Go(func() { l.runLeaderTerm(ctx, termCtx) })
 		}
+		loop.Wait()
 		select {
 		case leads = <-changes:
 		case <-ctx.Done():
 		}
 		cancel()
+		loop.Turn()
 		term.Wait()
 	}
 }
@@ -112,7 +118,10 @@ func (l *leader) runLeaderTerm(nodeCtx, termCtx context.Context) {
 func (l *leader) effectLoop(ctx context.Context, senders *senders, queue *composeQueue, tick chan<- struct{}) {
 	asks := time.NewTicker(retryInterval)
 	defer asks.Stop()
+	loop := l.pulse.Watch("the leader's next steps")
+	defer loop.End()
 	for {
+		loop.Turn()
 		select {
 		case <-ctx.Done():
 			return
@@ -249,7 +258,10 @@ func (l *leader) resetEffectQueue() {
 func (l *leader) deadlineLoop(ctx context.Context, changed <-chan struct{}) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
+	loop := l.pulse.Watch("deadlines")
+	defer loop.End()
 	for {
+		loop.Turn()
 		select {
 		case <-ctx.Done():
 			return

@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/reminder"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/config"
 )
 
@@ -72,7 +73,9 @@ func newMetrics(n *Node) *metrics {
 		"Answers of witnesses to checkpoints of this log, by witness and outcome.", "witness", "outcome")
 	m.unproven = prometheus.NewCounter(prometheus.CounterOpts{Namespace: "hotline", Name: "time_unproven_total",
 		Help: "Commands whose time no majority of the group's clocks backed."})
-	m.registry.MustRegister(m.unproven)
+	m.registry.MustRegister(m.unproven, prometheus.NewCounterFunc(prometheus.CounterOpts{Namespace: "hotline",
+		Name: "log_lines_dropped_total", Help: "Lines of this node's own log that were dropped because it was not read."},
+		func() float64 { return float64(n.logQueue.Dropped()) }))
 	gauge("start_seconds", "When this node started, in seconds since 1970. Its counters begin then.").
 		WithLabelValues().Set(float64(n.opt.Now().UnixMilli()) / 1000)
 	m.registerGauges(n)
@@ -207,8 +210,13 @@ func (c attentionCollector) Collect(out chan<- prometheus.Metric) {
 // Registry returns the registry with the node's metrics.
 func (n *Node) Registry() *prometheus.Registry { return n.metrics.registry }
 
-// Alive returns once the ledger's state can be read. It hangs while Apply hangs.
-func (n *Node) Alive() { n.store.View(func(*ledger.State) {}) }
+// Alive returns unless the process should be restarted: it hangs while Apply hangs, and while the
+// node is stuck and its group can do without it.
+func (n *Node) Alive() {
+	n.store.View(func(*ledger.State) {})
+	for n.local.handOver.ShouldRestart(n.ctx) && sleep.Second(n.ctx) {
+	}
+}
 
 // Count increments the metric for an event on the line to a peer.
 func (n *Node) Count(event string, from hotline.Party) {

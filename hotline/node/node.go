@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/logqueue"
 	"example.org/hotline/hotline/node/internal/composer"
 	"example.org/hotline/hotline/node/internal/documents"
 	"example.org/hotline/hotline/node/internal/group"
@@ -18,6 +19,7 @@ import (
 	"example.org/hotline/hotline/node/internal/integrity"
 	"example.org/hotline/hotline/node/internal/keyring"
 	"example.org/hotline/hotline/node/internal/membership"
+	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/node/internal/steady"
 	"example.org/hotline/hotline/store"
@@ -49,6 +51,8 @@ type Options struct {
 	// ConfineParsers has sensor feeds and mail parsed in child processes. The program must then
 	// call ServeParser first in its main function.
 	ConfineParsers bool
+	// Turned is only for the tests of this module, which freeze a loop of the node in it.
+	Turned pulse.Hook
 
 	// how long a confined parser may take; 0 means parseLimit
 	parseLimit time.Duration
@@ -62,11 +66,13 @@ type Options struct {
 
 // Node is one running daemon of a party. Open starts a node, and Close stops all its goroutines.
 type Node struct {
-	cfg     *config.Config
-	opt     Options
-	log     *slog.Logger
-	clock   *steady.Clock // the source of opt.Now
-	metrics *metrics
+	cfg      *config.Config
+	opt      Options
+	log      *slog.Logger
+	clock    *steady.Clock // the source of opt.Now
+	metrics  *metrics
+	logQueue *logqueue.Queue // holds the lines of log
+	pulse    pulse.Monitor
 
 	// The components. Each guards its own state.
 	store    *store.Store
@@ -104,7 +110,9 @@ func Open(cfg *config.Config, opt Options) (*Node, error) {
 	}
 	clock := steady.New(opt.readings)
 	opt.Now = clock.Now
-	n := &Node{cfg: cfg, opt: opt, clock: clock, log: opt.Logger.With("node", cfg.Node), started: make(chan struct{})}
+	n := &Node{cfg: cfg, opt: opt, clock: clock, started: make(chan struct{})}
+	n.log, n.logQueue = logqueue.New(opt.Logger.With("node", cfg.Node))
+	n.pulse.Hook = opt.Turned
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.stop = sync.OnceValue(n.shutdown)
 	n.initComponentsBeforeStore()
@@ -200,6 +208,8 @@ func (n *Node) joinGroup(bootstrap bool) error {
 func (n *Node) start() {
 	close(n.started)
 	n.applyRoster()
+	n.startGoroutine(n.pulse.Run)
+	n.startGoroutine(n.local.handOver.RunWhileStuck)
 	n.startGoroutine(n.leader.run)
 	n.startGoroutine(n.roster.Run)
 	n.startGoroutine(func(ctx context.Context) { n.roster.Cache.Run(ctx, n.store) })
@@ -222,6 +232,7 @@ func (n *Node) Close() error { return n.stop() }
 // shutdown stops the components and closes their files. It skips those that do not exist, so it
 // also cleans up after an Open that failed halfway.
 func (n *Node) shutdown() (err error) {
+	defer n.logQueue.Close()
 	n.cancel()
 	n.local.watchers.Close()
 	n.local.record.Close()

@@ -58,7 +58,9 @@ func newWebhook(t *testing.T, answer func(receivedPage) int) *webhook {
 		if b.answer != nil {
 			status = b.answer(x)
 		}
-		b.got <- x
+		if b.got != nil {
+			b.got <- x
+		}
 		w.WriteHeader(status)
 	})
 	b.url = s.URL
@@ -587,33 +589,25 @@ func (h *logHook) Handle(_ context.Context, r slog.Record) error {
 func TestPageIsResolvedIfDutyEndsDuringDelivery(t *testing.T) {
 	t.Parallel()
 	simulate(t, func(t *testing.T) {
-		ring := newWebhook(t, nil)
-		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
-		a, b := w.parties["XA"], w.parties["XB"]
-		b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}
 		taken, done := make(chan struct{}), make(chan struct{})
-		alerted := atomic.Bool{}
-		w.startAll(a)
-		w.startStopping(b, func(o *node.Options) {
-			o.Logger = slog.New(&logHook{slog.DiscardHandler, "a page channel took it", func() {
-				if alerted.CompareAndSwap(true, false) {
-					close(taken)
-					<-done
-				}
-			}})
-		})
-		w.ready()
-		for tested := filepath.Join(b.cfgs[0].Data, "page-ring.tested"); ; pause(t) {
-			// the channel test has been logged
-			if _, err := os.Stat(tested); err == nil || t.Context().Err() != nil {
-				break
+		ring := newWebhook(t, func(x receivedPage) int {
+			if x.Event == "page" {
+				close(taken)
+				<-done
 			}
-		}
-		alerted.Store(true)
+			return http.StatusOK
+		})
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		b := w.parties["XB"]
+		b.cfgs[0].Pages = []config.Page{ring.channel(t, "ring")}
+		loops := w.startFreezable()[0]
 		alert := w.warn("XA", "XB")
 		<-taken
+		thaw := loops.freeze(t, "pages of the ladders") // which would cancel the attempt
 		b.submit(t, 0, b.Acknowledgement(now(), alert))
 		close(done)
+		untilPages(t, b, 0, 2)
+		thaw()
 		page := ring.next(t, "page")
 		if over := ring.next(t, "over"); over.Key != page.Key {
 			t.Errorf("over is %s, the page was %s", over.Key, page.Key)

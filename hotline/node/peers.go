@@ -77,7 +77,7 @@ func (n *Node) wirePeers() {
 	relayNow := make(chan struct{}, 1)
 	p.deliverer = deliverer{store: n.store, prover: &p.prover, line: p.line, lines: p.lines, log: n.log, now: n.now,
 		docs: n.docs, roster: n.roster, group: n.group, testPaths: p.endpoint.RequestPathTest, relayNow: relayNow,
-		attempts: m.attempts, refused: m.refused, lineTests: m.lineTests}
+		pulse: &n.pulse, attempts: m.attempts, refused: m.refused, lineTests: m.lineTests}
 	p.envelopes = envelopes{store: n.store, prover: &p.prover, receiver: &p.receiver, log: n.log, now: n.now,
 		early: earlyRetractions{deferred: map[hotline.ID]bool{}},
 		group: n.group, retired: retired.Filter{Party: party, Store: n.store, Group: n.group},

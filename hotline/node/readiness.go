@@ -30,6 +30,7 @@ func (n *Node) readinessReport() ready.Node {
 		Channels: n.local.channels.Names(), Faults: n.componentFindings(), NoTCP: n.cfg.ListenTCP == ""}
 	r.CheapKeys, r.Classical = n.keys.Cheap, n.peers.endpoint.ClassicalCallers()
 	r.Carries = n.heads.MaySign() == nil
+	r.Wakes = new(n.local.pager.WakesAny() && n.pulse.Stuck() == nil)
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
 	r.FirstBackupFails, r.CertificatesEnd = n.local.backups.FirstFailure(), n.local.pager.CertificatesEnd()
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
@@ -127,6 +128,11 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 				list = append(list, ready.Finding{Code: code, Text: truncateUTF8(text, maxFaultText)})
 			}
 		}
+	}
+	add("node-stuck", errorText(n.pulse.Stuck()))
+	if n.logQueue.Stalled() {
+		add("log-unread", fmt.Sprintf("nobody reads what the node writes to standard error; %d lines were dropped",
+			n.logQueue.Dropped()))
 	}
 	lags := errorText(n.store.Complete())
 	switch err := n.heads.MaySign(); {
@@ -243,9 +249,12 @@ func (n *Node) lacksKeysOfAnotherVoter() error {
 // minFreeDisk is the free space, in bytes, below which the node reports itself unhealthy.
 const minFreeDisk = 1 << 20
 
-// Healthy returns nil if this process can serve: its log is complete, its disk has room, the group
-// has a leader, and it may sign.
+// Healthy returns nil if this process can serve: its work moves, its log is complete, its disk has
+// room, the group has a leader, and it may sign.
 func (n *Node) Healthy() error {
+	if err := n.pulse.Stuck(); err != nil {
+		return err
+	}
 	if err := n.store.Complete(); err != nil {
 		return err
 	}

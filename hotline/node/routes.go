@@ -68,6 +68,8 @@ func (n *Node) routeGroupRequest(ctx context.Context, a *group.Request) *group.R
 		return n.local.addresses.Answer(a.Addresses)
 	case a.Report:
 		return n.readinessReply()
+	case a.Pages:
+		return &group.Reply{Pages: n.local.pager.ReportPages(), Time: n.now()}
 	case a.Cosigned:
 		return &group.Reply{Cosigned: n.local.collector.Newest()}
 	case a.Outside:

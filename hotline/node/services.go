@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"example.org/hotline/crypto/keys"
@@ -23,6 +24,7 @@ import (
 	"example.org/hotline/hotline/node/internal/record"
 	"example.org/hotline/hotline/node/internal/sensors"
 	"example.org/hotline/hotline/node/internal/witness"
+	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
@@ -36,6 +38,7 @@ type localServices struct {
 	channels  *page.Pager
 	reloading sync.Mutex // held while the channels are replaced
 	pager     *pager.Pager
+	standIn   pager.StandIn
 	addresses *addresses.Book
 	heartbeat heartbeat.Sender
 	handOver  deputy.HandOver
@@ -62,19 +65,20 @@ func (n *Node) openServices() (err error) {
 		return err
 	}
 	n.local.pager = pager.New(pager.Config{Party: n.docs.Party, Node: n.cfg.Node, Channels: n.local.channels,
-		Settings: n.cfg.Pages, DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now,
+		Settings: n.cfg.Pages, DataDir: n.cfg.Data, Store: n.store, Log: n.log, Now: n.now, Pulse: &n.pulse,
 		Commit: n.group.ProposeWithRetry, Substitutes: n.officersOrSubstitutes,
 		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
 		Pages:    m.pages, Attempts: m.pageAttempts, Ends: m.pageEnds, Failing: m.pageFailing})
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
-		Barrier: n.group.Barrier, CanWake: n.local.pager.WakesAny}
-	n.local.handOver = deputy.HandOver{Group: n.group, Log: n.log, Now: n.now, MaySign: n.heads.MaySign,
-		CanWake: n.local.pager.WakesAny, TestWaking: n.local.pager.TestWaking, Fit: n.isFitToLead}
+		Barrier: n.group.Barrier, CanWake: n.anyVoterWakes, Stuck: n.pulse.Stuck}
+	n.local.handOver = deputy.HandOver{Group: n.group, Log: n.log, MaySign: n.heads.MaySign,
+		Stuck: n.pulse.Stuck, Fit: n.isFitToLead}
 	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Clock: n.clock,
 		LacksLeader: n.lacksLeader, LacksClockQuorum: n.group.LacksClockQuorum, Loss: n.newLoss(),
-		ListsLost: n.local.checker.ListsLost,
-		Officers:  func() []*hotline.Officer { return n.roster.Get().Officers },
-		Keys:      n.keys, HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})
+		ListsLost: n.local.checker.ListsLost, Pulse: &n.pulse,
+		Officers: func() []*hotline.Officer { return n.roster.Get().Officers },
+		Keys:     n.keys, HitPause: n.cfg.Hits.PageEvery.Duration, Notify: n.local.watchers.Notify})
+	n.local.standIn = pager.StandIn{Pager: n.local.pager, Group: n.group, Calls: n.local.board.Calls}
 	n.local.verifier = integrity.Verifier{Store: n.store, Log: n.log, Fatal: n.fatal,
 		Progress: store.OpenNumber(filepath.Join(n.cfg.Data, "verified"))}
 	n.local.scrubber = integrity.Scrubber{Store: n.store, Log: n.log, Now: n.now, Fatal: n.fatal, Pace: n.opt.scrub,
@@ -106,12 +110,14 @@ func (n *Node) startServices() {
 	n.startAfterReplay((&pager.Repeater{Pager: n.local.pager, Notify: n.local.watchers.Notify,
 		Leading: n.group.Leading.Load}).Run)
 	n.startAfterReplay(n.local.board.Run)
+	n.startAfterReplay(n.local.standIn.Run)
 	n.startGoroutine(func(ctx context.Context) {
-		n.local.pager.RunCalls(ctx, pager.Calls{Open: n.local.board.CallsWithoutLeader, Stale: true})
+		n.local.pager.RunCalls(ctx, pager.Calls{Name: "pages without a leader", Open: n.local.board.CallsWithoutLeader,
+			Stale: true})
 	})
 	n.startGoroutine(func(ctx context.Context) {
 		t := &n.local.checker.Technicians
-		n.local.pager.RunCalls(ctx, pager.Calls{Open: t.Calls, Woke: t.Woke})
+		n.local.pager.RunCalls(ctx, pager.Calls{Name: "pages to technicians", Open: t.Calls, Woke: t.Woke})
 	})
 	n.startGoroutine(n.local.checker.RemindTechniciansLoop)
 	n.startGoroutine(func(ctx context.Context) {
@@ -142,18 +148,28 @@ func (n *Node) startAfterReplay(loop func(context.Context)) {
 
 // lacksLeader reports whether this node should have a leader, and has none. One that has left the
 // directory never will. A leader whose disk was rolled back commits nothing, and is as good as
-// none.
+// none. So is one that does not tell this node what it has committed.
 func (n *Node) lacksLeader() bool {
 	leader, known := n.group.Leader()
 	if leader == n.cfg.Node && hotline.CodeOf(n.heads.MaySign()) == hotline.CodeBehind {
 		return !n.heads.IsUnconfirmed() // a restore or a recovery has people at work
 	}
-	return !known && n.docs.NewestOwnDirectory().Node(n.cfg.Node) != nil
+	return (!known || n.local.standIn.CannotCatchUp()) && n.docs.NewestOwnDirectory().Node(n.cfg.Node) != nil
+}
+
+// anyVoterWakes reports whether this node, or a voter that would page in its place, can wake an
+// officer.
+func (n *Node) anyVoterWakes() bool {
+	voters := n.group.OtherVoters()
+	return n.local.pager.WakesAny() || slices.ContainsFunc(n.local.poller.Reports(), func(r ready.Node) bool {
+		return r.Wakes != nil && *r.Wakes && slices.Contains(voters, r.Name)
+	})
 }
 
 // pageBeyondLadders delivers the board's calls until ctx ends. Only the leader runs it.
 func (n *Node) pageBeyondLadders(ctx context.Context) {
-	n.local.pager.RunCalls(ctx, pager.Calls{Open: n.local.board.Calls, Due: n.local.board.Due()})
+	n.local.pager.RunCalls(ctx, pager.Calls{Name: "pages beyond the ladders", Open: n.local.board.Calls,
+		Due: n.local.board.Due()})
 }
 
 // RecordPageTest tells the node whether a page channel has passed a test that another process made.
@@ -166,7 +182,7 @@ func (n *Node) RecordPageTest(channel, officer string, passed bool) {
 func (n *Node) initReadiness() {
 	n.local.backups = backups.OpenMonitor(n.cfg.Data, n.now, n.log)
 	n.local.poller = readiness.Poller{Node: n.cfg.Node, Store: n.store, Now: n.now, Group: n.group,
-		Up: n.metrics.nodeUp}
+		Up: n.metrics.nodeUp, Pulse: &n.pulse}
 	n.local.checker = readiness.Checker{Node: n.cfg.Node, Docs: n.docs, Store: n.store, Log: n.log, Now: n.now,
 		Member: n.group.Member, Poller: &n.local.poller, Self: n.readinessReport, Amendments: n.local.board.Amendments,
 		OnCall: func() []string { return n.roster.Get().Technicians(n.now()) }, MustSend: n.cfg.MustSend}

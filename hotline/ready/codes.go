@@ -68,6 +68,8 @@ const (
 	nodeKeyReplaced   Code = "node-key-replaced"
 	badSealingKey     Code = "bad-sealing-key"
 	notJoined         Code = "not-joined"
+	nodeStuck         Code = "node-stuck"
+	logUnread         Code = "log-unread"
 )
 
 const (
@@ -101,6 +103,10 @@ var usual = map[Code]Finding{
 		Fix: "start this node or read its log; if it is lost, run hotline node replace"},
 	NodeNotVoting: {Severity: Degraded,
 		Fix: "run hotline node start FOLDER on its machine, or wait until it has caught up"},
+	nodeStuck: {Severity: Degraded,
+		Fix: "if the other nodes run, stop it with kill -QUIT, keep its log for the maintainers, and start it again"},
+	logUnread: {Severity: Degraded,
+		Fix: "press Ctrl-Q in its terminal, or restart the program that reads its log, such as systemd-journald"},
 	NodeLags:       {Severity: Degraded, Fix: "check its disk and network, and read its log"},
 	MixedVersions:  {Severity: Degraded, Fix: "install the same version on every node, the leader last"},
 	NoChannel:      {Severity: Degraded, Fix: addPages},

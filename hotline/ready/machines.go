@@ -41,6 +41,7 @@ func (c *readinessChecker) checkGroupHealth() {
 	}
 	c.compareOfficerAddresses()
 	c.compareHeartbeats()
+	c.adviseOnStandingIn()
 	if len(versions) > 1 {
 		c.addFinding(MixedVersions, nil, "the nodes differ: %s", joinNames(builds))
 	}
@@ -48,9 +49,9 @@ func (c *readinessChecker) checkGroupHealth() {
 		(c.Convention.Observes(c.Directory.Party) || c.Convention.IsAdviser(c.Directory.Party))
 	if len(mute) > 0 && !neverPaged {
 		f := c.addFinding(NoChannel, mute,
-			"no page channel is configured on %s: unless another node can take the lead, only an open console wakes people",
+			"no page channel is configured on %s: unless another node pages instead, only an open console wakes people",
 			joinNames(mute))
-		if slices.Contains(mute, c.Leader) {
+		if slices.Contains(mute, c.Leader) && !c.followerWakes(nil) {
 			f.Severity = Broken
 		}
 	}
@@ -62,6 +63,34 @@ func (c *readinessChecker) checkGroupHealth() {
 			c.addFinding(NodeNotVoting, []string{n.Name},
 				"node %s is in the directory, but has not joined the group", n.Name)
 		}
+	}
+}
+
+// followerWakes reports whether a follower would page in the leader's place, and reach these
+// officers.
+func (c *readinessChecker) followerWakes(officers []string) bool {
+	if !slices.ContainsFunc(c.Nodes, func(n Node) bool { return n.Name == c.Leader && n.Wakes != nil }) {
+		return false
+	}
+	return slices.ContainsFunc(c.Nodes, func(n Node) bool {
+		misses := func(officer string) bool {
+			return slices.Contains(n.CutOff, officer) || slices.Contains(n.Unreachable, officer)
+		}
+		return n.Name != c.Leader && n.Wakes != nil && *n.Wakes && !slices.ContainsFunc(officers, misses)
+	})
+}
+
+// adviseOnStandingIn says that nodes of an older release do not page for each other.
+func (c *readinessChecker) adviseOnStandingIn() {
+	var older []string
+	for _, n := range c.Nodes {
+		if n.Silent == 0 && n.Wakes == nil {
+			older = append(older, n.Name)
+		}
+	}
+	if len(older) > 0 && len(older) < len(c.Nodes) {
+		c.advice = append(c.advice, "while the versions differ, urgent pages may be lost if a page channel fails "+
+			"on the leader: upgrade "+joinNames(older))
 	}
 }
 
@@ -136,8 +165,13 @@ func (c *readinessChecker) checkNode(n *Node) {
 		if len(cutOff) > 0 {
 			f.Text += ", and no other channel reaches " + joinNames(cutOff)
 		}
-		if n.Name == c.Leader && (len(n.Failing) == len(n.Channels) ||
-			len(cutOff) > 0 && c.hasPageForOnly(slices.Concat(n.CutOff, n.Unreachable))) {
+		wakesNobody := len(n.Failing) == len(n.Channels) ||
+			len(cutOff) > 0 && c.hasPageForOnly(slices.Concat(n.CutOff, n.Unreachable))
+		switch {
+		case n.Name != c.Leader || !wakesNobody:
+		case c.followerWakes(cutOff):
+			f.Text += "; another node sends the urgent pages, but no others"
+		default:
 			f.Severity = Broken
 		}
 	}
@@ -363,7 +397,10 @@ func (c *readinessChecker) reportNodeFaults() {
 		}
 	}
 	for _, f := range order {
-		c.addFinding(f.code, nodes[f], "%s: %s", joinNames(nodes[f]), f.text)
+		x := c.addFinding(f.code, nodes[f], "%s: %s", joinNames(nodes[f]), f.text)
+		if f.code == nodeStuck && slices.Contains(nodes[f], c.Leader) {
+			x.Severity = Broken
+		}
 	}
 }
 

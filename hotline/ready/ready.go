@@ -137,6 +137,9 @@ type Node struct {
 	Lines    []Line   `json:"lines,omitempty"`   // only the lines that are not up
 	// Carries is set if the node delivers for its leader, and has other nodes deliver for it.
 	Carries bool `json:"carries,omitempty"`
+	// Wakes says whether a channel of the node wakes an officer. It is nil from an older release,
+	// which neither pages in its leader's place, nor lets its followers do so.
+	Wakes *bool `json:"wakes,omitempty"`
 	// CertificatesEnd holds, by channel, when the first of the certificates that it needs expires.
 	CertificatesEnd map[string]hotline.Time `json:"certificates_end,omitempty"`
 	// Unreachable lists the officers who have no address on any of the node's channels.

@@ -81,6 +81,9 @@ func TestFindings(t *testing.T) {
 		says   string
 	}{
 		{"sound", func(*ready.Facts) {}, "", ""},
+		{"a stuck node still leads", func(f *ready.Facts) {
+			f.Leader, f.Nodes[0].Faults = f.Nodes[0].Name, []ready.Finding{{Code: "node-stuck", Text: "deadlines"}}
+		}, "broken node-stuck", "XA-1: deadlines"},
 		{"all peers contradict a node's clock", func(f *ready.Facts) {
 			f.Nodes[0].PeersAhead = map[hotline.Party]time.Duration{"XB": -15 * time.Minute}
 		}, "degraded clock-contradicted", "XA-1: XB is 15m0s behind"},
@@ -262,6 +265,30 @@ func TestLongReportIsCut(t *testing.T) {
 	}
 	if slices.Contains([]byte(r.String()), 0x1b) {
 		t.Error("an escape character reaches the terminal")
+	}
+}
+
+// Promise: a leader's dead channel counts as covered only if both it and a follower whose channel
+// works run a version that stands in. While the versions differ, there is advice.
+func TestDeadChannelIsCoveredOnlyOnEvidence(t *testing.T) {
+	for _, test := range []struct {
+		wakes  [3]*bool // of the leader and its followers
+		want   ready.Severity
+		advice bool
+	}{
+		{[3]*bool{new(false), new(false), new(true)}, ready.Degraded, false},
+		{[3]*bool{new(false), new(false), new(false)}, ready.Broken, false},
+		{[3]*bool{new(false), nil, nil}, ready.Broken, true},
+		{[3]*bool{nil, new(true), new(true)}, ready.Broken, true},
+	} {
+		f := sound()
+		f.Leader, f.Nodes[0].Failing = f.Nodes[0].Name, f.Nodes[0].Channels
+		for i := range f.Nodes {
+			f.Nodes[i].Wakes = test.wakes[i]
+		}
+		if r := ready.Check(f); r.Findings[0].Severity != test.want || (r.Advice != nil) != test.advice {
+			t.Errorf("want %s, with advice: %t, but got:\n%s", test.want, test.advice, r)
+		}
 	}
 }
 

@@ -73,6 +73,9 @@ type notReachedError struct{ error }
 
 func (e notReachedError) Unwrap() error { return e.error }
 
+// Rang reports whether a telephone rang, and was not answered.
+func (e notReachedError) Rang() bool { return call.Missed(e.error) }
+
 // isNotReached reports whether an attempt failed although its channel works.
 func isNotReached(err error) bool {
 	_, ok := errors.AsType[notReachedError](err)

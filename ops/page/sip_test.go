@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -83,11 +84,13 @@ func (x *exchange) saw(t *testing.T, want ...string) {
 	}
 }
 
-func failsWith(t *testing.T, p *Pager, n Notice, want hotline.PageResult, cause string) {
+func failsWith(t *testing.T, p *Pager, n Notice, want hotline.PageResult, cause string) Attempt {
 	t.Helper()
-	if a := try(t, p, n, want); !strings.Contains(a.Err.Error(), cause) {
+	a := try(t, p, n, want)
+	if !strings.Contains(a.Err.Error(), cause) {
 		t.Errorf("the cause is %q, want %q", a.Err, cause)
 	}
+	return a
 }
 
 // ringInBackground starts an attempt, and returns the function that cancels it and gives its
@@ -137,7 +140,10 @@ func TestMissedCallIsAFailedAttempt(t *testing.T) {
 			x := startExchange(t, "udp")
 			x.channel.Ring.Duration = time.Second
 			p := openForOfficers(t, x.channel, number)
-			failsWith(t, p, alarmFor("XB-L1"), c.result, c.cause)
+			a := failsWith(t, p, alarmFor("XB-L1"), c.result, c.cause)
+			if missed, ok := errors.AsType[notReachedError](a.Err); !ok || !missed.Rang() {
+				t.Errorf("other nodes would call too after: %v", a.Err)
+			}
 			x.saw(t, slices.Repeat(c.log, 2)...)
 			if last := p.Last(); len(last) > 0 {
 				t.Errorf("the channel counts as failing: %v", last)

@@ -20,6 +20,7 @@ type Call struct {
 	// Key stays the same while the call is open. Nodes derive it from the facts, so that a
 	// receiving system sees one alarm across a change of leader.
 	Key    string
+	Queue  string       // names the similar items, alike on all nodes; "" for readiness findings
 	Repeat uint64       // rises with each page of the call
 	Since  hotline.Time // when the call began
 	Item   Item         // the item that its pages name
@@ -31,6 +32,9 @@ type Call struct {
 	// nobody so far.
 	Replacement *Call
 }
+
+// Repeats reports whether the call pages again until a person ends it.
+func (c *Call) Repeats() bool { return c.Item.Pages.Every > 0 }
 
 // Effect returns the call's newest page in the form that the ledger gives to its own.
 func (c *Call) Effect() ledger.Effect {
@@ -75,6 +79,10 @@ func (it *Item) queueKey() queueKey {
 		k.cause, k.class = "", 0
 	}
 	return k
+}
+
+func (k queueKey) name() string {
+	return fmt.Sprintf("%s %s %d %s %d %d: %s", k.step, k.cause, k.class, k.peer, k.status, k.precedence, k.who)
 }
 
 type itemKey struct {
@@ -200,6 +208,7 @@ func (q *queue) update(k queueKey, list []*Item, now hotline.Time) (due bool) {
 	if q.call.Since = it.Pages.From; it.Pages.From == atOnce {
 		q.call.Since = now
 	}
+	q.call.Queue = k.name()
 	sum := sha256.Sum256(fmt.Append(nil, k, it.key(), q.call.Since))
 	// Receivers drop a page whose key and number they have seen. So a node that starts late skips
 	// the numbers that another can have used by now.

@@ -32,6 +32,7 @@ import (
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/keyring"
+	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/node/internal/steady"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
@@ -48,6 +49,7 @@ type Config struct {
 	Keys     *keyring.Keyring
 	Log      *slog.Logger
 	Clock    *steady.Clock
+	Pulse    *pulse.Monitor
 	Officers func() []*hotline.Officer
 	HitPause time.Duration
 	Notify   func([]ledger.Effect) // tells the desks that watch this node
@@ -161,7 +163,8 @@ func (b *Board) Alarm() string {
 		"or what a case needs next: %v", b.fault)
 }
 
-// Calls returns the open pages beyond the ladders, for the leader. They are at most a second old.
+// Calls returns the open pages beyond the ladders, which the leader sends. They are at most a
+// second old.
 func (b *Board) Calls() []attention.Call {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -185,7 +188,15 @@ const leaderWait hotline.Time = 60_000
 func (b *Board) Run(ctx context.Context) {
 	var usual, lone attention.Schedule
 	var jumped hotline.Time
+	loop := b.Pulse.Watch("the list of what needs a person")
+	defer loop.End()
+	wasComplete := false
 	for led := b.Now(); sleep.Second(ctx); {
+		loop.Turn()
+		if !wasComplete {
+			loop.Wait() // after a start or a replay there may be years of the log to read
+		}
+		wasComplete = b.Store.Complete() == nil
 		items, f := b.list(nil)
 		if f.Jumped != jumped { // the times of the earlier pages mean nothing now
 			usual, lone = attention.Schedule{}, attention.Schedule{}

@@ -4,8 +4,8 @@
 // A question to a peer is carried by a voter, and the leader still verifies and commits the answer.
 // Handing over the lead would not do, because each node may reach other peers.
 //
-// A page is not carried: calls would double, and incidents would stay open. A leader that can wake
-// nobody hands over to a voter that can.
+// A leader that is stuck, or that nobody can dial, hands over. Pages are no reason for that: a
+// follower sends them itself (package pager).
 package deputy
 
 import (

@@ -13,59 +13,67 @@ import (
 )
 
 const (
-	// patience outlasts a page's first retry, so that one lost request does not move the lead.
-	patience = 7 * time.Second
-	// searchPause is the time from one search for a successor to the next.
-	searchPause = time.Minute
-	// searchTimeout limits the wait for the voters' tests.
-	searchTimeout = 45 * time.Second
-	// rest is how long a node that has handed over does not take over. Its channel may pass a test
-	// and still fail each page.
-	rest = 5 * time.Minute
+	// callBackPause is the time from one test of the way to the leader to the next.
+	callBackPause = time.Minute
 	// callBackTimeout limits a voter's attempt to dial the leader.
 	callBackTimeout = 5 * time.Second
+	// searchPause is how long a stuck leader waits if no voter has agreed to take over.
+	searchPause = 5 * time.Second
+	// searchTimeout limits the wait for the voters' answers.
+	searchTimeout = 15 * time.Second
 )
 
-// HandOver moves the lead away from a node that can wake nobody, or that nobody can dial.
-//
-// A follower learns of a dead channel only by its daily test. So the voters test their channels
-// when they are asked, and the lead stays where it is if all fail alike.
+// HandOver moves the lead away from a node that is stuck, or that nobody can dial.
 type HandOver struct {
 	Group *group.Group
 	Log   *slog.Logger
-	Now   func() hotline.Time
-	// A leader for which MaySign fails stays: its successor might not know why, and fork the log.
+	// A leader that may not sign must neither hand over nor restart: its successor might not know
+	// the reason, and fork the log.
 	MaySign func() error
-	// CanWake reports whether a channel that wakes people worked when it was last used.
-	CanWake func() bool
-	// TestWaking is like CanWake, but tries the channels now.
-	TestWaking func(context.Context) bool
-	// Fit reports whether nothing else would make this node give up the lead.
+	Stuck   func() error // see pulse.Monitor
+	// Fit reports whether nothing would make this node give up the lead.
 	Fit func() bool
-
-	searched   hotline.Time // only Run uses it
-	handedOver atomic.Int64 // a hotline.Time
 }
 
-// Run watches this node's channels until ctx ends. Call it for each term as leader.
-func (h *HandOver) Run(ctx context.Context) {
-	for able := h.Now(); sleep.Second(ctx); {
-		if h.CanWake() {
-			able = h.Now()
+// RunWhileStuck gives up the lead whenever this node has it and is stuck, until ctx ends. Raft may
+// elect a stuck node again, so it runs on every node.
+func (h *HandOver) RunWhileStuck(ctx context.Context) {
+	for logged := false; sleep.Second(ctx); {
+		err := h.Stuck()
+		if err != nil && !logged {
+			h.Log.Error("this node is stuck", "why", err)
 		}
-		if h.isOver(able, patience) && h.isOver(h.searched, searchPause) && h.MaySign() == nil {
-			h.searched = h.Now()
-			if successor := h.firstToAgree(ctx, &group.Request{TakeOver: true}); !h.CanWake() {
-				h.handTo(ctx, successor, "none of its page channels wakes anybody")
-			}
+		logged = err != nil
+		if err == nil || !h.Group.IsLeader() {
+			continue
+		}
+		h.handTo(ctx, h.firstToAgree(ctx, &group.Request{TakeOver: true}), err.Error())
+		if h.Group.IsLeader() {
+			sleep.For(ctx, searchPause)
 		}
 	}
 }
 
-// isOver reports whether d has passed since t, or the clock was set back by as much.
-func (h *HandOver) isOver(t hotline.Time, d time.Duration) bool {
-	now := h.Now()
-	return max(now-t, t-now) >= group.Millis(d)
+// ShouldRestart reports whether this node is stuck, and would find a majority after a restart. A
+// node that starts without one pages no officer, while a stuck one still may.
+func (h *HandOver) ShouldRestart(ctx context.Context) bool {
+	if h.Stuck() == nil || h.MaySign() != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, callBackTimeout)
+	defer cancel()
+	others := h.Group.OtherVoters()
+	var answers atomic.Int64
+	var wg sync.WaitGroup
+	for _, voter := range others {
+		wg.Go(func() {
+			if h.Group.Answers(ctx, voter) == nil {
+				answers.Add(1)
+			}
+		})
+	}
+	wg.Wait()
+	return len(others) == 0 || int(answers.Load()) > (len(others)+1)/2
 }
 
 // RunCallBacks has the voters dial this node, at once and then every minute, until ctx ends. Call
@@ -73,7 +81,7 @@ func (h *HandOver) isOver(t hotline.Time, d time.Duration) bool {
 // it.
 func (h *HandOver) RunCallBacks(ctx context.Context) {
 	for age := time.Duration(0); sleep.Second(ctx); age += time.Second {
-		if age%searchPause != 0 || h.firstToAgree(ctx, &group.Request{CallBack: true}) != "" {
+		if age%callBackPause != 0 || h.firstToAgree(ctx, &group.Request{CallBack: true}) != "" {
 			continue
 		}
 		h.handTo(ctx, h.firstToAgree(ctx, &group.Request{CallBack: true, TakeOver: true}),
@@ -86,7 +94,6 @@ func (h *HandOver) handTo(ctx context.Context, successor, why string) {
 		return
 	}
 	h.Log.Warn("this node hands over leadership", "why", why, "to", successor)
-	h.handedOver.Store(int64(h.Now()))
 	err := h.Group.TransferLeadershipTo(ctx, []string{successor})
 	if err != nil && ctx.Err() == nil { // success ends the term, and with it ctx
 		h.Log.Warn("this node could not hand over leadership", "why", err)
@@ -123,7 +130,7 @@ func (h *HandOver) dialLeader(ctx context.Context) *group.Reply {
 	return h.Group.AskLeader(ctx, &group.Request{Clock: group.Random(16)})
 }
 
-// Answer tells the leader whether this node can dial it, or would do better.
+// Answer tells the leader whether this node can dial it, or could lead.
 func (h *HandOver) Answer(ctx context.Context, a *group.Request) *group.Reply {
 	refuse := func(why string) *group.Reply { return &group.Reply{Code: hotline.CodeBusy, Text: why} }
 	if !a.TakeOver {
@@ -132,14 +139,8 @@ func (h *HandOver) Answer(ctx context.Context, a *group.Request) *group.Reply {
 	if a.CallBack && h.dialLeader(ctx).Err() == nil {
 		return refuse("this node can dial the leader")
 	}
-	if !h.isOver(hotline.Time(h.handedOver.Load()), rest) {
-		return refuse("this node has just handed over")
-	}
 	if confirmed, _ := h.Group.CheckClock(ctx); !confirmed || !h.Fit() {
 		return refuse("this node is unfit to lead")
-	}
-	if !a.CallBack && !h.TestWaking(ctx) {
-		return refuse("no page channel of this node wakes anybody")
 	}
 	return &group.Reply{}
 }

@@ -52,11 +52,13 @@ type Request struct {
 	Once bool `cbor:"34,keyasint,omitempty"`
 
 	Carry *Carry `cbor:"81,keyasint,omitempty"`
-	// TakeOver asks whether the node could lead, and wake people. It tests its channels for that.
+	// TakeOver asks whether the node could lead.
 	TakeOver bool `cbor:"82,keyasint,omitempty"`
 	// CallBack asks whether the node can dial the leader. With TakeOver it asks instead whether the
 	// node cannot, and could lead.
 	CallBack bool `cbor:"83,keyasint,omitempty"`
+
+	Pages bool `cbor:"91,keyasint,omitempty"` // asks how far the node's urgent pages have got
 
 	Parsed *ledger.Command `cbor:"-"` // the parsed form of Deliver; never sent over the network
 }
@@ -96,6 +98,8 @@ type Reply struct {
 	Addresses []byte `cbor:"71,keyasint,omitempty"`
 	// Carried is the peer's answer to Carry, as a frame. Code is never the peer's.
 	Carried []byte `cbor:"81,keyasint,omitempty"`
+	// the node's urgent pages, as JSON
+	Pages []byte `cbor:"91,keyasint,omitempty"`
 }
 
 // Refusal returns the reply that reports err.

@@ -34,7 +34,8 @@ type Sender struct {
 	// Barrier returns nil once a quorum has stored an empty Raft entry, which the ledger never
 	// sees.
 	Barrier func(context.Context) error
-	CanWake func() bool // whether a page would wake any officer
+	CanWake func() bool  // whether a page of any voter would wake an officer
+	Stuck   func() error // see pulse.Monitor
 	Log     *slog.Logger
 
 	alarm atomic.Pointer[string]
@@ -70,6 +71,9 @@ func (s *Sender) Run(ctx context.Context) {
 }
 
 func (s *Sender) beat(ctx context.Context) error {
+	if err := s.Stuck(); err != nil {
+		return err
+	}
 	if !s.CanWake() {
 		return errors.New("no page channel that wakes people works and has an officer's address; chats and syslog do not count")
 	}

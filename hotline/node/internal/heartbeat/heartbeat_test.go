@@ -17,6 +17,7 @@ func TestNoHeartbeatWhileWritesHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &Sender{Every: time.Minute, Log: slog.New(slog.DiscardHandler),
 			CanWake: func() bool { return true },
+			Stuck:   func() error { return nil },
 			Barrier: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
 			Send:    func(context.Context) error { t.Error("a heartbeat was sent"); return nil }}
 		ctx, endTerm := context.WithCancel(t.Context())

@@ -7,6 +7,7 @@ package merge
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -47,6 +48,23 @@ type audience struct {
 	office, targets string
 }
 
+func audienceOf(p *ledger.Paging) audience {
+	return audience{queueKeyOfPage(p), p.Page.Office, strings.Join(p.Page.Targets, " ")}
+}
+
+// Audience names the pages that one merged page would stand for, alike on all nodes.
+func Audience(p *ledger.Paging) string {
+	a := audienceOf(p)
+	return fmt.Sprintf("%d %s %d %d %d %s: %s", a.duty, a.peer, a.seat, a.status, a.precedence, a.office, a.targets)
+}
+
+// Floods returns the MergedCount that a new leader would find for these pages.
+func Floods(open []ledger.Paging) func(*ledger.Paging) int {
+	m := new(Pages)
+	m.recountQueuesDropFinished(open, 0)
+	return m.MergedCount
+}
+
 // cover records that a page was merged into another, and into which.
 type cover struct {
 	by     uint64 // index of the Due entry of the page that was sent instead; 0 if none yet
@@ -61,12 +79,17 @@ type Pages struct {
 	last   map[audience]hotline.Time
 }
 
+// IsMerged reports whether another page was sent, or will be, in place of this one.
+func (m *Pages) IsMerged(p *ledger.Paging) bool {
+	_, merged := m.covers[p.Page.Index]
+	return merged
+}
+
 // MergedCount returns how many duties a message about the page stands for, or 0 if the page is not
 // merged with others.
 func (m *Pages) MergedCount(p *ledger.Paging) int {
-	_, merged := m.covers[p.Page.Index]
 	if n := m.sizes[queueKeyOfPage(p)]; n > maxUnmergedLocal || p.Page.Peer != "" && n > maxUnmerged ||
-		merged && n > 1 {
+		m.IsMerged(p) && n > 1 {
 		return n
 	}
 	return 0
@@ -87,7 +110,7 @@ func (m *Pages) StartDuePages(open []ledger.Paging, now hotline.Time, start func
 			start(p)
 		case c.repeat == p.Repeat && canCoverMergedPages(live[c.by]):
 		default:
-			a := audience{queueKeyOfPage(p), p.Page.Office, strings.Join(p.Page.Targets, " ")}
+			a := audienceOf(p)
 			if pending[a] == nil {
 				order = append(order, a)
 			}

@@ -10,12 +10,12 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
-	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/ops/page"
 )
 
 // Calls are open pages that the ledger's rules do not know, and that leave without an entry.
 type Calls struct {
+	Name string // of the loop that delivers them
 	Open func() []attention.Call
 	// Woke, if set, learns that a channel which wakes people has taken a call's page.
 	Woke func(key string)
@@ -28,7 +28,7 @@ type Calls struct {
 // RunCalls delivers calls until ctx ends. It begins with one page for each open call, because it
 // cannot know what another node has sent.
 func (pg *Pager) RunCalls(ctx context.Context, calls Calls) {
-	pg.run(ctx, &unloggedPages{Pager: pg, calls: calls, pages: map[uint64]*callState{}}, calls.Due)
+	pg.run(ctx, calls.Name, &unloggedPages{Pager: pg, calls: calls, pages: map[uint64]*callState{}}, calls.Due)
 }
 
 // unloggedPages is the source of the pages for calls. It keeps in memory the state that the ledger
@@ -44,12 +44,9 @@ type unloggedPages struct {
 
 // callState is the progress of a call's newest page.
 type callState struct {
-	call    attention.Call
-	origin  string // the key of the call that this one replaces, or its own
-	repeat  uint64
-	routes  []hotline.PageRoute // nil until the first page has begun
-	endedAt hotline.Time        // 0 while the page is under way
-	taken   []hotline.PageAttempt
+	call   attention.Call
+	origin string // the key of the call that this one replaces, or its own
+	delivery
 }
 
 func (s *unloggedPages) open(now hotline.Time) (list []ledger.Paging) {
@@ -77,7 +74,7 @@ func (s *unloggedPages) open(now hotline.Time) (list []ledger.Paging) {
 		}
 	}
 	for _, n := range closed {
-		if x := s.pages[n]; x.routes == nil || x.endedAt != 0 {
+		if x := s.pages[n]; !x.isUnderWay() {
 			delete(s.pages, n)
 		} else {
 			list = append(list, x.paging(n, now))
@@ -101,37 +98,37 @@ func (s *unloggedPages) stillTrue(c attention.Call) attention.Call {
 	return *c.Replacement
 }
 
-// paging returns the next step for a call. A page that no channel took begins again, because a
-// call may have only one.
+// paging returns the next step for a call.
 func (x *callState) paging(number uint64, now hotline.Time) ledger.Paging {
-	p := ledger.Paging{Stage: ledger.PageRest, Page: x.call.Effect(), Repeat: x.repeat, Routes: x.routes, Taken: x.taken}
-	p.Page.Index, p.Key = number, pageKeyOf(x.call.Key)
-	again := x.call.Repeat != x.repeat
-	switch {
-	case x.routes != nil && x.endedAt == 0:
-		p.Stage, p.Again = ledger.PageTry, again
-	case x.routes == nil || again || len(x.taken) == 0 && now-x.endedAt >= group.Millis(pageRetryPause):
-		p.Stage, p.Repeat = ledger.PageIntend, x.call.Repeat
-	}
+	p := x.nextStep(x.call.Repeat, now)
+	p.Page, p.Key = x.call.Effect(), pageKeyOf(x.call.Key)
+	p.Page.Index = number
 	return p
 }
 
 // startDue starts every page that is due: package attention has merged them already.
 func (s *unloggedPages) startDue(open []ledger.Paging, _ hotline.Time, start func(*ledger.Paging) bool) {
-	for i := range open {
-		if open[i].Stage == ledger.PageIntend {
-			start(&open[i])
-		}
-	}
+	startAllDue(open, start)
 }
 
-func (s *unloggedPages) describe(p *ledger.Paging) *openPage {
+func (s *unloggedPages) callOf(p *ledger.Paging) *attention.Call {
 	s.mu.Lock()
-	c := s.pages[p.Page.Index].call
-	s.mu.Unlock()
-	n := s.noticeOf(&p.Page)
-	n.Stale, n.Rung = s.calls.Stale, c.Item.Rung
-	if n.Key, n.Repeat = c.Key, p.Repeat; c.Count > 1 || c.Item.Cause == desk.CauseHit {
+	defer s.mu.Unlock()
+	return new(s.pages[p.Page.Index].call)
+}
+
+func (s *unloggedPages) names(p *ledger.Paging) pageNames { return pageNames{own: s.callOf(p).Queue} }
+
+func (s *unloggedPages) describe(p *ledger.Paging) *openPage {
+	x := s.describeCall(s.callOf(p), p)
+	x.notice.Stale = s.calls.Stale
+	return x
+}
+
+func (pg *Pager) describeCall(c *attention.Call, p *ledger.Paging) *openPage {
+	n := pg.noticeOf(&p.Page)
+	n.Key, n.Repeat, n.Rung = c.Key, p.Repeat, c.Item.Rung
+	if c.Count > 1 || c.Item.Cause == desk.CauseHit {
 		n.Waiting = c.Count
 	}
 	switch cause := c.Item.Cause; {
@@ -143,22 +140,17 @@ func (s *unloggedPages) describe(p *ledger.Paging) *openPage {
 	case p.Page.Duty == hotline.DutyAwait:
 		n.Event = page.Telephone
 	}
-	return &openPage{Paging: *p, notice: n, reminds: c.Reminds}
+	return &openPage{Paging: *p, notice: n, reminds: c.Reminds, repeats: c.Repeats()}
 }
 
 func (s *unloggedPages) record(_ context.Context, e *hotline.Page) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x := s.pages[e.Due]
-	switch {
-	case x == nil: // the call has ended before its page began
+	if x == nil { // the call has ended before its page began
 		return !e.Intent()
-	case e.Intent():
-		x.repeat, x.routes, x.endedAt, x.taken = e.Repeat, e.Routes, 0, nil
-		return true
 	}
-	failed := func(a hotline.PageAttempt) bool { return a.Result != hotline.PageTaken }
-	x.endedAt, x.taken = s.Now(), slices.DeleteFunc(slices.Clone(e.Attempts), failed)
+	x.note(e, s.Now())
 	wakes := func(a hotline.PageAttempt) bool { return !s.Channels.Informs(a.Channel) }
 	if s.calls.Woke != nil && slices.ContainsFunc(x.taken, wakes) {
 		s.calls.Woke(x.call.Key)

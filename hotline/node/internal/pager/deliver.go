@@ -21,7 +21,18 @@ type openPage struct {
 	officers    []*hotline.Officer // only these get a message, whoever else a rung names
 	reminds     bool               // see attention.Call
 	// everywhere is set if every channel gets the page, whatever the others answer.
-	everywhere bool
+	everywhere    bool
+	repeats       bool // the page is sent again while it stays open
+	withoutSpares bool // another node's spare has taken it
+	progress      *progress
+}
+
+// officersToPage returns the officers who get a message.
+func (p *openPage) officersToPage() []string {
+	if p.substitutes != nil {
+		return p.substitutes
+	}
+	return p.stillListed(p.Page.Targets)
 }
 
 // stillListed returns the officers who may be paged, or all if that leaves none.
@@ -64,6 +75,9 @@ func (pg *Pager) deliverPage(j *job, p *openPage) (hotline.PageEnd, []hotline.Pa
 	var attempts []hotline.PageAttempt
 	taken := map[int]bool{} // indexes of the routes that were delivered
 	var wg sync.WaitGroup
+	p.progress.begin(p)
+	p.progress.setRunning(true)
+	defer p.progress.setRunning(false)
 	for i := range p.Routes {
 		// A dead channel must not hold back the outcome. spare.go tries it further.
 		retrying, stopRetries := context.WithCancel(j.retrying)
@@ -72,8 +86,7 @@ func (pg *Pager) deliverPage(j *job, p *openPage) (hotline.PageEnd, []hotline.Pa
 			wg.Go(func() {
 				n := p.noticeForRoute(i)
 				by := pg.Channels.Deliver(j.ctx, retrying.Done(), n, order, func(a page.Attempt) {
-					pg.recordIncident(p.Key, n, &a)
-					pg.recordPage(&a, n.Targets)
+					pg.recordAttempt(p, &n, &a)
 					mu.Lock()
 					defer mu.Unlock()
 					attempts = tallyPageAttempt(attempts, uint64(i), &a)
@@ -102,6 +115,13 @@ func (pg *Pager) deliverPage(j *job, p *openPage) (hotline.PageEnd, []hotline.Pa
 	return hotline.PageFailed, attempts
 }
 
+// recordAttempt notes an attempt to deliver a notice of a page.
+func (pg *Pager) recordAttempt(p *openPage, n *page.Notice, a *page.Attempt) {
+	p.progress.note(n, a)
+	pg.recordIncident(p.Key, *n, a)
+	pg.recordPage(a, n.Targets)
+}
+
 // tallyPageAttempt adds an attempt to list, which has one summary per route and channel.
 func tallyPageAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt) []hotline.PageAttempt {
 	at := hotline.Time(a.At.UnixMilli())
@@ -118,6 +138,7 @@ func tallyPageAttempt(list []hotline.PageAttempt, route uint64, a *page.Attempt)
 // logAttempt writes a delivery attempt to the daemon's log and the metrics, and wakes Save.
 func (pg *Pager) logAttempt(a *page.Attempt) {
 	wake.Up(pg.attempted)
+	pg.evidence.noteChannel(a)
 	pg.Attempts.WithLabelValues(a.Channel, a.Result.String()).Inc()
 	if a.Result == hotline.PageTaken {
 		pg.Failing.WithLabelValues(a.Channel).Set(0) // as its next test would, but that may be an hour away

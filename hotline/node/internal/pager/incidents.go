@@ -57,6 +57,7 @@ type incidents struct {
 	own    []incident
 	heard  map[string][]incident // from the last report of each other node
 	open   map[source][]hotline.PageKey
+	needed []hotline.PageKey        // the pages that followers may have sent, and that must stay open
 	faults map[hotline.PageKey]bool // whether the page about a channel is open
 }
 
@@ -84,6 +85,12 @@ func (b *incidents) setOpen(from source, pages []hotline.PageKey) {
 	if b.open[from] = pages; pages == nil {
 		delete(b.open, from)
 	}
+}
+
+func (b *incidents) setNeeded(pages []hotline.PageKey) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.needed = pages
 }
 
 func (b *incidents) setFault(key hotline.PageKey, fails bool) {
@@ -139,7 +146,7 @@ func (b *incidents) age(leading bool, owed map[dutyName]bool) (due, kept []incid
 	for key, fails := range b.faults {
 		open[hex.EncodeToString(key[:])] = fails
 	}
-	for _, pages := range b.open {
+	for _, pages := range append(slices.Collect(maps.Values(b.open)), b.needed) {
 		for _, key := range pages {
 			open[hex.EncodeToString(key[:])] = true
 		}

@@ -26,20 +26,27 @@ type source interface {
 	startDue(open []ledger.Paging, now hotline.Time, start func(*ledger.Paging) bool)
 	// describe completes a page from the newest call of open.
 	describe(*ledger.Paging) *openPage
+	// names is like describe, but quick.
+	names(*ledger.Paging) pageNames
 	// record notes the intent to page or its outcome, and reports whether it has.
 	record(context.Context, *hotline.Page) bool
 }
 
 // run delivers the pages of a source until ctx ends. It reads them once a second, and at a signal
-// on changed.
-func (pg *Pager) run(ctx context.Context, from source, changed <-chan struct{}) {
+// on changed. The name is that of its loop.
+func (pg *Pager) run(ctx context.Context, name string, from source, changed <-chan struct{}) {
+	loop := pg.Pulse.Watch(name)
+	defer loop.End()
 	d := &pageJobs{Pager: pg, source: from, ended: make(chan jobResult, maxJobs),
 		jobs: map[uint64]*job{}, unresolved: map[uint64]*unresolvedPage{},
 		retries: map[alarm]context.CancelFunc{}, followedUp: map[alarm]bool{}, everywhere: everywhereTimes{},
+		progress: map[uint64]*progress{}, newest: map[string]*progress{},
 		seenReloads: pg.reloads.Load(), seenChannels: pg.Channels.Names()}
 	defer d.wg.Wait() // the jobs stop because ctx has ended
 	defer pg.incidents.setOpen(from, nil)
+	defer pg.evidence.set(from, nil)
 	for ctx.Err() == nil {
+		loop.Turn()
 		// Reading the pages locks the ledger's state, so the pause grows with their number.
 		sleep.For(ctx, time.Duration(d.reconcileJobs(ctx))*pausePerPage)
 		select {
@@ -65,6 +72,9 @@ type pageJobs struct {
 	retries    map[alarm]context.CancelFunc // of alarms that only a spare has taken
 	followedUp map[alarm]bool               // alarms whose retries were started in this term, or are not needed
 	everywhere everywhereTimes
+
+	progress map[uint64]*progress // of urgent pages, by index
+	newest   map[string]*progress // of the page that was last sent to each audience
 
 	seenReloads  uint64   // the count of reloads for which retries and followedUp hold
 	seenChannels []string // the names of the channels at that count
@@ -153,6 +163,7 @@ func (d *pageJobs) reconcileJobs(ctx context.Context) (openPages int) {
 		}
 	}
 	d.everywhere.keep(still)
+	d.publishProgress(open, still)
 	keys := make([]hotline.PageKey, len(open))
 	for i := range open {
 		keys[i] = open[i].Key
@@ -185,6 +196,7 @@ func (d *pageJobs) startPageJob(ctx context.Context, next *ledger.Paging) (start
 		return false
 	}
 	p, j := d.source.describe(next), &job{reloads: d.seenReloads}
+	p.progress = d.progressOf(next)
 	if p.Stage != ledger.PageBreak && p.isUrgentAgain() {
 		p.everywhere = d.everywhere.isDue(p.Page.Index, d.Now(), d.term(&p.notice))
 	}

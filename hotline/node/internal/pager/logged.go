@@ -20,7 +20,9 @@ import (
 
 // RunLadders delivers the ledger's open pages until ctx ends. Call it while this node leads. A node
 // without channels starts no new page, but still closes those that a former leader started.
-func (pg *Pager) RunLadders(ctx context.Context) { pg.run(ctx, &loggedPages{Pager: pg}, pg.nudge) }
+func (pg *Pager) RunLadders(ctx context.Context) {
+	pg.run(ctx, "pages of the ladders", &loggedPages{Pager: pg}, pg.nudge)
+}
 
 // NotifyPagesChanged tells RunLadders to read the open pages again. It never blocks.
 func (pg *Pager) NotifyPagesChanged() { wake.Up(pg.nudge) }
@@ -60,12 +62,25 @@ func (s *loggedPages) startDue(open []ledger.Paging, now hotline.Time, start fun
 }
 
 func (s *loggedPages) describe(p *ledger.Paging) *openPage {
-	x := &openPage{Paging: *p, notice: s.noticeOf(&p.Page), substitutes: s.Substitutes(p.Page.Duty, p.Page.Targets)}
-	x.officers = s.Officers()
-	if d := s.openDuty(&p.Page); d != nil {
+	return s.describeRung(p, s.merge.MergedCount(p))
+}
+
+func (s *loggedPages) names(p *ledger.Paging) pageNames {
+	return pageNames{own: rungName(p), audience: merge.Audience(p), merged: s.merge.IsMerged(p)}
+}
+
+func rungName(p *ledger.Paging) string { return hex.EncodeToString(p.Key[:]) }
+
+// describeRung completes a page of the ledger, which stands for a number of waiting duties if it is
+// merged.
+func (pg *Pager) describeRung(p *ledger.Paging, waiting int) *openPage {
+	x := &openPage{Paging: *p, notice: pg.noticeOf(&p.Page), substitutes: pg.Substitutes(p.Page.Duty, p.Page.Targets)}
+	x.officers, x.repeats = pg.Officers(), waiting > 0
+	if d := pg.openDuty(&p.Page); d != nil {
 		x.notice.Rung = attention.RungNumber(d, p.Page.Time)
+		x.repeats = x.repeats || d.Next > 0 && d.Clocks[d.Next-1].Repeat > 0
 	}
-	x.notice.Key, x.notice.Repeat, x.notice.Waiting = hex.EncodeToString(p.Key[:]), p.Repeat, s.merge.MergedCount(p)
+	x.notice.Key, x.notice.Repeat, x.notice.Waiting = rungName(p), p.Repeat, waiting
 	return x
 }
 

@@ -1,7 +1,8 @@
 // Package pager wakes officers over the node's page channels (SPEC §6.10). It has one way to send a
-// page (jobs.go), with one set of rules for routes, retries and spares. Pages come from two
-// sources: the ledger, which logs the intent and the outcome of each (logged.go), and the list of
-// what needs a person (calls.go). The channels themselves are in ops/page.
+// page (jobs.go), with one set of rules for routes, retries and spares. Pages come from three
+// sources: the ledger, which logs the intent and the outcome of each (logged.go), the list of what
+// needs a person (calls.go), and a follower's check of its leader (standin.go). The channels
+// themselves are in ops/page.
 //
 // Pages of rungs leave only after their record. State.Pagings returns the open pages, and the
 // leader compares them with its running attempts after each change and every second. The leader
@@ -12,6 +13,10 @@
 //
 // The ledger keeps the state of its own pages, and calls.go keeps the same state in memory for the
 // others. So routes, retries, spares and resolving cannot differ.
+//
+// Every node derives the urgent pages that are due (needs.go), and reports how far its own have got
+// (evidence.go). A follower sends a page for each officer for whom no report shows that it went
+// out. A second call is better than none, but without a fault nobody is paged twice.
 package pager
 
 import (
@@ -26,6 +31,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/config"
 	"example.org/hotline/ops/page"
@@ -41,6 +47,7 @@ type Config struct {
 	Store    *store.Store
 	Log      *slog.Logger
 	Now      func() hotline.Time
+	Pulse    *pulse.Monitor
 	// commits a command, retrying while the error is transient
 	Commit func(context.Context, *ledger.Command) error
 	// Substitutes returns the officers to page instead if none of the targets has a valid key, and
@@ -63,6 +70,7 @@ type Pager struct {
 	reloads  atomic.Uint64 // counts the calls of Reloaded
 	reloaded chan struct{} // signals one to TestChannels
 
+	evidence         evidence
 	incidents        incidents
 	incidentsAtStart string // as encodeAll returned them
 
@@ -81,6 +89,7 @@ func New(c Config) *Pager {
 	pg := &Pager{Config: c, nudge: make(chan struct{}, 1), attempted: make(chan struct{}, 1),
 		reloaded: make(chan struct{}, 1), failedTests: map[string]time.Time{}, unreached: map[address]bool{},
 		pauses: map[address]pause{}}
+	pg.evidence.pages, pg.evidence.failing = map[source][]namedProgress{}, map[string]bool{}
 	pg.settingsDigests = digestSettings(c.Settings)
 	pg.loadFailing()
 	pg.loadIncidents()

@@ -1,23 +1,24 @@
 package pager
 
 import (
-	"context"
 	"slices"
-	"sync"
-	"sync/atomic"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/ready"
-	"example.org/hotline/ops/page"
 )
 
-// This file decides whom the node can wake, for the retries, the readiness check, the heartbeat and
-// the choice of a leader.
+// This file decides whom the node can wake, for the retries, the readiness check and the
+// heartbeat.
 
 // wakes reports whether a page over the channel would make a sound for the officer.
 func (pg *Pager) wakes(channel, officer string) bool {
 	return pg.Channels.Reaches(channel, officer) && !pg.Channels.Informs(channel)
+}
+
+// wakesInPerson is like wakes, for an address of the officer's own.
+func (pg *Pager) wakesInPerson(channel, officer string) bool {
+	return pg.wakes(channel, officer) && pg.Channels.HasAddress(channel, officer)
 }
 
 // wakingChannels returns the channels that would wake one of our officers, if they worked.
@@ -34,32 +35,6 @@ func (pg *Pager) WakesAny() bool {
 	return slices.ContainsFunc(pg.wakingChannels(), func(channel string) bool { return !slices.Contains(dead, channel) })
 }
 
-// TestWaking sends the daily test over the waking channels now, and reports whether one works.
-func (pg *Pager) TestWaking(ctx context.Context) bool {
-	ctx, passed := context.WithCancel(ctx)
-	defer passed()
-	var works atomic.Bool
-	var wg sync.WaitGroup
-	_, unreached := pg.failures()
-	for _, channel := range pg.wakingChannels() {
-		if unreached[address{channel, everybody}] {
-			continue // the test cannot tell whether an address works again
-		}
-		wg.Go(func() {
-			a := pg.Channels.Try(ctx, pg.newTestNotice(page.Test, channel), channel)
-			if a.Result != hotline.PageCancelled {
-				pg.logAttempt(&a)
-			}
-			if a.Result == hotline.PageTaken {
-				works.Store(true)
-				passed()
-			}
-		})
-	}
-	wg.Wait()
-	return works.Load()
-}
-
 // ReportReach adds to r the officers whom this node's channels reach badly or not at all.
 func (pg *Pager) ReportReach(r *ready.Node, officers []*hotline.Officer) {
 	channels := pg.Channels.Names()
@@ -69,9 +44,7 @@ func (pg *Pager) ReportReach(r *ready.Node, officers []*hotline.Officer) {
 	present := func(channel string) bool { return slices.Contains(channels, channel) }
 	// An address in a chat does not count, since the officer's telephone stays silent.
 	isWokenInPerson := func(o *hotline.Officer) bool {
-		return slices.ContainsFunc(channels, func(channel string) bool {
-			return pg.wakes(channel, o.Name) && pg.Channels.HasAddress(channel, o.Name)
-		})
+		return slices.ContainsFunc(channels, func(channel string) bool { return pg.wakesInPerson(channel, o.Name) })
 	}
 	personal := slices.ContainsFunc(officers, isWokenInPerson)
 	for _, o := range officers {

@@ -25,7 +25,10 @@ const maxRepeats = 256
 
 // Run checks every second for repeats that are due, until ctx ends.
 func (rp *Repeater) Run(ctx context.Context) {
+	loop := rp.Pager.Pulse.Watch("alarms at the desks")
+	defer loop.End()
 	for last := repeatCursor(rp.Pager.Now()); sleep.Second(ctx); {
+		loop.Turn()
 		now := rp.Pager.Now()
 		if after, ok := last.advance(now); ok {
 			rp.sendDueRepeats(after, now)

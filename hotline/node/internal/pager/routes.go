@@ -15,6 +15,13 @@ func (pg *Pager) routesFor(p *openPage) []hotline.PageRoute {
 	}
 	paged := p.stillListed(p.Page.Targets)
 	routes := pg.groupOfficersByChannels(paged)
+	if p.withoutSpares {
+		for i := range routes {
+			if own := pg.ownChannels(routes[i]); len(own) > 0 {
+				routes[i].Channels = own
+			}
+		}
+	}
 	// The ledger wants every target in a route. One who is not paged joins a colleague's, whose
 	// message leaves it out.
 	for _, name := range p.Page.Targets {

@@ -53,6 +53,11 @@ func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
 	return own
 }
 
+// ownChannelsOf returns an officer's own channels on this node.
+func (pg *Pager) ownChannelsOf(officer string) []string {
+	return pg.ownChannels(hotline.PageRoute{Targets: []string{officer}, Channels: pg.Channels.Names()})
+}
+
 // firstTarget returns an officer who stands for all of a route, or "": a page without targets goes
 // to the channels' own destinations.
 func firstTarget(route hotline.PageRoute) string {
@@ -119,6 +124,8 @@ func (d *pageJobs) resumeInheritedPage(ctx context.Context, next *ledger.Paging)
 		return
 	}
 	p := d.source.describe(next)
+	p.progress = d.progressOf(next)
+	p.progress.inherit(p)
 	routes := d.routesTakenBySpares(p, p.Taken)
 	for i, route := range p.Routes {
 		if !slices.ContainsFunc(p.Taken, func(a hotline.PageAttempt) bool { return a.Route == uint64(i) }) {
@@ -171,8 +178,7 @@ func (pg *Pager) retryRoutes(ctx context.Context, p *openPage,
 			wg.Go(func() {
 				n := p.noticeForRoute(int(i))
 				pg.Channels.Deliver(ctx, nil, n, order, func(a page.Attempt) {
-					pg.recordIncident(p.Key, n, &a)
-					pg.recordPage(&a, n.Targets)
+					pg.recordAttempt(p, &n, &a)
 					mu.Lock()
 					defer mu.Unlock()
 					attempts = tallyPageAttempt(attempts, i, &a)

@@ -13,6 +13,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
@@ -36,6 +37,7 @@ type Poller struct {
 	Now   func() hotline.Time
 	Group *group.Group
 	Up    *prometheus.GaugeVec
+	Pulse *pulse.Monitor
 
 	mu    sync.Mutex
 	nodes map[string]*nodeState
@@ -57,7 +59,10 @@ type nodeState struct {
 // Run polls the other nodes until ctx ends. After each poll it calls polled, with true if a node's
 // silence has just become a finding.
 func (p *Poller) Run(ctx context.Context, polled func(newlySilent bool)) {
+	loop := p.Pulse.Watch("the check of the other nodes")
+	defer loop.End()
 	for ; ctx.Err() == nil; sleep.For(ctx, PollInterval) {
+		loop.Turn()
 		names := p.Group.OtherNodes()
 		answers := make([]*ready.Node, len(names))
 		var wg sync.WaitGroup
