@@ -1,6 +1,7 @@
 package night
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -66,11 +67,12 @@ func (n *night) breakChannelsOf(p *world.Party, seats []*world.Seat, channels []
 	var notes []*nodeNote
 	for _, s := range seats {
 		n.note("on %s, each of %v %s until %s", s.Config.Node, channels, how, clockTime(until))
-		if mute {
-			notes = append(notes, &nodeNote{s.Config.Node, span{n.Now(), forever}})
-		}
+		notes = append(notes, &nodeNote{s.Config.Node, span{n.Now(), forever}})
 	}
-	n.mutes = append(n.mutes, notes...)
+	n.faults = append(n.faults, notes...)
+	if mute {
+		n.mutes = append(n.mutes, notes...)
+	}
 	n.At(until, func() {
 		set(world.Works)
 		for _, note := range notes {
@@ -80,6 +82,70 @@ func (n *night) breakChannelsOf(p *world.Party, seats []*world.Seat, channels []
 			time.Sleep(retryPause)
 		}
 	})
+}
+
+// noteMute notes a fault after which only the other nodes must page, and plans its end.
+func (n *night) noteMute(s *world.Seat, what string, end func()) {
+	note, until := &nodeNote{s.Config.Node, span{n.Now(), forever}}, n.faultEnd()
+	n.mutes, n.faults = append(n.mutes, note), append(n.faults, note)
+	n.note("on %s, %s until %s", s.Config.Node, what, clockTime(until))
+	n.At(until, func() {
+		end()
+		note.until = n.Now()
+		time.Sleep(retryPause)
+	})
+}
+
+// mostlyLeader returns a node of the first party, or nil if that has no follower or no leader.
+func (n *night) mostlyLeader() *world.Seat {
+	p := n.Parties[0]
+	if leader := p.Leader(); leader != nil && len(p.Seats) > 1 {
+		return pick(n.World, leader, leader, leader, pick(n.World, p.Seats...))
+	}
+	return nil
+}
+
+// refuseOfficer has the service refuse one liaison's pages from one node. A FLASH arrives.
+func (n *night) refuseOfficer(*world.Party) {
+	p, s := n.Parties[0], n.mostlyLeader()
+	if s == nil || hadFault(n.faults, s.Config.Node, span{n.Now(), forever}) {
+		return
+	}
+	name := p.Name(pick(n.World, "L1", "L2"))
+	s.RefuseOfficer(name)
+	n.noteMute(s, "the phone refuses "+name, func() { s.RefuseOfficer("") })
+	n.flashToSleepers(n.peerOf(p), p)
+}
+
+// freezeLoop stops any one loop of a node. A FLASH arrives.
+func (n *night) freezeLoop(*world.Party) {
+	p, s := n.Parties[0], n.mostlyLeader()
+	if s == nil || p.Failing.Swap(true) {
+		return
+	}
+	loop := pick(n.World, slices.DeleteFunc(s.Loops(), func(name string) bool { return name == world.LogReader })...)
+	thaw := s.Freeze(loop)
+	n.noteMute(s, fmt.Sprintf("the loop %q is frozen", loop), func() {
+		thaw()
+		p.Failing.Store(false)
+	})
+	n.flashToSleepers(n.peerOf(p), p)
+	time.Sleep(world.Wary) // loops are timed in ticks, which no skip adds
+}
+
+// stallLog has nobody read the log of a leader, which excuses nothing. A FLASH arrives.
+func (n *night) stallLog(p *world.Party) {
+	s := p.Leader()
+	if s == nil || p.Failing.Swap(true) {
+		return
+	}
+	thaw, until := s.Freeze(world.LogReader), n.faultEnd()
+	n.note("nobody reads the log of %s until %s", s.Config.Node, clockTime(until))
+	n.At(until, func() {
+		thaw()
+		p.Failing.Store(false)
+	})
+	n.flashToSleepers(n.peerOf(p), p)
 }
 
 func hasBrokenChannel(p *world.Party) bool {

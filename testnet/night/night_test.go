@@ -76,7 +76,8 @@ type night struct {
 	drafts []*draftNote
 	rotas  []rotaNote
 	takes  []takeNote
-	mutes  []*nodeNote // no waking channel worked
+	mutes  []*nodeNote // it may have been unable to wake an officer
+	faults []*nodeNote // a channel failed for some officer, or a loop was frozen
 	drops  []*nodeNote // the first waking channel dropped pages, and the second worked
 	leaps  []span      // times that were skipped without a stride
 	alerts []alertNote
@@ -187,7 +188,11 @@ func (n *night) start() {
 	n.Stride = nightStride
 	for _, p := range n.Parties {
 		channels := pick(n.World, []string{world.PhoneChannel}, []string{world.PhoneChannel, world.SpareChannel},
-			[]string{world.PhoneChannel, world.SpareChannel}, []string{world.LogChannel, world.PhoneChannel})
+			[]string{world.PhoneChannel, world.SpareChannel}, []string{world.LogChannel, world.PhoneChannel},
+			[]string{world.PhoneChannel, world.WorkshopChannel})
+		if len(p.Seats) > 1 && n.seed%4 == 1 {
+			channels = []string{world.PhoneChannel, world.WorkshopChannel}
+		}
 		p.Wire(channels...)
 		n.note("%s has %d nodes, and the channels %v", p.Code, len(p.Seats), channels)
 		p.Down()

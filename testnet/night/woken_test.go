@@ -236,13 +236,20 @@ func (r *partyRecord) isRung(x *world.SentPage) bool {
 	})
 }
 
-// replacesRung reports whether a page is for an open duty whose ladder the log could not run.
+// replacesRung reports whether a page is for an open duty whose ladder the leader could not run.
 func (r *partyRecord) replacesRung(x *world.SentPage) bool {
 	recent := span{x.At - slack, x.At + slack}
 	down := slices.ContainsFunc(r.Outages, func(o world.Outage) bool { return recent.overlaps(span{o.From, o.To}) })
 	return slices.ContainsFunc(r.duties, func(o *testnet.Owed) bool {
 		return o.Subject.String() == x.Statement && openSpan(o).overlaps(recent) &&
-			(down || r.n.wrongClock.affects(r.Party, openSpan(o)))
+			(down || r.n.wrongClock.affects(r.Party, openSpan(o)) || r.mayStandIn(x, openSpan(o).from))
+	})
+}
+
+// mayStandIn reports whether another node than a page's sender has had a fault since a time.
+func (r *partyRecord) mayStandIn(x *world.SentPage, since hotline.Time) bool {
+	return slices.ContainsFunc(r.Seats, func(s *world.Seat) bool {
+		return s.Config.Node != x.Node && hadFault(r.n.faults, s.Config.Node, span{since - slack, x.At + second})
 	})
 }
 
@@ -258,7 +265,7 @@ func (r *partyRecord) explains(it *item, x *world.SentPage) bool {
 		!urgent(it.precedence) || it.precedence != hotline.Flash && x.Precedence == "FLASH",
 		!recent.overlaps(span{it.open.from - second, it.lastsUntil}):
 		return false
-	case it.pagesOnce() && r.followsSpare(x), misdated: // a take does not outlast a wrong clock
+	case it.pagesOnce() && (r.followsSpare(x) || r.mayStandIn(x, it.open.from)), misdated: // a take does not outlast a wrong clock
 		return true
 	case it.pagesOnce():
 		// It pages once, but a new leader can't know that its predecessor has done so. A page for

@@ -24,11 +24,14 @@ const (
 	PhoneChannel = "phone" // a webhook, which wakes people
 	SpareChannel = "spare" // another
 	LogChannel   = "log"   // syslog, which only informs
+	// WorkshopChannel is a webhook that takes every page, and wakes only the technician. Beside it,
+	// each officer has an address on PhoneChannel.
+	WorkshopChannel = "workshop"
 )
 
 // ChannelServers holds each channel's address. Nothing can listen on port 0.
 var ChannelServers = map[string]string{PhoneChannel: "127.0.0.1:0", SpareChannel: "127.0.0.2:0",
-	LogChannel: "127.0.0.3:0"}
+	LogChannel: "127.0.0.3:0", WorkshopChannel: "127.0.0.4:0"}
 
 // Breakage is the way in which a channel fails.
 type Breakage string
@@ -71,6 +74,12 @@ func (p *Party) Wire(channels ...string) {
 			c.Timeout.Duration = time.Second
 			s.Config.Pages = append(s.Config.Pages, c)
 		}
+		if slices.Contains(channels, WorkshopChannel) {
+			for _, o := range p.Page(1).Officers {
+				s.Config.Officers = append(s.Config.Officers,
+					config.Officer{Name: o.Name, Addresses: map[string]string{PhoneChannel: o.Name}})
+			}
+		}
 	}
 }
 
@@ -79,7 +88,20 @@ func (s *Seat) BreakChannel(channel string, how Breakage) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.broken[channel] = how
-	s.newlyBroken.Store(how != Works)
+}
+
+// RefuseOfficer makes PhoneChannel refuse this node's pages for one officer, or for none if the
+// name is "".
+func (s *Seat) RefuseOfficer(name string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.refused = name
+}
+
+func (s *Seat) refuses(page *SentPage) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return page.Server == ChannelServers[PhoneChannel] && slices.Contains(page.Targets, s.refused)
 }
 
 func (s *Seat) BreakageAt(server string) Breakage {
@@ -97,8 +119,8 @@ func (s *Seat) BreakageAt(server string) Breakage {
 func (p *Party) dialPages(s *Seat) func(context.Context, string, string) (net.Conn, error) {
 	return func(_ context.Context, _, server string) (net.Conn, error) {
 		how := s.BreakageAt(server)
-		if leader, _ := p.newestLeader(); leader == s && how != Works && s.newlyBroken.Swap(false) {
-			p.World.holdForHandOver()
+		if how != Works {
+			p.holdForFollowers(s)
 		}
 		if how == Refuses {
 			return nil, errors.New("connection refused")
@@ -112,9 +134,17 @@ func (p *Party) dialPages(s *Seat) func(context.Context, string, string) (net.Co
 				_, _ = io.Copy(io.Discard, far)
 				return
 			}
-			p.serveWebhook(far, how)
+			p.serveWebhook(s, far, how)
 		}()
 		return halfClosing{near, far}, nil
+	}
+}
+
+// holdForFollowers skips no time while the followers take their turns for a page that has failed
+// at the leader. Each of their pauses of seconds would become minutes.
+func (p *Party) holdForFollowers(failing *Seat) {
+	if leader, _ := p.newestLeader(); leader == failing && len(p.Seats) > 1 {
+		p.World.hold(2 * time.Second)
 	}
 }
 
@@ -126,7 +156,7 @@ type halfClosing struct {
 
 func (c halfClosing) CloseWrite() error { return c.far.Close() }
 
-func (p *Party) serveWebhook(conn net.Conn, how Breakage) {
+func (p *Party) serveWebhook(s *Seat, conn net.Conn, how Breakage) {
 	r, err := http.ReadRequest(bufio.NewReader(conn))
 	if err != nil {
 		return // the attempt was cancelled
@@ -135,15 +165,19 @@ func (p *Party) serveWebhook(conn net.Conn, how Breakage) {
 	if err != nil {
 		return
 	}
+	page := SentPage{At: p.World.Now(), Server: r.Host, Body: body}
+	if err := json.Unmarshal(body, &page); err != nil {
+		p.World.T.Errorf("a page of %s: %v", p.Code, err)
+	}
+	if s.refuses(&page) {
+		how = Errs
+		p.holdForFollowers(s)
+	}
 	status := "503 Service Unavailable"
 	if how != Errs {
 		status = "204 No Content"
 	}
-	if how == Works {
-		page := SentPage{At: p.World.Now(), Server: r.Host, Body: body}
-		if err := json.Unmarshal(body, &page); err != nil {
-			p.World.T.Errorf("a page of %s: %v", p.Code, err)
-		}
+	if how == Works && (page.Server != ChannelServers[WorkshopChannel] || page.Event == "not-ready") {
 		p.mu.Lock()
 		p.Pages = append(p.Pages, page)
 		p.mu.Unlock()

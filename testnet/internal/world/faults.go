@@ -1,6 +1,8 @@
 package world
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -96,4 +98,37 @@ func (p *Party) Lose(gone []*Seat, until hotline.Time) {
 		time.Sleep(Wary)
 		p.Failing.Store(false)
 	})
+}
+
+// LogReader is the name under which the reader of a node's log can be frozen like one of its loops.
+const LogReader = "the reader of its log"
+
+// turned notes the turn of a loop, and blocks while that is frozen.
+func (s *Seat) turned(loop string) {
+	s.mu.Lock()
+	if s.loops == nil {
+		s.loops = map[string]chan struct{}{}
+	}
+	thawed := s.loops[loop]
+	s.loops[loop] = thawed
+	s.mu.Unlock()
+	if thawed != nil {
+		<-thawed
+	}
+}
+
+// Loops returns the names of the node's loops that have turned so far.
+func (s *Seat) Loops() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Sorted(maps.Keys(s.loops))
+}
+
+// Freeze stops a loop at its next turn. The node cannot be stopped until thaw is called.
+func (s *Seat) Freeze(loop string) (thaw func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	thawed := make(chan struct{})
+	s.loops[loop] = thawed
+	return func() { close(thawed) }
 }

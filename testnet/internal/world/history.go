@@ -90,6 +90,7 @@ func (p *Party) hear(node string, e *desk.Event) {
 // listener reads a node's log output for the leader and the woken officers.
 type listener struct {
 	p    *Party
+	seat *Seat
 	node string
 }
 
@@ -98,6 +99,7 @@ func (l *listener) WithAttrs([]slog.Attr) slog.Handler               { return l 
 func (l *listener) WithGroup(string) slog.Handler                    { return l }
 
 func (l *listener) Handle(_ context.Context, r slog.Record) error {
+	l.seat.turned(LogReader)
 	now := l.p.World.Now()
 	values := map[string]any{}
 	var text strings.Builder

@@ -91,15 +91,15 @@ type Leadership struct {
 
 // Seat is the slot of one node, which may be stopped.
 type Seat struct {
-	Config *config.Config
-	mu     sync.Mutex
-	node   *node.Node
-	cancel context.CancelFunc
-	broken map[string]Breakage // by page channel
-	Skew   time.Duration       // how far its clock is ahead of its party's, from its next start on
-	Runs   []Run
-	// newlyBroken is set from the breaking of a channel until this node has noticed it as leader.
-	newlyBroken atomic.Bool
+	Config  *config.Config
+	mu      sync.Mutex
+	node    *node.Node
+	cancel  context.CancelFunc
+	broken  map[string]Breakage // by page channel
+	Skew    time.Duration       // how far its clock is ahead of its party's, from its next start on
+	Runs    []Run
+	refused string                   // the officer whose pages from this node are refused
+	loops   map[string]chan struct{} // that have turned, by name; closed or nil unless frozen
 }
 
 // Run is a time in which a node ran. To is 0 while it does.
@@ -222,9 +222,9 @@ func (p *Party) clock() time.Time {
 func (p *Party) Start(s *Seat) {
 	skew := s.Skew
 	n, err := node.Open(s.Config,
-		node.Options{Passphrase: Passphrase, Logger: slog.New(&listener{p: p, node: s.Config.Node}),
+		node.Options{Passphrase: Passphrase, Logger: slog.New(&listener{p: p, seat: s, node: s.Config.Node}),
 			Now:    func() time.Time { return p.clock().Add(skew) },
-			Listen: p.World.Net.Listen, DialPages: p.dialPages(s),
+			Listen: p.World.Net.Listen, DialPages: p.dialPages(s), Turned: s.turned,
 			Fatal: func(err error) { p.World.T.Errorf("%s must stop: %v", s.Config.Node, err) }})
 	p.World.Must(err)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -318,7 +318,7 @@ func (p *Party) up(node string) {
 	defer p.mu.Unlock()
 	p.Leaders = append(p.Leaders, Leadership{node, p.World.Now()})
 	if len(p.Seats) > 1 {
-		p.World.holdForHandOver()
+		p.World.hold(12 * time.Second) // it may hand over, and it takes up the pages
 	}
 	for i := range p.Outages {
 		if p.Outages[i].To == 0 {
@@ -327,13 +327,12 @@ func (p *Party) up(node string) {
 	}
 }
 
-// holdForHandOver skips no time while a leader may hand over, or its successor takes up the pages.
-// Each of their pauses of seconds would become minutes.
-func (w *World) holdForHandOver() {
+// hold skips no time for a while.
+func (w *World) hold(d time.Duration) {
 	w.busy.Add(1)
 	w.acts.Go(func() {
 		defer w.busy.Add(-1)
-		time.Sleep(12 * time.Second)
+		time.Sleep(d)
 	})
 }
 
