@@ -1,14 +1,16 @@
-package networks
+package networks_test
 
 import (
 	"fmt"
 	"net/netip"
 	"testing"
+
+	"example.org/hotline/ops/networks"
 )
 
 // Promise: an address belongs to every party that lists it, however narrow another's network is.
 func TestEveryListingPartyIsNamed(t *testing.T) {
-	var table Table
+	var table networks.Table
 	network := netip.MustParsePrefix
 	if table.Len() != 0 || table.Overlaps(network("0.0.0.0/0")) || table.Parties(netip.IPv6Loopback()) != nil {
 		t.Error("the zero table is not empty")

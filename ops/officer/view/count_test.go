@@ -1,4 +1,4 @@
-package view
+package view_test
 
 import (
 	"strings"
@@ -7,6 +7,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Promise: what this desk cannot prove about a position is not shown as a fact. A party without
@@ -48,7 +49,7 @@ func TestUnprovenPositionIsNoFact(t *testing.T) {
 				Options: []hotline.OptionCount{{Parties: []hotline.Party{"XB"}}, {}}}}
 		}
 		var text string
-		for _, row := range (&Formatter{Book: codebook.Open(codebook.English)}).Fields().AddResultAndVotes(n, x.now).Rows {
+		for _, row := range (&view.Formatter{Book: codebook.Open(codebook.English)}).Fields().AddResultAndVotes(n, x.now).Rows {
 			text += row.Label + ": " + codebook.WithoutIsolates(row.Value) + "\n"
 		}
 		wrong := !strings.Contains(text, x.want)

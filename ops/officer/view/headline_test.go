@@ -1,15 +1,16 @@
-package view
+package view_test
 
 import (
 	"testing"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Promise: a headline calls a sector "yours" only in a warning of an attack to the reader.
 func TestHeadlines(t *testing.T) {
-	p := &Formatter{Book: codebook.Open(codebook.English)}
+	p := &view.Formatter{Book: codebook.Open(codebook.English)}
 	alert := func(nature uint8) hotline.Body {
 		return &hotline.Alert{Facts: hotline.Facts{Nature: nature, State: 1, Sectors: []uint16{1}}}
 	}

@@ -1,4 +1,4 @@
-package view
+package view_test
 
 import (
 	"strings"
@@ -7,12 +7,13 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Promise: only a warning without a receipt is called undelivered. The case as a whole stays
 // TENDERED for ever, and that says nothing about delivery.
 func TestOnlyAnAddresseeIsNotDeliveredTo(t *testing.T) {
-	p := &Formatter{Book: codebook.Open(codebook.English), Plain: true}
+	p := &view.Formatter{Book: codebook.Open(codebook.English), Plain: true}
 	rows := p.Fields().AddCase(&desk.ShowView{Case: &desk.CaseView{
 		ID: hotline.CaseID{Party: "XA"}, Stage: desk.StageTendered,
 		Lives: []desk.LifeView{

@@ -1,10 +1,11 @@
-package view
+package view_test
 
 import (
 	"testing"
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/view"
 )
 
 // Promise: a table shows no long period as a moment.
@@ -17,7 +18,7 @@ func TestLongPeriodShowsItsEnd(t *testing.T) {
 		25 * time.Hour:             "2026-03-14 00:00:00 – 2026-03-15 01:00:00",
 	} {
 		rows := []hotline.TrafficRow{{Source: "192.0.2.1", First: after(0), Last: after(length)}}
-		if got := NewTrafficTable(hotline.Traffic{Rows: rows}, 1, after(99*time.Hour)).Rows[0].Seen; got != want {
+		if got := view.NewTrafficTable(hotline.Traffic{Rows: rows}, 1, after(99*time.Hour)).Rows[0].Seen; got != want {
 			t.Errorf("%v is shown as %q, want %q", length, got, want)
 		}
 	}

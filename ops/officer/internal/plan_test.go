@@ -1,4 +1,4 @@
-package plan_test
+package internal_test
 
 import (
 	"net/netip"

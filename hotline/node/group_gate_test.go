@@ -1,14 +1,16 @@
-package group
+package node_test
 
 import (
 	"context"
 	"testing"
+
+	"example.org/hotline/hotline/node/internal/group"
 )
 
 // Promise: a request waits for a new leader, and is turned away once the leader's term has ended.
 func TestGateHoldsRequestsOnlyWhileClosed(t *testing.T) {
 	t.Parallel()
-	var g Gate
+	var g group.Gate
 	passed := make(chan bool)
 	go func() { passed <- g.Await(t.Context()) }()
 	g.Open()

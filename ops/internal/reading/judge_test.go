@@ -1,4 +1,4 @@
-package judge
+package reading
 
 import (
 	"net/netip"
@@ -7,22 +7,23 @@ import (
 
 	"example.org/hotline/ops/internal/reading/internal/assign"
 	"example.org/hotline/ops/internal/reading/internal/field"
+	"example.org/hotline/ops/internal/reading/internal/judge"
 	"example.org/hotline/ops/internal/reading/internal/values"
 )
 
 var (
-	ours   = netip.MustParseAddr("198.51.100.7")
-	theirs = netip.MustParseAddr("203.0.113.9")
-	desk   = Context{Now: time.Date(2026, 3, 20, 12, 0, 0, 0, time.UTC), IsSource: func(a netip.Addr) bool { return a == ours }}
+	ours         = netip.MustParseAddr("198.51.100.7")
+	theirs       = netip.MustParseAddr("203.0.113.9")
+	judgeContext = judge.Context{Now: time.Date(2026, 3, 20, 12, 0, 0, 0, time.UTC), IsSource: func(a netip.Addr) bool { return a == ours }}
 )
 
-func rowsOf(t *testing.T, prose assign.Prose, facts ...field.Facts) []Row {
+func rowsOf(t *testing.T, prose assign.Prose, facts ...field.Facts) []judge.Row {
 	t.Helper()
 	doc := &assign.Document{Prose: prose}
 	for i, f := range facts {
 		doc.Records = append(doc.Records, &assign.Record{Facts: f, Line: 2 + i})
 	}
-	verdict, wrong := Rows(desk, doc)
+	verdict, wrong := judge.Rows(judgeContext, doc)
 	if wrong != nil {
 		t.Fatal(wrong)
 	}

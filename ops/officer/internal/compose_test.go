@@ -1,4 +1,4 @@
-package compose_test
+package internal_test
 
 import (
 	"bytes"
@@ -42,10 +42,10 @@ func assessed(t *testing.T, label string) *compose.Composer {
 		Profile: profile.New(&profile.Settings{Party: "XA"}, docs, docs.Directory("XA").OfficerByName("XA-O1"), now, nil)}
 	s.From.Owners.AddList("XB", []netip.Prefix{netip.MustParsePrefix("203.0.113.0/24")})
 	s.From.Owners.AddList("XC", []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")})
-	plan(t, s, hotline.KindDetection, form.Answers{"tlp": {label},
+	planOf(t, s, hotline.KindDetection, form.Answers{"tlp": {label},
 		"observation": {"198.51.100.7 -> " + ofXB, "198.51.100.7 -> " + ofXC}})
 	s.From.Subject = s.From.Case.Entries[0]
-	plan(t, s, hotline.KindAssessment, form.Answers{"verdict": {"notifiable"}, "notify": {"all"}, "nature": {"attack"},
+	planOf(t, s, hotline.KindAssessment, form.Answers{"verdict": {"notifiable"}, "notify": {"all"}, "nature": {"attack"},
 		"category": {"other"}, "relation": {"origin"}, "state": {"ongoing"},
 		"answer": slices.Repeat([]string{"yes"}, len(c.Questions))})
 	return s
@@ -59,8 +59,8 @@ func fill(s *compose.Composer, k hotline.Kind, a form.Answers) (*compose.Message
 	return s.Compose(in)
 }
 
-// plan composes a message, and adds its parts to the case.
-func plan(t *testing.T, s *compose.Composer, k hotline.Kind, a form.Answers) []*compose.Message {
+// planOf composes a message, and adds its parts to the case.
+func planOf(t *testing.T, s *compose.Composer, k hotline.Kind, a form.Answers) []*compose.Message {
 	t.Helper()
 	m, err := fill(s, k, a)
 	if err != nil {
@@ -83,7 +83,7 @@ func holds(m *compose.Message, text string) bool {
 // Promise: each victim gets its own address and no other's, in the rows and in the words, under the
 // label of the case.
 func TestEachVictimGetsItsOwnAlert(t *testing.T) {
-	parts := plan(t, assessed(t, "RED"), hotline.KindAlert,
+	parts := planOf(t, assessed(t, "RED"), hotline.KindAlert,
 		form.Answers{"releaser": {"XA-R1"}, "text": {"It hit " + ofXB + " and " + ofXC + " at night."}})
 	if len(parts) != 2 {
 		t.Fatalf("%d alerts", len(parts))
@@ -125,7 +125,7 @@ func TestTargetsNeedTheListsOfNetworks(t *testing.T) {
 // addressee's reports of the wrong value.
 func TestFollowUpBuildsOnWhatWasTold(t *testing.T) {
 	s := assessed(t, "AMBER")
-	plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
+	planOf(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
 	s.From.Subject = s.From.Case.Alerts()[0]
 	a := form.Answers{"releaser": {"XA-R1"}, "text": {"More."}, "observation": {"198.51.100.8 -> " + ofXB}}
 	m, err := fill(s, hotline.KindSupplement, a)
@@ -144,11 +144,11 @@ func TestFollowUpBuildsOnWhatWasTold(t *testing.T) {
 func TestCorrectionLosesNoDetail(t *testing.T) {
 	const wrong = "198.51.100.7"
 	s := assessed(t, "AMBER")
-	plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
+	planOf(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
 	s.From.Subject = s.From.Case.Alerts()[0]
 	details := map[hotline.Kind]string{hotline.KindSupplement: "impact", hotline.KindProgress: "measures", hotline.KindFinal: "cause"}
 	for _, k := range slices.Sorted(maps.Keys(details)) {
-		plan(t, s, k, form.Answers{"releaser": {"XA-R1"}, "text": {"News."}, "state": {"ended"},
+		planOf(t, s, k, form.Answers{"releaser": {"XA-R1"}, "text": {"News."}, "state": {"ended"},
 			details[k]: {"The " + details[k] + " of " + wrong}})
 	}
 	m, err := fill(s, hotline.KindSupplement, form.Answers{"releaser": {"XA-R1"}, "text": {"Sorry."}, "wrong": {wrong}})
@@ -168,7 +168,7 @@ func TestCorrectionLosesNoDetail(t *testing.T) {
 // Promise: taking back a target clears no source. The reader would unblock a real attacker.
 func TestWrongTargetKeepsItsSources(t *testing.T) {
 	s := assessed(t, "AMBER")
-	plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
+	planOf(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
 	s.From.Subject = s.From.Case.Alerts()[0]
 	m, err := fill(s, hotline.KindSupplement, form.Answers{"releaser": {"XA-R1"}, "text": {"Mistyped."}, "wrong": {ofXB}})
 	if err != nil {
@@ -210,7 +210,7 @@ func TestWarningGoesToThoseWhoStillTakePart(t *testing.T) {
 	if err := s.Documents.Add(hotlinetest.Amend(first, &next, append(stay, hotlinetest.NewParty("XC", "compose"))...).Raw); err != nil {
 		t.Fatal(err)
 	}
-	parts := plan(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
+	parts := planOf(t, s, hotline.KindAlert, form.Answers{"releaser": {"XA-R1"}})
 	if len(parts) != 1 || !slices.Equal(parts[0].To, []hotline.Party{"XB"}) || holds(parts[0], ofXC) {
 		t.Errorf("%d warnings, the first %+v", len(parts), parts[0])
 	}

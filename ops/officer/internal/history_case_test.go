@@ -1,4 +1,4 @@
-package history_test
+package internal_test
 
 import (
 	"fmt"

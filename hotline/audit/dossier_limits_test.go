@@ -1,9 +1,10 @@
-package export
+package audit
 
 import (
 	"strconv"
 	"testing"
 
+	"example.org/hotline/hotline/audit/internal/export"
 	"example.org/hotline/testnet/greedy"
 )
 
@@ -15,7 +16,7 @@ func TestLongManifestTakesNoMemory(t *testing.T) {
 		said = append(strconv.AppendInt(append(said, "0  "...), i+1, 36), '\n')
 	}
 	greedy.Within(t, "manifest", func() {
-		if name := FirstDifferingFile(string(said), "0  1\n"); name != "10" {
+		if name := export.FirstDifferingFile(string(said), "0  1\n"); name != "10" {
 			t.Errorf("names %q", name)
 		}
 	})

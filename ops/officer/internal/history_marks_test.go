@@ -1,4 +1,4 @@
-package history
+package internal_test
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -42,7 +43,7 @@ func TestMarks(t *testing.T) {
 		"undelivered":      {owed: overdue(hotline.DutyDeliver)},
 	} {
 		p := &view.Formatter{Book: codebook.Open(codebook.English)}
-		if got := p.Marks(Marks("XA", cmp.Or(FilesOf(c.statements...)[*in], new(casefile.File)), c.owed)); !slices.Equal(got, c.want) {
+		if got := p.Marks(history.Marks("XA", cmp.Or(history.FilesOf(c.statements...)[*in], new(casefile.File)), c.owed)); !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}

@@ -1,4 +1,4 @@
-package failure
+package internal_test
 
 import (
 	"context"
@@ -6,14 +6,15 @@ import (
 	"testing"
 
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/failure"
 )
 
 // Promise: an officer who stops a command is not told that the network is down.
 func TestStoppedIsNotUnreachable(t *testing.T) {
 	for cause, want := range map[error]string{
-		context.Canceled: string(CodeStopped), context.DeadlineExceeded: string(CodeUnreachable),
+		context.Canceled: string(failure.CodeStopped), context.DeadlineExceeded: string(failure.CodeUnreachable),
 	} {
-		if got := Explain(fmt.Errorf("%w: %w", desk.ErrUnreachable, cause)); got.Code != want {
+		if got := failure.Explain(fmt.Errorf("%w: %w", desk.ErrUnreachable, cause)); got.Code != want {
 			t.Errorf("%v is explained as %q, want %s", cause, got.Text, want)
 		}
 	}

@@ -1,23 +1,24 @@
-package guide
+package internal_test
 
 import (
 	"testing"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/guide"
 )
 
 // Promise: a sensor's hit proposes only facts that it supports.
 func TestHitProposesFacts(t *testing.T) {
 	a := form.Answers{}
-	AddHitDefaults(a, &hotline.Hit{Nature: hotline.HitAttack, Direction: hotline.HitOutbound,
+	guide.AddHitDefaults(a, &hotline.Hit{Nature: hotline.HitAttack, Direction: hotline.HitOutbound,
 		From: []string{"198.51.100.7"}, Signatures: []string{"ET SCAN"}})
 	if a.Text("nature") != "attack" || a.Text("relation") != "origin" || a.Text("network") != "198.51.100.7/32" ||
 		a.Text("indicator") != "ET SCAN" || a["category"] != nil {
 		t.Errorf("%v", a)
 	}
 	a = form.Answers{}
-	AddHitDefaults(a, &hotline.Hit{Direction: hotline.HitInbound, From: []string{"203.0.113.7"}, Signatures: []string{"ET SCAN"}})
+	guide.AddHitDefaults(a, &hotline.Hit{Direction: hotline.HitInbound, From: []string{"203.0.113.7"}, Signatures: []string{"ET SCAN"}})
 	if a["nature"] != nil || a["relation"] != nil || a["network"] != nil {
 		t.Errorf("an attack from abroad proposes %v", a)
 	}
