@@ -1,8 +1,8 @@
 // Package casefile (public only for this module; use ops/client) turns the statements of a case
-// into its state: the acts of people and whether they stand, whether the attack goes on, what is
-// owed, its stage, which statement names it, and what a party should do next. Desks, nodes, the
-// bridge and the auditor all ask it. Only the ledger has rules of its own, because a running log
-// cannot change them. The package is pure.
+// into its state: the acts of people and whether they stand, whether the attack goes on, its
+// stage, which statement names it, and what a party should do next. Desks, nodes, the bridge and
+// the auditor all ask it. Only the ledger has rules of its own, because a running log cannot change
+// them. The package is pure.
 //
 // Two orders matter. Duties follow the order of the log, as in the ledger (SPEC §6.9). What an
 // author last said follows the time of signing, because statements overtake each other on the way

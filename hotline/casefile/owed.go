@@ -6,46 +6,6 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Debt is a statement that one party owes another.
-type Debt struct {
-	Duty    hotline.Duty  // as the owing party has it
-	By, To  hotline.Party // To is empty for an assessment
-	Subject *Statement
-}
-
-// Owed returns what the statements leave owed, whether or not the terms give it a deadline. A log
-// shows only the answers to and from its own party.
-func (f *File) Owed() (list []Debt) {
-	for _, x := range f.Statements {
-		if x.Kind == hotline.KindDetection {
-			if f.verdict() == 0 {
-				list = append(list, Debt{hotline.DutyAssess, x.From, "", x})
-			}
-			for _, p := range f.Notified(x.From) {
-				if f.line(x.From, p).alert == nil {
-					list = append(list, Debt{hotline.DutyAlert, x.From, p, x})
-				}
-			}
-		}
-		for _, to := range x.To {
-			if x.Kind.Rules().OpensAck && !f.acknowledged(x, to) {
-				list = append(list, Debt{hotline.DutyAcknowledge, to, x.From, x})
-			}
-			if l := f.line(x.From, to); l.alert == x {
-				for _, duty := range l.owed() {
-					list = append(list, Debt{duty, x.From, to, x})
-				}
-			}
-		}
-	}
-	for _, q := range f.requests {
-		if !q.Concluded() && !q.Withdrawn() {
-			list = append(list, Debt{answerDuties[q.Kind], q.Asked, q.From, q.Statement})
-		}
-	}
-	return list
-}
-
 // owed returns the reports that are still to come, the weightiest first.
 func (l *line) owed() []hotline.Duty {
 	switch {

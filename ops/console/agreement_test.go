@@ -293,15 +293,49 @@ func (c *playedCase) checkDuties(status *desk.StatusView, report *view.Report) {
 			continue
 		}
 		name := "duty " + d.Class.String()
-		c.want(name+" in the case file", slices.ContainsFunc(page.File.Owed(), func(x casefile.Debt) bool {
-			return x.By == "XA" && x.Duty == d.Class || x.By == "XB" && x.Duty == awaited[d.Class]
-		}), true)
+		c.want(name+" in the case file",
+			owes(page.File, "XA", d.Class) || owes(page.File, "XB", awaited[d.Class]), true)
 		c.want(name+" on the desk", slices.ContainsFunc(page.Owed, func(x desk.DutyView) bool {
 			return x.Class == d.Class && x.Subject == d.Subject
 		}), true)
 		c.want(name+" in the report", slices.ContainsFunc(slices.Concat(report.Ours, report.Theirs),
 			func(t view.Task) bool { return t.Class == d.Class }), true)
 	}
+}
+
+// owes reports whether the statements of a case leave a party with a duty.
+func owes(f *casefile.File, by hotline.Party, duty hotline.Duty) bool {
+	// sent reports whether by has sent a party a statement of these kinds that still counts.
+	sent := func(to hotline.Party, kinds ...hotline.Kind) bool {
+		return slices.ContainsFunc(f.Standing(kinds...), func(x *casefile.Statement) bool {
+			return x.From == by && slices.Contains(x.To, to) && (casefile.IsAlert(x.Kind) || f.Withdrawal(x) == nil)
+		})
+	}
+	warned := func(to hotline.Party) bool { return sent(to, hotline.KindAlert, hotline.KindAutomaticAlert) }
+	has := func(is func(*casefile.Statement) bool) bool { return slices.ContainsFunc(f.Statements, is) }
+	switch duty {
+	case hotline.DutyAssess:
+		return has(func(x *casefile.Statement) bool { return x.Kind == hotline.KindDetection && x.From == by }) &&
+			!has(func(x *casefile.Statement) bool { return x.Verdict != 0 })
+	case hotline.DutyAlert:
+		return slices.ContainsFunc(f.Notified(by), func(to hotline.Party) bool { return !warned(to) })
+	case hotline.DutyAcknowledge:
+		return has(func(x *casefile.Statement) bool {
+			return x.Kind.Rules().OpensAck && slices.Contains(x.To, by) && !has(func(y *casefile.Statement) bool {
+				return y.Kind == hotline.KindAcknowledgement && y.From == by && y.Re == x.ID
+			})
+		})
+	case hotline.DutySupplement, hotline.DutyProgress, hotline.DutyFinal:
+		return slices.ContainsFunc(f.Warnings(), func(w casefile.Warning) bool {
+			return warned(w.To) && !sent(w.To, hotline.KindFinal) &&
+				(duty != hotline.DutySupplement || !sent(w.To, hotline.KindSupplement))
+		})
+	}
+	asks := map[hotline.Duty]hotline.Kind{hotline.DutyReply: hotline.KindInquiry,
+		hotline.DutyConsult: hotline.KindConsult, hotline.DutyAssist: hotline.KindAssistanceRequest}
+	return slices.ContainsFunc(f.Requests(), func(q *casefile.Request) bool {
+		return q.Kind == asks[duty] && q.Asked == by && !q.Concluded() && !q.Withdrawn()
+	})
 }
 
 // checkStage checks that an unfinished case is open, and that a case is open everywhere or nowhere.

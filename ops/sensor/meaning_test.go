@@ -87,7 +87,7 @@ func TestSharedShadowserverTypes(t *testing.T) {
 		}
 		text := strings.Join(row, ",")
 		got := meaning(t, SourceShadowserver, reportNamed(name), cells[3]+"\n"+text)
-		switch kind := reading.ShadowserverTypeNamed(name); {
+		switch kind := reading.ShadowserverFileNamed(reportNamed(name)).Type; {
 		case kind == nil:
 			t.Errorf("%s is not in the table", name)
 		case !strings.Contains(text, "$A"):

@@ -139,10 +139,9 @@ var (
 	ShadowserverTypes = feed.ShadowserverTypes
 )
 
-func NoticeEnds(note string, conn, named Ends) Ends       { return feed.NoticeEnds(note, conn, named) }
-func EventEnds(kind, id string, named Ends) Ends          { return feed.EventEnds(kind, id, named) }
-func StatusOfEvent(kind string) string                    { return feed.StatusOfEvent(kind) }
-func StatusOfTag(tag string) string                       { return feed.StatusOfTag(tag) }
-func SampledServers(text string) ([]netip.Addr, error)    { return values.SampledServers(text) }
-func ShadowserverFileNamed(name string) ShadowserverFile  { return feed.ShadowserverFileNamed(name) }
-func ShadowserverTypeNamed(name string) *ShadowserverType { return feed.ShadowserverTypeNamed(name) }
+func NoticeEnds(note string, conn, named Ends) Ends      { return feed.NoticeEnds(note, conn, named) }
+func EventEnds(kind, id string, named Ends) Ends         { return feed.EventEnds(kind, id, named) }
+func StatusOfEvent(kind string) string                   { return feed.StatusOfEvent(kind) }
+func StatusOfTag(tag string) string                      { return feed.StatusOfTag(tag) }
+func SampledServers(text string) ([]netip.Addr, error)   { return values.SampledServers(text) }
+func ShadowserverFileNamed(name string) ShadowserverFile { return feed.ShadowserverFileNamed(name) }
