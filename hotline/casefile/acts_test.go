@@ -47,39 +47,8 @@ func TestActsStandUntilTheWarningIsTakenBack(t *testing.T) {
 		}
 		warning, correction := acts[0], acts[1]
 		if warning.Stands != c.stands || correction.Stands != c.stands || correction.Correction.Stands() != c.stands ||
-			f.GoesOn(viewpointOf("XB")) != c.stands || !slices.Equal(f.WrongIn(warning.Statement), c.wrong) {
+			f.Attacks()[0].GoesOn() != c.stands || !slices.Equal(f.WrongIn(warning.Statement), c.wrong) {
 			t.Errorf("%s: %+v, %+v, wrong: %q", name, warning, correction, f.WrongIn(warning.Statement))
-		}
-	}
-}
-
-// Promise: an attack goes on until its victim or, while that is silent, its warner calls it ended.
-func TestAttackGoesOn(t *testing.T) {
-	alert, final := said(1, "XA", hotline.KindAlert, 0, 1), said(2, "XA", hotline.KindFinal, 1, 2)
-	over := said(2, "XA", hotline.KindProgress, 1, 2)
-	over.Body = &hotline.Progress{State: stateEnded}
-	stop := said(3, "XB", hotline.KindInquiry, 0, 3)
-	stop.Requests = []hotline.Request{hotline.RequestStop}
-	word := func(says hotline.Confirmation) Statement {
-		x := said(4, "XB", hotline.KindText, 0, 4)
-		x.Phrase, x.Read = says, true
-		return x
-	}
-	for name, c := range map[string]struct {
-		list []Statement
-		want bool
-	}{
-		"a warning":                {[]Statement{alert}, true},
-		"its final report":         {[]Statement{alert, final}, false},
-		"reported as ended":        {[]Statement{alert, over}, false},
-		"the victim sees the end":  {[]Statement{alert, word(hotline.TrafficEnded)}, false},
-		"the victim still sees it": {[]Statement{alert, final, word(hotline.TrafficContinues)}, true},
-		"an open request to stop":  {[]Statement{stop}, true},
-	} {
-		for _, self := range []hotline.Party{"XA", "XB"} {
-			if got := New(hotline.CaseID{}, c.list).GoesOn(viewpointOf(self)); got != c.want {
-				t.Errorf("%s: %v for %s", name, got, self)
-			}
 		}
 	}
 }

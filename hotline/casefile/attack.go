@@ -1,54 +1,385 @@
 package casefile
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
 )
 
-// GoesOn reports whether an attack by or on a party goes on, by the word of those concerned. The
-// victim's word decides. Without one, an attack goes on while a request to stop it is open, here or
-// further along its trail, or while a warning stands whose author has not called it ended. After
-// [Silence] nothing is known any more.
-func (f *File) GoesOn(v Viewpoint) bool {
-	if len(f.Statements) == 0 || f.Opening().Status == hotline.Test || v.Now > f.Statements[len(f.Statements)-1].Time+Silence {
-		return false
-	}
-	return slices.ContainsFunc(f.Words(v.Self), func(w Word) bool {
-		switch {
-		case w.Known():
-			return w.Says == hotline.TrafficContinues
-		case w.Stop != nil && (!w.Stop.Concluded() || f.Further(v) != nil):
-			return true
-		}
-		return f.warnsOfMore(w.To, w.Victim)
-	})
+// Attack is the harmful traffic that two parties write about in a case: the asker and the asked,
+// the warned and the warner, or the addressee and the author of a third state's report.
+//
+// It begins with a warning, a request to stop, such a report, or a victim's word that traffic
+// continues. It goes on until there is evidence for one of the four values of [End]. A reply is no
+// such evidence: it changes only State and who must act.
+type Attack struct {
+	// Word names the pair, and holds the victim's last word and its newest request to stop.
+	Word
+	// Origins holds the states from which the traffic is said to come. That is To, unless To has
+	// only reported it. It is empty if that report cannot be read.
+	Origins []hotline.Party
+	// Began is the first statement that began the attack, even if it is retracted.
+	Began *Statement
+	// Report is To's newest report as a third state. It is nil unless nothing else began the attack.
+	Report *Statement
+	// PassedOn is set if Victim only passes on another state's request, and so is no victim itself.
+	PassedOn bool
+
+	// State says what Last says. Both keep their values after the attack has ended.
+	State AttackState
+	Last  *Statement
+
+	// End is empty while the attack goes on. EndedBy is its evidence, or nil for [EndNotConfirmed].
+	End     End
+	EndedBy *Statement
+
+	// Movers must make Move next. Both are zero after the end.
+	Movers []hotline.Party
+	Move   Move
 }
 
-// warnsOfMore reports whether a warning stands, and no report has called its event ended.
-func (f *File) warnsOfMore(from, to hotline.Party) bool {
-	l := f.line(from, to)
-	if l.alert == nil || l.final != nil {
-		return false
+// AttackState is the last news of an attack.
+type AttackState string
+
+// The states of an attack. All from SaidStopped on are replies to a request to stop.
+const (
+	Warned      AttackState = "warned"
+	Reported    AttackState = "reported" // by a third state
+	Asked       AttackState = "asked"
+	StillSeen   AttackState = "continues" // by the victim's word
+	SaidStopped AttackState = "stopped"
+	NotFound    AttackState = "not-found"
+	NotOurs     AttackState = "not-ours"
+	LeadsOn     AttackState = "leads-on"
+	Declined    AttackState = "declined"
+	Answered    AttackState = "answered" // a last reply that gives no result
+)
+
+var resultStates = map[hotline.Result]AttackState{hotline.ResultDone: SaidStopped, hotline.ResultNotFound: NotFound,
+	hotline.ResultNotOurs: NotOurs, hotline.ResultLeadsOn: LeadsOn, hotline.ResultRefused: Declined}
+
+// End is a way in which an attack leaves the lists. There is no other.
+type End string
+
+// The ends of an attack.
+const (
+	// Ended is the victim's word, after which it has not asked or complained.
+	Ended End = "ended"
+	// ReportedEnded is the word of whoever reported the attack, in a final report or as the state
+	// "ended". It counts only if the victim has never asked or spoken.
+	ReportedEnded End = "reported-ended"
+	// TakenBack means that the authors have retracted all that began the attack.
+	TakenBack End = "taken-back"
+	// EndNotConfirmed means that no duty runs, and nobody has written for [Silence].
+	EndNotConfirmed End = "not-confirmed"
+)
+
+// Move is what an attack needs next.
+type Move string
+
+// The moves in an attack.
+const (
+	MoveStop    Move = "stop"    // stop the traffic
+	MoveReport  Move = "report"  // the warner goes on reporting; the ledger knows what is due
+	MoveConfirm Move = "confirm" // the victim says what it sees
+	MoveDecide  Move = "decide"  // the victim chooses what to do about a refusal
+	MoveAsk     Move = "ask"     // the victim asks the origin to stop, or says what it sees
+)
+
+// GoesOn reports whether the attack belongs on the lists.
+func (a *Attack) GoesOn() bool { return a.End == "" }
+
+// IsCalmFor reports whether a party that was asked to stop has done its part, and the asker has not
+// objected since.
+func (a *Attack) IsCalmFor(p hotline.Party) bool {
+	return p == a.To && a.Move == MoveConfirm && (a.State == SaidStopped || a.State == NotOurs || a.State == LeadsOn)
+}
+
+// Attacks returns all attacks of the case, ended ones too, in the order in which they began. It
+// uses only the statements: silence ends none, and other cases play no part.
+func (f *File) Attacks() (list []Attack) {
+	if len(f.Statements) == 0 || f.Opening().Status == hotline.Test {
+		return nil
 	}
-	var newest *Statement
-	for _, x := range f.Statements {
-		if x.From == from && slices.Contains(x.To, to) && stateIn(x.Body) != 0 && IsReport(x.Kind) && f.Withdrawal(x) == nil {
-			newest = newer(newest, x)
+	for _, e := range f.gatherEvidence() {
+		a := f.attackOf(e)
+		if a.End, a.EndedBy = f.endOf(&a, e); a.GoesOn() {
+			a.Movers, a.Move = a.nextMove()
+		}
+		list = append(list, a)
+	}
+	return list
+}
+
+// AttacksFor returns the attacks of the case as one party's desk has them, ended ones too.
+// dutyRuns says whether that party's ledger has an open duty in the case.
+func (f *File) AttacksFor(v Viewpoint, dutyRuns bool) []Attack {
+	list := slices.DeleteFunc(f.Attacks(), func(a Attack) bool { return a.Victim != v.Self && a.To != v.Self })
+	for n := range list {
+		switch a := &list[n]; {
+		case !a.GoesOn():
+		case !dutyRuns && f.isSilent(v.Now):
+			a.End, a.Movers, a.Move = EndNotConfirmed, nil, ""
+		case a.To == v.Self:
+			if further := f.Further(v); further != nil {
+				a.Movers, a.Move = further, MoveStop
+			}
 		}
 	}
-	return newest == nil || stateIn(newest.Body) != stateEnded
+	return list
+}
+
+func (f *File) isSilent(now hotline.Time) bool {
+	return now > f.Statements[len(f.Statements)-1].Time+Silence
+}
+
+// evidence is what the statements between a victim and another party say of one attack.
+type evidence struct {
+	victim, other hotline.Party
+	first         *Statement // that began it
+	stands        bool       // something that began it is not retracted
+	retraction    *Statement // the newest of something that began it
+	direct        bool       // something other than a third state's report began it
+
+	// The newest statements of the other party that stand.
+	report         *Statement // as a third state
+	stateOfWarning *Statement // a report on its warning that gives the state of the event
+	stateOfReport  *Statement // a third state's report or an information that gives it
+}
+
+// gatherEvidence returns the evidence of each pair whose attack has begun, in that order.
+func (f *File) gatherEvidence() (begun []*evidence) {
+	pairs := map[direction]*evidence{}
+	of := func(victim, other hotline.Party) *evidence {
+		d := direction{victim, other}
+		if pairs[d] == nil {
+			pairs[d] = &evidence{victim: victim, other: other}
+		}
+		return pairs[d]
+	}
+	begin := func(e *evidence, x *Statement) {
+		if e.first == nil {
+			e.first = x
+			begun = append(begun, e)
+		}
+		e.direct = e.direct || x.Kind != hotline.KindThirdPartyReport
+		if by := cmp.Or(f.Retraction(x.From, x.ID), f.Retraction(x.From, x.Re)); f.Retracted(x) || !f.Stands(x) {
+			e.retraction = newer(e.retraction, by)
+		} else {
+			e.stands = true
+		}
+	}
+	for _, x := range f.Statements {
+		givesState := stateIn(x.Body) != 0 && f.Withdrawal(x) == nil
+		for _, to := range x.To {
+			if IsAlert(x.Kind) || x.Kind == hotline.KindThirdPartyReport {
+				begin(of(to, x.From), x)
+			} else if f.complains(x, to) {
+				begin(of(x.From, to), x)
+			}
+			if givesState || x.Kind == hotline.KindThirdPartyReport && !f.Retracted(x) {
+				of(to, x.From).hear(x)
+			}
+		}
+	}
+	return begun
+}
+
+// complains reports whether a statement asks a party to stop, or tells it that traffic continues.
+func (f *File) complains(x *Statement, to hotline.Party) bool {
+	return x.Kind == hotline.KindInquiry && slices.Contains(x.Requests, hotline.RequestStop) ||
+		x.Says() == hotline.TrafficContinues && (x.Confirms != 0 || f.isVictim(x.From, to))
+}
+
+// hear notes a statement of the other party that stands.
+func (e *evidence) hear(x *Statement) {
+	if x.Kind == hotline.KindThirdPartyReport {
+		e.report = newer(e.report, x)
+	}
+	switch {
+	case stateIn(x.Body) == 0:
+	case IsReport(x.Kind):
+		e.stateOfWarning = newer(e.stateOfWarning, x)
+	default:
+		e.stateOfReport = newer(e.stateOfReport, x)
+	}
+}
+
+// attackOf returns an attack with its state, but without its end and its next move.
+func (f *File) attackOf(e *evidence) Attack {
+	a := Attack{Word: f.WordOf(e.victim, e.other), Origins: []hotline.Party{e.other}, Began: e.first,
+		PassedOn: !f.Origin(e.victim).IsZero(), State: Warned, Last: cmp.Or(f.line(e.other, e.victim).alert, e.first)}
+	if !e.direct {
+		a.Report = cmp.Or(e.report, e.first)
+		a.Word, a.Origins = f.wordToReporter(e.victim, a.Report), originsIn(a.Report, e.victim)
+	}
+	switch {
+	case a.Says == hotline.TrafficContinues:
+		a.State, a.Last = StillSeen, a.Statement
+	case a.Stop != nil:
+		a.State, a.Last = Asked, a.Stop.Statement
+	case a.Last.Kind == hotline.KindThirdPartyReport:
+		a.State, a.Last = Reported, cmp.Or(e.report, a.Last)
+	case !IsAlert(a.Last.Kind):
+		a.State = Asked // and retracted since
+	}
+	if state, reply := a.Reply(); reply.position() > a.Last.position() {
+		a.State, a.Last = state, reply
+	}
+	return a
+}
+
+// Reply returns the reply that counts to the victim's newest request to stop, and what it says. It
+// returns nil while there is neither a result nor a last answer.
+func (a *Attack) Reply() (AttackState, *Statement) {
+	if a.Stop == nil {
+		return "", nil
+	}
+	result, reply := a.Stop.Result(hotline.RequestStop)
+	switch {
+	case reply != nil:
+		return resultStates[result], reply
+	case !a.Stop.Concluded():
+		return "", nil
+	case a.Stop.Answer.Disposition == hotline.Denied:
+		return Declined, a.Stop.Answer
+	}
+	return Answered, a.Stop.Answer
+}
+
+// wordToReporter returns what the addressee of a third state's report has told its author of the
+// traffic. [File.Words] lacks it, because it is no complaint against that author.
+func (f *File) wordToReporter(victim hotline.Party, report *Statement) Word {
+	w := Word{Victim: victim, To: report.From, About: report}
+	written := f.filter(func(x *Statement) bool {
+		return x.From == victim && slices.Contains(x.To, w.To) && MayHoldPhrase(x.Kind) && f.Stands(x)
+	})
+	for _, x := range slices.SortedStableFunc(slices.Values(written), inIssuedOrder) {
+		if x.Says() != 0 {
+			w.Says, w.Statement, w.Unread = x.Says(), x, 0
+		} else if !x.Read {
+			w.Unread++
+		}
+	}
+	w.Unknown = w.Unread > 0
+	return w
+}
+
+// originsIn returns the states that a third state's report concerns. Its addressee is one of them
+// only if it names no other.
+func originsIn(report *Statement, addressee hotline.Party) []hotline.Party {
+	b, ok := report.Body.(*hotline.ThirdPartyReport)
+	if !ok {
+		return nil
+	}
+	if len(b.Concerned) == 1 {
+		return b.Concerned
+	}
+	return slices.DeleteFunc(slices.Clone(b.Concerned), func(p hotline.Party) bool { return p == addressee })
+}
+
+// endOf returns how the statements end an attack, if they do. A message of the victim that could
+// not be read may be a complaint, so nobody's word ends an attack beside one.
+func (f *File) endOf(a *Attack, e *evidence) (End, *Statement) {
+	switch {
+	case !e.stands && a.Says != hotline.TrafficContinues:
+		return TakenBack, e.retraction
+	case a.Unknown:
+		return "", nil
+	case a.Says == hotline.TrafficEnded:
+		return Ended, a.Statement
+	case a.Says != 0 || a.Stop != nil:
+		return "", nil
+	}
+	var by *Statement
+	if l := f.line(a.To, a.Victim); l.alert != nil {
+		if by = cmp.Or(l.final, ifEnded(e.stateOfWarning)); by == nil {
+			return "", nil
+		}
+	}
+	if e.report != nil {
+		by = ifEnded(e.stateOfReport)
+	}
+	if by == nil {
+		return "", nil
+	}
+	return ReportedEnded, by
 }
 
 // stateEnded is the last of the codes for the state of an event: ongoing, contained, ended.
 const stateEnded = 3
 
-// stateIn returns the state of the event in a report, or 0.
+// ifEnded returns a report if it calls its event ended, and otherwise nil.
+func ifEnded(x *Statement) *Statement {
+	if x == nil || stateIn(x.Body) != stateEnded {
+		return nil
+	}
+	return x
+}
+
+// stateIn returns the state of the event in a body, or 0.
 func stateIn(b hotline.Body) uint8 {
-	if progress, ok := b.(*hotline.Progress); ok {
-		return progress.State
+	switch b := b.(type) {
+	case *hotline.Progress:
+		return b.State
+	case *hotline.Information:
+		return cmp.Or(b.Facts, new(hotline.Facts)).State
 	}
 	return factsIn(b).State
+}
+
+// nextMove returns who must act in an attack that goes on, and how.
+func (a *Attack) nextMove() ([]hotline.Party, Move) {
+	victim, other := []hotline.Party{a.Victim}, []hotline.Party{a.To}
+	switch {
+	case a.Report != nil && slices.Contains(a.Origins, a.Victim):
+		return victim, MoveStop
+	case a.Report != nil || a.State == Reported:
+		return victim, MoveAsk
+	case a.State == Warned:
+		return other, MoveReport
+	case a.State == Asked || a.State == StillSeen || a.State == LeadsOn && !a.Stop.Concluded():
+		return other, MoveStop
+	case a.State == Declined:
+		return victim, MoveDecide
+	}
+	return victim, MoveConfirm
+}
+
+// Sources returns the addresses and networks that a third state's report blames, or else the
+// victim's requests to stop that stand, sorted.
+func (a *Attack) Sources() (values []string) {
+	if a.Report != nil {
+		return Listed(a.Report.Body)
+	}
+	if a.Stop == nil {
+		return nil
+	}
+	for _, x := range a.Stop.file.line(a.Victim, a.To).stops {
+		if q, ok := x.Body.(*hotline.Inquiry); ok {
+			values = slices.Concat(values, Listed(q), q.Indicators, q.Networks)
+		}
+	}
+	return sortedSet(values)
+}
+
+// IsTakenUpBy reports whether the victim of a third state's report has asked to stop all its
+// sources, in the other attacks. Those then stand for it. One that had ended before the report
+// came does not count.
+func (a *Attack) IsTakenUpBy(others []Attack) bool {
+	if a.Report == nil {
+		return false
+	}
+	var asked []string
+	for _, b := range others {
+		if b.Stop != nil && b.Victim == a.Victim && b.Began.Status == a.Began.Status &&
+			(b.GoesOn() || b.End == Ended && b.EndedBy.Time > a.Last.Time) {
+			asked = append(asked, b.Sources()...)
+		}
+	}
+	sources := a.Sources()
+	return len(sources) > 0 && !slices.ContainsFunc(sources, func(s string) bool { return !slices.Contains(asked, s) })
 }
 
 // Further returns the parties to which a party has passed on a request of this case, and whose last
@@ -65,48 +396,4 @@ func (f *File) Further(v Viewpoint) (parties []hotline.Party) {
 		}
 	}
 	return sortedSet(parties)
-}
-
-// News is what says best how a case stands: a warning, a final report, a request to stop, its
-// answer, or a victim's word.
-type News struct {
-	*Statement                 // nil if the case has none of these
-	Word       *Word           // set if Statement is a victim's word
-	Stop       *Request        // set if Statement is a request to stop, or its answer
-	Warned     []hotline.Party // if Statement is an alert: all whom the case has warned
-}
-
-// News returns a victim's word that the traffic continues, which outweighs all else, and otherwise
-// the newest news.
-func (f *File) News(self hotline.Party) (news News) {
-	words := f.Words(self)
-	if len(words) > 0 && words[0].Says == hotline.TrafficContinues {
-		return News{Statement: words[0].Statement, Word: &words[0]}
-	}
-	hear := func(n News) {
-		if n.position() > news.position() {
-			news = n
-		}
-	}
-	var warned []hotline.Party
-	for _, a := range f.Acts() {
-		switch {
-		case a.Stands && IsAlert(a.Kind):
-			warned = sortedSet(append(warned, a.To...))
-			hear(News{Statement: a.Statement, Warned: warned})
-		case a.Stands && a.Kind == hotline.KindFinal:
-			hear(News{Statement: a.Statement})
-		}
-	}
-	for _, w := range words {
-		if w.Known() {
-			hear(News{Statement: w.Statement, Word: &w})
-		}
-		if w.Stop != nil {
-			_, reply := w.Stop.Result(hotline.RequestStop)
-			hear(News{Statement: w.Stop.Statement, Stop: w.Stop})
-			hear(News{Statement: reply, Stop: w.Stop})
-		}
-	}
-	return news
 }

@@ -192,6 +192,8 @@ func factsIn(b hotline.Body) hotline.Facts {
 		return b.Facts
 	case *hotline.Final:
 		return b.Facts
+	case *hotline.ThirdPartyReport:
+		return b.Facts
 	}
 	return hotline.Facts{}
 }

@@ -34,7 +34,7 @@ func (f *File) Stage(v Viewpoint, running []hotline.Duty) Stage {
 		return Open
 	case f.Continues(v.Self) == nil && !slices.ContainsFunc(f.Steps(v), func(s Step) bool { return s.Do == Replace }):
 		return stage
-	case v.Now > f.Statements[len(f.Statements)-1].Time+Silence:
+	case f.isSilent(v.Now):
 		return Unconfirmed
 	}
 	return Open

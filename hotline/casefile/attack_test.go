@@ -1,0 +1,104 @@
+package casefile
+
+import (
+	"slices"
+	"testing"
+
+	"example.org/hotline/hotline"
+)
+
+func requestToStop(id byte, sources ...string) Statement {
+	x := said(id, "XB", hotline.KindInquiry, 0, hotline.Time(id))
+	x.Requests, x.Body, x.Read = []hotline.Request{hotline.RequestStop}, &hotline.Inquiry{Indicators: sources}, true
+	return x
+}
+
+func victimSays(id byte, says hotline.Confirmation) Statement {
+	x := said(id, "XB", hotline.KindText, 0, hotline.Time(id))
+	x.Phrase, x.Read = says, true
+	return x
+}
+
+// thirdReport is XA's report to XB of an attack from XC.
+func thirdReport(id byte, state uint8, sources ...string) Statement {
+	x := said(id, "XA", hotline.KindThirdPartyReport, 0, hotline.Time(id))
+	x.Body = &hotline.ThirdPartyReport{Facts: hotline.Facts{State: state, Indicators: sources}, Concerned: []hotline.Party{"XC"}}
+	return x
+}
+
+// Promise: an attack leaves the list in four ways, and a reply is none of them.
+func TestAttackGoesOnUntilItIsEnded(t *testing.T) {
+	const continues, ended = hotline.TrafficContinues, hotline.TrafficEnded
+	alert, final := said(1, "XA", hotline.KindAlert, 0, 1), said(2, "XA", hotline.KindFinal, 1, 2)
+	over := said(2, "XA", hotline.KindProgress, 1, 2)
+	over.Body = &hotline.Progress{State: stateEnded}
+	stop, report, unread := requestToStop(3), thirdReport(1, 1), said(6, "XB", hotline.KindText, 0, 6)
+	reply := func(result hotline.Result) Statement {
+		x := said(4, "XA", hotline.KindReply, 3, 4)
+		x.Disposition, x.Outcomes = hotline.Conclusive, []hotline.Outcome{{Request: hotline.RequestStop, Result: result}}
+		return x
+	}
+	done := reply(hotline.ResultDone)
+	for name, c := range map[string]struct {
+		list  []Statement
+		state AttackState
+		end   End
+		mover hotline.Party
+	}{
+		"a warning":            {[]Statement{alert}, Warned, "", "XA"},
+		"its final report":     {[]Statement{alert, final}, Warned, ReportedEnded, ""},
+		"the state ended":      {[]Statement{alert, over}, Warned, ReportedEnded, ""},
+		"an unread message":    {[]Statement{alert, final, unread}, Warned, "", "XA"},
+		"the victim's end":     {[]Statement{alert, victimSays(5, ended)}, Warned, Ended, ""},
+		"still seen":           {[]Statement{alert, final, victimSays(5, continues)}, StillSeen, "", "XA"},
+		"warning retracted":    {[]Statement{alert, said(2, "XA", hotline.KindRetract, 1, 2)}, Warned, TakenBack, ""},
+		"asked, and retracted": {[]Statement{alert, stop, said(4, "XA", hotline.KindRetract, 1, 4)}, Asked, "", "XA"},
+		"request retracted":    {[]Statement{stop, said(4, "XB", hotline.KindRetract, 3, 4)}, Asked, TakenBack, ""},
+		"asked after the end":  {[]Statement{alert, victimSays(2, ended), stop}, Asked, "", "XA"},
+		"done":                 {[]Statement{alert, final, stop, done}, SaidStopped, "", "XB"},
+		"done, and objected":   {[]Statement{stop, done, victimSays(5, continues)}, StillSeen, "", "XA"},
+		"done, and confirmed":  {[]Statement{stop, done, victimSays(5, ended)}, SaidStopped, Ended, ""},
+		"declined":             {[]Statement{stop, reply(hotline.ResultRefused)}, Declined, "", "XB"},
+		"not found":            {[]Statement{stop, reply(hotline.ResultNotFound)}, NotFound, "", "XB"},
+		"a third state":        {[]Statement{report}, Reported, "", "XB"},
+		"its end":              {[]Statement{report, thirdReport(2, stateEnded)}, Reported, ReportedEnded, ""},
+		"its end, still seen":  {[]Statement{thirdReport(1, stateEnded), victimSays(5, continues)}, StillSeen, "", "XB"},
+		"the end told to it":   {[]Statement{report, victimSays(5, ended)}, Reported, Ended, ""},
+	} {
+		f := New(hotline.CaseID{}, c.list)
+		for _, self := range []hotline.Party{"XA", "XB"} {
+			v := viewpointOf(self)
+			list := f.AttacksFor(v, false)
+			if len(list) != 1 {
+				t.Fatalf("%s: %d attacks for %s", name, len(list), self)
+			}
+			a := list[0]
+			if a.Victim != "XB" || a.State != c.state || a.End != c.end || a.GoesOn() != slices.Contains(a.Movers, c.mover) {
+				t.Errorf("%s: %q, end %q, movers %q for %s", name, a.State, a.End, a.Movers, self)
+			}
+			v.Now = 2 * Silence
+			if silent := f.AttacksFor(v, false)[0]; (silent.End == EndNotConfirmed) != a.GoesOn() || f.AttacksFor(v, true)[0].End != a.End {
+				t.Errorf("%s: after a long silence, the end is %q", name, silent.End)
+			}
+		}
+	}
+}
+
+// Promise: a victim's own requests stand for a third state's report only if they name all its
+// sources, and had not ended before it came.
+func TestReportIsTakenUpByItsSources(t *testing.T) {
+	reported := New(hotline.CaseID{}, []Statement{thirdReport(5, 1, "a", "b")}).Attacks()[0]
+	for name, c := range map[string]struct {
+		list []Statement
+		want bool
+	}{
+		"all":          {[]Statement{requestToStop(6, "a", "b")}, true},
+		"one":          {[]Statement{requestToStop(6, "a")}, false},
+		"ended since":  {[]Statement{requestToStop(6, "a", "b"), victimSays(7, hotline.TrafficEnded)}, true},
+		"ended before": {[]Statement{requestToStop(1, "a", "b"), victimSays(2, hotline.TrafficEnded)}, false},
+	} {
+		if got := reported.IsTakenUpBy(New(hotline.CaseID{}, c.list).Attacks()); got != c.want {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
+}
