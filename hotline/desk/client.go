@@ -35,6 +35,10 @@ type Node struct {
 	Name string
 	Addr string      // the node's address, as IP:port
 	Key  keys.Public // public key of the node's TLS certificate
+	// Earlier holds addresses that the node had before, newest first; unused ones are empty. They
+	// are tried last, and with the same Key: a machine may get its new address later than the
+	// directory says.
+	Earlier [3]string
 }
 
 // Client sends requests to any node of a group. It keeps one connection. When the connection ends,

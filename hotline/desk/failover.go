@@ -128,7 +128,7 @@ func (c *quicTransport) findBestNode(ctx context.Context, so *socket, nodes []No
 	var wg sync.WaitGroup
 	for _, at := range nodes {
 		wg.Go(func() {
-			conn, err := c.dialNode(ctx, so, at)
+			conn, _, err := c.dialFirstReachable(ctx, so, []Node{at})
 			if err != nil {
 				return
 			}

@@ -221,10 +221,31 @@ func (c *quicTransport) reopenSocket() (*socket, error) {
 	return so, nil
 }
 
+// dialTarget is one address of a node.
+type dialTarget struct {
+	at   Node
+	addr string
+}
+
+// dialTargets returns the addresses of the nodes in order, and then their earlier ones.
+func dialTargets(nodes []Node) (list []dialTarget) {
+	for _, n := range nodes {
+		list = append(list, dialTarget{n, n.Addr})
+	}
+	for i := range len(Node{}.Earlier) {
+		for _, n := range nodes {
+			if n.Earlier[i] != "" {
+				list = append(list, dialTarget{n, n.Earlier[i]})
+			}
+		}
+	}
+	return list
+}
+
 // dialResult is the result of one dial.
 type dialResult struct {
+	dialTarget
 	conn *quic.Conn
-	at   Node
 	err  error
 }
 
@@ -232,15 +253,16 @@ type dialResult struct {
 // dial starts after stagger, or as soon as the previous one fails.
 func (c *quicTransport) dialFirstReachable(ctx context.Context, so *socket, nodes []Node) (*quic.Conn, Node, error) {
 	ctx, cancel := context.WithTimeout(ctx, hotline.DeskHandshake)
-	results := make(chan dialResult, len(nodes))
+	targets := dialTargets(nodes)
+	results := make(chan dialResult, len(targets))
 	var wg sync.WaitGroup
 	started := 0
 	start := func() {
-		at := nodes[started]
+		target := targets[started]
 		started++
 		wg.Go(func() {
-			conn, err := c.dialNode(ctx, so, at)
-			results <- dialResult{conn, at, err}
+			conn, err := c.dialNode(ctx, so, target)
+			results <- dialResult{target, conn, err}
 		})
 	}
 	defer func() { // on return, close the connections that were not chosen
@@ -256,16 +278,20 @@ func (c *quicTransport) dialFirstReachable(ctx context.Context, so *socket, node
 	var errs []error
 	timer := time.NewTimer(stagger)
 	defer timer.Stop()
-	for start(); len(errs) < len(nodes); {
+	failed := 0
+	for start(); failed < len(targets); {
 		select {
 		case d := <-results:
 			if d.err == nil {
 				return d.conn, d.at, nil
 			}
-			errs = append(errs, fmt.Errorf("%s: %w", d.at.Name, d.err))
+			failed++
+			if d.addr == d.at.Addr { // an earlier address may be a stranger's by now
+				errs = append(errs, fmt.Errorf("%s: %w", d.at.Name, d.err))
+			}
 		case <-timer.C:
 		}
-		if started < len(nodes) {
+		if started < len(targets) {
 			start()
 			timer.Reset(stagger)
 		}
@@ -273,10 +299,10 @@ func (c *quicTransport) dialFirstReachable(ctx context.Context, so *socket, node
 	return nil, Node{}, unreachableError(errs)
 }
 
-func (c *quicTransport) dialNode(ctx context.Context, so *socket, n Node) (*quic.Conn, error) {
+func (c *quicTransport) dialNode(ctx context.Context, so *socket, t dialTarget) (*quic.Conn, error) {
 	line := QUICConfig()
 	line.KeepAlivePeriod = beat
-	return so.dialer.Dial(ctx, paths.Target{Addr: n.Addr, Key: n.Key, Cert: c.cert, ALPN: []string{ALPN2, ALPN},
+	return so.dialer.Dial(ctx, paths.Target{Addr: t.addr, Key: t.at.Key, Cert: c.cert, ALPN: []string{ALPN2, ALPN},
 		QUIC: line})
 }
 

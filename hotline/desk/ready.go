@@ -9,12 +9,18 @@ import (
 )
 
 // ReadyRequest asks whether the party is ready. An older node refuses it with CodeMalformed.
-type ReadyRequest struct{}
+type ReadyRequest struct {
+	// Desks asks for Report.Desks. A node of 0.7 or earlier refuses that with CodeMalformed.
+	Desks bool `cbor:"1,keyasint,omitempty"`
+}
 
 // Ready returns the readiness findings of the node that answers. For a node too old to run the
 // check, it returns a finding that says so, followed by the alarms in that node's status.
 func (c *Client) Ready(ctx context.Context) (*ready.Report, error) {
-	r, err := c.Do(ctx, &Request{Ready: &ReadyRequest{}})
+	r, err := c.Do(ctx, &Request{Ready: &ReadyRequest{Desks: true}})
+	if hotline.CodeOf(err) == hotline.CodeMalformed {
+		r, err = c.Do(ctx, &Request{Ready: &ReadyRequest{}})
+	}
 	if hotline.CodeOf(err) == hotline.CodeMalformed {
 		r, err = c.Do(ctx, &Request{Status: &StatusRequest{}})
 	}

@@ -64,6 +64,7 @@ func mayBootstrap(cfg *config.Config, raftStateExists bool, groupSize int) (bool
 		return true, nil
 	}
 	return false, fmt.Errorf("data directory %s is empty and the group has %d nodes: "+
+		"first check that its volume is mounted; "+
 		"if this node has lost its disk, run hotline node replace %s where the root key is: it returns under a new name with join = true; "+
 		"if most nodes have, see hotlined recover --help; only if the group is new and has never run, start each node once with "+
 		"hotline node start NODE --new-group, or run hotlined found", cfg.Data, groupSize, cfg.Node)

@@ -10,8 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
+	"example.org/hotline/hotline/ready"
 )
 
 // Promise: a node that lost its disk cannot rejoin under its old name, because it could vote twice
@@ -34,7 +36,7 @@ func TestWipedNodeDoesNotFoundItsGroupAgain(t *testing.T) {
 			_ = n.Close()
 			t.Fatal("a wiped node started")
 		}
-		if !strings.Contains(err.Error(), "under a new name") {
+		if !strings.Contains(err.Error(), "under a new name") || !strings.Contains(err.Error(), "mounted") {
 			t.Errorf("refused with %v", err)
 		}
 		// The start was refused before it wrote any file: if the group is really new, people can follow
@@ -81,5 +83,31 @@ func TestFirstStartThatEndedEarlyFoundsAfterAll(t *testing.T) {
 				t.Errorf("the mark of a new group is still there: %v %v", list, err)
 			}
 		}
+	})
+}
+
+// Promise: the only node of a party that starts before its volume is mounted signs nothing, and
+// first sends the technician to the volume. With the volume it works again.
+func TestEmptyDataDirectoryPointsToTheVolume(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		w.ready()
+		a, b := w.parties["XA"], w.parties["XB"]
+		seen := b.watch(t, 0)
+		a.submit(t, 0, a.Text(now(), "XB", "words"))
+		wait(t, seen, received(hotline.KindText))
+		a.stop(t, 0)
+		unmounted := *a.cfgs[0]
+		unmounted.Data = t.TempDir()
+		a.nodes[0] = w.startWith(&unmounted, node.Options{})
+		until(t, "cannot-sign", func() bool { return finding(a.nodes[0], ready.CannotSign) != nil })
+		advice, _, _ := strings.Cut(finding(a.nodes[0], ready.CannotSign).Fix, "replace")
+		if !strings.Contains(advice, "mounted") {
+			t.Errorf("the fix begins with %q", advice)
+		}
+		a.stop(t, 0)
+		a.nodes[0] = w.start(a.cfgs[0])
+		until(t, "the node signs again", func() bool { return a.nodes[0].Healthy() == nil })
 	})
 }

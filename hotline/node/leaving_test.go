@@ -69,6 +69,9 @@ func TestWhoLeftWakesNobody(t *testing.T) {
 		a.submit(t, 0, a.Acknowledgement(now(), said[true]))
 		a.publish(t, w.without("XC", now()))
 		until(t, "version 2 at XC", func() bool { return c.status(t).ConventionVersion == 2 })
+		if finding(c.nodes[0], "left") == nil || finding(a.nodes[0], "left") != nil {
+			t.Errorf("XC has left, and says:\n%s\nXA says:\n%s", c.nodes[0].Ready(), a.nodes[0].Ready())
+		}
 
 		text := c.Text(now(), "XA", "words")
 		if _, err := c.ask(t, 0,

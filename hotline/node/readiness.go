@@ -19,6 +19,7 @@ import (
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/keyring"
+	"example.org/hotline/hotline/node/internal/readiness"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
 )
@@ -34,6 +35,8 @@ func (n *Node) readinessReport() ready.Node {
 	r.Heartbeat = new(n.cfg.Heartbeat.URL != "")
 	r.FirstBackupFails, r.CertificatesEnd = n.local.backups.FirstFailure(), n.local.pager.CertificatesEnd()
 	r.DiskFree, r.DiskSize = files.Space(n.cfg.Data)
+	r.InodesFree, r.Inodes = readiness.Inodes(n.cfg.Data)
+	r.Visits = n.local.desks.Visitors.Report()
 	pages := n.local.addresses.Pages()
 	r.Failing, r.AddressDigests = n.local.pager.FailingChannels(), digestAddresses(pages, n.local.addresses.Officers())
 	r.ChannelDigests = digestChannels(pages)
@@ -97,6 +100,7 @@ func digestChannels(channels []config.Page) map[string]string {
 func CheckDisk(cfg *config.Config) *ready.Finding {
 	self := ready.Node{Name: cfg.Node}
 	self.DiskFree, self.DiskSize = files.Space(cfg.Data)
+	self.InodesFree, self.Inodes = readiness.Inodes(cfg.Data)
 	for _, f := range ready.Check(&ready.Facts{Nodes: []ready.Node{self}}).Findings {
 		if f.Code == ready.DiskFull {
 			return &f

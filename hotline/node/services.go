@@ -102,6 +102,7 @@ func (n *Node) openServices() (err error) {
 func (n *Node) startServices() {
 	n.startGoroutine(n.local.verifier.Run)
 	n.startGoroutine(n.local.scrubber.Run)
+	n.startGoroutine(n.local.desks.Visitors.Run)
 	n.startGoroutine(func(ctx context.Context) { n.local.pager.TestChannels(ctx, n.fatal) })
 	n.startGoroutine(n.local.pager.Save)
 	n.startGoroutine(func(ctx context.Context) {
@@ -229,7 +230,10 @@ func (n *Node) initDesks() {
 		Envelopes: desks.Envelopes{Outgoing: n.peers.envelopes.serveOutgoingEnvelopes,
 			Incoming: n.peers.envelopes.Import},
 		Files: n.peers.files,
+		Visitors: &desks.Visitors{Node: n.cfg.Node, Docs: n.docs, Now: n.now, Log: n.log,
+			Reports: n.local.poller.Reports},
 	}
+	n.local.desks.Visitors.Load(n.cfg.Data, n.cfg.Group.Join && n.store.Size() == 0)
 }
 
 func (n *Node) commitViaLeader(ctx context.Context, c *ledger.Command) error {

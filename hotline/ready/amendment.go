@@ -55,12 +55,8 @@ func (c *readinessChecker) checkDesks() {
 	}
 	f := c.addFinding(DeskOutdated, stopped, "the desks of %s have stopped: they do not take the amendment to suite %d",
 		joinNames(stopped), suite)
-	for _, task := range officerTasks {
-		if task.severity == Broken && c.Convention.May(c.Directory.Party, task.act) &&
-			hasEnoughSigners(c.Directory.Officers, task.signers, c.Now) && !hasEnoughSigners(working, task.signers, c.Now) {
-			f.Severity, f.Text = Broken, f.Text+", so nobody can "+task.what
-			break
-		}
+	if lost := c.urgentTasksLostWithOnly(working); len(lost) > 0 {
+		f.Severity, f.Text = Broken, f.Text+", so nobody can "+lost[0].what
 	}
 }
 
@@ -91,10 +87,15 @@ const (
 	maxChangeText = 2000
 )
 
-func (c *readinessChecker) checkJoined() {
-	if c.JoinsAt != 0 {
+// checkTakesPart reports that our party has yet to join, or has left.
+func (c *readinessChecker) checkTakesPart() {
+	switch {
+	case c.JoinsAt != 0:
 		c.addFinding(notJoined, nil, "we take part only from %s: until then we cannot warn, and cannot be warned",
 			formatDate(c.JoinsAt))
+	case c.LeftAt != 0:
+		c.addFinding(partyLeft, nil, "the convention has not listed us since %s: we cannot warn, and cannot be warned",
+			formatDate(c.LeftAt))
 	}
 }
 

@@ -70,6 +70,8 @@ const (
 	notJoined         Code = "not-joined"
 	nodeStuck         Code = "node-stuck"
 	logUnread         Code = "log-unread"
+	partyLeft         Code = "left"
+	deskNotSeen       Code = "desk-not-seen"
 )
 
 const (
@@ -135,7 +137,8 @@ var usual = map[Code]Finding{
 	LineDown: {Severity: Broken,
 		Fix: "hotline line shows each path; hotline card PARTY has the telephone numbers"},
 	CannotSign: {Severity: Broken,
-		Fix: "if this lasts and a majority of the nodes can sign, stop this node and run hotline node replace; " +
+		Fix: "first check that the volume with the node's data is mounted: if not, stop the node, mount it and start again; " +
+			"otherwise, if this lasts and a majority of the nodes can sign, stop this node and run hotline node replace; " +
 			"only if none can, see RECOVERY.md, Recover from total loss"},
 	Recovering: {Severity: Broken,
 		Fix: "stop the node if it runs, then run hotlined recover: it prints the next step"},
@@ -186,6 +189,11 @@ var usual = map[Code]Finding{
 		Fix: "renew it; the node sees a server's new certificate at its daily test, and any after hotlined reload"},
 	notJoined: {Severity: Broken,
 		Fix: "nothing is to be repaired: until then, telephone other parties (CONVENTION.md, Join)"},
+	partyLeft: {Severity: Broken,
+		Fix: "nothing is to be repaired: telephone other parties (CONVENTION.md, Leave)"},
+	deskNotSeen: {Severity: Broken,
+		Fix: "have them run hotline status; if that reaches no node, copy our newest directory into that desk's folder " +
+			"of documents, and check its firewall (MACHINES.md, Change a node's address)"},
 	noRestart:       {Severity: Degraded, Fix: "do not stop this node until that is done and sudo hotlined check passes"},
 	KeyNotDestroyed: {Severity: Degraded, Fix: "remove the cause; the node then destroys the key by itself"},
 	AmendmentWaits: {Severity: Degraded,

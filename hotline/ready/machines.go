@@ -146,15 +146,7 @@ func (c *readinessChecker) checkNode(n *Node) {
 		c.addFinding(ClockWrong, []string{n.Name, c.Self}, "the clocks of %s and %s differ by %v", n.Name,
 			c.Self, n.Ahead.Abs().Round(time.Second))
 	}
-	// The disk counts as full only below both a percentage and a fixed size. A percentage alone
-	// would give false alarms on a large disk, and a fixed size alone on a small one.
-	if n.DiskFree < min(n.DiskSize/10, 20<<30) {
-		f := c.addFinding(DiskFull, about, "the disk of %s has %d MiB free, %d %% of its size", n.Name,
-			n.DiskFree>>20, n.DiskFree*100/n.DiskSize)
-		if n.DiskFree < min(n.DiskSize/50, 256<<20) {
-			f.Severity = Broken
-		}
-	}
+	c.checkDisk(n)
 	if len(n.Failing) > 0 {
 		format := "the page channel %s of %s fails"
 		if len(n.Failing) > 1 {
@@ -185,6 +177,29 @@ func (c *readinessChecker) checkNode(n *Node) {
 	if len(absent) > 0 && len(n.Channels) > 0 {
 		c.addFinding(ChannelMissing, about, "the ladder names the page channel %s, which %s lacks",
 			joinNames(absent), n.Name)
+	}
+}
+
+// checkDisk reports a disk that runs out of space or of inodes. It counts as full only below both a
+// percentage and a fixed amount. A percentage alone would give false alarms on a large disk, and a
+// fixed amount alone on a small one.
+func (c *readinessChecker) checkDisk(n *Node) {
+	about := []string{n.Name}
+	if n.DiskFree < min(n.DiskSize/10, 20<<30) {
+		f := c.addFinding(DiskFull, about, "the disk of %s has %d MiB free, %d %% of its size", n.Name,
+			n.DiskFree>>20, n.DiskFree*100/n.DiskSize)
+		if n.DiskFree < min(n.DiskSize/50, 256<<20) {
+			f.Severity = Broken
+		}
+	}
+	if n.InodesFree < min(n.Inodes/10, 10_000) {
+		f := c.addFinding(DiskFull, about, "the disk of %s has %d inodes free, and each new file needs one", n.Name,
+			n.InodesFree)
+		f.Fix = "remove other programs' files from that disk, or enlarge it (df -i counts inodes): " +
+			"a node that cannot write stops"
+		if n.InodesFree < min(n.Inodes/50, 100) {
+			f.Severity = Broken
+		}
 	}
 }
 
@@ -347,6 +362,9 @@ func (c *readinessChecker) brokenLines() map[hotline.Party]string {
 // checkLinesToPeers reports the broken lines to other parties, and then the nodes that lack a line
 // which the group still has.
 func (c *readinessChecker) checkLinesToPeers() {
+	if c.LeftAt != 0 && c.JoinsAt == 0 {
+		return // the other parties close their lines to us, and nobody can repair that
+	}
 	broken := c.brokenLines()
 	byState := map[string][]string{}
 	for _, p := range slices.Sorted(maps.Keys(broken)) {

@@ -51,34 +51,45 @@ func hasEnoughSigners(officers []hotline.Officer, rolesPerSignature [][]hotline.
 	return false
 }
 
-// tasksLackingOfficers returns the tasks for which our party lacks officers at t.
-func (c *readinessChecker) tasksLackingOfficers(t hotline.Time) (list []officerTask) {
+// tasksLackingOfficers returns the tasks of our party that these officers cannot do at t.
+func (c *readinessChecker) tasksLackingOfficers(officers []hotline.Officer, t hotline.Time) (list []officerTask) {
 	if c.Convention.IsAdviser(c.Directory.Party) {
-		if !hasEnoughSigners(c.Directory.Officers, adviserTask.signers, t) {
+		if !hasEnoughSigners(officers, adviserTask.signers, t) {
 			return []officerTask{adviserTask}
 		}
 		return nil
 	}
 	for _, j := range officerTasks {
-		if c.Convention.May(c.Directory.Party, j.act) && !hasEnoughSigners(c.Directory.Officers, j.signers, t) {
+		if c.Convention.May(c.Directory.Party, j.act) && !hasEnoughSigners(officers, j.signers, t) {
 			list = append(list, j)
 		}
 	}
-	return append(list, c.seatsLackingLiaison(t)...)
+	return append(list, c.seatsLackingLiaison(officers, t)...)
+}
+
+// urgentTasksLostWithOnly returns the tasks of a warning that our officers can do now, but these
+// few of them cannot.
+func (c *readinessChecker) urgentTasksLostWithOnly(few []hotline.Officer) []officerTask {
+	lostAnyway := c.tasksLackingOfficers(c.Directory.Officers, c.Now)
+	return slices.DeleteFunc(c.tasksLackingOfficers(few, c.Now), func(task officerTask) bool {
+		return task.severity != Broken ||
+			slices.ContainsFunc(lostAnyway, func(other officerTask) bool { return other.what == task.what })
+	})
 }
 
 // seatsLackingLiaison returns the seats for which nobody can acknowledge at t, although the party
 // has a liaison. The other seat acts only for a vacant seat, and a key with a future revocation
 // keeps its seat filled while the nodes already disconnect it.
-func (c *readinessChecker) seatsLackingLiaison(t hotline.Time) (list []officerTask) {
+func (c *readinessChecker) seatsLackingLiaison(officers []hotline.Officer, t hotline.Time) (list []officerTask) {
 	var served hotline.Seats
-	for i := range c.Directory.Officers {
-		if o := &c.Directory.Officers[i]; o.Has(hotline.Liaison) && isOfficerActive(o, t) {
+	for i := range officers {
+		if o := &officers[i]; o.Has(hotline.Liaison) && isOfficerActive(o, t) {
 			served |= o.Among(hotline.BothSeats)
 		}
 	}
 	if left := hotline.BothSeats &^ served &^ c.Directory.VacantSeats(t); served != 0 && left != 0 {
-		list = append(list, officerTask{what: "acknowledge a warning for " + left.InWords(), severity: Broken})
+		list = append(list, officerTask{what: "acknowledge a warning for " + left.InWords(),
+			signers: officerTasks[0].signers, severity: Broken})
 	}
 	return list
 }
@@ -128,7 +139,7 @@ func (c *readinessChecker) checkOfficers() {
 			ends[o.Until/day] = max(ends[o.Until/day], o.Until)
 		}
 	}
-	lost := c.tasksLackingOfficers(c.Now)
+	lost := c.tasksLackingOfficers(c.Directory.Officers, c.Now)
 	for _, j := range lost {
 		f := c.addFinding(NoOfficer, nil, "no officer of %s can %s", c.Directory.Party, j.what)
 		if f.Severity = j.severity; len(early) > 0 {
@@ -142,7 +153,7 @@ func (c *readinessChecker) checkOfficers() {
 	for _, d := range slices.Sorted(maps.Keys(ending)) {
 		f := c.addFinding(KeysEnd, ending[d], "the keys of %s end on %s", joinNames(ending[d]), formatDate(ends[d]))
 		f.Date = ends[d]
-		if then := c.tasksLackingOfficers(f.Date); len(then) > len(lost) {
+		if then := c.tasksLackingOfficers(c.Directory.Officers, f.Date); len(then) > len(lost) {
 			f.Text += ", and then no officer can " + then[0].what
 		}
 	}

@@ -31,6 +31,16 @@ func (r Report) String() string {
 	for _, text := range r.Advice {
 		fmt.Fprintf(&b, "\nadvice: %s\n", printableSingleLine(text))
 	}
+	if len(r.Desks) > 0 {
+		b.WriteString("\ndesks last connected:\n")
+	}
+	for _, d := range r.Desks {
+		when := "not on record"
+		if d.LastConnected != 0 {
+			when = formatDate(d.LastConnected)
+		}
+		fmt.Fprintf(&b, "  %-8s %s\n", printableSingleLine(d.Officer), when)
+	}
 	if r.OldestRelease != "" {
 		earlier := "can too, unless an officer has tried a note that was refused"
 		if r.OldestRelease == releaseWithNotes {

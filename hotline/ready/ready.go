@@ -16,6 +16,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/visits"
 )
 
 // Severity says how close the problem in a finding is to causing a missed warning.
@@ -63,6 +64,9 @@ type Report struct {
 	// OldestRelease names the oldest release that is known to read the node's data. Desks do not
 	// get it, because released ones refuse a field that they do not know.
 	OldestRelease string `cbor:"-" json:"oldest_release,omitempty"`
+	// Desks says when each officer's desk last connected. A desk gets it only on request, for the
+	// same reason.
+	Desks []visits.Desk `cbor:"7,keyasint,omitempty" json:"desks,omitempty"`
 }
 
 // Program is the software version that a node runs.
@@ -96,6 +100,10 @@ type Facts struct {
 	MustSend               []string // the kinds of list that our party means to send
 	HasNotes               bool     // the group has stored a note
 
+	// OurDirectories holds those that the log remembers, oldest first.
+	OurDirectories []*hotline.Directory
+	// LeftAt is since when the convention no longer lists our party; otherwise 0.
+	LeftAt hotline.Time
 	// JoinsAt is when our party begins to take part, if that is still to come; otherwise 0.
 	JoinsAt    hotline.Time
 	Amendments []Amendment
@@ -160,6 +168,12 @@ type Node struct {
 	AddressBook string `json:"address_book,omitempty"`
 	// Desks holds the last request of each officer since the convention has had a later suite.
 	Desks map[string]Desk `json:"desks,omitempty"`
+	// Visits says when officers' desks last connected to the group; nil from an older release.
+	Visits *visits.Record `json:"visits,omitempty"`
+	// InodesFree and Inodes count the files that the disk can still hold, and can hold in all; 0 if
+	// unknown.
+	InodesFree uint64 `json:"inodes_free,omitempty"`
+	Inodes     uint64 `json:"inodes,omitempty"`
 	// PeersAhead holds how far the clocks of other parties are ahead of the node's, where they
 	// differ by more than hotline.SkewMark. PeersOnTime counts the others that state a time.
 	PeersAhead  map[hotline.Party]time.Duration `json:"peers_ahead,omitempty"`
@@ -228,6 +242,7 @@ func (r Report) doubtsClock() bool {
 // Check returns the findings, worst first. A party without findings is ready.
 func Check(f *Facts) Report {
 	c := &readinessChecker{Facts: f, found: []Finding{}}
+	c.checkTakesPart()
 	if f.Directory != nil && f.Convention != nil {
 		c.checkSuspensions()
 		c.checkOfficers()
@@ -237,8 +252,8 @@ func Check(f *Facts) Report {
 		c.checkList(hotline.KindContacts, f.NoContacts, "telephone numbers", "to call after an unanswered FLASH")
 		c.checkList(hotline.KindNetworks, f.NoNetworks, "networks", "to see whose address is attacked")
 		c.checkDesks()
+		c.checkDesksFoundNodes()
 	}
-	c.checkJoined()
 	c.checkRootKey()
 	c.checkFloods()
 	if len(f.Nodes) > 0 {
@@ -256,7 +271,7 @@ func Check(f *Facts) Report {
 		c.found = c.found[:maxFindings]
 		c.addFinding(More, nil, "%d more findings are not shown", more)
 	}
-	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found,
+	r := Report{Node: f.Self, Ready: len(c.found) == 0, Findings: c.found, Desks: c.listDesks(),
 		Advice: slices.Concat(c.describeAmendments(), c.adviceOnChannels(), c.adviceToEnableTCP(), c.adviceOnBackups(),
 			c.adviceOnKeys(), c.advice)}
 	if f.Self != "" {

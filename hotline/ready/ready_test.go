@@ -9,6 +9,7 @@ import (
 
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/internal/visits"
 	"example.org/hotline/hotline/ready"
 )
 
@@ -65,6 +66,26 @@ func addresses(channel string, digests ...string) func(*ready.Facts) {
 			if d != "" {
 				f.Nodes[i].AddressDigests = map[string]map[string]string{channel: {"XA-L1": d, "XA-O1": d, "XA-O9": d}}
 			}
+		}
+	}
+}
+
+// moved gives the first nodes new addresses in directory 2. The last node has seen these officers
+// since.
+func moved(nodes int, officers ...string) func(*ready.Facts) {
+	return func(f *ready.Facts) {
+		before := &hotline.Directory{Number: 1}
+		for i := range f.Nodes {
+			f.Nodes[i].Visits = &visits.Record{Assumed: 1}
+			f.Directory.Nodes[i].Addr = fmt.Sprintf("192.0.2.%d:4870", i)
+			before.Nodes = append(before.Nodes, f.Directory.Nodes[i])
+			if i < nodes {
+				f.Directory.Nodes[i].Addr = fmt.Sprintf("198.51.100.%d:4870", i)
+			}
+		}
+		f.Directory.Number, f.OurDirectories = 2, []*hotline.Directory{before, f.Directory}
+		for _, name := range officers {
+			f.Nodes[2].Visits.Add(name, visits.Visit{At: now, Directory: 2})
 		}
 	}
 }
@@ -200,6 +221,8 @@ func TestFindings(t *testing.T) {
 		}, "", ""},
 		{"disk fills", func(f *ready.Facts) { f.Nodes[2].DiskFree = 9 << 30 }, "degraded disk-full", "9 %"},
 		{"disk full", func(f *ready.Facts) { f.Nodes[2].DiskFree = 0 }, "broken disk-full", "XA-3"},
+		{"few inodes", func(f *ready.Facts) { f.Nodes[2].InodesFree, f.Nodes[2].Inodes = 900, 1e6 }, "degraded disk-full", "df -i"},
+		{"no inodes", func(f *ready.Facts) { f.Nodes[2].Inodes = 1e6 }, "broken disk-full", "XA-3 has 0 inodes"},
 		{"huge disk at 5 %", func(f *ready.Facts) { f.Nodes[2].DiskFree, f.Nodes[2].DiskSize = 100<<30, 2000<<30 }, "", ""},
 		{"clock", func(f *ready.Facts) { f.Nodes[2].Ahead = -time.Minute }, "degraded clock-wrong", "XA-3 and XA-2 differ by 1m0s"},
 		{"log time ahead", func(f *ready.Facts) { f.LogTime += day }, "broken log-time-ahead", "24h"},
@@ -218,6 +241,27 @@ func TestFindings(t *testing.T) {
 			f.Nodes[0].Lines, f.Nodes[2].Carries = down, true
 		}, "broken line-down", "the line to XB is down"},
 		{"about to join", func(f *ready.Facts) { f.JoinsAt = now + day }, "broken not-joined", "take part only from"},
+		{"has left", func(f *ready.Facts) { f.LeftAt, f.Nodes[0].Lines = now, down }, "broken left", "since 2024-10-04"},
+		{"no desk has connected, and no node has moved", moved(0), "", "XA-L1    not on record"},
+		{"one node keeps its address", moved(2), "", ""},
+		{"no desk has found the nodes", moved(3), "broken desk-not-seen", "desks of XA-L1, XA-O1, XA-R1 have"},
+		{"the releaser has missed a move", moved(3, "XA-L1", "XA-O1"), "broken desk-not-seen",
+			"XA-R1 have not connected since: it may be that nobody can release"},
+		{"each role has found the nodes", moved(3, "XA-L1", "XA-O1", "XA-R1"), "", "XA-R1    2024-10-04 00:00Z"},
+		{"one seat has missed a move", func(f *ready.Facts) {
+			moved(3, "XA-L1", "XA-O1", "XA-R1")(f)
+			second := f.Directory.Officers[1]
+			second.Name, second.Seat = "XA-L2", hotline.Technical
+			f.Directory.Officers[1].Seat = hotline.Diplomatic
+			f.Directory.Officers = append(f.Directory.Officers, second)
+		}, "broken desk-not-seen", "for the technical seat"},
+		{"desks may have found an older node", func(f *ready.Facts) { moved(3)(f); f.Nodes[0].Visits = nil }, "", ""},
+		{"or one that is yet to be heard", func(f *ready.Facts) { moved(3)(f); f.Nodes = f.Nodes[:2] }, "", ""},
+		{"a silent node hides no missed move", func(f *ready.Facts) {
+			moved(3)(f)
+			f.Nodes[2] = ready.Node{Name: "XA-3", Silent: now}
+		}, "broken desk-not-seen, degraded node-silent", ""},
+		{"a move before the upgrade", func(f *ready.Facts) { moved(3)(f); f.Nodes[0].Visits.Assumed = 2 }, "", ""},
 		{"line behind a failing proxy", func(f *ready.Facts) {
 			f.Nodes[0].Lines, f.Nodes[0].Faults = down, []ready.Finding{{Code: ready.ProxyFails, Text: "no login"}}
 		}, "broken line-down, degraded proxy-fails", "repair the proxy first"},

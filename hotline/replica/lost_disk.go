@@ -30,7 +30,8 @@ const lostDiskFile = "lost-disk"
 var (
 	errBlank    = errors.New("this member has no log yet")
 	errLostDisk = errors.New("this node has lost its disk: its log is empty, but its group knows it as a voter. " +
-		"It must not vote again under this name: run hotline node replace where the root key is")
+		"If its volume is only not mounted, mount it and start again. " +
+		"Otherwise it must not vote again under this name: run hotline node replace where the root key is")
 )
 
 // markIfRecipientVotes returns the value of the Leader field for a message to the given member: a

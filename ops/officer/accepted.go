@@ -208,8 +208,25 @@ func (s *Session) nodesOf(directories ...*hotline.SignedDirectory) (list []desk.
 	for _, d := range directories {
 		for i := range d.Nodes {
 			n := &d.Nodes[i]
-			if node := (desk.Node{Name: n.Name, Addr: profile.NodeAddress(s.Settings, n), Key: n.Key}); !slices.Contains(list, node) {
-				list = append(list, node)
+			node := desk.Node{Name: n.Name, Addr: profile.NodeAddress(s.Settings, n), Key: n.Key}
+			if slices.ContainsFunc(list, func(x desk.Node) bool { return x.Addr == node.Addr && x.Key == node.Key }) {
+				continue
+			}
+			if d.Number >= s.Directory().Number { // an older directory may list a stolen key
+				copy(node.Earlier[:], s.earlierAddresses(node))
+			}
+			list = append(list, node)
+		}
+	}
+	return list
+}
+
+// earlierAddresses returns the other addresses that our directories list for a node, newest first.
+func (s *Session) earlierAddresses(node desk.Node) (list []string) {
+	for _, d := range slices.Backward(s.Documents.Of(s.Party())) {
+		if n := d.Node(node.Name); n != nil {
+			if addr := profile.NodeAddress(s.Settings, n); addr != node.Addr && !slices.Contains(list, addr) {
+				list = append(list, addr)
 			}
 		}
 	}

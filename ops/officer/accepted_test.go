@@ -2,6 +2,7 @@ package officer
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"example.org/hotline/hotline"
@@ -44,5 +45,32 @@ func TestDeskFollowsItsGroupButNeverBack(t *testing.T) {
 		if got := s.newestDocuments(); err != nil || got.Version != 1 || got.Directory != 2 {
 			t.Errorf("version %d and directory %d are used: %v", got.Version, got.Directory, err)
 		}
+	}
+}
+
+// Promise: a desk tries a node's earlier addresses, with the key in the newest directory only.
+func TestEarlierAddressesGoWithTheNewestKey(t *testing.T) {
+	a, b := hotlinetest.NewParty("XA", t.Name()), hotlinetest.NewParty("XB", t.Name())
+	convention := hotlinetest.Amend(nil, hotlinetest.Draft(hotlinetest.Terms("crisis"), a, b), a, b)
+	s := &Session{Settings: &Settings{Party: "XA"}, Documents: new(ceremony.Documents)}
+	documents := [][]byte{convention.Raw}
+	for i, addr := range []string{"192.0.2.1:4870", "192.0.2.2:4870", "192.0.2.2:4870", "192.0.2.3:4870"} {
+		d := a.Page(uint64(i + 1))
+		d.Nodes = d.Nodes[:1]
+		d.Nodes[0].Addr = addr
+		documents = append(documents, a.SignDirectory(d))
+	}
+	for _, raw := range documents {
+		if err := s.Documents.Add(raw); err != nil {
+			t.Fatal(err)
+		}
+	}
+	key := s.Directory().Nodes[0].Key
+	want := []desk.Node{
+		{Name: "XA-1", Addr: "192.0.2.3:4870", Key: key, Earlier: [3]string{"192.0.2.2:4870", "192.0.2.1:4870"}},
+		{Name: "XA-1", Addr: "192.0.2.2:4870", Key: key}, // of the last directory that the group is known to have
+	}
+	if got := s.nodesSince(3); !slices.Equal(got, want) {
+		t.Errorf("the desk dials %v, want %v", got, want)
 	}
 }

@@ -242,3 +242,20 @@ func TestPartyWithoutNodesWaitsUntilItJoins(t *testing.T) {
 		}
 	}
 }
+
+// Promise: a party without nodes is not ready once it has left.
+func TestPartyWithoutNodesKnowsThatItHasLeft(t *testing.T) {
+	a, _, homes := offline(t, hotlinetest.Epoch+1000)
+	before := openHome(t, homes[0]).Documents.Convention()
+	next := before.Convention
+	next.Version, next.Previous, next.ValidFrom = 3, before.Hash, before.ValidFrom+1000
+	next.Parties = next.Parties[:2]
+	raw := hotlinetest.SignConvention(before, &next, a, hotlinetest.NewParty("XB", t.Name()))
+	if _, err := ceremony.StoreDocument(filepath.Join(homes[0], "documents"), raw); err != nil {
+		t.Fatal(err)
+	}
+	report, err := openHome(t, homes[0]).Client.Ready(t.Context())
+	if err != nil || report.Ready || report.Findings[0].Code != "left" {
+		t.Errorf("%v: %v", report, err)
+	}
+}

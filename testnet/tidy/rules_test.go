@@ -228,7 +228,8 @@ var layers = []layer{
 	{"hotline/sleep", nil},
 	{"hotline/packed", nil},
 	{"hotline/logqueue", nil},
-	{"hotline/ready", []string{"hotline", "crypto/keys"}},
+	{"hotline/ready", []string{"hotline", "crypto/keys", "hotline/internal/visits"}},
+	{"hotline/internal/visits", []string{"hotline"}},
 	{"hotline/codebook", []string{"hotline", "crypto/"}},
 	{"hotline/hotlinetest", []string{"hotline", "hotline/codebook", "hotline/ledger", "crypto/"}},
 	{"hotline/ledger", []string{"hotline", "hotline/codebook", "crypto/"}},
@@ -335,6 +336,7 @@ func importPath(spec *ast.ImportSpec) string {
 
 var (
 	purePackages = []string{"hotline", "hotline/casefile", "hotline/ledger", "hotline/codebook", "hotline/ready", "hotline/schema",
+		"hotline/internal/visits",
 		"hotline/timeline", "hotline/spelling", "ops/officer/internal/history", "ops/officer/internal/plan", "ops/officer/internal/review",
 		"ops/officer/internal/compose", "ops/officer/internal/guide", "ops/officer/internal/draft", "ops/officer/internal/needs"}
 	impureImports = regexp.MustCompile(`^(net|net/.*|os|os/.*|syscall|io/ioutil|math/rand|math/rand/v2|crypto/rand)$`)

@@ -24,6 +24,8 @@ func (d *Dispatcher) Serve(ctx context.Context, conn *quic.Conn, o *hotline.Offi
 		return
 	}
 	defer d.open.release(o.Key.ID())
+	leave := d.Visitors.enter(o.Name)
+	defer leave()
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(min(o.Until-d.Now(), maxDeskTime))*time.Millisecond)
 	defer cancel()
 	desk.Serve(ctx, conn, desk.Officer{Name: o.Name, Roles: o.Roles, Key: o.Key.ID()}, d)

@@ -42,6 +42,7 @@ type Dispatcher struct {
 	Files     *filestore.Store
 
 	Progress Progress
+	Visitors *Visitors
 
 	open        connLimiter
 	lastCurrent atomic.Int64 // the hotline.Time at which a read last found this node current
@@ -105,6 +106,12 @@ func (d *Dispatcher) staleMark() *desk.Stale {
 	return desk.NewStale(d.Node, asOf, d.Now())
 }
 
+// noteRequestForDocuments records what the readiness check learns about a desk from the request.
+func (d *Dispatcher) noteRequestForDocuments(who *desk.Officer, r *desk.DocumentsRequest) {
+	d.Store.View(func(s *ledger.State) { d.Progress.note(s, who.Name, r, d.Now()) })
+	d.Visitors.note(who.Name)
+}
+
 // dispatch is the table of requests: one case for each field of desk.Request.
 func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Request, send sendFunc) error {
 	switch {
@@ -117,7 +124,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.Paths != nil:
 		return d.Status.listNetworkPaths(r.Paths, send)
 	case r.Ready != nil:
-		return send(&desk.Reply{Ready: new(d.Status.Ready())})
+		return d.Status.sendReadiness(r.Ready, send)
 	case r.Build != nil:
 		return send(&desk.Reply{Build: new(hotline.ThisBuild())})
 	case r.Watch != nil:
@@ -135,7 +142,7 @@ func (d *Dispatcher) dispatch(ctx context.Context, who *desk.Officer, r *desk.Re
 	case r.CacheKey != nil:
 		return d.Reader.sendSearchCacheKey(who, send)
 	case r.Documents != nil:
-		d.Store.View(func(s *ledger.State) { d.Progress.note(s, who.Name, r.Documents, d.Now()) })
+		d.noteRequestForDocuments(who, r.Documents)
 		return d.Reader.listDocuments(r.Documents, send)
 	case r.Drafts != nil:
 		return d.Reader.listDrafts(who, send)

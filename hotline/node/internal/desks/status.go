@@ -195,3 +195,13 @@ func (st *Status) listNetworkPaths(r *desk.PathsRequest, send sendFunc) error {
 	}
 	return nil
 }
+
+// sendReadiness sends the readiness report. It lists the desks only on request, because released
+// desks refuse a field that they do not know.
+func (st *Status) sendReadiness(r *desk.ReadyRequest, send sendFunc) error {
+	report := st.Ready()
+	if !r.Desks {
+		report.Desks = nil
+	}
+	return send(&desk.Reply{Ready: &report})
+}

@@ -266,12 +266,15 @@ const logDelay = 5 * time.Second
 // when it can sign again. Call it regularly.
 func (g *Guard) LogMaySignChanges() {
 	err := g.MaySign()
-	if g.Store.Complete() != nil || hotline.CodeOf(err) == hotline.CodeBusy {
-		err = nil // still catching up, which is not worth logging
-	}
+	catchingUp := g.Store.Complete() != nil || hotline.CodeOf(err) == hotline.CodeBusy
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	switch {
+	case catchingUp && g.logged: // no proof that the node may sign again
+		return
+	case catchingUp: // not worth logging
+		g.since = time.Time{}
+		return
 	case err == nil:
 		g.since = time.Time{}
 	case g.since.IsZero():

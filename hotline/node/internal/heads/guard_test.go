@@ -28,9 +28,8 @@ func TestRestoredNodeNamesPartiesThatCannotAnswer(t *testing.T) {
 	}
 }
 
-// Promise: a follower that fetches the entries behind a snapshot is busy. Only a log that is really
-// shorter than a peer's head raises the alarm of lost entries.
-func TestFetchingHistoryIsNoLossOfEntries(t *testing.T) {
+// storeFromSnapshot returns a store whose state has one entry, which its files lack.
+func storeFromSnapshot(t *testing.T) *store.Store {
 	state := ledger.New()
 	state.Apply(&ledger.Command{Type: ledger.Genesis, Time: 1, Seed: make([]byte, 32),
 		Genesis: &hotline.Genesis{Party: "XA", Generation: 1, Convention: hotline.ID{1}, Rules: 1}})
@@ -42,15 +41,34 @@ func TestFetchingHistoryIsNoLossOfEntries(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.Close()
+	t.Cleanup(func() { _ = s.Close() })
 	if err := s.Restore(bytes.NewReader(snapshot)); err != nil {
 		t.Fatal(err)
 	}
+	return s
+}
+
+// Promise: a follower that fetches the entries behind a snapshot is busy. Only a log that is really
+// shorter than a peer's head raises the alarm of lost entries.
+func TestFetchingHistoryIsNoLossOfEntries(t *testing.T) {
+	s := storeFromSnapshot(t)
 	for size, want := range map[uint64]hotline.Code{1: hotline.CodeBusy, 2: hotline.CodeBehind} {
 		g := &Guard{Store: s, Current: func() bool { return true },
 			newest: map[hotline.Party][]*provenHead{"XB": {{Head: recovery.Head{Generation: 1, Size: size}}}}}
 		if err := g.MaySign(); hotline.CodeOf(err) != want {
 			t.Errorf("with a peer's head of %d entries: %v, want %s", size, err, want)
 		}
+	}
+}
+
+// Promise: the log does not say that a node may sign again while that node is only busy.
+func TestBusyNodeIsNotSaidToSignAgain(t *testing.T) {
+	s := storeFromSnapshot(t)
+	var log strings.Builder
+	g := &Guard{Store: s, Log: slog.New(slog.NewTextHandler(&log, nil)), Current: func() bool { return false }, logged: true,
+		newest: map[hotline.Party][]*provenHead{"XB": {{Head: recovery.Head{Generation: 1, Size: 2}}}}}
+	g.LogMaySignChanges()
+	if log.Len() > 0 {
+		t.Errorf("the node may not sign, and logs: %s", &log)
 	}
 }

@@ -79,7 +79,7 @@ func (sc *Scrubber) sleepUntilDamageSuspected(ctx context.Context, d time.Durati
 }
 
 // scrubLog reads all entries once, including those appended meanwhile. It returns an error only if
-// a file is damaged or the time of the pass cannot be saved.
+// a file is damaged.
 func (sc *Scrubber) scrubLog(ctx context.Context, rate int64) error {
 	begun := sc.Now()
 	var read int64
@@ -98,7 +98,10 @@ func (sc *Scrubber) scrubLog(ctx context.Context, rate int64) error {
 			sc.Log.Info("ledger files read again: all are whole", "entries", size, "bytes", read,
 				"milliseconds", sc.Now()-begun)
 			sc.LastPass.Store(uint64(sc.Now()))
-			return sc.LastPass.Save()
+			if err := sc.LastPass.Save(); err != nil { // as on a full disk, which is no damage
+				sc.Log.Warn("the time of this pass cannot be saved, so the next start repeats it", "why", err)
+			}
+			return nil
 		}
 		sleep.For(ctx, time.Duration(float64(batch)/float64(rate)*float64(time.Second)))
 	}

@@ -26,4 +26,8 @@ func TestPassIsSaved(t *testing.T) {
 	if got := store.OpenNumber(path).Load(); got != 42 {
 		t.Errorf("saved time %d, want 42", got)
 	}
+	sc.LastPass = store.OpenNumber(filepath.Join(path, "cannot be written"))
+	if err := sc.scrubLog(t.Context(), defaultPace.Rate); err != nil {
+		t.Errorf("a disk that takes no file passes for a damaged log: %v", err)
+	}
 }

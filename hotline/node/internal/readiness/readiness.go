@@ -79,6 +79,12 @@ func (ch *Checker) collectFacts() *ready.Facts {
 		f.Suspended = officerKeySuspensions(s)
 		f.Waiting, f.RootReplacedBy = countUnacknowledged(s, f.Now), documents.RootReplacedBy(s)
 		f.JoinsAt = documents.JoinsAt(s, s.Self(), f.Now)
+		if c := s.Left(s.Self(), f.Now); c != nil {
+			f.LeftAt = c.ValidFrom
+		}
+		for _, d := range s.Directories(s.Self()) {
+			f.OurDirectories = append(f.OurDirectories, &d.Directory)
+		}
 		f.Joined = ch.lists.newPartiesLackingOurLists(s, f.Now)
 		for _, x := range ch.ListsLost(s) {
 			if x.Peer != "" {

@@ -46,9 +46,9 @@ const (
 )
 
 // PagesNobody reports whether a finding is only shown, because another party can raise it at
-// will, or it is a step of the installation.
+// will, or it is a step of the installation, or nothing can repair it.
 func PagesNobody(f ready.Finding) bool {
-	return f.Code == peerClock || f.Code == "no-lists" || f.Code == "not-joined"
+	return f.Code == peerClock || f.Code == "no-lists" || f.Code == "not-joined" || f.Code == "left"
 }
 
 // Schedule remembers which readiness findings were paged, and when. The zero value is ready to use.

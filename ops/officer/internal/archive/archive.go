@@ -560,6 +560,11 @@ func statementScope(st *hotline.Statement) hotline.Scope {
 func (a *archive) checkReadiness() *ready.Report {
 	facts := a.docs.Facts(a.Party, a.Now())
 	facts.JoinsAt = hotline.JoinsAt(a.Party, a.docs.Conventions, a.Now())
+	versions := a.docs.Conventions
+	named := slices.Index(versions, hotline.NewestNaming(a.Party, versions))
+	if later := versions[named+1:]; len(later) > 0 && later[0].ValidFrom <= facts.Now {
+		facts.LeftAt = later[0].ValidFrom
+	}
 	report := ready.Check(facts)
 	if n := len(a.damaged); n > 0 {
 		f := ready.BadDocument.Finding(fmt.Sprintf("%d files of the archive are damaged; the first is %s",
