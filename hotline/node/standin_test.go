@@ -199,7 +199,7 @@ func TestFollowerPagesForADraft(t *testing.T) {
 	})
 }
 
-// Promise: a flood stays merged when a follower sends it.
+// Promise: a flood stays merged when a follower sends it, and what it adds waits a minute at most.
 func TestFollowerMergesAFlood(t *testing.T) {
 	quick.Omit(t, "runs nodes for a long virtual time")
 	t.Parallel()
@@ -208,10 +208,16 @@ func TestFollowerMergesAFlood(t *testing.T) {
 		leader := w.startPagedGroup()
 		phone.refuse(func(x receivedPage) bool { return x.Node == leader })
 		w.sendFlashes(40)
-		time.Sleep(150 * time.Second)
-		// The first five may have gone out before the sixth arrived.
-		if pages := phone.pages("XB-L1", leader); len(pages) == 0 || len(pages) > 6 {
-			t.Errorf("followers have sent %d pages", len(pages))
+		time.Sleep(100 * time.Second)
+		// The first five may have gone out before the sixth arrived, and then one a minute.
+		before := len(phone.pages("XB-L1", leader))
+		if before == 0 || before > 7 {
+			t.Errorf("followers have sent %d pages", before)
+		}
+		w.sendFlashes(1)
+		time.Sleep(65 * time.Second)
+		if more := len(phone.pages("XB-L1", leader)) - before; more != 1 {
+			t.Errorf("for one more warning, followers have sent %d pages", more)
 		}
 	})
 }

@@ -22,9 +22,8 @@ const (
 	// maxUnmergedLocal replaces maxUnmerged for duties without a peer. It is higher because only
 	// our own scripts open such duties in bulk.
 	maxUnmergedLocal = 50
-	// mergedPagePause is the least time between two merged pages to the same audience, in
-	// milliseconds.
-	mergedPagePause hotline.Time = 60_000
+	// Pause is the least time between two merged pages to the same audience, in milliseconds.
+	Pause hotline.Time = 60_000
 )
 
 // queue identifies the pages that may be merged with each other. It includes status and precedence,
@@ -152,7 +151,7 @@ func (m *Pages) recountQueuesDropFinished(open []ledger.Paging, now hotline.Time
 		}
 	}
 	maps.DeleteFunc(m.covers, func(due uint64, _ cover) bool { return live[due] == nil })
-	maps.DeleteFunc(m.last, func(_ audience, t hotline.Time) bool { return now-t >= mergedPagePause || now < t })
+	maps.DeleteFunc(m.last, func(_ audience, t hotline.Time) bool { return now-t >= Pause || now < t })
 	return live
 }
 

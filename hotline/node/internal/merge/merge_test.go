@@ -54,25 +54,25 @@ func TestFloodPagesOnceAMinute(t *testing.T) {
 	l.add(1, "XB", hotline.Immediate, "desk")
 	l.add(1, "XB", hotline.Flash, "director")
 	l.want(3, "XC#1401/0 XB#1402/0 XB#1403/1401")
-	l.want(mergedPagePause, "")
-	l.want(mergedPagePause+1, "XB#101/1401")
-	l.want(10*mergedPagePause, "") // the ladder asks for no repetition
+	l.want(Pause, "")
+	l.want(Pause+1, "XB#101/1401")
+	l.want(10*Pause, "") // the ladder asks for no repetition
 	for i := range 3 {
 		l.open[i].Stage, l.open[i].Repeat = ledger.PageIntend, 1
 	}
-	l.want(11*mergedPagePause, "XB#1/1401")
-	l.want(12*mergedPagePause, "")
+	l.want(11*Pause, "XB#1/1401")
+	l.want(12*Pause, "")
 }
 
 // Promise: no duty is left without an alarm when the page that stood for it fails or is over.
 func TestMergedPagesOutliveTheirCarrier(t *testing.T) {
 	l := &leader{T: t}
 	l.add(10, "XB", hotline.Flash, "desk")
-	l.want(5*mergedPagePause, "XB#1/10")
+	l.want(5*Pause, "XB#1/10")
 	l.open[0].Taken = nil
-	l.want(6*mergedPagePause, "XB#2/10")
+	l.want(6*Pause, "XB#2/10")
 	l.open = slices.Delete(l.open, 0, 8)
-	l.want(6*mergedPagePause+1, "") // an officer works through them
+	l.want(6*Pause+1, "") // an officer works through them
 	l.want(0, "XB#9/2")             // a clock that was set back holds nothing up
 	l.open = nil
 	l.add(1, "XB", hotline.Flash, "desk")

@@ -3,11 +3,13 @@ package pager
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
+	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/node/internal/merge"
 )
 
@@ -18,7 +20,18 @@ type need struct {
 	topic    string // the same on all nodes
 	audience string // see pageNames
 	pages    []repetition
+	newest   hotline.Time // in a flood: when the last of its rungs was reached
 	describe func() *openPage
+}
+
+// pauseAfter returns for how long a follower's page meets the need. A rung that a flood adds is new to
+// the officers, so it waits no longer than it would at the leader.
+func (pg *Pager) pauseAfter(n *need, p *openPage) hotline.Time {
+	if !p.repeats {
+		return math.MaxInt64
+	}
+	term := max(pg.term(&p.notice), group.Millis(hotline.MinRepeatPause))
+	return min(term, max(merge.Pause, pg.Now()-n.newest))
 }
 
 // repetition names a page, and the least number that the leader must have reached.
@@ -47,7 +60,11 @@ func (pg *Pager) needs(calls []attention.Call) (list []*need) {
 			}}
 			list = append(list, byTopic[topic])
 		}
-		byTopic[topic].pages = append(byTopic[topic].pages, repetition{name, p.Repeat})
+		n := byTopic[topic]
+		n.pages = append(n.pages, repetition{name, p.Repeat})
+		if waiting > 0 {
+			n.newest = max(n.newest, p.Page.Time)
+		}
 	}
 	for _, c := range calls {
 		if !c.Item.Duty.Urgency().IsUrgent() {

@@ -3,7 +3,6 @@ package pager
 import (
 	"context"
 	"encoding/json"
-	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -144,10 +143,8 @@ func (s *StandIn) decide(ctx context.Context, gaps []openGap, led reports) (list
 	before := s.lacking
 	s.lacking = map[string]hotline.Time{}
 	for _, g := range gaps {
-		r := standInRequest{need: g.need, page: g.describe(), pause: math.MaxInt64}
-		if r.page.repeats {
-			r.pause = max(s.Pager.term(&r.page.notice), group.Millis(hotline.MinRepeatPause))
-		}
+		r := standInRequest{need: g.need, page: g.describe()}
+		r.pause = s.Pager.pauseAfter(g.need, r.page)
 		stoodIn := slices.Concat(others[g.standInName()], led[g.standInName()])
 		r.officers, r.needsSpare = s.Pager.uncovered(g.gap, stoodIn, r.pause)
 		if len(r.officers) > 0 && s.hasLasted(g.need, time.Duration(ahead)*turn, before, s.lacking) {
