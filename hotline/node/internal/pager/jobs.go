@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/sleep"
 )
 
@@ -47,8 +48,7 @@ func (pg *Pager) run(ctx context.Context, name string, from source, changed <-ch
 	defer pg.evidence.set(from, nil)
 	for ctx.Err() == nil {
 		loop.Turn()
-		// Reading the pages locks the ledger's state, so the pause grows with their number.
-		sleep.For(ctx, time.Duration(d.reconcileJobs(ctx))*pausePerPage)
+		pauseAfterReading(ctx, loop, d.reconcileJobs(ctx))
 		select {
 		case <-ctx.Done():
 		case <-changed:
@@ -57,6 +57,13 @@ func (pg *Pager) run(ctx context.Context, name string, from source, changed <-ch
 			d.finishPageJob(ctx, x)
 		}
 	}
+}
+
+// pauseAfterReading waits longer the more pages are open, because reading them locks the ledger's
+// state.
+func pauseAfterReading(ctx context.Context, loop *pulse.Loop, openPages int) {
+	loop.Wait()
+	sleep.For(ctx, time.Duration(openPages)*pausePerPage)
 }
 
 // pageJobs tracks the pages in progress for one source. Only run's goroutine uses its

@@ -60,15 +60,23 @@ func (s *StandIn) Run(ctx context.Context) {
 	defer loop.End()
 	for sleep.Second(ctx) {
 		loop.Turn()
-		if s.pages.request(s.check(ctx)) {
+		var needs []*need
+		if len(s.Pager.Channels.Names()) > 0 {
+			needs = s.Pager.needs(s.Calls())
+		}
+		if s.pages.request(s.check(ctx, needs)) {
 			wake.Up(due)
 		}
+		openPages := 0
+		for _, n := range needs {
+			openPages += len(n.pages)
+		}
+		pauseAfterReading(ctx, loop, openPages)
 	}
 }
 
 // check returns the pages that this node should send or go on sending.
-func (s *StandIn) check(ctx context.Context) []standInRequest {
-	needs := s.Pager.needs(s.Calls())
+func (s *StandIn) check(ctx context.Context, needs []*need) []standInRequest {
 	leader, known := s.Group.Leader()
 	if known && !s.behind.Load() {
 		s.pages.keepOnly(needs)
