@@ -73,7 +73,7 @@ func TestMergedPagesOutliveTheirCarrier(t *testing.T) {
 	l.want(6*Pause, "XB#2/10")
 	l.open = slices.Delete(l.open, 0, 8)
 	l.want(6*Pause+1, "") // an officer works through them
-	l.want(0, "XB#9/2")             // a clock that was set back holds nothing up
+	l.want(0, "XB#9/2")   // a clock that was set back holds nothing up
 	l.open = nil
 	l.add(1, "XB", hotline.Flash, "desk")
 	l.want(1, "XB#11/0")
