@@ -269,3 +269,31 @@ func TestFinalReportShowsItsMeasuresOnce(t *testing.T) {
 		}
 	})
 }
+
+// Promise: no terminal calls a case closed while its victim says that the traffic continues. JSON
+// keeps the stage that the ledger has.
+func TestCaseIsNotClosedWhileTrafficContinues(t *testing.T) {
+	atFarDesks(t, func(d farDesks) {
+		alert := d.draftWarning("--text", "A worm in the port.")
+		d.run("XB-R1", "release", alert)
+		final := d.draft("XB-O1", "send", "final", alert, "--releaser", "XB-R1", "--text", "Over.", "--state", "ended")
+		d.run("XB-R1", "release", final)
+		d.run("XA-L1", "ack", final)
+		bothShow := func(wanted ...string) {
+			d.Helper()
+			for _, name := range []string{"XA-O1", "XB-O1"} {
+				d.shows(d.run(name, "show", alert), wanted...)
+				d.shows(d.run(name, "show", alert, "--json"), `"stage": "CLOSED"`)
+			}
+		}
+		bothShow("XB → XA", "CLOSED")
+
+		d.run("XA-O1", "confirm", alert, "--traffic", "continues")
+		bothShow("XB → XA", "FINAL", "!CLOSED")
+		frame, _ := d.watch("XB-L1", "en", "o")
+		d.shows(frame, "XB → XA", "FINAL", "!CLOSED")
+
+		d.run("XA-O1", "confirm", alert, "--traffic", "ended")
+		bothShow("XB → XA", "CLOSED")
+	})
+}

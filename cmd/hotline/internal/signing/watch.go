@@ -48,6 +48,7 @@ func NewWatch(s *cli.Session) *watch.Watch {
 		WriteDraft: func(ctx context.Context, p *terminal.Sheet, d *view.Draft) *officer.SigningReview {
 			return writeDraftForReview(ctx, s, p, d)
 		},
+		CaseStages: func(ctx context.Context, c *desk.CaseView) *desk.CaseView { return viewing.CaseStages(ctx, s, c) },
 		AddNumbers: func(ctx context.Context, phones *card.PhoneBook, v *desk.StatusView) error {
 			return viewing.AddTelephoneNumbers(ctx, s, phones, v)
 		}})

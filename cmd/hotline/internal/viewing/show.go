@@ -76,7 +76,9 @@ func newShowCmd(a *cli.App) *cobra.Command {
 		}
 		markRetracted(ctx, s, &v.Item)
 		s.CompareClocks(max(v.Item.Time, s.Time())) // an entry may be old, but not from the future
-		return ShowStatement(s, v, st, fetchNotebook(ctx, s, args[0]), fetchStanding(ctx, s, st), fetchAddresses(ctx, s, st)...)
+		stands := fetchStanding(ctx, s, st)
+		stands.stages = CaseStages(ctx, s, v.Case)
+		return ShowStatement(s, v, st, fetchNotebook(ctx, s, args[0]), stands, fetchAddresses(ctx, s, st)...)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if (disclosed != "") == (len(args) == 1) || disclosed != "" && disclose != "" {

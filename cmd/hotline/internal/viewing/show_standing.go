@@ -1,6 +1,7 @@
 package viewing
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -19,6 +20,7 @@ import (
 type Standing struct {
 	words      []casefile.Word
 	correction *casefile.Correction // that has replaced the statement, or nil
+	stages     *desk.CaseView       // see CaseStages
 }
 
 // fetchStanding is silent about an error, because the lookup of the case's addresses has met and
@@ -28,7 +30,7 @@ func fetchStanding(ctx context.Context, s *cli.Session, st *hotline.Statement) (
 		return x
 	}
 	if f, err := s.Reader().FileOfCase(ctx, *st.InCase()); err == nil {
-		x = Standing{f.Words(s.Party()), f.Edits()[st.ID]}
+		x = Standing{words: f.Words(s.Party()), correction: f.Edits()[st.ID]}
 	}
 	return x
 }
@@ -53,21 +55,37 @@ func (x *Standing) apply(v desk.ShowView) *desk.ShowView {
 	if x.correction != nil {
 		v.Item.Retracted = nil
 	}
-	for _, w := range x.words {
-		if w.Says != hotline.TrafficContinues || v.Case == nil {
-			continue
+	v.Case = cmp.Or(x.stages, v.Case)
+	return &v
+}
+
+// The last two stages of a case between two parties (SPEC §6.9).
+const (
+	stageFinal  desk.Stage = "FINAL"
+	stageClosed desk.Stage = "CLOSED"
+)
+
+// CaseStages returns the ledger's view of a case as a screen shows it. The ledger reads no bodies,
+// so [casefile.File.Stage] decides whether the case is closed with a peer. Otherwise, and if the
+// case cannot be read, it has only had its final report. c may be nil.
+func CaseStages(ctx context.Context, s *cli.Session, c *desk.CaseView) *desk.CaseView {
+	if c == nil || !slices.ContainsFunc(c.Lives, func(l desk.LifeView) bool { return l.Stage == stageClosed }) {
+		return c
+	}
+	f, err := s.Reader().FileOfCase(ctx, c.ID)
+	shown := *c
+	shown.Lives = slices.Clone(c.Lives)
+	for i, l := range c.Lives {
+		// From the peer's viewpoint, the other parties of the case do not count.
+		peer := casefile.Viewpoint{Self: l.Told, Convention: s.Convention()}
+		if l.Told == s.Party() {
+			peer.Self = l.Teller
 		}
-		c := *v.Case
-		if c.Lives, v.Case = slices.Clone(c.Lives), &c; c.Stage == "CLOSED" {
-			c.Stage = "FINAL"
-		}
-		for n, l := range c.Lives {
-			if l.Told == w.Victim && l.Stage == "CLOSED" {
-				c.Lives[n].Stage = "FINAL"
-			}
+		if l.Stage == stageClosed && (err != nil || f.Stage(peer, nil) != casefile.Closed) {
+			shown.Lives[i].Stage = stageFinal
 		}
 	}
-	return &v
+	return &shown
 }
 
 // fetchWordsAfterPhrase returns the victims' words after a statement that may hold our word as a

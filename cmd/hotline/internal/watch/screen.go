@@ -425,7 +425,9 @@ func (s *Screen) detailLines(ctx context.Context) []string {
 	}
 	err = cmp.Or(err, s.Reader().MarkRetracted(ctx, items...))
 	p.Brief = true
-	p.WriteEntry(s.Documents, s.chosen.view, s.chosen.st, s.chosen.body)
+	shown := *s.chosen.view
+	shown.Case = s.CaseStages(ctx, shown.Case)
+	p.WriteEntry(s.Documents, &shown, s.chosen.st, s.chosen.body)
 	p.Line()
 	for i := range list {
 		p.Line(p.ItemLine(&list[i]))

@@ -34,7 +34,7 @@ type Desk struct {
 	Book     *codebook.Book
 	NewSheet func(io.Writer) *terminal.Sheet
 
-	// The watch shares these with hotline status and hotline release, so that all show the same.
+	// The watch shares these with hotline status, release and show, so that all show the same.
 
 	// CommandFor returns the command with which this officer does a task, or "".
 	CommandFor func(*view.Task) string
@@ -42,6 +42,8 @@ type Desk struct {
 	WriteDraft func(context.Context, *terminal.Sheet, *view.Draft) *officer.SigningReview
 	// AddNumbers adds the peer's numbers to each item about which an officer has to telephone.
 	AddNumbers func(context.Context, *card.PhoneBook, *desk.StatusView) error
+	// CaseStages returns the stages of a case as a screen shows them.
+	CaseStages func(context.Context, *desk.CaseView) *desk.CaseView
 }
 
 // Watch is the state of hotline watch. One goroutine receives events; Run does everything else.

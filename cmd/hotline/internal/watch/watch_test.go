@@ -27,6 +27,7 @@ func newWatch(s *officer.Session, l codebook.Language) *Watch {
 	return New(Desk{Session: s, Out: new(strings.Builder), Err: io.Discard, Book: book,
 		NewSheet:   func(w io.Writer) *terminal.Sheet { return terminal.NewSheet(w, book) },
 		CommandFor: func(*view.Task) string { return "" },
+		CaseStages: func(_ context.Context, c *desk.CaseView) *desk.CaseView { return c },
 		AddNumbers: func(context.Context, *card.PhoneBook, *desk.StatusView) error { return nil }})
 }
 
