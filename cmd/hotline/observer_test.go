@@ -37,8 +37,8 @@ func observedSeat(t *testing.T, l codebook.Language, observers ...hotline.Party)
 		}
 	}
 	now := func() time.Time { return time.UnixMilli(int64(hotlinetest.Epoch)) }
-	return &cli.Session{&cli.App{Out: new(strings.Builder), Err: io.Discard, Clock: now, Lang: string(l)},
-		&officer.Session{Settings: &officer.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}}
+	return &cli.Session{App: &cli.App{Out: new(strings.Builder), Err: io.Discard, Clock: now, Lang: string(l)},
+		Session: &officer.Session{Settings: &officer.Settings{Party: "XB", Officer: "XB-L1"}, Documents: docs, Now: now}}
 }
 
 // TestObserverIsShownAsOne: an officer sees the observers, and whether an independent witness

@@ -307,5 +307,5 @@ func TestColumns(t *testing.T) {
 func readerAt(t *testing.T, l codebook.Language) (*cli.Session, *hotlinetest.Party, *hotlinetest.Party) {
 	t.Helper()
 	s, a, b := desktest.Offline(t)
-	return &cli.Session{&cli.App{Out: new(strings.Builder), Err: io.Discard, Clock: s.Now, Lang: string(l)}, s}, a, b
+	return &cli.Session{App: &cli.App{Out: new(strings.Builder), Err: io.Discard, Clock: s.Now, Lang: string(l)}, Session: s}, a, b
 }

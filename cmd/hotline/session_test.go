@@ -39,8 +39,8 @@ func sessionAt(t *testing.T, host desk.Host, further ...hotline.Party) *cli.Sess
 
 // commandAt gives a session streams in memory.
 func commandAt(s *officer.Session) *cli.Session {
-	return &cli.Session{&cli.App{In: strings.NewReader(""), Out: new(strings.Builder), Err: new(strings.Builder), Clock: s.Now,
-		Home: s.Settings.Home}, s}
+	return &cli.Session{App: &cli.App{In: strings.NewReader(""), Out: new(strings.Builder), Err: new(strings.Builder), Clock: s.Now,
+		Home: s.Settings.Home}, Session: s}
 }
 
 // runAt runs a command line in a session, with the session's streams.
