@@ -40,7 +40,8 @@ func newDossierCmd(code *int) *cobra.Command {
 		Long: "dossier makes of full, pair or case exports one folder about one case (SPEC §7.12): one page to read, and as its evidence\n" +
 			"case exports, disclosed bodies, the chronology, the verdicts, and proofs of every entry. Its README.txt says how to check it.\n" +
 			"CASE is PARTY/ID, or the id of a statement in it, with at least 8 digits if no other begins so. --disclose takes\n" +
-			"files that `hotline show --disclose` wrote.\n\n" +
+			"files that `hotline show --disclose` wrote. The export of a party without a part in the case is left out,\n" +
+			"unless a proof rests on it, because every export shows the rota of its party's officers.\n\n" +
 			"--check makes a dossier again from its exports, and compares. Other facts, or other words in bodies/, are refused. Any\n" +
 			"other text that differs is named as not verified, and leaves the exit code as it is. That includes the dossier's own page, and\n" +
 			"the statements that it quotes. With --html the check writes the page anew from what it has verified.\n\n" +
@@ -245,6 +246,14 @@ func (r *dossierFlags) remarks(sum *audit.Dossier) (lines []string) {
 	if sum.TLP != "" {
 		lines = append(lines, fmt.Sprintf("It holds words that %s wrote under %s. Pass it beyond that label only if the author agrees.",
 			strings.ReplaceAll(sum.LabelledBy, " ", ", "), sum.TLP))
+	}
+	if sum.LeftOut != "" {
+		lines = append(lines, fmt.Sprintf("The exports of parties without a part in the case are left out: %s.",
+			strings.ReplaceAll(sum.LeftOut, " ", ", ")))
+	}
+	if sum.Rotas != "" {
+		lines = append(lines, fmt.Sprintf("It holds the rota of %s until %s at the latest: its readers see who is on watch, and who is on leave.",
+			strings.ReplaceAll(sum.Rotas, " ", ", "), sum.RotasUntil))
 	}
 	if sum.InPart > 0 {
 		lines = append(lines, fmt.Sprintf("Parts of %d disclosed bodies are withheld: bodies.txt names them.", sum.InPart))

@@ -20,9 +20,9 @@ const (
 )
 
 // WriteDossier writes the dossier of a case to the new directory out, from the exports in dirs and
-// the disclosure files in disclosed. It ignores Options.Proofs, and of Options.Forks it keeps only
-// a note. An error wraps ErrUnusable if the input cannot be judged, or if a disclosed body belongs
-// to no statement of the case.
+// the disclosure files in disclosed. It leaves out the exports that the case does not need. It
+// ignores Options.Proofs, and of Options.Forks it keeps only a note. An error wraps ErrUnusable if
+// the input cannot be judged, or if a disclosed body belongs to no statement of the case.
 func WriteDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
 	opt Options) (*Dossier, error) {
 	return dossier.Write(ctx, out, id, dirs, disclosed, opt)

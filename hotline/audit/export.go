@@ -81,6 +81,17 @@ func WriteCase(dir, outDir string, id hotline.CaseID) error {
 	return export.WriteCaseExport(dir, outDir, id)
 }
 
+// RotaUntil returns until when the export in dir shows the watches and leave of its party's
+// officers, or 0 if it holds no rota.
+func RotaUntil(dir string) (hotline.Time, error) {
+	x, err := export.Open(dir)
+	if err != nil {
+		return 0, err
+	}
+	defer x.Close()
+	return x.RotaUntil()
+}
+
 // FindCase returns the one case in the exports whose ID or PARTY/ID begins with name. At least
 // hotline.MinIDDigits digits of the ID are needed. If no case begins so, name may be the ID of a
 // statement in the case.

@@ -202,6 +202,7 @@ func TestDossierKeepsTheProofThatAnExportIsOld(t *testing.T) {
 			t.Errorf("%s: the heading is %s", name, heading)
 		}
 		opt := Options{TempDir: t.TempDir()}
+		sum.LeftOut = "" // only the maker knows that
 		if checked, err := CheckDossier(t.Context(), out, opt); err != nil || *checked != *sum {
 			t.Fatalf("%s: %+v, %v; want %+v", name, checked, err, sum)
 		}

@@ -30,7 +30,8 @@ func newExportCmd(a *cli.App) *cobra.Command {
 		Long: "Fetches every entry of the log, checks that they are the tree that the checkpoint names and that the log key of the directory\n" +
 			"signed it, and writes them to DIR, which must not exist, in the form that hotline-audit reads. With --pair it shows only entries\n" +
 			"of your party and one other, with --case only entries of one case, and every other leaf as its hash. A case is named\n" +
-			"by its id or that of any of its statements, or at least 8 of the first digits.\n\n" + previousHelp,
+			"by its id or that of any of its statements, or at least 8 of the first digits. Every export also shows your ladders, with\n" +
+			"the watches and leave of your officers.\n\n" + previousHelp,
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().StringVar(&pair, "pair", "", "show only entries of this party and yours")
@@ -45,16 +46,8 @@ func newExportCmd(a *cli.App) *cobra.Command {
 			return cli.NewUsageError("--pair and --case: give one of them")
 		case pair != "":
 			other := hotline.Party(pair)
-			if !other.Valid() {
-				return officer.Wrong("pair", "%q is no party code", pair)
-			}
-			if other == s.Party() {
-				return cli.NewUsageError("--pair: %s is your own party: name the other one", pair)
-			}
-			if !slices.ContainsFunc(s.Documents.Conventions,
-				func(c *hotline.SignedConvention) bool { return c.Member(other) != nil }) {
-				return officer.Refuse(hotline.CodeNotFound, "hotline documents lists the parties",
-					"%s is no party of the convention", pair)
+			if err := checkPair(s, other); err != nil {
+				return err
 			}
 			write = func(full, dir string) error { return audit.WritePair(full, dir, other) }
 		case inCase != "":
@@ -72,9 +65,16 @@ func newExportCmd(a *cli.App) *cobra.Command {
 		if err := checkCopyIsCurrent(ctx, args[0]); err != nil {
 			return err
 		}
+		rotaUntil, err := audit.RotaUntil(args[0])
+		if err != nil {
+			return err
+		}
 		told := map[string]any{"dir": args[0], "size": c.Size, "root": view.JSONValue(c.Root),
 			"pair": pair, "case": inCase, "cosigned": view.JSONValue(by),
 			"reused": previous.reused}
+		if rotaUntil != 0 {
+			told["rota_until"] = view.JSONValue(rotaUntil)
+		}
 		var forks savedForks
 		if withProofs {
 			if forks, err = saveForkProofs(ctx, s, filepath.Dir(filepath.Clean(args[0]))); err != nil {
@@ -87,12 +87,32 @@ func newExportCmd(a *cli.App) *cobra.Command {
 				hotline.ID(c.Root).Short())
 			previous.printReusedEntryCount(w, c.Size)
 			s.NewPrinter(w).WriteWitnesses(by, c.Size, uint64(len(s.Convention().Parties)), s.Time())
+			if rotaUntil != 0 {
+				fmt.Fprintf(w, "It holds the rota of %s until %s: its readers see who is on watch, and who is on leave.\n",
+					s.Party(), view.Clock(rotaUntil))
+			}
 			if withProofs {
 				forks.print(w)
 			}
 		})
 	})
 	return cmd
+}
+
+// checkPair fails unless the value of --pair is or was another party of the convention.
+func checkPair(s *cli.Session, other hotline.Party) error {
+	if !other.Valid() {
+		return officer.Wrong("pair", "%q is no party code", other)
+	}
+	if other == s.Party() {
+		return cli.NewUsageError("--pair: %s is your own party: name the other one", other)
+	}
+	if !slices.ContainsFunc(s.Documents.Conventions,
+		func(c *hotline.SignedConvention) bool { return c.Member(other) != nil }) {
+		return officer.Refuse(hotline.CodeNotFound, "hotline documents lists the parties",
+			"%s is no party of the convention", other)
+	}
+	return nil
 }
 
 // exportLog fetches the log into a temporary directory next to outDir, verifies it, and writes it

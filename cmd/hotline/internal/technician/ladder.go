@@ -45,6 +45,9 @@ A rung that would wake no one, or the wrong person, is refused here with its lin
 minutes in UTC for so many days as the file says: these an authority signs. After the last day, every person in a rota is woken;
 hotline status warns two weeks before.
 
+Auditors will read the ladder: every export and dossier holds it, with all watches and leave. To show less of the future, give the file
+fewer days, and submit it more often.
+
 Each rung up to the deadline must add an officer to the rung before, so two officers need two rungs on each side. This ladder fits the
 officers and the channel of hotline setup --wake ntfy. Its repeats are those of a FLASH; a duty with a longer term
 repeats more slowly. ops/deploy/ladder.example.toml shows rotas and delays.
@@ -323,6 +326,7 @@ func WriteLadder(w io.Writer, l *hotline.Ladder, listShifts bool) {
 	if len(l.Rotas) > 0 {
 		fmt.Fprintf(w, "rotas from %s until %s; after that every person in them is woken\n",
 			view.Clock(l.From), view.Clock(l.Until))
+		fmt.Fprintln(w, "auditors will read these watches in every export; fewer days in the file show less of the future")
 	}
 	for i := range l.Rotas {
 		writeRota(w, l, &l.Rotas[i], listShifts)

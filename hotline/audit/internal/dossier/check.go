@@ -54,8 +54,9 @@ func Check(ctx context.Context, dir string, opt judge.Options) (sum *Dossier, er
 	opt.Forks = nil // what the reader knows must not change the files
 	stored := export.ParseManifest(string(said))
 	opt.Language = languageOfPage(stored)
-	d, err := buildDossier(ctx, again, id, exports, bodies, opt)
-	if err != nil {
+	d := newBuilder(id, opt)
+	d.keepsOutsiders = true
+	if err := d.build(ctx, again, exports, bodies); err != nil {
 		return nil, err
 	}
 	made, err := os.ReadFile(filepath.Join(again, export.FileManifest))

@@ -85,13 +85,17 @@ func (d *builder) auditGivenExports(ctx context.Context, given []string) (map[ho
 
 // staleParties returns the parties of the case whose exports an audit finds stale.
 func (d *builder) staleParties(r *judge.Report) (list []hotline.Party, err error) {
-	view, err := r.Selected(judge.Selection{Case: d.sum.Case})
-	if err != nil {
-		return nil, err
-	}
-	conduct, err := tally.NewConduct(view)
+	conduct, err := d.conductInCase(r)
 	if err != nil {
 		return nil, err
 	}
 	return tally.PartiesWith(conduct, tally.StaleExport), nil
+}
+
+func (d *builder) conductInCase(r *judge.Report) (*tally.Conduct, error) {
+	view, err := r.Selected(judge.Selection{Case: d.sum.Case})
+	if err != nil {
+		return nil, err
+	}
+	return tally.NewConduct(view)
 }

@@ -27,14 +27,14 @@ func languageOfPage(manifest map[string]string) codebook.Language {
 }
 
 // addBodiesToReport lets the dossier's disclosed bodies count in every text.
-func (d *builder) addBodiesToReport(exports []string) error {
+func (d *builder) addBodiesToReport() error {
 	var bodies []string
 	for _, st := range d.statements {
 		if d.disclosed[st.ID] != nil {
 			bodies = append(bodies, filepath.Join(d.dir, export.DirBodies, st.ID.String()+".json"))
 		}
 	}
-	return d.report.AddDisclosedBodies(exports, bodies)
+	return d.report.AddDisclosedBodies(d.pathsOf(d.names), bodies)
 }
 
 // writePage writes the report on the dossier's exports.

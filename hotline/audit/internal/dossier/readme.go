@@ -3,11 +3,13 @@ package dossier
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"example.org/hotline/hotline/audit/internal/export"
+	"example.org/hotline/hotline/audit/internal/human"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -52,6 +54,10 @@ func (d *builder) writeReadme() error {
 	r.paragraph("", r.text("about", "page", d.sum.Page))
 	r.WriteString("  " + d.sum.Case + "\n\n")
 	r.paragraph("", r.book.Fixed("procedure"))
+	for _, p := range slices.Sorted(maps.Keys(d.rotas)) {
+		r.WriteString("\n")
+		r.paragraph("", r.text("rota", "party", string(p), "day", human.Day(d.rotas[p])))
+	}
 	d.describeCheck(r)
 	d.describeFiles(r)
 	r.heading("limits")

@@ -37,6 +37,13 @@ type Dossier struct {
 	// spaces, the parties that gave it. Both are empty if no body is disclosed.
 	TLP        string `json:"tlp,omitempty"`
 	LabelledBy string `json:"labelled_by,omitempty"`
+	// LeftOut lists, separated by spaces, the given exports that a new dossier does not need, as
+	// PARTY-GENERATION. Their parties have no part in the case.
+	LeftOut string `json:"left_out,omitempty"`
+	// Rotas lists, separated by spaces, the parties whose officers' watches and leave the exports
+	// show. RotasUntil is the UTC day on which the last of those rotas ends.
+	Rotas      string `json:"rotas,omitempty"`
+	RotasUntil string `json:"rotas_until,omitempty"`
 	// Page names the file of the dossier that a person reads first. Older dossiers have none.
 	Page string `json:"page,omitempty"`
 	// Reworded lists, separated by spaces, the files of a checked dossier whose words are not
@@ -65,27 +72,28 @@ type Dossier struct {
 // case.
 func Write(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
 	opt judge.Options) (*Dossier, error) {
-	d, err := buildDossier(ctx, out, id, dirs, disclosed, opt)
-	if err != nil {
+	d := newBuilder(id, opt)
+	if err := d.build(ctx, out, dirs, disclosed); err != nil {
 		return nil, err
 	}
 	return &d.sum, nil
 }
 
-func buildDossier(ctx context.Context, out string, id hotline.CaseID, dirs, disclosed []string,
-	opt judge.Options) (*builder, error) {
-	d := &builder{id: id, opt: opt, disclosed: map[hotline.ID]*export.Disclosure{},
+func newBuilder(id hotline.CaseID, opt judge.Options) *builder {
+	return &builder{id: id, opt: opt, disclosed: map[hotline.ID]*export.Disclosure{},
 		shown: map[hotline.ID]hotline.Body{}, earlierBodies: map[string][]string{},
 		officers: export.OfficerNames{}, authors: map[hotline.TLP][]hotline.Party{}, sum: Dossier{Case: id.Key()}}
+}
+
+func (d *builder) build(ctx context.Context, out string, dirs, disclosed []string) error {
 	defer d.close()
-	err := export.CreateDir("dossier", out, func(tmp string) error {
+	return export.CreateDir("dossier", out, func(tmp string) error {
 		d.dir = tmp
 		if err := d.writeAllFiles(ctx, dirs, disclosed); err != nil {
 			return rewordedError{d.withRelativePaths(err.Error()), err}
 		}
 		return nil
 	})
-	return d, err
 }
 
 // rewordedError is an error with a text of its own, such as one that names no temporary directory.
@@ -106,6 +114,9 @@ type builder struct {
 	names   []string // directory name of each export: PARTY-GENERATION
 	exports export.Set
 	report  *judge.Report
+	// keepsOutsiders is set for a check, which takes a dossier as it is.
+	keepsOutsiders bool
+	rotas          map[hotline.Party]hotline.Time // the end of each party's last rota
 	// losesEntries is set if the given exports can prove more than their case exports do.
 	losesEntries    bool
 	forked          []hotline.Party // by the given exports and proofs, or by a note beside them
@@ -132,12 +143,8 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 	if err := d.writeCaseExports(ctx, dirs); err != nil {
 		return err
 	}
-	var paths []string
-	for _, name := range d.names {
-		paths = append(paths, filepath.Join(d.dir, export.DirExports, name))
-	}
 	var err error
-	if d.exports, err = export.OpenAll(paths); err != nil {
+	if d.exports, err = export.OpenAll(d.pathsOf(d.names)); err != nil {
 		return err
 	}
 	opt := d.opt
@@ -146,7 +153,7 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 	opt.Witnesses = nil // whom to trust is the reader's choice, and must not change the files
 	audit := func() (err error) {
 		d.closeReport()
-		if d.report, err = judge.Replay(ctx, paths, opt); err == nil {
+		if d.report, err = judge.Replay(ctx, d.pathsOf(d.names), opt); err == nil {
 			d.report.MarkAsDossier()
 		}
 		return err
@@ -154,9 +161,22 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 	if err := audit(); err != nil {
 		return err
 	}
+	outsiders, err := d.findOutsiders()
+	if err != nil {
+		return err
+	}
+	d.losesEntries = d.losesEntries || outsiders != nil
 	heads, err := d.auditGivenExports(ctx, dirs)
 	if err != nil {
 		return err
+	}
+	if outsiders != nil {
+		if err := d.leaveOut(ctx, outsiders, heads); err != nil {
+			return err
+		}
+		if err := audit(); err != nil {
+			return err
+		}
 	}
 	if err := d.keepProofsOfOldExports(heads, audit); err != nil {
 		return err
@@ -171,13 +191,22 @@ func (d *builder) writeAllFiles(ctx context.Context, dirs, disclosed []string) e
 		}
 	}
 	for _, step := range []func() error{d.collectStatements, func() error { return d.readDisclosures(disclosed) },
-		d.writeBodyFiles, func() error { return d.addBodiesToReport(paths) }, d.writeAuditResultFiles, d.writePage,
-		d.writeInclusionProofs, d.writeReadme, d.writeManifest} {
+		d.writeBodyFiles, d.addBodiesToReport, d.writeAuditResultFiles, d.writePage,
+		d.writeInclusionProofs, d.findRotas, d.writeReadme, d.writeManifest} {
 		if err := step(); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// pathsOf returns the directories of some of the dossier's exports.
+func (d *builder) pathsOf(names []string) []string {
+	var paths []string
+	for _, name := range names {
+		paths = append(paths, filepath.Join(d.dir, export.DirExports, name))
+	}
+	return paths
 }
 
 // hasForkProof reports whether the audit wrote the proof of a fork.
