@@ -15,10 +15,12 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/internal/reading/internal/assign"
+	"example.org/hotline/ops/internal/reading/internal/correction"
 	"example.org/hotline/ops/internal/reading/internal/field"
 	"example.org/hotline/ops/internal/reading/internal/rownote"
 	"example.org/hotline/ops/internal/reading/internal/scan"
@@ -101,10 +103,30 @@ func Rows(c Context, doc *assign.Document) (*Verdict, *values.Problem) {
 			j.Rows = append(j.Rows, row)
 		}
 	}
+	j.noteAddressesOutside(used)
 	j.Remarks.Unused = slices.DeleteFunc(j.Remarks.Unused, func(text string) bool { return used[text] })
 	slices.Sort(j.Remarks.Skipped)
 	j.Remarks.Skipped = slices.Compact(j.Remarks.Skipped)
 	return j.Verdict, nil
+}
+
+// noteAddressesOutside names each address of the text that is in no row, whatever step has passed
+// it over. A record that waits for its roles has given no rows yet.
+func (j *judge) noteAddressesOutside(used map[string]bool) {
+	if j.Unassigned != nil {
+		return
+	}
+	for _, line := range j.doc.Lines {
+		if strings.HasPrefix(strings.TrimSpace(line), correction.Prefix) {
+			continue
+		}
+		found, _ := values.FindAddresses(line)
+		for _, m := range found {
+			if !m.Broken && m.Slash == "" && !used[m.Address()] {
+				values.AddName(&j.Remarks.Unused, m.Address())
+			}
+		}
+	}
 }
 
 // rowsOfRecords returns the rows of all records, and asks about the first without certain roles.
