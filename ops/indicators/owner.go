@@ -36,7 +36,22 @@ func (c *claim) takenBack() bool { return !c.stands && !c.retracted.IsZero() }
 type claims struct {
 	of    map[listed]*claim
 	parts map[string][]listed // see partsOf
-	words map[string]*Report  // each party's newest word on the traffic that stands
+	words map[string][]word   // each party's words on the traffic that stand, the oldest first
+	// accusing holds the parties that have a statement with a source that stands.
+	accusing map[string]bool
+	// retractions holds the position of each party's last retraction with a time of signing.
+	retractions map[signing]int
+}
+
+// word is a statement that says whether the traffic continues, with its position in the log.
+type word struct {
+	*Report
+	position int
+}
+
+type signing struct {
+	party string
+	at    int64
 }
 
 // newClaims returns nil if all reports are of one party, which then has copied nothing.
@@ -47,17 +62,27 @@ func newClaims(reports []Report) *claims {
 	if !slices.ContainsFunc(reports, func(r Report) bool { return r.Party != reports[0].Party }) {
 		return nil
 	}
-	all := &claims{of: map[listed]*claim{}, parts: map[string][]listed{}, words: map[string]*Report{}}
+	all := &claims{of: map[listed]*claim{}, parts: map[string][]listed{}, words: map[string][]word{},
+		accusing: map[string]bool{}, retractions: map[signing]int{}}
 	for i := range reports {
 		r := &reports[i]
-		if old := all.words[r.Party]; r.Confirms != 0 && r.Retracted.IsZero() && (old == nil || !r.Time.Before(old.Time)) {
-			all.words[r.Party] = r
+		if r.Confirms != 0 && r.Retracted.IsZero() {
+			all.words[r.Party] = append(all.words[r.Party], word{r, i})
+		}
+		if r.Kind == hotline.KindRetract {
+			all.retractions[signing{r.Party, r.Time.UnixMilli()}] = i
 		}
 		for _, x := range r.listings() {
+			if x.row.Source != "" && r.Retracted.IsZero() && r.holdsPresentList() {
+				all.accusing[r.Party] = true
+			}
 			for _, key := range append(all.partsOf(x), canonical(x), withoutTargets(x)) {
 				all.add(key, i, r)
 			}
 		}
+	}
+	for _, words := range all.words {
+		slices.SortStableFunc(words, func(a, b word) int { return a.Time.Compare(b.Time) })
 	}
 	return all
 }
@@ -193,13 +218,32 @@ func (all *claims) settle(l *Listing, x listed, holders []*Report) {
 	}
 	l.State, l.RetractedBy, l.Report, l.dropped = Retracted, c.owner, holders[0], c.retracted
 	for _, r := range holders {
-		word := all.words[r.Party]
-		if word != nil && word.Time.After(l.dropped) {
-			l.dropped = word.Time
+		words := all.words[r.Party]
+		if n := len(words); n > 0 && words[n-1].Time.After(l.dropped) {
+			l.dropped = words[n-1].Time
 		}
-		// Or the state from which an attack comes could unblock itself.
-		if word != nil && word.Confirms == hotline.TrafficContinues {
+		if all.disputes(words, x, c) {
 			l.State, l.Report = NoLongerListed, r
 		}
 	}
+}
+
+// disputes reports whether a victim's words keep a value that its owner has taken back. A plain
+// "continues" does, or the state from which an attack comes could unblock itself. But once that
+// state has named other sources instead, the word may mean those, and so must list this one. A text
+// can list nothing, and then changes nothing.
+func (all *claims) disputes(words []word, x listed, c *claim) (disputed bool) {
+	correctedAt, known := all.retractions[signing{c.owner, c.retracted.UnixMilli()}]
+	replaced := known && x.row.Source != "" && all.accusing[c.owner]
+	for _, w := range words {
+		switch {
+		case w.Confirms != hotline.TrafficContinues:
+			disputed = false
+		case !replaced || w.position < correctedAt:
+			disputed = true
+		case w.Kind != hotline.KindText:
+			disputed = slices.ContainsFunc(w.Traffic.Rows, func(row hotline.TrafficRow) bool { return row.Source == x.row.Source })
+		}
+	}
+	return disputed
 }

@@ -71,3 +71,32 @@ func TestRemovalReachesACopy(t *testing.T) {
 	again.ID, again.Kind, again.Time = "04", hotline.KindSupplement, less.Time.Add(time.Minute)
 	wantListingColumn(t, append(reports, again), "added", "added", "added", "added", "added")
 }
+
+// Promise: a victim's "continues" disputes a corrected address if our log had it before the
+// correction, however that is dated. A later one does so only if it lists the address.
+func TestContinuesAfterCorrectionMustListTheAddress(t *testing.T) {
+	alert, request := copiedCase()[0], copiedCase()[1]
+	alert.Indicators, request.Indicators = nil, nil
+	alert.Retracted = request.Time.Add(time.Second)
+	rest, retraction := alert, Report{Party: "XA", Kind: hotline.KindRetract, Time: alert.Retracted}
+	rest.ID, rest.Retracted, rest.Traffic.Rows = "03", time.Time{}, alert.Traffic.Rows[1:]
+	word := func(k hotline.Kind, minutes time.Duration, rows ...hotline.TrafficRow) Report {
+		return Report{ID: "04", Party: "XB", Kind: k, Time: request.Time.Add(minutes * time.Minute),
+			Confirms: hotline.TrafficContinues, Traffic: hotline.Traffic{Rows: rows}}
+	}
+	early := word(hotline.KindInformation, 1)
+	for name, x := range map[string]struct {
+		later    []Report
+		disputed bool
+	}{
+		"before":            {[]Report{early, retraction}, true},
+		"after":             {[]Report{retraction, early}, false},
+		"listed":            {[]Report{retraction, word(hotline.KindInformation, 2, alert.Traffic.Rows[0])}, true},
+		"no longer seen":    {[]Report{early, retraction, word(hotline.KindInformation, 2)}, false},
+		"a text has no row": {[]Report{early, retraction, word(hotline.KindText, 2)}, true},
+	} {
+		if l := Listings(append([]Report{alert, request, rest}, x.later...))[0]; l.isDisputed() != x.disputed {
+			t.Errorf("%s: the address is %s", name, l.State)
+		}
+	}
+}
