@@ -191,7 +191,7 @@ func TestOfficersAtTheirTerminals(t *testing.T) {
 	liaison.press("passphrase: ", testnet.Passphrase+"\n") // a new sitting
 	liaison.press("Who releases it?", "XB-L2\n")
 	liaison.press("> ", "Quiet since the alert.\n")
-	liaison.press("sign and send this handover as XB-L1? [y/N]", "y\n")
+	liaison.press("sign this handover as XB-L1, as a draft for", "y\n")
 	liaison.see("waits for XB-L2")
 	end()
 

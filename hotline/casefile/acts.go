@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"slices"
 
 	"example.org/hotline/hotline"
@@ -79,11 +80,12 @@ func (f *File) Stands(x *Statement) bool {
 // CorrectedBy returns the correction that has replaced a report which still stands, or nil.
 func (f *File) CorrectedBy(id hotline.ID) *Correction { return f.edits[id] }
 
-// WrongIn returns the values in a corrected report that its author has taken back since, sorted. It
-// lacks those of a correction whose bodies are not all known.
+// WrongIn returns the values in a statement that stands and that have been taken back since,
+// sorted: in a corrected report by its author, and otherwise by the party from which it has them.
+// It lacks those of a correction whose bodies are not all known.
 func (f *File) WrongIn(x *Statement) (values []string) {
 	if f.edits[x.ID] == nil {
-		return nil
+		return f.takenBackIn(x)
 	}
 	named := Listed(x.Body)
 	for _, row := range hotline.TrafficOf(x.Body).Rows {
@@ -96,4 +98,62 @@ func (f *File) WrongIn(x *Statement) (values []string) {
 		}
 	}
 	return slices.DeleteFunc(sortedSet(values), func(v string) bool { return !slices.Contains(named, v) })
+}
+
+// takenBackIn returns the values that x repeats from its addressee, and that no statement of that
+// party to x's author lists any more.
+func (f *File) takenBackIn(x *Statement) []string {
+	if len(f.retractions) == 0 || len(x.To) != 1 || IsReport(x.Kind) || f.Retracted(x) {
+		return nil
+	}
+	values := Listed(x.Body)
+	if len(values) == 0 {
+		return nil
+	}
+	first, kept := map[string]hotline.Party{}, map[string]bool{}
+	for _, y := range f.between(x.From, x.To[0]) {
+		holds := y.From != x.From && f.Withdrawal(y) == nil
+		if holds && y.Body == nil && IsReport(y.Kind) {
+			return nil
+		}
+		for _, v := range Listed(y.Body) {
+			first[v], kept[v] = cmp.Or(first[v], y.From), kept[v] || holds
+		}
+	}
+	return slices.DeleteFunc(values, func(v string) bool { return first[v] != x.To[0] || kept[v] })
+}
+
+// between returns the statements that two parties have sent each other.
+func (f *File) between(a, b hotline.Party) []*Statement {
+	return f.filter(func(x *Statement) bool {
+		return x.From == a && slices.Contains(x.To, b) || x.From == b && slices.Contains(x.To, a)
+	})
+}
+
+// Blamed returns what the statements of an attack list and have not taken back, sorted. A copy
+// falls with its original, unless the victim says that the traffic continues.
+func (f *File) Blamed(a *Attack) (values []string) {
+	for _, x := range f.between(a.Victim, a.To) {
+		if f.Withdrawal(x) != nil {
+			continue
+		}
+		var gone []string
+		if a.Says != hotline.TrafficContinues {
+			gone = f.takenBackIn(x)
+		}
+		values = append(values, slices.DeleteFunc(Listed(x.Body), func(v string) bool { return slices.Contains(gone, v) })...)
+	}
+	return sortedSet(values)
+}
+
+// Beginnings returns what began each attack to which a party can add without having warned: as its
+// victim, or as the third state that reported it.
+func (f *File) Beginnings(p hotline.Party) (list []*Statement) {
+	for _, a := range f.Attacks() {
+		adds := a.Victim == p && f.line(p, a.To).alerts == nil || a.To == p && a.Report != nil
+		if adds && !slices.Contains(list, a.Began) {
+			list = append(list, a.Began)
+		}
+	}
+	return list
 }

@@ -215,11 +215,26 @@ func (f *File) Subject() *Statement {
 			assessment = x
 		}
 	}
-	return cmp.Or(retracted, assessment, f.Opening())
+	return cmp.Or(retracted, assessment, f.openingOrItsSuccessor())
+}
+
+// openingOrItsSuccessor returns the opening statement. If its author has retracted that and said it
+// anew, as one corrects a request, it returns the new one.
+func (f *File) openingOrItsSuccessor() *Statement {
+	first := f.Opening()
+	if first == nil || first.Kind != hotline.KindInquiry && first.Kind != hotline.KindThirdPartyReport {
+		return first
+	}
+	for _, x := range f.Standing(first.Kind) {
+		if x.From == first.From {
+			return x
+		}
+	}
+	return first
 }
 
 // TakenBack reports whether each alert of the case is retracted. In a case without alerts, the
-// opening statement decides.
+// opening statement decides, or the one that has replaced it.
 func (f *File) TakenBack() bool {
 	x := f.Subject()
 	return x != nil && f.Retracted(x)

@@ -168,10 +168,16 @@ func (c *Correction) Wrong() (values []string, known bool) {
 	return slices.DeleteFunc(sortedSet(values), func(v string) bool { return holds[v] }), true
 }
 
-// Listed returns the sources, indicators and networks that a report blames, sorted. An indicator of
+// Listed returns the sources, indicators and networks that a body blames, sorted. An indicator of
 // several words is a row or a remark, and is left out.
 func Listed(b hotline.Body) (values []string) {
 	facts := factsIn(b)
+	switch b := b.(type) {
+	case *hotline.Inquiry:
+		facts = hotline.Facts{Indicators: b.Indicators, Networks: b.Networks, Typed: b.Typed}
+	case *hotline.Information:
+		facts = *cmp.Or(b.Facts, &facts)
+	}
 	values = slices.Concat(facts.Indicators, facts.Networks)
 	for _, x := range facts.Typed {
 		values = append(values, x.Value)

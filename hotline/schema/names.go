@@ -28,6 +28,7 @@ const (
 	Bystander   = "bystander"
 	Wrong       = "wrong"
 	Remove      = "remove"
+	StillSeen   = "still-seen"
 
 	// Requests and their outcomes.
 	Request             = "request"

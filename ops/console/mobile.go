@@ -9,7 +9,6 @@ import (
 	"example.org/hotline/ops/console/internal/mobile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
-	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -51,9 +50,7 @@ func (d mobileDesk) LayOut(b *codebook.Book, st *hotline.Statement, body hotline
 	standing := i.Standing(st.InCase(), st.ID)
 	reading := mobile.Reading{Headline: x.Headline, Title: x.Title, Words: x.Words, Language: x.Language, Advice: x.Advice,
 		Traffic: x.Traffic, Rows: x.Rows, Protocol: x.Protocol, Meaning: x.Meaning, Retracted: standing.Retracted}
-	if standing.Corrected {
-		reading.Corrects = prose.Corrected(b, standing.Wrong)
-	}
+	reading.Corrects = append(standing.Changes(b), x.Notes...)
 	return reading
 }
 

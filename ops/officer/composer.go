@@ -50,7 +50,7 @@ func (s *Composer) guide(from history.Material) *guide.Asker {
 }
 
 // Fill makes the message of a form. subjectID names the statement, case or hit that the form is
-// about.
+// about. For a follow-up to a party that we have not warned, the message is of another kind.
 func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, a Answers) (*Message, error) {
 	in, err := form.Parse(f, subjectID, a, s.Convention(), s.Time())
 	if err != nil {
@@ -59,6 +59,12 @@ func (s *Composer) Fill(ctx context.Context, f *Form, subjectID string, a Answer
 	from, err := s.query.ForInput(ctx, in)
 	if err != nil {
 		return nil, err
+	}
+	switch other, answers, err := s.guide(from).InsteadOf(f, a); {
+	case err != nil:
+		return nil, err
+	case other != nil:
+		return s.Fill(ctx, other, "", answers)
 	}
 	m, err := s.compose(from).Compose(in)
 	if err != nil {
@@ -194,8 +200,9 @@ func (s *Composer) Share(p *hotline.Picture, to ...hotline.Party) *Message {
 }
 
 // FillDefaultAnswers fills in defaults for the missing answers of three forms: an inquiry about a
-// sensor hit, an inquiry that forwards another, and a confirmation. In a follow-up it adds the
-// given indicators and networks to the earlier ones. For other forms it returns answers unchanged.
+// sensor hit or a third state's report, an inquiry that forwards another, and a confirmation. In a
+// follow-up it adds the given indicators and networks to the earlier ones. For other forms it
+// returns answers unchanged.
 func (s *Composer) FillDefaultAnswers(ctx context.Context, f *Form, subjectID string,
 	answers Answers) (Answers, error) {
 	if err := form.CheckSuiteAllowsRequests(s.Convention(), f, answers); err != nil {
@@ -217,6 +224,9 @@ func (s *Composer) FillDefaultAnswers(ctx context.Context, f *Form, subjectID st
 	}
 	h, err := s.query.Hit(ctx, subjectID)
 	if err != nil {
+		if from, _ := s.query.ForQuestions(ctx, f, form.ReferencesOf(subjectID, answers)); from.Report != nil {
+			return s.answersWithDefaults(ctx, f, subjectID, answers)
+		}
 		return nil, err
 	}
 	if d := s.query.FindDraftInquiries(ctx, []hotline.Hit{*h})[h.Key]; d != nil {

@@ -112,6 +112,9 @@ func (s *Composer) planWarning(ctx context.Context, sourceID string, p *guide.Pl
 			p.Refused = s.addStep(ctx, w, FormOf(k), a)
 		}
 	}
+	if n := len(w.Steps); n > 0 && p.Proposes {
+		p.ProposeLabel(w.Steps[n-1].Statement.Header.TLP)
+	}
 	w.Questions, w.Missing, w.Below = p.Questions, p.Missing, p.Below
 	w.Hit, w.Traffic, w.Victims = p.Hit, p.Traffic, p.Victims
 	if p.Refused != nil || w.Err() != nil {

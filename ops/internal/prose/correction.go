@@ -63,3 +63,12 @@ func Restatement() string { return English("write.restatement") }
 
 // OwnWords returns a text without that mark, which must never name a case.
 func OwnWords(text string) string { return strings.TrimSpace(strings.TrimPrefix(text, Restatement())) }
+
+// TakenBack names the values that a statement repeats, and that their first reporter has taken
+// back. It returns nil if there are none.
+func TakenBack(b *codebook.Book, values []string) []string {
+	if len(values) == 0 {
+		return nil
+	}
+	return []string{b.Text("attention.copy-taken-back", "values", abridge(values))}
+}

@@ -49,8 +49,8 @@ func (p *Formatter) Headline(h *hotline.Header, body hotline.Body, reader hotlin
 	return codebook.Sentence(lead)
 }
 
-// whatHappened says what an inquiry asks, or what a statement says of the traffic. It returns ""
-// for other statements, and for a reader who is not concerned.
+// whatHappened says what an inquiry asks, who answers whom, or what a statement says of the
+// traffic. It returns "" for other statements, and for a reader who is not concerned.
 func (p *Formatter) whatHappened(h *hotline.Header, body hotline.Body, reader hotline.Party) string {
 	ours := h.From == reader
 	if len(h.To) == 0 || !ours && !slices.Contains(h.To, reader) {
@@ -65,6 +65,8 @@ func (p *Formatter) whatHappened(h *hotline.Header, body hotline.Body, reader ho
 		theirs, we = p.Text("console.headline-asks-act", "party", from), p.Text("console.headline-we-ask-act", "parties", to)
 	case h.Kind == hotline.KindInquiry:
 		theirs, we = p.Text("console.headline-asks", "party", from), p.Text("console.headline-we-ask", "parties", to)
+	case h.Kind == hotline.KindReply:
+		theirs, we = p.Text("console.headline-answers", "party", from), p.Text("console.headline-we-answer", "parties", to)
 	case says == hotline.TrafficContinues:
 		theirs, we = p.Text("attention.continues", "party", from), p.Text("console.headline-we-see", "parties", to)
 	case says == hotline.TrafficEnded:

@@ -27,6 +27,8 @@ func newConfirmCmd(a *cli.App) *cobra.Command {
 	flags := cmd.Flags()
 	flags.String(schema.Traffic, "", "what you see now: ended or continues")
 	flags.String(schema.To, "", "the party to tell, if the case has several")
+	flags.StringSlice(schema.StillSeen, nil, "address that the party has taken back and that you still see, or none; "+
+		"default: those that you dispute already")
 	flags.String(schema.Text, "", "your words; default: the confirmation as a sentence")
 	flags.String(schema.Language, "", "language of the text, as en or fr-CA")
 	flags.String(schema.Precedence, "", "FLASH, IMMEDIATE, PRIORITY or ROUTINE; default: PRIORITY, "+
@@ -38,10 +40,39 @@ func newConfirmCmd(a *cli.App) *cobra.Command {
 			return cli.NewUsageError("give --traffic ended or --traffic continues")
 		}
 		return a.WithSession(func(ctx context.Context, s *cli.Session, args []string) error {
+			if err := askWhatIsStillSeen(ctx, s, args[0], given); err != nil {
+				return err
+			}
 			return SendForm(ctx, s, officer.FormOf(hotline.KindInformation), args[0], given)
 		})(cmd, args)
 	}
 	return cmd
+}
+
+// askWhatIsStillSeen asks an officer who says that the traffic continues about the addresses that
+// the other party has taken back, and adds the answer.
+func askWhatIsStillSeen(ctx context.Context, s *cli.Session, subjectID string, given officer.Answers) error {
+	if !s.IsInteractive() || given[schema.StillSeen] != nil ||
+		!strings.EqualFold(given.Text(schema.Traffic), hotline.TrafficContinues.String()) {
+		return nil
+	}
+	f := officer.FormOf(hotline.KindInformation)
+	answers, err := s.Composer().FillDefaultAnswers(ctx, f, subjectID, given)
+	if err != nil {
+		return err
+	}
+	g, err := s.Composer().Guide(ctx, f, "", answers)
+	if err != nil {
+		return err
+	}
+	for _, q := range g.Questions {
+		if q.Name == schema.StillSeen {
+			seen, err := promptQuestion(s, s.NewPrinter(s.Err), &q)
+			given[q.Name] = append(seen, "") // an empty answer is an answer too
+			return err
+		}
+	}
+	return nil
 }
 
 // IsRequestOutcomeField reports whether a form field, such as "outcome-stop", holds the result of

@@ -187,7 +187,9 @@ func SendForm(ctx context.Context, s *cli.Session, f *officer.Form, subjectID st
 	if err != nil {
 		return err
 	}
-	reportKeptRows(ctx, s, f, subjectID, answers, m.Body)
+	if m.Kind == f.Kind {
+		reportKeptRows(ctx, s, f, subjectID, answers, m.Body)
+	}
 	pasted := f.Kind == hotline.KindDetection && answers.Text(schema.Observation) != ""
 	if s.IsInteractive() && (pasted || r.Asks()) {
 		u, err := confirmStatement(ctx, s, m, r)

@@ -38,8 +38,7 @@ func promptForm(ctx context.Context, s *cli.Session, f *officer.Form, subjectID 
 		}
 		writeStatement(s, p, u)
 		writeReview(p, u.review)
-		answer, err := s.PromptLine(p.Say("confirm", "kind", p.Kind(f.Kind), "officer", s.Self.Name) +
-			"  " + p.Text("terminal.more") + " ")
+		answer, err := s.PromptLine(questionToSign(s, p.Book, u.message) + "  " + p.Text("terminal.more") + " ")
 		if err != nil {
 			return err
 		}
@@ -79,8 +78,7 @@ func writeStatement(s *cli.Session, p *terminal.Sheet, u *reviewed) {
 
 // sendConfirmedStatement signs and sends a statement that the officer has agreed to.
 func sendConfirmedStatement(ctx context.Context, s *cli.Session, u *reviewed) error {
-	b := s.ReaderCodebook()
-	question := b.Say("confirm", "kind", b.Kind(u.Header.Kind), "officer", s.Self.Name)
+	question := questionToSign(s, s.ReaderCodebook(), u.message)
 	if err := confirmAgain(ctx, s, u.review, question, true); err != nil {
 		return err
 	}

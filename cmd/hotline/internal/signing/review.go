@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/cmd/hotline/internal/viewing"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 )
@@ -39,7 +40,15 @@ func writeCautions(p *terminal.Sheet, r *officer.SigningReview) {
 // confirmSigning shows the review of a message, and asks whether to sign and send it.
 func confirmSigning(s *cli.Session, p *terminal.Sheet, m *officer.Message, r *officer.SigningReview) error {
 	writeReview(p, r)
-	return s.PromptForYes(p.Say("confirm", "kind", p.Kind(m.Kind), "officer", s.Self.Name) + " ")
+	return s.PromptForYes(questionToSign(s, p.Book, m) + " ")
+}
+
+// questionToSign asks whether to sign a message, and says so if that only makes a draft.
+func questionToSign(s *cli.Session, b *codebook.Book, m *officer.Message) string {
+	if m.Cosigner != nil {
+		return b.Say("confirm-draft", "kind", b.Kind(m.Kind), "officer", s.Self.Name, "releaser", m.Cosigner.Name)
+	}
+	return b.Say("confirm", "kind", b.Kind(m.Kind), "officer", s.Self.Name)
 }
 
 // confirmAgain tells of a report of the same event that has come while the officer read r. If

@@ -25,8 +25,8 @@ func writeInExportFormat(ctx context.Context, s *cli.Session, v *desk.ShowView, 
 			v.Item.From, v.Item.Kind)
 	}
 	if v.Item.Retracted == nil { // but the owner of a value that it repeats may have taken that back
-		p := s.NewPrinter(s.Err)
-		cli.WriteWrappedText(p, p.Formatter().ListingAdvice(indicators.Listings([]indicators.Report{*report}))...)
+		p, list := s.NewPrinter(s.Err), indicators.Listings([]indicators.Report{*report})
+		cli.WriteWrappedText(p, fetchElsewhere(ctx, s, st, list).Advice(p.Formatter(), list)...)
 	}
 	if format == indicators.XARF {
 		return writeAbuseReports(s, report, abuse)

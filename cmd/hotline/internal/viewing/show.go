@@ -76,9 +76,12 @@ func newShowCmd(a *cli.App) *cobra.Command {
 		}
 		markRetracted(ctx, s, &v.Item)
 		s.CompareClocks(max(v.Item.Time, s.Time())) // an entry may be old, but not from the future
-		stands := fetchStanding(ctx, s, st)
+		notes, stands, addresses := fetchNotebook(ctx, s, args[0]), fetchStanding(ctx, s, st), fetchAddresses(ctx, s, st)
 		stands.stages = CaseStages(ctx, s, v.Case)
-		return ShowStatement(s, v, st, fetchNotebook(ctx, s, args[0]), stands, fetchAddresses(ctx, s, st)...)
+		if !s.JSON {
+			stands.elsewhere = fetchElsewhere(ctx, s, st, addresses)
+		}
+		return ShowStatement(s, v, st, notes, stands, addresses...)
 	})
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if (disclosed != "") == (len(args) == 1) || disclosed != "" && disclose != "" {
@@ -181,7 +184,7 @@ func ShowStatement(s *cli.Session, v *desk.ShowView, st *hotline.Statement, note
 		stands.writeCorrection(p)
 		p.WriteEntry(s.Documents, stands.apply(*v), st, body)
 		writeVictimsWords(s, p, stands.words)
-		writeAddresses(p, st.ID, addresses)
+		writeAddresses(p, st.ID, addresses, stands.elsewhere)
 		writeInquiryProgress(p, requests)
 		if notes != nil {
 			p.Line()

@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -47,13 +48,37 @@ func addressesJSON(list []indicators.Listing) (result []map[string]any) {
 }
 
 // writeAddresses prints the addresses of a case, unless the statement above has said it all.
-func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listing) {
-	if slices.ContainsFunc(list, func(l indicators.Listing) bool {
+func writeAddresses(p *terminal.Sheet, shown hotline.ID, list []indicators.Listing, others elsewhere.Result) {
+	if len(others.Attacks) > 0 || slices.ContainsFunc(list, func(l indicators.Listing) bool {
 		return l.Report.ID != shown.String() || l.State == indicators.NoLongerListed || l.RetractedBy != ""
 	}) {
 		fmt.Fprintln(p)
-		p.WriteRows(p.Formatter().Fields().AddListings(list).Rows...)
+		rows := slices.DeleteFunc(p.Formatter().Fields().AddListings(list).Rows, func(r view.Row) bool { return r.Label == "mark" })
+		for _, text := range others.Advice(p.Formatter(), list) {
+			rows = append(rows, view.Row{Label: "mark", Name: p.Label("mark"), Value: text})
+		}
+		p.WriteRows(rows...)
 	}
+	for _, a := range others.Attacks {
+		fmt.Fprintf(p, "  hotline show %s\n", a.Subject.Short())
+	}
+}
+
+// fetchElsewhere returns the other open attacks that list a value of a statement's case. Reading
+// them all is slow, so it does that only where the officer would be advised to unblock something.
+func fetchElsewhere(ctx context.Context, s *cli.Session, st *hotline.Statement, list []indicators.Listing) elsewhere.Result {
+	if !slices.ContainsFunc(list, func(l indicators.Listing) bool { return l.State == indicators.Retracted }) {
+		return elsewhere.Result{}
+	}
+	status, err := s.Reader().StatusWithAllDuties(ctx)
+	if err != nil {
+		return elsewhere.Result{Incomplete: true}
+	}
+	open, unread, err := s.Reader().Attacks(ctx, new(officer.Cases), status)
+	if err != nil {
+		return elsewhere.Result{Incomplete: true}
+	}
+	return elsewhere.Of(*st.InCase(), st.Header.Status, list, open, unread)
 }
 
 // writeCaseExport prints all addresses of a statement's case in the format of another tool.

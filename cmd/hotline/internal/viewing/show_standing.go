@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
 )
@@ -21,6 +22,7 @@ type Standing struct {
 	words      []casefile.Word
 	correction *casefile.Correction // that has replaced the statement, or nil
 	stages     *desk.CaseView       // see CaseStages
+	elsewhere  elsewhere.Result
 }
 
 // fetchStanding is silent about an error, because the lookup of the case's addresses has met and

@@ -6,10 +6,12 @@ import (
 	"strings"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/indicators"
+	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -22,7 +24,8 @@ type trafficSummary struct {
 	Omitted                      uint64
 	Class                        string // incident type and severity
 	Ticket                       string
-	Advice                       []string   // what to do about values that no longer stand
+	Advice                       []string // what to do about values that no longer stand
+	Elsewhere                    []web.SharedAttack
 	Copy                         string     // the addresses and indicators as plain text
 	Changes                      []web.Link // Add and Correct
 	Formats                      []web.Link
@@ -72,14 +75,20 @@ func newTruncatedList(values []listedValue) (list truncatedList) {
 func newTrafficSummary(r *web.Request, i *session.Session, c *view.Case) *trafficSummary {
 	e := c.Seen
 	if e == nil {
-		if len(c.Addresses) == 0 {
+		if len(c.Addresses)+len(c.Beginnings) == 0 {
 			return nil
 		}
 		e = c.Entries[0]
 	}
 	facts := cmp.Or(view.IncidentFactsOf(e.Body), new(hotline.Facts))
+	known := i.CurrentStatus()
+	others := elsewhere.Of(c.ID, c.Status, c.Addresses, known.Attacks, known.UnreadCases)
+	others.Incomplete = others.Incomplete || !known.AttacksRead
 	s := &trafficSummary{Entry: e, Omitted: view.TrafficOf(e.Body).Omitted, Ticket: facts.Ticket,
-		Advice: r.Formatter().ListingAdvice(c.Addresses)}
+		Advice: others.Advice(r.Formatter(), c.Addresses)}
+	for _, a := range others.Attacks {
+		s.Elsewhere = append(s.Elsewhere, r.NewSharedAttack(i, a))
+	}
 	s.addAddresses(r, i, c)
 	var class []string
 	if facts.Incident != 0 {
@@ -89,16 +98,24 @@ func newTrafficSummary(r *web.Request, i *session.Session, c *view.Case) *traffi
 		class = append(class, r.Translate("seen-severity", "severity", r.Fact("severity", int(facts.Severity))))
 	}
 	s.Class = codebook.Sentence(r.List(class))
-	if n := len(c.Alerts); n > 0 && i.MaySignKind(hotline.KindSupplement) && !i.IsOnlyReleaser(hotline.KindSupplement, c.Status) {
-		form := i.CaseURL(c.ID) + "?write=supplement&about=" + c.Alerts[n-1].ID.String()
-		s.Changes = []web.Link{{ID: "add-address", Path: form + "&change=add", Label: r.Translate("seen-add")}}
-		if s.Copy != "" {
-			s.Changes = append(s.Changes, web.Link{ID: "correct-address", Path: form + "&change=correct",
-				Label: r.Translate("seen-correct")})
-		}
-	}
+	s.addChanges(r, i, c)
 	s.addFormats(i, c)
 	return s
+}
+
+// addChanges adds the buttons Add and Correct. A party corrects only what it has listed itself.
+func (s *trafficSummary) addChanges(r *web.Request, i *session.Session, c *view.Case) {
+	subjects := slices.Concat(c.Beginnings, c.Alerts)
+	if len(subjects) == 0 || !i.MaySignKind(hotline.KindSupplement) || i.IsOnlyReleaser(hotline.KindSupplement, c.Status) {
+		return
+	}
+	form := i.CaseURL(c.ID) + "?write=supplement&about=" + subjects[len(subjects)-1].ID.String()
+	s.Changes = []web.Link{{ID: "add-address", Path: form + "&change=add", Label: r.Translate("seen-add")}}
+	lists := func(e *view.Entry) bool { return len(casefile.Listed(e.Body)) > 0 }
+	if s.Copy != "" && (len(c.Alerts) > 0 || slices.ContainsFunc(c.Retractable, lists)) {
+		s.Changes = append(s.Changes, web.Link{ID: "correct-address", Path: form + "&change=correct",
+			Label: r.Translate("seen-correct")})
+	}
 }
 
 // addAddresses adds the listings of the case, and their text for the clipboard.

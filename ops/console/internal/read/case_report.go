@@ -31,6 +31,10 @@ type reportForm struct {
 	// Rows is the question for further observations, or "". RowsText is the answer so far.
 	Rows, RowsText string
 	Title          string
+	// TLP is the label that will be signed. Chosen is its answer, if the full form has made it
+	// stricter than usual.
+	TLP    hotline.TLP
+	Chosen string
 }
 
 // shortField is a group of radio buttons or checkboxes in a form on the case page.
@@ -52,6 +56,8 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	subjects := c.Alerts
 	if !casefile.IsReport(kind) { // a report follows an alert
 		subjects = c.Retractable
+	} else if kind == hotline.KindSupplement {
+		subjects = slices.Concat(subjects, c.Beginnings)
 	}
 	if !slices.Contains(web.ShortForms, kind) || len(subjects) == 0 || !i.MaySignKind(kind) {
 		return nil, nil
@@ -74,7 +80,11 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 					url.QueryEscape(change), Label: label, Current: n == chosen})
 		}
 	}
-	g, err := i.Composer().Guide(r.Context(), officer.FormOf(kind), about.ID.String(), officer.Answers{})
+	asked := officer.Answers{}
+	if change == "correct" {
+		asked[schema.Wrong] = nil // a victim needs a releaser only to correct
+	}
+	g, err := i.Composer().Guide(r.Context(), officer.FormOf(kind), about.ID.String(), asked)
 	if err != nil {
 		return nil, err
 	}
@@ -82,6 +92,10 @@ func newReportForm(r *web.Request, i *session.Session, c *view.Case) (*reportFor
 	if u := r.Site.Unsent.FindSavedVersion(&unsent.Form{Instrument: i.Name, Kind: kind.String(),
 		About: about.ID.String()}); u != nil {
 		stored, f.Text = u.Answers, u.TypedText()
+	}
+	f.TLP = g.Message.TLP
+	if label := web.NarrowLabel(stored.Text(schema.TLP)); label < f.TLP {
+		f.TLP, f.Chosen = label, stored.Text(schema.TLP)
 	}
 	f.addAddressChanges(r, g, change, stored)
 	for _, name := range []string{schema.State, schema.Reason, schema.Releaser} {

@@ -32,7 +32,9 @@ type victimButtons struct {
 	Case      hotline.ID
 	Stop      bool     // no request to stop waits for its answer or its release
 	Releasers []string // of the request; nil if it needs none
-	Sealed    bool     // we have said that it continues, and no auditor can see that
+	// AskOrigin leads to the request, if To is a third state that has only reported the traffic.
+	AskOrigin web.Link
+	Sealed    bool // we have said that it continues, and no auditor can see that
 }
 
 // newestMessage is the beginning of the last statement that officers wrote.
@@ -65,7 +67,7 @@ func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing
 	if s.Victims = slices.Compact(s.Victims); len(s.Victims) > maxVictimLines {
 		s.Victims = append(s.Victims[:maxVictimLines], r.Translate("more", "count", strconv.Itoa(len(s.Victims)-maxVictimLines)))
 	}
-	s.Buttons, s.Newest = p.victimButtons(i), p.newestMessage(r)
+	s.Buttons, s.Newest = append(p.victimButtons(i), p.buttonsAfterReports(r, i)...), p.newestMessage(r)
 	if m := s.Newest; m != nil && told != nil && m.ID == told.Statement.ID && m.Text == "" {
 		s.Newest = nil // the sentence says all of it
 	}
@@ -153,6 +155,24 @@ func (p threadOfCase) victimButtons(i *session.Session) (list []victimButtons) {
 			}
 			b.Releasers = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(b.Releasers))),
 				func(name string) bool { return name == i.Self.Name })
+		}
+		list = append(list, b)
+	}
+	return list
+}
+
+// buttonsAfterReports offers the same acts for each attack that only a third state has reported.
+func (p threadOfCase) buttonsAfterReports(r *web.Request, i *session.Session) (list []victimButtons) {
+	for _, a := range p.File.Attacks() {
+		if a.Victim != i.Party() || a.Report == nil || slices.Contains(a.Origins, i.Party()) || !i.MaySignKind(hotline.KindText) {
+			continue
+		}
+		b := victimButtons{To: a.To, Case: a.Report.ID}
+		if i.MaySignKind(hotline.KindInquiry) && a.End != casefile.TakenBack {
+			b.AskOrigin = web.Link{Path: "/write/" + i.Name + "/inquiry?about=" + a.Report.ID.String(), Label: r.Translate("ask-stop")}
+			if len(a.Origins) == 1 {
+				b.AskOrigin.Label = r.TranslateFormText("attack-request", "parties", r.Formatter().PartyNames(a.Origins))
+			}
 		}
 		list = append(list, b)
 	}

@@ -40,13 +40,17 @@ func newAlarmCard(r *web.Request, i *session.Session, t task) alarmCard {
 	}
 	w := web.NewWording(r.Formatter(), t.Body)
 	c.Title, c.Text, c.Language, c.TitleLeads = w.Title, w.Words, w.Language, w.TitleLeads && t.Correction == nil
-	if t.Outcomes != nil {
+	c.Corrects = slices.Concat(c.Corrects, w.Notes)
+	if t.Outcomes != nil || t.Header.Requests != nil {
 		c.Text = omitIfGeneratedText(c.Text, c.Language, t.Header)
 	}
 	if c.Author = r.Formatter().PartyName(t.Header.From); t.Header.From == i.Party() && len(t.Header.Authors) > 0 {
 		c.Author = i.Profile().OfficerName(i.Party(), t.Header.Authors[0])
 	}
 	c.InCase = r.LinkToCase(i, t.Header, i.CurrentStatus().Subjects[t.Subject])
+	if c.InCase != nil && t.Header.Requests != nil && c.InCase.Label == t.Words {
+		c.InCase = nil // the case has no other title than this request
+	}
 	if x := t.Correction; x != nil {
 		c.Header = new(*t.Header) // the card quotes from all parts
 		for _, part := range x.Parts() {
@@ -60,7 +64,7 @@ func newAlarmCard(r *web.Request, i *session.Session, t task) alarmCard {
 		all := indicatorTexts(slices.Concat(f.Networks, f.Indicators), f.Typed)
 		c.Addresses, c.MoreAddresses = all[:min(len(all), maxAddresses)], max(0, len(all)-maxAddresses)
 	}
-	for _, request := range t.Header.Requests {
+	for _, request := range requestsBeyondHeadline(t.Header) {
 		c.Requests = append(c.Requests, r.Fact("request", int(request)))
 	}
 	if t.Header.Kind == hotline.KindAutomaticAlert {

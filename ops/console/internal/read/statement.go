@@ -118,6 +118,10 @@ func statementView(r *web.Request, i *session.Session) (*web.Response, error) {
 		f.StatementStanding = session.StatementStanding{Retracted: !by.Corrected, Corrected: by.Corrected,
 			Wrong: by.Wrong}
 	}
+	if !f.Retracted && !f.Corrected {
+		f.Wrong = r.TakenBackIn(i, st)
+		f.Letter.Notes = append(f.Letter.Notes, f.Changes(r.Book)...)
+	}
 	if proof := i.Profile().SignatureStatus(st); proof != view.Verified {
 		f.Unproven = proof
 	}

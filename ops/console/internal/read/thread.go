@@ -129,8 +129,12 @@ func (t *thread) showActs(r *web.Request, i *session.Session, f *casefile.File) 
 		if m.Corrected { // its rows would show the wrong values unmarked
 			m.Details, m.Fields = slices.Concat(m.Fields, m.Details), nil
 		}
-		if a.Stands && casefile.IsReport(a.Kind) {
-			m.markValues(a.Statement, f.WrongIn(a.Statement), f.Added(a.Statement))
+		if a.Stands {
+			wrong := f.WrongIn(a.Statement)
+			m.markValues(a.Statement, wrong, f.Added(a.Statement))
+			if !m.Corrected {
+				m.Corrects = prose.TakenBack(r.Book, wrong)
+			}
 		}
 		if a.Correction == nil {
 			continue
@@ -259,11 +263,9 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 	if h.Kind == hotline.KindAutomaticAlert {
 		card.Meaning = append(card.Meaning, r.Fixed("automatic"))
 	}
-	if len(h.Outcomes) > 0 || h.Confirms != 0 {
-		card.Words = omitIfGeneratedText(card.Words, card.Language, h)
-		if !m.Ours {
-			card.Meaning = append(card.Meaning, r.Say("claims"))
-		}
+	card.Words = omitIfGeneratedText(card.Words, card.Language, h)
+	if (len(h.Outcomes) > 0 || h.Confirms != 0) && !m.Ours {
+		card.Meaning = append(card.Meaning, r.Say("claims"))
 	}
 	card.Fields = slices.DeleteFunc(card.Fields, func(row view.Row) bool {
 		if slices.Contains(detailLabels, row.Label) && (row.Label != "state" || card.Facts != nil) {
@@ -276,20 +278,30 @@ func layOutStatement(r *web.Request, i *session.Session, st *hotline.Statement, 
 	return m
 }
 
-// omitIfGeneratedText returns text, or "" if the author's desk generated it from the outcomes in
-// the header, which the message shows anyway.
+// omitIfGeneratedText returns text, or "" if the author's desk generated it from the codes in the
+// header, which the message shows anyway.
 func omitIfGeneratedText(text, language string, h *hotline.Header) string {
 	l, ok := codebook.ParseLanguage(language)
-	if ok && text == view.OutcomesAsText(codebook.Open(l), h.Outcomes, h.Confirms) {
+	if !ok {
+		return text
+	}
+	b := codebook.Open(l)
+	if slices.Contains(h.Requests, hotline.RequestStop) && text == codebook.WithoutIsolates(b.Text("write.stop-question")) ||
+		(len(h.Outcomes) > 0 || h.Confirms != 0) && text == view.OutcomesAsText(b, h.Outcomes, h.Confirms) {
 		return ""
 	}
 	return text
 }
 
+// requestsBeyondHeadline returns the requests that the headline of a statement does not state.
+func requestsBeyondHeadline(h *hotline.Header) []hotline.Request {
+	return slices.DeleteFunc(slices.Clone(h.Requests), func(x hotline.Request) bool { return x == hotline.RequestStop })
+}
+
 // headerBulletPoints returns the coded content of a header as a list: the requests, their outcomes,
 // and any verdict, disposition or reason.
 func headerBulletPoints(r *web.Request, h *hotline.Header) (list []bulletPoint) {
-	for _, x := range h.Requests {
+	for _, x := range requestsBeyondHeadline(h) {
 		list = append(list, bulletPoint{Text: r.Fact("request", int(x))})
 	}
 	for _, o := range h.Outcomes {

@@ -21,9 +21,11 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/card"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -255,6 +257,14 @@ func (i *Session) Standing(in *hotline.CaseID, id hotline.ID) (s StatementStandi
 type StatementStanding struct {
 	Retracted, Corrected bool
 	Wrong                []string // what a correction has taken back, if that is known
+}
+
+// Changes says what has been taken back of a statement that stands.
+func (s StatementStanding) Changes(b *codebook.Book) []string {
+	if s.Corrected {
+		return prose.Corrected(b, s.Wrong)
+	}
+	return prose.TakenBack(b, s.Wrong)
 }
 
 // OfficersWith returns the names of our officers who have a role now.

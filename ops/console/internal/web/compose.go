@@ -47,9 +47,13 @@ func (*ComposeBox) Precedences() []hotline.Precedence {
 var NarrowLabels = []hotline.TLP{hotline.TLPRed, hotline.TLPAmberStrict, hotline.TLPAmber}
 
 // TLPFromForm returns the label in a posted field, which is never wider than AMBER.
-func (r *Request) TLPFromForm(field string) hotline.TLP {
+func (r *Request) TLPFromForm(field string) hotline.TLP { return NarrowLabel(r.PostFormValue(field)) }
+
+// NarrowLabel returns the label in an answer, with or without "TLP:", or AMBER if it has no
+// stricter one.
+func NarrowLabel(answer string) hotline.TLP {
 	for _, label := range NarrowLabels {
-		if label.String() == r.PostFormValue(field) {
+		if label.String() == answer || label.String() == "TLP:"+answer {
 			return label
 		}
 	}

@@ -18,6 +18,7 @@ type Wording struct {
 	Advice   []string // the coded advice
 	Words    string   // free text
 	Language string   // of Words
+	Notes    []string // what the reader must know to understand the rows
 	// TitleLeads is set if the title says more than the headline, which is made from codes.
 	TitleLeads bool
 }
@@ -25,6 +26,7 @@ type Wording struct {
 // NewWording returns the sentences of a body.
 func NewWording(format *view.Formatter, body hotline.Body) Wording {
 	w := Wording{Title: view.TitleOf(body), Words: strings.TrimSpace(view.TextOf(body)), Language: view.LanguageOf(body)}
+	w.Notes = prose.ControlServer(format.Book, view.IncidentFactsOf(body), view.TrafficOf(body))
 	if f := view.FactsOf(body); f != nil {
 		w.Advice = format.TranslateCodes("advice", f.Advice)
 		w.TitleLeads = w.Title != "" && !prose.NamesAttack(f)

@@ -6,6 +6,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -53,4 +54,18 @@ func (r *Request) NewStatementLayout(b *codebook.Book, h *hotline.Header, body h
 		}
 	}
 	return x
+}
+
+// TakenBackIn returns the values that a request or an information repeats, and that their first
+// reporter has taken back. If the case cannot be read, it goes by what the desk last knew.
+func (r *Request) TakenBackIn(i *session.Session, st *hotline.Statement) []string {
+	h := &st.Header
+	if h.Case == nil || h.Kind != hotline.KindInquiry && h.Kind != hotline.KindInformation {
+		return nil
+	}
+	f, err := i.Reader().FileOfCase(r.Context(), *h.Case)
+	if err != nil || f.Find(st.ID) == nil {
+		return i.Standing(h.Case, st.ID).Wrong
+	}
+	return f.WrongIn(f.Find(st.ID))
 }

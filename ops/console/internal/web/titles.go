@@ -1,10 +1,14 @@
 package web
 
 import (
+	"strings"
+
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/internal/prose"
+	"example.org/hotline/ops/officer/elsewhere"
+	"example.org/hotline/ops/officer/view"
 )
 
 // CaseTitle returns the title of the case whose subject is o, which is nil if it could not be read.
@@ -31,4 +35,25 @@ func (r *Request) DescribeCorrection(i *session.Session, c *casefile.Correction)
 		heading = r.Translate("headline-our-correction", "parties", r.Formatter().PartyNames(c.Supplement.To))
 	}
 	return heading, prose.Correction(r.Book, c)
+}
+
+// SharedAttack is the data of the template "shared-attack": an open attack, and the addresses that
+// it has in common with what the page shows.
+type SharedAttack struct {
+	Path, Title, Values string
+	Status              hotline.Status
+}
+
+// NewSharedAttack lays out an attack with its first values.
+func (r *Request) NewSharedAttack(i *session.Session, a elsewhere.Attack) SharedAttack {
+	const shown = 5
+	x := SharedAttack{Path: i.CaseURL(a.ID), Title: r.Translate("case-untitled"), Status: a.Status,
+		Values: view.OneLine(strings.Join(a.Values[:min(len(a.Values), shown)], ", "))}
+	if len(a.Values) > shown {
+		x.Values += " …"
+	}
+	if a.Header != nil {
+		x.Title = r.Formatter().CaseTitle(a.Header, a.Body, i.Party())
+	}
+	return x
 }

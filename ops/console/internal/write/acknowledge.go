@@ -3,7 +3,6 @@ package write
 import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
-	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
 )
@@ -29,9 +28,7 @@ func (r *request) newAcknowledgementPage(s *confirmation, review *officer.Signin
 		StatementStanding: s.in.Standing(s.subject.InCase(), s.subject.ID),
 		InCase:            r.LinkToCase(s.in, h, s.in.ReadCaseTitleSource(r.Context(), h)),
 		Signed:            s.fresh.AddRows(web.NewLocalTimeFields(r.Book), s.in.Documents).Rows}
-	if page.Corrected {
-		page.Corrects = prose.Corrected(r.Book, page.Wrong)
-		page.Subject.Traffic = web.StrikeWrong(page.Subject.Traffic, page.Wrong)
-	}
+	page.Corrects = page.Changes(r.Book)
+	page.Subject.Traffic = web.StrikeWrong(page.Subject.Traffic, page.Wrong)
 	return page
 }

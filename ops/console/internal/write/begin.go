@@ -35,6 +35,7 @@ func (r *request) beginAct(i *session.Session, from *unsent.Form) (*web.Response
 	to.Answers = answers
 	// Without news, the door leads back to the words that the officer has already written.
 	if left := r.Site.Unsent.FindSavedVersion(to); left == nil || from.Kind != unsent.DoorForm || hasOtherRows(to, left) {
+		keepStricterLabel(to, left)
 		if err := r.Site.Unsent.Put(to); err != nil {
 			return nil, err
 		}
@@ -50,4 +51,15 @@ func hasOtherRows(u, earlier *unsent.Form) bool {
 	return slices.ContainsFunc(append([]string{schema.Observation}, endFields...), func(name string) bool {
 		return len(u.Answers[name]) > 0 && !slices.Equal(u.Answers[name], earlier.Answers[name])
 	})
+}
+
+// keepStricterLabel gives a form the label of the one that it replaces, which may be nil, if that
+// is stricter than its own.
+func keepStricterLabel(u, replaced *unsent.Form) {
+	if replaced == nil {
+		return
+	}
+	if label := web.NarrowLabel(replaced.Answers.Text(schema.TLP)); label < web.NarrowLabel(u.Answers.Text(schema.TLP)) {
+		u.Answers[schema.TLP] = replaced.Answers[schema.TLP]
+	}
 }

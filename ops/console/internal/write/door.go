@@ -11,6 +11,7 @@ import (
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
 	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/elsewhere"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -26,10 +27,17 @@ type doorPage struct {
 	Kept    map[string]string // the answers that have no control of their own
 	Ends    *endsPart
 	Notes   []string
+	Same    []sameAttack
 
 	Proposed  *web.Option  // the act that the addresses call for, or nil
 	Acts      []web.Option // the other acts
 	Operators []string     // who can do the acts that this officer cannot
+}
+
+// sameAttack is an open attack that lists a source of what the officer reports.
+type sameAttack struct {
+	web.SharedAttack
+	AddTo string // id of the statement that an addition follows; "" if this officer can make none
 }
 
 // acts lists what an attack can lead to, with the words for a choice and for a proposal.
@@ -78,6 +86,7 @@ func doorView(r *request) (*web.Response, error) {
 	if a.ListsUnread {
 		d.Notes = append(d.Notes, r.TranslateFormText("attack-lists-unread"))
 	}
+	d.addSameAttacks(r, i, a)
 	d.addActs(r, i, a)
 	return &web.Response{Name: "door", Title: r.Translate("nav-attack"), Data: d}, nil
 }
@@ -90,6 +99,25 @@ func (d *doorPage) addPaste(r *request, i *session.Session, a *officer.Attack) {
 	d.Paste.Pasted.offerIndicators(typed)
 	if _, err := i.Composer().ReadObservations(a.ReadAs, typed); err != nil {
 		d.Paste.Failure = officer.Explain(err)
+	}
+}
+
+// addSameAttacks names the open attacks with the same sources, so that one attack gets one case.
+func (d *doorPage) addSameAttacks(r *request, i *session.Session, a *officer.Attack) {
+	for _, open := range elsewhere.AttacksListing(i.CurrentStatus().Attacks, a.Sources.Addresses) {
+		x := sameAttack{SharedAttack: r.NewSharedAttack(i, open)}
+		subjects := open.File.Beginnings(i.Party())
+		for _, alert := range open.File.Standing(hotline.KindAlert, hotline.KindAutomaticAlert) {
+			if alert.From == i.Party() && (len(subjects) == 0 || slices.ContainsFunc(alert.To, func(p hotline.Party) bool {
+				return slices.Contains(a.Targets.Parties, p)
+			})) {
+				subjects = append(subjects, alert)
+			}
+		}
+		if n := len(subjects); n > 0 && !a.Asks() && i.MaySignKind(hotline.KindSupplement) {
+			x.AddTo = subjects[n-1].ID.String()
+		}
+		d.Same = append(d.Same, x)
 	}
 }
 

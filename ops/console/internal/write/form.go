@@ -10,6 +10,7 @@ import (
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/console/internal/web"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer"
 )
 
@@ -143,6 +144,9 @@ func (d *formPage) addReferencedItem(r *request, i *session.Session) {
 	}
 	if st := d.Subject; st != nil {
 		d.About = r.NewStatementLayout(r.Book, &st.Header, d.Body, nil, i.Party())
+		wrong := r.TakenBackIn(i, st)
+		d.About.Traffic = web.StrikeWrong(d.About.Traffic, wrong)
+		d.About.Notes = append(d.About.Notes, prose.TakenBack(r.Book, wrong)...)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/web"
@@ -38,6 +39,7 @@ type pastedTable struct {
 	Samples   []reading.Sample
 	Version   string
 	Unread    []pastedQuestion
+	Unused    string // names what the text has and no row
 
 	Indicators     []web.Option
 	MoreIndicators bool
@@ -93,6 +95,9 @@ func (r *request) newPastedTable(i *session.Session, k hotline.Kind, name string
 	r.addPastedBox(t, read, strings.Join(typed[name], "\n"))
 	for _, p := range reading.Unread(read) {
 		t.Unread = append(t.Unread, r.newPastedQuestion(p))
+	}
+	if len(read.Unused) > 0 && read.Unassigned == nil {
+		t.Unused = codebook.Sentence(r.Say("rows-unused", "list", view.OneLine(strings.Join(read.Unused, ", "))))
 	}
 	if read.Unzoned {
 		t.Zones = zoneOffsets

@@ -15,6 +15,7 @@ import (
 type confirmationPage struct {
 	signButton
 	Says     string
+	Act      string // the words of the button
 	Letter   *web.StatementLayout
 	InCase   *web.Link // nil for an alert, and outside a case
 	Answers  string    // first words of the other party's statement that this one answers
@@ -41,7 +42,10 @@ func (r *request) newConfirmationPage(s *confirmation, review *officer.SigningRe
 		InCase:  r.LinkToCase(s.in, h, s.in.ReadCaseTitleSource(r.Context(), h)),
 		Readers: r.CapitalizeAndShortenTimes(review.Readers), Cautions: r.showReview(s, review),
 	}
-	d.Status = h.Status
+	d.Status, d.Act = h.Status, r.Translate("sign-and-send")
+	if s.draft == nil && len(h.Authors) > 1 {
+		d.Act = r.Translate("sign-as-draft")
+	}
 	// The readers are folded away, except for what the officer would not expect.
 	if len(h.Notify) > 0 {
 		l.Meaning, d.Readers = append(l.Meaning, d.Readers[0]), d.Readers[1:]

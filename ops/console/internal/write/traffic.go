@@ -32,16 +32,48 @@ func handleVictimsWord(r *request, i *session.Session) (*web.Response, error) {
 	case hasCodes && i.MaySignKind(kind):
 		a[schema.Traffic] = []string{word}
 	default:
-		kind, a[schema.Text], a[schema.Language] = hotline.KindText, []string{casefile.Phrase(says[word])}, []string{"en"}
+		a[schema.Text], a[schema.Language] = []string{casefile.Phrase(says[word])}, []string{"en"}
+		if !r.PostForm.Has(schema.StillSeen) { // only an information can list the answer
+			kind = hotline.KindText
+		}
 	}
 	if kind != hotline.KindInquiry {
 		delete(a, schema.Releaser)
 	}
 	f := officer.FormOf(kind)
 	i.Reader().Expect(r.Context(), f.Needs("", a))
+	if seen, answered := r.PostForm[schema.StillSeen]; answered {
+		a[schema.StillSeen] = seen
+	} else if says[r.PostFormValue(schema.Traffic)] == hotline.TrafficContinues && i.MaySignKind(hotline.KindInformation) {
+		if question, err := r.askWhatIsStillSeen(i, a); question != nil || err != nil {
+			return question, err
+		}
+	}
 	m, err := i.Composer().Fill(r.Context(), f, "", a)
 	if err != nil {
 		return nil, err
 	}
 	return r.redirectToConfirmation(i, m, r.signingSummary(i, m), nil)
+}
+
+// stillSeenPage is the data of still-seen.html.
+type stillSeenPage struct {
+	Instrument, To, Case string
+	Addresses            []officer.Choice
+}
+
+// askWhatIsStillSeen returns the question about the addresses that the other state has taken back,
+// or nil if there are none.
+func (r *request) askWhatIsStillSeen(i *session.Session, a officer.Answers) (*web.Response, error) {
+	g, err := i.Composer().Guide(r.Context(), officer.FormOf(hotline.KindInformation), "", a)
+	if err != nil {
+		return nil, err
+	}
+	for _, q := range g.Questions {
+		if q.Name == schema.StillSeen {
+			d := &stillSeenPage{i.Name, a.Text(schema.To), a.Text(schema.Case), q.Choices}
+			return &web.Response{Name: "still-seen", Title: r.Translate("step-continues"), Data: d}, nil
+		}
+	}
+	return nil, nil
 }

@@ -62,11 +62,15 @@ func (r *request) newWarningReview(s *confirmation, review *officer.SigningRevie
 		Claims:   w.DescribeTargetOwners(r.Book),
 		Cautions: r.showReview(s, review)}
 	var to []hotline.Party
+	act := "warn-sign"
 	for n, text := range w.TextsToReview(p) {
 		h := text.Header
 		d.Status = h.Status
 		if h.Kind == hotline.KindAlert {
 			to = append(to, h.To...)
+			if len(h.Authors) > 1 {
+				act = "warn-draft"
+			}
 			heading := r.TranslateFormText("will-read", "parties", p.PartyNames(h.To))
 			d.Alerts = append(d.Alerts,
 				addressedAlert{heading, r.NewStatementLayout(r.Book, h, w.Steps[n].Body, text.Rows, h.To[0])})
@@ -90,7 +94,7 @@ func (r *request) newWarningReview(s *confirmation, review *officer.SigningRevie
 		}
 	}
 	if to != nil {
-		d.Act = r.TranslateFormText("warn-sign", "parties", p.PartyNames(to))
+		d.Act = r.TranslateFormText(act, "parties", p.PartyNames(to))
 	}
 	return d
 }

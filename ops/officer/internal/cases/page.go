@@ -74,7 +74,7 @@ func (s *Reader) Case(ctx context.Context, index *Index, id hotline.CaseID, skip
 			return d.Expired(s.Time()) || d.Statement.Header.Case == nil || *d.Statement.Header.Case != id
 		})
 	}
-	summarizeCaseEntries(c, all)
+	summarizeCaseEntries(c, s.Party(), all)
 	c.Unwarned = unwarned(c, past)
 	c.Milestones = milestonesOf(c, all)
 	if c.Questions, err = s.countQuestionsIn(ctx, &c.Conversation, all); err != nil {
@@ -138,9 +138,13 @@ func viewEntry(past *history.Case, e *history.Entry) *view.Entry {
 
 // summarizeCaseEntries derives from a case's statements its TLP label, our alerts, what we can
 // retract, and the statement that best describes the event.
-func summarizeCaseEntries(c *view.Case, caseEntries []*view.Entry) {
+func summarizeCaseEntries(c *view.Case, self hotline.Party, caseEntries []*view.Entry) {
 	var others []*view.Entry
+	beginnings := c.File.Beginnings(self)
 	for _, e := range caseEntries {
+		if slices.Contains(beginnings, c.File.Find(e.ID)) {
+			c.Beginnings = append(c.Beginnings, e)
+		}
 		c.TLP, c.Latest = hotline.StrictestTLP(c.TLP, e.Label()), e.Record
 		if e.Retracted {
 			continue

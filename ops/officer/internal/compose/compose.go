@@ -59,7 +59,10 @@ func (s *Composer) Compose(in *form.Input) (*Message, error) {
 	if m.Cosigner, err = s.findCosigner(in.Releaser); err != nil {
 		return nil, err
 	}
-	if err := s.RequireSecondOfficer(m); err != nil {
+	if len(in.Wrong) > 0 && len(m.Kind.Rules().Authors) == 1 {
+		err = s.leaveCosignerToRetractions(m)
+	}
+	if err := cmp.Or(err, s.RequireSecondOfficer(m)); err != nil {
 		return nil, err
 	}
 	if err := s.fillBody(m, in, subject); err != nil {
@@ -128,6 +131,11 @@ func (s *Composer) CopyHeaderFromSubject(f *form.Form, chosen hotline.TLP) (m *M
 			h := &e.Statement.Header
 			m.asked, m.Status, m.TLP = e.Body, h.Status, hotline.StrictestTLP(h.TLP, hotline.TLPAmber)
 		}
+	case s.From.Report != nil:
+		// The link keeps the report's values its author's, although the request has a case of its own.
+		m.known.LinkTrail(s.From.ReportCase)
+		m.Status, m.TLP = s.From.Report.Status, s.From.Report.Label()
+		m.Precedence = min(s.From.Report.Precedence, hotline.Immediate)
 	case f.Kind == hotline.KindAssessment:
 		h := &e.Statement.Header
 		m.Status, m.Precedence, m.Assessed = h.Status, h.Precedence, s.Time()

@@ -47,6 +47,10 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 	if len(all) == 0 {
 		return in, inherited, nil
 	}
+	if slices.Contains(plan.SaidAnew, m.Kind) {
+		m.planCorrection(wrong)
+		return in, inherited, nil
+	}
 	for i, value := range all {
 		name := schema.Remove
 		if i < len(wrong) {
@@ -73,8 +77,26 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 	}); i >= 0 && len(all) > len(wrong) {
 		m.addRemark("removal-unseen", "tlp", m.known.Case.Alerts()[i].Label().String())
 	}
-	m.correction = correction{plan.Correct(m.known.Case, m.To, wrong), wrong}
+	m.planCorrection(wrong)
 	return in, rest.Body(), nil
+}
+
+func (m *Message) planCorrection(wrong plan.Values) {
+	correct := plan.Correct
+	if slices.Contains(plan.SaidAnew, m.Kind) {
+		correct = plan.CorrectUnwarned
+	}
+	m.correction = correction{correct(m.known.Case, m.To, wrong), wrong}
+}
+
+// leaveCosignerToRetractions handles a correction by a statement that one officer signs. Its
+// retractions still take two.
+func (s *Composer) leaveCosignerToRetractions(m *Message) error {
+	m.retractsWith, m.Cosigner = m.Cosigner, nil
+	if m.retractsWith != nil {
+		m.addRemark("retraction-waits", "releaser", m.retractsWith.Name)
+	}
+	return s.RequireSecondOfficer(&Message{Kind: hotline.KindRetract, Status: m.Status, Cosigner: m.retractsWith})
 }
 
 // A correction is one act of several statements: the officer's supplement, the restatements, and
@@ -87,6 +109,14 @@ func (m *Message) takeOutValues(in *form.Input, inherited hotline.Body) (*form.I
 type correction struct {
 	plan.Correction
 	wrong plan.Values
+}
+
+// without returns the rows that remain of t.
+func (c *correction) without(t hotline.Traffic) hotline.Traffic {
+	if len(c.wrong) == 0 {
+		return t
+	}
+	return c.wrong.TakeBack(history.Told{Traffic: t}).Traffic
 }
 
 // CorrectionMessages returns the restatements and then the retractions, so that the addressees are
@@ -107,7 +137,7 @@ func (s *Composer) CorrectionMessages(m *Message) (list []*Message, err error) {
 		text := prose.English("write.wrongly-lists", "values", strings.Join(values, ", "))
 		list = append(list, &Message{Kind: hotline.KindRetract, Re: &e.ID, To: s.FilterAddressable(e.To), TLP: e.Label(),
 			Precedence: hotline.UsualPrecedence(hotline.KindRetract, e.Precedence), Reason: "mistaken",
-			Body: &hotline.Words{Language: "en", Text: text}})
+			Cosigner: m.retractsWith, Body: &hotline.Words{Language: "en", Text: text}})
 	}
 	return list, nil
 }
@@ -128,7 +158,7 @@ func (s *Composer) VerifyCorrection(m *Message, d *view.Draft) error {
 		wrong = append(wrong, draft.NamedAsWrong(x.Body)...) // a text that is not ours is refused below
 	}
 	wrong = slices.Compact(slices.Sorted(slices.Values(wrong)))
-	m.correction = correction{plan.Correct(m.known.Case, m.To, wrong), wrong}
+	m.planCorrection(wrong)
 	right, err := s.CorrectionMessages(m)
 	if err != nil {
 		return err

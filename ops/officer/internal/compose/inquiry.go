@@ -9,6 +9,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/indicators"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/form"
 	"example.org/hotline/ops/officer/internal/history"
@@ -56,6 +57,9 @@ func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
 		about = f.Find(*m.Re)
 	} else {
 		words := f.Words(s.Party())
+		for _, a := range f.Attacks() {
+			words = append(words, a.Word) // with that to the author of a third state's report
+		}
 		n := slices.IndexFunc(words, func(w casefile.Word) bool {
 			return w.Victim == s.Party() && slices.Equal(m.To, []hotline.Party{w.To})
 		})
@@ -77,19 +81,51 @@ func (s *Composer) completeWordOnTraffic(m *Message, in *form.Input) error {
 	return nil
 }
 
-// addDisputedRemark tells a victim who says that the traffic continues which values that keeps
-// blocked against the word of their owner.
-func (m *Message) addDisputedRemark() {
-	if cmp.Or(m.Confirms, casefile.PhraseIn(m.Kind, m.Body)) != hotline.TrafficContinues {
-		return
-	}
-	var values []string
-	for _, l := range m.known.Case.Addresses() {
-		if l.RetractedBy != "" && l.Report.Party == string(m.known.Case.Self) {
-			values = append(values, cmp.Or(l.Row.Source, l.Indicator, l.Network))
+func (m *Message) saysContinues() bool {
+	return cmp.Or(m.Confirms, casefile.PhraseIn(m.Kind, m.Body)) == hotline.TrafficContinues
+}
+
+// stillSeen returns the rows of the addresses that we see although the addressee has taken them
+// back. Without an answer those stay that we dispute already, so that a script unblocks nothing.
+func (m *Message) stillSeen(answer []string) (t hotline.Traffic, _ error) {
+	replaced := history.ReplacedBy(m.known.Case, m.To[0])
+	for _, typed := range answer {
+		if !slices.ContainsFunc(replaced, func(l indicators.Listing) bool { return history.Names(l.Row.Source, typed) }) {
+			return t, failure.SayWrong(schema.StillSeen, "not-taken-back", "text", view.OneLine(typed))
 		}
 	}
-	m.addListRemark("blocked-again", values)
+	for _, l := range replaced {
+		names := func(typed string) bool { return history.Names(l.Row.Source, typed) }
+		if slices.ContainsFunc(answer, names) || answer == nil && history.IsDisputed(&l) {
+			t.Rows = append(t.Rows, l.Row)
+		}
+	}
+	return t, nil
+}
+
+// addDisputedRemark tells a victim who says that the traffic continues which values that keeps
+// blocked against the word of their owner, and which it does not.
+func (m *Message) addDisputedRemark() {
+	if !m.saysContinues() || len(m.To) == 0 {
+		return
+	}
+	c, listed := m.known.Case, casefile.Listed(m.Body)
+	var kept, dropped []string
+	for _, l := range history.ReplacedBy(c, m.To[0]) {
+		if slices.Contains(listed, l.Row.Source) || m.Kind == hotline.KindText && history.IsDisputed(&l) {
+			kept = append(kept, l.Row.Source)
+		} else {
+			dropped = append(dropped, l.Row.Source)
+		}
+	}
+	namesOthers := len(c.ReportedBy(m.To[0]).Rows) > 0
+	for _, l := range c.Addresses() {
+		if l.RetractedBy != "" && l.Report.Party == string(c.Self) && (l.Row.Source == "" || !namesOthers) {
+			kept = append(kept, cmp.Or(l.Row.Source, l.Indicator, l.Network))
+		}
+	}
+	m.addListRemark("blocked-again", kept)
+	m.addListRemark("not-relisted", seq.Without(dropped, kept...))
 }
 
 // sayAsPhrase turns a confirmation into its phrase, which follows any words of the officer.

@@ -66,6 +66,8 @@ type Message struct {
 	defaultTLP hotline.TLP    // equals TLP unless the officer has chosen the label
 	told       *history.Told  // what the addressees of a follow-up have been told, or nil
 	correction correction
+	// retractsWith releases the retractions of a correction whose own kind has one author.
+	retractsWith *hotline.Officer
 
 	digest *hotline.ID // identifies the question to all that this message is a part or the tally of
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/schema"
 	"example.org/hotline/ops/internal/reading"
 	"example.org/hotline/ops/officer/internal/ends"
@@ -44,6 +45,13 @@ func (s *Composer) attachObservedTraffic(m *Message, in *form.Input, inherited h
 		m.addHitRemarks(c.Hit)
 	}
 	all, meant := m.chooseTraffic(entered, given, in, inherited)
+	repeated, err := s.repeatedTraffic(m, in, given)
+	if err != nil {
+		return err
+	}
+	if len(repeated.Rows) > 0 {
+		all, meant = plan.Merge(repeated, all), true
+	}
 	if (m.Kind == hotline.KindAssessment || m.Kind == hotline.KindAlert) && c.Adopts() == "" {
 		all = in.Refers.Ends.Turn(all) // the detection may have been signed before the officer knew
 	}
@@ -112,7 +120,7 @@ func (m *Message) chooseTraffic(entered hotline.Traffic, given bool, in *form.In
 		return c.Traffic, m.Hit.Direction == hotline.HitInbound
 	case m.Kind == hotline.KindInquiry && len(m.Requests) > 0 && len(m.To) == 1:
 		// The addressee knows these rows, but can pass on only what the inquiry holds.
-		return c.ReportedBy(m.To[0]), true
+		return m.correction.without(plan.Merge(c.ReportedBy(m.To[0]), history.SentTo(c, m.To[0]))), true
 	case m.Kind == hotline.KindAssessment && len(m.Notify) > 0:
 		return c.Traffic, false
 	case m.Kind == hotline.KindAlert:
@@ -121,6 +129,28 @@ func (m *Message) chooseTraffic(entered hotline.Traffic, given bool, in *form.In
 		return view.TrafficOf(inherited), false
 	}
 	return entered, given
+}
+
+// repeatedTraffic returns the rows of earlier statements that a victim or a third state says again.
+// given is set if the officer has entered rows.
+func (s *Composer) repeatedTraffic(m *Message, in *form.Input, given bool) (t hotline.Traffic, _ error) {
+	switch {
+	case m.Kind == hotline.KindInformation && len(in.StillSeen) > 0 && len(m.To) > 0:
+		return m.stillSeen(in.StillSeen)
+	case len(m.To) != 1:
+	case s.From.Report != nil && !given:
+		history.ReadUndated(&m.undated, s.From.Report.Body)
+		t = view.TrafficOf(s.From.Report.Body)
+		t.Rows = slices.DeleteFunc(slices.Clone(t.Rows), func(row hotline.TrafficRow) bool {
+			owners := cmp.Or(s.From.Owners, new(history.Owners)).Of(history.Addr(row.Source))
+			return len(owners) > 0 && !slices.Contains(owners, m.To[0])
+		})
+	case slices.Contains(plan.SaidAnew, m.Kind) && len(m.correction.wrong) > 0:
+		t = m.correction.without(history.SentTo(m.known.Case, m.To[0]))
+	case m.Kind == hotline.KindInformation && m.saysContinues():
+		return m.stillSeen(in.StillSeen)
+	}
+	return t, nil
 }
 
 // audienceOf determines which party owns each target. It starts from the parties' lists of
@@ -287,7 +317,7 @@ func AnyNetworkContains(networks []netip.Prefix, addr netip.Addr) bool {
 // ReadingContext returns what helps to read pasted rows. detected is the case's time, or 0.
 func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading.Context {
 	// We warn of traffic from our territory, and ask about traffic into it.
-	inbound := k == hotline.KindInquiry
+	inbound := k == hotline.KindInquiry || k == hotline.KindInformation && s.isAttacked()
 	c := reading.Context{Now: time.UnixMilli(int64(s.Time())), Inbound: inbound}
 	if territory := profile.OurNetworks(&s.Profile); len(territory) > 0 {
 		c.IsSource = func(addr netip.Addr) bool { return AnyNetworkContains(territory, addr) != inbound }
@@ -296,6 +326,13 @@ func (s *Composer) ReadingContext(k hotline.Kind, detected hotline.Time) reading
 		c.Detected = time.UnixMilli(int64(detected))
 	}
 	return c
+}
+
+// isAttacked reports whether the case has an attack on us.
+func (s *Composer) isAttacked() bool {
+	return s.From.Case != nil && slices.ContainsFunc(s.From.Case.File.Attacks(), func(a casefile.Attack) bool {
+		return a.Victim == s.Party() && !a.PassedOn
+	})
 }
 
 // readCertainObservations refuses a row that could be read in two ways.

@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -87,7 +88,7 @@ func (s *Composer) noteTyped(m *Message, in *form.Input, inherited hotline.Body)
 		proposed = slices.Concat(proposed, plan.RuleTexts(h), plan.HostPrefixes(h.From),
 			[]string{history.Code(schema.Incident, incident), history.Code(schema.Severity, severity)})
 	}
-	if e := s.From.Onward; e != nil {
+	if e := cmp.Or(s.From.Onward, s.From.Report); e != nil {
 		proposed = append(proposed, history.Texts(e.Body)...)
 	}
 	proposed = seq.Map(strings.Split(strings.Join(proposed, "\n"), "\n"), strings.TrimSpace)

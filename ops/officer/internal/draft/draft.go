@@ -110,15 +110,15 @@ func CorrectionParts(d *view.Draft) []*view.Draft {
 }
 
 // BelongsToCorrection reports whether x is a restatement or a retraction that was drafted with the
-// supplement d.
+// supplement d, or with a request that asks anew.
 func BelongsToCorrection(d, x *view.Draft) bool {
 	a, b := &d.Statement.Header, &x.Statement.Header
-	if a.Kind != hotline.KindSupplement || b.Case == nil || *a.Case != *b.Case || !slices.Equal(a.Authors, b.Authors) ||
-		IsRestatement(d.Body) {
+	if a.Kind != hotline.KindSupplement && a.Kind != hotline.KindInquiry || a.Case == nil || b.Case == nil ||
+		*a.Case != *b.Case || !slices.Equal(a.Authors, b.Authors) || IsRestatement(d.Body) {
 		return false
 	}
 	return b.Kind == hotline.KindRetract && a.Issued == b.Issued ||
-		IsRestatement(x.Body) && b.Issued < a.Issued && a.Issued-b.Issued <= MaxRestatements
+		a.Kind == hotline.KindSupplement && IsRestatement(x.Body) && b.Issued < a.Issued && a.Issued-b.Issued <= MaxRestatements
 }
 
 // Whole returns the act of which d is a part, with its further parts among all: the copies for

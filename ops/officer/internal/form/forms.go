@@ -64,7 +64,9 @@ var Forms = []Form{
 	{hotline.KindText, "", "Free text in your own language; the other side acknowledges it", "", Chosen},
 	{hotline.KindRatification, "ALERT", "Confirm, as an authority, a FLASH alert that one officer released", "", Same},
 	{hotline.KindSupplement, "ALERT", "More about an alert: the second of the staged reports",
-		"The coded facts are those that the addressees were told last, unless you give others.", Same},
+		"The coded facts are those that the addressees were told last, unless you give others.\n\n" +
+			"As a victim or a third state, name any statement of the attack. --observation then sends an information. --wrong retracts\n" +
+			"what lists the value, and says the rest anew; for a request, the deadline of the reply begins again.", Same},
 	{hotline.KindProgress, "ALERT", "The state of a case, periodically or when asked",
 		"The state is the one that the addressees were told last, unless you give another.", Same},
 	{hotline.KindFinal, "ALERT", "The known facts at the end of a case",
@@ -93,7 +95,8 @@ var Forms = []Form{
 		OwnLog},
 	{hotline.KindInquiry, "", "Ask another party to explain or to confirm; it owes a reply",
 		"KEY is that of a hit that hotline triage shows as seen from a party. The inquiry then goes to this party, with the addresses, the rules that\n" +
-			"matched and a question; your answers replace these.\n\nUse it when we are attacked. If the attack comes from our networks, use hotline warn.", Chosen},
+			"matched and a question; your answers replace these. KEY may also be the id of a third state's report. The request then goes to the\n" +
+			"state that it names, with its addresses and its label, and does not name the reporter.\n\nUse it when we are attacked. If the attack comes from our networks, use hotline warn.", Chosen},
 	{hotline.KindReply, "REQUEST", "Reply to an inquiry or a consult",
 		"The disposition is interim or final; after interim another term begins. A final reply has an outcome for each\n" +
 			"request of the inquiry. With outcomes, you need no text, and the reply is final unless a trail leads on.",
@@ -321,6 +324,10 @@ func observationFormFields(k hotline.Kind) []Field {
 	if k != hotline.KindDetection {
 		list = append(list, Field{Name: schema.Target, Many: true, Commas: true,
 			Help: "address or network of targets that is the addressee's, whatever the lists of networks say"})
+	}
+	if k == hotline.KindInformation {
+		list = append(list, Field{Name: schema.StillSeen, Many: true, Commas: true,
+			Help: "if the traffic continues: address that the other party has taken back and that we still see, or none"})
 	}
 	return append(list, followUpFields(k)...)
 }

@@ -24,6 +24,7 @@ import (
 	"example.org/hotline/ops/officer/internal/ends"
 	"example.org/hotline/ops/officer/internal/failure"
 	"example.org/hotline/ops/officer/internal/policy"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -41,6 +42,9 @@ type Input struct {
 	Rows          int
 	Targets       []netip.Prefix // what the officer says is the addressee's
 	Wrong, Remove []string       // what a follow-up takes out
+	// StillSeen holds the addresses that we see although they were taken back. It is nil unless the
+	// officer has answered.
+	StillSeen []string
 	// Marks are a label or a status in the author's words. They change nothing and refuse nothing,
 	// because a sentence may speak of another text's label or of an earlier exercise.
 	Marks reading.Marks
@@ -82,6 +86,9 @@ func Parse(f *Form, subjectID string, a Answers, c *hotline.SignedConvention, no
 		ReplaceObservations: a.isYes(schema.ReplaceObservations), WholeBody: a.Text(schema.WholeBody) != "",
 		answers: f.withAnswersFromOutcomes(a), convention: c}
 	in.Kind = in.Form.Kind
+	if seen, answered := a[schema.StillSeen]; answered {
+		in.StillSeen = append([]string{}, seq.Without(seen, "", NoRows)...)
+	}
 	if err := cmp.Or(in.parseTraffic(a, now), f.checkAnswers(subjectID, a), CheckSuiteAllowsRequests(c, f, a),
 		in.Form.fillHeader(&in.Header, in.answers), a.checkTimes(now), in.parseOwnFields(a)); err != nil {
 		return nil, err

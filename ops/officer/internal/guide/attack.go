@@ -246,8 +246,10 @@ func (a *Attack) Begin(act hotline.Kind, given form.Answers, language codebook.L
 	if to := a.Addressees(act); len(to) == 1 {
 		first[schema.To] = hotline.Strings(to)
 	}
+	var chosen hotline.TLP
+	_ = form.ParseTLPInto(given, &chosen) // the next form refuses a bad label
 	if a.label != 0 && a.label < hotline.TLPAmber {
-		first[schema.TLP] = tlpAsFormAnswer(a.label)
+		first[schema.TLP] = tlpAsFormAnswer(hotline.StrictestTLP(a.label, chosen))
 	}
 	if act == hotline.KindThirdPartyReport {
 		setUnlessEmpty(first, schema.Text, words)
@@ -278,4 +280,24 @@ func (a *Attack) beginThirdPartyReport(first form.Answers) {
 	}
 	setUnlessEmpty(first, schema.Observation, strings.Join(lines, "\n"))
 	delete(first, schema.Bystander) // The rows are without them already.
+}
+
+// AsText returns the rows as lines for a form that has neither a hit nor a field for the ends. A
+// pasted text stays as it is where it can, with its marks and its guesses.
+func (a *Attack) AsText(given form.Answers) []string {
+	if a.Hit == nil && len(a.Named) == 0 {
+		return given[schema.Observation]
+	}
+	var lines []string
+	if a.label != 0 {
+		lines = append(lines, a.label.String())
+	}
+	for _, row := range a.Rows {
+		if row.First == 0 { // a hit without rows has only addresses
+			lines = append(lines, row.Source+" -> "+cmp.Or(row.Target, "*"))
+		} else {
+			lines = append(lines, row.String())
+		}
+	}
+	return lines
 }

@@ -45,6 +45,7 @@ type Guide struct {
 	Body    hotline.Body       // body of the subject; nil if unreadable
 
 	onward   form.Answers // default answers for an inquiry that forwards a received one; otherwise nil
+	request  form.Answers // likewise for a request that follows a third state's report
 	passBack form.Answers // likewise for a reply that passes a further party's result back
 }
 
@@ -74,8 +75,19 @@ func (s *Asker) Guide(f *form.Form, answers form.Answers) (*Guide, error) {
 	if s.From.PassBack != nil && answers.Text(schema.Outcome) == "" { // a command line has its own
 		g.passBack = passBackDefaults(s.From.PassBack)
 	}
+	if s.From.Report != nil {
+		g.request = s.requestDefaults(answers.Text(schema.Language))
+	}
 	s.BuildQuestions(g, subject, answers)
-	g.fitQuestionsToCase()
+	if e := s.From.Report; e != nil {
+		g.Subject, g.Body = e.Statement, e.Body
+		g.Questions = slices.DeleteFunc(g.Questions, func(q Question) bool { return q.Name == schema.Re || q.Name == schema.Case })
+	}
+	if to := s.unwarnedAddressee(f); to != "" {
+		s.fitQuestionsToUnwarned(g, to, answers)
+	} else {
+		g.fitQuestionsToCase()
+	}
 	return g, nil
 }
 
@@ -100,6 +112,7 @@ func (s *Asker) ReadRows(k hotline.Kind, a form.Answers) (*reading.Result, error
 func (s *Asker) BuildQuestions(g *Guide, subject hotline.Body, answers form.Answers) {
 	usual := s.defaultAnswers(g, subject, answers)
 	maps.Copy(usual, g.onward)
+	maps.Copy(usual, g.request)
 	maps.Copy(usual, g.passBack)
 	if word := form.DispositionOf(answers); word != "" {
 		usual[schema.Disposition] = []string{word}
@@ -222,6 +235,8 @@ func (s *Asker) setChoices(g *Guide, q *Question, answers form.Answers) {
 		if of, ok := g.Body.(*hotline.Question); ok {
 			q.Choices = form.QuestionOptions(of)
 		}
+	case schema.StillSeen:
+		q.Choices = s.replacedChoices(answers)
 	case schema.Adviser:
 		q.Choices = profile.AdviserChoices(&s.Profile)
 	case schema.Withhold:

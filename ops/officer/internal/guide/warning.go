@@ -123,6 +123,16 @@ func (p *Planner) Next(k hotline.Kind, s *Asker) (a form.Answers) {
 	return a
 }
 
+// ProposeLabel makes the label that will be signed the default of its question. A pasted text, or
+// another case with the same address, may have made it stricter than the usual one.
+func (p *Planner) ProposeLabel(label hotline.TLP) {
+	for i, q := range p.Questions {
+		if q.Name == schema.TLP && p.Given.Text(schema.TLP) == "" {
+			p.Questions[i].Usual = tlpAsFormAnswer(label)
+		}
+	}
+}
+
 func (p *Planner) refuse(err error) { p.Refused = cmp.Or(p.Refused, err) }
 
 // detected reports whether the detection is logged or planned.

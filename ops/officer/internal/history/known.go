@@ -20,6 +20,11 @@ type Material struct {
 	Re      *Entry             // the statement that the officer has chosen to answer
 	InCase  *hotline.Statement // the statement by which the officer has chosen a case
 
+	// Report is a third state's report that a request follows, and ReportCase its case. The request
+	// belongs to neither.
+	Report     *Entry
+	ReportCase *Case
+
 	Onward   *Entry           // a received inquiry that is passed on
 	LeadsTo  hotline.Party    // where we have said that its trail leads
 	PassBack *view.ReplyState // a further party's result, for the party that asked us

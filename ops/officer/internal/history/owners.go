@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/schema"
@@ -40,6 +41,9 @@ func (c *Case) background(linked []*Case, detections []*Entry) (list []indicator
 		logged = append(logged, x.sentReports()...)
 		for _, e := range x.Entries {
 			switch {
+			case e.Kind == hotline.KindRetract: // its place tells the words before it from those after
+				signed := time.UnixMilli(int64(x.File.Find(e.ID).Signed()))
+				logged = append(logged, report{indicators.Report{Party: string(e.From), Kind: e.Kind, Time: signed}, e})
 			case e.Body == nil || x.Retracted(e):
 			case e.Kind == hotline.KindDetection:
 				detections = append(slices.Clip(detections), e)

@@ -117,5 +117,68 @@ func (c *Case) ReportedBy(p hotline.Party) (t hotline.Traffic) {
 	return t
 }
 
+// SentTo returns the rows of our statements to a party that stand, without those that their owner
+// has taken back.
+func SentTo(c *Case, p hotline.Party) (t hotline.Traffic) {
+	for _, e := range c.Standing() {
+		if sent := view.TrafficOf(e.Body); slices.Contains(e.To, p) {
+			t.Rows, t.Omitted = seq.Union(t.Rows, sent.Rows), max(t.Omitted, sent.Omitted)
+		}
+	}
+	for _, l := range c.Addresses() {
+		if l.State != indicators.Added && !IsDisputed(&l) {
+			t.Rows = seq.Without(t.Rows, l.Row)
+		}
+	}
+	return t
+}
+
+// ReplacedBy returns the rows whose source a party has taken back, while it reports others. Our
+// word that the traffic continues could mean either.
+func ReplacedBy(c *Case, p hotline.Party) []indicators.Listing {
+	standing := map[string]bool{}
+	list := slices.DeleteFunc(c.Addresses(), func(l indicators.Listing) bool {
+		if l.Row.Source == "" || l.Owner != string(p) {
+			return true
+		}
+		stands := l.State != indicators.Retracted && !IsDisputed(&l)
+		if stands {
+			standing[l.Row.Source] = true
+		}
+		return stands
+	})
+	return slices.DeleteFunc(list, func(l indicators.Listing) bool { return len(standing) == 0 || standing[l.Row.Source] })
+}
+
+// IsDisputed reports whether a victim still sees a value that its owner has taken back.
+func IsDisputed(l *indicators.Listing) bool {
+	return l.RetractedBy != "" && l.State != indicators.Retracted
+}
+
+// TurnedTo returns the other party of a statement, if what we add to their attack cannot be a
+// follow-up because we have not warned that party. It returns "" otherwise. e may be nil.
+func TurnedTo(c *Case, e *Entry) hotline.Party {
+	if e == nil {
+		return ""
+	}
+	for _, x := range c.File.Beginnings(c.Self) {
+		if with := otherParty(c.Self, e.From, e.To); with != "" && with == otherParty(c.Self, x.From, x.To) {
+			return with
+		}
+	}
+	return ""
+}
+
+// otherParty returns the sender of a statement, or the only addressee of ours, or "".
+func otherParty(self, from hotline.Party, to []hotline.Party) hotline.Party {
+	switch {
+	case from != self:
+		return from
+	case len(to) == 1:
+		return to[0]
+	}
+	return ""
+}
+
 // Body returns the facts and rows as the body of a report.
 func (t *Told) Body() hotline.Body { return &hotline.Supplement{Facts: t.Facts, Traffic: &t.Traffic} }

@@ -140,6 +140,25 @@ func Correct(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
 	return x
 }
 
+// CorrectUnwarned is Correct for a party that we have not warned. What lists a wrong value is
+// retracted, and one new statement says the rest. A request that we have only passed on stays,
+// because a new one would lose its trail.
+func CorrectUnwarned(c *history.Case, to []hotline.Party, wrong Values) (x Correction) {
+	for _, e := range wrong.standingIn(c) {
+		passesOn := e.ID == c.ID.ID && c.Origin() != nil
+		if slices.Contains(SaidAnew, e.Kind) && !passesOn && slices.Equal(to, e.To) && len(wrong.ListedIn(e.Statement, e.Body)) > 0 {
+			x.Retract = append(x.Retract, e)
+		} else {
+			x.leave(e, to, wrong)
+		}
+	}
+	return x
+}
+
+// SaidAnew lists the kinds that CorrectUnwarned retracts. The first of them that is retracted
+// replaces all.
+var SaidAnew = []hotline.Kind{hotline.KindInquiry, hotline.KindThirdPartyReport, hotline.KindInformation}
+
 // Search adds to Elsewhere our statements in another case that name a wrong value.
 func (x *Correction) Search(c *history.Case, to []hotline.Party, wrong Values) {
 	for _, e := range wrong.standingIn(c) {

@@ -76,7 +76,7 @@ func mayNeedOwners(in *form.Input, from *history.Material) bool {
 // no subject, r.Subject names the statement to reply to.
 func (s *Gatherer) ForQuestions(ctx context.Context, f *form.Form, r form.References) (from history.Material, err error) {
 	id, err := s.addSubject(ctx, &from, f, r)
-	if err == nil && f.About == "" && from.Hit == nil && r.Subject != "" {
+	if err == nil && f.About == "" && from.Hit == nil && from.Report == nil && r.Subject != "" {
 		if from.Subject, err = s.Entry(ctx, needs.StripPartyPrefix(r.Subject)); err == nil {
 			id = from.Subject.Statement.InCase()
 		}
@@ -107,7 +107,7 @@ func (s *Gatherer) addSubject(ctx context.Context, from *history.Material, f *fo
 		}
 	case f.Kind == hotline.KindInquiry && name != "":
 		if from.Hit, err = s.Hit(ctx, name); failure.IsNotFound(err) {
-			err = nil // not a hit, so name refers to a statement
+			err = s.addReport(ctx, from, r) // not a hit, so name refers to a statement
 		}
 	case f.Kind == hotline.KindAssessment || f.To == form.Assessed:
 		if _, in, err = s.FindCase(ctx, name); err == nil && f.Kind == hotline.KindAssessment {
@@ -123,6 +123,25 @@ func (s *Gatherer) addSubject(ctx context.Context, from *history.Material, f *fo
 		from.Hit, err = r.Ends.TurnHit(from.Hit)
 	}
 	return in, err
+}
+
+// addReport fetches the subject of an inquiry, if that is a third state's report and the officer
+// has not put the inquiry into a case.
+func (s *Gatherer) addReport(ctx context.Context, from *history.Material, r form.References) error {
+	if r.Re+r.Case+r.Onward != "" || needs.CheckID(r.Subject) != nil {
+		return nil
+	}
+	e, err := s.Entry(ctx, needs.StripPartyPrefix(r.Subject))
+	if failure.IsSingleStatementError(err) || failure.IsNotFound(err) {
+		return nil
+	}
+	if err != nil || e.Kind != hotline.KindThirdPartyReport || e.From == s.Party() || e.Body == nil {
+		return err
+	}
+	from.Report = e
+	from.Owners, from.OwnersErr = s.ReadAddressOwners(ctx)
+	from.ReportCase, err = s.CaseOf(ctx, e.Statement.InCase(), nil)
+	return err
 }
 
 // readSubject reads the statement that one of kind k refers to, if the officer has given name.
@@ -144,6 +163,9 @@ func (s *Gatherer) readSubject(ctx context.Context, k hotline.Kind, name string)
 	c, err := s.CaseOf(ctx, st.InCase(), nil)
 	if err != nil {
 		return nil, err
+	}
+	if e := newEntry(v, st, body); k == hotline.KindSupplement && history.TurnedTo(c, e) != "" {
+		return e, nil
 	}
 	alert, err := alertToFollow(c)
 	if err != nil {

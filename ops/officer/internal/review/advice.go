@@ -265,6 +265,7 @@ var remarkCodes = map[string]Code{
 	"rows-label": Marking, "rows-label-wider": Marking, "rows-label-unknown": Marking, "rows-status-other": Marking,
 	"adopted-status":    Marking,
 	"stricter-left-out": LeftOut, "removal-unseen": LeftOut, "rows-all-removed": LeftOut, "rows-cut": LeftOut,
+	"retraction-waits": Retracts,
 }
 
 // endsHints holds, for each remark that doubts a row, the options that settle it.
@@ -279,6 +280,8 @@ func (x *adviser) addRemarks() {
 	for name, args := range compose.EachRemark(x.Message) {
 		if next := endsHints[name]; next != "" {
 			x.list = append(x.list, Caution{AttackerEnd, x.Say(name, args...), next})
+		} else if name == "not-relisted" {
+			x.list = append(x.list, Caution{Input, x.Say(name, args...), "hotline confirm with --still-seen ADDRESS lists it"})
 		} else if !x.ShowsOwners || name != "rows-listed" {
 			x.add(cmp.Or(remarkCodes[name], Input), x.Say(name, args...))
 		}

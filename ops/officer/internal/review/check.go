@@ -84,9 +84,13 @@ func (c *Check) addTo(all *cautions) {
 		all.say(LessUrgent, "write.check-slower", "precedence", c.found.Assessed.String())
 	}
 	for _, e := range c.retracts {
-		all.say(Retracts, "write.check-retracts", "kind", all.Kind(e.Kind), "id", e.ID.Short())
+		if e.Kind == hotline.KindInquiry {
+			all.say(Retracts, "write.check-asks-anew", "id", e.ID.Short())
+		} else {
+			all.say(Retracts, "write.check-retracts", "kind", all.Kind(e.Kind), "id", e.ID.Short())
+		}
 	}
-	if len(c.retracts) > 0 {
+	if len(c.retracts) > 0 && casefile.IsReport(c.retracts[0].Kind) {
 		all.say(Retracts, "write.check-restates")
 	}
 	if len(c.lost) > 0 {

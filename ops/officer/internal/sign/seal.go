@@ -230,7 +230,7 @@ func (s *Sealer) correctionParts(ctx context.Context, m *compose.Message, issued
 			// supplement.
 			at -= hotline.Time(restatements - i)
 		}
-		x.Status, x.Case, x.Cosigner = m.Status, m.Case, m.Cosigner
+		x.Status, x.Case, x.Cosigner = m.Status, m.Case, cmp.Or(x.Cosigner, m.Cosigner)
 		u, err := s.buildUnsigned(ctx, x, at)
 		if err != nil {
 			return nil, err

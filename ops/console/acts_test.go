@@ -1,0 +1,205 @@
+package console
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/quick"
+)
+
+const (
+	firstHost  = "198.51.100.23"
+	secondHost = "198.51.100.32"
+	thirdHost  = "198.51.100.44"
+)
+
+func rowFrom(source string) string { return "TCP " + source + ":51877 -> 203.0.113.60:443" }
+
+// signForm posts a form, and signs its review, which must show the texts.
+func (b *farBrowser) signForm(path string, form []string, texts ...string) {
+	b.Helper()
+	b.do("review", anyTrips, path, append(form, "do", "review")...)
+	sheet := b.next
+	b.shows(sheet, texts...)
+	b.do("sign", anyTrips, sheet, "do", "sign")
+	time.Sleep(5 * time.Second)
+}
+
+func (b *farBrowser) caseOf(st *hotline.Statement) *view.Case {
+	b.Helper()
+	c, err := b.session().Reader().Case(b.Context(), new(officer.Cases), *st.InCase(), 0)
+	b.must(err)
+	return c
+}
+
+// Promise: an address that the warner has taken back is marked in the victim's request too, and is
+// blocked again only if the victim says that it still sees it.
+func TestRequestIsShownWithWhatWasTakenBack(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	playAttack(t, 2, func(xa, xb *watch) {
+		alert := xa.warn([]string{"XB"}, "observation="+rowFrom(firstHost))[0]
+		path, id := casePathOf(alert), alert.ID.String()
+		xb.acknowledge(alert)
+		xb.signForm("/traffic/hotline", []string{"case", id, "to", "XA", "traffic", "stop"}, firstHost)
+		request := xa.caseOf(alert).Words[0].Stop.ID.String()
+		card := xa.liaison.do("Now", anyTrips, "/").find(`(?s)(<section class="card alarm.*?</section>)`)
+		if strings.Count(card, "stop the") != 1 {
+			xa.Errorf("the card must ask once:\n%s", card)
+		}
+
+		xa.send(hotline.KindSupplement, alert, "wrong="+firstHost, "observation="+rowFrom(secondHost), "text=A typo.")
+		const mark = "has taken it back: " + firstHost
+		for _, page := range []string{"/", path, "/statement/hotline/" + request} {
+			xa.liaison.shows(page, mark)
+		}
+		xa.liaison.do("open", anyTrips, "/acknowledge/hotline/"+request).shows(xa.liaison.next, mark)
+		xa.shows("/write/hotline/reply?about="+request, mark, `<tr class="wrong">`)
+
+		xb.do("press", anyTrips, "/traffic/hotline", "case", id, "to", "XA", "traffic", "continues")
+		if !strings.Contains(xb.page, `name="still-seen" value="`+firstHost+`"`) {
+			xb.Fatalf("It goes on does not ask:\n%s", xb.page)
+		}
+		for _, x := range []struct{ seen, state string }{{"", "retracted"}, {firstHost, "disputed"}, {"", "retracted"}} {
+			xb.signForm("/traffic/hotline", []string{"case", id, "to", "XA", "traffic", "continues", "still-seen", x.seen})
+			xb.shows(path, firstHost+`</a> <b class="badge warn">`+x.state)
+		}
+	})
+}
+
+// Promise: a victim that began with a request can add an address and correct one, and is told that
+// a correction asks anew.
+func TestVictimAddsAndCorrects(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	playAttack(t, 2, func(xa, xb *watch) {
+		const action = "/write/hotline/supplement"
+		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=A flood.", "title=Water works",
+			"tlp=AMBER+STRICT", "observation="+rowFrom(firstHost))
+		path, id := casePathOf(q), q.ID.String()
+		xb.shows(path, `id="add-address"`, `id="correct-address"`)
+		xa.shows(path, `!id="add-address"`)
+		xb.signForm(action, []string{"about", id, "observation", rowFrom(secondHost)}, "Information to XA")
+		xb.shows(path+"?write=supplement&change=correct", `name="wrong" value="`+firstHost, `name="wrong" value="`+secondHost)
+		xb.signForm(action, []string{"about", id, "wrong", firstHost, "observation", rowFrom(thirdHost)},
+			"The deadline for the reply begins again")
+
+		c := xa.caseOf(q)
+		anew := c.Words[0].Stop
+		if got := casefile.Listed(anew.Body); anew.ID == q.ID || !slices.Equal(got, []string{secondHost, thirdHost}) ||
+			view.TitleOf(anew.Body) != "Water works" || anew.TLP != hotline.TLPAmberStrict || c.File.TakenBack() {
+			xa.Errorf("the new request lists %q: %+v", got, anew.Statement)
+		}
+		xb.signForm(action, []string{"about", id, "wrong", secondHost})
+		xa.shows(path, firstHost+`</a> <b class="badge warn">retracted`, secondHost+`</a> <b class="badge warn">retracted`,
+			thirdHost+"</a></span>")
+
+		xa.send(hotline.KindReply, &hotline.Statement{ID: xa.caseOf(q).Words[0].Stop.ID}, "outcome=stop=done")
+		xa.shows(path, "We answer what XB asked")
+		xb.shows(path, "XA answers what we asked")
+	})
+}
+
+// Promise: an address names its other open attacks, nobody is advised to unblock it while there is
+// one, and "Report an attack" offers to add to an attack with the same addresses.
+func TestAddressBelongsToAllItsAttacks(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	playAttack(t, 2, func(xa, xb *watch) {
+		first := xa.warn([]string{"XB"}, "observation="+rowFrom(firstHost), "title=Water works")[0]
+		second := xa.warn([]string{"XB"}, "observation="+rowFrom(firstHost), "title=Hospital")[0]
+		xb.shows(casePathOf(second), `href="`+casePathOf(first)+`"`)
+		xa.send(hotline.KindRetract, first, "reason=mistaken", "text=A maintenance job.")
+		xb.shows(casePathOf(first), "!Unblock", "Keep "+firstHost+" blocked", `href="`+casePathOf(second)+`"`, "Hospital")
+		xb.shows("/print/hotline/"+first.InCase().Key(), "!Hospital")
+
+		pasted := rowFrom(firstHost) + "\n" + rowFrom(thirdHost)
+		xa.do("paste", anyTrips, "/report/hotline", "observation", pasted, "do", "keep")
+		xa.shows("/report/hotline", "Hospital", "!Water works", `name="add" value="`+second.ID.String())
+		xa.do("add", anyTrips, "/report/hotline", "observation", pasted, "add", second.ID.String())
+		xa.shows(xa.next, `id="report"`, "Hospital", thirdHost)
+
+		xa.send(hotline.KindRetract, second, "reason=mistaken", "text=That too.")
+		xb.shows(casePathOf(first), "Unblock what is retracted")
+	})
+}
+
+// Promise: a request that follows a third state's report goes to the origin with the addresses, in
+// a case of its own. It keeps the report's label, and does not name the reporter.
+func TestRequestFollowsThirdStatesReport(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	t.Parallel()
+	far.TestOf(t, 3, 1, func(t *testing.T, w *far.Network) {
+		xb, xc := openFarConsole(t, w, 1, "O1"), openFarConsole(t, w, 2, "O1")
+		for label, sources := range map[string][]string{"AMBER": {firstHost}, "RED": nil} {
+			report := xc.send(hotline.KindThirdPartyReport, nil, "to=XB", "concerned=XA", "state=ongoing", "tlp="+label,
+				"title=Seen by XC", "text=XC saw it.", "observation="+rowFrom(map[string]string{"AMBER": firstHost, "RED": thirdHost}[label]))
+			form := "/write/hotline/inquiry?about=" + report.ID.String()
+			xb.shows(casePathOf(report), `id="ask-origin" href="`+form)
+			xb.shows(form, `value="XA" checked`, `!value="XC" checked`)
+			q := xb.send(hotline.KindInquiry, report)
+			body, h := xb.caseOf(q).Entries[0].Body, &q.Header
+			if h.Re != nil || h.Case != nil || !slices.Equal(h.To, []hotline.Party{"XA"}) || h.TLP != report.Header.TLP ||
+				!slices.Equal(h.Requests, []hotline.Request{hotline.RequestStop}) {
+				t.Errorf("%s: the request is %+v", label, h)
+			}
+			if got := casefile.Listed(body); !slices.Equal(got, sources) || strings.Contains(view.TitleOf(body)+view.TextOf(body), "XC") {
+				t.Errorf("%s: the request lists %q, and says %+v", label, got, body)
+			}
+			if sources != nil {
+				xb.shows(casePathOf(report), `href="`+casePathOf(q)+`"`)
+			}
+		}
+	})
+}
+
+// Promise: the receiver is told when the source is a server that its own computers call.
+func TestCardNamesControlServer(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	playAttack(t, 2, func(xa, xb *watch) {
+		alert := xa.warn([]string{"XB"}, "incident=c2-server", "observation=TCP "+firstHost+":443 -> 203.0.113.60:51877",
+			"observation="+rowFrom(secondHost))[0]
+		for _, page := range []string{"/", casePathOf(alert)} {
+			xb.liaison.shows(page, "calls "+firstHost+" a control server")
+		}
+	})
+}
+
+// Promise: a button that only makes a draft says so.
+func TestDraftButtonSaysSo(t *testing.T) {
+	t.Parallel()
+	b := newDoorBed(t, true)
+	b.Browser.Post("/write/hotline/inquiry", "to", "XB", "question", "Why?", "releaser", "XA-R1", "do", "review").
+		Has("Sign as a draft").Lacks("Sign and send")
+	b.Browser.Post("/write/hotline/information", "to", "XB", "text", "News.", "do", "review").Has("Sign and send")
+}
+
+// Promise: a chosen label never gets wider in another form, and a form shows the label that will be
+// signed.
+func TestLabelSurvivesChangeOfForm(t *testing.T) {
+	quick.Omit(t, "several forms with previews")
+	t.Parallel()
+	b := newDoorBed(t, true)
+	inbound, outbound := "TCP "+hosts["XB"]+":4000 -> "+hosts["XA"]+":22", "TCP "+hosts["XA"]+":4000 -> "+hosts["XB"]+":22"
+	const red = `<option value="RED" selected`
+	b.Browser.Post("/warn/hotline", "observation", "TLP:AMBER+STRICT\n"+inbound, "tlp", "RED", "begin", "inquiry").Has(red)
+	b.Browser.Post("/report/hotline", "observation", inbound+"3", "begin", "inquiry").Has(red)
+	b.Browser.Post("/warn/hotline", "observation", "TLP:RED\n"+outbound, "text", "A scan.", "do", "keep").Has(red)
+
+	alert := b.advisingAlert(b.XA, "XB")
+	b.Group.Take(alert)
+	b.Browser.Post("/write/hotline/supplement", "about", alert.ID.String(), "text", "News.", "tlp", "RED", "do", "keep")
+	b.Browser.Get(casePathOf(alert) + "?write=supplement").Has(`name="tlp" value="RED"`)
+}
+
+// Promise: an address of a pasted text that is in no row is named below the rows.
+func TestAddressInNoRowIsNamedAtOnce(t *testing.T) {
+	t.Parallel()
+	b := newDoorBed(t, true)
+	b.Browser.Post("/report/hotline", "observation", "Also seen: a probe of 192.0.2.77, we think.\n2026-01-01 00:00:00Z TCP "+
+		hosts["XB"]+":4000 -> "+hosts["XA"]+":22", "do", "keep").Has(`id="rows-unused"`)
+}

@@ -1,0 +1,186 @@
+package guide
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/schema"
+	"example.org/hotline/ops/officer/internal/failure"
+	"example.org/hotline/ops/officer/internal/form"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/plan"
+	"example.org/hotline/ops/officer/internal/seq"
+	"example.org/hotline/ops/officer/view"
+)
+
+// Every attack offers the same acts, however it began. But only a warner can send a follow-up, so
+// for a victim or a third state the desk picks other statements: an information adds, and a
+// correction retracts and says the rest anew.
+
+// unwarnedAddressee returns the party to which a follow-up would go, if we have not warned it.
+func (s *Asker) unwarnedAddressee(f *form.Form) hotline.Party {
+	if f.Kind != hotline.KindSupplement || s.From.Case == nil {
+		return ""
+	}
+	return history.TurnedTo(s.From.Case, s.From.Subject)
+}
+
+// fitQuestionsToUnwarned leaves the questions of a follow-up that every statement in its place has.
+func (s *Asker) fitQuestionsToUnwarned(g *Guide, to hotline.Party, answers form.Answers) {
+	_, corrects := answers[schema.Wrong]
+	g.Message.TLP = s.From.Case.StrictestLabel()
+	var list []Question
+	for _, q := range g.Questions {
+		switch q.Name {
+		case schema.Observation:
+			q.Label = "write.ask-further-observation"
+		case schema.Wrong:
+			q.Choices = toldChoices(s.correctable(to))
+			if len(q.Choices) == 0 {
+				continue
+			}
+		case schema.Releaser:
+			q.Must = q.Must && corrects
+		case schema.TLP:
+			q.Usual = tlpAsFormAnswer(g.Message.TLP)
+		case schema.Text, schema.Language:
+			q.Must = false
+		default:
+			continue
+		}
+		list = append(list, q)
+	}
+	g.Questions = list
+}
+
+// correctable returns what our statements to a party list.
+func (s *Asker) correctable(to hotline.Party) *history.Told {
+	t := &history.Told{Traffic: history.SentTo(s.From.Case, to)}
+	for _, e := range s.From.Case.Standing() {
+		if f := view.IncidentFactsOf(e.Body); f != nil && slices.Contains(e.To, to) {
+			_, texts := hotline.SplitTraffic(f.Indicators)
+			t.Facts.Indicators, t.Facts.Networks = seq.Union(t.Facts.Indicators, texts), seq.Union(t.Facts.Networks, f.Networks)
+		}
+	}
+	return t
+}
+
+// InsteadOf returns the form and the answers that take the place of a follow-up to a party that we
+// have not warned. The form is nil if f needs no other.
+func (s *Asker) InsteadOf(f *form.Form, given form.Answers) (*form.Form, form.Answers, error) {
+	to, about := s.unwarnedAddressee(f), s.From.Subject
+	if to == "" {
+		return nil, nil, nil
+	}
+	kind, usual := hotline.KindInformation, form.Answers{}
+	a := maps.Clone(given)
+	maps.DeleteFunc(a, func(name string, _ []string) bool { return given.Text(name) == "" && len(given[name]) < 2 })
+	words := codebook.Key("write.adds-traffic")
+	if wrong := plan.Values(form.NonEmptyValues(a, schema.Wrong)); len(wrong) > 0 {
+		var err error
+		if about, usual, err = s.sayAnew(to, wrong); err != nil {
+			return nil, nil, err
+		}
+		kind, words = about.Kind, "write.replaces-ours"
+	} else {
+		delete(a, schema.Releaser)
+	}
+	instead := form.Of(kind)
+	for _, x := range f.Fields() {
+		takes := slices.ContainsFunc(instead.Fields(), func(y form.Field) bool { return y.Name == x.Name })
+		if a[x.Name] != nil && !takes && x.Name != schema.Wrong && x.Name != schema.Releaser {
+			return nil, nil, failure.SayWrong(x.Name, "only-after-warning")
+		}
+	}
+	if a[schema.Text] == nil && kind != hotline.KindInquiry && len(a[schema.Observation])+len(a[schema.Wrong]) > 0 {
+		b := form.CodebookFor(a.Text(schema.Language))
+		a[schema.Text], a[schema.Language] = []string{b.Text(words)}, []string{string(b.Language())}
+	}
+	usual[schema.Precedence] = []string{about.Precedence.String()}
+	for _, name := range []string{schema.Indicator, schema.Network} {
+		if a[name] != nil {
+			a[name] = seq.Union(usual[name], a[name])
+		}
+	}
+	maps.Copy(usual, a)
+	usual[schema.To], usual[schema.Case] = []string{string(to)}, []string{about.ID.String()}
+	return instead, usual, nil
+}
+
+// sayAnew returns the statement that a correction replaces, and its answers without the wrong
+// values. Compose adds the rows.
+func (s *Asker) sayAnew(to hotline.Party, wrong plan.Values) (*history.Entry, form.Answers, error) {
+	c, readers := s.From.Case, []hotline.Party{to}
+	for _, value := range wrong {
+		if plan.CorrectUnwarned(c, readers, plan.Values{value}).Retract == nil {
+			return nil, nil, failure.WithHint(failure.SayWrong(schema.Wrong, "not-listed", "text", view.OneLine(value)),
+				"hotline show "+s.From.Subject.ID.Short()+" lists the addresses of the case; hotline retract takes back a whole statement")
+		}
+	}
+	old := slices.MinFunc(plan.CorrectUnwarned(c, readers, wrong).Retract, func(a, b *history.Entry) int {
+		return cmp.Or(slices.Index(plan.SaidAnew, a.Kind)-slices.Index(plan.SaidAnew, b.Kind), cmp.Compare(b.Index, a.Index))
+	})
+	rest := s.correctable(to).Facts
+	facts := *cmp.Or(view.IncidentFactsOf(old.Body), new(hotline.Facts))
+	a := form.Answers{}
+	facts.Indicators, facts.Networks = rest.Indicators, rest.Networks
+	if view.IncidentFactsOf(old.Body) != nil {
+		a = form.AnswersFromFacts(&wrong.TakeBack(history.Told{Facts: facts}).Facts)
+	}
+	switch b := old.Body.(type) {
+	case *hotline.Inquiry:
+		a[schema.Request] = seq.Map(old.Statement.Header.Requests, hotline.Request.String)
+		a[schema.Question] = seq.Map(b.Questions, func(q string) string { return wrong.Mark(q, hotline.MaxText) })
+		setUnlessEmpty(a, schema.Language, b.Language)
+		if b.PassOn {
+			a[schema.PassOn] = []string{"yes"}
+		}
+	case *hotline.ThirdPartyReport:
+		a[schema.Concerned] = hotline.Strings(b.Concerned)
+	}
+	return old, a, nil
+}
+
+// replacedChoices returns the addresses that the addressee has taken back, of which we may say that
+// we still see them.
+func (s *Asker) replacedChoices(answers form.Answers) []form.Choice {
+	list := []form.Choice{}
+	to, _ := form.ParseParties(answers, schema.To) // the form refuses a bad one
+	if s.From.Case == nil || len(to) != 1 {
+		return list
+	}
+	for _, l := range history.ReplacedBy(s.From.Case, to[0]) {
+		if c := (form.Choice{Answer: l.Row.Source}); !slices.Contains(list, c) {
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+// requestDefaults returns the answers of a request to stop what a third state has reported. Free
+// text may name the reporter, so none is copied. Compose adds the rows.
+func (s *Asker) requestDefaults(language string) form.Answers {
+	e, b := s.From.Report, form.CodebookFor(language)
+	report := e.Body.(*hotline.ThirdPartyReport)
+	a := form.Answers{schema.Question: {codebook.WithoutIsolates(b.Text("write.stop-question"))},
+		schema.Language: {string(b.Language())}, schema.Network: report.Facts.Networks}
+	a[schema.Indicator] = seq.Map(report.Facts.Typed, func(x hotline.Indicator) string { return x.Value })
+	if s.Convention().Suite >= hotline.Suite3 {
+		a[schema.Request] = []string{hotline.RequestStop.String()}
+	}
+	if e.Label() >= hotline.TLPAmber { // the check before signing cannot trace a code
+		codes := form.AnswersFromFacts(&report.Facts)
+		a[schema.Incident], a[schema.Severity] = codes[schema.Incident], codes[schema.Severity]
+	}
+	origins := AttackIn(&s.Profile, s.From.Owners, view.TrafficOf(report).Rows, nil).Addressees(hotline.KindInquiry)
+	if len(origins) == 0 {
+		origins = s.FilterAddressable(seq.Without(report.Concerned, s.Party(), e.From))
+	}
+	if len(origins) == 1 {
+		a[schema.To] = hotline.Strings(origins)
+	}
+	return a
+}
