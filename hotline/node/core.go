@@ -53,6 +53,7 @@ func (n *Node) initLeader() {
 		Log: n.log, Now: n.now, Lines: n.peers.line.Status, LinkState: n.peers.lines.linkState}
 	n.members = &membership.Manager{Self: n.cfg.Node, Docs: n.docs, Store: n.store, Group: n.group, Roster: n.roster,
 		Line: n.peers.line, Log: n.log, LacksKeys: n.lacksKeysOfAnotherVoter}
+	n.moves = membership.AddressCheck{Self: n.cfg.Node, Roster: n.roster, Dial: n.peers.endpoint.RaftNetwork().Probe}
 	n.commands = commandHandler{store: n.store, group: n.group, docs: n.docs, roster: n.roster, rotation: n.rotation,
 		checker: &n.local.checker, log: n.log, maySign: n.heads.MaySign, anchor: n.local.collector.AnchorForNextStatement}
 	n.commands.tickets = &ticketIndex{store: n.store, keys: n.keys, propose: n.commands.propose,

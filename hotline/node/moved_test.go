@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -52,4 +53,27 @@ func (p *party) untilStatus(t *testing.T, i int, fits func(*desk.StatusView) boo
 			t.Fatalf("status stays: %+v, %v", re, err)
 		}
 	}
+}
+
+// Promise: a node that does not answer at its new address is a finding until it does, although
+// the connections to its old address still work.
+func TestNodeThatHasNotMovedIsAFinding(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		p := w.parties["XA"]
+		w.startAll(p)
+		w.ready()
+		moved := p.Page(2)
+		moved.Nodes = slices.Clone(p.page.Nodes)
+		moved.Nodes[2].Addr = freeAddr(t)
+		if err := p.nodes[0].Import(t.Context(), p.SignDirectory(moved), false); err != nil {
+			t.Fatal(err)
+		}
+		until(t, "the finding", func() bool { return finding(p.nodes[0], "node-not-moved") != nil })
+		p.stop(t, 2)
+		p.cfgs[2].Listen = moved.Nodes[2].Addr
+		w.start(p.cfgs[2])
+		until(t, "its end", func() bool { return finding(p.nodes[0], "node-not-moved") == nil })
+	})
 }

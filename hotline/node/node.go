@@ -83,6 +83,7 @@ type Node struct {
 	rotation *keyring.Rotation
 	heads    *heads.Guard
 	members  *membership.Manager
+	moves    membership.AddressCheck
 	composer *composer.Composer
 	commands commandHandler
 	leader   *leader
@@ -209,12 +210,14 @@ func (n *Node) start() {
 	close(n.started)
 	n.applyRoster()
 	n.startGoroutine(n.pulse.Run)
+	n.startGoroutine(func(ctx context.Context) { group.WatchCommits(ctx, &n.pulse, n.group.Stats) })
 	n.startGoroutine(n.local.handOver.RunWhileStuck)
 	n.startGoroutine(n.leader.run)
 	n.startGoroutine(n.roster.Run)
 	n.startGoroutine(func(ctx context.Context) { n.roster.Cache.Run(ctx, n.store) })
 	n.startGoroutine(n.fetchHistoryFlushStoreLoop)
 	n.startGoroutine(n.members.FollowNodeChanges)
+	n.startGoroutine(n.moves.Run)
 	n.startGoroutine(n.members.OfferDirectoryLoop)
 	n.startGoroutine(n.rotation.DestroyLoop)
 	n.startGoroutine(n.peers.recorder.run)

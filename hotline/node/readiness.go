@@ -162,6 +162,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 	add(ready.PeerLostLog, n.peers.deliverer.pendingRedeliveryAlarms()...)
 	add(ready.SendAgain, n.peers.deliverer.refusedRedeliveryAlarms()...)
 	add(ready.WrongKeys, errorText(n.checkHoldsGroupKeys()))
+	add("node-not-moved", n.moves.Alarms()...)
 	add("node-key-replaced", n.replacedNodeKeyAlarm())
 	add("retired-key-used", n.heads.RetiredKeyAlarms()...)
 	add(ready.RetiredKeyMissing, n.keys.DescribeMissingRetiredKeys())

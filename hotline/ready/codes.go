@@ -70,6 +70,7 @@ const (
 	notJoined         Code = "not-joined"
 	nodeStuck         Code = "node-stuck"
 	logUnread         Code = "log-unread"
+	nodeNotMoved      Code = "node-not-moved"
 	partyLeft         Code = "left"
 	deskNotSeen       Code = "desk-not-seen"
 )
@@ -106,7 +107,11 @@ var usual = map[Code]Finding{
 	NodeNotVoting: {Severity: Degraded,
 		Fix: "run hotline node start FOLDER on its machine, or wait until it has caught up"},
 	nodeStuck: {Severity: Degraded,
-		Fix: "if the other nodes run, stop it with kill -QUIT, keep its log for the maintainers, and start it again"},
+		Fix: "check its disk and its network to the other nodes; if those run, stop it with kill -QUIT, keep its log, " +
+			"and start it again"},
+	nodeNotMoved: {Severity: Degraded,
+		Fix: "give that machine the address, open the firewalls for it, and restart that node; if the address is " +
+			"wrong, run hotline node replace --move again; until then, restart no other node"},
 	logUnread: {Severity: Degraded,
 		Fix: "press Ctrl-Q in its terminal, or restart the program that reads its log, such as systemd-journald"},
 	NodeLags:       {Severity: Degraded, Fix: "check its disk and network, and read its log"},

@@ -354,6 +354,15 @@ func (g GroupNetwork) Dial(ctx context.Context, member, _ string) (*quic.Conn, e
 	return conn, nil
 }
 
+// Probe dials a node of our group, and closes the connection.
+func (g GroupNetwork) Probe(ctx context.Context, member string) error {
+	conn, err := g.Dial(ctx, member, "")
+	if err != nil {
+		return err
+	}
+	return conn.CloseWithError(0, "") // a normal close
+}
+
 // Accept returns the next connection from a node of our group, and that node's name.
 func (g GroupNetwork) Accept(ctx context.Context) (conn *quic.Conn, nodeName string, err error) {
 	select {

@@ -1,0 +1,23 @@
+package group
+
+import (
+	"context"
+
+	"example.org/hotline/hotline/node/internal/pulse"
+	"example.org/hotline/hotline/replica"
+	"example.org/hotline/hotline/sleep"
+)
+
+// WatchCommits shows, until ctx ends, that this node's entries are committed while it leads. Raft
+// lets a leader stay as long as its small heartbeats arrive, even if none of its entries does.
+func WatchCommits(ctx context.Context, m *pulse.Monitor, stats func() replica.Stats) {
+	loop := m.Watch("the leader's entries, which the other nodes do not confirm")
+	defer loop.End()
+	for applied := uint64(0); sleep.Second(ctx); {
+		s := stats()
+		if !s.IsLeader || s.Applied >= s.Last || s.Applied != applied {
+			loop.Turn()
+		}
+		applied = s.Applied
+	}
+}

@@ -1,0 +1,39 @@
+package group
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"example.org/hotline/hotline/node/internal/pulse"
+	"example.org/hotline/hotline/replica"
+	_ "example.org/hotline/testnet/quick"
+)
+
+// Promise: a leader is stuck if its entries wait and none is committed. One that is idle, that
+// replays a long log, or that has lost the lead is not.
+func TestLeaderThatCommitsNothingIsStuck(t *testing.T) {
+	for name, c := range map[string]struct {
+		stats replica.Stats
+		pace  uint64 // entries applied each second
+		stuck bool
+	}{
+		"entries wait":     {replica.Stats{IsLeader: true, Applied: 7, Last: 8}, 0, true},
+		"idle":             {replica.Stats{IsLeader: true, Applied: 8, Last: 8}, 0, false},
+		"a long replay":    {replica.Stats{IsLeader: true, Applied: 7, Last: 1e6}, 1, false},
+		"without a quorum": {replica.Stats{Applied: 7, Last: 8}, 0, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var m pulse.Monitor
+			go m.Run(t.Context())
+			go WatchCommits(t.Context(), &m, func() replica.Stats {
+				c.stats.Applied += c.pace
+				return c.stats
+			})
+			time.Sleep(time.Minute)
+			if err := m.Stuck(); (err != nil) != c.stuck {
+				t.Errorf("%s: %v", name, err)
+			}
+		})
+	}
+}
