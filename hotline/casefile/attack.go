@@ -90,6 +90,28 @@ const (
 // GoesOn reports whether the attack belongs on the lists.
 func (a *Attack) GoesOn() bool { return a.End == "" }
 
+// Peer returns the other party of the pair.
+func (a *Attack) Peer(self hotline.Party) hotline.Party {
+	if a.Victim == self {
+		return a.To
+	}
+	return a.Victim
+}
+
+// Gravity says how much a reader would miss the attack: 0 after its end, then 1, 2 if a state has
+// declined to stop it, and 3 while its victim says that it continues.
+func (a *Attack) Gravity() int {
+	switch {
+	case !a.GoesOn():
+		return 0
+	case a.Says == hotline.TrafficContinues:
+		return 3
+	case a.State == Declined:
+		return 2
+	}
+	return 1
+}
+
 // IsCalmFor reports whether a party that was asked to stop has done its part, and the asker has not
 // objected since.
 func (a *Attack) IsCalmFor(p hotline.Party) bool {

@@ -102,3 +102,19 @@ func TestReportIsTakenUpByItsSources(t *testing.T) {
 		}
 	}
 }
+
+// Promise: the state in the middle of a trail is asked to pass the victim's end on, until it has.
+func TestEndIsPassedOn(t *testing.T) {
+	asked, onward, reply := requestToStop(1), said(2, "XA", hotline.KindInquiry, 1, 2), said(3, "XA", hotline.KindReply, 2, 3)
+	onward.To, onward.Requests = []hotline.Party{"XC"}, asked.Requests
+	reply.From, reply.To, reply.Disposition = "XC", []hotline.Party{"XA"}, hotline.Conclusive
+	told := said(5, "XA", hotline.KindInformation, 2, 5)
+	told.To, told.Confirms = onward.To, hotline.TrafficEnded
+	v := viewpointOf("XA", New(hotline.CaseID{}, []Statement{asked, victimSays(4, hotline.TrafficEnded)}))
+	for want, list := range map[bool][]Statement{true: {onward, reply}, false: {onward, reply, told}} {
+		f := New(hotline.CaseID{Party: "XA", ID: onward.ID}, list)
+		if got := slices.ContainsFunc(f.Steps(v), func(s Step) bool { return s.Do == RelayEnd }); got != want || !f.Attacks()[0].PassedOn {
+			t.Errorf("steps %+v, want the end passed on: %v", f.Steps(v), want)
+		}
+	}
+}

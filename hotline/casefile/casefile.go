@@ -1,5 +1,5 @@
 // Package casefile (public only for this module; use ops/client) turns the statements of a case
-// into its state: the acts of people and whether they stand, whether the attack goes on, its
+// into its state: the acts of people and whether they stand, its attacks and their ends, its
 // stage, which statement names it, and what a party should do next. Desks, nodes, the bridge and
 // the auditor all ask it. Only the ledger has rules of its own, because a running log cannot change
 // them. The package is pure.

@@ -15,7 +15,7 @@ func said(n byte, from hotline.Party, k hotline.Kind, re byte, issued hotline.Ti
 		Issued: issued, Status: hotline.Actual, Body: &hotline.Supplement{Facts: hotline.Facts{Indicators: listed}}}
 }
 
-// Promise: only the asker's last word ends "the traffic continues", or else 30 days of silence.
+// Promise: only the asker's last word ends its request to stop, or else 30 days of silence.
 func TestTheAskerHasTheLastWord(t *testing.T) {
 	convention := new(hotline.SignedConvention)
 	convention.Parties = []hotline.Member{{Party: "XA"}, {Party: "XB"}}
@@ -34,7 +34,7 @@ func TestTheAskerHasTheLastWord(t *testing.T) {
 		"29 days later":              {nil, Silence / 30 * 29, Open},
 		"31 days later":              {nil, Silence / 30 * 31, Unconfirmed},
 		"retracted by the other":     {[]Statement{said(4, "XA", hotline.KindRetract, 3, 4)}, 9, Open},
-		"retracted by the asker":     {[]Statement{said(4, "XB", hotline.KindRetract, 3, 4)}, 9, Settled},
+		"retracted by the asker":     {[]Statement{said(4, "XB", hotline.KindRetract, 3, 4)}, 9, Open},
 		"another demand retracted":   {append(ask(4, hotline.TrafficContinues), said(7, "XB", hotline.KindRetract, 4, 7)), 9, Open},
 		"ended after another demand": {ask(4, hotline.TrafficEnded), 9, Settled},
 	} {
@@ -80,7 +80,7 @@ func TestTheVictimHasTheLastWord(t *testing.T) {
 		"a quotation":              {[]Statement{text(4, "XB", "Did we say: "+Phrase(continues))}, 0, "", Closed},
 		"the end overtakes":        {[]Statement{hasEnded, goesOn}, ended, "", Closed},
 		"unread after the end":     {[]Statement{hasEnded, said(6, "XB", hotline.KindText, 0, 6)}, 0, "", Closed},
-		"asked after the end":      {[]Statement{hasEnded, stop}, 0, "", Closed},
+		"asked after the end":      {[]Statement{hasEnded, stop}, 0, "", Open},
 	} {
 		f := New(hotline.CaseID{Party: "XA"}, append([]Statement{said(1, "XA", hotline.KindAlert, 0, 1),
 			said(2, "XA", hotline.KindFinal, 1, 2), said(3, "XB", hotline.KindAcknowledgement, 2, 3)}, c.then...))

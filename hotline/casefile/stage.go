@@ -11,7 +11,7 @@ type Stage string
 
 // The stages of a case.
 const (
-	Open        Stage = "open"              // something is owed or awaited, or the traffic continues
+	Open        Stage = "open"              // something is owed or awaited, or the victim has seen no end
 	Closed      Stage = "closed"            // each warned party has acknowledged the final report
 	Retracted   Stage = "retracted"         // see [File.TakenBack]
 	Below       Stage = "below-threshold"   // nobody had to be warned
@@ -32,12 +32,19 @@ func (f *File) Stage(v Viewpoint, running []hotline.Duty) Stage {
 	switch {
 	case stage == Open || slices.ContainsFunc(running, keepsOpen):
 		return Open
-	case f.Continues(v.Self) == nil && !slices.ContainsFunc(f.Steps(v), func(s Step) bool { return s.Do == Replace }):
+	case !slices.ContainsFunc(f.AttacksFor(v, true), awaitsVictim) &&
+		!slices.ContainsFunc(f.Steps(v), func(s Step) bool { return s.Do == Replace }):
 		return stage
 	case f.isSilent(v.Now):
 		return Unconfirmed
 	}
 	return Open
+}
+
+// awaitsVictim reports whether only its victim can end an attack. The end of any other may be in a
+// body.
+func awaitsVictim(a Attack) bool {
+	return a.GoesOn() && (a.Stop != nil || a.Says == hotline.TrafficContinues)
 }
 
 func (f *File) stageOfReports(self hotline.Party) Stage {

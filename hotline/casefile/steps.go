@@ -51,6 +51,7 @@ const (
 	AskPermission Action = "ask-permission"   // the label forbids that
 	PassBack      Action = "pass-back"        // tell the asker what the further party said
 	Relay         Action = "relay"            // tell the further party that it continues
+	RelayEnd      Action = "relay-end"        // tell it that the victim has seen the end
 	TakeBack      Action = "take-back"        // the inquiry that we passed on was retracted
 	RetractResult Action = "retract-result"   // the result that we passed back was retracted
 	Replace       Action = "answer-retracted" // fill a [Gap], or wait for the peer to
@@ -59,7 +60,8 @@ const (
 )
 
 var forms = map[Action]hotline.Kind{Reply: hotline.KindReply, Confirm: hotline.KindInformation,
-	ConfirmEnd: hotline.KindInformation, Relay: hotline.KindInformation, LookAgain: hotline.KindText,
+	ConfirmEnd: hotline.KindInformation, Relay: hotline.KindInformation, RelayEnd: hotline.KindInformation,
+	LookAgain:     hotline.KindText,
 	AskPermission: hotline.KindText, PassBack: hotline.KindText, Onward: hotline.KindInquiry,
 	TakeBack: hotline.KindRetract, RetractResult: hotline.KindRetract, Correct: hotline.KindSupplement,
 	AwaitEnd: hotline.KindText, CorrectOnward: hotline.KindText, Wait: 0, Replace: 0}
@@ -97,7 +99,7 @@ const Silence = hotline.Time(hotline.SettledMemory / time.Millisecond)
 
 // gravity orders the steps: the attack first, then what others believe wrongly, then the rest.
 var gravity = []Action{LookAgain, Relay, AwaitEnd, Onward, AskPermission, TakeBack, RetractResult, Replace, Reply,
-	Correct, CorrectOnward, PassBack, ConfirmEnd, Confirm, Wait}
+	Correct, CorrectOnward, PassBack, RelayEnd, ConfirmEnd, Confirm, Wait}
 
 // Steps returns a party's next steps for which no deadline runs, so that the ledger does not know
 // them. The gravest comes first.
@@ -323,6 +325,9 @@ func (q *Request) nextAfterForwarding(further []*Request) (steps []*Step) {
 		if c := q.correctionUntold(x); c != nil {
 			steps = append(steps, newStep(CorrectOnward, x.Asked, x.Statement, c.Supplement))
 		}
+		if end := q.endUntold(x); end != nil {
+			steps = append(steps, newStep(RelayEnd, x.Asked, x.Statement, end))
+		}
 		for _, answer := range x.Answers {
 			by := x.file.Retraction(answer.From, answer.ID)
 			if by == nil {
@@ -355,6 +360,17 @@ func (q *Request) nextOnTrail(further []*Request) *Step {
 		return q.lookAgain()
 	}
 	return &Step{Do: PassBack, Party: further[0].Asked, Form: hotline.KindReply, About: q.Statement}
+}
+
+// endUntold returns the asker's word that the traffic has ended, if we have not said so to the
+// further party. The ledger takes that only after a reply.
+func (q *Request) endUntold(further *Request) *Statement {
+	theirs, ours := q.file.WordOf(q.From, q.Asked), further.file.WordOf(further.From, further.Asked)
+	if theirs.Says != hotline.TrafficEnded || !theirs.Known() || ours.Says == hotline.TrafficEnded || ours.Stop == nil ||
+		further.Answers == nil {
+		return nil
+	}
+	return theirs.Statement
 }
 
 // correctionUntold returns a correction of ours whose wrong values the further request lists, if we

@@ -175,16 +175,6 @@ func (x *Statement) endsBefore(request *Statement) bool {
 	return x.Says() == hotline.TrafficEnded && inIssuedOrder(x, request) < 0
 }
 
-// Continues returns the victims whose last word, to or by self, is that the traffic continues.
-func (f *File) Continues(self hotline.Party) (victims []hotline.Party) {
-	for d, l := range f.lines {
-		if l.word != nil && l.word.Says() == hotline.TrafficContinues && (d.from == self || d.to == self) {
-			victims = append(victims, d.from)
-		}
-	}
-	return sortedSet(victims)
-}
-
 // Confirmable returns the victim's inquiry about which the ledger takes a confirmation, or nil.
 // That needs a reply, even one that was retracted.
 func (f *File) Confirmable(victim, to hotline.Party) *Statement {

@@ -87,6 +87,11 @@ type AttentionView struct {
 	Items []Item `cbor:"1,keyasint,omitempty" json:"items"`
 	// More counts what the list has no room for.
 	More uint64 `cbor:"2,keyasint,omitempty" json:"more,omitempty"`
+	// Live holds the first cases in which an attack may go on, and MoreLive counts the others.
+	// HasLive is set if the desk has asked for them, and its officer may read every statement.
+	HasLive  bool             `cbor:"3,keyasint,omitempty" json:"-"`
+	Live     []hotline.CaseID `cbor:"4,keyasint,omitempty" json:"-"`
+	MoreLive uint64           `cbor:"5,keyasint,omitempty" json:"-"`
 }
 
 // NewAttentionView folds and orders single items as GroupSimilarIntoRows does duties, and keeps as

@@ -66,6 +66,8 @@ type StatusRequest struct {
 	// Steps adds the next steps of cases to it, which an older desk would misname. An older node
 	// refuses it too.
 	Steps bool `cbor:"51,keyasint,omitempty"`
+	// Attacks adds AttentionView.Live, and the step "relay-end". An older node refuses it too.
+	Attacks bool `cbor:"52,keyasint,omitempty"`
 }
 
 // DocumentsRequest requests the documents that the client lacks: in order, every convention version

@@ -69,8 +69,11 @@ func TestReadersOfACaseAgree(t *testing.T) {
 			all.status, err = g.operator.Reader().StatusWithAllDuties(t.Context())
 			b.must(err)
 			for _, c := range cases {
-				c.check(&all)
+				if !c.hearsay && !c.questioned {
+					c.check(&all)
+				}
 			}
+			g.checkSilence(cases)
 		})
 	}
 }
@@ -355,14 +358,16 @@ func (c *playedCase) checkStage(all *overviews, report *view.Report, unfinished 
 			return it.AllCases || it.Duty.Case != nil && *it.Duty.Case == c.id
 		}), true)
 	}
-	// A next step alone, such as to confirm, leaves a case ended, but is handed over.
+	// A request to stop keeps its case open until the victim has seen the end. Any other next step
+	// leaves a case ended, but is handed over.
+	unfinished = unfinished || c.goesOn() && len(c.standing(hotline.KindInquiry)) > 0
 	owed := slices.ContainsFunc(tasks, func(t view.Task) bool { return t.Class != 0 })
 	if unfinished || !reported || !owed && !reopened {
 		c.want("open", open, unfinished || !reported)
 	}
 	rows, handover, _ := strings.Cut(all.shift, "<textarea")
 	c.want("in the list of open cases", strings.Contains(all.open, `cover" href="/case/hotline/`+c.id.Key()), open)
-	c.want("on Shift", strings.Contains(rows, `cover" href="/case/hotline/`+c.id.Key()), open || work)
+	c.want("on Shift", strings.Contains(rows, `href="/case/hotline/`+c.id.Key()), open || work)
 	c.want("named in the handover", strings.Contains(handover, c.name), open || work)
 }
 

@@ -139,15 +139,16 @@ func TestCaseIsOpenWhileTheTrafficContinues(t *testing.T) {
 		xb.hasStep("whether the traffic has ended")
 		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=continues")
 		xa.acknowledge(q)
-		for side, step := range map[*watch]string{xa: "Look again", xb: "Tell it when the traffic has ended"} {
+		for side, step := range map[*watch]string{xa: "Look again", xb: "XA must make the next move"} {
 			side.hasStep(step)
 			side.shows("/", "!Nothing needs you")
 			side.shows("/cases?show=open", "A flood of packets.", "says that the traffic continues")
-			side.shows("/print/hotline/"+q.InCase().Key(), step)
+			side.shows("/print/hotline/"+q.InCase().Key(), "XA must act next")
 		}
 		xa.send(hotline.KindText, nil, "re="+q.ID.String(), "to=XB", "text=We have blocked another host.")
 		xb.acknowledge(q)
-		xa.hasStep("It is still our move")
+		xa.hasStep("The next move is ours")
+		xa.shows("/", "!Look again")
 
 		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended")
 		xa.acknowledge(q)
@@ -183,11 +184,11 @@ func TestVictimHasTheLastWord(t *testing.T) {
 			if h := press(b, "continues"); h.Confirms != 0 {
 				xb.Errorf("%s has signed a confirmation before any reply", b.session().Self.Name)
 			}
-			xb.hasStep("Tell it when the traffic has ended")
+			xb.hasStep("XA must make the next move")
 			xa.hasStep("Look again")
 			xa.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XB", "text=We no longer see the harmful traffic.")
 			xb.acknowledge(alert)
-			xa.hasStep("It is still our move")
+			xa.hasStep("The next move is ours")
 		}
 		xa.shows(path, `standing bad`, "The next move is ours")
 		xb.shows(path, `standing bad`, "must make the next move", "Auditors cannot read")
@@ -226,7 +227,9 @@ func TestVictimsPhraseKeepsItsLabel(t *testing.T) {
 			technician.shows(path, "!traffic continues")
 		}
 		// An auditor's desk is fit for a wall: it has the attack, and none of its words.
-		openFarConsole(t, w, 0, "U1").shows("/", "XA has warned XB", "!traffic continues", "!A worm")
+		auditor := openFarConsole(t, w, 0, "U1")
+		time.Sleep(5 * time.Second)
+		auditor.shows("/", "XA has warned XB", "!traffic continues", "!A worm")
 		openFarConsole(t, w, 0, "L1").shows("/shift", "traffic continues", `name="quoted" value="TLP:RED"`)
 	})
 }
@@ -238,7 +241,7 @@ func TestRequestToStopIsNotDueLater(t *testing.T) {
 	playAttack(t, 2, func(xa, xb *watch) {
 		xa.acknowledge(xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=A flood of packets."))
 		for _, path := range []string{"/", "status"} {
-			xa.shows(path, "asks us to stop the traffic", "!Nothing needs you", "!Due later")
+			xa.shows(path, "XB has asked XA to stop the traffic", "The next move is ours", "!Nothing needs you", "!Due later")
 			xa.liaison.shows(path, "We owe", "!We wait for")
 		}
 		alert := xa.warn([]string{"XB"})[0]
@@ -413,5 +416,39 @@ func TestTrailIsOneAttack(t *testing.T) {
 		if xa.shows("/", "XC must make the next move"); strings.Count(xa.page, `id="attack-`) != 1 {
 			xa.Errorf("not one row:\n%s", xa.page)
 		}
+	})
+}
+
+// Promise: a third state's report is an attack on the victim's list. The victim's own request for
+// the same address takes its place, a refusal leaves it on both lists, and the victim's end of the
+// request ends the report too.
+func TestReportAndRequestAreOneAttack(t *testing.T) {
+	quick.Omit(t, "a whole case between real groups")
+	t.Parallel()
+	far.TestOf(t, 3, 1, func(t *testing.T, w *far.Network) {
+		open := func(n int) *watch { return &watch{openFarConsole(t, w, n, "O1"), openFarConsole(t, w, n, "L1")} }
+		xa, xb, xc := open(0), open(1), openFarConsole(t, w, 2, "O1")
+		const row = "observation=198.51.100.9 -> 203.0.113.60"
+		xb.acknowledge(xc.send(hotline.KindThirdPartyReport, nil, "to=XB", "concerned=XA", row, "text=A scan of clinics.",
+			"nature=attack", "category=other", "relation=origin", "state=ongoing"))
+		for _, path := range []string{"/", "status"} {
+			xb.shows(path, "A scan of clinics.", "from XA against XB", "XC has told XB", "The next move is ours", "!Nothing needs you")
+		}
+		q := xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", row, "question=Stop the scan.")
+		xa.acknowledge(q)
+		xa.send(hotline.KindReply, q, "outcome=stop=refused", "ground=needs-legal-request")
+		xb.acknowledge(q)
+		for _, side := range []*watch{xa, xb} {
+			side.hasStep("XA declines to stop the traffic")
+		}
+		if xb.shows("/", "Reported by XC", "!A scan of clinics.", `!id="tasks"`); strings.Count(xb.page, `id="attack-`) != 1 {
+			xb.Errorf("not one row:\n%s", xb.page)
+		}
+		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended")
+		xa.acknowledge(q)
+		for _, side := range []*watch{xa, xb} {
+			side.shows("status", "Nothing needs you")
+		}
+		xb.shows("/print/hotline", `<tbody id="ended">`, "XB says that the traffic has ended", `!<tbody id="live">`, "!Nothing owed")
 	})
 }

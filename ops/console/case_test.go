@@ -256,7 +256,10 @@ func TestRetractedAlertIsMarked(t *testing.T) {
 		t.Errorf("want a button at each of two messages:\n%s", page.Text)
 	}
 	named := `Case: <a href="` + casePathOf(alert) + `">`
-	now := b.Until("/", named).Has("Reason: <b>")
+	now := b.Until("/", `class="also"`, mark, "Wrong.")
+	if n := strings.Count(now.Text, `class="card alarm`); n != 1 {
+		t.Errorf("%d cards for one case", n)
+	}
 	b.Browser.Get(now.Link("/acknowledge/hotline/" + retraction.ID.String())).Has(named)
 	b.Browser.Get("/acknowledge/hotline/" + alert.ID.String()).Has(mark)
 }

@@ -50,7 +50,7 @@ func TestPageOfADayKeepsWhatMatters(t *testing.T) {
 		ended := ask("IMMEDIATE", "Railway")
 		xa.release(hotline.KindReply, ended, "outcome=stop=done")
 		xb.send(hotline.KindInformation, nil, "status=ACTUAL", "re="+ended.ID.String(), "traffic=ended")
-		xb.shows("/print/hotline", "XA declined to stop the traffic", "Decide whether to send XA a formal request",
-			`Open <q dir="auto">Water works`, "![11]", "cases: 1,")
+		xb.shows("/print/hotline", "XA declines to stop the traffic", "Decide whether to send XA a formal request",
+			"Water works", "![11]", "cases: 1,")
 	})
 }

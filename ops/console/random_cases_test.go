@@ -29,11 +29,14 @@ type playedCase struct {
 	id             hotline.CaseID
 	name           string
 	origin, victim *hotlinetest.Party
-	detection      *hotline.Statement // nil if the victim opened the case
-	moves          []*move
-	delayed        *hotline.Statement // of XB; its next statement overtakes it
-	wrong, removed []string
-	picked         bool // XA's last word is a phrase from its desk, and its request has a reply
+	detection      *hotline.Statement // nil unless a warning opened the case
+	// hearsay is set if origin only reports an attack from XC, and questioned if the victim began
+	// with a mere question. Only the screens of attacks are checked for these.
+	hearsay, questioned bool
+	moves               []*move
+	delayed             *hotline.Statement // of XB; its next statement overtakes it
+	wrong, removed      []string
+	picked              bool // XA's last word is a phrase from its desk, and its request has a reply
 }
 
 // move is a statement to the other party.
@@ -41,6 +44,7 @@ type move struct {
 	*hotline.Statement
 	lists     []string
 	phrase    hotline.Confirmation // what its author meant to say of the traffic, in words
+	over      bool                 // it gives the state "ended"
 	retracted bool
 	void      bool // retracted, or a report that went with the last alert
 	fell      bool // a report that went with the last alert
@@ -59,9 +63,21 @@ func (g *caseGame) playCase(name string) *playedCase {
 	}
 	acts := []func(){c.ask, c.reply, c.reply, c.reply, c.confirm, c.confirm, c.confirm, c.retractAny, c.retractAny,
 		c.write, c.write, c.write, c.write}
-	if g.chance(50) {
+	switch way := g.dice.IntN(10); {
+	case way < 3:
 		c.ask()
-	} else {
+		if g.chance(50) { // so that a reply is often the last word
+			acts = []func(){c.reply}
+		}
+	case way < 5:
+		c.hearsay = true
+		c.tellOfOthers()
+		acts = []func(){c.tellOfOthers, c.write, c.write, c.retractAny}
+	case way < 6:
+		c.questioned = true
+		c.send(c.victim.By(c.header(c.victim, hotline.KindInquiry), &hotline.Inquiry{Questions: []string{c.name}}, "O1", "R1"))
+		acts = []func(){c.write, c.write, c.retractAny}
+	default:
 		c.detection = c.origin.Detection(c.tick())
 		c.id = *c.detection.InCase()
 		c.keep(c.detection)
@@ -178,7 +194,7 @@ func (c *playedCase) note(st *hotline.Statement) {
 	c.must(err)
 	added := &move{Statement: st}
 	if facts := view.FactsOf(body); facts != nil {
-		added.lists = facts.Indicators
+		added.lists, added.over = facts.Indicators, facts.State == stateEnded
 	}
 	c.id, c.moves = *st.InCase(), append(c.moves, added)
 	for _, m := range c.moves {
@@ -196,9 +212,26 @@ func (c *playedCase) note(st *hotline.Statement) {
 	}
 }
 
-func (c *playedCase) report(h hotline.Header, lists []string) {
+// The codes for the state of an event.
+const stateOngoing, stateEnded = 1, 3
+
+// facts lists some addresses, and now and then calls the event ended.
+func (c *playedCase) facts(lists []string) hotline.Facts {
 	facts := hotlinetest.Facts()
-	facts.Indicators = lists
+	facts.Indicators, facts.State = lists, stateOngoing
+	if len(c.moves) > 0 && c.chance(25) {
+		facts.State = stateEnded
+	}
+	return facts
+}
+
+func (c *playedCase) tellOfOthers() {
+	body := &hotline.ThirdPartyReport{Facts: c.facts([]string{c.newAddress()}), Concerned: []hotline.Party{"XC"}, Text: c.name}
+	c.send(c.origin.By(c.header(c.origin, hotline.KindThirdPartyReport), body, "O1"))
+}
+
+func (c *playedCase) report(h hotline.Header, lists []string) {
+	facts := c.facts(lists)
 	body := map[hotline.Kind]hotline.Body{hotline.KindAlert: &hotline.Alert{Facts: facts, Text: c.name},
 		hotline.KindSupplement: &hotline.Supplement{Facts: facts}, hotline.KindFinal: &hotline.Final{Facts: facts, Text: "Over."}}
 	c.send(c.origin.By(h, body[h.Kind], "O1", "R1"))
@@ -309,7 +342,7 @@ func (c *playedCase) correctAtTheDesk(wrong string) {
 
 func (c *playedCase) retractAny() {
 	if m := c.anyOf(append(reportKinds, hotline.KindInquiry, hotline.KindReply, hotline.KindInformation,
-		hotline.KindText)...); m != nil {
+		hotline.KindText, hotline.KindThirdPartyReport)...); m != nil {
 		c.removed = nil // an older list may count again
 		c.retract(m)
 	}
@@ -333,12 +366,22 @@ func (c *playedCase) reply() {
 		return
 	}
 	h := c.header(c.origin, hotline.KindReply, hotlinetest.Re(q.ID), hotlinetest.Disposes(hotline.Conclusive))
-	results := []hotline.Result{hotline.ResultDone, hotline.ResultDone, hotline.ResultNotFound, hotline.ResultNotOurs}
+	results := []hotline.Result{hotline.ResultDone, hotline.ResultDone, hotline.ResultNotFound, hotline.ResultNotOurs,
+		hotline.ResultLeadsOn, hotline.ResultRefused, hotline.ResultRefused, hotline.ResultRefused, hotline.ResultRefused}
 	h.Outcomes = []hotline.Outcome{{Request: hotline.RequestStop, Result: results[c.dice.IntN(len(results))]}}
 	if c.chance(35) {
 		h.Disposition, h.Outcomes = hotline.Interim, h.Outcomes[:c.dice.IntN(2)]
 	}
-	c.send(c.origin.By(h, &hotline.Words{Text: "Our answer."}, "O1", "R1"))
+	body := &hotline.Reply{Text: "Our answer."}
+	for _, o := range h.Outcomes {
+		switch o.Result {
+		case hotline.ResultLeadsOn:
+			body.LeadsTo = "XC"
+		case hotline.ResultRefused:
+			body.Ground = 1
+		}
+	}
+	c.send(c.origin.By(h, body, "O1", "R1"))
 }
 
 func (c *playedCase) confirm() {
@@ -368,14 +411,14 @@ func (c *playedCase) write() {
 }
 
 // lastWord returns the victim's newest word on the traffic, or an empty move. A party that was
-// never warned is a victim only while an inquiry of it stands.
+// never told of an attack is a victim only while an inquiry of it stands.
 func (c *playedCase) lastWord() (last *move, says hotline.Confirmation) {
 	last, inquiries := &move{Statement: new(hotline.Statement)}, c.standing(hotline.KindInquiry)
 	for _, m := range c.standing(hotline.KindInformation, hotline.KindText) {
 		switch h := &m.Header; {
 		case h.Confirms != 0 && slices.ContainsFunc(inquiries, func(q *move) bool { return q.ID == *h.Re }):
 			last, says = m, h.Confirms
-		case m.phrase != 0 && h.From == c.victim.Code && (c.detection != nil || len(inquiries) > 0):
+		case m.phrase != 0 && h.From == c.victim.Code && (c.detection != nil || c.hearsay || len(inquiries) > 0):
 			last, says = m, m.phrase
 		}
 	}

@@ -51,7 +51,8 @@ func TestBothOfficersSignTheHandover(t *testing.T) {
 			Closes: hotlinetest.Epoch + 1e9, Share: hotline.Share{Num: 1, Den: 2}}, "A1"))
 	b.Until("/shift", "Open questions\n- XB: Do we meet? (by ")
 	b.Until("/shift", "- XB: How are you? (Not acknowledged)")
-	form := b.Until("/shift", "Measures follow. (ACTUAL, IMMEDIATE, XB)\n  We owe: Acknowledgement, by ")
+	form := b.Until("/shift", "Measures follow. (ACTUAL, IMMEDIATE, from XB against XA)\n  XB has warned XA\n"+
+		"  The next move is ours: Acknowledgement, by ")
 	sheet := b.Browser.Post(form.Link("/shift/"), "to", "XA-L2", "text",
 		"One text waits.\r\nAll else is quiet.").Has("I, XA-L1, hand over the desk to XA-L2.", "All else is quiet.")
 	draft := b.Browser.Post(sheet.Link("/sheet/")).Has("waits for XA-L2")

@@ -6,10 +6,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer"
+	"example.org/hotline/ops/officer/terminal"
+	"example.org/hotline/ops/officer/view"
 )
 
 // The checks of TestReadersOfACaseAgree that read Now, the case and the minister's page.
@@ -17,7 +22,7 @@ import (
 // pickPhrase has XA, if it is the victim, choose in its reply box that the traffic continues.
 func (c *playedCase) pickPhrase() {
 	inquiries := c.standing(hotline.KindInquiry)
-	if c.victim != c.XA || len(inquiries) == 0 || !c.chance(80) {
+	if c.victim != c.XA || len(inquiries) == 0 || !c.chance(50) {
 		return
 	}
 	c.tick()
@@ -33,23 +38,27 @@ func (c *playedCase) pickPhrase() {
 	c.picked = slices.ContainsFunc(c.moves, func(m *move) bool { return m.Header.Kind == hotline.KindReply && *m.Header.Re == q.ID })
 }
 
-// goesOn says whether the players mean that the attack goes on.
+// goesOn says by the players' own notes whether an attack has begun, and has not ended in one of
+// three ways. The fourth is silence.
 func (c *playedCase) goesOn() bool {
 	last, says := c.lastWord()
-	inquiries := c.standing(hotline.KindInquiry)
 	var asked *move
-	if len(inquiries) > 0 {
+	if inquiries := c.standing(hotline.KindInquiry); len(inquiries) > 0 && !c.questioned {
 		asked = inquiries[len(inquiries)-1]
 	}
+	reports := c.standing(append(reportKinds, hotline.KindThirdPartyReport)...)
 	switch {
 	case says == hotline.TrafficContinues:
 		return true
 	case says == hotline.TrafficEnded && (asked == nil || asked.Header.Issued < last.Header.Issued):
-		return false
-	case asked != nil && c.newestAbout(asked, hotline.KindReply).Disposition != hotline.Conclusive:
+		return false // ended
+	case asked != nil:
 		return true
+	case len(reports) == 0:
+		return false // taken back, or never begun
 	}
-	return len(c.standing(hotline.KindAlert)) > 0 && len(c.standing(hotline.KindFinal)) == 0
+	newest := slices.MaxFunc(reports, func(a, b *move) int { return int(a.Header.Issued - b.Header.Issued) })
+	return !newest.over && len(c.standing(hotline.KindFinal)) == 0 // or reported as ended
 }
 
 var markup = regexp.MustCompile(`<[^>]*>`)
@@ -69,8 +78,8 @@ func moverIn(text string) string {
 }
 
 // checkStory asks each screen whether the warning stands, whether the attack goes on, and who must
-// act. It reports whether Now has a row for the attack.
-func (c *playedCase) checkStory(now string) (listed bool) {
+// act.
+func (c *playedCase) checkStory(now string) {
 	page := c.Browser.Get("/case/hotline/" + c.id.Key()).Text
 	top := wordsOf(page, `<section class="card standing.*?</section>`)
 	minister := wordsOf(c.Browser.Get("/print/hotline/"+c.id.Key()).Text, `<div id="account".*?</div>`)
@@ -94,7 +103,6 @@ func (c *playedCase) checkStory(now string) (listed bool) {
 	continues := regexp.MustCompile(string(c.victim.Code) + ` (says|said on .{1,40}) that the traffic continues`)
 	texts := []string{top, minister}
 	if row != "" {
-		c.want("Now lists the attack", true, c.goesOn())
 		texts = append(texts, row)
 	}
 	for _, text := range texts {
@@ -104,26 +112,73 @@ func (c *playedCase) checkStory(now string) (listed bool) {
 		}
 	}
 	c.want("nothing owed beside a move in "+top, strings.Contains(top, "No one owes") && moverIn(top) != "", false)
-	return row != ""
 }
 
-// checkStories checks that Now counts each attack that goes on, and no other.
+// checkStories checks each list of attacks, and each case's own screens.
 func (g *caseGame) checkStories(cases []*playedCase) {
 	// Now reads the attacks in the background. Its last look must have seen the last statement.
 	i := g.Console.site.Sessions.Current()[0]
 	i.Refresh(g.Context())
 	i.RefreshBackgroundData(g.Context())
-	now, want, got := g.Browser.Get("/").Text, 0, 0
+	now := g.Browser.Get("/").Text
 	for _, c := range cases {
-		if c.goesOn() {
-			want++
-		}
-		if c.checkStory(now) {
-			got++
-		}
+		c.checkStory(now)
+		c.want("calm beside an attack", c.goesOn() && strings.Contains(now, "Nothing needs you"), false)
 	}
-	further, _ := strconv.Atoi(strings.TrimPrefix(wordsOf(now, `Further attacks[^<]*`), "Further attacks in cases with XB: "))
-	if got+further != want || want > 0 && strings.Contains(now, "Nothing needs you") {
-		g.Errorf("Now counts %d attacks, want %d:\n%s", got+further, want, wordsOf(now, `<main.*</main>`))
+	shift, handover, _ := strings.Cut(g.Browser.Get("/shift").Text, "<textarea")
+	minister := g.Browser.Get("/print/hotline").Text
+	for name, list := range map[string]string{
+		"Now":                 wordsOf(now, `id="attacks".*?</section>`),
+		"Shift":               wordsOf(shift, `id="attacks-hotline".*?</section>`),
+		"the handover":        wordsOf(handover, `Attacks that go on\n.*?(\n\n|</textarea)`),
+		"the minister's page": wordsOf(minister, `<tbody id="live">.*?</tbody>`) + wordsOf(minister, `id="left-out".*?</p>`),
+		"status":              attacksInStatus(g.printStatus(g.operator)),
+	} {
+		g.checkList(name, list, cases, (*playedCase).goesOn)
 	}
+}
+
+// checkSilence lets a month pass. An attack then stays listed only while a duty of the ledger runs.
+func (g *caseGame) checkSilence(cases []*playedCase) {
+	g.Pass(31 * 24 * time.Hour)
+	list := attacksInStatus(g.printStatus(g.operator))
+	duties := g.Group.Status().Duties
+	g.checkList("status after a month", list, cases, func(c *playedCase) bool {
+		return c.goesOn() && slices.ContainsFunc(duties, func(d desk.DutyView) bool { return d.Case != nil && *d.Case == c.id })
+	})
+}
+
+// checkList checks that a list names each attack that goes on or counts it as left out, and has no
+// other.
+func (g *caseGame) checkList(name, list string, cases []*playedCase, goesOn func(*playedCase) bool) {
+	counted := 0
+	if m := regexp.MustCompile(`(?i)attacks (?:that )?may go on[^:]*: (\d+)`).FindStringSubmatch(list); m != nil {
+		counted, _ = strconv.Atoi(m[1])
+	}
+	for _, c := range cases {
+		named := strings.Contains(list, c.name)
+		if !named && goesOn(c) && counted > 0 {
+			counted--
+			continue
+		}
+		c.want("an attack in "+name+" ("+list+")", named, goesOn(c))
+	}
+}
+
+// printStatus returns what the command "status" prints.
+func (b *bed) printStatus(s *officer.Session) string {
+	var out strings.Builder
+	ctx, act := desk.BeginAct(b.Context())
+	defer act.End()
+	v, err := s.Reader().StatusWithAllDuties(ctx)
+	b.must(err)
+	o := s.Reader().Overview(ctx, v, nil)
+	o.Attacks, o.UnreadCases, err = s.Reader().Attacks(ctx, new(officer.Cases), v)
+	b.must(err)
+	terminal.NewSheet(&out, codebook.Open(codebook.English)).WriteOverview(v, o, func(*view.Task) string { return "" })
+	return codebook.WithoutIsolates(out.String())
+}
+
+func attacksInStatus(text string) string {
+	return regexp.MustCompile(`Attacks that go on\n( .*\n)*(More attacks.*)?`).FindString(text)
 }

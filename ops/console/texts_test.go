@@ -27,7 +27,7 @@ func TestEveryTextIsThereAndShown(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, m := range regexp.MustCompile(`(?:\bsay "|\bTranslate\("|(?:Text\(|Ours: |Theirs: |Kind[A-Za-z]+, )"console\.)([a-z-]+)"`).FindAllSubmatch(text, -1) {
+			for _, m := range regexp.MustCompile(`(?:\bsay "|\bTranslate\("|(?:Text\(|Ours: |Theirs: |Kind[A-Za-z]+, |casefile\.[A-Za-z]+: +)"console\.)([a-z-]+)"`).FindAllSubmatch(text, -1) {
 				named["console."+string(m[1])] = true
 			}
 		}

@@ -10,7 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
+	"example.org/hotline/testnet"
 	"example.org/hotline/testnet/browser"
 )
 
@@ -62,6 +64,44 @@ func (b *bed) busyCase(t *testing.T) {
 		p.sound()
 	}
 	b.acknowledged("XA", b.hotline("XB-O1", "confirm", asked, "--traffic", "ended"))
+}
+
+// Promise: with five attacks and nothing ringing, all five are on the first screen of a laptop, also
+// in Arabic. The report of the day has them on its one sheet.
+func TestFiveAttacksFitOneScreen(t *testing.T) {
+	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Suite: hotline.Suite3})
+	ask := func(from hotline.Party, to, title string) string {
+		return b.send(from, to, "inquire", "--to", to, "--request", "stop", "--precedence", "IMMEDIATE", "--title", title,
+			"--question", "Please stop it.")
+	}
+	b.warn("XB,XC", "health", "ddos", "Flood on the patient portals of two states", "198.51.100.21")
+	b.send("XB", "XA", "reply", ask("XA", "XB", "Password guessing at the water works"), "--outcome", "stop=refused",
+		"--ground", "needs-legal-request")
+	b.send("XA", "XC", "reply", ask("XC", "XA", "Scans of the railway's signal boxes"), "--outcome", "stop=done")
+	ask("XB", "XA", "Ransomware spreads in a regional hospital")
+	b.acknowledged("XA", b.hotline("XC-O1", "send", "third-party-report", "--to", "XA", "--concerned", "XB", "--nature", "attack",
+		"--category", "other", "--relation", "origin", "--state", "ongoing", "--title", "Hosts in XB probe your power grid"))
+	p := b.enter(t, "XA-O1", b.console("XA-O1"), browser.Look{})
+	for _, l := range []codebook.Language{codebook.Arabic, codebook.English} {
+		p.read(l)
+		for _, width := range []int{390, 1366} {
+			p.must(p.Size(width, 768))
+			p.open("/")
+			p.see(silent + " #attacks li:nth-child(5):last-child")
+			if hidden := eval[[]string](p, fmt.Sprintf(belowTheFold, `["#attacks li:last-child"]`)); width == 1366 && len(hidden) > 0 {
+				t.Errorf("in %s, the fifth attack is not on the first screen", l)
+			}
+			p.picture(fmt.Sprintf("five-attacks-%s-%d", l, width))
+		}
+		p.open("/shift")
+		p.picture(fmt.Sprintf("five-attacks-shift-%s", l))
+	}
+	p.inspect("five-attacks")
+	for _, l := range codebook.Languages {
+		p.must(p.Goto(p.origin() + "/print/hotline?in=" + string(l)))
+		p.see("#live tr:nth-child(5)")
+		p.printsOnOneSheet("five-attacks-report-" + string(l))
+	}
 }
 
 // Promise: after RED words were read, and typed into every field, the browser's profile has none of

@@ -168,7 +168,7 @@ func handOver(a *attempt) {
 	a.bed.warnByCommand(title)
 	leaves, comes := a.desk("XB-L1"), a.desk("XB-L2")
 	leaves.activate("#nav-shift")
-	leaves.see(`.case-rows :text-is("` + title + `")`)
+	leaves.see(`.attack-rows :text-is("` + title + `")`)
 	leaves.activate(`form[action^="/shift/"] button`)
 	leaves.signShown()
 	comes.activate("#nav-shift")

@@ -89,7 +89,7 @@ func (b *bed) guide(t *testing.T) {
 	victim.see(`.standing.bad #move:has-text("XA")`)
 	victim.illustrate("case", 900)
 	liaison.click("#nav-shift")
-	liaison.see(".view-shift .case-rows")
+	liaison.see(".view-shift .attack-rows")
 	liaison.illustrate("shift", 860)
 	liaison.open("/search?q=hospital")
 	liaison.see(".matches mark")

@@ -95,7 +95,7 @@ func TestReport(t *testing.T) {
 		p := b.enter(t, "XA-L1", b.console("XA-L1"), browser.Look{})
 		for _, path := range []string{"/cases", "/shift"} {
 			p.open(path)
-			p.see(`.case-rows .badge:text-is("DISPUTED by XB")`)
+			p.see(`.rows .badge:text-is("DISPUTED by XB")`)
 		}
 		p.see(`textarea:has-text("DISPUTED by XB")`)
 		p.looks([]string{"/case/hotline/XA/" + id})

@@ -58,9 +58,8 @@ func AttacksListing(open []view.Attack, values []string) (list []Attack) {
 // the attacks that open lacks.
 func Of(in hotline.CaseID, status hotline.Status, list []indicators.Listing, open []view.Attack, unread int) Result {
 	others := slices.DeleteFunc(slices.Clone(open), func(a view.Attack) bool { return a.Status != status })
-	folded := slices.ContainsFunc(others, func(a view.Attack) bool { return a.Count > 1 })
 	others = slices.DeleteFunc(others, func(a view.Attack) bool { return a.ID == in })
-	return Result{AttacksListing(others, seq.Map(list, blamedBy)), unread > 0 || folded}
+	return Result{AttacksListing(others, seq.Map(list, blamedBy)), unread > 0}
 }
 
 // blamedBy returns the value of a listing that a reader would block, or "".

@@ -273,7 +273,13 @@ func (p *page) request(key codebook.Key, q *casefile.Request, result hotline.Res
 func (p *page) course(c *view.ReportCase) (lead, rest string) {
 	var said, resumed, unknown []string
 	var heard, silent []hotline.Party
-	for _, w := range c.Words { // those whose traffic continues come first
+	words := slices.Clone(c.Words) // those whose traffic continues come first
+	for _, a := range c.Attacks {
+		if a.Report != nil && a.Says != 0 {
+			words = append(words, a.Word)
+		}
+	}
+	for _, w := range words {
 		switch {
 		case slices.Contains(heard, w.Victim):
 		case w.Unknown && !w.Known():
@@ -299,7 +305,7 @@ func (p *page) course(c *view.ReportCase) (lead, rest string) {
 	if rest = sentences(rest, cmp.Or(unknown...)); said == nil {
 		return p.reportedState(c.File, nil), rest
 	}
-	return sentences(said...), sentences(p.reportedState(c.File, cmp.Or(c.Words[0].Statement, c.Words[0].FormerEnd)), rest)
+	return sentences(said...), sentences(p.reportedState(c.File, cmp.Or(words[0].Statement, words[0].FormerEnd)), rest)
 }
 
 // declinedStops returns each victim's newest request to stop, if that was declined and the victim
@@ -393,10 +399,8 @@ func (p *page) nextMove(c *view.ReportCase) string {
 		what = p.owed(m.Duty.Class)
 	case m.Form != 0:
 		what = p.KindName(m.Form)
-	case m.Do == "stop":
-		what = p.Text("console.move-stop")
 	default:
-		what = p.Text("console.move-confirm")
+		what = p.Text(codebook.Key("console.move-" + m.Do))
 	}
 	return p.Text("report.move", "parties", p.PartyNames(c.Movers), "what", codebook.Sentence(what))
 }

@@ -56,6 +56,9 @@ func (p *page) fit(picture *timeline.Timeline) {
 	if p.Summary != "" {
 		p.room -= heading + heightOf("", p.Summary, size)
 	}
+	if p.Attacks != nil {
+		p.room -= p.Attacks.height()
+	}
 	if len(picture.Acts) > 0 {
 		p.room -= pixel * picture.Height(p.Book, pageWidth/pixel,
 			func(text string, em float64) int { return linesOf(text, "", em*boldWidth) })

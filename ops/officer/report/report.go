@@ -61,8 +61,9 @@ type page struct {
 	Label, Handling, Kind, Title, Made string
 	Exercise                           string // set if the one case is not ACTUAL
 	Summary, SummaryBy                 string
-	About                              string     // the urgency, parties, stage and owner of the one case
-	Lead                               []*section // what a reader needs first
+	About                              string       // the urgency, parties, stage and owner of the one case
+	Attacks                            *attackTable // nil in the report of one case
+	Lead                               []*section   // what a reader needs first
 	Timeline                           template.HTML
 	Record                             []*section // in smaller type
 	Said                               []*saying
@@ -154,8 +155,8 @@ func dropCase(r *view.Report) {
 			least = i
 		}
 	}
+	r.LeaveOut(r.Cases[least].Rows)
 	r.Cases = slices.Delete(r.Cases, least, least+1)
-	r.MoreCases++
 }
 
 // bestPage returns the first layout that leaves nothing out, or else the first that is not crowded,
@@ -233,6 +234,7 @@ func (p *page) describeLeftOut() string {
 			parts = append(parts, p.Text(key, "count", strconv.Itoa(n)))
 		}
 	}
+	add("report.left-attacks", r.MoreAttacks)
 	add("report.left-cases", r.MoreCases)
 	add("report.left-statements", p.left.statements+r.MoreStatements)
 	add("report.left-texts", p.left.texts)

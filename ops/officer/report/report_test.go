@@ -310,10 +310,14 @@ func (a *attack) confirm(says hotline.Confirmation) {
 
 func (a *attack) inReport() view.ReportCase {
 	a.File = casefile.New(a.ID, a.list)
-	if a.Words, a.Continues = a.File.Words("XB"), a.File.Continues("XB"); a.Continues != nil {
+	a.Words, a.Attacks, a.Continues = a.File.Words("XB"), a.File.Attacks(), nil
+	if len(a.Words) > 0 && a.Words[0].Says == hotline.TrafficContinues {
+		a.Continues = []hotline.Party{a.Words[0].Victim}
 		a.State = view.CaseOpen
 	}
-	return view.ReportCase{Case: a.Case, Opening: a.Entries[0]}
+	row := view.Attack{CaseSummary: a.CaseSummary, First: a.Attacks[0], Victims: []hotline.Party{"XB"}, Header: &a.Entries[0].Header,
+		Body: a.Entries[0].Body, Movers: a.Attacks[0].Movers, Move: view.CaseAction{Do: string(a.Attacks[0].Move)}}
+	return view.ReportCase{Case: a.Case, Opening: a.Entries[0], Rows: []view.Attack{row}}
 }
 
 // textOf returns the words of one section of a page.
@@ -350,10 +354,13 @@ func TestBusyDayAccountsForEachCase(t *testing.T) {
 			r.Ours = append(r.Ours, view.Task{DutyView: d, Count: 1})
 		}
 		page, number := pageOf(t, r), regexp.MustCompile(`\[\d+\]`)
-		list := textOf(page, "cases")
+		list := textOf(page, "attacks")
 		listed := number.FindAllString(list, -1)
-		wantMatch(t, list, fmt.Sprintf(`continues.*Target %d\.`, cases-1))
+		wantMatch(t, list, fmt.Sprintf(`Target %d\.[^\n]*continues`, cases-1))
 		wantMatch(t, page, fmt.Sprintf(`id="left-out".*cases: %d\b`, cases+1-len(listed)))
+		if len(listed) < cases {
+			wantMatch(t, page, fmt.Sprintf(`id="left-out".*go on: %d\b`, cases-len(listed)))
+		}
 		for _, n := range number.FindAllString(page, -1) {
 			if !slices.Contains(listed, n) {
 				t.Errorf("of %d cases, %s is used and not listed", cases, n)
@@ -385,8 +392,8 @@ func TestRefusalsOutlastWaiting(t *testing.T) {
 		r.Cases[n].Rank = (n + declined) % cases
 	}
 	page := pageOf(t, r)
-	list := textOf(page, "cases")
-	if strings.Count(list, "XA declined") != declined || textOf(page, "wait") != "" ||
+	list := textOf(page, "attacks")
+	if strings.Count(list, "XA declines") != declined || textOf(page, "wait") != "" ||
 		strings.Count(textOf(page, "decide"), "legal assistance") != declined {
 		t.Errorf("the page has:\n%s%s%s", list, textOf(page, "decide"), textOf(page, "wait"))
 	}
@@ -407,16 +414,20 @@ func TestSecondRequestIsToldLast(t *testing.T) {
 	}
 }
 
-// Promise: a declined request to stop stands in the list of cases with its ground, and before the
+// Promise: a declined request to stop stands in the table of attacks with its ground, and before the
 // next move. The case is open, and a legal request is ours to decide, until the traffic has ended.
 func TestRefusalIsSeen(t *testing.T) {
 	a := newAttack(1, "Hospital portal")
 	a.answer(hotline.ResultRefused)
-	closed := newAttack(0, "Water works").inReport()
+	ended := newAttack(0, "Water works")
+	ended.answer(hotline.ResultDone)
+	ended.confirm(hotline.TrafficEnded)
+	closed := ended.inReport()
 	closed.State, closed.Movers = view.CaseClosed, nil
 	r := &view.Report{Party: "XB", TLP: hotline.TLPAmber, Since: 1, Made: 2, Cases: []view.ReportCase{closed, a.inReport()}}
 	page := pageOf(t, r)
-	wantMatch(t, textOf(page, "cases"), `\[1\][^\n]*Open · XA declined to stop the traffic[^\n]*legal assistance[^\n]*Hospital`)
+	wantMatch(t, textOf(page, "attacks"),
+		`\[1\][^\n]*Hospital[^\n]*XA declines to stop the traffic[^\n]*legal assistance[^\n]*XB Decide.*\[2\][^\n]*Water[^\n]*has ended`)
 	wantMatch(t, textOf(page, "decide"), `\[1\] Decide whether to send XA a formal request for legal assistance`)
 	r.Since, r.Cases = 0, r.Cases[1:]
 	page = pageOf(t, r)

@@ -70,14 +70,17 @@ func (p *page) addSections() {
 			if lines := p.addressLines(c); lines != nil {
 				p.Addresses = &section{ID: "addresses", Heading: p.Text("report.addresses"), Lines: lines, most: 5}
 			}
-		} else {
+		} else if c.Rows == nil {
 			cases.Lines = append(cases.Lines, &line{Time: minute(c.Opened), Words: p.title(c),
 				Lead: p.number(&c.ID) + p.statusPrefix(c.Status) + p.Precedence(c.Precedence),
-				Text: join(p.standing(c), p.incident(c), p.victimsSay(c), p.refusals(c))})
+				Text: join(p.standing(c), p.incident(c))})
 		}
 		marked.Lines = append(marked.Lines, p.markLines(c)...)
 	}
-	if r.Since != 0 && len(r.Cases) > 0 { // there is room only for the gravest case
+	p.Attacks = p.attackTable()
+	// There is room for one account only. Beside several attacks it would pass for all of them.
+	several := p.Attacks != nil && len(p.Attacks.Live)+len(p.Attacks.Ended) > 1
+	if r.Since != 0 && len(r.Cases) > 0 && !several {
 		c := &r.Cases[0]
 		if happened.Account = p.account(c); happened.Account != nil {
 			happened.Account[0].Lead = p.number(&c.ID) + p.statusPrefix(c.Status) + happened.Account[0].Lead
@@ -97,7 +100,7 @@ func (p *page) addSections() {
 	}
 	wait := &section{ID: "wait", Heading: p.Text("console.we-wait"), Lines: p.taskLines(r.Theirs), most: 4}
 	p.Lead = slices.DeleteFunc([]*section{happened, cases, last, decide, wait, marked},
-		func(s *section) bool { return s != happened && s != decide && s.Lines == nil })
+		func(s *section) bool { return (s != happened || several) && s != decide && s.Lines == nil })
 	if r.Notes {
 		p.Record = []*section{{ID: "notes", Heading: p.Text("report.notes"), Lines: p.noteLines(), most: 6}}
 	}
@@ -141,14 +144,6 @@ func (p *page) incident(c *view.ReportCase) string {
 		return sectors
 	}
 	return join(p.event(facts), sectors)
-}
-
-// victimsSay says in a few words whether the traffic of a case goes on.
-func (p *page) victimsSay(c *view.ReportCase) string {
-	if len(c.Continues) == 0 {
-		return ""
-	}
-	return p.Text("attention.continues", "party", p.PartyNames(c.Continues))
 }
 
 // legalLines returns a line for each state that will stop an attack on us only on a legal request.

@@ -34,9 +34,11 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 		}
 	}
 	for _, t := range o.Tasks {
-		if t.Deadline > v.Clock+soon && !t.Stop {
+		switch {
+		case t.Count <= 1 && t.IsToldBy(o.Attacks):
+		case t.Deadline > v.Clock+soon && !t.Stop:
 			later = append(later, t)
-		} else {
+		default:
 			mine = append(mine, t)
 		}
 	}
@@ -51,7 +53,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	if v.Triage > 0 {
 		p.Line(p.Text("console.shift-hits", "count", decimal(v.Triage)), "("+p.Isolate("hotline triage")+")")
 	}
-	p.writeAttacks(o, v)
+	p.WriteAttacks(o, v, command)
 	p.WriteMarked(o, v.Party)
 	var colleagues, others []view.Task
 	for _, t := range append(waits, o.Waits...) {
@@ -83,28 +85,45 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	p.Line(p.Say("verbose", "flag", "hotline status --verbose"))
 }
 
-// writeAttacks prints each attack that goes on with its last word, and who must act.
-func (p *Sheet) writeAttacks(o *view.Overview, v *desk.StatusView) {
+// WriteAttacks prints the row of each attack that goes on, and counts the cases that were not read.
+// Below a row stand the commands of the tasks that it holds.
+func (p *Sheet) WriteAttacks(o *view.Overview, v *desk.StatusView, command CommandFunc) {
 	if len(o.Attacks) > 0 {
 		p.Line(p.Text("console.attacks"))
 	}
 	f := p.Formatter()
-	for _, a := range o.Attacks {
-		s := f.Standing(a.File, v.Party, a.Movers, a.Move)
-		p.Line("  "+p.Signed(a.Status)+" "+p.Precedence(a.Precedence), s.Sentence+" ("+p.Isolate(p.Clock(s.News.Time))+")")
-		if a.Header != nil {
-			title := codebook.WithoutIsolates(view.OneLine(f.CaseTitle(a.Header, a.Body, v.Party)))
-			p.Line(indent + `"` + p.Isolate(p.Short(title, len(indent)+3)) + `"`)
+	due := func(text string, at hotline.Time) string {
+		if at == 0 {
+			return text
 		}
-		if d := a.Move.Duty; d != nil && d.Deadline != 0 {
-			s.What += " (" + f.TimeLeft(d.Deadline, v.Clock) + ")"
+		return text + " (" + f.TimeLeft(at, v.Clock) + ")"
+	}
+	for n := range o.Attacks {
+		a := &o.Attacks[n]
+		row := f.AttackText(a, v.Party)
+		p.Line("  "+p.Signed(a.Status)+" "+p.Precedence(a.Precedence), p.Isolate(a.TLP.String()),
+			p.Text("console.attack-route", "from", row.From, "on", row.On))
+		// The sender's words are quoted and never wrap, so that they cannot pass for our output.
+		p.Line(indent + `"` + p.Isolate(p.Short(codebook.WithoutIsolates(view.OneLine(row.Title)), len(indent)+3)) + `"`)
+		p.Line(indent + row.Sentence + " (" + p.Isolate(p.Clock(row.Source.Time)) + ")")
+		if row.Reported != "" {
+			p.Line(indent + row.Reported)
 		}
-		if s.Who != "" {
-			p.Line(indent + s.Who + " · " + s.What)
+		p.Line(indent + row.Who + " · " + due(row.What, row.Due))
+		for _, step := range row.StepTexts {
+			p.Line(indent + step)
 		}
-		p.Line(indent + p.Isolate("hotline show "+a.Subject.Short()))
-		if a.Count > 1 {
-			p.Line(indent + p.Text("console.attacks-further", "parties", f.PartyNames(a.Parties), "count", strconv.Itoa(a.Count-1)))
+		for _, d := range row.Duties {
+			p.Line(indent + due(d.Text, d.Due))
+		}
+		commands := []string{"hotline show " + a.Subject.Short()}
+		for _, t := range o.Tasks {
+			if line := command(&t); line != "" && t.IsToldBy(o.Attacks[n:n+1]) && !slices.Contains(commands, line) {
+				commands = append(commands, line)
+			}
+		}
+		for _, line := range commands {
+			p.Line(indent + p.Isolate(line))
 		}
 	}
 	if o.UnreadCases > 0 {

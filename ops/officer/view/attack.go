@@ -12,30 +12,177 @@ import (
 	"example.org/hotline/ops/internal/prose"
 )
 
-// Attack is a case whose attack goes on.
+// Attack is the row of one attack, which every list shows. [Formatter.AttackText] words it.
 type Attack struct {
-	CaseSummary
+	CaseSummary // Owed holds only the duties that concern the row
+	// First is the attack on the first of Victims. The others stand alike.
+	First   casefile.Attack
+	Victims []hotline.Party
+	// Cases holds ID, the cases in which we pass the request on, and those in which Reporters have
+	// told us of the same addresses.
+	Cases     []hotline.CaseID
+	Reporters []hotline.Party
 	// Header and Body are those of the statement that names the case, or nil.
 	Header *hotline.Header
 	Body   hotline.Body
-	Movers []hotline.Party // as in [Case]
+	TLP    hotline.TLP     // the strictest label that the row draws on
+	Movers []hotline.Party // as in [Case]; nil after the end
 	Move   CaseAction
-	Count  int // above 1, the row also stands for further attacks with the same parties
+	Steps  []casefile.Step // for which no deadline runs
+	Calm   bool            // we have done our part, and the asker has not objected
 }
 
-// Standing says how a case stands, in the same words on every screen.
+// Standing says how an attack or a case stands, in the same words on every screen.
 type Standing struct {
-	Sentence string        // the last word; "" if there is no warning and no request to stop
-	News     casefile.News // its source
+	Sentence string              // the last word; "" if there is no attack
+	Source   *casefile.Statement // the newest statement that Sentence tells, or nil
+	Word     *casefile.Word      // set if Sentence tells a victim's word
 	// Who names the parties that must act next, and What their move. Both are "" if nobody must.
 	Who, What string
 	Ours      bool
 }
 
-// Standing words the last word of a case, and its next move. movers and move are as in [Case].
-func (p *Formatter) Standing(f *casefile.File, self hotline.Party, movers []hotline.Party, move CaseAction) Standing {
-	s := Standing{News: f.News(self), Ours: slices.Contains(movers, self)}
-	s.Sentence = p.lastWord(s.News)
+// AttackText is the row of an attack in the reader's words.
+type AttackText struct {
+	Standing
+	Title    string
+	From, On string       // the states from which the traffic is said to come, and its victims
+	Due      hotline.Time // the deadline of What, or 0
+	Reported string       // names the third states that told us of the attack, or is ""
+	// These hold what the move does not say: our steps, and the first duty of each side.
+	StepTexts []string
+	Duties    []dueText
+}
+
+// dueText names a duty, with its deadline.
+type dueText struct {
+	Text string
+	Due  hotline.Time
+}
+
+// AttackText words the row of an attack for a party.
+func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
+	t := AttackText{Standing: p.standing(&a.First, a.Victims, self, a.Movers, a.Move), Title: p.Text("console.case-untitled"),
+		From: cmp.Or(p.PartyNames(a.First.Origins), "?"), On: p.PartyNames(a.Victims)}
+	if a.Header != nil {
+		t.Title = p.CaseTitle(a.Header, a.Body, self)
+	}
+	if a.First.PassedOn || slices.Contains(a.First.Origins, a.First.Victim) {
+		t.On = "?" // no statement names the victim
+	}
+	if a.Reporters != nil {
+		t.Reported = p.Text("console.attack-reported-by", "parties", p.PartyNames(a.Reporters))
+	}
+	for _, s := range a.Steps {
+		if text := p.stepInRow(&a.First, &s); text != "" && !slices.Contains(t.StepTexts, text) {
+			t.StepTexts = append(t.StepTexts, text)
+		}
+	}
+	for _, side := range []Side{Ours, Theirs} {
+		d := a.firstDuty(side)
+		heading := map[Side]codebook.Key{Ours: "console.owed-by-us", Theirs: "console.owed-by-them"}[side]
+		if d != nil && (a.Move.Duty == nil || a.Move.Duty.Class != d.Class) {
+			t.Duties = append(t.Duties, dueText{p.Text(heading) + ": " + p.OwedName(d), d.Deadline})
+		}
+	}
+	if a.Move.Duty != nil {
+		t.Due = a.Move.Duty.Deadline
+	}
+	return t
+}
+
+// stepInRow words a step without what the last word and the move of its row say. It returns "" if
+// they say all of it.
+func (p *Formatter) stepInRow(a *casefile.Attack, s *casefile.Step) string {
+	switch {
+	case s.Party == a.To && (s.Do == casefile.Confirm || s.Do == casefile.ConfirmEnd),
+		s.Party == a.Victim && s.Do == casefile.AwaitEnd:
+		return ""
+	case s.Party == a.Victim && s.Do == casefile.LookAgain:
+		return p.Text("console.attack-look-again", "party", p.PartyName(s.Party))
+	}
+	return p.Trouble(&desk.Item{Cause: desk.Cause(s.Do), DutyRow: desk.DutyRow{Duty: desk.DutyView{Class: s.Duty, Peer: s.Party}}})
+}
+
+// firstDuty returns the duty of one side that is due first among those that a row holds, or nil.
+func (a *Attack) firstDuty(side Side) (first *desk.DutyView) {
+	for n := range a.Owed {
+		d := &a.Owed[n]
+		if WhoOwes(d.Class) == side && a.holdsDuty(d) && (first == nil || d.Deadline < first.Deadline) {
+			first = d
+		}
+	}
+	return first
+}
+
+// holdsDuty reports whether a duty of its case belongs in the row. What we must acknowledge has a
+// card instead. A request that we do anything but stop has a row of its own, and so has each seat
+// that we wait for.
+func (a *Attack) holdsDuty(d *desk.DutyView) bool {
+	if d.Class == hotline.DutyAwait && d.Seat != 0 {
+		return false
+	}
+	x := a.File.Find(d.Subject)
+	return slices.Contains(casefile.ReportDuties, d.Class) || d.Class == hotline.DutyAwaitReply ||
+		d.Class == hotline.DutyReply && x != nil && slices.Contains(x.Requests, hotline.RequestStop) ||
+		(d.Class == hotline.DutyAwait || d.Class == hotline.DutyDeliver) && (x == nil || x.Kind != hotline.KindAcknowledgement)
+}
+
+// IsToldBy reports whether the rows of some attacks hold all that a task stands for, so that no
+// other list needs it. They hold no draft, and nothing about which somebody must telephone.
+func (t *Task) IsToldBy(attacks []Attack) bool {
+	if t.Case == nil || t.Signer != "" || t.Item.Step == desk.StepTelephone || t.Correction != nil {
+		return false
+	}
+	step := casefile.Action(t.Item.Cause)
+	var held uint64
+	for n := range attacks {
+		a := &attacks[n]
+		if a.Status != t.Status || t.Count <= 1 && !slices.Contains(a.Cases, *t.Case) {
+			continue
+		}
+		for _, s := range a.Steps {
+			if s.Do == step && s.Party == t.Peer && (t.Count > 1 || s.About.ID == t.Subject) {
+				held++
+			}
+		}
+		for _, d := range a.Owed {
+			if t.Item.Cause == desk.CauseDuty && d.Class == t.Class && d.Peer == t.Peer && d.Precedence == t.Precedence &&
+				(t.Count > 1 || d.Subject == t.Subject) && a.holdsDuty(&d) {
+				held++
+			}
+		}
+	}
+	return held >= max(1, t.Count)
+}
+
+// Standing words the last word of a case, which is that of its gravest attack, and its next move.
+func (p *Formatter) Standing(c *Case, self hotline.Party) Standing {
+	if len(c.Attacks) == 0 {
+		return p.standing(nil, nil, self, c.Movers, c.Move)
+	}
+	gravest := slices.MaxFunc(c.Attacks, func(a, b casefile.Attack) int {
+		return cmp.Or(cmp.Compare(a.Gravity(), b.Gravity()), cmp.Compare(a.Last.Time, b.Last.Time))
+	})
+	var victims []hotline.Party
+	for _, a := range c.Attacks {
+		if a.To == gravest.To && a.State == gravest.State && a.End == gravest.End {
+			victims = append(victims, a.Victim)
+		}
+	}
+	slices.Sort(victims)
+	return p.standing(&gravest, victims, self, c.Movers, c.Move)
+}
+
+func (p *Formatter) standing(a *casefile.Attack, victims []hotline.Party, self hotline.Party, movers []hotline.Party,
+	move CaseAction) Standing {
+	s := Standing{Ours: slices.Contains(movers, self)}
+	if a != nil {
+		s.Sentence, s.Source = p.lastWord(a, p.PartyNames(victims)), cmp.Or(a.EndedBy, a.Last)
+		if a.End == casefile.Ended || a.GoesOn() && a.Says == hotline.TrafficContinues {
+			s.Word = &a.Word
+		}
+	}
 	switch {
 	case movers == nil:
 		return s
@@ -49,30 +196,63 @@ func (p *Formatter) Standing(f *casefile.File, self hotline.Party, movers []hotl
 		s.What = p.OwedName(move.Duty)
 	case move.Form != 0:
 		s.What = p.KindName(move.Form)
-	case move.Do == "stop":
-		s.What = p.Text("console.move-stop")
 	default:
-		s.What = p.Text("console.move-confirm")
+		s.What = p.Text(moveTexts[casefile.Move(move.Do)])
 	}
 	s.What = codebook.Sentence(s.What)
 	return s
 }
 
-func (p *Formatter) lastWord(n casefile.News) string {
+var moveTexts = map[casefile.Move]codebook.Key{casefile.MoveStop: "console.move-stop", casefile.MoveAsk: "console.move-ask",
+	casefile.MoveConfirm: "console.move-confirm", casefile.MoveDecide: "console.move-decide"}
+
+var replyTexts = map[casefile.AttackState]codebook.Key{
+	casefile.SaidStopped: "console.stands-stopped",
+	casefile.NotFound:    "console.stands-not-found",
+	casefile.NotOurs:     "console.stands-not-ours",
+	casefile.LeadsOn:     "console.stands-leads-on",
+	casefile.Declined:    "console.stands-declined",
+	casefile.Answered:    "console.stands-answered",
+}
+
+// lastWord says how an attack stands. A later reply does not hide the victim's word that the
+// traffic continues, and that word does not hide a refusal.
+func (p *Formatter) lastWord(a *casefile.Attack, victims string) string {
+	victim, other := p.PartyName(a.Victim), p.PartyName(a.To)
+	word := prose.Word(p.Book, &a.Word, victim)
 	switch {
-	case n.Statement == nil:
-		return ""
-	case n.Word != nil:
-		return prose.Word(p.Book, n.Word, p.PartyName(n.From))
-	case n.Stop != nil && n.Kind == hotline.KindInquiry:
-		return p.Text("console.stands-asked", "party", p.PartyName(n.From), "other", p.PartyName(n.Stop.Asked))
-	case n.Stop != nil:
-		result, _ := n.Stop.Result(hotline.RequestStop)
-		return p.Text("console.stands-answered", "party", p.PartyName(n.From), "result", p.Fact("result", int(result)))
-	case n.Kind == hotline.KindFinal:
-		return p.Text("console.stands-final", "party", p.PartyName(n.From), "parties", p.PartyNames(n.To))
+	case a.End == casefile.Ended:
+		return word
+	case a.End == casefile.ReportedEnded && a.EndedBy.Kind == hotline.KindFinal:
+		return p.Text("console.stands-final", "party", other, "parties", victims)
+	case a.End == casefile.ReportedEnded:
+		return p.Text("console.stands-reported-ended", "party", other)
+	case a.End == casefile.TakenBack:
+		return p.Text("console.case-retracted")
+	case a.End == casefile.EndNotConfirmed:
+		return p.Text("console.case-unconfirmed")
 	}
-	return p.Text("console.stands-warned", "party", p.PartyName(n.From), "parties", p.PartyNames(n.Warned))
+	var parts []string
+	switch reply, _ := a.Reply(); {
+	case a.State == casefile.Warned:
+		parts = []string{p.Text("console.stands-warned", "party", other, "parties", victims)}
+	case a.State == casefile.Reported:
+		parts = []string{p.Text("console.stands-reported", "party", other, "parties", victims)}
+	case a.State == casefile.Asked:
+		parts = []string{p.Text("console.stands-asked", "party", victim, "other", other)}
+	case a.State == casefile.StillSeen && reply == casefile.Declined:
+		parts = []string{p.Text(replyTexts[reply], "party", other), word}
+	case a.State == casefile.StillSeen:
+		parts = []string{word}
+	case a.Says == hotline.TrafficContinues:
+		parts = []string{word, p.Text(replyTexts[a.State], "party", other)}
+	default:
+		parts = []string{p.Text(replyTexts[a.State], "party", other)}
+	}
+	if a.Unknown && !a.Known() {
+		parts = append(parts, word)
+	}
+	return strings.Join(parts, " · ")
 }
 
 // OwedName names the statement that fulfils a duty of either side, such as "Final report".
@@ -97,11 +277,4 @@ func (p *Formatter) owedName(d hotline.Duty) string {
 		return p.Duty(d)
 	}
 	return p.KindName(kind)
-}
-
-// IsToldBy reports whether a task is a report that is not late, in a case that one of the attacks
-// shows. A list of what we wait for then needs no row for it.
-func (t *Task) IsToldBy(attacks []Attack) bool {
-	return t.Case != nil && t.Count == 1 && t.Deadline != 0 && !t.Overdue && slices.Contains(casefile.ReportDuties, t.Class) &&
-		slices.ContainsFunc(attacks, func(a Attack) bool { return a.ID == *t.Case })
 }

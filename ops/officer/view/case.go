@@ -37,9 +37,10 @@ type CaseSummary struct {
 	Owed []desk.DutyView
 	// Marks holds what is disputed or late, the gravest first. [Formatter.Marks] names them.
 	Marks     []CaseMark
-	Continues []hotline.Party // who says that the traffic continues
-	Words     []casefile.Word `json:"-"` // what each victim has last said
-	File      *casefile.File  `json:"-"` // in a list, without bodies
+	Continues []hotline.Party   // who says that the traffic continues
+	Attacks   []casefile.Attack `json:"-"` // by or on our party, ended ones too
+	Words     []casefile.Word   `json:"-"` // what each victim has last said
+	File      *casefile.File    `json:"-"` // in a list, without bodies
 }
 
 // Case is a case with its conversation and with what this officer can do in it.
@@ -54,7 +55,7 @@ type Case struct {
 	Next       []CaseAction // what the case needs from our party, the most urgent first
 	Awaited    []desk.Item  // what we wait for without a deadline
 	More       []CaseAction // what else this officer may do
-	// Movers must act next. Move.Do is "stop" the traffic, "confirm" its end, fulfil a "duty", or
+	// Movers must act next. Move.Do is a [casefile.Move] in an attack, or to fulfil a "duty", or to
 	// fill in a "form".
 	Movers []hotline.Party
 	Move   CaseAction

@@ -27,8 +27,20 @@ type Report struct {
 	Unproven []hotline.ID
 	// MoreCases, MoreStatements and MoreDuties count what was not fetched.
 	MoreCases, MoreStatements, MoreDuties int
-	Incomplete                            bool // more may be missing, which was not counted
-	Stale                                 bool // no leader confirmed the answers
+	// MoreAttacks counts the attacks that go on in those cases, and the live cases that were not read.
+	MoreAttacks int
+	Incomplete  bool // more may be missing, which was not counted
+	Stale       bool // no leader confirmed the answers
+}
+
+// LeaveOut counts a case that the report does not show, with the rows of its attacks.
+func (r *Report) LeaveOut(rows []Attack) {
+	r.MoreCases++
+	for _, a := range rows {
+		if a.First.GoesOn() {
+			r.MoreAttacks++
+		}
+	}
 }
 
 // ReportCase is a case in a report.
@@ -40,6 +52,8 @@ type ReportCase struct {
 	// Rank is the place of the case in the order of importance. A full sheet drops the highest
 	// first.
 	Rank int
+	// Rows holds its attacks, ended ones too. Only the report of a period has them.
+	Rows []Attack
 }
 
 // CaseTitle returns the title of the case whose subject is a statement. reader is the officer's

@@ -113,8 +113,8 @@ func addAttacks(ctx context.Context, s *cli.Session, o *view.Overview, v *desk.S
 	}
 }
 
-// WriteMarksAtHandover shows both officers of a handover what is disputed or late, and the next
-// steps of cases, whatever its text says.
+// WriteMarksAtHandover shows both officers of a handover the attacks that go on, what is disputed
+// or late, and the next steps of cases, whatever its text says.
 func WriteMarksAtHandover(ctx context.Context, s *cli.Session, p *terminal.Sheet, k hotline.Kind) {
 	if k != hotline.KindHandover {
 		return
@@ -123,10 +123,15 @@ func WriteMarksAtHandover(ctx context.Context, s *cli.Session, p *terminal.Sheet
 		s.Warn(err)
 	} else {
 		o := s.Reader().Overview(ctx, v, nil)
+		addAttacks(ctx, s, o, v)
+		for _, err := range o.Unread {
+			s.Warn(err)
+		}
+		p.WriteAttacks(o, v, CommandFor)
 		p.WriteMarked(o, s.Party())
 		p.WriteTasks(p.Text("console.step-next"), slices.DeleteFunc(slices.Concat(o.Tasks, o.Waits), func(t view.Task) bool {
 			_, step := casefile.Action(t.Item.Cause).Form()
-			return !step && !t.Stop && t.Item.Cause != "log-lost"
+			return !step && !t.Stop && t.Item.Cause != "log-lost" || t.IsToldBy(o.Attacks)
 		}), v, CommandFor)
 	}
 }

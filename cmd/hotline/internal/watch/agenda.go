@@ -6,10 +6,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
 	"example.org/hotline/ops/officer/view"
@@ -29,6 +31,11 @@ func hasKey(t view.Task) bool {
 func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 	old, failed := w.alarms, w.agenda != nil && len(w.agenda.Unread) > 0
 	w.status, w.agenda = status, &w.Reader().Overview(ctx, status, w.agenda).Agenda
+	select {
+	case <-w.toRead: // an older status
+	default:
+	}
+	w.toRead <- status
 	if len(w.agenda.Unread) > 0 && !failed {
 		w.printLine("%s", view.OneLine(officer.Explain(w.agenda.Unread[0]).Error()))
 	}
@@ -36,6 +43,32 @@ func (w *Watch) refreshAgenda(ctx context.Context, status *desk.StatusView) {
 	if len(w.alarms) > 0 && (len(old) == 0 || old[0].Subject != w.alarms[0].Subject) {
 		w.printAlarm()
 		w.ringBell()
+	}
+}
+
+// attackList is a result of Reader.Attacks.
+type attackList struct {
+	rows   []view.Attack
+	unread int
+	err    error
+}
+
+// attacksPause is the least time between two readings of the attacks.
+const attacksPause = 2 * time.Second
+
+// attacksLoop reads the attacks of each new status until ctx ends. That takes several round trips,
+// for which no alarm may wait.
+func (w *Watch) attacksLoop(ctx context.Context, results chan<- attackList) {
+	for {
+		select {
+		case status := <-w.toRead:
+			var list attackList
+			list.rows, list.unread, list.err = w.Reader().Attacks(ctx, new(officer.Cases), status)
+			sendUnlessCanceled(ctx, results, list)
+			sleep.For(ctx, attacksPause)
+		case <-ctx.Done():
+			return
+		}
 	}
 }
 
@@ -77,13 +110,21 @@ func (s *Screen) listLines(width, room int) []string {
 	var out strings.Builder
 	p, now := s.newPrinter(&out), *s.status
 	p.Columns, now.Clock = width, s.groupTime()
-	p.WriteTasks(p.Text("console.needs-you"), slices.Concat(s.alarms, s.agenda.Tasks), &now, s.CommandFor)
+	o := &view.Overview{Agenda: *s.agenda, Attacks: s.attacks.rows, UnreadCases: s.attacks.unread}
+	untold := func(tasks []view.Task) []view.Task {
+		return slices.DeleteFunc(slices.Clone(tasks), func(t view.Task) bool { return t.Count <= 1 && t.IsToldBy(o.Attacks) })
+	}
+	p.WriteTasks(p.Text("console.needs-you"), slices.Concat(s.alarms, untold(o.Tasks)), &now, s.CommandFor)
 	for _, it := range view.AttentionFromStatus(&now).Items {
 		if it.Cause != desk.CauseDuty && it.Duty.Subject.IsZero() && it.Step != desk.StepTelephone {
 			p.Line(lineOfItemWithoutSubject(p, &it))
 		}
 	}
-	p.WriteTasks(p.Text("console.we-wait"), s.agenda.Waits, &now, s.CommandFor)
+	p.WriteAttacks(o, &now, s.CommandFor)
+	if s.attacks.err != nil {
+		p.Line(view.OneLine(officer.Explain(s.attacks.err).Error()))
+	}
+	p.WriteTasks(p.Text("console.we-wait"), untold(o.Waits), &now, s.CommandFor)
 	if out.Len() == 0 {
 		return nil
 	}

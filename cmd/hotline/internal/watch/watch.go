@@ -46,7 +46,8 @@ type Desk struct {
 	CaseStages func(context.Context, *desk.CaseView) *desk.CaseView
 }
 
-// Watch is the state of hotline watch. One goroutine receives events; Run does everything else.
+// Watch is the state of hotline watch. One goroutine receives events, and one reads the attacks for
+// the screen; Run does everything else.
 type Watch struct {
 	Desk
 	screen *Screen // nil in line mode, which prints one line per event
@@ -60,6 +61,9 @@ type Watch struct {
 	alarms []view.Task      // what else rings for this officer, such as a call for the director
 	calls  []desk.Item      // what rings until somebody telephones a peer, most urgent first
 	phones card.PhoneBook
+	// attacks holds the rows of the screen, which attacksLoop reads for the newest status in toRead.
+	attacks attackList
+	toRead  chan *desk.StatusView
 	// stale is set when an event may have changed the open duties, which must be fetched again.
 	stale bool
 	drift hotline.Time // the group's time minus this machine's
@@ -69,7 +73,7 @@ type Watch struct {
 }
 
 // New returns a watch that prints lines.
-func New(d Desk) *Watch { return &Watch{Desk: d} }
+func New(d Desk) *Watch { return &Watch{Desk: d, toRead: make(chan *desk.StatusView, 1)} }
 
 // RunOnScreen is Run on the whole of a terminal, until the officer leaves.
 func (w *Watch) RunOnScreen(ctx context.Context, in, out *os.File) error {
@@ -97,7 +101,9 @@ func (w *Watch) Run(ctx context.Context) error {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	var keys <-chan string
+	attacks := make(chan attackList)
 	if w.screen != nil {
+		wg.Go(func() { w.attacksLoop(ctx, attacks) })
 		keys = w.screen.keys
 		w.Refresh(ctx)
 		w.screen.draw()
@@ -115,6 +121,7 @@ func (w *Watch) Run(ctx context.Context) error {
 				w.ringBell()
 			}
 			w.lost = err
+		case w.attacks = <-attacks:
 		case <-tick.C:
 			// No event reports a finding, or that a draft or a reject has expired.
 			if w.stale || w.lost == nil && w.Now().Sub(w.asked) >= ringEvery {

@@ -69,6 +69,7 @@ type Board struct {
 	setbacks   setbacks
 	amendments amendments
 	cases      cases
+	live       liveCases
 	leads      attention.Leads
 
 	saving sync.Mutex // held while shared is changed and saved

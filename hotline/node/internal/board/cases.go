@@ -82,6 +82,12 @@ func remembered(known []ledger.Known, self hotline.Party) []ledger.Known {
 	return known
 }
 
+// describe returns what the ledger remembers of a statement.
+func describe(y *ledger.Known, status hotline.Status) casefile.Statement {
+	return casefile.Statement{ID: y.ID, Re: y.Re, Kind: y.Kind, From: y.From, To: y.To, Time: y.Time, Status: status,
+		Precedence: y.Precedence, Disposition: y.Disposition, Requests: y.Requests}
+}
+
 func (c *cases) fileOf(k *ledger.Case, self hotline.Party) (_ *casefile.File, failed error) {
 	old := cmp.Or(c.files[k.ID], new(casefile.File))
 	if n := len(k.Known); c.fault == nil && len(old.Statements) == n && old.Statements[n-1].ID == k.Known[n-1].ID {
@@ -89,8 +95,7 @@ func (c *cases) fileOf(k *ledger.Case, self hotline.Party) (_ *casefile.File, fa
 	}
 	var list []casefile.Statement
 	for _, y := range k.Known {
-		x := casefile.Statement{ID: y.ID, Re: y.Re, Kind: y.Kind, From: y.From, Time: y.Time, Status: k.Status,
-			Precedence: y.Precedence, Disposition: y.Disposition, Requests: y.Requests}
+		x := describe(&y, k.Status)
 		if before := old.Find(y.ID); before != nil && before.Issued != 0 {
 			x = *before
 		} else if y.Kind.Rules().OpensAck {

@@ -43,9 +43,13 @@ func (st *Status) sendStatus(who *desk.Officer, r *desk.StatusRequest, send send
 		return send(reply)
 	}
 	var all []desk.Item
+	readsAll := who.MayRead() && who.Ceiling() == 0
 	for _, it := range st.Board.Items(findings) {
-		if it.Sealed && (!who.MayRead() || who.Ceiling() != 0) {
+		if it.Sealed && !readsAll {
 			continue
+		}
+		if it.Cause == desk.Cause(casefile.RelayEnd) && !r.Attacks {
+			it.Cause = desk.Cause(casefile.Confirm) // the nearest step that an older desk can name
 		}
 		if _, step := casefile.Action(it.Cause).Form(); r.Steps || !step || it.Duty.Class != 0 {
 			all = append(all, it.Item)
@@ -53,7 +57,14 @@ func (st *Status) sendStatus(who *desk.Officer, r *desk.StatusRequest, send send
 	}
 	TrimStatus(reply.Status, attentionReserve)
 	room := hotline.MaxDeskMessage - statusReserve - len(hotline.MustMarshal(reply.Status))
-	reply.Attention = desk.NewAttentionView(all, room)
+	var live desk.AttentionView
+	if r.Attacks && readsAll { // that a case is live can give away a sealed word
+		live.HasLive = true
+		live.Live, live.MoreLive = st.Board.LiveCases()
+	}
+	listed := desk.NewAttentionView(all, room-len(hotline.MustMarshal(&live)))
+	live.Items, live.More = listed.Items, listed.More
+	reply.Attention = &live
 	return send(reply)
 }
 

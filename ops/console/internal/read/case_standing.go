@@ -55,7 +55,7 @@ type threadOfCase struct {
 }
 
 func (p threadOfCase) newStanding(r *web.Request, i *session.Session) (*standing, error) {
-	s := &standing{Standing: r.Formatter().Standing(p.File, i.Party(), p.Movers, p.Move)}
+	s := &standing{Standing: r.Formatter().Standing(p.Case, i.Party())}
 	told := p.chooseSentence(r, i, s)
 	for n := range p.Words {
 		// Silence matters once the other side calls its part done.
@@ -100,12 +100,12 @@ func (p threadOfCase) chooseSentence(r *web.Request, i *session.Session, s *stan
 	switch ending := describeCaseEnding(r, p.Case); {
 	case ending != "":
 		s.Sentence, s.Class = ending, string(p.State)
-	case s.News.Statement != nil:
-		s.Since = s.News.Time
+	case s.Source != nil:
+		s.Since = s.Source.Time
 		if p.Continues != nil {
 			s.Class = "bad"
 		}
-		return s.News.Word
+		return s.Word
 	default:
 		s.Sentence = r.Translate("stands-unwarned")
 		for _, e := range p.Entries {

@@ -22,7 +22,7 @@ type groupStatus struct {
 	Findings   []web.Finding
 	Calls      []desk.RungView // who would be paged for a FLASH that arrives now
 	Lines      []view.LineGroup
-	Spokes     []spoke
+	Spokes     []spoke // nil unless a line is down
 	Amendments []amendment
 	Share      bool // the convention provides for sharing weekly counts
 	MayTest    bool
@@ -34,7 +34,9 @@ type groupStatus struct {
 func newGroupStatus(r *web.Request, i *session.Session, p *session.CachedStatus) groupStatus {
 	g := groupStatus{Instrument: i.Name, StatusView: p.Status, Share: i.Profile().HasPicture(), documents: i.Documents,
 		Lines: view.GroupLines(p.Status.Peers)}
-	g.Spokes = layOutPeerDiagram(view.SplitPeerLineGroups(g.Lines, maxSpokes))
+	if slices.ContainsFunc(g.Lines, func(l view.LineGroup) bool { return l.Link == desk.LinkDown || l.Link == desk.LinkSilent }) {
+		g.Spokes = layOutPeerDiagram(view.SplitPeerLineGroups(g.Lines, maxSpokes))
+	}
 	for _, f := range p.ReadinessFindings() {
 		g.Findings = append(g.Findings,
 			web.Finding{Finding: f, Title: r.First(codebook.Key("finding."+f.Code), "finding.alarm")})

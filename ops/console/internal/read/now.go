@@ -67,12 +67,13 @@ func nowView(r *web.Request) (*web.Response, error) {
 	byUrgency := func(x, y task) int { return cmp.Or(view.CompareUrgency(&x.Task, &y.Task), byDeadline(x, y)) }
 	slices.SortStableFunc(n.Tasks, func(x, y task) int { return cmp.Or(x.Rank-y.Rank, byUrgency(x, y)) })
 	slices.SortStableFunc(n.Later, byDeadline)
-	slices.SortStableFunc(n.Attacks, func(x, y attackRow) int {
-		return cmp.Or(cmp.Compare(x.Status, y.Status), cmp.Compare(x.Precedence, y.Precedence))
-	})
+	slices.SortStableFunc(n.Attacks, compareAttackRows)
 	var rows []task
 	for _, a := range session.SortByDeadline(r.Site.Sessions.Alarms()) {
-		if t := newTask(r, a.In, a.Task); len(n.Cards) < session.MaxAlarmCards && a.AlarmSound() != view.RingChime {
+		t := newTask(r, a.In, a.Task)
+		if card := n.cardOfCase(&t); card != nil {
+			card.Also = append(card.Also, t)
+		} else if len(n.Cards) < session.MaxAlarmCards && a.AlarmSound() != view.RingChime {
 			if len(n.Cards) == 0 {
 				n.Next = markSelfInRungs(r, nextRungs(&a), a.In.Self.Name)
 			}
@@ -91,12 +92,27 @@ func nowView(r *web.Request) (*web.Response, error) {
 	return &web.Response{Name: "now", Title: r.Translate("nav-now"), Data: n}, nil
 }
 
+// cardOfCase returns the card that already asks us to acknowledge something in the case of a
+// statement, or nil. A FLASH never goes below a card that rings less.
+func (n *nowPage) cardOfCase(t *task) *alarmCard {
+	for k := range n.Cards {
+		c := &n.Cards[k]
+		if t.Class == hotline.DutyAcknowledge && c.Class == t.Class && c.Instrument == t.Instrument && t.Case != nil &&
+			c.Case != nil && *c.Case == *t.Case && !t.Item.AllCases && !c.Item.AllCases && c.Precedence <= t.Precedence {
+			return c
+		}
+	}
+	return nil
+}
+
 // addConvention adds the tasks, hits, findings and lines of one convention, but not its alarms.
 func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.CachedStatus) {
 	now := i.Time() + p.Drift
 	soon, later := p.SplitTasksByUrgency(now)
 	for _, t := range soon {
-		n.Tasks = append(n.Tasks, newTask(r, i, t))
+		if !t.IsToldBy(p.Attacks) {
+			n.Tasks = append(n.Tasks, newTask(r, i, t))
+		}
 	}
 	for _, t := range later {
 		if !t.IsToldBy(p.Attacks) {
@@ -108,11 +124,13 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 			n.Waits = append(n.Waits, newTask(r, i, t))
 		}
 	}
-	for _, a := range p.Attacks {
-		n.Attacks = append(n.Attacks, newAttackRow(r, i, a))
+	for _, a := range newAttackRows(r, i, p) {
+		a.Button = buttonOfAttack(r, i, &a, slices.Concat(soon, later))
+		n.Attacks = append(n.Attacks, a)
 	}
 	n.UnreadCases += p.UnreadCases
-	n.Reading = n.Reading || !p.AttacksRead && slices.ContainsFunc(p.Status.Attention.Items, func(it desk.Item) bool { return it.Duty.Case != nil })
+	n.Reading = n.Reading || !p.AttacksRead && (len(p.Status.Attention.Live) > 0 ||
+		slices.ContainsFunc(p.Status.Attention.Items, func(it desk.Item) bool { return it.Duty.Case != nil }))
 	n.More += p.Agenda.More
 	n.ForColleague = n.ForColleague || p.Agenda.ForColleague
 	for _, err := range slices.Concat(p.Agenda.Unread, p.Failed) {
@@ -131,6 +149,24 @@ func (n *nowPage) addConvention(r *web.Request, i *session.Session, p *session.C
 	}
 	g := newGroupStatus(r, i, p)
 	n.Groups, n.Findings = append(n.Groups, g), append(n.Findings, g.Findings...)
+}
+
+// buttonOfAttack returns the button of the first task that a row holds, or else leads to the case
+// if the move is ours.
+func buttonOfAttack(r *web.Request, i *session.Session, a *attackRow, tasks []view.Task) web.Link {
+	row := []view.Attack{a.Attack}
+	for _, t := range tasks {
+		if a.Calm || !t.IsToldBy(row) {
+			continue
+		}
+		if held := newTask(r, i, t); held.Act != "" {
+			return web.Link{Path: held.Act, Label: held.Label}
+		}
+	}
+	if a.Ours {
+		return web.Link{Path: a.Path, Label: r.Translate("open-case")}
+	}
+	return web.Link{}
 }
 
 // newTriageHit offers the next step for a hit. asked is the draft of an inquiry about it, or nil.

@@ -17,6 +17,7 @@ const maxAddresses = 6
 // alarmCard is an alarm with all that an officer needs to understand it.
 type alarmCard struct {
 	task
+	Also                  []task   // what else waits for an acknowledgement in its case
 	Author                string   // the other party, or our colleague
 	Title, Text, Language string   // the author's own words
 	TitleLeads            bool     // see web.Wording

@@ -3,7 +3,7 @@
 //
 // A screen has the files that begin with its name, and uses no other screen:
 //
-//	now*.go              what rings, what needs the officer, and the attacks that go on
+//	now*.go              what rings, the attacks that go on, and what else needs the officer
 //	cases.go, case*.go   the list of cases, and one case
 //	states.go, state.go  the list of parties, and the conversation with one
 //	statement.go         one statement or draft; download.go sends its file and its exports
@@ -15,6 +15,7 @@
 // Several screens show these parts:
 //
 //	thread.go   a conversation, with its marks of delivery
+//	attack.go   an attack as one row of a list
 //	summary.go  a case as one row of a list, with what each side owes
 //	party.go    a party as one row of a list
 //	notes.go    our officers' notes on a case

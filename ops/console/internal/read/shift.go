@@ -19,7 +19,9 @@ type shift struct {
 	Instrument    string
 	Posts         []desk.PostView
 	Successors    []officer.Choice
-	Cases         []caseLine
+	Attacks       []attackRow
+	UnreadCases   int        // in which more attacks may go on
+	Cases         []caseLine // those of Attacks too
 	Conversations []partyRow
 	Questions     []openQuestion
 	Drafts        []shiftDraft
@@ -62,6 +64,9 @@ func shiftView(r *web.Request) (*web.Response, error) {
 		if p.Status == nil {
 			continue
 		}
+		if !p.AttacksRead && p.Lost == nil { // a handover must not lack them because the console has just started
+			p.Attacks, p.UnreadCases, p.Lost = i.Reader().Attacks(r.Context(), &i.Cases, p.Status)
+		}
 		s := newShift(r, i, p)
 		// The summary is signed, so it has the codes of states alone.
 		plain, quoted := *r, s
@@ -77,8 +82,16 @@ func shiftView(r *web.Request) (*web.Response, error) {
 
 func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
 	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
-		Hits: p.Status.Triage, TLP: hotline.TLPAmber}
+		Hits: p.Status.Triage, TLP: hotline.TLPAmber, Attacks: newAttackRows(r, i, &p), UnreadCases: p.UnreadCases}
 	s.addCasesAndConversations(r, i, p.Status)
+	for n := range s.Attacks {
+		a := &s.Attacks[n]
+		s.quote(a.TLP)
+		k := slices.IndexFunc(s.Cases, func(c caseLine) bool { return c.ID == a.ID })
+		if k >= 0 && !slices.ContainsFunc(s.Attacks[:n], func(x attackRow) bool { return x.ID == a.ID }) {
+			a.addLine(s.Cases[k])
+		}
+	}
 	for _, it := range view.AttentionFromStatus(p.Status).Items {
 		if it.Cause == "log-lost" {
 			s.Unwatched = append(s.Unwatched, r.Formatter().Trouble(&it)+". "+r.Formatter().Advice(&it))
@@ -106,18 +119,20 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 	// and of any open call or next step.
 	ended, _ := listCases(i, officer.CaseFilter{Ended: true}, hotline.MaxOpenCases)
 	ended = slices.DeleteFunc(ended, func(c caseLine) bool {
-		return s.callIn(c.ID) == nil && stepsIn(i, c.ID) == nil && (c.Marks == nil || r.Now()-c.Changed > recentTalk)
+		return !s.hasAttack(c.ID) && s.callIn(c.ID) == nil && stepsIn(i, c.ID) == nil && (c.Marks == nil || r.Now()-c.Changed > recentTalk)
 	})
 	lines = append(lines, ended...)
+	attacksFirst := map[bool]int{false: 1}
+	slices.SortStableFunc(lines, func(x, y caseLine) int { return attacksFirst[s.hasAttack(x.ID)] - attacksFirst[s.hasAttack(y.ID)] })
 	s.Cases = addTitlesAndDuties(r, lines[:min(len(lines), maxShiftRows)])
 	for _, c := range s.Cases {
 		s.quote(c.label)
-		for _, w := range c.Words {
-			if w.Says != hotline.TrafficContinues {
+		for _, a := range c.Attacks {
+			if a.Says != hotline.TrafficContinues || s.hasAttack(c.ID) { // a row has its own label
 				continue
 			}
 			label := hotline.TLPRed // of a word that cannot be fetched
-			if said := i.CachedStatement(r.Context(), w.Statement.ID); said != nil {
+			if said := i.CachedStatement(r.Context(), a.Statement.ID); said != nil {
 				label = said.Label()
 			}
 			s.quote(label)
@@ -136,6 +151,19 @@ func (s *shift) addCasesAndConversations(r *web.Request, i *session.Session, sta
 		s.quote(x.label)
 		s.Conversations = append(s.Conversations, x)
 	}
+}
+
+// hasAttack reports whether a case has a row among the attacks.
+func (s *shift) hasAttack(id hotline.CaseID) bool {
+	return slices.ContainsFunc(s.Attacks, func(a attackRow) bool { return a.ID == id })
+}
+
+// OtherCases returns the cases that no row of an attack tells.
+func (s *shift) OtherCases() []caseLine {
+	return slices.DeleteFunc(slices.Clone(s.Cases), func(c caseLine) bool {
+		joined := slices.ContainsFunc(s.Attacks, func(a attackRow) bool { return slices.Contains(a.Cases, c.ID) })
+		return s.hasAttack(c.ID) || joined && c.Marks == nil && s.callIn(c.ID) == nil
+	})
 }
 
 // quote notes that the proposed text has words of a statement with this label.
@@ -182,7 +210,7 @@ func (s *shift) addQuestionsAndDrafts(r *web.Request, i *session.Session, status
 // NothingToHandOver reports whether the next shift inherits no case, conversation, question, draft,
 // hit or telephone call.
 func (s *shift) NothingToHandOver() bool {
-	return len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.NonHandoverDrafts()) == 0 && s.Hits == 0 &&
+	return len(s.Attacks)+s.UnreadCases+len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.NonHandoverDrafts()) == 0 && s.Hits == 0 &&
 		s.Unwatched == nil && s.Failure == nil
 }
 
@@ -191,20 +219,25 @@ func (s *shift) NonHandoverDrafts() []shiftDraft {
 	return slices.DeleteFunc(slices.Clone(s.Drafts), func(d shiftDraft) bool { return d.Handover })
 }
 
-// draftHandoverText returns the proposed text of a handover: the open cases, conversations and
-// questions.
+// draftHandoverText returns the proposed text of a handover: the attacks, and the other open cases,
+// conversations and questions.
 func (s *shift) draftHandoverText(r *web.Request) string {
 	if s.NothingToHandOver() {
 		return r.Translate("shift-quiet")
 	}
-	var cases, talks, questions, drafts []string
+	var attacks, cases, talks, questions, drafts []string
 	p := r.Formatter()
-	for _, c := range s.Cases {
-		text := summarizeCase(r, &c)
-		if call := s.callIn(c.ID); call != nil {
+	withCall := func(text string, in hotline.CaseID) string {
+		if call := s.callIn(in); call != nil {
 			text += "\n  " + p.Trouble(call) + ". " + p.Advice(call)
 		}
-		cases = append(cases, text)
+		return text
+	}
+	for _, a := range s.Attacks {
+		attacks = append(attacks, withCall(summarizeAttack(r, &a), a.ID))
+	}
+	for _, c := range s.OtherCases() {
+		cases = append(cases, withCall(summarizeCase(r, &c), c.ID))
 	}
 	for _, x := range s.Conversations {
 		line := p.PartyName(x.Party) + ": " + x.Words
@@ -220,7 +253,7 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 		drafts = append(drafts, d.Heading+" ("+r.Label("waits-for")+" "+d.WaitsFor+")")
 	}
 	var b strings.Builder
-	omitted := s.Omitted
+	omitted := 0
 	addSection := func(heading string, lines []string) {
 		for _, line := range lines {
 			if b.Len()+len(line) > maxSummary {
@@ -234,6 +267,11 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 			b.WriteString("- " + line + "\n")
 		}
 	}
+	addSection(r.Translate("attacks"), attacks)
+	if more := omitted + s.UnreadCases; more > 0 {
+		b.WriteString(r.Translate("attacks-unread", "count", strconv.Itoa(more)) + "\n")
+	}
+	omitted = s.Omitted
 	addSection(r.Translate("shift-cases"), cases)
 	addSection(r.Translate("shift-talks"), talks)
 	addSection(r.Translate("shift-questions"), questions)
@@ -251,6 +289,27 @@ func (s *shift) draftHandoverText(r *web.Request) string {
 	return strings.TrimSpace(codebook.WithoutIsolates(b.String()))
 }
 
+// summarizeAttack returns the row of an attack as text.
+func summarizeAttack(r *web.Request, a *attackRow) string {
+	due := func(text string, at hotline.Time) string {
+		if at == 0 {
+			return text
+		}
+		return r.List([]string{text, r.FormatDeadline(at)})
+	}
+	about := []string{r.Status(a.Status), r.Precedence(a.Precedence), r.Translate("attack-route", "from", a.From, "on", a.On)}
+	lines := []string{a.Title + " (" + r.List(about) + ")", a.Sentence, a.Reported, a.Who + ": " + due(a.What, a.Due)}
+	lines = slices.Concat(lines, a.StepTexts, r.Formatter().Marks(a.Marks))
+	for _, d := range a.Duties {
+		lines = append(lines, due(d.Text, d.Due))
+	}
+	text := strings.Join(slices.DeleteFunc(lines, func(s string) bool { return s == "" }), "\n  ")
+	if a.Line != nil {
+		text += summarizeDebts(r, a.Line)
+	}
+	return text
+}
+
 // summarizeCase returns a case with what each side owes in it.
 func summarizeCase(r *web.Request, c *caseLine) string {
 	about := []string{r.Status(c.Status), r.Precedence(c.Precedence)}
@@ -266,6 +325,11 @@ func summarizeCase(r *web.Request, c *caseLine) string {
 			text += "\n  " + r.Text("attention.continues", "party", r.Formatter().PartyName(victim))
 		}
 	}
+	return text + summarizeDebts(r, c)
+}
+
+// summarizeDebts returns a line for each statement that is owed in a case.
+func summarizeDebts(r *web.Request, c *caseLine) (text string) {
 	addDebts := func(heading string, debts []debt) {
 		for _, d := range debts {
 			text += "\n  " + heading + ": " +

@@ -1,9 +1,7 @@
 package cases
 
 import (
-	"cmp"
 	"context"
-	"maps"
 	"slices"
 
 	"golang.org/x/sync/errgroup"
@@ -14,6 +12,7 @@ import (
 	"example.org/hotline/ops/officer/internal/agenda"
 	"example.org/hotline/ops/officer/internal/group"
 	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/internal/needs"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/view"
 )
@@ -21,13 +20,13 @@ import (
 const (
 	// maxAttackCases limits the cases that are read for the list of attacks.
 	maxAttackCases = 24
-	// maxAttackRows limits the rows of one peer. The last stands for all its further attacks.
-	maxAttackRows = 3
+	// maxOwnRequests limits our cases that are read because they may take up a third state's report.
+	maxOwnRequests = 8
 )
 
-// Attacks returns the attacks that go on, the gravest first, and the number of live cases that it
-// did not read. status comes from StatusWithAllDuties. An index that has read the log keeps the
-// cases from one call to the next; an empty one is not filled.
+// Attacks returns the rows of the attacks that go on, the gravest first, and the number of live
+// cases that it did not read. status comes from StatusWithAllDuties. An index that has read the log
+// keeps the cases from one call to the next; an empty one is not filled.
 func (s *Reader) Attacks(ctx context.Context, index *Index, status *desk.StatusView) (list []view.Attack, unread int, err error) {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
@@ -36,106 +35,82 @@ func (s *Reader) Attacks(ctx context.Context, index *Index, status *desk.StatusV
 			return nil, 0, err
 		}
 	}
-	live, err := s.liveCases(ctx, index, status)
+	live, unread, err := s.liveCases(ctx, index, status)
 	if err != nil {
 		return nil, 0, err
 	}
-	unread = max(0, len(live)-maxAttackCases)
-	read, err := s.readLiveCases(ctx, index, live[:len(live)-unread])
+	read, err := s.readWithRelatives(ctx, index, live)
 	if err != nil {
-		return nil, len(live), err
+		return nil, len(live) + unread, err
 	}
-	var files []*casefile.File
-	for _, c := range read {
-		files = append(files, c.File)
-	}
-	v, links := profile.Viewpoint(&s.Profile), casefile.Link(files, s.Party())
-	owed := agenda.DutiesByCase(status.Duties)
-	for _, c := range read {
-		v.Linked = links[c.File]
-		if !c.File.GoesOn(v) || isToldByItsOrigin(c.File, v, links) {
-			continue
-		}
-		a := view.Attack{CaseSummary: summarize(c.File, v, owed[c.ID]), Count: 1}
-		a.Movers, a.Move = nextMove(&a.CaseSummary, v)
-		if e := c.Find(a.Subject); e.Statement != nil {
-			a.Header, a.Body = &e.Statement.Header, e.Body
-		}
-		list = append(list, a)
-	}
-	slices.SortFunc(list, func(a, b view.Attack) int {
-		return cmp.Or(compareGravity(&a.CaseSummary, &b.CaseSummary), cmp.Compare(b.Changed, a.Changed),
-			cmp.Compare(a.ID.Key(), b.ID.Key()))
-	})
-	return foldAttacks(list), unread, nil
+	return slices.DeleteFunc(s.rowsOf(read, status), func(a view.Attack) bool { return !a.First.GoesOn() }), unread, nil
 }
 
-// isToldByItsOrigin reports whether a case only passes on a request whose own case is listed.
-func isToldByItsOrigin(f *casefile.File, v casefile.Viewpoint, links map[*casefile.File][]*casefile.File) bool {
-	return slices.ContainsFunc(links[f], func(first *casefile.File) bool {
-		v.Linked = links[first]
-		return first.Find(f.Origin(v.Self)) != nil && first.GoesOn(v)
-	})
+// rowsOf returns the rows of all attacks in some cases, ended ones too.
+func (s *Reader) rowsOf(read []*history.Case, status *desk.StatusView) []view.Attack {
+	return attackRows(read, profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties), status.MoreDuties > 0)
 }
 
-// liveCases returns the cases in which an attack may go on: those with a duty or a next step. The
-// peers take turns, so that one cannot push out another's.
-func (s *Reader) liveCases(ctx context.Context, index *Index, status *desk.StatusView) ([]desk.DutyView, error) {
-	items := slices.Clone(status.Duties)
+// liveCases returns the first cases in which an attack may go on, and counts the others.
+func (s *Reader) liveCases(ctx context.Context, index *Index, status *desk.StatusView) (ids []hotline.CaseID, more int, err error) {
+	if a := status.Attention; a != nil && a.HasLive {
+		ids, more = a.Live, int(a.MoreLive)
+	} else if ids, err = s.guessLiveCases(ctx, index, status); err != nil {
+		return nil, 0, err
+	}
+	n := min(len(ids), maxAttackCases)
+	return ids[:n], more + len(ids) - n, nil
+}
+
+// guessLiveCases stands in for the node's list, which an older node lacks, and which an officer who
+// may not read everything does not get. It returns the cases with a duty or a next step, where the
+// peers take turns, and then those of the newest statements that can begin an attack.
+func (s *Reader) guessLiveCases(ctx context.Context, index *Index, status *desk.StatusView) (ids []hotline.CaseID, err error) {
+	v, seen := profile.Viewpoint(&s.Profile), map[hotline.CaseID]bool{}
+	add := func(id *hotline.CaseID, of hotline.Status) {
+		if id == nil || of == hotline.Test || seen[*id] {
+			return
+		}
+		seen[*id] = true
+		if file := index.File(*id); !file.isOver(v) {
+			ids = append(ids, *id)
+		}
+	}
 	for _, it := range view.AttentionFromStatus(status).Items {
-		items = append(items, it.Duty)
+		add(it.Duty.Case, it.Duty.Status)
 	}
-	if t := &s.Convention().Terms; t.Final == 0 || t.Reply.At(hotline.Routine) == 0 { // so no duty keeps them in sight
-		r := desk.InboxRequest{Kinds: []hotline.Kind{hotline.KindAlert, hotline.KindAutomaticAlert, hotline.KindInquiry},
-			Since: max(1, s.Time()-casefile.Silence)}
-		seen := 0
-		if err := s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
-			if seen++; slices.Contains(r.Kinds, it.Kind) && it.Code == "" {
-				items = append(items, desk.DutyView{Case: it.Case, Peer: it.From, Status: it.Status, Precedence: it.Precedence, Opened: it.Time})
-			}
-			return it.Time >= r.Since && seen < hotline.MaxDeskInbox, nil
-		}); err != nil {
-			return nil, err
+	for _, d := range status.Duties {
+		add(d.Case, d.Status)
+	}
+	r := desk.InboxRequest{Since: max(1, s.Time()-casefile.Silence), Kinds: []hotline.Kind{hotline.KindAlert,
+		hotline.KindAutomaticAlert, hotline.KindInquiry, hotline.KindThirdPartyReport}}
+	listed := 0
+	err = s.Conn.ScanLog(ctx, r, func(it *desk.InboxItem) (bool, error) {
+		listed++
+		if slices.Contains(r.Kinds, it.Kind) && it.Code == "" {
+			add(it.Case, it.Status)
 		}
-	}
-	byCase, v := map[hotline.CaseID]desk.DutyView{}, profile.Viewpoint(&s.Profile)
-	for _, d := range items {
-		if d.Case != nil && d.Status != hotline.Test && byCase[*d.Case].Case == nil {
-			byCase[*d.Case] = d
-		}
-	}
-	for id, d := range byCase {
-		// Bodies can only show that an attack has ended, so the index can rule a case out.
-		if file := index.File(id); file.Complete && len(file.Entries) > 0 {
-			f := file.Read()
-			d.Precedence = summarize(f, v, nil).Precedence
-			byCase[id] = d
-			if !f.GoesOn(v) {
-				delete(byCase, id)
-			}
-		}
-	}
-	live := slices.SortedFunc(maps.Values(byCase), func(a, b desk.DutyView) int {
-		return cmp.Or(cmp.Compare(a.Precedence, b.Precedence), cmp.Compare(b.Opened, a.Opened), cmp.Compare(a.Case.Key(), b.Case.Key()))
+		return it.Time >= r.Since && listed < hotline.MaxDeskInbox, nil
 	})
-	turns, turn := map[hotline.Party]int{}, map[hotline.CaseID]int{}
-	for _, d := range live {
-		turn[*d.Case] = turns[d.Peer]
-		turns[d.Peer]++
-	}
-	slices.SortStableFunc(live, func(a, b desk.DutyView) int {
-		return cmp.Or(cmp.Compare(a.Status, b.Status), turn[*a.Case]-turn[*b.Case])
-	})
-	return live, nil
+	return ids, err
 }
 
-// readLiveCases returns the histories of some cases, and of those whose requests they pass on.
-func (s *Reader) readLiveCases(ctx context.Context, index *Index, live []desk.DutyView) ([]*history.Case, error) {
-	var ids, origins []hotline.CaseID
-	for _, d := range live {
-		ids = append(ids, *d.Case)
-	}
+// isOver reports whether the index alone proves that no attack goes on in the case. It cannot if it
+// does not know what an inquiry requests.
+func (f *CaseFile) isOver(v casefile.Viewpoint) bool {
+	unknown := func(e CaseEntry) bool { return e.Kind == hotline.KindInquiry && !e.opened }
+	return f.Complete && len(f.Entries) > 0 && !slices.ContainsFunc(f.Entries, unknown) &&
+		!slices.ContainsFunc(f.Read().AttacksFor(v, true), func(a casefile.Attack) bool { return a.GoesOn() })
+}
+
+// readWithRelatives returns the histories of some cases, of those whose requests they pass on, and
+// of our requests that may take up a third state's report in them.
+func (s *Reader) readWithRelatives(ctx context.Context, index *Index, ids []hotline.CaseID) ([]*history.Case, error) {
 	read, err := s.readUnlessKept(ctx, index, ids)
+	if err != nil {
+		return nil, err
+	}
+	relatives, err := s.requestsSinceReports(ctx, read)
 	if err != nil {
 		return nil, err
 	}
@@ -145,20 +120,45 @@ func (s *Reader) readLiveCases(ctx context.Context, index *Index, live []desk.Du
 			continue
 		}
 		// Without its origin, the case is listed by itself.
-		if v, _, err := s.Conn.Find(ctx, origin.String()); err == nil && v.Item.Case != nil &&
-			!slices.Contains(ids, *v.Item.Case) && !slices.Contains(origins, *v.Item.Case) {
-			origins = append(origins, *v.Item.Case)
+		if v, _, err := s.Conn.Find(ctx, origin.String()); err == nil && v.Item.Case != nil && !slices.Contains(relatives, *v.Item.Case) {
+			relatives = append(relatives, *v.Item.Case)
 		}
 	}
-	first, err := s.readUnlessKept(ctx, index, origins)
+	relatives = slices.DeleteFunc(relatives, func(id hotline.CaseID) bool { return slices.Contains(ids, id) })
+	further, err := s.readUnlessKept(ctx, index, relatives)
 	if err != nil {
 		return nil, err
 	}
-	read = append(read, first...)
+	read = append(read, further...)
 	index.mu.Lock()
 	defer index.mu.Unlock()
 	index.live = read
 	return read, nil
+}
+
+// requestsSinceReports returns the first cases that we have opened with an inquiry since a third
+// state reported an attack on us. Such a case is no longer live once we have confirmed the end.
+func (s *Reader) requestsSinceReports(ctx context.Context, read []*history.Case) (ids []hotline.CaseID, err error) {
+	var reported []hotline.Time
+	for _, c := range read {
+		for _, x := range c.File.Standing(hotline.KindThirdPartyReport) {
+			if x.From != s.Party() {
+				reported = append(reported, x.Time)
+			}
+		}
+	}
+	if reported == nil {
+		return nil, nil
+	}
+	since, listed := slices.Min(reported), 0
+	err = s.Conn.ScanLog(ctx, *needs.OnwardInquiriesSince(since), func(it *desk.InboxItem) (bool, error) {
+		listed++
+		if it.Kind == hotline.KindInquiry && it.From == s.Party() && it.Re == nil && it.Case != nil && it.Case.ID == it.ID {
+			ids = append(ids, *it.Case)
+		}
+		return it.Time >= since && listed < hotline.MaxDeskInbox, nil
+	})
+	return ids[max(0, len(ids)-maxOwnRequests):], err
 }
 
 // readUnlessKept fetches the cases that have changed since the index last kept them.
@@ -198,23 +198,4 @@ func (c *Index) kept(id hotline.CaseID) *history.Case {
 		}
 	}
 	return nil
-}
-
-// foldAttacks leaves at most maxAttackRows rows for the attacks with one peer.
-func foldAttacks(all []view.Attack) (list []view.Attack) {
-	type peers struct {
-		names  string
-		status hotline.Status
-	}
-	rows := map[peers][]int{}
-	for _, a := range all {
-		with := peers{view.JoinParties(a.Parties), a.Status}
-		if len(rows[with]) == maxAttackRows {
-			list[rows[with][maxAttackRows-1]].Count++
-			continue
-		}
-		rows[with] = append(rows[with], len(list))
-		list = append(list, a)
-	}
-	return list
 }

@@ -38,7 +38,7 @@ type CaseFile struct {
 	Subject  hotline.ID  // the statement that names the case; set by [Index.File]
 
 	parties []hotline.Party // authors and addressees, sorted; copies share it
-	ended   bool            // see isOpen
+	stage   casefile.Stage  // while no duty runs; "" if it is not known, see isOpen
 }
 
 // Retracted reports whether a statement of the case was retracted by its author.
@@ -260,7 +260,7 @@ func (c *Index) indexStatements(items []desk.InboxItem) {
 		if insertEntry(&f.Entries, it) {
 			c.size++
 		}
-		f.ended, f.Subject, f.Complete = false, hotline.ID{}, f.Complete || history.NothingPrecedes(it)
+		f.stage, f.Subject, f.Complete = "", hotline.ID{}, f.Complete || history.NothingPrecedes(it)
 		f.parties = history.SortedParties(slices.Concat(f.parties, it.To, []hotline.Party{it.From}))
 	}
 }
@@ -279,7 +279,7 @@ func (c *Index) learn(f *casefile.File) {
 		if x := f.Find(e.ID); x != nil && x.Read && !e.opened {
 			e.issued, e.disposition, e.confirms, e.requests = x.Issued, x.Disposition, x.Confirms, new(x.Requests)
 			e.phrase, e.opened = x.Phrase, true
-			file.ended = false
+			file.stage = ""
 		}
 	}
 }
@@ -363,7 +363,12 @@ func summarize(f *casefile.File, v casefile.Viewpoint, owed []desk.DutyView) vie
 	first := f.Statements[0]
 	x := view.CaseSummary{ID: f.ID, File: f, State: view.CaseState(f.Stage(v, classesOf(owed))), Status: first.Status,
 		Precedence: first.Precedence, Subject: f.Subject().ID, Opened: first.Time, Owed: owed,
-		Marks: history.Marks(v.Self, f, owed), Continues: f.Continues(v.Self), Words: f.Words(v.Self)}
+		Marks: history.Marks(v.Self, f, owed), Attacks: f.AttacksFor(v, len(owed) > 0), Words: f.Words(v.Self)}
+	for _, a := range x.Attacks {
+		if a.Says == hotline.TrafficContinues {
+			x.Continues = history.SortedParties(append(x.Continues, a.Victim))
+		}
+	}
 	for _, e := range f.Statements {
 		x.Precedence, x.Changed = min(x.Precedence, e.Precedence), e.Time
 		x.Parties = append(append(x.Parties, e.From), e.To...)
@@ -379,12 +384,17 @@ func classesOf(owed []desk.DutyView) (list []hotline.Duty) {
 	return list
 }
 
-// isOpen reports whether the case is open. Most cases are long over, so it remembers that.
+// isOpen reports whether the case is open. Most cases have no duty and do not change, so it
+// remembers their stage. Only silence can end one of those.
 func (f *CaseFile) isOpen(v casefile.Viewpoint, owed []desk.DutyView) bool {
-	if !f.ended || owed != nil {
-		f.ended = f.Read().Stage(v, classesOf(owed)) != casefile.Open
+	if owed != nil {
+		return f.Read().Stage(v, classesOf(owed)) == casefile.Open
 	}
-	return !f.ended
+	silent := v.Now > f.Entries[len(f.Entries)-1].Time+casefile.Silence
+	if f.stage == "" || f.stage == casefile.Open && silent {
+		f.stage = f.Read().Stage(v, nil)
+	}
+	return f.stage == casefile.Open
 }
 
 // Needs returns what a case's page reads, as far as the index can tell.

@@ -11,32 +11,34 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// nextMove returns who must act next in a case, and how. The attack comes first, and the reports
-// that can wait for days last.
-func nextMove(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party, view.CaseAction) {
-	self, further := v.Self, c.File.Further(v)
-	var stopping, confirming []hotline.Party
-	for _, w := range c.Words {
-		result := hotline.Result(0)
-		if w.Stop != nil {
-			result, _ = w.Stop.Result(hotline.RequestStop)
-		}
-		switch {
-		case c.State == view.CaseState(casefile.Unconfirmed):
-		case w.To == self && further != nil && w.Says != hotline.TrafficEnded:
-			stopping = append(stopping, further...)
-		case w.AwaitsVictim() && (result == hotline.ResultDone || w.Says == 0):
-			confirming = append(confirming, w.Victim)
-		case w.Says == hotline.TrafficContinues || w.Says == 0 && w.Stop != nil:
-			stopping = append(stopping, w.To)
+// nextMove returns who must act next in some attacks of a case, and how. Without one that needs a
+// move, the duties and steps of the case decide, and the reports that can wait for days come last.
+func nextMove(c *view.CaseSummary, v casefile.Viewpoint, attacks []casefile.Attack) ([]hotline.Party, view.CaseAction) {
+	for _, m := range []casefile.Move{casefile.MoveStop, casefile.MoveDecide, casefile.MoveConfirm, casefile.MoveAsk} {
+		if parties := moversOf(attacks, m); parties != nil {
+			return parties, view.CaseAction{Do: string(m)}
 		}
 	}
-	if stopping != nil {
-		return history.SortedParties(stopping), view.CaseAction{Do: "stop"}
+	if parties, move := nextDutyOrStep(c, v); parties != nil {
+		return parties, move
 	}
-	if confirming != nil {
-		return history.SortedParties(confirming), view.CaseAction{Do: "confirm"}
+	if warners := moversOf(attacks, casefile.MoveReport); warners != nil { // of whom the terms demand no report
+		return warners, view.CaseAction{Do: string(casefile.MoveStop)}
 	}
+	return nil, view.CaseAction{}
+}
+
+func moversOf(attacks []casefile.Attack, m casefile.Move) (parties []hotline.Party) {
+	for _, a := range attacks {
+		if a.Move == m {
+			parties = append(parties, a.Movers...)
+		}
+	}
+	return history.SortedParties(parties)
+}
+
+func nextDutyOrStep(c *view.CaseSummary, v casefile.Viewpoint) ([]hotline.Party, view.CaseAction) {
+	self := v.Self
 	// Nobody has to move for an acknowledgement that is on its way.
 	owed := slices.DeleteFunc(slices.Clone(c.Owed), func(d desk.DutyView) bool {
 		x := c.File.Find(d.Subject)

@@ -238,7 +238,8 @@ func (s *Reader) addNextActions(c *view.Case, past *history.Case, all []*view.En
 	}
 	v := profile.Viewpoint(&s.Profile)
 	v.Linked = c.Trail
-	c.Movers, c.Move = nextMove(&c.CaseSummary, v)
+	c.Attacks = c.File.AttacksFor(v, len(c.Owed) > 0 || c.MoreDuties > 0) // now with the trail
+	c.Movers, c.Move = nextMove(&c.CaseSummary, v, c.Attacks)
 	for _, x := range past.File.AllSteps(v) {
 		if x.Form == 0 {
 			c.Awaited = append(c.Awaited, desk.Item{Cause: desk.Cause(x.Do),

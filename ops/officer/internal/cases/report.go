@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"example.org/hotline/hotline"
-	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/ops/officer/internal/agenda"
 	"example.org/hotline/ops/officer/internal/failure"
@@ -14,6 +13,7 @@ import (
 	"example.org/hotline/ops/officer/internal/history"
 	"example.org/hotline/ops/officer/internal/profile"
 	"example.org/hotline/ops/officer/internal/query"
+	"example.org/hotline/ops/officer/internal/seq"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -151,97 +151,75 @@ func (s *Reporter) PeriodReport(ctx context.Context, since hotline.Time, notes b
 }
 
 // addPeriodCases adds the most important cases to a report, and counts the others. They are those
-// of the period, and older attacks that go on.
+// whose attack goes on, and those of the period. It must read them, because no list of statements
+// shows a refusal.
 func (s *Reporter) addPeriodCases(ctx context.Context, r *view.Report, status *desk.StatusView, ofPeriod []hotline.CaseID) error {
 	index := new(Index)
-	live, err := s.liveCases(ctx, index, status)
+	live, unread, err := s.liveCases(ctx, index, status)
 	if err != nil {
 		return err
 	}
-	ids := slices.Clone(ofPeriod)
-	for _, d := range live {
-		if !slices.Contains(ids, *d.Case) {
-			ids = append(ids, *d.Case)
-		}
-	}
-	if len(ids) > maxReportWeighed {
-		r.MoreCases = max(0, len(ofPeriod)-maxReportWeighed)
-		r.Incomplete = r.Incomplete || len(ids) > len(ofPeriod) // older attacks may go on
-		ids = ids[:maxReportWeighed]
-	}
-	weighed, err := s.weighCases(ctx, index, status, ids)
+	ids := slices.Concat(live, seq.Without(ofPeriod, live...))
+	r.MoreCases, r.MoreAttacks = max(0, len(ids)-maxReportWeighed), unread
+	weighed, err := s.weighCases(ctx, index, status, ids[:len(ids)-r.MoreCases])
 	if err != nil {
 		return err
 	}
 	for _, c := range weighed {
-		if !c.goesOn && !slices.Contains(ofPeriod, c.ID) {
+		if c.gravity == 0 && !slices.Contains(ofPeriod, c.ID) {
 			continue
 		}
 		n := len(r.Cases)
-		if n >= maxReportCases || n >= usualReportCases && (c.importance() == ordinary || c.Status != hotline.Actual) {
-			r.MoreCases++
+		if n >= maxReportCases || n >= usualReportCases && (c.gravity == 0 || c.Status != hotline.Actual) {
+			r.LeaveOut(c.rows)
 			continue
 		}
 		if err := s.addReportCase(ctx, r, index, c.ID); err != nil {
 			return err
 		}
-		r.Cases[n].Rank = n
+		r.Cases[n].Rank, r.Cases[n].Rows = n, c.rows
+		for _, a := range c.rows {
+			r.TLP = hotline.StrictestTLP(r.TLP, a.TLP)
+		}
 	}
 	return nil
 }
 
-// importance says how much the reader of a report would miss a case.
-type importance uint8
-
-const (
-	ordinary        importance = iota
-	attackGoesOn               // as in the list of attacks
-	stopDeclined               // a state has declined to stop the attack
-	victimStillSees            // the victim says that the traffic continues
-)
-
+// weighedCase is a case with the rows of its attacks.
 type weighedCase struct {
 	view.CaseSummary
-	goesOn bool
-}
-
-func (c *weighedCase) importance() importance {
-	switch {
-	case len(c.Continues) > 0:
-		return victimStillSees
-	case slices.ContainsFunc(c.Words, func(w casefile.Word) bool { return w.Declined() }):
-		return stopDeclined
-	case c.goesOn:
-		return attackGoesOn
-	}
-	return ordinary
+	rows    []view.Attack
+	gravity int // of the gravest
 }
 
 // weighCases returns some cases in the one order by which a report chooses them, and by which a
-// full sheet keeps them. It must read the cases, because no list of statements shows a refusal.
+// full sheet keeps them. It drops one that the row of another tells, unless it is disputed or late.
 func (s *Reporter) weighCases(ctx context.Context, index *Index, status *desk.StatusView,
 	ids []hotline.CaseID) (list []weighedCase, err error) {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
-	read, err := s.readUnlessKept(ctx, index, ids)
+	read, err := s.readWithRelatives(ctx, index, ids)
 	if err != nil {
 		return nil, err
 	}
-	var files []*casefile.File
-	for _, c := range read {
-		if len(c.Entries) > 0 {
-			files = append(files, c.File)
+	v, owed, rows := profile.Viewpoint(&s.Profile), agenda.DutiesByCase(status.Duties), s.rowsOf(read, status)
+	for _, past := range read {
+		if len(past.Entries) == 0 {
+			continue
+		}
+		c, told := weighedCase{CaseSummary: summarize(past.File, v, owed[past.ID])}, false
+		for _, a := range rows {
+			if a.ID == c.ID {
+				c.rows, c.gravity = append(c.rows, a), max(c.gravity, a.First.Gravity())
+			}
+			told = told || slices.Contains(a.Cases[1:], c.ID)
+		}
+		if c.rows != nil || !told || c.Marks != nil {
+			list = append(list, c)
 		}
 	}
-	v, links := profile.Viewpoint(&s.Profile), casefile.Link(files, s.Party())
-	owed := agenda.DutiesByCase(status.Duties)
-	for _, f := range files {
-		v.Linked = links[f]
-		list = append(list, weighedCase{summarize(f, v, owed[f.ID]), f.GoesOn(v)})
-	}
 	slices.SortStableFunc(list, func(a, b weighedCase) int {
-		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(b.importance(), a.importance()),
-			compareGravity(&a.CaseSummary, &b.CaseSummary))
+		return cmp.Or(cmp.Compare(a.Status, b.Status), b.gravity-a.gravity, compareGravity(&a.CaseSummary, &b.CaseSummary))
 	})
 	return list, nil
 }
@@ -254,9 +232,8 @@ func compareGravity(a, b *view.CaseSummary) int {
 		min(1, len(b.Continues))-min(1, len(a.Continues)))
 }
 
-// rankCases returns the cases of some statements, the marked ones, and those whose traffic goes on:
-// the latter first, since not all may be read. Then they are as in compareGravity, then the marked,
-// then the newest.
+// rankCases returns the cases of some statements and the marked ones, since not all may be read: as
+// in compareGravity, then the marked, then the newest.
 func (s *Reporter) rankCases(items []desk.InboxItem, status *desk.StatusView, marked []view.MarkedCase) (ids []hotline.CaseID) {
 	var index Index
 	index.indexStatements(items)
@@ -268,23 +245,8 @@ func (s *Reporter) rankCases(items []desk.InboxItem, status *desk.StatusView, ma
 		}
 		list[i].Marks = m.Marks
 	}
-	for _, it := range status.Attention.Items {
-		do, d := casefile.Action(it.Cause), &it.Duty
-		if d.Case == nil || do != casefile.LookAgain && do != casefile.AwaitEnd && do != casefile.ConfirmEnd && do != casefile.Confirm {
-			continue
-		}
-		i := slices.IndexFunc(list, func(c view.CaseSummary) bool { return c.ID == *d.Case })
-		if i < 0 {
-			i, list = len(list), append(list, view.CaseSummary{ID: *d.Case, Status: d.Status, Precedence: hotline.Routine})
-		}
-		list[i].State = view.CaseOpen
-		if do != casefile.Confirm {
-			list[i].Continues = []hotline.Party{d.Peer}
-		}
-	}
 	slices.SortStableFunc(list, func(a, b view.CaseSummary) int {
-		return cmp.Or(cmp.Compare(a.Status, b.Status), min(1, len(b.Continues))-min(1, len(a.Continues)),
-			compareGravity(&a, &b), cmp.Compare(min(1, len(b.Marks)), min(1, len(a.Marks))))
+		return cmp.Or(compareGravity(&a, &b), cmp.Compare(min(1, len(b.Marks)), min(1, len(a.Marks))))
 	})
 	for _, c := range list {
 		ids = append(ids, c.ID)

@@ -375,7 +375,10 @@ func (s *Connection) SendSubmission(ctx context.Context, req *desk.SubmitRequest
 // StatusWithAttention returns the status with the list of what needs a person. An older node keeps
 // no such list, so it is made from the duties.
 func (s *Connection) StatusWithAttention(ctx context.Context) (*desk.StatusView, error) {
-	r, err := s.Client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{Attention: true, Steps: true}})
+	r, err := s.Client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{Attention: true, Steps: true, Attacks: true}})
+	if hotline.CodeOf(err) == hotline.CodeMalformed {
+		r, err = s.Client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{Attention: true, Steps: true}})
+	}
 	if hotline.CodeOf(err) == hotline.CodeMalformed {
 		r, err = s.Client.Do(ctx, &desk.Request{Status: &desk.StatusRequest{Attention: true}})
 	}

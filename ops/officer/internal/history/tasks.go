@@ -21,6 +21,9 @@ func Command(s *casefile.Step) string {
 		if s.Do == casefile.Relay {
 			return "hotline confirm " + id + " --traffic continues"
 		}
+		if s.Do == casefile.RelayEnd {
+			return "hotline confirm " + id + " --traffic ended"
+		}
 		return "hotline confirm " + id + " --traffic ended|continues"
 	case hotline.KindText:
 		to := s.About.From

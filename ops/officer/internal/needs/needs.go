@@ -109,7 +109,7 @@ func Requests(n Needs, now hotline.Time) (list []*desk.Request) {
 		}
 	}
 	add(n.Status, &desk.Request{Status: &desk.StatusRequest{}})
-	add(n.Attention, &desk.Request{Status: &desk.StatusRequest{Attention: true, Steps: true}})
+	add(n.Attention, &desk.Request{Status: &desk.StatusRequest{Attention: true, Steps: true, Attacks: true}})
 	add(n.Readiness, &desk.Request{Ready: &desk.ReadyRequest{Desks: true}})
 	add(n.Readiness, &desk.Request{Build: &desk.BuildRequest{}})
 	add(n.Drafts, &desk.Request{Drafts: &desk.DraftsRequest{}})

@@ -1,0 +1,170 @@
+package cases
+
+import (
+	"cmp"
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/ops/officer/internal/history"
+	"example.org/hotline/ops/officer/view"
+)
+
+// attackRows returns one row for each attack in some cases, the gravest first and the ended ones
+// last. owed holds the open duties by case, and owedIsCut says that it lacks some.
+func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.CaseID][]desk.DutyView, owedIsCut bool) (rows []view.Attack) {
+	var files []*casefile.File
+	for _, c := range read {
+		files = append(files, c.File)
+	}
+	links := casefile.Link(files, v.Self)
+	for _, c := range read {
+		v.Linked = links[c.File]
+		for _, alike := range groupAlike(c.File.AttacksFor(v, owedIsCut || owed[c.ID] != nil)) {
+			rows = append(rows, newAttackRow(c, v, owed[c.ID], alike))
+		}
+	}
+	rows = joinRows(rows, func(x *view.Attack) []*view.Attack { return rowsOfOrigin(rows, x, v.Self) })
+	rows = joinRows(rows, func(x *view.Attack) []*view.Attack { return rowsThatTakeUp(rows, x) })
+	slices.SortFunc(rows, func(a, b view.Attack) int {
+		return cmp.Or(cmp.Compare(a.Status, b.Status), rankOfRow(&a)-rankOfRow(&b), cmp.Compare(a.Precedence, b.Precedence),
+			cmp.Compare(b.First.Gravity(), a.First.Gravity()), cmp.Compare(b.Changed, a.Changed),
+			cmp.Compare(a.ID.Key(), b.ID.Key()), cmp.Compare(a.First.Victim, b.First.Victim))
+	})
+	return rows
+}
+
+func rankOfRow(a *view.Attack) int {
+	switch {
+	case !a.First.GoesOn():
+		return 2
+	case a.Calm:
+		return 1
+	}
+	return 0
+}
+
+// groupAlike puts together the victims of one warning or report that have not asked or spoken, and
+// stand alike.
+func groupAlike(attacks []casefile.Attack) (groups [][]casefile.Attack) {
+	type standing struct {
+		by    hotline.Party
+		state casefile.AttackState
+		move  casefile.Move
+		end   casefile.End
+	}
+	at := map[standing]int{}
+	for _, a := range attacks {
+		key := standing{a.To, a.State, a.Move, a.End}
+		n, known := at[key]
+		switch {
+		case a.Stop != nil || a.Says != 0 || a.Unknown:
+			groups = append(groups, []casefile.Attack{a})
+		case known:
+			groups[n] = append(groups[n], a)
+		default:
+			at[key] = len(groups)
+			groups = append(groups, []casefile.Attack{a})
+		}
+	}
+	return groups
+}
+
+// newAttackRow returns the row of some attacks of one case that stand alike. It has only the
+// duties and steps that concern their parties.
+func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, alike []casefile.Attack) view.Attack {
+	row := view.Attack{First: alike[0], Cases: []hotline.CaseID{c.ID}}
+	concerns := map[hotline.Party]bool{"": true}
+	for _, a := range alike {
+		row.Victims = append(row.Victims, a.Victim)
+		concerns[a.Peer(v.Self)] = true
+		row.TLP = hotline.StrictestTLP(row.TLP, labelOf(c, &a))
+	}
+	slices.Sort(row.Victims)
+	row.CaseSummary = summarize(c.File, v, owed)
+	row.Owed = slices.DeleteFunc(slices.Clone(owed), func(d desk.DutyView) bool { return !concerns[d.Peer] })
+	if e := c.Find(row.Subject); e.Statement != nil {
+		row.Header, row.Body = &e.Statement.Header, e.Body
+		row.TLP = hotline.StrictestTLP(row.TLP, e.Label())
+	}
+	if !row.First.GoesOn() {
+		return row
+	}
+	row.Steps = slices.DeleteFunc(c.File.Steps(v), func(s casefile.Step) bool {
+		return !concerns[s.Party] && !slices.Contains(s.About.To, v.Self) // on a trail, it names the further party
+	})
+	row.Movers, row.Move = nextMove(&row.CaseSummary, v, alike)
+	row.Calm = row.First.IsCalmFor(v.Self) && !slices.ContainsFunc(row.Steps, func(s casefile.Step) bool { return !s.Do.Rests() })
+	return row
+}
+
+// labelOf returns the strictest label of the statements from which the state of an attack follows.
+// One that was not fetched counts as RED.
+func labelOf(c *history.Case, a *casefile.Attack) (label hotline.TLP) {
+	_, reply := a.Reply()
+	for _, x := range []*casefile.Statement{a.Began, a.Last, a.Statement, a.Report, a.EndedBy, reply} {
+		if x != nil {
+			label = hotline.StrictestTLP(label, cmp.Or(c.Find(x.ID).Label(), hotline.TLPRed))
+		}
+	}
+	return label
+}
+
+// joinRows removes each row for which others stand, and gives those its duties, steps and label.
+func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (kept []view.Attack) {
+	joined := make([]bool, len(rows))
+	for n := range rows {
+		x := &rows[n]
+		for _, into := range standFor(x) {
+			joined[n] = true
+			into.Cases = append(into.Cases, x.Cases...)
+			into.Owed, into.Steps = append(into.Owed, x.Owed...), append(into.Steps, x.Steps...)
+			into.TLP, into.Precedence = hotline.StrictestTLP(into.TLP, x.TLP), min(into.Precedence, x.Precedence)
+			into.Calm = into.Calm && x.Steps == nil
+			if x.First.Report != nil {
+				into.Reporters = history.SortedParties(append(into.Reporters, x.First.To))
+			}
+		}
+	}
+	for n := range rows {
+		if !joined[n] {
+			kept = append(kept, rows[n])
+		}
+	}
+	return kept
+}
+
+// rowsOfOrigin returns the row of the request that we only pass on in x, if that goes on or its
+// victim has ended it.
+func rowsOfOrigin(rows []view.Attack, x *view.Attack, self hotline.Party) []*view.Attack {
+	if !x.First.PassedOn || x.First.Victim != self {
+		return nil
+	}
+	for n := range rows {
+		a, asked := &rows[n].First, rows[n].File.Find(x.File.Origin(self))
+		if asked != nil && a.Victim == asked.From && a.To == self && (a.GoesOn() || a.End == casefile.Ended) {
+			return []*view.Attack{&rows[n]}
+		}
+	}
+	return nil
+}
+
+// rowsThatTakeUp returns the rows of our own requests that stand for a third state's report in x.
+func rowsThatTakeUp(rows []view.Attack, x *view.Attack) (list []*view.Attack) {
+	if x.First.Report == nil || !x.First.GoesOn() {
+		return nil
+	}
+	var own []casefile.Attack
+	sources := x.First.Sources()
+	for n := range rows {
+		a := &rows[n].First
+		if a.Stop != nil && slices.ContainsFunc(a.Sources(), func(s string) bool { return slices.Contains(sources, s) }) {
+			own, list = append(own, *a), append(list, &rows[n])
+		}
+	}
+	if !x.First.IsTakenUpBy(own) {
+		return nil
+	}
+	return list
+}

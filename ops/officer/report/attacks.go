@@ -1,0 +1,95 @@
+package report
+
+import (
+	"slices"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/officer/view"
+)
+
+// attackTable begins the report of a period. It is never cut: on a full sheet, a case leaves the
+// page with its rows.
+type attackTable struct {
+	Heads       [4]string
+	Live, Ended []attackLine
+}
+
+// attackLine is one row of the table.
+type attackLine struct {
+	Lead, Title string // what is attacked
+	From        string
+	Stands      string
+	Grave       bool
+	Who, What   string
+}
+
+// attackColumns holds the widths of the columns in report.css, as parts of the page.
+var attackColumns = [4]float64{0.33, 0.11, 0.33, 0.23}
+
+// mostLinesOfTitle limits the first cell, whose words are another party's.
+const mostLinesOfTitle = 3
+
+// columnWidth returns the room for text in a column, in em.
+func columnWidth(n int) float64 { return attackColumns[n]*pageWidth/recordSize - 0.5 }
+
+// attackTable returns nil if the report has no attack.
+func (p *page) attackTable() *attackTable {
+	t := &attackTable{Heads: [4]string{p.Text("report.attack-what"), p.Text("report.attack-from"),
+		p.Text("report.attack-stands"), p.Text("report.attack-who")}}
+	for i := range p.report.Cases {
+		c := &p.report.Cases[i]
+		for _, a := range c.Rows {
+			if a.First.GoesOn() {
+				t.Live = append(t.Live, p.attackLine(c, &a))
+			} else {
+				t.Ended = append(t.Ended, p.attackLine(c, &a))
+			}
+		}
+	}
+	if t.Live == nil && t.Ended == nil {
+		return nil
+	}
+	return t
+}
+
+func (p *page) attackLine(c *view.ReportCase, a *view.Attack) attackLine {
+	text := p.AttackText(a, p.report.Party)
+	sectors := ""
+	if len(c.Rows) == 1 { // or else each victim may have been told its own
+		sectors = p.List(p.TranslateCodes("sector", p.newestFacts(c.File).Sectors))
+	}
+	l := attackLine{Lead: join(p.number(&c.ID)+p.statusPrefix(c.Status)+p.Precedence(a.Precedence), text.On, sectors),
+		From: text.From, Stands: join(text.Sentence, p.groundOfRefusal(&a.First), text.Reported), Grave: a.First.Gravity() > 1,
+		Who: p.PartyNames(a.Movers), What: text.What}
+	if a.First.GoesOn() {
+		l.What = join(l.What, p.owner(c))
+	}
+	l.Title = p.shorten(l.Lead, text.Title, columnWidth(0), max(mostLinesOfTitle, linesOf(l.Lead, "", columnWidth(0))+1))
+	return l
+}
+
+// height returns the room that the table takes with its heading, in points.
+func (t *attackTable) height() float64 {
+	lines := rowPadding
+	for n, head := range t.Heads {
+		lines = max(lines, rowPadding+float64(linesOf(head, "", columnWidth(n))))
+	}
+	for _, l := range slices.Concat(t.Live, t.Ended) {
+		lines += rowPadding + float64(max(linesOf(l.Lead, l.Title, columnWidth(0)), linesOf(l.From, "", columnWidth(1)),
+			linesOf("", l.Stands, columnWidth(2)), linesOf(l.Who, l.What, columnWidth(3))))
+	}
+	return heading + lines*recordSize*lineHeight
+}
+
+// groundOfRefusal says why a state has declined to stop an attack that goes on, or returns "".
+func (p *page) groundOfRefusal(a *casefile.Attack) string {
+	if !a.GoesOn() || !a.Declined() {
+		return ""
+	}
+	ground := a.Stop.Details(hotline.ResultRefused).Ground
+	if ground == 0 {
+		return ""
+	}
+	return p.Text("audit.ground", "party", p.PartyName(a.To), "words", p.Fact("ground", int(ground)))
+}
