@@ -29,8 +29,9 @@ func newReviewCmd(code *int) *cobra.Command {
 	var flags reviewFlags
 	c := &cobra.Command{
 		Use:   "review --from DAY --to DAY DIR...",
-		Short: "duties of a period by article of the convention, for a review conference",
-		Long: "review audits the exports in these directories together, and counts the duties with a deadline in a period: done in time, late, by how much, and for\n" +
+		Short: "requests to stop and duties of a period, for a review conference",
+		Long: "review audits the exports in these directories together. For each party it counts the requests to stop that were open in a period, and what came\n" +
+			"of them, beside the period before. It then counts the duties with a deadline in the period: done in time, late, by how much, and for\n" +
 			"which signed reason, by article, party and direction. The period begins with the day --from and ends before the day --to, in UTC, so that each duty\n" +
 			"belongs to one of two periods that follow each other.\n" +
 			"The counts name no case, statement or person. Duties that the exports do not show are listed as not shown.\n\n" +

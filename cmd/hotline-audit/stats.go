@@ -13,6 +13,8 @@ import (
 func newStatsCmd(code *int) *cobra.Command {
 	var in auditFlags
 	var asJSON bool
+	var from, to string
+	var period audit.Selection
 	c := &cobra.Command{
 		Use:   "stats DIR...",
 		Short: "figures without content, fit for publication",
@@ -20,9 +22,18 @@ func newStatsCmd(code *int) *cobra.Command {
 			"median and 95th percentile of how long they took, by status and precedence, line tests and how available the line was.\n\n"+
 			"It leaves out every text, every id of a case, statement or convention, the names of officers, nodes and directories, places in logs, and every time but\n"+
 			"the first day and the last day of each log. Of fewer than %d duties that were done it tells the counts alone, of fewer than %d no 95th percentile.\n"+
-			"Which parties there are, and how many statements of each kind they sent, it does tell: the parties decide whether to publish that.",
+			"Which parties there are, and how many statements of each kind they sent, it does tell: the parties decide whether to publish that.\n\n"+
+			"--from and --to limit the figures to a period. The sizes of the logs, the observations and the exit code are those of the whole audit.",
 			audit.MinSample, audit.MinTail),
-		RunE: in.runAudit(code, func(out io.Writer, r *audit.Report) error {
+		PreRunE: func(*cobra.Command, []string) (err error) {
+			period.From, period.Until, err = parsePeriod(from, to)
+			return err
+		},
+		RunE: in.runAudit(code, func(out io.Writer, whole *audit.Report) error {
+			r, err := whole.Select(period)
+			if err != nil {
+				return err
+			}
 			s, err := r.Statistics()
 			if err != nil {
 				return err
@@ -33,6 +44,8 @@ func newStatsCmd(code *int) *cobra.Command {
 			return s.WriteText(out, audit.Text{Colour: tty.TakesColour(out)})
 		}),
 	}
+	c.Flags().StringVar(&from, "from", "", "only from this day on, as 2026-01-01")
+	c.Flags().StringVar(&to, "to", "", "only before this day, as 2027-01-01")
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
 	return in.overExports(c)
 }

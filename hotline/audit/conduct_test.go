@@ -155,7 +155,8 @@ func TestLateWarningWithholdsTheAllClear(t *testing.T) {
 		if err != nil || got.AllClear != x.clear || len(got.Parties) != x.parties {
 			t.Errorf("%s: %+v, %v", name, got, err)
 		}
-		if shown := strings.Contains(pageOf(t, view), late.InCase().ID.Short()); shown == x.clear {
+		// Nothing has ended the attack, so it is carried over into later periods.
+		if shown := strings.Contains(pageOf(t, view), late.InCase().ID.Short()); shown == (name == "the before") {
 			t.Errorf("%s: the page shows the case: %t", name, shown)
 		}
 	}
@@ -321,7 +322,8 @@ func TestStallingIsInThePartysSection(t *testing.T) {
 	c.tickAndTell()
 	dirs := []string{a.export(), b.export(), c.export()}
 	r := audited(t, dirs...)
-	const rest = "traffic-continues:1 refused:1 no-outcome:1 only-interim:1 %sbelow-threshold:1 retracted-alert:1 warned:2"
+	const rest = "traffic-continues:1 end-unconfirmed:1 refused:1 no-outcome:1 only-interim:1 " +
+		"%sbelow-threshold:1 retracted-alert:1 warned:2"
 	text := wantConduct(t, r, ExitTerms, "", "", "automatic-alert/own-log:1 "+fmt.Sprintf(rest, ""))
 	if all := text + pageOf(t, r); strings.Contains(all, "by less than") || strings.Contains(all, "delay was less than") {
 		t.Error("a warning that nobody released is late by less than a second")
@@ -386,7 +388,7 @@ func TestSectionHoldsOutcomesUrgencyAndReasons(t *testing.T) {
 	assessment := a.submit(a.Assessment(w.now, a.submit(a.Detection(w.now, hotlinetest.Precedence(hotline.Flash))), to))
 	b.acknowledge(a.say(a.Alert(w.now, assessment, to, hotlinetest.Precedence(hotline.Routine))))
 	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), ExitClean,
-		"less-urgent:1 warned:1", "", "not-our-network:1 not-found:1"),
+		"less-urgent:1 warned:1", "", "end-unconfirmed:2 not-our-network:1 not-found:1"),
 		"XA warned XB with the precedence ROUTINE, although its own detection or assessment was FLASH")
 
 	late := lateStory(t).at("XA")

@@ -39,6 +39,13 @@ type (
 	ReviewCount   = tally.ReviewCount
 )
 
+// These types count the requests to stop that were made to each party, for a Review.
+type (
+	Stops      = tally.Stops
+	PartyStops = tally.PartyStops
+	StopCount  = tally.StopCount
+)
+
 // StatusPart holds the rows with one status, such as EXERCISE, in its fields Status and List. The
 // ByStatus methods of [ArticleReview] and [Requests] return one part for each status.
 type StatusPart[T any] = tally.StatusPart[T]

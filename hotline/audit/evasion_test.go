@@ -136,7 +136,7 @@ func TestLostLogWithholdsTheAllClear(t *testing.T) {
 	// A case that was opened after the loss lacks nothing.
 	later := a.submit(a.requestToStop("XB"))
 	r := audited(t, a.export(), anew, c.export())
-	if got := findingsOf(conductIn(t, r, Selection{Case: later.InCase().Key()}), "XB"); got != "unreceived-request:1" {
+	if got := findingsOf(conductIn(t, r, Selection{Case: later.InCase().Key()}), "XB"); got != "end-unconfirmed:1 unreceived-request:1" {
 		t.Errorf("a later case: %q", got)
 	}
 }
@@ -148,6 +148,7 @@ func TestPartOfALogGivesNoAllClear(t *testing.T) {
 	w, a, b, c := newTrio(t, terms())
 	q := a.askToStop("XB")
 	b.replyWith(q, hotline.ResultDone)
+	a.confirm(q, hotline.TrafficEnded)
 	b.submit(b.Detection(w.now))
 	w.pass(oneDay)
 	b.tick()
@@ -187,7 +188,7 @@ func TestOnlyTheAskerWithdrawsItsWord(t *testing.T) {
 			s.b.replyWith(s.q, done)
 		}, continues + " done-but-continues:1 retracted:1", 1},
 		"it has ended":       {done, func(s story) { s.a.confirm(s.q, hotline.TrafficEnded) }, "", 0},
-		"the asker retracts": {done, func(s story) { s.a.takeBack(s.confirmation) }, "", 0},
+		"the asker retracts": {done, func(s story) { s.a.takeBack(s.confirmation) }, "end-unconfirmed:1", 0},
 	} {
 		_, a, b, c := newTrio(t, terms())
 		s := story{a: a, b: b, q: a.askToStop("XB")}
@@ -203,7 +204,7 @@ func TestOnlyTheAskerWithdrawsItsWord(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if g := stats.Requests.Counts[0]; g.Disputed != x.disputed || (g.Continues == 0) != (x.want == "") {
+		if g := stats.Requests.Counts[0]; g.Disputed != x.disputed || (g.Continues > 0) != strings.Contains(x.want, continues) {
 			t.Errorf("%s: %+v", name, g)
 		}
 	}
@@ -221,8 +222,10 @@ func TestUndeliveredRequestIsNoSilence(t *testing.T) {
 	a.tickAndTell("XC")
 	b.tickAndTell("XC")
 	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), ExitClean,
-		"", "no-outcome:1", "unreached:1 kept-waiting:2 unreceived-request:1"), "The longest waited 9 min")
-	wantConduct(t, audited(t, a.export()), ExitClean, "", "no-export:1 no-outcome:1", "no-export:1 unreceived-request:1")
+		"", "end-unconfirmed:1 no-outcome:1", "end-unconfirmed:1 unreached:1 kept-waiting:2 unreceived-request:1"),
+		"The longest waited 9 min")
+	wantConduct(t, audited(t, a.export()), ExitClean, "", "end-unconfirmed:1 no-export:1 no-outcome:1",
+		"end-unconfirmed:1 no-export:1 unreceived-request:1")
 }
 
 // Promise: an objection is in the sections of both parties until it is retracted.

@@ -45,6 +45,7 @@ func TestRefusalIsFollowedAlongTheTrail(t *testing.T) {
 			}
 		}
 		refuse(c, q)
+		a.confirm(q, hotline.TrafficEnded)
 		r := audited(t, a.export(), b.export(), c.export())
 		text := wantConduct(t, r, ExitClean, "", x.xb, x.xc)
 		if wantText(t, text, x.sentence); x.sentence != declined && strings.Contains(text, declined) {

@@ -253,6 +253,7 @@ func TestDossierGivesNoAllClearAfterAKnownFork(t *testing.T) {
 	w, a, b, _ := newTrio(t, terms())
 	q, proofs := a.askToStop("XB"), t.TempDir()
 	b.replyWith(q, hotline.ResultDone)
+	a.confirm(q, hotline.TrafficEnded)
 	other := b.exportOf(b.forge(b.entries, b.Detection(w.now+1).Raw))
 	b.submit(b.Detection(w.now))
 	r, err := Replay(t.Context(), []string{other, b.export()}, Options{TempDir: t.TempDir(), Proofs: proofs})

@@ -169,14 +169,15 @@ func TestHeadlineNamesNobodyForAClaim(t *testing.T) {
 	askToStop(a, b, hotline.ResultRefused)
 	askToStop(a, b, 0)
 	const refused, stalled = "A request was declined.", "A final answer or report is still missing."
-	wantText(t, headlineOf(t, audited(t, a.export(), b.export(), c.export())), "no broken rule. "+refused+" "+stalled)
+	wantText(t, headlineOf(t, audited(t, a.export(), b.export(), c.export())),
+		"That is no all-clear. A request to stop has no confirmed end. "+refused+" "+stalled)
 
 	h := about(b, c, hotline.KindInformation, askToStop(b, c, hotline.ResultDone))
 	h.Confirms = hotline.TrafficContinues
 	c.acknowledge(b.say(b.By(h, &hotline.Information{Text: "It goes on."}, "O1")))
 	a.acknowledge(c.say(c.warn("XA", w.now-10*oneDay)))
 	r := audited(t, a.export(), b.export(), c.export())
-	wantText(t, wantConduct(t, r, ExitClean, "", "refused:1 no-outcome:1 only-interim:1",
+	wantText(t, wantConduct(t, r, ExitClean, "", "end-unconfirmed:2 refused:1 no-outcome:1 only-interim:1",
 		"slow-warning:1 traffic-continues:1 done-but-continues:1 warned:1"), "XC warned XA more than seven days after")
 	headline := headlineOf(t, r)
 	if wantText(t, headline, "A victim says that an attack continues.", refused, stalled); partyCode.MatchString(headline) {

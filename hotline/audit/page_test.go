@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -93,6 +94,9 @@ func checkPage(t testing.TB, l codebook.Language, s string) {
 					if e.Name.Local == "table" {
 						named++
 					}
+				case "colspan":
+					span, _ := strconv.Atoi(a.Value) // a wrong one makes the row too short
+					cells += span - 1
 				case "lang":
 					own = own && a.Value == string(l)
 				case "class":

@@ -144,7 +144,7 @@ func TestReviewHoldsNoContent(t *testing.T) {
 		t.Error("the name of an article is markup")
 	}
 	lines, err := csv.NewReader(&table).ReadAll()
-	if err != nil || lines[1][0] != "'=1+1 <b>" {
+	if err != nil || !slices.ContainsFunc(lines, func(l []string) bool { return l[0] == "'=1+1 <b>" }) {
 		t.Errorf("%v, %v", lines, err)
 	}
 	var again Review

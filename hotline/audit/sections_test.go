@@ -32,7 +32,7 @@ func TestPartsOfLogsDoNotClearAPartyThatWasWaitedFor(t *testing.T) {
 	}
 	wantText(t, html.UnescapeString(string(raw)), "a party was not reached", "The longest waited 9 min")
 	one := Selection{Case: inquiry.InCase().Key()}
-	if got := findingsOf(conductIn(t, audited(t, dirs[1:]...), one), "XC"); got != "unexplained-wait:1 no-outcome:1" {
+	if got := findingsOf(conductIn(t, audited(t, dirs[1:]...), one), "XC"); got != "end-unconfirmed:1 unexplained-wait:1 no-outcome:1" {
 		t.Errorf("without a third log: %q", got)
 	}
 	if got := findingsOf(conductIn(t, audited(t, dirs...), one), "XC"); strings.Contains(got, "unexplained") {
@@ -75,11 +75,11 @@ func TestRetractionDoesNotEraseARefusal(t *testing.T) {
 	b.takeBack(b.replyWith(q, hotline.ResultRefused))
 	b.replyWith(q, hotline.ResultDone)
 	wantText(t, wantConduct(t, audited(t, a.export(), b.export(), c.export()), ExitClean,
-		"", "refusal-retracted:1 retracted:1", ""), "XB declined what was requested by XA, and later retracted")
+		"", "end-unconfirmed:1 refusal-retracted:1 retracted:1", ""), "XB declined what was requested by XA, and later retracted")
 }
 
-// Promise: one word that traffic continues counts once, and against a party only if it was asked to
-// stop the traffic. A party that had called it stopped reads worse than one that had not.
+// Promise: one word that traffic continues counts once, and withholds the all-clear. The finding
+// says whether the party was asked to stop the traffic, and whether it had called it stopped.
 func TestContinuingTrafficCountsOnceAnInquiry(t *testing.T) {
 	t.Parallel()
 	for want, requests := range map[string][]hotline.Request{
@@ -99,8 +99,8 @@ func TestContinuingTrafficCountsOnceAnInquiry(t *testing.T) {
 		a.confirm(q, hotline.TrafficContinues)
 		r := audited(t, a.export(), b.export(), c.export())
 		wantConduct(t, r, ExitClean, "", want, "")
-		if got := conductIn(t, r, Selection{}).AllClear; got == (requests[0] == hotline.RequestStop) {
-			t.Errorf("%s: all-clear %t", want, got)
+		if conductIn(t, r, Selection{}).AllClear {
+			t.Errorf("%s: the all-clear is given against the victim's word", want)
 		}
 	}
 }

@@ -264,7 +264,8 @@ func TestAttackThatCameBackIsToldInOrder(t *testing.T) {
 	}
 }
 
-// Promise: where a victim says that an attack continues, no headline begins with the all-clear.
+// Promise: where a victim says that an attack continues, there is no all-clear, though it has asked
+// for nothing.
 func TestHeadlineBeginsWithTheVictimsWord(t *testing.T) {
 	t.Parallel()
 	w, a, b, _ := newTrio(t, terms())
@@ -276,7 +277,7 @@ func TestHeadlineBeginsWithTheVictimsWord(t *testing.T) {
 		t.Fatal(err)
 	}
 	text, continues := conclusionOf(t, r), codebook.Open(codebook.English).Text("audit.note-continues")
-	if !strings.Contains(text, "\n"+continues) || strings.Count(text, continues) != 1 {
+	if conductIn(t, r, Selection{}).AllClear || strings.Count(text, continues) != 1 {
 		t.Errorf("the report is:\n%s", text)
 	}
 }

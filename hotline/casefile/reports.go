@@ -126,6 +126,9 @@ func (f *File) endOfWarning(x *Statement) (by *Statement) {
 	return by
 }
 
+// Alert returns the first alert of one party to another that stands, or nil.
+func (f *File) Alert(from, to hotline.Party) *Statement { return f.line(from, to).alert }
+
 // Warning is what became of the alerts of one party to another, retracted ones too. That an alert
 // could not be read is only its addressee's word.
 type Warning struct {

@@ -46,13 +46,11 @@ const (
 	WarnedAgain      // one does
 	WarningRejected  // the addressee rejected every warning of the case
 	Corrected        // a retraction of an alert while another stood
-	SaidContinues    // a victim's disclosed phrase that the traffic continues, without any request
 )
 
 // Acts yields each act that the exports show, once, however many logs hold it.
 func (r *Report) Acts() iter.Seq2[Act, error] {
-	acts := func(rows caseRows) []Act { return append(actsOfCase(rows), phrasesWithoutRequest(rows)...) }
-	return selected(r.selection, fromCases(r, acts), func(a *Act) (hotline.Time, string) { return a.Time, a.Case })
+	return selected(r.selection, fromCases(r, actsOfCase), func(a *Act) (hotline.Time, string) { return a.Time, a.Case })
 }
 
 // Retraction is a statement by which Party takes back its statement Of.

@@ -85,6 +85,7 @@ func (j *logAudit) collectCaseRows(it *decodedLeaf) error {
 			row.Tendered, row.Time = true, sent.Time
 		}
 	}
+	j.report.hasTrails = j.report.hasTrails || row.passesOn()
 	for _, row.To = range to {
 		with := j.export.Head.With
 		row.Aside = with != "" && with != row.From && with != row.To

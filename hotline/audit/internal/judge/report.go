@@ -46,6 +46,7 @@ type Report struct {
 	bounds      *timeBounds
 	duties      spill.Sorted[dutyRow]
 	cases       spill.Sorted[caseRow]
+	hasTrails   bool // a row of cases passes a request on
 	gaps        spill.Sorted[Gap]
 	outside     []tlog.Cosigner            // Options.Witnesses
 	said        map[string][]DisclosedBody // disclosed bodies by case

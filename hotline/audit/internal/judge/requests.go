@@ -32,21 +32,19 @@ type RequestState struct {
 	// EndOutdated is set if that is the end, and the asker has since asked to stop the traffic, or
 	// said that it continues.
 	EndOutdated bool
-	// SealedLater is set if the end stands, and a sealed message of the asker may say otherwise.
-	SealedLater bool
 	// Continues is set if that says that the traffic continues, and the asker has not ended it
 	// since.
 	Continues bool
 	// DoneBefore is set if the asked party had called the request done before that confirmation,
-	// even if it has retracted that reply since.
+	// even if it has retracted that reply since. It is not set after a relapse.
 	DoneBefore bool
+	// Relapsed is set if the asker had confirmed an end before it said that the traffic continues.
+	Relapsed bool
 	// RefusalRetracted is set if a retracted reply refused the request.
 	RefusalRetracted bool
-	// First marks one request of each inquiry: that to stop the traffic, if it has one.
-	First     bool
-	Withdrawn bool // the inquiry was retracted, and the request has no outcome
-	Received  bool // the exports show that the asked party got the inquiry
-	LedOn     bool // see casefile.Request.LedOn
+	Withdrawn        bool // the inquiry was retracted, and the request has no outcome
+	Received         bool // the exports show that the asked party got the inquiry
+	LedOn            bool // see casefile.Request.LedOn
 	// Origin is the inquiry that the asker passes on with this one, or zero.
 	Inquiry, Origin hotline.ID
 }
@@ -60,10 +58,8 @@ func (r *Report) RequestStates() iter.Seq2[RequestState, error] {
 func requestsOfCase(rows caseRows) (list []RequestState) {
 	f, received := rows.accepted(), rows.copiesWhere(func(x *caseRow) bool { return x.Received })
 	for _, q := range f.Requests() {
-		for i, request := range q.Requests {
-			s := rows.stateOf(f, q, request, received)
-			s.First = i == 0
-			list = append(list, s)
+		for _, request := range q.Requests {
+			list = append(list, rows.stateOf(f, q, request, received))
 		}
 	}
 	return list
@@ -88,7 +84,10 @@ func (rows caseRows) stateOf(f *casefile.File, q *casefile.Request, request hotl
 	}
 	if s.Confirms == hotline.TrafficEnded {
 		s.EndOutdated = word.Says != hotline.TrafficEnded
-		s.SealedLater = word.Unknown && !s.EndOutdated
+	}
+	if s.Confirms == hotline.TrafficContinues {
+		s.Relapsed = casefile.LastClaim(f.Turns(q.From, q.Asked)) == casefile.TurnRelapse
+		s.DoneBefore = s.DoneBefore && !s.Relapsed
 	}
 	return s
 }

@@ -13,7 +13,7 @@ type Story struct {
 	Case      string // as PARTY/ID
 	Warnings  []Act  // the first to each party, and what became of them
 	Inquiries []*Inquiry
-	Words     []Word // only those of which there is more to say than an inquiry does
+	Attacks   []Attack
 }
 
 // Inquiry is an inquiry to one party, with what the two say about its first request. That is the
@@ -26,14 +26,15 @@ type Inquiry struct {
 	Word      Word         // the asker's last one to this party, about any request of the case
 }
 
-// Stories yields the story of each case with a warning or an inquiry, whatever is selected.
+// Stories yields the story of each case with an attack, a warning or an inquiry, until the selected
+// period ends. It yields those that are not selected too, since a trail may lead through them.
 func (r *Report) Stories() iter.Seq2[Story, error] {
-	return fromCases(r, func(rows caseRows) []Story {
-		s := Story{Case: rows[0].Case, Warnings: slices.DeleteFunc(actsOfCase(rows), func(a Act) bool {
+	return withAttacks(r, func(p *periodFile, attacks []Attack) []Story {
+		rows, f := p.rows, p.file
+		s := Story{Case: rows[0].Case, Attacks: attacks, Warnings: slices.DeleteFunc(actsOfCase(rows), func(a Act) bool {
 			return a.Kind != Warned && a.Kind != WarnedUnreadably && a.Kind != WarningRejected && a.Kind != RetractedAlert
 		})}
-		f, received := rows.accepted(), rows.copiesWhere(func(x *caseRow) bool { return x.Received })
-		words := rows.words(f)
+		received := rows.copiesWhere(func(x *caseRow) bool { return x.Received })
 		for _, q := range f.Requests() {
 			if q.Kind != hotline.KindInquiry {
 				continue
@@ -43,16 +44,15 @@ func (r *Report) Stories() iter.Seq2[Story, error] {
 				first = q.Requests[0]
 			}
 			x := &Inquiry{RequestState: rows.stateOf(f, q, first, received), Time: q.Time, Final: q.Concluded(),
-				Word: words[route{q.From, q.Asked}]}
+				Word: p.word(new(f.WordOf(q.From, q.Asked)))}
 			if x.Withdrawn = q.Withdrawn(); q.Confirmation != nil {
 				x.Confirmed = q.Confirmation.Time
 			}
 			s.Inquiries = append(s.Inquiries, x)
 		}
-		if len(s.Warnings)+len(s.Inquiries) == 0 {
+		if len(s.Warnings)+len(s.Inquiries)+len(s.Attacks) == 0 {
 			return nil
 		}
-		s.Words = remarkable(words)
 		return []Story{s}
 	})
 }

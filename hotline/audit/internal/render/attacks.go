@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -38,7 +39,7 @@ type attackLine struct {
 
 var courseKeys = [...]codebook.Key{tally.Continuing: "audit.attacks-continuing",
 	tally.Unconfirmed: "audit.attacks-unconfirmed", tally.EndedUnread: "audit.attacks-ended-unread",
-	tally.Ended: "audit.attacks-ended", tally.OnlyWarned: "audit.attacks-other"}
+	tally.Relayed: "audit.attacks-passed-on", tally.Ended: "audit.attacks-ended", tally.OnlyWarned: "audit.attacks-other"}
 
 func (w translator) describeAttacks(groups []tally.AttackGroup) (list []attackGroup) {
 	for _, g := range groups {
@@ -50,6 +51,9 @@ func (w translator) describeAttacks(groups []tally.AttackGroup) (list []attackGr
 			text := &attackText{Case: a.Case, Began: a.Began, cases: []string{a.Case}}
 			if len(a.Warnings) > 0 {
 				text.Lines = []attackLine{{Text: w.describeWarnings(a.Warnings)}}
+			}
+			if len(a.Reports) > 0 {
+				text.Lines = append(text.Lines, attackLine{Text: w.describeReports(a.Reports)})
 			}
 			for _, t := range a.Trails {
 				w.addTrail(text, t)
@@ -86,6 +90,19 @@ func (w translator) describeWarnings(acts []judge.Act) string {
 		slices.Sort(to)
 		list = append(list, w.book.Text(warningKeys[first.Kind], "party", string(first.Party), "others",
 			w.partyNames(slices.Compact(to))))
+	}
+	return w.joinSentences(list...)
+}
+
+// describeReports returns one sentence for each third state that has reported traffic.
+func (w translator) describeReports(pairs []judge.Word) string {
+	told := map[hotline.Party][]hotline.Party{}
+	for _, p := range pairs {
+		told[p.To] = append(told[p.To], p.Victim)
+	}
+	var list []string
+	for _, by := range slices.Sorted(maps.Keys(told)) {
+		list = append(list, w.book.Text("audit.reported-to", "party", string(by), "others", w.partyNames(told[by])))
 	}
 	return w.joinSentences(list...)
 }
@@ -129,7 +146,11 @@ func (w translator) describeWord(word judge.Word) (line attackLine) {
 	if word.EndDisclosed {
 		line.Text = w.book.Text("audit.disclosed-end", slots...)
 	}
-	if word.Says != 0 && word.Unread > 0 {
+	switch {
+	case word.Unread == 0:
+	case word.Says == 0:
+		line.Text = w.joinSentences(line.Text, w.book.Text("audit.sealed-only", slots...))
+	default:
 		line.Text = w.joinSentences(line.Text, w.book.Text("audit.sealed-later", slots...))
 	}
 	return line
@@ -146,6 +167,9 @@ func (w translator) addTrail(a *attackText, t *tally.Trail) {
 	}
 	a.Lines = append(a.Lines, line)
 	w.addAnswers(a, t)
+	if t.Relapsed && t.Continues {
+		a.say(w, w.about(t, "conduct-relapse", ""))
+	}
 	switch word := w.lastWord(t); {
 	case word != "" && t.Answered > t.Confirmed:
 		// The reader must not take the victim's word for a denial of an answer that came after it.

@@ -25,6 +25,7 @@ type conclusion struct {
 	// of their own.
 	Attacks    []attackGroup
 	Standings  []tally.Standings
+	Stops      *stopsTable // of a review
 	Scope      []string
 	Sections   []partySection
 	Amendments []string
@@ -191,6 +192,9 @@ func (w translator) describeFinding(p hotline.Party, f *tally.Finding) string {
 		say("corrected", 0)
 		list = append(list, w.howOften(f.Replaced))
 	}
+	if f.NotYetDue > 0 {
+		list = append(list, w.book.Text("audit.not-yet-due", "count", formatCount(f.NotYetDue)))
+	}
 	once := map[bool]string{true: "-once"}[f.Count == 1]
 	if f.Longest > 0 && f.Code == tally.Late {
 		say("delay"+once, f.Longest)
@@ -287,6 +291,7 @@ func (w translator) writeConclusion(out io.Writer, c *conclusion) {
 		w.writeAttacks(out, c.Attacks)
 		w.writeStandings(out, c)
 	}
+	w.writeStops(out, c.Stops)
 	writeLines(out, c.Scope)
 	c.writeSections(out)
 }
@@ -308,12 +313,14 @@ func (c *conclusion) writeSections(w io.Writer) {
 }
 
 // writeCountedConduct writes the conclusion of statistics or a review, in English.
-func writeCountedConduct(w io.Writer, c *tally.Conduct) {
+func writeCountedConduct(w io.Writer, c *tally.Conduct, stops *stopsTable) {
 	if c == nil { // read from the JSON of an earlier release
 		return
 	}
 	fmt.Fprintln(w)
-	english().writeConclusion(w, english().conclude(c, nil, false))
+	out := english().conclude(c, nil, false)
+	out.Stops = stops
+	english().writeConclusion(w, out)
 }
 
 // writeLabel begins a text that disclosed bodies have shaped. A dossier labels its texts itself.

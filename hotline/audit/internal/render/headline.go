@@ -35,10 +35,11 @@ var (
 		{key: "audit.lead-either", codes: []tally.FindingCode{tally.BrokenByEither}},
 		{key: "audit.lead-set-back", codes: []tally.FindingCode{tally.ClockSetBack}},
 	}
-	continuesLead = lead{key: "audit.note-continues", codes: []tally.FindingCode{tally.Continues, tally.ContinuesUnasked}}
 	namelessLeads = []lead{
 		{key: "audit.note-fork-left-out", codes: []tally.FindingCode{tally.ForkLeftOut}},
-		continuesLead,
+		{key: "audit.note-continues", codes: []tally.FindingCode{tally.Continues, tally.ContinuesUnasked}},
+		{key: "audit.note-unconfirmed", codes: []tally.FindingCode{tally.EndUnconfirmed}},
+		{key: "audit.note-sealed-later", codes: []tally.FindingCode{tally.UnreadMessages}},
 		{key: "audit.note-refused", codes: []tally.FindingCode{tally.Refused, tally.Denied, tally.RefusedFurther,
 			tally.RefusalOnTrail}},
 		{key: "audit.note-unanswered", codes: []tally.FindingCode{tally.NoOutcome, tally.OnlyInterim, tally.Pending,
@@ -87,11 +88,6 @@ func (w translator) headline(c *tally.Conduct, inDossier bool) (result, rest str
 		result = w.joinSentences(w.book.Text("audit.lead-unbroken"), w.book.Text("audit.lead-open"))
 	}
 	list := w.sentences(c, namelessLeads)
-	if c.AllClear { // the first sentence is the one that gets quoted
-		continues := w.sentences(c, []lead{continuesLead})
-		result = w.joinSentences(w.joinSentences(continues...), result)
-		list = slices.DeleteFunc(list, func(s string) bool { return slices.Contains(continues, s) })
-	}
 	partial, missing := partialAndMissing(c)
 	gaps := len(partial)+len(missing) > 0 ||
 		slices.ContainsFunc(tally.Gaps, func(code tally.FindingCode) bool { return tally.PartiesWith(c, code) != nil })
@@ -100,7 +96,6 @@ func (w translator) headline(c *tally.Conduct, inDossier bool) (result, rest str
 		key   codebook.Key
 		holds bool
 	}{
-		{"audit.note-sealed-later", tally.HasSealedLater(c)},
 		{"audit.lead-disputed", c.Disputed > 0}, {"audit.lead-timers", c.Timers > 0}, {"audit.note-gaps", gaps},
 		{"audit.note-own-program", own && !inDossier}, {"audit.note-own-program-dossier", own && inDossier},
 		{"audit.lead-empty", c.EmptyPeriod && !c.AllClear}, {"audit.lead-one-case", c.OneCase},

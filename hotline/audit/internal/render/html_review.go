@@ -30,6 +30,7 @@ func WriteHTMLReview(s *tally.Review, w io.Writer, language codebook.Language) e
 	page := &htmlReview{Review: s, Language: language, Direction: language.Direction(), Notices: words.book.Notice()}
 	if s.Conduct != nil {
 		page.Conclusion = words.conclude(s.Conduct, nil, false)
+		page.Conclusion.Stops = words.describeStops(s)
 	}
 	return words.executeTemplate(w, reviewSource, page)
 }

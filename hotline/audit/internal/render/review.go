@@ -22,7 +22,7 @@ func WriteReview(s *tally.Review, w io.Writer, options TextOptions) error {
 	fmt.Fprintf(b, "%s\n\nConvention %s. Duties with a deadline from %s until before %s, both at 00:00 UTC.\n"+
 		"A delay counts whole, also beyond the period. No text, case, statement or person is named.\n",
 		Disclaimer, s.Convention, s.From, s.To)
-	writeCountedConduct(b, s.Conduct)
+	writeCountedConduct(b, s.Conduct, english().describeStops(s))
 	writeTable(b, "Logs", "party\tshown", s.Parties, func(c *tally.Coverage) string {
 		return fmt.Sprintf("%s\t%s", c.Party, DescribeLogCoverage(c))
 	})
@@ -170,60 +170,88 @@ const (
 	dutyColumns = 13
 )
 
-// reviewLine is one line of a review's CSV: a count of duties, a party without counted duties, or a
-// count of requests.
+// reviewLine is a line of a review's CSV that counts duties, or names a party without any.
 type reviewLine struct {
 	article *tally.ArticleReview
 	tally.ReviewCount
 	// shown is "yes", or "no" if the exports do not show the party's duties.
 	shown string
-	// requests is set for a line that counts requests. The other fields are then unused.
-	requests *tally.RequestCount
 }
 
-// WriteReviewCSV writes the review as CSV, as Report.WriteCSV does. A party without a duty has one
-// line for each article, with 0 duties if its log shows so, and with empty cells if the exports do
-// not show its duties. If there are requests, they add lines and columns at the end.
+// WriteReviewCSV writes the review as CSV, as Report.WriteCSV does. The lines of the requests to stop
+// come first, and those of all requests last; both have columns of their own. A party without a duty
+// has one line for each article, with 0 duties if its log shows so, and with empty cells if the
+// exports do not show its duties. The last column says how much of the party's log was given.
 func WriteReviewCSV(s *tally.Review, w io.Writer) error {
-	head, added := reviewColumns, 0
-	if s.Requests != nil {
-		head, added = head+","+requestColumns, strings.Count(requestColumns, ",")+1
+	head := strings.Join([]string{reviewColumns, requestColumns, stopsCSVColumns, "export"}, ",")
+	exports := map[hotline.Party]string{}
+	for _, c := range s.Parties {
+		exports[c.Party] = exportCell(&c)
 	}
-	return writeCSVTable(w, head, reviewCSVLines(s), func(l *reviewLine) []string {
-		if g := l.requests; g != nil {
-			line := []string{requestsTitle, "", g.Status, string(g.Party), string(g.Asker), "", "yes"}
-			return slices.Concat(line, make([]string, dutyColumns), requestCells(g))
-		}
-		return append(l.cells(), make([]string, added)...)
-	})
-}
-
-func reviewCSVLines(s *tally.Review) iter.Seq2[reviewLine, error] {
-	return func(yield func(reviewLine, error) bool) {
-		for i := range s.Articles {
-			a := &s.Articles[i]
-			var list []reviewLine
-			for _, g := range a.Counts {
-				list = append(list, reviewLine{a, g, "yes", nil})
-			}
-			for _, p := range a.Idle {
-				list = append(list, reviewLine{a, tally.ReviewCount{Party: p, Log: p}, "yes", nil})
-			}
-			for _, p := range a.Unseen {
-				list = append(list, reviewLine{a, tally.ReviewCount{Party: p}, "no", nil})
-			}
-			for _, line := range list {
-				if !yield(line, nil) {
-					return
-				}
-			}
-		}
-		for i := 0; s.Requests != nil && i < len(s.Requests.Counts); i++ {
-			if !yield(reviewLine{requests: &s.Requests.Counts[i]}, nil) {
+	lines := func(yield func([]string, error) bool) {
+		for party, cells := range reviewCSVLines(s) {
+			empty := make([]string, strings.Count(head, ",")-len(cells))
+			if !yield(slices.Concat(cells, empty, []string{exports[party]}), nil) {
 				return
 			}
 		}
 	}
+	return writeCSVTable(w, head, lines, func(cells *[]string) []string { return *cells })
+}
+
+func exportCell(c *tally.Coverage) string {
+	switch {
+	case c.Stale:
+		return "stale"
+	case c.SoFar:
+		return "so-far"
+	}
+	return string(c.Shown)
+}
+
+// reviewCSVLines yields the party and the first cells of each line.
+func reviewCSVLines(s *tally.Review) iter.Seq2[hotline.Party, []string] {
+	start := func(title, status string, party, peer hotline.Party) []string {
+		return append([]string{title, "", status, string(party), string(peer), "", "yes"}, make([]string, dutyColumns)...)
+	}
+	return func(yield func(hotline.Party, []string) bool) {
+		noRequest := make([]string, strings.Count(requestColumns, ",")+1)
+		for _, p := range cmp.Or(s.Stops, new(tally.Stops)).Parties {
+			if p == (tally.PartyStops{Party: p.Party}) {
+				continue
+			}
+			line := append(start(stopsTitle, hotline.Actual.String(), p.Party, ""), noRequest...)
+			if !yield(p.Party, slices.Concat(line, stopsCSVCells("this", p.Period))) ||
+				!yield(p.Party, slices.Concat(line, stopsCSVCells("before", p.Before))) {
+				return
+			}
+		}
+		for i := range s.Articles {
+			for _, line := range linesOfArticle(&s.Articles[i]) {
+				if !yield(line.Party, line.cells()) {
+					return
+				}
+			}
+		}
+		for _, g := range cmp.Or(s.Requests, new(tally.Requests)).Counts {
+			if !yield(g.Party, append(start(requestsTitle, g.Status, g.Party, g.Asker), requestCells(&g)...)) {
+				return
+			}
+		}
+	}
+}
+
+func linesOfArticle(a *tally.ArticleReview) (list []reviewLine) {
+	for _, g := range a.Counts {
+		list = append(list, reviewLine{a, g, "yes"})
+	}
+	for _, p := range a.Idle {
+		list = append(list, reviewLine{a, tally.ReviewCount{Party: p, Log: p}, "yes"})
+	}
+	for _, p := range a.Unseen {
+		list = append(list, reviewLine{a, tally.ReviewCount{Party: p}, "no"})
+	}
+	return list
 }
 
 func (l *reviewLine) cells() []string {

@@ -22,7 +22,7 @@ func WriteCountsJSON[T tally.Statistics | tally.Review](s *T, w io.Writer) error
 func WriteStatistics(s *tally.Statistics, w io.Writer, options TextOptions) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "%s\n\nFigures of %s to %s (UTC). No text, case, statement or person is named; of fewer than %d that were done\nno delay and no share is told, of fewer than %d no 95th percentile.\n", Disclaimer, s.From, s.To, tally.MinSample, tally.MinTail)
-	writeCountedConduct(b, s.Conduct)
+	writeCountedConduct(b, s.Conduct, nil)
 	writeTable(b, "Logs", "party\tgeneration\tkind\tentries\tshown\tindependent witnesses", s.Logs,
 		func(l *tally.LogCount) string {
 			return fmt.Sprintf("%s\t%d\t%s\t%d\t%d\t%d", l.Party, l.Generation,

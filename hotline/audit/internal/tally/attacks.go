@@ -17,7 +17,8 @@ type Course uint8
 
 const (
 	Continuing  Course = iota // a victim last said that the traffic continues
-	Unconfirmed               // a request to stop was declined, or its asker has confirmed no end
+	Unconfirmed               // the victim has asked to stop, and confirmed no end
+	Relayed                   // the asker only passes on the request of a victim in another case
 	EndedUnread               // the asker has confirmed the end, and later sent sealed messages
 	Ended                     // the asker has confirmed the end
 	OnlyWarned                // no request to stop stands
@@ -32,14 +33,16 @@ const (
 	maxPassedOn       = 1 << 14
 )
 
-// Attack is one case, with the cases in which its requests were passed on.
+// Attack holds the attacks of one case that stand alike, with the cases in which their requests
+// were passed on.
 type Attack struct {
 	Case     string
 	Status   hotline.Status
 	Course   Course
 	Began    hotline.Time
 	Warnings []judge.Act
-	Trails   []*Trail // the most pressing ones, in the order in which they were made
+	Trails   []*Trail     // the most pressing ones, in the order in which they were made
+	Reports  []judge.Word // the pairs that only a third state's report concerns
 	Words    []judge.Word
 	More     int // inquiries and words that are left out
 
@@ -86,7 +89,7 @@ type passedKey struct {
 
 // passes returns what a case passes on, if it does.
 func passes(s *judge.Story) (key passedKey, ok bool) {
-	if len(s.Warnings) > 0 || s.Inquiries[0].Origin.IsZero() {
+	if len(s.Warnings) > 0 || len(s.Inquiries) == 0 || s.Inquiries[0].Origin.IsZero() {
 		return key, false
 	}
 	q := s.Inquiries[0]
@@ -134,35 +137,88 @@ func (l *attackLister) take(key passedKey) []*judge.Story {
 	return l.passedOn[key]
 }
 
+// add lists a case once for each way in which its attacks stand. So one victim's end never speaks
+// for another.
 func (l *attackLister) add(s *judge.Story) {
-	a := &Attack{Case: s.Case, Course: OnlyWarned, Began: hotline.LastTime}
+	parts := storyParts{story: s, selection: l.selection, attacks: map[[2]hotline.Party]*judge.Attack{}}
+	for i := range s.Attacks {
+		if x := &s.Attacks[i]; x.Selected {
+			parts.addAttack(x)
+		}
+	}
 	for _, w := range s.Warnings {
-		if l.selection.Covers(w.Time, s.Case) {
-			a.Warnings, a.Began = append(a.Warnings, w), min(a.Began, w.Time)
-			a.Status, a.speaker = hotline.StatusByName(w.Status), cmp.Or(a.speaker, w.Party)
+		if a := parts.of(w.To, w.Party, w.Time); a != nil {
+			a.Warnings = append(a.Warnings, w)
+			a.Status, a.speaker = cmp.Or(a.Status, hotline.StatusByName(w.Status)), cmp.Or(a.speaker, w.Party)
 		}
 	}
 	for _, q := range s.Inquiries {
-		if l.selection.Covers(q.Issued, s.Case) {
-			a.Trails, a.Began = append(a.Trails, &Trail{Inquiry: q, Course: courseOf(q, s.Inquiries)}), min(a.Began, q.Time)
+		if a := parts.of(q.Asker, q.Asked, q.Time); a != nil {
+			t := &Trail{Inquiry: q, Course: OnlyWarned}
+			if q.Continues || q.Request == hotline.RequestStop && !q.Withdrawn {
+				t.Course = a.Course
+			}
+			a.Trails = append(a.Trails, t)
+			a.Status, a.speaker = cmp.Or(a.Status, q.Status), cmp.Or(a.speaker, q.Asker)
 		}
 	}
+	for _, a := range parts.byCourse {
+		if a != nil {
+			l.keep(a, s)
+		}
+	}
+}
+
+// storyParts sorts the statements of a case by the course of their attack.
+type storyParts struct {
+	story     *judge.Story
+	selection judge.Selection
+	attacks   map[[2]hotline.Party]*judge.Attack // the selected ones, by victim and other party
+	byCourse  [OnlyWarned + 1]*Attack
+}
+
+func (p *storyParts) part(c Course, began hotline.Time) *Attack {
+	if p.byCourse[c] == nil {
+		p.byCourse[c] = &Attack{Case: p.story.Case, Course: c, Began: began}
+	}
+	a := p.byCourse[c]
+	a.Began = min(a.Began, began)
+	return a
+}
+
+func (p *storyParts) addAttack(x *judge.Attack) {
+	p.attacks[[2]hotline.Party{x.Victim, x.To}] = x
+	a := p.part(courseOf(x), x.Began)
+	a.Status = x.Status
+	if x.Asked {
+		a.speaker = x.Victim
+	} else {
+		a.speaker = cmp.Or(a.speaker, x.To)
+	}
+	if x.Reported {
+		a.Reports = append(a.Reports, x.Word)
+	}
+	if x.Remarkable() {
+		a.Words = append(a.Words, x.Word)
+	}
+}
+
+// of returns the part for a statement between two parties, or nil if that is not selected.
+func (p *storyParts) of(victim, other hotline.Party, t hotline.Time) *Attack {
+	if x := cmp.Or(p.attacks[[2]hotline.Party{victim, other}], p.attacks[[2]hotline.Party{other, victim}]); x != nil {
+		return p.part(courseOf(x), t)
+	}
+	if p.selection.Covers(t, p.story.Case) {
+		return p.part(OnlyWarned, t)
+	}
+	return nil
+}
+
+// keep adds an attack to its group, within the limits.
+func (l *attackLister) keep(a *Attack, s *judge.Story) {
 	slices.SortStableFunc(a.Trails, func(x, y *Trail) int { return cmp.Compare(x.Course, y.Course) })
-	if len(a.Trails) > 0 {
-		a.Status, a.Course, a.speaker = a.Trails[0].Status, a.Trails[0].Course, a.Trails[0].Asker
-	} else if len(a.Warnings) == 0 {
-		return
-	}
-	for _, w := range s.Words {
-		switch {
-		case w.Disclosed && !w.Asked:
-			a.Course = Continuing
-		case a.Course == Ended && w.Says == hotline.TrafficEnded:
-			a.Course = EndedUnread
-		}
-	}
-	a.More = max(0, len(a.Trails)-maxTold) + max(0, len(s.Words)-maxTold)
-	a.Trails, a.Words = a.Trails[:min(len(a.Trails), maxTold)], s.Words[:min(len(s.Words), maxTold)]
+	a.More = max(0, len(a.Trails)-maxTold) + max(0, len(a.Words)-maxTold)
+	a.Trails, a.Words = a.Trails[:min(len(a.Trails), maxTold)], a.Words[:min(len(a.Words), maxTold)]
 	// A reader takes what is told last for the outcome.
 	place := func(t *Trail) int { return slices.Index(s.Inquiries, t.Inquiry) }
 	slices.SortFunc(a.Trails, func(x, y *Trail) int { return place(x) - place(y) })
@@ -188,7 +244,7 @@ func (l *attackLister) follow(t *Trail, steps int) {
 	t.Whole = showsWholeTrail(l.report, &t.RequestState)
 	for _, s := range l.take(passedKey{t.Inquiry.Inquiry, t.Asked, t.Status}) {
 		for _, q := range s.Inquiries {
-			next := &Trail{Inquiry: q, Course: courseOf(q, s.Inquiries)}
+			next := &Trail{Inquiry: q, Course: Relayed}
 			t.Further = append(t.Further, next)
 			l.follow(next, steps-1)
 		}
@@ -196,26 +252,20 @@ func (l *attackLister) follow(t *Trail, steps int) {
 	slices.SortStableFunc(t.Further, func(a, b *Trail) int { return cmp.Compare(a.Time, b.Time) })
 }
 
-// courseOf returns how one inquiry of a case stands.
-func courseOf(q *judge.Inquiry, all []*judge.Inquiry) Course {
-	// An end that the asker confirms later speaks for this inquiry too, unless another party still
-	// owes its answer.
-	elsewhere := q.Result == hotline.ResultNotOurs || q.Result == hotline.ResultNotFound || q.Result == hotline.ResultLeadsOn
-	ended := slices.ContainsFunc(all, func(x *judge.Inquiry) bool {
-		return x.Asker == q.Asker && x.Confirms == hotline.TrafficEnded && !x.Withdrawn && x.Confirmed >= q.Time &&
-			(x.Asked == q.Asked || elsewhere)
-	})
-	switch stop := q.Request == hotline.RequestStop; {
-	case q.Continues:
+func courseOf(a *judge.Attack) Course {
+	switch {
+	case a.PassedOn:
+		return Relayed
+	case a.Says == hotline.TrafficContinues:
 		return Continuing
-	case q.Withdrawn:
-		return OnlyWarned
-	case stop && (!ended || q.Result == hotline.ResultRefused):
+	case a.Request.Open():
 		return Unconfirmed
-	case ended:
-		return Ended
+	case a.Says != hotline.TrafficEnded:
+		return OnlyWarned
+	case a.Unread > 0:
+		return EndedUnread
 	}
-	return OnlyWarned
+	return Ended
 }
 
 func compareAttacks(a, b *Attack) int {

@@ -29,13 +29,7 @@ type Conduct struct {
 	OneCase bool `json:"one_case,omitempty"`
 	// Exports says what the conclusion rests on, for each party and each observer that gave a log.
 	Exports []Reach `json:"exports"`
-
-	sealedLater bool
 }
-
-// HasSealedLater reports whether a victim has confirmed an end, and then sent a message that the
-// audit could not read. That withholds no all-clear, or disclosing the message would grant it.
-func HasSealedLater(c *Conduct) bool { return c.sealedLater }
 
 // Reach says how far the exports of one party reach. No audit knows what came after.
 type Reach struct {
@@ -75,6 +69,8 @@ type Finding struct {
 	Count  uint64 `json:"count"`
 	// Replaced is how many of the retracted alerts left another one standing.
 	Replaced uint64 `json:"replaced,omitempty"`
+	// NotYetDue is how many of the requests without an outcome were still within their term.
+	NotYetDue uint64 `json:"not_yet_due,omitempty"`
 	// Others are the parties whose logs are the source, or else the other parties in the fact.
 	Others   []hotline.Party `json:"others,omitempty"`
 	Versions []uint64        `json:"versions,omitempty"` // of the convention
@@ -134,26 +130,28 @@ const (
 type FindingCode string
 
 const (
-	Broken          FindingCode = "broken"
-	BrokenByEither  FindingCode = "broken-by-either"
-	ClockSetBack    FindingCode = "clock-set-back"
-	ForkLeftOut     FindingCode = "fork-left-out"
-	NotDone         FindingCode = "not-done"
-	Late            FindingCode = "late"
-	Automatic       FindingCode = "automatic-alert"
-	AnswerRetracted FindingCode = "answer-retracted"
-	Unreadable      FindingCode = "unreadable-warning"
-	RejectedWarning FindingCode = "rejected-warning"
-	SlowWarning     FindingCode = "slow-warning"
-	Continues       FindingCode = "traffic-continues"
-	Unreachable     FindingCode = "unreachable"
-	UnexplainedWait FindingCode = "unexplained-wait"
-	RootUnconfirmed FindingCode = "root-unconfirmed"
-	LostLog         FindingCode = "lost-log"
-	NoExport        FindingCode = "no-export"
-	PartialExport   FindingCode = "partial-export"
-	StaleExport     FindingCode = "stale-export"
-	NotJudged       FindingCode = "not-judged"
+	Broken           FindingCode = "broken"
+	BrokenByEither   FindingCode = "broken-by-either"
+	ClockSetBack     FindingCode = "clock-set-back"
+	ForkLeftOut      FindingCode = "fork-left-out"
+	NotDone          FindingCode = "not-done"
+	Late             FindingCode = "late"
+	Automatic        FindingCode = "automatic-alert"
+	AnswerRetracted  FindingCode = "answer-retracted"
+	Unreadable       FindingCode = "unreadable-warning"
+	RejectedWarning  FindingCode = "rejected-warning"
+	SlowWarning      FindingCode = "slow-warning"
+	Continues        FindingCode = "traffic-continues"
+	ContinuesUnasked FindingCode = "continues-unasked"
+	EndUnconfirmed   FindingCode = "end-unconfirmed"
+	Unreachable      FindingCode = "unreachable"
+	UnexplainedWait  FindingCode = "unexplained-wait"
+	RootUnconfirmed  FindingCode = "root-unconfirmed"
+	LostLog          FindingCode = "lost-log"
+	NoExport         FindingCode = "no-export"
+	PartialExport    FindingCode = "partial-export"
+	StaleExport      FindingCode = "stale-export"
+	NotJudged        FindingCode = "not-judged"
 
 	OfficersEarlier  FindingCode = "officers-earlier"
 	InTimeByOther    FindingCode = "in-time-by-other"
@@ -165,7 +163,8 @@ const (
 	NoLog            FindingCode = "no-log"
 	DoneSince        FindingCode = "done-since"
 	Contradicted     FindingCode = "done-but-continues"
-	ContinuesUnasked FindingCode = "continues-unasked"
+	Relapse          FindingCode = "relapse"
+	UnreadMessages   FindingCode = "unread-messages"
 	Refused          FindingCode = "refused"
 	RefusalRetracted FindingCode = "refusal-retracted"
 	NotOurs          FindingCode = "not-our-network"
@@ -202,11 +201,11 @@ const (
 // order of a report.
 var (
 	withholding = []FindingCode{Broken, BrokenByEither, ClockSetBack, ForkLeftOut, NotDone, Late, Automatic,
-		AnswerRetracted, Unreadable, RejectedWarning, SlowWarning, Continues, Unreachable, UnexplainedWait,
-		RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport, NotJudged}
+		AnswerRetracted, Unreadable, RejectedWarning, SlowWarning, Continues, ContinuesUnasked, EndUnconfirmed,
+		Unreachable, UnexplainedWait, RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport, NotJudged}
 	FindingCodes = slices.Concat(withholding, []FindingCode{OfficersEarlier, InTimeByOther, LateByOther, OwnProgram,
-		OwnRejections, Unreached, KeptWaiting, NoLog, Contradicted, DoneSince,
-		ContinuesUnasked, Refused, RefusalOnTrail, RefusalRetracted, NotOurs, NotFound, LeadsOn, PassedOn, NotPassedOn,
+		OwnRejections, Unreached, KeptWaiting, NoLog, Contradicted, DoneSince, Relapse,
+		UnreadMessages, Refused, RefusalOnTrail, RefusalRetracted, NotOurs, NotFound, LeadsOn, PassedOn, NotPassedOn,
 		RefusedFurther, NoOutcome, Unreceived, OnlyInterim, Denied, Pending, Undelivered, KeptBriefly, InquiryBelow, Below,
 		WarnedAgain, LessUrgent, EarlierTraffic, RetractedAlert, Retracted, Objected, ObjectedTo, Suspended,
 		RootChanged, Amended, Warned, InTime})

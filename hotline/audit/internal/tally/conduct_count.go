@@ -52,6 +52,8 @@ type conductCounter struct {
 	// concerned holds the parties of the selected case, and waitedOut the outages that delayed it.
 	concerned map[hotline.Party]bool
 	waitedOut map[*outage]bool
+	// unanswered holds the findings that count a request without any reply.
+	unanswered map[owedReply][]*Finding
 }
 
 // NewConduct concludes, party by party, what the report selects.
@@ -66,13 +68,13 @@ func NewConduct(r *judge.Report) (*Conduct, error) {
 func countConduct(r *judge.Report, all outages) (*Conduct, error) {
 	c := &conductCounter{report: r, selection: r.Selection(), outages: all, logEnds: endsOfLogs(r),
 		findings:  map[hotline.Party]map[findingKey]*Finding{},
-		concerned: map[hotline.Party]bool{}, waitedOut: map[*outage]bool{}}
+		concerned: map[hotline.Party]bool{}, waitedOut: map[*outage]bool{}, unanswered: map[owedReply][]*Finding{}}
 	// Exports of one case are complete without the parties that have no part in it.
 	if len(r.Logs) > 0 && !slices.ContainsFunc(r.Logs, func(l judge.Log) bool { return l.Case != r.Logs[0].Case }) {
 		c.selection.Case, c.OneCase = cmp.Or(c.selection.Case, r.Logs[0].Case), r.Logs[0].Case != ""
 	}
-	for _, count := range []func() error{c.countDuties, c.countActs, c.countRequests, c.findConcernedParties,
-		c.findEmptyPeriod, c.countOwnRejections} {
+	for _, count := range []func() error{c.countDuties, c.countActs, c.countAttacks, c.countRequests,
+		c.countNotYetDue, c.findConcernedParties, c.findEmptyPeriod, c.countOwnRejections} {
 		if err := count(); err != nil {
 			return nil, err
 		}
@@ -256,7 +258,7 @@ var actCodes = map[judge.ActKind]FindingCode{judge.Warned: Warned, judge.Assesse
 	judge.Suspended: Suspended, judge.Objected: Objected, judge.Undelivered: Undelivered,
 	judge.Denied: Denied, judge.DenialRetracted: RefusalRetracted, judge.OnlyPending: Pending,
 	judge.WarnedUnreadably: Unreadable, judge.WarnedAgain: WarnedAgain, judge.WarningRejected: RejectedWarning,
-	judge.Corrected: RetractedAlert, judge.SaidContinues: ContinuesUnasked}
+	judge.Corrected: RetractedAlert}
 
 func (c *conductCounter) countActs() error {
 	for a, err := range c.report.Acts() {
@@ -272,8 +274,6 @@ func (c *conductCounter) countActs() error {
 			if a.To = c.askerOfAdoptedInquiry(a.Case); a.To != "" {
 				code = InquiryBelow
 			}
-		case code == ContinuesUnasked: // it is about the addressee, like that of an inquiry
-			a.Party, a.To = a.To, a.Party
 		case code == Objected:
 			c.add(a.To, findingKey{code: ObjectedTo, status: a.Status}, a.Party, a.Case)
 		case code == RetractedAlert || code == Retracted || code == Suspended:
@@ -364,10 +364,7 @@ func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.Re
 		}
 	}
 	received := s.Received || !c.report.KeepsLog(s.Asked) // a party without a log signs no receipts
-	continues, stop := s.Continues, s.Request == hotline.RequestStop
-	for code, holds := range map[FindingCode]bool{Continues: continues && stop,
-		ContinuesUnasked: continues && !stop && s.First, Contradicted: continues && stop && s.DoneBefore,
-		DoneSince: s.SaidToBeStopped() && !s.DoneBefore, RefusalRetracted: s.RefusalRetracted,
+	for code, holds := range map[FindingCode]bool{RefusalRetracted: s.RefusalRetracted,
 		Refused: refused && !onTrail, RefusalOnTrail: refused && onTrail, NotOurs: s.Result == hotline.ResultNotOurs,
 		NotFound: s.Result == hotline.ResultNotFound, LeadsOn: s.LedOn,
 		NotPassedOn: s.LedOn && whole && further == nil && s.Result != hotline.ResultDone,
@@ -379,8 +376,10 @@ func (c *conductCounter) countRequest(s *judge.RequestState, further []*judge.Re
 		if code == Refused || code == RefusalOnTrail {
 			noteGround(f, s)
 		}
+		if key := (owedReply{s.Inquiry, s.Asked}); code == NoOutcome && s.Answered == 0 && len(c.unanswered) < maxRunningReplies {
+			c.unanswered[key] = append(c.unanswered[key], f)
+		}
 	}
-	c.sealedLater = c.sealedLater || s.SealedLater && !s.Withdrawn
 }
 
 func noteGround(f *Finding, s *judge.RequestState) {

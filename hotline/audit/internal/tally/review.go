@@ -47,8 +47,10 @@ type Review struct {
 	From   string `json:"from"` // first UTC day of the period
 	To     string `json:"to"`   // first UTC day after the period
 	// Conduct is the conclusion for the period, without cases.
-	Conduct  *Conduct        `json:"conduct,omitempty"`
-	Parties  []Coverage      `json:"parties"`
+	Conduct *Conduct   `json:"conduct,omitempty"`
+	Parties []Coverage `json:"parties"`
+	// Stops counts the requests to stop that were made to each party.
+	Stops    *Stops          `json:"requests_to_stop,omitempty"`
 	Articles []ArticleReview `json:"articles"`
 	// Requests counts the requests in the inquiries of the period. It is nil if there are none.
 	Requests *Requests `json:"requests,omitempty"`
@@ -172,7 +174,8 @@ func NewReviewCounter(r *judge.Report, from, until hotline.Time) (*reviewCounter
 		return nil, err
 	}
 	c.review.Conduct.removeCases()
-	return c, nil
+	c.review.Stops, err = countStops(r, c.review.Parties, from, until)
+	return c, err
 }
 
 // Finish returns the counts, grouped by article.

@@ -7,6 +7,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/casefile"
 )
 
 // Standings is the table of the parties for one status. It has the same columns for each, in which
@@ -62,12 +63,12 @@ func CountStandings(r *judge.Report, c *Conduct) (list []Standings, _ error) {
 			}
 		}
 	}
-	for s, err := range r.RequestStates() {
+	for a, err := range r.Attacks() {
 		if err != nil {
 			return nil, err
 		}
-		for _, column := range columnsOfRequest(&s) {
-			add(s.Status.String(), s.Asked, column, 1)
+		for _, column := range columnsOfRequest(&a) {
+			add(a.Status.String(), a.To, column, 1)
 		}
 	}
 	if len(tables) == 0 {
@@ -77,9 +78,7 @@ func CountStandings(r *judge.Report, c *Conduct) (list []Standings, _ error) {
 		t := Standings{Status: status}
 		for _, p := range c.Parties {
 			row := *cmp.Or(tables[status][p.Party], new(Standing))
-			row.Party, row.Partial = p.Party, slices.ContainsFunc(p.Findings, func(f Finding) bool {
-				return f.Code == NoLog || slices.Contains(Gaps, f.Code)
-			})
+			row.Party, row.Partial = p.Party, HasGaps(&p)
 			t.Rows = append(t.Rows, row)
 		}
 		list = append(list, t)
@@ -89,6 +88,11 @@ func CountStandings(r *judge.Report, c *Conduct) (list []Standings, _ error) {
 
 // Gaps lists the findings that say that the evidence about a party is not whole.
 var Gaps = []FindingCode{LostLog, NoExport, PartialExport, StaleExport, NotJudged}
+
+// HasGaps reports whether the logs of a party were not given whole, or it keeps none.
+func HasGaps(p *PartyConduct) bool {
+	return slices.ContainsFunc(p.Findings, func(f Finding) bool { return f.Code == NoLog || slices.Contains(Gaps, f.Code) })
+}
 
 // IsProvedLapse reports whether a finding is a missed deadline that its party's signatures prove.
 func IsProvedLapse(f *Finding) bool { return f.Source != "" && f.Source != OthersWord }
@@ -105,23 +109,23 @@ func columnOfFinding(f *Finding) (column int, ok bool) {
 	return standingWarnings, f.Code == Warned
 }
 
-func columnsOfRequest(s *judge.RequestState) []int {
-	if s.Request != hotline.RequestStop || s.Withdrawn {
+func columnsOfRequest(a *judge.Attack) []int {
+	if !a.Requested() || !a.Request.Stands && a.Reply == "" {
 		return nil
 	}
 	answer := standingOther
-	switch s.Result {
-	case 0:
+	switch a.Reply {
+	case "", casefile.Answered:
 		answer = standingOpen
-	case hotline.ResultDone:
+	case casefile.SaidStopped:
 		answer = standingDone
-	case hotline.ResultRefused:
+	case casefile.Declined:
 		answer = standingRefused
 	}
 	switch {
-	case s.Continues:
+	case a.Says == hotline.TrafficContinues:
 		return []int{standingAsked, answer, standingContinues}
-	case s.Confirms == hotline.TrafficEnded && !s.EndOutdated:
+	case a.Request.Ended != 0:
 		return []int{standingAsked, answer, standingEnded}
 	}
 	return []int{standingAsked, answer}

@@ -16,7 +16,7 @@ import (
 // statement, person, node or log index, so parties may publish it (SPEC §10.5). Counts of different
 // statuses are never added up.
 type Statistics struct {
-	From string `json:"from"` // UTC days of the first and the last shown entry
+	From string `json:"from"` // UTC days of the first and the last shown entry, within a selected period
 	To   string `json:"to"`
 	// Conduct is the conclusion, without cases and times.
 	Conduct      *Conduct           `json:"conduct,omitempty"`
@@ -135,6 +135,11 @@ func NewStatistics(r *judge.Report) (s *Statistics, err error) {
 		s.Logs = append(s.Logs, LogCount{l.Party, l.Generation, l.Kind, l.With, l.Size, l.Shown, n})
 	}
 	first, last := r.TimeSpan()
+	if period := r.Selection(); period.Overlaps(first, last) {
+		first, last = max(first, period.From), min(last, cmp.Or(period.Until, hotline.LastTime)-1)
+	} else {
+		first, last = cmp.Or(period.From, period.Until-1), cmp.Or(period.Until, period.From+1)-1
+	}
 	s.From, s.To = human.Day(first), human.Day(last)
 	for _, count := range []func(*judge.Report, *Statistics) error{countStatements, countDuties, addLineTestCounts} {
 		if err := count(r, s); err != nil {

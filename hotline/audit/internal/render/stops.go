@@ -1,0 +1,149 @@
+package render
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/tally"
+	"example.org/hotline/hotline/codebook"
+)
+
+// stopsTable is tally.Stops in the words of one language. Text and HTML only lay it out.
+type stopsTable struct {
+	Groups  []stopsGroup
+	Columns []string
+	Rows    []stopsRow
+	Notes   []string
+}
+
+// stopsGroup is the heading over some columns.
+type stopsGroup struct {
+	Title   string
+	Columns int
+}
+
+type stopsRow struct {
+	Party   hotline.Party
+	Partial bool // its logs were not given whole
+	Cells   []stopsCell
+}
+
+// stopsCell holds a value of the period, and that of the period before unless that is nothing.
+type stopsCell struct{ Period, Before string }
+
+// IsZero reports whether the period has nothing to count.
+func (c stopsCell) IsZero() bool { return isNothing(c.Period) }
+
+func isNothing(cell string) bool { return cell == "0" || cell == "-" }
+
+// timeColumn is where the time to the end stands among tally.StopColumns: before the two counts
+// that are not about requests to the party.
+const timeColumn = len(tally.StopColumns) - 2
+
+// describeStops returns nil for the review of an earlier release.
+func (w translator) describeStops(s *tally.Review) *stopsTable {
+	if s.Stops == nil {
+		return nil
+	}
+	say := func(name string, slots ...string) string {
+		return w.book.Text(codebook.Key("audit.stops-"+strings.ReplaceAll(name, "_", "-")), slots...)
+	}
+	t := &stopsTable{
+		Groups: []stopsGroup{{say("received"), 2}, {say("at-end"), 6}, {say("course"), 5}, {say("apart"), 2}},
+		Notes:  []string{say("before", "from", s.Stops.BeforeFrom, "until", s.From), say("note")}}
+	for _, name := range slices.Insert(slices.Clone(tally.StopColumns[:]), timeColumn, "time") {
+		t.Columns = append(t.Columns, say(name))
+	}
+	for _, p := range s.Stops.Parties {
+		row := stopsRow{Party: p.Party, Partial: hasGaps(s, p.Party)}
+		before := w.stopCells(p.Before)
+		for i, text := range w.stopCells(p.Period) {
+			if isNothing(before[i]) {
+				before[i] = ""
+			}
+			row.Cells = append(row.Cells, stopsCell{text, before[i]})
+		}
+		t.Rows = append(t.Rows, row)
+	}
+	if slices.ContainsFunc(t.Rows, func(r stopsRow) bool { return r.Partial }) {
+		t.Notes = append(t.Notes, w.book.Text("audit.standing-partial"))
+	}
+	return t
+}
+
+func hasGaps(s *tally.Review, p hotline.Party) bool {
+	return s.Conduct != nil && slices.ContainsFunc(s.Conduct.Parties, func(c tally.PartyConduct) bool {
+		return c.Party == p && tally.HasGaps(&c)
+	})
+}
+
+func (w translator) stopCells(c tally.StopCount) (cells []string) {
+	for _, n := range c.Numbers() {
+		cells = append(cells, formatCount(n))
+	}
+	span := string(w.renderDuration(c.MedianToEnd))
+	switch {
+	case c.LongestToEnd == 0:
+		span = "-"
+	case c.LongestToEnd != c.MedianToEnd:
+		span += " / " + string(w.renderDuration(c.LongestToEnd))
+	}
+	return slices.Insert(cells, timeColumn, span)
+}
+
+// writeStops writes one table for each party that has something to count.
+func (w translator) writeStops(out io.Writer, t *stopsTable) {
+	if t == nil {
+		return
+	}
+	fmt.Fprintf(out, "\n%s\n", w.book.Text("audit.stops"))
+	var idle []string
+	for _, row := range t.Rows {
+		name := string(row.Party)
+		if row.Partial {
+			name += "*"
+		}
+		if !slices.ContainsFunc(row.Cells, func(c stopsCell) bool { return !c.IsZero() || c.Before != "" }) {
+			idle = append(idle, name)
+			continue
+		}
+		fmt.Fprintf(out, "\n  %s\n", name)
+		column := 0
+		for _, g := range t.Groups {
+			fmt.Fprintf(out, "    %s\n", g.Title)
+			for _, c := range row.Cells[column : column+g.Columns] {
+				if c.Before != "" {
+					c.Period += " (" + c.Before + ")"
+				}
+				fmt.Fprintf(out, "      %-44s %s\n", t.Columns[column], c.Period)
+				column++
+			}
+		}
+	}
+	if len(idle) > 0 {
+		fmt.Fprintf(out, "\n  no request to stop, and no warning: %s\n", strings.Join(idle, ", "))
+	}
+	fmt.Fprintf(out, "\n  %s\n", strings.Join(t.Notes, "\n  "))
+}
+
+// stopsTitle stands in the column "article" of the CSV lines that count requests to stop.
+const stopsTitle = "Requests to stop, as the parties claim"
+
+// stopsCSVColumns names the cells of stopsCSVCells. The prefix sets them apart from the columns of
+// all requests.
+var stopsCSVColumns = "stop_period,stop_" + strings.Join(tally.StopColumns[:], ",stop_") +
+	",stop_median_to_end_ms,stop_longest_to_end_ms"
+
+func stopsCSVCells(period string, c tally.StopCount) []string {
+	cells := []string{period}
+	for _, n := range c.Numbers() {
+		cells = append(cells, formatCount(n))
+	}
+	if c.LongestToEnd == 0 {
+		return append(cells, "", "")
+	}
+	return append(cells, formatCount(uint64(c.MedianToEnd)), formatCount(uint64(c.LongestToEnd)))
+}

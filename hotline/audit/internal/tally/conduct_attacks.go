@@ -1,0 +1,68 @@
+package tally
+
+import (
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/casefile"
+)
+
+// countAttacks puts each attack into the section of the party that was asked, or that warned.
+func (c *conductCounter) countAttacks() error {
+	for a, err := range c.report.Attacks() {
+		if err != nil {
+			return err
+		}
+		continues, asked := a.Says == hotline.TrafficContinues, a.Request.Stands
+		contradicted := a.LastClaim == casefile.TurnContradiction
+		for code, holds := range map[FindingCode]bool{
+			Continues:        continues && asked,
+			ContinuesUnasked: continues && !asked,
+			EndUnconfirmed:   !continues && a.Request.Open(),
+			Contradicted:     continues && asked && contradicted,
+			DoneSince:        continues && asked && !contradicted && a.Reply == casefile.SaidStopped && a.RepliedSince,
+			Relapse:          a.Turns[casefile.TurnRelapse] > 0 || a.LastClaim == casefile.TurnRelapse,
+			UnreadMessages:   !continues && a.Unread > 0 && !a.PassedOn,
+		} {
+			if holds {
+				c.add(a.To, findingKey{code: code, status: a.Status.String()}, a.Victim, a.Case)
+			}
+		}
+	}
+	return nil
+}
+
+// maxRunningReplies limits the replies that a conclusion can call not yet due.
+const maxRunningReplies = 1 << 14
+
+// owedReply names the duty of a party to answer an inquiry.
+type owedReply struct {
+	inquiry hotline.ID
+	party   hotline.Party
+}
+
+// countNotYetDue counts the requests without any answer whose deadline lies after all exports. An
+// old export of the asked party would call a missed one running.
+func (c *conductCounter) countNotYetDue() error {
+	if len(c.unanswered) == 0 {
+		return nil
+	}
+	whole, err := c.report.Selected(judge.Selection{})
+	if err != nil {
+		return err
+	}
+	_, last := whole.TimeSpan()
+	for v, err := range whole.Verdicts() {
+		if err != nil {
+			return err
+		}
+		if judge.OwedDutyClass(&v) != hotline.DutyReply || v.Outcome != judge.Running || v.Retracted != nil || v.Due <= last {
+			continue
+		}
+		key := owedReply{v.Subject, v.Party}
+		for _, f := range c.unanswered[key] {
+			f.NotYetDue++
+		}
+		delete(c.unanswered, key)
+	}
+	return nil
+}

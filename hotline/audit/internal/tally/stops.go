@@ -1,0 +1,163 @@
+package tally
+
+import (
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/audit/internal/human"
+	"example.org/hotline/hotline/audit/internal/judge"
+	"example.org/hotline/hotline/audit/internal/percentile"
+	"example.org/hotline/hotline/casefile"
+)
+
+// Stops answers what a review conference asks of each state: when attacks came from its territory,
+// did they stop, and how soon? It counts only ACTUAL cases, and ranks nobody (SPEC §10.7 rule 7).
+type Stops struct {
+	// BeforeFrom is the first UTC day of the period before, which ends where the review's begins.
+	BeforeFrom string       `json:"before_from"`
+	Parties    []PartyStops `json:"parties"`
+}
+
+// PartyStops holds the counts of one party, for the period and for the one before.
+type PartyStops struct {
+	Party  hotline.Party `json:"party"`
+	Period StopCount     `json:"period"`
+	Before StopCount     `json:"before"`
+}
+
+// StopCount counts the requests to stop that were made to a party, once for each case and asker.
+// CarriedOver and New add up to the six numbers from Ended to Open, which say how those requests
+// stood when the period ended.
+type StopCount struct {
+	CarriedOver uint64 `json:"carried_over"`
+	New         uint64 `json:"new"`
+
+	Ended     uint64 `json:"confirmed_ended"` // by the victim, whatever was answered
+	NotOurs   uint64 `json:"not_our_network"`
+	LeadsOn   uint64 `json:"leads_on"`
+	Declined  uint64 `json:"declined"`
+	Withdrawn uint64 `json:"withdrawn"`
+	Open      uint64 `json:"still_open"`
+
+	// Continues counts those of which the asker last said that the traffic continues.
+	Continues      uint64 `json:"traffic_continues"`
+	Contradictions uint64 `json:"contradictions"` // see casefile.TurnContradiction
+	Relapses       uint64 `json:"relapses"`       // see casefile.TurnRelapse
+	Interim        uint64 `json:"interim_replies"`
+	// The time from the request to the confirmed end in milliseconds: the median by nearest rank,
+	// and the longest.
+	MedianToEnd  hotline.Time `json:"median_to_end,omitempty"`
+	LongestToEnd hotline.Time `json:"longest_to_end,omitempty"`
+
+	// Warnings counts the attacks of which the party warned a victim, and Asked the requests to stop
+	// that it had open as a victim. Neither counts against it.
+	Warnings uint64 `json:"warnings_sent"`
+	Asked    uint64 `json:"asked_as_victim"`
+}
+
+// StopColumns names the counts of a StopCount, in the order of Numbers.
+var StopColumns = [...]string{"carried_over", "new", "confirmed_ended", "not_our_network", "leads_on", "declined",
+	"withdrawn", "still_open", "traffic_continues", "contradictions", "relapses", "interim_replies", "warnings_sent",
+	"asked_as_victim"}
+
+// Numbers returns the counts without the times.
+func (c StopCount) Numbers() [len(StopColumns)]uint64 {
+	return [...]uint64{c.CarriedOver, c.New, c.Ended, c.NotOurs, c.LeadsOn, c.Declined, c.Withdrawn, c.Open,
+		c.Continues, c.Contradictions, c.Relapses, c.Interim, c.Warnings, c.Asked}
+}
+
+// countStops returns a row for each of the parties, in their order.
+func countStops(r *judge.Report, parties []Coverage, from, until hotline.Time) (*Stops, error) {
+	before := startOfPeriodBefore(from, until)
+	now, err := countStopsIn(r, parties, judge.Selection{From: from, Until: until})
+	if err != nil {
+		return nil, err
+	}
+	// An Until of 0 would select everything.
+	earlier, err := countStopsIn(r, parties, judge.Selection{From: before, Until: max(from, 1)})
+	if err != nil {
+		return nil, err
+	}
+	s := &Stops{BeforeFrom: human.Day(before), Parties: []PartyStops{}}
+	for i, p := range parties {
+		s.Parties = append(s.Parties, PartyStops{Party: p.Party, Period: now[i], Before: earlier[i]})
+	}
+	return s, nil
+}
+
+// startOfPeriodBefore goes back as many months as a period of whole months has, and otherwise as
+// many days.
+func startOfPeriodBefore(from, until hotline.Time) hotline.Time {
+	a, b := time.UnixMilli(int64(from)).UTC(), time.UnixMilli(int64(until)).UTC()
+	if months := 12*(b.Year()-a.Year()) + int(b.Month()-a.Month()); months > 0 && a.Day() == 1 && b.Day() == 1 {
+		return hotline.Time(max(0, a.AddDate(0, -months, 0).UnixMilli()))
+	}
+	return from - min(from, until-from)
+}
+
+func countStopsIn(r *judge.Report, parties []Coverage, period judge.Selection) ([]StopCount, error) {
+	view, err := r.Selected(period)
+	if err != nil {
+		return nil, err
+	}
+	counts, rowOf := make([]StopCount, len(parties)), map[hotline.Party]int{}
+	for i, p := range parties {
+		rowOf[p.Party] = i
+	}
+	delays := percentile.NewDelays(r.TempDir())
+	for a, err := range view.Attacks() {
+		if err != nil {
+			return nil, err
+		}
+		if a.Status != hotline.Actual {
+			continue
+		}
+		if i, ok := rowOf[a.Victim]; ok && a.Requested() && !a.PassedOn {
+			counts[i].Asked++
+		}
+		i, ok := rowOf[a.To]
+		if ok && a.Warned {
+			counts[i].Warnings++
+		}
+		if !ok || !a.Requested() {
+			continue
+		}
+		counts[i].add(&a)
+		if s := a.Request; s.Stands && s.Ended > s.Since {
+			if err := delays.Add(uint64(i), s.Ended-s.Since); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return counts, delays.Visit(1, []uint64{50, 100}, func(i uint64, values []hotline.Time) {
+		counts[i].MedianToEnd, counts[i].LongestToEnd = values[0], values[1]
+	})
+}
+
+func (c *StopCount) add(a *judge.Attack) {
+	if a.Before.Open() {
+		c.CarriedOver++
+	} else {
+		c.New++
+	}
+	switch {
+	case !a.Request.Stands:
+		c.Withdrawn++
+	case !a.Request.Open():
+		c.Ended++
+	case a.Reply == casefile.NotOurs:
+		c.NotOurs++
+	case a.Reply == casefile.LeadsOn:
+		c.LeadsOn++
+	case a.Reply == casefile.Declined:
+		c.Declined++
+	default:
+		c.Open++
+	}
+	if a.Request.Open() && a.Says == hotline.TrafficContinues {
+		c.Continues++
+	}
+	c.Contradictions += a.Turns[casefile.TurnContradiction]
+	c.Relapses += a.Turns[casefile.TurnRelapse]
+	c.Interim += a.Turns[casefile.TurnInterim]
+}

@@ -1,0 +1,181 @@
+package audit
+
+import (
+	"bytes"
+	"encoding/csv"
+	"slices"
+	"strings"
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/codebook"
+)
+
+// stopsOf returns the row of a party in the review of a period.
+func stopsOf(t *testing.T, r *Report, from, until hotline.Time, p hotline.Party) PartyStops {
+	t.Helper()
+	s, err := r.Review(nil, from, until)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s.Stops.Parties[slices.IndexFunc(s.Stops.Parties, func(x PartyStops) bool { return x.Party == p })]
+}
+
+// Promise: an attack that came back after a confirmed end never reads like a false "done".
+func TestRelapseIsNoContradiction(t *testing.T) {
+	t.Parallel()
+	w, a, b, c := newTrio(t, terms())
+	for _, p := range []*peer{b, c} {
+		q := a.askToStop(p.Code)
+		p.replyWith(q, hotline.ResultDone)
+		if p == b {
+			a.confirm(q, hotline.TrafficEnded)
+		}
+		a.confirm(q, hotline.TrafficContinues)
+	}
+	r := audited(t, w.exports()...)
+	s, err := r.Statistics()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []string{"traffic-continues:1 relapse:1", "traffic-continues:1 done-but-continues:1"} {
+		if g := s.Requests.Counts[i]; findingsOf(s.Conduct, g.Party) != want || g.Disputed != uint64(i) {
+			t.Errorf("%+v has the findings %q, want %q", g, findingsOf(s.Conduct, g.Party), want)
+		}
+	}
+}
+
+// Promise: a state that passes a request on is no victim. Only the victim's end clears the case in
+// which it does so.
+func TestOnlyTheVictimEndsARequestThatWasPassedOn(t *testing.T) {
+	t.Parallel()
+	w, a, b, c := newTrio(t, terms())
+	began, q := w.now, a.askToStop("XB")
+	onward := b.say(b.passOn(q, "XC"))
+	c.acknowledge(onward)
+	c.replyWith(onward, hotline.ResultDone)
+	b.confirm(onward, hotline.TrafficEnded)
+	inCase, r := Selection{Case: onward.InCase().Key()}, audited(t, w.exports()...)
+	view, err := r.Select(inCase)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := conclusionOf(t, view); conductIn(t, r, inCase).AllClear || strings.Contains(text, "The victim confirms") {
+		t.Errorf("the word of XB counts as the victim's:\n%s", text)
+	}
+	if got := stopsOf(t, r, began, w.now+1, "XB").Period; got != (StopCount{New: 1, LeadsOn: 1, Interim: 1}) {
+		t.Errorf("XB has %+v", got)
+	}
+	a.confirm(q, hotline.TrafficEnded)
+	r = audited(t, w.exports()...)
+	if !conductIn(t, r, inCase).AllClear || stopsOf(t, r, began, w.now+1, "XC").Period.Ended != 1 {
+		t.Errorf("the victim's end does not reach the further case:\n%s", conclusionOf(t, r))
+	}
+	if conductIn(t, audited(t, caseOf(t, b.export(), onward), caseOf(t, c.export(), onward)), Selection{}).AllClear {
+		t.Error("exports that cannot show the victim give the all-clear")
+	}
+}
+
+// Promise: a request that is retracted and asked anew counts once, and keeps its earlier answers.
+func TestRequestAskedAnewKeepsItsAnswers(t *testing.T) {
+	t.Parallel()
+	w, a, b, _ := newTrio(t, terms())
+	began, q := w.now, a.askToStop("XB")
+	b.replyWith(q, 0)
+	b.replyWith(q, hotline.ResultRefused)
+	a.takeBack(q)
+	h := a.about(hotline.KindInquiry, q, "XB")
+	h.Re, h.Requests = nil, q.Header.Requests
+	a.tell(h, &hotline.Inquiry{Questions: []string{"And this?"}}, "O1", "R1")
+	got := stopsOf(t, audited(t, w.exports()...), began, w.now+1, "XB").Period
+	if got != (StopCount{New: 1, Declined: 1, Interim: 1}) {
+		t.Errorf("XB has %+v", got)
+	}
+}
+
+// Promise: a request without an outcome is called not yet due only until its deadline, also if the
+// asked party gives an old export. The review's CSV flags that export.
+func TestFreshRequestIsNotYetDue(t *testing.T) {
+	t.Parallel()
+	w, a, b, c := newTrio(t, terms())
+	began := w.now
+	a.askToStop("XB")
+	old := b.export()
+	wantText(t, conclusionOf(t, audited(t, w.exports()...)), "requested by XA. Not yet due: 1.")
+	w.pass(40 * oneDay)
+	a.acknowledge(b.say(b.Text(w.now, "XA", "Words")))
+	r := audited(t, a.export(), old, c.export())
+	if text := conclusionOf(t, r); strings.Contains(text, "Not yet due") {
+		t.Errorf("an old export excuses the missing reply:\n%s", text)
+	}
+	s, err := r.Review(nil, began, w.now+1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	if err := s.WriteCSV(&out); err != nil {
+		t.Fatal(err)
+	}
+	lines, err := csv.NewReader(strings.NewReader(strings.TrimPrefix(out.String(), "\ufeff"))).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, line := range lines[1:] {
+		if (line[3] == "XB") != (line[len(line)-1] == "stale") {
+			t.Errorf("the export in %q", line)
+		}
+	}
+}
+
+// Promise: the table of a review tells an evader that is never late from an honest state that is,
+// and from their victim. It carries open requests over, and has the period before beside it.
+func TestReviewTellsTheEvaderFromTheUnlucky(t *testing.T) {
+	t.Parallel()
+	w, victim, evader, unlucky := newTrio(t, terms())
+	from := (w.now/oneDay + 1) * oneDay
+	w.pass(from - w.now - 50*minute)
+	unlucky.stops(victim)
+	stalled := victim.askToStop(evader.Code)
+	evader.replyWith(stalled, 0)
+	w.pass(from - w.now + minute)
+	evader.replyWith(stalled, 0)
+	victim.confirm(stalled, hotline.TrafficContinues)
+	q := victim.askToStop(evader.Code)
+	evader.answerLater(q, hotline.Conclusive, hotline.ResultDone)
+	victim.confirm(q, hotline.TrafficContinues)
+	evader.replyWith(stalled, 0)
+	unlucky.warns(victim)
+	q = victim.say(victim.requestToStop(unlucky.Code))
+	unlucky.acknowledgeLate(q, 15*minute)
+	unlucky.answerLater(q, hotline.Conclusive, hotline.ResultDone)
+	victim.confirm(q, hotline.TrafficEnded)
+	evader.replyWith(stalled, 0)
+	s, err := audited(t, w.exports()...).Review(nil, from, from+oneDay)
+	if err != nil {
+		t.Fatal(err)
+	}
+	slow, fast := 32*minute+2*second, 7*minute+2*second
+	want := []PartyStops{
+		{Party: "XA", Period: StopCount{Asked: 3}, Before: StopCount{Asked: 2}},
+		{Party: "XB", Period: StopCount{CarriedOver: 1, New: 1, Open: 2, Continues: 2, Contradictions: 1, Interim: 3},
+			Before: StopCount{New: 1, Open: 1, Interim: 1}},
+		{Party: "XC", Period: StopCount{New: 1, Ended: 1, MedianToEnd: slow, LongestToEnd: slow, Warnings: 1},
+			Before: StopCount{New: 1, Ended: 1, MedianToEnd: fast, LongestToEnd: fast}}}
+	if !slices.Equal(s.Stops.Parties, want) {
+		t.Errorf("got  %+v\nwant %+v", s.Stops.Parties, want)
+	}
+	var text bytes.Buffer
+	if err := s.WriteText(&text, Text{}); err != nil {
+		t.Fatal(err)
+	}
+	if above, _, _ := strings.Cut(text.String(), "missed the deadline"); !strings.Contains(above, " 3 (1)\n") {
+		t.Errorf("the table is not above the deadlines:\n%s", &text)
+	}
+	for _, l := range codebook.Languages {
+		var page bytes.Buffer
+		if err := s.WritePage(&page, l); err != nil {
+			t.Fatal(err)
+		}
+		checkPage(t, l, page.String())
+	}
+}
