@@ -1,41 +1,107 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/audit"
 )
 
-// disclosures holds the files given with --disclose. A folder expands to the JSON files in it.
-type disclosures []string
+// disclosures holds the files given with --disclose. A folder expands to the disclosed bodies in it.
+type disclosures struct {
+	files []string
+	// optional holds the files that were recognized only by their content. Nobody has asked for
+	// them, so one that does not fit is skipped and fails no command.
+	optional map[string]bool
+	skipped  []string // what was not read, each with its reason
+}
 
 const disclosuresHelp = "file of a disclosed body, or a folder of them; may be given several times"
 
 func (d *disclosures) Type() string   { return "stringArray" }
-func (d *disclosures) String() string { return strings.Join(*d, ", ") }
+func (d *disclosures) String() string { return strings.Join(d.files, ", ") }
 
 func (d *disclosures) Set(path string) error {
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
 		// The path is not a folder. If it is missing, the error is reported when the file is read.
-		*d = append(*d, path)
+		d.files = append(d.files, path)
 		return nil
 	}
 	entries, err := os.ReadDir(path)
-	before := len(*d)
+	before := len(d.files)
 	for _, e := range entries {
-		if filepath.Ext(e.Name()) == ".json" && !strings.HasPrefix(e.Name(), ".") {
-			*d = append(*d, filepath.Join(path, e.Name()))
+		name := filepath.Join(path, e.Name())
+		if filepath.Ext(name) == ".json" && !strings.HasPrefix(e.Name(), ".") {
+			d.files = append(d.files, name)
+		} else {
+			d.addIfDisclosure(name)
 		}
 	}
-	if err == nil && len(*d) == before {
-		err = fmt.Errorf("%s holds no .json file: hotline question show --disclose DIR writes them", path)
+	if err == nil && len(d.files) == before {
+		err = fmt.Errorf("%s holds no disclosed body: hotline question show --disclose DIR writes them", path)
 	}
 	return err
+}
+
+func (d *disclosures) addIfDisclosure(name string) {
+	if err := checkDisclosure(name); err != nil {
+		d.skipped = append(d.skipped, fmt.Sprintf("%s: %v", name, err))
+		return
+	}
+	if d.optional == nil {
+		d.optional = map[string]bool{}
+	}
+	d.optional[name] = true
+	// Of two files for one statement the later counts. That must be the one that was asked for,
+	// which may withhold more.
+	d.files = slices.Insert(d.files, 0, name)
+}
+
+// checkDisclosure returns why a file is no disclosed body, or nil.
+func checkDisclosure(name string) error {
+	info, err := os.Stat(name)
+	switch {
+	case err != nil:
+		return err
+	case info.IsDir():
+		return errors.New("a folder; give it with a --disclose of its own")
+	case !info.Mode().IsRegular() || info.Size() > audit.MaxDisclosure:
+		return errors.New("no disclosed statement")
+	}
+	data, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	_, _, _, err = audit.ParseDisclosure(data)
+	return err
+}
+
+// skip implements audit.Options.SkipDisclosure.
+func (d *disclosures) skip(name string, why error) bool {
+	if d.optional[name] {
+		d.skipped = append(d.skipped, why.Error())
+	}
+	return d.optional[name]
+}
+
+// writeSkipped names what the folders hold beside the bodies that were read.
+func (d *disclosures) writeSkipped(w io.Writer) {
+	if len(d.skipped) == 0 {
+		return
+	}
+	fmt.Fprintln(w, "NOT READ: --disclose skipped these files. The result does not cover what they say.")
+	for _, text := range d.skipped[:min(len(d.skipped), maxNamedSkipped)] {
+		fmt.Fprintf(w, "  %s\n", strings.ReplaceAll(hotline.Printable(text), "\n", " "))
+	}
+	if more := len(d.skipped) - maxNamedSkipped; more > 0 {
+		fmt.Fprintf(w, "  and %d more\n", more)
+	}
 }
 
 // writeLabel prints the strictest label of some disclosed bodies, above a text that quotes them.

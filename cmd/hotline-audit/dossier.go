@@ -23,7 +23,6 @@ type dossierFlags struct {
 	auditFlags
 	out, check string
 	html, lang string
-	disclosed  []string
 	withhold   []string
 	despite    bool
 	asJSON     bool
@@ -59,7 +58,7 @@ func newDossierCmd(code *int) *cobra.Command {
 	f.StringVar(&r.check, "check", "", "check the dossier in this directory, or in this zip or tar file")
 	f.StringVar(&r.html, "html", "", "with --check: write the page of what was verified to this file, outside the dossier")
 	f.StringVar(&r.lang, "lang", string(codebook.English), "language of the page: "+languageList())
-	f.Var((*disclosures)(&r.disclosed), "disclose", disclosuresHelp)
+	f.Var(&r.disclosed, "disclose", disclosuresHelp)
 	f.StringSliceVar(&r.withhold, "withhold", nil, "leave observations, text, or both out of the disclosed bodies")
 	f.BoolVar(&r.despite, "despite-addresses", false,
 		"with --withhold observations: show a text although it seems to hold an address")
@@ -124,7 +123,7 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 		return nil, fmt.Errorf("--witness goes with --check and --html: the reader of a dossier chooses whom to trust")
 	}
 	if r.check != "" {
-		if len(args) > 0 || r.out != "" || len(r.disclosed) > 0 || r.withhold != nil || r.despite {
+		if len(args) > 0 || r.out != "" || len(r.disclosed.files) > 0 || r.withhold != nil || r.despite {
 			return nil, fmt.Errorf("--check takes a dossier and nothing else but --convention, --html, --lang, --json, --temp, " +
 				"--own-program, --witness and --workers")
 		}
@@ -136,9 +135,10 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 	if opt.Withhold, err = r.withheldParts(); err != nil {
 		return nil, err
 	}
-	opt.DespiteAddresses = r.despite
+	opt.DespiteAddresses, opt.SkipDisclosure = r.despite, r.disclosed.skip
 	var sum *audit.Dossier
 	err = r.withExports(cmd, args[1:], func(exports *audit.Gathered) error {
+		defer hideProgress() // before the skipped disclosures are named
 		if len(exports.Forks) > 0 {
 			fmt.Fprintf(cmd.ErrOrStderr(), "LEFT OUT: proofs of forks, such as %.200q. One can name a statement of a third party, "+
 				"so no dossier takes them.\nIts page gives those parties no all-clear, but its exit code does not show the forks: hand the proofs on apart.\n",
@@ -147,7 +147,7 @@ func (r *dossierFlags) run(cmd *cobra.Command, args []string) (*audit.Dossier, e
 		opt.Forks = exports.Forks
 		id, err := audit.FindCase(exports.Dirs, args[0])
 		if err == nil {
-			sum, err = audit.WriteDossier(cmd.Context(), r.out, id, exports.Dirs, r.disclosed, opt)
+			sum, err = audit.WriteDossier(cmd.Context(), r.out, id, exports.Dirs, r.disclosed.files, opt)
 		}
 		return err
 	})

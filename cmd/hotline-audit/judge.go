@@ -20,7 +20,8 @@ type auditFlags struct {
 	archives          []string // archive directories of parties without a log, as XD=DIR
 	ownProgram        partyList
 	witnesses         witnessKeys
-	cross             bool // look up each statement between two parties in both logs
+	disclosed         disclosures // of the commands that have --disclose
+	cross             bool        // look up each statement between two parties in both logs
 }
 
 // exitCodes is the help text about exit codes for all commands that audit exports.
@@ -94,7 +95,11 @@ func parseConventionID(text string) (id hotline.ID, err error) {
 func (in *auditFlags) withExports(cmd *cobra.Command, paths []string, use func(*audit.Gathered) error) error {
 	return in.withGathered(cmd, paths, func(exports *audit.Gathered) error {
 		writeSkipped(cmd.ErrOrStderr(), exports)
-		return use(exports)
+		if err := use(exports); err != nil {
+			return err
+		}
+		in.disclosed.writeSkipped(cmd.ErrOrStderr())
+		return nil
 	})
 }
 
@@ -153,7 +158,7 @@ func (in *auditFlags) withAuditReport(cmd *cobra.Command, paths []string, exitCo
 func (in *auditFlags) audit(cmd *cobra.Command, exports *audit.Gathered, exitCode *int,
 	write func(io.Writer, *audit.Report) error) error {
 	opt := audit.Options{Workers: in.workers, TempDir: in.temp, Proofs: in.proofs, Cross: in.cross, Witnesses: in.witnesses,
-		OwnProgram: in.ownProgram, Forks: exports.Forks}
+		OwnProgram: in.ownProgram, Forks: exports.Forks, SkipDisclosure: in.disclosed.skip}
 	var err error
 	if opt.Convention, err = parseConventionID(in.pin); err != nil {
 		return err

@@ -11,7 +11,6 @@ import (
 
 func newQuestionCmd(code *int) *cobra.Command {
 	var in auditFlags
-	var disclosed []string
 	var asJSON bool
 	c := &cobra.Command{
 		Use:   "question DIR...",
@@ -26,7 +25,7 @@ func newQuestionCmd(code *int) *cobra.Command {
 				return err
 			}
 			return in.withAuditReport(cmd, exports, code, func(out io.Writer, r *audit.Report) error {
-				bodies := append(bodies, disclosed...)
+				bodies := append(bodies, in.disclosed.files...)
 				counts, unread, err := r.Questions(bodies)
 				if err != nil {
 					return err
@@ -38,7 +37,7 @@ func newQuestionCmd(code *int) *cobra.Command {
 			})
 		},
 	}
-	c.Flags().Var((*disclosures)(&disclosed), "disclose", disclosuresHelp)
+	c.Flags().Var(&in.disclosed, "disclose", disclosuresHelp)
 	c.Flags().BoolVar(&asJSON, "json", false, "print one JSON object")
 	return in.overExports(c)
 }

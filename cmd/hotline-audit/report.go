@@ -22,7 +22,6 @@ type reportFlags struct {
 	auditFlags
 	html, lang       string
 	inCase, from, to string
-	disclosed        []string
 }
 
 func newReportCmd(code *int) *cobra.Command {
@@ -49,7 +48,7 @@ func newReportCmd(code *int) *cobra.Command {
 	f.StringVar(&in.inCase, "case", "", "only this case: PARTY/ID, or the id of a statement in it, with at least 8 digits")
 	f.StringVar(&in.from, "from", "", "only from this day on, as 2026-01-01")
 	f.StringVar(&in.to, "to", "", "only before this day, as 2027-01-01")
-	f.Var((*disclosures)(&in.disclosed), "disclose",
+	f.Var(&in.disclosed, "disclose",
 		"file of a disclosed body to show in its case, or a folder of them; may be given several times")
 	in.addBannerFlag(c)
 	return in.overExports(c)
@@ -73,7 +72,7 @@ func (in *reportFlags) run(cmd *cobra.Command, paths []string, code *int) (err e
 			selection.Case = id.Key()
 		}
 		return in.audit(cmd, exports, code, func(out io.Writer, whole *audit.Report) error {
-			if err := whole.Disclose(exports.Dirs, in.disclosed); err != nil {
+			if err := whole.Disclose(exports.Dirs, in.disclosed.files); err != nil {
 				return err
 			}
 			r, err := whole.Select(selection)

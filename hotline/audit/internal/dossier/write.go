@@ -293,32 +293,40 @@ func (d *builder) collectStatements() error {
 	return nil
 }
 
-// readDisclosures reads the disclosure files and removes the parts to withhold. It refuses a body
-// whose statement is not in the case.
 func (d *builder) readDisclosures(files []string) error {
 	for _, name := range files {
-		given, st, _, err := export.ReadDisclosure(name)
-		if err != nil {
+		err := d.readDisclosure(name)
+		if err != nil && (d.opt.SkipDisclosure == nil || !d.opt.SkipDisclosure(name, err)) {
 			return err
 		}
-		if given, err = given.Without(d.opt.Withhold, d.opt.DespiteAddresses); err != nil {
-			return rewordedError{hotline.Printable(fmt.Sprintf("disclosed body %s: %v", name, err)), export.ErrUnusable}
-		}
-		// Parse the reduced disclosure again, so that the dossier's texts show no more than its
-		// file does.
-		_, _, says, err := export.ParseDisclosure(given.Encode())
-		if err != nil {
-			return export.UnusableErrorf(name, "", "%v", err)
-		}
-		i := slices.IndexFunc(d.statements, func(x *hotline.Statement) bool { return x.ID == st.ID })
-		if i < 0 {
-			return export.UnusableErrorf(name, "", "statement %s is none of case %s by these exports", st.ID.Short(), d.id)
-		}
-		// Use the statement as it was logged: its ID does not cover the signatures, so those in the
-		// disclosure file could differ.
-		given.Statement = d.statements[i].Raw
-		d.disclosed[st.ID], d.shown[st.ID] = given, says
 	}
+	return nil
+}
+
+// readDisclosure reads a disclosure file and removes the parts to withhold. It refuses a body whose
+// statement is not in the case.
+func (d *builder) readDisclosure(name string) error {
+	given, st, _, err := export.ReadDisclosure(name)
+	if err != nil {
+		return err
+	}
+	if given, err = given.Without(d.opt.Withhold, d.opt.DespiteAddresses); err != nil {
+		return rewordedError{hotline.Printable(fmt.Sprintf("disclosed body %s: %v", name, err)), export.ErrUnusable}
+	}
+	// Parse the reduced disclosure again, so that the dossier's texts show no more than its
+	// file does.
+	_, _, says, err := export.ParseDisclosure(given.Encode())
+	if err != nil {
+		return export.UnusableErrorf(name, "", "%v", err)
+	}
+	i := slices.IndexFunc(d.statements, func(x *hotline.Statement) bool { return x.ID == st.ID })
+	if i < 0 {
+		return export.UnusableErrorf(name, "", "statement %s is none of case %s by these exports", st.ID.Short(), d.id)
+	}
+	// Use the statement as it was logged: its ID does not cover the signatures, so those in the
+	// disclosure file could differ.
+	given.Statement = d.statements[i].Raw
+	d.disclosed[st.ID], d.shown[st.ID] = given, says
 	return nil
 }
 

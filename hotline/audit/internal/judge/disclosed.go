@@ -95,7 +95,11 @@ func (r *Report) AddDisclosedBodies(dirs, files []string) error {
 		s := given[id]
 		in := s.st.InCase()
 		if !found[id] || in == nil {
-			return export.UnusableErrorf(name, "", "statement %s is of no case in these exports", id.Short())
+			err := export.UnusableErrorf(name, "", "statement %s is of no case in these exports", id.Short())
+			if r.skipDisclosure != nil && r.skipDisclosure(name, err) {
+				continue
+			}
+			return err
 		}
 		s.Statement, s.Kind, s.Party, s.Signers = id.String(), s.st.Header.Kind.String(),
 			s.st.Header.From, officers.Signers(s.st)

@@ -51,6 +51,9 @@ type Options struct {
 	// DespiteAddresses is set.
 	Withhold         []hotline.BodyPart
 	DespiteAddresses bool
+	// SkipDisclosure, if set, is asked about each disclosed body that a report or a new dossier
+	// would refuse, such as one of another case. If it returns true, that file is left out instead.
+	SkipDisclosure func(file string, why error) bool
 	// Language is the language of a new dossier's page; English if it is empty.
 	Language codebook.Language
 	// Progress runs on the caller's goroutine after every ProgressEvery leaves, and at the end.
@@ -88,6 +91,7 @@ func Replay(ctx context.Context, dirs []string, opt Options) (*Report, error) {
 	}
 	report := NewReport(Streams{Dir: tmp})
 	report.outside, report.ownProgram = opt.Witnesses, opt.OwnProgram
+	report.skipDisclosure = opt.SkipDisclosure
 	report.Convention, report.Pinned = open[0].Convention.String(), !opt.Convention.IsZero()
 	if err := report.judgeExports(ctx, open, opt); err != nil {
 		report.Close()

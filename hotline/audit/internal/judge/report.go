@@ -62,6 +62,8 @@ type Report struct {
 	forksLeftOut []hotline.Party
 	logged       spill.Sorted[loggedRow]
 	clockPeriods clockPeriods
+
+	skipDisclosure func(file string, why error) bool // Options.SkipDisclosure
 }
 
 // Streams are the parts of a report that grow with the logs, and so are kept in temporary files.
