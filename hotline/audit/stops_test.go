@@ -93,6 +93,39 @@ func TestRequestAskedAnewKeepsItsAnswers(t *testing.T) {
 	}
 }
 
+// Promise: a victim that retracts only its request has still said that the traffic continues. Every
+// output tells of that word and of the "done" that it denied, and none calls it retracted. The
+// all-clear waits until the victim retracts the word, or confirms the end.
+func TestWordOutlivesItsRequest(t *testing.T) {
+	t.Parallel()
+	for name, settle := range map[string]func(victim *peer, request, word *hotline.Statement){
+		"retracts": func(victim *peer, _, word *hotline.Statement) { victim.takeBack(word) },
+		"confirms": func(victim *peer, q, _ *hotline.Statement) { victim.confirm(q, hotline.TrafficEnded) },
+	} {
+		w, a, b, _ := newTrio(t, terms())
+		began, q := w.now, a.askToStop("XB")
+		b.replyWith(q, hotline.ResultDone)
+		word := a.confirm(q, hotline.TrafficContinues)
+		a.takeBack(q)
+		r, inCase := audited(t, w.exports()...), Selection{Case: q.InCase().Key()}
+		text := wantConduct(t, r, ExitClean, "retracted:1", "continues-withdrawn:1 done-but-continues:1", "")
+		if conductIn(t, r, inCase).AllClear || !strings.Contains(text, " 1         0   the asker says: continues") {
+			t.Errorf("the word is forgotten:\n%s", text)
+		}
+		want := StopCount{New: 1, Withdrawn: 1, Continues: 1, Contradictions: 1}
+		if got := stopsOf(t, r, began, w.now+1, "XB").Period; got != want {
+			t.Errorf("XB has %+v", got)
+		}
+		if page := pageOf(t, r); strings.Count(page, "later retracted") != 1 || !strings.Contains(page, "its request was") {
+			t.Error("the timeline calls more than the request retracted")
+		}
+		settle(a, q, word)
+		if r = audited(t, w.exports()...); !conductIn(t, r, inCase).AllClear {
+			t.Errorf("no all-clear after the victim %s:\n%s", name, conclusionOf(t, r))
+		}
+	}
+}
+
 // Promise: a request without an outcome is called not yet due only until its deadline, also if the
 // asked party gives an old export. The review's CSV flags that export.
 func TestFreshRequestIsNotYetDue(t *testing.T) {

@@ -320,7 +320,9 @@ func (p *painter) caption(c *column, a *Act) {
 	if c.Words != nil && !a.Correction {
 		c.What = "" // the words say what happened, and the kind only how it was sent
 	}
-	if a.Retracted {
+	if a.fellWithRequest {
+		c.Remarks = append(c.Remarks, p.text("timeline.request-retracted"))
+	} else if a.Retracted {
 		c.Class, c.Remarks = "retracted", append(c.Remarks, p.text("timeline.retracted"))
 	}
 	remark := func(k codebook.Key, state State) {

@@ -44,6 +44,9 @@ type Act struct {
 
 	Missed hotline.Duty // the duty whose deadline passed at Time; only for what the logs prove
 
+	// fellWithRequest is set if Retracted is, but By has retracted only the request that the act is
+	// about.
+	fellWithRequest bool
 	// outdatedBy holds, by addressee, the request after which Says no longer counts.
 	outdatedBy map[hotline.Party]hotline.ID
 }
@@ -85,6 +88,7 @@ func Of(files ...*casefile.File) *Timeline {
 			}
 			a.Correction = x.Correction != nil
 			a.Retracted = !x.Stands
+			a.fellWithRequest = a.Retracted && x.Confirms != 0 && !f.Retracted(x.Statement)
 			a.Says = f.Says(x.Statement)
 			a.outdatedBy = outdatedBy(f, x.Statement)
 			for i := range a.To {

@@ -51,6 +51,12 @@ func (a *Attack) Requested() bool {
 	return a.Before.Open() || a.Request.Open() || a.Turns[casefile.TurnAsked]+a.Turns[casefile.TurnRelapse] > 0
 }
 
+// LeftContinuing reports whether the victim has withdrawn its request after it said that the traffic
+// continues, and has neither asked anew nor spoken since.
+func (a *Attack) LeftContinuing() bool {
+	return a.ContinuesWithdrawn && !a.Request.Open() && !a.PassedOn
+}
+
 // Attacks yields the selected attacks.
 func (r *Report) Attacks() iter.Seq2[Attack, error] {
 	return withAttacks(r, func(_ *periodFile, all []Attack) []Attack {

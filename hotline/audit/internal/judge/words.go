@@ -21,6 +21,9 @@ type Word struct {
 	// EndDisclosed is set if a later disclosed phrase says that the traffic has ended, which counts
 	// for nothing.
 	EndDisclosed bool
+	// ContinuesWithdrawn is set if the victim's newest confirmation is that the traffic continues,
+	// and it has retracted only the request. Says lacks that word, as at a desk.
+	ContinuesWithdrawn bool
 }
 
 type route struct{ from, to hotline.Party }
@@ -29,6 +32,7 @@ func isDisclosed(w *casefile.Word) bool { return w.Says != 0 && w.Statement.Conf
 
 func (p *periodFile) word(w *casefile.Word) Word {
 	word := Word{Victim: w.Victim, To: w.To, Says: w.Says, Disclosed: isDisclosed(w)}
+	word.ContinuesWithdrawn = w.Says != hotline.TrafficContinues && p.continuesWithdrawn(w.Victim, w.To)
 	if w.About == nil { // nobody has warned its author, and it has asked nothing
 		return word
 	}
@@ -44,6 +48,23 @@ func (p *periodFile) word(w *casefile.Word) Word {
 		return x != nil && !p.file.Retracted(x) && row.Issued > cmp.Or(w.Statement, w.About).Issued
 	})
 	return word
+}
+
+func (p *periodFile) continuesWithdrawn(victim, to hotline.Party) bool {
+	var last *casefile.Request
+	for _, q := range p.file.Requests() {
+		if q.From == victim && q.Asked == to && q.Confirmation != nil &&
+			(last == nil || q.Confirmation.Signed() >= last.Confirmation.Signed()) {
+			last = q
+		}
+	}
+	return last != nil && last.Withdrawn() && last.Traffic() == hotline.TrafficContinues
+}
+
+// LastSaidContinues reports whether the victim's last word is that the traffic continues, whatever
+// became of its request.
+func (w *Word) LastSaidContinues() bool {
+	return w.Says == hotline.TrafficContinues || w.ContinuesWithdrawn
 }
 
 // Remarkable reports whether there is more to say of the word than an inquiry does.

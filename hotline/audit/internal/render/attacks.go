@@ -178,6 +178,8 @@ func (w translator) addTrail(a *attackText, t *tally.Trail) {
 		}
 	case word != "":
 		a.lastLine().Last = word
+	case t.Withdrawn && t.Confirms == hotline.TrafficContinues:
+		a.say(w, w.about(t, "conduct-continues-withdrawn", ""))
 	case t.Withdrawn:
 		a.say(w, w.about(t, "withdrew", ""))
 	case t.EndOutdated:

@@ -38,6 +38,7 @@ var (
 	namelessLeads = []lead{
 		{key: "audit.note-fork-left-out", codes: []tally.FindingCode{tally.ForkLeftOut}},
 		{key: "audit.note-continues", codes: []tally.FindingCode{tally.Continues, tally.ContinuesUnasked}},
+		{key: "audit.note-continues-withdrawn", codes: []tally.FindingCode{tally.ContinuesWithdrawn}},
 		{key: "audit.note-unconfirmed", codes: []tally.FindingCode{tally.EndUnconfirmed}},
 		{key: "audit.note-sealed-later", codes: []tally.FindingCode{tally.UnreadMessages}},
 		{key: "audit.note-refused", codes: []tally.FindingCode{tally.Refused, tally.Denied, tally.RefusedFurther,

@@ -256,7 +256,7 @@ func courseOf(a *judge.Attack) Course {
 	switch {
 	case a.PassedOn:
 		return Relayed
-	case a.Says == hotline.TrafficContinues:
+	case a.Says == hotline.TrafficContinues || a.LeftContinuing():
 		return Continuing
 	case a.Request.Open():
 		return Unconfirmed

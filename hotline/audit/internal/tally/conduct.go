@@ -130,28 +130,29 @@ const (
 type FindingCode string
 
 const (
-	Broken           FindingCode = "broken"
-	BrokenByEither   FindingCode = "broken-by-either"
-	ClockSetBack     FindingCode = "clock-set-back"
-	ForkLeftOut      FindingCode = "fork-left-out"
-	NotDone          FindingCode = "not-done"
-	Late             FindingCode = "late"
-	Automatic        FindingCode = "automatic-alert"
-	AnswerRetracted  FindingCode = "answer-retracted"
-	Unreadable       FindingCode = "unreadable-warning"
-	RejectedWarning  FindingCode = "rejected-warning"
-	SlowWarning      FindingCode = "slow-warning"
-	Continues        FindingCode = "traffic-continues"
-	ContinuesUnasked FindingCode = "continues-unasked"
-	EndUnconfirmed   FindingCode = "end-unconfirmed"
-	Unreachable      FindingCode = "unreachable"
-	UnexplainedWait  FindingCode = "unexplained-wait"
-	RootUnconfirmed  FindingCode = "root-unconfirmed"
-	LostLog          FindingCode = "lost-log"
-	NoExport         FindingCode = "no-export"
-	PartialExport    FindingCode = "partial-export"
-	StaleExport      FindingCode = "stale-export"
-	NotJudged        FindingCode = "not-judged"
+	Broken             FindingCode = "broken"
+	BrokenByEither     FindingCode = "broken-by-either"
+	ClockSetBack       FindingCode = "clock-set-back"
+	ForkLeftOut        FindingCode = "fork-left-out"
+	NotDone            FindingCode = "not-done"
+	Late               FindingCode = "late"
+	Automatic          FindingCode = "automatic-alert"
+	AnswerRetracted    FindingCode = "answer-retracted"
+	Unreadable         FindingCode = "unreadable-warning"
+	RejectedWarning    FindingCode = "rejected-warning"
+	SlowWarning        FindingCode = "slow-warning"
+	Continues          FindingCode = "traffic-continues"
+	ContinuesUnasked   FindingCode = "continues-unasked"
+	ContinuesWithdrawn FindingCode = "continues-withdrawn"
+	EndUnconfirmed     FindingCode = "end-unconfirmed"
+	Unreachable        FindingCode = "unreachable"
+	UnexplainedWait    FindingCode = "unexplained-wait"
+	RootUnconfirmed    FindingCode = "root-unconfirmed"
+	LostLog            FindingCode = "lost-log"
+	NoExport           FindingCode = "no-export"
+	PartialExport      FindingCode = "partial-export"
+	StaleExport        FindingCode = "stale-export"
+	NotJudged          FindingCode = "not-judged"
 
 	OfficersEarlier  FindingCode = "officers-earlier"
 	InTimeByOther    FindingCode = "in-time-by-other"
@@ -201,8 +202,9 @@ const (
 // order of a report.
 var (
 	withholding = []FindingCode{Broken, BrokenByEither, ClockSetBack, ForkLeftOut, NotDone, Late, Automatic,
-		AnswerRetracted, Unreadable, RejectedWarning, SlowWarning, Continues, ContinuesUnasked, EndUnconfirmed,
-		Unreachable, UnexplainedWait, RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport, NotJudged}
+		AnswerRetracted, Unreadable, RejectedWarning, SlowWarning, Continues, ContinuesUnasked, ContinuesWithdrawn,
+		EndUnconfirmed, Unreachable, UnexplainedWait, RootUnconfirmed, LostLog, NoExport, PartialExport, StaleExport,
+		NotJudged}
 	FindingCodes = slices.Concat(withholding, []FindingCode{OfficersEarlier, InTimeByOther, LateByOther, OwnProgram,
 		OwnRejections, Unreached, KeptWaiting, NoLog, Contradicted, DoneSince, Relapse,
 		UnreadMessages, Refused, RefusalOnTrail, RefusalRetracted, NotOurs, NotFound, LeadsOn, PassedOn, NotPassedOn,

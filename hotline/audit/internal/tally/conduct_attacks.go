@@ -15,13 +15,14 @@ func (c *conductCounter) countAttacks() error {
 		continues, asked := a.Says == hotline.TrafficContinues, a.Request.Stands
 		contradicted := a.LastClaim == casefile.TurnContradiction
 		for code, holds := range map[FindingCode]bool{
-			Continues:        continues && asked,
-			ContinuesUnasked: continues && !asked,
-			EndUnconfirmed:   !continues && a.Request.Open(),
-			Contradicted:     continues && asked && contradicted,
-			DoneSince:        continues && asked && !contradicted && a.Reply == casefile.SaidStopped && a.RepliedSince,
-			Relapse:          a.Turns[casefile.TurnRelapse] > 0 || a.LastClaim == casefile.TurnRelapse,
-			UnreadMessages:   !continues && a.Unread > 0 && !a.PassedOn,
+			Continues:          continues && asked,
+			ContinuesUnasked:   continues && !asked,
+			ContinuesWithdrawn: a.LeftContinuing(),
+			EndUnconfirmed:     !continues && a.Request.Open(),
+			Contradicted:       a.LastSaidContinues() && contradicted,
+			DoneSince:          continues && asked && !contradicted && a.Reply == casefile.SaidStopped && a.RepliedSince,
+			Relapse:            a.Turns[casefile.TurnRelapse] > 0 || a.LastClaim == casefile.TurnRelapse,
+			UnreadMessages:     !continues && a.Unread > 0 && !a.PassedOn,
 		} {
 			if holds {
 				c.add(a.To, findingKey{code: code, status: a.Status.String()}, a.Victim, a.Case)

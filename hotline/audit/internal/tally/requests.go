@@ -83,13 +83,13 @@ func CountRequests(r *judge.Report, from, until hotline.Time, maxRows uint64) (*
 
 func (g *RequestCount) add(s *judge.RequestState) {
 	g.Count++
-	if s.Withdrawn {
-		g.Withdrawn++
-		return
-	}
 	results := [...]*uint64{&g.NoOutcome, hotline.ResultDone: &g.Done, hotline.ResultNotFound: &g.NotFound,
 		hotline.ResultNotOurs: &g.NotOurs, hotline.ResultLeadsOn: &g.LeadsOn, hotline.ResultRefused: &g.Refused}
-	*results[s.Result]++
+	if s.Withdrawn {
+		g.Withdrawn++
+	} else {
+		*results[s.Result]++
+	}
 	switch s.Confirms {
 	case hotline.TrafficEnded:
 		g.Ended++

@@ -123,7 +123,7 @@ func columnsOfRequest(a *judge.Attack) []int {
 		answer = standingRefused
 	}
 	switch {
-	case a.Says == hotline.TrafficContinues:
+	case a.LastSaidContinues():
 		return []int{standingAsked, answer, standingContinues}
 	case a.Request.Ended != 0:
 		return []int{standingAsked, answer, standingEnded}

@@ -154,7 +154,7 @@ func (c *StopCount) add(a *judge.Attack) {
 	default:
 		c.Open++
 	}
-	if a.Request.Open() && a.Says == hotline.TrafficContinues {
+	if a.Request.Open() && a.LastSaidContinues() || a.LeftContinuing() {
 		c.Continues++
 	}
 	c.Contradictions += a.Turns[casefile.TurnContradiction]
