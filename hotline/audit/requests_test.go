@@ -2,6 +2,7 @@ package audit
 
 import (
 	"encoding/csv"
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -97,6 +98,24 @@ func TestRequestsAreCountedOnce(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(record.Requests, want) {
 		t.Errorf("record: %+v, %v", record, err)
 	}
+}
+
+// Promise: the report's table counts the same requests to stop as statistics and review, also one
+// that was retracted before any reply.
+func TestAllTablesCountTheSameRequests(t *testing.T) {
+	t.Parallel()
+	w := requestStory(t)
+	r := audited(t, w.exports()...)
+	s, err := r.Statistics()
+	if err != nil {
+		t.Fatal(err)
+	}
+	ofB := s.Requests.Counts[0]
+	if got := stopsOf(t, r, 1, w.now+1, "XB").Period; got.New != ofB.Count || got.Withdrawn != ofB.Withdrawn {
+		t.Errorf("the review has %+v, the statistics %+v", got, ofB)
+	}
+	wantText(t, strings.Join(strings.Fields(conclusionOf(t, r)), " "),
+		fmt.Sprintf("0 %d 1 requests to stop received", ofB.Count), fmt.Sprintf("0 %d 0 taken back", ofB.Withdrawn))
 }
 
 // Promise: every output that counts outcomes calls them claims, and holds no content. A period

@@ -27,7 +27,7 @@ type Standing struct {
 // StandingColumns names the columns: deadlines, warnings, and the requests to stop that the party
 // received, by its answer and by the asker's last word.
 var StandingColumns = [...]string{"met", StandingMissed: "missed", "alleged", "warnings", "asked", "done", "refused",
-	"other", "open", "ended", "continues"}
+	"other", "open", "withdrawn", "ended", "continues"}
 
 const (
 	standingMet = iota
@@ -40,6 +40,7 @@ const (
 	standingRefused
 	standingOther
 	standingOpen
+	standingWithdrawn
 	standingEnded
 	standingContinues
 )
@@ -110,13 +111,16 @@ func columnOfFinding(f *Finding) (column int, ok bool) {
 }
 
 func columnsOfRequest(a *judge.Attack) []int {
-	if !a.Requested() || !a.Request.Stands && a.Reply == "" {
+	if !a.Requested() {
 		return nil
 	}
 	answer := standingOther
 	switch a.Reply {
 	case "", casefile.Answered:
 		answer = standingOpen
+		if !a.Request.Stands {
+			answer = standingWithdrawn
+		}
 	case casefile.SaidStopped:
 		answer = standingDone
 	case casefile.Declined:
