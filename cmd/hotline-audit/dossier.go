@@ -255,6 +255,8 @@ func (r *dossierFlags) remarks(sum *audit.Dossier) (lines []string) {
 		lines = append(lines, fmt.Sprintf("It holds the rota of %s until %s at the latest: its readers see who is on watch, and who is on leave.",
 			strings.ReplaceAll(sum.Rotas, " ", ", "), sum.RotasUntil))
 	}
+	lines = append(lines, "It holds the directories of all parties, also of those without a part in the case:\n"+
+		"its readers see the addresses of their nodes, and the names of their officers.")
 	if sum.InPart > 0 {
 		lines = append(lines, fmt.Sprintf("Parts of %d disclosed bodies are withheld: bodies.txt names them.", sum.InPart))
 	}

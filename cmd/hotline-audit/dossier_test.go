@@ -89,6 +89,23 @@ func TestDossierCommand(t *testing.T) {
 	}
 }
 
+// Promise: whoever makes or reads a dossier is told that it holds the directories of other parties.
+func TestDossierWarnsOfDirectories(t *testing.T) {
+	var id string
+	dir, _ := writeTestExport(t, func(j *hotlinetest.Journal) {
+		st := j.Party.Detection(hotlinetest.Epoch)
+		id = st.ID.String()
+		j.Send(st, hotlinetest.Epoch)
+	})
+	t.Chdir(t.TempDir())
+	_, stdout, _ := runCommand("dossier", id, "--out", "d", dir)
+	for _, text := range []string{stdout, readme(t, "d")} {
+		if !strings.Contains(text, "directories of all parties") {
+			t.Errorf("no warning in:\n%s", text)
+		}
+	}
+}
+
 // Promise: the check never calls a dossier whole whose page was changed, and does not send the
 // reader to that page. The page that it writes lacks the change.
 func TestCheckApprovesNoChangedWords(t *testing.T) {

@@ -58,6 +58,8 @@ func (d *builder) writeReadme() error {
 		r.WriteString("\n")
 		r.paragraph("", r.text("rota", "party", string(p), "day", human.Day(d.rotas[p])))
 	}
+	r.WriteString("\n")
+	r.paragraph("", r.text("directories"))
 	d.describeCheck(r)
 	d.describeFiles(r)
 	r.heading("limits")
