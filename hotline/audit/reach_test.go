@@ -41,7 +41,8 @@ func TestOldExportIsDated(t *testing.T) {
 		"The export of XA ends at 2026-01-02 00:00:00")
 }
 
-// Promise: the all-clear of partial exports says on its own line what they leave out.
+// Promise: the all-clear of partial exports says on its own line what they leave out. The result
+// for one case misses only the logs of its parties.
 func TestAllClearOfPartialExportsSaysSo(t *testing.T) {
 	t.Parallel()
 	w, a, b, c := newTrio(t, terms())
@@ -54,9 +55,13 @@ func TestAllClearOfPartialExportsSaysSo(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, text := range []string{conclusionOf(t, r), figures.String(), strings.ReplaceAll(pageOf(t, r), "</strong>", "")} {
-		wantText(t, text, "no broken rule. A log is missing, old or incomplete. The exports show only one case, "+
-			"so this result says nothing about any other. The entries end at 2026-01-02", "No log of XB was given.")
+		wantText(t, text, "no broken rule. The exports show only one case, "+
+			"so this result says nothing about any other. The entries end at 2026-01-02")
+		if strings.Contains(text, "No log of XB") {
+			t.Errorf("the log of a party without a part in the case is missed:\n%s", text)
+		}
 	}
+	wantText(t, conclusionOf(t, audited(t, caseOf(t, a.export(), alert))), "A log is missing", "No log of XC was given.")
 	view, err := audited(t, caseOf(t, a.export(), alert), b.export(), c.export()).Select(Selection{Case: alert.InCase().Key()})
 	if err != nil {
 		t.Fatal(err)

@@ -109,15 +109,15 @@ func (w translator) headline(c *tally.Conduct, inDossier bool) (result, rest str
 }
 
 // partialAndMissing returns the parties of whose logs only a part was given, and none. Exports of
-// one case are whole for it.
+// one case are whole for it, and a case needs none of a party without a part in it.
 func partialAndMissing(c *tally.Conduct) (partial, missing []hotline.Party) {
 	partial = tally.PartiesWith(c, tally.PartialExport)
 	for _, x := range c.Exports {
 		switch {
-		case x.Observer:
+		case x.Observer || x.Uninvolved:
 		case x.Missing:
 			missing = append(missing, x.Party)
-		case x.Partial && !x.Uninvolved && !c.OneCase:
+		case x.Partial && !c.OneCase:
 			partial = append(partial, x.Party)
 		}
 	}
