@@ -172,6 +172,19 @@ func TestTableCountsWhatEachPartyDid(t *testing.T) {
 	wantText(t, conclusionOf(t, audited(t, a.export())), "XB*", "its numbers can be too low")
 }
 
+// Promise: an attack that goes on has another mark than a missed deadline, and the marks are
+// explained. A contradiction is told in the order in which it happened.
+func TestAttackIsMarkedUnlikeADeadline(t *testing.T) {
+	t.Parallel()
+	w, a, b, c := newTrio(t, terms())
+	stories["pretending"].play(a, b, c)
+	r := audited(t, w.exports()...)
+	wantText(t, conclusionOf(t, r), "\n  !! After a request to XA", "\n  ! XB missed the deadline", "!! marks",
+		"XA replied that it had stopped the traffic. After that reply, XC said")
+	wantText(t, pageOf(t, r), `<li class="withholds unended">After a request to XA`, `<li class="withholds proved">XB missed`,
+		"!! marks")
+}
+
 // Promise: one party's many claims push no other party's attack out of the report, which says how
 // many it leaves out.
 func TestManyClaimsHideNoAttack(t *testing.T) {

@@ -96,7 +96,7 @@ func wantConduct(t *testing.T, r *Report, exit int, want ...string) string {
 		}
 	}
 	page := html.UnescapeString(pageOf(t, r))
-	for _, line := range regexp.MustCompile(`(?m)^  [-!] (.*)$`).FindAllStringSubmatch(text.String(), -1) {
+	for _, line := range regexp.MustCompile(`(?m)^  (?:-|!!?) (.*)$`).FindAllStringSubmatch(text.String(), -1) {
 		wantText(t, page, line[1])
 	}
 	return text.String()

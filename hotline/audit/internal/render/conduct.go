@@ -27,6 +27,7 @@ type conclusion struct {
 	Standings  []tally.Standings
 	Stops      *stopsTable // of a review
 	Scope      []string
+	Legend     string // of the marks, if a finding is Unended
 	Sections   []partySection
 	Amendments []string
 	Exports    []string // how far each party's exports reach
@@ -40,7 +41,11 @@ type partySection struct {
 type findingText struct {
 	Text              string
 	Withholds, Proved bool
+	Unended           bool // it tells of an attack without a confirmed end
 }
+
+var unendedCodes = []tally.FindingCode{tally.Continues, tally.ContinuesUnasked, tally.ContinuesWithdrawn,
+	tally.EndUnconfirmed}
 
 // HasPartialRow reports whether the table has a party whose logs were not given whole.
 func (c *conclusion) HasPartialRow() bool {
@@ -98,10 +103,14 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier b
 			f := &p.Findings[i]
 			broken := f.Code == tally.Broken || f.Code == tally.BrokenByEither || f.Code == tally.ClockSetBack
 			out.Broken = out.Broken || broken
+			unended := slices.Contains(unendedCodes, f.Code)
+			if unended {
+				out.Legend = w.book.Text("audit.marks")
+			}
 			// The table has the duties in time. In a large convention, most parties have given no log.
 			if f.Code != tally.InTime && (f.Code != tally.NoExport || len(p.Findings) > 1) {
 				s.Findings = append(s.Findings,
-					findingText{w.describeFinding(p.Party, f), f.Withholds, broken || tally.IsProvedLapse(f)})
+					findingText{w.describeFinding(p.Party, f), f.Withholds, broken || tally.IsProvedLapse(f), unended})
 			}
 		}
 		if len(p.Findings) == 0 {
@@ -298,11 +307,16 @@ func (w translator) writeConclusion(out io.Writer, c *conclusion) {
 
 // writeSections writes each party's section, the amendments and the reach of the exports as text.
 func (c *conclusion) writeSections(w io.Writer) {
+	if c.Legend != "" {
+		fmt.Fprintf(w, "\n%s\n", c.Legend)
+	}
 	for _, s := range c.Sections {
 		fmt.Fprintf(w, "\n%s\n", s.Party)
 		for _, f := range s.Findings {
 			mark := "-"
-			if f.Withholds {
+			if f.Unended {
+				mark = "!!"
+			} else if f.Withholds {
 				mark = "!"
 			}
 			fmt.Fprintf(w, "  %s %s\n", mark, f.Text)
