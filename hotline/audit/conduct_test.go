@@ -60,7 +60,7 @@ func (p *peer) tickAndTell(cutOff ...hotline.Party) (undelivered []*hotline.Stat
 func findingsOf(c *Conduct, party hotline.Party) string {
 	var list []string
 	for _, p := range c.Parties {
-		for _, f := range p.Findings {
+		for _, f := range tally.AllFindings(&p) {
 			if p.Party == party && f.Code != tally.InTime {
 				list = append(list, fmt.Sprintf("%s:%d", strings.TrimSuffix(string(f.Code)+"/"+string(f.Source), "/"), f.Count))
 			}

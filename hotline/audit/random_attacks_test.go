@@ -167,7 +167,7 @@ func (s *attackStory) checkReport(t *testing.T, r *Report, in Selection, allExpo
 		before, after := s.notesIn(a, in)
 		found := func(code string) bool {
 			return slices.ContainsFunc(conduct.Parties, func(p PartyConduct) bool {
-				return p.Party == a.origin.Code && slices.ContainsFunc(p.Findings, func(f Finding) bool {
+				return p.Party == a.origin.Code && slices.ContainsFunc(slices.Concat(p.Findings, p.AttackFindings), func(f Finding) bool {
 					return string(f.Code) == code && slices.Contains(f.Others, a.victim.Code) &&
 						slices.Contains(f.Cases, a.first.InCase().Key())
 				})
@@ -203,7 +203,7 @@ func (s *attackStory) checkReport(t *testing.T, r *Report, in Selection, allExpo
 
 func countFindings(c *Conduct, codes ...string) (sum uint64) {
 	for _, p := range c.Parties {
-		for _, f := range p.Findings {
+		for _, f := range slices.Concat(p.Findings, p.AttackFindings) {
 			if slices.Contains(codes, string(f.Code)) {
 				sum += f.Count
 			}

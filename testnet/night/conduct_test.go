@@ -154,7 +154,7 @@ func (h *handIn) audit(dirs []string) (err error) {
 		return err
 	}
 	for _, p := range conduct.Parties {
-		h.findings[p.Party] = p.Findings
+		h.findings[p.Party] = slices.Concat(p.Findings, p.AttackFindings)
 	}
 	return nil
 }

@@ -30,6 +30,7 @@ type Attack struct {
 	Move   CaseAction
 	Steps  []casefile.Step // for which no deadline runs
 	Calm   bool            // we have done our part, and the asker has not objected
+	Count  int             // always 1; kept for programs written when a row could stand for several attacks
 }
 
 // Standing says how an attack or a case stands, in the same words on every screen.

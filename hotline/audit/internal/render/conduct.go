@@ -99,8 +99,9 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier b
 	out.Result, out.Rest = w.headline(c, inDossier)
 	for _, p := range c.Parties {
 		s := partySection{Party: p.Party}
-		for i := range p.Findings {
-			f := &p.Findings[i]
+		findings := tally.AllFindings(&p)
+		for i := range findings {
+			f := &findings[i]
 			broken := f.Code == tally.Broken || f.Code == tally.BrokenByEither || f.Code == tally.ClockSetBack
 			out.Broken = out.Broken || broken
 			unended := slices.Contains(unendedCodes, f.Code)
@@ -108,12 +109,12 @@ func (w translator) conclude(c *tally.Conduct, floods []judge.Flood, inDossier b
 				out.Legend = w.book.Text("audit.marks")
 			}
 			// The table has the duties in time. In a large convention, most parties have given no log.
-			if f.Code != tally.InTime && (f.Code != tally.NoExport || len(p.Findings) > 1) {
+			if f.Code != tally.InTime && (f.Code != tally.NoExport || len(findings) > 1) {
 				s.Findings = append(s.Findings,
 					findingText{w.describeFinding(p.Party, f), f.Withholds, broken || tally.IsProvedLapse(f), unended})
 			}
 		}
-		if len(p.Findings) == 0 {
+		if len(findings) == 0 {
 			s.Findings = []findingText{{Text: w.book.Text("audit.conduct-nothing", "party",
 				w.partyNames([]hotline.Party{p.Party}))}}
 		}

@@ -65,7 +65,7 @@ func (w translator) sentences(c *tally.Conduct, leads []lead) (list []string) {
 	for _, status := range []hotline.Status{hotline.Actual, hotline.Exercise, hotline.Test} {
 		for _, l := range leads {
 			parties := partiesWhere(c, func(p *tally.PartyConduct) bool {
-				return slices.ContainsFunc(p.Findings, func(f tally.Finding) bool {
+				return slices.ContainsFunc(tally.AllFindings(p), func(f tally.Finding) bool {
 					return slices.Contains(l.codes, f.Code) && l.alleged == (f.Source == tally.OthersWord) &&
 						cmp.Or(hotline.StatusByName(f.Status), hotline.Actual) == status
 				})

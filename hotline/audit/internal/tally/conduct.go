@@ -53,6 +53,21 @@ type PartyConduct struct {
 	Party    hotline.Party `json:"party"`
 	Clear    bool          `json:"clear"` // no finding withholds the all-clear
 	Findings []Finding     `json:"findings"`
+	// AttackFindings holds further findings about attacks. They stand apart, so that a program
+	// which reads Findings gets the same list for the same logs as from earlier releases.
+	AttackFindings []Finding `json:"attack_findings,omitempty"`
+}
+
+// attackFindings lists the codes of PartyConduct.AttackFindings.
+var attackFindings = []FindingCode{ContinuesWithdrawn, EndUnconfirmed, Relapse, UnreadMessages}
+
+// AllFindings returns both lists of findings about a party, in the order of a report.
+func AllFindings(p *PartyConduct) []Finding {
+	all := slices.Concat(p.Findings, p.AttackFindings)
+	slices.SortStableFunc(all, func(a, b Finding) int {
+		return slices.Index(FindingCodes, a.Code) - slices.Index(FindingCodes, b.Code)
+	})
+	return all
 }
 
 // Finding is one sort of fact about a party, and how often it occurs.
@@ -216,7 +231,7 @@ var (
 // PartiesWith returns the parties about which there is a finding with a code.
 func PartiesWith(c *Conduct, code FindingCode) (list []hotline.Party) {
 	for _, p := range c.Parties {
-		if slices.ContainsFunc(p.Findings, func(f Finding) bool { return f.Code == code }) {
+		if slices.ContainsFunc(AllFindings(&p), func(f Finding) bool { return f.Code == code }) {
 			list = append(list, p.Party)
 		}
 	}
@@ -228,6 +243,9 @@ func (c *Conduct) eachFinding(change func(*Finding)) {
 	for _, p := range c.Parties {
 		for i := range p.Findings {
 			change(&p.Findings[i])
+		}
+		for i := range p.AttackFindings {
+			change(&p.AttackFindings[i])
 		}
 	}
 }

@@ -605,15 +605,20 @@ func (c *conductCounter) conclude() *Conduct {
 	c.AllClear, c.Parties = c.Timers == 0 && c.Disputed == 0, []PartyConduct{}
 	for _, party := range slices.Sorted(maps.Keys(c.findings)) {
 		p := PartyConduct{Party: party, Clear: true, Findings: []Finding{}}
-		for _, f := range c.findings[party] {
-			p.Findings, p.Clear = append(p.Findings, *f), p.Clear && !f.Withholds
-		}
-		slices.SortFunc(p.Findings, func(a, b Finding) int {
+		all := slices.SortedFunc(maps.Values(c.findings[party]), func(a, b *Finding) int {
 			return cmp.Or(cmp.Compare(slices.Index(FindingCodes, a.Code), slices.Index(FindingCodes, b.Code)),
 				CompareActualFirst(a.Status, b.Status), cmp.Compare(a.Duty, b.Duty),
 				comparePrecedence(a.Precedence, b.Precedence), comparePrecedence(a.Before, b.Before),
 				cmp.Compare(a.Source, b.Source))
 		})
+		for _, f := range all {
+			p.Clear = p.Clear && !f.Withholds
+			if slices.Contains(attackFindings, f.Code) {
+				p.AttackFindings = append(p.AttackFindings, *f)
+			} else {
+				p.Findings = append(p.Findings, *f)
+			}
+		}
 		c.Parties, c.AllClear = append(c.Parties, p), c.AllClear && p.Clear
 	}
 	slices.SortFunc(c.Exports, func(a, b Reach) int { return cmp.Compare(a.Party, b.Party) })

@@ -58,7 +58,7 @@ func CountStandings(r *judge.Report, c *Conduct) (list []Standings, _ error) {
 		tables[status][p].Counts[column] += n
 	}
 	for _, p := range c.Parties {
-		for _, f := range p.Findings {
+		for _, f := range AllFindings(&p) {
 			if column, ok := columnOfFinding(&f); ok {
 				add(f.Status, p.Party, column, f.Count)
 			}
