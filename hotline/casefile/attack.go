@@ -23,6 +23,9 @@ type Attack struct {
 	Began *Statement
 	// Report is To's newest report as a third state. It is nil unless nothing else began the attack.
 	Report *Statement
+	// Reports holds all that To has reported and that stands, in the order of signing: its reports,
+	// and each information that adds a source. It is nil if Report is.
+	Reports []*Statement
 	// PassedOn is set if Victim only passes on another state's request, and so is no victim itself.
 	PassedOn bool
 
@@ -164,6 +167,9 @@ type evidence struct {
 	retraction    *Statement // the newest of something that began it
 	direct        bool       // something other than a third state's report began it
 
+	// told holds what the other party may have said of the traffic, retracted statements too.
+	told []*Statement
+
 	// The newest statements of the other party that stand.
 	report         *Statement // as a third state
 	stateOfWarning *Statement // a report on its warning that gives the state of the event
@@ -203,9 +209,29 @@ func (f *File) gatherEvidence() (begun []*evidence) {
 			if givesState || x.Kind == hotline.KindThirdPartyReport && !f.Retracted(x) {
 				of(to, x.From).hear(x)
 			}
+			if addsToReport(x) {
+				e := of(to, x.From)
+				e.told = append(e.told, x)
+			}
 		}
 	}
 	return begun
+}
+
+// addsToReport reports whether a statement is one by which a third state can name sources.
+func addsToReport(x *Statement) bool {
+	return x.Kind == hotline.KindThirdPartyReport || x.Kind == hotline.KindInformation && x.Says() == 0
+}
+
+// reportsIn returns the value of [Attack.Reports].
+func (f *File) reportsIn(e *evidence) (list []*Statement) {
+	for _, x := range e.told {
+		if !f.Retracted(x) && (x.Kind == hotline.KindThirdPartyReport || len(Listed(x.Body)) > 0) {
+			list = append(list, x)
+		}
+	}
+	slices.SortStableFunc(list, inIssuedOrder)
+	return list
 }
 
 // complains reports whether a statement asks a party to stop, or tells it that traffic continues.
@@ -233,7 +259,7 @@ func (f *File) attackOf(e *evidence) Attack {
 	a := Attack{Word: f.WordOf(e.victim, e.other), Origins: []hotline.Party{e.other}, Began: e.first,
 		PassedOn: !f.Origin(e.victim).IsZero(), State: Warned, Last: cmp.Or(f.line(e.other, e.victim).alert, e.first)}
 	if !e.direct {
-		a.Report = cmp.Or(e.report, e.first)
+		a.Report, a.Reports = cmp.Or(e.report, e.first), f.reportsIn(e)
 		a.Word, a.Origins = f.wordToReporter(e.victim, a.Report), originsIn(a.Report, e.victim)
 	}
 	switch {
@@ -243,6 +269,9 @@ func (f *File) attackOf(e *evidence) Attack {
 		a.State, a.Last = Asked, a.Stop.Statement
 	case a.Last.Kind == hotline.KindThirdPartyReport:
 		a.State, a.Last = Reported, cmp.Or(e.report, a.Last)
+		if n := len(a.Reports); n > 0 {
+			a.Last = a.Reports[n-1]
+		}
 	case !IsAlert(a.Last.Kind):
 		a.State = Asked // and retracted since
 	}
@@ -369,11 +398,14 @@ func (a *Attack) nextMove() ([]hotline.Party, Move) {
 	return victim, MoveConfirm
 }
 
-// Sources returns the addresses and networks that a third state's report blames, or else the
+// Sources returns the addresses and networks that a third state has reported, or else those of the
 // victim's requests to stop that stand, sorted.
 func (a *Attack) Sources() (values []string) {
 	if a.Report != nil {
-		return Listed(a.Report.Body)
+		for _, x := range a.Reports {
+			values = append(values, Listed(x.Body)...)
+		}
+		return sortedSet(values)
 	}
 	if a.Stop == nil {
 		return nil
@@ -387,21 +419,43 @@ func (a *Attack) Sources() (values []string) {
 }
 
 // IsTakenUpBy reports whether the victim of a third state's report has asked to stop all its
-// sources, in the other attacks. Those then stand for it. One that had ended before the report
-// came does not count.
+// sources, in the other attacks. Those then stand for it. One does not count for a source that was
+// reported after its end.
 func (a *Attack) IsTakenUpBy(others []Attack) bool {
 	if a.Report == nil {
 		return false
 	}
-	var asked []string
+	open := a.lastSeen()
+	if len(open) == 0 {
+		return false
+	}
 	for _, b := range others {
-		if b.Stop != nil && b.Victim == a.Victim && b.Began.Status == a.Began.Status &&
-			(b.GoesOn() || b.End == Ended && b.EndedBy.Time > a.Last.Time) {
-			asked = append(asked, b.Sources()...)
+		if b.Stop == nil || b.Victim != a.Victim || b.Began.Status != a.Began.Status {
+			continue
+		}
+		for _, s := range b.Sources() {
+			if b.GoesOn() || b.End == Ended && b.EndedBy.Time > open[s] {
+				delete(open, s)
+			}
 		}
 	}
-	sources := a.Sources()
-	return len(sources) > 0 && !slices.ContainsFunc(sources, func(s string) bool { return !slices.Contains(asked, s) })
+	return len(open) == 0
+}
+
+// lastSeen returns when each source of a third state's report was last said to attack. The victim's
+// complaint, or a last word that names no source, speaks of all.
+func (a *Attack) lastSeen() map[string]hotline.Time {
+	var all hotline.Time
+	if a.State == StillSeen || len(Listed(a.Last.Body)) == 0 {
+		all = a.Last.Time
+	}
+	seen := map[string]hotline.Time{}
+	for _, x := range a.Reports {
+		for _, s := range Listed(x.Body) {
+			seen[s] = max(seen[s], x.Time, all)
+		}
+	}
+	return seen
 }
 
 // Further returns the parties to which a party has passed on a request of this case, and whose last

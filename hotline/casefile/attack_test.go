@@ -103,6 +103,26 @@ func TestReportIsTakenUpByItsSources(t *testing.T) {
 	}
 }
 
+// added is what a third state adds to its report.
+func added(id byte, sources ...string) Statement {
+	x := said(id, "XA", hotline.KindInformation, 0, hotline.Time(id))
+	x.Body, x.Read = &hotline.Information{Facts: &hotline.Facts{Indicators: sources}}, true
+	return x
+}
+
+// Promise: a source that was added to a report needs a request too. An earlier end still counts for
+// the others.
+func TestAddedSourceNeedsARequest(t *testing.T) {
+	attacks := func(list ...Statement) []Attack { return New(hotline.CaseID{}, list).Attacks() }
+	live, ended := attacks(requestToStop(2, "a")), attacks(requestToStop(2, "a"), victimSays(3, hotline.TrafficEnded))
+	for _, addition := range []Statement{added(5, "b"), thirdReport(5, 1, "b")} {
+		a, second := attacks(thirdReport(1, 1, "a"), addition)[0], attacks(requestToStop(6, "b"))
+		if a.IsTakenUpBy(live) || a.IsTakenUpBy(ended) || a.IsTakenUpBy(second) || !a.IsTakenUpBy(append(second, ended...)) {
+			t.Errorf("%s: the sources are %q", addition.Kind, a.Sources())
+		}
+	}
+}
+
 // Promise: the state in the middle of a trail is asked to pass the victim's end on, until it has.
 func TestEndIsPassedOn(t *testing.T) {
 	asked, onward, reply := requestToStop(1), said(2, "XA", hotline.KindInquiry, 1, 2), said(3, "XA", hotline.KindReply, 2, 3)

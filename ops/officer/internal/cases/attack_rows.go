@@ -103,7 +103,8 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 // One that was not fetched counts as RED.
 func labelOf(c *history.Case, a *casefile.Attack) (label hotline.TLP) {
 	_, reply := a.Reply()
-	for _, x := range []*casefile.Statement{a.Began, a.Last, a.Statement, a.Report, a.EndedBy, reply} {
+	told := []*casefile.Statement{a.Began, a.Last, a.Statement, a.Report, a.EndedBy, reply}
+	for _, x := range append(told, a.Reports...) {
 		if x != nil {
 			label = hotline.StrictestTLP(label, cmp.Or(c.Find(x.ID).Label(), hotline.TLPRed))
 		}

@@ -135,7 +135,10 @@ func (s *Composer) CopyHeaderFromSubject(f *form.Form, chosen hotline.TLP) (m *M
 		// The link keeps the report's values its author's, although the request has a case of its own.
 		m.known.LinkTrail(s.From.ReportCase)
 		m.Status, m.TLP = s.From.Report.Status, s.From.Report.Label()
-		m.Precedence = min(s.From.Report.Precedence, hotline.Immediate)
+		m.Precedence = hotline.Immediate
+		for _, e := range s.From.Reported() {
+			m.TLP, m.Precedence = hotline.StrictestTLP(m.TLP, e.Label()), min(m.Precedence, e.Precedence)
+		}
 	case f.Kind == hotline.KindAssessment:
 		h := &e.Statement.Header
 		m.Status, m.Precedence, m.Assessed = h.Status, h.Precedence, s.Time()

@@ -139,9 +139,11 @@ func (s *Composer) repeatedTraffic(m *Message, in *form.Input, given bool) (t ho
 		return m.stillSeen(in.StillSeen)
 	case len(m.To) != 1:
 	case s.From.Report != nil && !given:
-		history.ReadUndated(&m.undated, s.From.Report.Body)
-		t = view.TrafficOf(s.From.Report.Body)
-		t.Rows = slices.DeleteFunc(slices.Clone(t.Rows), func(row hotline.TrafficRow) bool {
+		for _, e := range s.From.Reported() {
+			history.ReadUndated(&m.undated, e.Body)
+			t = plan.Merge(t, view.TrafficOf(e.Body))
+		}
+		t.Rows = slices.DeleteFunc(t.Rows, func(row hotline.TrafficRow) bool {
 			owners := cmp.Or(s.From.Owners, new(history.Owners)).Of(history.Addr(row.Source))
 			return len(owners) > 0 && !slices.Contains(owners, m.To[0])
 		})

@@ -166,8 +166,13 @@ func (s *Asker) requestDefaults(language string) form.Answers {
 	e, b := s.From.Report, form.CodebookFor(language)
 	report := e.Body.(*hotline.ThirdPartyReport)
 	a := form.Answers{schema.Question: {codebook.WithoutIsolates(b.Text("write.stop-question"))},
-		schema.Language: {string(b.Language())}, schema.Network: report.Facts.Networks}
-	a[schema.Indicator] = seq.Map(report.Facts.Typed, func(x hotline.Indicator) string { return x.Value })
+		schema.Language: {string(b.Language())}}
+	for _, x := range s.From.Reported() {
+		facts := cmp.Or(view.FactsOf(x.Body), new(hotline.Facts))
+		values := seq.Map(facts.Typed, func(x hotline.Indicator) string { return x.Value })
+		a[schema.Network] = seq.Union(a[schema.Network], facts.Networks)
+		a[schema.Indicator] = seq.Union(a[schema.Indicator], values)
+	}
 	if s.Convention().Suite >= hotline.Suite3 {
 		a[schema.Request] = []string{hotline.RequestStop.String()}
 	}

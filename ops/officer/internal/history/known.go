@@ -40,6 +40,25 @@ type Material struct {
 	Own Own // what the officer has typed for earlier statements of the same act
 }
 
+// Reported returns Report, and all else that its author has reported to us of the same states. Each
+// has a body.
+func (m *Material) Reported() []*Entry {
+	c, list := m.ReportCase, []*Entry{m.Report}
+	concerned := m.Report.Body.(*hotline.ThirdPartyReport).Concerned
+	for _, a := range c.File.Attacks() {
+		if a.Victim != c.Self || a.To != m.Report.From {
+			continue
+		}
+		for _, x := range a.Reports {
+			other, isReport := x.Body.(*hotline.ThirdPartyReport)
+			if x.ID != m.Report.ID && x.Body != nil && (!isReport || slices.Equal(other.Concerned, concerned)) {
+				list = append(list, c.Find(x.ID))
+			}
+		}
+	}
+	return list
+}
+
 // Find returns the fetched statement with an id, or nil.
 func (m *Material) Find(id hotline.ID) *Entry {
 	for _, e := range []*Entry{m.Subject, m.Re, m.Onward} {

@@ -1,0 +1,53 @@
+package console
+
+import (
+	"testing"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/ops/officer/view"
+	"example.org/hotline/testnet/far"
+	"example.org/hotline/testnet/quick"
+)
+
+func playAmongThree(t *testing.T, play func(xa, xb, xc *watch)) {
+	quick.Omit(t, "a whole case between real groups")
+	t.Parallel()
+	far.TestOf(t, 3, 1, func(t *testing.T, w *far.Network) {
+		open := func(n int) *watch { return &watch{openFarConsole(t, w, n, "O1"), openFarConsole(t, w, n, "L1")} }
+		play(open(0), open(1), open(2))
+	})
+}
+
+// endReportedAttack has XC report an attack from XA, which XA stops at the request of XB.
+func endReportedAttack(xa, xb, xc *watch) (report *hotline.Statement) {
+	report = xc.send(hotline.KindThirdPartyReport, nil, "to=XB", "concerned=XA", "text=A scan of clinics.", "tlp=GREEN",
+		"observation=198.51.100.9 -> 203.0.113.60", "nature=attack", "category=other", "relation=origin", "state=ongoing")
+	xb.acknowledge(report)
+	q := xb.send(hotline.KindInquiry, report, "to=XA", "request=stop", "question=Stop the scan.")
+	xa.acknowledge(q)
+	xa.send(hotline.KindReply, q, "outcome=stop=done")
+	xb.acknowledge(q)
+	xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended")
+	xa.acknowledge(q)
+	return report
+}
+
+// Promise: a source that a third state adds to its report is on the victim's list until the victim
+// has asked to stop it, and the request that the desk makes from the report names it.
+func TestAddedSourceIsAnAttack(t *testing.T) {
+	playAmongThree(t, func(xa, xb, xc *watch) {
+		report := endReportedAttack(xa, xb, xc)
+		xc.send(hotline.KindSupplement, report, "observation=198.51.100.10 -> 203.0.113.60", "tlp=AMBER")
+		xb.acknowledge(report)
+		xb.hasStep("Ask to stop it")
+		xb.shows("/print/hotline", `<tbody id="live">`)
+
+		q := xb.send(hotline.KindInquiry, report, "to=XA", "request=stop", "question=Stop this one too.")
+		_, _, body, err := xb.session().Reader().Read(xb.Context(), q.ID.String())
+		xb.must(err)
+		if rows := view.TrafficOf(body).Rows; len(rows) != 2 || q.Header.TLP != hotline.TLPAmber {
+			xb.Errorf("the request has %v under %s", rows, q.Header.TLP)
+		}
+		xb.shows("status", "Reported by XC", "!Ask to stop it")
+	})
+}
