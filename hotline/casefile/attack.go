@@ -12,7 +12,8 @@ import (
 //
 // It begins with a warning, a request to stop, such a report, or a victim's word that traffic
 // continues. It goes on until there is evidence for one of the four values of [End]. A reply is no
-// such evidence: it changes only State and who must act.
+// such evidence: it changes only State and who must act. An end no longer counts once the warner or
+// the third state has seen the attack again.
 type Attack struct {
 	// Word names the pair, and holds the victim's last word and its newest request to stop.
 	Word
@@ -36,6 +37,8 @@ type Attack struct {
 	// End is empty while the attack goes on. EndedBy is its evidence, or nil for [EndNotConfirmed].
 	End     End
 	EndedBy *Statement
+	// MayResume is set if a statement after the end was not read, and could bring the attack back.
+	MayResume bool
 
 	// Movers must make Move next. Both are zero after the end.
 	Movers []hotline.Party
@@ -51,6 +54,7 @@ const (
 	Reported    AttackState = "reported" // by a third state
 	Asked       AttackState = "asked"
 	StillSeen   AttackState = "continues" // by the victim's word
+	Resumed     AttackState = "resumed"   // after an end, by the word of whoever reported it
 	SaidStopped AttackState = "stopped"
 	NotFound    AttackState = "not-found"
 	NotOurs     AttackState = "not-ours"
@@ -70,7 +74,8 @@ const (
 	// Ended is the victim's word, after which it has not asked or complained.
 	Ended End = "ended"
 	// ReportedEnded is the word of whoever reported the attack, in a final report or as the state
-	// "ended". It counts only if the victim has never asked or spoken.
+	// "ended". It counts only if the victim has never asked or spoken, or if it ends what was
+	// [Resumed].
 	ReportedEnded End = "reported-ended"
 	// TakenBack means that the authors have retracted all that began the attack.
 	TakenBack End = "taken-back"
@@ -129,7 +134,9 @@ func (f *File) Attacks() (list []Attack) {
 	}
 	for _, e := range f.gatherEvidence() {
 		a := f.attackOf(e)
-		if a.End, a.EndedBy = f.endOf(&a, e); a.GoesOn() {
+		a.End, a.EndedBy = f.endOf(&a, e)
+		f.reviewEnd(&a, e)
+		if a.GoesOn() {
 			a.Movers, a.Move = a.nextMove()
 		}
 		list = append(list, a)
@@ -209,7 +216,7 @@ func (f *File) gatherEvidence() (begun []*evidence) {
 			if givesState || x.Kind == hotline.KindThirdPartyReport && !f.Retracted(x) {
 				of(to, x.From).hear(x)
 			}
-			if addsToReport(x) {
+			if IsReport(x.Kind) || addsToReport(x) {
 				e := of(to, x.From)
 				e.told = append(e.told, x)
 			}
@@ -226,7 +233,7 @@ func addsToReport(x *Statement) bool {
 // reportsIn returns the value of [Attack.Reports].
 func (f *File) reportsIn(e *evidence) (list []*Statement) {
 	for _, x := range e.told {
-		if !f.Retracted(x) && (x.Kind == hotline.KindThirdPartyReport || len(Listed(x.Body)) > 0) {
+		if addsToReport(x) && !f.Retracted(x) && (x.Kind == hotline.KindThirdPartyReport || len(Listed(x.Body)) > 0) {
 			list = append(list, x)
 		}
 	}
@@ -358,8 +365,8 @@ func (f *File) endOf(a *Attack, e *evidence) (End, *Statement) {
 	return ReportedEnded, by
 }
 
-// stateEnded is the last of the codes for the state of an event: ongoing, contained, ended.
-const stateEnded = 3
+// The first and the last code for the state of an event. Between them is "contained".
+const stateOngoing, stateEnded = 1, 3
 
 // ifEnded returns a report if it calls its event ended, and otherwise nil.
 func ifEnded(x *Statement) *Statement {
@@ -388,7 +395,7 @@ func (a *Attack) nextMove() ([]hotline.Party, Move) {
 		return victim, MoveStop
 	case a.Report != nil || a.State == Reported:
 		return victim, MoveAsk
-	case a.State == Warned:
+	case a.State == Warned || a.State == Resumed:
 		return other, MoveReport
 	case a.State == Asked || a.State == StillSeen || a.State == LeadsOn && !a.Stop.Concluded():
 		return other, MoveStop

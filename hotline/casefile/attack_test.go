@@ -84,6 +84,59 @@ func TestAttackGoesOnUntilItIsEnded(t *testing.T) {
 	}
 }
 
+// Promise: an end counts until the reporter has news of the attack. A reader without bodies keeps
+// the end, and knows when it is in doubt.
+func TestAttackResumesOnNews(t *testing.T) {
+	report := func(id byte, k hotline.Kind, state uint8, sources ...string) Statement {
+		x := said(id, "XA", k, 0, hotline.Time(id))
+		x.Body = &hotline.Supplement{Facts: hotline.Facts{State: state, Indicators: sources}}
+		return x
+	}
+	more := func(id byte, sources ...string) Statement {
+		return report(id, hotline.KindSupplement, stateOngoing, sources...)
+	}
+	seenAt := func(at hotline.Time) Statement {
+		x := more(6)
+		x.Body.(*hotline.Supplement).Traffic = &hotline.Traffic{Rows: []hotline.TrafficRow{{Source: "a", First: at}}}
+		return x
+	}
+	final := func(id byte) Statement { return report(id, hotline.KindFinal, stateEnded, "a") }
+	ended := func(id byte) Statement { return victimSays(id, hotline.TrafficEnded) }
+	alert := report(1, hotline.KindAlert, stateOngoing, "a")
+	correction := []Statement{report(8, hotline.KindAlert, stateOngoing), report(9, hotline.KindSupplement, stateEnded, "b"),
+		said(10, "XA", hotline.KindRetract, 1, 9)}
+	for name, c := range map[string]struct {
+		list []Statement
+		end  End
+	}{
+		"a new source":          {[]Statement{alert, ended(4), more(5, "a", "b")}, ""},
+		"after a request":       {[]Statement{alert, requestToStop(2), ended(4), more(5, "b")}, ""},
+		"a copy":                {[]Statement{alert, ended(4), more(5, "a")}, Ended},
+		"a copy of the news":    {[]Statement{alert, ended(4), more(5, "b"), more(6, "b")}, ""},
+		"overtaken":             {[]Statement{alert, ended(4), more(3, "b")}, Ended},
+		"seen before the end":   {[]Statement{alert, ended(4), seenAt(3)}, Ended},
+		"seen after the end":    {[]Statement{alert, ended(4), seenAt(5)}, ""},
+		"news retracted":        {[]Statement{alert, ended(4), more(5, "b"), said(6, "XA", hotline.KindRetract, 5, 6)}, Ended},
+		"ended again":           {[]Statement{alert, ended(4), more(5, "b"), ended(6), more(7, "b")}, Ended},
+		"reported ended again":  {[]Statement{alert, ended(4), more(5, "b"), final(6)}, ReportedEnded},
+		"a final after the end": {[]Statement{alert, ended(4), final(6)}, Ended},
+		"ongoing after a final": {[]Statement{alert, final(2), more(5, "a")}, ""},
+		"a correction":          {append([]Statement{alert, ended(4)}, correction...), Ended},
+		"a third state adds":    {[]Statement{thirdReport(1, stateOngoing, "a"), ended(4), added(5, "b")}, ""},
+	} {
+		a := New(hotline.CaseID{}, c.list).Attacks()[0]
+		if a.End != c.end || a.GoesOn() != (a.State == Resumed) || a.GoesOn() != (a.Movers != nil) {
+			t.Errorf("%s: %q, end %q, movers %q", name, a.State, a.End, a.Movers)
+		}
+		for n := range c.list {
+			c.list[n].Body = nil
+		}
+		if sealed := New(hotline.CaseID{}, c.list).Attacks()[0]; sealed.GoesOn() || a.GoesOn() && !sealed.MayResume {
+			t.Errorf("%s, without bodies: end %q, may resume: %v", name, sealed.End, sealed.MayResume)
+		}
+	}
+}
+
 // Promise: a victim's own requests stand for a third state's report only if they name all its
 // sources, and had not ended before it came.
 func TestReportIsTakenUpByItsSources(t *testing.T) {

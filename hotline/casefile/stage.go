@@ -44,7 +44,7 @@ func (f *File) Stage(v Viewpoint, running []hotline.Duty) Stage {
 // awaitsVictim reports whether only its victim can end an attack. The end of any other may be in a
 // body.
 func awaitsVictim(a Attack) bool {
-	return a.GoesOn() && (a.Stop != nil || a.Says == hotline.TrafficContinues)
+	return a.GoesOn() && a.State != Resumed && (a.Stop != nil || a.Says == hotline.TrafficContinues)
 }
 
 func (f *File) stageOfReports(self hotline.Party) Stage {

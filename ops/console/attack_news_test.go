@@ -51,3 +51,28 @@ func TestAddedSourceIsAnAttack(t *testing.T) {
 		xb.shows("status", "Reported by XC", "!Ask to stop it")
 	})
 }
+
+// Promise: an attack that its warner sees again is back on both lists, after the victim's end and
+// after a final report. A follow-up that says nothing new leaves it ended.
+func TestResumedAttackReturns(t *testing.T) {
+	playAmongThree(t, func(xa, xb, _ *watch) {
+		alert := xa.warn([]string{"XB"}, "indicator=192.0.2.90")[0]
+		listed := func(text string) {
+			xb.Helper()
+			xa.shows("status", text)
+			xb.shows("status", text)
+		}
+		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "text=We no longer see the harmful traffic.")
+		xa.send(hotline.KindSupplement, alert, "text=Nothing new.")
+		listed("!Attacks that go on")
+		xa.send(hotline.KindSupplement, alert, "state=ongoing", "indicator=192.0.2.91", "text=From a new host.")
+		listed("XA reports that the attack has resumed")
+		xa.send(hotline.KindFinal, alert, "state=ended", "text=Both are off.")
+		xa.send(hotline.KindSupplement, alert, "text=For the record.")
+		listed("!Attacks that go on")
+		xa.send(hotline.KindSupplement, alert, "state=ongoing", "text=They are on again.")
+		listed("XA reports that the attack has resumed")
+		xb.send(hotline.KindText, nil, "re="+alert.ID.String(), "to=XA", "text=We no longer see the harmful traffic.")
+		listed("!Attacks that go on")
+	})
+}

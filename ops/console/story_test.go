@@ -51,14 +51,38 @@ func (c *playedCase) goesOn() bool {
 	case says == hotline.TrafficContinues:
 		return true
 	case says == hotline.TrafficEnded && (asked == nil || asked.Header.Issued < last.Header.Issued):
-		return false // ended
+		return c.resumed(last) // or else ended
 	case asked != nil:
 		return true
 	case len(reports) == 0:
 		return false // taken back, or never begun
 	}
 	newest := slices.MaxFunc(reports, func(a, b *move) int { return int(a.Header.Issued - b.Header.Issued) })
-	return !newest.over && len(c.standing(hotline.KindFinal)) == 0 // or reported as ended
+	return !newest.over && len(c.standing(hotline.KindFinal)) == 0 || c.resumed(nil) // or reported as ended
+}
+
+// resumed says whether the reporter has named a new address since the newest end, or has gone back
+// from "ended" to "ongoing". victimsEnd may be nil.
+func (c *playedCase) resumed(victimsEnd *move) (again bool) {
+	var told []string
+	ended, over := false, false
+	for _, m := range c.moves {
+		isNew := slices.ContainsFunc(m.lists, func(a string) bool { return !slices.Contains(told, a) })
+		switch k := m.Header.Kind; {
+		case m == victimsEnd:
+			ended, again = true, false
+		case m.restates || !slices.Contains(reportKinds, k) && k != hotline.KindThirdPartyReport:
+		case m.fell || m.retracted && !m.corrected:
+			if !ended {
+				told = append(told, m.lists...)
+			}
+		case m.over || k == hotline.KindFinal:
+			ended, again, over, told = true, false, m.over, append(told, m.lists...)
+		default:
+			again, over, told = again || ended && (isNew || over), false, append(told, m.lists...)
+		}
+	}
+	return again
 }
 
 var markup = regexp.MustCompile(`<[^>]*>`)

@@ -239,6 +239,8 @@ func (p *Formatter) lastWord(a *casefile.Attack, victims string) string {
 		parts = []string{p.Text("console.stands-warned", "party", other, "parties", victims)}
 	case a.State == casefile.Reported:
 		parts = []string{p.Text("console.stands-reported", "party", other, "parties", victims)}
+	case a.State == casefile.Resumed:
+		parts = []string{p.Text("console.stands-resumed", "party", other)}
 	case a.State == casefile.Asked:
 		parts = []string{p.Text("console.stands-asked", "party", victim, "other", other)}
 	case a.State == casefile.StillSeen && reply == casefile.Declined:

@@ -19,8 +19,8 @@ const (
 // liveCases finds the remembered cases in which an attack may go on. A desk cannot: after a last
 // reply, or a third state's report, no duty leads it to the case.
 //
-// It opens no body of its own accord. Bodies can only show that an attack has ended, and the desk
-// reads them.
+// It opens no body of its own accord. Bodies can show that an attack has ended or resumed, so it
+// names a case in doubt, and the desk reads them.
 type liveCases struct {
 	size, filesSize uint64 // of the log at the last look, and when the files were read
 	seen            map[hotline.CaseID]liveCase
@@ -35,7 +35,7 @@ type liveCase struct {
 	file   *casefile.File // as cases has it, or nil
 
 	peer       hotline.Party // of an attack that may go on; "" if there is none
-	calm       bool          // all such attacks are
+	calm       bool          // all such attacks are, or had ended
 	status     hotline.Status
 	precedence hotline.Precedence
 	turn       int // how many cases of the peer come before it
@@ -86,9 +86,9 @@ func judgeCase(k *ledger.Case, file *casefile.File, self hotline.Party) liveCase
 	}
 	// The ledger forgets a case when silence has ended its attacks.
 	for _, a := range file.AttacksFor(casefile.Viewpoint{Self: self}, true) {
-		if a.GoesOn() {
+		if a.GoesOn() || a.MayResume {
 			c.peer = cmp.Or(c.peer, a.Peer(self))
-			c.calm = c.calm && a.IsCalmFor(self)
+			c.calm = c.calm && (a.MayResume || a.IsCalmFor(self))
 			c.precedence = min(c.precedence, a.Began.Precedence, a.Last.Precedence)
 		}
 	}

@@ -100,7 +100,7 @@ func (s *Reader) guessLiveCases(ctx context.Context, index *Index, status *desk.
 func (f *CaseFile) isOver(v casefile.Viewpoint) bool {
 	unknown := func(e CaseEntry) bool { return e.Kind == hotline.KindInquiry && !e.opened }
 	return f.Complete && len(f.Entries) > 0 && !slices.ContainsFunc(f.Entries, unknown) &&
-		!slices.ContainsFunc(f.Read().AttacksFor(v, true), func(a casefile.Attack) bool { return a.GoesOn() })
+		!slices.ContainsFunc(f.Read().AttacksFor(v, true), func(a casefile.Attack) bool { return a.GoesOn() || a.MayResume })
 }
 
 // readWithRelatives returns the histories of some cases, of those whose requests they pass on, and
