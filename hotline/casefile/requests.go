@@ -95,8 +95,14 @@ func (q *Request) Stating(r hotline.Request, result hotline.Result) []*Statement
 }
 
 // LedOn reports whether a reply that stands says that the trail leads on, whatever followed it.
-func (q *Request) LedOn(r hotline.Request) bool {
-	return len(slices.DeleteFunc(q.Stating(r, hotline.ResultLeadsOn), q.file.Retracted)) > 0
+func (q *Request) LedOn(r hotline.Request) bool { return q.TrailReply(r) != nil }
+
+// TrailReply returns the newest reply that stands and says that the trail leads on, or nil.
+func (q *Request) TrailReply(r hotline.Request) (reply *Statement) {
+	for _, x := range slices.DeleteFunc(q.Stating(r, hotline.ResultLeadsOn), q.file.Retracted) {
+		reply = newer(reply, x)
+	}
+	return reply
 }
 
 // DoneBeforeConfirmation reports whether a reply called r done before the asker's newest word on

@@ -76,3 +76,36 @@ func TestResumedAttackReturns(t *testing.T) {
 		listed("!Attacks that go on")
 	})
 }
+
+// refuseOnTrail has XA pass a request of XB on to XC, which declines.
+func refuseOnTrail(xa, xb, xc *watch) (asked, onward *hotline.Statement) {
+	asked = xb.send(hotline.KindInquiry, nil, "to=XA", "request=stop", "question=A flood of packets.")
+	xa.acknowledge(asked)
+	xa.send(hotline.KindReply, asked, "outcome=stop=leads-on", "leads-to=XC")
+	xb.acknowledge(asked)
+	onward = xa.send(hotline.KindInquiry, nil, "onward="+asked.ID.String(), "to=XC", "question=Is it yours?")
+	xc.acknowledge(onward)
+	xc.send(hotline.KindReply, onward, "outcome=stop=refused", "ground=law-forbids")
+	xa.acknowledge(onward)
+	return asked, onward
+}
+
+// Promise: no list blames a state for a refusal that it only passes back. If its reply does not say
+// whose the refusal is, neither does the list.
+func TestRefusalThatIsPassedBack(t *testing.T) {
+	playAmongThree(t, func(xa, xb, xc *watch) {
+		for _, c := range []struct{ text, want string }{
+			{"text=", "XA passes back the refusal of the further state"},
+			{"text=We are sorry.", "XA reports a refusal, which may be that of the further state"},
+		} {
+			asked, _ := refuseOnTrail(xa, xb, xc)
+			xa.send(hotline.KindReply, asked, "outcome=stop=refused", "ground=law-forbids", "disposition=final", c.text)
+			xb.acknowledge(asked)
+			for _, side := range []*watch{xa, xb} {
+				side.hasStep(c.want)
+				side.shows("/print/hotline", c.want, "The trail leads to XC", "Our law does not", "!XA declines", "!XA gives")
+				side.shows("/print/hotline/"+asked.InCase().Key(), "Our law does not", "!XA declined", "!XA gives")
+			}
+		}
+	})
+}

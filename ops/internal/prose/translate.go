@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 )
 
@@ -96,6 +97,18 @@ func translateLine(reader *codebook.Book, from codebook.Language, line string) s
 		return reader.Text(p.key, args...)
 	}
 	return ""
+}
+
+// PassesRefusalBack reports whether a reply has the fixed sentence by which its author says that
+// the refusal is a further state's. Like a phrase, that counts only as a line of its own.
+func PassesRefusalBack(r hotline.Reply) bool {
+	b := codebook.Open(cmp.Or(deskLanguage(r.Language), codebook.English))
+	for line := range strings.Lines(r.Text) {
+		if strings.TrimSpace(line) == b.Text("write.refused-further") {
+			return true
+		}
+	}
+	return false
 }
 
 // translatePort translates the only words that the program puts into a slot, as in "tcp port 22".

@@ -327,10 +327,7 @@ func (p *page) refusals(c *view.ReportCase) string {
 		if q.LedOn(hotline.RequestStop) {
 			key = "report.declined-on-trail"
 		}
-		text := p.Text(key, "to", to)
-		if ground := q.Details(hotline.ResultRefused).Ground; ground != 0 {
-			text = sentences(text, p.Text("audit.ground", "party", to, "words", p.Fact("ground", int(ground))))
-		}
+		text := sentences(p.Text(key, "to", to), p.ground(q))
 		if !slices.Contains(list, text) {
 			list = append(list, text)
 		}

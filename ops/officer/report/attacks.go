@@ -5,6 +5,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/ops/internal/prose"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -87,9 +88,19 @@ func (p *page) groundOfRefusal(a *casefile.Attack) string {
 	if !a.GoesOn() || !a.Declined() {
 		return ""
 	}
-	ground := a.Stop.Details(hotline.ResultRefused).Ground
-	if ground == 0 {
+	return p.ground(a.Stop)
+}
+
+// ground gives the ground on which a request to stop was declined, or "". It names no state if the
+// refusal may be a further one's.
+func (p *page) ground(q *casefile.Request) string {
+	reply := q.Details(hotline.ResultRefused)
+	if reply.Ground == 0 {
 		return ""
 	}
-	return p.Text("audit.ground", "party", p.PartyName(a.To), "words", p.Fact("ground", int(ground)))
+	words := p.Fact("ground", int(reply.Ground))
+	if q.LedOn(hotline.RequestStop) || prose.PassesRefusalBack(reply) {
+		return p.Text("report.ground-on-trail", "words", words)
+	}
+	return p.Text("audit.ground", "party", p.PartyName(q.Asked), "words", words)
 }

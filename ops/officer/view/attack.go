@@ -244,18 +244,38 @@ func (p *Formatter) lastWord(a *casefile.Attack, victims string) string {
 	case a.State == casefile.Asked:
 		parts = []string{p.Text("console.stands-asked", "party", victim, "other", other)}
 	case a.State == casefile.StillSeen && reply == casefile.Declined:
-		parts = []string{p.Text(replyTexts[reply], "party", other), word}
+		parts = []string{p.replyTo(a), word}
 	case a.State == casefile.StillSeen:
 		parts = []string{word}
 	case a.Says == hotline.TrafficContinues:
-		parts = []string{word, p.Text(replyTexts[a.State], "party", other)}
+		parts = []string{word, p.replyTo(a)}
 	default:
-		parts = []string{p.Text(replyTexts[a.State], "party", other)}
+		parts = []string{p.replyTo(a)}
 	}
 	if a.Unknown && !a.Known() {
 		parts = append(parts, word)
 	}
 	return strings.Join(parts, " · ")
+}
+
+// replyTo words the reply to the request to stop an attack. The codes of a refusal always say "we
+// decline", even where a state only passes one back.
+func (p *Formatter) replyTo(a *casefile.Attack) string {
+	state, reply := a.Reply()
+	party, trail := p.PartyName(a.To), a.Stop.TrailReply(hotline.RequestStop)
+	text := p.Text(replyTexts[state], "party", party)
+	switch {
+	case state != casefile.Declined:
+		return text
+	case prose.PassesRefusalBack(hotline.AsReply(reply.Body)):
+		text = p.Text("console.stands-passed-back", "party", party)
+	case trail != nil:
+		text = p.Text("console.stands-declined-on-trail", "party", party)
+	}
+	if trail == nil || hotline.AsReply(trail.Body).LeadsTo == "" {
+		return text
+	}
+	return text + " · " + p.Text("console.stands-trail", "party", p.PartyName(hotline.AsReply(trail.Body).LeadsTo))
 }
 
 // OwedName names the statement that fulfils a duty of either side, such as "Final report".

@@ -104,6 +104,9 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 func labelOf(c *history.Case, a *casefile.Attack) (label hotline.TLP) {
 	_, reply := a.Reply()
 	told := []*casefile.Statement{a.Began, a.Last, a.Statement, a.Report, a.EndedBy, reply}
+	if a.Stop != nil {
+		told = append(told, a.Stop.TrailReply(hotline.RequestStop))
+	}
 	for _, x := range append(told, a.Reports...) {
 		if x != nil {
 			label = hotline.StrictestTLP(label, cmp.Or(c.Find(x.ID).Label(), hotline.TLPRed))
