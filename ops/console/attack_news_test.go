@@ -109,3 +109,15 @@ func TestRefusalThatIsPassedBack(t *testing.T) {
 		}
 	})
 }
+
+// Promise: the state in the middle of a trail reads in its row what the further state has answered,
+// and that it must pass this back.
+func TestRowTellsTheFurtherAnswer(t *testing.T) {
+	playAmongThree(t, func(xa, xb, xc *watch) {
+		refuseOnTrail(xa, xb, xc)
+		xa.hasStep("XC declines to stop the traffic")
+		xa.hasStep("Pass its result back")
+		xa.shows("status", "The next move is ours · Reply")
+		xa.shows("/print/hotline", "XC declines to stop the traffic", "XC gives this ground")
+	})
+}

@@ -60,8 +60,12 @@ func (p *page) attackLine(c *view.ReportCase, a *view.Attack) attackLine {
 	if len(c.Rows) == 1 { // or else each victim may have been told its own
 		sectors = p.List(p.TranslateCodes("sector", p.newestFacts(c.File).Sectors))
 	}
+	stands := join(text.Sentence, p.groundOfRefusal(&a.First))
+	for _, x := range a.Further {
+		stands = join(stands, p.groundOfRefusal(&x))
+	}
 	l := attackLine{Lead: join(p.number(&c.ID)+p.statusPrefix(c.Status)+p.Precedence(a.Precedence), text.On, sectors),
-		From: text.From, Stands: join(text.Sentence, p.groundOfRefusal(&a.First), text.Reported), Grave: a.First.Gravity() > 1,
+		From: text.From, Stands: join(stands, text.Reported), Grave: a.First.Gravity() > 1,
 		Who: p.PartyNames(a.Movers), What: text.What}
 	if a.First.GoesOn() {
 		l.What = join(l.What, p.owner(c))

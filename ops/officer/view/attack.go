@@ -22,13 +22,15 @@ type Attack struct {
 	// told us of the same addresses.
 	Cases     []hotline.CaseID
 	Reporters []hotline.Party
+	// Further holds the attacks as they stand with the states whose answers we must pass back.
+	Further []casefile.Attack
 	// Header and Body are those of the statement that names the case, or nil.
 	Header *hotline.Header
 	Body   hotline.Body
 	TLP    hotline.TLP     // the strictest label that the row draws on
 	Movers []hotline.Party // as in [Case]; nil after the end
 	Move   CaseAction
-	Steps  []casefile.Step // for which no deadline runs
+	Steps  []casefile.Step // those without a deadline, and passing an answer back
 	Calm   bool            // we have done our part, and the asker has not objected
 	Count  int             // always 1; kept for programs written when a row could stand for several attacks
 }
@@ -70,6 +72,14 @@ func (p *Formatter) AttackText(a *Attack, self hotline.Party) AttackText {
 	}
 	if a.First.PassedOn || slices.Contains(a.First.Origins, a.First.Victim) {
 		t.On = "?" // no statement names the victim
+	}
+	for _, x := range a.Further {
+		if _, reply := x.Reply(); reply != nil {
+			t.Sentence += " · " + p.replyTo(&x)
+			if reply.Time > t.Source.Time {
+				t.Source = reply
+			}
+		}
 	}
 	if a.Reporters != nil {
 		t.Reported = p.Text("console.attack-reported-by", "parties", p.PartyNames(a.Reporters))

@@ -91,7 +91,11 @@ func newAttackRow(c *history.Case, v casefile.Viewpoint, owed []desk.DutyView, a
 	if !row.First.GoesOn() {
 		return row
 	}
-	row.Steps = slices.DeleteFunc(c.File.Steps(v), func(s casefile.Step) bool {
+	steps := c.File.Steps(v)
+	if s := replyToPassBack(c.File, v, alike); s != nil {
+		steps = append(steps, *s) // the ledger knows it only as the duty to reply
+	}
+	row.Steps = slices.DeleteFunc(steps, func(s casefile.Step) bool {
 		return !concerns[s.Party] && !slices.Contains(s.About.To, v.Self) // on a trail, it names the further party
 	})
 	row.Movers, row.Move = nextMove(&row.CaseSummary, v, alike)
@@ -126,6 +130,9 @@ func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (k
 			into.Owed, into.Steps = append(into.Owed, x.Owed...), append(into.Steps, x.Steps...)
 			into.TLP, into.Precedence = hotline.StrictestTLP(into.TLP, x.TLP), min(into.Precedence, x.Precedence)
 			into.Calm = into.Calm && x.Steps == nil
+			if x.First.PassedOn && hasStep(into, casefile.PassBack) {
+				into.Further = append(into.Further, x.First)
+			}
 			if x.First.Report != nil {
 				into.Reporters = history.SortedParties(append(into.Reporters, x.First.To))
 			}
@@ -137,6 +144,10 @@ func joinRows(rows []view.Attack, standFor func(*view.Attack) []*view.Attack) (k
 		}
 	}
 	return kept
+}
+
+func hasStep(a *view.Attack, do casefile.Action) bool {
+	return slices.ContainsFunc(a.Steps, func(s casefile.Step) bool { return s.Do == do })
 }
 
 // rowsOfOrigin returns the row of the request that we only pass on in x, if that goes on or its

@@ -14,6 +14,9 @@ import (
 // nextMove returns who must act next in some attacks of a case, and how. Without one that needs a
 // move, the duties and steps of the case decide, and the reports that can wait for days come last.
 func nextMove(c *view.CaseSummary, v casefile.Viewpoint, attacks []casefile.Attack) ([]hotline.Party, view.CaseAction) {
+	if replyToPassBack(c.File, v, attacks) != nil {
+		return []hotline.Party{v.Self}, view.CaseAction{Do: "form", Form: hotline.KindReply}
+	}
 	for _, m := range []casefile.Move{casefile.MoveStop, casefile.MoveDecide, casefile.MoveConfirm, casefile.MoveAsk} {
 		if parties := moversOf(attacks, m); parties != nil {
 			return parties, view.CaseAction{Do: string(m)}
@@ -26,6 +29,20 @@ func nextMove(c *view.CaseSummary, v casefile.Viewpoint, attacks []casefile.Atta
 		return warners, view.CaseAction{Do: string(casefile.MoveStop)}
 	}
 	return nil, view.CaseAction{}
+}
+
+// replyToPassBack returns the step of a reply that gives the victim of one of the attacks the
+// further states' answers, or nil.
+func replyToPassBack(f *casefile.File, v casefile.Viewpoint, attacks []casefile.Attack) *casefile.Step {
+	for _, a := range attacks {
+		if v.Linked == nil || !a.GoesOn() || a.To != v.Self || a.Stop == nil {
+			continue
+		}
+		if s := f.Next(v, a.Stop.ID); s != nil && s.Do == casefile.PassBack && s.Form == hotline.KindReply {
+			return s
+		}
+	}
+	return nil
 }
 
 func moversOf(attacks []casefile.Attack, m casefile.Move) (parties []hotline.Party) {
