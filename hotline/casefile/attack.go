@@ -93,6 +93,7 @@ const (
 	MoveConfirm Move = "confirm" // the victim says what it sees
 	MoveDecide  Move = "decide"  // the victim chooses what to do about a refusal
 	MoveAsk     Move = "ask"     // the victim asks the origin to stop, or says what it sees
+	MoveTell    Move = "tell"    // pass the end on; only a row that joins several cases has it
 )
 
 // GoesOn reports whether the attack belongs on the lists.

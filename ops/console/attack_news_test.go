@@ -121,3 +121,28 @@ func TestRowTellsTheFurtherAnswer(t *testing.T) {
 		xa.shows("/print/hotline", "XC declines to stop the traffic", "XC gives this ground")
 	})
 }
+
+// Promise: who knows of an attack's end keeps its row until the further state, or the state that
+// reported it, knows too.
+func TestEndReachesEveryList(t *testing.T) {
+	playAmongThree(t, func(xa, xb, xc *watch) {
+		asked, onward := refuseOnTrail(xa, xb, xc)
+		xa.send(hotline.KindReply, asked, "outcome=stop=refused", "ground=law-forbids", "disposition=final")
+		xb.send(hotline.KindInformation, nil, "re="+asked.ID.String(), "traffic=ended")
+		xa.acknowledge(asked)
+		xa.hasStep("Pass on the news of the end")
+		xa.shows("status", "A flood of packets.", "Tell XC.")
+		xa.shows("/print/hotline", "Pass on the news of the end", `!<tbody id="live">`)
+		xa.send(hotline.KindInformation, nil, "re="+onward.ID.String(), "traffic=ended")
+
+		report := endReportedAttack(xa, xb, xc)
+		xb.hasStep("Tell XC whether the traffic has ended")
+		xb.shows("status", "hotline confirm "+report.ID.Short())
+		xb.shows("/", casePathOf(report))
+		xb.send(hotline.KindInformation, nil, "case="+report.ID.String(), "to=XC", "traffic=ended")
+		for _, side := range []*watch{xa, xb, xc} {
+			side.shows("status", "!Attacks that go on")
+		}
+		xb.shows("/print/hotline", "Reported by XC", "!Pass on the news of the end")
+	})
+}

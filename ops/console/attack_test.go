@@ -446,9 +446,8 @@ func TestReportAndRequestAreOneAttack(t *testing.T) {
 		}
 		xb.send(hotline.KindInformation, nil, "re="+q.ID.String(), "traffic=ended")
 		xa.acknowledge(q)
-		for _, side := range []*watch{xa, xb} {
-			side.shows("status", "Nothing needs you")
-		}
+		xa.shows("status", "Nothing needs you")
+		xb.shows("status", "XB says that the traffic has ended", "Tell XC", "!A scan of clinics.")
 		xb.shows("/print/hotline", `<tbody id="ended">`, "XB says that the traffic has ended", `!<tbody id="live">`, "!Nothing owed")
 	})
 }

@@ -197,7 +197,8 @@ func (s *Reader) Case(ctx context.Context, c *Cases, id hotline.CaseID, skip int
 	return s.cases.Case(ctx, &c.index, id, skip)
 }
 
-// Attacks returns the attacks that go on, and the number of live cases that it did not read.
+// Attacks returns the attacks that go on or whose end we must pass on, and the number of live cases
+// that it did not read.
 func (s *Reader) Attacks(ctx context.Context, c *Cases, status *desk.StatusView) (list []view.Attack, unread int, err error) {
 	return s.cases.Attacks(ctx, &c.index, status)
 }

@@ -116,7 +116,7 @@ func (p *Sheet) WriteAttacks(o *view.Overview, v *desk.StatusView, command Comma
 		for _, d := range row.Duties {
 			p.Line(indent + due(d.Text, d.Due))
 		}
-		commands := []string{"hotline show " + a.Subject.Short()}
+		commands := append([]string{"hotline show " + a.Subject.Short()}, a.Commands...)
 		for _, t := range o.Tasks {
 			if line := command(&t); line != "" && t.IsToldBy(o.Attacks[n:n+1]) && !slices.Contains(commands, line) {
 				commands = append(commands, line)

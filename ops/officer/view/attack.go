@@ -28,11 +28,15 @@ type Attack struct {
 	Header *hotline.Header
 	Body   hotline.Body
 	TLP    hotline.TLP     // the strictest label that the row draws on
-	Movers []hotline.Party // as in [Case]; nil after the end
+	Movers []hotline.Party // as in [Case]; nil after the end, once we have passed that on
 	Move   CaseAction
 	Steps  []casefile.Step // those without a deadline, and passing an answer back
 	Calm   bool            // we have done our part, and the asker has not objected
 	Count  int             // always 1; kept for programs written when a row could stand for several attacks
+	// Untold holds the cases of the Reporters whom we have still to tell of the end, and
+	// Commands the command lines that do so. The node has no task for that.
+	Untold   []hotline.CaseID
+	Commands []string
 }
 
 // Standing says how an attack or a case stands, in the same words on every screen.
@@ -215,7 +219,8 @@ func (p *Formatter) standing(a *casefile.Attack, victims []hotline.Party, self h
 }
 
 var moveTexts = map[casefile.Move]codebook.Key{casefile.MoveStop: "console.move-stop", casefile.MoveAsk: "console.move-ask",
-	casefile.MoveConfirm: "console.move-confirm", casefile.MoveDecide: "console.move-decide"}
+	casefile.MoveConfirm: "console.move-confirm", casefile.MoveDecide: "console.move-decide",
+	casefile.MoveTell: "console.move-relay-end"}
 
 var replyTexts = map[casefile.AttackState]codebook.Key{
 	casefile.SaidStopped: "console.stands-stopped",

@@ -29,8 +29,9 @@ func newAttackRows(r *web.Request, i *session.Session, p *session.CachedStatus) 
 
 // compareAttackRows merges the rows of several conventions.
 func compareAttackRows(x, y attackRow) int {
-	calmLast := map[bool]int{true: 1}
-	return cmp.Or(cmp.Compare(x.Status, y.Status), calmLast[x.Calm]-calmLast[y.Calm], cmp.Compare(x.Precedence, y.Precedence))
+	last := map[bool]int{true: 1}
+	return cmp.Or(cmp.Compare(x.Status, y.Status), last[!x.First.GoesOn()]-last[!y.First.GoesOn()], last[x.Calm]-last[y.Calm],
+		cmp.Compare(x.Precedence, y.Precedence))
 }
 
 // IsGrave reports whether the victim still sees the attack, or a state has declined to stop it.

@@ -163,6 +163,9 @@ func buttonOfAttack(r *web.Request, i *session.Session, a *attackRow, tasks []vi
 			return web.Link{Path: held.Act, Label: held.Label}
 		}
 	}
+	if a.Untold != nil {
+		return web.Link{Path: i.CaseURL(a.Untold[0]), Label: r.Translate("open-case")}
+	}
 	if a.Ours {
 		return web.Link{Path: a.Path, Label: r.Translate("open-case")}
 	}

@@ -26,7 +26,15 @@ func attackRows(read []*history.Case, v casefile.Viewpoint, owed map[hotline.Cas
 		}
 	}
 	rows = joinRows(rows, func(x *view.Attack) []*view.Attack { return rowsOfOrigin(rows, x, v.Self) })
+	for n := range rows {
+		askToTellReporter(&rows[n], rowsThatTakeUp(rows, &rows[n]))
+	}
 	rows = joinRows(rows, func(x *view.Attack) []*view.Attack { return rowsThatTakeUp(rows, x) })
+	for n := range rows {
+		if a := &rows[n]; !a.First.GoesOn() && (a.Untold != nil || hasStep(a, casefile.RelayEnd)) {
+			a.Movers, a.Move = []hotline.Party{v.Self}, view.CaseAction{Do: string(casefile.MoveTell)}
+		}
+	}
 	slices.SortFunc(rows, func(a, b view.Attack) int {
 		return cmp.Or(cmp.Compare(a.Status, b.Status), rankOfRow(&a)-rankOfRow(&b), cmp.Compare(a.Precedence, b.Precedence),
 			cmp.Compare(b.First.Gravity(), a.First.Gravity()), cmp.Compare(b.Changed, a.Changed),
@@ -165,9 +173,30 @@ func rowsOfOrigin(rows []view.Attack, x *view.Attack, self hotline.Party) []*vie
 	return nil
 }
 
+// askToTellReporter adds a step to the last of our requests that stand for a third state's report,
+// once we have seen them all end. Until we tell that state, the attack stays on its lists.
+func askToTellReporter(report *view.Attack, requests []*view.Attack) {
+	var last *view.Attack
+	for _, x := range requests {
+		if x.First.GoesOn() {
+			return
+		}
+		if x.First.End == casefile.Ended && (last == nil || x.First.EndedBy.Time > last.First.EndedBy.Time) {
+			last = x
+		}
+	}
+	if last == nil || !report.First.GoesOn() {
+		return
+	}
+	step := casefile.Step{Do: casefile.Confirm, Party: report.First.To, Form: hotline.KindInformation,
+		About: report.First.Report, Since: last.First.EndedBy.Time}
+	last.Steps, last.Untold = append(last.Steps, step), append(last.Untold, report.ID)
+	last.Commands = append(last.Commands, history.Command(&step))
+}
+
 // rowsThatTakeUp returns the rows of our own requests that stand for a third state's report in x.
 func rowsThatTakeUp(rows []view.Attack, x *view.Attack) (list []*view.Attack) {
-	if x.First.Report == nil || !x.First.GoesOn() {
+	if x.First.Report == nil || !x.First.GoesOn() && x.First.End != casefile.Ended {
 		return nil
 	}
 	var own []casefile.Attack

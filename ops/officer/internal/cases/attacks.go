@@ -24,9 +24,10 @@ const (
 	maxOwnRequests = 8
 )
 
-// Attacks returns the rows of the attacks that go on, the gravest first, and the number of live
-// cases that it did not read. status comes from StatusWithAllDuties. An index that has read the log
-// keeps the cases from one call to the next; an empty one is not filled.
+// Attacks returns the rows of the attacks that go on, the gravest first, then of those whose end we
+// must pass on, and the number of live cases that it did not read. status comes from
+// StatusWithAllDuties. An index that has read the log keeps the cases from one call to the next; an
+// empty one is not filled.
 func (s *Reader) Attacks(ctx context.Context, index *Index, status *desk.StatusView) (list []view.Attack, unread int, err error) {
 	ctx, act := desk.BeginAct(ctx)
 	defer act.End()
@@ -43,7 +44,7 @@ func (s *Reader) Attacks(ctx context.Context, index *Index, status *desk.StatusV
 	if err != nil {
 		return nil, len(live) + unread, err
 	}
-	return slices.DeleteFunc(s.rowsOf(read, status), func(a view.Attack) bool { return !a.First.GoesOn() }), unread, nil
+	return slices.DeleteFunc(s.rowsOf(read, status), func(a view.Attack) bool { return !a.First.GoesOn() && a.Movers == nil }), unread, nil
 }
 
 // rowsOf returns the rows of all attacks in some cases, ended ones too.
