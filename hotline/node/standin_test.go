@@ -14,6 +14,7 @@ import (
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -224,7 +225,7 @@ func TestFollowerMergesAFlood(t *testing.T) {
 
 // Promise: followers send nothing that the leader's pages achieve, however slowly.
 func TestNobodyIsPagedTwice(t *testing.T) {
-	quick.Omit(t, "runs nodes for a long virtual time")
+	long.Test(t, "runs several groups for a long virtual time")
 	t.Parallel()
 	for name, c := range map[string]struct {
 		flashes int

@@ -12,6 +12,7 @@ import (
 	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/ready"
+	"example.org/hotline/testnet/long"
 	"example.org/hotline/testnet/quick"
 )
 
@@ -88,7 +89,7 @@ func asksForRestart(n *node.Node) bool {
 // Promise: whichever loop of the leader stands still, an officer is paged. The node is unhealthy,
 // gives up the lead, and asks for a restart. That ends when the loop turns again.
 func TestStuckLeaderGivesUp(t *testing.T) {
-	quick.Omit(t, "runs nodes for a long virtual time")
+	long.Test(t, "runs several groups for a long virtual time")
 	t.Parallel()
 	for _, loop := range []string{"pages of the ladders", "pages beyond the ladders", "deadlines",
 		"the leader's next steps", "the list of what needs a person", "the check of the other nodes"} {
