@@ -302,7 +302,7 @@ func tryGroup(t *testing.T, c *diskCopy, socket *quic.Transport, a *party) {
 		group.Request{Size: true},
 		group.Request{Piece: &group.FilePiece{}},
 		group.Request{DirectoryAfter: 1},
-		group.Request{Report: true},
+		group.Request{Report: true}, group.Request{Pages: true},
 		group.Request{Keys: &group.Keys{}},
 		group.Request{Addresses: []byte("{}")},
 		group.Request{Carry: &group.Carry{To: "XB"}},

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"example.org/hotline/hotline"
@@ -275,6 +276,7 @@ func TestDamageMetByAReaderStopsTheNode(t *testing.T) {
 		if _, err := a.ask(t, 0, &desk.Request{Export: &desk.ExportRequest{}}); err == nil {
 			t.Fatal("a damaged log was exported")
 		}
+		synctest.Wait() // the line has left the queue
 		if said, _ := os.ReadFile(log.Name()); !regexp.MustCompile(`request failed.*tile/entries/000`).Match(said) {
 			t.Errorf("the log does not say why the export failed:\n%s", said)
 		}

@@ -117,7 +117,7 @@ func (s *Asker) sayAnew(to hotline.Party, wrong plan.Values) (*history.Entry, fo
 	for _, value := range wrong {
 		if plan.CorrectUnwarned(c, readers, plan.Values{value}).Retract == nil {
 			return nil, nil, failure.WithHint(failure.SayWrong(schema.Wrong, "not-listed", "text", view.OneLine(value)),
-				"hotline show "+s.From.Subject.ID.Short()+" lists the addresses of the case; hotline retract takes back a whole statement")
+				"hotline show "+s.From.Subject.ID.Short()+" lists the addresses of the case; hotline retract ID takes back a whole statement")
 		}
 	}
 	old := slices.MinFunc(plan.CorrectUnwarned(c, readers, wrong).Retract, func(a, b *history.Entry) int {
