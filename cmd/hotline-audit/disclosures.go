@@ -13,7 +13,8 @@ import (
 	"example.org/hotline/hotline/audit"
 )
 
-// disclosures holds the files given with --disclose. A folder expands to the disclosed bodies in it.
+// disclosures holds the files given with --disclose. A folder expands to the disclosed bodies in
+// it.
 type disclosures struct {
 	files []string
 	// optional holds the files that were recognized only by their content. Nobody has asked for

@@ -22,7 +22,8 @@ type Attack struct {
 	Origins []hotline.Party
 	// Began is the first statement that began the attack, even if it is retracted.
 	Began *Statement
-	// Report is To's newest report as a third state. It is nil unless nothing else began the attack.
+	// Report is To's newest report as a third state. It is nil unless nothing else began the
+	// attack.
 	Report *Statement
 	// Reports holds all that To has reported and that stands, in the order of signing: its reports,
 	// and each information that adds a source. It is nil if Report is.

@@ -29,7 +29,8 @@ func (f *File) reviewEnd(a *Attack, e *evidence) {
 		return
 	}
 	told := slices.DeleteFunc(slices.Clone(e.told), func(x *Statement) bool {
-		// Beside a warning, an information may be about another attack, in which its author is the victim.
+		// Beside a warning, an information may be about another attack, in which its author is the
+		// victim.
 		return e.direct && x.Kind == hotline.KindInformation || f.restates(x)
 	})
 	if a.End == Ended {

@@ -6,8 +6,8 @@ import (
 	"example.org/hotline/hotline"
 )
 
-// Turn is a statement that moved a request to stop on, or put it off. [Attack] says how things stand
-// now, and the turns say how they got there.
+// Turn is a statement that moved a request to stop on, or put it off. [Attack] says how things
+// stand now, and the turns say how they got there.
 type Turn struct {
 	Kind      TurnKind
 	Statement *Statement

@@ -58,8 +58,8 @@ func (g *caseGame) warnAll() {
 	}
 }
 
-// Promise: one peer's flood of attacks is counted, and hides no attack of another peer, even one for
-// which no duty runs. The victims of one warning share a row.
+// Promise: one peer's flood of attacks is counted, and hides no attack of another peer, even one
+// for which no duty runs. The victims of one warning share a row.
 func TestFloodHidesNoOtherAttack(t *testing.T) {
 	quick.Omit(t, "plays many cases")
 	t.Parallel()

@@ -66,8 +66,8 @@ func (b *bed) busyCase(t *testing.T) {
 	b.acknowledged("XA", b.hotline("XB-O1", "confirm", asked, "--traffic", "ended"))
 }
 
-// Promise: with five attacks and nothing ringing, all five are on the first screen of a laptop, also
-// in Arabic. The report of the day has them on its one sheet.
+// Promise: with five attacks and nothing ringing, all five are on the first screen of a laptop,
+// also in Arabic. The report of the day has them on its one sheet.
 func TestFiveAttacksFitOneScreen(t *testing.T) {
 	b := newBedOf(t, testnet.Options{Parties: 3, Nodes: 1, Suite: hotline.Suite3})
 	ask := func(from hotline.Party, to, title string) string {

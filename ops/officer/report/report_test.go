@@ -414,8 +414,9 @@ func TestSecondRequestIsToldLast(t *testing.T) {
 	}
 }
 
-// Promise: a declined request to stop stands in the table of attacks with its ground, and before the
-// next move. The case is open, and a legal request is ours to decide, until the traffic has ended.
+// Promise: a declined request to stop stands in the table of attacks with its ground, and before
+// the next move. The case is open, and a legal request is ours to decide, until the traffic has
+// ended.
 func TestRefusalIsSeen(t *testing.T) {
 	a := newAttack(1, "Hospital portal")
 	a.answer(hotline.ResultRefused)

@@ -61,7 +61,8 @@ type Case struct {
 	Move   CaseAction
 	// Alerts holds our alerts that are not retracted. A report follows one of them.
 	Alerts []*Entry
-	// Beginnings holds the result of [casefile.File.Beginnings]. What we add without a warning follows these.
+	// Beginnings holds the result of [casefile.File.Beginnings]. What we add without a warning
+	// follows these.
 	Beginnings []*Entry
 	// Retractable holds our statements that can be retracted, the alerts first.
 	Retractable []*Entry

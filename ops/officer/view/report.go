@@ -27,7 +27,8 @@ type Report struct {
 	Unproven []hotline.ID
 	// MoreCases, MoreStatements and MoreDuties count what was not fetched.
 	MoreCases, MoreStatements, MoreDuties int
-	// MoreAttacks counts the attacks that go on in those cases, and the live cases that were not read.
+	// MoreAttacks counts the attacks that go on in those cases, and the live cases that were not
+	// read.
 	MoreAttacks int
 	Incomplete  bool // more may be missing, which was not counted
 	Stale       bool // no leader confirmed the answers

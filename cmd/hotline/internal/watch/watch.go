@@ -61,7 +61,8 @@ type Watch struct {
 	alarms []view.Task      // what else rings for this officer, such as a call for the director
 	calls  []desk.Item      // what rings until somebody telephones a peer, most urgent first
 	phones card.PhoneBook
-	// attacks holds the rows of the screen, which attacksLoop reads for the newest status in toRead.
+	// attacks holds the rows of the screen, which attacksLoop reads for the newest status in
+	// toRead.
 	attacks attackList
 	toRead  chan *desk.StatusView
 	// stale is set when an event may have changed the open duties, which must be fetched again.

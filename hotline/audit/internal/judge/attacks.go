@@ -51,8 +51,8 @@ func (a *Attack) Requested() bool {
 	return a.Before.Open() || a.Request.Open() || a.Turns[casefile.TurnAsked]+a.Turns[casefile.TurnRelapse] > 0
 }
 
-// LeftContinuing reports whether the victim has withdrawn its request after it said that the traffic
-// continues, and has neither asked anew nor spoken since.
+// LeftContinuing reports whether the victim has withdrawn its request after it said that the
+// traffic continues, and has neither asked anew nor spoken since.
 func (a *Attack) LeftContinuing() bool {
 	return a.ContinuesWithdrawn && !a.Request.Open() && !a.PassedOn
 }

@@ -96,8 +96,8 @@ func WriteHTMLReport(r *judge.Report, w io.Writer, language codebook.Language) e
 }
 
 // coveredPeriod returns the period for the heading. A party that has no part in the case does not
-// extend it. In a dossier it ends with an export that is known to be old. Otherwise the headline says
-// where that one ends, since one party must not shorten the period of all.
+// extend it. In a dossier it ends with an export that is known to be old. Otherwise the headline
+// says where that one ends, since one party must not shorten the period of all.
 func coveredPeriod(r *judge.Report, c *tally.Conduct) (first, last hotline.Time) {
 	first, end := r.TimeSpan()
 	stale := tally.PartiesWith(c, tally.StaleExport)

@@ -178,10 +178,10 @@ type reviewLine struct {
 	shown string
 }
 
-// WriteReviewCSV writes the review as CSV, as Report.WriteCSV does. The lines of the requests to stop
-// come first, and those of all requests last; both have columns of their own. A party without a duty
-// has one line for each article, with 0 duties if its log shows so, and with empty cells if the
-// exports do not show its duties. The last column says how much of the party's log was given.
+// WriteReviewCSV writes the review as CSV, as Report.WriteCSV does. The lines of the requests to
+// stop come first, and those of all requests last; both have columns of their own. A party without
+// a duty has one line for each article, with 0 duties if its log shows so, and with empty cells if
+// the exports do not show its duties. The last column says how much of the party's log was given.
 func WriteReviewCSV(s *tally.Review, w io.Writer) error {
 	head := strings.Join([]string{reviewColumns, requestColumns, stopsCSVColumns, "export"}, ",")
 	exports := map[hotline.Party]string{}

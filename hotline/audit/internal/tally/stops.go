@@ -49,8 +49,8 @@ type StopCount struct {
 	MedianToEnd  hotline.Time `json:"median_to_end,omitempty"`
 	LongestToEnd hotline.Time `json:"longest_to_end,omitempty"`
 
-	// Warnings counts the attacks of which the party warned a victim, and Asked the requests to stop
-	// that it had open as a victim. Neither counts against it.
+	// Warnings counts the attacks of which the party warned a victim, and Asked the requests to
+	// stop that it had open as a victim. Neither counts against it.
 	Warnings uint64 `json:"warnings_sent"`
 	Asked    uint64 `json:"asked_as_victim"`
 }

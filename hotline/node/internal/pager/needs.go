@@ -24,8 +24,8 @@ type need struct {
 	describe func() *openPage
 }
 
-// pauseAfter returns for how long a follower's page meets the need. A rung that a flood adds is new to
-// the officers, so it waits no longer than it would at the leader.
+// pauseAfter returns for how long a follower's page meets the need. A rung that a flood adds is new
+// to the officers, so it waits no longer than it would at the leader.
 func (pg *Pager) pauseAfter(n *need, p *openPage) hotline.Time {
 	if !p.repeats {
 		return math.MaxInt64

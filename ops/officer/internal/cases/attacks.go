@@ -20,7 +20,8 @@ import (
 const (
 	// maxAttackCases limits the cases that are read for the list of attacks.
 	maxAttackCases = 24
-	// maxOwnRequests limits our cases that are read because they may take up a third state's report.
+	// maxOwnRequests limits our cases that are read because they may take up a third state's
+	// report.
 	maxOwnRequests = 8
 )
 

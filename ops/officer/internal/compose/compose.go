@@ -132,7 +132,8 @@ func (s *Composer) CopyHeaderFromSubject(f *form.Form, chosen hotline.TLP) (m *M
 			m.asked, m.Status, m.TLP = e.Body, h.Status, hotline.StrictestTLP(h.TLP, hotline.TLPAmber)
 		}
 	case s.From.Report != nil:
-		// The link keeps the report's values its author's, although the request has a case of its own.
+		// The link keeps the report's values its author's, although the request has a case of its
+		// own.
 		m.known.LinkTrail(s.From.ReportCase)
 		m.Status, m.TLP = s.From.Report.Status, s.From.Report.Label()
 		m.Precedence = hotline.Immediate
