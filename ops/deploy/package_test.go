@@ -36,7 +36,7 @@ func runFunction(t *testing.T, answer, function string, args ...string) string {
 func TestOldGoIsWarnedOf(t *testing.T) {
 	for version, want := range map[string]bool{"go1.26.0": true, "go1.26.8": true, "go1.26.11 X:nodwarf5": true,
 		"go1.26.12": false, "go1.26.12-X:nodwarf5": false, "go1.26.20": false,
-		"go1.27rc1": true, "go1.27.0": true, "go1.27.4": false, "go1.28.0": false} {
+		"go1.27rc1": true, "go1.27.0": true, "go1.27.4": true, "go1.27.5": false, "go1.28.0": false} {
 		if out := runFunction(t, version, "warn_of_old_go"); strings.Contains(out, "WARNING") != want {
 			t.Errorf("%s: %q", version, out)
 		}
