@@ -6,6 +6,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"slices"
 	"strings"
 	"testing"
@@ -70,6 +71,34 @@ func TestCopierCannotUnblockOurValue(t *testing.T) {
 	}
 }
 
+// Promise: a state that forwards a request does not become the owner of its targets. The victim's
+// own address never holds a warning to the victim back, and still goes to no other state unasked.
+func TestForwardedTargetStaysTheVictims(t *testing.T) {
+	t.Parallel()
+	w, text := newParties(t), []string{"Words."}
+	const listed, unlisted = "198.51.100.1", "2001:db8::1"
+	row := func(source, target string) string {
+		return "2026-01-01 00:10:07 TCP " + net.JoinHostPort(source, "4444") + " -> " + net.JoinHostPort(target, "443")
+	}
+	w.must(w.sendForm(w.desks["XA"], hotline.KindInquiry, "", Answers{"to": {"XB"}, "question": text, "request": {"stop"},
+		"pass-on": {"yes"}, "observation": {row("203.0.113.100", listed), row("2001:db8:b::100", unlisted)}}))
+	w.must(w.sendForm(w.desks["XB"], hotline.KindInquiry, "",
+		Answers{"onward": {w.last(hotline.KindInquiry).ID.String()}, "to": {"XC"}}))
+	if forwarded := w.last(hotline.KindInquiry); !forwarded.holds(listed) || !forwarded.holds(unlisted) {
+		t.Fatal("XB has not forwarded the targets")
+	}
+	warn := func(target string) error { // its host name makes the desk compare it with other cases
+		return w.warn(w.desks["XC"], "", Answers{"to": {"XA"}, "text": text,
+			"observation": {row("192.0.2.100", listed)}, "indicator": {"host.example.org", "beacon from " + target}})
+	}
+	if err := warn(unlisted); err == nil {
+		t.Error("XA gets a target that no list gives it, and nobody is asked")
+	}
+	if err := warn(listed); err != nil || !w.last(hotline.KindAlert).holds(listed) {
+		t.Errorf("the warning does not bring XA its own address: %v", err)
+	}
+}
+
 // chain is one game. Each value occurs once in it, so that the test knows its owner without the
 // code that it judges.
 type chain struct {
@@ -86,6 +115,7 @@ type value struct {
 	incident uint8 // instead of text
 	owner    hotline.Party
 	blocks   bool                   // an export would flag it
+	source   bool                   // of a row
 	known    map[hotline.Party]bool // for each party that has it: whether it may pass it on
 }
 
@@ -117,6 +147,7 @@ func (c *chain) evidence(by, origin, victim hotline.Party) Answers {
 	for range 1 + c.dice.IntN(2) {
 		a["observation"] = append(a["observation"], fmt.Sprintf("2026-01-01 00:10:07 TCP %s:4444 -> %s:443",
 			c.newValue(by, territories[origin]+"%d", true), territories[victim]+"1"))
+		c.values[len(c.values)-1].source = true
 	}
 	switch c.dice.IntN(5) {
 	case 0:
@@ -291,9 +322,7 @@ func (c *chain) exportCase(p hotline.Party, in hotline.CaseID) {
 			named, stands = named || h.From == v.owner, stands || h.From == v.owner && !c.retracted(x)
 			if *x.InCase() == in && !c.retracted(x) {
 				here, copied = true, copied || h.From != v.owner
-				disputed = disputed || h.From != v.owner && slices.ContainsFunc(log, func(y loggedStatement) bool {
-					return y.Header.From == h.From && y.Header.Confirms == hotline.TrafficContinues
-				})
+				disputed = disputed || h.From != v.owner && c.disputes(log, h.From, v)
 			}
 		}
 		switch takenBack := named && !stands; {
@@ -305,6 +334,29 @@ func (c *chain) exportCase(p hotline.Party, in hotline.CaseID) {
 			c.done["copy unblocked"]++
 		}
 	}
+}
+
+// disputes reports whether a victim has said that the traffic continues, and can have meant v. Once
+// the owner has taken a source back and still names others, that word is about the others.
+func (c *chain) disputes(log []loggedStatement, victim hotline.Party, v *value) bool {
+	takenBackAt, namesOthers := -1, false
+	for i, x := range log {
+		switch h := &x.Header; {
+		case h.From != v.owner:
+		case h.Kind == hotline.KindRetract:
+			if slices.ContainsFunc(log, func(y loggedStatement) bool { return y.ID == *h.Re && v.in(y) }) {
+				takenBackAt = i
+			}
+		case !c.retracted(x):
+			namesOthers = namesOthers || slices.ContainsFunc(c.values, func(w *value) bool { return w.source && w.in(x) })
+		}
+	}
+	if v.source && namesOthers && takenBackAt >= 0 {
+		log = log[:takenBackAt]
+	}
+	return slices.ContainsFunc(log, func(x loggedStatement) bool {
+		return x.Header.From == victim && x.Header.Confirms == hotline.TrafficContinues
+	})
 }
 
 // blocked returns the values that the exports of a case tell a sensor to look for.

@@ -184,7 +184,7 @@ func (k *Known) victimsOf() [][]netip.Addr {
 	}
 	for _, c := range k.cases()[len(k.victims):] {
 		k.Owners.Fix() // what the statement's own case has settled, no other case changes
-		k.victims = append(k.victims, c.Victims(k.Owners))
+		k.victims = append(k.victims, c.victimsForOtherCase(k.Owners))
 	}
 	return k.victims
 }

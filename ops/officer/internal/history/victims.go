@@ -142,6 +142,22 @@ func (c *Case) Victims(o *Owners) []netip.Addr {
 	return sortedAddresses(victims)
 }
 
+// victimsForOtherCase is Victims for the check of a statement outside the case. A party that has
+// forwarded a request to us is no victim, so it stands in only for targets that no party claims.
+func (c *Case) victimsForOtherCase(o *Owners) []netip.Addr {
+	asker := c.ID.Party
+	if asker == c.Self || c.File.Origin(asker).IsZero() {
+		return c.Victims(o)
+	}
+	victims := c.Victims(o.Unsettled())
+	for _, addr := range victims {
+		if len(o.Of(addr)) == 0 {
+			o.Settle(asker, addr)
+		}
+	}
+	return victims
+}
+
 // settleAsker returns the addresses in the texts of an inquiry that are the asker's own, and gives
 // them to it. If it has no list of networks, every address may be its own that is not named as a
 // source and that no other party claims.
