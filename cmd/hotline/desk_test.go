@@ -145,6 +145,7 @@ func (s *scene) close() (err error) {
 // setup names the officers to a script, and watches each party so that no event is missed.
 func (s *scene) setup(env *testscript.Env) error {
 	env.Setenv("EXAMPLE", filepath.Join(packageDir, "../../ops/deploy/drill.example.toml"))
+	env.Setenv("NOW", time.Now().UTC().Format(time.RFC3339))
 	if err := cutManual(env); err != nil {
 		return err
 	}

@@ -77,9 +77,6 @@ type sender struct {
 	documentsSent    time.Time
 	refusal          amendmentRefusal
 	unverified       string // why the peer cannot verify our statements, until it receipts one
-
-	// hashes of the documents that the peer accepted in this term; used by offerDocuments only
-	accepted map[[32]byte]bool
 }
 
 // attemptKey identifies the attempts to send one statement to one node.
@@ -118,7 +115,7 @@ func (s *senders) senderFor(p hotline.Party) *sender {
 	}
 	x = &sender{deliverer: s.deliverer, pool: s, peer: p,
 		wake: make(chan struct{}, 1), documentsChanged: make(chan struct{}, 1),
-		outbox: link.NewOutbox(terms, paths), sending: map[attemptKey]int{}, accepted: map[[32]byte]bool{}}
+		outbox: link.NewOutbox(terms, paths), sending: map[attemptKey]int{}}
 	x.redelivery.wake = make(chan struct{}, 1)
 	s.all[p] = x
 	s.wg.Go(x.redeliver)

@@ -56,8 +56,10 @@ func describeFailedAnswer(a *link.Answer, err error) string {
 const offerRetry = 30 * time.Second
 
 // offerDocuments keeps offering our current documents until the peer has accepted them in this
-// term. A new document or connection triggers an attempt at once.
+// term, and in the present generation of its log: a recovery may have lost what it had accepted. A
+// new document or connection triggers an attempt at once.
 func (x *sender) offerDocuments() {
+	acceptedIn := map[[32]byte]uint64{} // the peer's generation, by the hash of the document
 	retry := time.NewTicker(offerRetry)
 	defer retry.Stop()
 	for {
@@ -67,18 +69,32 @@ func (x *sender) offerDocuments() {
 		case <-x.pool.ctx.Done():
 			return
 		}
+		generation := x.peerGeneration()
 		for _, raw := range x.documentsToOffer(x.peer) {
 			id := sha256.Sum256(raw)
-			if x.accepted[id] {
+			if acceptedIn[id] == generation {
 				continue
 			}
 			taken, err := x.offerDocument(raw)
 			if err != nil {
 				break // the peer is unreachable, so skip the other documents too
 			}
-			x.accepted[id] = taken
+			if taken {
+				acceptedIn[id] = generation
+			}
 		}
 	}
+}
+
+// peerGeneration returns the generation of the peer's log by its newest directory, at least 1.
+func (x *sender) peerGeneration() uint64 {
+	generation := uint64(1)
+	x.store.View(func(s *ledger.State) {
+		if d := s.Directory(x.peer); d != nil {
+			generation = max(generation, d.Generation)
+		}
+	})
+	return generation
 }
 
 // documentsToOffer returns the documents to offer a peer (SPEC §5.4): the newest convention, our

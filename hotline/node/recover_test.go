@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"slices"
@@ -110,6 +111,38 @@ func TestNewGenerationGetsUnacknowledgedWarningsAgain(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Promise: an amendment that only the lost log held comes back from a peer that has run all the
+// time. Without it the party could not warn once the amendment is in force.
+func TestNewGenerationGetsTheAmendmentAgain(t *testing.T) {
+	t.Parallel()
+	w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+	w.ready()
+	a, b := w.parties["XA"], w.parties["XB"]
+	order := recovery.Order{Backup: w.backUp(a)}
+	next := b.Convention.Convention
+	next.Version, next.Previous, next.Overlap = 2, b.Convention.Hash, time.Hour.Milliseconds()
+	next.ValidFrom = now() + hotline.Time(24*time.Hour.Milliseconds())
+	amendment := hotlinetest.SignConvention(b.Convention, &next, a.Party, b.Party)
+	b.publish(t, amendment)
+	hasAmendment := func() bool {
+		re, err := a.ask(t, 0, &desk.Request{Documents: &desk.DocumentsRequest{Convention: 1}})
+		return err == nil && re.Documents != nil &&
+			slices.ContainsFunc(re.Documents.Raw, func(raw []byte) bool { return bytes.Equal(raw, amendment) })
+	}
+	until(t, "the amendment at XA", hasAmendment)
+	alert := w.warn("XA", "XB") // proves to XB that the log went on after the backup
+	until(t, "our alert at XB", func() bool { return b.hasDuty(t, alert.ID) })
+	a.lose(t)
+
+	last, page := a.recover(t, order, recovery.NeedsRoot).LargestHead(), *a.page
+	page.Number, page.Generation, page.Issued = 2, 2, now()
+	page.Closed = &hotline.ClosedLog{Size: last.Size, Root: hotline.ID(last.Root)}
+	w.write("directory-XA-2.cbor", a.SignDirectory(&page))
+	a.recover(t, order, recovery.Opened)
+	w.startAll(a)
+	until(t, "the amendment in the new generation", hasAmendment)
 }
 
 // Promise: a receipt of a lost log that a courier brings after the recovery does not end the

@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotline/internal/cli"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/officer"
 )
@@ -37,6 +39,7 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 					report.Advice = append(report.Advice, "This machine's clock was not checked: "+err.Error())
 					return nil
 				}
+				addMissingAmendment(report, s, v)
 				if text := cli.DescribeDrift(s.ReaderCodebook(), s.Profile().DriftSince(asked, v), report); text != "" {
 					report.Advice = append([]string{text}, report.Advice...)
 				}
@@ -54,6 +57,20 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 				"findings: %d", len(report.Findings))
 		},
 	}
+}
+
+// addMissingAmendment adds a finding if this desk signs under a version of the convention that the
+// group lacks, as after a recovery from an older backup. Only a desk can see that.
+func addMissingAmendment(report *ready.Report, s *cli.Session, v *desk.StatusView) {
+	version := s.Documents.ConventionAt(v.Clock).Version
+	if version <= max(v.ConventionVersion, 1) {
+		return
+	}
+	f := ready.AmendmentWaits.Finding(fmt.Sprintf("version %d of the convention is in force, but our nodes do not "+
+		"have it: they refuse every statement of this desk", version))
+	f.Severity = ready.Broken
+	f.Fix = "have a technician or an authority run hotline documents import with this desk's folder of documents"
+	report.Ready, report.Findings = false, slices.Insert(report.Findings, 0, f)
 }
 
 // reportForUnreachableGroup turns a failure to reach the group into a readiness report with that
