@@ -26,6 +26,9 @@ if [ "$(id -u)" -eq 0 ] && unshare --net --mount true 2>/dev/null; then
 	export HOTLINE_NAMESPACES_REQUIRED=1
 fi
 
+# The tests of ops/deploy/package need jq, which .ci/tools installs.
+export HOTLINE_JQ_REQUIRED=1
+
 # Every usual file system of Debian has sparse files, which the auditor's tests of sizes need.
 export HOTLINE_SPARSE_REQUIRED=1
 

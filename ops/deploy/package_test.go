@@ -14,7 +14,9 @@ import (
 func runFunction(t *testing.T, answer, function string, args ...string) string {
 	t.Helper()
 	for _, program := range []string{"bash", "jq"} {
-		if _, err := exec.LookPath(program); err != nil {
+		if _, err := exec.LookPath(program); err != nil && os.Getenv("HOTLINE_JQ_REQUIRED") != "" {
+			t.Fatal(err)
+		} else if err != nil {
 			t.Skip(err)
 		}
 	}
