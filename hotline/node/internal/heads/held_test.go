@@ -14,9 +14,8 @@ import (
 	"example.org/hotline/ops/ceremony"
 )
 
-// Promise: a file stands in for a peer's answer only with that party's signature, and an export
-// only with the entries of its checkpoint. Otherwise anybody could hide a head, and let a node
-// fork.
+// Promise: a file counts as a peer's answer only with that party's signature, and an export only
+// with the entries of its checkpoint. Otherwise anybody could hide a head, and let a node fork.
 func TestOnlyAProvenFileAnswersForAPeer(t *testing.T) {
 	a, b := hotlinetest.NewParty("XA", "1"), hotlinetest.NewParty("XB", "1")
 	convention := hotlinetest.Convention(hotlinetest.Terms("crisis"), a, b)

@@ -143,7 +143,7 @@ func (c *Case) Victims(o *Owners) []netip.Addr {
 }
 
 // victimsForOtherCase is Victims for the check of a statement outside the case. A party that has
-// forwarded a request to us is no victim, so it stands in only for targets that no party claims.
+// forwarded a request to us is no victim, so it owns only the targets that no party claims.
 func (c *Case) victimsForOtherCase(o *Owners) []netip.Addr {
 	asker := c.ID.Party
 	if asker == c.Self || c.File.Origin(asker).IsZero() {
