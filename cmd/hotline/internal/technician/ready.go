@@ -39,7 +39,9 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 					report.Advice = append(report.Advice, "This machine's clock was not checked: "+err.Error())
 					return nil
 				}
-				addMissingAmendment(report, s, v)
+				if err := addLostAmendment(ctx, report, s, v); err != nil {
+					report.Advice = append(report.Advice, "This desk's amendments were not checked: "+err.Error())
+				}
 				if text := cli.DescribeDrift(s.ReaderCodebook(), s.Profile().DriftSince(asked, v), report); text != "" {
 					report.Advice = append([]string{text}, report.Advice...)
 				}
@@ -59,18 +61,30 @@ func newReadyCmd(a *cli.App) *cobra.Command {
 	}
 }
 
-// addMissingAmendment adds a finding if this desk signs under a version of the convention that the
-// group lacks, as after a recovery from an older backup. Only a desk can see that.
-func addMissingAmendment(report *ready.Report, s *cli.Session, v *desk.StatusView) {
-	version := s.Documents.ConventionAt(v.Clock).Version
-	if version <= max(v.ConventionVersion, 1) {
-		return
+// addLostAmendment adds a finding if this desk has a version of the convention that the group once
+// had and now lacks, as after a recovery from an older backup. Only a desk can see that.
+func addLostAmendment(ctx context.Context, report *ready.Report, s *cli.Session, v *desk.StatusView) error {
+	newest := s.Documents.Convention()
+	if newest.Version <= max(v.ConventionVersion, 1) {
+		return nil
 	}
-	f := ready.AmendmentWaits.Finding(fmt.Sprintf("version %d of the convention is in force, but our nodes do not "+
-		"have it: they refuse every statement of this desk", version))
+	// The status names only the version in force, and the group may hold later ones.
+	published, err := s.Connection().FetchGroupDocuments(ctx)
+	if err != nil {
+		return err
+	}
+	for _, raw := range published {
+		st, err := hotline.Parse(raw)
+		if err == nil && st.Header.Kind == hotline.KindConvention && st.Header.ConventionVersion >= newest.Version {
+			return nil
+		}
+	}
+	f := ready.AmendmentWaits.Finding(fmt.Sprintf("our nodes have lost version %d of the convention: "+
+		"once it is in force, they refuse every statement of this desk", newest.Version))
 	f.Severity = ready.Broken
 	f.Fix = "have a technician or an authority run hotline documents import with this desk's folder of documents"
 	report.Ready, report.Findings = false, slices.Insert(report.Findings, 0, f)
+	return nil
 }
 
 // reportForUnreachableGroup turns a failure to reach the group into a readiness report with that
