@@ -50,11 +50,7 @@ func TestStopDoesNotWaitForTheLog(t *testing.T) {
 	jam := &hotlinetest.JammedLog{Free: make(chan struct{})}
 	g := startGroup(t, 1, func(n *node) { n.cfg.Logger = slog.New(jam) })
 	l := g.leader(ctx)
-	changes, forget := l.Leadership()
-	defer forget()
-	if !<-changes {
-		t.Fatal("the leader does not lead")
-	}
+	changes := l.changesAfterElection(t, ctx)
 	var failing sync.WaitGroup
 	defer failing.Wait()
 	defer close(jam.Free)

@@ -301,6 +301,24 @@ func (g *group) leaderOtherThan(ctx context.Context, old *node, rest []*node) *n
 	}
 }
 
+// changesAfterElection waits until n announces that it leads, and returns the later changes. The
+// announcement comes from another goroutine, so a new leader can commit before it.
+func (n *node) changesAfterElection(t *testing.T, ctx context.Context) <-chan bool {
+	t.Helper()
+	changes, stop := n.Leadership()
+	t.Cleanup(stop)
+	for {
+		select {
+		case leads := <-changes:
+			if leads {
+				return changes
+			}
+		case <-ctx.Done():
+			t.Fatal("the leader never announced that it leads")
+		}
+	}
+}
+
 func (n *node) mustPropose(t *testing.T, ctx context.Context, line string) any {
 	t.Helper()
 	got, err := n.Propose(ctx, []byte(line))

@@ -60,11 +60,7 @@ func TestLeaderVanishes(t *testing.T) {
 	g := startGroup(t, 3)
 	old := g.leader(ctx)
 	old.mustPropose(t, ctx, "before")
-	changes, stop := old.Leadership()
-	defer stop()
-	if !<-changes {
-		t.Fatal("leader does not say that it leads")
-	}
+	changes := old.changesAfterElection(t, ctx)
 	old.net.cut()
 
 	rest := slices.DeleteFunc(slices.Clone(g.nodes), func(n *node) bool { return n == old })
@@ -121,9 +117,7 @@ func TestTransferLeadership(t *testing.T) {
 	ctx := within(t)
 	g := startGroup(t, 3)
 	old := g.leader(ctx)
-	changes, stop := old.Leadership()
-	defer stop()
-	<-changes
+	changes := old.changesAfterElection(t, ctx)
 	if err := old.TransferLeadership(ctx); err != nil {
 		t.Fatal(err)
 	}
