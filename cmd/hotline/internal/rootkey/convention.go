@@ -165,7 +165,7 @@ func newConventionNewCmd(a *cli.App) *cobra.Command {
 		if err := d.Save(*out, ceremony.WriteDraft); err != nil {
 			return err
 		}
-		return showConventionDraft(a, d, *out, "")
+		return showConventionDraft(a, d, *out, writtenConvention{})
 	}
 	return cmd
 }
@@ -194,12 +194,30 @@ type draftView struct {
 	Missing  []string `json:"missing"`
 }
 
-func showConventionDraft(a *cli.App, d *ceremony.ConventionDraft, draftPath, signedPath string) error {
+// writtenConvention is the document of a draft. It is zero until the last signature.
+type writtenConvention struct {
+	path      string
+	notSigned []hotline.Party
+}
+
+// votersNotSigning returns the voters that do not sign d, including those that d removes.
+func votersNotSigning(d *ceremony.ConventionDraft, before *hotline.SignedConvention) []hotline.Party {
+	voters := d.Convention.Voters()
+	if before != nil {
+		voters = append(voters, before.Voters()...)
+	}
+	slices.Sort(voters)
+	return slices.DeleteFunc(slices.Compact(voters), func(p hotline.Party) bool {
+		return slices.ContainsFunc(d.Signers, func(s ceremony.ConventionSigner) bool { return s.Party == p })
+	})
+}
+
+func showConventionDraft(a *cli.App, d *ceremony.ConventionDraft, draftPath string, document writtenConvention) error {
 	hash, err := d.Hash()
 	if err != nil {
 		return err
 	}
-	v := draftView{Draft: draftPath, Document: signedPath, Version: d.Convention.Version, Hash: hash.String(),
+	v := draftView{Draft: draftPath, Document: document.path, Version: d.Convention.Version, Hash: hash.String(),
 		From: int64(d.Convention.ValidFrom), Missing: d.WaitsFor()}
 	if c := &d.Convention; c.Terms.Threshold > uint64(len(c.Questions)) {
 		fmt.Fprintf(a.Err, "hotline: warning: the threshold is %d answers of yes, but there are %d questions, so the "+
@@ -211,16 +229,14 @@ func showConventionDraft(a *cli.App, d *ceremony.ConventionDraft, draftPath, sig
 	return a.PrintJSONOrText(v, func(w io.Writer) {
 		fmt.Fprintf(w, "version %d, hash of the content %s\nvalid from %s\n", v.Version, v.Hash,
 			view.Clock(d.Convention.ValidFrom))
-		absent := slices.DeleteFunc(d.Convention.Voters(), func(p hotline.Party) bool {
-			return slices.ContainsFunc(d.Signers, func(s ceremony.ConventionSigner) bool { return s.Party == p })
-		})
 		switch {
-		case signedPath == "":
+		case document.path == "":
 			fmt.Fprintf(w, "%s waits for the signature of %s\n", draftPath, strings.Join(v.Missing, ", "))
-		case len(absent) > 0:
-			fmt.Fprintf(w, "enough parties have signed, without %s: %s\n", strings.Join(hotline.Strings(absent), ", "), signedPath)
+		case len(document.notSigned) > 0:
+			fmt.Fprintf(w, "enough parties have signed, without %s: %s\n",
+				strings.Join(hotline.Strings(document.notSigned), ", "), document.path)
 		default:
-			fmt.Fprintf(w, "every party has signed: %s\n", signedPath)
+			fmt.Fprintf(w, "every party has signed: %s\n", document.path)
 		}
 	})
 }
@@ -253,21 +269,23 @@ func (f *conventionOutputFlags) register(cmd *cobra.Command) {
 }
 
 // writeDocument writes the document of a completely signed draft.
-func (f *conventionOutputFlags) writeDocument(d *ceremony.ConventionDraft, draft string) (string, error) {
+func (f *conventionOutputFlags) writeDocument(d *ceremony.ConventionDraft, draft string) (writtenConvention, error) {
 	before, err := verifyEarlierVersions(f.before)
 	if err != nil {
-		return "", err
+		return writtenConvention{}, err
 	}
 	if before == nil && d.Convention.Version > 1 && len(d.Missing()) == 0 {
-		return "", officer.Refuse(hotline.CodeNeed, "name their folder: hotline convention finish "+strict.Shell(draft)+" --before DIR",
+		return writtenConvention{}, officer.Refuse(hotline.CodeNeed,
+			"name their folder: hotline convention finish "+strict.Shell(draft)+" --before DIR",
 			"%s has every signature, but no document was written: version %d needs the versions before it",
 			draft, d.Convention.Version)
 	}
 	c, err := d.Finish(before)
 	if err != nil {
-		return "", err
+		return writtenConvention{}, err
 	}
-	return storeDocument(c.Raw, f.out, draft)
+	path, err := storeDocument(c.Raw, f.out, draft)
+	return writtenConvention{path: path, notSigned: votersNotSigning(d, before)}, err
 }
 
 // storeDocument writes a signed document to outPath, or beside its draft if outPath is empty. It
@@ -319,7 +337,7 @@ func newConventionSignCmd(a *cli.App) *cobra.Command {
 		if err := d.Save(args[0], ceremony.ReplaceDraft); err != nil {
 			return err
 		}
-		var document string
+		var document writtenConvention
 		if len(d.Missing()) == 0 {
 			if document, err = f.writeDocument(d, args[0]); err != nil {
 				return errors.Join(fmt.Errorf("%s has every signature, but no document was written (hotline convention finish)",
