@@ -143,6 +143,9 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 	if a := ceremony.UnverifiedAmendment(c.docs.Conventions, &d.Convention, d.SigningKeys()); a != nil {
 		c.People.Tell("    %s", strings.Join(a.Changes(codebook.Open(codebook.English)), "\n    "))
 	}
+	if err := c.warnOfOmittedParties(&d.Convention); err != nil {
+		return err
+	}
 	if slices.Contains(d.WaitsFor(), string(c.party)) {
 		if err := c.requireConsent(fmt.Sprintf("Does every party read the same hash, and does %s sign this convention?",
 			c.party)); err != nil {
@@ -172,6 +175,30 @@ func (c *Ceremony) signDraft(d *ceremony.ConventionDraft, path string) error {
 	}
 	c.People.Tell("    All signatures are there. Id of the convention: %s", signed.ID)
 	return os.Remove(path)
+}
+
+// warnOfOmittedParties names the parties whose root keys we have, but which the first draft lacks.
+// That happens when a party's folder arrives after the draft was written.
+func (c *Ceremony) warnOfOmittedParties(draft *hotline.Convention) error {
+	if draft.Version > 1 {
+		return nil
+	}
+	roots, err := c.otherRootKeys()
+	if err != nil {
+		return err
+	}
+	known := []string{string(c.party)}
+	for _, r := range roots {
+		known = append(known, r.Name)
+	}
+	omitted := slices.DeleteFunc(known, func(p string) bool { return draft.Member(hotline.Party(p)) != nil })
+	if len(omitted) > 0 {
+		c.People.Tell("    WARNING: this draft leaves out %s. If that is a mistake, do not sign it or pass it on.\n"+
+			"    Every party removes the file %s from its folder %s, and from each copy of that folder.\n"+
+			"    Then the drafting party runs setup again. After the last signature, only an amendment can add a party.",
+			strings.Join(omitted, ", "), DraftFile, PublicDir)
+	}
+	return nil
 }
 
 // stepsToJoin says what remains to do for a party that an amendment admitted, or returns "". The

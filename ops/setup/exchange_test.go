@@ -82,3 +82,33 @@ func TestLastWordsNameTheFolderThatIsStillNeeded(t *testing.T) {
 		t.Errorf("XB has the directory of XA, but XA goes on with %q", r.Next)
 	}
 }
+
+// Promise: if a party's folder arrives after the draft, everybody who has its root key learns that
+// the draft leaves it out, and the advice brings it in.
+func TestDraftWithoutALatePartyIsNamed(t *testing.T) {
+	a, b, _ := beginTwo(t)
+	late := filepath.Join(t.TempDir(), "XC")
+	run(t, late, Answers{Party: "XC", Nodes: []string{"192.0.2.3"}}, false)
+	warns := func(dir, other string) bool {
+		c, people := staying(t, dir, from(other)), &listeningPeople{fakePeople: fakePeople{t: t}}
+		c.People = people
+		if _, err := c.Run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		return strings.Contains(strings.Join(people.told, "\n"), "leaves out")
+	}
+	if warns(a, b) {
+		t.Error("a draft with all known parties gets a warning")
+	}
+	if !warns(a, late) || !warns(late, a) {
+		t.Error("XC is left out without a warning")
+	}
+	for _, dir := range []string{a, late} {
+		if err := os.Remove(filepath.Join(dir, PublicDir, DraftFile)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if warns(a, late) || warns(late, a) {
+		t.Error("the new draft still leaves XC out")
+	}
+}
