@@ -226,6 +226,11 @@ func showConventionDraft(a *cli.App, d *ceremony.ConventionDraft, draftPath stri
 	for _, text := range DoubtfulTerms(&d.Convention.Terms) {
 		fmt.Fprintf(a.Err, "hotline: warning: %s\n", text)
 	}
+	if c := &d.Convention; c.Version > 1 && c.ValidFrom > d.Issued+hotline.Time(hotline.AmendmentLead.Milliseconds()) {
+		fmt.Fprintf(a.Err, "hotline: warning: version %d is valid only from %s. Versions come into force in order, so "+
+			"no later amendment can apply sooner, not even to replace a root key. Nobody can withdraw an imported "+
+			"version: check the date first\n", c.Version, view.Clock(c.ValidFrom))
+	}
 	return a.PrintJSONOrText(v, func(w io.Writer) {
 		fmt.Fprintf(w, "version %d, hash of the content %s\nvalid from %s\n", v.Version, v.Hash,
 			view.Clock(d.Convention.ValidFrom))
