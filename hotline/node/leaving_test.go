@@ -118,3 +118,19 @@ func TestProofsGoOnWithoutAWitness(t *testing.T) {
 		proven("XD is away", 1)
 	})
 }
+
+// Promise: a party that an amendment will remove learns it from its readiness, before that day.
+func TestWhoWillLeaveIsNotReady(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w := newNetwork(t, hotlinetest.Terms("crisis"), 1, "XA", "XB", "XC")
+		w.ready()
+		a, c := w.parties["XA"], w.parties["XC"]
+		day := now() + hotline.Time(hotline.AmendmentLead.Milliseconds())
+		a.publish(t, w.without("XC", day))
+		until(t, "the finding at XC", func() bool { return finding(c.nodes[0], "leaving") != nil })
+		if finding(c.nodes[0], "leaving").Date != day || finding(a.nodes[0], "leaving") != nil {
+			t.Errorf("XC says:\n%s\nXA says:\n%s", c.nodes[0].Ready(), a.nodes[0].Ready())
+		}
+	})
+}

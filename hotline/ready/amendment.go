@@ -87,17 +87,23 @@ const (
 	maxChangeText = 2000
 )
 
-// checkTakesPart reports that our party has yet to join, or has left.
+// checkTakesPart reports that our party has yet to join, has left, or will leave soon.
 func (c *readinessChecker) checkTakesPart() {
 	switch {
 	case c.JoinsAt != 0:
 		c.addFinding(notJoined, nil, "we take part only from %s: until then we cannot warn, and cannot be warned",
 			formatDate(c.JoinsAt))
-	case c.LeftAt != 0:
+	case c.hasLeft():
 		c.addFinding(partyLeft, nil, "the convention has not listed us since %s: we cannot warn, and cannot be warned",
 			formatDate(c.LeftAt))
+	case c.LeftAt != 0 && c.LeftAt <= c.Now+horizon:
+		f := c.addFinding(partyLeaving, nil, "an amendment removes us from the convention on %s: "+
+			"after that we cannot warn, and cannot be warned", formatDate(c.LeftAt))
+		f.Date = c.LeftAt
 	}
 }
+
+func (c *readinessChecker) hasLeft() bool { return c.LeftAt != 0 && c.LeftAt <= c.Now }
 
 // checkRootKey reports an amendment that has replaced our root key, until we sign with the new one.
 func (c *readinessChecker) checkRootKey() {

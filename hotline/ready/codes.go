@@ -71,6 +71,7 @@ const (
 	nodeStuck         Code = "node-stuck"
 	logUnread         Code = "log-unread"
 	nodeNotMoved      Code = "node-not-moved"
+	partyLeaving      Code = "leaving"
 	partyLeft         Code = "left"
 	deskNotSeen       Code = "desk-not-seen"
 )
@@ -194,6 +195,8 @@ var usual = map[Code]Finding{
 		Fix: "renew it; the node sees a server's new certificate at its daily test, and any after hotlined reload"},
 	notJoined: {Severity: Broken,
 		Fix: "nothing is to be repaired: until then, telephone other parties (CONVENTION.md, Join)"},
+	partyLeaving: {Severity: Soon,
+		Fix: "tell the authority, and finish the open duties before that day (CONVENTION.md, Leave)"},
 	partyLeft: {Severity: Broken,
 		Fix: "nothing is to be repaired: telephone other parties (CONVENTION.md, Leave)"},
 	deskNotSeen: {Severity: Broken,

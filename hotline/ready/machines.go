@@ -362,7 +362,7 @@ func (c *readinessChecker) brokenLines() map[hotline.Party]string {
 // checkLinesToPeers reports the broken lines to other parties, and then the nodes that lack a line
 // which the group still has.
 func (c *readinessChecker) checkLinesToPeers() {
-	if c.LeftAt != 0 && c.JoinsAt == 0 {
+	if c.hasLeft() && c.JoinsAt == 0 {
 		return // the other parties close their lines to us, and nobody can repair that
 	}
 	broken := c.brokenLines()

@@ -102,7 +102,7 @@ type Facts struct {
 
 	// OurDirectories holds those that the log remembers, oldest first.
 	OurDirectories []*hotline.Directory
-	// LeftAt is since when the convention no longer lists our party; otherwise 0.
+	// LeftAt is when the convention stops listing our party, in the past or future; otherwise 0.
 	LeftAt hotline.Time
 	// JoinsAt is when our party begins to take part, if that is still to come; otherwise 0.
 	JoinsAt    hotline.Time

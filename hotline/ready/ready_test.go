@@ -242,6 +242,11 @@ func TestFindings(t *testing.T) {
 			f.Nodes[0].Lines, f.Nodes[2].Carries = down, true
 		}, "broken line-down", "the line to XB is down"},
 		{"about to join", func(f *ready.Facts) { f.JoinsAt = now + day }, "broken not-joined", "take part only from"},
+		{"about to leave", func(f *ready.Facts) { f.LeftAt = now + 14*day }, "soon leaving", "2024-10-18"},
+		{"leaves next year", func(f *ready.Facts) { f.LeftAt = now + 365*day }, "", ""},
+		{"a line is down before we leave", func(f *ready.Facts) {
+			f.LeftAt, f.Nodes[0].Lines = now+365*day, down
+		}, "broken line-down", "the line to XB is down"},
 		{"has left", func(f *ready.Facts) { f.LeftAt, f.Nodes[0].Lines = now, down }, "broken left", "since 2024-10-04"},
 		{"no desk has connected, and no node has moved", moved(0), "", "XA-L1    not on record"},
 		{"one node keeps its address", moved(2), "", ""},

@@ -48,7 +48,8 @@ const (
 // PagesNobody reports whether a finding is only shown, because another party can raise it at
 // will, or it is a step of the installation, or nothing can repair it.
 func PagesNobody(f ready.Finding) bool {
-	return f.Code == peerClock || f.Code == "no-lists" || f.Code == "not-joined" || f.Code == "left"
+	return f.Code == peerClock || f.Code == "no-lists" || f.Code == "not-joined" ||
+		f.Code == "leaving" || f.Code == "left"
 }
 
 // Schedule remembers which readiness findings were paged, and when. The zero value is ready to use.

@@ -562,7 +562,7 @@ func (a *archive) checkReadiness() *ready.Report {
 	facts.JoinsAt = hotline.JoinsAt(a.Party, a.docs.Conventions, a.Now())
 	versions := a.docs.Conventions
 	named := slices.Index(versions, hotline.NewestNaming(a.Party, versions))
-	if later := versions[named+1:]; len(later) > 0 && later[0].ValidFrom <= facts.Now {
+	if later := versions[named+1:]; len(later) > 0 {
 		facts.LeftAt = later[0].ValidFrom
 	}
 	report := ready.Check(facts)
