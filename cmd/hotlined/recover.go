@@ -257,7 +257,10 @@ func (j *recoverJob) nextSteps(r *recoverResult) []step {
 	case recovery.Joining:
 		return []step{start, check}
 	case recovery.Resumed:
-		list := []step{start, join, pages, check}
+		undo := step{"Only if you have run hotline recover sign in this recovery: undo it, or the nodes will refuse " +
+			"every later directory. Carry the folder accepted from the running node's data directory to the party's " +
+			"folder, and run there:", "hotline directory update accepted --keep-generation"}
+		list := []step{start, join, pages, check, undo}
 		if len(r.Record.NoHead) > 0 {
 			return slices.Insert(list, 0, step{"The node would wait for ever for the parties that answered by files. " +
 				"If they made those after the loss, end that wait:",

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -139,5 +140,39 @@ func TestUpdateKeepsWhatFollowsTheDirectoryInForce(t *testing.T) {
 	add(current, "XA-L4")
 	if r := doJob(t, current, time.Now(), func(c *Ceremony) (*Changed, error) { return c.UpdateFolder(accepted) }); r.Number != 4 {
 		t.Errorf("the folder goes on from directory %d", r.Number)
+	}
+}
+
+// Promise: if a newer backup saves a log that the root key has closed already, the party's folder
+// and its kit can return to that log. They do so only on request: the recovery may be under way.
+func TestUnusedGenerationCanBeDropped(t *testing.T) {
+	a, _ := setUp(t, false)
+	accepted := t.TempDir()
+	if err := os.CopyFS(accepted, os.DirFS(filepath.Join(a, PublicDir))); err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "recovery-XA.json")
+	record := &recovery.Record{Party: "XA", Generation: 1, Backup: signedHead(t, a, ceremony.GroupDir, 10),
+		Heads: map[hotline.Party]*recovery.Head{"XB": signedHead(t, a, ceremony.GroupDir, 12)}}
+	if err := record.Write(file); err != nil {
+		t.Fatal(err)
+	}
+	addOfficer := func(c *Ceremony) (*Changed, error) { return c.AddOfficer("XA-L2=liaison", "") }
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.CloseLog(file, nil) })
+	refused := doJob(t, a, time.Now(), addOfficer)
+
+	r := doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.UpdateFolder(accepted) })
+	if r.Number != refused.Number || !strings.Contains(r.Next[0].Command, "--keep-generation") {
+		t.Errorf("a plain update goes on from directory %d with %q", r.Number, r.Next)
+	}
+	if _, err := staying(t, a, Answers{KeepGeneration: true}).UpdateFolder(accepted); err != nil {
+		t.Fatal(err)
+	}
+	if d := newestOf(t, filepath.Join(a, kitDir)); d.Generation != 1 {
+		t.Errorf("the kit has generation %d", d.Generation)
+	}
+	doJob(t, a, time.Now(), addOfficer)
+	if d := newestOf(t, a); d.Generation != 1 || d.Number <= refused.Number {
+		t.Errorf("the next directory is %d, of generation %d", d.Number, d.Generation)
 	}
 }

@@ -79,6 +79,8 @@ type Answers struct {
 	WakeSet []string // answers about these services and the officers' addresses, each as KEY=VALUE
 
 	Telephone string // the number at which other parties reach the duty desk
+	// KeepGeneration makes UpdateFolder drop the directories of a generation that never began.
+	KeepGeneration bool
 }
 
 // Ceremony is the setup of one party.

@@ -152,6 +152,8 @@ func (n *Node) Start(ctx context.Context) error {
 	}
 	n.Tell("    node %s runs, log %s\n    Without systemd it is a process of yours. After a reboot: hotline node start %s. To end it: kill $(cat %s)",
 		cfg.Node, filepath.Join(n.Dir, logFile), strict.Shell(n.Dir), strict.Shell(pidPath))
+	n.Tell("    The node needs the folder %s for as long as it serves. Never erase it, even inside a copy of the "+
+		"recovery kit.", n.Dir)
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -48,6 +49,11 @@ func (c *Ceremony) UpdateFolder(from string) (*Changed, error) {
 	if r.Changes = changes; r.Number == accepted.Newest(c.party) {
 		r.Next = nil // there is nothing to import
 	}
+	if ours, groups := c.ourDirectory().Generation, accepted.Directory(c.party).Generation; ours > groups {
+		r.Next = []Step{{Text: fmt.Sprintf("This folder has closed generation %d of the log, but the group has not. "+
+			"If a recovery is under way, finish it. Only if the recovery ended with \"Nothing is lost\", run:", groups),
+			Command: "hotline directory update " + strict.Shell(from) + " --keep-generation --dir " + strict.Shell(c.Dir)}}
+	}
 	r.Next = append(r.Next, c.stepsForMissingGroupKeys()...)
 	r.Next = append(r.Next, c.stepsForDestroyedKeys()...)
 	r.Next = append(r.Next, Step{Text: "Repeat each command that the group has refused. Erase the other old copies " +
@@ -61,6 +67,14 @@ func (c *Ceremony) followGroup(accepted *ceremony.Documents, question string) (c
 	merged, dropped := c.docs.Reconcile(c.party, accepted.Raw())
 	if len(merged.Refused) > 0 {
 		return nil, merged.Refused[0]
+	}
+	if c.Given.KeepGeneration {
+		var unused [][]byte
+		merged, unused, err = withoutLaterGenerations(merged, accepted.Directory(c.party))
+		if err != nil {
+			return nil, err
+		}
+		dropped = append(dropped, unused...)
 	}
 	held, newest := c.ourDirectory(), merged.Directory(c.party)
 	changes = c.docs.Facts(c.party, c.currentTime()).Preview(&newest.Directory).Changes
@@ -82,6 +96,25 @@ func (c *Ceremony) followGroup(accepted *ceremony.Documents, question string) (c
 	}
 	c.docs = merged
 	return changes, c.adoptNewestDirectory(number, dropped)
+}
+
+// withoutLaterGenerations takes out the directories that are for a later log than inForce.
+func withoutLaterGenerations(docs *ceremony.Documents,
+	inForce *hotline.SignedDirectory) (rest *ceremony.Documents, dropped [][]byte, err error) {
+	kept := docs.Raw()
+	for _, d := range docs.Of(inForce.Party) {
+		if d.Generation > inForce.Generation {
+			dropped = append(dropped, d.Raw)
+			kept = slices.DeleteFunc(kept, func(raw []byte) bool { return bytes.Equal(raw, d.Raw) })
+		}
+	}
+	rest = new(ceremony.Documents)
+	for _, raw := range kept {
+		if err := rest.Add(raw); err != nil {
+			return nil, nil, err
+		}
+	}
+	return rest, dropped, nil
 }
 
 // adoptNewestDirectory makes the folder agree with c.docs. It can be repeated after an

@@ -35,6 +35,8 @@ func newDirectoryUpdateCmd(a *cli.App) *cobra.Command {
 	c := &setup.Ceremony{People: p, Now: a.Clock}
 	cmd.Flags().StringVar(&c.Dir, "dir", ".", "the party's folder, as hotline setup made it")
 	cmd.Flags().BoolVar(&p.yes, "yes", false, "ask nothing")
+	cmd.Flags().BoolVar(&c.Given.KeepGeneration, "keep-generation", false,
+		"undo hotline recover sign, because a newer backup has saved the log")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if c.Given.Source, err = passphraseFlagValue(a, cmd); err != nil {
 			return err
