@@ -178,8 +178,8 @@ func openBackup(dir string, docs *ceremony.Documents, own *hotline.SignedDirecto
 		return nil, fmt.Errorf("%s: %w", hotline.BackupManifest, err)
 	}
 	if m := b.manifest; m.Party == own.Party && m.Generation < own.Generation {
-		return nil, fmt.Errorf("%s: for generation %d, which is closed: without a backup of generation %d, "+
-			"run hotlined recover --no-backup; if that generation never began, see RECOVERY.md, A newer backup is found",
+		return nil, fmt.Errorf("%s: for generation %d, which is closed: if no node has ever run generation %d, "+
+			"see RECOVERY.md, A newer backup is found; only if it has run and has no backup, run hotlined recover --no-backup",
 			hotline.BackupManifest, m.Generation, own.Generation)
 	}
 	if m := b.manifest; m.Party != own.Party || m.Generation != own.Generation || m.Convention != convention {

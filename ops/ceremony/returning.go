@@ -95,8 +95,9 @@ func (d *Documents) WithoutDirectories(p hotline.Party, refuse func(*hotline.Sig
 
 // Reconcile merges d with the verified documents that the group of party p has accepted. The group
 // is the authority: a document of d is dropped if the group has another of that number. So is a
-// directory of p that the group lacks, if it brings back a key, or follows a dropped one with none
-// of the group's between them. What does not fit for another reason is in merged.Refused.
+// directory of p that the group lacks, if it brings back a key or a closed log, or follows a
+// dropped one with none of the group's between them. What does not fit for another reason is in
+// merged.Refused.
 func (d *Documents) Reconcile(p hotline.Party, accepted [][]byte) (merged *Documents, dropped [][]byte) {
 	var found []chain.File
 	payloads := map[string]string{}
@@ -115,7 +116,8 @@ func (d *Documents) Reconcile(p hotline.Party, accepted [][]byte) (merged *Docum
 			continue
 		}
 		if i >= 0 {
-			diverged = diverged || drop || len(ReturningKeys(history, &d.Of(p)[i].Directory)) > 0
+			ours := &d.Of(p)[i].Directory
+			diverged = diverged || drop || len(ReturningKeys(history, ours)) > 0 || reopensLog(history, ours)
 			drop = diverged
 		}
 		if drop {
@@ -125,6 +127,13 @@ func (d *Documents) Reconcile(p hotline.Party, accepted [][]byte) (merged *Docum
 		}
 	}
 	return documentsOf(chain.Verify(found, d.bounds.Pin)), dropped
+}
+
+// reopensLog reports whether d is for a generation that an earlier directory has closed.
+func reopensLog(history []*hotline.SignedDirectory, d *hotline.Directory) bool {
+	return slices.ContainsFunc(history, func(h *hotline.SignedDirectory) bool {
+		return h.Number < d.Number && h.Generation > d.Generation
+	})
 }
 
 // verifiedFile parses a verified document, which cannot fail, and names it by DocumentName.

@@ -147,10 +147,14 @@ func TestUpdateKeepsWhatFollowsTheDirectoryInForce(t *testing.T) {
 // and its kit can return to that log. They do so only on request: the recovery may be under way.
 func TestUnusedGenerationCanBeDropped(t *testing.T) {
 	a, _ := setUp(t, false)
-	accepted := t.TempDir()
-	if err := os.CopyFS(accepted, os.DirFS(filepath.Join(a, PublicDir))); err != nil {
-		t.Fatal(err)
+	copyOfPublic := func() string {
+		dir := t.TempDir()
+		if err := os.CopyFS(dir, os.DirFS(filepath.Join(a, PublicDir))); err != nil {
+			t.Fatal(err)
+		}
+		return dir
 	}
+	accepted := copyOfPublic()
 	file := filepath.Join(t.TempDir(), "recovery-XA.json")
 	record := &recovery.Record{Party: "XA", Generation: 1, Backup: signedHead(t, a, ceremony.GroupDir, 10),
 		Heads: map[hotline.Party]*recovery.Head{"XB": signedHead(t, a, ceremony.GroupDir, 12)}}
@@ -159,6 +163,7 @@ func TestUnusedGenerationCanBeDropped(t *testing.T) {
 	}
 	addOfficer := func(c *Ceremony) (*Changed, error) { return c.AddOfficer("XA-L2=liaison", "") }
 	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.CloseLog(file, nil) })
+	begun := copyOfPublic()
 	refused := doJob(t, a, time.Now(), addOfficer)
 
 	r := doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.UpdateFolder(accepted) })
@@ -174,5 +179,13 @@ func TestUnusedGenerationCanBeDropped(t *testing.T) {
 	doJob(t, a, time.Now(), addOfficer)
 	if d := newestOf(t, a); d.Generation != 1 || d.Number <= refused.Number {
 		t.Errorf("the next directory is %d, of generation %d", d.Number, d.Generation)
+	}
+
+	// If the group has begun the new generation after all, a plain update follows it again.
+	mistaken := newestOf(t, a)
+	doJob(t, a, time.Now(), func(c *Ceremony) (*Changed, error) { return c.UpdateFolder(begun) })
+	doJob(t, a, time.Now(), addOfficer)
+	if d := newestOf(t, a); d.Generation != 2 || d.Number <= mistaken.Number {
+		t.Errorf("after the mistake, the next directory is %d, of generation %d", d.Number, d.Generation)
 	}
 }
