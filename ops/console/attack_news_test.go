@@ -1,9 +1,11 @@
 package console
 
 import (
+	"context"
 	"testing"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/ops/officer/view"
 	"example.org/hotline/testnet/far"
@@ -196,4 +198,49 @@ func TestWaitingForTheEndIsNotUrgent(t *testing.T) {
 	send(b.XA, h, &hotline.Information{Text: "We have looked."}, "O1")
 	b.catchUp()
 	b.Browser.Get("/").Has("says that the traffic continues").Lacks(`id="for-colleague"`, `id="calm"`)
+}
+
+// Promise: a slow fetch that began before an attack does not take that attack off the desk again.
+func TestSlowFetchHidesNoAttack(t *testing.T) {
+	t.Parallel()
+	b := newFaultyBed(t, "L1", "hotline")
+	b.catchUp()
+	i, ctx := b.Console.site.Sessions.Current()[0], t.Context()
+	fetches := make(chan chan struct{}) // each waits at its first request, until its channel closes
+	b.Group.Refuse(func(q *desk.Request) error {
+		if q.Ladder == nil {
+			return nil
+		}
+		goOn := make(chan struct{})
+		select {
+		case fetches <- goOn:
+		case <-ctx.Done():
+		}
+		select {
+		case <-goOn:
+		case <-ctx.Done():
+		}
+		return nil
+	})
+	i.Refresh(ctx)
+	slow := <-fetches
+
+	b.Group.Take(b.alert())
+	i.Refresh(ctx)
+	i.RefreshAttacks(ctx)
+	if n := len(i.CurrentStatus().Attacks); n != 1 {
+		t.Fatalf("%d attacks after the warning", n)
+	}
+	abandoned, cancel := context.WithCancel(ctx)
+	cancel()
+	i.RefreshBackgroundData(abandoned)
+	if failed := i.CurrentStatus().Failed; failed != nil {
+		t.Errorf("a second fetch ran during the first: %v", failed)
+	}
+
+	close(slow)
+	<-fetches // The next fetch begins only when the slow one has stored its result.
+	if n := len(i.CurrentStatus().Attacks); n != 1 {
+		t.Errorf("%d attacks after the slow fetch", n)
+	}
 }

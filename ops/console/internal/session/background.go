@@ -75,15 +75,29 @@ func (i *Session) fetchBackgroundDataLoop(ctx context.Context) {
 }
 
 // RefreshBackgroundData updates the slow part of the cached status, if a node answers.
+// Concurrent calls take turns, or a slow one would overwrite the result of a later one.
 func (i *Session) RefreshBackgroundData(ctx context.Context) {
-	if p := i.CurrentStatus(); p.Status != nil && p.isReachable() {
-		next := i.current.Load().fetchBackgroundData(ctx, &p)
-		i.mu.Lock()
-		i.cached.backgroundData = next
-		i.mu.Unlock()
-		if !reflect.DeepEqual(next, p.backgroundData) {
-			i.changed()
-		}
+	select {
+	case i.fetching <- struct{}{}:
+		defer func() { <-i.fetching }()
+	case <-ctx.Done():
+		return
+	}
+	p := i.CurrentStatus()
+	if p.Status == nil || !p.isReachable() {
+		return
+	}
+	next := i.current.Load().fetchBackgroundData(ctx, &p)
+	i.mu.Lock()
+	if p.number < i.attacksFrom { // RefreshAttacks has overtaken this fetch.
+		next.Attacks, next.UnreadCases = i.cached.Attacks, i.cached.UnreadCases
+	} else {
+		i.attacksFrom = p.number
+	}
+	i.cached.backgroundData = next
+	i.mu.Unlock()
+	if !reflect.DeepEqual(next, p.backgroundData) {
+		i.changed()
 	}
 }
 
@@ -94,9 +108,11 @@ func (i *Session) RefreshAttacks(ctx context.Context) {
 	if p.Status == nil || !p.isReachable() {
 		return
 	}
-	if attacks, unread, err := i.Reader().Attacks(ctx, &i.Cases, p.Status); err == nil {
-		i.mu.Lock()
-		defer i.mu.Unlock()
+	attacks, unread, err := i.Reader().Attacks(ctx, &i.Cases, p.Status)
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if err == nil && p.number >= i.attacksFrom {
+		i.attacksFrom = p.number
 		i.cached.Attacks = attacks
 		i.cached.UnreadCases = unread
 	}

@@ -132,12 +132,13 @@ func (i *Session) Refresh(ctx context.Context) {
 	next.Lost = i.fetchStatus(ctx, asked, &next)
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if number < i.shown {
+	if number < i.cached.number {
 		return
 	}
 	// Keep the calls and the background data, which other goroutines may have updated meanwhile.
 	next.Calls, next.backgroundData = i.cached.Calls, i.cached.backgroundData
-	i.cached, i.shown = next, number
+	next.number = number
+	i.cached = next
 	i.acks = slices.DeleteFunc(i.acks, func(id hotline.ID) bool { return slices.Contains(acks, id) })
 	i.news = slices.DeleteFunc(i.news, func(id hotline.ID) bool { return slices.Contains(fetched, id) })
 	trySignal(i.refreshed)
@@ -203,7 +204,7 @@ func (i *Session) NoteSigning(sent ...*view.Sent) {
 // RefreshIfSigned refreshes the cached status if it may be older than the officer's last signature.
 func (i *Session) RefreshIfSigned(ctx context.Context) {
 	i.mu.Lock()
-	old := i.shown < i.afterSigning
+	old := i.cached.number < i.afterSigning
 	i.mu.Unlock()
 	if old {
 		i.Refresh(context.WithoutCancel(ctx))

@@ -80,7 +80,8 @@ type state struct {
 
 	access access // only Follow and its refreshLoop use it
 
-	phones card.PhoneBook // only fetchBackgroundDataLoop uses it
+	fetching chan struct{}  // holds a value while the background data is fetched
+	phones   card.PhoneBook // guarded by fetching
 
 	searched chan struct{} // signals that a search has found the index incomplete
 
@@ -93,9 +94,9 @@ type state struct {
 	// lineTests holds the newest test of each line since the console started, as it was sent.
 	lineTests map[hotline.Party]LineTest
 	// Refreshes are numbered as they begin, so that an older status never replaces a newer one.
-	// begun is the newest, shown the one in cached, and afterSigning the first that begins after
-	// this officer's last signature.
-	begun, shown, afterSigning uint64
+	// begun is the newest, attacksFrom the one whose status gave the cached attacks, and
+	// afterSigning the first that begins after this officer's last signature.
+	begun, attacksFrom, afterSigning uint64
 	// formAct is the act that last showed a warning's form, or nil if the group may have changed.
 	formAct *desk.Act
 	read    map[hotline.ID]*DecryptedStatement
@@ -112,6 +113,8 @@ type CachedStatus struct {
 	Calls []desk.Event
 	Lost  error // why no node gives a current answer; nil while one does
 	backgroundData
+
+	number uint64 // of the refresh that fetched Status
 }
 
 // backgroundData is the part of a cached status that is slow to fetch. It is fetched separately, so
@@ -159,7 +162,7 @@ func New(s *officer.Session, changed func()) *atomic.Pointer[Session] {
 func newState(name string, changed func(), current *atomic.Pointer[Session]) *state {
 	return &state{Name: name, changed: changed, current: current, stale: make(chan struct{}, 1),
 		grown: make(chan struct{}, 1), refreshed: make(chan struct{}, 1), searched: make(chan struct{}, 1),
-		lineTests: map[hotline.Party]LineTest{}}
+		fetching: make(chan struct{}, 1), lineTests: map[hotline.Party]LineTest{}}
 }
 
 // CurrentStatus returns the cached status, without asking the group.
