@@ -8,11 +8,13 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -156,6 +158,10 @@ func misbehave(request []byte) []byte {
 			runtime.Gosched()
 		}
 	case "allocate":
+		// If the garbage collector of Go 1.26 meets the limit first, it crashes without naming the
+		// cause.
+		debug.SetMemoryLimit(math.MaxInt64)
+		debug.SetGCPercent(-1)
 		for range 2 * maxMemory >> 24 {
 			kept = append(kept, make([]byte, 1<<24))
 		}
