@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -69,12 +68,14 @@ func (c *Ceremony) followGroup(accepted *ceremony.Documents, question string) (c
 		return nil, merged.Refused[0]
 	}
 	if c.Given.KeepGeneration {
-		var unused [][]byte
-		merged, unused, err = withoutLaterGenerations(merged, accepted.Directory(c.party))
-		if err != nil {
-			return nil, err
-		}
-		dropped = append(dropped, unused...)
+		inForce := accepted.Directory(c.party).Generation
+		merged = merged.WithoutDirectories(c.party, func(d *hotline.SignedDirectory) error {
+			if d.Generation <= inForce {
+				return nil
+			}
+			dropped = append(dropped, d.Raw)
+			return fmt.Errorf("generation %d never began", d.Generation)
+		})
 	}
 	held, newest := c.ourDirectory(), merged.Directory(c.party)
 	changes = c.docs.Facts(c.party, c.currentTime()).Preview(&newest.Directory).Changes
@@ -96,25 +97,6 @@ func (c *Ceremony) followGroup(accepted *ceremony.Documents, question string) (c
 	}
 	c.docs = merged
 	return changes, c.adoptNewestDirectory(number, dropped)
-}
-
-// withoutLaterGenerations takes out the directories that are for a later log than inForce.
-func withoutLaterGenerations(docs *ceremony.Documents,
-	inForce *hotline.SignedDirectory) (rest *ceremony.Documents, dropped [][]byte, err error) {
-	kept := docs.Raw()
-	for _, d := range docs.Of(inForce.Party) {
-		if d.Generation > inForce.Generation {
-			dropped = append(dropped, d.Raw)
-			kept = slices.DeleteFunc(kept, func(raw []byte) bool { return bytes.Equal(raw, d.Raw) })
-		}
-	}
-	rest = new(ceremony.Documents)
-	for _, raw := range kept {
-		if err := rest.Add(raw); err != nil {
-			return nil, nil, err
-		}
-	}
-	return rest, dropped, nil
 }
 
 // adoptNewestDirectory makes the folder agree with c.docs. It can be repeated after an
