@@ -101,6 +101,23 @@ func JoinsAt(p Party, versions []*SignedConvention, t Time) Time {
 	return 0
 }
 
+// LeavesAt returns the time from which the versions of a convention no longer list p: since when it
+// is missing at t, or else when it will next be removed, or else 0.
+func LeavesAt(p Party, versions []*SignedConvention, t Time) Time {
+	var left Time
+	for i, c := range versions {
+		switch {
+		case left != 0 && c.ValidFrom > max(t, left):
+			return left
+		case c.Member(p) != nil:
+			left = 0
+		case i > 0 && versions[i-1].Member(p) != nil:
+			left = c.ValidFrom
+		}
+	}
+	return left
+}
+
 // Excludes returns the refusal code if the member type of p bars it from sending or receiving a
 // statement with this header. It returns "" otherwise, and for a party that is not a member.
 func (c *Convention) Excludes(p Party, h *Header) Code {

@@ -158,3 +158,33 @@ func TestObserverCannotAccede(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// Promise: a party learns of its removal, also if a later amendment will take it back.
+func TestDayOfLeaving(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		listed   []bool // in the versions that are valid from 10, 20, 30 and so on
+		at, want Time
+	}{
+		{"stays", []bool{true, true}, 15, 0},
+		{"has yet to join", []bool{false, false, true}, 25, 0},
+		{"will leave", []bool{true, true, false}, 15, 30},
+		{"has left", []bool{true, false, false}, 35, 20},
+		{"will leave and return", []bool{true, false, true}, 15, 20},
+		{"has left and will return", []bool{true, false, true}, 29, 20},
+		{"has returned", []bool{true, false, true}, 30, 0},
+		{"will leave again", []bool{true, false, true, false}, 35, 40},
+	} {
+		var versions []*SignedConvention
+		for i, listed := range c.listed {
+			version := &SignedConvention{Convention: Convention{ValidFrom: Time(10 * (i + 1))}}
+			if listed {
+				version.Parties = []Member{{Party: "XA"}}
+			}
+			versions = append(versions, version)
+		}
+		if got := LeavesAt("XA", versions, c.at); got != c.want {
+			t.Errorf("a party that %s: got %d, want %d", c.name, got, c.want)
+		}
+	}
+}

@@ -79,7 +79,7 @@ func (ch *Checker) collectFacts() *ready.Facts {
 		f.Suspended = officerKeySuspensions(s)
 		f.Waiting, f.RootReplacedBy = countUnacknowledged(s, f.Now), documents.RootReplacedBy(s)
 		f.JoinsAt = documents.JoinsAt(s, s.Self(), f.Now)
-		f.LeftAt = leavesAt(s, f.Now)
+		f.LeftAt = hotline.LeavesAt(s.Self(), s.Conventions(), f.Now)
 		for _, d := range s.Directories(s.Self()) {
 			f.OurDirectories = append(f.OurDirectories, &d.Directory)
 		}
@@ -186,14 +186,4 @@ func (ch *Checker) CheckLockOut(raw []byte) error {
 		return p.Err()
 	}
 	return nil
-}
-
-// leavesAt returns when our party has left the convention, or else when it will leave, or 0.
-func leavesAt(s *ledger.State, now hotline.Time) hotline.Time {
-	for _, version := range s.Conventions() {
-		if c := s.Left(s.Self(), max(now, version.ValidFrom)); c != nil {
-			return c.ValidFrom
-		}
-	}
-	return 0
 }

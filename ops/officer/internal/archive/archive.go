@@ -560,11 +560,7 @@ func statementScope(st *hotline.Statement) hotline.Scope {
 func (a *archive) checkReadiness() *ready.Report {
 	facts := a.docs.Facts(a.Party, a.Now())
 	facts.JoinsAt = hotline.JoinsAt(a.Party, a.docs.Conventions, a.Now())
-	versions := a.docs.Conventions
-	named := slices.Index(versions, hotline.NewestNaming(a.Party, versions))
-	if later := versions[named+1:]; len(later) > 0 {
-		facts.LeftAt = later[0].ValidFrom
-	}
+	facts.LeftAt = hotline.LeavesAt(a.Party, a.docs.Conventions, a.Now())
 	report := ready.Check(facts)
 	if n := len(a.damaged); n > 0 {
 		f := ready.BadDocument.Finding(fmt.Sprintf("%d files of the archive are damaged; the first is %s",
