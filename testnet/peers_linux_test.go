@@ -2,6 +2,7 @@ package testnet_test
 
 import (
 	"context"
+	"crypto/sha256"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -40,23 +41,11 @@ const manyOffers = 5_000
 // 128 MiB. The node is a real process; the other nodes answer only hellos.
 func TestNodeHoldsEveryLineInItsMemory(t *testing.T) {
 	long.Test(t, "opens 384 connections to one node")
-	dir := t.TempDir()
-	parties, nodes, sockets, documents := largestConvention(t, dir)
-	offers := make(chan struct{}, manyOffers)
-	for i := range parties[1:] {
-		serveHellos(t, parties[i+1], nodes[i+1], sockets[i+1], parties[0], nodes[0], offers)
-	}
-	pid := runNode(t, dir, documents, parties[0], nodes[0], sockets[0])
-	awaitLines(t, parties[0], nodes[0], len(parties)-1)
-	late := time.After(time.Minute)
+	h := startHub(t)
 	for range manyOffers {
-		select {
-		case <-offers:
-		case <-late:
-			t.Fatalf("the node has not offered %d documents", manyOffers)
-		}
+		h.nextOffer(t)
 	}
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", h.pid))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,10 +53,85 @@ func TestNodeHoldsEveryLineInItsMemory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("%d open lines, at most %d MiB", len(parties)-1, memory>>10)
+	t.Logf("%d open lines, at most %d MiB", hotline.MaxParties-1, memory>>10)
 	if memory > mostMemory {
 		t.Errorf("the node held %d MiB, at most %d are promised", memory>>10, mostMemory>>10)
 	}
+}
+
+// Promise: a new directory, which may revoke a key, does not wait behind the 37,000 documents that a
+// new leader of the largest convention has to offer.
+func TestNewDirectoryOvertakesOlderOffers(t *testing.T) {
+	long.Test(t, "opens 384 connections to one node")
+	h := startHub(t)
+	for range 5 * hotline.MaxParties { // by then the node is busy with third parties' directories
+		h.nextOffer(t)
+	}
+	page := h.party.Page(2)
+	page.Nodes = []hotline.Node{h.node}
+	raw := h.party.SignDirectory(page)
+	client := connectDesk(t, h.party.Officer("T1"), h.node)
+	if _, err := client.Do(t.Context(), &desk.Request{Publish: &desk.PublishRequest{Document: raw}}); err != nil {
+		t.Fatal(err)
+	}
+	hash, reached := sha256.Sum256(raw), map[hotline.Party]bool{}
+	for range len(h.offers) + manyOffers {
+		if o := h.nextOffer(t); o.hash == hash {
+			reached[o.to] = true
+		}
+		if len(reached) == hotline.MaxParties-1 {
+			return
+		}
+	}
+	t.Errorf("after %d more offers the new directory has reached only %d parties", manyOffers, len(reached))
+}
+
+// hub is a running node of the largest convention, with an open line to every other party.
+type hub struct {
+	party  *hotlinetest.Party
+	node   hotline.Node
+	pid    int
+	offers <-chan offer
+}
+
+// offer is a document that the hub has sent to a party.
+type offer struct {
+	to   hotline.Party
+	hash [sha256.Size]byte
+}
+
+func startHub(t *testing.T) *hub {
+	t.Helper()
+	dir := t.TempDir()
+	parties, nodes, sockets, documents := largestConvention(t, dir)
+	offers := make(chan offer, len(parties)*len(parties))
+	for i := range parties[1:] {
+		serveHellos(t, parties[i+1], nodes[i+1], sockets[i+1], parties[0], nodes[0], offers)
+	}
+	pid := runNode(t, dir, documents, parties[0], nodes[0], sockets[0])
+	awaitLines(t, parties[0], nodes[0], len(parties)-1)
+	return &hub{party: parties[0], node: nodes[0], pid: pid, offers: offers}
+}
+
+func (h *hub) nextOffer(t *testing.T) (o offer) {
+	t.Helper()
+	select {
+	case o = <-h.offers:
+	case <-time.After(time.Minute):
+		t.Fatal("the node offers no more documents")
+	}
+	return o
+}
+
+// connectDesk returns an officer's client of one node, which is closed when the test ends.
+func connectDesk(t *testing.T, officer *keys.Private, n hotline.Node) *desk.Client {
+	t.Helper()
+	client, err := desk.NewClient(officer, []desk.Node{{Name: n.Name, Addr: n.Addr, Key: n.Key}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { client.Close() })
+	return client
 }
 
 // largestConvention makes as many parties as a convention can have, each with one node at a socket
@@ -109,11 +173,7 @@ func largestConvention(t *testing.T,
 // awaitLines waits until the one node of a party shows so many open lines.
 func awaitLines(t *testing.T, p *hotlinetest.Party, n hotline.Node, lines int) {
 	t.Helper()
-	client, err := desk.NewClient(p.Officer("U1"), []desk.Node{{Name: n.Name, Addr: n.Addr, Key: n.Key}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	client := connectDesk(t, p.Officer("U1"), n)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	for up := 0; up < lines; {
@@ -190,21 +250,23 @@ func runNode(t *testing.T, dir, documents string, p *hotlinetest.Party, n hotlin
 
 // greeter is the node of a party that answers hellos, and nothing else.
 type greeter struct {
+	party      hotline.Party
 	transport  *quic.Transport
 	cert       tls.Certificate
 	convention hotline.ID
-	offers     chan<- struct{} // gets a value for each document, while it has room
+	offers     chan<- offer // gets each document, while it has room
 }
 
 // serveHellos opens the line of a party to one other, and keeps it until the test ends.
 func serveHellos(t *testing.T, p *hotlinetest.Party, n hotline.Node, socket net.PacketConn,
-	to *hotlinetest.Party, at hotline.Node, offers chan<- struct{}) {
+	to *hotlinetest.Party, at hotline.Node, offers chan<- offer) {
 	t.Helper()
 	cert, err := p.Nodes[n.Name].Certificate()
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := &greeter{transport: &quic.Transport{Conn: socket}, cert: cert, convention: p.Convention.ID, offers: offers}
+	g := &greeter{party: p.Code, transport: &quic.Transport{Conn: socket}, cert: cert,
+		convention: p.Convention.ID, offers: offers}
 	listener, err := g.transport.Listen(keys.ServerTLS(cert, []string{link.ALPN},
 		func(_ tls.ConnectionState, k keys.Public) error { return same(k, at.Key) }), link.QUICConfig())
 	if err != nil {
@@ -251,9 +313,9 @@ func (g *greeter) Deliver(context.Context, hotline.Party, string, *link.Delivery
 	return &link.Answer{Code: hotline.CodeBusy}
 }
 
-func (g *greeter) Document(context.Context, hotline.Party, []byte) *link.Answer {
+func (g *greeter) Document(_ context.Context, _ hotline.Party, raw []byte) *link.Answer {
 	select {
-	case g.offers <- struct{}{}:
+	case g.offers <- offer{g.party, sha256.Sum256(raw)}:
 	default:
 	}
 	return new(link.Answer)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/time/rate"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/internal/wake"
@@ -53,6 +54,8 @@ type senders struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
+	offers *rate.Limiter // paces the offers of documents to all peers together
+
 	// an outbox overflowed, so the leader loop must add the pending statements again
 	full atomic.Bool
 
@@ -87,7 +90,7 @@ type attemptKey struct {
 
 // startLeaderTerm creates the senders for a term as leader.
 func (dl *deliverer) startLeaderTerm(ctx context.Context) *senders {
-	s := &senders{deliverer: dl, all: map[hotline.Party]*sender{}}
+	s := &senders{deliverer: dl, offers: rate.NewLimiter(offerRate, offerBurst), all: map[hotline.Party]*sender{}}
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	dl.current.Store(s)
 	return s

@@ -55,6 +55,15 @@ func describeFailedAnswer(a *link.Answer, err error) string {
 // offerRetry is the delay before a refused document is offered again.
 const offerRetry = 30 * time.Second
 
+// A new leader of the largest convention has 37,000 offers to make. At full speed they take the
+// memory and the processor that warnings need. The limit is a rate, and not a number of offers at a
+// time, so that silent peers cannot hold up the others. Documents that a peer needs to check a
+// statement do not wait for it.
+const (
+	offerRate  = 500 // a second
+	offerBurst = 16
+)
+
 // offerDocuments keeps offering our current documents until the peer has accepted them in this
 // term, and in the present generation of its log: a recovery may have lost what it had accepted. A
 // new document or connection triggers an attempt at once.
@@ -75,12 +84,19 @@ func (x *sender) offerDocuments() {
 			if acceptedIn[id] == generation {
 				continue
 			}
+			if err := x.pool.offers.Wait(x.pool.ctx); err != nil {
+				return // the term has ended
+			}
 			taken, err := x.offerDocument(raw)
 			if err != nil {
 				break // the peer is unreachable, so skip the other documents too
 			}
-			if taken {
-				acceptedIn[id] = generation
+			if !taken {
+				continue
+			}
+			acceptedIn[id] = generation
+			if len(x.documentsChanged) > 0 {
+				break // start again, so that a new document does not wait for the rest of this list
 			}
 		}
 	}

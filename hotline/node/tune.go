@@ -10,7 +10,8 @@ import (
 
 // memoryLimit is the least soft memory limit of the Go runtime; the limit grows to twice the live
 // heap. A node with hundreds of open lines reaches the limit, and then collects garbage more often.
-const memoryLimit = 92 << 20
+// The runtime does not count the program's own pages, which are up to 40 MiB of a node's 128.
+const memoryLimit = 84 << 20
 
 // A node uses one CPU while its load is below lowLoad, and all of them above highLoad. With
 // several, Go wakes another CPU for each goroutine that becomes runnable. A delivery is a chain of
