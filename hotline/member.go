@@ -101,8 +101,8 @@ func JoinsAt(p Party, versions []*SignedConvention, t Time) Time {
 	return 0
 }
 
-// LeavesAt returns the time from which the versions of a convention no longer list p: since when it
-// is missing at t, or else when it will next be removed, or else 0.
+// LeavesAt returns when an amendment removes p from the convention. If p has left by t and has not
+// returned, that time is in the past. Otherwise it is the next removal, or 0 if there is none.
 func LeavesAt(p Party, versions []*SignedConvention, t Time) Time {
 	var left Time
 	for i, c := range versions {

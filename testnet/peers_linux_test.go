@@ -59,8 +59,8 @@ func TestNodeHoldsEveryLineInItsMemory(t *testing.T) {
 	}
 }
 
-// Promise: a new directory, which may revoke a key, does not wait behind the 37,000 documents that a
-// new leader of the largest convention has to offer.
+// Promise: a new directory, which may revoke a key, does not wait behind the 37,000 documents that
+// a new leader of the largest convention has to offer.
 func TestNewDirectoryOvertakesOlderOffers(t *testing.T) {
 	long.Test(t, "opens 384 connections to one node")
 	h := startHub(t)

@@ -54,7 +54,7 @@ type senders struct {
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
-	offers *rate.Limiter // paces the offers of documents to all peers together
+	offerLimiter *rate.Limiter // paces the offers of documents to all peers together
 
 	// an outbox overflowed, so the leader loop must add the pending statements again
 	full atomic.Bool
@@ -90,7 +90,7 @@ type attemptKey struct {
 
 // startLeaderTerm creates the senders for a term as leader.
 func (dl *deliverer) startLeaderTerm(ctx context.Context) *senders {
-	s := &senders{deliverer: dl, offers: rate.NewLimiter(offerRate, offerBurst), all: map[hotline.Party]*sender{}}
+	s := &senders{deliverer: dl, offerLimiter: rate.NewLimiter(offerRate, offerBurst), all: map[hotline.Party]*sender{}}
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	dl.current.Store(s)
 	return s

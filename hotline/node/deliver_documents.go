@@ -84,7 +84,7 @@ func (x *sender) offerDocuments() {
 			if acceptedIn[id] == generation {
 				continue
 			}
-			if err := x.pool.offers.Wait(x.pool.ctx); err != nil {
+			if err := x.pool.offerLimiter.Wait(x.pool.ctx); err != nil {
 				return // the term has ended
 			}
 			taken, err := x.offerDocument(raw)
