@@ -2,6 +2,7 @@ package page
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -13,7 +14,8 @@ import (
 // Intervals and limits of the daily channel test.
 const (
 	TestEvery    = 24 * time.Hour
-	retestAfter  = time.Hour       // delay before a failed channel is tested again
+	retestAfter  = time.Hour       // delay before a failed channel is tested and reported again
+	firstProbe   = time.Minute     // see testPlan
 	testAttempts = 3               // attempts before a channel counts as failing
 	testPause    = 5 * time.Second // pause between two attempts to test a channel
 )
@@ -26,7 +28,8 @@ type Tests struct {
 	// Last returns the time at which the channel last passed its test, zero if never. The time
 	// survives a restart.
 	Last func(channel string) time.Time
-	// Tested receives the result of each test.
+	// Tested receives the result of each test, except the early ones that find a channel still
+	// failing.
 	Tested func(a Attempt)
 	// Tried is called after each attempt to tell officers, over another channel, that a channel
 	// failed its test or works again. Several goroutines may call it.
@@ -36,76 +39,115 @@ type Tests struct {
 }
 
 // KeepTesting tests each channel once a day until ctx ends. Each failed test is reported over the
-// other channels, as one page that repeats until the channel passes. Tests run one at a time, to
-// leave capacity for real pages.
+// other channels, as one page that repeats hourly until the channel passes. After any failure there
+// are also early tests, which report nothing. Tests run one at a time, to leave capacity for pages.
 func (p *Pager) KeepTesting(ctx context.Context, t Tests) {
-	channels := p.currentChannels()
-	next := make([]time.Time, len(channels))
-	faults := make([]*faultPage, len(channels))
-	for i, l := range channels {
-		faults[i] = &faultPage{pager: p, tests: t, channel: l.name, open: map[string]Notice{}}
-		defer faults[i].stopRefreshing()
+	var plans []*testPlan
+	for _, l := range p.currentChannels() {
+		plan := &testPlan{channel: l, fault: faultPage{pager: p, tests: t, channel: l.name, open: map[string]Notice{}}}
+		defer plan.fault.stopRefreshing()
 		if last := t.Last(l.name); last.Before(time.Now()) {
 			// A last test in the future comes from a wrong clock. It is ignored, so the channel is
 			// tested at once.
-			next[i] = last.Add(TestEvery)
+			plan.test = last.Add(TestEvery)
 		}
+		plans = append(plans, plan)
 	}
-	for len(next) > 0 {
-		i := 0
-		for j, l := range channels {
-			if failed, ok := l.lastFailureTime(); ok && failed.Add(retestAfter).Before(next[j]) {
-				// Test a channel early after a failed page, to notice when it works again.
-				next[j] = failed.Add(retestAfter)
-			}
-			if next[j].Before(next[i]) {
-				i = j
-			}
+	for len(plans) > 0 && ctx.Err() == nil {
+		for _, plan := range plans {
+			plan.noteFailure()
 		}
-		wait := time.Until(next[i])
-		if !sleep.For(ctx, min(wait, retestAfter)) {
-			return
-		}
-		if wait > retestAfter {
-			continue
-		}
-		a := p.testChannel(ctx, t, channels[i].name)
-		if ctx.Err() != nil {
-			return
-		}
-		if a.Result == hotline.PageTaken {
-			faults[i].resolve(ctx)
-			next[i] = time.Now().Add(TestEvery)
-			// A test, and not a FLASH, should find that a certificate was not renewed.
-			if end := a.CertificateEnds; end.After(a.At) && end.Before(next[i]) {
-				next[i] = end.Add(testPause)
-			}
+		first := slices.MinFunc(plans, func(a, b *testPlan) int { return a.next().Compare(b.next()) })
+		if wait := time.Until(first.next()); wait > 0 {
+			sleep.For(ctx, min(wait, firstProbe)) // a page may fail meanwhile
 		} else {
-			faults[i].report(ctx)
-			next[i] = time.Now().Add(retestAfter)
+			p.runTest(ctx, t, first)
 		}
 	}
 }
 
-// lastFailureTime returns the end of the channel's last attempt, if that failed.
-func (l *channelState) lastFailureTime() (time.Time, bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.last.At.Add(l.last.Took), l.last.Result != 0 && l.last.Result != hotline.PageTaken
+// testPlan holds when a channel is tested next. A probe is an early test of one attempt. Probes
+// follow a failure after 1, 2, 4 … minutes, so that its alarm ends soon after the outage.
+type testPlan struct {
+	channel *channelState
+	fault   faultPage
+	test    time.Time
+	probe   time.Time     // zero if none is planned
+	pause   time.Duration // from the last failure to its probe
+	tried   time.Time     // when a test or probe last began
+	passed  time.Time     // when a test or probe last passed; zero after a failure
 }
 
-func (p *Pager) testChannel(ctx context.Context, callbacks Tests, channel string) Attempt {
-	a := retry(ctx, func() Attempt { return p.Try(ctx, callbacks.Notice(Test, channel), channel) })
-	if ctx.Err() == nil {
-		callbacks.Tested(a)
+func (x *testPlan) next() time.Time {
+	if !x.probe.IsZero() && x.probe.Before(x.test) {
+		return x.probe
 	}
-	return a
+	return x.test
+}
+
+// noteFailure brings the tests forward if the channel's last attempt has failed.
+func (x *testPlan) noteFailure() {
+	x.channel.mu.Lock()
+	a := x.channel.last
+	x.channel.mu.Unlock()
+	ended := a.At.Add(a.Took)
+	if ended.Before(x.tried) { // that test did not get as far as the service
+		ended = x.tried
+	}
+	if a.Result == 0 || a.Result == hotline.PageTaken {
+		if x.fault.notice == nil {
+			x.probe = time.Time{}
+		}
+		return
+	}
+	if ended.Add(retestAfter).Before(x.test) {
+		x.test = ended.Add(retestAfter)
+	}
+	if _, oneAddress := errors.AsType[addressError](a.Err); oneAddress || !x.probe.IsZero() {
+		return // a test does not use the refused address
+	}
+	// Each probe that passes is a message to a technician. So the pause keeps growing for a channel
+	// that fails again soon.
+	if !x.passed.IsZero() && ended.Sub(x.passed) >= retestAfter {
+		x.pause = 0
+	}
+	x.pause = min(max(2*x.pause, firstProbe), retestAfter)
+	x.probe, x.passed = ended.Add(x.pause), time.Time{}
+}
+
+// runTest makes the test or probe that is due.
+func (p *Pager) runTest(ctx context.Context, t Tests, x *testPlan) {
+	isProbe := time.Until(x.test) > firstProbe
+	x.probe, x.tried = time.Time{}, time.Now()
+	attempt := func() Attempt { return p.Try(ctx, t.Notice(Test, x.channel.name), x.channel.name) }
+	var a Attempt
+	if isProbe {
+		a = attempt()
+	} else {
+		a = retry(ctx, attempt)
+	}
+	if ctx.Err() != nil || isProbe && a.Result != hotline.PageTaken {
+		return
+	}
+	t.Tested(a)
+	if a.Result != hotline.PageTaken {
+		x.fault.report(ctx)
+		x.test = time.Now().Add(retestAfter)
+		return
+	}
+	x.fault.resolve(ctx)
+	x.test, x.passed = time.Now().Add(TestEvery), time.Now()
+	// A test, and not a FLASH, should find that a certificate was not renewed.
+	if end := a.CertificateEnds; end.After(a.At) && end.Before(x.test) {
+		x.test = end.Add(testPause)
+	}
 }
 
 // retry makes up to testAttempts attempts, and returns the last.
 func retry(ctx context.Context, attempt func() Attempt) Attempt {
 	for try := 1; ; try++ {
-		if a := attempt(); a.Result == hotline.PageTaken || try == testAttempts || !sleep.For(ctx, testPause) {
+		a := attempt()
+		if a.Result == hotline.PageTaken || errors.Is(a.Err, errQueued) || try == testAttempts || !sleep.For(ctx, testPause) {
 			return a
 		}
 	}

@@ -3,6 +3,7 @@ package page
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -66,6 +67,37 @@ func TestFailingChannelIsOneIncident(t *testing.T) {
 		}
 		if len(incidents) != 1 || len(ids) != 5 || last.Event != Over {
 			t.Errorf("the incidents %v have the messages %v, and end with %s", incidents, ids, last.ID())
+		}
+	})
+}
+
+// Promise: after a failed page the channel is tested at growing intervals, so that its alarm ends
+// soon after the outage. These tests tell nobody of their failure.
+func TestFailedChannelIsSoonTestedAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		other, sick := &fake{send: takes}, &fake{send: func(_ context.Context, n *Notice) error {
+			if n.Event != Test || time.Since(began) < 10*time.Minute {
+				return errors.New("no")
+			}
+			return nil
+		}}
+		p := fakes(other, sick)
+		defer p.Close()
+		go p.KeepTesting(t.Context(), Tests{Tested: func(Attempt) {}, Tried: func(Attempt) {},
+			Last:   func(string) time.Time { return began.Add(-time.Hour) },
+			Notice: func(e Event, _ string) Notice { return Notice{Event: e} }})
+		for range 2 {
+			synctest.Wait()
+			p.Try(t.Context(), alarm(), "b")
+			time.Sleep(2 * time.Hour)
+		}
+		var minutes []float64
+		for _, n := range sick.got() {
+			minutes = append(minutes, n.At.Sub(began).Minutes())
+		}
+		if want := []float64{0, 1, 3, 7, 15, 120, 121}; !slices.Equal(minutes, want) || len(other.got()) > 0 {
+			t.Errorf("attempts after %v minutes, want %v; the other channel got %v", minutes, want, other.got())
 		}
 	})
 }

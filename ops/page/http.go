@@ -31,6 +31,7 @@ type httpChannel struct {
 
 	requests chan struct{} // limits the concurrent requests; nil if the service does not
 	refusals refusalPauses // by address
+	queued   queuedMessages
 }
 
 func newHTTPChannel(c *config.Page, client *http.Client) (*httpChannel, error) {
@@ -152,7 +153,8 @@ func (h *httpChannel) sendToAll(ctx context.Context, t *request.Template, n *Not
 			addresses = []string{r.address}
 		}
 		for _, address := range addresses {
-			failed := h.sendWithinLimits(ctx, t, n, recipient{r.officers, address, r.language})
+			to := recipient{r.officers, address, r.language}
+			failed := h.queued.submitOnce(n, to, func() error { return h.sendWithinLimits(ctx, t, n, to) })
 			if failed == errNoDevice || answeredWith(failed, addressRefusals) {
 				failed = n.refusedAddress(r, failed)
 			}
@@ -214,6 +216,8 @@ func (h *httpChannel) sendToRecipient(ctx context.Context, t *request.Template, 
 		return errNoDevice
 	case t.IsExpected(body):
 		return t.CheckConfirmation(body, address)
+	case t.Queued != "" && strings.HasPrefix(string(body), t.Queued):
+		return errQueued
 	case err != nil:
 		return redactTransportError(err)
 	}

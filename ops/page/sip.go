@@ -53,8 +53,15 @@ type refusal struct {
 // ringing identifies the one call that a page may make to a number.
 type ringing struct{ page, number string }
 
-var errCalledOnce error = notReachedError{errors.New("not called again, because the page is not urgent: " +
-	"give the officer a second channel for its repetitions")}
+var errCalledOnce error = notReachedError{calledOnceError{}}
+
+type calledOnceError struct{}
+
+func (calledOnceError) RangBefore() {}
+
+func (calledOnceError) Error() string {
+	return "not called again, because the page is not urgent: give the officer a second channel for its repetitions"
+}
 
 // sharedCall is the call of one page, whose result also counts for other pages to that number.
 type sharedCall struct {

@@ -73,7 +73,8 @@ var presets = map[string]Template{
 	"kannel": {Method: http.MethodGet,
 		URL: "/cgi-bin/sendsms?username={user}&password={password}&from={from}&to={address}" +
 			"&charset=UTF-8&coding=2&text={text}",
-		Expect: "0:", Unexpected: "Kannel has at most queued the SMS: check its link to the SMS centre",
+		Expect: "0:", Queued: "3:",
+		Unexpected: "Kannel has at most queued the SMS: check its link to the SMS centre",
 		Address: AddressForm{Like: "one telephone number, like +999 555 0101",
 			pattern: lazy.Regexp(`^\+?\d{3,15}$`), ignored: lazy.Regexp(`[\p{Zs}\p{Pd}.()]`)}},
 	// Priority 2 sounds again until the officer confirms it in the app, or its tag is cancelled.
