@@ -209,3 +209,57 @@ func TestOnlyAPersonEndsAnUrgentPage(t *testing.T) {
 		}
 	})
 }
+
+// Promise: a follower ends its own incidents after a restart, when the duty is done and not before.
+// The leader cannot: the service answers it, but lets each account end only what that has opened.
+func TestFollowerEndsItsOwnIncidents(t *testing.T) {
+	quick.Omit(t, "runs nodes for a long virtual time")
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		var leader atomic.Value
+		var open sync.Map // the node, by key
+		w := prepare(t, hotlinetest.Terms("crisis"), 3, "XA", "XB")
+		b := w.parties["XB"]
+		for _, c := range b.cfgs {
+			account := newWebhook(t, func(x receivedPage) int {
+				switch {
+				case x.Statement == "":
+				case x.Event == "over":
+					open.CompareAndDelete(x.Key, c.Node)
+				case c.Node == leader.Load():
+					return http.StatusServiceUnavailable
+				default:
+					open.Store(x.Key, c.Node)
+				}
+				return http.StatusOK
+			})
+			c.Pages = []config.Page{account.channel(t, "on-call")}
+		}
+		leader.Store(w.startPagedGroup())
+		urgent := w.sendFlashes(1)
+		time.Sleep(190 * time.Second) // two rungs
+		var keys []string
+		var sender int
+		for key, node := range open.Range {
+			keys = append(keys, key.(string))
+			sender = slices.IndexFunc(b.cfgs, func(c *config.Config) bool { return c.Node == node })
+		}
+		b.stop(t, sender)
+		time.Sleep(30 * time.Second)
+		b.nodes[sender] = w.start(b.cfgs[sender])
+		time.Sleep(30 * time.Second)
+		for _, key := range keys {
+			if _, isOpen := open.Load(key); !isOpen {
+				t.Errorf("incident %s has ended before its duty", key)
+			}
+		}
+		b.submit(t, 0, b.Acknowledgement(now(), urgent))
+		time.Sleep(30 * time.Second)
+		for key, node := range open.Range {
+			t.Errorf("incident %s of %s outlasts the acknowledgement", key, node)
+		}
+		if len(keys) != 2 {
+			t.Errorf("two rungs have opened the incidents %v", keys)
+		}
+	})
+}

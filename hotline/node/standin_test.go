@@ -34,7 +34,7 @@ type onCall struct {
 func newOnCall(t *testing.T, name string) *onCall {
 	s := &onCall{open: map[string]bool{}}
 	hook := newWebhook(t, func(x receivedPage) int {
-		if x.Statement == "" {
+		if x.Statement == "" && x.Duty != "amendment" {
 			return http.StatusOK // for the technician
 		}
 		if refuses := s.refuses.Load(); refuses != nil && x.Event != "over" && (*refuses)(x) {
@@ -104,8 +104,24 @@ func (w *network) sendFlashes(count int) (last *hotline.Statement) {
 	return last
 }
 
-// Promise: when the leader's page does not reach an officer, one follower sends it within seconds:
-// each rung once. The lead stays. Its incidents last as long as the duty, and no longer.
+// draftFlash has O1 write a FLASH to XA, which waits for R2.
+func (p *party) draftFlash(t *testing.T) *hotline.Statement {
+	h := p.Header(hotline.KindInquiry, now(), hotlinetest.To("XA"), flash)
+	h.Authors = append(h.Authors, p.Officer("O1").Public().ID(), p.Officer("R2").Public().ID())
+	raw, err := hotline.Sign(h, p.Seal(&h, hotline.MustMarshal(&hotline.Inquiry{Questions: []string{"words"}})), p.Officer("O1"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.commit(t, 0, h.Kind, &desk.Request{Draft: &desk.DraftRequest{Statement: raw}})
+	st, err := hotline.Parse(raw)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return st
+}
+
+// Promise: when the leader's page does not reach an officer, one follower sends it within seconds.
+// The lead stays. Its incidents last as long as the duty, and no longer.
 func TestFollowerPagesWhomTheLeaderCannotReach(t *testing.T) {
 	t.Parallel()
 	testFollowerPages(t, 0, "")
@@ -138,8 +154,8 @@ func testFollowerPages(t *testing.T, delay time.Duration, only string) {
 			t.Fatalf("after some seconds, followers have sent %+v", pages)
 		}
 		time.Sleep(200 * time.Second) // the second rung is due after 180
-		if pages := phone.pages("XB-L2", leader); len(pages) != 2 || pages[1].Office != "deputy" {
-			t.Errorf("for two rungs, followers have sent %+v", pages)
+		if pages := phone.pages("XB-L2", leader); len(pages) != 4 || pages[3].Office != "deputy" {
+			t.Errorf("for two rungs and two repetitions, followers have sent %+v", pages)
 		}
 		if pages := phone.pages("XB-L1", leader); only != "" && len(pages) > 0 {
 			t.Errorf("an officer whom the leader reaches has also got %+v", pages)
@@ -163,8 +179,8 @@ func testFollowerPages(t *testing.T, delay time.Duration, only string) {
 	})
 }
 
-// Promise: followers also send the pages beyond the ladders, once a term. The incident of a
-// follower that has stopped lasts as long as its item, and no longer.
+// Promise: followers also send the pages beyond the ladders. The incident of a follower that has
+// stopped lasts as long as its item, and no longer.
 func TestFollowerPagesForADraft(t *testing.T) {
 	quick.Omit(t, "runs nodes for a long virtual time")
 	t.Parallel()
@@ -172,13 +188,7 @@ func TestFollowerPagesForADraft(t *testing.T) {
 		w, phone, _ := preparePaged(t)
 		leader, b := w.startPagedGroup(), w.parties["XB"]
 		phone.refuse(func(x receivedPage) bool { return x.Node == leader })
-		h := b.Header(hotline.KindInquiry, now(), hotlinetest.To("XA"), flash)
-		h.Authors = append(h.Authors, b.Officer("O1").Public().ID(), b.Officer("R2").Public().ID())
-		raw, err := hotline.Sign(h, b.Seal(&h, hotline.MustMarshal(&hotline.Inquiry{Questions: []string{"words"}})), b.Officer("O1"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		b.commit(t, 0, h.Kind, &desk.Request{Draft: &desk.DraftRequest{Statement: raw}})
+		b.draftFlash(t)
 		time.Sleep(time.Minute)
 		pages := phone.pages("XB-R2", leader)
 		if len(pages) != 1 || pages[0].Event != "draft" {
@@ -276,6 +286,37 @@ func TestChangeOfLeaderPagesNobodyAgain(t *testing.T) {
 		untilPages(t, b, 0, 2)
 		b.stop(t, b.leader(t))
 		time.Sleep(50 * time.Second) // the first repetition is due after 60
+		if pages := phone.pages("XB-L1", ""); len(pages) != 1 {
+			t.Errorf("the officer has got %+v", pages)
+		}
+	})
+}
+
+// Promise: a service in trouble gets one try of each repetition from each follower, and no more. A
+// page without repetitions still arrives when the service is back for one follower alone.
+func TestFollowersSpareAServiceInTrouble(t *testing.T) {
+	quick.Omit(t, "runs nodes for a long virtual time")
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		w, phone, _ := preparePaged(t)
+		leader := w.startPagedGroup()
+		var tries atomic.Int32
+		var last atomic.Pointer[string]
+		phone.refuse(func(x receivedPage) bool {
+			if x.Node != leader && slices.Contains(x.Targets, "XB-L1") {
+				tries.Add(1)
+				last.Store(&x.Node)
+			}
+			return true
+		})
+		a := w.parties["XA"]
+		a.submit(t, 0, a.Text(now(), "XB", "can wait", routine))
+		time.Sleep(55 * time.Second)
+		if tries.Load() != 2 {
+			t.Fatalf("followers have made %d tries", tries.Load())
+		}
+		phone.refuse(func(x receivedPage) bool { return x.Node != *last.Load() })
+		time.Sleep(200 * time.Second)
 		if pages := phone.pages("XB-L1", ""); len(pages) != 1 {
 			t.Errorf("the officer has got %+v", pages)
 		}

@@ -150,13 +150,18 @@ func (s *simulation) dial(ctx context.Context, _, server string) (net.Conn, erro
 	near, far := net.Pipe()
 	select {
 	case l.conns <- far:
-		return near, nil
+		return pipeEnd{near}, nil
 	case <-l.open.Done():
 		return nil, syscall.ECONNREFUSED
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
+
+// pipeEnd has the method that a syslog channel needs.
+type pipeEnd struct{ net.Conn }
+
+func (pipeEnd) CloseWrite() error { return nil }
 
 // pipeListener accepts connections in memory.
 type pipeListener struct {

@@ -23,6 +23,7 @@ type Call struct {
 	Queue  string       // names the similar items, alike on all nodes; "" for readiness findings
 	Repeat uint64       // rises with each page of the call
 	Since  hotline.Time // when the call began
+	Due    hotline.Time // when its newest page became due
 	Item   Item         // the item that its pages name
 	Count  int          // how many items the call stands for
 	Codes  []string     // of readiness findings
@@ -35,6 +36,13 @@ type Call struct {
 
 // Repeats reports whether the call pages again until a person ends it.
 func (c *Call) Repeats() bool { return c.Item.Pages.Every > 0 }
+
+// Topic is like Queue, but leaves out who is paged.
+func (c *Call) Topic() string {
+	k := c.Item.queueKey()
+	k.who = "anybody"
+	return k.name()
+}
 
 // Effect returns the call's newest page in the form that the ledger gives to its own.
 func (c *Call) Effect() ledger.Effect {
@@ -193,6 +201,10 @@ func (q *queue) update(k queueKey, list []*Item, now hotline.Time) (due bool) {
 		return false
 	}
 	it := list[i]
+	q.call.Due = now
+	if q.last == 0 && it.Pages.Every == 0 { // this node may have started long after that page
+		q.call.Due = list[len(list)-1].Pages.From
+	}
 	q.call.Reminds = slices.ContainsFunc(list, func(x *Item) bool { return x.Pages.Every > 0 && q.covered[x.key()] })
 	q.last, q.pause, q.covered = now, it.mergeFor(), map[itemKey]bool{}
 	for _, x := range list {

@@ -58,7 +58,7 @@ type Request struct {
 	// node cannot, and could lead.
 	CallBack bool `cbor:"83,keyasint,omitempty"`
 
-	Pages bool `cbor:"91,keyasint,omitempty"` // asks how far the node's urgent pages have got
+	Pages bool `cbor:"91,keyasint,omitempty"` // asks how far the node's pages have got
 
 	Parsed *ledger.Command `cbor:"-"` // the parsed form of Deliver; never sent over the network
 }
@@ -98,7 +98,7 @@ type Reply struct {
 	Addresses []byte `cbor:"71,keyasint,omitempty"`
 	// Carried is the peer's answer to Carry, as a frame. Code is never the peer's.
 	Carried []byte `cbor:"81,keyasint,omitempty"`
-	// the node's urgent pages, as JSON
+	// the node's pages, as JSON
 	Pages []byte `cbor:"91,keyasint,omitempty"`
 }
 

@@ -57,13 +57,6 @@ func Audience(p *ledger.Paging) string {
 	return fmt.Sprintf("%d %s %d %d %d %s: %s", a.duty, a.peer, a.seat, a.status, a.precedence, a.office, a.targets)
 }
 
-// Floods returns the MergedCount that a new leader would find for these pages.
-func Floods(open []ledger.Paging) func(*ledger.Paging) int {
-	m := new(Pages)
-	m.recountQueuesDropFinished(open, 0)
-	return m.MergedCount
-}
-
 // cover records that a page was merged into another, and into which.
 type cover struct {
 	by     uint64 // index of the Due entry of the page that was sent instead; 0 if none yet

@@ -117,7 +117,15 @@ func (s *unloggedPages) callOf(p *ledger.Paging) *attention.Call {
 	return new(s.pages[p.Page.Index].call)
 }
 
-func (s *unloggedPages) names(p *ledger.Paging) pageNames { return pageNames{own: s.callOf(p).Queue} }
+// names also gives the topic of a call that pages once. A follower that has started after a change
+// of shift expects that page for other officers, and must not send it again.
+func (s *unloggedPages) names(p *ledger.Paging) pageNames {
+	c := s.callOf(p)
+	if c.Repeats() || c.Queue == "" {
+		return pageNames{own: c.Queue}
+	}
+	return pageNames{own: c.Queue, audience: c.Topic(), merged: true}
+}
 
 func (s *unloggedPages) describe(p *ledger.Paging) *openPage {
 	x := s.describeCall(s.callOf(p), p)
@@ -140,7 +148,7 @@ func (pg *Pager) describeCall(c *attention.Call, p *ledger.Paging) *openPage {
 	case p.Page.Duty == hotline.DutyAwait:
 		n.Event = page.Telephone
 	}
-	return &openPage{Paging: *p, notice: n, reminds: c.Reminds, repeats: c.Repeats()}
+	return &openPage{Paging: *p, notice: n, reminds: c.Reminds}
 }
 
 func (s *unloggedPages) record(_ context.Context, e *hotline.Page) bool {

@@ -22,7 +22,6 @@ type openPage struct {
 	reminds     bool               // see attention.Call
 	// everywhere is set if every channel gets the page, whatever the others answer.
 	everywhere    bool
-	repeats       bool // the page is sent again while it stays open
 	withoutSpares bool // another node's spare has taken it
 	progress      *progress
 }

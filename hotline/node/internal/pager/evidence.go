@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -13,9 +14,9 @@ import (
 	"example.org/hotline/ops/page"
 )
 
-// Each node tells the others how far its urgent pages have got, so that they can send what has not
-// gone out (standin.go). The log cannot tell them: it gets a result only when all attempts have
-// ended, and none for calls and merged pages.
+// Each node tells the others how far its pages have got, so that they can send what has not gone
+// out (standin.go). The log cannot tell them: it gets a result only when all attempts have ended,
+// and none for calls and merged pages.
 
 const (
 	// maxUnderWay is the longest that one attempt can take: two telephone calls with the longest
@@ -23,6 +24,9 @@ const (
 	maxUnderWay = 5 * time.Minute
 	// maxReported limits the pages that one source reports. The least urgent are left out.
 	maxReported = 2048
+	// allPages names an empty report, with which a node says that it leaves out no page. A node of
+	// version 0.8 reports only the urgent ones.
+	allPages = "all"
 )
 
 // outcome says how far a page has got for one officer. Nodes of different versions read it.
@@ -43,6 +47,8 @@ type pageReport struct {
 	Running  bool               `json:"running"` // the next repetition waits for this one to end
 	Age      hotline.Time       `json:"age"`     // since it began
 	Officers map[string]outcome `json:"officers"`
+
+	began hotline.Time // by the clock of the node that reads the report
 }
 
 // pageNames are the names under which all nodes know a page.
@@ -54,7 +60,7 @@ type pageNames struct {
 	merged   bool
 }
 
-// progress follows the attempts of one urgent page. A nil progress ignores them.
+// progress follows the attempts of one page. A nil progress ignores them.
 type progress struct {
 	pager *Pager
 
@@ -68,8 +74,17 @@ type progress struct {
 
 type officerProgress struct {
 	own     []string // see Pager.ownChannels
-	untried []string // those of own that have not failed
+	route   []string // all channels of the officer's route
+	untried []string // those of own that have not failed; without own channels, those of route
 	taken   outcome  // reached, shared, spared or ""
+	// called is set if the telephone rang for an earlier repetition of a page that rings only once.
+	// The other channels then take its place.
+	called bool
+}
+
+// hasFailed reports whether this node has tried all that it can, and has achieved less.
+func (o *officerProgress) hasFailed() bool {
+	return len(o.untried) == 0 && !o.isReached() && (len(o.own) > 0 || o.taken == "")
 }
 
 func (o *officerProgress) isReached() bool { return o.taken == reached || o.taken == shared }
@@ -84,14 +99,18 @@ func (x *progress) begin(p *openPage) {
 	for i, route := range p.Routes {
 		for _, name := range p.noticeForRoute(i).Targets {
 			own := x.pager.ownChannels(hotline.PageRoute{Targets: []string{name}, Channels: route.Channels})
-			officers[name] = &officerProgress{own: own, untried: slices.Clone(own)}
+			o := &officerProgress{own: own, route: route.Channels, untried: slices.Clone(own)}
+			if len(own) == 0 {
+				o.untried = slices.Clone(route.Channels)
+			}
+			officers[name] = o
 		}
 	}
 	now := x.pager.Now()
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for name, before := range x.officers {
-		if o := officers[name]; o != nil && !before.isReached() && len(before.untried) == 0 {
+		if o := officers[name]; o != nil && before.hasFailed() {
 			o.untried = nil
 		}
 	}
@@ -133,16 +152,44 @@ func (x *progress) note(n *page.Notice, a *page.Attempt) {
 		o := x.officers[name]
 		switch {
 		case o == nil || o.taken == reached || !channels.Reaches(a.Channel, name) && a.Result == hotline.PageTaken:
+		case rangBefore(a):
+			x.turnToOtherChannels(o, name, a.Channel)
 		case !wentOut(a):
 			o.untried = slices.DeleteFunc(o.untried, func(channel string) bool { return channel == a.Channel })
-		case x.pager.wakesInPerson(a.Channel, name):
+		case x.pager.wakesInPerson(a.Channel, name) || o.called && x.pager.wakes(a.Channel, name):
 			o.taken = reached
 		case slices.Contains(o.own, a.Channel):
 			o.taken = shared
+		case len(o.own) == 0:
+			o.taken, o.untried = spared, nil
 		case o.taken == "":
 			o.taken = spared
 		}
 	}
+}
+
+// turnToOtherChannels notes that a telephone does not ring again for this page.
+func (x *progress) turnToOtherChannels(o *officerProgress, officer, telephone string) {
+	isSpent := func(channel string) bool { return channel == telephone || !x.pager.wakes(channel, officer) }
+	o.route = slices.DeleteFunc(slices.Clone(o.route), isSpent)
+	if !o.called {
+		o.called, o.untried = true, slices.Clone(o.route)
+	}
+	o.untried = slices.DeleteFunc(o.untried, isSpent)
+	if len(o.route) == 0 {
+		o.taken = reached
+	}
+}
+
+// calledOnce is the error of a telephone that does not ring again, because the page is not urgent.
+type calledOnce interface {
+	error
+	RangBefore()
+}
+
+func rangBefore(a *page.Attempt) bool {
+	_, ok := errors.AsType[calledOnce](a.Err)
+	return ok
 }
 
 // ringing is the error of a telephone call that was not answered.
@@ -164,7 +211,7 @@ func (x *progress) report(name string, now hotline.Time) (r pageReport, begun bo
 	defer x.mu.Unlock()
 	moves := time.Since(x.moved) < maxUnderWay
 	r = pageReport{Name: name, Repeat: x.repeat, Running: x.running && moves, Age: now - x.began,
-		Officers: map[string]outcome{}}
+		Officers: map[string]outcome{}, began: x.began}
 	for officer, o := range x.officers {
 		switch {
 		case !o.isReached() && len(o.untried) > 0 && moves:
@@ -186,14 +233,14 @@ type evidence struct {
 }
 
 type namedProgress struct {
-	name string
-	*progress
+	name      string
+	*progress // nil for a page that waits for its turn
 }
 
 func (e *evidence) set(from source, pages []namedProgress) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.pages[from] = pages[:min(len(pages), maxReported)]
+	e.pages[from] = pages
 	if len(pages) == 0 {
 		delete(e.pages, from)
 	}
@@ -203,7 +250,7 @@ func (e *evidence) noteChannel(a *page.Attempt) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if a.Result == hotline.PageTaken || a.Result == hotline.PageRefused || a.Result == hotline.PageTimedOut {
-		e.failing[a.Channel] = !wentOut(a)
+		e.failing[a.Channel] = !wentOut(a) && !rangBefore(a)
 	}
 }
 
@@ -213,12 +260,14 @@ func (e *evidence) hasFailed(channel string) bool {
 	return e.failing[channel]
 }
 
-// ReportPages returns the value of group.Reply.Pages. A stuck node reports none, because what it
-// has last sent may be long out of date.
+// ReportPages returns the value of group.Reply.Pages. A stuck node leaves out what it has sent as
+// leader, because nobody can tell from that whether it still keeps up.
 func (pg *Pager) ReportPages() []byte {
-	var reports []pageReport
-	if pg.Pulse.Stuck() == nil {
-		reports = pg.pageReports()
+	reports := pg.pageReports()
+	if pg.Pulse.Stuck() != nil {
+		reports = slices.DeleteFunc(reports, func(r pageReport) bool {
+			return r.Name != allPages && !strings.HasPrefix(r.Name, standInName(""))
+		})
 	}
 	raw, _ := json.Marshal(reports) // plain data
 	return raw
@@ -226,20 +275,28 @@ func (pg *Pager) ReportPages() []byte {
 
 func (pg *Pager) pageReports() (reports []pageReport) {
 	pg.evidence.mu.Lock()
-	pages := slices.Concat(slices.Collect(maps.Values(pg.evidence.pages))...)
+	sources := slices.Collect(maps.Values(pg.evidence.pages))
 	pg.evidence.mu.Unlock()
-	now := pg.Now()
-	for _, p := range pages {
-		if r, begun := p.report(p.name, now); begun {
-			reports = append(reports, r)
+	now, complete := pg.Now(), true
+	for _, pages := range sources {
+		complete = complete && len(pages) <= maxReported
+		for _, p := range pages[:min(len(pages), maxReported)] {
+			if p.progress == nil {
+				reports = append(reports, pageReport{Name: p.name, Running: true})
+			} else if r, begun := p.report(p.name, now); begun {
+				reports = append(reports, r)
+			}
 		}
+	}
+	if complete {
+		reports = append(reports, pageReport{Name: allPages})
 	}
 	return reports
 }
 
-// progressOf returns the progress of a page that is about to be sent, or nil if it is not reported.
+// progressOf returns the progress of a page that is about to be sent, or nil if it has ended.
 func (d *pageJobs) progressOf(p *ledger.Paging) *progress {
-	if !isReported(p) {
+	if p.Stage == ledger.PageBreak {
 		return nil
 	}
 	x := d.progress[p.Page.Index]
@@ -253,26 +310,28 @@ func (d *pageJobs) progressOf(p *ledger.Paging) *progress {
 	return x
 }
 
-// isReported reports whether a page is urgent and still needed.
-func isReported(p *ledger.Paging) bool {
-	return p.Stage != ledger.PageBreak && hotline.Urgency{Status: p.Page.Status, Precedence: p.Page.Precedence}.IsUrgent()
-}
-
 // publishProgress replaces what this node reports about the source's pages, and forgets the pages
 // that have ended.
 func (d *pageJobs) publishProgress(open []ledger.Paging, still map[uint64]bool) {
 	var pages []namedProgress
 	merged := map[string]bool{} // by the audiences of open pages
+	// A page that waits behind pages which fail is left out, so that a follower sends it.
+	works := !slices.ContainsFunc(d.Channels.Names(), d.evidence.hasFailed)
 	for i := range open {
 		p := &open[i]
-		if !isReported(p) {
+		if p.Stage == ledger.PageBreak {
 			continue
 		}
 		names := d.source.names(p)
-		if x := d.progress[p.Page.Index]; x != nil && names.own != "" {
+		waits := works && p.Stage != ledger.PageRest && d.jobs[p.Page.Index] == nil
+		switch x := d.progress[p.Page.Index]; {
+		case names.own == "":
+		case waits && !d.hasFreeSlot(p):
+			pages = append(pages, namedProgress{name: names.own})
+		case x != nil:
 			pages = append(pages, namedProgress{names.own, x})
 		}
-		if x := d.newest[names.audience]; x != nil && names.merged && !merged[names.audience] {
+		if x := d.newest[names.audience]; (x != nil || waits) && names.merged && !merged[names.audience] {
 			pages = append(pages, namedProgress{names.audience, x})
 		}
 		merged[names.audience] = merged[names.audience] || names.merged

@@ -18,15 +18,17 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/internal/wake"
 	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/ops/page"
 )
 
-// An on-call service keeps an incident until it is told to end it, and the node that opened it may
-// not live to do so. So nodes save their incidents and report them to each other, and the leader
-// ends each whose page no running node has open. Ending one twice does no harm. It keeps that of an
-// urgent rung while the duty is open, and refreshes it at a channel where it would expire.
+// An on-call service keeps an incident until it is told to end it, perhaps only by the account that
+// opened it. So a node saves its incidents, and ends each whose page no running node has open. It
+// may not live to do so, so nodes report their incidents, and the leader ends them too. Ending one
+// twice does no harm. That of an urgent rung is kept while the duty is open, and refreshed at a
+// channel where it would expire.
 
 // IncidentsFile, in the data directory, holds the incidents that the node knows of.
 const IncidentsFile = "incidents.json"
@@ -34,9 +36,12 @@ const IncidentsFile = "incidents.json"
 const (
 	maxIncidents  = 256 // of one node, so that its report stays small
 	incidentRound = 5 * time.Second
-	// The leader tries to end an incident after firstEnd rounds, when a new leader has resumed its
-	// pages and the usual attempts are over. It then doubles the pause, for about a day.
-	firstEnd, lastEnd = 1 << 4, 1 << 14
+	// A node tries to end an incident after firstEnd rounds, when a new leader has resumed its
+	// pages and the usual attempts are over. It then doubles the pause, up to maxEndPause rounds.
+	// It gives up after about a week.
+	firstEnd, maxEndPause, lastEnd = 1 << 4, 1 << 9, 1 << 17
+	// firstRungEnd replaces firstEnd for a node's own page of a rung: the log shows when that ends.
+	firstRungEnd = 2
 )
 
 // incident is a notice that a channel has taken, or may have, and that does not expire there or
@@ -53,22 +58,28 @@ func (x incident) is(other incident) bool { return x.Via == other.Via && x.Key =
 
 // incidents holds what this node knows of open incidents. The callers of add hold mu.
 type incidents struct {
-	mu     sync.Mutex
-	own    []incident
-	heard  map[string][]incident // from the last report of each other node
-	open   map[source][]hotline.PageKey
-	needed []hotline.PageKey        // the pages that followers may have sent, and that must stay open
-	faults map[hotline.PageKey]bool // whether the page about a channel is open
+	mu      sync.Mutex
+	self    string // the name of this node
+	own     []incident
+	heard   map[string][]incident // from the last report of each other node
+	open    map[source][]hotline.PageKey
+	needed  []hotline.PageKey        // see openPageKeys
+	current bool                     // the node has a leader and has caught up, so needed can be trusted
+	faults  map[hotline.PageKey]bool // whether the page about a channel is open
 }
 
 // add makes incidents this node's own. Beyond the limit they displace the oldest.
 func (b *incidents) add(list ...incident) {
 	for _, x := range list {
 		x.Idle = 0
-		if i := slices.IndexFunc(b.own, x.is); i < 0 {
+		i := slices.IndexFunc(b.own, x.is)
+		if i < 0 {
 			b.own = append(b.own[max(0, len(b.own)+1-maxIncidents):], x)
-		} else {
-			b.own[i].Repeat = max(b.own[i].Repeat, x.Repeat) // Alertmanager has an alert for each
+			continue
+		}
+		b.own[i].Repeat = max(b.own[i].Repeat, x.Repeat) // Alertmanager has an alert for each
+		if x.Node == b.self {
+			b.own[i].Node = b.self // two leaders have sent this page
 		}
 	}
 }
@@ -87,10 +98,24 @@ func (b *incidents) setOpen(from source, pages []hotline.PageKey) {
 	}
 }
 
-func (b *incidents) setNeeded(pages []hotline.PageKey) {
+func (b *incidents) setNeeded(pages []hotline.PageKey, current bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.needed = pages
+	b.current = current
+	if current {
+		b.needed = pages
+	}
+}
+
+// openPageKeys returns the keys under which a leader or a follower may have sent the open pages.
+func openPageKeys(rungs []openRung, calls []attention.Call) (keys []hotline.PageKey) {
+	for _, r := range rungs {
+		keys = append(keys, r.logged.Key, pageKeyOf(standInName(rungName(&r.logged))))
+	}
+	for _, c := range calls {
+		keys = append(keys, pageKeyOf(c.Key), pageKeyOf(standInName(c.Queue)))
+	}
+	return keys
 }
 
 func (b *incidents) setFault(key hotline.PageKey, fails bool) {
@@ -105,9 +130,9 @@ func pageKeyOf(name string) hotline.PageKey {
 	return hotline.PageKey(sum[:])
 }
 
-// learn takes in the reports of the other nodes. The leader takes over what they no longer look
-// after, and they forget it when they see that. A leader of an older release takes nothing.
-func (b *incidents) learn(reports []ready.Node, self, leader string) {
+// learn takes in the reports of the other nodes. The leader takes over the incidents whose page
+// has ended at their node. A follower then forgets those that it has not opened itself.
+func (b *incidents) learn(reports []ready.Node, leader string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	running := map[string]bool{}
@@ -117,21 +142,22 @@ func (b *incidents) learn(reports []ready.Node, self, leader string) {
 			b.heard[r.Name], running[r.Name] = list, true
 		}
 	}
-	if leader != self {
+	leading := leader == b.self
+	if !leading {
 		b.own = slices.DeleteFunc(b.own, func(x incident) bool {
-			return x.Idle > 0 && slices.ContainsFunc(b.heard[leader], x.is)
+			return x.Node != b.self && x.Idle > 0 && slices.ContainsFunc(b.heard[leader], x.is)
 		})
-		return
 	}
 	for node, list := range b.heard {
 		for _, x := range list {
-			if x.Idle > 0 || !running[node] {
-				b.add(x)
-			} else if i := slices.IndexFunc(b.own, x.is); i >= 0 {
+			switch i := slices.IndexFunc(b.own, x.is); {
+			case running[node] && x.Idle == 0 && i >= 0:
 				b.own[i].Idle = 0 // its page is open at that node
+			case leading && (!running[node] || 0 < x.Idle && x.Idle < firstEnd):
+				b.add(x)
 			}
 		}
-		if !running[node] {
+		if leading && !running[node] {
 			delete(b.heard, node)
 		}
 	}
@@ -153,14 +179,19 @@ func (b *incidents) age(leading bool, owed map[dutyName]bool) (due, kept []incid
 	}
 	for i := range b.own {
 		x := &b.own[i]
+		isOurs, first := x.Node == b.self && b.current, uint(firstEnd)
+		if isOurs && x.Rung > 0 {
+			first = firstRungEnd
+		}
 		switch x.Idle++; {
 		case open[x.Page]:
 			x.Idle = 0
-		case !leading:
+		case !leading && !isOurs:
 			x.Idle = 1
 		case x.Rung > 0 && owed[dutyName{x.Duty, x.Statement, x.Peer, x.Seat}]:
-			x.Idle, kept = 0, append(kept, *x)
-		case x.Idle >= firstEnd && bits.OnesCount(x.Idle) == 1:
+			kept = append(kept, *x)
+			x.Idle = 1 // so that the leader keeps it too
+		case x.Idle >= first && (bits.OnesCount(x.Idle) == 1 || x.Idle%maxEndPause == 0):
 			due = append(due, *x)
 		}
 	}
@@ -175,13 +206,21 @@ type dutyName struct {
 	seat             uint8
 }
 
+func nameOfDuty(d *ledger.Duty) dutyName {
+	return dutyName{d.Class.String(), d.Subject.String(), d.Peer, uint8(d.Seat)}
+}
+
+func dutyOfPage(e *ledger.Effect) dutyName {
+	return dutyName{e.Duty.String(), e.ID.String(), e.Peer, uint8(e.Seat)}
+}
+
 // urgentDuties returns the open duties whose pages only a person ends.
 func (pg *Pager) urgentDuties() map[dutyName]bool {
 	owed := map[dutyName]bool{}
 	pg.Store.View(func(s *ledger.State) {
 		for _, d := range s.OpenDuties() {
 			if (hotline.Urgency{Status: d.Status, Precedence: d.Precedence}).IsUrgent() {
-				owed[dutyName{d.Class.String(), d.Subject.String(), d.Peer, uint8(d.Seat)}] = true
+				owed[nameOfDuty(d)] = true
 			}
 		}
 	})
@@ -193,7 +232,7 @@ func (pg *Pager) urgentDuties() map[dutyName]bool {
 func (b *incidents) encodeAll() []byte {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	var all incidents
+	all := incidents{self: b.self}
 	for _, node := range slices.Sorted(maps.Keys(b.heard)) {
 		all.add(b.heard[node]...)
 	}
@@ -204,6 +243,7 @@ func (b *incidents) encodeAll() []byte {
 
 func (pg *Pager) loadIncidents() {
 	pg.incidents.heard, pg.incidents.open = map[string][]incident{}, map[source][]hotline.PageKey{}
+	pg.incidents.self = pg.Node
 	pg.incidents.faults = map[hotline.PageKey]bool{}
 	raw, err := os.ReadFile(filepath.Join(pg.DataDir, IncidentsFile))
 	if err == nil {
@@ -238,7 +278,7 @@ func (pg *Pager) ReportIncidents() json.RawMessage {
 func (pg *Pager) EndOrphanedIncidents(ctx context.Context, reports func() []ready.Node, leader func() (string, bool)) {
 	for round := 0; sleep.For(ctx, incidentRound); round++ {
 		name, _ := leader()
-		pg.incidents.learn(reports(), pg.Node, name)
+		pg.incidents.learn(reports(), name)
 		due, kept := pg.incidents.age(name == pg.Node, pg.urgentDuties())
 		for _, x := range due {
 			x.Event, x.Notice.Seat = page.Over, hotline.Seats(x.Seat)

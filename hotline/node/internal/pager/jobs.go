@@ -80,7 +80,7 @@ type pageJobs struct {
 	followedUp map[alarm]bool               // alarms whose retries were started in this term, or are not needed
 	everywhere everywhereTimes
 
-	progress map[uint64]*progress // of urgent pages, by index
+	progress map[uint64]*progress // by index
 	newest   map[string]*progress // of the page that was last sent to each audience
 
 	seenReloads  uint64   // the count of reloads for which retries and followedUp hold

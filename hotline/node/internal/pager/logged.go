@@ -75,10 +75,9 @@ func rungName(p *ledger.Paging) string { return hex.EncodeToString(p.Key[:]) }
 // merged.
 func (pg *Pager) describeRung(p *ledger.Paging, waiting int) *openPage {
 	x := &openPage{Paging: *p, notice: pg.noticeOf(&p.Page), substitutes: pg.Substitutes(p.Page.Duty, p.Page.Targets)}
-	x.officers, x.repeats = pg.Officers(), waiting > 0
+	x.officers = pg.Officers()
 	if d := pg.openDuty(&p.Page); d != nil {
 		x.notice.Rung = attention.RungNumber(d, p.Page.Time)
-		x.repeats = x.repeats || d.Next > 0 && d.Clocks[d.Next-1].Repeat > 0
 	}
 	x.notice.Key, x.notice.Repeat, x.notice.Waiting = rungName(p), p.Repeat, waiting
 	return x

@@ -1,10 +1,7 @@
 package pager
 
 import (
-	"fmt"
-	"maps"
 	"math"
-	"slices"
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/ledger"
@@ -13,135 +10,156 @@ import (
 	"example.org/hotline/hotline/node/internal/merge"
 )
 
-// need is an urgent page that the leader has to send, as any node derives it. In a flood one need
-// stands for all pages to an audience.
+// This file derives the pages that a leader without faults would have sent by now. They follow from
+// the duties and the clock. The progress in the log would not do: it stops with a frozen leader.
+
+// clockSlack is how much earlier another node may find that a page is due.
+var clockSlack = group.Millis(hotline.MaxClockSkew)
+
+// need is the newest repetition of an open page.
 type need struct {
-	id       string // differs for each page that a follower would send
-	topic    string // the same on all nodes
-	audience string // see pageNames
-	pages    []repetition
-	newest   hotline.Time // in a flood: when the last of its rungs was reached
+	id  string // the same for all repetitions
+	own string // see pageNames
+	// names are those under which other nodes may report the page, the best evidence first.
+	names  []string
+	repeat uint64
+	due    hotline.Time // when this repetition became due
+	// pace is set if each node times the repetitions for itself, as in a flood. A node that has
+	// restarted is then out of step by up to this time.
+	pace   hotline.Time
+	urgent bool
+	call   *attention.Call // nil for a rung
+
+	replaced bool // a later merged page has taken over
+	logged   bool // the log shows that a channel took this repetition on each route
 	describe func() *openPage
 }
 
-// pauseAfter returns for how long a follower's page meets the need. A rung that a flood adds is new
-// to the officers, so it waits no longer than it would at the leader.
-func (pg *Pager) pauseAfter(n *need, p *openPage) hotline.Time {
-	if !p.repeats {
-		return math.MaxInt64
-	}
-	term := max(pg.term(&p.notice), group.Millis(hotline.MinRepeatPause))
-	return min(term, max(merge.Pause, pg.Now()-n.newest))
+// standInName returns the name under which followers report what they send in place of a page.
+func standInName(name string) string { return "for " + name }
+
+func urgencyOf(e *ledger.Effect) hotline.Urgency {
+	return hotline.Urgency{Status: e.Status, Precedence: e.Precedence}
 }
 
-// repetition names a page, and the least number that the leader must have reached.
-type repetition struct {
-	name   string
-	repeat uint64
-}
-
-// needs returns the urgent pages that are open now.
-func (pg *Pager) needs(calls []attention.Call) (list []*need) {
-	var open []ledger.Paging
-	pg.Store.View(func(s *ledger.State) { open = s.Pagings(pg.Now()) })
-	open = slices.DeleteFunc(open, func(p ledger.Paging) bool { return !isReported(&p) })
-	flooded := merge.Floods(open)
-	byTopic := map[string]*need{}
-	for i := range open {
-		p := &open[i]
-		name, audience, waiting := rungName(p), merge.Audience(p), flooded(p)
-		topic := name
-		if waiting > 0 {
-			topic = audience
-		}
-		if byTopic[topic] == nil {
-			byTopic[topic] = &need{id: topic, topic: topic, audience: audience, describe: func() *openPage {
-				return pg.describeRung(p, waiting)
-			}}
-			list = append(list, byTopic[topic])
-		}
-		n := byTopic[topic]
-		n.pages = append(n.pages, repetition{name, p.Repeat})
-		if waiting > 0 {
-			n.newest = max(n.newest, p.Page.Time)
-		}
-	}
+// callNeeds returns the needs of the pages beyond the ladders.
+func (pg *Pager) callNeeds(calls []attention.Call) (list []*need) {
 	for _, c := range calls {
-		if !c.Item.Duty.Urgency().IsUrgent() {
-			continue
+		n := &need{id: c.Key, own: c.Queue, names: []string{c.Queue}, repeat: c.Repeat, due: c.Due,
+			urgent: c.Item.Duty.Urgency().IsUrgent(), call: &c}
+		if pages := c.Item.Pages; c.Due-pages.From >= pages.Every {
+			n.pace = pages.Every
 		}
-		// Each node counts the repetitions of a call for itself, so their numbers prove nothing.
-		n := &need{id: c.Key, topic: c.Queue, pages: []repetition{{name: c.Queue}}, describe: func() *openPage {
-			return pg.describeCall(&c, &ledger.Paging{Page: c.Effect()})
-		}}
 		if !c.Repeats() {
-			n.id = fmt.Sprint(c.Key, " ", c.Repeat)
+			n.names = append(n.names, c.Topic())
 		}
+		named := &c
+		if c.Replacement != nil {
+			named = c.Replacement
+		}
+		n.describe = func() *openPage { return pg.describeCall(named, &ledger.Paging{Page: named.Effect()}) }
 		list = append(list, n)
 	}
 	return list
 }
 
-// standInName returns the name under which followers report their pages for the need.
-func (n *need) standInName() string { return "for " + n.topic }
-
-// reports holds the pages of some nodes by name.
-type reports map[string][]pageReport
-
-// gap is the part of a need for which the leader has no evidence.
-type gap struct {
-	officers map[string]outcome // the leader's pages have not reached these
-	silent   bool               // the leader does not say that it has begun a page which is due
+// openRung is the highest rung that an open duty has reached.
+type openRung struct {
+	logged ledger.Paging
+	newest ledger.Effect // its newest repetition by the clock, or its first page
+	repeat uint64
 }
 
-// gapOf compares a need with the leader's reports.
-func (pg *Pager) gapOf(n *need, leader reports) gap {
-	g := gap{officers: map[string]outcome{}}
-	for _, due := range n.pages {
-		found := leader[due.name]
-		isCurrent := len(found) > 0 && (found[0].Repeat >= due.repeat || found[0].Running)
-		if merged := leader[n.audience]; !isCurrent && len(merged) > 0 {
-			found, isCurrent = merged, true
+func openRungs(s *ledger.State, now hotline.Time) (list []openRung) {
+	open := s.Pagings(now)
+	if len(open) == 0 {
+		return nil
+	}
+	duties := map[dutyName]*ledger.Duty{}
+	for _, d := range s.OpenDuties() {
+		duties[nameOfDuty(d)] = d
+	}
+	repeats := map[dutyName]ledger.Effect{}
+	pages, _ := s.Repeats(0, now, math.MaxInt)
+	for _, e := range pages {
+		repeats[dutyOfPage(&e)] = e
+	}
+	for _, p := range open {
+		if p.Stage == ledger.PageBreak {
+			continue
 		}
-		g.silent = g.silent || !isCurrent
-		for _, r := range found {
-			for officer, o := range r.Officers {
-				if !pg.suffices(o, officer) {
-					g.officers[officer] = o
-				}
+		r, duty := openRung{logged: p, newest: p.Page}, dutyOfPage(&p.Page)
+		if e, repeated := repeats[duty]; repeated {
+			clock := duties[duty].Clocks[duties[duty].Next-1]
+			r.newest, r.repeat = e, uint64((e.Time-clock.Due)/clock.Repeat)
+		}
+		list = append(list, r)
+	}
+	return list
+}
+
+// rungSchedule runs the leader's rules for floods over the open rungs, as if every page were
+// delivered at once. The zero value is ready to use.
+type rungSchedule struct {
+	merge merge.Pages
+	begun map[uint64]*need // by the index of the page's Due entry
+}
+
+// update returns the needs of the rungs that have had a page. describe is Pager.describeRung.
+func (s *rungSchedule) update(rungs []openRung, now hotline.Time,
+	describe func(*ledger.Paging, int) *openPage) (list []*need) {
+	open := make([]ledger.Paging, len(rungs))
+	byIndex, begun := map[uint64]*openRung{}, map[uint64]*need{}
+	for i := range rungs {
+		index := rungs[i].logged.Page.Index
+		byIndex[index], begun[index] = &rungs[i], s.begun[index]
+		open[i] = rungs[i].nextStep(begun[index])
+	}
+	s.begun = begun
+	s.merge.StartDuePages(open, now, func(p *ledger.Paging) bool {
+		s.begin(byIndex[p.Page.Index], *p, now, describe)
+		return true
+	})
+	for _, r := range rungs {
+		if n := begun[r.logged.Page.Index]; n != nil {
+			n.logged = r.logged.Stage == ledger.PageRest && len(untakenRoutes(&r.logged)) == 0
+			list = append(list, n)
+		}
+	}
+	return list
+}
+
+// nextStep returns what State.Pagings would if the log held last as delivered. last may be nil.
+func (r *openRung) nextStep(last *need) ledger.Paging {
+	p := ledger.Paging{Stage: ledger.PageIntend, Key: r.logged.Key, Page: r.logged.Page}
+	if last == nil {
+		return p
+	}
+	p.Repeat, p.Page.Targets = r.repeat, r.newest.Targets
+	if last.repeat == r.repeat {
+		p.Stage, p.Taken = ledger.PageRest, make([]hotline.PageAttempt, 1)
+	}
+	return p
+}
+
+func (s *rungSchedule) begin(r *openRung, p ledger.Paging, now hotline.Time,
+	describe func(*ledger.Paging, int) *openPage) {
+	// The leader names the audience after the officers in its log, and the rota may have moved on.
+	own, audiences := rungName(&p), []string{merge.Audience(&p), merge.Audience(&r.logged)}
+	n := &need{id: own, own: own, urgent: urgencyOf(&p.Page).IsUrgent()}
+	if s.merge.IsMerged(&p) {
+		n.names, n.due, n.pace = append(audiences, own), now, merge.Pause
+		for _, other := range s.begun {
+			if other != nil && other.names[0] == audiences[0] {
+				other.replaced = true
 			}
 		}
+	} else {
+		p.Repeat, p.Page.Targets = r.repeat, r.newest.Targets // this node may have started late
+		n.names = append([]string{own}, audiences...)
+		n.due = min(r.newest.Time, now) // the log's time may be ahead
 	}
-	return g
-}
-
-// suffices reports whether this node can leave an officer to a page with that outcome. Shared
-// recipients do not suffice if this node would use an address of the officer.
-func (pg *Pager) suffices(o outcome, officer string) bool {
-	if o == shared {
-		return !slices.ContainsFunc(pg.ownChannelsOf(officer), func(channel string) bool {
-			return pg.wakesInPerson(channel, officer)
-		})
-	}
-	return o == reached || o == underWay
-}
-
-// uncovered returns the officers of a gap whom this node could wake, and other followers have not.
-// The pages of others count for maxAge. If a spare has taken the page for all of these officers,
-// needsSpare is false.
-func (pg *Pager) uncovered(g gap, others []pageReport, maxAge hotline.Time) (officers []string, needsSpare bool) {
-	for _, officer := range slices.Sorted(maps.Keys(g.officers)) {
-		covered, hasSpare := len(pg.ownChannelsOf(officer)) == 0, g.officers[officer] == spared
-		for _, r := range others {
-			if r.Age < maxAge {
-				covered = covered || pg.suffices(r.Officers[officer], officer)
-				hasSpare = hasSpare || r.Officers[officer] == spared
-			}
-		}
-		if !covered {
-			officers = append(officers, officer)
-			needsSpare = needsSpare || !hasSpare
-		}
-	}
-	return officers, needsSpare
+	n.repeat = p.Repeat
+	n.describe = func() *openPage { return describe(&p, s.merge.MergedCount(&p)) }
+	s.begun[p.Page.Index] = n
 }

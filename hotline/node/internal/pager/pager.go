@@ -14,12 +14,14 @@
 // The ledger keeps the state of its own pages, and calls.go keeps the same state in memory for the
 // others. So routes, retries, spares and resolving cannot differ.
 //
-// Every node derives the urgent pages that are due (needs.go), and reports how far its own have got
-// (evidence.go). A follower sends a page for each officer for whom no report shows that it went
-// out. A second call is better than none, but without a fault nobody is paged twice.
+// An officer gets the same pages at the same times, whichever node's channel works. Every node
+// derives the pages that are due (needs.go), and reports how far its own have got (evidence.go). A
+// follower sends a page to each officer for whom no report shows that it went out (gaps.go). A
+// second call is better than none, but without a fault nobody is paged twice.
 //
-// Followers take turns, three seconds apart. Each sends a rung once, repeats at most once a term,
-// and sends new pages once a minute in a flood.
+// Followers take turns, three seconds apart, and each makes one try. The rounds below are left to
+// the leader, or to the first follower if the leader is silent. The node that makes them may be the
+// one at fault, so the first follower tries again each minute, the second every two, and so on.
 //
 // When all channels fail, the next rounds follow after 5, 10, 20, 40 and then every 60 seconds,
 // twelve in all. A page beyond the ladder begins again a minute after the last. An officer's own

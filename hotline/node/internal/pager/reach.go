@@ -21,6 +21,30 @@ func (pg *Pager) wakesInPerson(channel, officer string) bool {
 	return pg.wakes(channel, officer) && pg.Channels.HasAddress(channel, officer)
 }
 
+// reach is the best that this node's page can do for an officer.
+type reach int
+
+const (
+	unreachable   reach = iota
+	informed            // only chats or syslog get the page
+	woken               // an own channel wakes its shared recipients
+	wokenInPerson       // an own channel has the officer's address
+)
+
+func (pg *Pager) reachOf(officer string) reach {
+	all := pg.Channels.Names()
+	own := pg.ownChannels(hotline.PageRoute{Targets: []string{officer}, Channels: all})
+	switch {
+	case slices.ContainsFunc(own, func(channel string) bool { return pg.wakesInPerson(channel, officer) }):
+		return wokenInPerson
+	case len(own) > 0:
+		return woken
+	case slices.ContainsFunc(all, func(channel string) bool { return pg.Channels.Reaches(channel, officer) }):
+		return informed
+	}
+	return unreachable
+}
+
 // wakingChannels returns the channels that would wake one of our officers, if they worked.
 func (pg *Pager) wakingChannels() []string {
 	officers := pg.Officers()

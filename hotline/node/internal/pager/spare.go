@@ -53,11 +53,6 @@ func (pg *Pager) ownChannels(route hotline.PageRoute) []string {
 	return own
 }
 
-// ownChannelsOf returns an officer's own channels on this node.
-func (pg *Pager) ownChannelsOf(officer string) []string {
-	return pg.ownChannels(hotline.PageRoute{Targets: []string{officer}, Channels: pg.Channels.Names()})
-}
-
 // firstTarget returns an officer who stands for all of a route, or "": a page without targets goes
 // to the channels' own destinations.
 func firstTarget(route hotline.PageRoute) string {
@@ -120,19 +115,28 @@ func (d *pageJobs) forgetRetriesAfterReload() {
 // expects the page.
 func (d *pageJobs) resumeInheritedPage(ctx context.Context, next *ledger.Paging) {
 	running := d.jobs[next.Page.Index] != nil || d.retries[alarmOf(next)] != nil
-	if running || d.followedUp[alarmOf(next)] || len(d.retries) == maxJobs || len(d.Channels.Names()) == 0 {
+	if running || next.Again || d.followedUp[alarmOf(next)] ||
+		len(d.retries) == maxJobs || len(d.Channels.Names()) == 0 {
 		return
 	}
 	p := d.source.describe(next)
 	p.progress = d.progressOf(next)
 	p.progress.inherit(p)
 	routes := d.routesTakenBySpares(p, p.Taken)
-	for i, route := range p.Routes {
-		if !slices.ContainsFunc(p.Taken, func(a hotline.PageAttempt) bool { return a.Route == uint64(i) }) {
-			routes[uint64(i)] = d.withNewChannels(route)
-		}
+	for _, i := range untakenRoutes(next) {
+		routes[i] = d.withNewChannels(p.Routes[i])
 	}
 	d.startRetries(ctx, p, routes)
+}
+
+// untakenRoutes returns the indexes of the routes on which no channel has taken a page.
+func untakenRoutes(p *ledger.Paging) (list []uint64) {
+	for i := range uint64(len(p.Routes)) {
+		if !slices.ContainsFunc(p.Taken, func(a hotline.PageAttempt) bool { return a.Route == i }) {
+			list = append(list, i)
+		}
+	}
+	return list
 }
 
 // withNewChannels returns the channels of a route, followed by those that the node has got since,
@@ -194,7 +198,7 @@ func (pg *Pager) retryRoutes(ctx context.Context, p *openPage,
 func (d *pageJobs) stopRetriesAfterSpare(open []ledger.Paging) {
 	wanted := map[alarm]bool{}
 	for i := range open {
-		if p := &open[i]; p.Stage == ledger.PageRest {
+		if p := &open[i]; p.Stage == ledger.PageRest && !p.Again {
 			wanted[alarmOf(p)] = true
 		}
 	}

@@ -10,17 +10,13 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/internal/wake"
+	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/node/internal/attention"
 	"example.org/hotline/hotline/node/internal/group"
 	"example.org/hotline/hotline/sleep"
 )
 
 const (
-	// maxSilence is how long the leader may say nothing about a page that is due. It outlasts the
-	// time until all nodes know that an officer has telephoned, and the page is no longer due.
-	maxSilence = 12 * time.Second
-	// turn is how long a follower waits for each one ahead of it to begin the page.
-	turn = 3 * time.Second
 	// askTimeout limits the wait for one node's pages.
 	askTimeout = 2 * time.Second
 	// maxOffset is how far a follower's clock may be from the leader's. Beyond that they disagree
@@ -28,8 +24,8 @@ const (
 	maxOffset = 2 * hotline.MaxClockSkew
 )
 
-// StandIn sends an urgent page from a follower if there is no evidence that it went out. It does
-// not ask why: there is no end to the ways in which a living leader can fail to wake somebody.
+// StandIn sends a page from a follower if there is no evidence that it went out. It does not ask
+// why: there is no end to the ways in which a living leader can fail to wake somebody.
 type StandIn struct {
 	Pager *Pager
 	Group *group.Group
@@ -38,18 +34,19 @@ type StandIn struct {
 	behind atomic.Bool
 
 	// Only Run's goroutine uses these.
-	pages    *standInPages
-	leader   string
-	oddClock bool
-	// by need: since when the leader has been silent, and since when officers have been unreached
-	silent, lacking map[string]hotline.Time
+	pages   *standInPages
+	rungs   rungSchedule
+	watches map[string]*watch // by the id of the need
+	open    []hotline.PageKey // of all pages that some node may have sent for what is open
+	leader  string
+	survey  survey
 }
 
 // CannotCatchUp reports whether this node has a leader, but cannot learn from it what is still
 // open. It is then as good as without one.
 func (s *StandIn) CannotCatchUp() bool { return s.behind.Load() }
 
-// Run checks the open urgent pages every second, until ctx ends. Every node runs it.
+// Run checks the open pages every second, until ctx ends. Every node runs it.
 func (s *StandIn) Run(ctx context.Context) {
 	s.pages = &standInPages{Pager: s.Pager}
 	due := make(chan struct{}, 1)
@@ -60,42 +57,60 @@ func (s *StandIn) Run(ctx context.Context) {
 	defer loop.End()
 	for sleep.Second(ctx) {
 		loop.Turn()
-		var needs []*need
-		if len(s.Pager.Channels.Names()) > 0 {
-			needs = s.Pager.needs(s.Calls())
-		}
-		if s.pages.request(s.check(ctx, needs)) {
+		if s.pages.request(s.check(ctx)) {
 			wake.Up(due)
 		}
-		openPages := 0
-		for _, n := range needs {
-			openPages += len(n.pages)
-		}
-		pauseAfterReading(ctx, loop, openPages)
+		pauseAfterReading(ctx, loop, len(s.rungs.begun))
 	}
 }
 
+// unmetNeeds derives the needs anew, and returns those that this node may have to send.
+func (s *StandIn) unmetNeeds() (unmet []*watch) {
+	before := s.watches
+	s.watches, s.open = map[string]*watch{}, nil
+	if len(s.Pager.Channels.Names()) == 0 {
+		return nil
+	}
+	now, calls := s.Pager.Now(), s.Calls()
+	var rungs []openRung
+	s.Pager.Store.View(func(st *ledger.State) { rungs = openRungs(st, now) })
+	s.open = openPageKeys(rungs, calls)
+	for _, n := range append(s.rungs.update(rungs, now, s.Pager.describeRung), s.Pager.callNeeds(calls)...) {
+		w := before[n.id]
+		if w == nil {
+			w = new(watch)
+		}
+		w.follow(n)
+		s.watches[n.id] = w
+		if !w.met && !w.replaced {
+			unmet = append(unmet, w)
+		}
+	}
+	return unmet
+}
+
 // check returns the pages that this node should send or go on sending.
-func (s *StandIn) check(ctx context.Context, needs []*need) []standInRequest {
+func (s *StandIn) check(ctx context.Context) (list []*standInRequest) {
+	unmet := s.unmetNeeds()
 	leader, known := s.Group.Leader()
-	if known && !s.behind.Load() {
-		s.pages.keepOnly(needs)
+	isCurrent := known && !s.behind.Load()
+	s.Pager.incidents.setNeeded(s.open, isCurrent)
+	if isCurrent {
+		s.pages.keepOnly(s.watches)
 	}
 	if leader != s.leader {
-		s.leader, s.silent, s.lacking = leader, nil, nil
+		s.leader, s.survey = leader, survey{reach: s.Pager.reachOf}
+		for _, w := range s.watches {
+			w.silent, w.uncovered = 0, 0
+		}
 	}
-	if !known || leader == s.Pager.Node || len(needs) == 0 && !s.behind.Load() {
-		s.silent, s.lacking = nil, nil
+	if !known || leader == s.Pager.Node {
 		s.behind.Store(false)
 		return nil
 	}
-	if !s.behind.Load() {
-		// Most often the leader has it all in hand, and one question shows that.
-		led, reporting := s.askLeader(ctx)
-		if !reporting || len(s.gaps(needs, led)) == 0 {
-			s.lacking = nil
-			return nil
-		}
+	// Most often the leader has it all in hand, and one question shows that.
+	if !s.behind.Load() && len(s.gaps(ctx, unmet)) == 0 {
+		return nil
 	}
 	catching, cancel := context.WithTimeout(ctx, hotline.GroupExchange)
 	defer cancel()
@@ -103,118 +118,85 @@ func (s *StandIn) check(ctx context.Context, needs []*need) []standInRequest {
 	if s.behind.Load() {
 		return nil
 	}
-	led, reporting := s.askLeader(ctx)
-	if !reporting {
-		return nil
-	}
-	return s.decide(ctx, s.gaps(s.Pager.needs(s.Calls()), led), led)
-}
-
-// openGap is a need with officers whom the leader has not reached.
-type openGap struct {
-	*need
-	gap
-}
-
-// gaps returns the needs for which the leader reports a failure, or has been silent for too long.
-func (s *StandIn) gaps(needs []*need, led reports) (list []openGap) {
-	before := s.silent
-	s.silent = map[string]hotline.Time{}
-	for _, n := range needs {
-		g := s.Pager.gapOf(n, led)
-		if g.silent && !s.oddClock && s.hasLasted(n, maxSilence, before, s.silent) {
-			for _, officer := range n.describe().officersToPage() {
-				g.officers[officer] = failed
-			}
-		}
-		if len(g.officers) > 0 {
-			list = append(list, openGap{n, g})
-		}
-	}
-	return list
-}
-
-// hasLasted notes in current that a condition holds for a need, and reports whether it has for d.
-func (s *StandIn) hasLasted(n *need, d time.Duration, before, current map[string]hotline.Time) bool {
-	now := s.Pager.Now()
-	since, known := before[n.id]
-	if !known || since > now {
-		since = now
-	}
-	current[n.id] = since
-	return now-since >= group.Millis(d)
-}
-
-// decide asks the other followers, and returns the pages for which it is this node's turn.
-func (s *StandIn) decide(ctx context.Context, gaps []openGap, led reports) (list []standInRequest) {
-	others, ahead := s.askFollowers(ctx)
-	before := s.lacking
-	s.lacking = map[string]hotline.Time{}
-	for _, g := range gaps {
-		r := standInRequest{need: g.need, page: g.describe()}
-		r.pause = s.Pager.pauseAfter(g.need, r.page)
-		stoodIn := slices.Concat(others[g.standInName()], led[g.standInName()])
-		r.officers, r.needsSpare = s.Pager.uncovered(g.gap, stoodIn, r.pause)
-		if len(r.officers) > 0 && s.hasLasted(g.need, time.Duration(ahead)*turn, before, s.lacking) {
+	gaps := s.gaps(ctx, s.unmetNeeds())
+	s.askFollowers(ctx)
+	for _, w := range gaps {
+		if r := s.survey.decide(w); r != nil {
 			list = append(list, r)
 		}
 	}
 	return list
 }
 
-// askLeader returns the leader's pages, or none if it does not answer. A leader of an older release
-// is not reporting, and its silence must not count: every page would go out twice.
-func (s *StandIn) askLeader(ctx context.Context) (led reports, reporting bool) {
-	sent := s.Pager.Now()
-	reply := s.ask(ctx, s.leader)
-	if err := reply.Err(); err != nil {
-		return nil, group.IsTransient(err)
+// gaps returns the needs for which the leader reports a failure, or has been silent for too long.
+func (s *StandIn) gaps(ctx context.Context, unmet []*watch) []*watch {
+	if len(unmet) == 0 || !s.askLeader(ctx) {
+		return nil
 	}
-	offset := group.Millis(maxOffset)
-	s.oddClock = reply.Time < sent-offset || reply.Time > s.Pager.Now()+offset
-	led = reports{}
-	led.add(reply)
-	return led, true
+	return slices.DeleteFunc(unmet, func(w *watch) bool { return !s.survey.findGap(w) })
 }
 
-// askFollowers returns the pages of the other followers, and how many of them have their turn
-// before this node. The turns go by name, but a node with an odd clock comes last.
-func (s *StandIn) askFollowers(ctx context.Context) (others reports, ahead int) {
+// askLeader puts the leader's pages into the survey, or none if it does not answer. A leader before
+// version 0.8 is not reporting, and its silence must not count: every page would go out twice.
+func (s *StandIn) askLeader(ctx context.Context) (reporting bool) {
+	v, sent := &s.survey, s.Pager.Now()
+	reply, pages := s.ask(ctx, s.leader)
+	v.now, v.leader = s.Pager.Now(), reports{}
+	if err := reply.Err(); err != nil {
+		return group.IsTransient(err)
+	}
+	offset := group.Millis(maxOffset)
+	v.oddClock = reply.Time < sent-offset || reply.Time > v.now+offset
+	v.leader.add(pages)
+	v.reportsAll = v.leader[allPages] != nil
+	return true
+}
+
+// askFollowers completes the survey. The turns go by name, but a node with an odd clock comes last.
+func (s *StandIn) askFollowers(ctx context.Context) {
 	names := slices.DeleteFunc(s.Group.OtherNodes(), func(name string) bool { return name == s.leader })
-	replies := make([]*group.Reply, len(names))
+	replies, pages := make([]*group.Reply, len(names)), make([][]pageReport, len(names))
 	var wg sync.WaitGroup
 	for i, name := range names {
-		wg.Go(func() { replies[i] = s.ask(ctx, name) })
+		wg.Go(func() { replies[i], pages[i] = s.ask(ctx, name) })
 	}
 	wg.Wait()
-	others = reports{}
+	v := &s.survey
+	v.now, v.others, v.own, v.ahead = s.Pager.Now(), reports{}, reports{}, 0
+	v.own.add(s.Pager.pageReports())
+	for _, list := range v.leader {
+		v.others.add(list) // it may have sent pages while it was a follower
+	}
 	for i, reply := range replies {
 		if reply.Err() != nil {
 			continue
 		}
-		others.add(reply)
+		v.others.add(pages[i])
 		if names[i] < s.Pager.Node {
-			ahead++
+			v.ahead++
 		}
-		if s.oddClock {
-			ahead++
+		if v.oddClock {
+			v.ahead++
 		}
 	}
-	return others, ahead
 }
 
-func (s *StandIn) ask(ctx context.Context, node string) *group.Reply {
+// ask returns a node's reply and its pages. A reply that cannot be read is no evidence.
+func (s *StandIn) ask(ctx context.Context, node string) (reply *group.Reply, pages []pageReport) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	return s.Group.AskNode(ctx, node, &group.Request{Pages: true})
+	reply = s.Group.AskNode(ctx, node, &group.Request{Pages: true})
+	if json.Unmarshal(reply.Pages, &pages) != nil {
+		return reply, nil
+	}
+	now := s.Pager.Now()
+	for i := range pages {
+		pages[i].began = now - pages[i].Age
+	}
+	return reply, pages
 }
 
-// add takes in a node's reply. One that cannot be read is no evidence.
-func (r reports) add(reply *group.Reply) {
-	var pages []pageReport
-	if json.Unmarshal(reply.Pages, &pages) != nil {
-		return
-	}
+func (r reports) add(pages []pageReport) {
 	for _, p := range pages {
 		r[p.Name] = append(r[p.Name], p)
 	}

@@ -1,0 +1,201 @@
+package node_test
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/hotlinetest"
+	"example.org/hotline/hotline/ledger"
+	"example.org/hotline/ops/config"
+	"example.org/hotline/testnet/long"
+)
+
+// pagingFault is what is wrong with XB's nodes for a whole night. XB-1 leads.
+type pagingFault struct {
+	refusing, hanging []string                       // the nodes whose channel does that
+	channels          func(*testing.T) []config.Page // of the leader, in place of the phone
+	frozen            bool                           // the leader's loops that page stand still
+	later             time.Duration                  // how much later a page may come
+}
+
+// nightPages holds the times of a night's pages, by item, event, office and officer.
+type nightPages map[string][]time.Duration
+
+// Promise: an officer gets the same pages at the same times, whichever node's channel works.
+func TestSamePagesFromAnyNode(t *testing.T) {
+	long.Test(t, "runs several groups for a long virtual time")
+	t.Parallel()
+	want := playPagedNight(t, pagingFault{})
+	for page, count := range map[string]int{"flash page desk XB-L1": 3, "flash page deputy XB-L2": 1,
+		"flash page director XB-A1": 1, "flash page reminder XB-L1": 2, "exercise page desk XB-L1": 3,
+		"priority page desk XB-L1": 3, "routine page desk XB-L1": 1, "draft draft releaser XB-R2": 3,
+		"rejected rejected voice XB-L1": 3, "detection director-called director XB-A1": 3,
+		" amendment authority XB-A1": 1} {
+		if len(want[page]) != count {
+			t.Errorf("a healthy leader sends %q at %v, want %d pages", page, want[page], count)
+		}
+	}
+	const timeout = 2 * time.Second // of the phone
+	leader, allButLast := []string{"XB-1"}, []string{"XB-1", "XB-2"}
+	none := func(*testing.T) []config.Page { return nil }
+	for name, fault := range map[string]pagingFault{
+		"refuses":                {refusing: leader, later: 15 * time.Second},
+		"hangs":                  {hanging: leader, later: timeout + 20*time.Second},
+		"only syslog":            {channels: onlySyslog, later: 20 * time.Second},
+		"no channel":             {channels: none, later: 20 * time.Second},
+		"frozen":                 {frozen: true, later: 20 * time.Second},
+		"two refuse":             {refusing: allButLast, later: 15 * time.Second},
+		"two hang":               {hanging: allButLast, later: 2*timeout + 20*time.Second},
+		"frozen and one refuses": {frozen: true, refusing: allButLast, later: 20 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got := playPagedNight(t, fault)
+			isTimely := func(got, want time.Duration) bool { return got > want-2*time.Second && got <= want+fault.later }
+			for page, times := range want {
+				same := slices.EqualFunc(got[page], times, isTimely)
+				if more := len(got[page]) - len(times); strings.HasPrefix(page, "flood") {
+					same = len(got[page]) > 0 && -1 <= more && more <= 1
+				}
+				if !same {
+					t.Errorf("%s: at %v, but from a healthy leader at %v", page, got[page], times)
+				}
+				delete(got, page)
+			}
+			if len(got) > 0 {
+				t.Errorf("a healthy leader does not send %v", got)
+			}
+		})
+	}
+}
+
+func onlySyslog(t *testing.T) []config.Page {
+	l := simulationOf(t).listen()
+	t.Cleanup(func() { l.Close() })
+	go func() {
+		for c, err := l.Accept(); err == nil; c, err = l.Accept() {
+			_, _ = io.ReadAtLeast(c, make([]byte, 4096), 1)
+			c.Close()
+		}
+	}()
+	return []config.Page{{Name: "log", Kind: "syslog", Server: l.Addr().String(), TLS: "none"}}
+}
+
+// playPagedNight gives XB one item of each kind, and then a flood. Its officers sleep throughout.
+func playPagedNight(t *testing.T, fault pagingFault) nightPages {
+	pages := nightPages{}
+	simulate(t, func(t *testing.T) {
+		terms := hotlinetest.Terms("crisis")
+		terms.Acknowledge[0] = (250 * time.Second).Milliseconds()
+		terms.Acknowledge[2] = (40 * time.Minute).Milliseconds()
+		w, phone := prepare(t, terms, 3, "XA", "XB", "XC"), newOnCall(t, "phone")
+		a, b, c := w.parties["XA"], w.parties["XB"], w.parties["XC"]
+		for _, cfg := range b.cfgs {
+			cfg.Pages = []config.Page{phone.Page}
+		}
+		if fault.channels != nil {
+			b.cfgs[0].Pages = fault.channels(t)
+		}
+		w.startAll(c)
+		freezers := w.startFreezable()
+		if first := b.leader(t); first != 0 {
+			if err := b.nodes[first].HandOver(t.Context(), "XB-1"); err != nil {
+				t.Fatal(err)
+			}
+		}
+		time.Sleep(5 * time.Second)
+		if fault.frozen {
+			freezers[0].freeze(t, "pages of the ladders")
+			freezers[0].freeze(t, "pages beyond the ladders")
+			for _, f := range freezers[1:] {
+				f.freeze(t, "pages to technicians") // so that no follower takes the lead
+			}
+		}
+		time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(2100 * time.Millisecond)))
+
+		var mu sync.Mutex
+		began, taken := time.Now(), map[*receivedPage]time.Duration{}
+		phone.refuse(func(x receivedPage) bool {
+			if slices.Contains(fault.hanging, x.Node) {
+				<-t.Context().Done()
+				return true
+			}
+			if slices.Contains(fault.refusing, x.Node) {
+				return true
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			taken[&x] = time.Since(began).Round(time.Second)
+			return false
+		})
+		items := w.raiseEachKindOfItem()
+		for i := range 12 {
+			st := c.Text(now(), "XB", fmt.Sprint("again ", i), flash)
+			c.submit(t, 0, st)
+			items[st.ID.String()] = "flood"
+			time.Sleep(2 * time.Second)
+		}
+		for i := range a.nodes { // the test is quicker without them
+			a.stop(t, i)
+			c.stop(t, i)
+		}
+		time.Sleep(time.Until(began.Add(9*time.Minute - 5*time.Second)))
+		if b.leader(t) != 0 {
+			t.Fatal("the lead has moved")
+		}
+
+		mu.Lock()
+		defer mu.Unlock()
+		for x, at := range taken {
+			for _, officer := range x.Targets {
+				page := strings.Join([]string{items[x.Statement], x.Event, x.Office, officer}, " ")
+				pages[page] = append(pages[page], at)
+				slices.Sort(pages[page])
+			}
+		}
+	})
+	return pages
+}
+
+// raiseEachKindOfItem makes XB page for various reasons, and returns their names by statement.
+func (w *network) raiseEachKindOfItem() map[string]string {
+	t, a, b, c := w.t, w.parties["XA"], w.parties["XB"], w.parties["XC"]
+	items := map[string]string{}
+	named := func(name string, st *hotline.Statement) *hotline.Statement {
+		items[st.ID.String()] = name
+		return st
+	}
+	a.submit(t, 0, named("flash", a.Text(now(), "XB", "1", flash)))
+	a.submit(t, 0, named("exercise", a.Text(now(), "XB", "2", flash, hotlinetest.Status(hotline.Exercise))))
+	a.submit(t, 0, named("priority", a.Text(now(), "XB", "3", hotlinetest.Precedence(hotline.Priority))))
+	a.submit(t, 0, named("routine", a.Text(now(), "XB", "4", routine)))
+	named("draft", b.draftFlash(t))
+
+	detection := named("detection", b.Detection(now()))
+	b.submit(t, 0, detection)
+	call := hotline.CaseNote{Case: hotlinetest.CaseOf(detection), Act: hotline.NoteCalls}
+	if _, err := b.note(t, 0, "L1", b.page, call, ""); err != nil {
+		t.Fatal(err)
+	}
+
+	events := b.watch(t, 0)
+	alert := named("alert", w.warn("XA", "XB"))
+	wait(t, events, hasEvent(desk.EventReceived, alert))
+	stray := named("rejected", b.Text(now(), "XC", "5", flash, hotlinetest.In(*alert.Header.Case)))
+	r, err := b.nodes[0].ProposeUnverified(t.Context(), &ledger.Command{Type: ledger.Submit, Statement: stray.Raw})
+	if err != nil || r.Code != "" {
+		t.Fatal(r, err)
+	}
+
+	next := a.Convention.Convention
+	next.Version, next.Previous, next.Terms.Assess = 2, a.Convention.Hash, 90_000
+	next.ValidFrom = now() + hotline.Time(time.Hour.Milliseconds())
+	a.publish(t, hotlinetest.SignConvention(a.Convention, &next, a.Party, c.Party))
+	return items
+}
