@@ -55,8 +55,13 @@ func PagesNobody(f ready.Finding) bool {
 // Schedule remembers which readiness findings were paged, and when. The zero value is ready to use.
 type Schedule struct {
 	known  map[string]*history
-	last   time.Time    // time of the last page
-	broken []ready.Code // findings of severity Broken in the last page
+	last   time.Time    // time of the last regular page
+	broken []ready.Code // findings of severity Broken in that page
+
+	// extra is set if a page is due only because a finding has returned. Such a page leaves the
+	// times of the regular ones alone, so that a flapping finding delays no other.
+	extra   bool
+	lastAny time.Time // time of the last page, regular or extra
 
 	checked    time.Time // of the last call of DueFindings
 	clockPages int
@@ -64,11 +69,27 @@ type Schedule struct {
 }
 
 // history holds when one finding was seen and is paged next. It is kept for usualGap after the
-// finding disappears, so that a flapping finding pages once.
+// finding disappears, so that a flapping finding pages less and less often.
 type history struct {
 	since time.Time // when the finding appeared; zero while it is absent
 	seen  time.Time
 	next  time.Time // when this finding is paged next
+
+	paged time.Time // when a page last named it
+	// returnPatience is how long it must last to be paged again after an absence. It is zero if a
+	// return is not paged.
+	returnPatience time.Duration
+}
+
+// returnIsDue reports whether the finding has come back since its last page, and has lasted.
+func (h *history) returnIsDue(now time.Time) bool {
+	return h.returnPatience > 0 && h.since.After(h.paged) && now.Sub(h.since) >= h.returnPatience
+}
+
+// pagesOnReturn reports whether a finding is paged again if it comes back soon after a repair.
+// clockContradicted is not, because other parties could use that to exceed maxClockPages.
+func pagesOnReturn(f *ready.Finding) bool {
+	return f.Severity == ready.Broken && f.Code != clockContradicted
 }
 
 // findingKey identifies a finding across checks. It leaves out the text, whose numbers change all
@@ -87,6 +108,7 @@ func (s *Schedule) DueFindings(current []ready.Finding, now time.Time) (toPage [
 	}
 	s.checked = now
 	due, gap := false, usualGap
+	returned := false
 	for _, f := range s.thatPage(current, now) {
 		h := cmp.Or(s.known[findingKey(&f)], &history{})
 		s.known[findingKey(&f)] = h
@@ -97,6 +119,7 @@ func (s *Schedule) DueFindings(current []ready.Finding, now time.Time) (toPage [
 			continue
 		}
 		toPage = append(toPage, f)
+		returned = returned || h.returnIsDue(now)
 		if !now.Before(h.next) {
 			if due = true; f.Severity == ready.Broken && !slices.Contains(s.broken, f.Code) {
 				gap = urgentGap
@@ -110,7 +133,9 @@ func (s *Schedule) DueFindings(current []ready.Finding, now time.Time) (toPage [
 			h.since = time.Time{}
 		}
 	}
-	if !due || now.Sub(s.last) < gap {
+	regular := due && now.Sub(s.last) >= gap
+	s.extra = !regular && returned && now.Sub(s.lastAny) >= urgentGap
+	if !regular && !s.extra {
 		return nil
 	}
 	return toPage
@@ -138,6 +163,17 @@ func (s *Schedule) thatPage(current []ready.Finding, now time.Time) (list []read
 
 // RecordPage records that the findings which DueFindings has just returned are being paged.
 func (s *Schedule) RecordPage(findings []ready.Finding, now time.Time) {
+	s.lastAny = now
+	for _, f := range findings {
+		h := s.known[findingKey(&f)]
+		if pagesOnReturn(&f) && h.since.After(h.paged) {
+			h.returnPatience = min(max(2*h.returnPatience, pace[f.Severity].patience), pace[f.Severity].again)
+		}
+		h.paged = now
+	}
+	if s.extra {
+		return
+	}
 	s.last = now
 	s.broken = nil
 	for _, f := range findings {

@@ -35,7 +35,7 @@ func TestPagesAreFew(t *testing.T) {
 	}{
 		{"a restart", day, while(func(at time.Duration) bool { return at < time.Minute }), 0},
 		{"broken for a day", day, always(down), 6},
-		{"flapping for an hour", time.Hour, while(func(at time.Duration) bool { return at%(5*time.Minute) < 3*time.Minute }), 1},
+		{"flapping for an hour", time.Hour, while(func(at time.Duration) bool { return at%(5*time.Minute) < 3*time.Minute }), 3},
 		{"fixed, and broken again an hour later", 2 * time.Hour,
 			while(func(at time.Duration) bool { return at%time.Hour < 5*time.Minute }), 2},
 		{"another fault soon after a page", 7 * time.Minute, func(at time.Duration) []ready.Finding {

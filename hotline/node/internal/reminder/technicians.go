@@ -1,6 +1,7 @@
 package reminder
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -25,11 +26,59 @@ const (
 // judges for itself, and the nodes take turns. A node stands down only when another reports that it
 // has woken somebody, never because another ought to. The zero value is ready for concurrent use.
 type Technicians struct {
-	mu       sync.Mutex
-	schedule Schedule
-	call     *call
-	paged    map[string]time.Time // when this node woke a technician, by findingKey
-	now      time.Time            // of the last Update
+	mu        sync.Mutex
+	schedule  Schedule
+	call      *call
+	paged     map[string]time.Time // when this node woke a technician, by findingKey
+	now       time.Time            // of the last Update
+	sightings map[string]*sighting // by findingKey
+}
+
+// sighting tells the pages about a finding's return from those about its earlier appearance. It is
+// kept for as long as another node may report one of those.
+type sighting struct {
+	seen   time.Time
+	absent bool
+	// cleared is nil until the finding returns. It then holds the nodes that have since reported no
+	// page about it. Reports give no time for a page, so only these nodes' pages are surely new.
+	cleared map[string]bool
+}
+
+// trackReturns notes which findings have come back, and forgets our earlier pages about them.
+func (t *Technicians) trackReturns(nodes []ready.Node, current []ready.Finding) {
+	if t.sightings == nil {
+		t.sightings = map[string]*sighting{}
+	}
+	for _, f := range current {
+		if !pagesOnReturn(&f) {
+			continue
+		}
+		key := findingKey(&f)
+		s := cmp.Or(t.sightings[key], &sighting{})
+		t.sightings[key] = s
+		s.seen = t.now
+		if s.absent {
+			s.cleared = map[string]bool{}
+			delete(t.paged, key)
+		}
+		for _, n := range nodes {
+			if s.cleared != nil && n.Silent == 0 && !slices.Contains(n.Paged, key) {
+				s.cleared[n.Name] = true
+			}
+		}
+	}
+	for key, s := range t.sightings {
+		s.absent = !s.seen.Equal(t.now)
+		if t.now.Sub(s.seen).Abs() >= usualGap+pagedFor {
+			delete(t.sightings, key)
+		}
+	}
+}
+
+// hasPaged reports whether a node has woken a technician about a finding since its last return.
+func (t *Technicians) hasPaged(n *ready.Node, key string) bool {
+	s := t.sightings[key]
+	return slices.Contains(n.Paged, key) && (s == nil || s.cleared == nil || s.cleared[n.Name])
 }
 
 // call is the newest page that was due.
@@ -46,6 +95,7 @@ func (t *Technicians) Update(f *ready.Facts, current []ready.Finding, technician
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.now = time.UnixMilli(int64(f.Now))
+	t.trackReturns(f.Nodes, current)
 	if due = t.schedule.DueFindings(current, t.now); due != nil {
 		t.schedule.RecordPage(due, t.now)
 		t.call = newCall(f, due, technicians)
@@ -58,7 +108,7 @@ func (t *Technicians) Update(f *ready.Facts, current []ready.Finding, technician
 	open := slices.DeleteFunc(slices.Clone(c.findings), func(key string) bool { return t.schedule.known[key] == nil })
 	unpaged := func(key string) bool {
 		return !slices.ContainsFunc(f.Nodes, func(n ready.Node) bool {
-			return n.Name != f.Self && slices.Contains(n.Paged, key)
+			return n.Name != f.Self && t.hasPaged(&n, key)
 		})
 	}
 	if len(open) == 0 || !c.woke && !slices.ContainsFunc(open, unpaged) {
