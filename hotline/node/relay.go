@@ -15,6 +15,7 @@ import (
 	"example.org/hotline/hotline/ledger"
 	"example.org/hotline/hotline/link"
 	"example.org/hotline/hotline/node/internal/group"
+	"example.org/hotline/hotline/node/internal/pulse"
 	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/sleep"
 	"example.org/hotline/hotline/store"
@@ -33,6 +34,7 @@ type relay struct {
 	log       *slog.Logger
 	now       func() hotline.Time
 	roster    *roster.Tracker
+	pulse     *pulse.Monitor
 	refused   *prometheus.CounterVec
 	wake      <-chan struct{} // signals a FLASH for a peer whose line is down
 
@@ -63,7 +65,10 @@ func (rl *relay) run(ctx context.Context) {
 	defer wg.Wait()
 	slots := make(chan struct{}, maxConcurrentRelays)
 	backoffs := map[addressedID]relayBackoff{}
+	loop := rl.pulse.Watch("deliveries through other parties")
+	defer loop.End()
 	for rl.awaitTickOrFlash(ctx) {
+		loop.Turn()
 		late := rl.statementsDueForRelay()
 		// the map is rebuilt to drop statements that have a receipt
 		waiting := map[addressedID]relayBackoff{}

@@ -92,7 +92,8 @@ func TestStuckLeaderGivesUp(t *testing.T) {
 	long.Test(t, "runs several groups for a long virtual time")
 	t.Parallel()
 	for _, loop := range []string{"pages of the ladders", "pages beyond the ladders", "deadlines",
-		"the leader's next steps", "the list of what needs a person", "the check of the other nodes"} {
+		"the leader's next steps", "the list of what needs a person", "the check of the other nodes",
+		"deliveries through other parties"} {
 		t.Run(loop, func(t *testing.T) {
 			simulate(t, func(t *testing.T) {
 				w, phone, _ := preparePaged(t)
