@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/desk"
 	"example.org/hotline/hotline/hotlinetest"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/ops/config"
@@ -130,5 +132,41 @@ func TestRemovedOfficerIsPagedForNothing(t *testing.T) {
 		cfg.Pages[0].Timeout.Duration = 5 * time.Second // a changed channel is tested at once
 		b.nodes[0] = w.start(cfg)
 		nextPage(t, pages, "/successor TEST")
+	})
+}
+
+// Promise: if a removed officer's name returns, the configured address still pages, but the party
+// is not ready until a technician has confirmed it.
+func TestReturningNameNeedsItsAddressConfirmed(t *testing.T) {
+	t.Parallel()
+	simulate(t, func(t *testing.T) {
+		pages := make(chan string, 256)
+		phones := serveHTTP(t, func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			confirmTopic(w, r)
+			pages <- r.URL.Path + " " + string(body)
+		})
+		w := prepare(t, hotlinetest.Terms("crisis"), 1, "XA", "XB")
+		b := w.parties["XB"]
+		officer := config.Officer{Name: "XB-L2", Addresses: map[string]string{"app": "written"}}
+		b.cfgs[0].Pages = []config.Page{{Name: "app", Kind: "http", Preset: "ntfy", URL: phones.URL}}
+		b.cfgs[0].Officers = []config.Officer{officer}
+		w.startAll(w.parties["XA"])
+		w.startAll(b)
+		w.ready()
+		b.publish(t, b.without(2, "XB-L2"))
+		back := &desk.PublishRequest{Document: b.next(3, func(*hotline.Officer) {}), Reinstate: true}
+		if _, err := b.ask(t, 0, &desk.Request{Publish: back}); err != nil {
+			t.Fatal(err)
+		}
+		until(t, "the finding", func() bool { return finding(b.nodes[0], "address-unconfirmed") != nil })
+		w.warn("XA", "XB")
+		nextPage(t, pages, "/written ACTUAL")
+		if _, err := b.nodes[0].SetAddresses(t.Context(), officer); err != nil {
+			t.Fatal(err)
+		}
+		if f := finding(b.nodes[0], "address-unconfirmed"); f != nil {
+			t.Errorf("after the confirmation: %v", f)
+		}
 	})
 }

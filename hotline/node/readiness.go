@@ -183,6 +183,7 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 		add(ready.WitnessRefuses, refusing...)
 		add(ready.NotWitnessed, unreachable...)
 	}
+	add("address-unconfirmed", n.local.addresses.UnconfirmedAlarm())
 	add(ready.GatewayFails, n.peers.gateway.Alarms()...)
 	add(ready.ProxyFails, n.peers.endpoint.ProxyFaults()...)
 	add(ready.HeartbeatFails, n.local.heartbeat.Alarm())

@@ -74,6 +74,8 @@ const (
 	partyLeaving      Code = "leaving"
 	partyLeft         Code = "left"
 	deskNotSeen       Code = "desk-not-seen"
+
+	addressUnconfirmed Code = "address-unconfirmed"
 )
 
 const (
@@ -126,6 +128,8 @@ var usual = map[Code]Finding{
 		Fix: "run sudo hotlined address NAME CHANNEL=ADDRESS on a node, with a channel that the ladder names for them"},
 	AddressDiffers: {Severity: Degraded,
 		Fix: "run sudo hotlined address NAME CHANNEL=ADDRESS on a node, and upgrade each node that it names as older"},
+	addressUnconfirmed: {Severity: Degraded,
+		Fix: "ask the officer, then run sudo hotlined address NAME CHANNEL=ADDRESS on a node, even if the address is the same"},
 	ConfigChanged: {Severity: Degraded,
 		Fix: "run hotlined check and hotlined test-page, then hotlined reload: it says if the node needs a restart"},
 	DiskFull:   {Severity: Degraded, Fix: "free space or enlarge the disk: a node that cannot write stops"},

@@ -62,6 +62,8 @@ type inForce struct {
 	settings settings
 	officers []config.Officer
 	digest   string
+
+	unconfirmed []string // see settings.unconfirmed
 }
 
 // Open reads the saved settings, and gives them to the channels.
@@ -90,7 +92,8 @@ func (b *Book) Reload(cfg *config.Config, channels *page.Pager) error {
 func (b *Book) use(cfg *config.Config, s settings, channels *page.Pager) error {
 	sum := sha256.Sum256(s.encode())
 	directories := slices.Concat(b.Docs.Folder.Of(b.Docs.Party), b.Docs.OwnDirectoriesInLedger())
-	next := &inForce{cfg, s, withoutRemoved(s.over(cfg), directories), hex.EncodeToString(sum[:8])}
+	officers := withoutRemoved(s.over(cfg), directories)
+	next := &inForce{cfg, s, officers, hex.EncodeToString(sum[:8]), s.unconfirmed(officers, directories)}
 	if err := channels.SetOfficers(cfg.Pages, next.officers); err != nil {
 		return err
 	}
@@ -106,6 +109,16 @@ func (b *Book) Officers() []config.Officer { return b.current.Load().officers }
 
 // Digest returns the value of ready.Node.AddressBook.
 func (b *Book) Digest() string { return b.current.Load().digest }
+
+// UnconfirmedAlarm says whose pages may go to a predecessor of the same name, or returns "".
+func (b *Book) UnconfirmedAlarm() string {
+	list := b.current.Load().unconfirmed
+	if len(list) == 0 {
+		return ""
+	}
+	return "an officer's name was removed and is in use again, so the address in hotlined.toml may be " +
+		"the predecessor's: " + strings.Join(list, ", ")
+}
 
 // Set changes an officer's language, unless it is "", and the addresses that o names; an empty
 // address is removed. It returns a sentence for each node that has not confirmed the change.

@@ -41,15 +41,43 @@ func compareSubjects(a, b setting) int {
 // out, because the name may pass to another person.
 func (s settings) merge(other settings, directories []*hotline.SignedDirectory) settings {
 	all := slices.DeleteFunc(slices.Concat(s, other), func(x setting) bool {
-		return slices.ContainsFunc(directories, func(d *hotline.SignedDirectory) bool {
-			return d.Number > x.Directory && d.OfficerByName(x.Officer) == nil
-		})
+		return leftAfter(x.Directory, x.Officer, directories)
 	})
 	slices.SortFunc(all, func(a, b setting) int {
 		return cmp.Or(compareSubjects(a, b), cmp.Compare(b.At, a.At), cmp.Compare(a.Value, b.Value),
 			cmp.Compare(b.Directory, a.Directory))
 	})
 	return slices.CompactFunc(all, func(a, b setting) bool { return compareSubjects(a, b) == 0 })
+}
+
+// leftAfter reports whether a directory with a higher number lacks the officer.
+func leftAfter(number uint64, officer string, directories []*hotline.SignedDirectory) bool {
+	return slices.ContainsFunc(directories, func(d *hotline.SignedDirectory) bool {
+		return d.Number > number && d.OfficerByName(officer) == nil
+	})
+}
+
+// unconfirmed lists, as "OFFICER on CHANNEL", the addresses in use that may be a predecessor's: the
+// name was once removed, and no setting has replaced the configured address since. They still page,
+// because the same person may have returned, or the telephone may go with the post.
+func (s settings) unconfirmed(paged []config.Officer, directories []*hotline.SignedDirectory) (list []string) {
+	s = s.merge(nil, directories)
+	for _, o := range paged {
+		wasRemoved := slices.ContainsFunc(directories, func(d *hotline.SignedDirectory) bool {
+			return d.OfficerByName(o.Name) != nil && leftAfter(d.Number, o.Name, directories)
+		})
+		for channel := range o.Addresses {
+			if wasRemoved && !s.has(o.Name, channel) {
+				list = append(list, o.Name+" on "+channel)
+			}
+		}
+	}
+	slices.Sort(list)
+	return list
+}
+
+func (s settings) has(officer, channel string) bool {
+	return slices.ContainsFunc(s, func(x setting) bool { return x.Officer == officer && x.Channel == channel })
 }
 
 // over returns the officers of a configuration, with the settings in place of what they replace.
@@ -156,7 +184,7 @@ func Stranded(cfg *config.Config) (warnings []string) {
 			return x.Officer == o.Name && x.Channel != "" && err != nil
 		})
 		for _, channel := range slices.Sorted(maps.Keys(o.Addresses)) {
-			if lost >= 0 && !slices.ContainsFunc(s, func(x setting) bool { return x.Officer == o.Name && x.Channel == channel }) {
+			if lost >= 0 && !s.has(o.Name, channel) {
 				warnings = append(warnings, fmt.Sprintf("the address of %[1]s was changed on the page channel %[2]s, which "+
 					"this node lacks; on %[3]s it uses that of the [[officer]] table, which may be the old one: "+
 					"set the right one with hotlined address %[1]s %[3]s=ADDRESS", o.Name, s[lost].Channel, channel))
