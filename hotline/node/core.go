@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 
 	"example.org/hotline/hotline"
@@ -18,6 +19,7 @@ import (
 	"example.org/hotline/hotline/node/internal/roster"
 	"example.org/hotline/hotline/replica"
 	"example.org/hotline/hotline/sleep"
+	"example.org/hotline/hotline/store"
 	"example.org/hotline/ops/ceremony"
 	"example.org/hotline/ops/config"
 )
@@ -76,7 +78,7 @@ func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 		Timing: replica.Timing{Heartbeat: n.cfg.Group.Heartbeat.Duration, Election: n.cfg.Group.Election.Duration,
 			Write: n.cfg.Group.DiskWait.Duration},
 		SnapshotEvery: n.cfg.Group.SnapshotEvery, Trailing: n.cfg.Group.SnapshotEvery, Logger: n.log,
-		Stop: n.fatal,
+		Stop: n.fatal, BeginWrite: n.beginLogWrite,
 	}
 	if bootstrap {
 		for _, node := range n.docs.OwnDirectoryInFolder().Nodes {
@@ -84,6 +86,28 @@ func (n *Node) replicaConfig(bootstrap bool) replica.Config {
 		}
 	}
 	return c
+}
+
+func (n *Node) beginLogWrite() (end func()) {
+	end = n.pulse.Disk.BeginWrite()
+	n.delayWrite()
+	return end
+}
+
+// writeTestFile makes a synced write in the data directory, and leaves nothing there.
+func (n *Node) writeTestFile() error {
+	n.delayWrite()
+	path := filepath.Join(n.cfg.Data, "disk-test")
+	if err := store.Replace(path, []byte("test\n"), true); err != nil {
+		return err
+	}
+	return os.Remove(path)
+}
+
+func (n *Node) delayWrite() {
+	if n.opt.slowDisk != nil {
+		n.opt.slowDisk()
+	}
 }
 
 // fetchHistoryFlushStoreLoop runs once a second until ctx ends. It fetches the entries that a

@@ -16,7 +16,7 @@
 //	membership/   adds, promotes and removes nodes
 //	deputy/       other voters deliver or lead when the leader cannot
 //	composer/     statements that the group makes without an officer
-//	pulse/        notices that a loop stands still
+//	pulse/        notices that a loop stands still, or that the disk is slow
 //	steady/       holds back jumps of the wall clock
 //	commands.go   the leader's checks before it proposes
 //	leader.go     carries out effects and commits deadlines

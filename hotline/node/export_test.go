@@ -27,6 +27,12 @@ import (
 // SnapshotNow makes a snapshot at once. A member does so by itself when its log has grown.
 func (n *Node) SnapshotNow(ctx context.Context) error { return n.group.Snapshot(ctx) }
 
+// DelayWrites has the node call delay in each write to Raft's log.
+func (o *Options) DelayWrites(delay func()) { o.slowDisk = delay }
+
+// LeadsRaft reports whether the node leads, without asking the group.
+func (n *Node) LeadsRaft() bool { return n.group.IsLeader() }
+
 // HandOver passes leadership to another node.
 func (n *Node) HandOver(ctx context.Context, to ...string) error {
 	return n.group.TransferLeadershipTo(ctx, to)

@@ -56,6 +56,8 @@ type Options struct {
 
 	// how long a confined parser may take; 0 means parseLimit
 	parseLimit time.Duration
+	// a test sleeps in it to delay synced writes; may be nil
+	slowDisk func()
 	// pace of the integrity scan; nil means the default
 	scrub *integrity.Pace
 	// rate limit of file transfers; 0 means hotline.FileRate
@@ -210,8 +212,10 @@ func (n *Node) start() {
 	close(n.started)
 	n.applyRoster()
 	n.startGoroutine(n.pulse.Run)
-	n.startGoroutine(func(ctx context.Context) { group.WatchCommits(ctx, &n.pulse, n.group.Stats) })
+	n.startGoroutine(func(ctx context.Context) { group.WatchCommits(ctx, &n.pulse, n.group.Stats, n.quorumNeedsSlowDisk) })
+	n.startGoroutine(func(ctx context.Context) { n.pulse.Disk.Retest(ctx, n.writeTestFile) })
 	n.startGoroutine(n.local.handOver.RunWhileStuck)
+	n.startGoroutine(n.local.handOver.RunWhileDiskIsSlow)
 	n.startGoroutine(n.leader.run)
 	n.startGoroutine(n.roster.Run)
 	n.startGoroutine(func(ctx context.Context) { n.roster.Cache.Run(ctx, n.store) })

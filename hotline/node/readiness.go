@@ -134,6 +134,9 @@ func (n *Node) componentFindings() (list []ready.Finding) {
 		}
 	}
 	add("node-stuck", errorText(n.pulse.Stuck()))
+	if n.pulse.Disk.Slow() {
+		add(diskSlow, "a write to the disk takes more than 3 seconds")
+	}
 	if n.logQueue.Stalled() {
 		add("log-unread", fmt.Sprintf("nobody reads what the node writes to standard error; %d lines were dropped",
 			n.logQueue.Dropped()))
@@ -250,6 +253,24 @@ func (n *Node) lacksKeysOfAnotherVoter() error {
 		}
 	}
 	return nil
+}
+
+const diskSlow ready.Code = "disk-slow"
+
+// quorumNeedsSlowDisk reports whether this node's entries must wait for another voter's slow disk.
+func (n *Node) quorumNeedsSlowDisk() bool {
+	others := n.group.OtherVoters()
+	quick, slow := 0, 0
+	for _, x := range n.local.poller.Reports() {
+		switch {
+		case x.Silent != 0 || !slices.Contains(others, x.Name):
+		case slices.ContainsFunc(x.Faults, func(f ready.Finding) bool { return f.Code == diskSlow }):
+			slow++
+		default:
+			quick++
+		}
+	}
+	return slow > 0 && quick < (len(others)+1)/2
 }
 
 // minFreeDisk is the free space, in bytes, below which the node reports itself unhealthy.

@@ -72,7 +72,7 @@ func (n *Node) openServices() (err error) {
 	n.local.heartbeat = heartbeat.Sender{Send: n.local.heartbeat.Send, Every: n.cfg.Heartbeat.Interval(), Log: n.log,
 		Barrier: n.group.Barrier, CanWake: n.anyVoterWakes, Stuck: n.pulse.Stuck}
 	n.local.handOver = deputy.HandOver{Group: n.group, Log: n.log, MaySign: n.heads.MaySign,
-		Stuck: n.pulse.Stuck, Fit: n.isFitToLead}
+		Stuck: n.pulse.Stuck, Fit: n.isFitToLead, Disk: &n.pulse.Disk}
 	n.local.board = board.Open(board.Config{DataDir: n.cfg.Data, Store: n.store, Log: n.log, Clock: n.clock,
 		LacksLeader: n.lacksLeader, LacksClockQuorum: n.group.LacksClockQuorum, Loss: n.newLoss(),
 		ListsLost: n.local.checker.ListsLost, Pulse: &n.pulse,

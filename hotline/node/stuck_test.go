@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -180,4 +181,55 @@ func TestUnreadLogStopsNothing(t *testing.T) {
 		thaw()
 		until(t, "the finding ends", func() bool { return finding(b.nodes[first], "log-unread") == nil })
 	})
+}
+
+// Promise: a slow disk is a finding until it recovers, and makes no node stuck. A busy leader with
+// such a disk hands over, but only to a node with a quick one.
+func TestSlowDiskMovesTheLead(t *testing.T) {
+	long.Test(t, "runs several groups for a long virtual time")
+	t.Parallel()
+	for name, c := range map[string]struct {
+		slow, leads []int // nodes, counted from the first leader
+	}{
+		"the leader":     {[]int{0}, []int{1, 2}},
+		"all":            {[]int{0, 1, 2}, []int{0}},
+		"both followers": {[]int{1, 2}, []int{0}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, func(t *testing.T) {
+				w, _, _ := preparePaged(t)
+				b := w.parties["XB"]
+				var delays []*atomic.Int64
+				w.startAll(w.parties["XA"])
+				w.startStopping(b, func(o *node.Options) {
+					delay := new(atomic.Int64)
+					delays = append(delays, delay)
+					o.DelayWrites(func() { time.Sleep(time.Duration(delay.Load())) })
+				})
+				w.ready()
+				first := b.leader(t)
+				for _, i := range c.slow {
+					delays[(first+i)%3].Store(int64(40 * time.Second))
+				}
+				for range 14 {
+					w.sendFlashes(1)
+					time.Sleep(5 * time.Second)
+					if f := finding(b.nodes[first], "node-stuck"); f != nil {
+						t.Error(f)
+					}
+				}
+				if f := finding(b.nodes[first], "disk-slow"); f == nil || len(f.About) != len(c.slow) {
+					t.Errorf("the finding is %+v", f)
+				}
+				if !slices.ContainsFunc(c.leads, func(i int) bool { return b.nodes[(first+i)%3].LeadsRaft() }) {
+					t.Errorf("none of %v leads", c.leads)
+				}
+				for _, delay := range delays {
+					delay.Store(0)
+				}
+				time.Sleep(time.Minute)
+				until(t, "the finding ends", func() bool { return finding(b.nodes[first], "disk-slow") == nil })
+			})
+		})
+	}
 }

@@ -76,6 +76,7 @@ const (
 	deskNotSeen       Code = "desk-not-seen"
 
 	addressUnconfirmed Code = "address-unconfirmed"
+	diskSlow           Code = "disk-slow"
 )
 
 const (
@@ -112,6 +113,8 @@ var usual = map[Code]Finding{
 	nodeStuck: {Severity: Degraded,
 		Fix: "check its disk and its network to the other nodes; if those run, stop it with kill -QUIT, keep its log, " +
 			"and start it again"},
+	diskSlow: {Severity: Degraded,
+		Fix: "check that disk, and what else uses it, such as a backup; if that node leads and the others are sound, stop it"},
 	nodeNotMoved: {Severity: Degraded,
 		Fix: "give that machine the address, open the firewalls for it, and restart that node; if the address is " +
 			"wrong, run hotline node replace --move again; until then, restart no other node"},

@@ -416,7 +416,7 @@ func (c *readinessChecker) reportNodeFaults() {
 	}
 	for _, f := range order {
 		x := c.addFinding(f.code, nodes[f], "%s: %s", joinNames(nodes[f]), f.text)
-		if f.code == nodeStuck && slices.Contains(nodes[f], c.Leader) {
+		if (f.code == nodeStuck || f.code == diskSlow) && slices.Contains(nodes[f], c.Leader) {
 			x.Severity = Broken
 		}
 	}

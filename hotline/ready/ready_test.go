@@ -106,6 +106,9 @@ func TestFindings(t *testing.T) {
 		{"a stuck node still leads", func(f *ready.Facts) {
 			f.Leader, f.Nodes[0].Faults = f.Nodes[0].Name, []ready.Finding{{Code: "node-stuck", Text: "deadlines"}}
 		}, "broken node-stuck", "XA-1: deadlines"},
+		{"the leader's disk is slow", func(f *ready.Facts) {
+			f.Leader, f.Nodes[0].Faults = f.Nodes[0].Name, []ready.Finding{{Code: "disk-slow", Text: "a write"}}
+		}, "broken disk-slow", "XA-1: a write"},
 		{"all peers contradict a node's clock", func(f *ready.Facts) {
 			f.Nodes[0].PeersAhead = map[hotline.Party]time.Duration{"XB": -15 * time.Minute}
 		}, "degraded clock-contradicted", "XA-1: XB is 15m0s behind"},

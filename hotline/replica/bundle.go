@@ -151,15 +151,22 @@ func (w *proposalQueue) remove(p *proposal) bool {
 // submitBatch gives proposals to Raft as one entry. After each decision it sends the proposals that
 // have arrived in the meantime.
 func (m *Member) submitBatch(list []*proposal) {
-	f := m.raft.ApplyLog(entryFromProposals(list), enqueueWait)
+	f := m.submitEntry(list)
 	// Nothing waits for this goroutine, because a Raft future cannot be cancelled. Raft resolves
 	// every future while it runs, at the latest when leadership is lost.
 	go func() {
 		m.awaitAndSendResults(list, f)
 		for list := m.waiting.nextBatch(); list != nil; list = m.waiting.nextBatch() {
-			m.awaitAndSendResults(list, m.raft.ApplyLog(entryFromProposals(list), enqueueWait))
+			m.awaitAndSendResults(list, m.submitEntry(list))
 		}
 	}()
+}
+
+func (m *Member) submitEntry(list []*proposal) raft.ApplyFuture {
+	if m.draining.Load() > 0 {
+		return refusedEntry{}
+	}
+	return m.raft.ApplyLog(entryFromProposals(list), enqueueWait)
 }
 
 func entryFromProposals(list []*proposal) raft.Log {

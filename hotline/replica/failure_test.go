@@ -93,6 +93,38 @@ func TestStalledDiskStopsAndAnotherLeads(t *testing.T) {
 	}
 }
 
+// Promise: a hand-over waits while the leader's disk is writing, and refuses new entries meanwhile.
+func TestHandOverWaitsForASlowWrite(t *testing.T) {
+	t.Parallel()
+	ctx := within(t)
+	logs := map[string]*faultyLog{}
+	g := startGroup(t, 3, func(n *node) {
+		logs[n.cfg.ID] = newFaultyLog()
+		logs[n.cfg.ID].into(n)
+	})
+	l := g.leader(ctx)
+	l.mustPropose(t, ctx, "before")
+	disk, release := logs[l.cfg.ID], make(chan struct{})
+	disk.set(func() { disk.stall = release })
+	go func() { _, _ = l.Propose(ctx, []byte("slow")) }()
+	<-disk.stalled
+	ended := make(chan error, 1)
+	go func() { ended <- l.TransferLeadership(ctx) }()
+	for l.draining.Load() == 0 && len(ended) == 0 {
+		time.Sleep(time.Millisecond)
+	}
+	if len(ended) > 0 {
+		t.Error("the hand-over has ended before the write")
+	} else if err := l.Barrier(ctx); !errors.Is(err, ErrNotLeader) {
+		t.Errorf("a new entry during the hand-over: %v", err)
+	}
+	close(release)
+	<-ended
+	if l.draining.Load() != 0 {
+		t.Error("the member still refuses entries")
+	}
+}
+
 // Promise: if term or vote cannot be written, Raft panics, and the member turns the panic into
 // Stop. The rest of the group continues.
 func TestFailedStableStoreStops(t *testing.T) {

@@ -133,6 +133,7 @@ type checksummedLog struct {
 	// hasOtherVoter reports whether the group has another voter. A nil function means that it has
 	// none.
 	hasOtherVoter func() bool
+	beginWrite    func() (end func()) // see Config.BeginWrite
 	// writing is a lock that the write in progress holds. It is a channel because virtual time
 	// stands still while a goroutine waits for a mutex.
 	writing chan struct{}
@@ -150,6 +151,8 @@ func newChecksummedLog(disk diskLog, tail *lastIndexFile, stopper *memberStopper
 
 func (s *checksummedLog) lockWrites()   { s.writing <- struct{}{} }
 func (s *checksummedLog) unlockWrites() { <-s.writing }
+
+func (s *checksummedLog) isWriting() bool { return len(s.writing) > 0 }
 
 func (s *checksummedLog) FirstIndex() (uint64, error) { return s.disk.FirstIndex() }
 func (s *checksummedLog) LastIndex() (uint64, error)  { return s.disk.LastIndex() }
@@ -332,6 +335,10 @@ func (s *checksummedLog) lockAndWrite(operation string, write func() error) erro
 // writeWithWatchdogLocked runs a write to disk under the watchdog, and stops the member if the
 // write fails. The caller holds the write lock.
 func (s *checksummedLog) writeWithWatchdogLocked(operation string, write func() error) error {
+	if s.beginWrite != nil {
+		end := s.beginWrite()
+		defer end()
+	}
 	err := s.stopper.stopIfWriteStalls(operation, s.timeout, func() error { return catchPanic(write) })
 	if err != nil && !errors.Is(err, types.ErrClosed) {
 		err = fmt.Errorf("%s failed, check the disk of this node: %w", operation, err)

@@ -58,6 +58,7 @@ type Member struct {
 	reading              *concurrencyLimiter // limits concurrent callers of CatchUp
 
 	closing   atomic.Bool
+	draining  atomic.Int32   // leadership transfers that wait for the disk; no entry is added meanwhile
 	waiting   proposalQueue  // proposals that Raft does not have yet
 	undecided sync.WaitGroup // counts the proposals whose outcome is still unknown
 
@@ -177,6 +178,7 @@ func (m *Member) start() error {
 	stopper := &memberStopper{trip: m.fail}
 	log := newChecksummedLog(m.disk, m.tail, stopper, m.cfg.Timing.Write)
 	log.hasOtherVoter = m.hasOtherVoter
+	log.beginWrite = m.cfg.BeginWrite
 	m.log = log
 	if err := log.verifyAll(); err != nil {
 		return err

@@ -203,8 +203,46 @@ func (m *Member) TransferLeadershipTo(ctx context.Context, ids []string) error {
 	if err != nil {
 		return err
 	}
-	return m.submitAndWait(ctx, func() {}, func(time.Duration) raft.Future { return m.startLeadershipTransfer(to) })
+	// Raft gives the successor only Timing.Election to confirm our last entry, and that answer waits
+	// for our own disk. So a busy leader with a slow disk must first stop writing.
+	m.draining.Add(1)
+	resume := sync.OnceFunc(func() { m.draining.Add(-1) })
+	defer resume()
+	if err := m.awaitIdleDisk(ctx); err != nil {
+		return err
+	}
+	return m.submitAndWait(ctx, func() {}, func(time.Duration) raft.Future {
+		defer resume() // from here on Raft refuses new entries itself
+		return m.startLeadershipTransfer(to)
+	})
 }
+
+// idleDiskPoll is how often awaitIdleDisk looks. Waiting for the write lock would not do: it passes
+// on between two writes that Raft has already queued.
+const idleDiskPoll = 2 * time.Millisecond
+
+// awaitIdleDisk waits until the leader writes nothing. A write that exceeds Timing.Write stops the
+// member, which ends the wait too.
+func (m *Member) awaitIdleDisk(ctx context.Context) error {
+	for m.log.isWriting() {
+		if !m.IsLeader() {
+			return ErrNotLeader
+		}
+		select {
+		case <-time.After(idleDiskPoll):
+		case <-ctx.Done():
+			return fmt.Errorf("%w: the disk is still writing: %w", ErrBusy, ctx.Err())
+		}
+	}
+	return nil
+}
+
+// refusedEntry is the future of an entry that Raft did not get, because a transfer is about to begin.
+type refusedEntry struct{}
+
+func (refusedEntry) Error() error  { return raft.ErrNotLeader }
+func (refusedEntry) Index() uint64 { return 0 }
+func (refusedEntry) Response() any { return nil }
 
 // startLeadershipTransfer starts Raft's leadership transfer to a member.
 func (m *Member) startLeadershipTransfer(to Server) raft.Future {

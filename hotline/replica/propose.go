@@ -110,6 +110,9 @@ func (m *Member) reserveProposalSlot(size int64) (release func(), err error) {
 // Barrier waits until this member's Machine has applied every command that was committed before the
 // call, and proves that this member still leads. It works only on the leader.
 func (m *Member) Barrier(ctx context.Context) error {
+	if m.draining.Load() > 0 {
+		return ErrNotLeader
+	}
 	release, err := m.reserveProposalSlot(0)
 	if err != nil {
 		return err

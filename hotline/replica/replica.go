@@ -158,6 +158,9 @@ type Config struct {
 	// CaughtUp returns an error while a reason outside the log makes this member unfit for a vote,
 	// such as missing history. Promote then refuses this member. Nil: always fit.
 	CaughtUp func() error
+	// BeginWrite, unless nil, is called before each write that Timing.Write limits, and its result
+	// after that write. Such writes never overlap.
+	BeginWrite func() (end func())
 	// Bootstrap holds the first members of a new group, with the same content on each of them. Open
 	// ignores Bootstrap unless Dir is empty. A member that joins a running group needs nil.
 	Bootstrap []Server

@@ -4,8 +4,8 @@
 // A question to a peer is carried by a voter, and the leader still verifies and commits the answer.
 // Handing over the lead would not do, because each node may reach other peers.
 //
-// A leader that is stuck, or that nobody can dial, hands over. Pages are no reason for that: a
-// follower sends them itself (package pager).
+// A leader that is stuck, has a slow disk, or that nobody can dial, hands over. Pages are no reason
+// for that: a follower sends them itself (package pager).
 package deputy
 
 import (

@@ -24,11 +24,32 @@ const (
 	// successorDelay is how long a leader that nobody can dial may need to learn of its successor.
 	// Only its next append tells it, long after Raft has reported a timeout of the transfer.
 	successorDelay = 4 * time.Second
+	// slowDiskPause is the least time between two hand-overs of one node for a slow disk. Each
+	// interrupts the group, and the disks of all nodes may be slow in turn.
+	slowDiskPause = 10 * time.Minute
 )
 
-// HandOver moves the lead away from a node that is stuck, or that nobody can dial.
+// Voters is the part of group.Group that a HandOver uses.
+type Voters interface {
+	IsLeader() bool
+	OtherVoters() []string
+	Answers(ctx context.Context, voter string) error
+	AskNode(ctx context.Context, voter string, a *group.Request) *group.Reply
+	AskLeader(ctx context.Context, a *group.Request) *group.Reply
+	CheckClock(ctx context.Context) (confirmed bool, better []string)
+	TransferLeadershipTo(ctx context.Context, voters []string) error
+}
+
+// Disk is the part of pulse.Disk that a HandOver uses.
+type Disk interface {
+	Slow() bool
+	Quick() bool
+}
+
+// HandOver moves the lead away from a node that is stuck, has a slow disk, or that nobody can dial.
 type HandOver struct {
-	Group *group.Group
+	Group Voters
+	Disk  Disk
 	Log   *slog.Logger
 	// A leader that may not sign must neither hand over nor restart: its successor might not know
 	// the reason, and fork the log.
@@ -54,6 +75,21 @@ func (h *HandOver) RunWhileStuck(ctx context.Context) {
 		if h.Group.IsLeader() {
 			sleep.For(ctx, searchPause)
 		}
+	}
+}
+
+// RunWhileDiskIsSlow gives the lead to a voter with a quick disk whenever this node has the lead and
+// a slow disk, until ctx ends. Every commit waits for the leader's disk, but not for each follower's.
+func (h *HandOver) RunWhileDiskIsSlow(ctx context.Context) {
+	for sleep.Second(ctx) {
+		if !h.Disk.Slow() || !h.Group.IsLeader() {
+			continue
+		}
+		h.handTo(ctx, h.firstToAgree(ctx, &group.Request{TakeOver: true, QuickDisk: true}), "its disk is slow")
+		if keepsLeading(ctx, h.Group.IsLeader) {
+			continue
+		}
+		sleep.For(ctx, slowDiskPause)
 	}
 }
 
@@ -156,6 +192,9 @@ func (h *HandOver) Answer(ctx context.Context, a *group.Request) *group.Reply {
 	}
 	if confirmed, _ := h.Group.CheckClock(ctx); !confirmed || !h.Fit() {
 		return refuse("this node is unfit to lead")
+	}
+	if a.QuickDisk && !h.Disk.Quick() {
+		return refuse("this node's disk is slow too")
 	}
 	return &group.Reply{}
 }

@@ -10,12 +10,13 @@ import (
 
 // WatchCommits shows, until ctx ends, that this node's entries are committed while it leads. Raft
 // lets a leader stay as long as its small heartbeats arrive, even if none of its entries does.
-func WatchCommits(ctx context.Context, m *pulse.Monitor, stats func() replica.Stats) {
+// The leader is not to blame while slowQuorum says that they wait for other voters' disks.
+func WatchCommits(ctx context.Context, m *pulse.Monitor, stats func() replica.Stats, slowQuorum func() bool) {
 	loop := m.Watch("the leader's entries, which the other nodes do not confirm")
 	defer loop.End()
 	for applied := uint64(0); sleep.Second(ctx); {
 		s := stats()
-		if !s.IsLeader || s.Applied >= s.Last || s.Applied != applied {
+		if !s.IsLeader || s.Applied >= s.Last || s.Applied != applied || slowQuorum() {
 			loop.Turn()
 		}
 		applied = s.Applied

@@ -11,17 +11,19 @@ import (
 )
 
 // Promise: a leader is stuck if its entries wait and none is committed. One that is idle, that
-// replays a long log, or that has lost the lead is not.
+// replays a long log, waits for slow disks, or has lost the lead is not.
 func TestLeaderThatCommitsNothingIsStuck(t *testing.T) {
 	for name, c := range map[string]struct {
 		stats replica.Stats
 		pace  uint64 // entries applied each second
+		slow  bool   // the quorum needs a slow disk
 		stuck bool
 	}{
-		"entries wait":     {replica.Stats{IsLeader: true, Applied: 7, Last: 8}, 0, true},
-		"idle":             {replica.Stats{IsLeader: true, Applied: 8, Last: 8}, 0, false},
-		"a long replay":    {replica.Stats{IsLeader: true, Applied: 7, Last: 1e6}, 1, false},
-		"without a quorum": {replica.Stats{Applied: 7, Last: 8}, 0, false},
+		"entries wait":     {replica.Stats{IsLeader: true, Applied: 7, Last: 8}, 0, false, true},
+		"slow followers":   {replica.Stats{IsLeader: true, Applied: 7, Last: 8}, 0, true, false},
+		"idle":             {replica.Stats{IsLeader: true, Applied: 8, Last: 8}, 0, false, false},
+		"a long replay":    {replica.Stats{IsLeader: true, Applied: 7, Last: 1e6}, 1, false, false},
+		"without a quorum": {replica.Stats{Applied: 7, Last: 8}, 0, false, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var m pulse.Monitor
@@ -29,7 +31,7 @@ func TestLeaderThatCommitsNothingIsStuck(t *testing.T) {
 			go WatchCommits(t.Context(), &m, func() replica.Stats {
 				c.stats.Applied += c.pace
 				return c.stats
-			})
+			}, func() bool { return c.slow })
 			time.Sleep(time.Minute)
 			if err := m.Stuck(); (err != nil) != c.stuck {
 				t.Errorf("%s: %v", name, err)

@@ -57,6 +57,8 @@ type Request struct {
 	// CallBack asks whether the node can dial the leader. With TakeOver it asks instead whether the
 	// node cannot, and could lead.
 	CallBack bool `cbor:"83,keyasint,omitempty"`
+	// QuickDisk, with TakeOver, also asks whether the node's writes to disk are quick.
+	QuickDisk bool `cbor:"84,keyasint,omitempty"`
 
 	Pages bool `cbor:"91,keyasint,omitempty"` // asks how far the node's pages have got
 

@@ -3,6 +3,9 @@
 //
 // The monitor counts its own ticks, and reads no clock. So a machine that was suspended, or whose
 // clock has jumped, has missed one tick and is not stuck.
+//
+// Nor does the wait for a slow write to Raft's log count. A restart would not help, and that write
+// has its own timeout, disk_wait.
 package pulse
 
 import (
@@ -26,6 +29,7 @@ type Hook func(loop string)
 // Monitor watches the loops of one node. The zero value is ready for concurrent use.
 type Monitor struct {
 	Hook Hook
+	Disk Disk
 
 	mu    sync.Mutex
 	loops map[*Loop]bool
@@ -73,6 +77,9 @@ func (l *Loop) Wait() { l.missed.Store(waiting) }
 // Run counts ticks until ctx ends.
 func (m *Monitor) Run(ctx context.Context) {
 	for sleep.Second(ctx) {
+		if m.Disk.tick() {
+			continue
+		}
 		m.mu.Lock()
 		for l := range m.loops {
 			if n := l.missed.Load(); n != waiting && n < maxMissed {
