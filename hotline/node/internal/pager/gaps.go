@@ -38,8 +38,8 @@ type survey struct {
 // watch is what a follower remembers about a need from one check to the next.
 type watch struct {
 	*need
-	// met is set once another node has sent this repetition to all its officers. It is then never
-	// sent from here, also if that node stops or freezes.
+	// met is set once this repetition has gone out to all its officers. It is then not sent again,
+	// also if the node that has sent it stops or freezes.
 	met bool
 	gap map[string]outcome // the officers whom the leader has not reached
 
@@ -183,10 +183,12 @@ func (s *survey) decide(w *watch) *standInRequest {
 			r.failed = append(r.failed, officer)
 		}
 	}
+	// Our own urgent page stays wanted, because it may still be on its way over further channels.
+	isSent := len(r.officers) == 0 || !w.urgent && len(own) > 0 && len(r.failed) == 0
+	// While the gap lacks one of the officers, the leader's page may yet fail for that one.
+	isWhole := len(w.gap) >= len(r.page.officersToPage())
+	w.met = isSent && isWhole && !s.oddClock && !slices.ContainsFunc(slices.Concat(others, own), pageReport.isOpen)
 	if !w.uncovered.hasRun(len(r.officers) > 0, s.now, time.Duration(s.ahead)*turn) {
-		// While the gap lacks one of the officers, the leader's page may yet fail for that one.
-		isWhole := len(w.gap) >= len(r.page.officersToPage())
-		w.met = len(r.officers) == 0 && isWhole && !s.oddClock && !slices.ContainsFunc(others, pageReport.isOpen)
 		return nil
 	}
 	w.hadTurn = true
