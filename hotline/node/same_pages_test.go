@@ -111,11 +111,12 @@ func playPagedNight(t *testing.T, fault pagingFault) nightPages {
 		}
 		time.Sleep(5 * time.Second)
 		if fault.frozen {
-			freezers[0].freeze(t, "pages of the ladders")
-			freezers[0].freeze(t, "pages beyond the ladders")
 			for _, f := range freezers[1:] {
 				f.freeze(t, "pages to technicians") // so that no follower takes the lead
 			}
+			time.Sleep(5 * time.Second)
+			freezers[0].freeze(t, "pages of the ladders")
+			freezers[0].freeze(t, "pages beyond the ladders")
 		}
 		time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(2100 * time.Millisecond)))
 

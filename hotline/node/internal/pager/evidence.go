@@ -316,7 +316,8 @@ func (d *pageJobs) publishProgress(open []ledger.Paging, still map[uint64]bool) 
 	var pages []namedProgress
 	merged := map[string]bool{} // by the audiences of open pages
 	// A page that waits behind pages which fail is left out, so that a follower sends it.
-	works := !slices.ContainsFunc(d.Channels.Names(), d.evidence.hasFailed)
+	channels := d.Channels.Names()
+	works := len(channels) > 0 && !slices.ContainsFunc(channels, d.evidence.hasFailed)
 	for i := range open {
 		p := &open[i]
 		if p.Stage == ledger.PageBreak {
