@@ -25,6 +25,7 @@ import (
 	"golang.org/x/term"
 
 	"example.org/hotline/cmd/hotlined/internal/service"
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/crypto/keys"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/logqueue"
@@ -354,6 +355,7 @@ func readPassphrase(source string) ([]byte, error) {
 }
 
 func run(path string) error {
+	tty.OutliveReader()
 	cfg, err := packaged.loadConfigAt(path)
 	if err != nil {
 		return err

@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"example.org/hotline/cmd/hotlined/internal/service"
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/node"
 	"example.org/hotline/hotline/sleep"
@@ -219,7 +220,7 @@ func explainSilentTest(out io.Writer, cfg *config.Config, channels *page.Pager, 
 func endTestIncidents(ctx context.Context, out io.Writer, channels *page.Pager, list []page.Notice,
 	report func(string, error)) {
 	if len(list) > 0 {
-		signal.Ignore(syscall.SIGPIPE) // Ctrl-C may end the reader of our output too
+		tty.OutliveReader() // Ctrl-C may end the reader of our output too
 		fmt.Fprintln(out, "the on-call service rings whoever is on call there: its incident ends in a minute, or with Ctrl-C")
 		sleep.For(ctx, time.Minute)
 	}

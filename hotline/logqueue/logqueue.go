@@ -1,6 +1,7 @@
 // Package logqueue (public only for this module; use ops/client) keeps a process working while
 // nobody reads its log, as after Ctrl-S in a terminal, or with a hung journal. Lines wait in a
-// limited queue. Those that do not fit are dropped, and a later line says how many.
+// limited queue. Those that do not fit, or that the log refuses, are dropped, and a later line says
+// how many.
 package logqueue
 
 import (
@@ -28,6 +29,7 @@ type Queue struct {
 
 	dropped atomic.Uint64
 	writing atomic.Pointer[time.Time] // when the write in progress began, or nil
+	refused atomic.Bool               // the last write failed
 }
 
 type line struct {
@@ -49,12 +51,15 @@ func (q *Queue) run() {
 		if dropped := q.dropped.Load(); dropped > named && len(q.lines) == 0 {
 			r := slog.NewRecord(time.Now(), slog.LevelError, "lines were dropped, because the log was not read", 0)
 			r.AddAttrs(slog.Uint64("lines", dropped-named))
-			q.write(line{q.to, r})
-			named = dropped
+			if q.write(line{q.to, r}) == nil {
+				named = dropped
+			}
 		}
 		select {
 		case l := <-q.lines:
-			q.write(l)
+			if q.write(l) != nil {
+				q.dropped.Add(1)
+			}
 		case <-q.closed:
 			if len(q.lines) == 0 {
 				return
@@ -63,26 +68,31 @@ func (q *Queue) run() {
 	}
 }
 
-func (q *Queue) write(l line) {
+func (q *Queue) write(l line) error {
 	q.writing.Store(new(time.Now()))
 	defer q.writing.Store(nil)
-	_ = l.to.Handle(context.Background(), l.record) // there is no other place to report it
+	err := l.to.Handle(context.Background(), l.record)
+	q.refused.Store(err != nil)
+	return err
 }
 
 // Dropped returns the number of lines that were dropped so far.
 func (q *Queue) Dropped() uint64 { return q.dropped.Load() }
 
-// Stalled reports whether the log has taken no line for some seconds, although one waits.
-func (q *Queue) Stalled() bool {
+// Stalled reports whether the log has refused the last line, or has kept one waiting for some
+// seconds.
+func (q *Queue) Stalled() bool { return q.refused.Load() || q.isBlocked() }
+
+func (q *Queue) isBlocked() bool {
 	began := q.writing.Load()
 	return began != nil && time.Since(*began) >= patience
 }
 
-// Close writes the lines that wait. It gives up on a stalled log, because a write cannot be
+// Close writes the lines that wait. It gives up on a blocked log, because a write cannot be
 // interrupted.
 func (q *Queue) Close() {
 	close(q.closed)
-	for !q.Stalled() {
+	for !q.isBlocked() {
 		select {
 		case <-q.done:
 			return

@@ -2,9 +2,11 @@ package logqueue
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"io"
 	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -47,5 +49,30 @@ func TestUnreadLogDropsAndCounts(t *testing.T) {
 			t.Error("Close has not waited for the last line")
 		}
 		r.Close()
+	})
+}
+
+// Promise: a log that refuses lines counts as unread until it takes one again. It then learns how
+// many it has missed.
+func TestRefusedLinesAreCounted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, w := io.Pipe()
+		r.Close()
+		out := &struct{ io.Writer }{w}
+		log, q := New(slog.New(slog.NewTextHandler(out, nil)))
+		for range 3 {
+			log.Info("refused")
+			synctest.Wait()
+		}
+		if !q.Stalled() || q.Dropped() != 3 {
+			t.Errorf("stalled: %t, dropped: %d", q.Stalled(), q.Dropped())
+		}
+		var taken bytes.Buffer
+		out.Writer = &taken
+		log.Info("taken")
+		q.Close()
+		if q.Stalled() || !strings.Contains(taken.String(), "lines=3") {
+			t.Errorf("stalled: %t, log: %s", q.Stalled(), &taken)
+		}
 	})
 }

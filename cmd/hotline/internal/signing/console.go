@@ -72,6 +72,7 @@ func newConsoleCmd(a *cli.App) *cobra.Command {
 		if !noBrowser {
 			openBrowser(place)
 		}
+		tty.OutliveReader()
 		defer tty.KeepRunning()()
 		return c.Run(ctx)
 	}

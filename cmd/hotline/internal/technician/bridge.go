@@ -11,6 +11,7 @@ import (
 
 	"example.org/hotline/cmd/hotline/internal/bridge"
 	"example.org/hotline/cmd/hotline/internal/cli"
+	"example.org/hotline/cmd/internal/tty"
 	"example.org/hotline/ops/officer/view"
 )
 
@@ -73,6 +74,7 @@ func newBridgeCmd(a *cli.App) *cobra.Command {
 		case *once:
 			return b.RunOnce(ctx)
 		}
+		tty.OutliveReader()
 		if !s.Self.IsReader() {
 			log.Warn("this key can also sign; under suite 3, give the bridge a reader's key", "officer", s.Self.Name)
 		}
