@@ -137,6 +137,7 @@ type Page struct {
 	OverMethod string `toml:"over_method,omitempty" json:",omitempty"`
 	OverURL    string `toml:"over_url,omitempty" json:",omitempty"`
 	OverBody   string `toml:"over_body,omitempty" json:",omitempty"`
+	EndpointID string `toml:"endpoint_id,omitempty" json:",omitempty"`
 
 	Transport string   `toml:"transport,omitempty" json:",omitempty"`
 	Ring      Duration `toml:"ring,omitempty" json:",omitzero"`

@@ -3,6 +3,7 @@ package page
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
@@ -55,6 +56,10 @@ func Unseen(channels []config.Page) (externalSettingWarnings []string) {
 				all = append(all, fmt.Sprintf("page channel %s: without TLS, others on the way to the exchange see who is "+
 					"called, and can fake an answer: use a network that you trust", channels[i].Name))
 			}
+		}
+		if lacksClientAuth(&channels[i]) {
+			all = append(all, fmt.Sprintf("page channel %s: its client certificate lacks the use clientAuth, so the server "+
+				"may refuse it: get one with that use from a private authority", channels[i].Name))
 		}
 		if channels[i].Kind == "alertmanager" {
 			all = append(all, fmt.Sprintf("page channel %s: the routes of Alertmanager cannot be seen from here; by its defaults a page waits up to 5 minutes, "+
@@ -148,6 +153,18 @@ func clientTLSConfig(c *config.Page, trust *certificates) (*tls.Config, error) {
 	// authorities.
 	settings.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &cert, nil }
 	return settings, nil
+}
+
+// lacksClientAuth reports whether a channel has a client certificate that was issued only for other
+// uses. That is no error, because not every server checks the use.
+func lacksClientAuth(c *config.Page) bool {
+	var loaded certificates
+	if _, err := clientTLSConfig(c, &loaded); err != nil || loaded.own == nil {
+		return false
+	}
+	uses := loaded.own.ExtKeyUsage
+	return len(uses)+len(loaded.own.UnknownExtKeyUsage) > 0 &&
+		!slices.Contains(uses, x509.ExtKeyUsageClientAuth) && !slices.Contains(uses, x509.ExtKeyUsageAny)
 }
 
 // maxAnswer limits the bytes that one attempt reads from the other side, so a server that sends

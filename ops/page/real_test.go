@@ -109,6 +109,11 @@ type identity struct{ cert, key string }
 
 func newIdentity(t *testing.T) identity {
 	t.Helper()
+	return newIdentityFor(t, x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth)
+}
+
+func newIdentityFor(t *testing.T, uses ...x509.ExtKeyUsage) identity {
+	t.Helper()
 	k, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
@@ -117,7 +122,7 @@ func newIdentity(t *testing.T) identity {
 		NotBefore: time.Now().AddDate(-2, 0, 0), // other programs see today while our clock is a year ahead
 		NotAfter:  time.Now().Add(time.Hour), IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, IsCA: true, BasicConstraintsValid: true,
 		KeyUsage:    x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}}
+		ExtKeyUsage: uses}
 	cert, err := x509.CreateCertificate(rand.Reader, template, template, k.Public(), k)
 	if err != nil {
 		t.Fatal(err)

@@ -20,7 +20,8 @@ import (
 )
 
 // webhook posts the JSON of a page with the signature headers of the Standard Webhooks
-// specification, v1 (HMAC-SHA256) or v1a (Ed25519). A page is delivered if the answer is 2xx.
+// specification, v1 (HMAC-SHA256), or v1a and v2a (Ed25519). A page is delivered if the answer is
+// 2xx.
 type webhook struct {
 	url    string
 	client *http.Client
@@ -39,12 +40,26 @@ func newWebhook(c *config.Page, client *http.Client) (Channel, error) {
 		return nil, err
 	}
 	w := &webhook{url: c.URL, client: client}
-	w.sign, err = webhookSigner(text)
+	w.sign, err = webhookSigner(text, c.EndpointID)
 	return w, err
 }
 
-func webhookSigner(text string) (func([]byte) string, error) {
+// ed25519Signatures adds the form v2a only if the endpoint has an id, because a receiver that was
+// written for v1a may expect exactly one signature.
+func ed25519Signatures(key ed25519.PrivateKey, endpointID string, content []byte) string {
 	encode := base64.StdEncoding.EncodeToString
+	signatures := "v1a," + encode(ed25519.Sign(key, content))
+	if endpointID != "" {
+		digest := sha256.Sum256(append([]byte(endpointID+"."), content...))
+		signatures += " v2a," + encode(ed25519.Sign(key, digest[:]))
+	}
+	return signatures
+}
+
+func webhookSigner(text, endpointID string) (func([]byte) string, error) {
+	if strings.Contains(endpointID, ".") {
+		return nil, errors.New("endpoint_id: Standard Webhooks allows no dot in it: agree on another id with the receiver")
+	}
 	if raw, ok := strings.CutPrefix(text, "whsk_"); ok {
 		b, err := base64.StdEncoding.DecodeString(raw)
 		if err == nil && len(b) == ed25519.SeedSize {
@@ -53,7 +68,10 @@ func webhookSigner(text string) (func([]byte) string, error) {
 		if err != nil || len(b) != ed25519.PrivateKeySize {
 			return nil, errors.New("secret: whsk_ is to be followed by base64 of an Ed25519 secret key of 32 or 64 bytes")
 		}
-		return func(content []byte) string { return "v1a," + encode(ed25519.Sign(b, content)) }, nil
+		return func(content []byte) string { return ed25519Signatures(b, endpointID, content) }, nil
+	}
+	if endpointID != "" {
+		return nil, errors.New("endpoint_id: has a meaning only if the secret begins with whsk_: remove it")
 	}
 	raw, ok := strings.CutPrefix(text, "whsec_")
 	key, err := base64.StdEncoding.DecodeString(raw)
@@ -64,7 +82,7 @@ func webhookSigner(text string) (func([]byte) string, error) {
 	return func(content []byte) string {
 		m := hmac.New(sha256.New, key)
 		m.Write(content)
-		return "v1," + encode(m.Sum(nil))
+		return "v1," + base64.StdEncoding.EncodeToString(m.Sum(nil))
 	}, nil
 }
 

@@ -130,6 +130,41 @@ func TestWebhookAsymmetricSignatureVerifies(t *testing.T) {
 	}
 }
 
+// Promise: with an endpoint's id, the library of Standard Webhooks accepts an asymmetric signature,
+// and only at that endpoint.
+func TestWebhookLibraryVerifiesAsymmetricSignature(t *testing.T) {
+	id := newIdentity(t)
+	public, private, err := ed25519.GenerateKey(rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	encode := base64.StdEncoding.EncodeToString
+	url, got := receiver(t, id, http.StatusOK)
+	c := hook(url, id, "file:"+write(t, "secret", []byte("whsk_"+encode(private.Seed()))))
+	c.EndpointID = "duty"
+	try(t, openOne(t, c), alarm(), hotline.PageTaken)
+	r := <-got
+	for endpoint, valid := range map[string]bool{"duty": true, "other": false} {
+		library, err := standardwebhooks.NewWebhookAsymmetric(endpoint, []string{"whpk_" + encode(public)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := library.Verify(r.body, r.head); (err == nil) != valid {
+			t.Errorf("endpoint %s: %v", endpoint, err)
+		}
+	}
+}
+
+// Promise: an endpoint's id that no receiver could check is refused before the first page.
+func TestWebhookRefusesUselessEndpointID(t *testing.T) {
+	key := base64.StdEncoding.EncodeToString(make([]byte, 32))
+	for secret, id := range map[string]string{"whsk_" + key: "a.b", "whsec_" + key: "duty"} {
+		if _, err := webhookSigner(secret, id); err == nil || !strings.HasPrefix(err.Error(), "endpoint_id:") {
+			t.Errorf("%s with %s: %v", id, secret, err)
+		}
+	}
+}
+
 // Promise: a page holds these members and no others, so the text of a statement never leaves the
 // party.
 func TestPageTellsNothingButItsFacts(t *testing.T) {

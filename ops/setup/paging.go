@@ -202,7 +202,8 @@ var services = map[string][]setting{
 		{"from", "Sender's number, unless Kannel has one", true}},
 	"pushover": {{"url", "Address of the service, like https://api.pushover.net", false},
 		{"secret", "File that holds the application's token", false}},
-	"opsgenie":   {{"url", "Address of the service, like https://api.opsgenie.com", false}, integrationKey},
+	"opsgenie": {{"url", "Address of the service, like https://api.atlassian.com/jsm/ops/integration " +
+		"(Opsgenie itself ends in April 2027)", false}, integrationKey},
 	"pagerduty":  {{"url", "Address of the service, like https://events.pagerduty.com", false}, integrationKey},
 	"mattermost": {serverURL, hookURL},
 	"slack":      {serverURL, hookURL},

@@ -83,7 +83,7 @@ var presets = map[string]Template{
 		Body:       "token={secret}&user={address}&message={text}&priority={priority}&retry=60&expire=300&tags={key}",
 		priorities: [5]string{"-2", "-1", "0", "1", "2"},
 		AtOnce:     2, BansRepeats: true,
-		Limited: "the application's messages for this month are used up: buy more, or use another channel",
+		Limited: "the applications of this account have used up their messages for this month: buy more, or use another channel",
 		End:     &Template{URL: "/1/receipts/cancel_by_tag/{key}.json", Body: "token={secret}"},
 		Address: AddressForm{Like: "a user or group key of 30 letters and digits",
 			pattern: lazy.Regexp(`^[A-Za-z0-9]{30}$`)}},

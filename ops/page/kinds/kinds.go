@@ -15,7 +15,7 @@ type kind struct {
 var table = []kind{
 	{name: "smtp", keys: []string{"server", "tls", "ca", "from", "to", "user", "password"},
 		tls: []string{"starttls", "tls", "none"}},
-	{name: "webhook", keys: []string{"url", "ca", "proxy", "secret"}},
+	{name: "webhook", keys: []string{"url", "ca", "proxy", "secret", "endpoint_id"}},
 	{name: "alertmanager", keys: []string{"url", "ca", "proxy", "user", "password"}},
 	{name: "syslog", keys: []string{"server", "tls", "ca", "facility", "secret"}, tls: []string{"tls", "none"},
 		informs: true},
