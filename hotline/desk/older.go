@@ -10,6 +10,7 @@ import (
 	"github.com/quic-go/quic-go"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/elapsed"
 )
 
 // This file makes up for a desk or a node that speaks only ALPN, and so knows no Reply.Stale.
@@ -52,7 +53,7 @@ func (c *quicTransport) sendAndMarkReplies(ctx context.Context, conn *quic.Conn,
 			}
 			return fn(r)
 		})
-	case seen != nil && seen.conn == conn && time.Since(seen.at) < olderNodeTrust:
+	case seen != nil && seen.conn == conn && elapsed.Since(seen.at) < olderNodeTrust:
 		return sendAndStreamReplies(ctx, conn, req, fn)
 	}
 	var stale *Stale

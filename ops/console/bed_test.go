@@ -39,6 +39,8 @@ type bed struct {
 	clock   *stillClock  // of the groups
 	profile string       // further lines of each officer's settings
 	wrongBy atomic.Int64 // how far the console's clock is ahead, in nanoseconds
+	// viewsAhead is added to the time of the views, but not to that of the sessions.
+	viewsAhead atomic.Int64
 }
 
 // stillClock is a clock that moves only when a test says so.
@@ -121,7 +123,8 @@ func (b *bed) open(post string, relayed bool, instruments ...string) *bed {
 // run serves the console of these sessions until the test ends.
 func (b *bed) run(sessions ...*officer.Session) {
 	b.Helper()
-	c, err := Open(Options{Home: b.TempDir(), Sessions: sessions, Closed: b.closed, Language: codebook.English, Lock: time.Hour, Now: b.Now,
+	c, err := Open(Options{Home: b.TempDir(), Sessions: sessions, Closed: b.closed, Language: codebook.English, Lock: time.Hour,
+		Now:  func() time.Time { return b.Now().Add(time.Duration(b.viewsAhead.Load())) },
 		Warn: func(err error) { b.Error(err) }})
 	if err != nil {
 		b.Fatal(err)

@@ -226,6 +226,7 @@ var layers = []layer{
 	{"hotline/tunnel", nil},
 	{"hotline/lazy", nil},
 	{"hotline/sleep", nil},
+	{"hotline/elapsed", nil},
 	{"hotline/packed", nil},
 	{"hotline/logqueue", nil},
 	{"hotline/ready", []string{"hotline", "crypto/keys", "hotline/internal/visits"}},
@@ -317,7 +318,8 @@ func checkImports(r *repository) []string {
 		}
 		for _, spec := range f.parsed.Imports {
 			target, ours := strings.CutPrefix(importPath(spec), modulePath+"/")
-			if ours && (strings.HasPrefix(target, dir+"/internal/") || target == "hotline/lazy") {
+			if ours && (strings.HasPrefix(target, dir+"/internal/") || target == "hotline/lazy" ||
+				target == "hotline/elapsed") {
 				continue
 			}
 			if ours && !slices.ContainsFunc(layers[i].allow, func(name string) bool { return covers(name, target) }) {

@@ -17,6 +17,7 @@ import (
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/elapsed"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/terminal"
@@ -125,7 +126,7 @@ func (w *Watch) Run(ctx context.Context) error {
 		case w.attacks = <-attacks:
 		case <-tick.C:
 			// No event reports a finding, or that a draft or a reject has expired.
-			if w.stale || w.lost == nil && w.Now().Sub(w.asked) >= ringEvery {
+			if w.stale || w.lost == nil && elapsed.Between(w.asked, w.Now()) >= ringEvery {
 				w.Refresh(ctx)
 			}
 			w.RingIfDue()

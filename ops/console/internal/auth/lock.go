@@ -3,6 +3,8 @@ package auth
 import (
 	"sync"
 	"time"
+
+	"example.org/hotline/hotline/elapsed"
 )
 
 // IdleLock makes the console ask for the passphrase again after a time without a signature. The key
@@ -73,7 +75,7 @@ func (l *IdleLock) lock() {
 
 // lockIfIdle closes a lock that has been idle for too long. The caller holds mu.
 func (l *IdleLock) lockIfIdle() {
-	if len(l.open) > 0 && l.now().Sub(l.used) >= l.after {
+	if len(l.open) > 0 && elapsed.Between(l.used, l.now()) >= l.after {
 		l.lock()
 	}
 }

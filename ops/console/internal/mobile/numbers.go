@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"example.org/hotline/hotline"
+	"example.org/hotline/hotline/elapsed"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/officer"
 	"example.org/hotline/ops/officer/view"
@@ -56,7 +57,7 @@ type numberCache struct {
 func (c *numberCache) read(s *officer.Session, warn func(error)) []card.Contact {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if s.Now().Sub(c.readAt).Abs() < time.Minute {
+	if elapsed.Between(c.readAt, s.Now()).Abs() < time.Minute {
 		return c.contacts
 	}
 	c.readAt = s.Now()

@@ -84,7 +84,7 @@ func (r *rejections) forget(from netip.Addr) {
 func (r *rejections) recent() (rows []Rejection, more bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	since := r.now().Add(-rejectionLifetime)
+	since := r.now().Round(0).Add(-rejectionLifetime) // the wall clock goes on during sleep
 	r.rows = slices.DeleteFunc(r.rows, func(x Rejection) bool { return int64(x.Last) < since.UnixMilli() })
 	return slices.Clone(r.rows), r.droppedAt.After(since)
 }

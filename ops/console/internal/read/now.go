@@ -31,7 +31,7 @@ type nowPage struct {
 	Findings     []web.Finding
 	Answers      []acknowledgementRow
 	Groups       []groupStatus
-	Unknown      bool // some group has not answered since the console started
+	Unknown      bool // some group has not answered since the console started or woke
 	ForColleague bool // see view.Agenda
 	lost         bool // some group gives no current answer
 }
@@ -64,10 +64,9 @@ func newNowPage(r *web.Request, sessions session.Set) *nowPage {
 	for _, i := range sessions.Current() {
 		p := i.CurrentStatus()
 		n.lost = n.lost || p.Lost != nil
+		n.Unknown = n.Unknown || p.IsUnknown(r.Site.Now())
 		if p.Status != nil {
 			n.addConvention(r, i, &p)
-		} else {
-			n.Unknown = true
 		}
 	}
 	byDeadline := func(x, y task) int { return view.CompareDeadlines(&x.Task, &y.Task) }

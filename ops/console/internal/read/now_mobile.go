@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/ready"
@@ -15,10 +14,6 @@ import (
 	"example.org/hotline/ops/officer/view"
 )
 
-// calmFor is how long a status proves that nothing rings. A console renews it several times as
-// often, unless its machine has slept.
-const calmFor = time.Minute
-
 // MobileBoard returns what Now lists under one convention, for its telephones. Of the other
 // conventions it tells only whether they ring, or are calm.
 func MobileBoard(r *web.Request, own *atomic.Pointer[session.Session]) mobile.Board {
@@ -26,8 +21,7 @@ func MobileBoard(r *web.Request, own *atomic.Pointer[session.Session]) mobile.Bo
 	for _, current := range r.Site.Sessions {
 		one := session.Set{current}
 		n, sound, p := newNowPage(r, one), one.CurrentAlarmSoundState(r.Book), current.Load().CurrentStatus()
-		unlisted := n.hasUnlisted() || p.Agenda != nil && p.Agenda.Named || sound.Call != nil ||
-			p.Lost == nil && r.Site.Now().Round(0).Sub(p.At) > calmFor
+		unlisted := n.hasUnlisted() || p.Agenda != nil && p.Agenda.Named || sound.Call != nil
 		calm := n.IsCalm() && !unlisted && sound.Ring == ""
 		b.Calm = b.Calm && calm
 		if current != own {

@@ -33,7 +33,8 @@ type shift struct {
 	Summary string
 	TLP     hotline.TLP // the strictest label of what Summary draws on, and at least AMBER
 
-	calls []desk.Item // the open calls for the duty director
+	calls   []desk.Item // the open calls for the duty director
+	unknown bool        // the status is too old to show that nothing is open
 }
 
 // openQuestion is a question on which parties can still take a position.
@@ -82,7 +83,8 @@ func shiftView(r *web.Request) (*web.Response, error) {
 
 func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift {
 	s := &shift{Instrument: i.Name, Posts: p.Status.Posts, Successors: i.Profile().Successors(),
-		Hits: p.Status.Triage, TLP: hotline.TLPAmber, Attacks: newAttackRows(r, i, &p), UnreadCases: p.UnreadCases}
+		Hits: p.Status.Triage, TLP: hotline.TLPAmber, Attacks: newAttackRows(r, i, &p), UnreadCases: p.UnreadCases,
+		unknown: p.IsUnknown(r.Site.Now())}
 	s.addCasesAndConversations(r, i, p.Status)
 	for n := range s.Attacks {
 		a := &s.Attacks[n]
@@ -211,7 +213,7 @@ func (s *shift) addQuestionsAndDrafts(r *web.Request, i *session.Session, status
 // hit or telephone call.
 func (s *shift) NothingToHandOver() bool {
 	return len(s.Attacks)+s.UnreadCases+len(s.Cases)+len(s.Conversations)+len(s.Questions)+len(s.NonHandoverDrafts()) == 0 && s.Hits == 0 &&
-		s.Unwatched == nil && s.Failure == nil
+		s.Unwatched == nil && s.Failure == nil && !s.unknown
 }
 
 // NonHandoverDrafts returns the drafts that are not handovers.

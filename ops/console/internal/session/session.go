@@ -23,6 +23,7 @@ import (
 	"example.org/hotline/hotline/casefile"
 	"example.org/hotline/hotline/codebook"
 	"example.org/hotline/hotline/desk"
+	"example.org/hotline/hotline/elapsed"
 	"example.org/hotline/hotline/ready"
 	"example.org/hotline/ops/card"
 	"example.org/hotline/ops/internal/prose"
@@ -197,6 +198,16 @@ func (p *CachedStatus) stillCalls(e *desk.Event) bool {
 		}
 	}
 	return e.Duty == 0
+}
+
+// calmFor is how long a status proves that nothing rings. A console renews it several times as
+// often, unless its machine has slept.
+const calmFor = time.Minute
+
+// IsUnknown reports whether the console still waits for the group's answer, after its start or
+// after its machine has slept.
+func (p *CachedStatus) IsUnknown(now time.Time) bool {
+	return p.Status == nil || p.Lost == nil && elapsed.Between(p.At, now) > calmFor
 }
 
 // isReachable reports whether a node answers, if only with what it held when it last had a leader.

@@ -10,6 +10,7 @@ import (
 
 	"example.org/hotline/hotline"
 	"example.org/hotline/hotline/casefile"
+	"example.org/hotline/hotline/elapsed"
 	"example.org/hotline/ops/console/internal/session"
 	"example.org/hotline/ops/console/internal/unsent"
 	"example.org/hotline/ops/officer"
@@ -145,7 +146,7 @@ func (s *confirmation) send(ctx context.Context, now time.Time) (*view.Sent, err
 	if s.sent != nil {
 		return s.sent, nil
 	}
-	if !s.tried && now.Sub(s.made) > confirmationLifetime {
+	if !s.tried && s.isExpired(now) {
 		return nil, officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime))
 	}
 	if seen := s.shown.Load(); seen != nil && !s.tried {
@@ -197,4 +198,8 @@ func (s *confirmation) needs(signing bool) officer.Needs {
 		return officer.NeedsToSign(&hotline.Header{Kind: st.Header.Kind}, nil)
 	}
 	return officer.NeedsToSign(&st.Header, body)
+}
+
+func (s *confirmation) isExpired(now time.Time) bool {
+	return elapsed.Between(s.made, now) > confirmationLifetime
 }

@@ -100,7 +100,7 @@ func signWarning(r *request, s *confirmation) (*web.Response, error) {
 	if outcome := s.outcome.Load(); outcome != nil {
 		return web.Redirect(*outcome), nil
 	}
-	if r.Site.Now().Sub(s.made) > confirmationLifetime {
+	if s.isExpired(r.Site.Now()) {
 		return r.renderWarning(i, w.form, true,
 			officer.Say(hotline.CodeStale, "", "sheet-old", "span", view.FormatDuration(confirmationLifetime)))
 	}

@@ -66,7 +66,7 @@ func submitWarning(r *request) (*web.Response, error) {
 func (r *request) findPreviewedWarning(i *session.Session, u *unsent.Form) *confirmation {
 	s, err := r.signing.previewedWarnings.find(r.PostForm.Get("sign"))
 	if err != nil || s.warning.form.URL() != u.URL() || r.Site.Lock.IsLockedForConvention(u.Instrument) ||
-		r.Site.Now().Sub(s.made) > confirmationLifetime ||
+		s.isExpired(r.Site.Now()) ||
 		!maps.EqualFunc(s.warning.form.Answers, r.postedAnswers(i, warningFields()), slices.Equal) {
 		return nil
 	}
