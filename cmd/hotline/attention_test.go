@@ -206,6 +206,29 @@ func TestWhoeverIsPagedSeesWhy(t *testing.T) {
 	})
 }
 
+// Promise: a node that starts alone, and so cannot read its log yet, gives no officer an all-clear.
+func TestNodeThatStartsAloneShowsNoCalm(t *testing.T) {
+	atFarDesks(t, func(d farDesks) {
+		const doubt = "Warnings may be missing here."
+		alert := d.draftWarning("--text", "A worm in the port.")
+		d.run("XB-R1", "release", alert)
+		nodes := d.Parties[0].Nodes
+		for _, n := range nodes {
+			d.StopNode(d.T, n)
+		}
+		d.StartNode(d.T, nodes[0])
+		for _, command := range []string{"status", "status --verbose", "inbox"} {
+			d.shows(d.run("XA-L1", strings.Fields(command)...), doubt, "!Nothing needs you", "!keeps no log")
+		}
+		frame, _ := d.watch("XA-L1", "en")
+		d.shows(frame, doubt, "!Nothing waits")
+
+		d.StartNode(d.T, nodes[1])
+		time.Sleep(time.Minute)
+		d.shows(d.run("XA-L1", "status"), "!"+doubt, "hotline ack "+alert)
+	})
+}
+
 // Promise: ready and status name a desk's wrong clock, and a stale refusal sends the officer there.
 func TestWrongClockOfADeskIsNamed(t *testing.T) {
 	atFarDesks(t, func(d farDesks) {

@@ -144,3 +144,19 @@ func TestNoticeSparesThoseWhoCannotAnswer(t *testing.T) {
 	b.Group.Take(b.alert())
 	b.Until("/warn", "toast waits")
 }
+
+// Promise: no view says that its list is empty on the word of a node that has not caught up.
+func TestStaleGroupShowsNoEmptyList(t *testing.T) {
+	t.Parallel()
+	b := newFaultyBed(t, "O1", "hotline")
+	calm := map[string]string{"/shift": "Nothing is open", "/hits": "No hit waits",
+		"/cases": "There is no case yet", "/write/hotline/final": "No statement waits"}
+	for path, text := range calm {
+		b.Until(path, text)
+	}
+	b.Group.Alter(func(_ *desk.Request, r *desk.Reply) { r.Stale = desk.NewStale("XA-1", 0, 0) })
+	b.Refresh()
+	for path, text := range calm {
+		b.Until(path, "holds nothing yet").Lacks(text)
+	}
+}

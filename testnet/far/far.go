@@ -32,8 +32,42 @@ type Network struct {
 	*testnet.Network
 	Dialer desk.Dialer // opens a desk's long line
 
-	lines *virtual.Packets
-	ahead atomic.Int64 // of the nodes' clocks over the bubble's, in nanoseconds
+	lines   *virtual.Packets
+	ahead   atomic.Int64 // of the nodes' clocks over the bubble's, in nanoseconds
+	running map[*testnet.Node]*node.Node
+}
+
+// StartNode starts a node that does not run.
+func (w *Network) StartNode(t *testing.T, n *testnet.Node) {
+	t.Helper()
+	running, err := node.Open(loadConfig(t, n), node.Options{Passphrase: []byte(testnet.Passphrase),
+		Logger: slog.New(slog.DiscardHandler), Fatal: func(err error) { t.Error(err) },
+		Listen: w.lines.Listen, Now: w.Now})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.running[n] = running
+	t.Cleanup(func() { w.StopNode(t, n) })
+}
+
+// StopNode stops a node, if it runs.
+func (w *Network) StopNode(t *testing.T, n *testnet.Node) {
+	t.Helper()
+	if running := w.running[n]; running != nil {
+		delete(w.running, n)
+		if err := running.Close(); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func loadConfig(t *testing.T, n *testnet.Node) *config.Config {
+	t.Helper()
+	c, err := config.Load(filepath.Join(filepath.Dir(n.Log), "hotlined.toml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
 }
 
 // Now returns the time of the nodes.
@@ -67,18 +101,13 @@ func TestOf(t *testing.T, parties, nodes int, f func(*testing.T, *Network)) {
 			Suite: hotline.MaxSuite, Territory: testnet.SampleTerritory})
 		must(err)
 		lines := virtual.NewPackets(route)
-		network := &Network{Network: w, Dialer: desk.Dialer{Network: lines}, lines: lines}
+		network := &Network{Network: w, Dialer: desk.Dialer{Network: lines}, lines: lines,
+			running: map[*testnet.Node]*node.Node{}}
 		t.Cleanup(func() { lines.Close(); must(w.Close()) })
 		for _, p := range w.Parties {
 			for _, n := range p.Nodes {
-				c, err := config.Load(filepath.Join(filepath.Dir(n.Log), "hotlined.toml"))
-				must(err)
-				must(node.Found(c))
-				running, err := node.Open(c, node.Options{Passphrase: []byte(testnet.Passphrase),
-					Logger: slog.New(slog.DiscardHandler), Fatal: func(err error) { t.Error(err) },
-					Listen: lines.Listen, Now: network.Now})
-				must(err)
-				t.Cleanup(func() { must(running.Close()) })
+				must(node.Found(loadConfig(t, n)))
+				network.StartNode(t, n)
 			}
 		}
 		time.Sleep(10 * time.Second)

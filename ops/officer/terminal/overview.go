@@ -46,7 +46,7 @@ func (p *Sheet) WriteOverview(v *desk.StatusView, o *view.Overview, command Comm
 	case len(mine) > 0:
 	case o.ForColleague:
 		p.Line(p.Text("attention.for-colleague"))
-	case !o.Named && len(o.Attacks)+o.UnreadCases == 0:
+	case !o.Stale && !o.Named && o.More == 0 && len(o.Attacks)+len(o.Unread)+o.UnreadCases == 0:
 		p.Line(p.Text("console.calm"))
 	}
 	p.WriteTasks(p.Text("console.needs-you"), mine, v, command)

@@ -1,6 +1,7 @@
 package terminal
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -48,7 +49,9 @@ func (p *Sheet) WriteStatus(v *desk.StatusView) {
 
 // writeNode prints which node has answered.
 func (p *Sheet) writeNode(v *desk.StatusView) {
-	if v.Generation == 0 { // generation 0 means a party without a log (SPEC §5.5)
+	// Generation 0 means a party without a log (SPEC §5.5). A node that has not read its log yet
+	// reports 0 too, but knows no directory.
+	if v.Generation == 0 && v.Directory != 0 {
 		p.Line(p.Say("no-log", "party", string(v.Party), "size", decimal(v.Size)))
 		return
 	}
@@ -58,7 +61,7 @@ func (p *Sheet) writeNode(v *desk.StatusView) {
 	}
 	line := p.Say("node", "party", string(v.Party), "node", v.Node, "member", p.Word(codebook.Members, v.Role),
 		"leader", leader,
-		"voters", strings.Join(v.Voters, " "))
+		"voters", cmp.Or(strings.Join(v.Voters, " "), "?"))
 	if len(v.Learners) > 0 {
 		line += ", " + p.Say("learning", "learners", strings.Join(v.Learners, " "))
 	}

@@ -69,6 +69,7 @@ func newInboxCmd(a *cli.App) *cobra.Command {
 		}
 		p := s.NewPrinter(s.Out)
 		p.Now = s.Time()
+		writeWarningIfStale(ctx, p)
 		s.Reader().Expect(ctx, officer.NeedsOfFirstWords(result.Items))
 		var rows []view.InboxRow
 		switch chosen := by.kinds != nil || by.party+by.since != ""; {

@@ -93,11 +93,20 @@ func printStatus(ctx context.Context, s *cli.Session) error {
 		for _, err := range o.Unread {
 			s.Warn(err)
 		}
+		writeWarningIfStale(ctx, p)
 		if text := cli.DescribeDrift(p.Book, s.Profile().DriftSince(asked, v), report); text != "" {
 			p.Line(text)
 		}
 		p.WriteOverview(v, o, CommandFor)
 	})
+}
+
+// writeWarningIfStale goes above a list of what waits. The cause follows when the command ends, but
+// by then the officer may have stopped reading, or signed a handover.
+func writeWarningIfStale(ctx context.Context, p *terminal.Sheet) {
+	if desk.StaleAnswer(ctx) != nil {
+		p.Line(p.Text("attention.not-current"))
+	}
 }
 
 // attacksTimeout keeps the reading of many cases over a slow line from holding up the status.
@@ -127,6 +136,7 @@ func WriteMarksAtHandover(ctx context.Context, s *cli.Session, p *terminal.Sheet
 		for _, err := range o.Unread {
 			s.Warn(err)
 		}
+		writeWarningIfStale(ctx, p)
 		p.WriteAttacks(o, v, CommandFor)
 		p.WriteMarked(o, s.Party())
 		p.WriteTasks(p.Text("console.step-next"), slices.DeleteFunc(slices.Concat(o.Tasks, o.Waits), func(t view.Task) bool {

@@ -135,7 +135,11 @@ func (s *Screen) alarmLines(p *terminal.Sheet, width, room int) (lines []string)
 			lines = slices.Concat(lines, s.draftSummaryLines(p, width), []string{""})
 		}
 		if lines == nil && len(s.alarms) == 0 {
-			lines = []string{p.Text("terminal.quiet"), ""}
+			text := p.Text("attention.not-current")
+			if s.current && s.lost == nil {
+				text = p.Text("terminal.quiet")
+			}
+			lines = append(terminal.Wrap(text, width), "")
 		}
 	}
 	lines = append(lines, s.listLines(width, room-len(lines)-eventLines)...)

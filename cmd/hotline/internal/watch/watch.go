@@ -72,6 +72,8 @@ type Watch struct {
 	rang  time.Time
 	asked time.Time // when the status was last asked for
 	lost  error     // why the event stream is down; nil while it is up
+	// current is set if the last refresh got its answer from a node that has caught up.
+	current bool
 }
 
 // New returns a watch that prints lines.
@@ -211,8 +213,9 @@ func needsNoAttention(e *desk.Event) bool {
 
 // Refresh fetches all that needs a person.
 func (w *Watch) Refresh(ctx context.Context) {
-	ctx, act := desk.BeginAct(ctx)
+	ctx, act := desk.BeginAct(desk.TrackStale(ctx)) // an earlier stale answer no longer counts
 	defer act.End()
+	w.current = false
 	asked := w.Time()
 	w.asked = w.Now()
 	v, err := w.Reader().StatusWithAllDuties(ctx)
@@ -226,6 +229,7 @@ func (w *Watch) Refresh(ctx context.Context) {
 		w.open = append(w.open, row.Duty)
 	}
 	w.refreshAgenda(ctx, v)
+	w.current = !w.agenda.Stale
 	w.refreshDrafts()
 	w.refreshCalls(ctx, v)
 	if w.screen != nil {

@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -152,6 +154,34 @@ func TestCountdownBearsItsStatus(t *testing.T) {
 			for _, p.Colour = range []bool{false, true} {
 				desktest.CheckStatus(t, string(l), p.Paint(status, w.countdownLine()), p.Book, status, p.Colour)
 			}
+		}
+	}
+}
+
+// Promise: the screen says that nothing waits only while the newest answer is a current one.
+func TestWatchIsQuietOnlyOnACurrentAnswer(t *testing.T) {
+	type answer struct {
+		stale *desk.Stale
+		err   error
+	}
+	var next atomic.Pointer[answer]
+	next.Store(new(answer))
+	host := desktest.Host(func(_ context.Context, _ *desk.Request, send func(*desk.Reply) error) error {
+		a := next.Load()
+		if a.err != nil {
+			return a.err
+		}
+		return send(&desk.Reply{Status: new(desk.StatusView), Inbox: new(desk.InboxView), Stale: a.stale})
+	})
+	screen := newWatch(desktest.Session(t, host), codebook.English).NewScreen(os.Stdout)
+	ctx := desk.TrackStale(t.Context())
+	for step, a := range []answer{{}, {stale: desk.NewStale("XA-1", 0, 0)}, {},
+		{err: hotline.Refuse(hotline.CodeInternal, "the disk fails")}, {}} {
+		next.Store(&a)
+		screen.Refresh(ctx)
+		frame := strings.Join(screen.Frame(79, 24), "\n")
+		if strings.Contains(frame, "Nothing waits") != (a == answer{}) {
+			t.Errorf("step %d:\n%s", step, frame)
 		}
 	}
 }

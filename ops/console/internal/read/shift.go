@@ -1,6 +1,7 @@
 package read
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -101,7 +102,7 @@ func newShift(r *web.Request, i *session.Session, p session.CachedStatus) *shift
 	}
 	err := p.Lost
 	if err == nil {
-		err = s.addQuestionsAndDrafts(r, i, p.Status)
+		err = cmp.Or(s.addQuestionsAndDrafts(r, i, p.Status), officer.CheckCurrent(r.Context()))
 	}
 	if err != nil {
 		s.Failure = officer.Explain(err)

@@ -102,6 +102,7 @@ func (s *Reader) Agenda(ctx context.Context, status *desk.StatusView, last *view
 	}
 	slices.SortStableFunc(a.Tasks, func(x, y view.Task) int { return x.Rank - y.Rank })
 	a.ForColleague = slices.ContainsFunc(slices.Concat(a.Alarms, a.Waits), needsColleague)
+	a.Stale = desk.StaleAnswer(ctx) != nil
 	return a
 }
 
