@@ -119,14 +119,15 @@ var usual = map[Code]Finding{
 		Fix: "give that machine the address, open the firewalls for it, and restart that node; if the address is " +
 			"wrong, run hotline node replace --move again; until then, restart no other node"},
 	logUnread: {Severity: Degraded,
-		Fix: "press Ctrl-Q in its terminal, or restart the program that reads its log, such as systemd-journald"},
+		Fix: "press Ctrl-Q in its terminal, or restart the program that reads its log, such as systemd-journald; " +
+			"if the reader of a pipe has ended, restart the node"},
 	NodeLags:       {Severity: Degraded, Fix: "check its disk and network, and read its log"},
 	MixedVersions:  {Severity: Degraded, Fix: "install the same version on every node, the leader last"},
 	NoChannel:      {Severity: Degraded, Fix: addPages},
 	ChannelMissing: {Severity: Degraded, Fix: addPages},
 	ChannelFails: {Severity: Degraded,
 		Fix: "read the cause in that node's log, repair it, and run hotlined test-page and hotlined reload there; " +
-			"without a reload, a server that is back is noticed within an hour"},
+			"without a reload, the node tests the channel again after 1, 2, 4 ... minutes"},
 	NoAddress: {Severity: Degraded,
 		Fix: "run sudo hotlined address NAME CHANNEL=ADDRESS on a node, with a channel that the ladder names for them"},
 	AddressDiffers: {Severity: Degraded,

@@ -162,7 +162,7 @@ func (c *readinessChecker) checkNode(n *Node) {
 		switch {
 		case n.Name != c.Leader || !wakesNobody:
 		case c.followerWakes(cutOff):
-			f.Text += "; another node sends the urgent pages, but no others"
+			f.Text += "; another node sends the pages (only the urgent ones, if either runs 0.8)"
 		default:
 			f.Severity = Broken
 		}
